@@ -59,8 +59,8 @@ const ataErrorsPerDay = 5
 var diskOfPartition = regexp.MustCompile(`^([sv]d[a-z]+|nvme\d+|mmcblk\d+)`)
 
 // diskIOCause joins the errors of a disk, its controller and its partitions.
-func diskIOCause(t *Target, device string) causeID {
-	return causeID("io " + t.Subject + " " + cmp.Or(diskOfPartition.FindString(device), device))
+func diskIOCause(nodeSubject, device string) causeID {
+	return causeID("io " + nodeSubject + " " + cmp.Or(diskOfPartition.FindString(device), device))
 }
 
 func checkDiskErrors(t *Target) []*Finding {
@@ -70,7 +70,7 @@ func checkDiskErrors(t *Target) []*Finding {
 	}
 	for controller, resets := range journalEvents(t, allowlist.EventNVMeReset).byName() {
 		f := resets.report(t, "DISK_IO_ERRORS", "", t.Subject, "NVMe controller "+show.ID(controller)+" stopped responding")
-		findings = append(findings, f.keyed(controller).explains(diskIOCause(t, controller)).remedy(Remedy{
+		findings = append(findings, f.keyed(controller).explains(diskIOCause(t.Subject, controller)).remedy(Remedy{
 			Advice: "Update the SSD's firmware and check its cooling. If it recurs, turn off its power saving " +
 				"with the kernel parameters nvme_core.default_ps_max_latency_us=0 and pcie_aspm=off.",
 		}))
@@ -96,7 +96,7 @@ func ioErrorFinding(t *Target, disk string, failures eventSeries) *Finding {
 	if failures.last().Time < nodeBootTime(t) {
 		f.detail("That was before the last boot, so the disk may have another name now.")
 	}
-	return f.causedBy(diskIOCause(t, disk))
+	return f.causedBy(diskIOCause(t.Subject, disk))
 }
 
 // unplugged reports whether errors are one burst from a USB disk that nothing uses any more.
@@ -172,5 +172,5 @@ func aboutFilesystem(t *Target, f *Finding, device string) *Finding {
 	if target := mountOfDevice(t, device); target != "" {
 		f.causedBy(nodeMountCause(t.Subject, target))
 	}
-	return f.keyed(device).causedBy(diskIOCause(t, device))
+	return f.keyed(device).causedBy(diskIOCause(t.Subject, device))
 }

@@ -109,6 +109,18 @@ var storageRules = []Rule{
 		},
 	},
 	{
+		Code:     "DISK_NOT_RESPONDING",
+		Severity: Warning,
+		Priority: priorityStorage,
+		Why:      "The kernel lists the disk, but it accepts no commands, so its data cannot be read.",
+		Detection: "smartctl finds the device offline, or gets no answer to SCSI INQUIRY or NVMe Identify. " +
+			"A USB enclosure or RAID controller that only lacks SMART support is not reported.",
+		Remedy: &Remedy{
+			Advice:   "Check what uses the disk, then its cable and power. Replace it if a power cycle does not bring it back.",
+			Commands: []Command{onNode("lsblk", "-ao", "+MODEL,SERIAL,STATE,FSTYPE", "/dev/{name}")},
+		},
+	},
+	{
 		Code:      "SMART_FAILED",
 		Severity:  Critical,
 		Priority:  priorityDataLoss,

@@ -27,14 +27,22 @@ func (c *StorageComponent) disk(d estate.DiskFacts, busy bool) {
 		c.unknown("in standby; not woken")
 		c.Says = "asleep"
 		return
+	case s.NoResponse != "":
+		c.unknown("its SMART data is unknown")
+		c.find("DISK_NOT_RESPONDING", "", "disk "+c.Name+" does not respond (smartctl: "+s.NoResponse+")").
+			causedBy(diskIOCause(estate.Subject(c.Cluster, "node", c.Node), c.Name))
+		return
 	case s.Hidden:
+		c.noSMART = true
 		c.unknown("SMART is unavailable behind its RAID controller or USB bridge")
 		c.mute = true
 		return
 	case s.Unreadable:
+		c.noSMART = true
 		c.unknown("smartctl cannot read it")
 		return
 	case s.Health == parse.DiskUnknown:
+		c.noSMART = true
 		c.unknown("the disk reports no SMART status")
 		c.mute = true
 	}
@@ -60,6 +68,12 @@ func (c *StorageComponent) disk(d estate.DiskFacts, busy bool) {
 	}
 	c.asOf(d.ReadAt)
 	c.temperature(*s, busy)
+}
+
+// LacksSMART reports whether a disk was queried and gave no health status. An empty card
+// reader does not count.
+func (c *StorageComponent) LacksSMART() bool {
+	return c.noSMART && estate.ValueOr(c.SizeBytes, 0) > 0
 }
 
 func (c *StorageComponent) mediaErrors(s parse.SMART, evidence []Evidence) {

@@ -54,6 +54,7 @@ type StorageComponent struct {
 
 	scrubFinished bool
 	unread        bool
+	noSMART       bool
 	mute          bool // by its nature it never tells, so the verdict over all does not wait for it
 	about
 }

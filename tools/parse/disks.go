@@ -12,6 +12,8 @@ type SMART struct {
 	Asleep     bool // not woken to be asked: everything else is unknown
 	Unreadable bool // smartctl could not open it or read its identity
 	Hidden     bool // unreadable since a RAID controller or a USB bridge stands before it
+	// NoResponse is smartctl's error for a disk that accepts no commands at all.
+	NoResponse string
 
 	Health   DiskHealth
 	Reasons  []string // why it failed, in words of our own; [] unless Health is failed
@@ -79,6 +81,9 @@ func Smart(out []byte) (SMART, []Note, error) {
 	}
 	s.Unreadable = exit&3 != 0
 	s.Hidden = s.Unreadable && wantsType.MatchString(said)
+	if m := noResponse.FindStringSubmatch(said); m != nil {
+		s.NoResponse = cmp.Or(m[1], m[2])
+	}
 	s.read(o)
 	return s, *o.notes, nil
 }
@@ -88,6 +93,10 @@ var (
 	// wantsType is how smartctl asks for a device type with -d. Of a disk that dies it has an
 	// error of its own.
 	wantsType = regexp.MustCompile(`(?i)unable to detect device type|unknown usb bridge|'-d `)
+	// noResponse leaves out a failed ATA identification, which working USB enclosures also cause.
+	noResponse = regexp.MustCompile(`(?m)^(?:` +
+		`Smartctl open device: .* failed: (INQUIRY failed|No such device or address)|` +
+		`Read NVMe Identify Controller failed: NVME_IOCTL_ADMIN_CMD: (Input/output error|No such device))$`)
 )
 
 func (s *SMART) read(o jsonObject) {

@@ -45,7 +45,7 @@ func init() {
 
 // The codes that stay undecided for a disk in standby, and for a pool that was left alone.
 var (
-	smartCodes      = []string{"DISK_HOT", "SMART_CABLE", "SMART_FAILED", "SMART_MEDIA_ERRORS", "SMART_WEAR"}
+	smartCodes      = []string{"DISK_HOT", "DISK_NOT_RESPONDING", "SMART_CABLE", "SMART_FAILED", "SMART_MEDIA_ERRORS", "SMART_WEAR"}
 	poolDetailCodes = []string{
 		"NODE_FS_READ_ONLY", "ZFS_DATA_ERRORS", "ZFS_DEVICE_ERRORS", "ZFS_DEVICE_LOST", "ZFS_DISK_ALONE",
 		"ZFS_FRAGMENTED", "ZFS_LOCKED", "ZFS_POOL_FULL", "ZFS_SCRUB_OVERDUE",
@@ -97,6 +97,9 @@ func checkComponents(kinds ...string) func(*Target) []*judge.Finding {
 		for _, row := range rows {
 			if row.Unread() {
 				t.Settle(row.Subject(), false, slices.Concat(smartCodes, poolDetailCodes)...)
+			}
+			if row.LacksSMART() {
+				t.Miss(ask.NotInspectable(row.Subject(), "disk "+row.Name+" provides no SMART status, so its health is unknown"))
 			}
 		}
 		if t.Cluster != nil {
