@@ -501,7 +501,10 @@ func TestRealDockerStopsAndSidecars(t *testing.T) {
 	run("fetcher", "container:vpn")
 	run("game", "none")
 	docker("stop", "-t", "0", "game")
+	const failsOnStop = `trap 'exit 1' TERM; while :; do /bin/busybox sleep 1; done`
+	docker("run", "-d", "--name", "npm", "--network", "none", "--restart", "unless-stopped", "lab/busybox:1", "/bin/busybox", "sh", "-c", failsOnStop)
 	docker("restart", "-t", "1", "vpn")
+	docker("stop", "npm")
 	if got := warnings(); !slices.Equal(got, []string{"DOCKER_NETWORK_LOST fetcher"}) {
 		t.Errorf("after restarting vpn: %q", got)
 	}

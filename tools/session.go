@@ -73,6 +73,7 @@ func judgeOf(s *ask.Session) judge.Judge {
 	j.GuestLabel = guestLabelOf(s)
 	j.Login = loginOf(s)
 	j.IgnoresForGuest = s.IgnoresForGuest
+	j.Now = s.Judged
 	j.AnyNode = s.AnyNode
 	j.Flags = profileFlags(s)
 	for code, l := range s.Profile.Thresholds {

@@ -12,8 +12,7 @@ import (
 // policy would have restarted it after a crash. firstStart is the earliest start among the
 // running containers, which approximates the daemon's start.
 func (c Container) stoppedManually(firstStart *time.Time) bool {
-	restarts := c.RestartPolicy == "always" || c.RestartPolicy == "unless-stopped"
-	if !restarts || c.State != parse.StateExited || c.ExitCode == nil || c.OOMKilled || c.StartError != "" {
+	if !c.alwaysRestarts() || c.State != parse.StateExited || c.ExitCode == nil || c.OOMKilled || c.StartError != "" {
 		return false
 	}
 	if c.LongStopped() {
@@ -25,7 +24,27 @@ func (c Container) stoppedManually(firstStart *time.Time) bool {
 			return false
 		}
 	}
-	return c.exitedOnSignal()
+	return c.exitedOnSignal() || c.failedOnlyOnStop()
+}
+
+func (c Container) alwaysRestarts() bool {
+	return c.RestartPolicy == "always" || c.RestartPolicy == "unless-stopped"
+}
+
+// failedOnlyOnStop reports whether a container that never had to be restarted exited with the
+// status that npm (1) and Go programs (2) can return for a stop signal.
+func (c Container) failedOnlyOnStop() bool {
+	neverRestarted := c.Restarts != nil && *c.Restarts == 0
+	return neverRestarted && slices.Contains([]int{1, 2}, ValueOr(c.ExitCode, 0))
+}
+
+// Abandoned reports whether the container is left over from a docker run that failed at least
+// a week ago. A Compose service or a container with a restart policy is still meant to run.
+func (c Container) Abandoned(now time.Time) bool {
+	if c.State != parse.StateCreated || c.Told == nil || c.Told.Created == nil {
+		return false
+	}
+	return c.Project == "" && !c.alwaysRestarts() && now.Sub(*c.Told.Created) >= 7*24*time.Hour
 }
 
 // exitedOnSignal reports whether the exit code is one that docker stop produces.

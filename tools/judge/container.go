@@ -70,6 +70,9 @@ func (j Judge) containerState(c estate.Container) *Finding {
 			Precondition: "Make sure that no backup tool has paused it.",
 			Commands:     []Command{inGuest("docker", "unpause", "{key}")},
 		})
+	case c.StartError != "" && c.Abandoned(j.Now):
+		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", Info, "failed to start and has never run", fact("created", c.CreatedAt)).
+			remedy(Remedy{Advice: "Remove the container if it is not needed."})
 	case c.StartError != "":
 		return j.containerStartError(c)
 	}

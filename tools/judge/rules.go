@@ -90,6 +90,8 @@ type Judge struct {
 	AnyNode func(cluster string) string
 	// GuestLabel names the guest with a subject, or returns "". It may be nil.
 	GuestLabel func(subject string) string
+	// Now is the time of the scan. If it is zero, no container counts as abandoned.
+	Now time.Time
 	// Flags select the current profile in suggested pvelens commands.
 	Flags []string
 	// Measured receives every value that is compared with a threshold. It may be nil.
