@@ -19,12 +19,31 @@ import (
 // lookEventsOf adds to the events what differs between earlier looks, and between the last
 // one and now where toNow is set.
 func lookEventsOf(s *ask.Session, inv *ask.Inventory, since, until time.Time, toNow, alone bool, events []estate.Event) (all []estate.Event, unseen []string) {
-	folder, t := history.Folder(s.History), lookTeller{alone: alone, names: namesIn(inv), events: events, renamed: map[string]int64{}}
+	t := lookTeller{alone: alone, names: namesIn(inv), events: events, renamed: map[string]int64{}}
 	if len(inv.Clusters) == 1 {
 		t.only = inv.Clusters[0].Name + "/"
 	}
+	known, unseen := t.compareSaved(history.Folder(s.History), since, until)
+	if toNow && known != nil {
+		now := &history.Look{Facts: map[string]map[string]string{}, Rules: rulesOf(s)}
+		now.CollectedAt = show.At(s.Judged.Unix())
+		for _, c := range inv.Clusters {
+			now.Clusters = append(now.Clusters, settingsOf(inv, c, now.Facts))
+		}
+		was := *known
+		was.Facts = maps.Clone(known.Facts)
+		maps.DeleteFunc(was.Facts, func(subject string, _ map[string]string) bool {
+			return !strings.Contains(subject, "/guest/") && !strings.Contains(subject, "/storage/")
+		})
+		t.tell(&was, now, nil)
+	}
+	return t.events, unseen
+}
+
+// compareSaved adds the differences between the saved scans of a period. It returns the last
+// of them, with its unread facts taken from earlier ones, or nil if there is none.
+func (t *lookTeller) compareSaved(folder history.Folder, since, until time.Time) (known *history.Look, unseen []string) {
 	var first, last *history.Look
-	var known *history.Look // last, with its unread facts from earlier scans
 	entries := folder.List()
 	for i, entry := range entries {
 		if entry.At.After(until) || i+1 < len(entries) && !entries[i+1].At.After(since) {
@@ -44,25 +63,12 @@ func lookEventsOf(s *ask.Session, inv *ask.Inventory, since, until time.Time, to
 		last = now
 	}
 	if last == nil {
-		return t.events, []string{"setting changes and past findings: no saved scans (`pvelens watch` saves them)"}
+		return nil, []string{"setting changes and past findings: no saved scans (`pvelens watch` saves them)"}
 	}
 	if first.At().After(since) {
 		unseen = append(unseen, "setting changes before "+show.At(first.At().Unix())+", the oldest saved scan")
 	}
-	if toNow {
-		now := &history.Look{Facts: map[string]map[string]string{}, Rules: rulesOf(s)}
-		now.CollectedAt = show.At(s.Judged.Unix())
-		for _, c := range inv.Clusters {
-			now.Clusters = append(now.Clusters, settingsOf(inv, c, now.Facts))
-		}
-		was := *known
-		was.Facts = maps.Clone(known.Facts)
-		maps.DeleteFunc(was.Facts, func(subject string, _ map[string]string) bool {
-			return !strings.Contains(subject, "/guest/") && !strings.Contains(subject, "/storage/")
-		})
-		t.tell(&was, now, nil)
-	}
-	return t.events, unseen
+	return known, unseen
 }
 
 // A lookTeller tells what differs between two looks. What an event of another source

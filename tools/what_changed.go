@@ -48,6 +48,22 @@ func (l *ChangeList) Tables() []show.Table {
 	return []show.Table{t.Noted(show.Beside("Not included", l.Unseen...)...)}
 }
 
+// setEvents fills in the requested page of the timeline.
+func (l *ChangeList) setEvents(s *ask.Session, events []estate.Event, page Listed) {
+	l.detailed = s.Detailed
+	rows := estate.Timeline(events)
+	if inBrief(s) {
+		for i := range rows {
+			r := &rows[i]
+			limitDetails(r)
+			if n := len(r.About) - 8; n > 1 {
+				r.About = append(r.About[:8:8], show.More(n, ""))
+			}
+		}
+	}
+	l.Items, l.Page = show.Cut(rows, page.Offset, page.Limit)
+}
+
 func limitDetails(e *estate.Event) {
 	const most = 5
 	if len(e.Details) > most {
@@ -95,7 +111,7 @@ var whatChanged = Define("what_changed", "Show what changed, when and by whom",
 		}
 		inv, err := s.Inventory(ask.NeedConfigs | ask.NeedPools | ask.NeedCluster | ask.NeedLive)
 		if err != nil {
-			return nil, err
+			return savedChanges(s, in, since, until, err)
 		}
 		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
 		if err != nil {
@@ -136,18 +152,7 @@ var whatChanged = Define("what_changed", "Show what changed, when and by whom",
 				return nil, err
 			}
 		}
-		out.detailed = s.Detailed
-		rows := estate.Timeline(events)
-		if inBrief(s) {
-			for i := range rows {
-				r := &rows[i]
-				limitDetails(r)
-				if n := len(r.About) - 8; n > 1 {
-					r.About = append(r.About[:8:8], show.More(n, ""))
-				}
-			}
-		}
-		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		out.setEvents(s, events, in.Listed)
 		return out, nil
 	})
 

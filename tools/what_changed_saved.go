@@ -1,0 +1,124 @@
+package tools
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/history"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// savedChanges answers what_changed from the saved scans alone, when no cluster can be read.
+// It returns the outage itself if no scan ever read one.
+func savedChanges(s *ask.Session, in whatChangedIn, since, until time.Time, outage error) (*ChangeList, error) {
+	if code := ask.AsError(outage).Code; code == show.Config || code == show.Cancelled {
+		return nil, outage
+	}
+	folder := history.Folder(s.History)
+	last := lastScanOfACluster(folder)
+	if last == nil {
+		return nil, outage
+	}
+	node, err := savedNode(last, in.Node)
+	if err != nil {
+		return nil, err
+	}
+	guests, err := savedGuests(last, in.Guest, node)
+	if err != nil {
+		return nil, err
+	}
+	s.Miss(ask.AsError(outage).Node, outage)
+
+	t := lookTeller{names: map[string]string{}, renamed: map[string]int64{}}
+	if len(last.Clusters) == 1 {
+		t.only = last.Clusters[0].Name + "/"
+	}
+	for _, subject := range savedSubjects(last, "guest") {
+		t.names[strings.TrimPrefix(subject, t.only)] = last.Facts[subject]["name"]
+	}
+	_, unseen := t.compareSaved(folder, since, until)
+	events := slices.DeleteFunc(t.events, func(e estate.Event) bool {
+		otherNode := node != "" && e.Node != node && e.Subject != hostSubject(node)
+		otherGuest := in.Guest != "" && !slices.Contains(guests, t.only+estate.ThingOf(e.Subject).Guest())
+		return e.Unix < since.Unix() || otherNode || otherGuest
+	})
+	out := &ChangeList{
+		Since:  show.At(since.Unix()),
+		Until:  show.At(until.Unix()),
+		Unseen: append(unseen, "the nodes' own logs, and changes after "+show.At(last.At().Unix())+": no node can be read"),
+	}
+	out.setEvents(s, events, in.Listed)
+	return out, nil
+}
+
+func lastScanOfACluster(folder history.Folder) *history.Look {
+	for _, entry := range slices.Backward(folder.List()) {
+		if scan, err := folder.Read(entry); err == nil && len(scan.Clusters) > 0 {
+			return scan
+		}
+	}
+	return nil
+}
+
+// savedSubjects lists the nodes or guests of a saved scan.
+func savedSubjects(scan *history.Look, kind string) []string {
+	return show.Only(slices.Sorted(maps.Keys(scan.Facts)), func(subject string) bool {
+		thing := estate.ThingOf(subject)
+		return thing.Kind == kind && thing.Part == ""
+	})
+}
+
+// savedNode resolves a node filter, which may be empty, in a saved scan.
+func savedNode(scan *history.Look, arg string) (string, error) {
+	if arg == "" {
+		return "", nil
+	}
+	var names []string
+	for _, subject := range savedSubjects(scan, "node") {
+		node := estate.ThingOf(subject)
+		if strings.EqualFold(arg, node.Name) || strings.EqualFold(arg, node.Cluster+"/"+node.Name) {
+			return node.Name, nil
+		}
+		names = append(names, node.Name)
+	}
+	return "", ask.Errorf(show.NotFound, "no node can be read, and the last saved scan has no node %s", show.ID(arg)).
+		WithHint("nodes: %s", show.Few(names))
+}
+
+// savedGuests resolves a guest filter, which may be empty, to subjects of a saved scan.
+func savedGuests(scan *history.Look, arg ask.Text, node string) ([]string, error) {
+	if arg == "" {
+		return nil, nil
+	}
+	ref, err := userinput.Guest(string(arg))
+	if err != nil {
+		return nil, ask.Errorf(show.InvalidArgument, "%v", err)
+	}
+	node = cmp.Or(node, ref.Node)
+	agrees := func(given, actual string) bool { return given == "" || strings.EqualFold(given, actual) }
+	var matches, names []string
+	for _, subject := range savedSubjects(scan, "guest") {
+		guest := estate.ThingOf(subject)
+		facts := scan.Facts[subject]
+		if !agrees(ref.Cluster, guest.Cluster) || !agrees(node, facts["node"]) {
+			continue
+		}
+		named := ref.Name != "" && strings.EqualFold(ref.Name, facts["name"])
+		numbered := ref.VMID == guest.VMID() && agrees(string(ref.Type), facts["type"])
+		if named || numbered {
+			matches = append(matches, subject)
+		}
+		names = append(names, facts["name"])
+	}
+	if len(matches) == 0 {
+		return nil, ask.Errorf(show.NotFound, "no node can be read, and the last saved scan has no guest %s", show.Join(" on ", show.ID(string(arg)), node)).
+			WithHint("%s", cmp.Or(show.DidYouMean(ref.Name, names), "omit the filter to see all saved changes"))
+	}
+	return matches, nil
+}
