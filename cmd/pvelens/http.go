@@ -29,7 +29,7 @@ func (a *app) httpPath() string {
 }
 
 // answerHTTP serves the tools over HTTP, and calls ready once it listens.
-func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []tools.Tool, address string, ready func()) error {
+func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []tools.Tool, address string, ready func(*web.Door)) error {
 	load := func() (*web.Settings, error) {
 		_, settings, err := a.readHTTPSettings()
 		return settings, err
@@ -57,10 +57,6 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []tools.To
 		Version:  version(),
 		For:      ask.ForClient,
 		Profiles: httpProfiles{ctx, access, a.config},
-		Ready: func() {
-			fmt.Fprintf(a.err, "pvelens listens on %s\n", l.Addr())
-			ready()
-		},
 		Call: func(ctx context.Context, t tools.Tool, args json.RawMessage) ([]byte, *show.Problem) {
 			r, err := t.Call(ctx, access.Env, args)
 			if err != nil {
@@ -69,6 +65,10 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []tools.To
 			text, _ := tools.Encode(r)
 			return text, nil
 		},
+	}
+	door.Ready = func() {
+		fmt.Fprintf(a.err, "pvelens listens on %s\n", l.Addr())
+		ready(door)
 	}
 	if err := door.Serve(ctx, l); err != nil {
 		return ask.Errorf(show.Config, "%s", err).WithHint("see %s", a.httpPath())

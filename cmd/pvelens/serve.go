@@ -18,6 +18,7 @@ import (
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/mcp"
+	"pvelens/tools/web"
 )
 
 // A call that does not end by itself after a signal is left behind.
@@ -124,7 +125,7 @@ func (a *app) runServer(ctx context.Context, o serveOptions) error {
 // serveHTTP runs the HTTP server and, if it was requested, watch beside it.
 func (a *app) serveHTTP(ctx context.Context, access tools.Access, ts []tools.Tool, o serveOptions) error {
 	if o.watchInterval == 0 {
-		return a.answerHTTP(ctx, access, ts, o.listen, func() {})
+		return a.answerHTTP(ctx, access, ts, o.listen, func(*web.Door) {})
 	}
 	f, err := access.Open("")
 	if err != nil {
@@ -141,18 +142,19 @@ func (a *app) serveHTTP(ctx context.Context, access tools.Access, ts []tools.Too
 	defer watching.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	return a.answerHTTP(ctx, access, ts, o.listen, func() {
-		watching.Go(func() { a.watchEvery(ctx, access.Env, f, o.watchInterval) })
+	return a.answerHTTP(ctx, access, ts, o.listen, func(server *web.Door) {
+		expirePage := func() { server.Expire(f.Profile.Name) }
+		watching.Go(func() { a.watchEvery(ctx, access.Env, f, o.watchInterval, expirePage) })
 	})
 }
 
 // watchEvery runs watch now and then after each interval, until ctx ends. The notify file is
 // read for each run.
-func (a *app) watchEvery(ctx context.Context, env *ask.Env, f *ask.Fleet, interval time.Duration) {
+func (a *app) watchEvery(ctx context.Context, env *ask.Env, f *ask.Fleet, interval time.Duration, onChange func()) {
 	for {
 		targets, err := a.targets(f)
 		if err == nil {
-			err = a.watch(ctx, env, f, targets)
+			err = a.watch(ctx, env, f, targets, onChange)
 			a.code = exitOK // an outage is not the server's exit status
 		}
 		if err != nil && ctx.Err() == nil {

@@ -65,14 +65,14 @@ func (a *app) watchCommand() *cobra.Command {
 		if unused, _ := a.profileTargets(f.Profile); f.Source != "" && len(unused) > 0 && !a.json {
 			fmt.Fprintln(a.err, "pvelens: the demo and recordings send no notifications")
 		}
-		return a.watch(c.Context(), env, f, targets)
+		return a.watch(c.Context(), env, f, targets, func() {})
 	}
 	return c
 }
 
 // watch scans, notifies and saves the result. The lock makes each run compare with the
-// previous one.
-func (a *app) watch(ctx context.Context, env *ask.Env, f *ask.Fleet, targets []notify.Target) error {
+// previous one. If an alert changed, onChange is called before anyone is notified.
+func (a *app) watch(ctx context.Context, env *ask.Env, f *ask.Fleet, targets []notify.Target, onChange func()) error {
 	if f.History == "" {
 		return usage("watch keeps no history for a recording").WithHint("use status with --replay")
 	}
@@ -90,6 +90,10 @@ func (a *app) watch(ctx context.Context, env *ask.Env, f *ask.Fleet, targets []n
 	if err != nil {
 		return alertFailure(ctx, f, targets, cannotScan, err)
 	}
+	news := history.News(before, look.After(before), judge.Warning)
+	if len(news) > 0 {
+		onChange()
+	}
 
 	failures, unsaved := deliver(ctx, f, show.Only(targets, receivesAlerts), look)
 	if err := cmp.Or(unsaved, folder.Add(look)); err != nil {
@@ -101,7 +105,6 @@ func (a *app) watch(ctx context.Context, env *ask.Env, f *ask.Fleet, targets []n
 	if len(look.Clusters) == 0 && !look.Complete {
 		a.code = exitFailed
 	}
-	news := history.News(before, look.After(before), judge.Warning)
 	return joinFailures(append(failures, a.showNews(before, look, news)))
 }
 

@@ -256,6 +256,29 @@ func TestServeRunsWatch(t *testing.T) {
 	}
 }
 
+func TestPageAgreesWithTheLatestAlert(t *testing.T) {
+	var used atomic.Int64
+	edit := func(_ context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if machine == "pve1" && c.ID() == "node-df" {
+			a.Stdout = withFilesystem(a.Stdout, "/mnt/media", used.Load())
+		}
+		return a
+	}
+	in := newInstallation(t, oneProfile).simulateWith(scenarios.Cluster(t, "three-idle-nodes"), fixtures.Options{Spoil: edit})
+	inbox := in.receiver()
+	delete(in.env, "PVELENS_SWITCH")
+	token := in.run("token", "dashboard", "metrics")
+	in.serve("--watch", "1s")
+	in.expect(token, "/summary.json", "", 200, `"status":"ok"`)
+	used.Store(990)
+	select {
+	case <-inbox.received:
+	case <-time.After(time.Minute):
+		t.Fatal("no alert")
+	}
+	in.expect(token, "/summary.json", "", 200, `"status":"critical"`)
+}
+
 func TestTimerKeepsTheDirectories(t *testing.T) {
 	in := newInstallation(t, oneProfile)
 	in.env["PVELENS_HOME"] = "/srv/my lab/100%"

@@ -353,6 +353,30 @@ type endless struct{}
 
 func (endless) Read(p []byte) (int, error) { return len(p), nil }
 
+func TestExpiryDiscardsARunningScan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		scans := 0
+		d := &Door{caches: map[string]*lookout{}}
+		d.scan = func(string) (*judge.Report, error) {
+			time.Sleep(10 * time.Second)
+			scans++
+			return &judge.Report{Status: judge.Status{Sentence: fmt.Sprint("scan ", scans)}}, nil
+		}
+		var clients sync.WaitGroup
+		clients.Go(func() { d.cache("lab").now(t.Context()) })
+		time.Sleep(time.Second)
+		d.Expire("lab")
+		for range 10 {
+			clients.Go(func() {
+				if r, _, _, _ := d.cache("lab").now(t.Context()); r.Sentence != "scan 2" {
+					t.Errorf("got %s, want scan 2", r.Sentence)
+				}
+			})
+		}
+		clients.Wait()
+	})
+}
+
 // Whoever scrapes, the nodes are asked once in five minutes.
 func TestTheLastLookIsShown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

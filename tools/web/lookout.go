@@ -25,6 +25,8 @@ type lookout struct {
 	failed error         // why there is no newer one
 	next   time.Time     // when the nodes may be asked again
 	busy   chan struct{} // closed when the look that is made now ends; nil without one
+
+	expired bool // the state has changed since the latest scan began
 }
 
 const (
@@ -38,22 +40,44 @@ const (
 func (l *lookout) now(ctx context.Context) (r *judge.Report, age, newer time.Duration, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.expired && l.busy != nil {
+		l.wait(ctx) // that scan may have missed the change
+	}
+	if l.expired && l.busy == nil {
+		l.expired = false
+		l.next = time.Time{}
+	}
 	if l.busy == nil && !time.Now().Before(l.next) {
 		l.busy = make(chan struct{})
 		go l.renew(l.busy)
 	}
-	if busy := l.busy; busy != nil && time.Since(l.next) > between {
-		l.mu.Unlock()
-		select {
-		case <-busy:
-		case <-ctx.Done():
-		}
-		l.mu.Lock()
+	if l.busy != nil && time.Since(l.next) > between {
+		l.wait(ctx)
 	}
 	if newer = time.Until(l.next); l.busy != nil {
 		newer = 10 * time.Second
 	}
 	return l.last, time.Since(l.at), newer, cmp.Or(l.failed, ctx.Err())
+}
+
+// wait releases the lock until the running scan or ctx ends.
+func (l *lookout) wait(ctx context.Context) {
+	busy := l.busy
+	l.mu.Unlock()
+	defer l.mu.Lock()
+	select {
+	case <-busy:
+	case <-ctx.Done():
+	}
+}
+
+// Expire makes the next request for a profile's page, metrics or summary wait for a new scan.
+// It may be called once Ready has been.
+func (d *Door) Expire(profile string) {
+	cache := d.cache(profile)
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	cache.expired = true
 }
 
 func (l *lookout) renew(done chan struct{}) {
