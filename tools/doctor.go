@@ -50,6 +50,9 @@ func (d *Doctor) Tables() []show.Table {
 		default:
 			t.Title = title + ": connected, with limitations."
 		}
+		if c.OK() && c.Level == "gate" {
+			t.Notes = append(t.Notes, "Logged in as "+show.ID(c.User)+", through the gate.")
+		}
 		t.Notes = append(t.Notes, lost...)
 		if c.FormsUntested > 0 {
 			t.Notes = append(t.Notes, "Some commands timed out. Run doctor again when the host is less busy.")
@@ -71,7 +74,7 @@ func stepNotes(steps []estate.Step) (notes []string) {
 		}
 		notes = append(notes, fmt.Sprintf("%s (%s): %s", labels[step.Status], step.Name, step.Message))
 		if step.Hint != "" {
-			notes = append(notes, "Fix: "+step.Hint)
+			notes = show.AppendOnce(notes, "Fix: "+step.Hint)
 		}
 	}
 	return notes
@@ -192,6 +195,8 @@ func sayOf(c *estate.Checkup, e *ask.Entry, r reach) {
 		c.Add("rights", estate.OK, "root", "")
 	case r.root:
 		c.Add("rights", estate.OK, "root, through "+map[string]string{"sudo": "sudo", "gate": "the gate"}[c.Level], "")
+	case e.Role == allowlist.PBS && r.why != nil && r.why.Cause == show.CauseGateOutdated:
+		c.Add("rights", estate.Fail, "this gate is too old to read a backup server", hint)
 	case e.Role == allowlist.PBS:
 		c.Add("rights", estate.Fail, "reading a backup server's configuration needs root"+why, hint)
 	case r.files:

@@ -189,6 +189,10 @@ func (c *credentials) failure(err error) *Error {
 		e.Message = fmt.Sprintf("%s refused %s (%s); server allows: %s", account, plural(len(c.offers), "key"), c.offered(), listed(others))
 		e.Hint = "add one of these keys to ~" + c.node.target.User + "/.ssh/authorized_keys on the node, or correct ssh_user, User or IdentityFile; " +
 			"sshd may also forbid this user (PermitRootLogin, AllowUsers)"
+		if c.node.target.User == "pvelens" { // the gate's user, whose keys are not in its home directory
+			e.Hint = "set identity_file in the profile to a key that was given to the gate's installer; " +
+				"those are listed in /etc/ssh/pvelens_authorized_keys on the host"
+		}
 		if c.node.target.User == "root" {
 			e.Hint = "authorise the key with ssh-copy-id, or check PermitRootLogin and AllowUsers. If this login used to work, " +
 				"run systemctl status pve-cluster on the console: root's authorized_keys is stored in /etc/pve"

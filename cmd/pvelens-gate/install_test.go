@@ -85,6 +85,12 @@ func TestInstallScript(t *testing.T) {
 		t.Errorf("--update must replace only the gate: %v\n%s", err, out)
 	}
 
+	for _, wantNote := range []bool{true, false} {
+		if out, err := install(t, "dash", words...); err != nil || strings.Contains(out, "limited to 127.0.0.0/8") != wantNote {
+			t.Errorf("new keys without --from, want a note: %v: %v\n%s", wantNote, err, out)
+		}
+	}
+
 	narrowed := append([]string{"--allow", "files"}, words...)
 	for _, words := range [][]string{narrowed, words} { // the second time without a word about it
 		if out, err := install(t, "dash", words...); err != nil || strings.Contains(snapshot(t), "etc/sudoers.d/pvelens ") || !strings.Contains(out, `allow = "files"`) {

@@ -197,6 +197,7 @@ main() {
 	sshd_check -t || die "sshd_config is not valid; fix it first"
 
 	# 2. Prepare and check the new files.
+	old_from=$(sed -n '1s/^[^ ]*,from="\([^"]*\)".*/\1/p' "$keys" 2>/dev/null) || old_from=''
 	: >"$work/keys"
 	[ "$action" != update ] || cat "$keys" >"$work/keys"
 	printf '%s' "$list" >"$work/list"
@@ -274,6 +275,12 @@ main() {
 	reload
 
 	# 4. Report the result.
+	if [ "$action" = install ] && [ -n "$old_from" ] && [ -z "$from" ]; then
+		say "note: the old keys were limited to $old_from, and the new ones are not; to keep that, run this again with --from"
+	fi
+	if [ "$allow" = files ] && [ -e /usr/sbin/proxmox-backup-manager ]; then
+		say "note: checking a backup server needs --allow node"
+	fi
 	if grep -Eqi '^(allow|deny)(users|groups) ' "$work/effective"; then
 		say "note: sshd_config limits who may log in (AllowUsers, AllowGroups); $user must be among them"
 	fi
@@ -285,6 +292,7 @@ main() {
 	done
 	say "done: $(sha256sum "$gate" | cut -d' ' -f1)  $gate"
 	say "In the profile: ssh_user = \"$user\", become = \"gate\", allow = \"$allow\""
+	[ "$action" = update ] || say "Set identity_file to the private key, unless SSH already offers it"
 }
 
 main "$@" </dev/null

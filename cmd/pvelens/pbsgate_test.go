@@ -40,5 +40,11 @@ func TestBackupServerBehindTheGate(t *testing.T) {
 	}
 	if doctor := user.ask(t.Context(), "doctor"); doctor.code != exitOK || !strings.Contains(doctor.out, "all checks passed") {
 		t.Errorf("doctor: exit %d: %s%s", doctor.code, doctor.out, doctor.errs)
+	} else if !strings.Contains(doctor.out, "Logged in as pvelens, through the gate") {
+		t.Errorf("doctor does not confirm the gate: %s", doctor.out)
+	}
+	shell(t, `: >/etc/ssh/pvelens_authorized_keys`)
+	if doctor := user.ask(t.Context(), "doctor"); !strings.Contains(doctor.out, "identity_file") {
+		t.Errorf("a key that the gate does not know: %s", doctor.out)
 	}
 }
