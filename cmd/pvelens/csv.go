@@ -118,6 +118,9 @@ func (o jsonObject) at(column csvColumn) json.RawMessage {
 
 // writeCSV writes the main list of a result with the same names and values as --json.
 func writeCSV(w io.Writer, result any) error {
+	if top, ok := result.(*tools.Guests); ok && top.Period != nil {
+		result = top.Period
+	}
 	list, ok := mainList(reflect.ValueOf(result))
 	if !ok {
 		return usage("this result is not a list, so it cannot be written as CSV")

@@ -131,3 +131,11 @@ func TestAnsibleHostIsAReachableAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestTopSinceCSVHasThePeak(t *testing.T) {
+	in := newInstallation(t, oneProfile)
+	header, _, _ := strings.Cut(in.run("top", "--profile", "demo", "--since", "24h", "--format", "csv"), "\n")
+	if !strings.HasPrefix(header, "vmid,type,name,") || !strings.Contains(header, "peak_at") {
+		t.Errorf("header: %s", header)
+	}
+}
