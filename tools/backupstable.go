@@ -164,5 +164,8 @@ func (l *Backups) excludedTable() show.Table {
 		}
 		t = t.Noted(show.Beside(g.name(), lines...)...)
 	}
+	if slices.ContainsFunc(l.Items, func(g GuestBackup) bool { return len(g.ExcludedVolumes) > 0 }) {
+		t = t.Noted("To check whether Docker containers keep data there, run `pvelens status`.")
+	}
 	return t
 }

@@ -43,6 +43,9 @@ func (h *UsageHistory) Tables() []show.Table {
 	if h.CreatedAt != "" {
 		head = head.Noted("Data from before " + h.CreatedAt + ", when this VMID was created or reused, is left out.")
 	}
+	if len(h.Items) > 0 {
+		head = head.Noted("Bars for sizes start at the period's lowest value, not at zero.")
+	}
 	if slices.ContainsFunc(h.Items, func(r estate.MetricUsage) bool { return r.CoverageRatio < 0.9 }) {
 		head = head.Noted("A dot marks a time without data.")
 	}

@@ -74,7 +74,7 @@ func (s *page) paragraph(title string, texts []string) {
 
 func (s *page) rootCause(c judge.RootCause) {
 	s.line("Cause", tones[c.When], s.Local(c.Sentence()))
-	s.lines("Symptoms", show.Bold, show.Each(c.More, s.Local))
+	s.lines("Related", show.Bold, show.Each(c.More, s.Local))
 	if len(c.Evidence) > 0 {
 		s.line("Evidence", show.Bold, s.Local(strings.Join(show.Each(c.Evidence, evidenceText), "; ")))
 	}
