@@ -3,8 +3,8 @@ package allowlist
 import "regexp"
 
 // GateUpdateHint tells the user how to replace an outdated gate.
-const GateUpdateHint = "copy the new pvelens-gate and the output of `pvelens gate install-script` " +
-	"to the host, then run as root: sh gate-install.sh --update"
+const GateUpdateHint = "save the output of `pvelens gate install-script` as gate-install.sh, copy it and the new " +
+	"pvelens-gate to the host (see docs/gate.md), then run there as root: sh gate-install.sh --update"
 
 // Optional reports whether the command is newer than the baseline, so that an installed
 // gate may refuse it and a recording may lack it. Callers must work without its output.

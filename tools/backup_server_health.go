@@ -43,6 +43,9 @@ var backupServerHealth = Define("backup_server_health", "Check Proxmox Backup Se
 		var findings []*judge.Finding
 		for _, server := range out.Servers {
 			findings = append(findings, server.Findings...)
+			if server.State == estate.Unknown && len(server.Datastores) == 0 {
+				s.Incomplete() // even if the cause is a limit that a scan would only list
+			}
 		}
 		out.Findings = judge.Findings(findings...)
 		return out, nil
@@ -51,7 +54,10 @@ var backupServerHealth = Define("backup_server_health", "Check Proxmox Backup Se
 func chooseBackupServers(s *ask.Session, name string) ([]*ask.Entry, error) {
 	chosen := show.Only(s.BackupServers, func(e *ask.Entry) bool { return name == "" || e.IsNamed(strings.TrimPrefix(name, "host/")) })
 	if name != "" && len(chosen) == 0 {
-		hint := cmp.Or(show.DidYouMean(name, s.Profile.BackupServers), "add it to backup_servers in the profile")
+		hint := "add it to backup_servers in the profile"
+		if known := s.Profile.BackupServers; len(known) > 0 {
+			hint = cmp.Or(show.DidYouMean(name, known), "the profile's backup servers: "+show.Few(known))
+		}
 		return nil, ask.Errorf(show.NotFound, "no backup server named %s", show.ID(name)).WithHint("%s", hint)
 	}
 	return chosen, nil

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/term"
 
+	"pvelens/allowlist"
 	"pvelens/tools"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -80,6 +81,10 @@ func (a *app) writeHead(w io.Writer, h *show.Answer) error {
 	if !h.Complete {
 		b.WriteString("\n")
 		b.say(0, b.Paint(show.Yellow, "This answer is incomplete")+silent(h.Problems)+"."+show.If(!a.why, " See --why."))
+		outdated := slices.ContainsFunc(h.Problems, func(p show.Problem) bool { return p.Cause == show.CauseGateOutdated })
+		if outdated && !a.why {
+			b.say(0, "The gate is outdated. To update it, "+allowlist.GateUpdateHint)
+		}
 	}
 	if a.why {
 		b.problems(h.Problems)
