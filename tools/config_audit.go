@@ -65,5 +65,10 @@ func ruleNamed(name string) (judge.Rule, error) {
 	if id := strings.ToLower(name); slices.ContainsFunc(scan.Checks(), func(c judge.Check) bool { return c.ID == id }) {
 		hint = id + " is a check; `pvelens checks " + id + "` lists its codes"
 	}
+	for _, e := range show.Codes {
+		if string(e.Code) == code {
+			hint = "it is an error code: " + e.Means
+		}
+	}
 	return judge.Rule{}, ask.Errorf(show.InvalidArgument, "no finding has the code %s", show.ID(code)).WithHint("%s", hint)
 }

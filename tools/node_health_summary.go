@@ -80,8 +80,8 @@ func diagnoseNamed(s *ask.Session, name string, resolve func(*ask.Inventory, str
 		)
 	} else if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, judgeOf(s), name); ok {
 		report.Diagnosis = diagnosis
-	} else if slices.ContainsFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(name) }) {
-		return nil, ask.Wrapf(err, "%s is a backup server", name).WithHint("use backup_server_health")
+	} else if ask.AsError(err).Code == show.NotFound && slices.ContainsFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(name) }) {
+		return nil, ask.Errorf(show.NotFound, "%s is a backup server, not a guest or node", name).WithHint("use backup_server_health")
 	} else {
 		return nil, err
 	}

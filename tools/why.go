@@ -44,6 +44,6 @@ func guestOrNodeFocus(inv *ask.Inventory, name string) (scan.Focus, error) {
 	for _, c := range inv.Clusters {
 		names = append(names, show.Each(inv.Places(c), func(p *ask.Place) string { return p.Name })...)
 	}
-	hint := cmp.Or(show.DidYouMean(name, names), "for a Docker container, `pvelens find NAME` shows its guest")
+	hint := cmp.Or(show.DidYouMean(name, names), "for a Docker container, `pvelens find NAME` shows its guest; for a storage, use `pvelens disks`")
 	return scan.Focus{}, ask.Errorf(show.NotFound, "no guest or node named %s", name).WithHint("%s", hint)
 }

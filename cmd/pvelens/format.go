@@ -43,6 +43,9 @@ func (a *app) addListFormats(c *cobra.Command, extra ...string) {
 	}
 	c.Flags().Func("format", "output `FORMAT`: "+strings.Join(names, ", "), func(name string) error {
 		name = strings.ToLower(name)
+		if name == string(formatAnsible) && !slices.Contains(names, name) {
+			return errors.New("only `pvelens list-guests` has this format")
+		}
 		if !slices.Contains(names, name) {
 			return errors.New("must be one of " + strings.Join(names, ", "))
 		}

@@ -29,7 +29,12 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 		args = joinGuestWords(args)
 		if len(args) > len(pos) && !text {
 			most := show.Either(len(pos) == 0, "no arguments", "at most "+show.Many(len(pos), "argument"))
-			return usage("%s takes %s; unexpected %q", c.Name(), most, args[len(pos)]).WithHint("pvelens %s --help", c.Name())
+			extra := args[len(pos)]
+			hint := "pvelens " + c.Name() + " --help"
+			if _, err := userinput.Duration(extra); err == nil && c.Flags().Lookup("since") != nil {
+				hint = "did you mean --since " + extra + "?"
+			}
+			return usage("%s takes %s; unexpected %q", c.Name(), most, extra).WithHint("%s", hint)
 		}
 		return nil
 	}

@@ -63,6 +63,7 @@ var meant = map[string][]string{
 	"accept":                {"ignore", "mute", "silence", "ack", "snooze"},
 	"doctor":                {"test", "debug"},
 	"init":                  {"setup", "install", "config", "configure", "add", "login"},
+	"backup-server-health":  {"pbs", "datastores"},
 	"list-nodes":            {"nodes", "hosts"},
 	"list-snapshots":        {"snapshots"},
 	"list-guest-containers": {"containers", "docker", "podman", "compose", "stacks"},

@@ -58,7 +58,11 @@ type Inventory struct {
 // the rest. A member that served last time is asked for all at once.
 func (s *Session) Inventory(n Need) (*Inventory, error) {
 	if len(s.Nodes) == 0 {
-		return nil, Errorf(show.Config, "profile %s has no nodes", s.Profile.Name).WithHint("add nodes = [\"HOST\"] to the profile")
+		hint := `add nodes = ["HOST"] to the profile`
+		if len(s.BackupServers) > 0 {
+			hint += ", or use backup_server_health"
+		}
+		return nil, Errorf(show.Config, "profile %s has no nodes", s.Profile.Name).WithHint("%s", hint)
 	}
 	spoke, silent := s.introductions(n)
 	inv := &Inventory{}

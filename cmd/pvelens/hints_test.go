@@ -1,0 +1,43 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures"
+)
+
+func TestMistakesPointToTheRightCommand(t *testing.T) {
+	in := newInstallation(t, oneProfile).simulate(fixtures.Homelab())
+	for line, want := range map[string]string{
+		"backup-server-health main": "backup servers: pbs",
+		"why tank":                  "pvelens disks",
+		"why pbs":                   "pbs is a backup server, not a guest or node",
+		"explain auth_failed":       "The host rejected every SSH key",
+		"pbs":                       "did you mean backup-server-health",
+		"guests --format ansible":   "pvelens list-guests",
+		"history immich 24h":        "--since 24h",
+	} {
+		if _, err := in.try(strings.Fields(line)...); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: want %q, got %v", line, want, err)
+		}
+	}
+}
+
+func TestProfileWithoutNodesNamesWhatWorks(t *testing.T) {
+	in := newInstallation(t, fmt.Sprintf("[profiles.lab]\nbackup_servers = [\"ssh://127.0.0.1:%d\"]\n", freePort(t)))
+	if _, err := in.try("status"); !strings.Contains(fmt.Sprint(err), "backup_server_health") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestOutdatedGateIsNamedWhenItBlocksAnAnswer(t *testing.T) {
+	in := newInstallation(t, oneProfile).simulateWith(fixtures.Homelab(), fixtures.Options{Spoil: fixtures.OldGate})
+	for _, command := range []string{"backup-server-health", "history"} {
+		out := strings.Join(strings.Fields(in.run(command)), " ")
+		if !strings.Contains(out, "is incomplete") || strings.Count(out, "gate-install.sh --update") != 1 {
+			t.Errorf("%s: %s", command, out)
+		}
+	}
+}
