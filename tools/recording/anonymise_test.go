@@ -14,6 +14,7 @@ func TestNothingIdentifyingSurvives(t *testing.T) {
 		{"byte escapes", "mounts", `%D0%98 \xe7\x8e\x8b \303\274`, `%D0 \xe7 \303`},
 		{"Latin-1", "mounts", "M\xfcller", "\xfc"},
 		{"short names", "mounts", "/home/li/wu", "/li /wu"},
+		{"part of an error identifier", "mounts", "/home/admin", "admin"},
 		{"short guest name", "guest-configs", config + "hostname: li-wu-laptop", "li- wu- laptop"},
 		{"guest name of common words", "guest-configs", config + "hostname: git.mark-long.de", "git mark long .de"},
 		{"email", "node-tasks", "failed for jo@ng.io", "jo@ @ng .io"},
