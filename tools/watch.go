@@ -41,7 +41,7 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	j.Measured = near.measured
 	result, err := scan.Run(s, j)
 	if err != nil {
-		if code := ask.AsError(err).Code; code == show.Config || code == show.Cancelled {
+		if !isOutage(err) {
 			return nil, err
 		}
 		s.Miss("", err)
@@ -73,6 +73,13 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	}
 	out.Observe(observationOf(s, result, hosts, near))
 	return out, nil
+}
+
+// isOutage reports whether a failure to read any cluster lies with the nodes, and not with the
+// profile or the caller.
+func isOutage(err error) bool {
+	code := ask.AsError(err).Code
+	return code != show.Config && code != show.Cancelled
 }
 
 // outageFindings reports each node that has no critical finding yet, when no cluster could be read.

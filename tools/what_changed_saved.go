@@ -17,7 +17,7 @@ import (
 // savedChanges answers what_changed from the saved scans alone, when no cluster can be read.
 // It returns the outage itself if no scan ever read one.
 func savedChanges(s *ask.Session, in whatChangedIn, since, until time.Time, outage error) (*ChangeList, error) {
-	if code := ask.AsError(outage).Code; code == show.Config || code == show.Cancelled {
+	if !isOutage(outage) {
 		return nil, outage
 	}
 	folder := history.Folder(s.History)
@@ -33,7 +33,7 @@ func savedChanges(s *ask.Session, in whatChangedIn, since, until time.Time, outa
 	if err != nil {
 		return nil, err
 	}
-	s.Miss(ask.AsError(outage).Node, outage)
+	s.Miss("", outage)
 
 	t := lookTeller{names: map[string]string{}, renamed: map[string]int64{}}
 	if len(last.Clusters) == 1 {

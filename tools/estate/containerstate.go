@@ -8,6 +8,9 @@ import (
 	"pvelens/tools/parse"
 )
 
+// longUnused is the time after which a container that is not running may count as unwanted.
+const longUnused = 7 * 24 * time.Hour
+
 // stoppedManually reports whether a Docker container was stopped by its owner: its restart
 // policy would have restarted it after a crash. firstStart is the earliest start among the
 // running containers, which approximates the daemon's start.
@@ -44,7 +47,7 @@ func (c Container) Abandoned(now time.Time) bool {
 	if c.State != parse.StateCreated || c.Told == nil || c.Told.Created == nil {
 		return false
 	}
-	return c.Project == "" && !c.alwaysRestarts() && now.Sub(*c.Told.Created) >= 7*24*time.Hour
+	return c.Project == "" && !c.alwaysRestarts() && now.Sub(*c.Told.Created) >= longUnused
 }
 
 // exitedOnSignal reports whether the exit code is one that docker stop produces.
@@ -58,7 +61,7 @@ func (c Container) finishedQuickly() bool {
 }
 
 // LongStopped reports whether the container exited at least a week ago.
-func (c Container) LongStopped() bool { return parse.Ended(c.Status) >= 7*24*time.Hour }
+func (c Container) LongStopped() bool { return parse.Ended(c.Status) >= longUnused }
 
 // Unwanted reports whether nobody expects the container to run: it was stopped manually,
 // was shut down long ago, or is an old one-off experiment.

@@ -232,7 +232,7 @@ func (s *StackService) stateOf(c Container, served map[string]bool) string {
 
 // serves reports whether a container was told to be there for others, or for long.
 func (c Container) serves() bool {
-	return c.Checked() || c.HostNetwork && !c.finishedQuickly() || c.RestartPolicy == "always" || c.RestartPolicy == "unless-stopped" ||
+	return c.Checked() || c.HostNetwork && !c.finishedQuickly() || c.alwaysRestarts() ||
 		slices.ContainsFunc(c.Ports, func(p ContainerPort) bool { return p.Published })
 }
 
