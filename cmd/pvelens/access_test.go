@@ -99,17 +99,17 @@ func startNodes(t *testing.T) *nodes {
 func (n *nodes) as(user, become string) *client {
 	home := fmt.Sprintf("/run/client/%s-%s", user, become)
 	putFile(n.t, home+"/profiles.toml", fmt.Sprintf("[profiles.real]\nnodes = [\"pve1\", \"pve3\"]\nssh_user = %q\nbecome = %q\nssh_config = \"/run/client/ssh_config\"\nconnect_timeout = \"20s\"\ndeadline = \"10m\"\npermitted_networks = [\"192.168.20.0/24\"]\n", user, become))
-	return &client{n, user + ", become " + become, home}
+	return &client{n, user + ", become " + become, home, home + "/state"}
 }
 
 type client struct {
 	*nodes
-	name, home string
+	name, home, state string
 }
 
 // ask runs the program.
 func (c *client) ask(ctx context.Context, words ...string) answer {
-	vars := map[string]string{"PVELENS_HOME": c.home, "XDG_STATE_HOME": c.home + "/state", "HOME": "/root", "PATH": os.Getenv("PATH")}
+	vars := map[string]string{"PVELENS_HOME": c.home, "XDG_STATE_HOME": c.state, "HOME": "/root", "PATH": os.Getenv("PATH")}
 	var out, errs bytes.Buffer
 	a := answer{code: run(ctx, words, stdio{in: os.Stdin, out: &out, err: &errs}, func(name string) string { return vars[name] })}
 	a.out, a.errs = out.String(), errs.String()
@@ -217,14 +217,17 @@ func (c *client) everything(ctx context.Context, only ...string) map[string]answ
 	out := map[string]answer{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
-	for _, q := range questions() {
+	for i, q := range questions() {
 		if len(only) > 0 && !slices.Contains(only, q[0]) {
 			continue
 		}
+		// On a busy machine, runs that share an audit log can time out on its lock.
+		own := *c
+		own.state = fmt.Sprintf("%s-%d/state", c.home, i)
 		crowd <- true
 		wg.Go(func() {
 			defer func() { <-crowd }()
-			a := c.ask(ctx, append(slices.Clone(q), "--json", "--at", c.at)...)
+			a := own.ask(ctx, append(slices.Clone(q), "--json", "--at", c.at)...)
 			mu.Lock()
 			defer mu.Unlock()
 			out[strings.Join(q, " ")] = a
@@ -644,7 +647,7 @@ func waitFor(t *testing.T, limit time.Duration, what string, so func() bool) {
 // audit reads the lines that this user's runs left.
 func (c *client) audit(t *testing.T) (lines []transport.AuditLine) {
 	t.Helper()
-	b, err := os.ReadFile(c.home + "/state/pvelens/audit.jsonl")
+	b, err := os.ReadFile(c.state + "/pvelens/audit.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}
