@@ -1,12 +1,13 @@
 package allowlist
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
 )
 
-// testdata/released.txt holds the hashes that the gate of release cc60730 prints.
+// Each line of testdata/released.txt has the ID, hash and Since of a released command.
 func TestReleasedCommandsAreUnchanged(t *testing.T) {
 	text, err := os.ReadFile("testdata/released.txt")
 	if err != nil {
@@ -14,16 +15,22 @@ func TestReleasedCommandsAreUnchanged(t *testing.T) {
 	}
 	hashes := Hashes()
 	released := map[string]bool{}
+	lastRevision := 0
 	for line := range strings.Lines(string(text)) {
-		id, hash, _ := strings.Cut(strings.TrimSpace(line), " ")
+		var id, hash string
+		var since int
+		if _, err := fmt.Sscan(line, &id, &hash, &since); err != nil {
+			t.Fatalf("%q: %v", line, err)
+		}
 		released[id] = true
-		if hashes[id] != hash {
+		lastRevision = max(lastRevision, since)
+		if hashes[id] != hash || ByID(id).Since != since {
 			t.Errorf("%s was changed or removed, which breaks installed gates; add a new command instead", id)
 		}
 	}
 	for _, f := range forms {
-		if f.Optional() == released[f.ID] {
-			t.Errorf("%s: Since is %d; it must be set on new commands, and only on those", f.ID, f.Since)
+		if !released[f.ID] && f.Since != lastRevision+1 {
+			t.Errorf("%s is new: Since is %d, want %d", f.ID, f.Since, lastRevision+1)
 		}
 	}
 }
