@@ -23,7 +23,8 @@ var dataFiles = func() []string {
 }()
 
 func TestTableNeedsNoHorizontalScrolling(t *testing.T) {
-	for _, name := range []string{"allowlist.go", "evidence.go"} {
+	commands, _ := filepath.Glob("commands_*.go") // the pattern is valid
+	for _, name := range append(commands, "allowlist.go", "evidence.go") {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

@@ -50,8 +50,24 @@ type Form struct {
 	Since int `json:"since,omitempty"`
 	// OnPBS permits a command of role PVE on a Proxmox Backup Server too.
 	OnPBS bool `json:"on_pbs,omitempty"`
-	after look
+	// ReplacedBy is the ID of the command that clients prefer to this one.
+	ReplacedBy string `json:"replaced_by,omitempty"`
+	after      look
 }
+
+// A topic is a group of commands.
+type topic struct {
+	title    string
+	commands []Form
+}
+
+// forms holds the commands of all topics.
+var forms = func() (all []Form) {
+	for _, t := range topics {
+		all = append(all, t.commands...)
+	}
+	return all
+}()
 
 // A Proof says how a form's effect is known.
 type Proof struct {

@@ -100,7 +100,7 @@ func buildGates(t *testing.T, dir string) {
 		cp -r cmd/pvelens-gate "$1/cmd/pvelens-gate"
 		find "$1" \( -name '*_test.go' -o -name testdata \) -prune -exec rm -rf {} +
 		printf 'module pvelens\n\n%s\n' "$(grep '^go ' go.mod)" >"$1/go.mod"
-		sed -i -e 's/ID: *"quorum"/ID: "votes"/' -e '/ID: *"clock"/,/Limit/s/Limit: 5/Limit: 4/' "$1/allowlist/allowlist.go"
+		sed -i -e 's/ID: *"quorum"/ID: "votes"/' -e '/ID: *"clock"/,/Limit/s/Limit: 5/Limit: 4/' "$1"/allowlist/commands_*.go
 	`, other)
 	build(other, filepath.Join(dir, "other-gate"))
 }

@@ -1,0 +1,139 @@
+package allowlist
+
+// Backups and storage contents.
+var backupCommands = []Form{
+	{
+		ID:      "vzdump-defaults",
+		Why:     "Backup job defaults",
+		Reveals: "Default backup options",
+		Argv:    argv{"/bin/grep", "-sE", vzdumpPattern, "/etc/vzdump.conf"},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
+		ID:      "backup-logs",
+		Why:     "Result and contents of the last backup",
+		Reveals: "Times, size, included disks and filtered errors of each guest's last backup",
+		Argv: argv{
+			"/bin/grep", "-rsaoP", "--include=*.log", backupLogPattern,
+			"/var/log/vzdump",
+		},
+
+		Role: PVE, Rights: Any, Effect: Reads,
+		Limit: 20, Cap: 8 * mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:      "vzdump-extras",
+		Why:     "Legacy backup jobs and further vzdump settings",
+		Reveals: "Schedules, guests, storages, paths; whether a hook script is set",
+		Argv: argv{
+			"/bin/grep", "-asoHnP", vzdumpExtrasPattern,
+			"/etc/vzdump.conf", "/etc/pve/jobs.cfg", "/etc/pve/vzdump.cron",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None, Since: 2,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
+		ID:      "backup-log-details",
+		Why:     "Cause of a failed backup",
+		Reveals: "Which of a few fixed phrases occur in each guest's last backup log",
+		Argv: argv{
+			"/bin/grep", "-rsaoE", "-m20", "--include=*.log",
+			backupLogDetailsPattern, "/var/log/vzdump",
+		},
+
+		Role: PVE, Rights: Any, Effect: Reads, Since: 2,
+		Limit: 20, Cap: 8 * mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:      "local-files",
+		Why:     "Contents of the local storage",
+		Reveals: "Names, sizes and times of backup archives and guest disk images",
+		Argv: argv{
+			"/usr/bin/find", "/var/lib/vz/dump", "/var/lib/vz/images",
+			"-maxdepth", "2", "-regextype", "posix-extended",
+			"-regex", storageFilesPattern, "-printf", storageFilesFormat,
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 15, Cap: 16 * mib, exits: missing, after: noNodeAutomount,
+	},
+	{
+		ID:      "local-notes",
+		Why:     "Backup notes on the local storage",
+		Reveals: "The first line of each archive's notes, as the backups command does",
+		Argv: argv{
+			"/bin/grep", "-rasH", "-m1", "--include=vzdump-*.notes",
+			"--exclude-dir=*.tmp", "^", "/var/lib/vz/dump",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 15, Cap: 16 * mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:      "storage-files",
+		Why:     "Contents of a storage under /mnt/pve",
+		Reveals: "Same as local-files",
+		Argv: argv{
+			"/usr/bin/find", "/mnt/pve/{storage}/dump", "/mnt/pve/{storage}/images",
+			"-maxdepth", "2", "-regextype", "posix-extended",
+			"-regex", storageFilesPattern, "-printf", storageFilesFormat,
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 30, Cap: 16 * mib, exits: missing, after: storageActive,
+	},
+	{
+		ID:      "storage-notes",
+		Why:     "Backup notes on a storage under /mnt/pve",
+		Reveals: "Same as local-notes",
+		Argv: argv{
+			"/bin/grep", "-rasH", "-m1", "--include=vzdump-*.notes",
+			"--exclude-dir=*.tmp", "^", "/mnt/pve/{storage}/dump",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 30, Cap: 16 * mib, exits: files, after: storageActive,
+	},
+	{
+		ID:      "snapshot-notes",
+		Why:     "Snapshot descriptions, on request",
+		Reveals: "Snapshot descriptions, up to the first word that suggests a secret",
+		Argv: argv{
+			"/bin/grep", "-Pzhaso", snapshotNotesPattern,
+			"/etc/pve/nodes/{node}/lxc/{vmid}.conf",
+			"/etc/pve/nodes/{node}/qemu-server/{vmid}.conf",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
+		ID:      "backups",
+		Why:     "Backup archives",
+		Reveals: "Backup archives and their notes",
+		Argv: argv{
+			"/usr/bin/pvesh", "--noproxy", "get",
+			"/nodes/{node}/storage/{storage}/content", "--content", "backup",
+			"--output-format", "json",
+		},
+
+		Role: PVE, Rights: Root, Effect: Activates,
+		Limit: 30, Cap: 16 * mib, exits: zero, after: storageActive,
+	},
+	{
+		ID:  "content",
+		Why: "Storage contents",
+		Reveals: "Guest volumes, backup archives and their notes; names of ISO images, " +
+			"templates and snippets",
+		Argv: argv{
+			"/usr/bin/pvesh", "--noproxy", "get",
+			"/nodes/{node}/storage/{storage}/content", "--output-format", "json",
+		},
+
+		Role: PVE, Rights: Root, Effect: Activates,
+		Limit: 30, Cap: 16 * mib, exits: zero, after: storageActive,
+	},
+}

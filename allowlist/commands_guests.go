@@ -1,0 +1,366 @@
+package allowlist
+
+// Guests, inspected from the node. Commands that take a {pid} also name the VMID, so
+// that it appears in the audit log.
+var guestCommands = []Form{
+	{
+		ID:  "guest-configs",
+		Why: "Configuration of all guests",
+		Reveals: "Hardware, disks, networks and tags. Of options that can hold secrets: only " +
+			"the option name, and any volume names and IPv4 addresses in the value",
+		Argv: argv{
+			"/bin/grep", "-rasoE", "--include=[1-9]*.conf", "--exclude-dir=priv",
+			"--exclude-dir=openvz", keysPattern,
+			"/etc/pve/nodes",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None,
+		Limit: 20, Cap: 32 * mib, exits: files,
+	},
+	{
+		ID:      "lxc-config",
+		Why:     "Configuration of one container, even on an offline node",
+		Reveals: "Same as guest-configs, for one container",
+		Argv: argv{
+			"/bin/grep", "-asoE", keysPattern,
+			"/etc/pve/nodes/{node}/lxc/{vmid}.conf",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None,
+		Limit: 10, Cap: mib, exits: search,
+	},
+	{
+		ID:      "qemu-config",
+		Why:     "Configuration of one VM, even on an offline node",
+		Reveals: "Same as guest-configs, for one VM",
+		Argv: argv{
+			"/bin/grep", "-asoE", keysPattern,
+			"/etc/pve/nodes/{node}/qemu-server/{vmid}.conf",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None,
+		Limit: 10, Cap: mib, exits: search,
+	},
+	{
+		ID:      "lxc-cgroup",
+		Why:     "Memory usage, OOM kills and throttling of a container",
+		Reveals: "Memory and CPU counters",
+		Argv: argv{
+			"/usr/bin/tail", "-v", "-n", "+1",
+			"/sys/fs/cgroup/lxc/{vmid}/memory.current",
+			"/sys/fs/cgroup/lxc/{vmid}/memory.max",
+			"/sys/fs/cgroup/lxc/{vmid}/memory.stat",
+			"/sys/fs/cgroup/lxc/{vmid}/memory.events",
+			"/sys/fs/cgroup/lxc/{vmid}/memory.swap.current",
+			"/sys/fs/cgroup/lxc/{vmid}/cpu.stat",
+			"/sys/fs/cgroup/lxc/{vmid}/cpu.pressure",
+			"/sys/fs/cgroup/lxc/{vmid}/io.pressure",
+			"/sys/fs/cgroup/lxc/{vmid}/memory.pressure",
+		},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: missing,
+	},
+	{
+		ID:      "qemu-cgroup",
+		Why:     "Host memory usage and OOM kills of a VM",
+		Reveals: "Memory and CPU counters",
+		Argv: argv{
+			"/usr/bin/tail", "-v", "-n", "+1",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/memory.current",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/memory.max",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/memory.stat",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/memory.events",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/memory.swap.current",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/cpu.stat",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/cpu.pressure",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/io.pressure",
+			"/sys/fs/cgroup/qemu.slice/{vmid}.scope/memory.pressure",
+		},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: missing,
+	},
+	{
+		ID:      "cgroups",
+		Why:     "Resource shortages of all guests",
+		Reveals: "OOM kill counts, pressure and CPU throttling of each guest",
+		Argv: argv{
+			"/bin/grep", "-rsoE", "--include=memory.events", "--include=cpu.stat",
+			"--include=*.pressure", "--exclude-dir=ns", cgroupsPattern,
+			"/sys/fs/cgroup/lxc", "/sys/fs/cgroup/qemu.slice",
+		},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
+		ID:      "lxc-services",
+		Why:     "Running container runtimes, without starting one",
+		Reveals: "Cgroups of container processes, and which of them are dockerd or init",
+		Argv: argv{
+			"/bin/grep", "-rasoE", "-m1", "--include=comm", "--include=cgroup",
+			"--include=status", "--exclude-dir=[a-oq-z]*", lxcServicesPattern,
+			"/proc",
+		},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: 8 * mib, exits: files,
+	},
+	{
+		ID:      "lxc-list",
+		Why:     "Container states when pvestatd is down",
+		Reveals: "Container names and states",
+		Argv:    argv{"/usr/sbin/pct", "list"},
+
+		Role: PVE, Rights: Root, Effect: None,
+		Limit: 20, Cap: mib, exits: zero,
+	},
+	{
+		ID:      "qemu-list",
+		Why:     "VM states when pvestatd is down",
+		Reveals: "VM names and states",
+		Argv:    argv{"/usr/sbin/qm", "list"},
+
+		Role: PVE, Rights: Root, Effect: None,
+		Limit: 20, Cap: mib, exits: zero,
+	},
+	{
+		ID:      "lxc-status",
+		Why:     "Detailed container status",
+		Reveals: "Current state and usage",
+		Argv: argv{
+			"/usr/bin/pvesh", "--noproxy", "get",
+			"/nodes/{node}/lxc/{vmid}/status/current", "--output-format", "json",
+		},
+
+		Role: PVE, Rights: Root, Effect: None,
+		Limit: 20, Cap: mib, exits: zero,
+	},
+	{
+		ID:      "qemu-status",
+		Why:     "Detailed VM status",
+		Reveals: "Current state and usage",
+		Argv: argv{
+			"/usr/bin/pvesh", "--noproxy", "get",
+			"/nodes/{node}/qemu/{vmid}/status/current", "--output-format", "json",
+		},
+
+		Role: PVE, Rights: Root, Effect: None,
+		Limit: 20, Cap: mib, exits: zero,
+	},
+	{
+		ID:      "lxc-mount-tables",
+		Why:     "Shares, read-only filesystems and frozen containers",
+		Reveals: "Mount points, their types and file server addresses; no sources",
+		Argv: argv{
+			"/bin/grep", "-rasnoE", "--include=mounts", "--include=cgroup.events",
+			"--exclude-dir=ns", guestStatePattern,
+			"/sys/fs/cgroup/lxc", "/proc/{init}/mounts",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: 4 * mib, exits: files,
+	},
+	{
+		// grep -r follows no symlink below its operand and skips devices and FIFOs, so a
+		// container cannot redirect it. The exclusions admit only directories named etc.
+		// prlimit stops a file with an endless line from exhausting the node's memory.
+		ID:      "lxc-system-files",
+		Why:     "Expected shares and OS releases of containers",
+		Reveals: "Mount points and types in fstab; distribution and version",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasnoE", "-m500", "--include=fstab", "--include=os-release",
+			"--include=lsb-release", "--include=alpine-release", "--include=debian_version",
+			"--exclude-dir=*[!c/]", "--exclude-dir=*[!t]c", "--exclude-dir=*[!e]tc",
+			"--exclude-dir=?*etc", "--exclude-dir=c", "--exclude-dir=tc",
+			guestSystemPattern, "/proc/{init}/root/",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 10, Cap: 4 * mib, exits: files,
+	},
+	{
+		// find follows no symlink below its operand, and enters only the listed directories.
+		ID:      "lxc-unit-links",
+		Why:     "Containers in which a service may have failed",
+		Reveals: "Names of installed, enabled and active services, and when their states changed",
+		Argv: argv{
+			"/usr/bin/find", "/proc/{init}/root/", "-maxdepth", "5", "-regextype", "posix-extended",
+			"-type", "l", "-regex", unitLinkPattern, "-printf", `%Ts:%p\n`,
+			"-o", "-regex", openRCStatePattern, "-printf", `%Ts:%p\n`, "-prune",
+			"-o", "-regex", unitDirectoryPattern, "-o", "-regex", openRCDirectoryPattern, "-o", "-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 10, Cap: 4 * mib, exits: search,
+	},
+	{
+		ID:      "node-devices",
+		Why:     "Passthrough devices that are missing",
+		Reveals: "Names in /dev, which include serial numbers and labels; PCI addresses and groups",
+		Argv: argv{
+			"/usr/bin/find", "/dev", "/sys/bus/pci/devices", "/sys/kernel/iommu_groups",
+			"-maxdepth", "4", "-xdev",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: 2 * mib, exits: search,
+	},
+	{
+		// The entries are the kernel's own symlinks. Only those of devices are followed.
+		ID:      "node-hardware",
+		Why:     "Connected USB devices and the CPU architecture",
+		Reveals: "Port, vendor ID and product ID of USB devices; no serial numbers",
+		Argv: argv{
+			"/bin/grep", "-RsoE", "--include=uevent", "--include=arch",
+			"--exclude-dir=*[!0-9/]", "--exclude-dir=*:*", "--exclude-dir=*port*[0-9]",
+			hardwarePattern, "/proc/sys/kernel/arch", "/sys/bus/usb/devices/",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
+		ID:      "node-pci",
+		Why:     "What a passed-through PCI address refers to",
+		Reveals: "Classes, IDs and drivers of devices, and their interfaces and disks",
+		Argv: argv{
+			"/bin/grep", "-rsoE", "--include=uevent", "--exclude-dir=virtual",
+			"--exclude-dir=system", "--exclude-dir=LNXSYSTM*", "--exclude-dir=power*",
+			pciPattern, "/sys/devices",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: 2 * mib, exits: files,
+	},
+	{
+		// Unlike find, ls shows whether a file has an ACL.
+		ID:      "node-device-modes",
+		Why:     "Numbers and permissions of passthrough devices",
+		Reveals: "Names in /dev, with their owners, modes and device numbers",
+		Argv: argv{
+			"/bin/ls", "-lnRb", "--time-style=+%s", "--ignore=shm", "--ignore=pts",
+			"--ignore=mqueue", "--ignore=hugepages", "--ignore=disk", "--ignore=char",
+			"--ignore=block", "/dev",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: 2 * mib, exits: search,
+	},
+	{
+		ID:  "node-access",
+		Why: "Whether applications can use their devices and bind mounts",
+		Reveals: "State and process, user and group IDs of the programs in devicepatterns.go; " +
+			"the NVIDIA driver version; mount points with noacl, noperm or multiuser",
+		Argv: argv{
+			"/bin/grep", "-rzasoP", "--include=status", "--include=version", "--include=mtab",
+			"--exclude-dir=[a-oq-z]*", accessPattern,
+			"/proc", "/sys/module/nvidia/version", "/etc/mtab",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	// find follows no symlink below its operand, so a container cannot redirect these two.
+	{
+		ID:      "lxc-devices",
+		Why:     "Devices as a container sees them",
+		Reveals: "Owners, modes, numbers and link targets of known devices; the NVIDIA version",
+		Argv: argv{
+			"/usr/bin/find", "/proc/{pid}/root/", "/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
+			"-maxdepth", "6", "-regextype", "posix-extended",
+			"-regex", containerDevicesPattern, "-printf", "%U:%G:", "-ls",
+			"-o", "-regex", containerDeviceParents, "-o", "-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 10, Cap: mib, exits: missing,
+	},
+	{
+		// -xdev stops at each mount point, so no bind mount or automount is entered.
+		ID:      "lxc-foreign-directories",
+		Why:     "Bind mounts that an unprivileged container cannot use",
+		Reveals: "Path, owner and mode of the topmost directories that belong to users of the node",
+		Argv: argv{
+			"/usr/bin/find", "/proc/{pid}/root/", "/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
+			"-maxdepth", "4", "-xdev", "-regextype", "posix-extended",
+			"-regex", containerSystemDirectories, "-prune",
+			"-o", "-type", "d", "-uid", "-100000", "-printf", `%m:%U:%G:%n:/%P\0`, "-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 10, Cap: mib, exits: missing,
+	},
+	{
+		ID:      "qemu-agent-log",
+		Why:     "Whether an unresponsive guest agent used to work",
+		Reveals: "Which VMs' last backup reached the guest agent",
+		Argv: argv{
+			"/bin/grep", "-rsl", "--include=qemu-*.log", "INFO: issuing guest-agent",
+			"/var/log/vzdump",
+		},
+
+		Role: PVE, Rights: Any, Effect: Reads, Since: 2,
+		Limit: 10, Cap: mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:      "lxc-automounts",
+		Why:     "Automounts that inspection must not trigger",
+		Reveals: "Automount points in the container",
+		Argv: argv{
+			"/bin/grep", "-hsoE", automountsPattern,
+			"/proc/{pid}/mounts", "/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
+		},
+
+		Role: PVE, Rights: Root, Effect: None,
+		Limit: 5, Cap: mib, exits: files,
+	},
+	{
+		ID:      "lxc-mountinfo",
+		Why:     "The disks behind a container's Docker volumes",
+		Reveals: "Same as lxc-mounts, without entering the container",
+		Argv: argv{
+			"/bin/grep", "-hsoE", mountInfoPattern,
+			"/proc/{pid}/mountinfo", "/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
+		},
+
+		Role: PVE, Rights: Root, Effect: None, Since: 2,
+		Limit: 5, Cap: mib, exits: files,
+	},
+	{
+		// The PIDs are those of one Docker container in each LXC container.
+		ID:      "lxc-docker-roots",
+		Why:     "Docker's vfs storage driver",
+		Reveals: "Whether a process's root is a vfs directory, and its device number; no paths",
+		Argv: argv{
+			"/bin/grep", "-HsoP", "-m1", dockerRootPattern, "/proc/{init}/mountinfo",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 5, Cap: 64 * kib, exits: files,
+	},
+	{
+		ID:      "lxc-programs",
+		Why:     "Installed but stopped runtimes in a container",
+		Reveals: "Which of these Docker and Podman paths exist",
+		Argv: argv{
+			"/usr/bin/stat", "--format=%h:%n",
+			"/proc/{pid}/root/usr/bin/dockerd", "/proc/{pid}/root/usr/sbin/dockerd",
+			"/proc/{pid}/root/usr/local/bin/dockerd",
+			"/proc/{pid}/root/etc/systemd/system/docker.service",
+			"/proc/{pid}/root/etc/init.d/docker", "/proc/{pid}/root/var/snap/docker",
+			"/proc/{pid}/root/var/packages/ContainerManager",
+			"/proc/{pid}/root/var/packages/Docker", "/proc/{pid}/root/usr/bin/podman",
+			"/proc/{pid}/root/usr/local/bin/podman", "/proc/{pid}/root/run/docker.sock",
+			"/proc/{pid}/root/etc/docker/daemon.json", "/proc/{pid}/root/var/lib/docker",
+			"/proc/{pid}/root/var/lib/docker/containers",
+			"/proc/{pid}/root/var/lib/containers/storage", "/proc/{pid}/root/etc",
+			"/sys/fs/cgroup/lxc/{vmid}",
+		},
+
+		Role: PVE, Rights: Root, Effect: Peeks,
+		Limit: 5, Cap: 64 * kib, exits: missing, after: noContainerAutomount,
+	},
+}

@@ -1,0 +1,319 @@
+package allowlist
+
+// Node operating system, packages and tasks.
+var nodeCommands = []Form{
+	{
+		ID:      "node-proc",
+		Why:     "Node load, pressure and memory usage",
+		Reveals: "Load, memory usage, kernel version and time zone",
+		Argv: argv{
+			"/usr/bin/tail", "-v", "-n", "+1",
+			"/proc/loadavg", "/proc/uptime", "/proc/meminfo", "/proc/stat",
+			"/proc/sys/kernel/osrelease", "/proc/pressure/cpu", "/proc/pressure/io",
+			"/proc/pressure/memory", "/proc/spl/kstat/zfs/arcstats", "/etc/timezone",
+			"/etc/kernel/proxmox-boot-pin",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: missing,
+	},
+	{
+		ID:      "mounts",
+		Why:     "Mounted filesystems",
+		Reveals: "Mount points and file server addresses; no other mount options",
+		Argv:    argv{"/bin/grep", "-oE", mountsPattern, "/proc/self/mounts"},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: zero,
+	},
+	{
+		ID:      "node-df",
+		Why:     "Usage of local filesystems",
+		Reveals: "Mount points and sizes of local filesystems",
+		Argv: argv{
+			"/bin/df", "--local", "--exclude-type=ceph", "--exclude-type=fuse",
+			"--block-size=1",
+			"--output=fstype,itotal,iused,size,used,avail,source,target",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: Sizes,
+		Limit: 10, Cap: mib, exits: search,
+	},
+	{
+		ID:      "node-packages",
+		Why:     "Proxmox VE version and installed kernels",
+		Reveals: "Package versions",
+		Argv: argv{
+			"/usr/bin/dpkg-query", "-W", "-f", packageFormat, "pve-manager",
+			"qemu-server", "pve-container", "proxmox-ve", "proxmox-kernel-*",
+			"pve-kernel-*",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: missing,
+	},
+	{
+		ID:      "updates",
+		Why:     "Pending updates, without refreshing the package index",
+		Reveals: "Names and versions of pending updates",
+		Argv: argv{
+			"/usr/bin/tail", "-v", "-n", "+1",
+			"/var/lib/pve-manager/pkgupdates",
+		},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: 16 * mib, exits: missing,
+	},
+	{
+		ID:      "stamps",
+		Why:     "Age of the package index",
+		Reveals: "File times and sizes; whether the enterprise repository was ever fetched",
+		Argv: argv{
+			"/usr/bin/stat", "--format=%Y:%s:%n",
+			"/var/lib/pve-manager/pkgupdates", "/var/cache/apt/pkgcache.bin",
+			"/var/lib/dpkg/status",
+			"/var/lib/apt/lists/enterprise.proxmox.com_debian_pve_dists_trixie_InRelease",
+			"/var/lib/apt/lists/enterprise.proxmox.com_debian_pve_dists_bookworm_InRelease",
+			"/var/lib/apt/lists/enterprise.proxmox.com_debian_pve_dists_bullseye_InRelease",
+		},
+
+		Role: PVE, Rights: Any, Effect: Reads,
+		Limit: 10, Cap: mib, exits: search, after: noNodeAutomount,
+	},
+	{
+		ID:      "apt-repos",
+		Why:     "APT repositories",
+		Reveals: "Which Proxmox repositories are enabled; no URLs",
+		Argv: argv{
+			"/bin/grep", "-rsoE", "--include=*.list", "--include=*.sources", aptPattern,
+			"/etc/apt",
+		},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
+		ID:      "package-log",
+		Why:     "Package history",
+		Reveals: "Which packages were installed, upgraded or removed, and when",
+		Argv: argv{
+			"/bin/grep", "-hsE", packageLogPattern,
+			"/var/log/dpkg.log.1", "/var/log/dpkg.log",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: Reads,
+		Limit: 10, Cap: 8 * mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:      "api-log",
+		Why:     "Authors of configuration changes",
+		Reveals: "User, client address, time and path of modifying API requests; no parameters",
+		Argv: argv{
+			"/bin/grep", "-hsoE", apiLogPattern,
+			"/var/log/pveproxy/access.log.1", "/var/log/pveproxy/access.log",
+		},
+
+		Role: PVE, Rights: Root, Effect: None,
+		Limit: 10, Cap: 8 * mib, exits: files,
+	},
+	{
+		ID:  "node-tasks",
+		Why: "Task history",
+		Reveals: "Tasks, their users and filtered error messages; of a failed command, only " +
+			"the program name",
+		Argv: argv{
+			"/bin/grep", "-raoP", "--include=active", "--include=index",
+			"--include=index.1", "--exclude-dir=[0-9A-F]", tasksPattern,
+			"/var/log/pve/tasks",
+		},
+
+		Role: PVE, Rights: Any, Effect: None,
+		Limit: 10, Cap: 8 * mib, exits: search,
+	},
+	{
+		ID:      "clock",
+		Why:     "Clock drift",
+		Reveals: "The node's time and UTC offset",
+		Argv:    argv{"/bin/date", "+%s.%N%z"},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
+		Limit: 5, Cap: kib, exits: zero,
+	},
+	{
+		ID:  "node-units",
+		Why: "Failed units and core services",
+		Reveals: "Names, states and start times of failed units and of the services listed; no " +
+			"descriptions or command lines",
+		Argv: argv{
+			"/bin/systemctl", "show", "--no-pager", "--state=failed",
+			"--property=Id,LoadState,ActiveState,SubState,UnitFileState,Result,Where",
+			"--property=ExecMainStartTimestampMonotonic", "*",
+			"pve-cluster", "corosync", "pvedaemon", "pveproxy", "pvestatd", "pvescheduler",
+			"pve-guests", "pve-ha-lrm", "networking", "proxmox-backup", "proxmox-backup-proxy",
+			"chrony", "ntpsec", "ntp", "ntpd-rs", "openntpd", "systemd-timesyncd",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: mib, exits: zero,
+	},
+	{
+		ID:      "time-sync",
+		Why:     "Time synchronisation",
+		Reveals: "The NTP server in use and the clock offset, from chronyd's read-only port",
+		Argv: argv{
+			"/usr/bin/chronyc", "-n", "-c", "-h", "127.0.0.1", "tracking",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
+		Limit: 15, Cap: 64 * kib, exits: search,
+	},
+	{
+		ID:      "package-states",
+		Why:     "Broken packages, bootloader and microcode",
+		Reveals: "Names, versions and states of all packages",
+		Argv: argv{
+			"/usr/bin/dpkg-query", "-W", "-f", packageFormat,
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: 4 * mib, exits: zero,
+	},
+	{
+		ID:  "node-sensors",
+		Why: "CPU temperature, ECC and ext4 errors, boot mode",
+		Reveals: "Those figures, the host name, boot partition IDs and the names of mapped " +
+			"volumes; disk sensors are not read",
+		Argv: argv{
+			"/bin/grep", "-rsH", "-m1", "--include=temp1_input", "--include=temp1_crit",
+			"--include=package_throttle_total_time_ms", "--include=[cu]e_count",
+			"--include=errors_count", "--include=name", "--include=backing_file",
+			"--include=fw_platform_size", "--include=proxmox-boot-uuids", "--include=hostname",
+			"--exclude-dir=csrow*", "--exclude-dir=mq", "--exclude-dir=queue", ".",
+			"/sys/devices/platform/coretemp.0/hwmon", "/sys/devices/platform/coretemp.1/hwmon",
+			"/sys/bus/pci/drivers/k10temp/0000:00:18.3/hwmon",
+			"/sys/devices/system/cpu/cpu0/thermal_throttle", "/sys/devices/system/edac/mc",
+			"/sys/fs/ext4", "/sys/devices/virtual/block", "/sys/firmware/efi/fw_platform_size",
+			"/etc/kernel/proxmox-boot-uuids", "/proc/sys/kernel/hostname",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
+		ID:  "node-config",
+		Why: "Name resolution, uplinks, fstab, APT suites and DKMS",
+		Reveals: "/etc/hosts entries, bridge ports, mount points, Debian code names, CPU " +
+			"vendor and module names; no URLs, mount sources or credentials",
+		Argv: argv{
+			"/bin/grep", "-rasHnoP", "-m500", "--include=hosts", "--include=interfaces",
+			"--include=fstab", "--include=*.list", "--include=*.sources", "--include=cpuinfo",
+			"--include=modules", "--include=modules.dep", "--exclude-dir=kernel",
+			hostConfigPattern, "/etc/hosts", "/etc/network/interfaces", "/etc/fstab",
+			"/etc/apt/sources.list", "/etc/apt/sources.list.d", "/proc/cpuinfo",
+			"/proc/modules", "/usr/lib/modules",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: Reads, Since: 2,
+		Limit: 10, Cap: mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:  "task-errors",
+		Why: "Why a task failed",
+		Reveals: "Task IDs and the error phrases in taskfailures.go, some of which name a " +
+			"node, storage, volume, dataset, interface, directory or device",
+		Argv: argv{
+			"/bin/grep", "-rsaoP", "-m20", "--include=UPID:*", "--exclude=*:vzdump:*",
+			"--exclude=*proxy:*", "--exclude=*shell:*",
+			taskFailurePattern, "/var/log/pve/tasks",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None, Since: 2,
+		Limit: 15, Cap: 4 * mib, exits: files,
+	},
+	{
+		ID:  "node-logs",
+		Why: "DNS outages, a blank web interface, failed installations and key quotas",
+		Reveals: "DNS servers; times and results of template index downloads and web interface " +
+			"starts; known installation errors with their hooks and files; key counts per " +
+			"user ID; no client addresses",
+		Argv: argv{
+			"/bin/grep", "-asHoP", hostLogsPattern, "/etc/resolv.conf", "/var/log/pveam.log",
+			"/var/log/pveproxy/access.log", "/var/log/apt/term.log", "/proc/key-users",
+			"/etc/default/grub.d/installer.cfg",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 10, Cap: 4 * mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:      "mail-queue",
+		Why:     "Undelivered mail",
+		Reveals: "Queue IDs, creation times and status codes; no addresses or content",
+		Argv: argv{
+			"/bin/grep", "-rsaoE", "-m1", mailQueuePattern,
+			"/var/spool/postfix/defer", "/var/spool/postfix/deferred",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 10, Cap: 4 * mib, exits: files, after: noNodeAutomount,
+	},
+	{
+		ID:      "web-files",
+		Why:     "Missing or empty files of the web interface",
+		Reveals: "The sizes of these files; no contents",
+		Argv: argv{
+			"/usr/bin/stat", "--format=%s:%n", "/usr/share",
+			"/usr/share/pve-manager/index.html.tpl", "/usr/share/pve-manager/js/pvemanagerlib.js",
+			"/usr/share/javascript/proxmox-widget-toolkit/proxmoxlib.js",
+			"/usr/share/javascript/extjs/ext-all.js",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 2,
+		Limit: 10, Cap: 64 * kib, exits: missing,
+	},
+	{
+		ID:      "package-files",
+		Why:     "Proxmox files that differ from their package",
+		Reveals: "Paths of changed and missing files of these packages; no contents",
+		Argv: argv{
+			"/usr/bin/dpkg", "--verify", "pve-manager", "proxmox-widget-toolkit", "pve-cluster",
+			"pve-container", "qemu-server", "libpve-access-control", "libpve-common-perl",
+			"libpve-http-server-perl", "libpve-storage-perl",
+		},
+
+		Role: PVE, Rights: Any, Effect: Reads, Since: 2,
+		Limit: 20, Cap: mib, exits: search, after: noNodeAutomount,
+	},
+	{
+		ID:      "root-usage",
+		Why:     "What fills a full root filesystem",
+		Reveals: "Paths and sizes of files and directories of 200 MiB or more, four levels deep",
+		Argv: argv{
+			"/usr/bin/du", "--one-file-system", "--max-depth=4", "--all", "--block-size=1",
+			"--threshold=200M", "/",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 15, Cap: mib, exits: search, after: noNodeAutomount,
+	},
+	{
+		ID:      "root-inodes",
+		Why:     "What uses up the inodes of the root filesystem",
+		Reveals: "Paths of directories with 20,000 files or more, four levels deep",
+		Argv: argv{
+			"/usr/bin/du", "--one-file-system", "--max-depth=4", "--inodes", "--threshold=20000", "/",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 15, Cap: mib, exits: search, after: noNodeAutomount,
+	},
+	{
+		ID:      "cpu-model",
+		Why:     "CPUs with a known cause of crashes",
+		Reveals: "The CPU's family and model number",
+		Argv:    argv{"/bin/grep", "-m2", "-E", `^(cpu family|model)\s*:`, "/proc/cpuinfo"},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
+		Limit: 5, Cap: kib, exits: search,
+	},
+}
