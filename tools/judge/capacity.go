@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
@@ -53,6 +54,8 @@ type Capacity struct {
 	MemoryOvercommitRatio *float64 `json:"memory_overcommit_ratio,omitempty"`
 
 	Findings []Finding `json:"findings"`
+
+	sustained parse.Pressure // of the last five minutes
 }
 
 // InUse is the memory in use, without the cache that is given back where that is known.
@@ -126,6 +129,7 @@ func (c *Capacity) measured(v estate.NodeView) {
 		}
 	}
 	c.cache(p.ARC)
+	c.sustained = v.SustainedPressure
 	waits := p.Pressure
 	c.PressureCPU, c.PressureIO = cmp.Or(waits.CPUSome, c.PressureCPU), cmp.Or(waits.IOSome, c.PressureIO)
 	c.PressureMem = cmp.Or(waits.MemSome, c.PressureMem)
@@ -195,7 +199,7 @@ func (c *Capacity) judge(j Judge, backingUp bool, away string) []*Finding {
 	if c.Online != nil && !*c.Online {
 		return []*Finding{j.offline(subject, away)}
 	}
-	out := append(c.memoryFindings(j, subject), c.loadFindings(j, subject, backingUp)...)
+	out := slices.Concat(c.memoryFindings(j, subject), c.cpuFindings(j, subject), c.ioFindings(j, subject, backingUp))
 	room := c.RootfsTotalBytes
 	if c.RootfsUsedBytes != nil && c.RootfsAvailableBytes != nil { // what only root may still write counts as used, as in df
 		room = show.Ptr(*c.RootfsUsedBytes + *c.RootfsAvailableBytes)

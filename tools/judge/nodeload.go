@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -41,37 +40,58 @@ func (c *Capacity) memoryFindings(j Judge, subject string) []*Finding {
 	}
 	// A container at its own limit also raises the node's pressure figure.
 	scarce := estate.ValueOr(estate.Ratio(c.InUse(), c.MemoryTotalBytes), 1) >= 0.85
-	stalling := estate.ValueOr(c.PressureMem, 0) >= 5
+	stalling := estate.ValueOr(c.sustained.MemSome, 0) >= 5
 	return oneCause("memory", slices.Concat(found,
 		j.corroborated(scarce || stalling, signs...),
-		j.corroborated(scarce, j.pressure(subject, nil, nil, c.PressureMem)...)))
+		j.corroborated(scarce, j.sustainedPressure("PRESSURE_MEM", subject, "memory", c.sustained.MemSome, scarce))))
 }
 
-func (c *Capacity) loadFindings(j Judge, subject string, backingUp bool) []*Finding {
-	cpus := float64(estate.ValueOr(c.CPUCount, 1))
-	load := estate.ValueOr(cmp.Or(c.Load5, c.Load1), 0)
-	usage := estate.ValueOr(c.CPURatio, 0)
+// waitingPressure is the five-minute pressure, in percent, that confirms a single sample.
+const waitingPressure = 10
 
-	cpu := j.pressure(subject, c.PressureCPU, nil, nil)
+func (c *Capacity) cpuFindings(j Judge, subject string) []*Finding {
+	cpus := float64(estate.ValueOr(c.CPUCount, 1))
+	usage := estate.ValueOr(c.CPURatio, 0)
+	load15 := estate.ValueOr(c.Load15, 0)
+	waiting := estate.ValueOr(c.sustained.CPUSome, 0) > waitingPressure
+	// The load also counts tasks that wait for I/O. The usage is one sample, which may be of this scan.
+	ioBound := !waiting && estate.ValueOr(c.sustained.IOSome, 0) > waitingPressure
+	saturated := min(c.recentLoad(), load15) >= cpus && usage >= 0.7 && !ioBound
+
+	found := []*Finding{j.sustainedPressure("PRESSURE_CPU", subject, "CPU", c.sustained.CPUSome, saturated)}
 	if ratio := c.CPUOvercommitRatio; ratio != nil {
 		summary := fmt.Sprintf("running guests are assigned %s cores, and the node has %s", show.Number(*c.ConfiguredCPUs), show.Number(cpus))
-		cpu = append(cpu, j.Measure("NODE_CPU_OVERCOMMIT", subject, summary, "configured / cores", *ratio))
+		found = append(found, j.Measure("NODE_CPU_OVERCOMMIT", subject, summary, "configured / cores", *ratio))
 	}
-	io := j.pressure(subject, nil, c.PressureIO, nil)
-	if c.IOWaitRatio != nil {
-		io = append(io, j.Measure("NODE_IO_WAIT", subject, "I/O delay is "+show.Share(c.IOWaitRatio), "I/O wait", *c.IOWaitRatio*100))
-	}
-	// An idle VM that uses io_uring counts as waiting for I/O, but not as load.
-	queuing := load >= max(2, cpus/2)
-	saturated := load >= cpus && usage >= 0.7
-	found := j.corroborated(saturated, cpu...)
+	j.corroborated(saturated, found...)
 
-	if load15 := estate.ValueOr(c.Load15, 0); load15 > cpus {
+	if load15 > cpus && !ioBound {
 		summary := fmt.Sprintf("CPU usage is %s, with a 15-minute load of %s on %s CPUs", show.Share(&usage), show.Number(load15), show.Number(cpus))
-		starved := estate.ValueOr(c.PressureCPU, 0) > 10 || load15 >= 4*cpus
-		found = append(found, j.corroborated(starved, j.Measure("NODE_CPU_HIGH", subject, summary, "cpu", usage*100))...)
+		found = append(found, j.corroborated(waiting || load15 >= 4*cpus, j.Measure("NODE_CPU_HIGH", subject, summary, "cpu", usage*100))...)
 	}
-	return append(oneCause("cpu", found), oneCause("io", j.corroborated(queuing && !backingUp, io...))...)
+	return oneCause("cpu", found)
+}
+
+func (c *Capacity) ioFindings(j Judge, subject string, backingUp bool) []*Finding {
+	cpus := float64(estate.ValueOr(c.CPUCount, 1))
+	// An idle VM that uses io_uring counts as waiting for I/O, but not as load.
+	queuing := c.recentLoad() >= max(2, cpus/2) && estate.ValueOr(c.Load15, 0) >= max(2, cpus/4)
+
+	found := []*Finding{j.sustainedPressure("PRESSURE_IO", subject, "disk I/O", c.sustained.IOSome, queuing)}
+	// The I/O delay is one sample. A kernel without pressure figures has only the load to confirm it.
+	lasting := queuing
+	if pressure := c.sustained.IOSome; pressure != nil {
+		lasting = *pressure > passingPressure || *pressure > waitingPressure && (queuing || j.Limits["NODE_IO_WAIT"] != Limit{})
+	}
+	if c.IOWaitRatio != nil && lasting {
+		found = append(found, j.Measure("NODE_IO_WAIT", subject, "I/O delay is "+show.Share(c.IOWaitRatio), "I/O wait", *c.IOWaitRatio*100))
+	}
+	return oneCause("io", j.corroborated(queuing && !backingUp, found...))
+}
+
+// recentLoad is the load that has lasted for five minutes and has not ended, or 0 if it is unknown.
+func (c *Capacity) recentLoad() float64 {
+	return min(estate.ValueOr(c.Load1, 0), estate.ValueOr(c.Load5, 0))
 }
 
 // oneCause makes the findings about one resource of a node a single item in status.

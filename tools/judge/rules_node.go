@@ -29,7 +29,7 @@ var nodeRules = []Rule{
 		Transient: true,
 		Why:       "The CPUs have been saturated for some time, which slows down every guest.",
 		Detection: "CPU usage is high and the 15-minute load exceeds the number of CPUs. Information only, unless " +
-			"CPU pressure is above 10% or the load is four times the number of CPUs.",
+			"the 5-minute CPU pressure is above 10% or the load is four times the number of CPUs.",
 		Remedy: &Remedy{
 			Advice:   "Find the guest that uses the CPU.",
 			Commands: []Command{pvelens("top", "--node", "{node}")},
@@ -46,7 +46,7 @@ var nodeRules = []Rule{
 		Why: "Running guests have many more cores than the node, which slows them down when they are busy at " +
 			"the same time.",
 		Detection: "Divides the cores of running guests by the CPUs of the node. Information only, unless the CPUs " +
-			"are saturated.",
+			"have been saturated for 15 minutes.",
 		Remedy: &Remedy{
 			Advice:   "Reduce the cores of the busiest guests, or migrate them.",
 			Commands: []Command{pvelens("top", "--node", "{node}")},
@@ -61,8 +61,8 @@ var nodeRules = []Rule{
 		Priority:  priorityNode,
 		Transient: true,
 		Why:       "The CPUs spend much of their time waiting for storage.",
-		Detection: "Reads the I/O delay from pvestatd. Information only, unless the 5-minute load shows that " +
-			"processes are queuing.",
+		Detection: "Reads the I/O delay from pvestatd, if the 5-minute I/O pressure shows that it lasts. Information only, " +
+			"unless the load averages show that processes are queuing.",
 		Remedy: &Remedy{
 			Advice:   "Find the guest that causes the I/O.",
 			Commands: []Command{pvelens("top", "--node", "{node}")},
