@@ -18,6 +18,10 @@ test:
 release tag="":
     go run .ci/release.go {{tag}}
 
+# after a release: move every compatibility guard forward to its commit; needs root and sshd
+freeze commit:
+    bash .ci/freeze-release {{quote(commit)}}
+
 # rewrite the parts of the documentation that are printed from code
 docs:
     go test ./cmd/pvelens -run Docs -update

@@ -35,7 +35,7 @@ import (
 const surfaceFile = "testdata/released/surface.txt"
 
 // Deliberately separate from -update, so that regenerating golden files cannot hide a break.
-var freezeSurface = flag.Bool("freeze-surface", false, "at a release: add the current public surface to "+surfaceFile)
+var freezeSurface = flag.Bool("freeze-surface", false, "for .ci/freeze-release: replace "+surfaceFile+" with the current public surface")
 
 // A surface is a set of statements that users can rely on, such as "flag pvelens --json bool".
 type surface map[string]bool
@@ -43,6 +43,7 @@ type surface map[string]bool
 func (s surface) add(parts ...string) { s[strings.Join(parts, " ")] = true }
 
 // TestPublicSurface fails if anything that a release offered is gone or has another type.
+// In the file, a line "# COMMIT" precedes what each release added.
 func TestPublicSurface(t *testing.T) {
 	current := surface{}
 	current.addCommands((&app{getenv: func(string) string { return "" }}).root())
@@ -59,7 +60,7 @@ func TestPublicSurface(t *testing.T) {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(string(released)) {
-		if !current[strings.TrimSpace(line)] {
+		if !strings.HasPrefix(line, "# ") && !current[strings.TrimSpace(line)] {
 			t.Errorf("removed or changed: %s", line)
 		}
 	}
@@ -100,7 +101,7 @@ func (s surface) addResults() {
 		"accept":       reflect.TypeFor[history.Acceptance](),
 		"webhook":      reflect.TypeFor[notify.Message](),
 	}
-	for _, tool := range append(tools.All(), tools.StatusTool, tools.GuestsTool, tools.TopTool, tools.BackupsTool,
+	for _, tool := range append(tools.Callable(tools.All()), tools.StatusTool, tools.GuestsTool, tools.TopTool, tools.BackupsTool,
 		tools.FindTool, tools.RebootTool, tools.ReportTool, tools.WatchTool) {
 		results[tool.Name] = tool.Out
 		for _, p := range tool.Params {

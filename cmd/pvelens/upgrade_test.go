@@ -3,69 +3,111 @@
 package main
 
 import (
+	"encoding/json"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"pvelens/allowlist"
+	"pvelens/tools/show"
 )
 
-// lastRelease is the commit whose client and gate must work with the current ones.
-const lastRelease = "cc60730"
-
-// buildRelease builds the released programs from the git history into dir/release.
-func buildRelease(t *testing.T, dir string) {
+// buildReleases builds the programs of each release from the git history into dir/COMMIT.
+func buildReleases(t *testing.T, dir string) {
 	t.Helper()
-	if exec.Command("git", "cat-file", "-e", lastRelease).Run() != nil {
-		if os.Getenv("CI") == "true" {
+	for _, r := range releases(t) {
+		if exec.Command("git", "cat-file", "-e", string(r)).Run() != nil {
 			t.Fatal("this test needs the full git history")
 		}
-		t.Skip("this test needs the full git history")
-	}
-	source := t.TempDir()
-	shell(t, `git archive "$1" | tar -xC "$2"`, lastRelease, source)
-	build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", dir+"/release/", "./cmd/...")
-	build.Dir = source
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		source := t.TempDir()
+		shell(t, `git archive "$1" | tar -xC "$2"`, string(r), source)
+		build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", filepath.Join(dir, string(r))+"/", "./cmd/...")
+		build.Dir = source
+		if out, err := build.CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
 	}
 }
 
-// askRelease is ask with the released client.
-func (c *client) askRelease(t *testing.T, args ...string) (a answer) {
+// program is the path of a program that buildReleases built.
+func (r release) program(name string) string {
+	return filepath.Join(os.Getenv(inside), string(r), name)
+}
+
+// askRelease is ask with a released client, which keeps a state of its own.
+func (c *client) askRelease(t *testing.T, r release, args ...string) (a answer) {
 	t.Helper()
-	cmd := exec.Command(os.Getenv(inside)+"/release/pvelens", append(args, "--json", "--at", c.at)...)
-	cmd.Env = []string{"PVELENS_HOME=" + c.home, "XDG_STATE_HOME=" + c.home + "/state", "HOME=/root", "PATH=" + os.Getenv("PATH")}
+	cmd := exec.Command(r.program("pvelens"), append(args, "--json", "--at", c.at)...)
+	cmd.Env = []string{"PVELENS_HOME=" + c.home, "XDG_STATE_HOME=" + c.home + "/" + string(r), "HOME=/root", "PATH=" + os.Getenv("PATH")}
 	out, _ := cmd.Output() // the exit status reflects the findings
 	a.out = string(out)
 	a.read(out)
-	if a.report == nil || a.errorIsCode != "" {
-		t.Fatalf("released client, %s: %s", args, out)
+	if a.report == nil || a.errorIsCode != "" && r != firstRelease {
+		t.Fatalf("client %s, %s: %s", r, args, out)
 	}
 	return a
 }
 
+func updateGate(t *testing.T, gate string) {
+	t.Helper()
+	shell(t, `sh cmd/pvelens/gate_install.sh --update --gate "$1"`, gate)
+}
+
+// restoreGate replaces a released gate with the current one.
+func (c *client) restoreGate(t *testing.T) {
+	t.Helper()
+	updateGate(t, filepath.Join(os.Getenv(inside), "gate"))
+	steps, _ := c.doctor(t, exitOK)
+	wants(t, steps, "gate", "ok: active")
+}
+
 func TestGateUpgradeInBothDirections(t *testing.T) {
 	packages := map[string]string{"sshd": "openssh-server", "ssh-keygen": "openssh-client", "sudo": "sudo", "git": "git"}
-	if !inNamespace(t, packages, buildRelease) {
+	if !inNamespace(t, packages, buildReleases) {
 		return
 	}
 	user := startNodes(t).as("pvelens", "gate")
 	keepFresh(t)
-	install := func(gate string) {
-		shell(t, `sh cmd/pvelens/gate_install.sh --update --gate "$1"`, filepath.Join(os.Getenv(inside), gate))
+	for _, r := range releases(t) {
+		t.Run(string(r), func(t *testing.T) {
+			updateGate(t, r.program("pvelens-gate"))
+			if r == firstRelease {
+				user.pairWithFirstRelease(t)
+			} else {
+				user.pairWith(t, r)
+			}
+		})
 	}
+}
+
+// pairWithFirstRelease checks what holds although most commands differ: neither client takes a
+// refusal for an answer, and doctor says how to update the gate.
+func (c *client) pairWithFirstRelease(t *testing.T) {
+	if got := c.ask(t.Context(), "backup-coverage", "--json"); got.complete || got.code == exitOK {
+		t.Errorf("new client, old gate: the result claims to be complete: %s", got.out)
+	}
+	if doctor := c.ask(t.Context(), "doctor", "--json").out; !strings.Contains(doctor, "--update") {
+		t.Errorf("doctor must say how to update the gate:\n%s", doctor)
+	}
+	c.restoreGate(t)
+	if got := c.askRelease(t, firstRelease, "backup-coverage"); got.complete {
+		t.Errorf("old client, new gate: the result claims to be complete: %s", got.out)
+	}
+}
+
+func (c *client) pairWith(t *testing.T, r release) {
 	queries := []string{
 		"list-guests", "list-nodes", "list-storage", "list-backups", "backup-coverage", "cluster-health", "storage-health",
 		"pending-updates", "recent-tasks", "list-addresses", "list-guest-containers 102", "guest-health-summary 101", "config-audit",
 	}
-
-	install("release/pvelens-gate")
 	released := map[string]answer{}
 	for _, query := range queries {
 		args := strings.Fields(query)
-		released[query] = user.askRelease(t, args...)
-		got := user.ask(t.Context(), append(args, "--json", "--at", user.at)...)
+		released[query] = c.askRelease(t, r, args...)
+		got := c.ask(t.Context(), append(args, "--json", "--at", c.at)...)
 		if got.errorIsCode != "" || released[query].complete && !got.complete {
 			t.Errorf("new client, old gate: %s got worse: %s %v", query, got.errs, got.problems)
 		}
@@ -73,17 +115,28 @@ func TestGateUpgradeInBothDirections(t *testing.T) {
 			t.Errorf("new client, old gate: %s has %v rows, want %v", query, got.report["total"], released[query].report["total"])
 		}
 	}
-	if status := user.ask(t.Context(), "status").out; strings.Count(status, "--update") != 1 {
-		t.Errorf("status must say once how to update the gate:\n%s", status)
-	}
-	steps, _ := user.doctor(t, exitOK)
-	wants(t, steps, "gate", "warn: the gate is outdated", "--update")
 
-	install("gate")
-	steps, _ = user.doctor(t, exitOK)
-	wants(t, steps, "gate", "ok: active")
+	var gate struct{ Forms map[string]string }
+	if err := json.Unmarshal([]byte(shell(t, `"$1" --version`, r.program("pvelens-gate"))), &gate); err != nil {
+		t.Fatal(err)
+	}
+	steps, _ := c.doctor(t, exitOK)
+	if maps.Equal(gate.Forms, allowlist.Hashes()) {
+		wants(t, steps, "gate", "ok: active")
+	} else {
+		wants(t, steps, "gate", "warn: the gate is outdated", "--update")
+	}
+	hints := 0
+	if strings.Contains(c.ask(t.Context(), "status", "--json").out, string(show.CauseGateOutdated)) {
+		hints = 1
+	}
+	if status := c.ask(t.Context(), "status").out; strings.Count(status, "--update") != hints {
+		t.Errorf("status must say %d times how to update the gate:\n%s", hints, status)
+	}
+
+	c.restoreGate(t)
 	for query, want := range released {
-		got := user.askRelease(t, strings.Fields(query)...)
+		got := c.askRelease(t, r, strings.Fields(query)...)
 		if diff := same(query, got.report, want.report); diff != "" || got.complete != want.complete {
 			t.Errorf("old client, new gate: %s differs: %v\n%s", query, got.problems, diff)
 		}
