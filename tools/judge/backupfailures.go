@@ -169,6 +169,10 @@ var backupCauses = map[parse.BackupCause]struct{ reason, advice string }{
 		"the node could not connect to the backup server",
 		"Check that the server is running, and that port 8007 can be reached from the node.",
 	},
+	parse.BackupNoConnection: {
+		"the node could not connect to the backup server, or did not trust its certificate",
+		"Check that the server is running, and that port 8007 can be reached from the node. If its certificate was renewed, update the fingerprint under Datacenter → Storage.",
+	},
 	parse.BackupRefused: {
 		"the backup server refused to start the backup",
 		"Read this backup's task log on the backup server, and check the filesystem of its datastore.",

@@ -201,6 +201,7 @@ const (
 	BackupContent        BackupCause = "content"
 	BackupLockWait       BackupCause = "lock_wait"
 	BackupCopyPartial    BackupCause = "copy_partial"
+	BackupNoConnection   BackupCause = "no_connection"
 )
 
 // backupSignatures are messages of vzdump and the programs it runs, most specific first.
@@ -279,6 +280,7 @@ var finalBackupErrors = []struct {
 	{regexp.MustCompile(`start failed: `), BackupVMStart},
 	{regexp.MustCompile(`(write data|pipelined request) failed.*(timed out|connection|broken pipe|protocol canceled)`), BackupConnectionLost},
 	{regexp.MustCompile(`backup connect failed: .*timed out`), BackupUnreachable},
+	{regexp.MustCompile(`client error \(Connect\)`), BackupNoConnection}, // the network or the certificate
 	{regexp.MustCompile(`backup (connect|register image) failed`), BackupRefused},
 	{regexp.MustCompile(`job failed with err -61\b`), BackupUnreadable},
 	{regexp.MustCompile(`job failed with err -125\b|interrupted by signal`), BackupCancelled},
