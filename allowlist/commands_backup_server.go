@@ -27,6 +27,17 @@ var backupServerCommands = []Form{
 		Limit: 10, Cap: mib, exits: files,
 	},
 	{
+		ID:      "pbs-gc-on-unmount",
+		Why:     "Garbage collection of removable datastores",
+		Reveals: "Datastore names and one setting",
+		Argv: argv{
+			"/bin/grep", "-asoE", pbsUnmountPattern, "/etc/proxmox-backup/datastore.cfg",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 3,
+		Limit: 10, Cap: mib, exits: files,
+	},
+	{
 		ID:      "pbs-jobs",
 		Why:     "Results of backup server jobs",
 		Reveals: "Times, results and filtered errors of each job's last run",
@@ -52,6 +63,48 @@ var backupServerCommands = []Form{
 		Limit: 20, Cap: 16 * mib, exits: files,
 	},
 	{
+		ID:      "pbs-verify-failures",
+		Why:     "Failed verifications",
+		Reveals: "Task IDs and users of failed verifications, and the snapshots' IDs and times",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasoHP", "--include=UPID:*:verif*",
+			"--include=active", "--include=archive",
+			pbsVerifyFailuresPattern, "/var/log/proxmox-backup/tasks",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 3,
+		Limit: 20, Cap: 16 * mib, exits: files,
+	},
+	{
+		ID:      "pbs-task-ends",
+		Why:     "Outcomes of garbage collections and verifications",
+		Reveals: "Task IDs and users of those tasks, with one fixed phrase each",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasoHP", "-m1",
+			"--include=UPID:*:garbage_collection:*", "--include=UPID:*:verif*",
+			pbsTaskEndsPattern, "/var/log/proxmox-backup/tasks",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 3,
+		Limit: 20, Cap: 16 * mib, exits: files,
+	},
+	{
+		ID:      "pbs-snapshot-events",
+		Why:     "Whether a damaged snapshot has passed or was removed",
+		Reveals: "Task IDs and users of verifications, prunes and syncs; snapshot IDs and times",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasoHP", "--include=UPID:*:verif*",
+			"--include=UPID:*:prune*", "--include=UPID:*:syncjob:*",
+			pbsSnapshotEventsPattern, "/var/log/proxmox-backup/tasks",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 3,
+		Limit: 20, Cap: 16 * mib, exits: files,
+	},
+	{
 		ID:      "pbs-usage",
 		Why:     "Datastore usage",
 		Reveals: "Block and inode counts of the datastore's filesystem",
@@ -73,6 +126,22 @@ var backupServerCommands = []Form{
 		},
 
 		Role: PBS, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 10, Cap: kib, exits: files, after: noNodeAutomount,
+		ReplacedBy: "pbs-gc-status",
+	},
+	{
+		// A file server can write this file. Below its operand, grep -r follows no symlink and
+		// skips FIFOs. The exclusion keeps it out of every subdirectory.
+		ID:      "pbs-gc-status",
+		Why:     "Corrupt chunks in a datastore",
+		Reveals: "One count from the last garbage collection",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rhasoE", "-m1", "--include=.gc-status", "--exclude-dir=*[!/]",
+			pbsChunksPattern, "/mnt/datastore/{storage}/",
+		},
+
+		Role: PBS, Rights: Root, Effect: Reads, Since: 3,
 		Limit: 10, Cap: kib, exits: files, after: noNodeAutomount,
 	},
 	{
