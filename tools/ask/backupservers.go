@@ -29,7 +29,9 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) estate.BackupServer {
 		}
 		return server
 	}
+	var failures []parse.PBSLogEntry
 	Together(
+		func() { failures = Tell(s, e, "pbs-verify-failures", parse.PBSTaskLogs).Value },
 		func() { server.Zone = s.Zone(e) },
 		func() {
 			if states := Tell(s, e, "pbs-jobs", parse.PBSJobStates); !states.Lost {
@@ -42,7 +44,15 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) estate.BackupServer {
 			}
 		},
 	)
-	Parallel(server.Datastores, func(i int, _ estate.Datastore) { s.measureDatastore(e, &server.Datastores[i], &server) })
+	Parallel(server.Datastores, func(i int, _ estate.Datastore) {
+		store := &server.Datastores[i]
+		if store.Removable && store.GCSchedule == "" {
+			store.GCOnUnmount = Tell(s, e, "pbs-gc-on-unmount", parse.PBSGCOnUnmount).Value[store.Name]
+		}
+		s.measureDatastore(e, store, &server)
+		store.MissesChunks = s.missesChunks(e, store.Name, &server)
+		store.Damage = s.remainingDamage(e, estate.DamageOf(store.Name, failures), *store, &server)
+	})
 	return server
 }
 
@@ -119,7 +129,7 @@ func (s *Session) measureDatastore(e *Entry, store *estate.Datastore, server *es
 		return
 	}
 	Together(
-		func() { store.CorruptChunks = Tell(s, e, "pbs-chunks", parse.PBSCorruptChunks, directory).Value },
+		func() { store.CorruptChunks = s.corruptChunks(e, store.Name, directory) },
 		func() {
 			usage := Tell(s, e, "pbs-usage", parse.PBSUsage, directory)
 			store.Usage = usage.Value
@@ -127,6 +137,19 @@ func (s *Session) measureDatastore(e *Entry, store *estate.Datastore, server *es
 			store.Missing = usage.Ok && usage.Value == nil
 		},
 	)
+}
+
+// corruptChunks reads the count from the datastore, or from the task logs behind an older gate.
+func (s *Session) corruptChunks(e *Entry, store, directory string) *int64 {
+	count, err := Hear(s, e, "pbs-gc-status", parse.PBSCorruptChunks, directory)
+	if CauseOf(err) == show.CauseNotRecorded { // an older recording; no host gets this command
+		count, err = Hear(s, e, "pbs-chunks", parse.PBSCorruptChunks, directory)
+	}
+	if Unavailable(err) {
+		return Tell(s, e, "pbs-gc-logs", parse.PBSGCLogs).Value[store]
+	}
+	s.Miss(e.Name(), err)
+	return count
 }
 
 // filesystemOf finds the local filesystem that holds a datastore, or says why it cannot.

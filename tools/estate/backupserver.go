@@ -48,7 +48,7 @@ func (s BackupServer) Subject() string { return "host/" + show.Clean(s.Name) }
 func (s BackupServer) UsedSinceBoot(store string) bool {
 	return !s.Boot.IsZero() && slices.ContainsFunc(s.Jobs, func(job parse.PBSJob) bool {
 		last := s.States[job.PBSJobID]
-		return job.Store == store && last.Result == parse.PBSOK && last.Ended.After(s.Boot)
+		return job.Store == store && last.Finished() && last.Ended.After(s.Boot)
 	})
 }
 
@@ -62,7 +62,10 @@ type Datastore struct {
 	NoUsage string
 	// CorruptChunks is the count of the last complete garbage collection, if it is known.
 	CorruptChunks *int64
-	Snapshots     []parse.PBSSnapshot
+	// MissesChunks is set when garbage collection found that chunks of backups do not exist.
+	MissesChunks bool
+	Damage       Damage
+	Snapshots    []parse.PBSSnapshot
 }
 
 // Readable reports whether the datastore's disks may be accessed.

@@ -150,7 +150,7 @@ func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 	if store.Maintenance != "" {
 		c.maintenance(store)
 	}
-	collected := c.server.States[parse.PBSJobID{Kind: parse.PBSGarbageCollection, ID: store.Name}].Result == parse.PBSOK
+	collected := c.server.States[parse.PBSJobID{Kind: parse.PBSGarbageCollection, ID: store.Name}].Finished()
 	switch corrupt := store.CorruptChunks; {
 	case corrupt == nil && collected && row.State == estate.HealthOK:
 		row.State = estate.Unknown
@@ -160,6 +160,7 @@ func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 		c.find("PBS_CORRUPT_CHUNKS", "", name+" has "+show.Many(int(*corrupt), "corrupt chunk"), measured("corrupt_chunks", corrupt, "errors")...).
 			keyed(store.Name).explains(c.corruptionCause(store.Name))
 	}
+	c.damage(store)
 	c.missingJobs(store)
 	row.State = worstOr(row.State, c.found[earlier:])
 	return row

@@ -11,6 +11,18 @@ var serverJobFaults = map[parse.PBSJobFault]struct{ reason, advice string }{
 		"The remote could not be reached.",
 		"Check that it is running at the job's time, and that its port is open to this server.",
 	},
+	parse.PBSNoConnection: {
+		"The remote could not be reached, or its certificate does not match its fingerprint.",
+		"Check that it is running at the job's time, and that its port is open to this server. If its certificate was renewed, update the fingerprint under Configuration → Remotes.",
+	},
+	parse.PBSNotMounted: {
+		"That datastore is on a removable device.",
+		"Plug in the device and mount the datastore. Then run the job, unless it runs on mount.",
+	},
+	parse.PBSAborted: {
+		"It was stopped by hand or by a shutdown.",
+		"Run the job again. If the server powers off by itself, give its jobs time to finish.",
+	},
 	parse.PBSRemoteLogin: {
 		"A login or permission was refused.",
 		"Check that the remote's user or API token is enabled, has not expired, and may access the datastore.",

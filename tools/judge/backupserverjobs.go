@@ -34,7 +34,8 @@ type JobState string
 const (
 	JobOK          JobState = "ok"
 	JobRunning     JobState = "running"
-	JobPending     JobState = "pending" // waiting for its first run, or its first since booting
+	JobPending     JobState = "pending" // waiting for its first run, or its first since booting or a new schedule
+	JobWarnings    JobState = "warnings"
 	JobFailed      JobState = "failed"
 	JobOverdue     JobState = "overdue"
 	JobUnscheduled JobState = "unscheduled"
@@ -69,6 +70,9 @@ func (c *serverCheck) job(job parse.PBSJob) BackupServerJob {
 	if ran := cmp.Or(last.Ended, last.Started); ran != nil {
 		row.LastRunAt = show.At(ran.Unix())
 	}
+	if last.Result == parse.PBSWarnings {
+		c.jobWarned(job, last)
+	}
 	calendar, readable := estate.ParseSchedule(job.Schedule)
 	switch {
 	case last.Result == parse.PBSFailed || last.Result == parse.PBSInterrupted:
@@ -83,6 +87,8 @@ func (c *serverCheck) job(job parse.PBSJob) BackupServerJob {
 		c.undecided("", jobName(job)+" has a state file in an unrecognised format")
 	case !readable:
 		c.undecided("", jobName(job)+" has a schedule that cannot be parsed")
+	case c.overdue(calendar, last) && c.awaitsNewSchedule(job, calendar, last):
+		row.State = JobPending
 	case c.overdue(calendar, last) && c.server.Now.Sub(c.server.Boot) < catchUpTime:
 		row.State = JobPending
 		c.undecided(show.CauseNotInspectable, "the backup server has just started, and its jobs have yet to catch up")
@@ -96,6 +102,9 @@ func (c *serverCheck) job(job parse.PBSJob) BackupServerJob {
 	default:
 		row.State = JobOK
 	}
+	if last.Result == parse.PBSWarnings && row.State != JobOverdue {
+		row.State = JobWarnings
+	}
 	return row
 }
 
@@ -106,6 +115,8 @@ const (
 	catchUpTime = 5 * time.Minute
 	// runningJobGrace allows for a first sync or a verification of large disks.
 	runningJobGrace = 7 * 24 * time.Hour
+	// outsideRunAge is how long a run of a job without a schedule suggests that something starts it.
+	outsideRunAge = 14 * 24 * time.Hour
 )
 
 // overdue reports whether the run after the last one is late by half an interval. A job on
@@ -119,6 +130,24 @@ func (c *serverCheck) overdue(calendar estate.Calendar, last parse.PBSJobState) 
 		grace = runningJobGrace
 	}
 	return ok && c.server.Now.Sub(due) > grace
+}
+
+// awaitsNewSchedule reports whether no run has been missed since the schedule was edited, which is
+// when the server starts counting. An edit does not help a job whose datastore is unavailable.
+func (c *serverCheck) awaitsNewSchedule(job parse.PBSJob, calendar estate.Calendar, last parse.PBSJobState) bool {
+	store := c.storeOf(job)
+	return last.Changed != nil && !store.Missing && store.Maintenance == "" && !c.overdue(calendar, parse.PBSJobState{Changed: last.Changed})
+}
+
+// storeOf returns a job's datastore, or the zero value if that is not configured.
+func (c *serverCheck) storeOf(job parse.PBSJob) estate.Datastore {
+	store := estate.Find(c.server.Datastores, func(store estate.Datastore) bool { return store.Name == job.Store })
+	return estate.ValueOr(store, estate.Datastore{})
+}
+
+// automatic reports whether the server starts the job by itself.
+func (c *serverCheck) automatic(job parse.PBSJob) bool {
+	return scheduled(job) || job.RunOnMount || job.Kind == parse.PBSGarbageCollection && c.storeOf(job).GCOnUnmount
 }
 
 func (c *serverCheck) ago(t *time.Time) string {
@@ -149,27 +178,87 @@ func (c *serverCheck) jobOverdue(job parse.PBSJob, last parse.PBSJobState) {
 }
 
 func (c *serverCheck) jobFailed(job parse.PBSJob, last parse.PBSJobState) {
+	fault := parse.PBSJobFaultOf(last.Message)
 	severity := Warning
 	summary := jobName(job) + " was interrupted"
-	if last.Result == parse.PBSFailed {
+	if last.Result == parse.PBSFailed && fault != parse.PBSAborted {
 		summary = jobName(job) + " failed: " + show.Because(last.Message, "no reason was recorded")
 	}
-	foundCorruption := job.Kind == parse.PBSVerify && strings.HasPrefix(last.Message, "verification failed")
+	foundCorruption := job.Kind == parse.PBSVerify && fault == parse.PBSFoundDamage
 	if foundCorruption {
 		severity = Critical
 	}
 	f := c.find("PBS_JOB_FAILED", severity, summary, fact("at", show.At(cmp.Or(last.Ended, last.Started).Unix()))).
 		keyed(jobKey(job.Kind, job.ID))
 	f.explainServerJobFault(last.Message)
-	if slices.ContainsFunc(c.server.Datastores, func(store estate.Datastore) bool { return store.Name == job.Store && store.Blocked() }) {
+	if c.storeOf(job).Blocked() {
 		f.causedBy(c.datastoreCause(job.Store))
 	}
 	switch {
 	case foundCorruption:
-		f.causedBy(c.corruptionCause(job.Store))
-	case !scheduled(job) && !job.RunOnMount:
+		f.causedBy(c.corruptionCause(job.Store)).advise(repairAdvice(show.ID(job.Store)))
+	case !c.automatic(job):
 		f.expected("The job is disabled or has no schedule.")
 	}
+}
+
+func (c *serverCheck) jobWarned(job parse.PBSJob, last parse.PBSJobState) {
+	warnings := "warnings"
+	if last.Warnings != nil {
+		warnings = show.Many(int(*last.Warnings), "warning")
+	}
+	f := c.find("PBS_JOB_WARNINGS", "", jobName(job)+" ended with "+warnings, fact("at", show.At(last.Ended.Unix()))).
+		keyed(jobKey(job.Kind, job.ID))
+	switch {
+	case job.Kind == parse.PBSGarbageCollection:
+		f.detail("It warns about missing chunks, without which backups cannot be restored, and about stray index files.").
+			mayFollowFrom(c.corruptionCause(job.Store))
+	case !c.automatic(job) && !c.startedFromOutside(job):
+		f.expected("The job is disabled or has no schedule.")
+	}
+}
+
+// startedFromOutside reports whether a job without a schedule is running or has recently finished,
+// as when another machine wakes the server and starts it.
+func (c *serverCheck) startedFromOutside(job parse.PBSJob) bool {
+	last := c.server.States[job.PBSJobID]
+	recent := last.Result == parse.PBSRunning || last.Finished() && c.server.Now.Sub(*last.Ended) <= outsideRunAge
+	return job.Schedule == "" && !job.Disabled && recent
+}
+
+// unverifiedPull returns a job that pulls into a namespace which no verify job among jobs reaches.
+// verify-new does not help, because it runs only after an upload.
+func (c *serverCheck) unverifiedPull(store estate.Datastore, jobs []parse.PBSJob) *parse.PBSJob {
+	return estate.Find(c.server.Jobs, func(pull parse.PBSJob) bool {
+		return pull.Store == store.Name && pull.Pulls() && !slices.ContainsFunc(jobs, func(verify parse.PBSJob) bool {
+			return verify.Kind == parse.PBSVerify && (jobReaches(verify, pull.Namespace) || jobReaches(pull, verify.Namespace))
+		})
+	})
+}
+
+// jobReaches reports whether a namespace is within a job's namespace and depth.
+func jobReaches(job parse.PBSJob, namespace string) bool {
+	levels := func(path string) []string { return strings.FieldsFunc(path, func(r rune) bool { return r == '/' }) }
+	own, other := levels(job.Namespace), levels(namespace)
+	return len(other) >= len(own) && len(other)-len(own) <= job.Depth() && slices.Equal(own, other[:len(own)])
+}
+
+// upkeep returns the kinds of maintenance that a datastore gets from jobs and by other means.
+func (c *serverCheck) upkeep(store estate.Datastore, jobs []parse.PBSJob) map[parse.PBSJobKind]bool {
+	done := map[parse.PBSJobKind]bool{
+		parse.PBSVerify: store.VerifyNew,
+		parse.PBSPrune:  slices.ContainsFunc(c.clientsOf(store), func(client estate.DatastoreClient) bool { return client.Prunes }),
+	}
+	for _, job := range jobs {
+		done[job.Kind] = true
+		if job.RemoveVanished && job.Pulls() { // follows the source's retention
+			done[parse.PBSPrune] = true
+		}
+	}
+	if c.unverifiedPull(store, jobs) != nil {
+		done[parse.PBSVerify] = false
+	}
+	return done
 }
 
 // missingJobs reports the maintenance that nothing is scheduled to do on a datastore.
@@ -177,19 +266,10 @@ func (c *serverCheck) missingJobs(store estate.Datastore) {
 	if c.server.Partial {
 		return
 	}
-	done := map[parse.PBSJobKind]bool{
-		parse.PBSVerify: store.VerifyNew,
-		parse.PBSPrune:  slices.ContainsFunc(c.clientsOf(store), func(client estate.DatastoreClient) bool { return client.Prunes }),
-	}
-	for _, job := range c.server.Jobs {
-		if job.Store != store.Name || !scheduled(job) && !job.RunOnMount {
-			continue
-		}
-		done[job.Kind] = true
-		if job.RemoveVanished && job.Direction != "push" { // follows the source's retention
-			done[parse.PBSPrune] = true
-		}
-	}
+	jobs := show.Only(c.server.Jobs, func(job parse.PBSJob) bool { return job.Store == store.Name })
+	inUse := show.Only(jobs, func(job parse.PBSJob) bool { return c.automatic(job) || c.startedFromOutside(job) })
+	done := c.upkeep(store, show.Only(jobs, c.automatic))
+	doneLately := c.upkeep(store, inUse)
 	for _, needed := range []struct {
 		kind              parse.PBSJobKind
 		what, effect, tab string
@@ -205,13 +285,25 @@ func (c *serverCheck) missingJobs(store estate.Datastore) {
 			c.undecided("", "datastore "+show.ID(store.Name)+" has no prune job, and the retention in Proxmox VE could not be read")
 			continue
 		}
+		if c.server.States == nil && slices.ContainsFunc(jobs, func(job parse.PBSJob) bool { return job.Kind == needed.kind && job.Schedule == "" }) {
+			continue // it may be started from outside
+		}
 		severity := Warning
-		if store.Removable || store.Maintenance != "" { // usually maintained by hand
+		if store.Removable || store.Maintenance != "" || doneLately[needed.kind] { // usually maintained by hand
 			severity = Info
 		}
 		name := show.ID(store.Name)
-		c.find("PBS_JOB_MISSING", severity, "datastore "+name+" has no scheduled "+needed.what).
-			keyed(jobKey(needed.kind, store.Name)).detail(needed.effect).
-			remedy(Remedy{Advice: "Schedule one on the backup server under Datastore → " + name + " → " + needed.tab + "."})
+		summary := "datastore " + name + " has no scheduled " + needed.what
+		advice := "Schedule one on the backup server under Datastore → " + name + " → " + needed.tab + "."
+		switch pull := c.unverifiedPull(store, inUse); {
+		case doneLately[needed.kind]:
+			needed.effect = "A recent run was started by hand or by another service."
+		case needed.kind == parse.PBSVerify && pull != nil:
+			summary += " for what sync job " + show.ID(pull.ID) + " pulls"
+			needed.effect += " Verify New Snapshots does not apply to pulled backups."
+			advice += " Set Re-Verify After, because a pulled snapshot keeps the result of its verification at the source."
+		}
+		c.find("PBS_JOB_MISSING", severity, summary).keyed(jobKey(needed.kind, store.Name)).detail(needed.effect).
+			remedy(Remedy{Advice: advice})
 	}
 }

@@ -39,6 +39,8 @@ type PBSDatastore struct {
 	Removable   bool   `key:"backing-device"`
 	Backend     PBSBackend
 	Maintenance PBSMaintenance
+	// GCOnUnmount is read separately, by PBSGCOnUnmount.
+	GCOnUnmount bool
 }
 
 // Directory returns where the datastore is mounted. The path of a removable datastore is
@@ -71,6 +73,7 @@ type PBSJob struct {
 	PBSJobID
 	Store          string `key:"store"`
 	Namespace      string `key:"ns"`
+	MaxDepth       *int64 `key:"max-depth"`
 	Schedule       string `key:"schedule"`
 	Disabled       bool   `key:"disable"`
 	Remote         string `key:"remote"`
@@ -81,6 +84,20 @@ type PBSJob struct {
 	// HasRetention is set when a prune job has a keep-* option. Without one it never runs.
 	HasRetention bool
 }
+
+// PBSMaxDepth is how deeply namespaces can be nested.
+const PBSMaxDepth = 7
+
+// Depth returns how many levels below its namespace a job reaches.
+func (j PBSJob) Depth() int {
+	if j.MaxDepth == nil {
+		return PBSMaxDepth
+	}
+	return int(min(*j.MaxDepth, PBSMaxDepth))
+}
+
+// Pulls reports whether the job copies snapshots into its datastore, from a remote or a local one.
+func (j PBSJob) Pulls() bool { return j.Kind == PBSSync && j.Direction != "push" }
 
 var (
 	pbsConfigLine  = regexp.MustCompile(`^/etc/proxmox-backup/(datastore|prune|verification|sync)\.cfg:(.+)$`)
@@ -174,6 +191,26 @@ func (r *pbsConfigReader) set(value string) bool {
 	}
 	ok, _ := setField(store, r.key, value)
 	return ok
+}
+
+// PBSGCOnUnmount reads the output of pbs-gc-on-unmount and returns that setting by datastore.
+func PBSGCOnUnmount(out []byte) (map[string]bool, []Note, error) {
+	enabled := map[string]bool{}
+	store := ""
+	notes, err := checkLines("datastore settings", "datastore: NAME or gc-on-unmount", out, func(line string) bool {
+		if name, ok := strings.CutPrefix(line, "datastore:"); ok {
+			store = strings.TrimSpace(name)
+			return true
+		}
+		key, value := cutWord(line)
+		var on bool
+		ok := key == "gc-on-unmount" && store != "" && setValue(&on, value, "")
+		if ok {
+			enabled[store] = on
+		}
+		return ok
+	})
+	return enabled, notes, err
 }
 
 var pbsVersionLine = regexp.MustCompile(`^proxmox-backup-server\t(\S*)\t.(.)`)

@@ -11,6 +11,12 @@ const (
 	PBSRemoteUnreachable
 	PBSRemoteLogin
 	PBSDatastoreOwner
+	// PBSNoConnection is all that version 4 says about a remote's network or certificate.
+	PBSNoConnection
+	PBSNotMounted
+	// PBSAborted means that someone, or a shutdown, stopped the job.
+	PBSAborted
+	PBSFoundDamage
 )
 
 var pbsJobErrors = []struct {
@@ -21,6 +27,12 @@ var pbsJobErrors = []struct {
 	{"tcp connect error", PBSRemoteUnreachable},
 	{"permission check failed", PBSRemoteLogin},
 	{"cannot continue garbage-collection safely", PBSDatastoreOwner},
+	{"client error (Connect)", PBSNoConnection},
+	{"' is not mounted", PBSNotMounted},
+	{"verification failed - job aborted", PBSAborted},
+	{"sync aborted", PBSAborted},
+	{"requested - aborting task", PBSAborted},
+	{"verification failed", PBSFoundDamage},
 }
 
 // PBSJobFaultOf classifies the error of a job on a backup server.

@@ -27,6 +27,8 @@ const (
 type PBSJobState struct {
 	Result  PBSResult
 	Message string
+	// Warnings is their number if the result is PBSWarnings.
+	Warnings *int64
 	// Changed is when the job was created or its schedule was edited. That is not a run.
 	Changed *time.Time
 	Started *time.Time
@@ -94,6 +96,8 @@ func (s PBSJobState) with(piece string) PBSJobState {
 		s.Changed = unixSeconds(parseInt(value))
 	case `"endtime"`:
 		s.Ended = unixSeconds(parseInt(value))
+	case `"count"`:
+		s.Warnings = parseInt(value)
 	case `"message"`:
 		s.Message = strings.Trim(value, ` "\`)
 	default:
@@ -101,6 +105,9 @@ func (s PBSJobState) with(piece string) PBSJobState {
 	}
 	return s
 }
+
+// Finished reports whether the last run reached its end without an error.
+func (s PBSJobState) Finished() bool { return s.Result == PBSOK || s.Result == PBSWarnings }
 
 // complete reports whether the state has a result and the time that belongs to it.
 func (s PBSJobState) complete() bool {
@@ -157,7 +164,7 @@ func PBSUsage(out []byte) (*NodeFilesystem, []Note, error) {
 
 var pbsChunksLine = regexp.MustCompile(`^"still-bad": ?(\d{1,18})$`)
 
-// PBSCorruptChunks reads the output of pbs-chunks. It returns nil if there is no count.
+// PBSCorruptChunks reads the output of pbs-gc-status. It returns nil if there is no count.
 func PBSCorruptChunks(out []byte) (*int64, []Note, error) {
 	counts, notes, err := eachMatch("garbage collection status", `"still-bad":COUNT`, out, pbsChunksLine,
 		func(m []string) *int64 { return parseInt(m[1]) })
@@ -202,6 +209,12 @@ type PBSSnapshot struct {
 }
 
 var pbsManifestLine = regexp.MustCompile(`(?:^|/)(vm|ct)/(\d+)/([^/]+)/index\.json\.blob$`)
+
+// PBSSnapshotNamed decodes TYPE/VMID/TIME. ok is false unless that is a snapshot of a guest.
+func PBSSnapshotNamed(name string) (snapshot PBSSnapshot, ok bool) {
+	snapshots, _, _ := PBSSnapshots([]byte(name + "/index.json.blob\n"))
+	return cmp.Or(snapshots...), len(snapshots) > 0
+}
 
 // PBSSnapshots reads the output of pbs-snapshots:
 //

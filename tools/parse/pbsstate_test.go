@@ -16,6 +16,9 @@ func FuzzPBSParsers(f *testing.F) {
 	f.Add("/var/log/proxmox-backup/tasks/2F/" + task + "garbage_collection:a\\x2db:root@pam::On-Disk chunks: 3\n")
 	f.Add("ns/lab/vm/101/2026-11-29T02:30:01Z/index.json.blob\n")
 	f.Add("proxmox-backup-server\t4.2.3-1\tii \n")
+	f.Add("/var/log/proxmox-backup/tasks/2F/" + task + "verificationjob:main\\x3av\\x2d1:root@pam::vm/101/2026-11-29T02:30:01Z\n")
+	f.Add("/var/log/proxmox-backup/tasks/archive:" + task + "verify:main:\n")
+	f.Add("datastore: usb\n\tgc-on-unmount true\n")
 	f.Fuzz(func(t *testing.T, input string) {
 		reportsGarbage(t, ParsePBSConfig, input)
 		reportsGarbage(t, PBSVersion, input)
@@ -24,6 +27,8 @@ func FuzzPBSParsers(f *testing.F) {
 		reportsGarbage(t, PBSCorruptChunks, input)
 		reportsGarbage(t, PBSGCLogs, input)
 		reportsGarbage(t, PBSSnapshots, input)
+		reportsGarbage(t, PBSTaskLogs, input)
+		reportsGarbage(t, PBSGCOnUnmount, input)
 		states, _, _ := PBSJobStates([]byte(input))
 		for id, state := range states {
 			if state.Result == PBSOK && state.Ended == nil {

@@ -1,0 +1,69 @@
+package judge
+
+import (
+	"slices"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
+)
+
+// repairAdvice avoids a plain rerun, which skips the damaged snapshots and ends OK.
+func repairAdvice(store string) string {
+	return "Check the server's disks and memory. Then verify all of datastore " + store + " with Skip Verified cleared. " +
+		"Back up the affected guests again, and delete the snapshots that still fail, or pull them again with Re-sync Corrupt."
+}
+
+func init() {
+	registerRules(Rule{
+		Code:     "PBS_MISSING_CHUNKS",
+		Severity: Critical,
+		Priority: priorityNoBackup,
+		Keyed:    true,
+		Why:      "Backups in a datastore refer to chunks that do not exist, and cannot be restored completely.",
+		Detection: "The log of the latest garbage collection reports a non-existent chunk. It clears when a garbage " +
+			"collection finishes without one.",
+		Remedy: &Remedy{Advice: repairAdvice("{key}") + " The next garbage collection shows whether any chunk is still missing."},
+	}, Rule{
+		Code:     "PBS_VERIFY_FAILED",
+		Severity: Critical,
+		Priority: priorityNoBackup,
+		Keyed:    true,
+		Why:      "Snapshots on a backup server failed verification. Later runs skip them by default and end OK.",
+		Detection: "Read from the task logs. It clears when each snapshot is gone from the datastore, was removed by a " +
+			"prune or sync, or has passed a verification, or when a verification that covers it has skipped nothing.",
+		Remedy: &Remedy{Advice: repairAdvice("{key}")},
+	})
+}
+
+// damage reports what garbage collections and verifications found wrong in a datastore.
+func (c *serverCheck) damage(store estate.Datastore) {
+	name := "datastore " + show.ID(store.Name)
+	cause := c.corruptionCause(store.Name)
+	if store.MissesChunks {
+		c.find("PBS_MISSING_CHUNKS", "", name+" lacks chunks that its backups need").keyed(store.Name).
+			detail("The log of its last garbage collection names the affected backups.").explains(cause).causedBy(cause)
+	}
+	if len(store.Damage) == 0 {
+		return
+	}
+	var snapshots []string
+	for _, failure := range store.Damage {
+		if failure.Snapshot != "" {
+			snapshots = append(snapshots, show.ID(failure.Snapshot))
+		}
+	}
+	summary := name + " has snapshots that failed verification"
+	if len(snapshots) == len(store.Damage) {
+		summary = name + " has " + show.Many(len(snapshots), "snapshot") + " that failed verification"
+	}
+	latest := time.Unix(store.Damage[0].Task.Started, 0)
+	f := c.find("PBS_VERIFY_FAILED", "", summary, fact("at", show.At(latest.Unix()))).keyed(store.Name).
+		detail("The latest failure was " + c.ago(&latest) + ".").explains(cause).causedBy(cause)
+	if len(snapshots) > 0 {
+		f.detail("Affected: " + show.Few(snapshots) + ".")
+	}
+	if slices.ContainsFunc(store.Damage, func(failure estate.FailedVerification) bool { return !failure.Exists }) {
+		f.detail("A snapshot that was deleted by hand may be listed until a verification skips nothing.")
+	}
+}
