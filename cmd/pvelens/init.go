@@ -198,7 +198,7 @@ func (a *app) findCluster(ctx context.Context, setup *profiles.Setup, path strin
 		return a.backend(p, audit)
 	})
 	if err != nil {
-		return nil, err
+		return nil, adviseWithoutProfile(err)
 	}
 	setup.First.Networks = discovery.Networks
 	setup.First.Nodes = nil
@@ -208,6 +208,17 @@ func (a *app) findCluster(ctx context.Context, setup *profiles.Setup, path strin
 		}
 	}
 	return discovery, nil
+}
+
+// adviseWithoutProfile replaces the advice for a timeout, which names settings of a profile
+// that does not exist yet.
+func adviseWithoutProfile(err error) error {
+	failure := *ask.AsError(err)
+	if failure.Code != show.Timeout {
+		return err
+	}
+	return failure.WithHint("check that the host is up and no firewall blocks the port; if the node or the link is slow, " +
+		"run `pvelens init --offline NODE`, then raise connect_timeout and deadline in the profile that it creates")
 }
 
 // showDiscovery prints what init found and what else could be set up.

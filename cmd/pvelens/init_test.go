@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"net"
 	"strings"
 	"testing"
 )
@@ -61,6 +62,18 @@ func TestInitLogsInAsTheRequestedUser(t *testing.T) {
 			t.Errorf("%s: a profile was written", destination)
 		}
 	}
+}
+
+func TestInitTimeoutAdvisesWhatCanBeDoneWithoutAProfile(t *testing.T) {
+	l := initLab(t, " ConnectTimeout 1")
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	l.ports["node"] = silent.Addr().(*net.TCPAddr).Port
+	_, out := l.runInit(l.user + "@pve1")
+	assertContainsAll(t, strings.Join(strings.Fields(out), " "), "TIMEOUT", "pvelens init --offline NODE")
 }
 
 func TestInitOnANodeVerifiesItsOwnHostKey(t *testing.T) {
