@@ -47,7 +47,10 @@ func (c Command) Line() string {
 // Wire renders what is sent: the environment where it matters, the time limit, sudo
 // where it is wanted and the form needs it, then [Command.Line]. A gate keeps the
 // environment and the time itself, so it is sent the bare line.
-func (c Command) Wire(b Become) string {
+func (c Command) Wire(b Become) string { return c.WireWith(b, 1) }
+
+// WireWith is [Command.Wire] with a longer time limit. What a gate is sent does not change.
+func (c Command) WireWith(b Become, x TimeFactor) string {
 	if c.IsZero() {
 		return ""
 	}
@@ -62,7 +65,7 @@ func (c Command) Wire(b Become) string {
 	case f.Argv[0][0] != '/': // docker or podman, wherever it is
 		words = runtimeWords
 	}
-	words = append(slices.Concat(words, timeoutWords), strconv.Itoa(f.Limit))
+	words = append(slices.Concat(words, timeoutWords), strconv.Itoa(int(x.Of(f.Timeout()).Seconds())))
 	if f.Raised(b) {
 		words = append(words, sudoWords...)
 	}

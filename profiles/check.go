@@ -49,7 +49,7 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 		return err
 	})
 	p.ConnectTimeout = c.duration("connect_timeout", raw.ConnectTimeout, 5*time.Second, 100*time.Millisecond, 5*time.Minute)
-	p.Deadline = c.duration("deadline", raw.Deadline, 20*time.Second, time.Second, time.Hour)
+	p.Deadline = c.duration("deadline", raw.Deadline, defaultDeadline, time.Second, time.Hour)
 	c.ignore(p.Ignore)
 	c.thresholds(p.Thresholds)
 	c.text("notify", p.Notify, isConfigPath, "must be an absolute path or start with ~/")

@@ -47,6 +47,11 @@ type Profile struct {
 	Share              string            `toml:"share"`                // what they are told: codes or names
 }
 
+const defaultDeadline = 20 * time.Second
+
+// Slowness is the ratio of the deadline to its default. Time limits grow in proportion.
+func (p *Profile) Slowness() float64 { return float64(p.Deadline) / float64(defaultDeadline) }
+
 // Config is one profiles.toml.
 type Config struct {
 	Path, Default string

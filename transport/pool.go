@@ -204,8 +204,17 @@ type Host struct {
 	Signers []byte
 	// KnownHosts holds known_hosts lines, used instead of files; nil is the files.
 	KnownHosts []byte
-	// Profile, if set, supplies the SSH options of the commands that hints suggest.
+	// Profile, if set, supplies the SSH options of the commands that hints suggest, and
+	// the deadline that lengthens time limits.
 	Profile *profiles.Profile
+}
+
+// TimeFactor is by how much the time limits of commands are lengthened on this host.
+func (h *Host) TimeFactor() allowlist.TimeFactor {
+	if h.Profile == nil {
+		return 1
+	}
+	return allowlist.TimeFactor(h.Profile.Slowness())
 }
 
 const defaultConnectTimeout = 5 * time.Second

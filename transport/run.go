@@ -70,11 +70,12 @@ const (
 // limit, which the node keeps too.
 func (cn *conn) exec(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
 	f := c.Form()
-	ctx, cancel := context.WithTimeout(ctx, f.Timeout()+2*time.Second+cn.pool.time.grace)
+	limit := h.TimeFactor().Of(f.Timeout())
+	ctx, cancel := context.WithTimeout(ctx, limit+2*time.Second+cn.pool.time.grace)
 	defer cancel()
 	out, errs := &limited{most: f.Cap, full: make(chan struct{})}, &limited{most: maxStderr}
 	done := make(chan error, 1)
-	go func() { done <- cn.session(ctx, c, h.Become, out, errs) }()
+	go func() { done <- cn.session(ctx, h, c, out, errs) }()
 	select {
 	case err := <-done:
 		return cn.result(err, out, errs)
@@ -84,7 +85,7 @@ func (cn *conn) exec(ctx context.Context, h *Host, c allowlist.Command) (Result,
 	// The command may not end with its session: sshd keeps one of root open as long as
 	// its process lives, and one that hangs in the kernel lives on. When it should be
 	// over and is not, the connection is used no more.
-	time.AfterFunc(f.Timeout()+cn.pool.time.orphan, func() {
+	time.AfterFunc(limit+cn.pool.time.orphan, func() {
 		if len(done) == 0 {
 			cn.retire()
 		}
@@ -135,7 +136,7 @@ func (cn *conn) ended() bool {
 
 // session runs c in its turn. It keeps that until the server has ended the command,
 // however early the caller, and with him ctx, left.
-func (cn *conn) session(ctx context.Context, c allowlist.Command, become allowlist.Become, out, errs *limited) error {
+func (cn *conn) session(ctx context.Context, h *Host, c allowlist.Command, out, errs *limited) error {
 	if c.Form().Perl() {
 		if err := take(ctx, cn.perl, cn.closed, "waiting for a free session"); err != nil {
 			return err
@@ -157,7 +158,7 @@ func (cn *conn) session(ctx context.Context, c allowlist.Command, become allowli
 		return ctx.Err() // nobody waits for it
 	}
 	ss.Stdout, ss.Stderr = out, errs
-	return cn.send(ctx, ss, c.Wire(become), become == allowlist.ViaGate)
+	return cn.send(ctx, ss, c.WireWith(h.Become, h.TimeFactor()), h.Become == allowlist.ViaGate)
 }
 
 // send runs line and waits for its end.

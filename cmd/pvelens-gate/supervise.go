@@ -23,6 +23,7 @@ const stderrCap = 64 << 10
 // client goes away: ending an SSH session alone would leave it running.
 func supervise(c allowlist.Command) int {
 	form := c.Form()
+	limit := timeFactor().Of(form.Timeout())
 	stop := make(chan int, 3) // one place for each who can ask
 	log(info, "runs %s (uid %d)", describe(c), os.Getuid())
 	cmd := exec.Command(c.Argv()[0], c.Argv()[1:]...)
@@ -50,13 +51,13 @@ func supervise(c allowlist.Command) int {
 		exit = status(cmd.ProcessState, stop)
 	case exit = <-stop:
 		end(cmd.Process.Pid, done)
-	case <-time.After(form.Timeout()):
+	case <-time.After(limit):
 		exit = exitLimit
 		end(cmd.Process.Pid, done)
 	}
 	switch exit {
 	case exitLimit:
-		fail(exit, "command %s: timed out after %d s", c.ID(), form.Limit)
+		fail(exit, "command %s: timed out after %.0f s", c.ID(), limit.Seconds())
 	case exitCap:
 		fail(exit, "command %s: output truncated after %d bytes", c.ID(), form.Cap+1)
 	}

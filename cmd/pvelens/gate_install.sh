@@ -12,6 +12,8 @@
 #   --key KEY      a public key to authorise; repeat for several. Replaces all keys.
 #   --from LIST    accept the keys only from these addresses: 10.0.0.5,10.0.1.0/24
 #   --allow LEVEL  files, node or guests (default: the current level, or guests)
+#   --time-factor N  on a slow host, multiply the commands' time limits by N, from 1
+#                  to 10 (default: the current factor, or 1)
 #   --update       replace the gate and keep the installed keys
 #   --remove       remove everything listed below
 #
@@ -25,6 +27,7 @@
 #   /etc/sudoers.d/pvelens               lets the user run the gate as root; omitted
 #                                        with --allow files
 #   /etc/pvelens-gate.allow              the access level
+#   /etc/pvelens-gate.time-factor        the time factor, if it is above 1
 #
 # The files are validated with sshd and visudo. If a step fails, all changes are rolled
 # back. It is safe to run the script again.
@@ -43,6 +46,7 @@ keys=/etc/ssh/pvelens_authorized_keys
 sshd=/etc/ssh/sshd_config.d/pvelens.conf
 sudoers=/etc/sudoers.d/pvelens
 setting=/etc/pvelens-gate.allow
+timing=/etc/pvelens-gate.time-factor
 
 say() { printf '%s\n' "$*"; }
 die() { printf 'gate-install: %s\n' "$*" >&2; exit 1; }
@@ -113,7 +117,7 @@ sshd_check() {
 }
 
 remove() {
-	for f in "$sshd" "$sudoers" "$keys" "$setting" "$gate"; do
+	for f in "$sshd" "$sudoers" "$keys" "$setting" "$timing" "$gate"; do
 		if [ -e "$f" ]; then rm -f "$f" && say "removed  $f"; fi
 		rm -f "$f.pvelens-new"
 		if [ "$f" = "$sshd" ] && has sshd; then reload; fi
@@ -134,6 +138,7 @@ main() {
 	list=''
 	from=''
 	allow=''
+	factor=''
 	newline='
 '
 	action=install
@@ -141,12 +146,13 @@ main() {
 		case $1 in
 		--remove) action=remove ;;
 		--update) action=update ;;
-		--gate | --key | --from | --allow)
+		--gate | --key | --from | --allow | --time-factor)
 			[ $# -ge 2 ] || die "$1 needs a value"
 			case $1 in
 			--gate) source=$2 ;;
 			--from) from=$2 ;;
 			--allow) allow=$2 ;;
+			--time-factor) factor=$2 ;;
 			--key)
 				case $2 in *"$newline"*) die "--key needs one line" ;; esac
 				list="$list$2$newline"
@@ -179,6 +185,7 @@ main() {
 	case $from in *[!0-9A-Za-z.:/,*?-]*) die "--from needs addresses, networks or hostnames, separated by commas" ;; esac
 	[ -n "$allow" ] || allow=$(cat "$setting" 2>/dev/null) || allow=guests
 	case $allow in files | node | guests) ;; *) die "--allow needs files, node or guests" ;; esac
+	case $factor in '' | [1-9] | 10) ;; *) die "--time-factor needs a whole number from 1 to 10" ;; esac
 	if getent passwd "$user" >/dev/null && ! ours; then
 		die "a user $user exists that this script did not create"
 	fi
@@ -255,6 +262,12 @@ main() {
 		install -d -o root -g root -m 0755 "${gate%/*}"
 	fi
 	put "$setting" 644 "$work/allow" # before the gate and the keys, which obey it
+	if [ "$factor" = 1 ]; then
+		drop "$timing"
+	elif [ -n "$factor" ]; then
+		printf '%s\n' "$factor" >"$work/factor"
+		put "$timing" 644 "$work/factor"
+	fi
 	put "$gate" 755 "$work/gate"
 	put "$keys" 644 "$work/keys"
 	if [ "$sudo" = yes ]; then
@@ -292,6 +305,7 @@ main() {
 	done
 	say "done: $(sha256sum "$gate" | cut -d' ' -f1)  $gate"
 	say "In the profile: ssh_user = \"$user\", become = \"gate\", allow = \"$allow\""
+	[ "${factor:-1}" = 1 ] || say "To use the longer time limits, also set: deadline = \"$((factor * 20))s\""
 	[ "$action" = update ] || say "Set identity_file to the private key, unless SSH already offers it"
 }
 

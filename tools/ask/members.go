@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"pvelens/allowlist"
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -101,7 +102,7 @@ func (s *Session) introductions(n Need) (spoke, silent []*member) {
 // meet asks a destination who it is, or for everything. The work goes on when
 // nobody waits any more, so that the next call knows it.
 func (s *Session) meet(m *member, n Need) {
-	ctx, cancel := s.Detach(s.Profile.ConnectTimeout + 12*time.Second)
+	ctx, cancel := s.Detach(s.Profile.ConnectTimeout + allowlist.TimeFactor(s.Profile.Slowness()).Of(12*time.Second))
 	defer cancel()
 	if !m.full {
 		m.who, m.err = s.Meet(ctx, m.Entry)
