@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -98,10 +97,11 @@ func (l *AuditLine) setResult(res Result, err error) {
 var noPrev = hex.EncodeToString(make([]byte, sha256.Size))
 
 const (
-	auditSize = 16 << 20 // a file is rotated when it is larger
-	auditKept = 8        // rotated files
 	auditTail = 16 << 10 // no line of ours is longer
-	auditWait = 2 * time.Second
+
+	auditWait      = 30 * time.Second       // for the lock, outside a query
+	leastAuditWait = 2 * time.Second        // also for a query that has ended
+	auditMargin    = 250 * time.Millisecond // so that a query can name the lock before its deadline ends it
 )
 
 // An Audit is an append-only log whose lines are chained by SHA-256. Several
@@ -110,7 +110,10 @@ type Audit struct {
 	path string // "" is memory
 	now  func() time.Time
 	most int64         // bytes of a file before it is rotated
-	wait time.Duration // for a log that another process holds
+	wait time.Duration // for a log that another process holds, if no deadline applies
+
+	space    int64 // bytes of all archives
+	archives int   // how many are kept
 
 	mu    sync.Mutex
 	lines []AuditLine // in memory
@@ -120,7 +123,7 @@ type Audit struct {
 // FileAudit returns the log at path, which its first line creates with mode 0600. The
 // error of a log that cannot be written is an *Error with code CONFIG.
 func FileAudit(path string) *Audit {
-	return &Audit{path: path, now: time.Now, most: auditSize, wait: auditWait}
+	return &Audit{path: path, now: time.Now, most: auditSize, wait: auditWait, space: archiveSpace, archives: archivesKept}
 }
 
 // MemoryAudit returns a log that lives in memory, for the demo.
@@ -129,7 +132,7 @@ func MemoryAudit() *Audit { return &Audit{now: time.Now, head: noPrev} }
 // Start writes the start line, and returns the head of the chain after it: noted
 // elsewhere, it proves later that nothing before was cut off.
 func (a *Audit) Start(version string) (head string, err error) {
-	err = a.append(AuditLine{Event: "start", Version: version, Table: allowlist.Hash()})
+	err = a.append(context.Background(), AuditLine{Event: "start", Version: version, Table: allowlist.Hash()})
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.head, err
@@ -143,30 +146,47 @@ func (a *Audit) Lines() []AuditLine {
 }
 
 // append notes one line. What it is about may only happen when this returns no error.
-func (a *Audit) append(l AuditLine) error {
+func (a *Audit) append(ctx context.Context, l AuditLine) error {
 	if a == nil {
 		return &Error{Code: Internal, Node: l.Node, Message: "no command can run without an audit log"}
 	}
-	until := time.Now().Add(a.wait)
-	a.mu.Lock()
-	defer a.mu.Unlock()
 	if a.path == "" {
+		a.mu.Lock()
+		defer a.mu.Unlock()
 		_, a.head = a.link(&l, a.head)
 		a.lines = append(a.lines, l)
 		return nil
 	}
-	if err := a.write(l, until); err != nil {
+	if err := whileHeld(ctx, a.wait, func() error { return a.write(l) }); err != nil {
 		return a.failed(l.Node, err)
 	}
 	return nil
 }
 
+// whileHeld repeats try while another process holds the log: until the deadline of ctx, or
+// for wait if it has none.
+func whileHeld(ctx context.Context, wait time.Duration, try func() error) error {
+	least, until := time.Now().Add(min(wait, leastAuditWait)), time.Now().Add(wait)
+	if deadline, ok := ctx.Deadline(); ok {
+		until = deadline.Add(-auditMargin)
+	}
+	for pause := time.Millisecond; ; pause = min(2*pause, 32*time.Millisecond) {
+		err := try()
+		if now := time.Now(); !errors.Is(err, errHeld) || now.After(least) && (now.After(until) || ctx.Err() != nil) {
+			return err
+		}
+		time.Sleep(pause)
+	}
+}
+
 // write adds a line after the last one of the file, whoever wrote that.
-func (a *Audit) write(l AuditLine, until time.Time) error {
+func (a *Audit) write(l AuditLine) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	if err := os.MkdirAll(filepath.Dir(a.path), 0o700); err != nil {
 		return err
 	}
-	note, last, err := lockEnd(a.path, os.O_RDWR|os.O_CREATE, until)
+	note, last, err := lockEnd(a.path, os.O_RDWR|os.O_CREATE)
 	if err != nil {
 		return err
 	}
@@ -197,50 +217,27 @@ func (a *Audit) write(l AuditLine, until time.Time) error {
 		out = append(out, '\n')
 		add(AuditLine{Event: "recovered"})
 	}
+	var expired []archive
 	if last.head != "" && !last.in(log, size) {
 		head = last.head // the chain goes on where it was cut or changed, so that this stays in sight
-		event := "cut"
+		line := AuditLine{Event: "cut"}
 		if size == 0 && last.inFile(rotated(a.path, 1)) {
-			event = "rotated"
+			line.Event = "rotated"
+			expired, line.Values = a.expired()
 		}
-		add(AuditLine{Event: event})
+		add(line)
 	}
 	add(l)
 	if _, err := log.Write(out); err != nil {
 		return err
 	}
 	a.head = head
+	if len(expired) > 0 && log.Sync() == nil { // first the record of their removal
+		remove(a.path, expired)
+	}
 	// In place: a file system may take its time over a file that is emptied first.
 	_, err = note.WriteAt(fmt.Appendf(nil, "%019d %s\n", size+int64(len(out)), head), 0)
 	return err
-}
-
-// rotate moves the files on, up to the first gap, and the log aside. When that fails the
-// log grows on where it is, and the gap is filled at the next try.
-func rotate(path string) {
-	free := 1
-	for free < auditKept && exists(rotated(path, free)) {
-		free++
-	}
-	for i := free; i > 0; i-- { // when there is no gap, the oldest goes
-		if os.Rename(rotated(path, i-1), rotated(path, i)) != nil {
-			return
-		}
-	}
-}
-
-// exists reports whether a file is there, or may be: a folder can be closed to us.
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return !errors.Is(err, fs.ErrNotExist)
-}
-
-// rotated names the i-th file before the newest, which is 0.
-func rotated(path string, i int) string {
-	if i == 0 {
-		return path
-	}
-	return fmt.Sprintf("%s.%d", path, i)
 }
 
 // An end is how long the newest file was after the last line, and that line's
@@ -255,17 +252,14 @@ type end struct {
 func endPath(path string) string { return path + ".end" }
 
 // lockEnd opens and reads the end of the log at path. Who holds it has the whole log for
-// himself, or beside other readers, until it is closed.
-func lockEnd(path string, flags int, until time.Time) (note *os.File, e end, err error) {
+// himself, or beside other readers, until it is closed. It fails with errHeld instead of waiting.
+func lockEnd(path string, flags int) (note *os.File, e end, err error) {
 	if note, err = openPlain(endPath(path), flags); err != nil {
 		return nil, e, err
 	}
-	for err = tryLock(note, flags != os.O_RDONLY); err != nil; err = tryLock(note, flags != os.O_RDONLY) {
-		if !errors.Is(err, errHeld) || time.Now().After(until) {
-			note.Close()
-			return nil, e, fmt.Errorf("%w: `fuser %s` shows which process holds it", err, note.Name())
-		}
-		time.Sleep(time.Millisecond)
+	if err := tryLock(note, flags != os.O_RDONLY); err != nil {
+		note.Close()
+		return nil, e, fmt.Errorf("%w: `fuser %s` shows which process holds it", err, note.Name())
 	}
 	b := make([]byte, 100)
 	n, _ := note.ReadAt(b, 0)
@@ -320,16 +314,6 @@ func openPlain(path string, flags int) (*os.File, error) {
 		return nil, cmp.Or(err, fmt.Errorf("%s is not a regular file", path))
 	}
 	return f, nil
-}
-
-// ReadPlain reads a file of the audit log.
-func ReadPlain(path string) ([]byte, error) {
-	f, err := openPlain(path, os.O_RDONLY)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(f)
 }
 
 // ownSize is a log's size. A log that others can write is none, and others' view of one

@@ -3,6 +3,7 @@ package transport
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +16,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -25,7 +27,7 @@ import (
 func appendN(t testing.TB, a *Audit, n int) {
 	t.Helper()
 	for i := range n {
-		if err := a.append(AuditLine{Event: "allowed", Node: "pve1", Form: "form" + strconv.Itoa(i)}); err != nil {
+		if err := a.append(t.Context(), AuditLine{Event: "allowed", Node: "pve1", Form: "form" + strconv.Itoa(i)}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -216,7 +218,7 @@ func TestHeldLog(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "audit.jsonl")
 	a := FileAudit(path)
 	a.wait = 5 * time.Millisecond
-	f, _, err := lockEnd(path, os.O_RDWR|os.O_CREATE, time.Now())
+	f, _, err := lockEnd(path, os.O_RDWR|os.O_CREATE)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -230,6 +232,45 @@ func TestHeldLog(t *testing.T) {
 	if _, err := a.Start("v1"); err != nil {
 		t.Errorf("after it was let go: %v", err)
 	}
+}
+
+func TestHeldLogIsAwaitedUntilTheDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "audit.jsonl")
+		a := FileAudit(path)
+		appendWhileHeld := func(held, deadline time.Duration) error {
+			f, _, err := lockEnd(path, os.O_RDWR|os.O_CREATE)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer f.Close()
+			defer time.AfterFunc(held, func() { f.Close() }).Stop()
+			ctx, cancel := context.WithTimeout(t.Context(), deadline)
+			defer cancel()
+			err = a.append(ctx, AuditLine{Event: "allowed"})
+			if ctx.Err() != nil {
+				t.Errorf("held for %s: the deadline came first, and hides the cause", held)
+			}
+			return err
+		}
+		if err := appendWhileHeld(55*time.Second, time.Minute); err != nil {
+			t.Errorf("released before the deadline: %v", err)
+		}
+		if err := appendWhileHeld(time.Minute, 20*time.Second); codeOf(err) != Config || !strings.Contains(err.Error(), "`fuser ") {
+			t.Errorf("held beyond the deadline: %v", err)
+		}
+	})
+}
+
+func TestCancelledQueryStopsWaitingForTheLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		time.AfterFunc(10*time.Second, cancel)
+		begun := time.Now()
+		if err := whileHeld(ctx, auditWait, func() error { return errHeld }); err == nil || time.Since(begun).Truncate(time.Second) != 10*time.Second {
+			t.Errorf("after %s of simulated time: %v", time.Since(begun), err)
+		}
+	})
 }
 
 func TestTornLineIsRecovered(t *testing.T) {
@@ -255,6 +296,7 @@ func TestRotationKeepsTheChain(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "audit.jsonl")
 	a, b := FileAudit(path), FileAudit(path)
 	a.most, b.most = 5000, 5000
+	a.archives = 7
 	head, err := a.Start("v1")
 	if err != nil {
 		t.Fatal(err)
@@ -287,22 +329,22 @@ func TestRotationKeepsTheChain(t *testing.T) {
 	if err := os.Rename(files[1]+"away", files[1]); err != nil {
 		t.Fatal(err)
 	}
-	for range 40 * auditKept {
+	for range 40 * a.archives {
 		appendN(t, a, 1)
 	}
-	if exists(fmt.Sprintf("%s.%d", path, auditKept+1)) || !exists(fmt.Sprintf("%s.%d", path, auditKept)) {
-		t.Errorf("want %d rotated files", auditKept)
+	if files = AuditFiles(path); len(files) != a.archives+2 {
+		t.Errorf("files %q, want %d archives", files, a.archives)
 	}
 	if p := verify(t, path, ""); !p.Whole || !p.Dropped {
 		t.Errorf("at its limit: %+v", p)
 	}
-	if err := os.Truncate(rotated(path, auditKept), 0); err != nil {
+	if err := os.Truncate(files[0], 0); err != nil {
 		t.Fatal(err)
 	}
 	if p := verify(t, path, ""); p.Whole {
 		t.Error("whole though its oldest file was emptied")
 	}
-	os.Remove(fmt.Sprintf("%s.%d", path, auditKept))
+	os.Remove(files[0])
 	if p := verify(t, path, ""); p.Whole || !strings.Contains(p.Faults[0], "the beginning is missing") {
 		t.Errorf("without its oldest file: %+v", p)
 	}
@@ -336,38 +378,13 @@ func TestRotationWithoutAnExactNote(t *testing.T) {
 	}
 }
 
-// What another program holds open cannot be moved on Windows: trying again and again
-// must not push the older files out.
-func TestRotationFillsTheGap(t *testing.T) {
-	path := write(t, filepath.Join(t.TempDir(), "audit.jsonl"), "new")
-	write(t, rotated(path, 2), "old")
-	write(t, rotated(path, auditKept), "oldest")
-	rotate(path)
-	for i, want := range map[int]string{1: "new", 2: "old", auditKept: "oldest"} {
-		if got, err := os.ReadFile(rotated(path, i)); string(got) != want {
-			t.Errorf("file %d: %q, %v, want %q", i, got, err, want)
-		}
-	}
-}
-
 // TestFailedRotationKeepsTheLog: the log grows on where it is.
 func TestFailedRotationKeepsTheLog(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "audit.jsonl")
+	path := filepath.Join(t.TempDir(), strings.Repeat("a", 250)) // too long for an archive's name
 	a := FileAudit(path)
 	a.most = 1000
-	inTheWay := func(path string) {
-		if err := os.MkdirAll(filepath.Join(path, "x"), 0o700); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for i := range auditKept {
-		inTheWay(rotated(a.path, i+1))
-	}
-	appendN(t, a, 20)
-	for i := range auditKept {
-		os.RemoveAll(rotated(a.path, i+1))
-	}
-	if p := verify(t, path, ""); !p.Whole || p.lines() != 20 {
+	appendN(t, a, 30)
+	if p := verify(t, path, ""); !p.Whole || p.lines() != 31 || len(AuditFiles(path)) != 2 {
 		t.Errorf("%+v", p)
 	}
 }
@@ -393,17 +410,16 @@ func TestAuditOfManyProcesses(t *testing.T) {
 	files := AuditFiles(path)
 	count := map[int]int{}
 	for _, file := range files {
-		f, err := os.Open(file)
+		text, err := ReadPlain(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for sc := bufio.NewScanner(f); sc.Scan(); {
+		for sc := bufio.NewScanner(bytes.NewReader(text)); sc.Scan(); {
 			var l AuditLine
 			if json.Unmarshal(sc.Bytes(), &l); l.Event == "allowed" {
 				count[l.PID]++
 			}
 		}
-		f.Close()
 	}
 	for pid, n := range count {
 		if n != lines {
@@ -421,7 +437,7 @@ func writeAudit(path, lines string) error {
 	a.most = 50 << 10
 	n, err := strconv.Atoi(lines)
 	for i := 0; i < n && err == nil; i++ {
-		err = a.append(AuditLine{Event: "allowed", Node: "pve1", Form: "state"})
+		err = a.append(context.Background(), AuditLine{Event: "allowed", Node: "pve1", Form: "state"})
 	}
 	return err
 }
@@ -452,7 +468,7 @@ func TestAuditThatCannotBeWritten(t *testing.T) {
 func FuzzVerify(f *testing.F) {
 	a := MemoryAudit()
 	for i := range 4 {
-		a.append(AuditLine{Event: "allowed", Form: strconv.Itoa(i)})
+		a.append(context.Background(), AuditLine{Event: "allowed", Form: strconv.Itoa(i)})
 	}
 	var log []byte
 	for _, l := range a.Lines() {

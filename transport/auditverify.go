@@ -2,6 +2,8 @@ package transport
 
 import (
 	"bufio"
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 )
 
@@ -21,6 +24,9 @@ type Proof struct {
 	Dropped   bool     `json:"dropped"`         // older lines went when the log reached its limit
 	Head      string   `json:"head"`            // SHA-256 of the last line; zeros for none
 	Noted     string   `json:"noted,omitempty"` // FILE:LINE of the head that was noted elsewhere
+	// HeadUnchecked is set if the given head is not in a log that is intact but has dropped
+	// its oldest lines. The head may be that of one of them.
+	HeadUnchecked bool `json:"head_unchecked,omitempty"`
 	// Legacy is set for a log in format 1, which has no end marker to detect truncation.
 	Legacy bool `json:"legacy,omitempty"`
 }
@@ -42,17 +48,6 @@ const (
 	formatOneAllowlist = "5ae0265e58e5f47b3c1a2d92ee3c589603b5eb8d5a8f422b131dfb01c07ebb78"
 )
 
-// AuditFiles are the files of the log at path, the oldest first.
-func AuditFiles(path string) []string {
-	var files []string
-	for i := auditKept; i >= 0; i-- {
-		if exists(rotated(path, i)) {
-			files = append(files, rotated(path, i))
-		}
-	}
-	return files
-}
-
 // VerifyAudit reads the log at path with its older files. head is the SHA-256 of
 // a line that was noted elsewhere, or "": only that proves the end against
 // somebody who can write the folder. A log of which nothing was ever written is
@@ -70,12 +65,14 @@ func VerifyAudit(path, head string) (*Proof, error) {
 		if f.text.Size() == 0 && i < len(files)-1 {
 			v.fault("%s has been emptied", filepath.Base(f.Name()))
 		}
-		if err := v.read(filepath.Base(f.Name()), f.text); err != nil {
+		if err := v.read(filepath.Base(f.Name()), f.text); isPacked(f.Name()) && err != nil {
+			v.fault("%s is damaged: %v", filepath.Base(f.Name()), err)
+		} else if err != nil {
 			return nil, err
 		}
 	}
-	if v.proof.Dropped && len(files) <= auditKept {
-		v.fault("the beginning is missing: files older than %s are gone, though %d are kept", filepath.Base(files[0].Name()), auditKept)
+	if v.proof.Dropped && !v.rotationExplainsBeginning() {
+		v.fault("the beginning is missing: files older than %s are gone, and rotation did not remove them", filepath.Base(files[0].Name()))
 	}
 	switch {
 	case last.head == "" && v.sawFormatOne && !v.sawFormatTwo:
@@ -96,7 +93,11 @@ type logFile struct {
 
 // snapshot opens the log's files while nobody writes.
 func snapshot(path string) (files []logFile, last end, err error) {
-	note, last, err := lockEnd(path, os.O_RDONLY, time.Now().Add(auditWait))
+	var note *os.File
+	err = whileHeld(context.Background(), auditWait, func() (err error) {
+		note, last, err = lockEnd(path, os.O_RDONLY)
+		return err
+	})
 	if err == nil {
 		defer note.Close()
 	} else if !errors.Is(err, fs.ErrNotExist) {
@@ -130,6 +131,27 @@ type verifier struct {
 	torn  bool   // the line before is none, as after a crash
 
 	sawFormatOne, sawFormatTwo bool
+
+	afterPacked  bool     // the line before is from a compressed archive
+	rotations    []string // Prev of each rotated line
+	keptFrom     string   // which of them the latest removal of archives left as the first
+	oldRotations int      // rotated lines of older releases, which record no removals
+}
+
+func (v *verifier) rotation(l AuditLine) {
+	v.rotations = append(v.rotations, l.Prev)
+	v.keptFrom = cmp.Or(l.Values[firstValue], v.keptFrom)
+	if l.Values[removedValue] == "" {
+		v.oldRotations++
+	}
+}
+
+// rotationExplainsBeginning reports whether every file is there that rotation has kept.
+func (v *verifier) rotationExplainsBeginning() bool {
+	if v.keptFrom != "" {
+		return slices.Contains(v.rotations, v.keptFrom)
+	}
+	return v.oldRotations > auditKept
 }
 
 func (v *verifier) fault(format string, args ...any) {
@@ -142,12 +164,17 @@ func (v *verifier) fault(format string, args ...any) {
 }
 
 func (v *verifier) read(file string, r io.Reader) error {
-	sc := bufio.NewScanner(r)
+	text, err := textOf(file, r)
+	if err != nil {
+		return err
+	}
+	sc := bufio.NewScanner(text)
 	sc.Buffer(nil, maxAuditLine)
 	n := 0
 	for sc.Scan() {
 		n++
 		v.line(fmt.Sprintf("%s:%d", file, n), sc.Bytes())
+		v.afterPacked = isPacked(file)
 	}
 	if errors.Is(sc.Err(), bufio.ErrTooLong) {
 		v.fault("%s:%d is too long; the rest of the file was not read", file, n+1)
@@ -166,6 +193,9 @@ func (v *verifier) line(at string, text []byte) {
 	} else if l.Table != "" || l.Asker != (Asker{}) {
 		v.sawFormatTwo = true
 	}
+	if l.Event == "rotated" {
+		v.rotation(l)
+	}
 	first, faults := len(p.Parts) == 0, len(p.Faults)
 	switch {
 	case bad && v.torn:
@@ -182,7 +212,11 @@ func (v *verifier) line(at string, text []byte) {
 			p.Noted = "before " + at
 		}
 	case l.Prev != v.head, v.torn && l.Event != "recovered":
-		v.fault("%s breaks the hash chain: lines were changed, added or removed there", at)
+		where := "there"
+		if v.afterPacked {
+			where = fmt.Sprintf("there or in the %d lines before", hashEvery)
+		}
+		v.fault("%s breaks the hash chain: lines were changed, added or removed %s", at, where)
 	case l.Event == "recovered":
 		p.Recovered++
 	}
@@ -207,7 +241,11 @@ func (v *verifier) end() *Proof {
 	if v.torn {
 		v.fault("the last line is incomplete; the next command repairs it")
 	}
-	if v.noted != "" && p.Noted == "" {
+	switch {
+	case v.noted == "" || p.Noted != "":
+	case p.Dropped && len(p.Faults) == 0:
+		p.HeadUnchecked = true
+	default:
 		v.fault("the hash given with --head is not in the log: it has been truncated or rewritten")
 	}
 	p.Whole = len(p.Faults) == 0

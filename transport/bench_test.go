@@ -326,7 +326,7 @@ func figures() map[string]float64 {
 func BenchmarkAudit(b *testing.B) {
 	a := FileAudit(filepath.Join(b.TempDir(), "audit.jsonl"))
 	for b.Loop() {
-		if err := a.append(AuditLine{Event: "allowed", Node: "pve1", Form: "state"}); err != nil {
+		if err := a.append(b.Context(), AuditLine{Event: "allowed", Node: "pve1", Form: "state"}); err != nil {
 			b.Fatal(err)
 		}
 	}

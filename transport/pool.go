@@ -93,13 +93,13 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 	if f := c.Form(); c.IsZero() || h.Role == allowlist.Both || !f.SentTo(h.Role) { // a host has one role
 		line.Event, line.Class = "refused", "internal"
 		err := &Error{Code: Internal, Message: fmt.Sprintf("command %q is for role %q, but this host has role %q", f.ID, f.Role, h.Role)}
-		return Result{}, asError(h.Target.Name, cmp.Or(p.opt.Audit.append(line), error(err)))
+		return Result{}, asError(h.Target.Name, cmp.Or(p.opt.Audit.append(ctx, line), error(err)))
 	}
 	if err := c.Form().Within(h.Allow); err != nil {
 		return Result{}, &Error{Code: Refused, Node: h.Target.Name, Message: err.Error(), Err: err}
 	}
 	line.Values = valuesOf(c)
-	res, err := p.audited(line, func() (Result, error) { return p.run(ctx, h, c) })
+	res, err := p.audited(ctx, line, func() (Result, error) { return p.run(ctx, h, c) })
 	if err != nil {
 		return Result{}, asError(h.Target.Name, err)
 	}
@@ -107,8 +107,8 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 }
 
 // audited runs a command between its two lines of the log.
-func (p *Pool) audited(line AuditLine, run func() (Result, error)) (Result, error) {
-	if err := p.opt.Audit.append(line); err != nil {
+func (p *Pool) audited(ctx context.Context, line AuditLine, run func() (Result, error)) (Result, error) {
+	if err := p.opt.Audit.append(ctx, line); err != nil {
 		return Result{}, err
 	}
 	start := time.Now()
@@ -116,7 +116,7 @@ func (p *Pool) audited(line AuditLine, run func() (Result, error)) (Result, erro
 	res.Elapsed = time.Since(start)
 	line.Event = "done"
 	line.setResult(res, err)
-	_ = p.opt.Audit.append(line) // when it cannot be written, the next command does not run, and says so
+	_ = p.opt.Audit.append(ctx, line) // when it cannot be written, the next command does not run, and says so
 	return res, err
 }
 
@@ -148,13 +148,13 @@ func (p *Pool) run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 func (p *Pool) Refused(ctx context.Context, h *Host, r *allowlist.Refusal) error {
 	line := auditLine(ctx, "refused", h, r.Form)
 	line.Class, line.Slot, line.Length, line.Byte = string(r.Class), r.Slot, r.Len, r.Byte
-	return p.opt.Audit.append(line)
+	return p.opt.Audit.append(ctx, line)
 }
 
 // Tells writes the audit line of news that go to a target, which is named by its kind
 // alone. They are no SSH, and may only be sent when this returns no error.
 func (p *Pool) Tells(profile, target string) error {
-	return p.opt.Audit.append(AuditLine{Event: "told", Asker: Asker{Tool: "watch", Profile: profile}, Values: map[string]string{"target": target}})
+	return p.opt.Audit.append(context.Background(), AuditLine{Event: "told", Asker: Asker{Tool: "watch", Profile: profile}, Values: map[string]string{"target": target}})
 }
 
 // ResetBackoff ends the pauses after failed connections, so that the next command dials

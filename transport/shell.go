@@ -31,7 +31,7 @@ func (cn *conn) probe(ctx context.Context, h *Host) {
 	c, err := allowlist.Check(h.Role, "/bin/echo", strings.TrimSpace(probeAnswer))
 	var res Result
 	if err == nil {
-		res, err = cn.pool.audited(auditLine(ctx, "allowed", h, c.ID()), func() (Result, error) {
+		res, err = cn.pool.audited(ctx, auditLine(ctx, "allowed", h, c.ID()), func() (Result, error) {
 			return cn.exec(context.WithoutCancel(ctx), h, c)
 		})
 	}

@@ -46,7 +46,8 @@ func (a *app) auditCommand() *cobra.Command {
 	v := &cobra.Command{Use: "verify", Short: "Check the audit log for tampering",
 		Long: "Verifies the hash chain of the audit log, and exits with status 1 if entries are missing or were modified.\n\n" +
 			"Anyone with write access to the log can rewrite the whole chain. To detect that, store the head hash on another " +
-			"machine and pass it to --head later. This command prints the head, and so does serve when it starts."}
+			"machine and pass it to --head later. This command prints the head, and so does serve when it starts. " +
+			"The exit status is 4 if rotation may have removed the entry with that hash."}
 	v.Flags().StringVar(&head, "head", "", "an earlier head hash that the log must contain")
 	v.RunE = func(*cobra.Command, []string) error { return a.verifyAudit(strings.ToLower(strings.TrimSpace(head))) }
 	c.AddCommand(v)
@@ -105,6 +106,12 @@ func (q *auditQuery) wants(l *transport.AuditLine) bool {
 	return q.guest == "" || l.Values["vmid"] == q.guest
 }
 
+// skips reports, without the cost of decoding it, that a line is of no use to the query.
+func (q *auditQuery) skips(text []byte) bool {
+	lacks := func(value string) bool { return value != "" && !bytes.Contains(text, []byte(`"`+value+`"`)) }
+	return q.node == "" && (lacks(q.guest) || lacks(q.tool))
+}
+
 // reach says what a form does with the guest that it names; the form may be gone since.
 func reach(id string) string {
 	f := allowlist.ByID(id)
@@ -125,6 +132,9 @@ type auditRow struct {
 	text []byte
 }
 
+// mostAuditRows bounds the memory of a query without --since or --lines.
+const mostAuditRows = 750_000
+
 // showAudit prints what fits, the oldest first.
 func (a *app) showAudit(q *auditQuery) error {
 	path := a.auditPath()
@@ -138,10 +148,14 @@ func (a *app) showAudit(q *auditQuery) error {
 	for _, name := range slices.Backward(files) {
 		log, err := transport.ReadPlain(name)
 		if err != nil {
-			return err
+			fmt.Fprintf(a.err, "pvelens: entries of %s are missing: %v\n", name, err)
+			a.code = exitIncomplete
 		}
-		for _, text := range slices.Backward(bytes.Split(log, []byte("\n"))) {
-			r := auditRow{text: text}
+		for i, text := range slices.Backward(bytes.Split(log, []byte("\n"))) {
+			if i > 0 && q.skips(text) { // the first line of a file dates the log
+				continue
+			}
+			var r auditRow
 			if json.Unmarshal(text, &r.AuditLine) != nil {
 				continue // verify tells of it
 			}
@@ -150,7 +164,14 @@ func (a *app) showAudit(q *auditQuery) error {
 				return a.printAudit(q, rows, begins)
 			}
 			if q.wants(&r.AuditLine) && (a.json || !r.told(q.ended)) {
+				if a.json {
+					r.text = bytes.Clone(text) // a part of log would keep all of it in memory
+				}
 				rows = append(rows, r)
+			}
+			if len(rows) == mostAuditRows && q.count == 0 && q.since.IsZero() {
+				fmt.Fprintf(a.err, "pvelens: matches before %s are left out; use --since or --lines for more\n", local(begins))
+				q.count = len(rows)
 			}
 		}
 	}
@@ -234,6 +255,7 @@ func (r *auditRow) of() string {
 	for _, name := range slices.Sorted(maps.Keys(r.Values)) {
 		switch v := r.Values[name]; {
 		case name == "node" && (v == r.PVENode || v == r.Node):
+		case r.Event == "rotated": // its values are for verify
 		case name == "vmid":
 			out = slices.Insert(out, 0, "guest "+v)
 		case strings.Count(v, " ") > 1:
@@ -258,6 +280,8 @@ func (a *app) verifyAudit(head string) error {
 	}
 	if !p.Whole {
 		a.code = exitFailed
+	} else if p.HeadUnchecked {
+		a.code = exitIncomplete
 	}
 	if a.json {
 		return a.printJSON(p)
@@ -281,6 +305,9 @@ func (a *app) verifyAudit(head string) error {
 	switch {
 	case p.Noted != "":
 		say("The given hash matches %s, so the log is unchanged up to there.", p.Noted)
+	case p.HeadUnchecked:
+		say("The given hash cannot be checked: it may predate the oldest entry, of %s. "+
+			"If you stored it after that, the log has been truncated or rewritten.", local(p.Parts[0].From))
 	case head == "":
 		say("A complete rewrite can only be detected with a head hash stored elsewhere.")
 	}
