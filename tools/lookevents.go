@@ -44,11 +44,7 @@ func lookEventsOf(s *ask.Session, inv *ask.Inventory, since, until time.Time, to
 // of them, with its unread facts taken from earlier ones, or nil if there is none.
 func (t *lookTeller) compareSaved(folder history.Folder, since, until time.Time) (known *history.Look, unseen []string) {
 	var first, last *history.Look
-	entries := folder.List()
-	for i, entry := range entries {
-		if entry.At.After(until) || i+1 < len(entries) && !entries[i+1].At.After(since) {
-			continue
-		}
+	for _, entry := range folder.Period(since, until) {
 		now, err := folder.Read(entry)
 		if err != nil {
 			continue

@@ -145,7 +145,8 @@ func (d Folder) Add(l *Look) error {
 	l.date(last)
 	state := l.After(last)
 	err := d.write(e.file(), state, state.digest())
-	for _, old := range surplus(d.List(), l.At(), d.digests()) {
+	entries = d.List()
+	for _, old := range surplus(entries, l.At(), d.differences(entries)) {
 		_ = os.Remove(d.path(old.file())) // the next look tries again
 	}
 	return err

@@ -172,7 +172,7 @@ func write(t *testing.T, d Folder, hours int) {
 
 func TestLooksThinOut(t *testing.T) {
 	var all []Entry
-	unchanged := func(Entry) string { return "" }
+	unchanged := make([][]difference, 1000)
 	now := begin
 	for i := range 100 * 24 * 4 { // every quarter of an hour
 		now = begin.Add(time.Duration(i) * 15 * time.Minute)
