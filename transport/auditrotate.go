@@ -22,7 +22,7 @@ import (
 const (
 	auditSize     = 16 << 20  // a file is rotated when it is larger
 	auditKept     = 8         // plain rotated files of older releases
-	archiveSpace  = 104 << 20 // with two plain files and room to compress a third: 144 MiB
+	archiveSpace  = 104 << 20 // with two plain files and room to compress one: 144 MiB
 	archivesKept  = 90        // bounds the time to read the whole log
 	packedPerTurn = 2         // bounds the time that a rotation holds the lock
 )

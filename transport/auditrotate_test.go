@@ -5,11 +5,15 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"pvelens/allowlist"
 )
 
 func must(t testing.TB, err error) {
@@ -208,4 +212,80 @@ func TestRotationIsNotTampering(t *testing.T) {
 			}
 		})
 	}
+}
+
+// scansAsLogged is the text of scans of scanSize bytes, five minutes apart. Commands come in
+// random order, with random durations and sizes, which compresses worse than a real log.
+func scansAsLogged(scans, scanSize int) (text []byte) {
+	random := rand.New(rand.NewPCG(1, 2))
+	forms := allowlist.Forms()[:100]
+	now, head := time.Date(2026, 11, 1, 0, 0, 0, 0, time.UTC), noPrev
+	a := &Audit{now: func() time.Time { return now }}
+	add := func(l AuditLine) {
+		now = now.Add(time.Duration(random.IntN(20)) * time.Millisecond)
+		line, next := a.link(&l, head)
+		text, head = append(text, line...), next
+	}
+	for scan := range scans {
+		now = now.Add(5 * time.Minute)
+		for len(text) < (scan+1)*scanSize {
+			var running []AuditLine
+			for range maxSessions {
+				node := fmt.Sprint("pve", random.IntN(3))
+				l := AuditLine{Event: "allowed", Asker: Asker{Tool: "watch", Profile: "homelab", PVENode: node}, Node: "root@" + node, Role: "pve"}
+				if l.Form = forms[random.IntN(len(forms))].ID; random.IntN(3) == 0 {
+					l.Values = map[string]string{"vmid": fmt.Sprint(100 + random.IntN(20))}
+				}
+				add(l)
+				running = append(running, l)
+			}
+			for _, i := range random.Perm(len(running)) {
+				l := running[i]
+				l.Event, l.Exit, l.MS, l.Bytes = "done", new(0), new(random.Int64N(900)), new(random.IntN(9000))
+				add(l)
+			}
+		}
+	}
+	return text
+}
+
+func TestAuditLogHoldsThirtyDays(t *testing.T) {
+	const (
+		scanSize  = 160_000 // see TestScanFitsItsShareOfTheAuditLog in tools
+		scansADay = 24 * 12
+	)
+	text := scansAsLogged(10, scanSize)
+	var packed bytes.Buffer
+	must(t, compress(&packed, text))
+	archiveSize := auditSize * int64(packed.Len()) / int64(len(text))
+	files := min(archivesKept, archiveSpace/archiveSize) + 1
+	days := files * auditSize / (scanSize * scansADay)
+	t.Logf("%d files, archives of %d KiB, %d days", files, archiveSize>>10, days)
+	if days < 30 {
+		t.Errorf("the log holds %d days", days)
+	}
+	// During a rotation, two full plain files exist, and the compressed copy of one.
+	if peak := archiveSpace + 2*auditSize + archiveSize; peak > 144<<20 {
+		t.Errorf("the log takes up to %d MiB", peak>>20)
+	}
+}
+
+// BenchmarkAuditArchive compresses one full file, as a rotation does, and verifies it.
+func BenchmarkAuditArchive(b *testing.B) {
+	text := scansAsLogged(1, auditSize)
+	var packed bytes.Buffer
+	must(b, compress(&packed, text))
+	b.Run("compress", func(b *testing.B) {
+		for b.Loop() {
+			must(b, compress(io.Discard, text))
+		}
+	})
+	b.Run("verify", func(b *testing.B) {
+		for b.Loop() {
+			v := &verifier{head: noPrev, proof: &Proof{}}
+			if err := v.read("archive"+packedSuffix, bytes.NewReader(packed.Bytes())); err != nil || !v.end().Whole {
+				b.Fatal(err, v.proof.Faults)
+			}
+		}
+	})
 }

@@ -2,7 +2,10 @@ package main
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -107,4 +110,32 @@ func TestAuditTellsWhoWasEntered(t *testing.T) {
 			t.Errorf("%s: %q, want %q", form, got, want)
 		}
 	}
+}
+
+func TestHeadThatMayBeRotatedOutIsUnchecked(t *testing.T) {
+	in := newInstallation(t, "")
+	path := in.app(io.Discard).auditPath()
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	stored := strings.Repeat("b", 64)
+	head, size := strings.Repeat("a", 64), 0
+	for _, suffix := range []string{".8", ".7", ".6", ".5", ".4", ".3", ".2", ".1", ""} {
+		line := fmt.Sprintf(`{"at":"2026-11-20T12:00:00Z","pid":1,"event":"rotated","prev":%q}`, head)
+		in.write("pvelens/audit.jsonl"+suffix, line+"\n")
+		head, size = fmt.Sprintf("%x", sha256.Sum256([]byte(line))), len(line)+1
+	}
+	in.write("pvelens/audit.jsonl.end", fmt.Sprintf("%019d %s\n", size, head))
+	verify := func(head string, status int, want string) {
+		t.Helper()
+		var out bytes.Buffer
+		got := run(t.Context(), []string{"audit", "verify", "--head", head}, stdio{out: &out, err: &out}, in.app(nil).getenv)
+		if got != status || !strings.Contains(out.String(), want) || strings.Contains(out.String(), "broken") != (status == exitFailed) {
+			t.Errorf("exit status %d, want %d and %q:\n%s", got, status, want, &out)
+		}
+	}
+	verify(head, exitOK, "matches audit.jsonl:1")
+	verify(stored, exitIncomplete, "cannot be checked")
+	in.write("pvelens/audit.jsonl", "")
+	verify(head, exitFailed, "truncated")
 }
