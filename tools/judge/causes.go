@@ -24,6 +24,8 @@ type causeLinks struct {
 	symptomOf []causeID
 	explains  []causeID
 	mayFollow []causeID
+	leads     []string
+	diagnosed bool // the finding states its own cause, so a lead would mislead
 }
 
 // mayFollowFrom is causedBy for a fault that is only one possible cause. It takes effect when

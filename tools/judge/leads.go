@@ -15,7 +15,8 @@ import (
 // leadWindow is how long before a first failure a change still counts as a lead.
 const leadWindow = 24 * time.Hour
 
-// Leads holds, for findings, the changes that were made shortly before their first failure.
+// Leads holds the leads that apply to every finding of a code about a subject. See
+// [Finding.AddLead] for those that depend on one finding, such as on the time of its failure.
 type Leads map[FindingRef][]string
 
 func (l Leads) of(n Need) []string {
@@ -25,7 +26,23 @@ func (l Leads) of(n Need) []string {
 			leads = show.AppendOnce(leads, lead)
 		}
 	}
+	for _, lead := range n.Leads {
+		leads = show.AppendOnce(leads, lead)
+	}
 	return leads
+}
+
+// AddLead offers a lead on the item that holds this finding. It ignores "".
+func (f *Finding) AddLead(lead string) {
+	if f != nil && lead != "" && !f.links.diagnosed {
+		f.links.leads = append(slices.Clip(f.links.leads), lead)
+	}
+}
+
+func (n *Need) includeLeads(f Finding) {
+	for _, lead := range f.links.leads {
+		n.Leads = show.AppendOnce(n.Leads, lead)
+	}
 }
 
 // FirstFailure returns the earliest failure time in the finding's evidence.

@@ -94,7 +94,9 @@ func (n *Need) include(fault fault, names map[string]string) {
 	}
 	n.About = show.AppendOnce(n.About, fault.cause.Subject)
 	n.Members = append(n.Members, FindingRef{fault.cause.Code, fault.cause.Subject})
+	n.includeLeads(fault.cause)
 	for _, f := range fault.symptoms {
+		n.includeLeads(f)
 		who := itemLabel(f.Subject, names)
 		prefix := ""
 		if who != n.Who {

@@ -17,17 +17,16 @@ var (
 // findLeads looks for changes just before each dated failure. A healthy scan reads nothing for
 // this, and a log that cannot be read only costs the lead.
 func (r *runner) findLeads() judge.Leads {
-	findings := slices.DeleteFunc(slices.Clone(r.result.Findings), func(f judge.Finding) bool {
-		_, dated := f.FirstFailure()
-		return !dated || f.Severity == judge.Info
-	})
-	leads := judge.SuspectLeads(r.result.Findings, r.nodeOfGuest)
-	for i, lead := range ask.Each(findings, r.leadFor) {
-		if lead != "" {
-			ref := judge.FindingRef{Code: findings[i].Code, Subject: findings[i].Subject}
-			leads[ref] = append(leads[ref], lead)
+	var dated []*judge.Finding
+	for i, f := range r.result.Findings {
+		if _, ok := f.FirstFailure(); ok && f.Severity != judge.Info {
+			dated = append(dated, &r.result.Findings[i])
 		}
 	}
+	for i, lead := range ask.Each(dated, r.leadFor) {
+		dated[i].AddLead(lead)
+	}
+	leads := judge.SuspectLeads(r.result.Findings, r.nodeOfGuest)
 	for _, f := range r.result.Findings {
 		if f.IsHungVM() {
 			ref := judge.FindingRef{Code: f.Code, Subject: f.Subject}
@@ -58,7 +57,7 @@ func (r *runner) nodeOfGuest(subject string) string {
 	return ""
 }
 
-func (r *runner) leadFor(f judge.Finding) string {
+func (r *runner) leadFor(f *judge.Finding) string {
 	thing := estate.ThingOf(f.Subject)
 	i := slices.IndexFunc(r.result.Clusters, func(c *Cluster) bool { return c.Facts.Name == thing.Cluster })
 	if i < 0 {
@@ -75,5 +74,5 @@ func (r *runner) leadFor(f judge.Finding) string {
 		return ""
 	}
 	node := t.On(thing.Name)
-	return judge.NodeUpgradeLead(f, packageLogSource.Get(node), node.Zone())
+	return judge.NodeUpgradeLead(*f, packageLogSource.Get(node), node.Zone())
 }
