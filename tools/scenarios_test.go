@@ -119,6 +119,7 @@ func misjudged(t *testing.T, name string) string {
 	all := inquiries(t, name)
 	for _, q := range all {
 		answer := replied(t, env, q.question)
+		keepsOtherOptions(t, sc, answer)
 		if condition := q.broken(t, answer); condition != "" {
 			return fmt.Sprintf("asked %s, want %s, got %.2000s", q.question, condition, answer)
 		}
@@ -126,7 +127,7 @@ func misjudged(t *testing.T, name string) string {
 	if len(all) == 0 {
 		t.Fatal("no question")
 	}
-	replied(t, env, "config_audit {}")
+	keepsOtherOptions(t, sc, replied(t, env, `config_audit {"detail":"detailed","limit":200}`))
 	return ""
 }
 

@@ -303,9 +303,15 @@ func (in deviceInspection) deniedByMode(d containerDevice, file parse.FileStatus
 		return f
 	}
 	gid, _ := in.ids.groups.inside(users[0].Groups[0])
+	advice := "Give the device to the application's group and restart the container."
+	changes := []parse.Option{{Key: "gid", Value: strconv.FormatInt(gid, 10)}}
+	if mode := file.Mode | access<<3; mode != file.Mode {
+		advice = "Give the device to the application's group, let that group use it, and restart the container."
+		changes = append(changes, parse.Option{Key: "mode", Value: fmt.Sprintf("%04o", uint32(mode))})
+	}
 	return f.remedy(Remedy{
-		Advice:   "Give the device to the application's group and restart the container.",
-		Commands: []Command{guestTool("set", "--"+d.key, d.device+",gid="+strconv.FormatInt(gid, 10)), guestTool("reboot")},
+		Advice:   advice,
+		Commands: []Command{setOptions(in.t.Guest.Config, d.key, changes...), guestTool("reboot")},
 	}).changes(in.t.Guest.GuestLook, d.key)
 }
 

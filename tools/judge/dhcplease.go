@@ -39,7 +39,7 @@ func (j Judge) Addresses(clusters ...estate.AuditFacts) []*Finding {
 		for _, g := range cluster.Guests {
 			for _, nic := range DHCPDevices(g.Row, g.Config) {
 				if seenWithoutLease(nic, g.Seen) {
-					found = append(found, j.noLease(g.Row, nic))
+					found = append(found, j.noLease(g.Row, g.Config, nic))
 				}
 			}
 		}
@@ -85,7 +85,7 @@ func (j Judge) MissingLeases(g estate.Guest, config *parse.GuestConfig, routes [
 	var found []*Finding
 	for _, nic := range DHCPDevices(g, config) {
 		if nic.Name != "" && !routed[nic.Name] {
-			found = append(found, j.noLease(g, nic))
+			found = append(found, j.noLease(g, config, nic))
 		}
 	}
 	return found
@@ -109,7 +109,21 @@ func isLease(p netip.Prefix) bool {
 	return p.Addr().Is4() && !p.Addr().IsLinkLocalUnicast()
 }
 
-func (j Judge) noLease(g estate.Guest, nic parse.GuestNIC) *Finding {
+func (j Judge) noLease(g estate.Guest, config *parse.GuestConfig, nic parse.GuestNIC) *Finding {
 	summary := nic.Key + " has no DHCP lease on " + estate.SegmentOf(nic).String()
-	return j.Find(NoLeaseCode, "", g.Subject(), summary).keyed(nic.Key).afterBlockedPath(g, nic)
+	f := j.Find(NoLeaseCode, "", g.Subject(), summary).keyed(nic.Key).afterBlockedPath(g, nic)
+	// Proxmox sets host-managed only on the devices that such a container has at its creation.
+	if nic.HostManaged || !slices.Contains(config.Current.SetKeys, "entrypoint") {
+		return f
+	}
+	f.detail("A container with its own entrypoint usually runs no DHCP client, and the device is not host-managed.")
+	remedy := Remedy{
+		Advice:   "Let the node request the lease: set host-managed=1 on the device, then restart the container.",
+		Commands: []Command{setOptions(config, nic.Key, parse.Option{Key: "host-managed", Value: "1"}), guestTool("reboot")},
+	}
+	if nic.IPv6Mode == "auto" {
+		remedy.Advice += " First change IPv6 from SLAAC to DHCP or a static address, or the container will not start."
+		remedy.Commands = nil
+	}
+	return f.remedy(remedy).changes(estate.GuestLook{Row: g, Config: config}, nic.Key)
 }

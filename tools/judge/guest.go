@@ -167,12 +167,11 @@ func (j Judge) guestAgent(subject string, l estate.GuestLook) *Finding {
 	}
 	agent := cmp.Or(l.Config.Current.Agent, &parse.Agent{})
 	if !agent.Enabled {
-		value := propertyString("1", append([]parse.Option{{Key: "type", Value: agent.Type}}, agent.Options...))
 		return j.Find("GUEST_AGENT_OFF", "", subject, "the guest agent is not enabled", fact("agent", "0")).
 			remedy(Remedy{
 				Advice:       "Enable the guest agent. The change takes effect at the next start.",
 				Precondition: "Install the QEMU guest agent in the VM first.",
-				Commands:     []Command{guestTool("set", "--agent", value)},
+				Commands:     []Command{setOptions(l.Config, "agent", parse.Option{Key: "enabled", Value: "1"})},
 			}).
 			changes(l, "agent")
 	}

@@ -76,10 +76,9 @@ func (j Judge) StartsTooEarly(client, server estate.AuditGuest, guests []estate.
 		return f.remedy(remedy)
 	}
 	const delay = 120 // seconds
-	value := fmt.Sprintf("order=%d,up=%d", order, max(estate.ValueOr(startup.Up, 0), delay))
-	if startup.Down != nil {
-		value += fmt.Sprintf(",down=%d", *startup.Down)
-	}
+	value := propertyWith(server.Config, "startup",
+		parse.Option{Key: "order", Value: fmt.Sprint(order)},
+		parse.Option{Key: "up", Value: fmt.Sprint(max(estate.ValueOr(startup.Up, 0), delay))})
 	if server.Row.Lock == "" {
 		remedy.Commands = []Command{guestTool("set", "--onboot", "1", "--startup", value)}
 	}

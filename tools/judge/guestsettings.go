@@ -12,18 +12,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// propertyString builds a Proxmox property string. qm set replaces the whole string, so a
-// suggested command must repeat every option that it does not mean to change.
-func propertyString(value string, options []parse.Option) string {
-	parts := []string{value}
-	for _, o := range options {
-		if o.Value != "" {
-			parts = append(parts, o.Key+"="+o.Value)
-		}
-	}
-	return strings.Join(parts, ",")
-}
-
 // changes declares that the finding's remedy changes a configuration key. If a change to
 // that key is already pending, a restart is advised instead. Proxmox refuses both while the
 // guest is locked.
@@ -110,13 +98,11 @@ func (j Judge) cpuType(subject string, l estate.GuestLook) *Finding {
 	if cmp.Or(s.CPUType, "kvm64") != "kvm64" || cmp.Or(s.Arch, l.NodeArch) == "aarch64" {
 		return nil
 	}
-	flags := parse.Option{Key: "flags", Value: strings.Join(s.CPUFlags, ";")}
-	value := propertyString("x86-64-v2-AES", append([]parse.Option{flags}, s.CPUOptions...))
 	return j.Find("GUEST_CPU_TYPE_KVM64", "", subject, "the CPU type is kvm64", fact("cpu", cmp.Or(s.CPUType, "not set, so kvm64"))).
 		remedy(Remedy{
 			Advice:       "Switch to x86-64-v2-AES. The change takes effect at the next start.",
 			Precondition: "Make sure the node has an x86 CPU with AES-NI.",
-			Commands:     []Command{guestTool("set", "--cpu", value)},
+			Commands:     []Command{setOptions(l.Config, "cpu", parse.Option{Key: "cputype", Value: "x86-64-v2-AES"})},
 		}).
 		changes(l, "cpu")
 }

@@ -17,6 +17,7 @@ type GuestConfig struct {
 	Kind           string
 	Node           string // empty when the source does not say
 	Current        GuestSettings
+	Properties     []Property       // of Current, for [GuestConfig.OptionsOf]
 	Snapshots      []GuestSnapshot  // in the order of the file
 	Pending        *PendingSettings // nil: nothing is pending
 	FleecingImages []string         // volumes left by a backup that was interrupted
@@ -186,7 +187,11 @@ func (r *configReader) setting(line string) bool {
 		ok, _ = setField(r.snap, key, value)
 		return ok
 	}
-	return r.section.set(key, value)
+	ok = r.section.set(key, value)
+	if _, kept := defaultOption(key); kept && r.section == &r.g.Current {
+		r.g.Properties = append(r.g.Properties, Property{Key: key, Value: value, Unreadable: !ok})
+	}
+	return ok
 }
 
 // splitSetting cuts at the first colon after the key; the raw keys of LXC may
