@@ -36,6 +36,8 @@ func init() {
 type boundDirectory struct {
 	source, target string
 	readOnly       bool
+	idMap          mountIDMap
+	raw            bool        // an lxc.mount.entry, whose options do not leave the node
 	mount          parse.Mount // the node's filesystem that holds source
 }
 
@@ -80,24 +82,25 @@ func (b boundDirectory) holdsData() bool {
 
 func boundDirectoriesOf(t *Target) []boundDirectory {
 	var bound []boundDirectory
-	add := func(source, target string, readOnly bool) {
-		b := boundDirectory{source: path.Clean(source), target: path.Join("/", target)}
+	add := func(b boundDirectory) {
+		b.source = path.Clean(b.source)
+		b.target = path.Join("/", b.target)
 		for _, m := range MountsSource.Get(t) {
 			if estate.Below(b.source, m.Target) && len(m.Target) >= len(b.mount.Target) {
 				b.mount = m
 			}
 		}
-		b.readOnly = readOnly || b.mount.ReadOnly
+		b.readOnly = b.readOnly || b.mount.ReadOnly
 		bound = append(bound, b)
 	}
 	for _, d := range t.Guest.Config.Current.Disks {
 		if d.Bus == "mp" && d.Kind == parse.DiskBind {
-			add(d.Source, d.MountPoint, estate.ValueOr(d.ReadOnly, false))
+			add(boundDirectory{source: d.Source, target: d.MountPoint, readOnly: estate.ValueOr(d.ReadOnly, false), idMap: mountIDMapOf(d)})
 		}
 	}
 	for _, m := range t.Guest.Config.Current.Mounts {
 		if path.IsAbs(m.Source) && !estate.BelowAny(m.Source, []string{"/dev", "/proc", "/sys", "/run", "/usr", "/lib"}) {
-			add(m.Source, m.Target, false) // its options do not leave the node
+			add(boundDirectory{source: m.Source, target: m.Target, raw: true})
 		}
 	}
 	return bound
@@ -202,30 +205,58 @@ func (in bindInspection) unwritable(b boundDirectory) *Finding {
 }
 
 func (in bindInspection) denied(b boundDirectory, users []parse.AppProcess, verb string) *Finding {
-	summary := in.ids.denial(users, verb+" the bind mount "+show.ID(b.target), in.directories[b.target])
+	dir := in.directories[b.target]
+	summary := in.ids.denial(users, verb+" the bind mount "+show.ID(b.target), dir)
 	f := in.t.Judge.Find("CT_BIND_MOUNT_DENIED", "", in.t.Subject, summary, fact("source", b.source)).keyed(b.target)
-	if advice := accessAdvice(b, users); advice != "" {
+	if b.idMap != "" && dir.UID == overflowID {
+		f.detail("The mount has its own ID map, which shows any owner that it does not cover as 65534.")
+	}
+	if advice := in.accessAdvice(b, users); advice != "" {
 		f.remedy(Remedy{Advice: advice})
 	}
 	return f
 }
 
 // accessAdvice returns "" where it has nothing to add to the rule's remedy.
-func accessAdvice(b boundDirectory, users []parse.AppProcess) string {
-	if b.hasOneOwner() {
-		options := "uid= and gid= set to the application's IDs plus 100000"
-		if len(users) > 0 {
-			options = fmt.Sprintf("uid=%d,gid=%d", users[0].UID, users[0].Groups[0])
-		}
-		return "Mount " + show.ID(b.mount.Target) + " on the node with " + options + ", then restart the container."
+func (in bindInspection) accessAdvice(b boundDirectory, users []parse.AppProcess) string {
+	var uid, gid int64
+	known := false
+	mayBeMapped := b.raw && in.directories[b.target].UID == overflowID
+	if len(users) > 0 && !mayBeMapped {
+		uid, gid, known = b.idMap.ownerOnDisk(in.ids, users[0])
 	}
-	if len(users) == 0 {
-		return ""
+	var ids string // how to find the application's IDs on disk, where the default does not apply
+	switch {
+	case b.idMap == "passthrough":
+		ids = "the same as in the container"
+	case b.idMap != "":
+		ids = "those that the mount point's idmap option gives them"
+	case mayBeMapped:
+		ids = "those of the container's ID map, or of any idmap option in its lxc.mount.entry"
+	case len(in.t.Guest.Config.Current.IDMaps) > 0:
+		ids = "those that the container's lxc.idmap lines give them"
 	}
 	where := "On the node"
 	if b.mount.Address != "" {
 		where = "On the file server"
 	}
-	return fmt.Sprintf("%s, give user %d or group %d access to the directory behind %s, with chown or an ACL. Check first who else uses it.",
-		where, users[0].UID, users[0].Groups[0], show.ID(b.source))
+	remount := func(options string) string {
+		return "Mount " + show.ID(b.mount.Target) + " on the node with " + options + ", then restart the container."
+	}
+	grant := func(who string) string {
+		return where + ", give " + who + " access to the directory behind " + show.ID(b.source) + ", with chown or an ACL. Check first who else uses it."
+	}
+	switch {
+	case b.hasOneOwner() && known:
+		return remount(fmt.Sprintf("uid=%d,gid=%d", uid, gid))
+	case b.hasOneOwner() && ids == "":
+		return remount("uid= and gid= set to the application's IDs plus 100000")
+	case b.hasOneOwner():
+		return remount("uid= and gid= set to the application's IDs") + " Its IDs there are " + ids + "."
+	case known:
+		return grant(fmt.Sprintf("user %d or group %d", uid, gid))
+	case ids != "":
+		return grant("the application's user or group") + " Their IDs there are " + ids + "."
+	}
+	return ""
 }
