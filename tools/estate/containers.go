@@ -3,6 +3,7 @@ package estate
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -258,8 +259,10 @@ func ContainersOf(at ContainerPlace, listed []parse.Container, told map[string]*
 // HoldsPod reports whether a container of podman does no more than hold the network of a
 // pod for the others in it.
 func (r Container) HoldsPod() bool {
-	return strings.HasSuffix(r.Name, "-infra") && (r.Image == "" || strings.Contains(r.Image, "pause"))
+	return strings.HasSuffix(r.Name, "-infra") && (r.Image == "" || pauseImage.MatchString(r.Image))
 }
+
+var pauseImage = regexp.MustCompile(`(^|/)(podman-)?pause([:@][^/]*)?$`)
 
 // OwnPorts are the ports that no other container holds for it: podman tells those of a pod
 // of each container in it.

@@ -27,7 +27,10 @@ func (j Judge) oneContainer(c estate.Container) []*Finding {
 		return nil
 	}
 	state := j.containerState(c).explains(containerDownCause(c)).mayFollowFrom(noWritesCause(c.Subject("")))
-	if databaseName.MatchString(c.Image) {
+	if mayLackNesting(c) {
+		state.mayFollowFrom(nestingCause(c.Subject("")))
+	}
+	if databaseImage.MatchString(c.Image) {
 		state.explains(databaseCause(c.Subject(c.Project)))
 	}
 	if estate.ValueOr(c.ExitCode, 0) == 128+sigill {

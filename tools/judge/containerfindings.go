@@ -62,7 +62,11 @@ func (j Judge) placeFindings(a estate.RuntimeAnswer) []*Finding {
 	stopped := p.Status == estate.PlaceDaemonStopped && !p.Idle
 	if stopped || p.Status == estate.PlaceDaemonUnreachable || p.Status == estate.PlaceNoRights {
 		f := j.Find("DOCKER_UNREACHABLE", Warning, subject, "containers cannot be listed: "+p.Reason)
-		out = append(out, f.forRuntime(p.Runtime).mayFollowFrom(runtimeCause(subject)))
+		f.mayFollowFrom(runtimeCause(subject))
+		if p.Status != estate.PlaceNoRights {
+			f.mayFollowFrom(nestingCause(subject))
+		}
+		out = append(out, f.forRuntime(p.Runtime))
 	}
 	there := slices.Contains([]string{estate.PlaceOK, estate.PlaceDaemonUnreachable, estate.PlaceNoRights}, p.Status)
 	if a.Config != nil && !estate.MayNest(a.Config.Current) && p.Runtime == "docker" && there {
@@ -70,7 +74,8 @@ func (j Judge) placeFindings(a estate.RuntimeAnswer) []*Finding {
 		if estate.ValueOr(p.Running, 0) > 0 {
 			severity = Info
 		}
-		out = append(out, j.Find("CT_DOCKER_NO_NESTING", severity, subject, "Docker is installed without the nesting feature"))
+		out = append(out, j.Find("CT_DOCKER_NO_NESTING", severity, subject, "Docker is installed without the nesting feature").
+			explains(nestingCause(subject)))
 	}
 	return out
 }

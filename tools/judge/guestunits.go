@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"time"
 
@@ -36,11 +35,14 @@ func init() {
 // Services that fail on healthy guests, mostly because they need hardware or kernel access.
 var (
 	harmlessInGuests = []string{
-		"*-wait-online.service", "*getty*", "fwupd*", "motd-news.service", "openipmi.service",
+		"*-wait-online.service", "*getty@*", "*getty.service", "getty-static.service",
+		"fwupd*", "motd-news.service", "openipmi.service",
 		"smartd.service", "smartmontools.service", "kdump*", "mcelog.service", "user@*",
 	}
 	harmlessInContainers = []string{
-		"apparmor.service", "auditd.service", "audit-rules.service", "chrony*", "ntp*", "e2scrub*",
+		"apparmor.service", "auditd.service", "audit-rules.service", "e2scrub*",
+		"chrony.service", "chronyd*", "chrony-wait.service", "chrony-dnssrv@*",
+		"ntp.service", "ntpd*", "ntpsec*", "ntp-wait.service", "ntp-systemd-netif.service",
 		"fstrim.service", "netplan-configure.service", "nvmf-autoconnect.service", "modprobe@*",
 		"systemd-modules-load.service", "systemd-remount-fs.service", "systemd-sysctl.service",
 		"systemd-timesyncd.service", "systemd-udev*", "systemd-binfmt.service", "rtkit-daemon.service",
@@ -57,9 +59,6 @@ func matchesAny(patterns []string, name string) bool {
 func harmlessUnit(g estate.Guest, name string) bool {
 	return matchesAny(harmlessInGuests, name) || g.Type == "lxc" && matchesAny(harmlessInContainers, name)
 }
-
-// databaseName matches the units and images of database servers.
-var databaseName = regexp.MustCompile(`postgres|pgvecto|postgis|mariadb|mysql|mongo|redis|valkey`)
 
 // A crash loop is this many failures, of which the last is recent.
 const (
@@ -161,7 +160,7 @@ const sigill = 4
 func linkServiceFailure(t *Target, f *Finding, name string, isDocker bool) {
 	f.mayFollowFrom(noWritesCause(t.Subject))
 	f.mayFollowFromBindSources(*t.Guest)
-	if databaseName.MatchString(name) {
+	if databaseUnit.MatchString(name) {
 		f.explains(databaseCause(t.Subject))
 	}
 	if isDocker {
@@ -184,9 +183,18 @@ func explainGuestUnit(t *Target, service failedService, log *unitLog) {
 	case signalled && last.Status == sigill:
 		f.because("the CPU lacks an instruction that it needs").
 			advise(logErrorMeanings[allowlist.LogCPU].adviceFor(t.Guest.Row.Type))
-	case last.Time != 0:
-		if logged, found := log.errorBehind(last); found {
+	default:
+		var logged parse.LoggedError
+		found := false
+		if last.Time != 0 {
+			logged, found = log.errorBehind(last)
+		}
+		if found {
 			f.withLoggedError(logged)
+		}
+		isRuntime := last.Unit == "docker.service" || last.Unit == "containerd.service"
+		if isRuntime && (!found || slices.Contains(nestingLogErrors, logged.Class)) {
+			blameNesting(t, f)
 		}
 	}
 }

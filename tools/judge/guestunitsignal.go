@@ -13,7 +13,8 @@ import (
 // idleWhenHealthy lists the services that distributions enable, but that exit after boot, wait
 // for a socket or do not apply to containers.
 var idleWhenHealthy = []string{
-	"acpid.service", "anacron.service", "apport.service", "blk-availability.service", "cloud-*",
+	"acpid.service", "anacron.service", "apport.service", "blk-availability.service",
+	"cloud-config.service", "cloud-final.service", "cloud-init*",
 	"console-setup.service", "dmesg.service", "grub-*", "hostapd.service", "ifupdown-*", "inithooks.service",
 	"irqbalance.service", "lm-sensors.service", "lxd-*", "ModemManager.service", "networkd-dispatcher.service",
 	"nmbd.service", "ondemand.service", "open-vm-tools.service", "pollinate.service", "postfix-resolvconf.service",

@@ -15,7 +15,7 @@ var harmlessOpenRCServices = []string{
 	"backlight", "binfmt", "consolefont", "dmesg", "fsck", "hostname", "hwclock", "keymaps", "localmount",
 	"modules", "mount-ro", "net-online", "netmount", "numlock", "procfs", "root", "save-keymaps",
 	"save-termencoding", "seedrng", "swap", "swclock", "sysfs", "termencoding", "urandom",
-	"*getty*", "*ntpd", "acpid", "apparmor", "auditd", "chronyd", "devfs", "haveged", "hwdrivers", "irqbalance",
+	"*getty", "*getty.*", "*ntpd", "acpid", "apparmor", "auditd", "chronyd", "devfs", "haveged", "hwdrivers", "irqbalance",
 	"klogd", "loadkmap", "mdev*", "qemu-guest-agent", "rngd", "smartd", "sysctl", "udev*",
 }
 

@@ -31,7 +31,7 @@ func explainSetupFailure(t *Target, f *Finding, setup failureMeaning) {
 	advice := setup.adviceFor(t.Guest.Row.Type)
 	mayNeedNesting := t.Guest.Row.Type == "lxc" && setup.inContainer != ""
 	if mayNeedNesting && !estate.MayNest(t.Guest.Config.Current) {
-		f.causedBy(causeID("nesting " + t.Subject))
+		f.causedBy(nestingCause(t.Subject))
 		if !t.Guest.Config.Current.Unprivileged {
 			advice += " Nesting exposes the node's /proc and /sys to a privileged container, so prefer an unprivileged one."
 		}
