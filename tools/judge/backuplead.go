@@ -24,7 +24,7 @@ func (r BackupReport) AddUpgradeLead(guest estate.GuestBackup, log []parse.Packa
 		return
 	}
 	for _, f := range r.About(guest.VMID) {
-		if f.Code == "BACKUP_JOB_FAILED" {
+		if f.Code == "BACKUP_JOB_FAILED" && !f.links.diagnosed {
 			f.detail("Possibly related: " + strings.Join(describeUpgrades(upgrades), " and ") + " since the last successful backup.")
 		}
 	}

@@ -25,16 +25,17 @@ func (v StorageView) thinPoolRefusesWrites(f *Finding, node string, pool parse.T
 	}
 }
 
-// ExplainServers joins inactive storages to the guests that serve them. It knows only the
-// addresses in guest configurations, because a stopped guest answers no request.
+// ExplainServers joins unavailable storages to what provides them: a guest or a mount. It knows
+// only the addresses in guest configurations, because a stopped guest answers no request.
 func (v StorageView) ExplainServers(t *Target, findings []*Finding) {
 	for _, f := range findings {
-		if f == nil || f.Code != "STORAGE_INACTIVE" || f.Severity == Info {
+		if f == nil || f.Code != "STORAGE_INACTIVE" && f.Code != "STORAGE_DIR_NOT_MOUNTED" || f.Severity == Info {
 			continue
 		}
 		thing := estate.ThingOf(f.Subject)
 		storage := estate.Find(v.Storages, func(s parse.StorageConfig) bool { return s.ID == cmp.Or(thing.Part, thing.Name) })
 		if storage != nil {
+			v.explainUnmounted(f, *storage)
 			explainServer(t, f, storage.Server, v.loggedFault(*storage))
 		}
 	}

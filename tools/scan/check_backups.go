@@ -48,6 +48,7 @@ func checkBackups(t *Target) []*judge.Finding {
 			t.Settle(t.Cluster.Facts.Guest(guest.VMID), false, "BACKUP_NONE", "BACKUP_STALE", "BACKUP_VERIFY_FAILED", "BACKUP_SAME_POOL")
 		}
 	}
+	report.ExplainUnmounted()
 	addUpgradeLeads(t, report)
 	return slices.Concat(report.Findings, report.JobFindings, t.Judge.StuckBackups(report, t.View.State))
 }

@@ -105,6 +105,7 @@ func checkTasks(t *Target) []*judge.Finding {
 	judge.ExplainLateBridges(&t.Target, findings, rows)
 	judge.ExplainFailedRefresh(&t.Target, findings)
 	judge.ExplainCrashedBackups(&t.Target, findings, rows)
+	judge.ExplainUnmountedBackups(&t.Target, findings, rows)
 	judge.LinkLongBackups(&t.Target, findings)
 	return findings
 }

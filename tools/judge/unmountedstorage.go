@@ -1,0 +1,101 @@
+package judge
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// unmountedStorageCause is a directory storage whose disk or share is not mounted on a node.
+func unmountedStorageCause(cluster, node, storage string) causeID {
+	return causeID("unmounted " + estate.StorageSubject(cluster, node, storage, false))
+}
+
+// mountFirst replaces the advice for an error in an empty mount point. Making that directory
+// writable would fill the root filesystem.
+func mountFirst(node, advice string) Remedy {
+	return runOn(node, advice+" Check for failed mounts first.", "systemctl", "--failed", "--type=mount")
+}
+
+// explainUnmounted names the missing mount in a finding about a directory storage, and lists the
+// backups that failed there under it.
+func (v StorageView) explainUnmounted(f *Finding, storage parse.StorageConfig) {
+	thing := estate.ThingOf(f.Subject)
+	for _, node := range slices.Sorted(maps.Keys(v.Sites)) {
+		if thing.Part != "" && thing.Name != node || !estate.OnNode(storage, node) || !estate.LacksMount(storage, v.Sites[node].Mounts) {
+			continue
+		}
+		f.explains(unmountedStorageCause(v.Name, node, storage.ID))
+		if f.Code == "STORAGE_INACTIVE" && storage.MustBeMounted == "" {
+			f.diagnose("Nothing is mounted at " + show.ID(storage.Path) + ", so that directory is on the root filesystem.").
+				remedy(mountFirst(node, "Mount the disk or share, then set the storage's is_mountpoint to the path of that mount."))
+		}
+	}
+}
+
+// diagnose replaces a finding's detail, and any leads, by its cause.
+func (f *Finding) diagnose(cause string) *Finding {
+	f.Detail = ""
+	f.links.diagnosed = true
+	return f.detail(cause)
+}
+
+// blameMissingMount explains a failed backup by a storage that is not mounted on a node.
+func (f *Finding) blameMissingMount(cluster, node string, storage parse.StorageConfig) {
+	f.diagnose("Nothing is mounted at " + show.ID(storage.Path) + ", so storage " + show.ID(storage.ID) + " is on the root filesystem.").
+		remedy(mountFirst(node, "Mount the storage's disk or share, then run the backup again.")).
+		mayFollowFrom(unmountedStorageCause(cluster, node, storage.ID))
+}
+
+// targetErrors are what a backup can run into in a mount point without its disk.
+var targetErrors = []parse.BackupCause{
+	parse.BackupNoSpace, parse.BackupReadOnly, parse.BackupTmpDirCreate, parse.BackupTmpDirDenied, parse.BackupDirMissing, parse.BackupWriterDied,
+}
+
+// ExplainUnmounted names the missing mount in the findings about guests whose backup failed on a
+// storage without its disk.
+func (r BackupReport) ExplainUnmounted() {
+	for _, guest := range show.Only(r.Guests, estate.GuestBackup.Failed) {
+		run := guest.LastRun
+		message := strings.Join(append([]string{run.FirstError, run.Failure}, run.LaterErrors...), " ")
+		storage := estate.Find(r.Kept.Storages, func(s parse.StorageConfig) bool {
+			isTarget := slices.ContainsFunc(guest.Promises, func(p estate.BackupPromise) bool { return p.Storage == s.ID })
+			// With several jobs, only the error tells which storage the run used.
+			implied := isTarget && len(guest.Promises) == 1 && slices.Contains(targetErrors, run.Cause)
+			return estate.LacksMount(s, r.Kept.Sites[run.Node].Mounts) && (implied || estate.Names(message, s))
+		})
+		for _, f := range r.About(guest.VMID) {
+			if storage != nil && f.Code == "BACKUP_JOB_FAILED" {
+				f.blameMissingMount(r.Kept.Name, run.Node, *storage)
+			}
+		}
+	}
+}
+
+// ExplainUnmountedBackups is [BackupReport.ExplainUnmounted] for backup tasks that failed before
+// they reached a guest.
+func ExplainUnmountedBackups(t *Target, findings []*Finding, tasks []estate.Task) {
+	for _, f := range findings {
+		if f == nil || f.Code != "BACKUP_JOB_FAILED" || t.Files == nil {
+			continue
+		}
+		latest := estate.Find(tasks, func(task estate.Task) bool {
+			return task.Type == "vzdump" && task.Subject() == f.Subject && task.Result == parse.TaskFailed
+		})
+		if latest == nil {
+			continue
+		}
+		mounts, _ := MountsSource.Try(t)
+		storage := estate.Find(t.Files.Storages, func(s parse.StorageConfig) bool {
+			named := parse.UnavailableStorage(latest.Message) == s.ID || estate.Names(latest.Message, s)
+			return named && estate.LacksMount(s, mounts)
+		})
+		if storage != nil {
+			f.blameMissingMount(latest.Cluster, t.Node, *storage)
+		}
+	}
+}
