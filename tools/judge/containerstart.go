@@ -77,7 +77,7 @@ func CheckContainerStart(t *Target, readLVM func() parse.LVM) []*Finding {
 	switch parse.PreStartStatus(causes) {
 	case "":
 		f = customLXCLines(t, start, causes)
-	case parse.HookSetupFailed:
+	case parse.HookSetupFailed, parse.HookNoSpace:
 		f = fullRootVolume(t)
 		if f == nil {
 			f = nearlyFullRootVolume(t, readLVM)

@@ -18,8 +18,8 @@ var containerHistorySource = NewSource("lxc-history", parse.History)
 const nearlyFull = 0.88
 
 // nearlyFullRootVolume estimates the usage of a raw image or logical volume, which is not mounted
-// while its container is stopped. The last recorded usage counts first, because a thin volume
-// that was never trimmed also looks full.
+// while its container is stopped. A thin volume that was never trimmed also looks full, so its
+// allocation is only a lead if the recorded usage was low and not growing.
 func nearlyFullRootVolume(t *Target, readLVM func() parse.LVM) *Finding {
 	root := estate.Find(t.Guest.Config.Current.Disks, func(d parse.GuestDisk) bool { return d.Bus == "rootfs" })
 	if root == nil || estate.ValueOr(root.SizeBytes, 0) <= 0 {
@@ -29,17 +29,26 @@ func nearlyFullRootVolume(t *Target, readLVM func() parse.LVM) *Finding {
 	if strings.HasPrefix(name, "subvol-") {
 		return nil
 	}
-	measure := "used when it last ran"
-	share := lastRootUsage(t, *root.SizeBytes)
-	if share == nil {
-		measure = "allocated"
-		share = thinAllocation(t, root.Storage, name, readLVM)
+	used, growing := lastRootUsage(t, *root.SizeBytes)
+	if estate.ValueOr(used, 0) >= nearlyFull {
+		return probablyFull(t, show.Percent(used)+" used when it last ran")
 	}
-	if estate.ValueOr(share, 0) < nearlyFull {
+	allocated := thinAllocation(t, root.Storage, name, readLVM)
+	switch {
+	case estate.ValueOr(allocated, 0) < nearlyFull:
 		return nil
+	case used == nil || growing:
+		return probablyFull(t, show.Percent(allocated)+" allocated")
 	}
+	f := startLead(t, "its root volume is "+show.Percent(allocated)+" allocated, although it was "+show.Percent(used)+" used when last recorded")
+	f.AddLead("its root volume is " + show.Percent(allocated) + " allocated and may have filled up since its usage was last recorded; " +
+		"check with pct df " + strconv.Itoa(t.Guest.Row.VMID))
+	return f
+}
+
+func probablyFull(t *Target, figure string) *Finding {
 	resize := "pct resize " + strconv.Itoa(t.Guest.Row.VMID) + " rootfs +2G"
-	return startBlocked(t, "cannot start, probably because its root volume is full ("+show.Percent(share)+" "+measure+")").
+	return startBlocked(t, "cannot start, probably because its root volume is full ("+figure+")").
 		remedy(Remedy{
 			Advice: "Check the volume's usage first, because it cannot be shrunk again. " +
 				"If it is full, enlarge it with " + resize + " and start the container.",
@@ -48,16 +57,23 @@ func nearlyFullRootVolume(t *Target, readLVM func() parse.LVM) *Finding {
 		unlessLocked(t.Guest.GuestLook)
 }
 
-// lastRootUsage returns the used share of the root volume in the last day's newest sample, or nil.
-// A stopped container is recorded with zero.
-func lastRootUsage(t *Target, size int64) *float64 {
+// lastRootUsage returns the used share of the root volume when the container last ran, or nil if
+// that was over a day ago. A stopped container is recorded with zero, which lowers the average
+// of the period in which it stopped, so the period before counts too.
+func lastRootUsage(t *Target, size int64) (share *float64, growing bool) {
+	const noticeable = 0.02 // of the volume
 	points, _ := containerHistorySource.Try(t, t.Node, strconv.Itoa(t.Guest.Row.VMID))
-	for _, point := range slices.Backward(points) {
+	var shares []float64
+	for _, point := range points {
 		if used := estate.ValueOr(point.Disk, 0); used > 0 {
-			return new(used / float64(size))
+			shares = append(shares, used/float64(size))
 		}
 	}
-	return nil
+	if shares == nil {
+		return nil, false
+	}
+	peak := slices.Max(shares[max(len(shares)-2, 0):])
+	return &peak, peak-shares[max(len(shares)-3, 0)] > noticeable
 }
 
 // thinAllocation returns the allocated share of an active thin volume, or nil.
