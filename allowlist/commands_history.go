@@ -71,6 +71,20 @@ var historyCommands = []Form{
 		Limit: 20, Cap: mib, exits: zero,
 	},
 	{
+		// A container that reboots itself is restarted by systemd, without a task.
+		ID:      "lxc-starts",
+		Why:     "Containers that keep rebooting",
+		Reveals: "When systemd started each container in the last hour",
+		Argv: argv{
+			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
+			"--identifier=systemd", "--since=-1h", "--lines=2000",
+			`--grep=^Started (pve-container@\d+\.service - )?PVE LXC Container: \d+\.$`,
+		},
+
+		Role: PVE, Rights: Root, Effect: None, Since: 3,
+		Limit: 10, Cap: mib, exits: search,
+	},
+	{
 		ID:      "qemu-history",
 		Why:     "Recent usage of a VM",
 		Reveals: "Usage over the last day",

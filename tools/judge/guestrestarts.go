@@ -10,13 +10,17 @@ import (
 	"pvelens/tools/show"
 )
 
+var containerStartsSource = NewSource("lxc-starts", parse.ContainerStarts)
+
 func init() {
 	registerCheck(Check{ID: "guest-restarts", Title: "Repeated restarts of guests", Scope: ScopeGuest, Running: true}, checkGuestRestarts, Rule{
 		Code:     "GUEST_RESTART_LOOP",
 		Severity: Warning,
 		Why:      "The guest looks healthy between restarts, but keeps crashing or is restarted by a watchdog.",
 		Detection: "A guest that is meant to be running was started or reset in at least 12 of the last 24 hours, most " +
-			"recently within three hours, and not after snapshot rollbacks. Or HA had to start it six times in an hour.",
+			"recently within three hours, and not after snapshot rollbacks. Or HA had to start it six times in an hour. " +
+			"Or any guest is still being restarted every few minutes: four times at a steady interval of up to five " +
+			"minutes, or ten times in an hour.",
 		Remedy: &Remedy{
 			Advice:   "If each start follows a stop task, look for a watchdog script or cron job. Otherwise read the guest's log from before a start.",
 			Commands: []Command{pvelens("recent-tasks", "--node", "{node}")},
@@ -30,6 +34,14 @@ const (
 	restartLoopHours = 12
 	// haRestartsPerHour is more often than anyone powers off a guest from inside to watch HA start it.
 	haRestartsPerHour = 6
+
+	// rapidInterval is the longest time between the starts of a rapid loop.
+	rapidInterval = 10 * time.Minute
+	// steadyInterval is the longest steady interval that counts: a job that runs every five minutes.
+	steadyInterval = 5 * time.Minute
+	// Nobody restarts a guest by hand this often at a steady interval, or this often in an hour.
+	steadyStarts       = 4
+	rapidStartsPerHour = 10
 )
 
 // guestTasks returns the target guest's tasks of some types that did not fail, newest first.
@@ -41,14 +53,15 @@ func guestTasks(t *Target, within time.Duration, types ...string) []parse.Task {
 }
 
 func checkGuestRestarts(t *Target) []*Finding {
-	if t.Guest.Wanted() == "" {
-		t.NotApplicable("the guest is started on demand")
-		return nil
+	if t.Guest.Wanted() == "" { // it is started on demand
+		return []*Finding{restartedRapidly(t)}
 	}
-	if f := restartedByHA(t); f != nil {
-		return []*Finding{f}
+	for _, detect := range []func(*Target) *Finding{restartedByHA, restartedRapidly, restartedAllDay} {
+		if f := detect(t); f != nil {
+			return []*Finding{f}
+		}
 	}
-	return []*Finding{restartedAllDay(t)}
+	return nil
 }
 
 func restartLoop(t *Target, summary string, last parse.Task) *Finding {
@@ -83,4 +96,56 @@ func restartedAllDay(t *Target) *Finding {
 	}
 	summary := fmt.Sprintf("restarted %d times in 24 hours, last by %s", len(starts), show.ID(starts[0].User))
 	return restartLoop(t, summary, starts[0])
+}
+
+// restartedRapidly finds a loop that is still going on, however recently it began.
+func restartedRapidly(t *Target) *Finding {
+	tasks := guestTasks(t, time.Hour, "qmstart", "qmreset", "vzstart", "vzreboot")
+	starts := show.Each(tasks, func(task parse.Task) int64 { return task.Start })
+	slices.Sort(starts)
+	if rollbacks := guestTasks(t, time.Hour, "qmrollback", "vzrollback"); len(rollbacks) > len(starts)/2 {
+		return nil
+	}
+	if interval, looping := loopInterval(t, starts); looping {
+		return restartLoop(t, describeLoop("restarted", starts, interval)+", last by "+show.ID(tasks[0].User), tasks[0])
+	}
+	uptime := t.Guest.Row.UptimeS
+	if t.Guest.Row.Type != "lxc" || uptime == nil || time.Duration(*uptime)*time.Second > rapidInterval {
+		return nil
+	}
+	logged, _ := containerStartsSource.Read(t)
+	starts = logged[t.Guest.Row.VMID]
+	interval, looping := loopInterval(t, starts)
+	if !looping {
+		return nil
+	}
+	return t.Judge.Find("GUEST_RESTART_LOOP", "", t.Subject, describeLoop("rebooted", starts, interval), fact("last_at", show.At(starts[len(starts)-1]))).
+		detail("The task log does not account for that, so it probably reboots itself.").
+		remedy(Remedy{
+			Advice:   "Look in the container for a cron job, timer or watchdog that reboots it. Its log from before the last reboot may name it.",
+			Commands: []Command{inGuest("journalctl", "--no-pager", "-b", "-1", "-n", "100")},
+		})
+}
+
+// loopInterval returns the time between the latest starts, which are given oldest first, and
+// whether they form a loop that has not ended.
+func loopInterval(t *Target, starts []int64) (interval time.Duration, looping bool) {
+	if len(starts) < steadyStarts {
+		return 0, false
+	}
+	latest := starts[len(starts)-steadyStarts:]
+	var gaps []time.Duration
+	for i := 1; i < len(latest); i++ {
+		gaps = append(gaps, time.Duration(latest[i]-latest[i-1])*time.Second)
+	}
+	slices.Sort(gaps)
+	shortest, interval, longest := gaps[0], gaps[len(gaps)/2], gaps[len(gaps)-1]
+	jitter := max(5*time.Second, shortest/10)
+	steady := longest-shortest <= jitter && shortest <= steadyInterval
+	ongoing := show.Age(t.Now, latest[len(latest)-1]) <= min(2*longest, rapidInterval)+time.Minute
+	return interval, ongoing && (steady || len(starts) >= rapidStartsPerHour)
+}
+
+func describeLoop(verb string, starts []int64, interval time.Duration) string {
+	return fmt.Sprintf("%s %d times in the last hour, about %s apart", verb, len(starts), show.Long(int64(interval.Seconds())))
 }
