@@ -141,6 +141,7 @@ func (s *Session) Look(p *Place, tasks bool) estate.GuestLook {
 	if p.Status != estate.Stopped && !p.Template {
 		jobs = append(jobs, func() { // a node with cgroup v1 has none of the files: pvestatd's figures stand
 			l.Cgroup = Tell(s, e, p.Type+"-cgroup", parse.CgroupOf(p.Type, p.VMID), fmt.Sprint(p.VMID)).Value
+			l.Sustained = Told(s, e, p.Type+"-cgroup", parse.SustainedGuestPressure, ignoreProblem, fmt.Sprint(p.VMID)).Value
 		})
 	}
 	if p.Type == "qemu" && p.Status == estate.Running {

@@ -23,7 +23,9 @@ type GuestLook struct {
 	HAWanted *parse.HAResource
 	Status   *parse.GuestStatus // status/current of its node
 	Cgroup   *parse.Cgroup
-	Agent    *parse.AgentFilesystems
+	// Sustained is the guest's pressure over five minutes, as far as it was read.
+	Sustained parse.Pressure
+	Agent     *parse.AgentFilesystems
 	// AgentState says why Agent is nil, where it was to be asked.
 	AgentState parse.Trouble
 	Tasks      []parse.Task // of its node; nil: not read

@@ -3,6 +3,8 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
@@ -24,6 +26,11 @@ func (j Judge) unconfirmed(f *Finding, reason string) *Finding {
 		return f
 	}
 	return f.asInformation(reason)
+}
+
+// guestLimitCause is a guest that uses all the CPU or memory that it was given.
+func guestLimitCause(resource, guest string) causeID {
+	return causeID("limit " + resource + " " + guest)
 }
 
 // guestMemory evaluates the memory of a running guest.
@@ -54,7 +61,11 @@ func (j Judge) guestMemory(subject string, l estate.GuestLook, st *GuestStatus) 
 			oom.remedy(more).changes(l, "memory")
 		}
 	}
-	return []*Finding{high, balloon, oom}
+	found := []*Finding{high, balloon, oom}
+	for _, f := range found {
+		f.explains(guestLimitCause("memory", subject))
+	}
+	return found
 }
 
 // balloon finds a VM that is short of memory because the node has reclaimed some.
@@ -73,21 +84,19 @@ func (j Judge) balloon(subject string, l estate.GuestLook, st *GuestStatus, used
 	return f
 }
 
-// guestCPU evaluates the last hour's CPU usage, or the latest sample if hour is nil.
-func (j Judge) guestCPU(subject string, st *GuestStatus, hour *float64) *Finding {
-	switch {
-	case hour != nil:
-		f := j.Measure("GUEST_CPU_HIGH", subject, "CPU usage averaged "+show.Percent(hour)+" over the last hour", "cpu", *hour*100).
-			mayFollowFrom(hangCause(subject))
-		if !j.mayLackCPU(st) {
-			f.asInformation("Its tasks are hardly waiting for CPU time.")
-		}
-		return f
-	case st.CPURatio != nil:
-		f := j.Measure("GUEST_CPU_HIGH", subject, "CPU usage is "+show.Percent(st.CPURatio), "cpu", *st.CPURatio*100)
-		return j.unconfirmed(f, "This is a single sample.")
+// guestCPU evaluates the last hour's CPU usage. A single sample, which may be of the scan's own
+// commands, raises nothing.
+func (j Judge) guestCPU(subject string, l estate.GuestLook, st *GuestStatus, hour *float64) *Finding {
+	if hour == nil {
+		return nil
 	}
-	return nil
+	f := j.Measure("GUEST_CPU_HIGH", subject, "CPU usage averaged "+show.Percent(hour)+" over the last hour", "cpu", *hour*100).
+		mayFollowFrom(hangCause(subject)).
+		explains(guestLimitCause("cpu", subject))
+	if !j.mayLackCPU(l, st) {
+		f.asInformation("Its tasks are hardly waiting for CPU time.")
+	}
+	return f
 }
 
 func (j Judge) throttled(subject string, st *GuestStatus) *Finding {
@@ -98,7 +107,7 @@ func (j Judge) throttled(subject string, st *GuestStatus) *Finding {
 	return j.Measure("GUEST_CPU_THROTTLED", subject, "throttled by its CPU limit "+show.Percent(share)+" of the time since it started", "throttled", *share*100)
 }
 
-// guestPressure reports pressure stalls. One ten-second figure is only information; a
+// guestPressure reports pressure stalls that have lasted for minutes and have not ended. A
 // warning needs a second measurement that points the same way.
 func (j Judge) guestPressure(subject string, l estate.GuestLook, st *GuestStatus) []*Finding {
 	p := st.Pressure
@@ -112,15 +121,26 @@ func (j Judge) guestPressure(subject string, l estate.GuestLook, st *GuestStatus
 	)
 	atLeast := func(value *float64, limit float64) bool { return value != nil && *value >= limit }
 	node := cmp.Or(l.Node, &parse.RRDNode{})
-	sample := cmp.Or(l.RRD, &parse.RRDGuest{})
-	found := j.pressure(subject, p.CPUSome, p.IOSome, p.MemSome, fact("source", p.Measured))
-	cpu, io, memory := found[0], found[1], found[2]
+	throttled := atLeast(st.Throttling.Share(), 0.05)
+	memoryScarce := atLeast(estate.Ratio(st.MemoryUsedBytes, st.MemoryTotalBytes), busy)
+	measure := func(code, resource string, latest, sustained *float64, confirmed bool) *Finding {
+		if !j.stillStalls(code, latest) {
+			return nil
+		}
+		return j.sustainedPressure(code, subject, resource, sustained, confirmed)
+	}
+	cpu := measure("PRESSURE_CPU", "CPU", p.CPUSome, l.Sustained.CPUSome, false).mayFollowFrom(guestLimitCause("cpu", subject))
+	io := measure("PRESSURE_IO", "disk I/O", p.IOSome, l.Sustained.IOSome, false)
+	memory := measure("PRESSURE_MEM", "memory", p.MemSome, l.Sustained.MemSome, memoryScarce).mayFollowFrom(guestLimitCause("memory", subject))
+	if memory != nil { // it reads back the pages that it had to give up
+		io.mayFollowFrom(guestLimitCause("memory", subject))
+	}
 
 	switch {
-	case cpu != nil && atLeast(st.Throttling.Share(), 0.05):
+	case cpu != nil && throttled:
 		cpu.Evidence = append(cpu.Evidence, measured("throttled", st.Throttling.Throttled, "periods")...)
 		cpu.asInformation("The guest is throttled by its own CPU limit.").remedyOf("GUEST_CPU_THROTTLED")
-	case !atLeast(node.CPU, busy) && !atLeast(sample.CPUFull, stalled):
+	case !atLeast(node.CPU, busy) && !atLeast(l.Sustained.CPUFull, stalled):
 		j.unconfirmed(cpu, alone)
 	}
 
@@ -136,38 +156,41 @@ func (j Judge) guestPressure(subject string, l estate.GuestLook, st *GuestStatus
 		j.unconfirmed(io, alone)
 	}
 
-	if !atLeast(estate.Ratio(st.MemoryUsedBytes, st.MemoryTotalBytes), busy) && !atLeast(sample.MemFull, stalled) {
+	if !memoryScarce && !atLeast(l.Sustained.MemFull, stalled) {
 		j.unconfirmed(memory, alone)
 	}
-	return found
+	return []*Finding{cpu, io, memory}
 }
 
-// pressure measures the time spent waiting for CPU, I/O and memory, in that order.
-func (j Judge) pressure(subject string, cpu, io, mem *float64, evidence ...Evidence) []*Finding {
-	measure := func(code, resource string, percent *float64) *Finding {
-		if percent == nil {
-			return nil
-		}
-		summary := "tasks waited for " + resource + " during " + show.Percent(new(*percent/100)) + " of the last 10 seconds"
-		return j.Measure(code, subject, summary, "some", *percent, evidence...)
-	}
-	return []*Finding{measure("PRESSURE_CPU", "CPU", cpu), measure("PRESSURE_IO", "disk I/O", io), measure("PRESSURE_MEM", "memory", mem)}
+// stillStalls reports whether the ten-second pressure, which fluctuates, is near half of a
+// threshold or above.
+func (j Judge) stillStalls(code string, percent *float64) bool {
+	return percent != nil && j.Approaches(code, new(2**percent/100))
+}
+
+// StallingCodes lists the pressure findings that a guest's five-minute figures could raise.
+func (j Judge) StallingCodes(l estate.GuestLook) []string {
+	p := cmp.Or(BuildGuestStatus(l).Pressure, &estate.PressureShare{})
+	latest := map[string]*float64{"PRESSURE_CPU": p.CPUSome, "PRESSURE_IO": p.IOSome, "PRESSURE_MEM": p.MemSome}
+	return show.Only(slices.Sorted(maps.Keys(latest)), func(code string) bool { return j.stillStalls(code, latest[code]) })
 }
 
 // mayLackCPU is false for a guest that is busy but keeps up, such as a video encoder.
-func (j Judge) mayLackCPU(st *GuestStatus) bool {
+func (j Judge) mayLackCPU(l estate.GuestLook, st *GuestStatus) bool {
 	const waiting = 10 // percent
-	return st.Pressure == nil || estate.ValueOr(st.Pressure.CPUSome, waiting) >= waiting || j.Limits["GUEST_CPU_HIGH"] != (Limit{})
+	latest := cmp.Or(st.Pressure, &estate.PressureShare{}).CPUSome
+	pressure := min(estate.ValueOr(latest, waiting), estate.ValueOr(l.Sustained.CPUSome, waiting))
+	return pressure >= waiting || j.Limits["GUEST_CPU_HIGH"] != (Limit{})
 }
 
 // NeedsCPUHistory reports whether the last hour could turn a guest's CPU usage into a warning.
 func (j Judge) NeedsCPUHistory(l estate.GuestLook) bool {
-	return j.Approaches("GUEST_CPU_HIGH", l.Row.CPURatio) && j.mayLackCPU(BuildGuestStatus(l))
+	return j.Approaches("GUEST_CPU_HIGH", l.Row.CPURatio) && j.mayLackCPU(l, BuildGuestStatus(l))
 }
 
 // GuestCPU evaluates a guest's CPU usage over the last hour of history, which may be nil.
 func (j Judge) GuestCPU(l estate.GuestLook, history []parse.HistoryPoint) *Finding {
-	return j.guestCPU(l.Row.Subject(), BuildGuestStatus(l), estate.LastHour(history))
+	return j.guestCPU(l.Row.Subject(), l, BuildGuestStatus(l), estate.LastHour(history))
 }
 
 // GuestBalloon evaluates the balloon figures in l.Status.

@@ -206,7 +206,7 @@ func (h *health) cpu() outcome {
 	if !measured && h.r.Status != estate.Running {
 		return skipped("the guest is " + h.r.Status)
 	}
-	return checked(show.If(!measured, "no measurement is available"), h.j.guestCPU(h.subject, h.status, hour), h.j.throttled(h.subject, h.status))
+	return checked(show.If(!measured, "no measurement is available"), h.j.guestCPU(h.subject, h.Look, h.status, hour), h.j.throttled(h.subject, h.status))
 }
 
 func (h *health) disk() outcome {

@@ -84,7 +84,7 @@ func TestHealth(t *testing.T) {
 		{"locked for nothing", func(v *judge.HealthView) { v.Look.Row.Lock = "snapshot" }, "warning", "lock=warning agent=not-applicable containers=not-applicable", "GUEST_LOCKED"},
 		{"memory full", func(v *judge.HealthView) { v.Look.Cgroup.MemoryCurrent = n64(1150) }, "critical", "memory=critical agent=not-applicable containers=not-applicable", "GUEST_MEM_HIGH"},
 		{"killed for memory", func(v *judge.HealthView) { v.Look.Cgroup.OOMKills = n64(3) }, "warning", "memory=warning agent=not-applicable containers=not-applicable", "GUEST_OOM"},
-		{"CPU busy now", func(v *judge.HealthView) { v.Look.RRD.CPU = show.Ptr(0.97) }, "info", "cpu=info agent=not-applicable containers=not-applicable", "GUEST_CPU_HIGH"},
+		{"CPU busy now", func(v *judge.HealthView) { v.Look.RRD.CPU = show.Ptr(0.97) }, "ok", "agent=not-applicable containers=not-applicable", ""},
 		{"CPU busy for an hour", func(v *judge.HealthView) { v.History = []parse.HistoryPoint{{Time: backupsSeenAt, CPU: new(0.97)}} }, "info", "cpu=info agent=not-applicable containers=not-applicable", "GUEST_CPU_HIGH"},
 		{"short of CPU for an hour", func(v *judge.HealthView) {
 			v.History = []parse.HistoryPoint{{Time: backupsSeenAt, CPU: new(0.97)}}
@@ -102,15 +102,20 @@ func TestHealth(t *testing.T) {
 		}, "warning", "disk=warning agent=not-applicable coverage=info containers=not-applicable", "GUEST_FS_FULL BACKUP_DISK_EXCLUDED"},
 		{"waits for the CPU that its own limit denies", func(v *judge.HealthView) {
 			v.Look.Cgroup.Periods, v.Look.Cgroup.Throttled, v.Look.Cgroup.Pressure.CPUSome = n64(198), n64(40), new(77.4)
+			v.Look.Sustained.CPUSome = new(77.4)
 		}, "info", "pressure=info agent=not-applicable containers=not-applicable", "PRESSURE_CPU"},
-		{"waits for the CPU", func(v *judge.HealthView) { v.Look.Cgroup.Pressure.CPUSome = new(77.4) }, "info", "pressure=info agent=not-applicable containers=not-applicable", "PRESSURE_CPU"},
+		{"waits for the CPU", func(v *judge.HealthView) {
+			v.Look.Cgroup.Pressure.CPUSome, v.Look.Sustained.CPUSome = new(77.4), new(77.4)
+		}, "info", "pressure=info agent=not-applicable containers=not-applicable", "PRESSURE_CPU"},
 		{"waits for the CPU of a busy node", func(v *judge.HealthView) {
-			v.Look.Cgroup.Pressure.CPUSome = new(77.4)
+			v.Look.Cgroup.Pressure.CPUSome, v.Look.Sustained.CPUSome = new(77.4), new(77.4)
 			v.Look.Node = &parse.RRDNode{CPU: new(0.95)}
 		}, "critical", "pressure=critical agent=not-applicable containers=not-applicable", "PRESSURE_CPU"},
-		{"waits for disks", func(v *judge.HealthView) { v.Look.Cgroup.Pressure.IOSome = new(41.0) }, "info", "pressure=info agent=not-applicable containers=not-applicable", "PRESSURE_IO"},
+		{"waits for disks", func(v *judge.HealthView) {
+			v.Look.Cgroup.Pressure.IOSome, v.Look.Sustained.IOSome = new(41.0), new(41.0)
+		}, "info", "pressure=info agent=not-applicable containers=not-applicable", "PRESSURE_IO"},
 		{"waits for the disks of a busy node", func(v *judge.HealthView) {
-			v.Look.Cgroup.Pressure.IOSome = new(41.0)
+			v.Look.Cgroup.Pressure.IOSome, v.Look.Sustained.IOSome = new(41.0), new(41.0)
 			v.Look.Node = &parse.RRDNode{IOWait: new(0.3)}
 		}, "critical", "pressure=critical agent=not-applicable containers=not-applicable", "PRESSURE_IO"},
 		{"agent silent", func(v *judge.HealthView) { *v = asVM(*v); v.Look.Agent, v.Look.AgentState = nil, parse.AgentSilent }, "unknown", "disk=unknown agent=info containers=not-applicable", "GUEST_AGENT_SILENT"},

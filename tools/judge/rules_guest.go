@@ -83,8 +83,7 @@ var guestRules = []Rule{
 		Priority:  priorityGuest,
 		Transient: true,
 		Why:       "A guest that keeps all of its cores busy responds slowly, and may have a runaway process.",
-		Detection: "CPU usage is averaged over the last hour. A single high sample is only information, and so is " +
-			"high usage without CPU pressure.",
+		Detection: "CPU usage is averaged over the last hour. High usage without CPU pressure is only information.",
 		Remedy: &Remedy{
 			Advice: "Find the busy process in the guest, or add cores under {vmid} → {disks-tab}.",
 		},
@@ -297,8 +296,9 @@ var guestRules = []Rule{
 		Unit:      "percent",
 		Transient: true,
 		Why:       "Processes are slowed down by waiting for CPU time.",
-		Detection: "The kernel's pressure stall information gives the share of time in which tasks waited for the CPU. It is " +
-			"only information unless a second measurement confirms it, such as high CPU usage.",
+		Detection: "The share of the last five minutes in which tasks waited for the CPU. Up to 40%, which a scan or another " +
+			"passing spike can cause, is reported only for a node whose load stays high. It is only information unless a " +
+			"second measurement confirms it, such as high CPU usage.",
 		Remedy: &Remedy{
 			Advice:   "Find the busiest guests, then add cores or migrate some of them.",
 			Commands: []Command{pvelens("top")},
@@ -313,9 +313,9 @@ var guestRules = []Rule{
 		Unit:      "percent",
 		Transient: true,
 		Why:       "Processes are slowed down by waiting for disk I/O.",
-		Detection: "The kernel's pressure stall information gives the share of time in which tasks waited for I/O. It is only " +
-			"information unless a second measurement confirms it, such as I/O wait on the node together with disk " +
-			"traffic.",
+		Detection: "The share of the last five minutes in which tasks waited for I/O. Up to 40%, which a passing spike can " +
+			"cause, is reported only for a node whose load stays high. It is only information unless a second measurement " +
+			"confirms it, such as I/O wait on the node together with disk traffic.",
 		Remedy: &Remedy{
 			Advice:   "Find the guests that wait longest, and check the disks they use.",
 			Commands: []Command{pvelens("top", "--by", "wait")},
@@ -330,8 +330,9 @@ var guestRules = []Rule{
 		Unit:      "percent",
 		Transient: true,
 		Why:       "Processes are slowed down by memory reclaim or swapping.",
-		Detection: "The kernel's pressure stall information gives the share of time in which tasks waited for memory. It is " +
-			"only information unless a second measurement confirms it, such as high memory usage.",
+		Detection: "The share of the last five minutes in which tasks waited for memory. Up to 40%, which a passing spike " +
+			"can cause, is reported only while memory is nearly full. It is only information unless a second measurement " +
+			"confirms it, such as high memory usage.",
 		Remedy: &Remedy{
 			Advice:   "Find the guests that use the most memory, then add memory or migrate some of them.",
 			Commands: []Command{pvelens("top", "--by", "memory")},

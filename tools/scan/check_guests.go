@@ -52,6 +52,8 @@ func checkGuestState(t *Target) []*judge.Finding {
 		Cgroups: judge.CgroupsSource.Get(t),
 		Links:   judge.LinksSource.Get(t),
 	}
+	guest.Cgroup = facts.Nodes[t.Node].Cgroups[guest.Row.VMID]
+	guest.Sustained = sustainedPressure(t, guest)
 	if facts.LacksBridge() {
 		facts.VNets = vnetNames(t)
 	}
