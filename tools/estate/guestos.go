@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -11,51 +12,59 @@ import (
 // OSSupport says how long a distribution release gets security updates.
 type OSSupport struct {
 	Name string    // Debian 11
-	End  time.Time // the last month of free updates
-	// ExtendedEnd is the last month of Ubuntu Pro's updates, or zero.
+	End  time.Time // the last day of regular updates
+	// ExtendedEnd is the last day of updates with Extension, such as Ubuntu Pro, or zero.
 	ExtendedEnd time.Time
+	Extension   string
 }
 
-// debianLTSEnd is the end of long-term support by major version, from distro-info-data.
-var debianLTSEnd = map[int]time.Time{
-	7:  monthOf(2018, time.May),
-	8:  monthOf(2020, time.June),
-	9:  monthOf(2022, time.June),
-	10: monthOf(2024, time.June),
-	11: monthOf(2026, time.August),
-	12: monthOf(2028, time.June),
-	13: monthOf(2030, time.June),
-}
-
-func monthOf(year int, month time.Month) time.Time {
-	return time.Date(year, month, 1, 0, 0, 0, 0, time.UTC)
-}
-
-// SupportOf returns the support period of a Debian, Ubuntu or Alpine release. known is false
-// for any other system, which includes rolling releases and most appliances.
+// SupportOf returns the support period of a release. known is false for rolling releases, most
+// appliances, and releases whose end cannot be told yet.
 func SupportOf(os parse.OSRelease) (support OSSupport, known bool) {
 	parts := append(strings.Split(os.Version, "."), "")
 	major, _ := strconv.Atoi(parts[0])
 	minor, _ := strconv.Atoi(parts[1])
-	switch {
-	case os.ID == "debian":
-		end, known := debianLTSEnd[major]
-		return OSSupport{Name: "Debian " + parts[0], End: end}, known
-	case os.ID == "ubuntu" && major >= 14 && (minor == 4 || minor == 10):
-		// The version is the release month. LTS releases appear in April of even years.
-		released := monthOf(2000+major, time.Month(minor))
-		support = OSSupport{Name: "Ubuntu " + parts[0] + "." + parts[1], End: released.AddDate(0, 9, 0)}
-		if minor == 4 && major%2 == 0 {
-			support.End = released.AddDate(5, 1, 0)
-			if major < 18 {
-				support.End = released.AddDate(5, 0, 0)
-			}
-			support.ExtendedEnd = released.AddDate(10, 0, 0)
-		}
-		return support, true
-	case os.ID == "alpine" && major == 3 && minor >= 1:
-		// Releases are six months apart and supported for two years. 3.1 ended in November 2016.
-		return OSSupport{Name: "Alpine 3." + parts[1], End: monthOf(2016, time.May).AddDate(0, 6*minor, 0)}, true
+	if os.ID == "ubuntu" {
+		return ubuntuSupport(major, minor)
 	}
-	return OSSupport{}, false
+	d := distributions[os.ID]
+	release := strings.Join(parts[:d.parts], ".")
+	support = OSSupport{Name: d.name + " " + release, End: dayOf(d.ends[release]), ExtendedEnd: dayOf(d.extendedEnds[release]), Extension: d.extension}
+	if support.End.IsZero() && os.ID == "alpine" && major == 3 && minor > 0 {
+		// Releases are six months apart and supported for two years. 3.1 ended in November 2016,
+		// and some have ended a month late.
+		support.End = lastDayOf(2016, 6+6*minor)
+	}
+	if support.End.IsZero() {
+		return OSSupport{}, false
+	}
+	return support, true
+}
+
+// ubuntuSupport needs no table: the version is the month of the release, and LTS releases appear
+// in April of even years.
+func ubuntuSupport(year, month int) (support OSSupport, known bool) {
+	if year < 14 || month != 4 && month != 10 {
+		return OSSupport{}, false
+	}
+	support = OSSupport{Name: fmt.Sprintf("Ubuntu %d.%02d", year, month), End: lastDayOf(2000+year, month+9)}
+	if month == 4 && year%2 == 0 {
+		support.End = lastDayOf(2005+year, 5)
+		if year < 18 {
+			support.End = lastDayOf(2005+year, 4)
+		}
+		support.ExtendedEnd = lastDayOf(2010+year, 4)
+		support.Extension = "Ubuntu Pro"
+	}
+	return support, true
+}
+
+// dayOf returns the zero time for a release without a date.
+func dayOf(date string) time.Time {
+	day, _ := time.Parse(time.DateOnly, date)
+	return day
+}
+
+func lastDayOf(year, month int) time.Time {
+	return time.Date(year, time.Month(month+1), 0, 0, 0, 0, 0, time.UTC)
 }

@@ -42,8 +42,8 @@ func init() {
 		Code:     "GUEST_OS_EOL",
 		Severity: Warning,
 		Why:      "The guest's distribution no longer publishes security updates for this release.",
-		Detection: "The release of a Debian, Ubuntu or Alpine guest is compared with its support period, including Debian " +
-			"LTS. An Ubuntu LTS release that Ubuntu Pro still covers is information.",
+		Detection: "The release of a guest is compared with its support period, including Debian LTS. A release that a paid " +
+			"extension such as Ubuntu Pro still covers is information.",
 		Remedy: &Remedy{
 			Advice: "Back up the guest, then upgrade it to a supported release.",
 		},
@@ -153,14 +153,14 @@ func (j Judge) readOnlyGuestFilesystems(l estate.GuestLook, system parse.GuestSy
 
 func (j Judge) guestOS(l estate.GuestLook, os parse.OSRelease) *Finding {
 	support, known := estate.SupportOf(os)
-	over := func(month time.Time) bool { return !l.Now.Before(month.AddDate(0, 1, 0)) }
+	over := func(lastDay time.Time) bool { return !l.Now.Before(lastDay.AddDate(0, 0, 1)) }
 	if !known || !over(support.End) {
 		return nil
 	}
 	summary := support.Name + " reached its end of life in " + support.End.Format("January 2006")
 	f := j.Find("GUEST_OS_EOL", "", l.Row.Subject(), summary, fact("release", support.Name))
 	if !over(support.ExtendedEnd) {
-		f.asInformation("It gets security updates only with Ubuntu Pro.")
+		f.asInformation("It gets security updates only with " + support.Extension + ".")
 	}
 	return f
 }

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,13 +20,19 @@ func partialUpgradeCause(t *Target) causeID { return causeID("partial upgrade " 
 func mixedReleases(t *Target) (newest int, outdated []string) {
 	const firstComparable = 7
 	releases, _ := packageReleasesSource.Try(t)
-	for _, release := range releases {
-		if _, known := pveReleases[release]; known && release >= firstComparable {
+	numbered := map[int]int{}
+	for name, release := range releases {
+		if parse.NumberedLikeRelease(name) {
+			numbered[release]++
+		}
+		// A single package may be ahead of its release, which only the table can rule out.
+		if _, known := pveReleases[release]; release >= firstComparable && (known || numbered[release] >= 2) {
 			newest = max(newest, release)
 		}
 	}
+	_, known := pveReleases[newest]
 	for _, name := range slices.Sorted(maps.Keys(releases)) {
-		if releases[name] < newest {
+		if releases[name] < newest && (known || parse.NumberedLikeRelease(name)) {
 			outdated = append(outdated, name)
 		}
 	}
@@ -55,7 +62,8 @@ func partialUpgrade(t *Target, states map[string]parse.PackageState) *Finding {
 	advice := "Enable the Proxmox VE repository for the installed Debian release, then install the missing packages."
 	if len(outdated) > 0 {
 		summary = fmt.Sprintf("the upgrade to Proxmox VE %d is incomplete, so packages of two releases are mixed", newest)
-		advice = fmt.Sprintf("Set all APT sources, including the Proxmox VE repository, to %s. Then complete the upgrade and reboot.", pveReleases[newest].debian)
+		advice = fmt.Sprintf("Set all APT sources, including the Proxmox VE repository, to %s. Then complete the upgrade and reboot.",
+			cmp.Or(pveReleases[newest].debian, "the Debian release that it is based on"))
 	}
 	f := brokenPackages(t, severity, summary)
 	if len(outdated) > 0 {

@@ -2,10 +2,10 @@ package judge
 
 import (
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
-	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/show"
@@ -28,7 +28,7 @@ func init() {
 		Detection: "Compares the major version with the dates in the Proxmox VE FAQ. Information only in the 90 days " +
 			"before.",
 		Remedy: &Remedy{
-			Advice: "Upgrade to the next major release, following the guide on pve.proxmox.com.",
+			Advice: "Run the checklist for the next major release, such as pve8to9, then upgrade by the guide on pve.proxmox.com.",
 		},
 	}, Rule{
 		Code:     "REPO_SUITE_MIXED",
@@ -46,20 +46,19 @@ func init() {
 
 type pveRelease struct {
 	debian string
-	// lastMonth is the final month of support. It is empty until Proxmox announces it.
-	lastMonth string
+	endOfLife
 }
 
 // pveReleases are the major versions in pve-docs' pve-faq.adoc.
 var pveReleases = map[int]pveRelease{
-	5: {"stretch", "2020-07"},
-	6: {"buster", "2022-09"},
-	7: {"bullseye", "2024-07"},
-	8: {"bookworm", "2026-08"},
-	9: {"trixie", ""},
+	5: {"stretch", endOfLife{lastDay: "2020-07-31"}},
+	6: {"buster", endOfLife{lastDay: "2022-09-30"}},
+	7: {"bullseye", endOfLife{lastDay: "2024-07-31"}},
+	8: {"bookworm", endOfLife{lastDay: "2026-08-31"}},
+	9: {debian: "trixie"},
 }
 
-var debianSuites = []string{"stretch", "buster", "bullseye", "bookworm", "trixie", "forky", "testing", "sid", "unstable"}
+var debianSuites = []string{"stretch", "buster", "bullseye", "bookworm", "trixie", "forky", "duke", "testing", "sid", "unstable"}
 
 // pveMajor is the installed major version, or 0 if it is unknown.
 func pveMajor(t *Target) int {
@@ -69,40 +68,36 @@ func pveMajor(t *Target) int {
 
 func checkRelease(t *Target) []*Finding {
 	major := pveMajor(t)
-	release, known := pveReleases[major]
-	if !known {
-		t.NotApplicable("the installed release is not in the table")
+	if major == 0 {
+		t.NotApplicable("the installed release is unknown")
 		return nil
 	}
-	endOfLife := releaseEndOfLife(t, major, release)
+	unsupported := releaseEndOfLife(t, major)
 	if newest, outdated := mixedReleases(t); len(outdated) > 0 {
 		// The sources have to name the release that the interrupted upgrade leads to.
-		release = pveReleases[newest]
-		endOfLife.remedy(Remedy{Advice: fmt.Sprintf("First complete the interrupted upgrade to Proxmox VE %d.", newest)})
+		major = newest
+		unsupported.remedy(Remedy{Advice: fmt.Sprintf("First complete the interrupted upgrade to Proxmox VE %d.", newest)})
 	}
-	return []*Finding{endOfLife.mayFollowFrom(partialUpgradeCause(t)), mixedSuites(t, release).mayFollowFrom(partialUpgradeCause(t))}
+	return []*Finding{unsupported.mayFollowFrom(partialUpgradeCause(t)), mixedSuites(t, major).mayFollowFrom(partialUpgradeCause(t))}
 }
 
-func releaseEndOfLife(t *Target, major int, release pveRelease) *Finding {
-	month, err := time.Parse("2006-01", release.lastMonth)
-	end := month.AddDate(0, 1, 0)
-	if err != nil || t.Now.Before(end.AddDate(0, 0, -90)) {
-		return nil
-	}
-	severity := Warning
-	verb := "reached"
-	if t.Now.Before(end) {
-		severity = Info
-		verb = "reaches"
-	}
-	summary := fmt.Sprintf("Proxmox VE %d %s end of life in %s", major, verb, month.Format("January 2006"))
-	return t.Judge.Find("PVE_EOL", severity, t.Subject, summary).remedy(Remedy{
+func releaseEndOfLife(t *Target, major int) *Finding {
+	return pveReleases[major].report(t, "PVE_EOL", fmt.Sprint("Proxmox VE ", major)).remedy(Remedy{
 		Advice:   fmt.Sprintf("Install all updates, then upgrade to Proxmox VE %d. Start with its checklist.", major+1),
 		Commands: []Command{onNode(fmt.Sprintf("pve%dto%d", major, major+1))},
 	})
 }
 
-func mixedSuites(t *Target, release pveRelease) *Finding {
+// isForeignSuite reports whether a Debian suite belongs to another release of Proxmox VE. For a
+// release that is not in the table, that is known only of the suites that are.
+func isForeignSuite(suite string, major int) bool {
+	if release, known := pveReleases[major]; known {
+		return suite != release.debian
+	}
+	return slices.ContainsFunc(slices.Collect(maps.Values(pveReleases)), func(r pveRelease) bool { return r.debian == suite })
+}
+
+func mixedSuites(t *Target, major int) *Finding {
 	var suites, foreign []string
 	for _, source := range nodeConfigSource.Get(t).Sources {
 		for _, suite := range source.Releases {
@@ -110,7 +105,7 @@ func mixedSuites(t *Target, release pveRelease) *Finding {
 				continue
 			}
 			suites = show.AppendOnce(suites, suite)
-			if suite != release.debian {
+			if isForeignSuite(suite, major) {
 				foreign = show.AppendOnce(foreign, suite+" in "+show.ID(path.Base(source.File)))
 			}
 		}
@@ -119,6 +114,11 @@ func mixedSuites(t *Target, release pveRelease) *Finding {
 		return nil
 	}
 	slices.Sort(foreign)
+	release, known := pveReleases[major]
+	if !known {
+		summary := fmt.Sprintf("the system is Proxmox VE %d, but APT sources use %s", major, show.Few(foreign))
+		return t.Judge.Find("REPO_SUITE_MIXED", "", t.Subject, summary)
+	}
 	severity := Warning
 	if next := debianSuites[slices.Index(debianSuites, release.debian)+1]; slices.Equal(suites, []string{next}) {
 		severity = Info

@@ -152,8 +152,13 @@ func (g guestFiles) release() OSRelease {
 		}
 		return OSRelease{ID: id, Version: version}
 	}
+	own := release(g.value("/etc/os-release", "ID="), g.value("/etc/os-release", "VERSION_ID="))
+	// Debian's own VERSION_ID is a whole number. Puppy Linux keeps the ID but counts its own versions.
+	if own.ID == "debian" && strings.Contains(own.Version, ".") {
+		return OSRelease{}
+	}
 	return cmp.Or(
-		release(g.value("/etc/os-release", "ID="), g.value("/etc/os-release", "VERSION_ID=")),
+		own,
 		release(g.value("/etc/lsb-release", "DISTRIB_ID="), g.value("/etc/lsb-release", "DISTRIB_RELEASE=")),
 		release("alpine", g.value("/etc/alpine-release", "")),
 		release("debian", g.value("/etc/debian_version", "")),

@@ -107,6 +107,25 @@ func PackageReleases(out []byte) (map[string]int, []Note, error) {
 	return releases, notes, err
 }
 
+// NumberedLikeRelease reports whether a core package has the major version of its release. The
+// offsets of the others may change with a future release.
+func NumberedLikeRelease(name string) bool {
+	offset, isCore := releaseOffsets[name]
+	return isCore && offset == 0
+}
+
+// CephRelease parses package-states for the major version of Ceph's daemons, or 0 if none is
+// installed. Every node has the client.
+func CephRelease(out []byte) (major int, notes []Note, err error) {
+	notes, err = checkLines("packages", "PACKAGE VERSION STATE", out, func(line string) bool {
+		if m := packageMajorLine.FindStringSubmatch(line); m != nil && (m[1] == "ceph-mon" || m[1] == "ceph-osd") {
+			major = int(*parseInt(m[2]))
+		}
+		return packageStateLine.MatchString(line)
+	})
+	return major, notes, err
+}
+
 // GuestPackages are the packages without which guests of a type cannot start.
 var GuestPackages = map[string][]string{
 	"qemu": {"qemu-server", "pve-qemu-kvm"},
