@@ -9,14 +9,17 @@ import (
 	"pvelens/tools/show"
 )
 
-var partnerlessBondsSource = NewSource("addresses", parse.BondsWithoutPartner)
+var (
+	partnerlessBondsSource = NewSource("addresses", parse.BondsWithoutPartner)
+	spareBondMembersSource = NewSource("addresses", parse.SpareBondMembers)
+)
 
 func init() {
 	registerCheck(Check{
 		ID:       "link-quality",
 		Title:    "Speed, errors, LACP and MTU of uplinks",
 		Scope:    ScopeNode,
-		Requires: []Input{NodeNetworkSource, LinksSource, partnerlessBondsSource},
+		Requires: []Input{NodeNetworkSource, LinksSource, partnerlessBondsSource, spareBondMembersSource},
 		HostOnly: true,
 	}, checkLinkQuality, Rule{
 		Code:      "NODE_LINK_SLOW",
@@ -50,6 +53,18 @@ func init() {
 		Remedy: &Remedy{
 			Advice:   "Put the switch ports into one LACP group, or change the bond's mode to active-backup.",
 			Commands: []Command{onNode("cat", "/proc/net/bonding/{key}")},
+		},
+	}, Rule{
+		Code:     "NODE_BOND_MEMBER_UNUSED",
+		Severity: Warning,
+		Priority: priorityHardware,
+		Keyed:    true,
+		Why:      "A member outside the LACP aggregate carries no traffic, so the bond has less bandwidth and may not fail over.",
+		Detection: "A member of an 802.3ad bond has a link, but is not in the active aggregator, and has no LACP partner or no speed. " +
+			"A standby aggregator on a second switch does not count.",
+		Remedy: &Remedy{
+			Advice:   "Check that the switch port of {key} is in the same LACP group as the others, and that the card reports its speed.",
+			Commands: []Command{onNode("ip", "-d", "link", "show", "dev", "{key}")},
 		},
 	}, Rule{
 		Code:      "NODE_MTU_ABOVE_UPLINK",
@@ -91,7 +106,26 @@ func checkLinkQuality(t *Target) []*Finding {
 			findings = append(findings, t.Judge.Find("NODE_BOND_NO_PARTNER", "", t.Subject, summary).keyed(bond))
 		}
 	}
+	for _, member := range spareBondMembersSource.Get(t) {
+		if linkNamed(wiring.Links, member.Name).State == "UP" && !slices.Contains(partnerlessBondsSource.Get(t), member.Bond) {
+			findings = append(findings, unusedBondMember(t, member, network.Cards))
+		}
+	}
 	return findings
+}
+
+func unusedBondMember(t *Target, member parse.SpareBondMember, cards map[string]parse.CardState) *Finding {
+	var reason string
+	switch card, read := cards[member.Name]; {
+	case read && estate.ValueOr(card.SpeedMbit, 0) == 0:
+		reason = "it reports no speed"
+	case member.NoPartner:
+		reason = "its switch port does not answer LACP"
+	default:
+		return nil
+	}
+	summary := "bond " + show.ID(member.Bond) + " does not use its member " + show.ID(member.Name)
+	return t.Judge.Find("NODE_BOND_MEMBER_UNUSED", "", t.Subject, summary).keyed(member.Name).because(reason)
 }
 
 // uplinksOf lists the ports of a bridge or bond, without those of guests and dummy ports.
