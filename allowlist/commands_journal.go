@@ -47,9 +47,9 @@ var journalCommands = []Form{
 	{
 		ID:  "journal-events",
 		Why: "Kernel and daemon events",
-		Reveals: "The messages in signatures.go, which name devices, processes, cgroups, file " +
-			"servers, UPSs, modules, damaged files, cluster links and the client of a failed root " +
-			"login; no command lines",
+		Reveals: "Whole messages that begin like those in signatures.go, from any listed program. They name devices, " +
+			"processes, cgroups, file servers, UPSs, modules, files in a filesystem error, cluster links and the " +
+			"client of a failed root login; no command lines",
 		Argv: argv{
 			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
 			"--reverse", "--since=-7d", "--lines=1000", "--case-sensitive=true",
@@ -346,7 +346,7 @@ var journalCommands = []Form{
 	{
 		ID:  "journal-daemons",
 		Why: "Errors that Proxmox daemons keep repeating",
-		Reveals: "The messages in servicesignatures.go, which name guests, their hardware options, " +
+		Reveals: "Whole messages that begin like those in servicesignatures.go, which name guests, their hardware options, " +
 			"storages, metric servers, files and certificate fingerprints",
 		Argv: argv{
 			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
@@ -361,7 +361,7 @@ var journalCommands = []Form{
 	{
 		ID:  "journal-units",
 		Why: "Why a unit, mount or storage failed",
-		Reveals: "The messages in servicesignatures.go, which name units, mount points, NFS " +
+		Reveals: "Whole messages that begin like those in servicesignatures.go, which name units, mount points, NFS " +
 			"exports, pools, storages and Perl symbols; no mount options or command lines",
 		Argv: argv{
 			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
@@ -374,5 +374,38 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: search,
+	},
+	{
+		ID:      "journal-devices",
+		Why:     "Faults of NVIDIA GPUs and NVMe namespaces",
+		Reveals: "Whole messages that begin like those in devicesignatures.go, which name devices and processes",
+		Argv: argv{
+			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
+			"--reverse", "--since=-7d", "--lines=1000", "--case-sensitive=true",
+			journalGrep["journal-devices"], "--identifier=kernel",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 3,
+		Limit: 20, Cap: 4 * mib, exits: search,
+	},
+	{
+		// With --since, journalctl stops at the first entry that has an older date.
+		ID:      "journal-undated",
+		Why:     "Events before a boot with a wrong clock",
+		Reveals: "The messages of journal-events, of any date",
+		Argv: argv{
+			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
+			"--reverse", "--lines=1000", "--case-sensitive=true",
+			journalGrep["journal-events"], "--identifier=QEMU", "--identifier=corosync",
+			"--identifier=kernel", "--identifier=pmxcfs", "--identifier=postfix/bounce",
+			"--identifier=pveproxy", "--identifier=systemd-journald",
+			"--identifier=systemd-logind", "--identifier=systemd-shutdown",
+			"--identifier=systemd-modules-load", "--identifier=watchdog-mux",
+			"--identifier=pvedaemon", "--identifier=systemd-pstore",
+			"--identifier=nut-monitor", "--identifier=upsmon", "--identifier=apcupsd",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 3,
+		Limit: 20, Cap: 4 * mib, exits: search,
 	},
 }

@@ -316,4 +316,38 @@ var nodeCommands = []Form{
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
 		Limit: 5, Cap: kib, exits: search,
 	},
+	{
+		ID:      "cpu-die",
+		Why:     "The temperature of AMD CPUs whose first sensor has an offset",
+		Reveals: "That temperature",
+		Argv: argv{
+			"/bin/grep", "-rsH", "-m1", "--include=temp2_input", ".",
+			"/sys/bus/pci/drivers/k10temp/0000:00:18.3/hwmon",
+		},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 3,
+		Limit: 5, Cap: kib, exits: files,
+	},
+	{
+		ID:      "modeset-options",
+		Why:     "GPU drivers that are turned off on purpose",
+		Reveals: "The kernel options nomodeset and DRIVER.modeset=0; no others",
+		Argv:    argv{"/bin/grep", "-soP", `(?<!\S)(nomodeset|\w+\.modeset=0)(?!\S)`, "/proc/cmdline"},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 3,
+		Limit: 5, Cap: kib, exits: files,
+	},
+	{
+		ID:      "ptp-units",
+		Why:     "Time synchronisation by PTP",
+		Reveals: "The states of the services listed",
+		Argv: argv{
+			"/bin/systemctl", "show", "--no-pager",
+			"--property=Id,LoadState,ActiveState,SubState,UnitFileState,Result",
+			"timemaster", "phc2sys*", "ptp4l*", "ptpd",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 3,
+		Limit: 10, Cap: 64 * kib, exits: zero,
+	},
 }

@@ -9,7 +9,7 @@ import (
 const JournalLimit = 1000
 
 // Signatures returns the journal messages that may leave a node.
-func Signatures() []Signature { return slices.Concat(signatures, serviceSignatures) }
+func Signatures() []Signature { return slices.Concat(signatures, serviceSignatures, deviceSignatures) }
 
 // Combined reports whether journal-events reads the message too, and not only s.Command.
 func (s Signature) Combined() bool { return slices.Contains(signatures, s) }

@@ -32,6 +32,10 @@ func (s *Session) NodeView(inv *Inventory, at Site) estate.NodeView {
 			if !Unavailable(err) {
 				s.Miss(at.Node, err)
 			}
+			if sensors.CPUControl {
+				die, _ := Hear(s, e, "cpu-die", parse.CPUDie) // without it, the control value is the best figure
+				sensors = sensors.WithDie(die)
+			}
 			v.CPUCelsius = sensors.CPUCelsius
 		},
 	)

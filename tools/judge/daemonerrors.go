@@ -100,7 +100,7 @@ func configDatabaseError(t *Target) *Finding {
 	return f.keyed("pmxcfs").explains(servicesCause(t.Subject)).remedy(Remedy{
 		Advice: "Make sure that / is writable and has free space, then restart pve-cluster. " +
 			"Copy /var/lib/pve-cluster/config.db before any repair.",
-		Commands: []Command{onNode("journalctl", "-b", "-n", "30", "-t", "pmxcfs")},
+		Commands: []Command{journalAround(last.Time, "-t", "pmxcfs")},
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/allowlist"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -15,6 +16,7 @@ func init() {
 		Title:         "NIC and GPU hangs",
 		Scope:         ScopeNode,
 		Requires:      []Input{journalSource},
+		Uses:          []Input{deviceJournalSource},
 		HostOnly:      true,
 		BackupServers: true,
 	}, checkDeviceHangs, Rule{
@@ -38,18 +40,19 @@ func init() {
 		Keyed:     true,
 		Event:     true,
 		Why:       "A GPU hang interrupts transcoding and object detection, and can freeze the node.",
-		Detection: "Reads i915 and amdgpu hangs from the kernel journal.",
+		Detection: "Reads i915 and amdgpu hangs, and NVIDIA's Xid errors 48, 79, 95, 119, 120 and 140, from the kernel journal.",
 		Remedy: &Remedy{
 			Advice:   "Update the kernel and the GPU drivers in the guests that use it. The log names the process.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-n", "50", "-g", "{key}")},
+			Commands: []Command{journalLatest("-t", "kernel")},
 		},
 	})
 }
 
 func checkDeviceHangs(t *Target) []*Finding {
-	return append(
+	return slices.Concat(
 		deviceHangs(t, allowlist.EventNICHang, "NODE_NIC_HANG", "network card"),
-		deviceHangs(t, allowlist.EventGPUHang, "NODE_GPU_HANG", "GPU")...)
+		deviceHangs(t, allowlist.EventGPUHang, "NODE_GPU_HANG", "GPU"),
+		nvidiaFaults(t))
 }
 
 func deviceHangs(t *Target, kind allowlist.EventKind, code, deviceType string) []*Finding {
@@ -83,13 +86,24 @@ func suspectDriver(t *Target, f *Finding, hangs eventSeries) {
 		return
 	}
 	f.detail("It hung only on kernel " + show.ID(failing) + ", not on " + show.ID(working) + ".")
-	advice := "Use kernel " + show.ID(working) + " until the kernel or the driver is updated, then unpin it."
+	remedy := pinKernel(t, working)
 	if hangs.last().Kind == allowlist.EventNICHang {
-		advice += " If it hangs there too, turn off segmentation offloading (TSO and GSO)."
+		remedy.Advice += " If it hangs there too, turn off segmentation offloading (TSO and GSO)."
 	}
-	f.remedy(Remedy{
-		Advice:       advice,
-		Precondition: "The pin takes effect at the next boot.",
-		Commands:     []Command{onNode("proxmox-boot-tool", "kernel", "pin", operand(working))},
-	})
+	f.remedy(remedy)
+}
+
+// nvidiaFaults reports the Xid errors that no application can cause.
+func nvidiaFaults(t *Target) []*Finding {
+	lost := journalEvents(t, allowlist.EventPCILost)
+	// NODE_DEVICE_ERROR reports a GPU that has fallen off the bus.
+	faults := deviceEvents(t, allowlist.EventNVIDIAFault).where(func(e parse.JournalEvent) bool { return !lost.between(e.Time-60, e.Time+60) })
+	var findings []*Finding
+	for device, series := range faults.byName() {
+		what := fmt.Sprintf("GPU %s (nvidia) failed with Xid %s", show.ID(device), series.last().Info)
+		f := series.report(t, "NODE_GPU_HANG", "", t.Subject, what).keyed(device).
+			advise("Reboot the node if the GPU does not respond, and update the NVIDIA driver. If it recurs, check the card's power, cooling and seating.")
+		findings = append(findings, explainCrash(t, f, series))
+	}
+	return findings
 }

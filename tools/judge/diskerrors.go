@@ -19,7 +19,7 @@ func init() {
 		ID:            "disk-errors",
 		Title:         "Disk and filesystem errors",
 		Scope:         ScopeNode,
-		Uses:          []Input{journalSource, SensorsSource},
+		Uses:          []Input{journalSource, deviceJournalSource, SensorsSource},
 		HostOnly:      true,
 		BackupServers: true,
 	}, checkDiskErrors, Rule{
@@ -30,11 +30,11 @@ func init() {
 		Event:    true,
 		Why: "The kernel could not read or write a disk. The disk, its cable or its power supply may be " +
 			"failing.",
-		Detection: "Reads I/O errors, NVMe controller resets and repeated SATA errors from the journal. Information " +
+		Detection: "Reads I/O errors, NVMe controller resets, lost NVMe paths and repeated SATA errors from the journal. Information " +
 			"only for one burst from an unplugged USB disk that is no longer mounted.",
 		Remedy: &Remedy{
 			Advice:   "Make sure that the disk's data is backed up, then check its cable, power and SMART data.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-n", "50", "-g", "{key}")},
+			Commands: []Command{journalLatest("-t", "kernel", "-g", "{key}")},
 		},
 	}, Rule{
 		Code:     "FS_ERRORS",
@@ -48,7 +48,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Back up what is readable, check the disk or thin pool below it, then unmount and repair the " +
 				"filesystem.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-n", "50", "-g", "{key}")},
+			Commands: []Command{journalLatest("-t", "kernel", "-g", "{key}")},
 		},
 	})
 }
@@ -70,6 +70,11 @@ func checkDiskErrors(t *Target) []*Finding {
 	for disk, failures := range journalEvents(t, allowlist.EventDiskError).byName() {
 		findings = append(findings, ioErrorFinding(t, disk, failures))
 	}
+	for namespace, failures := range deviceEvents(t, allowlist.EventNVMeNoPath).byName() {
+		// The namespace of a controller that was reset or removed fails too.
+		f := failures.report(t, "DISK_IO_ERRORS", "", t.Subject, "disk "+show.ID(namespace)+" had no working controller")
+		findings = append(findings, f.keyed(namespace).causedBy(diskIOCause(t.Subject, namespace)))
+	}
 	for controller, resets := range journalEvents(t, allowlist.EventNVMeReset, allowlist.EventNVMeTimeout).byName() {
 		crash := uncleanBoots(t).last().Time
 		// A busy SSD recovers from an occasional timeout.
@@ -90,7 +95,7 @@ func checkDiskErrors(t *Target) []*Finding {
 			findings = append(findings, explainATAErrors(t, f.keyed(port), port))
 		}
 	}
-	return append(findings, filesystemErrors(t)...)
+	return append(worstPerKey(findings), filesystemErrors(t)...)
 }
 
 // explainATAErrors tells a bad connection from a bad disk.

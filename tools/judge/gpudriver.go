@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -8,6 +9,23 @@ import (
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
+
+var modesetSource = NewSource("modeset-options", parse.ReadModesetOptions)
+
+// optionDisabling returns the kernel option that turns a driver off on purpose, or "".
+func optionDisabling(t *Target, driver string) string {
+	if !parse.IsModesetDriver(driver) {
+		return ""
+	}
+	options, _ := modesetSource.Try(t)
+	return options.Disabling(driver)
+}
+
+// optionDisablingGPUs returns the kernel option that keeps the GPUs of AMD or Intel from
+// getting a render device, or "".
+func optionDisablingGPUs(t *Target) string {
+	return cmp.Or(optionDisabling(t, "amdgpu"), optionDisabling(t, "i915"), optionDisabling(t, "xe"))
+}
 
 func isGPUDevice(device string) bool {
 	return estate.Below(device, "/dev/dri") || strings.HasPrefix(device, "/dev/nvidia")
@@ -48,6 +66,10 @@ func withGPUDriver(t *Target, f *Finding, device string, present []string) *Find
 		case nvidia && gpu.Driver == "":
 			return f.detail(name + " has no driver.").
 				remedy(Remedy{Advice: "Install the headers of the running kernel and rebuild the NVIDIA module. With Secure Boot, it must be signed."})
+		case gpu.Driver == "" && optionDisablingGPUs(t) != "":
+			option := optionDisablingGPUs(t)
+			return f.detail(name + " has no driver, and the node was booted with the kernel option " + show.ID(option) + ".").
+				remedy(Remedy{Advice: "Remove " + show.ID(option) + " from the kernel command line, update the bootloader and reboot the node."})
 		case gpu.Driver == "":
 			return f.detail(name + " has no driver.").remedy(Remedy{
 				Advice:   "Look for a blacklist entry or nomodeset. Without either, the GPU may need a newer kernel.",

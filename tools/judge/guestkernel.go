@@ -21,7 +21,7 @@ func init() {
 			"servers that do not respond. Lockups are information unless they recur or happen during backups. A plain scan does so only if the VM has had an OOM kill since it booted.",
 		Remedy: &Remedy{
 			Advice:   "Read the VM's kernel messages.",
-			Commands: []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-p", "warning", "_TRANSPORT=kernel")},
+			Commands: []Command{inGuest(journalLatest("--no-pager", "_TRANSPORT=kernel").Argv...)},
 		},
 	})
 }

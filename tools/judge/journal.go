@@ -12,8 +12,9 @@ import (
 )
 
 var (
-	journalSource = NewSource("journal-events", parse.JournalEvents)
-	topicSources  = journalTopicSources()
+	journalSource       = NewSource("journal-events", parse.JournalEvents)
+	deviceJournalSource = NewSource("journal-devices", parse.JournalEvents)
+	topicSources        = journalTopicSources()
 )
 
 // journalTopicSources maps each kind of event to the command that reads only its topic.
@@ -46,8 +47,16 @@ func journalEvents(t *Target, kinds ...allowlist.EventKind) eventSeries {
 			}
 		}
 		journal = parse.MergeJournals(parts...)
+	} else if whole, found := journalBehindWrongClock(t, journal); found {
+		journal = whole
 	}
 	return eventSeries{events: journal.Of(kinds...), truncated: journal.Truncated}
+}
+
+// deviceEvents is journalEvents for the kinds that journal-devices reads.
+func deviceEvents(t *Target, kind allowlist.EventKind) eventSeries {
+	journal := deviceJournalSource.Get(t)
+	return eventSeries{events: journal.Of(kind), truncated: journal.Truncated}
 }
 
 // An eventSeries is a selection of journal events, oldest first.
@@ -172,7 +181,7 @@ func (s eventSeries) report(t *Target, code string, severity Severity, subject, 
 	}
 	f := t.Judge.Find(code, severity, subject, summary,
 		Evidence{Name: "count", Value: strconv.Itoa(s.count()), Unit: "events"},
-		fact("first_at", show.At(first)), fact("last_at", show.At(last)))
+		fact("first_at", show.At(first)), fact("last_at", show.At(last))).showingEventAt(last)
 	if s.span() >= time.Minute && !s.truncated {
 		f.detail("The first was at " + nodeTime(t, first) + ".")
 	}
@@ -189,9 +198,4 @@ const stillFailingWithin = 10 * time.Minute
 
 func (s eventSeries) ongoing(t *Target) bool {
 	return s.count() > 0 && show.Age(t.Now, s.last().Time) <= stillFailingWithin
-}
-
-// journalBefore shows the last messages before a moment, in whichever boot that was.
-func journalBefore(unix int64, filters ...string) Command {
-	return onNode(append([]string{"journalctl", "-r", "-n", "60", fmt.Sprintf("--until=@%d", unix-1)}, filters...)...)
 }

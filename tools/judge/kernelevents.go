@@ -28,7 +28,7 @@ func init() {
 			"a day, or the removal of an interface has hung for ten minutes.",
 		Remedy: &Remedy{
 			Advice:   "Read the kernel log.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-p", "warning", "-n", "100")},
+			Commands: []Command{journalLatest("-t", "kernel")},
 		},
 	}, Rule{
 		Code:      "NODE_SUSPENDED",
@@ -49,7 +49,7 @@ func init() {
 			"the journal, and corrected PCIe errors or DMA faults in 30 different minutes of a day.",
 		Remedy: &Remedy{
 			Advice:   "Read the kernel log.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-p", "warning", "-n", "100")},
+			Commands: []Command{journalLatest("-t", "kernel")},
 		},
 	}, Rule{
 		Code:     "STORAGE_IO_FAULT",
@@ -63,7 +63,7 @@ func init() {
 			"thin pool metadata errors, SAS controller faults, lost iSCSI sessions and repeated USB disk resets from the journal.",
 		Remedy: &Remedy{
 			Advice:   "Read the kernel log.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-p", "warning", "-n", "100")},
+			Commands: []Command{journalLatest("-t", "kernel")},
 		},
 	})
 }
@@ -246,7 +246,7 @@ func failedProbes(t *Target) []*Finding {
 	for device, events := range atBoot.byName() {
 		failures := events.of(allowlist.EventProbeFailed)
 		driver := failures.last().Info
-		if !parse.IsEssentialDriver(driver) || passedToGuest(t, device) {
+		if !parse.IsEssentialDriver(driver) || passedToGuest(t, device) || optionDisabling(t, driver) != "" {
 			continue
 		}
 		f := failures.report(t, "NODE_DEVICE_ERROR", "", t.Subject, "driver "+driver+" failed to initialise PCI device "+show.ID(device))

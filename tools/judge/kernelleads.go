@@ -64,7 +64,7 @@ func explainHungTasks(t *Target, f *Finding, hung eventSeries) *Finding {
 	}
 	return f.remedy(Remedy{
 		Advice:   "A process was blocked for minutes, usually on a slow or failing disk. The trace shows where.",
-		Commands: []Command{journalBefore(last+2, "-t", "kernel")},
+		Commands: []Command{journalAround(last, "-t", "kernel")},
 	})
 }
 

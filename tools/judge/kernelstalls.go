@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pvelens/allowlist"
+	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -27,11 +28,11 @@ func init() {
 			"storage, faulty memory and kernel regressions.",
 		Detection: "Reads hung tasks, CPU lockups, oopses and segfaults of Proxmox daemons and QEMU from the " +
 			"journal, and crashes of three or more system programs. Tasks that hung during an NFS, SMB or iSCSI outage or after a ZFS panic do not count. " +
-			"Split locks in VMs are information.",
+			"A container's process of the same name counts too, because the kernel does not tell them apart. Split locks in VMs are information.",
 		Remedy: &Remedy{
 			Advice: "Read the kernel trace. If this began with a kernel update, boot the previous kernel; otherwise " +
 				"test the memory.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-p", "warning", "-n", "200")},
+			Commands: []Command{journalLatest("-t", "kernel")},
 		},
 	})
 }
@@ -57,9 +58,16 @@ func checkKernelStalls(t *Target) []*Finding {
 			remedy(Remedy{Advice: "If the VM stutters, set the sysctl kernel.split_lock_mitigate to 0."}),
 	}
 	for program, crashes := range journalEvents(t, allowlist.EventSegfault).byName() {
-		findings = append(findings, report(crashes, program, program+" crashed with a segfault").mayFollowFrom(unstableHardwareCause(t)))
+		findings = append(findings, report(crashes, program, program+" crashed with a segfault").detail(containerDoubt(t)).
+			mayFollowFrom(unstableHardwareCause(t)))
 	}
 	return append(findings, scatteredCrashes(t))
+}
+
+// containerDoubt qualifies a crash on a node that has containers, or returns "".
+func containerDoubt(t *Target) string {
+	hasContainers := slices.ContainsFunc(t.Guests, func(g estate.AuditGuest) bool { return g.Row.Type == "lxc" })
+	return show.If(hasContainers, "A process of the same name in a container leaves the same message.")
 }
 
 func unstableHardwareCause(t *Target) causeID { return causeID("unstable " + t.Subject) }
@@ -73,7 +81,7 @@ func scatteredCrashes(t *Target) *Finding {
 		return nil
 	}
 	f := crashes.report(t, "KERNEL_STALL", "", t.Subject, "unrelated programs ("+show.Few(show.IDs(programs))+") crashed")
-	f.keyed("programs").detail("That points to faulty RAM or an unstable CPU.").detail(cpuLead(t)).remedy(Remedy{
+	f.keyed("programs").detail("That points to faulty RAM or an unstable CPU.").detail(cpuLead(t)).detail(containerDoubt(t)).remedy(Remedy{
 		Advice: "Turn off memory overclocking (XMP or EXPO), update the firmware and run memtest86+. Verify recent backups afterwards.",
 	})
 	return explainCrash(t, f, crashes).explains(unstableHardwareCause(t))

@@ -30,7 +30,7 @@ func init() {
 			"reports nothing.",
 		Remedy: &Remedy{
 			Advice:   "Test the memory, reseat modules and cards, and update the firmware and CPU microcode.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-p", "warning", "-n", "100")},
+			Commands: []Command{journalLatest("-t", "kernel")},
 		},
 	}, Rule{
 		Code:      "NODE_HOT",
@@ -41,7 +41,7 @@ func init() {
 		Priority:  priorityHardware,
 		Transient: true,
 		Why:       "An overheating CPU throttles, and finally shuts the node down.",
-		Detection: "Reads the coretemp or k10temp sensor, and throttling and thermal shutdowns from the journal. Under load it is " +
+		Detection: "Reads the coretemp or k10temp sensor, without the offset of early Ryzen and Threadripper CPUs, and throttling and thermal shutdowns from the journal. Under load it is " +
 			"information only, unless the CPU is at its limit or has been throttling.",
 		Remedy: &Remedy{
 			Advice: "Check the fans, airflow and thermal paste.",
@@ -127,13 +127,15 @@ func memoryErrors(t *Target, hardware parse.NodeSensors) *Finding {
 		severity = Info
 	}
 	summary := fmt.Sprintf("ECC memory has had %d corrected and %d uncorrected errors since boot", hardware.Corrected, hardware.Uncorrected)
-	return t.Judge.Find("HARDWARE_ERRORS", severity, t.Subject, summary, measured("errors", &total, "errors")...).keyed("memory")
+	return t.Judge.Find("HARDWARE_ERRORS", severity, t.Subject, summary, measured("errors", &total, "errors")...).keyed("memory").
+		remedy(Remedy{Advice: RuleOf("HARDWARE_ERRORS").Remedy.Advice, Commands: []Command{journalLatest("-t", "kernel", "-g", "EDAC")}})
 }
 
 func cpuTemperature(t *Target, hardware parse.NodeSensors) *Finding {
 	if hardware.CPUCelsius == nil {
 		return nil
 	}
+	hardware, doubt := withoutOffset(t, hardware)
 	celsius := *hardware.CPUCelsius
 	f := t.Judge.Measure("NODE_HOT", t.Subject, fmt.Sprintf("the CPU temperature is %.0f °C", celsius), "temperature", celsius)
 
@@ -146,6 +148,36 @@ func cpuTemperature(t *Target, hardware parse.NodeSensors) *Finding {
 	} else if idle {
 		f.detail("The node is almost idle.")
 	}
+	if doubt != "" && !(atLimit && hardware.CPULimit != nil) {
+		return t.Judge.unconfirmed(f, doubt)
+	}
 	t.Judge.corroborated(idle || atLimit || throttled, f)
 	return f
+}
+
+var cpuDieSource = NewSource("cpu-die", parse.CPUDie)
+
+// withoutOffset replaces k10temp's control value by the temperature of the die. Where it cannot,
+// and the two may differ, doubt says so. coretemp, the other driver that is read, has no offset.
+func withoutOffset(t *Target, hardware parse.NodeSensors) (corrected parse.NodeSensors, doubt string) {
+	const (
+		k10     = 0x10 // CPU families
+		zen     = 0x17
+		zen1    = 0x01 // the models of family 17h that include those with an offset
+		zenPlus = 0x08
+	)
+	if !hardware.CPUControl {
+		return hardware, ""
+	}
+	die, err := cpuDieSource.Try(t)
+	if die != nil {
+		return hardware.WithDie(die), ""
+	}
+	switch cpu, _ := cpuModelSource.Try(t); {
+	case cpu.Family >= k10 && cpu.Family < zen:
+		doubt = "On this CPU, the figure is a fan control value and not a real temperature."
+	case err != nil && cpu.Family == zen && (cpu.Model == zen1 || cpu.Model == zenPlus):
+		doubt = "On this CPU, the figure can be up to 27 °C above the real temperature."
+	}
+	return hardware, doubt
 }

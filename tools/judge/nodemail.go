@@ -35,7 +35,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Give Postfix a relay host, or replace the mail-to-root target under Datacenter → Notifications. " +
 				"Mail that is already queued is retried for five days. The log has the reason.",
-			Commands: []Command{onNode("journalctl", "-n", "10", "-t", "postfix/smtp", "-t", "postfix/local", "-t", "postfix/error")},
+			Commands: []Command{journalLatest("-t", "postfix/smtp", "-t", "postfix/local", "-t", "postfix/error", "-t", "postfix/bounce")},
 		},
 	})
 }

@@ -29,7 +29,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Try another cable, port or a powered hub, and turn off USB autosuspend. The log names the " +
 				"device.",
-			Commands: []Command{onNode("journalctl", "-t", "kernel", "--since=-7d", "-n", "50", "-g", "usb")},
+			Commands: []Command{journalLatest("-t", "kernel")},
 		},
 	})
 }

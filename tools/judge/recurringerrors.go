@@ -43,7 +43,7 @@ func init() {
 			"member's certificate, the authentication key, Perl code, abandoned API requests, usage graphs, a metric server or inotify watches.",
 		Remedy: &Remedy{
 			Advice:   "Read the recent errors.",
-			Commands: []Command{onNode("journalctl", "--since=-5min", "-p", "notice", "-n", "50")},
+			Commands: []Command{journalLatest("-t", "pmxcfs", "-t", "pveproxy", "-t", "pvescheduler", "-t", "pvestatd")},
 		},
 	})
 }
@@ -174,7 +174,7 @@ func failedGraphUpdates(t *Target, failures eventSeries) *Finding {
 	}
 	summary := "usage graphs get no new data, because " + show.ID(last.Name) + " " + reason
 	f := t.Judge.Find("NODE_RECURRING_ERROR", "", t.Subject, summary, fact("last_at", show.At(last.Time)))
-	return f.keyed(string(last.Kind)).mayFollowFrom(rootSpaceCause(t)).
+	return f.keyed(string(last.Kind)).showingEventAt(last.Time).mayFollowFrom(rootSpaceCause(t)).
 		advise("Check the clock and the free space. Then stop rrdcached, move the files that the log names aside, and start it again; their history is lost.")
 }
 
@@ -197,6 +197,6 @@ func abandonedRequests(t *Target, requests eventSeries) *Finding {
 	return f.keyed(string(allowlist.EventClientGaveUp)).remedy(Remedy{
 		Advice: "Requests for an unreachable backup server, share or node can occupy all API workers. " +
 			"Bring it back, disable its storage, or stop the client that polls it.",
-		Commands: []Command{onNode("journalctl", "--since=-15min", "-n", "50", "-t", "pvedaemon")},
+		Commands: []Command{journalAround(requests.last().Time, "-t", "pveproxy", "-t", "pvedaemon")},
 	})
 }

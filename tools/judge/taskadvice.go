@@ -212,7 +212,7 @@ func withFailureRemedy(f *Finding, t estate.Task) *Finding {
 	case parse.PreStartStatus(t.Causes) == parse.HookMountFailed:
 		return f.remedy(Remedy{
 			Advice:   "Check that the storage has free space. If the kernel log shows a damaged filesystem, copy the volume and repair it with pct fsck.",
-			Commands: []Command{onNode("journalctl", "-k", "-n", "50")},
+			Commands: []Command{journalLatest("-t", "kernel", "-g", "EXT4-fs|XFS|BTRFS|I/O error")},
 		})
 	case failureKind(t) == allowlist.FailureExited && t.VMID != nil:
 		return f.remedy(Remedy{

@@ -21,7 +21,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Do not create or remove volumes in the pool, and keep any volume whose name ends in _meta0 or similar: it holds the metadata from before a repair. " +
 				"Back up the guests that still run, and make an image of the disk before any repair. The kernel log gives the reason.",
-			Commands: []Command{onNode("journalctl", "-k", "-n", "30", "-g", "device-mapper")},
+			Commands: []Command{journalLatest("-t", "kernel", "-g", "device-mapper")},
 		},
 	})
 }

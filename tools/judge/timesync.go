@@ -10,7 +10,10 @@ import (
 	"pvelens/tools/show"
 )
 
-var timeSyncSource = NewSource("time-sync", parse.ChronyTracking)
+var (
+	timeSyncSource = NewSource("time-sync", parse.ChronyTracking)
+	ptpUnitsSource = NewSource("ptp-units", parse.NodeUnits)
+)
 
 func init() {
 	registerCheck(Check{
@@ -26,7 +29,7 @@ func init() {
 		Priority:  priorityNode,
 		Transient: true,
 		Why:       "An unsynchronised clock drifts, which breaks two-factor logins, certificate checks and Ceph.",
-		Detection: "No NTP service is running, or chrony has had no usable source for a day. The first 15 minutes " +
+		Detection: "No NTP or PTP service is running, or chrony has had no usable source for a day. The first 15 minutes " +
 			"after boot do not count.",
 		Remedy: &Remedy{
 			Advice:   "Check that the node can resolve and reach its NTP servers (UDP port 123).",
@@ -79,6 +82,10 @@ func checkTimeSync(t *Target) []*Finding {
 func noTimeService(t *Target, units parse.SystemdUnits) *Finding {
 	if t.BackupServer {
 		t.NotApplicable("no NTP service is running; a backup server in a container uses the clock of its host")
+		return nil
+	}
+	// timemaster starts an NTP daemon of its own, which a second one would disturb.
+	if ptp, _ := ptpUnitsSource.Try(t); slices.ContainsFunc(ptp, parse.SystemdUnit.RunsPTP) {
 		return nil
 	}
 	remedy := Remedy{Advice: "Install chrony.", Commands: []Command{onNode("apt", "install", "chrony").interactive()}}

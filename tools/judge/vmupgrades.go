@@ -39,7 +39,7 @@ func previousVersion(upgrades estate.VMUpgrades, layers []estate.VMLayer) (Remed
 	if layers[i] == estate.LayerKernel {
 		return Remedy{
 			Advice: "Try the previous kernel: choose it from this list with proxmox-boot-tool kernel pin, then reboot the node. " +
-				"Unpin it once a newer kernel works.",
+				"Unpin it once a newer kernel works. " + refreshAfterPin,
 			Commands: []Command{onNode("proxmox-boot-tool", "kernel", "list")},
 		}, true
 	}

@@ -143,7 +143,7 @@ func TestRealJournalctlPrintsOnlyKnownMessages(t *testing.T) {
 	samples := journalSamples(t)
 	run := realJournal(t, start, samples)
 
-	outputs := [][]byte{run("journal-events"), run("journal-daemons"), run("journal-units")}
+	outputs := [][]byte{run("journal-events"), run("journal-daemons"), run("journal-units"), run("journal-devices")}
 	var journals []Journal
 	for _, out := range outputs {
 		journals = append(journals, mustParseJournal(t, out))

@@ -14,6 +14,7 @@ type NodeSensors struct {
 	UEFI         bool
 	BootTool     bool     // proxmox-boot-tool manages the boot partitions
 	CPUCelsius   *float64 // the hottest CPU sensor
+	CPUControl   bool     // CPUCelsius is AMD's control value Tctl, which can be above the temperature
 	CPULimit     *float64 // the temperature at which the CPU throttles; Intel only
 	ThrottledMS  int64    // time spent in thermal throttling since boot; Intel only
 	Corrected    int64    // ECC errors since boot
@@ -78,8 +79,33 @@ func (h *NodeSensors) readNumber(dir, file string, n int64) {
 	case file == "temp1_input" && plausible:
 		if h.CPUCelsius == nil || celsius > *h.CPUCelsius {
 			h.CPUCelsius = &celsius
+			h.CPUControl = strings.Contains(dir, "/k10temp/")
 		}
 	}
+}
+
+// CPUDie parses cpu-die. It returns nil without an error if the CPU has no offset: k10temp
+// provides Tdie only for the models that have one.
+//
+//	/sys/bus/pci/drivers/k10temp/0000:00:18.3/hwmon/hwmon1/temp2_input:77250
+func CPUDie(out []byte) (celsius *float64, notes []Note, err error) {
+	notes, err = checkLines("CPU die temperature", "FILE:VALUE", out, func(line string) bool {
+		m := hardwareLine.FindStringSubmatch(line)
+		if m == nil || m[2] != "temp2_input" || parseInt(m[3]) == nil {
+			return false
+		}
+		celsius = new(float64(*parseInt(m[3])) / 1000)
+		return true
+	})
+	return celsius, notes, err
+}
+
+// WithDie replaces the control value by the die temperature, if the CPU has one.
+func (h NodeSensors) WithDie(celsius *float64) NodeSensors {
+	if h.CPUControl && celsius != nil {
+		h.CPUCelsius, h.CPUControl = celsius, false
+	}
+	return h
 }
 
 var guestVolumeName = regexp.MustCompile(`\b(?:vm|base)--?(\d{3,9})--?disk`)

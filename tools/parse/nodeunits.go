@@ -2,6 +2,7 @@ package parse
 
 import (
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -77,3 +78,8 @@ func NodeUnits(out []byte) (SystemdUnits, []Note, error) {
 
 // Exited reports whether the unit counts as active although its process has ended.
 func (u SystemdUnit) Exited() bool { return u.Sub == "exited" }
+
+var ptpUnit = regexp.MustCompile(`^(timemaster|phc2sys|ptp4l|ptpd)[.@]`)
+
+// RunsPTP reports whether the unit is a running service of the Precision Time Protocol.
+func (u SystemdUnit) RunsPTP() bool { return ptpUnit.MatchString(u.Name) && u.Running() && !u.Exited() }
