@@ -94,7 +94,11 @@ func (j Judge) rebootPending(subject string, r *estate.NodeUpdates, v estate.Upd
 		r.RebootReason = "the running kernel " + r.RunningKernel + " is newer than " + whose + " " + next
 	default:
 		r.Reboot, r.RebootReason = estate.BackupYes, fmt.Sprintf("running kernel %s, but %s is %s", r.RunningKernel, whose, next)
-		return j.Find("REBOOT_PENDING", "", subject, r.RebootReason, fact("running", r.RunningKernel), fact("next", next))
+		f := j.Find("REBOOT_PENDING", "", subject, r.RebootReason, fact("running", r.RunningKernel), fact("next", next))
+		if r.PinnedKernel != "" {
+			f.advise("Reboot when convenient. Check the impact first. " + refreshAfterPin)
+		}
+		return f
 	}
 	return nil
 }
