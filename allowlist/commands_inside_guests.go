@@ -339,4 +339,21 @@ var insideGuestCommands = []Form{
 		Role: PVE, Rights: Root, Effect: AgentPodman,
 		Limit: 25, Cap: 16 * mib, exits: zero, after: podmanInVM,
 	},
+	{
+		// As lxc-system-files, but the exclusions admit only directories named usr or lib.
+		ID:      "lxc-os-release",
+		Why:     "The OS release of a container whose /etc/os-release is a symlink",
+		Reveals: "Distribution and version",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasnoE", "-m2", "--include=os-release",
+			"--exclude-dir=*[!rb/]", "--exclude-dir=*[!s]r", "--exclude-dir=*[!u]sr", "--exclude-dir=?*usr",
+			"--exclude-dir=*[!i]b", "--exclude-dir=*[!l]ib", "--exclude-dir=?*lib",
+			"--exclude-dir=[rb]", "--exclude-dir=sr", "--exclude-dir=ib",
+			`^(ID|VERSION_ID)="?[A-Za-z0-9._-]{1,24}`, "/proc/{init}/root/",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 3,
+		Limit: 10, Cap: 64 * kib, exits: files,
+	},
 }

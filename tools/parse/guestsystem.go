@@ -32,7 +32,7 @@ type GuestSystem struct {
 	OS     OSRelease
 }
 
-// GuestSystems is the output of one of lxc-mount-tables, lxc-system-files and
+// GuestSystems is the output of one of lxc-mount-tables, lxc-system-files, lxc-os-release and
 // qemu-system-files.
 type GuestSystems struct {
 	ByInit map[string]GuestSystem // by the host PID of a container's init; "" for a VM
@@ -152,7 +152,8 @@ func (g guestFiles) release() OSRelease {
 		}
 		return OSRelease{ID: id, Version: version}
 	}
-	own := release(g.value("/etc/os-release", "ID="), g.value("/etc/os-release", "VERSION_ID="))
+	osRelease := func(file string) OSRelease { return release(g.value(file, "ID="), g.value(file, "VERSION_ID=")) }
+	own := cmp.Or(osRelease("/etc/os-release"), osRelease("/usr/lib/os-release"))
 	// Debian's own VERSION_ID is a whole number. Puppy Linux keeps the ID but counts its own versions.
 	if own.ID == "debian" && strings.Contains(own.Version, ".") {
 		return OSRelease{}

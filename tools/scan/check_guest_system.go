@@ -54,6 +54,11 @@ func vmOverview(t *Target) parse.VMOverview {
 func checkGuestSystem(t *Target) []*judge.Finding {
 	guest := guestNow(t)
 	system := guestSystem.Get(t)
+	if system.OS.ID == "" {
+		release, err := t.Session.LinkedOSRelease(t.Entry, t.Place)
+		t.Miss(err)
+		system.OS = release
+	}
 	out := t.Judge.GuestSystem(guest, system, guestJournal{t})
 	if guest.Row.Type == "lxc" {
 		out = append(out, t.Judge.StaleBindMounts(guest, system.Mounts, judge.MountsSource.Get(t))...)
