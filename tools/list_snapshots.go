@@ -34,11 +34,12 @@ func (l *SnapshotList) Tables() []show.Table {
 		if len(g.Snapshots) == 0 {
 			t.Rows = append(t.Rows, append(who, "-", "", "", "", "cannot be snapshotted: "+g.Impossible))
 		}
-		for _, s := range g.Snapshots {
-			notes := show.Join("; ", show.If(s.Current, "parent of the current state"),
+		branches := snapshotBranches(g.Snapshots)
+		for i, s := range g.Snapshots {
+			parentElsewhere := i > 0 && s.Depth > 0 && s.Parent != g.Snapshots[i-1].Name
+			notes := show.Join("; ", show.If(s.Current, "parent of the current state"), show.If(parentElsewhere, "child of "+s.Parent),
 				show.If(s.ParentMissing, "parent "+s.Parent+" is missing"), show.If(s.State != "", "in state "+s.State), strings.ReplaceAll(s.Description, "\n", " / "))
-			branch := show.If(s.Depth > 0, strings.Repeat("  ", max(s.Depth-1, 0))+"└ ")
-			t.Rows = append(t.Rows, append(who, branch+s.Name, s.CreatedAt, show.Seconds(s.AgeS), show.Yes(s.WithRAM), notes))
+			t.Rows = append(t.Rows, append(who, branches[i]+s.Name, s.CreatedAt, show.Seconds(s.AgeS), show.Yes(s.WithRAM), notes))
 			who = []string{" "}
 		}
 		if g.MoreSnapshots > 0 {
@@ -54,6 +55,26 @@ func (l *SnapshotList) Tables() []show.Table {
 	t.Notes = append(t.Notes, fmt.Sprintf("Guests checked: %d. Snapshots: %d. Guests without one: %d (%d cannot be snapshotted).",
 		l.Guests, l.Snapshots, l.Without, l.Impossible))
 	return l.Below(t)
+}
+
+// snapshotBranches returns the prefix of each snapshot's name. Only a fork indents, so that a
+// chain stays in one column. Parents come before their children.
+func snapshotBranches(snapshots []estate.Snapshot) []string {
+	const deepest = 4
+	children := map[string]int{}
+	for _, s := range snapshots {
+		children[s.Parent]++
+	}
+	forks := map[string]int{} // between the root and a snapshot
+	return show.Each(snapshots, func(s estate.Snapshot) string {
+		startsBranch := s.Depth > 0 && children[s.Parent] > 1
+		level := min(forks[s.Parent]+estate.BoolInt(startsBranch), deepest)
+		forks[s.Name] = level
+		if startsBranch {
+			return strings.Repeat("  ", level-1) + "└ "
+		}
+		return strings.Repeat("  ", level)
+	})
 }
 
 type listSnapshotsIn struct {
