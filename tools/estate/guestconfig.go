@@ -3,6 +3,7 @@ package estate
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -57,13 +58,40 @@ func Cores(s Settings) string {
 }
 
 func DiskTable(disks []parse.GuestDisk) show.Table {
-	return show.TableOf("Disks", disks, "key kind where() at=mount_point size=size_bytes backup() flags",
+	return show.TableOf("Disks", disks, "key kind where() at=mount_point size=size_bytes backup() flags()",
 		func(d parse.GuestDisk) string { return cmp.Or(d.Volume, d.Source) },
-		func(d parse.GuestDisk) string { return show.If(d.Backup != nil, show.YesNo(d.Backup)) })
+		func(d parse.GuestDisk) string { return show.If(d.Backup != nil, show.YesNo(d.Backup)) },
+		func(d parse.GuestDisk) string {
+			flags := []string{switchText("ro", d.ReadOnly), switchText("replicate", d.Replicate), switchText("shared", d.Shared)}
+			return show.Join(", ", append(flags, show.Texts(d.Options)...)...)
+		})
 }
 
 func NicTable(title string, nics []parse.GuestNIC) show.Table {
-	return show.TableOf(title, nics, "key name model bridge vlan mac ipv4() ipv6()",
+	t := show.TableOf(title, nics, "key name model bridge vlan mac ipv4() ipv6()",
 		func(n parse.GuestNIC) string { return cmp.Or(IPText(n.IPv4Address), n.IPv4Mode) },
 		func(n parse.GuestNIC) string { return cmp.Or(IPText(n.IPv6Address), n.IPv6Mode) })
+	for _, n := range nics {
+		if options := nicOptions(n); options != "" {
+			t = t.Noted(show.Beside(n.Key+":", options)...)
+		}
+	}
+	return t
+}
+
+// nicOptions lists what the network table has no column for.
+func nicOptions(n parse.GuestNIC) string {
+	named := func(name, value string) string { return show.If(value != "", name+" "+value) }
+	return show.Join(", ", show.If(n.LinkDown, "link down"), named("gateway", IPText(n.IPv4Gateway)), named("gateway", IPText(n.IPv6Gateway)),
+		show.If(n.Firewall, "firewall"), named("trunks", strings.Join(n.Trunks, ";")), named("MTU", show.Count(n.MTU, "")),
+		show.If(n.MTUOfBridge, "MTU of the bridge"), show.If(n.Rate != nil, "rate limit "+show.Count(n.Rate, "")+" MB/s"),
+		show.Count(n.Queues, "queues"), show.If(n.HostManaged, "managed by the host"))
+}
+
+// switchText writes a boolean option as Proxmox VE does. It is empty if the option is unset.
+func switchText(key string, on *bool) string {
+	if on == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s=%d", key, BoolInt(*on))
 }

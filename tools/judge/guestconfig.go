@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,20 +39,64 @@ func Configuration(row estate.Guest, c parse.GuestConfig) *GuestConfig {
 // Tables shows the configuration to people.
 func (r *GuestConfig) Tables() []show.Table {
 	s := r.Current
-	flag := func(b *bool) string { return show.If(b != nil, show.YesNo(b)) }
-	agent, pending := "", ""
-	if s.Agent != nil {
-		agent = show.YesNo(&s.Agent.Enabled)
+	facts := show.Facts(fmt.Sprintf("%s on %s: %s", r.Who(), r.Node, r.Status), slices.Concat(
+		[]string{
+			"cluster", r.Cluster, "last status", r.LastStatus, "ha state", r.HAState, "tags", strings.Join(r.Tags, ", "), "pool", r.Pool,
+			"lock", r.Lock, "template", show.Yes(r.Template), "created", r.CreatedAt,
+			"onboot", show.YesNo(&s.OnBoot), "unprivileged", yesNoIfSet(s.Unprivileged),
+		},
+		settingFacts(s.GuestSettings),
+		[]string{"snapshots", strings.Join(r.Snapshots, ", ")},
+	)...)
+	tables := []show.Table{facts, estate.DiskTable(s.Disks), estate.NicTable("Network", slices.Concat(s.NICs, s.CloudInit))}
+	if len(s.Devices) > 0 {
+		tables = append(tables, deviceTable("Devices", s.Devices))
 	}
 	if r.Pending != nil {
-		pending = strings.Join(slices.Concat(r.Pending.Keys, estate.Prefixed("-", r.Pending.Delete)), ", ")
+		tables = append(tables, pendingTables(*r.Pending)...)
 	}
-	facts := show.Facts(fmt.Sprintf("%s on %s: %s", r.Who(), r.Node, r.Status),
-		"tags", strings.Join(r.Tags, ", "), "pool", r.Pool, "lock", r.Lock, "template", show.Yes(r.Template),
-		"os", s.OSType, "cores", estate.Cores(s), "cpu", show.Join(" ", s.CPUType, strings.Join(s.CPUFlags, " ")),
+	return tables
+}
+
+func yesNoIfSet(b *bool) string { return show.If(b != nil, show.YesNo(b)) }
+
+// settingFacts returns names and values in turn. The value of an unset option is empty.
+func settingFacts(s parse.GuestSettings) []string {
+	options := func(list []parse.Option) string { return strings.Join(show.Texts(list), ", ") }
+	startup := cmp.Or(s.Startup, &parse.Startup{})
+	agent := ""
+	if s.Agent != nil {
+		agent = show.Join(", ", show.YesNo(&s.Agent.Enabled), s.Agent.Type, options(s.Agent.Options))
+	}
+	return []string{
+		"start order", show.Count(startup.Order, ""), "startup delay", show.Count(startup.Up, "seconds"), "shutdown timeout", show.Count(startup.Down, "seconds"),
+		"protection", show.Yes(s.Protection), "os", s.OSType, "arch", s.Arch,
+		"cores", estate.Cores(estate.Settings{GuestSettings: s}), "sockets", show.If(s.Cores == nil, show.Count(s.Sockets, "")),
+		"vcpus", show.Count(s.VCPUs, ""),
+		"cpu", show.Join(" ", s.CPUType, strings.Join(s.CPUFlags, " ")),
+		"cpu limit", show.Count(s.CPULimit, ""), "cpu units", show.Count(s.CPUUnits, ""), "numa", yesNoIfSet(s.NUMA),
 		"memory", show.Bytes(s.MemoryBytes), "balloon min", show.Bytes(s.BalloonBytes), "swap", show.Bytes(s.SwapBytes),
-		"onboot", show.YesNo(&s.OnBoot), "unprivileged", flag(s.Unprivileged), "features", strings.Join(show.Texts(s.Features), ", "), "agent", agent,
-		"boot", strings.Join(s.Boot, ", "), "snapshots", strings.Join(r.Snapshots, ", "), "values withheld", strings.Join(s.SetKeys, ", "),
-		"lxc", strings.Join(show.Texts(s.RawLXC.Lines), "; "), "pending", pending)
-	return []show.Table{facts, estate.DiskTable(s.Disks), estate.NicTable("Network", slices.Concat(s.NICs, s.CloudInit))}
+		"features", options(s.Features), "agent", agent,
+		"bios", s.BIOS, "machine", s.Machine, "scsi controller", s.SCSIHW, "display", s.VGA, "boot", strings.Join(s.Boot, ", "),
+		"hook script", s.HookScript, "cloud-init files", options(s.CICustom),
+		"apparmor", s.AppArmorProfile, "lxc", strings.Join(show.Texts(s.Lines), "; "),
+		"values withheld", strings.Join(s.SetKeys, ", "), "other keys", strings.Join(s.OtherKeys, ", "),
+	}
+}
+
+func deviceTable(title string, devices []parse.PassedDevice) show.Table {
+	return show.TableOf(title, devices, "key kind host=hosts mapping")
+}
+
+// pendingTables shows the changes that wait for the guest's next start.
+func pendingTables(p parse.PendingSettings) []show.Table {
+	s := p.Settings
+	disks := estate.DiskTable(s.Disks)
+	disks.Title = "Pending disks"
+	facts := show.Facts("Pending until the next start", append([]string{
+		"changed", strings.Join(p.Keys, ", "), "removed", strings.Join(p.Delete, ", "),
+		"onboot", show.Yes(s.OnBoot), "unprivileged", show.Yes(s.Unprivileged),
+	}, settingFacts(s)...)...)
+	tables := []show.Table{facts, disks, estate.NicTable("Pending network", slices.Concat(s.NICs, s.CloudInit)), deviceTable("Pending devices", s.Devices)}
+	return show.Only(tables, func(t show.Table) bool { return len(t.Rows) > 0 })
 }

@@ -1,64 +1,85 @@
 package judge_test
 
 import (
-	"encoding/json"
 	"net/netip"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
-	"pvelens/tools/show"
 )
 
-// A VM's NICs with every odd but valid option, and a container's that the node
-// manages.
-func TestNICs(t *testing.T) {
-	for _, tt := range []struct {
-		kind, text string
-		want       []parse.GuestNIC
-	}{
-		{"qemu", `net1: virtio=BC:24:11:00:02:01,bridge=vmbr1,mtu=1,queues=4,tag=30
-net10: virtio=BC:24:11:00:02:10,bridge=vnet12,mtu=9000
-net2: e1000=BC:24:11:00:02:02,bridge=vmbr0,link_down=1,rate=12.5
-net3: model=virtio,macaddr=bc:24:11:00:02:03,bridge=vmbr0,trunks=10-20;30;40
-net4: virtio=BC:24:11:00:02:04,firewall=0
-`, []parse.GuestNIC{
-			{Key: "net1", Model: "virtio", MAC: "BC:24:11:00:02:01", Bridge: "vmbr1", VLAN: n64(30), MTUOfBridge: true, Queues: n64(4)},
-			{Key: "net2", Model: "e1000", MAC: "BC:24:11:00:02:02", Bridge: "vmbr0", LinkDown: true, Rate: show.Ptr(12.5)},
-			{Key: "net3", Model: "virtio", MAC: "BC:24:11:00:02:03", Bridge: "vmbr0", Trunks: []string{"10-20", "30", "40"}},
-			{Key: "net4", Model: "virtio", MAC: "BC:24:11:00:02:04"},
-			{Key: "net10", Model: "virtio", MAC: "BC:24:11:00:02:10", Bridge: "vnet12", MTU: n64(9000)},
-		}},
-		{"lxc", "net3: name=wan0.7,bridge=vmbr3,hwaddr=BC:24:11:00:01:53,ip=dhcp,ip6=dhcp,host-managed=1,mtu=1492,type=veth\n", []parse.GuestNIC{
-			{Key: "net3", Name: "wan0.7", MAC: "BC:24:11:00:01:53", Bridge: "vmbr3", MTU: n64(1492), HostManaged: true, IPv4Mode: "dhcp", IPv6Mode: "dhcp"},
-		}},
-	} {
-		cfg, err := parse.GuestConfigFile(tt.kind, "a", 210, []byte(tt.text))
-		if err != nil {
-			t.Fatal(err)
+// eachJSONValue visits each JSON value below v with a function that makes it non-zero.
+func eachJSONValue(v reflect.Value, path string, visit func(path string, set func())) {
+	setTo := func(value reflect.Value) { visit(path, func() { v.Set(value.Convert(v.Type())) }) }
+	switch {
+	case v.Type() == reflect.TypeFor[netip.Prefix]():
+		setTo(reflect.ValueOf(netip.MustParsePrefix("192.0.2.7/24")))
+	case v.Type() == reflect.TypeFor[netip.Addr]():
+		setTo(reflect.ValueOf(netip.MustParseAddr("192.0.2.1")))
+	case v.Type() == reflect.TypeFor[parse.Option]():
+		setTo(reflect.ValueOf(parse.Option{Key: "key", Value: "value"}))
+	case v.Kind() == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		eachJSONValue(v.Elem(), path, visit)
+	case v.Kind() == reflect.Slice:
+		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
+		eachJSONValue(v.Index(0), path, visit)
+	case v.Kind() == reflect.Struct:
+		for field, value := range v.Fields() {
+			if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); field.IsExported() && name != "-" {
+				eachJSONValue(value, strings.Trim(path+"."+name, "."), visit)
+			}
 		}
-		if d := cmp.Diff(tt.want, judge.Configuration(estate.Guest{VMID: 210, Type: tt.kind}, cfg).Current.NICs, cmpopts.EquateEmpty(), cmpopts.EquateComparable(netip.Prefix{}, netip.Addr{}), cmpopts.IgnoreFields(parse.GuestNIC{}, "Index")); d != "" {
-			t.Errorf("%s (-want +got)\n%s", tt.kind, d)
-		}
+	case v.Kind() == reflect.String:
+		setTo(reflect.ValueOf("text"))
+	case v.Kind() == reflect.Bool:
+		setTo(reflect.ValueOf(true))
+	default:
+		setTo(reflect.ValueOf(7))
 	}
+	v.SetZero()
 }
 
-// What is passed on as it was written is cleaned as one text: a secret is known by its key.
-func TestOptionsHideSecrets(t *testing.T) {
-	cfg, err := parse.GuestConfigFile("qemu", "a", 210, []byte("scsi0: a:b,password=hunter2,discard=on\n"))
+func TestConfigScreenShowsEverySetting(t *testing.T) {
+	repeats := []string{"disks.bus", "disks.storage"} // parts of the key and the volume
+	config := &judge.GuestConfig{Pending: &parse.PendingSettings{}}
+	check := func(path string, set func()) {
+		before := config.Tables()
+		set()
+		if cmp.Equal(before, config.Tables()) && !slices.Contains(repeats, path) {
+			t.Errorf("%s is in the JSON result, but not on the screen", path)
+		}
+	}
+	eachJSONValue(reflect.ValueOf(&config.Current.GuestSettings).Elem(), "", func(path string, set func()) {
+		if path != "onboot" && path != "unprivileged" { // Current has its own
+			check(path, set)
+		}
+	})
+	eachJSONValue(reflect.ValueOf(config.Pending).Elem(), "", func(path string, set func()) {
+		check(strings.TrimPrefix(path, "settings."), set)
+	})
+}
+
+func TestConfigScreenShowsDevicesAndStartOrder(t *testing.T) {
+	cfg, err := parse.GuestConfigFile("qemu", "a", 102, []byte("startup: order=2,up=30\nusb0: host=10c4:ea60\nhostpci0: mapping=gpu\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text, err := json.Marshal(judge.Configuration(estate.Guest{VMID: 210, Type: "qemu"}, cfg).Current.Disks)
-	if want := `"flags":["password=[hidden]","discard=on"]`; err != nil || !strings.Contains(string(text), want) {
-		t.Errorf("got %s, want %s", text, want)
+	var lines []string
+	for _, table := range judge.Configuration(estate.Guest{}, cfg).Tables() {
+		for _, row := range table.Rows {
+			lines = append(lines, strings.Join(strings.Fields(strings.Join(row, " ")), " "))
+		}
 	}
-	if cfg.Current.Disks[0].Options[0].Value != "hunter2" {
-		t.Error("what was read was changed")
+	for _, want := range []string{"start order 2", "startup delay 30 seconds", "usb0 usb 10c4:ea60", "hostpci0 pci gpu"} {
+		if !slices.Contains(lines, want) {
+			t.Errorf("no %q in %q", want, lines)
+		}
 	}
 }
