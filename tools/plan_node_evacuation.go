@@ -29,7 +29,7 @@ var planNodeEvacuation = Define("plan_node_evacuation", "Plan a node's evacuatio
 			func() { out = new(judgeOf(s).PlanEvacuation(evacViewOf(s, inv, *at))) },
 			func() { risks = bootRisksOf(s, inv, *at) },
 		)
-		out.Findings = judge.Findings(show.Each(append(out.Findings, risks...), show.Ptr)...)
+		out.AddBootRisks(risks)
 		out.Guests, out.Page = show.Cut(out.Guests, in.Offset, in.Limit)
 		return out, nil
 	}))

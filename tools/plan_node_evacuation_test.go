@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
@@ -54,6 +55,29 @@ func TestRebootWithoutStorages(t *testing.T) {
 		env := asktest.Replay(t, scenarioNamed("pve8-single"), o)
 		if r := answer[*judge.Reboot](t, env, "reboot", `{}`); r.May != may {
 			t.Errorf("%s, want %s: %s", r.May, may, r.Sentence)
+		}
+	}
+}
+
+// Whatever speaks against a reboot also opens the evacuation plan and is its first step.
+func TestEvacuationOpensWithWhatStopsAReboot(t *testing.T) {
+	for _, name := range []string{"homelab", "evacuation-quorum", "reboot-with-broken-kernel"} {
+		scenario := scenarios.Cluster(t, name)
+		env := asktest.Replay(t, scenario, fixtures.Options{})
+		objections := 0
+		for _, node := range answer[*NodeList](t, env, "list_nodes", `{}`).Items {
+			args := `{"node":"` + node.Node + `"}`
+			plan := answer[*judge.EvacuationPlan](t, env, "plan_node_evacuation", args)
+			if answer[*judge.Reboot](t, env, "reboot", args).May == estate.BackupYes || plan.Online != nil && !*plan.Online {
+				continue
+			}
+			objections++
+			if len(plan.Hazards) == 0 || plan.Possible == estate.BackupYes || !plan.Steps[0].Precondition || !strings.Contains(plan.InShort, plan.Hazards[0].Reason) {
+				t.Errorf("%s, %s: possible %s, %q, steps %+v", name, node.Node, plan.Possible, plan.InShort, plan.Steps)
+			}
+		}
+		if objections == 0 {
+			t.Errorf("%s: every node may be rebooted", name)
 		}
 	}
 }

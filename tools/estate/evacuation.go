@@ -66,6 +66,8 @@ type EvacStep struct {
 	Note    string `json:"note,omitempty"`
 	// Line runs Command over SSH. It is absent if the profile's login cannot, as behind a gate.
 	Line string `json:"line,omitempty"`
+	// Precondition marks the first steps, without which the others are unsafe.
+	Precondition bool `json:"precondition,omitempty"`
 }
 
 // An EvacDown is a guest that does not work for a time, and for how long.

@@ -19,6 +19,9 @@ type EvacuationPlan struct {
 	Cluster  string `json:"cluster,omitempty"`
 	Online   *bool  `json:"online,omitempty"`
 	Possible string `json:"possible"`
+	// Hazards are the reasons not to start yet, the worst first. Steps begins with their remedies.
+	Hazards     []EvacHazard `json:"hazards,omitempty"`
+	MoreHazards int          `json:"more_hazards,omitempty"`
 	Found
 	Summary estate.EvacSummary `json:"summary"`
 	Guests  []estate.EvacGuest `json:"guests"`
@@ -31,6 +34,8 @@ type EvacuationPlan struct {
 	MoreNodes   int               `json:"more_nodes,omitempty"`
 	NMinus1     []estate.NodeLoss `json:"n_minus_1"`
 	MoreNMinus1 int               `json:"more_n_minus_1,omitempty"`
+
+	stranded int // running guests that go down with the node
 }
 
 // PlanEvacuation says what becomes of every guest of a node, where it goes, in
@@ -45,15 +50,15 @@ func (j Judge) PlanEvacuation(v estate.EvacView) EvacuationPlan {
 	p.Summary.Count(p.Guests)
 	p.Steps = v.StepsWith(p.Guests, func(node string, argv []string) (command, line string) {
 		built, _ := j.build(j.locate(estate.Subject(v.Cluster.Name, "node", node)), onNode(argv...))
-		if built.OnHost {
-			return built.Line, ""
-		}
-		return shellLine(built.Argv), built.Line
+		return stepCommand(built)
 	})
 	p.Down = estate.Downs(p.Guests, v.Offline())
 	p.NMinus1 = show.Each(nodes, func(n estate.EvacNode) estate.NodeLoss { return v.Loss(n.Node, nodes) })
 	left := func(g estate.EvacGuest) bool {
 		return g.Runs && (g.Action == estate.EvacBlocked || g.Action == estate.EvacStays)
+	}
+	if !v.Offline() {
+		p.stranded = len(show.Only(p.Guests, left))
 	}
 	switch p.Possible = spared(v); {
 	case slices.ContainsFunc(p.Guests, left):
@@ -62,6 +67,7 @@ func (j Judge) PlanEvacuation(v estate.EvacView) EvacuationPlan {
 		p.Possible = estate.EvacWait
 	}
 	p.Findings = Findings(append(j.evacFindings(v, p), j.quorumLost(v), cmp.Or(j.cephHeld(v), j.cephUnconfirmed(v)))...)
+	p.addHazards(j.evacHazards(v, p))
 	return p
 }
 
@@ -165,7 +171,7 @@ func (p *EvacuationPlan) Tables() []show.Table {
 			out = append(out, t)
 		}
 	}
-	return p.Below(out...)
+	return p.Below(append(p.openingTables(), out...)...)
 }
 
 func (p *EvacuationPlan) guestLabel(vmid int) string {
@@ -179,14 +185,17 @@ func (p *EvacuationPlan) guestLabel(vmid int) string {
 
 func (p *EvacuationPlan) stepsTable() show.Table {
 	t := show.Table{Title: "Steps (pvelens does not run them)"}
-	for _, step := range p.Steps {
+	for i, step := range p.Steps {
+		if i > 0 && p.Steps[i-1].Precondition && !step.Precondition {
+			t = t.Noted("\tContinue only when the above is settled.")
+		}
 		number := fmt.Sprintf("%d.", step.Step)
 		note := step.Note
 		switch {
 		case step.Command == "" && step.VMID != 0:
 			note = p.guestLabel(step.VMID) + ": " + note
 		case step.Command != "" && step.Line == "":
-			note = show.Join("; ", note, "run as root on "+step.On+":")
+			note = show.Either(step.Precondition, show.Join(" ", note, "Run as root on "+step.On+":"), show.Join("; ", note, "run as root on "+step.On+":"))
 		}
 		if note != "" {
 			t = t.Noted(show.Beside(number, note)...)

@@ -165,7 +165,7 @@ func TestNoShutdownThatFails(t *testing.T) {
 		shutdown       bool
 	}{{"running", vm, true}, {"paused", vm, false}, {"running", vm + "lock: snapshot\n", false}} {
 		v := evacCluster(t, "qemu", 100, c.status, c.config)
-		steps := judge.Judge{}.PlanEvacuation(v).Steps
+		steps := show.Only(judge.Judge{}.PlanEvacuation(v).Steps, func(s estate.EvacStep) bool { return !s.Precondition })
 		if got := steps[0].Command == "qm shutdown 100"; steps[0].VMID != 100 || got != c.shutdown {
 			t.Errorf("%s, %q: %+v", c.status, c.config, steps)
 		}
