@@ -35,11 +35,16 @@ func (p *Paged) removeLimit() { p.Limit = math.MaxInt32 / 2 } // leaves room to 
 // removeDefaultLimit makes a list return every row unless the caller gave a limit. The
 // default limit exists only to protect a model's context.
 func removeDefaultLimit[In common](in *In, raw json.RawMessage) {
-	var args arguments
-	_ = json.Unmarshal(raw, &args) // decode has checked it
-	if paged, ok := any(in).(interface{ removeLimit() }); ok && args["limit"] == nil {
+	if paged, ok := any(in).(interface{ removeLimit() }); ok && !givesLimit(raw) {
 		paged.removeLimit()
 	}
+}
+
+// givesLimit reports whether the caller chose a limit. As in decode, null chooses nothing.
+func givesLimit(raw json.RawMessage) bool {
+	var args arguments
+	_ = json.Unmarshal(raw, &args) // decode has checked it
+	return args["limit"] != nil && !bytes.Equal(bytes.TrimSpace(args["limit"]), []byte("null"))
 }
 
 // Listed are the arguments of tools whose answer has its rows in items.

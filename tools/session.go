@@ -157,12 +157,14 @@ func inventoryGuests(inv *ask.Inventory) []estate.Guest {
 }
 
 // A concise answer is at most this long as JSON, so that a model's context is
-// not filled by one call. Whoever asks for more than the default rows gets them.
+// not filled by one call. Whoever gives a limit gets that many rows.
 const (
 	maxList     = 4 << 10
 	maxConcise  = 8 << 10   // of what judges, not lists
 	maxAnswer   = 512 << 10 // of any, whatever was asked for and whatever nodes send
+	maxRow      = 1 << 10   // what each row that was asked for may add to a concise answer
 	defaultRows = 50
+	fewEntries  = 3   // what other lists keep while rows are left out
 	mostInShort = 240 // of an answer's first 300 bytes
 )
 
@@ -176,14 +178,19 @@ func inShort(s *ask.Session, r show.Tabler) string {
 	if t, ok := r.(interface{ Sentence() string }); ok {
 		text = t.Sentence()
 	}
-	if f, ok := r.(interface{ Judged() []judge.Finding }); ok {
+	plan, _ := r.(*judge.EvacuationPlan) // its hazards already are the urgent findings
+	if f, ok := r.(interface{ Judged() []judge.Finding }); ok && (plan == nil || len(plan.Hazards) == 0) {
 		found, room := f.Judged(), mostInShort-len(text)
 		if len(found) > 0 && found[0].Severity != judge.Info && room > 80 { // else no sentence fits
 			names := judge.GuestLabels(inventoryGuests(s.Last()))
 			text = show.Join(" ", text, judge.Urgent(judge.Needs(found, names), room))
 		}
 	}
-	return show.Begin(text, mostInShort)
+	text = show.Begin(text, mostInShort)
+	if p, ok := r.(interface{ postscript() string }); ok {
+		text = show.Join(" ", text, p.postscript())
+	}
+	return text
 }
 
 // forModel reports whether rows can do even without what people's tables have columns
@@ -210,15 +217,15 @@ func budget(s *ask.Session) int {
 // firstToGo are the lists of a tool's answer that give up their last entries first, in
 // this order, each down to some number.
 var firstToGo = map[string]string{
-	"backup_coverage":       "Findings:3 Storages:8 Items:8 Jobs:5 Items:1",
+	"backup_coverage":       "Findings:3 Storages:3 Jobs:3 Items:1",
 	"capabilities":          "Items.Missing:6",
 	"cluster_health":        "Findings:10 Clusters.Nodes:3",
 	"config_audit":          "Items.Findings:6 Items:12 Items.Findings:3 Items:1",
-	"list_backups":          "Findings:3 Items:3 Guests:10 Items:1",
-	"list_guest_containers": "Findings:3 Places:2 Items:8 NotSearched:10 Items:1",
+	"list_backups":          "Findings:3 Guests:5 Storages:5 Items:1",
+	"list_guest_containers": "Places:1 Findings:3 NotSearched:5 Items:1",
 	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",
 	"node_health_summary":   "Notes:3 Recent:3 Causes:1",
-	"plan_node_evacuation":  "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
+	"plan_node_evacuation":  "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
 }
 
 // shorten makes every concise answer fit, however large the cluster. Problems may take a
@@ -231,19 +238,42 @@ func shorten(s *ask.Session, r show.Tabler, limit int) {
 	}
 	if !uncut(s, limit) {
 		dropStructuredText(s, r)
-		fewerRows(r, budget(s), firstToGo[s.Tool])
+		fewerRows(r, budget(s), firstToGo[s.Tool], "")
 	}
 	if s.Env.Uncut || forPeople(s.Tool) {
 		return // people's, who want it whole
 	}
-	most := show.Either(uncut(s, limit), maxAnswer, budget(s))
+	squeeze(r, show.Either(uncut(s, limit), maxAnswer, budget(s)))
+}
+
+// shortenAroundRows keeps every row of the page, because the caller chose their number, and
+// makes the rest of the answer concise.
+func shortenAroundRows(s *ask.Session, r show.Tabler) {
+	dropStructuredText(s, r)
+	name := pagedList(r)
+	rows := reflect.ValueOf(r).Elem().FieldByName(name)
+	fewerRows(r, budget(s)+min(sizeOf(rows.Interface()), rows.Len()*maxRow), firstToGo[s.Tool], name)
+	squeeze(r, maxAnswer)
+}
+
+// pagedList names the list that limit and offset apply to, or is empty if there is none.
+func pagedList(r show.Tabler) string {
+	v := reflect.ValueOf(r).Elem()
+	if !v.FieldByName("Page").IsValid() {
+		return ""
+	}
+	return show.Either(v.FieldByName("Items").IsValid(), "Items", "Guests")
+}
+
+// squeeze cuts all lists and texts until most bytes hold the answer.
+func squeeze(r show.Tabler, most int) {
 	for lists := 10 * defaultRows; lists > 0 && sizeOf(r) > most; lists /= 2 {
 		show.Squeeze(r, lists, show.Either(lists > 8, show.MaxError, 25*lists))
 	}
 }
 
-// fewerRows leaves out rows, until most bytes hold the answer.
-func fewerRows(r show.Tabler, most int, first string) {
+// fewerRows leaves out rows, until most bytes hold the answer. The list named keep stays whole.
+func fewerRows(r show.Tabler, most int, first, keep string) {
 	h := r.Head()
 	if sizeOf(h.Problems) > most/4 { // one of each kind stays longest
 		seen, once, more := map[show.Code]bool{}, []show.Problem{}, []show.Problem{}
@@ -259,22 +289,29 @@ func fewerRows(r show.Tabler, most int, first string) {
 	}
 	for sizeOf(h.Problems) > most/4 && show.Less(r, "Problems", 1) {
 	}
-	for _, list := range strings.Fields(cmp.Or(first, "Findings:6")) {
-		name, least, _ := strings.Cut(list, ":")
-		for n, _ := strconv.Atoi(least); sizeOf(r) > most && show.Less(r, name, n); {
+	if f, ok := r.(interface{ Judged() []judge.Finding }); ok && pagedList(r) != "" { // information goes before rows
+		urgent := len(show.Only(f.Judged(), func(f judge.Finding) bool { return f.Severity != judge.Info }))
+		for sizeOf(r) > most && show.Less(r, "Findings", urgent) {
 		}
 	}
-	for sizeOf(r) > most && show.Less(r, longest(r), 1) {
+	for _, list := range strings.Fields(cmp.Or(first, "Findings:6")) {
+		name, least, _ := strings.Cut(list, ":")
+		for n, _ := strconv.Atoi(least); name != keep && sizeOf(r) > most && show.Less(r, name, n); {
+		}
+	}
+	for sizeOf(r) > most && show.Less(r, longest(r, pagedList(r), fewEntries), fewEntries) {
+	}
+	for keep == "" && sizeOf(r) > most && show.Less(r, longest(r, "", 1), 1) {
 	}
 }
 
 // longest names the list that takes most of an answer, of those whose missing entries are
-// counted.
-func longest(r show.Tabler) (name string) {
+// counted and that have more than least.
+func longest(r show.Tabler, except string, least int) (name string) {
 	v, most := reflect.ValueOf(r).Elem(), 1
 	for _, f := range reflect.VisibleFields(v.Type()) {
 		list := v.FieldByIndex(f.Index)
-		if f.Type.Kind() != reflect.Slice || list.Len() < 2 || !v.FieldByName("More"+f.Name).IsValid() && (f.Name != "Items" || !v.FieldByName("Page").IsValid()) {
+		if f.Type.Kind() != reflect.Slice || f.Name == except || list.Len() <= least || !v.FieldByName("More"+f.Name).IsValid() && (f.Name != "Items" || !v.FieldByName("Page").IsValid()) {
 			continue
 		}
 		if n := sizeOf(list.Interface()); n > most {

@@ -132,7 +132,11 @@ func Define[In common, Out any, R interface {
 				if p, ok := any(in).(interface{ rows() int }); ok {
 					limit = p.rows()
 				}
-				shorten(s, r, limit)
+				if givesLimit(raw) && !uncut(s, limit) {
+					shortenAroundRows(s, r)
+				} else {
+					shorten(s, r, limit)
+				}
 				return r, nil
 			})
 		},

@@ -1,0 +1,84 @@
+package tools
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"testing"
+
+	"pvelens/fixtures"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// A pagedResult is what a client sees of any list.
+type pagedResult struct {
+	show.Page
+	Items    []json.RawMessage
+	Guests   json.RawMessage
+	Findings []struct{ Severity judge.Severity }
+	Places   []json.RawMessage
+}
+
+func pageOf(t *testing.T, env *ask.Env, tool Tool, args string) (page pagedResult) {
+	t.Helper()
+	r, err := tool.Call(t.Context(), env, []byte(args))
+	if err != nil {
+		t.Fatalf("%s %s: %v", tool.Name, args, err)
+	}
+	text, err := Encode(r)
+	if err == nil {
+		err = json.Unmarshal(text, &page)
+	}
+	if err == nil && page.Items == nil { // the rows of a plan are its guests
+		err = json.Unmarshal(page.Guests, &page.Items)
+	}
+	if err != nil {
+		t.Fatalf("%s %s: %v", tool.Name, args, err)
+	}
+	return page
+}
+
+// eachList runs a test for every tool that has a limit. required holds its other arguments.
+func eachList(t *testing.T, test func(t *testing.T, env *ask.Env, tool Tool, required string)) {
+	for node, scenario := range map[string]fixtures.Scenario{"pve1": fixtures.Homelab(), "node-01": Generate(Size{Nodes: 2, Guests: 70, Seed: 7})} {
+		env := asktest.Replay(t, scenario, fixtures.Options{})
+		for _, tool := range slices.Concat(All(), Deprecated()) {
+			if hasParam(tool.Params, "limit") {
+				required := map[string]string{"plan_node_evacuation": `"node":"` + node + `",`, "find_containers": `"name":"e",`}[tool.Name]
+				t.Run(node+"/"+tool.Name, func(t *testing.T) { test(t, env, tool, required) })
+			}
+		}
+	}
+}
+
+func TestExplicitLimitIsHonoured(t *testing.T) {
+	eachList(t, func(t *testing.T, env *ask.Env, tool Tool, required string) {
+		for _, limit := range []int{1, 15, 50, 51} {
+			page := pageOf(t, env, tool, fmt.Sprintf(`{%s"limit":%d}`, required, limit))
+			want := min(limit, page.Total)
+			if len(page.Items) != want || page.Returned != want || page.Truncated != (want < page.Total) {
+				t.Errorf("limit %d: %d rows, page %+v", limit, len(page.Items), page.Page)
+			}
+		}
+	})
+}
+
+func TestRowsAreTheLastToGoByDefault(t *testing.T) {
+	eachList(t, func(t *testing.T, env *ask.Env, tool Tool, required string) {
+		page := pageOf(t, env, tool, `{`+required+`"limit":null}`)
+		if page.Returned == min(defaultRows, page.Total) {
+			return
+		}
+		for _, f := range page.Findings {
+			if f.Severity == judge.Info {
+				t.Errorf("%d of %d rows, but an informational finding was kept", page.Returned, page.Total)
+			}
+		}
+		if len(page.Places) > 1 {
+			t.Errorf("%d of %d rows, but %d places were kept", page.Returned, page.Total, len(page.Places))
+		}
+	})
+}
