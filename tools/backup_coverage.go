@@ -22,15 +22,21 @@ type CoverageList struct {
 	Storages     []estate.ReadStorage `json:"storages"`
 	MoreStorages int                  `json:"more_storages,omitempty"`
 	judge.Found
+
+	tally estate.BackupTally
 }
 
 // Sentence counts the guests by their backups.
 func (l *CoverageList) Sentence() string {
 	s := l.Summary
 	part := func(n int, what string) string { return show.If(n > 0, fmt.Sprintf("%d %s", n, what)) }
-	return show.Join("; ", fmt.Sprintf("%d of %d guests and templates have a fresh backup", s.Fresh, s.Guests),
-		part(s.Stale, "stale"), part(s.Never, "with no backup"), part(s.Recent, "recent but unscheduled"),
-		part(s.Unknown, "unknown"), part(s.Uncovered, "not in any backup job"), part(s.LastRunFailed, "whose last run failed")) + "."
+	return "Backups: " + show.Join("; ", l.tally.String(),
+		part(s.Uncovered, "not in any backup job"), part(s.LastRunFailed, "whose last run failed")) + "."
+}
+
+// postscript names the excluded volumes, whose rows and findings a concise result may lack.
+func (l *CoverageList) postscript() string {
+	return show.If(l.Summary.VolumesExcluded > 0, "Not backed up: "+l.tally.VolumeNames()+".")
 }
 
 // Tables shows the coverage to people: the counts, the guests, the jobs.
@@ -45,7 +51,7 @@ type backupCoverageIn struct {
 	Common
 	Listed
 	Guest     ask.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
-	Verdict   string   `json:"verdict,omitempty" help:"only guests with this verdict" enum:"fresh,recent,stale,never,unknown" deprecated:"uncovered"`
+	Verdict   string   `json:"verdict,omitempty" help:"only guests with this verdict" enum:"fresh,late,recent,stale,never,unknown" deprecated:"uncovered"`
 	Uncovered bool     `json:"uncovered,omitempty" help:"only guests that are not in any enabled backup job"`
 	Archives  bool     `json:"archives,omitempty" help:"list the backups on each storage; false checks only the jobs" default:"true"`
 }
@@ -68,13 +74,27 @@ func backedUp(s *ask.Session, guest ask.Text, archives bool) (reports []judge.Ba
 	return backupsOf(s, inv, clusters, archives), only, nil
 }
 
+// tallyOf counts the backups of all guests, or of the one with VMID only, even a template.
+func tallyOf(reports []judge.BackupReport, only int) estate.BackupTally {
+	var rows []estate.GuestBackup
+	for _, r := range reports {
+		for _, g := range r.Guests {
+			if only == 0 || g.VMID == only {
+				g.Template = g.Template && only == 0
+				rows = append(rows, g)
+			}
+		}
+	}
+	return estate.TallyBackups(rows)
+}
+
 // backupsOf reads and judges the backups of clusters, side by side.
 func backupsOf(s *ask.Session, inv *ask.Inventory, clusters []*ask.Cluster, archives bool) []judge.BackupReport {
 	return ask.Each(clusters, func(c *ask.Cluster) judge.BackupReport { return judgeOf(s).Backups(s.Backups(inv, c, archives)) })
 }
 
 var backupCoverage = Define("backup_coverage", "Check that every guest has a backup",
-	"Reports for each guest whether a backup job includes it and whether its newest backup is fresh, recent (no job renews it), stale, missing or unknown, with excluded volumes and faulty jobs. Use it to find what is not backed up. To see individual backups, use list_backups.",
+	"Reports for each guest whether a backup job includes it and whether its newest backup is fresh, late, recent (no job renews it), stale, missing or unknown, with excluded volumes and faulty jobs. Use it to find what is not backed up. To see individual backups, use list_backups.",
 	func(s *ask.Session, in backupCoverageIn) (*CoverageList, error) {
 		reports, only, err := backedUp(s, in.Guest, in.Archives)
 		if err != nil {
@@ -84,14 +104,12 @@ var backupCoverage = Define("backup_coverage", "Check that every guest has a bac
 			in.Verdict = ""
 			in.Uncovered = true
 		}
-		out := &CoverageList{Jobs: []estate.BackupJob{}, Storages: []estate.ReadStorage{}}
+		out := &CoverageList{Jobs: []estate.BackupJob{}, Storages: []estate.ReadStorage{}, tally: tallyOf(reports, only)}
+		out.Summary = out.tally.BackupSummary
 		var rows []estate.GuestBackup
 		var findings []*judge.Finding
 		for _, r := range reports {
 			guests := show.Only(r.Guests, func(g estate.GuestBackup) bool { return only == 0 || g.VMID == only })
-			for _, g := range guests {
-				out.Summary.Count(g)
-			}
 			guests = slices.DeleteFunc(guests, func(g estate.GuestBackup) bool {
 				return in.Verdict != "" && g.Verdict != in.Verdict || in.Uncovered && g.Covered != estate.NotCovered
 			})
@@ -115,7 +133,12 @@ var backupCoverage = Define("backup_coverage", "Check that every guest has a bac
 			}
 		}
 		if forModel(s, in.Limit) {
-			show.Without(out.Items, "type", "node", "jobs", "archives", "interval_s", "copies", "survives_node_loss", "verified_at", "newest_age_s", "newest_storage", "excluded_volumes") // findings name the volumes
+			show.Without(out.Items, "type", "node", "jobs", "archives", "interval_s", "copies", "survives_node_loss", "verified_at", "newest_age_s", "newest_storage")
+			for i, g := range out.Items {
+				if len(g.ExcludedVolumes) == 0 {
+					out.Items[i].ExcludedVolumes = nil
+				}
+			}
 		}
 		return out, nil
 	})

@@ -1,7 +1,6 @@
 package tools
 
 import (
-	"fmt"
 	"slices"
 
 	"pvelens/tools/ask"
@@ -19,8 +18,9 @@ type backupsIn struct {
 // one come first.
 type Backups struct {
 	show.Answer
-	Sentence string        `json:"sentence"`
-	Items    []GuestBackup `json:"items"`
+	Sentence string               `json:"sentence"`
+	Summary  estate.BackupSummary `json:"summary"`
+	Items    []GuestBackup        `json:"items"`
 	// JobFindings are the warnings and critical findings about jobs and storages.
 	JobFindings []judge.Finding `json:"job_findings,omitempty"`
 }
@@ -55,7 +55,9 @@ var BackupsTool = Define("backups", "Show when each guest was last backed up",
 			}
 		}
 		show.Sort(out.Items, func(a, b GuestBackup) int { return estate.CompareBackups(a.GuestBackup, b.GuestBackup) })
-		out.Sentence = out.sumUp()
+		tally := tallyOf(reports, only)
+		out.Summary = tally.BackupSummary
+		out.Sentence = out.sumUp(tally)
 		return out, nil
 	})
 
@@ -82,43 +84,26 @@ func (g GuestBackup) missing() bool {
 	return (g.Verdict == estate.BackupNever || g.Verdict == estate.BackupStale) && !g.OptedOut && !g.Idle
 }
 
-// exempt reports whether the guest has no fresh backup and needs none.
-func (g GuestBackup) exempt() bool {
-	return (g.OptedOut || g.Idle) && g.Verdict != estate.BackupFresh && g.Verdict != estate.Unknown
-}
-
 func (g GuestBackup) headline() string {
-	text := g.Label() + ": last backup " + g.Last()
+	text := g.Label() + ": last backup " + g.Last() + show.If(g.Verdict == estate.BackupLate, " (late)")
 	if len(g.ExcludedVolumes) > 0 {
 		text += "; " + show.Many(len(g.ExcludedVolumes), "volume") + " not backed up"
 	}
 	return text + "."
 }
 
-func (l *Backups) sumUp() string {
-	var n estate.BackupSummary
-	for _, g := range l.Items {
-		n.Count(g.GuestBackup)
-	}
-	switch n.Guests {
+func (l *Backups) sumUp(tally estate.BackupTally) string {
+	switch len(l.Items) {
 	case 0:
 		return noGuests
 	case 1:
 		return l.Items[0].headline()
-	case n.Fresh:
-		return fmt.Sprintf("All %d guests have a fresh backup.", n.Guests)
 	}
-	text := fmt.Sprintf("%d of %d guests have a fresh backup", n.Fresh, n.Guests)
+	text := "Backups: " + tally.String() + "."
 	if missing := show.Only(l.Items, GuestBackup.missing); len(missing) == 1 {
-		text += "; " + missing[0].Label() + " needs attention"
+		text += " " + missing[0].Label() + " needs attention."
 	}
-	if exempt := show.Only(l.Items, GuestBackup.exempt); len(exempt) > 0 {
-		text += fmt.Sprintf("; %d excluded or idle", len(exempt))
-	}
-	if n.Unknown > 0 {
-		text += fmt.Sprintf("; %d could not be checked", n.Unknown)
-	}
-	return text + "."
+	return text
 }
 
 // NeedsYou reports whether a guest or job has a warning or critical finding.

@@ -107,7 +107,11 @@ func (g GuestBackup) verified() string {
 func (g GuestBackup) notes() []string {
 	switch {
 	case len(g.problems) > 0:
-		return show.Each(g.problems, func(f judge.Finding) string { return f.Message })
+		notes := show.Each(g.problems, func(f judge.Finding) string { return f.Message })
+		if g.Verdict == estate.BackupLate && !g.Failed() { // no finding says so
+			notes = append(notes, g.Reason)
+		}
+		return notes
 	case g.Idle:
 		return []string{"has not run since its last backup"}
 	case g.OptedOut:

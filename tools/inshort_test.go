@@ -35,8 +35,8 @@ homelab
 	storage_health {}: 1 critical (nvme0n1 on pve2) | has 4% of its rated life left | "health":"critical"
 	recent_tasks {}: 2 of 11 tasks failed, most recently acmerenew on pve1 at 2026-11-29T03:13:00Z
 	what_changed {}: "about":["CT 106 (paperless)"],"what":"containers started"
-	backup_coverage {}: 19 of 20 guests and templates have a fresh backup | CT 107 (vaultwarden): the last backup
-	plan_node_evacuation {"node":"pve1"}: the cluster would lose quorum | "possible":"no"
+	backup_coverage {}: 15 of 19 up to date, 3 late (pve3 is offline), 1 stale; 3 volumes not backed up | CT 107 (vaultwarden): the last backup
+	plan_node_evacuation {"node":"pve1"}: Do not evacuate or reboot pve1 now: the cluster would lose quorum | "possible":"no"
 	pending_updates {}: Updates available on pve1, pve2. | unknown on pve3 | reboot on pve2
 	config_audit {}: 2 critical | CT 107 (vaultwarden): the last backup | nvme0n1 has 4% of its rated life left | more.
 	node_health_summary {"node":"pve2"}: nvme0n1 has 4%
@@ -56,14 +56,14 @@ trouble
 	list_storage {}: Inactive: 4 storages. | local on w1, 96.9% | thin pool metadata is 93.8% full
 	list_snapshots {}: (ct-local-snap): snapshot alt is 40 days old. | stuck in state prepare
 	storage_health {}: 6 critical | tank on w1 | "health":"critical"
-	backup_coverage {}: 11 of 34 guests and templates have a fresh backup; 20 stale | (vm-live): the last backup on nas is 10 days old
-	plan_node_evacuation {"node":"w1"}: the cluster would lose quorum | "possible":"no"
+	backup_coverage {}: 11 of 33 up to date, 20 stale | (vm-live): the last backup on nas is 10 days old
+	plan_node_evacuation {"node":"w1"}: Do not evacuate or reboot w1 now: the cluster would lose quorum | Ceph is degraded
 pvestatd-dead
 	get_node_capacity {}: unknown on pve1, pve2, pve3
 	list_guests {}: "running":3 | "unknown":
 	list_storage {}: Usage is unknown.
 	storage_health {}: 3 unknown | "health":"unknown"
-	backup_coverage {}: 0 of 17 guests and templates have a fresh backup; 17 unknown
+	backup_coverage {}: 0 of 15 up to date, 15 unknown
 `
 
 // Whoever reads but the beginning of an answer at its defaults knows the answer.

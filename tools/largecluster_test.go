@@ -19,7 +19,7 @@ func TestLargeClusterCoverageAndPlan(t *testing.T) {
 	size := Size{Nodes: 16, Guests: 800, Offline: 2, Seed: 3}
 	env := asktest.Replay(t, Generate(size), fixtures.Options{})
 	files := answer[*CoverageList](t, env, "backup_coverage", `{"archives":false}`)
-	if s := files.Summary; s.Guests != size.Guests || s.Uncovered == 0 || s.Unknown != size.Guests {
+	if s := files.Summary; s.Guests+s.Templates != size.Guests || s.Uncovered == 0 || s.Unknown != s.Guests {
 		t.Errorf("from files: %+v", s)
 	}
 	for _, node := range []string{"node-01", "node-16"} {
@@ -40,15 +40,16 @@ func TestLargeClusterCoverageAndPlan(t *testing.T) {
 	all := answer[*CoverageList](t, env, "backup_coverage", `{}`)
 	fits(t, all)
 	s := all.Summary
-	if s.Guests != size.Guests || s.Fresh == 0 || s.Fresh+s.Recent+s.Stale+s.Never+s.Unknown != size.Guests {
+	if s.Guests+s.Templates != size.Guests || s.Fresh == 0 || s.Fresh+s.Late+s.Recent+s.Stale+s.Never+s.Unknown != s.Guests {
 		t.Errorf("with archives: %+v", s)
 	}
 	if n := forms(t, env)["backups"] - before; n != 15 {
 		t.Errorf("asked for archives %d times, want the shared storage once and local on 14 nodes", n)
 	}
 	bare := answer[*CoverageList](t, env, "backup_coverage", `{"uncovered":true,"limit":500}`)
-	if bare.Total != s.Uncovered || bare.Summary != s {
-		t.Errorf("%d uncovered, the summary says %d", bare.Total, s.Uncovered)
+	guests := show.Only(bare.Items, func(g estate.GuestBackup) bool { return !g.Template })
+	if len(guests) != s.Uncovered || bare.Summary != s {
+		t.Errorf("%d uncovered, the summary says %d", len(guests), s.Uncovered)
 	}
 }
 

@@ -78,6 +78,7 @@ func writeUsageMetrics(w io.Writer, r *judge.Report) error {
 			sampleBackup(profile.guest(b.Cluster, b.Node, b.Type, b.VMID, b.Name), b.GuestBackup)
 		}
 	}
+	sampleBackupSummary(profile, r.BackupSummary)
 	for _, st := range r.StorageRows {
 		if st.Shared {
 			st.Node = "" // one series, so that sums count it once
@@ -120,6 +121,16 @@ func sampleGuest(s sampler, g estate.Guest) {
 func sampleBackup(s sampler, b estate.GuestBackup) {
 	sampleBool(s, "pvelens_guest_backup_exists", new(b.NewestAt != ""), "1 if the guest has a backup.")
 	sample(s, "pvelens_guest_backup_age_seconds", b.NewestAgeS, "Age of the guest's newest backup at the time of the scan.")
+}
+
+func sampleBackupSummary(s sampler, n estate.BackupSummary) {
+	for verdict, guests := range map[string]int{
+		estate.BackupFresh: n.Fresh, estate.BackupLate: n.Late, estate.BackupRecent: n.Recent,
+		estate.BackupStale: n.Stale, estate.BackupNever: n.Never, estate.Unknown: n.Unknown,
+	} {
+		sample(s.with("verdict", verdict), "pvelens_backup_guests", &guests, "Number of guests by backup verdict, without templates.")
+	}
+	sample(s, "pvelens_backup_volumes_excluded", &n.VolumesExcluded, "Number of guest volumes that backups leave out.")
 }
 
 // String renders the Prometheus text format.

@@ -271,8 +271,8 @@ func Chooses(j parse.BackupJob, g Guest) (bool, string) {
 }
 
 // An ExcludedVolume is a disk or mount point that the guest's backups do not
-// contain. Decided is set where somebody chose so: it is switched off, or it is
-// bound from the node and never part of a backup.
+// contain. Decided is set where somebody chose so with backup=0, or the guest does
+// not use the disk.
 type ExcludedVolume struct {
 	Key       string `json:"key"`
 	Volume    string `json:"volume,omitempty"`
@@ -311,18 +311,18 @@ func Excluded(kind string, s parse.GuestSettings) []ExcludedVolume {
 		if cause, reason := diskExclusion(kind, s, d); cause != 0 {
 			out = append(out, ExcludedVolume{
 				Key: show.Clean(d.Key), Volume: show.Clean(cmp.Or(d.Volume, d.Source)), SizeBytes: d.SizeBytes,
-				Reason: reason, Decided: cause != ExcludedByDefault, Cause: cause,
+				Reason: reason, Decided: cause == ExcludedByChoice || cause == ExcludedUnused, Cause: cause,
 			})
 		}
 	}
 	for _, m := range s.RawLXC.Mounts {
 		if holdsData(m) {
-			out = append(out, ExcludedVolume{Key: "lxc.mount.entry", Volume: show.Clean(m.Source), Reason: rawMountReason, Decided: true, Cause: ExcludedHostPath})
+			out = append(out, ExcludedVolume{Key: "lxc.mount.entry", Volume: show.Clean(m.Source), Reason: rawMountReason, Cause: ExcludedHostPath})
 		}
 	}
 	for _, d := range s.Devices {
 		if d.Kind == "virtiofs" {
-			out = append(out, ExcludedVolume{Key: show.Clean(d.Key), Volume: show.Clean(d.Mapping), Reason: "a virtiofs share, which vzdump skips", Decided: true, Cause: ExcludedHostPath})
+			out = append(out, ExcludedVolume{Key: show.Clean(d.Key), Volume: show.Clean(d.Mapping), Reason: "a virtiofs share, which vzdump skips", Cause: ExcludedHostPath})
 		}
 	}
 	return out

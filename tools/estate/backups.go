@@ -214,6 +214,7 @@ func (r *BackupRun) Made(a Archive, within time.Duration) bool {
 // enabled job takes it (yes, no, unknown), Verdict what its archives are worth:
 //
 //	fresh    every job that takes it has kept its schedule, each on its own storage
+//	late     a job's last scheduled run left no backup, but the one before is not yet stale
 //	recent   there is a young archive, but no job will renew it
 //	stale    the newest archive of a job, or of a guest without one, is too old
 //	never    nothing can be restored
@@ -278,9 +279,10 @@ type GuestBackup struct {
 	ArchiveAgeS *int64      `json:"archive_age_s,omitempty"`
 	Problem     string      `json:"problem,omitempty"`
 
-	ReasonJob string          `json:"-"` // the job that Reason is about, if any
-	Newest    *time.Time      `json:"-"`
-	Held      map[string]bool `json:"-"` // by key, whether the newest archive holds a disk; who is missing may have had another key
+	ReasonJob   string          `json:"-"` // the job that Reason is about, if any
+	Newest      *time.Time      `json:"-"`
+	NodeOffline bool            `json:"-"`
+	Held        map[string]bool `json:"-"` // by key, whether the newest archive holds a disk; who is missing may have had another key
 }
 
 // What a day tells of a guest's backups; unknown is also what was removed since.
@@ -360,7 +362,7 @@ func (r *GuestBackup) Brief() {
 		r.Passed = nil // the reason says it
 		r.PassedJobs = nil
 	}
-	if r.Verdict == BackupStale || r.Verdict == BackupRecent {
+	if r.Verdict == BackupStale || r.Verdict == BackupRecent || r.Verdict == BackupLate {
 		r.NotRead = nil // nothing that could hold a newer one
 	}
 }
@@ -377,13 +379,14 @@ const (
 	Covered      = "yes"
 	NotCovered   = "no"
 	BackupFresh  = "fresh"
+	BackupLate   = "late"
 	BackupRecent = "recent"
 	BackupStale  = "stale"
 	BackupNever  = "never"
 )
 
 // backupOrder is the order of the rows: what needs a person first.
-var backupOrder = []string{BackupNever, BackupStale, Unknown, BackupRecent, BackupFresh}
+var backupOrder = []string{BackupNever, BackupStale, Unknown, BackupLate, BackupRecent, BackupFresh}
 
 // WorseBackup compares two verdicts: the worse one is smaller.
 func WorseBackup(a, b string) int {
@@ -399,11 +402,12 @@ func CompareBackups(a, b GuestBackup) int {
 
 // BackupSummary counts all guests of an answer, before filters. Fresh to Unknown
 // count verdicts; Uncovered are guests that no enabled job takes, LastRunFailed
-// those whose last run failed, VolumesExcluded those with a volume that no backup
-// contains and nobody decided about.
+// those whose last run failed. VolumesExcluded counts the volumes that their backups
+// leave out. Templates are in no other count.
 type BackupSummary struct {
 	Guests          int `json:"guests"`
 	Fresh           int `json:"fresh"`
+	Late            int `json:"late"`
 	Recent          int `json:"recent"`
 	Stale           int `json:"stale"`
 	Never           int `json:"never"`
@@ -411,17 +415,18 @@ type BackupSummary struct {
 	Uncovered       int `json:"uncovered"`
 	LastRunFailed   int `json:"last_run_failed"`
 	VolumesExcluded int `json:"volumes_excluded"`
+	Templates       int `json:"templates,omitempty"`
 }
 
 // Count adds a guest.
 func (s *BackupSummary) Count(r GuestBackup) {
 	s.Guests++
 	*map[string]*int{
-		BackupFresh: &s.Fresh, BackupRecent: &s.Recent, BackupStale: &s.Stale, BackupNever: &s.Never, Unknown: &s.Unknown,
+		BackupFresh: &s.Fresh, BackupLate: &s.Late, BackupRecent: &s.Recent, BackupStale: &s.Stale, BackupNever: &s.Never, Unknown: &s.Unknown,
 	}[r.Verdict]++
 	s.Uncovered += BoolInt(r.Covered == NotCovered)
 	s.LastRunFailed += BoolInt(r.Failed())
-	s.VolumesExcluded += BoolInt(slices.ContainsFunc(r.ExcludedVolumes, func(v ExcludedVolume) bool { return !v.Decided }))
+	s.VolumesExcluded += len(r.ExcludedVolumes)
 }
 
 // A ReadStorage says whether a backup storage was read. A disabled one is not,
@@ -544,7 +549,9 @@ func BackupTable(rows []GuestBackup) show.Table {
 			}
 			return show.Join(": ", r.LastRun.Result, r.LastRun.Failure)
 		},
-		func(r GuestBackup) string { return cmp.Or(r.CoveredReason, r.Reason) },
+		func(r GuestBackup) string {
+			return show.Join("; ", show.If(r.Template, "template"), cmp.Or(r.CoveredReason, r.Reason))
+		},
 		func(r GuestBackup) string {
 			return strings.Join(show.Each(r.ExcludedVolumes, func(x ExcludedVolume) string { return x.Key }), ", ")
 		})

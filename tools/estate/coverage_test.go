@@ -39,15 +39,15 @@ virtiofs0: photos,cache=auto
 	}{
 		{"lxc", files, []estate.ExcludedVolume{
 			{Key: "mp0", Volume: "tank:subvol-130-disk-1", SizeBytes: show.Ptr(int64(500 << 30)), Reason: "a mount point without backup=1", Cause: estate.ExcludedByDefault, Decided: false},
-			{Key: "mp2", Volume: "/tank/media", SizeBytes: nil, Reason: "a bind mount, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: true},
+			{Key: "mp2", Volume: "/tank/media", SizeBytes: nil, Reason: "a bind mount, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: false},
 			{Key: "mp3", Volume: "tank:subvol-130-disk-3", SizeBytes: show.Ptr(int64(20 << 30)), Reason: "excluded with backup=0", Cause: estate.ExcludedByChoice, Decided: true},
-			{Key: "lxc.mount.entry", Volume: "/mnt/samba", SizeBytes: nil, Reason: "a raw LXC mount, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: true},
-			{Key: "lxc.mount.entry", Volume: "/dev/sdb1", SizeBytes: nil, Reason: "a raw LXC mount, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: true},
+			{Key: "lxc.mount.entry", Volume: "/mnt/samba", SizeBytes: nil, Reason: "a raw LXC mount, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: false},
+			{Key: "lxc.mount.entry", Volume: "/dev/sdb1", SizeBytes: nil, Reason: "a raw LXC mount, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: false},
 		}},
 		{"qemu", vm, []estate.ExcludedVolume{
 			{Key: "efidisk0", Volume: "local-lvm:vm-140-disk-0", SizeBytes: show.Ptr(int64(4 << 20)), Reason: "an EFI disk without bios=ovmf", Cause: estate.ExcludedUnused, Decided: true},
 			{Key: "scsi1", Volume: "tank:vm-140-disk-2", SizeBytes: show.Ptr(int64(1 << 40)), Reason: "excluded with backup=0", Cause: estate.ExcludedByChoice, Decided: true},
-			{Key: "virtiofs0", Volume: "photos", Reason: "a virtiofs share, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: true},
+			{Key: "virtiofs0", Volume: "photos", Reason: "a virtiofs share, which vzdump skips", Cause: estate.ExcludedHostPath, Decided: false},
 		}},
 	} {
 		t.Run(c.kind, func(t *testing.T) {

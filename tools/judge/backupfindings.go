@@ -278,7 +278,7 @@ func (k *keeping) excluded() {
 	seen := map[string]bool{}
 	for _, v := range k.row.ExcludedVolumes {
 		severity := Warning
-		if v.Decided || k.row.OptedOut {
+		if v.Cause != estate.ExcludedByDefault || k.row.OptedOut {
 			severity = Info
 		}
 		key := v.Key

@@ -92,6 +92,7 @@ type keeping struct {
 	in, out        []string           // its disks: those that its backups contain, those that they leave out
 	later          []string           // those of in that were left out of its newest archive
 	row            estate.GuestBackup
+	promises       []promise // one for each of jobs
 	worst          promise
 	refused        []plan // jobs that select it in a mode that HA rules out
 	unusableJob    string // a job that selects it, but is disabled or cannot write
@@ -107,7 +108,7 @@ func (b *backups) guest(g estate.Guest) (estate.GuestBackup, []*Finding) {
 	k.others = len(all) - len(k.mine)
 	k.row = estate.GuestBackup{
 		VMID: g.VMID, Name: g.Name, Cluster: b.Name, Type: g.Type, Node: g.Node, Template: g.Template,
-		Jobs: []string{},
+		Jobs: []string{}, NodeOffline: b.Sites[g.Node].Offline,
 	}
 	k.cover()
 	r, run := &k.row, b.Runs[g.VMID]
@@ -134,6 +135,7 @@ func (b *backups) guest(g estate.Guest) (estate.GuestBackup, []*Finding) {
 	}
 	r.Covered, r.CoveredReason = k.covered()
 	r.Verdict, r.Reason = k.verdict()
+	k.checkLastRuns()
 	r.NewestUnsure = len(k.own) > 0 && len(k.unreadOf("", false)) > 0
 	r.Idle = r.Verdict == estate.BackupStale && k.worst.newest != nil && k.IdleSince(g, *k.worst.newest)
 	r.Unlisted = r.Verdict == estate.Unknown && k.unlisted()
@@ -203,6 +205,7 @@ func (b *backups) poolsOpen() bool {
 func (k *keeping) verdict() (verdict, reason string) {
 	for _, job := range k.jobs {
 		p := k.promise(job)
+		k.promises = append(k.promises, p)
 		k.row.Promises = append(k.row.Promises, p.BackupPromise)
 		if p.IntervalS != nil && (k.row.IntervalS == nil || *p.IntervalS < *k.row.IntervalS) {
 			k.row.IntervalS = p.IntervalS

@@ -131,9 +131,9 @@ func TestDiagnosisNamesAcceptedFindings(t *testing.T) {
 
 func TestBackupOverviewNamesDeliberateGaps(t *testing.T) {
 	facts := StatusFacts{Guests: make([]estate.Guest, 3), Clusters: []StatusCluster{{Backups: []estate.GuestBackup{
-		{Verdict: estate.BackupFresh}, {OptedOut: true}, {Idle: true},
+		{Verdict: estate.BackupFresh}, {Verdict: estate.BackupNever, OptedOut: true}, {Verdict: estate.BackupStale, Idle: true},
 	}}}}
-	if got := facts.backupsOverview(); got != "1 of 3 up to date, 1 excluded, 1 idle" {
+	if got := facts.backupsOverview(); got != "1 of 3 up to date, 1 stale (idle), 1 with no backup (excluded)" {
 		t.Error(got)
 	}
 }

@@ -205,6 +205,11 @@ func (r *Report) Tables() []show.Table {
 	backups := show.Each(r.Backups, func(b estate.BackupCalendar) estate.GuestBackup { return b.GuestBackup })
 	jobs, guests := estate.JobTable(r.Jobs, 0), estate.BackupTable(backups)
 	jobs.Title, guests.Title = "Backup jobs", "Backups"
+	for _, remark := range r.Fine {
+		if remark.About == AboutBackups {
+			guests = guests.Noted(remark.Text + ".")
+		}
+	}
 	out = append(out, jobs, guests,
 		show.TableOf("If a node fails", r.Losses, "node goes_down=down recovered_by_ha=back lost_with_its_disks=gone keeps_quorum"))
 	for _, n := range r.Networks {

@@ -17,6 +17,8 @@ type Status struct {
 	Needs []Need `json:"needs"`
 	// Fine holds one line each about nodes, guests, backups and storage.
 	Fine []Remark `json:"fine"`
+	// BackupSummary holds the numbers of the line about backups.
+	BackupSummary estate.BackupSummary `json:"backup_summary"`
 	// NotKnown says what should have been checked and could not be.
 	NotKnown []string `json:"not_known"`
 	// NotInspected and Skipped are known limits, which leave the scan complete.
@@ -98,13 +100,14 @@ func StatusOf(v StatusFacts) *Status {
 	labels := GuestLabels(v.Guests)
 	findings, cautions := v.separateCautions()
 	status := &Status{
-		Needs:        Needs(findings, labels),
-		Fine:         v.overview(),
-		NotKnown:     v.notKnown(),
-		NotInspected: v.Record.NotInspected(labels),
-		Skipped:      v.Record.Skipped(),
-		Careful:      cautions,
-		Accepted:     len(show.Only(v.Findings, func(f Finding) bool { return f.Accepted != "" })),
+		Needs:         Needs(findings, labels),
+		Fine:          v.overview(),
+		BackupSummary: v.backupTally().BackupSummary,
+		NotKnown:      v.notKnown(),
+		NotInspected:  v.Record.NotInspected(labels),
+		Skipped:       v.Record.Skipped(),
+		Careful:       cautions,
+		Accepted:      len(show.Only(v.Findings, func(f Finding) bool { return f.Accepted != "" })),
 	}
 	for i, need := range status.Needs {
 		status.Needs[i].Leads = v.Leads.of(need)
@@ -240,30 +243,22 @@ func (v StatusFacts) guestsOverview() string {
 	return show.Join(", ", show.Each(states, func(state string) string { return countIn(state, counts[state]) })...)
 }
 
-func (v StatusFacts) backupsOverview() string {
-	var current, known, excluded, idle int
+// backupTally counts a guest whose backups were not judged as unknown.
+func (v StatusFacts) backupTally() estate.BackupTally {
+	var rows []estate.GuestBackup
 	for _, c := range v.Clusters {
-		for _, b := range c.Backups {
-			if b.Template || b.Verdict == estate.Unknown {
-				continue
-			}
-			known++
-			switch {
-			case b.Verdict == estate.BackupFresh:
-				current++
-			case b.OptedOut:
-				excluded++
-			case b.Idle:
-				idle++
-			}
-		}
+		rows = append(rows, c.Backups...)
 	}
-	if current == 0 {
-		return ""
+	tally := estate.TallyBackups(rows)
+	for range len(v.guestsWithoutTemplates()) - tally.Guests {
+		tally.Count(estate.GuestBackup{Verdict: estate.Unknown})
 	}
-	total := len(v.guestsWithoutTemplates())
-	return show.Join(", ", fmt.Sprintf("%d of %d up to date", current, total),
-		countIn("excluded", excluded), countIn("idle", idle), countIn("unknown", total-known))
+	return tally
+}
+
+func (v StatusFacts) backupsOverview() string {
+	tally := v.backupTally()
+	return show.If(tally.Guests > 0, tally.String())
 }
 
 func (v StatusFacts) storageOverview() string {

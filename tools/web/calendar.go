@@ -50,7 +50,7 @@ func last(g estate.BackupCalendar) word {
 		w.Class = "dim"
 	case g.Verdict == estate.BackupStale || g.Verdict == estate.BackupNever:
 		w.Class = "red"
-	case slices.Contains(since, estate.DayMissing) || slices.Contains(since, estate.DayFailed):
+	case g.Verdict == estate.BackupLate || slices.Contains(since, estate.DayMissing) || slices.Contains(since, estate.DayFailed):
 		w.Class = "amber"
 	}
 	return w

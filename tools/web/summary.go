@@ -28,16 +28,22 @@ type summary struct {
 
 // summaryCounts are absent if the scan failed.
 type summaryCounts struct {
-	CollectedAt    string   `json:"collected_at"`
-	Critical       int      `json:"critical"`
-	Warning        int      `json:"warning"`
-	Accepted       int      `json:"accepted"`
-	Nodes          int      `json:"nodes"`
-	NodesOnline    int      `json:"nodes_online"`
-	Guests         int      `json:"guests"`
-	GuestsRunning  int      `json:"guests_running"`
-	BackupsFresh   int      `json:"backups_fresh"`
-	FullestStorage *float64 `json:"fullest_storage_ratio,omitempty"`
+	CollectedAt     string   `json:"collected_at"`
+	Critical        int      `json:"critical"`
+	Warning         int      `json:"warning"`
+	Accepted        int      `json:"accepted"`
+	Nodes           int      `json:"nodes"`
+	NodesOnline     int      `json:"nodes_online"`
+	Guests          int      `json:"guests"`
+	GuestsRunning   int      `json:"guests_running"`
+	BackupsFresh    int      `json:"backups_fresh"`
+	BackupsLate     int      `json:"backups_late"`
+	BackupsRecent   int      `json:"backups_recent"`
+	BackupsStale    int      `json:"backups_stale"`
+	BackupsNever    int      `json:"backups_never"`
+	BackupsUnknown  int      `json:"backups_unknown"`
+	VolumesExcluded int      `json:"volumes_excluded"`
+	FullestStorage  *float64 `json:"fullest_storage_ratio,omitempty"`
 }
 
 // summary returns 200 even if the scan failed, so that a dashboard shows "unknown" instead
@@ -63,7 +69,12 @@ func (d *Door) summary(w http.ResponseWriter, r *http.Request, cache *lookout) {
 }
 
 func countsOf(r *judge.Report) *summaryCounts {
-	c := &summaryCounts{CollectedAt: r.CollectedAt, Accepted: r.Accepted, Nodes: len(r.Nodes)}
+	backups := r.BackupSummary
+	c := &summaryCounts{
+		CollectedAt: r.CollectedAt, Accepted: r.Accepted, Nodes: len(r.Nodes),
+		BackupsFresh: backups.Fresh, BackupsLate: backups.Late, BackupsRecent: backups.Recent, BackupsStale: backups.Stale,
+		BackupsNever: backups.Never, BackupsUnknown: backups.Unknown, VolumesExcluded: backups.VolumesExcluded,
+	}
 	for _, n := range r.Needs {
 		if n.When == judge.Today {
 			c.Critical++
@@ -77,9 +88,6 @@ func countsOf(r *judge.Report) *summaryCounts {
 	for _, g := range r.Guests {
 		c.Guests += estate.BoolInt(!g.Template)
 		c.GuestsRunning += estate.BoolInt(g.Status == estate.Running)
-	}
-	for _, b := range r.Backups {
-		c.BackupsFresh += estate.BoolInt(!b.Template && b.Verdict == estate.BackupFresh)
 	}
 	for _, s := range r.Storages {
 		if s.UsedRatio != nil && (c.FullestStorage == nil || *s.UsedRatio > *c.FullestStorage) {
