@@ -134,8 +134,10 @@ var backupCoverage = Define("backup_coverage", "Check that every guest has a bac
 		}
 		if forModel(s, in.Limit) {
 			show.Without(out.Items, "type", "node", "jobs", "archives", "interval_s", "copies", "survives_node_loss", "verified_at", "newest_age_s", "newest_storage")
+			// The finding about an undecided bind mount is information, which is the first to be cut.
+			overlooked := func(v estate.ExcludedVolume) bool { return v.Cause == estate.ExcludedHostPath }
 			for i, g := range out.Items {
-				if len(g.ExcludedVolumes) == 0 {
+				if !slices.ContainsFunc(g.ExcludedVolumes, overlooked) {
 					out.Items[i].ExcludedVolumes = nil
 				}
 			}

@@ -98,6 +98,9 @@ func TestBackupCountsAgreeEverywhere(t *testing.T) {
 				t.Fatalf("the rows add up to %+v", want)
 			}
 			concise, page := mcp(`{}`), in.expect(token, "/", "", 200, "Backups")
+			if want.volumes > 0 && !regexp.MustCompile(fmt.Sprintf(` %d volumes? excluded from backups`, want.volumes)).MatchString(page) {
+				t.Errorf("the page does not list %d excluded volumes", want.volumes)
+			}
 			for output, got := range map[string]backupCounts{
 				"backups":           countsInProse(cli("backups")),
 				"backups as JSON":   countsInJSON(cli("backups --json")),

@@ -92,5 +92,5 @@ func (t BackupTally) VolumeNames() string {
 
 // String gives all counts in one line.
 func (t BackupTally) String() string {
-return show.Join("; ", t.verdicts(), show.If(t.VolumesExcluded > 0, show.Many(t.VolumesExcluded, "volume")+" not backed up"))
+	return show.Join("; ", t.verdicts(), show.If(t.VolumesExcluded > 0, show.Many(t.VolumesExcluded, "volume")+" not backed up"))
 }

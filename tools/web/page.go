@@ -140,7 +140,7 @@ func (v *view) sections() {
 	fine("storage", judge.AboutStorage, len(v.Storages) > 0, "Usage is unknown")
 	add("usage", "History", len(v.Usage) > 0, "Usage in the last 30 days")
 	fine("backups", judge.AboutBackups, len(v.Backups) > 0, "No current backup was found")
-	outside := v.BackupSummary.VolumesExcluded
+	outside := len(v.Outside())
 	add("outside", "Not backed up", outside > 0, fmt.Sprintf("%s excluded from backups", show.Many(outside, "volume")))
 	halts := slices.ContainsFunc(v.Losses, func(l judge.Loss) bool { return l.KeepsQuorum != nil && !*l.KeepsQuorum })
 	switch {
