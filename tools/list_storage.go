@@ -53,7 +53,7 @@ func storagesInShort(rows []estate.Storage) string {
 }
 
 func (l *StorageList) Tables() []show.Table {
-	t := show.TableOf("", l.Items, "storage node type state used=used_bytes size=total_bytes use=used_ratio free=available_bytes shared notes() cluster", func(s estate.Storage) string {
+	t := show.TableOf("", l.Items, "storage node type state used=used_bytes size=total_bytes use=used_ratio free=available_bytes shared content notes() cluster", func(s estate.Storage) string {
 		return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
 	}).Noted(l.Page.Note("rows"))
 	if c := l.Totals; c != nil {
