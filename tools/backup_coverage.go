@@ -134,6 +134,9 @@ var backupCoverage = Define("backup_coverage", "Check that every guest has a bac
 		}
 		if forModel(s, in.Limit) {
 			show.Without(out.Items, "type", "node", "jobs", "archives", "interval_s", "copies", "survives_node_loss", "verified_at", "newest_age_s", "newest_storage")
+			show.Sort(out.Storages, func(a, b estate.ReadStorage) int { // a shortened list keeps those that could not be read
+				return estate.BoolInt(a.Read || a.Disabled) - estate.BoolInt(b.Read || b.Disabled)
+			})
 			// The finding about an undecided bind mount is information, which is the first to be cut.
 			overlooked := func(v estate.ExcludedVolume) bool { return v.Cause == estate.ExcludedHostPath }
 			for i, g := range out.Items {

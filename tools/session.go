@@ -217,7 +217,7 @@ func budget(s *ask.Session) int {
 // firstToGo are the lists of a tool's answer that give up their last entries first, in
 // this order, each down to some number.
 var firstToGo = map[string]string{
-	"backup_coverage":       "Findings:3 Storages:3 Jobs:3 Items:1",
+	"backup_coverage":       "Storages:1 Findings:3 Jobs:3 Items:1",
 	"capabilities":          "Items.Missing:6",
 	"cluster_health":        "Findings:10 Clusters.Nodes:3",
 	"config_audit":          "Items.Findings:6 Items:12 Items.Findings:3 Items:1",
@@ -289,19 +289,26 @@ func fewerRows(r show.Tabler, most int, first, keep string) {
 	}
 	for sizeOf(h.Problems) > most/4 && show.Less(r, "Problems", 1) {
 	}
-	if f, ok := r.(interface{ Judged() []judge.Finding }); ok && pagedList(r) != "" { // information goes before rows
-		urgent := len(show.Only(f.Judged(), func(f judge.Finding) bool { return f.Severity != judge.Info }))
-		for sizeOf(r) > most && show.Less(r, "Findings", urgent) {
-		}
-	}
 	for _, list := range strings.Fields(cmp.Or(first, "Findings:6")) {
 		name, least, _ := strings.Cut(list, ":")
+		if name == "Findings" && pagedList(r) != "" {
+			dropInformation(r, most)
+		}
 		for n, _ := strconv.Atoi(least); name != keep && sizeOf(r) > most && show.Less(r, name, n); {
 		}
 	}
 	for sizeOf(r) > most && show.Less(r, longest(r, pagedList(r), fewEntries), fewEntries) {
 	}
 	for keep == "" && sizeOf(r) > most && show.Less(r, longest(r, "", 1), 1) {
+	}
+}
+
+// dropInformation leaves out informational findings, until most bytes hold the answer.
+func dropInformation(r show.Tabler, most int) {
+	if f, ok := r.(interface{ Judged() []judge.Finding }); ok {
+		urgent := len(show.Only(f.Judged(), func(f judge.Finding) bool { return f.Severity != judge.Info }))
+		for sizeOf(r) > most && show.Less(r, "Findings", urgent) {
+		}
 	}
 }
 
