@@ -106,11 +106,14 @@ func (a *app) askEverything(ctx context.Context, env *ask.Env, guests []string) 
 	defer a.clearProgress()
 	var failed error
 	answered := false
-	for _, t := range append(tools.All(), tools.StatusTool, tools.GuestsTool, tools.BackupsTool, tools.TopTool, tools.ReportTool) {
+	for _, t := range append(tools.All(), tools.StatusTool, tools.GuestsTool, tools.BackupsTool, tools.TopTool, tools.ReportTool, tools.FindTool) {
 		questions := []map[string]string{{}}
 		if i := slices.IndexFunc(t.Params, func(p tools.Param) bool { return p.Required }); i >= 0 {
 			name := t.Params[i].Name
 			known := map[string][]string{"node": tools.CompletionsOf(env, "node", ""), "guest": guests}
+			if t.Name == tools.FindTool.Name {
+				known[name] = []string{":22"} // a search for any port reads all listeners
+			}
 			questions = show.Each(known[name], func(value string) map[string]string { return map[string]string{name: value} })
 		}
 		if t.Name == "usage_history" {
