@@ -10,7 +10,9 @@ import (
 var (
 	// yearLastDate is written day first in some countries and month first in others.
 	yearLastDate = regexp.MustCompile(`^\d\d?[/-]\d\d?[/-]\d{4}$`)
-	ordinalDay   = regexp.MustCompile(`(\d)(?:st|nd|rd|th|\.)( |$)`)
+	// dottedDate is day first, with an optional year: 28.11.2026, 28. 11. 26 or 28.11.
+	dottedDate = regexp.MustCompile(`(^| )(\d\d?)\. ?(\d\d?)\. ?(\d*)$`)
+	ordinalDay = regexp.MustCompile(`(\d)(?:st|nd|rd|th|\.)( |$)`)
 )
 
 // parseDate returns the start of the day that lower-case text names.
@@ -29,7 +31,12 @@ func parseDate(text string, now time.Time, dir direction) (time.Time, error) {
 	case "this month":
 		return today.AddDate(0, 0, 1-today.Day()), nil
 	}
-	text = ordinalDay.ReplaceAllString(normalise(strings.ReplaceAll(text, ",", " ")), "$1$2")
+	text = normalise(strings.ReplaceAll(text, ",", " "))
+	if dottedDate.MatchString(text) {
+		text = dottedDate.ReplaceAllString(text, "$1$2.$3.$4")
+	} else {
+		text = ordinalDay.ReplaceAllString(text, "$1$2")
+	}
 	first, rest, _ := strings.Cut(text, " ")
 	if weekday, ok := parseWeekday(first); ok {
 		if rest == "" {
@@ -40,11 +47,11 @@ func parseDate(text string, now time.Time, dir direction) (time.Time, error) {
 	if yearLastDate.MatchString(text) {
 		return parseYearLast(text, location)
 	}
-	if date, ok := parseLayouts(text, location, "2006-1-2", "2006/1/2", "2006.1.2", "20060102", "2.1.2006",
+	if date, ok := parseLayouts(text, location, "2006-1-2", "2006/1/2", "2006.1.2", "20060102", "2.1.2006", "2.1.06",
 		"2 Jan 2006", "2 January 2006", "2-Jan-2006", "Jan 2 2006", "January 2 2006"); ok {
 		return date, nil
 	}
-	if date, ok := parseLayouts(text, time.UTC, "2 Jan", "2 January", "Jan 2", "January 2"); ok {
+	if date, ok := parseLayouts(text, time.UTC, "2 Jan", "2 January", "Jan 2", "January 2", "2.1."); ok {
 		return nearestDate(today, date.Month(), date.Day(), dir), nil
 	}
 	return time.Time{}, errNoTime
