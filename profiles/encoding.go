@@ -2,7 +2,6 @@ package profiles
 
 import (
 	"bytes"
-	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -18,20 +17,4 @@ func decodeText(data []byte) []byte {
 		return bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))
 	}
 	return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))
-}
-
-// pastedCharacter names the character at a line and byte column if it is one that web pages
-// and word processors substitute, which is hard to see in an editor.
-func pastedCharacter(data []byte, line, column int) string {
-	lines := bytes.Split(data, []byte("\n"))
-	if line < 1 || line > len(lines) || column < 1 || column > len(lines[line-1]) {
-		return ""
-	}
-	switch r, _ := utf8.DecodeRune(lines[line-1][column-1:]); r {
-	case '\u00a0', '\u202f':
-		return "non-breaking space"
-	case '“', '”', '„', '‘', '’':
-		return "typographic quote"
-	}
-	return ""
 }

@@ -16,6 +16,8 @@ import (
 	"syscall"
 
 	"github.com/pelletier/go-toml/v2"
+
+	"pvelens/tools/userinput"
 )
 
 // maxFile bounds a file: a larger one is no configuration.
@@ -206,8 +208,8 @@ func decodeError(path string, data []byte, err error) error {
 		return configError("", "%s: %s", path, reason)
 	}
 	row, col := bad.Position()
-	if name := pastedCharacter(data, row, col); name != "" {
-		return configError("Replace it with a plain space or quote.", "%s:%d:%d: invalid TOML: %s", path, row, col, name)
+	if name := userinput.PastedCharacterAt(string(data), row, col); name != "" {
+		return configError("Remove it, or replace it with a plain space or quote.", "%s:%d:%d: invalid TOML: %s", path, row, col, name)
 	}
 	if len(bad.Key()) == 0 || strings.Contains(reason, " already ") {
 		return configError("", "%s:%d:%d: invalid TOML: %s", path, row, col, reason)

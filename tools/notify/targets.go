@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,8 +12,10 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"unicode/utf8"
 
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 // A service is a kind of target with an example of its URL.
@@ -85,7 +88,11 @@ func (s service) targets(settings []setting) ([]Target, error) {
 func newTarget(kind, address string) (Target, error) {
 	u, err := url.Parse(address)
 	if err != nil || u.Hostname() == "" {
-		return Target{}, errors.New("invalid URL (special characters in a password must be percent-encoded)")
+		return Target{}, cmp.Or(pastedIn(address), errors.New("invalid URL (special characters in a password must be percent-encoded)"))
+	}
+	last, _ := utf8.DecodeLastRuneInString(address)
+	if err := pastedIn(string(last)); err != nil { // it would become part of the topic or token
+		return Target{}, err
 	}
 	t := Target{Kind: kind, address: &secret{*u}}
 	if kind == Mail {
@@ -139,18 +146,27 @@ func readSettings(file string) (map[string][]setting, error) {
 		origin := fmt.Sprintf("%s: line %d", file, i+1)
 		match := assignment.FindStringSubmatch(line)
 		if match == nil || !slices.Contains(variables, strings.ToUpper(match[1])) {
-			return nil, fmt.Errorf("%s: expected NAME=URL, where NAME is one of %s", origin, strings.Join(variables, ", "))
+			malformed := fmt.Errorf("expected NAME=URL, where NAME is one of %s", strings.Join(variables, ", "))
+			return nil, fmt.Errorf("%s: %w", origin, cmp.Or(pastedIn(line), malformed))
 		}
 		name := strings.ToUpper(match[1])
 		value, err := unquote(match[2])
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", origin, err)
+			return nil, fmt.Errorf("%s: %w", origin, cmp.Or(pastedIn(line), err))
 		}
 		if value != "" {
 			settings[name] = append(settings[name], setting{value, origin})
 		}
 	}
 	return settings, nil
+}
+
+// pastedIn returns an error that names a pasted character outside the line's comment, or nil.
+func pastedIn(line string) error {
+	if name := userinput.PastedCharacter(inlineComment.ReplaceAllString(line, "")); name != "" {
+		return fmt.Errorf("%s; remove it, or replace it with a plain space or quote", name)
+	}
+	return nil
 }
 
 // unquote removes the quotes around a value and the comment after it.

@@ -16,6 +16,7 @@ import (
 
 	"pvelens/tools"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 // What a caller may ask for.
@@ -73,7 +74,7 @@ func Decode(text []byte) (*Settings, error) {
 	text = bytes.TrimPrefix(text, []byte(byteOrderMark))
 	s := &Settings{Tokens: map[string]*Token{}}
 	if err := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().Decode(s); err != nil {
-		return nil, readable(err)
+		return nil, readable(text, err)
 	}
 	owners := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(s.Tokens)) {
@@ -112,10 +113,13 @@ func atKey(text []byte, err error, keys ...string) error {
 }
 
 // readable names the line and the key of a mistake, and never quotes the file.
-func readable(err error) error {
+func readable(text []byte, err error) error {
 	switch e := err.(type) {
 	case *toml.DecodeError:
-		line, _ := e.Position()
+		line, column := e.Position()
+		if name := userinput.PastedCharacterAt(string(text), line, column); name != "" {
+			return fmt.Errorf("line %d: %s; remove it, or replace it with a plain space or quote", line, name)
+		}
 		return fmt.Errorf("line %d: %s", line, e.Error())
 	case *toml.StrictMissingError:
 		line, _ := e.Errors[0].Position()
