@@ -50,6 +50,7 @@ func TestDamageWhenASourceIsMissing(t *testing.T) {
 		{"no outcomes", "pbs-verify-failed-then-pruned", "offsite", garbled("pbs-task-ends"), unknown},
 		{"no log of the collection", "pbs-gc-missing-chunks", "offsite", garbled("pbs-task-ends"), `.complete == false and .servers[0].state == "warning"`},
 		{"older gate", "pbs-corrupt-chunks", "pbs", olderGate, `.servers[0].datastores[0].corrupt_chunks == 3`},
+		{"damage behind an older gate", "pbs-verify-skips-failed", "offsite", olderGate, `.servers[0].state == "unknown"`},
 		{"older recording", "pbs-corrupt-chunks", "offsite", olderRecording, `.servers[0].datastores[0].corrupt_chunks == 0`},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -31,7 +31,10 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) estate.BackupServer {
 	}
 	var failures []parse.PBSLogEntry
 	Together(
-		func() { failures = Tell(s, e, "pbs-verify-failures", parse.PBSTaskLogs).Value },
+		func() {
+			logs := Tell(s, e, "pbs-verify-failures", parse.PBSTaskLogs)
+			failures, server.FailuresUnread = logs.Value, !logs.Ok
+		},
 		func() { server.Zone = s.Zone(e) },
 		func() {
 			if states := Tell(s, e, "pbs-jobs", parse.PBSJobStates); !states.Lost {

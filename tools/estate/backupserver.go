@@ -29,6 +29,8 @@ type BackupServer struct {
 	// States is nil if the results of the jobs were not read.
 	States map[parse.PBSJobID]parse.PBSJobState
 
+	// FailuresUnread is set when the task logs could not be searched for failed verifications.
+	FailuresUnread bool
 	// ClientsUnread is set when a cluster that may use the server did not answer.
 	ClientsUnread bool
 	// Boot is when the server started, or zero if that is unknown.

@@ -69,6 +69,9 @@ func (j Judge) BackupServer(server estate.BackupServer, hostFindings ...*Finding
 	case len(server.Datastores) == 0:
 		health.Reason = "no datastore is configured"
 		c.undecided("", health.Reason)
+	case server.FailuresUnread:
+		state = estate.Unknown
+		health.Reason = "earlier verifications could not be read"
 	}
 	for _, store := range server.Datastores {
 		health.Datastores = append(health.Datastores, c.datastore(store))
