@@ -36,9 +36,10 @@ var WatchTool = Define(watchName, "Scan and report what changed since the last s
 
 func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	s.Deep = in.Deep
+	s.TraceReads()
 	j := judgeOf(s)
-	near := &nearMisses{judge: j}
-	j.Measured = near.measured
+	values := newMeasurements(j)
+	j.Measured = values.add
 	result, err := scan.Run(s, j)
 	if err != nil {
 		if !isOutage(err) {
@@ -47,8 +48,10 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 		s.Miss("", err)
 		result = &scan.Result{Inv: &ask.Inventory{}}
 	}
+	hosts := destinationsOf(s, result.Inv)
 	if len(result.Clusters) == 0 {
 		result.Findings = append(result.Findings, outageFindings(s, j, result.Findings)...)
+		result.Findings = append(result.Findings, judge.Findings(j.Silent(hosts.probeOthers(s))...)...)
 	}
 	out := &history.Look{Rules: rulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
 	if in.Deep && len(result.Clusters) > 0 {
@@ -56,7 +59,6 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 		out.DeepAt = s.Judged.UTC()
 	}
 	names := judge.GuestLabels(result.Guests)
-	hosts := destinationsOf(s, result.Inv)
 	out.Findings = show.Each(result.Findings, func(f judge.Finding) history.Finding {
 		stored := history.Finding{Finding: f, Name: judge.Who(f.Subject, names)}
 		if f.Code == history.UnreachableCode {
@@ -71,7 +73,7 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	for _, a := range result.Runtimes {
 		containerFacts(a, out)
 	}
-	out.Observe(observationOf(s, result, hosts, near))
+	out.Observe(observationOf(s, result, hosts, values))
 	return out, nil
 }
 
@@ -123,7 +125,7 @@ func clusterFacts(inv *ask.Inventory, c *scan.Cluster, into map[string]map[strin
 		note("node", n.Node, map[string]string{"online": show.YesNo(n.Online), "pve_version": orUnknown(n.PVEVersion)})
 	}
 	for _, job := range c.Backups.Jobs {
-		job.Guests, job.Problem, job.IntervalS = 0, "", nil // which follow from others
+		job.Cluster, job.Guests, job.Problem, job.IntervalS = "", 0, "", nil // which follow from others
 		flatten(note("job", job.Job, map[string]string{}), "", job)
 	}
 	return settingsOf(inv, c.Of, into)
@@ -151,7 +153,9 @@ func settingsOf(inv *ask.Inventory, c *ask.Cluster, into map[string]map[string]s
 			}
 		}
 	}
-	if c.Cluster != nil && c.Has(ask.NeedCluster) {
+	if c.StoragesUnlisted() {
+		note("storage", "local", map[string]string{history.Settings: estate.Unknown})
+	} else if c.Cluster != nil && c.Has(ask.NeedCluster) {
 		for _, st := range c.Cluster.Storages {
 			note("storage", show.Clean(st.ID), map[string]string{
 				"type": show.Clean(st.Type), "content": strings.Join(estate.CleanAll(st.Content), ", "), "nodes": strings.Join(estate.CleanAll(st.Nodes), ", "),
@@ -169,10 +173,11 @@ func containerFacts(a estate.RuntimeAnswer, l *history.Look) {
 	if l.Facts[place] == nil {
 		l.Facts[place] = map[string]string{}
 	}
-	switch a.Place.Status {
-	case estate.PlaceOK:
+	switch status := a.Place.Status; {
+	case l.Facts[place][history.Containers] == history.Unknown: // its other runtime did not answer
+	case status == estate.PlaceOK:
 		l.Facts[place][history.Containers] = fmt.Sprint(len(a.Containers))
-	case estate.PlaceNoDocker:
+	case status == estate.PlaceNoDocker:
 		l.Facts[place][history.Containers] = "0"
 	default:
 		l.Facts[place][history.Containers] = history.Unknown

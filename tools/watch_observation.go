@@ -14,26 +14,35 @@ import (
 	"pvelens/tools/show"
 )
 
-// nearMisses records the values of a scan that only just missed a threshold.
-type nearMisses struct {
-	judge judge.Judge
-	seen  sync.Map // of nearMiss
+// measurements records the values that a scan compared with thresholds.
+type measurements struct {
+	judge  judge.Judge
+	mu     sync.Mutex
+	values map[judge.FindingRef][]float64
 }
 
-type nearMiss struct {
-	code, subject string
-	severity      judge.Severity
+func newMeasurements(j judge.Judge) *measurements {
+	return &measurements{judge: j, values: map[judge.FindingRef][]float64{}}
 }
 
-func (n *nearMisses) measured(code, subject string, value float64) {
-	for _, severity := range n.judge.NearThresholds(code, value) {
-		n.seen.Store(nearMiss{code, subject, severity}, true)
-	}
+func (m *measurements) add(code, subject string, value float64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	ref := judge.FindingRef{Code: code, Subject: subject}
+	m.values[ref] = append(m.values[ref], value)
 }
 
-func (n *nearMisses) has(code, subject string, severity judge.Severity) bool {
-	_, found := n.seen.Load(nearMiss{code, subject, severity})
-	return found
+func (m *measurements) of(code, subject string) []float64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.values[judge.FindingRef{Code: code, Subject: subject}]
+}
+
+// near reports whether a value only just missed the threshold of a severity.
+func (m *measurements) near(code, subject string, severity judge.Severity) bool {
+	return slices.ContainsFunc(m.of(code, subject), func(value float64) bool {
+		return slices.Contains(m.judge.NearThresholds(code, value), severity)
+	})
 }
 
 // destinations relates the SSH destinations of a profile to the nodes of a scan.
@@ -42,6 +51,7 @@ type destinations struct {
 	// whether another node answered, but the alert must be the same.
 	places    map[string]string
 	unreached map[string]bool   // by place
+	probed    map[string]bool   // by place: other hosts that answered while no cluster did
 	nodes     map[string]string // Proxmox names by destination
 }
 
@@ -50,7 +60,7 @@ func hostSubject(destination string) string {
 }
 
 func destinationsOf(s *ask.Session, inv *ask.Inventory) destinations {
-	d := destinations{places: map[string]string{}, unreached: map[string]bool{}, nodes: map[string]string{}}
+	d := destinations{places: map[string]string{}, unreached: map[string]bool{}, probed: map[string]bool{}, nodes: map[string]string{}}
 	for _, e := range s.Nodes {
 		place := hostSubject(e.Dest)
 		d.unreached[place] = true
@@ -71,6 +81,17 @@ func destinationsOf(s *ask.Session, inv *ask.Inventory) destinations {
 	return d
 }
 
+// probeOthers returns the backup servers and Docker hosts that cannot be reached.
+func (d destinations) probeOthers(s *ask.Session) (silent []string) {
+	for destination, answers := range scan.ProbeOtherHosts(s) {
+		d.probed[hostSubject(destination)] = answers
+		if !answers {
+			silent = append(silent, destination)
+		}
+	}
+	return silent
+}
+
 // assignOfflineNodes assumes that unidentified destinations, such as addresses and aliases,
 // belong to the offline nodes that have no destination. Only the heartbeat relies on this.
 func (d destinations) assignOfflineNodes(inv *ask.Inventory) {
@@ -87,15 +108,23 @@ func (d destinations) assignOfflineNodes(inv *ask.Inventory) {
 	}
 }
 
-func observationOf(s *ask.Session, result *scan.Result, d destinations, near *nearMisses) history.Observation {
+func observationOf(s *ask.Session, result *scan.Result, d destinations, values *measurements) history.Observation {
 	return history.Observation{
 		Coverage: func(code, subject string) (bool, []string) {
 			if code == history.UnreachableCode && d.unreached[subject] {
 				return false, nil
 			}
+			if code == history.UnreachableCode && d.probed[subject] {
+				return true, nil
+			}
 			return result.Record.Coverage(code, subject)
 		},
-		Near: near.has,
+		Support: func(code, subject string) history.Support {
+			reads, listed := result.Record.Support(code, subject)
+			return history.Support{Reads: reads, Listed: listed, Measurements: len(values.of(code, subject))}
+		},
+		Reads: result.Record.Reads(),
+		Near:  values.near,
 		Gaps: show.Each(s.Gaps(), func(gap show.Problem) show.Problem {
 			gap.Node = cmp.Or(d.nodes[gap.Node], gap.Node)
 			return gap

@@ -66,12 +66,14 @@ func (s *Session) askAgent(e *Entry, vmid int, form string, values ...string) (O
 		return Output{}, parse.OtherTrouble, context.Cause(s.Ctx)
 	}
 	if h, known := a.answer(question); known {
+		s.gradeOutput(questionOf(e, form, values), h.out, nil)
 		return h.out, h.trouble, nil
 	}
 	if wait := time.Until(time.Unix(a.silent.Load(), 0)); wait > 0 {
 		err := Errorf(show.Timeout, "the guest agent of VM %d timed out; pvelens waits %s before contacting it again", vmid, plainSeconds(agentBackoff)).
 			WithHint("try again in %d s", int(wait/time.Second)+1)
 		err.Node = e.Name()
+		s.gradeOutput(questionOf(e, form, values), Output{}, err)
 		return Output{}, parse.AgentTimedOut, err
 	}
 	out, err := s.Exec(s.Ctx, e, form, values...)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -53,6 +54,16 @@ func failureOf(r Output) error {
 }
 
 func (s *Session) runInVM(p *DockerPlace, form string, values []string) (Output, error) {
+	out, err := s.unwrapAgentReply(p, form, values)
+	if q := questionOf(p.Entry, form, values); err != nil {
+		s.gradeOutput(q, out, err)
+	} else { // the command's exit statuses describe qm, and not the program in the guest
+		s.grade(q, reply.Of(out.Form, out.Exit, out.Stdout, out.Stderr))
+	}
+	return out, err
+}
+
+func (s *Session) unwrapAgentReply(p *DockerPlace, form string, values []string) (Output, error) {
 	out, trouble, err := s.askAgent(p.Entry, p.Guest.VMID, form, values...)
 	if err != nil {
 		return Output{}, err

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"context"
 	"reflect"
-	"strings"
 	"sync"
 	"sync/atomic"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -61,6 +61,20 @@ func (s *Session) EntryOf(c *Cluster, node string) (e *Entry, why string) {
 // Once works something out at most once a call, however many ask for it at the same
 // time. What it returns is shared: nobody may change it.
 func Once[T any](s *Session, key any, f func() (T, error)) (T, error) {
+	type traced struct {
+		value T
+		reads []reply.Read
+	}
+	result, err := cached(s, key, func() (result traced, err error) {
+		result.reads = s.reads.During(func() { result.value, err = f() })
+		return result, err
+	})
+	s.reads.Add(result.reads...) // every caller depends on what the first one read
+	return result.value, err
+}
+
+// cached is Once for a caller that records its own reads.
+func cached[T any](s *Session, key any, f func() (T, error)) (T, error) {
 	if s.root().answered.Load() {
 		panic("the call is over") // its time has passed: who still works on it ends here
 	}
@@ -129,9 +143,10 @@ type parsed[T any] struct {
 }
 
 func hearAs[K comparable, T any](ctx context.Context, s *Session, e *Entry, parserKey K, form string, parser func([]byte) (T, []parse.Note, error), values []string) (Heard[T], error) {
-	q := question{e: e, form: form, values: strings.Join(values, " ")}
-	result, err := Once(s, parsedKey[K, T]{q, parserKey}, func() (parsed[T], error) {
-		text, err := Once(s, outputKey(q), func() ([]byte, error) {
+	q := questionOf(e, form, values)
+	defer s.consult(q)
+	result, err := cached(s, parsedKey[K, T]{q, parserKey}, func() (parsed[T], error) {
+		text, err := cached(s, outputKey(q), func() ([]byte, error) {
 			out, err := s.Ask(ctx, e, form, values...)
 			return bytes.Clone(out), err // drops the spare capacity, since it is kept for the whole call
 		})
@@ -140,6 +155,7 @@ func hearAs[K comparable, T any](ctx context.Context, s *Session, e *Entry, pars
 		}
 		value, notes, err := parser(text)
 		if err != nil {
+			s.grade(q, reply.Failed)
 			return parsed[T]{}, Unread(form, err)
 		}
 		return parsed[T]{value, notes}, nil

@@ -24,12 +24,13 @@ const (
 
 // Parts are the outputs that a need asks for, of one member.
 type Parts struct {
-	Configs   []parse.GuestConfig
-	Pools     []parse.Pool
-	Cluster   *parse.ClusterConfigs
-	Ha        *parse.HAState
-	Firewalls map[int]parse.Firewall // by VMID, that of the datacenter is 0
-	problems  map[Need]error
+	Configs    []parse.GuestConfig
+	Pools      []parse.Pool
+	Cluster    *parse.ClusterConfigs
+	Ha         *parse.HAState
+	Firewalls  map[int]parse.Firewall // by VMID, that of the datacenter is 0
+	problems   map[Need]error
+	noStorages bool // storage.cfg seemed empty
 }
 
 // A Cluster is one cluster, or one lone node, as one of its members sees it.
@@ -176,6 +177,7 @@ func (s *Session) parts(e *Entry, n Need, p *Parts) {
 		}},
 		{NeedCluster, func() (err error) {
 			if p.Cluster, err = Hear(s, e, "cluster-configs", parse.ParseClusterConfigs); err == nil {
+				p.noStorages = len(p.Cluster.Storages) == 0
 				p.Cluster.Storages = estate.AllStorages(p.Cluster.Storages)
 			}
 			return err
@@ -196,6 +198,7 @@ func (s *Session) fillIn(c *Cluster, n Need) {
 	if c.problems == nil {
 		s.parts(c.Server, n, &c.Parts)
 	}
+	c.rejectEmptyFiles(n)
 	for _, bad := range slices.Sorted(maps.Keys(c.problems)) {
 		err := c.problems[bad]
 		for _, name := range slices.Sorted(maps.Keys(c.members)) {
@@ -203,7 +206,8 @@ func (s *Session) fillIn(c *Cluster, n Need) {
 			if lost != nil || e == c.Server || s.Ctx.Err() != nil {
 				continue
 			}
-			if s.parts(e, bad, &c.Parts); c.Has(bad) {
+			s.parts(e, bad, &c.Parts)
+			if c.rejectEmptyFiles(bad); c.Has(bad) {
 				err = nil
 				break
 			}
@@ -224,14 +228,40 @@ func (s *Session) fillIn(c *Cluster, n Need) {
 	c.index()
 }
 
+// rejectEmptyFiles marks parts as unread if they are empty although the cluster's state lists
+// what they define. grep skips unreadable files without a word, as while pmxcfs restarts.
+func (c *Cluster) rejectEmptyFiles(n Need) {
+	if missing := c.withoutConfig(); n&NeedConfigs != 0 && c.Has(NeedConfigs) && len(c.Configs) == 0 && len(missing) > 0 {
+		c.problems[NeedConfigs] = unreadConfigs(missing)
+	}
+	if n&NeedCluster == 0 || !c.Has(NeedCluster) || !c.noStorages {
+		return
+	}
+	for storage := range c.State.RRD.Storages {
+		if storage.Storage != "local" { // which exists without being configured
+			c.Cluster = nil
+			c.problems[NeedCluster] = Errorf(show.Internal, "could not read /etc/pve/storage.cfg: it seems empty, although pvestatd reports storages").
+				WithHint("try again; on the node: systemctl status pve-cluster")
+			return
+		}
+	}
+}
+
 // unconfigured says that guests have no configuration although they exist: then
 // grep could not read their files.
 func (s *Session) unconfigured(c *Cluster) {
-	missing := slices.DeleteFunc(slices.Clone(c.State.Guests), func(g parse.GuestRef) bool { return c.Config(g.VMID) != nil || g.Type == "openvz" })
-	if len(missing) > 0 {
-		s.Miss(c.Server.Name(), Errorf(show.Internal, "could not read the configuration of %s, such as %s",
-			show.Many(len(missing), "guest"), show.Guest(missing[0].Type, missing[0].VMID, "")))
+	if missing := c.withoutConfig(); len(missing) > 0 {
+		s.Miss(c.Server.Name(), unreadConfigs(missing))
 	}
+}
+
+func (c *Cluster) withoutConfig() []parse.GuestRef {
+	return show.Only(c.State.Guests, func(g parse.GuestRef) bool { return c.Config(g.VMID) == nil && g.Type != "openvz" })
+}
+
+func unreadConfigs(guests []parse.GuestRef) *Error {
+	return Errorf(show.Internal, "could not read the configuration of %s, such as %s",
+		show.Many(len(guests), "guest"), show.Guest(guests[0].Type, guests[0].VMID, ""))
 }
 
 // departures finds out whether nodes that are off, and that a person put into maintenance,
@@ -251,6 +281,10 @@ func (s *Session) departures(c *Cluster) {
 		}
 	}
 }
+
+// StoragesUnlisted reports whether storage.cfg gave no storage. It is then empty or unreadable,
+// and so may be the files that are read with it.
+func (c *Cluster) StoragesUnlisted() bool { return c.noStorages }
 
 // Has reports whether a part was read.
 func (c *Cluster) Has(n Need) bool { return c.problems[n] == nil }

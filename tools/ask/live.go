@@ -149,7 +149,7 @@ func (s *Session) silent(c *Cluster, node string) map[int]string {
 			}
 		}
 	}
-	showsUsage := s.Detailed || s.Env.Uncut || s.Fields != nil
+	showsUsage := s.Whole || s.Detailed || s.Env.Uncut || s.Fields != nil
 	if showsUsage || known < len(missing) {
 		s.Incomplete()
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"pvelens/allowlist"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/show"
 )
 
@@ -92,6 +93,9 @@ func (s *Session) IsComplete() bool { return !s.lacks.Load() }
 func (s *Session) ForCheck() *Session {
 	view := s.Isolated()
 	view.reportsTo = s.result()
+	if s.root().traced {
+		view.reads = &reply.Log{}
+	}
 	return view
 }
 
@@ -112,6 +116,7 @@ func (s *Session) Isolated() *Session {
 		Begun:    s.Begun,
 		Judged:   s.Judged,
 		parent:   root,
+		reads:    s.reads,
 		sights:   sharedMap{shared: &root.sights.own},
 	}
 }
@@ -126,8 +131,9 @@ func (s *Session) Gaps() []show.Problem {
 	return sorted.Problems
 }
 
-// Inherit takes over the gaps of another view whose data this one uses.
+// Inherit takes over the gaps and reads of another view whose data this one uses.
 func (s *Session) Inherit(from *Session) {
+	s.InheritReads(from)
 	for _, p := range from.Gaps() {
 		s.addProblem(p)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pvelens/allowlist"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -48,8 +49,11 @@ type Session struct {
 	once      sync.Map                  // what was worked out in this call, see Once
 	met       atomic.Pointer[[]*member] // the destinations of the last inventory, even if it failed
 	last      atomic.Pointer[Inventory]
-	ahead     sync.Map // what was asked before it was needed, see Ahead
-	sent      sync.Map // how much each entry has sent, see held
+	ahead     sync.Map   // what was asked before it was needed, see Ahead
+	sent      sync.Map   // how much each entry has sent, see held
+	traced    bool       // see TraceReads
+	grades    sync.Map   // the reply.Grade of each question
+	reads     *reply.Log // what a check has read; nil outside one, or if reads are not traced
 
 	Mu       sync.Mutex
 	Problems []show.Problem
@@ -116,6 +120,12 @@ type Output struct {
 // it printed, whatever its exit status was. An error means that there is no exit
 // status, that the output was cut, or that the time limit passed.
 func (s *Session) Exec(ctx context.Context, e *Entry, id string, values ...string) (Output, error) {
+	out, err := s.exec(ctx, e, id, values)
+	s.gradeOutput(questionOf(e, id, values), out, err)
+	return out, err
+}
+
+func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string) (Output, error) {
 	ctx = s.asked(ctx, e)
 	c, err := allowlist.Check(e.Role, allowlist.ByID(id).Words(values...)...)
 	if err != nil {
@@ -149,7 +159,9 @@ func (s *Session) Exec(ctx context.Context, e *Entry, id string, values ...strin
 		send = func() (transport.Result, error) { return s.Via(host, c, sent) }
 	}
 	r, err := send()
-	s.held(e).Add(int64(len(r.Stdout)))
+	if !r.Truncated { // which is discarded
+		s.held(e).Add(int64(len(r.Stdout)))
+	}
 	if excluded := notAllowed(e.Name(), c.Form(), r, err); excluded != nil {
 		s.Miss(e.Name(), excluded)
 		return Output{Form: c.Form()}, excluded
@@ -174,7 +186,7 @@ func (s *Session) Exec(ctx context.Context, e *Entry, id string, values ...strin
 	case r.Truncated:
 		return out, Errorf(show.Internal, "%s printed more than %d bytes; the truncated output was discarded", c.ID(), c.Form().Cap)
 	case r.Exit == 124 || r.Exit == 137 && len(r.Stdout) == 0:
-		return out, Errorf(show.Timeout, "%s did not finish within %d s", c.ID(), c.Form().Limit).WithHint("the node is busy, or one of its filesystems or storages is hanging")
+		return out, overTimeLimit(host, c.Form())
 	case raised:
 		if bad := SudoTrouble(out); bad != nil {
 			return out, bad
@@ -266,7 +278,9 @@ func (s *Session) record(e *Entry, c allowlist.Command, r transport.Result) {
 // Ask is exec for commands of which only a good exit is of use. With become =
 // sudo it learns once whether files of www-data need sudo too.
 func (s *Session) Ask(ctx context.Context, e *Entry, id string, values ...string) ([]byte, error) {
-	if w, ok := s.root().ahead.LoadAndDelete(question{e: e, form: id, values: strings.Join(values, " ")}); ok {
+	q := questionOf(e, id, values)
+	if w, ok := s.root().ahead.LoadAndDelete(q); ok {
+		defer s.consult(q)
 		return w.(func() ([]byte, error))()
 	}
 	return s.ask(ctx, e, id, values...)
@@ -292,6 +306,7 @@ func (s *Session) ask(ctx context.Context, e *Entry, id string, values ...string
 		bad = partOf(out)
 	}
 	if bad != nil {
+		s.grade(questionOf(e, id, values), reply.Failed)
 		return nil, bad
 	}
 	return out.Stdout, nil

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -20,9 +21,12 @@ import (
 //	firing    firing           resolved²          unknown
 //	unknown   firing           resolved²          unknown
 //
-// ¹ If the rule is transient and no firing finding has the same cause.
+// ¹ If the rule is transient and no firing finding has the same cause, or if one of
+// its sources has just stopped answering.
 // ² Unless the alert is held: a transient one for one more
 // scan, and one whose value is still near its threshold for keepFiringFor.
+//
+// A finding counts as checked only if the scan also has the evidence that raised it.
 type State string
 
 const (
@@ -42,6 +46,10 @@ type Observation struct {
 	Near func(code, subject string, severity judge.Severity) bool
 	// Gaps are the sources that were not read, with nodes under their Proxmox names.
 	Gaps []show.Problem
+	// Support returns what the scan saw of a finding. It may be nil.
+	Support func(code, subject string) Support
+	// Reads grades every source that the scan read.
+	Reads []reply.Read
 }
 
 // Observe attaches what the scan examined. Without it, only a complete scan resolves alerts.
@@ -63,7 +71,11 @@ func (l *Look) After(before *Look) *Look {
 	known := l.known(before)
 	next := *l
 	next.Version = formatVersion
-	next.Findings = show.Each(l.Findings, func(f Finding) Finding { return l.found(f, known[l.key(&f)]) })
+	next.Answering = l.answering(before)
+	for _, was := range known {
+		was.Outdated = was.Outdated || before.Rules != l.Rules
+	}
+	next.Findings = show.Each(l.Findings, func(f Finding) Finding { return l.found(f, known[l.key(&f)], before) })
 	fireCorroborated(next.Findings)
 	if before == nil {
 		return &next
@@ -74,9 +86,7 @@ func (l *Look) After(before *Look) *Look {
 		if found[key] != nil {
 			continue
 		}
-		was := *known[key]
-		was.Outdated = was.Outdated || before.Rules != l.Rules
-		if f := l.notFound(was); f.State != StateResolved {
+		if f := l.notFound(*known[key]); f.State != StateResolved {
 			next.Findings = append(next.Findings, f)
 		}
 	}
@@ -84,17 +94,21 @@ func (l *Look) After(before *Look) *Look {
 }
 
 // fireCorroborated fires pending findings that share their cause with a firing one, so that one
-// fault is not notified in two runs.
+// fault is not notified in two runs. An old alert does not confirm a finding that is in doubt.
 func fireCorroborated(findings []Finding) {
 	states := map[judge.FindingRef]State{}
+	doubted := map[judge.FindingRef]bool{}
+	isNew := map[judge.FindingRef]bool{}
 	for _, f := range findings {
 		states[f.ref()] = f.State
+		doubted[f.ref()] = f.doubted
+		isNew[f.ref()] = f.Looks == 1
 	}
 	corroborated := map[judge.FindingRef]bool{}
 	for _, need := range Items(findings) {
 		for _, member := range need.Members {
 			corroborated[member] = states[member] == StatePending && slices.ContainsFunc(need.Members, func(other judge.FindingRef) bool {
-				return states[other] == StateFiring && other.Code != member.Code
+				return states[other] == StateFiring && other.Code != member.Code && (isNew[other] || !doubted[member])
 			})
 		}
 	}
@@ -113,16 +127,22 @@ func Items(findings []Finding) []judge.Need {
 func (f *Finding) ref() judge.FindingRef { return judge.FindingRef{Code: f.Code, Subject: f.Subject} }
 
 // found is the transition of a finding that the scan reported. was is nil if it is new.
-func (l *Look) found(f Finding, was *Finding) Finding {
+func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 	f.Place = l.placeOf(&f)
 	f.GuestType = l.GuestFacts(&f)[kind]
 	f.Since = show.At(l.At().Unix())
 	f.Looks = 1
 	f.Errors = f.Count("errors")
-	_, f.Unread = l.observation().Coverage(f.Code, l.subjectOf(&f))
+	covered, unread := l.observation().Coverage(f.Code, l.subjectOf(&f))
+	f.Unread = unread
+	f.Basis = l.basisOf(&f, covered)
+	if was != nil && l.doubtsSeverity(&f, was) {
+		return l.unproven(*was)
+	}
 	f.State = StateFiring
 	starts := was == nil || was.Severity == judge.Info && f.Severity != judge.Info
-	if starts && f.rule().Transient {
+	f.doubted = starts && l.doubtsNew(&f, before)
+	if starts && f.rule().Transient || f.doubted {
 		f.State = StatePending
 	}
 	if was == nil {
@@ -141,6 +161,16 @@ func (l *Look) found(f Finding, was *Finding) Finding {
 	return f
 }
 
+// unproven keeps a finding as it was last judged, until a scan has the same evidence again.
+func (l *Look) unproven(f Finding) Finding {
+	f.Missing = true
+	f.UnprovenSince = cmp.Or(f.UnprovenSince, l.At())
+	if f.State != StatePending {
+		f.State = StateUnknown
+	}
+	return f
+}
+
 // notFound is the transition of an earlier finding that the scan did not report.
 func (l *Look) notFound(f Finding) Finding {
 	f.Missing = true
@@ -149,11 +179,16 @@ func (l *Look) notFound(f Finding) Finding {
 	switch {
 	case !l.checked(&f):
 		next = StateUnknown
+	case l.abandons(&f):
+		next = StateResolved
+	case !l.proves(&f):
+		return l.unproven(f)
 	case needsSecondScan || l.hovers(&f):
 		f.HeldSince = cmp.Or(f.HeldSince, l.At())
 	default:
 		next = StateResolved
 	}
+	f.UnprovenSince = time.Time{}
 	if f.State != StatePending || next == StateResolved {
 		f.State = next
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -73,10 +74,13 @@ func News(before, now *Look, least judge.Severity) []Piece {
 	}
 	for k, f := range was {
 		sameRules := before.Rules == now.Rules && !f.Outdated
-		if is[k] == nil && counts(f) && sameRules && !f.rule().Event && !now.lacks(f.Place) {
+		if is[k] == nil && counts(f) && sameRules && !f.rule().Event && !now.lacks(f.Place) && !now.abandons(f) {
 			f.State = StateResolved
 			out = append(out, Piece{Resolved, *f})
 		}
+	}
+	for i := range out {
+		out[i].Basis = nil // only the stored alert needs it
 	}
 	show.Sort(out, func(a, b Piece) int {
 		order := []string{New, Worse, Better, Resolved}
@@ -152,6 +156,12 @@ func (l *Look) whole(subject string) bool {
 	if place, _, ok := strings.Cut(subject, "/container/"); ok {
 		n := l.Facts[place][Containers]
 		return n != "" && n != Unknown || l.Facts[place] == nil && l.whole(place)
+	}
+	if thing := estate.ThingOf(subject); thing.Kind == "storage" || thing.Kind == "job" {
+		// Every cluster has the storage local. Without its settings, their files were not read.
+		if l.Facts[estate.Subject(thing.Cluster, "storage", "local")][Settings] == Unknown {
+			return false
+		}
 	}
 	return slices.ContainsFunc(l.Clusters, func(c Cluster) bool { return c.Whole && strings.HasPrefix(subject, c.Name+"/") })
 }

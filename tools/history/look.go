@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -42,6 +43,8 @@ type Look struct {
 	// "unknown", and a subject without any was not read, or is gone: see Cluster.Whole.
 	Facts  map[string]map[string]string `json:"facts"`
 	Spaces []judge.Space                `json:"spaces"`
+	// Answering lists the sources that answered when they were last read, up to this scan.
+	Answering []reply.Source `json:"answering,omitempty"`
 
 	observed *Observation
 }
@@ -72,11 +75,17 @@ type Finding struct {
 	Place string `json:"place,omitempty"`
 	// HeldSince is when the finding cleared or improved, while its alert is still held.
 	HeldSince time.Time `json:"held_since,omitzero"`
+	// Basis is the evidence with which it was last judged. Older versions stored none.
+	Basis *basis `json:"basis,omitempty"`
+	// UnprovenSince is when it cleared or changed severity in a scan that lacked that evidence.
+	UnprovenSince time.Time `json:"unproven_since,omitzero"`
 	// Outdated is set if the version or the profile changed after it was last found. If it then
 	// disappears, that is not reported as a recovery.
 	Outdated bool `json:"outdated,omitempty"`
 	// Legacy is set while Key is a word from a version 1 message.
 	Legacy bool `json:"legacy,omitempty"`
+
+	doubted bool // it is new, and a source of its checks has just stopped answering
 }
 
 // UnreachableCode is the finding for a host that cannot be reached over SSH.

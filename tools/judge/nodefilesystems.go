@@ -22,6 +22,9 @@ func (j Judge) filesystemsOn(node string, v StorageView) (rows []StorageComponen
 		case guestMount.MatchString(fs.Target), onDisk && seen[fs.Source]:
 			continue
 		case !onDisk && !vitalTmpfs(fs) && !limitedByQuota(fs, site):
+			if fs.Type == "zfs" { // it has as much room as its pool
+				j.RuledOut("NODE_FS_FULL", estate.Subject(v.Name, "node", node))
+			}
 			continue
 		}
 		seen[fs.Source] = true

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/show"
 )
 
@@ -36,6 +37,10 @@ type CheckOutcome struct {
 	// Settled overrides Gaps for single findings: true if the check ruled the finding out despite
 	// them, false if it could not decide.
 	Settled map[FindingRef]bool `json:"-"`
+	// Reads grades every source that the run read, if the scan traced them.
+	Reads []reply.Read `json:"-"`
+	// Listed holds the subjects of the pools and disks that the run saw.
+	Listed []string `json:"-"`
 }
 
 // A FindingRef names the findings of one code about one subject.
@@ -57,6 +62,8 @@ type ScanRecord struct {
 	Clusters []string
 	// GuestNodes maps the subject of each guest to its node.
 	GuestNodes map[string]string
+	// Inventory holds the reads behind each cluster's data, by its subject prefix.
+	Inventory map[string]InventoryReads
 }
 
 // Covered reports whether the scan would have reported the finding if it were present.

@@ -96,6 +96,10 @@ func checkComponents(kinds ...string) func(*Target) []*judge.Finding {
 			t.NotApplicable("the host has none")
 		}
 		for _, row := range rows {
+			// A volume group has a row only while it lacks a disk.
+			if volumeGroup := row.Kind == estate.ComponentThin && row.SizeBytes == nil; !volumeGroup {
+				t.listed = append(t.listed, row.Subject())
+			}
 			if row.Unread() {
 				t.Settle(row.Subject(), false, slices.Concat(smartCodes, poolDetailCodes)...)
 			}

@@ -59,6 +59,7 @@ func checkGuestFilesystems(t *Target) []*judge.Finding {
 func measureContainer(t *Target) ([]parse.GuestFilesystem, error) {
 	var fromNode []parse.GuestFilesystem
 	var rootInDoubt, volumeInDoubt bool
+	roomy := 0
 	for _, d := range t.Guest.ContainerVolumes() {
 		if d.Bus == "rootfs" {
 			rootInDoubt = t.Judge.Approaches("GUEST_FS_FULL", estate.Ratio(t.Place.DiskUsedBytes, t.Place.DiskTotalBytes))
@@ -66,9 +67,14 @@ func measureContainer(t *Target) ([]parse.GuestFilesystem, error) {
 			fromNode = append(fromNode, *fs)
 		} else if t.Deep || !thinVolumeHasRoom(t, d) {
 			volumeInDoubt = true
+		} else {
+			roomy++
 		}
 	}
 	if !rootInDoubt && !volumeInDoubt {
+		for range roomy {
+			t.Judge.RuledOut("GUEST_FS_FULL", t.Subject)
+		}
 		return fromNode, nil
 	}
 	inside, err := t.Session.ContainerFilesystems(t.Entry, t.Place)

@@ -69,7 +69,17 @@ func (r *runner) checkEverything() *Result {
 		progress("running checks")
 	})
 	r.checkNodesWithoutClusterFS()
+	r.recordInventoryReads()
 	return r.finish()
+}
+
+func (r *runner) recordInventoryReads() {
+	s := r.base.Session
+	inv := r.result.Inv
+	r.result.Record.Inventory = map[string]judge.InventoryReads{}
+	for _, c := range inv.Clusters {
+		r.result.Record.Inventory[inv.Label(c)] = judge.InventoryReads{Cluster: s.ClusterReads(c), Status: s.StatusReads(c)}
+	}
 }
 
 // runWithoutInventory looks for the reason why no node has a cluster filesystem. If it finds

@@ -26,6 +26,7 @@ type Target struct {
 	unreachable   error // why Entry is nil
 	notApplicable string
 	settled       map[judge.FindingRef]bool
+	listed        []string // see judge.CheckOutcome.Listed
 }
 
 // fork returns a copy of the target with an empty record of gaps.
@@ -107,7 +108,11 @@ func (f *Fact[T]) Get(t *Target) T {
 }
 
 // Peek is Get for a check whose outcome does not depend on the fact being complete.
-func (f *Fact[T]) Peek(t *Target) T { return f.collect(t).value }
+func (f *Fact[T]) Peek(t *Target) T {
+	result := f.collect(t)
+	t.Session.InheritReads(result.by)
+	return result.value
+}
 
 type collected[T any] struct {
 	value T

@@ -1,0 +1,152 @@
+package ask
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"pvelens/allowlist"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
+)
+
+// This file records what each check read, including reads whose failure the check tolerates.
+
+// TraceReads makes the views from [Session.ForCheck] record their reads. Call it before the
+// first command.
+func (s *Session) TraceReads() { s.root().traced = true }
+
+// Reads returns the sources that a view has read, directly or through a cache.
+func (s *Session) Reads() []reply.Read { return s.reads.Reads() }
+
+// InheritReads takes over the reads of another view whose data this one uses.
+func (s *Session) InheritReads(from *Session) { s.reads.Add(from.Reads()...) }
+
+func questionOf(e *Entry, command string, values []string) question {
+	return question{e: e, form: command, values: strings.Join(values, " ")}
+}
+
+// perGuest holds the IDs of the commands whose first number is a VMID.
+var perGuest = sync.OnceValue(func() map[string]bool {
+	ids := map[string]bool{}
+	for _, f := range allowlist.Forms() {
+		words := strings.Join(f.Argv, " ")
+		ids[f.ID] = strings.Contains(words, "{vmid}") && !strings.Contains(words, "{pid}")
+	}
+	return ids
+})
+
+// source keeps the VMID of a question, so that one guest cannot stand for another. Other
+// arguments, such as PIDs and container IDs, differ from scan to scan.
+func (q question) source() reply.Source {
+	for value := range strings.FieldsSeq(q.values) {
+		if perGuest()[q.form] && strings.Trim(value, "0123456789") == "" {
+			return reply.SourceOf(q.e.Name(), q.form+" "+value)
+		}
+	}
+	return reply.SourceOf(q.e.Name(), q.form)
+}
+
+// grade records the latest reply to a question, and that this view read it.
+func (s *Session) grade(q question, grade reply.Grade) {
+	if s.root().traced {
+		s.root().grades.Store(q, grade)
+		s.consult(q)
+	}
+}
+
+// gradeOutput grades a reply as Exec returns it.
+func (s *Session) gradeOutput(q question, out Output, err error) {
+	switch {
+	case !s.root().traced:
+	case CauseOf(err).IsLimit():
+		s.grade(q, reply.Excluded)
+	case err != nil || Failure(out) != nil:
+		s.grade(q, reply.Failed)
+	default:
+		s.grade(q, reply.Of(out.Form, out.Exit, out.Stdout, out.Stderr))
+	}
+}
+
+// consult records that this view used the cached reply to a question.
+func (s *Session) consult(q question) {
+	if s.reads == nil {
+		return
+	}
+	if grade, asked := s.gradeOf(q); asked {
+		s.reads.Add(reply.Read{Source: q.source(), Grade: grade})
+	}
+}
+
+func (s *Session) gradeOf(q question) (grade reply.Grade, asked bool) {
+	stored, asked := s.root().grades.Load(q)
+	grade, _ = stored.(reply.Grade)
+	return grade, asked
+}
+
+// ClusterReads grades the members and files of the inventory, on which checks rely without
+// reading them. Any member can supply a file, so the best reply counts.
+func (s *Session) ClusterReads(c *Cluster) (reads []reply.Read) {
+	add := func(name string, grade reply.Grade) {
+		reads = append(reads, reply.Read{Source: reply.SourceOf("", name), Grade: grade})
+	}
+	for _, command := range []string{"guest-configs", "pools", "ha-state", "cluster-configs", "departures"} {
+		var grades []reply.Grade
+		for _, m := range c.answered {
+			if grade, asked := s.gradeOf(question{e: m.Entry, form: command}); asked {
+				grades = append(grades, grade)
+			}
+		}
+		if grades != nil {
+			add(command, slices.Min(grades))
+		}
+	}
+	if len(c.withoutConfig()) > 0 {
+		add("guest-configs", reply.Failed)
+	}
+	for _, node := range c.Nodes() {
+		if _, err := c.At(node); err == nil {
+			add("member "+node, reply.Answered)
+		} else if !estate.Offline(c.State, node) {
+			add("member "+node, reply.NotAsked)
+		}
+	}
+	if c.Cluster == nil {
+		return reads
+	}
+	// One command reads these files, and skips an unreadable one without a word.
+	for file, entries := range map[string]int{
+		"jobs.cfg":        len(c.Cluster.BackupJobs),
+		"replication.cfg": len(c.Cluster.ReplicationJobs),
+		"resources.cfg":   len(c.Cluster.HAResources),
+	} {
+		if entries > 0 {
+			add(file, reply.Answered)
+		} else {
+			add(file, reply.Blank)
+		}
+	}
+	return reads
+}
+
+// StatusReads grades pvestatd's samples of each online node.
+func (s *Session) StatusReads(c *Cluster) map[string]reply.Read {
+	storages := estate.StorageFacts{State: c.State}
+	if c.Cluster != nil {
+		storages.Storages = c.Cluster.Storages
+	}
+	quiet := s.Isolated() // the checks report what is stale
+	reads := map[string]reply.Read{}
+	for _, node := range c.Nodes() {
+		if estate.Offline(c.State, node) {
+			continue
+		}
+		read := reply.Read{Source: reply.SourceOf(node, "pvestatd")}
+		_, stale := s.SampleAge(c, node)
+		if stale || len(c.Stateless(node, false)) > 0 || quiet.staleStorages(c, node, storages.LastReport(node)) != "" {
+			read.Grade = reply.Failed
+		}
+		reads[node] = read
+	}
+	return reads
+}

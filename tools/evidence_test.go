@@ -1,0 +1,219 @@
+package tools
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"regexp"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/history"
+	"pvelens/tools/internal/reply"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// A damage is what happens to every reply of one command for one scan.
+type damage struct {
+	name  string
+	apply func(allowlist.Form, fixtures.Answer) fixtures.Answer
+}
+
+var (
+	emptyReply = damage{"empty", func(f allowlist.Form, _ fixtures.Answer) fixtures.Answer {
+		if f.Good(1, nil) && path.Base(f.Argv[0]) != "smartctl" {
+			return fixtures.Answer{Exit: 1}
+		}
+		return silentExit(f, 0)
+	}}
+	unreadableReply = damage{"unreadable", func(f allowlist.Form, _ fixtures.Answer) fixtures.Answer {
+		if slices.ContainsFunc(f.Argv, func(word string) bool { return path.Base(word) == "grep" }) {
+			return silentExit(f, 2)
+		}
+		return fixtures.Answer{Exit: 3, Stderr: []byte(f.Argv[0] + ": Input/output error\n")}
+	}}
+	lateReply = damage{"late", func(allowlist.Form, fixtures.Answer) fixtures.Answer { return fixtures.Answer{Exit: 124} }}
+
+	// Only pvestatd's samples are a copy that can age. Every other command reads the present.
+	staleSamples = []damage{
+		olderSamples("", 75), olderSamples("", 200), olderSamples("vm", 200), olderSamples("storage", 200),
+	}
+)
+
+// silentExit is a program's exit without output, which the guest agent wraps.
+func silentExit(f allowlist.Form, exit int) fixtures.Answer {
+	if f.EntersGuest() && path.Base(f.Argv[0]) == "qm" {
+		return fixtures.Answer{Stdout: fmt.Appendf(nil, `{"exitcode":%d,"exited":1}`, exit)}
+	}
+	return fixtures.Answer{Exit: exit}
+}
+
+var sampleTime = regexp.MustCompile(`:1\d{9}:`)
+
+// olderSamples backdates the rows of .rrd whose family contains a word, and keeps their figures.
+func olderSamples(family string, seconds int) damage {
+	return damage{fmt.Sprintf("stale %s by %d s", family, seconds), func(_ allowlist.Form, a fixtures.Answer) fixtures.Answer {
+		var aged strings.Builder
+		for line := range strings.Lines(string(a.Stdout)) {
+			key, _, _ := strings.Cut(line, "/")
+			if at := sampleTime.FindStringIndex(line); at != nil && strings.HasPrefix(key, "pve") && strings.Contains(key, family) {
+				unix, _ := strconv.Atoi(line[at[0]+1 : at[1]-1])
+				line = line[:at[0]+1] + strconv.Itoa(unix-seconds) + line[at[1]-1:]
+			}
+			aged.WriteString(line)
+		}
+		a.Stdout = []byte(aged.String())
+		return a
+	}}
+}
+
+func (d damage) to(command string) fixtures.Spoil {
+	return func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if c.ID() != command {
+			return a
+		}
+		return d.apply(c.Form(), a)
+	}
+}
+
+// rememberedSource answers each command once, because simulating it can start a program.
+type rememberedSource struct {
+	fixtures.Source
+	answers sync.Map
+}
+
+func (s *rememberedSource) Answer(c allowlist.Command) (fixtures.Answer, bool) {
+	first := sync.OnceValues(func() (fixtures.Answer, bool) { return s.Source.Answer(c) })
+	answer, _ := s.answers.LoadOrStore(strings.Join(c.Argv(), "\x00"), first)
+	return answer.(func() (fixtures.Answer, bool))()
+}
+
+func rememberedCluster(t *testing.T, name string) fixtures.Scenario {
+	sc := scenarios.Cluster(t, name)
+	for i, m := range sc.Machines {
+		if m.Source != nil {
+			sc.Machines[i].Source = &rememberedSource{Source: m.Source}
+		}
+	}
+	return sc
+}
+
+// deepWatch returns a deep scan for alerts, and the commands that it sent.
+func deepWatch(t *testing.T, sc fixtures.Scenario, spoil fixtures.Spoil) (*history.Look, []string) {
+	env := asktest.Replay(t, sc, fixtures.Options{Spoil: spoil})
+	result, err := WatchTool.Call(t.Context(), env, []byte(`{"deep":true}`))
+	if err != nil {
+		t.Error(err)
+		return &history.Look{}, nil
+	}
+	cluster, _ := asktest.Behind(t, env)
+	sent := show.Each(cluster.Seen(), func(c asktest.Seen) string { return c.ID() })
+	slices.Sort(sent)
+	return result.(*history.Look), slices.Compact(sent)
+}
+
+// firing is the alert state after a scan has been seen twice, so that nothing is pending.
+func firing(scan *history.Look) *history.Look { return scan.After(scan.After(nil)) }
+
+// announced is what watch and changes say about findings.
+func announced(before, now *history.Look) []history.Piece {
+	return show.Only(history.News(before, now, judge.Info), func(p history.Piece) bool { return p.What == history.Better || p.Notable() })
+}
+
+func isGoodNews(p history.Piece) bool { return p.What == history.Resolved || p.What == history.Better }
+
+// reportsSilence is true of findings which say that something does not answer.
+func reportsSilence(p history.Piece) bool {
+	return slices.Contains([]string{"DISK_NOT_RESPONDING", "DOCKER_UNREACHABLE", "GUEST_AGENT_SILENT", "NODE_CLUSTER_FS_DOWN", "NODE_SILENT", "NODE_STATUS_STALE"}, p.Code)
+}
+
+func headlines(news []history.Piece) []string {
+	return show.Each(news, func(p history.Piece) string { return show.Join(" ", p.What, string(p.Severity), p.Code, p.Subject) })
+}
+
+// falseNews lists what is said about findings when a damaged scan comes between intact ones.
+func falseNews(intact, damaged *history.Look) []string {
+	before := firing(intact)
+	first := damaged.After(before)
+	second := damaged.After(first) // some alerts resolve only in a second scan
+	news := slices.Concat(announced(before, first), show.Only(announced(first, second), isGoodNews), announced(first, intact.After(first)))
+	return headlines(slices.DeleteFunc(news, reportsSilence))
+}
+
+func falseChanges(intact, damaged *history.Look) []string {
+	return show.Each(history.Changes(intact, damaged), func(c history.Change) string { return fmt.Sprintf("change %+v", c) })
+}
+
+func gradedCodes(scan *history.Look) map[string]bool {
+	all := map[string]bool{}
+	for _, f := range scan.Findings {
+		all[f.Code+" "+string(f.Severity)] = true
+	}
+	return all
+}
+
+// Each source of each kind of finding is made unreadable, empty, late and stale in turn. Nothing
+// may resolve, improve, fire or be listed as changed.
+//
+// Two empty replies are the same as true ones: that of a search, which a healthy host gives, and
+// a successful listing without entries, which says that they were removed but not that they recovered.
+func TestGoodNewsNeedsEvidence(t *testing.T) {
+	t.Parallel()
+	type trial struct{ verdict, command string }
+	tried := map[trial]bool{}
+	for i, name := range scenarios.Sample() {
+		if os.Getenv("CI") != "true" && name != "homelab" && i%10 != 0 {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			sc := rememberedCluster(t, name)
+			if !slices.ContainsFunc(sc.Machines, func(m fixtures.Machine) bool { return m.Role == allowlist.PVE }) {
+				t.Skip("watch needs a node")
+			}
+			intact, sent := deepWatch(t, sc, nil)
+			found := gradedCodes(intact)
+			untried := show.Only(sent, func(command string) (isNew bool) {
+				for verdict := range found {
+					isNew = isNew || !tried[trial{verdict, command}]
+					tried[trial{verdict, command}] = true
+				}
+				return isNew
+			})
+			ask.Limited(runtime.GOMAXPROCS(0), untried, func(_ int, command string) {
+				try := func(d damage, lists ...func(intact, damaged *history.Look) []string) *history.Look {
+					damaged, _ := deepWatch(t, sc, d.to(command))
+					for _, list := range lists {
+						if said := list(intact, damaged); len(said) > 0 {
+							t.Errorf("%s %s: %s", command, d.name, strings.Join(said, "; "))
+						}
+					}
+					return damaged
+				}
+				if maps.Equal(gradedCodes(try(unreadableReply, falseNews, falseChanges)), found) {
+					return // no finding here depends on the command
+				}
+				try(lateReply, falseNews, falseChanges)
+				if !reply.IsSearch(allowlist.ByID(command)) {
+					try(emptyReply, falseNews)
+				}
+				if command == "state" {
+					for _, d := range staleSamples {
+						try(d, falseNews, falseChanges)
+					}
+				}
+			})
+		})
+	}
+}

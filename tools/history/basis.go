@@ -1,0 +1,118 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
+)
+
+// unprovenFor is how long an alert waits for the evidence that raised it. Its subject or source
+// is then taken to be gone for good, and it is closed without a notification.
+const unprovenFor = 7 * 24 * time.Hour
+
+// A basis is the evidence with which a finding was judged. A later scan needs the same evidence
+// to change the alert. A source that was already missing is no part of it, so it blocks nothing.
+type basis struct {
+	// Sources are those that answered.
+	Sources []reply.Source `json:"sources,omitempty"`
+	// Covered is set if its checks had no gap.
+	Covered bool `json:"covered,omitempty"`
+	// Listed is set if the subject is a pool or disk that its check listed.
+	Listed bool `json:"listed,omitempty"`
+	// Gauges counts the subject's measurements, if the finding is about a percentage.
+	Gauges int `json:"gauges,omitempty"`
+}
+
+// Support is what a scan saw of one code and subject, whether or not it found a fault.
+type Support struct {
+	Reads []reply.Read
+	// Listed is set if the subject is a pool or disk that exists.
+	Listed bool
+	// Measurements counts the values that were compared with the code's thresholds.
+	Measurements int
+}
+
+func (l *Look) support(f *Finding) Support {
+	if l.observed == nil || l.observed.Support == nil {
+		return Support{}
+	}
+	return l.observed.Support(f.Code, l.subjectOf(f))
+}
+
+func (l *Look) basisOf(f *Finding, covered bool) *basis {
+	now := l.support(f)
+	b := &basis{Sources: reply.Answering(now.Reads), Covered: covered, Listed: now.Listed}
+	// A percentage has a value for as long as its subject exists. Ages and error counts are
+	// measured only while there is a fault.
+	if f.Threshold != "" && f.rule().Unit == "percent" {
+		b.Gauges = now.Measurements
+		if f.Key == "" {
+			b.Gauges = min(b.Gauges, 1)
+		}
+	}
+	return b
+}
+
+// proves reports whether the scan has the evidence with which a finding was last judged. None is
+// required of a finding from another version or profile, which is never announced as recovered.
+func (l *Look) proves(was *Finding) bool {
+	b := was.Basis
+	if b == nil || was.Outdated || l.lacks(was.Place) {
+		return true
+	}
+	now := l.support(was)
+	// A check may skip a load-dependent value when a cheaper one shows that all is calm.
+	calm := was.rule().Transient && cmp.Or(l.GuestFacts(was)["status"], estate.Running) == estate.Running
+	measured := now.Measurements >= b.Gauges || calm
+	return measured && (now.Listed || !b.Listed) && !reply.Lost(b.Sources, now.Reads, reply.Excluded, reply.Blank, reply.Failed)
+}
+
+// abandons reports whether an alert has waited too long for its evidence.
+func (l *Look) abandons(f *Finding) bool {
+	return !f.UnprovenSince.IsZero() && l.At().Sub(f.UnprovenSince) >= unprovenFor
+}
+
+// doubtsSeverity reports whether the severity of a finding may differ from the last one only
+// because of something that the scan could not read.
+func (l *Look) doubtsSeverity(f, was *Finding) bool {
+	b := was.Basis
+	if b == nil || was.Outdated || f.Severity == was.Severity || f.Accepted != "" || was.Accepted != "" {
+		return false
+	}
+	reads := l.support(f).Reads
+	lost := b.Covered && !f.Basis.Covered || reply.Lost(b.Sources, reads, reply.Excluded, reply.Blank, reply.Failed)
+	if improved := f.Severity.Rank() > was.Severity.Rank(); improved {
+		return lost && !l.abandons(was)
+	}
+	if f.Urgent() && !f.SaysDown() {
+		return false
+	}
+	// A search or another node may have supplied the excuse, such as a clean shutdown.
+	// Bad news waits only a day.
+	expired := !was.UnprovenSince.IsZero() && l.At().Sub(was.UnprovenSince) >= keepFiringFor
+	return !expired && (lost || reply.Lost(b.Sources, reads, reply.NoMatch, reply.NotAsked))
+}
+
+// doubtsNew reports whether a new finding may only reflect a source that has just stopped
+// answering. The next scan either has the source again or confirms the finding.
+func (l *Look) doubtsNew(f *Finding, before *Look) bool {
+	return before != nil && !f.Urgent() && reply.Lost(before.Answering, l.support(f).Reads, reply.Blank, reply.Failed)
+}
+
+// answering returns the sources that answered when they were last read.
+func (l *Look) answering(before *Look) []reply.Source {
+	reads := l.observation().Reads
+	sources := reply.Answering(reads)
+	if readEverything := l.Deep && l.Complete; before != nil && !readEverything {
+		read := map[reply.Source]bool{}
+		for _, r := range reads {
+			read[r.Source] = true
+		}
+		sources = append(sources, slices.DeleteFunc(slices.Clone(before.Answering), func(s reply.Source) bool { return read[s] })...)
+	}
+	slices.Sort(sources)
+	return sources
+}

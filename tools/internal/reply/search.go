@@ -1,0 +1,25 @@
+package reply
+
+import (
+	"path"
+	"slices"
+
+	"pvelens/allowlist"
+)
+
+// IsSearch reports whether a command prints only events, faults or optional settings, so that
+// no output is its healthy reply. Every other command is taken to print the state of something.
+func IsSearch(command allowlist.Form) bool {
+	return slices.Contains(otherSearches, command.ID) || slices.ContainsFunc(command.Argv, func(word string) bool {
+		return path.Base(word) == "journalctl" || word == "--failed"
+	})
+}
+
+// otherSearches are the searches that their program and options do not give away.
+var otherSearches = []string{
+	"api-log", "backup-log-details", "blocked-threads", "disk-activity", "firewall-options",
+	"host-docker-errors", "lxc-docker-errors", "lxc-failed-units", "lxc-foreign-directories",
+	"lxc-unit-links", "mail-queue", "node-logs", "package-files", "package-log", "pbs-gc-logs", "pools",
+	"qemu-agent-log", "qemu-docker-errors", "qemu-failed-units", "replication-errors",
+	"smb-disconnected", "task-errors", "vzdump-defaults", "vzdump-extras",
+}

@@ -1,0 +1,82 @@
+package judge
+
+import (
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/reply"
+)
+
+// InventoryReads are the reads behind a cluster's data, on which its checks rely.
+type InventoryReads struct {
+	Cluster []reply.Read
+	// Status grades pvestatd's samples, by node.
+	Status map[string]reply.Read
+}
+
+// Support returns what the checks for a code read about a subject, and whether they listed the
+// subject among the pools and disks that exist.
+func (r *ScanRecord) Support(code, subject string) (reads []reply.Read, listed bool) {
+	thing := estate.ThingOf(subject)
+	for _, result := range r.Checks {
+		if !slices.Contains(result.Codes, code) {
+			continue
+		}
+		for _, outcome := range result.candidates(thing) {
+			if r.concerns(result.Scope, outcome.Subject, thing) {
+				reads = append(reads, outcome.Reads...)
+				listed = listed || slices.Contains(outcome.Listed, subject)
+			}
+		}
+	}
+	if !isOnHost(thing) {
+		reads = append(reads, r.Inventory[thing.Cluster].on(r.nodeOf(thing))...)
+	}
+	return reply.Merge(reads), listed
+}
+
+// on returns the reads that concern a node, or all of them for "".
+func (i InventoryReads) on(node string) []reply.Read {
+	reads := slices.Clone(i.Cluster)
+	for name, read := range i.Status {
+		if node == "" || name == node {
+			reads = append(reads, read)
+		}
+	}
+	return reads
+}
+
+// Reads returns the worst grade of every source that the scan read.
+func (r *ScanRecord) Reads() (reads []reply.Read) {
+	for _, inventory := range r.Inventory {
+		reads = append(reads, inventory.on("")...)
+	}
+	for _, result := range r.Checks {
+		for _, outcome := range result.Outcomes {
+			reads = append(reads, outcome.Reads...)
+		}
+		reads = reply.Merge(reads)
+	}
+	return reads
+}
+
+// silenceCodes report that something does not answer, so a failed read is their evidence.
+var silenceCodes = []string{
+	"DISK_NOT_RESPONDING", "DOCKER_UNREACHABLE", "GUEST_AGENT_SILENT", "GUEST_FROZEN",
+	"NODE_CLUSTER_FS_DOWN", "NODE_SILENT", "NODE_STATUS_STALE",
+}
+
+// Urgent reports whether a new finding must be notified even if a source of its check has just
+// failed. Failing hardware and storage are what makes commands fail.
+func (f Finding) Urgent() bool {
+	priority := ruleOrZero(f.Code).Priority
+	return slices.Contains(silenceCodes, f.Code) || f.Severity == Critical && (priority >= priorityStorage || priority == priorityHardware)
+}
+
+// RuledOut stands in for Measure when a cheaper signal shows that a percentage is far below its
+// thresholds. An alert about a percentage resolves only after one of the two.
+func (j Judge) RuledOut(code, subject string) {
+	if j.Measured != nil {
+		j.Measured(code, subject, 0)
+	}
+}
