@@ -35,11 +35,11 @@ func Clean(s string) string { return clean(s, MaxText, ' ') }
 func CleanNote(s string) string { return clean(s, MaxNote, '\n') }
 
 func clean(s string, limit int, newline rune) string {
-	s = Mask(s) // before it is cut: half a secret has no shape
-	if plain(s) && len(s) <= limit {
-		return strings.TrimSpace(s)
+	if !plain(s) {
+		s = strip(s, newline)
 	}
-	return Clip(strings.TrimSpace(strip(s, newline)), limit)
+	// Stripping can join the parts of a secret, and half a secret has no shape.
+	return Clip(strings.TrimSpace(Mask(s)), limit)
 }
 
 // escape is what a terminal obeys: a control sequence, a string up to BEL or ESC \, or a
@@ -89,7 +89,7 @@ func scrub(v reflect.Value) {
 	case reflect.Map:
 		for _, k := range v.MapKeys() {
 			if s := k.String(); k.Kind() == reflect.String && !plain(s) {
-				v.SetMapIndex(reflect.ValueOf(strip(s, ' ')).Convert(k.Type()), v.MapIndex(k))
+				v.SetMapIndex(reflect.ValueOf(Mask(strip(s, ' '))).Convert(k.Type()), v.MapIndex(k))
 				v.SetMapIndex(k, reflect.Value{})
 			}
 		}

@@ -54,13 +54,56 @@ func login(s string) string {
 	return s[:start] + masked + "@"
 }
 
+var (
+	// slashedLogins are //user:password@host with a slash in the password.
+	slashedLogins = regexp.MustCompile(`//[^/:\[\s\x00"'<>]*:[^/\s\x00"'<>]*/[^\s\x00"'<>]*@`)
+	// portAndPath is the look-alike //host:8006/users/root@pam.
+	portAndPath = regexp.MustCompile(`^//(?:[^/]*@)?[\w.-]+:\d{2,5}/`)
+)
+
+func slashedLogin(s string) string {
+	if portAndPath.MatchString(s) {
+		return s
+	}
+	return "//" + masked + "@"
+}
+
 // Mask hides what has the shape of a secret. Forms leave secrets on the node
 // where a pattern can; this is for what stands inside other text: an address with
 // a password, a command line in a task's error.
+//
+// Where colours or invisible characters disguise a secret, they are removed too.
 func Mask(s string) string {
+	if plain(s) {
+		return mask(s)
+	}
+	if text := visible(s); text != s {
+		if safe := mask(text); safe != text {
+			return safe
+		}
+	}
+	return mask(s)
+}
+
+// visible is strip for a command's output, whose tabs, NULs and line feeds separate its fields.
+func visible(s string) string {
+	var out strings.Builder
+	for {
+		end := strings.IndexAny(s, "\t\x00")
+		if end < 0 {
+			return out.String() + strip(s, '\n')
+		}
+		out.WriteString(strip(s[:end], '\n'))
+		out.WriteByte(s[end])
+		s = s[end+1:]
+	}
+}
+
+func mask(s string) string {
 	if !hinted(s) {
 		return s
 	}
+	s = slashedLogins.ReplaceAllStringFunc(s, slashedLogin)
 	s = logins.ReplaceAllStringFunc(s, login)
 	for _, x := range secrets {
 		s = x.shape.ReplaceAllString(s, x.stays)
