@@ -61,40 +61,58 @@ var journalEntry = regexp.MustCompile(`^(\d{1,12})\.\d+ \S+ ([^\s\[:]+)(\[\d+\])
 //	1795953400.000000 pve1 kernel: e1000e 0000:00:1f.6 eno1: Detected Hardware Unit Hang:
 //	                                 TDH                  <3a>
 func JournalEvents(out []byte) (Journal, []Note, error) {
-	var journal Journal
-	entries := 0
+	var entries []journalMessage
 	notes, err := checkLines("journal", "SECONDS HOST PROGRAM: MESSAGE", out, func(line string) bool {
-		m := journalEntry.FindStringSubmatch(line)
-		if m == nil {
-			continuation := entries > 0 && line[0] == ' '
-			return continuation || strings.HasPrefix(line, "-- ")
-		}
-		entries++
-		// Any process can log as "kernel", but journald then records its PID.
-		if m[2] == "kernel" && m[3] != "" {
+		if m := journalEntry.FindStringSubmatch(line); m != nil {
+			entries = append(entries, journalMessage{*parseInt(m[1]), m[2], m[3] != "", []string{m[4]}})
 			return true
 		}
-		if event, ok := matchSignature(m[2], m[4]); ok {
-			event.Time = *parseInt(m[1])
+		if len(entries) > 0 && line[0] == ' ' {
+			last := &entries[len(entries)-1]
+			last.lines = append(last.lines, strings.TrimLeft(line, " "))
+			return true
+		}
+		return strings.HasPrefix(line, "-- ")
+	})
+	journal := Journal{Truncated: len(entries) >= allowlist.JournalLimit}
+	for _, entry := range entries {
+		if event, ok := entry.event(); ok {
+			event.Time = entry.time
 			journal.Events = append(journal.Events, event)
 		}
-		return true
-	})
-	journal.Truncated = entries >= allowlist.JournalLimit
+	}
 	// The order of the journal stays right even if the clock was wrong at boot.
 	slices.Reverse(journal.Events)
 	return journal, notes, err
 }
 
+type journalMessage struct {
+	time    int64
+	program string
+	hasPID  bool
+	lines   []string
+}
+
+func (m journalMessage) event() (JournalEvent, bool) {
+	switch {
+	case m.program != "kernel":
+		return matchSignature(m.program, m.lines[0])
+	case m.hasPID: // any process can log as "kernel", but journald then records its PID
+		return JournalEvent{}, false
+	}
+	// A line feed in a process's or file's name must not hide the rest of the message.
+	return matchSignature(m.program, strings.Join(m.lines, "\n"))
+}
+
 type compiledSignature struct {
-	kind    allowlist.EventKind
+	allowlist.Signature
 	pattern *regexp.Regexp
 }
 
 var signaturesByProgram = sync.OnceValue(func() map[string][]compiledSignature {
 	all := map[string][]compiledSignature{}
 	for _, s := range allowlist.Signatures() {
-		all[s.Program] = append(all[s.Program], compiledSignature{s.Kind, regexp.MustCompile("^" + s.Pattern)})
+		all[s.Program] = append(all[s.Program], compiledSignature{s, regexp.MustCompile("^" + s.Pattern)})
 	}
 	return all
 })
@@ -102,10 +120,10 @@ var signaturesByProgram = sync.OnceValue(func() map[string][]compiledSignature {
 func matchSignature(program, message string) (JournalEvent, bool) {
 	for _, s := range signaturesByProgram()[program] {
 		m := s.pattern.FindStringSubmatch(message)
-		if m == nil {
+		if m == nil || program == "kernel" && !writtenByKernel(s.Signature, message) {
 			continue
 		}
-		event := JournalEvent{Kind: s.kind}
+		event := JournalEvent{Kind: s.Kind}
 		if i := s.pattern.SubexpIndex("name"); i > 0 {
 			event.Name = m[i]
 		}
