@@ -315,11 +315,12 @@ func (s *Session) runtimeVersion(p *DockerPlace) {
 func (s *Session) inspect(p *DockerPlace) {
 	ids := show.Each(p.listed, func(c parse.Container) string { return c.ID })
 	told := map[string]*parse.ContainerDetail{}
-	for batch := range slices.Chunk(ids, maxIDs) {
-		r, err := s.run(p, p.Place.Runtime, "inspect", batch...)
-		if err != nil {
-			p.Err = err
-			break
+	read := func(batch []string) (Output, error) { return s.run(p, p.Place.Runtime, "inspect", batch...) }
+	for _, part := range inBatches(ids, maxIDs, read, spoiledOutput) {
+		batch, r := part.ids, part.value
+		if part.err != nil {
+			p.Err = part.err
+			continue
 		}
 		why, gone := parse.ClassifyDocker(p.Place.Runtime, r.Exit, r.Stderr)
 		if why != parse.NoTrouble && why != parse.DockerVanished {

@@ -164,7 +164,7 @@ func (s *Session) containerSystems(e *Entry, command string, vmid int) (all pars
 	if err != nil {
 		return all, "", err
 	}
-	all, err = Hear(s, e, command, parse.ReadGuestSystems, batch...)
+	all, err = hearInBatch(s, e, command, parse.ReadGuestSystems, batch, pid)
 	return all, pid, err
 }
 

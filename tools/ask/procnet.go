@@ -1,6 +1,8 @@
 package ask
 
 import (
+	"cmp"
+	"errors"
 	"maps"
 	"slices"
 
@@ -26,26 +28,7 @@ func (s *Session) ContainerNetworks(e *Entry) (map[int]parse.NetworkNamespace, e
 // ContainerResolvers reads the DNS configuration of a node's running containers, by VMID.
 // A container without a readable resolv.conf is absent.
 func (s *Session) ContainerResolvers(e *Entry) (map[int]parse.Resolvers, error) {
-	containers, err := Hear(s, e, "lxc-services", parse.LXCServices)
-	if err != nil {
-		return nil, err
-	}
-	return Once(s, question{e: e, form: "container resolvers"}, func() (map[int]parse.Resolvers, error) {
-		vmids := initProcesses(containers)
-		byVMID := map[int]parse.Resolvers{}
-		for pids := range slices.Chunk(slices.Sorted(maps.Keys(vmids)), maxInits) {
-			byPID, err := Hear(s, e, "lxc-resolvers", parse.ParseResolvers, pids...)
-			if err != nil {
-				return nil, err
-			}
-			for _, pid := range pids {
-				if resolvers, read := byPID[pid]; read {
-					byVMID[vmids[pid]] = resolvers
-				}
-			}
-		}
-		return byVMID, nil
-	})
+	return readProcesses(s, e, "lxc-resolvers", parse.ParseResolvers, false)
 }
 
 // initProcesses maps the PID of each container's init process to its VMID.
@@ -65,33 +48,68 @@ type namespaceTable interface {
 
 // readNamespaces runs a command for the init process of the node and of each container.
 func readNamespaces[T namespaceTable](s *Session, e *Entry, id string, parser func([]byte) (map[string]T, []parse.Note, error)) (map[int]T, error) {
-	const pidsPerCommand = 100
-	type key struct {
-		entry *Entry
-		id    string
+	byVMID, err := readProcesses(s, e, id, parser, true)
+	if err == nil && len(byVMID) == 0 {
+		return nil, Errorf(show.Unsupported, "%s: /proc/PID/net could not be read", id)
 	}
+	return byVMID, err
+}
+
+// readProcesses runs a command for the init processes of containers, and returns its results by VMID. If it
+// fails for single containers, the others are returned too; see [ErrorFor].
+func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (map[string]T, []parse.Note, error), withNode bool) (map[int]T, error) {
 	containers, err := Hear(s, e, "lxc-services", parse.LXCServices)
 	if err != nil {
 		return nil, err
 	}
-	return Once(s, key{e, id}, func() (map[int]T, error) {
+	type result struct {
+		byVMID map[int]T
+		err    error
+	}
+	r, err := Once(s, question{e: e, form: "by VMID " + id}, func() (result, error) {
 		vmids := initProcesses(containers)
-		vmids["1"] = NodeNamespace
+		if withNode {
+			vmids["1"] = NodeNamespace
+		}
+		read := func(pids []string) (map[string]T, error) { return Hear(s, e, id, parser, pids...) }
+		retry := s.retriesInHalves(id)
 		byVMID := map[int]T{}
-		for pids := range slices.Chunk(slices.Sorted(maps.Keys(vmids)), pidsPerCommand) {
-			tables, err := Hear(s, e, id, parser, pids...)
-			if err != nil {
-				return nil, err
+		failed := containerErrors{byVMID: map[int]error{}}
+		for _, part := range inBatches(slices.Sorted(maps.Keys(vmids)), maxInits, read, retry) {
+			if part.err != nil {
+				vmid := vmids[part.ids[0]]
+				if len(part.ids) > 1 || vmid == NodeNamespace || !retry(part.err) {
+					return result{}, part.err
+				}
+				failed.error, failed.byVMID[vmid] = part.err, part.err
 			}
-			if len(tables) == 0 {
-				return nil, Errorf(show.Unsupported, "%s: /proc/PID/net could not be read", id)
-			}
-			for _, pid := range pids {
-				if table, read := tables[pid]; read {
-					byVMID[vmids[pid]] = table
+			for _, pid := range part.ids {
+				if value, found := part.value[pid]; found {
+					byVMID[vmids[pid]] = value
 				}
 			}
 		}
-		return byVMID, nil
+		if failed.error != nil {
+			return result{byVMID, &failed}, nil
+		}
+		return result{byVMID, nil}, nil
 	})
+	return r.byVMID, cmp.Or(err, r.err)
+}
+
+// containerErrors is a failure that concerns only some containers of a node.
+type containerErrors struct {
+	error
+	byVMID map[int]error
+}
+
+func (e containerErrors) Unwrap() error { return e.error }
+
+// ErrorFor narrows the error of a read of all of a node's containers to one of them. It is nil
+// if only others failed.
+func ErrorFor(vmid int, err error) error {
+	if failed, ok := errors.AsType[*containerErrors](err); ok {
+		return failed.byVMID[vmid]
+	}
+	return err
 }

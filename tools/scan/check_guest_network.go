@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 )
 
@@ -36,7 +37,7 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 		return nil
 	}
 	namespaces, err := t.Session.ContainerNetworks(t.Entry)
-	if err != nil {
+	if err := ask.ErrorFor(t.Guest.Row.VMID, err); err != nil {
 		t.Miss(err)
 		return nil
 	}
@@ -51,7 +52,7 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 		return findings
 	}
 	resolvers, err := t.Session.ContainerResolvers(t.Entry)
-	t.Miss(err)
+	t.Miss(ask.ErrorFor(t.Guest.Row.VMID, err))
 	return append(findings, judge.ContainerDNS(&t.Target, own, resolvers[t.Guest.Row.VMID]))
 }
 
@@ -65,11 +66,11 @@ func checkGuestFirewall(t *Target) []*judge.Finding {
 	}
 	if t.Guest.Row.Type == "lxc" && !judge.AwaitsLease(t.Guest.Row) {
 		namespaces, err := t.Session.ContainerNetworks(t.Entry)
-		t.Miss(err)
+		t.Miss(ask.ErrorFor(vmid, err))
 		facts.Network = namespaces[vmid]
 		if facts.Rules == 0 {
 			listeners, err := t.Session.Listeners(t.Entry)
-			t.Miss(err)
+			t.Miss(ask.ErrorFor(vmid, err))
 			facts.Listeners = listeners[vmid]
 		}
 	}

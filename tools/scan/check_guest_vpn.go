@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 )
@@ -40,7 +41,7 @@ func guestNetwork(t *Target) parse.NetworkNamespace {
 		t.LeftToDeepScan()
 	case judge.ConnectedContainer(*t.Guest):
 		namespaces, err := t.Session.ContainerNetworks(t.Entry)
-		t.Miss(err)
+		t.Miss(ask.ErrorFor(t.Place.VMID, err))
 		return namespaces[t.Place.VMID]
 	default:
 		t.NotApplicable("the container has no connected network device")

@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 )
 
@@ -24,7 +25,7 @@ func checkLeases(t *Target) []*judge.Finding {
 		return nil
 	}
 	networks, err := t.Session.ContainerNetworks(t.Entry)
-	if err != nil {
+	if err := ask.ErrorFor(guest.VMID, err); err != nil {
 		t.Miss(err)
 		return nil
 	}
