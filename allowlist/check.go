@@ -69,8 +69,10 @@ func (c Command) Values() map[string][]string {
 // Reads reports whether a path among c's words is dir, lies below it or holds it; df
 // without a path looks at all that is mounted.
 func (c Command) Reads(dir string) bool {
+	dir = strings.TrimSuffix(dir, "/") + "/"
 	return slices.ContainsFunc(c.words, func(w string) bool {
-		return w == "df" || w != "" && w[0] == '/' && (strings.HasPrefix(w+"/", dir+"/") || strings.HasPrefix(dir, w+"/"))
+		path := strings.TrimSuffix(w, "/") + "/"
+		return w == "df" || strings.HasPrefix(w, "/") && (strings.HasPrefix(path, dir) || strings.HasPrefix(dir, path))
 	})
 }
 

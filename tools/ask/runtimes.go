@@ -3,6 +3,7 @@ package ask
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"pvelens/allowlist"
 	"pvelens/tools/parse"
@@ -62,7 +63,8 @@ func (s *Session) mounted(ctx context.Context, e *Entry, c allowlist.Command, lo
 			return err
 		}
 		for _, m := range mounts.Value {
-			if m.Type == "autofs" {
+			// systemd puts one on /proc/sys/fs/binfmt_misc, which is no storage.
+			if m.Type == "autofs" && !strings.HasPrefix(m.Target, "/proc/") {
 				onDemand = append(onDemand, m.Target)
 			}
 		}
