@@ -1,5 +1,8 @@
 package allowlist
 
+// notesPattern takes more than is ever displayed, so that no secret is cut before it is masked.
+const notesPattern = `^.{0,4096}`
+
 // Backups and storage contents.
 var backupCommands = []Form{
 	{
@@ -71,6 +74,26 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 15, Cap: 16 * mib, exits: files, after: noNodeAutomount,
+
+		ReplacedBy: "local-dump-notes",
+	},
+	{
+		// grep -r follows no symlink below its operand and skips FIFOs; the exclusions admit
+		// only directories named dump. -I skips sparse files without reading them.
+		ID:      "local-dump-notes",
+		Why:     "Backup notes on the local storage",
+		Reveals: "The first line of each archive's notes, up to 4096 characters",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rIsHoP", "-m1", "--include=vzdump-*.notes",
+			"--exclude-dir=*[!p/]", "--exclude-dir=*[!m]p", "--exclude-dir=*[!u]mp",
+			"--exclude-dir=*[!d]ump", "--exclude-dir=?*dump",
+			"--exclude-dir=p", "--exclude-dir=mp", "--exclude-dir=ump",
+			notesPattern, "/var/lib/vz/",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 3,
+		Limit: 15, Cap: 16 * mib, exits: files, after: noNodeAutomount,
 	},
 	{
 		ID:      "storage-files",
@@ -88,13 +111,31 @@ var backupCommands = []Form{
 	{
 		ID:      "storage-notes",
 		Why:     "Backup notes on a storage under /mnt/pve",
-		Reveals: "Same as local-notes",
+		Reveals: "Same as local-notes; follows a dump directory that is a symlink",
 		Argv: argv{
 			"/bin/grep", "-rasH", "-m1", "--include=vzdump-*.notes",
 			"--exclude-dir=*.tmp", "^", "/mnt/pve/{storage}/dump",
 		},
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
+		Limit: 30, Cap: 16 * mib, exits: files, after: storageActive,
+
+		ReplacedBy: "storage-dump-notes",
+	},
+	{
+		ID:      "storage-dump-notes",
+		Why:     "Backup notes on a storage under /mnt/pve",
+		Reveals: "Same as local-dump-notes",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rIsHoP", "-m1", "--include=vzdump-*.notes",
+			"--exclude-dir=*[!p/]", "--exclude-dir=*[!m]p", "--exclude-dir=*[!u]mp",
+			"--exclude-dir=*[!d]ump", "--exclude-dir=?*dump",
+			"--exclude-dir=p", "--exclude-dir=mp", "--exclude-dir=ump",
+			notesPattern, "/mnt/pve/{storage}/",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 3,
 		Limit: 30, Cap: 16 * mib, exits: files, after: storageActive,
 	},
 	{

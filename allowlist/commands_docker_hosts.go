@@ -92,6 +92,21 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: 8 * mib, exits: files, after: dockerOnHost,
+
+		ReplacedBy: "host-docker-log-errors",
+	},
+	{
+		ID:      "host-docker-log-errors",
+		Why:     "Why a Docker container failed",
+		Reveals: "Same as lxc-docker-errors",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasoHP", "-m10000", "--include=*-json.log", "--exclude-dir=mounts",
+			dockerLogPattern, "/var/lib/docker/containers/{container}",
+		},
+
+		Role: Docker, Rights: Root, Effect: Reads, Since: 3,
+		Limit: 10, Cap: 8 * mib, exits: files, after: dockerOnHost,
 	},
 	{
 		ID:      "host-podman-ps",

@@ -199,9 +199,10 @@ var guestLogCommands = []Form{
 		Limit: 25, Cap: mib, exits: zero,
 	},
 	{
-		ID:      "qemu-kernel-log",
-		Why:     "OOM kills, lockups, disk errors and stalled shares in a VM",
-		Reveals: "Those messages of signatures.go, which name processes, devices and file servers",
+		ID:  "qemu-kernel-log",
+		Why: "OOM kills, lockups, disk errors and stalled shares in a VM",
+		Reveals: "Whole kernel messages that begin like those of signatures.go. They name " +
+			"processes, devices and file servers; a filesystem error can name a file",
 		Argv: argv{
 			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
 			"journalctl", "--no-pager", "--quiet", "--output=short-unix", "--reverse",

@@ -156,6 +156,25 @@ func (f Form) Perl() bool {
 	return slices.Contains([]string{"/usr/sbin/pct", "/usr/sbin/qm", "/usr/bin/pvesh"}, f.Argv[0])
 }
 
+// MemoryLimit returns the words that the client, or else the gate, puts before a command that
+// reads untrusted files on the host. It is nil if the command needs no limit or has its own.
+func (f Form) MemoryLimit() []string {
+	switch program := f.Argv[0]; {
+	case f.Effect.Has(Activates):
+		return slices.Clone(storageMemoryWords)
+	case f.Perl(), program == prlimit, slices.Contains(streamingPrograms, program):
+		return nil
+	case slices.ContainsFunc(f.Argv[1:], untrustedPath):
+		return slices.Clone(fileMemoryWords)
+	}
+	return nil
+}
+
+func untrustedPath(word string) bool {
+	holdsWord := func(dir string) bool { return strings.HasPrefix(word+"/", dir+"/") }
+	return strings.HasPrefix(word, "/proc/{") || strings.HasPrefix(word, "/") && !slices.ContainsFunc(trustedDirectories, holdsWord)
+}
+
 // Within returns a *Refusal when the form goes further than allow. "" sets no limit;
 // an unknown word allows nothing.
 func (f Form) Within(allow Reach) error {
@@ -283,7 +302,7 @@ func Slots() [][2]string {
 // permit the same commands.
 func Hash() string {
 	h := sha256.New()
-	for _, prefix := range []argv{guestWords, runtimeWords, timeoutWords, sudoWords} {
+	for _, prefix := range []argv{guestWords, runtimeWords, timeoutWords, sudoWords, fileMemoryWords, storageMemoryWords} {
 		fmt.Fprintf(h, "%q ", []string(prefix))
 	}
 	fmt.Fprintf(h, "%q %q %d %d %d\n", GatePath, ClientOnly, maxWord, maxWords, MaxLine)

@@ -45,8 +45,8 @@ func (c Command) Line() string {
 }
 
 // Wire renders what is sent: the environment where it matters, the time limit, sudo
-// where it is wanted and the form needs it, then [Command.Line]. A gate keeps the
-// environment and the time itself, so it is sent the bare line.
+// where it is wanted and the form needs it, the memory limit, then [Command.Line]. A gate
+// keeps the environment and the limits itself, so it is sent the bare line.
 func (c Command) Wire(b Become) string { return c.WireWith(b, 1) }
 
 // WireWith is [Command.Wire] with a longer time limit. What a gate is sent does not change.
@@ -69,6 +69,7 @@ func (c Command) WireWith(b Become, x TimeFactor) string {
 	if f.Raised(b) {
 		words = append(words, sudoWords...)
 	}
+	words = append(words, f.MemoryLimit()...) // after sudo, which resets resource limits
 	return strings.Join(words, " ") + " " + c.Line()
 }
 

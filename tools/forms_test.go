@@ -12,12 +12,13 @@ import (
 // composed are the forms whose identity the tools put together from a guest's
 // type, a runtime and a verb.
 var composed = map[string][]string{
-	`kind+"-list"`:       {"lxc-list", "qemu-list"},
-	`"system", "files"`:  {"qemu-system-files"},
-	`"failed", "units"`:  {"lxc-failed-units", "qemu-failed-units"},
-	`"unit", "failures"`: {"lxc-unit-failures", "qemu-unit-failures"},
-	`"kernel", "log"`:    {"qemu-kernel-log"},
-	`"docker", "errors"`: {"lxc-docker-errors", "qemu-docker-errors", "host-docker-errors"},
+	`kind+"-list"`:           {"lxc-list", "qemu-list"},
+	`"system", "files"`:      {"qemu-system-files"},
+	`"failed", "units"`:      {"lxc-failed-units", "qemu-failed-units"},
+	`"unit", "failures"`:     {"lxc-unit-failures", "qemu-unit-failures"},
+	`"kernel", "log"`:        {"qemu-kernel-log"},
+	`"docker", "errors"`:     {"lxc-docker-errors", "qemu-docker-errors", "host-docker-errors"},
+	`"docker", "log-errors"`: {"host-docker-log-errors"},
 	`"errors", name`: {
 		"lxc-errors-a", "lxc-errors-b", "lxc-errors-c", "lxc-errors-d", "lxc-errors-e", "lxc-errors-f",
 		"qemu-errors-a", "qemu-errors-b", "qemu-errors-c", "qemu-errors-d", "qemu-errors-e", "qemu-errors-f",

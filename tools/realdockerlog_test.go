@@ -26,7 +26,7 @@ func TestRealDockerLogYieldsOnlyKnownPhrases(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	argv := fixtures.Command("host-docker-errors", id).Argv()
+	argv := fixtures.Command("host-docker-log-errors", id).Argv()
 	argv[len(argv)-1] = dir + "/root/containers/" + id
 	out := bytes.ReplaceAll(l.run(argv).Stdout, []byte(dir+"/root"), []byte("/var/lib/docker"))
 	logged, notes, err := parse.DockerLogErrors(out)

@@ -145,7 +145,7 @@ func (s *server) serve(raw net.Conn) {
 }
 
 // prefix stands before the words of a command.
-var prefix = regexp.MustCompile(`^(/usr/bin/env (-u [A-Z_]+ |-i PATH=[^ ]+ )+)?/usr/bin/timeout -k 2 [0-9]+ `)
+var prefix = regexp.MustCompile(`^(/usr/bin/env (-u [A-Z_]+ |-i PATH=[^ ]+ )+)?/usr/bin/timeout -k 2 [0-9]+ (/usr/bin/prlimit \S+ -- )?`)
 
 // session answers the one command of a channel, unless the client goes away first.
 func (s *server) session(ch ssh.Channel, requests <-chan *ssh.Request) {

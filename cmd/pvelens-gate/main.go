@@ -8,7 +8,7 @@
 // As a forced command it reads SSH_ORIGINAL_COMMAND, which must be exactly the line that
 // the client renders for a permitted command. Called with arguments, as through sudo, it
 // compares those. It expands nothing, starts no shell and reads no other variable. Its only
-// setting is the access level in a root-owned file (see allowed). It checks preconditions
+// settings are in root-owned files (see allowed and timeFactor). It checks preconditions
 // itself (see seen), and logs every command and refusal to syslog.
 //
 // Exit status: the command's own (128+N after signal N); 124 timeout; 126 refused;

@@ -26,7 +26,8 @@ func supervise(c allowlist.Command) int {
 	limit := timeFactor().Of(form.Timeout())
 	stop := make(chan int, 3) // one place for each who can ask
 	log(info, "runs %s (uid %d)", describe(c), os.Getuid())
-	cmd := exec.Command(c.Argv()[0], c.Argv()[1:]...)
+	argv := append(form.MemoryLimit(), c.Argv()...)
+	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Env, cmd.Dir = environment, "/"
 	if form.EntersGuest() {
 		cmd.Env = environment[:1]

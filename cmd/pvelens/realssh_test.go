@@ -23,7 +23,7 @@ import (
 // forcedCommand is what sshd runs in the place of a node: it answers the line
 // that was sent with the recording of it.
 func forcedCommand(node, line string) int {
-	line = regexp.MustCompile(`^/usr/bin/timeout -k 2 [0-9]+ `).ReplaceAllString(line, "")
+	line = regexp.MustCompile(`^/usr/bin/timeout -k 2 [0-9]+ (/usr/bin/prlimit \S+ -- )?`).ReplaceAllString(line, "")
 	c, err := allowlist.CheckLine(allowlist.PVE, line)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "not permitted")

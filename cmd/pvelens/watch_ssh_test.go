@@ -28,7 +28,7 @@ cat <&3
 exit "$status"
 `
 
-var relayedTimeout = regexp.MustCompile(`^.*?/usr/bin/timeout -k 2 [0-9]+ `)
+var relayedTimeout = regexp.MustCompile(`^.*?/usr/bin/timeout -k 2 [0-9]+ (/usr/bin/prlimit \S+ -- )?`)
 
 // relay configures an sshd for a simulated machine, and returns its ssh_config entry. edit can
 // change what a command prints.

@@ -1,11 +1,13 @@
 package ask
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // This file reads the evidence behind failures inside guests.
@@ -17,7 +19,7 @@ func (s *Session) ContainerUnitLinks(e *Entry, vmid int) (parse.UnitLinks, error
 	if err != nil {
 		return parse.UnitLinks{}, err
 	}
-	all, err := Hear(s, e, "lxc-unit-links", parse.ContainerUnitLinks, batch...)
+	all, err := hearInBatch(s, e, "lxc-unit-links", parse.ContainerUnitLinks, batch, pid)
 	return all[pid], err
 }
 
@@ -81,19 +83,35 @@ func parseJournalctl[T any](out Output, parser func([]byte) (T, []parse.Note, er
 }
 
 // DockerLogErrors returns the known errors in the logs of Docker containers. It finds none if
-// they use another log driver or data directory, or if grep is not GNU's.
-func (s *Session) DockerLogErrors(p *DockerPlace, ids []string) ([]parse.LoggedError, error) {
-	var found []parse.LoggedError
-	for batch := range slices.Chunk(ids, maxIDs) {
-		out, err := s.run(p, "docker", "errors", batch...)
-		if err != nil {
-			return nil, err
-		}
-		logged, _, err := parse.DockerLogErrors(out.Stdout)
-		if err != nil {
-			return nil, Unread(out.Form.ID, err)
-		}
-		found = append(found, logged...)
+// they use another log driver or data directory, or if grep is not GNU's. If some logs cannot
+// be read, it returns the errors of the others too.
+func (s *Session) DockerLogErrors(p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
+	read := func(batch []string) ([]parse.LoggedError, error) { return s.dockerLogErrors(p, batch) }
+	for _, part := range inBatches(ids, maxIDs, read, spoiledOutput) {
+		found = append(found, part.value...)
+		err = cmp.Or(err, part.err)
+	}
+	return found, err
+}
+
+func (s *Session) dockerLogErrors(p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
+	var out Output
+	if p.Guest == nil {
+		out, err = s.run(p, "docker", "log-errors", ids...)
+	}
+	// In a guest, grep is within the guest's memory limit. For a host, only an older recording
+	// has this command.
+	if p.Guest != nil || CauseOf(err) == show.CauseNotRecorded {
+		out, err = s.run(p, "docker", "errors", ids...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if out.Exit == 2 && bytes.Contains(out.Stderr, []byte("memory exhausted")) {
+		return nil, failureOf(out)
+	}
+	if found, _, err = parse.DockerLogErrors(out.Stdout); err != nil {
+		return nil, Unread(out.Form.ID, err)
 	}
 	return found, nil
 }

@@ -12,21 +12,36 @@ import (
 	"pvelens/tools/show"
 )
 
+// maxNotesBytes is far more than the notes of a real storage take together.
+const maxNotesBytes = 4 << 20
+
 // contentOf lists a storage without starting Perl where that gives the same answer, and
 // otherwise through pvesh.
 func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageConfig) (parse.StorageContent, error) {
 	// A failed attempt is no problem of the result, because pvesh then answers.
-	if content, ok := s.Isolated().directContent(c, e, node, st); ok {
+	direct := s.Isolated()
+	directory := direct.listDirectory(c, e, node, st)
+	content, ok := direct.directContent(c, e, node, st, directory)
+	if directory.hasOversizedNotes() {
+		// pvesh would load them too.
+		skipped := Errorf(show.Unsupported, "storage %s has more than %d MiB of backup notes, which were not read", show.ID(st.ID), maxNotesBytes>>20).
+			WithHint("look for large .notes files in its dump directory")
+		if !ok {
+			return parse.StorageContent{}, Wrapf(skipped, "the contents could not be listed")
+		}
+		s.Note(e.Name(), skipped)
+	}
+	if ok {
 		return content, nil
 	}
 	return s.Content(e, node, st)
 }
 
-func (s *Session) directContent(c *Cluster, e *Entry, node string, st parse.StorageConfig) (content parse.StorageContent, ok bool) {
+func (s *Session) directContent(c *Cluster, e *Entry, node string, st parse.StorageConfig, directory storageDirectory) (content parse.StorageContent, ok bool) {
 	wantDisks := s.Whole && estate.HoldsDisks(st)
 	switch {
-	case st.Type == "dir" || st.Type == "nfs" || st.Type == "cifs" || st.Type == "cephfs":
-		content, ok = s.directoryContent(c, e, node, st, wantDisks)
+	case directory.files.Ok:
+		content, ok = s.directoryContent(e, st, directory, wantDisks)
 	case wantDisks && (st.Type == "lvm" || st.Type == "lvmthin"):
 		content.Volumes, ok = s.lvmVolumes(c, e, st)
 	case wantDisks && st.Type == "zfspool":
@@ -38,31 +53,39 @@ func (s *Session) directContent(c *Cluster, e *Entry, node string, st parse.Stor
 	return content, c.Has(NeedConfigs) && s.configuredVolumes(c, st.ID).confirm(content.Volumes, node, st.Shared)
 }
 
-func (s *Session) directoryContent(c *Cluster, e *Entry, node string, st parse.StorageConfig, wantDisks bool) (content parse.StorageContent, ok bool) {
-	filesCommand := "local-files"
-	notesCommand := "local-notes"
-	var args []string
+// A storageDirectory is the listing of a file-based storage, and how to read its notes.
+type storageDirectory struct {
+	files Heard[parse.StorageFiles]
+	notes string // the command
+	// recordedNotes is the command of older recordings. It has no memory limit of its own, so
+	// it is never sent to a node, whose gate may not add one.
+	recordedNotes string
+	args          []string
+}
+
+func (d storageDirectory) hasOversizedNotes() bool { return d.files.Value.NotesExceed(maxNotesBytes) }
+
+// listDirectory returns the zero value for a storage that only Proxmox can list.
+func (s *Session) listDirectory(c *Cluster, e *Entry, node string, st parse.StorageConfig) storageDirectory {
 	switch directory := path.Clean(st.Path); {
-	case len(st.ContentDirs) > 0:
-		return content, false
+	case !slices.Contains([]string{"dir", "nfs", "cifs", "cephfs"}, st.Type), len(st.ContentDirs) > 0:
 	case directory == "/var/lib/vz":
+		return storageDirectory{Tell(s, e, "local-files", parse.ParseStorageFiles), "local-dump-notes", "local-notes", nil}
 	case directory == "/mnt/pve/"+st.ID:
 		mount := estate.MountOf(s.Mounts(c, node), directory)
 		needsMount := st.Type != "dir" || st.MustBeMounted != ""
-		if mount == nil || needsMount && mount.Target != directory {
-			return content, false
+		if mount != nil && (!needsMount || mount.Target == directory) {
+			return storageDirectory{Tell(s, e, "storage-files", parse.ParseStorageFiles, st.ID), "storage-dump-notes", "storage-notes", []string{st.ID}}
 		}
-		filesCommand = "storage-files"
-		notesCommand = "storage-notes"
-		args = []string{st.ID}
-	default:
-		return content, false
 	}
-	listing := Tell(s, e, filesCommand, parse.ParseStorageFiles, args...)
-	files := listing.Value
+	return storageDirectory{}
+}
+
+func (s *Session) directoryContent(e *Entry, st parse.StorageConfig, directory storageDirectory, wantDisks bool) (content parse.StorageContent, ok bool) {
+	files := directory.files.Value
 	// Proxmox creates these directories when it activates the storage.
 	lacksDirectory := estate.HoldsBackups(st) && !files.HasDump || wantDisks && !files.HasImages
-	if !listing.Ok || listing.Lost || files.Unusual || lacksDirectory {
+	if directory.files.Lost || files.Unusual || lacksDirectory {
 		return content, false
 	}
 	if wantDisks {
@@ -72,8 +95,12 @@ func (s *Session) directoryContent(c *Cluster, e *Entry, node string, st parse.S
 		return content, true
 	}
 	var notes Heard[map[string]string]
-	if files.HasNotes() {
-		if notes = Tell(s, e, notesCommand, parse.ArchiveNotes, args...); !notes.Ok || notes.Lost {
+	if files.HasNotes() && !directory.hasOversizedNotes() {
+		notes = Tell(s, e, directory.notes, parse.ArchiveNotes, directory.args...)
+		if notes.Cause == show.CauseNotRecorded {
+			notes = Tell(s, e, directory.recordedNotes, parse.ArchiveNotes, directory.args...)
+		}
+		if !notes.Ok || notes.Lost {
 			return content, false
 		}
 	}

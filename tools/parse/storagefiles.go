@@ -81,6 +81,19 @@ func (f StorageFiles) HasNotes() bool {
 	return slices.ContainsFunc(f.dump, func(file storageFile) bool { return path.Ext(file.name) == ".notes" })
 }
 
+// NotesExceed reports whether the notes files together are larger than limit bytes.
+func (f StorageFiles) NotesExceed(limit int64) bool {
+	for _, file := range f.dump {
+		if path.Ext(file.name) != ".notes" {
+			continue
+		}
+		if limit -= file.size; limit < 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // Archives returns the backups as Proxmox lists them. notes come from ArchiveNotes. The time
 // in an archive's name is local; without a zone, the file's own UTC offset is used.
 func (f StorageFiles) Archives(storage string, notes map[string]string, zone *time.Location) []Archive {
@@ -130,15 +143,16 @@ func GuestVolume(storage, name string, size *int64) (Volume, bool) {
 	return Volume{Volume: storage + ":" + name, Name: name, VMID: owner, Size: size}, owner != nil && !strings.Contains(name, "/")
 }
 
-var archiveNotesLine = regexp.MustCompile(`^(?:/var/lib/vz|/mnt/pve/[^/]+)/dump/(.+?)\.notes:(.*)$`)
+var archiveNotesLine = regexp.MustCompile(`^(?:/var/lib/vz|/mnt/pve/[^/]+)/(dump/)?(.+?)\.notes:(.*)$`)
 
-// ArchiveNotes reads the output of local-notes and storage-notes, by archive file name.
+// ArchiveNotes reads the output of the notes commands, by archive file name. Notes beside the
+// dump directory belong to no archive.
 func ArchiveNotes(out []byte) (map[string]string, []Note, error) {
 	byArchive := map[string]string{}
 	notes, err := checkLines("archive notes", "ARCHIVE.notes:TEXT", out, func(line string) bool {
 		m := archiveNotesLine.FindStringSubmatch(line)
-		if m != nil {
-			byArchive[m[1]] = m[2]
+		if m != nil && m[1] != "" {
+			byArchive[m[2]] = m[3]
 		}
 		return m != nil
 	})

@@ -64,14 +64,16 @@ var (
 
 	fields = map[string]field{
 		// Free text.
-		"backups":        backupNotes,
-		"content":        backupNotes,
-		"local-notes":    notesFiles,
-		"storage-notes":  notesFiles,
-		"snapshot-notes": {regexp.MustCompile(`(?m)^#([^\n\x00]+)`), removed},
-		"pools":          {regexp.MustCompile(`pool:[^:\n]*:([^:\n]+)`), removed},
-		"sdn":            {regexp.MustCompile(`:[ \t]+alias (.+)`), removed},
-		"addresses":      {regexp.MustCompile(`"ifalias": ?"((?:[^"\\]|\\.)+)"`), removed},
+		"backups":            backupNotes,
+		"content":            backupNotes,
+		"local-notes":        notesFiles,
+		"storage-notes":      notesFiles,
+		"local-dump-notes":   notesFiles,
+		"storage-dump-notes": notesFiles,
+		"snapshot-notes":     {regexp.MustCompile(`(?m)^#([^\n\x00]+)`), removed},
+		"pools":              {regexp.MustCompile(`pool:[^:\n]*:([^:\n]+)`), removed},
+		"sdn":                {regexp.MustCompile(`:[ \t]+alias (.+)`), removed},
+		"addresses":          {regexp.MustCompile(`"ifalias": ?"((?:[^"\\]|\\.)+)"`), removed},
 
 		// The name of an application is often that of its guest.
 		"node-access": {regexp.MustCompile(`Name:\t([^\n]+)`), roleOfProgram},

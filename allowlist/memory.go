@@ -1,0 +1,20 @@
+package allowlist
+
+// trustedDirectories hold only what the administrator, a package or the kernel wrote. Every
+// other path is untrusted, and so is the directory of a container's process in /proc: a guest
+// or a file server may choose the length of a line there, and grep holds a whole line in memory.
+var trustedDirectories = argv{"/etc", "/usr", "/dev", "/sys", "/proc"}
+
+// streamingPrograms need the same memory for any input.
+var streamingPrograms = argv{"/usr/bin/find", "/usr/bin/head", "/usr/bin/stat"}
+
+const prlimit = "/usr/bin/prlimit"
+
+// Prefixes of the command line; see [Form.MemoryLimit].
+var (
+	fileMemoryWords = argv{prlimit, "--as=268435456", "--"}
+
+	// pvesh reads the first line of every notes file. Its helpers reserve far more address
+	// space than they use, so this limits writable memory instead.
+	storageMemoryWords = argv{prlimit, "--data=1073741824", "--"}
+)
