@@ -1,92 +1,198 @@
 // Package allowlist is the complete list of commands that pvelens can run.
 //
-// Package transport accepts only a [Command], and only [Check] creates one, from an
-// argv that matches an entry of a commands_*.go file. Arguments are literals or typed
-// parameters ("slots"). There are no deny rules and no wildcards, and no setting
-// adds a command. When reviewing, check that no entry modifies anything and that no
-// parameter accepts a path, a space, a quote or an option.
+// This file shows why none of them can write. Package transport accepts only a [Command],
+// and only [Check] creates one, from an argv that equals an entry of a commands_*.go file.
+// The only parts that vary are the typed parameters below. There are no deny rules and no
+// wildcards, and no setting adds a command.
 //
-// This file, evidence.go, the command and the pattern files contain only data; a
-// test enforces that.
+// This file and the commands_*.go files contain only data; TestTableIsData enforces that.
 package allowlist
 
-// Roles: the kind of host a command is sent to.
-const (
-	PVE    Role = "pve"    // a Proxmox VE node
-	Docker Role = "docker" // a Docker or Podman host, reached directly
-	PBS    Role = "pbs"    // a Proxmox Backup Server
-	Both   Role = "both"   // any host
-)
+// programs lists everything that the entries use. TestEveryArgumentIsAccountedFor fails
+// on any other program, option, verb or operand, at any depth of wrapping.
+//
+// options are separated by spaces; "=" gives the value that an option takes. operands lists
+// the permitted sequences of the remaining arguments; "..." repeats one. These placeholders
+// stand for a kind of argument, and all other text is literal:
+//
+//	COMMAND  a program of this table, with its arguments
+//	PATH     an absolute path
+//	NUMBER   a decimal number
+//	AGE      a time in the past, such as -7d
+//	GLOB, NAME, PATTERN, FORMAT  text that does not start with "-"
+var programs = []program{
+	// Wrappers. None of them starts a shell.
+	{
+		name: "env", options: "-i -u=NAME", operands: lines{"COMMAND", GuestPath + " COMMAND"},
+		why: "Only removes variables and sets PATH.",
+	},
+	{
+		name: "timeout", options: "-k=NUMBER", operands: lines{"NUMBER COMMAND"},
+		why: "Signals only the command that it started.",
+	},
+	{
+		name: "sudo", options: "-n", operands: lines{"-- COMMAND"},
+		why: "Only changes the user.",
+	},
+	{
+		name: "prlimit", options: "--as=NUMBER", operands: lines{"COMMAND"},
+		why: "Without --pid, it limits only the command that it starts.",
+	},
+	{
+		name: "pct", operands: lines{"list", "exec {vmid} -- COMMAND"},
+		why: "Lists containers, or starts a program of this table in one.",
+	},
+	{
+		name: "qm", options: "--timeout=NUMBER",
+		operands: lines{"list", "guest exec {vmid} -- COMMAND"},
+		why:      "Lists VMs, or has a guest agent start a program of this table.",
+	},
 
-// The privileges a command needs on the host.
-const (
-	Any     Rights = "any"      // any user
-	WWWData Rights = "www-data" // root, or a member of the group www-data
-	Root    Rights = "root"     // root
-)
+	// Programs that can also write, with other verbs or options.
+	{
+		name:    "pvesh",
+		options: "--noproxy --output-format=json --content=backup --timeframe=day --cf=AVERAGE",
+		operands: lines{
+			"get /cluster/resources",
+			"get /nodes/{node}/certificates/info",
+			"get /nodes/{node}/storage/{storage}/content",
+			"get /nodes/{node}/lxc/{vmid}/interfaces",
+			"get /nodes/{node}/lxc/{vmid}/rrddata",
+			"get /nodes/{node}/lxc/{vmid}/status/current",
+			"get /nodes/{node}/qemu/{vmid}/agent/get-fsinfo",
+			"get /nodes/{node}/qemu/{vmid}/agent/network-get-interfaces",
+			"get /nodes/{node}/qemu/{vmid}/rrddata",
+			"get /nodes/{node}/qemu/{vmid}/status/current",
+		},
+		why: "Some GET handlers write, so each path is listed; evidence.go cites their source.",
+	},
+	{
+		name: "docker", options: "--host=unix:///var/run/docker.sock -a --no-trunc --format=FORMAT",
+		operands: lines{"ps", "version", "container inspect {container}"},
+		why:      "These verbs send only GET and HEAD requests to the local daemon.",
+	},
+	{
+		name: "podman", options: "-a --no-trunc --format=FORMAT",
+		operands: lines{"ps", "container inspect {container}"},
+		why:      "These verbs change no container, although Podman opens its database for writing.",
+	},
+	{
+		name: "find",
+		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
+			"-type=NAME -uid=NUMBER -prune -o -printf=FORMAT -ls",
+		operands: lines{"PATH..."},
+		why:      "The only actions print to standard output: no -delete, -exec or -fprint.",
+	},
+	{
+		name: "journalctl",
+		options: "--no-pager --quiet --output=NAME --output-fields=NAME --reverse --lines=NUMBER " +
+			"--since=AGE --since={since} --until={until} " +
+			"--case-sensitive=true --grep=PATTERN --identifier=NAME --unit=NAME",
+		operands: lines{"", "NAME..."},
+		why:      "These only select and format entries: no --vacuum, --rotate or --cursor-file.",
+	},
+	{
+		name: "systemctl", options: "--no-pager --state=NAME --property=NAME",
+		operands: lines{"show NAME..."},
+		why:      "show prints properties, and starts no unit.",
+	},
+	{
+		name: "ip", options: "-j -d -4",
+		operands: lines{"addr show", "neigh show", "route show table all", "rule show"},
+		why:      "show only dumps kernel tables.",
+	},
+	{
+		name: "bridge", options: "-j -compressvlans", operands: lines{"vlan show"},
+		why: "show only dumps a kernel table.",
+	},
+	{
+		name: "iptables", options: "-w=NUMBER -v -S", operands: lines{"FORWARD", "DOCKER-USER"},
+		why: "-S prints a chain. It resets no counter, as -Z would.",
+	},
+	{
+		name: "zpool", options: "-H -p -o=NAME", operands: lines{"status {pool}", "list {pool}"},
+		why: "These verbs only report. -c, which runs scripts, is absent.",
+	},
+	{
+		name: "zfs", options: "-H -p -r -t=NAME -o=NAME", operands: lines{"list {pool}"},
+		why: "list only reports.",
+	},
+	{
+		name: "ceph", options: "--conf=/etc/pve/ceph.conf --connect-timeout=NUMBER --format=json",
+		operands: lines{"health detail", "osd pool ls detail"},
+		why:      "Both are queries that the monitors answer with read permission.",
+	},
+	{
+		name: "smartctl", options: "-n=standby -H -A -j", operands: lines{"/dev/{disk}"},
+		why: "Prints health and attributes. It starts no self-test and changes no setting.",
+	},
+	{
+		name: "corosync-quorumtool", options: "-s", operands: lines{""},
+		why: "-s shows the status. -e and -v, which change votes, are absent.",
+	},
+	{
+		name: "chronyc", options: "-n -c -h=127.0.0.1", operands: lines{"tracking"},
+		why: "tracking is a report, and chronyd accepts only reports over IP.",
+	},
+	{
+		name: "dpkg", options: "--verify", operands: lines{"NAME..."},
+		why: "--verify only compares files with their checksums.",
+	},
+	{
+		name: "date", operands: lines{"+%s.%N%z"},
+		why: "An operand that starts with + is a format, not a time to set.",
+	},
 
-// Side effects that a read-only command can have. evidence.go documents them for
-// commands that run Perl or a container runtime.
-const (
-	None      Effect = "none"
-	Cache     Effect = "cache"
-	Probe     Effect = "probe"
-	Activates Effect = "activates"
-	Labels    Effect = "labels"
-	ZFS       Effect = "zfs"
-	Smart     Effect = "smart"
-	Reads     Effect = "reads"
-	Sizes     Effect = "sizes"
-	Enters    Effect = "enters"
-	Peeks     Effect = "peeks"
-	Agent     Effect = "agent"
-	Podman    Effect = "podman"
-	Netfilter Effect = "netfilter"
-
-	EntersPodman = Enters + ", " + Podman
-	AgentPodman  = Agent + ", " + Podman
-)
-
-var effects = [][2]string{
-	{"none", "No known side effect"},
-	{"cache", "Makes rrdcached flush the values it holds"},
-	{"probe", "Sends one ping to the requested address"},
-	{"activates", "Activates a storage, which can mount it, log in to it or activate volumes; " +
-		"pvestatd does the same every 10 s"},
-	{"labels", "Scans disk labels, which can wake a disk, and caches them in /run/lvm; runs " +
-		"only where pvestatd does the same every 10 s"},
-	{"zfs", "Queries ZFS pools, which can wake their disks (OpenZFS 2.4). The client " +
-		"queries pools that pvestatd polls, and others only while no disk is in " +
-		"standby; the gate cannot check that"},
-	{"smart", "Reads SMART data. A disk in standby is skipped, unless it hides its power " +
-		"state, as behind some USB bridges"},
-	{"reads", "Reads files, which wakes their disk if it is in standby. Automounts " +
-		"(autofs) are skipped, except for active storages and a container's system directories"},
-	{"sizes", "Queries the size of each local filesystem, which can delay an idle unmount"},
-	{"enters", "Starts a program in a container or its network namespace; df waits up to 15 " +
-		"s for an unresponsive file server"},
-	{"peeks", "Checks whether fixed paths exist, which blocks on an unresponsive file " +
-		"server; skipped if a path is on an automount (autofs)"},
-	{"agent", "Queries the QEMU guest agent or has it start a program, which the agent may " +
-		"log"},
-	{"podman", "Opens Podman's database for writing; the first call creates its directories"},
-	{"netfilter", "Can load the kernel's iptables modules and create a lock file in /run. The " +
-		"client sends it only where Docker has done both; the gate cannot check that"},
-}
-
-// Access levels. A profile or a gate can be limited to one; each includes those above it.
-const (
-	Files  Reach = "files"  // only filePrograms, and not as root
-	Node   Reach = "node"   // everything that runs on the host itself
-	Guests Reach = "guests" // also commands with the effect enters or agent
-)
-
-var reaches = []Reach{Files, Node, Guests}
-
-var filePrograms = argv{
-	"/usr/bin/tail", "/bin/grep", "/usr/bin/stat", "/bin/df", "/bin/ip", "/sbin/bridge",
-	"/bin/date", "/bin/lsblk", "/usr/bin/dpkg-query", "/usr/bin/find", "/usr/bin/head",
-	"/bin/echo", "/bin/true", GatePath, // these reveal nothing about the node
+	// Programs that have no way to change a file or setting.
+	{
+		name: "grep",
+		options: "-E -P -H -h -R -r -a -i -l -n -o -s -z -m=NUMBER " +
+			"--include=GLOB --exclude=GLOB --exclude-dir=GLOB",
+		operands: lines{"PATTERN PATH..."},
+		why:      "Prints what matches. No pattern can write or run anything.",
+	},
+	{name: "tail", options: "-v -n=+1", operands: lines{"PATH..."}, why: "Prints files."},
+	{name: "head", options: "-v -c=NUMBER", operands: lines{"PATH..."}, why: "Prints files."},
+	{
+		name: "stat", options: "-c=FORMAT --format=FORMAT --file-system", operands: lines{"PATH..."},
+		why: "Prints metadata.",
+	},
+	{
+		name: "ls", options: "-l -n -R -b --time-style=FORMAT --ignore=GLOB", operands: lines{"PATH"},
+		why: "Prints metadata.",
+	},
+	{
+		name: "du",
+		options: "--one-file-system --max-depth=NUMBER --all --inodes --block-size=NUMBER " +
+			"--threshold=NAME",
+		operands: lines{"PATH"},
+		why:      "Prints the sizes of directories.",
+	},
+	{
+		name:     "df",
+		options:  "-P -k --local --type=NAME --exclude-type=NAME --block-size=NUMBER --output=NAME",
+		operands: lines{""},
+		why:      "Prints the sizes of filesystems.",
+	},
+	{
+		name: "lsblk", options: "--json --bytes --nodeps --output=NAME", operands: lines{""},
+		why: "Prints what sysfs and udev know about disks.",
+	},
+	{
+		name: "lvs", options: "--reportformat=json --units=b --nosuffix -a -o=NAME", operands: lines{""},
+		why: "Reports logical volumes. It caches what it scanned in /run/lvm.",
+	},
+	{
+		name: "dpkg-query", options: "-W -f=FORMAT", operands: lines{"", "NAME..."},
+		why: "Prints the package database.",
+	},
+	{
+		name: "ping", options: "-n -c=1 -W=NUMBER", operands: lines{"{ip}"},
+		why: "Sends one echo request.",
+	},
+	{name: "echo", operands: lines{"pvelens-probe"}, why: "Prints a word."},
+	{name: "true", operands: lines{"lock-probe"}, why: "Does nothing."},
+	{name: "pvelens-gate", options: "--version", operands: lines{""}, why: "Prints its version."},
 }
 
 // Parameters are the only arguments, or path segments, that vary. shape must match the
@@ -164,52 +270,6 @@ const GatePath = "/usr/local/libexec/pvelens-gate"
 // ClientOnly is the one command that a gate always refuses. If it succeeds, the host
 // has no gate.
 const ClientOnly = "lock-probe"
-
-const (
-	kib = 1 << 10
-	mib = 1 << 20
-)
-
-// Successful exit statuses. grep exits 1 if nothing matches and 2 if a file is missing.
-// With partial, 1 is accepted only if stderr reports nothing but missing files or
-// packages. smartctl's status is a bit mask.
-var (
-	zero          = exits{codes: []int{0}}
-	search        = exits{codes: []int{0, 1}}
-	files         = exits{codes: []int{0, 1, 2}}
-	missing       = exits{codes: []int{0, 1}, partial: true}
-	quorate       = exits{codes: []int{0, 2}}
-	mask          = exits{codes: []int{0}, mask: true}
-	podmanInspect = exits{codes: []int{0, 125}}
-)
-
-// Preconditions. A command that could start, mount or wake something runs only after a
-// passive command (one of ids) has shown that this is safe for the same host, guest or
-// storage. The gate repeats the check itself, except inside VMs.
-var (
-	vmSearches = argv{"qemu-services", "qemu-sockets", "qemu-overview"}
-
-	// The runtime is already running.
-	dockerInContainer = look{ids: argv{"lxc-services"}, shows: "docker"}
-	podmanInContainer = look{ids: argv{"lxc-services"}, shows: "podman"}
-	dockerInVM        = look{ids: vmSearches, shows: "docker"}
-	podmanInVM        = look{ids: argv{"qemu-services", "qemu-overview"}, shows: "podman"}
-	dockerOnHost      = look{ids: argv{"host-services", "host-sockets"}, shows: "docker"}
-	podmanOnHost      = look{ids: argv{"host-services"}, shows: "podman"}
-
-	// No path of the command is on an automount (autofs).
-	noNodeAutomount      = look{ids: argv{"mounts"}, shows: "files"}
-	noContainerAutomount = look{ids: argv{"lxc-automounts"}, shows: "files"}
-	noVMAutomount        = look{ids: vmSearches, shows: "files"}
-	noHostAutomount      = look{ids: argv{"host-services", "host-sockets", "mounts"}, shows: "files"}
-
-	// pvestatd keeps the storage active, and already scans the LVM labels.
-	storageActive = look{ids: argv{"state"}, shows: "storage"}
-	lvmActive     = look{ids: argv{"state"}, shows: "lvm"}
-
-	// The pool is imported and not suspended; ZFS commands hang on a suspended pool.
-	poolImported = look{ids: argv{"zpool-state"}, shows: "zfs"}
-)
 
 // The commands, in one commands_*.go file per topic.
 //

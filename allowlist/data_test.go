@@ -15,7 +15,7 @@ import (
 
 // dataFiles are all files of the package except the few that hold its logic.
 var dataFiles = func() []string {
-	logic := []string{"check.go", "form.go", "journal.go", "line.go", "logsearch.go", "slot.go", "upgrade.go", "words.go"}
+	logic := []string{"arguments.go", "check.go", "form.go", "journal.go", "line.go", "logsearch.go", "slot.go", "timelimit.go", "upgrade.go", "words.go"}
 	all, _ := filepath.Glob("*.go") // the pattern is valid
 	return slices.DeleteFunc(all, func(name string) bool {
 		return strings.HasSuffix(name, "_test.go") || slices.Contains(logic, name)
@@ -24,7 +24,7 @@ var dataFiles = func() []string {
 
 func TestTableNeedsNoHorizontalScrolling(t *testing.T) {
 	commands, _ := filepath.Glob("commands_*.go") // the pattern is valid
-	for _, name := range append(commands, "allowlist.go", "evidence.go") {
+	for _, name := range append(commands, "allowlist.go", "attributes.go", "evidence.go") {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -214,80 +214,6 @@ func TestSlotsAdmitNoSyntax(t *testing.T) {
 	}
 }
 
-var programs = strings.Fields(`
-	/bin/grep /bin/df /bin/ip /bin/ping /bin/date /bin/ls /bin/lsblk /bin/echo /bin/true
-	/sbin/lvs /sbin/zpool /sbin/zfs /sbin/bridge /usr/sbin/iptables
-	/usr/bin/tail /usr/bin/stat /usr/bin/dpkg-query /usr/bin/pvesh /usr/bin/journalctl
-	/usr/sbin/pct /usr/sbin/qm /usr/sbin/smartctl /usr/sbin/corosync-quorumtool /usr/bin/ceph
-	/usr/bin/head /usr/bin/find /usr/bin/prlimit /bin/systemctl /usr/bin/chronyc
-	/usr/bin/du /usr/bin/dpkg
-	` + GatePath)
-
-func TestProgramsAreFixed(t *testing.T) {
-	for _, f := range forms {
-		list := programs
-		if f.Role == Docker && f.Argv[0][0] != '/' {
-			list = []string{"docker", "podman"}
-		}
-		if !slices.Contains(list, f.Argv[0]) {
-			t.Errorf("%s: runs %q", f.ID, f.Argv[0])
-		}
-	}
-	for _, words := range []argv{guestWords, runtimeWords, timeoutWords, sudoWords} {
-		if !slices.Contains([]string{"/usr/bin/env", "/usr/bin/timeout", "/usr/bin/sudo"}, words[0]) {
-			t.Errorf("prefix %q", words)
-		}
-	}
-}
-
-// What follows a program is what shows, never what changes.
-func TestVerbsShow(t *testing.T) {
-	verbs := map[string][]string{
-		"/usr/bin/pvesh":      {"--noproxy get"},
-		"/usr/sbin/pct":       {"list", "exec {vmid}"},
-		"/usr/sbin/qm":        {"list", "guest exec"},
-		"/sbin/zpool":         {"status", "list"},
-		"/sbin/zfs":           {"list"},
-		"/bin/lsblk":          {"--json --bytes --nodeps --output NAME,SIZE,MODEL"},
-		"/sbin/bridge":        {"-j -compressvlans vlan show"},
-		"/bin/ip":             {"-j -d addr show", "-j neigh show", "-j route show", "-j rule show"},
-		"/usr/sbin/iptables":  {"-w 2 -v -S "},
-		"/usr/bin/tail":       {"-v -n"},
-		"/usr/bin/stat":       {"--format=", "--file-system --format="},
-		"/usr/bin/ceph":       {"--conf /etc/pve/ceph.conf --connect-timeout 5 health detail --format json", "--conf /etc/pve/ceph.conf --connect-timeout 5 osd pool ls "},
-		"/usr/bin/head":       {"-v -c"},
-		"/usr/bin/prlimit":    {"--as=268435456 /bin/grep -r"},
-		"/usr/bin/chronyc":    {"-n -c -h 127.0.0.1 tracking"},
-		"/usr/bin/dpkg-query": {"-W -f"},
-		"/usr/bin/du":         {"--one-file-system --max-depth=4 "},
-		"/usr/bin/dpkg":       {"--verify "},
-		"/bin/systemctl":      {"show "},
-		"/usr/sbin/smartctl":  {"-n standby -H -A -j"},
-		"docker":              {"--host unix:///var/run/docker.sock ps -a", "--host unix:///var/run/docker.sock container inspect --format", "--host unix:///var/run/docker.sock version --format"},
-		"podman":              {"ps -a", "container inspect --format"},
-	}
-	inside := []string{
-		"journalctl --no-pager --quiet --output=", "timeout 8 grep -rasoHP -m10000 --include=*-json.log --exclude-dir=mounts " + dockerLogPattern,
-		"grep -rasnoE --include=comm --include=cgroup --include=vmstat --include=mtab --include=fstab --include=os-release --exclude-dir=[a-oq-z]* " + vmOverviewPattern,
-		"ip -4 rule show", "grep -HsoE -m1000 " + routingTablesPattern,
-		"systemctl show --no-pager", "df --local --type=", "grep -HnsoE " + guestSystemPattern,
-		"timeout 15 df -P -k", "docker --host unix:///var/run/docker.sock ps -a", "docker --host unix:///var/run/docker.sock container inspect --format",
-		"docker --host unix:///var/run/docker.sock version --format", "grep -rasoE --include=comm --include=cgroup --include=mtab --exclude-dir=[a-oq-z]* ^dockerd$", "stat -c %h:%n /", "grep -HsoE ^1 ", "grep -oE ^[0-9]+ [0-9]+ [0-9]+:[0-9]+ [^ ]+ [^ ]+ /proc/self/mountinfo", "podman ps -a", "podman container inspect --format"}
-	for _, f := range forms {
-		rest := strings.Join(f.Argv[1:], " ")
-		if list := verbs[f.Argv[0]]; list != nil && !slices.ContainsFunc(list, func(v string) bool { return strings.HasPrefix(rest, v) }) {
-			t.Errorf("%s: %s %.40s", f.ID, f.Argv[0], rest)
-		}
-		if !strings.Contains(rest, "exec {vmid}") {
-			continue
-		}
-		_, nested, _ := strings.Cut(rest, " -- ")
-		if !slices.ContainsFunc(inside, func(v string) bool { return strings.HasPrefix(nested, v) }) {
-			t.Errorf("%s: runs in a guest %.40s", f.ID, nested)
-		}
-	}
-}
-
 // Files that hold secrets are read by a grep that lists keys, or not at all.
 func TestFilesOfForms(t *testing.T) {
 	filtered := strings.Fields("/etc/pve/storage.cfg /etc/pve/datacenter.cfg /etc/pve/user.cfg /etc/pve/corosync.conf /etc/pve/jobs.cfg /etc/vzdump.conf /etc/apt /etc/pve/nodes")
@@ -313,24 +239,6 @@ func TestFilesOfForms(t *testing.T) {
 		}
 		if f.Argv[0] == "/bin/grep" && strings.HasPrefix(f.Argv[1], "-r") && slices.ContainsFunc(f.Argv, under("/etc/pve")) && !slices.Contains(f.Argv, "--exclude-dir=priv") {
 			t.Errorf("%s: descends into priv", f.ID)
-		}
-	}
-}
-
-// find and journalctl have options that delete, write or run programs. Only these are safe.
-func TestOptionsAreReadOnly(t *testing.T) {
-	permitted := map[string]string{
-		"/usr/bin/find": "-maxdepth -mindepth -xdev -regextype -regex -name -type -prune -o -printf -ls -uid -100000",
-		"/usr/bin/journalctl": "--no-pager --quiet --output --output-fields --reverse --since --lines " +
-			"--case-sensitive --grep --identifier --unit --system",
-	}
-	for _, f := range forms {
-		options, guarded := permitted[f.Argv[0]]
-		for _, arg := range f.Argv {
-			name, _, _ := strings.Cut(arg, "=")
-			if guarded && strings.HasPrefix(name, "-") && !slices.Contains(strings.Fields(options), name) {
-				t.Errorf("%s: option %s has not been reviewed", f.ID, name)
-			}
 		}
 	}
 }

@@ -1,0 +1,126 @@
+package allowlist
+
+// Roles: the kind of host a command is sent to.
+const (
+	PVE    Role = "pve"    // a Proxmox VE node
+	Docker Role = "docker" // a Docker or Podman host, reached directly
+	PBS    Role = "pbs"    // a Proxmox Backup Server
+	Both   Role = "both"   // any host
+)
+
+// The privileges a command needs on the host.
+const (
+	Any     Rights = "any"      // any user
+	WWWData Rights = "www-data" // root, or a member of the group www-data
+	Root    Rights = "root"     // root
+)
+
+// Side effects that a read-only command can have. evidence.go documents them for
+// commands that run Perl or a container runtime.
+const (
+	None      Effect = "none"
+	Cache     Effect = "cache"
+	Probe     Effect = "probe"
+	Activates Effect = "activates"
+	Labels    Effect = "labels"
+	ZFS       Effect = "zfs"
+	Smart     Effect = "smart"
+	Reads     Effect = "reads"
+	Sizes     Effect = "sizes"
+	Enters    Effect = "enters"
+	Peeks     Effect = "peeks"
+	Agent     Effect = "agent"
+	Podman    Effect = "podman"
+	Netfilter Effect = "netfilter"
+
+	EntersPodman = Enters + ", " + Podman
+	AgentPodman  = Agent + ", " + Podman
+)
+
+var effects = [][2]string{
+	{"none", "No known side effect"},
+	{"cache", "Makes rrdcached flush the values it holds"},
+	{"probe", "Sends one ping to the requested address"},
+	{"activates", "Activates a storage, which can mount it, log in to it or activate volumes; " +
+		"pvestatd does the same every 10 s"},
+	{"labels", "Scans disk labels, which can wake a disk, and caches them in /run/lvm; runs " +
+		"only where pvestatd does the same every 10 s"},
+	{"zfs", "Queries ZFS pools, which can wake their disks (OpenZFS 2.4). The client " +
+		"queries pools that pvestatd polls, and others only while no disk is in " +
+		"standby; the gate cannot check that"},
+	{"smart", "Reads SMART data. A disk in standby is skipped, unless it hides its power " +
+		"state, as behind some USB bridges"},
+	{"reads", "Reads files, which wakes their disk if it is in standby. Automounts " +
+		"(autofs) are skipped, except for active storages and a container's system directories"},
+	{"sizes", "Queries the size of each local filesystem, which can delay an idle unmount"},
+	{"enters", "Starts a program in a container or its network namespace; df waits up to 15 " +
+		"s for an unresponsive file server"},
+	{"peeks", "Checks whether fixed paths exist, which blocks on an unresponsive file " +
+		"server; skipped if a path is on an automount (autofs)"},
+	{"agent", "Queries the QEMU guest agent or has it start a program, which the agent may " +
+		"log"},
+	{"podman", "Opens Podman's database for writing; the first call creates its directories"},
+	{"netfilter", "Can load the kernel's iptables modules and create a lock file in /run. The " +
+		"client sends it only where Docker has done both; the gate cannot check that"},
+}
+
+// Access levels. A profile or a gate can be limited to one; each includes those above it.
+const (
+	Files  Reach = "files"  // only filePrograms, and not as root
+	Node   Reach = "node"   // everything that runs on the host itself
+	Guests Reach = "guests" // also commands with the effect enters or agent
+)
+
+var reaches = []Reach{Files, Node, Guests}
+
+var filePrograms = argv{
+	"/usr/bin/tail", "/bin/grep", "/usr/bin/stat", "/bin/df", "/bin/ip", "/sbin/bridge",
+	"/bin/date", "/bin/lsblk", "/usr/bin/dpkg-query", "/usr/bin/find", "/usr/bin/head",
+	"/bin/echo", "/bin/true", GatePath, // these reveal nothing about the node
+}
+
+const (
+	kib = 1 << 10
+	mib = 1 << 20
+)
+
+// Successful exit statuses. grep exits 1 if nothing matches and 2 if a file is missing.
+// With partial, 1 is accepted only if stderr reports nothing but missing files or
+// packages. smartctl's status is a bit mask.
+var (
+	zero          = exits{codes: []int{0}}
+	search        = exits{codes: []int{0, 1}}
+	files         = exits{codes: []int{0, 1, 2}}
+	missing       = exits{codes: []int{0, 1}, partial: true}
+	quorate       = exits{codes: []int{0, 2}}
+	mask          = exits{codes: []int{0}, mask: true}
+	podmanInspect = exits{codes: []int{0, 125}}
+)
+
+// Preconditions. A command that could start, mount or wake something runs only after a
+// passive command (one of ids) has shown that this is safe for the same host, guest or
+// storage. The gate repeats the check itself, except inside VMs.
+var (
+	vmSearches = argv{"qemu-services", "qemu-sockets", "qemu-overview"}
+
+	// The runtime is already running.
+	dockerInContainer = look{ids: argv{"lxc-services"}, shows: "docker"}
+	podmanInContainer = look{ids: argv{"lxc-services"}, shows: "podman"}
+	dockerInVM        = look{ids: vmSearches, shows: "docker"}
+	podmanInVM        = look{ids: argv{"qemu-services", "qemu-overview"}, shows: "podman"}
+	dockerOnHost      = look{ids: argv{"host-services", "host-sockets"}, shows: "docker"}
+	podmanOnHost      = look{ids: argv{"host-services"}, shows: "podman"}
+
+	// No path of the command is on an automount (autofs).
+	noNodeAutomount      = look{ids: argv{"mounts"}, shows: "files"}
+	noContainerAutomount = look{ids: argv{"lxc-automounts"}, shows: "files"}
+	noVMAutomount        = look{ids: vmSearches, shows: "files"}
+	noHostAutomount      = look{ids: argv{"host-services", "host-sockets", "mounts"}, shows: "files"}
+
+	// pvestatd keeps the storage active, and already scans the LVM labels.
+	storageActive = look{ids: argv{"state"}, shows: "storage"}
+	lvmActive     = look{ids: argv{"state"}, shows: "lvm"}
+
+	// The pool is imported and not suspended; ZFS commands hang on a suspended pool.
+	poolImported = look{ids: argv{"zpool-state"}, shows: "zfs"}
+)
