@@ -69,6 +69,7 @@ var examples = map[string][]string{
 	"capabilities":          {""},
 
 	"allowlist":           {"", "--markdown"},
+	"allowlist diff":      {"old.json", "--profile home"},
 	"allowlist explain":   {"-- /usr/sbin/qm list"},
 	"audit":               {"--since 24h", "--node pve1 --tool status"},
 	"audit verify":        {""},

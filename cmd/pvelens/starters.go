@@ -101,7 +101,7 @@ func (a *app) allowlistCommand() *cobra.Command {
 	}}
 	c.Flags().BoolVar(&markdown, "markdown", false, "print Markdown")
 	a.addListFormats(c)
-	c.AddCommand(a.explainCommand())
+	c.AddCommand(a.explainCommand(), a.allowlistDiffCommand())
 	return c
 }
 

@@ -1,0 +1,32 @@
+package tools
+
+import (
+	"context"
+	"slices"
+
+	"pvelens/tools/ask"
+)
+
+// An InstalledGate is the allowlist that the gate on a host reports.
+type InstalledGate struct {
+	Host   string
+	SHA256 string
+	// Commands holds the hash of each command, by its ID.
+	Commands map[string]string
+	// Err is set if the host has no gate or did not answer.
+	Err error
+}
+
+// InstalledGates asks each host of a profile for the allowlist of its gate.
+func InstalledGates(ctx context.Context, env *ask.Env, profile string) ([]InstalledGate, error) {
+	s, err := openOf(env, ctx, Common{Profile: profile})
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	s.Tool = "allowlist diff"
+	return ask.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *ask.Entry) InstalledGate {
+		gate, err := gateOf(s, e)
+		return InstalledGate{Host: e.Dest, SHA256: gate.SHA256, Commands: gate.Forms, Err: err}
+	}), nil
+}
