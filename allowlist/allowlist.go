@@ -35,7 +35,7 @@ var programs = []program{
 		why: "Only changes the user.",
 	},
 	{
-		name: "prlimit", options: "--as=NUMBER", operands: lines{"COMMAND"},
+		name: "prlimit", options: "--as=NUMBER --data=NUMBER", operands: lines{"COMMAND", "-- COMMAND"},
 		why: "Without --pid, it limits only the command that it starts.",
 	},
 	{
@@ -146,7 +146,7 @@ var programs = []program{
 	// Programs that have no way to change a file or setting.
 	{
 		name: "grep",
-		options: "-E -P -H -h -R -r -a -i -l -n -o -s -z -m=NUMBER " +
+		options: "-E -P -H -h -I -R -r -a -i -l -n -o -s -z -m=NUMBER " +
 			"--include=GLOB --exclude=GLOB --exclude-dir=GLOB",
 		operands: lines{"PATTERN PATH..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
@@ -273,24 +273,25 @@ const ClientOnly = "lock-probe"
 
 // The commands, in one commands_*.go file per topic.
 //
-// Limit is the timeout in seconds and Cap the maximum output in bytes.
+// Limit is the timeout in seconds and Cap the maximum output in bytes. attributes.go explains
+// the other fields.
 // Installed gates depend on released entries: edit one only to close a security hole.
 // Otherwise, add another with Since set.
 //
 // pct, qm and pvesh start Perl, which costs the node 0.5 to 2 s. pvesh is only used with
 // get, and with --noproxy, without which it would connect to other nodes as root.
-var topics = []topic{
-	{"Cluster", clusterCommands},
-	{"Node", nodeCommands},
-	{"Journal", journalCommands},
-	{"Network", networkCommands},
-	{"Storage", storageCommands},
-	{"Backups", backupCommands},
-	{"Usage history", historyCommands},
-	{"Guests, from the node", guestCommands},
-	{"Inside guests", insideGuestCommands},
-	{"Logs inside guests", guestLogCommands},
-	{"Docker hosts", dockerHostCommands},
-	{"Backup server", backupServerCommands},
-	{"Any host", anyHostCommands},
+var topics = [][]Form{
+	clusterCommands,
+	nodeCommands,
+	journalCommands,
+	networkCommands,
+	storageCommands,
+	backupCommands,
+	historyCommands,
+	guestCommands,
+	insideGuestCommands,
+	guestLogCommands,
+	dockerHostCommands,
+	backupServerCommands,
+	anyHostCommands,
 }

@@ -68,14 +68,15 @@ func unwrap(words argv) ([]Argument, error) {
 	if i < 0 || !slices.Contains(programDirectories, dir) && words[0] != GatePath {
 		return nil, fmt.Errorf("the program %s is not in the table", words[0])
 	}
-	var err error
+	var reasons []string
 	for _, operands := range programs[i].operands {
-		var found []Argument
-		if found, err = programs[i].parse(words[1:], strings.Fields(operands)); err == nil {
+		found, err := programs[i].parse(words[1:], strings.Fields(operands))
+		if err == nil {
 			return slices.Insert(found, 0, Argument{Program: name, Kind: ProgramArgument, Text: name}), nil
 		}
+		reasons = append(reasons, err.Error())
 	}
-	return nil, fmt.Errorf("%s: %w", name, err)
+	return nil, fmt.Errorf("%s: %s", name, strings.Join(slices.Compact(reasons), ", or "))
 }
 
 // parse accounts for words as the program's options and the wanted operands.

@@ -64,6 +64,16 @@ var effects = [][2]string{
 		"client sends it only where Docker has done both; the gate cannot check that"},
 }
 
+// The kinds of output that leave a host.
+const (
+	wholeFiles      output = "Files without a filter"
+	journalMessages output = "Whole journal messages"
+	filteredFiles   output = "Files filtered on the host"
+	report          output = "Programs' reports"
+	journalMetadata output = "Journal metadata"
+	nothing         output = "Nothing about the host"
+)
+
 // Access levels. A profile or a gate can be limited to one; each includes those above it.
 const (
 	Files  Reach = "files"  // only filePrograms, and not as root

@@ -10,6 +10,7 @@ var anyHostCommands = []Form{
 
 		Role: Both, Rights: Any, Effect: None,
 		Limit: 5, Cap: 64 * kib, exits: zero,
+		output: nothing,
 	},
 	{
 		ID:      "lock-probe",
@@ -19,6 +20,7 @@ var anyHostCommands = []Form{
 
 		Role: Both, Rights: Any, Effect: None,
 		Limit: 5, Cap: kib, exits: zero,
+		output: nothing,
 	},
 	{
 		ID:      "gate-version",
@@ -28,5 +30,6 @@ var anyHostCommands = []Form{
 
 		Role: Both, Rights: Any, Effect: None,
 		Limit: 5, Cap: 64 * kib, exits: zero,
+		output: report,
 	},
 }

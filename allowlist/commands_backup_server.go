@@ -12,6 +12,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 64 * kib, exits: missing,
+		output: report,
 	},
 	{
 		ID:      "pbs-config",
@@ -25,6 +26,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-gc-on-unmount",
@@ -36,6 +38,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 3,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-jobs",
@@ -49,6 +52,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-gc-logs",
@@ -61,6 +65,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 16 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-verify-failures",
@@ -75,6 +80,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 3,
 		Limit: 20, Cap: 16 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-task-ends",
@@ -89,6 +95,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 3,
 		Limit: 20, Cap: 16 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-snapshot-events",
@@ -103,6 +110,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 3,
 		Limit: 20, Cap: 16 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-usage",
@@ -115,6 +123,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: kib, exits: missing, after: noNodeAutomount,
+		output: report,
 	},
 	{
 		ID:      "pbs-chunks",
@@ -128,6 +137,7 @@ var backupServerCommands = []Form{
 		Role: PBS, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: kib, exits: files, after: noNodeAutomount,
 		ReplacedBy: "pbs-gc-status",
+		output:     filteredFiles,
 	},
 	{
 		// A file server can write this file. Below its operand, grep -r follows no symlink and
@@ -143,6 +153,7 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: Reads, Since: 3,
 		Limit: 10, Cap: kib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "pbs-snapshots",
@@ -157,5 +168,6 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 30, Cap: 16 * mib, exits: zero, after: noNodeAutomount,
+		output: report,
 	},
 }

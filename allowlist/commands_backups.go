@@ -13,6 +13,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "backup-logs",
@@ -25,6 +26,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: Reads,
 		Limit: 20, Cap: 8 * mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "vzdump-extras",
@@ -37,6 +39,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "backup-log-details",
@@ -49,6 +52,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: Reads, Since: 2,
 		Limit: 20, Cap: 8 * mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "local-files",
@@ -62,6 +66,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 15, Cap: 16 * mib, exits: missing, after: noNodeAutomount,
+		output: report,
 	},
 	{
 		ID:      "local-notes",
@@ -76,6 +81,7 @@ var backupCommands = []Form{
 		Limit: 15, Cap: 16 * mib, exits: files, after: noNodeAutomount,
 
 		ReplacedBy: "local-dump-notes",
+		output:     wholeFiles,
 	},
 	{
 		// grep -r follows no symlink below its operand and skips FIFOs; the exclusions admit
@@ -94,6 +100,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 3,
 		Limit: 15, Cap: 16 * mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "storage-files",
@@ -107,6 +114,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 30, Cap: 16 * mib, exits: missing, after: storageActive,
+		output: report, variantOf: "local-files",
 	},
 	{
 		ID:      "storage-notes",
@@ -121,6 +129,7 @@ var backupCommands = []Form{
 		Limit: 30, Cap: 16 * mib, exits: files, after: storageActive,
 
 		ReplacedBy: "storage-dump-notes",
+		output:     wholeFiles, variantOf: "local-notes",
 	},
 	{
 		ID:      "storage-dump-notes",
@@ -137,6 +146,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 3,
 		Limit: 30, Cap: 16 * mib, exits: files, after: storageActive,
+		output: filteredFiles, variantOf: "local-dump-notes",
 	},
 	{
 		ID:      "snapshot-notes",
@@ -150,6 +160,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "backups",
@@ -163,6 +174,8 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Activates,
 		Limit: 30, Cap: 16 * mib, exits: zero, after: storageActive,
+		ReplacedBy: "storage-files",
+		output:     report,
 	},
 	{
 		ID:  "content",
@@ -176,5 +189,7 @@ var backupCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Activates,
 		Limit: 30, Cap: 16 * mib, exits: zero, after: storageActive,
+		ReplacedBy: "storage-files",
+		output:     report,
 	},
 }

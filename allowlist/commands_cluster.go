@@ -11,6 +11,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: missing,
+		output: wholeFiles,
 	},
 	{
 		ID:      "state",
@@ -23,6 +24,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: 16 * mib, exits: missing,
+		output: wholeFiles,
 	},
 	{
 		ID:      "cluster-configs",
@@ -38,6 +40,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "ha-state",
@@ -51,6 +54,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: files,
+		output: wholeFiles,
 	},
 	{
 		ID:  "pools",
@@ -65,6 +69,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "corosync",
@@ -77,6 +82,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "quorum",
@@ -86,6 +92,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: mib, exits: quorate,
+		output: report,
 	},
 	{
 		ID:      "resources",
@@ -98,5 +105,7 @@ var clusterCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 20, Cap: 16 * mib, exits: zero,
+		ReplacedBy: "state",
+		output:     report,
 	},
 }

@@ -14,6 +14,7 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Any, Effect: None,
 		Limit: 10, Cap: 8 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:  "host-sockets",
@@ -27,6 +28,7 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "host-programs",
@@ -44,6 +46,7 @@ var dockerHostCommands = []Form{
 
 		Role: Both, Rights: Any, Effect: Peeks,
 		Limit: 5, Cap: 64 * kib, exits: missing, after: noHostAutomount,
+		output: report, variantOf: "lxc-programs",
 	},
 	{
 		ID:      "host-docker-ps",
@@ -56,6 +59,7 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Root, Effect: None,
 		Limit: 20, Cap: 8 * mib, exits: zero, after: dockerOnHost,
+		output: report,
 	},
 	{
 		ID:      "host-docker-inspect",
@@ -68,6 +72,7 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Root, Effect: None,
 		Limit: 25, Cap: 8 * mib, exits: search, after: dockerOnHost,
+		output: report,
 	},
 	{
 		ID:      "host-docker-version",
@@ -80,6 +85,7 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Root, Effect: None,
 		Limit: 20, Cap: mib, exits: search, after: dockerOnHost,
+		output: report,
 	},
 	{
 		ID:      "host-docker-errors",
@@ -94,6 +100,7 @@ var dockerHostCommands = []Form{
 		Limit: 10, Cap: 8 * mib, exits: files, after: dockerOnHost,
 
 		ReplacedBy: "host-docker-log-errors",
+		output:     filteredFiles, variantOf: "lxc-docker-errors",
 	},
 	{
 		ID:      "host-docker-log-errors",
@@ -107,6 +114,7 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Root, Effect: Reads, Since: 3,
 		Limit: 10, Cap: 8 * mib, exits: files, after: dockerOnHost,
+		output: filteredFiles, variantOf: "lxc-docker-errors",
 	},
 	{
 		ID:      "host-podman-ps",
@@ -116,6 +124,7 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Any, Effect: Podman,
 		Limit: 20, Cap: 8 * mib, exits: zero, after: podmanOnHost,
+		output: report, variantOf: "host-docker-ps",
 	},
 	{
 		ID:      "host-podman-inspect",
@@ -128,5 +137,6 @@ var dockerHostCommands = []Form{
 
 		Role: Docker, Rights: Any, Effect: Podman,
 		Limit: 25, Cap: 8 * mib, exits: podmanInspect, after: podmanOnHost,
+		output: report, variantOf: "host-docker-inspect",
 	},
 }

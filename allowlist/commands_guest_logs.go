@@ -16,6 +16,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: search,
+		output: journalMetadata,
 	},
 	{
 		ID:      "qemu-unit-failures",
@@ -29,6 +30,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: journalMetadata, variantOf: "lxc-unit-failures",
 	},
 	{
 		ID:      "lxc-errors-a",
@@ -43,6 +45,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: search,
+		output: journalMetadata,
 	},
 	{
 		ID:      "lxc-errors-b",
@@ -57,6 +60,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: search,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "lxc-errors-c",
@@ -71,6 +75,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: search,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "lxc-errors-d",
@@ -85,6 +90,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: search,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "lxc-errors-e",
@@ -99,6 +105,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: search,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "lxc-errors-f",
@@ -113,6 +120,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: search,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "qemu-errors-a",
@@ -127,6 +135,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "qemu-errors-b",
@@ -141,6 +150,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "qemu-errors-c",
@@ -155,6 +165,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "qemu-errors-d",
@@ -169,6 +180,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "qemu-errors-e",
@@ -183,6 +195,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:      "qemu-errors-f",
@@ -197,6 +210,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: journalMetadata, variantOf: "lxc-errors-a",
 	},
 	{
 		ID:  "qemu-kernel-log",
@@ -212,6 +226,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: 4 * mib, exits: zero,
+		output: journalMessages,
 	},
 	{
 		ID:      "lxc-docker-errors",
@@ -225,6 +240,7 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: 8 * mib, exits: files, after: dockerInContainer,
+		output: filteredFiles,
 	},
 	{
 		ID:      "qemu-docker-errors",
@@ -238,5 +254,6 @@ var guestLogCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: 16 * mib, exits: zero, after: dockerInVM,
+		output: filteredFiles, variantOf: "lxc-docker-errors",
 	},
 }

@@ -16,6 +16,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 20, Cap: 32 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "lxc-config",
@@ -28,6 +29,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: search,
+		output: filteredFiles, variantOf: "guest-configs",
 	},
 	{
 		ID:      "qemu-config",
@@ -40,6 +42,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: search,
+		output: filteredFiles, variantOf: "guest-configs",
 	},
 	{
 		ID:      "lxc-cgroup",
@@ -60,6 +63,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: missing,
+		output: wholeFiles,
 	},
 	{
 		ID:      "qemu-cgroup",
@@ -80,6 +84,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: missing,
+		output: wholeFiles, variantOf: "lxc-cgroup",
 	},
 	{
 		ID:      "cgroups",
@@ -93,6 +98,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "lxc-services",
@@ -106,6 +112,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: 8 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "lxc-list",
@@ -115,6 +122,8 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 20, Cap: mib, exits: zero,
+		ReplacedBy: "state",
+		output:     report,
 	},
 	{
 		ID:      "qemu-list",
@@ -124,6 +133,8 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 20, Cap: mib, exits: zero,
+		ReplacedBy: "state",
+		output:     report, variantOf: "lxc-list",
 	},
 	{
 		ID:      "lxc-status",
@@ -136,6 +147,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 20, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "qemu-status",
@@ -148,6 +160,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 20, Cap: mib, exits: zero,
+		output: report, variantOf: "lxc-status",
 	},
 	{
 		ID:      "lxc-mount-tables",
@@ -161,6 +174,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		// grep -r follows no symlink below its operand and skips devices and FIFOs, so a
@@ -180,6 +194,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		// find follows no symlink below its operand, and enters only the listed directories.
@@ -195,6 +210,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: search,
+		output: report,
 	},
 	{
 		ID:      "node-devices",
@@ -207,6 +223,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 2 * mib, exits: search,
+		output: report,
 	},
 	{
 		// The entries are the kernel's own symlinks. Only those of devices are followed.
@@ -221,6 +238,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "node-pci",
@@ -234,6 +252,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 2 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		// Unlike find, ls shows whether a file has an ACL.
@@ -248,6 +267,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 2 * mib, exits: search,
+		output: report,
 	},
 	{
 		ID:  "node-access",
@@ -262,6 +282,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	// find follows no symlink below its operand, so a container cannot redirect these two.
 	{
@@ -277,6 +298,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: mib, exits: missing,
+		output: report,
 	},
 	{
 		// -xdev stops at each mount point, so no bind mount or automount is entered.
@@ -292,6 +314,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: mib, exits: missing,
+		output: report,
 	},
 	{
 		ID:      "qemu-agent-log",
@@ -304,6 +327,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: Reads, Since: 2,
 		Limit: 10, Cap: mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "lxc-automounts",
@@ -316,6 +340,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 5, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "lxc-mountinfo",
@@ -328,6 +353,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None, Since: 2,
 		Limit: 5, Cap: mib, exits: files,
+		output: filteredFiles, variantOf: "lxc-mounts",
 	},
 	{
 		// The PIDs are those of one Docker container in each LXC container.
@@ -340,6 +366,7 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 5, Cap: 64 * kib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "lxc-programs",
@@ -362,5 +389,6 @@ var guestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Peeks,
 		Limit: 5, Cap: 64 * kib, exits: missing, after: noContainerAutomount,
+		output: report,
 	},
 }

@@ -14,6 +14,7 @@ var historyCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: 32 * mib, exits: files, Since: 2,
+		output: wholeFiles,
 	},
 	{
 		ID:      "node-history",
@@ -28,6 +29,7 @@ var historyCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: missing, Since: 2,
+		output: wholeFiles,
 	},
 	{
 		ID:      "guest-history",
@@ -42,6 +44,7 @@ var historyCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: missing, Since: 2,
+		output: wholeFiles,
 	},
 	{
 		ID:      "guest-history-month",
@@ -56,6 +59,7 @@ var historyCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: 2 * mib, exits: missing, Since: 2,
+		output: wholeFiles, variantOf: "guest-history",
 	},
 	{
 		ID:      "lxc-history",
@@ -69,6 +73,8 @@ var historyCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Cache,
 		Limit: 20, Cap: mib, exits: zero,
+		ReplacedBy: "guest-history",
+		output:     report,
 	},
 	{
 		// A container that reboots itself is restarted by systemd, without a task.
@@ -83,6 +89,7 @@ var historyCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None, Since: 3,
 		Limit: 10, Cap: mib, exits: search,
+		output: journalMessages,
 	},
 	{
 		ID:      "qemu-history",
@@ -96,5 +103,7 @@ var historyCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Cache,
 		Limit: 20, Cap: mib, exits: zero,
+		ReplacedBy: "guest-history",
+		output:     report, variantOf: "lxc-history",
 	},
 }

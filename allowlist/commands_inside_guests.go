@@ -14,6 +14,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters,
 		Limit: 20, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "qemu-interfaces",
@@ -27,6 +28,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent,
 		Limit: 25, Cap: mib, exits: zero,
+		output: report, variantOf: "lxc-interfaces",
 	},
 	{
 		ID:      "qemu-filesystems",
@@ -39,6 +41,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent,
 		Limit: 25, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "lxc-df",
@@ -51,6 +54,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters,
 		Limit: 15, Cap: mib, exits: search, after: noContainerAutomount,
+		output: report,
 	},
 	{
 		ID:      "lxc-docker-ps",
@@ -64,6 +68,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters,
 		Limit: 20, Cap: 8 * mib, exits: zero, after: dockerInContainer,
+		output: report,
 	},
 	{
 		ID:      "lxc-docker-inspect",
@@ -77,6 +82,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters,
 		Limit: 25, Cap: 8 * mib, exits: search, after: dockerInContainer,
+		output: report,
 	},
 	{
 		ID:      "lxc-docker-version",
@@ -90,6 +96,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters,
 		Limit: 20, Cap: mib, exits: search, after: dockerInContainer,
+		output: report,
 	},
 	{
 		ID:      "lxc-podman-ps",
@@ -102,6 +109,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: EntersPodman,
 		Limit: 20, Cap: 8 * mib, exits: zero, after: podmanInContainer,
+		output: report, variantOf: "lxc-docker-ps",
 	},
 	{
 		ID:      "lxc-podman-inspect",
@@ -115,6 +123,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: EntersPodman,
 		Limit: 25, Cap: 8 * mib, exits: podmanInspect, after: podmanInContainer,
+		output: report, variantOf: "lxc-docker-inspect",
 	},
 	{
 		ID:  "lxc-mounts",
@@ -129,6 +138,8 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters,
 		Limit: 15, Cap: mib, exits: zero,
+		ReplacedBy: "lxc-mountinfo",
+		output:     filteredFiles,
 	},
 	{
 		ID:      "lxc-failed-units",
@@ -142,6 +153,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "qemu-failed-units",
@@ -155,6 +167,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: report, variantOf: "lxc-failed-units",
 	},
 	{
 		ID:      "qemu-system-files",
@@ -168,6 +181,8 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		ReplacedBy: "qemu-overview",
+		output:     filteredFiles,
 	},
 	{
 		ID:      "lxc-df-inodes",
@@ -180,6 +195,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "qemu-df-inodes",
@@ -192,6 +208,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: report, variantOf: "lxc-df-inodes",
 	},
 	{
 		ID:      "qemu-routing-tables",
@@ -205,6 +222,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: filteredFiles,
 	},
 	// BusyBox's ip has no JSON output.
 	{
@@ -215,6 +233,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 2,
 		Limit: 15, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "qemu-route-rules",
@@ -227,6 +246,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: mib, exits: zero,
+		output: report, variantOf: "lxc-route-rules",
 	},
 	{
 		ID:      "qemu-services",
@@ -241,6 +261,8 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent,
 		Limit: 25, Cap: 16 * mib, exits: zero,
+		ReplacedBy: "qemu-overview",
+		output:     filteredFiles, variantOf: "host-services",
 	},
 	{
 		ID:      "qemu-overview",
@@ -256,6 +278,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: 16 * mib, exits: zero,
+		output: filteredFiles,
 	},
 	{
 		ID:      "qemu-sockets",
@@ -269,6 +292,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent,
 		Limit: 25, Cap: mib, exits: zero,
+		output: filteredFiles, variantOf: "host-sockets",
 	},
 	{
 		ID:      "qemu-programs",
@@ -287,6 +311,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent,
 		Limit: 25, Cap: mib, exits: zero, after: noVMAutomount,
+		output: report, variantOf: "lxc-programs",
 	},
 	{
 		ID:      "qemu-docker-ps",
@@ -300,6 +325,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent,
 		Limit: 25, Cap: 16 * mib, exits: zero, after: dockerInVM,
+		output: report, variantOf: "lxc-docker-ps",
 	},
 	{
 		ID:      "qemu-docker-inspect",
@@ -313,6 +339,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent,
 		Limit: 25, Cap: 16 * mib, exits: zero, after: dockerInVM,
+		output: report, variantOf: "lxc-docker-inspect",
 	},
 	{
 		ID:      "qemu-podman-ps",
@@ -325,6 +352,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: AgentPodman,
 		Limit: 25, Cap: 16 * mib, exits: zero, after: podmanInVM,
+		output: report, variantOf: "lxc-docker-ps",
 	},
 	{
 		ID:      "qemu-podman-inspect",
@@ -338,6 +366,7 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: AgentPodman,
 		Limit: 25, Cap: 16 * mib, exits: zero, after: podmanInVM,
+		output: report, variantOf: "lxc-docker-inspect",
 	},
 	{
 		// As lxc-system-files, but the exclusions admit only directories named usr or lib.
@@ -355,5 +384,6 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 3,
 		Limit: 10, Cap: 64 * kib, exits: files,
+		output: filteredFiles,
 	},
 }

@@ -13,6 +13,7 @@ var journalCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: mib, exits: search,
+		output: journalMessages,
 	},
 	{
 		ID:  "storage-reasons",
@@ -27,6 +28,7 @@ var journalCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: mib, exits: search,
+		output: journalMessages,
 	},
 	{
 		ID:      "journal-mail",
@@ -41,15 +43,17 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 10, Cap: 64 * kib, exits: search,
+		output: journalMetadata,
 	},
 	// journalGrep[ID] is --grep=^(A|B|...) with that command's patterns in signatures.go.
 	// journal-events has them all; the others are sent only if it reaches its line limit.
 	{
 		ID:  "journal-events",
 		Why: "Kernel and daemon events",
-		Reveals: "Whole messages that begin like those in signatures.go, from any listed program. They name devices, " +
-			"processes, cgroups, file servers, UPSs, modules, files in a filesystem error, cluster links and the " +
-			"client of a failed root login; no command lines",
+		Reveals: "Whole messages that begin like those in signatures.go, from any listed program. " +
+			"They name devices, processes, cgroups, file servers, UPSs, modules, files in a " +
+			"filesystem error, cluster links and the client of a failed root login; no " +
+			"command lines",
 		Argv: argv{
 			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
 			"--reverse", "--since=-7d", "--lines=1000", "--case-sensitive=true",
@@ -64,6 +68,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages,
 	},
 	{
 		ID:      "journal-boots",
@@ -81,6 +86,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-oom",
@@ -94,6 +100,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-nic",
@@ -107,6 +114,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-links",
@@ -120,6 +128,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-packets",
@@ -133,6 +142,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-pci",
@@ -146,6 +156,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-dma",
@@ -159,6 +170,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-aer",
@@ -172,6 +184,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-storage",
@@ -185,6 +198,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-gpu",
@@ -198,6 +212,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-usb",
@@ -211,6 +226,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-disks",
@@ -224,6 +240,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-filesystems",
@@ -237,6 +254,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-hardware",
@@ -250,6 +268,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-stalls",
@@ -263,6 +282,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-faults",
@@ -277,6 +297,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-shares",
@@ -290,6 +311,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-corosync",
@@ -303,6 +325,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-pmxcfs",
@@ -316,6 +339,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-proxy",
@@ -329,6 +353,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:      "journal-bounces",
@@ -342,12 +367,14 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 	{
 		ID:  "journal-daemons",
 		Why: "Errors that Proxmox daemons keep repeating",
-		Reveals: "Whole messages that begin like those in servicesignatures.go, which name guests, their hardware options, " +
-			"storages, metric servers, files and certificate fingerprints",
+		Reveals: "Whole messages that begin like those in servicesignatures.go, which name guests," +
+			" their hardware options, storages, metric servers, files and certificate " +
+			"fingerprints",
 		Argv: argv{
 			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
 			"--reverse", "--since=-15min", "--lines=1000", "--case-sensitive=true",
@@ -357,12 +384,14 @@ var journalCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: search,
+		output: journalMessages,
 	},
 	{
 		ID:  "journal-units",
 		Why: "Why a unit, mount or storage failed",
-		Reveals: "Whole messages that begin like those in servicesignatures.go, which name units, mount points, NFS " +
-			"exports, pools, storages and Perl symbols; no mount options or command lines",
+		Reveals: "Whole messages that begin like those in servicesignatures.go, which name units, " +
+			"mount points, NFS exports, pools, storages and Perl symbols; no mount options or" +
+			" command lines",
 		Argv: argv{
 			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
 			"--reverse", "--since=-7d", "--lines=1000", "--case-sensitive=true",
@@ -374,11 +403,13 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: search,
+		output: journalMessages,
 	},
 	{
-		ID:      "journal-devices",
-		Why:     "Faults of NVIDIA GPUs and NVMe namespaces",
-		Reveals: "Whole messages that begin like those in devicesignatures.go, which name devices and processes",
+		ID:  "journal-devices",
+		Why: "Faults of NVIDIA GPUs and NVMe namespaces",
+		Reveals: "Whole messages that begin like those in devicesignatures.go, which name devices " +
+			"and processes",
 		Argv: argv{
 			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
 			"--reverse", "--since=-7d", "--lines=1000", "--case-sensitive=true",
@@ -387,6 +418,7 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 3,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages,
 	},
 	{
 		// With --since, journalctl stops at the first entry that has an older date.
@@ -407,5 +439,6 @@ var journalCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: None, Since: 3,
 		Limit: 20, Cap: 4 * mib, exits: search,
+		output: journalMessages, variantOf: "journal-events",
 	},
 }

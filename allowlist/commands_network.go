@@ -13,6 +13,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:  "lxc-routes",
@@ -26,6 +27,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		// grep -r follows no symlink. The exclusions leave etc, run, systemd and resolve.
@@ -46,6 +48,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		// Interfaces are symlinks in /sys/class/net. The exclusions name the links that lead on.
@@ -69,6 +72,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 2 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "firewall-options",
@@ -81,6 +85,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:  "forward-rules",
@@ -92,6 +97,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Netfilter, Since: 2,
 		Limit: 10, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "docker-user-rules",
@@ -101,6 +107,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Netfilter, Since: 2,
 		Limit: 10, Cap: mib, exits: zero,
+		output: report, variantOf: "forward-rules",
 	},
 	{
 		ID:      "sdn",
@@ -114,6 +121,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "sdn-ipam",
@@ -126,6 +134,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: missing,
+		output: wholeFiles,
 	},
 	{
 		ID:      "addresses",
@@ -135,6 +144,7 @@ var networkCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "neighbours",
@@ -144,6 +154,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "routes",
@@ -153,6 +164,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: 4 * mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "route-rules",
@@ -162,6 +174,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:  "named-addresses",
@@ -183,6 +196,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: Reads,
 		Limit: 10, Cap: mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "bridge-vlans",
@@ -192,6 +206,7 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "ping",
@@ -201,5 +216,6 @@ var networkCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: Probe,
 		Limit: 8, Cap: 64 * kib, exits: search,
+		output: report,
 	},
 }

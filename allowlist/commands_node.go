@@ -16,6 +16,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: missing,
+		output: wholeFiles,
 	},
 	{
 		ID:      "mounts",
@@ -25,6 +26,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: zero,
+		output: filteredFiles,
 	},
 	{
 		ID:      "node-df",
@@ -38,6 +40,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: Sizes,
 		Limit: 10, Cap: mib, exits: search,
+		output: report,
 	},
 	{
 		ID:      "node-packages",
@@ -51,6 +54,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: missing,
+		output: report,
 	},
 	{
 		ID:      "updates",
@@ -63,6 +67,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: 16 * mib, exits: missing,
+		output: wholeFiles,
 	},
 	{
 		ID:      "stamps",
@@ -79,6 +84,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: Reads,
 		Limit: 10, Cap: mib, exits: search, after: noNodeAutomount,
+		output: report,
 	},
 	{
 		ID:      "apt-repos",
@@ -91,6 +97,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "package-log",
@@ -103,6 +110,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: Reads,
 		Limit: 10, Cap: 8 * mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "api-log",
@@ -115,6 +123,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 10, Cap: 8 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:  "node-tasks",
@@ -129,6 +138,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: 8 * mib, exits: search,
+		output: filteredFiles,
 	},
 	{
 		ID:      "clock",
@@ -138,6 +148,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 5, Cap: kib, exits: zero,
+		output: report,
 	},
 	{
 		ID:  "node-units",
@@ -155,6 +166,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "time-sync",
@@ -166,6 +178,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
 		Limit: 15, Cap: 64 * kib, exits: search,
+		output: report,
 	},
 	{
 		ID:      "package-states",
@@ -177,6 +190,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:  "node-sensors",
@@ -198,6 +212,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: mib, exits: files,
+		output: wholeFiles,
 	},
 	{
 		ID:  "node-config",
@@ -215,6 +230,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: Reads, Since: 2,
 		Limit: 10, Cap: mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:  "task-errors",
@@ -229,6 +245,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None, Since: 2,
 		Limit: 15, Cap: 4 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:  "node-logs",
@@ -244,6 +261,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "mail-queue",
@@ -256,6 +274,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "web-files",
@@ -270,6 +289,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 64 * kib, exits: missing,
+		output: report,
 	},
 	{
 		ID:      "package-files",
@@ -283,6 +303,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: Reads, Since: 2,
 		Limit: 20, Cap: mib, exits: search, after: noNodeAutomount,
+		output: report,
 	},
 	{
 		ID:      "root-usage",
@@ -295,6 +316,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 15, Cap: mib, exits: search, after: noNodeAutomount,
+		output: report,
 	},
 	{
 		ID:      "root-inodes",
@@ -306,6 +328,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: Reads, Since: 2,
 		Limit: 15, Cap: mib, exits: search, after: noNodeAutomount,
+		output: report,
 	},
 	{
 		ID:      "cpu-model",
@@ -315,6 +338,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 2,
 		Limit: 5, Cap: kib, exits: search,
+		output: filteredFiles,
 	},
 	{
 		ID:      "cpu-die",
@@ -327,6 +351,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 3,
 		Limit: 5, Cap: kib, exits: files,
+		output: wholeFiles,
 	},
 	{
 		ID:      "modeset-options",
@@ -336,6 +361,7 @@ var nodeCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 3,
 		Limit: 5, Cap: kib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "ptp-units",
@@ -349,5 +375,6 @@ var nodeCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 3,
 		Limit: 10, Cap: 64 * kib, exits: zero,
+		output: report,
 	},
 }

@@ -15,6 +15,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: wholeFiles,
 	},
 	{
 		ID:      "lvs",
@@ -29,6 +30,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Labels,
 		Limit: 15, Cap: 4 * mib, exits: zero, after: lvmActive,
+		output: report,
 	},
 	{
 		ID:      "zpool-status",
@@ -38,6 +40,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: ZFS,
 		Limit: 15, Cap: mib, exits: zero, after: poolImported,
+		output: report,
 	},
 	{
 		ID:      "zpool-list",
@@ -50,6 +53,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: ZFS,
 		Limit: 15, Cap: mib, exits: zero, after: poolImported,
+		output: report,
 	},
 	{
 		ID:      "zfs-list",
@@ -63,6 +67,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: ZFS,
 		Limit: 15, Cap: 8 * mib, exits: zero, after: poolImported,
+		output: report,
 	},
 	{
 		ID:      "ceph-health",
@@ -76,6 +81,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 15, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "ceph-monitors",
@@ -87,6 +93,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: 64 * kib, exits: files, Since: 2,
+		output: filteredFiles,
 	},
 	{
 		ID:      "ceph-pools",
@@ -99,6 +106,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 15, Cap: mib, exits: zero, Since: 2,
+		output: report,
 	},
 	{
 		ID:      "certificate-files",
@@ -111,6 +119,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: None,
 		Limit: 10, Cap: mib, exits: files, Since: 2,
+		output: filteredFiles,
 	},
 	{
 		ID:      "disk-activity",
@@ -123,6 +132,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files, Since: 2,
+		output: filteredFiles,
 	},
 	{
 		// The exclusion leaves the directories of processes and their threads.
@@ -137,6 +147,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None, Since: 2,
 		Limit: 10, Cap: 2 * mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "smb-disconnected",
@@ -149,6 +160,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files, Since: 2,
+		output: filteredFiles,
 	},
 	{
 		ID:      "disks",
@@ -160,6 +172,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: zero,
+		output: report,
 	},
 	{
 		ID:      "smart",
@@ -172,6 +185,7 @@ var storageCommands = []Form{
 
 		Role: PVE, OnPBS: true, Rights: Root, Effect: Smart,
 		Limit: 15, Cap: mib, exits: mask,
+		output: report,
 	},
 	{
 		ID:  "replication",
@@ -185,6 +199,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
 	},
 	{
 		ID:      "replication-errors",
@@ -197,6 +212,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: WWWData, Effect: Reads, Since: 2,
 		Limit: 10, Cap: mib, exits: files, after: noNodeAutomount,
+		output: filteredFiles,
 	},
 	{
 		ID:      "certificates",
@@ -209,5 +225,7 @@ var storageCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: None,
 		Limit: 20, Cap: mib, exits: zero,
+		ReplacedBy: "certificate-files",
+		output:     report,
 	},
 }

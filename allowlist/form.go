@@ -53,21 +53,16 @@ type Form struct {
 	// ReplacedBy is the ID of the command that clients prefer to this one.
 	ReplacedBy string `json:"replaced_by,omitempty"`
 	after      look
+
+	output output
+	// variantOf names a command that reveals the same, or more, by another route.
+	variantOf string
 }
 
-// A topic is a group of commands.
-type topic struct {
-	title    string
-	commands []Form
-}
+// An output is the kind of text that a command sends from the host.
+type output string
 
-// forms holds the commands of all topics.
-var forms = func() (all []Form) {
-	for _, t := range topics {
-		all = append(all, t.commands...)
-	}
-	return all
-}()
+var forms = slices.Concat(topics...)
 
 // A Proof says how a form's effect is known.
 type Proof struct {

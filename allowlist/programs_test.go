@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-// wrapped returns a command as each of the prefixes in allowlist.go wraps it.
+// wrapped returns a command as each of the prefixes wraps it.
 func wrapped(f Form) []argv {
 	limited := slices.Concat(timeoutWords, argv{"10"})
 	return []argv{
 		f.Argv,
-		slices.Concat(guestWords, limited, sudoWords, f.Argv),
+		slices.Concat(guestWords, limited, sudoWords, f.MemoryLimit(), f.Argv),
 		slices.Concat(runtimeWords, limited, f.Argv),
 	}
 }

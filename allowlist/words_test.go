@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite testdata/words.txt")
+var update = flag.Bool("update", false, "rewrite testdata/words.txt and the generated page")
 
 func TestPattern(t *testing.T) {
 	got := pattern(lines{"^(", "a", "b"}, lines{`\{`, ")$", `\}`})
