@@ -290,6 +290,7 @@ var topics = [][]Form{
 	historyCommands,
 	guestCommands,
 	insideGuestCommands,
+	serviceCommands,
 	guestLogCommands,
 	dockerHostCommands,
 	backupServerCommands,

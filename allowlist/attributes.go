@@ -111,13 +111,14 @@ var (
 // passive command (one of ids) has shown that this is safe for the same host, guest or
 // storage. The gate repeats the check itself, except inside VMs.
 var (
-	vmSearches = argv{"qemu-services", "qemu-sockets", "qemu-overview"}
+	vmProcesses = argv{"qemu-services", "qemu-overview", "qemu-processes"}
+	vmSearches  = argv{"qemu-services", "qemu-sockets", "qemu-overview", "qemu-processes"}
 
 	// The runtime is already running.
 	dockerInContainer = look{ids: argv{"lxc-services"}, shows: "docker"}
 	podmanInContainer = look{ids: argv{"lxc-services"}, shows: "podman"}
 	dockerInVM        = look{ids: vmSearches, shows: "docker"}
-	podmanInVM        = look{ids: argv{"qemu-services", "qemu-overview"}, shows: "podman"}
+	podmanInVM        = look{ids: vmProcesses, shows: "podman"}
 	dockerOnHost      = look{ids: argv{"host-services", "host-sockets"}, shows: "docker"}
 	podmanOnHost      = look{ids: argv{"host-services"}, shows: "podman"}
 

@@ -278,7 +278,8 @@ var insideGuestCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 2,
 		Limit: 25, Cap: 16 * mib, exits: zero,
-		output: filteredFiles,
+		ReplacedBy: "qemu-processes",
+		output:     filteredFiles,
 	},
 	{
 		ID:      "qemu-sockets",
