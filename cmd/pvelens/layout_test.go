@@ -58,7 +58,7 @@ var mayImport = map[string][]string{
 	"pvelens/tools/show":               {"pvelens/tools/userinput"},
 	"pvelens/tools/estate":             {"pvelens/tools/parse", "pvelens/tools/show"},
 	"pvelens/tools/judge":              {"pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/allowlist", "pvelens/tools/internal/reply"},
-	"pvelens/tools/ask":                {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput", "pvelens/tools/internal/reply"},
+	"pvelens/tools/ask":                {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput", "pvelens/tools/internal/reply", "pvelens/tools/internal/procfs"},
 	"pvelens/tools":                    {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/ask", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/addressbook", "pvelens/tools/scan", "pvelens/tools/userinput"},
 	"pvelens/tools/history":            {"pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/show", "pvelens/tools/internal/reply"},
 	"pvelens/tools/notify":             {"pvelens/tools/estate", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/show", "pvelens/tools/userinput"},
@@ -71,6 +71,9 @@ var mayImport = map[string][]string{
 	"pvelens/tools/addressbook":        {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show"},
 	"pvelens/tools/internal/reply":     {"pvelens/allowlist"},
 	"pvelens/tools/internal/shelltest": {},
+	"pvelens/tools/internal/procfs":    {"pvelens/tools/parse"},
+	"pvelens/tools/internal/services":  {"pvelens/tools/estate", "pvelens/tools/internal/procfs", "pvelens/tools/show"},
+	"pvelens/tools/internal/survey":    {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/internal/procfs", "pvelens/tools/internal/services", "pvelens/tools/show"},
 	"pvelens/tools/recording":          {"pvelens/allowlist", "pvelens/tools/parse", "pvelens/tools/show"},
 	"pvelens/tools/scan":               {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput"},
 	"pvelens/tools/userinput":          {},
@@ -78,7 +81,8 @@ var mayImport = map[string][]string{
 }
 
 // pure packages get values and give values: they read no file, network or clock.
-var pure = []string{"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge"}
+var pure = []string{"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
+	"pvelens/tools/internal/procfs", "pvelens/tools/internal/services"}
 
 func TestImportsFollowTheLayout(t *testing.T) {
 	for _, p := range packages(t) {

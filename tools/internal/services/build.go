@@ -1,0 +1,107 @@
+package services
+
+import (
+	"cmp"
+	"maps"
+	"net/netip"
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/show"
+)
+
+// Facts is what was read about one host. Any of it may be missing.
+type Facts struct {
+	Processes map[procfs.PID]procfs.Process
+	Network   procfs.Network
+	// Holders may include the processes of other hosts on the same node.
+	Holders  map[procfs.Inode][]procfs.PID
+	Runtimes []estate.RuntimeAnswer
+}
+
+// Fill derives the host's addresses, services and connections.
+func (h *Host) Fill(facts Facts) {
+	b := builder{Facts: facts, services: map[owner]*Service{}}
+	b.init = initProcess(facts.Processes)
+	b.addContainers()
+	b.addProcesses()
+	b.addListeners()
+	h.BootedAt = facts.Processes[b.init].StartedAt
+	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
+	h.Connections = b.connections()
+	h.Services = b.sorted()
+}
+
+type builder struct {
+	Facts
+	init     procfs.PID
+	services map[owner]*Service
+}
+
+// initProcess returns the oldest process whose parent is outside the host.
+func initProcess(processes map[procfs.PID]procfs.Process) (first procfs.PID) {
+	for _, pid := range slices.Sorted(maps.Keys(processes)) {
+		p := processes[pid]
+		if _, hasParent := processes[p.Parent]; !hasParent && (first == 0 || p.StartedAt.Before(processes[first].StartedAt)) {
+			first = pid
+		}
+	}
+	return first
+}
+
+func (b *builder) addProcesses() {
+	for _, p := range b.Processes {
+		o := ownerOf(p)
+		service := b.services[o]
+		if service == nil {
+			service = newService(o, p)
+			b.services[o] = service
+		}
+		service.Programs = show.AppendOnce(service.Programs, show.Clean(p.Name))
+		if service.Container == nil && p.StartedAt.Before(service.StartedAt) {
+			service.StartedAt = p.StartedAt
+		}
+	}
+}
+
+func newService(o owner, p procfs.Process) *Service {
+	const shortID = 12
+	unit := o.unit
+	if o.kind == Docker || o.kind == Podman { // its runtime was not asked, or belongs to a user
+		unit = unit[:shortID]
+	}
+	name := show.Clean(unitName(unit))
+	return &Service{Name: name, Kind: o.kind, Unit: show.Clean(unit), State: Running, StartedAt: p.StartedAt, Plumbing: isPlumbing(name)}
+}
+
+// sorted leaves out programs that neither belong to a unit nor listen, such as login shells.
+func (b *builder) sorted() (all []Service) {
+	for _, s := range b.services {
+		if s.Kind == Program && len(s.Ports) == 0 {
+			continue
+		}
+		slices.Sort(s.Programs)
+		slices.SortFunc(s.Ports, func(a, b Port) int {
+			return cmp.Or(cmp.Compare(a.Number, b.Number), cmp.Compare(a.Protocol, b.Protocol))
+		})
+		all = append(all, *s)
+	}
+	slices.SortFunc(all, func(a, b Service) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Unit, b.Unit))
+	})
+	return all
+}
+
+// lanFirst sorts addresses by how long a prefix they share with the gateway.
+func lanFirst(addresses []netip.Addr, gateway netip.Addr) []netip.Addr {
+	shared := func(a netip.Addr) (bits int) {
+		for bits < a.BitLen() && netip.PrefixFrom(a, bits+1).Contains(gateway) {
+			bits++
+		}
+		return bits
+	}
+	sorted := slices.Clone(addresses)
+	slices.SortStableFunc(sorted, func(a, b netip.Addr) int { return cmp.Compare(shared(b), shared(a)) })
+	return sorted
+}

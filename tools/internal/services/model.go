@@ -1,0 +1,180 @@
+// Package services describes what runs on each node, guest and Docker host. It is pure: package
+// survey collects the data.
+package services
+
+import (
+	"net/netip"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/procfs"
+)
+
+// A Host is a node, a guest or a Docker host. Its text is sanitised.
+type Host struct {
+	// Subject is guest/VMID, node/NAME or host/NAME, as in a finding.
+	Subject string
+	Kind    HostKind
+	Name    string
+	// Who is the label for people, such as "CT 103 (wiki)".
+	Who string
+	// Node is the node of a guest, or the node itself.
+	Node    string
+	Cluster string
+	VMID    int
+	State   State
+	// BootedAt is when its first process started, or zero if that is unknown.
+	BootedAt time.Time
+	// Addresses starts with the one on the network of the default gateway. If none were
+	// read, it holds those of the guest's configuration.
+	Addresses   []netip.Addr
+	Services    []Service
+	Connections []Connection
+	Mounts      []Mount
+	Devices     []Device
+	// Unread says why a part is missing. The absence of something from such a part proves nothing.
+	Unread map[Part]string
+}
+
+// A HostKind is the type of a [Host].
+type HostKind string
+
+// The kinds of host.
+const (
+	Node       HostKind = "node"
+	LXC        HostKind = "lxc"
+	VM         HostKind = "qemu"
+	DockerHost HostKind = "host"
+)
+
+// A State is that of a host or a service.
+type State string
+
+// The states.
+const (
+	Running    State = "running"
+	Restarting State = "restarting"
+	Paused     State = "paused"
+	Stopped    State = "stopped"
+	Failed     State = "failed"
+	Unknown    State = "unknown"
+)
+
+// A Part is a piece of a host's data that can be missing on its own.
+type Part string
+
+// The parts.
+const (
+	ProcessesPart  Part = "processes"
+	PortsPart      Part = "ports"
+	ContainersPart Part = "containers"
+	MountsPart     Part = "mounts"
+	DevicesPart    Part = "devices"
+)
+
+// Has reports whether nothing is missing from a part.
+func (h Host) Has(part Part) bool { return h.State == Running && h.Unread[part] == "" }
+
+// A Service is a unit, a container, or a program outside both that listens on a port.
+type Service struct {
+	// Name is the unit without its suffix, the container's name or the program's.
+	Name string
+	Kind Kind
+	// Unit is the name that its manager knows, such as nginx.service. Kind and Unit identify
+	// the service within its host.
+	Unit      string
+	State     State
+	StartedAt time.Time
+	// Programs are the names of its processes.
+	Programs []string
+	Ports    []Port
+	// Plumbing marks a part of the system that people do not ask about, such as the journal.
+	Plumbing bool
+	// Container is set for Docker and Podman.
+	Container *estate.Container
+	// LastSeen is set only for a service that the baseline remembers.
+	LastSeen time.Time
+}
+
+// A Kind says what manages a service.
+type Kind string
+
+// The kinds of service.
+const (
+	Systemd Kind = "systemd"
+	OpenRC  Kind = "openrc"
+	Docker  Kind = "docker"
+	Podman  Kind = "podman"
+	Program Kind = "process"
+	// BarePort is a listener whose process is not known: one of the kernel, one that systemd holds
+	// until the first connection, or one that the user may not inspect.
+	BarePort Kind = "port"
+)
+
+// A Port is a port on which a service listens.
+type Port struct {
+	Protocol procfs.Protocol
+	Number   uint16
+	// Addresses holds an unspecified address if it listens on all.
+	Addresses []netip.Addr
+	// Activated is set if the init system holds the socket, and starts the service on demand.
+	Activated bool
+	// Published is set for a port that a container runtime forwards.
+	Published bool
+	// Ephemeral is set if the kernel or the runtime probably chose the number.
+	Ephemeral bool
+	// Reach is "" until the firewall was evaluated. ReachReason explains Blocked and ReachUnknown.
+	Reach       Reach
+	ReachReason string
+}
+
+// A Reach says who can connect to a port, as far as its address and the Proxmox firewall decide.
+type Reach string
+
+// The values of [Reach].
+const (
+	LAN          Reach = "lan"
+	Loopback     Reach = "loopback"
+	Blocked      Reach = "blocked"
+	ReachUnknown Reach = "unknown"
+)
+
+// OnlyLoopback reports whether no other machine can reach the port.
+func (p Port) OnlyLoopback() bool {
+	for _, address := range p.Addresses {
+		if !address.IsLoopback() {
+			return false
+		}
+	}
+	return len(p.Addresses) > 0
+}
+
+// A Connection is TCP traffic between a host and a private address, now or in the last minute.
+type Connection struct {
+	// Inbound is set if Port is the host's own, and Peer the client. Otherwise Peer is the server.
+	Inbound bool
+	Peer    netip.Addr
+	Port    uint16
+	// Unit is that of the host's own service, or "" if the connection is already closed.
+	Unit string
+	// Unanswered is set if the server has not accepted the connection.
+	Unanswered bool
+	// LastSeen is set only for a connection that the baseline remembers.
+	LastSeen time.Time
+}
+
+// A Mount is a mounted disk or share.
+type Mount struct {
+	Target, Type string
+	// Server is the address of a share's server.
+	Server netip.Addr
+	// OnDemand is set below an automount, which comes and goes.
+	OnDemand bool
+}
+
+// A Device is a piece of a node's hardware.
+type Device struct {
+	// ID stays the same across reboots and ports, such as "usb 10c4:ea60".
+	ID   string
+	Name string
+}

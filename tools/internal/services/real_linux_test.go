@@ -1,0 +1,59 @@
+package services
+
+import (
+	"net"
+	"net/netip"
+	"os"
+	"os/exec"
+	"slices"
+	"testing"
+
+	"pvelens/allowlist"
+	"pvelens/tools/internal/procfs"
+)
+
+// The real grep reads this machine's /proc, in which the test itself is a server and its client.
+func TestRealProcShowsWhoListens(t *testing.T) {
+	words := allowlist.ByID("host-processes").Words()
+	if _, err := os.Stat(words[0]); err != nil {
+		t.Skip(err)
+	}
+	listener, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	client, err := net.Dial("tcp4", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	port := netip.MustParseAddrPort(listener.Addr().String()).Port()
+
+	out, _ := exec.Command(words[0], words[1:]...).Output() // processes that end give exit status 2
+	snapshot, _, err := procfs.Parse(out)
+	network := snapshot.Networks[procfs.OwnNamespace]
+	if len(out) == 0 {
+		t.Skip("this is not GNU grep")
+	} else if err != nil || !network.HasTables() {
+		t.Fatalf("no socket tables: %v", err)
+	}
+	own := snapshot.Processes[procfs.PID(os.Getpid())]
+	if own == nil || own.StartedAt.Before(snapshot.BootedAt) {
+		t.Fatalf("own process: %+v", own)
+	}
+	var host Host
+	host.Fill(Facts{Processes: ByContainer(snapshot.Processes)[0], Network: *network, Holders: snapshot.Holders(network.Sockets)})
+	i := slices.IndexFunc(host.Services, func(s Service) bool {
+		return slices.ContainsFunc(s.Ports, func(p Port) bool { return p.Number == port && p.OnlyLoopback() })
+	})
+	if i < 0 || !slices.Contains(host.Services[i].Programs, own.Name) {
+		t.Fatalf("%s does not listen on port %d: %+v", own.Name, port, host.Services)
+	}
+	for _, inbound := range []bool{true, false} {
+		want := Connection{Inbound: inbound, Peer: netip.MustParseAddr("127.0.0.1"), Port: port, Unit: host.Services[i].Unit}
+		if !slices.Contains(host.Connections, want) {
+			t.Errorf("%+v is missing from %+v", want, host.Connections)
+		}
+	}
+}
