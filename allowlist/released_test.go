@@ -28,6 +28,12 @@ type contract struct {
 
 const unguarded = "-"
 
+// The memory limits were added to released commands as a security fix. A gate is never sent them.
+var withoutMemoryLimit = strings.NewReplacer(
+	"/usr/bin/prlimit --as=268435456 -- ", "",
+	"/usr/bin/prlimit --data=1073741824 -- ", "",
+)
+
 func contractOf(index int) contract {
 	f := forms[index]
 	const value = "Az09._:@-" // each kind of character that a slot can hold
@@ -40,13 +46,14 @@ func contractOf(index int) contract {
 	digest := func(lines ...string) string {
 		return fmt.Sprintf("%.6x", sha256.Sum256([]byte(strings.Join(lines, "\n"))))
 	}
+	wire := func(b Become) string { return withoutMemoryLimit.Replace(c.Wire(b)) }
 	ids, shows := f.After()
 	return contract{
 		id:    f.ID,
 		hash:  f.hash(),
 		since: f.Since,
 		line:  digest(c.Line()),
-		wire:  digest(c.Wire(AsIs), c.Wire(Sudo), c.Wire(SudoAll), c.Wire(ViaGate), GatePath),
+		wire:  digest(wire(AsIs), wire(Sudo), wire(SudoAll), c.Wire(ViaGate), GatePath),
 		onPBS: f.OnPBS,
 		after: shows + ":" + strings.Join(ids, ","),
 	}
