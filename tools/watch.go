@@ -140,6 +140,9 @@ func settingsOf(inv *ask.Inventory, c *ask.Cluster, into map[string]map[string]s
 			"name": g.Name, "type": g.Type, "node": g.Node, "status": g.Status,
 			history.Settings: estate.Unknown, "pool": show.Either(c.Has(ask.NeedPools), g.Pool, estate.Unknown),
 		})
+		if g.Type == "qemu" && g.Status == estate.Running && c.State.RRD.Guests[g.VMID].Uptime == nil {
+			facts["status"] = estate.Unknown // without a current sample, a paused or failed VM is listed as running
+		}
 		if config := configs[g.VMID]; config != nil {
 			settings := estate.RenderSettings(config.Kind, config.Current)
 			for _, key := range settings.SetKeys { // whose values stay on the node
@@ -183,6 +186,9 @@ func containerFacts(a estate.RuntimeAnswer, l *history.Look) {
 		l.Facts[place][history.Containers] = history.Unknown
 	}
 	for _, c := range estate.Containers(a) {
+		if c.CreatedAt == "" { // it was not inspected, and the list alone names images and states differently
+			c.Image, c.State = estate.Unknown, estate.Unknown
+		}
 		l.Facts[place+"/container/"+c.Name] = map[string]string{"image": c.Image, "state": c.State, "created_at": orUnknown(c.CreatedAt), "started_at": orUnknown(c.StartedAt)}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/reply"
+	"pvelens/tools/judge"
 )
 
 // unprovenFor is how long an alert waits for the evidence that raised it. Its subject or source
@@ -87,7 +88,7 @@ func (l *Look) doubtsSeverity(f, was *Finding) bool {
 	if improved := f.Severity.Rank() > was.Severity.Rank(); improved {
 		return lost && !l.abandons(was)
 	}
-	if f.Urgent() && !f.SaysDown() {
+	if excused := was.Severity == judge.Info && f.Threshold == ""; f.Urgent() && !f.SaysDown() && !excused {
 		return false
 	}
 	// A search or another node may have supplied the excuse, such as a clean shutdown.
@@ -99,7 +100,7 @@ func (l *Look) doubtsSeverity(f, was *Finding) bool {
 // doubtsNew reports whether a new finding may only reflect a source that has just stopped
 // answering. The next scan either has the source again or confirms the finding.
 func (l *Look) doubtsNew(f *Finding, before *Look) bool {
-	return before != nil && !f.Urgent() && reply.Lost(before.Answering, l.support(f).Reads, reply.Blank, reply.Failed)
+	return before != nil && !f.Urgent() && reply.Lost(before.Answering, l.support(f).Reads, reply.NotAsked, reply.Blank, reply.Failed)
 }
 
 // answering returns the sources that answered when they were last read.

@@ -27,6 +27,9 @@ func another(was, is map[string]string) bool {
 	if differ(kind) || differ(created) {
 		return true
 	}
+	if is[Settings] == Unknown { // its network devices were not read
+		return false
+	}
 	had, common := 0, 0
 	for key, value := range was {
 		if strings.HasSuffix(key, mac) {
