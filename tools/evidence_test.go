@@ -174,7 +174,7 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 	type trial struct{ verdict, command string }
 	tried := map[trial]bool{}
 	for i, name := range scenarios.Sample() {
-		if os.Getenv("CI") != "true" && name != "homelab" && i%10 != 0 {
+		if os.Getenv("CI") != "true" && name != "homelab" && i%14 != 0 {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {

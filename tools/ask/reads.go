@@ -105,16 +105,19 @@ func (s *Session) ClusterReads(c *Cluster) (reads []reply.Read) {
 		add("guest-configs", reply.Failed)
 	}
 	for _, node := range c.Nodes() {
-		if e, err := c.At(node); err == nil {
+		if _, err := c.At(node); err == nil {
 			add("member "+node, reply.Answered)
-			for _, command := range []string{"lxc-list", "qemu-list"} { // they stand in for pvestatd
-				q := question{e: e, form: command}
-				if grade, asked := s.gradeOf(q); asked {
-					reads = append(reads, reply.Read{Source: q.source(), Grade: grade})
-				}
-			}
 		} else if !estate.Offline(c.State, node) {
 			add("member "+node, reply.NotAsked)
+		}
+	}
+	// The lists stand in for pvestatd, and corosync.conf tells which cluster an isolated node is from.
+	for _, e := range s.Nodes {
+		for _, command := range []string{"lxc-list", "qemu-list", "corosync"} {
+			q := question{e: e, form: command}
+			if grade, asked := s.gradeOf(q); asked {
+				reads = append(reads, reply.Read{Source: q.source(), Grade: grade})
+			}
 		}
 	}
 	if c.Cluster == nil {

@@ -88,8 +88,9 @@ func (l *Look) doubtsSeverity(f, was *Finding) bool {
 	if improved := f.Severity.Rank() > was.Severity.Rank(); improved {
 		return lost && !l.abandons(was)
 	}
+	// An urgent fault waits for one scan only, unless something had excused it.
 	if excused := was.Severity == judge.Info && f.Threshold == ""; f.Urgent() && !f.SaysDown() && !excused {
-		return false
+		return lost && was.UnprovenSince.IsZero()
 	}
 	// A search or another node may have supplied the excuse, such as a clean shutdown.
 	// Bad news waits only a day.

@@ -136,6 +136,9 @@ func Changes(before, now *Look) []Change {
 func keysOf(subject string, was, is map[string]string, partly bool) (out []Change) {
 	keys, partly := maps.Clone(was), partly || was[Settings] == Unknown || is[Settings] == Unknown
 	maps.Copy(keys, is)
+	if is[Settings] == Unknown { // the name is then pvestatd's, which may have none
+		delete(keys, name)
+	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
 		from, to := was[key], is[key]
 		if from != to && from != Unknown && to != Unknown && key != Settings && !(partly && (from == "" || to == "")) {
@@ -182,7 +185,7 @@ func (l *Look) Filled(before *Look) *Look {
 		}
 		settingsUnread := is[Settings] == Unknown
 		for key, value := range was {
-			if is[key] == Unknown || is[key] == "" && settingsUnread {
+			if is[key] == Unknown || settingsUnread && (is[key] == "" || key == name) {
 				is[key] = value
 			}
 		}
