@@ -15,7 +15,7 @@ type rebootIn struct {
 
 // RebootTool tells people what a reboot brings. Models have plan_node_evacuation.
 var RebootTool = Define("reboot", "Plan a node reboot (does not reboot)",
-	"Checks whether a node is safe to reboot, and lists the guests that go down and how each one starts again. "+
+	"Checks whether a node is safe to reboot, and lists the guests and services that go down, what depends on them, and how each guest starts again. "+
 		"It only plans and never reboots anything. "+
 		"To migrate the guests first, use plan-node-evacuation.",
 	with(inventory(ask.NeedConfigs|ask.NeedCluster|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in rebootIn) (*judge.Reboot, error) {
@@ -30,10 +30,17 @@ var RebootTool = Define("reboot", "Plan a node reboot (does not reboot)",
 		}
 		var plan judge.Reboot
 		var risks []judge.Finding
+		var impact *judge.RebootImpact
 		ask.Together(
 			func() { plan = judgeOf(s).Reboot(rebootViewOf(s, inv, *at)) },
 			func() { risks = bootRisksOf(s, inv, *at) },
+			func() {
+				if !estate.Offline(at.Cluster.State, at.Node) {
+					impact = rebootImpactOf(s, inv, *at)
+				}
+			},
 		)
+		plan.Services = impact
 		plan.AddBootRisks(risks)
 		return &plan, nil
 	}))

@@ -36,6 +36,19 @@ type Reboot struct {
 	FirstSteps []Remedy `json:"first_steps,omitempty"`
 	// Guests identifies the guests that the lists above name, in start order.
 	Guests []RebootGuest `json:"guests,omitempty"`
+	// Services is absent for a node that is offline.
+	Services *RebootImpact `json:"services,omitempty"`
+}
+
+// A RebootImpact names the services that a reboot affects.
+type RebootImpact struct {
+	// Stop has a line for the node and each of its guests.
+	Stop []string `json:"stop"`
+	// Elsewhere lists what depends on them and keeps running. Note says that there may be more.
+	Elsewhere []string `json:"elsewhere"`
+	Note      string   `json:"note"`
+	// NotRead lists the guests whose services are unknown.
+	NotRead []string `json:"not_read,omitempty"`
 }
 
 // A RebootGuest is a guest of the node and how it starts after the reboot.
@@ -299,6 +312,15 @@ func (r *Reboot) Tables() []show.Table {
 		during = during.Noted(show.Beside("  Guests that go down", strconv.Itoa(len(r.Down)))...)
 	}
 	during = during.Noted(show.Beside("  Storages that hang", r.Hang...)...)
+	if impact := r.Services; impact != nil {
+		during = during.Noted(show.Beside("  Services that stop", impact.Stop...)...)
+		if impact.NotRead != nil {
+			during = during.Noted(show.Beside("  Services not known", show.Few(impact.NotRead))...)
+		}
+		if len(impact.Elsewhere) > 0 {
+			during = during.Noted(show.Beside("  Affected elsewhere", impact.Elsewhere...)...).Noted("\t" + impact.Note)
+		}
+	}
 	after := show.Table{Title: "AFTER THE REBOOT"}.Noted(guests("Autostart, in order", true, startsOnBoot)...)
 	if r.WaitsForQuorum && len(r.ByThemselves) > 0 {
 		after = after.Noted("\tThey wait until the cluster has quorum.")

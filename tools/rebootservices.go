@@ -1,0 +1,46 @@
+package tools
+
+import (
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/survey"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// rebootImpactOf names the services that go down with a node, and those elsewhere that need them.
+// They add to the plan, so a host that cannot be read leaves it complete.
+func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.RebootImpact {
+	quiet := s.Isolated()
+	quiet.Whole = true
+	hosts := survey.All(quiet, inv, survey.Runtimes(quiet, inv))
+	impact := &judge.RebootImpact{Stop: []string{}, Elsewhere: []string{}, Note: deps.Caveat}
+	var down []string
+	for _, h := range hosts {
+		if h.Node != at.Node || h.Cluster != inv.Label(at.Cluster) || h.State == services.Stopped {
+			continue
+		}
+		down = append(down, h.Subject)
+		running := show.Only(h.Services, func(s services.Service) bool { return !s.Plumbing && s.State == services.Running })
+		if names := show.Each(running, func(s services.Service) string { return s.Name }); len(names) > 0 {
+			impact.Stop = append(impact.Stop, h.Who+": "+strings.Join(show.IDs(names), ", "))
+		}
+		if !h.Has(services.ProcessesPart) {
+			impact.NotRead = append(impact.NotRead, h.Who)
+		}
+	}
+	var clients []string
+	needs := map[string][]string{}
+	for _, d := range deps.Collect(quiet, inv, hosts).Affected(down) {
+		client := d.Client.String()
+		clients = show.AppendOnce(clients, client)
+		needs[client] = show.AppendOnce(needs[client], d.Server.String())
+	}
+	for _, client := range clients {
+		impact.Elsewhere = append(impact.Elsewhere, client+" uses "+strings.Join(needs[client], ", "))
+	}
+	return impact
+}
