@@ -175,9 +175,9 @@ func TestDockerInAlpine(t *testing.T) {
 	}
 }
 
-// services are processes in a container of the zoo, beside those of the others; a
+// composeServices are processes in a container of the zoo, beside those of the others; a
 // group that begins with ! is dockerd's.
-func services(vmid string, groups ...string) fixtures.Answer {
+func composeServices(vmid string, groups ...string) fixtures.Answer {
 	var out strings.Builder
 	for line := range strings.Lines(string(fixtures.Ask(scenarioNamed("docker-zoo").Machines[0].Source, "lxc-services").Stdout)) {
 		if !strings.Contains(line, "/proc/"+vmid) {
@@ -209,7 +209,7 @@ func TestWhatOnlyLooksLikeADaemon(t *testing.T) {
 		"a daemon inside a pod":                               {"!/kubepods.slice/kubepods-besteffort.slice/cri-containerd-" + id + ".scope", "is not running"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := asktest.Replay(t, zooWith(map[string]fixtures.Answer{"lxc-services": services("303", "/init.scope", tc.group)}), fixtures.Options{})
+			env := asktest.Replay(t, zooWith(map[string]fixtures.Answer{"lxc-services": composeServices("303", "/init.scope", tc.group)}), fixtures.Options{})
 			p := answer[*ContainerList](t, env, "list_guest_containers", `{"guest":"303"}`).Places[0]
 			if p.Status != estate.PlaceDaemonStopped || !strings.Contains(p.Reason, tc.reason) || forms(t, env)["lxc-docker-ps"] != 0 {
 				t.Errorf("%+v, %v", p, forms(t, env))
@@ -220,7 +220,7 @@ func TestWhatOnlyLooksLikeADaemon(t *testing.T) {
 
 // Where a user's podman has containers that nobody else sees, a short answer says so too.
 func TestContainersOfAUserStayInAShortAnswer(t *testing.T) {
-	user := services("302", "/init.scope", "/user.slice/user-1000.slice/user@1000.service/user.slice/libpod-"+strings.Repeat("a", 64)+".scope")
+	user := composeServices("302", "/init.scope", "/user.slice/user-1000.slice/user@1000.service/user.slice/libpod-"+strings.Repeat("a", 64)+".scope")
 	env := asktest.Replay(t, zooWith(map[string]fixtures.Answer{"lxc-services": user}), fixtures.Options{})
 	l := answer[*ContainerList](t, env, "list_guest_containers", `{}`)
 	seen := slices.ContainsFunc(l.Places, func(p estate.ContainerPlace) bool { return p.Guest == 302 && strings.Contains(p.Note, "other users") })
@@ -232,7 +232,7 @@ func TestContainersOfAUserStayInAShortAnswer(t *testing.T) {
 // A first question to podman writes files in the guest: it is not put where podman
 // runs nothing.
 func TestPodmanThatRunsNothingIsNotAsked(t *testing.T) {
-	env := asktest.Replay(t, zooWith(map[string]fixtures.Answer{"lxc-services": services("308", "/init.scope")}), fixtures.Options{})
+	env := asktest.Replay(t, zooWith(map[string]fixtures.Answer{"lxc-services": composeServices("308", "/init.scope")}), fixtures.Options{})
 	l := answer[*ContainerList](t, env, "list_guest_containers", `{"guest":"308"}`)
 	if p := l.Places[0]; p.Status != estate.PlaceUnknown || p.Runtime != "podman" || l.Complete || forms(t, env)["lxc-podman-ps"] != 0 {
 		t.Errorf("%+v, complete %v, %v", p, l.Complete, forms(t, env))
@@ -243,14 +243,14 @@ func TestPodmanThatRunsNothingIsNotAsked(t *testing.T) {
 // ended since: a job that leaves nothing behind is not missed. Who does not see the guest
 // any more has not seen it end.
 func TestContainersThatAreNotListed(t *testing.T) {
-	job := services("301", "!/system.slice/docker.service", "/system.slice/docker-"+strings.Repeat("f", 64)+".scope")
+	job := composeServices("301", "!/system.slice/docker.service", "/system.slice/docker-"+strings.Repeat("f", 64)+".scope")
 	for name, tc := range map[string]struct {
 		later fixtures.Answer
 		ended bool
 	}{
 		"it runs":           {job, false},
-		"it has ended":      {services("301", "!/system.slice/docker.service"), true},
-		"the guest is gone": {services("301"), false},
+		"it has ended":      {composeServices("301", "!/system.slice/docker.service"), true},
+		"the guest is gone": {composeServices("301"), false},
 	} {
 		looks := 0
 		env := asktest.Replay(t, zooWith(map[string]fixtures.Answer{"lxc-services": job}), fixtures.Options{
@@ -281,7 +281,7 @@ func TestBothRuntimesAreAsked(t *testing.T) {
 		inspect = append(inspect, id[1])
 	}
 	answers := map[string]fixtures.Answer{
-		"lxc-services":      services("307", "!/system.slice/docker.service", "/machine.slice/libpod-"+strings.Repeat("a", 64)+".scope"),
+		"lxc-services":      composeServices("307", "!/system.slice/docker.service", "/machine.slice/libpod-"+strings.Repeat("a", 64)+".scope"),
 		"lxc-podman-ps+307": ps, "lxc-podman-inspect+307": fixtures.Ask(zoo, "lxc-podman-inspect", inspect...),
 	}
 	for _, silent := range []bool{false, true} {
@@ -802,8 +802,8 @@ func TestSeenIsNotAbsent(t *testing.T) {
 		exit     int
 		want     string
 	}{
-		"not in the path": {services("307", "!/system.slice/snap.docker.dockerd.service"), "lxc-attach: 307: ../src/lxc/attach.c: lxc_attach_run_command: 1844 No such file or directory - Failed to exec \"docker\"\n", 127, "daemon_unreachable docker"},
-		"not executable":  {services("307", "!/system.slice/docker.service"), "lxc-attach: 307: ../src/lxc/attach.c: lxc_attach_run_command: 1844 Permission denied - Failed to exec \"docker\"\n", 126, "no_rights docker"},
+		"not in the path": {composeServices("307", "!/system.slice/snap.docker.dockerd.service"), "lxc-attach: 307: ../src/lxc/attach.c: lxc_attach_run_command: 1844 No such file or directory - Failed to exec \"docker\"\n", 127, "daemon_unreachable docker"},
+		"not executable":  {composeServices("307", "!/system.slice/docker.service"), "lxc-attach: 307: ../src/lxc/attach.c: lxc_attach_run_command: 1844 Permission denied - Failed to exec \"docker\"\n", 126, "no_rights docker"},
 	} {
 		env := asktest.Replay(t, zooWith(map[string]fixtures.Answer{"lxc-services": tc.services, "lxc-docker-ps+307": {Exit: tc.exit, Stderr: []byte(tc.stderr)}}), fixtures.Options{})
 		l := answer[*ContainerList](t, env, "list_guest_containers", `{"guest":"307"}`)
