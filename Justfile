@@ -24,7 +24,7 @@ freeze commit:
 
 # rewrite the parts of the documentation that are printed from code
 docs:
-    go test ./cmd/pvelens -run Docs -update
+    go test ./allowlist ./cmd/pvelens -run Docs -update
 
 # rewrite the golden reports; read the diff
 golden:
