@@ -58,6 +58,7 @@ func (t *lookTeller) compareSaved(folder history.Folder, since, until time.Time)
 		}
 		last = now
 	}
+	t.foldFlapping()
 	if last == nil {
 		return nil, []string{"setting changes and past findings: no saved scans (`pvelens watch` saves them)"}
 	}
@@ -77,6 +78,8 @@ type lookTeller struct {
 	renamed  map[string]int64 // up to when events are of a guest that had the VMID before
 	from, to *history.Look
 	down     map[string]bool // subjects of which a finding came or went that says that they do not run
+
+	recurring map[recurrence][]int // places in events
 }
 
 // tell adds what differs between two looks, and the news.
@@ -107,6 +110,7 @@ func (t *lookTeller) tell(from, to *history.Look, news []history.Piece) {
 			text = "was: " + text
 		}
 		t.add(p.Subject, t.names, p.What+" finding "+p.Code, text)
+		t.mayRecur(p.Key)
 	}
 }
 
@@ -242,6 +246,9 @@ func (t *lookTeller) changed(subject string, changes []history.Change) {
 	}
 	if texts = append(changeTexts(states), texts...); len(texts) > 0 {
 		t.add(subject, t.names, "changed", texts...)
+		if len(settings) == 0 {
+			t.mayRecur(strings.Join(texts, ", "))
+		}
 	}
 }
 

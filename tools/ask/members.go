@@ -336,6 +336,9 @@ func noAnswer(silent []*member) error {
 		e.Node = node
 		return e
 	}
+	if !slices.ContainsFunc(words, func(w word) bool { return w.Code != show.Config || w.Message != words[0].Message }) {
+		return &Error{Code: show.Config, Message: words[0].Message, Hint: words[0].Hint} // a local fault: no node was asked
+	}
 	show.Sort(words, func(a, b word) int { return cmp.Compare(a.dest, b.dest) })
 	var said []string
 	code, hint := show.Code(""), ""
