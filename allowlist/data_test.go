@@ -332,7 +332,7 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if f.ID == "lxc-system-files" || f.ID == "lxc-unit-links" || f.ID == "lxc-resolvers" {
 			mounts = false // they open only /, /etc, /run and /sys, which a running system has mounted
 		}
-		if f.ID == "lxc-devices" || f.ID == "lxc-foreign-directories" {
+		if f.ID == "lxc-os-release" || f.ID == "lxc-devices" || f.ID == "lxc-foreign-directories" {
 			mounts = false // they open only /dev, /usr and directories of the root filesystem
 		}
 		if ids, _ := f.After(); (ids != nil) != (runtime || mounts || f.Effect.Has(Activates) || f.Effect.Has(Labels) || f.Effect.Has(ZFS)) {

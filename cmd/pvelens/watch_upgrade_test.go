@@ -48,6 +48,12 @@ func TestUpgradeRepeatsNoAlerts(t *testing.T) {
 			}
 			sent := inbox.take()
 			for _, old := range known {
+				if old.Code == "PRESSURE_CPU" { // its five-minute average is critical, which is news
+					if strings.Contains(sent, "new "+old.Code) {
+						t.Errorf("%s: %s was reported as new; sent: %s", profile, old.Code, sent)
+					}
+					continue
+				}
 				printed := slices.ContainsFunc(result.News, func(p history.Piece) bool { return p.Code == old.Code && p.Subject == old.Subject })
 				if printed || strings.Contains(sent, old.Code+" "+old.Subject) {
 					t.Errorf("%s: %s %s was reported again; sent: %s", profile, old.Code, old.Subject, sent)
