@@ -96,8 +96,6 @@ func (j Judge) backupFailed(subject, summary string, evidence ...Evidence) *Find
 	return j.Find("BACKUP_JOB_FAILED", "", subject, summary, evidence...).causedBy(backupFailureCause(subject))
 }
 
-func backupFailureCause(subject string) causeID { return causeID("backup failure " + subject) }
-
 // needsStorage marks a finding as a symptom of a storage being unavailable. An empty name
 // changes nothing.
 func (f *Finding) needsStorage(cluster, storage string) *Finding {
@@ -296,8 +294,6 @@ func (k *keeping) excluded() {
 			explains(excludedVolumeCause(k.subject, v.Key))
 	}
 }
-
-func excludedVolumeCause(guest, key string) causeID { return causeID("excluded " + guest + " " + key) }
 
 // exclusionRemedy replaces the default advice, to enable Backup, where that would not help.
 func (f *Finding) exclusionRemedy(cause estate.ExclusionCause, key, source string) *Finding {

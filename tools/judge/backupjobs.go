@@ -159,9 +159,6 @@ func (b *backups) job(job plan, covered map[int]bool) (estate.BackupJob, []*Find
 	return r, findings
 }
 
-// unusableJobCause is a job that is disabled or cannot write, and leaves guests uncovered.
-func unusableJobCause(subject string) causeID { return causeID("unusable " + subject) }
-
 // explainJobErrors marks f as the cause of the job's last tasks, if they failed. These faults
 // stop vzdump before it opens a guest's log, so the task only says "job errors".
 func (b *backups) explainJobErrors(f *Finding, job plan) {

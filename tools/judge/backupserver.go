@@ -114,15 +114,6 @@ func (c *serverCheck) offline() {
 		detail("The last scheduled backup to storage " + show.ID(overdue.Storage) + " did not succeed.").explains(downCause(overdue.Subject))
 }
 
-// datastoreCause is a fault of a datastore that stops or fails its jobs.
-func (c *serverCheck) datastoreCause(name string) causeID {
-	return causeID("datastore " + c.subject + " " + name)
-}
-
-func (c *serverCheck) corruptionCause(name string) causeID {
-	return causeID("corruption " + c.subject + " " + name)
-}
-
 func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 	row := DatastoreHealth{
 		Datastore: show.Clean(store.Name), State: estate.HealthOK, Path: show.Clean(store.Directory()), Removable: store.Removable,
@@ -161,7 +152,7 @@ func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 		c.undecided(show.CauseNotInspectable, name+": "+row.Reason)
 	case corrupt != nil && *corrupt > 0:
 		c.find("PBS_CORRUPT_CHUNKS", "", name+" has "+show.Many(int(*corrupt), "corrupt chunk"), measured("corrupt_chunks", corrupt, "errors")...).
-			keyed(store.Name).explains(c.corruptionCause(store.Name))
+			keyed(store.Name).explains(corruptionCause(c.subject, store.Name))
 	}
 	c.damage(store)
 	c.missingJobs(store)
@@ -182,7 +173,7 @@ func (c *serverCheck) usage(store estate.Datastore, row *DatastoreHealth) {
 	}
 	f := c.measure("PBS_DATASTORE_FULL", "datastore "+show.ID(store.Name)+summary, "used", ratio*100).keyed(store.Name)
 	if *fs.Available == 0 {
-		f.explains(c.datastoreCause(store.Name))
+		f.explains(datastoreCause(c.subject, store.Name))
 	}
 	if mount := estate.MountOf(c.server.Mounts, store.Directory()); mount != nil {
 		host := cmp.Or(c.server.Node, c.server.Name)
@@ -199,7 +190,7 @@ func (c *serverCheck) usage(store estate.Datastore, row *DatastoreHealth) {
 
 // blocks marks f as the reason why a datastore's jobs fail and its storages are inactive.
 func (c *serverCheck) blocks(f *Finding, store estate.Datastore) {
-	f.explains(c.datastoreCause(store.Name))
+	f.explains(datastoreCause(c.subject, store.Name))
 	for _, client := range c.clientsOf(store) {
 		f.explains(downCause(client.Subject))
 	}

@@ -39,7 +39,7 @@ func init() {
 // damage reports what garbage collections and verifications found wrong in a datastore.
 func (c *serverCheck) damage(store estate.Datastore) {
 	name := "datastore " + show.ID(store.Name)
-	cause := c.corruptionCause(store.Name)
+	cause := corruptionCause(c.subject, store.Name)
 	if store.MissesChunks {
 		c.find("PBS_MISSING_CHUNKS", "", name+" lacks chunks that its backups need").keyed(store.Name).
 			detail("The log of its last garbage collection names the affected backups.").explains(cause).causedBy(cause)

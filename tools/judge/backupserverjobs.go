@@ -170,7 +170,7 @@ func (c *serverCheck) jobOverdue(job parse.PBSJob, last parse.PBSJobState) {
 		if store.Name != job.Store || store.Maintenance == "" && !store.Missing {
 			continue
 		}
-		f.causedBy(c.datastoreCause(store.Name))
+		f.causedBy(datastoreCause(c.subject, store.Name))
 		if store.Removable && store.Missing {
 			f.remedy(Remedy{Advice: "Plug in the removable device and mount datastore " + show.ID(store.Name) + "."})
 		}
@@ -192,11 +192,11 @@ func (c *serverCheck) jobFailed(job parse.PBSJob, last parse.PBSJobState) {
 		keyed(jobKey(job.Kind, job.ID))
 	f.explainServerJobFault(last.Message)
 	if c.storeOf(job).Blocked() {
-		f.causedBy(c.datastoreCause(job.Store))
+		f.causedBy(datastoreCause(c.subject, job.Store))
 	}
 	switch {
 	case foundCorruption:
-		f.causedBy(c.corruptionCause(job.Store)).advise(repairAdvice(show.ID(job.Store)))
+		f.causedBy(corruptionCause(c.subject, job.Store)).advise(repairAdvice(show.ID(job.Store)))
 	case !c.automatic(job):
 		f.expected("The job is disabled or has no schedule.")
 	}
@@ -212,7 +212,7 @@ func (c *serverCheck) jobWarned(job parse.PBSJob, last parse.PBSJobState) {
 	switch {
 	case job.Kind == parse.PBSGarbageCollection:
 		f.detail("It warns about missing chunks, without which backups cannot be restored, and about stray index files.").
-			mayFollowFrom(c.corruptionCause(job.Store))
+			mayFollowFrom(corruptionCause(c.subject, job.Store))
 	case !c.automatic(job) && !c.startedFromOutside(job):
 		f.expected("The job is disabled or has no schedule.")
 	}

@@ -8,17 +8,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// A causeID names one underlying fault. Findings that share one become a single item in status.
-// Build it from subjects, so that it is unique across nodes and clusters.
-type causeID string
-
-// downCause is the fault that keeps a guest or node from running. Every finding of a rule with
-// Down set is a symptom of it.
-func downCause(subject string) causeID { return causeID("down " + subject) }
-
-// guestMemoryCause is a guest's lack of memory.
-func guestMemoryCause(guest string) causeID { return causeID(string(groupGuestMemory) + " " + guest) }
-
 // causeLinks ties a finding to the faults behind it.
 type causeLinks struct {
 	symptomOf []causeID
@@ -161,7 +150,7 @@ func (f Finding) groups() []causeID {
 	var ids []causeID
 	group := ruleOrZero(f.Code).Group
 	if group != "" {
-		ids = append(ids, causeID(string(group)+" "+f.Subject))
+		ids = append(ids, groupCause(group, f.Subject))
 	}
 	guest := estate.ThingOf(f.Subject).Guest()
 	aboutMemory := group == groupGuestMemory || slices.Contains(f.Evidence, killedExit)

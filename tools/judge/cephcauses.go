@@ -44,7 +44,7 @@ func ExplainCeph(t *Target, f *Finding, health parse.CephHealth, on func(node st
 		}
 		for _, link := range cutInterfaces(on(node)) {
 			cut = append(cut, show.ID(link)+" on "+show.ID(node))
-			f.causedBy(causeID("uplink " + subject + " " + link))
+			f.causedBy(uplinkCause(subject, link))
 		}
 	}
 	if len(offline) > 0 {

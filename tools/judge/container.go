@@ -15,12 +15,6 @@ func (j Judge) containerFinding(c estate.Container, code string, severity Severi
 	return j.Find(code, severity, c.Subject(c.Project), "container "+show.Quote(c.Name)+" "+predicate, evidence...).keyed(c.Name)
 }
 
-// containerDownCause is the fault that keeps one container from running.
-func containerDownCause(c estate.Container) causeID { return downCause(c.Subject("") + " " + c.ID) }
-
-// runtimeCause is the fault that keeps a guest's Docker daemon from running.
-func runtimeCause(guest string) causeID { return causeID("runtime " + guest) }
-
 func (j Judge) oneContainer(c estate.Container) []*Finding {
 	finishedOneOff := c.OneOff && c.State != parse.StateRunning && c.State != parse.StateRestarting
 	if c.Replaced || c.HoldsPod() || finishedOneOff {
@@ -111,7 +105,7 @@ func (j Judge) containerRestarts(c estate.Container) *Finding {
 
 func (j Judge) containerStartError(c estate.Container) *Finding {
 	// A denied operation or a broken driver affects many containers of a guest at once.
-	shared := causeID("start error " + c.Subject("") + " " + c.StartError)
+	shared := startErrorCause(c)
 	var f *Finding
 	_, explained := obstacleOf(c)
 	switch {

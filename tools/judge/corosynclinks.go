@@ -36,8 +36,6 @@ const (
 	corosyncRetransmitsPerDay = 100
 )
 
-func corosyncCause(t *Target) causeID { return causeID("corosync " + t.View.Name) }
-
 func checkCorosyncLinks(t *Target) []*Finding {
 	if !inCluster(t) {
 		t.NotApplicable("the node is not in a cluster")

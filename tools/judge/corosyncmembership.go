@@ -36,8 +36,6 @@ func init() {
 	})
 }
 
-func isolationCause(t *Target) causeID { return causeID("isolation " + t.Subject) }
-
 func checkMembership(t *Target) []*Finding {
 	if bootedWithin(t, 2*time.Minute) {
 		return nil
@@ -65,11 +63,6 @@ func checkMembership(t *Target) []*Finding {
 	}
 	return []*Finding{f}
 }
-
-func rejectionCause(t *Target) causeID { return causeID("rejected packets " + t.View.Name) }
-
-// quorumCause is the fault that costs a cluster its quorum.
-func quorumCause(cluster string) causeID { return causeID("quorum " + cluster) }
 
 func isolated(t *Target, summary string) *Finding {
 	return t.Judge.Find("COROSYNC_ISOLATED", "", t.Subject, summary).
@@ -120,7 +113,7 @@ func rejectedPackets(t *Target) *Finding {
 	if len(offline) == 1 {
 		f.explains(downCause(estate.Subject(t.View.Name, "node", offline[0])))
 	}
-	return f.detail("Offline: " + show.Few(show.IDs(offline)) + ".").causedBy(causeID("authkey " + t.View.Name)).remedy(Remedy{
+	return f.detail("Offline: " + show.Few(show.IDs(offline)) + ".").causedBy(authkeyCause(t)).remedy(Remedy{
 		Advice:   "Compare these checksums on all nodes. Replace the file that differs, and restart corosync on that node.",
 		Commands: []Command{onNode("sha256sum", "/etc/corosync/authkey", "/etc/corosync/corosync.conf")},
 	})

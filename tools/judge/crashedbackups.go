@@ -8,9 +8,6 @@ import (
 	"pvelens/tools/parse"
 )
 
-// lostTasksCause is the crash that ended a node's running tasks.
-func lostTasksCause(nodeSubject string) causeID { return causeID("lost tasks " + nodeSubject) }
-
 // ExplainCrashedBackups lists the backups that a crash cut off under the finding about that crash.
 func ExplainCrashedBackups(t *Target, findings []*Finding, tasks []estate.Task) {
 	for _, f := range findings {

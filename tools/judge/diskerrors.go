@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -57,13 +56,6 @@ func init() {
 const ataErrorsPerDay = 5
 
 const nvmeTimeoutsPerDay = 3
-
-var diskOfPartition = regexp.MustCompile(`^([sv]d[a-z]+|nvme\d+|mmcblk\d+)`)
-
-// diskIOCause joins the errors of a disk, its controller and its partitions.
-func diskIOCause(nodeSubject, device string) causeID {
-	return causeID("io " + nodeSubject + " " + cmp.Or(diskOfPartition.FindString(device), device))
-}
 
 func checkDiskErrors(t *Target) []*Finding {
 	var findings []*Finding

@@ -28,11 +28,6 @@ func init() {
 	})
 }
 
-// fullFilesystemCause is whatever fills one filesystem of a guest.
-func fullFilesystemCause(subject, mountPoint string) causeID {
-	return causeID("fills " + subject + " " + mountPoint)
-}
-
 // DockerUsesVFS reports the vfs driver of the target's LXC container. device is that of the
 // filesystem with the layers.
 func DockerUsesVFS(t *Target, device string, mounts []parse.GuestMount, measured []parse.GuestFilesystem) *Finding {

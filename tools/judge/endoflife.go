@@ -122,5 +122,5 @@ func checkCephRelease(t *Target) []*Finding {
 	}
 	release := cephReleases[major]
 	f := release.report(t, "CEPH_EOL", fmt.Sprintf("Ceph %d (%s)", major, release.name))
-	return []*Finding{f.causedBy(causeID(fmt.Sprint("ceph release ", t.View.Name, " ", major)))}
+	return []*Finding{f.causedBy(cephReleaseCause(t, major))}
 }

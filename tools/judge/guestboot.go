@@ -31,9 +31,6 @@ const (
 	smallestOS    = 8 << 20 // bytes
 )
 
-// bootCause is the fault of a running guest whose operating system has not started.
-func bootCause(subject string) causeID { return causeID("boot " + subject) }
-
 func notBooting(t *Target, summary string, evidence Evidence) *Finding {
 	return t.Judge.Find("GUEST_NOT_BOOTING", "", t.Subject, summary, evidence).
 		explains(hangCause(t.Subject)).

@@ -74,7 +74,7 @@ func checkGuestDevices(t *Target) []*Finding {
 		}
 		f := missingDevice(t, p, "a device is missing").detail(similarDevices(p.device, present))
 		if strings.HasPrefix(p.device, "/dev/nvidia") {
-			f.causedBy(causeID("nvidia devices " + t.Subject))
+			f.causedBy(nvidiaDevicesCause(t))
 		}
 		if speculative := len(family) > 2 && serialPort.MatchString(p.device); speculative {
 			f.asInformation("The configuration lists several alternatives, so it may not be needed.")

@@ -53,9 +53,6 @@ func (j Judge) GuestInodes(g estate.Guest, filesystems []parse.InodeUse) []*Find
 // exhausted is the usage ratio at which writes are assumed to fail.
 const exhausted = 0.995
 
-// noWritesCause is the fault of a guest that cannot write to one of its filesystems.
-func noWritesCause(subject string) causeID { return causeID("no writes " + subject) }
-
 // GuestFilesystems finds the full filesystems of a running guest: a VM's from l.Agent, and a
 // container's from measured.
 func (j Judge) GuestFilesystems(l estate.GuestLook, measured []parse.GuestFilesystem) []*Finding {

@@ -29,9 +29,6 @@ func init() {
 
 const notBeingCopied = "Make sure no backup, snapshot or replication of the guest is in progress."
 
-// hangCause is the fault of a guest that is running but not responding.
-func hangCause(subject string) causeID { return causeID("hang " + subject) }
-
 // FrozenContainer reports a container whose cgroup is frozen.
 func (j Judge) FrozenContainer(l estate.GuestLook) *Finding {
 	subject := l.Row.Subject()

@@ -96,6 +96,3 @@ func backedUpLast(t *Target, unix int64) bool {
 	}
 	return last.VMID == t.Guest.Row.VMID
 }
-
-// guestDiskCause is a fault of a VM's disk, as the VM sees it.
-func guestDiskCause(guest string) causeID { return causeID("disk " + guest) }

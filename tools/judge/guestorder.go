@@ -65,7 +65,7 @@ func (j Judge) StartsTooEarly(client, server estate.AuditGuest, guests []estate.
 	summary := fmt.Sprintf("%s from %s may not be ready when this guest starts at boot", needs, server.Row.Who())
 	f := j.Find("GUEST_START_ORDER", "", client.Row.Subject(), summary, fact("server", fmt.Sprint(server.Row.VMID))).
 		keyed(fmt.Sprint(server.Row.VMID)).
-		causedBy(causeID("start order " + server.Row.Subject()))
+		causedBy(startOrderCause(server.Row.Subject()))
 	remedy := Remedy{Advice: "Start " + server.Row.Who() + " before this guest, with a startup delay."}
 	remedy.Precondition = "Give any router or DNS server that it needs a lower start order first."
 	startup := startupOf(server)

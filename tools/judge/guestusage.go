@@ -28,11 +28,6 @@ func (j Judge) unconfirmed(f *Finding, reason string) *Finding {
 	return f.asInformation(reason)
 }
 
-// guestLimitCause is a guest that uses all the CPU or memory that it was given.
-func guestLimitCause(resource, guest string) causeID {
-	return causeID("limit " + resource + " " + guest)
-}
-
 // guestMemory evaluates the memory of a running guest.
 func (j Judge) guestMemory(subject string, l estate.GuestLook, st *GuestStatus) []*Finding {
 	var high, balloon, oom *Finding

@@ -49,7 +49,7 @@ func checkGuestVLANs(t *Target) []*Finding {
 		}
 		summary := fmt.Sprintf("%s is in VLAN %d, which the uplink of %s does not carry", nic.Key, *nic.VLAN, show.ID(nic.Bridge))
 		f := t.Judge.Find("NET_VLAN_NOT_CARRIED", severity, t.Subject, summary).keyed(nic.Key)
-		sameVLAN := causeID("vlan " + nodeSubjectOf(t.Guest.Row) + " " + estate.SegmentOf(nic).String())
+		sameVLAN := vlanCause(nodeSubjectOf(t.Guest.Row), nic)
 		findings = append(findings, f.explains(deviceCause(t.Guest.Row, nic)).causedBy(sameVLAN))
 	}
 	return findings

@@ -11,8 +11,6 @@ import (
 	"pvelens/tools/show"
 )
 
-func stuckBackupCause(nodeSubject string) causeID { return causeID("stuck backup " + nodeSubject) }
-
 // hungShares reports the mounts of a server that is not responding, with what they block.
 func hungShares(t *Target, server string, mounts []parse.Mount, history eventSeries) *Finding {
 	recovered := history.of(allowlist.EventShareOK).last().Time

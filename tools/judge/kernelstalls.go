@@ -70,8 +70,6 @@ func containerDoubt(t *Target) string {
 	return show.If(hasContainers, "A process of the same name in a container leaves the same message.")
 }
 
-func unstableHardwareCause(t *Target) causeID { return causeID("unstable " + t.Subject) }
-
 // scatteredCrashes reports crashes of several stable programs. Those within one minute count
 // once, because they have one cause, such as a disk that vanished.
 func scatteredCrashes(t *Target) *Finding {

@@ -49,11 +49,6 @@ func ExplainLateBridges(t *Target, findings []*Finding, tasks []estate.Task) {
 	}
 }
 
-// lateBridgeCause is a bridge that exists now, but was unusable when guests started.
-func lateBridgeCause(t *Target, bridge string) causeID {
-	return causeID("late bridge " + t.Subject + " " + bridge)
-}
-
 func networkStartFailures(t *Target, findings []*Finding, tasks []estate.Task) []networkStartFailure {
 	var failures []networkStartFailure
 	for _, f := range findings {

@@ -58,8 +58,6 @@ func checkLinkFlaps(t *Target) []*Finding {
 	return findings
 }
 
-func nicCause(t *Target, port string) causeID { return causeID("nic " + t.Subject + " " + port) }
-
 // isUplink excludes ports that may lead to a PC, whose link changes whenever it sleeps.
 func isUplink(t *Target, port string) bool {
 	config, _ := nodeConfigSource.Try(t)

@@ -97,7 +97,7 @@ func checkLinkQuality(t *Target) []*Finding {
 		isMain := slices.Contains(mainCards, link.Name) &&
 			(len(mainCards) == 1 || linkNamed(wiring.Links, link.Master).Kind == "bond")
 		for _, f := range []*Finding{slowLink(t, link.Name, card, isMain), damagedFrames(t, link.Name, card)} {
-			findings = append(findings, f.keyed(link.Name).causedBy(causeID("cable "+t.Subject+" "+link.Name)))
+			findings = append(findings, f.keyed(link.Name).causedBy(cableCause(t, link.Name)))
 		}
 	}
 	for _, bond := range partnerlessBondsSource.Get(t) {

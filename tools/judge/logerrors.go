@@ -63,9 +63,3 @@ var (
 	backendErrors     = []allowlist.LogError{allowlist.LogRefused, allowlist.LogDNS}
 	missingDataErrors = []allowlist.LogError{allowlist.LogFile, allowlist.LogDatabaseFile, allowlist.LogDatabaseEmpty}
 )
-
-// databaseCause is the failure of a database in a guest or Compose stack.
-func databaseCause(subject string) causeID { return causeID("database " + subject) }
-
-// shareCause is a share that is not mounted in a guest.
-func shareCause(guest string) causeID { return causeID("share " + guest) }

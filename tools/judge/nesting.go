@@ -8,9 +8,6 @@ import (
 	"pvelens/tools/parse"
 )
 
-// nestingCause is an LXC container's lack of the nesting feature.
-func nestingCause(guest string) causeID { return causeID("nesting " + guest) }
-
 // nestingLogErrors are the errors that Docker's daemon can log for lack of nesting.
 var nestingLogErrors = []allowlist.LogError{allowlist.LogAppArmor, allowlist.LogUserNamespace, allowlist.LogNotPermitted, allowlist.LogPermission}
 

@@ -22,14 +22,6 @@ func init() {
 	})
 }
 
-// bootNetworkCause is a fault that left a node without its bridges after booting.
-func bootNetworkCause(node string) causeID { return causeID("network at boot " + node) }
-
-// missingBridgeCause is a bridge that a node is configured to have, but did not create.
-func missingBridgeCause(node, bridge string) causeID {
-	return causeID("missing bridge " + node + " " + bridge)
-}
-
 func checkNetworkAtBoot(t *Target) []*Finding {
 	if !nodeUnitsSource.Get(t).Service("networking").Disabled() {
 		return nil

@@ -7,22 +7,6 @@ import (
 	"pvelens/tools/parse"
 )
 
-// bridgeCause is a fault that cuts off everything on one bridge of a node.
-func bridgeCause(node, bridge string) causeID { return causeID("bridge " + node + " " + bridge) }
-
-// routingCause is a fault in a node's way to other networks, or to its DNS servers.
-func routingCause(node string) causeID { return causeID("routing " + node) }
-
-// deviceCause is a setting that blocks one network device of a guest.
-func deviceCause(g estate.Guest, nic parse.GuestNIC) causeID {
-	return causeID("network device " + g.Subject() + " " + nic.Key)
-}
-
-// silentCause is a gateway or DNS server that does not answer a node or its guests.
-func silentCause(node string, addr netip.Addr) causeID {
-	return causeID("silent " + node + " " + addr.String())
-}
-
 func nodeSubjectOf(g estate.Guest) string { return estate.Subject(g.Cluster, "node", g.Node) }
 
 // afterBlockedPath lists a symptom under a finding about the guest's device or its bridge.

@@ -87,8 +87,6 @@ func staleBootloaders(t *Target) []*Finding {
 	return findings
 }
 
-func dkmsCause(t *Target) causeID { return causeID("dkms " + t.Subject) }
-
 func unbuiltModules(t *Target) *Finding {
 	proc := ProcSource.Get(t)
 	config := nodeConfigSource.Get(t)

@@ -79,8 +79,6 @@ func explainFencing(t *Target, f *Finding, at int64) *Finding {
 	})
 }
 
-func crashCause(t *Target) causeID { return causeID("crash " + t.Subject) }
-
 // explainCrash joins a finding with the node's last unclean boot if its events
 // ended in the 12 hours before, which allows for a reset the next morning.
 func explainCrash(t *Target, f *Finding, faults eventSeries) *Finding {

@@ -159,6 +159,3 @@ func (j Judge) BootFilesystems(cluster, node string, site estate.StorageSite) []
 	rows := j.filesystemsOn(node, StorageView{Name: cluster, Sites: map[string]estate.StorageSite{node: site}})
 	return show.Only(FindingsOf(rows), func(f *Finding) bool { return f != nil && f.Severity == Critical })
 }
-
-// fullMountCause is the lack of space on one filesystem of a node.
-func fullMountCause(node, target string) causeID { return causeID("full mount " + node + " " + target) }

@@ -41,11 +41,6 @@ func init() {
 	})
 }
 
-// unappliedAddressCause is an address that a node is configured with, but does not have.
-func unappliedAddressCause(node string, address netip.Addr) causeID {
-	return causeID("unapplied " + node + " " + address.String())
-}
-
 func checkNodeInterfaces(t *Target) []*Finding {
 	network := NodeNetworkSource.Get(t)
 	links := LinksSource.Get(t)

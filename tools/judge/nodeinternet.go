@@ -61,8 +61,6 @@ func checkInternetAccess(t *Target) []*Finding {
 	return []*Finding{f.explains(internetCause(t)).mayFollowFrom(routingCause(t.Subject))}
 }
 
-func internetCause(t *Target) causeID { return causeID("internet " + t.Subject) }
-
 func downloadTime(t *Target, d parse.FailedDownload) time.Time {
 	at, _ := time.ParseInLocation(time.DateTime, d.LocalTime, t.Zone()) // the parser reports invalid times
 	return at

@@ -52,7 +52,7 @@ func checkNodeLinks(t *Target) []*Finding {
 			f = f.explains(bridgeCause(t.Subject, link.Name))
 			f.explainsSharesBehind(t, link)
 		}
-		findings = append(findings, f.causedBy(causeID("uplink "+t.Subject+" "+cmp.Or(link.Master, link.Name))))
+		findings = append(findings, f.causedBy(uplinkCause(t.Subject, cmp.Or(link.Master, link.Name))))
 	}
 	return findings
 }

@@ -103,7 +103,3 @@ func oneCause(resource string, findings []*Finding) []*Finding {
 	}
 	return findings
 }
-
-func loadCause(resource, nodeSubject string) causeID {
-	return causeID("load " + resource + " " + nodeSubject)
-}

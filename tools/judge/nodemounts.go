@@ -63,10 +63,6 @@ func init() {
 
 const shareStallsPerDay = 5
 
-func nodeMountCause(nodeSubject, target string) causeID {
-	return causeID("mount " + nodeSubject + " " + target)
-}
-
 func checkNodeMounts(t *Target) []*Finding {
 	var findings []*Finding
 	events := journalEvents(t, allowlist.EventShareStalled, allowlist.EventShareTimeout, allowlist.EventShareOK)

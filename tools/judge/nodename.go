@@ -77,9 +77,6 @@ func checkNodeName(t *Target) []*Finding {
 	return []*Finding{f}
 }
 
-// nodeNameCause is whatever rewrote a node's entry in /etc/hosts.
-func nodeNameCause(node string) causeID { return causeID("name " + node) }
-
 func nodeAddresses(links []parse.Link) []netip.Addr {
 	var addresses []netip.Addr
 	for _, link := range links {

@@ -71,11 +71,6 @@ var harmlessUnits = []string{
 	"systemd-udev-settle.service", "nvidia-persistenced.service", "e2scrub*", "man-db.service", "apt-daily*",
 }
 
-// servicesCause is the fault that keeps a node's Proxmox services from working.
-func servicesCause(nodeSubject string) causeID { return causeID("services " + nodeSubject) }
-
-func clusterFSCause(t *Target) causeID { return causeID("pmxcfs " + t.Subject) }
-
 func checkNodeServices(t *Target) []*Finding {
 	var findings []*Finding
 	for _, unit := range nodeUnitsSource.Get(t) {

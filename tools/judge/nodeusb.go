@@ -63,8 +63,6 @@ func checkUSB(t *Target) []*Finding {
 	return append(findings, usbResets(t)...)
 }
 
-func usbCause(t *Target) causeID { return causeID("usb " + t.Subject) }
-
 // followsUSBDisconnect reports whether a series of errors began as a USB device was lost.
 func followsUSBDisconnect(t *Target, errors eventSeries) bool {
 	start := errors.events[0].Time

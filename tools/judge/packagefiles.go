@@ -32,8 +32,6 @@ func init() {
 	})
 }
 
-func webScriptsCause(t *Target) causeID { return causeID("web scripts " + t.Subject) }
-
 func checkPackageFiles(t *Target) []*Finding {
 	var findings []*Finding
 	reported := map[string]bool{}
@@ -64,7 +62,7 @@ func checkPackageFiles(t *Target) []*Finding {
 			f.detail("A faulty patch in it can leave the web interface blank.")
 			patched = append(patched, file)
 		}
-		findings = append(findings, f.keyed(file.Path).causedBy(causeID("package files "+t.Subject)))
+		findings = append(findings, f.keyed(file.Path).causedBy(packageFilesCause(t)))
 	}
 	// Only a browser can tell a working patch from a broken one.
 	if len(patched) > 0 {

@@ -13,8 +13,6 @@ import (
 
 var packageReleasesSource = NewSource("package-states", parse.PackageReleases)
 
-func partialUpgradeCause(t *Target) causeID { return causeID("partial upgrade " + t.Subject) }
-
 // mixedReleases returns the newest release that a core package belongs to, and the packages that
 // are still from an earlier one.
 func mixedReleases(t *Target) (newest int, outdated []string) {

@@ -45,11 +45,6 @@ var removeOldKernels = Remedy{
 	Commands:     []Command{onNode("apt", "autoremove").interactive()},
 }
 
-func rootSpaceCause(t *Target) causeID {
-	node := estate.ThingOf(t.Subject)
-	return spaceCause(node.Cluster, node.Name, "/")
-}
-
 // ExplainFullRoot says what fills the root filesystem, in the findings that report it as full.
 func ExplainFullRoot(t *Target, findings []*Finding) []*Finding {
 	for _, f := range findings {

@@ -99,8 +99,3 @@ var (
 	snapshotLocks  = map[string]string{"snapshot": "snapshot", "delsnapshot": "snapshot-delete", "rollback": "rollback"}
 	snapstateLocks = map[string]string{"prepare": "snapshot", "delete": "snapshot-delete"}
 )
-
-// interruptedCause is an operation on a guest that ended while it held a lock.
-func interruptedCause(subject, lock string) causeID {
-	return causeID("interrupted " + lock + " " + subject)
-}

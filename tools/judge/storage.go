@@ -196,19 +196,6 @@ func (j Judge) full(v StorageView, r estate.Storage) *Finding {
 	return f.remedy(freeSpaceRemedy(r)).explains(filledCause(f.Subject)).sharingSpaceOf(r)
 }
 
-// filledCause is a storage that is already nearly full.
-func filledCause(subject string) causeID { return causeID("full " + subject) }
-
-// poolFailure is a ZFS pool or volume group that is unusable, and with it its storages.
-func poolFailure(cluster, node, pool string) causeID {
-	return causeID("pool " + estate.Subject(cluster, node, pool))
-}
-
-// spaceCause is a lack of space on a node's filesystem, ZFS pool or thin pool.
-func spaceCause(cluster, node, name string) causeID {
-	return causeID("space " + estate.Subject(cluster, node, name))
-}
-
 // sharingSpaceOf joins a finding to those about the pool or filesystem under a storage.
 func (f *Finding) sharingSpaceOf(r estate.Storage) *Finding {
 	name := cmp.Or(r.Pool, r.Filesystem)

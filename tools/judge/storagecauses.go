@@ -10,10 +10,6 @@ import (
 	"pvelens/tools/parse"
 )
 
-// thinPoolCause is a thin pool of a node that refuses writes. The kernel names pools by device
-// number, so its messages cannot be matched to a particular one.
-func thinPoolCause(nodeSubject string) causeID { return causeID("thin pool " + nodeSubject) }
-
 // thinPoolRefusesWrites lists the faults of a pool's guests, and the kernel's messages about thin
 // pools, under a finding about that pool.
 func (v StorageView) thinPoolRefusesWrites(f *Finding, node string, pool parse.ThinPool) {

@@ -40,8 +40,6 @@ func init() {
 
 var timeServices = []string{"chrony", "ntpsec", "ntp", "ntpd-rs", "openntpd", "systemd-timesyncd"}
 
-func clockCause(nodeSubject string) causeID { return causeID("clock " + nodeSubject) }
-
 func checkTimeSync(t *Target) []*Finding {
 	if bootedWithin(t, 15*time.Minute) {
 		return nil

@@ -10,11 +10,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// unmountedStorageCause is a directory storage whose disk or share is not mounted on a node.
-func unmountedStorageCause(cluster, node, storage string) causeID {
-	return causeID("unmounted " + estate.StorageSubject(cluster, node, storage, false))
-}
-
 // mountFirst replaces the advice for an error in an empty mount point. Making that directory
 // writable would fill the root filesystem.
 func mountFirst(node, advice string) Remedy {
