@@ -320,3 +320,21 @@ func (j Judge) startOrder(v estate.AuditFacts) []*Finding {
 	}
 	return out
 }
+
+// The parts of [Judge.Audit], which package scan runs as separate checks.
+
+// AuditGuest checks the state, settings and resource use of one guest.
+func (j Judge) AuditGuest(v estate.AuditFacts, g estate.AuditGuest) []*Finding {
+	return j.auditGuest(v, g)
+}
+
+// AuditReplication checks the replication jobs.
+func (j Judge) AuditReplication(v estate.AuditFacts) []*Finding { return j.auditReplication(v) }
+
+// AuditCertificates checks the certificates of the nodes.
+func (j Judge) AuditCertificates(v estate.AuditFacts) []*Finding { return j.auditCertificates(v) }
+
+// AuditVolumes compares the volumes on the storages with the guest configurations.
+func (j Judge) AuditVolumes(v estate.AuditFacts) []*Finding {
+	return append(j.OrphanDisks(v), j.missingDisks(v)...)
+}

@@ -3,10 +3,8 @@ package judge
 import (
 	"fmt"
 	"io/fs"
-	"path"
 	"slices"
 
-	"pvelens/allowlist"
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -32,34 +30,6 @@ func init() {
 	})
 }
 
-// A boundDirectory is a directory of the node that is mounted in a container.
-type boundDirectory struct {
-	source, target string
-	readOnly       bool
-	idMap          mountIDMap
-	raw            bool        // an lxc.mount.entry, whose options do not leave the node
-	mount          parse.Mount // the node's filesystem that holds source
-}
-
-// stalled reports whether the directory is on a share whose server is known to be down.
-func (b boundDirectory) stalled(t *Target) bool {
-	if b.mount.Address == "" {
-		return false
-	}
-	if report, isStorage := storageReport(t, b.mount.Target); isStorage {
-		return report == nil
-	}
-	if b.mount.IsSMB() {
-		return len(disconnectedShares(t)) > 0
-	}
-	for _, history := range journalEvents(t, allowlist.EventShareStalled, allowlist.EventShareOK).byName() {
-		if last := history.last(); last.Kind == allowlist.EventShareStalled && last.Time >= nodeBootTime(t) {
-			return true
-		}
-	}
-	return false
-}
-
 // enforcesModes is false for filesystems such as NFS and FUSE, whose server decides on access.
 func (b boundDirectory) enforcesModes() bool {
 	return b.hasOneOwner() || b.countsSubdirectories() || b.mount.Type == "btrfs"
@@ -78,32 +48,6 @@ func (b boundDirectory) countsSubdirectories() bool {
 // holdsData is false for a directory of the node's own system, such as its certificates.
 func (b boundDirectory) holdsData() bool {
 	return !estate.BelowAny(b.source, []string{"/etc", "/var/log", "/var/cache"})
-}
-
-func boundDirectoriesOf(t *Target) []boundDirectory {
-	var bound []boundDirectory
-	add := func(b boundDirectory) {
-		b.source = path.Clean(b.source)
-		b.target = path.Join("/", b.target)
-		for _, m := range MountsSource.Get(t) {
-			if estate.Below(b.source, m.Target) && len(m.Target) >= len(b.mount.Target) {
-				b.mount = m
-			}
-		}
-		b.readOnly = b.readOnly || b.mount.ReadOnly
-		bound = append(bound, b)
-	}
-	for _, d := range t.Guest.Config.Current.Disks {
-		if d.Bus == "mp" && d.Kind == parse.DiskBind {
-			add(boundDirectory{source: d.Source, target: d.MountPoint, readOnly: estate.ValueOr(d.ReadOnly, false), idMap: mountIDMapOf(d)})
-		}
-	}
-	for _, m := range t.Guest.Config.Current.Mounts {
-		if path.IsAbs(m.Source) && !estate.BelowAny(m.Source, []string{"/dev", "/proc", "/sys", "/run", "/usr", "/lib"}) {
-			add(boundDirectory{source: m.Source, target: m.Target, raw: true})
-		}
-	}
-	return bound
 }
 
 // A bindInspection compares the bind mounts of one container with its applications.

@@ -6,14 +6,8 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/estate"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
-
-// MembershipCheck is the ID of the check that also runs on offline members that answer over SSH.
-const MembershipCheck = "corosync-membership"
-
-var corosyncConfigSource = NewSource("corosync", parse.ParseCorosync)
 
 func init() {
 	registerCheck(Check{
@@ -62,11 +56,6 @@ func checkMembership(t *Target) []*Finding {
 		f = isolated(t, "answers over SSH, but is offline in the cluster because corosync is not running")
 	}
 	return []*Finding{f}
-}
-
-func isolated(t *Target, summary string) *Finding {
-	return t.Judge.Find("COROSYNC_ISOLATED", "", t.Subject, summary).
-		explains(isolationCause(t)).explains(downCause(t.Subject)).explains(quorumCause(estate.ThingOf(t.Subject).Cluster))
 }
 
 // corosyncExit reports the error that ended corosync's latest run.

@@ -175,3 +175,77 @@ func cpuLead(t *Target) string {
 	}
 	return ""
 }
+
+// explainCrash joins a finding with the node's last unclean boot if its events
+// ended in the 12 hours before, which allows for a reset the next morning.
+func explainCrash(t *Target, f *Finding, faults eventSeries) *Finding {
+	crash := uncleanBoots(t).last().Time
+	if faults.between(crash-12*3600, crash-1) {
+		f.explains(crashCause(t))
+	}
+	return f
+}
+
+// uncleanBoots returns the boots that no shutdown preceded. A volatile or rotated
+// journal has no record of the previous boot, which proves nothing.
+func uncleanBoots(t *Target) eventSeries {
+	history := journalEvents(t, allowlist.EventBoot, allowlist.EventShutdown, allowlist.EventAlive,
+		allowlist.EventJournalStarted, allowlist.EventJournalUnclean)
+	damaged := history.of(allowlist.EventJournalUnclean)
+	var crashes eventSeries
+	covered := false
+	shutDown := false
+	for _, e := range history.events {
+		switch e.Kind {
+		case allowlist.EventAlive:
+			covered = true
+		case allowlist.EventShutdown:
+			shutDown = true
+		case allowlist.EventJournalStarted:
+			shutDown = false // journald was only restarted
+		case allowlist.EventBoot:
+			if !shutDown && (covered || damaged.between(e.Time, e.Time+300)) {
+				crashes.events = append(crashes.events, e)
+			}
+			covered = true
+			shutDown = false
+		}
+	}
+	return crashes
+}
+
+// memoryClaims says how the node's memory is promised to guests and to the ZFS ARC.
+func memoryClaims(t *Target) string {
+	proc, _ := ProcSource.Try(t)
+	if proc == nil || proc.Total == nil {
+		return ""
+	}
+	var assigned int64
+	killed := journalEvents(t, allowlist.EventOOMCgroup).events
+	for _, g := range t.Guests {
+		wasKilled := slices.ContainsFunc(killed, func(e parse.JournalEvent) bool { return parse.GuestOfCgroup(e.Info) == g.Row.VMID })
+		if g.Row.Status == estate.Running || wasKilled {
+			assigned += estate.ValueOr(g.Row.MemoryTotalBytes, 0)
+		}
+	}
+	var claims []string
+	if assigned > 0 {
+		claims = append(claims, "guests may use "+show.Bytes(&assigned))
+	}
+	if arc := arcLimit(proc); arc > 0 {
+		claims = append(claims, "the ZFS ARC may grow to "+show.Bytes(&arc))
+	}
+	if claims == nil {
+		return ""
+	}
+	return "Of the node's " + show.Bytes(proc.Total) + ", " + strings.Join(claims, " and ") + "."
+}
+
+// arcLimit returns the size to which the ZFS ARC may grow, or 0 if it is not in use.
+func arcLimit(proc *parse.NodeProc) int64 {
+	const idleARC = 64 << 20 // without pools, the ARC stays far below this
+	if estate.ValueOr(proc.ARC.Size, 0) <= idleARC {
+		return 0
+	}
+	return estate.ValueOr(proc.ARC.Max, 0)
+}

@@ -35,10 +35,6 @@ func checkDaemonErrors(t *Target) []*Finding {
 	return []*Finding{proxyError(t), perlLoadError(t), configDatabaseError(t), localMode(t), newerLocalConfig(t)}
 }
 
-func daemonError(t *Target, severity Severity, summary string, evidence ...Evidence) *Finding {
-	return t.Judge.Find("NODE_DAEMON_ERROR", severity, t.Subject, summary, evidence...)
-}
-
 func proxyError(t *Target) *Finding {
 	failures := journalEvents(t, allowlist.EventProxyLog, allowlist.EventProxyKey)
 	// A failing worker is restarted every five seconds.

@@ -3,7 +3,6 @@ package judge
 import (
 	"fmt"
 	"strconv"
-	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
@@ -44,34 +43,6 @@ func init() {
 			"in the 90 days before and, while the date is an estimate, in the 90 days after.",
 		Remedy: &Remedy{Advice: "Upgrade Ceph on all nodes to the next release, following the guide on pve.proxmox.com."},
 	})
-}
-
-// endOfLifeNotice is how long before the end of support a product is reported as information.
-const endOfLifeNotice = 90 * 24 * time.Hour
-
-// An endOfLife is the last day of a release's support.
-type endOfLife struct {
-	lastDay   string // 2026-08-31; empty until it is announced
-	estimated bool
-}
-
-// report returns nil while the end is unknown or far off.
-func (e endOfLife) report(t *Target, code, product string) *Finding {
-	lastDay, err := time.Parse(time.DateOnly, e.lastDay)
-	since := t.Now.Sub(lastDay.AddDate(0, 0, 1))
-	if err != nil || since < -endOfLifeNotice {
-		return nil
-	}
-	severity, verb := Warning, "reached"
-	switch {
-	case e.estimated && since < endOfLifeNotice:
-		severity, verb = Info, "has its estimated"
-	case e.estimated:
-		verb = "had its estimated"
-	case since < 0:
-		severity, verb = Info, "reaches"
-	}
-	return t.Judge.Find(code, severity, t.Subject, fmt.Sprintf("%s %s end of life in %s", product, verb, lastDay.Format("January 2006")))
 }
 
 // pbsReleases are the major versions in proxmox-backup's faq-release-support-table.csv.

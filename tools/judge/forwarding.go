@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -59,14 +58,6 @@ func checkForwarding(t *Target) []*Finding {
 		findings = append(findings, bridgesBlockedByDocker(t, links)...)
 	}
 	return findings
-}
-
-// connectedDevices lists the network devices through which a running guest can send.
-func connectedDevices(g estate.AuditGuest) []parse.GuestNIC {
-	if g.Row.Status != estate.Running || g.Config == nil {
-		return nil
-	}
-	return show.Only(g.Config.Current.NICs, func(nic parse.GuestNIC) bool { return nic.Bridge != "" && !nic.LinkDown })
 }
 
 func forwardingOff(t *Target, network parse.NodeNetwork, links []parse.Link) *Finding {

@@ -2,19 +2,12 @@ package judge
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
-)
-
-var (
-	devicesSource = NewSource("node-devices", parse.DevicePaths)
-	// HardwareSource is a node's CPU architecture and USB devices.
-	HardwareSource = NewSource("node-hardware", parse.ReadNodeHardware)
 )
 
 func init() {
@@ -34,14 +27,6 @@ func init() {
 		Keyed:    true,
 	})
 }
-
-// A passthrough is a host device that a guest's configuration names.
-type passthrough struct {
-	key    string // dev0, hostpci0, lxc.mount.entry
-	device string // a path, a PCI address, or a USB ID or port
-}
-
-const rawMountKey = "lxc.mount.entry"
 
 func checkGuestDevices(t *Target) []*Finding {
 	required, optional, usb := passthroughsOf(t)
@@ -110,34 +95,6 @@ func passthroughsOf(t *Target) (required, optional, usb []passthrough) {
 	return required, optional, usb
 }
 
-// mappedDevices resolves a resource mapping on the guest's node. A pool of several devices
-// is skipped, because any free one will do.
-func mappedDevices(t *Target, d parse.PassedDevice) []string {
-	if t.Files == nil {
-		return nil
-	}
-	for _, m := range t.Files.Mappings {
-		here := show.Only(m.Entries, func(e parse.MappingEntry) bool { return e.Node == t.Node })
-		if m.ID != d.Mapping || m.Kind != d.Kind || len(here) != 1 {
-			continue
-		}
-		if here[0].Path != "" {
-			return strings.Split(here[0].Path, ";")
-		}
-		if d.Kind == "usb" && here[0].ID != "" {
-			return []string{here[0].ID}
-		}
-	}
-	return nil
-}
-
-// isListedDevice reports whether node-devices would list the path: it descends four levels
-// and stays on the /dev filesystem.
-func isListedDevice(device string) bool {
-	otherFilesystems := []string{"/dev/shm", "/dev/pts", "/dev/mqueue", "/dev/hugepages", "/dev/binderfs", "/dev/fd"}
-	return strings.HasPrefix(device, "/dev/") && strings.Count(device, "/") <= 5 && !estate.BelowAny(device, otherFilesystems)
-}
-
 func deviceExists(device string, present []string) bool {
 	if path.IsAbs(device) {
 		return slices.Contains(present, path.Clean(device))
@@ -145,25 +102,6 @@ func deviceExists(device string, present []string) bool {
 	prefix := "/sys/bus/pci/devices/" + pciPrefix(device)
 	return slices.ContainsFunc(present, func(p string) bool { return strings.HasPrefix(p, prefix) })
 }
-
-var (
-	serialPort = regexp.MustCompile(`^/dev/(tty(USB|ACM)|serial)`)
-	// Passthrough guides list these for completeness; a GPU works without them.
-	dispensableDevice = regexp.MustCompile(`^/dev/(fb\d|kfd|nvram|nvidia-(modeset|caps|uvm-tools))`)
-	deviceFamilies    = []*regexp.Regexp{serialPort, regexp.MustCompile(`^/dev/dri`), regexp.MustCompile(`^/dev/nvidia(\d|ctl)`)}
-)
-
-// deviceFamily returns the same value for devices that are alternatives to each other.
-func deviceFamily(device string) string {
-	for _, family := range deviceFamilies {
-		if family.MatchString(device) {
-			return family.String()
-		}
-	}
-	return unnumbered(device)
-}
-
-func unnumbered(device string) string { return strings.TrimRight(device, "0123456789") }
 
 // similarDevices points out devices that differ only in their number.
 func similarDevices(device string, present []string) string {
@@ -173,29 +111,6 @@ func similarDevices(device string, present []string) string {
 	}
 	return "The node has " + show.Few(show.IDs(similar)) + ", so the device may have been renumbered."
 }
-
-var (
-	renderNode = regexp.MustCompile(`^/dev/dri/renderD\d+$`)
-	vfioGroup  = regexp.MustCompile(`^/dev/vfio/\d+$`)
-)
-
-// withVFIOLead points at PCI passthrough when the node has no GPU left and has reserved a
-// device for VMs. The device list does not say which device that is.
-func withVFIOLead(f *Finding, device string, present []string) *Finding {
-	noGPU := estate.Below(device, "/dev/dri") && !slices.ContainsFunc(present, renderNode.MatchString)
-	if !noGPU || !slices.ContainsFunc(present, vfioGroup.MatchString) {
-		return f
-	}
-	return f.detail("Possibly related: a PCI device is bound to vfio-pci for passthrough to a VM.").remedy(Remedy{
-		Advice:   "Check which driver the GPU uses. Containers cannot use it while it is bound to vfio-pci.",
-		Commands: []Command{onNode("lspci", "-nnk")},
-	})
-}
-
-// changingUSBIDs pairs the IDs that a Coral accelerator has before and after it loads its firmware.
-var changingUSBIDs = map[string]string{"1a6e:089a": "18d1:9302", "18d1:9302": "1a6e:089a"}
-
-func (p passthrough) usbID() string { return strings.ReplaceAll(strings.ToLower(p.device), "0x", "") }
 
 func missingUSBDevices(t *Target, wanted []passthrough) []*Finding {
 	if len(wanted) == 0 {

@@ -44,3 +44,15 @@ func subjectOnNode(t *Target, vmid int) string {
 	}
 	return t.Subject
 }
+
+var (
+	daemonLogSource    = NewSource("journal-daemons", parse.JournalEvents)
+	statusErrorsSource = NewSource("storage-reasons", parse.StorageReasons)
+)
+
+var (
+	timeSyncSource = NewSource("time-sync", parse.ChronyTracking)
+	ptpUnitsSource = NewSource("ptp-units", parse.NodeUnits)
+)
+
+var timeServices = []string{"chrony", "ntpsec", "ntp", "ntpd-rs", "openntpd", "systemd-timesyncd"}

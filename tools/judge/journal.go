@@ -199,3 +199,9 @@ const stillFailingWithin = 10 * time.Minute
 func (s eventSeries) ongoing(t *Target) bool {
 	return s.count() > 0 && show.Age(t.Now, s.last().Time) <= stillFailingWithin
 }
+
+// followsUSBDisconnect reports whether a series of errors began as a USB device was lost.
+func followsUSBDisconnect(t *Target, errors eventSeries) bool {
+	start := errors.events[0].Time
+	return journalEvents(t, allowlist.EventUSBDisconnect).between(start-10, start+2)
+}

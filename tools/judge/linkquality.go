@@ -128,13 +128,6 @@ func unusedBondMember(t *Target, member parse.SpareBondMember, cards map[string]
 	return t.Judge.Find("NODE_BOND_MEMBER_UNUSED", "", t.Subject, summary).keyed(member.Name).because(reason)
 }
 
-// uplinksOf lists the ports of a bridge or bond, without those of guests and dummy ports.
-func uplinksOf(links []parse.Link, master string) []parse.Link {
-	return show.Only(links, func(l parse.Link) bool {
-		return l.Master == master && !slices.Contains([]string{"veth", "tun", "tap", "dummy"}, l.Kind)
-	})
-}
-
 // cardsBelow follows bridges, bonds and VLANs down to the network cards that carry an interface.
 func cardsBelow(links []parse.Link, name string) []string {
 	var cards []string

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -67,43 +66,6 @@ func checkNodeBoot(t *Target) []*Finding {
 	return findings
 }
 
-func staleBootloaders(t *Target) []*Finding {
-	hardware := SensorsSource.Get(t)
-	if !hardware.UEFI {
-		return nil
-	}
-	packages := packageStatesSource.Get(t)
-	var findings []*Finding
-	if !hardware.BootTool && packages["grub-pc"].Installed() && !packages["grub-efi-amd64"].Installed() {
-		summary := "the UEFI bootloader gets no updates, because grub-efi-amd64 is not installed"
-		findings = append(findings, t.Judge.Find("BOOTLOADER_STALE", "", t.Subject, summary).keyed("grub"))
-	}
-	if pveMajor(t) >= 9 && packages["systemd-boot"].Installed() {
-		f := t.Judge.Find("BOOTLOADER_STALE", "", t.Subject, "the systemd-boot meta-package is installed, which can break bootloader upgrades")
-		findings = append(findings, f.keyed("systemd-boot").remedy(Remedy{
-			Advice: "Unless you set up systemd-boot yourself, remove the meta-package, and keep systemd-boot-efi and systemd-boot-tools.",
-		}))
-	}
-	return findings
-}
-
-func unbuiltModules(t *Target) *Finding {
-	proc := ProcSource.Get(t)
-	config := nodeConfigSource.Get(t)
-	next := cmp.Or(proc.PinnedKernel, PackagesSource.Get(t).NewestKernel)
-	missing := show.Only(config.DKMSBuilt[proc.Kernel], func(module string) bool {
-		// Debian installs the nvidia module as nvidia-current.
-		loaded := slices.Contains(config.DKMSLoaded, strings.Replace(module, "_current", "", 1))
-		return loaded && !slices.Contains(config.DKMSBuilt[next], module)
-	})
-	if next == "" || len(missing) == 0 {
-		return nil
-	}
-	summary := fmt.Sprintf("DKMS has not built %s for the next kernel, %s", show.Few(show.IDs(missing)), show.ID(next))
-	return t.Judge.Find("DKMS_UNBUILT", "", t.Subject, summary).causedBy(dkmsCause(t)).
-		remedy(buildModules(t, next, "Install that kernel's headers and build the modules before rebooting."))
-}
-
 // modulesLeftBehind reports modules that stayed with an older kernel for lack of headers. Modules
 // that the owner removed, or that do not apply to the running kernel, do not fit this pattern.
 func modulesLeftBehind(t *Target) *Finding {
@@ -126,43 +88,4 @@ func modulesLeftBehind(t *Target) *Finding {
 		show.Few(show.IDs(missing)), show.ID(running))
 	return t.Judge.Find("DKMS_UNBUILT", "", t.Subject, summary).causedBy(dkmsCause(t)).
 		remedy(buildModules(t, running, "Unless the modules are no longer needed, install the headers, build the modules and reboot."))
-}
-
-func headersPackage(t *Target, kernel string) string {
-	if packages, _ := packageStatesSource.Try(t); packages["pve-kernel-"+kernel].Installed() {
-		return "pve-headers-" + kernel
-	}
-	return "proxmox-headers-" + kernel
-}
-
-func buildModules(t *Target, kernel, advice string) Remedy {
-	return Remedy{
-		Advice: advice + " To cover future kernels, also install the headers meta-package of your kernel series.",
-		Commands: []Command{
-			onNode("apt", "install", headersPackage(t, kernel)).interactive(),
-			onNode("dkms", "autoinstall", "-k", operand(kernel)),
-			onNode("dkms", "status", "-k", operand(kernel)),
-		},
-	}
-}
-
-// BootRisks returns the findings that could keep a node from coming back after a reboot.
-func BootRisks(t *Target) []*Finding {
-	findings := checkBrokenPackages(t)
-	available := func(sources ...Input) bool {
-		return !slices.ContainsFunc(sources, func(source Input) bool {
-			_, err := t.Fetch(source)
-			t.Miss(err)
-			return err != nil
-		})
-	}
-	if available(nodeConfigSource, SensorsSource, packageStatesSource, PackagesSource, ProcSource, LinksSource, MountsSource) {
-		findings = slices.Concat(findings, staleBootloaders(t), checkNodeName(t), []*Finding{unbuiltModules(t)})
-		for _, entry := range nodeConfigSource.Get(t).Fstab {
-			if !entry.Network && !entry.NoFail {
-				findings = append(findings, unmountedEntry(t, entry).keyed(entry.Target))
-			}
-		}
-	}
-	return worstPerKey(findings)
 }

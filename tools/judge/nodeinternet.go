@@ -3,7 +3,6 @@ package judge
 import (
 	"time"
 
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -59,11 +58,6 @@ func checkInternetAccess(t *Target) []*Finding {
 		fact("first_at", show.At(first.Unix())), fact("last_at", show.At(last.Unix())))
 	f = f.detail("The last attempt was at " + nodeTime(t, last.Unix()) + ".")
 	return []*Finding{f.explains(internetCause(t)).mayFollowFrom(routingCause(t.Subject))}
-}
-
-func downloadTime(t *Target, d parse.FailedDownload) time.Time {
-	at, _ := time.ParseInLocation(time.DateTime, d.LocalTime, t.Zone()) // the parser reports invalid times
-	return at
 }
 
 func lacksTimeSource(t *Target) bool {

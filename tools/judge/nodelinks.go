@@ -57,33 +57,6 @@ func checkNodeLinks(t *Target) []*Finding {
 	return findings
 }
 
-// withOVSTopology presents Open vSwitch bridges and bonds like Linux ones. The kernel lists all
-// their ports under ovs-system, so only the configuration says where each belongs.
-func withOVSTopology(links []parse.Link, config parse.NodeConfig) []parse.Link {
-	masters := map[string]string{}
-	for _, groups := range []map[string][]string{config.OVSPorts, config.OVSBonds} {
-		for master, ports := range groups {
-			for _, port := range ports {
-				masters[port] = master
-			}
-		}
-	}
-	links = slices.Clone(links)
-	for i := range links {
-		link := &links[i]
-		switch {
-		case link.Master == parse.OVSDatapath:
-			link.Master = masters[link.Name]
-		case link.Kind == parse.OVSLinkKind && config.OVSPorts[link.Name] != nil:
-			link.Kind = "bridge"
-		case link.Kind == parse.OVSLinkKind && config.OVSBonds[link.Name] != nil:
-			link.Kind = "bond"
-			link.Master = masters[link.Name]
-		}
-	}
-	return links
-}
-
 func uplinkFinding(t *Target, wiring estate.Wiring, link parse.Link, configured []string, severity Severity) *Finding {
 	label := link.Kind + " " + show.ID(link.Name)
 	var attached, down []string
@@ -124,19 +97,4 @@ func uplinkFinding(t *Target, wiring estate.Wiring, link parse.Link, configured 
 		return t.Judge.Find("NODE_LINK_DOWN", severity, t.Subject, label+" is degraded, because the link is down on "+show.Few(down))
 	}
 	return nil
-}
-
-// bridgeInUse reports whether a running guest or the cluster depends on a bridge.
-// An address alone may belong to a direct cable to a machine that is turned off.
-func bridgeInUse(t *Target, bridge parse.Link) bool {
-	hasAddress := len(nodeAddresses([]parse.Link{bridge})) > 0
-	for _, g := range t.Guests {
-		i := slices.IndexFunc(g.Config.Current.NICs, func(nic parse.GuestNIC) bool { return nic.Bridge == bridge.Name })
-		// A router VM often gets every port of its machine, but needs only WAN and LAN.
-		sparePort := i >= 2 && !hasAddress
-		if i >= 0 && !sparePort && g.Row.Status == estate.Running {
-			return true
-		}
-	}
-	return hasAddress && inCluster(t)
 }

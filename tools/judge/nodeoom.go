@@ -82,42 +82,6 @@ func startedSince(t *Target, vmid int, unix int64) bool {
 	})
 }
 
-// memoryClaims says how the node's memory is promised to guests and to the ZFS ARC.
-func memoryClaims(t *Target) string {
-	proc, _ := ProcSource.Try(t)
-	if proc == nil || proc.Total == nil {
-		return ""
-	}
-	var assigned int64
-	killed := journalEvents(t, allowlist.EventOOMCgroup).events
-	for _, g := range t.Guests {
-		wasKilled := slices.ContainsFunc(killed, func(e parse.JournalEvent) bool { return parse.GuestOfCgroup(e.Info) == g.Row.VMID })
-		if g.Row.Status == estate.Running || wasKilled {
-			assigned += estate.ValueOr(g.Row.MemoryTotalBytes, 0)
-		}
-	}
-	var claims []string
-	if assigned > 0 {
-		claims = append(claims, "guests may use "+show.Bytes(&assigned))
-	}
-	if arc := arcLimit(proc); arc > 0 {
-		claims = append(claims, "the ZFS ARC may grow to "+show.Bytes(&arc))
-	}
-	if claims == nil {
-		return ""
-	}
-	return "Of the node's " + show.Bytes(proc.Total) + ", " + strings.Join(claims, " and ") + "."
-}
-
-// arcLimit returns the size to which the ZFS ARC may grow, or 0 if it is not in use.
-func arcLimit(proc *parse.NodeProc) int64 {
-	const idleARC = 64 << 20 // without pools, the ARC stays far below this
-	if estate.ValueOr(proc.ARC.Size, 0) <= idleARC {
-		return 0
-	}
-	return estate.ValueOr(proc.ARC.Max, 0)
-}
-
 // onDemandGuests names the running guests that nothing starts automatically, which may have been
 // left running by mistake. It returns "" if there are none besides the victim.
 func onDemandGuests(t *Target, victim string) string {

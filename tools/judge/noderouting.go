@@ -11,11 +11,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// NodeNetworkSource is a node's routes, link speeds and configured addresses.
-var NodeNetworkSource = NewSource("node-network", parse.ParseNodeNetwork)
-
-var routesSource = NewSource("routes", parse.Routes)
-
 func init() {
 	registerCheck(Check{
 		ID:       "node-routing",
@@ -89,14 +84,6 @@ func checkNodeRouting(t *Target) []*Finding {
 	return append(findings, unreachableNodeDNS(t, route))
 }
 
-func defaultRoute(routes []parse.MainRoute) (parse.MainRoute, bool) {
-	i := slices.IndexFunc(routes, parse.MainRoute.IsDefault)
-	if i < 0 {
-		return parse.MainRoute{}, false
-	}
-	return routes[i], true
-}
-
 func missingNodeRoute(t *Target, network parse.NodeNetwork) *Finding {
 	// Policy routing and VRFs keep the default route in another table.
 	routes, ok := routesSource.Read(t)
@@ -164,33 +151,10 @@ func unreachableNodeDNS(t *Target, route parse.MainRoute) *Finding {
 	return f.explains(routingCause(t.Subject)).explains(silentCause(t.Subject, servers[0]))
 }
 
-// isUnanswered includes a request under way, which is the usual state while traffic is waiting.
-func isUnanswered(n parse.Neighbour) bool {
-	return n.State == parse.NeighbourFailed || n.State == parse.NeighbourIncomplete
-}
-
 // silentNeighbour reports whether an address was asked for, and answers on no interface.
 func silentNeighbour(neighbours []parse.Neighbour, addr netip.Addr) bool {
 	entries := show.Only(neighbours, func(n parse.Neighbour) bool { return n.Addr == addr })
 	return len(entries) > 0 && len(show.Only(entries, isUnanswered)) == len(entries)
-}
-
-func linkNamed(links []parse.Link, name string) parse.Link {
-	if i := slices.IndexFunc(links, func(l parse.Link) bool { return l.Name == name }); i >= 0 {
-		return links[i]
-	}
-	return parse.Link{}
-}
-
-func ipv4Subnets(link parse.Link) []netip.Prefix {
-	var subnets []netip.Prefix
-	for _, a := range link.Addresses {
-		subnet := a.Prefix.Masked()
-		if a.Prefix.Addr().Is4() && a.Prefix.Addr().IsGlobalUnicast() && !slices.Contains(subnets, subnet) {
-			subnets = append(subnets, subnet)
-		}
-	}
-	return subnets
 }
 
 func misroutedSubnets(t *Target, network parse.NodeNetwork, wiring estate.Wiring) []*Finding {

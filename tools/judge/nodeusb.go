@@ -62,9 +62,3 @@ func checkUSB(t *Target) []*Finding {
 	}
 	return append(findings, usbResets(t)...)
 }
-
-// followsUSBDisconnect reports whether a series of errors began as a USB device was lost.
-func followsUSBDisconnect(t *Target, errors eventSeries) bool {
-	start := errors.events[0].Time
-	return journalEvents(t, allowlist.EventUSBDisconnect).between(start-10, start+2)
-}

@@ -5,11 +5,6 @@ import (
 	"pvelens/tools/show"
 )
 
-var (
-	webFilesSource     = NewSource("web-files", parse.DamagedWebFiles)
-	packageFilesSource = NewSource("package-files", parse.PackageFiles)
-)
-
 func init() {
 	registerCheck(Check{
 		ID:       "package-files",
@@ -69,22 +64,4 @@ func checkPackageFiles(t *Target) []*Finding {
 		t.NotInspected("whether the web interface works, as " + show.Few(show.Each(patched, describeFile)))
 	}
 	return findings
-}
-
-// changedFiles returns the files of the web interface, or else of the daemons, that differ
-// from their package.
-func changedFiles(t *Target, inBrowser bool) []parse.DamagedFile {
-	files, _ := packageFilesSource.Try(t)
-	return show.Only(files, func(f parse.DamagedFile) bool { return f.RunsInBrowser() == inBrowser })
-}
-
-func describeFile(file parse.DamagedFile) string {
-	return show.ID(file.Path) + " is " + string(file.Damage)
-}
-
-func describeFiles(files []parse.DamagedFile) string {
-	if len(files) == 0 {
-		return ""
-	}
-	return "According to dpkg, " + show.Few(show.Each(files, describeFile)) + "."
 }

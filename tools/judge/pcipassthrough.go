@@ -10,8 +10,6 @@ import (
 	"pvelens/tools/show"
 )
 
-var pciSource = NewSource("node-pci", parse.PCIDevices)
-
 func init() {
 	registerCheck(Check{ID: "pci-passthrough", Title: "PCI passthrough", Scope: ScopeGuest}, checkPCIPassthrough, Rule{
 		Code:     "GUEST_PCI_CONFLICT",
@@ -29,34 +27,6 @@ func init() {
 		Priority: priorityGuest,
 		Keyed:    true,
 	})
-}
-
-// pciPrefix completes the domain of a configured address, which may also omit the function.
-func pciPrefix(address string) string {
-	if strings.Count(address, ":") == 1 {
-		address = "0000:" + address
-	}
-	return strings.ToLower(address)
-}
-
-func (p passthrough) covers(address string) bool {
-	return strings.HasPrefix(address, pciPrefix(p.device))
-}
-
-func pciPassthroughsOf(t *Target, guest estate.AuditGuest) []passthrough {
-	if guest.Config == nil || guest.Row.Template {
-		return nil
-	}
-	var passed []passthrough
-	for _, d := range guest.Config.Current.Devices {
-		if d.Kind != "pci" {
-			continue
-		}
-		for _, address := range slices.Concat(d.Hosts, mappedDevices(t, d)) {
-			passed = append(passed, passthrough{d.Key, address})
-		}
-	}
-	return passed
 }
 
 func checkPCIPassthrough(t *Target) []*Finding {
@@ -130,8 +100,6 @@ func groupNeighbours(groups map[string]string, p passthrough, passed []passthrou
 	}
 	return neighbours
 }
-
-func (p passthrough) label() string { return show.ID(p.device) + " (" + p.key + ")" }
 
 func pciConflict(t *Target, p passthrough, severity Severity, summary string) *Finding {
 	return t.Judge.Find("GUEST_PCI_CONFLICT", severity, t.Subject, summary, fact(p.key, p.device)).

@@ -110,3 +110,7 @@ func perlRemedy(t *Target, changed []parse.DamagedFile, began time.Time) Remedy 
 	}
 	return remedy
 }
+
+func daemonError(t *Target, severity Severity, summary string, evidence ...Evidence) *Finding {
+	return t.Judge.Find("NODE_DAEMON_ERROR", severity, t.Subject, summary, evidence...)
+}

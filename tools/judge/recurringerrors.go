@@ -11,11 +11,6 @@ import (
 	"pvelens/tools/show"
 )
 
-var (
-	daemonLogSource    = NewSource("journal-daemons", parse.JournalEvents)
-	statusErrorsSource = NewSource("storage-reasons", parse.StorageReasons)
-)
-
 func init() {
 	registerCheck(Check{
 		ID:       "recurring-errors",

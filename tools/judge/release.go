@@ -5,9 +5,7 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strconv"
 
-	"pvelens/tools/estate"
 	"pvelens/tools/show"
 )
 
@@ -44,27 +42,7 @@ func init() {
 	})
 }
 
-type pveRelease struct {
-	debian string
-	endOfLife
-}
-
-// pveReleases are the major versions in pve-docs' pve-faq.adoc.
-var pveReleases = map[int]pveRelease{
-	5: {"stretch", endOfLife{lastDay: "2020-07-31"}},
-	6: {"buster", endOfLife{lastDay: "2022-09-30"}},
-	7: {"bullseye", endOfLife{lastDay: "2024-07-31"}},
-	8: {"bookworm", endOfLife{lastDay: "2026-08-31"}},
-	9: {debian: "trixie"},
-}
-
 var debianSuites = []string{"stretch", "buster", "bullseye", "bookworm", "trixie", "forky", "duke", "testing", "sid", "unstable"}
-
-// pveMajor is the installed major version, or 0 if it is unknown.
-func pveMajor(t *Target) int {
-	major, _ := strconv.Atoi(estate.Major(PackagesSource.Get(t).PVE))
-	return major
-}
 
 func checkRelease(t *Target) []*Finding {
 	major := pveMajor(t)

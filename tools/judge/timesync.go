@@ -10,11 +10,6 @@ import (
 	"pvelens/tools/show"
 )
 
-var (
-	timeSyncSource = NewSource("time-sync", parse.ChronyTracking)
-	ptpUnitsSource = NewSource("ptp-units", parse.NodeUnits)
-)
-
 func init() {
 	registerCheck(Check{
 		ID:            "time-sync",
@@ -37,8 +32,6 @@ func init() {
 		},
 	})
 }
-
-var timeServices = []string{"chrony", "ntpsec", "ntp", "ntpd-rs", "openntpd", "systemd-timesyncd"}
 
 func checkTimeSync(t *Target) []*Finding {
 	if bootedWithin(t, 15*time.Minute) {

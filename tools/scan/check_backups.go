@@ -33,13 +33,6 @@ func init() {
 	}, checkSnapshots)
 }
 
-var backupReport = &Fact[judge.BackupReport]{
-	Scope: judge.ScopeCluster,
-	Collect: func(t *Target) judge.BackupReport {
-		return t.Judge.Backups(t.Session.Backups(t.Result.Inv, t.Cluster.Of, true))
-	},
-}
-
 func checkBackups(t *Target) []*judge.Finding {
 	report := backupReport.Get(t)
 	t.Cluster.Backups = report

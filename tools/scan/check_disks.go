@@ -52,14 +52,6 @@ var (
 	}
 )
 
-// storageSpace is the state and size of a cluster's storages.
-var storageSpace = &Fact[judge.StorageView]{
-	Scope: judge.ScopeCluster,
-	Collect: func(t *Target) judge.StorageView {
-		return judge.StorageView(t.Session.StorageView(t.Result.Inv, t.Cluster.Of, ask.Site{}.Wants, estate.ComponentSpace))
-	},
-}
-
 func checkStorages(t *Target) []*judge.Finding {
 	if err := t.Cluster.Of.Unread(ask.NeedCluster); err != nil || t.Files == nil {
 		t.Miss(err)

@@ -51,31 +51,6 @@ func lastDay(t *Target, code string) []parse.HistoryPoint {
 	return history
 }
 
-var guestPressureSources = map[string]*judge.Source[parse.Pressure]{
-	"lxc":  judge.NewSource("lxc-cgroup", parse.SustainedGuestPressure),
-	"qemu": judge.NewSource("qemu-cgroup", parse.SustainedGuestPressure),
-}
-
-// sustainedPressure reads a guest's five-minute pressure if it is stalling now. Like lastDay, it
-// only confirms a suspicion.
-func sustainedPressure(t *Target, guest estate.GuestLook) parse.Pressure {
-	codes := t.Judge.StallingCodes(guest)
-	if len(codes) == 0 {
-		return parse.Pressure{}
-	}
-	pressure, _ := guestPressureSources[guest.Row.Type].Try(t, strconv.Itoa(guest.Row.VMID))
-	if pressure == (parse.Pressure{}) {
-		t.Settle(t.Subject, false, codes...)
-	}
-	return pressure
-}
-
-func guestNow(t *Target) estate.GuestLook {
-	guest := t.Guest.GuestLook
-	guest.Now = t.Now
-	return guest
-}
-
 func checkGuestResponsive(t *Target) []*judge.Finding {
 	guest := guestNow(t)
 	if guest.Row.Type == "lxc" {

@@ -1,7 +1,6 @@
 package scan
 
 import (
-	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 )
@@ -28,27 +27,6 @@ func init() {
 		Codes:   []string{"GUEST_KERNEL_ERROR"},
 		Running: true,
 	}, checkGuestKernel)
-}
-
-var guestSystem = &Fact[parse.GuestSystem]{Scope: judge.ScopeGuest, Collect: func(t *Target) parse.GuestSystem {
-	if system := vmOverview(t).System; system.Mounts != nil {
-		return system
-	}
-	if _, noAgent := ask.AgentAllowed(t.Place.Config); t.Place.Type == "qemu" && noAgent == "" && !t.Deep {
-		t.LeftToDeepScan()
-		return parse.GuestSystem{}
-	}
-	system, err := t.Session.GuestSystem(t.Entry, t.Place)
-	t.Miss(err)
-	return system
-}}
-
-// vmOverview is the zero value for a container.
-func vmOverview(t *Target) parse.VMOverview {
-	if t.Place.Type != "qemu" {
-		return parse.VMOverview{}
-	}
-	return t.Session.VMOverview(t.Entry, t.Place)
 }
 
 func checkGuestSystem(t *Target) []*judge.Finding {
@@ -137,19 +115,4 @@ func checkGuestKernel(t *Target) []*judge.Finding {
 	journal, err := t.Session.VMKernelLog(t.Entry, t.Place)
 	t.Miss(err)
 	return judge.GuestKernelErrors(&t.Target, journal)
-}
-
-// guestJournal implements [judge.GuestJournal].
-type guestJournal struct{ target *Target }
-
-func (g guestJournal) Failures() []parse.UnitFailure {
-	t := g.target
-	failures, _ := t.Session.UnitFailures(t.Entry, t.Place)
-	return failures
-}
-
-func (g guestJournal) Errors(since, until int64) []parse.LoggedError {
-	t := g.target
-	logged, _ := t.Session.JournalErrors(t.Entry, t.Place, since, until)
-	return logged
 }

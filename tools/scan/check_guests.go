@@ -65,12 +65,6 @@ func checkGuestState(t *Target) []*judge.Finding {
 	return t.Judge.AuditGuest(facts, estate.AuditGuest{GuestLook: guest})
 }
 
-func tasksByNode(t *Target) map[string]estate.AuditNode {
-	return ask.By(t.Cluster.Of.Nodes(), func(node string) estate.AuditNode {
-		return estate.AuditNode{Tasks: judge.TasksSource.Get(t.On(node)).Tasks}
-	})
-}
-
 // vnetNames lists the SDN VNets. They only explain a missing bridge, so a failure is no gap.
 func vnetNames(t *Target) []string {
 	sdn := ask.Told(t.Session, t.Cluster.Of.Server, "sdn", parse.ParseSDN, t.Session.Note).Value

@@ -100,9 +100,3 @@ func isUnusable(err error) bool {
 	cause := ask.CauseOf(err)
 	return !cause.IsLimit() && cause != show.CauseNotInProfile && cause != show.CauseClusterFSDown
 }
-
-// isUnreachable reports whether err means that no SSH session could be used.
-func isUnreachable(err error) bool {
-	codes := []show.Code{show.HostUnreachable, show.Timeout, show.AuthFailed, show.HostKey}
-	return err != nil && slices.Contains(codes, ask.AsError(err).Code)
-}

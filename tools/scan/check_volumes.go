@@ -58,17 +58,6 @@ func checkVolumeGroupNames(t *Target) []*judge.Finding {
 	return judge.DuplicateVolumeGroups(&t.Target, volumes)
 }
 
-// lvmReader lets a check put off reading a node's logical volumes until it needs them.
-func lvmReader(t *Target) func() parse.LVM {
-	return func() parse.LVM {
-		if t.Entry == nil {
-			return parse.LVM{}
-		}
-		volumes, _ := t.Session.LogicalVolumes(t.Cluster.Of, t.Entry)
-		return volumes
-	}
-}
-
 var volumeUsers = &Fact[*estate.VolumeUsers]{
 	Scope:   judge.ScopeProfile,
 	Collect: func(t *Target) *estate.VolumeUsers { return volumeUsersOf(t.Session, t.Result.Inv) },

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // ProbeOtherHosts reports, by destination, whether each backup server and Docker host answers
@@ -30,4 +31,10 @@ func ProbeOtherHosts(s *ask.Session) map[string]bool {
 		}
 	}
 	return answers
+}
+
+// isUnreachable reports whether err means that no SSH session could be used.
+func isUnreachable(err error) bool {
+	codes := []show.Code{show.HostUnreachable, show.Timeout, show.AuthFailed, show.HostKey}
+	return err != nil && slices.Contains(codes, ask.AsError(err).Code)
 }

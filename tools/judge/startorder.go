@@ -1,0 +1,17 @@
+package judge
+
+import (
+	"pvelens/tools/estate"
+)
+
+func init() {
+	registerCheck(Check{
+		ID:      "start-order",
+		Title:   "Guest start order",
+		Scope:   ScopeNode,
+		Codes:   []string{"STARTUP_ORDER_NONE"},
+		Offline: true,
+	}, func(t *Target) []*Finding {
+		return t.Judge.startOrder(estate.AuditFacts{Name: t.View.Name, Guests: t.Guests})
+	})
+}

@@ -1,0 +1,52 @@
+package scan
+
+import (
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/judge"
+	"pvelens/tools/parse"
+)
+
+// Data that several checks share.
+
+var backupReport = &Fact[judge.BackupReport]{
+	Scope: judge.ScopeCluster,
+	Collect: func(t *Target) judge.BackupReport {
+		return t.Judge.Backups(t.Session.Backups(t.Result.Inv, t.Cluster.Of, true))
+	},
+}
+
+// storageSpace is the state and size of a cluster's storages.
+var storageSpace = &Fact[judge.StorageView]{
+	Scope: judge.ScopeCluster,
+	Collect: func(t *Target) judge.StorageView {
+		return judge.StorageView(t.Session.StorageView(t.Result.Inv, t.Cluster.Of, ask.Site{}.Wants, estate.ComponentSpace))
+	},
+}
+
+func tasksByNode(t *Target) map[string]estate.AuditNode {
+	return ask.By(t.Cluster.Of.Nodes(), func(node string) estate.AuditNode {
+		return estate.AuditNode{Tasks: judge.TasksSource.Get(t.On(node)).Tasks}
+	})
+}
+
+var guestSystem = &Fact[parse.GuestSystem]{Scope: judge.ScopeGuest, Collect: func(t *Target) parse.GuestSystem {
+	if system := vmOverview(t).System; system.Mounts != nil {
+		return system
+	}
+	if _, noAgent := ask.AgentAllowed(t.Place.Config); t.Place.Type == "qemu" && noAgent == "" && !t.Deep {
+		t.LeftToDeepScan()
+		return parse.GuestSystem{}
+	}
+	system, err := t.Session.GuestSystem(t.Entry, t.Place)
+	t.Miss(err)
+	return system
+}}
+
+// vmOverview is the zero value for a container.
+func vmOverview(t *Target) parse.VMOverview {
+	if t.Place.Type != "qemu" {
+		return parse.VMOverview{}
+	}
+	return t.Session.VMOverview(t.Entry, t.Place)
+}
