@@ -13,23 +13,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// asSentence formats a clause that starts with an ordinary word, not with a name.
-func asSentence(clause string) string {
-	if clause == "" {
-		return ""
-	}
-	return strings.ToUpper(clause[:1]) + clause[1:] + "."
-}
-
-// expected lowers a finding to information and says why it needs no action.
-func (f *Finding) expected(why string) *Finding {
-	if f == nil {
-		return nil
-	}
-	f.Severity = Info
-	return f.detail(why)
-}
-
 // backupNow backs up the subject's guest. keep-all=1 prunes nothing and, unlike
 // "--remove 0", does not turn the storage's retention into a limit.
 func (k *keeping) backupNow(storage string) []Command {
@@ -89,20 +72,6 @@ func (k *keeping) unlessOptedOut(f *Finding) {
 	if k.row.OptedOut {
 		f.expected("The guest is explicitly excluded from its backup job.")
 	}
-}
-
-// backupFailed reports a guest's failed backup, or a failed task that no guest log explains.
-func (j Judge) backupFailed(subject, summary string, evidence ...Evidence) *Finding {
-	return j.Find("BACKUP_JOB_FAILED", "", subject, summary, evidence...).causedBy(backupFailureCause(subject))
-}
-
-// needsStorage marks a finding as a symptom of a storage being unavailable. An empty name
-// changes nothing.
-func (f *Finding) needsStorage(cluster, storage string) *Finding {
-	if storage == "" {
-		return f
-	}
-	return f.causedBy(downCause(estate.Subject(cluster, "storage", storage)))
 }
 
 func (k *keeping) uncovered() {

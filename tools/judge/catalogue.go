@@ -75,17 +75,6 @@ const (
 // A CauseGroup joins rules that one fault can trigger at once on the same subject.
 type CauseGroup string
 
-const (
-	groupGuestMemory   CauseGroup = "guest-memory" // spans a guest and its containers
-	groupContainerDown CauseGroup = "container-down"
-	groupBackupMissing CauseGroup = "backup-missing"
-	groupDiskHealth    CauseGroup = "disk-health"
-	groupPoolDevices   CauseGroup = "pool-devices"
-	groupQuorum        CauseGroup = "quorum"
-	groupUpdates       CauseGroup = "updates"
-	groupSnapshots     CauseGroup = "snapshots"
-)
-
 // Catalogue lists every rule, sorted by code.
 var Catalogue []Rule
 
@@ -123,4 +112,12 @@ func RuleOf(code string) Rule {
 func Known(code string) bool {
 	_, exists := findRule(code)
 	return exists
+}
+
+// ruleOrZero tolerates codes that another version of pvelens has stored.
+func ruleOrZero(code string) Rule {
+	if !Known(code) {
+		return Rule{}
+	}
+	return RuleOf(code)
 }

@@ -10,11 +10,8 @@ import (
 	"pvelens/tools/parse"
 )
 
-// A causeID names one underlying fault. Findings that share one become a single item in status.
-// Build it from subjects, so that it is unique across nodes and clusters.
-//
-// This file declares every cause, by topic. causes.go joins the findings that name them.
-type causeID string
+// This file is the table of all causes, by topic. A check names one with the methods in
+// causelinks.go, or through its rule's Group or Down.
 
 // --- Any subject ---
 
@@ -26,6 +23,17 @@ func downCause(subject string) causeID { return causeID("down " + subject) }
 func groupCause(group CauseGroup, subject string) causeID {
 	return causeID(string(group) + " " + subject)
 }
+
+const (
+	groupGuestMemory   CauseGroup = "guest-memory"   // spans a guest and its containers
+	groupContainerDown CauseGroup = "container-down" // a container or stack that does not run
+	groupBackupMissing CauseGroup = "backup-missing" // a guest without a current backup
+	groupDiskHealth    CauseGroup = "disk-health"    // a disk that is failing
+	groupPoolDevices   CauseGroup = "pool-devices"   // a pool with a bad or missing device
+	groupQuorum        CauseGroup = "quorum"         // a cluster that is short of votes
+	groupUpdates       CauseGroup = "updates"        // a node that is not kept up to date
+	groupSnapshots     CauseGroup = "snapshots"      // snapshots that nobody removes
+)
 
 // --- Host ---
 

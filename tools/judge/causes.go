@@ -8,24 +8,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// causeLinks ties a finding to the faults behind it.
-type causeLinks struct {
-	symptomOf []causeID
-	explains  []causeID
-	mayFollow []causeID
-	leads     []string
-	diagnosed bool // the finding states its own cause, so a lead would mislead
-}
-
-// mayFollowFrom is causedBy for a fault that is only one possible cause. It takes effect when
-// another finding explains that fault, and never joins symptoms with each other.
-func (f *Finding) mayFollowFrom(id causeID) *Finding {
-	if f != nil {
-		f.links.mayFollow = append(f.links.mayFollow, id)
-	}
-	return f
-}
-
 // A fault is the most specific finding about one problem, and the findings that follow from it.
 type fault struct {
 	cause    Finding
@@ -158,4 +140,13 @@ func (f Finding) groups() []causeID {
 		ids = append(ids, guestMemoryCause(guest))
 	}
 	return ids
+}
+
+// needsStorage marks a finding as a symptom of a storage being unavailable. An empty name
+// changes nothing.
+func (f *Finding) needsStorage(cluster, storage string) *Finding {
+	if storage == "" {
+		return f
+	}
+	return f.causedBy(downCause(estate.Subject(cluster, "storage", storage)))
 }

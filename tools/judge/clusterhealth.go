@@ -63,21 +63,6 @@ func (j Judge) ClusterHealthOf(v estate.ClusterFacts, incomplete bool) (ClusterH
 	return h, findings
 }
 
-// worst is the health that findings leave: warnings and worse count.
-func worst(findings []*Finding, incomplete bool) string {
-	out := show.Either(incomplete, estate.Unknown, estate.HealthOK)
-	for _, f := range findings {
-		switch {
-		case f == nil:
-		case f.Severity == Critical:
-			return estate.HealthCritical
-		case f.Severity == Warning:
-			out = estate.HealthWarning
-		}
-	}
-	return out
-}
-
 func (h *ClusterHealth) nodes(j Judge, v estate.ClusterFacts) (found []*Finding) {
 	ha := v.Cluster.HAState
 	for _, name := range estate.NodeNames(v.Cluster.State) {
@@ -217,74 +202,6 @@ func (j Judge) forcedVotes(v estate.ClusterFacts) *Finding {
 	return j.Find("CLUSTER_VOTES_FORCED", "", v.Subject("cluster"), summary)
 }
 
-func (j Judge) haDisarmed(subject string, mode parse.HADisarmMode) *Finding {
-	f := j.Find("HA_DISARMED", "", subject, "HA is disarmed and will not recover any guest", fact("mode", string(mode)))
-	if mode == parse.HAIgnore {
-		return f.detail("In ignore mode, HA guests start at boot only if onboot is set.")
-	}
-	return f.detail("In freeze mode, HA guests cannot be started or migrated.")
-}
-
-// ha says how HA is, and judges it.
-func (h *ClusterHealth) ha(j Judge, v estate.ClusterFacts) (found []*Finding) {
-	if v.Cluster.HAState == nil {
-		return nil
-	}
-	m := estate.ManagerOf(v.Cluster.HAState)
-	known := v.Cluster.HAState.Manager != nil
-	if known {
-		h.HA = &estate.HAHealth{
-			Master: show.Clean(m.Master), MasterAgeS: v.AgeOn(m.Master, m.Timestamp), Services: map[string]int{}, Fencing: []string{},
-			Disarmed: show.Clean(string(m.Disarmed)),
-		}
-		if v.Corosync != nil {
-			h.HA.FencedBy = show.Clean(v.Corosync.Fencing)
-		}
-	}
-	for _, s := range m.Services {
-		h.HA.Services[show.Clean(s.State)]++
-		if estate.Fenced(s.State) {
-			h.HA.Fencing = append(h.HA.Fencing, show.Clean(s.SID))
-		}
-		_, id, _ := strings.Cut(s.SID, ":")
-		found = append(found, j.service(v.Subject("guest", show.Clean(id)), s.State, s.Node).restoringHAState(v.Requested[s.SID]))
-	}
-	for _, n := range m.Nodes {
-		if estate.Fenced(n.State) {
-			h.HA.Fencing = append(h.HA.Fencing, "node "+show.ID(n.Name))
-			subject := v.Subject("node", show.Clean(n.Name))
-			found = append(found, j.Find("HA_FENCE", "", subject, "being fenced by HA", fact("state", n.State)).causedBy(downCause(subject)))
-		}
-	}
-	guests := estate.ValueOr(v.Resources, len(m.Services))
-	if guests == 0 || h.Quorate != nil && !*h.Quorate {
-		return found // without quorum nobody can write down that he lives
-	}
-	if m.Disarmed != "" {
-		found = append(found, j.haDisarmed(v.Subject("cluster"), m.Disarmed))
-	}
-	if !known && !h.SingleNode {
-		message := "HA is configured for " + show.Many(guests, "guest") + ", but no HA manager has ever reported"
-		found = append(found, j.Find("HA_MANAGER_DEAD", "", v.Subject("cluster"), message))
-	}
-	if known && h.HA.MasterAgeS != nil {
-		message := "the HA manager on " + h.HA.Master + " has not reported for " + show.Seconds(h.HA.MasterAgeS)
-		found = append(found, j.Measure("HA_MANAGER_DEAD", v.Subject("cluster"), message, "age", float64(*h.HA.MasterAgeS)).
-			remedy(Remedy{
-				Advice:   "Check the pve-ha-crm service.",
-				Commands: []Command{onHost(h.HA.Master, "systemctl", "status", "pve-ha-crm")},
-			}))
-	}
-	for _, n := range h.Nodes {
-		if n.LRMAgeS != nil && n.Online != nil && *n.Online {
-			message := "the HA local resource manager has not reported for " + show.Seconds(n.LRMAgeS)
-			subject := v.Subject("node", n.Node)
-			found = append(found, j.Measure("HA_LRM_DEAD", subject, message, "age", float64(*n.LRMAgeS)).causedBy(servicesCause(subject)))
-		}
-	}
-	return found
-}
-
 func (j Judge) versions(v estate.ClusterFacts, h ClusterHealth) []*Finding {
 	if len(h.PVEVersions) < 2 {
 		return nil
@@ -355,43 +272,6 @@ func (j Judge) clocks(v estate.ClusterFacts, h ClusterHealth) (found []*Finding)
 	return found
 }
 
-// service judges what HA says of a guest.
-func (j Judge) service(subject, state, node string) *Finding {
-	evidence := []Evidence{fact("state", state), fact("node", node)}
-	switch {
-	case estate.Fenced(state):
-		nodeDown := downCause(estate.Subject(estate.ThingOf(subject).Cluster, "node", node))
-		return j.Find("HA_FENCE", "", subject, "waiting for HA to fence its node and recover it on another", evidence...).causedBy(nodeDown)
-	case state == "error":
-		return j.Find("HA_RESOURCE_ERROR", "", subject, "in the HA error state", evidence...).explains(downCause(subject))
-	}
-	return nil
-}
-
-// restoringHAState keeps the remedy for the HA error state from starting a guest
-// whose requested state is not started.
-func (f *Finding) restoringHAState(requested string) *Finding {
-	if f == nil || f.Code != "HA_RESOURCE_ERROR" || slices.Contains([]string{"", "started", "enabled"}, requested) {
-		return f
-	}
-	remedy := *RuleOf(f.Code).Remedy
-	remedy.Commands = slices.Clone(remedy.Commands)
-	remedy.Commands[len(remedy.Commands)-1] = onNode("ha-manager", "set", "{sid}", "--state", operand(requested))
-	return f.remedyTemplate(&remedy)
-}
-
-func (j Judge) offline(subject, away string) *Finding {
-	switch away {
-	case estate.BackupYes:
-		return j.Find("NODE_OFFLINE", Info, subject, "offline (maintenance mode)").
-			remedy(Remedy{Advice: "Power it on when the maintenance is finished."})
-	case estate.Unknown:
-		return j.Find("NODE_OFFLINE", Warning, subject, "offline in maintenance mode, with no record of a clean shutdown").
-			remedy(Remedy{Advice: "Check whether the maintenance is still in progress, then power it on."})
-	}
-	return j.Find("NODE_OFFLINE", "", subject, "offline")
-}
-
 func (j Judge) noQuorum(subject string, evidence ...Evidence) *Finding {
 	return j.Find("CLUSTER_NO_QUORUM", "", subject, "no quorum", evidence...).mayFollowFrom(quorumCause(estate.ThingOf(subject).Cluster))
 }
@@ -441,15 +321,4 @@ func (c ClusterHealth) Table() show.Table {
 	}
 	t := show.Facts(show.ID(c.Cluster)+": "+c.Health, facts...)
 	return t.Noted(show.If(c.NodesCounted < c.NodesTotal, fmt.Sprintf("CPU and memory totals cover %d of %d nodes.", c.NodesCounted, c.NodesTotal)))
-}
-
-// Silent finds the nodes that did not answer, and of which no other one knows.
-func (j Judge) Silent(names []string) []*Finding {
-	return show.Each(names, func(name string) *Finding {
-		return j.sshFailure("host/"+strings.TrimPrefix(name, "ssh://"), "unreachable over SSH")
-	})
-}
-
-func (j Judge) sshFailure(subject, summary string) *Finding {
-	return j.Find("NODE_SILENT", "", subject, summary)
 }

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"strings"
 
 	"pvelens/tools/show"
 )
@@ -145,18 +146,34 @@ func (f *Finding) deriveMessage() {
 	f.Message = show.Join(". ", f.Summary, f.Detail)
 }
 
-// causedBy marks the finding as a symptom of a fault.
-func (f *Finding) causedBy(id causeID) *Finding {
-	if f != nil {
-		f.links.symptomOf = append(f.links.symptomOf, id)
+// expected lowers a finding to information and says why it needs no action.
+func (f *Finding) expected(why string) *Finding {
+	if f == nil {
+		return nil
 	}
-	return f
+	f.Severity = Info
+	return f.detail(why)
 }
 
-// explains marks the finding as the fault itself, so that it heads the item.
-func (f *Finding) explains(id causeID) *Finding {
-	if f != nil {
-		f.links.explains = append(f.links.explains, id)
+// asSentence formats a clause that starts with an ordinary word, not with a name.
+func asSentence(clause string) string {
+	if clause == "" {
+		return ""
 	}
-	return f
+	return strings.ToUpper(clause[:1]) + clause[1:] + "."
 }
+
+// SaysDown reports whether the finding says only that its subject is not running.
+func (f Finding) SaysDown() bool { return ruleOrZero(f.Code).Down }
+
+// Notable reports whether it counts as a change when the finding appears or disappears.
+func (f Finding) Notable() bool { return f.Severity != Info || ruleOrZero(f.Code).Notable }
+
+// A FindingRef names the findings of one code about one subject.
+type FindingRef struct {
+	Code    string `json:"code"`
+	Subject string `json:"subject"`
+}
+
+// Item returns the finding's Key.
+func (f Finding) Item() string { return f.Key }

@@ -19,29 +19,10 @@ const leadWindow = 24 * time.Hour
 // [Finding.AddLead] for those that depend on one finding, such as on the time of its failure.
 type Leads map[FindingRef][]string
 
-func (l Leads) of(n Need) []string {
-	var leads []string
-	for _, ref := range n.Members {
-		for _, lead := range l[ref] {
-			leads = show.AppendOnce(leads, lead)
-		}
-	}
-	for _, lead := range n.Leads {
-		leads = show.AppendOnce(leads, lead)
-	}
-	return leads
-}
-
 // AddLead offers a lead on the item that holds this finding. It ignores "".
 func (f *Finding) AddLead(lead string) {
 	if f != nil && lead != "" && !f.links.diagnosed {
 		f.links.leads = append(slices.Clip(f.links.leads), lead)
-	}
-}
-
-func (n *Need) includeLeads(f Finding) {
-	for _, lead := range f.links.leads {
-		n.Leads = show.AppendOnce(n.Leads, lead)
 	}
 }
 

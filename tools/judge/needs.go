@@ -3,9 +3,7 @@ package judge
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
-	"pvelens/tools/estate"
 	"pvelens/tools/show"
 )
 
@@ -135,64 +133,6 @@ func Urgent(needs []Need, most int) string {
 	return text
 }
 
-// ruleOrZero tolerates codes that another version of pvelens has stored.
-func ruleOrZero(code string) Rule {
-	if !Known(code) {
-		return Rule{}
-	}
-	return RuleOf(code)
-}
-
-// SaysDown reports whether the finding says only that its subject is not running.
-func (f Finding) SaysDown() bool { return ruleOrZero(f.Code).Down }
-
-// Notable reports whether it counts as a change when the finding appears or disappears.
-func (f Finding) Notable() bool { return f.Severity != Info || ruleOrZero(f.Code).Notable }
-
-// GuestLabels maps the subject of each guest to a label such as "CT 104 (immich)", for [Who]
-// and [Needs].
-func GuestLabels(guests []estate.Guest) map[string]string {
-	labels := make(map[string]string, len(guests))
-	for _, g := range guests {
-		labels[g.Subject()] = guestLabel(g)
-	}
-	return labels
-}
-
-func guestLabel(g estate.Guest) string {
-	return show.Join(" in ", show.Guest(g.Type, g.VMID, g.Name), show.ID(g.Cluster))
-}
-
-// itemLabel is [Who] for the start of a line.
-func itemLabel(subject string, names map[string]string) string {
-	if t := estate.ThingOf(subject); t.Kind == "cluster" {
-		return show.Join(" ", "Cluster", show.ID(t.Cluster))
-	}
-	return Who(subject, names)
-}
-
-// Who returns the display name of a subject. names overrides it for guests or whole subjects.
-// Stored acceptances compare this name, so its format must not change.
-func Who(subject string, names map[string]string) string {
-	if name := names[subject]; name != "" {
-		return name
-	}
-	t := estate.ThingOf(subject)
-	switch {
-	case t.Kind == "cluster":
-		return strings.TrimSpace("the cluster " + show.ID(t.Cluster))
-	case names[t.Guest()] != "":
-		return names[t.Guest()]
-	case t.Kind == "guest":
-		return "guest " + show.ID(t.Name)
-	case t.Kind == "storage" && t.Part != "":
-		return show.ID(t.Part) + " on " + show.ID(t.Name)
-	case t.Kind == "job":
-		return "backup job " + show.ID(t.Name)
-	}
-	return show.ID(t.Name)
-}
-
 // Brief returns the item without its detail.
 func (n Need) Brief() Need {
 	n.What = cmp.Or(n.Summary, n.What)
@@ -205,3 +145,22 @@ func (n Need) Sentence() string { return show.Join(": ", n.Who, show.Sentence(n.
 
 // Selector returns the item as an argument of `pvelens accept`, quoted for a shell.
 func (n Need) Selector() string { return n.Code + ":" + shellQuote(n.Subject) }
+
+func (n *Need) includeLeads(f Finding) {
+	for _, lead := range f.links.leads {
+		n.Leads = show.AppendOnce(n.Leads, lead)
+	}
+}
+
+func (l Leads) of(n Need) []string {
+	var leads []string
+	for _, ref := range n.Members {
+		for _, lead := range l[ref] {
+			leads = show.AppendOnce(leads, lead)
+		}
+	}
+	for _, lead := range n.Leads {
+		leads = show.AppendOnce(leads, lead)
+	}
+	return leads
+}

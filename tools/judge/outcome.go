@@ -43,12 +43,6 @@ type CheckOutcome struct {
 	Listed []string `json:"-"`
 }
 
-// A FindingRef names the findings of one code about one subject.
-type FindingRef struct {
-	Code    string `json:"code"`
-	Subject string `json:"subject"`
-}
-
 // A CheckResult holds the outcomes of one check, sorted by subject.
 type CheckResult struct {
 	Check
@@ -171,4 +165,22 @@ func (r *ScanRecord) nodeOf(t estate.Thing) string {
 		return t.Name
 	}
 	return ""
+}
+
+// InventoryReads are the reads behind a cluster's data, on which its checks rely.
+type InventoryReads struct {
+	Cluster []reply.Read
+	// Status grades pvestatd's samples, by node.
+	Status map[string]reply.Read
+}
+
+// on returns the reads that concern a node, or all of them for "".
+func (i InventoryReads) on(node string) []reply.Read {
+	reads := slices.Clone(i.Cluster)
+	for name, read := range i.Status {
+		if node == "" || name == node {
+			reads = append(reads, read)
+		}
+	}
+	return reads
 }

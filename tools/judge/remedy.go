@@ -238,3 +238,8 @@ func (at location) guestExec() []string {
 func (j Judge) ContainerShell(g estate.Guest) *Remedy {
 	return j.resolve(g.Subject(), Remedy{Commands: []Command{guestTool("enter").interactive()}})
 }
+
+// runOn returns a remedy with one command on a node.
+func runOn(node, advice string, argv ...string) Remedy {
+	return Remedy{Advice: advice, Commands: []Command{onHost(node, argv...)}}
+}

@@ -12,18 +12,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// A Severity grades a finding.
-type Severity string
-
-const (
-	Critical Severity = "critical"
-	Warning  Severity = "warning"
-	Info     Severity = "info"
-)
-
-// Rank orders severities: critical is 0.
-func (s Severity) Rank() int { return slices.Index([]Severity{Critical, Warning, Info}, s) }
-
 // Skipped are findings that were not looked for, and why.
 type Skipped struct {
 	Why   string   `json:"why"`
@@ -50,9 +38,6 @@ func measured[T int | int64](name string, n *T, unit string) []Evidence {
 	}
 	return []Evidence{{name, fmt.Sprint(*n), unit}}
 }
-
-// Item returns the finding's Key.
-func (f Finding) Item() string { return f.Key }
 
 // Count is the first of the finding's numbers in a unit, such as errors; else 0.
 func (f Finding) Count(unit string) float64 {
@@ -274,4 +259,38 @@ func (f Found) Below(tables ...show.Table) []show.Table {
 	table := show.TableOf("Findings", f.Findings, "subject() severity code what=message limit=threshold accepted", Finding.subjectLabel)
 	table = table.WithFixes(show.Each(f.Findings, func(f Finding) show.Fix { return tableFix(f.Remedy, f.Fix) }))
 	return append(tables, table.Alike("subject").Noted(show.More(f.MoreFindings, "findings")))
+}
+
+// worst is the health that findings leave: warnings and worse count.
+func worst(findings []*Finding, incomplete bool) string {
+	out := show.Either(incomplete, estate.Unknown, estate.HealthOK)
+	for _, f := range findings {
+		switch {
+		case f == nil:
+		case f.Severity == Critical:
+			return estate.HealthCritical
+		case f.Severity == Warning:
+			out = estate.HealthWarning
+		}
+	}
+	return out
+}
+
+// worstPerKey keeps the most severe of the findings that have the same identity.
+func worstPerKey(findings []*Finding) []*Finding {
+	var kept []*Finding
+	index := map[[3]string]int{}
+	for _, f := range findings {
+		if f == nil {
+			continue
+		}
+		identity := [3]string{f.Code, f.Subject, f.Key}
+		if i, seen := index[identity]; !seen {
+			index[identity] = len(kept)
+			kept = append(kept, f)
+		} else if f.Severity.Rank() < kept[i].Severity.Rank() {
+			kept[i] = f
+		}
+	}
+	return kept
 }

@@ -204,3 +204,6 @@ func (v StorageView) loggedError(s parse.StorageConfig, node string) string {
 	}
 	return ""
 }
+
+const pluginAdvice = "A third-party storage plugin or patch is missing or does not fit this Proxmox VE version, as often after an upgrade. " +
+	"Install its current release on every node, then restart pvedaemon, pveproxy and pvestatd."

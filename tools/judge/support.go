@@ -7,13 +7,6 @@ import (
 	"pvelens/tools/internal/reply"
 )
 
-// InventoryReads are the reads behind a cluster's data, on which its checks rely.
-type InventoryReads struct {
-	Cluster []reply.Read
-	// Status grades pvestatd's samples, by node.
-	Status map[string]reply.Read
-}
-
 // Support returns what the checks for a code read about a subject, and whether they listed the
 // subject among the pools and disks that exist.
 func (r *ScanRecord) Support(code, subject string) (reads []reply.Read, listed bool) {
@@ -33,17 +26,6 @@ func (r *ScanRecord) Support(code, subject string) (reads []reply.Read, listed b
 		reads = append(reads, r.Inventory[thing.Cluster].on(r.nodeOf(thing))...)
 	}
 	return reply.Merge(reads), listed
-}
-
-// on returns the reads that concern a node, or all of them for "".
-func (i InventoryReads) on(node string) []reply.Read {
-	reads := slices.Clone(i.Cluster)
-	for name, read := range i.Status {
-		if node == "" || name == node {
-			reads = append(reads, read)
-		}
-	}
-	return reads
 }
 
 // Reads returns the worst grade of every source that the scan read.

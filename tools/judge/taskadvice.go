@@ -134,9 +134,6 @@ var failureAdvice = map[allowlist.FailureKind]string{
 	allowlist.FailureActivation:      "The kernel refused to activate the thin volume. Read the kernel log for the reason, and check the pool with lvs -a. Make an image of the disk before any repair.",
 }
 
-const pluginAdvice = "A third-party storage plugin or patch is missing or does not fit this Proxmox VE version, as often after an upgrade. " +
-	"Install its current release on every node, then restart pvedaemon, pveproxy and pvestatd."
-
 // Actions for adviceFor, besides those that estate.TaskAction returns.
 const (
 	actionRefresh     = "refresh"

@@ -48,25 +48,6 @@ func createdSince(t estate.Task, later []estate.Task) bool {
 	})
 }
 
-// worstPerKey keeps the most severe of the findings that have the same identity.
-func worstPerKey(findings []*Finding) []*Finding {
-	var kept []*Finding
-	index := map[[3]string]int{}
-	for _, f := range findings {
-		if f == nil {
-			continue
-		}
-		identity := [3]string{f.Code, f.Subject, f.Key}
-		if i, seen := index[identity]; !seen {
-			index[identity] = len(kept)
-			kept = append(kept, f)
-		} else if f.Severity.Rank() < kept[i].Severity.Rank() {
-			kept[i] = f
-		}
-	}
-	return kept
-}
-
 func (j Judge) taskSeries(tasks []estate.Task) []*Finding {
 	var found []*Finding
 	var ended []estate.Task
@@ -177,14 +158,6 @@ func failureReason(t estate.Task) string {
 		reason += ", " + show.Quote(t.Causes[1].Text)
 	}
 	return reason
-}
-
-func describeUpgrades(upgrades []parse.PackageChange) []string {
-	var changes []string
-	for _, u := range upgrades[:min(len(upgrades), 3)] {
-		changes = append(changes, fmt.Sprintf("%s was upgraded from %s to %s", show.ID(u.Name), show.ID(u.From), show.ID(u.To)))
-	}
-	return changes
 }
 
 func describeLead(lead estate.TaskLead) string {

@@ -1,12 +1,14 @@
 package judge
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"pvelens/allowlist"
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 var backupLogsSource = NewSource("backup-logs", parse.BackupLogs)
@@ -124,4 +126,12 @@ func earliestUse(t *Target) (unix int64, known bool) {
 		return 0, false
 	}
 	return slices.Min(uses), true
+}
+
+func describeUpgrades(upgrades []parse.PackageChange) []string {
+	var changes []string
+	for _, u := range upgrades[:min(len(upgrades), 3)] {
+		changes = append(changes, fmt.Sprintf("%s was upgraded from %s to %s", show.ID(u.Name), show.ID(u.From), show.ID(u.To)))
+	}
+	return changes
 }

@@ -1,0 +1,103 @@
+package judge
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// ha says how HA is, and judges it.
+func (h *ClusterHealth) ha(j Judge, v estate.ClusterFacts) (found []*Finding) {
+	if v.Cluster.HAState == nil {
+		return nil
+	}
+	m := estate.ManagerOf(v.Cluster.HAState)
+	known := v.Cluster.HAState.Manager != nil
+	if known {
+		h.HA = &estate.HAHealth{
+			Master: show.Clean(m.Master), MasterAgeS: v.AgeOn(m.Master, m.Timestamp), Services: map[string]int{}, Fencing: []string{},
+			Disarmed: show.Clean(string(m.Disarmed)),
+		}
+		if v.Corosync != nil {
+			h.HA.FencedBy = show.Clean(v.Corosync.Fencing)
+		}
+	}
+	for _, s := range m.Services {
+		h.HA.Services[show.Clean(s.State)]++
+		if estate.Fenced(s.State) {
+			h.HA.Fencing = append(h.HA.Fencing, show.Clean(s.SID))
+		}
+		_, id, _ := strings.Cut(s.SID, ":")
+		found = append(found, j.service(v.Subject("guest", show.Clean(id)), s.State, s.Node).restoringHAState(v.Requested[s.SID]))
+	}
+	for _, n := range m.Nodes {
+		if estate.Fenced(n.State) {
+			h.HA.Fencing = append(h.HA.Fencing, "node "+show.ID(n.Name))
+			subject := v.Subject("node", show.Clean(n.Name))
+			found = append(found, j.Find("HA_FENCE", "", subject, "being fenced by HA", fact("state", n.State)).causedBy(downCause(subject)))
+		}
+	}
+	guests := estate.ValueOr(v.Resources, len(m.Services))
+	if guests == 0 || h.Quorate != nil && !*h.Quorate {
+		return found // without quorum nobody can write down that he lives
+	}
+	if m.Disarmed != "" {
+		found = append(found, j.haDisarmed(v.Subject("cluster"), m.Disarmed))
+	}
+	if !known && !h.SingleNode {
+		message := "HA is configured for " + show.Many(guests, "guest") + ", but no HA manager has ever reported"
+		found = append(found, j.Find("HA_MANAGER_DEAD", "", v.Subject("cluster"), message))
+	}
+	if known && h.HA.MasterAgeS != nil {
+		message := "the HA manager on " + h.HA.Master + " has not reported for " + show.Seconds(h.HA.MasterAgeS)
+		found = append(found, j.Measure("HA_MANAGER_DEAD", v.Subject("cluster"), message, "age", float64(*h.HA.MasterAgeS)).
+			remedy(Remedy{
+				Advice:   "Check the pve-ha-crm service.",
+				Commands: []Command{onHost(h.HA.Master, "systemctl", "status", "pve-ha-crm")},
+			}))
+	}
+	for _, n := range h.Nodes {
+		if n.LRMAgeS != nil && n.Online != nil && *n.Online {
+			message := "the HA local resource manager has not reported for " + show.Seconds(n.LRMAgeS)
+			subject := v.Subject("node", n.Node)
+			found = append(found, j.Measure("HA_LRM_DEAD", subject, message, "age", float64(*n.LRMAgeS)).causedBy(servicesCause(subject)))
+		}
+	}
+	return found
+}
+
+func (j Judge) haDisarmed(subject string, mode parse.HADisarmMode) *Finding {
+	f := j.Find("HA_DISARMED", "", subject, "HA is disarmed and will not recover any guest", fact("mode", string(mode)))
+	if mode == parse.HAIgnore {
+		return f.detail("In ignore mode, HA guests start at boot only if onboot is set.")
+	}
+	return f.detail("In freeze mode, HA guests cannot be started or migrated.")
+}
+
+// service judges what HA says of a guest.
+func (j Judge) service(subject, state, node string) *Finding {
+	evidence := []Evidence{fact("state", state), fact("node", node)}
+	switch {
+	case estate.Fenced(state):
+		nodeDown := downCause(estate.Subject(estate.ThingOf(subject).Cluster, "node", node))
+		return j.Find("HA_FENCE", "", subject, "waiting for HA to fence its node and recover it on another", evidence...).causedBy(nodeDown)
+	case state == "error":
+		return j.Find("HA_RESOURCE_ERROR", "", subject, "in the HA error state", evidence...).explains(downCause(subject))
+	}
+	return nil
+}
+
+// restoringHAState keeps the remedy for the HA error state from starting a guest
+// whose requested state is not started.
+func (f *Finding) restoringHAState(requested string) *Finding {
+	if f == nil || f.Code != "HA_RESOURCE_ERROR" || slices.Contains([]string{"", "started", "enabled"}, requested) {
+		return f
+	}
+	remedy := *RuleOf(f.Code).Remedy
+	remedy.Commands = slices.Clone(remedy.Commands)
+	remedy.Commands[len(remedy.Commands)-1] = onNode("ha-manager", "set", "{sid}", "--state", operand(requested))
+	return f.remedyTemplate(&remedy)
+}
