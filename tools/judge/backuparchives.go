@@ -10,6 +10,39 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "BACKUP_INCOMPLETE",
+		Severity:  Warning,
+		Priority:  priorityBackup,
+		Why:       "A backup on Proxmox Backup Server is still running or was interrupted. It cannot be restored.",
+		Detection: "The snapshot has no manifest. It is informational while the backup runs, or once a later one has succeeded.",
+		Remedy: &Remedy{
+			Advice: "Wait for running backups to finish, in every cluster that uses the storage. If none is running, start a " +
+				"new one under the guest's Backup tab.",
+		},
+	}, Rule{
+		Code:      "BACKUP_ORPHAN",
+		Severity:  Info,
+		Priority:  priorityBackup,
+		Why:       "Backups remain of a guest that no longer exists. Backup jobs do not prune them.",
+		Detection: "No guest has the VMID, and a vzdump log or a node-local directory shows that this cluster created them.",
+		Remedy: &Remedy{
+			Advice: "Review them on the storage's Backups tab. They may be the last copy of the guest.",
+		},
+	}, Rule{
+		Code:      "BACKUP_OWNER_UNKNOWN",
+		Severity:  Info,
+		Priority:  priorityBackup,
+		StandsFor: "BACKUP_ORPHAN",
+		Why:       "Backups exist for a VMID that this cluster does not use. They may belong to another cluster.",
+		Detection: "No guest has the VMID, and other hosts can write to the storage.",
+		Remedy: &Remedy{
+			Advice: "Identify their owner from the notes on the storage's Backups tab before you change anything.",
+		},
+	})
+}
+
 // strangers reports, per VMID, the backups that belong to no guest of the cluster. They are
 // orphans only if no other cluster can own them.
 func (b *backups) strangers() []*Finding {

@@ -7,6 +7,21 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "BACKUP_SAME_POOL",
+		Severity: Warning,
+		Priority: priorityBackup,
+		Why:      "The guest and its backups are on the same pool, disk or server, so one failure destroys both.",
+		Detection: "Storages are traced to their disks through the node's mounts, also through a backup server that runs as a" +
+			" guest. It does not apply if a copy elsewhere was seen that is at most 35 days older than the newest " +
+			"backup.",
+		Remedy: &Remedy{
+			Advice: "Add a backup job for a NAS, a USB disk or another machine, or sync the backups to one.",
+		},
+	})
+}
+
 // countCopies fills in where the guest's backups are and when one was last verified.
 func (k *keeping) countCopies() {
 	if !k.Asked {

@@ -13,6 +13,97 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "BACKUP_DISK_EXCLUDED",
+		Severity: Info,
+		Priority: priorityBackup,
+		Keyed:    true,
+		Why:      "A disk or mount point is missing from the guest's backups, so a restore will not bring its data back.",
+		Detection: "Read from the guest's configuration and its last vzdump log. A container volume without backup=1 is a " +
+			"warning. backup=0, bind mounts and disks added since the last backup are information.",
+		Remedy: &Remedy{
+			Advice: "Enable Backup for {key} under {vmid} → {disks-tab} → Edit. If it needs no backup, set backup=0 in the " +
+				"guest's configuration.",
+		},
+	}, Rule{
+		Code:      "BACKUP_JOB_HA_CONFLICT",
+		Severity:  Warning,
+		Priority:  priorityBackupJob,
+		Group:     groupBackupMissing,
+		Keyed:     true,
+		Why:       "A job will fail for this guest, because vzdump refuses stop mode for a guest that HA keeps started.",
+		Detection: "The job or /etc/vzdump.conf sets mode stop, and the guest's requested HA state is started.",
+		Remedy: &Remedy{
+			Advice: "Change job {key} to snapshot mode under Datacenter → Backup → Edit, or move the guest to a job that uses " +
+				"it.",
+		},
+	}, Rule{
+		Code:     "BACKUP_NONE",
+		Severity: Critical,
+		Priority: priorityNoBackup,
+		Group:    groupBackupMissing,
+		Why:      "The guest cannot be restored.",
+		Detection: "Every enabled backup storage was listed and none has a usable backup, or the backups contain no disk. It " +
+			"is information for templates, new guests and guests that a job explicitly excludes.",
+		Remedy: &Remedy{
+			Advice: "Back it up under {vmid} → Backup → Backup now, and add it to a backup job under Datacenter → Backup.",
+		},
+	}, Rule{
+		Code:     "BACKUP_STALE",
+		Severity: Warning,
+		Compare:  ">",
+		Warning:  36,
+		Critical: 168,
+		Unit:     "hours",
+		Priority: priorityNoBackup,
+		Group:    groupBackupMissing,
+		Why:      "Changes since the last backup cannot be restored.",
+		Detection: "Each job is checked against its own schedule and storage. A backup is stale when it is late by half the " +
+			"job's interval or by a day, whichever is less, and critical after three intervals. The thresholds apply " +
+			"to guests without a job, or when the profile sets them. It is informational if the guest has not run since that backup," +
+			" or a job explicitly excludes it.",
+		Remedy: &Remedy{
+			Advice:   "Check why the job failed or did not run.",
+			Commands: []Command{pvelens("recent-tasks", "--type", "vzdump")},
+		},
+	}, Rule{
+		Code:     "BACKUP_UNCOVERED",
+		Severity: Info,
+		Priority: priorityBackup,
+		Group:    groupBackupMissing,
+		Why:      "No backup job includes the guest, so its backups are not renewed.",
+		Detection: "Jobs are read from jobs.cfg and vzdump.cron. It is a warning for a running guest, and information for " +
+			"stopped guests, templates and guests that a job explicitly excludes.",
+		Remedy: &Remedy{
+			Advice: "Add the guest or its pool to a job under Datacenter → Backup. If it needs no backup, exclude it from a " +
+				"job that selects all guests.",
+		},
+	}, Rule{
+		Code:      "BACKUP_UNVERIFIED",
+		Severity:  Info,
+		Compare:   ">",
+		Info:      30,
+		Unit:      "days",
+		Priority:  priorityBackup,
+		Why:       "The newest backup on Proxmox Backup Server was never verified, so corruption would go unnoticed.",
+		Detection: "The snapshot has no verification state and is older than the threshold.",
+		Remedy: &Remedy{
+			Advice: "Add a verify job on the backup server under Datastore → Verify Jobs.",
+		},
+	}, Rule{
+		Code:     "BACKUP_VERIFY_FAILED",
+		Severity: Critical,
+		Priority: priorityBackup,
+		Why:      "A backup failed verification on Proxmox Backup Server and may not be restorable.",
+		Detection: "Read from the snapshot's verification state. It is critical for the newest backup and a warning for older" +
+			" ones.",
+		Remedy: &Remedy{
+			Advice: "Create a new backup under {vmid} → Backup → Backup now, and check the backup server's disks.",
+		},
+	})
+}
+
 // backupNow backs up the subject's guest. keep-all=1 prunes nothing and, unlike
 // "--remove 0", does not turn the storage's retention into a limit.
 func (k *keeping) backupNow(storage string) []Command {

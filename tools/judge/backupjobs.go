@@ -13,6 +13,93 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "BACKUP_JOB_AT_LIMIT",
+		Severity: Warning,
+		Priority: priorityBackupJob,
+		Why:      "The job's next run will fail, because it may not prune and a guest has reached the retention limit.",
+		Detection: "With \"remove 0\", vzdump adds up the keep-* options and refuses a guest that has that many unprotected " +
+			"backups.",
+		Remedy: &Remedy{
+			Advice: "Select \"Keep all backups\" under Datacenter → Backup → Edit → Retention, or turn pruning back on in " +
+				"/etc/pve/jobs.cfg.",
+		},
+	}, Rule{
+		Code:     "BACKUP_JOB_BAD_STORAGE",
+		Severity: Critical,
+		Priority: priorityBackupJob,
+		Why:      "A backup job cannot write to its storage, so every run fails.",
+		Detection: "The storage does not exist, is disabled, does not allow backup content, or is not available on a node " +
+			"with selected guests. A backup server that is disabled between successful runs is not reported.",
+		Remedy: &Remedy{
+			Advice: "Fix the storage under Datacenter → Storage, or choose another one under Datacenter → Backup → Edit.",
+		},
+	}, Rule{
+		Code:      "BACKUP_JOB_DISABLED",
+		Severity:  Warning,
+		Priority:  priorityBackupJob,
+		Why:       "A backup job is disabled. Proxmox VE still counts its guests as covered.",
+		Detection: "A warning if it selects a guest that no other job backs up or explicitly excludes; otherwise information.",
+		Remedy: &Remedy{
+			Advice: "Enable the job under Datacenter → Backup → Edit, unless other jobs cover its guests.",
+		},
+	}, Rule{
+		Code:     "BACKUP_JOB_NO_SCHEDULE",
+		Severity: Warning,
+		Priority: priorityBackupJob,
+		Why:      "An enabled backup job has no valid schedule, so it may never run.",
+		Detection: "The schedule is missing or is not a calendar event. A manual job whose guests are covered by other jobs " +
+			"is information.",
+		Remedy: &Remedy{
+			Advice: "Set a schedule under Datacenter → Backup → Edit.",
+		},
+	}, Rule{
+		Code:     "BACKUP_JOB_UNKNOWN_VMID",
+		Severity: Warning,
+		Keyed:    true,
+		Priority: priorityBackupJob,
+		Why: "A backup job includes a guest that does not exist. Every run ends with \"job errors\", which hides real " +
+			"failures.",
+		Detection: "The job's VMID list is compared with the cluster's guests. It is informational if the job is disabled or " +
+			"has no schedule.",
+		Remedy: &Remedy{
+			Advice: "Take guest {key} out of the job under Datacenter → Backup → Edit.",
+		},
+	}, Rule{
+		Code:     "BACKUP_NO_RETENTION",
+		Severity: Info,
+		Priority: priorityBackup,
+		Why:      "Old backups are never pruned, so the storage will fill up or the job will reach its limit.",
+		Detection: "No retention is set on the job, the storage or in /etc/vzdump.conf, or pruning is off. Proxmox Backup " +
+			"Server can prune on its own and is checked separately.",
+		Remedy: &Remedy{
+			Advice: "Set a retention policy under Datacenter → Backup → Edit → Retention.",
+		},
+	}, Rule{
+		Code:     "BACKUP_STORAGE_SHARED",
+		Severity: Warning,
+		Priority: priorityBackup,
+		Why: "Another cluster stores backups in the same directory. Guests with the same VMID prune each other's " +
+			"backups.",
+		Detection: "Two clusters in the profile use the same server and path, or backup notes name another cluster's guests.",
+		Remedy: &Remedy{
+			Advice: "Give each cluster its own directory under Datacenter → Storage → Add.",
+		},
+	}, Rule{
+		Code:     "PBS_SHARED_NO_NAMESPACE",
+		Severity: Warning,
+		Why: "Another cluster uses the same datastore and namespace. Guests with the same VMID prune each other's " +
+			"backups.",
+		Detection: "Two clusters in the profile use the same server, datastore and namespace, or backup notes name another " +
+			"cluster's guests.",
+		Remedy: &Remedy{
+			Advice: "Create a namespace for each cluster on the backup server, and add a storage for it under Datacenter → " +
+				"Storage → Add.",
+		},
+	})
+}
+
 // A plan is a backup job with its schedule.
 type plan struct {
 	parse.BackupJob

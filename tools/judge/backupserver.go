@@ -10,6 +10,60 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "PBS_CORRUPT_CHUNKS",
+		Severity:  Critical,
+		Priority:  priorityNoBackup,
+		Keyed:     true,
+		Why:       "A datastore has corrupt chunks. Backups that use them cannot be restored completely.",
+		Detection: "The last complete garbage collection counted bad chunks that backups still refer to.",
+		Remedy: &Remedy{
+			Advice: "Check the server's disks and memory. Then verify all of datastore {key} with Skip Verified cleared. " +
+				"When that has finished, back up the affected guests. The count is updated by the next garbage collection.",
+		},
+	}, Rule{
+		Code:     "PBS_DATASTORE_FULL",
+		Severity: Warning,
+		Compare:  ">=", Warning: 85, Critical: 95, Unit: "percent",
+		Priority:  priorityStorage,
+		Keyed:     true,
+		Why:       "When a datastore is full, backups fail, and garbage collection can fail too.",
+		Detection: "Used / (used + available) of the datastore's filesystem, or its inode usage if that is higher.",
+		Remedy: &Remedy{
+			Advice: "Add space, or lower the retention under Datastore → {key} → Prune & GC Jobs. Garbage collection " +
+				"frees the space about a day after a backup is pruned.",
+		},
+	}, Rule{
+		Code:      "PBS_DATASTORE_UNAVAILABLE",
+		Severity:  Critical,
+		Priority:  priorityStorage,
+		Keyed:     true,
+		Why:       "A datastore's disk or share is not mounted, so backups and restores fail.",
+		Detection: "A datastore under /mnt/datastore has no .chunks directory. Unplugged removable datastores are not reported.",
+		Remedy: &Remedy{
+			Advice:   "Mount the disk or share, or import the ZFS pool, that holds datastore {key}.",
+			Commands: []Command{onNode("systemctl", "--failed")},
+		},
+	}, Rule{
+		Code:      "PBS_MAINTENANCE",
+		Severity:  Warning,
+		Priority:  priorityBackupJob,
+		Keyed:     true,
+		Why:       "A datastore in maintenance mode accepts no new backups.",
+		Detection: "Read from datastore.cfg. It is informational if no scheduled job uses the datastore, or its removable device is unplugged.",
+		Remedy:    &Remedy{Advice: "When the maintenance is done, set the mode to None under Datastore → {key} → Options."},
+	}, Rule{
+		Code:     "PBS_OFFLINE",
+		Severity: Info,
+		Priority: priorityBackupJob,
+		Why:      "A backup server does not answer. That is normal for one that is powered on only for backups.",
+		Detection: "SSH gets no connection, and no node has an active storage on the server. It is a warning once a " +
+			"scheduled Proxmox VE backup to the server has failed or not run.",
+		Remedy: &Remedy{Advice: "If the server should be on, check its power, its network and whatever wakes it."},
+	})
+}
+
 // stateOffline is the state of a server or removable datastore that is away, which is normal.
 const stateOffline = "offline"
 

@@ -11,6 +11,57 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "PBS_JOB_FAILED",
+		Severity: Warning,
+		Priority: priorityBackupJob,
+		Keyed:    true,
+		Why:      "The last garbage collection, prune, verify or sync job on a backup server failed or was interrupted.",
+		Detection: "Read from the job's state file. It is critical if verification found a bad backup, and " +
+			"information if the job is no longer scheduled.",
+		Remedy: &Remedy{
+			Advice:   "Read the task's log on the backup server under Administration → Tasks, then run the job again.",
+			Commands: []Command{onNode("proxmox-backup-manager", "task", "list", "--all", "true")},
+		},
+	}, Rule{
+		Code:     "PBS_JOB_MISSING",
+		Severity: Warning,
+		Priority: priorityBackup,
+		Keyed:    true,
+		Why:      "A datastore needs pruning and garbage collection to free space, and verification to find corruption.",
+		Detection: "No such job is scheduled. Retention in a Proxmox VE job and a sync with remove-vanished count as " +
+			"pruning, gc-on-unmount as garbage collection, and verify-new as verification, except of pulled backups. " +
+			"It is informational for a removable datastore, one in maintenance mode, or if a job without a schedule " +
+			"ran within 14 days.",
+		Remedy: &Remedy{Advice: "Schedule the job on the backup server, on the datastore's Prune & GC Jobs or Verify Jobs tab."},
+	}, Rule{
+		Code:     "PBS_JOB_OVERDUE",
+		Severity: Warning,
+		Priority: priorityBackupJob,
+		Keyed:    true,
+		Why:      "A job on a backup server has missed its schedule. The server may still show its last result as OK.",
+		Detection: "The next run after the last one, or after the schedule was set, is late by half the interval, " +
+			"but at least 2 hours and at most a day. A job that is still running gets a week.",
+		Remedy: &Remedy{
+			Advice:   "Check that the datastore is available and that proxmox-backup-proxy, which starts the jobs, is running.",
+			Commands: []Command{onNode("journalctl", "-u", "proxmox-backup-proxy", "-n", "50", "--no-pager")},
+		},
+	}, Rule{
+		Code:     "PBS_JOB_WARNINGS",
+		Severity: Warning,
+		Priority: priorityBackupJob,
+		Keyed:    true,
+		Why: "A job on a backup server ended with warnings. That is how it reports missing chunks, and snapshots " +
+			"that it could not read, copy or remove.",
+		Detection: "Read from the job's state file. It is informational for a prune, verify or sync job that is no longer scheduled.",
+		Remedy: &Remedy{
+			Advice:   "Read the warnings in the task's log on the backup server under Administration → Tasks.",
+			Commands: []Command{onNode("proxmox-backup-manager", "task", "list", "--all", "true")},
+		},
+	})
+}
+
 // A BackupServerJob is a garbage collection, prune, verify or sync job.
 type BackupServerJob struct {
 	Kind      parse.PBSJobKind `json:"kind"`

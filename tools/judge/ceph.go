@@ -10,6 +10,29 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "EVAC_CEPH",
+		Severity:  Critical,
+		Why:       "Guests on every node hang if Ceph loses its monitor quorum or a pool falls below min_size.",
+		Detection: "Reboot and evacuation plans read the monitors from ceph.conf and each pool's size and min_size. If neither rules the node out, the finding is information: only Ceph knows where the data is placed.",
+		Remedy: &Remedy{
+			Advice:   "Confirm with Ceph first: list the node's OSDs, then pass their IDs to Ceph's osd ok-to-stop check.",
+			Commands: []Command{onNode("ceph", "osd", "ls-tree", "{node}")},
+		},
+	}, Rule{
+		Code:      "CEPH_UNHEALTHY",
+		Severity:  Warning,
+		Priority:  priorityDataLoss,
+		Why:       "Ceph reports a problem, such as OSDs that are down or full, degraded data or missing monitors.",
+		Detection: "Reads ceph health detail if a storage uses the cluster's own Ceph. Muted checks are skipped. Critical for HEALTH_ERR and unavailable placement groups.",
+		Remedy: &Remedy{
+			Advice:   "Review Ceph's health checks.",
+			Commands: []Command{onNode("ceph", "health", "detail")},
+		},
+	})
+}
+
 // A cephStep is what a person does first about checks with such names.
 type cephStep struct {
 	checks []string // the beginnings of Ceph's own names

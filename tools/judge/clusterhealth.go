@@ -13,6 +13,109 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "CLUSTER_NO_QUORUM",
+		Severity: Critical,
+		Priority: priorityOutage,
+		Group:    groupQuorum,
+		Why: "Without quorum, guests cannot be started, migrated or changed, and scheduled backups do not run. " +
+			"Nodes with HA guests self-fence.",
+		Detection: "Reads corosync-quorumtool, or /etc/pve/.members without root.",
+		Remedy: &Remedy{
+			Advice:   "Bring the missing nodes back online. Lowering the expected votes risks a split brain.",
+			Commands: []Command{pvelens("cluster-health")},
+		},
+	}, Rule{
+		Code:      "CLUSTER_QDEVICE_DOWN",
+		Severity:  Warning,
+		Group:     groupQuorum,
+		Why:       "Without the vote of its QDevice, the cluster tolerates fewer node failures.",
+		Detection: "A QDevice is configured, but corosync-quorumtool shows no vote from it.",
+		Remedy: &Remedy{
+			Advice:   "Check that corosync-qnetd is running on the QDevice host and that the nodes can reach it.",
+			Commands: []Command{onNode("corosync-qdevice-tool", "-s")},
+		},
+	}, Rule{
+		Code:     "CLUSTER_TWO_NODE_NO_QDEVICE",
+		Severity: Warning,
+		Group:    groupQuorum,
+		Why:      "In a two-node cluster without a QDevice, losing one node loses quorum.",
+		Detection: "Reads corosync.conf. Does not apply with two_node; information only if one node was given more " +
+			"votes.",
+		Remedy: &Remedy{
+			Advice: "Add a QDevice on a third machine. See \"Corosync External Vote Support\" in the Proxmox VE " +
+				"Administration Guide.",
+		},
+	}, Rule{
+		Code:     "CLUSTER_VOTE_MARGIN_ZERO",
+		Severity: Warning,
+		Group:    groupQuorum,
+		Why:      "The cluster has quorum, but would lose it if one more node failed.",
+		Detection: "Subtracts the node with the most votes. Information only if all missing nodes were shut down for " +
+			"maintenance.",
+		Remedy: &Remedy{
+			Advice: "Restore the missing votes before rebooting another node.",
+		},
+	}, Rule{
+		Code:     "CLUSTER_VOTES_FORCED",
+		Severity: Warning,
+		Group:    groupQuorum,
+		Why: "With the expected votes lowered, two parts of the cluster can both have quorum and start the " +
+			"same guest.",
+		Detection: "Corosync expects fewer votes than its nodes have in corosync.conf, and last_man_standing is off.",
+		Remedy: &Remedy{
+			Advice: "Bring the missing nodes back, which restores the expected votes. Remove a node from the cluster " +
+				"only if it is gone for good.",
+			Commands: []Command{pvelens("cluster-health")},
+		},
+	}, Rule{
+		Code:      "HA_NODE_MAINTENANCE",
+		Severity:  Info,
+		Priority:  priorityHA,
+		Why:       "HA keeps guests off a node in maintenance mode.",
+		Detection: "Reads maintenance requests from the HA manager.",
+		Remedy: &Remedy{
+			Advice:       "Disable maintenance mode. HA then migrates the guests back.",
+			Precondition: "Do this when the work is finished and the node is online.",
+			Commands:     []Command{onNode("ha-manager", "crm-command", "node-maintenance", "disable", "{node}")},
+		},
+	}, Rule{
+		Code:      "NODE_TIME_DRIFT",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   2,
+		Unit:      "seconds",
+		Priority:  priorityNode,
+		Transient: true,
+		Why:       "Clock differences between nodes disrupt HA, Ceph and logins.",
+		Detection: "Compares each clock with the median of the cluster, allowing for network delay.",
+		Remedy: &Remedy{
+			Advice:   "Check time synchronisation.",
+			Commands: []Command{onNode("chronyc", "tracking")},
+		},
+	}, Rule{
+		Code:      "NODE_TZ_MIXED",
+		Severity:  Info,
+		Priority:  priorityNode,
+		Why:       "In different time zones, the same schedule runs at different times.",
+		Detection: "Compares the time zones of the nodes.",
+		Remedy: &Remedy{
+			Advice: "Set the same time zone on each node under System → Time.",
+		},
+	}, Rule{
+		Code:     "NODE_VERSION_SKEW",
+		Severity: Warning,
+		Priority: priorityNode,
+		Why:      "Live migration from a newer to an older Proxmox VE version can fail.",
+		Detection: "Compares pve-manager versions. Information only if just the patch level differs. Critical if " +
+			"major versions differ and no node was upgraded in the last week.",
+		Remedy: &Remedy{
+			Advice: "Upgrade the older nodes under Updates → Upgrade.",
+		},
+	})
+}
+
 // VoteMarginZero is the finding that says: reboot no other node now.
 const VoteMarginZero = "CLUSTER_VOTE_MARGIN_ZERO"
 

@@ -10,6 +10,119 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "DOCKER_DOWN",
+		Severity: Warning,
+		Priority: priorityContainer,
+		Group:    groupContainerDown,
+		Keyed:    true,
+		Why:      "A service container is paused or stopped.",
+		Detection: "The container is paused, or exited cleanly and belongs to no Compose project. It is informational after a " +
+			"week, or if its restart policy shows that it was stopped manually.",
+		Remedy: &Remedy{
+			Advice:   "If it should be running, check its log. Without a restart policy it does not start after a reboot.",
+			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
+		},
+	}, Rule{
+		Code:     "DOCKER_EXITED_NONZERO",
+		Severity: Warning,
+		Priority: priorityContainer,
+		Group:    groupContainerDown,
+		Keyed:    true,
+		Why:      "A container exited with an error or could not be started.",
+		Detection: "The runtime reports a start error or a non-zero exit code. It is informational if the container was stopped " +
+			"manually, or is a one-off that exited over a week ago.",
+		Remedy: &Remedy{
+			Advice:   "Check the container's log.",
+			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
+		},
+	}, Rule{
+		Code:      "DOCKER_OOM",
+		Severity:  Warning,
+		Priority:  priorityContainer,
+		Group:     groupGuestMemory,
+		Keyed:     true,
+		Why:       "The kernel killed a process in the container because it ran out of memory.",
+		Detection: "The runtime's OOMKilled flag is set. It resets when the container restarts.",
+		Remedy: &Remedy{
+			Advice:   "Check memory usage, then raise the container's limit or add memory to its guest.",
+			Commands: []Command{inGuest("docker", "stats", "--no-stream")},
+		},
+	}, Rule{
+		Code:      "DOCKER_PRIVILEGED",
+		Severity:  Info,
+		Priority:  priorityContainer,
+		Keyed:     true,
+		Why:       "Root in a privileged container has full control of its host.",
+		Detection: "The container was created in privileged mode.",
+		Remedy: &Remedy{
+			Advice:   "Use cap_add and devices instead of privileged in its Compose file.",
+			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+		},
+	}, Rule{
+		Code:     "DOCKER_RESTARTING",
+		Severity: Warning,
+		Priority: priorityContainer,
+		Keyed:    true,
+		Why:      "The container keeps exiting, and its service is down until each restart completes.",
+		Detection: "The runtime reports it as restarting, or its restart count and uptime show a loop. More than 10 restarts " +
+			"an hour is critical.",
+		Remedy: &Remedy{
+			Advice:   "Check the container's log.",
+			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
+		},
+	}, Rule{
+		Code:      "DOCKER_SOCKET_MOUNTED",
+		Severity:  Info,
+		Priority:  priorityContainer,
+		Keyed:     true,
+		Why:       "Access to the runtime's socket is equivalent to root on its host.",
+		Detection: "A bind mount includes the Docker or Podman socket.",
+		Remedy: &Remedy{
+			Advice:   "If the container needs only part of the API, use a socket proxy in its Compose file.",
+			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+		},
+	}, Rule{
+		Code:      "DOCKER_START_DENIED",
+		Severity:  Warning,
+		Priority:  priorityContainer,
+		Group:     groupContainerDown,
+		Keyed:     true,
+		Why:       "The runtime was denied an operation that it needs to start the container.",
+		Detection: "The last start failed with \"permission denied\" or \"operation not permitted\".",
+		Remedy: &Remedy{
+			Advice: "Check the Error field for the denied operation. In an LXC container, a denied sysctl is fixed by updating " +
+				"the node and restarting the guest; leave AppArmor enabled.",
+			Commands: []Command{inGuest("docker", "inspect", "{key}")},
+		},
+	}, Rule{
+		Code:      "DOCKER_UNHEALTHY",
+		Severity:  Warning,
+		Priority:  priorityContainer,
+		Keyed:     true,
+		Why:       "The container is running, but its own health check is failing.",
+		Detection: "The health status is unhealthy, or has been starting for an hour.",
+		Remedy: &Remedy{
+			Advice:   "Check the health check's output under State.Health.",
+			Commands: []Command{inGuest("docker", "inspect", "{key}")},
+		},
+	}, Rule{
+		Code:     "DOCKER_NETWORK_LOST",
+		Severity: Warning,
+		Why:      "The container is running but has no working network.",
+		Detection: "It shares the network of another container, such as a VPN client, that has since been restarted, stopped " +
+			"or replaced.",
+		Remedy: &Remedy{
+			Advice:   "Restart the container to reconnect it.",
+			Commands: []Command{inGuest("docker", "restart", "{key}")},
+		},
+		Priority: priorityContainer,
+		Group:    groupContainerDown,
+		Keyed:    true,
+	})
+}
+
 // containerFinding reports a Docker or Podman container. predicate continues its name.
 func (j Judge) containerFinding(c estate.Container, code string, severity Severity, predicate string, evidence ...Evidence) *Finding {
 	return j.Find(code, severity, c.Subject(c.Project), "container "+show.Quote(c.Name)+" "+predicate, evidence...).keyed(c.Name)

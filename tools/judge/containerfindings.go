@@ -11,6 +11,106 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "COMPOSE_PARTIAL",
+		Severity: Warning,
+		Priority: priorityStack,
+		Group:    groupContainerDown,
+		Keyed:    true,
+		Why:      "A Compose service is running with fewer replicas than were created.",
+		Detection: "Some containers of the service are running and others are not. It is informational if those were stopped " +
+			"manually.",
+		Remedy: &Remedy{
+			Advice:   "Start the service's stopped containers.",
+			Commands: []Command{inGuest("docker", "start", "{key}")},
+		},
+	}, Rule{
+		Code:      "COMPOSE_PROJECT_COLLISION",
+		Severity:  Warning,
+		Priority:  priorityStack,
+		Why:       "When two directories share a project name, Compose commands in one can replace the other's containers.",
+		Detection: "Containers of one project have different working directory labels.",
+		Remedy: &Remedy{
+			Advice: "Give one project a different name in its Compose file. Named volumes are prefixed with the project name, " +
+				"so pin their current names first.",
+			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+		},
+	}, Rule{
+		Code:     "COMPOSE_SERVICE_MISSING",
+		Severity: Warning,
+		Priority: priorityStack,
+		Group:    groupContainerDown,
+		Keyed:    true,
+		Why:      "A service of a Compose project is not running.",
+		Detection: "None of the service's containers is running, and it is not a completed job. It is informational if the " +
+			"service was stopped manually and no running service depends on it, or if it has no container and may be " +
+			"optional.",
+		Remedy: &Remedy{
+			Advice:   "Check the service's log.",
+			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
+		},
+	}, Rule{
+		Code:     "CT_DOCKER_NO_NESTING",
+		Severity: Warning,
+		Why:      "Docker usually cannot start containers in an LXC container without the nesting feature.",
+		Detection: "Docker runs in an LXC container that lacks nesting. It is informational while Docker containers are running " +
+			"there.",
+		Remedy: &Remedy{
+			Advice: "Enable nesting under {vmid} → Options → Features, then restart the container.",
+		},
+	}, Rule{
+		Code:      "DOCKER_IMAGE_OLD",
+		Severity:  Info,
+		Priority:  priorityContainer,
+		Why:       "A newer image was pulled or built, but the container still runs the previous one.",
+		Detection: "The container's image tag no longer points to the image it was created from.",
+		Remedy: &Remedy{
+			Advice:   "Recreate the container from its Compose file when convenient. Data outside its volumes is lost.",
+			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+		},
+	}, Rule{
+		Code:      "DOCKER_NO_HEALTHCHECK",
+		Severity:  Info,
+		Priority:  priorityContainer,
+		Why:       "Without a health check, a hung service still appears as running.",
+		Detection: "A running container has no health status.",
+		Remedy: &Remedy{
+			Advice:   "Add a healthcheck to the service in its Compose file.",
+			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+		},
+	}, Rule{
+		Code:      "DOCKER_UNREACHABLE",
+		Severity:  Warning,
+		Priority:  priorityContainer,
+		Why:       "Containers cannot be managed or checked while the runtime is unreachable.",
+		Detection: "The daemon does not respond, denies access, or is stopped while its containers still run.",
+		Remedy: &Remedy{
+			Advice:   "Check the state of the service, with rc-service on Alpine. If it runs, check that the user may access its socket.",
+			Commands: []Command{inGuest("systemctl", "status", "--no-pager", "docker")},
+		},
+	}, Rule{
+		Code:      "PORT_ALL_INTERFACES",
+		Severity:  Info,
+		Why:       "The port is reachable from every network that its host is connected to.",
+		Detection: "A running container publishes a port on 0.0.0.0 or ::.",
+		Remedy: &Remedy{
+			Advice:   "If only a local reverse proxy needs the port, publish it on 127.0.0.1 in the Compose file.",
+			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+		},
+	}, Rule{
+		Code:      "PORT_CONFLICT",
+		Severity:  Info,
+		Keyed:     true,
+		Why:       "Two containers that publish the same port cannot run at the same time.",
+		Detection: "Their port, protocol and address overlap.",
+		Remedy: &Remedy{
+			Advice:   "Change one of the published ports in its Compose file.",
+			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
+		},
+	})
+}
+
 // ContainerFindings judges what the runtimes said: the places, their containers and
 // Compose stacks. All of a place is judged; told is what is about a container that is
 // chosen (nil: each), and about the place itself. around is what is known of the guests'

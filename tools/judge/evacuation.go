@@ -10,6 +10,35 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "EVAC_BLOCKED",
+		Severity:  Warning,
+		Why:       "The guest cannot be migrated in its current configuration.",
+		Detection: "Evacuation plans apply Proxmox VE's migration rules to the guest's disks, devices, bridges and HA rules. Information for a stopped guest.",
+		Remedy: &Remedy{
+			Advice: "Resolve the blocker, or plan downtime for the guest.",
+		},
+	}, Rule{
+		Code:      "EVAC_NO_QUORUM",
+		Severity:  Critical,
+		Why:       "Without this node the cluster would lose quorum, so no guest could be started, migrated or changed.",
+		Detection: "Reboot and evacuation plans subtract the node's votes from those present.",
+		Remedy: &Remedy{
+			Advice: "Add a QDevice on a third machine. See \"Corosync External Vote Support\" in the Proxmox VE Administration Guide.",
+		},
+	}, Rule{
+		Code:      "EVAC_NO_ROOM",
+		Severity:  Critical,
+		Why:       "The other nodes do not have enough memory for this node's guests.",
+		Detection: "Evacuation plans compare configured guest memory with what each node has left after its own guests and the minimum ZFS ARC.",
+		Remedy: &Remedy{
+			Advice:   "Decide which guests can stay down, or add memory to another node.",
+			Commands: []Command{pvelens("top", "--by", "memory")},
+		},
+	})
+}
+
 // An EvacuationPlan is the answer of plan_node_evacuation. Possible is yes when
 // no running guest is left behind and the others can do without the node, wait when only
 // tasks are in the way, unknown when that could not be told, else no.

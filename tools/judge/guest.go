@@ -10,6 +10,92 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "GUEST_AGENT_OFF",
+		Severity: Info,
+		Priority: priorityGuest,
+		Why: "Without the guest agent, backups cannot freeze the VM's filesystems, and its addresses and disk usage are " +
+			"unknown.",
+		Detection: "The VM's agent option is not enabled.",
+		Remedy: &Remedy{
+			Advice: "Install the QEMU guest agent in the VM and enable it under {vmid} → Options. The change takes effect at " +
+				"the next start.",
+		},
+	}, Rule{
+		Code:      "GUEST_AGENT_SILENT",
+		Severity:  Info,
+		Priority:  priorityGuest,
+		Transient: true,
+		Why: "While the guest agent is not responding, backups cannot freeze the VM's filesystems and pvelens cannot " +
+			"inspect it.",
+		Detection: "The agent option is enabled, but a request fails. This is a warning if the agent is known to have worked " +
+			"before, and information if it may never have been installed.",
+		Remedy: &Remedy{
+			Advice: "Open {vmid} → Console and install or restart the QEMU guest agent. If the VM is not meant to have one, " +
+				"disable it under {vmid} → Options.",
+		},
+	}, Rule{
+		Code:      "GUEST_IO_ERROR",
+		vmOnly:    true,
+		Severity:  Critical,
+		Priority:  priorityGuestDisk,
+		Why:       "QEMU pauses a VM when a write fails, usually because its storage is full or unreachable.",
+		Detection: "QEMU reports the run state io-error.",
+		Remedy: &Remedy{
+			Advice:       "Fix the VM's storage, then resume the VM.",
+			Precondition: "Make sure the storage is online and has free space.",
+			Commands:     []Command{guestTool("resume")},
+		},
+	}, Rule{
+		Code:     "GUEST_LOCKED",
+		Severity: Info,
+		Priority: priorityGuest,
+		Why:      "A lock blocks backups, snapshots, migration and configuration changes.",
+		Detection: "The configuration has a lock. This is a warning if no running task holds it, and information during a " +
+			"task or hibernation.",
+		Remedy: &Remedy{
+			Advice:   "If a task holds the lock, wait for it. Only if none does, release the lock with qm unlock or pct unlock.",
+			Commands: []Command{pvelens("recent-tasks", "--node", "{node}")},
+		},
+	}, Rule{
+		Code:      "GUEST_NO_ONBOOT",
+		Severity:  Info,
+		Priority:  priorityGuest,
+		Why:       "The guest will stay stopped after its node reboots.",
+		Detection: "A running guest has no onboot setting and is not managed by HA.",
+		Remedy: &Remedy{
+			Advice:   "Enable Start at boot if the guest should always run.",
+			Commands: []Command{guestTool("set", "--onboot", "1")},
+		},
+	}, Rule{
+		Code:     "GUEST_PAUSED",
+		vmOnly:   true,
+		Severity: Warning,
+		Priority: priorityGuest,
+		Why:      "The VM holds its memory but is not executing.",
+		Detection: "QEMU reports a paused or crashed state, or a transitional state with no task running. A VM that its own " +
+			"OS put to sleep is information, unless it is set to start at boot or managed by HA.",
+		Remedy: &Remedy{
+			Advice:       "Resume the VM.",
+			Precondition: "Make sure it was not paused on purpose.",
+			Commands:     []Command{guestTool("resume")},
+		},
+	}, Rule{
+		Code:     "GUEST_STOPPED_ONBOOT",
+		Severity: Warning,
+		Priority: priorityGuest,
+		Down:     true,
+		Why:      "A guest that is configured to run is stopped.",
+		Detection: "The guest is stopped although onboot is set or its requested HA state is started. This is information " +
+			"while a task holds its lock or the node is still starting its guests.",
+		Remedy: &Remedy{
+			Advice:   "Start the guest, or disable Start at boot if it should stay off.",
+			Commands: []Command{guestTool("start")},
+		},
+	})
+}
+
 // scanGuest evaluates a guest from the cluster's files and its node's cgroups and tasks.
 func (j Judge) scanGuest(subject string, l estate.GuestLook, links []parse.Link, vnets []string) []*Finding {
 	st := BuildGuestStatus(l)

@@ -14,6 +14,23 @@ import (
 
 func init() {
 	registerRules(Rule{
+		Code:     "GUEST_FS_FULL",
+		Severity: Warning,
+		Compare:  ">=",
+		Warning:  85,
+		Critical: 95,
+		Unit:     "percent",
+		Priority: priorityGuest,
+		Keyed:    true,
+		Why:      "When a filesystem fills up, applications fail to write and databases can stop.",
+		Detection: "Usage is used / (used + available), from df in a container or from a VM's guest agent. Network shares, " +
+			"read-only images and Windows partitions without a drive letter are ignored. With the default thresholds, " +
+			"the severity is one level lower while 256 GiB or more is available.",
+		Remedy: &Remedy{
+			Advice:   "Find out what is using the space, or enlarge the disk under {vmid} → {disks-tab}.",
+			Commands: []Command{inGuest("du", "-xhd2", "{key}")},
+		},
+	}, Rule{
 		Code:     "GUEST_INODES_FULL",
 		Severity: Warning,
 		Why: "Without free inodes, no file can be created, and programs report \"No space left on device\" although space " +

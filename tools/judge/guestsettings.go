@@ -12,6 +12,153 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "CT_APPARMOR_OFF",
+		Severity: Warning,
+		Why:      "Without AppArmor, it is easier for a compromised process to escape from the container.",
+		Detection: "The configuration sets lxc.apparmor.profile to unconfined. This is a warning for a privileged container " +
+			"and information for an unprivileged one.",
+		Remedy: &Remedy{
+			Advice: "Enable the features the container needs under {vmid} → Options → Features, remove the " +
+				"lxc.apparmor.profile line from /etc/pve/lxc/{vmid}.conf on {node}, and restart the container.",
+		},
+	}, Rule{
+		Code:      "CT_PRIVILEGED",
+		Severity:  Info,
+		Why:       "Root in a privileged container has the same user ID as root on the node.",
+		Detection: "The configuration does not set unprivileged: 1.",
+		Remedy: &Remedy{
+			Advice: "To make it unprivileged, restore its backup under a new VMID with Privilege Level set to Unprivileged " +
+				"(Storage → Backups → Restore). Bind mounts and devices then need new permissions.",
+		},
+	}, Rule{
+		Code:     "CT_PRIVILEGED_NESTING",
+		Severity: Info,
+		Why:      "Nesting exposes the node's /proc and /sys, so root in a privileged container can take over the node.",
+		Detection: "A privileged container has the nesting feature. Only root@pam can choose this, so it is reported as " +
+			"information.",
+		Remedy: &Remedy{
+			Advice: "To make it unprivileged, restore its backup under a new VMID with Privilege Level set to Unprivileged " +
+				"(Storage → Backups → Restore). Bind mounts and devices then need new permissions.",
+		},
+	}, Rule{
+		Code:      "GUEST_CPU_TYPE_KVM64",
+		Severity:  Info,
+		Priority:  priorityGuest,
+		Why:       "The kvm64 CPU type lacks instructions that many current distributions and applications require.",
+		Detection: "An x86 VM sets its CPU type to kvm64, or sets none.",
+		Remedy: &Remedy{
+			Advice: "Choose x86-64-v2-AES under {vmid} → Hardware → Processors, or host if all nodes have the same CPU.",
+		},
+	}, Rule{
+		Code:      "GUEST_DISK_IDE",
+		Severity:  Info,
+		Priority:  priorityGuest,
+		Keyed:     true,
+		Why:       "Emulated IDE is much slower than VirtIO SCSI.",
+		Detection: "A disk other than a CD drive is attached as ideN.",
+		Remedy: &Remedy{
+			Advice: "Make sure the VM has VirtIO drivers. Then shut it down, reattach the disk as SCSI under {vmid} → " +
+				"Hardware, and update the boot order.",
+		},
+	}, Rule{
+		Code:     "GUEST_RESTART_PENDING",
+		Severity: Info,
+		Priority: priorityGuest,
+		Why: "Pending changes take effect only when Proxmox restarts the guest. Rebooting a VM from inside is not " +
+			"enough.",
+		Detection: "A running guest's configuration has a pending section.",
+		Remedy: &Remedy{
+			Advice:       "Restart the guest to apply its pending changes.",
+			Precondition: "Choose a time when a short outage is acceptable.",
+			Commands:     []Command{guestTool("reboot")},
+		},
+	}, Rule{
+		Code:      "ISO_LEFT_MOUNTED",
+		Severity:  Info,
+		Keyed:     true,
+		Why:       "The VM cannot start or migrate where the ISO image is unavailable.",
+		Detection: "A CD drive refers to a storage volume.",
+		Remedy: &Remedy{
+			Advice: "When the installation is finished, eject the image under {vmid} → Hardware → CD/DVD Drive.",
+		},
+	}, Rule{
+		Code:     "NET_BRIDGE_MISSING",
+		Severity: Critical,
+		Keyed:    true,
+		Why:      "A guest cannot start while its bridge is missing.",
+		Detection: "A network device names a bridge that is not among the node's interfaces. This is only a warning for a " +
+			"stopped guest that does not start at boot.",
+		Remedy: &Remedy{
+			Advice: "Create the bridge under {node} → System → Network, or choose another one under {vmid} → {network-tab}.",
+		},
+	}, Rule{
+		Code:      "NET_LINK_DOWN",
+		Severity:  Info,
+		Keyed:     true,
+		Why:       "A disconnected network device carries no traffic.",
+		Detection: "The device has link_down=1.",
+		Remedy: &Remedy{
+			Advice: "To reconnect it, clear Disconnect under {vmid} → {network-tab} → Edit.",
+		},
+	}, Rule{
+		Code:      "NET_NO_BRIDGE",
+		Severity:  Warning,
+		Keyed:     true,
+		Why:       "Without a bridge, the VM uses QEMU's user-mode NAT and cannot be reached from the network.",
+		Detection: "A VM's network device has no bridge option.",
+		Remedy: &Remedy{
+			Advice: "Choose a bridge under {vmid} → Hardware → Network Device.",
+		},
+	}, Rule{
+		Code:      "UNUSED_DISK",
+		Severity:  Info,
+		Keyed:     true,
+		Why:       "A detached disk still uses storage space and is not backed up.",
+		Detection: "The configuration has an unusedN entry.",
+		Remedy: &Remedy{
+			Advice: "Check what the disk contains, because it may hold the only copy. You can reattach it under {vmid} → " +
+				"{disks-tab}.",
+		},
+	}, Rule{
+		Code:     "GUEST_CACHE_UNSAFE",
+		Severity: Warning,
+		Why:      "With cache=unsafe, QEMU ignores flushes, so a node crash or power loss can corrupt the disk.",
+		Detection: "A writable VM disk has cache=unsafe. A disk with backup=0 is taken to be scratch space and is only " +
+			"information.",
+		Remedy: &Remedy{
+			Advice: "Set Cache to Default or Write back under {vmid} → Hardware → {key}. The change takes effect at the next " +
+				"start.",
+		},
+		Priority: priorityGuest,
+		Keyed:    true,
+	}, Rule{
+		Code:     "GUEST_EMULATED",
+		Severity: Info,
+		Why:      "Emulated network cards and SCSI controllers are slower than VirtIO and can hang under load.",
+		Detection: "A Linux VM uses an e1000 or rtl8139 card, or has a disk on an LSI controller. Other systems are skipped " +
+			"because they may lack VirtIO drivers.",
+		Remedy: &Remedy{
+			Advice: "Switch the device to VirtIO under {vmid} → Hardware. A network interface may get a new name inside the " +
+				"VM.",
+		},
+		Priority: priorityGuest,
+		Keyed:    true,
+	}, Rule{
+		Code:     "GUEST_MACHINE_OLD",
+		Severity: Warning,
+		Why: "QEMU drops machine versions older than 6.0 during the lifetime of Proxmox VE 9. A VM pinned to one will " +
+			"then fail to start.",
+		Detection: "The VM's machine option names a version below 6.0. It is informational if only snapshots do.",
+		Remedy: &Remedy{
+			Advice: "Back up the VM, then choose a newer version under {vmid} → Hardware → Machine. Windows may detect its " +
+				"network card as new and lose a static address.",
+		},
+		Priority: priorityGuest,
+	})
+}
+
 // changes declares that the finding's remedy changes a configuration key. If a change to
 // that key is already pending, a restart is advised instead. Proxmox refuses both while the
 // guest is locked.

@@ -11,6 +11,122 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "GUEST_BALLOON_PRESSURE",
+		Severity:  Warning,
+		Priority:  priorityGuest,
+		Group:     groupGuestMemory,
+		Transient: true,
+		Why:       "The node is reclaiming memory from a VM that has little to spare, which can cause swapping or OOM kills.",
+		Detection: "The balloon leaves the VM at most 95% of its memory, and the VM uses at least 90% of that. " +
+			"Information only if it has hardly swapped or had major page faults since it booted.",
+		Remedy: &Remedy{
+			Advice: "Free up memory on the node, or raise Minimum memory under {vmid} → Hardware → Memory.",
+		},
+	}, Rule{
+		Code:      "GUEST_CPU_HIGH",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   90,
+		Unit:      "percent",
+		Priority:  priorityGuest,
+		Transient: true,
+		Why:       "A guest that keeps all of its cores busy responds slowly, and may have a runaway process.",
+		Detection: "CPU usage is averaged over the last hour. High usage without CPU pressure is only information.",
+		Remedy: &Remedy{
+			Advice: "Find the busy process in the guest, or add cores under {vmid} → {disks-tab}.",
+		},
+	}, Rule{
+		Code:      "GUEST_CPU_THROTTLED",
+		Severity:  Info,
+		Compare:   ">",
+		Info:      25,
+		Unit:      "percent",
+		Priority:  priorityGuest,
+		Transient: true,
+		Why:       "The guest would use more CPU time than its limit allows.",
+		Detection: "The guest's cgroup counts the scheduler periods in which it was throttled since it started.",
+		Remedy: &Remedy{
+			Advice: "If the guest is too slow, raise its CPU limit (cpulimit) under {vmid} → {disks-tab}.",
+		},
+	}, Rule{
+		Code:      "GUEST_MEM_HIGH",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   90,
+		Critical:  95,
+		Unit:      "percent",
+		Priority:  priorityGuest,
+		Group:     groupGuestMemory,
+		Transient: true,
+		Why:       "When a guest runs out of memory, the kernel OOM-kills its processes.",
+		Detection: "A container's usage excludes the page cache. A VM's figure includes its cache, so it is only information.",
+		Remedy: &Remedy{
+			Advice: "Find the process that uses the memory, or add memory under {vmid} → {disks-tab}.",
+		},
+	}, Rule{
+		Code:      "GUEST_OOM",
+		Severity:  Warning,
+		Priority:  priorityGuest,
+		Group:     groupGuestMemory,
+		Why:       "The kernel killed processes in the guest because they ran out of memory.",
+		Detection: "The oom_kill counter of the guest's cgroup is above zero. It resets when the guest restarts.",
+		Remedy: &Remedy{
+			Advice: "Add memory under {vmid} → {disks-tab}, or limit the workload. Then restart the guest to bring back the " +
+				"killed services and reset the counter.",
+		},
+	}, Rule{
+		Code:      "PRESSURE_CPU",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   10,
+		Critical:  40,
+		Unit:      "percent",
+		Transient: true,
+		Why:       "Processes are slowed down by waiting for CPU time.",
+		Detection: "The share of the last five minutes in which tasks waited for the CPU. Up to 40%, which a scan or another " +
+			"passing spike can cause, is reported only for a node whose load stays high. It is only information unless a " +
+			"second measurement confirms it, such as high CPU usage.",
+		Remedy: &Remedy{
+			Advice:   "Find the busiest guests, then add cores or migrate some of them.",
+			Commands: []Command{pvelens("top")},
+		},
+	}, Rule{
+		Code:      "PRESSURE_IO",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   10,
+		Critical:  40,
+		Unit:      "percent",
+		Transient: true,
+		Why:       "Processes are slowed down by waiting for disk I/O.",
+		Detection: "The share of the last five minutes in which tasks waited for I/O. Up to 40%, which a passing spike can " +
+			"cause, is reported only for a node whose load stays high. It is only information unless a second measurement " +
+			"confirms it, such as I/O wait on the node together with disk traffic.",
+		Remedy: &Remedy{
+			Advice:   "Find the guests that wait longest, and check the disks they use.",
+			Commands: []Command{pvelens("top", "--by", "wait")},
+		},
+	}, Rule{
+		Code:      "PRESSURE_MEM",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   10,
+		Critical:  40,
+		Unit:      "percent",
+		Transient: true,
+		Why:       "Processes are slowed down by memory reclaim or swapping.",
+		Detection: "The share of the last five minutes in which tasks waited for memory. Up to 40%, which a passing spike " +
+			"can cause, is reported only while memory is nearly full. It is only information unless a second measurement " +
+			"confirms it, such as high memory usage.",
+		Remedy: &Remedy{
+			Advice:   "Find the guests that use the most memory, then add memory or migrate some of them.",
+			Commands: []Command{pvelens("top", "--by", "memory")},
+		},
+	})
+}
+
 // asInformation lowers a finding to Info and says why.
 func (f *Finding) asInformation(reason string) *Finding {
 	if f != nil {

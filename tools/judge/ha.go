@@ -9,6 +9,74 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "HA_DISARMED",
+		Severity:  Warning,
+		Priority:  priorityHA,
+		Why:       "While HA is disarmed, failed nodes are not fenced and their guests are not recovered.",
+		Detection: "Reads the disarm mode from the HA manager.",
+		Remedy: &Remedy{
+			Advice: "Arm HA again.",
+			Precondition: "Do this only when maintenance is finished and the cluster network is stable, because fencing " +
+				"resumes.",
+			Commands: []Command{onNode("ha-manager", "crm-command", "arm-ha")},
+		},
+	}, Rule{
+		Code:      "HA_FENCE",
+		Severity:  Critical,
+		Priority:  priorityHA,
+		Why:       "HA is fencing a node or recovering its guests.",
+		Detection: "Reads the fence and recovery states from the HA manager.",
+		Remedy: &Remedy{
+			Advice:   "Wait for HA to finish. Do not start the affected guests manually on another node.",
+			Commands: []Command{pvelens("cluster-health")},
+		},
+	}, Rule{
+		Code:      "HA_LRM_DEAD",
+		Severity:  Critical,
+		Compare:   ">",
+		Critical:  120,
+		Unit:      "seconds",
+		Priority:  priorityHA,
+		Why:       "Without its local resource manager (LRM), a node cannot start, stop or take over HA guests.",
+		Detection: "Checks the age of lrm_status on online nodes, if HA has resources and the cluster has quorum.",
+		Remedy: &Remedy{
+			Advice:   "Check the pve-ha-lrm service.",
+			Commands: []Command{onNode("systemctl", "status", "pve-ha-lrm")},
+		},
+	}, Rule{
+		Code:      "HA_MANAGER_DEAD",
+		Severity:  Critical,
+		Compare:   ">",
+		Critical:  120,
+		Unit:      "seconds",
+		Priority:  priorityHA,
+		Why:       "Without the HA manager, guests are not recovered when a node fails.",
+		Detection: "Checks the age of manager_status, if HA has resources and the cluster has quorum.",
+		Remedy: &Remedy{
+			Advice:   "Check the pve-ha-crm service on each node.",
+			Commands: []Command{onNode("systemctl", "status", "pve-ha-crm")},
+		},
+	}, Rule{
+		Code:     "HA_RESOURCE_ERROR",
+		Severity: Critical,
+		Priority: priorityHA,
+		Why: "HA has given up on starting or stopping the guest, and refuses requests until the error is " +
+			"cleared.",
+		Detection: "Reads the error state from the HA manager.",
+		Remedy: &Remedy{
+			Advice:       "Look for the cause in the guest's task history and the journal of pve-ha-lrm, and fix it. " + clearHAError,
+			Precondition: "Disabling the resource stops the guest if it is still running.",
+			Commands: []Command{
+				onNode("ha-manager", "set", "{sid}", "--state", "disabled"),
+				onNode("sleep", "30"),
+				onNode("ha-manager", "set", "{sid}", "--state", "started"),
+			},
+		},
+	})
+}
+
 // ha says how HA is, and judges it.
 func (h *ClusterHealth) ha(j Judge, v estate.ClusterFacts) (found []*Finding) {
 	if v.Cluster.HAState == nil {

@@ -11,6 +11,65 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "NODE_FS_FULL",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   85,
+		Critical:  95,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Keyed:     true,
+		Why:       "Writes to a filesystem fail when it is full.",
+		Detection: "Reads df for local disks, ZFS datasets with a quota, and /run, /tmp, /dev/shm and /var/log in memory. Usage is used / (used + available), as df computes it. One level lower with 256 GiB free. A filesystem that holds a storage is reported as STORAGE_FULL.",
+		Remedy: &Remedy{
+			Advice:   "Find what is using the space.",
+			Commands: []Command{onNode("du", "-xhd2", "{key}")},
+		},
+	}, Rule{
+		Code:      "NODE_FS_READ_ONLY",
+		Severity:  Warning,
+		Priority:  priorityNode,
+		Keyed:     true,
+		Why:       "The kernel makes a filesystem read-only after disk errors, and all writes to it then fail.",
+		Detection: "An ext, XFS or Btrfs filesystem, or a FAT or NTFS one in /etc/fstab, is mounted ro, ext4 shows emergency_ro or shutdown, or a ZFS pool was imported read-only. Critical for /; information if /etc/fstab says ro. Linux 6.12 to 6.14 show no flag for ext4.",
+		Remedy: &Remedy{
+			Advice:   "Check the kernel log for disk errors before rebooting, because the journal may not have been saved. Then repair the disk and the filesystem.",
+			Commands: []Command{onNode("dmesg", "-T", "--level=emerg,alert,crit,err,warn")},
+		},
+	}, Rule{
+		Code:      "NODE_INODES_FULL",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   85,
+		Critical:  95,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Keyed:     true,
+		Why:       "A filesystem without free inodes cannot create files, even if it has free space.",
+		Detection: "Reads inode usage from df. Btrfs and FAT are skipped.",
+		Remedy: &Remedy{
+			Advice:   "Find the directory with the most files.",
+			Commands: []Command{onNode("du", "--inodes", "-xd3", "{key}")},
+		},
+	}, Rule{
+		Code:      "NODE_ROOTFS_FULL",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   85,
+		Critical:  95,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Why:       "With a full root filesystem, the node cannot write logs or configuration, and updates fail.",
+		Detection: "Reads df for /. Usage is used / (used + available), as df computes it.",
+		Remedy: &Remedy{
+			Advice:   "Find what is using the space.",
+			Commands: []Command{onNode("du", "-xhd2", "/")},
+		},
+	})
+}
+
 // filesystemsOn returns a row for each filesystem on a node's disks. Filesystems in memory
 // and ZFS datasets get a row only when they have a problem of their own.
 func (j Judge) filesystemsOn(node string, v StorageView) (rows []StorageComponent) {

@@ -8,6 +8,117 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "NODE_ARC_LARGE",
+		Severity:  Info,
+		Compare:   ">=",
+		Info:      50,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Why:       "The ZFS ARC may use a large share of memory. It shrinks slowly, so starting a large VM can fail.",
+		Detection: "Compares c_max in arcstats with total memory.",
+		Remedy: &Remedy{
+			Advice: "Set zfs_arc_max in /etc/modprobe.d/zfs.conf, update the initramfs and reboot. The installer uses " +
+				"10% of memory, up to 16 GiB.",
+			Precondition: "Edit the file first.",
+			Commands:     []Command{onNode("update-initramfs", "-u", "-k", "all")},
+		},
+	}, Rule{
+		Code:      "NODE_CPU_HIGH",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   90,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Transient: true,
+		Why:       "The CPUs have been saturated for some time, which slows down every guest.",
+		Detection: "CPU usage is high and the 15-minute load exceeds the number of CPUs. Information only, unless " +
+			"the 5-minute CPU pressure is above 10% or the load is four times the number of CPUs.",
+		Remedy: &Remedy{
+			Advice:   "Find the guest that uses the CPU.",
+			Commands: []Command{pvelens("top", "--node", "{node}")},
+		},
+	}, Rule{
+		Code:      "NODE_CPU_OVERCOMMIT",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   4,
+		Unit:      "ratio",
+		Priority:  priorityNode,
+		Transient: true,
+		Why: "Running guests have many more cores than the node, which slows them down when they are busy at " +
+			"the same time.",
+		Detection: "Divides the cores of running guests by the CPUs of the node. Information only, unless the CPUs " +
+			"have been saturated for 15 minutes.",
+		Remedy: &Remedy{
+			Advice:   "Reduce the cores of the busiest guests, or migrate them.",
+			Commands: []Command{pvelens("top", "--node", "{node}")},
+		},
+	}, Rule{
+		Code:      "NODE_IO_WAIT",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   20,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Transient: true,
+		Why:       "The CPUs spend much of their time waiting for storage.",
+		Detection: "Reads the I/O delay from pvestatd, if the 5-minute I/O pressure shows that it lasts. Information only, " +
+			"unless the load averages show that processes are queuing.",
+		Remedy: &Remedy{
+			Advice:   "Find the guest that causes the I/O.",
+			Commands: []Command{pvelens("top", "--node", "{node}")},
+		},
+	}, Rule{
+		Code:      "NODE_MEM_HIGH",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   90,
+		Critical:  95,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Transient: true,
+		Why:       "When a node runs out of memory, the OOM killer usually stops its largest VM.",
+		Detection: "Reads /proc/meminfo. The reclaimable part of the ZFS ARC does not count as used.",
+		Remedy: &Remedy{
+			Advice:   "Reduce the memory of the largest guests, or migrate them.",
+			Commands: []Command{pvelens("top", "--node", "{node}")},
+		},
+	}, Rule{
+		Code:      "NODE_MEM_OVERCOMMIT",
+		Severity:  Info,
+		Compare:   ">",
+		Info:      1,
+		Warning:   1.5,
+		Unit:      "ratio",
+		Priority:  priorityNode,
+		Transient: true,
+		Why:       "Running guests are allowed more memory than the node has.",
+		Detection: "Divides the memory of running and paused guests by that of the node. Information only while less " +
+			"than 85% is in use and there is no memory pressure.",
+		Remedy: &Remedy{
+			Advice:   "Reduce the memory of guests that do not need it.",
+			Commands: []Command{pvelens("top", "--node", "{node}")},
+		},
+	}, Rule{
+		Code:      "NODE_SWAP_USED",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   20,
+		Unit:      "percent",
+		Priority:  priorityNode,
+		Transient: true,
+		Why:       "Swapping slows guests down when the node is short of memory.",
+		Detection: "Reads /proc/meminfo. Information only while less than 85% of memory is in use and there is no " +
+			"memory pressure.",
+		Remedy: &Remedy{
+			Advice:   "Find the guests that use the most memory.",
+			Commands: []Command{pvelens("top", "--node", "{node}")},
+		},
+	})
+}
+
 // corroborated lowers findings to Info unless a second figure shows harm.
 // A threshold that the user set applies as it is.
 func (j Judge) corroborated(harm bool, findings ...*Finding) []*Finding {

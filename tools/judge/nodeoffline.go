@@ -7,6 +7,32 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "NODE_OFFLINE",
+		Severity: Critical,
+		Priority: priorityOutage,
+		Down:     true,
+		Why:      "The node has left the cluster, and its guests may be down.",
+		Detection: "Reads the membership from a node with quorum. Information only after a clean shutdown in " +
+			"maintenance mode; a warning if the shutdown cannot be confirmed.",
+		Remedy: &Remedy{
+			Advice: "Check its power, network and corosync service.",
+		},
+	}, Rule{
+		Code:      "NODE_SILENT",
+		Severity:  Critical,
+		Priority:  priorityOutage,
+		Down:      true,
+		Why:       "A host in the profile cannot be queried over SSH, so its problems go unnoticed.",
+		Detection: "SSH failed for a host that is not known to be offline. A backup server counts if it refuses the login, or if a node can still reach its storage.",
+		Remedy: &Remedy{
+			Advice:   "Check its power and network, then test the connection.",
+			Commands: []Command{pvelens("doctor")},
+		},
+	})
+}
+
 func (j Judge) offline(subject, away string) *Finding {
 	switch away {
 	case estate.BackupYes:

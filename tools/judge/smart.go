@@ -11,6 +11,84 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "DISK_NOT_RESPONDING",
+		Severity: Warning,
+		Priority: priorityStorage,
+		Why:      "The kernel lists the disk, but it accepts no commands, so its data cannot be read.",
+		Detection: "smartctl finds the device offline, or gets no answer to SCSI INQUIRY or NVMe Identify. " +
+			"A USB enclosure or RAID controller that only lacks SMART support is not reported.",
+		Remedy: &Remedy{
+			Advice:   "Check what uses the disk, then its cable and power. Replace it if a power cycle does not bring it back.",
+			Commands: []Command{onNode("lsblk", "-ao", "+MODEL,SERIAL,STATE,FSTYPE", "/dev/{name}")},
+		},
+	}, Rule{
+		Code:      "SMART_FAILED",
+		Severity:  Critical,
+		Priority:  priorityDataLoss,
+		Group:     groupDiskHealth,
+		Why:       "The disk predicts its own failure, so its data can be lost at any time.",
+		Detection: "Reads smartctl -H -A without waking the disk. Critical if the overall assessment fails. A warning if temperature is the only reason, or if only an attribute is below its threshold.",
+		Remedy: &Remedy{
+			Advice:   "Make sure its data is backed up, then replace the disk. Identify it by its serial number.",
+			Commands: []Command{onNode("lsblk", "-dno", "MODEL,SERIAL", "/dev/{name}")},
+		},
+	}, Rule{
+		Code:      "SMART_MEDIA_ERRORS",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   1,
+		Unit:      "errors",
+		Priority:  priorityHardware,
+		Group:     groupDiskHealth,
+		Why:       "Unreadable or reallocated sectors often precede a disk failure.",
+		Detection: "Reads NVMe media errors, SCSI defects, and ATA attributes 5, 187, 197 and 198 where their names show that they count errors.",
+		Remedy: &Remedy{
+			Advice:   "Check whether the count is growing, and replace the disk if it is.",
+			Commands: []Command{onNode("smartctl", "-a", "/dev/{name}")},
+		},
+	}, Rule{
+		Code:      "SMART_WEAR",
+		Severity:  Warning,
+		Compare:   "<=",
+		Warning:   20,
+		Critical:  5,
+		Unit:      "percent",
+		Priority:  priorityHardware,
+		Group:     groupDiskHealth,
+		Why:       "An SSD past its rated endurance can fail or become read-only without further warning.",
+		Detection: "Reads the percentage used (NVMe, SAS) or the ATA wear attribute that Proxmox VE uses.",
+		Remedy: &Remedy{
+			Advice: "Replace the disk soon.",
+		},
+	}, Rule{
+		Code:      "DISK_HOT",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   55,
+		Unit:      "celsius",
+		Priority:  priorityHardware,
+		Transient: true,
+		Why:       "Sustained heat shortens a disk's life and makes SSDs throttle.",
+		Detection: "Reads the SMART temperature. The default threshold is 55 °C for SATA hard disks, 65 °C for SAS disks and SATA SSDs, and 70 °C for NVMe, plus 5 °C during a scrub or rebuild. A threshold in the profile applies to all disks.",
+		Remedy: &Remedy{
+			Advice: "Check the fans and airflow around the disk. An NVMe drive may need a heat sink.",
+		},
+	}, Rule{
+		Code:      "SMART_CABLE",
+		Severity:  Warning,
+		Priority:  priorityHardware,
+		Event:     true,
+		Why:       "New CRC errors point to a bad SATA cable, connector or backplane, not to the disk itself.",
+		Detection: "SMART attribute 199 never resets, so it is compared with earlier scans since the node booted. The finding ends 7 days after the last increase.",
+		Remedy: &Remedy{
+			Advice:   "Reseat or replace the disk's data cable. Identify the disk by its serial number.",
+			Commands: []Command{onNode("lsblk", "-dno", "MODEL,SERIAL", "/dev/{name}")},
+		},
+	})
+}
+
 // disk fills in a disk's row from its SMART data. busy is set during a scrub or rebuild.
 func (c *StorageComponent) disk(d estate.DiskFacts, busy bool) {
 	c.subject = estate.Subject(c.Cluster, "node", c.Node, c.Name)

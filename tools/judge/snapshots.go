@@ -10,6 +10,54 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "SNAPSHOT_IMPOSSIBLE",
+		Severity:  Info,
+		Why:       "The guest cannot be snapshotted, so there is no quick rollback after a change.",
+		Detection: "A disk is a bind mount or host device, or its storage type and format do not support snapshots.",
+		Remedy: &Remedy{
+			Advice: "Create a backup before risky changes, or move the disk to a storage with snapshot support under {vmid} → " +
+				"{disks-tab}.",
+		},
+	}, Rule{
+		Code:      "SNAPSHOT_MANY",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   10,
+		Unit:      "count",
+		Group:     groupSnapshots,
+		Why:       "Many snapshots take up space and can slow the guest's disks.",
+		Detection: "Counted in the guest's configuration. Snapshots that a tool rotates on a schedule are information.",
+		Remedy: &Remedy{
+			Advice: "Review which snapshots you still need under {vmid} → Snapshots.",
+		},
+	}, Rule{
+		Code:     "SNAPSHOT_OLD",
+		Severity: Warning,
+		Compare:  ">",
+		Warning:  7,
+		Unit:     "days",
+		Group:    groupSnapshots,
+		Why:      "An old snapshot holds more and more space as the guest changes, and is not a backup.",
+		Detection: "The age of the oldest snapshot. It is informational if a tool rotates it: the names differ only in digits " +
+			"and new ones keep arriving on schedule.",
+		Remedy: &Remedy{
+			Advice: "Review whether you still need it under {vmid} → Snapshots.",
+		},
+	}, Rule{
+		Code:      "SNAPSHOT_STUCK",
+		Severity:  Warning,
+		Keyed:     true,
+		Why:       "Creating or deleting a snapshot was interrupted. Later snapshots and backups can fail.",
+		Detection: "The snapshot has a snapstate, or is named vzdump, and no running task explains it. Or a task has been creating a container's snapshot for 15 minutes.",
+		Remedy: &Remedy{
+			Advice:   "Check the guest's Task History for the interrupted task, and review its snapshots.",
+			Commands: []Command{guestTool("listsnapshot")},
+		},
+	})
+}
+
 // GuestSnapshots sums up a guest's snapshots and judges them. storages is
 // storage.cfg, nil where it was not read.
 func (j Judge) GuestSnapshots(subject string, g estate.Guest, c parse.GuestConfig, rows []estate.Snapshot, storages []parse.StorageConfig) (estate.GuestSnapshots, []*Finding) {

@@ -12,6 +12,22 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "VOLUME_NOT_IN_BACKUP",
+		Severity: Warning,
+		Priority: priorityBackup,
+		Keyed:    true,
+		Why:      "A Docker volume or bind mount is missing from the guest's backups. If its disk fails, the data is lost.",
+		Detection: "The path is traced to a mount point of the guest and matched against exclude-path. It is informational for " +
+			"backup=0, network shares, bind mounts of /tmp and filesystems that the guest mounts itself.",
+		Remedy: &Remedy{
+			Advice: "Enable Backup on the mount point under {vmid} → {disks-tab} → Edit, or move the data to a disk that is " +
+				"backed up.",
+		},
+	})
+}
+
 // Stack is the answer of inspect_compose_stack. Status says whether the guest
 // could be asked, as in list_guest_containers; State is absent unless it is ok.
 type Stack struct {

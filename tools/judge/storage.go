@@ -12,6 +12,40 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "STORAGE_DIR_NOT_MOUNTED",
+		Severity:  Warning,
+		Priority:  priorityStorage,
+		Why:       "Data written to this directory storage fills the root filesystem instead of the intended disk.",
+		Detection: "The path is on the root filesystem and is_mountpoint is not set. A warning below /mnt, /media or /srv, or directly below /; otherwise information.",
+		Remedy: &Remedy{
+			Advice:   "Mount the disk or share, then set the storage's is_mountpoint to the path of that mount. Check for failed mounts first.",
+			Commands: []Command{onNode("systemctl", "--failed", "--type=mount")},
+		},
+	}, Rule{
+		Code:      "STORAGE_INACTIVE",
+		Severity:  Warning,
+		Priority:  priorityStorage,
+		Why:       "Guests and backup jobs cannot use a storage that is inactive.",
+		Detection: "pvestatd does not report the storage, its is_mountpoint path is not mounted, or a guest has disks on a storage that is disabled, undefined or restricted to other nodes. Critical if a backup job, running guest or start-at-boot guest needs it.",
+		Remedy: &Remedy{
+			Advice:   "Check pvestatd's log for the cause. Proxmox VE reactivates the storage once it is reachable.",
+			Commands: []Command{onNode("journalctl", "-u", "pvestatd", "-n", "20")},
+		},
+	}, Rule{
+		Code:      "GUEST_STORAGE_UNUSABLE",
+		Severity:  Warning,
+		Priority:  priorityGuestDisk,
+		Keyed:     true,
+		Why:       "Proxmox VE refuses to start a guest whose storage does not allow its type of disk.",
+		Detection: "Compares each attached disk with its storage's content types: images for VMs, rootdir for containers. Templates are skipped. A disabled or undefined storage is reported as STORAGE_INACTIVE.",
+		Remedy: &Remedy{
+			Advice: "Add the content type under Datacenter → Storage → {key} → Edit.",
+		},
+	})
+}
+
 // StorageFindings judges rows of one cluster.
 func (j Judge) StorageFindings(v StorageView, rows []estate.Storage) []*Finding {
 	return j.storageFindingsAmong(v, rows, rows)

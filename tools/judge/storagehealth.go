@@ -13,6 +13,96 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "BTRFS_ERRORS",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   1,
+		Unit:      "errors",
+		Why:       "A disk of a Btrfs filesystem had read, write or checksum errors.",
+		Detection: "Sums the error counters in /sys/fs/btrfs, which persist until they are reset.",
+		Remedy: &Remedy{
+			Advice:   "Check the cables and SMART data of its disks. After the repair, scrub the filesystem and reset its device statistics.",
+			Commands: []Command{onNode("btrfs", "filesystem", "show", "{name}")},
+		},
+	}, Rule{
+		Code:      "LVM_DISK_MISSING",
+		Severity:  Critical,
+		Priority:  priorityDataLoss,
+		Why:       "A volume group is missing a disk, so volumes with data on it are damaged even if they look active.",
+		Detection: "Reads lvs. Critical if a volume is partial, otherwise a warning.",
+		Remedy: &Remedy{
+			Advice:   "Find the missing disk and check its cable, power and bay.",
+			Commands: []Command{onNode("pvs")},
+		},
+	}, Rule{
+		Code:      "RAID_DEGRADED",
+		Severity:  Critical,
+		Priority:  priorityDataLoss,
+		Why:       "An md array or Btrfs filesystem is missing a disk, so another failure can destroy its data.",
+		Detection: "Reads /proc/mdstat and /sys/fs/btrfs. A warning if the array is inactive or a spare has taken over.",
+		Remedy: &Remedy{
+			Advice:   "Find the missing disk and check its cable, power and bay.",
+			Commands: []Command{onNode("mdadm", "--detail", "/dev/{name}")},
+		},
+	}, Rule{
+		Code:      "THIN_DATA_FULL",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   80,
+		Critical:  90,
+		Unit:      "percent",
+		Priority:  priorityDataLoss,
+		Why:       "When a thin pool is full, writes fail for every guest on it.",
+		Detection: "Reads data_percent and the health flag from lvs.",
+		Remedy: &Remedy{
+			Advice: "Find the disks and snapshots that use the space. To return unused blocks, trim containers with pct fstrim. " +
+				"For a VM, enable Discard on its disks, stop and start it, then trim inside it.",
+			Commands: []Command{onNode("lvs")},
+		},
+	}, Rule{
+		Code:      "THIN_METADATA_FULL",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   80,
+		Critical:  90,
+		Unit:      "percent",
+		Priority:  priorityDataLoss,
+		Why:       "A thin pool becomes read-only when its metadata volume is full.",
+		Detection: "Reads metadata_percent and the health flag from lvs.",
+		Remedy: &Remedy{
+			Advice:       "Extend the metadata volume.",
+			Precondition: "Do this only while the pool is still writable. The volume group needs 2 GiB free, and metadata cannot exceed 15.8 GiB.",
+			Commands:     []Command{onNode("lvextend", "--poolmetadatasize", "+1G", "{name}")},
+		},
+	}, Rule{
+		Code:      "THIN_OVERCOMMIT",
+		Severity:  Info,
+		Compare:   ">",
+		Info:      1,
+		Warning:   1.5,
+		Unit:      "ratio",
+		Priority:  priorityDataLoss,
+		Why:       "The volumes on a thin pool can grow beyond its size.",
+		Detection: "Divides the total size of thin volumes, without snapshots, by the size of the pool. Information until the pool is 70% full.",
+		Remedy: &Remedy{
+			Advice:   "Extend the pool before it fills up.",
+			Commands: []Command{pvelens("disks", "{node}")},
+		},
+	}, Rule{
+		Code:      "THIN_POOL_FAILED",
+		Severity:  Critical,
+		Priority:  priorityDataLoss,
+		Why:       "LVM marks the thin pool as failed, partial or in need of a check.",
+		Detection: "Reads lv_attr from lvs.",
+		Remedy: &Remedy{
+			Advice:   "Check the state of the pool. Do not repair it while guests are using it.",
+			Commands: []Command{onNode("lvs", "-a")},
+		},
+	})
+}
+
 // StorageComponents builds the rows of the nodes that were looked at, and judges them.
 func (j Judge) StorageComponents(v StorageView) (rows []StorageComponent) {
 	for _, node := range slices.Sorted(maps.Keys(v.Sites)) {

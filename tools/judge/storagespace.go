@@ -10,6 +10,24 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "STORAGE_FULL",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   85,
+		Critical:  95,
+		Unit:      "percent",
+		Priority:  priorityStorage,
+		Why:       "When a storage is full, its guests stop and backups to it fail.",
+		Detection: "Local directories use used / (used + available) from df; other storages use pvestatd's figures. Thick-provisioned storages are never critical, because their volumes keep their space.",
+		Remedy: &Remedy{
+			Advice:   "Look for old backups, snapshots and unused disks.",
+			Commands: []Command{onNode("pvesm", "list", "{name}")},
+		},
+	})
+}
+
 func (j Judge) full(v StorageView, r estate.Storage) *Finding {
 	if r.UsedRatio == nil {
 		return nil

@@ -9,6 +9,25 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "TASK_LONG",
+		Severity: Warning,
+		Compare:  ">",
+		Warning:  24,
+		Unit:     "hours",
+		Keyed:    true,
+		Event:    true,
+		Why: "A task that runs this long may be stuck on a storage or guest. A stuck backup blocks later " +
+			"backups on the node and keeps its guest locked.",
+		Detection: "Reads the active tasks started since the node booted, except consoles. A backup is reported " +
+			"sooner, after at least six hours and four times the duration of its job's recent runs.",
+		Remedy: &Remedy{
+			Advice: "Check its progress under {node} → Task History. A large disk can take this long.",
+		},
+	})
+}
+
 // A backup is overdue after slowBackupFactor times its job's longest earlier run, but not before
 // slowBackupMinimum: an incremental backup reads every disk in full after a VM was stopped.
 const (

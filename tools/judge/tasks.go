@@ -13,6 +13,42 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "TASK_FAILED",
+		Severity: Warning,
+		Keyed:    true,
+		Event:    true,
+		Why:      "A Proxmox task ended with an error.",
+		Detection: "Reads the last 48 hours of tasks, and known error phrases from the logs of failed ones. Critical " +
+			"after three failures in a row. Information only if a later task settled it, or if it was " +
+			"cancelled or left nothing behind.",
+		Remedy: &Remedy{
+			Advice: "Read the task log under {node} → Task History.",
+		},
+	}, Rule{
+		Code:      "TASK_WARNINGS",
+		Severity:  Info,
+		Keyed:     true,
+		Event:     true,
+		Why:       "A task succeeded but logged warnings.",
+		Detection: "Reads the status of the latest task of each type in the last 48 hours.",
+		Remedy: &Remedy{
+			Advice: "Read the task log under {node} → Task History.",
+		},
+	}, Rule{
+		Code:      "UPDATES_REFRESH_FAILED",
+		Severity:  Warning,
+		Group:     groupUpdates,
+		Why:       "The package lists could not be refreshed, so new updates are not seen.",
+		Detection: "The latest aptupdate task failed. The reason comes from its log.",
+		Remedy: &Remedy{
+			Advice:   "Refresh the package lists to see which repository fails.",
+			Commands: []Command{onNode("pvesh", "create", "/nodes/{node}/apt/update")},
+		},
+	})
+}
+
 // TaskFindings checks tasks, which must be sorted newest first. Tasks of one type
 // on one target give at most one finding of each code.
 func (j Judge) TaskFindings(rows []estate.Task) []*Finding {

@@ -11,6 +11,82 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "REBOOT_PENDING",
+		Severity:  Info,
+		Notable:   true,
+		Why:       "The node is not running the kernel that it would boot next.",
+		Detection: "Compares the running kernel with the pinned or newest installed one.",
+		Remedy: &Remedy{
+			Advice:   "Reboot when convenient. Check the impact first.",
+			Commands: []Command{pvelens("reboot", "{node}")},
+		},
+	}, Rule{
+		Code:     "REPO_ENTERPRISE_NO_SUB",
+		Severity: Info,
+		Group:    groupUpdates,
+		Why:      "The enterprise repository provides updates only with a subscription.",
+		Detection: "The repository is enabled, but APT has never downloaded its index. A warning if no other Proxmox " +
+			"VE repository is enabled.",
+		Remedy: &Remedy{
+			Advice: "Without a subscription, disable it and add the no-subscription repository under {node} → Updates " +
+				"→ Repositories.",
+		},
+	}, Rule{
+		Code:      "REPO_NONE",
+		Severity:  Warning,
+		Why:       "Without a Proxmox VE repository, the node gets no Proxmox or kernel updates.",
+		Detection: "Reads the components of the enabled APT sources. Their URLs stay on the node.",
+		Remedy: &Remedy{
+			Advice: "Add the enterprise or no-subscription repository under {node} → Updates → Repositories.",
+		},
+	}, Rule{
+		Code:      "REPO_SEVERAL",
+		Severity:  Info,
+		Why:       "With several Proxmox VE repositories enabled, packages come from the least tested one.",
+		Detection: "Reads the components of the enabled APT sources.",
+		Remedy: &Remedy{
+			Advice: "Disable all but one under {node} → Updates → Repositories.",
+		},
+	}, Rule{
+		Code:      "UPDATES_PENDING",
+		Severity:  Info,
+		Group:     groupUpdates,
+		Notable:   true,
+		Why:       "Package updates are available.",
+		Detection: "Reads the update list that Proxmox refreshes daily, without packages installed since.",
+		Remedy: &Remedy{
+			Advice:   "Install the updates.",
+			Commands: []Command{onNode("apt", "dist-upgrade").interactive()},
+		},
+	}, Rule{
+		Code:      "UPDATES_SECURITY",
+		Severity:  Warning,
+		Group:     groupUpdates,
+		Why:       "Security updates are available.",
+		Detection: "Looks in the update list for a security origin or a Debian stable update (+debNuM).",
+		Remedy: &Remedy{
+			Advice:   "Install the updates.",
+			Commands: []Command{onNode("apt", "dist-upgrade").interactive()},
+		},
+	}, Rule{
+		Code:     "UPDATES_STALE",
+		Severity: Warning,
+		Compare:  ">",
+		Warning:  7,
+		Unit:     "days",
+		Group:    groupUpdates,
+		Why:      "An outdated update list can hide available updates.",
+		Detection: "Checks the age of the list that Proxmox keeps. Information only if it is recent but packages " +
+			"changed after it was written.",
+		Remedy: &Remedy{
+			Advice:   "Refresh the update list.",
+			Commands: []Command{onNode("pvesh", "create", "/nodes/{node}/apt/update")},
+		},
+	})
+}
+
 // NodeUpdatesOf builds one node's row and judges it.
 func (j Judge) NodeUpdatesOf(v estate.UpdateFacts) (estate.NodeUpdates, []*Finding) {
 	r := estate.NodeUpdates{

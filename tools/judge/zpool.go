@@ -13,6 +13,130 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:      "ZFS_DATA_ERRORS",
+		Severity:  Critical,
+		Priority:  priorityDataLoss,
+		Why:       "The pool has corrupt data that ZFS could not repair.",
+		Detection: "Reads the errors line of zpool status.",
+		Remedy: &Remedy{
+			Advice:   "List the affected files, restore them from a backup, then scrub the pool. Clearing the list can take two scrubs.",
+			Commands: []Command{onNode("zpool", "status", "-v", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_DEVICE_ERRORS",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   1,
+		Unit:      "errors",
+		Priority:  priorityHardware,
+		Group:     groupPoolDevices,
+		Why:       "Read, write or checksum errors point to a failing disk, cable or controller.",
+		Detection: "Reads the error counters of zpool status, also for pools that are ONLINE.",
+		Remedy: &Remedy{
+			Advice:       "Check the disk's cable and SMART data.",
+			Precondition: "Reset the counters only after you have fixed the cause.",
+			Commands:     []Command{onNode("zpool", "clear", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_DEVICE_LOST",
+		Severity:  Warning,
+		Priority:  priorityHardware,
+		Group:     groupPoolDevices,
+		Why:       "A cache or spare device is unavailable, and a missing spare cannot replace a failed disk.",
+		Detection: "Reads the cache and spares sections of zpool status.",
+		Remedy: &Remedy{
+			Advice:   "Check the device's cable and power. Bring a cache device back online; remove a spare and add it again.",
+			Commands: []Command{onNode("zpool", "status", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_DISK_ALONE",
+		Severity:  Warning,
+		Priority:  priorityHardware,
+		Why:       "The whole pool is lost if its one unmirrored disk fails.",
+		Detection: "zpool status shows a single data, special or dedup disk beside mirror or RAIDZ vdevs. A pool with no redundancy at all is taken as intended.",
+		Remedy: &Remedy{
+			Advice:   "Make sure the pool is backed up, then mirror that disk with zpool attach.",
+			Commands: []Command{onNode("zpool", "status", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_FRAGMENTED",
+		Severity:  Info,
+		Compare:   ">",
+		Info:      50,
+		Unit:      "percent",
+		Priority:  priorityHardware,
+		Why:       "Fragmented free space slows down writes.",
+		Detection: "Reads fragmentation from zpool list.",
+		Remedy: &Remedy{
+			Advice:   "Keep more free space in the pool, or add disks.",
+			Commands: []Command{onNode("zfs", "list", "-o", "space", "-r", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_LOCKED",
+		Severity:  Warning,
+		Priority:  priorityHardware,
+		Why:       "Guests cannot start from an encrypted dataset until its key is loaded, although Proxmox VE shows the storage as active.",
+		Detection: "zfs list shows keystatus unavailable for a storage's dataset.",
+		Remedy: &Remedy{
+			Advice:   "Load the key, then start the guests.",
+			Commands: []Command{onNode("zfs", "get", "-r", "-t", "filesystem", "keystatus", "{name}")},
+		},
+	}, Rule{
+		Code:     "ZFS_POOL_DEGRADED",
+		Severity: Critical,
+		Priority: priorityDataLoss,
+		Group:    groupPoolDevices,
+		Why:      "The pool is missing a device, so another failure can destroy its data.",
+		Detection: "Reads the pool state from the kernel and zpool status. A warning if only a log device is missing. " +
+			"A disk that dropped out is called probably failing if the last scrub repaired 100 MiB or more.",
+		Remedy: &Remedy{
+			Advice:   "Find the missing disk and check its cable, power and bay. Replace it only if it has failed.",
+			Commands: []Command{onNode("zpool", "status", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_POOL_FULL",
+		Severity:  Warning,
+		Compare:   ">=",
+		Warning:   80,
+		Critical:  90,
+		Unit:      "percent",
+		Priority:  priorityDataLoss,
+		Why:       "ZFS slows down as a pool fills, and writes fail when it is full.",
+		Detection: "Uses used / (used + available) of the pool's root dataset. Never critical while much of that is only reserved.",
+		Remedy: &Remedy{
+			Advice:   "Find what is using the space.",
+			Commands: []Command{onNode("zfs", "list", "-o", "space", "-r", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_POOL_SUSPENDED",
+		Severity:  Critical,
+		Priority:  priorityDataLoss,
+		Group:     groupPoolDevices,
+		Why:       "All I/O to a suspended pool hangs.",
+		Detection: "Reads /proc/spl/kstat/zfs. No zpool command is run, because it could hang too.",
+		Remedy: &Remedy{
+			Advice:       "Check the cables and power of the pool's disks.",
+			Precondition: "Resume the pool once its disks are connected again.",
+			Commands:     []Command{onNode("zpool", "clear", "{name}")},
+		},
+	}, Rule{
+		Code:      "ZFS_SCRUB_OVERDUE",
+		Severity:  Warning,
+		Compare:   ">",
+		Warning:   40,
+		Unit:      "days",
+		Priority:  priorityHardware,
+		Why:       "Without regular scrubs, silent corruption goes unnoticed.",
+		Detection: "Reads the scan line of zpool status. Information for a pool that was never scrubbed or was resilvered recently.",
+		Remedy: &Remedy{
+			Advice:   "Start a scrub. The pool must be writable.",
+			Commands: []Command{onNode("zpool", "scrub", "{name}")},
+		},
+	})
+}
+
 // zpool judges a ZFS pool: by what zpool says where it could be asked, else by the kernel's word.
 func (c *StorageComponent) zpool(v StorageView, name string) {
 	site := v.Sites[c.Node]
