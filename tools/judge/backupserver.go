@@ -206,7 +206,7 @@ func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 		c.undecided(show.CauseNotInspectable, name+": "+row.Reason)
 	case corrupt != nil && *corrupt > 0:
 		c.find("PBS_CORRUPT_CHUNKS", "", name+" has "+show.Many(int(*corrupt), "corrupt chunk"), measured("corrupt_chunks", corrupt, "errors")...).
-			keyed(store.Name).explains(corruptionCause(c.subject, store.Name))
+			keyed(store.Name).countingErrors(*corrupt).explains(corruptionCause(c.subject, store.Name))
 	}
 	c.damage(store)
 	c.missingJobs(store)

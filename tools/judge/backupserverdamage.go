@@ -58,7 +58,7 @@ func (c *serverCheck) damage(store estate.Datastore) {
 		summary = name + " has " + show.Many(len(snapshots), "snapshot") + " that failed verification"
 	}
 	latest := time.Unix(store.Damage[0].Task.Started, 0)
-	f := c.find("PBS_VERIFY_FAILED", "", summary, fact("at", show.At(latest.Unix()))).keyed(store.Name).
+	f := c.find("PBS_VERIFY_FAILED", "", summary, fact("at", show.At(latest.Unix()))).keyed(store.Name).failingSince(latest.Unix()).
 		detail("The latest failure was " + c.ago(&latest) + ".").explains(cause).causedBy(cause)
 	if len(snapshots) > 0 {
 		f.detail("Affected: " + show.Few(snapshots) + ".")

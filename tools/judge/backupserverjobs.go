@@ -239,7 +239,8 @@ func (c *serverCheck) jobFailed(job parse.PBSJob, last parse.PBSJobState) {
 	if foundCorruption {
 		severity = Critical
 	}
-	f := c.find("PBS_JOB_FAILED", severity, summary, fact("at", show.At(cmp.Or(last.Ended, last.Started).Unix()))).
+	failedAt := cmp.Or(last.Ended, last.Started).Unix()
+	f := c.find("PBS_JOB_FAILED", severity, summary, fact("at", show.At(failedAt))).failingSince(failedAt).
 		keyed(jobKey(job.Kind, job.ID))
 	f.explainServerJobFault(last.Message)
 	if c.storeOf(job).Blocked() {
@@ -259,7 +260,7 @@ func (c *serverCheck) jobWarned(job parse.PBSJob, last parse.PBSJobState) {
 		warnings = show.Many(int(*last.Warnings), "warning")
 	}
 	f := c.find("PBS_JOB_WARNINGS", "", jobName(job)+" ended with "+warnings, fact("at", show.At(last.Ended.Unix()))).
-		keyed(jobKey(job.Kind, job.ID))
+		failingSince(last.Ended.Unix()).keyed(jobKey(job.Kind, job.ID))
 	switch {
 	case job.Kind == parse.PBSGarbageCollection:
 		f.detail("It warns about missing chunks, without which backups cannot be restored, and about stray index files.").

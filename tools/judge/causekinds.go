@@ -30,6 +30,7 @@ const (
 	groupBackupMissing CauseGroup = "backup-missing" // a guest without a current backup
 	groupDiskHealth    CauseGroup = "disk-health"    // a disk that is failing
 	groupPoolDevices   CauseGroup = "pool-devices"   // a pool with a bad or missing device
+	groupNodeServices  CauseGroup = "node-services"  // a node whose Proxmox services do not run
 	groupQuorum        CauseGroup = "quorum"         // a cluster that is short of votes
 	groupUpdates       CauseGroup = "updates"        // a node that is not kept up to date
 	groupSnapshots     CauseGroup = "snapshots"      // snapshots that nobody removes

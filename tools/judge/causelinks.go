@@ -11,6 +11,11 @@ type causeLinks struct {
 	symptomOf []causeID
 	explains  []causeID
 	mayFollow []causeID
+
+	// [Finding.allLinks] sets these two.
+	lastResort []causeID // explained by this finding if no other does
+	groups     []causeID // shared with findings of other codes
+
 	leads     []string
 	diagnosed bool // the finding states its own cause, so a lead would mislead
 }

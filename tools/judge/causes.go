@@ -15,13 +15,15 @@ type fault struct {
 	severity Severity // the worst of all its findings
 }
 
-// faultsOf groups warnings and critical findings by cause, most urgent first.
+// faultsOf groups warnings and critical findings by cause, most urgent first. It is the only
+// place where findings are joined.
 func faultsOf(all []Finding) []fault {
 	findings := show.Only(all, func(f Finding) bool { return f.Severity != Info })
 	slices.SortStableFunc(findings, byUrgency)
+	links := show.Each(findings, Finding.allLinks)
 	tree := causeTree{}
-	tree.joinToExplanations(findings)
-	tree.joinPeers(findings)
+	tree.joinToExplanations(links)
+	tree.joinPeers(findings, links)
 
 	var faults []fault
 	index := map[int]int{} // from the root finding to its fault
@@ -71,20 +73,20 @@ func (t causeTree) join(symptom, cause int) {
 // joinToExplanations lists each symptom under the most urgent finding that explains it. Other
 // explanations stay separate items, because each needs its own fix. A failed start task explains
 // a stopped guest only when nothing more specific does.
-func (t causeTree) joinToExplanations(findings []Finding) {
+func (t causeTree) joinToExplanations(links []causeLinks) {
 	explanation := map[causeID]int{}
-	for i, f := range slices.Backward(findings) {
-		if f.isFailedStart() {
-			explanation[downCause(f.Subject)] = i
-		}
-	}
-	for i, f := range slices.Backward(findings) {
-		for _, id := range f.links.explains {
+	for i, l := range slices.Backward(links) {
+		for _, id := range l.lastResort {
 			explanation[id] = i
 		}
 	}
-	for i, f := range findings {
-		for _, id := range slices.Concat(f.symptomOf(), f.links.mayFollow) {
+	for i, l := range slices.Backward(links) {
+		for _, id := range l.explains {
+			explanation[id] = i
+		}
+	}
+	for i, l := range links {
+		for _, id := range slices.Concat(l.symptomOf, l.mayFollow) {
 			if cause, explained := explanation[id]; explained {
 				t.join(i, cause)
 			}
@@ -94,11 +96,11 @@ func (t causeTree) joinToExplanations(findings []Finding) {
 
 // joinPeers lists findings that share a cause under the most urgent of them. Within a rule group,
 // two findings of one code are about different things, such as two containers, and stay apart.
-func (t causeTree) joinPeers(findings []Finding) {
+func (t causeTree) joinPeers(findings []Finding, links []causeLinks) {
 	first := map[causeID]int{}
 	for i, f := range findings {
-		named := f.symptomOf()
-		for _, id := range slices.Concat(named, f.groups()) {
+		named := links[i].symptomOf
+		for _, id := range slices.Concat(named, links[i].groups) {
 			peer, seen := first[id]
 			switch {
 			case !seen:
@@ -116,30 +118,27 @@ func (f Finding) isFailedStart() bool {
 	return ruleOrZero(f.Code).Event && slices.Contains(startTaskTypes, f.Key)
 }
 
-func (f Finding) symptomOf() []causeID {
-	if f.SaysDown() || f.isFailedStart() {
-		return append(slices.Clone(f.links.symptomOf), downCause(f.Subject))
+// allLinks returns the links that a check made, and those that the finding's rule and facts
+// imply. A finding that was stored, or built outside this package, has only the implied ones.
+func (f Finding) allLinks() causeLinks {
+	links := f.links
+	rule := ruleOrZero(f.Code)
+	failedStart := f.isFailedStart()
+	if rule.Down || failedStart {
+		links.symptomOf = append(slices.Clip(links.symptomOf), downCause(f.Subject))
 	}
-	return f.links.symptomOf
-}
-
-// killedExit is the evidence of a container that received SIGKILL. The runtime cannot always
-// tell that the OOM killer sent it.
-var killedExit = Evidence{Name: "exit_code", Value: "137"}
-
-// groups returns the causes that follow from the rule's Group.
-func (f Finding) groups() []causeID {
-	var ids []causeID
-	group := ruleOrZero(f.Code).Group
-	if group != "" {
-		ids = append(ids, groupCause(group, f.Subject))
+	if failedStart {
+		links.lastResort = []causeID{downCause(f.Subject)}
 	}
-	guest := estate.ThingOf(f.Subject).Guest()
-	aboutMemory := group == groupGuestMemory || slices.Contains(f.Evidence, killedExit)
-	if aboutMemory && guest != "" {
-		ids = append(ids, guestMemoryCause(guest))
+	if rule.Group != "" {
+		links.groups = []causeID{groupCause(rule.Group, f.Subject)}
 	}
-	return ids
+	// The runtime cannot always tell that it was the OOM killer that sent SIGKILL.
+	aboutMemory := rule.Group == groupGuestMemory || f.wasKilled()
+	if guest := estate.ThingOf(f.Subject).Guest(); aboutMemory && guest != "" {
+		links.groups = append(links.groups, guestMemoryCause(guest))
+	}
+	return links
 }
 
 // needsStorage marks a finding as a symptom of a storage being unavailable. An empty name

@@ -213,7 +213,7 @@ func (j Judge) containerRestarts(c estate.Container) *Finding {
 		severity = Critical
 	}
 	evidence := slices.Concat(measured("exit_code", c.ExitCode, ""), measured("restarts", c.Restarts, ""))
-	return j.containerFinding(c, "DOCKER_RESTARTING", severity, predicate, evidence...)
+	return j.containerFinding(c, "DOCKER_RESTARTING", severity, predicate, evidence...).exitedWith(estate.ValueOr(c.ExitCode, 0))
 }
 
 func (j Judge) containerStartError(c estate.Container) *Finding {
@@ -257,11 +257,11 @@ func (j Judge) containerExit(c estate.Container) *Finding {
 	case !exited, c.OOMKilled:
 		return nil
 	case c.Left():
-		return j.containerFinding(c, "DOCKER_DOWN", severity, "is stopped", evidence...)
+		return j.containerFinding(c, "DOCKER_DOWN", severity, "is stopped", evidence...).exitedWith(code)
 	case code == 130, code == 143, code != 0 && c.ManuallyStopped:
-		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", Info, fmt.Sprintf("was stopped (exit code %d)", code), evidence...)
-	case code == 137:
-		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", severity, "was killed (exit code 137)", evidence...)
+		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", Info, fmt.Sprintf("was stopped (exit code %d)", code), evidence...).exitedWith(code)
+	case code == killedExit:
+		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", severity, "was killed (exit code 137)", evidence...).exitedWith(code)
 	case code != 0:
 		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", severity, fmt.Sprintf("exited with code %d", code), evidence...)
 	case c.State == parse.StateDead:

@@ -94,8 +94,9 @@ func CheckContainerStart(t *Target, readLVM func() parse.LVM) []*Finding {
 }
 
 func startBlocked(t *Target, summary string) *Finding {
-	return t.Judge.Find("CT_START_BLOCKED", startSeverity(t), t.Subject, summary, fact("at", show.At(lastStart(t).Start))).
-		explains(downCause(t.Subject))
+	failedAt := lastStart(t).Start
+	return t.Judge.Find("CT_START_BLOCKED", startSeverity(t), t.Subject, summary, fact("at", show.At(failedAt))).
+		failingSince(failedAt).explains(downCause(t.Subject))
 }
 
 // startLead proves nothing, so it is listed under the failed task or a better explanation.

@@ -137,7 +137,7 @@ func filesystemErrors(t *Target) []*Finding {
 		delete(logged, device)
 		summary := fmt.Sprintf("%s has recorded %s since its last fsck", filesystemLabel(t, device), show.Many(int(count), "error"))
 		f := t.Judge.Find("FS_ERRORS", "", subjectOnNode(t, hardware.GuestOfDevice(device)), summary, measured("errors", &count, "errors")...)
-		findings = append(findings, aboutFilesystem(t, f, device))
+		findings = append(findings, aboutFilesystem(t, f.countingErrors(count), device))
 	}
 	for device, failures := range logged {
 		findings = append(findings, loggedFilesystemErrors(t, device, failures))

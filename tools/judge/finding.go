@@ -35,6 +35,7 @@ type Finding struct {
 
 	draft      *draft // nil once Findings has collected the finding
 	links      causeLinks
+	facts      findingFacts
 	guestLabel string
 }
 

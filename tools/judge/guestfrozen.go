@@ -110,7 +110,7 @@ func (j Judge) stalledWrites(l estate.GuestLook, points []parse.HistoryPoint) *F
 	}
 	subject := l.Row.Subject()
 	summary := "probably frozen: its steady disk writes stopped " + show.Long(int64(l.Now.Sub(since).Seconds())) + " ago"
-	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).
+	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).goneSilent().
 		detail("Its guest agent is not responding.").
 		explains(hangCause(subject))
 	advice := "Check the VM's storage, and open {vmid} → Console. If the VM does not respond, reset it."
@@ -132,7 +132,7 @@ func (j Judge) hungVM(l estate.GuestLook, points []parse.HistoryPoint) *Finding 
 	}
 	subject := l.Row.Subject()
 	summary := "probably frozen: no network traffic or disk writes for " + show.Long(int64(l.Now.Sub(since).Seconds()))
-	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).explains(hangCause(subject))
+	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).goneSilent().explains(hangCause(subject))
 	f.mayFollowFrom(bootCause(subject))
 	if l.KeepsCoreBusy() {
 		f.detail("CPU usage is " + show.Percent(l.Row.CPURatio) + ".")

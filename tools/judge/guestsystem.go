@@ -90,6 +90,7 @@ func explainGuestMount(f *Finding, target string, log *unitLog) {
 	}
 	last := failures[len(failures)-1]
 	f.Evidence = append(f.Evidence, fact("at", show.At(last.Time)))
+	f.failingSince(last.Time)
 	if logged, found := log.errorBehind(last); found {
 		f.withLoggedError(logged)
 	} else if last.Result == "timeout" {

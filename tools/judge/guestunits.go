@@ -112,14 +112,20 @@ func checkGuestUnit(t *Target, unit parse.GuestUnit, log *unitLog) failedService
 	}
 	last := parse.UnitFailure{Unit: unit.Name, Result: unit.Result, Status: estate.ValueOr(unit.ExitStatus, 0)}
 	evidence := []Evidence{fact("unit", unit.Name)}
+	var began int64
 	if severity == Warning {
 		if failures := log.failuresOf(unit.Name); failures != nil {
 			last = failures[len(failures)-1]
-			evidence = append(evidence, fact("first_at", show.At(outageStart(failures))), fact("last_at", show.At(last.Time)))
+			began = outageStart(failures)
+			evidence = append(evidence, fact("first_at", show.At(began)), fact("last_at", show.At(last.Time)))
 		}
 	}
 	summary := show.ID(unit.Name) + " " + predicate + describeResult(last)
-	return failedService{serviceFailure(t, severity, unit.Name, summary, evidence), last}
+	f := serviceFailure(t, severity, unit.Name, summary, evidence)
+	if began != 0 {
+		f.failingSince(began)
+	}
+	return failedService{f, last}
 }
 
 func serviceFailure(t *Target, severity Severity, name, summary string, evidence []Evidence) *Finding {

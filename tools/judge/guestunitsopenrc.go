@@ -112,6 +112,9 @@ func reportOpenRCFault(t *Target, name string, fault openRCFault) *Finding {
 		Advice:   fault.advice + " " + openRCLogAdvice,
 		Commands: []Command{inGuest("rc-service", name, fault.verb)},
 	})
+	if fault.since != 0 {
+		f.failingSince(fault.since)
+	}
 	if fault.severity != Info {
 		linkServiceFailure(t, f, name, name == "docker")
 	}

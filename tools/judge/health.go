@@ -353,32 +353,6 @@ func (h *health) containers() outcome {
 	return checked(why, found...)
 }
 
-// Merged makes one finding of several with the same code and severity, so that a
-// guest with many containers does not hide its other findings.
-func Merged(all []*Finding) []*Finding {
-	const named = 3
-	groups := map[string][]Finding{}
-	for _, f := range Findings(all...) {
-		key := f.Code + string(f.Severity)
-		groups[key] = append(groups[key], f)
-	}
-	var out []*Finding
-	for _, g := range groups {
-		f, n := g[0], len(g)
-		if n > 1 {
-			f.Summary = strings.Join(show.Each(g[:min(n, named)], func(f Finding) string { return cmp.Or(f.Summary, f.Message) }), "; ")
-			if n > named {
-				f.Summary += fmt.Sprintf("; and %d more", n-named)
-			}
-			f.Detail = ""
-			f.deriveMessage()
-			f.Evidence = []Evidence{{Name: "times", Value: fmt.Sprint(n)}}
-		}
-		out = append(out, &f)
-	}
-	return out
-}
-
 func (h *health) tasks() outcome {
 	if h.Look.Tasks == nil {
 		return checked("the node's tasks could not be read")

@@ -181,7 +181,7 @@ func (s eventSeries) report(t *Target, code string, severity Severity, subject, 
 	}
 	f := t.Judge.Find(code, severity, subject, summary,
 		Evidence{Name: "count", Value: strconv.Itoa(s.count()), Unit: "events"},
-		fact("first_at", show.At(first)), fact("last_at", show.At(last))).showingEventAt(last)
+		fact("first_at", show.At(first)), fact("last_at", show.At(last))).failingSince(first).showingEventAt(last)
 	if s.span() >= time.Minute && !s.truncated {
 		f.detail("The first was at " + nodeTime(t, first) + ".")
 	}

@@ -138,8 +138,3 @@ func FreezeLeads(t *Target) []string {
 	}
 	return leads
 }
-
-// IsHungVM reports whether the finding is about a VM that has gone silent.
-func (f Finding) IsHungVM() bool {
-	return f.Code == "GUEST_FROZEN" && slices.ContainsFunc(f.Evidence, func(e Evidence) bool { return e.Name == "since" })
-}

@@ -26,17 +26,6 @@ func (f *Finding) AddLead(lead string) {
 	}
 }
 
-// FirstFailure returns the earliest failure time in the finding's evidence.
-func (f Finding) FirstFailure() (at time.Time, ok bool) {
-	for _, name := range []string{"first_at", "at"} {
-		if e := estate.Find(f.Evidence, func(e Evidence) bool { return e.Name == name }); e != nil {
-			at, err := time.Parse(time.RFC3339, e.Value)
-			return at, err == nil
-		}
-	}
-	return at, false
-}
-
 func shortlyBefore(change, failure time.Time) bool {
 	return !change.After(failure) && failure.Sub(change) <= leadWindow
 }

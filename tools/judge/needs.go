@@ -47,12 +47,11 @@ type Need struct {
 // cause are one item, and so are identical findings about several subjects. names maps guest
 // subjects to their labels.
 func Needs(findings []Finding, names map[string]string) []Need {
-	type statement struct{ when, code, what string }
 	needs := []Need{}
 	index := map[statement]int{}
 	for _, fault := range faultsOf(findings) {
 		need := newNeed(fault, names)
-		key := statement{need.When, need.Code, need.What}
+		key := need.statement()
 		i, repeated := index[key]
 		if !repeated {
 			i = len(needs)
@@ -102,9 +101,7 @@ func (n *Need) include(fault fault, names map[string]string) {
 		}
 		n.About = show.AppendOnce(n.About, f.Subject)
 		n.Members = append(n.Members, FindingRef{f.Code, f.Subject})
-		if message := prefix + f.Message; message != n.What {
-			n.More = show.AppendOnce(n.More, message)
-		}
+		n.sayMore(prefix + f.Message)
 		worseThanCause := f.Severity.Rank() < fault.cause.Severity.Rank()
 		if f.SaysDown() || worseThanCause || f.Subject != fault.cause.Subject {
 			n.Effects = show.AppendOnce(n.Effects, prefix+cmp.Or(f.Summary, f.Message))

@@ -128,6 +128,7 @@ func memoryErrors(t *Target, hardware parse.NodeSensors) *Finding {
 	}
 	summary := fmt.Sprintf("ECC memory has had %d corrected and %d uncorrected errors since boot", hardware.Corrected, hardware.Uncorrected)
 	return t.Judge.Find("HARDWARE_ERRORS", severity, t.Subject, summary, measured("errors", &total, "errors")...).keyed("memory").
+		countingErrors(total).
 		remedy(Remedy{Advice: RuleOf("HARDWARE_ERRORS").Remedy.Advice, Commands: []Command{journalLatest("-t", "kernel", "-g", "EDAC")}})
 }
 

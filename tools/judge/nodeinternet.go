@@ -55,7 +55,7 @@ func checkInternetAccess(t *Target) []*Finding {
 		severity = Info // probably firewalled on purpose
 	}
 	f := t.Judge.Find("NODE_INTERNET_UNREACHABLE", severity, t.Subject, summary,
-		fact("first_at", show.At(first.Unix())), fact("last_at", show.At(last.Unix())))
+		fact("first_at", show.At(first.Unix())), fact("last_at", show.At(last.Unix()))).failingSince(first.Unix())
 	f = f.detail("The last attempt was at " + nodeTime(t, last.Unix()) + ".")
 	return []*Finding{f.explains(internetCause(t)).mayFollowFrom(routingCause(t.Subject))}
 }

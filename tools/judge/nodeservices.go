@@ -48,8 +48,6 @@ func init() {
 	})
 }
 
-const groupNodeServices CauseGroup = "node-services"
-
 // coreServices says what stops working without each service.
 var coreServices = map[string]string{
 	"pve-cluster.service":          "/etc/pve is unavailable",
@@ -110,13 +108,18 @@ func serviceDownFinding(t *Target, unit parse.SystemdUnit) *Finding {
 	}
 	summary := fmt.Sprintf("%s %s, so %s", strings.TrimSuffix(unit.Name, ".service"), state, coreServices[unit.Name])
 	evidence := []Evidence{fact("result", unit.Result)}
+	var began int64
 	if unit.Crashed() {
 		if exits := unitErrors(t, allowlist.EventUnitExit).byName()[unit.Name]; exits.count() > 0 {
 			latestAttempts := exits.since(exits.last().Time - 3600)
-			evidence = append(evidence, fact("first_at", show.At(latestAttempts.events[0].Time)))
+			began = latestAttempts.events[0].Time
+			evidence = append(evidence, fact("first_at", show.At(began)))
 		}
 	}
 	f := t.Judge.Find("NODE_SERVICE_DOWN", severity, t.Subject, summary, evidence...).keyed(unit.Name)
+	if began != 0 {
+		f.failingSince(began)
+	}
 	if unit.Name == "pve-cluster.service" {
 		f.explains(clusterFSCause(t))
 	}

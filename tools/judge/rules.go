@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -37,16 +36,6 @@ func measured[T int | int64](name string, n *T, unit string) []Evidence {
 		return nil
 	}
 	return []Evidence{{name, fmt.Sprint(*n), unit}}
-}
-
-// Count is the first of the finding's numbers in a unit, such as errors; else 0.
-func (f Finding) Count(unit string) float64 {
-	for _, e := range f.Evidence {
-		if n, err := strconv.ParseFloat(e.Value, 64); err == nil && e.Unit == unit {
-			return n
-		}
-	}
-	return 0
 }
 
 // A Limit overrides a rule's limits; nil keeps the rule's own.
@@ -125,6 +114,9 @@ func (j Judge) Measure(code, subject, message, name string, value float64, evide
 		f := j.Find(code, level.severity, subject, message, evidence...)
 		if f != nil {
 			f.Threshold = fmt.Sprintf("%s %s %s (%s)", r.Compare, show.Number(level.limit), r.Unit, level.from)
+			if r.Unit == errorUnit {
+				f.facts.errors = value
+			}
 		}
 		return f
 	}
@@ -196,69 +188,6 @@ func IgnoreCovers(name, subject string) bool {
 func (j Judge) critical(code string, value float64) bool {
 	f := Judge{Limits: j.Limits}.Measure(code, "", "", "", value)
 	return f != nil && f.Severity == Critical
-}
-
-// Findings collects the findings that are not nil, each once, the worst first. What a
-// person has accepted is an info.
-func Findings(all ...*Finding) []Finding {
-	out := []Finding{}
-	for _, f := range all {
-		if f == nil {
-			continue
-		}
-		one := *f
-		if f.draft != nil && f.draft.judge.Accepted != nil {
-			one.Accepted = f.draft.judge.Accepted(f)
-			if one.Accepted != "" {
-				one.Severity = Info
-			}
-		}
-		one.draft = nil
-		out = append(out, one)
-	}
-	sortFindings(out)
-	told := map[[4]string]bool{}
-	return slices.DeleteFunc(out, func(f Finding) bool {
-		key := [4]string{f.Code, f.Subject, f.Key, f.Message}
-		again := told[key]
-		told[key] = true
-		return again
-	})
-}
-
-func sortFindings(fs []Finding) {
-	show.Sort(fs, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(a.Severity.Rank(), b.Severity.Rank()), cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Code, b.Code), cmp.Compare(a.Message, b.Message))
-	})
-}
-
-// Found are the findings of an answer, the worst first. MoreFindings counts those
-// left out.
-type Found struct {
-	Findings     []Finding `json:"findings"`
-	MoreFindings int       `json:"more_findings,omitempty"`
-}
-
-func (f Found) Judged() []Finding { return f.Findings }
-
-// Below shows the findings to people, those that are alike together, after the tables of
-// what they are about, which do not say again what one of them says.
-func (f Found) Below(tables ...show.Table) []show.Table {
-	if len(f.Findings) == 0 {
-		return tables
-	}
-	for _, t := range tables {
-		for _, row := range t.Rows {
-			for i, cell := range row {
-				if slices.ContainsFunc(f.Findings, func(f Finding) bool { return f.Message == cell }) {
-					row[i] = ""
-				}
-			}
-		}
-	}
-	table := show.TableOf("Findings", f.Findings, "subject() severity code what=message limit=threshold accepted", Finding.subjectLabel)
-	table = table.WithFixes(show.Each(f.Findings, func(f Finding) show.Fix { return tableFix(f.Remedy, f.Fix) }))
-	return append(tables, table.Alike("subject").Noted(show.More(f.MoreFindings, "findings")))
 }
 
 // worst is the health that findings leave: warnings and worse count.

@@ -142,7 +142,8 @@ func (c *StorageComponent) disk(d estate.DiskFacts, busy bool) {
 	c.mediaErrors(*s, model)
 	if d.NewLinkErrors > 0 {
 		summary := "disk " + c.Name + " has " + show.Count(&d.NewLinkErrors, "new CRC errors")
-		c.find("SMART_CABLE", "", summary, append(measured("total", s.LinkErrors, "errors"), fact("last increase", show.At(d.LinkErrorAt)))...)
+		c.find("SMART_CABLE", "", summary, append(measured("total", s.LinkErrors, "errors"), fact("last increase", show.At(d.LinkErrorAt)))...).
+			countingErrors(estate.ValueOr(s.LinkErrors, 0))
 	}
 	c.asOf(d.ReadAt)
 	c.temperature(*s, busy)
@@ -177,6 +178,7 @@ func (c *StorageComponent) selfAssessment(s parse.SMART, model []Evidence) {
 		measured("spare left", s.Spare, "percent"),
 		measured("media errors", s.MediaErrors, "errors"),
 		measured("reallocated sectors", s.Reallocated, "sectors"))
+	mediaErrors := estate.ValueOr(s.MediaErrors, 0)
 	_, defects := s.FailingAttributes()
 	switch {
 	case reportsOnlyHeat(s):
@@ -184,16 +186,16 @@ func (c *StorageComponent) selfAssessment(s parse.SMART, model []Evidence) {
 		if s.Temperature != nil {
 			summary += fmt.Sprintf(" (%d °C)", *s.Temperature)
 		}
-		c.find("SMART_FAILED", Warning, summary, evidence...).remedyOf("DISK_HOT")
+		c.find("SMART_FAILED", Warning, summary, evidence...).countingErrors(mediaErrors).remedyOf("DISK_HOT")
 	case s.Health == parse.DiskFailed:
 		reasons := cmp.Or(show.Clean(strings.Join(s.Reasons, "; ")), "no reason given")
-		f := c.find("SMART_FAILED", "", "disk "+c.Name+" failed its SMART health check: "+reasons, evidence...)
+		f := c.find("SMART_FAILED", "", "disk "+c.Name+" failed its SMART health check: "+reasons, evidence...).countingErrors(mediaErrors)
 		if s.OnlyWear {
 			f.detail("Wear is the only reason.")
 		}
 	case len(defects) > 0:
 		c.find("SMART_FAILED", Warning, "disk "+c.Name+" is below the SMART threshold for "+show.Few(show.IDs(defects)), evidence...).
-			detail("Its overall health check still passes.")
+			countingErrors(mediaErrors).detail("Its overall health check still passes.")
 	}
 }
 

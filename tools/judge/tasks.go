@@ -119,15 +119,16 @@ func taskLabel(t estate.Task) string {
 
 func (j Judge) taskFailed(failed []estate.Task, last estate.Task) *Finding {
 	t := failed[0]
-	evidence := []Evidence{fact("at", cmp.Or(t.EndedAt, t.StartedAt)), fact("node", t.Node)}
+	failedAt := cmp.Or(t.EndedAt, t.StartedAt)
+	evidence := []Evidence{fact("at", failedAt), fact("node", t.Node)}
 	settled := t.Settled || last.Result == parse.TaskOK || last.Result == parse.TaskWarnings
 	switch {
 	case settled && (t.Type == "vzdump" || t.Type == "aptupdate"):
 		return nil
 	case t.Type == "vzdump":
-		return j.backupTaskFailed(t, evidence)
+		return j.backupTaskFailed(t, evidence).failingSinceTask(failedAt)
 	case t.Type == "aptupdate":
-		return j.refreshFailed(t, evidence)
+		return j.refreshFailed(t, evidence).failingSinceTask(failedAt)
 	}
 
 	unsettled := show.Only(failed, func(t estate.Task) bool { return !t.Settled })
@@ -142,10 +143,12 @@ func (j Judge) taskFailed(failed []estate.Task, last estate.Task) *Finding {
 		summary += fmt.Sprintf(" %d times", inARow)
 	}
 	if len(unsettled) > 1 {
-		evidence = append(evidence, fact("first_at", unsettled[len(unsettled)-1].StartedAt))
+		failedAt = unsettled[len(unsettled)-1].StartedAt
+		evidence = append(evidence, fact("first_at", failedAt))
 	}
 	summary += ": " + failureReason(t)
 	f := j.Find("TASK_FAILED", severity, t.Subject(), summary, append(evidence, fact("times", fmt.Sprint(len(failed))))...).keyed(t.Type)
+	f.failingSinceTask(failedAt)
 	if settled {
 		return f.detail("A later task succeeded.")
 	}

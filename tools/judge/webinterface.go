@@ -47,6 +47,6 @@ func checkWebInterface(t *Target) []*Finding {
 		summary = fmt.Sprintf("the web interface's JavaScript failed to load %d times, last at %s", len(failures), nodeTime(t, last))
 	}
 	f := t.Judge.Find("NODE_WEB_UI_BROKEN", "", t.Subject, summary, fact("first_at", show.At(failures[0])), fact("last_at", show.At(last)))
-	f.detail(describeFiles(patched)).causedBy(webScriptsCause(t))
+	f.failingSince(failures[0]).detail(describeFiles(patched)).causedBy(webScriptsCause(t))
 	return []*Finding{f.detail("The usual cause is a third-party patch, such as one that hides the subscription notice.")}
 }

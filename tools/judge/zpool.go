@@ -431,7 +431,7 @@ func (c *StorageComponent) dataErrors(p parse.ZPool) {
 		return
 	}
 	message := "ZFS pool has " + show.Many(int(min(n, math.MaxInt32)), "permanent data error")
-	f := c.find("ZFS_DATA_ERRORS", "", message, Evidence{"data errors", fmt.Sprint(n), "errors"})
+	f := c.find("ZFS_DATA_ERRORS", "", message, Evidence{"data errors", fmt.Sprint(n), "errors"}).countingErrors(n)
 	unwritten := func(d parse.ZPoolDevice) bool {
 		return d.Leaf && d.Level == 1 && d.Class == "" && estate.ValueOr(d.Write, 0) > 0
 	}

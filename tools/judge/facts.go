@@ -1,0 +1,106 @@
+package judge
+
+import (
+	"slices"
+	"strconv"
+	"time"
+)
+
+// findingFacts is what logic needs to know about a finding, beyond its exported fields. A check
+// sets a fact and also shows it as [Evidence], which is for display.
+//
+// Facts are not stored, and other programs cannot set them. For such findings, the accessors in
+// this file recover them from the evidence; no other logic may read it.
+type findingFacts struct {
+	firstFailure time.Time
+	errors       float64 // the value of an error counter
+	killed       bool    // a container received SIGKILL
+	silent       bool    // a VM has stopped all activity
+}
+
+const (
+	errorUnit  = "errors"
+	killedExit = 137
+)
+
+// failingSince dates the first failure, in Unix seconds, so that earlier changes become leads.
+func (f *Finding) failingSince(unix int64) *Finding {
+	if f != nil {
+		f.facts.firstFailure = time.Unix(unix, 0).UTC()
+	}
+	return f
+}
+
+// failingSinceTask is failingSince for the start or end of a task, in RFC 3339.
+func (f *Finding) failingSinceTask(taskTime string) *Finding {
+	at, err := time.Parse(time.RFC3339, taskTime)
+	if err != nil {
+		return f
+	}
+	return f.failingSince(at.Unix())
+}
+
+// countingErrors records an error counter, whose growth renews an alert and ends an acceptance.
+// [Judge.Measure] does so for a rule whose unit is errors.
+func (f *Finding) countingErrors(n int64) *Finding {
+	if f != nil {
+		f.facts.errors = float64(n)
+	}
+	return f
+}
+
+// exitedWith records the exit code of a container.
+func (f *Finding) exitedWith(code int) *Finding {
+	if f != nil {
+		f.facts.killed = code == killedExit
+	}
+	return f
+}
+
+// goneSilent marks a VM as one that has stopped all activity.
+func (f *Finding) goneSilent() *Finding {
+	if f != nil {
+		f.facts.silent = true
+	}
+	return f
+}
+
+// FirstFailure returns the time of the finding's earliest failure.
+func (f Finding) FirstFailure() (at time.Time, ok bool) {
+	if !f.facts.firstFailure.IsZero() {
+		return f.facts.firstFailure, true
+	}
+	for _, name := range []string{"first_at", "at"} {
+		if i := f.evidenceNamed(name); i >= 0 {
+			at, err := time.Parse(time.RFC3339, f.Evidence[i].Value)
+			return at, err == nil
+		}
+	}
+	return at, false
+}
+
+// Count is the first of the finding's numbers in a unit, such as errors; else 0.
+func (f Finding) Count(unit string) float64 {
+	if unit == errorUnit && f.facts.errors != 0 {
+		return f.facts.errors
+	}
+	for _, e := range f.Evidence {
+		if n, err := strconv.ParseFloat(e.Value, 64); err == nil && e.Unit == unit {
+			return n
+		}
+	}
+	return 0
+}
+
+// IsHungVM reports whether the finding is about a VM that has gone silent.
+func (f Finding) IsHungVM() bool {
+	return f.facts.silent || f.Code == "GUEST_FROZEN" && f.evidenceNamed("since") >= 0
+}
+
+func (f Finding) wasKilled() bool {
+	return f.facts.killed || slices.Contains(f.Evidence, Evidence{Name: "exit_code", Value: strconv.Itoa(killedExit)})
+}
+
+func (f Finding) evidenceNamed(name string) int {
+	return slices.IndexFunc(f.Evidence, func(e Evidence) bool { return e.Name == name })
+}
