@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -47,7 +48,11 @@ func TestFrozenContainerIsThawedThroughItsCgroup(t *testing.T) {
 }
 
 func TestPodmanRemediesNeverRunDocker(t *testing.T) {
-	for _, rule := range dockerRules {
+	aboutContainers := regexp.MustCompile(`^((CT_)?DOCKER|COMPOSE|PORT)_`)
+	for _, rule := range Catalogue {
+		if !aboutContainers.MatchString(rule.Code) {
+			continue
+		}
 		f := judgeOfOneVM.Find(rule.Code, "", "stack/200/app", "").keyed("web").forRuntime("podman")
 		if len(f.Remedy.Commands) != len(rule.Remedy.Commands) {
 			t.Errorf("%s lost its commands", rule.Code)
