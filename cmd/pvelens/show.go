@@ -38,6 +38,9 @@ func (a *app) show(r show.Tabler) error {
 		return a.showDiagnosis(diagnosis)
 	}
 	tables := r.Tables()
+	if list, ok := r.(*tools.ServiceList); ok {
+		tables = list.TablesWithin(a.width())
+	}
 	if only := r.Head().Fields; only != nil {
 		tables = []show.Table{show.Picked(tools.Items(r), only)}
 	}

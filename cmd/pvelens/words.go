@@ -14,7 +14,7 @@ import (
 // asked are the tools behind commands with words of their own: the audit log knows the tools.
 var asked = map[string]string{
 	"disks": "storage_health", "updates": "pending_updates", "ip": "check_ip_availability", "changes": "what_changed",
-	"history":         "usage_history",
+	"history": "usage_history", "services": "list_services",
 	"find-containers": "list_guest_containers", "accept": "watch",
 }
 
@@ -31,7 +31,9 @@ func (a *app) everyday() []*cobra.Command {
 	ip.Description = "Shows whether an IP address is in use, reserved or free, with its owner and the evidence. " +
 		"To pick an unused address, use find-free-address."
 	for _, t := range []tools.Tool{
-		tools.GuestsTool, tools.BackupsTool,
+		tools.GuestsTool,
+		called("services", "List services with their ports and links"),
+		tools.BackupsTool,
 		called("disks", "Show the health of disks, pools and storages"),
 		called("updates", "Show available updates and pending reboots"),
 		ip,
@@ -50,6 +52,7 @@ func (a *app) everyday() []*cobra.Command {
 var meant = map[string][]string{
 	"status":                {"health", "all", "ok", "problems", "summary"},
 	"guests":                {"vms", "vm", "lxc", "ls", "list", "ps"},
+	"services":              {"ports", "apps", "links", "listening", "inventory"},
 	"backups":               {"vzdump", "restore"},
 	"disks":                 {"smart", "zfs", "pools", "storage", "storages", "df"},
 	"updates":               {"upgrade", "apt", "patches"},

@@ -1,0 +1,98 @@
+package tools
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// ServiceList is the result of list_services.
+type ServiceList struct {
+	show.Answer
+	show.Page
+	Items            []servicelist.Row `json:"items"`
+	NotInspected     []servicelist.Gap `json:"not_inspected"`
+	MoreNotInspected int               `json:"more_not_inspected,omitempty"`
+
+	now     time.Time
+	summary string
+}
+
+type listServicesIn struct {
+	Common
+	Listed
+	Name     ask.Text `json:"name,omitempty" help:"service, project, guest, node, address or :port" pos:"true"`
+	Guest    ask.Text `json:"guest,omitempty" help:"only in this guest"`
+	Node     string   `json:"node,omitempty" help:"only on this node"`
+	Port     int      `json:"port,omitempty" help:"only on this port" min:"1" max:"65535"`
+	Protocol string   `json:"protocol,omitempty" help:"only this protocol" enum:"tcp,udp"`
+	Reach    string   `json:"reach,omitempty" help:"only with this reach" enum:"lan,loopback,blocked,unknown"`
+	All      bool     `json:"all,omitempty" help:"include system services, such as SSH"`
+}
+
+var listServices = Define("list_services", "List services with their ports and links",
+	"Lists what runs on nodes, in guests and on Docker hosts, one row per port, with state, reach from the LAN and web link. "+
+		"Services that are not running come first. Ports are never probed.",
+	func(s *ask.Session, in listServicesIn) (*ServiceList, error) {
+		scope, err := newServiceScope(s, in)
+		if err != nil {
+			return nil, err
+		}
+		hosts := scope.survey(s)
+		rows := servicelist.Rows(hosts, scope.query)
+		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged}
+		out.summary = countServices(rows, hosts, out.NotInspected)
+		out.InShort = show.Join(" ", out.summary, servicesNotRunning(rows))
+		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		if inBrief(s) {
+			show.Without(out.Items, "unit", "node")
+			for i, gap := range out.NotInspected {
+				kept := min(len(gap.Hosts), mostHostsPerGap)
+				out.NotInspected[i].Hosts, out.NotInspected[i].MoreHosts = gap.Hosts[:kept], len(gap.Hosts)-kept
+			}
+		}
+		return out, nil
+	})
+
+const mostHostsPerGap = 8
+
+func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap) string {
+	found, where := map[[3]string]bool{}, map[string]bool{}
+	for _, r := range rows {
+		found[[3]string{r.Subject, string(r.Kind), r.Name}], where[r.Subject] = true, true
+	}
+	switch {
+	case len(rows) > 0:
+		return fmt.Sprintf("%s on %s.", show.Many(len(found), "service"), show.Many(len(where), "host"))
+	case len(hosts) == 1 && hosts[0].State == services.Stopped:
+		return hosts[0].Who + " is stopped."
+	case len(gaps) > 0:
+		return "No service was found, but not everything could be inspected."
+	}
+	return "No service was found."
+}
+
+func servicesNotRunning(rows []servicelist.Row) string {
+	var names []string
+	for _, r := range show.Only(rows, servicelist.Row.Down) {
+		names = show.AppendOnce(names, show.ID(r.Name)+" in "+cmp.Or(r.Who, r.Host))
+	}
+	return show.If(len(names) > 0, "Not running: "+show.Few(names)+".")
+}
+
+// Tables shows the services to people.
+func (l *ServiceList) Tables() []show.Table { return l.TablesWithin(0) }
+
+// TablesWithin is Tables with one line per row on a terminal of that width.
+func (l *ServiceList) TablesWithin(width int) []show.Table {
+	footer := show.Table{}.Noted(l.summary, show.If(l.Truncated, l.Page.Note("rows"))).Noted(servicelist.ReachNotes(l.Items)...)
+	for _, gap := range l.NotInspected {
+		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))
+	}
+	return append(servicelist.Tables(l.Items, l.now, width), footer)
+}

@@ -1,0 +1,131 @@
+package tools
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/survey"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// A serviceScope is what list_services reads, and which rows of it are wanted.
+type serviceScope struct {
+	inv   *ask.Inventory // nil if the profile has only Docker hosts
+	guest *ask.Place     // nil for all
+	site  ask.Site       // zero for all
+	query servicelist.Query
+}
+
+func newServiceScope(s *ask.Session, in listServicesIn) (scope serviceScope, err error) {
+	s.Whole = true
+	scope.query = servicelist.Query{Port: in.Port, Protocol: procfs.Protocol(in.Protocol), Reach: services.Reach(in.Reach), All: in.All}
+	needsCluster := len(s.Dockers) == 0 || in.Guest != "" || in.Node != ""
+	if needsCluster || len(s.Nodes) > 0 {
+		s.Ahead("lxc-services", "processes", "node-units")
+		scope.inv, err = s.Inventory(ask.NeedConfigs | ask.NeedPools | ask.NeedCluster | ask.NeedLive)
+		if err != nil && needsCluster {
+			return scope, err
+		}
+		s.Miss("", err)
+	}
+	if in.Node != "" {
+		if scope.site, _, err = scope.inv.Narrow(in.Node); err != nil {
+			return scope, err
+		}
+	}
+	if in.Guest != "" {
+		if scope.guest, err = scope.inv.Find(in.Guest + ask.Text(show.If(in.Node != "", " on "+in.Node))); err != nil {
+			return scope, err
+		}
+	}
+	return scope, scope.interpret(string(in.Name))
+}
+
+// interpret reads the positional argument. A guest's name stays text, so that it also finds
+// services of that name elsewhere. A number is a VMID if there is such a guest, or else a port.
+func (scope *serviceScope) interpret(name string) error {
+	q := &scope.query
+	if endpoint, err := userinput.Endpoint(name); err == nil {
+		q.Address, q.Port = endpoint.Addr(), cmp.Or(q.Port, int(endpoint.Port()))
+		return nil
+	}
+	if address, err := userinput.Address(name); err == nil {
+		q.Address = address
+		return nil
+	}
+	port, portErr := userinput.Port(name)
+	if ref, err := userinput.Guest(name); err == nil && ref.VMID != 0 && scope.inv != nil && scope.guest == nil {
+		guest, err := scope.inv.Find(ask.Text(name))
+		if err == nil {
+			scope.guest = guest
+			return nil
+		}
+		if isOnlyGuest := portErr != nil && ref.Name == ""; isOnlyGuest || ask.AsError(err).Code == show.Ambiguous {
+			return err
+		}
+	}
+	if portErr == nil {
+		q.Port, q.Protocol = cmp.Or(q.Port, port.Number), cmp.Or(q.Protocol, procfs.Protocol(port.Protocol))
+		return nil
+	}
+	if scope.inv != nil && name != "" && scope.site.Node == "" {
+		if site, err := scope.inv.Node(name); err == nil {
+			scope.site = *site
+			return nil
+		}
+	}
+	q.Text = name
+	return nil
+}
+
+// survey reads the hosts in scope. One that can never be inspected, such as a VM without an
+// agent, leaves the result complete unless it is the one that was asked for.
+func (scope serviceScope) survey(s *ask.Session) []services.Host {
+	view := s.ForCheck()
+	hosts := withServiceDetails(view, scope.inv, scope.hosts(view))
+	for _, problem := range view.Gaps() {
+		switch {
+		case problem.Cause == show.CauseNodeOffline:
+			s.Miss(problem.Node, ask.NodeOffline(problem.Node))
+		case problem.Cause != show.CauseNotInspectable:
+			s.Incomplete()
+		case scope.guest != nil:
+			s.Miss(problem.Node, (*ask.Error)(&problem))
+		}
+	}
+	return hosts
+}
+
+func (scope serviceScope) hosts(s *ask.Session) []services.Host {
+	if scope.guest == nil && scope.site.Node == "" {
+		return survey.All(s, scope.inv, survey.Runtimes(s, scope.inv))
+	}
+	var jobs []func() services.Host
+	guests := []*ask.Place{scope.guest}
+	if scope.guest == nil {
+		jobs = append(jobs, func() services.Host { return survey.Node(s, scope.inv, scope.site) })
+		guests = show.Only(scope.inv.Places(scope.site.Cluster), func(p *ask.Place) bool { return p.Node == scope.site.Node && !p.Template })
+	}
+	withRuntimes := map[string]*ask.DockerPlace{}
+	for _, place := range s.Isolated().ScannedDockerPlaces(scope.inv) { // other nodes may be offline
+		withRuntimes[place.Place.Subject("")] = place
+	}
+	for _, p := range guests {
+		var places []*ask.DockerPlace
+		if place, ok := withRuntimes[p.Subject()]; ok {
+			places = append(places, place)
+		}
+		jobs = append(jobs, func() services.Host { return survey.Guest(s, p, ask.Answers(s.AskDocker(places))) })
+	}
+	return ask.Each(jobs, func(job func() services.Host) services.Host { return job() })
+}
+
+// withServiceDetails adds what a survey leaves out: the services that should run and do not.
+func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+	return survey.WithInactive(s, inv, slices.Clone(hosts))
+}
