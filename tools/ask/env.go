@@ -33,6 +33,8 @@ type Backend struct {
 	Now func() time.Time
 	// History is the folder in which earlier looks lie; "" is none.
 	History string
+	// Baseline describes what is normal for the demo or a scenario, which keep no baseline.
+	Baseline string
 }
 
 // Send sends a command to its host.

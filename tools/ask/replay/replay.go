@@ -60,7 +60,7 @@ func Backend(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, 
 		return transport.Result{Stdout: a.Stdout, Stderr: a.Stderr, Exit: a.Exit, HostKey: m.Name}, nil
 	}
 	return &ask.Backend{
-		Profile: p, Source: "replay", Now: func() time.Time { return sc.Clock },
+		Profile: p, Source: "replay", Baseline: sc.Baseline, Now: func() time.Time { return sc.Clock },
 		Pool: transport.New(transport.Options{Audit: audit, Answer: answer}),
 		Host: func(_ context.Context, name string, role allowlist.Role) (*transport.Host, error) {
 			return &transport.Host{

@@ -14,8 +14,13 @@ import (
 type Host struct {
 	// Subject is guest/VMID, node/NAME or host/NAME, as in a finding.
 	Subject string
-	Kind    HostKind
-	Name    string
+	// Place is Subject with the name of its cluster, even if the profile has only one.
+	Place string
+	// Identity tells a guest from another that has had its VMID. It is "" for other hosts, and if
+	// the configuration was not read.
+	Identity string
+	Kind     HostKind
+	Name     string
 	// Who is the label for people, such as "CT 103 (wiki)".
 	Who string
 	// Node is the node of a guest, or the node itself.
@@ -31,7 +36,12 @@ type Host struct {
 	Services    []Service
 	Connections []Connection
 	Mounts      []Mount
+	// Devices and Passthrough are read only by scans, and only for nodes. Passthrough lists the PCI
+	// devices that running VMs have taken.
 	Devices     []Device
+	Passthrough []string
+	// Runtimes are the container runtimes that listed their containers.
+	Runtimes []Kind
 	// Unread says why a part is missing. The absence of something from such a part proves nothing.
 	Unread map[Part]string
 }
@@ -170,7 +180,12 @@ type Mount struct {
 	Server netip.Addr
 	// OnDemand is set below an automount, which comes and goes.
 	OnDemand bool
+	// Managed is set if Proxmox VE or a program mounts it as its configuration requires.
+	Managed bool
 }
+
+// DiskPrefix starts the ID of a disk.
+const DiskPrefix = "disk "
 
 // A Device is a piece of a node's hardware.
 type Device struct {

@@ -8,7 +8,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strings"
+	"time"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -55,41 +55,34 @@ func Runtimes(s *ask.Session, inv *ask.Inventory) []estate.RuntimeAnswer {
 
 // Node returns the services of a node itself.
 func Node(s *ask.Session, inv *ask.Inventory, site ask.Site) services.Host {
-	cluster := inv.Label(site.Cluster)
-	c := collector{s: s, host: services.Host{
-		Subject: estate.Subject(cluster, "node", site.Node), Kind: services.Node, Name: site.Node, Who: site.Node,
-		Node: site.Node, Cluster: cluster, State: services.Running,
-	}}
+	c := collector{s: s, host: nodeHost(inv, site)}
 	if e, err := site.Cluster.At(site.Node); err != nil {
 		c.unreachable(err)
 	} else {
-		c.readFromNode(e, ask.NodeNamespace)
+		c.withMounts(func() { c.readFromNode(e, ask.NodeNamespace) }, func() ([]services.Mount, error) { return nodeMounts(s, e) })
 	}
 	return c.finish(nil)
 }
 
 // Guest returns the services of a guest. runtimes are the answers of that guest.
 func Guest(s *ask.Session, p *ask.Place, runtimes []estate.RuntimeAnswer) services.Host {
-	c := collector{s: s, host: services.Host{
-		Subject: p.Subject(), Kind: services.HostKind(p.Type), Name: p.Name, Who: p.Who(),
-		Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, State: services.Running,
-	}}
+	c := collector{s: s, host: guestHost(p)}
 	e, err := p.In.At(p.Node)
 	switch {
-	case p.Status == estate.Stopped:
-		c.host.State = services.Stopped
+	case c.host.State == services.Stopped:
 	case err != nil:
 		c.unreachable(err)
-	case p.Status == estate.Unknown:
-		c.host.State = services.Unknown
-	case p.Status != estate.Running:
-		c.host.State = services.Paused
+	case c.host.State != services.Running:
 	case c.host.Kind == services.LXC:
-		c.readFromNode(e, p.VMID)
+		c.withMounts(func() { c.readFromNode(e, p.VMID) }, func() ([]services.Mount, error) { return containerMounts(s, e, p) })
 	default:
 		c.useSearch(s.VMProcesses(e, p))
+		c.useVMMounts(s.VMOverview(e, p).System)
 	}
 	host := c.finish(runtimes)
+	if host.BootedAt.IsZero() && host.State == services.Running && p.UptimeS != nil {
+		host.BootedAt = s.Judged.Add(-time.Duration(*p.UptimeS) * time.Second)
+	}
 	if len(host.Addresses) == 0 && p.Config != nil {
 		for _, nic := range slices.Concat(p.Config.Current.AllNICs(), p.Config.Current.CloudInit) {
 			host.Addresses = append(host.Addresses, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
@@ -100,11 +93,9 @@ func Guest(s *ask.Session, p *ask.Place, runtimes []estate.RuntimeAnswer) servic
 
 // DockerHost returns the services of a host that is reached directly.
 func DockerHost(s *ask.Session, e *ask.Entry, runtimes []estate.RuntimeAnswer) services.Host {
-	name := show.Clean(strings.TrimPrefix(e.Dest, "ssh://"))
-	c := collector{s: s, host: services.Host{
-		Subject: dockerHostSubject(e), Kind: services.DockerHost, Name: name, Who: name, State: services.Running,
-	}}
+	c := collector{s: s, host: dockerHost(e)}
 	c.readDockerHost(e)
+	c.unread(services.MountsPart, "the mounts of a Docker host are not read")
 	return c.finish(runtimes)
 }
 
@@ -137,7 +128,7 @@ func (c *collector) unread(part services.Part, reason string) {
 
 func (c *collector) unreachable(err error) {
 	c.host.State = services.Unknown
-	c.miss(err, services.ProcessesPart, services.PortsPart, services.ContainersPart)
+	c.miss(err, services.ProcessesPart, services.PortsPart, services.ContainersPart, services.MountsPart)
 }
 
 func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
@@ -146,6 +137,7 @@ func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
 	for _, r := range runtimes {
 		if r.Place.Status == estate.PlaceOK {
 			listed = true
+			c.host.Runtimes = append(c.host.Runtimes, services.Kind(cmp.Or(r.Place.Runtime, string(services.Docker))))
 		} else if r.Place.Runtime != "" && !r.Place.Idle {
 			c.unread(services.ContainersPart, show.Clean(cmp.Or(r.Place.Reason, r.Place.Status)))
 		}

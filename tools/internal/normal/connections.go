@@ -1,0 +1,90 @@
+package normal
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/services"
+)
+
+// forgetConnectionAfter is longer than a month, so that a monthly job stays known.
+const forgetConnectionAfter = 45 * day
+
+// A connection is traffic with a host of the profile, which may be the host itself.
+type connection struct {
+	Inbound bool       `json:"inbound,omitempty"`
+	Peer    netip.Addr `json:"peer"`
+	// PeerPlace is the host that had the address. It is empty for loopback.
+	PeerPlace string    `json:"peer_place,omitempty"`
+	Port      uint16    `json:"port"`
+	Unit      string    `json:"unit,omitempty"`
+	LastSeen  time.Time `json:"last_seen"`
+}
+
+// learnConnections adds the connections of a scan, once every host has its addresses.
+func (b *Baseline) learnConnections(hosts []services.Host, now time.Time) {
+	owners := map[netip.Addr]string{}
+	for _, h := range hosts {
+		for _, address := range b.Hosts[h.Place].Addresses {
+			// A stopped guest may have lost its lease to another.
+			if owners[address] == "" || h.State == services.Running {
+				owners[address] = h.Place
+			}
+		}
+	}
+	for _, h := range hosts {
+		record := b.Hosts[h.Place]
+		var all []connection
+		for _, c := range record.Connections {
+			if c, ok := b.follow(c); ok && now.Sub(c.LastSeen) < forgetConnectionAfter {
+				all = withConnection(all, c)
+			}
+		}
+		for _, seen := range capped(h.Connections) {
+			c := connection{Inbound: seen.Inbound, Peer: seen.Peer, PeerPlace: owners[seen.Peer], Port: seen.Port, Unit: seen.Unit, LastSeen: now}
+			if slices.Contains(record.Addresses, c.Peer) { // every Docker host has 172.17.0.1
+				c.PeerPlace = h.Place
+			}
+			if !seen.Unanswered && (c.PeerPlace != "" || c.Peer.IsLoopback()) {
+				all = withConnection(all, c)
+			}
+		}
+		slices.SortStableFunc(all, func(a, b connection) int { return b.LastSeen.Compare(a.LastSeen) })
+		record.Connections = slices.Clone(capped(all))
+		b.Hosts[h.Place] = record
+	}
+}
+
+// follow gives a connection its peer's new address. ok is false if the peer is gone.
+func (b *Baseline) follow(c connection) (_ connection, ok bool) {
+	addresses := b.Hosts[c.PeerPlace].Addresses
+	if c.PeerPlace == "" || slices.Contains(addresses, c.Peer) {
+		return c, true
+	}
+	if len(addresses) == 0 {
+		return c, false
+	}
+	c.Peer = addresses[0]
+	return c, true
+}
+
+// withConnection adds or refreshes a connection. One that was already closed has no unit, and
+// stands for any.
+func withConnection(all []connection, c connection) []connection {
+	merged := false
+	for i := range all {
+		known := &all[i]
+		sameUnit := known.Unit == c.Unit || known.Unit == "" || c.Unit == ""
+		if known.Inbound == c.Inbound && known.Peer == c.Peer && known.Port == c.Port && sameUnit {
+			known.Unit = cmp.Or(known.Unit, c.Unit)
+			known.LastSeen = latest(known.LastSeen, c.LastSeen)
+			merged = true
+		}
+	}
+	if merged {
+		return all
+	}
+	return append(all, c)
+}
