@@ -17,6 +17,7 @@ const (
 	ScopeNode      Scope = "node"      // each node
 	ScopeGuest     Scope = "guest"     // each VM, LXC container and template
 	ScopeContainer Scope = "container" // the containers of each Docker or Podman runtime
+	ScopeHost      Scope = "host"      // each node, guest and Docker host, after the other checks
 )
 
 // A Check declares what a rule function examines and what it needs. Package scan runs it.
