@@ -99,7 +99,7 @@ func (n *Network) readSocket(table, text string) {
 	if socket.Local.IsValid() && socket.Remote.IsValid() {
 		n.Sockets = append(n.Sockets, socket)
 	}
-	// The kernel lists TCP listeners before connections.
+	// The kernel lists TCP listeners before connections, so only the latter can be missing.
 	if n.rows[table] >= tableLimit && (socket.Protocol == UDP || socket.Listens()) {
 		n.Oversized = true
 	}

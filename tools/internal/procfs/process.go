@@ -46,10 +46,17 @@ func (p *Process) readStat(text string) {
 	p.alive = number(flags)&kernelThread == 0 && fields[state] != "Z"
 }
 
-// readCgroup keeps the longer path, since a hybrid host uses only one of its two hierarchies.
+// readCgroup chooses between the two hierarchies of a hybrid host. It keeps the path that names
+// an LXC container, or else the longer one.
 func (p *Process) readCgroup(text string) {
-	if _, path, ok := strings.Cut(text, ":/"); ok && len(path) >= len(p.Cgroup) {
-		p.Cgroup = "/" + path
+	_, path, ok := strings.Cut(text, ":/")
+	if !ok {
+		return
+	}
+	path = "/" + path
+	inLXC, wasInLXC := strings.HasPrefix(path, "/lxc/"), strings.HasPrefix(p.Cgroup, "/lxc/")
+	if inLXC && !wasInLXC || inLXC == wasInLXC && len(path) >= len(p.Cgroup) {
+		p.Cgroup = path
 	}
 }
 

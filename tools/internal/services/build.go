@@ -23,19 +23,17 @@ type Facts struct {
 // Fill derives the host's addresses, services and connections.
 func (h *Host) Fill(facts Facts) {
 	b := builder{Facts: facts, services: map[owner]*Service{}}
-	b.init = initProcess(facts.Processes)
 	b.addContainers()
 	b.addProcesses()
 	b.addListeners()
-	h.BootedAt = facts.Processes[b.init].StartedAt
+	h.BootedAt = facts.Processes[initProcess(facts.Processes)].StartedAt
 	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
-	h.Connections = b.connections()
 	h.Services = b.sorted()
+	h.Connections = b.connections(h.Services)
 }
 
 type builder struct {
 	Facts
-	init     procfs.PID
 	services map[owner]*Service
 }
 
@@ -71,8 +69,11 @@ func newService(o owner, p procfs.Process) *Service {
 	if o.kind == Docker || o.kind == Podman { // its runtime was not asked, or belongs to a user
 		unit = unit[:shortID]
 	}
-	name := show.Clean(unitName(unit))
-	return &Service{Name: name, Kind: o.kind, Unit: show.Clean(unit), State: Running, StartedAt: p.StartedAt, Plumbing: isPlumbing(name)}
+	const unnamed = "unnamed" // a process can have an empty or invisible name
+	return &Service{
+		Name: cmp.Or(show.Clean(unitName(unit)), unnamed), Kind: o.kind, Unit: cmp.Or(show.Clean(unit), unnamed),
+		State: Running, StartedAt: p.StartedAt,
+	}
 }
 
 // sorted leaves out programs that neither belong to a unit nor listen, such as login shells.
@@ -80,6 +81,9 @@ func (b *builder) sorted() (all []Service) {
 	for _, s := range b.services {
 		if s.Kind == Program && len(s.Ports) == 0 {
 			continue
+		}
+		if s.Container == nil {
+			s.Plumbing = isPlumbing(*s)
 		}
 		slices.Sort(s.Programs)
 		slices.SortFunc(s.Ports, func(a, b Port) int {

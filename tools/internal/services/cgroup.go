@@ -11,9 +11,11 @@ import (
 
 var (
 	lxcCgroup       = regexp.MustCompile(`^/lxc/(\d{1,9})(?:/ns)?(/.*|$)`)
-	containerCgroup = regexp.MustCompile(`/(docker|libpod)[-/]([0-9a-f]{64})(?:\.scope)?(?:/|$)`)
-	openRCCgroup    = regexp.MustCompile(`^/openrc\.([^/]+)`)
-	escapedByte     = regexp.MustCompile(`\\x[0-9a-f]{2}`)
+	containerCgroup = regexp.MustCompile(`/(docker|libpod|libpod-payload)[-/]([0-9a-f]{64})(?:\.scope)?(?:/|$)`)
+	// nestedSystem matches below a machine with its own units: LXC, Incus or systemd-nspawn.
+	nestedSystem = regexp.MustCompile(`^/(?:lxc/\d|lxc\.payload|machine\.slice/(?:machine-|systemd-nspawn@[^/]*/payload))`)
+	openRCCgroup = regexp.MustCompile(`^/openrc\.([^/]+)`)
+	escapedByte  = regexp.MustCompile(`\\x[0-9a-f]{2}`)
 )
 
 // ByContainer sorts a node's processes by the VMID of their LXC container, with 0 for the node's
@@ -41,6 +43,9 @@ type owner struct {
 }
 
 func ownerOf(p procfs.Process) owner {
+	if nestedSystem.MatchString(p.Cgroup) {
+		return owner{Program, p.Name}
+	}
 	if m := containerCgroup.FindStringSubmatch(p.Cgroup); m != nil {
 		if m[1] == "docker" {
 			return owner{Docker, m[2]}
@@ -56,6 +61,11 @@ func ownerOf(p procfs.Process) owner {
 		}
 	}
 	return owner{Program, p.Name}
+}
+
+// isServiceManager reports whether a process is the systemd of the system or of a user.
+func isServiceManager(p procfs.Process) bool {
+	return p.Name == "systemd" && strings.HasSuffix(p.Cgroup, "/init.scope")
 }
 
 // unitName returns the name of a unit as people write it.

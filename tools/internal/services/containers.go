@@ -22,10 +22,13 @@ func (b *builder) addContainers() {
 			kind = Podman
 		}
 		for i, c := range runtime.Containers {
-			if c.OneOff || c.Replaced {
+			service := &Service{
+				Name: c.Name, Kind: kind, Unit: c.Name, State: containerState(c),
+				Plumbing: c.OneOff || c.Replaced, Container: &runtime.Containers[i],
+			}
+			if service.Plumbing && service.State != Running {
 				continue
 			}
-			service := &Service{Name: c.Name, Kind: kind, Unit: c.Name, State: containerState(c), Container: &runtime.Containers[i]}
 			if service.State != Stopped && service.State != Failed {
 				service.StartedAt, _ = time.Parse(time.RFC3339, c.StartedAt)
 			}

@@ -4,6 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"pvelens/tools/internal/procfs"
 )
 
 // plumbing lists the services that every system of its kind has. A name that is missing here
@@ -18,12 +20,24 @@ var plumbing = strings.Fields(`
 	rpcbind rpc-* nfs-blkmap nfs-idmapd nfsdcld gssproxy firewalld tuned thermald
 	docker containerd podman snap.docker.dockerd
 	pve-* pvedaemon pvestatd pvescheduler pvefw-logger proxmox-firewall spiceproxy qmeventd rrdcached corosync
-	lxcfs lxc-monitord watchdog-mux ksmtuned
+	lxcfs lxc-monitord watchdog-mux ksmtuned kvm
 `)
 
-func isPlumbing(name string) bool {
+// plumbingPorts are those of SSH, DHCP clients, the port mapper, time services, mDNS and LLMNR.
+var plumbingPorts = []uint16{22, 68, 111, 123, 323, 546, 5353, 5355}
+
+func isPlumbing(s Service) bool {
+	allPorts := func(test func(Port) bool) bool {
+		return !slices.ContainsFunc(s.Ports, func(p Port) bool { return !test(p) })
+	}
+	switch {
+	case s.Kind == BarePort:
+		return allPorts(func(p Port) bool { return p.Ephemeral || p.OnlyLoopback() || slices.Contains(plumbingPorts, p.Number) })
+	case s.Kind == Program && allPorts(func(p Port) bool { return p.Ephemeral && p.Protocol == procfs.UDP }):
+		return true // a client, such as dig
+	}
 	return slices.ContainsFunc(plumbing, func(pattern string) bool {
-		matches, _ := path.Match(pattern, name) // the patterns are valid
+		matches, _ := path.Match(pattern, s.Name) // the patterns are valid
 		return matches
 	})
 }

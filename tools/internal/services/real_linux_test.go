@@ -1,11 +1,14 @@
 package services
 
 import (
+	"bytes"
 	"net"
 	"net/netip"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
+	"strconv"
 	"testing"
 
 	"pvelens/allowlist"
@@ -54,6 +57,39 @@ func TestRealProcShowsWhoListens(t *testing.T) {
 		want := Connection{Inbound: inbound, Peer: netip.MustParseAddr("127.0.0.1"), Port: port, Unit: host.Services[i].Unit}
 		if !slices.Contains(host.Connections, want) {
 			t.Errorf("%+v is missing from %+v", want, host.Connections)
+		}
+	}
+}
+
+func TestRealProcKeepsItsSecrets(t *testing.T) {
+	log, err := os.Create(filepath.Join(t.TempDir(), "PLANTED-file"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	// Each secret is a line that the patterns would match, had they been given its file.
+	const line = "\n0::/PLANTED\n"
+	child := exec.Command("/bin/sh", "-c", "read line", line)
+	child.Env, child.Stdout = []string{"TOKEN=" + line}, log
+	input, err := child.StdinPipe()
+	if err != nil || child.Start() != nil {
+		t.Fatal("cannot start a shell: ", err)
+	}
+	defer child.Wait()
+	defer input.Close()
+
+	for id, words := range map[string][]string{
+		"processes":      allowlist.ByID("processes").Words(),
+		"host-processes": allowlist.ByID("host-processes").Words(),
+		"qemu-processes": allowlist.ByID("qemu-processes").Words("100"),
+	} {
+		words = words[slices.Index(words, "--")+1:]
+		out, _ := exec.Command(words[0], words[1:]...).Output()
+		if len(out) == 0 {
+			t.Skip("this is not GNU grep")
+		}
+		if !bytes.Contains(out, []byte("/proc/"+strconv.Itoa(child.Process.Pid)+"/stat:")) || bytes.Contains(out, []byte("PLANTED")) {
+			t.Errorf("%s misses the process or sends its secret:\n%s", id, out)
 		}
 	}
 }

@@ -10,48 +10,46 @@ import (
 	"pvelens/tools/internal/procfs"
 )
 
-// The kernel's default ip_local_port_range.
-const firstEphemeral, lastEphemeral = 32768, 60999
-
-// systemPorts are those of SSH and the port mapper, which systemd often holds for its plumbing.
-var systemPorts = []uint16{22, 111}
+// isEphemeral reports whether a port is in the kernel's default ip_local_port_range.
+func isEphemeral(port uint16) bool { return 32768 <= port && port <= 60999 }
 
 func (b *builder) addListeners() {
 	for _, socket := range b.Network.Sockets {
 		if !socket.Listens() || b.isPublished(socket) {
 			continue
 		}
+		number := socket.Local.Port()
 		service, activated := b.holderOf(socket)
-		port := Port{Protocol: socket.Protocol, Number: socket.Local.Port(), Addresses: []netip.Addr{socket.Local.Addr()}, Activated: activated}
-		port.Ephemeral = firstEphemeral <= port.Number && port.Number <= lastEphemeral
 		if service == nil {
-			service = b.barePort(port)
+			service = b.barePort(number)
 		}
-		service.listen(port)
+		service.listen(Port{
+			Protocol: socket.Protocol, Number: number, Addresses: []netip.Addr{socket.Local.Addr()},
+			Activated: activated, Ephemeral: isEphemeral(number),
+		})
 	}
 }
 
-// holderOf returns the service that has a socket open, and whether systemd has it too.
+// holderOf returns the service that has a socket open, and whether systemd has it too. The oldest
+// process counts, since others inherited the socket.
 func (b *builder) holderOf(socket procfs.Socket) (service *Service, bySystemd bool) {
+	var oldest procfs.Process
 	for _, pid := range slices.Sorted(slices.Values(b.Holders[socket.Inode])) {
 		switch p, ours := b.Processes[pid]; {
 		case !ours:
-		case pid == b.init && p.Name == "systemd":
+		case isServiceManager(p):
 			bySystemd = true
-		case service == nil:
-			service = b.services[ownerOf(p)]
+		case service == nil || p.StartedAt.Before(oldest.StartedAt):
+			service, oldest = b.services[ownerOf(p)], p
 		}
 	}
 	return service, bySystemd
 }
 
-func (b *builder) barePort(port Port) *Service {
-	o := owner{BarePort, fmt.Sprintf(":%d", port.Number)}
+func (b *builder) barePort(number uint16) *Service {
+	o := owner{BarePort, fmt.Sprintf(":%d", number)}
 	if b.services[o] == nil {
-		b.services[o] = &Service{
-			Name: fmt.Sprintf("port %d", port.Number), Kind: BarePort, Unit: o.unit, State: Running,
-			Plumbing: port.Ephemeral || port.OnlyLoopback() || slices.Contains(systemPorts, port.Number),
-		}
+		b.services[o] = &Service{Name: fmt.Sprintf("port %d", number), Kind: BarePort, Unit: o.unit, State: Running}
 	}
 	return b.services[o]
 }
@@ -66,27 +64,25 @@ func (s *Service) listen(port Port) {
 	addresses := slices.Concat(s.Ports[i].Addresses, port.Addresses)
 	slices.SortFunc(addresses, netip.Addr.Compare)
 	s.Ports[i].Addresses = slices.Compact(addresses)
+	s.Ports[i].Activated = s.Ports[i].Activated || port.Activated
 }
 
 // connections merges the sockets that differ only in the client's port.
-func (b *builder) connections() []Connection {
-	listeners := map[uint16]string{} // to their units
-	for _, service := range b.sorted() {
-		for _, port := range service.Ports {
-			if port.Protocol == procfs.TCP {
-				listeners[port.Number] = service.Unit
-			}
-		}
-	}
+func (b *builder) connections(all []Service) []Connection {
+	listeners := listenersOf(all)
 	seen := map[Connection]bool{}
 	for _, socket := range b.Network.Sockets {
 		if socket.Protocol != procfs.TCP || socket.Remote.Port() == 0 {
 			continue
 		}
+		local := socket.Local.Port()
 		c := Connection{Peer: socket.Remote.Addr(), Port: socket.Remote.Port(), Unanswered: socket.State == procfs.Connecting}
-		if unit, inbound := listeners[socket.Local.Port()]; inbound {
-			c.Inbound, c.Port, c.Unit = true, socket.Local.Port(), unit
-		} else if holder, _ := b.holderOf(socket); holder != nil {
+		unit, listens := listeners.unitAt(socket.Local)
+		// Connections outlast their listener. The client is then the side with an ephemeral port.
+		if !c.Unanswered && (listens || isEphemeral(c.Port) && !isEphemeral(local)) {
+			c.Inbound, c.Port, c.Unit = true, local, unit
+		}
+		if holder, _ := b.holderOf(socket); holder != nil && c.Unit == "" {
 			c.Unit = holder.Unit
 		}
 		seen[c] = true
@@ -95,6 +91,32 @@ func (b *builder) connections() []Connection {
 		return cmp.Or(a.Peer.Compare(b.Peer), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Unit, b.Unit),
 			compareBools(a.Inbound, b.Inbound), compareBools(a.Unanswered, b.Unanswered))
 	})
+}
+
+// listeners maps TCP endpoints to their units.
+type listeners map[netip.AddrPort]string
+
+func listenersOf(all []Service) listeners {
+	units := listeners{}
+	for _, service := range all {
+		for _, port := range service.Ports {
+			for _, address := range port.Addresses {
+				if port.Protocol == procfs.TCP {
+					units[netip.AddrPortFrom(address, port.Number)] = service.Unit
+				}
+			}
+		}
+	}
+	return units
+}
+
+func (l listeners) unitAt(local netip.AddrPort) (string, bool) {
+	for _, address := range []netip.Addr{local.Addr(), netip.IPv4Unspecified(), netip.IPv6Unspecified()} {
+		if unit, ok := l[netip.AddrPortFrom(address, local.Port())]; ok {
+			return unit, true
+		}
+	}
+	return "", false
 }
 
 func compareBools(a, b bool) int {

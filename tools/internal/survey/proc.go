@@ -60,9 +60,10 @@ func (c *collector) useSearch(snapshot procfs.Snapshot, err error) {
 		c.facts.Processes[pid] = *p
 	}
 	if err == nil && snapshot.Processes[1] == nil {
-		err = ask.NotInspectable(c.host.Subject, "the processes of other users are hidden")
+		c.checkProcesses(ask.NotInspectable(c.host.Subject, "the processes of other users are hidden"))
+	} else {
+		c.checkProcesses(err)
 	}
-	c.checkProcesses(err)
 	c.useNetwork(snapshot.Networks[procfs.OwnNamespace], err)
 	c.facts.Holders = snapshot.Holders(c.facts.Network.Sockets)
 }
@@ -80,6 +81,7 @@ func (c *collector) useNetwork(network *procfs.Network, err error) {
 	case !network.HasTables():
 		err = c.failure("its socket tables could not be read")
 	case network.Oversized:
+		c.facts.Network = procfs.Network{Addresses: network.Addresses, Gateway: network.Gateway}
 		err = c.failure("could not check its ports: a socket table is too large")
 	default:
 		c.facts.Network = *network
