@@ -88,6 +88,11 @@ var (
 		"qemu-routing-tables": {regexp.MustCompile(`(?:\s[0-9A-F]{8}){2}`), (*anonymiser).kernelAddresses},
 		"node-network":        {regexp.MustCompile(`(?:\s[0-9A-F]{8}){2}`), (*anonymiser).kernelAddresses},
 
+		"processes":      procFields,
+		"sockets":        procFields,
+		"host-processes": procFields,
+		"qemu-processes": procFields,
+
 		// Colon-separated numbers, which can look like an IPv6 or MAC address.
 		"state":            {regexp.MustCompile(`(?m)(?::[0-9.eU+-]*){3,}$`), verbatim},
 		"lxc-docker-roots": {regexp.MustCompile(`(?m):\d+:\d+$`), verbatim},
