@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"context"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -109,22 +110,15 @@ func TestVMOverviewWithRealGrep(t *testing.T) {
 		"proc/7/comm":    "containerd\n",
 		"proc/7/cgroup":  "0::/system.slice/containerd.service\n",
 		"proc/7/environ": "ID=PLANTED\n",
+		"proc/7/cmdline": "containerd --token PLANTED\n",
+		"proc/7/stat":    "7 (containerd) S 1 7 7 0 -1 4194560 36 0 0 0 0 0 0 0 20 0 1 0 1543 PLANTED\n",
+		"proc/net/tcp":   "", "proc/net/tcp6": "", "proc/net/udp": "", "proc/net/udp6": "", "proc/net/fib_trie": "", "proc/net/route": "",
 		"proc/vmstat":    "pgfault 12\noom_kill 2\n",
 		"etc/mtab":       "/dev/sda1 / ext4 ro,relatime 0 0\nsystemd-1 /mnt/b autofs rw,fd=5 0 0\n",
 		"etc/fstab":      "//nas/a /mnt/a cifs password=PLANTED 0 0\n",
 		"etc/os-release": "ID=debian\nVERSION_ID=\"11\"\nHOME_URL=PLANTED\n",
 	})
 	t.Chdir(root) // --exclude-dir would match the name of the temporary directory
-	argv := fixtures.Command("qemu-overview", "100").Argv()
-	grep := argv[slices.Index(argv, "--")+1:]
-	for i, arg := range grep {
-		grep[i] = strings.TrimPrefix(arg, "/")
-	}
-	out := "/" + strings.ReplaceAll(strings.TrimSpace(runOnFakeRoot(t, root, grep)), "\n", "\n/")
-	got, notes, err := parse.ParseVMOverview([]byte(out))
-	if err != nil || notes != nil || strings.Contains(out, "PLANTED") {
-		t.Fatal(err, notes, out)
-	}
 	want := parse.VMOverview{
 		Runtimes: parse.Runtimes{Docker: parse.Absent, Podman: parse.Absent, Elsewhose: []string{}, OnDemand: []string{"/mnt/b"}},
 		System: parse.GuestSystem{
@@ -135,8 +129,20 @@ func TestVMOverviewWithRealGrep(t *testing.T) {
 		OOMKills:       2,
 		ContainerdOnly: true,
 	}
-	if d := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{})); d != "" {
-		t.Errorf("(-want +got):\n%s", d)
+	for _, id := range []string{"qemu-overview", "qemu-processes"} {
+		argv := fixtures.Command(id, "100").Argv()
+		grep := argv[slices.Index(argv, "--")+1:]
+		for i, arg := range grep {
+			grep[i] = strings.TrimPrefix(arg, "/")
+		}
+		out := "/" + strings.ReplaceAll(strings.TrimSpace(runOnFakeRoot(t, root, grep)), "\n", "\n/")
+		got, notes, err := parse.ParseVMOverview([]byte(out))
+		if err != nil || notes != nil || strings.Contains(out, "PLANTED") {
+			t.Fatal(err, notes, out)
+		}
+		if d := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{})); d != "" {
+			t.Errorf("%s (-want +got):\n%s", id, d)
+		}
 	}
 }
 
@@ -178,15 +184,15 @@ func TestVMSystemFilesWithGNUAndBusyBox(t *testing.T) {
 // guest with a sign of trouble costs more.
 func TestStatusEntersGuestsSparingly(t *testing.T) {
 	for scenario, want := range map[string]map[string]int{
-		"vm-disk-full-healthy":     {"qemu-overview": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
-		"vm-kernel-errors-healthy": {"qemu-overview": 1, "qemu-filesystems": 1, "qemu-kernel-log": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
+		"vm-disk-full-healthy":     {"qemu-processes": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
+		"vm-kernel-errors-healthy": {"qemu-processes": 1, "qemu-filesystems": 1, "qemu-kernel-log": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
 		"service-error-in-log": {
-			"qemu-overview": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1,
+			"qemu-processes": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1,
 			"lxc-failed-units": 1, "lxc-unit-failures": 1,
 			"lxc-errors-a": 1, "lxc-errors-b": 1, "lxc-errors-c": 1, "lxc-errors-d": 1, "lxc-errors-e": 1, "lxc-errors-f": 1,
 		},
 		"agent-windows":       {"qemu-filesystems": 1},
-		"agent-not-installed": {"qemu-overview": 1, "qemu-history": 1},
+		"agent-not-installed": {"qemu-processes": 1, "qemu-history": 1},
 	} {
 		env := asktest.Replay(t, scenarios.Cluster(t, scenario), fixtures.Options{})
 		answer[*judge.Status](t, env, "status", `{}`)
@@ -200,6 +206,21 @@ func TestStatusEntersGuestsSparingly(t *testing.T) {
 		if d := cmp.Diff(want, got); d != "" {
 			t.Errorf("%s (-want +got):\n%s", scenario, d)
 		}
+	}
+}
+
+func TestVMIsSearchedBehindAGateWithoutServices(t *testing.T) {
+	previousGate := func(ctx context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if c.Form().Since >= 3 {
+			return fixtures.OldGate(ctx, machine, c, a)
+		}
+		return a
+	}
+	// The kernel log is read only if the search shows an OOM kill.
+	env := asktest.Replay(t, scenarios.Cluster(t, "vm-kernel-errors-healthy"), fixtures.Options{Spoil: previousGate})
+	answer[*judge.Status](t, env, "status", `{}`)
+	if sent := forms(t, env); sent["qemu-overview"] != 1 || sent["qemu-services"] != 0 || sent["qemu-kernel-log"] != 1 {
+		t.Errorf("sent %v", sent)
 	}
 }
 
