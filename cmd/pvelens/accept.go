@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
@@ -21,6 +23,8 @@ import (
 const acceptHelp = `Snoozes a current finding until a date. status only counts it and watch sends no alert, unless it gets worse. Without an argument, lists the accepted findings.
 
 SUBJECT is a guest's name or VMID, a node, storage, disk, mount point or container, or tag:TAG. pvelens status --why prints CODE:SUBJECT below each problem.
+
+For a service, port, mount or device that has gone, omit --until to make the new state normal.
 
 To silence a finding permanently, add it to ignore in the profile.`
 
@@ -58,6 +62,9 @@ func (a *app) acceptCommand() *cobra.Command {
 				return selector.end(all, folder.Last(), now)
 			})
 		}
+		if *until == "" && judge.IsLoss(selector.Code) {
+			return a.acceptAsNormal(c.Context(), env, f, selector)
+		}
 		expiry, err := parseUntil(*until, now)
 		if err != nil {
 			return err
@@ -74,6 +81,38 @@ func (a *app) acceptCommand() *cobra.Command {
 		})
 	}
 	return c
+}
+
+// acceptAsNormal changes the baseline, so that the selected losses are no longer expected.
+func (a *app) acceptAsNormal(ctx context.Context, env *ask.Env, f *ask.Fleet, selector acceptSelector) error {
+	if f.Source != "" || env.At != nil {
+		return usage("only scans of a real profile keep a baseline").WithHint("add --until to snooze the finding")
+	}
+	look, err := a.scanForAlerts(ctx, env, false)
+	if err != nil {
+		return err
+	}
+	findings := selector.findings(look)
+	if len(findings) == 0 {
+		return ask.Errorf(show.NotFound, "no current finding matches %s", selector).WithHint("%s", selector.suggestion(look))
+	}
+	var accepted []history.Acceptance
+	screen := a.textPage()
+	for _, one := range findings {
+		place := look.Place(one.Subject)
+		if err := tools.AcceptAsNormal(f, place, one.Key); err != nil {
+			return err
+		}
+		accepted = append(accepted, history.Accept(&one.Finding, place, look.PlainName(&one), time.Time{}, "normal"))
+		screen.say(0, "Accepted as normal: "+one.Name+": "+show.Sentence(one.Summary))
+	}
+	if a.json {
+		return a.printJSON(struct {
+			Items []history.Acceptance `json:"accepted"`
+		}{accepted})
+	}
+	_, err = fmt.Fprintln(a.out, screen.String())
+	return err
 }
 
 func parseUntil(text string, now time.Time) (time.Time, error) {

@@ -36,6 +36,9 @@ const (
 	groupSnapshots     CauseGroup = "snapshots"      // snapshots that nobody removes
 )
 
+// lossCause is whatever made a host lose a service, mount or device that the baseline expects.
+func lossCause(subject, key string) causeID { return causeID("loss " + subject + " " + key) }
+
 // --- Host ---
 
 // crashCause is whatever crashed or reset a node.

@@ -102,7 +102,7 @@ func (r *ScanRecord) Coverage(code, subject string) (covered bool, without []str
 // stays fast with thousands of guests.
 func (r CheckResult) candidates(thing estate.Thing) []CheckOutcome {
 	guest := thing.Guest()
-	perGuest := r.Scope == ScopeGuest || r.Scope == ScopeContainer
+	perGuest := r.Scope == ScopeGuest || r.Scope == ScopeContainer || r.Scope == ScopeHost
 	if guest == "" || !perGuest {
 		return r.Outcomes
 	}
@@ -138,6 +138,8 @@ func (r *ScanRecord) concerns(scope Scope, targetSubject string, thing estate.Th
 	switch {
 	case scope == ScopeProfile:
 		return true
+	case scope == ScopeHost:
+		return target == thing
 	case isOnHost(target):
 		return thing.VMID() == 0 && thing.Name == target.Name
 	case isOnHost(thing), target.Cluster != thing.Cluster:

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -16,6 +17,9 @@ type Result struct {
 	Clusters []*Cluster
 	Guests   []estate.Guest // of all clusters
 	Runtimes []estate.RuntimeAnswer
+	// Hosts holds the services of each node, followed by its guests, then of the Docker hosts. What
+	// could not be read is in their Unread, and not necessarily among the session's problems.
+	Hosts    []services.Host
 	Findings []judge.Finding
 	Leads    judge.Leads
 	Record   judge.ScanRecord

@@ -68,6 +68,7 @@ func (r *runner) checkEverything() *Result {
 		part()
 		progress("running checks")
 	})
+	r.checkAllHosts()
 	r.checkNodesWithoutClusterFS()
 	r.recordInventoryReads()
 	return r.finish()
@@ -108,7 +109,8 @@ type runner struct {
 
 	mu       sync.Mutex
 	findings []*judge.Finding
-	outcomes map[string][]judge.CheckOutcome // by check ID
+	outcomes map[string][]judge.CheckOutcome   // by check ID
+	runtimes map[string][]estate.RuntimeAnswer // by the subject of their host
 }
 
 func newRunner(s *ask.Session, j judge.Judge, checks []registered, inv *ask.Inventory) *runner {
@@ -122,6 +124,7 @@ func newRunner(s *ask.Session, j judge.Judge, checks []registered, inv *ask.Inve
 		checks:   checks,
 		result:   result,
 		outcomes: map[string][]judge.CheckOutcome{},
+		runtimes: map[string][]estate.RuntimeAnswer{},
 		base: Target{
 			Target:      judge.Target{Judge: j, Now: s.Judged, Deep: s.Deep},
 			Session:     s,
@@ -163,6 +166,7 @@ func (r *runner) record(check registered, outcome judge.CheckOutcome, findings .
 func (r *runner) finish() *Result {
 	result := r.result
 	result.Findings = judge.Findings(r.findings...)
+	judge.JoinLosses(result.Findings, result.Guests)
 	result.Leads = r.findLeads()
 	for _, check := range r.checks {
 		outcomes := r.outcomes[check.ID]

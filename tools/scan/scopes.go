@@ -23,20 +23,27 @@ func (r *runner) checkProfile() {
 func (r *runner) partsOf(c *Cluster) []func() {
 	parts := []func(){func() { r.runAll(r.inScope(judge.ScopeCluster), r.clusterTarget(c)) }}
 	for _, node := range c.Of.Nodes() {
-		parts = append(parts, func() { r.runAll(r.inScope(judge.ScopeNode), r.nodeTarget(c, node)) })
+		parts = append(parts, func() {
+			t := r.nodeTarget(c, node)
+			ask.Together(func() { r.runAll(r.inScope(judge.ScopeNode), t) }, func() { r.prefetchHosts(t) })
+		})
 	}
 	byNode := map[string][]*ask.Place{}
-	guests := c.Places
-	if len(guests) < len(c.Of.State.Guests) { // guests without a configuration get outcomes too
-		guests = r.result.Inv.Places(c.Of)
-	}
-	for _, p := range guests {
+	for _, p := range r.guestsOf(c) {
 		byNode[p.Node] = append(byNode[p.Node], p)
 	}
 	for node, places := range byNode {
 		parts = append(parts, func() { r.checkGuests(r.nodeTarget(c, node), places) })
 	}
 	return parts
+}
+
+// guestsOf includes guests without a configuration, so that they get outcomes too.
+func (r *runner) guestsOf(c *Cluster) []*ask.Place {
+	if len(c.Places) < len(c.Of.State.Guests) {
+		return r.result.Inv.Places(c.Of)
+	}
+	return c.Places
 }
 
 func (r *runner) clusterTarget(c *Cluster) Target {
@@ -104,6 +111,9 @@ func queryRuntimes(s *ask.Session, place *ask.DockerPlace) queriedRuntimes {
 }
 
 func (r *runner) checkRuntimes(target Target, queried queriedRuntimes) {
+	r.mu.Lock()
+	r.runtimes[target.Subject] = ask.Answers(queried.runtimes)
+	r.mu.Unlock()
 	collector := target.fork()
 	collector.Session.Inherit(queried.by)
 	if collector.Entry == nil {

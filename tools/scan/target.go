@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/reply"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -26,7 +27,9 @@ type Target struct {
 	unreachable   error // why Entry is nil
 	notApplicable string
 	settled       map[judge.FindingRef]bool
-	listed        []string // see judge.CheckOutcome.Listed
+	listed        []string      // see judge.CheckOutcome.Listed
+	surveyed      *surveyedHost // set in host scope
+	localReads    []reply.Read  // of what is not a command
 }
 
 // fork returns a copy of the target with an empty record of gaps.

@@ -51,8 +51,6 @@ const (
 // A Report is the result of comparing a host with its record.
 type Report struct {
 	Losses []Loss
-	// Expected counts the steady services, mounts and devices of the record.
-	Expected int
 	// Booting is set if something is missing only because the host has just started.
 	Booting bool
 	// Each of these is set if the absence of such a loss proves that there is none.

@@ -90,9 +90,6 @@ func (c *comparison) compareEquipment(kind LossKind, before, current []equipment
 	current = capped(current)
 	var absent []equipment
 	for _, e := range before {
-		if e.steady() {
-			c.Expected++
-		}
 		i := slices.IndexFunc(current, func(now equipment) bool { return now.ID == e.ID })
 		switch {
 		case i >= 0:

@@ -141,6 +141,12 @@ func (b *Baseline) For(h services.Host) (r Record, ok bool) {
 	return r, ok
 }
 
+// ExpectsAnything reports whether the host has anything steady.
+func (r Record) ExpectsAnything() bool {
+	return slices.ContainsFunc(r.Services, func(s service) bool { return s.Steady }) ||
+		slices.ContainsFunc(slices.Concat(r.Mounts, r.Devices), equipment.steady)
+}
+
 // Learn returns the baseline after a scan that listed these hosts. b may be nil.
 func (b *Baseline) Learn(hosts []services.Host, now time.Time) *Baseline {
 	now = now.UTC().Truncate(time.Second)

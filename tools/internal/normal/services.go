@@ -34,9 +34,6 @@ func (c *comparison) compareServices(before []service) (after []service) {
 	known := map[serviceID]bool{}
 	for _, s := range c.handOver(before, current) {
 		known[s.serviceID] = true
-		if s.Steady {
-			c.Expected++
-		}
 		keep := true
 		switch now, listed := current[s.serviceID]; {
 		case !c.sees(s.Kind):
@@ -173,6 +170,8 @@ func (c *comparison) containerNotRunning(s *service, now services.Service, liste
 		return false
 	case now.State == services.Paused, now.State == services.Stopped && now.Container.ExitCode == nil && now.Container.StartError == "":
 		// It is paused, or being recreated.
+	case now.State == services.Restarting && now.Container.Lasted > 0:
+		c.cannotTell(*s) // it is up between crashes, which DOCKER_RESTARTING weighs
 	case now.State != services.Restarting && c.stoppedByOwner(*s, *now.Container):
 		return false
 	default:

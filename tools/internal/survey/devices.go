@@ -18,13 +18,18 @@ const (
 	coralBeforeFirmware, coral = "1a6e:089a", "18d1:9302"
 )
 
-// WithDevices adds the disks and USB devices of a node. guests are those on the node.
-func WithDevices(s *ask.Session, e *ask.Entry, node services.Host, guests []estate.AuditGuest) services.Host {
-	c := collector{s: s, host: node}
+// NodeWithDevices is [Node] with the disks and USB devices. guests are those on the node.
+func NodeWithDevices(s *ask.Session, inv *ask.Inventory, site ask.Site, guests []estate.AuditGuest) services.Host {
+	e, err := site.Cluster.At(site.Node)
+	if err != nil {
+		return Node(s, inv, site)
+	}
+	c := collector{s: s}
 	var disks []parse.PhysicalDisk
 	var hardware parse.NodeHardware
 	var disksErr, hardwareErr error
 	ask.Together(
+		func() { c.host = Node(s, inv, site) },
 		func() { disks, disksErr = ask.Hear(s, e, "disks", parse.Disks) },
 		func() { hardware, hardwareErr = ask.Hear(s, e, "node-hardware", parse.ReadNodeHardware) },
 	)

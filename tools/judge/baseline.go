@@ -1,0 +1,229 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/normal"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+const acceptAdvice = "If this is intended, `pvelens accept` makes it normal."
+
+var lossRules = []Rule{{
+	Code:      "SERVICE_GONE",
+	Severity:  Warning,
+	Priority:  priorityContainer,
+	Keyed:     true,
+	Transient: true, // a scan can fall between the stop and the start of an upgrade
+	Why:       "A service that had been running steadily has stopped, or has closed one of its ports.",
+	Detection: "The services and ports of each node, guest and Docker host are compared with the baseline. " +
+		"Timers, socket activation, ephemeral ports, a host that has just booted, renamed units, and containers " +
+		"that their owner stopped or removed do not count.",
+	Remedy: &Remedy{
+		Advice:   "Check its log, and start it again. " + acceptAdvice,
+		Commands: []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-u", "{key}")},
+	},
+}, {
+	Code:      "SERVICE_LOOPBACK_ONLY",
+	Severity:  Warning,
+	Priority:  priorityContainer,
+	Keyed:     true,
+	Why:       "The service is running, but other machines can no longer connect to it.",
+	Detection: "A port that the baseline knows on a network address listens only on a loopback address.",
+	Remedy:    &Remedy{Advice: "Check the listen address in its configuration, then restart it. " + acceptAdvice},
+}, {
+	Code:     "MOUNT_GONE",
+	Severity: Warning,
+	Priority: priorityGuest,
+	Keyed:    true,
+	Why:      "Programs see an empty directory, and what they write there fills the filesystem below.",
+	Detection: "A disk or share that was mounted in every scan for a day is not. Automounts, and what Proxmox VE or a " +
+		"container runtime mounts, do not count.",
+	Remedy: &Remedy{Advice: "Check its disk or file server, and mount it again. " + acceptAdvice},
+}, {
+	Code:     "DEVICE_GONE",
+	Severity: Warning,
+	Priority: priorityHardware,
+	Keyed:    true,
+	Why:      "A disk or USB device has been unplugged, has lost power or has failed.",
+	Detection: "A disk or USB device that a node had in every scan for a day is missing. A replaced disk, and devices " +
+		"that a VM has taken by PCI passthrough, do not count.",
+	Remedy: &Remedy{
+		Advice:   "Check its cable and power, and the kernel log. " + acceptAdvice,
+		Commands: []Command{onNode("journalctl", "--no-pager", "-k", "-n", "50")},
+	},
+}}
+
+func init() { registerRules(lossRules...) }
+
+// IsLoss reports whether a code comes from the comparison with the baseline.
+func IsLoss(code string) bool {
+	return slices.ContainsFunc(lossRules, func(r Rule) bool { return r.Code == code })
+}
+
+// Lost reports something that the baseline expects on the target.
+func Lost(t *Target, loss normal.Loss) *Finding {
+	j := t.Judge
+	if loss.Accepted {
+		j.Accepted = func(*Finding) string { return "as normal" }
+	}
+	lastSeen := show.Ago(*show.AgeS(t.Now, loss.LastSeen.Unix()))
+	find := func(code, summary string) *Finding {
+		summary += "; last seen " + show.If(loss.Kind != normal.MountGone && loss.Kind != normal.DeviceGone, "working ") + lastSeen
+		return j.Find(code, "", t.Subject, summary, fact("last_seen_at", show.At(loss.LastSeen.Unix()))).keyed(loss.Key)
+	}
+	// What a node lost between the same two scans is probably one disk or hub.
+	together := lossCause(t.Subject, show.At(loss.LastSeen.Unix()))
+	var f *Finding
+	switch loss.Kind {
+	case normal.DeviceGone:
+		f = find("DEVICE_GONE", loss.Name+" is missing").causedBy(together).mayFollowFrom(usbCause(t))
+	case normal.MountGone:
+		f = find("MOUNT_GONE", show.ID(loss.Key)+" ("+show.ID(loss.Name)+") is no longer mounted").
+			causedBy(together).causedBy(nodeMountCause(t.Subject, loss.Key))
+	case normal.RuntimeStopped:
+		f = find("SERVICE_GONE", "Docker is not running").
+			detail("Its containers are down: " + show.Few(show.Quotes(loss.Containers)) + ".").
+			mayFollowFrom(runtimeCause(t.Subject)).mayFollowFrom(nestingCause(t.Subject))
+	case normal.ServiceStopped:
+		f = stoppedSteadyService(t, loss, find)
+	case normal.PortsLost:
+		f = lostPorts(t, loss, find)
+	}
+	if loss.Rebooted {
+		f.detail("The " + show.Either(t.Guest == nil, "host", "guest") + " has restarted since.")
+	}
+	return f
+}
+
+func lostServiceName(loss normal.Loss) string {
+	if loss.Container != nil {
+		return "container " + show.Quote(loss.Name)
+	}
+	return show.ID(loss.Name)
+}
+
+func stoppedSteadyService(t *Target, loss normal.Loss, find func(code, summary string) *Finding) *Finding {
+	if loss.Manager == services.BarePort {
+		return find("SERVICE_GONE", "nothing listens on "+portList(loss.Closed)).remedy(lostServiceRemedy(loss))
+	}
+	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").remedy(lostServiceRemedy(loss))
+	if len(loss.Closed) > 0 {
+		f.detail("It used to listen on " + portList(loss.Closed) + ".")
+	}
+	switch c := loss.Container; {
+	case c == nil:
+		f.mayFollowFrom(noWritesCause(t.Subject))
+	case c.State == parse.StateExited && !c.OOMKilled && c.StartError == "" && loss.Rebooted && c.RestartPolicy == "no":
+		f.detail("It has no restart policy.").explains(containerDownCause(*c))
+	default:
+		f.causedBy(containerDownCause(*c))
+	}
+	return f
+}
+
+func lostPorts(t *Target, loss normal.Loss, find func(code, summary string) *Finding) *Finding {
+	var f *Finding
+	if len(loss.Loopback) > 0 {
+		f = find("SERVICE_LOOPBACK_ONLY", lostServiceName(loss)+" listens only on loopback on "+portList(loss.Loopback))
+		if len(loss.Closed) > 0 {
+			f.detail("It has also closed " + portList(loss.Closed) + ".")
+		}
+	} else {
+		remedy := lostServiceRemedy(loss)
+		remedy.Advice = "Check its configuration and its log. " + acceptAdvice
+		f = find("SERVICE_GONE", lostServiceName(loss)+" is running, but no longer listens on "+portList(loss.Closed)).remedy(remedy)
+	}
+	if len(loss.Instead) > 0 {
+		f.detail("It has opened " + portList(loss.Instead) + ".")
+	}
+	if f != nil && !loss.RestartedAt.IsZero() && !loss.Rebooted {
+		f.Evidence = append(f.Evidence, fact("started_at", show.At(loss.RestartedAt.Unix())))
+		f.detail("It was restarted " + show.Ago(*show.AgeS(t.Now, loss.RestartedAt.Unix())) + ".")
+	}
+	return f
+}
+
+func lostServiceRemedy(loss normal.Loss) Remedy {
+	remedy := Remedy{Advice: "Check its log, and start it again. " + acceptAdvice}
+	switch unit := operand(loss.Key); loss.Manager {
+	case services.Systemd:
+		remedy.Commands = []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-u", unit)}
+	case services.OpenRC:
+		remedy.Commands = []Command{inGuest("rc-service", unit, "status")}
+	case services.Docker, services.Podman:
+		remedy.Commands = []Command{inGuest(string(loss.Manager), "logs", "--tail", "50", unit)}
+	case services.BarePort:
+		remedy.Advice = "Start the service or socket that had the port. " + acceptAdvice
+	}
+	return remedy
+}
+
+// portList returns "port 80" or "ports 53, 53/udp".
+func portList(ports []services.Port) string {
+	numbers := show.Each(ports, func(p services.Port) string {
+		return fmt.Sprint(p.Number) + show.If(p.Protocol != procfs.TCP, "/"+show.ID(string(p.Protocol)))
+	})
+	return show.Either(len(ports) == 1, "port ", "ports ") + show.Few(numbers)
+}
+
+// Other checks that can report the fault behind a loss, with more detail.
+var (
+	unitFailureCodes  = []string{"GUEST_SERVICE_FAILED", "NODE_SERVICE_DOWN", "NODE_UNIT_FAILED"}
+	mountFailureCodes = []string{"GUEST_SHARE_NOT_MOUNTED", "MOUNT_MISSING", "FSTAB_BLOCKS_BOOT"}
+	diskFailureCodes  = []string{"LVM_DISK_MISSING", "ZFS_DEVICE_LOST", "ZFS_POOL_DEGRADED", "ZFS_POOL_SUSPENDED", "STORAGE_DIR_NOT_MOUNTED"}
+)
+
+// JoinLosses lists each loss under the finding of another check about the same fault.
+func JoinLosses(findings []Finding, guests []estate.Guest) {
+	var losses, others []*Finding
+	for i, f := range findings {
+		switch {
+		case f.Severity == Info:
+		case IsLoss(f.Code):
+			losses = append(losses, &findings[i])
+		default:
+			others = append(others, &findings[i])
+		}
+	}
+	if len(losses) == 0 {
+		return
+	}
+	bySubject := estate.Index(guests, (*estate.Guest).Subject)
+	for _, loss := range losses {
+		for _, other := range others {
+			if sameFault(loss, other, bySubject[other.Subject]) {
+				id := lossCause(loss.Subject, loss.Key)
+				other.explains(id)
+				loss.mayFollowFrom(id)
+			}
+		}
+	}
+}
+
+// sameFault reports whether other explains a loss. guest is the subject of other, or nil.
+func sameFault(loss, other *Finding, guest *estate.Guest) bool {
+	host, thing := estate.ThingOf(loss.Subject), estate.ThingOf(other.Subject)
+	if loss.Code != "DEVICE_GONE" {
+		codes := show.Either(loss.Code == "MOUNT_GONE", mountFailureCodes, unitFailureCodes)
+		sameKey := strings.TrimSuffix(other.Key, ".service") == strings.TrimSuffix(loss.Key, ".service")
+		return other.Subject == loss.Subject && sameKey && slices.Contains(codes, other.Code)
+	}
+	isDisk := strings.HasPrefix(loss.Key, services.DiskPrefix)
+	if thing.Cluster != host.Cluster {
+		return false
+	}
+	if other.Code != "GUEST_DEVICE_MISSING" {
+		return isDisk && thing.Name == host.Name && slices.Contains(diskFailureCodes, other.Code)
+	}
+	device := strings.ReplaceAll(strings.ToLower(other.Key), "0x", "")
+	byUSBPath := strings.HasPrefix(device, "/dev/bus/usb") || serialPort.MatchString(other.Key)
+	byDiskPath := strings.HasPrefix(device, "/dev/disk/") || strings.HasPrefix(device, "/dev/sd") || strings.HasPrefix(device, "/dev/nvme")
+	return guest != nil && guest.Node == host.Name && show.Either(isDisk, byDiskPath, byUSBPath || strings.Contains(loss.Key, device))
+}

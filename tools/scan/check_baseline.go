@@ -1,0 +1,66 @@
+package scan
+
+import (
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/normal"
+	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+var (
+	serviceLossCodes = []string{"SERVICE_GONE", "SERVICE_LOOPBACK_ONLY"}
+	lossCodes        = append([]string{"DEVICE_GONE", "MOUNT_GONE"}, serviceLossCodes...)
+)
+
+func init() {
+	Register(judge.Check{
+		ID:    "baseline",
+		Title: "Services, ports, mounts and devices that used to be there",
+		Scope: judge.ScopeHost,
+		Codes: lossCodes,
+	}, checkBaseline)
+}
+
+// relearningFor outlasts the time for which an alert waits for its evidence, so that a loss which
+// a rebuilt baseline has forgotten is closed without being announced as a recovery.
+const relearningFor = 8 * 24 * time.Hour
+
+func checkBaseline(t *Target) []*judge.Finding {
+	host := t.surveyed.Host
+	known := baseline.Load(t.Session)
+	record, _ := known.For(host)
+	for _, gap := range t.surveyed.gaps {
+		canBeFixed := gap.Cause == show.CauseGateOutdated && baseline.Kept(t.Session)
+		if record.ExpectsAnything() || canBeFixed {
+			t.Miss((*ask.Error)(&gap))
+		}
+	}
+	if known == nil {
+		t.NotApplicable(show.Either(baseline.Kept(t.Session), "there is no baseline yet; this scan starts one", "there is no baseline"))
+		t.Settle(t.Subject, false, lossCodes...)
+		return nil
+	}
+	relearning := t.Now.Sub(known.RebuiltAt) < relearningFor
+	t.localReads = []reply.Read{{Source: reply.SourceOf("", "baseline"), Grade: show.Either(relearning, reply.Blank, reply.Answered)}}
+
+	_, report := normal.Compare(record, host, t.Now)
+	switch {
+	case host.State == services.Stopped, host.State == services.Paused:
+		t.NotApplicable("the guest is not running")
+	case !record.ExpectsAnything():
+		t.NotApplicable("nothing has been there long enough to count as normal")
+	case report.Booting:
+		t.NotApplicable("it has just started")
+	case host.State != services.Running && len(t.surveyed.gaps) == 0:
+		t.Session.Incomplete()
+	}
+	t.Settle(t.Subject, report.ServicesDecided, serviceLossCodes...)
+	t.Settle(t.Subject, report.MountsDecided, "MOUNT_GONE")
+	t.Settle(t.Subject, report.DevicesDecided, "DEVICE_GONE")
+	return show.Each(report.Losses, func(loss normal.Loss) *judge.Finding { return judge.Lost(&t.Target, loss) })
+}

@@ -1,0 +1,85 @@
+package scan
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/survey"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// This file runs the checks of host scope. They come last, because a host's services include its
+// containers.
+
+// A surveyedHost has the gaps of its survey, which a check reports if they matter to it.
+type surveyedHost struct {
+	services.Host
+	gaps []show.Problem
+}
+
+// prefetchHosts sends a node's commands while the other checks run.
+func (r *runner) prefetchHosts(node Target) {
+	if len(r.inScope(judge.ScopeHost)) > 0 {
+		r.survey(node, node.Session.ForCheck().Isolated())
+	}
+}
+
+// checkAllHosts also adds the hosts to the baseline.
+func (r *runner) checkAllHosts() {
+	if len(r.inScope(judge.ScopeHost)) == 0 {
+		return
+	}
+	s := r.base.Session
+	var targets []func() Target // built on demand to save memory
+	for _, c := range r.result.Clusters {
+		guests := map[string][]*ask.Place{}
+		for _, p := range r.guestsOf(c) {
+			if !p.Template {
+				guests[p.Node] = append(guests[p.Node], p)
+			}
+		}
+		for _, name := range c.Of.Nodes() {
+			node := r.nodeTarget(c, name)
+			targets = append(targets, func() Target { return node })
+			for _, p := range guests[name] {
+				targets = append(targets, func() Target { return node.forGuest(p) })
+			}
+		}
+	}
+	for _, e := range s.Dockers {
+		targets = append(targets, func() Target { return r.hostTarget(e, hostName(e), estate.Where{Host: e.Dest}.Subject("")) })
+	}
+	r.result.Hosts = make([]services.Host, len(targets))
+	ask.Limited(partWorkers, targets, func(i int, target func() Target) { r.result.Hosts[i] = r.checkHost(target()) })
+	baseline.Learn(s, r.result.Hosts)
+}
+
+// checkHost must run after the container checks of the target.
+func (r *runner) checkHost(target Target) services.Host {
+	quiet := target.Session.ForCheck().Isolated()
+	host := r.survey(target, quiet)
+	for _, check := range r.inScope(judge.ScopeHost) {
+		t := target.fork()
+		t.Session.InheritReads(quiet)
+		t.surveyed = &surveyedHost{host, quiet.Gaps()}
+		r.run(check, t)
+	}
+	return host
+}
+
+func (r *runner) survey(t Target, s *ask.Session) services.Host {
+	r.mu.Lock()
+	runtimes := slices.Clone(r.runtimes[t.Subject])
+	r.mu.Unlock()
+	switch {
+	case t.Place != nil:
+		return survey.Guest(s, t.Place, runtimes)
+	case t.Cluster == nil:
+		return survey.DockerHost(s, t.Entry, runtimes)
+	}
+	return survey.NodeWithDevices(s, r.result.Inv, t.Site(), t.Guests)
+}
