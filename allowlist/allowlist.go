@@ -79,7 +79,7 @@ var programs = []program{
 	{
 		name: "find",
 		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
-			"-type=NAME -uid=NUMBER -prune -o -printf=FORMAT -ls",
+			"-type=NAME -uid=NUMBER -ctime=NUMBER -prune -o -printf=FORMAT -ls",
 		operands: lines{"PATH..."},
 		why:      "The only actions print to standard output: no -delete, -exec or -fprint.",
 	},
@@ -285,12 +285,14 @@ var topics = [][]Form{
 	nodeCommands,
 	journalCommands,
 	networkCommands,
+	firewallCommands,
 	storageCommands,
 	backupCommands,
 	historyCommands,
 	guestCommands,
 	insideGuestCommands,
 	serviceCommands,
+	changeCommands,
 	guestLogCommands,
 	dockerHostCommands,
 	backupServerCommands,
