@@ -1,0 +1,196 @@
+// Package firewall works out whom the Proxmox VE firewall admits to a port, as pve-firewall 6
+// does for IPv4. It is pure: package survey collects the data.
+package firewall
+
+import (
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/parse"
+)
+
+// A Config holds the firewall files of a cluster.
+type Config struct {
+	cluster file
+	nodes   map[string]*file
+	guests  map[int]*file
+}
+
+type file struct {
+	enabled *bool
+	policy  action
+	noDHCP  bool
+	rules   []rule
+	aliases map[string]string
+	sets    map[string][]string
+	groups  map[string][]rule
+	// malformed is set if a section's header is one that the firewall would not recognise.
+	malformed bool
+
+	section, name string // where parsing has got to
+}
+
+type action string
+
+const (
+	accept action = "ACCEPT"
+	drop   action = "DROP"
+	reject action = "REJECT"
+)
+
+// A rule is an enabled inbound rule, or a reference to a security group.
+type rule struct {
+	text                             string
+	action                           action
+	group, macro                     string
+	iface, source, dest              string
+	protocol, destPorts, sourcePorts string
+}
+
+var (
+	outputLine = regexp.MustCompile(`^/etc/pve/(?:firewall/([^/:]+)|nodes/([^/:]+)/host)\.fw:(.*)$`)
+	header     = regexp.MustCompile(`^\[([a-z]+)(?:\s+(\S+))?\]$`)
+	macroCall  = regexp.MustCompile(`^(\S+)\((ACCEPT|DROP|REJECT)\)$`)
+)
+
+// Parse parses the output of firewall-rules, in which a # stands for a comment.
+//
+//	/etc/pve/firewall/101.fw:[RULES]
+//	/etc/pve/firewall/101.fw:IN SSH(ACCEPT) -source +dc/admins -log nolog #
+func Parse(out []byte) (*Config, []parse.Note, error) {
+	c := &Config{nodes: map[string]*file{}, guests: map[int]*file{}}
+	for line := range strings.Lines(string(out)) {
+		m := outputLine.FindStringSubmatch(strings.TrimSuffix(line, "\n"))
+		if m == nil {
+			if !strings.HasPrefix(line, "/etc/pve/") {
+				return nil, nil, errors.New("expected a file name and a line of a firewall file")
+			}
+			continue // a copy in another directory
+		}
+		switch vmid, err := strconv.Atoi(m[1]); {
+		case m[1] == "cluster":
+			c.cluster.read(m[3])
+		case m[2] != "":
+			fileOf(c.nodes, m[2]).read(m[3])
+		case err == nil:
+			fileOf(c.guests, vmid).read(m[3])
+		}
+	}
+	if c.cluster.enabled == nil {
+		return nil, nil, errors.New("the options of cluster.fw are missing")
+	}
+	return c, nil, nil
+}
+
+func fileOf[K comparable](files map[K]*file, key K) *file {
+	if files[key] == nil {
+		files[key] = &file{}
+	}
+	return files[key]
+}
+
+func (f *file) read(line string) {
+	line, commented := strings.CutSuffix(line, "#")
+	line = strings.TrimSpace(line)
+	if m := header.FindStringSubmatch(strings.ToLower(line)); m != nil {
+		f.startSection(m[1], m[2], commented)
+		return
+	}
+	switch f.section {
+	case "options":
+		if !commented { // the firewall rejects an option with a comment
+			f.readOption(line)
+		}
+	case "aliases":
+		if fields := strings.Fields(line); len(fields) == 2 {
+			f.aliases[strings.ToLower(fields[0])] = fields[1]
+		}
+	case "ipset":
+		f.sets[f.name] = append(f.sets[f.name], line)
+	case "rules":
+		if r, ok := parseRule(line); ok {
+			f.rules = append(f.rules, r)
+		}
+	case "group":
+		if r, ok := parseRule(line); ok && r.group == "" && r.iface == "" {
+			f.groups[f.name] = append(f.groups[f.name], r)
+		}
+	}
+}
+
+func (f *file) startSection(section, name string, commented bool) {
+	if f.aliases == nil {
+		f.aliases, f.sets, f.groups = map[string]string{}, map[string][]string{}, map[string][]rule{}
+	}
+	f.section, f.name = section, name
+	switch section {
+	case "ipset":
+		f.sets[name] = []string{}
+	case "group":
+		f.groups[name] = []rule{}
+	case "options", "aliases", "rules":
+		f.malformed = f.malformed || commented || name != ""
+	default:
+		f.malformed = true
+	}
+}
+
+func (f *file) readOption(line string) {
+	key, value, _ := strings.Cut(line, ":")
+	value = strings.TrimSpace(value)
+	switch strings.ToLower(key) {
+	case "enable":
+		f.enabled = new(value == "1") // a larger number is a time, and expires after a minute
+	case "dhcp":
+		f.noDHCP = value == "0"
+	case "policy_in":
+		f.policy = action(strings.ToUpper(value))
+	}
+}
+
+// parseRule returns false for a line that the firewall skips, or that concerns only ICMP.
+func parseRule(line string) (r rule, ok bool) {
+	words := strings.Fields(line)
+	if len(words) < 2 || len(words)%2 != 0 {
+		return r, false
+	}
+	r.text = strings.Join(words[:2], " ")
+	switch m := macroCall.FindStringSubmatch(words[1]); {
+	case strings.EqualFold(words[0], "group"):
+		r.group = words[1]
+	case !strings.EqualFold(words[0], "in"):
+		return r, false
+	case m != nil:
+		r.macro, r.action = m[1], action(m[2])
+	default:
+		r.action = action(words[1])
+	}
+	for i := 2; i < len(words); i += 2 {
+		option, value := strings.TrimLeft(words[i], "-"), words[i+1]
+		if r.group != "" && option != "i" {
+			return r, false
+		}
+		switch option {
+		case "i":
+			r.iface = value
+		case "p", "proto":
+			r.protocol = value
+		case "dport":
+			r.destPorts = value
+		case "sport":
+			r.sourcePorts = value
+		case "source":
+			r.source = value
+		case "dest":
+			r.dest = value
+		case "log":
+			continue
+		default:
+			return r, false
+		}
+		r.text += " " + words[i] + " " + value
+	}
+	return r, r.group != "" || r.action == accept || r.action == drop || r.action == reject
+}
