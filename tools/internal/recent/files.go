@@ -1,0 +1,126 @@
+package recent
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// churn matches files that the system rewrites by itself, and the copies that tools leave behind.
+var churn = regexp.MustCompile(`^/etc(/(resolv\.conf.*|mtab|ld\.so\.cache|adjtime|machine-id|mailcap|` +
+	`blkid\.tab.*|aliases\.db|fake-hwclock\.data|motd|issue|(passwd|group|g?shadow|sub[ug]id)-|\.[^/]*|` +
+	`(lvm/(archive|backup|cache)|zfs/zfs-list\.cache|apparmor\.d/libvirt)(/.*)?|zfs/zpool\.cache|` +
+	`cups/subscriptions\.conf.*|udev/hwdb\.bin))?$` +
+	`|(~|\.(sw[op]|bak|tmp|lock|pid|log|db|db-wal|db-shm|dpkg-[a-z]+|ucf-[a-z]+))$`)
+
+// startFiles matches what Proxmox VE writes into a container just before it starts.
+var startFiles = regexp.MustCompile(`^/etc/(hostname|hosts|inittab|timezone|securetty|network(/interfaces)?|` +
+	`(systemd/(network|system-preset)|sysconfig/network-scripts|NetworkManager/system-connections)(/.*)?)$`)
+
+func (e evidence) files(sub subject, runs []packageRun) (leads []Lead) {
+	projects := e.projectDirectories()
+	latestChild := map[string]time.Time{}
+	for _, f := range e.listing.entries {
+		latestChild[path.Dir(f.path)] = f.changed
+	}
+	var kept []entry
+	for _, f := range e.listing.entries {
+		inProject := slices.ContainsFunc(projects, func(dir string) bool { return below(f.path, dir) })
+		switch {
+		case !inProject && !below(f.path, "/etc") && !sub.owns(f.path):
+		case churn.MatchString(f.path), e.writtenAtBoot(f, sub):
+		case changeOf(f) == Entries && f.changed.Sub(latestChild[f.path]) < time.Hour: // the child is the lead
+		case !inProject && slices.ContainsFunc(runs, func(r packageRun) bool { return r.wrote(f.changed) }):
+		default:
+			kept = append(kept, f)
+		}
+	}
+	for len(kept) > 0 {
+		n := 1
+		for n < len(kept) && kept[n].changed.Sub(kept[n-1].changed) <= 2*time.Second {
+			n++
+		}
+		leads, kept = append(leads, burst(kept[:n], sub)...), kept[n:]
+	}
+	return leads
+}
+
+// writtenAtBoot is false for a file of the service, which somebody may have edited just then.
+func (e evidence) writtenAtBoot(f entry, sub subject) bool {
+	switch since := f.changed.Sub(e.host.BootedAt); {
+	case e.host.BootedAt.IsZero():
+		return false
+	case since < 0:
+		return since > -time.Minute && e.host.Kind == services.LXC && startFiles.MatchString(f.path)
+	default:
+		return since < time.Minute && !sub.owns(f.path)
+	}
+}
+
+func changeOf(f entry) Change {
+	switch {
+	case f.changed.Sub(f.modified).Abs() > time.Second:
+		return Attributes
+	case f.mode.IsDir():
+		return Entries
+	}
+	return Written
+}
+
+// burst returns the leads for files that changed together. Many, as after chown -R or a restore,
+// make one lead.
+func burst(files []entry, sub subject) []Lead {
+	const mostFiles = 5
+	leads := show.Each(files, func(f entry) Lead {
+		return Lead{
+			Kind: File, At: f.changed, Related: sub.owns(f.path),
+			Path: show.Clean(f.path), Change: changeOf(f), Owner: f.owner, Mode: f.mode,
+		}
+	})
+	if len(files) <= mostFiles {
+		return leads
+	}
+	common := files[0].path
+	for _, f := range files {
+		for !below(f.path, common) {
+			common = path.Dir(common)
+		}
+	}
+	return []Lead{{
+		Kind: File, At: files[len(files)-1].changed, Path: show.Clean(common), Change: Many, Files: len(files),
+		Related: slices.ContainsFunc(leads, func(l Lead) bool { return l.Related }),
+	}}
+}
+
+func (e evidence) projectDirectories() (directories []string) {
+	for _, s := range e.host.Services {
+		if s.Container != nil && s.Container.WorkingDir != "" {
+			directories = append(directories, s.Container.WorkingDir)
+		}
+	}
+	slices.Sort(directories)
+	return slices.Compact(directories)
+}
+
+// unsearched names the directories that the search did not reach: /etc, and that of the focused
+// Compose project, or else of all.
+func (e evidence) unsearched(focus *services.Service) (gaps []string) {
+	if e.listing.entries == nil {
+		return nil
+	}
+	directories := e.projectDirectories()
+	if focus != nil {
+		directories = []string{subjectOf(focus).directory}
+	}
+	missed := show.Only(append([]string{"/etc"}, directories...), func(dir string) bool {
+		return dir != "" && !slices.ContainsFunc(e.listing.entries, func(f entry) bool { return below(f.path, dir) })
+	})
+	for _, dir := range missed[:min(len(missed), 3)] {
+		gaps = append(gaps, "the search for changed files did not reach "+pathText(show.Clean(dir)))
+	}
+	return gaps
+}
