@@ -206,12 +206,22 @@ func silent(out []byte) []byte {
 	return kept
 }
 
+const listsAffectedServices = "it only names the affected services, a list that is never called complete"
+
 // unpromised are sources that a promise does without, each with the reason, and of
 // some only the way in which they mislead.
 var unpromised = map[string]string{
 	"stamps":                          "when packages were installed last only softens a warning about versions that differ",
 	"quorum for guest_health_summary": "without a QDevice, the votes follow from corosync.conf and .members",
 	"mounts for cluster_health":       "they are the look before stamps",
+
+	"processes for reboot":          listsAffectedServices,
+	"sockets for reboot":            listsAffectedServices,
+	"lxc-services for reboot":       listsAffectedServices,
+	"lxc-resolvers for reboot":      listsAffectedServices,
+	"lxc-mount-tables for reboot":   listsAffectedServices,
+	"lxc-docker-ps for reboot":      listsAffectedServices,
+	"lxc-docker-inspect for reboot": listsAffectedServices,
 
 	"zpool-status: one of long ago for guest_health_summary": "an overdue scrub is a finding of the pool, not of its guests",
 

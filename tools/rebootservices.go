@@ -28,7 +28,7 @@ func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Rebo
 		if names := show.Each(running, func(s services.Service) string { return s.Name }); len(names) > 0 {
 			impact.Stop = append(impact.Stop, h.Who+": "+strings.Join(show.IDs(names), ", "))
 		}
-		if !h.Has(services.ProcessesPart) {
+		if !h.Has(services.ProcessesPart) || !h.Has(services.ContainersPart) {
 			impact.NotRead = append(impact.NotRead, h.Who)
 		}
 	}

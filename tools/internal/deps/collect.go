@@ -4,6 +4,7 @@ import (
 	"net/netip"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/parse"
 )
@@ -17,6 +18,7 @@ func Collect(s *ask.Session, inv *ask.Inventory, hosts []services.Host) Graph {
 		Resolvers: map[string][]netip.Addr{},
 		Storages:  map[string][]parse.StorageConfig{},
 	}
+	facts.Remembered, _ = baseline.Known(s)
 	if inv == nil {
 		return Build(facts)
 	}
