@@ -77,7 +77,7 @@ func TestRowsAreTheLastToGoByDefault(t *testing.T) {
 				t.Errorf("%d of %d rows, but an informational finding was kept", page.Returned, page.Total)
 			}
 		}
-		if len(page.Places) > 1 {
+		if len(page.Places) > 2 { // one guest can have two runtimes
 			t.Errorf("%d of %d rows, but %d places were kept", page.Returned, page.Total, len(page.Places))
 		}
 	})

@@ -222,7 +222,7 @@ var firstToGo = map[string]string{
 	"cluster_health":        "Findings:10 Clusters.Nodes:3",
 	"config_audit":          "Items.Findings:6 Items:12 Items.Findings:3 Items:1",
 	"list_backups":          "Findings:3 Guests:5 Storages:5 Items:1",
-	"list_guest_containers": "Places:1 Findings:3 NotSearched:5 Items:1",
+	"list_guest_containers": "Places:2 Findings:3 NotSearched:5 Items:1",
 	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",
 	"node_health_summary":   "Notes:3 Recent:3 Causes:1",
 	"plan_node_evacuation":  "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",

@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -185,7 +186,9 @@ func TestTwoClusters(t *testing.T) {
 func TestLocalIsAlwaysThere(t *testing.T) {
 	source := scenarioNamed("fresh-single").Machines[0].Source
 	sc := scenarioNamed("fresh-single")
-	sc.Machines[0].Source = instead{source, map[string]fixtures.Answer{"cluster-configs": {Exit: 2}}}
+	state := fixtures.Ask(source, "state")
+	state.Stdout = regexp.MustCompile(`(?m)^.*/local-lvm:.*\n`).ReplaceAll(state.Stdout, nil)
+	sc.Machines[0].Source = instead{source, map[string]fixtures.Answer{"cluster-configs": {Exit: 2}, "state": state}}
 	r := answer[*StorageList](t, asktest.Replay(t, sc, fixtures.Options{}), "list_storage", `{}`)
 	if len(r.Items) != 1 || r.Items[0].Storage != "local" || r.Items[0].State != estate.StorageActive || r.Items[0].TotalBytes == nil {
 		t.Errorf("got %+v", r.Items)
