@@ -15,6 +15,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
@@ -146,6 +147,9 @@ func replied(t *testing.T, env *ask.Env, question string) string {
 	}
 	if answer, ok := v.(show.Tabler); ok {
 		exchange{tool, args, answer}.losesNothing(t)
+	}
+	if audit, ok := v.(*judge.Audit); ok && audit != nil {
+		factsMatchEvidence(t, audit)
 	}
 	b, err := Encode(v)
 	if err != nil {

@@ -10,24 +10,24 @@ import (
 	"pvelens/tools/parse"
 )
 
-func init() { registerRules(noLeaseRule) }
+func init() {
+	registerRules(Rule{
+		Code:      NoLeaseCode,
+		Severity:  Warning,
+		Priority:  priorityGuest,
+		Keyed:     true,
+		Why:       "A running container is configured for DHCP but has no IPv4 address, so its services are unreachable.",
+		Detection: "Reads the container's routing table from the host. Disconnected devices and the first minute after a start are exempt.",
+		Remedy: &Remedy{
+			Advice: "Check that the DHCP server is running and has free addresses, " +
+				"and check the bridge, VLAN tag and firewall under {vmid} → {network-tab}.",
+		},
+		containerOnly: true,
+	})
+}
 
 // NoLeaseCode is the finding code for a missing DHCP lease.
 const NoLeaseCode = "NET_NO_LEASE"
-
-var noLeaseRule = Rule{
-	Code:      NoLeaseCode,
-	Severity:  Warning,
-	Priority:  priorityGuest,
-	Keyed:     true,
-	Why:       "A running container is configured for DHCP but has no IPv4 address, so its services are unreachable.",
-	Detection: "Reads the container's routing table from the host. Disconnected devices and the first minute after a start are exempt.",
-	Remedy: &Remedy{
-		Advice: "Check that the DHCP server is running and has free addresses, " +
-			"and check the bridge, VLAN tag and firewall under {vmid} → {network-tab}.",
-	},
-	containerOnly: true,
-}
 
 // leaseGracePeriod is how long a DHCP client may take after its guest starts.
 const leaseGracePeriod = time.Minute
