@@ -57,7 +57,7 @@ func proxyError(t *Target) *Finding {
 		remedy = regenerateCertificate(last.Name)
 	}
 	summary := "the web interface is down, because pveproxy cannot " + reason
-	f := t.Judge.Find("NODE_DAEMON_ERROR", "", t.Subject, summary, fact("last_at", show.At(last.Time)))
+	f := daemonError(t, "", summary, fact("last_at", show.At(last.Time)))
 	if units, _ := nodeUnitsSource.Try(t); units.Service("pveproxy").Failed() {
 		f.explains(servicesCause(t.Subject))
 	}
@@ -87,7 +87,7 @@ func configDatabaseError(t *Target) *Finding {
 		return nil
 	}
 	summary := "pmxcfs cannot use the database behind /etc/pve: " + show.Quote(last.Info)
-	f := t.Judge.Find("NODE_DAEMON_ERROR", "", t.Subject, summary, fact("last_at", show.At(last.Time)))
+	f := daemonError(t, "", summary, fact("last_at", show.At(last.Time)))
 	if last.SuggestsFullDisk() {
 		f.mayFollowFrom(rootSpaceCause(t))
 	} else if reason := unitErrors(t, allowlist.EventPmxcfsStart).since(last.Time - 5); reason.count() > 0 {
@@ -130,7 +130,7 @@ func newerLocalConfig(t *Target) *Finding {
 		severity = Critical
 	}
 	summary := "/etc/corosync/corosync.conf was newer than the cluster's copy at " + nodeTime(t, last.Time) + ", so pmxcfs did not replace it"
-	f := t.Judge.Find("NODE_DAEMON_ERROR", severity, t.Subject, summary)
+	f := daemonError(t, severity, summary)
 	return f.keyed("corosync.conf").explains(quorumCause(t.View.Name)).remedy(Remedy{
 		Advice:   "Compare the two files. All nodes need the same configuration, with the same config_version.",
 		Commands: []Command{onNode("diff", "/etc/pve/corosync.conf", "/etc/corosync/corosync.conf")},

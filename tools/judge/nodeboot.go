@@ -1,14 +1,6 @@
 package judge
 
-import (
-	"cmp"
-	"fmt"
-	"maps"
-	"slices"
-
-	"pvelens/tools/parse"
-	"pvelens/tools/show"
-)
+import "cmp"
 
 func init() {
 	registerCheck(Check{
@@ -64,28 +56,4 @@ func checkNodeBoot(t *Target) []*Finding {
 		findings = append(findings, t.Judge.Find("MICROCODE_MISSING", "", t.Subject, config.Microcode+" is not installed"))
 	}
 	return findings
-}
-
-// modulesLeftBehind reports modules that stayed with an older kernel for lack of headers. Modules
-// that the owner removed, or that do not apply to the running kernel, do not fit this pattern.
-func modulesLeftBehind(t *Target) *Finding {
-	running := ProcSource.Get(t).Kernel
-	packages := packageStatesSource.Get(t)
-	built := nodeConfigSource.Get(t).DKMSBuilt
-	if !packages["dkms"].Installed() || len(built[running]) > 0 || packages[headersPackage(t, running)].Installed() {
-		return nil
-	}
-	var missing []string
-	for _, kernel := range slices.Sorted(maps.Keys(built)) {
-		if parse.CompareReleases(kernel, running) < 0 && packages[headersPackage(t, kernel)].Installed() {
-			missing = built[kernel]
-		}
-	}
-	if len(missing) == 0 {
-		return nil
-	}
-	summary := fmt.Sprintf("DKMS has not built %s for the running kernel, %s, whose headers are not installed",
-		show.Few(show.IDs(missing)), show.ID(running))
-	return t.Judge.Find("DKMS_UNBUILT", "", t.Subject, summary).causedBy(dkmsCause(t)).
-		remedy(buildModules(t, running, "Unless the modules are no longer needed, install the headers, build the modules and reboot."))
 }
