@@ -15,12 +15,14 @@ func factsMatchEvidence(t *testing.T, audit *judge.Audit) {
 		firstFailure time.Time
 		errors       float64
 		hung         bool
-		items        int // together with a lack of memory in its guest
 	}
 	factsOf := func(f judge.Finding) facts {
 		at, _ := f.FirstFailure()
+		return facts{at, f.Count("errors"), f.IsHungVM()}
+	}
+	joinsLackOfMemory := func(f judge.Finding) bool {
 		memory := judge.Finding{Code: "GUEST_MEM_HIGH", Severity: judge.Warning, Subject: f.Subject}
-		return facts{at, f.Count("errors"), f.IsHungVM(), len(judge.Needs([]judge.Finding{f, memory}, nil))}
+		return len(judge.Needs([]judge.Finding{f, memory}, nil)) == 1
 	}
 	for _, group := range audit.Everything {
 		for _, f := range group.Findings {
@@ -32,8 +34,12 @@ func factsMatchEvidence(t *testing.T, audit *judge.Audit) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			f.Evidence = nil
-			if got, want := factsOf(f), factsOf(stored); got != want {
+			bare := f
+			bare.Evidence = nil
+			if joinsLackOfMemory(bare) != joinsLackOfMemory(f) {
+				t.Errorf("%s %s is joined by its evidence", f.Code, f.Subject)
+			}
+			if got, want := factsOf(bare), factsOf(stored); got != want {
 				t.Errorf("%s %s: its facts are %+v, but its evidence says %+v", f.Code, f.Subject, got, want)
 			}
 		}
