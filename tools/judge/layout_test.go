@@ -91,12 +91,13 @@ func (s *sourceTree) fileOf(pos token.Pos) string {
 // isField reports whether e selects one of the fields of a struct of package judge.
 func (s *sourceTree) isField(e ast.Expr, typeName string, fields ...string) bool {
 	selector, ok := e.(*ast.SelectorExpr)
-	if !ok || !slices.Contains(fields, selector.Sel.Name) {
-		return false
-	}
+	return ok && slices.Contains(fields, selector.Sel.Name) && s.info.Uses[selector.Sel] == s.field(typeName, selector.Sel.Name)
+}
+
+func (s *sourceTree) field(typeName, name string) types.Object {
 	pkg := s.packages["tools/judge"]
-	field, _, _ := types.LookupFieldOrMethod(pkg.Scope().Lookup(typeName).Type(), false, pkg, selector.Sel.Name)
-	return s.info.Uses[selector.Sel] == field
+	field, _, _ := types.LookupFieldOrMethod(pkg.Scope().Lookup(typeName).Type(), false, pkg, name)
+	return field
 }
 
 // eachNode visits the nodes of one type in all inspected files.
@@ -170,48 +171,47 @@ func TestRulesAreDeclaredWhereTheyAreRaised(t *testing.T) {
 			raisedIn[types.ExprString(call.Args[0])] = file
 		}
 	})
+	withCheck := map[ast.Expr]bool{}
+	eachNode(s, func(_ string, call *ast.CallExpr) {
+		for _, arg := range call.Args {
+			withCheck[arg] = calleeOf(call) == "registerCheck"
+		}
+	})
 	checks := s.checkFiles()
 	declared := 0
-	eachNode(s, func(file string, call *ast.CallExpr) {
-		withCheck := calleeOf(call) == "registerCheck"
-		if !withCheck && calleeOf(call) != "registerRules" {
+	eachNode(s, func(file string, rule *ast.CompositeLit) {
+		code := s.codeOfRule(rule)
+		if code == "" {
 			return
 		}
-		for _, code := range ruleCodesOf(call) {
-			declared++
-			raiser := raisedIn[code]
-			if raiser == "" && countOf(mentions[code], file) > 1 {
-				raiser = file // through a helper or a variable
-			}
-			switch {
-			case withCheck:
-			case raiser != file:
-				t.Errorf("%s declares %s, but does not create its findings", file, code)
-			case checks[file]:
-				t.Errorf("%s: pass the rule %s to registerCheck", file, code)
-			}
+		declared++
+		raiser := raisedIn[code]
+		if raiser == "" && countOf(mentions[code], file) > 1 {
+			raiser = file // through a helper or a variable
+		}
+		switch {
+		case withCheck[rule]:
+		case raiser != file:
+			t.Errorf("%s declares %s, but does not create its findings", file, code)
+		case checks[file]:
+			t.Errorf("%s: pass the rule %s to registerCheck", file, code)
 		}
 	})
 	if declared != len(Catalogue) {
-		t.Errorf("%d of %d rules are literal arguments of registerCheck or registerRules", declared, len(Catalogue))
+		t.Errorf("found %d Rule literals for %d rules", declared, len(Catalogue))
 	}
 }
 
-// ruleCodesOf returns the quoted codes of the Rule literals among a call's arguments.
-func ruleCodesOf(call *ast.CallExpr) []string {
-	var codes []string
-	for _, arg := range call.Args {
-		rule, ok := arg.(*ast.CompositeLit)
-		if !ok || types.ExprString(rule.Type) != "Rule" {
-			continue
-		}
-		for _, element := range rule.Elts {
-			if field, ok := element.(*ast.KeyValueExpr); ok && types.ExprString(field.Key) == "Code" {
-				codes = append(codes, types.ExprString(field.Value))
+// codeOfRule returns the quoted code of a Rule literal, or "" for any other literal.
+func (s *sourceTree) codeOfRule(literal *ast.CompositeLit) string {
+	for _, element := range literal.Elts {
+		if field, ok := element.(*ast.KeyValueExpr); ok {
+			if key, ok := field.Key.(*ast.Ident); ok && s.info.Uses[key] == s.field("Rule", "Code") {
+				return types.ExprString(field.Value)
 			}
 		}
 	}
-	return codes
+	return ""
 }
 
 func countOf(files []string, file string) int {
