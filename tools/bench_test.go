@@ -145,27 +145,29 @@ func BenchmarkDecode(b *testing.B) {
 	}
 }
 
-// BenchmarkScanCost counts what one status costs a healthy node: commands, Perl starts, and round
+// BenchmarkScanCost counts what one status or list of services costs a healthy node: commands, Perl starts, and round
 // trips in a new process and in one that has scanned before.
 func BenchmarkScanCost(b *testing.B) {
 	const trip = 300 * time.Millisecond // long enough to dwarf the processing time
 	for _, name := range []string{"cost-30-containers", "cost-vm-and-docker"} {
-		for _, deep := range []bool{false, true} {
-			b.Run(fmt.Sprintf("%s/deep=%v", name, deep), func(b *testing.B) {
+		for _, query := range []struct{ name, tool, args string }{
+			{"deep=false", "status", `{}`}, {"deep=true", "status", `{"deep":true}`}, {"services", "list_services", `{}`},
+		} {
+			b.Run(name+"/"+query.name, func(b *testing.B) {
 				scenario := scenarios.Cluster(b, name)
-				status := func(env *ask.Env) (roundTrips float64) {
+				run := func(env *ask.Env) (roundTrips float64) {
 					start := time.Now()
-					if _, err := call(b, env, "status", fmt.Sprintf(`{"deep":%v}`, deep)); err != nil {
+					if _, err := call(b, env, query.tool, query.args); err != nil {
 						b.Fatal(err)
 					}
 					return float64(time.Since(start) / trip)
 				}
 				direct := asktest.Replay(b, scenario, fixtures.Options{})
-				status(direct)
+				run(direct)
 				for b.Loop() {
 					env, _ := overSSH(b, scenario, trip, nil)
-					b.ReportMetric(status(env), "cold-roundtrips")
-					b.ReportMetric(status(env), "warm-roundtrips")
+					b.ReportMetric(run(env), "cold-roundtrips")
+					b.ReportMetric(run(env), "warm-roundtrips")
 				}
 				cluster, _ := asktest.Behind(b, direct)
 				perlStarts := show.Only(cluster.Seen(), func(c asktest.Seen) bool { return c.Form().Perl() })

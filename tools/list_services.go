@@ -1,8 +1,9 @@
 package tools
 
 import (
-	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/ask"
@@ -47,6 +48,9 @@ var listServices = Define("list_services", "List services with their ports and l
 		rows := servicelist.Rows(hosts, scope.query)
 		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged}
 		out.summary = countServices(rows, hosts, out.NotInspected)
+		if len(rows) == 0 && scope.query.Text != "" {
+			out.summary = show.Join(" ", out.summary, suggestService(scope.query.Text, hosts))
+		}
 		out.InShort = show.Join(" ", out.summary, servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		if inBrief(s) {
@@ -62,13 +66,13 @@ var listServices = Define("list_services", "List services with their ports and l
 const mostHostsPerGap = 8
 
 func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap) string {
-	found, where := map[[3]string]bool{}, map[string]bool{}
+	where := map[string]bool{}
 	for _, r := range rows {
-		found[[3]string{r.Subject, string(r.Kind), r.Name}], where[r.Subject] = true, true
+		where[r.Subject] = true
 	}
 	switch {
 	case len(rows) > 0:
-		return fmt.Sprintf("%s on %s.", show.Many(len(found), "service"), show.Many(len(where), "host"))
+		return fmt.Sprintf("%s on %s.", show.Many(servicelist.Count(rows), "service"), show.Many(len(where), "host"))
 	case len(hosts) == 1 && hosts[0].State == services.Stopped:
 		return hosts[0].Who + " is stopped."
 	case len(gaps) > 0:
@@ -77,10 +81,20 @@ func countServices(rows []servicelist.Row, hosts []services.Host, gaps []service
 	return "No service was found."
 }
 
+func suggestService(text string, hosts []services.Host) string {
+	var names []string
+	for _, r := range servicelist.Rows(hosts, servicelist.Query{}) {
+		names = append(names, r.Name, r.Host)
+	}
+	slices.Sort(names)
+	near := show.Only(show.Near(text, slices.Compact(names)), func(name string) bool { return !part(name, text) })
+	return show.If(len(near) > 0, "Did you mean "+strings.Join(show.IDs(near), " or ")+"?")
+}
+
 func servicesNotRunning(rows []servicelist.Row) string {
 	var names []string
 	for _, r := range show.Only(rows, servicelist.Row.Down) {
-		names = show.AppendOnce(names, show.ID(r.Name)+" in "+cmp.Or(r.Who, r.Host))
+		names = show.AppendOnce(names, show.ID(r.Name)+" in "+r.Who)
 	}
 	return show.If(len(names) > 0, "Not running: "+show.Few(names)+".")
 }

@@ -3,6 +3,7 @@ package tools
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/procfs"
@@ -65,7 +66,7 @@ func (scope *serviceScope) interpret(name string) error {
 			scope.guest = guest
 			return nil
 		}
-		if isOnlyGuest := portErr != nil && ref.Name == ""; isOnlyGuest || ask.AsError(err).Code == show.Ambiguous {
+		if isOnlyGuest := portErr != nil && (ref.Name == "" || strings.Contains(name, " ")); isOnlyGuest || ask.AsError(err).Code == show.Ambiguous {
 			return err
 		}
 	}

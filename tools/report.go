@@ -4,6 +4,8 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -14,7 +16,7 @@ type reportIn struct{ Common }
 // ReportTool is everything that an audit reads, as one answer for people. The nodes are
 // asked only for what the audit did not need: their routes, SDN and usage history.
 var ReportTool = Define("report", "Write a full report as HTML or Markdown",
-	"Runs all checks and reports open problems, node, guest and storage usage, a backup calendar, the impact of losing a node, IP addresses and updates.",
+	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, a backup calendar, the impact of losing a node, IP addresses and updates.",
 	func(s *ask.Session, _ reportIn) (*judge.Report, error) {
 		l, err := scan.Run(s, judgeOf(s))
 		if err != nil {
@@ -48,11 +50,25 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 			b := addressbook.FromInventory(s, l.Inv, nil)
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
+		addServices(s, l, r)
 		r.Usage = usageChartsOf(s, l)
 		r.Status = *l.Status(s)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})
+
+// addServices reads as a check does, so that an older gate leaves the report complete.
+func addServices(s *ask.Session, result *scan.Result, r *judge.Report) {
+	view := s.ForCheck()
+	hosts := withServiceDetails(view, result.Inv, survey.All(view, result.Inv, result.Runtimes))
+	r.Services, r.ServicesNotInspected = servicelist.Rows(hosts, servicelist.Query{}), servicelist.Gaps(hosts)
+	r.Addresses = map[string]string{}
+	for _, h := range hosts {
+		if len(h.Addresses) > 0 {
+			r.Addresses[h.Subject] = h.Addresses[0].String()
+		}
+	}
+}
 
 func temperaturesOf(c *scan.Cluster) []judge.Temperature {
 	var readings []judge.Temperature

@@ -179,6 +179,7 @@ func questions() [][]string {
 		"list_guests":           {{}, {"--detail", "detailed"}},
 		"list_snapshots":        {{}, {"203"}},
 		"node_health_summary":   {{"pve1"}},
+		"list_services":         {{"102"}},
 		"list_addresses":        {{}},
 		"inspect_compose_stack": {{"--guest", "102"}},
 		"list_guest_containers": {{"102"}},

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/servicelist"
 	"pvelens/tools/show"
 )
 
@@ -23,6 +24,11 @@ type Report struct {
 	Networks   []AddressUse            `json:"networks"`
 	Updates    []estate.NodeUpdates    `json:"updates"`
 	Audit      *Audit                  `json:"-"` // the same look, for other programs
+
+	Services             []servicelist.Row `json:"services"`
+	ServicesNotInspected []servicelist.Gap `json:"services_not_inspected"`
+	// Addresses holds the main IP address of each node and guest, by subject.
+	Addresses map[string]string `json:"-"`
 
 	Usage []estate.UsageChart `json:"-"` // for the page
 
@@ -197,8 +203,10 @@ func (l *Loss) lose(b estate.GuestBackup, storages []Space) {
 func (r *Report) Tables() []show.Table {
 	out := []show.Table{r.Status.Tables()[0].Noted(r.Careful...).Noted(estate.Prefixed("Not checked: ", r.NotKnown)...)}
 	out = append(out,
-		show.TableOf("Nodes", r.Nodes, "node online cpu=cpu_ratio of=cpu_count >memory() of=memory_total_bytes cluster", func(c Capacity) string { return show.Bytes(c.InUse()) }),
-		show.TableOf("Guests", r.Guests, "vmid type name node status memory=memory_used_bytes of=memory_total_bytes cluster"),
+		show.TableOf("Nodes", r.Nodes, "node address() online cpu=cpu_ratio of=cpu_count >memory() of=memory_total_bytes cluster",
+			r.nodeAddress, func(c Capacity) string { return show.Bytes(c.InUse()) }),
+		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory=memory_used_bytes of=memory_total_bytes cluster", r.guestAddress),
+		r.serviceTable(),
 		show.TableOf("Containers", r.Containers, "guest guest_name host node runtime containers running cluster"),
 		show.TableOf("Storages", r.Storages, "storages node used_bytes of=total_bytes use=used_ratio reason cluster"),
 	)

@@ -17,7 +17,7 @@ var chartsCSS string
 
 // The SVG holds only the plot and stretches to its box. Labels are HTML, so they keep their
 // size on a phone.
-var chartsTemplate = template.Must(template.New("charts").Parse(`<div class="charts">{{range .}}
+var chartsTemplate = template.Must(template.New("charts").Parse(`{{define "group"}}<div class="charts">{{range .}}
 <figure class="chart">
 <figcaption><b>{{.Title}}</b> <small>{{.Note}}</small></figcaption>
 <div class="chart-y" aria-hidden="true"><span>100%</span><span>50%</span><span>0%</span></div>
@@ -28,7 +28,8 @@ var chartsTemplate = template.Must(template.New("charts").Parse(`<div class="cha
 <div class="chart-x" aria-hidden="true">{{range .Dates}}<span>{{.}}</span>{{end}}</div>
 {{- range $i, $line := .Lines}}<p class="chart-legend chart-line-{{$i}}">{{.Legend}}</p>{{end}}
 </figure>{{end}}
-</div>`))
+</div>{{end}}{{with .Notable}}{{template "group" .}}{{end}}
+{{- with .Steady}}<details><summary>Steady: {{$.SteadyTitles}}</summary>{{template "group" .}}</details>{{end}}`))
 
 const (
 	chartWidth  = 600
@@ -43,17 +44,43 @@ type drawnChart struct {
 
 type drawnLine struct{ Path, Legend string }
 
+type chartGroups struct{ Notable, Steady []drawnChart }
+
+// SteadyTitles names the charts that are collapsed.
+func (g chartGroups) SteadyTitles() string {
+	return show.Few(show.Each(g.Steady, func(c drawnChart) string { return c.Title }))
+}
+
+// isSteady reports whether a chart has no forecast, and lines that stay level and far from full.
+func isSteady(c estate.UsageChart) bool {
+	const levelRange, nearlyFull = 0.1, 0.8
+	for _, line := range c.Lines {
+		lowest, highest := 1.0, 0.0
+		for _, point := range line.Points {
+			if point != nil {
+				lowest, highest = min(lowest, point.Value), max(highest, point.Value)
+			}
+		}
+		if highest-lowest > levelRange || highest >= nearlyFull {
+			return false
+		}
+	}
+	return c.Note == ""
+}
+
 // usageCharts renders charts as inline SVG.
 func usageCharts(charts []estate.UsageChart, zone *time.Location) (template.HTML, error) {
 	date := func(unix int64) string { return time.Unix(unix, 0).In(cmp.Or(zone, time.UTC)).Format("2 Jan") }
-	drawn := show.Each(charts, func(c estate.UsageChart) drawnChart {
-		return drawnChart{
+	var drawn chartGroups
+	for _, c := range charts {
+		group := show.Either(isSteady(c), &drawn.Steady, &drawn.Notable)
+		*group = append(*group, drawnChart{
 			Title: c.Title,
 			Note:  c.Note,
 			Dates: [3]string{date(c.Period.From), date((c.Period.From + c.Period.To) / 2), date(c.Period.To)},
 			Lines: show.Each(c.Lines, drawLine),
-		}
-	})
+		})
+	}
 	var out strings.Builder
 	err := chartsTemplate.Execute(&out, drawn)
 	return template.HTML(out.String()), err

@@ -8,6 +8,19 @@ import (
 	"pvelens/tools/estate"
 )
 
+func TestOnlySteadyChartsAreCollapsed(t *testing.T) {
+	chart := func(title, note string, from, to float64) estate.UsageChart {
+		return estate.UsageChart{Title: title, Note: note, Lines: []estate.ChartLine{{Points: []*estate.Sample{{Value: from}, nil, {Value: to}}}}}
+	}
+	html, err := usageCharts([]estate.UsageChart{
+		chart("level", "", 0.3, 0.32), chart("growing", "", 0.2, 0.5), chart("full", "", 0.9, 0.9), chart("forecast", "full in 3 weeks", 0.7, 0.75),
+	}, time.UTC)
+	shown, collapsed, _ := strings.Cut(string(html), "<details>")
+	if err != nil || strings.Count(shown, "<figure") != 3 || strings.Contains(shown, "level") || !strings.Contains(collapsed, "<b>level</b>") {
+		t.Errorf("%v: %s", err, html)
+	}
+}
+
 func TestChartsKeepGapsAndEscapeNames(t *testing.T) {
 	at := func(ratio float64) *estate.Sample { return &estate.Sample{End: 1, Value: ratio, Peak: ratio} }
 	html, err := usageCharts([]estate.UsageChart{{

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/servicelist"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -28,9 +29,10 @@ var pageCSS string
 var style = pageCSS + chartsCSS
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"bar": newBar, "blocks": blocks, "containers": containers, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
+	"bar": newBar, "blocks": blocks, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
 	"memory": show.Memory, "percent": show.Share, "ratio": estate.Ratio, "schedule": schedule, "ticks": ticks,
 	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence,
+	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes,
 	"no":    func(b *bool) bool { return b != nil && !*b },
 	"scale": func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
 }).Parse(text))
@@ -60,6 +62,7 @@ func write(w io.Writer, r *judge.Report, zone *time.Location, ago string) error 
 	for _, g := range r.Guests {
 		v.Largest = max(v.Largest, estate.ValueOr(g.MemoryTotalBytes, 0))
 	}
+	v.Inventory = groupServices(r.Services)
 	v.index()
 	v.sections()
 	return page.Execute(w, v)
@@ -68,14 +71,15 @@ func write(w io.Writer, r *judge.Report, zone *time.Location, ago string) error 
 // A view is a report with what only the page needs.
 type view struct {
 	*judge.Report
-	Backups  []estate.BackupCalendar // of the report, without templates
-	Style    template.CSS
-	Policy   string
-	At       time.Time
-	Ago      string // how old it is, where that may be long
-	Urgent   []need
-	Sections []section
-	Largest  int64 // the most memory that any guest may use: the scale for all
+	Backups   []estate.BackupCalendar // of the report, without templates
+	Style     template.CSS
+	Policy    string
+	At        time.Time
+	Ago       string // how old it is, where that may be long
+	Urgent    []need
+	Inventory serviceGroups
+	Sections  []section
+	Largest   int64 // the most memory that any guest may use: the scale for all
 
 	about map[string]*need // by the codes and the subject
 }
@@ -129,6 +133,7 @@ func (v *view) sections() {
 			used, total = used+*u, total+*n.MemoryTotalBytes
 		}
 	}
+	add("services", "Services", len(v.Services) > 0, v.Inventory.heading())
 	add("nodes", "Nodes and guests", len(v.Nodes) > 0, show.Memory(&used, &total)+" of memory in use")
 	fine := func(id, name string, there bool, says string) {
 		i := slices.IndexFunc(v.Fine, func(f judge.Remark) bool { return f.About == name })
@@ -138,10 +143,10 @@ func (v *view) sections() {
 		add(id, name, there, says)
 	}
 	fine("storage", judge.AboutStorage, len(v.Storages) > 0, "Usage is unknown")
-	add("usage", "History", len(v.Usage) > 0, "Usage in the last 30 days")
 	fine("backups", judge.AboutBackups, len(v.Backups) > 0, "No current backup was found")
 	outside := len(v.Outside())
 	add("outside", "Not backed up", outside > 0, fmt.Sprintf("%s excluded from backups", show.Many(outside, "volume")))
+	add("usage", "History", len(v.Usage) > 0, "Usage in the last 30 days")
 	halts := slices.ContainsFunc(v.Losses, func(l judge.Loss) bool { return l.KeepsQuorum != nil && !*l.KeepsQuorum })
 	switch {
 	case len(v.Losses) == 1:
@@ -204,7 +209,7 @@ func labelOf(guests []estate.Guest, name string) string {
 func (v *view) ContainersIn(g estate.Guest) string {
 	for _, p := range v.Containers {
 		if p.Guest == g.VMID && p.Cluster == g.Cluster {
-			return containers(p)
+			return v.ContainersAt(p)
 		}
 	}
 	return ""

@@ -41,6 +41,8 @@ type Row struct {
 	Who     string `json:"-"`
 	// Endpoint is the address and port as people type them.
 	Endpoint string `json:"-"`
+
+	hostIndex int
 }
 
 // Down reports whether the service does not run.
@@ -52,7 +54,7 @@ func (r Row) Condition() string { return show.Either(r.Unhealthy, "unhealthy", s
 // Rows returns what a query selects: first what does not run, then links, then other ports.
 func Rows(hosts []services.Host, q Query) []Row {
 	rows := []Row{}
-	for _, h := range hosts {
+	for i, h := range hosts {
 		for _, s := range h.Services {
 			ports := listedPorts(s, q)
 			if len(ports) == 0 {
@@ -60,6 +62,7 @@ func Rows(hosts []services.Host, q Query) []Row {
 			}
 			for _, p := range ports {
 				if row := newRow(h, s, p); q.selects(h, s, row) {
+					row.hostIndex = i
 					rows = append(rows, row)
 				}
 			}
@@ -67,6 +70,28 @@ func Rows(hosts []services.Host, q Query) []Row {
 	}
 	show.Sort(rows, func(a, b Row) int { return cmp.Compare(a.group(), b.group()) })
 	return rows
+}
+
+// ByHost returns a copy of the rows in the order of their hosts.
+func ByHost(rows []Row) []Row {
+	rows = slices.Clone(rows)
+	show.Sort(rows, func(a, b Row) int {
+		return cmp.Or(cmp.Compare(a.hostIndex, b.hostIndex), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Port, b.Port))
+	})
+	return rows
+}
+
+// Count returns the number of services that the rows belong to.
+func Count(rows []Row) int {
+	type service struct {
+		subject, name string
+		kind          services.Kind
+	}
+	seen := map[service]bool{}
+	for _, r := range rows {
+		seen[service{r.Subject, r.Name, r.Kind}] = true
+	}
+	return len(seen)
 }
 
 type group int

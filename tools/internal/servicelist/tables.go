@@ -62,11 +62,11 @@ func age(timestamp string, now time.Time) string {
 
 // fit drops the columns that matter least, and then shortens the longest names.
 func fit(table show.Table, width int) show.Table {
-	const shortestName = 12
+	const shortestName = 10
 	if width <= 0 {
 		return table
 	}
-	for _, name := range []string{"node", "type", "vmid", "up", "cluster"} {
+	for _, name := range []string{"node", "type", "vmid"} {
 		if i := slices.Index(table.Columns, name); i >= 0 && widthOf(table) > width {
 			table.Columns = slices.Delete(table.Columns, i, i+1)
 			for n := range table.Rows {

@@ -1,0 +1,105 @@
+package tools
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+func servicesOf(t *testing.T, scenario, args string) *ServiceList {
+	t.Helper()
+	return answer[*ServiceList](t, asktest.Replay(t, scenarios.Cluster(t, scenario), fixtures.Options{}), "list_services", args)
+}
+
+func TestServicesIncludeThoseThatShouldRun(t *testing.T) {
+	for scenario, want := range map[string][]string{
+		"openrc-services-fail":    {"gitea failed", "mosquitto inactive", "nginx failed"},
+		"openrc-services-healthy": nil,
+		"nic-hang-healthy":        nil,
+	} {
+		down := show.Only(servicesOf(t, scenario, `{"detail":"detailed"}`).Items, servicelist.Row.Down)
+		got := slices.Sorted(slices.Values(show.Each(down, func(r servicelist.Row) string { return r.Name + " " + r.Condition() })))
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: not running: %v, want %v", scenario, got, want)
+		}
+	}
+}
+
+func TestServicesNameAnUninspectableVMOnce(t *testing.T) {
+	for _, scenario := range []string{"agent-windows", "agent-exec-forbidden", "agent-not-installed"} {
+		all := servicesOf(t, scenario, `{}`)
+		text, err := Encode(all)
+		if err != nil || !all.Complete || len(all.NotInspected) != 1 || strings.Count(string(text), "VM 100") != 1 {
+			t.Errorf("%s: %v: %s", scenario, err, text)
+		}
+		if one := servicesOf(t, scenario, `{"guest":100}`); one.Complete || len(one.NotInspected) != 1 {
+			t.Errorf("%s: the VM itself: %+v", scenario, one)
+		}
+	}
+}
+
+func TestServicesOfOneNodeIgnoreAnOfflineOne(t *testing.T) {
+	for args, complete := range map[string]bool{`{}`: false, `{"node":"pve1"}`: true, `{"name":104}`: true, `{"guest":117}`: false} {
+		if list := servicesOf(t, "homelab", args); list.Complete != complete || (len(list.NotInspected) == 0) != complete {
+			t.Errorf("%s: complete %v, not inspected %v", args, list.Complete, list.NotInspected)
+		}
+	}
+}
+
+func TestServicesCost(t *testing.T) {
+	const trip = 100 * time.Millisecond
+	for _, tt := range []struct {
+		scenario   string
+		warm, perl int
+	}{
+		{"cost-30-containers", 5, 0},
+		{"cost-vm-and-docker", 8, 3}, // one for the VM, and two for Docker's list and details
+	} {
+		scenario := scenarios.Cluster(t, tt.scenario)
+		synctest.Test(t, func(t *testing.T) {
+			env, _ := overSSH(t, scenario, trip, nil)
+			answer[*ServiceList](t, env, "list_services", `{}`)
+			if starts := perl(t, env); len(starts) > tt.perl {
+				t.Errorf("%s: Perl starts: %v, want at most %d", tt.scenario, starts, tt.perl)
+			}
+			start := time.Now()
+			list := answer[*ServiceList](t, env, "list_services", `{}`)
+			trips := int(time.Since(start) / trip)
+			t.Logf("%s: %d round trips", tt.scenario, trips)
+			if !list.Complete || trips > tt.warm {
+				t.Errorf("%s: %d round trips, want at most %d; problems: %v", tt.scenario, trips, tt.warm, list.Problems)
+			}
+		})
+	}
+}
+
+func TestReportDocumentsServicesAndAddresses(t *testing.T) {
+	env := asktest.Replay(t, scenarios.Cluster(t, "services-listed"), fixtures.Options{})
+	report, err := ReportTool.Call(t.Context(), env, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := map[string]string{}
+	for _, table := range report.(*judge.Report).Tables() {
+		for _, row := range table.Rows {
+			rows[table.Title] += strings.Join(row, " ") + "\n"
+		}
+	}
+	for _, want := range [][2]string{
+		{"Guests", "192.168.1.54"}, {"Services", "worker systemd inactive"},
+		{"Services", "127.0.0.1:5432 loopback"}, {"Services", "http://192.168.1.51"},
+	} {
+		if !strings.Contains(rows[want[0]], want[1]) {
+			t.Errorf("%s lacks %q:\n%s", want[0], want[1], rows[want[0]])
+		}
+	}
+}
