@@ -88,7 +88,12 @@ func (scope *serviceScope) interpret(name string) error {
 // agent, leaves the result complete unless it is the one that was asked for.
 func (scope serviceScope) survey(s *ask.Session) []services.Host {
 	view := s.ForCheck()
-	hosts := withServiceDetails(view, scope.inv, scope.hosts(view))
+	var hosts []services.Host
+	ask.Together(
+		func() { hosts = scope.hosts(view) },
+		func() { survey.Prefetch(view, scope.guests()) },
+	)
+	hosts = withServiceDetails(view, scope.inv, hosts)
 	for _, problem := range view.Gaps() {
 		switch {
 		case problem.Cause == show.CauseNodeOffline:
@@ -102,21 +107,31 @@ func (scope serviceScope) survey(s *ask.Session) []services.Host {
 	return hosts
 }
 
+func (scope serviceScope) guests() []*ask.Place {
+	switch {
+	case scope.guest != nil:
+		return []*ask.Place{scope.guest}
+	case scope.inv == nil:
+		return nil
+	}
+	return show.Only(slices.Concat(show.Each(scope.inv.Clusters, scope.inv.Places)...), func(p *ask.Place) bool {
+		return !p.Template && (scope.site.Node == "" || p.In == scope.site.Cluster && p.Node == scope.site.Node)
+	})
+}
+
 func (scope serviceScope) hosts(s *ask.Session) []services.Host {
 	if scope.guest == nil && scope.site.Node == "" {
 		return survey.All(s, scope.inv, survey.Runtimes(s, scope.inv))
 	}
 	var jobs []func() services.Host
-	guests := []*ask.Place{scope.guest}
 	if scope.guest == nil {
 		jobs = append(jobs, func() services.Host { return survey.Node(s, scope.inv, scope.site) })
-		guests = show.Only(scope.inv.Places(scope.site.Cluster), func(p *ask.Place) bool { return p.Node == scope.site.Node && !p.Template })
 	}
 	withRuntimes := map[string]*ask.DockerPlace{}
 	for _, place := range s.Isolated().ScannedDockerPlaces(scope.inv) { // other nodes may be offline
 		withRuntimes[place.Place.Subject("")] = place
 	}
-	for _, p := range guests {
+	for _, p := range scope.guests() {
 		var places []*ask.DockerPlace
 		if place, ok := withRuntimes[p.Subject()]; ok {
 			places = append(places, place)
@@ -124,9 +139,4 @@ func (scope serviceScope) hosts(s *ask.Session) []services.Host {
 		jobs = append(jobs, func() services.Host { return survey.Guest(s, p, ask.Answers(s.AskDocker(places))) })
 	}
 	return ask.Each(jobs, func(job func() services.Host) services.Host { return job() })
-}
-
-// withServiceDetails adds what a survey leaves out: the services that should run and do not.
-func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
-	return survey.WithInactive(s, inv, slices.Clone(hosts))
 }

@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -16,11 +17,11 @@ import (
 // itself knows whether it failed, was stopped or has finished.
 const enabledButInactive services.State = "inactive"
 
-// WithInactive returns the hosts with the units added that should run and do not, as far as a node
+// WithInactive returns a copy of the hosts with the units added that should run and do not, as far as a node
 // can tell without entering its guests.
 func WithInactive(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
 	if inv == nil {
-		return hosts
+		return slices.Clone(hosts)
 	}
 	clusters, places := map[string]*ask.Cluster{}, map[string]*ask.Place{}
 	for _, c := range inv.Clusters {
@@ -49,6 +50,19 @@ func WithInactive(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []s
 	})
 }
 
+// Prefetch reads what [Guest] and [WithInactive] need of running containers, so that it can
+// overlap with the queries of their runtimes. Those two report any error.
+func Prefetch(s *ask.Session, guests []*ask.Place) {
+	ask.Parallel(guests, func(_ int, p *ask.Place) {
+		if services.HostKind(p.Type) != services.LXC || p.Status != estate.Running {
+			return
+		}
+		if e, err := p.In.At(p.Node); err == nil {
+			ask.Together(func() { readNodeProc(s, e) }, func() { _, _ = s.ContainerUnitLinks(e, p.VMID) })
+		}
+	})
+}
+
 func runs(h services.Host, kind services.Kind, unit string) bool {
 	return slices.ContainsFunc(h.Services, func(s services.Service) bool { return s.Kind == kind && s.Unit == unit })
 }
@@ -70,7 +84,7 @@ func failedOnNode(s *ask.Session, e *ask.Entry) (failed []services.Service, _ er
 // inactiveInContainer asks the checks, which know the units that are idle in healthy containers.
 func inactiveInContainer(s *ask.Session, e *ask.Entry, p *ask.Place, h services.Host) (inactive []services.Service, _ error) {
 	links, err := s.ContainerUnitLinks(e, p.VMID)
-	guest := estate.GuestLook{Row: p.Guest, Now: s.Judged}
+	guest := estate.GuestLook{Row: p.Guest, Config: cmp.Or(p.Config, &parse.GuestConfig{}), Now: s.Judged}
 	for _, unit := range slices.Compact(slices.Sorted(slices.Values(links.Enabled))) {
 		_, active := links.Started[unit]
 		if !active && judge.ServiceMayHaveFailed(guest, parse.UnitLinks{Enabled: []string{unit}, Started: links.Started}) {

@@ -1,0 +1,52 @@
+package tools
+
+import (
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/normal"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/survey"
+)
+
+// serviceGone is the state of a service that only the baseline knows.
+const serviceGone services.State = "gone"
+
+// withServiceDetails adds what a survey leaves out: the services that should run and do not.
+func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+	known := baseline.Load(s)
+	detailed := survey.WithInactive(s, inv, hosts)
+	for i, h := range hosts {
+		if record, ok := known.For(h); ok {
+			_, report := normal.Compare(record, h, s.Judged)
+			detailed[i].Services = withLosses(detailed[i].Services, report.Losses)
+		}
+	}
+	return detailed
+}
+
+func withLosses(current []services.Service, losses []normal.Loss) []services.Service {
+	all := slices.Clone(current)
+	add := func(name string, kind services.Kind, unit string, lastSeen time.Time) {
+		i := slices.IndexFunc(all, func(s services.Service) bool { return s.Kind == kind && s.Unit == unit })
+		if i < 0 {
+			all = append(all, services.Service{Name: name, Kind: kind, Unit: unit, State: serviceGone, LastSeen: lastSeen})
+		} else if all[i].State != services.Running {
+			all[i].LastSeen = lastSeen
+		}
+	}
+	for _, loss := range losses {
+		switch {
+		case loss.Accepted:
+		case loss.Kind == normal.ServiceStopped:
+			add(loss.Name, loss.Manager, loss.Key, loss.LastSeen)
+		case loss.Kind == normal.RuntimeStopped:
+			for _, name := range loss.Containers {
+				add(name, services.Docker, name, loss.LastSeen)
+			}
+		}
+	}
+	return all
+}
