@@ -32,7 +32,7 @@ type listServicesIn struct {
 	Node     string   `json:"node,omitempty" help:"only on this node"`
 	Port     int      `json:"port,omitempty" help:"only on this port" min:"1" max:"65535"`
 	Protocol string   `json:"protocol,omitempty" help:"only this protocol" enum:"tcp,udp"`
-	Reach    string   `json:"reach,omitempty" help:"only with this reach" enum:"lan,loopback,blocked,unknown"`
+	Reach    string   `json:"reach,omitempty" help:"only with this reach" enum:"lan,restricted,loopback,blocked,unknown"`
 	All      bool     `json:"all,omitempty" help:"include system services, such as SSH"`
 }
 

@@ -74,7 +74,6 @@ func TestServicesCost(t *testing.T) {
 			start := time.Now()
 			list := answer[*ServiceList](t, env, "list_services", `{}`)
 			trips := int(time.Since(start) / trip)
-			t.Logf("%s: %d round trips", tt.scenario, trips)
 			if !list.Complete || trips > tt.warm {
 				t.Errorf("%s: %d round trips, want at most %d; problems: %v", tt.scenario, trips, tt.warm, list.Problems)
 			}

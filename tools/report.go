@@ -5,7 +5,6 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/servicelist"
-	"pvelens/tools/internal/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -59,8 +58,7 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 
 // addServices reads as a check does, so that an older gate leaves the report complete.
 func addServices(s *ask.Session, result *scan.Result, r *judge.Report) {
-	view := s.ForCheck()
-	hosts := withServiceDetails(view, result.Inv, survey.All(view, result.Inv, result.Runtimes))
+	hosts := withServiceDetails(s.ForCheck(), result.Inv, result.Hosts)
 	r.Services, r.ServicesNotInspected = servicelist.Rows(hosts, servicelist.Query{}), servicelist.Gaps(hosts)
 	r.Addresses = map[string]string{}
 	for _, h := range hosts {

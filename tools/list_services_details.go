@@ -14,8 +14,10 @@ import (
 // serviceGone is the state of a service that only the baseline knows.
 const serviceGone services.State = "gone"
 
-// withServiceDetails adds what a survey leaves out: the services that should run and do not.
+// withServiceDetails adds what a survey leaves out: the reach of each port, and the services
+// that should run and do not.
 func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+	survey.Reach(s, inv, hosts)
 	known := baseline.Load(s)
 	detailed := survey.WithInactive(s, inv, hosts)
 	for i, h := range hosts {
