@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/procfs"
@@ -22,7 +23,7 @@ type Facts struct {
 
 // Fill derives the host's addresses, services and connections.
 func (h *Host) Fill(facts Facts) {
-	b := builder{Facts: facts, services: map[owner]*Service{}}
+	b := builder{Facts: facts, services: map[owner]*Service{}, ofSystem: map[owner]bool{}}
 	b.addContainers()
 	b.addProcesses()
 	b.addListeners()
@@ -35,6 +36,7 @@ func (h *Host) Fill(facts Facts) {
 type builder struct {
 	Facts
 	services map[owner]*Service
+	ofSystem map[owner]bool // it has a process outside the sessions of users
 }
 
 // initProcess returns the oldest process whose parent is outside the host.
@@ -51,6 +53,7 @@ func initProcess(processes map[procfs.PID]procfs.Process) (first procfs.PID) {
 func (b *builder) addProcesses() {
 	for _, p := range b.Processes {
 		o := ownerOf(p)
+		b.ofSystem[o] = b.ofSystem[o] || !strings.HasPrefix(p.Cgroup, "/user.slice/")
 		service := b.services[o]
 		if service == nil {
 			service = newService(o, p)
@@ -78,12 +81,13 @@ func newService(o owner, p procfs.Process) *Service {
 
 // sorted leaves out programs that neither belong to a unit nor listen, such as login shells.
 func (b *builder) sorted() (all []Service) {
-	for _, s := range b.services {
+	for o, s := range b.services {
 		if s.Kind == Program && len(s.Ports) == 0 {
 			continue
 		}
 		if s.Container == nil {
-			s.Plumbing = isPlumbing(*s)
+			ofDesktop := s.Kind == Systemd && !b.ofSystem[o] && len(s.Ports) == 0
+			s.Plumbing = ofDesktop || isPlumbing(*s)
 		}
 		slices.Sort(s.Programs)
 		slices.SortFunc(s.Ports, func(a, b Port) int {

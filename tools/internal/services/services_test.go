@@ -87,6 +87,10 @@ func TestWhatRunsAndListens(t *testing.T) {
 			description: "user@1000.service/init.scope systemd 2h *:6600\nuser@1000.service/app.slice/mpd.service mpd 1h *:6600",
 			want:        []string{"systemd mpd [0.0.0.0]:6600/tcp activated", "systemd user@1000 hidden"},
 		},
+		"a desktop": {
+			description: "user.slice/user@1000.service/pipewire.service/x pipewire 1h\nuser.slice/user@1000.service/sync.service/x sync 1h *:8384",
+			want:        []string{"systemd pipewire hidden", "systemd sync [0.0.0.0]:8384/tcp"},
+		},
 		"an inherited socket": {
 			description: "child.service child 1h *:80\nparent.service parent 2h *:80",
 			want:        []string{"systemd child", "systemd parent [0.0.0.0]:80/tcp"},
