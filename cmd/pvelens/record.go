@@ -111,6 +111,9 @@ func (a *app) askEverything(ctx context.Context, env *ask.Env, guests []string) 
 		if i := slices.IndexFunc(t.Params, func(p tools.Param) bool { return p.Required }); i >= 0 {
 			name := t.Params[i].Name
 			known := map[string][]string{"node": tools.CompletionsOf(env, "node", ""), "guest": guests}
+			if t.Name == "diagnose" {
+				known[name] = guests
+			}
 			if t.Name == tools.FindTool.Name {
 				known[name] = []string{":22"} // a search for any port reads all listeners
 			}

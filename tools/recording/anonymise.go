@@ -105,6 +105,7 @@ var (
 		"package-states": {regexp.MustCompile(`(?m)\t[uihrp][ncHUFWti][R ]?$`), verbatim},
 		"zpool-state":    {regexp.MustCompile(`\[[U_]+\]`), verbatim},
 		"node-hardware":  {regexp.MustCompile(`PRODUCT=.*`), verbatim},
+		"firewall-rules": {regexp.MustCompile(`\b\w+\((?:ACCEPT|DROP|REJECT)\)|-(?:[ds]port|p|proto) [\w,:-]+`), verbatim},
 		"node-proc":      {regexp.MustCompile(`(?s).+`), verbatim},
 	}
 

@@ -68,3 +68,20 @@ func TestProcessesAndSocketsAreAnonymisedConsistently(t *testing.T) {
 		}
 	}
 }
+
+func TestFirewallRulesAndChangedFilesKeepOnlyTheirSyntax(t *testing.T) {
+	filter := new(Recording).Anonymiser("a key")
+	private := strings.NewReplacer("NAME", "smith", "NET", "192.168.37.")
+	anonymous := strings.NewReplacer("NAME", filter.Text("smith"), "NET", strings.TrimSuffix(filter.Text("192.168.37.1"), "1"))
+	for id, output := range map[string]string{
+		"firewall-rules": "/etc/pve/firewall/cluster.fw:[IPSET NAME]\n/etc/pve/firewall/cluster.fw:NAME NET0/24\n" +
+			"/etc/pve/firewall/101.fw:IN PostgreSQL(ACCEPT) -source +dc/NAME\n" +
+			"/etc/pve/firewall/101.fw:IN DROP -p tcp -dport redis,2000:2010 -source NET10-NET20\n",
+		"lxc-changed-files": "1795953400 +0100 1795953400 f 644 101000 NAME /etc/NAME/NET4.conf\nzone /usr/share/zoneinfo/Europe/Berlin\n",
+		"lxc-package-log":   "2026-11-28 21:40:02 upgrade NAME:amd64 2.0.11-1 2.0.21-1\n",
+	} {
+		if got, want := filter.Output(id, private.Replace(output)), anonymous.Replace(output); got != want {
+			t.Errorf("%s: got\n%swant\n%s", id, got, want)
+		}
+	}
+}
