@@ -6,26 +6,40 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
-// A DiagnosisReport is the result of node_health_summary and of `pvelens why`.
+// A DiagnosisReport is the result of diagnose, node_health_summary and of `pvelens why`.
 type DiagnosisReport struct {
 	show.Answer
+	// About names the service, project or port that was asked for. Subject is then its machine.
+	About string `json:"about,omitempty"`
+	trace.Result
 	judge.Diagnosis
+	// OnMachine summarises the machine's problems that are not known to affect About.
+	OnMachine     []string `json:"on_machine,omitempty"`
+	MoreOnMachine int      `json:"more_on_machine,omitempty"`
+	// OtherMatches lists what else has the name.
+	OtherMatches     []string `json:"other_matches,omitempty"`
+	MoreOtherMatches int      `json:"more_other_matches,omitempty"`
 	// Recent lists the subject's latest tasks and changes, newest first.
 	Recent     []estate.Event `json:"recent"`
 	MoreRecent int            `json:"more_recent,omitempty"`
 }
 
 // NeedsYou reports whether a problem was found.
-func (r *DiagnosisReport) NeedsYou() bool { return len(r.Causes) > 0 }
+func (r *DiagnosisReport) NeedsYou() bool { return len(r.Causes) > 0 || r.hasBreak() }
 
 // Tables renders the diagnosis for formats other than its own screen.
 func (r *DiagnosisReport) Tables() []show.Table {
-	return []show.Table{judge.NeedsTable(r.Headline(), r.needs())}
+	tables := []show.Table{judge.NeedsTable(r.Headline(), r.needs())}
+	if len(r.Path) > 0 {
+		tables = append(tables, show.TableOf("Path", r.Path, "step state text"))
+	}
+	return tables
 }
 
 func (r *DiagnosisReport) needs() []judge.Need {
@@ -41,7 +55,7 @@ var nodeHealthSummary = Define("node_health_summary", "Diagnose one node",
 	"Diagnoses one node: services, crashes and reboots, kernel errors, hardware, network, storage and updates. "+
 		"Each problem comes with its cause, evidence and next step. For a VM or container, use guest_health_summary.",
 	func(s *ask.Session, in nodeHealthIn) (*DiagnosisReport, error) {
-		report, err := diagnoseNamed(s, in.Node, nodeFocus)
+		report, err := diagnoseNode(s, in.Node)
 		if err == nil && inBrief(s) {
 			report.Brief()
 		}
@@ -63,42 +77,60 @@ func nodeFocus(inv *ask.Inventory, name string) (scan.Focus, error) {
 	return scan.Focus{Site: *site}, nil
 }
 
-// diagnoseNamed diagnoses the guest or node that resolve finds.
-func diagnoseNamed(s *ask.Session, name string, resolve func(*ask.Inventory, string) (scan.Focus, error)) (*DiagnosisReport, error) {
+func diagnoseNode(s *ask.Session, name string) (*DiagnosisReport, error) {
 	s.Whole = true
 	var focus scan.Focus
 	lookup := s.Isolated() // trouble with other nodes does not concern this diagnosis
 	inv, err := lookup.Inventory(scan.Needs)
 	if err == nil {
-		focus, err = resolve(inv, name)
+		focus, err = nodeFocus(inv, name)
 	}
-	report := &DiagnosisReport{Recent: []estate.Event{}}
-	if err == nil {
-		ask.Together(
-			func() { report.Diagnosis = scan.Diagnose(s, judgeOf(s), inv, focus) },
-			func() { report.Recent, report.MoreRecent = recentEvents(lookup, inv, focus) },
-		)
-	} else if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, judgeOf(s), name); ok {
-		report.Diagnosis = diagnosis
-	} else if ask.AsError(err).Code == show.NotFound && slices.ContainsFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(name) }) {
-		return nil, ask.Errorf(show.NotFound, "%s is a backup server, not a guest or node", name).WithHint("use backup_server_health")
-	} else {
-		return nil, err
+	if err != nil {
+		return diagnoseUnlisted(s, name, err)
 	}
-	headline := report.Headline()
-	report.InShort = show.Join(" ", headline, judge.Urgent(report.needs(), mostInShort-len(headline)))
-	return report, nil
+	report := &DiagnosisReport{}
+	ask.Together(
+		func() { report.Diagnosis = scan.Diagnose(s, judgeOf(s), inv, focus) },
+		func() { report.Recent, report.MoreRecent = recentEvents(lookup, inv, focus) },
+	)
+	return report.finished(), nil
 }
+
+// diagnoseUnlisted handles a name that the inventory lacks, for the reason in err.
+func diagnoseUnlisted(s *ask.Session, name string, err error) (*DiagnosisReport, error) {
+	if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, judgeOf(s), name); ok {
+		return (&DiagnosisReport{Diagnosis: diagnosis, Recent: []estate.Event{}}).finished(), nil
+	}
+	if ask.AsError(err).Code == show.NotFound && slices.ContainsFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(name) }) {
+		return nil, ask.Errorf(show.NotFound, "%s is a backup server, not a guest or node", name).WithHint("use backup_server_health")
+	}
+	return nil, err
+}
+
+// finished labels the problems and writes the summary.
+func (r *DiagnosisReport) finished() *DiagnosisReport {
+	for i, cause := range r.Causes {
+		r.Causes[i].Role = string(trace.RoleOf(cause))
+	}
+	r.InShort = r.Headline()
+	if b := r.FirstBreak; r.hasBreak() && b.Code == "" {
+		r.InShort += " " + b.Who + ": " + b.What
+	} else {
+		r.InShort = show.Join(" ", r.InShort, judge.Urgent(r.needs(), mostInShort-len(r.InShort)))
+	}
+	return r
+}
+
+const recentPeriod = 48 * time.Hour
 
 // recentEvents returns the latest events of the focus and the number left out. A guest's events
 // include the upgrades and reboots of its node.
 func recentEvents(s *ask.Session, inv *ask.Inventory, focus scan.Focus) (events []estate.Event, omitted int) {
 	const (
-		period      = 48 * time.Hour
 		mostEvents  = 6
 		mostDetails = 3
 	)
-	since := s.Judged.Add(-period)
+	since := s.Judged.Add(-recentPeriod)
 	events, _ = nodeEventsOf(s, inv, focus.Cluster, focus.Site, since)
 	events = estate.Timeline(show.Only(events, func(e estate.Event) bool {
 		relevant := e.VMID == 0 && e.Node == focus.Node

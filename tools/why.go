@@ -2,48 +2,179 @@ package tools
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/recent"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/trace"
+	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
 type whyIn struct {
 	Common
-	Subject string `json:"subject" help:"a guest (VMID or name) or a node" pos:"true"`
+	Subject ask.Text `json:"subject" help:"guest, node, service, container, Compose project, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
 }
 
-// WhyTool diagnoses a guest or a node on the command line.
-var WhyTool = Define("why", "Diagnose a guest or node",
-	"Runs every check that concerns one guest or node, including the slow ones. "+
-		"For each problem it shows the cause, the evidence and the next step, followed by recent tasks and changes.",
+// WhyTool is diagnose on the command line.
+var WhyTool = Define("why", "Find out why something does not work",
+	"Follows the path to a guest, node, service, container, Compose project, port, address or URL, and shows where it first breaks. "+
+		"It runs every check of that machine, including the slow ones, and lists dependencies and recent changes.",
+	diagnoseSubject)
+
+var diagnoseTool = Define("diagnose", "Find out why something does not work",
+	"Follows the path to a subject through node, guest, network, firewall, port, service, mounts and dependencies, and returns the first break. "+
+		"Also lists what it depends on, what depends on it, and recent changes, which are only leads.",
 	func(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
-		if in.Subject == "" {
-			return nil, ask.Errorf(show.InvalidArgument, "a guest or node is required").WithHint("for example: pvelens why 101")
+		report, err := diagnoseSubject(s, in)
+		if err == nil && inBrief(s) {
+			report.Brief()
 		}
-		return diagnoseNamed(s, in.Subject, guestOrNodeFocus)
+		return report, err
 	})
 
-func guestOrNodeFocus(inv *ask.Inventory, name string) (scan.Focus, error) {
-	guest, guestErr := inv.Find(ask.Text(name))
-	node, nodeErr := inv.Node(name)
+func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
+	text := strings.TrimSpace(string(in.Subject))
+	if text == "" {
+		return nil, ask.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: pvelens why 101")
+	}
+	s.Whole = true
+	lookup := s.Isolated() // trouble with other machines does not concern this diagnosis
+	inv, invErr := lookup.Inventory(scan.Needs)
+	if invErr != nil && len(s.Dockers) == 0 {
+		return diagnoseUnlisted(s, text, invErr)
+	}
+	inv = cmp.Or(inv, &ask.Inventory{})
+	remembered, _ := baseline.Known(s)
+	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
+	target, err := source.directory.Resolve(text)
+	if err != nil {
+		return diagnoseUnlisted(s, text, show.Either(invErr != nil && len(s.Nodes) > 0, invErr, err))
+	}
+
+	report := &DiagnosisReport{Recent: []estate.Event{}}
+	var facts judge.DiagnosisFacts
+	ask.Together(
+		func() { facts = source.examineTarget(target.Machine) },
+		func() {
+			if target.Machine.Docker == nil {
+				report.Recent, report.MoreRecent = recentEvents(lookup, inv, focusOn(target.Machine))
+			}
+		},
+	)
+	outcome := trace.Follow(source, target)
+	if locate.IsName(target, text) && (outcome.FirstBreak == nil || target.Machine.State == services.Stopped) {
+		// Something else of that name may be meant, which is worth entering the other guests.
+		source.directory.EnterAll()
+		outcome = trace.Follow(source, target)
+	}
+	report.describe(target, facts, outcome)
+	report.addLeads(s, inv, target, outcome)
+	report.OtherMatches = show.Each(source.directory.Namesakes(target, text), describeMatch)
+	if n := source.directory.Unentered(); n > 0 {
+		report.DependencyNote += " " + show.Many(n, "other machine") + show.Either(n == 1, " was", " were") + " not entered."
+	}
+	return report.finished(), nil
+}
+
+func describeMatch(t locate.Target) string {
+	state := ""
+	if len(t.Services) == 1 {
+		now := locate.Find(t.Machine.Services, t.Services[0].Unit)
+		state = show.Either(now == nil, "not running", string(t.Services[0].State))
+	}
+	return show.Join(", ", t.String(), state) + "; its subject is " + t.Selector()
+}
+
+// describe combines the diagnosis of a machine with the path to a target in it.
+func (r *DiagnosisReport) describe(t locate.Target, facts judge.DiagnosisFacts, outcome trace.Outcome) {
+	d := judge.Diagnose(facts)
+	others := show.Only(d.Causes, func(c judge.RootCause) bool {
+		return !slices.ContainsFunc(outcome.Causes, func(onPath judge.RootCause) bool { return trace.SameProblem(c, onPath) })
+	})
+	r.Diagnosis, r.Result = d, outcome.Result
+	r.Causes = append([]judge.RootCause{}, outcome.Causes...)
+	if t.IsMachine() {
+		r.Causes = append(r.Causes, others...)
+	} else {
+		r.About = t.String()
+		r.OnMachine = show.Each(others, func(c judge.RootCause) string { return c.Brief().Sentence() })
+		r.Notes, r.Accepted = nil, 0
+	}
 	switch {
-	case guestErr == nil && nodeErr == nil:
-		return scan.Focus{}, ask.Errorf(show.Ambiguous, "%s is both a guest and a node", name).
-			WithHint("use guest/%d or node/%s", guest.VMID, node.Node)
-	case guestErr == nil:
-		return scan.Focus{Site: ask.Site{Cluster: guest.In, Node: guest.Node}, Guest: guest}, nil
-	case nodeErr == nil:
-		return scan.Focus{Site: *node}, nil
-	case ask.AsError(guestErr).Code != show.NotFound:
-		return scan.Focus{}, guestErr
-	case ask.AsError(nodeErr).Code != show.NotFound:
-		return scan.Focus{}, nodeErr
+	case slices.ContainsFunc(r.Causes, func(c judge.RootCause) bool { return c.When == judge.Today }):
+		r.Verdict = string(judge.Critical)
+	case r.NeedsYou():
+		r.Verdict = string(judge.Warning)
+	case !facts.Complete, outcome.Unproven && !t.IsMachine():
+		r.Verdict = estate.Unknown
+	default:
+		r.Verdict = estate.HealthOK
 	}
-	names := inv.Nodes()
-	for _, c := range inv.Clusters {
-		names = append(names, show.Each(inv.Places(c), func(p *ask.Place) string { return p.Name })...)
+}
+
+// addLeads adds what changed inside the machine that has the break, or else inside the target's.
+func (r *DiagnosisReport) addLeads(s *ask.Session, inv *ask.Inventory, t locate.Target, outcome trace.Outcome) {
+	if broken := outcome.Broken.Machine; broken != nil && broken.State == services.Running {
+		t = outcome.Broken
 	}
-	hint := cmp.Or(show.DidYouMean(name, names), "for a Docker container, `pvelens find NAME` shows its guest; for a storage, use `pvelens disks`")
-	return scan.Focus{}, ask.Errorf(show.NotFound, "no guest or node named %s", name).WithHint("%s", hint)
+	if t.Machine.State != services.Running {
+		return
+	}
+	focus := recent.Focus{At: outcome.Since}
+	if len(t.Services) > 0 {
+		focus.Service = &t.Services[0]
+	}
+	changes := recent.Changes(s.Isolated(), inv, t.Machine.Host, focus)
+	for _, lead := range changes.Leads {
+		inRecent := lead.Kind == recent.Packages && t.Machine.Kind == services.Node && !lead.Related && s.Judged.Sub(lead.At) < recentPeriod
+		if !inRecent {
+			r.Leads = append(r.Leads, trace.Change{At: show.At(lead.At.Unix()), Who: t.Machine.Who, What: lead.Text()})
+		}
+	}
+	r.MoreLeads = changes.Omitted
+	for _, gap := range changes.Gaps {
+		r.CannotSee = append(r.CannotSee, "Recent changes: "+show.Sentence(gap))
+	}
+}
+
+// hasBreak is false if the only break is that the guest which was asked for is stopped. It may be
+// meant to be.
+func (r *DiagnosisReport) hasBreak() bool {
+	b := r.FirstBreak
+	return b != nil && (r.About != "" || b.Code != "" || b.Stage != trace.Guest || b.Subject != r.Subject)
+}
+
+// Headline states the verdict in one sentence.
+func (r *DiagnosisReport) Headline() string {
+	b := r.FirstBreak
+	who := cmp.Or(r.About, r.Who)
+	if estate.ThingOf(r.Subject).VMID() != 0 {
+		who += " on " + r.Node
+	}
+	opening := who + ": "
+	if r.About == "" && r.State != "" && r.State != estate.Unknown {
+		opening = who + " is " + r.State + "; "
+	}
+	switch {
+	case r.hasBreak() && len(b.Via) > 0:
+		return opening + "the first break is at " + b.Via[len(b.Via)-1] + "."
+	case r.About == "" && len(r.Causes) > 0 && (b == nil || b.Code != ""):
+		return r.Diagnosis.Headline()
+	case r.hasBreak():
+		return opening + "the first break is at its " + string(b.Stage) + "."
+	case len(r.Causes)+len(r.PossibleCauses) > 0:
+		return opening + "no break found, but " + show.Many(len(r.Causes)+len(r.PossibleCauses), "possible cause") + " of trouble."
+	case r.About == "":
+		return r.Diagnosis.Headline()
+	case r.Verdict == estate.Unknown:
+		return opening + "not everything could be checked."
+	}
+	return opening + "no problem found."
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"io"
 	"slices"
 	"strconv"
@@ -24,9 +25,9 @@ func (a *app) scanCommands() []*cobra.Command {
 
 func (a *app) whyCommand() *cobra.Command {
 	c := a.toolCommand(tools.WhyTool)
-	c.Use = "why GUEST|NODE"
+	c.Use = "why SUBJECT"
 	c.GroupID = "words"
-	c.Example = "  pvelens why paperless\n  pvelens why 106\n  pvelens why pve1"
+	c.Example = "  pvelens why paperless\n  pvelens why mosquitto\n  pvelens why :1883\n  pvelens why https://nextcloud.home.arpa\n  pvelens why pve1"
 	c.ValidArgsFunction = func(c *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		guests, directive := a.completeParam(tools.Param{Name: "guest"})(c, args, word)
 		nodes, _ := a.completeParam(tools.Param{Name: "node"})(c, args, word)
@@ -46,18 +47,85 @@ func (a *app) showDiagnosis(r *tools.DiagnosisReport) error {
 func (s *page) diagnosis(r *tools.DiagnosisReport) {
 	s.say(0, s.Paint(show.Bold, r.Headline()))
 	s.caveats(r.Skipped)
+	s.path(r)
+	if b := r.FirstBreak; b != nil && b.Code == "" {
+		s.WriteString("\n")
+		s.line(roleLabels[string(b.Role)], show.Red, s.Local(show.If(!strings.HasPrefix(b.What, b.Who), b.Who+": ")+b.What))
+		s.line("Next step", show.Bold, b.Next)
+	}
 	for _, cause := range r.Causes {
 		s.WriteString("\n")
 		s.rootCause(cause)
 	}
+	s.paragraph("Possible causes", r.PossibleCauses)
+	s.leads(r)
 	s.paragraph("Could not check", uncheckedParts(r))
+	s.dependencies(r)
+	s.paragraph("Also has this name", r.OtherMatches)
+	s.paragraph("Other problems in "+r.Who, r.OnMachine)
 	s.paragraph("Other problems on its node", r.OnNode)
-	s.paragraph("For information", r.Notes)
+	s.paragraph("For information", show.Only(r.Notes, func(note string) bool {
+		return !slices.ContainsFunc(r.PossibleCauses, func(shown string) bool { return strings.HasPrefix(shown, note) })
+	}))
 	s.paragraph("Last 48 hours", show.Each(r.Recent, eventLine))
+	s.paragraph("What pvelens cannot see", r.CannotSee)
 	if len(r.NotInspected)+len(r.Skipped) > 0 {
 		s.WriteString("\n")
 		s.limits(r.NotInspected, r.Skipped)
 	}
+}
+
+var roleLabels = map[string]string{"cause": "Cause", "symptom": "Symptom", "problem": "Problem"}
+
+var stepMarks = map[string]struct {
+	text   string
+	colour show.Colour
+}{"ok": {"ok", show.Green}, "unknown": {"unknown", show.Dim}, "suspect": {"maybe", show.Yellow}, "broken": {"failing", show.Red}}
+
+// path writes one row for each step.
+func (s *page) path(r *tools.DiagnosisReport) {
+	const markWidth, stageWidth = 9, 12
+	if len(r.Path) > 0 {
+		s.WriteString("\n")
+	}
+	for _, step := range r.Path {
+		mark := stepMarks[string(step.State)]
+		if step.First {
+			mark.text = "BREAK"
+		}
+		s.Hang(&s.Builder, mark.colour, fmt.Sprintf("%-*s%s", markWidth, mark.text, step.Stage), markWidth+stageWidth, s.Local(step.Text))
+	}
+}
+
+func (s *page) leads(r *tools.DiagnosisReport) {
+	if len(r.Leads) == 0 {
+		return
+	}
+	var texts []string
+	for _, lead := range r.Leads {
+		texts = append(texts, localTime(lead.At)+", "+lead.What)
+	}
+	if r.MoreLeads > 0 {
+		texts = append(texts, show.More(r.MoreLeads, ""))
+	}
+	s.paragraph("Changed in "+r.Leads[0].Who+" (leads, not causes)", texts)
+}
+
+func (s *page) dependencies(r *tools.DiagnosisReport) {
+	if r.DependencyNote == "" {
+		return
+	}
+	var needs, neededBy []string
+	for _, link := range r.DependsOn {
+		needs = append(needs, s.Local(link.Who+": "+link.Reason))
+	}
+	for _, link := range r.NeededBy {
+		neededBy = append(neededBy, s.Local(link.Who+": "+link.Reason))
+	}
+	s.WriteString("\n")
+	s.lines("Depends on", show.Bold, show.Either(needs == nil, []string{"nothing known"}, needs))
+	s.lines("Needed by", show.Bold, show.Either(neededBy == nil, []string{"nothing known"}, neededBy))
+	s.say(labelWidth, r.DependencyNote)
 }
 
 // uncheckedParts says what a diagnosis lacks. The headline already calls an offline node offline.
@@ -84,7 +152,7 @@ func (s *page) paragraph(title string, texts []string) {
 }
 
 func (s *page) rootCause(c judge.RootCause) {
-	s.line("Cause", tones[c.When], s.Local(c.Sentence()))
+	s.line(roleLabels[c.Role], tones[c.When], s.Local(c.Sentence()))
 	s.lines("Related", show.Bold, show.Each(c.More, s.Local))
 	if len(c.Evidence) > 0 {
 		s.line("Evidence", show.Bold, s.Local(strings.Join(show.Each(c.Evidence, evidenceText), "; ")))

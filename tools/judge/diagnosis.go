@@ -39,6 +39,11 @@ type Diagnosis struct {
 type RootCause struct {
 	Need
 	Evidence []Evidence `json:"evidence"`
+	// Role is cause, symptom if the reason for the failure is not established, or problem if it
+	// is not known to keep anything from working.
+	Role string `json:"role,omitempty"`
+	// Findings starts with the cause.
+	Findings []Finding `json:"-"`
 }
 
 // DiagnosisFacts is what a diagnosis is made from. Findings may be about any subject.
@@ -75,7 +80,7 @@ func Diagnose(v DiagnosisFacts) Diagnosis {
 		switch findings := append([]Finding{fault.cause}, fault.symptoms...); {
 		case slices.ContainsFunc(findings, v.concernsSubject):
 			need.Leads = v.Leads.of(need)
-			d.Causes = append(d.Causes, RootCause{need, evidenceOf(findings)})
+			d.Causes = append(d.Causes, RootCause{Need: need, Evidence: evidenceOf(findings), Findings: findings})
 			d.Verdict = cmp.Or(d.Verdict, string(fault.severity))
 		case slices.ContainsFunc(findings, v.concernsNode):
 			d.OnNode = append(d.OnNode, need.Brief().Sentence())
@@ -130,6 +135,10 @@ func (v DiagnosisFacts) concernsNode(f Finding) bool {
 		return thing.Part == "" || thing.Name == v.Node
 	case "node", "host":
 		return thing.Name == v.Node
+	case "stack":
+		if thing.VMID() == 0 { // on a Docker host
+			return thing.Name == v.Node
+		}
 	}
 	return v.Record.GuestNodes[thing.Guest()] == v.Node && v.Record.reportedByHostCheck(f.Code)
 }

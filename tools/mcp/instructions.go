@@ -9,6 +9,7 @@ import (
 // toolGuide tells a model where to start for the most common questions.
 var toolGuide = []struct{ topic, tool string }{
 	{"Overall health", "config_audit"},
+	{"A service, container, URL or guest that does not work, and what depends on it", "diagnose"},
 	{"A slow or failing guest", "guest_health_summary"},
 	{"A slow or crashing node", "node_health_summary"},
 	{"Missing or failed backups", "backup_coverage"},

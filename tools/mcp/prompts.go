@@ -51,6 +51,16 @@ var prompts = []prompt{
 			"Do not migrate or reboot anything; give the user the commands.",
 	},
 	{
+		name:        "diagnose_service",
+		title:       "Why does it not work?",
+		description: "Where the path to a service, container or URL breaks.",
+		tools:       []string{"diagnose"},
+		args:        []promptArg{{name: "subject", description: "a service, container, port, address or URL", required: true}},
+		text: "Call diagnose for %[subject]s%[profile]s. Say where the path first breaks, which steps are fine, and the next step. " +
+			"Do not present a symptom, a possible cause or a recent change as the cause. " +
+			"If nothing was found, say what could not be seen (cannot_see).",
+	},
+	{
 		name:        "diagnose_guest",
 		title:       "Diagnose a guest",
 		description: "Why a guest is slow, down or unhealthy.",

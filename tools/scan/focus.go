@@ -12,12 +12,25 @@ import (
 type Focus struct {
 	ask.Site
 	Guest *ask.Place // nil for the node itself
+	// Docker is set instead of the other fields for a Docker host.
+	Docker *ask.Entry
 }
 
 // Diagnose runs the checks that can concern one guest or node, including its deep checks.
 // inv must have been read with [Needs]. Only gaps that concern the focus reach the session.
 func Diagnose(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) judge.Diagnosis {
+	return judge.Diagnose(Examine(s, j, inv, focus))
+}
+
+// Examine returns what [Diagnose] makes its diagnosis from.
+func Examine(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) judge.DiagnosisFacts {
 	r := newRunner(s.Isolated(), j, registry, inv)
+	if focus.Docker != nil {
+		host := r.runtimeTarget(ask.NewDockerHost(focus.Docker))
+		r.checkContainersOf(host)
+		r.checkHost(host)
+		return r.finish().facts(s, host.Subject, host.Node)
+	}
 	c := r.result.Clusters[slices.Index(inv.Clusters, focus.Cluster)]
 	node := r.nodeTarget(c, focus.Node)
 	deep := node
@@ -38,8 +51,14 @@ func Diagnose(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) ju
 		}
 	}
 	ask.Together(parts...)
+	if c.Node(focus.Node) != nil {
+		r.checkHost(node)
+	}
+	if focus.Guest != nil {
+		r.checkHost(deep.forGuest(focus.Guest))
+	}
 	r.checkNodesWithoutClusterFS()
-	return r.finish().diagnosis(s, subject, focus.Node)
+	return r.finish().facts(s, subject, focus.Node)
 }
 
 func (r *runner) checkContainersOf(guest Target) {
@@ -59,18 +78,18 @@ func DiagnoseWithoutClusterFS(s *ask.Session, j judge.Judge, name string) (d jud
 			r := newRunner(s.Isolated(), j, registry, &ask.Inventory{})
 			r.checkNodesWithoutClusterFS()
 			s.Miss(e.Name(), ask.ClusterFSDown())
-			return r.finish().diagnosis(s, "host/"+hostName(e), hostName(e)), true
+			return judge.Diagnose(r.finish().facts(s, "host/"+hostName(e), hostName(e))), true
 		}
 	}
 	return d, false
 }
 
-func (r *Result) diagnosis(s *ask.Session, subject, node string) judge.Diagnosis {
+func (r *Result) facts(s *ask.Session, subject, node string) judge.DiagnosisFacts {
 	record := r.Record.Only(subject, node)
 	for _, gap := range record.Failures() {
 		s.Miss("", (*ask.Error)(&gap))
 	}
-	return judge.Diagnose(judge.DiagnosisFacts{
+	return judge.DiagnosisFacts{
 		Subject:     subject,
 		Node:        node,
 		Findings:    r.Findings,
@@ -79,5 +98,5 @@ func (r *Result) diagnosis(s *ask.Session, subject, node string) judge.Diagnosis
 		Leads:       r.Leads,
 		Complete:    s.IsComplete(),
 		NodeOffline: slices.ContainsFunc(record.Failures(), func(p show.Problem) bool { return p.Cause == show.CauseNodeOffline }),
-	})
+	}
 }

@@ -1,0 +1,169 @@
+package locate
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// A Target is a machine, or a part of one.
+type Target struct {
+	Machine *Machine
+	// Services is empty for a whole machine, and for a port on which nothing is known to listen.
+	// They come from [Machine.Known], so they may not be running.
+	Services []services.Service
+	// Project is set if Services are those of a Compose project.
+	Project string
+	// Port and Address are set if the target is meant to answer there.
+	Port    userinput.PortRef
+	Address netip.Addr
+	// WebName is the host name that led here by its first label. It may belong to a reverse proxy.
+	WebName string
+}
+
+// IsMachine reports whether the machine as a whole is meant.
+func (t Target) IsMachine() bool { return len(t.Services) == 0 && t.Port.Number == 0 }
+
+// String names the target for people.
+func (t Target) String() string {
+	switch {
+	case t.IsMachine():
+		return t.Machine.Who
+	case t.Project != "":
+		return "Compose project " + show.ID(t.Project) + " in " + t.Machine.Who
+	case len(t.Services) != 1:
+		return fmt.Sprintf("port %d of %s", t.Port.Number, t.Machine.Who)
+	}
+	return Label(t.Services[0]) + show.Either(t.Machine.Kind == services.Node, " on ", " in ") + t.Machine.Who
+}
+
+// Label names a service in a sentence.
+func Label(s services.Service) string {
+	if s.Kind == services.BarePort {
+		return s.Name
+	}
+	return show.If(IsContainer(s), "container ") + show.ID(s.Name)
+}
+
+// IsContainer also holds for a remembered container, which has no details.
+func IsContainer(s services.Service) bool {
+	return s.Kind == services.Docker || s.Kind == services.Podman
+}
+
+// Selector returns a text that [Directory.Resolve] resolves to this target alone.
+func (t Target) Selector() string {
+	m := t.Machine
+	host := m.Name
+	if m.Guest != nil {
+		host = strconv.Itoa(m.VMID)
+	}
+	host = show.Join("/", m.Cluster, host)
+	switch {
+	case t.IsMachine():
+		return show.Either(m.Guest != nil, host, m.Subject)
+	case t.Project != "":
+		return "stack/" + host + "/" + t.Project
+	case t.Port.Number != 0:
+		return fmt.Sprintf("%s:%d", host, t.Port.Number) + show.If(t.Port.Protocol != "", "/"+t.Port.Protocol)
+	}
+	s := t.Services[0]
+	namesakes := show.Only(m.Known(), func(other services.Service) bool { return isNamed(other, s.Name) })
+	// NODE/NAME can also mean a guest.
+	return host + "/" + show.Either(len(namesakes) > 1 || m.Kind == services.Node, s.Unit, s.Name)
+}
+
+// Serves reports whether a port is the one that was asked for. Any is, if none was.
+func (t Target) Serves(p services.Port) bool {
+	return t.Port.Number == 0 || int(p.Number) == t.Port.Number && (t.Port.Protocol == "" || t.Port.Protocol == string(p.Protocol))
+}
+
+// OnPort returns the services that listen on a port of the machine, or else those that used to.
+func OnPort(m *Machine, port userinput.PortRef) Target {
+	t := Target{Machine: m, Port: port}
+	for _, list := range [][]services.Service{m.Services, m.Remembered.Services} {
+		t.Services = show.Only(list, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, t.Serves) })
+		if len(t.Services) > 0 {
+			break
+		}
+	}
+	return t
+}
+
+var separators = strings.NewReplacer("-", "", "_", "", " ", "")
+
+// alike ignores case and separators: homeassistant is home-assistant.
+func alike(a, b string) bool {
+	return a != "" && strings.EqualFold(separators.Replace(a), separators.Replace(b))
+}
+
+func isNamed(s services.Service, name string) bool {
+	template, _, _ := strings.Cut(s.Name, "@")
+	return alike(s.Name, name) || alike(s.Unit, name) || alike(template, name) || s.Container != nil && alike(s.Container.Service, name)
+}
+
+// runsProgram is the weaker match: postgres for postgresql.service, and pihole for pihole-FTL.
+func runsProgram(s services.Service, name string) bool {
+	firstWord, _, _ := strings.Cut(s.Name, "-")
+	return !IsContainer(s) && alike(firstWord, name) || slices.ContainsFunc(s.Programs, func(program string) bool { return alike(program, name) })
+}
+
+// projectsNamed returns the machine's Compose project of that name, if it has one.
+func projectsNamed(m *Machine, name string) []Target {
+	members := show.Only(m.Services, func(s services.Service) bool {
+		return s.Container != nil && strings.EqualFold(s.Container.Project, name)
+	})
+	if name == "" || len(members) == 0 {
+		return nil
+	}
+	return []Target{{Machine: m, Services: members, Project: members[0].Container.Project}}
+}
+
+// servicesMatching leaves out idle units if another matches: postgresql.service only starts
+// postgresql@17-main.service.
+func servicesMatching(m *Machine, matches func(services.Service) bool) []Target {
+	found := show.Only(m.Known(), matches)
+	active := show.Only(found, func(s services.Service) bool {
+		return Find(m.Idle, s.Unit) == nil || Find(m.Remembered.Services, s.Unit) != nil
+	})
+	return show.Each(show.Either(len(active) > 0, active, found), func(s services.Service) Target {
+		return Target{Machine: m, Services: []services.Service{s}}
+	})
+}
+
+// named returns the projects and services with a name. A project stands for its own containers.
+func named(machines []*Machine, name string) (found []Target) {
+	for _, m := range machines {
+		projects := projectsNamed(m, name)
+		found = append(found, projects...)
+		found = append(found, servicesMatching(m, func(s services.Service) bool {
+			return isNamed(s, name) && (projects == nil || Find(projects[0].Services, s.Unit) == nil)
+		})...)
+	}
+	return found
+}
+
+// loosely returns what is named so, or else runs a program of that name.
+func loosely(machines []*Machine, name string) (found []Target) {
+	if found = named(machines, name); len(found) > 0 {
+		return found
+	}
+	for _, m := range machines {
+		found = append(found, servicesMatching(m, func(s services.Service) bool { return runsProgram(s, name) })...)
+	}
+	return found
+}
+
+// withUnit returns the service whose manager knows it by exactly that name.
+func withUnit(m *Machine, unit string) []Target {
+	if s := estate.Find(m.Known(), func(s services.Service) bool { return s.Unit == unit }); s != nil {
+		return []Target{{Machine: m, Services: []services.Service{*s}}}
+	}
+	return nil
+}

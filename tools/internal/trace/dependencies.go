@@ -1,0 +1,216 @@
+package trace
+
+import (
+	"slices"
+
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// Each dependency can cost Perl starts on its node, so a trace follows only so many.
+const (
+	deepest    = 4
+	mostVisits = 16
+)
+
+// A tracer holds what the walks of one trace share.
+type tracer struct {
+	world   World
+	visited map[visit]*walk
+}
+
+type visit struct {
+	selector   string
+	fromItself bool
+}
+
+// walk follows a target and its dependencies. The checks of a dependency on another machine run
+// only if it looks broken.
+func (tr *tracer) walk(t locate.Target, client *deps.Dependency, depth int) *walk {
+	key := visit{t.Selector(), client != nil && client.Client.Subject == t.Machine.Subject}
+	if earlier := tr.visited[key]; earlier != nil {
+		return earlier
+	}
+	w := &walk{tracer: tr, target: t, client: client, depth: depth}
+	tr.visited[key] = w
+	w.check(client == nil)
+	lacksBackend := slices.ContainsFunc(w.backends(), func(s services.Service) bool { return locate.Find(t.Machine.Services, s.Unit) == nil })
+	if client != nil && (w.firstBreak() != nil || lacksBackend || t.Machine.State == services.Unknown) {
+		w.check(true)
+	}
+	if depth < deepest {
+		w.checkDependencies()
+	}
+	return w
+}
+
+func isExposed(p services.Port) bool { return !p.OnlyLoopback() && !p.Ephemeral }
+
+// backends returns the other services of a guest in which only the target, a web server, listens on
+// the network. It probably reaches them through Unix sockets, which no scan sees.
+func (w *walk) backends() []services.Service {
+	t := w.target
+	if t.Machine.Guest == nil || len(t.Services) != 1 || locate.IsContainer(t.Services[0]) {
+		return nil
+	}
+	isWeb := slices.ContainsFunc(t.Services[0].Ports, func(p services.Port) bool { return slices.Contains(webPorts, int(p.Number)) })
+	others := show.Only(t.Machine.Known(), func(s services.Service) bool { return !s.Plumbing && s.Unit != t.Services[0].Unit })
+	if !isWeb || slices.ContainsFunc(others, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, isExposed) }) {
+		return nil
+	}
+	return others
+}
+
+// eachUnit collects the dependencies of some services of the target, or without any, of its machine.
+func (w *walk) eachUnit(own []services.Service, of func(subject, unit string) []deps.Dependency, far func(deps.Dependency) deps.End) (all []deps.Dependency) {
+	subject := w.target.Machine.Subject
+	if len(own) == 0 {
+		return show.Only(of(subject, ""), func(d deps.Dependency) bool {
+			return w.target.IsMachine() || d.Server.Subject != subject || int(d.Port) == w.target.Port.Number
+		})
+	}
+	for _, s := range own {
+		for _, d := range of(subject, s.Unit) {
+			isOwn := far(d).Subject == subject && locate.Find(own, far(d).Unit) != nil
+			if !isOwn && !slices.Contains(all, d) {
+				all = append(all, d)
+			}
+		}
+	}
+	return all
+}
+
+func (w *walk) needs() []deps.Dependency {
+	return w.eachUnit(slices.Concat(w.target.Services, w.backends()), w.world.Graph().Needs, func(d deps.Dependency) deps.End { return d.Server })
+}
+
+func (w *walk) neededBy() []deps.Dependency {
+	return w.eachUnit(w.target.Services, w.world.Graph().NeededBy, func(d deps.Dependency) deps.End { return d.Client })
+}
+
+func links(list []deps.Dependency, t locate.Target, far func(deps.Dependency) deps.End) (all []Link) {
+	for _, d := range list {
+		link := Link{Who: far(d).String(), Subject: far(d).Subject, Reason: d.Reason()}
+		if link.Subject == t.Machine.Subject && far(d).Service == "" {
+			link.Who = "a program in " + link.Who
+		}
+		if !slices.Contains(all, link) {
+			all = append(all, link)
+		}
+	}
+	return all
+}
+
+// server returns what a dependency needs of a machine.
+func server(m *locate.Machine, d deps.Dependency) locate.Target {
+	if d.Port != 0 {
+		return locate.OnPort(m, userinput.PortRef{Number: int(d.Port)})
+	}
+	t := locate.Target{Machine: m}
+	if s := locate.Find(m.Known(), d.Server.Unit); s != nil {
+		t.Services = []services.Service{*s}
+	}
+	return t
+}
+
+func (w *walk) checkDependencies() {
+	m := w.target.Machine
+	needs := show.Only(w.needs(), func(d deps.Dependency) bool {
+		// Only its storage can keep a guest from starting.
+		return d.Essential() && (m.State == services.Running || d.Basis == deps.Mount)
+	})
+	connections := len(show.Only(needs, func(d deps.Dependency) bool { return d.Basis == deps.Connection }))
+	var fine, unknown []string
+	for _, d := range needs {
+		var other *locate.Machine
+		if len(w.visited) < mostVisits {
+			other = w.world.Enter(d.Server.Subject)
+		}
+		var next *walk
+		if other != nil {
+			next = w.walk(server(other, d), &d, w.depth+1)
+		}
+		switch {
+		case next != nil && next.depth <= w.depth && next.target.Machine == m: // a cycle
+		case next != nil && next.firstBreak() != nil:
+			// One of many peers, as of a proxy or a monitor, need not matter to a client. Nor need
+			// what only some other program in the machine uses.
+			const many = 3
+			doubtful := d.Basis == deps.Connection && w.client != nil && connections >= many ||
+				d.Basis == deps.Resolver && w.client != nil || m.Kind == services.Node && d.Basis != deps.Compose
+			w.addBroken(Dependency, next, doubtful)
+		case d.Unanswered:
+			w.add(observation{stage: Dependency, state: Suspect, text: "a " + d.Reason() + " of " + d.Server.Host + " is not being answered"})
+		case next == nil || !next.isProven():
+			unknown = show.AppendOnce(unknown, d.Server.String())
+		default:
+			fine = show.AppendOnce(fine, d.Server.String())
+		}
+	}
+	if len(fine) > 0 {
+		w.addf(Dependency, OK, "%s %s up", some(fine), show.Either(len(fine) == 1, "is", "are"))
+	}
+	if len(unknown) > 0 {
+		w.addf(Dependency, Unknown, "%s could not be checked", some(unknown))
+	}
+}
+
+// isProven reports whether the target was seen to run and listen.
+func (w *walk) isProven() bool {
+	return w.target.Machine.State == services.Running && !w.has(Port, Unknown, Suspect) && !w.has(Service, Unknown)
+}
+
+// addBroken adds a step that leads to the break of another walk.
+func (w *walk) addBroken(stage Stage, other *walk, doubtful bool) {
+	beyond := *other.firstBreak()
+	text := other.target.String() + ": " + beyond.text
+	if beyond.beyond != nil {
+		text = other.target.String() + " needs " + beyond.text
+	}
+	w.add(observation{stage: stage, state: show.Either(doubtful, Suspect, Broken), text: text, symptom: true, beyond: &beyond})
+}
+
+var webPorts = []int{443, 80}
+
+// checkProxies observes the web servers that are known to connect to the target's machine, or share
+// it. A host name probably leads to one of them.
+func (w *walk) checkProxies() {
+	own := w.target.Machine
+	clients := w.neededBy()
+	if !slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, isExposed) }) {
+		clients = w.world.Graph().NeededBy(own.Subject, "")
+	}
+	var subjects []string
+	for _, d := range clients {
+		if d.Basis == deps.Connection && d.Client.Subject != own.Subject && len(subjects) < mostVisits {
+			subjects = show.AppendOnce(subjects, d.Client.Subject)
+		}
+	}
+	if len(subjects) == 0 && !w.target.IsMachine() {
+		subjects = []string{own.Subject}
+	}
+	var proxies []*walk
+	for _, subject := range subjects {
+		for _, port := range webPorts {
+			t := locate.OnPort(w.world.Enter(subject), userinput.PortRef{Number: port})
+			if len(t.Services) > 0 && (t.Machine != own || locate.Find(w.target.Services, t.Services[0].Unit) == nil) {
+				// What else a proxy serves does not matter here.
+				proxies = append(proxies, w.walk(t, &deps.Dependency{Basis: deps.Connection}, deepest))
+				break
+			}
+		}
+	}
+	for _, proxy := range proxies {
+		switch {
+		case proxy.firstBreak() != nil:
+			w.addBroken(Proxy, proxy, len(proxies) > 1 || proxy.target.Port.Number != webPorts[0])
+		case proxy.isProven():
+			w.addf(Proxy, OK, "%s listens on port %d", proxy.target, proxy.target.Port.Number)
+		default:
+			w.addf(Proxy, Unknown, "%s could not be checked", proxy.target)
+		}
+	}
+}

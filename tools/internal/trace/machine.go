@@ -1,0 +1,169 @@
+package trace
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// checkMachine observes the node and the guest.
+func (w *walk) checkMachine() {
+	m := w.target.Machine
+	reason := cmp.Or(m.Unread[services.ProcessesPart], "its state is not known")
+	switch {
+	case w.has(Node, Broken, Suspect):
+	case m.State == services.Unknown:
+		w.addf(Node, Unknown, "%s", reason)
+	case m.Kind == services.DockerHost && !m.Has(services.ProcessesPart) && !m.Has(services.ContainersPart):
+		w.addf(Node, Unknown, "%s", reason)
+	case m.Guest != nil && m.State != services.Running && !m.NodeAnswers():
+		w.addf(Node, Unknown, "%s could not be asked", m.Node)
+	default:
+		w.addf(Node, OK, "%s is online", cmp.Or(m.Node, m.Name))
+	}
+	switch {
+	case m.Guest == nil, m.State == services.Unknown, w.has(Guest, Broken):
+	case m.Guest.Template:
+		w.addf(Guest, OK, "%s is a template, which never runs", m.Who)
+	case m.State != services.Running:
+		w.add(observation{
+			stage: Guest, state: Broken, symptom: true, text: m.Who + " is " + string(m.State),
+			next: "If that is not intended, " + show.Either(m.State == services.Stopped, "start", "resume") + " it.",
+		})
+	case !w.has(Guest, Suspect):
+		w.addf(Guest, OK, "%s is running%s", m.Who, since(m.BootedAt))
+	}
+}
+
+func since(t time.Time) string { return show.If(!t.IsZero(), ", started "+show.At(t.Unix())) }
+
+func lastSeen(s services.Service) string {
+	return show.If(!s.LastSeen.IsZero(), "; last seen working "+show.At(s.LastSeen.Unix()))
+}
+
+// covers reports whether the checks would have raised the codes for the machine.
+func (w *walk) covers(codes ...string) bool {
+	return w.record != nil && !slices.ContainsFunc(codes, func(code string) bool {
+		covered, without := w.record.Coverage(code, w.target.Machine.Subject)
+		return !covered || len(without) > 0
+	})
+}
+
+func (w *walk) checkNetwork() {
+	m := w.target.Machine
+	switch {
+	case w.has(Network, Broken, Suspect):
+	case !m.Has(services.PortsPart) || len(m.Addresses) == 0:
+		w.addf(Network, Unknown, "its addresses were not read")
+	case m.Guest != nil && !w.covers("NET_NO_DEFAULT_ROUTE", "NET_VLAN_NOT_CARRIED"):
+		w.addf(Network, Unknown, "it has the address %s, but not all network checks could run", m.Addresses[0])
+	default:
+		w.addf(Network, OK, "it has the address %s", cmp.Or(w.target.Address, m.Addresses[0]))
+	}
+}
+
+// scope returns the services to observe: those of the target, or all that matter in a machine.
+func (w *walk) scope() []services.Service {
+	m := w.target.Machine
+	if !w.target.IsMachine() {
+		return w.target.Services
+	}
+	if w.client != nil { // which of its services the client needs is not known
+		return nil
+	}
+	// The checks report what is missing from it, and know when that is harmless.
+	return show.Only(m.Services, func(s services.Service) bool {
+		return !s.Plumbing && s.State != services.Stopped && s.State != services.Failed
+	})
+}
+
+// partOf returns the part of a host's data that would show a service.
+func partOf(s services.Service) services.Part {
+	switch {
+	case locate.IsContainer(s):
+		return services.ContainersPart
+	case s.Kind == services.BarePort:
+		return services.PortsPart
+	}
+	return services.ProcessesPart
+}
+
+// startsOnDemand reports whether the init system holds a port of a remembered service.
+func (w *walk) startsOnDemand(s services.Service) bool {
+	return slices.ContainsFunc(s.Ports, func(p services.Port) bool {
+		_, now := w.listener(p)
+		return now != nil && now.Activated
+	})
+}
+
+func (w *walk) checkServices() {
+	m := w.target.Machine
+	scope := w.scope()
+	var running []services.Service
+	someRun := slices.ContainsFunc(scope, func(s services.Service) bool { return s.State == services.Running })
+	for _, s := range scope {
+		now := locate.Find(m.Services, s.Unit)
+		down := observation{stage: Service, state: Broken, symptom: true, next: "Read its log to find out why."}
+		switch {
+		case slices.Contains(w.reported, report{unit: s.Unit}):
+		case now == nil && !m.Has(partOf(s)):
+			w.addf(Service, Unknown, "%s could not be checked: %s", locate.Label(s), m.Unread[partOf(s)])
+		case now == nil && (s.Kind == services.BarePort || w.startsOnDemand(s)):
+		case now == nil:
+			down.text = locate.Label(s) + show.Either(s.State == services.Failed, " has failed", " is not running") + lastSeen(s)
+			w.add(down)
+		case now.State == services.Stopped && w.target.Project != "" && someRun: // a job that has finished
+		case now.State != services.Running && w.target.IsMachine(): // the checks know whether that matters
+		case now.State != services.Running:
+			down.text = locate.Label(s) + show.Either(now.State == services.Failed, " has failed", " is "+string(now.State))
+			if now.State == services.Stopped || now.State == services.Paused {
+				down.next = "If that is not intended, start it."
+			}
+			w.add(down)
+		case now.Container != nil && now.Container.Health == "unhealthy" && !w.target.IsMachine():
+			down.text = locate.Label(s) + " is unhealthy"
+			w.add(down)
+		default:
+			running = append(running, *now)
+		}
+	}
+	switch {
+	case len(running) == 1:
+		w.addf(Service, OK, "%s is running%s", locate.Label(running[0]), since(running[0].StartedAt))
+	case len(running) > 1:
+		w.addf(Service, OK, "%s are running", some(show.Each(running, func(s services.Service) string { return show.ID(s.Name) })))
+	}
+	if !w.target.IsMachine() {
+		return
+	}
+	if reason := cmp.Or(m.Unread[services.ProcessesPart], m.Unread[services.ContainersPart]); reason != "" {
+		w.addf(Service, Unknown, "not all services could be listed: %s", strings.TrimPrefix(reason, m.Who+": "))
+	} else if len(scope) == 0 && !w.has(Service, Broken, Suspect) {
+		w.addf(Service, OK, "nothing runs besides system services")
+	}
+}
+
+// some joins the first few texts.
+func some(texts []string) string {
+	const most = 5
+	if len(texts) <= most+1 {
+		return strings.Join(texts, ", ")
+	}
+	return strings.Join(texts[:most], ", ") + " " + show.More(len(texts)-most, "")
+}
+
+func (w *walk) checkMounts() {
+	m := w.target.Machine
+	switch {
+	case w.has(Mounts, Broken, Suspect), m.Kind == services.DockerHost:
+	case m.Guest == nil && w.covers("MOUNT_STALE"), m.Guest != nil && m.Has(services.ProcessesPart) && w.covers("GUEST_FS_READONLY", "CT_BIND_MOUNT_DENIED"):
+		w.addf(Mounts, OK, "the mount checks found nothing")
+	default:
+		w.addf(Mounts, Unknown, "not all mounts could be checked")
+	}
+}

@@ -1,0 +1,241 @@
+package trace
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// backendPorts are those of databases, caches and FastCGI, which usually serve only their own machine.
+var backendPorts = []uint16{3306, 5432, 6379, 9000, 11211, 27017, 27117}
+
+func samePort(a, b services.Port) bool { return a.Number == b.Number && a.Protocol == b.Protocol }
+
+func portIn(list []services.Service, port services.Port) (*services.Service, *services.Port) {
+	for i, s := range list {
+		if j := slices.IndexFunc(s.Ports, func(p services.Port) bool { return samePort(p, port) }); j >= 0 {
+			return &list[i], &s.Ports[j]
+		}
+	}
+	return nil, nil
+}
+
+// listener returns the service that has a port now.
+func (w *walk) listener(port services.Port) (*services.Service, *services.Port) {
+	return portIn(w.target.Machine.Services, port)
+}
+
+// endpoint writes a port as *:80 or 127.0.0.1:53/udp.
+func endpoint(p services.Port) string {
+	text := fmt.Sprintf("*:%d", p.Number)
+	if len(p.Addresses) > 0 && !slices.ContainsFunc(p.Addresses, netip.Addr.IsUnspecified) {
+		address := p.Addresses[max(0, slices.IndexFunc(p.Addresses, func(a netip.Addr) bool { return !a.IsLoopback() }))]
+		text = netip.AddrPortFrom(address, p.Number).String()
+	}
+	return text + show.If(p.Protocol != procfs.TCP, "/"+string(p.Protocol))
+}
+
+// portsOf returns the ports that matter. An ephemeral one does only if it was asked for.
+func (w *walk) portsOf(s *services.Service) []services.Port {
+	if s == nil {
+		return nil
+	}
+	return show.Only(s.Ports, func(p services.Port) bool { return w.target.Serves(p) && (!p.Ephemeral || w.target.Port.Number != 0) })
+}
+
+// checkPorts observes the ports, and what the firewall does to them.
+func (w *walk) checkPorts() {
+	m := w.target.Machine
+	if !m.Has(services.PortsPart) {
+		w.addf(Port, Unknown, "its ports could not be read: %s", strings.TrimPrefix(m.Unread[services.PortsPart], m.Who+": "))
+		return
+	}
+	var fine []string
+	var exposed []services.Port
+	for _, s := range w.scope() {
+		now := locate.Find(m.Services, s.Unit)
+		w.checkClosedPorts(s, now)
+		var endpoints []string
+		for _, p := range w.portsOf(now) {
+			if o := w.judgePort(*now, p); o.state != OK {
+				if !slices.Contains(w.reported, report{port: true, unit: s.Unit}) {
+					w.add(o)
+				}
+				continue
+			}
+			endpoints = append(endpoints, endpoint(p))
+			if !p.OnlyLoopback() {
+				exposed = append(exposed, p)
+			}
+		}
+		if len(endpoints) > 0 {
+			fine = append(fine, show.If(s.Kind != services.BarePort, show.ID(s.Name)+" on ")+some(endpoints))
+		}
+	}
+	switch {
+	case len(fine) > 0:
+		const most = 4
+		w.addf(Port, OK, "%s", show.Join(" ", strings.Join(fine[:min(len(fine), most)], "; "), show.More(max(0, len(fine)-most), "")))
+	case w.has(Port, Broken, Suspect), w.has(Service, Broken):
+	case w.target.Port.Number != 0:
+		w.addClosedPort()
+	default:
+		w.addf(Port, OK, "no listening or published port")
+	}
+	w.checkFirewall(exposed)
+}
+
+// addClosedPort observes a port that was asked for, and on which nothing is known to have listened.
+func (w *walk) addClosedPort() {
+	o := observation{
+		stage: Port, state: Broken, symptom: true, text: fmt.Sprintf("nothing listens on port %d", w.target.Port.Number),
+		next: "Check the port number, and whether its service is running.",
+	}
+	switch m := w.target.Machine; {
+	case m.Unread[services.ContainersPart] != "":
+		o.state, o.text = Unknown, o.text+", but a container may publish it"
+	case w.target.WebName != "":
+		o.state, o.detail = Suspect, "That is fine if the name leads to a reverse proxy."
+	case w.client != nil && w.client.Basis != deps.Connection: // the kernel or a forwarding rule may serve it
+		o.state = Suspect
+	}
+	w.add(o)
+}
+
+// checkClosedPorts observes the ports that a service used to have.
+func (w *walk) checkClosedPorts(s services.Service, now *services.Service) {
+	earlier := locate.Find(w.target.Machine.Remembered.Services, s.Unit)
+	isDown := s.Kind != services.BarePort && (now == nil || now.State != services.Running)
+	if w.target.IsMachine() || !isDown && slices.Contains(w.reported, report{unit: s.Unit}) {
+		return
+	}
+	for _, p := range w.portsOf(earlier) {
+		if holder, _ := w.listener(p); holder == nil && w.target.Machine.Has(partOf(s)) {
+			w.add(observation{
+				stage: Port, state: Broken, symptom: true, follows: isDown,
+				text: fmt.Sprintf("%s no longer listens on port %d", locate.Label(s), p.Number) + show.If(!isDown, lastSeen(*earlier)),
+				next: "Read its log, and check the port in its configuration.",
+			})
+		}
+	}
+}
+
+// judgePort decides whether a port listens where its clients expect it.
+func (w *walk) judgePort(s services.Service, p services.Port) observation {
+	m := w.target.Machine
+	earlier, before := portIn(m.Remembered.Services, p)
+	o := observation{
+		stage: Port, state: Broken, text: locate.Label(s) + " listens only on " + endpoint(p),
+		next: "Check the listening address in its configuration, then restart it.",
+	}
+	if locate.IsContainer(s) {
+		o.next = "Check the address on which the port is published, then recreate the container."
+	}
+	asked := w.target.Address
+	fromItself := w.client != nil && w.client.Client.Subject == m.Subject
+	switch {
+	case fromItself:
+		o.state = OK
+	case !p.OnlyLoopback():
+		if asked.IsValid() && slices.Contains(m.Addresses, asked) && !slices.ContainsFunc(p.Addresses, func(a netip.Addr) bool { return a.IsUnspecified() || a == asked }) {
+			o.detail = fmt.Sprintf("It does not answer on %s.", asked)
+			break
+		}
+		o.state = OK
+	case before != nil && !before.OnlyLoopback():
+		o.detail = "Other machines cannot connect. It listened on " + endpoint(*before) + show.If(!earlier.LastSeen.IsZero(), " at "+show.At(earlier.LastSeen.Unix())) +
+			show.If(s.StartedAt.After(earlier.LastSeen), ", and was restarted at "+show.At(s.StartedAt.Unix())) + "."
+	case asked.IsValid(), w.client != nil:
+		o.detail = "Other machines cannot connect."
+	case w.remoteClient(p) != "":
+		o.detail = w.remoteClient(p) + " uses this port, and cannot connect."
+	case w.servesItsOwnMachine(s, p, before != nil):
+		o.state = OK
+	default:
+		o.state, o.detail = Suspect, "Other machines cannot connect. That is fine if only "+m.Who+" uses it."
+	}
+	return o
+}
+
+// remoteClient names another machine that connects to a port of the target's.
+func (w *walk) remoteClient(p services.Port) string {
+	for _, d := range w.world.Graph().NeededBy(w.target.Machine.Subject, "") {
+		if d.Port == p.Number && d.Basis == deps.Connection {
+			return d.Client.String()
+		}
+	}
+	return ""
+}
+
+// servesItsOwnMachine reports whether there is reason to think that a port is meant to be on loopback.
+func (w *walk) servesItsOwnMachine(s services.Service, p services.Port, alwaysWas bool) bool {
+	m := w.target.Machine
+	if w.target.Port.Number == 0 && slices.ContainsFunc(s.Ports, isExposed) {
+		return true // a control or metrics port
+	}
+	hasClient := slices.ContainsFunc(slices.Concat(m.Connections, m.Remembered.Connections), func(c services.Connection) bool {
+		return c.Port == p.Number && c.Peer.IsLoopback()
+	})
+	hasNeighbour := slices.ContainsFunc(m.Services, func(other services.Service) bool {
+		return !other.Plumbing && other.State == services.Running && (other.Unit != s.Unit || slices.ContainsFunc(s.Ports, isExposed))
+	})
+	if s.Plumbing || (alwaysWas || slices.Contains(backendPorts, p.Number)) && (hasClient || hasNeighbour) {
+		return true
+	}
+	return hasClient && (w.target.IsMachine() || w.target.Project != "")
+}
+
+// checkFirewall observes the ports that other machines could reach.
+func (w *walk) checkFirewall(ports []services.Port) {
+	m := w.target.Machine
+	fromItself := w.client != nil && w.client.Client.Subject == m.Subject
+	if len(ports) == 0 || fromItself || m.Kind == services.DockerHost || w.has(Firewall, Broken, Suspect) {
+		return
+	}
+	with := func(reach ...services.Reach) []services.Port {
+		return show.Only(ports, func(p services.Port) bool { return slices.Contains(reach, p.Reach) })
+	}
+	if blocked := with(services.Blocked); len(blocked) > 0 {
+		wasOpen := slices.ContainsFunc(blocked, func(p services.Port) bool {
+			_, before := portIn(m.Remembered.Services, p)
+			return before != nil && before.Reach == services.LAN
+		})
+		o := observation{
+			stage: Firewall, state: Broken, text: "the Proxmox firewall blocks " + numbers(blocked),
+			detail: show.If(blocked[0].ReachReason != "", "Reason: "+show.Sentence(blocked[0].ReachReason)),
+			next:   "If it should be reachable, add a rule that accepts it under Firewall.",
+		}
+		if !wasOpen && (len(blocked) < len(ports) || w.target.IsMachine() && m.Guest == nil) {
+			o.state = Suspect
+		}
+		w.add(o)
+	}
+	if unknown := with(services.ReachUnknown, ""); len(unknown) > 0 {
+		w.addf(Firewall, Unknown, "%s: %s", numbers(unknown), cmp.Or(unknown[0].ReachReason, "the rules were not evaluated"))
+	}
+	if restricted := with(services.Restricted); len(restricted) > 0 {
+		w.add(observation{
+			stage: Firewall, state: Suspect, text: "the Proxmox firewall admits only some clients to " + numbers(restricted),
+			detail: "Reason: " + show.Sentence(restricted[0].ReachReason),
+		})
+	}
+	if open := with(services.LAN); len(open) > 0 {
+		w.addf(Firewall, OK, "%s", show.Join("; ", "Proxmox does not block "+numbers(open), open[0].ReachReason))
+	}
+}
+
+func numbers(ports []services.Port) string {
+	var texts []string
+	for _, p := range ports {
+		texts = show.AppendOnce(texts, fmt.Sprint(p.Number))
+	}
+	return show.Either(len(texts) == 1, "port ", "ports ") + some(texts)
+}

@@ -1,0 +1,269 @@
+package trace
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// A World supplies the data of a trace on demand.
+type World interface {
+	// Enter returns a machine with its services, or nil if there is none with that subject.
+	Enter(subject string) *locate.Machine
+	// Examine runs the checks of a machine. It is costly.
+	Examine(m *locate.Machine) judge.DiagnosisFacts
+	// Graph returns the dependencies that follow from the machines entered so far.
+	Graph() deps.Graph
+}
+
+// An Outcome is a [Result] with the problems behind it.
+type Outcome struct {
+	Result
+	// Causes lists the problems that bear on the target, that of the first break first. They
+	// include those of a broken dependency.
+	Causes []judge.RootCause
+	// Broken is the target in which the first break lies, and Since the best guess at when it
+	// broke. Both can be zero.
+	Broken locate.Target
+	Since  time.Time
+	// Unproven is set if the state of the target itself could not be read.
+	Unproven bool
+}
+
+// Follow traces the path to a target.
+func Follow(world World, t locate.Target) Outcome {
+	tr := &tracer{world: world, visited: map[visit]*walk{}}
+	w := tr.walk(t, nil, 0)
+	if t.WebName != "" {
+		w.checkProxies()
+	}
+	out := Outcome{Causes: w.causes, Unproven: slices.ContainsFunc(w.seen, func(o observation) bool {
+		return o.state == Unknown && (o.stage == Service || o.stage == Port)
+	})}
+	first := w.firstBreak()
+	if first != nil {
+		origin := first.origin()
+		out.FirstBreak, out.Broken, out.Since = first.describe(), origin.culprit(), origin.since()
+		if origin.cause != nil {
+			others := show.Only(out.Causes, func(c judge.RootCause) bool { return !SameProblem(c, *origin.cause) })
+			out.Causes = append([]judge.RootCause{*origin.cause}, others...)
+		}
+	}
+	out.Path = w.steps(first)
+	out.PossibleCauses = w.possibleCauses()
+	out.DependsOn = links(w.needs(), t, func(d deps.Dependency) deps.End { return d.Server })
+	out.NeededBy = links(w.neededBy(), t, func(d deps.Dependency) deps.End { return d.Client })
+	out.DependencyNote = deps.Caveat
+	out.CannotSee = w.blindSpots(first)
+	return out
+}
+
+// SameProblem reports whether two problems have the same cause.
+func SameProblem(a, b judge.RootCause) bool {
+	return a.Code == b.Code && a.Subject == b.Subject && a.Key == b.Key
+}
+
+// An observation is what a [Step] is made from.
+type observation struct {
+	stage  Stage
+	state  State
+	text   string // a clause
+	detail string // sentences that explain it
+	next   string
+	// symptom is set if the reason is not established, and follows if another observation is nearer to it.
+	symptom, follows bool
+	cause            *judge.RootCause
+
+	target locate.Target
+	beyond *observation // the break of a dependency
+}
+
+// origin follows dependencies to the break itself.
+func (o *observation) origin() *observation {
+	for o.beyond != nil {
+		o = o.beyond
+	}
+	return o
+}
+
+// culprit narrows the target to the service that a finding names.
+func (o *observation) culprit() locate.Target {
+	t := o.target
+	if o.cause != nil {
+		if s := locate.Find(t.Machine.Known(), o.cause.Key); s != nil {
+			t.Services = []services.Service{*s}
+		}
+	}
+	return t
+}
+
+// since returns the time of the first failure, or else the time at which the service last worked.
+func (o *observation) since() time.Time {
+	if o.cause != nil {
+		if at, ok := o.cause.Findings[0].FirstFailure(); ok {
+			return at
+		}
+	}
+	for _, s := range o.culprit().Services {
+		if earlier := locate.Find(o.target.Machine.Remembered.Services, s.Unit); earlier != nil {
+			return show.Either(s.StartedAt.After(earlier.LastSeen), s.StartedAt, earlier.LastSeen)
+		}
+	}
+	return time.Time{}
+}
+
+func (o *observation) describe() *Break {
+	origin := o.origin()
+	m := origin.target.Machine
+	b := &Break{
+		Subject: m.Subject, Who: m.Who, Stage: origin.stage, Role: show.Either(origin.symptom, Symptom, Cause),
+		What: show.Join(" ", show.Sentence(origin.text), origin.detail), Next: origin.next,
+	}
+	for at := o.beyond; at != nil; at = at.beyond {
+		b.Via = append(b.Via, at.target.String())
+	}
+	if origin.cause != nil {
+		b.Code = origin.cause.Code
+	}
+	return b
+}
+
+// A report says that a finding describes a service, or its port.
+type report struct {
+	port bool
+	unit string
+}
+
+// A walk is the path to one target.
+type walk struct {
+	*tracer
+	target locate.Target
+	// client is the dependency through which the target was reached, or nil.
+	client *deps.Dependency
+	depth  int
+
+	seen     []observation
+	causes   []judge.RootCause
+	reported []report
+	record   *judge.ScanRecord
+}
+
+func (w *walk) add(o observation) {
+	o.target = w.target
+	w.seen = append(w.seen, o)
+}
+
+func (w *walk) addf(stage Stage, state State, format string, args ...any) {
+	w.add(observation{stage: stage, state: state, text: fmt.Sprintf(format, args...)})
+}
+
+// has reports whether a stage has an observation in one of the states.
+func (w *walk) has(stage Stage, states ...State) bool {
+	return slices.ContainsFunc(w.seen, func(o observation) bool { return o.stage == stage && slices.Contains(states, o.state) })
+}
+
+// check observes everything but the dependencies.
+func (w *walk) check(withFindings bool) {
+	w.seen, w.causes, w.reported = nil, nil, nil
+	if withFindings {
+		facts := w.world.Examine(w.target.Machine)
+		w.record = &facts.Record
+		w.placeFindings(facts)
+	}
+	w.checkMachine()
+	if w.target.Machine.State == services.Running {
+		w.checkNetwork()
+		w.checkServices()
+		w.checkPorts()
+		w.checkMounts()
+	}
+}
+
+var stages = []Stage{Proxy, Node, Guest, Network, Firewall, Port, Service, Mounts, Dependency}
+
+func (w *walk) inOrder() []*observation {
+	var all []*observation
+	for i := range w.seen {
+		all = append(all, &w.seen[i])
+	}
+	slices.SortStableFunc(all, func(a, b *observation) int {
+		return cmp.Compare(slices.Index(stages, a.stage), slices.Index(stages, b.stage))
+	})
+	return all
+}
+
+// firstBreak returns the first broken step that is not explained by a later one, as a closed port
+// is by its failed service, and that by its missing share. It is nil if nothing is broken.
+func (w *walk) firstBreak() *observation {
+	broken := show.Only(w.inOrder(), func(o *observation) bool { return o.state == Broken })
+	rank := func(o *observation) int {
+		switch {
+		case o.follows:
+			return 3
+		case !o.symptom, o.stage == Proxy, o.stage == Node:
+			return 0
+		case o.stage == Dependency:
+			return 1
+		}
+		return 2
+	}
+	if len(broken) == 0 {
+		return nil
+	}
+	return slices.MinFunc(broken, func(a, b *observation) int { return cmp.Compare(rank(a), rank(b)) })
+}
+
+// steps lists a few observations of each stage, always including the first break.
+func (w *walk) steps(first *observation) (steps []Step) {
+	const mostPerStage = 4
+	all := w.inOrder()
+	for _, stage := range stages {
+		own := show.Only(all, func(o *observation) bool { return o.stage == stage })
+		order := []State{Broken, Suspect, Unknown, OK}
+		slices.SortStableFunc(own, func(a, b *observation) int {
+			return cmp.Compare(show.Either(a == first, -1, slices.Index(order, a.state)), show.Either(b == first, -1, slices.Index(order, b.state)))
+		})
+		for i, o := range own {
+			if i == mostPerStage-1 && len(own) > mostPerStage {
+				steps = append(steps, Step{Stage: stage, State: o.state, Text: show.More(len(own)-i, "")})
+				break
+			}
+			steps = append(steps, Step{Stage: stage, State: o.state, Text: o.text, First: o == first})
+		}
+	}
+	return steps
+}
+
+// possibleCauses leaves out the problems that a diagnosis lists anyway.
+func (w *walk) possibleCauses() (texts []string) {
+	for _, o := range w.inOrder() {
+		if o.state == Suspect && o.cause == nil {
+			texts = show.AppendOnce(texts, show.Join(" ", show.Sentence(o.text), o.detail))
+		}
+	}
+	return texts
+}
+
+func (w *walk) blindSpots(first *observation) (texts []string) {
+	m := w.target.Machine
+	if m.Remembered.Subject == "" && m.State == services.Running {
+		texts = append(texts, "What used to run or listen here: there is no baseline for "+m.Who+" yet.")
+	}
+	if first != nil || m.State != services.Running {
+		return texts
+	}
+	texts = append(texts,
+		"Whether requests succeed: pvelens does not connect to services, and does not read their configuration or log files.",
+		"Firewalls "+show.If(m.Kind != services.Node, "inside the machine, ")+"on routers or on clients.")
+	if w.target.WebName != "" {
+		texts = append(texts, "Where "+show.ID(w.target.WebName)+" points: it was matched by name, not looked up in DNS.")
+	}
+	return texts
+}

@@ -1,0 +1,61 @@
+package tools
+
+import (
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/judge"
+	"pvelens/tools/scan"
+)
+
+// A traceSource implements [trace.World], and reads everything once.
+type traceSource struct {
+	s         *ask.Session
+	inv       *ask.Inventory
+	directory *locate.Directory
+	examined  map[*locate.Machine]judge.DiagnosisFacts
+
+	graph        deps.Graph
+	graphEntered int // the machines that had been entered when graph was built, or 0
+}
+
+func newTraceSource(s *ask.Session, inv *ask.Inventory, directory *locate.Directory) *traceSource {
+	return &traceSource{s: s, inv: inv, directory: directory, examined: map[*locate.Machine]judge.DiagnosisFacts{}}
+}
+
+func focusOn(m *locate.Machine) scan.Focus {
+	return scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker}
+}
+
+// examineTarget is Examine for the machine whose gaps make the result incomplete.
+func (w *traceSource) examineTarget(m *locate.Machine) judge.DiagnosisFacts {
+	for _, gap := range m.Gaps {
+		if !gap.Cause.IsLimit() {
+			w.s.Miss("", (*ask.Error)(&gap))
+		}
+	}
+	w.examined[m] = scan.Examine(w.s, judgeOf(w.s), w.inv, focusOn(m))
+	return w.examined[m]
+}
+
+func (w *traceSource) Examine(m *locate.Machine) judge.DiagnosisFacts {
+	if _, done := w.examined[m]; !done {
+		w.examined[m] = scan.Examine(w.s.Isolated(), judgeOf(w.s), w.inv, focusOn(m))
+	}
+	return w.examined[m]
+}
+
+func (w *traceSource) Enter(subject string) *locate.Machine {
+	m := w.directory.Machine(subject)
+	if m != nil {
+		w.directory.Enter(m)
+	}
+	return m
+}
+
+func (w *traceSource) Graph() deps.Graph {
+	if entered := w.directory.Entered(); entered != w.graphEntered {
+		w.graph, w.graphEntered = deps.Collect(w.s, w.inv, w.directory.Hosts()), entered
+	}
+	return w.graph
+}
