@@ -12,7 +12,15 @@ func (s *Session) SearchGuest(e *Entry, p *Place, noun, verb string) ([]byte, er
 		}
 		id, vmid := "lxc-"+noun+"-"+verb, strconv.Itoa(p.VMID)
 		return Once(s, question{e: e, form: "search " + id, values: vmid}, func() ([]byte, error) {
-			return s.Ask(s.Ctx, e, id, pid, vmid)
+			out, err := s.Exec(s.Ctx, e, id, pid, vmid)
+			if err != nil {
+				return nil, err
+			}
+			// find exits with 1 after a full search if it met a broken share or a user's FUSE mount.
+			if bad := Failure(out); bad != nil && (out.Exit != 1 || len(out.Stdout) == 0) {
+				return nil, bad
+			}
+			return out.Stdout, nil
 		})
 	}
 	out, err := s.runInGuest(e, p, noun, verb)

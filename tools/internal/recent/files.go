@@ -44,7 +44,11 @@ func (e evidence) files(sub subject, runs []packageRun) (leads []Lead) {
 		for n < len(kept) && kept[n].changed.Sub(kept[n-1].changed) <= 2*time.Second {
 			n++
 		}
-		leads, kept = append(leads, burst(kept[:n], sub)...), kept[n:]
+		for _, related := range []bool{true, false} {
+			files := show.Only(kept[:n], func(f entry) bool { return sub.owns(f.path) == related })
+			leads = append(leads, burst(files, related)...)
+		}
+		kept = kept[n:]
 	}
 	return leads
 }
@@ -73,16 +77,15 @@ func changeOf(f entry) Change {
 
 // burst returns the leads for files that changed together. Many, as after chown -R or a restore,
 // make one lead.
-func burst(files []entry, sub subject) []Lead {
+func burst(files []entry, related bool) []Lead {
 	const mostFiles = 5
-	leads := show.Each(files, func(f entry) Lead {
-		return Lead{
-			Kind: File, At: f.changed, Related: sub.owns(f.path),
-			Path: show.Clean(f.path), Change: changeOf(f), Owner: f.owner, Mode: f.mode,
-		}
-	})
 	if len(files) <= mostFiles {
-		return leads
+		return show.Each(files, func(f entry) Lead {
+			return Lead{
+				Kind: File, At: f.changed, Related: related,
+				Path: show.Clean(f.path), Change: changeOf(f), Owner: f.owner, Mode: f.mode,
+			}
+		})
 	}
 	common := files[0].path
 	for _, f := range files {
@@ -91,8 +94,8 @@ func burst(files []entry, sub subject) []Lead {
 		}
 	}
 	return []Lead{{
-		Kind: File, At: files[len(files)-1].changed, Path: show.Clean(common), Change: Many, Files: len(files),
-		Related: slices.ContainsFunc(leads, func(l Lead) bool { return l.Related }),
+		Kind: File, At: files[len(files)-1].changed, Related: related,
+		Path: show.Clean(common), Change: Many, Files: len(files),
 	}}
 }
 

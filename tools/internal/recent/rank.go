@@ -119,7 +119,8 @@ func (sub subject) owns(path string) bool {
 	if sub.container && !below(path, "/etc") {
 		return below(path, sub.directory)
 	}
-	return below(path, sub.directory) || slices.ContainsFunc(strings.Split(strings.TrimPrefix(path, "/etc"), "/"), sub.names)
+	_, belowTop, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/") // /home is not Home Assistant's
+	return below(path, sub.directory) || slices.ContainsFunc(strings.Split(belowTop, "/"), sub.names)
 }
 
 func below(path, directory string) bool {

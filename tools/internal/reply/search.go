@@ -21,5 +21,6 @@ var otherSearches = []string{
 	"host-docker-errors", "lxc-docker-errors", "lxc-failed-units", "lxc-foreign-directories",
 	"lxc-unit-links", "mail-queue", "node-logs", "package-files", "package-log", "pbs-gc-logs", "pools",
 	"qemu-agent-log", "qemu-docker-errors", "qemu-failed-units", "replication-errors",
+	"host-package-log", "lxc-package-log", "qemu-package-log",
 	"smb-disconnected", "task-errors", "vzdump-defaults", "vzdump-extras",
 }
