@@ -194,11 +194,19 @@ func guestDevices(settings parse.GuestSettings, main netip.Addr) (devices []devi
 			devices = append(devices, device{nic.Key, prefix.Addr(), prefix, nic.Firewall})
 		}
 	}
-	if len(devices) == 1 && main.IsValid() && devices[0].address != main {
-		devices[0].address = main
-		if !devices[0].subnet.Contains(main) {
-			devices[0].subnet = netip.Prefix{}
+	// An address that no device is configured with came by DHCP, or was set inside the guest.
+	var candidates []*device
+	for i, d := range devices {
+		if d.address == main || d.subnet.Contains(main) {
+			devices[i].address = main
+			return devices
 		}
+		if !d.address.IsValid() || len(devices) == 1 {
+			candidates = append(candidates, &devices[i])
+		}
+	}
+	if len(candidates) == 1 && main.IsValid() {
+		candidates[0].address, candidates[0].subnet = main, netip.Prefix{}
 	}
 	return devices
 }
