@@ -23,7 +23,7 @@ homelab
 	list_snapshots {}: "guests":20,"snapshots":0
 	list_backups {}: CT 107 (vaultwarden): the last backup on nas-backup is 19 days old
 	list_backups {"guest":101}: "verdict":"fresh" | "archives":30 | "newest_at":"2026-11-29T01:30:02Z"
-	list_services {}: services on 16 hosts | Not running: paperless-webserver in CT 106 (paperless)
+	list_services {}: services on 16 hosts | Not inspected: 4 hosts | Not running: paperless-webserver in CT 106 (paperless)
 	list_guest_containers {}: 15 containers | VM 110 (media) | paperless-webserver (restarting) | jellyfin (exited) | Not searched: 5 guests
 	inspect_compose_stack {"project":"immich"}: is running | /mnt/photos | is not backed up
 	inspect_compose_stack {"project":"paperless"}: partly running: paperless-webserver is restarting | OOM-killed

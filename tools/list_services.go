@@ -51,7 +51,7 @@ var listServices = Define("list_services", "List services with their ports and l
 		if len(rows) == 0 && scope.query.Text != "" {
 			out.summary = show.Join(" ", out.summary, suggestService(scope.query.Text, hosts))
 		}
-		out.InShort = show.Join(" ", out.summary, servicesNotRunning(rows))
+		out.InShort = show.Join(" ", out.summary, countNotInspected(out.NotInspected), servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		if inBrief(s) {
 			show.Without(out.Items, "unit", "node")
@@ -79,6 +79,14 @@ func countServices(rows []servicelist.Row, hosts []services.Host, gaps []service
 		return "No service was found, but not everything could be inspected."
 	}
 	return "No service was found."
+}
+
+func countNotInspected(gaps []servicelist.Gap) string {
+	hosts := 0
+	for _, gap := range gaps {
+		hosts += len(gap.Hosts)
+	}
+	return show.If(hosts > 0, "Not inspected: "+show.Many(hosts, "host")+".")
 }
 
 func suggestService(text string, hosts []services.Host) string {

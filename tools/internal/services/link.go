@@ -114,8 +114,12 @@ func matchesPattern(patterns []string, name string) bool {
 
 // addressFor returns the host's first address on which the port listens.
 func (h Host) addressFor(p Port) (netip.Addr, bool) {
-	for i, address := range slices.Concat(h.Addresses, p.Addresses) {
-		isFirst := i == 0 && len(h.Addresses) > 0
+	own := h.Addresses
+	if address, ok := h.sshAddress(); ok {
+		own = []netip.Addr{address}
+	}
+	for i, address := range slices.Concat(own, p.Addresses) {
+		isFirst := i == 0 && len(own) > 0
 		if !address.IsGlobalUnicast() || dockerBridge.Contains(address) && !isFirst {
 			continue
 		}
@@ -127,4 +131,16 @@ func (h Host) addressFor(p Port) (netip.Addr, bool) {
 		}
 	}
 	return netip.Addr{}, false
+}
+
+// sshAddress returns the address in a Docker host's destination. It is known even if the host's
+// own addresses cannot be read, as with BusyBox.
+func (h Host) sshAddress() (netip.Addr, bool) {
+	destination := h.Name[strings.LastIndexByte(h.Name, '@')+1:]
+	address, err := netip.ParseAddr(strings.Trim(destination, "[]"))
+	if err != nil {
+		endpoint, _ := netip.ParseAddrPort(destination) // zero for a host name
+		address = endpoint.Addr()
+	}
+	return address, h.Kind == DockerHost && len(h.Addresses) == 0 && address.IsValid()
 }

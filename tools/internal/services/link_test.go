@@ -59,3 +59,14 @@ func TestOnlyReachableWebPortsGetLinks(t *testing.T) {
 		}
 	}
 }
+
+func TestADockerHostIsLinkedByItsSSHAddress(t *testing.T) {
+	port := Port{Protocol: procfs.TCP, Number: 8080, Addresses: []netip.Addr{netip.IPv4Unspecified()}}
+	for name, want := range map[string]string{
+		"admin@192.168.1.9:2222": "http://192.168.1.9:8080", "192.168.1.9": "http://192.168.1.9:8080", "nas": "", "127.0.0.1:2222": "",
+	} {
+		if got := (Host{Kind: DockerHost, Name: name}).Link(Service{State: Running}, port); got != want {
+			t.Errorf("%s: link %q, want %q", name, got, want)
+		}
+	}
+}
