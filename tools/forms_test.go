@@ -24,6 +24,8 @@ var composed = map[string][]string{
 		"qemu-errors-a", "qemu-errors-b", "qemu-errors-c", "qemu-errors-d", "qemu-errors-e", "qemu-errors-f",
 	},
 	`"routing", "tables"`: {"qemu-routing-tables"},
+	`"changed", "files"`:  {"lxc-changed-files", "qemu-changed-files", "host-changed-files"},
+	`"package", "log"`:    {"lxc-package-log", "qemu-package-log", "host-package-log"},
 	`"route", "rules"`:    {"lxc-route-rules", "qemu-route-rules"},
 	`"df", "inodes"`:      {"lxc-df-inodes", "qemu-df-inodes"},
 	`"-config"`:           {"lxc-config", "qemu-config"},
@@ -47,7 +49,7 @@ func TestEveryFormHasAUser(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, more := range []string{"addressbook/*.go", "ask/*.go", "judge/*.go", "scan/*.go", "../transport/*.go"} {
+	for _, more := range []string{"addressbook/*.go", "ask/*.go", "internal/*/*.go", "judge/*.go", "scan/*.go", "../transport/*.go"} {
 		found, _ := filepath.Glob(more)
 		files = append(files, found...)
 	}
