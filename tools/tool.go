@@ -260,7 +260,7 @@ func compact(v any) ([]byte, error) {
 func All() []Tool {
 	return []Tool{
 		listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
-		listServices, listGuestContainers, inspectComposeStack, guestHealthSummary, checkIP, listAddresses, findFree,
+		listServices, listGuestContainers, inspectComposeStack, diagnoseTool, guestHealthSummary, checkIP, listAddresses, findFree,
 		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,
 	}
 }
