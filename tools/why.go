@@ -78,7 +78,13 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	report.addLeads(s, inv, target, outcome)
 	report.OtherMatches = show.Each(source.directory.Namesakes(target, text), describeMatch)
 	if n := source.directory.Unentered(); n > 0 {
-		report.DependencyNote += " " + show.Many(n, "other machine") + show.Either(n == 1, " was", " were") + " not entered."
+		report.DependencyNote += " " + show.Many(n, "other machine") + show.Either(n == 1, " was", " were") + " not searched."
+	}
+	if m := target.Machine; target.IsMachine() && m.Kind == services.Node {
+		guests := show.Only(inv.Places(m.Site.Cluster), func(p *ask.Place) bool { return p.Node == m.Node && p.Status != estate.Stopped })
+		if len(guests) > 0 {
+			report.NeededBy = slices.Insert(report.NeededBy, 0, trace.Link{Who: show.Many(len(guests), "guest"), Reason: "hosted here"})
+		}
 	}
 	return report.finished(), nil
 }
@@ -144,11 +150,12 @@ func (r *DiagnosisReport) addLeads(s *ask.Session, inv *ask.Inventory, t locate.
 	}
 }
 
-// hasBreak is false if the only break is that the guest which was asked for is stopped. It may be
-// meant to be.
+// hasBreak is false if the only break is that the machine which was asked for is off, and no check
+// objects to that.
 func (r *DiagnosisReport) hasBreak() bool {
 	b := r.FirstBreak
-	return b != nil && (r.About != "" || b.Code != "" || b.Stage != trace.Guest || b.Subject != r.Subject)
+	own := show.Either(estate.ThingOf(r.Subject).VMID() != 0, trace.Guest, trace.Node)
+	return b != nil && (r.About != "" || b.Code != "" || b.Stage != own || b.Subject != r.Subject)
 }
 
 // Headline states the verdict in one sentence.
@@ -171,6 +178,8 @@ func (r *DiagnosisReport) Headline() string {
 		return opening + "the first break is at its " + string(b.Stage) + "."
 	case len(r.Causes)+len(r.PossibleCauses) > 0:
 		return opening + "no break found, but " + show.Many(len(r.Causes)+len(r.PossibleCauses), "possible cause") + " of trouble."
+	case b != nil && r.Verdict == estate.HealthOK && r.Accepted == 0:
+		return opening + "no fault was found that explains it."
 	case r.About == "":
 		return r.Diagnosis.Headline()
 	case r.Verdict == estate.Unknown:

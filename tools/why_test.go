@@ -47,7 +47,7 @@ func TestAmbiguousMatchesCanBePassedBack(t *testing.T) {
 func TestWhyFollowsThePathToANodeThatIsOffline(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	report := answer[*DiagnosisReport](t, env, "why", whyOf("syncthing"))
-	if report.Verdict == "ok" || len(report.Path) == 0 {
+	if report.Verdict == "ok" || report.FirstBreak == nil || report.FirstBreak.Stage != trace.Node {
 		t.Fatalf("verdict %s, path %+v", report.Verdict, report.Path)
 	}
 	for _, step := range report.Path {

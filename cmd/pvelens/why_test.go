@@ -18,3 +18,13 @@ func TestWhySaysWhatAnOfflineNodeLeavesUnchecked(t *testing.T) {
 		t.Errorf("got:\n%s", s.String())
 	}
 }
+
+func TestWhyLabelsAProblemByItsRole(t *testing.T) {
+	for role, label := range map[string]string{"symptom": "Symptom", "cause": "Cause", "problem": "Problem"} {
+		s := page{Terminal: show.Terminal{Width: 80}}
+		s.rootCause(judge.RootCause{Need: judge.Need{Who: "CT 101", What: "nginx has failed"}, Role: role})
+		if !strings.HasPrefix(s.String(), label+" ") {
+			t.Errorf("a %s reads:\n%s", role, s.String())
+		}
+	}
+}

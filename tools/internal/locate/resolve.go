@@ -32,13 +32,16 @@ func (d *Directory) Resolve(text string) (Target, error) {
 	return Target{}, d.notFound(text)
 }
 
-// Namesakes returns the services and projects elsewhere that have the name by which a machine was
-// found. It knows only what has been read; see [Directory.EnterAll].
+// Namesakes returns the services and projects that have the name by which a guest was found,
+// unless they are all that it runs. It knows only what has been read; see [Directory.EnterAll].
 func (d *Directory) Namesakes(t Target, text string) []Target {
 	if !IsName(t, text) {
 		return nil
 	}
-	return named(show.Only(d.machines, func(m *Machine) bool { return m != t.Machine }), t.Machine.Name)
+	siblings := show.Only(t.Machine.Known(), func(s services.Service) bool { return !s.Plumbing })
+	return show.Only(named(d.machines, t.Machine.Name), func(other Target) bool {
+		return other.Machine != t.Machine || len(other.Services) < len(siblings)
+	})
 }
 
 // IsName reports whether the target is a guest that was found by its name, which services can

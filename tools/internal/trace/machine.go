@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
@@ -16,7 +17,13 @@ func (w *walk) checkMachine() {
 	m := w.target.Machine
 	reason := cmp.Or(m.Unread[services.ProcessesPart], "its state is not known")
 	switch {
-	case w.has(Node, Broken, Suspect):
+	case w.has(Node, Broken):
+	case m.Docker == nil && estate.Offline(m.Site.Cluster.State, m.Node):
+		w.add(observation{
+			stage: Node, state: Broken, symptom: true, text: m.Node + " is offline",
+			next: "If that is not intended, check its power and network.",
+		})
+	case w.has(Node, Suspect):
 	case m.State == services.Unknown:
 		w.addf(Node, Unknown, "%s", reason)
 	case m.Kind == services.DockerHost && !m.Has(services.ProcessesPart) && !m.Has(services.ContainersPart):

@@ -187,10 +187,18 @@ func (w *walk) servesItsOwnMachine(s services.Service, p services.Port, alwaysWa
 	hasNeighbour := slices.ContainsFunc(m.Services, func(other services.Service) bool {
 		return !other.Plumbing && other.State == services.Running && (other.Unit != s.Unit || slices.ContainsFunc(s.Ports, isExposed))
 	})
-	if s.Plumbing || (alwaysWas || slices.Contains(backendPorts, p.Number)) && (hasClient || hasNeighbour) {
+	hasWebServer := slices.ContainsFunc(m.Services, func(other services.Service) bool {
+		return slices.ContainsFunc(other.Ports, func(p services.Port) bool { return isExposed(p) && slices.Contains(webPorts, int(p.Number)) })
+	})
+	switch {
+	case s.Plumbing:
 		return true
+	case slices.Contains(backendPorts, p.Number):
+		return hasClient || hasNeighbour
+	case alwaysWas:
+		return hasClient || hasWebServer
 	}
-	return hasClient && (w.target.IsMachine() || w.target.Project != "")
+	return hasClient && hasWebServer && (w.target.IsMachine() || w.target.Project != "")
 }
 
 // checkFirewall observes the ports that other machines could reach.
