@@ -149,6 +149,7 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 		}},
 		{"scenarios/docker-zoo", scenarioNamed("docker-zoo"), map[string]string{
 			"node_health_summary":  `{"node":"zoo"}`,
+			"diagnose":             `{"subject":"301","detail":"detailed"}`,
 			"plan_node_evacuation": `{"node":"zoo","detail":"detailed"}`, "inspect_compose_stack": `{"guest":"301","project":"media","detail":"detailed"}`,
 			"get_guest_config": `{"guest":"301","detail":"detailed"}`, "get_guest_status": `{"guest":"301","detail":"detailed"}`, "guest_health_summary": `{"guest":"301","detail":"detailed"}`,
 		}},

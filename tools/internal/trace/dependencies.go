@@ -3,6 +3,7 @@ package trace
 import (
 	"slices"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/deps"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
@@ -49,19 +50,36 @@ func (tr *tracer) walk(t locate.Target, client *deps.Dependency, depth int) *wal
 
 func isExposed(p services.Port) bool { return !p.OnlyLoopback() && !p.Ephemeral }
 
-// backends returns the other services of a guest in which only the target, a web server, listens on
-// the network. It probably reaches them through Unix sockets, which no scan sees.
+func listensOnNetwork(s services.Service) bool { return slices.ContainsFunc(s.Ports, isExposed) }
+
+// siblings returns the other services in the guest of a web server. It can reach them through Unix
+// sockets and short connections, which no scan sees.
+func (w *walk) siblings() []services.Service {
+	t, m := w.target, w.target.Machine
+	if m.Guest == nil || len(t.Services) != 1 || locate.IsContainer(t.Services[0]) {
+		return nil
+	}
+	own := t.Services[0]
+	isWeb := func(p services.Port) bool { return slices.Contains(webPorts, int(p.Number)) || m.Link(own, p) != "" }
+	if !slices.ContainsFunc(own.Ports, isWeb) {
+		return nil
+	}
+	return show.Only(m.Known(), func(s services.Service) bool { return !s.Plumbing && s.Unit != own.Unit })
+}
+
+// backends returns the siblings that no other machine can use, and so probably serve the target.
 func (w *walk) backends() []services.Service {
-	t := w.target
-	if t.Machine.Guest == nil || len(t.Services) != 1 || locate.IsContainer(t.Services[0]) {
-		return nil
+	return show.Only(w.siblings(), func(s services.Service) bool { return !listensOnNetwork(s) })
+}
+
+// checkSiblings observes the other siblings, which the target may not need.
+func (w *walk) checkSiblings() {
+	m := w.target.Machine
+	for _, s := range show.Only(w.siblings(), listensOnNetwork) {
+		if locate.Find(m.Services, s.Unit) == nil && m.Has(partOf(s)) && !w.startsOnDemand(s) {
+			w.addf(Service, Suspect, "%s, in the same guest, is not running%s", locate.Label(s), lastSeen(s))
+		}
 	}
-	isWeb := slices.ContainsFunc(t.Services[0].Ports, func(p services.Port) bool { return slices.Contains(webPorts, int(p.Number)) })
-	others := show.Only(t.Machine.Known(), func(s services.Service) bool { return !s.Plumbing && s.Unit != t.Services[0].Unit })
-	if !isWeb || slices.ContainsFunc(others, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, isExposed) }) {
-		return nil
-	}
-	return others
 }
 
 // eachUnit collects the dependencies of some services of the target, or without any, of its machine.
@@ -94,10 +112,8 @@ func (w *walk) neededBy() []deps.Dependency {
 func links(list []deps.Dependency, t locate.Target, far func(deps.Dependency) deps.End) (all []Link) {
 	for _, d := range list {
 		link := Link{Who: far(d).String(), Subject: far(d).Subject, Reason: d.Reason()}
-		if link.Subject == t.Machine.Subject && far(d).Service == "" {
-			link.Who = "a program in " + link.Who
-		}
-		if !slices.Contains(all, link) {
+		isSomeLocalProgram := link.Subject == t.Machine.Subject && far(d).Service == ""
+		if !isSomeLocalProgram && !slices.Contains(all, link) {
 			all = append(all, link)
 		}
 	}
@@ -144,6 +160,9 @@ func (w *walk) checkDependencies() {
 			w.addBroken(Dependency, next, doubtful)
 		case d.Unanswered:
 			w.add(observation{stage: Dependency, state: Suspect, text: "a " + d.Reason() + " of " + d.Server.Host + " is not being answered"})
+		case next != nil && next.doubt() != nil:
+			doubt := next.doubt()
+			w.add(observation{stage: Dependency, state: Suspect, text: next.target.String() + ": " + doubt.text, detail: doubt.detail})
 		case next == nil || !next.isProven():
 			unknown = show.AppendOnce(unknown, d.Server.String())
 		default:
@@ -158,9 +177,17 @@ func (w *walk) checkDependencies() {
 	}
 }
 
+// doubt returns a possible cause that would affect the target's clients too, or nil.
+func (w *walk) doubt() *observation {
+	return estate.Find(w.seen, func(o observation) bool {
+		// A peer that the target may not need is too remote.
+		return o.state == Suspect && o.beyond == nil && (o.stage == Port || o.stage == Service || o.stage == Dependency)
+	})
+}
+
 // isProven reports whether the target was seen to run and listen.
 func (w *walk) isProven() bool {
-	return w.target.Machine.State == services.Running && !w.has(Port, Unknown, Suspect) && !w.has(Service, Unknown)
+	return w.target.Machine.State == services.Running && !w.has(Port, Unknown) && !w.has(Service, Unknown)
 }
 
 // addBroken adds a step that leads to the break of another walk.
@@ -180,7 +207,7 @@ var webPorts = []int{443, 80}
 func (w *walk) checkProxies() {
 	own := w.target.Machine
 	clients := w.neededBy()
-	if !slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, isExposed) }) {
+	if !slices.ContainsFunc(w.target.Services, listensOnNetwork) {
 		clients = w.world.Graph().NeededBy(own.Subject, "")
 	}
 	var subjects []string

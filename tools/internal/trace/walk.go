@@ -181,6 +181,7 @@ func (w *walk) check(withFindings bool) {
 	if w.target.Machine.State == services.Running {
 		w.checkNetwork()
 		w.checkServices()
+		w.checkSiblings()
 		w.checkPorts()
 		w.checkMounts()
 	}
