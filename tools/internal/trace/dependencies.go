@@ -151,6 +151,7 @@ func (w *walk) checkDependencies() {
 		}
 		switch {
 		case next != nil && next.depth <= w.depth && next.target.Machine == m: // a cycle
+		case next != nil && next.firstBreak() != nil && w.includes(next.firstBreak().origin()): // likewise
 		case next != nil && next.firstBreak() != nil:
 			// One of many peers, as of a proxy or a monitor, need not matter to a client. Nor need
 			// what only some other program in the machine uses.
@@ -175,6 +176,13 @@ func (w *walk) checkDependencies() {
 	if len(unknown) > 0 {
 		w.addf(Dependency, Unknown, "%s could not be checked", some(unknown))
 	}
+}
+
+// includes reports whether a break that was reached through a dependency is the target's own.
+func (w *walk) includes(o *observation) bool {
+	isOwn := func(s services.Service) bool { return locate.Find(w.target.Services, s.Unit) != nil }
+	return o.target.Machine == w.target.Machine && w.firstBreak() != nil &&
+		(w.target.IsMachine() || len(o.target.Services) == 0 || slices.ContainsFunc(o.target.Services, isOwn))
 }
 
 // doubt returns a possible cause that would affect the target's clients too, or nil.
