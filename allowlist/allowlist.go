@@ -147,7 +147,7 @@ var programs = []program{
 	{
 		name: "grep",
 		options: "-E -P -H -h -I -R -r -a -i -l -n -o -s -z -m=NUMBER " +
-			"--include=GLOB --exclude=GLOB --exclude-dir=GLOB",
+			"--include=GLOB --exclude=NAME --exclude-dir=NAME",
 		operands: lines{"PATTERN PATH..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
 	},
@@ -158,7 +158,7 @@ var programs = []program{
 		why: "Prints metadata.",
 	},
 	{
-		name: "ls", options: "-l -n -R -b --time-style=FORMAT --ignore=GLOB", operands: lines{"PATH"},
+		name: "ls", options: "-l -n -R -b --time-style=FORMAT --ignore=NAME", operands: lines{"PATH"},
 		why: "Prints metadata.",
 	},
 	{

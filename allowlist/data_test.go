@@ -335,6 +335,12 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if f.ID == "lxc-os-release" || f.ID == "lxc-devices" || f.ID == "lxc-foreign-directories" {
 			mounts = false // they open only /dev, /usr and directories of the root filesystem
 		}
+		if strings.HasSuffix(f.ID, "-changed-files") && slices.Contains(f.Argv, "-xdev") {
+			mounts = false // find stops at each mount point
+		}
+		if f.ID == "lxc-package-log" {
+			mounts = false // it opens only /var/log, which a running system has mounted
+		}
 		if ids, _ := f.After(); (ids != nil) != (runtime || mounts || f.Effect.Has(Activates) || f.Effect.Has(Labels) || f.Effect.Has(ZFS)) {
 			t.Errorf("%s: its looks are %q", f.ID, ids)
 		}

@@ -5,10 +5,13 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"pvelens/tools/show"
 )
 
 type goPackage struct {
@@ -51,38 +54,79 @@ func root(t *testing.T) string {
 
 // mayImport says which of our packages each one may import.
 var mayImport = map[string][]string{
-	"pvelens/allowlist":                {},
-	"pvelens/profiles":                 {"pvelens/tools/userinput"},
-	"pvelens/transport":                {"pvelens/allowlist", "pvelens/profiles"},
-	"pvelens/tools/parse":              {"pvelens/allowlist"},
-	"pvelens/tools/show":               {"pvelens/tools/userinput"},
-	"pvelens/tools/estate":             {"pvelens/tools/parse", "pvelens/tools/show"},
-	"pvelens/tools/judge":              {"pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/allowlist", "pvelens/tools/internal/reply"},
-	"pvelens/tools/ask":                {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput", "pvelens/tools/internal/reply", "pvelens/tools/internal/procfs"},
-	"pvelens/tools":                    {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/ask", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/addressbook", "pvelens/tools/scan", "pvelens/tools/userinput"},
-	"pvelens/tools/history":            {"pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/show", "pvelens/tools/internal/reply"},
-	"pvelens/tools/notify":             {"pvelens/tools/estate", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/show", "pvelens/tools/userinput"},
-	"pvelens/tools/mcp":                {"pvelens/tools", "pvelens/tools/ask", "pvelens/tools/judge", "pvelens/tools/show"},
-	"pvelens/tools/web":                {"pvelens/tools", "pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/show", "pvelens/tools/userinput"},
-	"pvelens/tools/ask/replay":         {"pvelens/allowlist", "pvelens/fixtures", "pvelens/profiles", "pvelens/tools/ask", "pvelens/tools/show", "pvelens/transport"},
-	"pvelens/tools/ask/asktest":        {"pvelens/allowlist", "pvelens/fixtures", "pvelens/profiles", "pvelens/tools/ask", "pvelens/tools/ask/replay", "pvelens/transport"},
-	"pvelens/fixtures":                 {"pvelens/allowlist", "pvelens/tools/recording"},
-	"pvelens/fixtures/scenarios":       {"pvelens/allowlist", "pvelens/fixtures"},
-	"pvelens/tools/addressbook":        {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show"},
-	"pvelens/tools/internal/reply":     {"pvelens/allowlist"},
-	"pvelens/tools/internal/shelltest": {},
-	"pvelens/tools/internal/procfs":    {"pvelens/tools/parse"},
-	"pvelens/tools/internal/services":  {"pvelens/tools/estate", "pvelens/tools/internal/procfs", "pvelens/tools/show"},
-	"pvelens/tools/internal/survey":    {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/internal/procfs", "pvelens/tools/internal/services", "pvelens/tools/show"},
-	"pvelens/tools/recording":          {"pvelens/allowlist", "pvelens/tools/parse", "pvelens/tools/show"},
-	"pvelens/tools/scan":               {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput"},
-	"pvelens/tools/userinput":          {},
-	"pvelens/cmd/pvelens-gate":         {"pvelens/allowlist"},
+	"pvelens/allowlist":          {},
+	"pvelens/profiles":           {"pvelens/tools/userinput"},
+	"pvelens/transport":          {"pvelens/allowlist", "pvelens/profiles"},
+	"pvelens/tools/parse":        {"pvelens/allowlist"},
+	"pvelens/tools/show":         {"pvelens/tools/userinput"},
+	"pvelens/tools/estate":       {"pvelens/tools/parse", "pvelens/tools/show"},
+	"pvelens/tools/judge":        {"pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/allowlist"},
+	"pvelens/tools/ask":          {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput"},
+	"pvelens/tools":              {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/ask", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/addressbook", "pvelens/tools/scan", "pvelens/tools/userinput"},
+	"pvelens/tools/history":      {"pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/show"},
+	"pvelens/tools/notify":       {"pvelens/tools/estate", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/show", "pvelens/tools/userinput"},
+	"pvelens/tools/mcp":          {"pvelens/tools", "pvelens/tools/ask", "pvelens/tools/judge", "pvelens/tools/show"},
+	"pvelens/tools/web":          {"pvelens/tools", "pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/show", "pvelens/tools/userinput"},
+	"pvelens/tools/ask/replay":   {"pvelens/allowlist", "pvelens/fixtures", "pvelens/profiles", "pvelens/tools/ask", "pvelens/tools/show", "pvelens/transport"},
+	"pvelens/tools/ask/asktest":  {"pvelens/allowlist", "pvelens/fixtures", "pvelens/profiles", "pvelens/tools/ask", "pvelens/tools/ask/replay", "pvelens/transport"},
+	"pvelens/fixtures":           {"pvelens/allowlist", "pvelens/tools/recording"},
+	"pvelens/fixtures/scenarios": {"pvelens/allowlist", "pvelens/fixtures"},
+	"pvelens/tools/addressbook":  {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show"},
+	"pvelens/tools/recording":    {"pvelens/allowlist", "pvelens/tools/parse", "pvelens/tools/show"},
+	"pvelens/tools/scan":         {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput"},
+	"pvelens/tools/userinput":    {},
+	"pvelens/cmd/pvelens-gate":   {"pvelens/allowlist"},
+}
+
+// mayImportInternal is mayImport for the packages under tools/internal. Paths are relative to
+// tools, and the names of internal packages stand alone.
+var mayImportInternal = map[string]string{
+	"baseline":    "ask history show normal services survey",
+	"deps":        "ask estate parse show baseline services",
+	"firewall":    "parse procfs services",
+	"locate":      "ask estate parse show userinput services survey",
+	"normal":      "estate show procfs services",
+	"procfs":      "parse",
+	"recent":      "ask parse show services",
+	"reply":       "../allowlist",
+	"servicelist": "show procfs services",
+	"services":    "estate show procfs",
+	"shelltest":   "",
+	"survey":      "ask estate judge parse show firewall procfs services",
+	"trace":       "estate judge show userinput deps locate procfs services",
+}
+
+// internalImports says which internal packages each of the others may import.
+var internalImports = map[string]string{
+	"tools":         "baseline deps locate normal procfs recent servicelist services survey trace",
+	"tools/ask":     "procfs reply",
+	"tools/history": "reply",
+	"tools/judge":   "normal procfs reply servicelist services",
+	"tools/scan":    "baseline normal reply services survey",
+	"tools/web":     "servicelist",
+}
+
+func init() {
+	importPath := func(name string) string {
+		if _, internal := mayImportInternal[name]; internal {
+			name = "internal/" + name
+		}
+		return path.Join("pvelens/tools", name)
+	}
+	for name, imports := range mayImportInternal {
+		mayImport[importPath(name)] = show.Each(strings.Fields(imports), importPath)
+	}
+	for name, imports := range internalImports {
+		mayImport["pvelens/"+name] = append(mayImport["pvelens/"+name], show.Each(strings.Fields(imports), importPath)...)
+	}
 }
 
 // pure packages get values and give values: they read no file, network or clock.
-var pure = []string{"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
-	"pvelens/tools/internal/procfs", "pvelens/tools/internal/services"}
+var pure = []string{
+	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
+	"pvelens/tools/internal/firewall", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
+	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
+}
 
 func TestImportsFollowTheLayout(t *testing.T) {
 	for _, p := range packages(t) {
