@@ -52,7 +52,7 @@ func (c *comparison) holderOf(p port) *services.Service {
 // comparePorts returns the ports of a running service after this scan. sameRun says whether the
 // previous scan saw the same process, and settled whether that has run for long enough.
 func (c *comparison) comparePorts(s service, now services.Service, sameRun, settled bool) (after []port) {
-	var kept, opened []services.Port
+	keptAny := false
 	for _, open := range now.Ports {
 		if !isFixed(open) || !c.seesPort(open.Published) || len(after) >= mostPorts {
 			continue
@@ -60,14 +60,13 @@ func (c *comparison) comparePorts(s service, now services.Service, sameRun, sett
 		p := port{portID: portIDOf(open), sighting: firstSighting(c.now), Late: sameRun}
 		switch was := estate.Find(s.Ports, func(p port) bool { return p.portID == portIDOf(open) }); {
 		case was == nil:
-			opened = append(opened, open)
 		case !was.servedBy(open) && s.Steady && was.expected() && !was.acceptanceOver(c.now):
 			continue // it has moved to loopback
 		case was.model().OnlyLoopback() == open.OnlyLoopback():
 			p = *was
 			p.sighting = p.again(c.now)
 			p.Late = p.Late && sameRun
-			kept = append(kept, open)
+			keptAny = true
 		}
 		p.Addresses, p.Published = capped(open.Addresses), open.Published
 		p.Likely = p.Likely || settled && !p.Late && isDeliberate(open)
@@ -80,9 +79,7 @@ func (c *comparison) comparePorts(s service, now services.Service, sameRun, sett
 			continue
 		}
 		restarted := now.StartedAt.After(p.LastSeen)
-		// A service that keeps its main port can choose another on each start.
-		chosenAnew := restarted && !p.lost() && !p.Published && p.Number >= firstUnprivileged && len(kept) > 0 &&
-			slices.ContainsFunc(opened, func(o services.Port) bool { return o.Protocol == p.Protocol })
+		chosenAnew := restarted && keptAny && !p.lost() && hasSubstitute(s, now, p)
 		switch {
 		case !c.seesPort(p.Published):
 			c.ServicesDecided = c.ServicesDecided && !p.lost()
@@ -94,6 +91,15 @@ func (c *comparison) comparePorts(s service, now services.Service, sameRun, sett
 	}
 	c.losePorts(lost, now, after)
 	return append(after, lost...)
+}
+
+// hasSubstitute reports whether a service has a new port in place of one that it may choose at
+// each start.
+func hasSubstitute(s service, now services.Service, p port) bool {
+	return !p.Published && p.Number >= firstUnprivileged && slices.ContainsFunc(now.Ports, func(open services.Port) bool {
+		known := slices.ContainsFunc(s.Ports, func(other port) bool { return other.portID == portIDOf(open) })
+		return !known && open.Protocol == p.Protocol && (isFixed(open) || p.Protocol == procfs.UDP)
+	})
 }
 
 // onLoopback reports whether a service still has a port that it no longer serves.

@@ -72,7 +72,7 @@ func (c *comparison) successorOf(old service, known []service) *services.Service
 
 // versionedUnit matches php8.2-fpm.service, php-fpm83 and postgresql@15-main.service, but not
 // worker@2.service.
-var versionedUnit = regexp.MustCompile(`^(?:(\D+)(\d+\.\d+)(\D*)|(\D+[@-])(\d+)(-\D+)|(\D*[a-z])(\d\d)(\D*))$`)
+var versionedUnit = regexp.MustCompile(`^(?:(\D+)(\d+\.\d+)(\D*)|(\D+[@-])(\d+)(-\D+)|(php\D*)(\d\d)(\D*))$`)
 
 func isNewerVersion(unit, than string) bool {
 	name, version := splitVersion(unit)
