@@ -206,6 +206,8 @@ func silent(out []byte) []byte {
 	return kept
 }
 
+const comparesWithBaseline = "these clusters have no baseline; TestUnreadPartsClaimNothing has one"
+
 const listsAffectedServices = "it only names the affected services, a list that is never called complete"
 
 // unpromised are sources that a promise does without, each with the reason, and of
@@ -215,8 +217,11 @@ var unpromised = map[string]string{
 	"quorum for guest_health_summary": "without a QDevice, the votes follow from corosync.conf and .members",
 	"mounts for cluster_health":       "they are the look before stamps",
 
-	"processes for reboot":          listsAffectedServices,
-	"sockets for reboot":            listsAffectedServices,
+	"processes":     comparesWithBaseline,
+	"sockets":       comparesWithBaseline,
+	"node-hardware": comparesWithBaseline,
+
+	"mounts for reboot":             listsAffectedServices,
 	"lxc-services for reboot":       listsAffectedServices,
 	"lxc-resolvers for reboot":      listsAffectedServices,
 	"lxc-mount-tables for reboot":   listsAffectedServices,

@@ -47,7 +47,7 @@ func (r *Record) describe(fields []string, now time.Time) error {
 		r.Mounts = append(r.Mounts, equipment{ID: rest[0], Name: rest[1], sighting: seen})
 	case what == "device" && len(rest) > 0:
 		id := strings.Join(rest, " ")
-		r.Devices = append(r.Devices, equipment{ID: id, Name: id, sighting: seen})
+		r.Devices = append(r.Devices, equipment{ID: id, Name: strings.Replace(id, "usb ", "USB device ", 1), sighting: seen})
 	default:
 		return r.describeService(what, rest, seen)
 	}

@@ -280,7 +280,7 @@ func TestAMonthOfUpdatesAndRebootsIsQuiet(t *testing.T) {
 				}
 				if m.now.Hour() >= 4 {
 					m.stop("backup")
-				} else if m.service("backup") == nil {
+				} else if m.service("backup") == nil && m.now.Sub(m.BootedAt) > bootTime {
 					m.start("backup", "127.0.0.1:5572")
 				}
 				if !m.now.Before(next) {
