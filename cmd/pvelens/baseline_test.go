@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"context"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/judge"
+	"pvelens/tools/notify"
 )
 
 // A brokerLab is an installation that watches a broker in CT 101.
@@ -41,6 +41,7 @@ func newBrokerLab(t *testing.T) *brokerLab {
 	// The broker has run for an hour, so one scan half a day later finds it steady.
 	sc.Clock = sc.Clock.Add(12 * time.Hour)
 	lab.installation = newInstallation(t, oneProfile).simulateWith(sc, fixtures.Options{Spoil: change})
+	lab.backends["lab"].Profile.Share = notify.Names
 	lab.inbox = lab.receiver()
 	lab.expectNews("")
 	return lab
@@ -59,13 +60,6 @@ func (lab *brokerLab) expectNews(want string) {
 	if strings.Join(got, ", ") != want {
 		lab.t.Fatalf("watch sent %q, want %q", got, want)
 	}
-}
-
-func (lab *brokerLab) historyPath() string {
-	for name := range lab.backends {
-		return lab.app(io.Discard).historyPath(name)
-	}
-	return ""
 }
 
 func TestWatchSendsAndResolvesLosses(t *testing.T) {
@@ -110,12 +104,13 @@ func TestADamagedBaselineIsRebuiltAndLosesNothingElse(t *testing.T) {
 	lab := newBrokerLab(t)
 	lab.state = "loopback"
 	lab.expectNews("new SERVICE_LOOPBACK_ONLY guest/101")
+	dir := lab.backends["lab"].History
 	others := func() []string {
-		names, _ := filepath.Glob(filepath.Join(lab.historyPath(), "*.gz"))
+		names, _ := filepath.Glob(filepath.Join(dir, "*.gz"))
 		return names
 	}
 	before := others()
-	if err := os.WriteFile(filepath.Join(lab.historyPath(), "baseline", "baseline.json.gz"), []byte("torn"), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "baseline", "baseline.json.gz"), []byte("torn"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, noticed := range []bool{true, false} {

@@ -133,7 +133,8 @@ type Port struct {
 	Published bool
 	// Ephemeral is set if the kernel or the runtime probably chose the number.
 	Ephemeral bool
-	// Reach is "" until the firewall was evaluated. ReachReason explains Blocked and ReachUnknown.
+	// Reach is "" until the firewall was evaluated. ReachReason explains a limit, or why the
+	// reach is unknown.
 	Reach       Reach
 	ReachReason string
 }
@@ -147,6 +148,8 @@ const (
 	Loopback     Reach = "loopback"
 	Blocked      Reach = "blocked"
 	ReachUnknown Reach = "unknown"
+	// Restricted admits only some sources on the LAN, which ReachReason names.
+	Restricted Reach = "restricted"
 )
 
 // OnlyLoopback reports whether no other machine can reach the port.
