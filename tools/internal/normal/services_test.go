@@ -288,8 +288,8 @@ func TestAMonthOfUpdatesAndRebootsIsQuiet(t *testing.T) {
 					next = m.now.Add(interval)
 				}
 			}
-			m.stop("mosquitto")
-			m.expect(time.Hour, "stopped mosquitto.service -1883")
+			m.stop("worker")
+			m.expect(time.Hour, "stopped worker.service")
 		})
 	}
 }
