@@ -16,7 +16,8 @@ package allowlist
 // stand for a kind of argument, and all other text is literal:
 //
 //	COMMAND  a program of this table, with its arguments
-//	PATH     an absolute path
+//	PATH     an absolute path, which the program does not open for reading
+//	FILE     a path below /etc, /usr, /var, /mnt, /proc or a listed part of /sys; never a device
 //	NUMBER   a decimal number
 //	AGE      a time in the past, such as -7d
 //	GLOB, NAME, PATTERN, FORMAT  text that does not start with "-"
@@ -148,11 +149,11 @@ var programs = []program{
 		name: "grep",
 		options: "-E -P -H -h -I -R -r -a -i -l -n -o -s -z -m=NUMBER " +
 			"--include=GLOB --exclude=NAME --exclude-dir=NAME",
-		operands: lines{"PATTERN PATH..."},
+		operands: lines{"PATTERN FILE..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
 	},
-	{name: "tail", options: "-v -n=+1", operands: lines{"PATH..."}, why: "Prints files."},
-	{name: "head", options: "-v -c=NUMBER", operands: lines{"PATH..."}, why: "Prints files."},
+	{name: "tail", options: "-v -n=+1", operands: lines{"FILE..."}, why: "Prints files."},
+	{name: "head", options: "-v -c=NUMBER", operands: lines{"FILE..."}, why: "Prints files."},
 	{
 		name: "stat", options: "-c=FORMAT --format=FORMAT --file-system", operands: lines{"PATH..."},
 		why: "Prints metadata.",

@@ -37,12 +37,15 @@ type Argument struct {
 
 var (
 	noOption = regexp.MustCompile(`^[^-]`)
+	// Opening a device, or a control file elsewhere in /sys, can have an effect.
+	plainFile = regexp.MustCompile(`^/(etc|usr|var|mnt|proc|sys/(bus|class/net|devices|firmware|fs|module))(/|$)`)
 
 	placeholders = map[string]struct {
 		kind  ArgumentKind
 		shape *regexp.Regexp
 	}{
 		"PATH":    {PathArgument, regexp.MustCompile(`^/`)},
+		"FILE":    {PathArgument, plainFile},
 		"NUMBER":  {ValueArgument, regexp.MustCompile(`^-?[0-9]+$`)},
 		"AGE":     {ValueArgument, regexp.MustCompile(`^-[0-9]+(d|h|min)$`)},
 		"GLOB":    {PathArgument, noOption},

@@ -217,7 +217,7 @@ func TestSlotsAdmitNoSyntax(t *testing.T) {
 // Files that hold secrets are read by a grep that lists keys, or not at all.
 func TestFilesOfForms(t *testing.T) {
 	filtered := strings.Fields("/etc/pve/storage.cfg /etc/pve/datacenter.cfg /etc/pve/user.cfg /etc/pve/corosync.conf /etc/pve/jobs.cfg /etc/vzdump.conf /etc/apt /etc/pve/nodes")
-	never := strings.Fields("/etc/pve/priv /etc/shadow /root /home /etc/ssh /etc/pve/sdn/ipams.cfg /etc/pve/sdn/dns.cfg /etc/pve/sdn/controllers.cfg /etc/subscription /etc/apt/auth.conf")
+	never := strings.Fields("/proc/kmsg /etc/pve/priv /etc/shadow /root /home /etc/ssh /etc/pve/sdn/ipams.cfg /etc/pve/sdn/dns.cfg /etc/pve/sdn/controllers.cfg /etc/subscription /etc/apt/auth.conf")
 	for _, f := range forms {
 		for _, word := range f.Argv[1:] {
 			if word != "/" && path.Clean(word) != strings.TrimSuffix(word, "/") && strings.HasPrefix(word, "/") {

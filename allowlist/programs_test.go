@@ -125,6 +125,9 @@ func TestCommandsThatWriteAreNotAccountedFor(t *testing.T) {
 		"docker --host tcp://other ps",
 		"/tmp/grep x /etc/hosts",
 		"/bin/grep x relative",
+		"/bin/grep -R x /dev",
+		"/usr/bin/head -c 1 /dev/watchdog",
+		"/usr/bin/head -c 1 /sys/class/zram-control/hot_add",
 		"/bin/grep - /etc/hosts",
 		"",
 	} {
@@ -145,7 +148,7 @@ func TestAnyFurtherOptionIsNoticed(t *testing.T) {
 }
 
 func TestArgumentsAreClassified(t *testing.T) {
-	got, err := unwrap(strings.Fields("/usr/sbin/pct exec {vmid} -- grep -sm1 --include=a ^b /c"))
+	got, err := unwrap(strings.Fields("/usr/sbin/pct exec {vmid} -- grep -sm1 --include=a ^b /etc"))
 	want := []Argument{
 		{"pct", ProgramArgument, "", "pct"},
 		{"pct", OptionArgument, "", "exec"},
@@ -158,7 +161,7 @@ func TestArgumentsAreClassified(t *testing.T) {
 		{"grep", OptionArgument, "", "--include"},
 		{"grep", PathArgument, "--include", "a"},
 		{"grep", PatternArgument, "", "^b"},
-		{"grep", PathArgument, "", "/c"},
+		{"grep", PathArgument, "", "/etc"},
 	}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v", got, err)
