@@ -3,6 +3,7 @@ package main
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pvelens/allowlist"
@@ -23,12 +24,36 @@ type earlierAllowlist struct {
 func allowlistOfRelease(name string, rows []tools.AllowlistRow) earlierAllowlist {
 	earlier := earlierAllowlist{name: name, same: map[string]bool{}}
 	for _, row := range rows {
-		now := allowlist.ByID(row.ID)
 		earlier.commands = append(earlier.commands, row.Form)
-		earlier.same[row.ID] = slices.Equal(now.Argv, row.Argv) && now.Role == row.Role && now.OnPBS == row.OnPBS &&
-			now.Rights == row.Rights && now.Effect == row.Effect && now.Limit == row.Limit && now.Cap == row.Cap
+		earlier.same[row.ID] = differences(row.Form, allowlist.ByID(row.ID)) == nil
 	}
 	return earlier
+}
+
+// differences says how a command's definition has changed. New arguments are listed as additions.
+func differences(old, now allowlist.Form) (all []string) {
+	for _, field := range []struct{ name, old, now string }{
+		{"role", string(old.Role), string(now.Role)},
+		{"on backup servers", strconv.FormatBool(old.OnPBS), strconv.FormatBool(now.OnPBS)},
+		{"rights", string(old.Rights), string(now.Rights)},
+		{"effect", string(old.Effect), string(now.Effect)},
+		{"time limit", strconv.Itoa(old.Limit), strconv.Itoa(now.Limit)},
+		{"output limit", strconv.Itoa(old.Cap), strconv.Itoa(now.Cap)},
+	} {
+		if field.old != field.now {
+			all = append(all, field.name+" was "+show.ID(field.old)+", is "+field.now)
+		}
+	}
+	if slices.Equal(old.Argv, now.Argv) {
+		return all
+	}
+	all = append(all, "its arguments differ")
+	for _, word := range old.Argv {
+		if !slices.Contains(now.Argv, word) {
+			all = append(all, "it no longer has "+show.Quote(word))
+		}
+	}
+	return all
 }
 
 // allowlistOfGate reads the hashes that a gate reports. An equal hash means equal arguments.
@@ -53,9 +78,15 @@ type allowlistChanges struct {
 	Paths        []addition       `json:"paths"`
 	Patterns     []addition       `json:"patterns"`
 	Values       []addition       `json:"values"`
-	Added        []allowlist.Form `json:"added"`
-	Changed      []allowlist.Form `json:"changed"`
+	Added        []changedCommand `json:"added"`
+	Changed      []changedCommand `json:"changed"`
 	Removed      []string         `json:"removed"`
+}
+
+// A changedCommand is new or different. A gate's hashes do not show what the differences are.
+type changedCommand struct {
+	allowlist.Form
+	Differences []string `json:"differences,omitempty"`
 }
 
 // An addition is an argument that no earlier command gave to the program.
@@ -95,7 +126,7 @@ func compareAllowlists(earlier earlierAllowlist, current []allowlist.Form) allow
 	changes := allowlistChanges{
 		ComparedWith: earlier.name,
 		Programs:     []addition{}, Options: []addition{}, Paths: []addition{}, Patterns: []addition{}, Values: []addition{},
-		Added: []allowlist.Form{}, Changed: []allowlist.Form{}, Removed: []string{},
+		Added: []changedCommand{}, Changed: []changedCommand{}, Removed: []string{},
 	}
 	known := map[permission]bool{}
 	for _, f := range earlier.commands {
@@ -112,9 +143,13 @@ func compareAllowlists(earlier earlierAllowlist, current []allowlist.Form) allow
 		case same:
 			continue
 		case existed:
-			changes.Changed = append(changes.Changed, f)
+			changed := changedCommand{Form: f}
+			if i := slices.IndexFunc(earlier.commands, func(old allowlist.Form) bool { return old.ID == f.ID }); i >= 0 {
+				changed.Differences = differences(earlier.commands[i], f)
+			}
+			changes.Changed = append(changes.Changed, changed)
 		default:
-			changes.Added = append(changes.Added, f)
+			changes.Added = append(changes.Added, changedCommand{Form: f})
 		}
 		for _, p := range permissionsOf(f) {
 			if known[p] {

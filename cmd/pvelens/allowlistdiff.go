@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -110,8 +111,8 @@ func (a *app) readAllowlist(path string) (earlierAllowlist, error) {
 		return earlierAllowlist{}, usage("%s is larger than %d MiB", name, maxAllowlistFile>>20).WithHint(allowlistSources)
 	}
 	var file struct{ Forms json.RawMessage }
-	if err := json.Unmarshal(text, &file); err != nil {
-		return earlierAllowlist{}, usage("%s is not a JSON object: %v", name, err).WithHint(allowlistSources)
+	if syntax, invalid := errors.AsType[*json.SyntaxError](json.Unmarshal(text, &file)); invalid {
+		return earlierAllowlist{}, usage("%s is not valid JSON: %v", name, syntax).WithHint(allowlistSources)
 	}
 	var rows []tools.AllowlistRow
 	incomplete := func(row tools.AllowlistRow) bool { return row.ID == "" || len(row.Argv) == 0 }
@@ -136,7 +137,7 @@ func (a *app) changesText(c allowlistChanges) string {
 	s.additions("New programs", c.Programs)
 	s.additions("New verbs and options", c.Options)
 	s.additions("New paths and file names", c.Paths)
-	s.additions("New patterns and formats", c.Patterns)
+	s.additions("New parts of patterns and formats", c.Patterns)
 	s.additions("Other new values", c.Values)
 	s.commands("Added commands", c.Added)
 	s.commands("Changed commands", c.Changed)
@@ -165,7 +166,7 @@ func (s *page) additions(title string, list []addition) {
 	}
 }
 
-func (s *page) commands(title string, list []allowlist.Form) {
+func (s *page) commands(title string, list []changedCommand) {
 	if len(list) == 0 {
 		return
 	}
@@ -173,5 +174,8 @@ func (s *page) commands(title string, list []allowlist.Form) {
 	for _, f := range list {
 		s.say(2, fmt.Sprintf("%s (rights %s, effect %s)", f.ID, f.Rights, f.Effect))
 		s.say(4, "Reveals: "+f.Reveals)
+		if f.Differences != nil {
+			s.say(4, "Changed: "+strings.Join(f.Differences, "; "))
+		}
 	}
 }

@@ -51,7 +51,7 @@ func TestAllowlistDiffListsTheRiskiestFirst(t *testing.T) {
 		"New programs\n  corosync-quorumtool, in quorum\n  ip inside a guest, in lxc-route-rules",
 		"New verbs and options\n", "    -s\n", "    -4\n",
 		"New paths", "    /proc/fs/cifs/Stats\n",
-		"New patterns", `    ^(cpu family|model)\s*:` + "\n",
+		"New parts of patterns", `    ^(cpu family|model)\s*:` + "\n",
 		"Added commands", "quorum (rights root, effect none)\n    Reveals: Votes",
 	} {
 		var found bool
@@ -73,7 +73,7 @@ func TestAllowlistDiffShowsOnlyTheNewAlternative(t *testing.T) {
 		for i := range phrases {
 			pattern += fmt.Sprintf("|phrase (one|other) %d", i)
 		}
-		return allowlist.Form{ID: id, Argv: []string{"/bin/grep", "-E", pattern + "|last)", "/a"}}
+		return allowlist.Form{ID: id, Argv: []string{"/bin/grep", "-E", pattern + "|last)", "/etc/a"}}
 	}
 	earlier := allowlistOfRelease("old", []tools.AllowlistRow{{Form: grep("a", 9)}, {Form: grep("gone\x1b[2J", 9)}})
 	changes := compareAllowlists(earlier, []allowlist.Form{grep("a", 10)})
@@ -101,11 +101,13 @@ func TestAllowlistDiffInput(t *testing.T) {
 		{"\ufeff" + gate, "-", "are the same", exitOK},
 		{"", file, "are the same", exitOK},
 		{gate, "- --json", `"programs":[]`, exitOK},
-		{strings.Replace(release, `"rights":"root"`, `"rights":"any"`, 1), "-", "Changed commands\n  quorum (rights root", exitOK},
+		{strings.Replace(release, `"rights":"root"`, `"rights":"any"`, 1), "-", "Changed: rights was any, is root", exitOK},
+		{strings.Replace(release, `"-rs",`, `"-rs","--exclude=secret*",`, 1), "-", `it no longer has "--exclude=secret*"`, exitOK},
+		{"[]", "-", "no list of commands", exitUsage},
 		{"", file + ".missing", "old.json.missing", exitUsage},
 		{"", "a b", "one file", exitUsage},
-		{"", "-", "not a JSON object", exitUsage},
-		{release[:1000], "-", "not a JSON object", exitUsage},
+		{"", "-", "not valid JSON", exitUsage},
+		{release[:1000], "-", "not valid JSON", exitUsage},
 		{`{"forms":[{}]}`, "-", "no list of commands", exitUsage},
 		{`{"version":"1"}`, "-", "no list of commands", exitUsage},
 		{strings.Repeat(" ", maxAllowlistFile+1), "-", "larger than 8 MiB", exitUsage},
