@@ -134,8 +134,12 @@ func (r *DiagnosisReport) addLeads(s *ask.Session, inv *ask.Inventory, t locate.
 		return
 	}
 	focus := recent.Focus{At: outcome.Since}
-	if len(t.Services) > 0 {
-		focus.Service = &t.Services[0]
+	candidates := t.Services
+	if t.IsMachine() {
+		candidates = show.Only(t.Machine.Services, func(s services.Service) bool { return !s.Plumbing })
+	}
+	if len(candidates) > 0 { // the one that started last is the likeliest to have been changed
+		focus.Service = new(slices.MaxFunc(candidates, func(a, b services.Service) int { return a.StartedAt.Compare(b.StartedAt) }))
 	}
 	changes := recent.Changes(s.Isolated(), inv, t.Machine.Host, focus)
 	for _, lead := range changes.Leads {
