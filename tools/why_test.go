@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/trace"
 )
@@ -65,5 +66,22 @@ func TestDiagnoseFitsItsBudget(t *testing.T) {
 		if size := sizeOf(report); size > 8<<10 || len(report.Path) < 4 {
 			t.Errorf("%s: %d bytes, %d steps", subject, size, len(report.Path))
 		}
+	}
+}
+
+func TestWhyFindsAFailedUnitOfAVMWithoutABaseline(t *testing.T) {
+	env := asktest.Replay(t, scenarios.Cluster(t, "why-database-failed"), fixtures.Options{})
+	backend, err := env.Open("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	backend.Baseline = ""
+	report := answer[*DiagnosisReport](t, env, "why", whyOf("postgresql"))
+	if b := report.FirstBreak; b == nil || b.Subject != "guest/102" || b.Code != "GUEST_SERVICE_FAILED" {
+		t.Errorf("the first break is %+v", b)
+	}
+	// Only the baseline knew of the connection.
+	if b := answer[*DiagnosisReport](t, env, "why", whyOf("wiki")).FirstBreak; b != nil {
+		t.Errorf("the wiki breaks at %+v", b)
 	}
 }
