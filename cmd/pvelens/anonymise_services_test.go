@@ -48,8 +48,7 @@ func anonymousShape(t *testing.T, env *ask.Env, name, args string) (lines []stri
 }
 
 func TestAnonymisedRecordingReplaysServices(t *testing.T) {
-	demo := fixtures.Homelab()
-	demo.Baseline = "" // a recording has none
+	demo := withoutBaseline(fixtures.Homelab())
 	original := asktest.Replay(t, demo, fixtures.Options{})
 	backend, err := asktest.Replay(t, demo, fixtures.Options{}).Open("")
 	if err != nil {

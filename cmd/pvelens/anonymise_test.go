@@ -92,11 +92,17 @@ func diagnosis(t *testing.T, env *ask.Env) (all []string) {
 	return all
 }
 
+// withoutBaseline removes what a recording does not hold.
+func withoutBaseline(sc fixtures.Scenario) fixtures.Scenario {
+	sc.Baseline = ""
+	return sc
+}
+
 func TestAnonymisationKeepsTheDiagnosis(t *testing.T) {
 	for _, name := range scenarios.Sample() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			env := asktest.Replay(t, scenarios.Cluster(t, name), fixtures.Options{})
+			env := asktest.Replay(t, withoutBaseline(scenarios.Cluster(t, name)), fixtures.Options{})
 			fleet, err := env.Fleet("")
 			if err != nil {
 				t.Fatal(err)

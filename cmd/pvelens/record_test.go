@@ -30,7 +30,7 @@ func TestARecordingAnswersAsItsCluster(t *testing.T) {
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			env := asktest.Replay(t, scenarios.Cluster(t, name), fixtures.Options{})
+			env := asktest.Replay(t, withoutBaseline(scenarios.Cluster(t, name)), fixtures.Options{})
 			backend, err := env.Open("")
 			if err != nil {
 				t.Fatal(err)
