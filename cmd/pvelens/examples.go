@@ -45,6 +45,7 @@ var examples = map[string][]string{
 	"node-health-summary":   {"pve1"},
 	"services":              {"", "jellyfin", ":8096", "--reach loopback"},
 	"list-services":         {"--node pve1 --all", "--format csv"},
+	"diagnose":              {"zigbee2mqtt"},
 	"list-guests":           {"--status running --type lxc", "--fields vmid,name --format csv", "--format ansible > inventory.yml"},
 	"get-guest-config":      {"104", "immich --json"},
 	"get-guest-status":      {"104"},
