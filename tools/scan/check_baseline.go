@@ -12,17 +12,12 @@ import (
 	"pvelens/tools/show"
 )
 
-var (
-	serviceLossCodes = []string{"SERVICE_GONE", "SERVICE_LOOPBACK_ONLY"}
-	lossCodes        = append([]string{"DEVICE_GONE", "MOUNT_GONE"}, serviceLossCodes...)
-)
-
 func init() {
 	Register(judge.Check{
 		ID:    "baseline",
 		Title: "Services, ports, mounts and devices that used to be there",
 		Scope: judge.ScopeHost,
-		Codes: lossCodes,
+		Codes: []string{"DEVICE_GONE", "MOUNT_GONE", "SERVICE_GONE", "SERVICE_LOOPBACK_ONLY"},
 	}, checkBaseline)
 }
 
@@ -42,7 +37,7 @@ func checkBaseline(t *Target) []*judge.Finding {
 	}
 	if known == nil {
 		t.NotApplicable(show.Either(baseline.Kept(t.Session), "there is no baseline yet; this scan starts one", "there is no baseline"))
-		t.Settle(t.Subject, false, lossCodes...)
+		t.decidesNothing = true
 		return nil
 	}
 	relearning := t.Now.Sub(known.RebuiltAt) < relearningFor
@@ -59,8 +54,10 @@ func checkBaseline(t *Target) []*judge.Finding {
 	case host.State != services.Running && len(t.surveyed.gaps) == 0:
 		t.Session.Incomplete()
 	}
-	t.Settle(t.Subject, report.ServicesDecided, serviceLossCodes...)
-	t.Settle(t.Subject, report.MountsDecided, "MOUNT_GONE")
-	t.Settle(t.Subject, report.DevicesDecided, "DEVICE_GONE")
+	if all := report.ServicesDecided && report.MountsDecided && report.DevicesDecided; !all || len(t.Session.Gaps()) > 0 {
+		t.Settle(t.Subject, report.ServicesDecided, "SERVICE_GONE", "SERVICE_LOOPBACK_ONLY")
+		t.Settle(t.Subject, report.MountsDecided, "MOUNT_GONE")
+		t.Settle(t.Subject, report.DevicesDecided, "DEVICE_GONE")
+	}
 	return show.Each(report.Losses, func(loss normal.Loss) *judge.Finding { return judge.Lost(&t.Target, loss) })
 }

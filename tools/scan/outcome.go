@@ -63,7 +63,7 @@ func (t *Target) prepareGuest(check judge.Check) bool {
 }
 
 func (t *Target) outcome(ran bool, findings []judge.Finding) judge.CheckOutcome {
-	outcome := judge.CheckOutcome{Subject: t.Subject, State: judge.CheckPassed, Ran: ran, Gaps: t.gaps(), Settled: t.settled}
+	outcome := judge.CheckOutcome{Subject: t.Subject, State: judge.CheckPassed, Ran: ran && !t.decidesNothing, Gaps: t.gaps(), Settled: t.settled}
 	outcome.Reads = append(t.Session.Reads(), t.localReads...)
 	outcome.Listed = t.listed
 	switch failure := slices.IndexFunc(outcome.Gaps, isFailure); {

@@ -24,12 +24,13 @@ type Target struct {
 	Place  *ask.Place
 	Docker *ask.DockerPlace
 
-	unreachable   error // why Entry is nil
-	notApplicable string
-	settled       map[judge.FindingRef]bool
-	listed        []string      // see judge.CheckOutcome.Listed
-	surveyed      *surveyedHost // set in host scope
-	localReads    []reply.Read  // of what is not a command
+	unreachable    error // why Entry is nil
+	notApplicable  string
+	decidesNothing bool // as if the check had not run
+	settled        map[judge.FindingRef]bool
+	listed         []string      // see judge.CheckOutcome.Listed
+	surveyed       *surveyedHost // set in host scope
+	localReads     []reply.Read  // of what is not a command
 }
 
 // fork returns a copy of the target with an empty record of gaps.
