@@ -15,6 +15,8 @@ import (
 // anything computes, so only the ways there and back count.
 func TestRoundTrips(t *testing.T) {
 	const trip = 100 * time.Millisecond
+	withLosses := scenarios.Cluster(t, "cost-vm-and-docker")
+	withLosses.Baseline = "guest/101 2h nginx.service *:80\nguest/102 2h nginx.service *:80\nguest/103 2h mount /mnt/media nfs4"
 	for _, v := range []struct {
 		what             string
 		scenario         fixtures.Scenario
@@ -26,6 +28,7 @@ func TestRoundTrips(t *testing.T) {
 		{"a lone node", scenarioNamed("pve8-single"), "config_audit", 24, 16, 7},
 		{"30 containers", scenarios.Cluster(t, "cost-30-containers"), "status", 24, 16, 0},
 		{"an agent VM and a Docker guest", scenarios.Cluster(t, "cost-vm-and-docker"), "status", 24, 16, 4},
+		{"the same with a baseline", withLosses, "status", 24, 16, 4},
 		{"13 containers", Generate(Size{Nodes: 1, Guests: 13, Plain: true}), "config_audit", 24, 16, 6},
 		{"three nodes", Generate(Size{Nodes: 3, Guests: 39, Plain: true}), "config_audit", 24, 16, 6},
 	} {
