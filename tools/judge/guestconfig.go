@@ -48,12 +48,12 @@ func (r *GuestConfig) Tables() []show.Table {
 		settingFacts(s.GuestSettings),
 		[]string{"snapshots", strings.Join(r.Snapshots, ", ")},
 	)...)
-	tables := []show.Table{facts, estate.DiskTable(s.Disks), estate.NicTable("Network", slices.Concat(s.NICs, s.CloudInit))}
+	tables := []show.Table{facts, diskTable(r.Type, s.GuestSettings), estate.NicTable("Network", slices.Concat(s.NICs, s.CloudInit))}
 	if len(s.Devices) > 0 {
 		tables = append(tables, deviceTable("Devices", s.Devices))
 	}
 	if r.Pending != nil {
-		tables = append(tables, pendingTables(*r.Pending)...)
+		tables = append(tables, r.pendingTables(*r.Pending)...)
 	}
 	return tables
 }
@@ -84,14 +84,27 @@ func settingFacts(s parse.GuestSettings) []string {
 	}
 }
 
+// diskTable shows whether vzdump includes each disk, instead of its backup flag.
+func diskTable(kind string, s parse.GuestSettings) show.Table {
+	excluded := estate.Excluded(kind, s)
+	return estate.DiskTable(show.Each(s.Disks, func(d parse.GuestDisk) parse.GuestDisk {
+		skipped := slices.ContainsFunc(excluded, func(v estate.ExcludedVolume) bool { return v.Key == d.Key })
+		d.Backup = new(!skipped && d.Kind != parse.DiskUnused)
+		if d.Kind == parse.DiskCDROM || d.Kind == parse.DiskCloudInit {
+			d.Backup = nil
+		}
+		return d
+	}))
+}
+
 func deviceTable(title string, devices []parse.PassedDevice) show.Table {
 	return show.TableOf(title, devices, "key kind host=hosts mapping")
 }
 
 // pendingTables shows the changes that wait for the guest's next start.
-func pendingTables(p parse.PendingSettings) []show.Table {
+func (r *GuestConfig) pendingTables(p parse.PendingSettings) []show.Table {
 	s := p.Settings
-	disks := estate.DiskTable(s.Disks)
+	disks := diskTable(r.Type, parse.GuestSettings{Disks: s.Disks, BIOS: cmp.Or(s.BIOS, r.Current.BIOS)})
 	disks.Title = "Pending disks"
 	facts := show.Facts("Pending until the next start", append([]string{
 		"changed", strings.Join(p.Keys, ", "), "removed", strings.Join(p.Delete, ", "),
