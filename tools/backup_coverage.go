@@ -23,7 +23,8 @@ type CoverageList struct {
 	MoreStorages int                  `json:"more_storages,omitempty"`
 	judge.Found
 
-	tally estate.BackupTally
+	tally     estate.BackupTally
+	templates int // among the rows of all pages
 }
 
 // Sentence counts the guests by their backups.
@@ -43,8 +44,20 @@ func (l *CoverageList) postscript() string {
 func (l *CoverageList) Tables() []show.Table {
 	rows := estate.BackupTable(l.Items)
 	rows.Title = l.Sentence()
-	rows.Notes = []string{l.Page.Note("guests")}
+	rows.Notes = []string{l.rowCount()}
 	return l.Below(rows, estate.JobTable(l.Jobs, l.MoreJobs), estate.StorageTable(l.Storages, l.MoreStorages))
+}
+
+// rowCount names templates apart, because the counts in the title leave them out.
+func (l *CoverageList) rowCount() string {
+	switch {
+	case l.templates == 0:
+		return l.Page.Note("guests")
+	case l.Page.Returned < l.Page.Total:
+		return l.Page.Note("guests and templates")
+	}
+	guests := l.Page.Total - l.templates
+	return show.Join(" and ", show.If(guests > 0, show.Many(guests, "guest")), show.Many(l.templates, "template"))
 }
 
 type backupCoverageIn struct {
@@ -125,6 +138,7 @@ var backupCoverage = Define("backup_coverage", "Check that every guest has a bac
 			out.Storages = append(out.Storages, r.Kept.ReadStorages()...)
 		}
 		show.Sort(rows, estate.CompareBackups)
+		out.templates = len(show.Only(rows, func(g estate.GuestBackup) bool { return g.Template }))
 		out.Findings = judge.Findings(findings...)
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		if inBrief(s) {

@@ -179,9 +179,9 @@ func (p *EvacuationPlan) Tables() []show.Table {
 	possible := func(estate.EvacSummary) string { return p.Possible }
 	target := func(n estate.EvacNode) string { return show.YesNo(&n.Target) }
 	label := func(g estate.EvacGuest) string { return show.Guest(g.Type, g.VMID, g.Name) }
-	guests := estate.Index(p.Guests, func(g *estate.EvacGuest) int { return g.VMID })
-	downLabel := func(d estate.EvacDown) string {
-		return label(*cmp.Or(guests[d.VMID], &estate.EvacGuest{VMID: d.VMID, Name: d.Name}))
+	var downtime []string
+	for _, d := range p.Down {
+		downtime = append(downtime, p.guestLabel(d.VMID, d.Name), d.How)
 	}
 	out := []show.Table{
 		show.TableOf("Node "+p.Node+show.If(p.Online != nil && !*p.Online, " (offline)"), []estate.EvacSummary{p.Summary},
@@ -190,10 +190,10 @@ func (p *EvacuationPlan) Tables() []show.Table {
 	}
 	for _, t := range []show.Table{
 		p.stepsTable().Noted(show.More(p.MoreSteps, "")),
-		show.TableOf("Downtime", p.Down, "guest() notes=how", downLabel).Noted(show.More(p.MoreDown, "")),
+		show.Facts("Downtime", downtime...).Noted(show.More(p.MoreDown, "")),
 		show.TableOf("Targets", p.Nodes, "node target() memory=memory_total_bytes reserved=reserved_bytes zfs_cache=zfs_cache_min_bytes "+
 			"incoming=incoming_bytes free_after=free_after_bytes why_not=reason", target).Noted(show.More(p.MoreNodes, "")),
-		show.TableOf("If one node fails", p.NMinus1, "node fits guests needed=needed_bytes free=room_bytes local_only keeps_quorum why=reason").
+		show.TableOf("If one node fails", p.NMinus1, "node memory_fits=fits guests needed=needed_bytes free=room_bytes local_only keeps_quorum why=reason").
 			Noted(show.More(p.MoreNMinus1, "")),
 	} {
 		if len(t.Rows)+len(t.Notes) > 0 {
@@ -203,13 +203,13 @@ func (p *EvacuationPlan) Tables() []show.Table {
 	return p.Below(append(p.openingTables(), out...)...)
 }
 
-func (p *EvacuationPlan) guestLabel(vmid int) string {
+func (p *EvacuationPlan) guestLabel(vmid int, name string) string {
 	for _, g := range p.Guests {
 		if g.VMID == vmid {
 			return show.Guest(g.Type, vmid, g.Name)
 		}
 	}
-	return show.Guest("", vmid, "")
+	return show.Guest("", vmid, name)
 }
 
 func (p *EvacuationPlan) stepsTable() show.Table {
@@ -220,10 +220,10 @@ func (p *EvacuationPlan) stepsTable() show.Table {
 		}
 		number := fmt.Sprintf("%d.", step.Step)
 		note := step.Note
-		switch {
-		case step.Command == "" && step.VMID != 0:
-			note = p.guestLabel(step.VMID) + ": " + note
-		case step.Command != "" && step.Line == "":
+		if note != "" && step.VMID != 0 && (step.Command == "" || !step.Precondition) {
+			note = p.guestLabel(step.VMID, "") + ": " + note
+		}
+		if step.Command != "" && step.Line == "" {
 			note = show.Either(step.Precondition, show.Join(" ", note, "Run as root on "+step.On+":"), show.Join("; ", note, "run as root on "+step.On+":"))
 		}
 		if note != "" {
