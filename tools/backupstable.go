@@ -108,7 +108,7 @@ func (g GuestBackup) notes() []string {
 	switch {
 	case len(g.problems) > 0:
 		notes := show.Each(g.problems, func(f judge.Finding) string { return f.Message })
-		if g.Verdict == estate.BackupLate && !g.Failed() { // no finding says so
+		if g.Verdict == estate.BackupLate && g.NodeOffline && !g.Failed() { // no finding says so
 			notes = append(notes, g.Reason)
 		}
 		return notes

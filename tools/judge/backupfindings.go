@@ -265,7 +265,7 @@ func (k *keeping) stale() *Finding {
 	} else if k.vanished() {
 		f.remedy(Remedy{Advice: "The run at " + k.row.LastRun.StartedLocal + " succeeded, but its backup is gone. Check its target storage and retention."})
 	} else if f != nil && f.Severity != Critical { // a gap of several runs is older than a stuck task
-		f.mayFollowFrom(stuckBackupCause(nodeSubjectOf(k.g)))
+		f.mayFollowFrom(stuckBackupCause(nodeSubjectOf(k.g))).mayFollowFrom(downCause(schedulerOf(nodeSubjectOf(k.g))))
 	}
 	return f
 }

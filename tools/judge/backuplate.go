@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -9,7 +10,27 @@ import (
 	"pvelens/tools/show"
 )
 
+func init() {
+	registerRules(Rule{
+		Code:     "BACKUP_MISSED",
+		Severity: Warning,
+		Priority: priorityBackupJob,
+		Group:    groupBackupMissing,
+		Keyed:    true,
+		Why:      "A scheduled backup was not made, so changes since the one before it cannot be restored.",
+		Detection: "The job's storage has no usable backup from its last scheduled run, and that run is not in progress. " +
+			"It is information if the guest has not run since its last backup. It is not reported for a guest whose " +
+			"node is offline, whose last backup failed, or whose backup is already stale.",
+		Remedy: &Remedy{
+			Advice: "Check why the job did not run, then select Run now under Datacenter → Backup. If the node was off at " +
+				"that time, enable Repeat missed for the job.",
+			Commands: []Command{pvelens("recent-tasks", "--type", "vzdump")},
+		},
+	})
+}
+
 const (
+	dueLayout = "2 Jan at 15:04"
 	// startGrace is how long after its scheduled time a job may start.
 	startGrace = 10 * time.Minute
 	// unseenRunGrace is how much longer than last time a job may take to reach a guest, if
@@ -17,19 +38,22 @@ const (
 	unseenRunGrace = 4 * time.Hour
 )
 
-// checkLastRuns withdraws a fresh verdict if a job's last scheduled run left no backup.
+// checkLastRuns withdraws a job's fresh verdict if its last scheduled run left no backup.
 func (k *keeping) checkLastRuns() {
 	r := &k.row
-	if r.Verdict != estate.BackupFresh || r.Template {
+	if r.Verdict != estate.BackupFresh && r.Verdict != estate.Unknown || r.Template {
 		return
 	}
 	for i, p := range k.promises {
 		due, missed := k.missedRun(p)
-		if !missed {
+		if !missed || p.Verdict != estate.BackupFresh {
 			continue
 		}
 		p.Verdict, p.Reason = k.missedVerdict(p, due)
 		r.Promises[i] = p.BackupPromise
+		if p.Verdict == estate.BackupLate {
+			k.reportMissedRun(p, due)
+		}
 		if estate.WorseBackup(p.Verdict, r.Verdict) < 0 {
 			k.worst = p
 			r.Verdict, r.Reason = p.Verdict, k.jobReason()
@@ -52,20 +76,75 @@ func (k *keeping) missedRun(p promise) (due time.Time, missed bool) {
 	due, scheduled := p.job.RunBefore(k.Wall(k.Now.Add(-grace)))
 	// After a change to or from summer time, a punctual backup can look an hour early.
 	early := min(summer, k.interval(p.job, p.newest.Created)/2)
-	return due, scheduled && p.newest.Created.Add(early).Before(due) && !k.backupUnderWay()
+	return due, scheduled && p.newest.Created.Add(early).Before(due) && !k.runUnderWay(p.job, due)
 }
 
-// backupUnderWay reports whether a running or queued task may still back up the guest.
-func (k *keeping) backupUnderWay() bool {
+// runUnderWay reports whether a running or queued task can be the job's run that was due.
+// Tasks do not record their job, so they are matched by their start.
+func (k *keeping) runUnderWay(job plan, due time.Time) bool {
 	site := k.Sites[k.g.Node]
 	return site.Tasks != nil && slices.ContainsFunc(site.Tasks.Tasks, func(t parse.Task) bool {
-		return t.Type == "vzdump" && t.Runs(site.Boot) && estate.ValueOr(t.VMID, k.g.VMID) == k.g.VMID
+		start := time.Unix(t.Start, 0)
+		if t.Type != "vzdump" || !t.Runs(site.Boot) || estate.ValueOr(t.VMID, k.g.VMID) != k.g.VMID || start.Before(due) {
+			return false
+		}
+		return start.Sub(due) <= startGrace || job.RepeatMissed && !k.otherJobDue(job, start)
 	})
 }
 
+// otherJobDue reports whether another job was due on the guest's node just before start.
+func (k *keeping) otherJobDue(job plan, start time.Time) bool {
+	return slices.ContainsFunc(k.plans, func(other plan) bool {
+		if other.ID == job.ID || !other.readable || !other.Enabled || cmp.Or(other.Node, k.g.Node) != k.g.Node {
+			return false
+		}
+		due, scheduled := other.RunBefore(k.Wall(start))
+		return scheduled && start.Sub(due) <= startGrace
+	})
+}
+
+// reportMissedRun words the finding alike for all guests of a job, which makes them one item.
+// An offline node and a failed backup of the guest have their own findings.
+func (k *keeping) reportMissedRun(p promise, due time.Time) {
+	if k.row.NodeOffline || k.row.Failed() {
+		return
+	}
+	summary := "job " + show.ID(p.Job) + " left no backup from its run due on " + due.Format(dueLayout)
+	f := k.find("BACKUP_MISSED", "", summary, fact("job", p.Job), fact("storage", p.Storage), fact("newest", p.NewestAt)).keyed(p.Job)
+	if k.IdleSince(k.g, *p.newest) {
+		f.expected("The guest has not run since its last backup.")
+	}
+	node := nodeSubjectOf(k.g)
+	for _, task := range k.LastDueTasks(p.job.BackupJob, k.g.Node) {
+		if task.Class == parse.TaskFailed && task.VMID == nil {
+			f.causedBy(backupFailureCause(node))
+		}
+	}
+	f.mayFollowFrom(stuckBackupCause(node)).mayFollowFrom(downCause(schedulerOf(node)))
+}
+
+// ExplainMissedRuns lists missed runs under their storage, if it is inactive on the guest's node.
+func (r BackupReport) ExplainMissedRuns(state *parse.State) {
+	if r.Kept == nil || state == nil {
+		return
+	}
+	storages := estate.StorageFacts{State: state, Storages: r.Kept.Storages}
+	for _, g := range r.Guests {
+		for _, f := range show.Only(r.About(g.VMID), func(f *Finding) bool { return f.Code == "BACKUP_MISSED" }) {
+			p := estate.Find(g.Promises, func(p estate.BackupPromise) bool { return p.Job == f.Key })
+			if p != nil && slices.Contains(storages.InactiveOn(g.Node), p.Storage) {
+				f.needsStorage(r.Kept.Name, p.Storage)
+			}
+		}
+	}
+}
+
+// schedulerOf names the service that starts a node's backup jobs, for [downCause].
+func schedulerOf(nodeSubject string) string { return nodeSubject + " pvescheduler" }
+
 // missedVerdict is late, or unknown if the run's backup may exist.
 func (k *keeping) missedVerdict(p promise, due time.Time) (verdict, reason string) {
-	run := "the run due on " + due.Format("2 Jan at 15:04")
+	run := "the run due on " + due.Format(dueLayout)
 	doubtful := slices.ContainsFunc(k.mine, func(a estate.Archive) bool {
 		return a.Storage == p.Storage && a.Useless == "" && (a.Created == nil || a.Owner != "" && a.Created.After(*p.newest.Created))
 	})

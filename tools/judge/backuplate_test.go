@@ -1,6 +1,7 @@
 package judge_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,10 +17,12 @@ func TestMissedRunIsLate(t *testing.T) {
 	site := func(s estate.BackupSite) func(*estate.Backups) {
 		return func(v *estate.Backups) { v.Sites["pve-a"] = s }
 	}
-	backingUp := func(vmid *int) func(*estate.Backups) {
-		task := parse.Task{Type: "vzdump", Class: parse.TaskRunning, Start: ago(2).Unix(), VMID: vmid}
+	startedAgo := func(hours float64, vmid *int) func(*estate.Backups) {
+		task := parse.Task{Type: "vzdump", Class: parse.TaskRunning, Start: ago(hours).Unix(), VMID: vmid}
 		return site(estate.BackupSite{Tasks: &parse.TaskLog{Tasks: []parse.Task{task}}})
 	}
+	repeating := job("all 1", "storage nas", "schedule 14:00", "repeat-missed 1")
+	const otherJob = "\nvzdump: other\n\tvmid 102\n\tstorage nas\n\tschedule 15:00\n"
 	idleNode := site(estate.BackupSite{Tasks: &parse.TaskLog{}})
 	for _, c := range []struct {
 		name, jobs   string
@@ -31,8 +34,13 @@ func TestMissedRunIsLate(t *testing.T) {
 		{"the last run was missed", at("14:00"), 26, idleNode, "late", "job j: the run due on 29 Nov at 14:00 left no usable backup"},
 		{"its node is offline", at("14:00"), 26, site(estate.BackupSite{Offline: true}), "late", "pve-a is offline"},
 		{"made up for by hand", at("14:00"), 0.5, idleNode, "fresh", ""},
-		{"the job is still running", at("14:00"), 26, backingUp(nil), "fresh", ""},
-		{"only another guest is being backed up", at("14:00"), 26, backingUp(show.Ptr(102)), "late", ""},
+		{"the job is still running", at("14:00"), 26, startedAgo(2, nil), "fresh", ""},
+		{"only another guest is being backed up", at("14:00"), 26, startedAgo(2, show.Ptr(102)), "late", ""},
+		{"a later task is running", at("14:00"), 26, startedAgo(1, nil), "late", ""},
+		{"a later task has its VMID", at("14:00"), 26, startedAgo(1, show.Ptr(101)), "late", ""},
+		{"an earlier task is running", at("14:00"), 26, startedAgo(5, nil), "late", ""},
+		{"the job is repeating the run", repeating, 26, startedAgo(1, nil), "fresh", ""},
+		{"the task began when another job was due", repeating + otherJob, 26, startedAgo(1, nil), "late", ""},
 		{"the job is just starting", at("15:55"), 24.08, idleNode, "fresh", ""},
 		{"tasks not read, the job may be running", at("14:00"), 26, func(*estate.Backups) {}, "fresh", ""},
 		{"tasks not read, long overdue", at("08:00"), 32, func(*estate.Backups) {}, "late", ""},
@@ -46,8 +54,29 @@ func TestMissedRunIsLate(t *testing.T) {
 		v := covering(t, c.jobs, c.hours)
 		c.change(v)
 		r := judge.Judge{}.Backups(v)
-		if g := r.Guests[0]; g.Verdict != c.verdict || g.Promises[0].Verdict != c.verdict || !strings.Contains(g.Reason, c.why) || len(codes(r)) > 0 {
+		var want []string
+		if c.verdict == "late" && !v.Sites["pve-a"].Offline {
+			want = []string{"MISSED"}
+		}
+		r.JobFindings = nil
+		if g := r.Guests[0]; g.Verdict != c.verdict || g.Promises[0].Verdict != c.verdict || !strings.Contains(g.Reason, c.why) || !slices.Equal(codes(r), want) {
 			t.Errorf("%s: %s (%s) with findings %v, want %s (%s)", c.name, g.Verdict, g.Reason, codes(r), c.verdict, c.why)
 		}
+	}
+}
+
+func TestUnknownJobHidesNoMissedRun(t *testing.T) {
+	const toDumpdir = "\nvzdump: other\n\tall 1\n\tdumpdir /mnt/usb\n\tschedule 03:00\n"
+	v := covering(t, job("all 1", "storage nas", "schedule 08:00")+toDumpdir, 32)
+	if r := (judge.Judge{}).Backups(v); r.Guests[0].Verdict != estate.Unknown || !slices.Contains(codes(r), "MISSED") {
+		t.Errorf("%s with findings %v", r.Guests[0].Verdict, codes(r))
+	}
+}
+
+func TestHeadlineMentionsLateBackups(t *testing.T) {
+	status := judge.Status{BackupSummary: estate.BackupSummary{Late: 2}}
+	status.Say(true)
+	if want := "Nothing needs attention, but 2 guests missed a backup."; status.Sentence != want {
+		t.Errorf("%q, want %q", status.Sentence, want)
 	}
 }

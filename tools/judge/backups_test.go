@@ -591,13 +591,13 @@ func TestAFailureThatIsOver(t *testing.T) {
 	}{
 		{"last night", func(*estate.Backups) {}, []string{"JOB_FAILED"}},
 		{"an archive since, by the new node", func(v *estate.Backups) { also("nas", 5)(v) }, []string{}},
-		{"an archive since, on another storage", func(v *estate.Backups) { also("pbs", 5)(v) }, []string{}},
+		{"an archive since, on another storage", func(v *estate.Backups) { also("pbs", 5)(v) }, []string{"MISSED"}},
 		{"the zone is not known", func(v *estate.Backups) { also("nas", 5)(v); v.Runs[101].At = nil }, []string{"JOB_FAILED"}},
 		{"the zone is not known, and it was long ago", func(v *estate.Backups) {
 			also("nas", 5)(v)
 			v.Runs[101].At, v.Runs[101].StartedLocal = nil, "2026-08-01 02:30:01"
 		}, []string{}},
-		{"of a VM that had the number", func(v *estate.Backups) { v.Runs[101].Type = "qemu" }, []string{}},
+		{"of a VM that had the number", func(v *estate.Backups) { v.Runs[101].Type = "qemu" }, []string{"MISSED"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := covering(t, job("all 1", "schedule 02:30", "storage nas"), 30)

@@ -123,6 +123,9 @@ func serviceDownFinding(t *Target, unit parse.SystemdUnit) *Finding {
 	if unit.Name == "pve-cluster.service" {
 		f.explains(clusterFSCause(t))
 	}
+	if unit.Name == "pvescheduler.service" {
+		f.explains(downCause(schedulerOf(t.Subject)))
+	}
 	if unit.Name == "corosync.service" {
 		f.mayFollowFrom(isolationCause(t))
 	}

@@ -48,6 +48,8 @@ const (
 func (r *Status) Say(complete bool) {
 	today := len(show.Only(r.Needs, func(n Need) bool { return n.When == Today }))
 	switch {
+	case len(r.Needs) == 0 && complete && r.BackupSummary.Late > 0:
+		r.Sentence = "Nothing needs attention, but " + show.Many(r.BackupSummary.Late, "guest") + " missed a backup."
 	case len(r.Needs) == 0 && complete:
 		r.Sentence = "All is well."
 	case len(r.Needs) == 0:

@@ -17,7 +17,7 @@ func init() {
 			"BACKUP_DISK_EXCLUDED", "BACKUP_INCOMPLETE", "BACKUP_JOB_BAD_STORAGE",
 			"BACKUP_JOB_AT_LIMIT", "BACKUP_JOB_HA_CONFLICT",
 			"BACKUP_JOB_DISABLED", "BACKUP_JOB_FAILED", "BACKUP_JOB_NO_SCHEDULE",
-			"BACKUP_JOB_UNKNOWN_VMID", "BACKUP_NONE", "BACKUP_NO_RETENTION", "BACKUP_ORPHAN",
+			"BACKUP_JOB_UNKNOWN_VMID", "BACKUP_MISSED", "BACKUP_NONE", "BACKUP_NO_RETENTION", "BACKUP_ORPHAN",
 			"BACKUP_OWNER_UNKNOWN", "BACKUP_SAME_POOL", "BACKUP_STALE", "BACKUP_STORAGE_SHARED", "BACKUP_STUCK",
 			"BACKUP_UNCOVERED", "BACKUP_UNVERIFIED", "BACKUP_VERIFY_FAILED",
 			"PBS_SHARED_NO_NAMESPACE",
@@ -40,10 +40,20 @@ func checkBackups(t *Target) []*judge.Finding {
 		if guest.Verdict == estate.Unknown {
 			t.Settle(t.Cluster.Facts.Guest(guest.VMID), false, "BACKUP_NONE", "BACKUP_STALE", "BACKUP_VERIFY_FAILED", "BACKUP_SAME_POOL")
 		}
+		if mayHideMissedRun(guest) {
+			t.Settle(t.Cluster.Facts.Guest(guest.VMID), false, "BACKUP_MISSED")
+		}
 	}
 	report.ExplainUnmounted()
+	report.ExplainMissedRuns(t.View.State)
 	addUpgradeLeads(t, report)
 	return slices.Concat(report.Findings, report.JobFindings, t.Judge.StuckBackups(report, t.View.State))
+}
+
+// mayHideMissedRun reports whether a missed run would go unreported because of something worse.
+func mayHideMissedRun(guest estate.GuestBackup) bool {
+	overdue := guest.Verdict == estate.BackupStale || guest.Verdict == estate.BackupNever
+	return overdue || guest.Unresolved() || guest.NodeOffline || guest.Failed()
 }
 
 // addUpgradeLeads reads a node's package log only after a backup that used to succeed has failed.
