@@ -90,6 +90,33 @@ var labFaults = []labFault{
 		},
 	},
 	{
+		name: "the broker's listener file is removed", vmid: labBroker,
+		cause:  "mv /etc/mosquitto/conf.d/lan.conf /tmp" + startsBroker,
+		repair: "mv /tmp/lan.conf /etc/mosquitto/conf.d" + startsBroker,
+		broken: brokerIs("active"), healed: brokerIs("active"),
+		right: []inquiry{
+			breaksAt("mosquitto", "guest/104", "port", `any(.leads[]; .what == "an entry of /etc/mosquitto/conf.d was removed or renamed")`),
+		},
+	},
+	{
+		name: "the sources of bind mounts are deleted and recreated", vmid: labApps,
+		cause: `cd /srv; mkdir site; touch site/index.html notes.conf
+			run() { docker run -d "$@" lab/busybox:1 /bin/busybox httpd -f; }
+			run --name site -v /srv/site:/www --health-cmd '/bin/busybox ls /www/index.html' --health-interval 1s --health-retries 1
+			run --name notes -v /srv/notes.conf:/notes.conf
+			systemd-run --unit pages -p Type=exec -p PrivateTmp=yes -p BindPaths=/srv/site:/var/lib/nginx sleep infinity
+			docker cp /usr/bin/busybox site:/bin/sh
+			rm -r site notes.conf /tmp/systemd-private-*; mkdir site; touch site/index.html notes.conf`,
+		repair: "docker rm -f site notes; systemctl stop pages",
+		broken: probe{labApps, "docker inspect -f {{.State.Health.Status}} site", "unhealthy"}, healed: wholeStack,
+		right: []inquiry{
+			breaksAt("site", "guest/105", "mounts", `.first_break | (.what | contains("/www")) and (.next_step | contains("restart container site"))`),
+			noCause("notes", `.possible_causes | length == 1 and (.[0] | contains("/notes.conf"))`),
+			noCause("pages", `.possible_causes | length == 1 and (.[0] | contains("/var/lib/nginx"))`),
+			noCause("jobs-web-1", `.possible_causes == null`),
+		},
+	},
+	{
 		name: "the broker cannot write its pid file", vmid: labBroker,
 		cause:  "echo pid_file /run/missing/pid >/etc/mosquitto/conf.d/pid.conf" + startsBroker + " || true",
 		repair: "rm /etc/mosquitto/conf.d/pid.conf" + startsBroker,

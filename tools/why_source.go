@@ -1,10 +1,15 @@
 package tools
 
 import (
+	"strconv"
+
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/deps"
 	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
+	"pvelens/tools/parse"
 	"pvelens/tools/scan"
 )
 
@@ -58,4 +63,22 @@ func (w *traceSource) Graph() deps.Graph {
 		w.graph, w.graphEntered = deps.Collect(w.s, w.inv, w.directory.Hosts()), entered
 	}
 	return w.graph
+}
+
+// MountTables can read only the processes of an LXC guest, which its node shows.
+func (w *traceSource) MountTables(m *locate.Machine, pids []procfs.PID) [][]parse.GuestMount {
+	return ask.Each(pids, func(pid procfs.PID) []parse.GuestMount {
+		if m.Kind != services.LXC || pid == 0 {
+			return nil
+		}
+		e, err := m.Guest.In.At(m.Node)
+		if err != nil {
+			return nil
+		}
+		table, err := ask.Hear(w.s.Isolated(), e, "lxc-mountinfo", parse.GuestMounts, strconv.Itoa(int(pid)), strconv.Itoa(m.VMID))
+		if err != nil || len(table) == 0 { // the process may have ended
+			return nil
+		}
+		return table
+	})
 }

@@ -21,11 +21,14 @@ var churn = regexp.MustCompile(`^/etc(/(resolv\.conf.*|mtab|ld\.so\.cache|adjtim
 var startFiles = regexp.MustCompile(`^/etc/(hostname|hosts|inittab|timezone|securetty|network(/interfaces)?|` +
 	`(systemd/(network|system-preset)|sysconfig/network-scripts|NetworkManager/system-connections)(/.*)?)$`)
 
+// moment is the time within which changes count as one.
+const moment = 2 * time.Second
+
 func (e evidence) files(sub subject, runs []packageRun) (leads []Lead) {
 	projects := e.projectDirectories()
-	latestChild := map[string]time.Time{}
+	children := map[string][]entry{}
 	for _, f := range e.listing.entries {
-		latestChild[path.Dir(f.path)] = f.changed
+		children[path.Dir(f.path)] = append(children[path.Dir(f.path)], f)
 	}
 	var kept []entry
 	for _, f := range e.listing.entries {
@@ -33,15 +36,16 @@ func (e evidence) files(sub subject, runs []packageRun) (leads []Lead) {
 		switch {
 		case !inProject && !below(f.path, "/etc") && !sub.owns(f.path):
 		case churn.MatchString(f.path), e.writtenAtBoot(f, sub):
-		case changeOf(f) == Entries && f.changed.Sub(latestChild[f.path]) < time.Hour: // the child is the lead
+		case changeOf(f) == Entries && slices.ContainsFunc(children[f.path], f.explainedBy):
 		case !inProject && slices.ContainsFunc(runs, func(r packageRun) bool { return r.wrote(f.changed) }):
 		default:
+			f.hasNewerChild = slices.ContainsFunc(children[f.path], func(child entry) bool { return child.changed.Sub(f.changed) > moment })
 			kept = append(kept, f)
 		}
 	}
 	for len(kept) > 0 {
 		n := 1
-		for n < len(kept) && kept[n].changed.Sub(kept[n-1].changed) <= 2*time.Second {
+		for n < len(kept) && kept[n].changed.Sub(kept[n-1].changed) <= moment {
 			n++
 		}
 		for _, related := range []bool{true, false} {
@@ -51,6 +55,13 @@ func (e evidence) files(sub subject, runs []packageRun) (leads []Lead) {
 		kept = kept[n:]
 	}
 	return leads
+}
+
+// explainedBy reports whether a directory changed because child was created or renamed. A file that
+// was renamed to a backup is no lead itself, so its directory has to be.
+func (dir entry) explainedBy(child entry) bool {
+	setAside := changeOf(child) == Attributes && churn.MatchString(child.path)
+	return dir.changed.Sub(child.changed).Abs() <= moment && !setAside
 }
 
 // writtenAtBoot is false for a file of the service, which somebody may have edited just then.
@@ -82,7 +93,7 @@ func burst(files []entry, related bool) []Lead {
 	if len(files) <= mostFiles {
 		return show.Each(files, func(f entry) Lead {
 			return Lead{
-				Kind: File, At: f.changed, Related: related,
+				Kind: File, At: f.changed, Related: related, MaybeAdded: f.hasNewerChild,
 				Path: show.Clean(f.path), Change: changeOf(f), Owner: f.owner, Mode: f.mode,
 			}
 		})

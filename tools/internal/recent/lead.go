@@ -60,6 +60,8 @@ type Lead struct {
 	Mode   fs.FileMode
 	// Files is the number of files below Path, for [Many].
 	Files int
+	// MaybeAdded is set for [Entries] if an entry has changed since, and so may have been new.
+	MaybeAdded bool
 }
 
 // A Package has no From if it was installed, and no To if it was removed.
@@ -90,7 +92,7 @@ func (l Lead) Text() string {
 	case l.Change == Many:
 		return fmt.Sprintf("%d files in %s changed", l.Files, pathText(l.Path))
 	case l.Change == Entries:
-		return "a file in " + pathText(l.Path) + " was added, renamed or removed"
+		return "an entry of " + pathText(l.Path) + " was " + show.If(l.MaybeAdded, "added, ") + "removed or renamed"
 	}
 	verb := "was written"
 	if l.Change == Attributes {

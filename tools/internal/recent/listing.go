@@ -23,6 +23,7 @@ type entry struct {
 	uid               int64
 	mode              fs.FileMode
 	changed, modified time.Time
+	hasNewerChild     bool // set only for leads
 }
 
 var (

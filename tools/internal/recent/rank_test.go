@@ -68,7 +68,19 @@ func TestLeads(t *testing.T) {
 		"a project out of reach": {service: wiki, gaps: []string{"the search for changed files did not reach /opt/wiki"}},
 		"a removed file": {
 			files: written("1h", "d", "/etc/a") + written("2h", "d", "/etc/b") + written("2h", "l", "/etc/b/c"),
-			want:  []string{"a file in /etc/a was added, renamed or removed", "the link /etc/b/c changed"},
+			want:  []string{"an entry of /etc/a was removed or renamed", "the link /etc/b/c changed"},
+		},
+		"a removal beside an edit": {
+			files: written("1h", "d", "/etc/a") + written("1h5m", "f", "/etc/a/before") + written("3h", "d", "/etc/b") + written("2h", "f", "/etc/b/after"),
+			want: []string{
+				"an entry of /etc/a was removed or renamed", file("/etc/a/before"),
+				file("/etc/b/after"), "an entry of /etc/b was added, removed or renamed",
+			},
+		},
+		"a file is renamed to a backup, and a backup is written": {
+			files: written("1h", "d", "/etc/a") + fmt.Sprintf("%d +0100 1 f 644 100000 x /etc/a/lan.conf.bak\n", ago("1h").Unix()) +
+				written("2h", "d", "/etc/b") + written("2h", "f", "/etc/b/lan.conf.bak"),
+			want: []string{"an entry of /etc/a was removed or renamed"},
 		},
 		"many files at once": {files: chowned, want: []string{"20 files in /etc/app/conf.d changed"}},
 		"closeness": {

@@ -27,7 +27,8 @@ func (h *Host) Fill(facts Facts) {
 	b.addContainers()
 	b.addProcesses()
 	b.addListeners()
-	h.BootedAt = facts.Processes[initProcess(facts.Processes)].StartedAt
+	h.InitPID = initProcess(facts.Processes)
+	h.BootedAt = facts.Processes[h.InitPID].StartedAt
 	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
 	h.Services = b.sorted()
 	h.Connections = b.connections(h.Services)
@@ -51,13 +52,16 @@ func initProcess(processes map[procfs.PID]procfs.Process) (first procfs.PID) {
 }
 
 func (b *builder) addProcesses() {
-	for _, p := range b.Processes {
+	for pid, p := range b.Processes {
 		o := ownerOf(p)
 		b.ofSystem[o] = b.ofSystem[o] || !strings.HasPrefix(p.Cgroup, "/user.slice/")
 		service := b.services[o]
 		if service == nil {
 			service = newService(o, p)
 			b.services[o] = service
+		}
+		if service.PID == 0 || cmp.Or(p.StartedAt.Compare(b.Processes[service.PID].StartedAt), cmp.Compare(pid, service.PID)) < 0 {
+			service.PID = pid
 		}
 		service.Programs = show.AppendOnce(service.Programs, show.Clean(p.Name))
 		if service.Container == nil && p.StartedAt.Before(service.StartedAt) {

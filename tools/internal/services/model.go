@@ -30,6 +30,8 @@ type Host struct {
 	State   State
 	// BootedAt is when its first process started, or zero if that is unknown.
 	BootedAt time.Time
+	// InitPID is that process, or 0. For an LXC guest, PIDs are those of its node.
+	InitPID procfs.PID
 	// Addresses starts with the one on the network of the default gateway. If none were
 	// read, it holds those of the guest's configuration.
 	Addresses   []netip.Addr
@@ -95,6 +97,8 @@ type Service struct {
 	Unit      string
 	State     State
 	StartedAt time.Time
+	// PID is its oldest process, or 0.
+	PID procfs.PID
 	// Programs are the names of its processes.
 	Programs []string
 	Ports    []Port

@@ -8,8 +8,10 @@ import (
 
 	"pvelens/tools/internal/deps"
 	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -21,6 +23,8 @@ type World interface {
 	Examine(m *locate.Machine) judge.DiagnosisFacts
 	// Graph returns the dependencies that follow from the machines entered so far.
 	Graph() deps.Graph
+	// MountTables returns the mounts of each process, or nil for one whose mounts cannot be read.
+	MountTables(m *locate.Machine, pids []procfs.PID) [][]parse.GuestMount
 }
 
 // An Outcome is a [Result] with the problems behind it.
@@ -153,6 +157,8 @@ type walk struct {
 	causes   []judge.RootCause
 	reported []report
 	record   *judge.ScanRecord
+	// unreadMounts is set if something has bind mounts, but its mount table was not read.
+	unreadMounts bool
 }
 
 func (w *walk) add(o observation) {
@@ -183,6 +189,9 @@ func (w *walk) check(withFindings bool) {
 		w.checkServices()
 		w.checkSiblings()
 		w.checkPorts()
+		if withFindings {
+			w.checkDeletedMounts()
+		}
 		w.checkMounts()
 	}
 }
@@ -259,6 +268,9 @@ func (w *walk) blindSpots(first *observation) (texts []string) {
 	}
 	if first != nil || m.State != services.Running {
 		return texts
+	}
+	if w.unreadMounts {
+		texts = append(texts, "Whether the source of a mount was deleted: not all mount tables were read.")
 	}
 	texts = append(texts,
 		"Whether requests succeed: pvelens does not connect to services, and does not read their configuration or log files.",
