@@ -19,9 +19,10 @@ func (w *walk) checkMachine() {
 	switch {
 	case w.has(Node, Broken):
 	case m.Docker == nil && estate.Offline(m.Site.Cluster.State, m.Node):
+		inMaintenance := estate.Maintenance(m.Site.Cluster.Ha, m.Node)
 		w.add(observation{
-			stage: Node, state: Broken, symptom: true, text: m.Node + " is offline",
-			next: "If that is not intended, check its power and network.",
+			stage: Node, state: Broken, symptom: true, text: m.Node + " is offline" + show.If(inMaintenance, " (maintenance mode)"),
+			next: show.Either(inMaintenance, "Power it on when the maintenance is finished.", "If that is not intended, check its power and network."),
 		})
 	case w.has(Node, Suspect):
 	case m.State == services.Unknown:

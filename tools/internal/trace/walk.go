@@ -264,7 +264,8 @@ func (w *walk) possibleCauses() (texts []string) {
 func (w *walk) blindSpots(first *observation) (texts []string) {
 	m := w.target.Machine
 	if m.Remembered.Subject == "" && m.State == services.Running {
-		texts = append(texts, "What used to run or listen here: there is no baseline for "+m.Who+" yet.")
+		texts = append(texts, "What used to run or listen here: there is no baseline for "+m.Who+
+			show.Either(m.Docker != nil, ". Only scans learn one, and they need a Proxmox VE node in the profile.", " yet."))
 	}
 	if first != nil || m.State != services.Running {
 		return texts
