@@ -56,7 +56,7 @@ await client.callTool({ name: "config_audit", arguments: {} }, undefined, { onpr
 assert.ok(seen.length > 0, "progress");
 assert.ok(seen.every((step, i) => i === 0 || step > seen[i - 1]), `progress only increases: ${seen}`);
 
-assert.equal((await client.listPrompts()).prompts.length, 4);
+assert.equal((await client.listPrompts()).prompts.length, 5);
 for (const [name, args, want] of [
   ["sunday_check", {}, /config_audit/],
   ["safe_to_reboot", { node: "pve2" }, /plan_node_evacuation for node pve2/],

@@ -93,7 +93,7 @@ var mayImportInternal = map[string]string{
 	"services":    "estate show procfs",
 	"shelltest":   "",
 	"survey":      "ask estate judge parse show firewall procfs services",
-	"trace":       "estate judge show userinput deps locate procfs services",
+	"trace":       "estate judge parse show userinput deps locate procfs services",
 }
 
 // internalImports says which internal packages each of the others may import.
