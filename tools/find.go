@@ -72,7 +72,7 @@ var FindTool = Define("find", "Find a guest, container, image, address, port or 
 		if inv != nil && f.query.port.Number != 0 {
 			f.searchListeners()
 		}
-		f.out.Sentence = f.sentence()
+		f.out.Sentence = show.Join(" ", f.sentence(), f.portCaveat())
 		return f.out, nil
 	})
 
@@ -100,13 +100,22 @@ func (f *finder) sentence() string {
 	if !f.s.IsComplete() || len(f.out.NotSearched) > 0 {
 		sentence += " in what could be searched"
 	}
-	switch {
-	case f.query.port.Number != 0:
-		return sentence + ". In VMs, only Docker's published ports are visible."
-	case f.query.address.IsValid():
+	if f.query.address.IsValid() && f.query.port.Number == 0 {
 		return sentence + ". To probe the address, run `pvelens ip " + f.query.address.String() + "`."
 	}
 	return sentence + "."
+}
+
+// portCaveat names the machines whose sockets a search for a port leaves out.
+func (f *finder) portCaveat() string {
+	port := f.query.port
+	skippedHost := len(f.s.Dockers) > 0 && (!f.query.hasHost() || len(f.owners)+len(f.published) == 0)
+	where := show.Join(" and ", show.If(f.skippedVM, "VMs"), show.If(skippedHost, "Docker hosts"))
+	if port.Number == 0 || f.isVMID || where == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s were searched only for published container ports; `pvelens services :%d%s` shows the others.",
+		where, port.Number, show.If(port.Protocol != "", "/"+port.Protocol))
 }
 
 // Tables shows the matches.

@@ -23,6 +23,8 @@ type finder struct {
 	owners    map[string]bool // subjects that have the queried address
 	published map[string]bool // subjects in which Docker publishes the queried port
 	listens   bool            // a socket on the queried port was seen
+	skippedVM bool            // a VM in which the port may be open was not searched for sockets
+	isVMID    bool            // the text is a guest's VMID, and so hardly meant as a port
 }
 
 // add merges a match with an earlier one for the same thing.
@@ -205,6 +207,10 @@ func (f *finder) searchListeners() {
 			return byVMID
 		})
 		for _, g := range f.inv.Places(c) {
+			f.isVMID = f.isVMID || f.query.isVMID(g)
+			if g.Type == "qemu" && g.Status == estate.Running && !f.published[g.Subject()] {
+				f.skippedVM = f.skippedVM || !f.query.hasHost() || f.owners[g.Subject()]
+			}
 			if g.Type != "lxc" || g.Status != estate.Running || sockets[g.Node] == nil {
 				continue
 			}
