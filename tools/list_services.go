@@ -45,11 +45,12 @@ var listServices = Define("list_services", "List services with their ports and l
 			return nil, err
 		}
 		hosts := scope.survey(s)
-		rows := servicelist.Rows(hosts, scope.query)
+		query := scope.query.Among(hosts)
+		rows := servicelist.Rows(hosts, query)
 		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged}
-		out.summary = countServices(rows, hosts, out.NotInspected)
-		if len(rows) == 0 && scope.query.Text != "" {
-			out.summary = show.Join(" ", out.summary, suggestService(scope.query.Text, hosts))
+		out.summary = countServices(rows, hosts, out.NotInspected, query.Port)
+		if len(rows) == 0 && query.Text != "" {
+			out.summary = show.Join(" ", out.summary, suggestService(query.Text, hosts))
 		}
 		out.InShort = show.Join(" ", out.summary, countNotInspected(out.NotInspected), servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
@@ -65,7 +66,7 @@ var listServices = Define("list_services", "List services with their ports and l
 
 const mostHostsPerGap = 8
 
-func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap) string {
+func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap, port int) string {
 	where := map[string]bool{}
 	for _, r := range rows {
 		where[r.Subject] = true
@@ -75,10 +76,9 @@ func countServices(rows []servicelist.Row, hosts []services.Host, gaps []service
 		return fmt.Sprintf("%s on %s.", show.Many(servicelist.Count(rows), "service"), show.Many(len(where), "host"))
 	case len(hosts) == 1 && hosts[0].State == services.Stopped:
 		return hosts[0].Who + " is stopped."
-	case len(gaps) > 0:
-		return "No service was found, but not everything could be inspected."
 	}
-	return "No service was found."
+	return "No service was found" + show.If(port != 0, fmt.Sprintf(" on port %d", port)) +
+		show.If(len(gaps) > 0, ", but not everything could be inspected") + "."
 }
 
 func countNotInspected(gaps []servicelist.Gap) string {

@@ -2,6 +2,7 @@ package tools
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -47,16 +48,26 @@ func newServiceScope(s *ask.Session, in listServicesIn) (scope serviceScope, err
 	return scope, scope.interpret(string(in.Name))
 }
 
+var (
+	webPorts = map[string]int{"http": 80, "https": 443}
+	// portPart captures what can only be meant as a port, in :PORT, PORT/udp, HOST:PORT or a URL.
+	portPart = regexp.MustCompile(`(?i)^(?:(:.*)|(\d+)/(?:tcp|udp)|(?:\w+://)?(?:\[.*\]|[^:/]+):(\d+)(?:/.*)?)$`)
+)
+
 // interpret reads the positional argument. A guest's name stays text, so that it also finds
 // services of that name elsewhere. A number is a VMID if there is such a guest, or else a port.
 func (scope *serviceScope) interpret(name string) error {
 	q := &scope.query
 	if endpoint, err := userinput.Endpoint(name); err == nil {
-		q.Address, q.Port = endpoint.Addr(), cmp.Or(q.Port, int(endpoint.Port()))
+		q.Address = endpoint.Addr()
+		withProtocol, _ := userinput.Port(name[strings.LastIndex(name, ":")+1:]) // fails after a URL's path
+		q.LimitTo(userinput.PortRef{Number: int(endpoint.Port()), Protocol: withProtocol.Protocol})
 		return nil
 	}
 	if address, err := userinput.Address(name); err == nil {
+		scheme, _, _ := strings.Cut(strings.ToLower(name), "://")
 		q.Address = address
+		q.LimitTo(userinput.PortRef{Number: webPorts[scheme]})
 		return nil
 	}
 	port, portErr := userinput.Port(name)
@@ -71,12 +82,19 @@ func (scope *serviceScope) interpret(name string) error {
 		}
 	}
 	if portErr == nil {
-		q.Port, q.Protocol = cmp.Or(q.Port, port.Number), cmp.Or(q.Protocol, procfs.Protocol(port.Protocol))
+		q.LimitTo(port)
 		return nil
+	}
+	if m := portPart.FindStringSubmatch(name); m != nil {
+		if _, err := userinput.Port(cmp.Or(m[1:]...)); err != nil {
+			return ask.Errorf(show.InvalidArgument, "%v", err)
+		}
 	}
 	if scope.inv != nil && name != "" && scope.site.Node == "" {
 		if site, err := scope.inv.Node(name); err == nil {
+			_, port := userinput.HostAndPort(name)
 			scope.site = *site
+			q.LimitTo(port)
 			return nil
 		}
 	}
