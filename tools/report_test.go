@@ -3,6 +3,7 @@ package tools
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -50,5 +51,28 @@ func TestReportAgreesWithThePlan(t *testing.T) {
 	losses := show.Each(r.(*judge.Report).Losses, func(l judge.Loss) estate.NodeLoss { return l.NodeLoss })
 	if d := cmp.Diff(plan.NMinus1, losses); d != "" {
 		t.Errorf("(-plan +report)\n%s", d)
+	}
+}
+
+func TestReportTablesExplainThemselves(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	_, p := asktest.Behind(t, env)
+	p.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24")}
+	r, err := ReportTool.Call(t.Context(), env, []byte(`{}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	tables := r.(*judge.Report).Tables()
+	for _, table := range tables {
+		if slices.Contains(table.Columns, ">of") {
+			t.Errorf("%s has the columns %v", table.Title, table.Columns)
+		}
+	}
+	addresses := estate.Find(tables, func(table show.Table) bool { return table.Title == "Addresses in 192.168.1.0/24" })
+	if slices.ContainsFunc(addresses.Rows, func(row []string) bool { return row[1] == "" }) {
+		t.Errorf("an address has no owner: %v", addresses.Rows)
+	}
+	if !strings.Contains(addresses.Notes[0], "owner is unknown: 192.168.1.40, 192.168.1.101") {
+		t.Errorf("the notes are %q", addresses.Notes)
 	}
 }

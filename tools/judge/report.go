@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/servicelist"
@@ -203,12 +204,12 @@ func (l *Loss) lose(b estate.GuestBackup, storages []Space) {
 func (r *Report) Tables() []show.Table {
 	out := []show.Table{r.Status.Tables()[0].Noted(r.Careful...).Noted(estate.Prefixed("Not checked: ", r.NotKnown)...)}
 	out = append(out,
-		show.TableOf("Nodes", r.Nodes, "node address() online cpu=cpu_ratio of=cpu_count >memory() of=memory_total_bytes cluster",
+		show.TableOf("Nodes", r.Nodes, "node address() online cpus=cpu_count cpu_use=cpu_ratio >memory_used() memory_total=memory_total_bytes cluster",
 			r.nodeAddress, func(c Capacity) string { return show.Bytes(c.InUse()) }),
-		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory=memory_used_bytes of=memory_total_bytes cluster", r.guestAddress),
+		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory_used=memory_used_bytes memory_total=memory_total_bytes cluster", r.guestAddress),
 		r.serviceTable(),
 		show.TableOf("Containers", r.Containers, "guest guest_name host node runtime containers running cluster"),
-		show.TableOf("Storages", r.Storages, "storages node used_bytes of=total_bytes use=used_ratio reason cluster"),
+		show.TableOf("Storages", r.Storages, "storages node used_bytes size=total_bytes use=used_ratio reason cluster"),
 	)
 	backups := show.Each(r.Backups, func(b estate.BackupCalendar) estate.GuestBackup { return b.GuestBackup })
 	jobs, guests := estate.JobTable(r.Jobs, 0), estate.BackupTable(backups)
@@ -221,8 +222,17 @@ func (r *Report) Tables() []show.Table {
 	out = append(out, jobs, guests,
 		show.TableOf("If a node fails", r.Losses, "node goes_down=down recovered_by_ha=back lost_with_its_disks=gone keeps_quorum"))
 	for _, n := range r.Networks {
-		out = append(out, show.TableOf("Addresses in "+n.Network, n.Taken, "address who").Noted(estate.Prefixed("Not checked: ", n.Missing)...))
+		out = append(out, n.table())
 	}
 	out = append(out, show.TableOf("Updates", r.Updates, "node pve_version updates security reboot because=reboot_reason cluster"))
 	return slices.DeleteFunc(out, func(t show.Table) bool { return len(t.Rows) == 0 && len(t.Notes) == 0 && t.Title != r.Sentence })
+}
+
+// table lists the addresses whose owner is known, and the others in one note.
+func (n AddressUse) table() show.Table {
+	t := show.TableOf("Addresses in "+n.Network, show.Only(n.Taken, func(a Address) bool { return a.Who != "" }), "address who")
+	if others := show.Only(n.Taken, func(a Address) bool { return a.Who == "" }); len(others) > 0 {
+		t = t.Noted("Taken, but the owner is unknown: " + strings.Join(show.Each(others, func(a Address) string { return a.Address }), ", "))
+	}
+	return t.Noted(estate.Prefixed("Not checked: ", n.Missing)...)
 }
