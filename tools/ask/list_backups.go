@@ -3,6 +3,7 @@ package ask
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -57,7 +58,27 @@ func (s *Session) Backups(inv *Inventory, c *Cluster, archives bool) *estate.Bac
 		}
 	}
 	s.locateCopies(&v)
+	v.JobEdits = func() []parse.Request { return s.jobEdits(c) }
 	return &v
+}
+
+type jobEditsKey struct{ cluster *Cluster }
+
+// jobEdits asks every node, because only the one that served a request logs it. A log that
+// cannot be read has no edits.
+func (s *Session) jobEdits(c *Cluster) []parse.Request {
+	edits, _ := Once(s, jobEditsKey{c}, func() ([]parse.Request, error) {
+		quiet := s.Isolated()
+		return slices.Concat(Each(c.Nodes(), func(node string) []parse.Request {
+			e, err := c.At(node)
+			if err != nil {
+				return nil
+			}
+			requests, _ := Hear(quiet, e, "api-log", parse.Requests)
+			return show.Only(requests, func(r parse.Request) bool { return strings.HasPrefix(r.Path, "cluster/backup") })
+		})...), nil
+	})
+	return edits
 }
 
 // tenants finds the profile's other clusters that may keep their archives in the

@@ -34,6 +34,8 @@ type Backups struct {
 	Resting map[string]bool
 	// Servers are the profile's backup servers.
 	Servers []BackupServer
+	// JobEdits reads the API requests that create or change backup jobs. It may be nil.
+	JobEdits func() []parse.Request
 
 	JobsRead, PoolsRead, Asked bool
 }

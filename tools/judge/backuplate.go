@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -20,7 +21,8 @@ func init() {
 		Why:      "A scheduled backup was not made, so changes since the one before it cannot be restored.",
 		Detection: "The job's storage has no usable backup from its last scheduled run, and that run is not in progress. " +
 			"It is information if the guest has not run since its last backup. It is not reported for a guest whose " +
-			"node is offline, whose last backup failed, or whose backup is already stale.",
+			"node is offline, whose last backup failed, or whose backup is already stale, nor for a job that the API log " +
+			"shows to have been created or edited since.",
 		Remedy: &Remedy{
 			Advice: "Check why the job did not run, then select Run now under Datacenter → Backup. If the node was off at " +
 				"that time, enable Repeat missed for the job.",
@@ -46,7 +48,7 @@ func (k *keeping) checkLastRuns() {
 	}
 	for i, p := range k.promises {
 		due, missed := k.missedRun(p)
-		if !missed || p.Verdict != estate.BackupFresh {
+		if !missed || p.Verdict != estate.BackupFresh || k.editedSince(p.job, due) {
 			continue
 		}
 		p.Verdict, p.Reason = k.missedVerdict(p, due)
@@ -77,6 +79,40 @@ func (k *keeping) missedRun(p promise) (due time.Time, missed bool) {
 	// After a change to or from summer time, a punctual backup can look an hour early.
 	early := min(summer, k.interval(p.job, p.newest.Created)/2)
 	return due, scheduled && p.newest.Created.Add(early).Before(due) && !k.runUnderWay(p.job, due)
+}
+
+// editedSince reports whether a job was created or changed after a run's time, so that the run
+// may never have been due. Nothing excuses a run that failed or whose node is offline.
+func (k *keeping) editedSince(job plan, due time.Time) bool {
+	if k.JobEdits == nil || k.row.NodeOffline || k.row.Failed() || k.runFailed(job) {
+		return false
+	}
+	created := 0
+	for _, r := range k.JobEdits() {
+		switch path := strings.TrimSuffix(r.Path, "/"); {
+		case r.At.Before(due):
+		case r.Method == "PUT" && path == "cluster/backup/"+job.ID:
+			return true
+		case r.Method == "POST" && path == "cluster/backup":
+			created++
+		}
+	}
+	// A request to create a job does not name it, but new jobs are appended to jobs.cfg.
+	jobs := slices.DeleteFunc(slices.Clone(k.Jobs), k.inCrontab)
+	return slices.ContainsFunc(jobs[max(len(jobs)-created, 0):], func(j parse.BackupJob) bool { return j.ID == job.ID })
+}
+
+// inCrontab reports whether a job is from vzdump.cron, where the API creates none.
+func (k *keeping) inCrontab(job parse.BackupJob) bool {
+	return slices.ContainsFunc(k.Nodes, func(node string) bool {
+		return slices.ContainsFunc(k.Sites[node].Settings.CronJobs, func(j parse.BackupJob) bool { return j.ID == job.ID })
+	})
+}
+
+// runFailed reports whether a task that started when the job was last due has failed as a whole.
+func (k *keeping) runFailed(job plan) bool {
+	tasks := k.LastDueTasks(job.BackupJob, k.g.Node)
+	return slices.ContainsFunc(tasks, func(t parse.Task) bool { return t.Class == parse.TaskFailed && t.VMID == nil })
 }
 
 // runUnderWay reports whether a running or queued task can be the job's run that was due.
@@ -115,10 +151,8 @@ func (k *keeping) reportMissedRun(p promise, due time.Time) {
 		f.expected("The guest has not run since its last backup.")
 	}
 	node := nodeSubjectOf(k.g)
-	for _, task := range k.LastDueTasks(p.job.BackupJob, k.g.Node) {
-		if task.Class == parse.TaskFailed && task.VMID == nil {
-			f.causedBy(backupFailureCause(node))
-		}
+	if k.runFailed(p.job) {
+		f.causedBy(backupFailureCause(node))
 	}
 	f.mayFollowFrom(stuckBackupCause(node)).mayFollowFrom(downCause(schedulerOf(node)))
 }

@@ -65,6 +65,27 @@ func TestMissedRunIsLate(t *testing.T) {
 	}
 }
 
+func TestNewJobIsExcusedBesideCronJobs(t *testing.T) {
+	for created, want := range map[float64]string{1: estate.BackupFresh, 3: estate.BackupLate} {
+		v := covering(t, job("all 1", "storage nas", "schedule 14:00"), 26)
+		cron := []parse.BackupJob{{ID: "old"}}
+		v.Sites["pve-a"] = estate.BackupSite{Tasks: &parse.TaskLog{}, Settings: parse.VzdumpSettings{CronJobs: cron}}
+		v.TakeSettings()
+		v.JobEdits = func() []parse.Request {
+			return []parse.Request{{At: ago(created), Method: "POST", Path: "cluster/backup"}}
+		}
+		if got := (judge.Judge{}).Backups(v).Guests[0].Verdict; got != want {
+			t.Errorf("created %v hours ago: %s, want %s", created, got, want)
+		}
+	}
+}
+
+func TestJobEditsAreReadOnlyAfterAMissedRun(t *testing.T) {
+	v := covering(t, job("all 1", "storage nas", "schedule 14:00"), 2)
+	v.JobEdits = func() []parse.Request { t.Error("the API log was read"); return nil }
+	judge.Judge{}.Backups(v)
+}
+
 func TestUnknownJobHidesNoMissedRun(t *testing.T) {
 	const toDumpdir = "\nvzdump: other\n\tall 1\n\tdumpdir /mnt/usb\n\tschedule 03:00\n"
 	v := covering(t, job("all 1", "storage nas", "schedule 08:00")+toDumpdir, 32)
