@@ -60,7 +60,7 @@ func TestFindAcceptsURLsAndItsOwnOutput(t *testing.T) {
 		"node/pve2":                "Found node pve2.",
 		"pve2.lan":                 "Found node pve2.",
 		"pve2/107":                 "Found CT 107 (vaultwarden).",
-		"2283->2283/tcp":           "Found container immich-server.",
+		"2283->2283/tcp":           "Found container immich-server. VMs were searched only for published container ports; `pvelens services :2283/tcp` shows the others.",
 		"immich:2283":              "Found 2 matches.",
 		"pihole:8096":              "Found CT 101 (pihole). No listener on port 8096 was seen.",
 		"192.168.1.22:9999":        "Found CT 103 (jellyfin). No listener on port 9999 was seen.",
