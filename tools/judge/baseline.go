@@ -13,7 +13,7 @@ import (
 	"pvelens/tools/show"
 )
 
-const acceptAdvice = "If this is intended, `pvelens accept` makes it normal."
+const acceptAdvice = "If this is intended, `pvelens accept " + findingPlaceholder + "` makes it normal."
 
 var lossRules = []Rule{{
 	Code:      "SERVICE_GONE",
@@ -111,9 +111,9 @@ func lostServiceName(loss normal.Loss) string {
 
 func stoppedSteadyService(t *Target, loss normal.Loss, find func(code, summary string) *Finding) *Finding {
 	if loss.Manager == services.BarePort {
-		return find("SERVICE_GONE", "nothing listens on "+portList(loss.Closed)).remedy(lostServiceRemedy(loss))
+		return find("SERVICE_GONE", "nothing listens on "+portList(loss.Closed)).acceptableRemedy(lostServiceRemedy(loss))
 	}
-	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").remedy(lostServiceRemedy(loss))
+	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").acceptableRemedy(lostServiceRemedy(loss))
 	if len(loss.Closed) > 0 {
 		f.detail("It used to listen on " + portList(loss.Closed) + ".")
 	}
@@ -138,7 +138,7 @@ func lostPorts(t *Target, loss normal.Loss, find func(code, summary string) *Fin
 	} else {
 		remedy := lostServiceRemedy(loss)
 		remedy.Advice = "Check its configuration and its log. " + acceptAdvice
-		f = find("SERVICE_GONE", lostServiceName(loss)+" is running, but no longer listens on "+portList(loss.Closed)).remedy(remedy)
+		f = find("SERVICE_GONE", lostServiceName(loss)+" is running, but no longer listens on "+portList(loss.Closed)).acceptableRemedy(remedy)
 	}
 	if len(loss.Instead) > 0 {
 		f.detail("It has opened " + portList(loss.Instead) + ".")
@@ -148,6 +148,15 @@ func lostPorts(t *Target, loss normal.Loss, find func(code, summary string) *Fin
 		f.detail("It was restarted " + show.Ago(*show.AgeS(t.Now, loss.RestartedAt.Unix())) + ".")
 	}
 	return f
+}
+
+// acceptableRemedy sets a remedy whose advice has acceptAdvice.
+func (f *Finding) acceptableRemedy(r Remedy) *Finding {
+	if f == nil {
+		return nil
+	}
+	r.Advice = strings.ReplaceAll(r.Advice, findingPlaceholder, f.selector())
+	return f.remedy(r)
 }
 
 func lostServiceRemedy(loss normal.Loss) Remedy {

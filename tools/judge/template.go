@@ -8,16 +8,19 @@ import (
 	"pvelens/tools/show"
 )
 
+const findingPlaceholder = "{finding}"
+
 // genericValues lists the placeholders that a rule's default remedy may use, with the text
 // that documentation shows for each.
 var genericValues = map[string]string{
-	"{node}":        "NODE",                  // the subject's node or host
-	"{vmid}":        "VMID",                  // the subject's guest
-	"{sid}":         "ct:VMID",               // its HA resource ID
-	"{disks-tab}":   "Resources or Hardware", // where the web interface lists its disks
-	"{network-tab}": "Network or Hardware",   // and its network devices
-	"{name}":        "NAME",                  // the subject's disk, storage, pool, project or job
-	"{key}":         "ITEM",                  // the finding's key
+	"{node}":           "NODE",                  // the subject's node or host
+	"{vmid}":           "VMID",                  // the subject's guest
+	"{sid}":            "ct:VMID",               // its HA resource ID
+	"{disks-tab}":      "Resources or Hardware", // where the web interface lists its disks
+	"{network-tab}":    "Network or Hardware",   // and its network devices
+	"{name}":           "NAME",                  // the subject's disk, storage, pool, project or job
+	"{key}":            "ITEM",                  // the finding's key
+	findingPlaceholder: "CODE:NAME",             // the finding as an argument of `pvelens accept`
 }
 
 var placeholderPattern = regexp.MustCompile(`\{[a-z-]+\}`)
@@ -29,6 +32,9 @@ func placeholdersFor(f *Finding, at location) map[string]string {
 		"{vmid}": at.vmid,
 		"{name}": cmp.Or(at.Part, at.Name),
 		"{key}":  f.Key,
+	}
+	if f.Code != "" {
+		values[findingPlaceholder] = f.selector()
 	}
 	switch at.guestType {
 	case "lxc":
@@ -42,6 +48,8 @@ func placeholdersFor(f *Finding, at location) map[string]string {
 	}
 	return values
 }
+
+func (f *Finding) selector() string { return Need{Code: f.Code, Subject: f.Subject}.Selector() }
 
 func expand(template Remedy, values map[string]string) Remedy {
 	r := Remedy{
@@ -60,6 +68,9 @@ func expandText(text string, values map[string]string) string {
 		return text
 	}
 	return placeholderPattern.ReplaceAllStringFunc(text, func(name string) string {
+		if name == findingPlaceholder { // which is already quoted
+			return cmp.Or(values[name], genericValues[name])
+		}
 		return cmp.Or(show.ID(values[name]), genericValues[name], name)
 	})
 }
