@@ -102,10 +102,12 @@ func endOf(h *services.Host, unit string) End {
 	return end
 }
 
-// listener returns the service that has, or used to have, a port.
+// listener returns the service that has, or used to have, a port. Until the runtime has been asked,
+// the container behind a published port is not known.
 func listener(h *services.Host, number uint16) services.Service {
 	for _, s := range h.Services {
-		if slices.ContainsFunc(s.Ports, func(p services.Port) bool { return p.Number == number }) {
+		standsIn := s.Container == nil && s.IsPortProxy()
+		if !standsIn && slices.ContainsFunc(s.Ports, func(p services.Port) bool { return p.Number == number }) {
 			return s
 		}
 	}

@@ -93,5 +93,10 @@ func (b *builder) isPublished(socket procfs.Socket) bool {
 // heldByProxy is false for a socket of another service that has the same port on another address.
 func (b *builder) heldByProxy(socket procfs.Socket) bool {
 	holder, _ := b.holderOf(socket)
-	return holder == nil || slices.ContainsFunc(holder.Programs, func(name string) bool { return slices.Contains(proxies, name) })
+	return holder == nil || holder.IsPortProxy()
+}
+
+// IsPortProxy reports whether a service holds published ports on behalf of containers.
+func (s Service) IsPortProxy() bool {
+	return slices.ContainsFunc(s.Programs, func(name string) bool { return slices.Contains(proxies, name) })
 }
