@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,7 +32,7 @@ type DiagnosisReport struct {
 }
 
 // NeedsYou reports whether a problem was found.
-func (r *DiagnosisReport) NeedsYou() bool { return len(r.Causes) > 0 || r.hasBreak() }
+func (r *DiagnosisReport) NeedsYou() bool { return len(r.Causes) > 0 || r.FirstBreak != nil }
 
 // Tables renders the diagnosis for formats other than its own screen.
 func (r *DiagnosisReport) Tables() []show.Table {
@@ -101,19 +102,23 @@ func diagnoseUnlisted(s *ask.Session, name string, err error) (*DiagnosisReport,
 	if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, judgeOf(s), name); ok {
 		return (&DiagnosisReport{Diagnosis: diagnosis, Recent: []estate.Event{}}).finished(), nil
 	}
-	if ask.AsError(err).Code == show.NotFound && slices.ContainsFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(name) }) {
+	if ask.AsError(err).Code == show.NotFound && isBackupServer(s, name) {
 		return nil, ask.Errorf(show.NotFound, "%s is a backup server, not a guest or node", name).WithHint("use backup_server_health")
 	}
 	return nil, err
 }
 
+func isBackupServer(s *ask.Session, name string) bool {
+	return slices.ContainsFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(name) })
+}
+
 // finished labels the problems and writes the summary.
 func (r *DiagnosisReport) finished() *DiagnosisReport {
 	for i, cause := range r.Causes {
-		r.Causes[i].Role = string(trace.RoleOf(cause))
+		r.Causes[i].Role = cmp.Or(cause.Role, string(trace.RoleOf(cause)))
 	}
 	r.InShort = r.Headline()
-	if b := r.FirstBreak; r.hasBreak() && b.Code == "" {
+	if b := r.FirstBreak; b != nil && b.Code == "" {
 		r.InShort += " " + b.Who + ": " + b.What
 	} else {
 		r.InShort = show.Join(" ", r.InShort, judge.Urgent(r.needs(), mostInShort-len(r.InShort)))

@@ -19,12 +19,12 @@ import (
 
 type whyIn struct {
 	Common
-	Subject ask.Text `json:"subject" help:"guest, node, service, container, Compose project, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
+	Subject ask.Text `json:"subject" help:"guest, node, service, container, Compose project, storage, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
 }
 
 // WhyTool is diagnose on the command line.
 var WhyTool = Define("why", "Find out why something does not work",
-	"Follows the path to a guest, node, service, container, Compose project, port, address or URL, and shows where it first breaks. "+
+	"Follows the path to a guest, node, service, container, Compose project, network storage, port, address or URL, and shows where it first breaks. "+
 		"It runs every check of that machine, including the slow ones, and lists dependencies and recent changes.",
 	diagnoseSubject)
 
@@ -55,7 +55,23 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
 	target, err := source.directory.Resolve(text)
 	if err != nil {
-		return diagnoseUnlisted(s, text, show.Either(invErr != nil && len(s.Nodes) > 0, invErr, err))
+		err = show.Either(invErr != nil && len(s.Nodes) > 0, invErr, err)
+		report, unlistedErr := diagnoseUnlisted(s, text, err)
+		if unlistedErr == nil || ask.AsError(err).Code != show.NotFound {
+			return report, unlistedErr
+		}
+		if r, found := source.findRemote(text); found && (r.address.IsValid() || !isBackupServer(s, text)) {
+			return source.diagnoseRemote(r)
+		}
+		if isBackupServer(s, text) {
+			return nil, unlistedErr
+		}
+		if id, storageErr := inv.StorageID(text); storageErr == nil {
+			return nil, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).WithHint("give its node, or use storage_health (`pvelens disks`)")
+		}
+		if target, err = source.directory.Resembling(text, err); err != nil {
+			return nil, err
+		}
 	}
 
 	report := &DiagnosisReport{Recent: []estate.Event{}}
@@ -113,16 +129,22 @@ func (r *DiagnosisReport) describe(t locate.Target, facts judge.DiagnosisFacts, 
 		r.OnMachine = show.Each(others, func(c judge.RootCause) string { return c.Brief().Sentence() })
 		r.Notes, r.Accepted = nil, 0
 	}
+	if r.isMerelyOff() {
+		r.MarkOff()
+	}
+	r.Verdict = r.verdict(facts.Complete && (!outcome.Unproven || t.IsMachine()))
+}
+
+func (r *DiagnosisReport) verdict(proven bool) string {
 	switch {
 	case slices.ContainsFunc(r.Causes, func(c judge.RootCause) bool { return c.When == judge.Today }):
-		r.Verdict = string(judge.Critical)
+		return string(judge.Critical)
 	case r.NeedsYou():
-		r.Verdict = string(judge.Warning)
-	case !facts.Complete, outcome.Unproven && !t.IsMachine():
-		r.Verdict = estate.Unknown
-	default:
-		r.Verdict = estate.HealthOK
+		return string(judge.Warning)
+	case !proven:
+		return estate.Unknown
 	}
+	return estate.HealthOK
 }
 
 // addLeads adds what changed inside the machine that has the break, or else inside the target's.
@@ -154,12 +176,12 @@ func (r *DiagnosisReport) addLeads(s *ask.Session, inv *ask.Inventory, t locate.
 	}
 }
 
-// hasBreak is false if the only break is that the machine which was asked for is off, and no check
-// objects to that.
-func (r *DiagnosisReport) hasBreak() bool {
+// isMerelyOff reports whether the first break is that the machine which was asked for is off, and no
+// check objects to that.
+func (r *DiagnosisReport) isMerelyOff() bool {
 	b := r.FirstBreak
 	own := show.Either(estate.ThingOf(r.Subject).VMID() != 0, trace.Guest, trace.Node)
-	return b != nil && (r.About != "" || b.Code != "" || b.Stage != own || b.Subject != r.Subject)
+	return b != nil && r.About == "" && b.Code == "" && b.Stage == own && b.Subject == r.Subject
 }
 
 // Headline states the verdict in one sentence.
@@ -173,16 +195,22 @@ func (r *DiagnosisReport) Headline() string {
 	if r.About == "" && r.State != "" && r.State != estate.Unknown {
 		opening = who + " is " + r.State + "; "
 	}
+	isRemote := r.DependencyNote != "" && len(r.Path) == 0
+	isOff := slices.ContainsFunc(r.Path, func(s trace.Step) bool { return s.State == trace.Off })
 	switch {
-	case r.hasBreak() && len(b.Via) > 0:
+	case isRemote && len(r.Causes) == 0:
+		return opening + "no problem found on its clients; the server itself was not inspected."
+	case b != nil && len(b.Via) > 0:
 		return opening + "the first break is at " + b.Via[len(b.Via)-1] + "."
 	case r.About == "" && len(r.Causes) > 0 && (b == nil || b.Code != ""):
 		return r.Diagnosis.Headline()
-	case r.hasBreak():
+	case b != nil:
 		return opening + "the first break is at its " + string(b.Stage) + "."
-	case len(r.Causes)+len(r.PossibleCauses) > 0:
-		return opening + "no break found, but " + show.Many(len(r.Causes)+len(r.PossibleCauses), "possible cause") + " of trouble."
-	case b != nil && r.Verdict == estate.HealthOK && r.Accepted == 0:
+	case len(r.Causes) > 0:
+		return opening + "no break found, but " + show.Many(len(r.Causes), "problem") + " may affect it."
+	case len(r.PossibleCauses) > 0:
+		return opening + "no break found, but " + show.Many(len(r.PossibleCauses), "possible cause") + " of trouble."
+	case isOff && r.Verdict == estate.HealthOK && r.Accepted == 0:
 		return opening + "no fault was found that explains it."
 	case r.About == "":
 		return r.Diagnosis.Headline()

@@ -3,6 +3,7 @@ package tools
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,5 +84,93 @@ func TestWhyFindsAFailedUnitOfAVMWithoutABaseline(t *testing.T) {
 	// Only the baseline knew of the connection.
 	if b := answer[*DiagnosisReport](t, env, "why", whyOf("wiki")).FirstBreak; b != nil {
 		t.Errorf("the wiki breaks at %+v", b)
+	}
+}
+
+func TestWhyListsTheClientsOfAHealthyNAS(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	for _, subject := range []string{"nas-backup", "192.168.1.10", "192.168.1.9"} {
+		report := answer[*DiagnosisReport](t, env, "why", whyOf(subject))
+		hasNode := slices.ContainsFunc(report.NeededBy, func(l trace.Link) bool { return l.Subject == "node/pve1" })
+		if !hasNode || report.Verdict == "ok" || len(report.CannotSee) == 0 {
+			t.Errorf("%s: verdict %s, needed by %+v", subject, report.Verdict, report.NeededBy)
+		}
+		for _, cause := range report.Causes {
+			if cause.Code == "CERT_EXPIRING" {
+				t.Errorf("%s has a problem of its client: %s", subject, cause.Sentence())
+			}
+		}
+	}
+}
+
+func TestWhyLabelsAgreeWithTheVerdict(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	for _, tt := range []struct {
+		subject  string
+		breakAt  trace.Stage
+		role     trace.Role
+		needsYou bool
+	}{
+		{"paperless-db", "", trace.Problem, true},
+		{"paperless-webserver", trace.Guest, trace.Cause, true},
+		{"106:8000", trace.Guest, trace.Cause, true},
+		{"192.168.1.25:8000", trace.Guest, trace.Cause, true},
+		{":8000", trace.Guest, trace.Cause, true},
+		{"106:8001", trace.Port, trace.Problem, true},
+		{"minecraft", "", "", false},
+		{"pve3", "", "", false},
+		{"117", trace.Node, "", true},
+	} {
+		report := answer[*DiagnosisReport](t, env, "why", whyOf(tt.subject))
+		var marked trace.Stage
+		for _, step := range report.Path {
+			if step.First {
+				marked = step.Stage
+			}
+		}
+		var role trace.Role
+		if len(report.Causes) > 0 {
+			role = trace.Role(report.Causes[0].Role)
+		}
+		if marked != tt.breakAt || (report.FirstBreak == nil) != (marked == "") || role != tt.role || report.NeedsYou() != tt.needsYou {
+			t.Errorf("%s: break at %q, role %q: %s", tt.subject, marked, role, report.InShort)
+		}
+	}
+}
+
+func TestWhyMentionsMaintenanceFirst(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	if b := answer[*DiagnosisReport](t, env, "why", whyOf("117")).FirstBreak; b == nil || !strings.Contains(b.Next, "maintenance") {
+		t.Errorf("the first break is %+v", b)
+	}
+}
+
+func TestWhyFallsBackToPartialNamesAndImages(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	for subject, want := range map[string]string{"machine-learning": "immich-machine-learning", "104/postgres": "immich-postgres", "paperless-ngx": "paperless-webserver"} {
+		if about := answer[*DiagnosisReport](t, env, "why", whyOf(subject)).About; !strings.Contains(about, want) {
+			t.Errorf("%s leads to %q", subject, about)
+		}
+	}
+	for subject, want := range map[string]string{"postgres": "104/immich-postgres (immich), 106/paperless-db", "ghcr": "NOT_FOUND"} {
+		if _, err := call(t, env, "why", whyOf(subject)); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: %v", subject, err)
+		}
+	}
+}
+
+func TestWhyFollowsAConnectionToAPublishedPort(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	needs := answer[*DiagnosisReport](t, env, "why", whyOf("108")).DependsOn
+	if !slices.ContainsFunc(needs, func(l trace.Link) bool { return strings.HasPrefix(l.Who, "immich-server in") }) {
+		t.Errorf("the proxy depends on %+v", needs)
+	}
+}
+
+func TestWhyGivesTheArgumentOfAccept(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	cause := answer[*DiagnosisReport](t, env, "why", whyOf("zigbee2mqtt")).Causes[0]
+	if !strings.Contains(cause.Remedy.Advice, "`pvelens accept "+cause.Selector()+"`") {
+		t.Errorf("the advice is %q", cause.Remedy.Advice)
 	}
 }

@@ -67,7 +67,12 @@ func (s *page) diagnosis(r *tools.DiagnosisReport) {
 	s.paragraph("For information", show.Only(r.Notes, func(note string) bool {
 		return !slices.ContainsFunc(r.PossibleCauses, func(shown string) bool { return strings.HasPrefix(shown, note) })
 	}))
-	s.paragraph("Last 48 hours", show.Each(r.Recent, eventLine))
+	s.paragraph("Last 48 hours", show.Each(r.Recent, func(e estate.Event) string {
+		if e.Source == estate.FromPackages && estate.ThingOf(r.Subject).VMID() != 0 {
+			e.What += " on its node " + r.Node
+		}
+		return eventLine(e)
+	}))
 	s.paragraph("What pvelens cannot see", r.CannotSee)
 	if len(r.NotInspected)+len(r.Skipped) > 0 {
 		s.WriteString("\n")
@@ -80,7 +85,7 @@ var roleLabels = map[string]string{"cause": "Cause", "symptom": "Symptom", "prob
 var stepMarks = map[string]struct {
 	text   string
 	colour show.Colour
-}{"ok": {"ok", show.Green}, "unknown": {"unknown", show.Dim}, "suspect": {"maybe", show.Yellow}, "broken": {"failing", show.Red}}
+}{"ok": {"ok", show.Green}, "off": {"off", show.Dim}, "unknown": {"unknown", show.Dim}, "suspect": {"maybe", show.Yellow}, "broken": {"failing", show.Red}}
 
 // path writes one row for each step.
 func (s *page) path(r *tools.DiagnosisReport) {

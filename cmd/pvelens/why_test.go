@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pvelens/tools"
+	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -25,6 +26,20 @@ func TestWhyLabelsAProblemByItsRole(t *testing.T) {
 		s.rootCause(judge.RootCause{Need: judge.Need{Who: "CT 101", What: "nginx has failed"}, Role: role})
 		if !strings.HasPrefix(s.String(), label+" ") {
 			t.Errorf("a %s reads:\n%s", role, s.String())
+		}
+	}
+}
+
+func TestWhySaysThatUpgradesAreThoseOfTheNode(t *testing.T) {
+	for subject, want := range map[string]string{"guest/110": "packages upgraded on its node pve2: openssl", "node/pve2": "packages upgraded: openssl"} {
+		report := &tools.DiagnosisReport{
+			Diagnosis: judge.Diagnosis{Subject: subject, Node: "pve2"},
+			Recent:    []estate.Event{{What: "packages upgraded", Details: []string{"openssl"}, Source: estate.FromPackages}},
+		}
+		s := page{Terminal: show.Terminal{Width: 80}}
+		s.diagnosis(report)
+		if !strings.Contains(s.String(), want) {
+			t.Errorf("%s reads:\n%s", subject, s.String())
 		}
 	}
 }

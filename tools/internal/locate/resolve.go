@@ -32,6 +32,20 @@ func (d *Directory) Resolve(text string) (Target, error) {
 	return Target{}, d.notFound(text)
 }
 
+// Resembling is the last resort after [Directory.Resolve] has found nothing, and returns notFound if
+// no service has the text in its name or image either.
+func (d *Directory) Resembling(text string, notFound error) (Target, error) {
+	switch found := resembling(d.machines, text); len(found) {
+	case 0:
+		return Target{}, notFound
+	case 1:
+		d.Enter(found[0].Machine)
+		return found[0], nil
+	default:
+		return Target{}, ambiguous(text, found)
+	}
+}
+
 // Namesakes returns the services and projects that have the name by which a guest was found,
 // unless they are all that it runs. It knows only what has been read; see [Directory.EnterAll].
 func (d *Directory) Namesakes(t Target, text string) []Target {
@@ -130,7 +144,13 @@ func (d *Directory) machineNamed(text string) (*Machine, error) {
 // listeningOn prefers services to plumbing.
 func (d *Directory) listeningOn(port userinput.PortRef) []Target {
 	d.EnterAll()
-	found := show.Only(show.Each(d.machines, func(m *Machine) Target { return OnPort(m, port) }), func(t Target) bool { return len(t.Services) > 0 })
+	each := func(on func(*Machine, userinput.PortRef) Target) []Target {
+		return show.Only(show.Each(d.machines, func(m *Machine) Target { return on(m, port) }), func(t Target) bool { return len(t.Services) > 0 })
+	}
+	found := each(OnPort)
+	if len(found) == 0 {
+		found = each(meantFor)
+	}
 	wanted := show.Only(found, func(t Target) bool {
 		return slices.ContainsFunc(t.Services, func(s services.Service) bool { return !s.Plumbing })
 	})
@@ -158,7 +178,7 @@ func (d *Directory) atAddress(address netip.Addr, port userinput.PortRef) ([]Tar
 		if port.Number == 0 {
 			return Target{Machine: m}
 		}
-		t := OnPort(m, port)
+		t := meantFor(m, port)
 		t.Address = address
 		return t
 	}), nil
@@ -175,7 +195,7 @@ func (d *Directory) qualified(text string) (found []Target, ok bool, err error) 
 			return nil, true, ask.Errorf(show.InvalidArgument, "%v", portErr)
 		case m != nil:
 			d.Enter(m)
-			return []Target{OnPort(m, port)}, true, nil
+			return []Target{meantFor(m, port)}, true, nil
 		}
 	}
 	slash := strings.LastIndex(text, "/")
@@ -196,6 +216,9 @@ func (d *Directory) qualified(text string) (found []Target, ok bool, err error) 
 		found = projectsNamed(m, name)
 	} else if found = withUnit(m, name); found == nil {
 		found = d.search([]*Machine{m}, name)
+	}
+	if len(found) == 0 && !isProject {
+		found = resembling([]*Machine{m}, name)
 	}
 	if len(found) == 0 {
 		err = ask.Errorf(show.NotFound, "no service, container or project named %s is known in %s", show.Quote(name), m.Who).
@@ -236,7 +259,7 @@ func (d *Directory) withHostName(name string, port userinput.PortRef, isURL bool
 		isWebName := (isURL || hasDomain && !isOwnName) && t.Machine.Kind != services.Node
 		// The default web ports are probably those of a reverse proxy.
 		if atPort := OnPort(t.Machine, port); port.Number != 0 && (len(atPort.Services) > 0 || !isWebName || port.Number != 80 && port.Number != 443) {
-			found[i] = atPort
+			found[i] = meantFor(t.Machine, port)
 		}
 		found[i].WebName = show.If(isWebName, name)
 	}
@@ -272,7 +295,7 @@ func (d *Directory) notFound(text string) error {
 	message := "no guest, node, service, container or project matches " + show.Quote(text)
 	name, _ := userinput.HostAndPort(text)
 	label, _, _ := strings.Cut(name, ".")
-	hint := cmp.Or(show.DidYouMean(label, namesIn(d.machines)), "list_services shows what runs where; for a storage, use storage_health")
+	hint := cmp.Or(show.DidYouMean(label, namesIn(d.machines)), "list_services shows what runs where")
 	if _, err := userinput.Port(text); err == nil {
 		message = "no guest has the VMID " + text + ", and nothing is known to listen on that port"
 		if strings.Trim(text, "0123456789") != "" {

@@ -3,10 +3,12 @@ package locate
 import (
 	"fmt"
 	"net/netip"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
 
+	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
@@ -96,6 +98,24 @@ func OnPort(m *Machine, port userinput.PortRef) Target {
 	return t
 }
 
+// meantFor is [OnPort], or else the containers that would publish the port if they ran.
+func meantFor(m *Machine, port userinput.PortRef) Target {
+	t := OnPort(m, port)
+	if len(t.Services) > 0 {
+		return t
+	}
+	wouldPublish := func(p estate.ContainerPort) bool {
+		inRange := p.HostPort <= port.Number && port.Number <= max(p.HostPort, p.HostPortEnd)
+		return p.Configured && inRange && (port.Protocol == "" || port.Protocol == p.Protocol)
+	}
+	all := show.Only(m.Services, func(s services.Service) bool {
+		return s.Container != nil && slices.ContainsFunc(s.Container.Ports, wouldPublish)
+	})
+	failing := show.Only(all, func(s services.Service) bool { return s.State != services.Stopped })
+	t.Services = show.Either(len(failing) > 0, failing, all)
+	return t
+}
+
 var separators = strings.NewReplacer("-", "", "_", "", " ", "")
 
 // alike ignores case and separators: homeassistant is home-assistant.
@@ -158,6 +178,28 @@ func loosely(machines []*Machine, name string) (found []Target) {
 		found = append(found, servicesMatching(m, func(s services.Service) bool { return runsProgram(s, name) })...)
 	}
 	return found
+}
+
+// resembling returns the services that have a text in their name or in that of their image.
+func resembling(machines []*Machine, text string) (found []Target) {
+	const shortest = 3
+	if len(text) < shortest || ask.Digits(text) {
+		return nil
+	}
+	has := func(name string) bool { return strings.Contains(strings.ToLower(name), strings.ToLower(text)) }
+	for _, m := range machines {
+		found = append(found, servicesMatching(m, func(s services.Service) bool {
+			return !s.Plumbing && (has(s.Name) || s.Container != nil && has(imageName(s.Container.Image)))
+		})...)
+	}
+	return found
+}
+
+// imageName leaves out the registry, owner, tag and digest.
+func imageName(image string) string {
+	image, _, _ = strings.Cut(image, "@")
+	name, _, _ := strings.Cut(path.Base(image), ":")
+	return name
 }
 
 // withUnit returns the service whose manager knows it by exactly that name.

@@ -129,11 +129,15 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		if !slices.ContainsFunc(cause.Findings, w.concerns) {
 			continue
 		}
-		w.causes = append(w.causes, cause)
 		for _, f := range cause.Findings {
 			placed[f.Code] = true
 		}
+		before := len(w.seen)
 		w.placeFault(cause)
+		if !slices.ContainsFunc(w.seen[before:], func(o observation) bool { return o.state == Broken }) {
+			cause.Role = string(Problem) // whatever else it explains
+		}
+		w.causes = append(w.causes, cause)
 	}
 	w.placeInformation(facts.Findings)
 	m := w.target.Machine

@@ -28,6 +28,8 @@ const (
 	// Suspect marks what could explain trouble, but is also found on healthy systems.
 	Suspect State = "suspect"
 	Broken  State = "broken"
+	// Off marks a machine that is switched off, to which no check objects.
+	Off State = "off"
 )
 
 // A Role says how much a problem explains.
@@ -98,4 +100,14 @@ type Result struct {
 	MoreLeads int      `json:"more_leads,omitempty"`
 	// CannotSee lists where a fault would have gone unnoticed.
 	CannotSee []string `json:"cannot_see,omitempty"`
+}
+
+// MarkOff turns the first break into a step that is merely [Off].
+func (r *Result) MarkOff() {
+	for i, step := range r.Path {
+		if step.First {
+			r.Path[i] = Step{Stage: step.Stage, State: Off, Text: step.Text + ". " + r.FirstBreak.Next}
+		}
+	}
+	r.FirstBreak = nil
 }
