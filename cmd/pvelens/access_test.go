@@ -179,6 +179,7 @@ func questions() [][]string {
 		"list_guests":           {{}, {"--detail", "detailed"}},
 		"list_snapshots":        {{}, {"203"}},
 		"node_health_summary":   {{"pve1"}},
+		"diagnose":              {{"101"}},
 		"list_services":         {{"102"}},
 		"list_addresses":        {{}},
 		"inspect_compose_stack": {{"--guest", "102"}},
@@ -283,7 +284,7 @@ func TestAccessLevels(t *testing.T) {
 
 // moving are the tools whose numbers are the machine's own at that moment: its
 // clock and its filesystems.
-var moving = []string{"get-node-capacity", "cluster-health", "storage-health", "list-storage", "check-ip-availability", "find-free-address", "guest-health-summary", "config-audit", "get-guest-status", "what-changed", "node-health-summary", "usage-history"}
+var moving = []string{"get-node-capacity", "cluster-health", "storage-health", "list-storage", "check-ip-availability", "find-free-address", "guest-health-summary", "config-audit", "get-guest-status", "what-changed", "node-health-summary", "usage-history", "diagnose"}
 
 // same compares what two users were told, apart from what moves.
 func same(q string, a, b map[string]any) string {

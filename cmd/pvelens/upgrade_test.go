@@ -98,10 +98,17 @@ func (c *client) pairWithFirstRelease(t *testing.T) {
 	}
 }
 
+// listsThroughPvesh is the last release that never lists a storage from its files.
+const listsThroughPvesh release = "cc60730"
+
 func (c *client) pairWith(t *testing.T, r release) {
 	queries := []string{
 		"list-guests", "list-nodes", "list-storage", "list-backups", "backup-coverage", "cluster-health", "storage-health",
 		"pending-updates", "recent-tasks", "list-addresses", "list-guest-containers 102", "guest-health-summary 101", "config-audit",
+	}
+	var gate struct{ Forms map[string]string }
+	if err := json.Unmarshal([]byte(shell(t, `"$1" --version`, r.program("pvelens-gate"))), &gate); err != nil {
+		t.Fatal(err)
 	}
 	released := map[string]answer{}
 	for _, query := range queries {
@@ -111,15 +118,16 @@ func (c *client) pairWith(t *testing.T, r release) {
 		if got.errorIsCode != "" || released[query].complete && !got.complete {
 			t.Errorf("new client, old gate: %s got worse: %s %v", query, got.errs, got.problems)
 		}
-		if got.report["total"] != released[query].report["total"] && strings.HasPrefix(query, "list-") {
-			t.Errorf("new client, old gate: %s has %v rows, want %v", query, got.report["total"], released[query].report["total"])
+		total := released[query].report["total"]
+		if query == "list-backups" && gate.Forms["local-dump-notes"] == "" {
+			// The client falls back to pvesh, whose recording lacks the archives in this node's files.
+			total = c.askRelease(t, listsThroughPvesh, args...).report["total"]
+		}
+		if got.report["total"] != total && strings.HasPrefix(query, "list-") {
+			t.Errorf("new client, old gate: %s has %v rows, want %v", query, got.report["total"], total)
 		}
 	}
 
-	var gate struct{ Forms map[string]string }
-	if err := json.Unmarshal([]byte(shell(t, `"$1" --version`, r.program("pvelens-gate"))), &gate); err != nil {
-		t.Fatal(err)
-	}
 	steps, _ := c.doctor(t, exitOK)
 	if maps.Equal(gate.Forms, allowlist.Hashes()) {
 		wants(t, steps, "gate", "ok: active")
