@@ -1,8 +1,6 @@
 package scan
 
 import (
-	"slices"
-
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/baseline"
@@ -73,8 +71,12 @@ func (r *runner) checkHost(target Target) services.Host {
 
 func (r *runner) survey(t Target, s *ask.Session) services.Host {
 	r.mu.Lock()
-	runtimes := slices.Clone(r.runtimes[t.Subject])
+	queried := r.runtimes[t.Subject]
 	r.mu.Unlock()
+	runtimes := ask.Answers(queried.runtimes)
+	if queried.by != nil {
+		s.InheritReads(queried.by)
+	}
 	switch {
 	case t.Place != nil:
 		return survey.Guest(s, t.Place, runtimes)

@@ -109,8 +109,8 @@ type runner struct {
 
 	mu       sync.Mutex
 	findings []*judge.Finding
-	outcomes map[string][]judge.CheckOutcome   // by check ID
-	runtimes map[string][]estate.RuntimeAnswer // by the subject of their host
+	outcomes map[string][]judge.CheckOutcome // by check ID
+	runtimes map[string]queriedRuntimes      // by the subject of their host
 }
 
 func newRunner(s *ask.Session, j judge.Judge, checks []registered, inv *ask.Inventory) *runner {
@@ -124,7 +124,7 @@ func newRunner(s *ask.Session, j judge.Judge, checks []registered, inv *ask.Inve
 		checks:   checks,
 		result:   result,
 		outcomes: map[string][]judge.CheckOutcome{},
-		runtimes: map[string][]estate.RuntimeAnswer{},
+		runtimes: map[string]queriedRuntimes{},
 		base: Target{
 			Target:      judge.Target{Judge: j, Now: s.Judged, Deep: s.Deep},
 			Session:     s,

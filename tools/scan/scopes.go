@@ -112,7 +112,7 @@ func queryRuntimes(s *ask.Session, place *ask.DockerPlace) queriedRuntimes {
 
 func (r *runner) checkRuntimes(target Target, queried queriedRuntimes) {
 	r.mu.Lock()
-	r.runtimes[target.Subject] = ask.Answers(queried.runtimes)
+	r.runtimes[target.Subject] = queried
 	r.mu.Unlock()
 	collector := target.fork()
 	collector.Session.Inherit(queried.by)

@@ -146,5 +146,9 @@ func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
 		c.unread(services.ContainersPart, reason)
 	}
 	c.host.Fill(c.facts)
+	runsDocker := slices.ContainsFunc(c.host.Services, func(s services.Service) bool { return slices.Contains(s.Programs, "dockerd") })
+	if runsDocker && !listed && len(runtimes) > 0 {
+		c.unread(services.ContainersPart, show.Clean(cmp.Or(runtimes[0].Place.Reason, runtimes[0].Place.Status)))
+	}
 	return c.host
 }
