@@ -41,6 +41,7 @@ homelab
 	pending_updates {}: Updates available on pve1, pve2. | unknown on pve3 | reboot on pve2
 	config_audit {}: 2 critical | CT 107 (vaultwarden): the last backup | nvme0n1 has 4% of its rated life left | more.
 	node_health_summary {"node":"pve2"}: nvme0n1 has 4%
+	diagnose {"subject":"zigbee2mqtt"}: zigbee2mqtt in CT 113 | the first break is at its service
 	usage_history {}: tank
 	backup_server_health {}: pbs
 	capabilities {}: "node":"pve1" | "level":"root"

@@ -47,8 +47,10 @@ func valuesIn[T judge.Finding | judge.Remedy | judge.Command](v reflect.Value) [
 		if value, ok := reflect.TypeAssert[T](v); ok {
 			return []T{value}
 		}
+		// A diagnosis is a deep scan, and only keeps its findings to follow a path.
+		_, isCause := reflect.TypeAssert[judge.RootCause](v)
 		for field, value := range v.Fields() {
-			if field.IsExported() {
+			if field.IsExported() && !(isCause && field.Name == "Findings") {
 				found = append(found, valuesIn[T](value)...)
 			}
 		}
