@@ -89,7 +89,7 @@ var mayImportInternal = map[string]string{
 	"procfs":      "parse",
 	"recent":      "ask parse show services",
 	"reply":       "../allowlist",
-	"servicelist": "show procfs services",
+	"servicelist": "show userinput procfs services",
 	"services":    "estate show procfs",
 	"shelltest":   "",
 	"survey":      "ask estate judge parse show firewall procfs services",
