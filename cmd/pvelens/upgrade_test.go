@@ -134,6 +134,13 @@ func (c *client) pairWith(t *testing.T, r release) {
 	} else {
 		wants(t, steps, "gate", "warn: the gate is outdated", "--update")
 	}
+	added := "The commands are the same as in the gate on "
+	if n := len(allowlist.Forms()) - len(gate.Forms); n > 0 {
+		added = show.Many(n, "command") + " added, 0 changed, 0 removed."
+	}
+	if diff := c.ask(t.Context(), "allowlist", "diff"); !strings.Contains(diff.out, added) {
+		t.Errorf("allowlist diff must say %q:\n%.500s\n%s", added, diff.out, diff.errs)
+	}
 	hints := 0
 	if strings.Contains(c.ask(t.Context(), "status", "--json").out, string(show.CauseGateOutdated)) {
 		hints = 1
