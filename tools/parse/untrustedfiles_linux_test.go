@@ -33,7 +33,12 @@ func runBelow(t *testing.T, root, id string, values ...string) (stdout []byte, s
 	if cmd.ProcessState == nil || !form.Good(cmd.ProcessState.ExitCode(), nil) {
 		t.Fatalf("%s: %v: %s", id, err, &errs)
 	}
-	if peakMiB := cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss >> 10; peakMiB > 256 {
+	// A child's peak starts at that of its parent, which is large under the race detector.
+	var own syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &own); err != nil {
+		t.Fatal(err)
+	}
+	if peakMiB := cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss >> 10; peakMiB > max(256, own.Maxrss>>10) {
 		t.Errorf("%s used %d MiB", id, peakMiB)
 	}
 	return bytes.ReplaceAll(out, []byte(root), nil), errs.String()
