@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -159,4 +160,4 @@ func (b *builder) graph() Graph {
 func wholeHost(e End) End { return End{Subject: e.Subject, Host: e.Host} }
 
 // first orders what is true before what is false.
-func first(x, y bool) int { return show.Either(y, 1, 0) - show.Either(x, 1, 0) }
+func first(x, y bool) int { return estate.BoolInt(y) - estate.BoolInt(x) }

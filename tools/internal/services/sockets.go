@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/procfs"
 )
 
@@ -89,7 +90,7 @@ func (b *builder) connections(all []Service) []Connection {
 	}
 	return slices.SortedFunc(maps.Keys(seen), func(a, b Connection) int {
 		return cmp.Or(a.Peer.Compare(b.Peer), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Unit, b.Unit),
-			compareBools(a.Inbound, b.Inbound), compareBools(a.Unanswered, b.Unanswered))
+			cmp.Compare(estate.BoolInt(a.Inbound), estate.BoolInt(b.Inbound)), cmp.Compare(estate.BoolInt(a.Unanswered), estate.BoolInt(b.Unanswered)))
 	})
 }
 
@@ -117,14 +118,4 @@ func (l listeners) unitAt(local netip.AddrPort) (string, bool) {
 		}
 	}
 	return "", false
-}
-
-func compareBools(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case b:
-		return -1
-	}
-	return 1
 }
