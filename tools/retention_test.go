@@ -68,7 +68,7 @@ func TestCrashLoopIsToldOnce(t *testing.T) {
 		"state running → restarting",
 	}
 	if got := told["host/nas/container/web"]; !slices.Equal(got, want) {
-		t.Errorf("the loop is told as %q", got)
+		t.Errorf("the loop is reported as %q", got)
 	}
 	if got := told["host/nas/container/nightly"]; len(got) != 6 {
 		t.Errorf("three nightly runs are told as %q", got)

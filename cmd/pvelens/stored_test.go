@@ -206,7 +206,7 @@ func checkStoredAlertState(t *testing.T, r release) {
 	if len(known) < 3 {
 		t.Fatalf("only %d stored alerts were read", len(known))
 	}
-	in.remove(storedHistory + "/[0-9]*") // the last scan would stand in for an unreadable state
+	in.remove(storedHistory + "/[0-9]*") // the last scan would replace an unreadable state
 	inbox := in.receiver()
 	in.run("watch")
 	sent := strings.ReplaceAll(inbox.take(), ";", ",") + ","

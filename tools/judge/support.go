@@ -55,7 +55,7 @@ func (f Finding) Urgent() bool {
 	return slices.Contains(silenceCodes, f.Code) || f.Severity == Critical && (priority >= priorityStorage || priority == priorityHardware)
 }
 
-// RuledOut stands in for Measure when a cheaper signal shows that a percentage is far below its
+// RuledOut replaces Measure when a cheaper signal shows that a percentage is far below its
 // thresholds. An alert about a percentage resolves only after one of the two.
 func (j Judge) RuledOut(code, subject string) {
 	if j.Measured != nil {

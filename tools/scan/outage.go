@@ -9,7 +9,7 @@ import (
 )
 
 // ProbeOtherHosts reports, by destination, whether each backup server and Docker host answers
-// over SSH. It stands in for the SSH check when no cluster can be read.
+// over SSH. It replaces the SSH check when no cluster can be read.
 func ProbeOtherHosts(s *ask.Session) map[string]bool {
 	quiet := s.Isolated()
 	hosts := slices.DeleteFunc(slices.Concat(s.BackupServers, s.Dockers), func(e *ask.Entry) bool {
