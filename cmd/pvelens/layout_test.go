@@ -85,6 +85,7 @@ var mayImportInternal = map[string]string{
 	"deps":        "ask estate parse show baseline services",
 	"firewall":    "parse procfs services",
 	"locate":      "ask estate parse show userinput services survey",
+	"logtext":     "show redact",
 	"normal":      "estate show procfs services",
 	"procfs":      "parse",
 	"recent":      "ask parse show services",
@@ -126,6 +127,7 @@ var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/firewall", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
 	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
+	"pvelens/tools/internal/logtext",
 }
 
 func TestImportsFollowTheLayout(t *testing.T) {

@@ -1,0 +1,222 @@
+// Package logtext turns the output of log commands into entries, a digest and excerpts.
+//
+// Every parser redacts what it reads before it returns, and only this package can make a Text, so
+// no caller can obtain or search a message as it was logged. Redacted text is still untrusted.
+package logtext
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"time"
+)
+
+// Kind is the kind of place that messages come from.
+type Kind string
+
+const (
+	Journal   Kind = "journal"
+	File      Kind = "file"
+	Container Kind = "container"
+	Health    Kind = "health"
+	Task      Kind = "task"
+)
+
+// Source is one writer of messages. Its names come from the host, so they are untrusted.
+type Source struct {
+	// Host is Read.Host.
+	Host string
+	Kind Kind
+	// Name is a unit such as "nginx.service", a syslog identifier, "kernel", a path, a container's
+	// name (its ID if the name is unknown), or a task's UPID.
+	Name string
+	// ID is a container's ID, if the output has it.
+	ID string
+}
+
+func (s Source) compare(other Source) int {
+	return cmp.Or(cmp.Compare(s.Host, other.Host), cmp.Compare(s.Kind, other.Kind),
+		cmp.Compare(s.Name, other.Name), cmp.Compare(s.ID, other.ID))
+}
+
+// Text is a redacted message without escapes. Newlines separate it from its continuation lines.
+type Text struct{ redacted string }
+
+func (t Text) String() string { return t.redacted }
+
+// Priority is a syslog priority, from 0 (emergency) to 7 (debug).
+type Priority int8
+
+// NoPriority is the priority of a message that does not come from the journal.
+const NoPriority Priority = -1
+
+// Entry is one message with its continuation lines.
+type Entry struct {
+	Source Source
+	Time   time.Time
+	Text   Text
+	// Program is the journal's syslog identifier.
+	Program  string
+	Priority Priority
+	Severity Severity
+	// Approximate means that the source has no timestamps, and Time is when it was last written.
+	Approximate bool
+
+	template uint64
+	event    event
+}
+
+// Read describes the command whose output is parsed.
+type Read struct {
+	// Host names the node or guest. It is part of the keys in a Memory, so it must be stable.
+	Host string
+	// At is when the command ran.
+	At time.Time
+	// Since and Until are the period that the command asked for. Zero means unbounded.
+	Since, Until time.Time
+	// Limit is what the command asked for at most: lines of a journal or container, bytes of a tail.
+	Limit int
+	// Cut means that the output ended early, because of a size or time limit.
+	Cut bool
+	// Zone is the host's time zone, for timestamps without one. If nil, it is inferred for each file.
+	Zone *time.Location
+}
+
+// GapKind says why something is missing from a Log.
+type GapKind string
+
+const (
+	// LimitReached means that messages before Gap.Before exist or may exist, but were not read.
+	LimitReached GapKind = "limit_reached"
+	// OutputCut means that the output ended early.
+	OutputCut GapKind = "output_cut"
+	// Unreadable counts lines that were not in the expected format.
+	Unreadable GapKind = "unreadable"
+	// Binary is a file that is not text.
+	Binary GapKind = "binary"
+	// EndlessLine is a tail that holds no beginning of a line.
+	EndlessLine GapKind = "endless_line"
+	// NotReceived is a listed file whose tail did not arrive.
+	NotReceived GapKind = "not_received"
+	// Shortened counts messages that were too long to keep whole.
+	Shortened GapKind = "shortened"
+)
+
+// Gap is something that a Log lacks. It holds no message text.
+type Gap struct {
+	Kind GapKind
+	// Source has no Name if the gap concerns the whole output.
+	Source Source
+	Count  int
+	Before time.Time
+}
+
+// period is a span of time in which every message of a source was read.
+type period struct{ from, to time.Time }
+
+// stream is what was read of one source, oldest first.
+type stream struct {
+	source  Source
+	entries []Entry
+	read    period
+}
+
+// Log is the redacted messages of any number of sources. The zero value is empty.
+type Log struct {
+	Gaps    []Gap
+	streams []stream
+}
+
+// Merge joins logs.
+func Merge(logs ...Log) Log {
+	var all Log
+	for _, l := range logs {
+		all.Gaps = append(all.Gaps, l.Gaps...)
+		all.streams = append(all.streams, l.streams...)
+	}
+	return all
+}
+
+// Sources lists the sources that were read, in a fixed order.
+func (l Log) Sources() []Source {
+	sources := make([]Source, len(l.streams))
+	for i, s := range l.streams {
+		sources[i] = s.source
+	}
+	slices.SortFunc(sources, Source.compare)
+	return slices.Compact(sources)
+}
+
+// Only returns the chosen sources, with their gaps and those that concern a whole output.
+func (l Log) Only(keep func(Source) bool) Log {
+	var kept Log
+	for _, s := range l.streams {
+		if keep(s.source) {
+			kept.streams = append(kept.streams, s)
+		}
+	}
+	for _, g := range l.Gaps {
+		if g.Source.Name == "" || keep(g.Source) {
+			kept.Gaps = append(kept.Gaps, g)
+		}
+	}
+	return kept
+}
+
+// NameContainers names the containers that are known only by their ID. The function returns "" for
+// an ID that it does not know. A name survives recreating the container, so call this before using
+// a Memory.
+func (l Log) NameContainers(nameOf func(id string) string) Log {
+	rename := func(s Source) Source {
+		if s.ID != "" && s.Name == s.ID {
+			s.Name = cmp.Or(sourceName(nameOf(s.ID)), s.ID)
+		}
+		return s
+	}
+	named := Log{Gaps: slices.Clone(l.Gaps), streams: slices.Clone(l.streams)}
+	for i, g := range named.Gaps {
+		named.Gaps[i].Source = rename(g.Source)
+	}
+	for i, s := range named.streams {
+		if source := rename(s.source); source != s.source {
+			s.source, s.entries = source, slices.Clone(s.entries)
+			for j := range s.entries {
+				s.entries[j].Source = source
+			}
+			named.streams[i] = s
+		}
+	}
+	return named
+}
+
+// Filter selects entries. The zero value selects all.
+type Filter struct {
+	Since, Until time.Time
+	// Grep is matched against the redacted text.
+	Grep *regexp.Regexp
+}
+
+func (f Filter) admits(e *Entry) bool {
+	if !f.Since.IsZero() && e.Time.Before(f.Since) || !f.Until.IsZero() && e.Time.After(f.Until) {
+		return false
+	}
+	return f.Grep == nil || f.Grep.MatchString(e.Text.redacted)
+}
+
+// Entries returns the selected entries, oldest first.
+func (l Log) Entries(f Filter) []Entry {
+	var selected []*Entry
+	for _, s := range l.streams {
+		for i := range s.entries {
+			if f.admits(&s.entries[i]) {
+				selected = append(selected, &s.entries[i])
+			}
+		}
+	}
+	slices.SortStableFunc(selected, func(a, b *Entry) int { return a.Time.Compare(b.Time) })
+	entries := make([]Entry, len(selected))
+	for i, e := range selected {
+		entries[i] = *e
+	}
+	return entries
+}
