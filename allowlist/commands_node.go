@@ -354,6 +354,44 @@ var nodeCommands = []Form{
 		output: wholeFiles,
 	},
 	{
+		// Reading a disk's sensor can reset its spin-down timer (drivetemp) or end a power-saving
+		// state (NVMe). grep -r follows no symlink, and the exclusions keep it out of the buses
+		// that ARM boards, iSCSI and USB/IP attach below /sys/devices/platform.
+		ID:      "board-sensors",
+		Why:     "Temperatures, fans and power draw",
+		Reveals: "Names and readings of CPU, mainboard and ACPI sensors; none of a disk or GPU",
+		Argv: argv{
+			"/bin/grep", "-rsHE", "-m1", "--include=name", "--include=temp*_input",
+			"--include=temp*_label", "--include=fan*_input", "--include=fan*_label",
+			"--include=power[0-9]_input", "--include=power[0-9]_average",
+			"--exclude-dir=pci[0-9]*:??", "--exclude-dir=host[0-9]*", "--exclude-dir=usb[0-9]*",
+			"--exclude-dir=nvme", "--exclude-dir=*gpu*", sensorPattern,
+			"/sys/devices/platform", "/sys/devices/virtual/thermal", "/sys/devices/virtual/hwmon",
+			"/sys/bus/acpi/devices/ACPI000D:00",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 3,
+		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
+	},
+	{
+		// The exclusion admits only PCI addresses and hwmon directories. Intel's drivers are absent,
+		// because they wake the GPU for each read; so does amdgpu on an older kernel.
+		ID:      "gpu-sensors",
+		Why:     "GPU load, temperature, fan and power draw",
+		Reveals: "PCI addresses and readings of GPUs that are awake and use amdgpu or nouveau",
+		Argv: argv{
+			"/bin/grep", "-RsHE", "-m1", "--include=gpu_busy_percent", "--include=temp1_input",
+			"--include=fan1_input", "--include=power1_input", "--include=power1_average",
+			"--exclude-dir=[!0-9h]*[!/]", sensorPattern,
+			"/sys/bus/pci/drivers/amdgpu/", "/sys/bus/pci/drivers/nouveau/",
+		},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 3,
+		Limit: 10, Cap: 64 * kib, exits: files, after: gpusStayAsleep,
+		output: filteredFiles,
+	},
+	{
 		ID:      "modeset-options",
 		Why:     "GPU drivers that are turned off on purpose",
 		Reveals: "The kernel options nomodeset and DRIVER.modeset=0; no others",

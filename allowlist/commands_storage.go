@@ -175,6 +175,44 @@ var storageCommands = []Form{
 		output: report,
 	},
 	{
+		ID:      "disk-serials",
+		Why:     "Which disk to pull",
+		Reveals: "Serial numbers and World Wide Names of disks",
+		Argv:    argv{"/bin/lsblk", "--json", "--nodeps", "--output", "NAME,SERIAL,WWN"},
+
+		Role: PVE, OnPBS: true, Rights: Any, Effect: None, Since: 3,
+		Limit: 10, Cap: mib, exits: zero,
+		output: report,
+	},
+	{
+		ID:      "local-templates",
+		Why:     "ISO images and container templates on the local storage",
+		Reveals: "Their names, sizes and times; no other files",
+		Argv: argv{
+			"/usr/bin/find", "/var/lib/vz/template", "-maxdepth", "2",
+			"-regextype", "posix-extended", "-regex", templateFilesPattern,
+			"-printf", storageFilesFormat,
+		},
+
+		Role: PVE, Rights: Any, Effect: Reads, Since: 3,
+		Limit: 15, Cap: mib, exits: missing, after: noNodeAutomount,
+		output: report,
+	},
+	{
+		ID:      "storage-templates",
+		Why:     "ISO images and container templates on a storage under /mnt/pve",
+		Reveals: "Same as local-templates",
+		Argv: argv{
+			"/usr/bin/find", "/mnt/pve/{storage}/template", "-maxdepth", "2",
+			"-regextype", "posix-extended", "-regex", templateFilesPattern,
+			"-printf", storageFilesFormat,
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 3,
+		Limit: 30, Cap: mib, exits: missing, after: storageActive,
+		output: report, variantOf: "local-templates",
+	},
+	{
 		ID:      "smart",
 		Why:     "Disk health",
 		Reveals: "SMART health and attributes; no serial numbers",

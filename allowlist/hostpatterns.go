@@ -50,3 +50,13 @@ const hostLogsPattern = `^(` +
 	// /proc/key-users
 	`| *\K\d+: +\d+ \d+/\d+ \d+/\d+ \d+/\d+$` +
 	`)`
+
+// sensorPattern matches a sensor's reading, or the name of a sensor or its chip.
+const sensorPattern = `^[A-Za-z0-9_ .+-]{1,40}$`
+
+// PassiveGPUKernels matches the kernel releases in which reading a sensor of a suspended GPU
+// fails instead of resuming it: 6.13 and later (amdgpu_pm.c, commit 6e796cb4a972).
+const PassiveGPUKernels = `^(6\.(1[3-9]|[2-9][0-9])|([7-9]|[1-9][0-9])\.[0-9]+)\b`
+
+// gpusStayAsleep is the precondition that the running kernel is one of PassiveGPUKernels.
+var gpusStayAsleep = look{ids: argv{"node-proc"}, shows: "gpu"}

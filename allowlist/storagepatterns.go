@@ -11,3 +11,8 @@ const diskActivityPattern = `^\S+ \K/\S* ext[234](?= \S*,(emergency_ro|shutdown)
 
 // cephMonitorsPattern matches the section headings of monitors, and no setting.
 const cephMonitorsPattern = `^\s*\K\[mon\.[A-Za-z0-9.-]+\]`
+
+// templateFilesPattern matches the template directory, its iso and cache directories, and the
+// files in them whose extension Proxmox lists (pve-storage, Storage.pm).
+const templateFilesPattern = `[[:print:]]*/template(/iso(/[^/[:cntrl:]]+\.[iI]([sS][oO]|[mM][gG]))?` +
+	`|/cache(/[^/[:cntrl:]]+\.tar(\.(gz|xz|zst|bz2))?)?)?`

@@ -52,6 +52,8 @@ func seen(c allowlist.Command, node string) bool {
 		return active(node + "/" + values["storage"][0])
 	case what == "lvm": // for LVM, pvestatd reads the labels of disks every ten seconds
 		return active(node) && strings.Contains("\n"+read("etc/pve/storage.cfg"), "\nlvm")
+	case what == "gpu":
+		return regexp.MustCompile(allowlist.PassiveGPUKernels).MatchString(read("proc/sys/kernel/osrelease"))
 	case what == "zfs": // zpool would load the kernel's module, or hang
 		return !slices.ContainsFunc(values["pool"], func(pool string) bool {
 			return slices.Contains([]string{"", "SUSPENDED\n"}, read("proc/spl/kstat/zfs/"+pool+"/state"))

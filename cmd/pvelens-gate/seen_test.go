@@ -109,6 +109,29 @@ func TestZFSIsNotLoadedThroughTheGate(t *testing.T) {
 	}
 }
 
+func TestNoGPUIsWokenThroughTheGate(t *testing.T) {
+	defer func() { root = "/" }()
+	c, err := allowlist.CheckLine(allowlist.PVE, formLine(t, "gpu-sensors"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for release, want := range map[string]bool{
+		"": false, "5.15.158-2-pve": false, "6.2.16-20-pve": false, "6.8.12-15-pve": false, "6.12.48+deb13-amd64": false,
+		"6.13.0": true, "6.14.11-4-pve": true, "7.0.2-1-pve": true,
+	} {
+		root = t.TempDir() + "/"
+		if err := os.MkdirAll(root+"proc/sys/kernel", 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(root+"proc/sys/kernel/osrelease", []byte(release+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if seen(c, "pve1") != want {
+			t.Errorf("kernel %q: read = %v, want %v", release, !want, want)
+		}
+	}
+}
+
 // TestNothingIsMountedThroughTheGate: reading a file on an automount mounts it.
 func TestNothingIsMountedThroughTheGate(t *testing.T) {
 	defer func() { root = "/" }()

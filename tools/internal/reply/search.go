@@ -22,5 +22,6 @@ var otherSearches = []string{
 	"lxc-unit-links", "mail-queue", "node-logs", "package-files", "package-log", "pbs-gc-logs", "pools",
 	"qemu-agent-log", "qemu-docker-errors", "qemu-failed-units", "replication-errors",
 	"host-package-log", "lxc-package-log", "qemu-package-log",
+	"board-sensors", "gpu-sensors", "local-templates", "storage-templates",
 	"smb-disconnected", "task-errors", "vzdump-defaults", "vzdump-extras",
 }
