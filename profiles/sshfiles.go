@@ -57,23 +57,6 @@ func readSSH(env Env, config string) (*sshFiles, error) {
 	return s, err
 }
 
-// SSHHosts are the hosts that a person's own ssh_config names, in its order.
-func SSHHosts(home string) (names []string) {
-	s, err := readSSH(Env{Home: home}, "")
-	if err != nil {
-		return nil
-	}
-	for _, l := range s.lines {
-		words, _ := splitWords(l.value)
-		for _, name := range words {
-			if l.key == "host" && !strings.ContainsAny(name, "*?!") && !slices.Contains(names, name) {
-				names = append(names, name)
-			}
-		}
-	}
-	return names
-}
-
 // read adds one file, if it is there. around is the block that includes it.
 func (s *sshFiles) read(path, dir string, owned bool, around *sshBlock) error {
 	data, info, err := readFile(path, owned)

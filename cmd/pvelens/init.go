@@ -32,10 +32,10 @@ type initOptions struct {
 
 func (a *app) initCommand() *cobra.Command {
 	var o initOptions
-	c := &cobra.Command{Use: "init NODE…", Short: "Discover your cluster and create a profile", GroupID: "start", Args: cobra.ArbitraryArgs,
+	c := &cobra.Command{Use: "init [NODE…]", Short: "Discover your cluster and create a profile", GroupID: "start", Args: cobra.ArbitraryArgs,
 		Long: "Connects to a node, finds the other members of its cluster, creates profiles.toml and shows the status. " +
 			"NODE is an SSH destination: host, user@host or user@host:port. On a node itself, use localhost. " +
-			"An existing profiles.toml is never changed."}
+			"Without NODE, it offers the hosts in your ssh_config. An existing profiles.toml is never changed."}
 	flags := c.Flags()
 	flags.StringArrayVar(&o.first.Nodes, "node", nil, "another way to give a `NODE`")
 	flags.StringArrayVar(&o.first.DockerHosts, "docker-host", nil, "add a Docker `HOST` that is not a guest")
@@ -51,6 +51,7 @@ func (a *app) initCommand() *cobra.Command {
 	flags.StringVar(&o.first.Become, "become", "", "`METHOD` by which a non-root user reads as root: sudo or gate")
 	flags.BoolVar(&o.offline, "offline", false, "write the profile without connecting")
 	flags.BoolVar(&o.importMCP, "import", false, "import the profiles of proxmox-mcp")
+	a.completeSSHHosts(c, &o.first)
 	c.RunE = func(c *cobra.Command, nodes []string) error {
 		o.first.Nodes = append(nodes, o.first.Nodes...)
 		o.first.Name = a.profile
@@ -79,10 +80,14 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return usage("--import cannot be combined with hosts or SSH options")
 	case o.importMCP && o.first.Name != "":
 		return usage("--import keeps the names of the imported profiles; omit --profile")
-	case hosts == 0 && hasSSHOptions:
-		return usage("init needs a node").WithHint("pvelens init root@pve1")
+	case o.importMCP, hosts == 0 && !hasSSHOptions && a.agreesToImport(path):
+		return a.importProfiles(path)
 	case hosts == 0:
-		return a.offerImport(path, o.importMCP)
+		node, err := a.chooseNode(c, o.first.SSHConfig, path)
+		if err != nil {
+			return err
+		}
+		o.first.Nodes = []string{node}
 	}
 	setup, err := newSetup(c.Context(), o.first, o.port)
 	if err != nil {
@@ -125,19 +130,21 @@ func newSetup(ctx context.Context, first profiles.First, port int) (*profiles.Se
 	return profiles.NewSetup(ctx, env, first, port)
 }
 
-// offerImport handles init without hosts. It imports proxmox-mcp's profiles if the user
-// asked for that or agrees to it.
-func (a *app) offerImport(path string, requested bool) error {
+// importable returns the file of proxmox-mcp's profiles, or "" if there is none or the profiles
+// file at path exists already.
+func (a *app) importable(path string) string {
 	source := profiles.ProxmoxMCPPath(a.getenv, home(a.getenv))
-	if !requested {
-		missing := usage("init needs a node")
-		if !pathExists(source) || pathExists(path) {
-			return missing.WithHint("pvelens init root@pve1")
-		}
-		if !a.confirm("Import the proxmox-mcp profiles in " + source + "?") {
-			return missing.WithHint("run `pvelens init root@pve1`, or import %s with `pvelens init --import`", source)
-		}
-	}
+	return show.If(pathExists(source) && !pathExists(path), source)
+}
+
+func (a *app) agreesToImport(path string) bool {
+	source := a.importable(path)
+	return source != "" && a.confirm("Import the proxmox-mcp profiles in "+source+"?")
+}
+
+// importProfiles creates the profiles file at path from proxmox-mcp's.
+func (a *app) importProfiles(path string) error {
+	source := profiles.ProxmoxMCPPath(a.getenv, home(a.getenv))
 	imported, err := profiles.ImportProxmoxMCP(source, path)
 	if err != nil {
 		return err

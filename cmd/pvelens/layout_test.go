@@ -167,6 +167,7 @@ var oneFile = map[string][]string{
 	"unsafe.Pointer": nil,
 	"go:linkname":    nil,
 	`"github.com/modelcontextprotocol/go-sdk/`: {"tools/mcp/mcp.go", "tools/mcp/drain.go"},
+	`"github.com/kevinburke/ssh_config"`:       {"profiles/sshhosts.go"}, // only lists hosts
 }
 
 func TestSomeThingsStandInOneFileOnly(t *testing.T) {

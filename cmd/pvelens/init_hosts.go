@@ -1,0 +1,103 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pvelens/profiles"
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+)
+
+// maxOfferedHosts keeps the list on one screen.
+const maxOfferedHosts = 20
+
+// chooseNode offers the hosts of an ssh_config to an init without any. It returns a usage error
+// unless the user picks one in a terminal. path is the profiles file that init would create.
+func (a *app) chooseNode(c *cobra.Command, sshConfig, path string) (string, error) {
+	var hosts []string
+	if !pathExists(path) {
+		hosts = profiles.SSHHostsIn(home(a.getenv), sshConfig)
+	}
+	if len(hosts) == 0 {
+		return "", a.nodeRequired("pvelens init root@pve1", path)
+	}
+	const command = "pvelens init HOST"
+	interactive := terminal(a.in) && terminal(a.err)
+	offered := hosts[:min(len(hosts), maxOfferedHosts)]
+	repeatOptions := !interactive && c.Flags().NFlag() > 0
+	fmt.Fprintf(a.err, "Hosts in your ssh_config%s:\n", show.If(repeatOptions, " (add your options again)"))
+	for i, host := range offered {
+		if interactive {
+			fmt.Fprintf(a.err, "%4d  %s\n", i+1, host)
+		} else {
+			fmt.Fprintf(a.err, "  pvelens init %s\n", host)
+		}
+	}
+	if more := len(hosts) - len(offered); more > 0 {
+		fmt.Fprintf(a.err, "  and %d more\n", more)
+	}
+	for interactive {
+		fmt.Fprint(a.err, "Which one is a Proxmox VE node? Enter a number or a name: ")
+		answer := a.readAnswer(c.Context())
+		number, err := strconv.Atoi(answer)
+		switch {
+		case answer == "":
+			return "", a.nodeRequired(command, path)
+		case err != nil && !ask.Digits(answer):
+			return answer, nil
+		case 1 <= number && number <= len(offered):
+			return offered[number-1], nil
+		}
+		fmt.Fprintf(a.err, "The number must be from 1 to %d.\n", len(offered))
+	}
+	return "", a.nodeRequired(command, path)
+}
+
+// readAnswer reads one line from the terminal. It is empty at the end of input or an interrupt.
+func (a *app) readAnswer(ctx context.Context) string {
+	lines := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(a.in).ReadString('\n')
+		lines <- line
+	}()
+	select {
+	case line := <-lines:
+		return strings.TrimSpace(line)
+	case <-ctx.Done():
+		return ""
+	}
+}
+
+func (a *app) nodeRequired(command, path string) error {
+	missing := usage("init needs a node")
+	if source := a.importable(path); source != "" {
+		return missing.WithHint("run `%s`, or import %s with `pvelens init --import`", command, source)
+	}
+	return missing.WithHint("%s", command)
+}
+
+// completeSSHHosts suggests the hosts of ssh_config for the arguments and host flags of init,
+// also after USER@.
+func (a *app) completeSSHHosts(c *cobra.Command, given *profiles.First) {
+	c.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+		login := word[:strings.LastIndexByte(word, '@')+1]
+		used := slices.Concat(args, given.Nodes, given.DockerHosts, given.BackupServers)
+		var suggestions []string
+		for _, host := range profiles.SSHHostsIn(home(a.getenv), given.SSHConfig) {
+			if name := login + host; strings.HasPrefix(name, word) && !slices.Contains(used, name) {
+				suggestions = append(suggestions, name)
+			}
+		}
+		return suggestions, cobra.ShellCompDirectiveNoFileComp
+	}
+	for _, flag := range []string{"node", "docker-host", "backup-server"} {
+		_ = c.RegisterFlagCompletionFunc(flag, c.ValidArgsFunction) // fails only for an unknown flag
+	}
+}
