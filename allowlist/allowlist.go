@@ -68,21 +68,24 @@ var programs = []program{
 		why: "Some GET handlers write, so each path is listed; evidence.go cites their source.",
 	},
 	{
-		name: "docker", options: "--host=unix:///var/run/docker.sock -a --no-trunc --format=FORMAT",
-		operands: lines{"ps", "version", "container inspect {container}"},
+		name: "docker",
+		options: "--host=unix:///var/run/docker.sock -a --no-trunc --format=FORMAT " +
+			"--timestamps --tail=NUMBER",
+		operands: lines{"ps", "version", "container inspect {container}", "container logs {cid}"},
 		why:      "These verbs send only GET and HEAD requests to the local daemon.",
 	},
 	{
-		name: "podman", options: "-a --no-trunc --format=FORMAT",
-		operands: lines{"ps", "container inspect {container}"},
+		name: "podman", options: "-a --no-trunc --format=FORMAT --timestamps --tail=NUMBER",
+		operands: lines{"ps", "container inspect {container}", "container logs {cid}"},
 		why:      "These verbs change no container, although Podman opens its database for writing.",
 	},
 	{
 		name: "find",
 		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
-			"-type=NAME -uid=NUMBER -ctime=NUMBER -prune -o -printf=FORMAT -ls",
+			"-path=GLOB -type=NAME -uid=NUMBER -ctime=NUMBER -mtime=NUMBER -links=NUMBER " +
+			"-size=NAME -prune -o -not -printf=FORMAT -ls -exec=COMMAND",
 		operands: lines{"PATH..."},
-		why:      "The only actions print to standard output: no -delete, -exec or -fprint.",
+		why:      "Prints, or passes what it finds to a program of this table: no -delete or -fprint.",
 	},
 	{
 		name: "journalctl",
@@ -152,7 +155,7 @@ var programs = []program{
 		operands: lines{"PATTERN FILE..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
 	},
-	{name: "tail", options: "-v -n=+1", operands: lines{"FILE..."}, why: "Prints files."},
+	{name: "tail", options: "-v -n=+1 -c=NUMBER", operands: lines{"FILE..."}, why: "Prints files."},
 	{name: "head", options: "-v -c=NUMBER", operands: lines{"FILE..."}, why: "Prints files."},
 	{
 		name: "stat", options: "-c=FORMAT --format=FORMAT --file-system", operands: lines{"PATH..."},
@@ -225,6 +228,21 @@ var slots = []slot{
 		rule: "64 lower-case hex digits, 1 to 100 of them as the last words",
 	},
 	{
+		name: "{cid}", shape: `[0-9a-f]{64}`, most: 1,
+		rule: "one container ID: 64 lower-case hex digits",
+	},
+	{
+		name: "{unit}", shape: `[A-Za-z0-9][A-Za-z0-9@:._-]{0,120}\.service`, most: 1,
+		rule: "the name of a systemd service, without wildcards or escapes",
+	},
+	{
+		name: "{task}", most: 1,
+		shape: `UPID:[A-Za-z0-9-]{1,63}:[0-9A-F]{8}:[0-9A-F]{8,9}:[0-9A-F]{8}:(acme|apt|bulk|ceph|` +
+			`cluster|dir|disk|download|ha|img|lvm|migrate|move|oci|qm|reload|resize|srv|start|stop|` +
+			`suspend|vz|wipe|zfs)[a-z_-]{0,24}`,
+		rule: "a task's UPID up to its type, which cannot be a console",
+	},
+	{
 		name: "{ip}", shape: `[0-9a-f:][0-9a-f:.]{1,44}`, most: 1,
 		rule: "one unicast address in its shortest form: no zone, not IPv4-mapped, loopback " +
 			"or unspecified",
@@ -295,6 +313,7 @@ var topics = [][]Form{
 	serviceCommands,
 	changeCommands,
 	guestLogCommands,
+	logCommands,
 	dockerHostCommands,
 	backupServerCommands,
 	anyHostCommands,

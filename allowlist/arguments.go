@@ -89,6 +89,14 @@ func (p program) parse(words argv, wanted []string) (found []Argument, err error
 		// After "--", nothing is an option of this program.
 		isOption := strings.HasPrefix(words[0], "-") && words[0] != "--" &&
 			!slices.ContainsFunc(found, func(a Argument) bool { return a.Text == "--" })
+		if isOption && slices.Contains(p.takes(words[0]), "COMMAND") {
+			wrapped, rest, err := p.action(words, found)
+			if err != nil {
+				return nil, err
+			}
+			found, words = append(found, wrapped...), rest
+			continue
+		}
 		if isOption {
 			options, rest, err := p.option(words)
 			if err != nil {
@@ -118,6 +126,24 @@ func (p program) parse(words argv, wanted []string) (found []Argument, err error
 		return nil, fmt.Errorf("the operand %s is missing", wanted[0])
 	}
 	return found, nil
+}
+
+// action accounts for find's -exec COMMAND {} +. The command must accept find's own paths in
+// place of {}, since it gets what is below them.
+func (p program) action(words argv, earlier []Argument) (found []Argument, rest argv, err error) {
+	end := slices.IndexFunc(words, func(word string) bool { return word == "{}" || word == ";" })
+	if end < 0 || len(words) < end+2 || words[end] != "{}" || words[end+1] != "+" {
+		return nil, nil, fmt.Errorf("%s must end with {} +", words[0])
+	}
+	command := slices.Clone(words[1:end])
+	for _, a := range earlier {
+		if a.Program == p.name && a.Kind == PathArgument && a.Option == "" {
+			command = append(command, a.Text)
+		}
+	}
+	wrapped, err := unwrap(command)
+	option := Argument{Program: p.name, Kind: OptionArgument, Text: words[0]}
+	return slices.Insert(wrapped, 0, option), words[end+2:], err
 }
 
 // option accounts for the first word, and for the second if that is the option's value.

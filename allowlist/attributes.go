@@ -66,6 +66,7 @@ var effects = [][2]string{
 
 // The kinds of output that leave a host.
 const (
+	logText         output = "Log text, only if the owner allows it"
 	wholeFiles      output = "Files without a filter"
 	journalMessages output = "Whole journal messages"
 	filteredFiles   output = "Files filtered on the host"

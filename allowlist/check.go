@@ -87,6 +87,7 @@ const (
 	WrongRole Class = "wrong-role" // the form is for the other role
 	BadSlot   Class = "bad-slot"   // the literal words fit, a value does not
 	Narrowed  Class = "narrowed"   // the form goes further than the profile or the gate allows
+	NoLogs    Class = "no-logs"    // the form reads logs, which the profile or the gate does not allow
 )
 
 // A Refusal is the error of Check and CheckLine. It never holds the refused

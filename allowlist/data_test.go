@@ -186,7 +186,7 @@ func TestSlotsStandAlone(t *testing.T) {
 					t.Errorf("%s: word %d: %s is a second repeating argument", f.ID, i, s.name)
 				}
 			}
-			if hasSlot(word) && quote(word) != "'"+word+"'" && strings.Trim(word, alnum+"_./:,@+-{}") != "" {
+			if hasSlot(word) && quote(word) != "'"+word+"'" && strings.Trim(word, alnum+"_./:,@+-{}*") != "" {
 				t.Errorf("%s: word %d: %q would need quotes beside its slot", f.ID, i, word)
 			}
 		}
@@ -302,7 +302,7 @@ func unifyWord(p, q string) bool {
 
 // Files that no service of Proxmox reads all the time can lie on a mount on demand.
 func TestReadingMountsNothing(t *testing.T) {
-	inUse := []string{"/dev", "/run", "/proc", "/sys", "/etc", "/usr/share", "/var/lib/pve-manager", "/var/log/pve/tasks"} // pvescheduler's, pvestatd's
+	inUse := []string{"/dev", "/run", "/proc", "/sys", "/etc", "/usr/bin", "/usr/share", "/var/lib/pve-manager", "/var/log/pve/tasks"} // pvescheduler's, pvestatd's
 	for _, f := range forms {
 		if f.Role != PVE || f.Reach() != Files || f.Effect == Reads {
 			continue

@@ -147,6 +147,12 @@ var evidence = []Proof{
 		Does:   "sends one GET for each container",
 	},
 	{
+		Words:  argv{"docker", "container", "logs"},
+		Effect: None,
+		Source: "docker/cli cli/command/container/logs.go",
+		Does:   "sends one GET for the container and one for its logs",
+	},
+	{
 		Words:  argv{"docker", "version"},
 		Effect: None,
 		Source: "docker 28.2: requests recorded",
@@ -158,6 +164,12 @@ var evidence = []Proof{
 		Source: "podman 4.3.1: files traced",
 		Does: "opens its database and locks for writing; the first call on a host also " +
 			"makes directories in /etc, /run and /var/lib or the user's home",
+	},
+	{
+		Words:  argv{"podman", "container", "logs"},
+		Effect: Podman,
+		Source: "podman 4.3.1: files traced",
+		Does:   "as podman ps, then reads the journal or the container's log file",
 	},
 	{
 		Words:  argv{"podman", "container", "inspect"},

@@ -14,6 +14,7 @@ var outputs = []struct {
 	output  output
 	meaning string
 }{
+	{logText, "These commands are refused until you [allow log access](logs.md). Whatever a program logged is sent; secrets are redacted only afterwards, on the client."},
 	{wholeFiles, "Whatever these files hold is sent. Check that none of them can hold a secret."},
 	{journalMessages, "A message that matches the pattern is sent whole, including text that the pattern does not describe."},
 	{filteredFiles, "grep sends only the lines, or the parts of lines, that match the pattern."},
@@ -39,7 +40,17 @@ func outputOf(t *testing.T, f Form) output {
 		return func(text string) bool { return slices.Contains(words, text) }
 	}
 	switch program {
+	case "docker", "podman":
+		printsHealth := func(template string) bool {
+			return strings.Contains(template, ".State.Health}}}") || strings.Contains(template, ".Health.Log")
+		}
+		if has("", is("logs")) || has("--format", printsHealth) {
+			return logText
+		}
 	case "tail", "head":
+		if slices.Contains(f.Argv, "-exec") {
+			return logText
+		}
 		return wholeFiles
 	case "grep":
 		if has("", is("^", ".", "^.", ".*", "^.*", ".+")) && !has("", is("-l")) {
@@ -50,6 +61,9 @@ func outputOf(t *testing.T, f Form) output {
 		namesNoMessage := func(fields string) bool { return !slices.Contains(strings.Split(fields, ","), "MESSAGE") }
 		if has("--output", is("json")) && has("--output-fields", namesNoMessage) {
 			return journalMetadata
+		}
+		if !has("--grep", func(string) bool { return true }) && !has("--identifier", func(string) bool { return true }) {
+			return logText
 		}
 		return journalMessages
 	case "echo", "true":

@@ -105,6 +105,9 @@ func (f Form) commands() []argv {
 }
 
 func (p Proof) proves(words argv) bool {
+	if len(words) > 2 && words[0] == "timeout" {
+		words = words[2:]
+	}
 	if len(words) > 2 && words[1] == "--host" { // which daemon is asked does not change the question
 		words = slices.Concat(words[:1], words[3:])
 	}
@@ -113,6 +116,10 @@ func (p Proof) proves(words argv) bool {
 
 // EntersGuest reports whether the form starts a program inside a guest.
 func (f Form) EntersGuest() bool { return len(f.commands()) > 1 }
+
+// ReadsLogs reports whether the form returns unfiltered log text. It needs log access as well
+// as its access level, and its Cap applies to standard error too, where containers also print.
+func (f Form) ReadsLogs() bool { return f.output == logText }
 
 // Has reports whether e is or includes one.
 func (e Effect) Has(one Effect) bool {
@@ -325,6 +332,9 @@ func (f Form) hash() string {
 				b = fmt.Appendf(b, "\n%#v", *s)
 			}
 		}
+	}
+	if f.ReadsLogs() {
+		b = append(b, "\nlogs"...)
 	}
 	s := sha256.Sum256(b)
 	return hex.EncodeToString(s[:])

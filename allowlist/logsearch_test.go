@@ -44,7 +44,7 @@ func TestGuestJournalCommandsPrintNoUnknownMessage(t *testing.T) {
 		"--lines", "--case-sensitive", "--grep", "--identifier",
 	}
 	for _, f := range forms {
-		if !f.EntersGuest() || f.commands()[1][0] != "journalctl" {
+		if !f.EntersGuest() || f.ReadsLogs() || f.commands()[1][0] != "journalctl" {
 			continue
 		}
 		args := f.commands()[1]

@@ -69,7 +69,7 @@ func TestJournalCommandsCoverTheirSignatures(t *testing.T) {
 func TestEveryJournalCommandIsFiltered(t *testing.T) {
 	isFilter := func(arg string) bool { return strings.HasPrefix(arg, "--grep=") }
 	for _, f := range forms {
-		if f.Argv[0] == "/usr/bin/journalctl" && !slices.ContainsFunc(f.Argv, isFilter) {
+		if f.Argv[0] == "/usr/bin/journalctl" && !f.ReadsLogs() && !slices.ContainsFunc(f.Argv, isFilter) {
 			t.Errorf("%s has no --grep", f.ID)
 		}
 	}
