@@ -8,8 +8,8 @@
 // As a forced command it reads SSH_ORIGINAL_COMMAND, which must be exactly the line that
 // the client renders for a permitted command. Called with arguments, as through sudo, it
 // compares those. It expands nothing, starts no shell and reads no other variable. Its only
-// settings are in root-owned files (see allowed and timeFactor). It checks preconditions
-// itself (see seen), and logs every command and refusal to syslog.
+// settings are in root-owned files (see allowed, allowedLogs and timeFactor). It checks
+// preconditions itself (see seen), and logs every command and refusal to syslog.
 //
 // Exit status: the command's own (128+N after signal N); 124 timeout; 126 refused;
 // 127 not started; 129 client disconnected; 153 output limit exceeded.
@@ -94,6 +94,7 @@ type host struct {
 	role  allowlist.Role
 	name  string
 	allow allowlist.Reach
+	logs  logAccess
 	pbs   bool // Proxmox Backup Server is installed, which adds its role
 }
 
@@ -106,7 +107,7 @@ func (h host) serves(f allowlist.Form) bool {
 // Proxmox node, elsewhere a Docker host, and the other's forms are refused. /etc/pve
 // would tell too, but asking it hangs when the cluster filesystem does.
 func thisHost() host {
-	h := host{role: allowlist.Docker, allow: allowed()}
+	h := host{role: allowlist.Docker, allow: allowed(), logs: allowedLogs()}
 	if _, err := os.Lstat("/usr/bin/pvesh"); err == nil {
 		h.role = allowlist.PVE
 	}
@@ -150,6 +151,9 @@ func judge(h host, words []string, line string) (allowlist.Command, error) {
 	}
 	if err := c.Form().Within(h.allow); err != nil {
 		return allowlist.Command{}, err
+	}
+	if c.Form().ReadsLogs() && !h.logs.covers(c) {
+		return allowlist.Command{}, &allowlist.Refusal{Class: allowlist.NoLogs, Form: c.ID(), Rule: "the gate does not allow these logs"}
 	}
 	if node := c.Node(); node != "" && node != h.name {
 		return allowlist.Command{}, &allowlist.Refusal{Class: allowlist.BadSlot, Form: c.ID(), Slot: "{node}", Rule: "must be this node's own hostname", Len: len(node)}
@@ -198,10 +202,10 @@ func describe(c allowlist.Command) string {
 // printList says what a key can do here, as sudo -l does, and so what a stolen one
 // could.
 func printList(w io.Writer, h host) int {
-	fmt.Fprintf(w, "On %s, the gate permits only these commands (allow = %q):\n\n", h.name, h.allow)
+	fmt.Fprintf(w, "On %s, the gate permits only these commands (allow = %q, logs: %s):\n\n", h.name, h.allow, h.logs)
 	effects := map[string][]string{}
 	for _, f := range allowlist.Forms() {
-		if !h.serves(f) || f.ID == allowlist.ClientOnly || f.Within(h.allow) != nil {
+		if !h.serves(f) || f.ID == allowlist.ClientOnly || f.Within(h.allow) != nil || !h.logs.offers(f) {
 			continue
 		}
 		fmt.Fprintf(w, "%s: %s\n    %s\n", f.ID, f.Reveals, f)
@@ -229,7 +233,7 @@ func printVersion(h host) int {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		version = info.Main.Version
 	}
-	answer := map[string]any{"version": version, "allowlist_sha256": allowlist.Hash(), "allow": h.allow, "forms": allowlist.Hashes()}
+	answer := map[string]any{"version": version, "allowlist_sha256": allowlist.Hash(), "allow": h.allow, "logs": h.logs.String(), "forms": allowlist.Hashes()}
 	if err := json.NewEncoder(os.Stdout).Encode(answer); err != nil {
 		return fail(exitNoStart, "version: %v", err)
 	}

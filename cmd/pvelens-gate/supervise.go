@@ -24,7 +24,7 @@ const stderrCap = 64 << 10
 func supervise(c allowlist.Command) int {
 	form := c.Form()
 	limit := timeFactor().Of(form.Timeout())
-	stop := make(chan int, 3) // one place for each who can ask
+	stop := make(chan int, 4) // one place for each who can ask
 	log(info, "runs %s (uid %d)", describe(c), os.Getuid())
 	argv := append(form.MemoryLimit(), c.Argv()...)
 	cmd := exec.Command(argv[0], argv[1:]...)
@@ -34,6 +34,9 @@ func supervise(c allowlist.Command) int {
 	}
 	cmd.Stdout = &capped{to: os.Stdout, left: form.Cap + 1, stop: stop} // one more, so that the client sees the cut too
 	cmd.Stderr = &capped{to: os.Stderr, left: stderrCap}
+	if form.ReadsLogs() {
+		cmd.Stderr = &capped{to: os.Stderr, left: form.Cap + 1, stop: stop}
+	}
 	cmd.WaitDelay = grace
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	watchSignals(stop)

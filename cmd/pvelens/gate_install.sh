@@ -12,6 +12,8 @@
 #   --key KEY      a public key to authorise; repeat for several. Replaces all keys.
 #   --from LIST    accept the keys only from these addresses: 10.0.0.5,10.0.1.0/24
 #   --allow LEVEL  files, node or guests (default: the current level, or guests)
+#   --logs LIST    whose logs the keys may read, secrets included: all, none, or host
+#                  and VMIDs, as in host,103,104 (default: the current list, or none)
 #   --time-factor N  on a slow host, multiply the commands' time limits by N, from 1
 #                  to 10 (default: the current factor, or 1)
 #   --update       replace the gate and keep the installed keys
@@ -27,6 +29,7 @@
 #   /etc/sudoers.d/pvelens               lets the user run the gate as root; omitted
 #                                        with --allow files
 #   /etc/pvelens-gate.allow              the access level
+#   /etc/pvelens-gate.logs               whose logs may be read, if any
 #   /etc/pvelens-gate.time-factor        the time factor, if it is above 1
 #
 # The files are validated with sshd and visudo. If a step fails, all changes are rolled
@@ -46,6 +49,7 @@ keys=/etc/ssh/pvelens_authorized_keys
 sshd=/etc/ssh/sshd_config.d/pvelens.conf
 sudoers=/etc/sudoers.d/pvelens
 setting=/etc/pvelens-gate.allow
+logging=/etc/pvelens-gate.logs
 timing=/etc/pvelens-gate.time-factor
 
 say() { printf '%s\n' "$*"; }
@@ -117,7 +121,7 @@ sshd_check() {
 }
 
 remove() {
-	for f in "$sshd" "$sudoers" "$keys" "$setting" "$timing" "$gate"; do
+	for f in "$sshd" "$sudoers" "$keys" "$setting" "$logging" "$timing" "$gate"; do
 		if [ -e "$f" ]; then rm -f "$f" && say "removed  $f"; fi
 		rm -f "$f.pvelens-new"
 		if [ "$f" = "$sshd" ] && has sshd; then reload; fi
@@ -138,6 +142,7 @@ main() {
 	list=''
 	from=''
 	allow=''
+	logs=''
 	factor=''
 	newline='
 '
@@ -146,12 +151,13 @@ main() {
 		case $1 in
 		--remove) action=remove ;;
 		--update) action=update ;;
-		--gate | --key | --from | --allow | --time-factor)
+		--gate | --key | --from | --allow | --logs | --time-factor)
 			[ $# -ge 2 ] || die "$1 needs a value"
 			case $1 in
 			--gate) source=$2 ;;
 			--from) from=$2 ;;
 			--allow) allow=$2 ;;
+			--logs) logs=${2:-empty} ;;
 			--time-factor) factor=$2 ;;
 			--key)
 				case $2 in *"$newline"*) die "--key needs one line" ;; esac
@@ -185,6 +191,11 @@ main() {
 	case $from in *[!0-9A-Za-z.:/,*?-]*) die "--from needs addresses, networks or hostnames, separated by commas" ;; esac
 	[ -n "$allow" ] || allow=$(cat "$setting" 2>/dev/null) || allow=guests
 	case $allow in files | node | guests) ;; *) die "--allow needs files, node or guests" ;; esac
+	case $logs in
+	'' | all | none) ;;
+	*[!0-9host,]*) die "--logs needs all, none, or host and VMIDs separated by commas" ;;
+	*) printf '%s,\n' "$logs" | grep -Eqx '((host|[1-9][0-9]{2,8}),)+' || die "--logs needs all, none, or host and VMIDs separated by commas" ;;
+	esac
 	case $factor in '' | [1-9] | 10) ;; *) die "--time-factor needs a whole number from 1 to 10" ;; esac
 	if getent passwd "$user" >/dev/null && ! ours; then
 		die "a user $user exists that this script did not create"
@@ -262,6 +273,12 @@ main() {
 		install -d -o root -g root -m 0755 "${gate%/*}"
 	fi
 	put "$setting" 644 "$work/allow" # before the gate and the keys, which obey it
+	if [ "$logs" = none ]; then
+		drop "$logging"
+	elif [ -n "$logs" ]; then
+		printf '%s\n' "$logs" >"$work/logs"
+		put "$logging" 644 "$work/logs"
+	fi
 	if [ "$factor" = 1 ]; then
 		drop "$timing"
 	elif [ -n "$factor" ]; then
@@ -303,6 +320,7 @@ main() {
 	for dir in /usr/local "${gate%/*}"; do
 		[ -z "$(find "$dir" -prune -perm /022 -o -prune ! -user root)" ] || say "note: $dir is writable by non-root users, who could replace the gate"
 	done
+	[ ! -s "$logging" ] || say "note: these keys can read raw logs, secrets included, of: $(cat "$logging"); the profile needs logs = true"
 	say "done: $(sha256sum "$gate" | cut -d' ' -f1)  $gate"
 	say "In the profile: ssh_user = \"$user\", become = \"gate\", allow = \"$allow\""
 	[ "${factor:-1}" = 1 ] || say "To use the longer time limits, also set: deadline = \"$((factor * 20))s\""
