@@ -105,6 +105,7 @@ type rawProfile struct {
 	PermittedNetworks []string `toml:"permitted_networks"`
 	ConnectTimeout    string   `toml:"connect_timeout"`
 	Deadline          string   `toml:"deadline"`
+	Logs              any      `toml:"logs"` // a boolean or a list
 }
 
 // forms is the right form of each key, for the errors.
@@ -123,6 +124,7 @@ var forms = map[string]string{
 	"transport":            `"ssh" or "controlmaster"`,
 	"become":               `"none", "sudo" or "gate"`,
 	"allow":                `"files", "node" or "guests"`,
+	"logs":                 `true, false, or a list of guests and hosts, such as [103, "wiki", "pve1"]`,
 	"permitted_networks":   `a list of networks, at most /16 and /64, such as ["10.0.0.0/24"]`,
 	"connect_timeout":      `a duration from "100ms" to "5m", such as "5s"`,
 	"deadline":             `a duration from "1s" to "1h" and not below connect_timeout, such as "20s"`,

@@ -36,6 +36,7 @@ type Profile struct {
 	Transport          string            `toml:"transport"`            // ssh or controlmaster
 	Become             string            `toml:"become"`               // none, sudo or gate
 	Allow              string            `toml:"allow"`                // files, node or guests: how far the permitted commands may reach
+	Logs               LogAccess         `toml:"logs"`                 // whose log text may be read; nobody's by default
 	PermittedNetworks  []netip.Prefix    `toml:"permitted_networks"`   // whose addresses may be checked, masked; none means no address may
 	ConnectTimeout     time.Duration     `toml:"connect_timeout"`      // for one connection
 	Deadline           time.Duration     `toml:"deadline"`             // for one tool call

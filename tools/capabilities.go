@@ -73,6 +73,7 @@ type reach struct {
 	why         *ask.Error
 	allow       []allowlist.Reach // what the profile says, and the gate
 	cluster     string
+	logs        bool              // the profile allows some logs
 	gateForms   map[string]string // the commands that the gate knows; nil without a gate
 }
 
@@ -96,6 +97,9 @@ func (r reach) needs(f allowlist.Form) string {
 func (r reach) forms(role allowlist.Role) (within []allowlist.Form, missing []estate.MissingForm) {
 	for _, f := range allowlist.Forms() {
 		if !f.SentTo(role) || f.ID == allowlist.ClientOnly || f.ID == "gate-version" {
+			continue
+		}
+		if f.ReadsLogs() && !r.logs {
 			continue
 		}
 		if role == allowlist.PBS && f.ID == "node-packages" {
@@ -136,7 +140,7 @@ func (r *reach) lacks(err error, codes ...show.Code) error {
 // state, and pvestatd's log or a daemon that runs. An error means that not even echo
 // works, or that a form fails for another reason than rights.
 func rightsOf(s *ask.Session, e *ask.Entry) (r reach, err error) {
-	r.allow = []allowlist.Reach{allowlist.Reach(s.Profile.Allow)}
+	r.allow, r.logs = []allowlist.Reach{allowlist.Reach(s.Profile.Allow)}, s.Profile.Logs.Any()
 	if _, err := s.Ask(s.Ctx, e, "probe"); err != nil {
 		return r, err
 	}

@@ -39,9 +39,9 @@ type Options struct {
 // A Result is a command that ended. Stdout holds no shell noise.
 type Result struct {
 	Stdout    []byte
-	Stderr    []byte        // at most 64 KiB of it
+	Stderr    []byte        // at most 64 KiB of it, unless the command reads logs
 	Exit      int           // exit status; 128+n after signal n; -1 when Truncated
-	Truncated bool          // stdout went over the form's cap and was cut there
+	Truncated bool          // the output went over the form's cap and was cut there
 	Elapsed   time.Duration // with the time to connect
 	Noise     bool          // the login shell printed text first; it was removed
 	HostKey   string        // SHA-256 of the key that the server showed; "" behind a master
@@ -96,6 +96,10 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 		return Result{}, asError(h.Target.Name, cmp.Or(p.opt.Audit.append(ctx, line), error(err)))
 	}
 	if err := c.Form().Within(h.Allow); err != nil {
+		return Result{}, &Error{Code: Refused, Node: h.Target.Name, Message: err.Error(), Err: err}
+	}
+	if c.Form().ReadsLogs() && !h.Logs {
+		err := &allowlist.Refusal{Class: allowlist.NoLogs, Form: c.ID(), Rule: "log access is off"}
 		return Result{}, &Error{Code: Refused, Node: h.Target.Name, Message: err.Error(), Err: err}
 	}
 	line.Values = valuesOf(c)
@@ -196,6 +200,8 @@ type Host struct {
 	Become allowlist.Become
 	// Allow is how far the forms may reach; "" sets no limit.
 	Allow allowlist.Reach
+	// Logs permits the forms that read logs.
+	Logs bool
 	// ConnectTimeout bounds one dial, from TCP to the end of the login; so does the
 	// target's own. 0 is 5 s.
 	ConnectTimeout time.Duration

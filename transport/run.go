@@ -74,12 +74,16 @@ func (cn *conn) exec(ctx context.Context, h *Host, c allowlist.Command) (Result,
 	ctx, cancel := context.WithTimeout(ctx, limit+2*time.Second+cn.pool.time.grace)
 	defer cancel()
 	out, errs := &limited{most: f.Cap, full: make(chan struct{})}, &limited{most: maxStderr}
+	if f.ReadsLogs() {
+		errs = &limited{most: f.Cap, full: make(chan struct{})}
+	}
 	done := make(chan error, 1)
 	go func() { done <- cn.session(ctx, h, c, out, errs) }()
 	select {
 	case err := <-done:
 		return cn.result(err, out, errs)
 	case <-out.full:
+	case <-errs.full:
 	case <-ctx.Done():
 	}
 	// The command may not end with its session: sshd keeps one of root open as long as
@@ -90,7 +94,7 @@ func (cn *conn) exec(ctx context.Context, h *Host, c allowlist.Command) (Result,
 			cn.retire()
 		}
 	})
-	if out.over() {
+	if out.truncates() || errs.truncates() {
 		return cn.result(nil, out, errs)
 	}
 	cn.mu.Lock()
@@ -101,7 +105,7 @@ func (cn *conn) exec(ctx context.Context, h *Host, c allowlist.Command) (Result,
 
 // result reads how a session ended.
 func (cn *conn) result(err error, out, errs *limited) (Result, error) {
-	res := Result{Stdout: out.bytes(), Stderr: errs.bytes(), Truncated: out.over()}
+	res := Result{Stdout: out.bytes(), Stderr: errs.bytes(), Truncated: out.truncates() || errs.truncates()}
 	var exit *ssh.ExitError
 	var missing *ssh.ExitMissingError
 	var own *Error
@@ -280,6 +284,9 @@ func (w *limited) over() bool {
 	defer w.mu.Unlock()
 	return w.cut
 }
+
+// truncates reports whether something that matters was dropped.
+func (w *limited) truncates() bool { return w.full != nil && w.over() }
 
 func (w *limited) bytes() []byte {
 	w.mu.Lock()

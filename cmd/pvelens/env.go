@@ -134,6 +134,7 @@ func (a *app) backend(p *profiles.Profile, audit *transport.Audit) (*ask.Backend
 				Role:           role,
 				Become:         allowlist.Become(p.Become),
 				Allow:          allowlist.Reach(p.Allow),
+				Logs:           p.Logs.Any(),
 				ConnectTimeout: p.ConnectTimeout,
 				Profile:        p,
 			}, nil

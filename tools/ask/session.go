@@ -118,7 +118,8 @@ type Output struct {
 
 // Exec runs one form on an entry, with the values of its slots, and returns what
 // it printed, whatever its exit status was. An error means that there is no exit
-// status, that the output was cut, or that the time limit passed.
+// status, that the output was cut, or that the time limit passed. Logs that were cut are
+// returned with Truncated set.
 func (s *Session) Exec(ctx context.Context, e *Entry, id string, values ...string) (Output, error) {
 	out, err := s.exec(ctx, e, id, values)
 	s.gradeOutput(questionOf(e, id, values), out, err)
@@ -134,6 +135,9 @@ func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string
 				_ = s.Pool.Refused(ctx, host, r)
 			}
 		}
+		return Output{}, err
+	}
+	if err := s.mayReadLogs(e, c); err != nil {
 		return Output{}, err
 	}
 	if err := s.awake(ctx, e, c); err != nil {
@@ -159,8 +163,13 @@ func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string
 		send = func() (transport.Result, error) { return s.Via(host, c, sent) }
 	}
 	r, err := send()
-	if !r.Truncated { // which is discarded
+	if c.Form().ReadsLogs() {
+		s.held(e).Add(int64(len(r.Stdout) + len(r.Stderr)))
+	} else if !r.Truncated { // which is discarded
 		s.held(e).Add(int64(len(r.Stdout)))
+	}
+	if class, _ := allowlist.GateRefusal(r.Exit, r.Stderr); class == allowlist.NoLogs {
+		return Output{Form: c.Form()}, logsRefusedByGate(e, c)
 	}
 	if excluded := notAllowed(e.Name(), c.Form(), r, err); excluded != nil {
 		s.Miss(e.Name(), excluded)
@@ -183,6 +192,7 @@ func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string
 			}
 		}
 		return out, err
+	case r.Truncated && c.Form().ReadsLogs(): // the part that arrived is of use
 	case r.Truncated:
 		return out, Errorf(show.Internal, "%s printed more than %d bytes; the truncated output was discarded", c.ID(), c.Form().Cap)
 	case r.Exit == 124 || r.Exit == 137 && len(r.Stdout) == 0:
@@ -236,6 +246,7 @@ func SudoTrouble(out Output) *Error {
 	if out.Exit == 0 || len(out.Stdout) > 0 {
 		return nil
 	}
+	out = withoutLogText(out)
 	text := string(bytes.ToLower(out.Stderr))
 	if strings.Contains(text, "/usr/bin/sudo") && (strings.Contains(text, "no such file") || strings.Contains(text, "not found")) {
 		return Errorf(show.PermissionDenied, "%s needs %s, and sudo is not installed on the node", out.Form.ID, rightsText(out.Form.Rights)).
@@ -355,6 +366,7 @@ func (s *Session) HostOf(ctx context.Context, e *Entry) (*transport.Host, error)
 // Failure says why an exit was not good, or nil. What the node printed is
 // classified, and quoted only cleaned and clipped.
 func Failure(out Output) *Error {
+	out = withoutLogText(out)
 	f := out.Form
 	text := bytes.ToLower(out.Stderr)
 	has := func(words ...string) bool {
@@ -363,7 +375,7 @@ func Failure(out Output) *Error {
 	good := f.Good(out.Exit, out.Stderr)
 	journal := strings.HasSuffix(f.Argv[0], "/journalctl")
 	if has("insufficient permission", "not seeing messages") || // journalctl shows a user nothing, or the user's own, and may exit well
-		good && !out.Root && len(out.Stdout) == 0 && (journal || f.Rights == allowlist.Root) { // grep -s keeps quiet about files that it may not read
+		good && !out.Root && len(out.Stdout) == 0 && (journal || f.Rights == allowlist.Root && !f.ReadsLogs()) { // grep -s keeps quiet about files that it may not read
 		e := denied(out)
 		if !out.Root && journal && !f.Optional() { // empty output cannot prove group access
 			e.Message += ", or the group systemd-journal"

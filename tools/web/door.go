@@ -24,6 +24,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"pvelens/tools"
+	"pvelens/tools/internal/logscope"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -247,7 +248,11 @@ func (d *Door) admit(scope string, next func(http.ResponseWriter, *http.Request,
 			http.Error(w, "too many concurrent requests", http.StatusServiceUnavailable)
 			return
 		}
-		next(w, r.WithContext(d.For(r.Context(), c.name)), c)
+		ctx := d.For(r.Context(), c.name)
+		if !slices.Contains(c.scopes, Logs) {
+			ctx = logscope.Deny(ctx)
+		}
+		next(w, r.WithContext(ctx), c)
 	})
 }
 

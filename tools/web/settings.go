@@ -24,10 +24,11 @@ const (
 	Read    = "read"    // /mcp, /api and /openapi.json
 	Page    = "page"    // the report, /
 	Metrics = "metrics" // /metrics and /summary.json
+	Logs    = "logs"    // with read: log text in results, where the profile allows it
 )
 
 // Scopes are all that a caller may have.
-var Scopes = []string{Read, Page, Metrics}
+var Scopes = []string{Read, Page, Metrics, Logs}
 
 // Settings say who may ask over HTTP, and how they get here. They come from a file of
 // secrets, http.toml.
@@ -142,6 +143,9 @@ func (t *Token) check(name string) error {
 		if !slices.Contains(Scopes, scope) {
 			return fmt.Errorf("tokens.%s: unknown scope %s; choose from %s", name, show.Quote(scope), strings.Join(Scopes, ", "))
 		}
+	}
+	if slices.Contains(t.Scopes, Logs) && !slices.Contains(t.Scopes, Read) {
+		return fmt.Errorf("tokens.%s: the scope logs also needs the scope read", name)
 	}
 	if t.Tools != nil && len(t.Tools) == 0 {
 		return fmt.Errorf("tokens.%s: tools is empty; omit it to allow all tools", name)

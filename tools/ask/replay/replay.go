@@ -65,7 +65,7 @@ func Backend(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, 
 		Host: func(_ context.Context, name string, role allowlist.Role) (*transport.Host, error) {
 			return &transport.Host{
 				Target: targets[name], Role: role, ConnectTimeout: p.ConnectTimeout,
-				Become: allowlist.Become(p.Become), Allow: allowlist.Reach(p.Allow),
+				Become: allowlist.Become(p.Become), Allow: allowlist.Reach(p.Allow), Logs: p.Logs.Any(),
 			}, nil
 		},
 	}

@@ -1,0 +1,97 @@
+package ask
+
+import (
+	"bytes"
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"pvelens/allowlist"
+	"pvelens/tools/internal/logscope"
+	"pvelens/tools/show"
+)
+
+// LogsAllowed returns an error that says how to allow them, unless the logs of a guest on a host
+// may be read. Without a guest, it asks about the host's own logs, which include a node's tasks.
+func (s *Session) LogsAllowed(e *Entry, guest *Place) error {
+	if guest == nil {
+		return s.logsAllowed(e.Name(), e.Dest, shortName(e.Dest), e.Node())
+	}
+	return s.logsAllowed(strconv.Itoa(guest.VMID), guest.Name)
+}
+
+// logsAllowed takes the names of one machine, first the one to recommend.
+func (s *Session) logsAllowed(names ...string) error {
+	refusal := &Error{Code: show.Refused, Cause: show.CauseNotAllowed}
+	switch access := s.Profile.Logs; {
+	case logscope.Denied(s.Caller):
+		refusal.Message, refusal.Hint = "this client may not read logs", "use a token with the scope logs"
+	case !access.Any():
+		refusal.Message, refusal.Hint = "log access is off", "the owner can set logs = true in the profile"
+	case !access.Covers(names...):
+		refusal.Message = "log access is off for " + show.ID(names[0])
+		refusal.Hint = "the owner can add " + show.Quote(names[0]) + " to logs in the profile"
+	default:
+		return nil
+	}
+	return refusal
+}
+
+// mayReadLogs enforces [Session.LogsAllowed] for every command.
+func (s *Session) mayReadLogs(e *Entry, c allowlist.Command) error {
+	if !c.Form().ReadsLogs() {
+		return nil
+	}
+	vmid := c.Values()["vmid"]
+	if vmid == nil {
+		return s.LogsAllowed(e, nil)
+	}
+	return s.logsAllowed(vmid[0], s.guestName(e, vmid[0]))
+}
+
+// guestName returns the name of a guest in the cluster of a node, or "".
+func (s *Session) guestName(e *Entry, vmid string) string {
+	inv := cmp.Or(s.Last(), &Inventory{})
+	for _, c := range inv.Clusters {
+		if !slices.ContainsFunc(c.members[e.Node()], func(m *member) bool { return m.Entry == e }) {
+			continue
+		}
+		for _, guest := range inv.Places(c) {
+			if strconv.Itoa(guest.VMID) == vmid {
+				return guest.Name
+			}
+		}
+	}
+	return ""
+}
+
+func logsRefusedByGate(e *Entry, c allowlist.Command) *Error {
+	owner := "host"
+	if vmid := c.Values()["vmid"]; vmid != nil {
+		owner = vmid[0]
+	}
+	return &Error{
+		Code: show.Refused, Cause: show.CauseNotAllowed, Node: e.Name(), Command: c.ID(), ByGate: true,
+		Message: "the gate on " + e.Name() + " does not allow these logs",
+		Hint:    "as root on that host: sh gate-install.sh --update --logs all (or a list that includes " + owner + ")",
+	}
+}
+
+var stampedLine = regexp.MustCompile(`^\d{4}-\d\d-\d\dT`)
+
+// withoutLogText removes what a container printed from standard error, so that it is neither
+// taken for a message of the runtime nor quoted in an error. Each such line has a timestamp.
+func withoutLogText(out Output) Output {
+	if !out.Form.ReadsLogs() {
+		return out
+	}
+	var own []byte
+	for line := range bytes.Lines(out.Stderr) {
+		if !stampedLine.Match(line) {
+			own = append(own, line...)
+		}
+	}
+	out.Stderr = own
+	return out
+}
