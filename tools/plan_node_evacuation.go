@@ -11,28 +11,52 @@ import (
 type planNodeEvacuationIn struct {
 	Common
 	Paged
-	Node string `json:"node" help:"the node to evacuate: name, SSH destination or FQDN" required:"true" pos:"true"`
+	Node    string `json:"node" help:"node name, SSH destination or FQDN" required:"true" pos:"true"`
+	Migrate bool   `json:"migrate,omitempty" help:"false plans a plain reboot: which services stop, and how each guest starts again" default:"true"`
 }
 
 var planNodeEvacuation = Define("plan_node_evacuation", "Plan a node's evacuation",
 	"Plans how to migrate every guest off a node: target, method, blockers, downtime and the commands to run. "+
-		"Use it before a reboot or maintenance, or to check that quorum, Ceph and memory would survive a node failure. "+
+		"Use it before maintenance, to see what stays down after a reboot, or to check that quorum, Ceph and memory would survive a node failure. "+
 		"It changes nothing.",
-	with(inventory(ask.NeedConfigs|ask.NeedCluster|ask.NeedHA), func(s *ask.Session, inv *ask.Inventory, in planNodeEvacuationIn) (*judge.EvacuationPlan, error) {
+	func(s *ask.Session, in planNodeEvacuationIn) (*judge.EvacuationPlan, error) {
+		need := ask.NeedConfigs | ask.NeedCluster | ask.NeedHA
+		if !in.Migrate {
+			need |= ask.NeedLive
+		}
+		inv, err := s.Inventory(need)
+		if err != nil {
+			return nil, err
+		}
 		at, err := inv.Node(in.Node)
 		if err != nil {
 			return nil, err
 		}
 		var out *judge.EvacuationPlan
-		var risks []judge.Finding
-		ask.Together(
-			func() { out = new(judgeOf(s).PlanEvacuation(evacViewOf(s, inv, *at))) },
-			func() { risks = bootRisksOf(s, inv, *at) },
-		)
-		out.AddBootRisks(risks)
+		if in.Migrate {
+			out = evacuationPlanOf(s, inv, *at)
+		} else {
+			out = rebootPlanOf(s, inv, *at).WithoutMigration(at.Cluster.View(inv))
+		}
 		out.Guests, out.Page = show.Cut(out.Guests, in.Offset, in.Limit)
 		return out, nil
-	}))
+	})
+
+func evacuationPlanOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.EvacuationPlan {
+	var view estate.EvacView
+	var risks []judge.Finding
+	ask.Together(
+		func() { view = evacViewOf(s, inv, at) },
+		func() { risks = bootRisksOf(s, inv, at) },
+	)
+	j := judgeOf(s)
+	plan := j.PlanEvacuation(view)
+	plan.AddBootRisks(risks)
+	reboot := j.Reboot(view)
+	reboot.AddBootRisks(risks)
+	plan.AddReboot(&reboot)
+	return &plan
+}
 
 // evacViewOf reads what a plan is made from: what a reboot rests on, and every node.
 func evacViewOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (v estate.EvacView) {

@@ -28,22 +28,26 @@ var RebootTool = Define("reboot", "Plan a node reboot (does not reboot)",
 		if err != nil {
 			return nil, err
 		}
-		var plan judge.Reboot
-		var risks []judge.Finding
-		var impact *judge.RebootImpact
-		ask.Together(
-			func() { plan = judgeOf(s).Reboot(rebootViewOf(s, inv, *at)) },
-			func() { risks = bootRisksOf(s, inv, *at) },
-			func() {
-				if !estate.Offline(at.Cluster.State, at.Node) {
-					impact = rebootImpactOf(s, inv, *at)
-				}
-			},
-		)
-		plan.Services = impact
-		plan.AddBootRisks(risks)
-		return &plan, nil
+		return rebootPlanOf(s, inv, *at), nil
 	}))
+
+func rebootPlanOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Reboot {
+	var plan judge.Reboot
+	var risks []judge.Finding
+	var impact *judge.RebootImpact
+	ask.Together(
+		func() { plan = judgeOf(s).Reboot(rebootViewOf(s, inv, at)) },
+		func() { risks = bootRisksOf(s, inv, at) },
+		func() {
+			if !estate.Offline(at.Cluster.State, at.Node) {
+				impact = rebootImpactOf(s, inv, at)
+			}
+		},
+	)
+	plan.Services = impact
+	plan.AddBootRisks(risks)
+	return &plan
+}
 
 // bootRisksOf returns the reasons why a node might not come back, including ignored ones.
 func bootRisksOf(s *ask.Session, inv *ask.Inventory, at ask.Site) []judge.Finding {

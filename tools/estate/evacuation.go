@@ -37,6 +37,8 @@ type EvacGuest struct {
 	Reason      string `json:"reason"`
 	MemoryBytes *int64 `json:"memory_bytes,omitempty"`
 	CopyBytes   *int64 `json:"copy_bytes,omitempty"`
+	// AfterReboot is onboot, ha, manual, no or unknown. Only a plan without migration sets it.
+	AfterReboot string `json:"after_reboot,omitempty"`
 
 	Runs   bool     `json:"-"`
 	NoRoom bool     `json:"-"`

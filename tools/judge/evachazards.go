@@ -207,6 +207,9 @@ func stepCommand(c Command) (command, line string) {
 
 // Sentence says whether the evacuation may start, with every reason against it.
 func (p *EvacuationPlan) Sentence() string {
+	if p.plainReboot != nil {
+		return show.Join(" ", p.plainReboot.Sentence, p.Reboot.sentence())
+	}
 	return show.Join(" ", p.opening(p.Hazards), p.leftBehind())
 }
 

@@ -51,6 +51,8 @@ type EvacuationPlan struct {
 	// Hazards are the reasons not to start yet, the worst first. Steps begins with their remedies.
 	Hazards     []EvacHazard `json:"hazards,omitempty"`
 	MoreHazards int          `json:"more_hazards,omitempty"`
+	// Reboot says what happens if the guests are not migrated.
+	Reboot *RebootSummary `json:"reboot,omitempty"`
 	Found
 	Summary estate.EvacSummary `json:"summary"`
 	Guests  []estate.EvacGuest `json:"guests"`
@@ -64,7 +66,8 @@ type EvacuationPlan struct {
 	NMinus1     []estate.NodeLoss `json:"n_minus_1"`
 	MoreNMinus1 int               `json:"more_n_minus_1,omitempty"`
 
-	stranded int // running guests that go down with the node
+	stranded    int     // running guests that go down with the node
+	plainReboot *Reboot // set if the plan migrates nothing
 }
 
 // PlanEvacuation says what becomes of every guest of a node, where it goes, in
@@ -176,6 +179,9 @@ func (j Judge) evacFindings(v estate.EvacView, p EvacuationPlan) []*Finding {
 
 // Tables shows the plan to people.
 func (p *EvacuationPlan) Tables() []show.Table {
+	if p.plainReboot != nil {
+		return p.plainReboot.Tables()
+	}
 	possible := func(estate.EvacSummary) string { return p.Possible }
 	target := func(n estate.EvacNode) string { return show.YesNo(&n.Target) }
 	label := func(g estate.EvacGuest) string { return show.Guest(g.Type, g.VMID, g.Name) }

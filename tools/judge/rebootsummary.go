@@ -1,0 +1,101 @@
+package judge
+
+import (
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
+)
+
+// A RebootSummary says what happens if a node is rebooted without migrating its guests.
+type RebootSummary struct {
+	// May is yes, no or unknown.
+	May     string `json:"may"`
+	Verdict string `json:"verdict"`
+	// StaysDown lists the running guests that do not start again by themselves. A guest has no
+	// command if something keeps it from starting.
+	StaysDown       []GuestStart  `json:"stays_down"`
+	MoreStaysDown   int           `json:"more_stays_down,omitempty"`
+	WaitsForQuorum  bool          `json:"waits_for_quorum,omitempty"`
+	HangingStorages []string      `json:"hanging_storages,omitempty"`
+	Services        *RebootImpact `json:"services,omitempty"`
+}
+
+// A GuestStart is a guest with the command that starts it.
+type GuestStart struct {
+	Guest   string `json:"guest"`
+	Command string `json:"command,omitempty"`
+}
+
+func (r *Reboot) summary() *RebootSummary {
+	s := &RebootSummary{
+		May:             r.May,
+		Verdict:         show.Join(" ", r.Sentence, r.Why),
+		StaysDown:       []GuestStart{},
+		WaitsForQuorum:  r.WaitsForQuorum,
+		HangingStorages: r.Hang,
+		Services:        r.Services,
+	}
+	for _, g := range r.Guests {
+		if g.Starts != startsManually && g.Starts != startsUnknown {
+			continue
+		}
+		start := GuestStart{Guest: g.label()}
+		if g.Command != nil {
+			start.Command = show.Join(" ", g.Command.Instruction(), g.Command.Line)
+		}
+		s.StaysDown = append(s.StaysDown, start)
+	}
+	return s
+}
+
+// sentence names the guests that stay down, or is empty.
+func (s *RebootSummary) sentence() string {
+	if s == nil || len(s.StaysDown) == 0 {
+		return ""
+	}
+	return "Not started after a reboot: " + show.Few(show.Each(s.StaysDown, func(g GuestStart) string { return g.Guest })) + "."
+}
+
+// AddReboot adds the alternative to migrating. To keep the plan short, it lists few guests.
+func (p *EvacuationPlan) AddReboot(r *Reboot) {
+	const listed = 5
+	p.Reboot = r.summary()
+	p.Reboot.Verdict = r.Sentence // the hazards have the detail
+	if n := len(p.Reboot.StaysDown); n > listed {
+		p.Reboot.StaysDown = p.Reboot.StaysDown[:listed]
+		p.Reboot.MoreStaysDown = n - listed
+	}
+}
+
+// WithoutMigration presents a reboot as a plan in which every guest stays, in start order.
+// Its steps are those to take before the reboot.
+func (r *Reboot) WithoutMigration(v estate.ClusterView) *EvacuationPlan {
+	p := &EvacuationPlan{
+		Node: r.Node, Cluster: v.Name, Possible: r.May, Reboot: r.summary(), Found: Found{Findings: []Finding{}},
+		Guests: []estate.EvacGuest{}, Steps: []estate.EvacStep{}, Down: []estate.EvacDown{}, Nodes: []estate.EvacNode{}, NMinus1: []estate.NodeLoss{},
+		plainReboot: r,
+	}
+	p.Online, _ = estate.Membership(v.State, r.Node)
+	guests := estate.Index(estate.Guests(v, false), func(g *estate.Guest) int { return g.VMID })
+	for _, g := range r.Guests {
+		p.Guests = append(p.Guests, estate.EvacGuest{
+			VMID: g.VMID, Name: g.Name, Type: g.Type, Status: guests[g.VMID].Status,
+			Action: estate.EvacStays, Reason: startReasons[g.Starts], AfterReboot: string(g.Starts),
+		})
+	}
+	p.Summary.Count(p.Guests)
+	for _, remedy := range r.FirstSteps {
+		p.Steps = append(p.Steps, preconditionSteps(remedy)...)
+	}
+	for i := range p.Steps {
+		p.Steps[i].Step = i + 1
+	}
+	return p
+}
+
+var startReasons = map[StartMode]string{
+	startsOnBoot:   "it starts at boot",
+	startsByHA:     "HA starts it",
+	startsManually: "it is not set to start at boot",
+	staysStopped:   "it is stopped and stays stopped",
+	startsUnknown:  "it may not start; see steps",
+}
