@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
@@ -24,6 +25,7 @@ type BusyGuest struct {
 	Name string `json:"name"`
 	estate.MetricUsage
 
+	subject  string
 	averages GuestInUse
 	consumed float64
 }
@@ -67,6 +69,28 @@ func topSince(s *ask.Session, in guestsIn, since, until string) (*Guests, *BusyG
 	return out, busy, nil
 }
 
+// rankedUsage answers usage_history with the ranking of top --since.
+func rankedUsage(s *ask.Session, in usageHistoryIn) (*UsageHistory, error) {
+	top, busy, err := topSince(s, guestsIn{Text: string(in.Subject), By: in.By}, in.Since, in.Until)
+	if err != nil {
+		return nil, err
+	}
+	out := &UsageHistory{FromAt: busy.FromAt, ToAt: busy.ToAt, ranking: busy}
+	out.InShort = top.Sentence
+	out.Findings = []judge.Finding{}
+	busy.Guests, out.Page = show.Cut(busy.Guests, in.Offset, in.Limit)
+	out.Items = show.Each(busy.Guests, func(g BusyGuest) estate.MetricUsage {
+		row := g.MetricUsage
+		row.Subject = g.subject
+		row.Guest = g.averages.label() + " on " + g.averages.Node
+		if in.By == "cpu" {
+			row.CPUCount = g.averages.CPUCount
+		}
+		return row
+	})
+	return out, nil
+}
+
 // busyGuest returns false if the guest has no data for the metric.
 func busyGuest(g *ask.Place, load *estate.GuestLoad, by string) (BusyGuest, bool) {
 	if load == nil {
@@ -91,7 +115,7 @@ func busyGuest(g *ask.Place, load *estate.GuestLoad, by string) (BusyGuest, bool
 	}
 	// A guest that ran for one busy minute consumed less than one that worked all night.
 	consumed := averages.amount(by) * ranked.CoverageRatio
-	return BusyGuest{VMID: g.VMID, Type: g.Type, Name: g.Name, MetricUsage: *ranked, averages: averages, consumed: consumed}, true
+	return BusyGuest{VMID: g.VMID, Type: g.Type, Name: g.Name, MetricUsage: *ranked, subject: g.Subject(), averages: averages, consumed: consumed}, true
 }
 
 func (b *BusyGuests) tables(title string) []show.Table {

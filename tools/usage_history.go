@@ -28,6 +28,8 @@ type UsageHistory struct {
 	// Space says what uses a storage now, largest first.
 	Space     []estate.SpaceUser `json:"space,omitempty"`
 	MoreSpace int                `json:"more_space,omitempty"`
+
+	ranking *BusyGuests // the same rows as Items, if they rank guests
 }
 
 type usageHistoryIn struct {
@@ -36,12 +38,16 @@ type usageHistoryIn struct {
 	Subject ask.Text `json:"subject,omitempty" help:"a guest, node or storage; omit for an overview" pos:"true"`
 	Since   string   `json:"since,omitempty" help:"start of the period, such as 24h or yesterday" default:"7d"`
 	Until   string   `json:"until,omitempty" help:"end of the period; default now"`
+	By      string   `json:"by,omitempty" help:"rank the guests, of all nodes or of subject, busiest first" enum:"cpu,memory,wait"`
 }
 
 var usageHistory = Define("usage_history", "Show usage over time",
-	"Returns the average, peak and trend of a guest's, node's or storage's usage over a period. "+
-		"For a storage it also says when it will be full and what uses the space. For current usage, use get_guest_status or list_storage.",
+	"Returns the average, peak and trend of a guest's, node's or storage's usage over a period, or with by, the busiest guests. "+
+		"For a storage it also says when it will be full and what uses the space. For current usage, use list_guests or list_storage.",
 	func(s *ask.Session, in usageHistoryIn) (*UsageHistory, error) {
+		if in.By != "" {
+			return rankedUsage(s, in)
+		}
 		period, err := usagePeriod(s, in.Since, in.Until)
 		if err != nil {
 			return nil, err

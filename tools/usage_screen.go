@@ -39,6 +39,9 @@ func (h *UsageHistory) headline() string {
 
 // Tables shows the history with sparklines.
 func (h *UsageHistory) Tables() []show.Table {
+	if h.ranking != nil {
+		return h.ranking.tables(h.InShort)
+	}
 	head := show.Table{Title: h.InShort}.Noted("From " + h.FromAt + " to " + h.ToAt + ".")
 	if h.CreatedAt != "" {
 		head = head.Noted("Data from before " + h.CreatedAt + ", when this VMID was created or reused, is left out.")
