@@ -29,11 +29,28 @@ func (l *NodeList) Tables() []show.Table {
 			}
 			return n.SSHDestination
 		},
-	).Noted(l.Page.Note("nodes"))
+	).Noted(l.Page.Note("nodes"), l.cacheNote())
 	if l.Quorate != nil && !*l.Quorate {
 		t = t.Noted(lost)
 	}
 	return []show.Table{t}
+}
+
+// cacheNote explains why used memory is higher here than where the ZFS cache counts as free.
+func (l *NodeList) cacheNote() string {
+	var known []string
+	unreported := false
+	for _, n := range l.Items {
+		if n.ZFSCacheBytes != nil {
+			known = append(known, show.Bytes(n.ZFSCacheBytes)+" on "+n.Node)
+		} else if n.MemoryUsedBytes != nil {
+			unreported = true
+		}
+	}
+	if len(known) > 0 {
+		return "Used memory includes the ZFS cache: " + show.Few(known) + "."
+	}
+	return show.If(unreported, "Used memory includes any ZFS cache; get-node-capacity shows it separately.")
 }
 
 type listNodesIn struct {

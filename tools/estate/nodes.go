@@ -16,6 +16,8 @@ type Node struct {
 	Address    string `json:"address,omitempty"`
 	PVEVersion string `json:"pve_version,omitempty"`
 	Guests     int    `json:"guests"`
+	// ZFSCacheBytes is part of the used memory. Only PVE 9 reports it to the cluster.
+	ZFSCacheBytes *int64 `json:"zfs_cache_bytes,omitempty"`
 }
 
 // NodeUse is a node, what it has, and what is used of it.
@@ -51,6 +53,7 @@ func Nodes(v ClusterView) []Node {
 		n.Online, n.Address = Membership(v.State, name)
 		if n.Online == nil || *n.Online {
 			n.Reported(v.State.RRD.Nodes[name])
+			n.ZFSCacheBytes = Positive(v.State.RRD.Nodes[name].ARCSize)
 		}
 		return n
 	})
