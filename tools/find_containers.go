@@ -58,7 +58,7 @@ var findContainers = Define("find_containers", "Find Docker containers",
 		all := estate.Containers(answers...)
 		out.CannotTell = append([]MaybeContainer{}, filter.maybe(all)...)
 		if filter.listening() != 0 {
-			out.Note = publishedPortsNote
+			out.Note = publishedPortsNote(s)
 		}
 		rows := show.Each(show.Only(all, filter.chooses), func(c estate.Container) foundContainer {
 			return foundContainer{Container: c, Matched: filter.matchedFields(c)}

@@ -47,7 +47,9 @@ func containersInShort(rows []estate.Container, notSearched []string) string {
 		show.If(len(off) > 0, "Not running: "+show.SomeOf(off, "container")+"."), show.If(len(notSearched) > 0, "Not searched: "+show.SomeOf(notSearched, "guest")+"."))
 }
 
-const publishedPortsNote = "only ports published by containers are searched; `pvelens find :PORT` also finds other programs"
+func publishedPortsNote(s *ask.Session) string {
+	return "only ports published by containers are searched; " + suggestion(s, "find", ":PORT") + " also finds other programs"
+}
 
 type listGuestContainersIn struct {
 	Common
@@ -155,7 +157,7 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 			})
 		}
 		if in.listening() != 0 {
-			out.Note = publishedPortsNote
+			out.Note = publishedPortsNote(s)
 		}
 		all := estate.Containers(answers...)
 		if s.IsComplete() {

@@ -76,6 +76,7 @@ func judgeOf(s *ask.Session) judge.Judge {
 	j.Now = s.Judged
 	j.AnyNode = s.AnyNode
 	j.Flags = profileFlags(s)
+	j.ToolCall = toolCallOf(s)
 	for code, l := range s.Profile.Thresholds {
 		j.Limits[code] = judge.Limit{Warning: l.Warning, Critical: l.Critical}
 	}
@@ -207,7 +208,7 @@ func uncut(s *ask.Session, limit int) bool {
 // budget is how long the answers of the tool that s asks for may be.
 func budget(s *ask.Session) int {
 	if strings.HasPrefix(s.Tool, "list_") || slices.Contains([]string{
-		"backup_coverage", "recent_tasks", "what_changed", "pending_updates", "get_node_capacity", "find_free_address", "capabilities",
+		"backup_coverage", "recent_tasks", "what_changed", "pending_updates", "get_node_capacity", "find", "find_free_address", "capabilities",
 	}, s.Tool) {
 		return maxList
 	}
@@ -220,8 +221,9 @@ var firstToGo = map[string]string{
 	"backup_coverage":       "Storages:1 Findings:3 Jobs:3 Items:1",
 	"capabilities":          "Items.Missing:6",
 	"cluster_health":        "Findings:10 Clusters.Nodes:3",
-	"config_audit":          "Items.Findings:6 Items:12 Items.Findings:3 Items:1",
+	"config_audit":          "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
 	"diagnose":              "Notes:2 OnNode:2 OnMachine:2 Recent:2 OtherMatches:3 NeededBy:6 DependsOn:6 Leads:4 PossibleCauses:3 Causes:1",
+	"find":                  "NotSearched:5 Items:1",
 	"list_backups":          "Findings:3 Guests:5 Storages:5 Items:1",
 	"list_guest_containers": "Places:2 Findings:3 NotSearched:5 Items:1",
 	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",

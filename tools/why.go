@@ -42,7 +42,7 @@ var diagnoseTool = Define("diagnose", "Find out why something does not work",
 func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	text := strings.TrimSpace(string(in.Subject))
 	if text == "" {
-		return nil, ask.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: pvelens why 101")
+		return nil, ask.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: %s", suggestion(s, "why", "101"))
 	}
 	s.Whole = true
 	lookup := s.Isolated() // trouble with other machines does not concern this diagnosis
@@ -67,7 +67,7 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 			return nil, unlistedErr
 		}
 		if id, storageErr := inv.StorageID(text); storageErr == nil {
-			return nil, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).WithHint("give its node, or use storage_health (`pvelens disks`)")
+			return nil, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).WithHint("give its node, or use %s", suggestion(s, "disks"))
 		}
 		if target, err = source.directory.Resembling(text, err); err != nil {
 			return nil, err

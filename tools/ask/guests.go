@@ -17,7 +17,7 @@ import (
 func (s *Session) OfflineNodes(c *Cluster, only string) {
 	if !estate.Quorate(c.State) {
 		e := Errorf(show.HostUnreachable, "cluster %s has no quorum on %s: the state of the other nodes is unknown", show.ID(c.Name), c.State.Members.Node)
-		s.Miss(c.State.Members.Node, e.WithCause(show.CauseNoQuorum).WithHint("bring the other nodes back online; see `pvelens cluster-health`"))
+		s.Miss(c.State.Members.Node, e.WithCause(show.CauseNoQuorum).WithHint("bring the other nodes back online; cluster_health shows the votes"))
 	}
 	for _, n := range c.Nodes() {
 		if (only == "" || only == n) && estate.Offline(c.State, n) && estate.Quorate(c.State) {

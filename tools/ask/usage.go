@@ -145,5 +145,5 @@ func (s *Session) SpaceUsers(c *Cluster, r estate.Storage) ([]estate.SpaceUser, 
 		content, err := withDisks.contentOf(c, e, r.Node, storage)
 		return estate.ContentSpace(storage, content), err
 	}
-	return nil, Errorf(show.Unsupported, "its volumes could not be listed").WithHint("pvelens disks shows why")
+	return nil, Errorf(show.Unsupported, "its volumes could not be listed").WithHint("storage_health shows why")
 }

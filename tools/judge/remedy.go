@@ -172,6 +172,10 @@ func (j Judge) resolve(subject string, r Remedy) *Remedy {
 func (j Judge) resolveAt(at location, r Remedy) *Remedy {
 	resolved := &Remedy{Advice: r.Advice, Precondition: r.Precondition}
 	for _, c := range r.Commands {
+		if call := j.toolCall(c); call != "" {
+			resolved.Advice = show.Join(" ", resolved.Advice, "Call "+call+".")
+			continue
+		}
 		built, ok := j.build(at, c)
 		if !ok {
 			resolved.Commands = nil
@@ -180,6 +184,14 @@ func (j Judge) resolveAt(at location, r Remedy) *Remedy {
 		resolved.Commands = append(resolved.Commands, built)
 	}
 	return resolved
+}
+
+// toolCall returns the tool call that replaces a pvelens command, or "".
+func (j Judge) toolCall(c Command) string {
+	if j.ToolCall == nil || c.kind != pvelensCommand || !printable(c.Argv) {
+		return ""
+	}
+	return j.ToolCall(c.Argv)
 }
 
 func (j Judge) build(at location, c Command) (built Command, ok bool) {

@@ -68,6 +68,9 @@ type Judge struct {
 	Now time.Time
 	// Flags select the current profile in suggested pvelens commands.
 	Flags []string
+	// ToolCall translates the arguments of a suggested pvelens command into a tool call, or returns
+	// "". It is nil unless the reader has tools.
+	ToolCall func(argv []string) string
 	// Measured receives every value that is compared with a threshold. It may be nil.
 	Measured func(code, subject string, value float64)
 }

@@ -93,7 +93,14 @@ func expandArgument(arg string, values map[string]string) string {
 
 // GenericRemedy returns the rule's default remedy for documentation, with words such as NODE
 // and VMID in place of real names. Guest commands are shown for a container.
-func (r Rule) GenericRemedy() *Remedy {
+func (r Rule) GenericRemedy() *Remedy { return r.genericRemedy(Judge{}) }
+
+// FixWith is Fix for a reader who has tools. See [Judge.ToolCall].
+func (r Rule) FixWith(toolCall func(argv []string) string) string {
+	return cmp.Or(r.genericRemedy(Judge{ToolCall: toolCall}).String(), r.Fix)
+}
+
+func (r Rule) genericRemedy(j Judge) *Remedy {
 	if r.Remedy == nil {
 		return nil
 	}
@@ -107,5 +114,5 @@ func (r Rule) GenericRemedy() *Remedy {
 	if r.vmOnly {
 		at.guestType = "qemu"
 	}
-	return Judge{}.resolveAt(at, remedy)
+	return j.resolveAt(at, remedy)
 }

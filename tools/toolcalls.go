@@ -1,0 +1,106 @@
+package tools
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+)
+
+type offeredKey struct{}
+
+// WithOffered marks a call as coming from a client that has these tools. Its result then
+// suggests them instead of pvelens commands.
+func WithOffered(ctx context.Context, offered []Tool) context.Context {
+	return context.WithValue(ctx, offeredKey{}, offered)
+}
+
+// equivalents holds the tool and the preset arguments of each suggested command that is not
+// named after its tool.
+var equivalents = map[string]struct {
+	tool   string
+	preset map[string]string
+}{
+	"disks":    {tool: "storage_health"},
+	"history":  {tool: "usage_history"},
+	"ip":       {tool: "check_ip_availability"},
+	"logs":     {tool: "get_logs"},
+	"reboot":   {tool: "plan_node_evacuation", preset: map[string]string{"migrate": "false"}},
+	"services": {tool: "list_services"},
+	"top":      {tool: "list_guests", preset: map[string]string{"by": "cpu"}},
+	"updates":  {tool: "pending_updates"},
+	"why":      {tool: "diagnose"},
+}
+
+// toolCall translates the arguments of a pvelens command into a call such as
+// `list_guests {"by":"cpu"}`. It returns "" if the client has no tool for it.
+func toolCall(offered []Tool, argv []string) string {
+	equivalent, ok := equivalents[argv[0]]
+	if !ok {
+		equivalent.tool = strings.ReplaceAll(argv[0], "-", "_")
+	}
+	t := Named(offered, equivalent.tool)
+	if t == nil {
+		return ""
+	}
+	args := arguments{}
+	set := func(name, value string) bool {
+		i := slices.IndexFunc(t.Params, func(p Param) bool { return p.Name == name })
+		if i >= 0 && (t.Params[i].Type == "boolean" || t.Params[i].Type == "integer") {
+			args[name] = json.RawMessage(value)
+		} else {
+			args.setText(name, value)
+		}
+		return i >= 0
+	}
+	for name, value := range equivalent.preset {
+		set(name, value)
+	}
+	positional := show.Only(t.Params, func(p Param) bool { return p.Pos })
+	for words := argv[1:]; len(words) > 0; words = words[1:] {
+		flag, isFlag := strings.CutPrefix(words[0], "--")
+		name, value := strings.ReplaceAll(flag, "-", "_"), "true"
+		switch {
+		case !isFlag && len(positional) > 0:
+			name, value = positional[0].Name, words[0]
+			positional = positional[1:]
+		case !isFlag:
+			return ""
+		case len(words) > 1 && !strings.HasPrefix(words[1], "--"):
+			words = words[1:]
+			value = words[0]
+		}
+		if !set(name, value) {
+			return ""
+		}
+	}
+	text, err := compact(args)
+	return show.If(err == nil, t.Name+" "+string(text))
+}
+
+// toolCallOf returns the translation for a session's client, or nil if it uses commands.
+func toolCallOf(s *ask.Session) func(argv []string) string {
+	offered, _ := s.Ctx.Value(offeredKey{}).([]Tool)
+	if offered == nil {
+		return nil
+	}
+	return func(argv []string) string {
+		if flags := profileFlags(s); s.Env.Recording == "" { // a server that replays has no other profile
+			argv = slices.Concat(argv, flags)
+		}
+		return toolCall(offered, argv)
+	}
+}
+
+// suggestion names a pvelens command in a sentence, or the tool call that replaces it.
+func suggestion(s *ask.Session, argv ...string) string {
+	if translate := toolCallOf(s); translate != nil {
+		if call := translate(argv); call != "" {
+			return call
+		}
+	}
+	return "`pvelens " + strings.Join(argv, " ") + "`"
+}
