@@ -80,16 +80,21 @@ var TopTool = Define("top", "Show the busiest guests",
 		}
 		out.busiest = true
 		out.Items = slices.DeleteFunc(out.Items, func(g GuestInUse) bool { return g.State != estate.Running })
-		switch {
-		case len(out.Items) == 0: // the sum says why
-		case slices.ContainsFunc(out.Items, func(g GuestInUse) bool { return g.amount(in.By) < 0 }):
-			out.Sentence = "The busiest guest is not known, because some guests have no usage data."
-		default:
-			most := map[string]string{"cpu": "uses the most CPU", "memory": "uses the most memory", "wait": "waits longest for CPU, I/O or memory"}
-			out.Sentence = fmt.Sprintf("%s on %s %s.", out.Items[0].label(), out.Items[0].Node, most[in.By])
-		}
+		out.Sentence = cmp.Or(busiestNow(out.Items, in.By), out.Sentence)
 		return out, nil
 	})
+
+// busiestNow names the first of the ranked running guests. It is empty if there are none.
+func busiestNow(ranked []GuestInUse, by string) string {
+	if len(ranked) == 0 {
+		return ""
+	}
+	if slices.ContainsFunc(ranked, func(g GuestInUse) bool { return g.amount(by) < 0 }) {
+		return "The busiest guest is not known, because some guests have no usage data."
+	}
+	most := map[string]string{"cpu": "uses the most CPU", "memory": "uses the most memory", "wait": "waits longest for CPU, I/O or memory"}
+	return fmt.Sprintf("%s on %s %s.", ranked[0].label(), ranked[0].Node, most[by])
+}
 
 func peoplesGuests(s *ask.Session, in guestsIn) (*Guests, error) {
 	inv, err := s.Inventory(ask.NeedConfigs | ask.NeedLive)
@@ -155,7 +160,7 @@ func matchingGuests(s *ask.Session, inv *ask.Inventory, in guestsIn) ([]*ask.Pla
 		}
 	}
 	if len(places) == 0 && in.Text != "" && node == nil {
-		hint := cmp.Or(show.DidYouMean(in.Text, append(names, inv.Nodes()...)), "`pvelens find` also searches containers and addresses")
+		hint := cmp.Or(show.DidYouMean(in.Text, append(names, inv.Nodes()...)), suggestion(s, "find", "TEXT")+" also searches containers and addresses")
 		return nil, ask.Errorf(show.NotFound, "no guest or node matches %s", show.Quote(in.Text)).WithHint("%s", hint)
 	}
 	return places, nil
@@ -165,8 +170,7 @@ func matchingGuests(s *ask.Session, inv *ask.Inventory, in guestsIn) ([]*ask.Pla
 // neighbour table. Querying the guest itself would cost a Perl start.
 func listedAddresses(s *ask.Session, g *ask.Place) []string {
 	configured := setAddresses(g.Config)
-	static := len(configured) > 0 && !slices.Contains(configured, viaDHCP)
-	if static || g.Status != estate.Running {
+	if isStatic(configured) || g.Status != estate.Running {
 		return configured
 	}
 	seen := s.NeighbourAddresses(g)
@@ -178,6 +182,11 @@ func listedAddresses(s *ask.Session, g *ask.Place) []string {
 		addresses = show.AppendOnce(addresses, a.String())
 	}
 	return addresses
+}
+
+// isStatic reports whether the configured addresses are all that a guest has.
+func isStatic(configured []string) bool {
+	return len(configured) > 0 && !slices.Contains(configured, viaDHCP)
 }
 
 func (g GuestInUse) label() string { return show.Guest(g.Type, g.VMID, g.Name) }

@@ -55,6 +55,12 @@ type Listed struct {
 
 func (l Listed) fields() string { return l.Fields }
 
+// fieldAliases are the names that callers tend to guess for a field.
+var fieldAliases = map[string]string{
+	"address": "addresses", "addresses": "address", "ip": "addresses", "os": "os_type", "ostype": "os_type",
+	"privilege": "privileged", "device": "devices", "state": "status", "status": "state",
+}
+
 // chosen checks the names of fields that were asked for against the rows of a report.
 // None means all.
 func chosen(report reflect.Type, names string) ([]string, error) {
@@ -70,6 +76,9 @@ func chosen(report reflect.Type, names string) ([]string, error) {
 	}
 	for name := range strings.SplitSeq(names, ",") {
 		name = strings.ToLower(strings.TrimSpace(name))
+		if !slices.Contains(known, name) && slices.Contains(known, fieldAliases[name]) {
+			name = fieldAliases[name]
+		}
 		if !slices.Contains(known, name) {
 			return nil, ask.Errorf(show.InvalidArgument, "fields: rows have no field %s", show.Quote(name)).WithHint("available fields: %s", strings.Join(known, ", "))
 		}
@@ -315,6 +324,10 @@ func (p Param) Schema() map[string]any {
 	}
 	if p.Enum != nil {
 		s = map[string]any{"enum": p.Enum} // the words say the type
+	}
+	if p.Name == "limit" && p.Min != nil && p.Max != nil {
+		s["minimum"] = *p.Min
+		s["maximum"] = *p.Max
 	}
 	if slices.Contains(everywhere, p.Name) {
 		return s

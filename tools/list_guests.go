@@ -17,6 +17,10 @@ type GuestList struct {
 	Unknown int `json:"unknown"`
 	show.Page
 	Items []estate.Guest `json:"items"`
+	// Note says how to get what a concise result leaves out.
+	Note string `json:"note,omitempty"`
+
+	by string // the measure that the rows are ranked by
 }
 
 // Tables shows the guests to people.
@@ -25,6 +29,8 @@ func (l *GuestList) Tables() []show.Table {
 	if detailed := len(l.Sources) > 0; detailed {
 		columns += " cpu=cpu_ratio memory=memory_used_bytes max_memory=memory_total_bytes " +
 			"disk=disk_used_bytes max_disk=disk_total_bytes up=uptime_s"
+	} else if l.by != "" {
+		columns += " cpu=cpu_ratio memory=memory_used_bytes wait=waits_ratio"
 	}
 	return []show.Table{show.TableOf("", l.Items, columns, func(g estate.Guest) string {
 		return show.Join(", ", show.If(g.Template, "template"), show.If(g.LastStatus != "", "last seen "+g.LastStatus), show.If(g.HAState != "", "HA "+g.HAState))
@@ -41,6 +47,7 @@ type listGuestsIn struct {
 	Pool     string `json:"pool,omitempty" help:"only in this pool"`
 	Name     string `json:"name,omitempty" help:"only names containing this text"`
 	Template *bool  `json:"template,omitempty" help:"true: only templates; false: no templates"`
+	By       string `json:"by,omitempty" help:"busiest now first" enum:"cpu,memory,wait"`
 }
 
 // chooses compares tags and names without regard to case.
@@ -85,9 +92,8 @@ func requireName(kind, name string, names []string) error {
 }
 
 var listGuests = Define("list_guests", "List VMs and containers",
-	"Lists VMs and LXC containers with their VMID, name, node, state, tags and pool; detail=detailed adds usage and uptime. "+
-		"Guests on an offline node have the state unknown. "+
-		"For Docker containers, use list_guest_containers.",
+	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
+		"detail=detailed adds usage, onboot and DHCP addresses. For Docker containers, use list_guest_containers.",
 	with(inventory(ask.NeedConfigs|ask.NeedPools|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listGuestsIn) (*GuestList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {
@@ -100,15 +106,27 @@ var listGuests = Define("list_guests", "List VMs and containers",
 			}
 		}
 		var rows []estate.Guest
+		places := map[string]*ask.Place{}
 		for _, c := range clusters {
 			s.OfflineNodes(c, at.Node)
-			rows = append(rows, show.Only(estate.Guests(c.View(inv), !inBrief(s)), in.chooses)...)
+			rows = append(rows, show.Only(estate.Guests(c.View(inv), !inBrief(s) || in.By != ""), in.chooses)...)
+			for _, p := range inv.Places(c) {
+				places[p.Subject()] = p
+			}
 		}
-		out := &GuestList{}
+		out := &GuestList{by: in.By}
+		if in.By != "" {
+			out.InShort = rankGuests(rows, places, in.By)
+		}
 		for _, g := range rows {
 			out.Running += estate.BoolInt(g.Status == estate.Running)
 			out.Unknown += estate.BoolInt(g.Status == estate.Unknown)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		if in.By != "" && inBrief(s) {
+			show.Without(out.Items, "disk_used_bytes", "disk_total_bytes", "uptime_s")
+		} else {
+			out.addSetup(s, places)
+		}
 		return out, nil
 	}))

@@ -35,6 +35,7 @@ type Guest struct {
 	Pool       string   `json:"pool,omitempty"`
 	Lock       string   `json:"lock,omitempty"`
 	HAState    string   `json:"ha_state,omitempty"`
+	GuestSetup
 	GuestUse
 }
 
@@ -53,6 +54,8 @@ type GuestUse struct {
 	DiskUsedBytes    *int64   `json:"disk_used_bytes,omitempty"`
 	DiskTotalBytes   *int64   `json:"disk_total_bytes,omitempty"`
 	UptimeS          *int64   `json:"uptime_s,omitempty"`
+	// WaitsRatio is the share of the last ten seconds spent waiting for the CPU, a disk or memory.
+	WaitsRatio *float64 `json:"waits_ratio,omitempty"`
 }
 
 // A ClusterView is what the guests' rows of one cluster are made from: the

@@ -1,0 +1,61 @@
+package tools
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
+)
+
+// addSetup gives the rows their addresses, OS, privilege and devices. Observed addresses cost
+// a round trip to each node, so they are read only on request.
+func (l *GuestList) addSetup(s *ask.Session, places map[string]*ask.Place) {
+	observe := s.Detailed || slices.Contains(s.Fields, "addresses")
+	l.Items = ask.Each(l.Items, func(g estate.Guest) estate.Guest {
+		p := places[g.Subject()]
+		g.GuestSetup = estate.SetupOf(p.Config)
+		if observe {
+			g.Addresses = listedAddresses(s, p)
+		} else {
+			g.Addresses = setAddresses(p.Config)
+		}
+		return g
+	})
+	if !inBrief(s) {
+		return
+	}
+	show.Without(l.Items, "onboot")
+	unobserved := func(g estate.Guest) bool { return g.Status == estate.Running && !isStatic(g.Addresses) }
+	if slices.ContainsFunc(l.Items, unobserved) {
+		l.Note = "for addresses assigned by DHCP, use fields=vmid,name,addresses"
+	}
+	if sizeOf(l.Items) > maxList*3/4 { // rows matter more than columns
+		for i := range l.Items {
+			l.Items[i].GuestSetup = estate.GuestSetup{}
+		}
+		l.Note = "for more columns, use fields=vmid,name,addresses,os_type,privileged,devices"
+	}
+}
+
+// rankGuests orders the rows by what they take of their nodes now, as top does, and names the
+// busiest.
+func rankGuests(rows []estate.Guest, places map[string]*ask.Place, by string) (sentence string) {
+	for i, g := range rows {
+		if g.Status == estate.Running {
+			rows[i].WaitsRatio = longestWait(places[g.Subject()].In.State.RRD.Guests[g.VMID])
+		}
+	}
+	inUse := func(g estate.Guest) GuestInUse {
+		return GuestInUse{
+			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node,
+			Used: g.MemoryUsedBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount, Waits: g.WaitsRatio,
+		}
+	}
+	show.Sort(rows, func(a, b estate.Guest) int {
+		return cmp.Or(cmp.Compare(inUse(b).amount(by), inUse(a).amount(by)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Name, b.Name))
+	})
+	running := show.Only(rows, func(g estate.Guest) bool { return g.Status == estate.Running })
+	return busiestNow(show.Each(running, inUse), by)
+}
