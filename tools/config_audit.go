@@ -2,10 +2,10 @@ package tools
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -15,9 +15,10 @@ type configAuditIn struct {
 	Common
 	Listed
 	MinSeverity string   `json:"min_severity,omitempty" help:"omit less severe findings" enum:"critical,warning,info" default:"info"`
-	Code        string   `json:"code,omitempty" help:"only this finding code" max:"60"`
+	Code        string   `json:"code,omitempty" help:"only this finding code, with its explanation" max:"60"`
 	Subject     ask.Text `json:"subject,omitempty" help:"only this guest, node or storage" pos:"true"`
 	Deep        bool     `json:"deep,omitempty" help:"also run the slow checks inside guests"`
+	Checks      bool     `json:"checks,omitempty" help:"also list which checks passed; with code, for whom"`
 }
 
 func (in configAuditIn) mayScanDeep() bool { return in.Deep || in.Code != "" }
@@ -27,15 +28,21 @@ var configAudit = Define("config_audit", "Run all checks and list the findings",
 		"Use it to learn whether anything is wrong or needs attention. To diagnose one guest or node, use guest_health_summary or node_health_summary.",
 	func(s *ask.Session, in configAuditIn) (*judge.Audit, error) {
 		filter := judge.AuditFilter{Min: judge.Severity(in.MinSeverity)}
+		var explained *judge.Rule
 		if in.Code != "" {
 			rule, err := ruleNamed(in.Code)
 			if err != nil {
 				return nil, err
 			}
 			if len(scan.ChecksFor(rule.Code)) == 0 {
-				return nil, ask.Errorf(show.InvalidArgument, "a scan never reports %s", rule.Code).WithHint("use plan_node_evacuation")
+				return nil, ask.Errorf(show.InvalidArgument, "a scan never reports %s", rule.Code).WithHint("use plan_node_evacuation. %s", rule.Why)
 			}
 			filter.Code = rule.Code
+			rule.Remedy = nil // shared with the catalogue, and Fix says the same
+			if call := toolCallOf(s); call != nil {
+				rule.Fix = judge.RuleOf(rule.Code).FixWith(call)
+			}
+			explained = &rule
 		}
 		s.Deep = in.Deep
 		result, err := scan.RunFor(s, judgeOf(s), filter.Code)
@@ -48,6 +55,10 @@ var configAudit = Define("config_audit", "Run all checks and list the findings",
 		}
 		audit := result.Audit(findings, filter)
 		audit.CountOnGuests(result.GuestFindingsOn(string(in.Subject)), filter)
+		audit.Rule = explained
+		if in.Checks {
+			audit.Checks = checkGroups(result.Record, filter.Code)
+		}
 		audit.Show(in.Offset, in.Limit, s.Detailed || s.Env.Uncut)
 		return audit, nil
 	})
@@ -61,9 +72,9 @@ func ruleNamed(name string) (judge.Rule, error) {
 	const longest = 64 // bounds the search for similar codes
 	code = show.Clip(code, longest)
 	codes := show.Each(judge.Catalogue, func(r judge.Rule) string { return r.Code })
-	hint := cmp.Or(show.DidYouMean(code, codes), "`pvelens explain` and the resource pvelens://findings list all codes")
-	if id := strings.ToLower(name); slices.ContainsFunc(scan.Checks(), func(c judge.Check) bool { return c.ID == id }) {
-		hint = id + " is a check; `pvelens checks " + id + "` lists its codes"
+	hint := cmp.Or(show.DidYouMean(code, codes), "config_audit shows the codes of current findings, and the resource pvelens://findings lists all")
+	if check := estate.Find(scan.Checks(), func(c judge.Check) bool { return strings.EqualFold(c.ID, name) }); check != nil {
+		hint = check.ID + " is a check, which reports " + strings.Join(check.Codes, ", ")
 	}
 	for _, e := range show.Codes {
 		if string(e.Code) == code {

@@ -29,6 +29,10 @@ type AuditGroup struct {
 type Audit struct {
 	show.Answer
 	Summary AuditSummary `json:"summary"`
+	// Rule explains the code that was asked for.
+	Rule *Rule `json:"rule,omitempty"`
+	// Checks holds the outcomes of the checks, on request.
+	Checks []CheckGroup `json:"checks,omitempty"`
 	show.Page
 	Items            []AuditGroup  `json:"items"`
 	NotLookedAt      []Skipped     `json:"not_looked_at"`
@@ -186,6 +190,9 @@ func (a *Audit) Tables() []show.Table {
 	t = t.Alike("subject").Noted(show.More(omitted, "findings"))
 	if a.Truncated {
 		t = t.Noted(a.Page.Note("subjects"))
+	}
+	for _, g := range a.Checks {
+		t = t.Noted(strings.ReplaceAll(string(g.State), "_", " ") + "\t" + show.Join(": ", strings.Join(g.Checks, ", "), strings.Join(g.Subjects, ", "), g.Reason))
 	}
 	t = t.Noted(show.Texts(a.Skipped)...)
 	return []show.Table{t.Noted(estate.Prefixed("Not inspected: ", show.Texts(a.NotInspected))...)}

@@ -1,0 +1,39 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// checkGroups condenses what `pvelens checks` shows: all checks by their worst outcome or, for a
+// finding code, the subjects of its checks by outcome.
+func checkGroups(record judge.ScanRecord, code string) (groups []judge.CheckGroup) {
+	for _, check := range record.Checks {
+		if code == "" {
+			state := checkRow(check, nil).State
+			if g := estate.Find(groups, func(g judge.CheckGroup) bool { return g.State == state }); g != nil {
+				g.Checks = append(g.Checks, check.ID)
+			} else {
+				groups = append(groups, judge.CheckGroup{State: state, Checks: []string{check.ID}})
+			}
+		} else if slices.Contains(check.Codes, code) {
+			groups = append(groups, subjectGroups(check)...)
+		}
+	}
+	show.Sort(groups, func(a, b judge.CheckGroup) int { return byCheckState(a.State, b.State) })
+	return groups
+}
+
+func subjectGroups(check judge.CheckResult) (groups []judge.CheckGroup) {
+	for _, o := range check.Outcomes {
+		if g := estate.Find(groups, func(g judge.CheckGroup) bool { return g.State == o.State && g.Reason == o.Reason }); g != nil {
+			g.Subjects = append(g.Subjects, o.Subject)
+		} else {
+			groups = append(groups, judge.CheckGroup{State: o.State, Checks: []string{check.ID}, Subjects: []string{o.Subject}, Reason: o.Reason})
+		}
+	}
+	return groups
+}
