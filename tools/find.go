@@ -12,16 +12,19 @@ import (
 
 type findIn struct {
 	Common
-	Text string `json:"text" help:"name, VMID, tag, image, IP address, MAC address or port" required:"true" pos:"true" max:"100"`
+	Listed
+	Text ask.Text `json:"text" help:"name, VMID, tag, image, IP address, MAC address or port" required:"true" pos:"true" max:"100"`
 }
 
 // Finds is what was found under a text. NotSearched names places whose containers
 // could not be looked through: what is looked for may be there.
 type Finds struct {
 	show.Answer
-	Sentence    string   `json:"sentence"`
-	Items       []Find   `json:"items"`
-	NotSearched []string `json:"not_searched"`
+	Sentence string `json:"sentence"`
+	show.Page
+	Items           []Find   `json:"items"`
+	NotSearched     []string `json:"not_searched"`
+	MoreNotSearched int      `json:"more_not_searched,omitempty"`
 
 	enter *judge.Remedy // the command that opens a shell in the first guest
 }
@@ -37,12 +40,12 @@ type Find struct {
 	Type  string `json:"type,omitempty"` // of a guest: lxc or qemu
 }
 
-// FindTool searches everything for one text. MCP clients use the filters of the list tools.
+// FindTool searches everything for one text.
 var FindTool = Define("find", "Find a guest, container, image, address, port or tag",
-	"Searches guests, Docker containers, nodes and storages by name, VMID, tag, image, IP address, MAC address or port. "+
-		"Ports are found on nodes and in LXC containers whichever program listens; in VMs, only Docker's published ports are visible.",
+	"Searches guests, Docker containers, nodes and storages at once. Use it to learn where something runs or what listens on a port. "+
+		"In VMs, it sees only Docker's published ports.",
 	func(s *ask.Session, in findIn) (*Finds, error) {
-		query, err := parseFindQuery(in.Text)
+		query, err := parseFindQuery(string(in.Text))
 		if err != nil {
 			return nil, err
 		}
@@ -72,7 +75,9 @@ var FindTool = Define("find", "Find a guest, container, image, address, port or 
 		if inv != nil && f.query.port.Number != 0 {
 			f.searchListeners()
 		}
-		f.out.Sentence = show.Join(" ", f.sentence(), f.portCaveat())
+		f.out.InShort = f.sentence()
+		f.out.Sentence = show.Join(" ", f.out.InShort, f.portCaveat())
+		f.out.Items, f.out.Page = show.Cut(f.out.Items, in.Offset, in.Limit)
 		return f.out, nil
 	})
 
@@ -101,7 +106,7 @@ func (f *finder) sentence() string {
 		sentence += " in what could be searched"
 	}
 	if f.query.address.IsValid() && f.query.port.Number == 0 {
-		return sentence + ". To probe the address, run `pvelens ip " + f.query.address.String() + "`."
+		return sentence + ". To probe the address, run " + suggestion(f.s, "ip", f.query.address.String()) + "."
 	}
 	return sentence + "."
 }
@@ -114,13 +119,16 @@ func (f *finder) portCaveat() string {
 	if port.Number == 0 || f.isVMID || where == "" {
 		return ""
 	}
-	return fmt.Sprintf("%s were searched only for published container ports; `pvelens services :%d%s` shows the others.",
-		where, port.Number, show.If(port.Protocol != "", "/"+port.Protocol))
+	services := suggestion(f.s, "services", fmt.Sprintf(":%d%s", port.Number, show.If(port.Protocol != "", "/"+port.Protocol)))
+	return where + " were searched only for published container ports; " + services + " shows the others."
 }
 
 // Tables shows the matches.
 func (l *Finds) Tables() []show.Table {
 	t := show.TableOf(l.Sentence, l.Items, "name() where state match=why", Find.label)
+	if l.Truncated {
+		t = t.Noted(l.Page.Note("matches"))
+	}
 	if l.enter != nil {
 		for _, c := range l.enter.Commands {
 			t = t.NotedCommand(cmp.Or(c.Instruction(), "Open a shell"), c.Line)

@@ -181,7 +181,7 @@ func TestConciseAnswersFit(t *testing.T) {
 		env := asktest.Replay(t, Generate(size), fixtures.Options{})
 		for _, tool := range All() {
 			answered := 0
-			for _, args := range []string{`{}`, `{"guest":101}`, `{"node":"node-01"}`, `{"address":"192.168.20.77"}`} {
+			for _, args := range []string{`{}`, `{"guest":101}`, `{"node":"node-01"}`, `{"address":"192.168.20.77"}`, `{"text":"e"}`} {
 				if answered > 0 && size.Nodes > 3 {
 					break // it takes long enough
 				}

@@ -23,6 +23,7 @@ homelab
 	list_snapshots {}: "guests":20,"snapshots":0
 	list_backups {}: CT 107 (vaultwarden): the last backup on nas-backup is 19 days old
 	list_backups {"guest":101}: "verdict":"fresh" | "archives":30 | "newest_at":"2026-11-29T01:30:02Z"
+	find {"text":":8096"}: Found CT 103 (jellyfin)
 	list_services {}: services on 16 hosts | Not inspected: 4 hosts | Not running: paperless-webserver in CT 106 (paperless)
 	list_guest_containers {}: 15 containers | VM 110 (media) | paperless-webserver (restarting) | jellyfin (exited) | Not searched: 5 guests
 	inspect_compose_stack {"project":"immich"}: is running | /mnt/photos | is not backed up
@@ -38,11 +39,13 @@ homelab
 	what_changed {}: "about":["CT 106 (paperless)"],"what":"containers started"
 	backup_coverage {}: 15 of 19 up to date, 3 late (pve3 is offline), 1 stale; 3 volumes not backed up | CT 107 (vaultwarden): the last backup
 	plan_node_evacuation {"node":"pve1"}: Do not evacuate or reboot pve1 now: the cluster would lose quorum | "possible":"no"
+	plan_node_evacuation {"node":"pve2","migrate":false}: Do not reboot pve2 now | Not started after a reboot: CT 114 (forgejo)
 	pending_updates {}: Updates available on pve1, pve2. | unknown on pve3 | reboot on pve2
 	config_audit {}: 2 critical | CT 107 (vaultwarden): the last backup | nvme0n1 has 4% of its rated life left | more.
 	node_health_summary {"node":"pve2"}: nvme0n1 has 4%
 	diagnose {"subject":"zigbee2mqtt"}: zigbee2mqtt in CT 113 | the first break is at its service
 	usage_history {}: tank
+	usage_history {"by":"cpu","since":"22:00","until":"06:00"}: CT 104 (immich) on pve1 used the most CPU
 	backup_server_health {}: pbs
 	capabilities {}: "node":"pve1" | "level":"root"
 noquorum

@@ -41,14 +41,22 @@ func pageOf(t *testing.T, env *ask.Env, tool Tool, args string) (page pagedResul
 	return page
 }
 
+// otherModes are arguments that make a tool list different rows.
+var otherModes = map[string]string{
+	"list_guests": `"by":"memory",`, "usage_history": `"by":"cpu",`, "plan_node_evacuation": `"migrate":false,`,
+}
+
 // eachList runs a test for every tool that has a limit. required holds its other arguments.
 func eachList(t *testing.T, test func(t *testing.T, env *ask.Env, tool Tool, required string)) {
 	for node, scenario := range map[string]fixtures.Scenario{"pve1": fixtures.Homelab(), "node-01": Generate(Size{Nodes: 2, Guests: 70, Seed: 7})} {
 		env := asktest.Replay(t, scenario, fixtures.Options{})
 		for _, tool := range slices.Concat(All(), Deprecated()) {
 			if hasParam(tool.Params, "limit") {
-				required := map[string]string{"plan_node_evacuation": `"node":"` + node + `",`, "find_containers": `"name":"e",`}[tool.Name]
+				required := map[string]string{"plan_node_evacuation": `"node":"` + node + `",`, "find_containers": `"name":"e",`, "find": `"text":"e",`}[tool.Name]
 				t.Run(node+"/"+tool.Name, func(t *testing.T) { test(t, env, tool, required) })
+				if mode := otherModes[tool.Name]; mode != "" {
+					t.Run(node+"/"+tool.Name+"/other", func(t *testing.T) { test(t, env, tool, required+mode) })
+				}
 			}
 		}
 	}
@@ -64,6 +72,19 @@ func TestExplicitLimitIsHonoured(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestLimitStatesItsRange(t *testing.T) {
+	for _, tool := range slices.Concat(All(), Deprecated()) {
+		for _, p := range tool.Params {
+			if s := p.Schema(); p.Name == "limit" && (s["minimum"] != 1 || s["maximum"] != 500) {
+				t.Errorf("%s: %v", tool.Name, s)
+			}
+		}
+		if _, paged := tool.Out.FieldByName("Page"); paged != hasParam(tool.Params, "limit") {
+			t.Errorf("%s: a result has pages exactly if the tool has a limit", tool.Name)
+		}
+	}
 }
 
 func TestRowsAreTheLastToGoByDefault(t *testing.T) {

@@ -37,7 +37,7 @@ func TestMain(m *testing.M) {
 // call asks one tool; args is a JSON object.
 func call(t testing.TB, env *ask.Env, tool, args string) (show.Tabler, error) {
 	t.Helper()
-	for _, x := range append(All(), StatusTool, WhyTool, ChecksTool, FindTool, RebootTool, TopTool) {
+	for _, x := range append(All(), StatusTool, WhyTool, ChecksTool, RebootTool, TopTool) {
 		if x.Name == tool {
 			return x.Call(t.Context(), env, json.RawMessage(args))
 		}

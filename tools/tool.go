@@ -27,7 +27,9 @@ type Tool struct {
 	Description string
 	Params      []Param
 	Out         reflect.Type // the report's struct
-	run         func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error)
+	// ListsAnswerSchema makes an MCP server put AnswerSchema in its tool list.
+	ListsAnswerSchema bool
+	run               func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error)
 }
 
 // AnswerSchema is the JSON Schema of the tool's answers. It panics on a type that has
@@ -260,7 +262,7 @@ func compact(v any) ([]byte, error) {
 func All() []Tool {
 	return []Tool{
 		listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
-		listServices, listGuestContainers, inspectComposeStack, diagnoseTool, guestHealthSummary, checkIP, listAddresses, findFree,
+		FindTool, listServices, listGuestContainers, inspectComposeStack, diagnoseTool, guestHealthSummary, checkIP, listAddresses, findFree,
 		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,
 	}
 }

@@ -179,6 +179,7 @@ func questions() [][]string {
 		"list_guests":           {{}, {"--detail", "detailed"}},
 		"list_snapshots":        {{}, {"203"}},
 		"node_health_summary":   {{"pve1"}},
+		"find":                  {{"101"}},
 		"diagnose":              {{"101"}},
 		"list_services":         {{"102"}},
 		"list_addresses":        {{}},

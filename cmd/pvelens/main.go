@@ -182,7 +182,9 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.starters()...)
 	root.AddCommand(a.everyday()...)
 	for _, t := range tools.All() {
-		root.AddCommand(a.toolCommand(t))
+		if t.Name != tools.FindTool.Name { // already an everyday command
+			root.AddCommand(a.toolCommand(t))
+		}
 		if t.Name == "list_guest_containers" {
 			root.AddCommand(a.toolCommand(finder(t)))
 		}

@@ -33,6 +33,7 @@ type serveOptions struct {
 	only, without []string
 	node, listen  string
 	watchInterval time.Duration
+	outputSchemas bool
 }
 
 func (a *app) serveCommand() *cobra.Command {
@@ -50,6 +51,7 @@ func (a *app) serveCommand() *cobra.Command {
 	c.Flags().StringSliceVar(&o.without, "without", nil, "disable these comma-separated tools")
 	c.Flags().StringVar(&o.node, "node", "", "if no profile exists, create one from this node, as init does")
 	c.Flags().StringVar(&o.listen, "http", "", "listen for HTTP on `ADDRESS`, such as 127.0.0.1:8765")
+	c.Flags().BoolVar(&o.outputSchemas, "output-schemas", false, "list each MCP tool with the full schema of its result")
 	interval := durationFlag(c, "watch", 0, "with --http, also run watch at this interval, such as 1h")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if c.Flags().Changed("watch") && (o.listen == "" || *interval < time.Second) {
@@ -93,6 +95,9 @@ func (a *app) runServer(ctx context.Context, o serveOptions) error {
 	ts, err := tools.Offered(o.only, o.without)
 	if err != nil {
 		return err
+	}
+	for i := range ts {
+		ts[i].ListsAnswerSchema = o.outputSchemas
 	}
 	slog.SetDefault(slog.New(calm{slog.NewTextHandler(a.err, &slog.HandlerOptions{Level: slog.LevelWarn})}))
 	if a.out == os.Stdout { // the protocol's: whatever else prints there goes to standard error

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -54,7 +55,7 @@ func newServer(root context.Context, env *ask.Env, ts []tools.Tool) *mcp.Server 
 		},
 	})
 	for _, t := range tools.Callable(ts) {
-		s.AddTool(mcpTool(t), handler(env, t))
+		s.AddTool(mcpTool(t), handler(env, t, ts))
 	}
 	addPrompts(s, ts)
 	addResources(s)
@@ -86,18 +87,32 @@ func hideDeprecated(offered []tools.Tool) mcp.Middleware {
 }
 
 func mcpTool(t tools.Tool) *mcp.Tool {
+	output := &jsonschema.Schema{Type: "object"} // whole: pvelens://schemas
+	if t.ListsAnswerSchema {
+		output = listedSchema(t)
+	}
 	return &mcp.Tool{
 		Name: t.Name, Title: t.Title, Description: t.Description,
-		InputSchema: t.Schema(), OutputSchema: map[string]any{"type": "object"}, // whole: pvelens://schemas
+		InputSchema: t.Schema(), OutputSchema: output,
 		Annotations: &mcp.ToolAnnotations{Title: t.Title, ReadOnlyHint: true, IdempotentHint: true, DestructiveHint: new(false), OpenWorldHint: new(false)},
 	}
+}
+
+// listedSchema is the schema that clients validate each result against. The argument fields can
+// leave out any field of a row, so none is required.
+func listedSchema(t tools.Tool) *jsonschema.Schema {
+	s := t.AnswerSchema()
+	if slices.ContainsFunc(t.Params, func(p tools.Param) bool { return p.Name == "fields" }) {
+		s.Properties["items"].Items.Required = nil
+	}
+	return s
 }
 
 type progressKey struct{}
 
 // handler answers one tool call: the report as structured content and as text,
 // both the same bytes.
-func handler(env *ask.Env, t tools.Tool) mcp.ToolHandler {
+func handler(env *ask.Env, t tools.Tool, offered []tools.Tool) mcp.ToolHandler {
 	return func(ctx context.Context, req *mcp.CallToolRequest) (*mcp.CallToolResult, error) {
 		if token := req.Params.GetProgressToken(); token != nil && req.Session != nil {
 			// MCP requires progress to increase, but each phase of a call counts from 1.
@@ -114,7 +129,7 @@ func handler(env *ask.Env, t tools.Tool) mcp.ToolHandler {
 		if c := req.ClientInfo(); c != nil {
 			client = show.Join(": ", client, c.Name+" "+c.Version)
 		}
-		ctx = ask.ForClient(ctx, client)
+		ctx = tools.WithOffered(ask.ForClient(ctx, client), offered)
 		r, err := t.Call(ctx, env, req.Params.Arguments)
 		if err != nil {
 			return failed(err), nil

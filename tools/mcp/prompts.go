@@ -45,9 +45,9 @@ var prompts = []prompt{
 		description: "What a reboot takes down, and what to do first.",
 		tools:       []string{"plan_node_evacuation", "recent_tasks"},
 		args:        []promptArg{{name: "node", description: "name of the node", required: true}},
-		text: "Call plan_node_evacuation for node %[node]s and recent_tasks for the same node%[profile]s. " +
+		text: "Call recent_tasks for node %[node]s, and plan_node_evacuation for the same node with migrate=false%[profile]s. " +
 			"First say whether it is safe to reboot now. It is not if the cluster would lose quorum, or while a backup " +
-			"or migration is running there. Then list what goes down, and which guests will not start automatically. " +
+			"or migration is running there. Then list the services that stop, and the guests that stay down (reboot.stays_down). " +
 			"Do not migrate or reboot anything; give the user the commands.",
 	},
 	{
@@ -59,6 +59,16 @@ var prompts = []prompt{
 		text: "Call diagnose for %[subject]s%[profile]s. Say where the path first breaks, which steps are fine, and the next step. " +
 			"Do not present a symptom, a possible cause or a recent change as the cause. " +
 			"If nothing was found, say what could not be seen (cannot_see).",
+	},
+	{
+		name:        "who_was_busy",
+		title:       "Who was busy?",
+		description: "The busiest guests of a period, and what ran then.",
+		tools:       []string{"usage_history", "what_changed"},
+		args:        []promptArg{{name: "period", description: "for example, last night from 22:00 to 06:00", required: true}},
+		text: "For the period %[period]s, call usage_history with by=cpu, since and until, then what_changed for the same period%[profile]s. " +
+			"Name the three busiest guests with their average, peak and time of the peak, and any task that ran then. " +
+			"If CPU explains nothing, try by=wait and by=memory.",
 	},
 	{
 		name:        "diagnose_guest",
