@@ -45,11 +45,11 @@ type Grant struct {
 }
 
 func (d *Door) newCaller(name string, t Token) (*caller, error) {
-	ts, err := tools.Offered(t.Tools, nil)
+	granted, err := tools.Offered(t.Tools, nil)
 	if err != nil {
 		return nil, err
 	}
-	ts = slices.DeleteFunc(ts, func(t tools.Tool) bool { return tools.Named(d.Tools, t.Name) == nil })
+	ts := slices.DeleteFunc(slices.Clone(d.Tools), func(t tools.Tool) bool { return tools.Named(granted, t.Name) == nil })
 	c := &caller{name: name, scopes: t.Scopes, turns: make(chan struct{}, atOnce), token: sha256.Sum256([]byte(t.Token))}
 	switch {
 	case d.Profiles != nil:
