@@ -1,16 +1,98 @@
-// Package redact removes terminal escapes and secrets from log text. It is best effort.
+// Package redact removes terminal escapes and secrets from log text, and keeps what a
+// diagnosis needs: paths, names, addresses, identifiers and the error itself.
+//
+// It is best effort. A password that is an ordinary word and has no label stays visible.
+//
+// One pass over each line (scan.go) applies the rules, none of which looks further than
+// a fixed distance unless it also consumes what it read, so the time is linear.
 package redact
 
-import "pvelens/tools/show"
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
 
-// Lines redacts consecutive messages of one log source and returns as many.
-func Lines(lines []string) []string {
-	out := make([]string, len(lines))
+// hidden replaces each secret.
+const hidden = "[hidden]"
+
+// Lines redacts consecutive messages of one log source, oldest first, and returns as
+// many. A message may have several lines. Escape sequences, invisible characters and
+// invalid UTF-8 are removed first; a tab becomes a space.
+func Lines(messages []string) []string {
+	lines := make([]string, 0, len(messages))
+	counts := make([]int, len(messages))
+	for i, message := range messages {
+		for line := range strings.SplitSeq(strip(message), "\n") {
+			lines = append(lines, line)
+			counts[i]++
+		}
+	}
+
+	hideKeyBlocks(lines)
+	var s scanner
+	awaited := 0 // how many more lines may hold the value of an earlier label
 	for i, line := range lines {
-		out[i] = show.Mask(strip(line))
+		line, awaits := s.redact(line)
+		if awaited > 0 {
+			if isDecoration(line) {
+				awaited--
+			} else if at, ok := awaitedValue(line); ok {
+				line, awaits = s.redact(replace(line, []span{at}))
+				awaited = 0
+			} else {
+				awaited = 0
+			}
+		}
+		if awaits {
+			awaited = maxGap
+		}
+		lines[i] = line
+	}
+
+	out := make([]string, len(messages))
+	for i, n := range counts {
+		out[i], lines = strings.Join(lines[:n], "\n"), lines[n:]
 	}
 	return out
 }
 
 // Text redacts one message, which may have several lines.
 func Text(message string) string { return Lines([]string{message})[0] }
+
+// redact hides the secrets of one line, and reports whether the line ends with a label
+// that lacks its value. Hiding one secret can change the context of the next, so it
+// repeats until nothing changes; a line that does not settle is hidden whole.
+func (s *scanner) redact(line string) (_ string, awaits bool) {
+	const maxPasses = 5
+	for range maxPasses {
+		secrets, awaits := s.find(line)
+		next := replace(line, secrets)
+		if next == line {
+			return line, awaits
+		}
+		line = strip(next)
+	}
+	return hidden, false
+}
+
+// span is a range of bytes in a line.
+type span struct{ from, to int }
+
+func replace(line string, secrets []span) string {
+	if len(secrets) == 0 {
+		return line
+	}
+	slices.SortFunc(secrets, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	var out strings.Builder
+	done := 0
+	for i, secret := range secrets {
+		if i == 0 || secret.from > done {
+			out.WriteString(line[done:secret.from])
+			out.WriteString(hidden)
+		}
+		done = max(done, secret.to)
+	}
+	out.WriteString(line[done:])
+	return out.String()
+}
