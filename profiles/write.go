@@ -26,6 +26,7 @@ type First struct {
 	Become                       string
 	IdentityFile                 string
 	KnownHosts                   string
+	Logs                         bool
 	Name                         string // of the profile; empty means homelab
 }
 

@@ -217,6 +217,7 @@ type gateVersion struct {
 	SHA256  string            `json:"allowlist_sha256"`
 	Forms   map[string]string `json:"forms"`
 	Allow   allowlist.Reach   `json:"allow"`
+	Logs    string            `json:"logs"` // none, all, or a list; empty for an older gate
 }
 
 func gateOf(s *ask.Session, e *ask.Entry) (v gateVersion, err error) {
@@ -247,6 +248,10 @@ func lockOf(s *ask.Session, c *estate.Checkup, e *ask.Entry, host *transport.Hos
 	if err != nil {
 		c.Add("gate", estate.Warn, "commands are restricted, but the gate's version cannot be read", ask.AsError(err).Message)
 		return
+	}
+	if s.Profile.Logs.Any() && v.Logs == "none" {
+		c.Add("logs", estate.Warn, "the profile allows logs, but the gate on this host does not",
+			"to allow them, run there as root: sh gate-install.sh --update --logs all")
 	}
 	if v.SHA256 == allowlist.Hash() {
 		allow := ""
@@ -295,7 +300,7 @@ func formsOf(s *ask.Session, c *estate.Checkup, e *ask.Entry, r reach) {
 	within, missing := r.forms(e.Role)
 	c.FormsTotal, c.Missing = len(within)+len(missing), append(c.Missing, missing...)
 	errs := ask.Each(within, func(f allowlist.Form) error {
-		if !slices.Contains([]allowlist.Effect{allowlist.None, allowlist.Reads, allowlist.Sizes, allowlist.Peeks}, f.Effect) || !plain(f) {
+		if !slices.Contains([]allowlist.Effect{allowlist.None, allowlist.Reads, allowlist.Sizes, allowlist.Peeks}, f.Effect) || !plain(f) || f.ReadsLogs() {
 			return nil
 		}
 		return tryCommand(s, e, f)

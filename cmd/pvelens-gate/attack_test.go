@@ -84,6 +84,7 @@ func TestEveryPermittedLineIsNotRefused(t *testing.T) {
 	}
 	key := newKey(t)
 	installGate(t, key)
+	shell(t, `echo all >"$1" && mount -t tmpfs tmpfs /var/log`, logsSetting)
 	addr := startSSHD(t, open)
 	for _, node := range []bool{false, true} {
 		isNode(t, node)

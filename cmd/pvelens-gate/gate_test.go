@@ -82,7 +82,7 @@ func TestJudgeComparesWordsAsAnArray(t *testing.T) {
 }
 
 // Law: the gate permits what Check permits, rendered by Line, and nothing else,
-// save the form for clients alone and a node that is not its own.
+// save the form for clients alone, logs, and a node that is not its own.
 func FuzzJudge(f *testing.F) {
 	for _, form := range allowlist.Forms() {
 		f.Add(strings.Join(fill(form), "\x1f"))
@@ -94,7 +94,7 @@ func FuzzJudge(f *testing.F) {
 		words := strings.Split(s, "\x1f")
 		for _, h := range []host{pve1, {role: allowlist.Docker, name: "nas"}} {
 			want, err := allowlist.Check(h.role, words...)
-			permitted := err == nil && want.ID() != allowlist.ClientOnly && (want.Node() == "" || want.Node() == h.name)
+			permitted := err == nil && want.ID() != allowlist.ClientOnly && !want.Form().ReadsLogs() && (want.Node() == "" || want.Node() == h.name)
 			got, err := judge(h, words, "")
 			if (err == nil) != permitted || permitted && !slices.Equal(got.Argv(), words) {
 				t.Fatalf("words %q: %v, want permitted = %v", words, err, permitted)

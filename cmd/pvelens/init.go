@@ -94,7 +94,9 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return err
 	}
 	if o.offline || len(o.first.Nodes) == 0 {
-		if err := setup.Result().Write(path); err != nil {
+		first := setup.Result()
+		first.Logs = !pathExists(path) && a.agreesToLogs()
+		if err := first.Write(path); err != nil {
 			return err
 		}
 		_, err := fmt.Fprintf(a.out, "Created %s\nNext: pvelens doctor\n", path)
@@ -108,6 +110,7 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return err
 	}
 	first := setup.Result()
+	first.Logs = a.agreesToLogs()
 	if err := first.Write(path); err != nil {
 		return err
 	}
@@ -139,7 +142,14 @@ func (a *app) importable(path string) string {
 
 func (a *app) agreesToImport(path string) bool {
 	source := a.importable(path)
-	return source != "" && a.confirm("Import the proxmox-mcp profiles in "+source+"?")
+	return source != "" && a.confirm("Import the proxmox-mcp profiles in "+source+"?", true)
+}
+
+func (a *app) agreesToLogs() bool {
+	return a.confirm("Logs often explain why a service is down. They can also hold secrets: pvelens
+"+
+		"hides most but not all, and a connected assistant sees the rest.
+Allow pvelens to read logs?", false)
 }
 
 // importProfiles creates the profiles file at path from proxmox-mcp's.
@@ -160,14 +170,16 @@ func (a *app) importProfiles(path string) error {
 	return err
 }
 
-// confirm asks a yes-or-no question. Without a terminal, the answer is no.
-func (a *app) confirm(question string) bool {
+// confirm asks a yes-or-no question, which Enter answers with preset. Without a terminal, the
+// answer is no.
+func (a *app) confirm(question string, preset bool) bool {
 	if !terminal(a.in) || !terminal(a.err) {
 		return false
 	}
-	fmt.Fprintf(a.err, "%s [Y/n] ", question)
+	fmt.Fprintf(a.err, "%s %s ", question, show.Either(preset, "[Y/n]", "[y/N]"))
 	answer, err := bufio.NewReader(a.in).ReadString('\n')
-	return err == nil && strings.HasPrefix("yes", strings.ToLower(strings.TrimSpace(answer)))
+	answer = strings.ToLower(strings.TrimSpace(answer))
+	return err == nil && strings.HasPrefix("yes", answer) && (answer != "" || preset)
 }
 
 // discover completes first with the rest of its cluster.

@@ -47,7 +47,7 @@ func TestInitOffersHostsInATerminal(t *testing.T) {
 			t.Fatal(err)
 		}
 		user, program := openTerminal(t)
-		fmt.Fprint(user, c.typed)
+		fmt.Fprint(user, c.typed+"\n") // and Enter for the question about logs
 		vars := map[string]string{"HOME": dir, "PVELENS_HOME": dir}
 		run(t.Context(), []string{"init", "--offline", "-F", config}, stdio{program, program, program}, func(name string) string { return vars[name] })
 		program.Close()
