@@ -146,10 +146,8 @@ func (a *app) agreesToImport(path string) bool {
 }
 
 func (a *app) agreesToLogs() bool {
-	return a.confirm("Logs often explain why a service is down. They can also hold secrets: pvelens
-"+
-		"hides most but not all, and a connected assistant sees the rest.
-Allow pvelens to read logs?", false)
+	return a.confirm("Logs often explain why a service is down. They can also hold secrets: pvelens\n"+
+		"hides most but not all, and a connected assistant sees the rest.\nAllow pvelens to read logs?", false)
 }
 
 // importProfiles creates the profiles file at path from proxmox-mcp's.
