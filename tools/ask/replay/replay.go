@@ -24,6 +24,7 @@ import (
 // what one says, or take its time; nil leaves all as it is.
 func Backend(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, spoil fixtures.Spoil) *ask.Backend {
 	p.Become = cmp.Or(p.Become, string(allowlist.AsIs))
+	p.Logs.All = p.Logs.All || sc.Logs
 	targets, machines := map[string]*profiles.Target{}, map[string]fixtures.Machine{}
 	for i, m := range sc.Machines {
 		if m.Role == allowlist.PBS || m.AlsoPBS {
