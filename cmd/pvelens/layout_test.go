@@ -85,6 +85,7 @@ var mayImportInternal = map[string]string{
 	"deps":        "ask estate parse show baseline services",
 	"firewall":    "parse procfs services",
 	"locate":      "ask estate parse show userinput services survey",
+	"logread":     "ask estate history parse show baseline locate logtext services",
 	"logtext":     "show redact",
 	"normal":      "estate show procfs services",
 	"procfs":      "parse",
@@ -99,7 +100,7 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools":         "baseline deps locate normal procfs recent servicelist services survey trace",
+	"tools":         "baseline deps locate logread logtext normal procfs recent servicelist services survey trace",
 	"tools/ask":     "procfs reply",
 	"tools/history": "reply",
 	"tools/judge":   "normal procfs reply servicelist services",

@@ -92,6 +92,9 @@ func (s *Session) askAgent(e *Entry, vmid int, form string, values ...string) (O
 	if trouble == parse.NoTrouble {
 		a.responded.Store(true)
 	}
+	if out.Form.ReadsLogs() { // large, not yet redacted, and stale at once
+		return out, trouble, nil
+	}
 	memory := agentMemory
 	switch {
 	case form == "qemu-services", form == "qemu-sockets", form == overviewCommand:

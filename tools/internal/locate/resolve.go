@@ -18,11 +18,19 @@ import (
 // takes precedence over a service of the same name. The error for an ambiguous text lists
 // selectors. Host names are never looked up in DNS.
 func (d *Directory) Resolve(text string) (Target, error) {
+	target, err := d.Identify(text)
+	if err == nil {
+		d.Enter(target.Machine)
+	}
+	return target, err
+}
+
+// Identify is [Directory.Resolve], except that it does not enter a machine that the text names.
+func (d *Directory) Identify(text string) (Target, error) {
 	text = strings.TrimSpace(text)
 	found, err := d.candidates(text)
 	switch {
 	case len(found) == 1:
-		d.Enter(found[0].Machine)
 		return found[0], nil
 	case len(found) > 1:
 		return Target{}, ambiguous(text, found)

@@ -1,0 +1,137 @@
+package logread
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/logtext"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// Of returns the part of the result that a service wrote, or that its manager wrote about it.
+func (r Result) Of(service services.Service) logtext.Log {
+	return selectServices(r.Log, []services.Service{service}, nil)
+}
+
+// selectServices keeps the chosen sources, those of the services, and their lines in the files
+// that all programs share.
+func selectServices(log logtext.Log, list []services.Service, chosen map[logtext.Source]bool) logtext.Log {
+	owners := show.Each(list, ownerOf)
+	log = log.Only(func(s logtext.Source) bool {
+		return chosen[s] || isSyslogFile(s) || slices.ContainsFunc(owners, func(o owner) bool { return o.owns(s) })
+	})
+	shared := sourceSet(show.Only(log.Sources(), isSyslogFile))
+	return log.Where(func(e logtext.Entry) bool {
+		return !shared[e.Source] || slices.ContainsFunc(owners, func(o owner) bool { return o.wrote(e) })
+	})
+}
+
+func sourceSet(sources []logtext.Source) map[logtext.Source]bool {
+	set := map[logtext.Source]bool{}
+	for _, s := range sources {
+		set[s] = true
+	}
+	return set
+}
+
+var syslogFile = regexp.MustCompile(`^/var/log/(?:syslog|messages|debug|secure|cron|maillog|(?:auth|cron|daemon|kern|mail|user)\.log)(?:[.-]\d+)?$`)
+
+// isSyslogFile reports whether a source holds the messages of many programs.
+func isSyslogFile(s logtext.Source) bool {
+	return s.Kind == logtext.File && syslogFile.MatchString(s.Name)
+}
+
+// An owner is a service with the names under which it may log.
+type owner struct {
+	services.Service
+	// names are lower case without separators.
+	names []string
+	// family is the first word of a name like paperless-webserver, or "".
+	family string
+}
+
+// genericProgram matches interpreters and helpers, whose names say nothing about a service.
+var genericProgram = regexp.MustCompile(`^(?:(?:ba|da)?sh|python|perl|ruby|node|java|php|dotnet|sleep|su|sudo|tail|cat|main|master|worker|server|logs?|supervisedaemo)\d*$`)
+
+func ownerOf(s services.Service) owner {
+	o := owner{Service: s}
+	template, _, _ := strings.Cut(s.Name, "@")
+	programs := show.Only(show.Each(s.Programs, joined), func(name string) bool { return !genericProgram.MatchString(name) })
+	for _, name := range append(programs, joined(s.Name), joined(template)) {
+		o.names = show.AppendOnce(o.names, name)
+		// apache2 may log as apache, and mysqld as mysql.
+		if stem := strings.TrimSuffix(strings.TrimRightFunc(name, unicode.IsDigit), "d"); len(stem) >= shortestStem {
+			o.names = show.AppendOnce(o.names, stem)
+		}
+	}
+	if parts := words(template); len(parts) > 1 && len(parts[0]) >= shortestStem {
+		o.family = parts[0]
+	}
+	return o
+}
+
+const shortestStem = 4
+
+func words(name string) []string {
+	return strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+func joined(name string) string { return strings.Join(words(name), "") }
+
+func (o owner) isCalled(name string) bool {
+	return name != "" && slices.Contains(o.names, joined(name))
+}
+
+func (o owner) owns(s logtext.Source) bool {
+	isContainer := locate.IsContainer(o.Service)
+	switch {
+	case s.Kind == logtext.Container, s.Kind == logtext.Health, s.ID != "":
+		return isContainer && (s.Name == o.Name || o.Container != nil && s.ID == o.Container.ID)
+	case isContainer:
+		return false
+	case s.Kind == logtext.File:
+		return o.ownsFile(s.Name)
+	case o.Kind == services.Systemd && strings.HasSuffix(s.Name, ".service"):
+		return s.Name == o.Unit
+	}
+	return o.isCalled(s.Name)
+}
+
+// ownsFile reports whether consecutive words of the path spell one of the names, or a directory or
+// file is named after the family.
+func (o owner) ownsFile(file string) bool {
+	for part := range strings.SplitSeq(strings.TrimPrefix(file, "/var/log/"), "/") {
+		if o.family != "" && strings.EqualFold(strings.TrimSuffix(part, path.Ext(part)), o.family) {
+			return true
+		}
+		parts := words(part)
+		for start := range parts {
+			spelled := ""
+			for _, word := range parts[start:] {
+				if spelled += word; slices.Contains(o.names, spelled) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// wrote reports whether a line of a syslog file comes from the service, or names it as OpenRC
+// and the kernel do.
+func (o owner) wrote(e logtext.Entry) bool {
+	if locate.IsContainer(o.Service) {
+		return false
+	}
+	if o.isCalled(path.Base(e.Program)) {
+		return true
+	}
+	return slices.ContainsFunc(strings.FieldsFunc(e.Text.String(), func(r rune) bool { return strings.ContainsRune(" /:[]()\n", r) }), func(word string) bool {
+		return word == o.Name
+	})
+}

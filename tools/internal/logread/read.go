@@ -1,0 +1,301 @@
+// Package logread collects the logs of a machine, of some of its services, or of a task.
+//
+// What cannot be read is a [Gap] of the result, never a problem of the session.
+package logread
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/logtext"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// Week is how recently a file must have been written to be read. The journal is read at least
+// that far back, because earlier messages show which of the later ones are new.
+const Week = 7 * 24 * time.Hour
+
+// guestCommands is the most log commands for one guest. Each costs its node a Perl start.
+const guestCommands = 3
+
+// The limits of the commands.
+const (
+	journalLines   = 5000
+	containerLines = 1000
+	fileTailBytes  = 64 << 10
+	taskTailBytes  = 256 << 10
+)
+
+// A Request says whose logs to read.
+type Request struct {
+	Machine *locate.Machine
+	// Services is empty for the whole machine, which then need not have been entered.
+	Services []services.Service
+	// Since and Until are the period of interest; zero means the last [Week], and no end. The
+	// result can hold more, so select from it with a [logtext.Filter].
+	Since, Until time.Time
+	// Mentioning, if set, chooses the messages of the journal that match it instead of services.
+	Mentioning *regexp.Regexp
+	// Entry is set for a node that answers although its cluster does not list it as online.
+	Entry *ask.Entry
+}
+
+// A Result is what was read.
+type Result struct {
+	// Log holds only what was asked for. Its own Gaps describe logs that were read in part.
+	Log logtext.Log
+	// OtherFiles are the recently written files that are not in Log.
+	OtherFiles []logtext.Source
+	// Gaps lists what was not read at all.
+	Gaps []Gap
+	// Answered is set if any log command succeeded.
+	Answered bool
+	// Memory is nil if none is kept.
+	Memory *logtext.Memory
+}
+
+// A Gap is a log that was not read. It holds no log text.
+type Gap struct {
+	// What is a fixed phrase, such as "the journal".
+	What string
+	// Container is its name, if the gap concerns one.
+	Container string
+	Err       error
+}
+
+// Harmless reports whether there was nothing to read.
+func (g Gap) Harmless() bool { return g.Err == ask.ErrNoJournal }
+
+// Allowed returns an error that says how to allow them, unless the logs of a machine may be read.
+func Allowed(s *ask.Session, m *locate.Machine) error {
+	if m.Guest != nil {
+		return s.LogsAllowed(nil, m.Guest)
+	}
+	e, err := entryOf(m)
+	if err != nil {
+		e = &ask.Entry{Dest: m.Node}
+	}
+	return s.LogsAllowed(e, nil)
+}
+
+func entryOf(m *locate.Machine) (*ask.Entry, error) {
+	if m.Docker != nil {
+		return m.Docker, nil
+	}
+	if e := m.Site.Cluster.Isolated(m.Site.Node); e != nil {
+		return e, nil
+	}
+	return m.Site.Cluster.At(m.Site.Node)
+}
+
+// Read reads the journal, log files, container logs and health checks that a request needs. In a
+// guest it sends at most three log commands, so ask for all services of a machine at once.
+func Read(s *ask.Session, request Request) Result {
+	r := &reader{Request: request, s: s.Isolated()}
+	if err := r.connect(); err != nil {
+		return Result{Gaps: []Gap{{What: "the logs", Err: err}}}
+	}
+	switch {
+	case r.Mentioning != nil:
+		r.readJournal("")
+	case len(r.Services) == 0:
+		r.readMachine()
+	default:
+		r.readServices()
+	}
+	return r.finish()
+}
+
+// A reader collects the logs of one machine.
+type reader struct {
+	Request
+	s *ask.Session
+
+	mu       sync.Mutex
+	sent     int
+	answered bool
+	gaps     []Gap
+	// logs is by command and its first value, which gives them a stable order.
+	logs map[string]logtext.Log
+	// chosen are the sources that a command returned for a requested service.
+	chosen []logtext.Source
+	// containers are those that the runtime has described, by ID.
+	containers map[string]container
+}
+
+func (r *reader) connect() (err error) {
+	r.logs, r.containers = map[string]logtext.Log{}, map[string]container{}
+	m := r.Machine
+	if r.Entry != nil {
+		return r.s.LogsAllowed(r.Entry, nil)
+	}
+	if err := Allowed(r.s, m); err != nil {
+		return err
+	}
+	if r.Entry, err = entryOf(m); err != nil || m.Guest == nil {
+		return err
+	}
+	if m.State == services.Stopped || m.State == services.Paused {
+		return ask.NotInspectable(m.Subject, "the guest is "+show.Clean(m.Guest.Status)+", and only a running guest can be read")
+	}
+	_, err = r.s.LogRuntimes(r.Entry, m.Guest)
+	return err
+}
+
+// commandsLeft is the number of commands that may still be sent.
+func (r *reader) commandsLeft() int {
+	const hostCommands = 40
+	return show.Either(r.Machine.Guest != nil, guestCommands, hostCommands) - r.sent
+}
+
+// run sends a command, and records its failure as the gap. ok is false if nothing arrived.
+func (r *reader) run(gap Gap, command ask.LogCommand, values ...string) (reply ask.LogReply, ok bool) {
+	reply, err := r.s.ReadLog(r.Entry, r.Machine.Guest, command, values...)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.sent++
+	r.answered = r.answered || err == nil
+	if gap.Err = show.Either(err != nil, err, reply.Failure); gap.Err != nil {
+		r.gaps = append(r.gaps, gap)
+	}
+	return reply, err == nil
+}
+
+func (r *reader) keep(key string, log logtext.Log, chosen bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.logs[key] = log
+	if chosen {
+		r.chosen = append(r.chosen, log.Sources()...)
+	}
+}
+
+func (r *reader) describe(reply ask.LogReply, limit int) logtext.Read {
+	return logtext.Read{Host: r.Machine.Place, At: r.s.Begun, Limit: limit, Cut: reply.Cut}
+}
+
+// The keys in reader.logs of the whole journal and of the files.
+const (
+	journalKey = "journal "
+	filesKey   = "files"
+)
+
+// readJournal reads the messages of a unit, or all if it is "".
+func (r *reader) readJournal(unit string) {
+	// clockSkew admits the latest messages of a machine whose clock is ahead.
+	const clockSkew = 24 * time.Hour
+	end := show.Either(r.Until.IsZero(), r.s.Begun, r.Until)
+	since := end.Add(-Week)
+	if !r.Since.IsZero() && r.Since.Before(since) {
+		since = r.Since
+	}
+	until := end.Add(show.Either(r.Until.IsZero(), clockSkew, time.Second))
+	command, values := ask.JournalLog, []string{journalTime(since), journalTime(until)}
+	if unit != "" {
+		command, values = ask.UnitJournalLog, append(values, unit)
+	}
+	if reply, ok := r.run(Gap{What: "the journal"}, command, values...); ok {
+		read := r.describe(reply, journalLines)
+		read.Since, read.Until = since, r.Until
+		r.keep(journalKey+unit, logtext.ParseJournal(reply.Stdout, read), unit != "")
+	}
+}
+
+// journalTime keeps to the ten digits that the allowlist admits.
+func journalTime(t time.Time) string { return fmt.Sprint("@", min(max(t.Unix(), 1e9), 1e10-1)) }
+
+func (r *reader) readFiles() {
+	if reply, ok := r.run(Gap{What: "the log files"}, ask.LogFiles); ok {
+		r.keep(filesKey, logtext.ParseFiles(reply.Stdout, r.describe(reply, fileTailBytes)), false)
+	}
+}
+
+func (r *reader) readMachine() {
+	ask.Together(func() { r.readJournal("") }, r.readFiles)
+	containers := r.allContainers()
+	r.readHealth(containers)
+	r.readContainers(r.unreadOf(containers))
+}
+
+// selectableUnit is a name that the allowlist admits.
+var selectableUnit = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9@:._-]{0,120}\.service$`)
+
+// readServices gives each service its own command if enough are left, since a busy neighbour can
+// push its messages out of a shared one.
+func (r *reader) readServices() {
+	containers := r.containersOf(r.Services)
+	checked := show.Only(containers, func(c container) bool { return c.checked })
+	programs := show.Only(r.Services, func(s services.Service) bool { return !locate.IsContainer(s) })
+	units := show.Only(programs, func(s services.Service) bool { return s.Kind != services.OpenRC })
+
+	spare := r.commandsLeft() - min(len(checked), 1) - min(len(units), 1)
+	needsFiles := len(programs) > 0 || len(containers) > spare && slices.ContainsFunc(containers, container.isDocker)
+	var reads []func()
+	if needsFiles {
+		reads = append(reads, r.readFiles)
+		spare--
+	}
+	isSelectable := func(s services.Service) bool { return s.Kind == services.Systemd && selectableUnit.MatchString(s.Unit) }
+	manyInJournal := len(containers) > spare && !slices.ContainsFunc(containers, container.isDocker)
+	if !manyInJournal && len(show.Only(units, isSelectable)) == len(units) && len(units) <= spare+1 {
+		for _, s := range units {
+			reads = append(reads, func() { r.readJournal(s.Unit) })
+		}
+	} else {
+		reads = append(reads, func() { r.readJournal("") })
+	}
+	ask.Together(reads...)
+	r.readHealth(checked)
+	r.readContainers(r.unreadOf(containers))
+}
+
+// finish names the containers, learns from everything, and keeps what was asked for.
+func (r *reader) finish() Result {
+	var all logtext.Log
+	for _, key := range slices.Sorted(maps.Keys(r.logs)) {
+		all = logtext.Merge(all, r.logs[key])
+	}
+	all = all.NameContainers(r.containerName)
+	slices.SortStableFunc(r.gaps, compareGaps)
+	result := Result{Log: r.choose(all), Gaps: slices.CompactFunc(r.gaps, sameGap), Answered: r.answered}
+	if r.answered {
+		result.Memory = remember(r.s, all)
+	}
+	kept := sourceSet(result.Log.Sources())
+	result.OtherFiles = show.Only(all.Sources(), func(s logtext.Source) bool { return s.Kind == logtext.File && !kept[s] })
+	return result
+}
+
+func (r *reader) choose(all logtext.Log) logtext.Log {
+	if r.Mentioning != nil {
+		return all.Where(func(e logtext.Entry) bool {
+			return r.Mentioning.MatchString(e.Source.Name) || r.Mentioning.MatchString(e.Text.String())
+		})
+	}
+	if r.hasJournal() { // of which they are copies
+		all = all.Only(func(s logtext.Source) bool { return !isSyslogFile(s) })
+	}
+	if len(r.Services) == 0 {
+		return all
+	}
+	return selectServices(all, r.Services, sourceSet(r.chosen))
+}
+
+func (r *reader) hasJournal() bool {
+	isJournal := func(s logtext.Source) bool { return s.Kind == logtext.Journal }
+	return slices.ContainsFunc(r.chosen, isJournal) || len(r.logs[journalKey].Sources()) > 0
+}
+
+func compareGaps(a, b Gap) int {
+	return cmp.Or(cmp.Compare(a.What, b.What), cmp.Compare(a.Container, b.Container))
+}
+
+func sameGap(a, b Gap) bool { return compareGaps(a, b) == 0 && a.Err.Error() == b.Err.Error() }
