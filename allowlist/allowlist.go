@@ -24,8 +24,9 @@ package allowlist
 var programs = []program{
 	// Wrappers. None of them starts a shell.
 	{
-		name: "env", options: "-i -u=NAME", operands: lines{"COMMAND", GuestPath + " COMMAND"},
-		why: "Only removes variables and sets PATH.",
+		name: "env", options: "-i -u=NAME",
+		operands: lines{"COMMAND", GuestPath + " COMMAND", memoryTempDir + " COMMAND"},
+		why:      "Only removes variables and sets PATH or TMPDIR.",
 	},
 	{
 		name: "timeout", options: "-k=NUMBER", operands: lines{"NUMBER COMMAND"},
@@ -141,6 +142,13 @@ var programs = []program{
 	{
 		name: "dpkg", options: "--verify", operands: lines{"NAME..."},
 		why: "--verify only compares files with their checksums.",
+	},
+	{
+		name: "apt",
+		options: "--installed --all-versions -o=Dir::Cache::pkgcache= " +
+			"-o=Dir::Cache::srcpkgcache= -o=Acquire::Languages=none",
+		operands: lines{"list"},
+		why:      "list downloads nothing and runs no hook; without their names, it saves no caches.",
 	},
 	{
 		name: "date", operands: lines{"+%s.%N%z"},
@@ -312,6 +320,7 @@ var topics = [][]Form{
 	insideGuestCommands,
 	serviceCommands,
 	changeCommands,
+	guestUpdateCommands,
 	guestLogCommands,
 	logCommands,
 	dockerHostCommands,

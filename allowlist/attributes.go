@@ -32,9 +32,12 @@ const (
 	Agent     Effect = "agent"
 	Podman    Effect = "podman"
 	Netfilter Effect = "netfilter"
+	apt       Effect = "apt"
 
 	EntersPodman = Enters + ", " + Podman
 	AgentPodman  = Agent + ", " + Podman
+	entersAPT    = Enters + ", " + apt
+	agentAPT     = Agent + ", " + apt
 )
 
 var effects = [][2]string{
@@ -60,6 +63,9 @@ var effects = [][2]string{
 	{"agent", "Queries the QEMU guest agent or has it start a program, which the agent may " +
 		"log"},
 	{"podman", "Opens Podman's database for writing; the first call creates its directories"},
+	{"apt", "APT builds its index in the guest's memory, and copies each signed Release file " +
+		"into a nameless temporary file in /dev/shm (in /tmp if that is missing). The client " +
+		"skips a container with little free memory; the gate cannot check that"},
 	{"netfilter", "Can load the kernel's iptables modules and create a lock file in /run. The " +
 		"client sends it only where Docker has done both; the gate cannot check that"},
 }

@@ -34,6 +34,19 @@ var evidence = []Proof{
 		Does: "pings the agent, then lets it start the argv unchanged; no shell; on a " +
 			"timeout the program keeps running",
 	},
+	{
+		Words:  argv{"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "30", "--"},
+		Effect: Agent,
+		Source: "qemu-server src/PVE/QemuServer/Agent.pm, src/PVE/CLI/qm.pm exec",
+		Does:   "as with --timeout 10",
+	},
+	{
+		Words:  argv{"env", "-i", memoryTempDir, "/usr/bin/apt", "list"},
+		Effect: apt,
+		Source: "apt 2.6.1: files, sockets and child processes traced",
+		Does: "opens only /dev/null and nameless files in TMPDIR for writing; takes no lock, " +
+			"opens no socket, and runs only dpkg --print-foreign-architectures",
+	},
 
 	{
 		Words:  argv{"/usr/bin/pvesh", "--noproxy", "get", "/cluster/resources"},

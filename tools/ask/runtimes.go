@@ -207,7 +207,8 @@ func (s *Session) lookInto(p *DockerPlace) error {
 	if err != nil {
 		return err
 	}
+	// A command names a path as the node sees it or, if it enters the container, as that does.
 	onNode := show.Each(found, func(dir string) string { return "/proc/" + seen.First + "/root" + dir })
-	s.sights.Store(sight{p.Entry, "lxc-automounts", p.Vmid(), "files"}, onNode)
+	s.sights.Store(sight{p.Entry, "lxc-automounts", p.Vmid(), "files"}, append(onNode, found...))
 	return nil
 }

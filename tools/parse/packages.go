@@ -176,6 +176,7 @@ type Update struct {
 	// Security is yes where the origin says so, which Debian's own does not tell, and likely
 	// for a version that Debian gives to security and point releases (…+deb12u3).
 	Security string `json:"security,omitempty"`
+	Held     bool   `json:"held,omitempty"` // by apt-mark, in a guest
 }
 
 // Updates reads the form updates: the list that Proxmox keeps. nil without an error
