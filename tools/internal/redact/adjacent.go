@@ -22,7 +22,7 @@ func awaitedValue(line string) (span, bool) {
 	switch {
 	case isHarmless(text) || strings.HasSuffix(text, ":") || strings.Contains(text, hidden):
 		return at, false
-	case strings.HasSuffix(prefix, "value:"):
+	case strings.HasSuffix(prefix, "value:"), strings.HasPrefix(strings.TrimSpace(prefix), "string("):
 		return at, true
 	case isDecoration(prefix):
 		name, _, assigns := strings.Cut(text, "=")

@@ -1,6 +1,9 @@
 package redact
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // A program takes secrets in short options. Long options are found as labels.
 type program struct {
@@ -80,16 +83,39 @@ func (s *scanner) optionValue(end int, k kind) {
 	}
 }
 
-// chpasswd handles "echo user:password | chpasswd".
-func (s *scanner) chpasswd(word span) {
+// pipedPassword handles "echo user:x | chpasswd" and "echo x | docker login --password-stdin".
+func (s *scanner) pipedPassword(word span) {
 	before := s.before(word.from, reach)
 	echo, pipe := strings.LastIndex(before, "echo "), strings.LastIndexByte(before, '|')
-	if echo < 0 || pipe < echo {
+	stdin := strings.EqualFold(s.str(word), "stdin")
+	if echo < 0 || pipe < echo || stdin && !strings.HasSuffix(before, "--password-") {
 		return
 	}
-	login := strings.TrimRight(before[echo:pipe], `"' `)
-	if user, secret, _ := strings.Cut(login, ":"); !isHarmless(secret) {
-		from := word.from - len(before) + echo + len(user) + 1
-		s.hideAhead(span{from, from + len(secret)})
+	v := s.valueAt(word.from - len(before) + echo + len("echo "))
+	if !stdin {
+		v.from += strings.IndexByte(s.str(v.span), ':') + 1
+	}
+	if v.to < word.from && !isHarmless(s.str(v.span)) {
+		s.hideAhead(v.span)
+	}
+}
+
+// positional is the rule for a program whose nth argument, not counting options, is a
+// password when its arguments start in one of the given ways.
+func positional(n int, starts ...string) rule {
+	return func(s *scanner, word span) {
+		if !slices.ContainsFunc(starts, func(start string) bool { return strings.HasPrefix(s.text[word.to:], start) }) {
+			return
+		}
+		var argument span
+		seen := 0
+		for field := s.fieldAfter(word.to); seen < n && field.to > field.from && field.to-word.to < reach; field = s.fieldAfter(field.to) {
+			if s.text[field.from] != '-' {
+				argument, seen = field, seen+1
+			}
+		}
+		if v := s.valueAt(argument.from); seen == n && !isHarmless(s.str(v.span)) {
+			s.hideAhead(v.span)
+		}
 	}
 }

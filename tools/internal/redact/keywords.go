@@ -26,7 +26,9 @@ var keywordRules = []struct {
 	words string
 	apply rule
 }{
-	{wholeWord, `chpasswd`, (*scanner).chpasswd},
+	{wholeWord, `chpasswd stdin`, (*scanner).pipedPassword},
+	{wholeWord, `htpasswd`, positional(3, " -b", " -cb", " -Bb")},
+	{wholeWord, `rabbitmqctl`, positional(3, " add_user", " change_password")},
 
 	{anyEnding, `password passwd passphrase passcode passwort kennwort wachtwoord lösenord adgangskode passord
 		salasana contraseña contrasena hasło haslo jelszó şifre пароль 密码 密碼 口令 パスワード 비밀번호

@@ -47,6 +47,7 @@ func lastPartOf(word string) int {
 func (s *scanner) abbreviation(word span) {
 	next := s.at(word.to)
 	switch {
+	case s.at(word.from-1) == '_' && upstreams.has(s.str(s.wordBefore(word.from))):
 	case next == ' ' && s.str(word) == "PASS" && s.at(word.from-1) != '_':
 		if v := s.valueAt(word.to + 1); looksLikePassword(s.str(v.span)) { // FTP and POP3
 			s.hide(v.span)
@@ -58,6 +59,7 @@ func (s *scanner) abbreviation(word span) {
 }
 
 var (
+	upstreams   = setOf(`proxy fastcgi uwsgi scgi grpc`) // nginx's proxy_pass
 	publicNames = setOf(`public pub host cache primary foreign sort partition routing idempotency gpg registry`)
 	// What may follow a label in a longer name, such as PASSWORD_FILE or SECRET_KEY_BASE.
 	aboutSecret = setOf(`file path dir name id url uri endpoint type length policy ttl expiry lifetime method header`)
@@ -89,7 +91,7 @@ func (s *scanner) label(word span, k kind) {
 		if separator == "=" && at == end && s.at(at+1) == ' ' {
 			return // an empty value, followed by something else
 		}
-		s.assignment(key, at+len(separator), k, separator != ":" && separator != "->")
+		s.assignment(key, at+len(separator), k, strings.Contains(separator, "="))
 		return
 	}
 	switch {
@@ -99,7 +101,8 @@ func (s *scanner) label(word span, k kind) {
 	case s.at(end) == '(' && quotes[s.at(end+1)]:
 		s.assignment(key, end+1, k, true)
 	case at == len(s.text):
-		s.awaits = k >= token && strings.HasSuffix(strings.TrimRight(s.before(key.from, 12), `"' `), "name:")
+		named := strings.TrimRight(s.before(key.from, 12), `"' `)
+		s.awaits = k >= token && (strings.HasSuffix(named, "name:") || strings.HasSuffix(named, "; name="))
 	case at > end && end == key.to:
 		s.prose(key, k)
 	case end == key.to && s.at(end) == '[' && k >= token:
@@ -113,7 +116,7 @@ func separatorAt(s string) string {
 	if strings.HasPrefix(s, "::") {
 		return ""
 	}
-	for _, separator := range []string{"=>", "==", ":=", "->", "=", ":"} {
+	for _, separator := range []string{"=>", "==", ":=", "->", "=", ":", "| "} {
 		if strings.HasPrefix(s, separator) {
 			return separator
 		}
@@ -136,12 +139,10 @@ func (s *scanner) assignment(key span, from int, k kind, certain bool) {
 	if !isSecret(text, k) {
 		return
 	}
-	if !certain && !v.quoted && !looksLikePassword(text) {
-		if isCommon(text) || s.at(v.to) == ':' || isMeasure(text) && !digits.all(text) || len(text) < 4 {
-			return
-		}
-		sentence := letters.all(text) && s.at(v.to) == ' ' && letters[s.at(v.to+1)]
-		if sentence && (k < password || failures.occurIn(s.before(key.from, 80))) {
+	if !certain && !v.quoted {
+		if rest := (span{from, len(s.text)}); k >= password && s.isSetting(key, rest) {
+			v.span = rest
+		} else if s.continuesMessage(key, v.span, k) {
 			return
 		}
 	}
@@ -149,6 +150,54 @@ func (s *scanner) assignment(key span, from int, k kind, certain bool) {
 		v.from += tokenIDLength(text) // user@realm!name is not secret
 	}
 	s.hide(v.span)
+}
+
+// isSetting reports whether the rest of the line is an unquoted YAML value, which may be
+// a common word or several words.
+func (s *scanner) isSetting(key, rest span) bool {
+	if key.from > reach || rest.to-rest.from > 64 || !isDecoration(s.text[:key.from]) {
+		return false
+	}
+	text := s.str(rest)
+	words := strings.Fields(text)
+	if len(words) == 1 {
+		return strings.Contains(s.str(key), "_") && letters.all(text) && !failures.has(text)
+	}
+	uncommon := 0
+	for _, word := range words {
+		if !letters.all(word) || failures.has(word) {
+			return false
+		}
+		if !isCommon(word) {
+			uncommon++
+		}
+	}
+	return uncommon*3 > len(words)*2
+}
+
+var snakeCase = bytesOf(lowerChars + "_")
+
+// continuesMessage reports whether v, after a label and a colon, is more of the message.
+func (s *scanner) continuesMessage(key, v span, k kind) bool {
+	text := s.str(v)
+	if looksLikePassword(text) {
+		return false
+	}
+	if isCommon(text) || s.at(v.to) == ':' || isMeasure(text) && !digits.all(text) || len(text) < 4 {
+		return true
+	}
+	if givers.has(s.str(s.wordBefore(key.from))) {
+		return false
+	}
+	failed := failures.occurIn(s.before(key.from, 80))
+	sentence := letters.all(text) && s.at(v.to) == ' ' && letters[s.at(v.to+1)]
+	if name, _, assigns := strings.Cut(text, "="); assigns && isCommon(name) {
+		return true
+	}
+	if k < password {
+		return sentence || failed && snakeCase.all(text)
+	}
+	return sentence && failed
 }
 
 func tokenIDLength(s string) int {
@@ -189,12 +238,14 @@ func (s *scanner) pair(end int, k kind) bool {
 	if named {
 		next = s.ahead(next+len("value"), pairJoints)
 	}
-	if !quotes[s.at(next-1)] || next <= end || !named && s.at(end) != ',' {
+	if !quotes[s.at(next-1)] || quotes[s.at(next-2)] || next <= end || !named && s.at(end) != ',' {
 		return false
 	}
 	v := s.valueAt(next - 1)
 	text := s.str(v.span)
-	if (named || s.at(s.ahead(min(v.to+1, len(s.text)), spaces)) == ')' && !isCommon(text)) && !quotes[s.at(next-2)] && isSecret(text, k) {
+	closer := s.at(s.ahead(min(v.to+1, len(s.text)), spaces))
+	tuple := closer == ')' || closer == ']' && !strings.Contains(text, "_")
+	if (named || tuple && !isCommon(text)) && isSecret(text, k) {
 		s.hide(v.span)
 	}
 	return true

@@ -128,7 +128,8 @@ func BenchmarkLines(b *testing.B) {
 func BenchmarkLongLine(b *testing.B) {
 	for i, unit := range []string{
 		"a", "key=", "password ", "password=", `key="`, `key:'x `, "token:", "a://", "a://b:c@", "@a/", "-----", "%25", `\`, "#033[",
-		"q7Zr2mXv9/", "4f9a1c7e2-", "sk-", "$1$", "cookie:a=", "curl -u ", "<key ", "GET /", "?p=", "pw_", `user "`, "id q7Zr2mXv9LpT4wKd ",
+		"q7Zr2mXv9/", "4f9a1c7e2-", "sk-", "$1$", "cookie:a=", "curl -u ", "<key ", "GET /", "?p=", "pw_", `key',""a `, "a://file://url=/", "cookie=a=b; ",
+		`user "`, "id q7Zr2mXv9LpT4wKd ",
 	} {
 		for _, size := range []int{1 << 17, 1 << 20} {
 			line := strings.Repeat(unit, size/len(unit))

@@ -5,14 +5,16 @@ import "strings"
 var (
 	// announcements mark a sentence that hands out a secret.
 	announcements = setOf(`generated temporary initial new random default following your one setup created admin
-		bootstrap root first`)
+		bootstrap root first provided given`)
 	// subjects come before a colon that introduces something other than the secret.
 	subjects = setOf(`user username account login name email host server client from at in file path url address
 		id reason status database method source to by on`)
-	copulas = setOf(`is was ist lautet est es é`)
-	setters = setOf(`set reset changed updated`)
-	givers  = setOf(`with using and`)
-	logins  = setOf(`login log sign credentials default`)
+	copulas  = setOf(`is was ist lautet est es é`)
+	setters  = setOf(`set reset changed updated`)
+	givers   = setOf(`with using and`)
+	logins   = setOf(`login log sign credentials`)
+	accounts = setOf(`login user username`)
+	openers  = bytesOf(" ([\"'`")
 )
 
 // prose hides the value in a sentence: "password x", "the password for anna is x" or
@@ -70,7 +72,10 @@ func (s *scanner) adjacentValue(key span, v value, k kind) bool {
 		secret = v.quoted || !isCommon(text)
 	case password:
 		given := givers.has(s.str(s.wordBefore(key.from))) && len(text) > 3 && !isCommon(text) && !isMeasure(text) && wordBytes[text[0]]
-		secret = v.quoted || given || looksLikePassword(text)
+		// The last column of a table, or the last item of "login anna password x".
+		listed := v.to == len(s.text) && len(text) > 3 && letters.all(text) && !isCommon(text) &&
+			(v.from > key.to+1 || accounts.has(s.str(s.wordBefore(s.wordBefore(key.from).from))))
+		secret = v.quoted || given || listed || looksLikePassword(text)
 	case code:
 		secret = !isMeasure(text) || digits.all(strings.ReplaceAll(text, "-", ""))
 	case token:
@@ -90,7 +95,7 @@ func (s *scanner) isStatedValue(v value, k kind, afterColon bool) bool {
 	case v.quoted, k == code, looksLikePassword(text):
 		return true
 	}
-	last := len(s.text)-v.to < reach && isDecoration(s.text[v.to:])
+	last := len(s.text)-v.to < reach && isDecoration(s.text[v.to:]) || afterColon && s.at(v.to) == '.'
 	return last && len(text) > 3 && !isCommon(text) && (!isMeasure(text) || digits.all(text)) &&
 		(k >= password || afterColon && strings.Contains(text, "-"))
 }
@@ -99,7 +104,7 @@ func (s *scanner) isStatedValue(v value, k kind, afterColon bool) bool {
 func (s *scanner) defaultAccount(word span) {
 	from := word.to + 1
 	switch next := s.at(word.to); {
-	case word.from > 0 && s.at(word.from-1) != ' ' && s.at(word.from-1) != '(' && !quotes[s.at(word.from-1)]:
+	case word.from > 0 && !openers[s.at(word.from-1)]:
 		return
 	case strings.HasPrefix(s.text[word.to:], " / ") && !strings.EqualFold(s.str(word), "root"):
 		from = word.to + len(" / ")

@@ -48,7 +48,8 @@ func (s *scanner) authScheme(word span) {
 	v := s.bareAt(word.to + 1)
 	text := s.str(v)
 	if strings.EqualFold(s.str(word), "bearer") {
-		if looksLikePassword(text) {
+		whole := quotes[s.at(word.from-1)] && s.at(v.to) == s.at(word.from-1) // 'Bearer x'
+		if looksLikePassword(text) || whole && !isHarmless(text) && !isCommon(text) {
 			s.hide(v)
 		}
 	} else if login, err := base64.StdEncoding.DecodeString(text); err == nil && printableASCII(string(login)) && strings.Contains(string(login), ":") {

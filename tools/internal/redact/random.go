@@ -89,7 +89,7 @@ func (s *scanner) isIdentifier(at span) bool {
 			return true
 		}
 	}
-	if s.at(at.to) == '@' || s.at(at.to) == '(' || s.at(at.from-1) == '@' || s.before(at.from, 2) == "::" && letters.all(text) {
+	if s.at(at.to) == '@' || s.at(at.to) == '(' || s.at(at.from-1) == '@' {
 		return true // a message ID, a function or an object's address
 	}
 	if len(text) <= 16 && s.at(at.to) == ':' && s.at(at.from-1) == ' ' && s.at(at.from-2) == ':' {
@@ -105,6 +105,9 @@ func (s *scanner) isIdentifier(at span) bool {
 		if word.to > word.from && keywordAt(s.text, word.from, word.to) != nil && !strings.EqualFold(name, "key") {
 			break
 		}
+	}
+	if len(text) == 40 && hexDigits.all(text) && count(text, lowers) == 0 {
+		return true // an OpenPGP fingerprint
 	}
 	return (len(text) == 64 || len(text) == 40) && hexDigits.all(text) &&
 		(longIDWords.occurIn(s.before(at.from, reach)) || longIDWords.occurIn(s.after(at.to, 48)))

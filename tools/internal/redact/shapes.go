@@ -5,7 +5,7 @@ import "strings"
 // tokenPrefixes start secrets that say what they are. eyJ starts a JWT.
 var tokenPrefixes = byFirstByte(`eyJ ghp_ gho_ ghs_ ghu_ ghr_ github_pat_ glpat- glrt- gldt- glsa_ glc_ xoxb- xoxp- xoxa-
 	xoxr- xoxs- xapp- AKIA ASIA AIza GOCSPX- ya29. sk- sk_live_ sk_test_ rk_live_ whsec_ tskey- dckr_pat_ hvs. hvb. hvr.
-	hf_ npm_ pypi- SG. xkeysib- dop_v1_ ptr_ tk_ AGE-SECRET-KEY- SWMTKN- pbkdf2_sha256$ SCRAM-SHA-256$`)
+	hf_ npm_ pypi- SG. xkeysib- dop_v1_ ptr_ tk_ AGE-SECRET-KEY- SWMTKN- claim- pbkdf2_sha256$ SCRAM-SHA-256$`)
 
 // hashPrefixes start password hashes. They stay, because a wrong scheme can be the fault.
 var hashPrefixes = byFirstByte(`$1$ $2a$ $2b$ $2y$ $5$ $6$ $7$ $y$ $gy$ $apr1$ $argon2i$ $argon2d$ $argon2id$ $scrypt$

@@ -24,22 +24,28 @@ var (
 // url handles the address whose "://" is at i.
 func (s *scanner) url(i int) {
 	from := i + len("://")
-	end := from
-	for end < len(s.text) && urlBytes[s.text[end]] && !(s.text[end] == ':' && strings.HasPrefix(s.text[end:], "://")) {
-		end++
-	}
-	secret, host := userInfo(s.text[from:end])
+	end := s.urlEnd(from)
+	scheme := s.str(s.wordBefore(i))
+	secret, host := userInfo(s.text[from:end], strings.HasPrefix(scheme, "http") || strings.HasPrefix(scheme, "ws"))
 	if text := s.text[from+secret.from : from+secret.to]; !isHarmless(text) {
 		s.hide(span{from + secret.from, from + secret.to})
 	}
-	if !fileSchemes.has(s.str(s.wordBefore(i))) {
+	if !fileSchemes.has(scheme) {
 		s.webPath(from+host, end)
 	}
 }
 
+// urlEnd is where an address ends, or another starts inside it.
+func (s *scanner) urlEnd(i int) int {
+	for i < len(s.text) && urlBytes[s.text[i]] && !strings.HasPrefix(s.text[i:], "://") {
+		i++
+	}
+	return i
+}
+
 // userInfo finds the secret and the start of the host in an address without its scheme.
 // Passwords in logs are often not escaped, so they may contain "@" and "/".
-func userInfo(address string) (secret span, host int) {
+func userInfo(address string, web bool) (secret span, host int) {
 	at := strings.IndexByte(address, '@')
 	if at < 0 || address[0] == '[' {
 		return span{}, 0
@@ -52,7 +58,7 @@ func userInfo(address string) (secret span, host int) {
 		}
 		return span{}, 0
 	}
-	if port, _, _ := strings.Cut(authority[colon+1:], "?"); port != "" && len(port) <= 5 && digits.all(port) {
+	if port, _, _ := strings.Cut(authority[colon+1:], "?"); web && port != "" && len(port) <= 5 && digits.all(port) {
 		return span{}, 0 // host:8006/users/root@pam
 	}
 	at = colon + strings.IndexByte(address[colon:], '@')
@@ -97,7 +103,7 @@ func (s *scanner) dsn(at int) {
 // requestPath handles the path at i if it is that of an HTTP request.
 func (s *scanner) requestPath(i int) {
 	if before := s.at(i - 1); i >= s.urlPath.to && (before == ' ' || before == '"' || before == '=') && requestWords.has(s.str(s.wordBefore(i))) {
-		s.webPath(i, s.skip(i, urlBytes))
+		s.webPath(i, s.urlEnd(i))
 	}
 }
 

@@ -9,6 +9,7 @@ type value struct {
 }
 
 var (
+	objects       = setOf(`self this settings config cfg conf options args os process`)
 	numberList    = bytesOf(digitChars + ", ")
 	valueClosers  = bytesOf(".,;:)]}>")
 	measureBytes  = bytesOf(digitChars + ".,:-+/%TZhmsd")
@@ -73,8 +74,10 @@ func (s *scanner) bareAt(from int) span {
 func (s *scanner) endsValue(i int, first bool) bool {
 	next := s.at(i + 1)
 	switch s.text[i] {
-	case ' ', '\n':
+	case '\n':
 		return true
+	case ' ':
+		return first || s.at(i-1) != '\\'
 	case '&', ';', ',':
 		return first || quotes[next] || next == 0 || next == ' ' || s.at(s.ahead(i+1, keyBytes)) == '='
 	case '"', '\'', '`':
@@ -115,13 +118,19 @@ func isHarmless(v string) bool {
 	case '%':
 		return len(v) == 2 || v[1] == '('
 	}
-	return isPath(v) || isURL(v) || isSentence(v) || v == "!secret"
+	return isPath(v) || isReference(v) || isURL(v) || isSentence(v) || v == "!secret"
 }
 
 func isPath(v string) bool {
 	rest, rooted := strings.CutPrefix(strings.TrimLeft(strings.TrimPrefix(v, "file:"), ".~"), "/")
 	first, _, nested := strings.Cut(rest, "/")
 	return rooted && len(first) > 1 && pathNameBytes.all(first) && (nested || count(first, digits) == 0)
+}
+
+// isReference matches source code in a stack trace, such as settings.db_password.
+func isReference(v string) bool {
+	object, field, found := strings.Cut(v, ".")
+	return found && objects.has(object) && keyBytes.all(field) && !looksGenerated(field)
 }
 
 func isURL(v string) bool {
