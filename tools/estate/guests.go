@@ -35,8 +35,8 @@ type Guest struct {
 	Pool       string   `json:"pool,omitempty"`
 	Lock       string   `json:"lock,omitempty"`
 	HAState    string   `json:"ha_state,omitempty"`
-	GuestSetup
 	GuestUse
+	GuestSetup
 }
 
 // Who names the guest for people: CT 101 (web).

@@ -81,12 +81,9 @@ var (
 
 // A MetricUsage summarises one metric over a period. All values are in Unit.
 type MetricUsage struct {
-	Subject string `json:"subject,omitempty"`
-	// Guest and CPUCount are set in a ranking of guests.
-	Guest    string    `json:"guest,omitempty"`
-	CPUCount *float64  `json:"cpu_count,omitempty"`
-	Metric   string    `json:"metric"`
-	Unit     UsageUnit `json:"unit"`
+	Subject string    `json:"subject,omitempty"`
+	Metric  string    `json:"metric"`
+	Unit    UsageUnit `json:"unit"`
 	// Average is over the time that has data, which is CoverageRatio of the period.
 	Average float64 `json:"average"`
 	// Peak occurred within PeakWithinS after PeakAt.
@@ -100,6 +97,9 @@ type MetricUsage struct {
 	CoverageRatio float64   `json:"coverage_ratio"`
 	// FullInS is the forecast for a storage with sustained growth.
 	FullInS *int64 `json:"full_in_s,omitempty"`
+	// Guest and CPUCount are set in a ranking of guests.
+	Guest    string   `json:"guest,omitempty"`
+	CPUCount *float64 `json:"cpu_count,omitempty"`
 
 	Label     string `json:"-"`
 	Sparkline string `json:"-"`
