@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -560,7 +561,7 @@ func TestWithholdingAToolWithholdsItsOldName(t *testing.T) {
 func TestPromptsDeclareTheirTools(t *testing.T) {
 	for _, p := range prompts {
 		for _, tool := range tools.All() {
-			if strings.Contains(p.text, tool.Name) != slices.Contains(p.tools, tool.Name) {
+			if regexp.MustCompile(`\b`+tool.Name+`\b`).MatchString(p.text) != slices.Contains(p.tools, tool.Name) {
 				t.Errorf("%s: its text and its list of tools disagree about %s", p.name, tool.Name)
 			}
 		}

@@ -88,7 +88,7 @@ var prompts = []prompt{
 		args:        []promptArg{{name: "needs", description: "for example, 8 GiB of memory and 50 GiB of disk", required: true}},
 		text: "A new guest needs %[needs]s. Call get_node_capacity, list_storage and find_free_address%[profile]s. " +
 			"Recommend one node with enough room, counting configured memory as well as used memory; one storage on it " +
-			"with enough free space; and one address whose verdict is free. If a result is unknown, say how to find out.",
+			"with enough free space; and one address whose verdict is free. If a result is unknown, say how to check it.",
 	},
 	{
 		name:        "cluster_config_audit",
