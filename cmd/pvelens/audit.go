@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -34,7 +33,7 @@ func (a *app) auditCommand() *cobra.Command {
 	f.IntVar(&q.count, "lines", 0, "number of commands to show (default 20, or all when filtering)")
 	f.StringVar(&q.guest, "guest", "", "only commands for this VMID")
 	f.StringVar(&q.node, "node", "", "only commands sent to this node, or about it")
-	f.StringVar(&q.tool, "tool", "", "only commands of this tool, such as list-guests")
+	f.StringVar(&q.tool, "tool", "", "only commands of this pvelens command or tool, such as status")
 	f.StringVar(&since, "since", "", "only commands since this time, such as 24h, yesterday or 2026-11-29")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if err := q.read(c.Root().Commands(), since); err != nil {
@@ -69,15 +68,18 @@ func (q *auditQuery) read(commands []*cobra.Command, since string) error {
 	if q.guest != "" {
 		guest, err := userinput.Guest(q.guest)
 		if err != nil || guest.VMID == 0 {
-			return usage("--guest must be a VMID, because the log has no guest names").WithHint("pvelens list-guests shows the VMIDs")
+			return usage("--guest must be a VMID, because the log has no guest names").WithHint("`pvelens guests` shows the VMIDs")
 		}
 		q.guest = strconv.Itoa(guest.VMID)
 	}
 	q.tool = strings.ReplaceAll(q.tool, "_", "-")
 	if q.tool != "" && !slices.ContainsFunc(commands, func(c *cobra.Command) bool { return c.Name() == q.tool }) {
-		return usage("no tool named %s", q.tool).WithHint("pvelens --help lists them")
+		return usage("no tool named %s", q.tool).WithHint("`pvelens help all` and `pvelens help tools` list them")
 	}
-	q.tool = cmp.Or(asked[q.tool], strings.ReplaceAll(q.tool, "-", "_"))
+	if tool, renamed := toolOfCommand(q.tool); renamed {
+		q.tool = tool
+	}
+	q.tool = strings.ReplaceAll(q.tool, "-", "_")
 	switch {
 	case q.count < 0:
 		return usage("--lines must be at least 1")
@@ -89,7 +91,7 @@ func (q *auditQuery) read(commands []*cobra.Command, since string) error {
 	}
 	var err error
 	if q.since, err = show.Moment(since, time.Now()); err != nil {
-		return usage("--since %v", err)
+		return usage("--since: %v", err)
 	}
 	return nil
 }

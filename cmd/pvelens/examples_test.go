@@ -22,7 +22,7 @@ func listedCommands(c *cobra.Command) []*cobra.Command {
 func TestHelpHasExamplesAndFits(t *testing.T) {
 	for _, c := range listedCommands(new(app).root()) {
 		_, help, _ := onDemo(t, commandPath(c)+" --help")
-		if !strings.Contains(help, "Examples:\n  ") {
+		if c.HasParent() && !strings.Contains(help, "Examples:\n  ") {
 			t.Errorf("%s has no examples", c.CommandPath())
 		}
 		for line := range strings.SplitSeq(help, "\n") {
@@ -36,7 +36,7 @@ func TestHelpHasExamplesAndFits(t *testing.T) {
 // Examples of the commands that only query a cluster are run on the demo.
 func TestExamplesWork(t *testing.T) {
 	for _, c := range listedCommands(new(app).root()) {
-		if c.GroupID != "tools" && asked[c.Name()] == "" || c.Name() == "accept" {
+		if _, renamed := toolOfCommand(c.Name()); c.GroupID != "tools" && !renamed || c.Name() == "accept" {
 			continue
 		}
 		for example := range strings.Lines(c.Example) {

@@ -15,7 +15,7 @@ func TestMistakesPointToTheRightCommand(t *testing.T) {
 		"why tank":                  "pvelens disks",
 		"why pbs":                   "pbs is a backup server, not a guest or node",
 		"explain auth_failed":       "The host rejected every SSH key",
-		"pbs":                       "did you mean backup-server-health",
+		"quorum":                    "did you mean cluster",
 		"guests --format ansible":   "pvelens list-guests",
 		"history immich 24h":        "--since 24h",
 	} {

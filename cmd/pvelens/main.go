@@ -116,6 +116,7 @@ func run(ctx context.Context, args []string, io stdio, getenv func(string) strin
 		}
 	}()
 	root := a.root()
+	hideToolNames(root, args)
 	root.SetArgs(args)
 	root.SetIn(io.in)
 	root.SetOut(io.out)
@@ -142,16 +143,8 @@ func (a *app) onExit(f func()) {
 	a.close = append(a.close, f)
 }
 
-const about = `pvelens checks Proxmox VE, and the Docker containers in its guests, over SSH.
-It installs nothing on a node and runs only the read-only commands that
-"pvelens allowlist" prints. Without a command, it shows the status.
-
-Exit status:
-  0  ok
-  1  something needs attention, or the command failed
-  2  invalid usage or argument
-  3  refused by the allowlist
-  4  the result is incomplete`
+const about = `pvelens checks Proxmox VE and the Docker containers in its guests, over SSH.
+It only reads, and installs nothing. Without a command, it shows the status.`
 
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
@@ -170,13 +163,13 @@ func (a *app) root() *cobra.Command {
 	f.StringVar(&a.replay, "replay", "", "read from the recording `FILE` instead of connecting")
 	f.BoolVar(&a.json, "json", false, "print JSON")
 	f.BoolVar(&a.noColor, "no-color", false, "disable colours")
-	f.BoolVar(&a.why, "why", false, "explain each problem, and list what could not be read")
+	f.BoolVar(&a.why, "why", false, "show advice, full rows and what could not be read")
 	_ = root.RegisterFlagCompletionFunc("profile", a.completeProfile)
 	_ = root.RegisterFlagCompletionFunc("detail", cobra.FixedCompletions([]string{"concise", "detailed"}, cobra.ShellCompDirectiveNoFileComp))
 	root.PersistentPreRunE = a.checkReplay
 	root.SetFlagErrorFunc(badFlag)
 	root.AddGroup(
-		&cobra.Group{ID: "start", Title: "Setup:"}, &cobra.Group{ID: "words", Title: "Everyday commands:"},
+		&cobra.Group{ID: "words", Title: "Everyday commands:"}, &cobra.Group{ID: "start", Title: "Setup:"},
 		&cobra.Group{ID: "tools", Title: "Detailed commands (also MCP tools):"}, &cobra.Group{ID: "trust", Title: "Security and support:"},
 	)
 	root.AddCommand(a.starters()...)
@@ -190,7 +183,7 @@ func (a *app) root() *cobra.Command {
 		}
 	}
 	a.addDeprecatedCommands(root)
-	root.SetHelpCommand(helpCommand(root))
+	setHelp(root)
 	root.SetCompletionCommandGroupID("start")
 	root.InitDefaultCompletionCmd()
 	if c, _, err := root.Find([]string{"completion"}); err == nil {

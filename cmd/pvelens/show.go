@@ -150,16 +150,6 @@ func (s *page) problems(ps []show.Problem) {
 	}
 }
 
-// asCommands names tools as the command line does, in a text that was written
-// for both.
-func asCommands(text string) string {
-	text = strings.ReplaceAll(text, "detail=detailed", "--detail detailed")
-	for _, t := range tools.All() {
-		text = strings.ReplaceAll(text, t.Name, strings.ReplaceAll(t.Name, "_", "-"))
-	}
-	return text
-}
-
 // size is the terminal's width and height, elsewhere what COLUMNS says; 0 is no limit.
 func (a *app) size() (width, height int) {
 	if f, ok := a.out.(*os.File); ok {

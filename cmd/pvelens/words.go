@@ -45,32 +45,31 @@ func (a *app) everyday() []*cobra.Command {
 		c.GroupID = "words"
 		out = append(out, c)
 	}
+	out = append(out, show.Each(nouns, a.nounCommand)...)
 	return append(out, a.reportCommand(), a.watchCommand(), a.acceptCommand())
 }
 
 // meant are words that people try first, by the command that answers them.
 var meant = map[string][]string{
-	"status":                {"health", "all", "ok", "problems", "summary"},
-	"guests":                {"vms", "vm", "lxc", "ls", "list", "ps"},
-	"services":              {"ports", "apps", "links", "listening", "inventory"},
-	"backups":               {"vzdump", "restore"},
-	"disks":                 {"smart", "zfs", "pools", "storage", "storages", "df"},
-	"updates":               {"upgrade", "apt", "patches"},
-	"ip":                    {"address", "addresses", "free", "ping"},
-	"changes":               {"diff", "timeline", "changelog"},
-	"find":                  {"search", "grep", "where"},
-	"reboot":                {"restart", "shutdown", "maintenance"},
-	"top":                   {"slow", "load", "cpu", "memory", "busy"},
-	"report":                {"page", "html", "export", "web"},
-	"watch":                 {"notify", "monitor", "alert", "timer", "cron", "news"},
-	"accept":                {"ignore", "mute", "silence", "ack", "snooze"},
-	"doctor":                {"test", "debug"},
-	"init":                  {"setup", "install", "config", "configure", "add", "login"},
-	"backup-server-health":  {"pbs", "datastores"},
-	"list-nodes":            {"nodes", "hosts"},
-	"list-snapshots":        {"snapshots"},
-	"list-guest-containers": {"containers", "docker", "podman", "compose", "stacks"},
-	"recent-tasks":          {"logs", "tasks", "events"},
+	"status":     {"health", "all", "ok", "problems", "summary"},
+	"guests":     {"guest", "ls", "list", "ps"},
+	"services":   {"apps", "links", "listening", "inventory"},
+	"backups":    {"vzdump", "restore"},
+	"disks":      {"smart", "zfs", "pools"},
+	"updates":    {"upgrade", "apt", "patches"},
+	"ip":         {"address", "free", "ping"},
+	"changes":    {"diff", "timeline", "changelog"},
+	"find":       {"search", "grep", "where"},
+	"reboot":     {"restart", "shutdown", "maintenance"},
+	"top":        {"slow", "load", "cpu", "memory", "busy"},
+	"report":     {"page", "html", "export", "web"},
+	"watch":      {"notify", "monitor", "alert", "timer", "cron", "news"},
+	"accept":     {"ignore", "mute", "silence", "ack", "snooze"},
+	"doctor":     {"test", "debug"},
+	"init":       {"setup", "install", "config", "configure", "add", "login"},
+	"containers": {"compose", "stacks", "images"},
+	"tasks":      {"events", "jobs"},
+	"cluster":    {"quorum", "ha", "replication"},
 }
 
 func init() { cobra.EnableCommandSorting = false } // the order says where to begin
@@ -100,7 +99,7 @@ func near(c *cobra.Command, word string) (names []string) {
 		if sub.Hidden {
 			continue
 		}
-		for _, w := range append([]string{sub.Name()}, meant[sub.Name()]...) {
+		for _, w := range slices.Concat([]string{sub.Name()}, sub.Aliases, meant[sub.Name()]) {
 			of[w], words = sub.Name(), append(words, w)
 		}
 	}
@@ -168,18 +167,6 @@ func badFlag(c *cobra.Command, err error) error {
 		}
 	}
 	return suggest(c, near, "%s", err)
-}
-
-func helpCommand(root *cobra.Command) *cobra.Command {
-	return &cobra.Command{Use: "help [COMMAND]", Short: "Show help for a command", GroupID: "start", Args: cobra.ArbitraryArgs,
-		RunE: func(_ *cobra.Command, args []string) error {
-			c, rest, err := root.Find(args)
-			if err != nil || len(rest) > 0 {
-				return subcommand(c, rest)
-			}
-			c.InitDefaultHelpFlag()
-			return c.Help()
-		}}
 }
 
 // A word is the value of a tool's argument on the command line. The tool judges

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"pvelens/tools"
+)
+
+// A noun is an everyday command that lists one kind of thing by calling a tool.
+type noun struct {
+	name, tool, title string
+	aliases           []string
+	guestType         string // if set, the command lists only guests of this type
+	positional        string // if set, the only argument that may be given without its flag
+}
+
+// nouns lists the most general command of each tool first, because hints name that one.
+var nouns = []noun{
+	{name: "nodes", tool: "list_nodes", title: "List nodes with their version and usage", aliases: []string{"node", "hosts"}},
+	{name: "containers", tool: "list_guest_containers", title: "List Docker and Podman containers", aliases: []string{"docker", "podman"}},
+	{name: "storage", tool: "list_storage", title: "List storages and their free space", aliases: []string{"storages", "df"}},
+	{name: "snapshots", tool: "list_snapshots", title: "List the snapshots of each guest", aliases: []string{"snapshot"}},
+	{name: "tasks", tool: "recent_tasks", title: "List recent Proxmox tasks and why they failed"},
+	{name: "ports", tool: "list_services", title: "Show what listens on a port", positional: "port"},
+	{name: "vms", tool: "list_guests", title: "List virtual machines", aliases: []string{"vm"}, guestType: "qemu"},
+	{name: "lxc", tool: "list_guests", title: "List LXC containers", aliases: []string{"lxcs", "cts"}, guestType: "lxc"},
+	{name: "addresses", tool: "list_addresses", title: "List known IP addresses and their owners", aliases: []string{"ips"}},
+	{name: "cluster", tool: "cluster_health", title: "Show quorum, HA and replication"},
+	{name: "capacity", tool: "get_node_capacity", title: "Show how much room each node has left"},
+	{name: "pbs", tool: "backup_server_health", title: "Check Proxmox Backup Server", aliases: []string{"datastores"}},
+}
+
+func (a *app) nounCommand(n noun) *cobra.Command {
+	t := *tools.Named(tools.All(), n.tool)
+	t.Params = slices.Clone(t.Params)
+	if n.positional != "" {
+		for i := range t.Params {
+			t.Params[i].Pos = t.Params[i].Name == n.positional
+		}
+	}
+	t.Name = n.name
+	c := a.toolCommand(t)
+	c.Short, c.Aliases, c.GroupID = n.title, n.aliases, "words"
+	if n.guestType != "" {
+		c.Long = n.title + ". `pvelens guests` lists virtual machines and LXC containers together."
+		_ = c.Flags().Set("type", n.guestType)
+		_ = c.Flags().MarkHidden("type")
+	}
+	if c.Flags().Lookup("since") != nil {
+		_ = c.Flags().MarkHidden("hours") // only some commands have this older spelling
+	}
+	return c
+}
+
+// toolOfCommand returns the name under which the audit log records a command.
+func toolOfCommand(command string) (tool string, renamed bool) {
+	if i := slices.IndexFunc(nouns, func(n noun) bool { return n.name == command }); i >= 0 {
+		return nouns[i].tool, true
+	}
+	tool, renamed = asked[command]
+	return tool, renamed
+}
