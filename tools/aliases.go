@@ -44,6 +44,7 @@ var aliases = []alias{
 	{name: "vmid", target: "subject"},
 	{name: "guest", target: "subject"},
 	{name: "ip", target: "address"},
+	{name: "until", target: "before"},
 	{name: "guest_type", target: "guest", qualifies: true},
 	{name: "guest_type", target: "type"},
 	{name: "node", target: "guest", qualifies: true},

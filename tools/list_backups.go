@@ -2,6 +2,8 @@ package tools
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -23,15 +25,44 @@ type BackupList struct {
 	Storages     []estate.ReadStorage `json:"storages"`
 	MoreStorages int                  `json:"more_storages,omitempty"`
 	judge.Found
+
+	newestOnly bool // the table shows one archive of each guest on each storage
+}
+
+// mostRowsPerPage is the highest limit that a caller can give. A higher one means that none was given.
+const mostRowsPerPage = 500
+
+// shownArchives returns the rows of the table, and a note that says how to see the others.
+func (l *BackupList) shownArchives() ([]estate.Archive, string) {
+	if !l.newestOnly {
+		return l.Items, l.Page.Note("archives")
+	}
+	type series struct {
+		cluster, storage string
+		vmid             int
+	}
+	seen := map[series]bool{}
+	var newest []estate.Archive
+	for _, a := range l.Items {
+		if key := (series{a.Cluster, a.Storage, estate.ValueOr(a.VMID, 0)}); !seen[key] {
+			seen[key] = true
+			newest = append(newest, a)
+		}
+	}
+	if len(newest) == len(l.Items) {
+		return l.Items, l.Page.Note("archives")
+	}
+	return newest, fmt.Sprintf("The newest %d of %d archives. For more, give a guest, --since or --limit.", len(newest), len(l.Items))
 }
 
 // Tables shows the backups to people.
 func (l *BackupList) Tables() []show.Table {
-	archives := show.TableOf("Archives", l.Items, "vmid created=created_at size=size_bytes format protected verified volume notes()", func(a estate.Archive) string {
+	rows, note := l.shownArchives()
+	archives := show.TableOf("Archives", rows, "vmid created=created_at size=size_bytes storage format protected verified volume notes()", func(a estate.Archive) string {
 		owner := map[string]string{estate.OwnerGone: "guest no longer exists", estate.OwnerOther: "belongs to another guest", estate.OwnerUnknown: "owner unknown"}[a.Owner]
 		return show.Join("; ", owner, show.If(a.Encrypted && a.Useless == "", "encrypted"),
 			show.If(a.Useless != "", "cannot be restored: "+a.Useless), strings.ReplaceAll(a.Notes, "\n", " / "))
-	}).Noted(l.Page.Note("archives"))
+	}).Noted(note)
 	guests := estate.BackupTable(l.Guests).Noted(show.If(l.MoreGuests > 0, show.More(l.MoreGuests, "guests; --limit 500 shows all")))
 	return l.Below(guests, archives, estate.StorageTable(l.Storages, 0))
 }
@@ -42,12 +73,17 @@ type listBackupsIn struct {
 	Guest   ask.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
 	Storage string   `json:"storage,omitempty" help:"only this backup storage"`
 	Node    string   `json:"node,omitempty" help:"only storages available on this node"`
+	Since   string   `json:"since,omitempty" help:"such as 7d or yesterday"`
 }
 
 var listBackups = Define("list_backups", "List backup archives",
 	"Lists the backups on every active storage, including Proxmox Backup Server, with date, size, protection and verification state. Use it to see what can be restored and from when. To find guests without a current backup, use backup_coverage.",
 	with(inventory(ask.NeedCluster|ask.NeedConfigs|ask.NeedPools|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listBackupsIn) (*BackupList, error) {
 		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
+		if err != nil {
+			return nil, err
+		}
+		since, err := parseSince(s, in.Since)
 		if err != nil {
 			return nil, err
 		}
@@ -89,7 +125,9 @@ var listBackups = Define("list_backups", "List backup archives",
 			return nil, ask.Errorf(show.NotFound, "no guest or backup has VMID %d", only).WithHint("list_guests lists all guests")
 		}
 		show.Sort(out.Guests, estate.CompareBackups)
+		rows = slices.DeleteFunc(rows, func(a estate.Archive) bool { return a.Created != nil && a.Created.Before(since) })
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		out.newestOnly = s.Env.Uncut && !s.Detailed && only == 0 && in.Since == "" && in.Offset == 0 && in.Limit > mostRowsPerPage
 		out.Findings = judge.Findings(findings...)
 		if inBrief(s) {
 			show.Without(out.Items, "notes", "type", "age_s")

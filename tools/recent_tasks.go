@@ -90,7 +90,20 @@ type recentTasksIn struct {
 	Node   string   `json:"node,omitempty" help:"only this node"`
 	Type   string   `json:"type,omitempty" help:"only this type, such as vzdump or qmigrate" max:"40"`
 	Failed bool     `json:"failed,omitempty" help:"only tasks that failed"`
-	Hours  int      `json:"hours,omitempty" help:"how many hours to look back" min:"1" max:"8760" default:"48"`
+	Since  string   `json:"since,omitempty" help:"such as 7d or yesterday; default 48h"`
+	Hours  int      `json:"hours,omitempty" help:"since, in hours" min:"1" max:"8760"`
+}
+
+// start returns the time of the oldest task to list.
+func (in recentTasksIn) start(s *ask.Session) (time.Time, error) {
+	const defaultHours = 48
+	switch {
+	case in.Since == "":
+		return s.Judged.Add(-time.Duration(cmp.Or(in.Hours, defaultHours)) * time.Hour), nil
+	case in.Hours != 0:
+		return time.Time{}, ask.Errorf(show.InvalidArgument, "give either %s or %s, not both", argumentName(s.Env, "since"), argumentName(s.Env, "hours"))
+	}
+	return parseSince(s, in.Since)
 }
 
 var recentTasks = Define("recent_tasks", "List recent tasks and failures",
@@ -98,6 +111,10 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 		"the reason for a failure. Use it to see what failed or who did something. For configuration "+
 		"changes, use what_changed.",
 	func(s *ask.Session, in recentTasksIn) (*TaskList, error) {
+		since, err := in.start(s)
+		if err != nil {
+			return nil, err
+		}
 		var need ask.Need
 		if in.Guest != "" {
 			need = ask.NeedConfigs // the name may stand nowhere else
@@ -110,7 +127,6 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 		if err != nil {
 			return nil, err
 		}
-		since := s.Judged.Add(-time.Duration(in.Hours) * time.Hour)
 		out := &TaskList{Since: show.At(since.Unix())}
 		var rows []estate.Task
 		for _, c := range clusters {

@@ -1,0 +1,24 @@
+package tools
+
+import (
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+)
+
+// parseSince reads the start of a period that ends now. Empty text gives the zero time.
+func parseSince(s *ask.Session, text string) (time.Time, error) {
+	if text == "" {
+		return time.Time{}, nil
+	}
+	name := argumentName(s.Env, "since")
+	since, err := show.Moment(text, s.Judged)
+	if err != nil {
+		return time.Time{}, ask.Errorf(show.InvalidArgument, "%s: %v", name, err)
+	}
+	if since.After(s.Judged) {
+		return time.Time{}, ask.Errorf(show.InvalidArgument, "%s (%s) is in the future", name, show.At(since.Unix()))
+	}
+	return since, nil
+}
