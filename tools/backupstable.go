@@ -145,6 +145,7 @@ func (l *Backups) notesTable() show.Table {
 			t = t.Noted(show.Beside("-", note)...)
 		}
 		if remedy := group[0].Remedy; remedy != nil {
+			first := len(t.Notes)
 			t = t.Noted(show.Beside("→", show.Join(" ", remedy.Advice, remedy.Precondition))...)
 			for _, command := range remedy.Commands {
 				if command.OnHost {
@@ -152,6 +153,7 @@ func (l *Backups) notesTable() show.Table {
 				}
 				t = t.NotedCommand("", command.Line)
 			}
+			t = t.AdviceFrom(first)
 		}
 	}
 	return t
@@ -169,7 +171,7 @@ func (l *Backups) excludedTable() show.Table {
 		t = t.Noted(show.Beside(g.name(), lines...)...)
 	}
 	if slices.ContainsFunc(l.Items, func(g GuestBackup) bool { return len(g.ExcludedVolumes) > 0 }) {
-		t = t.Noted("To check whether Docker containers keep data there, run `pvelens status`.")
+		t = t.Noted("To check whether Docker containers keep data there, run `pvelens status`.").AdviceFrom(len(t.Notes))
 	}
 	return t
 }

@@ -108,13 +108,10 @@ func servicesNotRunning(rows []servicelist.Row) string {
 }
 
 // Tables shows the services to people.
-func (l *ServiceList) Tables() []show.Table { return l.TablesWithin(0) }
-
-// TablesWithin is Tables with one line per row on a terminal of that width.
-func (l *ServiceList) TablesWithin(width int) []show.Table {
+func (l *ServiceList) Tables() []show.Table {
 	footer := show.Table{}.Noted(l.summary, show.If(l.Truncated, l.Page.Note("rows"))).Noted(servicelist.ReachNotes(l.Items)...)
 	for _, gap := range l.NotInspected {
 		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))
 	}
-	return append(servicelist.Tables(l.Items, l.now, width), footer)
+	return append(servicelist.Tables(l.Items, l.now), footer)
 }

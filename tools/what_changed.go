@@ -29,12 +29,12 @@ type ChangeList struct {
 // Tables shows the timeline to people, a sentence each. Looks an hour apart tell well enough
 // when it was; where there was a longer gap, it is named.
 func (l *ChangeList) Tables() []show.Table {
-	t := show.Table{}
+	t := show.Table{Columns: []string{"time", "about", "what", "source"}}
 	for _, e := range l.Items {
 		if !l.detailed {
 			limitDetails(&e)
 		}
-		text := show.Few(e.About) + ": " + show.Join(" by ", e.What, e.By)
+		text := show.Join(" by ", e.What, e.By)
 		if e.Times > 0 {
 			text += fmt.Sprintf(", on %d days in a row since %s", e.Times, e.FirstAt)
 		}
@@ -42,7 +42,7 @@ func (l *ChangeList) Tables() []show.Table {
 			text += ", at some time after " + e.AfterAt
 		}
 		text = show.Join(", ", text, strings.Join(e.Details, ", "), show.More(e.More, ""))
-		t = t.Noted(show.Beside(e.At, text+" ("+strings.ReplaceAll(e.Source, estate.FromLooks, "saved scans")+")")...)
+		t.Rows = append(t.Rows, []string{e.At, show.Few(e.About), text, strings.ReplaceAll(e.Source, estate.FromLooks, "saved scans")})
 	}
 	t = t.Noted(l.Page.Note("changes"), show.If(l.Total == 0, fmt.Sprintf("No changes found from %s to %s.", l.Since, l.Until)))
 	return []show.Table{t.Noted(show.Beside("Not included", l.Unseen...)...)}

@@ -219,7 +219,7 @@ func (a *app) printAudit(q *auditQuery, rows []auditRow, begins time.Time) error
 	if q.count == 0 && q.since.Before(begins) {
 		t.Notes = append(t.Notes, "The log starts at "+local(begins)+".")
 	}
-	return a.screen().Print(a.out, t)
+	return a.printList(list{tables: []show.Table{t}})
 }
 
 func local(t time.Time) string { return t.Local().Format("2006-01-02 15:04:05") }

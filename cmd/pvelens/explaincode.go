@@ -46,7 +46,7 @@ func (a *app) listCodes() error {
 		checks := show.Each(scan.ChecksFor(rule.Code), func(c judge.Check) string { return c.ID })
 		t.Rows = append(t.Rows, []string{rule.Code, strings.Join(checks, ", ")})
 	}
-	return a.screen().Print(a.out, t.Noted("For details, run `pvelens explain CODE`."))
+	return a.printList(list{tables: []show.Table{t.Noted("For details, run `pvelens explain CODE`.")}})
 }
 
 func (a *app) explainCode(code string) error {

@@ -37,14 +37,13 @@ func (a *app) show(r show.Tabler) error {
 	if diagnosis, ok := r.(*tools.DiagnosisReport); ok {
 		return a.showDiagnosis(diagnosis)
 	}
-	tables := r.Tables()
-	if list, ok := r.(*tools.ServiceList); ok {
-		tables = list.TablesWithin(a.width())
+	var err error
+	if isList(r) {
+		err = a.printList(a.listOf(r))
+	} else {
+		err = a.screen().Print(a.out, r.Tables()...)
 	}
-	if only := r.Head().Fields; only != nil {
-		tables = []show.Table{show.Picked(tools.Items(r), only)}
-	}
-	if err := a.screen().Print(a.out, tables...); err != nil {
+	if err != nil {
 		return err
 	}
 	return a.showHead(r.Head())

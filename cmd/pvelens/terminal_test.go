@@ -28,7 +28,7 @@ func TestTerminal(t *testing.T) {
 		"status", "status --why", "guests", "services", "backups", "disks", "updates", "ip 192.168.1.50", "ip 192.168.1.25", "find jellyfin",
 		"inspect-compose-stack immich", "why paperless", "history", "backup-server-health",
 		"reboot pve2", "top --node pve1",
-		"list-guests", "list-storage", "list-snapshots", "recent-tasks", "cluster-health", "config-audit", "list-guest-containers", "guest-health-summary 106",
+		"list-guests", "list-storage", "list-snapshots", "recent-tasks", "cluster-health", "config-audit", "config-audit --why", "list-guest-containers", "guest-health-summary 106",
 	} {
 		for _, width := range []int{80, 100, 160} {
 			name := strings.ReplaceAll(words, " ", "_") + "-" + strconv.Itoa(width) + ".txt"

@@ -202,5 +202,5 @@ func (a *app) listTokens() error {
 	if len(rows) == 0 {
 		table.Notes = []string{"No tokens."}
 	}
-	return a.screen().Print(a.out, table)
+	return a.printList(list{tables: []show.Table{table}})
 }

@@ -28,6 +28,14 @@ func (t Table) NotedCommand(label string, commands ...string) Table {
 	return t
 }
 
+// AdviceFrom marks the notes from an index on as advice, which [Table.WithoutAdvice] removes.
+func (t Table) AdviceFrom(first int) Table {
+	for i := first; i < len(t.Notes); i++ {
+		t.AdviceNotes = append(slices.Clip(t.AdviceNotes), i)
+	}
+	return t
+}
+
 // Command writes an indented command on one line, however long it is.
 func (t Terminal) Command(b *strings.Builder, indent int, command string) {
 	b.WriteString(strings.Repeat(" ", indent) + t.Paint(Cyan, line(command)) + "\n")

@@ -23,6 +23,7 @@ type Table struct {
 	Fixes        []Fix // what to do about each row; may be shorter than Rows
 	CommandNotes []int // indexes of the notes that are commands
 	Pairs        bool  // each row is a label and its value, printed without a header
+	AdviceNotes  []int // indexes of the notes that say what to do
 }
 
 // A Tabler is a report that people can read.
@@ -136,7 +137,7 @@ func (t Terminal) under(b *strings.Builder, g grid, row []string) {
 	for _, i := range g.below {
 		switch name := strings.TrimPrefix(g.Columns[i], ">"); {
 		case row[i] == "":
-		case slices.Contains([]string{"what", "why", "notes", "message", "because", "reason"}, name):
+		case slices.Contains(proseColumns, name):
 			said = append(said, row[i])
 		default:
 			facts = append(facts, name+": "+row[i])

@@ -3,20 +3,19 @@ package servicelist
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
 
-// Tables lays rows out with one line each within width columns; 0 is no limit.
-func Tables(rows []Row, now time.Time, width int) (tables []show.Table) {
+// Tables shows the rows in groups, starting with what is not running.
+func Tables(rows []Row, now time.Time) (tables []show.Table) {
 	up := func(r Row) string { return show.Either(r.Unhealthy, r.Condition(), age(r.StartedAt, now)) }
 	lastSeen := func(r Row) string { return show.If(r.LastSeenAt != "", age(r.LastSeenAt, now)+" ago") }
 	add := func(table show.Table) {
 		if len(table.Rows) > 0 {
-			tables = append(tables, fit(table, width))
+			tables = append(tables, table)
 		}
 	}
 	const common = "service=name host vmid() node cluster type=kind "
@@ -58,53 +57,4 @@ func age(timestamp string, now time.Time) string {
 		return ""
 	}
 	return show.Seconds(show.AgeS(now, t.Unix()))
-}
-
-// fit drops the columns that matter least, and then shortens the longest names.
-func fit(table show.Table, width int) show.Table {
-	const shortestName = 10
-	if width <= 0 {
-		return table
-	}
-	for _, name := range []string{"node", "type", "vmid"} {
-		if i := slices.Index(table.Columns, name); i >= 0 && widthOf(table) > width {
-			table.Columns = slices.Delete(table.Columns, i, i+1)
-			for n := range table.Rows {
-				table.Rows[n] = slices.Delete(table.Rows[n], i, i+1)
-			}
-		}
-	}
-	for limit := max(columnWidth(table, 0), columnWidth(table, 1)); limit >= shortestName && widthOf(table) > width; limit-- {
-		for _, row := range table.Rows {
-			row[0], row[1] = shortened(row[0], limit), shortened(row[1], limit)
-		}
-	}
-	return table
-}
-
-// shortened keeps the end of a name too, which tells the containers of a project apart.
-func shortened(name string, limit int) string {
-	letters := []rune(name)
-	if len(letters) <= limit {
-		return name
-	}
-	head := (limit - 1) / 2
-	return strings.TrimSuffix(string(letters[:head]), "…") + "…" + string(letters[len(letters)-(limit-1-head):])
-}
-
-func widthOf(table show.Table) int {
-	const gap = 2
-	width := gap * (len(table.Columns) - 1)
-	for i := range table.Columns {
-		width += columnWidth(table, i)
-	}
-	return width
-}
-
-func columnWidth(table show.Table, i int) int {
-	width := show.Columns(table.Columns[i])
-	for _, row := range table.Rows {
-		width = max(width, show.Columns(row[i]))
-	}
-	return width
 }

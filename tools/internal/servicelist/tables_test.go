@@ -18,7 +18,9 @@ func TestRowsTakeOneLineEach(t *testing.T) {
 	}
 	for width, want := range map[int]string{0: row.Name, 160: "pve-basement", 80: "-suffix"} {
 		var screen strings.Builder
-		if err := (show.Terminal{Width: width}).Print(&screen, Tables([]Row{row}, now, width)...); err != nil {
+		terminal := show.Terminal{Width: width}
+		table, _ := terminal.Compact(Tables([]Row{row}, now)[0])
+		if err := terminal.Print(&screen, table); err != nil {
 			t.Fatal(err)
 		}
 		lines := strings.Split(strings.TrimSpace(screen.String()), "\n")
@@ -34,7 +36,8 @@ func TestUnhealthyShowsWithoutRoomForUptime(t *testing.T) {
 		Name: strings.Repeat("a", 40), Host: strings.Repeat("b", 20), State: services.Running, Unhealthy: true,
 		Port: 80, Reach: services.LAN, Link: "http://192.168.178.200",
 	}
-	if table := Tables([]Row{row}, time.Time{}, 80)[0]; !strings.Contains(strings.Join(table.Rows[0], " "), "unhealthy") {
+	table, _ := show.Terminal{Width: 80}.Compact(Tables([]Row{row}, time.Time{})[0])
+	if !strings.Contains(strings.Join(table.Rows[0], " "), "unhealthy") {
 		t.Error(table.Rows)
 	}
 }

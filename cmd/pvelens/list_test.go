@@ -1,0 +1,103 @@
+package main
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"pvelens/tools"
+	"pvelens/tools/show"
+)
+
+// awkwardNames makes the demo's names long, or gives them characters that are two columns wide.
+var awkwardNames = strings.NewReplacer(
+	"immich", "immich-photo-library-production-01.home.example.org", "paperless", "家族の書類アーカイブ📄サーバー本番環境",
+	"pve2", "proxmox-basement-rack-02", "nas-backup", "synology-ds923-offsite-backup-nfs",
+)
+
+// rename replaces names in every exported string of a result.
+func rename(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.String:
+		if v.CanSet() {
+			v.SetString(awkwardNames.Replace(v.String()))
+		}
+	case reflect.Pointer:
+		rename(v.Elem())
+	case reflect.Slice:
+		for i := range v.Len() {
+			rename(v.Index(i))
+		}
+	case reflect.Struct:
+		for field, value := range v.Fields() {
+			if field.IsExported() {
+				rename(value)
+			}
+		}
+	}
+}
+
+func TestEveryListHasOneLinePerRow(t *testing.T) {
+	var out strings.Builder
+	a := &app{profile: demoName, stdio: stdio{out: &out, err: &out}, getenv: func(name string) string { return show.If(name == "COLUMNS", "80") }}
+	defer a.shutdown()
+	var lists []string
+	for _, tool := range append(tools.All(), tools.GuestsTool, tools.TopTool, tools.BackupsTool, tools.ChecksTool) {
+		if slices.ContainsFunc(tool.Params, func(p tools.Param) bool { return p.Required }) {
+			continue
+		}
+		r, err := a.answer(t.Context(), tool)
+		if err != nil || !isList(r) {
+			if strings.HasPrefix(tool.Name, "list_") {
+				t.Errorf("%s is not printed as a list: %v", tool.Name, err)
+			}
+			continue
+		}
+		lists = append(lists, tool.Name)
+		for range 2 {
+			out.Reset()
+			if err := a.show(r); err != nil {
+				t.Fatal(err)
+			}
+			screen := out.String()
+			for _, table := range a.listOf(r).tables {
+				if table.Pairs || len(table.Rows) == 0 {
+					continue
+				}
+				out.Reset()
+				if err := a.printList(list{tables: []show.Table{{Columns: table.Columns, Rows: table.Rows}}}); err != nil {
+					t.Fatal(err)
+				}
+				block, _, _ := strings.Cut(out.String(), "\nAdd --why")
+				lines := strings.Split(strings.TrimSuffix(block, "\n"), "\n")
+				tooWide := slices.ContainsFunc(lines, func(line string) bool { return show.Columns(line) > 80 })
+				if len(lines) != 1+len(table.Rows) || tooWide || !strings.Contains(screen, block) {
+					t.Errorf("%s: want %d rows of one line each:\n%s\nin:\n%s", tool.Name, len(table.Rows), block, screen)
+				}
+			}
+			rename(reflect.ValueOf(r))
+		}
+	}
+	if len(lists) < 20 {
+		t.Errorf("only these lists were tested: %v", lists)
+	}
+}
+
+func TestListsPrintAdviceOnlyWithWhy(t *testing.T) {
+	for command, advice := range map[string]string{
+		"containers": "health check", "backups": "vzdump 107", "disks": "Replace the disk", "config-audit": "pct set 106", "updates": "apt dist-upgrade",
+	} {
+		_, plain, _ := onDemo(t, command)
+		if strings.Contains(plain, advice) || strings.Contains(plain, "→") || strings.Count(plain, "Add --why to see advice") != 1 {
+			t.Errorf("%s:\n%s", command, plain)
+		}
+		_, why, _ := onDemo(t, command+" --why")
+		if !strings.Contains(why, advice) || strings.Contains(why, "Add --why") || strings.Contains(why, "…") {
+			t.Errorf("%s --why:\n%s", command, why)
+		}
+	}
+	if _, out, _ := onDemo(t, "vms"); strings.Contains(out, "Add --why to see advice") {
+		t.Errorf("advice is announced, but there is none:\n%s", out)
+	}
+}

@@ -1,0 +1,76 @@
+package show
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+)
+
+func TestAbbreviationsKeepTheMeaning(t *testing.T) {
+	for _, tt := range []struct {
+		column, cell string
+		width        int
+		want         string
+	}{
+		{"image", "docker.io/vaultwarden/server:1.34.3", 25, "vaultwarden/server:1.34.3"},
+		{"image", "vaultwarden/server:1.34.3", 23, "vaultwarden/server…"},
+		{"image", "ghcr.io/immich-app/immich-server:release", 25, "immich-server:release"},
+		{"image", "registry.lan:5000/library/redis:8@sha256:0123456789abcdef", 12, "redis:8"},
+		{"subject", "node/pve1, node/pve2, node/pve3, node/pve4", 24, "node/pve1, node/pve2 +2"},
+		{"address", "192.168.1.23 2001:db8::23", 15, "192.168.1.23 +1"},
+		{"guest", "CT 104 (nextcloud-production-2)", 20, "CT 104 (nextc…ion-2)"},
+		{"guest", "CT 104 (nextcloud)", 10, "CT 104"},
+		{"name", "写真のバックアップ", 10, "写真…ップ"},
+		{"what", "the last backup, on nas, is old", 17, "the last backup…"},
+		{"what", "it expires on 2026-12-05", 22, "it expires on…"},
+		{"what", "mp0 is not backed up. It is a bind mount", 30, "mp0 is not backed up…"},
+	} {
+		if got := abbreviate(tt.column, tt.cell, tt.width); got != tt.want {
+			t.Errorf("%s in %d columns: got %q, want %q", tt.cell, tt.width, got, tt.want)
+		}
+	}
+}
+
+func TestCompactDropsMinorColumnsBeforeCuttingNames(t *testing.T) {
+	table := Table{Columns: []string{"name", "state", "policy", "node"}, Rows: [][]string{{"immich-machine-learning", "running", "unless-stopped", "pve1"}}}
+	for width, want := range map[int][]string{
+		80: table.Rows[0], 40: {"immich-machine-learning", "running", "pve1"}, 26: {"immich-m…learning", "running"},
+	} {
+		got, shortened := Terminal{Width: width}.Compact(table)
+		if !slices.Equal(got.Rows[0], want) || shortened != (width < 80) {
+			t.Errorf("%d columns: got %q, shortened: %v", width, got.Rows[0], shortened)
+		}
+	}
+}
+
+func TestCompactTablesHaveOneLinePerRow(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	heads := []string{"name", "guest", "image", "address", ">size", "what", "notes", "node", "ports", "model"}
+	pieces := []string{"a", "backup", "/", ":", ", ", " ", "写真", "👩‍💻", "é", "\n", "\t", "\x1b[31m", "CT 104 (", ")", "2026-11-29T19:15:00Z"}
+	for range 500 {
+		table := Table{Rows: make([][]string, 1+random.IntN(4))}
+		for range 1 + random.IntN(9) {
+			table.Columns = append(table.Columns, heads[random.IntN(len(heads))])
+			for i := range table.Rows {
+				cell := "x"
+				for range random.IntN(30) {
+					cell += pieces[random.IntN(len(pieces))]
+				}
+				table.Rows[i] = append(table.Rows[i], cell)
+			}
+		}
+		terminal := Terminal{Width: 20 + random.IntN(120)}
+		compact, _ := terminal.Compact(table)
+		var out strings.Builder
+		if err := terminal.Print(&out, compact); err != nil {
+			t.Fatal(err)
+		}
+		lines := strings.Split(strings.TrimSuffix(out.String(), "\n"), "\n")
+		tooWide := slices.ContainsFunc(lines, func(line string) bool { return Columns(line) > terminal.Width })
+		if len(lines) != 1+len(table.Rows) || tooWide || !utf8.ValidString(out.String()) {
+			t.Fatalf("%d rows in %d columns:\n%s", len(table.Rows), terminal.Width, out.String())
+		}
+	}
+}
