@@ -147,7 +147,7 @@ func folded(text string) string {
 }
 
 // flagSynonyms pairs flags that mean the same in different commands.
-var flagSynonyms = map[string]string{"until": "before", "before": "until"}
+var flagSynonyms = map[string]string{"before": "until", "hours": "since", "days": "since", "from": "since"}
 
 // badFlag explains a flag that cannot be used, and suggests one.
 func badFlag(c *cobra.Command, err error) error {

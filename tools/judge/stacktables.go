@@ -56,7 +56,7 @@ func (r *Stack) mountTable() show.Table {
 }
 
 func (r *Stack) serviceTable() show.Table {
-	t := show.Table{Title: "Services", Columns: []string{"service", "state", "health", ">restarts", "ports", "notes"}}
+	t := show.Table{Title: "Services", Columns: []string{"service", "state", "health", ">restarts", "ports", "image", "policy", "notes"}}
 	for _, s := range r.Services {
 		if len(s.Containers) == 0 {
 			t.Rows = append(t.Rows, []string{s.Service, s.State})
@@ -70,11 +70,7 @@ func (r *Stack) serviceTable() show.Table {
 			if s.State == estate.StackFinished {
 				state = s.State
 			}
-			notes := "image " + c.ShortImage()
-			if c.RestartPolicy != "" {
-				notes += ", restart policy " + c.RestartPolicy
-			}
-			t.Rows = append(t.Rows, []string{name, state, c.Health, show.Count(c.Restarts, ""), c.PortsText(), show.Join("; ", notes, c.Notes())})
+			t.Rows = append(t.Rows, []string{name, state, c.Health, show.Count(c.Restarts, ""), c.PortsText(), c.ShortImage(), c.RestartPolicy, c.Notes()})
 		}
 	}
 	for _, c := range r.OneOff {
