@@ -3,7 +3,6 @@ package tools
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -186,10 +185,26 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		return out, nil
 	})
 
+// containerCondition is a container's state and health in one short cell.
+func containerCondition(c estate.Container) string {
+	switch {
+	case c.State == parse.StateRunning && c.Health == "unhealthy":
+		return c.Health
+	case c.State == parse.StateRestarting:
+		return c.State
+	}
+	return c.StateText()
+}
+
 func (l *ContainerList) Tables() []show.Table {
-	imageName := func(c estate.Container) string { return path.Base(c.ShortImage()) } // the registry makes the column too wide
-	containers := show.TableOf("Containers", l.Items, "where() name state() health image() project service() ports() restarts policy=restart_policy notes()",
-		estate.Container.Text, estate.Container.StateText, imageName, estate.Container.ServiceText, estate.Container.PortsText, estate.Container.Notes)
+	host := func(c estate.Container) string { return cmp.Or(c.GuestName, c.Text()) }
+	id := func(c estate.Container) string { return show.If(c.Guest != 0, show.Guest(c.GuestType, c.Guest, "")) }
+	notes := func(c estate.Container) string {
+		return show.Join(", ", show.If(c.State == parse.StateRestarting && c.ExitCode != nil, c.StateText()), c.Notes())
+	}
+	containers := show.TableOf("Containers", l.Items,
+		"name host() id() cluster state() health image() project service() ports() restarts policy=restart_policy notes()",
+		host, id, containerCondition, estate.Container.ShortImage, estate.Container.ServiceText, estate.Container.PortsText, notes)
 	var out []show.Table
 	anyListed := slices.ContainsFunc(l.Places, func(p estate.ContainerPlace) bool { return p.Status == estate.PlaceOK })
 	if anyListed {

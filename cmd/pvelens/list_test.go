@@ -84,6 +84,12 @@ func TestEveryListHasOneLinePerRow(t *testing.T) {
 	}
 }
 
+func TestContainersKeepTheOwnerOfAnImage(t *testing.T) {
+	if _, out, _ := onDemo(t, "containers"); !strings.Contains(out, " vaultwarden/server:1.34.3\n") || strings.Count(out, "\n") > 35 {
+		t.Error(out)
+	}
+}
+
 func TestListsPrintAdviceOnlyWithWhy(t *testing.T) {
 	for command, advice := range map[string]string{
 		"containers": "health check", "backups": "vzdump 107", "disks": "Replace the disk", "config-audit": "pct set 106", "updates": "apt dist-upgrade",
