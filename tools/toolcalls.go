@@ -24,15 +24,20 @@ var equivalents = map[string]struct {
 	tool   string
 	preset map[string]string
 }{
-	"disks":    {tool: "storage_health"},
-	"history":  {tool: "usage_history"},
-	"ip":       {tool: "check_ip_availability"},
-	"logs":     {tool: "get_logs"},
-	"reboot":   {tool: "plan_node_evacuation", preset: map[string]string{"migrate": "false"}},
-	"services": {tool: "list_services"},
-	"top":      {tool: "list_guests", preset: map[string]string{"by": "cpu"}},
-	"updates":  {tool: "pending_updates"},
-	"why":      {tool: "diagnose"},
+	"addresses": {tool: "list_addresses"},
+	"capacity":  {tool: "get_node_capacity"},
+	"cluster":   {tool: "cluster_health"},
+	"storage":   {tool: "list_storage"},
+	"tasks":     {tool: "recent_tasks"},
+	"disks":     {tool: "storage_health"},
+	"history":   {tool: "usage_history"},
+	"ip":        {tool: "check_ip_availability"},
+	"logs":      {tool: "get_logs"},
+	"reboot":    {tool: "plan_node_evacuation", preset: map[string]string{"migrate": "false"}},
+	"services":  {tool: "list_services"},
+	"top":       {tool: "list_guests", preset: map[string]string{"by": "cpu"}},
+	"updates":   {tool: "pending_updates"},
+	"why":       {tool: "diagnose"},
 }
 
 // toolCall translates the arguments of a pvelens command into a call such as

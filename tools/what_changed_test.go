@@ -74,7 +74,7 @@ func TestChangesSinceEarlierLooks(t *testing.T) {
 
 func TestLargeUpgradeStaysShortOnScreen(t *testing.T) {
 	l := ChangeList{Items: []estate.Event{{What: "packages upgraded", Details: slices.Repeat([]string{"libc6"}, 400)}}}
-	if text := strings.Join(l.Tables()[0].Notes, " "); strings.Count(text, "libc6") != 5 || !strings.Contains(text, "395 more") {
+	if text := strings.Join(l.Tables()[0].Rows[0], " "); strings.Count(text, "libc6") != 5 || !strings.Contains(text, "395 more") {
 		t.Error(text)
 	}
 }

@@ -143,10 +143,12 @@ func toolsHelp(*cobra.Command) string {
 	var b strings.Builder
 	b.WriteString(folded("Each MCP tool is also a command, with dashes for underscores and its arguments as flags. "+
 		"`pvelens help TOOL` shows them.") + "\n\n")
-	table := show.Table{Columns: []string{"tool", "purpose", "everyday"}}
+	table := show.Table{Columns: []string{"tool", "everyday", "purpose"}}
 	for _, t := range tools.All() {
-		table.Rows = append(table.Rows, []string{commandName(t.Name), t.Title, everydayCommand(t.Name)})
+		table.Rows = append(table.Rows, []string{commandName(t.Name), everydayCommand(t.Name), t.Title})
 	}
-	_ = table.Write(&b) // a Builder cannot fail
+	screen := show.Terminal{Width: helpWidth}
+	table, _ = screen.Compact(table)
+	_ = screen.Print(&b, table) // a Builder cannot fail
 	return b.String()
 }

@@ -67,6 +67,9 @@ func commandsWithTools() []string {
 	for _, tool := range tools.Callable(tools.All()) {
 		names = append(names, commandName(tool.Name))
 	}
+	for _, n := range nouns { // which call their tool directly
+		names = append(names, n.name)
+	}
 	for _, p := range pairs {
 		names = append(names, strings.Fields(p.command)[0])
 	}

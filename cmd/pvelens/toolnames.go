@@ -11,7 +11,7 @@ import (
 // several commands call.
 var answeredBy = map[string]string{
 	"list_guests": "guests", "list_services": "services", "list_guest_containers": "containers", "backup_coverage": "backups",
-	"diagnose": "why", "guest_health_summary": "why", "node_health_summary": "why",
+	"find": "find", "diagnose": "why", "guest_health_summary": "why", "node_health_summary": "why",
 }
 
 // everydayCommand returns the everyday command that answers the same question as a tool, or "".

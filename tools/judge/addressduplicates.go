@@ -23,7 +23,7 @@ func init() {
 			"Critical when both machines are running. VRRP and CARP addresses are exempt.",
 		Remedy: &Remedy{
 			Advice:   "Assign an unused address to one of them.",
-			Commands: []Command{pvelens("list-addresses")},
+			Commands: []Command{pvelens("addresses")},
 		},
 	}, Rule{
 		Code:      "MAC_DUPLICATE",

@@ -11,7 +11,7 @@ func init() {
 			" before it reached a guest.",
 		Remedy: &Remedy{
 			Advice:   "Fix the error in the task log, then select Run now under Datacenter → Backup.",
-			Commands: []Command{pvelens("recent-tasks", "--type", "vzdump")},
+			Commands: []Command{pvelens("tasks", "--type", "vzdump")},
 		},
 	})
 }

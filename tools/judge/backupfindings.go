@@ -65,7 +65,7 @@ func init() {
 			" or a job explicitly excludes it.",
 		Remedy: &Remedy{
 			Advice:   "Check why the job failed or did not run.",
-			Commands: []Command{pvelens("recent-tasks", "--type", "vzdump")},
+			Commands: []Command{pvelens("tasks", "--type", "vzdump")},
 		},
 	}, Rule{
 		Code:     "BACKUP_UNCOVERED",

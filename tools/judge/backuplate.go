@@ -26,7 +26,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Check why the job did not run, then select Run now under Datacenter → Backup. If the node was off at " +
 				"that time, enable Repeat missed for the job.",
-			Commands: []Command{pvelens("recent-tasks", "--type", "vzdump")},
+			Commands: []Command{pvelens("tasks", "--type", "vzdump")},
 		},
 	})
 }

@@ -22,7 +22,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Bring the storage back, then stop the task if it does not continue. If it cannot be stopped, reboot the node. " +
 				"Remove the guest's lock only after the task has ended.",
-			Commands: []Command{pvelens("recent-tasks", "--node", "{node}")},
+			Commands: []Command{pvelens("tasks", "--node", "{node}")},
 		},
 	})
 }

@@ -24,7 +24,7 @@ func init() {
 		Detection: "Reads corosync-quorumtool, or /etc/pve/.members without root.",
 		Remedy: &Remedy{
 			Advice:   "Bring the missing nodes back online. Lowering the expected votes risks a split brain.",
-			Commands: []Command{pvelens("cluster-health")},
+			Commands: []Command{pvelens("cluster")},
 		},
 	}, Rule{
 		Code:      "CLUSTER_QDEVICE_DOWN",
@@ -67,7 +67,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Bring the missing nodes back, which restores the expected votes. Remove a node from the cluster " +
 				"only if it is gone for good.",
-			Commands: []Command{pvelens("cluster-health")},
+			Commands: []Command{pvelens("cluster")},
 		},
 	}, Rule{
 		Code:      "HA_NODE_MAINTENANCE",

@@ -70,7 +70,7 @@ func (s *hazardSearch) addFinding(level HazardLevel, f *Finding) {
 func (s *hazardSearch) quorum() {
 	switch f := s.j.quorumLost(s.v); {
 	case !estate.Quorate(s.v.Cluster.State):
-		s.add(hazardStop, "the cluster has no quorum, so no guest can be migrated or started", "Restore quorum, then plan again.", pvelens("cluster-health"))
+		s.add(hazardStop, "the cluster has no quorum, so no guest can be migrated or started", "Restore quorum, then plan again.", pvelens("cluster"))
 	case f != nil:
 		s.addFinding(show.Either(f.Severity == Critical, hazardStop, hazardUnknown), f)
 	case !s.v.Offline() && !estate.Lone(s.v.Cluster.State) && s.v.KeepsQuorum(s.v.Node) == nil:

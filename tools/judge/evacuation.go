@@ -145,7 +145,7 @@ func (j Judge) quorumLost(v estate.EvacView) *Finding {
 	f := j.Find("EVAC_NO_QUORUM", "", subject, "the cluster would lose quorum without it", fact("offline already", cmp.Or(strings.Join(off, ", "), "none"))).detail(detail)
 	switch {
 	case len(off) > 0:
-		f.remedy(Remedy{Advice: "Bring " + strings.Join(off, ", ") + " back online, and check the cluster's votes.", Commands: []Command{pvelens("cluster-health")}})
+		f.remedy(Remedy{Advice: "Bring " + strings.Join(off, ", ") + " back online, and check the cluster's votes.", Commands: []Command{pvelens("cluster")}})
 	case v.Corosync.QDevice != nil: // which does not vote, else there would be enough
 		f.remedy(runOn(v.Node, "Check why the QDevice on "+show.ID(v.Corosync.QDevice.Host)+" does not vote.", "pvecm", "status"))
 	}

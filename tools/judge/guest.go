@@ -56,7 +56,7 @@ func init() {
 			"task or hibernation.",
 		Remedy: &Remedy{
 			Advice:   "If a task holds the lock, wait for it. Only if none does, release the lock with qm unlock or pct unlock.",
-			Commands: []Command{pvelens("recent-tasks", "--node", "{node}")},
+			Commands: []Command{pvelens("tasks", "--node", "{node}")},
 		},
 	}, Rule{
 		Code:      "GUEST_NO_ONBOOT",
@@ -160,7 +160,7 @@ func (f *Finding) resumes(l estate.GuestLook) *Finding {
 }
 
 func checkTasks(node, advice string) Remedy {
-	return Remedy{Advice: advice, Commands: []Command{pvelens("recent-tasks", "--node", operand(node))}}
+	return Remedy{Advice: advice, Commands: []Command{pvelens("tasks", "--node", operand(node))}}
 }
 
 func (j Judge) stoppedGuest(subject string, l estate.GuestLook) *Finding {

@@ -23,7 +23,7 @@ func init() {
 			"minutes, or ten times in an hour.",
 		Remedy: &Remedy{
 			Advice:   "If each start follows a stop task, look for a watchdog script or cron job. Otherwise read the guest's log from before a start.",
-			Commands: []Command{pvelens("recent-tasks", "--node", "{node}")},
+			Commands: []Command{pvelens("tasks", "--node", "{node}")},
 		},
 		Priority: priorityGuest,
 	})

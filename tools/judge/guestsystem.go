@@ -34,7 +34,7 @@ func init() {
 		Remedy: &Remedy{
 			Advice: "Check that the guest's storage is healthy and has free space. Then shut the guest down and run a " +
 				"filesystem check.",
-			Commands: []Command{pvelens("storage-health", "{node}")},
+			Commands: []Command{pvelens("disks", "{node}")},
 		},
 		Priority: priorityGuestDisk,
 		Keyed:    true,

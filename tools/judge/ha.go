@@ -30,7 +30,7 @@ func init() {
 		Detection: "Reads the fence and recovery states from the HA manager.",
 		Remedy: &Remedy{
 			Advice:   "Wait for HA to finish. Do not start the affected guests manually on another node.",
-			Commands: []Command{pvelens("cluster-health")},
+			Commands: []Command{pvelens("cluster")},
 		},
 	}, Rule{
 		Code:      "HA_LRM_DEAD",

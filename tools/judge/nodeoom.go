@@ -29,7 +29,7 @@ func init() {
 			"container's own limit are GUEST_OOM.",
 		Remedy: &Remedy{
 			Advice:   "Assign less memory to the guests on this node, or limit the ZFS ARC.",
-			Commands: []Command{pvelens("get-node-capacity", "{node}")},
+			Commands: []Command{pvelens("capacity", "{node}")},
 		},
 	})
 }

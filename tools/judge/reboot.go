@@ -250,7 +250,7 @@ func (r *Reboot) startMode(j Judge, v estate.EvacView, g estate.Guest, cfg *pars
 		step("Check whether " + label + " starts at boot. Its configuration could not be read.")
 	case inactive != "":
 		r.refuse(label + " would not start again, because storage " + inactive + " is inactive")
-		step("Bring storage "+inactive+" back online.", pvelens("list-storage"))
+		step("Bring storage "+inactive+" back online.", pvelens("storage"))
 	case onBoot:
 		return startsOnBoot
 	default:
