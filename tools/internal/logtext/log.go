@@ -32,22 +32,27 @@ type Source struct {
 	Name string
 	// ID is a container's ID, if the output has it.
 	ID string
+	// Program is set for a syslog file, in which each program is a source of its own.
+	Program string
+}
+
+// String is the name, followed by the program if there is one.
+func (s Source) String() string {
+	if s.Program == "" {
+		return s.Name
+	}
+	return s.Name + " (" + s.Program + ")"
 }
 
 func (s Source) compare(other Source) int {
 	return cmp.Or(cmp.Compare(s.Host, other.Host), cmp.Compare(s.Kind, other.Kind),
-		cmp.Compare(s.Name, other.Name), cmp.Compare(s.ID, other.ID))
+		cmp.Compare(s.Name, other.Name), cmp.Compare(s.ID, other.ID), cmp.Compare(s.Program, other.Program))
 }
-
-// Text is a redacted message without escapes. Newlines separate it from its continuation lines.
-type Text struct{ redacted string }
-
-func (t Text) String() string { return t.redacted }
 
 // Priority is a syslog priority, from 0 (emergency) to 7 (debug).
 type Priority int8
 
-// NoPriority is the priority of a message that does not come from the journal.
+// NoPriority is the priority of a message that comes from neither the journal nor syslog.
 const NoPriority Priority = -1
 
 // Entry is one message with its continuation lines.
@@ -55,15 +60,15 @@ type Entry struct {
 	Source Source
 	Time   time.Time
 	Text   Text
-	// Program is the journal's syslog identifier.
+	// Program is the syslog identifier, if there is one.
 	Program  string
 	Priority Priority
 	Severity Severity
-	// Approximate means that the source has no timestamps, and Time is when it was last written.
+	// Approximate means that the message has no timestamp, and Time is when its file was last written.
 	Approximate bool
 
 	template uint64
-	event    event
+	role     role
 }
 
 // Read describes the command whose output is parsed.
@@ -82,6 +87,14 @@ type Read struct {
 	Zone *time.Location
 }
 
+// end is the end of the period that the command could show.
+func (r Read) end() time.Time {
+	if !r.Until.IsZero() && (r.At.IsZero() || r.Until.Before(r.At)) {
+		return r.Until
+	}
+	return r.At
+}
+
 // GapKind says why something is missing from a Log.
 type GapKind string
 
@@ -98,7 +111,7 @@ const (
 	EndlessLine GapKind = "endless_line"
 	// NotReceived is a listed file whose tail did not arrive.
 	NotReceived GapKind = "not_received"
-	// Shortened counts messages that were too long to keep whole.
+	// Shortened counts messages that were too long to keep whole, or that journalctl left out.
 	Shortened GapKind = "shortened"
 )
 
@@ -119,12 +132,25 @@ type stream struct {
 	source  Source
 	entries []Entry
 	read    period
+	// at is when the command ran.
+	at time.Time
 }
 
 // Log is the redacted messages of any number of sources. The zero value is empty.
 type Log struct {
 	Gaps    []Gap
 	streams []stream
+}
+
+// lacks records a gap, unless its count is zero.
+func (l *Log) lacks(kind GapKind, source Source, count int) {
+	if count > 0 {
+		l.Gaps = append(l.Gaps, Gap{Kind: kind, Source: source, Count: count})
+	}
+}
+
+func (l *Log) lacksBefore(source Source, oldest time.Time) {
+	l.Gaps = append(l.Gaps, Gap{Kind: LimitReached, Source: source, Count: 1, Before: oldest})
 }
 
 // Merge joins logs.
@@ -205,6 +231,15 @@ func (f Filter) admits(e *Entry) bool {
 
 // Entries returns the selected entries, oldest first.
 func (l Log) Entries(f Filter) []Entry {
+	selected := l.inOrder(f)
+	entries := make([]Entry, len(selected))
+	for i, e := range selected {
+		entries[i] = *e
+	}
+	return entries
+}
+
+func (l Log) inOrder(f Filter) []*Entry {
 	var selected []*Entry
 	for _, s := range l.streams {
 		for i := range s.entries {
@@ -214,9 +249,5 @@ func (l Log) Entries(f Filter) []Entry {
 		}
 	}
 	slices.SortStableFunc(selected, func(a, b *Entry) int { return a.Time.Compare(b.Time) })
-	entries := make([]Entry, len(selected))
-	for i, e := range selected {
-		entries[i] = *e
-	}
-	return entries
+	return selected
 }

@@ -1,0 +1,383 @@
+package logtext
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Question is what is known about a service when its log is consulted.
+type Question struct {
+	Now time.Time
+	// Began is when the trouble began, or zero if that is unknown or there may be none.
+	Began time.Time
+	// Down means that the service is known to have stopped, failed or be restarting.
+	Down bool
+	// Limit is the number of groups to return; 0 means 4.
+	Limit int
+	// Memory may be nil.
+	Memory *Memory
+}
+
+// Excerpt is what a service's log says about its current trouble.
+type Excerpt struct {
+	// Groups are in order of first occurrence, except that systemd's report of the exit comes last.
+	// They count only the current trouble, and are empty for a healthy service.
+	Groups []Group
+	// Omitted counts further groups that belong to the trouble.
+	Omitted int
+	// Errors is nil unless the service is logging errors now.
+	Errors *Errors
+}
+
+// Errors describes the errors that a service is logging.
+type Errors struct {
+	Since, Last time.Time
+	Count       int
+	// Earlier means that they may have begun before Since, which is as far back as was read.
+	Earlier bool
+	// Approximate means that some of them have only their file's time.
+	Approximate bool
+	// New means that some of them were not seen before.
+	New bool
+	// Chronic means that they are long-standing, and so say little about a recent fault.
+	Chronic bool
+}
+
+const (
+	defaultExcerpt = 4
+	// recently is how long after an error a service still counts as logging it.
+	recently = 30 * time.Minute
+	// leadTime is how long before the trouble was noticed its cause may have been logged.
+	leadTime = 5 * time.Minute
+	// muchOlder separates the errors of one trouble from those that were there before it.
+	muchOlder = time.Hour
+	// repeated is the count from which a message is more than an accident.
+	repeated = 3
+)
+
+// suspect is a group as far as it belongs to its last episode.
+type suspect struct {
+	Group
+	occurrences []int
+	// first and last index the timeline.
+	first, last int
+	// ongoing means that nothing shows that it has stopped.
+	ongoing bool
+	// chronic means that it began long ago, and noise that the service works in spite of it.
+	chronic, noise bool
+	lastWords      bool
+}
+
+// inquiry is the state of one call of Excerpt.
+type inquiry struct {
+	Question
+	timeline
+	history  history
+	life     lifecycle
+	suspects []*suspect
+	byKey    map[groupKey]*suspect
+}
+
+// Excerpt selects the few groups that matter. Choose the service's sources with Only first.
+func (l Log) Excerpt(q Question) Excerpt {
+	in := inquiry{Question: q, timeline: newTimeline(l), history: newHistory(l, q.Memory), byKey: map[groupKey]*suspect{}}
+	if len(in.entries) == 0 {
+		return Excerpt{}
+	}
+	in.life = in.lifecycle()
+	in.Down = q.Down || in.failing(in.life, q.Now)
+	in.findSuspects()
+
+	chosen := in.withFirstFailure(withoutOlder(in.currentErrors()))
+	result := Excerpt{Errors: in.summarise(chosen)}
+	if !in.Down && in.Began.IsZero() {
+		chosen = slices.DeleteFunc(chosen, func(s *suspect) bool { return s.noise })
+	}
+	if !slices.ContainsFunc(chosen, func(s *suspect) bool { return s.lastWords || s.role.tier() == 0 && !s.chronic }) {
+		chosen = append(chosen, in.oddities()...)
+	}
+	result.Groups, result.Omitted = in.quote(chosen)
+	return result
+}
+
+func (in *inquiry) findSuspects() {
+	for i, e := range in.entries {
+		key := groupKey{e.Source, e.template}
+		if in.byKey[key] == nil {
+			in.byKey[key] = &suspect{}
+			in.suspects = append(in.suspects, in.byKey[key])
+		}
+		in.byKey[key].occurrences = append(in.byKey[key].occurrences, i)
+	}
+	lastPass := map[Source]time.Time{}
+	for _, s := range in.suspects {
+		if in.describe(s); s.role == probe && s.Severity < Error {
+			lastPass[s.Source] = later(lastPass[s.Source], s.Last)
+		}
+	}
+	for _, s := range in.suspects {
+		s.ongoing = s.ongoing && !s.Last.Before(lastPass[s.Source])
+	}
+	if !in.Down {
+		return
+	}
+	// The first failure can differ from all those that follow from it.
+	exits := []int{in.lastOwnEntry()}
+	if n := len(in.life.exits); n > 0 {
+		exits = []int{in.life.exits[0], in.life.exits[n-1]}
+	}
+	for _, exit := range exits {
+		for _, i := range in.lastWords(exit) {
+			if s := in.suspectAt(i); !in.isBackground(s) {
+				s.lastWords = true
+			}
+		}
+	}
+}
+
+func (in *inquiry) suspectAt(i int) *suspect {
+	return in.byKey[groupKey{in.entries[i].Source, in.entries[i].template}]
+}
+
+// lastOwnEntry is where a service without reported exits fell silent.
+func (in *inquiry) lastOwnEntry() int {
+	last := len(in.entries) - 1
+	for last > 0 && in.entries[last].role != statement {
+		last--
+	}
+	return last
+}
+
+// isBackground reports whether an error was already being logged long before the first exit.
+func (in *inquiry) isBackground(s *suspect) bool {
+	return s.Severity >= Error && len(in.life.exits) > 0 && s.noise && in.at(in.life.exits[0]).Sub(s.First) > muchOlder
+}
+
+// describe fills in a suspect from its occurrences.
+func (in *inquiry) describe(s *suspect) {
+	episodes := in.episodes(s.occurrences)
+	current, before := episodes[len(episodes)-1], episodes[:len(episodes)-1]
+	usual := 0
+	for _, episode := range before {
+		usual = max(usual, len(episode))
+	}
+	const surge = 5
+	interval := recently
+	if len(episodes) >= repeated && len(current) <= surge*usual {
+		// It comes and goes, and this episode is like the others.
+		current = s.occurrences
+		interval = in.at(current[len(current)-1]).Sub(in.at(current[0])) / time.Duration(len(before))
+		interval = min(max(2*interval, recently), newFor)
+	}
+	for _, i := range current {
+		s.add(in.entries[i])
+	}
+	s.first, s.last = current[0], current[len(current)-1]
+	in.history.markNew(&s.Group, earlier(s.First, in.Now.Add(-newFor)), s.First)
+	s.New = s.New && len(current) == len(s.occurrences)
+
+	silence := in.Now.Sub(s.Last)
+	unanswered := silence < newFor && !in.workedBetween(s.last, len(in.entries))
+	restarted := !in.Down && s.Last.Before(in.life.lastChange.Truncate(time.Second))
+	s.ongoing = !restarted && (silence < interval || unanswered && s.Count > 1)
+
+	began := s.First
+	if in.reachesStartOfRead(s) {
+		began = in.history.firstSeen(&s.Group)
+	}
+	s.chronic = s.Last.Sub(began) > newFor || !in.Began.IsZero() && in.Began.Sub(began) > muchOlder
+	const routinePerError = 3
+	worksAnyway := in.routineBefore[s.last]-in.routineBefore[s.first] >= routinePerError*s.Count
+	s.noise = worksAnyway && (s.chronic || !s.New && s.Last.Sub(began) > muchOlder)
+	s.chronic = s.chronic || s.noise
+}
+
+// reachesStartOfRead reports whether too little was read before a suspect to tell when it began.
+func (in *inquiry) reachesStartOfRead(s *suspect) bool {
+	for _, p := range in.history.sources[s.Source.lineage()].current {
+		if !s.First.Before(p.from) && !s.First.After(p.to) {
+			return s.First.Sub(p.from) < minBaseline
+		}
+	}
+	return true
+}
+
+// currentErrors returns the last words, and the errors that belong to the present.
+func (in *inquiry) currentErrors() (chosen []*suspect) {
+	since := in.Began
+	if n := len(in.life.exits); in.Down && n > 0 {
+		since = earlier(since, in.at(in.life.exits[0]))
+	} else if in.Down {
+		since = earlier(since, in.at(in.lastOwnEntry()))
+	}
+	for _, s := range in.suspects {
+		switch {
+		case s.lastWords:
+		case s.Severity < Error || s.role.isBoilerplate():
+			continue
+		case !since.IsZero():
+			if s.Last.Before(since.Add(-leadTime)) && (!s.ongoing || s.Count == 1) {
+				continue
+			}
+		case !s.ongoing || !in.isConvincing(s):
+			continue
+		}
+		chosen = append(chosen, s)
+	}
+	return chosen
+}
+
+// isConvincing decides whether an error matters in a service that shows no other sign of trouble.
+// Healthy programs log single errors, most of all while they start, and carry on.
+func (in *inquiry) isConvincing(s *suspect) bool {
+	brokeHabit := s.New && s.First.Sub(in.at(0)) > minBaseline
+	return s.Count >= repeated || brokeHabit || !in.workedBetween(s.last, len(in.entries))
+}
+
+// withoutOlder drops chronic errors, and those that have stopped, if there is something newer.
+func withoutOlder(chosen []*suspect) []*suspect {
+	var newest, newestWeighty time.Time
+	for _, s := range chosen {
+		if !s.chronic {
+			newest = later(newest, s.First)
+		}
+		if !s.chronic && (s.lastWords && s.Severity >= Error || s.ongoing && s.Count >= repeated) {
+			newestWeighty = later(newestWeighty, s.First)
+		}
+	}
+	return slices.DeleteFunc(chosen, func(s *suspect) bool {
+		superseded := newestWeighty.Sub(s.First) > muchOlder && !(s.New && s.ongoing) ||
+			!s.ongoing && newestWeighty.Sub(s.Last) > maxPause
+		return !s.lastWords && (superseded || s.chronic && !newest.IsZero())
+	})
+}
+
+// withFirstFailure adds the errors that came just before the chosen ones began, and then stopped.
+func (in *inquiry) withFirstFailure(chosen []*suspect) []*suspect {
+	var start time.Time
+	isChosen := map[*suspect]bool{}
+	for _, s := range chosen {
+		if isChosen[s] = true; s.Severity >= Error && !s.noise {
+			start = earlier(start, s.First)
+		}
+	}
+	for _, s := range in.suspects {
+		if s.Severity >= Error && s.role.tier() == 0 && !isChosen[s] && !s.chronic && start.Sub(s.First).Abs() < time.Minute {
+			chosen = append(chosen, s)
+		}
+	}
+	return chosen
+}
+
+// oddities are what can be quoted when there is no error: warnings and messages not seen before
+// since the trouble began, or else new warnings that keep coming.
+func (in *inquiry) oddities() (chosen []*suspect) {
+	for _, s := range in.suspects {
+		if s.Severity >= Error || s.Severity == Debug || s.role.isBoilerplate() || s.role == probe || s.chronic {
+			continue
+		}
+		if in.Began.IsZero() {
+			if s.Severity == Warning && s.role != request && s.New && s.ongoing && s.Count >= repeated && s.Last.Sub(s.First) > time.Second {
+				chosen = append(chosen, s)
+			}
+		} else if !s.First.Before(in.Began.Add(-leadTime)) && (s.Severity == Warning || s.New && s.role != request) {
+			chosen = append(chosen, s)
+		}
+	}
+	return chosen
+}
+
+func (in *inquiry) summarise(chosen []*suspect) *Errors {
+	// A failed request is often in both an access log and an error log, so tiers are not added up.
+	var counts [3]int
+	errors := Errors{Chronic: true}
+	for _, s := range chosen {
+		if s.Severity < Error || !s.ongoing || in.Down && in.Now.Sub(s.Last) > recently {
+			continue
+		}
+		counts[s.role.tier()] += s.Count
+		if errors.Since.IsZero() || s.First.Before(errors.Since) {
+			errors.Since, errors.Earlier = s.First, in.history.sources[s.Source.lineage()].incomplete && in.reachesStartOfRead(s)
+		}
+		errors.Last = later(errors.Last, s.Last)
+		errors.New, errors.Chronic = errors.New || s.New, errors.Chronic && s.chronic
+		errors.Approximate = errors.Approximate || s.Approximate
+	}
+	if errors.Count = slices.Max(counts[:]); errors.Count == 0 {
+		return nil
+	}
+	return &errors
+}
+
+// quote keeps the most telling groups, and orders them for reading.
+func (in *inquiry) quote(chosen []*suspect) (groups []Group, omitted int) {
+	limit := in.Limit
+	if limit <= 0 {
+		limit = defaultExcerpt
+	}
+	byTime := func(a, b *suspect) int { return a.first - b.first }
+	slices.SortFunc(chosen, byTime)
+	chosen = withoutSyslogCopies(chosen)
+	// The first failure and the last words come first; otherwise the sources take turns.
+	merit := map[*suspect]int{}
+	turns := map[Source]int{}
+	for _, s := range chosen {
+		switch isError := s.Severity >= Error; {
+		case isError && s.role.tier() == 0 && turns[s.Source] == 0:
+			merit[s] = 0
+		case s.lastWords && isError:
+			merit[s] = 1
+		case s.lastWords:
+			merit[s] = 2
+		case isError && s.role.tier() == 0 && s.Count >= repeated:
+			merit[s] = 3
+		case isError && turns[s.Source] == 0:
+			merit[s] = 4
+		case isError:
+			merit[s] = 5
+		case s.New:
+			merit[s] = 6
+		default:
+			merit[s] = 7
+		}
+		if s.Severity >= Error {
+			turns[s.Source]++
+		}
+	}
+	// Of many last words, the very last usually gives the reason.
+	slices.SortStableFunc(chosen, func(a, b *suspect) int {
+		if merit[a] == merit[b] && a.lastWords && b.lastWords {
+			return b.last - a.last
+		}
+		return cmp.Compare(merit[a], merit[b])
+	})
+	omitted = max(0, len(chosen)-limit)
+	chosen = chosen[:len(chosen)-omitted]
+	slices.SortFunc(chosen, byTime)
+	for _, s := range chosen {
+		groups = append(groups, s.Group)
+	}
+	if n := len(in.life.exits); in.Down && n > 0 && len(groups) < limit {
+		groups = append(groups, in.exitReport(in.life.exits[n-1]))
+	}
+	return groups, omitted
+}
+
+// exitReport groups the exits of the current series that are like the last.
+func (in *inquiry) exitReport(last int) (g Group) {
+	for _, i := range in.life.exits {
+		if in.suspectAt(i) == in.suspectAt(last) {
+			g.add(in.entries[i])
+		}
+	}
+	return g
+}
+
+func withoutSyslogCopies(chosen []*suspect) []*suspect {
+	inJournal := map[uint64]bool{}
+	for _, s := range chosen {
+		inJournal[s.template] = inJournal[s.template] || s.Source.Kind == Journal
+	}
+	return slices.DeleteFunc(chosen, func(s *suspect) bool { return s.Source.Program != "" && inJournal[s.template] })
+}

@@ -1,0 +1,184 @@
+package logtext
+
+import (
+	"bytes"
+	"cmp"
+	"time"
+	"unicode/utf8"
+)
+
+const (
+	defaultTail     = 64 << 10
+	defaultTaskTail = 256 << 10
+)
+
+// ParseFiles reads a listing of files by stat -c '%Y %s %n', followed by their tails from tail -v
+// -c (GNU coreutils 9.1, BusyBox 1.35). Read.Limit is the size of a tail.
+func ParseFiles(out []byte, read Read) Log {
+	var log Log
+	f := framer{out: out, limit: cmp.Or(read.Limit, defaultTail), cut: read.Cut}
+	f.split()
+	for _, t := range f.tails {
+		source := Source{Host: read.Host, Kind: File, Name: sourceName(t.path)}
+		if id, ok := jsonFileID(t.path); ok {
+			source = containerSource(Container, id, "", read)
+		}
+		if t.modified.IsZero() {
+			t.modified = read.At
+		}
+		if t.received {
+			log.addTail(source, t, f.limit, read)
+		} else {
+			log.lacks(NotReceived, source, 1)
+		}
+	}
+	whole := Source{Host: read.Host, Kind: File}
+	log.lacks(Unreadable, whole, f.unreadable)
+	if f.cut {
+		log.lacks(OutputCut, whole, 1)
+	}
+	return log
+}
+
+// ParseTask reads tail -v -c of a task's log. Read.Since and Read.Until are the task's start and
+// end; a line without a time is dated to the end, or to Read.At while the task runs.
+func ParseTask(out []byte, upid string, read Read) Log {
+	var log Log
+	source := Source{Host: read.Host, Kind: Task, Name: cmp.Or(sourceName(upid), "task")}
+	header, body, ended := bytes.Cut(out, []byte("\n"))
+	if _, ok := parseHeader(header); !ok || !ended {
+		log.lacks(NotReceived, source, 1)
+		return log
+	}
+	log.addTail(source, tail{modified: read.end(), body: body, cut: read.Cut}, cmp.Or(read.Limit, defaultTaskTail), read)
+	return log
+}
+
+func (l *Log) addTail(source Source, t tail, limit int, read Read) {
+	body := t.body
+	if isBinary(body) {
+		l.lacks(Binary, source, 1)
+		return
+	}
+	partial := len(body) >= limit || t.cut && t.size > int64(limit)
+	if t.cut {
+		// Half a secret may not be recognised, so half a line is dropped, at either end.
+		body = body[:bytes.LastIndexByte(body, '\n')+1]
+		l.lacks(OutputCut, source, 1)
+	}
+	if partial {
+		if _, body, _ = bytes.Cut(body, []byte("\n")); len(body) == 0 && !t.cut {
+			l.lacks(EndlessLine, source, 1)
+			return
+		}
+	}
+	// A crash, or truncation under a writer, leaves a run of NUL bytes.
+	if bytes.IndexByte(body, 0) >= 0 {
+		body = bytes.Join(bytes.FieldsFunc(body, func(r rune) bool { return r == 0 }), []byte("\n"))
+	}
+
+	first := len(l.streams)
+	if source.Kind == Container {
+		records, unreadable := jsonFileRecords(body, t.cut)
+		l.addRecords(source, records, period{}, read)
+		l.lacks(Unreadable, source, unreadable)
+	} else {
+		clock := fileClock{modified: t.modified, zone: read.Zone, cut: t.cut}
+		if lines := splitLines(string(body)); source.Kind == Task || !l.addSyslog(source, lines, clock, read) {
+			l.addFile(source, lines, clock, read)
+		}
+	}
+
+	covered := span(l.streams[first:])
+	if !t.cut {
+		covered.to = later(covered.to, read.At)
+	}
+	for i := range l.streams[first:] {
+		l.streams[first+i].read = covered
+	}
+	if partial {
+		l.lacksBefore(source, covered.from)
+	}
+}
+
+// span is the period from the first entry to the last.
+func span(streams []stream) (p period) {
+	for _, s := range streams {
+		if len(s.entries) > 0 {
+			p.from, p.to = earlier(p.from, s.entries[0].Time), later(p.to, s.entries[len(s.entries)-1].Time)
+		}
+	}
+	return p
+}
+
+// earlier returns the earlier of two times, ignoring one that is zero.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// isBinary tolerates what text logs contain: escapes, some Latin-1, and a few runs of NUL bytes.
+func isBinary(body []byte) bool {
+	var lines, nuls, nulRuns, odd int
+	for i := 0; i < len(body); i++ {
+		switch c := body[i]; {
+		case c >= ' ' && c < utf8.RuneSelf, c == '\t', c == '\r', c == '\b', c == 0x1b:
+		case c == '\n':
+			lines++
+		case c == 0:
+			nuls++
+			if i == 0 || body[i-1] != 0 {
+				nulRuns++
+			}
+		default:
+			_, size := utf8.DecodeRune(body[i:])
+			if size == 1 {
+				odd++
+			}
+			i += size - 1
+		}
+	}
+	return nulRuns > lines || odd > 4 && odd*10 > len(body)-nuls
+}
+
+// addFile adds a file whose lines carry their own times, if any.
+func (l *Log) addFile(source Source, raw []string, clock fileClock, read Read) {
+	lines := make([]line, len(raw))
+	stamps := make([]stamp, len(raw))
+	for i, text := range redactLines(raw) {
+		lines[i], stamps[i] = newLine(text, raw[i])
+	}
+	times := clock.resolve(stamps)
+	lastStamped := -1
+	var current time.Time
+	for i, at := range times {
+		if !at.IsZero() {
+			current, lastStamped = earlier(current, at), i
+		}
+	}
+	for i := range lines {
+		if !times[i].IsZero() {
+			current = times[i]
+		}
+		lines[i].at = current
+		// Without this, a crash at the end of a quiet log would be dated to its last routine message.
+		lines[i].undated = lastStamped < 0 || i > lastStamped && !clock.cut && clock.modified.Sub(current) > maxWriteDelay
+	}
+	entries, shortened := join(nil, source, lines)
+	for i := range entries {
+		if entries[i].Approximate {
+			entries[i].Time = clock.modified
+		}
+	}
+	l.addStream(source, entries, period{}, read)
+	l.lacks(Shortened, source, shortened)
+}
