@@ -53,7 +53,8 @@ func TestNounsGiveTheResultOfTheirTool(t *testing.T) {
 	for noun, tool := range map[string]string{
 		"nodes": "list-nodes", "containers immich": "list-guest-containers immich", "snapshots": "list-snapshots",
 		"tasks --failed": "recent-tasks --failed", "ports 8096": "list-services --port 8096", "storages": "list-storage",
-		"vms": "list-guests --type qemu", "lxc --node pve2": "list-guests --type lxc --node pve2",
+		"containers sonarr": "list-guest-containers --text sonarr",
+		"vms":               "list-guests --type qemu", "lxc --node pve2": "list-guests --type lxc --node pve2",
 	} {
 		if got, want := items(noun), items(tool); got != want {
 			t.Errorf("%s: got %s, want %s", noun, got, want)

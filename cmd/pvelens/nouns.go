@@ -6,6 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
 )
 
 // A noun is an everyday command that lists one kind of thing by calling a tool.
@@ -51,7 +53,25 @@ func (a *app) nounCommand(n noun) *cobra.Command {
 	if c.Flags().Lookup("since") != nil {
 		_ = c.Flags().MarkHidden("hours") // only some commands have this older spelling
 	}
+	if n.name == "containers" {
+		searchIfNoGuest(c)
+	}
 	return c
+}
+
+// searchIfNoGuest makes an argument that names no guest a text to search for.
+func searchIfNoGuest(c *cobra.Command) {
+	c.Use = c.Name() + " [GUEST | TEXT]"
+	listGuest := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		err := listGuest(c, args)
+		// A number is a mistyped VMID; --port searches for a port.
+		if err == nil || ask.AsError(err).Code != show.NotFound || len(args) != 1 || ask.Digits(args[0]) || c.Flags().Changed("text") {
+			return err
+		}
+		_ = c.Flags().Set("text", args[0])
+		return listGuest(c, nil)
+	}
 }
 
 // toolOfCommand returns the name under which the audit log records a command.
