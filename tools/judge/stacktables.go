@@ -69,6 +69,8 @@ func (r *Stack) serviceTable() show.Table {
 			state := c.StateText()
 			if s.State == estate.StackFinished {
 				state = s.State
+			} else if c.Health == "unhealthy" { // a narrow terminal has no room for the health column
+				state += ", " + c.Health
 			}
 			t.Rows = append(t.Rows, []string{name, state, c.Health, show.Count(c.Restarts, ""), c.PortsText(), c.ShortImage(), c.RestartPolicy, c.Notes()})
 		}

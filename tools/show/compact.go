@@ -7,16 +7,16 @@ import (
 
 // minorColumns may be left out of a compact table. The least important comes first.
 var minorColumns = []string{
-	"volume", "limit", "policy", "service", "repositories", "ssh", "selection", "format", "source", "shared", "origin", "content",
+	"volume", "ms", "profile", "caller", "limit", "policy", "service", "repositories", "ssh", "selection", "format", "source", "shared", "origin", "content",
 	"project", "restarts", "excluded", "code", "notes", "why", "frag", "inodes", "meta", "duration", "health", "ports", "id",
-	"free", "cpus", "type", "kind", "vmid", "user", "node",
+	"free", "cpus", "type", "kind", "vmid", "exit", "tool", "user", "node",
 }
 
 // exactColumns hold values that are useless in part. They are cut only if nothing else helps.
 var exactColumns = []string{"address", "ipv4", "ipv6", "mac", "serial", "code", "link"}
 
 // proseColumns hold sentences, whose beginning matters most.
-var proseColumns = []string{"what", "why", "notes", "message", "because", "reason"}
+var proseColumns = []string{"what", "why", "note", "notes", "message", "because", "reason"}
 
 const columnGap = 2
 
@@ -78,7 +78,7 @@ func measureColumns(table Table) []compactColumn {
 	columns := make([]compactColumn, len(table.Columns))
 	for i, head := range table.Columns {
 		c := compactColumn{index: i, name: strings.TrimPrefix(head, ">"), comfortable: 26, tight: 16}
-		c.identifies = i == 0 || i < nameColumns && !table.right(i)
+		c.identifies = i == 0 || i == 1 && slices.Contains([]string{"node", "id", "vmid"}, c.name)
 		c.width = Columns(c.name)
 		firstItem := 0
 		for _, row := range table.Rows {
@@ -87,7 +87,7 @@ func measureColumns(table Table) []compactColumn {
 			firstItem = max(firstItem, Columns(first))
 		}
 		switch {
-		case table.right(i):
+		case table.right(i), c.name == "time":
 			c.comfortable, c.tight = c.width, c.width
 		case slices.Contains(exactColumns, c.name):
 			c.comfortable, c.tight = firstItem+len(" +9"), firstItem+len(" +9")
@@ -114,8 +114,8 @@ func chooseColumns(all []compactColumn, width int) []compactColumn {
 	chosen := Only(all, func(c compactColumn) bool { return rank(c) < 0 })
 	for len(chosen) > 1 && rowWidth(chosen, func(c compactColumn) int { return c.tight }) > width {
 		expendable := len(chosen) - 1
-		if last := chosen[expendable]; expendable > nameColumns && slices.Contains(exactColumns, last.name) {
-			expendable-- // an address is worth more than what precedes it
+		if last := chosen[expendable]; expendable > nameColumns && slices.Contains(slices.Concat(exactColumns, proseColumns), last.name) {
+			expendable-- // an address or a message is worth more than what precedes it
 		}
 		chosen = slices.Delete(chosen, expendable, expendable+1)
 	}

@@ -45,6 +45,19 @@ func TestCompactDropsMinorColumnsBeforeCuttingNames(t *testing.T) {
 	}
 }
 
+func TestCompactKeepsTheTimeAndTheMessageOfALogEntry(t *testing.T) {
+	table := Table{
+		Columns: []string{"time", "tool", "caller", "profile", "host", "command", "target", ">exit", ">ms", "note"},
+		Rows:    [][]string{{"2026-11-29 19:15:02", "list_guest_containers", "terminal", "home", "root@pve1", "docker-inspect", "104", "1", "812", "refused: parameter"}},
+	}
+	got, _ := Terminal{Width: 80}.Compact(table)
+	for _, want := range []string{"2026-11-29 19:15:02", "root@pve1", "docker-inspect", "104", "refused: parameter"} {
+		if !slices.Contains(got.Rows[0], want) {
+			t.Errorf("%q lacks %q", got.Rows[0], want)
+		}
+	}
+}
+
 func TestCompactTablesHaveOneLinePerRow(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	heads := []string{"name", "guest", "image", "address", ">size", "what", "notes", "node", "ports", "model"}
