@@ -109,6 +109,7 @@ func templateOf(text string) uint64 {
 func TestTemplatesIgnoreWhatVaries(t *testing.T) {
 	for _, pair := range [][2]string{
 		{"took 12ms for 3 rows", "took 1.5s for 4000 rows"},
+		{"accepted /10.0.0.1:4000", "accepted /10.0.0.2:4001"},
 		{"sent 12 KB", "sent 3 MB"},
 		{"job 550e8400-e29b-41d4-a716-446655440000 done", "job f47ac10b-58cc-4372-a567-0e02b2c3d479 done"},
 		{"container deadbeefcafe died", "container 0123456789ab died"},

@@ -42,7 +42,12 @@ func ParseJournal(out []byte, read Read) Log {
 			continue
 		}
 		source, r := fields.place(whole, known)
-		bySource[source] = append(bySource[source], r)
+		records := bySource[source]
+		if len(records) == cap(records) {
+			// append grows a long slice by a quarter, which would allocate five times its final size.
+			records = slices.Grow(records, len(records))
+		}
+		bySource[source] = append(records, r)
 	}
 	for _, records := range bySource {
 		slices.Reverse(records)

@@ -1,6 +1,9 @@
 package logtext
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+)
 
 // A template is a message without what varies between occurrences. It depends on that message
 // alone, never on the order of messages. A Memory stores hashes of templates, so raise
@@ -78,10 +81,13 @@ func (c *classifier) appendPlaceholder() {
 // could not be reached.
 func (c *classifier) isCode(i int, severity Severity) bool {
 	t, previous := c.tokens[i], c.word(i-1)
+	if !isDigit(t.text[len(t.text)-1]) && !isDigit(t.text[0]) {
+		return false
+	}
 	number, _, _ := strings.Cut(strings.TrimPrefix(t.text, "-"), "/")
 	if len(number) > 5 || !isNumber(number) {
 		// ORA-00942, AH00558
-		letters := strings.TrimRight(t.text, "0123456789")
+		letters := strings.TrimRightFunc(t.text, unicode.IsDigit)
 		digits := len(t.text) - len(letters)
 		return digits >= 4 && digits <= 5 && len(letters) >= 2 && len(letters) <= 4 && all(strings.TrimSuffix(letters, "-"), isUpper) && !isHex(letters)
 	}
@@ -115,8 +121,8 @@ func (c *classifier) isVariable(i int) bool {
 	case previous != "" && isDigit(previous[len(previous)-1]) && unitWords[t.lower]:
 		return true
 	case strings.IndexByte(t.text, '/') >= 0:
-		// Dates, ratios, rates and networks start with a digit.
-		return isDigit(t.text[0]) && !hasExtension(t.text)
+		// Dates, ratios, rates and networks start with a digit. Java writes an address as name/10.0.0.1.
+		return (isDigit(t.text[0]) || isIPv4(t.text[strings.IndexByte(t.text, '/')+1:])) && !hasExtension(t.text)
 	}
 	return isHostName(t.lower) || strings.IndexByte(t.text, '@') > 0 && !strings.HasSuffix(t.text, ".service")
 }
