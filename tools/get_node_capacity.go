@@ -68,7 +68,7 @@ func (l *CapacityList) Tables() []show.Table {
 		cpu, io, mem := show.Count(c.PressureCPU, ""), show.Count(c.PressureIO, ""), show.Count(c.PressureMem, "")
 		row("pressure", "", "", show.Join(" ", named("cpu", cpu), named("io", io), named("memory", mem)))
 		t.Notes = append(t.Notes, judge.FindingLines(c.Findings)...)
-		out = append(out, t)
+		out = append(append(out, t), c.HardwareTables()...)
 	}
 	if l.Truncated {
 		out = append(out, show.Table{Notes: []string{l.Page.Note("nodes")}})
@@ -83,7 +83,7 @@ type getNodeCapacityIn struct {
 }
 
 var getNodeCapacity = Define("get_node_capacity", "Show node capacity",
-	"Returns CPU load, memory, swap, ZFS cache and root filesystem usage for each node, and how much "+
+	"Returns CPU load, memory, swap, ZFS cache, mounted filesystems and sensors (temperature, fans, power, GPU load) for each node, and how much "+
 		"is assigned to guests. Use it to see whether a node is overloaded or has room for another VM. "+
 		"For storage space, use list_storage.",
 	with(inventory(ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
@@ -95,11 +95,21 @@ var getNodeCapacity = Define("get_node_capacity", "Show node capacity",
 		sites, out.Page = show.Cut(sites, in.Offset, in.Limit)
 		out.Items = ask.Each(sites, func(at ask.Site) judge.Capacity {
 			unreportedGuestsOf(s, at)
-			return judge.NodeCapacity(s.NodeView(inv, at), judgeOf(s))
+			var capacity judge.Capacity
+			var h hardware
+			ask.Together(
+				func() { capacity = judge.NodeCapacity(s.NodeView(inv, at), judgeOf(s)) },
+				func() { h = hardwareOf(s, at) },
+			)
+			h.addTo(&capacity)
+			return capacity
 		})
 		if forModel(s, in.Limit) {
 			show.Without(out.Items, "ssh_destination", "kernel", "time_zone", "load_5", "load_15",
 				"memory_available_bytes", "zfs_cache_min_bytes", "zfs_cache_max_bytes", "rootfs_available_bytes")
+			for _, c := range out.Items {
+				show.Without(c.Filesystems, "source", "used_bytes") // the ratio tells it
+			}
 		}
 		return out, nil
 	}))

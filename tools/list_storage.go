@@ -19,6 +19,8 @@ type StorageList struct {
 	show.Page
 	Items  []estate.Storage      `json:"items"`
 	Totals *estate.StorageTotals `json:"totals,omitempty"`
+	estate.StorageFiles
+	MoreFiles int `json:"more_files,omitempty"`
 }
 
 // storagesInShort says which storage is fullest, where most is free, and which cannot be
@@ -53,14 +55,25 @@ func storagesInShort(rows []estate.Storage) string {
 }
 
 func (l *StorageList) Tables() []show.Table {
-	t := show.TableOf("", l.Items, "storage node type state used=used_bytes size=total_bytes use=used_ratio free=available_bytes shared content notes() cluster", func(s estate.Storage) string {
+	t := show.TableOf("", l.Items, "storage node type state used=used_bytes size=total_bytes use=used_ratio >free() shared content notes() cluster", freeSpace, func(s estate.Storage) string {
 		return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
 	}).Noted(l.Page.Note("rows"))
 	if c := l.Totals; c != nil {
 		sum := fmt.Sprintf("%s of %s used on %s (shared space counted once)", show.Bytes(&c.UsedBytes), show.Bytes(&c.TotalBytes), show.Many(c.Counted, "storage"))
 		t = t.Noted(show.Join("; not counted: ", sum, strings.Join(show.IDs(c.NotCounted), ", ")))
 	}
-	return l.Below(t)
+	if slices.ContainsFunc(l.Items, func(s estate.Storage) bool { return s.AvailableAtMostBytes != nil }) {
+		t = t.Noted("≤: Proxmox reports only size and usage, and a part of the rest may be reserved.")
+	}
+	tables := []show.Table{t, estate.StorageServerTable(estate.StorageServers(l.Items)), l.FileTable().Noted(show.More(l.MoreFiles, "files"))}
+	return l.Below(slices.DeleteFunc(tables, func(t show.Table) bool { return t.Title != "" && len(t.Rows)+len(t.Notes) == 0 })...)
+}
+
+func freeSpace(s estate.Storage) string {
+	if s.AvailableAtMostBytes != nil {
+		return "≤" + show.Bytes(s.AvailableAtMostBytes)
+	}
+	return show.Bytes(s.AvailableBytes)
 }
 
 type listStorageIn struct {
@@ -72,7 +85,8 @@ type listStorageIn struct {
 }
 
 var listStorage = Define("list_storage", "List storages and free space",
-	"Lists each Proxmox storage with its type, content, state, usage and free space, and says why one is inactive. "+
+	"Lists each Proxmox storage with its type, content, state, usage, free space, server and export, and says why one is inactive. "+
+		"With storage, or content iso or vztmpl, it also lists ISO images and templates. "+
 		"For disks and pools, use storage_health; for growth and what uses the space, use usage_history.",
 	with(inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in listStorageIn) (*StorageList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
@@ -99,6 +113,10 @@ var listStorage = Define("list_storage", "List storages and free space",
 					in.Content != "" && !slices.Contains(r.Content, in.Content)
 			})
 			rows = append(rows, mine...)
+			files := fileQuery{content: in.Content, requested: in.Storage != "" || slices.Contains(templateContent, in.Content)}
+			if files.requested || in.Content == "" && (s.Detailed || s.Env.Uncut) {
+				addStorageFiles(s, c, mine, files, &out.StorageFiles)
+			}
 			findings = append(findings, j.StorageFindings(v, mine)...)
 		}
 		if len(clusters) == 1 {

@@ -15,7 +15,7 @@ type reportIn struct{ Common }
 // ReportTool is everything that an audit reads, as one answer for people. The nodes are
 // asked only for what the audit did not need: their routes, SDN and usage history.
 var ReportTool = Define("report", "Write a full report as HTML or Markdown",
-	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, a backup calendar, the impact of losing a node, IP addresses and updates.",
+	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, IP addresses and updates.",
 	func(s *ask.Session, _ reportIn) (*judge.Report, error) {
 		l, err := scan.Run(s, judgeOf(s))
 		if err != nil {
@@ -36,9 +36,10 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 				r.Backups = append(r.Backups, c.Backups.Calendar(g))
 			}
 			for _, n := range c.Nodes {
-				r.Nodes, r.Updates = append(r.Nodes, n.Capacity), append(r.Updates, n.Updates)
+				r.Updates = append(r.Updates, n.Updates)
 			}
 		}
+		addInventory(s, l, r)
 		for _, c := range l.Clusters {
 			view := evacViewOf(s, l.Inv, ask.Site{Cluster: c.Of, Node: c.Of.State.Members.Node})
 			r.Losses = append(r.Losses, r.Lose(view.Cluster.Name, judgeOf(s).PlanEvacuation(view).NMinus1...)...)

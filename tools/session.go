@@ -224,6 +224,7 @@ var firstToGo = map[string]string{
 	"config_audit":          "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
 	"diagnose":              "Notes:2 OnNode:2 OnMachine:2 Recent:2 OtherMatches:3 NeededBy:6 DependsOn:6 Leads:4 PossibleCauses:3 Causes:1",
 	"find":                  "NotSearched:5 Items:1",
+	"get_node_capacity":     "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
 	"list_backups":          "Findings:3 Guests:5 Storages:5 Items:1",
 	"list_guest_containers": "Places:2 Findings:3 NotSearched:5 Items:1",
 	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",

@@ -85,7 +85,7 @@ func (l *StorageHealth) Tables() []show.Table {
 	}
 	if disks != nil {
 		temperature := func(r judge.StorageComponent) string { return show.Count(r.TemperatureC, "°C") }
-		tables = append(tables, show.TableOf("Disks", disks, "state node disk=name size_bytes life_left=wear_left_ratio >temp() model why=reason", temperature))
+		tables = append(tables, show.TableOf("Disks", disks, "state node disk=name size_bytes life_left=wear_left_ratio >temp() model serial why=reason", temperature))
 	}
 	if others != nil {
 		tables = append(tables, show.TableOf("Pools and filesystems", others,
@@ -115,7 +115,7 @@ type storageHealthIn struct {
 }
 
 var storageHealth = Define("storage_health", "Check disk and pool health",
-	"Reports the health of disks (SMART, wear, temperature), ZFS pools, RAID arrays, LVM thin pools, Ceph and node filesystems, worst first. "+
+	"Reports the health of disks (SMART, wear, temperature, serial number), ZFS pools, RAID arrays, LVM thin pools, Ceph and node filesystems, worst first. "+
 		"Disks in standby are not woken. "+
 		"For free space per storage, use list_storage.",
 	with(inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in storageHealthIn) (*StorageHealth, error) {
@@ -132,7 +132,9 @@ var storageHealth = Define("storage_health", "Check disk and pool health",
 			if all || in.Kind == estate.ComponentCeph {
 				rows = append(rows, cephOf(s, inv, c)...)
 			}
-			return append(rows, judgeOf(s).StorageComponents(v)...)
+			rows = append(rows, judgeOf(s).StorageComponents(v)...)
+			addSerials(s, c, rows)
+			return rows
 		})...)
 		out := &StorageHealth{Health: judge.SortComponents(rows)}
 		out.Findings = judge.Findings(judge.FindingsOf(rows)...)

@@ -90,8 +90,9 @@ func writeUsageMetrics(w io.Writer, r *judge.Report) error {
 	}
 	for _, t := range r.Temperatures {
 		s := profile.with("cluster", t.Cluster).with("node", t.Node).with("sensor", t.Sensor)
-		sample(s, "pvelens_temperature_celsius", &t.Celsius, "Temperature of a CPU or disk.")
+		sample(s, "pvelens_temperature_celsius", &t.Celsius, temperatureHelp)
 	}
+	sampleInventory(profile, r)
 	_, err := io.WriteString(w, all.String())
 	return err
 }

@@ -42,6 +42,12 @@ type Storage struct {
 	Path            string   `json:"path,omitempty"`
 	MountedAt       string   `json:"mounted_at,omitempty"`
 	MeasuredAt      string   `json:"measured_at,omitempty"`
+	// Server and Export locate a network storage; see [ServerOf].
+	Server string `json:"server,omitempty"`
+	Export string `json:"export,omitempty"`
+	// AvailableAtMostBytes replaces AvailableBytes where only the size and usage are known. A
+	// server can reserve a part of the difference.
+	AvailableAtMostBytes *int64 `json:"available_at_most_bytes,omitempty"`
 
 	Config     *parse.StorageConfig `json:"-"`
 	Place      Place                `json:"-"`

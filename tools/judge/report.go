@@ -31,6 +31,10 @@ type Report struct {
 	// Addresses holds the main IP address of each node and guest, by subject.
 	Addresses map[string]string `json:"-"`
 
+	Disks          []StorageComponent     `json:"disks"`
+	StorageServers []estate.StorageServer `json:"storage_servers"`
+	estate.StorageFiles
+
 	Usage []estate.UsageChart `json:"-"` // for the page
 
 	// These are read only for the metrics.
@@ -221,6 +225,7 @@ func (r *Report) Tables() []show.Table {
 	}
 	out = append(out, jobs, guests,
 		show.TableOf("If a node fails", r.Losses, "node goes_down=down recovered_by_ha=back lost_with_its_disks=gone keeps_quorum"))
+	out = append(out, r.inventoryTables()...)
 	for _, n := range r.Networks {
 		out = append(out, n.table())
 	}

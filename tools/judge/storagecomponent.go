@@ -40,6 +40,7 @@ type StorageComponent struct {
 	ScanRatio    *float64            `json:"scan_progress_ratio,omitempty"`
 
 	Model         string   `json:"model,omitempty"`
+	Serial        string   `json:"serial,omitempty"`
 	WearLeftRatio *float64 `json:"wear_left_ratio,omitempty"`
 	MediaErrors   *int64   `json:"media_errors,omitempty"`
 	Reallocated   *int64   `json:"reallocated,omitempty"`
@@ -48,6 +49,7 @@ type StorageComponent struct {
 	// MeasuredAt is set when the figures are an earlier reading, because a disk is idle.
 	MeasuredAt string `json:"measured_at,omitempty"`
 
+	failedMembers []string // of a RAID array
 	scrubFinished bool
 	unread        bool
 	noSMART       bool

@@ -158,6 +158,7 @@ func (c *StorageComponent) array(a parse.Array) {
 		}
 		return
 	}
+	c.failedMembers = a.Failed
 	failed := show.Few(show.IDs(a.Failed))
 	inspect := func(advice string) Remedy { return runOn(c.Node, advice, "mdadm", "--detail", "/dev/"+c.Name) }
 	switch {

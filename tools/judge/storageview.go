@@ -68,6 +68,7 @@ func (v StorageView) build(s *parse.StorageConfig, node string, detailed bool) e
 		Storage: show.Clean(s.ID), Node: node, Cluster: v.Name, Type: show.Clean(s.Type), Content: estate.ContentOf(*s), Shared: s.Shared, Enabled: !s.Disabled,
 		LimitedTo: estate.Cleaned(s.Nodes), Config: s,
 	}
+	r.Server, r.Export = estate.ServerOf(*s)
 	r.State, r.Reason = v.stateOf(*s, node)
 	switch r.State {
 	case estate.StorageActive:
@@ -89,6 +90,9 @@ func (v StorageView) build(s *parse.StorageConfig, node string, detailed bool) e
 	m := estate.MountOf(site.Mounts, s.Path)
 	r.Place = estate.PlaceOf(*s, estate.Spot{Cluster: v.Name, Node: node}, site.Mounts)
 	r.Available(site, m)
+	if r.AvailableBytes == nil && r.TotalBytes != nil && r.UsedBytes != nil {
+		r.AvailableAtMostBytes = new(max(*r.TotalBytes-*r.UsedBytes, 0))
+	}
 	if r.State == estate.StorageActive && m != nil && (m.ReadOnly || slices.Contains(site.Aborted, m.Target)) {
 		r.Reason = show.ID(m.Target) + " is mounted read-only"
 	}

@@ -75,6 +75,9 @@ var (
 		"sdn":                {regexp.MustCompile(`:[ \t]+alias (.+)`), removed},
 		"addresses":          {regexp.MustCompile(`"ifalias": ?"((?:[^"\\]|\\.)+)"`), removed},
 
+		// Serial numbers can hold spaces, or look like words.
+		"disk-serials": {regexp.MustCompile(`"(?:serial|wwn)" ?: ?"((?:[^"\\]|\\.)+)"`), (*anonymiser).diskSerial},
+
 		// The name of an application is often that of its guest.
 		"node-access": {regexp.MustCompile(`Name:\t([^\n]+)`), roleOfProgram},
 
@@ -151,6 +154,12 @@ func (a *anonymiser) Output(id, stdout string) string {
 		return a.Text(stdout)
 	}
 	return claim(stdout, f.pattern, func(value string) string { return f.replace(a, value) }, a.Text)
+}
+
+var notInSerial = regexp.MustCompile(`[^\w .-]`)
+
+func (a *anonymiser) diskSerial(serial string) string {
+	return a.serial(notInSerial.ReplaceAllString(serial, "_"))
 }
 
 // backupNote reduces a note to what shows which guest a backup belongs to: guest

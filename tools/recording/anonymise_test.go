@@ -27,6 +27,7 @@ func TestNothingIdentifyingSurvives(t *testing.T) {
 		{"serial in a path", "mounts", "/mnt/wd_203512801234", "12801234"},
 		{"numbers in names", "mounts", "203512801234.example.org /mnt/tel-0171-5551234 /dev/disk/by-uuid/1234-5678", "12801234 5551234 5678"},
 		{"serial from the agent", "qemu-filesystems", `{"serial":"20351280"}`, "20351280"},
+		{"serials from lsblk", "disk-serials", `{"serial":"2035 1280 disk", "wwn": "0x5000c500"},{"serial":"a\"b 4711"}`, "2035 1280 disk c500 4711"},
 		{"short note", "content", `[{"notes":"call +44 7700 900123"}]`, "call 44 7700 900123"},
 		{"long note", "backups", `[{"notes":"the key is under the \"old\" mirror, code 4711"}]`, "key under mirror 4711"},
 		{"notes file on the node", "local-dump-notes", "/var/lib/vz/dump/a.tar.notes:call 7700", "call 7700"},

@@ -84,6 +84,12 @@ func checkComponents(kinds ...string) func(*Target) []*judge.Finding {
 			view = judge.StorageView(t.Session.StorageView(t.Result.Inv, t.Cluster.Of, t.Site().Wants, kinds...))
 		}
 		rows := t.Judge.StorageComponents(view)
+		if slices.ContainsFunc(rows, judge.StorageComponent.BlamesDisk) { // a healthy host is not asked
+			serials := t.Session.Isolated().DiskSerials(t.Entry)
+			for i := range rows {
+				rows[i].AddSerials(serials)
+			}
+		}
 		if len(rows) == 0 && t.Session.IsComplete() {
 			t.NotApplicable("the host has none")
 		}

@@ -32,6 +32,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"bar": newBar, "blocks": blocks, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
 	"memory": show.Memory, "percent": show.Share, "ratio": estate.Ratio, "schedule": schedule, "ticks": ticks,
 	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence,
+	"readings": judge.Readings, "diskState": diskState, "diskReadings": diskReadings,
 	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes,
 	"no":    func(b *bool) bool { return b != nil && !*b },
 	"scale": func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
@@ -146,6 +147,8 @@ func (v *view) sections() {
 	fine("backups", judge.AboutBackups, len(v.Backups) > 0, "No current backup was found")
 	outside := len(v.Outside())
 	add("outside", "Not backed up", outside > 0, fmt.Sprintf("%s excluded from backups", show.Many(outside, "volume")))
+	mounted := slices.ContainsFunc(v.Nodes, func(n judge.Capacity) bool { return len(n.Filesystems) > 0 })
+	add("disks", "Disks", len(v.Disks) > 0 || mounted, disksHeading(v.Disks))
 	add("usage", "History", len(v.Usage) > 0, "Usage in the last 30 days")
 	halts := slices.ContainsFunc(v.Losses, func(l judge.Loss) bool { return l.KeepsQuorum != nil && !*l.KeepsQuorum })
 	switch {

@@ -1,0 +1,94 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/judge"
+	"pvelens/tools/parse"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+// hardware is what a node's inventory adds to its capacity. No check needs it, so scans skip it.
+type hardware struct {
+	filesystems []estate.Filesystem
+	sensors     []parse.Sensor
+}
+
+func hardwareOf(s *ask.Session, at ask.Site) (h hardware) {
+	e, err := at.Cluster.At(at.Node)
+	if err != nil || estate.Offline(at.Cluster.State, at.Node) {
+		return h // reading its capacity reports that
+	}
+	var mounts []parse.Mount
+	var df []parse.NodeFilesystem
+	ask.Together(
+		func() { mounts = s.Mounts(at.Cluster, at.Node) },
+		func() { df = ask.Tell(s, e, "node-df", parse.DF).Value },
+		func() { h.sensors = s.Sensors(e) },
+	)
+	if len(mounts)+len(df) > 0 {
+		h.filesystems = estate.Filesystems(mounts, df, at.Cluster.State.RRD, at.Node)
+	}
+	return h
+}
+
+func (h hardware) addTo(c *judge.Capacity) {
+	c.Filesystems = h.filesystems
+	if c.CPUTemperatureC != nil {
+		c.Sensors = []parse.Sensor{{Name: "cpu", TemperatureC: c.CPUTemperatureC}}
+	}
+	for _, sensor := range h.sensors {
+		sensor.Name = show.Clean(sensor.Name)
+		c.Sensors = append(c.Sensors, sensor)
+	}
+}
+
+// addSerials adds serial numbers to the rows of a cluster's disks, and to findings about disks.
+func addSerials(s *ask.Session, c *ask.Cluster, rows []judge.StorageComponent) {
+	var nodes []string
+	for _, r := range rows {
+		if r.Kind == estate.ComponentDisk || r.BlamesDisk() {
+			nodes = show.AppendOnce(nodes, r.Node)
+		}
+	}
+	serials := ask.By(nodes, func(node string) []parse.DiskSerial {
+		e, err := c.At(node)
+		if err != nil {
+			return nil
+		}
+		return s.DiskSerials(e)
+	})
+	for i, r := range rows {
+		rows[i].AddSerials(serials[r.Node])
+	}
+}
+
+// addInventory completes a report with what its scan did not need. It reads as a check does, so
+// that an older gate leaves the report complete.
+func addInventory(s *ask.Session, result *scan.Result, r *judge.Report) {
+	s = s.ForCheck()
+	r.Disks = []judge.StorageComponent{}
+	for _, c := range result.Clusters {
+		disks := show.Only(c.Components, func(row judge.StorageComponent) bool {
+			return row.Kind == estate.ComponentDisk && row.Name != "all" // that row says why none could be listed
+		})
+		var nodes []hardware
+		ask.Together(
+			func() { addSerials(s.Isolated(), c.Of, disks) },
+			func() { addStorageFiles(s, c.Of, c.Storages, fileQuery{withBackups: true}, &r.StorageFiles) },
+			func() {
+				nodes = ask.Each(c.Nodes, func(n scan.Node) hardware { return hardwareOf(s, ask.Site{Cluster: c.Of, Node: n.Name}) })
+			},
+		)
+		r.Disks = slices.Concat(r.Disks, disks)
+		for i, n := range c.Nodes {
+			capacity := n.Capacity
+			nodes[i].addTo(&capacity)
+			r.Nodes = append(r.Nodes, capacity)
+		}
+	}
+	r.StorageServers = estate.StorageServers(r.StorageRows)
+}

@@ -1,0 +1,57 @@
+package judge
+
+import (
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// Readings renders the values of a sensor, such as "12% load, 41 °C, 18 W".
+func Readings(s parse.Sensor) string {
+	return show.Join(", ", show.If(s.LoadRatio != nil, show.Percent(s.LoadRatio)+" load"),
+		show.Count(s.TemperatureC, "°C"), show.Count(s.PowerW, "W"), show.Count(s.FanRPM, "rpm"))
+}
+
+// HardwareTables renders a node's sensors and filesystems, if it has any.
+func (c Capacity) HardwareTables() (tables []show.Table) {
+	on := " on " + show.Join("/", c.Cluster, c.Node)
+	if len(c.Sensors) > 0 {
+		tables = append(tables, show.TableOf("Sensors"+on, c.Sensors, "sensor reading()", Readings).Noted(show.More(c.MoreSensors, "sensors")))
+	}
+	if len(c.Filesystems) > 0 {
+		tables = append(tables, filesystemTable("Filesystems"+on, c.Filesystems).Noted(show.More(c.MoreFilesystems, "filesystems")))
+	}
+	return tables
+}
+
+// filesystemTable has one line per mount. Reasons go below the table, each once.
+func filesystemTable(title string, filesystems []estate.Filesystem) show.Table {
+	table := show.TableOf(title, filesystems, "mountpoint type() used=used_bytes size=total_bytes use=used_ratio",
+		func(f estate.Filesystem) string { return f.Type + show.If(f.ReadOnly, " (ro)") })
+	var reasons []string
+	mountpoints := map[string][]string{}
+	for _, f := range filesystems {
+		if f.Reason != "" {
+			reasons = show.AppendOnce(reasons, f.Reason)
+			mountpoints[f.Reason] = append(mountpoints[f.Reason], show.ID(f.Mountpoint))
+		}
+	}
+	for _, reason := range reasons {
+		table = table.Noted("No size for " + show.Few(mountpoints[reason]) + ": " + reason + ".")
+	}
+	return table
+}
+
+// inventoryTables renders the report's storage servers, files, disks, sensors and filesystems.
+func (r *Report) inventoryTables() []show.Table {
+	tables := []show.Table{
+		estate.StorageServerTable(r.StorageServers),
+		r.FileTable(),
+		show.TableOf("Disks", r.Disks, "node disk=name state size_bytes life_left=wear_left_ratio >temp() model serial cluster",
+			func(d StorageComponent) string { return show.Count(d.TemperatureC, "°C") }),
+	}
+	for _, n := range r.Nodes {
+		tables = append(tables, n.HardwareTables()...)
+	}
+	return tables
+}
