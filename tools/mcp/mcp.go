@@ -21,7 +21,6 @@ import (
 
 	"pvelens/tools"
 	"pvelens/tools/ask"
-	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
@@ -58,7 +57,7 @@ func newServer(root context.Context, env *ask.Env, ts []tools.Tool) *mcp.Server 
 		s.AddTool(mcpTool(t), handler(env, t, ts))
 	}
 	addPrompts(s, ts)
-	addResources(s)
+	addResources(s, ts)
 	s.AddReceivingMiddleware(guard(root), hideDeprecated(ts))
 	return s
 }
@@ -290,7 +289,7 @@ func addPrompts(s *mcp.Server, ts []tools.Tool) {
 	}
 }
 
-func addResources(s *mcp.Server) {
+func addResources(s *mcp.Server, ts []tools.Tool) {
 	const markdown, data, finding = "text/markdown", "application/json", "pvelens://findings/"
 	add := func(name, kind, title, description string, make func() any) {
 		s.AddResource(&mcp.Resource{URI: "pvelens://" + name, Name: name, Title: title, Description: description, MIMEType: kind},
@@ -306,12 +305,12 @@ func addResources(s *mcp.Server) {
 		}
 		return schemas
 	})
-	add("findings", data, "Finding catalogue", "Every finding code with its meaning, default thresholds and fix.", func() any { return judge.Catalogue })
+	add("findings", data, "Finding catalogue", "Every finding code with its meaning, default thresholds and fix.", func() any { return tools.CatalogueFor(ts) })
 	one := &mcp.ResourceTemplate{URITemplate: finding + "{code}", Name: "finding", Title: "One finding", MIMEType: data}
 	one.Description = "The meaning, default thresholds and fix of one finding code."
 	s.AddResourceTemplate(one,
 		read(data, func(uri string) any {
-			for _, f := range judge.Catalogue {
+			for _, f := range tools.CatalogueFor(ts) {
 				if uri == finding+f.Code {
 					return f
 				}

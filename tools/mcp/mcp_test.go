@@ -567,3 +567,12 @@ func TestPromptsDeclareTheirTools(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingResourceSuggestsTools(t *testing.T) {
+	w := dialServer(t, t.Context(), &ask.Env{}, tools.All())
+	w.hello()
+	w.send(`{"jsonrpc":"2.0","id":2,"method":"resources/read","params":{"uri":"pvelens://findings/BACKUP_STALE"}}`)
+	if r := w.reply(2); !strings.Contains(r.Raw, "Call recent_tasks") || strings.Contains(r.Raw, "pvelens recent-tasks") {
+		t.Errorf("got %s", r.Raw)
+	}
+}

@@ -1,0 +1,14 @@
+package tools
+
+import (
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// CatalogueFor returns the rules of all findings, with fixes that suggest the offered tools.
+func CatalogueFor(offered []Tool) []judge.Rule {
+	return show.Each(judge.Catalogue, func(r judge.Rule) judge.Rule {
+		r.Fix = r.FixWith(func(argv []string) string { return toolCall(offered, argv) })
+		return r
+	})
+}
