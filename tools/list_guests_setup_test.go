@@ -29,7 +29,7 @@ func TestGuestSetupFromConfigurations(t *testing.T) {
 	for vmid, want := range map[int]string{
 		101: `{"os_type":"debian","privileged":true,"devices":["dev0 /dev/dri/card0","lxc.mount.entry /dev/net/tun"],"onboot":false}`,
 		102: `{"os_type":"alpine","privileged":false,"onboot":false}`,
-		103: `{"os_type":"win11","devices":["hostpci0 mapping gpu","scsi1 /dev/disk/by-id/ata-X"],"onboot":false}`,
+		103: `{"os_type":"win11","privileged":false,"devices":["hostpci0 mapping gpu","scsi1 /dev/disk/by-id/ata-X"],"onboot":false}`,
 		104: `{}`,
 	} {
 		if got, _ := Encode(estate.SetupOf(estate.ConfigOf(configs, vmid))); string(got) != want {

@@ -13,7 +13,7 @@ type GuestSetup struct {
 	Addresses []string `json:"addresses,omitempty"`
 	// OSType is the configured kind of system, such as debian, l26 or win11.
 	OSType string `json:"os_type,omitempty"`
-	// Privileged is absent for a VM.
+	// Privileged is true only for a privileged container.
 	Privileged *bool `json:"privileged,omitempty"`
 	// Devices are the node's devices that the guest is given, such as "usb0 10c4:ea60".
 	Devices []string `json:"devices,omitempty"`
@@ -25,11 +25,12 @@ func SetupOf(c *parse.GuestConfig) GuestSetup {
 	if c == nil {
 		return GuestSetup{}
 	}
-	setup := GuestSetup{OSType: show.Clean(c.Current.OSType), Devices: hostDevices(c.Current), OnBoot: new(c.Current.OnBoot)}
-	if c.Kind == "lxc" {
-		setup.Privileged = new(!c.Current.Unprivileged)
+	return GuestSetup{
+		OSType:     show.Clean(c.Current.OSType),
+		Privileged: new(c.Kind == "lxc" && !c.Current.Unprivileged),
+		Devices:    hostDevices(c.Current),
+		OnBoot:     new(c.Current.OnBoot),
 	}
-	return setup
 }
 
 // hostDevices lists every way in which a configuration hands over a device of the node.
