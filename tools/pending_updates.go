@@ -3,6 +3,7 @@ package tools
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -18,12 +19,31 @@ type UpdatesList struct {
 	judge.Found
 	show.Page
 	Items []estate.NodeUpdates `json:"items"`
+
+	withGuests bool
 }
 
-// Sentence says which nodes have something to do.
+func (l *UpdatesList) nodes() []estate.NodeUpdates {
+	return show.Only(l.Items, func(r estate.NodeUpdates) bool { return r.VMID == 0 })
+}
+
+func (l *UpdatesList) guests() []estate.NodeUpdates {
+	return show.Only(l.Items, func(r estate.NodeUpdates) bool { return r.VMID != 0 })
+}
+
+// rowNoun is what the page counts.
+func (l *UpdatesList) rowNoun() string { return show.Either(l.withGuests, "nodes and guests", "nodes") }
+
+// Sentence says which nodes and guests have something to do.
 func (l *UpdatesList) Sentence() string {
+	nodes, guests := l.nodes(), l.guests()
+	aboutNodes := show.If(len(nodes) > 0 || len(guests) == 0, nodeUpdatesSentence(nodes, l.withGuests))
+	return l.Part(l.rowNoun()) + show.Join(" ", guestUpdatesSentence(guests), aboutNodes)
+}
+
+func nodeUpdatesSentence(nodes []estate.NodeUpdates, besideGuests bool) string {
 	var wait, reboot, unknown []string
-	for _, r := range l.Items {
+	for _, r := range nodes {
 		if r.Updates == nil {
 			unknown = append(unknown, r.Node)
 		} else if *r.Updates > 0 {
@@ -33,32 +53,39 @@ func (l *UpdatesList) Sentence() string {
 			reboot = append(reboot, r.Node)
 		}
 	}
-	first, open := "No updates available.", "Update status is unknown on "+show.Few(unknown)
+	first, open := "No updates available"+show.If(besideGuests, " on nodes")+".", "Update status is unknown on "+show.Few(unknown)
 	switch {
 	case len(wait) > 0:
 		first = "Updates available on " + show.Few(wait) + "." + show.If(len(unknown) > 0, " "+open+".")
 	case len(unknown) > 0:
-		first = open + show.If(len(unknown) < len(l.Items), "; the other nodes are up to date") + "."
+		first = open + show.If(len(unknown) < len(nodes), "; the other nodes are up to date") + "."
 	}
-	return l.Part("nodes") + show.Join(" ", first, show.If(len(reboot) > 0, "A new kernel needs a reboot on "+show.Few(reboot)+"."))
+	return show.Join(" ", first, show.If(len(reboot) > 0, "A new kernel needs a reboot on "+show.Few(reboot)+"."))
 }
 
 // Tables shows the updates to people.
 func (l *UpdatesList) Tables() []show.Table {
-	nodes := show.Table{Title: l.Sentence(), Columns: []string{"node", "pve", ">updates", ">security", "checked", "reboot", "kernel", "repositories", "notes"}}
-	for _, r := range l.Items {
+	nodes := show.Table{Columns: []string{"node", "pve", ">updates", ">security", "checked", "reboot", "kernel", "repositories", "notes"}}
+	for _, r := range l.nodes() {
 		nodes.Rows = append(nodes.Rows, []string{
 			r.Node, r.PVEVersion, show.Count(r.Updates, ""), securityUpdates(r), lastUpdateCheck(r),
 			r.Reboot, r.RunningKernel, strings.Join(r.Repositories, ", "), cmp.Or(r.Reason, r.RebootReason),
 		})
 	}
-	if l.Truncated {
-		nodes = nodes.Noted(l.Page.Note("nodes"))
+	tables := []show.Table{nodes}
+	if guests := l.guests(); len(nodes.Rows) == 0 && len(guests) > 0 {
+		tables[0] = guestUpdatesTable(guests)
+	} else if len(guests) > 0 {
+		tables = append(tables, guestUpdatesTable(guests))
+	}
+	tables[0].Title = l.Sentence()
+	if last := len(tables) - 1; l.Truncated {
+		tables[last] = tables[last].Noted(l.Page.Note(l.rowNoun()))
 	}
 	if packages := l.packageTable(); len(packages.Rows) > 0 {
-		return l.Below(nodes, packages)
+		tables = append(tables, packages)
 	}
-	return l.Below(nodes)
+	return l.Below(tables...)
 }
 
 // securityUpdates includes Debian stable updates, which may or may not be security fixes.
@@ -79,7 +106,7 @@ func lastUpdateCheck(r estate.NodeUpdates) string {
 	return show.Seconds(r.ListAgeS) + " ago"
 }
 
-// packageTable lists each update once, with the nodes that need it.
+// packageTable lists each update once, with the nodes and guests that need it.
 func (l *UpdatesList) packageTable() show.Table {
 	nodes := map[parse.Update][]string{}
 	var updates []parse.Update
@@ -88,12 +115,12 @@ func (l *UpdatesList) packageTable() show.Table {
 			if nodes[u] == nil {
 				updates = append(updates, u)
 			}
-			nodes[u] = append(nodes[u], r.Node)
+			nodes[u] = append(nodes[u], show.Either(r.VMID == 0, r.Node, strconv.Itoa(r.VMID)))
 		}
 	}
-	t := show.Table{Title: "Packages", Columns: []string{"package", "installed", "available", "origin", "security", "nodes"}}
+	t := show.Table{Title: "Packages", Columns: []string{"package", "installed", "available", "origin", "security", show.Either(l.withGuests, "on", "nodes")}}
 	for _, u := range updates {
-		t.Rows = append(t.Rows, []string{u.Package, u.From, u.To, u.Origin, u.Security, show.Few(nodes[u])})
+		t.Rows = append(t.Rows, []string{u.Package + show.If(u.Held, " (held)"), u.From, u.To, u.Origin, u.Security, show.Few(nodes[u])})
 	}
 	return t
 }
@@ -101,29 +128,60 @@ func (l *UpdatesList) packageTable() show.Table {
 type pendingUpdatesIn struct {
 	Common
 	Listed
-	Node string `json:"node,omitempty" help:"only this node" pos:"true"`
+	Node   string   `json:"node,omitempty" help:"only this node" pos:"true"`
+	Guests bool     `json:"guests,omitempty" help:"also check each guest; takes seconds per guest"`
+	Guest  ask.Text `json:"guest,omitempty" help:"only this guest, by VMID or name"`
 }
 
+// mayScanDeep allows for the time in guests. The node can turn out to name one.
+func (in pendingUpdatesIn) mayScanDeep() bool { return in.Guests || in.Guest != "" || in.Node != "" }
+
 var pendingUpdates = Define("pending_updates", "List pending updates",
-	"Returns the available package and security updates of each node, its repositories, and whether a "+
-		"new kernel needs a reboot. It reads the list that Proxmox refreshes daily and does not cover "+
-		"guests. A detailed result names the packages.",
-	with(inventory(0), func(s *ask.Session, inv *ask.Inventory, in pendingUpdatesIn) (*UpdatesList, error) {
-		sites, err := s.SitesOf(inv, in.Node)
+	"Returns the available package and security updates of each node, its repositories, and whether it "+
+		"needs a reboot; on request also those of guests with APT. It refreshes nothing: stale package "+
+		"lists give no count. A detailed result names the packages.",
+	func(s *ask.Session, in pendingUpdatesIn) (*UpdatesList, error) {
+		inv, err := s.Inventory(show.Either(in.Guests, ask.NeedConfigs, 0))
 		if err != nil {
 			return nil, err
 		}
-		var rows []estate.NodeUpdates
-		var findings []*judge.Finding
-		for _, v := range ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return s.UpdateFacts(inv, at) }) {
-			row, found := judgeOf(s).NodeUpdatesOf(v)
-			if inBrief(s) {
-				row.Brief()
-			}
-			rows, findings = append(rows, row), append(findings, found...)
+		if in.Guest == "" && namesOnlyAGuest(inv, in.Node) {
+			in.Guest, in.Node = ask.Text(in.Node), ""
 		}
-		out := &UpdatesList{}
-		out.Findings = judge.Findings(findings...)
-		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		out := &UpdatesList{withGuests: in.Guests || in.Guest != ""}
+		out.Findings = judge.Findings()
+		var rows []estate.NodeUpdates
+		if in.Guest == "" {
+			if rows, out.Findings, err = updatesOfNodes(s, inv, in.Node); err != nil {
+				return nil, err
+			}
+		}
+		guests, err := guestsToCheck(s, inv, in)
+		if err != nil {
+			return nil, err
+		}
+		// Only the guests on the requested page are entered.
+		nodes := len(rows)
+		out.Items, out.Page = show.Cut(append(rows, make([]estate.NodeUpdates, len(guests))...), in.Offset, in.Limit)
+		nodeRows := min(max(nodes-in.Offset, 0), len(out.Items))
+		guests, _ = show.Cut(guests, in.Offset-nodes, len(out.Items)-nodeRows)
+		copy(out.Items[nodeRows:], updatesOfGuests(s, guests, in.Guest != ""))
 		return out, nil
-	}))
+	})
+
+func updatesOfNodes(s *ask.Session, inv *ask.Inventory, node string) ([]estate.NodeUpdates, []judge.Finding, error) {
+	sites, err := s.SitesOf(inv, node)
+	if err != nil {
+		return nil, nil, err
+	}
+	var rows []estate.NodeUpdates
+	var findings []*judge.Finding
+	for _, v := range ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return s.UpdateFacts(inv, at) }) {
+		row, found := judgeOf(s).NodeUpdatesOf(v)
+		if inBrief(s) {
+			row.Brief()
+		}
+		rows, findings = append(rows, row), append(findings, found...)
+	}
+	return rows, judge.Findings(findings...), nil
+}

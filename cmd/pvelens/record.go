@@ -119,9 +119,9 @@ func (a *app) askEverything(ctx context.Context, env *ask.Env, guests []string) 
 			}
 			questions = show.Each(known[name], func(value string) map[string]string { return map[string]string{name: value} })
 		}
-		if t.Name == "usage_history" {
+		if name := map[string]string{"usage_history": "subject", "pending_updates": "guest"}[t.Name]; name != "" {
 			for _, guest := range guests {
-				questions = append(questions, map[string]string{"subject": guest})
+				questions = append(questions, map[string]string{name: guest})
 			}
 		}
 		for _, args := range questions {

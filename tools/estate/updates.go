@@ -13,19 +13,29 @@ const (
 	ListValid    = "valid"
 	ListOutdated = "outdated" // packages were installed, or lists refreshed, after it was made
 	ListMissing  = "missing"
+	ListStale    = "stale" // a guest's lists are too old to tell
 )
 
 // NodeUpdates is one row of pending_updates. Updates counts the packages of the
 // list that Proxmox keeps; it is absent without a list. Security counts those
 // whose origin says so, StableFixes those of Debian's stable release, which are
 // security or point-release fixes. Reboot is yes, no or unknown.
+//
+// A row with a VMID is about that guest. If its package lists are stale or missing, Updates
+// and Security are absent, and AtLeast counts the updates that they show nevertheless.
 type NodeUpdates struct {
 	Node          string         `json:"node"`
 	Cluster       string         `json:"cluster,omitempty"`
+	VMID          int            `json:"vmid,omitempty"`
+	Name          string         `json:"name,omitempty"`
+	Type          string         `json:"type,omitempty"`
+	OS            string         `json:"os,omitempty"`
 	PVEVersion    string         `json:"pve_version,omitempty"`
 	Updates       *int           `json:"updates,omitempty"`
 	Security      *int           `json:"security,omitempty"`
 	StableFixes   *int           `json:"stable_fixes,omitempty"`
+	AtLeast       int            `json:"at_least,omitempty"`
+	Held          int            `json:"held,omitempty"`
 	List          string         `json:"list,omitempty"`
 	ListedAt      string         `json:"listed_at,omitempty"`
 	ListAgeS      *int64         `json:"list_age_s,omitempty"`
@@ -34,7 +44,7 @@ type NodeUpdates struct {
 	RunningKernel string         `json:"running_kernel,omitempty"`
 	NewestKernel  string         `json:"newest_kernel,omitempty"`
 	PinnedKernel  string         `json:"pinned_kernel,omitempty"`
-	Repositories  []string       `json:"repositories"`
+	Repositories  []string       `json:"repositories,omitzero"`
 	Packages      []parse.Update `json:"packages,omitempty"`
 	Reason        string         `json:"reason,omitempty"`
 }
@@ -96,5 +106,8 @@ func (r *NodeUpdates) Brief() {
 	r.Packages = nil
 	if r.Reboot == BackupNo {
 		r.NewestKernel = ""
+	}
+	if r.VMID != 0 {
+		r.ListedAt, r.RunningKernel, r.NewestKernel = "", "", ""
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
@@ -123,6 +124,12 @@ func (j Judge) updateList(subject string, r *estate.NodeUpdates, v estate.Update
 		f = j.Find("UPDATES_STALE", Info, subject, "packages changed after the update list was last refreshed", state, fact("list of", r.ListedAt))
 	}
 	return f
+}
+
+// UpdateListIsStale reports whether a list of this age exceeds a threshold of UPDATES_STALE,
+// even if that finding is ignored.
+func (j Judge) UpdateListIsStale(age time.Duration) bool {
+	return Judge{Limits: j.Limits}.Measure("UPDATES_STALE", "", "", "age", age.Hours()/24) != nil
 }
 
 // waiting counts what waits, and judges it by the most urgent. That nothing does, only a

@@ -1,0 +1,106 @@
+// Package guestupdates finds the pending updates of VMs and LXC containers without refreshing
+// their package lists.
+package guestupdates
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+const (
+	// guestsPerNode limits how many copies of APT load a node at once.
+	guestsPerNode = 3
+	// aptMemory is the room that a container needs, so that APT cannot cause an OOM kill in it.
+	// APT takes 53 MiB with the lists of Debian 12.
+	aptMemory = 160 << 20
+)
+
+// otherOSTypes are the container types that do not use APT.
+var otherOSTypes = []string{"alpine", "archlinux", "centos", "fedora", "gentoo", "nixos", "opensuse"}
+
+// Rows inspects guests, and returns a row for each in their order. A guest that cannot be inspected
+// by its nature only has a reason in its row; any other error also makes the result incomplete.
+func Rows(s *ask.Session, j judge.Judge, places []*ask.Place) []estate.NodeUpdates {
+	byNode := map[string][]int{}
+	for i, p := range places {
+		node := estate.Subject(p.Cluster, "node", p.Node)
+		byNode[node] = append(byNode[node], i)
+	}
+	rows := make([]estate.NodeUpdates, len(places))
+	progress := s.Counter(len(places))
+	ask.Parallel(slices.Collect(maps.Values(byNode)), func(_ int, indexes []int) {
+		ask.Limited(guestsPerNode, indexes, func(_, i int) {
+			p := places[i]
+			row := estate.NodeUpdates{Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, Name: p.Name, Type: p.Type, Reboot: estate.Unknown}
+			if err := inspect(s, j, p, &row); err != nil {
+				row.Reason = show.Clean(ask.AsError(err).Message)
+				if ask.CauseOf(err) != show.CauseNotInspectable {
+					s.Miss(p.Node, err)
+				}
+			}
+			rows[i] = row
+			progress("reading the package lists of guests")
+		})
+	})
+	return rows
+}
+
+// inspect fills in as much of the row as can be read.
+func inspect(s *ask.Session, j judge.Judge, p *ask.Place, row *estate.NodeUpdates) error {
+	if p.Status == estate.Stopped || p.Asleep() {
+		return ask.NotInspectable(p.Subject(), "it is "+p.Status)
+	}
+	e, err := p.In.At(p.Node)
+	if err != nil {
+		return err
+	}
+	row.OS = osName(s, e, p)
+	if p.Type == "lxc" && slices.Contains(otherOSTypes, p.Config.Current.OSType) {
+		row.OS = cmp.Or(row.OS, p.Config.Current.OSType)
+		return ask.NotInspectable(p.Subject(), "only guests with APT are supported")
+	}
+	state, err := s.GuestAptState(e, p)
+	if err != nil {
+		return err
+	}
+	setReboot(row, state)
+	if len(state.Published) == 0 {
+		setMissing(row, neverDownloaded)
+		return nil
+	}
+	if lacksMemory(p.Guest) {
+		return ask.NotInspectable(p.Subject(), "APT was not started with less than "+show.Bytes(new(int64(aptMemory)))+" of free memory")
+	}
+	packages, err := s.GuestAptPackages(e, p)
+	if err != nil {
+		return err
+	}
+	setUpdates(row, state, packages, s.Judged, j.UpdateListIsStale)
+	return nil
+}
+
+// osName is empty if the release cannot be read. The commands that follow report why.
+func osName(s *ask.Session, e *ask.Entry, p *ask.Place) string {
+	system, _ := s.GuestSystem(e, p)
+	if system.OS.ID == "" {
+		system.OS, _ = s.LinkedOSRelease(e, p)
+	}
+	if support, known := estate.SupportOf(system.OS); known {
+		return support.Name
+	}
+	return show.Clean(show.Join(" ", system.OS.ID, system.OS.Version))
+}
+
+// lacksMemory applies only to containers: the usage that a node reports for a VM includes its cache.
+func lacksMemory(g estate.Guest) bool {
+	if g.Type != "lxc" || g.MemoryTotalBytes == nil || g.MemoryUsedBytes == nil {
+		return false
+	}
+	return *g.MemoryTotalBytes-*g.MemoryUsedBytes < aptMemory
+}

@@ -1,0 +1,103 @@
+package tools
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/guestupdates"
+	"pvelens/tools/show"
+)
+
+// namesOnlyAGuest reports whether a name that was given as a node is a guest's, as in
+// `pvelens updates 101`.
+func namesOnlyAGuest(inv *ask.Inventory, name string) bool {
+	if _, _, err := inv.Narrow(name); err == nil {
+		return false
+	}
+	_, err := inv.Find(ask.Text(name))
+	return err == nil || ask.Digits(name)
+}
+
+func guestsToCheck(s *ask.Session, inv *ask.Inventory, in pendingUpdatesIn) ([]*ask.Place, error) {
+	if !in.Guests && in.Guest == "" {
+		return nil, nil
+	}
+	places, err := placesOf(s, inv, in.Guest, in.Node)
+	return slices.DeleteFunc(places, func(p *ask.Place) bool { return p.Template && in.Guest == "" }), err
+}
+
+// updatesOfGuests names the packages only for a guest that was named, or in a detailed result.
+func updatesOfGuests(s *ask.Session, guests []*ask.Place, named bool) []estate.NodeUpdates {
+	rows := guestupdates.Rows(s, judgeOf(s), guests)
+	for i := range rows {
+		if inBrief(s) {
+			rows[i].Brief()
+		} else if !named && !s.Detailed && s.Fields == nil {
+			rows[i].Packages = nil
+		}
+	}
+	return rows
+}
+
+func guestUpdatesSentence(guests []estate.NodeUpdates) string {
+	if len(guests) == 1 {
+		return oneGuestUpdatesSentence(guests[0])
+	}
+	var pending, security, unknown, reboot, current int
+	for _, g := range guests {
+		switch {
+		case g.Updates == nil:
+			unknown++
+		case *g.Updates == 0:
+			current++
+		default:
+			pending++
+			security += min(estate.ValueOr(g.Security, 0), 1)
+		}
+		if g.Reboot == estate.BackupYes {
+			reboot++
+		}
+	}
+	count := func(n int, what string) string { return show.If(n > 0, fmt.Sprintf("%d %s", n, what)) }
+	counts := show.Join(", ",
+		count(pending, "with updates"+show.If(security > 0, " ("+count(security, "with security updates)"))),
+		count(current, "up to date"), count(unknown, "unknown"), count(reboot, "to reboot"))
+	return show.If(len(guests) > 0, "Guests: "+counts+".")
+}
+
+func oneGuestUpdatesSentence(g estate.NodeUpdates) string {
+	who := show.Guest(g.Type, g.VMID, g.Name)
+	reboot := show.If(g.Reboot == estate.BackupYes, " It needs a reboot.")
+	switch {
+	case g.Updates == nil:
+		return "Update status is unknown for " + who + ": " + show.Sentence(g.Reason) + reboot
+	case *g.Updates == 0:
+		return "No updates available for " + who + "." + reboot
+	}
+	return fmt.Sprintf("%s available for %s, %d for security.%s", show.Many(*g.Updates, "update"), who, estate.ValueOr(g.Security, 0), reboot)
+}
+
+func guestUpdatesTable(guests []estate.NodeUpdates) show.Table {
+	t := show.Table{Title: "Guests", Columns: []string{">vmid", "name", "os", ">updates", ">security", "lists", "reboot", "notes"}}
+	refresh := false
+	for _, g := range guests {
+		notes := show.Join("; ",
+			g.Reason,
+			show.If(g.AtLeast > 0, "at least "+show.Many(g.AtLeast, "update")),
+			show.If(g.Held > 0, strconv.Itoa(g.Held)+" held"),
+			g.RebootReason)
+		t.Rows = append(t.Rows, []string{
+			strconv.Itoa(g.VMID), g.Name, g.OS, cmp.Or(show.Count(g.Updates, ""), estate.Unknown), show.Count(g.Security, ""),
+			show.If(g.ListAgeS != nil, show.Seconds(g.ListAgeS)+" old"), g.Reboot, notes,
+		})
+		refresh = refresh || g.List == estate.ListStale || g.List == estate.ListMissing
+	}
+	if refresh {
+		t = t.Noted("To refresh a guest's package lists, run apt update in it.")
+	}
+	return t
+}
