@@ -116,7 +116,7 @@ type storageHealthIn struct {
 
 var storageHealth = Define("storage_health", "Check disk and pool health",
 	"Reports the health of disks (SMART, wear, temperature, serial number), ZFS pools, RAID arrays, LVM thin pools, Ceph and node filesystems, worst first. "+
-		"Disks in standby are not woken. "+
+		"Without kind, node or detail, healthy ones are only counted. Disks in standby are not woken. "+
 		"For free space per storage, use list_storage.",
 	with(inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in storageHealthIn) (*StorageHealth, error) {
 		at, clusters, err := inv.Narrow(in.Node)
@@ -142,7 +142,7 @@ var storageHealth = Define("storage_health", "Check disk and pool health",
 			out.Health = estate.Unknown
 		}
 		if inBrief(s) {
-			if in.Kind == "" && in.Node == "" && !s.Env.Uncut {
+			if in.Kind == "" && in.Node == "" && !uncut(s, in.Limit) {
 				total := len(rows)
 				rows = slices.DeleteFunc(rows, func(r judge.StorageComponent) bool { return displayState(r) == estate.HealthOK })
 				out.OK = total - len(rows)
