@@ -101,15 +101,28 @@ func (f *finder) searchCluster(c *ask.Cluster) {
 		return
 	}
 	for _, st := range c.Cluster.Storages {
-		if !f.query.text.in(st.ID) {
+		onServer := slices.ContainsFunc(st.Servers(), f.query.isServer)
+		if !f.query.text.in(st.ID) && !onServer {
 			continue
 		}
 		match := Find{What: "storage", Name: show.Clean(st.ID), Where: cmp.Or(show.Few(show.IDs(st.Nodes)), "all nodes")}
+		if onServer {
+			server, export := estate.ServerOf(st)
+			match.Why = show.Join(" ", "on server", server, export)
+		}
 		if st.Disabled {
 			match.State = "disabled"
 		}
 		f.add(match)
 	}
+}
+
+// isServer reports whether the query is the address or the whole name of a storage's server.
+func (q findQuery) isServer(server string) bool {
+	if address, err := netip.ParseAddr(server); err == nil {
+		return q.port.Number == 0 && q.isAddress(address)
+	}
+	return strings.EqualFold(string(q.text), server)
 }
 
 func (f *finder) searchGuest(g *ask.Place, neighbours []parse.Neighbour) {

@@ -106,7 +106,7 @@ func (a *app) askEverything(ctx context.Context, env *ask.Env, guests []string) 
 	defer a.clearProgress()
 	var failed error
 	answered := false
-	for _, t := range append(tools.All(), tools.StatusTool, tools.GuestsTool, tools.BackupsTool, tools.TopTool, tools.ReportTool, tools.FindTool) {
+	for _, t := range append(tools.All(), tools.StatusTool, tools.GuestsTool, tools.BackupsTool, tools.TopTool, tools.ReportTool) {
 		questions := []map[string]string{{}}
 		if i := slices.IndexFunc(t.Params, func(p tools.Param) bool { return p.Required }); i >= 0 {
 			name := t.Params[i].Name

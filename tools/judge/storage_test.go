@@ -149,11 +149,11 @@ iscsi: san
 		{Storage: "local", Node: "pve-a", State: estate.StorageActive, TotalBytes: show.Ptr(int64(98566144000)), UsedBytes: show.Ptr(int64(22020096000)), AvailableBytes: show.Ptr(int64(71512883200)), UsedRatio: show.Ptr(0.2234)},
 		{Storage: "local-lvm", Node: "pve-a", State: estate.StorageActive, TotalBytes: show.Ptr(int64(350 << 30)), UsedBytes: show.Ptr(int64(300 << 30)), AvailableBytes: show.Ptr(int64(50 << 30)), UsedRatio: show.Ptr(0.8571)},
 		{Storage: "nas-old", Node: "pve-a", State: estate.StorageInactive, Reason: `pvestatd: "mount error: mount.nfs: Connection timed out for 10.0.0.9:/y"`},
-		{Storage: "pbs", Node: "pve-a", State: estate.StorageActive, TotalBytes: show.Ptr(int64(8 << 40)), UsedBytes: show.Ptr(int64(3 << 40)), UsedRatio: show.Ptr(0.375)},
+		{Storage: "pbs", Node: "pve-a", State: estate.StorageActive, TotalBytes: show.Ptr(int64(8 << 40)), UsedBytes: show.Ptr(int64(3 << 40)), UsedRatio: show.Ptr(0.375), AvailableAtMostBytes: show.Ptr(int64(5 << 40))},
 		{Storage: "san", Node: "pve-a", State: estate.StorageActive, Reason: "storages of type iscsi have no size"},
 		{Storage: "usb", State: estate.StorageDisabled, Reason: "disabled in storage.cfg"},
 	}
-	ignore := cmpopts.IgnoreFields(estate.Storage{}, "Type", "Content", "Shared", "Enabled", "Active", "Config", "Place")
+	ignore := cmpopts.IgnoreFields(estate.Storage{}, "Type", "Content", "Shared", "Enabled", "Active", "Config", "Place", "Server", "Export")
 	if d := cmp.Diff(want, rows, ignore, cmpopts.EquateEmpty()); d != "" {
 		t.Error(d)
 	}
