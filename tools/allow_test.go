@@ -32,6 +32,9 @@ func TestANarrowedProfileOnlyTakesAway(t *testing.T) {
 		found := map[string]bool{}
 		refused := 0
 		for _, tool := range All() {
+			if tool.Name == "get_logs" { // TestLogsSayWhyTheyAreRefused
+				continue
+			}
 			args := narrowedArgs[tool.Name]
 			if args == "" {
 				args = `{}`

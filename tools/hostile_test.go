@@ -78,6 +78,7 @@ var questions = map[string]string{
 	"get_guest_status":      `{"guest":102,"detail":"detailed"}`,
 	"find":                  `{"text":"e","detail":"detailed"}`,
 	"diagnose":              `{"subject":"102","detail":"detailed"}`,
+	"get_logs":              `{"subject":"102","detail":"detailed"}`,
 	"guest_health_summary":  `{"guest":102,"detail":"detailed"}`,
 	"check_ip_availability": `{"address":"192.168.20.77","detail":"detailed"}`,
 	"find_free_address":     `{"network":"192.168.20.0/24","detail":"detailed"}`,

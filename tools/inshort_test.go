@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
-	"pvelens/tools/ask/asktest"
 	"pvelens/tools/show"
 )
 
@@ -43,6 +42,7 @@ homelab
 	pending_updates {}: Updates available on pve1, pve2. | unknown on pve3 | reboot on pve2
 	config_audit {}: 2 critical | CT 107 (vaultwarden): the last backup | nvme0n1 has 4% of its rated life left | more.
 	node_health_summary {"node":"pve2"}: nvme0n1 has 4%
+	get_logs {"subject":"zigbee2mqtt"}: zigbee2mqtt in CT 113 | 20 log lines
 	diagnose {"subject":"zigbee2mqtt"}: zigbee2mqtt in CT 113 | the first break is at its service
 	usage_history {}: tank
 	usage_history {"by":"cpu","since":"22:00","until":"06:00"}: CT 104 (immich) on pve1 used the most CPU
@@ -74,7 +74,7 @@ pvestatd-dead
 // Whoever reads but the beginning of an answer at its defaults knows the answer.
 func TestFirstBytesHoldTheAnswer(t *testing.T) {
 	asked, name := map[string]bool{}, ""
-	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	env := withLogs(t, fixtures.Homelab(), nil)
 	for line := range strings.Lines(strings.TrimSpace(firstBytes)) {
 		line = strings.TrimSuffix(line, "\n")
 		question, ok := strings.CutPrefix(line, "\t")

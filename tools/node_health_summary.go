@@ -102,10 +102,7 @@ func diagnoseUnlisted(s *ask.Session, name string, err error) (*DiagnosisReport,
 	if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, judgeOf(s), name); ok {
 		return (&DiagnosisReport{Diagnosis: diagnosis, Recent: []estate.Event{}}).finished(), nil
 	}
-	if ask.AsError(err).Code == show.NotFound && isBackupServer(s, name) {
-		return nil, ask.Errorf(show.NotFound, "%s is a backup server, not a guest or node", name).WithHint("use backup_server_health")
-	}
-	return nil, err
+	return nil, unlistedError(s, name, err)
 }
 
 func isBackupServer(s *ask.Session, name string) bool {

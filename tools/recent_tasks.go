@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/logread"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -25,7 +26,13 @@ type TaskList struct {
 	Windows     []estate.TaskWindow `json:"windows"`
 	MoreWindows int                 `json:"more_windows,omitempty"`
 	judge.Found
+
+	namesLogs bool     // rows show the UPID by which get_logs finds them
+	flags     []string // select the profile in a command
 }
+
+// showsUPID reports whether a row's UPID is worth its room.
+func (l *TaskList) showsUPID(r estate.Task) bool { return l.namesLogs && r.Result != parse.TaskOK }
 
 // Sentence says what failed last.
 func (l *TaskList) Sentence() string {
@@ -47,7 +54,7 @@ func (l *TaskList) Sentence() string {
 func (l *TaskList) Brief() {
 	for i := range l.Items {
 		r := &l.Items[i]
-		r.UPID, r.EndedAt = "", ""
+		r.UPID, r.EndedAt = show.If(l.showsUPID(*r), r.UPID), ""
 		if n := len(r.Guests); n > 10 {
 			r.Guests = r.Guests[:10]
 			r.ReasonsUnknown = fmt.Sprintf("and %d more guests", n-10)
@@ -72,6 +79,7 @@ func (l *TaskList) Tables() []show.Table {
 	c := l.Counts
 	sum := fmt.Sprintf("%d ok, %d with warnings, %d failed, %d unknown, %d running", c.OK, c.Warnings, c.Failed, c.Unknown, c.Running)
 	t = t.Noted(l.Page.Note("tasks"), "since "+l.Since+": "+sum, show.If(c.Backups == 0, "None of these tasks is a backup."))
+	t = l.withLogCommands(t)
 	for _, w := range l.Windows {
 		switch {
 		case !w.Read:
@@ -81,6 +89,23 @@ func (l *TaskList) Tables() []show.Table {
 		}
 	}
 	return l.Below(t)
+}
+
+// withLogCommands adds the commands that show the logs of the latest tasks that did not succeed.
+func (l *TaskList) withLogCommands(t show.Table) show.Table {
+	const most = 3
+	if !l.namesLogs || len(l.Items) == 0 {
+		return t
+	}
+	t = t.Noted("pvelens logs takes a task's UPID, which --fields started_at,upid lists.")
+	wanted := show.Only(l.Items, l.showsUPID)
+	for _, r := range wanted[:min(len(wanted), most)] {
+		if task, err := logread.ParseTask(r.UPID); err == nil {
+			t.CommandNotes = append(t.CommandNotes, len(t.Notes))
+			t = t.Noted(strings.Join(append([]string{"pvelens", "logs", task.ID}, l.flags...), " "))
+		}
+	}
+	return t
 }
 
 type recentTasksIn struct {
@@ -127,7 +152,7 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 		if err != nil {
 			return nil, err
 		}
-		out := &TaskList{Since: show.At(since.Unix())}
+		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.AnyLogsAllowed() == nil, flags: profileFlags(s)}
 		var rows []estate.Task
 		for _, c := range clusters {
 			more, windows := taskRowsOf(s, inv, c, at, since)

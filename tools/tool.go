@@ -262,7 +262,7 @@ func compact(v any) ([]byte, error) {
 func All() []Tool {
 	return []Tool{
 		listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
-		FindTool, listServices, listGuestContainers, inspectComposeStack, diagnoseTool, guestHealthSummary, checkIP, listAddresses, findFree,
+		FindTool, listServices, listGuestContainers, inspectComposeStack, diagnoseTool, getLogs, guestHealthSummary, checkIP, listAddresses, findFree,
 		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,
 	}
 }

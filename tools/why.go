@@ -7,13 +7,11 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/recent"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
-	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
@@ -44,35 +42,17 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	if text == "" {
 		return nil, ask.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: %s", suggestion(s, "why", "101"))
 	}
-	s.Whole = true
-	lookup := s.Isolated() // trouble with other machines does not concern this diagnosis
-	inv, invErr := lookup.Inventory(scan.Needs)
-	if invErr != nil && len(s.Dockers) == 0 {
-		return diagnoseUnlisted(s, text, invErr)
+	subject, err := resolveSubject(s, text)
+	switch {
+	case err != nil:
+		return nil, err
+	case subject.withoutClusterFS != nil:
+		return diagnoseUnlisted(s, text, ask.ClusterFSDown())
+	case subject.remote != nil:
+		return subject.source.diagnoseRemote(*subject.remote)
 	}
-	inv = cmp.Or(inv, &ask.Inventory{})
-	remembered, _ := baseline.Known(s)
-	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
-	target, err := source.directory.Resolve(text)
-	if err != nil {
-		err = show.Either(invErr != nil && len(s.Nodes) > 0, invErr, err)
-		report, unlistedErr := diagnoseUnlisted(s, text, err)
-		if unlistedErr == nil || ask.AsError(err).Code != show.NotFound {
-			return report, unlistedErr
-		}
-		if r, found := source.findRemote(text); found && (r.address.IsValid() || !isBackupServer(s, text)) {
-			return source.diagnoseRemote(r)
-		}
-		if isBackupServer(s, text) {
-			return nil, unlistedErr
-		}
-		if id, storageErr := inv.StorageID(text); storageErr == nil {
-			return nil, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).WithHint("give its node, or use %s", suggestion(s, "disks"))
-		}
-		if target, err = source.directory.Resembling(text, err); err != nil {
-			return nil, err
-		}
-	}
+	source, target, inv := subject.source, subject.target, subject.source.inv
+	source.directory.Enter(target.Machine)
 
 	report := &DiagnosisReport{Recent: []estate.Event{}}
 	var facts judge.DiagnosisFacts
@@ -80,7 +60,7 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 		func() { facts = source.examineTarget(target.Machine) },
 		func() {
 			if target.Machine.Docker == nil {
-				report.Recent, report.MoreRecent = recentEvents(lookup, inv, focusOn(target.Machine))
+				report.Recent, report.MoreRecent = recentEvents(s.Isolated(), inv, focusOn(target.Machine))
 			}
 		},
 	)

@@ -198,7 +198,7 @@ func questions() [][]string {
 		for _, words := range special[t.Name] {
 			out = append(out, append([]string{name}, words...))
 		}
-		if special[t.Name] != nil || name == "capabilities" || name == "backup-server-health" { // the profile has no backup server
+		if special[t.Name] != nil || name == "capabilities" || name == "backup-server-health" || name == "get-logs" { // the profile has no backup server, and logs off
 			continue
 		}
 		words := []string{name}

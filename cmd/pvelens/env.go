@@ -175,7 +175,7 @@ func (a *app) openAudit() (*transport.Audit, error) {
 func (a *app) demoBackend() *ask.Backend {
 	b := replay.Backend(fixtures.Homelab(), &profiles.Profile{
 		Name: demoName, SSHUser: "root", Resolver: "builtin", Transport: "ssh", PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24")},
-		ConnectTimeout: demoTimeout, Deadline: demoTimeout,
+		ConnectTimeout: demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
 	}, transport.MemoryAudit(), nil)
 	b.Source, b.History = "demo", a.historyPath(demoName)
 	return b

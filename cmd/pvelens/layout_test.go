@@ -86,6 +86,8 @@ var mayImportInternal = map[string]string{
 	"firewall":    "parse procfs services",
 	"locate":      "ask estate parse show userinput services survey",
 	"logread":     "ask estate history parse show baseline locate logtext services",
+	"logscope":    "",
+	"redact":      "",
 	"logtext":     "show redact",
 	"normal":      "estate show procfs services",
 	"procfs":      "parse",
@@ -101,11 +103,11 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools":         "baseline deps locate logread logtext normal procfs recent servicelist services survey trace",
-	"tools/ask":     "procfs reply",
+	"tools/ask":     "logscope procfs reply",
 	"tools/history": "reply",
 	"tools/judge":   "normal procfs reply servicelist services",
 	"tools/scan":    "baseline normal reply services survey",
-	"tools/web":     "servicelist",
+	"tools/web":     "logscope servicelist",
 }
 
 func init() {
@@ -128,7 +130,7 @@ var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/firewall", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
 	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
-	"pvelens/tools/internal/logtext",
+	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact",
 }
 
 func TestImportsFollowTheLayout(t *testing.T) {

@@ -28,6 +28,7 @@ var pairs = []pair{
 	{"status", "config_audit", `{"min_severity":"warning"}`, []string{"needs code subject = items.findings code subject"}, false},
 	{"report", "config_audit", `{"min_severity":"warning"}`, []string{"needs code subject = items.findings code subject"}, false},
 	{"why paperless", "diagnose", `{"subject":"paperless"}`, []string{". who state verdict", "path step state", "root_causes code"}, true},
+	{"logs zigbee2mqtt", "get_logs", `{"subject":"zigbee2mqtt"}`, []string{"items severity count first_at untrusted_text"}, true},
 	{"checks", "config_audit", `{"checks":true}`, []string{"items check = checks.checks"}, false},
 	{"checks BACKUP_STALE", "config_audit", `{"checks":true,"code":"BACKUP_STALE"}`, []string{"items.outcomes subject = checks.subjects", "items state = checks state"}, false},
 	{"explain BACKUP_STALE", "config_audit", `{"code":"BACKUP_STALE"}`, []string{". code why detection warning critical = rule code why detection warning critical"}, false},
@@ -86,7 +87,9 @@ func TestEveryCommandHasATool(t *testing.T) {
 }
 
 func TestToolsGiveTheFactsOfCommands(t *testing.T) {
-	in := newInstallation(t, oneProfile).simulate(fixtures.Homelab())
+	demo := fixtures.Homelab()
+	demo.Logs = true
+	in := newInstallation(t, oneProfile).simulate(demo)
 	suggestsCommand := regexp.MustCompile(`pvelens (` + strings.Join(commandsWithTools(), "|") + `)\b`)
 	for _, p := range pairs {
 		t.Run(p.command, func(t *testing.T) {

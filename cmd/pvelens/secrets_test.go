@@ -97,7 +97,7 @@ func TestNoPlantedSecretComesOut(t *testing.T) {
 		"get_guest_status": {`{"guest":"102"}`}, "guest_health_summary": {`{"guest":"102"}`, `{"guest":"101"}`}, "list_snapshots": {`{"guest":"102"}`},
 		"inspect_compose_stack": {`{"guest":"102","project":"immich"}`}, "list_guest_containers": {`{"name":"immich"}`, `{"port":2283}`},
 		"check_ip_availability": {`{"address":"192.168.20.101"}`}, "find_free_address": {`{"network":"192.168.20.0/24"}`},
-		"plan_node_evacuation": {`{"node":"pve1"}`}, "recent_tasks": {`{"hours":8760}`}, "find": {`{"text":"immich"}`},
+		"plan_node_evacuation": {`{"node":"pve1"}`}, "recent_tasks": {`{"hours":8760}`}, "find": {`{"text":"immich"}`}, "get_logs": {`{"subject":"102"}`},
 	}
 	client := []string{`{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18","capabilities":{},"clientInfo":{"name":"t","version":"1"}}}`, `{"jsonrpc":"2.0","method":"notifications/initialized"}`}
 	for _, tool := range tools.All() {

@@ -34,6 +34,9 @@ func (a *app) show(r show.Tabler) error {
 		_, err := io.WriteString(a.out, a.statusText(status))
 		return err
 	}
+	if logs, ok := r.(*tools.LogReport); ok {
+		return a.showLogs(logs)
+	}
 	if diagnosis, ok := r.(*tools.DiagnosisReport); ok {
 		return a.showDiagnosis(diagnosis)
 	}

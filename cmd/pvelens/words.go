@@ -14,7 +14,7 @@ import (
 // asked are the tools behind commands with words of their own: the audit log knows the tools.
 var asked = map[string]string{
 	"disks": "storage_health", "updates": "pending_updates", "ip": "check_ip_availability", "changes": "what_changed",
-	"history": "usage_history", "services": "list_services",
+	"history": "usage_history", "services": "list_services", "logs": "get_logs",
 	"find-containers": "list_guest_containers", "accept": "watch",
 }
 
@@ -31,6 +31,7 @@ func (a *app) everyday() []*cobra.Command {
 	ip.Description = "Shows whether an IP address is in use, reserved or free, with its owner and the evidence. " +
 		"To pick an unused address, use find-free-address."
 	for _, t := range []tools.Tool{
+		called("logs", "Show what a guest, service or task logged"),
 		tools.GuestsTool,
 		called("services", "List services with their ports and links"),
 		tools.BackupsTool,
@@ -54,6 +55,7 @@ var meant = map[string][]string{
 	"status":     {"health", "all", "ok", "problems", "summary"},
 	"guests":     {"guest", "ls", "list", "ps"},
 	"services":   {"apps", "links", "listening", "inventory"},
+	"logs":       {"log", "journal", "journalctl", "syslog", "tail"},
 	"backups":    {"vzdump", "restore"},
 	"disks":      {"smart", "zfs", "pools"},
 	"updates":    {"upgrade", "apt", "patches"},

@@ -27,6 +27,8 @@ func (s *Session) logsAllowed(names ...string) error {
 	switch access := s.Profile.Logs; {
 	case logscope.Denied(s.Caller):
 		refusal.Message, refusal.Hint = "this client may not read logs", "use a token with the scope logs"
+	case s.Via != nil:
+		refusal.Message = "logs are never read for a recording"
 	case !access.Any():
 		refusal.Message, refusal.Hint = "log access is off", "the owner can set logs = true in the profile"
 	case !access.Covers(names...):

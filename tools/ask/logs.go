@@ -42,6 +42,9 @@ var (
 	ErrNoLogKept error = NotInspectable("", "its log driver keeps nothing that can be read")
 )
 
+// AnyLogsAllowed is [Session.LogsAllowed] before the machine is known.
+func (s *Session) AnyLogsAllowed() error { return s.logsAllowed(s.Profile.Logs.Only...) }
+
 // ReadLog runs a log command on a host, or in its guest if that is not nil. No error quotes what
 // the command printed.
 func (s *Session) ReadLog(e *Entry, guest *Place, command LogCommand, values ...string) (LogReply, error) {

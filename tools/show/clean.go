@@ -67,7 +67,8 @@ func strip(s string, newline rune) string {
 
 // Scrub takes out of every text of a report what Clean would take out, and cuts
 // none. Reports are built from cleaned text; this is the net below, for the field
-// that a builder forgot. report is a pointer to a struct.
+// that a builder forgot. report is a pointer to a struct. A text field with the tag
+// redacted:"true" is not masked again, because that would hide words of a log's diagnosis.
 func Scrub(report any) { scrub(reflect.ValueOf(report)) }
 
 func scrub(v reflect.Value) {
@@ -78,7 +79,10 @@ func scrub(v reflect.Value) {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if v.Type().Field(i).IsExported() {
+			switch field := v.Type().Field(i); {
+			case field.Type.Kind() == reflect.String && field.Tag.Get("redacted") == "true" && v.Field(i).CanSet():
+				v.Field(i).SetString(strip(v.Field(i).String(), '\n'))
+			case field.IsExported():
 				scrub(v.Field(i))
 			}
 		}

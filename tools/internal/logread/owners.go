@@ -18,17 +18,21 @@ func (r Result) Of(service services.Service) logtext.Log {
 	return selectServices(r.Log, []services.Service{service}, nil)
 }
 
-// selectServices keeps the chosen sources, those of the services, and their lines in the files
-// that all programs share.
+// selectServices keeps the chosen sources, those of the services, and what OpenRC's supervisors
+// wrote about them.
 func selectServices(log logtext.Log, list []services.Service, chosen map[logtext.Source]bool) logtext.Log {
 	owners := show.Each(list, ownerOf)
+	hasOpenRC := slices.ContainsFunc(list, func(s services.Service) bool { return s.Kind == services.OpenRC })
 	log = log.Only(func(s logtext.Source) bool {
-		return chosen[s] || isSyslogFile(s) || slices.ContainsFunc(owners, func(o owner) bool { return o.owns(s) })
+		return chosen[s] || hasOpenRC && isSupervisor(s) || slices.ContainsFunc(owners, func(o owner) bool { return o.owns(s) })
 	})
-	shared := sourceSet(show.Only(log.Sources(), isSyslogFile))
 	return log.Where(func(e logtext.Entry) bool {
-		return !shared[e.Source] || slices.ContainsFunc(owners, func(o owner) bool { return o.wrote(e) })
+		return !isSupervisor(e.Source) || slices.ContainsFunc(owners, func(o owner) bool { return o.isNamedIn(e.Text.String()) })
 	})
+}
+
+func isSupervisor(s logtext.Source) bool {
+	return s.Program == "supervise-daemon" || s.Program == "start-stop-daemon"
 }
 
 func sourceSet(sources []logtext.Source) map[logtext.Source]bool {
@@ -37,13 +41,6 @@ func sourceSet(sources []logtext.Source) map[logtext.Source]bool {
 		set[s] = true
 	}
 	return set
-}
-
-var syslogFile = regexp.MustCompile(`^/var/log/(?:syslog|messages|debug|secure|cron|maillog|(?:auth|cron|daemon|kern|mail|user)\.log)(?:[.-]\d+)?$`)
-
-// isSyslogFile reports whether a source holds the messages of many programs.
-func isSyslogFile(s logtext.Source) bool {
-	return s.Kind == logtext.File && syslogFile.MatchString(s.Name)
 }
 
 // An owner is a service with the names under which it may log.
@@ -95,7 +92,7 @@ func (o owner) owns(s logtext.Source) bool {
 	case isContainer:
 		return false
 	case s.Kind == logtext.File:
-		return o.ownsFile(s.Name)
+		return o.ownsFile(s.Name) || s.Program != "" && o.isCalled(path.Base(s.Program))
 	case o.Kind == services.Systemd && strings.HasSuffix(s.Name, ".service"):
 		return s.Name == o.Unit
 	}
@@ -122,16 +119,7 @@ func (o owner) ownsFile(file string) bool {
 	return false
 }
 
-// wrote reports whether a line of a syslog file comes from the service, or names it as OpenRC
-// and the kernel do.
-func (o owner) wrote(e logtext.Entry) bool {
-	if locate.IsContainer(o.Service) {
-		return false
-	}
-	if o.isCalled(path.Base(e.Program)) {
-		return true
-	}
-	return slices.ContainsFunc(strings.FieldsFunc(e.Text.String(), func(r rune) bool { return strings.ContainsRune(" /:[]()\n", r) }), func(word string) bool {
-		return word == o.Name
-	})
+// isNamedIn reports whether a message has one of the names as a word, or as a part of a path.
+func (o owner) isNamedIn(message string) bool {
+	return slices.ContainsFunc(strings.FieldsFunc(message, func(r rune) bool { return strings.ContainsRune(" /:,[]()`'", r) }), o.isCalled)
 }

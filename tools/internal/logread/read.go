@@ -189,7 +189,7 @@ const (
 )
 
 // readJournal reads the messages of a unit, or all if it is "".
-func (r *reader) readJournal(unit string) {
+func (r *reader) readJournal(unit string) (ok bool) {
 	// clockSkew admits the latest messages of a machine whose clock is ahead.
 	const clockSkew = 24 * time.Hour
 	end := show.Either(r.Until.IsZero(), r.s.Begun, r.Until)
@@ -202,11 +202,13 @@ func (r *reader) readJournal(unit string) {
 	if unit != "" {
 		command, values = ask.UnitJournalLog, append(values, unit)
 	}
-	if reply, ok := r.run(Gap{What: "the journal"}, command, values...); ok {
+	reply, ok := r.run(Gap{What: "the journal"}, command, values...)
+	if ok {
 		read := r.describe(reply, journalLines)
 		read.Since, read.Until = since, r.Until
 		r.keep(journalKey+unit, logtext.ParseJournal(reply.Stdout, read), unit != "")
 	}
+	return ok
 }
 
 // journalTime keeps to the ten digits that the allowlist admits.
@@ -228,33 +230,51 @@ func (r *reader) readMachine() {
 // selectableUnit is a name that the allowlist admits.
 var selectableUnit = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9@:._-]{0,120}\.service$`)
 
-// readServices gives each service its own command if enough are left, since a busy neighbour can
-// push its messages out of a shared one.
+// readServices asks a container's runtime if enough commands are left, since that returns more of
+// its log. Units start with the whole journal, because journald cannot attribute the last words of
+// a process that has already exited.
 func (r *reader) readServices() {
 	containers := r.containersOf(r.Services)
-	checked := show.Only(containers, func(c container) bool { return c.checked })
+	isChecked := slices.ContainsFunc(containers, func(c container) bool { return c.checked })
 	programs := show.Only(r.Services, func(s services.Service) bool { return !locate.IsContainer(s) })
-	units := show.Only(programs, func(s services.Service) bool { return s.Kind != services.OpenRC })
+	hasUnits := slices.ContainsFunc(programs, func(s services.Service) bool { return s.Kind != services.OpenRC })
+	tooMany := len(containers) > r.commandsLeft()-show.Either(isChecked, 1, 0)
+	hasDocker := slices.ContainsFunc(containers, container.isDocker)
 
-	spare := r.commandsLeft() - min(len(checked), 1) - min(len(units), 1)
-	needsFiles := len(programs) > 0 || len(containers) > spare && slices.ContainsFunc(containers, container.isDocker)
 	var reads []func()
-	if needsFiles {
+	if len(programs) > 0 || tooMany && hasDocker {
 		reads = append(reads, r.readFiles)
-		spare--
 	}
-	isSelectable := func(s services.Service) bool { return s.Kind == services.Systemd && selectableUnit.MatchString(s.Unit) }
-	manyInJournal := len(containers) > spare && !slices.ContainsFunc(containers, container.isDocker)
-	if !manyInJournal && len(show.Only(units, isSelectable)) == len(units) && len(units) <= spare+1 {
-		for _, s := range units {
-			reads = append(reads, func() { r.readJournal(s.Unit) })
-		}
-	} else {
+	if hasUnits || tooMany && !hasDocker { // Podman logs to the journal by default
 		reads = append(reads, func() { r.readJournal("") })
 	}
 	ask.Together(reads...)
-	r.readHealth(checked)
+	if isChecked || len(r.unreadOf(containers)) > r.commandsLeft() { // their log drivers may excuse some
+		r.readHealth(containers)
+	}
 	r.readContainers(r.unreadOf(containers))
+	r.readBuriedUnits(programs)
+}
+
+// readBuriedUnits reads units on their own if the journal was too long for the period.
+func (r *reader) readBuriedUnits(programs []services.Service) {
+	journal := r.logs[journalKey]
+	isShort := func(g logtext.Gap) bool { return g.Kind == logtext.LimitReached && g.Before.After(r.Since) }
+	if !slices.ContainsFunc(journal.Gaps, isShort) {
+		return
+	}
+	reread := 0
+	for _, s := range programs {
+		if r.commandsLeft() > 0 && selectableUnit.MatchString(s.Unit) && r.readJournal(s.Unit) {
+			again := sourceSet(r.logs[journalKey+s.Unit].Sources())
+			journal = journal.Only(func(source logtext.Source) bool { return !again[source] })
+			reread++
+		}
+	}
+	if reread == len(r.Services) {
+		journal.Gaps = nil
+	}
+	r.logs[journalKey] = journal
 }
 
 // finish names the containers, learns from everything, and keeps what was asked for.
@@ -269,8 +289,15 @@ func (r *reader) finish() Result {
 	if r.answered {
 		result.Memory = remember(r.s, all)
 	}
-	kept := sourceSet(result.Log.Sources())
-	result.OtherFiles = show.Only(all.Sources(), func(s logtext.Source) bool { return s.Kind == logtext.File && !kept[s] })
+	named := map[string]bool{} // a syslog file is several sources
+	for _, s := range result.Log.Sources() {
+		named[s.Name] = true
+	}
+	for _, s := range all.Sources() {
+		if s.Kind == logtext.File && !named[s.Name] {
+			result.OtherFiles, named[s.Name] = append(result.OtherFiles, logtext.Source{Host: s.Host, Kind: s.Kind, Name: s.Name}), true
+		}
+	}
 	return result
 }
 
@@ -280,18 +307,26 @@ func (r *reader) choose(all logtext.Log) logtext.Log {
 			return r.Mentioning.MatchString(e.Source.Name) || r.Mentioning.MatchString(e.Text.String())
 		})
 	}
-	if r.hasJournal() { // of which they are copies
-		all = all.Only(func(s logtext.Source) bool { return !isSyslogFile(s) })
-	}
+	all = withoutJournalCopies(all)
 	if len(r.Services) == 0 {
 		return all
 	}
 	return selectServices(all, r.Services, sourceSet(r.chosen))
 }
 
-func (r *reader) hasJournal() bool {
-	isJournal := func(s logtext.Source) bool { return s.Kind == logtext.Journal }
-	return slices.ContainsFunc(r.chosen, isJournal) || len(r.logs[journalKey].Sources()) > 0
+// withoutJournalCopies removes from syslog files what the journal has passed on to them.
+func withoutJournalCopies(log logtext.Log) logtext.Log {
+	type message struct {
+		second int64
+		text   logtext.Text
+	}
+	inJournal := map[message]bool{}
+	for _, e := range log.Only(func(s logtext.Source) bool { return s.Kind == logtext.Journal }).Entries(logtext.Filter{}) {
+		inJournal[message{e.Time.Unix(), e.Text}] = true
+	}
+	return log.Where(func(e logtext.Entry) bool {
+		return e.Source.Program == "" || !inJournal[message{e.Time.Unix(), e.Text}]
+	})
 }
 
 func compareGaps(a, b Gap) int {

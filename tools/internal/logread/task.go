@@ -17,7 +17,8 @@ import (
 type Task struct {
 	Node, Type string
 	Start      time.Time
-	prefix     string // the UPID up to its type, which is unique
+	// ID is the UPID up to its type. That is unique, and needs no quotes in a shell.
+	ID string
 }
 
 // IsTask reports whether a subject is meant as a UPID.
@@ -35,13 +36,13 @@ func ParseTask(upid string) (Task, error) {
 		return Task{}, ask.Errorf(show.Refused, "the log of a console is never read")
 	}
 	start, _ := strconv.ParseInt(m[2], 16, 64) // the pattern has checked it
-	return Task{Node: m[1], Type: m[3], Start: time.Unix(start, 0), prefix: m[0]}, nil
+	return Task{Node: m[1], Type: m[3], Start: time.Unix(start, 0), ID: m[0]}, nil
 }
 
 // ReadTask reads the log of a task from its node.
 func ReadTask(s *ask.Session, e *ask.Entry, task Task) (logtext.Log, error) {
 	s = s.Isolated()
-	reply, err := s.ReadLog(e, nil, ask.TaskLog, task.prefix)
+	reply, err := s.ReadLog(e, nil, ask.TaskLog, task.ID)
 	if err != nil {
 		return logtext.Log{}, err
 	}
@@ -50,11 +51,11 @@ func ReadTask(s *ask.Session, e *ask.Entry, task Task) (logtext.Log, error) {
 			WithHint("recent_tasks lists the tasks")
 	}
 	read := logtext.Read{Host: task.Node, At: s.Begun, Since: task.Start, Limit: taskTailBytes, Cut: reply.Cut || reply.Failure != nil}
-	isThis := func(t parse.Task) bool { return strings.HasPrefix(t.Name, task.prefix+":") }
+	isThis := func(t parse.Task) bool { return strings.HasPrefix(t.Name, task.ID+":") }
 	if listed := estate.Find(s.Tasks(e).Value.Tasks, isThis); listed == nil {
 		read.Until = task.Start // it is too old to be running
 	} else if listed.End != nil {
 		read.Until = time.Unix(*listed.End, 0)
 	}
-	return logtext.ParseTask(reply.Stdout, task.prefix, read), nil
+	return logtext.ParseTask(reply.Stdout, task.ID, read), nil
 }

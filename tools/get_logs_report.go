@@ -1,0 +1,295 @@
+package tools
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/logread"
+	"pvelens/tools/internal/logtext"
+	"pvelens/tools/show"
+)
+
+// LogReport is the answer of get_logs. Only fields named untrusted_* hold what a log supplied.
+type LogReport struct {
+	show.Answer
+	About string `json:"about"`
+	Since string `json:"since,omitempty"`
+	Until string `json:"until"`
+	Raw   bool   `json:"raw,omitempty"`
+	// Lines counts the messages on all pages. It is absent if no log could be read.
+	Lines *int `json:"lines,omitempty"`
+	show.Page
+	Items []LogMessage `json:"items"`
+	// NotShown says what was read but left out, and how to get it.
+	NotShown       []string `json:"not_shown,omitempty"`
+	NotRead        []LogGap `json:"not_read,omitempty"`
+	MoreNotRead    int      `json:"more_not_read,omitempty"`
+	OtherFiles     []string `json:"untrusted_other_files,omitempty"`
+	MoreOtherFiles int      `json:"more_other_files,omitempty"`
+}
+
+// A LogMessage is a group of similar lines in a digest, or else one line.
+type LogMessage struct {
+	Severity string `json:"severity"`
+	At       string `json:"at,omitempty"`
+	Count    int    `json:"count,omitempty"`
+	FirstAt  string `json:"first_at,omitempty"`
+	LastAt   string `json:"last_at,omitempty"`
+	// Approximate is set if the log has no times, so that those of its last write are given.
+	Approximate   bool `json:"approximate_time,omitempty"`
+	NotSeenBefore bool `json:"not_seen_before,omitempty"`
+	// Host is set if it is not the subject's own.
+	Host      string       `json:"host,omitempty"`
+	Kind      logtext.Kind `json:"kind"`
+	Source    string       `json:"untrusted_source"`
+	Text      string       `json:"untrusted_text" redacted:"true"`
+	Shortened bool         `json:"shortened,omitempty"`
+}
+
+// A LogGap is something that was not read, and why.
+type LogGap struct {
+	Source string `json:"untrusted_source,omitempty"`
+	Reason string `json:"reason"`
+	Hint   string `json:"hint,omitempty"`
+}
+
+// Tables shows the messages as rows.
+func (r *LogReport) Tables() []show.Table {
+	t := show.TableOf(r.About, r.Items, "severity at count first_at last_at host untrusted_source untrusted_text")
+	return []show.Table{t.Noted(r.NotShown...)}
+}
+
+// logPages is all that a query found.
+type logPages struct {
+	about        string
+	since, until time.Time
+	answered     bool
+	rows         []LogMessage
+	lines        int
+	errors       int // the lines that are errors
+	// earlier and beyondLines count the lines that the default period and the argument lines exclude.
+	earlier, beyondLines int
+
+	gaps       []LogGap
+	failures   []error // the gaps that make the result incomplete
+	hasOlder   bool    // a limit kept older lines of the period from being read
+	otherFiles []string
+	selector   string
+}
+
+func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, logs subjectLogs) {
+	entries := log.Entries(filter)
+	if q.Lines > 0 && len(entries) > q.Lines {
+		p.beyondLines = len(entries) - q.Lines
+		filter.Since = entries[p.beyondLines].Time
+		ties := p.beyondLines - slices.IndexFunc(entries, func(e logtext.Entry) bool { return e.Time.Equal(filter.Since) })
+		log = log.Where(func(e logtext.Entry) bool {
+			if ties > 0 && e.Time.Equal(filter.Since) {
+				ties--
+				return false
+			}
+			return true
+		})
+		entries = entries[p.beyondLines:]
+	}
+	p.lines = len(entries)
+	row := func(source logtext.Source, severity logtext.Severity, text logtext.Text, approximate bool) LogMessage {
+		return LogMessage{
+			Severity: severity.String(), Approximate: approximate, Host: logs.hosts[source.Host],
+			Kind: source.Kind, Source: source.String(), Text: text.String(),
+		}
+	}
+	for _, e := range entries {
+		if e.Severity >= logtext.Error {
+			p.errors++
+		}
+		if q.Raw {
+			m := row(e.Source, e.Severity, e.Text, e.Approximate)
+			m.At = show.At(e.Time.Unix())
+			p.rows = append(p.rows, m)
+		}
+	}
+	if q.Raw {
+		return
+	}
+	for _, g := range log.Digest(filter, logs.Memory) {
+		m := row(g.Source, g.Severity, g.Example, g.Approximate)
+		m.Count, m.FirstAt, m.LastAt, m.NotSeenBefore = g.Count, show.At(g.First.Unix()), show.At(g.Last.Unix()), g.New
+		p.rows = append(p.rows, m)
+	}
+}
+
+func (p *logPages) setGaps(logs subjectLogs) {
+	for _, gap := range logs.Gaps {
+		e := *ask.AsError(gap.Err)
+		e.Message = gap.What + ": " + e.Message
+		p.gaps = append(p.gaps, LogGap{Source: gap.Container, Reason: e.Message, Hint: e.Hint})
+		if e.Cause == show.CauseNotAllowed { // which would be summarised as a matter of the allow level
+			e.Cause = ""
+		}
+		if !gap.Harmless() {
+			p.failures = append(p.failures, &e)
+		}
+	}
+	for _, gap := range logs.Log.Gaps {
+		if gap.Kind == logtext.LimitReached && !gap.Before.IsZero() && gap.Before.Before(p.since) {
+			continue
+		}
+		described := describeLogGap(gap)
+		p.gaps = append(p.gaps, described)
+		switch gap.Kind {
+		case logtext.LimitReached, logtext.EndlessLine:
+			p.hasOlder = true
+		case logtext.OutputCut, logtext.NotReceived, logtext.Unreadable:
+			p.failures = append(p.failures, ask.Errorf(show.Unsupported, "a part of the logs was cut or unreadable"))
+		}
+	}
+	if p.answered && !logs.isTask && !p.since.IsZero() && p.until.Sub(p.since) > logread.Week {
+		p.gaps = append(p.gaps, LogGap{Reason: "log files that were last written more than a week ago, and compressed ones"})
+	}
+	p.otherFiles, p.selector = show.Each(logs.OtherFiles, func(s logtext.Source) string { return s.Name }), logs.selector
+}
+
+func describeLogGap(g logtext.Gap) LogGap {
+	gap := LogGap{Source: g.Source.Name}
+	whole := map[logtext.Kind]string{logtext.Journal: "the journal", logtext.File: "the log files", logtext.Health: "the health checks"}[g.Source.Kind]
+	switch g.Kind {
+	case logtext.LimitReached:
+		gap.Reason = "earlier lines: only the end is read"
+		if !g.Before.IsZero() {
+			gap.Reason = "lines before " + show.At(g.Before.Unix()) + ": only the end is read"
+		}
+		gap.Hint = show.If(g.Source.Kind == logtext.Journal, "set until to that time, or give one service as the subject")
+	case logtext.OutputCut:
+		gap.Reason, gap.Hint = "the reply was cut at a size or time limit", "give one service or container as the subject"
+	case logtext.Unreadable:
+		gap.Reason = show.Many(g.Count, "line") + " in an unexpected format"
+	case logtext.Binary:
+		gap.Reason = "a binary file"
+	case logtext.EndlessLine:
+		gap.Reason = "its last line is longer than the part that is read"
+	case logtext.NotReceived:
+		gap.Reason = "it was listed, but its text did not arrive"
+	case logtext.Shortened:
+		gap.Reason = "all or part of " + show.Many(g.Count, "very long message")
+	default:
+		gap.Reason = strings.ReplaceAll(string(g.Kind), "_", " ")
+	}
+	if gap.Source == "" && whole != "" {
+		gap.Reason = whole + ": " + gap.Reason
+	}
+	return gap
+}
+
+const (
+	digestRowsOnScreen = 30
+	conciseLogText     = 600
+	conciseLogList     = 8
+	// logHeadBytes is kept free for the head of the answer and for what is said about the page.
+	logHeadBytes = 800
+)
+
+// report returns one page.
+func (p *logPages) report(s *ask.Session, in getLogsIn) *LogReport {
+	r := &LogReport{About: p.about, Until: show.At(p.until.Unix()), Raw: in.Raw, NotRead: slices.Clone(p.gaps), OtherFiles: slices.Clone(p.otherFiles)}
+	if !p.since.IsZero() {
+		r.Since = show.At(p.since.Unix())
+	}
+	if p.answered {
+		r.Lines = new(p.lines)
+	}
+	for _, err := range p.failures {
+		s.Miss("", err)
+	}
+	rows, limit := p.rows, in.Limit
+	if in.Raw { // pages go back in time
+		rows = slices.Clone(rows)
+		slices.Reverse(rows)
+	} else if !s.Detailed && limit == unlimitedRows() {
+		limit = digestRowsOnScreen
+	}
+	r.Items, r.Page = show.Cut(rows, in.Offset, limit)
+	if !s.Detailed {
+		r.abridge(!in.Raw || !s.Env.Uncut)
+	}
+	if limit == defaultRows && !uncut(s, limit) {
+		show.Scrub(r)
+		room := maxConcise - logHeadBytes - min(sizeOf(s.Gaps()), maxConcise/4)
+		for len(r.Items) > 1 && sizeOf(r) > room {
+			r.Items = r.Items[:len(r.Items)-1]
+			r.Less(1)
+		}
+	}
+	if in.Raw {
+		slices.Reverse(r.Items)
+	}
+	r.InShort, r.NotShown = p.sentence(in), p.notShown(s, in, r)
+	return r
+}
+
+func unlimitedRows() int {
+	var p Paged
+	p.removeLimit()
+	return p.Limit
+}
+
+// abridge keeps both ends of a long message, since a stack trace can name its error at either.
+func (r *LogReport) abridge(messages bool) {
+	r.MoreNotRead, r.MoreOtherFiles = max(len(r.NotRead)-conciseLogList, 0), max(len(r.OtherFiles)-conciseLogList, 0)
+	r.NotRead, r.OtherFiles = r.NotRead[:len(r.NotRead)-r.MoreNotRead], r.OtherFiles[:len(r.OtherFiles)-r.MoreOtherFiles]
+	for i, m := range r.Items {
+		if messages && len(m.Text) > conciseLogText {
+			const end = conciseLogText / 3
+			r.Items[i].Text = show.Clip(m.Text, conciseLogText-end) + strings.ToValidUTF8(m.Text[len(m.Text)-end:], "")
+			r.Items[i].Shortened = true
+		}
+	}
+}
+
+// sentence holds counts only.
+func (p *logPages) sentence(in getLogsIn) string {
+	if !p.answered {
+		reason := cmp.Or(show.Each(p.failures, func(err error) string { return ask.AsError(err).Message })...)
+		return p.about + ": could not read " + cmp.Or(reason, "any log") + "."
+	}
+	lines := show.If(in.Grep != "", "matching ") + "log line"
+	text := show.Many(p.lines, lines) + ", " + show.Many(p.errors, "error")
+	if p.lines == 0 {
+		text = "no " + lines + "s were found"
+	}
+	if fresh := len(show.Only(p.rows, func(m LogMessage) bool { return m.NotSeenBefore })); fresh > 0 {
+		text += ", " + show.Many(fresh, "message") + " not seen before"
+	}
+	if !p.since.IsZero() {
+		text += " from " + show.At(p.since.Unix()) + " to " + show.At(p.until.Unix())
+	}
+	return p.about + ": " + text + "." + show.If(p.hasOlder || len(p.failures) > 0, " Not everything was read.")
+}
+
+func (p *logPages) notShown(s *ask.Session, in getLogsIn, r *LogReport) (notes []string) {
+	argument := func(name, value string) string {
+		return argumentName(s.Env, name) + show.Either(s.Env.Uncut, " ", "=") + value
+	}
+	add := func(applies bool, what, how string) {
+		if applies {
+			notes = append(notes, what+": "+how)
+		}
+	}
+	if r.Next != nil {
+		more := show.Many(r.Total-*r.Next, show.Either(in.Raw, "earlier line", "less important message"))
+		add(true, more, argument("offset", strconv.Itoa(*r.Next)))
+	}
+	add(p.beyondLines > 0, show.Many(p.beyondLines, "earlier line"), "raise "+argumentName(s.Env, "lines"))
+	add(p.earlier > 0, show.Many(p.earlier, "line")+" before this period", argument("since", "7d"))
+	isShortened := slices.ContainsFunc(r.Items, func(m LogMessage) bool { return m.Shortened })
+	add(isShortened, "the middle of long messages", argument("detail", "detailed"))
+	add(r.MoreNotRead+r.MoreOtherFiles > 0, "the rest of the lists of sources", argument("detail", "detailed"))
+	how := fmt.Sprintf("use the subject %s, and a file's path as %s", p.selector, argumentName(s.Env, "grep"))
+	add(len(p.otherFiles) > 0, show.Many(len(p.otherFiles), "other log file"), how)
+	return notes
+}

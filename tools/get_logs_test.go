@@ -1,0 +1,315 @@
+package tools
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
+	"pvelens/profiles"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/show"
+)
+
+// logReplies replace the answers of commands, by their IDs.
+type logReplies map[string]func(a fixtures.Answer) fixtures.Answer
+
+func replyWith(a fixtures.Answer) func(fixtures.Answer) fixtures.Answer {
+	return func(fixtures.Answer) fixtures.Answer { return a }
+}
+
+func withLogs(t *testing.T, sc fixtures.Scenario, replies logReplies) *ask.Env {
+	sc.Logs = true
+	return asktest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if replace := replies[c.ID()]; replace != nil {
+			return replace(a)
+		}
+		return a
+	}})
+}
+
+func logsOf(t *testing.T, env *ask.Env, subject, more string) *LogReport {
+	t.Helper()
+	return answer[*LogReport](t, env, "get_logs", fmt.Sprintf(`{"subject":%q%s}`, subject, show.If(more != "", ","+more)))
+}
+
+func encodedLogs(t *testing.T, r *LogReport) string {
+	t.Helper()
+	text, err := Encode(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// journalOf prints messages of zigbee2mqtt that are a second apart and end at the demo's time.
+func journalOf(messages ...string) (a fixtures.Answer) {
+	now := fixtures.Homelab().Clock
+	for i, message := range slices.Backward(messages) {
+		text, _ := json.Marshal(message)
+		at := now.Add(time.Duration(i-len(messages)) * time.Second)
+		a.Stdout = fmt.Appendf(a.Stdout, `{"__REALTIME_TIMESTAMP":"%d","MESSAGE":%s,"PRIORITY":"6","_SYSTEMD_UNIT":"zigbee2mqtt.service"}`+"\n", at.UnixMicro(), text)
+	}
+	return a
+}
+
+// distinctMessages differ in words, so that no two share a group.
+func distinctMessages(n int) (messages []string) {
+	words := strings.Fields("red green blue cyan amber black white grey pink teal")
+	for i := range n {
+		messages = append(messages, fmt.Sprintf("%s queue has %s and %s jobs with %s labels", words[i%10], words[i/10%10], words[i/100%10], words[i/1000%10]))
+	}
+	return messages
+}
+
+func logTexts(r *LogReport) []string {
+	return show.Each(r.Items, func(m LogMessage) string { return m.Text })
+}
+
+func TestLogsExplainTheDemo(t *testing.T) {
+	env := withLogs(t, fixtures.Homelab(), nil)
+	r := logsOf(t, env, "zigbee2mqtt", "")
+	i := slices.IndexFunc(r.Items, func(m LogMessage) bool { return strings.Contains(m.Text, "Not authorized") })
+	if i < 0 || i > 3 || r.Items[i].Count != 3 || r.Items[i].FirstAt != "2026-11-29T16:19:08Z" || r.Items[i].LastAt != "2026-11-29T16:19:48Z" {
+		t.Errorf("the cause is row %d of %+v", i, r.Items)
+	}
+	text := encodedLogs(t, r)
+	if !r.Complete || strings.Contains(text, "Winter26") || strings.Contains(text, "logrotate") || !slices.Equal(r.OtherFiles, []string{"/var/log/mosquitto/mosquitto.log"}) {
+		t.Error(text)
+	}
+	if r := logsOf(t, env, "113/mosquitto", `"grep":"authorised"`); len(r.Items) != 1 || r.Items[0].Count != 3 {
+		t.Errorf("the broker's own file: %+v", r.Items)
+	}
+}
+
+func TestLogsTakeEverySubject(t *testing.T) {
+	env := withLogs(t, fixtures.Homelab(), nil)
+	for subject, about := range map[string]string{
+		"113": "CT 113", "pve1": "pve1", "pve1/pveproxy": "pveproxy on pve1", ":1883": "mosquitto in CT 113", "192.168.1.27": "CT 113",
+		"paperless-webserver": "container paperless-webserver", "stack/104/immich": "Compose project immich", "110": "VM 110",
+		"https://nextcloud.home.arpa": "nextcloud", "nas-backup": "storage nas-backup",
+	} {
+		if r := logsOf(t, env, subject, ""); !strings.Contains(r.About, about) || r.Lines == nil {
+			t.Errorf("%s: %s", subject, encodedLogs(t, r))
+		}
+	}
+	for _, m := range logsOf(t, env, "106", "").Items {
+		if m.Kind == "container" && !strings.HasPrefix(m.Source, "paperless") {
+			t.Errorf("a container is called %s", m.Source)
+		}
+	}
+}
+
+func TestLogsOfATaskThatRecentTasksNames(t *testing.T) {
+	env := withLogs(t, fixtures.Homelab(), nil)
+	failed := answer[*TaskList](t, env, "recent_tasks", `{"failed":true}`).Items[0]
+	if r := logsOf(t, env, failed.UPID, ""); len(r.Items) != 1 || !strings.HasPrefix(r.Items[0].Text, "TASK ERROR") {
+		t.Errorf("%+v", r.Items)
+	}
+	for upid, want := range map[string]show.Code{
+		"UPID:pve1": show.InvalidArgument, "UPID:pve1:00000001:00000001:692B0E10:vzdump::root@pam!ci:": show.NotFound,
+		"UPID:pve9:00000001:00000001:692B0E10:vzdump:": show.NotFound, "UPID:pve1:00000001:00000001:692B0E10:vncshell::root@pam:": show.Refused,
+	} {
+		if _, err := call(t, env, "get_logs", whyOf(upid)); err == nil || ask.AsError(err).Code != want {
+			t.Errorf("%s: %v", upid, err)
+		}
+	}
+}
+
+func TestLogsCostThreePerlStarts(t *testing.T) {
+	for _, tt := range []struct {
+		subject string
+		total   int
+	}{
+		{"113", 2}, {"113/zigbee2mqtt", 2}, {"104", 3}, {"paperless", 3}, {"pve1", 0},
+		// Finding a container lists and inspects them, and a VM is first searched for its runtimes.
+		{"106/paperless-webserver", 3}, {"stack/104/immich", 4}, {"110", 4}, {"110/jellyfin", 4},
+	} {
+		env := withLogs(t, fixtures.Homelab(), nil)
+		r := logsOf(t, env, tt.subject, "")
+		cluster, _ := asktest.Behind(t, env)
+		forLogs := show.Only(cluster.Seen(), func(c asktest.Seen) bool { return c.Form().Perl() && c.Form().ReadsLogs() })
+		if started := perl(t, env); len(started) != tt.total || len(forLogs) > 3 || !r.Complete {
+			t.Errorf("%s: %d starts, %d for logs: %v; %v", tt.subject, len(started), len(forLogs), forms(t, env), r.NotRead)
+		}
+	}
+}
+
+func TestLogsSayWhyTheyAreRefused(t *testing.T) {
+	gate := replyWith(fixtures.Answer{Exit: 126, Stderr: []byte("pvelens-gate: refused (no-logs): logs are off\n")})
+	for want, change := range map[string]func(*profiles.Profile){
+		"logs = true":       func(p *profiles.Profile) { p.Logs = profiles.LogAccess{} },
+		`add "113" to logs`: func(p *profiles.Profile) { p.Logs = profiles.LogAccess{Only: []string{"104", "pve1"}} },
+		`allow = "guests"`:  func(p *profiles.Profile) { p.Allow = string(allowlist.Node) },
+		"--logs all":        func(*profiles.Profile) {},
+	} {
+		env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": gate, "lxc-log-files": gate})
+		_, profile := asktest.Behind(t, env)
+		change(profile)
+		if _, err := call(t, env, "get_logs", whyOf("113")); err == nil || ask.AsError(err).Code != show.Refused || !strings.Contains(err.Error(), want) {
+			t.Errorf("want %s: %v", want, err)
+		}
+		if sent := forms(t, env); want == "logs = true" && len(sent) > 0 {
+			t.Errorf("with logs off, it sent %v", sent)
+		}
+	}
+}
+
+func TestLogsSayWhatWasNotRead(t *testing.T) {
+	oldGate := func(a fixtures.Answer) fixtures.Answer {
+		return fixtures.OldGate(t.Context(), "", fixtures.Command("lxc-log-files", "113"), a)
+	}
+	replace := func(old, new string) func(fixtures.Answer) fixtures.Answer {
+		return func(a fixtures.Answer) fixtures.Answer {
+			a.Stdout = bytes.ReplaceAll(a.Stdout, []byte(old), []byte(new))
+			return a
+		}
+	}
+	cutShort := func(a fixtures.Answer) fixtures.Answer {
+		a.Stdout = a.Stdout[:len(a.Stdout)-120]
+		return a
+	}
+	noJournal := replyWith(fixtures.Answer{Exit: 127, Stderr: []byte(`lxc-attach: Failed to exec "journalctl"`)})
+	noAgent := replyWith(fixtures.Answer{Exit: 255, Stderr: []byte("QEMU guest agent is not running\n")})
+	noDriver := replyWith(fixtures.Answer{Exit: 1, Stderr: []byte("Error response from daemon: configured logging driver does not support reading\n")})
+	for name, tt := range map[string]struct {
+		subject, reason    string
+		replies            logReplies
+		complete, hasLines bool
+	}{
+		"no journal":      {"113", "no systemd journal", logReplies{"lxc-journal": noJournal}, true, true},
+		"no agent":        {"110", "guest agent", logReplies{"qemu-processes": noAgent}, false, false},
+		"old gate":        {"113", "gate is outdated", logReplies{"lxc-journal": oldGate, "lxc-log-files": oldGate}, false, false},
+		"driver none":     {"106/paperless-webserver", "log driver", logReplies{"lxc-docker-logs": noDriver}, false, false},
+		"none, in guest":  {"106", "log driver", logReplies{"lxc-log-files": replyWith(fixtures.Answer{}), "lxc-docker-health": replace("json-file", "none")}, false, true},
+		"other directory": {"106", "command of its own", logReplies{"lxc-log-files": replyWith(fixtures.Answer{})}, false, true},
+		"agent's flag":    {"110", "was cut", logReplies{"qemu-journal": replace(`"out-truncated":0`, `"out-truncated":1`)}, false, true},
+		"cut JSON":        {"110", "was cut", logReplies{"qemu-log-files": cutShort}, false, true},
+		"flood":           {"113", "only the end is read", logReplies{"lxc-journal": replyWith(journalOf(distinctMessages(5000)...))}, true, true},
+		"stopped":         {"115", "is stopped", nil, false, false},
+		"node offline":    {"pve3", "offline", nil, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := logsOf(t, withLogs(t, fixtures.Homelab(), tt.replies), tt.subject, "")
+			says := slices.ContainsFunc(r.NotRead, func(g LogGap) bool { return strings.Contains(g.Reason, tt.reason) })
+			if text := encodedLogs(t, r); !says || r.Complete != tt.complete || len(r.Items) > 0 != tt.hasLines || len(text) > maxConcise {
+				t.Errorf("%d bytes: %s", len(text), text)
+			}
+		})
+	}
+}
+
+func TestLogsOfAStoppedGuestComeFromItsNode(t *testing.T) {
+	journal := journalOf("CT 115: hook script failed", "CT 1150: started", "listening on :115")
+	env := withLogs(t, fixtures.Homelab(), logReplies{"host-journal": replyWith(journal)})
+	if r := logsOf(t, env, "115", ""); !slices.Equal(logTexts(r), []string{"CT 115: hook script failed"}) || r.Items[0].Host == "" {
+		t.Errorf("%+v", r.Items)
+	}
+	_, profile := asktest.Behind(t, env)
+	profile.Logs = profiles.LogAccess{Only: []string{"115"}}
+	if text := encodedLogs(t, logsOf(t, env, "115", "")); strings.Contains(text, "hook") || !strings.Contains(text, "log access is off for pve") {
+		t.Error(text)
+	}
+}
+
+func TestLogsAreSelectedOnTheClient(t *testing.T) {
+	journal := journalOf("one connect(x)", "two password=hunter2secret", "Basic authentication failed", "four", "five")
+	env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": replyWith(journal)})
+	for args, want := range map[string]string{
+		`"lines":2`: "four,five", `"grep":"CONNECT("`: "one connect(x)", `"grep":"^f(ou|iv)","lines":1`: "five", `"grep":"hunter2"`: "",
+		`"grep":"failed"`: "Basic authentication failed", `"since":"2026-11-29T19:14:58Z","until":"2026-11-29T19:14:58Z"`: "four",
+		`"limit":2,"offset":1`: "Basic authentication failed,four",
+	} {
+		if got := strings.Join(logTexts(logsOf(t, env, "113/zigbee2mqtt", `"raw":true,`+args)), ","); got != want {
+			t.Errorf("%s: %q", args, got)
+		}
+	}
+	if r := logsOf(t, env, "113/zigbee2mqtt", `"lines":2`); len(r.Items) != 2 || *r.Lines != 2 {
+		t.Errorf("a digest of two lines: %+v", r.Items)
+	}
+	for _, args := range []string{`"since":"soon"`, `"until":"never"`, `"since":"today","until":"2026-11-01"`, `"lines":0`} {
+		if _, err := call(t, env, "get_logs", `{"subject":"113",`+args+`}`); err == nil || ask.AsError(err).Code != show.InvalidArgument {
+			t.Errorf("%s: %v", args, err)
+		}
+	}
+}
+
+func TestLogsReachBackToTheLastWordsOfADeadService(t *testing.T) {
+	sc := fixtures.Homelab()
+	sc.Clock = sc.Clock.Add(72 * time.Hour)
+	r := logsOf(t, withLogs(t, sc, logReplies{"lxc-journal": replyWith(journalOf("giving up")), "lxc-log-files": replyWith(fixtures.Answer{})}), "113", "")
+	if len(r.Items) != 1 || r.Since != "2026-11-25T19:15:00Z" {
+		t.Error(encodedLogs(t, r))
+	}
+}
+
+func TestLogPagesStayPutWhileTheLogGrows(t *testing.T) {
+	for _, mode := range []string{`"raw":false`, `"raw":true`} {
+		reads := 0
+		env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": func(fixtures.Answer) fixtures.Answer {
+			reads++
+			return journalOf(distinctMessages(110 + 10*reads)...)
+		}})
+		var texts []string
+		for next := new(0); next != nil; {
+			r := logsOf(t, env, "113/zigbee2mqtt", fmt.Sprintf(`%s,"offset":%d`, mode, *next))
+			text := encodedLogs(t, r)
+			if next = r.Next; len(text) > maxConcise || next != nil && !strings.Contains(text, fmt.Sprint("offset=", *next)) {
+				t.Fatalf("%d bytes: %s", len(text), text)
+			}
+			texts = append(texts, logTexts(r)...)
+		}
+		if slices.Sort(texts); !slices.Equal(texts, slices.Sorted(slices.Values(distinctMessages(120)))) || reads != 1 {
+			t.Errorf("%s: %d rows from %d reads", mode, len(texts), reads)
+		}
+	}
+}
+
+func TestLogsRememberOnlyHashes(t *testing.T) {
+	journal := journalOf("backlog drained")
+	env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": func(fixtures.Answer) fixtures.Answer { return journal }})
+	backend, _ := env.Open("")
+	backend.History = t.TempDir()
+	file := filepath.Join(backend.History, "logs", "seen.json")
+	logsOf(t, env, "113/zigbee2mqtt", "")
+	if _, err := os.Stat(file); err == nil {
+		t.Fatal("a replay was remembered")
+	}
+	backend.Source = ""
+	for _, damage := range []string{"", "{", "null", `{"key":1}`} {
+		if damage != "" {
+			if err := os.WriteFile(file, []byte(damage), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		r := logsOf(t, env, "113/zigbee2mqtt", "")
+		stored, _ := os.ReadFile(file)
+		info, err := os.Stat(file)
+		if err != nil || info.Mode().Perm() != 0o600 || !r.Complete || len(stored) < 32 || bytes.Contains(stored, []byte("backlog")) || bytes.Contains(stored, []byte("zigbee")) {
+			t.Fatalf("after %q: %v, %s", damage, err, stored)
+		}
+	}
+	backend.History = filepath.Join(file, "not a directory")
+	if r := logsOf(t, env, "113/zigbee2mqtt", ""); len(r.Items) != 1 {
+		t.Errorf("without a state directory: %s", encodedLogs(t, r))
+	}
+}
+
+func TestLogsOfAServiceUnderAFlood(t *testing.T) {
+	flood := journalOf(distinctMessages(5000)...)
+	flood.Stdout = bytes.ReplaceAll(flood.Stdout, []byte("zigbee2mqtt"), []byte("noisy"))
+	env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": replyWith(flood)})
+	r := logsOf(t, env, "113/zigbee2mqtt", "")
+	if text := encodedLogs(t, r); !strings.Contains(text, "Not authorized") || strings.Contains(text, "queue") || len(r.NotRead) > 0 || len(perl(t, env)) != 3 {
+		t.Error(text, forms(t, env))
+	}
+}
