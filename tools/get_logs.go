@@ -15,9 +15,13 @@ import (
 
 type getLogsIn struct {
 	Common
-	Paged
 	logQuery
+	// Unlike that of [Paged], this limit is 0 unless it was given.
+	Limit  int `json:"limit,omitempty" help:"maximum number of rows" min:"1" max:"500"`
+	Offset int `json:"offset,omitempty" help:"rows to skip" min:"0" max:"1000000"`
 }
+
+func (in getLogsIn) rows() int { return cmp.Or(in.Limit, defaultRows) }
 
 // A logQuery is the arguments that decide what the pages hold.
 type logQuery struct {

@@ -206,18 +206,19 @@ func (p *logPages) report(s *ask.Session, in getLogsIn) *LogReport {
 	for _, err := range p.failures {
 		s.Miss("", err)
 	}
-	rows, limit := p.rows, in.Limit
+	rows, limit := p.rows, in.rows()
+	if in.Limit == 0 && s.Env.Uncut {
+		limit = show.Either(in.Raw || s.Detailed, len(rows), digestRowsOnScreen)
+	}
 	if in.Raw { // pages go back in time
 		rows = slices.Clone(rows)
 		slices.Reverse(rows)
-	} else if !s.Detailed && limit == unlimitedRows() {
-		limit = digestRowsOnScreen
 	}
 	r.Items, r.Page = show.Cut(rows, in.Offset, limit)
 	if !s.Detailed {
 		r.abridge(!in.Raw || !s.Env.Uncut)
 	}
-	if limit == defaultRows && !uncut(s, limit) {
+	if in.Limit == 0 && !uncut(s, limit) {
 		show.Scrub(r)
 		room := maxConcise - logHeadBytes - min(sizeOf(s.Gaps()), maxConcise/4)
 		for len(r.Items) > 1 && sizeOf(r) > room {
@@ -230,12 +231,6 @@ func (p *logPages) report(s *ask.Session, in getLogsIn) *LogReport {
 	}
 	r.InShort, r.NotShown = p.sentence(in), p.notShown(s, in, r)
 	return r
-}
-
-func unlimitedRows() int {
-	var p Paged
-	p.removeLimit()
-	return p.Limit
 }
 
 // abridge keeps both ends of a long message, since a stack trace can name its error at either.

@@ -8,7 +8,6 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/tools/ask"
-	"pvelens/tools/ask/asktest"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -49,10 +48,10 @@ var otherModes = map[string]string{
 // eachList runs a test for every tool that has a limit. required holds its other arguments.
 func eachList(t *testing.T, test func(t *testing.T, env *ask.Env, tool Tool, required string)) {
 	for node, scenario := range map[string]fixtures.Scenario{"pve1": fixtures.Homelab(), "node-01": Generate(Size{Nodes: 2, Guests: 70, Seed: 7})} {
-		env := asktest.Replay(t, scenario, fixtures.Options{})
+		env := withLogs(t, scenario, nil)
 		for _, tool := range slices.Concat(All(), Deprecated()) {
 			if hasParam(tool.Params, "limit") {
-				required := map[string]string{"plan_node_evacuation": `"node":"` + node + `",`, "find_containers": `"name":"e",`, "find": `"text":"e",`}[tool.Name]
+				required := map[string]string{"plan_node_evacuation": `"node":"` + node + `",`, "find_containers": `"name":"e",`, "find": `"text":"e",`, "get_logs": `"subject":"` + show.Either(node == "pve1", "113", "101") + `",`}[tool.Name]
 				t.Run(node+"/"+tool.Name, func(t *testing.T) { test(t, env, tool, required) })
 				if mode := otherModes[tool.Name]; mode != "" {
 					t.Run(node+"/"+tool.Name+"/other", func(t *testing.T) { test(t, env, tool, required+mode) })

@@ -43,7 +43,7 @@ var pairs = []pair{
 	{"top pve2 --by memory --since 7d", "usage_history", `{"by":"memory","subject":"pve2"}`, []string{". sentence = . in_short", "period.guests average peak = items average peak"}, true},
 	{"services", "list_services", `{"limit":500}`, []string{"items name host state port reach link"}, true},
 	{"backups", "backup_coverage", `{"limit":500}`, []string{"summary fresh late stale volumes_excluded", "items vmid verdict covered newest_at copies survives_node_loss"}, false},
-	{"disks", "storage_health", `{"limit":500}`, []string{". health", "items node kind name state"}, true},
+	{"disks", "storage_health", `{"detail":"detailed"}`, []string{". health", "items node kind name state"}, true},
 	{"updates", "pending_updates", `{}`, []string{". in_short", "findings code subject"}, false},
 	{"ip 192.168.1.22", "check_ip_availability", `{"address":"192.168.1.22"}`, []string{". address verdict"}, false},
 	{"changes", "what_changed", `{"limit":500}`, []string{"items at about what"}, true},
