@@ -53,7 +53,7 @@ func TestScenariosAreJudgedRightly(t *testing.T) {
 // the answer, or null.
 const severity = `
 def finding($code; $subject): [.. | objects | select(.code? == $code and .subject? == $subject)][0];
-def severity($code): [.. | objects | select(.code? == $code) | .severity][0];
+def severity($code): [if type == "object" then del(.rule) else . end | .. | objects | select(.code? == $code) | .severity][0];
 def severity($code; $subject): [.. | objects | select(.subject? == $subject)] | severity($code);
 `
 
