@@ -10,6 +10,8 @@ import (
 // An Explanation documents one finding code.
 type Explanation struct {
 	judge.Rule
+	// Paragraphs holds the rule's notes.
+	Paragraphs []string `json:"notes,omitempty"`
 	// Steps is the default remedy, with NODE and VMID as placeholders.
 	Steps *judge.Remedy `json:"remedy,omitempty"`
 	// Checks lists the checks that report the code.
@@ -28,6 +30,9 @@ func Explain(code string) (Explanation, error) {
 	}
 	checks := scan.ChecksFor(rule.Code)
 	e := Explanation{Rule: rule, Steps: rule.GenericRemedy(), Checks: []string{}, DeepOnly: len(checks) > 0}
+	if rule.Notes != "" {
+		e.Paragraphs = strings.Split(rule.Notes, "\n")
+	}
 	for _, check := range checks {
 		e.Checks = append(e.Checks, check.ID)
 		e.DeepOnly = e.DeepOnly && check.Deep

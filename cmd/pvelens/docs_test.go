@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"text/template"
@@ -28,6 +29,7 @@ func TestDocs(t *testing.T) {
 		"codes":  func() any { return show.Codes },
 		"values": values, "limits": limits, "having": formsWith, "use": use,
 		"checks": scan.Checks, "lower": strings.ToLower,
+		"notes": notes, "everyTool": everyTool, "everyList": everyList, "isPaged": isPaged, "ownParams": ownParams,
 	}).ParseFiles("testdata/docs.tmpl"))
 	for _, name := range []string{"SECURITY.md", "docs/checks.md", "docs/tools.md", "tools/mcp/SKILL.md"} {
 		path := filepath.Join(root(t), filepath.FromSlash(name))
@@ -52,6 +54,46 @@ func TestDocs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+func notes(r judge.Rule) ([]string, error) {
+	explanation, err := tools.Explain(r.Code)
+	return explanation.Paragraphs, err
+}
+
+// everyTool and everyList return the arguments that the reference states once.
+func everyTool() []tools.Param { return sharedParams("profile", "detail") }
+func everyList() []tools.Param { return sharedParams("limit", "offset", "fields") }
+
+func sharedParams(names ...string) []tools.Param {
+	all := tools.All()
+	list := all[slices.IndexFunc(all, func(tool tools.Tool) bool { return tool.Name == "list_nodes" })]
+	return show.Only(list.Params, func(p tools.Param) bool { return slices.Contains(names, p.Name) })
+}
+
+// hasParam also compares the documented values and meaning.
+func hasParam(params []tools.Param, want tools.Param) bool {
+	return slices.ContainsFunc(params, func(p tools.Param) bool {
+		return p.Name == want.Name && p.Help == want.Help && values(p) == values(want)
+	})
+}
+
+func isPaged(tool tools.Tool) bool {
+	return !slices.ContainsFunc(everyList(), func(p tools.Param) bool { return !hasParam(tool.Params, p) })
+}
+
+// ownParams returns the arguments of a tool that the common ones do not describe.
+func ownParams(tool tools.Tool) ([]tools.Param, error) {
+	common := everyTool()
+	for _, p := range common {
+		if !slices.ContainsFunc(tool.Params, func(own tools.Param) bool { return own.Name == p.Name }) {
+			return nil, fmt.Errorf("%s lacks the common argument %s", tool.Name, p.Name)
+		}
+	}
+	if isPaged(tool) {
+		common = append(common, everyList()...)
+	}
+	return show.Only(tool.Params, func(p tools.Param) bool { return !hasParam(common, p) }), nil
 }
 
 func values(p tools.Param) string {

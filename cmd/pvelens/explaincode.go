@@ -83,6 +83,15 @@ func (s *page) explanation(e tools.Explanation) {
 		s.remedy(needIndent, e.Steps)
 	}
 
+	for i, paragraph := range e.Paragraphs {
+		if i == 0 {
+			s.section("NOTES")
+		} else {
+			s.WriteString("\n")
+		}
+		s.say(needIndent, paragraph)
+	}
+
 	s.section("TUNE")
 	if e.Compare == "" {
 		s.say(needIndent, "This rule has no thresholds.")

@@ -21,6 +21,8 @@ func init() {
 		Why:      "Two machines on one network use the same IP address, so connections to both fail intermittently.",
 		Detection: "Compares guest configurations, node addresses and neighbour tables for each bridge and VLAN. " +
 			"Critical when both machines are running. VRRP and CARP addresses are exempt.",
+		Notes: "Neighbour tables alone never mark a machine with several addresses, because any " +
+			"of its interfaces may answer for any of them.",
 		Remedy: &Remedy{
 			Advice:   "Assign an unused address to one of them.",
 			Commands: []Command{pvelens("addresses")},

@@ -16,6 +16,8 @@ func init() {
 		Detection: "Storages are traced to their disks through the node's mounts, also through a backup server that runs as a" +
 			" guest. It does not apply if a copy elsewhere was seen that is at most 35 days older than the newest " +
 			"backup.",
+		Notes: "A backup server or NAS that runs as a guest is recognised by its IP address, MAC " +
+			"address or name.",
 		Remedy: &Remedy{
 			Advice: "Add a backup job for a NAS, a USB disk or another machine, or sync the backups to one.",
 		},

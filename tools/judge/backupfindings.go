@@ -22,6 +22,8 @@ func init() {
 		Why:      "A disk or mount point is missing from the guest's backups, so a restore will not bring its data back.",
 		Detection: "Read from the guest's configuration and its last vzdump log. A container volume without backup=1 is a " +
 			"warning. backup=0, bind mounts and disks added since the last backup are information.",
+		Notes: "On a bind mount, backup=0 changes nothing for vzdump; it only records your " +
+			"decision.",
 		Remedy: &Remedy{
 			Advice: "Enable Backup for {key} under {vmid} → {disks-tab} → Edit. If it needs no backup, set backup=0 in the " +
 				"guest's configuration.",
@@ -46,6 +48,9 @@ func init() {
 		Why:      "The guest cannot be restored.",
 		Detection: "Every enabled backup storage was listed and none has a usable backup, or the backups contain no disk. It " +
 			"is information for templates, new guests and guests that a job explicitly excludes.",
+		Notes: "A backup does not count if it is empty, unfinished, failed verification, or " +
+			"needs an encryption key that the cluster lacks. An enabled job excludes a guest " +
+			"only if no other job lists it or its pool.",
 		Remedy: &Remedy{
 			Advice: "Back it up under {vmid} → Backup → Backup now, and add it to a backup job under Datacenter → Backup.",
 		},
@@ -63,6 +68,8 @@ func init() {
 			"job's interval or by a day, whichever is less, and critical after three intervals. The thresholds apply " +
 			"to guests without a job, or when the profile sets them. It is informational if the guest has not run since that backup," +
 			" or a job explicitly excludes it.",
+		Notes: "A guest has not run since its backup if it was stopped then, and the task " +
+			"history shows no start since.",
 		Remedy: &Remedy{
 			Advice:   "Check why the job failed or did not run.",
 			Commands: []Command{pvelens("tasks", "--type", "vzdump")},

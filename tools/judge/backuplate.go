@@ -23,6 +23,16 @@ func init() {
 			"It is information if the guest has not run since its last backup. It is not reported for a guest whose " +
 			"node is offline, whose last backup failed, or whose backup is already stale, nor for a job that the API log " +
 			"shows to have been created or edited since.",
+		Notes: "All guests of the job are one item, listed under the failed task, inactive " +
+			"storage, stuck backup or stopped pvescheduler that explains it. While a guest is " +
+			"late, status never says that all is well.\n" +
+			"Any edit in the web interface or API after the scheduled time excuses that run, " +
+			"unless it is known to have failed. Edits in a shell are not seen, and the API " +
+			"log needs root and covers a day or two. A new, enabled or rescheduled job can " +
+			"then be reported until its first run.\n" +
+			"Tasks do not record their job. A running task counts if it started within ten " +
+			"minutes of the scheduled time or, with Repeat missed, later while no other job " +
+			"was due. A manual backup clears the warning when it has finished.",
 		Remedy: &Remedy{
 			Advice: "Check why the job did not run, then select Run now under Datacenter → Backup. If the node was off at " +
 				"that time, enable Repeat missed for the job.",

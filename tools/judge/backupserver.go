@@ -60,6 +60,15 @@ func init() {
 		Why:      "A backup server does not answer. That is normal for one that is powered on only for backups.",
 		Detection: "SSH gets no connection, and no node has an active storage on the server. It is a warning once a " +
 			"scheduled Proxmox VE backup to the server has failed or not run.",
+		Notes: "A storage that is unreachable or disabled counts as asleep if every job to it " +
+			"succeeded when it was last due. Other storage types need a hook script to " +
+			"qualify. The backup verdict is unknown meanwhile.\n" +
+			"A dead server looks like a sleeping one until its next backup is due, so also " +
+			"monitor an always-on server with a ping. One that no storage points to, such as " +
+			"a sync target, is listed as not inspected while it is off.\n" +
+			"The server is matched to its storages by name or address, or assumed to be the " +
+			"same if the profile and storage.cfg each name only one. If such a storage is " +
+			"active, the finding is NODE_SILENT.",
 		Remedy: &Remedy{Advice: "If the server should be on, check its power, its network and whatever wakes it."},
 	})
 }

@@ -32,6 +32,16 @@ func init() {
 		Why:      "Snapshots on a backup server failed verification. Later runs skip them by default and end OK.",
 		Detection: "Read from the task logs. It clears when each snapshot is gone from the datastore, was removed by a " +
 			"prune or sync, or has passed a verification, or when a verification that covers it has skipped nothing.",
+		Notes: "All verification logs that the server still has are read, including manual runs " +
+			"and verify-new. A failure is forgotten when the server deletes its log. An " +
+			"aborted verification is a warning, not a sign of damage.\n" +
+			"Snapshots of guests in a mounted datastore at /mnt/datastore/NAME can be listed, " +
+			"and clear when they are gone. Others clear after a prune or sync that removed " +
+			"them and ended OK, or a verification of the same scope or the whole datastore " +
+			"that skipped nothing. Any clears after passing a verification that ran to its " +
+			"end.\n" +
+			"After the repair, verify once more without skipping. Snapshots with the same " +
+			"type, ID and time in two namespaces are not told apart.",
 		Remedy: &Remedy{Advice: repairAdvice("{key}")},
 	})
 }

@@ -34,6 +34,9 @@ func init() {
 			"pruning, gc-on-unmount as garbage collection, and verify-new as verification, except of pulled backups. " +
 			"It is informational for a removable datastore, one in maintenance mode, or if a job without a schedule " +
 			"ran within 14 days.",
+		Notes: "It also reports a pull job whose namespace no verify job reaches. Give that " +
+			"verify job a Re-Verify After period: a pulled snapshot keeps its result from the " +
+			"source, and would otherwise be skipped.",
 		Remedy: &Remedy{Advice: "Schedule the job on the backup server, on the datastore's Prune & GC Jobs or Verify Jobs tab."},
 	}, Rule{
 		Code:     "PBS_JOB_OVERDUE",
@@ -43,6 +46,9 @@ func init() {
 		Why:      "A job on a backup server has missed its schedule. The server may still show its last result as OK.",
 		Detection: "The next run after the last one, or after the schedule was set, is late by half the interval, " +
 			"but at least 2 hours and at most a day. A job that is still running gets a week.",
+		Notes: "On an unavailable datastore, a sync starts and fails, but other jobs start no " +
+			"task. An unplugged removable datastore is normal until one of its jobs has " +
+			"failed or is overdue.",
 		Remedy: &Remedy{
 			Advice:   "Check that the datastore is available and that proxmox-backup-proxy, which starts the jobs, is running.",
 			Commands: []Command{onNode("journalctl", "-u", "proxmox-backup-proxy", "-n", "50", "--no-pager")},

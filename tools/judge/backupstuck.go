@@ -19,6 +19,7 @@ func init() {
 		Why:      "A backup that waits for a lost storage keeps its guest locked and blocks later backups on the node.",
 		Detection: "A backup task has run for six hours, and the storage of the job that was due at its start is inactive. " +
 			"A backup that was started by hand is not covered, because its task does not name a storage.",
+		Notes: "It is listed under the inactive storage, with the guests that it keeps locked.",
 		Remedy: &Remedy{
 			Advice: "Bring the storage back, then stop the task if it does not continue. If it cannot be stopped, reboot the node. " +
 				"Remove the guest's lock only after the task has ended.",

@@ -25,6 +25,19 @@ var lossRules = []Rule{{
 	Detection: "The services and ports of each node, guest and Docker host are compared with the baseline. " +
 		"Timers, socket activation, ephemeral ports, a host that has just booted, renamed units, and containers " +
 		"that their owner stopped or removed do not count.",
+	Notes: "A service is steady after one uninterrupted run, and stays so across restarts. With " +
+		"a fixed port, that run is 15 minutes if it starts with its host and otherwise 12 " +
+		"hours. Without a port, it is 12 hours or 3 days. The restart policies always and " +
+		"unless-stopped count as starting with the host.\n" +
+		"A port is steady once every scan for 12 hours has seen it. Before that, it is missed " +
+		"only after a restart, or if it moves to loopback. A service and its ports are one " +
+		"finding, which watch sends after two scans in a row.\n" +
+		"A host gets five minutes after boot, and a restarted service two minutes to open its " +
+		"ports. One-shot jobs, system services, recreated containers and a unit replaced by a " +
+		"newer version or by another service on its ports do not count. A container that does " +
+		"not return after a reboot does.\n" +
+		"pvelens cannot tell why a unit was stopped. A job that starts at boot and listens " +
+		"for 15 minutes looks like a service.",
 	Remedy: &Remedy{
 		Advice:   "Check its log, and start it again. " + acceptAdvice,
 		Commands: []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-u", "{key}")},
@@ -45,6 +58,8 @@ var lossRules = []Rule{{
 	Why:      "Programs see an empty directory, and what they write there fills the filesystem below.",
 	Detection: "A disk or share that was mounted in every scan for a day is not. Automounts, and what Proxmox VE or a " +
 		"container runtime mounts, do not count.",
+	Notes: "That takes at least two scans. A mount that has come and gone, such as a rotated " +
+		"backup disk, needs 30 days. The mounts of Docker hosts are not compared.",
 	Remedy: &Remedy{Advice: "Check its disk or file server, and mount it again. " + acceptAdvice},
 }, {
 	Code:     "DEVICE_GONE",
@@ -54,6 +69,9 @@ var lossRules = []Rule{{
 	Why:      "A disk or USB device has been unplugged, has lost power or has failed.",
 	Detection: "A disk or USB device that a node had in every scan for a day is missing. A replaced disk, and devices " +
 		"that a VM has taken by PCI passthrough, do not count.",
+	Notes: "A device that has come and gone needs 30 days. Identical disks are counted, not told " +
+		"apart, and network cards are not compared. pvelens does not know a keyboard from a " +
+		"Zigbee stick, so accept an intended removal once.",
 	Remedy: &Remedy{
 		Advice:   "Check its cable and power, and the kernel log. " + acceptAdvice,
 		Commands: []Command{onNode("journalctl", "--no-pager", "-k", "-n", "50")},

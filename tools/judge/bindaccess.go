@@ -21,6 +21,15 @@ func init() {
 		Detection: "The owner and mode of a bind mount's top directory keep an unprivileged container or its application out. Missing write " +
 			"access is a warning only if a download manager or backup server runs and can write to none of its mounts. It is " +
 			"informational where an ACL, the file server or a subdirectory could still grant access.",
+		Notes: "A directory is examined if its owner's ID is below 100000. The informational " +
+			"finding is a lead when a service or Docker container in that guest fails.\n" +
+			"The advice names the application's IDs on disk, following lxc.idmap and the " +
+			"mount point's idmap option. The options of an lxc.mount.entry are not read, so " +
+			"it is assumed to be writable, and no IDs are named if it appears to be mapped.\n" +
+			"A container is skipped if one of its shares is stalled, and one with only NFS or " +
+			"FUSE mounts needs a deep scan. Bind mounts more than four levels deep or inside " +
+			"another mount are not examined, and a container with FUSE mounts of its own may " +
+			"not be.",
 		Remedy: &Remedy{
 			Advice: "On the node, give the application's user or group access to the directory, after checking who else uses " +
 				"it. By default their IDs there are 100000 higher than in the container.",

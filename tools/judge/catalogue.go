@@ -23,6 +23,9 @@ type Rule struct {
 	Why string `json:"why"`
 	// Detection says what is read and when the rule applies.
 	Detection string `json:"detection,omitempty"`
+	// Notes gives further conditions, the causes that are recognised and the rule's limits,
+	// one paragraph per line. Only the reference and the explanation of one code show them.
+	Notes string `json:"-"`
 	// Remedy is the default remedy. It may contain the placeholders listed in template.go.
 	Remedy *Remedy `json:"-"`
 	// Fix is Remedy as text. registerRules sets it.

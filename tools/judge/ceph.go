@@ -26,6 +26,9 @@ func init() {
 		Priority:  priorityDataLoss,
 		Why:       "Ceph reports a problem, such as OSDs that are down or full, degraded data or missing monitors.",
 		Detection: "Reads ceph health detail if a storage uses the cluster's own Ceph. Muted checks are skipped. Critical for HEALTH_ERR and unavailable placement groups.",
+		Notes: "Ceph's inactive storages are listed under it. An offline node or a lost link is " +
+			"named where its daemons are down. Ceph's networks are not read, so any interface " +
+			"there with an address and no link counts as a probable cause.",
 		Remedy: &Remedy{
 			Advice:   "Review Ceph's health checks.",
 			Commands: []Command{onNode("ceph", "health", "detail")},

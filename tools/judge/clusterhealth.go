@@ -22,6 +22,8 @@ func init() {
 		Why: "Without quorum, guests cannot be started, migrated or changed, and scheduled backups do not run. " +
 			"Nodes with HA guests self-fence.",
 		Detection: "Reads corosync-quorumtool, or /etc/pve/.members without root.",
+		Notes: "It names the missing nodes, or a local corosync.conf that is newer than the " +
+			"cluster's.",
 		Remedy: &Remedy{
 			Advice:   "Bring the missing nodes back online. Lowering the expected votes risks a split brain.",
 			Commands: []Command{pvelens("cluster")},

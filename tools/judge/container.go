@@ -33,6 +33,17 @@ func init() {
 		Why:      "A container exited with an error or could not be started.",
 		Detection: "The runtime reports a start error or a non-zero exit code. It is informational if the container was stopped " +
 			"manually, or is a one-off that exited over a week ago.",
+		Notes: "A container counts as stopped manually if its restart policy is always or " +
+			"unless-stopped, and it exited on a stop signal, or with status 1 or 2 and no " +
+			"earlier restart. It is still a warning if it did not come back after a reboot, " +
+			"or a running service depends on it.\n" +
+			"A start error can show a missing device, network or bind mount source, a volume " +
+			"that does not mount, or a port in use. In an LXC container without nesting, that " +
+			"is named if no other reason is known.\n" +
+			"The log of the two minutes before the exit is searched for the errors of " +
+			"GUEST_SERVICE_FAILED. That needs Docker with the json-file driver, " +
+			"/var/lib/docker and GNU grep. It stops after 10,000 errors or a few seconds, so " +
+			"it can miss the end of a large log.",
 		Remedy: &Remedy{
 			Advice:   "Check the container's log.",
 			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
@@ -103,6 +114,7 @@ func init() {
 		Keyed:     true,
 		Why:       "The container is running, but its own health check is failing.",
 		Detection: "The health status is unhealthy, or has been starting for an hour.",
+		Notes:     "The last ten minutes of its log are searched, as for DOCKER_EXITED_NONZERO.",
 		Remedy: &Remedy{
 			Advice:   "Check the health check's output under State.Health.",
 			Commands: []Command{inGuest("docker", "inspect", "{key}")},

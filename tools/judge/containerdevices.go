@@ -28,6 +28,17 @@ func init() {
 			"has permissions that exclude the container or its media server. Or the NVIDIA libraries differ from the node's " +
 			"driver. Of several GPUs, one is enough. It is informational for serial ports that a setup script added just in case, " +
 			"and for /dev/kfd unless a known inference server runs.",
+		Notes: "It covers GPUs, Coral and Hailo accelerators, serial ports, USB, video and " +
+			"optical devices, and /dev/net/tun.\n" +
+			"An absent device means that the configuration changed without a restart, or that " +
+			"create= is missing. An empty file or directory means that the device appeared " +
+			"after the start. A removed or renumbered one was reconnected since.\n" +
+			"A missing or outdated cgroup rule, or a cgroup v1 key, matters only in a " +
+			"privileged container. Permissions are judged by owner, mode and lxc.idmap, and " +
+			"an ACL is assumed to grant access.\n" +
+			"A GPU's group is compared with those of a running Jellyfin, Plex, Emby, Tdarr, " +
+			"Ollama or Frigate. Only the last two need /dev/kfd. NVIDIA's version is that of " +
+			"libnvidia-ml. A container with FUSE mounts of its own may not be examined.",
 		Remedy: &Remedy{
 			Advice: "Replace the lxc.mount.entry line with a device under {vmid} → Resources → Add → Device Passthrough, with " +
 				"the GID of the application's group in the container. Then restart the container.",

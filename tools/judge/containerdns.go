@@ -18,6 +18,12 @@ func init() {
 		Detection: "The container has no DNS server, or each one is a loopback address without a listener, belongs to " +
 			"a VPN on the node, or did not answer the last ARP request. Information only if systemd-resolved " +
 			"uses other servers than the configured ones.",
+		Notes: "A container without its own DNS setting copies the node's /etc/resolv.conf at " +
+			"every start. That fails if the node uses a loopback address, or the DNS server " +
+			"of Tailscale or NetBird. Containers that lost the same server are one item.\n" +
+			"The container's own resolv.conf is read in a deep scan, when the servers that " +
+			"Proxmox VE would assign now are unusable, and when it runs systemd-resolved " +
+			"without DHCP.",
 		Remedy: &Remedy{
 			Advice: "Set a working DNS server under {vmid} → DNS, then restart the container.",
 		},

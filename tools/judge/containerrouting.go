@@ -19,6 +19,7 @@ func init() {
 		Why:      "The container cannot be reached at the address in its configuration.",
 		Detection: "Compares a static IPv4 address with those in the container's network namespace. Information only " +
 			"if the container has another address and Proxmox VE does not manage its network.",
+		Notes: "Unmanaged and NixOS containers count as managing their own network.",
 		Remedy: &Remedy{
 			Advice:   "Look in the container for a failed network service, or a DHCP client or network manager that overrides the address.",
 			Commands: []Command{inGuest("ip", "address")},
@@ -30,6 +31,7 @@ func init() {
 		Why:      "The container reaches only its own subnet, so updates and clients in other networks fail.",
 		Detection: "The container has an IPv4 address, but no routing table has a default route. Information only if " +
 			"other routes use its gateway, or if none is configured and it is not on the network of the node's gateway.",
+		Notes: "The cause is no gateway, a /32 mask, or a gateway that was not applied.",
 		Remedy: &Remedy{
 			Advice:   "Check the prefix length and the gateway under {vmid} → Network, then restart the container.",
 			Commands: []Command{inGuest("ip", "route")},

@@ -24,6 +24,14 @@ func init() {
 		Detection: "The last start failed in the pre-start hook, and the hook's exit status agrees with other evidence: a full " +
 			"root volume, a bind mount, or a pve-container version that rejects current releases of the distribution. " +
 			"Otherwise a custom hook of the failed phase is named or, if the log has no reason, the custom lxc.* lines.",
+		Notes: "The result is a probable cause. A stopped container's files are not read, so its " +
+			"OS release is inferred. On Proxmox VE 6.2 and earlier, lxc.cgroup2 lines are " +
+			"named.\n" +
+			"A ZFS subvolume is measured directly. Another root volume counts as full from " +
+			"88%, by its last recorded usage in the past day or its allocation in a thin " +
+			"pool. If the recorded usage was low and not growing, the volume may just be " +
+			"untrimmed, and the allocation is only a lead. Either is an estimate, so the next " +
+			"step is pct df.",
 		Remedy: &Remedy{
 			Advice:   "Start the container with debug output to see which step fails.",
 			Commands: []Command{guestTool("start", "--debug")},

@@ -24,6 +24,9 @@ func init() {
 		Why:      "An unreliable cluster network costs quorum, and makes nodes with HA guests self-fence.",
 		Detection: "Corosync logged three lost links or tokens, or 100 retransmits, within a day, or a link to an online node is still " +
 			"down. A peer's clean shutdown does not count.",
+		Notes: "For lost links and self-fencing, it names a port that went down, a stalled node, " +
+			"a running backup, or unanswered packets of the full MTU. A link that has been " +
+			"down for over seven days without a new message is no longer reported.",
 		Remedy: &Remedy{
 			Advice:   "Check the cables and switch, and keep backup and storage traffic off the corosync network.",
 			Commands: []Command{onNode("corosync-cfgtool", "-n")},

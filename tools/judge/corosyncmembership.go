@@ -23,6 +23,11 @@ func init() {
 		Why:       "A node is running but cannot join its cluster, so it cannot start, change or back up guests.",
 		Detection: "Corosync exited over its key or configuration, the node has none of its link addresses, corosync rejects packets while a member is offline, or " +
 			"an offline member answers over SSH. The first two minutes after boot do not count.",
+		Notes: "If an offline member is in the profile and answers over SSH before the scan " +
+			"ends, its corosync log is read. The reason can be a damaged or different " +
+			"authkey, an outdated config_version, an invalid configuration, a link address " +
+			"that the node no longer has or cannot resolve, or missing ARP replies. Its other " +
+			"checks wait until it has rejoined.",
 		Remedy: &Remedy{
 			Advice:   "Read corosync's log, and check the cluster network and its firewall (UDP ports 5405 to 5412).",
 			Commands: []Command{onNode("journalctl", "-b", "-n", "30", "-u", "corosync")},

@@ -24,6 +24,8 @@ func init() {
 		Why:      "A Proxmox daemon cannot do its work, even if systemd shows it as running.",
 		Detection: "Looks in the journal for fatal errors of pveproxy in the last ten minutes, for a Perl module " +
 			"that keeps it or pvedaemon from starting or reloading, and for database errors, forced local mode or a newer local corosync.conf since pmxcfs started.",
+		Notes: "For an API daemon, it names the innermost Perl module that is missing or does " +
+			"not load, or a partial major upgrade.",
 		Remedy: &Remedy{
 			Advice:   "Read the log of the daemon.",
 			Commands: []Command{onNode("journalctl", "-b", "-n", "30", "-t", "{key}")},

@@ -17,6 +17,7 @@ func init() {
 		Detection: "Running VMs claim more USB devices of one ID or port than are connected. Or a VM has a disk by its kernel " +
 			"name, such as /dev/sdb, while the node has that disk mounted. It is informational for a stopped VM that is " +
 			"started on demand.",
+		Notes: "Disks that are passed through by ID are not compared with the node's mounts.",
 		Remedy: &Remedy{
 			Advice: "Remove the USB device from one of the VMs on its Hardware tab, then reconnect it.",
 		},

@@ -27,6 +27,9 @@ func init() {
 		Event:     true,
 		Why:       "While a network card hangs, the node and its guests are unreachable.",
 		Detection: "Reads unit hangs and transmit timeouts from the kernel journal.",
+		Notes: "An out-of-tree driver or a new kernel is a lead. If only one kernel hung, the " +
+			"advice is to pin the other, and to refresh the boot partitions where " +
+			"proxmox-boot-tool manages them.",
 		Remedy: &Remedy{
 			Advice: "Try turning off segmentation offloading. If that helps, add the command as a post-up line in " +
 				"/etc/network/interfaces.",
@@ -41,6 +44,8 @@ func init() {
 		Event:     true,
 		Why:       "A GPU hang interrupts transcoding and object detection, and can freeze the node.",
 		Detection: "Reads i915 and amdgpu hangs, and NVIDIA's Xid errors 48, 79, 95, 119, 120 and 140, from the kernel journal.",
+		Notes: "Applications cannot cause these Xid errors. Leads and the advice to pin a kernel " +
+			"are as for NODE_NIC_HANG.",
 		Remedy: &Remedy{
 			Advice:   "Update the kernel and the GPU drivers in the guests that use it. The log names the process.",
 			Commands: []Command{journalLatest("-t", "kernel")},

@@ -18,6 +18,9 @@ func init() {
 		Keyed:     true,
 		Why:       "A running container is configured for DHCP but has no IPv4 address, so its services are unreachable.",
 		Detection: "Reads the container's routing table from the host. Disconnected devices and the first minute after a start are exempt.",
+		Notes: "It is listed under the VLAN or firewall setting that blocks DHCP. The switch is " +
+			"invisible, so a VLAN that it does not carry appears as a missing lease or a " +
+			"silent gateway.",
 		Remedy: &Remedy{
 			Advice: "Check that the DHCP server is running and has free addresses, " +
 				"and check the bridge, VLAN tag and firewall under {vmid} → {network-tab}.",

@@ -31,6 +31,7 @@ func init() {
 			"failing.",
 		Detection: "Reads I/O errors, NVMe controller resets, lost NVMe paths and repeated SATA errors from the journal. Information " +
 			"only for one burst from an unplugged USB disk that is no longer mounted.",
+		Notes: "For SATA errors, it says whether the link or the disk is at fault.",
 		Remedy: &Remedy{
 			Advice:   "Make sure that the disk's data is backed up, then check its cable, power and SMART data.",
 			Commands: []Command{journalLatest("-t", "kernel", "-g", "{key}")},

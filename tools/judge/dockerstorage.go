@@ -18,6 +18,8 @@ func init() {
 			"Docker falls back on it where overlay2 does not work, as on ZFS before 2.2.",
 		Detection: "The root of a running Docker container in an LXC container is a vfs directory. Information only " +
 			"while the filesystem that holds it is below nine tenths of the GUEST_FS_FULL threshold, or has 256 GiB available.",
+		Notes: "As a warning, it is named as the cause of the full filesystem. Containers that " +
+			"vanish after a change of driver look like an empty Docker host.",
 		Remedy: &Remedy{
 			Advice: "Changing the driver hides the existing images and containers, so first save any data that is not in " +
 				"a volume. Then set storage-driver to overlay2 in /etc/docker/daemon.json, restart Docker and recreate the " +

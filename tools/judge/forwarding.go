@@ -39,6 +39,9 @@ func init() {
 		Why:      "Docker sets the FORWARD policy of iptables to DROP, which also applies to guests on the node's bridges.",
 		Detection: "The node has Docker's bridge, bridged packets pass through iptables, the policy has dropped " +
 			"packets, and no rule in FORWARD or DOCKER-USER can accept those of a bridge with running guests.",
+		Notes: "iptables cannot omit comments, so those of the two chains leave the node. They " +
+			"are discarded on arrival, with addresses and log prefixes, and appear in no " +
+			"result or recording.",
 		Remedy: &Remedy{
 			// A rule for the bridge would miss the firewall bridges of guests, and one for all bridged
 			// packets would bypass their firewalls.

@@ -31,6 +31,8 @@ func init() {
 			"inspect it.",
 		Detection: "The agent option is enabled, but a request fails. This is a warning if the agent is known to have worked " +
 			"before, and information if it may never have been installed.",
+		Notes: "An earlier scan, or the log of the VM's last backup, shows that it worked. The " +
+			"warning also makes the scan incomplete.",
 		Remedy: &Remedy{
 			Advice: "Open {vmid} → Console and install or restart the QEMU guest agent. If the VM is not meant to have one, " +
 				"disable it under {vmid} → Options.",

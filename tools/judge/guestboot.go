@@ -19,6 +19,14 @@ func init() {
 			"imported or moved to another bus.",
 		Detection: "After five minutes a VM has loaded almost nothing from disk or network, or has loaded a kernel and then " +
 			"neither written to disk nor sent a packet. For a container, Proxmox warned that its systemd is too old.",
+		Notes: "It also reports a VM with no disk attached or in the boot order, which is the " +
+			"only test for a VM with a PCI device. pvelens cannot see a VM's console.\n" +
+			"Under 8 MiB read points to the firmware type, Secure Boot or the LSI controller. " +
+			"A loaded kernel points to the CPU type, a Windows disk driver or a rescue shell. " +
+			"An old systemd lacks support for cgroup v2.\n" +
+			"If the UEFI firmware, QEMU or the kernel was upgraded in the week before the " +
+			"start, and the VM was started or backed up before that, the next step is the " +
+			"previous version.",
 		Remedy: &Remedy{
 			Advice: "Enable the system disk under {vmid} → Options → Boot Order, then stop and start the VM.",
 		},

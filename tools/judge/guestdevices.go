@@ -19,6 +19,8 @@ func init() {
 		Detection: "The guest's devN, hostpciN, usbN and lxc.mount.entry devices and passed-through disks are compared with " +
 			"the node's devices. Of several alternative serial ports or GPUs, one is enough. It is informational for a " +
 			"guest that is not meant to be running, a USB port, and USB devices of a desktop VM.",
+		Notes: "For a GPU, it also says whether the node has no driver for it, nouveau or " +
+			"vfio-pci.",
 		Remedy: &Remedy{
 			Advice: "Check that the device is connected and its driver is loaded. If its name has changed, update the guest's " +
 				"configuration before the next start.",

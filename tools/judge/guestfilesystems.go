@@ -26,6 +26,7 @@ func init() {
 		Detection: "Usage is used / (used + available), from df in a container or from a VM's guest agent. Network shares, " +
 			"read-only images and Windows partitions without a drive letter are ignored. With the default thresholds, " +
 			"the severity is one level lower while 256 GiB or more is available.",
+		Notes: "The file that filled the disk is not named; the suggested du command finds it.",
 		Remedy: &Remedy{
 			Advice:   "Find out what is using the space, or enlarge the disk under {vmid} → {disks-tab}.",
 			Commands: []Command{inGuest("du", "-xhd2", "{key}")},

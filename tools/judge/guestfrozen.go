@@ -19,6 +19,7 @@ func init() {
 		Detection: "A container or a VM's filesystems are frozen and no task explains it. Or a VM has neither sent network traffic nor written " +
 			"to disk for an hour, while it keeps a core busy or its guest agent is not responding. Or its agent has stopped responding, " +
 			"and its steady disk writes stopped an hour ago.",
+		Notes: "Leads for a VM are a new kernel, out-of-tree modules and a Jasper Lake CPU.",
 		Remedy: &Remedy{
 			Advice: "Open {vmid} → Console and look for a kernel panic. If the VM does not respond, reset it.",
 		},

@@ -17,6 +17,7 @@ func init() {
 			"fails or runs without its data.",
 		Detection: "A guest that starts at boot mounts a share from, or has a disk on, another guest of the same node that " +
 			"does not start earlier with a delay. Automounts, HA guests and guests with a hook script are skipped.",
+		Notes: "The serving guest is recognised by its IP address.",
 		Remedy: &Remedy{
 			Advice: "Give the file server a lower start order and a startup delay under its Options → Start/Shutdown order.",
 		},

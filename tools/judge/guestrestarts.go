@@ -21,6 +21,9 @@ func init() {
 			"recently within three hours, and not after snapshot rollbacks. Or HA had to start it six times in an hour. " +
 			"Or any guest is still being restarted every few minutes: four times at a steady interval of up to five " +
 			"minutes, or ten times in an hour.",
+		Notes: "Crashes or a watchdog are the usual cause. A container that reboots itself " +
+			"leaves no task, so the node's journal is read for containers that started in the " +
+			"last ten minutes. A VM that reboots from inside leaves no trace and is not seen.",
 		Remedy: &Remedy{
 			Advice:   "If each start follows a stop task, look for a watchdog script or cron job. Otherwise read the guest's log from before a start.",
 			Commands: []Command{pvelens("tasks", "--node", "{node}")},

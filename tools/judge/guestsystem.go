@@ -44,6 +44,9 @@ func init() {
 		Why:      "The guest's distribution no longer publishes security updates for this release.",
 		Detection: "The release of a guest is compared with its support period, including Debian LTS. A release that a paid " +
 			"extension such as Ubuntu Pro still covers is information.",
+		Notes: "The dates cover AlmaLinux, Alpine, Amazon Linux, CentOS, Debian, Devuan, Fedora, " +
+			"Linux Mint, NixOS, openSUSE Leap, Oracle Linux, RHEL, Rocky Linux, SLES and " +
+			"Ubuntu. A container of a Debian derivative is judged by its Debian base.",
 		Remedy: &Remedy{
 			Advice: "Back up the guest, then upgrade it to a supported release.",
 		},

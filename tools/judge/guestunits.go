@@ -23,6 +23,39 @@ func init() {
 			"errors give the reason. Units that routinely fail in guests are ignored. Disabled services and one-shot " +
 			"jobs that are not enabled at boot are information. In a container with OpenRC, every scan reads its state " +
 			"from the node; a service that may have been stopped on purpose is information.",
+		Notes: "Without a signal, status lists the check as skipped, so an alert resolves at the " +
+			"next deep scan. Just started means in the last three minutes. The first five " +
+			"minutes after boot, services that distributions leave idle, and containerd " +
+			"beside kubelet in a VM are no signal. A container with Kubernetes or a custom " +
+			"enabled one-shot service signals in every scan.\n" +
+			"A running service is crashing if it failed three times in the last hour, most " +
+			"recently within ten minutes. One that exits on purpose and is restarted is not. " +
+			"User services, units that were stopped cleanly and OpenRC services in VMs are " +
+			"not reported.\n" +
+			"The exit status can show an OOM kill, an illegal instruction, a missing program, " +
+			"user or directory, or a sandbox that needs nesting. The journal of the two " +
+			"minutes before the failure can show a port in use, a missing module or library, " +
+			"a corrupt or incompatible database, a configuration error or a denied share. The " +
+			"most specific one is shown, and an unrelated error at that time can be mistaken " +
+			"for the reason.\n" +
+			"That search finds nothing in an application's own log file, after seven days, or " +
+			"if journalctl was built without --grep.\n" +
+			"A refused connection is listed under a failed database in the same guest or " +
+			"Compose stack, and a missing file under an unmounted share. A database is " +
+			"recognised by the whole name of its unit or image, so an exporter or backup " +
+			"script does not count.\n" +
+			"With OpenRC, it warns if a started service with a daemon has no process in its " +
+			"cgroup, if supervise-daemon has reached its respawn limit, or if a service of " +
+			"the default runlevel did not start at boot. No reason is given. rc-status is not " +
+			"run, because it can write.\n" +
+			"OpenRC forgets a failed start, so that is only information once any service has " +
+			"been stopped or restarted since boot, or if this one was enabled later. So are a " +
+			"respawn in the last three minutes, and services outside the boot and default " +
+			"runlevels. Services that need hardware access, or that OpenRC skips in " +
+			"containers, are ignored.\n" +
+			"An OpenRC crash is detected only with a cgroup named openrc.NAME, the default " +
+			"since OpenRC 0.53; otherwise the container is listed as not inspected. A crash " +
+			"that leaves child processes, and a start that hangs, are missed.",
 		Remedy: &Remedy{
 			Advice:   "Check the service's log.",
 			Commands: []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-u", "{key}")},

@@ -88,6 +88,8 @@ func init() {
 		Detection: "The share of the last five minutes in which tasks waited for the CPU. Up to 40%, which a scan or another " +
 			"passing spike can cause, is reported only for a node whose load stays high. It is only information unless a " +
 			"second measurement confirms it, such as high CPU usage.",
+		Notes: "For a node, usage must be at least 70%, and all three load averages must reach " +
+			"the number of CPUs.",
 		Remedy: &Remedy{
 			Advice:   "Find the busiest guests, then add cores or migrate some of them.",
 			Commands: []Command{pvelens("top")},
@@ -104,6 +106,8 @@ func init() {
 		Detection: "The share of the last five minutes in which tasks waited for I/O. Up to 40%, which a passing spike can " +
 			"cause, is reported only for a node whose load stays high. It is only information unless a second measurement " +
 			"confirms it, such as I/O wait on the node together with disk traffic.",
+		Notes: "For a node, the 1- and 5-minute loads must reach half the number of CPUs and the " +
+			"15-minute load a quarter, each at least 2, while no backup is running.",
 		Remedy: &Remedy{
 			Advice:   "Find the guests that wait longest, and check the disks they use.",
 			Commands: []Command{pvelens("top", "--by", "wait")},
@@ -120,6 +124,7 @@ func init() {
 		Detection: "The share of the last five minutes in which tasks waited for memory. Up to 40%, which a passing spike " +
 			"can cause, is reported only while memory is nearly full. It is only information unless a second measurement " +
 			"confirms it, such as high memory usage.",
+		Notes: "For a node, 85% of memory must be in use.",
 		Remedy: &Remedy{
 			Advice:   "Find the guests that use the most memory, then add memory or migrate some of them.",
 			Commands: []Command{pvelens("top", "--by", "memory")},

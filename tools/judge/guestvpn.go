@@ -18,6 +18,15 @@ func init() {
 		Why:      "The guest sends its replies to local hosts into a VPN, so they cannot connect to it.",
 		Detection: "A VPN's routing table or the preferred main route sends a subnet of the guest into a tunnel, and no " +
 			"routing rule exempts it. VMs, and full tunnels other than Tailscale's, need a deep scan.",
+		Notes: "Tailscale does this when the guest accepts a subnet route for its LAN, or uses " +
+			"an exit node without LAN access. WireGuard can do it when AllowedIPs lists the " +
+			"LAN.\n" +
+			"A container's routing tables are read from the node, and ip rule runs inside " +
+			"only if a VPN's table covers the subnet. An earlier rule that exempts the " +
+			"subnet, or a part of it, keeps the check quiet.\n" +
+			"With BusyBox's ip, as in Alpine, only Tailscale's table is checked. Elsewhere, " +
+			"another table counts if it is numbered, not named, and routes a network larger " +
+			"than the subnet straight to an interface, as wg-quick does.",
 		Remedy: &Remedy{
 			Advice:   "Remove {key} from the routes of the VPN in the guest, such as WireGuard's AllowedIPs.",
 			Commands: []Command{inGuest("ip", "route")},

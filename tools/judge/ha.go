@@ -65,6 +65,9 @@ func init() {
 		Why: "HA has given up on starting or stopping the guest, and refuses requests until the error is " +
 			"cleared.",
 		Detection: "Reads the error state from the HA manager.",
+		Notes: "It names the failed start or stop task with its advice, or a full filesystem " +
+			"under the task logs. Leads are a storage that only the HA services cannot use, " +
+			"and a library or plugin that is newer than pve-ha-lrm.",
 		Remedy: &Remedy{
 			Advice:       "Look for the cause in the guest's task history and the journal of pve-ha-lrm, and fix it. " + clearHAError,
 			Precondition: "Disabling the resource stops the guest if it is still running.",

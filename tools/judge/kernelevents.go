@@ -47,6 +47,11 @@ func init() {
 		Why:      "A PCI device, its driver or hardware virtualisation failed, which breaks the guests that use it.",
 		Detection: "Reads lost PCI devices, failed driver probes, IOMMU timeouts, NVIDIA version mismatches and KVM entry failures from " +
 			"the journal, and corrected PCIe errors or DMA faults in 30 different minutes of a day.",
+		Notes: "A KVM entry failure names the VM that ended with it, whose stopped state is " +
+			"listed below.\n" +
+			"A GPU driver that nomodeset or DRIVER.modeset=0 on the kernel command line turns " +
+			"off is not a fault, unless a container needs the GPU. Options in /etc/modprobe.d " +
+			"are not read.",
 		Remedy: &Remedy{
 			Advice:   "Read the kernel log.",
 			Commands: []Command{journalLatest("-t", "kernel")},

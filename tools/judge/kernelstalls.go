@@ -29,6 +29,9 @@ func init() {
 		Detection: "Reads hung tasks, CPU lockups, oopses and segfaults of Proxmox daemons and QEMU from the " +
 			"journal, and crashes of three or more system programs. Tasks that hung during an NFS, SMB or iSCSI outage or after a ZFS panic do not count. " +
 			"A container's process of the same name counts too, because the kernel does not tell them apart. Split locks in VMs are information.",
+		Notes: "For an oops or lockup, it names the module that was running, and a new kernel as " +
+			"a lead. For a hung task, it names disk errors or a backup at the same time, or " +
+			"stalled ZFS writes.",
 		Remedy: &Remedy{
 			Advice: "Read the kernel trace. If this began with a kernel update, boot the previous kernel; otherwise " +
 				"test the memory.",

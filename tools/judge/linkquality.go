@@ -28,6 +28,8 @@ func init() {
 		Keyed:     true,
 		Why:       "Gigabit Ethernet falls back to 100 Mbit/s when one wire of the cable is broken.",
 		Detection: "A link runs at 100 Mbit/s or less. Information only unless the node's default route uses it.",
+		Notes: "pvelens does not know a card's top speed. If the link is meant to be this slow, " +
+			"accept the finding.",
 		Remedy: &Remedy{
 			Advice:   "Try another cable and switch port, and check that both ends negotiate their speed automatically.",
 			Commands: []Command{onNode("ethtool", "{key}")},
@@ -39,6 +41,7 @@ func init() {
 		Keyed:     true,
 		Why:       "Damaged frames must be sent again, which slows transfers down or stalls them.",
 		Detection: "At least 1,000 received frames, and one in 1,000, had a wrong checksum. The counters run from the last boot.",
+		Notes:     "After a repair, the finding fades only gradually.",
 		Remedy: &Remedy{
 			Advice:   "Replace the cable or transceiver, or try another switch port. Then check that the count stops rising.",
 			Commands: []Command{onNode("ip", "-s", "-s", "link", "show", "dev", "{key}")},

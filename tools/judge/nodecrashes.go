@@ -21,6 +21,14 @@ func init() {
 		Why:      "The node restarted without shutting down, which can corrupt data in its guests.",
 		Detection: "A boot in the journal has no shutdown message before it, although the journal covers the " +
 			"previous boot or was found unclean. Names the HA watchdog if it logged the reset, or if quorum was lost just before.",
+		Notes: "Other causes that it names are a machine check, an NMI, a pstore or BERT record, " +
+			"and AMD's reset reason (Linux 6.16 and later).\n" +
+			"Leads are VMs with 90% of the memory, a new kernel, out-of-tree modules, a " +
+			"running backup, a VM with PCI passthrough that started in the hour before, and a " +
+			"CPU generation with a known instability.\n" +
+			"The last messages may never reach the disk. A power loss and a freeze look the " +
+			"same, and so does a watchdog reset that left no message. A volatile journal has " +
+			"no earlier boots, so crashes go unnoticed.",
 		Remedy: &Remedy{
 			Advice: "Read the log before the crash. If it stops without an error, check the power supply, memory, " +
 				"temperatures and firmware.",

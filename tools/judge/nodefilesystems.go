@@ -63,6 +63,9 @@ func init() {
 		Priority:  priorityNode,
 		Why:       "With a full root filesystem, the node cannot write logs or configuration, and updates fail.",
 		Detection: "Reads df for /. Usage is used / (used + available), as df computes it.",
+		Notes: "It names the largest paths, or the space hidden below mount points. For that, du " +
+			"runs for up to 15 seconds in every scan, unless a share is stalled or the node " +
+			"has automounts.",
 		Remedy: &Remedy{
 			Advice:   "Find what is using the space.",
 			Commands: []Command{onNode("du", "-xhd2", "/")},

@@ -43,6 +43,9 @@ func init() {
 		Why:       "An overheating CPU throttles, and finally shuts the node down.",
 		Detection: "Reads the coretemp or k10temp sensor, without the offset of early Ryzen and Threadripper CPUs, and throttling and thermal shutdowns from the journal. Under load it is " +
 			"information only, unless the CPU is at its limit or has been throttling.",
+		Notes: "Throttling counts after ten minutes. The temperature is one sample, so watch " +
+			"waits for a second one. AMD CPUs before Zen report only a control value, which " +
+			"warns only at the CPU's own limit.",
 		Remedy: &Remedy{
 			Advice: "Check the fans, airflow and thermal paste.",
 		},

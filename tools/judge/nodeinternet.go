@@ -21,6 +21,9 @@ func init() {
 			"treat this as an error.",
 		Detection: "The nightly template index download has failed to connect on two days, or once while chrony has no " +
 			"time source. Information only if names resolve and it has never worked.",
+		Notes: "The failures must be at least 12 hours apart. This is the only sign of a DNS " +
+			"server that answers ARP but not queries. After a fix, run pveam update on the " +
+			"node to clear the finding. Accept it for a node that is offline on purpose.",
 		Remedy: &Remedy{
 			Advice:   "Check the DNS server under System → DNS, the gateway and the firewall. Then repeat the download.",
 			Commands: []Command{onNode("pveam", "update")},

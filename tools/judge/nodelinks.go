@@ -28,6 +28,8 @@ func init() {
 			"redundancy.",
 		Detection: "Compares the link states with the ports in /etc/network/interfaces. Information only for a " +
 			"bridge that nothing uses. Spare ports and bridges configured without a port do not count.",
+		Notes: "It covers ports that are down, missing or detached. An Open vSwitch port is " +
+			"reported when its link is down, but not when it was renamed.",
 		Remedy: &Remedy{
 			Advice:   "Check the cable and the switch port.",
 			Commands: []Command{onNode("ip", "-br", "link")},

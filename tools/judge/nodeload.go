@@ -51,6 +51,8 @@ func init() {
 			"the same time.",
 		Detection: "Divides the cores of running guests by the CPUs of the node. Information only, unless the CPUs " +
 			"have been saturated for 15 minutes.",
+		Notes: "Saturated means that usage is at least 70% and all three load averages reach the " +
+			"number of CPUs.",
 		Remedy: &Remedy{
 			Advice:   "Reduce the cores of the busiest guests, or migrate them.",
 			Commands: []Command{pvelens("top", "--node", "{node}")},
@@ -66,6 +68,14 @@ func init() {
 		Why:       "The CPUs spend much of their time waiting for storage.",
 		Detection: "Reads the I/O delay from pvestatd, if the 5-minute I/O pressure shows that it lasts. Information only, " +
 			"unless the load averages show that processes are queuing.",
+		Notes: "It warns only if I/O pressure is above 10% and the load condition of PRESSURE_IO " +
+			"holds.\n" +
+			"It names the disk with the longest queue, or else the busiest since boot; the " +
+			"guests with the most I/O in recent minutes; running scrubs, rebuilds, restores " +
+			"and disk moves; and the programs and guests that are waiting.\n" +
+			"The history of at most twelve guests is read. Disk latency is an average since " +
+			"boot. The queue and the blocked threads are one sample, and only well-known " +
+			"programs of the node are named.",
 		Remedy: &Remedy{
 			Advice:   "Find the guest that causes the I/O.",
 			Commands: []Command{pvelens("top", "--node", "{node}")},
@@ -97,6 +107,7 @@ func init() {
 		Why:       "Running guests are allowed more memory than the node has.",
 		Detection: "Divides the memory of running and paused guests by that of the node. Information only while less " +
 			"than 85% is in use and there is no memory pressure.",
+		Notes: "Memory pressure counts from 5%.",
 		Remedy: &Remedy{
 			Advice:   "Reduce the memory of guests that do not need it.",
 			Commands: []Command{pvelens("top", "--node", "{node}")},
@@ -112,6 +123,7 @@ func init() {
 		Why:       "Swapping slows guests down when the node is short of memory.",
 		Detection: "Reads /proc/meminfo. Information only while less than 85% of memory is in use and there is no " +
 			"memory pressure.",
+		Notes: "Memory pressure counts from 5%.",
 		Remedy: &Remedy{
 			Advice:   "Find the guests that use the most memory.",
 			Commands: []Command{pvelens("top", "--node", "{node}")},

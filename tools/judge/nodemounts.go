@@ -27,6 +27,9 @@ func init() {
 			"share itself is never accessed. Information only for an inactive backup storage that blocks " +
 			"no backup. A warning if it recovered, but stalled five times in a day, or if the kernel lists an " +
 			"SMB share outside /mnt/pve as disconnected.",
+		Notes: "The inactive storage, and a backup that is stuck on it, are listed under this " +
+			"finding. A server that has been down for over seven days without a new message " +
+			"is no longer reported.",
 		Remedy: &Remedy{
 			Advice: "Check the file server and the network path to it.",
 		},

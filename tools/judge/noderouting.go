@@ -48,6 +48,7 @@ func init() {
 		Transient: true,
 		Why:       "The node cannot resolve names, nor can containers that inherit its DNS servers.",
 		Detection: "Every server in /etc/resolv.conf is on a local subnet and did not answer the last ARP request.",
+		Notes:     "A server that is a running container of that node does not count.",
 		Remedy: &Remedy{
 			Advice:   "Start the DNS server, or correct its address under System → DNS. Then test a lookup.",
 			Commands: []Command{onNode("getent", "hosts", "download.proxmox.com")},

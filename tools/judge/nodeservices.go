@@ -29,6 +29,9 @@ func init() {
 		Why:      "A core Proxmox service is not running.",
 		Detection: "Reads the state of the core services from systemd, once the node has finished booting. Corosync " +
 			"counts only in a cluster. A warning if the service was disabled.",
+		Notes: "The reason is found as for NODE_UNIT_FAILED. For pve-cluster, it can also be a " +
+			"pmxcfs that was left running in local mode. Proxmox packages that were upgraded " +
+			"in the day before are a lead, with their previous versions.",
 		Remedy: &Remedy{
 			Advice:   "Start the service. If it fails again, its journal has the reason.",
 			Commands: []Command{onNode("systemctl", "start", "{key}")},
@@ -41,6 +44,9 @@ func init() {
 		Why:      "A systemd unit on the node has failed.",
 		Detection: "Lists failed units. Information only for masked and transient units, and for those that fail " +
 			"on healthy nodes, such as zfs-import@ and openipmi.",
+		Notes: "The reason is a known error of mount, ZFS or the daemon from the last seven " +
+			"days, changed Proxmox files, or the exit status. NFS and SMB errors do not name " +
+			"their mount point, so all from the last attempt are shown.",
 		Remedy: &Remedy{
 			Advice:   "Read its log, then fix and restart the unit, or disable it if it is not needed.",
 			Commands: []Command{onNode("journalctl", "-b", "-n", "30", "-u", "{key}")},

@@ -26,6 +26,7 @@ func init() {
 		Why:      "The node sends its replies to local hosts into a VPN, so they cannot connect to it.",
 		Detection: "Tailscale's routing table or the preferred main route sends a subnet of the node into a tunnel, and no " +
 			"routing rule exempts it.",
+		Notes: "Tailscale's is the only policy routing table that is checked on a node.",
 		Remedy: &Remedy{
 			Advice:   "Remove {key} from the routes of the VPN, such as WireGuard's AllowedIPs.",
 			Commands: []Command{onNode("ip", "route", "show", "table", "all")},

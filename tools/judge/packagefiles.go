@@ -20,6 +20,7 @@ func init() {
 		Why:      "A file of a Proxmox package is missing, empty or changed, so the web interface or a service can fail.",
 		Detection: "A script of the web interface is missing or empty. A deep scan also runs dpkg --verify on the " +
 			"core packages; files that are only modified, as by a patch that hides the subscription notice, are information.",
+		Notes: "pvelens cannot tell whether a modified script works.",
 		Remedy: &Remedy{
 			Advice:   "To restore the file, look up its package and reinstall it.",
 			Commands: []Command{onNode("dpkg", "--search", "{key}")},

@@ -19,6 +19,10 @@ func init() {
 		Detection: "For a stopped VM: the IOMMU is off, a hostpciN address is a PCI bridge, All Functions removed an SR-IOV function, or the device or its IOMMU group " +
 			"carries the node's uplink or a mounted disk. For a running VM, a network card or disk controller that was taken " +
 			"along with the group is informational.",
+		Notes: "A controller that a running VM took along is a lead for lost links and storages. " +
+			"A mediated device (vGPU), or one with driver=keep, takes nothing from the node. " +
+			"A disk that the node uses only through LVM or ZFS is tied to its controller only " +
+			"if no other controller has disks.",
 		Remedy: &Remedy{
 			Advice: "Check that the address under {vmid} → Hardware is still the intended device. If it shares its IOMMU " +
 				"group, move it to another slot or enable ACS in the firmware.",

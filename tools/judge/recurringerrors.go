@@ -26,6 +26,9 @@ func init() {
 		Detection: "In the last five minutes, pvestatd or pvescheduler logged a parse error in a guest's hardware options, " +
 			"jobs.cfg, replication.cfg or a job's state file. Information only if it was not repeated, as the file may have been corrected. " +
 			"Or pvestatd has skipped a section of storage.cfg since boot, and that storage is still missing.",
+		Notes: "pvestatd logs a parse error once after each change or restart, so one in a " +
+			"guest's configuration shows for only five minutes. The message about a skipped " +
+			"storage must be from the last seven days.",
 		Remedy: &Remedy{Advice: "Correct the file."},
 	}, Rule{
 		Code:      "NODE_RECURRING_ERROR",
@@ -36,6 +39,8 @@ func init() {
 		Why:       "A service is running, but part of its work fails each time.",
 		Detection: "The last five minutes of the journal have repeated errors about cluster locks or messages, a " +
 			"member's certificate, the authentication key, Perl code, abandoned API requests, usage graphs, a metric server or inotify watches.",
+		Notes: "A certificate that other nodes reject is found only while the web interface is " +
+			"in use. SSH failures between nodes appear only when a task fails.",
 		Remedy: &Remedy{
 			Advice:   "Read the recent errors.",
 			Commands: []Command{journalLatest("-t", "pmxcfs", "-t", "pveproxy", "-t", "pvescheduler", "-t", "pvestatd")},

@@ -19,6 +19,9 @@ func init() {
 		Why:      "The kernel lists the disk, but it accepts no commands, so its data cannot be read.",
 		Detection: "smartctl finds the device offline, or gets no answer to SCSI INQUIRY or NVMe Identify. " +
 			"A USB enclosure or RAID controller that only lacks SMART support is not reported.",
+		Notes: "Disks that pass no SMART data are listed as skipped, and their I/O errors are " +
+			"still reported. A SATA disk that fails only its identification looks the same, " +
+			"and warns only once the kernel or its pool reports errors.",
 		Remedy: &Remedy{
 			Advice:   "Check what uses the disk, then its cable and power. Replace it if a power cycle does not bring it back.",
 			Commands: []Command{onNode("lsblk", "-ao", "+MODEL,SERIAL,STATE,FSTYPE", "/dev/{name}")},

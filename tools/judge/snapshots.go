@@ -51,6 +51,9 @@ func init() {
 		Keyed:     true,
 		Why:       "Creating or deleting a snapshot was interrupted. Later snapshots and backups can fail.",
 		Detection: "The snapshot has a snapstate, or is named vzdump, and no running task explains it. Or a task has been creating a container's snapshot for 15 minutes.",
+		Notes: "Proxmox freezes a container while it takes a snapshot, so it also warns if a " +
+			"backup has not thawed one after 15 minutes. A failed snapshot task, its stale " +
+			"lock and the unfinished snapshot are one item.",
 		Remedy: &Remedy{
 			Advice:   "Check the guest's Task History for the interrupted task, and review its snapshots.",
 			Commands: []Command{guestTool("listsnapshot")},

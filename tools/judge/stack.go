@@ -21,6 +21,7 @@ func init() {
 		Why:      "A Docker volume or bind mount is missing from the guest's backups. If its disk fails, the data is lost.",
 		Detection: "The path is traced to a mount point of the guest and matched against exclude-path. It is informational for " +
 			"backup=0, network shares, bind mounts of /tmp and filesystems that the guest mounts itself.",
+		Notes: "A bind mount of one of the node's NFS or SMB shares counts as a network share.",
 		Remedy: &Remedy{
 			Advice: "Enable Backup on the mount point under {vmid} → {disks-tab} → Edit, or move the data to a disk that is " +
 				"backed up.",

@@ -29,6 +29,22 @@ func init() {
 		Priority:  priorityStorage,
 		Why:       "Guests and backup jobs cannot use a storage that is inactive.",
 		Detection: "pvestatd does not report the storage, its is_mountpoint path is not mounted, or a guest has disks on a storage that is disabled, undefined or restricted to other nodes. Critical if a backup job, running guest or start-at-boot guest needs it.",
+		Notes: "pvelens never activates a storage. It quotes pvestatd's latest error of the last " +
+			"15 minutes, and suggests a ping only if there is one. An error that names no " +
+			"storage is shown for each inactive storage of that type that has none of its " +
+			"own.\n" +
+			"Known reasons for NFS and SMB: export or share name, client address, login, " +
+			"protocol version, root cannot write, stale mount. For iSCSI: rejected login, " +
+			"unknown target, missing initiator. For a backup server: fingerprint, login, " +
+			"datastore name or permission, maintenance mode.\n" +
+			"For LVM: missing disk or pool, duplicate volume group, a thin pool that needs " +
+			"repair or is half activated. For ZFS: missing disks, pool of another system, " +
+			"duplicate name, newer features, suspended pool, key not loaded. Also a " +
+			"third-party plugin or iSCSI provider that does not load, and a rejected section " +
+			"of storage.cfg.\n" +
+			"If the error began after a minor upgrade of libpve-storage-perl, the next step " +
+			"is the previous version. If a guest with a configured static address serves the " +
+			"storage, that guest is named when it is stopped or its share is not mounted.",
 		Remedy: &Remedy{
 			Advice:   "Check pvestatd's log for the cause. Proxmox VE reactivates the storage once it is reachable.",
 			Commands: []Command{onNode("journalctl", "-u", "pvestatd", "-n", "20")},

@@ -56,6 +56,8 @@ func init() {
 		Priority:  priorityDataLoss,
 		Why:       "When a thin pool is full, writes fail for every guest on it.",
 		Detection: "Reads data_percent and the health flag from lvs.",
+		Notes: "Guests that are paused or stopped because the pool refuses writes, and the " +
+			"kernel's messages about it, are listed under this finding.",
 		Remedy: &Remedy{
 			Advice: "Find the disks and snapshots that use the space. To return unused blocks, trim containers with pct fstrim. " +
 				"For a VM, enable Discard on its disks, stop and start it, then trim inside it.",

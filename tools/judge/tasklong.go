@@ -22,6 +22,8 @@ func init() {
 			"backups on the node and keeps its guest locked.",
 		Detection: "Reads the active tasks started since the node booted, except consoles. A backup is reported " +
 			"sooner, after at least six hours and four times the duration of its job's recent runs.",
+		Notes: "Recent runs are the successful ones of the last 48 hours that started at the " +
+			"same time of day.",
 		Remedy: &Remedy{
 			Advice: "Check its progress under {node} → Task History. A large disk can take this long.",
 		},

@@ -23,6 +23,40 @@ func init() {
 		Detection: "Reads the last 48 hours of tasks, and known error phrases from the logs of failed ones. Critical " +
 			"after three failures in a row. Information only if a later task settled it, or if it was " +
 			"cancelled or left nothing behind.",
+		Notes: "A successful retry, a stop after a failed shutdown, or the guest's removal " +
+			"settles a task. It is also information for a request that Proxmox never grants, " +
+			"such as shrinking a disk; for a download or upload, unless the storage refused " +
+			"the write; and for a creation, if a later one on the node succeeded, its error " +
+			"is unknown, or its VMID was taken or locked.\n" +
+			"The most specific phrase is shown, ahead of errors from the cleanup. Without " +
+			"one, the next step prints the log, or is a debug start for a container.\n" +
+			"Known reasons for any task: no space, memory or quorum; a lock; a timeout of SSH " +
+			"or of a storage lock; an unwritable /etc/pve; a storage that is offline, " +
+			"read-only, suspended or damaged, or whose plugin is missing.\n" +
+			"For a start: hookscript; missing volume, ISO image, bridge or device; VLAN and " +
+			"MTU. For a VM also KVM, CPU type, machine version, NUMA, firmware, TPM, PCI " +
+			"passthrough, rejected QEMU options, locked or corrupt images, and a ZFS pool " +
+			"imported too late. For a container also mount points, network setup, ID mapping, " +
+			"AppArmor, custom lxc lines, cgroup limits, and an init program that cannot run.\n" +
+			"For a migration or replication: SSH login, migration network, local snapshots or " +
+			"devices, linked clones, encrypted ZFS, an older target, a conflicting volume. " +
+			"For replication also no common snapshot, differing pool features, and shell " +
+			"output on the target.\n" +
+			"For a snapshot or rollback: unsupported storage, newer snapshots, a busy or " +
+			"missing volume, a snapshot that replication needs. For a restore or creation: " +
+			"damaged or renamed archive, missing chunk, encryption key, permissions, " +
+			"unsupported OS release. For a disk move: unreadable source, differing sizes, " +
+			"unsupported I/O mode. For ACME: failed challenge, port 80 in use, DNS plugin, " +
+			"rate limit.\n" +
+			"A task is listed under the stale lock, inactive storage or uncreated bridge that " +
+			"it ran into. If the bridge exists now, the guests that failed on it are one " +
+			"item. A container's error names no bridge, so it counts if another guest missed " +
+			"the bridge within ten minutes, or several on it failed at boot.\n" +
+			"Leads are the Proxmox packages upgraded since the last success and, for a start, " +
+			"configuration edits. If a VM last started before an upgrade of the kernel, QEMU " +
+			"or the UEFI firmware that can cause its error, the next step is the previous " +
+			"version. A kernel counts only once the node has booted since, and a missing " +
+			"firmware file needs no earlier start.",
 		Remedy: &Remedy{
 			Advice: "Read the task log under {node} → Task History.",
 		},
@@ -42,6 +76,10 @@ func init() {
 		Group:     groupUpdates,
 		Why:       "The package lists could not be refreshed, so new updates are not seen.",
 		Detection: "The latest aptupdate task failed. The reason comes from its log.",
+		Notes: "The nightly refresh discards APT's output. Unless the cause is an inaccessible " +
+			"enterprise repository, it appears only after a manual refresh. A rejected " +
+			"repository's host is named only if it is a standard Proxmox or Debian server; " +
+			"other hosts, paths and credentials stay on the node.",
 		Remedy: &Remedy{
 			Advice:   "Refresh the package lists to see which repository fails.",
 			Commands: []Command{onNode("pvesh", "create", "/nodes/{node}/apt/update")},

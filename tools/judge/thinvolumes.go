@@ -18,6 +18,8 @@ func init() {
 		Priority:  priorityDataLoss,
 		Why:       "When several volumes of one thin pool cannot be activated, the pool itself is probably damaged.",
 		Detection: "In the last 48 hours, two or more guests failed to start with a device-mapper error, and their volumes in one thin pool are still inactive.",
+		Notes: "The failed starts become one item about the pool. lvconvert --repair is what " +
+			"leaves the old metadata in a _meta0 volume.",
 		Remedy: &Remedy{
 			Advice: "Do not create or remove volumes in the pool, and keep any volume whose name ends in _meta0 or similar: it holds the metadata from before a repair. " +
 				"Back up the guests that still run, and make an image of the disk before any repair. The kernel log gives the reason.",

@@ -26,6 +26,7 @@ func init() {
 		Why:       "An unsynchronised clock drifts, which breaks two-factor logins, certificate checks and Ceph.",
 		Detection: "No NTP or PTP service is running, or chrony has had no usable source for a day. The first 15 minutes " +
 			"after boot do not count.",
+		Notes: "Of NTP services other than chrony, and of PTP, it checks only whether they run.",
 		Remedy: &Remedy{
 			Advice:   "Check that the node can resolve and reach its NTP servers (UDP port 123).",
 			Commands: []Command{onNode("chronyc", "-n", "sources")},

@@ -21,6 +21,8 @@ func init() {
 		Why:      "The web interface is a blank page, although all services are running.",
 		Detection: "The current access log has two requests for /PVE/StdWorkspace.js, which browsers send when the " +
 			"scripts fail, and no later login to the web interface. One request is enough if a script differs from its package.",
+		Notes: "It ends at the next login or the daily log rotation. Patches that break only " +
+			"part of the interface are not detected.",
 		Remedy: &Remedy{
 			Advice:       "If a current browser with an empty cache also fails, reinstall the scripts.",
 			Precondition: "First remove any hook in /etc/apt/apt.conf.d that patches them.",

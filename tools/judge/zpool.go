@@ -91,6 +91,10 @@ func init() {
 		Why:      "The pool is missing a device, so another failure can destroy its data.",
 		Detection: "Reads the pool state from the kernel and zpool status. A warning if only a log device is missing. " +
 			"A disk that dropped out is called probably failing if the last scrub repaired 100 MiB or more.",
+		Notes: "Several disks that have errors or dropped out may be failing together or share a " +
+			"faulty part, so the advice covers their SMART data, cables, controller and power " +
+			"supply, and the RAM. If some data has no copy on disks without errors, the " +
+			"advice is to back up first, and zpool clear is not suggested.",
 		Remedy: &Remedy{
 			Advice:   "Find the missing disk and check its cable, power and bay. Replace it only if it has failed.",
 			Commands: []Command{onNode("zpool", "status", "{name}")},
@@ -105,6 +109,8 @@ func init() {
 		Priority:  priorityDataLoss,
 		Why:       "ZFS slows down as a pool fills, and writes fail when it is full.",
 		Detection: "Uses used / (used + available) of the pool's root dataset. Never critical while much of that is only reserved.",
+		Notes: "It names the largest dataset, whether that is a VM's disk without Discard, and " +
+			"the space in snapshots.",
 		Remedy: &Remedy{
 			Advice:   "Find what is using the space.",
 			Commands: []Command{onNode("zfs", "list", "-o", "space", "-r", "{name}")},

@@ -1,5 +1,5 @@
 // Package normal learns what is steadily present on each host, and finds what has since gone
-// missing. It is pure: package baseline stores its data. docs/baseline.md explains the rules.
+// missing. It is pure: package baseline stores its data. docs/scans.md describes the baseline.
 package normal
 
 import (
