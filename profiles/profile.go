@@ -99,7 +99,7 @@ func (c *Config) Select(name string) (*Profile, error) {
 		return p, nil
 	}
 	return nil, &Error{Code: codeNotFound, Message: fmt.Sprintf("%s: no profile %s", c.Path, quoteName(name)),
-		Hint: "Available profiles: " + strings.Join(names, ", ") + ". The built-in one is demo."}
+		Hint: "Available profiles: " + strings.Join(names, ", ") + ". The built-in ones are demo and demo-outage."}
 }
 
 func (c *Config) names() []string { return slices.Sorted(maps.Keys(c.Profiles)) }

@@ -2,42 +2,83 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
-	"strings"
+	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"pvelens/tools"
+	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
-// evening is what is asked of the demo cluster on a Sunday evening.
-var evening = []struct{ question, command string }{
-	{"Is all well?", "status"},
-	{"Which guests have no recent backup?", "backups"},
-	{"Where does jellyfin run?", "find jellyfin"},
-	{"Is this address free?", "ip 192.168.1.50"},
-	{"Is it safe to reboot pve2?", "reboot pve2"},
-}
+// demoService is the broken service that the demo traces to its cause.
+const demoService = "zigbee2mqtt"
+
+// demoCodes are the problems of the demo cluster that fit on its first screen.
+var demoCodes = []string{"BACKUP_STALE", "SMART_WEAR", "SERVICE_GONE"}
 
 func (a *app) demoCommand() *cobra.Command {
 	return &cobra.Command{Use: "demo", Short: "Try pvelens on a built-in example homelab", GroupID: "start",
-		Long: "Runs a few everyday commands against a simulated cluster. Nothing connects to the network. " +
-			"Add --profile demo to any other command to try it on the same cluster.",
+		Long: "Shows the status of a simulated cluster and traces a broken service to its cause. Nothing connects to the network. " +
+			"Add --profile demo to any other command to try it on the same cluster, or --profile demo-outage to see it with a node offline.",
 		RunE: func(c *cobra.Command, _ []string) error { return a.demo(c.Context()) }}
 }
 
+// demo shows the main parts of status and why, one screen each.
 func (a *app) demo(ctx context.Context) error {
-	for _, q := range evening {
-		line := q.command + " --profile " + demoName
-		fmt.Fprintf(a.out, "%s\n$ pvelens %s\n", a.screen().Paint(show.Bold, q.question), line)
-		root := a.root()
-		root.SetArgs(strings.Fields(line))
-		if err := root.ExecuteContext(ctx); err != nil {
-			return err
-		}
-		fmt.Fprintln(a.out)
+	a.profile = demoName
+	env, err := a.env()
+	if err != nil {
+		return err
 	}
-	a.code = exitOK // although pve3 of the demo is off, and every answer says so
-	_, err := fmt.Fprintln(a.out, "Set up your own cluster: pvelens init pve1")
+	status, err := a.answerFrom(ctx, env, tools.StatusTool)
+	if err != nil {
+		return err
+	}
+	args, _ := json.Marshal(map[string]string{"profile": demoName, "subject": demoService})
+	diagnosis, err := tools.WhyTool.Call(ctx, env, args)
+	a.clearProgress()
+	if err != nil {
+		return err
+	}
+
+	s := a.textPage()
+	s.prompt("status")
+	s.statusExcerpt(status.(*judge.Status))
+	s.WriteString("\n")
+	s.prompt("why " + demoService)
+	s.diagnosisExcerpt(diagnosis.(*tools.DiagnosisReport))
+	s.WriteString("\n")
+	const commandColumn = 22
+	s.Hang(&s.Builder, "", "Explore this cluster:", commandColumn, s.Paint(show.Cyan, "pvelens backups --profile demo")+" (or any other command)")
+	s.Hang(&s.Builder, "", "With a node offline:", commandColumn, s.Paint(show.Cyan, "pvelens status --profile "+outageName))
+	s.Hang(&s.Builder, "", "Set up your own:", commandColumn, s.Paint(show.Cyan, "pvelens init pve1"))
+	_, err = io.WriteString(a.out, s.String())
 	return err
+}
+
+// prompt writes the command whose full output an excerpt is taken from.
+func (s *page) prompt(command string) {
+	fmt.Fprintf(s, "%s  %s\n", s.Paint(show.Bold, "$ pvelens "+command+" --profile "+demoName), s.Paint(show.Dim, "# shortened"))
+}
+
+func (s *page) statusExcerpt(r *judge.Status) {
+	shown := show.Only(r.Needs, func(n judge.Need) bool { return slices.Contains(demoCodes, n.Code) })
+	s.headline(r)
+	s.needs(shown)
+	fmt.Fprintf(s, "  and %d more\n\n", len(r.Needs)-len(shown))
+	for _, remark := range r.Fine {
+		if remark.About == judge.AboutGuests || remark.About == judge.AboutBackups {
+			s.line(remark.About, show.Bold, remark.Text)
+		}
+	}
+}
+
+func (s *page) diagnosisExcerpt(r *tools.DiagnosisReport) {
+	s.say(0, s.Paint(show.Bold, r.Headline()))
+	s.path(r)
+	s.leads(r)
 }

@@ -3,26 +3,19 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"os/user"
 	"path/filepath"
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools"
 	"pvelens/tools/ask"
-	"pvelens/tools/ask/replay"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
 
-const (
-	demoName        = "demo"
-	completionLimit = 3 * time.Second
-	demoTimeout     = 20 * time.Second // for a busy machine: the demo cluster is in this process
-)
+const completionLimit = 3 * time.Second
 
 // home is where a shell's ~ is: HOME, else the account's home directory.
 func home(getenv func(string) string) string {
@@ -76,8 +69,8 @@ func (a *app) open(name string) (*ask.Backend, error) {
 	if a.replay != "" {
 		return a.replayBackend()
 	}
-	if name == demoName {
-		return a.demoBackend(), nil
+	if a.isBuiltIn(name) {
+		return a.builtInBackend(name), nil
 	}
 	cfg, err := a.config()
 	if err != nil {
@@ -169,14 +162,4 @@ func (a *app) openAudit() (*transport.Audit, error) {
 		fmt.Fprintf(a.err, "pvelens: audit log %s, head %s (keep it to check later with `pvelens audit verify --head`)\n", path, head)
 	}
 	return audit, nil
-}
-
-// demoBackend asks the embedded cluster. Its audit log is in memory.
-func (a *app) demoBackend() *ask.Backend {
-	b := replay.Backend(fixtures.Homelab(), &profiles.Profile{
-		Name: demoName, SSHUser: "root", Resolver: "builtin", Transport: "ssh", PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24")},
-		ConnectTimeout: demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
-	}, transport.MemoryAudit(), nil)
-	b.Source, b.History = "demo", a.historyPath(demoName)
-	return b
 }

@@ -59,7 +59,7 @@ func TestAttentionWinsOverIncomplete(t *testing.T) {
 		"storage-health":          exitIncomplete, // not an everyday command
 		"get-guest-config CT 104": exitOK,
 	} {
-		if code, _, errs := onDemo(t, line); code != want || errs != "" {
+		if code, _, errs := onDemo(t, line+" --profile demo-outage"); code != want || errs != "" {
 			t.Errorf("%s: exit status %d, want %d: %s", line, code, want, errs)
 		}
 	}

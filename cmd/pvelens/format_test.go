@@ -52,7 +52,7 @@ func TestEveryListHasAllRowsAsJSONAndCSV(t *testing.T) {
 }
 
 func TestCSV(t *testing.T) {
-	code, out, errs := onDemo(t, "list-guests --fields name,vmid --limit 2 --format CSV")
+	code, out, errs := onDemo(t, "list-guests --fields name,vmid --limit 2 --format CSV --profile demo-outage")
 	if out != "name,vmid\npihole,101\nhomeassistant,102\n" || code != exitIncomplete || !strings.Contains(errs, "incomplete") {
 		t.Errorf("exit %d, stdout %q, stderr %q", code, out, errs)
 	}

@@ -56,7 +56,7 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []tools.To
 		Tools:    ts,
 		Version:  version(),
 		For:      ask.ForClient,
-		Profiles: httpProfiles{ctx, access, a.config},
+		Profiles: httpProfiles{ctx, access, a.config, a.isBuiltIn},
 		Call: func(ctx context.Context, t tools.Tool, args json.RawMessage) ([]byte, *show.Problem) {
 			r, err := t.Call(ctx, access.Env, args)
 			if err != nil {
@@ -83,9 +83,10 @@ func httpProblem(err error) *show.Problem {
 
 // httpProfiles connects the HTTP server to the configured profiles.
 type httpProfiles struct {
-	server context.Context // ends with the server
-	access tools.Access
-	config func() (*profiles.Config, error)
+	server    context.Context // ends with the server
+	access    tools.Access
+	config    func() (*profiles.Config, error)
+	isBuiltIn func(profile string) bool
 }
 
 func (h httpProfiles) Grant(only []string, offered []tools.Tool) web.Grant {
@@ -111,7 +112,7 @@ func (h httpProfiles) Grant(only []string, offered []tools.Tool) web.Grant {
 // usable leaves out the tools that are disabled in all of a token's profiles.
 func (h httpProfiles) usable(access tools.Access, offered []tools.Tool) []tools.Tool {
 	cfg, err := h.config()
-	if err != nil || access.Default == demoName || slices.Contains(access.Only, demoName) {
+	if err != nil || h.isBuiltIn(access.Default) || slices.ContainsFunc(access.Only, h.isBuiltIn) {
 		return offered
 	}
 	configured := slices.Collect(maps.Values(cfg.Profiles))

@@ -40,7 +40,7 @@ func rename(v reflect.Value) {
 
 func TestEveryListHasOneLinePerRow(t *testing.T) {
 	var out strings.Builder
-	a := &app{profile: demoName, stdio: stdio{out: &out, err: &out}, getenv: func(name string) string { return show.If(name == "COLUMNS", "80") }}
+	a := &app{profile: outageName, stdio: stdio{out: &out, err: &out}, getenv: func(name string) string { return show.If(name == "COLUMNS", "80") }}
 	defer a.shutdown()
 	var lists []string
 	for _, tool := range append(tools.All(), tools.GuestsTool, tools.TopTool, tools.BackupsTool, tools.ChecksTool) {

@@ -157,7 +157,7 @@ func (a *app) root() *cobra.Command {
 		Version:       version(),
 	}
 	f := root.PersistentFlags()
-	f.StringVar(&a.profile, "profile", "", "use the profile `NAME`; demo is built in")
+	f.StringVar(&a.profile, "profile", "", "use the profile `NAME`; demo and demo-outage are built in")
 	f.StringVar(&a.detail, "detail", "", "`LEVEL` of detail: concise or detailed")
 	f.StringVar(&a.at, "at", "", "evaluate ages and thresholds as of `TIME`")
 	f.StringVar(&a.replay, "replay", "", "read from the recording `FILE` instead of connecting")

@@ -176,7 +176,7 @@ func (a *app) watchEvery(ctx context.Context, env *ask.Env, f *ask.Fleet, interv
 // setUp does what init does, for somebody who was asked for a node and has no terminal.
 func (a *app) setUp(ctx context.Context, profile, node string) error {
 	path := profiles.Path(a.getenv, home(a.getenv))
-	if _, err := os.Lstat(path); node == "" || profile == demoName || !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(path); node == "" || a.isBuiltIn(profile) || !errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	first := profiles.First{Nodes: []string{node}}

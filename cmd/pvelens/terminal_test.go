@@ -25,17 +25,18 @@ var update = flag.Bool("update", false, "write what the terminal shows into test
 func TestTerminal(t *testing.T) {
 	port, state := regexp.MustCompile(`127\.0\.0\.1:\d+`), t.TempDir()
 	for _, words := range []string{
-		"status", "status --why", "guests", "services", "backups", "disks", "updates", "ip 192.168.1.50", "ip 192.168.1.25", "find jellyfin",
+		"demo", "status", "status --why", "guests", "services", "backups", "disks", "updates", "ip 192.168.1.50", "ip 192.168.1.25", "find jellyfin",
 		"inspect-compose-stack immich", "why paperless", "history", "backup-server-health",
 		"reboot pve2", "top --node pve1",
 		"list-guests", "list-storage", "list-snapshots", "recent-tasks", "cluster-health", "config-audit", "config-audit --why", "list-guest-containers", "guest-health-summary 106",
+		"status --profile demo-outage", "backups --profile demo-outage", "reboot pve2 --profile demo-outage", "ip 192.168.1.50 --profile demo-outage",
 	} {
 		for _, width := range []int{80, 100, 160} {
 			name := strings.ReplaceAll(words, " ", "_") + "-" + strconv.Itoa(width) + ".txt"
 			t.Run(name, func(t *testing.T) {
 				var out, errs bytes.Buffer
-				run(t.Context(), append(strings.Fields(words), "--profile", "demo"), stdio{out: &out, err: &errs}, func(v string) string {
-					return map[string]string{"COLUMNS": strconv.Itoa(width), "XDG_STATE_HOME": state}[v]
+				run(t.Context(), strings.Fields("--profile demo "+words), stdio{out: &out, err: &errs}, func(v string) string {
+					return map[string]string{"COLUMNS": strconv.Itoa(width), "XDG_STATE_HOME": state, "PVELENS_HOME": state}[v]
 				})
 				if errs.Len() > 0 {
 					t.Fatal(errs.String())

@@ -108,7 +108,7 @@ func (a *app) tokenProfiles() ([]string, error) {
 	if a.profile == "" {
 		return nil, nil
 	}
-	known := a.profileNames()
+	known := a.selectableProfiles()
 	names := show.Each(strings.Split(a.profile, ","), strings.TrimSpace)
 	for _, name := range names {
 		if slices.Contains(known, name) {

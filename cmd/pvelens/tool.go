@@ -182,7 +182,7 @@ func (a *app) call(ctx context.Context, t tools.Tool, words any, format string) 
 }
 
 func (a *app) completeProfile(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	return a.profileNames(), cobra.ShellCompDirectiveNoFileComp
+	return a.selectableProfiles(), cobra.ShellCompDirectiveNoFileComp
 }
 
 // completeParam offers an argument's values. For a guest or node it asks the

@@ -32,11 +32,18 @@ func upgradedInstallation(t *testing.T) *installation {
 
 func TestUpgradeRepeatsNoAlerts(t *testing.T) {
 	shortenSSHRetry(t)
-	for profile, acceptances := range map[string]int{"lab": 1, "demo": 3} {
+	for profile, acceptances := range map[string]int{"lab": 1, outageName: 3} {
 		in := upgradedInstallation(t)
 		in.backends["lab"].Profile.Share = notify.Names
 		inbox := in.receiver()
-		folder := history.Folder(in.app(io.Discard).historyPath(profile))
+		path := in.app(io.Discard).historyPath
+		folder := history.Folder(path(profile))
+		if profile == outageName { // the release called this cluster demo
+			folder = history.Folder(path(outageHistory))
+			if err := os.Rename(path(demoName), path(outageHistory)); err != nil {
+				t.Fatal(err)
+			}
+		}
 		known := show.Only(folder.Last().Findings, func(f history.Finding) bool { return f.Severity != judge.Info || f.Accepted != "" })
 		if len(known) < 8 {
 			t.Fatalf("%s: only %d stored alerts were read", profile, len(known))

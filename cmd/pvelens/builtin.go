@@ -1,0 +1,60 @@
+package main
+
+import (
+	"errors"
+	"io/fs"
+	"net/netip"
+	"os"
+	"time"
+
+	"pvelens/fixtures"
+	"pvelens/profiles"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/replay"
+	"pvelens/tools/show"
+	"pvelens/transport"
+)
+
+// The built-in profiles simulate one cluster: complete, and with a node offline.
+const (
+	demoName   = "demo"
+	outageName = "demo-outage"
+)
+
+// outageHistory is not a valid profile name, so a user's later profile cannot inherit the folder.
+const outageHistory = "demo.outage"
+
+const demoTimeout = 20 * time.Second // for a busy machine: the demo cluster is in this process
+
+// isBuiltIn reports whether a profile name selects a simulated cluster. Only demoName is
+// reserved. The user's profile wins over outageName, and so does the error of a file that may
+// define it.
+func (a *app) isBuiltIn(name string) bool {
+	if name != outageName {
+		return name == demoName
+	}
+	if _, err := os.Lstat(profiles.Path(a.getenv, home(a.getenv))); errors.Is(err, fs.ErrNotExist) {
+		return true
+	}
+	cfg, err := a.config()
+	return err == nil && cfg.Profiles[name] == nil
+}
+
+// selectableProfiles lists every name that --profile accepts.
+func (a *app) selectableProfiles() []string {
+	return show.AppendOnce(a.profileNames(), outageName)
+}
+
+// builtInBackend queries an embedded cluster. Its audit log is in memory.
+func (a *app) builtInBackend(name string) *ask.Backend {
+	cluster, folder := fixtures.HomelabOnline, demoName
+	if name == outageName {
+		cluster, folder = fixtures.Homelab, outageHistory
+	}
+	b := replay.Backend(cluster(), &profiles.Profile{
+		Name: name, SSHUser: "root", Resolver: "builtin", Transport: "ssh", PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24")},
+		ConnectTimeout: demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
+	}, transport.MemoryAudit(), nil)
+	b.Source, b.History = "demo", a.historyPath(folder)
+	return b
+}
