@@ -29,7 +29,7 @@ func newTraceSource(s *ask.Session, inv *ask.Inventory, directory *locate.Direct
 }
 
 func focusOn(m *locate.Machine) scan.Focus {
-	return scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker}
+	return scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker, Logs: true}
 }
 
 // examineTarget is Examine for the machine whose gaps make the result incomplete.

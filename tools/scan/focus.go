@@ -14,6 +14,8 @@ type Focus struct {
 	Guest *ask.Place // nil for the node itself
 	// Docker is set instead of the other fields for a Docker host.
 	Docker *ask.Entry
+	// Logs lets the checks read a guest's journal, if that is allowed, instead of searching it.
+	Logs bool
 }
 
 // Diagnose runs the checks that can concern one guest or node, including its deep checks.
@@ -25,6 +27,7 @@ func Diagnose(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) ju
 // Examine returns what [Diagnose] makes its diagnosis from.
 func Examine(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) judge.DiagnosisFacts {
 	r := newRunner(s.Isolated(), j, registry, inv)
+	r.base.readsLogs = focus.Logs
 	if focus.Docker != nil {
 		host := r.runtimeTarget(ask.NewDockerHost(focus.Docker))
 		r.checkContainersOf(host)

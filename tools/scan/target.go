@@ -25,6 +25,7 @@ type Target struct {
 	Docker *ask.DockerPlace
 
 	unreachable    error // why Entry is nil
+	readsLogs      bool  // see Focus.Logs
 	notApplicable  string
 	decidesNothing bool // as if the check had not run
 	settled        map[judge.FindingRef]bool
