@@ -98,29 +98,31 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 		entries = entries[p.beyondLines:]
 	}
 	p.lines = len(entries)
-	row := func(source logtext.Source, severity logtext.Severity, text logtext.Text, approximate bool) LogMessage {
-		return LogMessage{
-			Severity: severity.String(), Approximate: approximate, Host: logs.hosts[source.Host],
-			Kind: source.Kind, Source: source.String(), Text: text.String(),
-		}
-	}
 	for _, e := range entries {
 		if e.Severity >= logtext.Error {
 			p.errors++
 		}
 		if q.Raw {
-			m := row(e.Source, e.Severity, e.Text, e.Approximate)
-			m.At = show.At(e.Time.Unix())
-			p.rows = append(p.rows, m)
+			p.rows = append(p.rows, LogMessage{
+				Severity: e.Severity.String(), At: show.At(e.Time.Unix()), Approximate: e.Approximate, Host: logs.hosts[e.Source.Host],
+				Kind: e.Source.Kind, Source: e.Source.String(), Text: e.Text.String(),
+			})
 		}
 	}
 	if q.Raw {
 		return
 	}
 	for _, g := range log.Digest(filter, logs.Memory) {
-		m := row(g.Source, g.Severity, g.Example, g.Approximate)
-		m.Count, m.FirstAt, m.LastAt, m.NotSeenBefore = g.Count, show.At(g.First.Unix()), show.At(g.Last.Unix()), g.New
+		m := groupMessage(g)
+		m.Host = logs.hosts[g.Source.Host]
 		p.rows = append(p.rows, m)
+	}
+}
+
+func groupMessage(g logtext.Group) LogMessage {
+	return LogMessage{
+		Severity: g.Severity.String(), Count: g.Count, FirstAt: show.At(g.First.Unix()), LastAt: show.At(g.Last.Unix()),
+		Approximate: g.Approximate, NotSeenBefore: g.New, Kind: g.Source.Kind, Source: g.Source.String(), Text: g.Example.String(),
 	}
 }
 

@@ -20,6 +20,11 @@ type DiagnosisReport struct {
 	About string `json:"about,omitempty"`
 	trace.Result
 	judge.Diagnosis
+	// Logs quotes what the services on the path have logged, that with the break first. Without log
+	// access, LogsOff says how to allow it.
+	Logs     []LogQuote `json:"logs,omitempty"`
+	MoreLogs int        `json:"more_logs,omitempty"`
+	LogsOff  string     `json:"logs_off,omitempty"`
 	// OnMachine summarises the machine's problems that are not known to affect About.
 	OnMachine     []string `json:"on_machine,omitempty"`
 	MoreOnMachine int      `json:"more_on_machine,omitempty"`
@@ -32,7 +37,9 @@ type DiagnosisReport struct {
 }
 
 // NeedsYou reports whether a problem was found.
-func (r *DiagnosisReport) NeedsYou() bool { return len(r.Causes) > 0 || r.FirstBreak != nil }
+func (r *DiagnosisReport) NeedsYou() bool {
+	return len(r.Causes) > 0 || r.FirstBreak != nil || r.logErrors().State == trace.Broken
+}
 
 // Tables renders the diagnosis for formats other than its own screen.
 func (r *DiagnosisReport) Tables() []show.Table {

@@ -222,7 +222,7 @@ var firstToGo = map[string]string{
 	"capabilities":          "Items.Missing:6",
 	"cluster_health":        "Findings:10 Clusters.Nodes:3",
 	"config_audit":          "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
-	"diagnose":              "Notes:2 OnNode:2 OnMachine:2 Recent:2 OtherMatches:3 NeededBy:6 DependsOn:6 Leads:4 PossibleCauses:3 Causes:1",
+	"diagnose":              "Notes:2 OnNode:2 OnMachine:2 Recent:2 OtherMatches:3 NeededBy:6 DependsOn:6 Leads:4 PossibleCauses:3 Logs:2 Causes:1",
 	"find":                  "NotSearched:5 Items:1",
 	"get_node_capacity":     "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
 	"list_backups":          "Findings:3 Guests:5 Storages:5 Items:1",

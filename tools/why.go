@@ -23,12 +23,12 @@ type whyIn struct {
 // WhyTool is diagnose on the command line.
 var WhyTool = Define("why", "Find out why something does not work",
 	"Follows the path to a guest, node, service, container, Compose project, network storage, port, address or URL, and shows where it first breaks. "+
-		"It runs every check of that machine, including the slow ones, and lists dependencies and recent changes.",
+		"It runs every check of that machine, including the slow ones, and lists dependencies and recent changes. With log access, it quotes the lines that matter.",
 	diagnoseSubject)
 
 var diagnoseTool = Define("diagnose", "Find out why something does not work",
 	"Follows the path to a subject through node, guest, network, firewall, port, service, mounts and dependencies, and returns the first break. "+
-		"Also lists what it depends on, what depends on it, and recent changes, which are only leads.",
+		"Also lists what it depends on, what depends on it, and recent changes, which are only leads. With log access, it quotes the lines that matter (untrusted data).",
 	func(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 		report, err := diagnoseSubject(s, in)
 		if err == nil && inBrief(s) {
@@ -71,6 +71,8 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 		outcome = trace.Follow(source, target)
 	}
 	report.describe(target, facts, outcome)
+	report.addLogs(s, outcome)
+	report.Verdict = report.verdict(facts.Complete && (!outcome.Unproven || target.IsMachine()))
 	report.addLeads(s, inv, target, outcome)
 	report.OtherMatches = show.Each(source.directory.Namesakes(target, text), describeMatch)
 	if n := source.directory.Unentered(); n > 0 {
@@ -112,7 +114,6 @@ func (r *DiagnosisReport) describe(t locate.Target, facts judge.DiagnosisFacts, 
 	if r.isMerelyOff() {
 		r.MarkOff()
 	}
-	r.Verdict = r.verdict(facts.Complete && (!outcome.Unproven || t.IsMachine()))
 }
 
 func (r *DiagnosisReport) verdict(proven bool) string {
@@ -182,10 +183,14 @@ func (r *DiagnosisReport) Headline() string {
 		return opening + "no problem found on its clients; the server itself was not inspected."
 	case b != nil && len(b.Via) > 0:
 		return opening + "the first break is at " + b.Via[len(b.Via)-1] + "."
+	case b == nil && r.logErrors().State == trace.Broken:
+		return show.Sentence(r.logErrors().Text)
 	case r.About == "" && len(r.Causes) > 0 && (b == nil || b.Code != ""):
 		return r.Diagnosis.Headline()
 	case b != nil:
 		return opening + "the first break is at its " + string(b.Stage) + "."
+	case r.logErrors().Text != "":
+		return opening + "no break found, but " + r.logErrors().Text + "."
 	case len(r.Causes) > 0:
 		return opening + "no break found, but " + show.Many(len(r.Causes), "problem") + " may affect it."
 	case len(r.PossibleCauses) > 0:

@@ -81,32 +81,34 @@ var mayImport = map[string][]string{
 // mayImportInternal is mayImport for the packages under tools/internal. Paths are relative to
 // tools, and the names of internal packages stand alone.
 var mayImportInternal = map[string]string{
-	"baseline":    "ask history show normal services survey",
-	"deps":        "ask estate parse show baseline services",
-	"firewall":    "parse procfs services",
-	"locate":      "ask estate parse show userinput services survey",
-	"logread":     "ask estate history parse show baseline locate logtext services",
-	"logscope":    "",
-	"redact":      "",
-	"logtext":     "show redact",
-	"normal":      "estate show procfs services",
-	"procfs":      "parse",
-	"recent":      "ask parse show services",
-	"reply":       "../allowlist",
-	"servicelist": "show userinput procfs services",
-	"services":    "estate show procfs",
-	"shelltest":   "",
-	"survey":      "ask estate judge parse show firewall procfs services",
-	"trace":       "estate judge parse show userinput deps locate procfs services",
+	"baseline":     "ask history show normal services survey",
+	"deps":         "ask estate parse show baseline services",
+	"firewall":     "parse procfs services",
+	"locate":       "ask estate parse show userinput services survey",
+	"logread":      "../allowlist ask estate history parse show baseline locate logtext services",
+	"guestupdates": "ask estate judge parse show",
+	"logquote":     "ask show locate logread logtext services trace",
+	"logscope":     "",
+	"redact":       "",
+	"logtext":      "show redact",
+	"normal":       "estate show procfs services",
+	"procfs":       "parse",
+	"recent":       "ask parse show services",
+	"reply":        "../allowlist",
+	"servicelist":  "show userinput procfs services",
+	"services":     "estate show procfs",
+	"shelltest":    "",
+	"survey":       "ask estate judge parse show firewall procfs services",
+	"trace":        "estate judge parse show userinput deps locate procfs services",
 }
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools":         "baseline deps locate logread logtext normal procfs recent servicelist services survey trace",
+	"tools":         "baseline deps guestupdates locate logquote logread logtext normal procfs recent servicelist services survey trace",
 	"tools/ask":     "logscope procfs reply",
 	"tools/history": "reply",
 	"tools/judge":   "normal procfs reply servicelist services",
-	"tools/scan":    "baseline normal reply services survey",
+	"tools/scan":    "logread baseline normal reply services survey",
 	"tools/web":     "logscope servicelist",
 }
 

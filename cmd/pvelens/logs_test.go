@@ -121,3 +121,22 @@ func TestLogTextIsSetApart(t *testing.T) {
 		t.Errorf("%q, %v", row, err)
 	}
 }
+
+func TestLogsNeedTheirOwnScope(t *testing.T) {
+	in := newInstallation(t, oneProfile).simulateWith(plantedLogs(new(atomic.Int64)))
+	reader, trusted := in.run("token", "reader", "read", "page"), in.run("token", "trusted", "read", "logs")
+	if _, err := in.try("token", "alone", "logs"); err == nil {
+		t.Error("created a token with logs but without read")
+	}
+	in.serve()
+	for _, tool := range []string{"get_logs", "diagnose"} {
+		call := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool + `","arguments":{"subject":"113/zigbee2mqtt"}}}`
+		route := "/api/" + tool + "?subject=113/zigbee2mqtt"
+		in.expect(trusted, "/mcp", call, 200, logMarker)
+		in.expect(trusted, route, "", 200, logMarker)
+		refused := in.expect(reader, "/mcp", call, 200, "scope logs") + in.expect(reader, route, "", show.Either(tool == "diagnose", 200, 403), "scope logs")
+		if strings.Contains(refused, logMarker) {
+			t.Errorf("%s gave log text to a token without the scope", tool)
+		}
+	}
+}

@@ -42,19 +42,23 @@ func (a *app) showLogs(r *tools.LogReport) error {
 var severityColours = map[string]show.Colour{"fatal": show.Red, "error": show.Red, "warning": show.Yellow, "debug": show.Dim}
 
 func (s *page) logDigest(messages []tools.LogMessage) {
-	const severityWidth = 9
 	for _, m := range messages {
-		when := logTime(m.FirstAt)
-		if last := logTime(m.LastAt); last != when {
-			day := when[:len(when)-len(time.TimeOnly)]
-			when += " to " + strings.TrimPrefix(last, day)
-		}
-		times := show.If(m.Count > 1, fmt.Sprint(m.Count, " times"))
-		heading := show.Join(", ", logSource(m), times, show.If(m.Approximate, "by ")+when, show.If(m.NotSeenBefore, "not seen before"))
 		s.WriteString("\n")
-		s.Hang(&s.Builder, severityColours[m.Severity], m.Severity, severityWidth, heading)
-		s.logText("  ", m.Text)
+		s.logGroup(m)
 	}
+}
+
+func (s *page) logGroup(m tools.LogMessage) {
+	const severityWidth = 9
+	when := logTime(m.FirstAt)
+	if last := logTime(m.LastAt); last != when {
+		day := when[:len(when)-len(time.TimeOnly)]
+		when += " to " + strings.TrimPrefix(last, day)
+	}
+	times := show.If(m.Count > 1, fmt.Sprint(m.Count, " times"))
+	heading := show.Join(", ", logSource(m), times, show.If(m.Approximate, "by ")+when, show.If(m.NotSeenBefore, "not seen before"))
+	s.Hang(&s.Builder, severityColours[m.Severity], m.Severity, severityWidth, heading)
+	s.logText("  ", m.Text)
 }
 
 // logLines names the source on every line only if there is no width, as in a pipe.

@@ -57,6 +57,7 @@ func (s *page) diagnosis(r *tools.DiagnosisReport) {
 		s.WriteString("\n")
 		s.rootCause(cause)
 	}
+	s.logQuotes(r)
 	s.paragraph("Possible causes", r.PossibleCauses)
 	s.leads(r)
 	s.paragraph("Could not check", uncheckedParts(r))
@@ -77,6 +78,22 @@ func (s *page) diagnosis(r *tools.DiagnosisReport) {
 	if len(r.NotInspected)+len(r.Skipped) > 0 {
 		s.WriteString("\n")
 		s.limits(r.NotInspected, r.Skipped)
+	}
+	if r.LogsOff != "" {
+		s.WriteString("\n")
+		s.say(0, r.LogsOff)
+	}
+}
+
+func (s *page) logQuotes(r *tools.DiagnosisReport) {
+	for _, quote := range r.Logs {
+		s.section("From the logs of " + quote.Who + show.If(quote.Relation == "same_machine", " (may be unrelated)"))
+		for _, line := range quote.Lines {
+			s.logGroup(line)
+		}
+	}
+	if r.MoreLogs > 0 {
+		s.say(0, show.Many(r.MoreLogs, "other log")+" with errors "+show.Either(r.MoreLogs == 1, "is", "are")+" not quoted.")
 	}
 }
 

@@ -39,6 +39,9 @@ type Request struct {
 	Machine *locate.Machine
 	// Services is empty for the whole machine, which then need not have been entered.
 	Services []services.Service
+	// Favoured are services of a whole machine that get a command of their own if one is left and
+	// the journal is too long.
+	Favoured []services.Service
 	// Since and Until are the period of interest; zero means the last [Week], and no end. The
 	// result can hold more, so select from it with a [logtext.Filter].
 	Since, Until time.Time
@@ -225,6 +228,7 @@ func (r *reader) readMachine() {
 	containers := r.allContainers()
 	r.readHealth(containers)
 	r.readContainers(r.unreadOf(containers))
+	r.readBuriedUnits(r.Favoured)
 }
 
 // selectableUnit is a name that the allowlist admits.
@@ -271,7 +275,7 @@ func (r *reader) readBuriedUnits(programs []services.Service) {
 			reread++
 		}
 	}
-	if reread == len(r.Services) {
+	if reread > 0 && reread == len(r.Services) {
 		journal.Gaps = nil
 	}
 	r.logs[journalKey] = journal

@@ -21,6 +21,7 @@ const (
 type tracer struct {
 	world   World
 	visited map[visit]*walk
+	order   []*walk
 }
 
 type visit struct {
@@ -36,7 +37,7 @@ func (tr *tracer) walk(t locate.Target, client *deps.Dependency, depth int) *wal
 		return earlier
 	}
 	w := &walk{tracer: tr, target: t, client: client, depth: depth}
-	tr.visited[key] = w
+	tr.visited[key], tr.order = w, append(tr.order, w)
 	w.check(client == nil)
 	lacksBackend := slices.ContainsFunc(w.backends(), func(s services.Service) bool { return locate.Find(t.Machine.Services, s.Unit) == nil })
 	if client != nil && (w.firstBreak() != nil || lacksBackend || t.Machine.State == services.Unknown) {
@@ -233,7 +234,9 @@ func (w *walk) checkProxies() {
 			t := locate.OnPort(w.world.Enter(subject), userinput.PortRef{Number: port})
 			if len(t.Services) > 0 && (t.Machine != own || locate.Find(w.target.Services, t.Services[0].Unit) == nil) {
 				// What else a proxy serves does not matter here.
-				proxies = append(proxies, w.walk(t, &deps.Dependency{Basis: deps.Connection}, deepest))
+				proxy := w.walk(t, &deps.Dependency{Basis: deps.Connection}, deepest)
+				proxy.isProxy = true
+				proxies = append(proxies, proxy)
 				break
 			}
 		}

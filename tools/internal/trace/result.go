@@ -16,6 +16,8 @@ const (
 	Service    Stage = "service"
 	Mounts     Stage = "mounts"
 	Dependency Stage = "dependency"
+	// Log is added after the trace, if logs may be read.
+	Log Stage = "log"
 )
 
 // A State is the result of a step.

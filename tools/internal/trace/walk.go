@@ -37,6 +37,8 @@ type Outcome struct {
 	// broke. Both can be zero.
 	Broken locate.Target
 	Since  time.Time
+	// Stops lists what was walked, the target first.
+	Stops []Stop
 	// Unproven is set if the state of the target itself could not be read.
 	Unproven bool
 }
@@ -60,7 +62,7 @@ func Follow(world World, t locate.Target) Outcome {
 			out.Causes = append([]judge.RootCause{*origin.cause}, others...)
 		}
 	}
-	out.Path = w.steps(first)
+	out.Path, out.Stops = w.steps(first), tr.stops()
 	out.PossibleCauses = w.possibleCauses()
 	out.DependsOn = links(w.needs(), t, func(d deps.Dependency) deps.End { return d.Server })
 	out.NeededBy = links(w.neededBy(), t, func(d deps.Dependency) deps.End { return d.Client })
@@ -152,6 +154,8 @@ type walk struct {
 	// client is the dependency through which the target was reached, or nil.
 	client *deps.Dependency
 	depth  int
+	// isProxy is set if the target is in front of the subject rather than needed by it.
+	isProxy bool
 
 	seen     []observation
 	causes   []judge.RootCause
@@ -274,7 +278,7 @@ func (w *walk) blindSpots(first *observation) (texts []string) {
 		texts = append(texts, "Whether the source of a mount was deleted: not all mount tables were read.")
 	}
 	texts = append(texts,
-		"Whether requests succeed: pvelens does not connect to services, and does not read their configuration or log files.",
+		"Whether requests succeed: pvelens does not connect to services, and does not read their configuration.",
 		"Firewalls "+show.If(m.Kind != services.Node, "inside the machine, ")+"on routers or on clients.")
 	if w.target.WebName != "" {
 		texts = append(texts, "Where "+show.ID(w.target.WebName)+" points: it was matched by name, not looked up in DNS.")

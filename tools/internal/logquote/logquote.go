@@ -1,0 +1,213 @@
+// Package logquote chooses the log lines that a diagnosis quotes: those of the service with the
+// break, of the subject, and of whatever else on its path is logging errors.
+package logquote
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/logread"
+	"pvelens/tools/internal/logtext"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/trace"
+	"pvelens/tools/show"
+)
+
+// mostMachines bounds the cost of a diagnosis, since each guest costs up to three Perl starts.
+const mostMachines = 5
+
+// A Quote is what one service, or one log without a known writer, says about the trouble.
+type Quote struct {
+	// Target has no services if the writer is not known.
+	Target   locate.Target
+	Relation trace.Relation
+	// AtBreak is set for the service in which the path first breaks.
+	AtBreak bool
+	logtext.Excerpt
+}
+
+// A Reading is the outcome for one machine.
+type Reading struct {
+	Machine *locate.Machine
+	// Refusal is set if its logs may not be read, and the rest is then empty.
+	Refusal  error
+	Answered bool
+	Gaps     []logread.Gap
+	quotes   []Quote
+}
+
+// A visit is the stops of a path in one machine.
+type visit struct {
+	machine *locate.Machine
+	stops   []trace.Stop
+}
+
+// Collect reads each running machine on the path once. The quotes are ordered by relevance.
+func Collect(s *ask.Session, outcome trace.Outcome) (quotes []Quote, readings []Reading) {
+	readings = ask.Each(visits(outcome), func(v visit) Reading { return v.read(s, outcome) })
+	for _, r := range readings {
+		quotes = append(quotes, r.quotes...)
+	}
+	slices.SortStableFunc(quotes, func(a, b Quote) int { return cmp.Compare(a.rank(), b.rank()) })
+	return quotes, readings
+}
+
+// IsFresh reports whether errors are being logged that are not long-standing.
+func (q Quote) IsFresh() bool { return q.Errors != nil && !q.Errors.Chronic }
+
+func (q Quote) rank() int {
+	if q.AtBreak {
+		return -1
+	}
+	relations := []trace.Relation{trace.Itself, trace.Needed, trace.Beside, trace.InFront}
+	isStale := q.Errors != nil && q.Errors.Chronic
+	return slices.Index(relations, q.Relation) + show.Either(isStale, len(relations), 0)
+}
+
+// visits has the subject's machine and that of the break first.
+func visits(outcome trace.Outcome) (all []visit) {
+	stops := slices.Clone(outcome.Stops)
+	isUrgent := func(stop trace.Stop) bool {
+		return stop.Relation == trace.Itself || stop.Target.Machine == outcome.Broken.Machine
+	}
+	stops = append(show.Only(stops, isUrgent), slices.DeleteFunc(stops, isUrgent)...)
+	for _, stop := range stops {
+		m := stop.Target.Machine
+		if m.State != services.Running || len(stop.Target.Services) == 0 && !isUrgent(stop) {
+			continue
+		}
+		if i := slices.IndexFunc(all, func(v visit) bool { return v.machine == m }); i >= 0 {
+			all[i].stops = append(all[i].stops, stop)
+		} else if len(all) < mostMachines {
+			all = append(all, visit{m, []trace.Stop{stop}})
+		}
+	}
+	return all
+}
+
+// A writer is a service whose log is consulted.
+type writer struct {
+	services.Service
+	relation trace.Relation
+	// named is false for a service that is only part of a machine that was asked about.
+	named bool
+}
+
+// writers lists the services on the path, and then the machine's other ones.
+func (v visit) writers() (all []writer) {
+	add := func(list []services.Service, relation trace.Relation, named bool) {
+		for _, s := range list {
+			if !slices.ContainsFunc(all, func(w writer) bool { return w.Kind == s.Kind && w.Unit == s.Unit }) {
+				all = append(all, writer{s, relation, named})
+			}
+		}
+	}
+	rest := trace.Beside
+	for _, stop := range v.stops {
+		add(stop.Target.Services, stop.Relation, true)
+		if len(stop.Target.Services) == 0 && rest != trace.Itself {
+			rest = stop.Relation
+		}
+	}
+	add(show.Only(v.machine.Known(), func(s services.Service) bool { return !s.Plumbing }), rest, false)
+	return all
+}
+
+func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
+	m := v.machine
+	if err := logread.Allowed(s, m); err != nil {
+		return Reading{Machine: m, Refusal: err}
+	}
+	writers := v.writers()
+	result := v.readLogs(s, writers, outcome.Broken)
+	reading := Reading{Machine: m, Answered: result.Answered, Gaps: result.Gaps}
+	// Only the machines with the subject or the break are searched beyond the path.
+	isCentral := v.stops[0].Relation == trace.Itself || m == outcome.Broken.Machine
+	owned := map[logtext.Source]bool{}
+	for _, w := range writers {
+		// Two services can claim one file, and the nearer one quotes it.
+		log := result.Of(w.Service).Only(func(source logtext.Source) bool {
+			return source.Kind != logtext.File || source.Program != "" || !owned[source]
+		})
+		for _, source := range log.Sources() {
+			owned[source] = true
+		}
+		q := Quote{Target: locate.Target{Machine: m, Services: []services.Service{w.Service}}, Relation: w.relation}
+		q.AtBreak = m == outcome.Broken.Machine && locate.Find(outcome.Broken.Services, w.Unit) != nil
+		question := logtext.Question{Now: s.Begun, Down: w.isDown(m), Memory: result.Memory}
+		if q.AtBreak || w.named && w.relation != trace.InFront {
+			question.Began = outcome.Since
+		}
+		q.Excerpt = log.Excerpt(question)
+		if (isCentral || w.named) && q.matters(w.named) {
+			reading.quotes = append(reading.quotes, q)
+		}
+	}
+	if isCentral {
+		rest := result.Log.Only(func(source logtext.Source) bool { return !owned[source] })
+		reading.quotes = append(reading.quotes, unowned(m, rest, result.Memory, s.Begun)...)
+	}
+	return reading
+}
+
+// readLogs reads the whole machine, since a program's log need not bear its name. Containers have
+// their own logs, so only those are read if the path has nothing else there.
+func (v visit) readLogs(s *ask.Session, writers []writer, broken locate.Target) logread.Result {
+	request := logread.Request{Machine: v.machine}
+	named := show.Each(show.Only(writers, func(w writer) bool { return w.named }), func(w writer) services.Service { return w.Service })
+	if broken.Machine == v.machine {
+		request.Favoured = slices.Clone(broken.Services)
+	}
+	request.Favoured = append(request.Favoured, show.Only(named, func(s services.Service) bool { return locate.Find(request.Favoured, s.Unit) == nil })...)
+	isProgram := func(s services.Service) bool { return !locate.IsContainer(s) }
+	if len(named) > 0 && !slices.ContainsFunc(request.Favoured, isProgram) {
+		request.Services = named
+	}
+	return logread.Read(s, request)
+}
+
+// isDown leaves out a unit that has no process because its work is done.
+func (w writer) isDown(m *locate.Machine) bool {
+	now := locate.Find(slices.Concat(m.Services, m.Idle), w.Unit)
+	switch {
+	case now == nil:
+		return true // it is only remembered
+	case now.State == services.Stopped:
+		return w.named || locate.Find(m.Remembered.Services, w.Unit) != nil
+	}
+	return now.State == services.Failed || now.State == services.Restarting
+}
+
+// matters drops the long-standing errors of all but the subject.
+func (q Quote) matters(named bool) bool {
+	switch {
+	case len(q.Groups) == 0:
+		return false
+	case q.AtBreak, q.Relation == trace.Itself:
+		return true
+	}
+	// A dependency may have refused the subject once, when the trouble began.
+	hasError := slices.ContainsFunc(q.Groups, func(g logtext.Group) bool { return g.Severity >= logtext.Error })
+	return q.IsFresh() || named && q.Relation == trace.Needed && q.Errors == nil && hasError
+}
+
+// unowned quotes recent trouble in the logs that no known service has written, such as those of a
+// scheduled job or of an application behind a web server.
+func unowned(m *locate.Machine, log logtext.Log, memory *logtext.Memory, now time.Time) (quotes []Quote) {
+	// Every system logs some errors while it boots.
+	booted := m.BootedAt.Add(2 * time.Minute)
+	isCurrent := func(g logtext.Group) bool { return g.Last.After(booted) && now.Sub(g.Last) < 24*time.Hour }
+	for _, source := range log.Sources() {
+		own := log.Only(func(other logtext.Source) bool { return other == source })
+		q := Quote{Target: locate.Target{Machine: m}, Relation: trace.Beside}
+		q.Excerpt = own.Excerpt(logtext.Question{Now: now, Memory: memory})
+		if (q.Errors == nil || q.IsFresh()) && slices.ContainsFunc(q.Groups, isCurrent) {
+			quotes = append(quotes, q)
+		}
+	}
+	slices.SortStableFunc(quotes, func(a, b Quote) int { return b.Groups[0].First.Compare(a.Groups[0].First) })
+	return quotes
+}

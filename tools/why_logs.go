@@ -1,0 +1,148 @@
+package tools
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/logquote"
+	"pvelens/tools/internal/logread"
+	"pvelens/tools/internal/logtext"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/trace"
+	"pvelens/tools/show"
+)
+
+// A LogQuote is the few lines of one service's log that bear on a diagnosis.
+type LogQuote struct {
+	Who string `json:"who"`
+	// Subject gives the whole log to get_logs.
+	Subject  string         `json:"subject"`
+	Relation trace.Relation `json:"relation"`
+	// ErrorsSince is set if errors are still being logged. They are LongStanding if they began
+	// well before the trouble, or more than a day ago.
+	ErrorsSince  string       `json:"errors_since,omitempty"`
+	LongStanding bool         `json:"long_standing,omitempty"`
+	Lines        []LogMessage `json:"lines"`
+	MoreLines    int          `json:"more_lines,omitempty"`
+}
+
+// The limits of what a diagnosis quotes.
+const (
+	mostQuotedLines    = 9
+	mostLinesOfOthers  = 2
+	conciseQuotedBytes = 400
+	quotedBytes        = 1000
+)
+
+// addLogs quotes the logs along the path, or says how to allow that.
+func (r *DiagnosisReport) addLogs(s *ask.Session, outcome trace.Outcome) {
+	quotes, readings := logquote.Collect(s, outcome)
+	if m := outcome.Broken.Machine; m != nil && m.Guest != nil && m.State == services.Stopped && r.FirstBreak != nil {
+		quotes = append(r.quoteFailedStart(s, m), quotes...)
+	}
+	for _, reading := range readings {
+		r.describeReading(reading)
+	}
+	r.addLogSteps(quotes, readings, s.Begun)
+	r.quote(s, quotes)
+}
+
+// quoteFailedStart returns the errors in the log of a stopped guest's last task, if that failed.
+func (r *DiagnosisReport) quoteFailedStart(s *ask.Session, m *locate.Machine) []logquote.Quote {
+	excerpt := lastFailedTaskLog(s, m).Excerpt(logtext.Question{Now: s.Begun, Down: true})
+	if len(excerpt.Groups) == 0 {
+		return nil
+	}
+	excerpt.Errors = nil // the task has ended
+	relation := show.Either(m.Subject == r.Subject, trace.Itself, trace.Needed)
+	return []logquote.Quote{{Target: locate.Target{Machine: m}, Relation: relation, AtBreak: true, Excerpt: excerpt}}
+}
+
+// describeReading says why some logs of a machine are missing.
+func (r *DiagnosisReport) describeReading(reading logquote.Reading) {
+	refusal := reading.Refusal
+	var reasons []string
+	for _, gap := range show.Only(reading.Gaps, func(g logread.Gap) bool { return !g.Harmless() }) {
+		if e := ask.AsError(gap.Err); e.Code == show.Refused || e.Cause == show.CauseGateOutdated {
+			refusal = gap.Err
+		} else {
+			reasons = show.AppendOnce(reasons, gap.What+": "+e.Message)
+		}
+	}
+	if refusal != nil && r.LogsOff == "" {
+		e := ask.AsError(refusal)
+		r.LogsOff = show.Sentence(show.Join("; ", e.Message, e.Hint))
+	}
+	for _, reason := range reasons {
+		r.CannotSee = append(r.CannotSee, show.Sentence("In "+reading.Machine.Who+", "+reason))
+	}
+}
+
+// addLogSteps adds the last stage of the path. Errors are a symptom, so they are never the break.
+func (r *DiagnosisReport) addLogSteps(quotes []logquote.Quote, readings []logquote.Reading, now time.Time) {
+	const mostSteps = 3
+	erring := show.Only(quotes, func(q logquote.Quote) bool { return q.Errors != nil })
+	for _, q := range erring[:min(len(erring), mostSteps)] {
+		isOwn := q.Relation == trace.Itself && q.IsFresh()
+		r.Path = append(r.Path, trace.Step{Stage: trace.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Text: describeErrors(q, now)})
+	}
+	if len(quotes) > 0 || len(readings) == 0 || readings[0].Refusal != nil {
+		return
+	}
+	step := trace.Step{Stage: trace.Log, State: trace.OK, Text: "no current errors were found in the logs of " + readings[0].Machine.Who}
+	if !readings[0].Answered || slices.ContainsFunc(readings[0].Gaps, func(g logread.Gap) bool { return !g.Harmless() }) {
+		step.State, step.Text = trace.Unknown, "not all logs of "+readings[0].Machine.Who+" could be read"
+	}
+	r.Path = append(r.Path, step)
+}
+
+// describeErrors holds no text from a log, not even the name of a file.
+func describeErrors(q logquote.Quote, now time.Time) string {
+	who := show.If(q.Target.IsMachine(), "something in ") + q.Target.String()
+	if now.Sub(q.Errors.Last) > time.Hour {
+		return fmt.Sprintf("%s logged errors, most recently at %s", who, show.At(q.Errors.Last.Unix()))
+	}
+	isRough := q.Errors.Earlier || q.Errors.Approximate
+	return fmt.Sprintf("%s has been logging errors since %s%s", who, show.At(q.Errors.Since.Unix()), show.If(isRough, " or earlier"))
+}
+
+func (r *DiagnosisReport) quote(s *ask.Session, quotes []logquote.Quote) {
+	room := mostQuotedLines
+	for i, q := range quotes {
+		n := min(len(q.Groups), room)
+		if i > 0 && q.Relation != trace.Itself {
+			n = min(n, mostLinesOfOthers)
+		}
+		if n == 0 {
+			r.MoreLogs++
+			continue
+		}
+		room -= n
+		quote := LogQuote{Who: q.Target.String(), Subject: q.Target.Selector(), Relation: q.Relation, MoreLines: q.Omitted + len(q.Groups) - n}
+		if q.Errors != nil {
+			quote.ErrorsSince, quote.LongStanding = show.At(q.Errors.Since.Unix()), q.Errors.Chronic
+		}
+		for _, g := range q.Groups[:n] {
+			line := groupMessage(g)
+			line.Text = g.Example.Clip(show.Either(inBrief(s), conciseQuotedBytes, quotedBytes)).String()
+			line.Shortened = line.Text != g.Example.String()
+			quote.Lines = append(quote.Lines, line)
+		}
+		r.Logs = append(r.Logs, quote)
+	}
+}
+
+// logErrors returns the step about the errors that are nearest to the subject, or the zero value.
+func (r *DiagnosisReport) logErrors() trace.Step {
+	first := func(state trace.State) trace.Step {
+		if i := slices.IndexFunc(r.Path, func(s trace.Step) bool { return s.Stage == trace.Log && s.State == state }); i >= 0 {
+			return r.Path[i]
+		}
+		return trace.Step{}
+	}
+	return cmp.Or(first(trace.Broken), first(trace.Suspect))
+}
