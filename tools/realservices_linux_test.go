@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +29,8 @@ type labFault struct {
 	vmid           int
 	cause, repair  string
 	broken, healed probe
-	right          []inquiry
+	// right holds without log access, and logged with it.
+	right, logged []inquiry
 }
 
 func asks(question string, conditions ...string) inquiry { return inquiry{question, conditions} }
@@ -125,6 +127,7 @@ var labFaults = []labFault{
 			alarms(`"GUEST_SERVICE_FAILED guest/104"`),
 			breaksAt(":1883", "guest/104", "service", `.first_break.role == "symptom"`),
 		},
+		logged: []inquiry{quotes("mosquitto", "mosquitto", "Unable to write pid file")},
 	},
 	{
 		name: "the database is stopped", vmid: labDatabase,
@@ -156,6 +159,7 @@ var labFaults = []labFault{
 			asks(`status {}`, `[.needs[].subject] | unique == ["stack/105/jobs"]`, `.needs[0].key == "jobs-queue-1"`),
 			breaksAt("jobs-worker-1", "guest/105", "service", `.first_break.what | contains("jobs-queue-1")`),
 		},
+		logged: []inquiry{quotes("jobs-worker-1", "jobs-queue-1", "requirepass needs an argument")},
 	},
 	{
 		name: "nginx uses the socket of another PHP version", vmid: labWiki,
@@ -163,13 +167,20 @@ var labFaults = []labFault{
 		repair: "sed -i s/php7-fpm.sock/php-fpm.sock/ /etc/nginx/nginx.conf" + reloadNginx,
 		broken: wikiAnswers("502"), healed: wikiAnswers("200"),
 		right: []inquiry{alarms(``), noCause("wiki"), noCause("http://10.20.0.102/", `any(.leads[]; .what | contains("nginx.conf"))`)},
+		logged: []inquiry{
+			quotes("wiki", "nginx in CT 102", "/run/php7-fpm.sock failed (2: No such file"),
+			quotes("http://10.20.0.101/", "nginx in CT 102", "/run/php7-fpm.sock failed (2: No such file"),
+		},
 	},
 	{
 		name: "the wiki's database password is changed", vmid: labDatabase,
 		cause:  setPassword + `"alter role wiki password 'other'"`,
 		repair: setPassword + `"alter role wiki password 'PLANTED-password'"`,
-		broken: wikiAnswers("500"), healed: wikiAnswers("200"),
-		right: []inquiry{alarms(``), noCause("wiki")},
+		// The first request fails on the connection that was ended, and the second on the password.
+		broken: probe{labProxy, "curl -so /dev/null 127.0.0.1; " + wikiAnswers("500").script, "500"},
+		healed: wikiAnswers("200"),
+		right:  []inquiry{alarms(``), noCause("wiki")},
+		logged: []inquiry{quotes("wiki", "postgresql in CT 103", `password authentication failed for user "wiki"`)},
 	},
 }
 
@@ -219,11 +230,16 @@ func TestRealServices(t *testing.T) {
 		noCause("wiki", `.verdict == "ok"`, `[.depends_on[].subject] == ["guest/103"]`, `[.needed_by[].subject] == ["guest/101"]`),
 		noCause("http://10.20.0.101/", `.verdict == "ok"`, `.possible_causes == null`),
 	)
-	for _, fault := range labFaults {
+	owner.readsLogs(t, quietLogs...)
+	for _, fault := range slices.Concat(labFaults, unknownPrograms) {
 		t.Run(fault.name, func(t *testing.T) {
+			if fault.logged != nil {
+				l.forgetLogs(t)
+			}
 			l.do(t, fault.vmid, fault.cause)
 			l.await(t, fault.broken)
 			owner.after(t, 10*time.Minute, fault.right...)
+			owner.readsLogs(t, fault.logged...)
 			l.do(t, fault.vmid, fault.repair)
 			l.await(t, fault.healed)
 			owner.after(t, time.Hour, healthyLab...)
