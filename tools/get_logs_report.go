@@ -49,6 +49,8 @@ type LogMessage struct {
 	Source    string       `json:"untrusted_source"`
 	Text      string       `json:"untrusted_text" redacted:"true"`
 	Shortened bool         `json:"shortened,omitempty"`
+
+	whole logtext.Text
 }
 
 // A LogGap is something that was not read, and why.
@@ -105,7 +107,7 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 		if q.Raw {
 			p.rows = append(p.rows, LogMessage{
 				Severity: e.Severity.String(), At: show.At(e.Time.Unix()), Approximate: e.Approximate, Host: logs.hosts[e.Source.Host],
-				Kind: e.Source.Kind, Source: e.Source.String(), Text: e.Text.String(),
+				Kind: e.Source.Kind, Source: e.Source.String(), Text: e.Text.String(), whole: e.Text,
 			})
 		}
 	}
@@ -122,7 +124,7 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 func groupMessage(g logtext.Group) LogMessage {
 	return LogMessage{
 		Severity: g.Severity.String(), Count: g.Count, FirstAt: show.At(g.First.Unix()), LastAt: show.At(g.Last.Unix()),
-		Approximate: g.Approximate, NotSeenBefore: g.New, Kind: g.Source.Kind, Source: g.Source.String(), Text: g.Example.String(),
+		Approximate: g.Approximate, NotSeenBefore: g.New, Kind: g.Source.Kind, Source: g.Source.String(), Text: g.Example.String(), whole: g.Example,
 	}
 }
 
@@ -235,14 +237,13 @@ func (p *logPages) report(s *ask.Session, in getLogsIn) *LogReport {
 	return r
 }
 
-// abridge keeps both ends of a long message, since a stack trace can name its error at either.
+// abridge shortens the lists of sources, and long messages if asked to.
 func (r *LogReport) abridge(messages bool) {
 	r.MoreNotRead, r.MoreOtherFiles = max(len(r.NotRead)-conciseLogList, 0), max(len(r.OtherFiles)-conciseLogList, 0)
 	r.NotRead, r.OtherFiles = r.NotRead[:len(r.NotRead)-r.MoreNotRead], r.OtherFiles[:len(r.OtherFiles)-r.MoreOtherFiles]
 	for i, m := range r.Items {
 		if messages && len(m.Text) > conciseLogText {
-			const end = conciseLogText / 3
-			r.Items[i].Text = show.Clip(m.Text, conciseLogText-end) + strings.ToValidUTF8(m.Text[len(m.Text)-end:], "")
+			r.Items[i].Text = m.whole.Clip(conciseLogText).String()
 			r.Items[i].Shortened = true
 		}
 	}
@@ -284,7 +285,7 @@ func (p *logPages) notShown(s *ask.Session, in getLogsIn, r *LogReport) (notes [
 	add(p.beyondLines > 0, show.Many(p.beyondLines, "earlier line"), "raise "+argumentName(s.Env, "lines"))
 	add(p.earlier > 0, show.Many(p.earlier, "line")+" before this period", argument("since", "7d"))
 	isShortened := slices.ContainsFunc(r.Items, func(m LogMessage) bool { return m.Shortened })
-	add(isShortened, "the middle of long messages", argument("detail", "detailed"))
+	add(isShortened, "parts of long messages", argument("detail", "detailed"))
 	add(r.MoreNotRead+r.MoreOtherFiles > 0, "the rest of the lists of sources", argument("detail", "detailed"))
 	how := fmt.Sprintf("use the subject %s, and a file's path as %s", p.selector, argumentName(s.Env, "grep"))
 	add(len(p.otherFiles) > 0, show.Many(len(p.otherFiles), "other log file"), how)

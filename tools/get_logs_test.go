@@ -313,3 +313,14 @@ func TestLogsOfAServiceUnderAFlood(t *testing.T) {
 		t.Error(text, forms(t, env))
 	}
 }
+
+func TestLogsKeepTheErrorOfALongStackTrace(t *testing.T) {
+	trace := "Traceback (most recent call last):\n" + strings.Repeat("  File \"/opt/app/main.py\", line 7, in run\n    step()\n", 40) + "KeyError: 'port'"
+	env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": replyWith(journalOf(trace))})
+	if m := logsOf(t, env, "113/zigbee2mqtt", "").Items[0]; !m.Shortened || len(m.Text) > conciseLogText || !strings.Contains(m.Text, "KeyError") {
+		t.Errorf("%+v", m)
+	}
+	if m := logsOf(t, env, "113/zigbee2mqtt", `"detail":"detailed"`).Items[0]; m.Text != trace {
+		t.Errorf("%+v", m)
+	}
+}
