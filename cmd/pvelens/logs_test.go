@@ -125,9 +125,6 @@ func TestLogTextIsSetApart(t *testing.T) {
 func TestLogsNeedTheirOwnScope(t *testing.T) {
 	in := newInstallation(t, oneProfile).simulateWith(plantedLogs(new(atomic.Int64)))
 	reader, trusted := in.run("token", "reader", "read", "page"), in.run("token", "trusted", "read", "logs")
-	if _, err := in.try("token", "alone", "logs"); err == nil {
-		t.Error("created a token with logs but without read")
-	}
 	in.serve()
 	for _, tool := range []string{"get_logs", "diagnose"} {
 		call := `{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"` + tool + `","arguments":{"subject":"113/zigbee2mqtt"}}}`

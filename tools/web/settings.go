@@ -144,9 +144,6 @@ func (t *Token) check(name string) error {
 			return fmt.Errorf("tokens.%s: unknown scope %s; choose from %s", name, show.Quote(scope), strings.Join(Scopes, ", "))
 		}
 	}
-	if slices.Contains(t.Scopes, Logs) && !slices.Contains(t.Scopes, Read) {
-		return fmt.Errorf("tokens.%s: the scope logs also needs the scope read", name)
-	}
 	if t.Tools != nil && len(t.Tools) == 0 {
 		return fmt.Errorf("tokens.%s: tools is empty; omit it to allow all tools", name)
 	}
