@@ -80,5 +80,10 @@ func (s *page) statusExcerpt(r *judge.Status) {
 func (s *page) diagnosisExcerpt(r *tools.DiagnosisReport) {
 	s.say(0, s.Paint(show.Bold, r.Headline()))
 	s.path(r)
+	if len(r.Logs) > 0 {
+		quote := r.Logs[0]
+		quote.Lines = quote.Lines[:min(1, len(quote.Lines))]
+		s.logQuotes(&tools.DiagnosisReport{Logs: []tools.LogQuote{quote}})
+	}
 	s.leads(r)
 }
