@@ -149,6 +149,9 @@ func join(entries []Entry, source Source, lines []line) (_ []Entry, shortened in
 		if e.Program == "systemd" {
 			e.role, e.Severity = systemdRole(m.lines[0], e.Severity)
 		}
+		if recordsCommand(e.Program, m.lines[0]) {
+			e.Severity = commandSeverity(e.Priority)
+		}
 		if len(e.Text.redacted) > maxEntry {
 			e.Text = e.Text.Clip(maxEntry)
 			shortened++
@@ -196,6 +199,8 @@ func (m *message) continuesWith(l line) bool {
 	case l.attached:
 		return true
 	case l.at.Sub(m.last) > maxJoinDelay:
+		return false
+	case recordsCommand(l.program, text): // sudo pads the user's name with spaces
 		return false
 	case isAside(text), isFrame(text, previous):
 		return true
