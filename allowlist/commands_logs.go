@@ -167,7 +167,7 @@ var logCommands = []Form{
 			"-name", "{task}:*", "-exec", "/usr/bin/tail", "-v", "-c", "262144", "{}", "+",
 		},
 
-		Role: PVE, Rights: WWWData, Effect: None, Since: 3,
+		Role: PVE, Rights: Root, Effect: None, Since: 3,
 		Limit: 10, Cap: mib, exits: zero,
 		output: logText,
 	},

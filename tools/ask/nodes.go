@@ -139,7 +139,12 @@ func (s *Session) readFailureContext(e *Entry, v *estate.TaskFacts, since time.T
 	}
 	var reads []func()
 	if slices.ContainsFunc(failed, func(t parse.Task) bool { return t.Type != "vzdump" }) {
-		reads = append(reads, func() { v.ErrorPhrases, _ = Hear(s, e, "task-errors", parse.TaskErrors) })
+		reads = append(reads, func() {
+			var err error
+			if v.ErrorPhrases, err = Hear(s, e, "task-log-errors", parse.TaskErrors); err != nil { // an older gate or recording
+				v.ErrorPhrases, _ = Hear(s, e, "task-errors", parse.TaskErrors)
+			}
+		})
 	}
 	startFailed := slices.ContainsFunc(failed, func(t parse.Task) bool { return estate.TaskAction(t.Type) == "start" })
 	if startFailed {

@@ -12,7 +12,8 @@ import (
 )
 
 var (
-	taskErrorsSource       = NewSource("task-errors", parse.TaskErrors)
+	taskErrorsSource       = NewSource("task-log-errors", parse.TaskErrors)
+	olderTaskErrorsSource  = NewSource("task-errors", parse.TaskErrors)
 	containerToolkitSource = NewSource("node-packages", parse.ContainerToolkitVersion)
 )
 
@@ -54,7 +55,10 @@ func lastStartOf(tasks []parse.Task, vmid int) parse.Task {
 
 // causesOf returns the known phrases in a task's log, if it can be read.
 func causesOf(t *Target, task parse.Task) []parse.TaskCause {
-	phrases, _ := taskErrorsSource.Try(t)
+	phrases, err := taskErrorsSource.Try(t)
+	if err != nil { // an older gate or recording
+		phrases, _ = olderTaskErrorsSource.Try(t)
+	}
 	return parse.TaskCauses(phrases[task.Name])
 }
 

@@ -23,5 +23,5 @@ var otherSearches = []string{
 	"qemu-agent-log", "qemu-docker-errors", "qemu-failed-units", "replication-errors",
 	"host-package-log", "lxc-package-log", "qemu-package-log",
 	"board-sensors", "gpu-sensors", "local-templates", "storage-templates",
-	"smb-disconnected", "task-errors", "vzdump-defaults", "vzdump-extras",
+	"smb-disconnected", "task-errors", "task-log-errors", "vzdump-defaults", "vzdump-extras",
 }
