@@ -36,6 +36,11 @@ var composed = map[string][]string{
 	`"-history"`:          {"lxc-history", "qemu-history"},
 	`"host-"+form`:        {"host-services", "host-sockets"},
 	`"qemu-"+form`:        {"qemu-services", "qemu-sockets", "qemu-programs"},
+	`place.Place.Type+"-") + string(command)`: {
+		"host-journal", "host-unit-journal", "host-log-files", "host-docker-logs", "host-docker-health", "host-podman-logs", "host-podman-health",
+		"lxc-journal", "lxc-unit-journal", "lxc-log-files", "lxc-docker-logs", "lxc-docker-health", "lxc-podman-logs", "lxc-podman-health",
+		"qemu-journal", "qemu-unit-journal", "qemu-log-files", "qemu-docker-logs", "qemu-docker-health", "qemu-podman-logs", "qemu-podman-health",
+	},
 	`p.Place.Type+"-"+program+"-"+verb`: {
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-podman-ps", "qemu-podman-inspect",
