@@ -79,6 +79,13 @@ func TestExcerpt(t *testing.T) {
 			log:  journalOf(earlier, every(hour, 2*day, 2*hour, "cannot reach the mirror"), crashes(minute, hour, minute, "a", "loading", "please set WIDGET_HOME")),
 			want: []string{"loading", "please set WIDGET_HOME", exited}, since: hour - time.Second,
 		},
+		"a restart follows the exit at once": {
+			log: journalOf([]logged{systemd(hour, "Started app.service.")}, once(hour-time.Second, "please set WIDGET_HOME"), []logged{
+				systemd(hour-2*time.Second, exited), systemd(hour-2*time.Second, "app.service: Scheduled restart job, restart counter is at 5."),
+				systemd(hour-2*time.Second, "app.service: Start request repeated too quickly."),
+			}),
+			want: []string{"please set WIDGET_HOME", exited},
+		},
 		"the reason is in a file": {
 			log:  Merge(journalOf(crashes(minute, hour, minute)), stampedFile("/app.log", every(minute, hour, minute, "starting", "Error: Unable to write pid file."))),
 			want: []string{"Error: Unable to write pid file.", exited}, since: hour, errors: "known",

@@ -118,6 +118,7 @@ func (t timeline) failing(life lifecycle, now time.Time) bool {
 func (t timeline) lastWords(exit int) (words []int) {
 	const lookBack, maxLooked = time.Minute, 200
 	end := t.at(min(exit, len(t.entries)-1))
+	reported := exit
 	// A file can be stamped or flushed just after systemd has seen the exit.
 	for exit+1 < len(t.entries) && t.at(exit+1).Sub(end) < time.Second && t.entries[exit+1].role != unitStarted && t.entries[exit+1].role != unitStarting {
 		exit++
@@ -126,7 +127,7 @@ func (t timeline) lastWords(exit int) (words []int) {
 	from := end.Add(-lookBack)
 	for i := min(exit, len(t.entries)-1); i >= max(0, exit-maxLooked) && !t.at(i).Before(from); i-- {
 		switch e := t.entries[i]; {
-		case e.role == unitStarting || e.role == unitRestarting:
+		case i < reported && (e.role == unitStarting || e.role == unitRestarting):
 			// Files often have whole seconds.
 			from = later(from, e.Time.Truncate(time.Second))
 		case e.role.tier() > 0:
