@@ -97,7 +97,7 @@ type writer struct {
 }
 
 // writers lists the services on the path, and then the machine's other ones.
-func (v visit) writers() (all []writer) {
+func (v visit) writers(broken locate.Target) (all []writer) {
 	add := func(list []services.Service, relation trace.Relation, named bool) {
 		for _, s := range list {
 			if !slices.ContainsFunc(all, func(w writer) bool { return w.Kind == s.Kind && w.Unit == s.Unit }) {
@@ -112,6 +112,9 @@ func (v visit) writers() (all []writer) {
 			rest = stop.Relation
 		}
 	}
+	if broken.Machine == v.machine {
+		add(broken.Services, v.stops[0].Relation, true)
+	}
 	add(show.Only(v.machine.Known(), func(s services.Service) bool { return !s.Plumbing }), rest, false)
 	return all
 }
@@ -121,8 +124,8 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 	if err := logread.Allowed(s, m); err != nil {
 		return Reading{Machine: m, Refusal: err}
 	}
-	writers := v.writers()
-	result := v.readLogs(s, writers, outcome.Broken)
+	writers := v.writers(outcome.Broken)
+	result := v.readLogs(s, writers)
 	reading := Reading{Machine: m, Answered: result.Answered, Gaps: result.Gaps}
 	// Only the machines with the subject or the break are searched beyond the path.
 	isCentral := v.stops[0].Relation == trace.Itself || m == outcome.Broken.Machine
@@ -155,15 +158,12 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 
 // readLogs reads the whole machine, since a program's log need not bear its name. Containers have
 // their own logs, so only those are read if the path has nothing else there.
-func (v visit) readLogs(s *ask.Session, writers []writer, broken locate.Target) logread.Result {
-	request := logread.Request{Machine: v.machine}
+func (v visit) readLogs(s *ask.Session, writers []writer) logread.Result {
 	named := show.Each(show.Only(writers, func(w writer) bool { return w.named }), func(w writer) services.Service { return w.Service })
-	if broken.Machine == v.machine {
-		request.Favoured = slices.Clone(broken.Services)
-	}
-	request.Favoured = append(request.Favoured, show.Only(named, func(s services.Service) bool { return locate.Find(request.Favoured, s.Unit) == nil })...)
+	request := logread.Request{Machine: v.machine, Favoured: named}
 	isProgram := func(s services.Service) bool { return !locate.IsContainer(s) }
-	if len(named) > 0 && !slices.ContainsFunc(request.Favoured, isProgram) {
+	isWhole := func(stop trace.Stop) bool { return len(stop.Target.Services) == 0 }
+	if !slices.ContainsFunc(named, isProgram) && !slices.ContainsFunc(v.stops, isWhole) {
 		request.Services = named
 	}
 	return logread.Read(s, request)
@@ -174,11 +174,13 @@ func (w writer) isDown(m *locate.Machine) bool {
 	now := locate.Find(slices.Concat(m.Services, m.Idle), w.Unit)
 	switch {
 	case now == nil:
-		return true // it is only remembered
-	case now.State == services.Stopped:
-		return w.named || locate.Find(m.Remembered.Services, w.Unit) != nil
+		return true // it is remembered, or a check found it failed
+	case now.State == services.Failed, now.State == services.Restarting:
+		return true
+	case now.State == services.Running, now.State == services.Unknown:
+		return false
 	}
-	return now.State == services.Failed || now.State == services.Restarting
+	return w.named || locate.Find(m.Remembered.Services, w.Unit) != nil
 }
 
 // matters drops the long-standing errors of all but the subject.
