@@ -129,6 +129,12 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		if !slices.ContainsFunc(cause.Findings, w.concerns) {
 			continue
 		}
+		if w.isBesidePath(cause) {
+			if cause.Role = string(Problem); w.target.IsMachine() {
+				w.causes = append(w.causes, cause)
+			}
+			continue
+		}
 		for _, f := range cause.Findings {
 			placed[f.Code] = true
 		}
@@ -148,6 +154,14 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 			w.add(observation{stage: bearings[f.Code].stage, state: Suspect, text: m.Node + ": " + summaryOf(f), detail: f.Detail})
 		}
 	}
+}
+
+// isBesidePath reports whether a fault elsewhere affects a guest only in ways that keep nothing in
+// it from working, as an inactive storage fails its backup.
+func (w *walk) isBesidePath(cause judge.RootCause) bool {
+	own := show.Only(cause.Findings, w.isOwn)
+	isOnPath := func(f judge.Finding) bool { return bearings[f.Code].effect != 0 }
+	return w.target.Machine.Guest != nil && !w.isOwn(cause.Findings[0]) && len(own) > 0 && !slices.ContainsFunc(own, isOnPath)
 }
 
 // placeFault adds the cause of a fault, and the first of its symptoms at each other stage.
