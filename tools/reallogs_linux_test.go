@@ -35,6 +35,13 @@ var unknownPrograms = []labFault{
 		},
 	},
 	{
+		name: "a container cannot be started", vmid: labApps,
+		cause:  "docker run -d --name late --restart always -p 8080:80 lab/busybox:1 /bin/busybox httpd -f || true",
+		repair: "docker rm -f late",
+		broken: probe{labApps, "docker inspect -f {{.State.Status}} late", "created"}, healed: wholeStack,
+		logged: []inquiry{quotes("105/late", "docker in CT 105", "8080")},
+	},
+	{
 		name: "the first failure of a crash loop differs from the others", vmid: labBroker,
 		cause: `echo 'if mkdir /run/blip 2>/dev/null; then echo segment 7 is torn; else echo another instance holds the lock; fi; sleep 0.05; exit 3' >/etc/blip
 			printf '%s\n' [Unit] StartLimitBurst=20 StartLimitIntervalSec=1h [Service] 'ExecStart=/bin/sh /etc/blip' Restart=always RestartSec=10ms \

@@ -51,6 +51,11 @@ func Collect(s *ask.Session, outcome trace.Outcome) (quotes []Quote, readings []
 	for _, r := range readings {
 		quotes = append(quotes, r.quotes...)
 	}
+	// A stray error beside the path is worth showing only if there is nothing else.
+	isStray := func(q Quote) bool { return q.Relation == trace.Beside && q.Errors != nil && q.Errors.Count == 1 }
+	if others := show.Only(quotes, func(q Quote) bool { return !isStray(q) }); len(others) > 0 || outcome.FirstBreak != nil {
+		quotes = others
+	}
 	slices.SortStableFunc(quotes, func(a, b Quote) int { return cmp.Compare(a.rank(), b.rank()) })
 	return quotes, readings
 }
@@ -114,9 +119,21 @@ func (v visit) writers(broken locate.Target) (all []writer) {
 	}
 	if broken.Machine == v.machine {
 		add(broken.Services, v.stops[0].Relation, true)
+		add(runtimesOfStopped(broken), trace.Needed, true)
 	}
 	add(show.Only(v.machine.Known(), func(s services.Service) bool { return !s.Plumbing }), rest, false)
 	return all
+}
+
+// runtimesOfStopped returns Docker's own service if a container does not run. One that could not
+// be started has logged nothing itself.
+func runtimesOfStopped(t locate.Target) []services.Service {
+	isStopped := func(s services.Service) bool {
+		return s.Kind == services.Docker && (s.State == services.Failed || s.State == services.Stopped)
+	}
+	return show.Only(t.Machine.Services, func(s services.Service) bool {
+		return !locate.IsContainer(s) && slices.Contains(s.Programs, "dockerd") && slices.ContainsFunc(t.Services, isStopped)
+	})
 }
 
 func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
