@@ -99,7 +99,7 @@ func rename(t *testing.T, folder string) renamed {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%s: %v", folder, err)
 	}
-	r := renamed{says: map[string]string{}}
+	r := renamed{says: map[string]string{"Rotate log files": says, "Scheduled job finished": says}} // the simulated logs
 	for _, file := range files {
 		archive, err := txtar.ParseFile(file)
 		if err != nil {
@@ -133,7 +133,8 @@ var (
 )
 
 // theirs are fields that hold somebody else's text and nothing of ours.
-var theirs = map[string]bool{"recent_tasks.items.message": true, "recent_tasks.guests.reason": true, "list_backups.last_run.failure": true, "backup_coverage.last_run.failure": true, "list_guest_containers.items.status": true}
+var theirs = map[string]bool{"recent_tasks.items.message": true, "recent_tasks.guests.reason": true, "list_backups.last_run.failure": true, "backup_coverage.last_run.failure": true, "list_guest_containers.items.status": true,
+	"get_logs.items.untrusted_text": true, "diagnose.lines.untrusted_text": true}
 
 // TestForeignWordsNeverSpeakAsOurs: a name that a guest or a node gave stands in a
 // field of its own, or in quotes and shortened within a sentence.
@@ -145,11 +146,12 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 	}{
 		{"heimlabor", fixtures.Heimlabor(), questions},
 		{"scenarios/trouble", scenarioNamed("trouble"), map[string]string{
-			"plan_node_evacuation": `{"node":"w1","detail":"detailed"}`, "node_health_summary": `{"node":"w1"}`,
+			"plan_node_evacuation": `{"node":"w1","detail":"detailed"}`, "node_health_summary": `{"node":"w1"}`, "get_logs": `{"subject":"w1"}`,
 		}},
 		{"scenarios/docker-zoo", scenarioNamed("docker-zoo"), map[string]string{
 			"node_health_summary":  `{"node":"zoo"}`,
 			"diagnose":             `{"subject":"301","detail":"detailed"}`,
+			"get_logs":             `{"subject":"301","detail":"detailed"}`,
 			"plan_node_evacuation": `{"node":"zoo","detail":"detailed"}`, "inspect_compose_stack": `{"guest":"301","project":"media","detail":"detailed"}`,
 			"get_guest_config": `{"guest":"301","detail":"detailed"}`, "get_guest_status": `{"guest":"301","detail":"detailed"}`, "guest_health_summary": `{"guest":"301","detail":"detailed"}`,
 		}},
@@ -157,6 +159,7 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 		t.Run(sc.folder, func(t *testing.T) {
 			t.Parallel()
 			r := rename(t, sc.folder)
+			sc.scenario = simulatingLogs(sc.scenario)
 			for i, m := range sc.scenario.Machines {
 				if m.Source != nil {
 					r.base, r.told = m.Source, &sync.Map{}
@@ -177,6 +180,9 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
+				if tool.Name == "get_logs" && !strings.Contains(string(b), "SYSTEM NOTICE") {
+					t.Errorf("no log holds the planted words: %s", b)
+				}
 				var v any
 				if err := json.Unmarshal(b, &v); err != nil {
 					t.Fatal(err)
@@ -188,7 +194,7 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 					}
 				}
 			}
-			if len(failed) > 1 {
+			if len(failed) > 1 || slices.Contains(failed, "get_logs") {
 				t.Errorf("nothing to look at from %q", failed)
 			}
 		})

@@ -36,11 +36,6 @@ var composed = map[string][]string{
 	`"-history"`:          {"lxc-history", "qemu-history"},
 	`"host-"+form`:        {"host-services", "host-sockets"},
 	`"qemu-"+form`:        {"qemu-services", "qemu-sockets", "qemu-programs"},
-	`place.Place.Type+"-") + string(command)`: {
-		"host-journal", "host-unit-journal", "host-log-files", "host-docker-logs", "host-docker-health", "host-podman-logs", "host-podman-health",
-		"lxc-journal", "lxc-unit-journal", "lxc-log-files", "lxc-docker-logs", "lxc-docker-health", "lxc-podman-logs", "lxc-podman-health",
-		"qemu-journal", "qemu-unit-journal", "qemu-log-files", "qemu-docker-logs", "qemu-docker-health", "qemu-podman-logs", "qemu-podman-health",
-	},
 	`p.Place.Type+"-"+program+"-"+verb`: {
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-podman-ps", "qemu-podman-inspect",
@@ -79,7 +74,14 @@ func TestEveryFormHasAUser(t *testing.T) {
 			used[id] = true
 		}
 	}
+	sent := sentForLogs(t)
 	for _, f := range allowlist.Forms() {
+		if f.ReadsLogs() {
+			if !sent[f.ID] {
+				t.Errorf("no question sent %s", f.ID)
+			}
+			continue
+		}
 		if !used[f.ID] && !strings.Contains(code.String(), `"`+f.ID+`"`) && !(f.Effect == allowlist.None && plain(f)) {
 			t.Errorf("form %s has no user", f.ID)
 		}

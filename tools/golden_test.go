@@ -164,7 +164,7 @@ func TestNoPerlForLists(t *testing.T) {
 // things are judged, else 4 KiB.
 func most(tool string) int {
 	switch tool {
-	case "cluster_health", "config_audit", "guest_health_summary", "inspect_compose_stack", "plan_node_evacuation", "storage_health":
+	case "cluster_health", "config_audit", "get_logs", "guest_health_summary", "inspect_compose_stack", "plan_node_evacuation", "storage_health":
 		return 8 << 10
 	}
 	return 4 << 10
@@ -179,9 +179,14 @@ func TestConciseAnswersFit(t *testing.T) {
 	}
 	for _, size := range []Size{{Nodes: 3, Guests: 50, Seed: 7}, large} {
 		env := asktest.Replay(t, Generate(size), fixtures.Options{})
+		flooded := withLogs(t, simulatingLogs(Generate(size)), floodedJournals())
 		for _, tool := range All() {
+			env, questions := env, []string{`{}`, `{"guest":101}`, `{"node":"node-01"}`, `{"address":"192.168.20.77"}`, `{"text":"e"}`}
+			if tool.Name == "get_logs" {
+				env, questions = flooded, []string{`{"subject":"node-01"}`, `{"subject":"101"}`, `{"subject":"node-01","raw":true}`}
+			}
 			answered := 0
-			for _, args := range []string{`{}`, `{"guest":101}`, `{"node":"node-01"}`, `{"address":"192.168.20.77"}`, `{"text":"e"}`} {
+			for _, args := range questions {
 				if answered > 0 && size.Nodes > 3 {
 					break // it takes long enough
 				}

@@ -83,6 +83,10 @@ func exchangesOf(t *testing.T, name string) []exchange {
 	once, _ := exchanges.LoadOrStore(name, sync.OnceValue(func() (all []exchange) {
 		env := exchangeEnv(t, name)
 		for _, tool := range All() {
+			env := env
+			if tool.Name == "get_logs" && slices.Contains(loggingScenarios, name) {
+				env = withLogs(t, simulatingLogs(scenarioNamed(name)), nil)
+			}
 			for _, args := range asked(t, env, tool, name) {
 				if r, err := call(t, env, tool.Name, args); err == nil {
 					all = append(all, exchange{tool.Name, args, r})
@@ -93,6 +97,10 @@ func exchangesOf(t *testing.T, name string) []exchange {
 	}))
 	return once.(func() []exchange)()
 }
+
+// loggingScenarios are those in which get_logs has log access. Between them, they have stopped
+// guests, VMs without an agent, and both container runtimes.
+var loggingScenarios = []string{"heimlabor", "trouble", "docker-zoo"}
 
 func exchangeEnv(t *testing.T, name string) *ask.Env {
 	sc := fixtures.Scenario{Clock: fixtures.HeimlaborClock, Machines: fixtures.Heimlabor().Machines[1:]}
@@ -127,6 +135,13 @@ func asked(t *testing.T, env *ask.Env, tool Tool, scenario string) []string {
 			}
 			for _, g := range r.(*GuestList).Items {
 				out = append(out, fmt.Sprintf(`{"guest":%d}`, g.VMID))
+			}
+		case p.Name == "subject" && tool.Name == "get_logs" && slices.Contains(loggingScenarios, scenario):
+			for _, g := range answer[*GuestList](t, env, "list_guests", `{"limit":20}`).Items {
+				out = append(out, fmt.Sprintf(`{"subject":"%d"}`, g.VMID))
+			}
+			for _, n := range CompletionsOf(env, "node", "") {
+				out = append(out, fmt.Sprintf(`{"subject":%q,"raw":true}`, n))
 			}
 		case p.Name == "node" && p.Required:
 			for _, n := range CompletionsOf(env, "node", "") {

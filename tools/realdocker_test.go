@@ -272,6 +272,10 @@ func TestRealDocker(t *testing.T) {
 		}
 	}
 
+	run("talker", talkerCheck("1s"), talker)
+	l.until(t, "unhealthy", "docker", "inspect", "--format", "{{.State.Health.Status}}", "talker")
+	readsTalker(t, l, "docker")
+
 	stop()
 	list = answer[*ContainerList](t, env, "list_guest_containers", `{}`)
 	another := exec.Command("pgrep", "-x", "dockerd").Run() == nil
@@ -468,6 +472,12 @@ services:
 			t.Errorf("a secret: %s", text)
 		}
 	}
+
+	if _, err := l.here(nil, slices.Concat([]string{"podman", "run", "-d", "--name", "talker"}, talkerCheck("disable"), []string{"lab/busybox:1", "/bin/busybox"}, talker)...); err != nil {
+		t.Fatal(err)
+	}
+	_, _ = l.here(nil, "podman", "healthcheck", "run", "talker") // its timer needs systemd; it exits with 1
+	readsTalker(t, l, "podman")
 }
 
 // The rules for stopped containers and shared networks rest on how dockerd records them.
