@@ -38,10 +38,10 @@ func readSubjectLogs(s *ask.Session, text string, since, until time.Time) (logs 
 		return logs, err
 	}
 	request := logread.Request{Since: since, Until: until}
-	switch e := subject.withoutClusterFS; {
-	case e != nil:
-		request.Entry, request.Machine = e, &locate.Machine{Host: services.Host{Name: e.Name(), Place: "host/" + e.Name()}}
-		logs = subjectLogs{Result: logread.Read(s, request), about: show.ID(e.Name())}
+	switch {
+	case subject.withoutClusterFS:
+		request.Machine = subject.target.Machine
+		logs = subjectLogs{Result: logread.Read(s, request), about: request.Machine.Who}
 	case subject.remote != nil:
 		logs = readRemoteLogs(s, *subject.remote, request)
 	default:

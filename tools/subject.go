@@ -6,18 +6,18 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
-// A resolvedSubject is what the subject of why or logs means. One of target, remote and
-// withoutClusterFS is set.
+// A resolvedSubject is what the subject of why or logs means. One of target and remote is set.
 type resolvedSubject struct {
 	// target's machine has been entered only if finding it needed that.
 	target locate.Target
 	remote *remote
-	// withoutClusterFS is a node that answers, but has no /etc/pve. source is then nil.
-	withoutClusterFS *ask.Entry
+	// withoutClusterFS is set for a node that has no /etc/pve and is in no inventory. source is then nil.
+	withoutClusterFS bool
 	source           *traceSource
 }
 
@@ -58,7 +58,8 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 func resolveUnlisted(s *ask.Session, name string, err error) (resolvedSubject, error) {
 	for e, site := range s.WithoutClusterFS() {
 		if site.Cluster == nil && e.IsNamed(name) {
-			return resolvedSubject{withoutClusterFS: e}, nil
+			host := services.Host{Name: e.Name(), Subject: e.Name(), Place: "host/" + e.Name(), Who: show.ID(e.Name()), Kind: services.Node}
+			return resolvedSubject{target: locate.Target{Machine: &locate.Machine{Host: host, Site: site}}, withoutClusterFS: true}, nil
 		}
 	}
 	return resolvedSubject{}, unlistedError(s, name, err)

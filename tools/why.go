@@ -46,8 +46,12 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case subject.withoutClusterFS != nil:
-		return diagnoseUnlisted(s, text, ask.ClusterFSDown())
+	case subject.withoutClusterFS:
+		report, err := diagnoseUnlisted(s, text, ask.ClusterFSDown())
+		if err == nil {
+			report.addLogs(s, trace.Outcome{Stops: []trace.Stop{{Target: subject.target, Relation: trace.Itself}}})
+		}
+		return report, err
 	case subject.remote != nil:
 		return subject.source.diagnoseRemote(*subject.remote)
 	}

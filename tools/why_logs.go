@@ -47,13 +47,13 @@ func (r *DiagnosisReport) addLogs(s *ask.Session, outcome trace.Outcome) {
 	for _, reading := range readings {
 		r.describeReading(reading)
 	}
-	r.addLogSteps(quotes, readings, s.Begun)
+	r.addLogSteps(quotes, readings, s.Judged)
 	r.quote(s, quotes)
 }
 
 // quoteFailedStart returns the errors in the log of a stopped guest's last task, if that failed.
 func (r *DiagnosisReport) quoteFailedStart(s *ask.Session, m *locate.Machine) []logquote.Quote {
-	excerpt := lastFailedTaskLog(s, m).Excerpt(logtext.Question{Now: s.Begun, Down: true})
+	excerpt := lastFailedTaskLog(s, m).Excerpt(logtext.Question{Now: s.Judged, Down: true})
 	if len(excerpt.Groups) == 0 {
 		return nil
 	}

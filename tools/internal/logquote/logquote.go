@@ -47,7 +47,7 @@ type visit struct {
 
 // Collect reads each running machine on the path once. The quotes are ordered by relevance.
 func Collect(s *ask.Session, outcome trace.Outcome) (quotes []Quote, readings []Reading) {
-	readings = ask.Each(visits(outcome), func(v visit) Reading { return v.read(s, outcome) })
+	readings = ask.Each(visits(s, outcome), func(v visit) Reading { return v.read(s, outcome) })
 	for _, r := range readings {
 		quotes = append(quotes, r.quotes...)
 	}
@@ -73,7 +73,7 @@ func (q Quote) rank() int {
 }
 
 // visits has the subject's machine and that of the break first.
-func visits(outcome trace.Outcome) (all []visit) {
+func visits(s *ask.Session, outcome trace.Outcome) (all []visit) {
 	stops := slices.Clone(outcome.Stops)
 	isUrgent := func(stop trace.Stop) bool {
 		return stop.Relation == trace.Itself || stop.Target.Machine == outcome.Broken.Machine
@@ -81,7 +81,8 @@ func visits(outcome trace.Outcome) (all []visit) {
 	stops = append(show.Only(stops, isUrgent), slices.DeleteFunc(stops, isUrgent)...)
 	for _, stop := range stops {
 		m := stop.Target.Machine
-		if m.State != services.Running || len(stop.Target.Services) == 0 && !isUrgent(stop) {
+		isReadable := m.State == services.Running || logread.WithoutClusterFS(s, m) != nil
+		if !isReadable || len(stop.Target.Services) == 0 && !isUrgent(stop) {
 			continue
 		}
 		if i := slices.IndexFunc(all, func(v visit) bool { return v.machine == m }); i >= 0 {
@@ -157,7 +158,7 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 		}
 		q := Quote{Target: locate.Target{Machine: m, Services: []services.Service{w.Service}}, Relation: w.relation}
 		q.AtBreak = m == outcome.Broken.Machine && locate.Find(outcome.Broken.Services, w.Unit) != nil
-		question := logtext.Question{Now: s.Begun, Down: w.isDown(m), Memory: result.Memory}
+		question := logtext.Question{Now: s.Judged, Down: w.isDown(m), Memory: result.Memory}
 		if q.AtBreak || w.named && w.relation != trace.InFront {
 			question.Began = outcome.Since
 		}
@@ -166,9 +167,19 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 			reading.quotes = append(reading.quotes, q)
 		}
 	}
+	if logread.WithoutClusterFS(s, m) != nil { // its services are not listed, but this one is down
+		log := result.Log.Only(func(source logtext.Source) bool { return source.Name == "pve-cluster.service" && !owned[source] })
+		for _, source := range log.Sources() {
+			owned[source] = true
+		}
+		q := Quote{Target: locate.Target{Machine: m}, Relation: v.stops[0].Relation, AtBreak: true}
+		if q.Excerpt = log.Excerpt(logtext.Question{Now: s.Judged, Down: true, Memory: result.Memory}); q.matters(true) {
+			reading.quotes = append(reading.quotes, q)
+		}
+	}
 	if isCentral {
 		rest := result.Log.Only(func(source logtext.Source) bool { return !owned[source] })
-		reading.quotes = append(reading.quotes, unowned(m, rest, result.Memory, s.Begun)...)
+		reading.quotes = append(reading.quotes, unowned(m, rest, result.Memory, s.Judged)...)
 	}
 	return reading
 }

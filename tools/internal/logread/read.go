@@ -47,7 +47,7 @@ type Request struct {
 	Since, Until time.Time
 	// Mentioning, if set, chooses the messages of the journal that match it instead of services.
 	Mentioning *regexp.Regexp
-	// Entry is set for a node that answers although its cluster does not list it as online.
+	// Entry, if set, is asked instead of the machine's own.
 	Entry *ask.Entry
 }
 
@@ -82,21 +82,39 @@ func Allowed(s *ask.Session, m *locate.Machine) error {
 	if m.Guest != nil {
 		return s.LogsAllowed(nil, m.Guest)
 	}
-	e, err := entryOf(m)
+	e, err := entryOf(s, m)
 	if err != nil {
 		e = &ask.Entry{Dest: m.Node}
 	}
 	return s.LogsAllowed(e, nil)
 }
 
-func entryOf(m *locate.Machine) (*ask.Entry, error) {
+func entryOf(s *ask.Session, m *locate.Machine) (*ask.Entry, error) {
 	if m.Docker != nil {
 		return m.Docker, nil
+	}
+	if e := WithoutClusterFS(s, m); e != nil {
+		return e, nil
 	}
 	if e := m.Site.Cluster.Isolated(m.Site.Node); e != nil {
 		return e, nil
 	}
-	return m.Site.Cluster.At(m.Site.Node)
+	e, err := m.Site.Cluster.At(m.Site.Node)
+	if late := WithoutClusterFS(s, m); late != nil { // At has waited for its answer
+		return late, nil
+	}
+	return e, err
+}
+
+// WithoutClusterFS returns the entry of a node that answers but has no /etc/pve, or nil. Its own
+// logs can still be read, unlike those of its guests.
+func WithoutClusterFS(s *ask.Session, m *locate.Machine) *ask.Entry {
+	for e, site := range s.WithoutClusterFS() {
+		if m.Guest == nil && site == m.Site {
+			return e
+		}
+	}
+	return nil
 }
 
 // Read reads the journal, log files, container logs and health checks that a request needs. In a
@@ -143,7 +161,7 @@ func (r *reader) connect() (err error) {
 	if err := Allowed(r.s, m); err != nil {
 		return err
 	}
-	if r.Entry, err = entryOf(m); err != nil || m.Guest == nil {
+	if r.Entry, err = entryOf(r.s, m); err != nil || m.Guest == nil {
 		return err
 	}
 	if m.State == services.Stopped || m.State == services.Paused {
@@ -195,7 +213,7 @@ const (
 func (r *reader) readJournal(unit string) (ok bool) {
 	// clockSkew admits the latest messages of a machine whose clock is ahead.
 	const clockSkew = 24 * time.Hour
-	end := show.Either(r.Until.IsZero(), r.s.Begun, r.Until)
+	end := show.Either(r.Until.IsZero(), r.s.Judged, r.Until)
 	since := end.Add(-Week)
 	if !r.Since.IsZero() && r.Since.Before(since) {
 		since = r.Since
