@@ -32,10 +32,11 @@ type LogQuote struct {
 
 // The limits of what a diagnosis quotes.
 const (
-	mostQuotedLines    = 9
-	mostLinesOfOthers  = 2
-	conciseQuotedBytes = 400
-	quotedBytes        = 1000
+	mostQuotedLines   = 9
+	mostLinesOfOthers = 2
+	// conciseQuoteBytes is shared by the lines of a concise result; quotedLineBytes is for each.
+	conciseQuoteBytes = 3600
+	quotedLineBytes   = 1000
 )
 
 // addLogs quotes the logs along the path, or says how to allow that.
@@ -103,6 +104,9 @@ func (r *DiagnosisReport) addLogSteps(quotes []logquote.Quote, readings []logquo
 // describeErrors holds no text from a log, not even the name of a file.
 func describeErrors(q logquote.Quote, now time.Time) string {
 	who := show.If(q.Target.IsMachine(), "something in ") + q.Target.String()
+	if q.Errors.Count == 1 {
+		return fmt.Sprintf("%s logged an error at %s", who, show.At(q.Errors.Last.Unix()))
+	}
 	if now.Sub(q.Errors.Last) > time.Hour {
 		return fmt.Sprintf("%s logged errors, most recently at %s", who, show.At(q.Errors.Last.Unix()))
 	}
@@ -127,12 +131,19 @@ func (r *DiagnosisReport) quote(s *ask.Session, quotes []logquote.Quote) {
 			quote.ErrorsSince, quote.LongStanding = show.At(q.Errors.Since.Unix()), q.Errors.Chronic
 		}
 		for _, g := range q.Groups[:n] {
-			line := groupMessage(g)
-			line.Text = g.Example.Clip(show.Either(inBrief(s), conciseQuotedBytes, quotedBytes)).String()
-			line.Shortened = line.Text != g.Example.String()
-			quote.Lines = append(quote.Lines, line)
+			quote.Lines = append(quote.Lines, groupMessage(g))
 		}
 		r.Logs = append(r.Logs, quote)
+	}
+	limit := quotedLineBytes
+	if inBrief(s) {
+		limit = min(limit, conciseQuoteBytes/max(mostQuotedLines-room, 1))
+	}
+	for _, quote := range r.Logs {
+		for i, line := range quote.Lines {
+			quote.Lines[i].Text = line.whole.Clip(limit).String()
+			quote.Lines[i].Shortened = quote.Lines[i].Text != line.Text
+		}
 	}
 }
 
