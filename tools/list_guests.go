@@ -17,8 +17,8 @@ type GuestList struct {
 	Unknown int `json:"unknown"`
 	show.Page
 	Items []estate.Guest `json:"items"`
-	// Note says how to get what a concise result leaves out.
-	Note string `json:"note,omitempty"`
+	// Hint says how to get what a concise result leaves out.
+	Hint string `json:"note,omitempty"`
 
 	by string // the measure that the rows are ranked by
 }

@@ -29,13 +29,13 @@ func (l *GuestList) addSetup(s *ask.Session, places map[string]*ask.Place) {
 	show.Without(l.Items, "onboot")
 	unobserved := func(g estate.Guest) bool { return g.Status == estate.Running && !isStatic(g.Addresses) }
 	if slices.ContainsFunc(l.Items, unobserved) {
-		l.Note = "for addresses assigned by DHCP, use fields=vmid,name,addresses"
+		l.Hint = "for addresses assigned by DHCP, use fields=vmid,name,addresses"
 	}
 	if sizeOf(l.Items) > maxList*3/4 { // rows matter more than columns
 		for i := range l.Items {
 			l.Items[i].GuestSetup = estate.GuestSetup{}
 		}
-		l.Note = "for more columns, use fields=vmid,name,addresses,os_type,privileged,devices"
+		l.Hint = "for more columns, use fields=vmid,name,addresses,os_type,privileged,devices"
 	}
 }
 

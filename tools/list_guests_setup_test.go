@@ -41,8 +41,8 @@ func TestGuestSetupFromConfigurations(t *testing.T) {
 func TestListGuestsObservesAddressesOnRequest(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	concise := answer[*GuestList](t, env, "list_guests", `{"name":"homeassistant"}`)
-	if g := concise.Items[0]; len(g.Addresses) > 0 || !slices.Equal(g.Devices, []string{"usb0 10c4:ea60"}) || !strings.Contains(concise.Note, "DHCP") {
-		t.Errorf("got %+v, with the note %q", g.GuestSetup, concise.Note)
+	if g := concise.Items[0]; len(g.Addresses) > 0 || !slices.Equal(g.Devices, []string{"usb0 10c4:ea60"}) || !strings.Contains(concise.Hint, "DHCP") {
+		t.Errorf("got %+v, with the note %q", g.GuestSetup, concise.Hint)
 	}
 	named := answer[*GuestList](t, env, "list_guests", `{"name":"homeassistant","fields":"name,address"}`)
 	if got := named.Items[0].Addresses; !slices.Equal(got, []string{"192.168.1.21"}) {
@@ -53,7 +53,7 @@ func TestListGuestsObservesAddressesOnRequest(t *testing.T) {
 func TestListGuestsDropsColumnsBeforeRows(t *testing.T) {
 	env := asktest.Replay(t, Generate(Size{Nodes: 2, Guests: 28, Seed: 7}), fixtures.Options{})
 	l := answer[*GuestList](t, env, "list_guests", `{}`)
-	if l.Truncated || l.Items[0].OSType != "" || !strings.Contains(l.Note, "os_type") {
-		t.Errorf("got %+v, %+v and the note %q", l.Page, l.Items[0], l.Note)
+	if l.Truncated || l.Items[0].OSType != "" || !strings.Contains(l.Hint, "os_type") {
+		t.Errorf("got %+v, %+v and the note %q", l.Page, l.Items[0], l.Hint)
 	}
 }
