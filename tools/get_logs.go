@@ -27,7 +27,7 @@ func (in getLogsIn) rows() int { return cmp.Or(in.Limit, defaultRows) }
 type logQuery struct {
 	Subject ask.Text `json:"subject" help:"guest, node, service, container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
 	Since   string   `json:"since,omitempty" help:"start of the period, such as 03:12, or its length; default: 48h"`
-	Until   string   `json:"until,omitempty" help:"end of the period"`
+	Until   string   `json:"until,omitempty" help:"end of the period; a length in since counts back from it"`
 	Grep    string   `json:"grep,omitempty" help:"only lines that match this text or regular expression, in any case"`
 	Lines   int      `json:"lines,omitempty" help:"only the newest so many lines" min:"1" max:"100000"`
 	Raw     bool     `json:"raw,omitempty" help:"lines in order instead of a digest; the first page has the newest"`
@@ -84,7 +84,8 @@ func (q logQuery) read(s *ask.Session) (*logPages, error) {
 			pages.since, pages.earlier = week, 0
 		}
 	}
-	pages.setRows(q, log, logtext.Filter{Since: pages.since, Until: until}, logs)
+	newSince := cmp.Or(since, pages.until.Add(-logtext.NewFor))
+	pages.setRows(q, log, logtext.Filter{Since: pages.since, Until: until, NewSince: newSince, Whole: &logs.Log}, logs)
 	pages.setGaps(logs)
 	return pages, nil
 }
@@ -118,9 +119,11 @@ func (q logQuery) period(s *ask.Session) (since, until time.Time, err error) {
 // finds itself. The whole name of a source matches all its lines.
 func logMatcher(text string) func(logtext.Entry) bool {
 	pattern := regexp.MustCompile("(?i)" + regexp.QuoteMeta(text))
-	expression, err := regexp.Compile("(?im)" + text)
+	expression, err := logExpression(text)
 	return func(e logtext.Entry) bool {
 		message := e.Text.String()
 		return strings.EqualFold(e.Source.Name, text) || pattern.MatchString(message) || err == nil && expression.MatchString(message)
 	}
 }
+
+func logExpression(text string) (*regexp.Regexp, error) { return regexp.Compile("(?im)" + text) }

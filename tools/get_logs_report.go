@@ -266,7 +266,9 @@ func (p *logPages) sentence(in getLogsIn) string {
 	if !p.since.IsZero() {
 		text += " from " + show.At(p.since.Unix()) + " to " + show.At(p.until.Unix())
 	}
-	return p.about + ": " + text + "." + show.If(p.hasOlder || len(p.failures) > 0, " Not everything was read.")
+	_, err := logExpression(in.Grep)
+	literal := show.If(err != nil && p.lines == 0, " The pattern is not a valid regular expression, so it was searched as text.")
+	return p.about + ": " + text + "." + literal + show.If(p.hasOlder || len(p.failures) > 0, " Not everything was read.")
 }
 
 func (p *logPages) notShown(s *ask.Session, in getLogsIn, r *LogReport) (notes []string) {
@@ -282,6 +284,8 @@ func (p *logPages) notShown(s *ask.Session, in getLogsIn, r *LogReport) (notes [
 		more := show.Many(r.Total-*r.Next, show.Either(in.Raw, "earlier line", "less important message"))
 		add(true, more, argument("offset", strconv.Itoa(*r.Next)))
 	}
+	pastTheEnd := argument("offset", strconv.Itoa(in.Offset)) + " is past the end"
+	add(r.Total > 0 && in.Offset >= r.Total, show.Many(r.Total, show.Either(in.Raw, "line", "message")), pastTheEnd)
 	add(p.beyondLines > 0, show.Many(p.beyondLines, "earlier line"), "raise "+argumentName(s.Env, "lines"))
 	add(p.earlier > 0, show.Many(p.earlier, "line")+" before this period", argument("since", "7d"))
 	isShortened := slices.ContainsFunc(r.Items, func(m LogMessage) bool { return m.Shortened })

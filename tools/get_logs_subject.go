@@ -71,6 +71,9 @@ func readTargetLogs(s *ask.Session, directory *locate.Directory, t locate.Target
 		return logs
 	}
 	logs.about = m.Who + ", as its node logged it"
+	for i := range logs.Gaps {
+		logs.Gaps[i].What = "the guest's own logs"
+	}
 	node := directory.Machine(estate.Subject(m.Cluster, "node", m.Node))
 	if node == nil {
 		return logs

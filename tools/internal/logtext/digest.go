@@ -58,13 +58,17 @@ func (l Log) Digest(f Filter, memory *Memory) []Group {
 			groups[at].add(e)
 		}
 	}
-	history := newHistory(l, memory)
-	window := f.Since
-	if window.IsZero() {
-		window = history.readAt.Add(-newFor)
-	}
+	history := newHistory(*cmp.Or(f.Whole, &l), memory)
+	window := cmp.Or(f.NewSince, f.Since, history.readAt.Add(-NewFor))
 	for i := range groups {
-		history.markNew(&groups[i], window, window)
+		g := &groups[i]
+		// As in an excerpt, an error needs only a baseline before itself. By that rule most
+		// routine messages of a short log would be new.
+		baselineEnd := window
+		if g.Severity >= Error {
+			baselineEnd = g.First
+		}
+		history.markNew(g, window, baselineEnd)
 	}
 	return rank(withoutCopies(groups))
 }

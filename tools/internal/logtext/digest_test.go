@@ -69,13 +69,15 @@ func TestDigestShowsASyslogCopyOnce(t *testing.T) {
 }
 
 func TestNothingIsNewWithoutAnEarlierPeriod(t *testing.T) {
-	l := journalOf(every(minute, 30*minute, 0, "tick"), every(minute, 5*minute, 0, "cannot sing"))
+	l := journalOf(every(minute, 30*minute, 0, "tick", "cannot dance"), every(minute, 5*minute, 0, "singing"))
 	memory := NewMemory([32]byte{1})
 	for range 2 {
 		assertStrings(t, "new", newExamples(l.Digest(Filter{Since: ago(hour)}, memory)))
 		memory.Learn(l, now)
 	}
-	assertStrings(t, "with a shorter window", newExamples(l.Digest(Filter{Since: ago(10 * minute)}, memory)), "cannot sing")
+	assertStrings(t, "with a shorter window", newExamples(l.Digest(Filter{Since: ago(10 * minute)}, memory)), "singing")
+	failing := journalOf(every(minute, 30*minute, 0, "tick"), every(minute, 5*minute, 0, "cannot sing"))
+	assertStrings(t, "an error, after a quiet part of the window", newExamples(failing.Digest(Filter{Since: ago(hour)}, nil)), "cannot sing")
 	rotated := Merge(stampedFile("/a.log.1", every(minute, 3*hour, 2*hour, "tick")), stampedFile("/a.log", every(1, 0, 0, "tick", "tock")))
 	assertStrings(t, "after rotation", newExamples(rotated.Digest(Filter{Since: ago(hour)}, nil)), "tock")
 }

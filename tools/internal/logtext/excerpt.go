@@ -168,17 +168,17 @@ func (in *inquiry) describe(s *suspect) {
 		// It comes and goes, and this episode is like the others.
 		current = s.occurrences
 		interval = in.at(current[len(current)-1]).Sub(in.at(current[0])) / time.Duration(len(before))
-		interval = min(max(2*interval, recently), newFor)
+		interval = min(max(2*interval, recently), NewFor)
 	}
 	for _, i := range current {
 		s.add(in.entries[i])
 	}
 	s.first, s.last = current[0], current[len(current)-1]
-	in.history.markNew(&s.Group, earlier(s.First, in.Now.Add(-newFor)), s.First)
+	in.history.markNew(&s.Group, earlier(s.First, in.Now.Add(-NewFor)), s.First)
 	s.New = s.New && len(current) == len(s.occurrences)
 
 	silence := in.Now.Sub(s.Last)
-	unanswered := silence < newFor && !in.workedBetween(s.last, len(in.entries))
+	unanswered := silence < NewFor && !in.workedBetween(s.last, len(in.entries))
 	restarted := !in.Down && s.Last.Before(in.life.lastChange.Truncate(time.Second))
 	s.ongoing = !restarted && (silence < interval || unanswered && s.Count > 1)
 
@@ -186,7 +186,7 @@ func (in *inquiry) describe(s *suspect) {
 	if in.reachesStartOfRead(s) {
 		began = in.history.firstSeen(&s.Group)
 	}
-	s.chronic = s.Last.Sub(began) > newFor || !in.Began.IsZero() && in.Began.Sub(began) > muchOlder
+	s.chronic = s.Last.Sub(began) > NewFor || !in.Began.IsZero() && in.Began.Sub(began) > muchOlder
 	const routinePerError = 3
 	worksAnyway := in.routineBefore[s.last]-in.routineBefore[s.first] >= routinePerError*s.Count
 	s.noise = worksAnyway && (s.chronic || !s.New && s.Last.Sub(began) > muchOlder)

@@ -220,6 +220,11 @@ type Filter struct {
 	Since, Until time.Time
 	// Grep is matched against the redacted text.
 	Grep *regexp.Regexp
+	// NewSince is the earliest that a message of a digest was first seen if it is new. The default
+	// is Since, or else [NewFor] before the read.
+	NewSince time.Time
+	// Whole is the log that a digest judges newness by, if its own is only a part of that.
+	Whole *Log
 }
 
 func (f Filter) admits(e *Entry) bool {

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	// newFor is how long a message stays new, unless the caller gives a window.
-	newFor = 24 * time.Hour
+	// NewFor is how long a message stays new, unless the caller gives a window.
+	NewFor = 24 * time.Hour
 	// minBaseline is the least that must have been read without a message before it is called new.
 	minBaseline = time.Minute
 )

@@ -51,7 +51,7 @@ func (t timeline) episodes(occurrences []int) (episodes [][]int) {
 	start := 0
 	for i := 1; i < len(occurrences); i++ {
 		pause := t.at(occurrences[i]).Sub(t.at(occurrences[i-1]))
-		if pause > newFor || pause > maxPause && t.workedBetween(occurrences[i-1], occurrences[i]) {
+		if pause > NewFor || pause > maxPause && t.workedBetween(occurrences[i-1], occurrences[i]) {
 			episodes, start = append(episodes, occurrences[start:i]), i
 		}
 	}
