@@ -94,9 +94,9 @@ func (r *DiagnosisReport) addLogSteps(quotes []logquote.Quote, readings []logquo
 	if len(quotes) > 0 || len(readings) == 0 || readings[0].Refusal != nil {
 		return
 	}
-	step := trace.Step{Stage: trace.Log, State: trace.OK, Text: "no current errors were found in the logs of " + readings[0].Machine.Who}
+	step := trace.Step{Stage: trace.Log, State: trace.OK, Text: "no current errors were found in the logs of " + readings[0].Who}
 	if !readings[0].Answered || slices.ContainsFunc(readings[0].Gaps, func(g logread.Gap) bool { return !g.Harmless() }) {
-		step.State, step.Text = trace.Unknown, "not all logs of "+readings[0].Machine.Who+" could be read"
+		step.State, step.Text = trace.Unknown, "not all logs of "+readings[0].Who+" could be read"
 	}
 	r.Path = append(r.Path, step)
 }

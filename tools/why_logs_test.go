@@ -77,3 +77,16 @@ func TestQuietLogsChangeNoVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestQuietLogsAreNamedAsTheyWereRead(t *testing.T) {
+	for subject, want := range map[string]string{
+		"106/paperless-db": "logs of container paperless-db in CT 106",
+		"stack/104/immich": "containers of CT 104",
+		"105":              "logs of CT 105",
+	} {
+		report, _ := diagnoseWithLogs(t, profiles.LogAccess{All: true}, nil, subject)
+		if last := report.Path[len(report.Path)-1]; last.Stage != trace.Log || !strings.Contains(last.Text, want) {
+			t.Errorf("%s: %+v", subject, report.Path)
+		}
+	}
+}

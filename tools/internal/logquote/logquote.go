@@ -32,6 +32,8 @@ type Quote struct {
 // A Reading is the outcome for one machine.
 type Reading struct {
 	Machine *locate.Machine
+	// Who names the machine, or its containers if only their logs were read.
+	Who string
 	// Refusal is set if its logs may not be read, and the rest is then empty.
 	Refusal  error
 	Answered bool
@@ -140,11 +142,12 @@ func runtimesOfStopped(t locate.Target) []services.Service {
 func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 	m := v.machine
 	if err := logread.Allowed(s, m); err != nil {
-		return Reading{Machine: m, Refusal: err}
+		return Reading{Machine: m, Who: m.Who, Refusal: err}
 	}
 	writers := v.writers(outcome.Broken)
-	result := v.readLogs(s, writers)
-	reading := Reading{Machine: m, Answered: result.Answered, Gaps: result.Gaps}
+	request := v.request(writers)
+	result := logread.Read(s, request)
+	reading := Reading{Machine: m, Who: whoIsRead(request), Answered: result.Answered, Gaps: result.Gaps}
 	// Only the machines with the subject or the break are searched beyond the path.
 	isCentral := v.stops[0].Relation == trace.Itself || m == outcome.Broken.Machine
 	owned := map[logtext.Source]bool{}
@@ -184,9 +187,9 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 	return reading
 }
 
-// readLogs reads the whole machine, since a program's log need not bear its name. Containers have
+// request asks for the whole machine, since a program's log need not bear its name. Containers have
 // their own logs, so only those are read if the path has nothing else there.
-func (v visit) readLogs(s *ask.Session, writers []writer) logread.Result {
+func (v visit) request(writers []writer) logread.Request {
 	named := show.Each(show.Only(writers, func(w writer) bool { return w.named }), func(w writer) services.Service { return w.Service })
 	request := logread.Request{Machine: v.machine, Favoured: named}
 	isProgram := func(s services.Service) bool { return !locate.IsContainer(s) }
@@ -194,7 +197,14 @@ func (v visit) readLogs(s *ask.Session, writers []writer) logread.Result {
 	if !slices.ContainsFunc(named, isProgram) && !slices.ContainsFunc(v.stops, isWhole) {
 		request.Services = named
 	}
-	return logread.Read(s, request)
+	return request
+}
+
+func whoIsRead(request logread.Request) string {
+	if len(request.Services) <= 1 {
+		return locate.Target{Machine: request.Machine, Services: request.Services}.String()
+	}
+	return show.Many(len(request.Services), "container") + " of " + request.Machine.Who
 }
 
 // isDown leaves out a unit that has no process because its work is done.
