@@ -122,6 +122,11 @@ func (l *UpdatesList) packageTable() show.Table {
 	for _, u := range updates {
 		t.Rows = append(t.Rows, []string{u.Package + show.If(u.Held, " (held)"), u.From, u.To, u.Origin, u.Security, show.Few(nodes[u])})
 	}
+	isUnlisted := func(g estate.NodeUpdates) bool { return estate.ValueOr(g.Updates, 0) > 0 && len(g.Packages) == 0 }
+	if unlisted := show.Only(l.guests(), isUnlisted); len(unlisted) > 0 {
+		t.Title = "Packages of the nodes"
+		t = t.Noted(fmt.Sprintf("For a guest's packages, name it, as in pvelens updates %d.", unlisted[0].VMID))
+	}
 	return t
 }
 

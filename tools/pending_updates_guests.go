@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -86,7 +87,7 @@ func guestUpdatesTable(guests []estate.NodeUpdates) show.Table {
 	refresh := false
 	for _, g := range guests {
 		notes := show.Join("; ",
-			g.Reason,
+			show.If(g.Updates != nil || len(guests) == 1, g.Reason),
 			show.If(g.AtLeast > 0, "at least "+show.Many(g.AtLeast, "update")),
 			show.If(g.Held > 0, strconv.Itoa(g.Held)+" held"),
 			g.RebootReason)
@@ -96,8 +97,26 @@ func guestUpdatesTable(guests []estate.NodeUpdates) show.Table {
 		})
 		refresh = refresh || g.List == estate.ListStale || g.List == estate.ListMissing
 	}
+	if len(guests) > 1 {
+		t = t.Noted(unknownUpdatesNotes(guests)...)
+	}
 	if refresh {
 		t = t.Noted("To refresh a guest's package lists, run apt update in it.")
 	}
 	return t
+}
+
+// unknownUpdatesNotes gives each reason once. In a column, it would not fit on most screens.
+func unknownUpdatesNotes(guests []estate.NodeUpdates) []string {
+	var reasons []string
+	vmids := map[string][]string{}
+	for _, g := range guests {
+		if g.Updates == nil && g.Reason != "" {
+			reasons = show.AppendOnce(reasons, g.Reason)
+			vmids[g.Reason] = append(vmids[g.Reason], strconv.Itoa(g.VMID))
+		}
+	}
+	return show.Each(reasons, func(reason string) string {
+		return show.Sentence("Unknown for " + strings.Join(vmids[reason], ", ") + ": " + reason)
+	})
 }

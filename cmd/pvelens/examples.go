@@ -25,7 +25,7 @@ var examples = map[string][]string{
 	"guests":  {"", "pve1", "--by memory"},
 	"backups": {"", "immich"},
 	"disks":   {"", "pve1 --kind zpool"},
-	"updates": {"", "pve2 --detail detailed"},
+	"updates": {"", "--guests", "pve2 --detail detailed"},
 	"ip":      {"192.168.1.50"},
 	"changes": {"--since yesterday", "immich --since 7d", "--until 03:12"},
 	"history": {"", "immich --since 7d"},
