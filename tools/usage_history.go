@@ -37,7 +37,7 @@ type usageHistoryIn struct {
 	Paged
 	Subject ask.Text `json:"subject,omitempty" help:"a guest, node or storage; omit for an overview" pos:"true"`
 	Since   string   `json:"since,omitempty" help:"start of the period, such as 24h or yesterday" default:"7d"`
-	Until   string   `json:"until,omitempty" help:"end of the period; default now"`
+	Until   string   `json:"until,omitempty" help:"end of the period; default now, so set it too for last night"`
 	By      string   `json:"by,omitempty" help:"rank the guests, of all nodes or of subject, busiest first" enum:"cpu,memory,wait"`
 }
 

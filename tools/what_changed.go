@@ -78,7 +78,7 @@ type whatChangedIn struct {
 	Guest  ask.Text `json:"guest,omitempty" help:"only this guest (VMID or name)" pos:"true"`
 	Node   string   `json:"node,omitempty" help:"only this node"`
 	Since  string   `json:"since,omitempty" help:"start of the period, such as yesterday or 03:12, or its length, such as 7d" default:"24h"`
-	Before string   `json:"before,omitempty" help:"end of the period, in the same formats"`
+	Before string   `json:"before,omitempty" help:"end of the period; a length in since counts back from it"`
 }
 
 // start returns the start of the period. A duration is the period's length.

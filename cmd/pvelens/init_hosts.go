@@ -50,6 +50,9 @@ func (a *app) chooseNode(c *cobra.Command, sshConfig, path string) (string, erro
 		switch {
 		case answer == "":
 			return "", a.nodeRequired(command, path)
+		case strings.ContainsAny(answer, " \t,"):
+			fmt.Fprintln(a.err, "Enter only one. Any node of a cluster will do.")
+			continue
 		case err != nil && !ask.Digits(answer):
 			return answer, nil
 		case 1 <= number && number <= len(offered):

@@ -37,6 +37,7 @@ func TestInitOffersHostsInATerminal(t *testing.T) {
 	for _, c := range []struct{ typed, node, message string }{
 		{"2\n", "pve2", "Created"},
 		{"3\n0\n 1 \n", "pve1", "The number must be from 1 to 2."},
+		{"1 2\npve1,pve2\n2\n", "pve2", "Enter only one."},
 		{"admin@other\n", "admin@other", "Created"},
 		{"\n", "", "init needs a node"},
 		{"\x04", "", "init needs a node"},

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,6 +27,9 @@ func (a *app) show(r show.Tabler) error {
 	case a.format == formatCSV:
 		if err := writeCSV(a.out, r); err != nil {
 			return err
+		}
+		for _, note := range omittedFromCSV(r) {
+			fmt.Fprintln(a.err, note)
 		}
 		return a.writeHead(a.err, r.Head())
 	case a.json:
@@ -50,6 +54,19 @@ func (a *app) show(r show.Tabler) error {
 		return err
 	}
 	return a.showHead(r.Head())
+}
+
+// omittedFromCSV says which rows a CSV file lacks, since the file has no place for that.
+func omittedFromCSV(r show.Tabler) []string {
+	if logs, ok := r.(*tools.LogReport); ok {
+		return show.Each(logs.NotShown, func(note string) string { return "Not shown: " + note })
+	}
+	if field := reflect.Indirect(reflect.ValueOf(r)).FieldByName("Page"); field.IsValid() {
+		if page, ok := field.Interface().(show.Page); ok && page.Truncated {
+			return []string{page.Note("rows")}
+		}
+	}
+	return nil
 }
 
 // exitStatus gives something that needs attention precedence over an incomplete result.

@@ -142,6 +142,9 @@ func (a *app) createToken(name string, scopes, only []string) error {
 		return err
 	}
 	_, err = fmt.Fprintln(a.out, token)
+	if slices.Contains(scopes, web.Logs) && !slices.Contains(scopes, web.Read) {
+		fmt.Fprintln(a.err, "Warning: the scope logs grants nothing without read.")
+	}
 	if a.draws(a.out) {
 		fmt.Fprintln(a.err, `Send it as "Authorization: Bearer TOKEN", or as the password in a browser.`)
 		fmt.Fprintf(a.err, "Saved in %s.\n", a.httpPath())
