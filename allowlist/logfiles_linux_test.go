@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// plantLogs fills a directory that stands for / with logs, and with files that must not be read.
+// plantLogs fills a temporary root directory with logs, and with files that must not be read.
 func plantLogs(t *testing.T) (root string, logs []string) {
 	root = t.TempDir()
 	check := func(err error) {
