@@ -56,10 +56,10 @@ await client.callTool({ name: "config_audit", arguments: {} }, undefined, { onpr
 assert.ok(seen.length > 0, "progress");
 assert.ok(seen.every((step, i) => i === 0 || step > seen[i - 1]), `progress only increases: ${seen}`);
 
-assert.equal((await client.listPrompts()).prompts.length, 5);
+assert.equal((await client.listPrompts()).prompts.length, 6);
 for (const [name, args, want] of [
   ["sunday_check", {}, /config_audit/],
-  ["safe_to_reboot", { node: "pve2" }, /plan_node_evacuation for node pve2/],
+  ["safe_to_reboot", { node: "pve2" }, /node pve2, and plan_node_evacuation/],
   ["diagnose_guest", { guest: "102" }, /guest 102/],
   ["home_for_new_guest", { needs: "8 GiB of memory" }, /needs 8 GiB of memory/],
 ]) {
