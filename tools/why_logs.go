@@ -42,7 +42,7 @@ const (
 // addLogs quotes the logs along the path, or says how to allow that.
 func (r *DiagnosisReport) addLogs(s *ask.Session, outcome trace.Outcome) {
 	quotes, readings := logquote.Collect(s, outcome)
-	if m := outcome.Broken.Machine; m != nil && m.Guest != nil && m.State == services.Stopped && r.FirstBreak != nil {
+	if m := outcome.Broken.Machine; m != nil && m.Guest != nil && m.State == services.Stopped {
 		quotes = append(r.quoteFailedStart(s, m), quotes...)
 	}
 	for _, reading := range readings {
