@@ -42,6 +42,13 @@ var unknownPrograms = []labFault{
 		logged: []inquiry{quotes("105/late", "docker in CT 105", "8080")},
 	},
 	{
+		name: "Docker cannot read its configuration", vmid: labApps,
+		cause:  `mkdir -p /etc/docker; echo '{"debug": false,}' >/etc/docker/daemon.json; docker kill jobs-web-1 jobs-queue-1; systemctl restart docker || true`,
+		repair: "rm /etc/docker/daemon.json; systemctl restart docker; sh /opt/jobs/up.sh web queue worker",
+		broken: probe{labApps, "systemctl is-active docker", "failed"}, healed: wholeStack,
+		logged: []inquiry{quotes("105/jobs-web-1", "docker in CT 105", "invalid character '}'")},
+	},
+	{
 		name: "the first failure of a crash loop differs from the others", vmid: labBroker,
 		cause: `echo 'if mkdir /run/blip 2>/dev/null; then echo segment 7 is torn; else echo another instance holds the lock; fi; sleep 0.05; exit 3' >/etc/blip
 			printf '%s\n' [Unit] StartLimitBurst=20 StartLimitIntervalSec=1h [Service] 'ExecStart=/bin/sh /etc/blip' Restart=always RestartSec=10ms \

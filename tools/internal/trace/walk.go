@@ -106,7 +106,7 @@ func (o *observation) culprit() locate.Target {
 	if o.cause != nil {
 		if s := locate.Find(t.Machine.Known(), o.cause.Key); s != nil {
 			t.Services = []services.Service{*s}
-		} else if name, isUnit := strings.CutSuffix(o.cause.Key, ".service"); isUnit && t.IsMachine() {
+		} else if name, isUnit := strings.CutSuffix(o.cause.Key, ".service"); isUnit && o.cause.Subject == t.Machine.Subject {
 			// Only systemd in the guest knew of it.
 			t.Services = []services.Service{{Name: name, Kind: services.Systemd, Unit: o.cause.Key, State: services.Failed}}
 		}
