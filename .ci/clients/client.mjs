@@ -65,7 +65,7 @@ for (const [name, args, want] of [
 ]) {
   const { messages } = await client.getPrompt({ name, arguments: args });
   assert.match(messages[0].content.text, want);
-  for (const word of messages[0].content.text.match(/\b[a-z]+(_[a-z]+)+\b/g).filter((w) => w !== "min_severity")) {
+  for (const word of messages[0].content.text.match(/\b[a-z]+(_[a-z]+)+\b/g).filter((w) => !["min_severity", "stays_down"].includes(w))) {
     assert.ok(tools.some((t) => t.name === word), `prompt ${name} names ${word}`);
   }
 }
