@@ -482,7 +482,7 @@ func (c *client) levels(t *testing.T) (levels []string, missing map[string]int) 
 // formsThatNeed counts the forms for nodes that need rights, on both nodes.
 func formsThatNeed(r allowlist.Rights) (n int) {
 	for _, f := range allowlist.Forms() {
-		if f.SentTo(allowlist.PVE) && f.Rights == r {
+		if f.SentTo(allowlist.PVE) && f.Rights == r && !f.ReadsLogs() { // not counted while log access is off
 			n += 2
 		}
 	}
