@@ -76,7 +76,11 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 	t.Helper()
 	got := map[string]string{}
 	for field, value := range reflect.ValueOf(*read).Fields() {
-		got[field.Tag.Get("toml")] = fmt.Sprint(value)
+		text := fmt.Sprint(value)
+		if logs, ok := reflect.TypeAssert[profiles.LogAccess](value); ok { // written as a boolean or a list
+			text = show.Either(logs.Only == nil, fmt.Sprint(logs.All), fmt.Sprint(logs.Only))
+		}
+		got[field.Tag.Get("toml")] = text
 	}
 	for key, want := range table {
 		if got[key] != fmt.Sprint(want) {
