@@ -182,7 +182,7 @@ func (l *Log) addHealth(source Source, results []healthResult, read Read) {
 	l.lacks(Shortened, source, shortened)
 }
 
-// isProgressMeter recognises the table that curl prints unless it is told to be silent.
+// isProgressMeter recognises the table that curl prints without --silent.
 func isProgressMeter(line string) bool {
 	return strings.HasPrefix(line, "% Total") || strings.HasPrefix(line, "Dload") ||
 		strings.Contains(line, "--:--:--") && strings.Trim(line, "0123456789 :-.kMG") == ""
