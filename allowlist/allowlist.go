@@ -245,9 +245,9 @@ var slots = []slot{
 	},
 	{
 		name: "{task}", most: 1,
-		shape: `UPID:[A-Za-z0-9-]{1,63}:[0-9A-F]{8}:[0-9A-F]{8,9}:[0-9A-F]{8}:(acme|apt|bulk|ceph|` +
-			`cluster|dir|disk|download|ha|img|lvm|migrate|move|oci|qm|reload|resize|srv|start|stop|` +
-			`suspend|vz|wipe|zfs)[a-z_-]{0,24}`,
+		shape: `UPID:[A-Za-z0-9-]{1,63}:[0-9A-F]{8}:[0-9A-F]{8,9}:[0-9A-F]{8}:(acme|apt|auth|bulk|` +
+			`ceph|cluster|dir|disk|download|ha|img|lvm|migrate|move|oci|prune|pull|push|qm|reload|` +
+			`resize|srv|start|stop|suspend|unknownimg|vz|wipe|zfs)[a-z_-]{0,24}`,
 		rule: "a task's UPID up to its type, which cannot be a console",
 	},
 	{

@@ -92,6 +92,7 @@ func TestLogFilesSelectsTheSameEverywhere(t *testing.T) {
 func TestTaskLogAdmitsNoConsole(t *testing.T) {
 	for kind, want := range map[string]bool{
 		"vzdump": true, "qmstart": true, "vzstart": true, "aptupdate": true, "startall": true, "srvreload": true,
+		"prunebackups": true, "pull_file": true, "push_file": true, "auth-realm-sync": true, "unknownimgdel": true,
 		"vncproxy": false, "vncshell": false, "termproxy": false, "spiceproxy": false, "spiceshell": false, "": false, "*": false,
 	} {
 		_, err := Check(PVE, ByID("task-log").Words("UPID:pve1:000A1B2C:01F4A3B7:692B0E10:"+kind)...)
