@@ -14,18 +14,9 @@ import (
 	"pvelens/tools/userinput"
 )
 
-// Resolve returns the one target that a text means, with its machine entered. A guest or node
-// takes precedence over a service of the same name. The error for an ambiguous text lists
-// selectors. Host names are never looked up in DNS.
-func (d *Directory) Resolve(text string) (Target, error) {
-	target, err := d.Identify(text)
-	if err == nil {
-		d.Enter(target.Machine)
-	}
-	return target, err
-}
-
-// Identify is [Directory.Resolve], except that it does not enter a machine that the text names.
+// Identify returns the one target that a text means, and does not enter a machine that the text
+// names. A guest or node takes precedence over a service of the same name. The error for an
+// ambiguous text lists selectors. Host names are never looked up in DNS.
 func (d *Directory) Identify(text string) (Target, error) {
 	text = strings.TrimSpace(text)
 	found, err := d.candidates(text)
@@ -40,7 +31,7 @@ func (d *Directory) Identify(text string) (Target, error) {
 	return Target{}, d.notFound(text)
 }
 
-// Resembling is the last resort after [Directory.Resolve] has found nothing, and returns notFound if
+// Resembling is the last resort after [Directory.Identify] has found nothing, and returns notFound if
 // no service has the text in its name or image either.
 func (d *Directory) Resembling(text string, notFound error) (Target, error) {
 	switch found := resembling(d.machines, text); len(found) {

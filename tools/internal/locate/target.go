@@ -59,7 +59,7 @@ func IsContainer(s services.Service) bool {
 	return s.Kind == services.Docker || s.Kind == services.Podman
 }
 
-// Selector returns a text that [Directory.Resolve] resolves to this target alone.
+// Selector returns a text that [Directory.Identify] resolves to this target alone.
 func (t Target) Selector() string {
 	m := t.Machine
 	host := m.Name
