@@ -5,7 +5,6 @@ package logread
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -209,32 +208,6 @@ const (
 	filesKey   = "files"
 )
 
-// readJournal reads the messages of a unit, or all if it is "".
-func (r *reader) readJournal(unit string) (ok bool) {
-	// clockSkew admits the latest messages of a machine whose clock is ahead.
-	const clockSkew = 24 * time.Hour
-	end := show.Either(r.Until.IsZero(), r.s.Judged, r.Until)
-	since := end.Add(-Week)
-	if !r.Since.IsZero() && r.Since.Before(since) {
-		since = r.Since
-	}
-	until := end.Add(show.Either(r.Until.IsZero(), clockSkew, time.Second))
-	command, values := ask.JournalLog, []string{journalTime(since), journalTime(until)}
-	if unit != "" {
-		command, values = ask.UnitJournalLog, append(values, unit)
-	}
-	reply, ok := r.run(Gap{What: "the journal"}, command, values...)
-	if ok {
-		read := r.describe(reply, journalLines)
-		read.Since, read.Until = since, r.Until
-		r.keep(journalKey+unit, logtext.ParseJournal(reply.Stdout, read), unit != "")
-	}
-	return ok
-}
-
-// journalTime keeps to the ten digits that the allowlist admits.
-func journalTime(t time.Time) string { return fmt.Sprint("@", min(max(t.Unix(), 1e9), 1e10-1)) }
-
 func (r *reader) readFiles() {
 	if reply, ok := r.run(Gap{What: "the log files"}, ask.LogFiles); ok {
 		r.keep(filesKey, logtext.ParseFiles(reply.Stdout, r.describe(reply, fileTailBytes)), false)
@@ -248,9 +221,6 @@ func (r *reader) readMachine() {
 	r.readContainers(r.unreadOf(containers))
 	r.readBuriedUnits(r.Favoured)
 }
-
-// selectableUnit is a name that the allowlist admits.
-var selectableUnit = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9@:._-]{0,120}\.service$`)
 
 // readServices asks a container's runtime if enough commands are left, since that returns more of
 // its log. Units start with the whole journal, because journald cannot attribute the last words of
@@ -276,27 +246,6 @@ func (r *reader) readServices() {
 	}
 	r.readContainers(r.unreadOf(containers))
 	r.readBuriedUnits(programs)
-}
-
-// readBuriedUnits reads units on their own if the journal was too long for the period.
-func (r *reader) readBuriedUnits(programs []services.Service) {
-	journal := r.logs[journalKey]
-	isShort := func(g logtext.Gap) bool { return g.Kind == logtext.LimitReached && g.Before.After(r.Since) }
-	if !slices.ContainsFunc(journal.Gaps, isShort) {
-		return
-	}
-	reread := 0
-	for _, s := range programs {
-		if r.commandsLeft() > 0 && selectableUnit.MatchString(s.Unit) && r.readJournal(s.Unit) {
-			again := sourceSet(r.logs[journalKey+s.Unit].Sources())
-			journal = journal.Only(func(source logtext.Source) bool { return !again[source] })
-			reread++
-		}
-	}
-	if reread > 0 && reread == len(r.Services) {
-		journal.Gaps = nil
-	}
-	r.logs[journalKey] = journal
 }
 
 // finish names the containers, learns from everything, and keeps what was asked for.
@@ -334,21 +283,6 @@ func (r *reader) choose(all logtext.Log) logtext.Log {
 		return all
 	}
 	return selectServices(all, r.Services, sourceSet(r.chosen))
-}
-
-// withoutJournalCopies removes from syslog files what the journal has passed on to them.
-func withoutJournalCopies(log logtext.Log) logtext.Log {
-	type message struct {
-		second int64
-		text   logtext.Text
-	}
-	inJournal := map[message]bool{}
-	for _, e := range log.Only(func(s logtext.Source) bool { return s.Kind == logtext.Journal }).Entries(logtext.Filter{}) {
-		inJournal[message{e.Time.Unix(), e.Text}] = true
-	}
-	return log.Where(func(e logtext.Entry) bool {
-		return e.Source.Program == "" || !inJournal[message{e.Time.Unix(), e.Text}]
-	})
 }
 
 func compareGaps(a, b Gap) int {
