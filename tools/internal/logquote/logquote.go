@@ -150,41 +150,56 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 	reading := Reading{Machine: m, Who: whoIsRead(request), Answered: result.Answered, Gaps: result.Gaps}
 	// Only the machines with the subject or the break are searched beyond the path.
 	isCentral := v.stops[0].Relation == trace.Itself || m == outcome.Broken.Machine
-	owned := map[logtext.Source]bool{}
+	owned := claims{}
 	for _, w := range writers {
-		// Two services can claim one file, and the nearer one quotes it.
-		log := result.Of(w.Service).Only(func(source logtext.Source) bool {
-			return source.Kind != logtext.File || source.Program != "" || !owned[source]
-		})
-		for _, source := range log.Sources() {
-			owned[source] = true
-		}
-		q := Quote{Target: locate.Target{Machine: m, Services: []services.Service{w.Service}}, Relation: w.relation}
-		q.AtBreak = m == outcome.Broken.Machine && locate.Find(outcome.Broken.Services, w.Unit) != nil
-		question := logtext.Question{Now: s.Judged, Down: w.isDown(m), Memory: result.Memory}
-		if q.AtBreak || w.named && w.relation != trace.InFront {
-			question.Began = outcome.Since
-		}
-		q.Excerpt = log.Excerpt(question)
+		q := w.quote(m, owned.take(result.Of(w.Service)), result.Memory, outcome, s.Judged)
 		if (isCentral || w.named) && q.matters(w.named) {
 			reading.quotes = append(reading.quotes, q)
 		}
 	}
 	if logread.WithoutClusterFS(s, m) != nil { // its services are not listed, but this one is down
-		log := result.Log.Only(func(source logtext.Source) bool { return source.Name == "pve-cluster.service" && !owned[source] })
-		for _, source := range log.Sources() {
-			owned[source] = true
-		}
+		log := owned.rest(result.Log).Only(func(source logtext.Source) bool { return source.Name == "pve-cluster.service" })
 		q := Quote{Target: locate.Target{Machine: m}, Relation: v.stops[0].Relation, AtBreak: true}
-		if q.Excerpt = log.Excerpt(logtext.Question{Now: s.Judged, Down: true, Memory: result.Memory}); q.matters(true) {
+		if q.Excerpt = owned.take(log).Excerpt(logtext.Question{Now: s.Judged, Down: true, Memory: result.Memory}); q.matters(true) {
 			reading.quotes = append(reading.quotes, q)
 		}
 	}
 	if isCentral {
-		rest := result.Log.Only(func(source logtext.Source) bool { return !owned[source] })
-		reading.quotes = append(reading.quotes, unowned(m, rest, result.Memory, s.Judged)...)
+		reading.quotes = append(reading.quotes, unowned(m, owned.rest(result.Log), result.Memory, s.Judged)...)
 	}
 	return reading
+}
+
+// claims are the sources that have been assigned to a writer.
+type claims map[logtext.Source]bool
+
+// take claims the sources of a log, and returns it without the files that were claimed earlier:
+// if two services match one file, the nearer one quotes it.
+func (c claims) take(log logtext.Log) logtext.Log {
+	log = log.Only(func(source logtext.Source) bool {
+		return source.Kind != logtext.File || source.Program != "" || !c[source]
+	})
+	for _, source := range log.Sources() {
+		c[source] = true
+	}
+	return log
+}
+
+// rest returns the part of a log that nobody has claimed.
+func (c claims) rest(log logtext.Log) logtext.Log {
+	return log.Only(func(source logtext.Source) bool { return !c[source] })
+}
+
+// quote chooses from the writer's log what bears on the outcome.
+func (w writer) quote(m *locate.Machine, log logtext.Log, memory *logtext.Memory, outcome trace.Outcome, now time.Time) Quote {
+	q := Quote{Target: locate.Target{Machine: m, Services: []services.Service{w.Service}}, Relation: w.relation}
+	q.AtBreak = m == outcome.Broken.Machine && locate.Find(outcome.Broken.Services, w.Unit) != nil
+	question := logtext.Question{Now: now, Down: w.isDown(m), Memory: memory}
+	if q.AtBreak || w.named && w.relation != trace.InFront {
+		question.Began = outcome.Since
+	}
+	q.Excerpt = log.Excerpt(question)
+	return q
 }
 
 // request asks for the whole machine, since a program's log need not bear its name. Containers have
