@@ -88,6 +88,22 @@ func RoleOf(c judge.RootCause) Role {
 	return show.Either(explains, Cause, Problem)
 }
 
+// isFailedStart reports whether a finding says why the target's guest is stopped: it was meant to
+// run, and the task that should have started it failed.
+func (w *walk) isFailedStart(f judge.Finding) bool {
+	action := estate.TaskAction(f.Key)
+	return f.Code == "TASK_FAILED" && f.Severity != judge.Info && (action == "start" || action == "reboot") &&
+		w.target.Machine.State == services.Stopped && w.isOwn(f)
+}
+
+// bearingOf is the zero value for a finding that is not on the path.
+func (w *walk) bearingOf(f judge.Finding) bearing {
+	if w.isFailedStart(f) {
+		return bearing{Guest, breaks}
+	}
+	return bearings[f.Code]
+}
+
 // isAboutService reports whether a finding is about one service, container or project.
 func isAboutService(f judge.Finding) bool {
 	stage := bearings[f.Code].stage
@@ -106,7 +122,7 @@ func (w *walk) names(f judge.Finding) bool {
 // concerns reports whether a finding bears on the target.
 func (w *walk) concerns(f judge.Finding) bool {
 	switch {
-	case bearings[f.Code].effect == 0:
+	case w.bearingOf(f).effect == 0:
 		return false
 	case w.target.IsMachine():
 		return true
@@ -138,6 +154,9 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		for _, f := range cause.Findings {
 			placed[f.Code] = true
 		}
+		if slices.ContainsFunc(cause.Findings, w.isFailedStart) && RoleOf(cause) == Problem {
+			cause.Role = string(Cause)
+		}
 		before := len(w.seen)
 		w.placeFault(cause)
 		if !slices.ContainsFunc(w.seen[before:], func(o observation) bool { return o.state == Broken }) {
@@ -160,19 +179,19 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 // it from working, as an inactive storage fails its backup.
 func (w *walk) isBesidePath(cause judge.RootCause) bool {
 	own := show.Only(cause.Findings, w.isOwn)
-	isOnPath := func(f judge.Finding) bool { return bearings[f.Code].effect != 0 }
+	isOnPath := func(f judge.Finding) bool { return w.bearingOf(f).effect != 0 }
 	return w.target.Machine.Guest != nil && !w.isOwn(cause.Findings[0]) && len(own) > 0 && !slices.ContainsFunc(own, isOnPath)
 }
 
 // placeFault adds the cause of a fault, and the first of its symptoms at each other stage.
 func (w *walk) placeFault(cause judge.RootCause) {
-	head, role := cause.Findings[0], RoleOf(cause)
+	head, role := cause.Findings[0], cmp.Or(Role(cause.Role), RoleOf(cause))
 	own := show.Only(cause.Findings, w.concerns)
 	b, known := bearings[head.Code]
 	o := observation{stage: b.stage, state: Broken, text: summaryOf(head), symptom: role != Cause, cause: &cause}
 	switch {
 	case !known || !w.isOwn(head) && b.stage == Guest:
-		o.stage = show.Either(w.isOwn(head), bearings[own[0].Code].stage, Node)
+		o.stage = show.Either(w.isOwn(head), w.bearingOf(own[0]).stage, Node)
 	case !w.concerns(head):
 		o.stage = Dependency
 	case b.stage == Node && w.isOwn(head) && w.target.Machine.Guest != nil:
@@ -183,8 +202,8 @@ func (w *walk) placeFault(cause judge.RootCause) {
 	}
 	// A fault of the machine need not affect this one service.
 	ownFailure := slices.ContainsFunc(own, func(f judge.Finding) bool {
-		stage := bearings[f.Code].stage
-		return isAboutService(f) || stage == Service || bearings[f.Code].effect != mayBreak && w.blocksAll(f, stage)
+		b := w.bearingOf(f)
+		return isAboutService(f) || b.stage == Service || b.effect != mayBreak && w.blocksAll(f, b.stage)
 	})
 	if role == Problem || !w.target.IsMachine() && !ownFailure {
 		o.state = Suspect
