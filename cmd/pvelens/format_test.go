@@ -139,3 +139,19 @@ func TestTopSinceCSVHasThePeak(t *testing.T) {
 		t.Errorf("header: %s", header)
 	}
 }
+
+// Scripts may read columns by number, so new fields go last.
+func TestReleasedCSVColumnsKeepTheirPosition(t *testing.T) {
+	for command, last := range map[string]struct {
+		name     string
+		position int
+	}{
+		"get-node-capacity": {"findings", 39}, "storage-health": {"measured_at", 27}, "pending-updates": {"reason", 17}, "list-guests": {"uptime_s", 19},
+	} {
+		_, out, _ := onDemo(t, command+" --limit 1 --format csv")
+		header, _, _ := strings.Cut(out, "\n")
+		if got := slices.Index(strings.Split(header, ","), last.name) + 1; got != last.position {
+			t.Errorf("%s: %s is column %d, want %d", command, last.name, got, last.position)
+		}
+	}
+}

@@ -26,16 +26,10 @@ const (
 type NodeUpdates struct {
 	Node          string         `json:"node"`
 	Cluster       string         `json:"cluster,omitempty"`
-	VMID          int            `json:"vmid,omitempty"`
-	Name          string         `json:"name,omitempty"`
-	Type          string         `json:"type,omitempty"`
-	OS            string         `json:"os,omitempty"`
 	PVEVersion    string         `json:"pve_version,omitempty"`
 	Updates       *int           `json:"updates,omitempty"`
 	Security      *int           `json:"security,omitempty"`
 	StableFixes   *int           `json:"stable_fixes,omitempty"`
-	AtLeast       int            `json:"at_least,omitempty"`
-	Held          int            `json:"held,omitempty"`
 	List          string         `json:"list,omitempty"`
 	ListedAt      string         `json:"listed_at,omitempty"`
 	ListAgeS      *int64         `json:"list_age_s,omitempty"`
@@ -47,6 +41,13 @@ type NodeUpdates struct {
 	Repositories  []string       `json:"repositories,omitzero"`
 	Packages      []parse.Update `json:"packages,omitempty"`
 	Reason        string         `json:"reason,omitempty"`
+
+	VMID    int    `json:"vmid,omitempty"`
+	Name    string `json:"name,omitempty"`
+	Type    string `json:"type,omitempty"`
+	OS      string `json:"os,omitempty"`
+	AtLeast int    `json:"at_least,omitempty"`
+	Held    int    `json:"held,omitempty"`
 }
 
 // UpdateFacts is what one node told of its packages; what it did not is nil.

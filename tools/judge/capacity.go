@@ -53,13 +53,13 @@ type Capacity struct {
 	CPUOvercommitRatio    *float64 `json:"cpu_overcommit_ratio,omitempty"`
 	MemoryOvercommitRatio *float64 `json:"memory_overcommit_ratio,omitempty"`
 
+	Findings []Finding `json:"findings"`
+
 	// Only get_node_capacity and the report read these. The More fields count entries left out.
 	Filesystems     []estate.Filesystem `json:"filesystems,omitempty"`
 	MoreFilesystems int                 `json:"more_filesystems,omitempty"`
 	Sensors         []parse.Sensor      `json:"sensors,omitempty"`
 	MoreSensors     int                 `json:"more_sensors,omitempty"`
-
-	Findings []Finding `json:"findings"`
 
 	sustained parse.Pressure // of the last five minutes
 }

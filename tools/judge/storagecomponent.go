@@ -40,7 +40,6 @@ type StorageComponent struct {
 	ScanRatio    *float64            `json:"scan_progress_ratio,omitempty"`
 
 	Model         string   `json:"model,omitempty"`
-	Serial        string   `json:"serial,omitempty"`
 	WearLeftRatio *float64 `json:"wear_left_ratio,omitempty"`
 	MediaErrors   *int64   `json:"media_errors,omitempty"`
 	Reallocated   *int64   `json:"reallocated,omitempty"`
@@ -48,6 +47,7 @@ type StorageComponent struct {
 	PowerOnS      *int64   `json:"power_on_s,omitempty"`
 	// MeasuredAt is set when the figures are an earlier reading, because a disk is idle.
 	MeasuredAt string `json:"measured_at,omitempty"`
+	Serial     string `json:"serial,omitempty"`
 
 	failedMembers []string // of a RAID array
 	scrubFinished bool
