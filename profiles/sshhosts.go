@@ -63,7 +63,7 @@ func (s *sshFiles) hostLines() []byte {
 	return text
 }
 
-// aliases returns each literal name of the Host blocks once.
+// aliases returns each literal name of the Host blocks once, or none if a quote is not closed.
 func aliases(config *ssh_config.Config) (names []string) {
 	seen := map[string]bool{}
 	for _, host := range config.Hosts {
@@ -72,7 +72,10 @@ func aliases(config *ssh_config.Config) (names []string) {
 			patterns = append(patterns, pattern.String())
 		}
 		// The library splits only at spaces, and keeps quotes.
-		words, _ := splitWords(strings.Join(patterns, " "))
+		words, ok := splitWords(strings.Join(patterns, " "))
+		if !ok {
+			return nil
+		}
 		for _, name := range words {
 			if validHost(name) && !seen[name] {
 				seen[name] = true

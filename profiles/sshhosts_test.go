@@ -34,6 +34,7 @@ func TestSSHHostsOfUnusualFiles(t *testing.T) {
 		{"long line", "Host " + strings.Repeat("x ", maxHostLine) + "\nHost a\n", "a"},
 		{"Include of itself", "Host a\nInclude config\n", ""},
 		{"Include of a device", "Host a\nInclude /dev/zero\n", ""},
+		{"unclosed quote", "Host a\nHost \"b\n", ""},
 		{"binary", "\x00\xff=\x01\n==\n", ""},
 	} {
 		home := t.TempDir()

@@ -28,39 +28,41 @@ func (a *app) chooseNode(c *cobra.Command, sshConfig, path string) (string, erro
 	if len(hosts) == 0 {
 		return "", a.nodeRequired("pvelens init root@pve1", path)
 	}
-	const command = "pvelens init HOST"
-	interactive := terminal(a.in) && terminal(a.err)
 	offered := hosts[:min(len(hosts), maxOfferedHosts)]
-	repeatOptions := !interactive && c.Flags().NFlag() > 0
-	fmt.Fprintf(a.err, "Hosts in your ssh_config%s:\n", show.If(repeatOptions, " (add your options again)"))
+	interactive := terminal(a.in) && terminal(a.err)
+	fmt.Fprintf(a.err, "Hosts in your ssh_config%s:\n", show.If(!interactive && c.Flags().NFlag() > 0, " (add your options again)"))
 	for i, host := range offered {
-		if interactive {
-			fmt.Fprintf(a.err, "%4d  %s\n", i+1, host)
-		} else {
-			fmt.Fprintf(a.err, "  pvelens init %s\n", host)
-		}
+		fmt.Fprintln(a.err, show.Either(interactive, fmt.Sprintf("%4d ", i+1), "  pvelens init"), host)
 	}
 	if more := len(hosts) - len(offered); more > 0 {
 		fmt.Fprintf(a.err, "  and %d more\n", more)
 	}
-	for interactive {
+	if interactive {
+		if node := a.askForNode(c.Context(), offered); node != "" {
+			return node, nil
+		}
+	}
+	return "", a.nodeRequired("pvelens init HOST", path)
+}
+
+// askForNode asks until it gets a name or the number of an offered host. It returns "" if the
+// user gives up.
+func (a *app) askForNode(ctx context.Context, offered []string) string {
+	for {
 		fmt.Fprint(a.err, "Which one is a Proxmox VE node? Enter a number or a name: ")
-		answer := a.readAnswer(c.Context())
+		answer := a.readAnswer(ctx)
 		number, err := strconv.Atoi(answer)
 		switch {
-		case answer == "":
-			return "", a.nodeRequired(command, path)
 		case strings.ContainsAny(answer, " \t,"):
 			fmt.Fprintln(a.err, "Enter only one. Any node of a cluster will do.")
-			continue
-		case err != nil && !ask.Digits(answer):
-			return answer, nil
+		case answer == "" || err != nil && !ask.Digits(answer):
+			return answer
 		case 1 <= number && number <= len(offered):
-			return offered[number-1], nil
+			return offered[number-1]
+		default:
+			fmt.Fprintf(a.err, "The number must be from 1 to %d.\n", len(offered))
 		}
-		fmt.Fprintf(a.err, "The number must be from 1 to %d.\n", len(offered))
 	}
-	return "", a.nodeRequired(command, path)
 }
 
 // readAnswer reads one line from the terminal. It is empty at the end of input or an interrupt.
