@@ -84,7 +84,7 @@ func checkIDs(name string) ([]string, error) {
 	if id := strings.ToLower(name); slices.Contains(all, id) {
 		return []string{id}, nil
 	}
-	if rule, err := ruleNamed(name); err == nil && len(scan.ChecksFor(rule.Code)) > 0 {
+	if rule, err := ruleNamed(name, ""); err == nil && len(scan.ChecksFor(rule.Code)) > 0 {
 		return show.Each(scan.ChecksFor(rule.Code), idOf), nil
 	}
 	hint := cmp.Or(show.DidYouMean(name, all), "`pvelens checks` lists them")

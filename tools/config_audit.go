@@ -30,7 +30,7 @@ var configAudit = Define("config_audit", "Run all checks and list the findings",
 		filter := judge.AuditFilter{Min: judge.Severity(in.MinSeverity)}
 		var explained *judge.Rule
 		if in.Code != "" {
-			rule, err := ruleNamed(in.Code)
+			rule, err := ruleNamed(in.Code, codesHint(s))
 			if err != nil {
 				return nil, err
 			}
@@ -63,8 +63,16 @@ var configAudit = Define("config_audit", "Run all checks and list the findings",
 		return audit, nil
 	})
 
-// ruleNamed returns the rule for a code in any letter case, with dashes or underscores.
-func ruleNamed(name string) (judge.Rule, error) {
+const listCodesHint = "`pvelens explain` lists all codes"
+
+// codesHint says where a session's client finds the finding codes.
+func codesHint(s *ask.Session) string {
+	return show.Either(toolCallOf(s) == nil, listCodesHint, "config_audit shows the codes of current findings, and the resource pvelens://findings lists all")
+}
+
+// ruleNamed returns the rule for a code in any letter case, with dashes or underscores. The error
+// has defaultHint if the name resembles nothing.
+func ruleNamed(name, defaultHint string) (judge.Rule, error) {
 	code := strings.ToUpper(strings.ReplaceAll(strings.TrimSpace(name), "-", "_"))
 	if judge.Known(code) {
 		return judge.RuleOf(code), nil
@@ -72,7 +80,7 @@ func ruleNamed(name string) (judge.Rule, error) {
 	const longest = 64 // bounds the search for similar codes
 	code = show.Clip(code, longest)
 	codes := show.Each(judge.Catalogue, func(r judge.Rule) string { return r.Code })
-	hint := cmp.Or(show.DidYouMean(code, codes), "config_audit shows the codes of current findings, and the resource pvelens://findings lists all")
+	hint := cmp.Or(show.DidYouMean(code, codes), defaultHint)
 	if check := estate.Find(scan.Checks(), func(c judge.Check) bool { return strings.EqualFold(c.ID, name) }); check != nil {
 		hint = check.ID + " is a check, which reports " + strings.Join(check.Codes, ", ")
 	}

@@ -10,20 +10,24 @@ import (
 
 // checkGroups condenses what `pvelens checks` shows: all checks by their worst outcome or, for a
 // finding code, the subjects of its checks by outcome.
-func checkGroups(record judge.ScanRecord, code string) (groups []judge.CheckGroup) {
+func checkGroups(record judge.ScanRecord, code string) []judge.CheckGroup {
+	var groups []judge.CheckGroup
+	if code == "" {
+		groups = groupsByState(record.Checks)
+	}
 	for _, check := range record.Checks {
-		if code == "" {
-			state := checkRow(check, nil).State
-			if g := estate.Find(groups, func(g judge.CheckGroup) bool { return g.State == state }); g != nil {
-				g.Checks = append(g.Checks, check.ID)
-			} else {
-				groups = append(groups, judge.CheckGroup{State: state, Checks: []string{check.ID}})
-			}
-		} else if slices.Contains(check.Codes, code) {
+		if slices.Contains(check.Codes, code) {
 			groups = append(groups, subjectGroups(check)...)
 		}
 	}
 	show.Sort(groups, func(a, b judge.CheckGroup) int { return byCheckState(a.State, b.State) })
+	return groups
+}
+
+func groupsByState(checks []judge.CheckResult) (groups []judge.CheckGroup) {
+	for state, alike := range show.Groups(checks, func(c judge.CheckResult) judge.CheckState { return checkRow(c, nil).State }) {
+		groups = append(groups, judge.CheckGroup{State: state, Checks: show.Each(alike, func(c judge.CheckResult) string { return c.ID })})
+	}
 	return groups
 }
 

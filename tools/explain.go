@@ -24,7 +24,7 @@ type Explanation struct {
 // `pvelens status --why`.
 func Explain(code string) (Explanation, error) {
 	code, _, _ = strings.Cut(code, ":")
-	rule, err := ruleNamed(code)
+	rule, err := ruleNamed(code, listCodesHint)
 	if err != nil {
 		return Explanation{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -230,7 +231,7 @@ func longestWait(r parse.RRDGuest) *float64 {
 	var longest *float64
 	for _, p := range []*float64{r.Pressure.CPUSome, r.Pressure.IOSome, r.Pressure.MemSome} {
 		if p != nil && (longest == nil || *p/100 > *longest) {
-			longest = show.Ptr(*p / 100)
+			longest = show.Ptr(math.Round(*p*100) / 1e4)
 		}
 	}
 	return longest
@@ -268,7 +269,7 @@ const noGuests = "No guests found."
 // Tables shows the guests to people.
 func (l *Guests) Tables() []show.Table {
 	if l.Period != nil {
-		return l.Period.tables(l.Sentence)
+		return []show.Table{l.Period.table(l.Sentence)}
 	}
 	more := show.Either(l.busiest, "cores=cpu_count wait=waits_ratio", "address()")
 	return []show.Table{show.TableOf(l.Sentence, l.Items, "guest=name id() node state >memory() >cpu() "+more,

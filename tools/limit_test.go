@@ -102,3 +102,18 @@ func TestRowsAreTheLastToGoByDefault(t *testing.T) {
 		}
 	})
 }
+
+func TestChosenFieldsStillCountWhatWasLeftOut(t *testing.T) {
+	env := withLogs(t, fixtures.Homelab(), nil)
+	count := func(args string) (listed, omitted int) {
+		var node judge.Capacity
+		if err := json.Unmarshal(pageOf(t, env, getNodeCapacity, args).Items[0], &node); err != nil {
+			t.Fatal(err)
+		}
+		return len(node.Filesystems), node.MoreFilesystems
+	}
+	all, _ := count(`{"detail":"detailed"}`)
+	if listed, omitted := count(`{"fields":"node,filesystems"}`); omitted == 0 || listed+omitted != all {
+		t.Errorf("%d filesystems and %d more, of %d", listed, omitted, all)
+	}
+}

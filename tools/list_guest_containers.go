@@ -31,6 +31,8 @@ type ContainerList struct {
 	NotSearched     []string                `json:"not_searched"`
 	MoreNotSearched int                     `json:"more_not_searched,omitempty"`
 	judge.Found
+
+	unsearched []estate.ContainerPlace // what NotSearched names
 }
 
 // containersInShort says where containers are, which do not run, and where nobody looked.
@@ -148,6 +150,7 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		for _, p := range out.Places {
 			if p.Status != estate.PlaceOK && p.Status != estate.PlaceNoDocker {
 				out.NotSearched = append(out.NotSearched, p.Text()+": "+p.Status)
+				out.unsearched = append(out.unsearched, p)
 			}
 		}
 		if in.Guest == "" {
@@ -159,6 +162,9 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 			out.Note = publishedPortsNote(s)
 		}
 		all := estate.Containers(answers...)
+		if out.Note == "" && in.Text != "" && !slices.ContainsFunc(all, in.inText) {
+			out.Note = "no name, image, project or service contains " + show.Quote(in.Text)
+		}
 		if s.IsComplete() {
 			projects := show.Each(all, func(c estate.Container) string { return c.Project })
 			if err := requireName("Compose project", in.Project, projects); err != nil {
@@ -218,8 +224,9 @@ func (l *ContainerList) Tables() []show.Table {
 		reason := func(p estate.ContainerPlace) string { return show.Join("; ", p.Reason, p.Note) }
 		out = append(out, show.TableOf("Runtimes", noteworthy, "where() status version reason()", estate.ContainerPlace.Text, reason).Noted(show.More(l.MorePlaces, "")))
 	}
-	if len(l.NotSearched) > 0 {
-		out[len(out)-1] = out[len(out)-1].Noted(show.Join(" ", "Not searched: "+strings.Join(l.NotSearched, ", "), show.More(l.MoreNotSearched, "")))
+	for status, places := range show.Groups(l.unsearched, func(p estate.ContainerPlace) string { return p.Status }) {
+		names := strings.Join(show.Each(places, estate.ContainerPlace.Text), ", ")
+		out[len(out)-1] = out[len(out)-1].Noted("Not searched (" + strings.ReplaceAll(status, "_", " ") + "): " + names)
 	}
 	if len(l.CannotTell) > 0 {
 		out = append(out, show.TableOf("Possible matches", l.CannotTell, "where() name image reason", func(c MaybeContainer) string { return c.Text() }))

@@ -50,7 +50,7 @@ func (l *NodeList) cacheNote() string {
 	if len(known) > 0 {
 		return "Used memory includes the ZFS cache: " + show.Few(known) + "."
 	}
-	return show.If(unreported, "Used memory includes any ZFS cache; get-node-capacity shows it separately.")
+	return show.If(unreported, "Used memory includes any ZFS cache; `pvelens capacity` shows it separately.")
 }
 
 type listNodesIn struct {

@@ -36,8 +36,11 @@ func (l *UpdatesList) rowNoun() string { return show.Either(l.withGuests, "nodes
 
 // Sentence says which nodes and guests have something to do.
 func (l *UpdatesList) Sentence() string {
+	if len(l.Items) == 0 {
+		return ""
+	}
 	nodes, guests := l.nodes(), l.guests()
-	aboutNodes := show.If(len(nodes) > 0 || len(guests) == 0, nodeUpdatesSentence(nodes, l.withGuests))
+	aboutNodes := show.If(len(nodes) > 0, nodeUpdatesSentence(nodes, l.withGuests))
 	return l.Part(l.rowNoun()) + show.Join(" ", guestUpdatesSentence(guests), aboutNodes)
 }
 
@@ -165,14 +168,18 @@ var pendingUpdates = Define("pending_updates", "List pending updates",
 		if err != nil {
 			return nil, err
 		}
-		// Only the guests on the requested page are entered.
-		nodes := len(rows)
-		out.Items, out.Page = show.Cut(append(rows, make([]estate.NodeUpdates, len(guests))...), in.Offset, in.Limit)
-		nodeRows := min(max(nodes-in.Offset, 0), len(out.Items))
-		guests, _ = show.Cut(guests, in.Offset-nodes, len(out.Items)-nodeRows)
-		copy(out.Items[nodeRows:], updatesOfGuests(s, guests, in.Guest != ""))
+		out.Items, out.Page = updatesPage(s, rows, guests, in)
 		return out, nil
 	})
+
+// updatesPage returns the requested page of the nodes followed by the guests. Only the guests on
+// that page are entered.
+func updatesPage(s *ask.Session, nodes []estate.NodeUpdates, guests []*ask.Place, in pendingUpdatesIn) ([]estate.NodeUpdates, show.Page) {
+	_, page := show.Cut(make([]struct{}, len(nodes)+len(guests)), in.Offset, in.Limit)
+	rows, _ := show.Cut(nodes, in.Offset, in.Limit)
+	guests, _ = show.Cut(guests, in.Offset-len(nodes), page.Returned-len(rows))
+	return append(rows, updatesOfGuests(s, guests, in.Guest != "")...), page
+}
 
 func updatesOfNodes(s *ask.Session, inv *ask.Inventory, node string) ([]estate.NodeUpdates, []judge.Finding, error) {
 	sites, err := s.SitesOf(inv, node)

@@ -13,14 +13,17 @@ import (
 	"pvelens/tools/show"
 )
 
-// namesOnlyAGuest reports whether a name that was given as a node is a guest's, as in
+// namesOnlyAGuest reports whether a name that was given as a node is meant as a guest's, as in
 // `pvelens updates 101`.
 func namesOnlyAGuest(inv *ask.Inventory, name string) bool {
 	if _, _, err := inv.Narrow(name); err == nil {
 		return false
 	}
-	_, err := inv.Find(ask.Text(name))
-	return err == nil || ask.Digits(name)
+	if _, err := inv.Find(ask.Text(name)); err == nil || ask.Digits(name) {
+		return true
+	}
+	guests := show.Each(inventoryGuests(inv), func(g estate.Guest) string { return g.Name })
+	return len(show.Near(name, guests)) > 0 && len(show.Near(name, inv.Nodes())) == 0
 }
 
 func guestsToCheck(s *ask.Session, inv *ask.Inventory, in pendingUpdatesIn) ([]*ask.Place, error) {
@@ -107,16 +110,11 @@ func guestUpdatesTable(guests []estate.NodeUpdates) show.Table {
 }
 
 // unknownUpdatesNotes gives each reason once. In a column, it would not fit on most screens.
-func unknownUpdatesNotes(guests []estate.NodeUpdates) []string {
-	var reasons []string
-	vmids := map[string][]string{}
-	for _, g := range guests {
-		if g.Updates == nil && g.Reason != "" {
-			reasons = show.AppendOnce(reasons, g.Reason)
-			vmids[g.Reason] = append(vmids[g.Reason], strconv.Itoa(g.VMID))
-		}
+func unknownUpdatesNotes(guests []estate.NodeUpdates) (notes []string) {
+	unknown := show.Only(guests, func(g estate.NodeUpdates) bool { return g.Updates == nil && g.Reason != "" })
+	for reason, group := range show.Groups(unknown, func(g estate.NodeUpdates) string { return g.Reason }) {
+		vmids := show.Each(group, func(g estate.NodeUpdates) string { return strconv.Itoa(g.VMID) })
+		notes = append(notes, show.Sentence("Unknown for "+strings.Join(vmids, ", ")+": "+reason))
 	}
-	return show.Each(reasons, func(reason string) string {
-		return show.Sentence("Unknown for " + strings.Join(vmids[reason], ", ") + ": " + reason)
-	})
+	return notes
 }

@@ -92,3 +92,17 @@ func TestUnreadGuestsAreNeverUpToDate(t *testing.T) {
 		}
 	}
 }
+
+func TestUpdatesSummaryClaimsOnlyWhatIsListed(t *testing.T) {
+	t.Parallel()
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	for args, want := range map[string]string{
+		`{"guests":true,"offset":100}`: "",
+		`{"offset":100}`:               "",
+		`{"guest":"117"}`:              "Update status is unknown for CT 117 (pihole-2): node pve3 is offline.",
+	} {
+		if got := answer[*UpdatesList](t, env, "pending_updates", args).Sentence(); got != want {
+			t.Errorf("%s: got %q, want %q", args, got, want)
+		}
+	}
+}

@@ -65,10 +65,12 @@ func (l *TaskList) Brief() {
 
 // Tables shows the tasks to people.
 func (l *TaskList) Tables() []show.Table {
-	t := show.Table{Columns: []string{"started", ">duration", "node", "task", "guest", "user", "result", "message"}}
+	t := show.Table{Columns: []string{"started", ">duration", "node", "task", "about", "user", "result", "message"}}
+	// Guest names can crowd out the node column, so the other tasks then name their node there.
+	hasGuests := slices.ContainsFunc(l.Items, func(r estate.Task) bool { return r.Guest != "" || r.VMID != nil || len(r.Guests) > 0 })
 	for _, r := range l.Items {
-		guest := cmp.Or(r.Guest, show.Count(r.VMID, ""))
-		t.Rows = append(t.Rows, []string{r.StartedAt, show.Seconds(r.DurationS), r.Node, r.What(), guest, r.User, r.Result, show.Join("; ", r.Message, r.Cause)})
+		about := cmp.Or(r.Guest, show.Count(r.VMID, ""), show.If(hasGuests, r.Node))
+		t.Rows = append(t.Rows, []string{r.StartedAt, show.Seconds(r.DurationS), r.Node, r.What(), about, r.User, r.Result, show.Join("; ", r.Message, r.Cause)})
 		for _, g := range r.Guests {
 			t.Rows = append(t.Rows, []string{"", "", "", fmt.Sprintf("  guest %d", g.VMID), g.Guest, "", "failed", g.Reason})
 		}

@@ -232,7 +232,7 @@ func pick(text []byte, r show.Tabler, only []string) ([]byte, error) {
 	picked := []byte{'['}
 	for i, row := range rows {
 		picked = append(picked, show.If(i > 0, ",")+"{"...)
-		for _, name := range only {
+		for _, name := range withCounters(only) {
 			if value, ok := row[name]; ok {
 				picked = append(picked, show.If(picked[len(picked)-1] != '{', ",")+`"`+name+`":`...)
 				picked = append(picked, value...)
@@ -242,6 +242,14 @@ func pick(text []byte, r show.Tabler, only []string) ([]byte, error) {
 	}
 	const key = `"items":`
 	return bytes.Replace(text, append([]byte(key), items...), append([]byte(key), append(picked, ']')...), 1), nil
+}
+
+// withCounters adds the fields that count what was left out of a chosen list.
+func withCounters(fields []string) (all []string) {
+	for _, name := range fields {
+		all = show.AppendOnce(show.AppendOnce(all, name), "more_"+name)
+	}
+	return all
 }
 
 // Items are the rows of a report that has a list of them.

@@ -118,7 +118,7 @@ func busyGuest(g *ask.Place, load *estate.GuestLoad, by string) (BusyGuest, bool
 	return BusyGuest{VMID: g.VMID, Type: g.Type, Name: g.Name, MetricUsage: *ranked, subject: g.Subject(), averages: averages, consumed: consumed}, true
 }
 
-func (b *BusyGuests) tables(title string) []show.Table {
+func (b *BusyGuests) table(title string) show.Table {
 	t := show.Table{Title: title, Columns: []string{"guest", "history", ">cores", ">average", ">peak", "peak at"}}
 	for _, g := range b.Guests {
 		cores := ""
@@ -127,5 +127,5 @@ func (b *BusyGuests) tables(title string) []show.Table {
 		}
 		t.Rows = append(t.Rows, []string{g.averages.label(), g.Sparkline, cores, g.Unit.Format(g.Average), g.Unit.Format(g.Peak), g.PeakAt})
 	}
-	return []show.Table{t.Noted("From " + b.FromAt + " to " + b.ToAt + ", ordered by total use.")}
+	return t.Noted("From " + b.FromAt + " to " + b.ToAt + ", ordered by total use.")
 }

@@ -40,7 +40,7 @@ func (h *UsageHistory) headline() string {
 // Tables shows the history with sparklines.
 func (h *UsageHistory) Tables() []show.Table {
 	if h.ranking != nil {
-		return h.ranking.tables(h.InShort)
+		return []show.Table{h.ranking.table(h.InShort).Noted(show.If(h.Truncated, h.Page.Note("guests")))}
 	}
 	head := show.Table{Title: h.InShort}.Noted("From " + h.FromAt + " to " + h.ToAt + ".")
 	if h.CreatedAt != "" {

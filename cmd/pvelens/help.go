@@ -143,7 +143,7 @@ func toolsHelp(*cobra.Command) string {
 	var b strings.Builder
 	b.WriteString(folded("Each MCP tool is also a command, with dashes for underscores and its arguments as flags. "+
 		"`pvelens help TOOL` shows them.") + "\n\n")
-	table := show.Table{Columns: []string{"tool", "everyday", "purpose"}}
+	table := show.Table{Columns: []string{"tool", "everyday", "what"}}
 	for _, t := range tools.All() {
 		table.Rows = append(table.Rows, []string{commandName(t.Name), everydayCommand(t.Name), t.Title})
 	}

@@ -30,7 +30,8 @@ type list struct {
 // listOf lays out a result. It may remove findings from it.
 func (a *app) listOf(r show.Tabler) list {
 	if fields := r.Head().Fields; fields != nil {
-		return list{tables: []show.Table{show.Picked(tools.Items(r), fields)}, wholeRows: true}
+		table := show.Picked(tools.Items(r), fields).Noted(omittedRows(r)...)
+		return list{tables: []show.Table{table}, wholeRows: true}
 	}
 	var l list
 	if containers, ok := r.(*tools.ContainerList); ok && !a.why {

@@ -107,3 +107,21 @@ func TestListsPrintAdviceOnlyWithWhy(t *testing.T) {
 		t.Errorf("advice is announced, but there is none:\n%s", out)
 	}
 }
+
+func TestListsSayWhatTheyShowAndOmit(t *testing.T) {
+	for _, tt := range []struct{ command, want, absent string }{
+		{"capacity pve1 --fields node,sensors", "sensor nct6798 fan1, fan_rpm 640;", "0x"},
+		{"lxc --fields vmid --limit 2", "2 of 17 rows; more with --offset 2", "104"},
+		{"history --by cpu --limit 2", "2 of 17 guests; more with --offset 2", "immich"},
+		{"tasks --since 30d", "aptupdate pve3", "aptupdate -"},
+		{"addresses", "CT 105 (nextcloud)", " +1"},
+		{"containers", "Not searched (guest stopped): CT 115 (minecraft), VM 116 (windows11)", "guest_stopped"},
+		{"containers pve1", `no name, image, project or service contains "pve1"`, "sonarr"},
+		{"help tools", "Find a guest, container, image, address…", " +1"},
+	} {
+		_, out, errs := onDemo(t, tt.command)
+		if text := strings.Join(strings.Fields(out), " "); !strings.Contains(text, tt.want) || strings.Contains(text, tt.absent) {
+			t.Errorf("%s: want %q and not %q in:\n%s%s", tt.command, tt.want, tt.absent, out, errs)
+		}
+	}
+}

@@ -28,7 +28,7 @@ func (a *app) show(r show.Tabler) error {
 		if err := writeCSV(a.out, r); err != nil {
 			return err
 		}
-		for _, note := range omittedFromCSV(r) {
+		for _, note := range omittedRows(r) {
 			fmt.Fprintln(a.err, note)
 		}
 		return a.writeHead(a.err, r.Head())
@@ -56,8 +56,8 @@ func (a *app) show(r show.Tabler) error {
 	return a.showHead(r.Head())
 }
 
-// omittedFromCSV says which rows a CSV file lacks, since the file has no place for that.
-func omittedFromCSV(r show.Tabler) []string {
+// omittedRows says which rows a result lacks, for output that has only its rows.
+func omittedRows(r show.Tabler) []string {
 	if logs, ok := r.(*tools.LogReport); ok {
 		return show.Each(logs.NotShown, func(note string) string { return "Not shown: " + note })
 	}

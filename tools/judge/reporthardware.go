@@ -28,16 +28,10 @@ func (c Capacity) HardwareTables() (tables []show.Table) {
 func filesystemTable(title string, filesystems []estate.Filesystem) show.Table {
 	table := show.TableOf(title, filesystems, "mountpoint type() used=used_bytes size=total_bytes use=used_ratio",
 		func(f estate.Filesystem) string { return f.Type + show.If(f.ReadOnly, " (ro)") })
-	var reasons []string
-	mountpoints := map[string][]string{}
-	for _, f := range filesystems {
-		if f.Reason != "" {
-			reasons = show.AppendOnce(reasons, f.Reason)
-			mountpoints[f.Reason] = append(mountpoints[f.Reason], show.ID(f.Mountpoint))
-		}
-	}
-	for _, reason := range reasons {
-		table = table.Noted("No size for " + show.Few(mountpoints[reason]) + ": " + reason + ".")
+	unmeasured := show.Only(filesystems, func(f estate.Filesystem) bool { return f.Reason != "" })
+	for reason, group := range show.Groups(unmeasured, func(f estate.Filesystem) string { return f.Reason }) {
+		mountpoints := show.Each(group, func(f estate.Filesystem) string { return show.ID(f.Mountpoint) })
+		table = table.Noted("No size for " + show.Few(mountpoints) + ": " + reason + ".")
 	}
 	return table
 }

@@ -16,7 +16,7 @@ var minorColumns = []string{
 var exactColumns = []string{"address", "ipv4", "ipv6", "mac", "serial", "code", "link"}
 
 // proseColumns hold sentences, whose beginning matters most.
-var proseColumns = []string{"what", "why", "note", "notes", "message", "because", "reason"}
+var proseColumns = []string{"what", "why", "note", "notes", "message", "because", "reason", "owner"}
 
 const columnGap = 2
 

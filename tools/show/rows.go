@@ -113,11 +113,31 @@ func cell(name string, v reflect.Value) string {
 	case reflect.Slice:
 		var all []string
 		for i := range v.Len() {
-			all = append(all, fmt.Sprint(v.Index(i)))
+			all = append(all, cell("", v.Index(i)))
 		}
-		return strings.Join(all, ", ")
+		return strings.Join(all, Either(isRecord(indirect(v.Type().Elem())), "; ", ", "))
+	}
+	if isRecord(v.Type()) {
+		return recordCell(v)
 	}
 	return fmt.Sprint(v)
+}
+
+// isRecord reports whether a type is a struct without a text of its own.
+func isRecord(t reflect.Type) bool {
+	return t.Kind() == reflect.Struct && !t.Implements(reflect.TypeFor[fmt.Stringer]())
+}
+
+// recordCell renders the JSON fields that a struct has a value for, each after its name.
+func recordCell(v reflect.Value) string {
+	var pairs []string
+	for _, f := range reflect.VisibleFields(v.Type()) {
+		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if value, err := v.FieldByIndexErr(f.Index); err == nil && name != "" && name != "-" && !value.IsZero() {
+			pairs = append(pairs, name+" "+cell(name, value))
+		}
+	}
+	return strings.Join(pairs, ", ")
 }
 
 // Facts is a table of names and what they are, for one thing. Pairs whose value is

@@ -2,6 +2,7 @@ package show
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,6 +40,26 @@ func AppendOnce(list []string, s string) []string {
 		return list
 	}
 	return append(list, s)
+}
+
+// Groups yields the items that share a key, in the order in which the keys first appear.
+func Groups[T any, K comparable](all []T, key func(T) K) iter.Seq2[K, []T] {
+	return func(yield func(K, []T) bool) {
+		var keys []K
+		groups := map[K][]T{}
+		for _, item := range all {
+			k := key(item)
+			if groups[k] == nil {
+				keys = append(keys, k)
+			}
+			groups[k] = append(groups[k], item)
+		}
+		for _, k := range keys {
+			if !yield(k, groups[k]) {
+				return
+			}
+		}
+	}
 }
 
 // Many renders "1 archive" and "2 archives".

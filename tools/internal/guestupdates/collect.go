@@ -37,7 +37,8 @@ func Rows(s *ask.Session, j judge.Judge, places []*ask.Place) []estate.NodeUpdat
 	ask.Parallel(slices.Collect(maps.Values(byNode)), func(_ int, indexes []int) {
 		ask.Limited(guestsPerNode, indexes, func(_, i int) {
 			p := places[i]
-			row := estate.NodeUpdates{Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, Name: p.Name, Type: p.Type, Reboot: estate.Unknown}
+			name := cmp.Or(p.Name, show.Clean(p.Config.Current.Name)) // an offline node reports none
+			row := estate.NodeUpdates{Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, Name: name, Type: p.Type, Reboot: estate.Unknown}
 			if err := inspect(s, j, p, &row); err != nil {
 				row.Reason = show.Clean(ask.AsError(err).Message)
 				if ask.CauseOf(err) != show.CauseNotInspectable {
