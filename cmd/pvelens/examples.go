@@ -42,7 +42,7 @@ var examples = map[string][]string{
 
 	"nodes":      {"", "--format csv"},
 	"containers": {"", "immich", "--name sonarr", "--health unhealthy"},
-	"storage":    {"", "--content backup"},
+	"storage":    {"", "nas-backup", "--content backup"},
 	"snapshots":  {"", "homeassistant"},
 	"tasks":      {"", "--failed --since 7d", "--type vzdump --since yesterday"},
 	"ports":      {"", "8096", "--reach loopback"},

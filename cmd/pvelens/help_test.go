@@ -53,11 +53,23 @@ func TestNounsGiveTheResultOfTheirTool(t *testing.T) {
 	for noun, tool := range map[string]string{
 		"nodes": "list-nodes", "containers immich": "list-guest-containers immich", "snapshots": "list-snapshots",
 		"tasks --failed": "recent-tasks --failed", "ports 8096": "list-services --port 8096", "storages": "list-storage",
-		"containers sonarr": "list-guest-containers --text sonarr",
-		"vms":               "list-guests --type qemu", "lxc --node pve2": "list-guests --type lxc --node pve2",
+		"containers sonarr": "list-guest-containers --text sonarr", "tasks pve2": "recent-tasks --node pve2", "snapshots pve2": "list-snapshots --node pve2",
+		"storage pbs": "list-storage --storage pbs", "storage pve2": "list-storage --node pve2", "vms pve2": "list-guests --type qemu --node pve2",
+		"changes pve2": "what-changed --node pve2",
+		"vms":          "list-guests --type qemu", "lxc --node pve2": "list-guests --type lxc --node pve2",
 	} {
 		if got, want := items(noun), items(tool); got != want {
 			t.Errorf("%s: got %s, want %s", noun, got, want)
+		}
+	}
+}
+
+func TestAMistypedArgumentGetsAHint(t *testing.T) {
+	for line, want := range map[string]string{
+		"tasks jelyfin": "jellyfin", "updates jelyfin": "jellyfin", "updates pve9": "nodes are", "explain zzzzq": "`pvelens explain` lists",
+	} {
+		if code, _, errs := onDemo(t, line); code == exitOK || !strings.Contains(errs, want) {
+			t.Errorf("%s: exit status %d: %s", line, code, errs)
 		}
 	}
 }
@@ -72,6 +84,7 @@ func TestCompletionOffersEverydayCommandsFirst(t *testing.T) {
 		{[]string{"help", "to"}, "tools", "all"},
 		{[]string{"containers", "--profile", "demo", "im"}, "immich", "pihole"},
 		{[]string{"tasks", "--si"}, "--since", "--hours"},
+		{[]string{"changes", "--"}, "--until", "--before"},
 	} {
 		var out, errs strings.Builder
 		home := t.TempDir()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,18 +17,19 @@ type noun struct {
 	aliases           []string
 	guestType         string // if set, the command lists only guests of this type
 	positional        string // if set, the only argument that may be given without its flag
+	fallback          string // the flag that takes the argument if that names nothing
 }
 
 // nouns lists the most general command of each tool first, because hints name that one.
 var nouns = []noun{
 	{name: "nodes", tool: "list_nodes", title: "List nodes with their version and usage", aliases: []string{"node", "hosts"}},
-	{name: "containers", tool: "list_guest_containers", title: "List Docker and Podman containers", aliases: []string{"docker", "podman"}},
-	{name: "storage", tool: "list_storage", title: "List storages and their free space", aliases: []string{"storages", "df"}},
-	{name: "snapshots", tool: "list_snapshots", title: "List the snapshots of each guest", aliases: []string{"snapshot"}},
-	{name: "tasks", tool: "recent_tasks", title: "List recent Proxmox tasks and why they failed"},
+	{name: "containers", tool: "list_guest_containers", title: "List Docker and Podman containers", aliases: []string{"docker", "podman"}, fallback: "text"},
+	{name: "storage", tool: "list_storage", title: "List storages and their free space", aliases: []string{"storages", "df"}, positional: "storage", fallback: "node"},
+	{name: "snapshots", tool: "list_snapshots", title: "List the snapshots of each guest", aliases: []string{"snapshot"}, fallback: "node"},
+	{name: "tasks", tool: "recent_tasks", title: "List recent Proxmox tasks and why they failed", fallback: "node"},
 	{name: "ports", tool: "list_services", title: "Show what listens on a port", positional: "port"},
-	{name: "vms", tool: "list_guests", title: "List virtual machines", aliases: []string{"vm"}, guestType: "qemu"},
-	{name: "lxc", tool: "list_guests", title: "List LXC containers", aliases: []string{"lxcs", "cts"}, guestType: "lxc"},
+	{name: "vms", tool: "list_guests", title: "List virtual machines", aliases: []string{"vm"}, guestType: "qemu", positional: "node"},
+	{name: "lxc", tool: "list_guests", title: "List LXC containers", aliases: []string{"lxcs", "cts"}, guestType: "lxc", positional: "node"},
 	{name: "addresses", tool: "list_addresses", title: "List known IP addresses and their owners", aliases: []string{"ips"}},
 	{name: "cluster", tool: "cluster_health", title: "Show quorum, HA and replication"},
 	{name: "capacity", tool: "get_node_capacity", title: "Show how much room each node has left"},
@@ -53,24 +55,28 @@ func (a *app) nounCommand(n noun) *cobra.Command {
 	if c.Flags().Lookup("since") != nil {
 		_ = c.Flags().MarkHidden("hours") // only some commands have this older spelling
 	}
-	if n.name == "containers" {
-		searchIfNoGuest(c)
+	if n.fallback != "" {
+		addFallback(c, n.fallback)
 	}
 	return c
 }
 
-// searchIfNoGuest makes an argument that names no guest a text to search for.
-func searchIfNoGuest(c *cobra.Command) {
-	c.Use = c.Name() + " [GUEST | TEXT]"
-	listGuest := c.RunE
+// addFallback gives a command's only argument to a flag, if it names nothing in its usual meaning.
+// If it names nothing there either, the first error stands.
+func addFallback(c *cobra.Command, flag string) {
+	c.Use = strings.TrimSuffix(c.Use, "]") + " | " + strings.ToUpper(flag) + "]"
+	notFound := func(err error) bool { return err != nil && ask.AsError(err).Code == show.NotFound }
+	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		err := listGuest(c, args)
-		// A number is a mistyped VMID; --port searches for a port.
-		if err == nil || ask.AsError(err).Code != show.NotFound || len(args) != 1 || ask.Digits(args[0]) || c.Flags().Changed("text") {
+		err := run(c, args)
+		if !notFound(err) || len(args) != 1 || ask.Digits(args[0]) || c.Flags().Changed(flag) { // a number is a mistyped VMID
 			return err
 		}
-		_ = c.Flags().Set("text", args[0])
-		return listGuest(c, nil)
+		_ = c.Flags().Set(flag, args[0]) // the tool checks the value
+		if retryErr := run(c, nil); !notFound(retryErr) {
+			return retryErr
+		}
+		return err
 	}
 }
 

@@ -44,10 +44,21 @@ func (a *app) everyday() []*cobra.Command {
 	} {
 		c := a.toolCommand(t)
 		c.GroupID = "words"
+		if t.Name == "changes" {
+			addFallback(c, "node")
+			preferUntil(c)
+		}
 		out = append(out, c)
 	}
 	out = append(out, show.Each(nouns, a.nounCommand)...)
 	return append(out, a.reportCommand(), a.watchCommand(), a.acceptCommand())
+}
+
+// preferUntil lists --until in the help instead of --before, as other commands do.
+func preferUntil(c *cobra.Command) {
+	until, before := c.Flags().Lookup("until"), c.Flags().Lookup("before")
+	until.Usage, until.Value = before.Usage, &word{kind: "text"}
+	until.Hidden, before.Hidden = false, true
 }
 
 // meant are words that people try first, by the command that answers them.
