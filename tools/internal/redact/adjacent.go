@@ -6,7 +6,7 @@ import "strings"
 const maxGap = 4
 
 // isDecoration reports whether text is blank, or part of a banner's frame.
-func isDecoration(text string) bool { return count(text, alnums) == 0 }
+func isDecoration(text string) bool { return alnums.index(text) < 0 }
 
 // awaitedValue finds the value on the line after a label. It stands alone, after
 // "value:", or after the logger's prefix.

@@ -10,8 +10,9 @@ type program struct {
 	names    string
 	separate string // options whose value is attached or follows
 	attached string // options whose value is only ever attached
-	login    string // options whose value is user:password or user%password
+	login    string // options whose value is user:password, user%password or user,password
 	needs    string // a word that must come shortly before the option
+	dashless bool   // its long options have no dashes
 }
 
 var programs = []program{
@@ -25,6 +26,7 @@ var programs = []program{
 	{names: "openssl", separate: "kK"},
 	{names: "keygen", separate: "NP"},
 	{names: "curl smbclient rpcclient smbget lftp", login: "uU"},
+	{names: "nmcli", dashless: true},
 }
 
 // option handles the option at i, for the program that was named before it.
@@ -49,19 +51,24 @@ func (s *scanner) option(i int) {
 	}
 	v := s.valueAt(from)
 	if takes(p.login) {
-		n := strings.IndexAny(s.str(v.span), ":%")
+		n := strings.IndexAny(s.str(v.span), ":%,")
 		if n < 0 {
 			return
 		}
 		v.from += n + 1
 	}
-	if text := s.str(v.span); !isHarmless(text) && text[0] != '-' {
+	if text := s.str(v.span); !isHarmless(text) && text[0] != '-' && !isPortMapping(text) {
 		s.hide(v.span)
 	}
 	if len(p.separate) == 1 {
 		s.program = nil // in "sshpass -p x ssh -p 22", the second is a port
 	}
 }
+
+var portBytes = bytesOf(digitChars + ".:")
+
+// isPortMapping matches the value of Docker's -p, which can follow the name of any program.
+func isPortMapping(v string) bool { return strings.Contains(v, ":") && portBytes.all(v) }
 
 // nextArgument skips what separates two arguments, in a shell or in a printed list.
 func (s *scanner) nextArgument(i int) int {
@@ -83,22 +90,45 @@ func (s *scanner) optionValue(end int, k kind) {
 	}
 }
 
-// pipedPassword handles "echo user:x | chpasswd" and "echo x | docker login --password-stdin".
-func (s *scanner) pipedPassword(word span) {
+// pipedTo is the rule for a program that reads a password from its input, after the
+// separator if there is one.
+func pipedTo(separator string) rule {
+	return func(s *scanner, word span) { s.piped(word, separator) }
+}
+
+func (s *scanner) sudoFromPipe(word span) {
+	if strings.HasPrefix(s.text[word.to:], " -S") {
+		s.piped(word, "")
+	}
+}
+
+func (s *scanner) stdinOption(word span) {
+	if strings.HasSuffix(s.text[:word.from], "--password-") {
+		s.piped(word, "")
+	}
+}
+
+// piped hides what echo passes to the command that contains word.
+func (s *scanner) piped(word span, separator string) {
 	before := s.before(word.from, reach)
 	echo, pipe := strings.LastIndex(before, "echo "), strings.LastIndexByte(before, '|')
-	stdin := strings.EqualFold(s.str(word), "stdin")
-	if echo < 0 || pipe < echo || stdin && !strings.HasSuffix(before, "--password-") {
+	if echo < 0 || pipe < echo || strings.ContainsAny(before[pipe:], ";&") {
 		return
 	}
-	v := s.valueAt(word.from - len(before) + echo + len("echo "))
-	if !stdin {
-		v.from += strings.IndexByte(s.str(v.span), ':') + 1
+	argument := s.fieldAfter(word.from - len(before) + echo + len("echo"))
+	if echoOptions.has(s.str(argument)) {
+		argument = s.fieldAfter(argument.to)
+	}
+	v := s.valueAt(argument.from)
+	if n := strings.Index(s.str(v.span), separator); n >= 0 {
+		v.from += n + len(separator)
 	}
 	if v.to < word.from && !isHarmless(s.str(v.span)) {
 		s.hideAhead(v.span)
 	}
 }
+
+var echoOptions = setOf(`-n -e -ne -en`)
 
 // positional is the rule for a program whose nth argument, not counting options, is a
 // password when its arguments start in one of the given ways.

@@ -20,8 +20,12 @@ var escapeStarts = bytesOf("%\\&#\xe2\xef")
 // decode undoes URL, JSON, HTML and syslog escaping, to any depth. offsets maps each
 // byte of the result, and its end, to line. It is nil if there was nothing to decode.
 func decode(line string) (plain string, offsets []int32) {
+	first := escapeStarts.index(line)
+	if first < 0 {
+		return line, nil
+	}
 	var out []byte
-	for i := 0; i < len(line); {
+	for i := first; i < len(line); {
 		c, size := line[i], 1
 		if escapeStarts[c] {
 			c, size = unescape(line[i:])

@@ -26,7 +26,11 @@ var keywordRules = []struct {
 	words string
 	apply rule
 }{
-	{wholeWord, `chpasswd stdin`, (*scanner).pipedPassword},
+	{wholeWord, `chpasswd`, pipedTo(":")},
+	{wholeWord, `cryptsetup smbpasswd kinit`, pipedTo("")},
+	{wholeWord, `sudo`, (*scanner).sudoFromPipe},
+	{wholeWord, `stdin`, (*scanner).stdinOption},
+	{wholeWord, `mc mcli`, positional(6, " alias set")},
 	{wholeWord, `htpasswd`, positional(3, " -b", " -cb", " -Bb")},
 	{wholeWord, `rabbitmqctl`, positional(3, " add_user", " change_password")},
 
@@ -45,12 +49,14 @@ var keywordRules = []struct {
 	{lastPart, `auth`, (*scanner).authCommand},
 	{lastPart, `session sessionid sessid phpsessid jsessionid sid sig signature salt pepper ticket
 		secrets tokens passwords hmac csrf`, labelled(ambiguous)},
+	{lastPart, secretSuffixes, (*scanner).suffixedLabel},
 
 	{anyEnding, `authorization`, (*scanner).authorization},
 	{wholeWord, `bearer basic`, (*scanner).authScheme},
 	{anyEnding, `cookie cookies`, (*scanner).cookies},
 	{wholeWord, `identified`, (*scanner).sqlIdentified},
-	{wholeWord, `login`, (*scanner).imapLogin},
+	{lastPart, `login`, (*scanner).login},
+	{lastPart, `authenticate bind`, call(2)},
 	{wholeWord, `admin administrator root`, (*scanner).defaultAccount},
 	{wholeWord, `user parsing`, (*scanner).misplacedPassword},
 	{wholeWord, `pdo mysqli`, (*scanner).connectCall},

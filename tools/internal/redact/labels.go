@@ -63,28 +63,51 @@ var (
 	publicNames = setOf(`public pub host cache primary foreign sort partition routing idempotency gpg registry`)
 	// What may follow a label in a longer name, such as PASSWORD_FILE or SECRET_KEY_BASE.
 	aboutSecret = setOf(`file path dir name id url uri endpoint type length policy ttl expiry lifetime method header`)
-	stillSecret = setOf(`base value hash confirm confirmation repeat plain b64 base64 string`)
+	stillSecret = setOf(secretSuffixes + ` b64 base64`)
 	keyEnds     = bytesOf("\"'`]")
 )
 
-// label hides the value that follows a label, in whichever syntax.
-func (s *scanner) label(word span, k kind) {
-	key := span{s.back(word.from, keyBytes), s.ahead(word.to, nameBytes)}
-	if key.to > word.to {
-		switch last := s.str(s.wordBefore(key.to)); {
-		case aboutSecret.has(last), keywordAt(s.text, key.to-max(1, len(last)), key.to) != nil:
-			return
-		case !stillSecret.has(last) && !(s.at(key.to) == '=' && uppers.all(last)):
-			k = ambiguous
-		}
-	}
-	if s.at(key.from-1) == '/' && nonSpaces[s.at(key.from-2)] && key.from > 1 && s.at(key.to) != '=' {
-		return // the end of a path
-	}
-	if s.element(key, k) {
+const secretSuffixes = `base value hash confirm confirmation repeat plain string`
+
+// suffixedLabel handles a label in camel case with a suffix, such as passwordConfirmation.
+func (s *scanner) suffixedLabel(word span) {
+	stem := span{word.from, word.from + lastPartOf(s.str(word))}
+	if stem.to == stem.from || stillSecret.has(s.str(stem)[lastPartOf(s.str(stem)):]) {
 		return
 	}
+	if k := keywordAt(s.text, stem.from, stem.to); k != nil {
+		k.apply(s, stem)
+	}
+}
 
+// keyAround returns the whole name that a label is part of, and what that name says about
+// its value.
+func (s *scanner) keyAround(word span, k kind) (span, kind) {
+	key := span{s.back(word.from, keyBytes), s.ahead(word.to, nameBytes)}
+	if s.at(key.from-1) == '/' && nonSpaces[s.at(key.from-2)] && key.from > 1 && s.at(key.to) != '=' {
+		return key, notSecret // the end of a path
+	}
+	if key.to == word.to {
+		return key, k
+	}
+	suffix := s.text[word.to:key.to]
+	switch last := suffix[strings.LastIndexAny(suffix, "_-")+1:]; {
+	case stillSecret.has(last):
+		return key, k
+	case aboutSecret.has(last), last != "" && keywordAt(s.text, key.to-len(last), key.to) != nil:
+		return key, notSecret // a later label has its own turn
+	case s.at(key.to) == '=' && uppers.all(last):
+		return key, k
+	}
+	return key, ambiguous
+}
+
+// label hides the value that follows a label, in whichever syntax.
+func (s *scanner) label(word span, k kind) {
+	key, k := s.keyAround(word, k)
+	if k == notSecret || s.element(key, k) {
+		return
+	}
 	end := min(s.ahead(key.to, keyEnds), key.to+3)
 	at := s.ahead(end, spaces)
 	if separator := separatorAt(s.text[at:]); separator != "" {
@@ -95,11 +118,14 @@ func (s *scanner) label(word span, k kind) {
 		return
 	}
 	switch {
-	case s.at(key.from) == '-':
+	case s.at(key.from) == '-', s.program != nil && s.program.dashless:
 		s.optionValue(end, k)
 	case end > key.to && s.pair(end, k):
 	case s.at(end) == '(' && quotes[s.at(end+1)]:
 		s.assignment(key, end+1, k, true)
+		if k == password {
+			s.stringArgument(end, 2) // checkPassword('anna', 'x')
+		}
 	case at == len(s.text):
 		named := strings.TrimRight(s.before(key.from, 12), `"' `)
 		s.awaits = k >= token && (strings.HasSuffix(named, "name:") || strings.HasSuffix(named, "; name="))
@@ -146,10 +172,28 @@ func (s *scanner) assignment(key span, from int, k kind, certain bool) {
 			return
 		}
 	}
+	if !v.quoted && k == password {
+		v.to = s.endOfConnectionField(key, v.span)
+	}
 	if id := strings.IndexByte(text, '!'); id > 0 && strings.Contains(text[:id], "@") && k == token {
 		v.from += tokenIDLength(text) // user@realm!name is not secret
 	}
 	s.hide(v.span)
+}
+
+var (
+	fieldValueBytes = bytesExcept(";=\n\"'")
+	fieldNameBytes  = bytesOf(alnumChars + " ")
+)
+
+// endOfConnectionField extends v over spaces if its key stands between two other fields of
+// a connection string: Host=db;Password=two words;Database=main.
+func (s *scanner) endOfConnectionField(key, v span) int {
+	end := s.ahead(v.to, fieldValueBytes)
+	if s.at(key.from-1) == ';' && s.at(end) == ';' && s.at(s.ahead(end+1, fieldNameBytes)) == '=' {
+		return end
+	}
+	return v.to
 }
 
 // isSetting reports whether the rest of the line is an unquoted YAML value, which may be
@@ -207,13 +251,16 @@ func tokenIDLength(s string) int {
 	return len(s)
 }
 
-// element handles <password>value</password>.
+var namingAttributes = setOf(`key name`)
+
+// element handles <password>value</password> and <entry key="password">value</entry>.
 func (s *scanner) element(key span, k kind) bool {
 	open := key.from
 	if s.at(open-1) == ':' {
 		open = s.back(open-1, nameBytes)
 	}
-	if s.at(open-1) != '<' {
+	inAttribute := quotes[s.at(open-1)] && s.at(key.to+1) == '>' && namingAttributes.has(s.str(s.wordBefore(open)))
+	if s.at(open-1) != '<' && !inAttribute {
 		return false
 	}
 	attributes, content, found := strings.Cut(s.after(key.to, reach), ">")

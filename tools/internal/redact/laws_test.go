@@ -92,7 +92,7 @@ func TestRandomTokensAreHiddenWithoutALabel(t *testing.T) {
 			for i := range secret {
 				secret[i] = c.alphabet[random.IntN(len(c.alphabet))]
 			}
-			if Text("rejected "+string(secret)+" again") == "rejected [hidden] again" {
+			if redacted("rejected "+string(secret)+" again") == "rejected [hidden] again" {
 				found++
 			}
 		}
@@ -129,14 +129,14 @@ func BenchmarkLongLine(b *testing.B) {
 	for i, unit := range []string{
 		"a", "key=", "password ", "password=", `key="`, `key:'x `, "token:", "a://", "a://b:c@", "@a/", "-----", "%25", `\`, "#033[",
 		"q7Zr2mXv9/", "4f9a1c7e2-", "sk-", "$1$", "cookie:a=", "curl -u ", "<key ", "GET /", "?p=", "pw_", `key',""a `, "a://file://url=/", "cookie=a=b; ",
-		`user "`, "id q7Zr2mXv9LpT4wKd ",
+		`user "`, "id q7Zr2mXv9LpT4wKd ", "\u009d", "login('a','", "slack://a", "passwordValue", ";pwd=ab ", "echo a|kinit ",
 	} {
 		for _, size := range []int{1 << 17, 1 << 20} {
 			line := strings.Repeat(unit, size/len(unit))
 			b.Run(fmt.Sprintf("%d/%dKiB", i, size>>10), func(b *testing.B) {
 				b.SetBytes(int64(len(line)))
 				for b.Loop() {
-					Text(line)
+					redacted(line)
 				}
 			})
 		}

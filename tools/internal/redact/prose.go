@@ -79,7 +79,8 @@ func (s *scanner) adjacentValue(key span, v value, k kind) bool {
 	case code:
 		secret = !isMeasure(text) || digits.all(strings.ReplaceAll(text, "-", ""))
 	case token:
-		secret = looksGenerated(text) || isUUID(text)
+		variable := strings.Contains(s.str(key), "_") && variableBytes.all(s.str(key))
+		secret = looksGenerated(text) || isUUID(text) || variable && count(text, lowers) > 0 && looksLikePassword(text)
 	}
 	if secret {
 		s.hide(v.span)

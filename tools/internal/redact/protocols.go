@@ -52,7 +52,7 @@ func (s *scanner) authScheme(word span) {
 		if looksLikePassword(text) || whole && !isHarmless(text) && !isCommon(text) {
 			s.hide(v)
 		}
-	} else if login, err := base64.StdEncoding.DecodeString(text); err == nil && printableASCII(string(login)) && strings.Contains(string(login), ":") {
+	} else if login, err := base64.StdEncoding.DecodeString(text); err == nil && printableASCII.all(string(login)) && strings.Contains(string(login), ":") {
 		s.hide(v)
 	}
 }
@@ -115,8 +115,9 @@ func (s *scanner) authCommand(word span) {
 	}
 }
 
-// imapLogin handles "a001 LOGIN user password".
-func (s *scanner) imapLogin(word span) {
+// login handles IMAP's "a001 LOGIN user password", and a function of that name.
+func (s *scanner) login(word span) {
+	s.stringArgument(word.to, 2)
 	if s.str(word) != "LOGIN" || s.at(word.to) != ' ' || s.at(word.from-1) != ' ' || !digits[s.at(word.from-2)] {
 		return
 	}
@@ -139,21 +140,5 @@ func (s *scanner) sqlIdentified(word span) {
 			}
 			return
 		}
-	}
-}
-
-// connectCall hides the third argument of a database connection in a PHP stack trace.
-func (s *scanner) connectCall(word span) {
-	call := s.after(word.to, reach)
-	open := strings.Index(call, "('")
-	if open < 0 || !strings.HasSuffix(call[:open], "construct") && !strings.HasSuffix(call[:open], "connect") {
-		return
-	}
-	parts := strings.SplitN(call, "', '", 3)
-	if len(parts) < 3 {
-		return
-	}
-	if v := s.quotedAt(word.to + len(call) - len(parts[2]) - 1); !isHarmless(s.str(v.span)) {
-		s.hide(v.span)
 	}
 }

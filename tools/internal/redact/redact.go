@@ -30,25 +30,7 @@ func Lines(messages []string) []string {
 	}
 
 	hideKeyBlocks(lines)
-	var s scanner
-	awaited := 0 // how many more lines may hold the value of an earlier label
-	for i, line := range lines {
-		line, awaits := s.redact(line)
-		if awaited > 0 {
-			if isDecoration(line) {
-				awaited--
-			} else if at, ok := awaitedValue(line); ok {
-				line, awaits = s.redact(replace(line, []span{at}))
-				awaited = 0
-			} else {
-				awaited = 0
-			}
-		}
-		if awaits {
-			awaited = maxGap
-		}
-		lines[i] = line
-	}
+	hideSecrets(lines)
 
 	out := make([]string, len(messages))
 	for i, n := range counts {
@@ -57,8 +39,26 @@ func Lines(messages []string) []string {
 	return out
 }
 
-// Text redacts one message, which may have several lines.
-func Text(message string) string { return Lines([]string{message})[0] }
+// hideSecrets redacts each line, and the value that a label on an earlier line announces.
+func hideSecrets(lines []string) {
+	var s scanner
+	awaited := 0 // how many more lines may hold that value
+	for i := range lines {
+		line, awaits := s.redact(lines[i])
+		if awaited > 0 && isDecoration(line) {
+			awaited--
+		} else if awaited > 0 {
+			awaited = 0
+			if at, ok := awaitedValue(line); ok {
+				line, awaits = s.redact(replace(line, []span{at}))
+			}
+		}
+		if awaits {
+			awaited = maxGap
+		}
+		lines[i] = line
+	}
+}
 
 // redact hides the secrets of one line, and reports whether the line ends with a label
 // that lacks its value. Hiding one secret can change the context of the next, so it

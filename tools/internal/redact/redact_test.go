@@ -18,6 +18,8 @@ func readLines(t testing.TB, path string) []string {
 	return strings.Split(strings.TrimSuffix(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n"), "\n")
 }
 
+func redacted(message string) string { return Lines([]string{message})[0] }
+
 type sample struct{ message, secret string }
 
 // readSamples reads a message and its secret from each line. \n and \e stand for a line
@@ -36,23 +38,20 @@ func readSamples(t testing.TB, name string) []sample {
 	return samples
 }
 
-var sampleFiles = []string{"secrets.tsv", "more-secrets.tsv", "hard-secrets.tsv"}
+var sampleFiles = []string{"secrets.tsv", "more-secrets.tsv", "hard-secrets.tsv", "homelab-secrets.tsv"}
 
 // knownLeaks are the starts of samples whose secret no rule finds.
 var knownLeaks = []string{
 	"ORA-12154", "xteve:", "WIFI:", "smb://", "s:8:", "INSERT INTO", "ACL SETUSER", "xfreerdp", "CF_API_TOKEN is wrong",
-	"To sign in", "Success. Logged in",
+	"To sign in", "Success. Logged in", `{"reqId":"aB3"`, "postfix/smtp[3301]", "upsd[512]", "pydantic_core",
 }
 
 func TestSecretsAreHidden(t *testing.T) {
 	for _, name := range sampleFiles {
 		samples, found := readSamples(t, name), 0
 		for _, c := range samples {
-			known := false
-			for _, start := range knownLeaks {
-				known = known || strings.HasPrefix(c.message, start)
-			}
-			got := Text(c.message)
+			known := slices.ContainsFunc(knownLeaks, func(start string) bool { return strings.HasPrefix(c.message, start) })
+			got := redacted(c.message)
 			leaks := strings.Contains(got, c.secret)
 			if leaks != known {
 				t.Errorf("leaks: %t, listed as a known leak: %t\n%s", leaks, known, got)
@@ -125,13 +124,28 @@ func TestOnlyTheSecretIsReplaced(t *testing.T) {
 		`sshpass -p «fakeletmein» ssh -p 2222 anna@nas`,
 		`curl -u backup:«fakeletmein» https://nas.example.test/run`,
 		`admin:$2y$«10$fakefakefakefakefakefake» is malformed`,
+		`Host=db;Password=«two fake words»;Connect Timeout=5`,
+		`Host=db;Password=«fakeletmein» was refused; retrying`,
+		`#1 db.php(3): mysqli_real_connect(Object(mysqli), 'db', 'wiki', '«fakeletmein»', 'blog')`,
+		`#1 db.php(3): PDO->__construct('mysql:host=db', '', '«fakeletmein»')`,
+		`#2 auth.php(9): ldap_bind(Object(LDAP\Connection), 'cn=anna,dc=home', '«fakeletmein»')`,
+		`    smtp.login("anna", "«fakeletmein»")`,
+		`checkPassword('«anna»', '«fakeletmein»')`,
+		`echo -n «fakeletmein» | cryptsetup open /dev/sdb1 backup`,
+		`echo '«fakeletmein»' | sudo -S reboot`,
+		`echo "anna:«fakeletmein»" | chpasswd`,
+		`nmcli con modify Attic wifi-sec.psk «fakeletmein» ipv4.method auto`,
+		`gotify://push.example.test:8443/«fakeletmeinnow.x_A»?title=nightly-backup-report`,
+		`<setting name="ApiKey">«fakeletmein»</setting>`,
+		`{"passwordConfirmation":"«fakeletmein»","secretKeyBase":"«fakeletmein»"}`,
+		`PASSWORD_HASH: «fakeletmein»`,
 		"password=«" + strings.Repeat("long", 200) + "» user=wiki",
 		"Your password:\n*****\n  «fakeletmein»\nready",
 		"password:\nuser: wiki\nfakeletmein",
 	} {
 		input := strings.NewReplacer("«", "", "»", "").Replace(c)
 		want := regexp.MustCompile(`«.*?»`).ReplaceAllString(c, hidden)
-		if got := Text(input); got != want {
+		if got := redacted(input); got != want {
 			t.Errorf("\n got %s\nwant %s", got, want)
 		}
 	}
@@ -142,7 +156,7 @@ func marker(edge string) string { return "-----" + edge + " OPENSSH PRIVATE" + "
 
 func TestVendorTokensAreHidden(t *testing.T) {
 	for _, prefix := range []string{"ghp_", "glpat-", "xoxb-", "AKIA", "sk-", "tskey-auth-", "hvs.", "eyJ"} {
-		if got := Text("rejected " + prefix + strings.Repeat("FAKE", 5) + "."); got != "rejected [hidden]." {
+		if got := redacted("rejected " + prefix + strings.Repeat("FAKE", 5) + "."); got != "rejected [hidden]." {
 			t.Errorf("%s: %s", prefix, got)
 		}
 	}
@@ -163,7 +177,7 @@ func TestKeyBlocksAreHiddenWhereverTheLinesStartAndEnd(t *testing.T) {
 		}
 	}
 	inline := `{"pem":"` + marker("BEGIN") + `\n` + body + `\nfake\n` + marker("END") + `"}`
-	if got, want := Text(inline), `{"pem":"`+marker("BEGIN")+hidden+marker("END")+`"}`; got != want {
+	if got, want := redacted(inline), `{"pem":"`+marker("BEGIN")+hidden+marker("END")+`"}`; got != want {
 		t.Errorf("on one line: %s", got)
 	}
 	if got := Lines([]string{marker("BEGIN"), body, "cannot load the key"}); got[2] != "cannot load the key" {
@@ -177,8 +191,19 @@ func TestEscapesAreRemoved(t *testing.T) {
 		"\u009b31m", "\x9b31m", "\u009d0;title\u009c", "\r", "\x00", "\x7f", "\xff\xfe", "\u202e", "\u200b", "\ufeff", "\U000e0041",
 		"#033[32m", `\x1b[0m`, `\033[1;31m`, `\u001b[2K`, `\\u001b[0m`, `\e[m`, "^[[0m", "#03#033[0m3[0m", `\x1b]0;title\x07`,
 	} {
-		if got := Text("größe pass" + escape + "word=fakeletmein\tok"); got != "größe password=[hidden] ok" {
+		if got := redacted("größe pass" + escape + "word=fakeletmein\tok"); got != "größe password=[hidden] ok" {
 			t.Errorf("%q: %q", escape, got)
+		}
+	}
+}
+
+func TestAnUnterminatedEscapeKeepsTheRestOfItsLine(t *testing.T) {
+	for text, want := range map[string]string{
+		"cannot open â\u0080\u0098dbâ\u0080\u0099: Permission denied": "cannot open âdbâ: Permission denied", // ‘db’, encoded twice
+		"\x1b]cannot open db\nready\x07":                              "cannot open db\nready",
+	} {
+		if got := redacted(text); got != want {
+			t.Errorf("%q: %q", text, got)
 		}
 	}
 }

@@ -175,6 +175,16 @@ func (set *byteSet) all(s string) bool {
 	return true
 }
 
+// index is the position of the first byte of s that is in the set, or -1.
+func (set *byteSet) index(s string) int {
+	for i := range len(s) {
+		if set[s[i]] {
+			return i
+		}
+	}
+	return -1
+}
+
 const (
 	digitChars = "0123456789"
 	lowerChars = "abcdefghijklmnopqrstuvwxyz"

@@ -2,6 +2,7 @@ package redact
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -24,23 +25,23 @@ var (
 // strip removes escape sequences, invisible characters and invalid UTF-8. Line feeds
 // stay, and other white space becomes a space.
 func strip(s string) string {
-	if !printableASCII(s) {
+	if unusualBytes.index(s) < 0 {
+		return s
+	}
+	if !printableASCII.all(s) {
 		s = stripControls(s)
 	}
-	if strings.ContainsAny(s, `\#^`) || strings.Contains(s, "␛") {
+	if slices.ContainsFunc(spelledESC, func(spelling string) bool { return strings.Contains(s, spelling) }) {
 		s = stripSpelled(s)
 	}
 	return s
 }
 
-func printableASCII(s string) bool {
-	for i := range len(s) {
-		if s[i] < ' ' || s[i] > '~' {
-			return false
-		}
-	}
-	return true
-}
+var (
+	printableASCII = bytesWhere(func(c byte) bool { return c >= ' ' && c <= '~' })
+	// Text without unusualBytes has nothing to strip.
+	unusualBytes = bytesWhere(func(c byte) bool { return !printableASCII[c] || c == '\\' || c == '#' || c == '^' })
+)
 
 func stripControls(s string) string {
 	var out strings.Builder
@@ -98,14 +99,18 @@ func escapeFinal(s string, lowest byte) int {
 	return 0
 }
 
-// stringLength is the length of a control string. An unterminated one ends with its line.
+// stringLength is the length of a control string, or 0 if it is not terminated. Text that was
+// encoded in UTF-8 twice has such openers within its quotation marks.
 func stringLength(s string) int {
 	for i, r := range s {
-		if r == bel || r == esc || r == stringTerminator || r == '\n' {
+		if r == bel || r == esc || r == stringTerminator {
 			return i
 		}
+		if unicode.IsControl(r) {
+			break
+		}
 	}
-	return len(s)
+	return 0
 }
 
 // invisible reports whether r is a control, format (bidi, zero-width, tag), private-use

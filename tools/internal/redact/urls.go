@@ -9,6 +9,9 @@ var (
 	loginBytes   = bytesExcept(" \n\"'=")
 
 	fileSchemes = setOf(`file unix hdfs s3 nfs smb cifs docker containerd oci sqlite`)
+	// The addresses of these notification services in Apprise and Shoutrrr consist of tokens.
+	notifierSchemes = setOf(`bark discord gotify gotifys ifttt join mattermost mmost mmosts pbul pover prowl pushbullet
+		pushover rocketchat slack teams telegram tgram`)
 	// requestWords come before a path that is an HTTP request rather than a file.
 	requestWords = setOf(`get post put patch delete head options propfind uri url requestpath requesturi webhook`)
 	// After these path segments, or hosts, even a short generated word or a UUID is a secret.
@@ -30,8 +33,25 @@ func (s *scanner) url(i int) {
 	if text := s.text[from+secret.from : from+secret.to]; !isHarmless(text) {
 		s.hide(span{from + secret.from, from + secret.to})
 	}
+	if notifierSchemes.has(scheme) {
+		s.notifierTokens(from, end)
+	}
 	if !fileSchemes.has(scheme) {
 		s.webPath(from+host, end)
+	}
+}
+
+var hostBytes = bytesOf(lowerChars + digitChars + "-.")
+
+// notifierTokens hides each long part of an address before its query, except for host names.
+func (s *scanner) notifierTokens(from, end int) {
+	const minToken = 12
+	for i := from; i < end && s.text[i-1] != '?'; i++ {
+		part := span{i, s.skip(i, keyBytes)}
+		if text := s.str(part); len(text) >= minToken && !(hostBytes.all(text) && strings.Contains(text, ".")) {
+			s.hideAhead(part)
+		}
+		i = part.to
 	}
 }
 
@@ -58,8 +78,10 @@ func userInfo(address string, web bool) (secret span, host int) {
 		}
 		return span{}, 0
 	}
-	if port, _, _ := strings.Cut(authority[colon+1:], "?"); web && port != "" && len(port) <= 5 && digits.all(port) {
-		return span{}, 0 // host:8006/users/root@pam
+	port, _, _ := strings.Cut(authority[colon+1:], "?")
+	_, query, _ := strings.Cut(address[:at], "?")
+	if (web || strings.Contains(query, "=")) && port != "" && len(port) <= 5 && digits.all(port) {
+		return span{}, 0 // host:8006/users/root@pam, or db:5432/app?user=anna@home
 	}
 	at = colon + strings.IndexByte(address[colon:], '@')
 	for {
