@@ -29,7 +29,7 @@ func (r *reader) readJournal(unit string) (ok bool) {
 	reply, ok := r.run(Gap{What: "the journal"}, command, values...)
 	if ok {
 		read := r.describe(reply, journalLines)
-		read.Since, read.Until = since, r.Until
+		read.Until = r.Until
 		r.keep(journalKey+unit, logtext.ParseJournal(reply.Stdout, read), unit != "")
 	}
 	return ok

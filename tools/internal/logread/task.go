@@ -50,7 +50,7 @@ func ReadTask(s *ask.Session, e *ask.Entry, task Task) (logtext.Log, error) {
 		return logtext.Log{}, ask.Errorf(show.NotFound, "%s has no log of this task; it may have been rotated away", task.Node).
 			WithHint("recent_tasks lists the tasks")
 	}
-	read := logtext.Read{Host: task.Node, At: s.Begun, Since: task.Start, Limit: taskTailBytes, Cut: reply.Cut || reply.Failure != nil}
+	read := logtext.Read{Host: task.Node, At: s.Begun, Limit: taskTailBytes, Cut: reply.Cut || reply.Failure != nil}
 	isThis := func(t parse.Task) bool { return strings.HasPrefix(t.Name, task.ID+":") }
 	if listed := estate.Find(s.Tasks(e).Value.Tasks, isThis); listed == nil {
 		read.Until = task.Start // it is too old to be running

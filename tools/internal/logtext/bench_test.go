@@ -46,3 +46,22 @@ func BenchmarkDigest(b *testing.B) {
 		}
 	}
 }
+
+// BenchmarkMissingTails has a listing in which each tail that arrives is not the one expected.
+// The speed must not depend on the size.
+func BenchmarkMissingTails(b *testing.B) {
+	for _, count := range []int{1000, 20_000} {
+		var listing, tails strings.Builder
+		for i := range count {
+			fmt.Fprintf(&listing, "1 0 /%d\n1 0 /%d-gone\n", i, i)
+			fmt.Fprintf(&tails, "==> /%d <==\na\n\n", i)
+		}
+		out := []byte(listing.String() + tails.String())
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			b.SetBytes(int64(len(out)))
+			for b.Loop() {
+				ParseFiles(out, readNow)
+			}
+		})
+	}
+}

@@ -79,7 +79,7 @@ app[12]: segfault at 0 ip 0 sp 0`,
 	} {
 		for line := range strings.SplitSeq(lines, "\n") {
 			var c classifier
-			if got, _, _ := c.classify([]string{line}, NoPriority); got != want {
+			if got, _, _ := c.classify([]string{line}, noPriority); got != want {
 				t.Errorf("%s, want %s: %s", got, want, line)
 			}
 		}
@@ -88,7 +88,7 @@ app[12]: segfault at 0 ip 0 sp 0`,
 
 func TestSeverityOfPriority(t *testing.T) {
 	for _, c := range []struct {
-		priority Priority
+		priority priority
 		text     string
 		want     Severity
 	}{
@@ -102,7 +102,7 @@ func TestSeverityOfPriority(t *testing.T) {
 }
 
 func templateOf(text string) uint64 {
-	_, _, template := new(classifier).classify(strings.Split(text, "\n"), NoPriority)
+	_, _, template := new(classifier).classify(strings.Split(text, "\n"), noPriority)
 	return template
 }
 
@@ -200,28 +200,26 @@ level=info a=b c=d e=f time="2026-12-26T07:59:30Z" msg=x
 }
 
 func TestTimesOfFiles(t *testing.T) {
-	east := time.FixedZone("", 2*3600)
 	newYear := time.Date(2027, 1, 1, 0, 0, 5, 0, time.UTC)
 	for _, c := range []struct {
 		name, content string
 		modified      time.Time
-		zone          *time.Location
 		want          string
 	}{
-		{"zone inferred", "2026-12-26 12:00:00 a\n2026-12-26 13:30:00 b\n", now, nil, "12-26 06:30, 12-26 08:00"},
-		{"zone west", "2026-12-25 23:59:58 a\n", now, nil, "12-26 07:59"},
-		{"zone given", "2026-12-26 09:00:00 a\n", now, east, "12-26 07:00"},
-		{"program logs in UTC", "2026-12-26 08:00:00 a\n", now, east, "12-26 08:00"},
-		{"program's zone is ahead of the host's", "2026-12-26 10:00:00 a\n", now, time.UTC, "12-26 08:00"},
-		{"new year", "Dec 31 23:59:00 a\nJan  1 00:00:05 b\n", newYear, nil, "12-31 23:59, 01-01 00:00"},
-		{"day before month", "11/12/2026 08:00:00 a\n", now.AddDate(0, 0, -15), nil, "12-11 08:00"},
-		{"line without a time", "first\n2026-12-26 07:00:00 a\nb\n2026-12-26 08:00:00 c\n", now, nil, "12-26 07:00, 12-26 07:00, 12-26 07:00, 12-26 08:00"},
-		{"mentioned times", "2026-12-26 08:00:00 a\nexpires 2030-01-01 00:00:00\nsince 2020-01-01 00:00:00\n", now, nil, "12-26 08:00, 12-26 08:00, 12-26 08:00"},
-		{"no times", "a\nb\n", now, nil, "~12-26 08:00, ~12-26 08:00"},
-		{"crash after a quiet day", "2026-12-25T08:00:00Z a\nKilled\n", now, nil, "12-25 08:00, ~12-26 08:00"},
+		{"zone inferred", "2026-12-26 12:00:00 a\n2026-12-26 13:30:00 b\n", now, "12-26 06:30, 12-26 08:00"},
+		{"no zone is a quarter of an hour behind", "2026-12-26 07:45:00 a\nKilled\n", now, "12-26 07:45, ~12-26 08:00"},
+		{"zone west", "2026-12-25 23:59:58 a\n", now, "12-26 07:59"},
+		{"program logs in UTC", "2026-12-26 08:00:00 a\n", now, "12-26 08:00"},
+		{"ahead of the file's time in no zone", "2026-12-26 09:40:00 a\n", now, "12-26 07:40"},
+		{"new year", "Dec 31 23:59:00 a\nJan  1 00:00:05 b\n", newYear, "12-31 23:59, 01-01 00:00"},
+		{"day before month", "11/12/2026 08:00:00 a\n", now.AddDate(0, 0, -15), "12-11 08:00"},
+		{"line without a time", "first\n2026-12-26 07:00:00 a\nb\n2026-12-26 08:00:00 c\n", now, "12-26 07:00, 12-26 07:00, 12-26 07:00, 12-26 08:00"},
+		{"mentioned times", "2026-12-26 08:00:00 a\nexpires 2030-01-01 00:00:00\nsince 2020-01-01 00:00:00\n", now, "12-26 08:00, 12-26 08:00, 12-26 08:00"},
+		{"no times", "a\nb\n", now, "~12-26 08:00, ~12-26 08:00"},
+		{"crash after a quiet day", "2026-12-25T08:00:00Z a\nKilled\n", now, "12-25 08:00, ~12-26 08:00"},
 	} {
 		var got []string
-		for _, e := range ParseFiles(filesOutput(c.modified, defaultTail, "/var/log/a", c.content), Read{At: c.modified, Zone: c.zone}).Entries(Filter{}) {
+		for _, e := range ParseFiles(filesOutput(c.modified, defaultTail, "/var/log/a", c.content), Read{At: c.modified}).Entries(Filter{}) {
 			got = append(got, map[bool]string{true: "~"}[e.Approximate]+e.Time.Format("01-02 15:04"))
 		}
 		assertStrings(t, c.name, got, strings.Split(c.want, ", ")...)

@@ -1,6 +1,9 @@
 package logtext
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // maxWriteDelay is how long after its last timestamp a file is plausibly written.
 const maxWriteDelay = 5 * time.Minute
@@ -8,8 +11,6 @@ const maxWriteDelay = 5 * time.Minute
 // fileClock completes the timestamps of a file with a year and a zone.
 type fileClock struct {
 	modified time.Time
-	// zone may be nil.
-	zone *time.Location
 	// cut means that the file's last lines are missing, so modified says nothing about the zone.
 	cut bool
 }
@@ -29,7 +30,7 @@ func (c fileClock) resolve(stamps []stamp) []time.Time {
 			lastLocal = *s
 		}
 	}
-	zone := c.zoneOf(lastLocal.wall)
+	offset := c.offsetOf(lastLocal.wall)
 	times := make([]time.Time, len(stamps))
 	var previous time.Time
 	for i, s := range stamps {
@@ -38,7 +39,7 @@ func (c fileClock) resolve(stamps []stamp) []time.Time {
 		}
 		at := time.Unix(s.wall, int64(s.nanos)).UTC()
 		if !s.zoned {
-			at = inZone(at, zone)
+			at = at.Add(-offset)
 		}
 		if s.loose && (at.Before(previous.Add(-time.Minute)) || at.After(c.modified.Add(maxWriteDelay))) {
 			continue
@@ -66,30 +67,33 @@ func (s *stamp) complete(year int, latest int64) {
 	}
 }
 
-// zoneOf chooses the zone in which the last local timestamp agrees with the modification time.
+// offsetOf chooses the zone in which the last local timestamp agrees with the modification time.
 // Programs often log in UTC, or in a zone of their own, whatever the host's zone is.
-func (c fileClock) zoneOf(lastWall int64) *time.Location {
-	const step, hour, slack = 15 * 60, 60 * 60, 60
-	ahead := lastWall - c.modified.Unix()
-	roundUp := func(unit int64) int64 { return (ahead - slack + 24*hour + unit - 1) / unit * unit }
-	offset := roundUp(step) - 24*hour
-	fits := !c.cut && offset >= -12*hour && offset <= 14*hour && offset-ahead <= int64(maxWriteDelay/time.Second)
-	switch {
-	case fits && offset == 0:
-		return time.UTC
-	case c.zone != nil && !inZone(time.Unix(lastWall, 0).UTC(), c.zone).After(c.modified.Add(maxWriteDelay)):
-		return c.zone
-	case fits:
-		return time.FixedZone("", int(offset))
-	case ahead > slack:
-		return time.FixedZone("", int(roundUp(hour)-24*hour))
+func (c fileClock) offsetOf(lastWall int64) time.Duration {
+	const slack = time.Minute
+	ahead := time.Unix(lastWall, 0).Sub(c.modified.Truncate(time.Second))
+	if !c.cut && ahead.Abs() < 24*time.Hour {
+		if offset := roundUp(ahead-slack, 15*time.Minute); isZone(offset) && offset-ahead <= maxWriteDelay {
+			return offset
+		}
 	}
-	return time.UTC
+	if ahead > slack {
+		return roundUp(ahead-slack, time.Hour)
+	}
+	return 0
 }
 
-// inZone reads the date and time of wall as local time.
-func inZone(wall time.Time, zone *time.Location) time.Time {
-	year, month, day := wall.Date()
-	hour, minute, second := wall.Clock()
-	return time.Date(year, month, day, hour, minute, second, wall.Nanosecond(), zone).UTC()
+func roundUp(d, unit time.Duration) time.Duration {
+	rounded := d.Truncate(unit)
+	if rounded < d {
+		rounded += unit
+	}
+	return rounded
+}
+
+// fractionalZones are the offsets in use, in hours, that are not whole.
+var fractionalZones = []float64{-9.5, -3.5, -2.5, 3.5, 4.5, 5.5, 5.75, 6.5, 8.75, 9.5, 10.5, 12.75, 13.75}
+
+func isZone(offset time.Duration) bool {
+	return offset%time.Hour == 0 && offset >= -12*time.Hour && offset <= 14*time.Hour || slices.Contains(fractionalZones, offset.Hours())
 }

@@ -17,8 +17,8 @@ func recordsCommand(program, text string) bool {
 }
 
 // commandSeverity judges such a message by its priority. sudo logs a refusal as an alert.
-func commandSeverity(priority Priority) Severity {
-	if priority != NoPriority && priority <= 4 {
+func commandSeverity(priority priority) Severity {
+	if priority != noPriority && priority <= 4 {
 		return Warning
 	}
 	return Info

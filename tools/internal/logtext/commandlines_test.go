@@ -10,7 +10,7 @@ import (
 func TestRecordedCommandsAreNotErrors(t *testing.T) {
 	messages := []struct {
 		program  string
-		priority Priority
+		priority priority
 		text     string
 		want     Severity
 	}{

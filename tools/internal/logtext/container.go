@@ -28,7 +28,7 @@ func ParseContainer(stdout, stderr []byte, id, name string, read Read) Log {
 				// Half a secret may not be recognised, so half a line is dropped.
 				complete, cut = false, true
 			case ok:
-				records = append(records, record{at: at, raw: text, priority: NoPriority, lane: uint8(lane)})
+				records = append(records, record{at: at, raw: text, priority: noPriority, lane: uint8(lane)})
 				last = at
 				if covered.from.IsZero() || at.Before(covered.from) {
 					covered.from = at
@@ -43,9 +43,7 @@ func ParseContainer(stdout, stderr []byte, id, name string, read Read) Log {
 	}
 	log.addRecords(source, records, covered, read)
 	log.lacks(Unreadable, source, unreadable)
-	if cut {
-		log.lacks(OutputCut, source, 1)
-	}
+	log.lacksEnd(source, cut)
 	if read.Limit > 0 && len(records) >= read.Limit {
 		log.lacksBefore(source, covered.from)
 	}
@@ -76,7 +74,7 @@ func jsonFileRecords(body []byte, cut bool) (records []record, unreadable int) {
 	var parts [2][]byte
 	var began [2]time.Time
 	flush := func(lane uint8) {
-		records = append(records, record{at: began[lane], raw: string(parts[lane]), priority: NoPriority, lane: lane})
+		records = append(records, record{at: began[lane], raw: string(parts[lane]), priority: noPriority, lane: lane})
 		parts[lane] = parts[lane][:0]
 	}
 	for line := range bytes.Lines(body) {
@@ -139,9 +137,7 @@ func ParseHealth(out []byte, read Read) Log {
 		}
 	}
 	log.lacks(Unreadable, whole, unreadable)
-	if cut {
-		log.lacks(OutputCut, whole, 1)
-	}
+	log.lacksEnd(whole, cut)
 	return log
 }
 
@@ -154,9 +150,8 @@ type healthResult struct {
 func (l *Log) addHealth(source Source, results []healthResult, read Read) {
 	var entries []Entry
 	var c classifier
-	shortened := 0
 	for _, result := range results {
-		e := Entry{Source: source, Time: read.At, Approximate: true, Priority: NoPriority, Severity: Info, role: probe}
+		e := Entry{Source: source, Time: read.At, Approximate: true, Severity: Info, role: probe}
 		// Older versions of Podman separate the parts of the time with spaces.
 		if s, ok := findStamp(result.Start); ok && s.zoned {
 			e.Time, e.Approximate = time.Unix(s.wall, int64(s.nanos)).UTC(), false
@@ -171,15 +166,11 @@ func (l *Log) addHealth(source Source, results []healthResult, read Read) {
 				lines = append(lines, text)
 			}
 		}
-		_, _, e.template = c.classify(lines, NoPriority)
-		if e.Text = (Text{strings.Replace(strings.Join(lines, "\n"), "\n", ": ", 1)}); len(e.Text.redacted) > maxEntry {
-			e.Text = e.Text.Clip(maxEntry)
-			shortened++
-		}
+		_, _, e.template = c.classify(lines, noPriority)
+		e.Text = Text{strings.Replace(strings.Join(lines, "\n"), "\n", ": ", 1)}
 		entries = append(entries, e)
 	}
 	l.addStream(source, entries, period{entries[0].Time, read.At}, read)
-	l.lacks(Shortened, source, shortened)
 }
 
 // isProgressMeter recognises the table that curl prints without --silent.

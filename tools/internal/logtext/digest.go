@@ -18,8 +18,6 @@ type Group struct {
 	Example Text
 	// New means not seen before: an earlier period of the source was read and had no such message.
 	New bool
-	// Baseline is the length of that period.
-	Baseline time.Duration
 
 	template uint64
 	role     role

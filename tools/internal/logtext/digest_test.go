@@ -31,7 +31,7 @@ func TestDigestPutsErrorsAndNewMessagesFirst(t *testing.T) {
 	groups := l.Digest(Filter{Since: ago(hour)}, nil)
 	assertStrings(t, "order", examples(groups),
 		"cannot write to /data", "cannot reach the mirror", "Failed to start app.", "listening on loopback only", "WARN slow", "tick")
-	if g := groups[0]; g.Count != 10 || !g.First.Equal(ago(10*minute)) || !g.Last.Equal(ago(minute)) || !g.New || g.Baseline != 170*minute {
+	if g := groups[0]; g.Count != 10 || !g.First.Equal(ago(10*minute)) || !g.Last.Equal(ago(minute)) || !g.New {
 		t.Errorf("%+v", g)
 	}
 	if g := groups[1]; g.Count != 61 || g.New {
@@ -139,7 +139,7 @@ func TestMemoryIsBoundedAndNeverCallsAForgottenMessageNew(t *testing.T) {
 		memory.sources[^uint64(i)] = s
 	}
 	memory.Learn(Log{}, now)
-	if data, _ := json.Marshal(memory); len(data) > MaxMemoryBytes || len(memory.sources) > maxTemplates/21 {
+	if data, _ := json.Marshal(memory); len(data) > maxMemoryBytes || len(memory.sources) > maxTemplates/21 {
 		t.Errorf("%d bytes for %d sources", len(data), len(memory.sources))
 	}
 	if memory.Learn(Log{}, now.Add(rememberFor)); len(memory.sources) != 0 {
@@ -167,7 +167,7 @@ func TestStoredMemory(t *testing.T) {
 		`{"version":1,"key":"00"}`:                                    "its key",
 		`{"version":1,"sources":[]}`:                                  "damaged",
 		strings.Replace(want, `"templates":{"`, `"templates":{"x`, 1): "invalid hash",
-		`{"key":"` + strings.Repeat("0", MaxMemoryBytes) + `"}`:       "larger than",
+		`{"key":"` + strings.Repeat("0", maxMemoryBytes) + `"}`:       "larger than",
 	} {
 		if err := new(Memory).UnmarshalJSON([]byte(data)); err == nil || !strings.Contains(err.Error(), problem) {
 			t.Errorf("%.40s: %v", data, err)

@@ -13,8 +13,6 @@ type Question struct {
 	Began time.Time
 	// Down means that the service is known to have stopped, failed or be restarting.
 	Down bool
-	// Limit is the number of groups to return; 0 means 4.
-	Limit int
 	// Memory may be nil.
 	Memory *Memory
 }
@@ -45,7 +43,8 @@ type Errors struct {
 }
 
 const (
-	defaultExcerpt = 4
+	// maxExcerpt is the most groups in an excerpt.
+	maxExcerpt = 4
 	// recently is how long after an error a service still counts as logging it.
 	recently = 30 * time.Minute
 	// leadTime is how long before the trouble was noticed its cause may have been logged.
@@ -312,38 +311,14 @@ func (in *inquiry) summarise(chosen []*suspect) *Errors {
 
 // quote keeps the most telling groups, and orders them for reading.
 func (in *inquiry) quote(chosen []*suspect) (groups []Group, omitted int) {
-	limit := in.Limit
-	if limit <= 0 {
-		limit = defaultExcerpt
-	}
 	byTime := func(a, b *suspect) int { return a.first - b.first }
 	slices.SortFunc(chosen, byTime)
 	chosen = withoutSyslogCopies(chosen)
-	// The first failure and the last words come first; otherwise the sources take turns.
 	merit := map[*suspect]int{}
-	turns := map[Source]int{}
+	hasError := map[Source]bool{}
 	for _, s := range chosen {
-		switch isError := s.Severity >= Error; {
-		case isError && s.role.tier() == 0 && turns[s.Source] == 0:
-			merit[s] = 0
-		case s.lastWords && isError:
-			merit[s] = 1
-		case s.lastWords:
-			merit[s] = 2
-		case isError && s.role.tier() == 0 && s.Count >= repeated:
-			merit[s] = 3
-		case isError && turns[s.Source] == 0:
-			merit[s] = 4
-		case isError:
-			merit[s] = 5
-		case s.New:
-			merit[s] = 6
-		default:
-			merit[s] = 7
-		}
-		if s.Severity >= Error {
-			turns[s.Source]++
-		}
+		merit[s] = s.merit(!hasError[s.Source])
+		hasError[s.Source] = hasError[s.Source] || s.Severity >= Error
 	}
 	// Of many last words, the very last usually gives the reason.
 	slices.SortStableFunc(chosen, func(a, b *suspect) int {
@@ -352,16 +327,32 @@ func (in *inquiry) quote(chosen []*suspect) (groups []Group, omitted int) {
 		}
 		return cmp.Compare(merit[a], merit[b])
 	})
-	omitted = max(0, len(chosen)-limit)
+	omitted = max(0, len(chosen)-maxExcerpt)
 	chosen = chosen[:len(chosen)-omitted]
 	slices.SortFunc(chosen, byTime)
 	for _, s := range chosen {
 		groups = append(groups, s.Group)
 	}
-	if n := len(in.life.exits); in.Down && n > 0 && len(groups) < limit {
+	if n := len(in.life.exits); in.Down && n > 0 && len(groups) < maxExcerpt {
 		groups = append(groups, in.exitReport(in.life.exits[n-1]))
 	}
 	return groups, omitted
+}
+
+// merit is lowest for what is quoted first: the first failure of each source, then the last words.
+func (s *suspect) merit(firstOfSource bool) int {
+	isError := s.Severity >= Error
+	givesReason := isError && s.role.tier() == 0
+	return slices.Index([]bool{
+		givesReason && firstOfSource,
+		isError && s.lastWords,
+		s.lastWords,
+		givesReason && s.Count >= repeated,
+		isError && firstOfSource,
+		isError,
+		s.New,
+		true,
+	}, true)
 }
 
 // exitReport groups the exits of the current series that are like the last.

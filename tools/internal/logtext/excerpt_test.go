@@ -79,6 +79,10 @@ func TestExcerpt(t *testing.T) {
 			log:  journalOf(earlier, every(hour, 2*day, 2*hour, "cannot reach the mirror"), crashes(minute, hour, minute, "a", "loading", "please set WIDGET_HOME")),
 			want: []string{"loading", "please set WIDGET_HOME", exited}, since: hour - time.Second,
 		},
+		"an invalid user that is no client": {
+			log:  journalOf(crashes(minute, hour, minute, "chown: invalid user: 'app:app'")),
+			want: []string{"chown: invalid user: 'app:app'", exited},
+		},
 		"a restart follows the exit at once": {
 			log: journalOf([]logged{systemd(hour, "Started app.service.")}, once(hour-time.Second, "please set WIDGET_HOME"), []logged{
 				systemd(hour-2*time.Second, exited), systemd(hour-2*time.Second, "app.service: Scheduled restart job, restart counter is at 5."),
@@ -106,8 +110,8 @@ func TestExcerpt(t *testing.T) {
 			question: Question{Began: ago(hour)}, want: []string{"local only mode"},
 		},
 		"a flood of different errors keeps the first": {
-			log:      journalOf(earlier, once(11*minute, "cannot mount /data"), every(minute, 11*minute, 0, "cannot a", "cannot b", "cannot c")),
-			question: Question{Limit: 2}, want: []string{"cannot mount /data", "cannot a"}, errors: "new",
+			log:  journalOf(earlier, once(11*minute, "cannot mount /data"), every(minute, 11*minute, 0, "cannot a", "cannot b", "cannot c", "cannot d")),
+			want: []string{"cannot mount /data", "cannot a", "cannot b", "cannot c"}, errors: "new",
 		},
 		"health check fails": {log: ParseHealth([]byte(healthSample), readNow), want: []string{"health check failed with exit code 7: curl: (7) Failed to connect"}, errors: "new"},
 		"health check passes again": {
@@ -137,10 +141,10 @@ func TestExcerpt(t *testing.T) {
 }
 
 func TestExcerptCountsTheCurrentErrors(t *testing.T) {
-	out := journalOutput(every(minute, 10*minute, minute, upstream, failed))
-	for limit, earlier := range map[int]bool{20: true, 21: false} {
-		got := ParseJournal(out, Read{At: now, Limit: limit}).Excerpt(Question{Now: now, Limit: 1})
-		want := Errors{Since: ago(10 * minute), Last: ago(minute), Count: 10, Earlier: earlier}
+	out := journalOutput(every(minute, 10*minute, minute, upstream, failed, "cannot a", "cannot b", "cannot c"))
+	for limit, earlier := range map[int]bool{50: true, 51: false} {
+		got := ParseJournal(out, Read{At: now, Limit: limit}).Excerpt(Question{Now: now})
+		want := Errors{Since: ago(10 * minute), Last: ago(minute), Count: 40, Earlier: earlier}
 		if got.Errors == nil || *got.Errors != want || got.Omitted != 1 {
 			t.Errorf("limit %d: %+v, %d omitted", limit, got.Errors, got.Omitted)
 		}

@@ -34,14 +34,12 @@ func ParseFiles(out []byte, read Read) Log {
 	}
 	whole := Source{Host: read.Host, Kind: File}
 	log.lacks(Unreadable, whole, f.unreadable)
-	if f.cut {
-		log.lacks(OutputCut, whole, 1)
-	}
+	log.lacksEnd(whole, f.cut)
 	return log
 }
 
-// ParseTask reads tail -v -c of a task's log. Read.Since and Read.Until are the task's start and
-// end; a line without a time is dated to the end, or to Read.At while the task runs.
+// ParseTask reads tail -v -c of a task's log. Read.Until is the task's end; a line without a time is
+// dated to it, or to Read.At while the task runs.
 func ParseTask(out []byte, upid string, read Read) Log {
 	var log Log
 	source := Source{Host: read.Host, Kind: Task, Name: cmp.Or(sourceName(upid), "task")}
@@ -83,7 +81,7 @@ func (l *Log) addTail(source Source, t tail, limit int, read Read) {
 		l.addRecords(source, records, period{}, read)
 		l.lacks(Unreadable, source, unreadable)
 	} else {
-		clock := fileClock{modified: t.modified, zone: read.Zone, cut: t.cut}
+		clock := fileClock{modified: t.modified, cut: t.cut}
 		if lines := splitLines(string(body)); source.Kind == Task || !l.addSyslog(source, lines, clock, read) {
 			l.addFile(source, lines, clock, read)
 		}
@@ -173,12 +171,11 @@ func (l *Log) addFile(source Source, raw []string, clock fileClock, read Read) {
 		// Without this, a crash at the end of a quiet log would be dated to its last routine message.
 		lines[i].undated = lastStamped < 0 || i > lastStamped && !clock.cut && clock.modified.Sub(current) > maxWriteDelay
 	}
-	entries, shortened := join(nil, source, lines)
+	entries := join(nil, source, lines)
 	for i := range entries {
 		if entries[i].Approximate {
 			entries[i].Time = clock.modified
 		}
 	}
 	l.addStream(source, entries, period{}, read)
-	l.lacks(Shortened, source, shortened)
 }

@@ -46,7 +46,7 @@ func checkLaws(t *testing.T, parse func([]byte, Read) Log, out []byte, read Read
 		t.Fatalf("asking again gives %+v instead of %+v", again, groups)
 	}
 	for _, q := range []Question{{Now: now}, {Now: now, Down: true}, {Now: now, Began: ago(hour)}} {
-		if x := l.Excerpt(q); len(x.Groups) > defaultExcerpt {
+		if x := l.Excerpt(q); len(x.Groups) > maxExcerpt {
 			t.Fatalf("excerpt %+v", x)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"pvelens/tools/show"
 )
 
 const (
@@ -16,12 +18,18 @@ const (
 	maxJoinDelay = 2 * time.Second
 )
 
+// priority is a syslog priority, from 0 (emergency) to 7 (debug).
+type priority int8
+
+// noPriority is the priority of a message that comes from neither the journal nor syslog.
+const noPriority priority = -1
+
 // record is a message as it was logged, with the time that its transport gave it.
 type record struct {
 	at       time.Time
 	raw      string
 	program  string
-	priority Priority
+	priority priority
 	// lane tells stdout from stderr.
 	lane uint8
 }
@@ -31,7 +39,7 @@ type line struct {
 	text     Text
 	at       time.Time
 	program  string
-	priority Priority
+	priority priority
 	stamped  bool
 	indented bool
 	undated  bool
@@ -40,8 +48,8 @@ type line struct {
 }
 
 func newLine(text Text, raw string) (line, stamp) {
-	body := strings.TrimRight(text.redacted, " \t\r")
-	l := line{priority: NoPriority, indented: isIndented(body) || isIndented(raw)}
+	body := strings.TrimRight(text.redacted, " ")
+	l := line{priority: noPriority, indented: isIndented(body) || isIndented(raw)}
 	s, ok := findStamp(body)
 	if l.stamped = ok && !(s.loose && l.indented); ok && !s.loose {
 		body = withoutStamp(body, s)
@@ -84,18 +92,14 @@ func (l *Log) addRecords(source Source, records []record, covered period, read R
 	}
 	slices.SortStableFunc(order, func(a, b *record) int { return cmp.Or(byWriter(a, b), a.at.Compare(b.at)) })
 	entries := make([]Entry, 0, len(records))
-	shortened := 0
 	for len(order) > 0 {
 		n := 1
 		for n < len(order) && byWriter(order[0], order[n]) == 0 {
 			n++
 		}
-		var count int
-		entries, count = join(entries, source, linesOf(order[:n]))
-		order, shortened = order[n:], shortened+count
+		entries, order = join(entries, source, linesOf(order[:n])), order[n:]
 	}
 	l.addStream(source, entries, covered, read)
-	l.lacks(Shortened, source, shortened)
 }
 
 func linesOf(records []*record) []line {
@@ -115,61 +119,49 @@ func linesOf(records []*record) []line {
 	return lines
 }
 
+// addStream adds a source's entries in order of time, and shortens those that are too long.
 func (l *Log) addStream(source Source, entries []Entry, covered period, read Read) {
-	byTime := func(a, b Entry) int { return a.Time.Compare(b.Time) }
-	if !slices.IsSortedFunc(entries, byTime) {
-		// Entries are large, so their indices are sorted.
-		order := make([]int, len(entries))
-		for i := range order {
-			order[i] = i
-		}
-		slices.SortFunc(order, func(a, b int) int { return cmp.Or(entries[a].Time.Compare(entries[b].Time), a-b) })
-		sorted := make([]Entry, len(entries))
-		for i, from := range order {
-			sorted[i] = entries[from]
-		}
-		entries = sorted
-	}
-	l.streams = append(l.streams, stream{source: source, entries: entries, read: covered, at: read.At})
-}
-
-// join appends one entry for each message, and counts those that had to be shortened.
-func join(entries []Entry, source Source, lines []line) (_ []Entry, shortened int) {
-	entries = slices.Grow(entries, len(lines))
-	var m message
-	finish := func() {
-		if len(m.lines) == 0 {
-			return
-		}
-		e := Entry{
-			Source: source, Time: m.first.at, Text: Text{strings.Join(m.lines, "\n")},
-			Program: m.first.program, Priority: m.first.priority, Approximate: m.first.undated,
-		}
-		e.Severity, e.role, e.template = m.classifier.classify(m.lines, e.Priority)
-		if e.Program == "systemd" {
-			e.role, e.Severity = systemdRole(m.lines[0], e.Severity)
-		}
-		if recordsCommand(e.Program, m.lines[0]) {
-			e.Severity = commandSeverity(e.Priority)
-		}
-		if len(e.Text.redacted) > maxEntry {
+	shortened := 0
+	for i := range entries {
+		if e := &entries[i]; len(e.Text.redacted) > maxEntry {
 			e.Text = e.Text.Clip(maxEntry)
 			shortened++
 		}
-		entries = append(entries, e)
 	}
+	l.lacks(Shortened, source, shortened)
+	l.streams = append(l.streams, stream{source: source, entries: sortedByTime(entries), read: covered, at: read.At})
+}
+
+// sortedByTime sorts indices, because entries are large. Ties keep their order.
+func sortedByTime(entries []Entry) []Entry {
+	order := make([]int, len(entries))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Or(entries[a].Time.Compare(entries[b].Time), a-b) })
+	if slices.IsSorted(order) {
+		return entries
+	}
+	return show.Each(order, func(i int) Entry { return entries[i] })
+}
+
+// join appends one entry for each message.
+func join(entries []Entry, source Source, lines []line) []Entry {
+	entries = slices.Grow(entries, len(lines))
+	var m message
 	for _, l := range lines {
 		if strings.TrimSpace(l.text.redacted) == "" {
 			continue
 		}
-		if len(m.lines) == 0 || !m.continuesWith(l) {
-			finish()
-			m.first, m.lines, m.inTraceback, m.plain = l, m.lines[:0], false, 0
+		if len(m.lines) > 0 && !m.continuesWith(l) {
+			entries, m.lines = append(entries, m.entry(source)), m.lines[:0]
 		}
 		m.add(l)
 	}
-	finish()
-	return entries, shortened
+	if len(m.lines) > 0 {
+		entries = append(entries, m.entry(source))
+	}
+	return entries
 }
 
 // message is the lines of the entry that is being assembled.
@@ -186,11 +178,24 @@ type message struct {
 const tracebackHeader = "Traceback (most recent call last)"
 
 func (m *message) add(l line) {
-	if n := len(m.lines); n > 0 && !isFrame(l.text.redacted, m.lines[n-1]) {
+	if n := len(m.lines); n == 0 {
+		m.first, m.inTraceback, m.plain = l, false, 0
+	} else if !isFrame(l.text.redacted, m.lines[n-1]) {
 		m.plain++
 	}
 	m.inTraceback = strings.HasSuffix(l.text.redacted, tracebackHeader+":") || m.inTraceback && (l.indented || isFrame(l.text.redacted, ""))
 	m.lines, m.last = append(m.lines, l.text.redacted), l.at
+}
+
+func (m *message) entry(source Source) Entry {
+	e := Entry{Source: source, Time: m.first.at, Text: Text{strings.Join(m.lines, "\n")}, Program: m.first.program, Approximate: m.first.undated}
+	e.Severity, e.role, e.template = m.classifier.classify(m.lines, m.first.priority)
+	if e.Program == "systemd" {
+		e.role, e.Severity = systemdRole(m.lines[0], e.Severity)
+	} else if recordsCommand(e.Program, m.lines[0]) {
+		e.Severity = commandSeverity(m.first.priority)
+	}
+	return e
 }
 
 func (m *message) continuesWith(l line) bool {
@@ -211,8 +216,7 @@ func (m *message) continuesWith(l line) bool {
 	case l.indented:
 		// Some programs pad their level to a fixed width.
 		word, _, _ := strings.Cut(strings.TrimSpace(text), " ")
-		_, isLevel := levelWords[strings.ToLower(word)]
-		return !isLevel && m.plain < maxJoined
+		return !isLevelWord(word) && m.plain < maxJoined
 	case strings.HasPrefix(text, tracebackHeader):
 		return hasAnyPrefix(previous, chainedCauses) || len(m.lines) == 1 && m.isError()
 	case len(m.lines) > 1:

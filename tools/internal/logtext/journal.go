@@ -13,103 +13,106 @@ import (
 // ParseJournal reads journalctl --output=json --reverse (systemd 252). Without --all, a message
 // above 4 KiB is null, and counts as Shortened.
 func ParseJournal(out []byte, read Read) Log {
-	var log Log
-	whole := Source{Host: read.Host, Kind: Journal}
-	known := names{}
-	bySource := map[Source][]record{}
-	var oldest time.Time
-	count, unreadable, omitted, cut := 0, 0, 0, read.Cut
+	j := journalReader{whole: Source{Host: read.Host, Kind: Journal}, known: names{}, bySource: map[Source][]record{}, cut: read.Cut}
 	for line := range bytes.Lines(out) {
-		fields, ok := readJournalFields(line)
-		switch {
-		case ok:
-		case !bytes.HasSuffix(line, []byte("\n")):
-			cut = true
-			continue
-		default:
-			// journalctl's own remarks, such as "-- No entries --", are not lost messages.
-			if len(bytes.TrimSpace(line)) > 0 && !bytes.HasPrefix(line, []byte("-- ")) {
-				unreadable++
-			}
-			continue
-		}
-		count++
-		if oldest.IsZero() || fields.at.Before(oldest) {
-			oldest = fields.at
-		}
-		if fields.message == nil {
-			omitted++
-			continue
-		}
-		source, r := fields.place(whole, known)
-		records := bySource[source]
-		if len(records) == cap(records) {
-			// append grows a long slice by a quarter, which would allocate five times its final size.
-			records = slices.Grow(records, len(records))
-		}
-		bySource[source] = append(records, r)
+		j.readLine(line)
 	}
-	for _, records := range bySource {
+	for _, records := range j.bySource {
 		slices.Reverse(records)
 	}
-	adoptOrphans(bySource)
-	for _, source := range slices.SortedFunc(maps.Keys(bySource), Source.compare) {
-		log.addRecords(source, bySource[source], period{oldest, read.end()}, read)
+	adoptOrphans(j.bySource)
+
+	var log Log
+	for _, source := range slices.SortedFunc(maps.Keys(j.bySource), Source.compare) {
+		log.addRecords(source, j.bySource[source], period{j.oldest, read.end()}, read)
 	}
-	log.lacks(Unreadable, whole, unreadable)
-	log.lacks(Shortened, whole, omitted)
-	if cut {
-		log.lacks(OutputCut, whole, 1)
-	}
-	if count > 0 && (cut || read.Limit > 0 && count+unreadable >= read.Limit) {
-		log.lacksBefore(whole, oldest)
+	log.lacks(Unreadable, j.whole, j.unreadable)
+	log.lacks(Shortened, j.whole, j.omitted)
+	log.lacksEnd(j.whole, j.cut)
+	if j.count > 0 && (j.cut || read.Limit > 0 && j.count+j.unreadable >= read.Limit) {
+		log.lacksBefore(j.whole, j.oldest)
 	}
 	return log
 }
 
-type journalFields struct {
-	at time.Time
-	// message is nil if journalctl left it out.
-	message                                  []byte
-	priority, identifier, transport          []byte
-	writingUnit, concernedUnit, containerTag []byte
+// journalReader collects the records of each source, newest first.
+type journalReader struct {
+	whole    Source
+	known    names
+	bySource map[Source][]record
+	oldest   time.Time
+	// count includes the messages that journalctl omitted.
+	count, omitted, unreadable int
+	cut                        bool
 }
 
-func readJournalFields(line []byte) (f journalFields, ok bool) {
-	ok = eachField(line, func(name, value []byte) {
-		switch string(name) {
-		case "__REALTIME_TIMESTAMP":
-			if micros, err := strconv.ParseInt(string(unquote(value)), 10, 64); err == nil && micros >= 0 && micros/1e6 < maxUnix {
-				f.at = time.UnixMicro(micros).UTC()
-			}
-		case "MESSAGE":
-			f.message = journalValue(value)
-		case "PRIORITY":
-			f.priority = unquote(value)
-		case "SYSLOG_IDENTIFIER":
-			f.identifier = journalValue(value)
-		case "_TRANSPORT":
-			f.transport = unquote(value)
-		case "_SYSTEMD_UNIT":
-			f.writingUnit = unquote(value)
-		case "UNIT":
-			f.concernedUnit = unquote(value)
-		case "CONTAINER_NAME":
-			f.containerTag = unquote(value)
-		}
-	})
-	return f, ok && !f.at.IsZero()
+func (j *journalReader) readLine(line []byte) {
+	var fields journalFields
+	complete := eachField(line, fields.set)
+	at, dated := fields.time()
+	switch {
+	case complete && dated:
+		j.add(at, &fields)
+	case !bytes.HasSuffix(line, []byte("\n")):
+		j.cut = true
+	case len(bytes.TrimSpace(line)) > 0 && !bytes.HasPrefix(line, []byte("-- ")):
+		// journalctl's own remarks, such as "-- No entries --", are not lost messages.
+		j.unreadable++
+	}
+}
+
+func (j *journalReader) add(at time.Time, fields *journalFields) {
+	j.count++
+	j.oldest = earlier(j.oldest, at)
+	if fields[fieldMessage] == nil {
+		j.omitted++
+		return
+	}
+	source, r := fields.place(j.whole, j.known)
+	r.at = at
+	records := j.bySource[source]
+	if len(records) == cap(records) {
+		// append grows a long slice by a quarter, which would allocate five times its final size.
+		records = slices.Grow(records, len(records))
+	}
+	j.bySource[source] = append(records, r)
+}
+
+const (
+	fieldTime = iota
+	fieldMessage
+	fieldPriority
+	fieldIdentifier
+	fieldTransport
+	fieldWritingUnit
+	fieldConcernedUnit
+	fieldContainer
+)
+
+var journalFieldNames = [...]string{
+	fieldTime: "__REALTIME_TIMESTAMP", fieldMessage: "MESSAGE", fieldPriority: "PRIORITY",
+	fieldIdentifier: "SYSLOG_IDENTIFIER", fieldTransport: "_TRANSPORT", fieldWritingUnit: "_SYSTEMD_UNIT",
+	fieldConcernedUnit: "UNIT", fieldContainer: "CONTAINER_NAME",
+}
+
+// journalFields are the decoded values of one message. One that is absent or null is nil.
+type journalFields [len(journalFieldNames)][]byte
+
+func (f *journalFields) set(name, value []byte) {
+	if i := slices.Index(journalFieldNames[:], string(name)); i >= 0 {
+		f[i] = journalValue(value, 0)
+	}
+}
+
+func (f *journalFields) time() (time.Time, bool) {
+	micros, err := strconv.ParseInt(string(f[fieldTime]), 10, 64)
+	return time.UnixMicro(micros).UTC(), err == nil && micros >= 0 && micros/1e6 < maxUnix
 }
 
 // journalValue decodes a string, an array of bytes, or a list of those for a repeated field.
-func journalValue(value []byte) []byte { return appendJournalValue(nil, value, 0) }
-
-func appendJournalValue(text, value []byte, depth int) []byte {
+func journalValue(value []byte, depth int) (text []byte) {
 	if value[0] != '[' || depth > 1 {
-		if text == nil {
-			return unquote(value)
-		}
-		return append(text, unquote(value)...)
+		return unquote(value)
 	}
 	for rest := value; len(rest) > 1; {
 		var item []byte
@@ -124,26 +127,25 @@ func appendJournalValue(text, value []byte, depth int) []byte {
 		if len(text) > 0 {
 			text = append(text, '\n')
 		}
-		// The copy keeps later appends out of the command's output.
-		text = append(text, appendJournalValue(nil, item, depth+1)...)
+		text = append(text, journalValue(item, depth+1)...)
 	}
 	return text
 }
 
 // place decides which source a message belongs to.
-func (f journalFields) place(source Source, known names) (Source, record) {
-	r := record{at: f.at, raw: string(f.message), program: known.of(f.identifier), priority: NoPriority}
-	if len(f.priority) == 1 && f.priority[0] >= '0' && f.priority[0] <= '7' {
-		r.priority = Priority(f.priority[0] - '0')
+func (f *journalFields) place(source Source, known names) (Source, record) {
+	r := record{raw: string(f[fieldMessage]), program: known.of(f[fieldIdentifier]), priority: noPriority}
+	if p := f[fieldPriority]; len(p) == 1 && p[0] >= '0' && p[0] <= '7' {
+		r.priority = priority(p[0] - '0')
 	}
-	switch unit := known.of(f.writingUnit); {
-	case len(f.containerTag) > 0:
+	switch unit := known.of(f[fieldWritingUnit]); {
+	case len(f[fieldContainer]) > 0:
 		// The journald log driver gives everything on stderr the priority of an error.
-		source.Kind, source.Name, r.priority = Container, known.of(f.containerTag), NoPriority
-	case string(f.transport) == "kernel":
+		source.Kind, source.Name, r.priority = Container, known.of(f[fieldContainer]), noPriority
+	case string(f[fieldTransport]) == "kernel":
 		source.Name = "kernel"
-	case len(f.concernedUnit) > 0:
-		source.Name = known.of(f.concernedUnit)
+	case len(f[fieldConcernedUnit]) > 0:
+		source.Name = known.of(f[fieldConcernedUnit])
 	case unit != "" && !strings.HasSuffix(unit, ".scope"):
 		source.Name = unit
 	default:
@@ -152,6 +154,9 @@ func (f journalFields) place(source Source, known names) (Source, record) {
 	source.Name = cmp.Or(source.Name, "journal")
 	return source, r
 }
+
+// sharedPrograms log for many units and for login sessions.
+var sharedPrograms = setOf("systemd kernel sudo su runuser")
 
 // adoptOrphans gives a unit the messages that carry only its program's name. journald cannot find
 // the unit of a process that has already exited, so those are often a program's last words.
@@ -165,14 +170,16 @@ func adoptOrphans(bySource map[Source][]record) {
 	for source, records := range bySource {
 		if name, isService := strings.CutSuffix(source.Name, ".service"); isService && source.Kind == Journal {
 			own(name, source)
-			for _, r := range records {
-				own(r.program, source)
+			for i, r := range records {
+				if i == 0 || r.program != records[i-1].program {
+					own(r.program, source)
+				}
 			}
 		}
 	}
 	for source, records := range bySource {
 		units := owners[source.Name]
-		if source.Kind == Journal && len(units) == 1 && !strings.HasSuffix(source.Name, ".service") && source.Name != "systemd" && source.Name != "kernel" {
+		if source.Kind == Journal && len(units) == 1 && !strings.HasSuffix(source.Name, ".service") && !sharedPrograms[source.Name] {
 			bySource[units[0]] = append(bySource[units[0]], records...)
 			delete(bySource, source)
 		}

@@ -6,7 +6,6 @@ package logtext
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"time"
 )
@@ -49,12 +48,6 @@ func (s Source) compare(other Source) int {
 		cmp.Compare(s.Name, other.Name), cmp.Compare(s.ID, other.ID), cmp.Compare(s.Program, other.Program))
 }
 
-// Priority is a syslog priority, from 0 (emergency) to 7 (debug).
-type Priority int8
-
-// NoPriority is the priority of a message that comes from neither the journal nor syslog.
-const NoPriority Priority = -1
-
 // Entry is one message with its continuation lines.
 type Entry struct {
 	Source Source
@@ -62,7 +55,6 @@ type Entry struct {
 	Text   Text
 	// Program is the syslog identifier, if there is one.
 	Program  string
-	Priority Priority
 	Severity Severity
 	// Approximate means that the message has no timestamp, and Time is when its file was last written.
 	Approximate bool
@@ -77,14 +69,12 @@ type Read struct {
 	Host string
 	// At is when the command ran.
 	At time.Time
-	// Since and Until are the period that the command asked for. Zero means unbounded.
-	Since, Until time.Time
+	// Until is the end of the period that the command asked for. Zero means unbounded.
+	Until time.Time
 	// Limit is what the command asked for at most: lines of a journal or container, bytes of a tail.
 	Limit int
 	// Cut means that the output ended early, because of a size or time limit.
 	Cut bool
-	// Zone is the host's time zone, for timestamps without one. If nil, it is inferred for each file.
-	Zone *time.Location
 }
 
 // end is the end of the period that the command could show.
@@ -146,6 +136,13 @@ type Log struct {
 func (l *Log) lacks(kind GapKind, source Source, count int) {
 	if count > 0 {
 		l.Gaps = append(l.Gaps, Gap{Kind: kind, Source: source, Count: count})
+	}
+}
+
+// lacksEnd records that the output ended early, if it did.
+func (l *Log) lacksEnd(source Source, cut bool) {
+	if cut {
+		l.lacks(OutputCut, source, 1)
 	}
 }
 
@@ -218,8 +215,6 @@ func (l Log) NameContainers(nameOf func(id string) string) Log {
 // Filter selects entries. The zero value selects all.
 type Filter struct {
 	Since, Until time.Time
-	// Grep is matched against the redacted text.
-	Grep *regexp.Regexp
 	// NewSince is the earliest that a message of a digest was first seen if it is new. The default
 	// is Since, or else [NewFor] before the read.
 	NewSince time.Time
@@ -228,10 +223,7 @@ type Filter struct {
 }
 
 func (f Filter) admits(e *Entry) bool {
-	if !f.Since.IsZero() && e.Time.Before(f.Since) || !f.Until.IsZero() && e.Time.After(f.Until) {
-		return false
-	}
-	return f.Grep == nil || f.Grep.MatchString(e.Text.redacted)
+	return !e.Time.Before(f.Since) && (f.Until.IsZero() || !e.Time.After(f.Until))
 }
 
 // Entries returns the selected entries, oldest first.

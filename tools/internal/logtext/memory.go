@@ -23,12 +23,12 @@ const (
 	maxTemplates          = 20_000
 	maxTemplatesPerSource = 1000
 	maxPeriodsPerSource   = 16
-	// MaxMemoryBytes is more than the JSON form of any Memory.
-	MaxMemoryBytes = 2 << 20
+	// maxMemoryBytes is more than the JSON form of any Memory.
+	maxMemoryBytes = 2 << 20
 )
 
-// ErrMemoryVersion means that a stored memory has another format, or other templates. Start a new one.
-var ErrMemoryVersion = errors.New("the log memory was written by another version of pvelens")
+// errMemoryVersion means that a stored memory has another format, or other templates. Start a new one.
+var errMemoryVersion = errors.New("the log memory was written by another version of pvelens")
 
 // Memory is which templates were seen when, and which periods were read. It holds keyed hashes and
 // times, never text or names. It marshals to and from JSON.
@@ -183,14 +183,14 @@ func (m Memory) MarshalJSON() ([]byte, error) {
 }
 
 func (m *Memory) UnmarshalJSON(data []byte) error {
-	if len(data) > MaxMemoryBytes {
-		return fmt.Errorf("the log memory is larger than %d bytes", MaxMemoryBytes)
+	if len(data) > maxMemoryBytes {
+		return fmt.Errorf("the log memory is larger than %d bytes", maxMemoryBytes)
 	}
 	var stored storedMemory
 	// Another version may have other types, so its number is checked before the error.
 	err := json.Unmarshal(data, &stored)
 	if stored.Version != memoryVersion && (err == nil || stored.Version != 0) {
-		return ErrMemoryVersion
+		return errMemoryVersion
 	}
 	if err != nil {
 		return fmt.Errorf("the log memory is damaged: %w", err)

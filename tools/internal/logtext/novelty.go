@@ -94,9 +94,7 @@ func (h history) markNew(g *Group, since, baselineEnd time.Time) {
 	if !readEarlier && (g.Approximate || lengthBefore(known.periods, earlier(first, baselineEnd)) < minBaseline) {
 		return
 	}
-	if baseline := lengthBefore(known.periods, first); baseline >= minBaseline {
-		g.New, g.Baseline = true, baseline.Truncate(time.Second)
-	}
+	g.New = lengthBefore(known.periods, first) >= minBaseline
 }
 
 func lengthBefore(periods []period, end time.Time) (length time.Duration) {

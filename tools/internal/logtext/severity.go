@@ -33,7 +33,7 @@ type reading struct {
 }
 
 // classify judges a message by its lines, apart from stack frames and asides.
-func (c *classifier) classify(lines []string, priority Priority) (Severity, role, uint64) {
+func (c *classifier) classify(lines []string, priority priority) (Severity, role, uint64) {
 	c.template = c.template[:0]
 	first := c.read(lines[0])
 	c.appendTemplate(first)
@@ -55,7 +55,7 @@ func (c *classifier) classify(lines []string, priority Priority) (Severity, role
 		severity = max(severity, r.severity)
 	}
 	switch {
-	case first.declared || first.role == request || priority == NoPriority:
+	case first.declared || first.role == request || priority == noPriority:
 	case priority <= 2:
 		severity = Fatal
 	case priority == 3:
@@ -183,11 +183,12 @@ func (c *classifier) strongestSignal(levelAt int) signal {
 			found = failure
 		}
 		for _, p := range vocabulary[t.lower] {
-			if strings.HasPrefix(c.lower[t.start:], p.text) && !isAlnum(c.byteAt(t.start+len(p.text))) {
+			if strings.HasPrefix(c.lower[t.start:], p.text) && !isAlnum(c.byteAt(t.start+len(p.text))) &&
+				(p.signal != strayClient || slices.ContainsFunc(clientMarks, c.contains)) {
 				found = max(found, p.signal)
 			}
 		}
-		if (t.lower == "http" || statusKeys[t.lower]) && strings.HasPrefix(c.word(i+1), "5") && httpStatuses[c.word(i+1)] {
+		if next := c.word(i + 1); strings.HasPrefix(next, "5") && httpStatuses[next] && (t.lower == "http" || statusKeys[t.lower]) {
 			found = failure
 		}
 		if found > strongest && (found == systemError || !c.isNegated(i)) {
@@ -242,7 +243,7 @@ func isFailedStatus(word string) bool {
 // findRequest finds the method and status of an HTTP request, or returns -1 for both. Certain means
 // that the line is in the common log format.
 func (c *classifier) findRequest() (method, status int, certain bool) {
-	method = slices.IndexFunc(c.tokens, func(t token) bool { return isUpper(t.text[0]) && httpMethods[t.text] })
+	method = slices.IndexFunc(c.tokens, token.isHTTPMethod)
 	if method < 0 {
 		return -1, -1, false
 	}

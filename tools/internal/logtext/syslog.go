@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-var syslogPriorities = map[string]Priority{
+var syslogPriorities = map[string]priority{
 	"emerg": 0, "panic": 0, "alert": 1, "crit": 2, "err": 3, "error": 3, "warn": 4, "warning": 4, "notice": 5, "info": 6, "debug": 7,
 }
 
@@ -15,21 +15,23 @@ var syslogPriorities = map[string]Priority{
 var rsyslogEscapes = strings.NewReplacer("#011", "\t", "#012", "\n", "#015", "\r", "#033", "\x1b")
 
 // addSyslog adds a file of rsyslog or BusyBox syslogd, with one source for each program. It reports
-// false, and adds nothing, for any other file.
+// false, and adds nothing, for any other file. "Backup failed: x" has the shape of a header too, so
+// some line must have a process ID or a priority, or come from the kernel.
 func (l *Log) addSyslog(source Source, lines []string, clock fileClock, read Read) bool {
 	var records []record
 	var stamps []stamp
 	known := names{}
-	others := 0
+	others, certain := 0, false
 	for _, text := range lines {
 		s, stamped := findStamp(text)
-		r, ok := cutSyslogHeader(text[s.end:])
+		r, hasPID, ok := cutSyslogHeader(text[s.end:])
 		if stamped && s.start == 0 && ok {
+			certain = certain || hasPID || r.priority != noPriority || r.program == "kernel"
 			r.program = known.of([]byte(r.program))
 		} else if others++; others*10 > len(lines) {
 			return false
 		} else {
-			r, s = record{raw: text, priority: NoPriority}, stamp{}
+			r, s = record{raw: text, priority: noPriority}, stamp{}
 			if len(records) > 0 {
 				r.program = records[len(records)-1].program
 			}
@@ -38,7 +40,7 @@ func (l *Log) addSyslog(source Source, lines []string, clock fileClock, read Rea
 	}
 	times := clock.resolve(stamps)
 	dated := slices.IndexFunc(times, func(at time.Time) bool { return !at.IsZero() })
-	if dated < 0 {
+	if dated < 0 || !certain {
 		return false
 	}
 	byProgram := map[string][]record{}
@@ -57,15 +59,12 @@ func (l *Log) addSyslog(source Source, lines []string, clock fileClock, read Rea
 }
 
 // cutSyslogHeader reads " HOST [FACILITY.LEVEL] PROGRAM[PID]: MESSAGE".
-func cutSyslogHeader(text string) (record, bool) {
+func cutSyslogHeader(text string) (r record, hasPID, ok bool) {
 	host, rest, _ := strings.Cut(strings.TrimPrefix(text, " "), " ")
-	if host == "" || !isLetter(host[0]) || strings.ContainsAny(host, ":[=") {
-		return record{}, false
+	if host == "" || !isLetter(host[0]) || strings.ContainsAny(host, ":[=") || isLevelWord(host) {
+		return record{}, false, false
 	}
-	if _, isLevel := levelWords[strings.ToLower(host)]; isLevel {
-		return record{}, false
-	}
-	r := record{priority: NoPriority}
+	r.priority = noPriority
 	tag, rest, _ := strings.Cut(rest, " ")
 	if _, level, ok := strings.Cut(tag, "."); ok {
 		if priority, known := syslogPriorities[level]; known {
@@ -73,11 +72,11 @@ func cutSyslogHeader(text string) (record, bool) {
 			tag, rest, _ = strings.Cut(rest, " ")
 		}
 	}
-	tag, ok := strings.CutSuffix(tag, ":")
-	r.program, _, _ = strings.Cut(tag, "[")
-	if r.raw = rest; strings.Contains(rest, "#0") {
+	tag, ok = strings.CutSuffix(tag, ":")
+	program, pid, _ := strings.Cut(tag, "[")
+	r.program, r.raw = program, rest
+	if strings.Contains(rest, "#0") {
 		r.raw = rsyslogEscapes.Replace(rest)
 	}
-	_, isLevel := levelWords[strings.ToLower(r.program)]
-	return r, ok && r.program != "" && !isLevel
+	return r, isNumber(strings.TrimSuffix(pid, "]")), ok && program != "" && !isLevelWord(program)
 }

@@ -30,7 +30,12 @@ type framer struct {
 	// next is the first listed file whose tail may still come.
 	next       int
 	unreadable int
+	// misses counts the searches for the next file's header that found nothing.
+	misses int
 }
+
+// maxMisses bounds the work on output in which file after file is missing.
+const maxMisses = 32
 
 func (f *framer) split() {
 	f.index = map[string]int{}
@@ -94,7 +99,7 @@ func (f *framer) endOfBody(start, expected int, listed bool) int {
 	}
 	expected = min(expected, len(f.out))
 	longest := min(start+f.limit, len(f.out))
-	if f.next < len(f.tails) {
+	if f.next < len(f.tails) && f.misses < maxMisses {
 		header := []byte("\n==> " + f.tails[f.next].path + " <==\n")
 		// The file grew, or else it shrank.
 		for _, from := range []int{expected, start} {
@@ -102,6 +107,7 @@ func (f *framer) endOfBody(start, expected int, listed bool) int {
 				return from + at
 			}
 		}
+		f.misses++
 	}
 	for at := expected; at < longest; at++ {
 		if (f.out[at] == '\n' && f.headerAt(at+1)) || at > expected && f.out[at-1] == '\n' && f.boundaryAt(at) {

@@ -109,7 +109,7 @@ func (c *classifier) isVariable(i int) bool {
 	t, previous := c.tokens[i], c.word(i-1)
 	end := t.start + len(t.text)
 	switch {
-	case i > 0 && (nameKeys[previous] && vocabulary[t.lower] == nil || httpMethods[c.tokens[i-1].text]):
+	case i > 0 && (nameKeys[previous] && vocabulary[t.lower] == nil || c.tokens[i-1].isHTTPMethod()):
 		return true
 	case previous == "for" && c.word(i+1) == "from":
 		return true
@@ -144,9 +144,11 @@ func hasExtension(word string) bool {
 
 // isIdentifier recognises numbers, quantities, hashes and random strings.
 func isIdentifier(word string) bool {
-	word = strings.TrimLeft(word, "+-~$@_.")
-	if word == "" {
-		return false
+	for word != "" && !isAlnum(word[0]) && strings.IndexByte("+-~$@_.", word[0]) >= 0 {
+		word = word[1:]
+	}
+	if word == "" || isDigit(word[0]) {
+		return word != ""
 	}
 	changes, hex, digits := 0, true, false
 	for i := range len(word) {
@@ -156,7 +158,7 @@ func isIdentifier(word string) bool {
 			changes++
 		}
 	}
-	return isDigit(word[0]) || changes >= 3 || hex && (len(word) >= 8 || digits && len(word) >= 4) || digits && len(word) >= 16 && all(word, isAlnum)
+	return changes >= 3 || hex && (len(word) >= 8 || digits && len(word) >= 4) || digits && len(word) >= 16 && all(word, isAlnum)
 }
 
 // appendPath keeps what tells two files apart, including short numbers as in php8.2 or 101.conf.

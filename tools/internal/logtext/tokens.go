@@ -14,6 +14,8 @@ type token struct {
 	before, after byte
 }
 
+func (t token) isHTTPMethod() bool { return isUpper(t.text[0]) && httpMethods[t.text] }
+
 // classifier finds the severity and template of messages. It exists to reuse its buffers.
 type classifier struct {
 	line, lower string

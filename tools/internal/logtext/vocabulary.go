@@ -11,6 +11,11 @@ var levelWords = map[string]Severity{
 	"fatal": Fatal, "fata": Fatal, "ftl": Fatal, "crit": Fatal, "critical": Fatal, "emerg": Fatal, "emergency": Fatal, "alert": Fatal, "panic": Fatal,
 }
 
+func isLevelWord(word string) bool {
+	_, known := levelWords[strings.ToLower(word)]
+	return known
+}
+
 var levelLetters = map[string]Severity{"d": Debug, "i": Info, "w": Warning, "e": Error, "f": Fatal}
 
 // signal is how strongly the words of a message suggest a failure.
@@ -84,6 +89,8 @@ var (
 	httpStatuses = setOf(`101 200 201 202 204 206 207 301 302 303 304 307 308 400 401 403 404 405 408 409 410 413
 		415 416 422 423 426 429 444 499 500 501 502 503 504 507`)
 	statusKeys = setOf("status statuscode status_code downstreamstatus http_status")
+	// clientMarks tell sshd's "invalid user" from that of chown.
+	clientMarks = []string{" from ", "preauth", "kex_exchange"}
 	// routineFiles are requested from every web server, whether or not it has them.
 	routineFiles = []string{"/favicon.ico", "/robots.txt", "/apple-touch-icon"}
 )
