@@ -78,7 +78,7 @@ func (s *page) statusExcerpt(r *judge.Status) {
 }
 
 func (s *page) diagnosisExcerpt(r *tools.DiagnosisReport) {
-	s.say(0, s.Paint(show.Bold, r.Headline()))
+	s.say(0, s.Paint(show.Bold, s.Local(r.Headline())))
 	s.path(r)
 	if len(r.Logs) > 0 {
 		quote := r.Logs[0]

@@ -45,7 +45,7 @@ func (a *app) showDiagnosis(r *tools.DiagnosisReport) error {
 }
 
 func (s *page) diagnosis(r *tools.DiagnosisReport) {
-	s.say(0, s.Paint(show.Bold, r.Headline()))
+	s.say(0, s.Paint(show.Bold, s.Local(r.Headline())))
 	s.caveats(r.Skipped)
 	s.path(r)
 	if b := r.FirstBreak; b != nil && b.Code == "" {
