@@ -294,12 +294,17 @@ func headAt(log io.ReaderAt, size int64) (head string, torn bool, err error) {
 	if size == 0 {
 		return noPrev, false, nil
 	}
-	b := make([]byte, min(size, auditTail))
-	if _, err := log.ReadAt(b, size-int64(len(b))); err != nil {
-		return "", false, err
+	const usualTail = 1 << 10 // tried first, because every line written needs this hash
+	for tail := int64(usualTail); ; tail = auditTail {
+		b := make([]byte, min(size, tail))
+		if _, err := log.ReadAt(b, size-int64(len(b))); err != nil {
+			return "", false, err
+		}
+		b, whole := bytes.CutSuffix(b, []byte("\n"))
+		if start := bytes.LastIndexByte(b, '\n') + 1; start > 0 || tail == auditTail {
+			return hashLine(b[start:]), !whole, nil
+		}
 	}
-	b, whole := bytes.CutSuffix(b, []byte("\n"))
-	return hashLine(b[bytes.LastIndexByte(b, '\n')+1:]), !whole, nil
 }
 
 // openPlain opens a plain file. Anything else under its name, such as a pipe that

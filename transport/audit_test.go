@@ -508,3 +508,18 @@ func TestAPipeIsNoAuditLog(t *testing.T) {
 		}
 	}
 }
+
+func TestHeadIsTheHashOfTheLastLineOfAnyLength(t *testing.T) {
+	for _, before := range []string{"", "earlier\n"} {
+		for _, length := range []int{1, 1022, 1023, 1024, 1025, auditTail - 1} {
+			for _, end := range []string{"\n", ""} {
+				line := strings.Repeat("x", length)
+				log := strings.NewReader(before + line + end)
+				head, torn, err := headAt(log, log.Size())
+				if err != nil || head != hashLine([]byte(line)) || torn != (end == "") {
+					t.Errorf("%q, %d bytes, %q: head %s, torn %v, error %v", before, length, end, head, torn, err)
+				}
+			}
+		}
+	}
+}
