@@ -66,12 +66,12 @@ func BenchmarkHeap(b *testing.B) {
 			child.Env, child.Stdin = append(os.Environ(), heapChild+"="+tool.Name), strings.NewReader(string(given))
 			out, err := child.CombinedOutput()
 			_, after, found := strings.Cut(string(out), "largest heap: ")
-			mb, _, _ := strings.Cut(after, " ")
-			most, bad := strconv.ParseFloat(mb, 64)
+			mib, _, _ := strings.Cut(after, " ")
+			most, bad := strconv.ParseFloat(mib, 64)
 			if err != nil || !found || bad != nil {
 				b.Fatalf("%v: %s", err, out)
 			}
-			b.ReportMetric(most, "heap-MB")
+			b.ReportMetric(most, "heap-MiB")
 		})
 	}
 }
@@ -145,5 +145,5 @@ func largestHeap(b *testing.B, name string) {
 	}
 	close(stop)
 	<-done
-	fmt.Printf("largest heap: %.1f MB\n", float64(most)/1e6)
+	fmt.Printf("largest heap: %.1f MiB\n", float64(most)/(1<<20))
 }
