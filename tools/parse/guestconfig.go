@@ -73,7 +73,7 @@ func GuestConfigs(out []byte) ([]GuestConfig, []Note, error) {
 				reader = newConfigReader(add(&guests, GuestConfig{VMID: vmid, Kind: strings.TrimSuffix(m[2], "-server"), Node: m[1]}))
 			}
 		}
-		text := line[len(prefix):]
+		text := strings.Clone(line[len(prefix):]) // so that the values kept do not hold the path in memory
 		if strings.HasPrefix(text, "[") {
 			sections++
 		}

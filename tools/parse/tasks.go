@@ -80,7 +80,7 @@ func Tasks(out []byte) (TaskLog, []Note, error) {
 		}
 		return true
 	})
-	log.Tasks = slices.AppendSeq([]Task{}, maps.Values(byName))
+	log.Tasks = slices.AppendSeq(make([]Task, 0, len(byName)), maps.Values(byName))
 	sortRows(log.Tasks, func(a, b Task) int { return cmp.Or(cmp.Compare(b.Start, a.Start), strings.Compare(a.Name, b.Name)) })
 	return log, notes, err
 }
