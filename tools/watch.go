@@ -53,6 +53,7 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 		result.Findings = append(result.Findings, outageFindings(s, j, result.Findings)...)
 		result.Findings = append(result.Findings, judge.Findings(j.Silent(hosts.probeOthers(s))...)...)
 	}
+	s.DropCache() // makes room for the facts
 	out := &history.Look{Rules: rulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
 	if in.Deep && len(result.Clusters) > 0 {
 		out.Deep = true
@@ -73,7 +74,7 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	for _, a := range result.Runtimes {
 		containerFacts(a, out)
 	}
-	out.Observe(observationOf(s, result, hosts, values))
+	out.Observe(observationOf(s, result.Record, hosts, values))
 	return out, nil
 }
 

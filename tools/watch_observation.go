@@ -108,7 +108,8 @@ func (d destinations) assignOfflineNodes(inv *ask.Inventory) {
 	}
 }
 
-func observationOf(s *ask.Session, result *scan.Result, d destinations, values *measurements) history.Observation {
+// observationOf takes only the record of a scan, because the observation outlives the rest.
+func observationOf(s *ask.Session, record judge.ScanRecord, d destinations, values *measurements) history.Observation {
 	return history.Observation{
 		Coverage: func(code, subject string) (bool, []string) {
 			if code == history.UnreachableCode && d.unreached[subject] {
@@ -117,13 +118,13 @@ func observationOf(s *ask.Session, result *scan.Result, d destinations, values *
 			if code == history.UnreachableCode && d.probed[subject] {
 				return true, nil
 			}
-			return result.Record.Coverage(code, subject)
+			return record.Coverage(code, subject)
 		},
 		Support: func(code, subject string) history.Support {
-			reads, listed := result.Record.Support(code, subject)
+			reads, listed := record.Support(code, subject)
 			return history.Support{Reads: reads, Listed: listed, Measurements: len(values.of(code, subject))}
 		},
-		Reads: result.Record.Reads(),
+		Reads: record.Reads(),
 		Near:  values.near,
 		Gaps: show.Each(s.Gaps(), func(gap show.Problem) show.Problem {
 			gap.Node = cmp.Or(d.nodes[gap.Node], gap.Node)

@@ -69,7 +69,7 @@ func Once[T any](s *Session, key any, f func() (T, error)) (T, error) {
 		result.reads = s.reads.During(func() { result.value, err = f() })
 		return result, err
 	})
-	s.reads.Add(result.reads...) // every caller depends on what the first one read
+	s.reads.Inherit(result.reads) // every caller depends on what the first one read
 	return result.value, err
 }
 
@@ -81,6 +81,10 @@ func cached[T any](s *Session, key any, f func() (T, error)) (T, error) {
 	known, _ := s.root().once.LoadOrStore(key, OnceValues(f))
 	return known.(func() (T, error))()
 }
+
+// DropCache frees the replies and results that the call has cached. Call it only after the last
+// command, because a later read would be sent again.
+func (s *Session) DropCache() { s.root().once.Clear() }
 
 // OnceValues is that of sync, for what waits for nodes: who comes second waits on a
 // channel and not on a lock, during which the clock of a synctest stands still.

@@ -336,7 +336,9 @@ func (s *Session) nodeFacts(c *Cluster, node string) (f estate.NodeFacts) {
 // clock reads a node's clock, once a call. The node read it between the question and
 // the answer, in the middle if both ways are alike.
 func (s *Session) clock(e *Entry) (estate.ClockReading, error) {
-	return Once(s, question{e: e, form: "clock"}, func() (c estate.ClockReading, err error) {
+	q := question{e: e, form: "clock"}
+	defer s.consult(q)
+	return cached(s, q, func() (c estate.ClockReading, err error) {
 		before := s.Now()
 		out, err := s.Ask(s.Ctx, e, "clock")
 		if err != nil {

@@ -60,14 +60,18 @@ func problemOf(node string, err error) show.Problem {
 func (s *Session) addProblem(p show.Problem) {
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
-	if s.recorded[p] {
+	// A scan keeps thousands of views with a problem or two, and the smallest map takes 1 KiB.
+	const unindexed = 8
+	if s.recorded[p] || slices.Contains(s.Problems[:min(len(s.Problems), unindexed)], p) {
 		return
 	}
-	if s.recorded == nil {
-		s.recorded = map[show.Problem]bool{}
-	}
-	s.recorded[p] = true
 	s.Problems = append(s.Problems, p)
+	if len(s.Problems) > unindexed {
+		if s.recorded == nil {
+			s.recorded = map[show.Problem]bool{}
+		}
+		s.recorded[p] = true
+	}
 }
 
 // Proven declares that the result stands, whatever else could not be read.

@@ -16,11 +16,12 @@ import (
 // first command.
 func (s *Session) TraceReads() { s.root().traced = true }
 
-// Reads returns the sources that a view has read, directly or through a cache.
-func (s *Session) Reads() []reply.Read { return s.reads.Reads() }
+// Reads returns the sources that a view has read, directly or through a cache, in batches that
+// it may share with other views.
+func (s *Session) Reads() [][]reply.Read { return s.reads.Batches() }
 
 // InheritReads takes over the reads of another view whose data this one uses.
-func (s *Session) InheritReads(from *Session) { s.reads.Add(from.Reads()...) }
+func (s *Session) InheritReads(from *Session) { s.reads.Inherit(from.reads.Reads()) }
 
 func questionOf(e *Entry, command string, values []string) question {
 	return question{e: e, form: command, values: strings.Join(values, " ")}

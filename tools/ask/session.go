@@ -58,7 +58,7 @@ type Session struct {
 	Mu       sync.Mutex
 	Problems []show.Problem
 	sources  []show.Source
-	recorded map[show.Problem]bool // the set of Problems
+	recorded map[show.Problem]bool // indexes Problems, see addProblem
 }
 
 // Close ends the call. Commands that nobody waits for any more have a context
@@ -281,6 +281,9 @@ var sudoSays = []string{
 }
 
 func (s *Session) record(e *Entry, c allowlist.Command, r transport.Result) {
+	if !s.Detailed {
+		return
+	}
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
 	s.sources = append(s.sources, show.Source{Node: e.Name(), Form: c.ID(), Exit: r.Exit, Ms: r.Elapsed.Milliseconds()})

@@ -37,10 +37,16 @@ type CheckOutcome struct {
 	// Settled overrides Gaps for single findings: true if the check ruled the finding out despite
 	// them, false if it could not decide.
 	Settled map[FindingRef]bool `json:"-"`
-	// Reads grades every source that the run read, if the scan traced them.
-	Reads []reply.Read `json:"-"`
+	// Trace is nil if it would be empty, because a large scan holds over 100,000 outcomes.
+	Trace *CheckTrace `json:"-"`
+}
+
+// A CheckTrace says what one run of a check relied on.
+type CheckTrace struct {
+	// Reads grades every source that the run read, if the scan traced them. Runs share batches.
+	Reads [][]reply.Read
 	// Listed holds the subjects of the pools and disks that the run saw.
-	Listed []string `json:"-"`
+	Listed []string
 }
 
 // A CheckResult holds the outcomes of one check, sorted by subject.

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"maps"
 	"slices"
 
 	"pvelens/tools/estate"
@@ -16,9 +17,9 @@ func (r *ScanRecord) Support(code, subject string) (reads []reply.Read, listed b
 			continue
 		}
 		for _, outcome := range result.candidates(thing) {
-			if r.concerns(result.Scope, outcome.Subject, thing) {
-				reads = append(reads, outcome.Reads...)
-				listed = listed || slices.Contains(outcome.Listed, subject)
+			if outcome.Trace != nil && r.concerns(result.Scope, outcome.Subject, thing) {
+				reads = append(reads, slices.Concat(outcome.Trace.Reads...)...)
+				listed = listed || slices.Contains(outcome.Trace.Listed, subject)
 			}
 		}
 	}
@@ -29,17 +30,26 @@ func (r *ScanRecord) Support(code, subject string) (reads []reply.Read, listed b
 }
 
 // Reads returns the worst grade of every source that the scan read.
-func (r *ScanRecord) Reads() (reads []reply.Read) {
+func (r *ScanRecord) Reads() []reply.Read {
+	seen := map[reply.Read]bool{} // most reads occur once for each guest
+	add := func(batches ...[]reply.Read) {
+		for _, batch := range batches {
+			for _, read := range batch {
+				seen[read] = true
+			}
+		}
+	}
 	for _, inventory := range r.Inventory {
-		reads = append(reads, inventory.on("")...)
+		add(inventory.on(""))
 	}
 	for _, result := range r.Checks {
 		for _, outcome := range result.Outcomes {
-			reads = append(reads, outcome.Reads...)
+			if outcome.Trace != nil {
+				add(outcome.Trace.Reads...)
+			}
 		}
-		reads = reply.Merge(reads)
 	}
-	return reads
+	return reply.Merge(slices.Collect(maps.Keys(seen)))
 }
 
 // silenceCodes report that something does not answer, so a failed read is their evidence.

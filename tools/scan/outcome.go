@@ -64,8 +64,13 @@ func (t *Target) prepareGuest(check judge.Check) bool {
 
 func (t *Target) outcome(ran bool, findings []judge.Finding) judge.CheckOutcome {
 	outcome := judge.CheckOutcome{Subject: t.Subject, State: judge.CheckPassed, Ran: ran && !t.decidesNothing, Gaps: t.gaps(), Settled: t.settled}
-	outcome.Reads = append(t.Session.Reads(), t.localReads...)
-	outcome.Listed = t.listed
+	reads := t.Session.Reads()
+	if t.localReads != nil {
+		reads = append(reads, t.localReads)
+	}
+	if len(reads) > 0 || len(t.listed) > 0 {
+		outcome.Trace = &judge.CheckTrace{Reads: reads, Listed: t.listed}
+	}
 	switch failure := slices.IndexFunc(outcome.Gaps, isFailure); {
 	case failure >= 0:
 		outcome.State = judge.CheckCouldNotRun

@@ -58,6 +58,9 @@ func runChecks(s *ask.Session, j judge.Judge, checks []registered) (*Result, err
 
 func (r *runner) checkEverything() *Result {
 	s := r.base.Session
+	for _, check := range r.inScope(judge.ScopeGuest) { // most outcomes, so spare capacity matters
+		r.outcomes[check.ID] = make([]judge.CheckOutcome, 0, len(r.result.Guests))
+	}
 	parts := []func(){r.checkProfile, r.checkContainers, r.checkBackupServers}
 	for _, c := range r.result.Clusters {
 		s.OfflineNodes(c.Of, "")

@@ -77,9 +77,10 @@ func (t Target) forGuest(p *ask.Place) Target {
 
 func (r *runner) checkGuests(node Target, places []*ask.Place) {
 	checks := r.inScope(judge.ScopeGuest)
-	pairs := make([]struct{}, len(places)*len(checks)) // targets are built on demand to save memory
+	guests := show.Each(places, node.forGuest)
+	pairs := make([]struct{}, len(guests)*len(checks)) // targets are forked on demand to save memory
 	ask.Limited(guestWorkers, pairs, func(i int, _ struct{}) {
-		r.run(checks[i%len(checks)], node.forGuest(places[i/len(checks)]).fork())
+		r.run(checks[i%len(checks)], guests[i/len(checks)].fork())
 	})
 }
 

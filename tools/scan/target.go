@@ -29,7 +29,7 @@ type Target struct {
 	notApplicable  string
 	decidesNothing bool // as if the check had not run
 	settled        map[judge.FindingRef]bool
-	listed         []string      // see judge.CheckOutcome.Listed
+	listed         []string      // see judge.CheckTrace.Listed
 	surveyed       *surveyedHost // set in host scope
 	localReads     []reply.Read  // of what is not a command
 }
