@@ -31,6 +31,12 @@ continueOnError is set
 10.0.0.1 - - [26/Dec/2026:08:00:00 +0000] "GET /error/fatal?x=failed HTTP/1.1" 200 502 "-" "Error Bot"
 [GIN] 2026/12/26 - 08:00:00 | 200 | 1.2ms | 10.0.0.1 | GET "/health"
 processed 500 items
+INFO option x is deprecated
+failed: 0 of 12
+error=none so far
+error: none
+sqlite returned SQLITE_OK
+the job wrote all its rows and then saw DEBUG
 I1226 08:00:00.123456 1 main.go:12] serving`,
 		Warning: `WARN pool is nearly exhausted
 [warn] 12#12: conflicting server name "a" ignored
@@ -40,6 +46,9 @@ option x is deprecated
 10.0.0.1 - - [26/Dec/2026:08:00:00 +0000] "GET /a HTTP/1.1" 404 12 "-" "curl"
 [error] 12#12: *1 open() "/srv/favicon.ico" failed (2: No such file or directory)
 Failed password for invalid user admin from 192.0.2.1 port 4444 ssh2
+[W] slow
+warn	slow
+W20261226 08:00:00.123456 1 main.go:12] slow
 W1226 08:00:00.123456 1 main.go:12] slow`,
 		Error: `Error: Unable to write pid file.
 error: no space left on device
@@ -64,6 +73,13 @@ java.lang.IllegalStateException: closed
 chdir gave NT_STATUS_ACCESS_DENIED
 can't open the config
 sync done errors=3
+job id=0 failed
+worker 0 FAILED
+worker 0 failed with a timeout
+server: error: upside down
+step gave SQLITE_BUSY
+upstream gave status=503
+{"msg":"retry\ncannot sing"}
 upstream answered HTTP 503
 10.0.0.1 - - [26/Dec/2026:08:00:00 +0000] "GET / HTTP/1.1" 502 157 "-" "curl"
 [26/Dec/2026:08:00:00 +0000] - 502 502 - GET https wiki.lan "/" [Client 10.0.0.1]
@@ -110,6 +126,14 @@ func TestTemplatesIgnoreWhatVaries(t *testing.T) {
 	for _, pair := range [][2]string{
 		{"took 12ms for 3 rows", "took 1.5s for 4000 rows"},
 		{"accepted /10.0.0.1:4000", "accepted /10.0.0.2:4001"},
+		{"job 3fa1 done", "job b7e2 done"},
+		{"job sessionabcdefghijk1 done", "job sessionlmnopqrstuv2 done"},
+		{"mail to anna@nas", "mail to bob@nas"},
+		{"wrote 3/s", "wrote 4/min"},
+		{"cannot open /tmp/deadbeef.part", "cannot open /tmp/3fa1.part"},
+		{"cannot reach 10.0.0.1:40000", "cannot reach 10.0.0.1:50000"},
+		{"error 12:30", "error 13:45"},
+		{"Error: a\n\tat f (a.js:1)\n\t... 3 more", "Error: a\n\tat g (b.js:1)\n\t... 3 common frames omitted"},
 		{"sent 12 KB", "sent 3 MB"},
 		{"job 550e8400-e29b-41d4-a716-446655440000 done", "job f47ac10b-58cc-4372-a567-0e02b2c3d479 done"},
 		{"container deadbeefcafe died", "container 0123456789ab died"},
@@ -180,6 +204,9 @@ Sat, 26 Dec 2026 07:59:30 GMT x
 [26-Dec-2026 08:59:30 Europe/Berlin] PHP x
 1:M 26 Dec 2026 07:59:30.123 * x
 1798271970: x
+1798271970
+a=b c=d e=f ts=1798271970.5 x
+pid 1798271000 a b c [2026-12-26 07:59:30] x
 1798271970.123 x
 type=AVC msg=audit(1798271970.123:45): x
 E1226 07:59:30.123456 1 main.go:1] x
@@ -211,6 +238,9 @@ func TestTimesOfFiles(t *testing.T) {
 		{"zone west", "2026-12-25 23:59:58 a\n", now, "12-26 07:59"},
 		{"program logs in UTC", "2026-12-26 08:00:00 a\n", now, "12-26 08:00"},
 		{"ahead of the file's time in no zone", "2026-12-26 09:40:00 a\n", now, "12-26 07:40"},
+		{"a zone that is named", "2026-12-26 05:00:00 UTC a\n2026-12-26 06:00:00 GMT b\n", now, "12-26 05:00, 12-26 06:00"},
+		{"twelve-hour clock", "12/25/2026, 12:10:00 AM +00:00 a\n12/25/2026, 1:10:00 PM +00:00 b\n", now, "12-25 00:10, 12-25 13:10"},
+		{"no dates", "2026-13-01 08:00:00 a\n2026-01-32 08:00:00 b\n1234567890 c\n17982719701 d\n", now, "~12-26 08:00, ~12-26 08:00, ~12-26 08:00, ~12-26 08:00"},
 		{"new year", "Dec 31 23:59:00 a\nJan  1 00:00:05 b\n", newYear, "12-31 23:59, 01-01 00:00"},
 		{"day before month", "11/12/2026 08:00:00 a\n", now.AddDate(0, 0, -15), "12-11 08:00"},
 		{"line without a time", "first\n2026-12-26 07:00:00 a\nb\n2026-12-26 08:00:00 c\n", now, "12-26 07:00, 12-26 07:00, 12-26 07:00, 12-26 08:00"},
@@ -273,5 +303,37 @@ func TestClipKeepsTheReason(t *testing.T) {
 				t.Fatalf("limit %d: %q", limit, got)
 			}
 		}
+	}
+}
+
+func TestLeadingTimestampsAreRemoved(t *testing.T) {
+	for line, want := range map[string]string{
+		"2026-12-26 08:00:00 CET - up":            "up",
+		"[Sat Dec 26 08:00:00 2026] up":           "up",
+		"[26-Dec-2026 08:00:00 Europe/Berlin] up": "up",
+		"[2026-12-26 08:00:00 INF] up":            "[INF] up",
+	} {
+		assertStrings(t, line, texts(textFile(line+"\n")), want)
+	}
+}
+
+func TestWhatEndsAMessage(t *testing.T) {
+	for name, l := range map[string]Log{
+		"a pause":          journalOf(once(minute, "ERROR a"), once(0, "  b")),
+		"a timestamp":      textFile("2026-12-26 08:00:00 ERROR a:\n2026-12-26 08:00:00 b\n"),
+		"its one reason":   textFile("ERROR a:\nb:\nc\n"),
+		"many plain lines": textFile("settings\n" + strings.Repeat("  b\n", maxJoined+1)),
+	} {
+		if got := texts(l); len(got) != 2 {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
+
+func TestClipMarksTheLinesThatItDrops(t *testing.T) {
+	text := Text{"Error: a\n" + strings.Repeat("\tat org.example.A.run(A.java:1)\n", 5) + "Caused by: IOException"}
+	assertStrings(t, "clipped", []string{text.Clip(70).String()}, "Error: a\n…\nCaused by: IOException")
+	if text.Clip(len(text.redacted)) != text {
+		t.Error("a text that fits was changed")
 	}
 }

@@ -142,6 +142,11 @@ func TestMemoryIsBoundedAndNeverCallsAForgottenMessageNew(t *testing.T) {
 	if data, _ := json.Marshal(memory); len(data) > maxMemoryBytes || len(memory.sources) > maxTemplates/21 {
 		t.Errorf("%d bytes for %d sources", len(data), len(memory.sources))
 	}
+	for _, s := range memory.sources {
+		if len(s.periods) > maxPeriodsPerSource {
+			t.Fatalf("%d periods", len(s.periods))
+		}
+	}
 	if memory.Learn(Log{}, now.Add(rememberFor)); len(memory.sources) != 0 {
 		t.Errorf("%d sources outlive their time", len(memory.sources))
 	}
@@ -167,10 +172,29 @@ func TestStoredMemory(t *testing.T) {
 		`{"version":1,"key":"00"}`:                                    "its key",
 		`{"version":1,"sources":[]}`:                                  "damaged",
 		strings.Replace(want, `"templates":{"`, `"templates":{"x`, 1): "invalid hash",
+		strings.Replace(want, `[[1798268400`, `[[1798299999`, 1):      "or period",
 		`{"key":"` + strings.Repeat("0", maxMemoryBytes) + `"}`:       "larger than",
 	} {
 		if err := new(Memory).UnmarshalJSON([]byte(data)); err == nil || !strings.Contains(err.Error(), problem) {
 			t.Errorf("%.40s: %v", data, err)
 		}
+	}
+}
+
+func TestNewnessOutranksFrequency(t *testing.T) {
+	l := journalOf(every(minute, 3*hour, 0, "cannot dance", "WARN slow"), once(2*minute, "cannot sing", "WARN full"), once(minute, "singing"))
+	assertStrings(t, "order", examples(l.Digest(Filter{Since: ago(hour)}, nil)), "cannot sing", "cannot dance", "WARN full", "singing", "WARN slow")
+}
+
+func TestAnErrorFromBeforeTheWindowIsNotNew(t *testing.T) {
+	l := journalOf(every(minute, 3*hour, 0, "tick"), every(minute, 2*hour, 0, "cannot sing"))
+	assertStrings(t, "new", newExamples(l.Digest(Filter{Since: ago(hour)}, nil)))
+}
+
+func TestMergePeriods(t *testing.T) {
+	between := func(from, to time.Duration) period { return period{ago(from), ago(to)} }
+	got := mergePeriods([]period{between(hour, 0), {to: now}, between(2*hour, 2*hour), between(5*hour, 4*hour), between(6*hour, 5*hour), between(minute, time.Second)})
+	if want := []period{between(6*hour, 4*hour), between(hour, 0)}; !slices.Equal(got, want) {
+		t.Errorf("%v", got)
 	}
 }

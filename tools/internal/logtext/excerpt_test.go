@@ -1,6 +1,7 @@
 package logtext
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -113,7 +114,73 @@ func TestExcerpt(t *testing.T) {
 			log:  journalOf(earlier, once(11*minute, "cannot mount /data"), every(minute, 11*minute, 0, "cannot a", "cannot b", "cannot c", "cannot d")),
 			want: []string{"cannot mount /data", "cannot a", "cannot b", "cannot c"}, errors: "new",
 		},
-		"health check fails": {log: ParseHealth([]byte(healthSample), readNow), want: []string{"health check failed with exit code 7: curl: (7) Failed to connect"}, errors: "new"},
+		"one new error in a working service": {
+			log: journalOf(every(minute, 3*hour, 0, "tick"), once(10*minute, "cannot sing")), want: []string{"cannot sing"}, errors: "new",
+		},
+		"one error, then silence": {log: journalOf(once(10*minute, "cannot sing")), want: []string{"cannot sing"}, errors: "known"},
+		"requests show that it works again": {
+			log: journalOf(every(minute, 3*hour, 2*hour, "cannot sing"), every(minute, hour, 0, served)),
+		},
+		"an error that was there for hours is noise": {
+			log: journalOf(every(minute, 5*hour, 0, "tick"), every(10*minute, 5*hour, 0, "cannot reach the mirror")), errors: "chronic",
+		},
+		"a new error supersedes one that is hours older": {
+			log:  journalOf(every(minute, 5*hour, 0, "cannot dance"), every(minute, 10*minute, 0, "cannot sing")),
+			want: []string{"cannot sing"}, errors: "new",
+		},
+		"a single new error displaces a chronic one": {
+			log: journalOf(routine, noise, once(minute, "cannot sing")), question: Question{Began: ago(minute)}, want: []string{"cannot sing"}, errors: "new",
+		},
+		"errors that ended before the trouble": {
+			log: journalOf(routine, every(minute, 50*minute, 40*minute, "cannot dance")), question: Question{Began: ago(10 * minute)},
+		},
+		"errors during a trouble that have stopped": {
+			log: journalOf(routine, every(minute, 50*minute, 40*minute, "cannot dance")), question: Question{Began: ago(hour)}, want: []string{"cannot dance"},
+		},
+		"an error that began long before the trouble": {
+			log: journalOf(every(minute, 5*hour, 0, "cannot dance")), question: Question{Began: ago(minute)}, want: []string{"cannot dance"}, errors: "chronic",
+		},
+		"the error that set off the others": {
+			log:  journalOf(routine, once(2*hour+time.Second, "cannot mount /data"), every(minute, 2*hour, 0, "cannot sing")),
+			want: []string{"cannot mount /data", "cannot sing"}, errors: "new",
+		},
+		"a pause of days begins new trouble": {
+			log:  journalOf(every(minute, 3*day, 3*day-hour, "cannot sing"), every(minute, 10*minute, 0, "cannot sing")),
+			want: []string{"cannot sing"}, since: 10 * minute, errors: "known",
+		},
+		"a new warning that keeps coming": {log: journalOf(routine, every(minute, 10*minute, 0, "WARN pool is full")), want: []string{"WARN pool is full"}},
+		"a known warning, but no routine or debug message": {
+			log:      journalOf(routine, once(day, "WARN pool is full"), once(minute, "WARN pool is full", "DEBUG looking around"), restart(30*time.Second)),
+			question: Question{Began: ago(2 * minute)}, want: []string{"WARN pool is full"},
+		},
+		"a crash after a long run forgets the last one": {
+			log:  journalOf(crashes(1, day, day, "cannot dance"), []logged{systemd(day-minute, "Started app.")}, once(hour, "cannot sing"), []logged{systemd(hour, exited)}),
+			want: []string{"cannot sing", exited},
+		},
+		"exits with 0 and is restarted": {
+			log: journalOf(once(hour, "please set WIDGET_HOME"), []logged{
+				systemd(hour, "app.service: Deactivated successfully."), systemd(hour-time.Second, "app.service: Scheduled restart job, restart counter is at 5."),
+			}),
+			want: []string{"please set WIDGET_HOME", "app.service: Deactivated successfully."},
+		},
+		"a clean exit is no failure": {log: journalOf(once(hour, "bye"), []logged{systemd(hour, "app.service: Main process exited, code=exited, status=0/SUCCESS")})},
+		"words of an earlier run are not the last": {
+			log:  journalOf(once(hour+10*time.Second, "bye"), []logged{systemd(hour+5*time.Second, "Starting app.service...")}, once(hour, "please set WIDGET_HOME"), []logged{systemd(hour, exited)}),
+			want: []string{"please set WIDGET_HOME", exited},
+		},
+		"of many last words, the first and the very last": {
+			log:  journalOf(crashes(1, hour, hour, "cannot a", "cannot b", "cannot c", "cannot d", "cannot e")),
+			want: []string{"cannot a", "cannot c", "cannot d", "cannot e"},
+		},
+		"a noisy source leaves room for another": {
+			log:  Merge(journalOf(every(minute, 10*minute, 0, "cannot a", "cannot b", "cannot c", "cannot d")), stampedFile("/app.log", every(minute, 5*minute, 0, "cannot sing"))),
+			want: []string{"cannot a", "cannot b", "cannot c", "cannot sing"}, errors: "known",
+		},
+		"a syslog copy is quoted once": {
+			log: Merge(journalOf(once(0, "cannot sing")), textFile("Dec 26 08:00:00 ct app[1]: cannot sing\n")), want: []string{"cannot sing"}, errors: "known",
+		},
+		"only the end of a file without times is recent": {log: textFile(strings.Repeat("cannot sing\n", 5) + strings.Repeat("tick\n", undatedEntries))},
+		"health check fails":                             {log: ParseHealth([]byte(healthSample), readNow), want: []string{"health check failed with exit code 7: curl: (7) Failed to connect"}, errors: "new"},
 		"health check passes again": {
 			log: ParseHealth([]byte(`{"name":"a","health":{"Log":[{"Start":"2026-12-26T07:58:00Z","ExitCode":1},{"Start":"2026-12-26T07:59:00Z"}]}}`), readNow),
 		},
@@ -148,5 +215,12 @@ func TestExcerptCountsTheCurrentErrors(t *testing.T) {
 		if got.Errors == nil || *got.Errors != want || got.Omitted != 1 {
 			t.Errorf("limit %d: %+v, %d omitted", limit, got.Errors, got.Omitted)
 		}
+	}
+}
+
+func TestErrorsOfAFileWithoutTimesAreApproximate(t *testing.T) {
+	l := textFile("cannot sing\n")
+	if got := l.Excerpt(Question{Now: now}).Errors; got == nil || !got.Approximate || !l.Digest(Filter{}, nil)[0].Approximate {
+		t.Errorf("%+v", got)
 	}
 }

@@ -221,3 +221,63 @@ func TestAServiceDoesNotAdoptTheSudoOfASession(t *testing.T) {
 `), readNow)
 	assertStrings(t, "entries", sourcedTexts(l), "app.service: a", "sudo: b")
 }
+
+func TestOnlyKeepsTheGapsOfItsSources(t *testing.T) {
+	l := ParseFiles([]byte("1 2 /a\n1 2 /b\nremark\n"), readNow)
+	assertStrings(t, "gaps", gaps(l.Only(func(s Source) bool { return s.Name == "/a" })), "not_received 1 /a", "unreadable 1")
+}
+
+func TestFilterIncludesBothEnds(t *testing.T) {
+	l := journalOf(every(minute, 5*minute, 0, "tick"))
+	if got := l.Entries(Filter{Since: ago(3 * minute), Until: ago(minute)}); len(got) != 3 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestDamagedOutputIsReported(t *testing.T) {
+	jsonFile := func(content string) Log {
+		return ParseFiles(filesOutput(now, defaultTail, jsonFilePath, content), readNow)
+	}
+	const line = `{"log":"%s","time":"2026-12-26T07:59:57Z"}` + "\n"
+	for name, c := range map[string]struct {
+		log         Log
+		texts, gaps []string
+	}{
+		"json-file": {
+			jsonFile(fmt.Sprintf(line+"{\"log\":\"undated\"}\n"+line+line, `a\n`, `b\n`, "unfinished")),
+			[]string{"a", "b", "unfinished"}, []string{"unreadable 1 " + containerID},
+		},
+		"health":        {ParseHealth([]byte("Error: no such object\n\n{\"id\":"), readNow), nil, []string{"unreadable 1", "output_cut 1"}},
+		"container":     {ParseContainer([]byte(stdoutSample+"2026-12"), nil, containerID, "web", readNow), []string{"one", "three"}, []string{"output_cut 1 web"}},
+		"task":          {ParseTask([]byte("tail: cannot open\n"), upid, readNow), nil, []string{"not_received 1 " + upid}},
+		"shorter file":  {ParseFiles([]byte("1 20 /a\n==> /a <==\nwhole\nhal"), readNow), []string{"whole"}, []string{"output_cut 1 /a", "output_cut 1"}},
+		"cut long tail": {ParseFiles([]byte("1 99 /a\n==> /a <==\nlf\nwhole\nhal"), Read{At: now, Limit: 20, Cut: true}), []string{"whole"}, []string{"output_cut 1 /a", "limit_reached 1 /a", "output_cut 1"}},
+		"NUL bytes":     {textFile("before\x00\x00after\n"), []string{"before", "after"}, nil},
+		"colours":       {textFile(strings.Repeat("\x1b[m\t\r\b", 5) + "a\n"), []string{"     a"}, nil},
+	} {
+		assertStrings(t, name, texts(c.log), c.texts...)
+		assertStrings(t, name, gaps(c.log), c.gaps...)
+	}
+}
+
+func TestAContainerIsKnownOnlyForThePeriodThatWasRead(t *testing.T) {
+	stderr := []byte("2026-12-26T07:59:50Z zero\n2026-12-26T07:59:58Z two\n")
+	for cut, until := range map[bool]time.Duration{false: 0, true: 2 * time.Second} {
+		l := ParseContainer([]byte(stdoutSample), stderr, containerID, "web", Read{At: now, Cut: cut})
+		if got := l.streams[0].read; !got.from.Equal(ago(10*time.Second)) || !got.to.Equal(ago(until)) {
+			t.Errorf("cut %t: %v", cut, got)
+		}
+	}
+}
+
+func TestSyslogFilesTolerateAFewOtherLines(t *testing.T) {
+	const line = "Dec 26 07:59:58 ct user.info app: tick\n"
+	for lines, program := range map[int]string{9: "app", 8: ""} {
+		if got := textFile(strings.Repeat(line, lines) + "no header\n").Sources(); len(got) != 1 || got[0].Program != program {
+			t.Errorf("%d lines: %v", lines, got)
+		}
+	}
+	for _, first := range []string{"INFO", "[main]", "a=b"} {
+		assertStrings(t, first, texts(textFile("Dec 26 07:59:58 "+first+" worker[1]: up\n")), first+" worker[1]: up")
+	}
+}

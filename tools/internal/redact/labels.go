@@ -94,8 +94,8 @@ func (s *scanner) keyAround(word span, k kind) (span, kind) {
 	switch last := suffix[strings.LastIndexAny(suffix, "_-")+1:]; {
 	case stillSecret.has(last):
 		return key, k
-	case aboutSecret.has(last), last != "" && keywordAt(s.text, key.to-len(last), key.to) != nil:
-		return key, notSecret // a later label has its own turn
+	case aboutSecret.has(last):
+		return key, notSecret
 	case s.at(key.to) == '=' && uppers.all(last):
 		return key, k
 	}

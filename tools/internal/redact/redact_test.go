@@ -105,9 +105,18 @@ func TestLoghub(t *testing.T) {
 	}
 }
 
+func readRules(t *testing.T) (cases []string) {
+	for _, line := range readLines(t, "testdata/rules.txt") {
+		if line != "" && !strings.HasPrefix(line, "// ") {
+			cases = append(cases, strings.ReplaceAll(line, "⏎", "\n"))
+		}
+	}
+	return cases
+}
+
 func TestOnlyTheSecretIsReplaced(t *testing.T) {
 	// «» encloses each secret.
-	for _, c := range []string{
+	for _, c := range append(readRules(t),
 		`postgresql://paperless:«Fakepass7»@db:5432/paperless`,
 		`rtsp://admin:«Fake@cam/7pass»@10.0.0.31:554/h264: 401`,
 		`https://bob:«fake»@dav.example.test/users/bob@example.test`,
@@ -142,7 +151,7 @@ func TestOnlyTheSecretIsReplaced(t *testing.T) {
 		"password=«" + strings.Repeat("long", 200) + "» user=wiki",
 		"Your password:\n*****\n  «fakeletmein»\nready",
 		"password:\nuser: wiki\nfakeletmein",
-	} {
+	) {
 		input := strings.NewReplacer("«", "", "»", "").Replace(c)
 		want := regexp.MustCompile(`«.*?»`).ReplaceAllString(c, hidden)
 		if got := redacted(input); got != want {
@@ -180,6 +189,16 @@ func TestKeyBlocksAreHiddenWhereverTheLinesStartAndEnd(t *testing.T) {
 	if got, want := redacted(inline), `{"pem":"`+marker("BEGIN")+hidden+marker("END")+`"}`; got != want {
 		t.Errorf("on one line: %s", got)
 	}
+	if got := redacted(marker("BEGIN") + " " + body); got != marker("BEGIN")+hidden {
+		t.Errorf("cut off on one line: %s", got)
+	}
+	encrypted := []string{marker("BEGIN"), "Proc-Type: 4,ENCRYPTED", "DEK-Info: AES-128-CBC", "", body, "fake"}
+	if got := Lines(encrypted); !slices.Equal(got, append(encrypted[:4:4], hidden, hidden)) {
+		t.Errorf("after headers: %q", got)
+	}
+	if got := Lines([]string{"-----BEGIN CERTIFICATE-----", body}); got[1] != body {
+		t.Errorf("a certificate: %q", got)
+	}
 	if got := Lines([]string{marker("BEGIN"), body, "cannot load the key"}); got[2] != "cannot load the key" {
 		t.Errorf("after an unterminated key: %q", got)
 	}
@@ -190,10 +209,14 @@ func TestEscapesAreRemoved(t *testing.T) {
 		"\x1b[1;32m", "\x1b[?25l", "\x1b(B", "\x1bc", "\x1b]0;title\x07", "\x1b]8;;https://example.test\x1b\\", "\x1bPq#0\x1b\\",
 		"\u009b31m", "\x9b31m", "\u009d0;title\u009c", "\r", "\x00", "\x7f", "\xff\xfe", "\u202e", "\u200b", "\ufeff", "\U000e0041",
 		"#033[32m", `\x1b[0m`, `\033[1;31m`, `\u001b[2K`, `\\u001b[0m`, `\e[m`, "^[[0m", "#03#033[0m3[0m", `\x1b]0;title\x07`,
+		`\e(B`, "\u0090q\u009c", "\ufe0f", "\U000e0100", "\u3164",
 	} {
-		if got := redacted("größe pass" + escape + "word=fakeletmein\tok"); got != "größe password=[hidden] ok" {
+		if got := redacted("pass" + escape + "word=fakeletmein ok"); got != "password=[hidden] ok" {
 			t.Errorf("%q: %q", escape, got)
 		}
+	}
+	if got := redacted("größe\tof\u00a0db\x1b\nis 0\x1b"); got != "größe of db\nis 0" {
+		t.Errorf("white space: %q", got)
 	}
 }
 
