@@ -196,6 +196,9 @@ func (s Series) combine(other Series, f func(a, b float64) float64) (combined Se
 		if len(other) > 0 && other[0].End == sample.End {
 			sample.Value = f(sample.Value, other[0].Value)
 			sample.Peak = sample.Value
+			if combined == nil {
+				combined = make(Series, 0, min(len(s), len(other)))
+			}
 			combined = append(combined, sample)
 		}
 	}
