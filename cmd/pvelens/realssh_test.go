@@ -116,7 +116,7 @@ func realNode(t *testing.T) (env func(string) string) {
 		"forced":      "#!/bin/sh\nGORACE=atexit_sleep_ms=0 PVELENS_TEST_NODE=pve1 exec " + self + "\n",
 		"authorized":  fmt.Sprintf("restrict,command=%q %s", path("forced"), pub("id")),
 		"known_hosts": fmt.Sprintf("[127.0.0.1]:%d %s", port, pub("host")),
-		"sshd_config": fmt.Sprintf("ListenAddress 127.0.0.1\nPort %d\nHostKey %s\nAuthorizedKeysFile %s\nPidFile none\nStrictModes no\nPasswordAuthentication no\nUsePAM no\nPermitRootLogin yes\n", port, path("host"), path("authorized")),
+		"sshd_config": fmt.Sprintf("ListenAddress 127.0.0.1\nPort %d\nHostKey %s\nAuthorizedKeysFile %s\nPidFile none\nStrictModes no\nPasswordAuthentication no\nUsePAM no\nPermitRootLogin yes\nSetEnv HOME=%s\n", port, path("host"), path("authorized"), dir),
 		"ssh_config":  fmt.Sprintf("Host pve1\n  HostName 127.0.0.1\n  Port %d\n  User %s\n  IdentityFile %s\n  IdentitiesOnly yes\n  IdentityAgent none\n  UserKnownHostsFile %s\n", port, me.Username, path("id"), path("known_hosts")),
 	} {
 		if err := os.WriteFile(path(name), []byte(text), 0o700); err != nil {

@@ -85,7 +85,8 @@ func (l *lab) serve(name string, settings ...string) {
 	l.ports[name] = freePort(l.T)
 	lines := append(settings, "ForceCommand "+l.path("forced"), "HostKey "+l.path("host"), "PubkeyAuthentication yes",
 		"ListenAddress 127.0.0.1", fmt.Sprintf("Port %d", l.ports[name]), "AuthorizedKeysFile "+l.path("authorized"),
-		"PidFile none", "StrictModes no", "PasswordAuthentication no", "KbdInteractiveAuthentication no", "UsePAM no", "PermitRootLogin yes")
+		"PidFile none", "StrictModes no", "PasswordAuthentication no", "KbdInteractiveAuthentication no", "UsePAM no", "PermitRootLogin yes",
+		"SetEnv HOME="+l.dir) // or bash would run the developer's .bashrc for every command
 	if strings.HasPrefix(settings[0], "HostKey ") {
 		lines = append(lines[:len(settings)+1], lines[len(settings)+2:]...) // host keys add up
 	}
