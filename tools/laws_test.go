@@ -98,55 +98,74 @@ func (e exchange) findings() (all []judge.Finding) {
 	return all
 }
 
-// TestAllToolsJudgeAlike: for every subject of every recorded cluster, no tool
+// TestAllAnswersKeepTheLaws asks each tool about each scenario. The laws share one pass,
+// because an answer keeps its session alive, and those of all scenarios would fill the memory.
+func TestAllAnswersKeepTheLaws(t *testing.T) {
+	var mu sync.Mutex
+	suggested := map[string]judge.Command{}
+	t.Run("scenarios", func(t *testing.T) {
+		for _, name := range allScenarios() {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				all := exchangesOf(t, name)
+				t.Run("all tools judge alike", func(t *testing.T) { allToolsJudgeAlike(t, all) })
+				t.Run("status knows what every tool knows", func(t *testing.T) { statusKnowsWhatEveryToolKnows(t, name, all) })
+				t.Run("advice destroys nothing", func(t *testing.T) { adviceDestroysNothing(t, name, all) })
+				t.Run("findings have unique keys", func(t *testing.T) { findingsHaveUniqueKeys(t, all) })
+				mu.Lock()
+				defer mu.Unlock()
+				for _, e := range all {
+					collectCommands(suggested, e.answer)
+				}
+			})
+		}
+	})
+	t.Run("suggested commands arrive intact", func(t *testing.T) { commandsArriveIntact(t, suggested) })
+}
+
+// allToolsJudgeAlike: for every subject of a recorded cluster, no tool
 // tells a finding that the audit does not tell, or with another severity. What
 // the audit does not look at, all other tools judge alike.
-func TestAllToolsJudgeAlike(t *testing.T) {
+func allToolsJudgeAlike(t *testing.T, all []exchange) {
 	notAudited := map[string]bool{"GUEST_BALLOON_PRESSURE": true} // only in a deep scan
 	for _, s := range judge.Group(nil, judge.AuditFilter{}, nil).NotLookedAt {
 		for _, code := range s.Codes {
 			notAudited[code] = true
 		}
 	}
-	for _, name := range allScenarios() {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			all := exchangesOf(t, name)
-			if !slices.ContainsFunc(all, func(e exchange) bool { return e.tool == "config_audit" }) {
-				t.Skip("a cluster whose audit is an error")
+	if !slices.ContainsFunc(all, func(e exchange) bool { return e.tool == "config_audit" }) {
+		t.Skip("a cluster whose audit is an error")
+	}
+	type fact struct{ subject, code string }
+	said := map[fact]map[string][]judge.Severity{}
+	for _, e := range all {
+		for _, f := range e.findings() {
+			if f.Code == "GUEST_MEM_HIGH" && f.Severity == judge.Info {
+				continue // a VM's own figure costs a Perl start, which the audit saves
 			}
-			type fact struct{ subject, code string }
-			said := map[fact]map[string][]judge.Severity{}
-			for _, e := range all {
-				for _, f := range e.findings() {
-					if f.Code == "GUEST_MEM_HIGH" && f.Severity == judge.Info {
-						continue // a VM's own figure costs a Perl start, which the audit saves
-					}
-					k := fact{f.Subject, f.Code}
-					if said[k] == nil {
-						said[k] = map[string][]judge.Severity{}
-					}
-					said[k][e.tool] = append(said[k][e.tool], f.Severity)
+			k := fact{f.Subject, f.Code}
+			if said[k] == nil {
+				said[k] = map[string][]judge.Severity{}
+			}
+			said[k][e.tool] = append(said[k][e.tool], f.Severity)
+		}
+	}
+	for k, by := range said {
+		reference, told := by["config_audit"]
+		if notAudited[k.code] && !told {
+			for _, s := range by {
+				reference = s
+				break
+			}
+		}
+		for tool, have := range by {
+			for _, s := range have {
+				if !slices.Contains(reference, s) {
+					t.Errorf("%s %s: %s says %v, the audit %v", k.subject, k.code, tool, have, reference)
+					break
 				}
 			}
-			for k, by := range said {
-				reference, told := by["config_audit"]
-				if notAudited[k.code] && !told {
-					for _, s := range by {
-						reference = s
-						break
-					}
-				}
-				for tool, have := range by {
-					for _, s := range have {
-						if !slices.Contains(reference, s) {
-							t.Errorf("%s %s: %s says %v, the audit %v", k.subject, k.code, tool, have, reference)
-							break
-						}
-					}
-				}
-			}
-		})
+		}
 	}
 }
 

@@ -77,10 +77,10 @@ type exchange struct {
 
 var exchanges sync.Map // from a scenario's name to its func() []exchange
 
-// exchangesOf asks each tool all it can of a scenario, once for all tests that look at
-// every answer. An error is none. In the scenario nowhere nobody answers.
+// exchangesOf asks each tool all it can of a scenario. An error is none. In the scenario nowhere
+// nobody answers. The answers are kept only for the few scenarios that several tests use.
 func exchangesOf(t *testing.T, name string) []exchange {
-	once, _ := exchanges.LoadOrStore(name, sync.OnceValue(func() (all []exchange) {
+	askAll := func() (all []exchange) {
 		env := exchangeEnv(t, name)
 		for _, tool := range All() {
 			env := env
@@ -94,7 +94,11 @@ func exchangesOf(t *testing.T, name string) []exchange {
 			}
 		}
 		return all
-	}))
+	}
+	if slices.Contains(scenarios.Names(), name) {
+		return askAll()
+	}
+	once, _ := exchanges.LoadOrStore(name, sync.OnceValue(askAll))
 	return once.(func() []exchange)()
 }
 

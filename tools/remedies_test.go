@@ -108,24 +108,22 @@ func TestAdviceDestroysNothing(t *testing.T) {
 			t.Errorf("%s: %s: %s", rule.Code, fault, rule.Fix)
 		}
 	}
-	for _, name := range allScenarios() {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			for _, e := range exchangesOf(t, name) {
-				e.losesNothing(t)
+}
+
+func adviceDestroysNothing(t *testing.T, name string, all []exchange) {
+	for _, e := range all {
+		e.losesNothing(t)
+	}
+	if !slices.Contains([]string{"trouble", "homelab", "evacuation-quorum"}, name) && os.Getenv("CI") != "true" {
+		return // they take as long as all other tools together
+	}
+	env := exchangeEnv(t, name)
+	for _, tool := range []Tool{StatusTool, BackupsTool, RebootTool} {
+		for _, args := range asked(t, env, tool, name) {
+			if r, err := tool.Call(t.Context(), env, json.RawMessage(args)); err == nil {
+				exchange{tool.Name, args, r}.losesNothing(t)
 			}
-			if !slices.Contains([]string{"trouble", "homelab", "evacuation-quorum"}, name) && os.Getenv("CI") != "true" {
-				return // they take as long as all other tools together
-			}
-			env := exchangeEnv(t, name)
-			for _, tool := range []Tool{StatusTool, BackupsTool, RebootTool} {
-				for _, args := range asked(t, env, tool, name) {
-					if r, err := tool.Call(t.Context(), env, json.RawMessage(args)); err == nil {
-						exchange{tool.Name, args, r}.losesNothing(t)
-					}
-				}
-			}
-		})
+		}
 	}
 }
 
@@ -151,48 +149,37 @@ func hints(t *testing.T) (all []string) {
 	return all
 }
 
-func TestFindingsHaveUniqueKeys(t *testing.T) {
+func findingsHaveUniqueKeys(t *testing.T, all []exchange) {
 	type identity struct{ code, subject, key string }
-	for _, name := range allScenarios() {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			for _, e := range exchangesOf(t, name) {
-				if e.tool != "config_audit" {
-					continue
-				}
-				seen := map[identity]string{}
-				for _, f := range e.findings() {
-					id := identity{f.Code, f.Subject, f.Key}
-					if other, ok := seen[id]; ok {
-						t.Errorf("%v identifies both %q and %q", id, other, f.Message)
-					}
-					seen[id] = f.Message
-					if f.Key != "" && !judge.RuleOf(f.Code).Keyed {
-						t.Errorf("%s has a key, but its rule is not Keyed", f.Code)
-					}
-				}
+	for _, e := range all {
+		if e.tool != "config_audit" {
+			continue
+		}
+		seen := map[identity]string{}
+		for _, f := range e.findings() {
+			id := identity{f.Code, f.Subject, f.Key}
+			if other, ok := seen[id]; ok {
+				t.Errorf("%v identifies both %q and %q", id, other, f.Message)
 			}
-		})
+			seen[id] = f.Message
+			if f.Key != "" && !judge.RuleOf(f.Code).Keyed {
+				t.Errorf("%s has a key, but its rule is not Keyed", f.Code)
+			}
+		}
 	}
 }
 
-// TestSuggestedCommandsArriveIntact pastes every command of the catalogue and of every
-// scenario into a shell.
-func TestSuggestedCommandsArriveIntact(t *testing.T) {
-	t.Parallel()
-	byLine := map[string]judge.Command{}
-	collect := func(v reflect.Value) {
-		for _, c := range valuesIn[judge.Command](v) {
-			byLine[c.Line] = c
-		}
+// collectCommands adds the commands in a result or a remedy.
+func collectCommands(byLine map[string]judge.Command, in any) {
+	for _, c := range valuesIn[judge.Command](reflect.ValueOf(in)) {
+		byLine[c.Line] = c
 	}
+}
+
+// commandsArriveIntact pastes the given commands and those of the catalogue into a shell.
+func commandsArriveIntact(t *testing.T, byLine map[string]judge.Command) {
 	for _, rule := range judge.Catalogue {
-		collect(reflect.ValueOf(rule.GenericRemedy()))
-	}
-	for _, name := range allScenarios() {
-		for _, e := range exchangesOf(t, name) {
-			collect(reflect.ValueOf(e.answer))
-		}
+		collectCommands(byLine, rule.GenericRemedy())
 	}
 	if len(byLine) < 100 {
 		t.Fatalf("only %d commands were suggested", len(byLine))

@@ -36,29 +36,23 @@ func leftToDeepScan(status *judge.Status, code string) bool {
 
 // A warning of any tool is in the status, or its check is listed as skipped and a deep scan
 // reports it. Evacuation plans are hypothetical and do not count.
-func TestStatusKnowsWhatEveryToolKnows(t *testing.T) {
-	for _, name := range allScenarios() {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			exchanges := exchangesOf(t, name)
-			if !slices.ContainsFunc(exchanges, func(e exchange) bool { return e.tool == "config_audit" }) {
-				t.Skip("the scenario cannot be scanned")
+func statusKnowsWhatEveryToolKnows(t *testing.T, name string, exchanges []exchange) {
+	if !slices.ContainsFunc(exchanges, func(e exchange) bool { return e.tool == "config_audit" }) {
+		t.Skip("the scenario cannot be scanned")
+	}
+	env := asktest.Replay(t, anyScenario(t, name), fixtures.Options{})
+	plain := scannedStatus(t, env, false)
+	deep := sync.OnceValue(func() *judge.Status { return scannedStatus(t, env, true) })
+	for _, e := range exchanges {
+		for _, f := range e.findings() {
+			switch {
+			case f.Severity == judge.Info, e.tool == "plan_node_evacuation", statusReports(plain, f):
+			case !leftToDeepScan(plain, f.Code):
+				t.Errorf("%s reports %s %s, but status neither reports nor skips it", e.tool, f.Code, f.Subject)
+			case !statusReports(deep(), f):
+				t.Errorf("%s reports %s %s as %s, but status --deep does not", e.tool, f.Code, f.Subject, f.Severity)
 			}
-			env := asktest.Replay(t, anyScenario(t, name), fixtures.Options{})
-			plain := scannedStatus(t, env, false)
-			deep := sync.OnceValue(func() *judge.Status { return scannedStatus(t, env, true) })
-			for _, e := range exchanges {
-				for _, f := range e.findings() {
-					switch {
-					case f.Severity == judge.Info, e.tool == "plan_node_evacuation", statusReports(plain, f):
-					case !leftToDeepScan(plain, f.Code):
-						t.Errorf("%s reports %s %s, but status neither reports nor skips it", e.tool, f.Code, f.Subject)
-					case !statusReports(deep(), f):
-						t.Errorf("%s reports %s %s as %s, but status --deep does not", e.tool, f.Code, f.Subject, f.Severity)
-					}
-				}
-			}
-		})
+		}
 	}
 }
 
