@@ -55,5 +55,5 @@ func (a *app) addListFormats(c *cobra.Command, extra ...string) {
 		}
 		return nil
 	})
-	_ = c.RegisterFlagCompletionFunc("format", cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp))
+	a.completeFlag(c, "format", cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp))
 }

@@ -103,6 +103,6 @@ func (a *app) completeSSHHosts(c *cobra.Command, given *profiles.First) {
 		return suggestions, cobra.ShellCompDirectiveNoFileComp
 	}
 	for _, flag := range []string{"node", "docker-host", "backup-server"} {
-		_ = c.RegisterFlagCompletionFunc(flag, c.ValidArgsFunction) // fails only for an unknown flag
+		a.completeFlag(c, flag, c.ValidArgsFunction)
 	}
 }

@@ -92,6 +92,8 @@ type app struct {
 	attentionFails bool // a warning or critical finding sets the exit status
 	progressLine   progressLine
 
+	flagCompletions []func() // see completeFlag
+
 	serving bool // tell where the audit log begins
 	// runsNothing is set where no command will be sent, so none has to be noted.
 	runsNothing bool
@@ -164,9 +166,16 @@ func (a *app) root() *cobra.Command {
 	f.BoolVar(&a.json, "json", false, "print JSON")
 	f.BoolVar(&a.noColor, "no-color", false, "disable colours")
 	f.BoolVar(&a.why, "why", false, "show advice, full rows and what could not be read")
-	_ = root.RegisterFlagCompletionFunc("profile", a.completeProfile)
-	_ = root.RegisterFlagCompletionFunc("detail", cobra.FixedCompletions([]string{"concise", "detailed"}, cobra.ShellCompDirectiveNoFileComp))
-	root.PersistentPreRunE = a.checkReplay
+	a.completeFlag(root, "profile", a.completeProfile)
+	a.completeFlag(root, "detail", cobra.FixedCompletions([]string{"concise", "detailed"}, cobra.ShellCompDirectiveNoFileComp))
+	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
+		if c.Name() == cobra.ShellCompRequestCmd {
+			for _, register := range a.flagCompletions {
+				register()
+			}
+		}
+		return a.checkReplay(c, args)
+	}
 	root.SetFlagErrorFunc(badFlag)
 	root.AddGroup(
 		&cobra.Group{ID: "words", Title: "Everyday commands:"}, &cobra.Group{ID: "start", Title: "Setup:"},
@@ -193,6 +202,14 @@ func (a *app) root() *cobra.Command {
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", ".FlagUsagesWrapped 80"))
 	finish(root)
 	return root
+}
+
+// completeFlag sets how a flag's value is completed. cobra keeps registered functions for ever,
+// and with them all commands, so they are registered only when a shell asks for completions.
+func (a *app) completeFlag(c *cobra.Command, flag string, complete cobra.CompletionFunc) {
+	a.flagCompletions = append(a.flagCompletions, func() {
+		_ = c.RegisterFlagCompletionFunc(flag, complete) // fails only for an unknown or registered flag
+	})
 }
 
 // usage is a mistake on the command line.

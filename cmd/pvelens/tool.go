@@ -54,7 +54,7 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 		if p.Type == "boolean" {
 			c.Flags().Lookup(p.Flag()).NoOptDefVal = "true"
 		}
-		_ = c.RegisterFlagCompletionFunc(p.Flag(), a.completeParam(p))
+		a.completeFlag(c, p.Flag(), a.completeParam(p))
 	}
 	if len(pos) > 0 {
 		c.ValidArgsFunction = func(c *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
