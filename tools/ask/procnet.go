@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"net/netip"
 	"slices"
 
 	"pvelens/tools/parse"
@@ -22,7 +23,24 @@ func (s *Session) Listeners(e *Entry) (map[int][]parse.Listener, error) {
 // ContainerNetworks reads the IPv4 state of a node's running containers, by VMID.
 // A container that could not be read is absent.
 func (s *Session) ContainerNetworks(e *Entry) (map[int]parse.NetworkNamespace, error) {
-	return readNamespaces(s, e, "lxc-routes", parse.NetworkNamespaces)
+	networks, err := readNamespaces(s, e, "lxc-routes", parse.NetworkNamespaces)
+	if len(networks) == 0 {
+		return networks, err
+	}
+	// Until a namespace gets its first IPv4 address, its route file is empty, like that of a
+	// container that has stopped. Only the socket tables, which always have a heading, tell them apart.
+	containers, _ := Hear(s, e, "lxc-services", parse.LXCServices)
+	for _, vmid := range initProcesses(containers) {
+		if _, read := networks[vmid]; read || ErrorFor(vmid, err) != nil {
+			continue
+		}
+		sockets, _ := s.Listeners(e)
+		if _, running := sockets[vmid]; running {
+			networks = maps.Clone(networks) // the session shares it
+			networks[vmid] = parse.NetworkNamespace{Addresses: []netip.Addr{}}
+		}
+	}
+	return networks, err
 }
 
 // ContainerResolvers reads the DNS configuration of a node's running containers, by VMID.
