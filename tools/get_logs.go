@@ -115,14 +115,18 @@ func (q logQuery) period(s *ask.Session) (since, until time.Time, err error) {
 	return since, until, err
 }
 
+// bracketed matches a text such as [error]. As an expression, it would match nearly every line.
+var bracketed = regexp.MustCompile(`^\[[^\]]*\]$`)
+
 // logMatcher takes the text both literally and as a regular expression, so that a pasted message
 // finds itself. The whole name of a source matches all its lines.
 func logMatcher(text string) func(logtext.Entry) bool {
 	pattern := regexp.MustCompile("(?i)" + regexp.QuoteMeta(text))
 	expression, err := logExpression(text)
+	isExpression := err == nil && !bracketed.MatchString(text)
 	return func(e logtext.Entry) bool {
 		message := e.Text.String()
-		return strings.EqualFold(e.Source.Name, text) || pattern.MatchString(message) || err == nil && expression.MatchString(message)
+		return strings.EqualFold(e.Source.Name, text) || pattern.MatchString(message) || isExpression && expression.MatchString(message)
 	}
 }
 

@@ -227,7 +227,7 @@ func TestLogsAreSelectedOnTheClient(t *testing.T) {
 	for args, want := range map[string]string{
 		`"lines":2`: "four,five", `"grep":"CONNECT("`: "one connect(x)", `"grep":"^f(ou|iv)","lines":1`: "five", `"grep":"hunter2"`: "",
 		`"grep":"failed"`: "Basic authentication failed", `"since":"2026-11-29T19:14:58Z","until":"2026-11-29T19:14:58Z"`: "four",
-		`"limit":2,"offset":1`: "Basic authentication failed,four",
+		`"limit":2,"offset":1`: "Basic authentication failed,four", `"grep":"[hidden]"`: "two password=[hidden]", `"grep":"[a-f]ive"`: "five",
 	} {
 		if got := strings.Join(logTexts(logsOf(t, env, "113/zigbee2mqtt", `"raw":true,`+args)), ","); got != want {
 			t.Errorf("%s: %q", args, got)
