@@ -256,15 +256,14 @@ func (p *logPages) sentence(in getLogsIn) string {
 		return p.about + ": could not read " + cmp.Or(reason, "any log") + "."
 	}
 	lines := show.If(in.Grep != "", "matching ") + "log line"
-	text := show.Many(p.lines, lines) + ", " + show.Many(p.errors, "error")
+	period := show.If(!p.since.IsZero(), " from "+show.At(p.since.Unix())+" to "+show.At(p.until.Unix()))
+	newest := show.If(p.beyondLines > 0, fmt.Sprintf("the newest %d of ", p.lines))
+	text := newest + show.Many(p.lines+p.beyondLines, lines) + period + ", with " + show.Many(p.errors, "error")
 	if p.lines == 0 {
-		text = "no " + lines + "s were found"
+		text = "no " + lines + "s were found" + period
 	}
 	if fresh := len(show.Only(p.rows, func(m LogMessage) bool { return m.NotSeenBefore })); fresh > 0 {
-		text += ", " + show.Many(fresh, "message") + " not seen before"
-	}
-	if !p.since.IsZero() {
-		text += " from " + show.At(p.since.Unix()) + " to " + show.At(p.until.Unix())
+		text += " and " + show.Many(fresh, "message") + " not seen before"
 	}
 	_, err := logExpression(in.Grep)
 	literal := show.If(err != nil && p.lines == 0, " The pattern is not a valid regular expression, so it was searched as text.")

@@ -233,8 +233,8 @@ func TestLogsAreSelectedOnTheClient(t *testing.T) {
 			t.Errorf("%s: %q", args, got)
 		}
 	}
-	if r := logsOf(t, env, "113/zigbee2mqtt", `"lines":2`); len(r.Items) != 2 || *r.Lines != 2 {
-		t.Errorf("a digest of two lines: %+v", r.Items)
+	if r := logsOf(t, env, "113/zigbee2mqtt", `"lines":2`); len(r.Items) != 2 || *r.Lines != 2 || !strings.Contains(r.InShort, "the newest 2 of 5 log lines from") {
+		t.Errorf("a digest of two lines: %s %+v", r.InShort, r.Items)
 	}
 	for _, args := range []string{`"since":"soon"`, `"until":"never"`, `"since":"today","until":"2026-11-01"`, `"lines":0`} {
 		if _, err := call(t, env, "get_logs", `{"subject":"113",`+args+`}`); err == nil || ask.AsError(err).Code != show.InvalidArgument {
