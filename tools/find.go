@@ -3,6 +3,7 @@ package tools
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -108,8 +109,16 @@ func (f *finder) sentence() string {
 	if f.query.address.IsValid() && f.query.port.Number == 0 {
 		return sentence + ". To probe the address, run " + suggestion(f.s, "ip", f.query.address.String()) + "."
 	}
+	if f.query.isName() {
+		return sentence + ". To search services too, run " + suggestion(f.s, "services", string(f.query.text)) + "."
+	}
 	return sentence + "."
 }
+
+// plainName is a text that needs no quotes in a suggested command.
+var plainName = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]*$`)
+
+func (q findQuery) isName() bool { return q.mac == "" && plainName.MatchString(string(q.text)) }
 
 // portCaveat names the machines whose sockets a search for a port leaves out.
 func (f *finder) portCaveat() string {
