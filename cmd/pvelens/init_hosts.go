@@ -72,12 +72,15 @@ func (a *app) readAnswer(ctx context.Context) string {
 		line, _ := bufio.NewReader(a.in).ReadString('\n')
 		lines <- line
 	}()
+	var line string
 	select {
-	case line := <-lines:
-		return strings.TrimSpace(line)
+	case line = <-lines:
 	case <-ctx.Done():
-		return ""
 	}
+	if !strings.HasSuffix(line, "\n") { // the cursor is still behind the question
+		fmt.Fprintln(a.err)
+	}
+	return strings.TrimSpace(line)
 }
 
 func (a *app) nodeRequired(command, path string) error {

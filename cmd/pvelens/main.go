@@ -224,7 +224,7 @@ func (a *app) fail(err error) int {
 	spoken.Hint = asCommands(e.Hint)
 	if a.draws(a.err) && !a.json { // a person has no use for the code
 		s := page{Terminal: a.screen()}
-		s.say(0, "pvelens: "+spoken.Message+".")
+		s.say(0, "pvelens: "+show.If(e.Code == show.Refused, "refused: ")+spoken.Message+".")
 		if spoken.Hint != "" {
 			s.say(2, s.Paint(show.Cyan, "→")+" "+spoken.Hint)
 		}

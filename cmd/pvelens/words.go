@@ -160,7 +160,7 @@ func folded(text string) string {
 }
 
 // flagSynonyms pairs flags that mean the same in different commands.
-var flagSynonyms = map[string]string{"before": "until", "hours": "since", "days": "since", "from": "since"}
+var flagSynonyms = map[string]string{"before": "until", "hours": "since", "days": "since", "from": "since", "tail": "lines"}
 
 // badFlag explains a flag that cannot be used, and suggests one.
 func badFlag(c *cobra.Command, err error) error {
