@@ -23,3 +23,11 @@ func commandSeverity(priority priority) Severity {
 	}
 	return Info
 }
+
+// isAgentRequest recognises the messages in which the QEMU guest agent notes a request to run a
+// command. Every inspection of a VM adds some, so they say more about pvelens than about the VM.
+func isAgentRequest(program, text string) bool {
+	return program == "qemu-ga" && hasAnyPrefix(text, agentRequests)
+}
+
+var agentRequests = []string{"info: guest-ping called", "info: guest-exec called", "info: guest-exec-status called"}

@@ -40,3 +40,33 @@ func TestRecordedCommandsAreNotErrors(t *testing.T) {
 		}
 	}
 }
+
+// The requests are from qemu-ga 10.0, while pvelens inspected its VM.
+func TestGuestAgentRequestsAreNotQuoted(t *testing.T) {
+	const failure = "critical: error opening channel"
+	var messages []logged
+	for _, text := range []string{
+		`info: guest-ping called`,
+		`info: guest-exec called: "podman container inspect --format {"dead":{{json .State.Dead}},"error":[{{$c := ""}}"`,
+		`info: guest-exec called: "journalctl --grep=^(Out of memory: Killed process|EXT4-fs error)"`,
+		`info: guest-exec-status called, pid: 1908`,
+	} {
+		for before := time.Duration(0); before < 5*minute; before += minute {
+			messages = append(messages, logged{ago(before), "qemu-ga", text})
+		}
+	}
+	log := journalOf(every(5*minute, 2*day, 0, "tick"), messages)
+	for _, g := range log.Digest(Filter{}, nil) {
+		if g.class() != routine {
+			t.Errorf("the digest ranks %q as %s", g.Example, g.Severity)
+		}
+	}
+	if groups := log.Excerpt(Question{Now: now, Began: ago(5 * minute)}).Groups; len(groups) > 0 {
+		t.Errorf("the excerpt quotes %q", groups[0].Example)
+	}
+
+	log = journalOf(messages, []logged{{ago(minute / 2), "qemu-ga", failure}})
+	if first := log.Digest(Filter{}, nil)[0]; first.Example.String() != failure || first.Severity < Error {
+		t.Errorf("the digest begins with %q as %s, want the agent's own error", first.Example, first.Severity)
+	}
+}

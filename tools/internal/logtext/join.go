@@ -194,6 +194,8 @@ func (m *message) entry(source Source) Entry {
 		e.role, e.Severity = systemdRole(m.lines[0], e.Severity)
 	} else if recordsCommand(e.Program, m.lines[0]) {
 		e.Severity = commandSeverity(m.first.priority)
+	} else if isAgentRequest(e.Program, m.lines[0]) {
+		e.Severity = Debug
 	}
 	return e
 }
