@@ -40,7 +40,8 @@ func init() {
 		Detection: "The last five minutes of the journal have repeated errors about cluster locks or messages, a " +
 			"member's certificate, the authentication key, Perl code, abandoned API requests, usage graphs, a metric server or inotify watches.",
 		Notes: "A certificate that other nodes reject is found only while the web interface is " +
-			"in use. SSH failures between nodes appear only when a task fails.",
+			"in use. SSH failures between nodes appear only when a task fails. A Graphite server that " +
+			"refuses TCP connections is not reported.",
 		Remedy: &Remedy{
 			Advice:   "Read the recent errors.",
 			Commands: []Command{journalLatest("-t", "pmxcfs", "-t", "pveproxy", "-t", "pvescheduler", "-t", "pvestatd")},
