@@ -148,7 +148,7 @@ func TestOnlyTheSecretIsReplaced(t *testing.T) {
 		`<setting name="ApiKey">«fakeletmein»</setting>`,
 		`{"passwordConfirmation":"«fakeletmein»","secretKeyBase":"«fakeletmein»"}`,
 		`PASSWORD_HASH: «fakeletmein»`,
-		"password=«" + strings.Repeat("long", 200) + "» user=wiki",
+		"password=«"+strings.Repeat("long", 200)+"» user=wiki",
 		"Your password:\n*****\n  «fakeletmein»\nready",
 		"password:\nuser: wiki\nfakeletmein",
 	) {
