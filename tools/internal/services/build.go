@@ -30,6 +30,7 @@ func (h *Host) Fill(facts Facts) {
 	h.InitPID = initProcess(facts.Processes)
 	h.BootedAt = facts.Processes[h.InitPID].StartedAt
 	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
+	h.NoGateway = len(h.Addresses) > 0 && !facts.Network.Gateway.IsGlobalUnicast()
 	h.Services = b.sorted()
 	h.Connections = b.connections(h.Services)
 }

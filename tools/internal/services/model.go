@@ -34,7 +34,9 @@ type Host struct {
 	InitPID procfs.PID
 	// Addresses starts with the one on the network of the default gateway. If none were
 	// read, it holds those of the guest's configuration.
-	Addresses   []netip.Addr
+	Addresses []netip.Addr
+	// NoGateway is set if its addresses were read and it has no IPv4 default gateway.
+	NoGateway   bool
 	Services    []Service
 	Connections []Connection
 	Mounts      []Mount

@@ -18,7 +18,7 @@ var plumbing = strings.Fields(`
 	apt-daily* unattended-upgrades packagekit snapd fwupd udisks2 upower accounts-daemon man-db logrotate run-*
 	qemu-guest-agent multipathd iscsid lvm2-* dm-event mdmonitor smartmontools smartd zfs-zed haveged rngd rng-tools*
 	rpcbind rpc-* nfs-blkmap nfs-idmapd nfsdcld gssproxy firewalld tuned thermald
-	docker containerd podman snap.docker.dockerd
+	docker containerd podman podman-restart snap.docker.dockerd
 	pve-* pvedaemon pvestatd pvescheduler pvefw-logger proxmox-firewall spiceproxy qmeventd rrdcached corosync
 	lxcfs lxc-monitord watchdog-mux ksmtuned kvm
 `)

@@ -68,6 +68,9 @@ func (w *walk) checkNetwork() {
 	case w.has(Network, Broken, Suspect):
 	case !m.Has(services.PortsPart) || len(m.Addresses) == 0:
 		w.addf(Network, Unknown, "its addresses were not read")
+	case m.NoGateway && len(m.Runtimes) > 0 && !w.target.Address.IsValid():
+		// The kernel's tables do not say which interface has an address.
+		w.addf(Network, Unknown, "it has no default gateway, and %s may belong to a container network", m.Addresses[0])
 	case m.Guest != nil && !w.covers("NET_NO_DEFAULT_ROUTE", "NET_VLAN_NOT_CARRIED"):
 		w.addf(Network, Unknown, "it has the address %s, but not all network checks could run", m.Addresses[0])
 	default:
