@@ -101,7 +101,10 @@ func Lost(t *Target, loss normal.Loss) *Finding {
 	var f *Finding
 	switch loss.Kind {
 	case normal.DeviceGone:
-		f = find("DEVICE_GONE", loss.Name+" is missing").causedBy(together).mayFollowFrom(usbCause(t))
+		f = find("DEVICE_GONE", loss.Name+" is missing").causedBy(together)
+		if loss.OnUSB {
+			f.mayFollowFrom(usbCause(t))
+		}
 	case normal.MountGone:
 		f = find("MOUNT_GONE", show.ID(loss.Key)+" ("+show.ID(loss.Name)+") is no longer mounted").
 			causedBy(together).causedBy(nodeMountCause(t.Subject, loss.Key))

@@ -193,8 +193,11 @@ type Mount struct {
 	Managed bool
 }
 
-// DiskPrefix starts the ID of a disk.
-const DiskPrefix = "disk "
+// The ID of a device starts with its kind.
+const (
+	DiskPrefix = "disk "
+	USBPrefix  = "usb "
+)
 
 // A Device is a piece of a node's hardware.
 type Device struct {
