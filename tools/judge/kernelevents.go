@@ -221,7 +221,7 @@ func checkKernelEvents(t *Target) []*Finding {
 				continue
 			}
 			f := series.report(t, r.code, "", t.Subject, strings.ReplaceAll(r.what, "{device}", show.ID(device)))
-			f.keyed(show.Join(" ", string(r.kind), device)).remedy(Remedy{Advice: r.advice})
+			f.keyed(show.Join(" ", string(r.kind), device)).advise(r.advice)
 			if r.fatal {
 				explainCrash(t, f, series)
 			}
@@ -236,7 +236,7 @@ func checkKernelEvents(t *Target) []*Finding {
 	earlier := journalEvents(t, allowlist.EventPoolSuspended).where(func(e parse.JournalEvent) bool { return e.Time < boot })
 	for pool, suspensions := range earlier.byName() {
 		f := suspensions.report(t, "STORAGE_IO_FAULT", "", t.Subject, "ZFS pool "+show.ID(pool)+" was suspended after I/O failures")
-		f.keyed("pool " + pool).remedy(Remedy{Advice: "Check the cables, power and controller of its disks, then scrub the pool."})
+		f.keyed("pool " + pool).advise("Check the cables, power and controller of its disks, then scrub the pool.")
 		findings = append(findings, explainCrash(t, f, suspensions))
 	}
 	return findings
