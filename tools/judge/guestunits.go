@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"time"
 
 	"pvelens/allowlist"
@@ -33,7 +34,7 @@ func init() {
 			"User services, units that were stopped cleanly and OpenRC services in VMs are " +
 			"not reported.\n" +
 			"The exit status can show an OOM kill, an illegal instruction, a missing program, " +
-			"user or directory, or a sandbox that needs nesting. The journal of the two " +
+			"user or directory, a configuration error, or a sandbox that needs nesting. The journal of the two " +
 			"minutes before the failure can show a port in use, a missing module or library, " +
 			"a corrupt or incompatible database, a configuration error or a denied share. The " +
 			"most specific one is shown, and an unrelated error at that time can be mistaken " +
@@ -192,7 +193,17 @@ func describeResult(failure parse.UnitFailure) string {
 	return " (" + show.ID(failure.Result) + ")"
 }
 
-const sigill = 4
+const (
+	sigill = 4
+	// exitConfig is EX_CONFIG of sysexits.h.
+	exitConfig = 78
+)
+
+// exitStatusFact is the evidence of a fault in the service itself. A setup failure does not get it,
+// because a missing directory or program can be on a share.
+func exitStatusFact(failure parse.UnitFailure) Evidence {
+	return fact("exit_status", strconv.Itoa(failure.Status))
+}
 
 // linkServiceFailure links a failed service to its possible causes and effects in the guest.
 // isDocker is a parameter because each init system has its own name for Docker's service.
@@ -220,6 +231,7 @@ func explainGuestUnit(t *Target, service failedService, log *unitLog) {
 	case last.Result == "exit-code" && failedInSetup:
 		explainSetupFailure(t, f, setup)
 	case signalled && last.Status == sigill:
+		f.Evidence = append(f.Evidence, exitStatusFact(last))
 		f.because("the CPU lacks an instruction that it needs").
 			advise(logErrorMeanings[allowlist.LogCPU].adviceFor(t.Guest.Row.Type))
 	default:
@@ -230,6 +242,9 @@ func explainGuestUnit(t *Target, service failedService, log *unitLog) {
 		}
 		if found {
 			f.withLoggedError(logged)
+		} else if last.Result == "exit-code" && last.Status == exitConfig {
+			f.Evidence = append(f.Evidence, exitStatusFact(last))
+			f.because("of a configuration error").advise(logErrorMeanings[allowlist.LogConfig].adviceFor(t.Guest.Row.Type))
 		}
 		isRuntime := last.Unit == "docker.service" || last.Unit == "containerd.service"
 		if isRuntime && (!found || slices.Contains(nestingLogErrors, logged.Class)) {

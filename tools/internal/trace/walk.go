@@ -224,13 +224,15 @@ func (w *walk) firstBreak() *observation {
 	rank := func(o *observation) int {
 		switch {
 		case o.follows:
-			return 3
+			return 4
 		case !o.symptom, o.stage == Proxy, o.stage == Node:
 			return 0
-		case o.stage == Dependency:
+		case o.stage == Service && o.cause != nil && hasLocalReason(o.cause.Findings[0]):
 			return 1
+		case o.stage == Dependency:
+			return 2
 		}
-		return 2
+		return 3
 	}
 	if len(broken) == 0 {
 		return nil
