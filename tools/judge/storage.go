@@ -20,8 +20,8 @@ func init() {
 		Why:       "Data written to this directory storage fills the root filesystem instead of the intended disk.",
 		Detection: "The path is on the root filesystem and is_mountpoint is not set. A warning below /mnt, /media or /srv, or directly below /; otherwise information.",
 		Remedy: &Remedy{
-			Advice:   "Mount the disk or share, then set the storage's is_mountpoint to the path of that mount. Check for failed mounts first.",
-			Commands: []Command{onNode("systemctl", "--failed", "--type=mount")},
+			Advice:   "Mount the disk or share, then set the storage's is_mountpoint to the path of that mount. Check for missing mounts first.",
+			Commands: []Command{onNode(listMissingMounts...)},
 		},
 	}, Rule{
 		Code:      "STORAGE_INACTIVE",
@@ -175,7 +175,7 @@ func (v StorageView) revive(r estate.Storage) Remedy {
 	case r.Type == "lvm" || r.Type == "lvmthin":
 		return runOn(r.Node, "Check that the volume group's disks are connected.", "pvs")
 	case c.MustBeMounted != "":
-		return runOn(r.Node, "Check why it is not mounted.", "systemctl", "--failed", "--type=mount")
+		return runOn(r.Node, "Check why it is not mounted.", listMissingMounts...)
 	case unexplained && mounted:
 		return runOn(r.Node, "Read pvestatd's log for the reason. The share is still mounted, so whatever uses it can hang if its server does not answer.", "journalctl", "-u", "pvestatd", "-n", "20")
 	case unexplained:

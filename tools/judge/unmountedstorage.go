@@ -10,10 +10,13 @@ import (
 	"pvelens/tools/show"
 )
 
+// listMissingMounts includes inactive units, because a mount whose disk is absent does not fail.
+var listMissingMounts = []string{"systemctl", "--type=mount", "--state=failed,inactive"}
+
 // mountFirst replaces the advice for an error in an empty mount point. Making that directory
 // writable would fill the root filesystem.
 func mountFirst(node, advice string) Remedy {
-	return runOn(node, advice+" Check for failed mounts first.", "systemctl", "--failed", "--type=mount")
+	return runOn(node, advice+" Check for missing mounts first.", listMissingMounts...)
 }
 
 // explainUnmounted names the missing mount in a finding about a directory storage, and lists the
