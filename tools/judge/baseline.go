@@ -36,8 +36,9 @@ var lossRules = []Rule{{
 		"ports. One-shot jobs, system services, recreated containers and a unit replaced by a " +
 		"newer version or by another service on its ports do not count. A container that does " +
 		"not return after a reboot does.\n" +
-		"pvelens cannot tell why a unit was stopped. A job that starts at boot and listens " +
-		"for 15 minutes looks like a service.",
+		"pvelens cannot tell why a unit was stopped, nor the last running container of Podman, " +
+		"which is then not queried. A job that starts at boot and listens for 15 minutes looks " +
+		"like a service.",
 	Remedy: &Remedy{
 		Advice:   "Check its log, and start it again. " + acceptAdvice,
 		Commands: []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-u", "{key}")},
@@ -124,7 +125,7 @@ func Lost(t *Target, loss normal.Loss) *Finding {
 }
 
 func lostServiceName(loss normal.Loss) string {
-	if loss.Container != nil {
+	if loss.Container != nil || loss.Manager == services.Podman {
 		return "container " + show.Quote(loss.Name)
 	}
 	return show.ID(loss.Name)
@@ -142,7 +143,7 @@ func stoppedSteadyService(t *Target, loss normal.Loss, find func(code, summary s
 	case c == nil:
 		f.mayFollowFrom(noWritesCause(t.Subject))
 	case c.State == parse.StateExited && !c.OOMKilled && c.StartError == "" && loss.Rebooted && c.RestartPolicy == "no":
-		f.detail("It has no restart policy.").explains(containerDownCause(*c))
+		f.detail("It has no restart policy.").explains(containerDownCause(*c)).mayFollowFrom(containerDownCause(*c))
 	default:
 		f.causedBy(containerDownCause(*c))
 	}

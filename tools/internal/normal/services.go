@@ -166,6 +166,8 @@ func (c *comparison) containerNotRunning(s *service, now services.Service, liste
 	switch {
 	case !listed && s.Kind == services.Docker && !slices.Contains(c.host.Runtimes, s.Kind):
 		c.withoutRuntime(s)
+	case !listed && s.Kind == services.Podman && !slices.Contains(c.host.Runtimes, s.Kind):
+		c.withoutPodman(s)
 	case !listed || now.Container == nil:
 		return false
 	case now.State == services.Paused, now.State == services.Stopped && now.Container.ExitCode == nil && now.Container.StartError == "":
@@ -195,6 +197,17 @@ func (c *comparison) stoppedByOwner(s service, container estate.Container) bool 
 	byShutdown := !restartsItself(container) && beforeBoot >= 0 && beforeBoot <= bootTime
 	stillLost := s.lost() && finished.Before(s.MissingSince)
 	return !byShutdown && !stillLost
+}
+
+// withoutPodman handles a container that Podman was not asked about, as happens when its last
+// container ends. Whether the owner stopped it is then not known.
+func (c *comparison) withoutPodman(s *service) {
+	anyRuns := slices.ContainsFunc(c.host.Services, func(now services.Service) bool { return now.Kind == services.Podman })
+	if anyRuns || !c.host.Has(services.ProcessesPart) {
+		c.cannotTell(*s)
+		return
+	}
+	c.stopped(s, nil)
 }
 
 // withoutRuntime adds a container to the one loss of its stopped daemon.

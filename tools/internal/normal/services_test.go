@@ -257,6 +257,30 @@ func TestContainers(t *testing.T) {
 	}
 }
 
+// Podman is queried only while one of its containers runs.
+func TestLastPodmanContainer(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(*machine)
+		want   string
+	}{
+		"ends":                        {func(m *machine) { m.stop("web"); m.Runtimes = nil }, "stopped web -8080"},
+		"stays down after a reboot":   {func(m *machine) { m.reboot("web"); m.Runtimes = nil }, "stopped web -8080"},
+		"is removed beside another":   {func(m *machine) { m.stop("web") }, ""},
+		"runs, but was not listed":    {func(m *machine) { m.service("web").Unit, m.service("web").Container = "0a1b", nil; m.Runtimes = nil }, ""},
+		"the processes were not read": {func(m *machine) { m.stop("web"); m.Runtimes = nil; m.unread(services.ProcessesPart) }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t)
+			m.run("web", "no", "*:8080")
+			m.service("web").Kind, m.Runtimes = services.Podman, []services.Kind{services.Podman}
+			m.settle()
+			tt.change(m)
+			m.expect(time.Hour, tt.want)
+			m.expect(day, tt.want)
+		})
+	}
+}
+
 func TestAMonthOfUpdatesAndRebootsIsQuiet(t *testing.T) {
 	for _, interval := range []time.Duration{5 * time.Minute, time.Hour, 3 * day} {
 		t.Run(interval.String(), func(t *testing.T) {
