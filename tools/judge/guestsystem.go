@@ -31,6 +31,7 @@ func init() {
 		Why:      "The kernel makes a filesystem read-only after a disk error, and nothing in the guest can write to it.",
 		Detection: "A container's volume or a VM's root filesystem is ext4 or XFS and is read-only, although it is configured " +
 			"as writable.",
+		Notes: "Linux 6.12 to 6.14 show no flag when ext4 stops writing. The error is then reported only from the kernel log.",
 		Remedy: &Remedy{
 			Advice: "Check that the guest's storage is healthy and has free space. Then shut the guest down and run a " +
 				"filesystem check.",
