@@ -15,6 +15,10 @@ import (
 
 const acceptAdvice = "If this is intended, `pvelens accept " + findingPlaceholder + "` makes it normal."
 
+// deviceMessages matches what the drivers of disks and USB devices log. The network messages of
+// guests soon displace those from the end of the kernel log.
+const deviceMessages = "^(usb|sd|scsi|ata|nvme|mmc)[ 0-9]"
+
 var lossRules = []Rule{{
 	Code:      "SERVICE_GONE",
 	Severity:  Warning,
@@ -75,7 +79,7 @@ var lossRules = []Rule{{
 		"Zigbee stick, so accept an intended removal once.",
 	Remedy: &Remedy{
 		Advice:   "Check its cable and power, and the kernel log. " + acceptAdvice,
-		Commands: []Command{onNode("journalctl", "--no-pager", "-k", "-n", "50")},
+		Commands: []Command{journalLatest("-t", "kernel", "-g", deviceMessages)},
 	},
 }}
 
