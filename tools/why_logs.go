@@ -89,7 +89,10 @@ func (r *DiagnosisReport) addLogSteps(quotes []logquote.Quote, readings []logquo
 	erring := show.Only(quotes, func(q logquote.Quote) bool { return q.Errors != nil })
 	for _, q := range erring[:min(len(erring), mostSteps)] {
 		isOwn := q.Relation == trace.Itself && q.IsFresh()
-		r.Path = append(r.Path, trace.Step{Stage: trace.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Text: describeErrors(q, now)})
+		step := trace.Step{Stage: trace.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Text: describeErrors(q, now)}
+		if !slices.Contains(r.Path, step) { // logs without a known writer read alike
+			r.Path = append(r.Path, step)
+		}
 	}
 	if len(quotes) > 0 || len(readings) == 0 || readings[0].Refusal != nil {
 		return

@@ -4,11 +4,15 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/logquote"
+	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/trace"
 )
 
@@ -88,5 +92,16 @@ func TestQuietLogsAreNamedAsTheyWereRead(t *testing.T) {
 		if last := report.Path[len(report.Path)-1]; last.Stage != trace.Log || !strings.Contains(last.Text, want) {
 			t.Errorf("%s: %+v", subject, report.Path)
 		}
+	}
+}
+
+func TestLogsWithoutAKnownWriterShareAStep(t *testing.T) {
+	now := time.Date(2026, 11, 29, 16, 0, 0, 0, time.UTC)
+	quote := logquote.Quote{Target: locate.Target{Machine: &locate.Machine{}}, Relation: trace.Beside}
+	quote.Errors = &logtext.Errors{Since: now.Add(-time.Hour), Last: now, Count: 5}
+	var report DiagnosisReport
+	report.addLogSteps([]logquote.Quote{quote, quote}, nil, now)
+	if len(report.Path) != 1 {
+		t.Errorf("got the steps %+v, want one", report.Path)
 	}
 }
