@@ -40,9 +40,9 @@ var lossRules = []Rule{{
 		"ports. One-shot jobs, system services, recreated containers and a unit replaced by a " +
 		"newer version or by another service on its ports do not count. A container that does " +
 		"not return after a reboot does.\n" +
-		"pvelens cannot tell why a unit was stopped, nor the last running container of Podman, " +
-		"which is then not queried. A job that starts at boot and listens for 15 minutes looks " +
-		"like a service.",
+		"pvelens cannot tell why a unit was stopped. The same holds for the last running Podman " +
+		"container, because Podman is then not queried. A job that starts at boot and listens for " +
+		"15 minutes looks like a service.",
 	Remedy: &Remedy{
 		Advice:   "Check its log, and start it again. " + acceptAdvice,
 		Commands: []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-u", "{key}")},
@@ -79,7 +79,7 @@ var lossRules = []Rule{{
 		"Zigbee stick, so accept an intended removal once.",
 	Remedy: &Remedy{
 		Advice:   "Check its cable and power, and the kernel log. " + acceptAdvice,
-		Commands: []Command{journalLatest("-t", "kernel", "-g", deviceMessages)},
+		Commands: []Command{journalLatest("-t", "kernel")},
 	},
 }}
 
@@ -106,8 +106,12 @@ func Lost(t *Target, loss normal.Loss) *Finding {
 	var f *Finding
 	switch loss.Kind {
 	case normal.DeviceGone:
-		f = find("DEVICE_GONE", loss.Name+" is missing").causedBy(together)
-		if loss.OnUSB {
+		f = find("DEVICE_GONE", loss.Name+" is missing").causedBy(together).remedyTemplate(&Remedy{
+			Advice:   RuleOf("DEVICE_GONE").Remedy.Advice,
+			Commands: []Command{journalLatest("-t", "kernel", "-g", deviceMessages)},
+		})
+		// The bus of a disk is not known. A USB disk is listed with its enclosure, which goes with it.
+		if !strings.HasPrefix(loss.Key, services.DiskPrefix) {
 			f.mayFollowFrom(usbCause(t))
 		}
 	case normal.MountGone:

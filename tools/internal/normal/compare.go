@@ -34,8 +34,6 @@ type Loss struct {
 	Container *estate.Container
 	// Containers are those of a stopped runtime.
 	Containers []string
-	// OnUSB is set for a USB device, and for a disk that went missing together with one.
-	OnUSB bool
 }
 
 // A LossKind says what is missing.

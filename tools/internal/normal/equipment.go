@@ -76,20 +76,10 @@ func (c *comparison) compareDevices(before []equipment, passedBefore []string) (
 	after, c.DevicesDecided = c.compareEquipment(DeviceGone, before, current, func(gone equipment) bool {
 		return taken && !gone.lost() || replaced(gone)
 	})
-	markUSBLosses(c.Losses)
 	if c.Booting { // decide once it has started
 		return after, passedBefore
 	}
 	return after, c.host.Passthrough
-}
-
-// markUSBLosses sets OnUSB. The bus of a disk is not known, but a USB disk takes its enclosure with it.
-func markUSBLosses(losses []Loss) {
-	for i, loss := range losses {
-		losses[i].OnUSB = loss.Kind == DeviceGone && slices.ContainsFunc(losses, func(other Loss) bool {
-			return other.Kind == DeviceGone && strings.HasPrefix(other.Key, services.USBPrefix) && other.LastSeen.Equal(loss.LastSeen)
-		})
-	}
 }
 
 func isDisk(e equipment) bool { return strings.HasPrefix(e.ID, services.DiskPrefix) }

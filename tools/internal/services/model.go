@@ -193,11 +193,8 @@ type Mount struct {
 	Managed bool
 }
 
-// The ID of a device starts with its kind.
-const (
-	DiskPrefix = "disk "
-	USBPrefix  = "usb "
-)
+// DiskPrefix starts the ID of a disk.
+const DiskPrefix = "disk "
 
 // A Device is a piece of a node's hardware.
 type Device struct {

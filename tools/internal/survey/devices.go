@@ -65,7 +65,7 @@ func usbDevices(hardware parse.NodeHardware) (devices []services.Device) {
 	for device := range slices.Chunk(hardware.USB, 2) {
 		port, id := device[0], strings.Replace(device[1], coralBeforeFirmware, coral, 1)
 		if !ports[port] && !strings.HasPrefix(id, rootHubVendor) {
-			devices = append(devices, services.Device{ID: services.USBPrefix + id, Name: "USB device " + id})
+			devices = append(devices, services.Device{ID: "usb " + id, Name: "USB device " + id})
 		}
 		ports[port] = true
 	}
