@@ -16,6 +16,7 @@ type findingFacts struct {
 	errors       float64 // the value of an error counter
 	killed       bool    // a container received SIGKILL
 	silent       bool    // a VM has stopped all activity
+	localReason  bool    // a service would have failed even with its dependencies working
 }
 
 const (
@@ -64,6 +65,10 @@ func (f *Finding) goneSilent() *Finding {
 	}
 	return f
 }
+
+// HasLocalReason reports whether the exit status or log of a failed service shows a fault that no
+// dependency causes. It is false for a stored finding.
+func (f Finding) HasLocalReason() bool { return f.facts.localReason }
 
 // FirstFailure returns the time of the finding's earliest failure.
 func (f Finding) FirstFailure() (at time.Time, ok bool) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 	"time"
 
 	"pvelens/allowlist"
@@ -199,12 +198,6 @@ const (
 	exitConfig = 78
 )
 
-// exitStatusFact is the evidence of a fault in the service itself. A setup failure does not get it,
-// because a missing directory or program can be on a share.
-func exitStatusFact(failure parse.UnitFailure) Evidence {
-	return fact("exit_status", strconv.Itoa(failure.Status))
-}
-
 // linkServiceFailure links a failed service to its possible causes and effects in the guest.
 // isDocker is a parameter because each init system has its own name for Docker's service.
 func linkServiceFailure(t *Target, f *Finding, name string, isDocker bool) {
@@ -231,7 +224,7 @@ func explainGuestUnit(t *Target, service failedService, log *unitLog) {
 	case last.Result == "exit-code" && failedInSetup:
 		explainSetupFailure(t, f, setup)
 	case signalled && last.Status == sigill:
-		f.Evidence = append(f.Evidence, exitStatusFact(last))
+		f.facts.localReason = true
 		f.because("the CPU lacks an instruction that it needs").
 			advise(logErrorMeanings[allowlist.LogCPU].adviceFor(t.Guest.Row.Type))
 	default:
@@ -243,7 +236,7 @@ func explainGuestUnit(t *Target, service failedService, log *unitLog) {
 		if found {
 			f.withLoggedError(logged)
 		} else if last.Result == "exit-code" && last.Status == exitConfig {
-			f.Evidence = append(f.Evidence, exitStatusFact(last))
+			f.facts.localReason = true
 			f.because("of a configuration error").advise(logErrorMeanings[allowlist.LogConfig].adviceFor(t.Guest.Row.Type))
 		}
 		isRuntime := last.Unit == "docker.service" || last.Unit == "containerd.service"

@@ -37,6 +37,7 @@ func (f *Finding) withLoggedError(logged parse.LoggedError) *Finding {
 	meaning := logErrorMeanings[logged.Class]
 	f.Summary += "; its log shows " + meaning.what
 	f.Evidence = append(f.Evidence, fact("log_error", string(logged.Class)), fact("logged_at", show.At(logged.Time)))
+	f.facts.localReason = slices.Contains(localErrors, logged.Class)
 	f.deriveMessage()
 	f.advise(meaning.adviceFor(f.guestType()))
 
@@ -63,3 +64,9 @@ var (
 	backendErrors     = []allowlist.LogError{allowlist.LogRefused, allowlist.LogDNS}
 	missingDataErrors = []allowlist.LogError{allowlist.LogFile, allowlist.LogDatabaseFile, allowlist.LogDatabaseEmpty}
 )
+
+// localErrors are those that a broken dependency does not cause.
+var localErrors = []allowlist.LogError{
+	allowlist.LogConfig, allowlist.LogDockerConfig, allowlist.LogOption, allowlist.LogSetting, allowlist.LogAddressInUse,
+	allowlist.LogLibrary, allowlist.LogRuntimeVersion, allowlist.LogCPU, allowlist.LogExecFormat,
+}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/allowlist"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
@@ -131,19 +130,6 @@ func (w *walk) concerns(f judge.Finding) bool {
 		return slices.ContainsFunc(w.target.Services, locate.IsContainer)
 	}
 	return !isAboutService(f) || w.names(f)
-}
-
-// localErrors are the logged errors that a broken dependency does not cause.
-var localErrors = []allowlist.LogError{
-	allowlist.LogConfig, allowlist.LogDockerConfig, allowlist.LogOption, allowlist.LogSetting, allowlist.LogAddressInUse,
-	allowlist.LogLibrary, allowlist.LogRuntimeVersion, allowlist.LogCPU, allowlist.LogExecFormat,
-}
-
-// hasLocalReason reports whether a service would have failed even with its dependencies working.
-func hasLocalReason(f judge.Finding) bool {
-	return slices.ContainsFunc(f.Evidence, func(e judge.Evidence) bool {
-		return e.Name == "exit_status" || e.Name == "log_error" && slices.Contains(localErrors, allowlist.LogError(e.Value))
-	})
 }
 
 // isOwn reports whether a finding is about the target's machine or something in it.

@@ -227,7 +227,7 @@ func (w *walk) firstBreak() *observation {
 			return 4
 		case !o.symptom, o.stage == Proxy, o.stage == Node:
 			return 0
-		case o.stage == Service && o.cause != nil && hasLocalReason(o.cause.Findings[0]):
+		case o.stage == Service && o.cause != nil && o.cause.Findings[0].HasLocalReason():
 			return 1
 		case o.stage == Dependency:
 			return 2
