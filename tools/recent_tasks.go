@@ -29,13 +29,23 @@ type TaskList struct {
 
 	namesLogs bool     // rows show the UPID by which get_logs finds them
 	flags     []string // select the profile in a command
+	// sharedJobs counts the backups that a list of one guest's tasks leaves out.
+	sharedJobs estate.TaskCounts
+}
+
+// sharedJobsNote keeps a guest's empty list from suggesting that no backup ran or failed.
+func (l *TaskList) sharedJobsNote() string {
+	c := l.sharedJobs
+	return show.If(c.Backups > 0, fmt.Sprintf("Not listed: %s of several guests on its node, of which %d failed.", show.Many(c.Backups, "backup job"), c.Failed))
 }
 
 // showsUPID reports whether a row's UPID is worth its room.
 func (l *TaskList) showsUPID(r estate.Task) bool { return l.namesLogs && r.Result != parse.TaskOK }
 
 // Sentence says what failed last.
-func (l *TaskList) Sentence() string {
+func (l *TaskList) Sentence() string { return show.Join(" ", l.lastFailure(), l.sharedJobsNote()) }
+
+func (l *TaskList) lastFailure() string {
 	c := l.Counts
 	all := show.Many(c.OK+c.Warnings+c.Failed+c.Unknown+c.Running, "task")
 	if c.Failed == 0 {
@@ -70,17 +80,18 @@ func (l *TaskList) Tables() []show.Table {
 	hasGuests := slices.ContainsFunc(l.Items, func(r estate.Task) bool { return r.Guest != "" || r.VMID != nil || len(r.Guests) > 0 })
 	for _, r := range l.Items {
 		about := cmp.Or(r.Guest, show.Count(r.VMID, ""), show.If(hasGuests, r.Node))
-		t.Rows = append(t.Rows, []string{r.StartedAt, show.Seconds(r.DurationS), r.Node, r.What(), about, r.User, r.Result, show.Join("; ", r.Message, r.Cause)})
+		message := show.Join("; ", r.Message, r.Cause, show.If(len(r.Guests) == 0, r.ReasonsUnknown))
+		t.Rows = append(t.Rows, []string{r.StartedAt, show.Seconds(r.DurationS), r.Node, r.What(), about, r.User, r.Result, message})
 		for _, g := range r.Guests {
 			t.Rows = append(t.Rows, []string{"", "", "", fmt.Sprintf("  guest %d", g.VMID), g.Guest, "", "failed", g.Reason})
 		}
-		if r.ReasonsUnknown != "" {
-			t.Rows = append(t.Rows, []string{"", "", "", "", "", "", "", "  " + r.ReasonsUnknown})
+		if len(r.Guests) > 0 && r.ReasonsUnknown != "" {
+			t.Rows = append(t.Rows, []string{"", "", "", "  other guests", "", "", "", r.ReasonsUnknown})
 		}
 	}
 	c := l.Counts
 	sum := fmt.Sprintf("%d ok, %d with warnings, %d failed, %d unknown, %d running", c.OK, c.Warnings, c.Failed, c.Unknown, c.Running)
-	t = t.Noted(l.Page.Note("tasks"), "since "+l.Since+": "+sum, show.If(c.Backups == 0, "None of these tasks is a backup."))
+	t = t.Noted(l.Page.Note("tasks"), "since "+l.Since+": "+sum, show.If(c.Backups == 0 && len(l.Items) > 0, "None of these tasks is a backup."), l.sharedJobsNote())
 	t = l.withLogCommands(t)
 	for _, w := range l.Windows {
 		switch {
@@ -161,14 +172,21 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 			rows, out.Windows = append(rows, more...), append(out.Windows, windows...)
 		}
 		if only != 0 {
+			all := slices.Clone(rows)
 			rows = slices.DeleteFunc(rows, func(r estate.Task) bool { return !concerns(&r, only) })
 			guest := in.Guest
 			if at.Node != "" {
 				guest += " on " + ask.Text(at.Node)
 			}
 			// A deleted guest, or a node that it has left, is valid only while it has tasks.
-			if _, err := inv.Find(guest); err != nil && len(rows) == 0 {
+			place, err := inv.Find(guest)
+			if err != nil && len(rows) == 0 {
 				return nil, err
+			}
+			if err == nil && (in.Type == "" || taskTypeOf(in.Type) == "vzdump") {
+				out.sharedJobs = estate.CountTasks(show.Only(all, func(r estate.Task) bool {
+					return r.Type == "vzdump" && r.VMID == nil && r.Node == place.Node && !concerns(&r, only)
+				}))
 			}
 		}
 		if in.Type != "" {
@@ -189,12 +207,15 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 		return out, nil
 	})
 
+// taskTypeOf returns Proxmox's name for a task type.
+func taskTypeOf(name string) string {
+	name = strings.ToLower(name)
+	return show.Either(name == "backup", "vzdump", name)
+}
+
 // tasksOfType filters by task type, and rejects a type that Proxmox does not have.
 func tasksOfType(rows []estate.Task, taskType string) ([]estate.Task, error) {
-	taskType = strings.ToLower(taskType)
-	if taskType == "backup" {
-		taskType = "vzdump"
-	}
+	taskType = taskTypeOf(taskType)
 	rows = slices.DeleteFunc(rows, func(r estate.Task) bool { return !strings.EqualFold(r.Type, taskType) })
 	if len(rows) > 0 || slices.Contains(estate.TaskTypes(), taskType) {
 		return rows, nil

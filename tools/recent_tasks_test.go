@@ -2,6 +2,7 @@ package tools
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"pvelens/fixtures"
@@ -75,5 +76,30 @@ func TestNothingIsMountedByReading(t *testing.T) {
 		if ran := min(forms(t, env)["backup-logs"], 1); ran != want || want == 0 && l.Complete {
 			t.Errorf("%s is mounted on demand: the logs were read: %d, complete %v", autofs, ran, l.Complete)
 		}
+	}
+}
+
+func TestTasksOfAGuestMentionSharedBackupJobs(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	const note = "Not listed: 14 backup jobs of several guests on its node, of which 1 failed."
+	for arguments, mentions := range map[string]bool{
+		`{"guest":"immich","since":"14d"}`:                  true,
+		`{"guest":"immich","since":"14d","failed":true}`:    true,
+		`{"guest":"immich","since":"14d","type":"vzstart"}`: false,
+		`{"since":"14d"}`: false,
+	} {
+		l := answer[*TaskList](t, env, "recent_tasks", arguments)
+		notes := strings.Join(l.Tables()[0].Notes, "\n")
+		if strings.Contains(l.InShort, note) != mentions || strings.Contains(notes, note) != mentions {
+			t.Errorf("%s: want the note: %v; got %q and %q", arguments, mentions, l.InShort, notes)
+		}
+	}
+}
+
+func TestEachRowOfTasksHasATask(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	table := answer[*TaskList](t, env, "recent_tasks", `{"type":"vzdump","since":"14d","failed":true}`).Tables()[0]
+	if len(table.Rows) != 2 || !strings.Contains(strings.Join(table.Rows[0], " "), "overwrote the guest logs") {
+		t.Errorf("got the rows %q, want two with their reasons", table.Rows)
 	}
 }
