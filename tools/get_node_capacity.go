@@ -60,9 +60,10 @@ func (l *CapacityList) Tables() []show.Table {
 			cache := "cache " + show.Bytes(c.ZFSCacheBytes) + ", minimum " + show.Bytes(c.ZFSCacheMinBytes)
 			row("  without ZFS cache", show.Bytes(c.MemoryUsedWithoutCacheBytes), memory, cache)
 		}
+		row("  for new guests", "", show.Bytes(c.MemoryForNewGuestsBytes), "")
 		row("swap", show.Bytes(c.SwapUsedBytes), show.Bytes(c.SwapTotalBytes), "")
 		row("rootfs", show.Bytes(c.RootfsUsedBytes), show.Bytes(c.RootfsTotalBytes), "")
-		row("guests running", show.Count(c.GuestsRunning, ""), fmt.Sprint(c.GuestsTotal), "")
+		row("guests"+show.If(c.GuestsRunning != nil, " running"), show.Count(c.GuestsRunning, ""), fmt.Sprint(c.GuestsTotal), "")
 		row("configured cores", show.Count(c.ConfiguredCPUs, ""), cores, show.Count(c.CPUOvercommitRatio, "times"))
 		row("configured memory", show.Bytes(c.ConfiguredMemoryBytes), memory, show.Count(c.MemoryOvercommitRatio, "times"))
 		cpu, io, mem := show.Count(c.PressureCPU, ""), show.Count(c.PressureIO, ""), show.Count(c.PressureMem, "")

@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -14,5 +15,18 @@ func TestRoomOnANodeInMaintenance(t *testing.T) {
 	l := answer[*CapacityList](t, env, "get_node_capacity", `{}`)
 	if !strings.Contains(l.InShort, "w3 22.8 GiB (in maintenance)") {
 		t.Error(l.InShort)
+	}
+}
+
+func TestCapacityTable(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	rowsOf := func(node string) string {
+		return fmt.Sprint(answer[*CapacityList](t, env, "get_node_capacity", `{"node":"`+node+`"}`).Tables()[0].Rows)
+	}
+	if rows := rowsOf("pve1"); !strings.Contains(rows, "for new guests  21.0 GiB") || !strings.Contains(rows, "guests running 8 9") {
+		t.Errorf("an online node has the rows %s", rows)
+	}
+	if rows := rowsOf("pve3"); rows != "[[guests  3 ]]" {
+		t.Errorf("an offline node has the rows %s", rows)
 	}
 }

@@ -32,7 +32,7 @@ var nouns = []noun{
 	{name: "lxc", tool: "list_guests", title: "List LXC containers", aliases: []string{"lxcs", "cts"}, guestType: "lxc", positional: "node"},
 	{name: "addresses", tool: "list_addresses", title: "List known IP addresses and their owners", aliases: []string{"ips"}},
 	{name: "cluster", tool: "cluster_health", title: "Show quorum, HA and replication"},
-	{name: "capacity", tool: "get_node_capacity", title: "Show how much room each node has left"},
+	{name: "capacity", tool: "get_node_capacity", title: "Show each node's room, filesystems and temperatures", aliases: []string{"sensors", "temperatures"}},
 	{name: "pbs", tool: "backup_server_health", title: "Check Proxmox Backup Server", aliases: []string{"datastores"}},
 }
 
