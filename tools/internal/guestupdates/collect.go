@@ -76,7 +76,7 @@ func inspect(s *ask.Session, j judge.Judge, p *ask.Place, row *estate.NodeUpdate
 		return nil
 	}
 	if lacksMemory(p.Guest) {
-		return ask.NotInspectable(p.Subject(), "APT was not started with less than "+show.Bytes(new(int64(aptMemory)))+" of free memory")
+		return ask.NotInspectable(p.Subject(), "it has less than "+show.Bytes(new(int64(aptMemory)))+" of free memory, so APT was not run")
 	}
 	packages, err := s.GuestAptPackages(e, p)
 	if err != nil {
