@@ -29,7 +29,9 @@ func newUser(t *testing.T) (home string) {
 	os.Chmod(top, 0o755)
 	home = filepath.Join(top, testUser)
 	exec.Command(del, testUser).Run() // of a run that was killed
-	if out, err := exec.Command(add, "-m", "-k", "/nonexistent", "-d", home, "-s", "/bin/sh", "-p", "*", testUser).CombinedOutput(); err != nil {
+	// Other packages' tests add users to a private /etc/passwd. If one of those had the same ID,
+	// its processes would keep userdel from removing this one.
+	if out, err := exec.Command(add, "-K", "UID_MIN=61000", "-K", "UID_MAX=61099", "-m", "-k", "/nonexistent", "-d", home, "-s", "/bin/sh", "-p", "*", testUser).CombinedOutput(); err != nil {
 		t.Fatalf("useradd: %v: %s", err, out)
 	}
 	t.Cleanup(func() {
