@@ -5,6 +5,7 @@ package main
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 )
@@ -36,9 +38,42 @@ var notifyLines = []string{
 	`PVELENS_SWITCH=https://kuma.example.org/api/push/abc?status=up&msg=OK&ping=`,
 }
 
-// A freezer runs the binary of a release against one node behind sshd, and keeps what it stores.
+// nodeProfiles is what the release scans with. It has the values that init does not write.
+const nodeProfiles = `default = "` + storedProfile + `"
+
+[profiles.` + storedProfile + `]
+nodes = ["pve1"]` + nodeAccess + `
+[profiles.` + poolsProfile + `]
+nodes = ["pve1"]` + nodeAccess + `
+[profiles.` + servicesProfile + `]
+nodes = ["birch"]` + nodeAccess + `logs = [101, "films"]
+
+[profiles.` + servicesProfile + `.thresholds]
+STORAGE_FULL = { warning = 85, critical = 97.5 }
+`
+
+// Suggested commands name the ssh_config, so its path must not be one of this machine.
+const nodeAccess = `
+ssh_config = "/proc/self/cwd/ssh_config"
+resolver = "builtin"
+connect_timeout = "30s"
+deadline = "5m0s"
+`
+
+// serverSettings has the keys of http.toml that no command writes. Nothing connects to its hosts.
+const serverSettings = `cert = "/etc/pvelens/cert.pem"
+key = "/etc/pvelens/key.pem"
+proxies = ["192.0.2.1", "2001:db8::1"]
+names = ["lens.example.org"]
+issuer = "https://id.example.org/realms/home"
+audience = "pvelens"
+scope_prefix = "api://pvelens/"
+`
+
+// A freezer runs the binary of a release against a simulated node, and keeps what it stores.
 type freezer struct {
 	*installation
+	node     *simulatedNode
 	nodeHome string // the PVELENS_HOME that reaches the node
 }
 
@@ -46,7 +81,7 @@ type freezer struct {
 func (f freezer) output(env []string, args ...string) string {
 	f.t.Helper()
 	cmd := exec.CommandContext(f.t.Context(), *freezeBinary, args...)
-	cmd.Dir = filepath.Dir(f.nodeHome)
+	cmd.Dir = f.nodeHome
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
 	for name, value := range f.env {
 		cmd.Env = append(cmd.Env, name+"="+value)
@@ -61,11 +96,23 @@ func (f freezer) output(env []string, args ...string) string {
 	return string(out)
 }
 
-// onNode runs the release with the node's profile, and its state in the given folder.
+// onNodeNow runs the release with the node's profiles, and its state in the given folder.
+func (f freezer) onNodeNow(state string, args ...string) string {
+	f.t.Helper()
+	return f.output([]string{"PVELENS_HOME=" + f.nodeHome, "XDG_STATE_HOME=" + state}, args...)
+}
+
+// onNode is onNodeNow at the time of the fixture Heimlabor.
 func (f freezer) onNode(state string, args ...string) string {
 	f.t.Helper()
-	env := []string{"PVELENS_HOME=" + f.nodeHome, "XDG_STATE_HOME=" + state}
-	return f.output(env, append(args, "--at", fixtures.HeimlaborClock.Format(time.RFC3339))...)
+	return f.onNodeNow(state, append(args, "--at", fixtures.HeimlaborClock.Format(time.RFC3339))...)
+}
+
+func (f freezer) move(from, to string) {
+	f.t.Helper()
+	if err := os.Rename(from, to); err != nil {
+		f.t.Fatal(err)
+	}
 }
 
 // TestFreezeStoredData is the step of .ci/freeze-release that writes fixtures/releases/COMMIT.
@@ -73,27 +120,80 @@ func TestFreezeStoredData(t *testing.T) {
 	if *freezeBinary == "" {
 		t.Skip("only .ci/freeze-release runs this")
 	}
-	f := freezer{newInstallation(t, ""), realNode(t)("PVELENS_HOME")}
-	// Suggested commands name the ssh_config, so its path must not be one of this machine.
-	profile := filepath.Join(f.nodeHome, "profiles.toml")
-	putFile(t, profile, strings.ReplaceAll(fileText(t, profile), filepath.Dir(f.nodeHome), "/proc/self/cwd"))
-	f.remove("profiles.toml")
-	initArgs := []string{"init", "--node", "pve1", "--node", "ssh://admin@pve2:2222", "--docker-host", "nas"}
-	if strings.Contains(f.output(nil, "init", "--help"), "--offline") {
-		initArgs = append(initArgs, "--offline")
-	}
-	f.output(nil, initArgs...)
-	f.onNode(f.dir, "list-nodes") // a whole scan would make the audit log large
-	if strings.Contains(f.output(nil, "--help"), "watch") {
-		f.freezeAlerts()
-		f.freezeTokens()
-		f.freezeNotifyFile()
-		f.freezeRecording()
-	}
-	f.remove("lock", "pvelens/*.lock", storedHistory+"/lock")
+	home := newInstallation(t, nodeProfiles).dir
+	f := freezer{newInstallation(t, ""), startSimulatedNode(t, home), home}
+	f.freezeProfiles()
+
+	// The audit log gets three files: an archive, a rotated file and the current one.
+	f.freezeBaseline()
+	f.freezeLogMemory()
+	f.freezePoolReadings()
+	f.rotateAuditLog()
+	f.node.become(fixtures.Heimlabor())
+	f.onNode(f.dir, "list-nodes")
+	f.freezeAuditArchive()
+	f.rotateAuditLog()
+	f.freezeAlerts()
+	f.output(nil, "audit", "verify")
+
+	f.freezeTokens()
+	f.freezeNotifyFile()
+	f.freezeRecording()
+	f.remove("lock", "pvelens/*.lock", "pvelens/history/*/lock", "pvelens/history/*/*/lock")
 	if err := os.CopyFS(*freezeInto, os.DirFS(f.dir)); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func (f freezer) freezeProfiles() {
+	f.remove("profiles.toml")
+	f.output(nil, "init", "--offline", "--node", "pve1", "--node", "ssh://admin@pve2:2222", "--docker-host", "nas")
+	f.write(editedProfiles, nodeProfiles)
+}
+
+// freezeBaseline learns a healthy node, and then accepts a loss. A scan with --at would learn
+// nothing, so the baseline has the time of freezing.
+func (f freezer) freezeBaseline() {
+	f.node.become(scenarios.Cluster(f.t, healthyServices))
+	f.onNodeNow(f.dir, "watch", "--profile", servicesProfile)
+	f.node.become(scenarios.Cluster(f.t, "why-broker-on-loopback"))
+	f.onNodeNow(f.dir, "watch", "--profile", servicesProfile)
+	f.onNodeNow(f.dir, "accept", "SERVICE_LOOPBACK_ONLY:102", "--profile", servicesProfile)
+	f.remove(servicesHistory + "/*.json.gz") // the other profile has the scans
+}
+
+func (f freezer) freezeLogMemory() {
+	f.node.become(withJournal(scenarios.Cluster(f.t, healthyServices), time.Now().Add(-36*time.Hour), seenMessage))
+	if out := f.onNodeNow(f.dir, "logs", "101", "--json", "--profile", servicesProfile); !strings.Contains(out, seenMessage) {
+		f.t.Fatalf("the message was not read: %s", out)
+	}
+}
+
+func (f freezer) freezePoolReadings() {
+	f.node.become(scenarios.Cluster(f.t, unusedPools))
+	f.onNodeNow(f.dir, "storage-health", "--profile", poolsProfile)
+}
+
+// rotateAuditLog moves the log aside early. The release's next command continues the chain.
+func (f freezer) rotateAuditLog() {
+	log := filepath.Join(f.dir, storedAuditLog)
+	f.move(log, log+".1")
+}
+
+// freezeAuditArchive has the release compress the rotated file. It does so only when the current
+// file is full, so this happens in another folder, beside a sparse file that is then discarded.
+func (f freezer) freezeAuditArchive() {
+	const full = 64 << 20
+	state := f.t.TempDir()
+	log := filepath.Join(state, storedAuditLog)
+	putFile(f.t, log, "")
+	putFile(f.t, log+".end", fmt.Sprintf("%019d %064d\n", full, 0))
+	if err := os.Truncate(log, full); err != nil {
+		f.t.Fatal(err)
+	}
+	f.move(filepath.Join(f.dir, storedAuditLog+".1"), log+".1")
+	f.onNode(state, "list-nodes")
+	f.move(filepath.Join(state, storedAuditArchive), filepath.Join(f.dir, storedAuditArchive))
 }
 
 func (f freezer) freezeAlerts() {
@@ -120,8 +220,13 @@ func (f freezer) freezeAlerts() {
 func (f freezer) freezeTokens() {
 	page := f.output(nil, "token", "phone", "page", "--profile", demoName)
 	read := f.output(nil, "token", "scripts", "read", "metrics", "--tools", "list_nodes")
-	secrets := strings.NewReplacer(strings.TrimSpace(page), pageToken, strings.TrimSpace(read), readToken)
-	f.write("http.toml", secrets.Replace(fileText(f.t, filepath.Join(f.dir, "http.toml"))))
+	logs := f.output(nil, "token", "assistant", "read", "logs")
+	secrets := strings.NewReplacer(strings.TrimSpace(page), pageToken, strings.TrimSpace(read), readToken, strings.TrimSpace(logs), logsToken)
+	tokens := secrets.Replace(fileText(f.t, filepath.Join(f.dir, "http.toml")))
+	f.write("http.toml", serverSettings+tokens)
+	f.output(nil, "token", "list") // the release accepts the settings
+	f.write(editedHTTPSettings, serverSettings+tokens)
+	f.write("http.toml", tokens)
 }
 
 // freezeNotifyFile writes the one file that no command writes, with the kinds that the release names.

@@ -11,19 +11,47 @@ import (
 // releasesDir holds the list of releases, and a folder of stored data for each.
 const releasesDir = "../../fixtures/releases"
 
-// Frozen data uses the profile of realNode, and these in place of its tokens' random secrets.
+// Frozen data has a profile each for the fixture Heimlabor, [healthyServices] and [unusedPools].
 const (
-	storedProfile = "real"
-	storedHistory = "pvelens/history/" + storedProfile
-	pageToken     = "test-phone-00000000000000000000000000000000"
-	readToken     = "test-scripts-000000000000000000000000000000"
+	storedProfile   = "real"
+	storedHistory   = "pvelens/history/" + storedProfile
+	servicesProfile = "services"
+	servicesHistory = "pvelens/history/" + servicesProfile
+	poolsProfile    = "pools"
+
+	storedBaseline     = servicesHistory + "/baseline/baseline.json.gz"
+	storedLogMemory    = servicesHistory + "/logs/seen.json"
+	storedDiskReadings = storedHistory + "/disks-*-smart.json"
+	storedPoolReadings = "pvelens/history/" + poolsProfile + "/disks-*-zfs.json"
+	storedAgentMarker  = storedHistory + "/agent-200-*"
+	storedAuditLog     = "pvelens/audit.jsonl"
+	storedAuditArchive = storedAuditLog + "-000001.gz"
+
+	// No command writes these two, but the release has read them.
+	editedProfiles     = "profiles-edited.toml"
+	editedHTTPSettings = "http-edited.toml"
+)
+
+// These replace the random secrets of frozen tokens.
+const (
+	pageToken = "test-phone-00000000000000000000000000000000"
+	readToken = "test-scripts-000000000000000000000000000000"
+	logsToken = "test-assistant-0000000000000000000000000000"
 )
 
 // A release is named by its commit.
 type release string
 
-// firstRelease stored only profiles and an audit log, and its gates must be updated.
-const firstRelease release = "71510e7"
+const (
+	// firstRelease stored only profiles and an audit log, and its gates must be updated.
+	firstRelease release = "71510e7"
+	// alertsRelease added watch, recordings and the HTTP server.
+	alertsRelease release = "cc60730"
+	// cachesRelease added the readings of disks and the markers of guest agents.
+	cachesRelease release = "2877bb4a"
+	// baselineRelease added the baseline, log access, audit archives and the gate's time factor.
+	baselineRelease release = "afbfabc4"
+)
 
 // releases returns every release, the oldest first.
 func releases(t *testing.T) (all []release) {
@@ -32,6 +60,17 @@ func releases(t *testing.T) (all []release) {
 		all = append(all, release(commit))
 	}
 	return all
+}
+
+// releasesSince returns a release and all later ones.
+func releasesSince(t *testing.T, first release) []release {
+	t.Helper()
+	all := releases(t)
+	i := slices.Index(all, first)
+	if i < 0 {
+		t.Fatalf("%s is not a listed release; run just freeze %[1]s", first)
+	}
+	return all[i:]
 }
 
 func (r release) path(name string) string { return filepath.Join(releasesDir, string(r), name) }
@@ -60,15 +99,12 @@ func TestEveryReleaseHasEveryGuard(t *testing.T) {
 			t.Errorf("%s covers %v, but the releases are %v; run just freeze COMMIT", file, frozen, listed)
 		}
 	}
-	for _, r := range listed {
-		patterns := []string{"profiles.toml", "pvelens/audit.jsonl"}
-		if r != firstRelease {
-			patterns = append(patterns, "pvelens/audit.jsonl.end", "http.toml", "notify", "recording.txt.gz", "recorded-guests.json",
-				storedHistory+"/[0-9]*.json.gz", storedHistory+"/accepted.json.gz", storedHistory+"/told-*.json.gz")
-		}
-		for _, pattern := range patterns {
-			if found, _ := filepath.Glob(r.path(pattern)); found == nil {
-				t.Errorf("%s has no %s; run just freeze %[1]s", r, pattern)
+	for _, kind := range storedKinds {
+		for _, r := range releasesSince(t, kind.since) {
+			for _, pattern := range kind.files {
+				if found, _ := filepath.Glob(r.path(pattern)); found == nil {
+					t.Errorf("%s has no %s (%s); run just freeze %[1]s", r, pattern, kind.name)
+				}
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -14,48 +13,119 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools"
+	"pvelens/tools/estate"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
 	"pvelens/tools/recording"
 	"pvelens/tools/show"
 	"pvelens/tools/web"
-	"pvelens/transport"
 )
+
+// A storedKind is something that releases store or read as configuration.
+type storedKind struct {
+	name  string
+	since release  // the first whose frozen data has it
+	files []string // patterns in a release's folder
+	check func(*testing.T, release)
+}
+
+var storedKinds = []storedKind{
+	{"profiles", firstRelease, []string{"profiles.toml"}, checkStoredProfiles},
+	{"audit log", firstRelease, []string{storedAuditLog}, checkStoredAuditLog},
+	{"audit end marker", alertsRelease, []string{storedAuditLog + ".end"}, checkStoredAuditEnd},
+	{"history", alertsRelease, []string{storedHistory + "/[0-9]*.json.gz", storedHistory + "/accepted.json.gz"}, checkStoredHistory},
+	{"alert state", alertsRelease, []string{storedHistory + "/told-*.json.gz"}, checkStoredAlertState},
+	{"recording", alertsRelease, []string{"recording.txt.gz", "recorded-guests.json"}, checkStoredRecording},
+	{"tokens", alertsRelease, []string{"http.toml"}, checkStoredTokens},
+	{"notify file", alertsRelease, []string{"notify"}, checkStoredNotifyFile},
+	{"disk readings", cachesRelease, []string{storedDiskReadings}, checkStoredDiskReadings},
+	{"agent marker", cachesRelease, []string{storedAgentMarker}, checkStoredAgentMarker},
+	{"pool readings", baselineRelease, []string{storedPoolReadings}, checkStoredPoolReadings},
+	{"edited profiles", baselineRelease, []string{editedProfiles}, checkEditedProfiles},
+	{"server settings", baselineRelease, []string{editedHTTPSettings}, checkEditedHTTPSettings},
+	{"logs scope", baselineRelease, []string{"http.toml"}, checkStoredLogsScope},
+	{"audit archive", baselineRelease, []string{storedAuditArchive, storedAuditLog + ".1"}, checkStoredAuditArchive},
+	{"baseline", baselineRelease, []string{storedBaseline}, checkStoredBaseline},
+	{"log memory", baselineRelease, []string{storedLogMemory}, checkStoredLogMemory},
+}
 
 // TestStoredDataOfReleasesOpensWhole reads the files that each release's own binary wrote.
 func TestStoredDataOfReleasesOpensWhole(t *testing.T) {
-	for _, r := range releases(t) {
-		kinds := map[string]func(*testing.T, release){"profiles": checkStoredProfiles, "audit log": checkStoredAuditLog}
-		if r != firstRelease {
-			kinds["history"] = checkStoredHistory
-			kinds["alert state"] = checkStoredAlertState
-			kinds["recording"] = checkStoredRecording
-			kinds["tokens"] = checkStoredTokens
-			kinds["notify file"] = checkStoredNotifyFile
-		}
-		for kind, check := range kinds {
-			t.Run(string(r)+"/"+kind, func(t *testing.T) {
+	for _, kind := range storedKinds {
+		for _, r := range releasesSince(t, kind.since) {
+			t.Run(string(r)+"/"+kind.name, func(t *testing.T) {
 				t.Parallel()
-				check(t, r)
+				kind.check(t, r)
 			})
 		}
 	}
 }
 
+// heimlaborNode is the node that each release scanned with [storedProfile].
+func heimlaborNode() fixtures.Scenario {
+	lab := fixtures.Heimlabor()
+	lab.Machines = lab.Machines[:1]
+	return lab
+}
+
 // install copies a release's data into a new installation, whose profile reaches a simulation
 // of the node that the release scanned.
 func (r release) install(t *testing.T) *installation {
-	lab := fixtures.Heimlabor()
-	lab.Machines = lab.Machines[:1]
-	in := newInstallation(t, "[profiles."+storedProfile+"]\nnodes = [\"pve1\"]\n").simulate(lab)
+	return r.installWith(t, storedProfile, heimlaborNode())
+}
+
+// installWith is install for any profile and scenario.
+func (r release) installWith(t *testing.T, profile string, s fixtures.Scenario) *installation {
+	s.Baseline = "" // it would replace the stored one
+	in := newInstallation(t, fmt.Sprintf("[profiles.%s]\nnodes = [%q]\n", profile, s.Machines[0].Name)).simulate(s)
 	if err := os.CopyFS(filepath.Join(in.dir, "pvelens"), os.DirFS(r.path("pvelens"))); err != nil {
 		t.Fatal(err)
 	}
 	return in
+}
+
+// An override answers some commands in place of a machine.
+type override struct {
+	fixtures.Source
+	ids    []string
+	answer fixtures.Answer
+}
+
+func (o override) Answer(c allowlist.Command) (fixtures.Answer, bool) {
+	if slices.Contains(o.ids, c.ID()) {
+		return o.answer, true
+	}
+	return o.Source.Answer(c)
+}
+
+// answering returns a scenario whose first machine gives one answer to the commands with these IDs.
+func answering(s fixtures.Scenario, a fixtures.Answer, ids ...string) fixtures.Scenario {
+	s.Machines = slices.Clone(s.Machines)
+	s.Machines[0].Source = override{s.Machines[0].Source, ids, a}
+	return s
+}
+
+func decodeJSON[T any](t *testing.T, text string) (value T) {
+	t.Helper()
+	if err := json.Unmarshal([]byte(text), &value); err != nil {
+		t.Fatalf("%v in %.500s", err, text)
+	}
+	return value
+}
+
+// unpackedText reads a file that may be compressed.
+func unpackedText(t *testing.T, path string) string {
+	t.Helper()
+	text, err := readRecording(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 // remove deletes the installation's files that match the patterns.
@@ -80,6 +150,13 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 		if logs, ok := reflect.TypeAssert[profiles.LogAccess](value); ok { // written as a boolean or a list
 			text = show.Either(logs.Only == nil, fmt.Sprint(logs.All), fmt.Sprint(logs.Only))
 		}
+		if thresholds, ok := reflect.TypeAssert[map[string]profiles.Limits](value); ok {
+			tables := map[string]map[string]float64{}
+			for code, limits := range thresholds {
+				tables[code] = map[string]float64{"warning": estate.ValueOr(limits.Warning, 0), "critical": estate.ValueOr(limits.Critical, 0)}
+			}
+			text = fmt.Sprint(tables)
+		}
 		got[field.Tag.Get("toml")] = text
 	}
 	for key, want := range table {
@@ -92,44 +169,37 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 // The file from init shows every key in a comment, so it is also read with all of them enabled.
 func checkStoredProfiles(t *testing.T, r release) {
 	written := fileText(t, r.path("profiles.toml"))
-	for _, text := range []string{written, regexp.MustCompile(`(?m)^# (\w+ = )`).ReplaceAllString(written, "$1")} {
-		var want struct {
-			Default  string
-			Profiles map[string]map[string]any
-		}
-		if err := toml.Unmarshal([]byte(text), &want); err != nil || len(want.Profiles[want.Default]) < 2 {
-			t.Fatalf("%v in\n%s", err, text)
-		}
-		config, err := profiles.Load(filepath.Join(newInstallation(t, text).dir, "profiles.toml"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		profile, err := config.Select("")
+	wantProfiles(t, written)
+	wantProfiles(t, regexp.MustCompile(`(?m)^# (\w+ = )`).ReplaceAllString(written, "$1"))
+}
+
+func checkEditedProfiles(t *testing.T, r release) {
+	wantProfiles(t, fileText(t, r.path(editedProfiles)))
+}
+
+// wantProfiles fails unless every value of a profiles.toml is loaded.
+func wantProfiles(t *testing.T, text string) {
+	t.Helper()
+	var want struct {
+		Default  string
+		Profiles map[string]map[string]any
+	}
+	if err := toml.Unmarshal([]byte(text), &want); err != nil || len(want.Profiles[want.Default]) < 2 {
+		t.Fatalf("%v in\n%s", err, text)
+	}
+	config, err := profiles.Load(filepath.Join(newInstallation(t, text).dir, "profiles.toml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, table := range want.Profiles {
+		profile, err := config.Select(show.If(name != want.Default, name))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := tools.CheckProfile(profile); err != nil {
 			t.Error(err)
 		}
-		wantTOMLFields(t, want.Profiles[want.Default], profile)
-	}
-}
-
-func checkStoredAuditLog(t *testing.T, r release) {
-	path := r.install(t).app(io.Discard).auditPath()
-	if err := os.Chmod(path, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	lines := strings.Count(fileText(t, path), "\n")
-	before, err := transport.VerifyAudit(path, "")
-	if err != nil || !before.Whole || before.Parts[0].Lines != lines {
-		t.Fatalf("%d lines: %+v, %v", lines, before, err)
-	}
-	if _, err := transport.FileAudit(path).Start("new"); err != nil {
-		t.Fatal(err)
-	}
-	if after, err := transport.VerifyAudit(path, before.Head); err != nil || !after.Whole || after.Head == before.Head {
-		t.Errorf("after appending: %+v, %v", after, err)
+		wantTOMLFields(t, table, profile)
 	}
 }
 
@@ -162,19 +232,15 @@ func jsonValues(t *testing.T, text []byte) map[string]bool {
 	return values
 }
 
-// wantEveryValue fails unless each value in a compressed JSON file is also in what was read from it.
+// wantEveryValue fails unless each value in a JSON file is also in what was read from it.
 func wantEveryValue[T any](t *testing.T, file string, read T) {
 	t.Helper()
-	stored, err := readRecording(file) // unpacks any file
-	if err != nil {
-		t.Fatal(err)
-	}
 	encoded, err := json.Marshal(read)
 	if err != nil {
 		t.Fatal(err)
 	}
 	kept := jsonValues(t, encoded)
-	for value := range jsonValues(t, stored) {
+	for value := range jsonValues(t, []byte(unpackedText(t, file))) {
 		if !kept[value] {
 			t.Errorf("%s: lost %s", filepath.Base(file), value)
 		}
@@ -280,6 +346,29 @@ func checkStoredTokens(t *testing.T, r release) {
 	in.expect(pageToken, "/metrics", "", 403, "")
 	in.expect(readToken, "/api/list_nodes", "", 200, "pve1")
 	in.expect(readToken, "/api/list_guests", "", 404, "")
+}
+
+func checkStoredLogsScope(t *testing.T, r release) {
+	in := r.install(t)
+	in.backends[storedProfile].Profile.Logs.All = true
+	in.write("http.toml", fileText(t, r.path("http.toml")))
+	in.serve()
+	in.expect(logsToken, "/api/get_logs?subject=pve1", "", 200, "untrusted_text")
+}
+
+// The settings are only decoded, because a server would contact their issuer.
+func checkEditedHTTPSettings(t *testing.T, r release) {
+	text := []byte(fileText(t, r.path(editedHTTPSettings)))
+	var want map[string]any
+	if err := toml.Unmarshal(text, &want); err != nil {
+		t.Fatal(err)
+	}
+	delete(want, "tokens") // the same as in http.toml
+	settings, err := web.Decode(text)
+	if err != nil || len(want) == 0 {
+		t.Fatalf("%v in\n%s", err, text)
+	}
+	wantTOMLFields(t, want, settings)
 }
 
 func checkStoredNotifyFile(t *testing.T, r release) {

@@ -16,6 +16,7 @@ import (
 )
 
 // buildReleases builds the programs of each release from the git history into dir/COMMIT.
+// With -trimpath, the build cache holds their packages whatever the temporary directory.
 func buildReleases(t *testing.T, dir string) {
 	t.Helper()
 	for _, r := range releases(t) {
@@ -24,7 +25,7 @@ func buildReleases(t *testing.T, dir string) {
 		}
 		source := t.TempDir()
 		shell(t, `git archive "$1" | tar -xC "$2"`, string(r), source)
-		build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", filepath.Join(dir, string(r))+"/", "./cmd/...")
+		build := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", filepath.Join(dir, string(r))+"/", "./cmd/...")
 		build.Dir = source
 		if out, err := build.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
@@ -80,6 +81,26 @@ func TestGateUpgradeInBothDirections(t *testing.T) {
 				user.pairWith(t, r)
 			}
 		})
+	}
+	for _, r := range releasesSince(t, baselineRelease) {
+		t.Run(string(r)+" settings", func(t *testing.T) { checkGateSettings(t, r) })
+	}
+}
+
+// checkGateSettings has a release's own script restrict its gate, and then updates the gate.
+func checkGateSettings(t *testing.T, r release) {
+	shell(t, `"$1" gate install-script >"$3"; sh "$3" --update --gate "$2" --allow node --logs host,101 --time-factor 3`,
+		r.program("pvelens"), r.program("pvelens-gate"), filepath.Join(t.TempDir(), "gate-install.sh"))
+	updateGate(t, filepath.Join(os.Getenv(inside), "gate"))
+	type settings struct {
+		Allow allowlist.Reach
+		Logs  string
+	}
+	if got, want := decodeJSON[settings](t, shell(t, `"$1" --version`, allowlist.GatePath)), (settings{allowlist.Node, "host,101"}); got != want {
+		t.Errorf("the updated gate has %+v, want %+v", got, want)
+	}
+	if factor := strings.TrimSpace(fileText(t, "/etc/pvelens-gate.time-factor")); factor != "3" {
+		t.Errorf("the time factor is %q, want 3", factor)
 	}
 }
 
