@@ -6,8 +6,8 @@ import (
 )
 
 // A template is a message without what varies between occurrences. It depends on that message
-// alone, never on the order of messages. A Memory stores hashes of templates, so raise
-// memoryVersion when they change.
+// alone, never on the order of messages. A Memory stores hashes of templates, so a change
+// to them makes messages that a release has seen look new.
 
 // placeholder stands for any run of variable tokens.
 const placeholder = '#'

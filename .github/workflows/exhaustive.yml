@@ -1,0 +1,35 @@
+# Runs every test on every scenario, each night and before a release.
+name: exhaustive
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+  workflow_call:
+permissions: {}
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    permissions:
+      contents: read
+    container:
+      image: node:20-bookworm # the tests install Debian's packages
+      options: --privileged --init # they start dockerd and systemd in namespaces
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the compatibility guards build earlier releases
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with:
+          go-version-file: go.mod
+          cache: false
+      - name: Install sudo and micromamba
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq sudo
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          curl -fsSL -o /usr/local/bin/micromamba \
+            https://github.com/mamba-org/micromamba-releases/releases/download/2.1.1-0/micromamba-linux-64
+          chmod +x /usr/local/bin/micromamba
+      - run: npx --yes --package rust-just@1.57.0 just exhaustive
