@@ -47,7 +47,9 @@ func featuresOf(t *testing.T, env *ask.Env, answers []exchange) features {
 }
 
 // beyondScenarios holds the finding codes and commands that no scenario can reach, with the reason.
-var beyondScenarios = map[string]string{}
+var beyondScenarios = map[string]string{
+	"SMART_CABLE": "it needs an earlier scan's readings; TestRepeatedScansLeaveAnIdleDiskAlone has them",
+}
 
 // coverage holds the features of each scenario, by its name.
 type coverage map[string]features

@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -25,7 +27,7 @@ var knownWrong = []string{}
 
 // TestScenariosAreJudgedRightly asks each cluster of fixtures/scenarios its own
 // questions and holds the answers against what its entry right says. No advice
-// in them destroys anything.
+// in them destroys anything. In CI, it also audits each, and checks the covering set.
 func TestScenariosAreJudgedRightly(t *testing.T) {
 	names := scenarios.Names()
 	for _, name := range knownWrong {
@@ -33,11 +35,27 @@ func TestScenariosAreJudgedRightly(t *testing.T) {
 			t.Errorf("knownWrong names %s, which is no scenario", name)
 		}
 	}
+	audits := os.Getenv("CI") == "true" || *update
+	var mu sync.Mutex
+	covered := coverage{}
+	t.Cleanup(func() { // after the parallel subtests
+		if audits && len(covered) == len(names) && !t.Failed() {
+			covered.matchesCoveringFile(t)
+			covered.reachesEverything(t)
+		}
+	})
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			wrong, known := misjudged(t, name), slices.Contains(knownWrong, name)
-			switch {
+			questions := inquiries(t, name)
+			if len(questions) == 0 {
+				t.Fatal("no question")
+			}
+			if audits {
+				questions = append(questions, inquiry{question: `config_audit {"detail":"detailed","limit":200,"deep":true}`})
+			}
+			wrong, has := misjudged(t, name, questions)
+			switch known := slices.Contains(knownWrong, name); {
 			case known && wrong == "":
 				t.Error("answered rightly: take it off the list knownWrong")
 			case !known && wrong != "":
@@ -45,6 +63,9 @@ func TestScenariosAreJudgedRightly(t *testing.T) {
 			case known:
 				t.Log("known: " + wrong)
 			}
+			mu.Lock()
+			defer mu.Unlock()
+			covered[name] = has
 		})
 	}
 }
@@ -103,11 +124,9 @@ func (q inquiry) broken(t *testing.T, answer string) string {
 	return ""
 }
 
-// misjudged returns the first question whose answer is not right, or "". One
-// process is asked all of them, in their order. As with --at, they are judged as
+// scenarioEnv replays a scenario for its own questions. As with --at, they are judged as
 // of the recording, and this host's clock shows another day.
-func misjudged(t *testing.T, name string) string {
-	sc := scenarios.Cluster(t, name)
+func scenarioEnv(t *testing.T, sc fixtures.Scenario) *ask.Env {
 	env := asktest.Replay(t, sc, fixtures.Options{})
 	env.At = &sc.Clock
 	b, err := env.Open("")
@@ -117,23 +136,35 @@ func misjudged(t *testing.T, name string) string {
 	b.Now = func() time.Time { return sc.Clock.Add(18 * 24 * time.Hour) }
 	profile := b.Profile
 	profile.PermittedNetworks = append(profile.PermittedNetworks, netip.MustParsePrefix("10.0.0.0/8"), netip.MustParsePrefix("192.168.0.0/16"))
-	all := inquiries(t, name)
-	for _, q := range all {
-		answer := replied(t, env, q.question)
+	return env
+}
+
+// misjudged returns the first question whose answer is not right, or "", and the features of
+// the answers. One process is asked all of them, in their order.
+func misjudged(t *testing.T, name string, questions []inquiry) (wrong string, _ features) {
+	sc := scenarios.Cluster(t, name)
+	env := scenarioEnv(t, sc)
+	var answers []exchange
+	for _, q := range questions {
+		answer, e := exchanged(t, env, q.question)
+		answers = append(answers, e)
 		keepsOtherOptions(t, sc, answer)
 		if condition := q.broken(t, answer); condition != "" {
-			return fmt.Sprintf("asked %s, want %s, got %.2000s", q.question, condition, answer)
+			wrong = fmt.Sprintf("asked %s, want %s, got %.2000s", q.question, condition, answer)
+			break
 		}
 	}
-	if len(all) == 0 {
-		t.Fatal("no question")
-	}
-	keepsOtherOptions(t, sc, replied(t, env, `config_audit {"detail":"detailed","limit":200}`))
-	return ""
+	return wrong, featuresOf(t, env, answers)
 }
 
 // replied returns the answer to "tool {arguments}" as JSON; an error is {"error": text}.
 func replied(t *testing.T, env *ask.Env, question string) string {
+	answer, _ := exchanged(t, env, question)
+	return answer
+}
+
+// exchanged is replied, and also returns the result itself, which is nil after an error.
+func exchanged(t *testing.T, env *ask.Env, question string) (string, exchange) {
 	tool, args, _ := strings.Cut(question, " ")
 	var v any
 	var err error
@@ -145,9 +176,9 @@ func replied(t *testing.T, env *ask.Env, question string) string {
 	if err != nil {
 		v = map[string]string{"error": err.Error()}
 	}
-	if answer, ok := v.(show.Tabler); ok {
-		exchange{tool, args, answer}.losesNothing(t)
-	}
+	answer, _ := v.(show.Tabler)
+	e := exchange{tool, args, answer}
+	e.losesNothing(t)
 	if audit, ok := v.(*judge.Audit); ok && audit != nil {
 		factsMatchEvidence(t, audit)
 	}
@@ -155,5 +186,5 @@ func replied(t *testing.T, env *ask.Env, question string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(b)
+	return string(b), e
 }
