@@ -28,7 +28,8 @@ func TestCheckLineReadsLine(t *testing.T) {
 // A changed byte makes another line: refused, unless it is another value of a
 // slot in the same form.
 func TestCheckLineIsExact(t *testing.T) {
-	for _, f := range forms {
+	t.Parallel()
+	for _, f := range formsToMutate() {
 		c, err := Check(hostRole(f), fill(f.Argv, 1)...)
 		if err != nil {
 			t.Fatal(err)

@@ -2,6 +2,7 @@ package allowlist
 
 import (
 	"errors"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -22,11 +23,23 @@ func TestEveryFormPermitsItsWords(t *testing.T) {
 	}
 }
 
+// formsToMutate is every form with CI=true. Otherwise it is every sixteenth, because all of
+// them take half a minute.
+func formsToMutate() (chosen []Form) {
+	for i, f := range forms {
+		if os.Getenv("CI") == "true" || i%16 == 0 {
+			chosen = append(chosen, f)
+		}
+	}
+	return chosen
+}
+
 // Every mutation of permitted words is refused, or differs in a slot's value
 // alone and is permitted by the same form, or is itself an entry of the table.
 func TestEveryMutationIsRefused(t *testing.T) {
-	tried := 0
-	for _, f := range forms {
+	t.Parallel()
+	tried, chosen := 0, formsToMutate()
+	for _, f := range chosen {
 		for _, words := range [][]string{fill(f.Argv, 1), fill(f.Argv, 2)} {
 			for _, m := range mutations(words) {
 				tried++
@@ -38,8 +51,8 @@ func TestEveryMutationIsRefused(t *testing.T) {
 			}
 		}
 	}
-	if tried < 50000 {
-		t.Errorf("tried %d mutations, want 50000", tried)
+	if want := 50000 * len(chosen) / len(forms); tried < want {
+		t.Errorf("tried %d mutations, want %d", tried, want)
 	}
 }
 

@@ -76,6 +76,7 @@ func lossesIn(t *testing.T, env *ask.Env) (losses []string, look *history.Look) 
 }
 
 func TestHealthyHomelabsLoseNothingInAMonth(t *testing.T) {
+	slowSweep(t)
 	const day = 24 * time.Hour
 	for _, name := range scenarios.Names() {
 		if !strings.HasPrefix(name, "home-") {

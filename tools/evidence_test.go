@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"regexp"
 	"runtime"
@@ -170,13 +169,11 @@ func gradedCodes(scan *history.Look) map[string]bool {
 // Two empty replies are the same as true ones: that of a search, which a healthy host gives, and
 // a successful listing without entries, which says that they were removed but not that they recovered.
 func TestGoodNewsNeedsEvidence(t *testing.T) {
+	slowSweep(t)
 	t.Parallel()
 	type trial struct{ verdict, command string }
 	tried := map[trial]bool{}
-	for i, name := range scenarios.Sample() {
-		if os.Getenv("CI") != "true" && name != "homelab" && i%14 != 0 {
-			continue
-		}
+	for _, name := range scenarios.Sample() {
 		t.Run(name, func(t *testing.T) {
 			sc := rememberedCluster(t, name)
 			if !slices.ContainsFunc(sc.Machines, func(m fixtures.Machine) bool { return m.Role == allowlist.PVE }) {

@@ -1,7 +1,6 @@
 package tools
 
 import (
-	"os"
 	"strings"
 	"testing"
 
@@ -173,10 +172,8 @@ func most(tool string) int {
 // A model's context must not be filled by one call, however large the cluster, and an
 // answer that was cut says so. TestReportsFitTheirSchemas holds this for the scenarios.
 func TestConciseAnswersFit(t *testing.T) {
-	large := Size{Nodes: 12, Guests: 800, Offline: 3}
-	if os.Getenv("CI") == "true" {
-		large = Size{Nodes: 32, Guests: 2500, Offline: 3}
-	}
+	slowSweep(t)
+	large := Size{Nodes: 32, Guests: 2500, Offline: 3}
 	for _, size := range []Size{{Nodes: 3, Guests: 50, Seed: 7}, large} {
 		env := asktest.Replay(t, Generate(size), fixtures.Options{})
 		flooded := withLogs(t, simulatingLogs(Generate(size)), floodedJournals())

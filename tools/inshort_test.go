@@ -73,6 +73,7 @@ pvestatd-dead
 
 // Whoever reads but the beginning of an answer at its defaults knows the answer.
 func TestFirstBytesHoldTheAnswer(t *testing.T) {
+	slowSweep(t)
 	asked, name := map[string]bool{}, ""
 	env := withLogs(t, fixtures.Homelab(), nil)
 	for line := range strings.Lines(strings.TrimSpace(firstBytes)) {

@@ -15,6 +15,7 @@ import (
 // Both tools over a cluster of sixteen nodes, two of them off: files only where
 // that is promised, one archive list a storage, and no guest forgotten.
 func TestLargeClusterCoverageAndPlan(t *testing.T) {
+	slowSweep(t)
 	t.Parallel()
 	size := Size{Nodes: 16, Guests: 800, Offline: 2, Seed: 3}
 	env := asktest.Replay(t, Generate(size), fixtures.Options{})

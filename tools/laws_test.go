@@ -287,10 +287,7 @@ var misleading = []struct {
 // with one source that is of no use. Then nothing may be promised as before: fresh, in
 // a backup, running, free, ok, complete.
 func TestNoPromiseWithoutItsSource(t *testing.T) {
-	ways := len(misleading)
-	if os.Getenv("CI") != "true" {
-		ways = 1 // all of them take as long as the other laws together
-	}
+	slowSweep(t)
 	for _, name := range []string{"sound-cluster", "sound-homelab"} {
 		for _, q := range inquiries(t, name) {
 			if !strings.HasSuffix(q.question, "}") || strings.HasPrefix(q.question, "capabilities") {
@@ -314,7 +311,7 @@ func TestNoPromiseWithoutItsSource(t *testing.T) {
 					if skipped, _ := unrecorded.Load(form); skipped == true {
 						continue // the result rests on the command's fallback
 					}
-					faults := misleading[:ways]
+					faults := misleading
 					if allowlist.ByID(form).Optional() {
 						faults = misleading[:1] // many of these print only trouble, so less output can be healthy
 					}

@@ -62,6 +62,7 @@ func eachList(t *testing.T, test func(t *testing.T, env *ask.Env, tool Tool, req
 }
 
 func TestExplicitLimitIsHonoured(t *testing.T) {
+	slowSweep(t)
 	eachList(t, func(t *testing.T, env *ask.Env, tool Tool, required string) {
 		for _, limit := range []int{1, 15, 50, 51} {
 			page := pageOf(t, env, tool, fmt.Sprintf(`{%s"limit":%d}`, required, limit))

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -54,15 +53,12 @@ var everyNode = map[string]string{
 // ssh_config calls it, the answer is the same; one that never says it costs its own
 // part alone.
 func TestFirstAnswersInAnyOrder(t *testing.T) {
+	slowSweep(t)
 	const soon, late, never = time.Second, 5 * time.Second, time.Hour
 	orders := [][]time.Duration{{0, soon, late}, {0, late, soon}, {soon, 0, late}, {late, 0, soon}, {soon, late, 0}, {late, soon, 0}, {never, 0, soon}, {soon, never, 0}, {0, soon, never}}
 	// With an address of the cluster a node is known before it has said who it is.
 	ways := [][]string{{"10.64.0.11", "10.64.0.12", "10.64.0.13"}, {"10.64.0.11", "", ""}, {"", "10.64.0.12", ""}}
-	for i, tool := range All() {
-		ways := ways
-		if os.Getenv("CI") != "true" {
-			ways = ways[i%len(ways):][:1] // all of them take three times as long
-		}
+	for _, tool := range All() {
 		t.Run(tool.Name, func(t *testing.T) {
 			t.Parallel()
 			for _, way := range ways {

@@ -18,6 +18,7 @@ var clusterTools = []string{"cluster_health", "storage_health", "recent_tasks", 
 
 // A big cluster is answered within the deadline, small, and without keeping much.
 func TestScale(t *testing.T) {
+	slowSweep(t)
 	t.Parallel()
 	env := asktest.Replay(t, Generate(Size{Nodes: 12, Guests: 900}), fixtures.Options{})
 	for _, name := range clusterTools {

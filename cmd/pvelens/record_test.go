@@ -23,11 +23,7 @@ import (
 
 // A recording gives the same results as the cluster it was made from.
 func TestARecordingAnswersAsItsCluster(t *testing.T) {
-	names := scenarios.Sample()
-	if os.Getenv("CI") != "true" {
-		names = []string{"homelab"}
-	}
-	for _, name := range names {
+	for _, name := range scenarios.Sample() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			env := asktest.Replay(t, withoutBaseline(scenarios.Cluster(t, name)), fixtures.Options{})

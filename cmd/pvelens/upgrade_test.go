@@ -72,7 +72,11 @@ func TestGateUpgradeInBothDirections(t *testing.T) {
 	}
 	user := startNodes(t).as("pvelens", "gate")
 	keepFresh(t)
-	for _, r := range releases(t) {
+	paired := releases(t)
+	if os.Getenv("PVELENS_TEST_ALL") != "true" {
+		paired = paired[len(paired)-2:] // each pairing runs thousands of commands through sudo
+	}
+	for _, r := range paired {
 		t.Run(string(r), func(t *testing.T) {
 			updateGate(t, r.program("pvelens-gate"))
 			if r == firstRelease {
