@@ -18,7 +18,7 @@ test:
 release tag="":
     go run .ci/release.go {{tag}}
 
-# after a release: move every compatibility guard forward to its commit; needs root and sshd
+# after a release: move every compatibility guard forward to its commit
 freeze commit:
     bash .ci/freeze-release {{quote(commit)}}
 
@@ -26,7 +26,7 @@ freeze commit:
 docs:
     go test ./allowlist ./cmd/pvelens -run Docs -update
 
-# rewrite the golden reports; read the diff
+# rewrite the golden reports and the covering set of scenarios; read the diff
 golden:
     go test ./tools -update
 
@@ -52,5 +52,10 @@ fuzz target package time="60s":
 vuln:
     go run golang.org/x/vuln/cmd/govulncheck@latest ./...
 
+# what every change must pass; needs Debian, Node.js and micromamba
 ci:
-    sudo bash .ci/run
+    sudo env "PATH=$PATH" bash .ci/run
+
+# every test on every scenario, and every release target
+exhaustive:
+    sudo env "PATH=$PATH" bash .ci/run --exhaustive

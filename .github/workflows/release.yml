@@ -1,11 +1,15 @@
-# Builds what .ci/release.go makes, for a tag, and publishes it. The job that runs the
-# project's code may write nothing; the one that may write runs none of it.
+# Tests a tag exhaustively, builds what .ci/release.go makes, and publishes it. The jobs that
+# run the project's code may write nothing; the one that may write runs none of it.
 name: release
 on:
   push:
     tags: ["v*"]
 permissions: {}
 jobs:
+  test:
+    uses: ./.github/workflows/exhaustive.yml
+    permissions:
+      contents: read
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
@@ -27,7 +31,7 @@ jobs:
           path: dist
           if-no-files-found: error
   publish:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
