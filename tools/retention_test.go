@@ -128,8 +128,7 @@ func TestUnwritableAuditLogDoesNotBlameTheNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer backend.Pool.Close()
-	// Nothing can be created below this path, not even by a command that outlives the test.
-	backend.Pool = transport.New(transport.Options{Audit: transport.FileAudit(os.DevNull + "/audit.jsonl")})
+	backend.Pool = transport.New(transport.Options{Audit: transport.FileAudit(t.TempDir())}) // a folder is no log
 	defer backend.Pool.Close()
 	_, err = WatchTool.Call(t.Context(), env, nil)
 	if err == nil || !strings.HasPrefix(ask.AsError(err).Message, "the audit log ") {

@@ -235,7 +235,7 @@ func (c *credentials) askAgent() (keys []offer) {
 	if path == "" || path == "none" {
 		return nil
 	}
-	conn, err := dialAgent(path)
+	conn, err := c.node.pool.dialAgent(path)
 	if path == usualAgent && os.IsNotExist(err) {
 		return nil
 	}

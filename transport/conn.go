@@ -2,6 +2,7 @@ package transport
 
 import (
 	"cmp"
+	"context"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -69,9 +70,12 @@ func (cn *conn) release() {
 	}
 }
 
-// wait marks the connection as ended when it has.
+// wait marks the connection as ended when it has. It ends the connection with the pool,
+// which no longer knows one that was replaced while a command still ran on it.
 func (cn *conn) wait() {
+	stop := context.AfterFunc(cn.pool.ctx, cn.close)
 	cn.client.Wait()
+	stop()
 	cn.mu.Lock()
 	cn.gone = true
 	cn.mu.Unlock()

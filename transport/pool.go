@@ -56,6 +56,9 @@ type Pool struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
+	dialAgent func(path string) (net.Conn, error)
+	writers   sync.WaitGroup // calls that may still write to the audit log
+
 	mu    sync.Mutex
 	nodes map[string]*node
 	doors map[string]chan struct{} // of an address or a bastion: a token for each dial in flight
@@ -80,7 +83,7 @@ func New(o Options) *Pool {
 	}
 	ctx, cancel := context.WithCancelCause(context.Background())
 	return &Pool{
-		opt: o, time: defaultTiming, dials: make(chan struct{}, maxDials),
+		opt: o, time: defaultTiming, dials: make(chan struct{}, maxDials), dialAgent: dialAgent,
 		ctx: ctx, cancel: cancel, nodes: map[string]*node{}, doors: map[string]chan struct{}{},
 	}
 }
@@ -93,7 +96,7 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 	if f := c.Form(); c.IsZero() || h.Role == allowlist.Both || !f.SentTo(h.Role) { // a host has one role
 		line.Event, line.Class = "refused", "internal"
 		err := &Error{Code: Internal, Message: fmt.Sprintf("command %q is for role %q, but this host has role %q", f.ID, f.Role, h.Role)}
-		return Result{}, asError(h.Target.Name, cmp.Or(p.opt.Audit.append(ctx, line), error(err)))
+		return Result{}, asError(h.Target.Name, cmp.Or(p.record(ctx, line), error(err)))
 	}
 	if err := c.Form().Within(h.Allow); err != nil {
 		return Result{}, &Error{Code: Refused, Node: h.Target.Name, Message: err.Error(), Err: err}
@@ -110,8 +113,37 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 	return res, nil
 }
 
+// beginWriting makes Close wait until done is called, and fails once Close has begun. The
+// context ends with the pool, so that Close does not wait long for a locked log.
+func (p *Pool) beginWriting(ctx context.Context) (_ context.Context, done func(), _ error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.ctx.Err() != nil {
+		return nil, nil, errClosed
+	}
+	p.writers.Add(1)
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(p.ctx, cancel)
+	return ctx, func() { stop(); cancel(); p.writers.Done() }, nil
+}
+
+// record writes a single line of the log.
+func (p *Pool) record(ctx context.Context, line AuditLine) error {
+	ctx, done, err := p.beginWriting(ctx)
+	if err != nil {
+		return err
+	}
+	defer done()
+	return p.opt.Audit.append(ctx, line)
+}
+
 // audited runs a command between its two lines of the log.
 func (p *Pool) audited(ctx context.Context, line AuditLine, run func() (Result, error)) (Result, error) {
+	ctx, done, err := p.beginWriting(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	defer done()
 	if err := p.opt.Audit.append(ctx, line); err != nil {
 		return Result{}, err
 	}
@@ -152,13 +184,13 @@ func (p *Pool) run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 func (p *Pool) Refused(ctx context.Context, h *Host, r *allowlist.Refusal) error {
 	line := auditLine(ctx, "refused", h, r.Form)
 	line.Class, line.Slot, line.Length, line.Byte = string(r.Class), r.Slot, r.Len, r.Byte
-	return p.opt.Audit.append(ctx, line)
+	return p.record(ctx, line)
 }
 
 // Tells writes the audit line of news that go to a target, which is named by its kind
 // alone. They are no SSH, and may only be sent when this returns no error.
 func (p *Pool) Tells(profile, target string) error {
-	return p.opt.Audit.append(context.Background(), AuditLine{Event: "told", Asker: Asker{Tool: "watch", Profile: profile}, Values: map[string]string{"target": target}})
+	return p.record(context.Background(), AuditLine{Event: "told", Asker: Asker{Tool: "watch", Profile: profile}, Values: map[string]string{"target": target}})
 }
 
 // ResetBackoff ends the pauses after failed connections, so that the next command dials
@@ -176,8 +208,9 @@ func (p *Pool) ResetBackoff() {
 	}
 }
 
-// Close ends all connections and dials, and waits for them. Commands that run
-// return an error with code CANCELLED.
+// Close ends all connections, dials and commands, and waits for them, but not for any node.
+// Running and later commands return an error with code CANCELLED. Once Close has returned,
+// the pool writes nothing more to the audit log.
 func (p *Pool) Close() error {
 	p.mu.Lock()
 	p.cancel(errClosed)
@@ -187,6 +220,7 @@ func (p *Pool) Close() error {
 	for _, n := range nodes {
 		n.close()
 	}
+	p.writers.Wait()
 	return nil
 }
 

@@ -55,6 +55,7 @@ func (a *app) builtInBackend(name string) *ask.Backend {
 		Name: name, SSHUser: "root", Resolver: "builtin", Transport: "ssh", PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24")},
 		ConnectTimeout: demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
 	}, transport.MemoryAudit(), nil)
+	a.onExit(func() { _ = b.Pool.Close() })
 	b.Source, b.History = "demo", a.historyPath(folder)
 	return b
 }

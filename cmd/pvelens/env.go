@@ -152,6 +152,11 @@ func (a *app) openAudit() (*transport.Audit, error) {
 	if a.runsNothing {
 		return transport.MemoryAudit(), nil
 	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.closed { // a server has given up on the request that asks
+		return nil, ask.Errorf(show.Cancelled, "pvelens is shutting down")
+	}
 	path := a.auditPath()
 	audit := transport.FileAudit(path)
 	head, err := audit.Start(version())

@@ -100,6 +100,7 @@ type app struct {
 
 	mu       sync.Mutex
 	close    []func()
+	closed   bool                    // shutdown has run
 	backends map[string]*ask.Backend // by the profile's own name
 }
 
@@ -135,13 +136,17 @@ func (a *app) shutdown() {
 	for i := len(a.close) - 1; i >= 0; i-- {
 		a.close[i]()
 	}
-	a.close = nil
+	a.close, a.closed = nil, true
 }
 
-// onExit runs f when the program ends.
+// onExit runs f when the program ends, or at once if it has.
 func (a *app) onExit(f func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if a.closed {
+		f()
+		return
+	}
 	a.close = append(a.close, f)
 }
 

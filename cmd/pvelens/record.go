@@ -314,7 +314,9 @@ func (a *app) replayBackend() (*ask.Backend, error) {
 			sc.Machines[i].User = "user"
 		}
 	}
-	return replay.Backend(sc, p, transport.MemoryAudit(), nil), nil
+	b := replay.Backend(sc, p, transport.MemoryAudit(), nil)
+	a.onExit(func() { _ = b.Pool.Close() })
+	return b, nil
 }
 
 // readRecording reads a file, packed or not.

@@ -91,6 +91,9 @@ const (
 // proxies that the settings name.
 func (d *Door) Serve(ctx context.Context, l net.Listener) error {
 	defer l.Close()
+	ctx, stop := context.WithCancel(ctx)
+	defer d.awaitScans()
+	defer stop()
 	s := d.Settings
 	if s.Cert == "" && len(s.Proxies) == 0 && !loopback(host(l.Addr().String())) {
 		return errors.New("remote access needs TLS to protect the tokens: set cert and key, or proxies")

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -78,6 +80,20 @@ func (d *Door) Expire(profile string) {
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
 	cache.expired = true
+}
+
+// awaitScans returns when the running scans have ended.
+func (d *Door) awaitScans() {
+	d.mu.Lock()
+	caches := slices.Collect(maps.Values(d.caches))
+	d.mu.Unlock()
+	for _, l := range caches {
+		l.mu.Lock()
+		if l.busy != nil {
+			l.wait(context.Background())
+		}
+		l.mu.Unlock()
+	}
 }
 
 func (l *lookout) renew(done chan struct{}) {
