@@ -43,8 +43,9 @@ var ownCases = []sshCase{
 	{name: "ignoreunknown-odd-value", hosts: []string{"a"}, config: "IgnoreUnknown Foo\nFoo \"a b\nUser a\n"},
 	{name: "ignoreunknown-in-include", hosts: []string{"a"}, config: "Include i.conf\nFoo 1\nUser a\n", files: map[string]string{"i.conf": "IgnoreUnknown Foo\n"}},
 	{name: "canonical-no", hosts: []string{"a"}, config: "CanonicalizeHostname no\nUser a\n"},
-	{name: "canonical-yes", hosts: []string{"a"}, config: "CanonicalizeHostname yes\nCanonicalDomains invalid\nUser a\n"},
-	{name: "canonical-other-host", hosts: []string{"a", "b"}, config: "Host b\n CanonicalizeHostname yes\n CanonicalDomains invalid\nHost *\n User a\n"},
+	// With an address, ssh makes no DNS lookup.
+	{name: "canonical-yes", hosts: []string{"a"}, config: "CanonicalizeHostname yes\nCanonicalDomains invalid\nUser a\nHostName 192.0.2.1\n"},
+	{name: "canonical-other-host", hosts: []string{"a", "b"}, config: "Host b\n CanonicalizeHostname yes\n CanonicalDomains invalid\n HostName 192.0.2.1\nHost *\n User a\n"},
 	{name: "tag", hosts: []string{"a"}, config: "Host a\n Tag lab\nMatch tagged lab\n User tagged\n"},
 	{name: "match-final", hosts: []string{"a"}, config: "Host a\n HostName B.lan\nMatch final host b.lan\n User late\n Port 4\nMatch final all\n User all\nHost b.lan\n Port 5\n"},
 	{name: "match-canonical", hosts: []string{"a"}, config: "Match canonical\n User c\nMatch !canonical\n Port 7\n"},

@@ -37,7 +37,10 @@ volumes:
 // Compose 1 writes no depends_on label, so that in a stopped stack nobody can tell a
 // job from a service; Compose 2 does.
 func TestRealCompose(t *testing.T) {
-	ctx, dir := realEnv(t, "docker", "dockerd", "docker-compose", "docker-compose-2")
+	ctx, dir, ok := realEnv(t, "docker", "dockerd", "docker-compose", "docker-compose-2")
+	if !ok {
+		return
+	}
 	l, _ := dockerd(t, ctx, dir)
 	l.image(t, "docker")
 	if _, err := l.here(nil, "docker", "run", "-d", "--name", "loop", "--restart", "always", "lab/busybox:1", "/bin/sh", "-c", "/bin/busybox sleep 11; exit 3"); err != nil {

@@ -19,6 +19,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
@@ -54,9 +55,9 @@ func (l local) run(argv []string) fixtures.Answer {
 	return a
 }
 
-// realEnv says whether real runtimes may be started here; they need root, and
-// leave a bridge docker0 behind.
-func realEnv(t *testing.T, programs ...string) (context.Context, string) {
+// realEnv runs the test again in namespaces, where no other daemon can be seen. Only that run
+// is ok, and may start real runtimes.
+func realEnv(t *testing.T, programs ...string) (ctx context.Context, dir string, ok bool) {
 	t.Helper()
 	ci := os.Getenv("CI") == "true"
 	if !ci && os.Getenv("PVELENS_REAL_DOCKER") == "" {
@@ -71,20 +72,24 @@ func realEnv(t *testing.T, programs ...string) (context.Context, string) {
 			t.Skipf(install, p)
 		}
 	}
-	if os.Getuid() != 0 {
-		t.Skip("real runtimes need root; the recordings stand in")
+	if !testbed.Isolated(t) {
+		return nil, "", false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute) // the test's own ends before what cleans up
 	t.Cleanup(cancel)
-	dir, err := os.MkdirTemp("", "pvelens-real") // t.TempDir is too long for a socket
-	if err != nil {
-		t.Fatal(err)
+	// The runtimes find their bridges in /sys, which shows the network of whoever mounted it.
+	const hideMachine = `
+		rm -f /etc/docker/daemon.json
+		for dir in /srv /var/lib /dev/shm; do mount -t tmpfs tmpfs $dir; done
+		mkdir /run/cgroup /run/test
+		mount --rbind /sys/fs/cgroup /run/cgroup
+		mount -t sysfs sysfs /sys
+		mount --move /run/cgroup /sys/fs/cgroup
+		mount -t tmpfs tmpfs /run/test`
+	if out, err := exec.Command("sh", "-ec", hideMachine).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
 	}
-	t.Cleanup(func() {
-		_ = exec.Command("umount", dir+"/exec/netns/default").Run() // dockerd leaves it mounted
-		_ = os.RemoveAll(dir)
-	})
-	return ctx, dir
+	return ctx, "/run/test", true
 }
 
 // here runs a program with an environment and returns what it prints.
@@ -166,7 +171,7 @@ func dockerd(t *testing.T, ctx context.Context, dir string) (l local, stop func(
 	cmd := exec.CommandContext(ctx, "dockerd", daemonArgs(dir, socket)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
-	cmd.WaitDelay = 10 * time.Second
+	cmd.WaitDelay = testbed.Patience
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -185,7 +190,7 @@ func dockerd(t *testing.T, ctx context.Context, dir string) (l local, stop func(
 	})
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	started, cancel := context.WithTimeout(ctx, 30*time.Second)
+	started, cancel := context.WithTimeout(ctx, testbed.Patience)
 	defer cancel()
 	for {
 		if _, err := l.here(nil, "docker", "version", "--format", "{{.Server.Version}}"); err == nil {
@@ -208,7 +213,10 @@ func realHost(l fixtures.Source) fixtures.Scenario {
 }
 
 func TestRealDocker(t *testing.T) {
-	ctx, dir := realEnv(t, "docker", "dockerd")
+	ctx, dir, ok := realEnv(t, "docker", "dockerd")
+	if !ok {
+		return
+	}
 	l, stop := dockerd(t, ctx, dir)
 	l.image(t, "docker")
 	project := func(service, number string) []string {
@@ -278,8 +286,7 @@ func TestRealDocker(t *testing.T) {
 
 	stop()
 	list = answer[*ContainerList](t, env, "list_guest_containers", `{}`)
-	another := exec.Command("pgrep", "-x", "dockerd").Run() == nil
-	if p := list.Places[0]; p.Status != estate.PlaceDaemonStopped && !another {
+	if p := list.Places[0]; p.Status != estate.PlaceDaemonStopped {
 		t.Errorf("stopped: %+v", p)
 	}
 }
@@ -325,9 +332,9 @@ func (g guests) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 // activator holds its socket. After every question it is still stopped; the next one who
 // asks it starts it.
 func TestNobodyStartsDocker(t *testing.T) {
-	ctx, dir := realEnv(t, "docker", "dockerd", "systemd-socket-activate")
-	if exec.Command("pgrep", "-x", "dockerd").Run() == nil {
-		t.Skip("a Docker daemon runs on this machine")
+	ctx, dir, ok := realEnv(t, "docker", "dockerd", "systemd-socket-activate")
+	if !ok {
+		return
 	}
 	socket := dir + "/docker.sock"
 	l := local{ctx, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "DOCKER_HOST=unix://" + socket}, "unix://" + socket}
@@ -370,14 +377,10 @@ func TestNobodyConnectsForAStoppedDocker(t *testing.T) {
 		}
 		t.Skip("docker is missing: apt-get install docker.io")
 	}
-	if exec.Command("pgrep", "-x", "dockerd").Run() == nil {
-		t.Skip("a Docker daemon runs on this machine")
+	if !testbed.Isolated(t) {
+		return
 	}
-	dir, err := os.MkdirTemp("", "pvelens-held") // t.TempDir is too long for a socket
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	const dir = "/run"
 	held, err := net.Listen("unix", dir+"/docker.sock")
 	if err != nil {
 		t.Fatal(err)
@@ -415,7 +418,10 @@ func TestNobodyConnectsForAStoppedDocker(t *testing.T) {
 
 // podman-compose has no label for what its run makes, and gives it a replica's number.
 func TestRealPodman(t *testing.T) {
-	ctx, dir := realEnv(t, "podman", "podman-compose")
+	ctx, dir, ok := realEnv(t, "podman", "podman-compose")
+	if !ok {
+		return
+	}
 	write := func(name, text string) string {
 		t.Helper()
 		file := filepath.Join(dir, name)
@@ -482,7 +488,10 @@ services:
 
 // The rules for stopped containers and shared networks rest on how dockerd records them.
 func TestRealDockerStopsAndSidecars(t *testing.T) {
-	ctx, dir := realEnv(t, "docker", "dockerd")
+	ctx, dir, ok := realEnv(t, "docker", "dockerd")
+	if !ok {
+		return
+	}
 	l, _ := dockerd(t, ctx, dir)
 	l.image(t, "docker")
 	docker := func(args ...string) {

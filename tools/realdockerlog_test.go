@@ -14,7 +14,10 @@ import (
 )
 
 func TestRealDockerLogYieldsOnlyKnownPhrases(t *testing.T) {
-	ctx, dir := realEnv(t, "docker", "dockerd")
+	ctx, dir, ok := realEnv(t, "docker", "dockerd")
+	if !ok {
+		return
+	}
 	l, _ := dockerd(t, ctx, dir)
 	l.image(t, "docker")
 	const script = `echo "token SECRET"; /bin/busybox touch /SECRET/file`

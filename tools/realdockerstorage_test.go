@@ -10,7 +10,10 @@ import (
 
 // The test's daemon uses vfs, in a data directory that is not the default one.
 func TestRealVFSRoot(t *testing.T) {
-	ctx, dir := realEnv(t, "docker", "dockerd")
+	ctx, dir, ok := realEnv(t, "docker", "dockerd")
+	if !ok {
+		return
+	}
 	l, _ := dockerd(t, ctx, dir)
 	l.image(t, "docker")
 	if out, err := l.here(nil, "docker", "run", "-d", "--name=app", "--network=none", "lab/busybox:1", "busybox", "sleep", "60"); err != nil {

@@ -14,10 +14,10 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
@@ -201,10 +201,10 @@ func TestRealForwardPolicy(t *testing.T) {
 			t.Fatalf("iptables %s: %s", arguments, out)
 		}
 	}
+	testbed.Await(t, "the bridge to forward", func() bool { return pingFrom(guest, "10.20.0.20") })
 	iptables("-N DOCKER-USER")
 	iptables("-A FORWARD -j DOCKER-USER")
 	iptables("-P FORWARD DROP")
-	time.Sleep(time.Second) // the kernel reports a new carrier at most once a second
 	answered := pingFrom(guest, "10.20.0.20")
 	forward := readIn(t, node, parse.ParseFilterChain, allowlist.ByID("forward-rules").Words())
 	if answered || forward.Dropped == 0 || forward.Accepts != nil {

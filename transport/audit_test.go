@@ -490,21 +490,20 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
-// A pipe in the log's place, or in that of its end, holds nobody.
 func TestAPipeIsNoAuditLog(t *testing.T) {
 	for _, name := range []string{"audit.jsonl", "audit.jsonl.end"} {
-		path := filepath.Join(t.TempDir(), "audit.jsonl")
+		dir := t.TempDir()
+		path := filepath.Join(dir, "audit.jsonl")
 		if name != "audit.jsonl" {
-			if err := os.WriteFile(path, nil, 0o600); err != nil {
-				t.Fatal(err)
+			write(t, path, "")
+		}
+		mkfifo(t, filepath.Join(dir, name))
+		_, reading := VerifyAudit(path, "")
+		_, writing := FileAudit(path).Start("v1")
+		for _, err := range []error{reading, writing} {
+			if err == nil || !strings.Contains(err.Error(), name+" is not a regular file") {
+				t.Errorf("%s: got %v", name, err)
 			}
-		}
-		if err := exec.Command("mkfifo", filepath.Join(filepath.Dir(path), name)).Run(); err != nil {
-			t.Skip(err)
-		}
-		_, err := VerifyAudit(path, "")
-		if name == "audit.jsonl" && (err == nil || !strings.Contains(err.Error(), "not a regular file")) {
-			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -331,3 +331,12 @@ func BenchmarkAudit(b *testing.B) {
 		}
 	}
 }
+
+// everywhere makes a server listen on all addresses of loopback.
+func everywhere(s *server) *server {
+	l, err := net.Listen("tcp", "0.0.0.0:0")
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return s.serve(l)
+}

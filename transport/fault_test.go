@@ -6,13 +6,14 @@ import (
 	"errors"
 	"io"
 	"net"
-	"os"
-	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"golang.org/x/crypto/ssh"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // A fault is one way in which a server misbehaves, and what Run makes of it.
@@ -41,7 +42,7 @@ func says(text string) func(*server) {
 	return func(s *server) {
 		s.accept = func(c net.Conn) bool {
 			io.WriteString(c, text)
-			c.(*net.TCPConn).CloseWrite()
+			c.(*memoryConn).out.end()
 			io.Copy(io.Discard, c)
 			return false
 		}
@@ -167,8 +168,7 @@ func setFault(s *server, f fault) *Host {
 
 func TestFaults(t *testing.T) {
 	for _, f := range faults {
-		t.Run(f.name, func(t *testing.T) {
-			t.Parallel()
+		runSimulated(t, f.name, func(t *testing.T) {
 			h := setFault(newServer(t), f)
 			p := newPool(t)
 			limit := 30 * time.Second
@@ -202,71 +202,31 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// TestFaultsLeakNothing runs each fault many times in one process.
+// TestFaultsLeakNothing has many callers meet each fault at once. simulate finds the leaks.
 func TestFaultsLeakNothing(t *testing.T) {
-	fds, routines := descriptors(t), runtime.NumGoroutine()
-	p := New(Options{Audit: MemoryAudit(), Getenv: func(string) string { return "" }})
-	p.time.rest, p.time.penalty = 0, 0
-	done := make(chan bool)
-	var servers []*server
-	n := 0
-	gate := make(chan bool, 64)
-	t.Run("faults", func(t *testing.T) {
-		for _, f := range faults {
-			s := newServer(t)
-			servers = append(servers, s)
-			h := setFault(s, f)
-			h.ConnectTimeout = 50 * time.Millisecond
-			for range 1000/len(faults) + 1 {
-				n++
-				gate <- true
-				go func() {
-					ctx, cancel := context.WithTimeout(context.Background(), 60*time.Millisecond)
-					defer cancel()
-					p.Run(ctx, h, clock(t))
-					<-gate
-					done <- true
-				}()
+	for _, f := range faults {
+		runSimulated(t, f.name, func(t *testing.T) {
+			h, p := setFault(newServer(t), f), newPool(t)
+			p.time.rest, p.time.penalty = 0, 0
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			var callers sync.WaitGroup
+			for range 35 {
+				callers.Go(func() {
+					if _, err := p.Run(ctx, h, clock(t)); (err == nil) != (f.code == "") {
+						t.Errorf("got %v, want code %q", err, f.code)
+					}
+				})
 			}
-			for range 1000/len(faults) + 1 {
-				<-done
-			}
-		}
-		p.Close()
-		settle(t, "connections", 0, func() (open int) {
-			for _, s := range servers {
-				open += int(s.conns.now.Load())
-			}
-			return open
+			callers.Wait()
 		})
-	})
-	if n < 1000 {
-		t.Fatalf("%d faults, want 1000", n)
-	}
-	settle(t, "goroutines", routines, runtime.NumGoroutine)
-	settle(t, "descriptors", fds, func() int { return descriptors(t) })
-}
-
-// settle waits until count is back at what it was, or nearly: others may run.
-func settle(t *testing.T, what string, before int, count func() int) {
-	t.Helper()
-	deadline := time.After(5 * time.Second)
-	for now := count(); now > before+3; now = count() {
-		select {
-		case <-time.After(20 * time.Millisecond):
-		case <-deadline:
-			buf := make([]byte, 1<<20)
-			t.Fatalf("%d %s, %d before\n%s", now, what, before, buf[:runtime.Stack(buf, true)])
-		}
 	}
 }
 
-func descriptors(t *testing.T) int {
-	for _, dir := range []string{"/proc/self/fd", "/dev/fd"} {
-		if d, err := os.ReadDir(dir); err == nil {
-			return len(d)
-		}
+func TestRealPortThatRefuses(t *testing.T) {
+	h := newServer(t).start().hostOf("pve1")
+	h.Target.Port = testbed.RefusingPort(t)
+	if _, err := newPool(t).Run(t.Context(), h, clock(t)); codeOf(err) != Unreachable || !strings.Contains(err.Error(), "refused") {
+		t.Errorf("got %v", err)
 	}
-	t.Skip("no list of descriptors on this system")
-	return 0
 }

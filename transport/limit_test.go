@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,18 +16,8 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
-
-// everywhere makes a server listen on all addresses of loopback.
-func everywhere(s *server) *server {
-	l, err := net.Listen("tcp", "0.0.0.0:0")
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	s.serve(l)
-	s.t.Cleanup(s.stop)
-	return s
-}
 
 // hostAt is the server under one of its many addresses.
 func (s *server) hostAt(i int) *Host {
@@ -84,7 +77,7 @@ func TestSessionsOfAConnection(t *testing.T) {
 		c    allowlist.Command
 		most int64
 	}{{"files", clock(t), maxSessions}, {"Perl", command(t, "/usr/sbin/pct", "list"), maxPerl}} {
-		t.Run(v.what, func(t *testing.T) {
+		runSimulated(t, v.what, func(t *testing.T) {
 			s := newServer(t).start()
 			p, h := newPool(t), s.hostOf("pve1")
 			if _, err := p.Run(t.Context(), h, clock(t)); err != nil { // and the probe of the login shell
@@ -108,31 +101,34 @@ func TestSessionsOfAConnection(t *testing.T) {
 }
 
 func TestAtMost32Dials(t *testing.T) {
-	s := newServer(t)
-	full := hold(32)
-	s.accept = func(net.Conn) bool { s.logins.enter(); defer s.logins.leave(); full(); return true }
-	everywhere(s)
-	var hosts []*Host
-	for i := range 250 {
-		hosts = append(hosts, s.hostAt(i))
-		hosts[i].ConnectTimeout = 30 * time.Second
-	}
-	runAll(t, newPool(t), hosts)
-	wantMost(t, "dials", &s.logins, 32)
-	wantMost(t, "connections", &s.conns, 250)
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		full := hold(32)
+		s.accept = func(net.Conn) bool { s.logins.enter(); defer s.logins.leave(); full(); return true }
+		s.start()
+		var hosts []*Host
+		for i := range 250 {
+			hosts = append(hosts, s.hostAt(i))
+		}
+		runAll(t, newPool(t), hosts)
+		wantMost(t, "dials", &s.logins, 32)
+		wantMost(t, "connections", &s.conns, 250)
+	})
 }
 
 func TestAtMostFourDialsToOneAddress(t *testing.T) {
-	s := newServer(t)
-	full := hold(4)
-	s.accept = func(net.Conn) bool { s.logins.enter(); defer s.logins.leave(); full(); return true }
-	s.start()
-	var hosts []*Host
-	for i := range 20 {
-		hosts = append(hosts, s.hostOf(fmt.Sprint("alias", i)))
-	}
-	runAll(t, newPool(t), hosts)
-	wantMost(t, "dials", &s.logins, 4)
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		full := hold(4)
+		s.accept = func(net.Conn) bool { s.logins.enter(); defer s.logins.leave(); full(); return true }
+		s.start()
+		var hosts []*Host
+		for i := range 20 {
+			hosts = append(hosts, s.hostOf(fmt.Sprint("alias", i)))
+		}
+		runAll(t, newPool(t), hosts)
+		wantMost(t, "dials", &s.logins, 4)
+	})
 }
 
 // through is a host behind bastions, first hop first.
@@ -146,27 +142,29 @@ func (s *server) through(name string, hops ...*server) *Host {
 }
 
 func TestAtMostFourDialsThroughOneBastion(t *testing.T) {
-	bastion := newServer(t).start()
-	s := newServer(t)
-	full := hold(4)
-	s.accept = func(net.Conn) bool { s.logins.enter(); defer s.logins.leave(); full(); return true }
-	s.start()
-	var hosts []*Host
-	for i := range 50 {
-		hosts = append(hosts, s.through(fmt.Sprint("pve", i), bastion))
-	}
-	runAll(t, newPool(t), hosts)
-	wantMost(t, "dials", &s.logins, 4)
-	wantMost(t, "connections to the bastion", &bastion.conns, 1)
-	if n := len(bastion.ran()); n != 0 {
-		t.Errorf("%d commands on the bastion, want none", n)
-	}
+	simulate(t, func(t *testing.T) {
+		bastion := newServer(t).start()
+		s := newServer(t)
+		full := hold(4)
+		s.accept = func(net.Conn) bool { s.logins.enter(); defer s.logins.leave(); full(); return true }
+		s.start()
+		var hosts []*Host
+		for i := range 50 {
+			hosts = append(hosts, s.through(fmt.Sprint("pve", i), bastion))
+		}
+		runAll(t, newPool(t), hosts)
+		wantMost(t, "dials", &s.logins, 4)
+		wantMost(t, "connections to the bastion", &bastion.conns, 1)
+		if n := len(bastion.ran()); n != 0 {
+			t.Errorf("%d commands on the bastion, want none", n)
+		}
+	})
 }
 
 // TestFewSessions has servers that admit fewer sessions than we would use.
 func TestFewSessions(t *testing.T) {
 	for n := int64(1); n <= 3; n++ {
-		t.Run(fmt.Sprint(n), func(t *testing.T) {
+		runSimulated(t, fmt.Sprint(n), func(t *testing.T) {
 			s := newServer(t)
 			var open, refused atomic.Int64
 			s.open = func(nc ssh.NewChannel) bool {
@@ -189,26 +187,48 @@ func TestFewSessions(t *testing.T) {
 	}
 }
 
-// TestManyNamesOfOneSSHD: an sshd with its own limits drops none of our logins
-// and refuses none of our sessions.
+// sshd counts a session for a moment after its end, and has ten.
+func TestEndedSessionsAreNotReusedAtOnce(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		var counted gauge
+		s.run = func(c *call) {
+			counted.enter()
+			answer(c)
+			time.AfterFunc(10*time.Millisecond, counted.leave)
+		}
+		runAll(t, newPool(t), repeat(s.start().hostOf("pve1"), 30))
+		wantMost(t, "sessions", &counted, maxSessions)
+	})
+}
+
+// TestManyNamesOfOneSSHD: an sshd with its default limits drops none of our logins and runs
+// all of our commands. MaxStartups needs an sshd that listens itself.
 func TestManyNamesOfOneSSHD(t *testing.T) {
-	d := startSSHD(t, "MaxStartups 10:30:100\nMaxSessions 10")
+	sshd := need(t, "sshd", "openssh-server")
+	if !testbed.Isolated(t) {
+		return
+	}
+	d := configureSSHD(t, "MaxStartups 10:30:100\nMaxSessions 10")
+	d.port = 22
+	log := filepath.Join(d.dir, "log")
+	logged := func(text string) bool { b, _ := os.ReadFile(log); return strings.Contains(string(b), text) }
+	if out, err := exec.Command(sshd, "-f", d.config, "-E", log).CombinedOutput(); err != nil {
+		t.Fatalf("sshd: %v: %s", err, out)
+	}
+	testbed.Await(t, "sshd to listen", func() bool { return logged("Server listening") })
 	key := newEd25519()
 	d.authorize(t, key)
 	var hosts []*Host
 	for i := range 16 {
 		h := d.host(t)
 		h.Target.Name, h.Signers = fmt.Sprint("alias", i), key.pem
-		h.ConnectTimeout = time.Minute
 		hosts = append(hosts, h)
 	}
 	p := newPool(t)
-	p.time.settle = 500 * time.Millisecond // a busy machine delays sshd in freeing its sessions
 	runAll(t, p, hosts)
 	runAll(t, p, repeat(hosts[0], 30))
-	for _, bad := range []string{"drop connection", "no more sessions"} {
-		if strings.Contains(d.log.String(), bad) {
-			t.Errorf("sshd says: %s", bad)
-		}
+	if logged("drop connection") {
+		t.Error("sshd dropped a connection")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"golang.org/x/crypto/ssh"
@@ -30,8 +31,7 @@ func TestAuthentication(t *testing.T) {
 			h := w.d.host(t)
 			w.tgt = h.Target
 			tt.set(w)
-			p := New(Options{Audit: MemoryAudit(), Getenv: func(k string) string { return map[string]string{"HOME": w.home}[k] }})
-			defer p.Close()
+			p := poolWith(t, Options{Getenv: func(k string) string { return map[string]string{"HOME": w.home}[k] }})
 			_, err := p.Run(t.Context(), h, clock(t))
 			if tt.text == "" {
 				if err != nil {
@@ -130,31 +130,29 @@ func TestNoneAuth(t *testing.T) {
 	}
 }
 
-// TestSlowAgent has an agent that waits for a touch that does not come.
+// TestSlowAgent has an agent that waits for a touch that does not come. Its connection must end
+// with the dial.
 func TestSlowAgent(t *testing.T) {
-	key := newEd25519()
-	hang := make(chan bool)
-	defer close(hang)
-	for _, tt := range []struct {
-		name  string
-		agent agent.Agent
-	}{
-		{"list", slowAgent{agent.NewKeyring(), hang, nil}},
-		{"sign", slowAgent{agent.NewKeyring(), hang, key.public()}},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
+	for name, key := range map[string]ssh.PublicKey{"list": nil, "sign": newEd25519().public()} {
+		runSimulated(t, name, func(t *testing.T) {
 			s := newServer(t)
 			s.cfg.NoClientAuth = false
 			s.cfg.PublicKeyCallback = func(ssh.ConnMetadata, ssh.PublicKey) (*ssh.Permissions, error) { return nil, nil }
-			s.start()
-			h := s.hostOf("pve1")
-			h.Signers, h.ConnectTimeout = nil, 200*time.Millisecond
-			h.Target.IdentityAgent = serveAgent(t, tt.agent)
+			h := s.start().hostOf("pve1")
+			h.Signers, h.Target.IdentityAgent = nil, "/agent"
+			hang := make(chan bool)
+			defer close(hang)
+			ours, theirs := net.Pipe()
+			go agent.ServeAgent(slowAgent{agent.NewKeyring(), hang, key}, theirs)
 			p := newPool(t)
-			p.time.touch = 100 * time.Millisecond
+			p.dialAgent = func(string) (net.Conn, error) { return ours, nil }
 			_, err := p.Run(t.Context(), h, clock(t))
 			if codeOf(err) != Timeout || !strings.Contains(err.Error(), "timed out waiting for ssh-agent") {
 				t.Errorf("got %v", err)
+			}
+			synctest.Wait()
+			if ours.SetDeadline(time.Time{}) != io.ErrClosedPipe {
+				t.Error("the connection to the agent is still open")
 			}
 		})
 	}
@@ -175,32 +173,3 @@ func (a slowAgent) List() ([]*agent.Key, error) {
 }
 
 func (a slowAgent) Sign(ssh.PublicKey, []byte) (*ssh.Signature, error) { <-a.hang; return nil, io.EOF }
-
-// TestAgentConnectionEndsWithTheDial: a silent agent is not held on to.
-func TestAgentConnectionEndsWithTheDial(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "agent")
-	l, err := net.Listen("unix", path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	gone := make(chan bool)
-	go func() {
-		c, err := l.Accept()
-		if err == nil {
-			io.Copy(io.Discard, c)
-			c.Close()
-		}
-		close(gone)
-	}()
-	s := newServer(t)
-	s.cfg.NoClientAuth = false
-	s.cfg.PublicKeyCallback = func(ssh.ConnMetadata, ssh.PublicKey) (*ssh.Permissions, error) { return nil, nil }
-	s.start()
-	h := s.hostOf("pve1")
-	h.Signers, h.ConnectTimeout, h.Target.IdentityAgent = nil, 200*time.Millisecond, path
-	if _, err := newPool(t).Run(t.Context(), h, clock(t)); codeOf(err) != Timeout {
-		t.Errorf("got %v", err)
-	}
-	<-gone
-}

@@ -5,26 +5,12 @@ import (
 	"io"
 	"net"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"golang.org/x/crypto/ssh"
 )
-
-// A handClock moves only when told.
-type handClock struct {
-	mu  sync.Mutex
-	now time.Time
-}
-
-func (c *handClock) Now() time.Time { c.mu.Lock(); defer c.mu.Unlock(); return c.now }
-func (c *handClock) add(d time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.now = c.now.Add(d)
-}
 
 func TestDeadNodeCostsNothing(t *testing.T) {
 	for _, tt := range []struct {
@@ -38,7 +24,7 @@ func TestDeadNodeCostsNothing(t *testing.T) {
 		{"penalty", "source penalty", time.Minute, Unreachable},
 		{"auth", "", 30 * time.Second, AuthFailed},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
+		runSimulated(t, tt.name, func(t *testing.T) {
 			s := newServer(t)
 			for _, f := range faults {
 				if f.name == tt.fault {
@@ -58,10 +44,7 @@ func TestDeadNodeCostsNothing(t *testing.T) {
 			}
 			s.start()
 			h := s.hostOf("pve1")
-			h.ConnectTimeout = 100 * time.Millisecond
-			clk := &handClock{now: time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC)}
-			p := New(Options{Audit: MemoryAudit(), Now: clk.Now, Getenv: func(string) string { return "" }})
-			defer p.Close()
+			p := newPool(t)
 			run := func(dials int64) error {
 				t.Helper()
 				_, err := p.Run(t.Context(), h, clock(t))
@@ -74,22 +57,22 @@ func TestDeadNodeCostsNothing(t *testing.T) {
 				return err
 			}
 			run(1)
-			clk.add(tt.first - time.Second)
+			time.Sleep(tt.first - time.Second)
 			if err := run(1); !strings.Contains(err.Error(), "(next attempt in ") {
 				t.Errorf("got %v", err)
 			}
-			clk.add(2*time.Second + tt.first/10)
+			time.Sleep(2*time.Second + tt.first/10)
 			run(2)
-			clk.add(tt.first + tt.first/10) // by now the pause has doubled
+			time.Sleep(tt.first + tt.first/10) // by now the pause has doubled
 			run(2)
-			clk.add(2 * tt.first)
+			time.Sleep(2 * tt.first)
 			run(3)
 			for i := range 6 {
-				clk.add(330 * time.Second) // the longest pause
+				time.Sleep(330 * time.Second) // the longest pause
 				run(int64(4 + i))
 			}
 			back.Store(true)
-			clk.add(330 * time.Second)
+			time.Sleep(330 * time.Second)
 			if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
 				t.Fatal(err)
 			}
@@ -130,15 +113,12 @@ func TestNoPause(t *testing.T) {
 // it, be it an error that starts no pause, and go on alone when the first gives up.
 func TestOneDialForMany(t *testing.T) {
 	for name, want := range map[string]Code{"let in": "", "unknown key": HostKey, "the first gives up": ""} {
-		t.Run(name, func(t *testing.T) {
+		runSimulated(t, name, func(t *testing.T) {
 			s := newServer(t)
 			arrived, goOn := make(chan bool, 2), make(chan bool)
 			s.accept = func(net.Conn) bool { arrived <- true; <-goOn; return true }
 			s.start()
-			var came atomic.Int64
-			now := func() time.Time { came.Add(1); return time.Now() }
-			p := New(Options{Audit: MemoryAudit(), Now: now, Getenv: func(string) string { return "" }})
-			defer p.Close()
+			p := newPool(t)
 			h := s.hostOf("pve1")
 			if want == HostKey {
 				h.KnownHosts = []byte{}
@@ -148,11 +128,10 @@ func TestOneDialForMany(t *testing.T) {
 			first, others := make(chan error, 1), make(chan error, 9)
 			go func() { _, err := p.Run(ctx, h, clock(t)); first <- err }()
 			<-arrived
-			before := came.Load()
 			for range cap(others) {
 				go func() { _, err := p.Run(t.Context(), h, clock(t)); others <- err }()
 			}
-			await(t, "the others", func() bool { return came.Load() == before+int64(cap(others)) })
+			time.Sleep(time.Second) // the others are waiting
 			dials := int64(1)
 			if name == "the first gives up" {
 				cancel()
@@ -201,68 +180,73 @@ func TestCancelledDialEnds(t *testing.T) {
 }
 
 func TestRebootedNodeIsFoundInOneCall(t *testing.T) {
-	s := newServer(t).start()
-	p := newPool(t)
-	h := s.hostOf("pve1")
-	for range 3 {
-		if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
-			t.Fatal(err)
+	simulate(t, func(t *testing.T) {
+		s := newServer(t).start()
+		p := newPool(t)
+		h := s.hostOf("pve1")
+		for range 3 {
+			if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
+				t.Fatal(err)
+			}
+			s.drop()
 		}
-		s.drop()
-	}
-	if n := s.conns.total.Load(); n != 3 {
-		t.Errorf("%d connections, want 3", n)
-	}
+		if n := s.conns.total.Load(); n != 3 {
+			t.Errorf("%d connections, want 3", n)
+		}
+	})
 }
 
 // TestProbeAndAgentFormsAreNotRepeated: a command that reaches beyond the node
 // is sent once, even when its answer is lost.
 func TestCommandsWithAnEffectAreNotRepeated(t *testing.T) {
-	s := newServer(t)
-	s.run = unlessProbe(func(c *call) { c.conn.Close() })
-	s.start()
-	p := newPool(t)
-	if _, err := p.Run(t.Context(), s.hostOf("pve1"), command(t, "/bin/ping", "-n", "-c", "1", "-W", "3", "10.0.0.9")); codeOf(err) != Unreachable {
-		t.Errorf("got %v", err)
-	}
-	pings := 0
-	for _, l := range s.ran() {
-		if strings.Contains(l, "ping") {
-			pings++
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		s.run = unlessProbe(func(c *call) { c.conn.Close() })
+		s.start()
+		p := newPool(t)
+		if _, err := p.Run(t.Context(), s.hostOf("pve1"), command(t, "/bin/ping", "-n", "-c", "1", "-W", "3", "10.0.0.9")); codeOf(err) != Unreachable {
+			t.Errorf("got %v", err)
 		}
-	}
-	if pings != 1 {
-		t.Errorf("%d pings, want 1", pings)
-	}
+		pings := 0
+		for _, l := range s.ran() {
+			if strings.Contains(l, "ping") {
+				pings++
+			}
+		}
+		if pings != 1 {
+			t.Errorf("%d pings, want 1", pings)
+		}
+	})
 }
 
 // TestSuspectConnectionIsAskedFirst: after a command without an answer, the next
 // one is not sent before the node has shown that it lives.
 func TestSuspectConnectionIsAskedFirst(t *testing.T) {
-	s := newServer(t)
-	var dead atomic.Bool
-	s.request = func(*ssh.Request) bool { return s.conns.total.Load() > 1 }
-	s.run = func(c *call) {
-		if dead.Load() && s.conns.total.Load() == 1 {
-			c.conn.Wait()
-			return
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		var dead atomic.Bool
+		s.request = func(*ssh.Request) bool { return s.conns.total.Load() > 1 }
+		s.run = func(c *call) {
+			if dead.Load() && s.conns.total.Load() == 1 {
+				c.conn.Wait()
+				return
+			}
+			answer(c)
 		}
-		answer(c)
-	}
-	s.start()
-	p := newPool(t)
-	p.time.check = 100 * time.Millisecond
-	h := s.hostOf("pve1")
-	mustRun(t, p, h, clock(t))
-	dead.Store(true)
-	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-	defer cancel()
-	if _, err := p.Run(ctx, h, clock(t)); codeOf(err) != Timeout {
-		t.Fatalf("got %v", err)
-	}
-	soon, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-	defer cancel()
-	if _, err := p.Run(soon, h, command(t, "/bin/ping", "-n", "-c", "1", "-W", "3", "10.0.0.9")); err != nil {
-		t.Errorf("got %v", err)
-	}
+		s.start()
+		p := newPool(t)
+		h := s.hostOf("pve1")
+		mustRun(t, p, h, clock(t))
+		dead.Store(true)
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+		if _, err := p.Run(ctx, h, clock(t)); codeOf(err) != Timeout {
+			t.Fatalf("got %v", err)
+		}
+		soon, cancel := context.WithTimeout(t.Context(), p.time.check+100*time.Millisecond)
+		defer cancel()
+		if _, err := p.Run(soon, h, command(t, "/bin/ping", "-n", "-c", "1", "-W", "3", "10.0.0.9")); err != nil {
+			t.Errorf("got %v", err)
+		}
+	})
 }

@@ -1,6 +1,8 @@
 package transport
 
 import (
+	"cmp"
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/pem"
@@ -12,12 +14,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 )
 
@@ -53,6 +55,7 @@ func (c *call) exit(status int) {
 type server struct {
 	t       testing.TB
 	l       net.Listener
+	dial    func(ctx context.Context, network, address string) (net.Conn, error) // for forwarding
 	host    ssh.Signer
 	cfg     *ssh.ServerConfig
 	accept  func(net.Conn) bool       // false: the connection was dealt with
@@ -94,17 +97,21 @@ func newServer(t testing.TB) *server {
 }
 
 func (s *server) start() *server {
+	if n := networkOf(s.t); n != nil {
+		s.dial = n.dial
+		return s.serve(n.listen())
+	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.serve(l)
-	s.t.Cleanup(s.stop)
-	return s
+	s.dial = new(net.Dialer).DialContext
+	return s.serve(l)
 }
 
-func (s *server) serve(l net.Listener) {
+func (s *server) serve(l net.Listener) *server {
 	s.l = l
+	s.t.Cleanup(s.stop)
 	s.work.Go(func() {
 		for {
 			c, err := l.Accept()
@@ -125,6 +132,7 @@ func (s *server) serve(l net.Listener) {
 			})
 		}
 	})
+	return s
 }
 
 // drop ends all connections, as a reboot does.
@@ -170,7 +178,7 @@ func (s *server) handle(c net.Conn) {
 		case "session":
 			sessions.Go(func() { s.session(sc, nc) })
 		case "direct-tcpip":
-			sessions.Go(func() { forward(nc) })
+			sessions.Go(func() { s.forward(nc) })
 		default:
 			nc.Reject(ssh.UnknownChannelType, "")
 		}
@@ -242,7 +250,7 @@ func (s *server) ran() []string {
 func isProbe(c *call) bool { return strings.HasSuffix(c.line, "pvelens-probe") }
 
 // forward connects a direct-tcpip channel.
-func forward(nc ssh.NewChannel) {
+func (s *server) forward(nc ssh.NewChannel) {
 	var to struct {
 		Host  string
 		Port  uint32
@@ -250,7 +258,7 @@ func forward(nc ssh.NewChannel) {
 		FPort uint32
 	}
 	ssh.Unmarshal(nc.ExtraData(), &to)
-	c, err := net.Dial("tcp", net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port))))
+	c, err := s.dial(s.t.Context(), "tcp", net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port))))
 	if err != nil {
 		nc.Reject(ssh.ConnectionFailed, "Connection refused")
 		return
@@ -295,7 +303,7 @@ var testKey = sync.OnceValue(func() []byte {
 // hostOf is a Host that trusts exactly the server's key.
 func (s *server) hostOf(name string) *Host {
 	return &Host{
-		Target: s.target(name), Role: allowlist.PVE, Become: allowlist.AsIs, ConnectTimeout: 5 * time.Second,
+		Target: s.target(name), Role: allowlist.PVE, Become: allowlist.AsIs, ConnectTimeout: testbed.Patience,
 		Signers: testKey(), KnownHosts: []byte(s.knownHost() + "\n"),
 	}
 }
@@ -304,8 +312,22 @@ func (s *server) knownHost() string {
 	return knownhosts.Line([]string{s.l.Addr().String()}, s.host.PublicKey())
 }
 
-func newPool(t testing.TB) *Pool {
-	p := New(Options{Audit: MemoryAudit(), Getenv: func(string) string { return "" }})
+func newPool(t testing.TB) *Pool { return poolWith(t, Options{}) }
+
+// poolWith returns a pool that is closed with the test. By default its audit log is in memory
+// and its environment is empty.
+func poolWith(t testing.TB, o Options) *Pool {
+	o.Audit = cmp.Or(o.Audit, MemoryAudit())
+	if o.Getenv == nil {
+		o.Getenv = func(string) string { return "" }
+	}
+	p := New(o)
+	if n := networkOf(t); n != nil {
+		p.opt.Dial = n.dial
+	} else { // a busy machine is not a dead node
+		p.time.busy, p.time.alive, p.time.check = testbed.Patience, testbed.Patience, testbed.Patience
+		p.time.touch, p.time.grace = testbed.Patience, testbed.Patience
+	}
 	t.Cleanup(func() { p.Close() })
 	return p
 }

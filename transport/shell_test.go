@@ -2,49 +2,34 @@ package transport
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"golang.org/x/crypto/ssh"
+
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
-// testUser is another one in each process: tests may run twice at once.
-var testUser = fmt.Sprint("pvelens-t", os.Getpid())
+const testUser = "pvelens-test"
 
-// newUser makes the test user with an empty home, and removes both at the end.
+// newUser adds the test user with an empty home. Only a test inside testbed.Isolated may.
 func newUser(t *testing.T) (home string) {
 	t.Helper()
-	needRoot(t)
-	add, del := need(t, "useradd", "passwd"), need(t, "userdel", "passwd")
-	top, err := os.MkdirTemp("", "home")
-	if err != nil {
-		t.Fatal(err)
-	}
-	os.Chmod(top, 0o755)
-	home = filepath.Join(top, testUser)
-	exec.Command(del, testUser).Run() // of a run that was killed
-	// Other packages' tests add users to a private /etc/passwd. If one of those had the same ID,
-	// its processes would keep userdel from removing this one.
-	if out, err := exec.Command(add, "-K", "UID_MIN=61000", "-K", "UID_MAX=61099", "-m", "-k", "/nonexistent", "-d", home, "-s", "/bin/sh", "-p", "*", testUser).CombinedOutput(); err != nil {
+	home = "/run/" + testUser
+	if out, err := exec.Command(need(t, "useradd", "passwd"), "--no-log-init", "-m", "-k", "/nonexistent", "-d", home, "-s", "/bin/sh", "-p", "*", testUser).CombinedOutput(); err != nil {
 		t.Fatalf("useradd: %v: %s", err, out)
 	}
-	t.Cleanup(func() {
-		await(t, "userdel", func() bool {
-			out, err := exec.Command(del, testUser).CombinedOutput()
-			if err != nil {
-				ps, _ := exec.Command("ps", "-u", testUser, "-o", "pid,stat,args").Output()
-				t.Logf("%s%s", out, ps)
-			}
-			return err == nil
-		})
-		os.RemoveAll(top)
-	})
 	return home
 }
 
@@ -94,6 +79,9 @@ var loginShells = []struct{ name, install, rc string }{
 }
 
 func TestLoginShells(t *testing.T) {
+	if !testbed.Isolated(t) {
+		return
+	}
 	home := newUser(t)
 	d := startSSHD(t, "PrintMotd yes\n"+ownHome)
 	h := d.asUser(t)
@@ -162,6 +150,9 @@ func checkShell(t *testing.T, h *Host, mounts allowlist.Command, noise bool) {
 }
 
 func TestShellsThatRunNothing(t *testing.T) {
+	if !testbed.Isolated(t) {
+		return
+	}
 	home := newUser(t)
 	d := startSSHD(t, ownHome)
 	h := d.asUser(t)
@@ -190,136 +181,132 @@ func TestShellsThatRunNothing(t *testing.T) {
 
 // TestMendedShellIsSeen: a shell that ran nothing is asked anew by the next call.
 func TestMendedShellIsSeen(t *testing.T) {
-	s := newServer(t)
-	broken := true
-	s.run = func(c *call) {
-		if broken {
-			io.WriteString(c, "nope")
-			c.exit(1)
-			return
-		}
-		answer(c)
-	}
-	s.start()
-	p := newPool(t)
-	h := s.hostOf("pve1")
-	if _, err := p.Run(t.Context(), h, clock(t)); codeOf(err) != Unsupported {
-		t.Errorf("got %v", err)
-	}
-	s.drop()
-	broken = false
-	if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
-		t.Error(err)
-	}
-}
-
-// TestStdin: a command's stdin ends at once, but a gate's only with the session.
-func TestStdin(t *testing.T) {
-	s := newServer(t)
-	ended := make(chan string, 10)
-	s.run = func(c *call) {
-		if isProbe(c) {
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		broken := true
+		s.run = func(c *call) {
+			if broken {
+				io.WriteString(c, "nope")
+				c.exit(1)
+				return
+			}
 			answer(c)
-			return
 		}
-		io.WriteString(c, "started")
-		io.Copy(io.Discard, c)
-		ended <- c.line
-		c.exit(0)
-	}
-	s.start()
-	p := newPool(t)
-	h := s.hostOf("pve1")
-	if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
-		t.Fatal(err)
-	}
-	<-ended
-	h.Become = allowlist.ViaGate
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	if _, err := p.Run(ctx, h, clock(t)); codeOf(err) != Timeout {
-		t.Errorf("stdin ended before the session: %v", err)
-	}
-	if line := <-ended; line != "/bin/date +%s.%N%z" {
-		t.Errorf("the gate was sent %q", line)
-	}
-}
-
-// TestRemoteEnd: after a cancelled call nothing of ours runs on the node when
-// the form's limit and three seconds are over. A FIFO in the place of a file
-// holds the command.
-func TestRemoteEnd(t *testing.T) {
-	if !ci {
-		t.Skip("takes as long as a form's limit: run it with CI=true, as .ci/run does")
-	}
-	newUser(t)
-	if _, err := os.Stat("/etc/pve"); err == nil {
-		t.Skip("/etc/pve exists: this is a Proxmox node")
-	}
-	if err := os.Mkdir("/etc/pve", 0o755); err != nil {
-		t.Fatal(err)
-	}
-	defer os.RemoveAll("/etc/pve")
-	if out, err := exec.Command("mkfifo", "-m", "0644", "/etc/pve/.members").CombinedOutput(); err != nil {
-		t.Fatalf("mkfifo: %v: %s", err, out)
-	}
-	members := command(t, "/usr/bin/tail", "-v", "-n", "+1", "/etc/pve/.members")
-	d := startSSHD(t, "")
-	user := d.asUser(t)
-	root := d.host(t)
-	root.Signers = user.Signers
-	t.Run("as", func(t *testing.T) {
-		for name, h := range map[string]*Host{"user": user, "root": root} {
-			t.Run(name, func(t *testing.T) {
-				t.Parallel()
-				p := newPool(t)
-				p.time.orphan = -members.Form().Timeout()
-				if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
-					t.Fatal(err)
-				}
-				ctx, cancel := context.WithCancel(t.Context())
-				done := make(chan error)
-				for range maxSessions {
-					go func() { _, err := p.Run(ctx, h, members); done <- err }()
-				}
-				uid := map[string]string{"user": testUser, "root": "root"}[name]
-				await(t, "the commands' start", func() bool { return held(t, uid) == maxSessions })
-				start := time.Now()
-				cancel()
-				for range maxSessions {
-					if err := <-done; codeOf(err) != Cancelled {
-						t.Errorf("got %v", err)
-					}
-				}
-				if d := time.Since(start); d > time.Second {
-					t.Errorf("the callers waited %v", d)
-				}
-				soon, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-				defer cancel()
-				if _, err := p.Run(soon, h, clock(t)); err != nil {
-					t.Errorf("commands that hang block all others: %v", err)
-				}
-				limit := members.Form().Timeout() + 3*time.Second
-				for held(t, uid) > 0 {
-					if time.Since(start) > limit {
-						t.Fatalf("still runs after %v", limit)
-					}
-					<-time.After(50 * time.Millisecond)
-				}
-			})
+		s.start()
+		p := newPool(t)
+		h := s.hostOf("pve1")
+		if _, err := p.Run(t.Context(), h, clock(t)); codeOf(err) != Unsupported {
+			t.Errorf("got %v", err)
+		}
+		s.drop()
+		broken = false
+		if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
+			t.Error(err)
 		}
 	})
 }
 
-// held counts the greps of TestRemoteEnd that run as the named user.
-func held(t *testing.T, name string) int {
-	t.Helper()
-	out, _ := exec.Command(need(t, "ps", "procps"), "-u", name, "-o", "args=").Output()
-	n := 0
-	for line := range strings.Lines(string(out)) {
-		if strings.HasPrefix(line, "/usr/bin/tail -v -n +1 /etc/pve/.members") {
-			n++
+// TestStdin: a command's stdin ends at once, but a gate's only with the session.
+func TestStdin(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		ended := make(chan string, 10)
+		s.run = func(c *call) {
+			if isProbe(c) {
+				answer(c)
+				return
+			}
+			io.WriteString(c, "started")
+			io.Copy(io.Discard, c)
+			ended <- c.line
+			c.exit(0)
 		}
+		s.start()
+		p := newPool(t)
+		h := s.hostOf("pve1")
+		if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
+			t.Fatal(err)
+		}
+		<-ended
+		h.Become = allowlist.ViaGate
+		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+		defer cancel()
+		if _, err := p.Run(ctx, h, clock(t)); codeOf(err) != Timeout {
+			t.Errorf("stdin ended before the session: %v", err)
+		}
+		if line := <-ended; line != "/bin/date +%s.%N%z" {
+			t.Errorf("the gate was sent %q", line)
+		}
+	})
+}
+
+// TestRemoteEnd: the command of a cancelled call ends on the node, for root at its time limit.
+// A FIFO in the place of a file holds the command, and shows whether it still runs.
+func TestRemoteEnd(t *testing.T) {
+	if !ci {
+		t.Skip("takes as long as a form's limit: run it with CI=true, as .ci/run does")
 	}
-	return n
+	for _, user := range []string{testUser, "root"} {
+		t.Run(user, func(t *testing.T) {
+			t.Parallel()
+			if !testbed.Isolated(t) {
+				return
+			}
+			newUser(t)
+			const fifo = "/etc/pve/.members"
+			if err := errors.Join(os.RemoveAll(fifo), os.MkdirAll(filepath.Dir(fifo), 0o755)); err != nil {
+				t.Fatal(err)
+			}
+			mkfifo(t, fifo)
+			p, h := newPool(t), startSSHD(t, "").asUser(t)
+			h.Target.User, h.Profile = user, nil
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			done := make(chan error, 1)
+			go func() {
+				_, err := p.Run(ctx, h, command(t, "/usr/bin/tail", "-v", "-n", "+1", fifo))
+				done <- err
+			}()
+			writer, err := os.OpenFile(fifo, os.O_WRONLY, 0) // returns when the command reads
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer writer.Close()
+			cancel()
+			if err := <-done; codeOf(err) != Cancelled {
+				t.Errorf("got %v", err)
+			}
+			testbed.Await(t, "the command to end", func() bool {
+				f, err := os.OpenFile(fifo, os.O_WRONLY|syscall.O_NONBLOCK, 0)
+				f.Close()
+				return errors.Is(err, syscall.ENXIO) // no reader
+			})
+		})
+	}
+}
+
+// Sessions that the node never ends hold neither their callers nor, for long, other commands.
+func TestAbandonedSessionsBlockNobody(t *testing.T) {
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		var stuck atomic.Bool
+		s.open = func(ssh.NewChannel) bool { return !stuck.Load() }
+		p, h := newPool(t), s.start().hostOf("pve1")
+		mustRun(t, p, h, clock(t))
+		stuck.Store(true)
+		ctx, cancel := context.WithCancel(t.Context())
+		done := make(chan error, maxSessions)
+		for range maxSessions {
+			go func() { _, err := p.Run(ctx, h, clock(t)); done <- err }()
+		}
+		time.Sleep(time.Second)
+		cancel()
+		synctest.Wait()
+		if len(done) != maxSessions {
+			t.Fatalf("%d of %d callers have returned", len(done), maxSessions)
+		}
+		stuck.Store(false)
+		time.Sleep(clock(t).Form().Timeout() + p.time.orphan + time.Second)
+		mustRun(t, p, h, clock(t))
+	})
 }

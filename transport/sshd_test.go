@@ -1,8 +1,6 @@
 package transport
 
 import (
-	"bufio"
-	"bytes"
 	"crypto"
 	"crypto/ecdsa"
 	"crypto/ed25519"
@@ -11,7 +9,6 @@ import (
 	"crypto/rsa"
 	"encoding/pem"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"os/user"
@@ -19,10 +16,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"golang.org/x/crypto/ssh"
+	"golang.org/x/crypto/ssh/knownhosts"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 )
 
@@ -53,7 +53,7 @@ func needRoot(t testing.TB) {
 		if ci {
 			t.Fatal("run this test as root")
 		}
-		t.Skip("run as root: sshd lets in no locked account, and some tests make users")
+		t.Skip("run as root: sshd lets in no locked account")
 	}
 }
 
@@ -114,92 +114,42 @@ func write(t testing.TB, path string, data string) string {
 
 // A daemon is a real sshd on a loopback port.
 type daemon struct {
-	dir  string
-	port int
-	cmd  *exec.Cmd
-	log  *syncBuffer
+	dir    string
+	port   int
+	config string // the file
 }
 
-type syncBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (s *syncBuffer) add(line string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.b.WriteString(line + "\n")
-}
-
-func (s *syncBuffer) String() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.b.String()
-}
-
-func freePort(t testing.TB) int {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().(*net.TCPAddr).Port
-}
-
-// startSSHD starts an sshd with a host key of each kind. The lines of config
-// come first and therefore win; $DIR in them is the daemon's folder. It is also
-// the logins' home, so that no file of the real one is read.
 func startSSHD(t testing.TB, config string) *daemon {
 	t.Helper()
-	path := need(t, "sshd", "openssh-server")
-	d := &daemon{dir: t.TempDir(), port: freePort(t), log: &syncBuffer{}}
+	sshd := need(t, "sshd", "openssh-server")
+	d := configureSSHD(t, config)
+	d.port = testbed.SSHD(t, sshd, d.config)
+	return d
+}
+
+// configureSSHD prepares an sshd with a host key of each kind. The lines of config
+// come first and therefore win; $DIR in them is the daemon's folder. It is also
+// the logins' home, so that no file of the real one is read.
+func configureSSHD(t testing.TB, config string) *daemon {
+	t.Helper()
+	d := &daemon{dir: t.TempDir()}
 	os.Chmod(filepath.Dir(d.dir), 0o755) // other users' logins read it
 	os.Chmod(d.dir, 0o755)
-	os.MkdirAll("/run/sshd", 0o755)
 	conf := strings.ReplaceAll(config, "$DIR", d.dir) + fmt.Sprintf(`
-Port %d
 ListenAddress 127.0.0.1
 PidFile none
 UsePAM no
 StrictModes no
 PermitRootLogin yes
 AcceptEnv LANG LC_*
-MaxStartups 100:30:200
 SetEnv HOME=%s
 AuthorizedKeysFile %s/authorized_keys
-`, d.port, d.dir, d.dir)
+`, d.dir, d.dir)
 	for _, kind := range []string{"ed25519", "ecdsa", "rsa"} {
 		conf += "HostKey " + write(t, filepath.Join(d.dir, "host_"+kind), string(keyKinds()[kind].pem)) + "\n"
 	}
 	d.authorize(t, newEd25519())
-	d.cmd = exec.Command(path, "-D", "-e", "-f", write(t, filepath.Join(d.dir, "sshd_config"), conf))
-	stderr, err := d.cmd.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := d.cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	ready := make(chan bool)
-	go func() {
-		sc := bufio.NewScanner(stderr)
-		for up := false; sc.Scan(); {
-			d.log.add(sc.Text())
-			if !up && strings.Contains(sc.Text(), "Server listening") {
-				up = true
-				close(ready)
-			}
-		}
-		d.cmd.Wait()
-	}()
-	t.Cleanup(func() {
-		d.cmd.Process.Kill()
-		if t.Failed() {
-			t.Logf("sshd said:\n%s", d.log)
-		}
-	})
-	<-ready
+	d.config = write(t, filepath.Join(d.dir, "sshd_config"), conf)
 	return d
 }
 
@@ -228,7 +178,7 @@ func me(t testing.TB) string {
 func (d *daemon) knownHosts() string {
 	text := ""
 	for _, kind := range []string{"ed25519", "ecdsa", "rsa"} {
-		text += fmt.Sprintf("[127.0.0.1]:%d %s\n", d.port, keyKinds()[kind].authorized())
+		text += knownhosts.Line([]string{fmt.Sprint("127.0.0.1:", d.port)}, keyKinds()[kind].public()) + "\n"
 	}
 	return text
 }
@@ -240,5 +190,6 @@ func (d *daemon) host(t testing.TB) *Host {
 			Name: "pve1", HostName: "127.0.0.1", Port: d.port, User: me(t), IdentityAgent: "none",
 		},
 		Role: allowlist.PVE, Become: allowlist.AsIs, KnownHosts: []byte(d.knownHosts()),
+		ConnectTimeout: testbed.Patience, Profile: &profiles.Profile{Deadline: time.Hour}, // the longest time limits
 	}
 }

@@ -30,16 +30,18 @@ func TestDeadlineLengthensTimeLimits(t *testing.T) {
 
 // The client must not abandon a command that the node, or its gate, still permits to run.
 func TestClientWaitsForTheLongerLimit(t *testing.T) {
-	var patience time.Duration
-	p := New(Options{Audit: MemoryAudit(), Answer: func(ctx context.Context, _ *Host, _ allowlist.Command) (Result, error) {
-		until, _ := ctx.Deadline()
-		patience = time.Until(until)
-		return Result{}, nil
-	}})
-	defer p.Close()
-	h := newServer(t).start().hostOf("pve1")
-	h.Profile = &profiles.Profile{Deadline: time.Hour}
-	if _, err := p.Run(t.Context(), h, clock(t)); err != nil || patience < 50*time.Second {
-		t.Errorf("the client waits %s for a command that may take 50 s: %v", patience, err)
-	}
+	simulate(t, func(t *testing.T) {
+		var patience time.Duration
+		p := New(Options{Audit: MemoryAudit(), Answer: func(ctx context.Context, _ *Host, _ allowlist.Command) (Result, error) {
+			until, _ := ctx.Deadline()
+			patience = time.Until(until)
+			return Result{}, nil
+		}})
+		defer p.Close()
+		h := newServer(t).start().hostOf("pve1")
+		h.Profile = &profiles.Profile{Deadline: time.Hour}
+		if _, err := p.Run(t.Context(), h, clock(t)); err != nil || patience < 50*time.Second {
+			t.Errorf("the client waits %s for a command that may take 50 s: %v", patience, err)
+		}
+	})
 }

@@ -3,7 +3,6 @@ package transport
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log"
 	"net"
@@ -13,30 +12,34 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"golang.org/x/crypto/ssh"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 )
 
 func TestJumpThroughBastions(t *testing.T) {
-	one, two, s := newServer(t).start(), newServer(t).start(), newServer(t).start()
-	p := newPool(t)
-	h := s.through("pve1", one, two)
-	if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
-		t.Fatal(err)
-	}
-	for name, hop := range map[string]*server{"first": one, "second": two, "node": s} {
-		if n := hop.conns.total.Load(); n != 1 {
-			t.Errorf("%s hop: %d connections, want 1", name, n)
+	simulate(t, func(t *testing.T) {
+		one, two, s := newServer(t).start(), newServer(t).start(), newServer(t).start()
+		p := newPool(t)
+		h := s.through("pve1", one, two)
+		if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
+			t.Fatal(err)
 		}
-	}
-	one.drop() // all that goes through it is lost, and found again in one call
-	if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
-		t.Errorf("after the bastion's reboot: %v", err)
-	}
+		for name, hop := range map[string]*server{"first": one, "second": two, "node": s} {
+			if n := hop.conns.total.Load(); n != 1 {
+				t.Errorf("%s hop: %d connections, want 1", name, n)
+			}
+		}
+		one.drop() // all that goes through it is lost, and found again in one call
+		if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
+			t.Errorf("after the bastion's reboot: %v", err)
+		}
+	})
 }
 
 func TestJumpFailures(t *testing.T) {
@@ -60,10 +63,9 @@ func TestJumpFailures(t *testing.T) {
 			b.open = func(nc ssh.NewChannel) bool { return false }
 		}, Timeout, "via jump0: no answer from"},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
+		runSimulated(t, tt.name, func(t *testing.T) {
 			b, n := newServer(t).start(), newServer(t).start()
 			h := n.through("pve1", b)
-			h.ConnectTimeout = 300 * time.Millisecond
 			tt.set(b, n, h)
 			_, err := newPool(t).Run(t.Context(), h, clock(t))
 			if codeOf(err) != tt.code || !strings.Contains(err.Error(), tt.text) {
@@ -121,12 +123,14 @@ func TestProxyCommandFailures(t *testing.T) {
 		{"says why", "sh -c 'echo cannot log in to the tunnel >&2; exit 3'", Unreachable, `ProxyCommand printed "cannot log in to the tunnel"`},
 		{"is not there", "/nonexistent/proxy", Unreachable, "ProxyCommand printed"},
 		{"ends silently", "true", Unreachable, "ProxyCommand closed the connection before SSH started"},
-		{"hangs", "sleep 1000", Timeout, "ProxyCommand sent no SSH banner within 0.3s"},
+		{"hangs", "sleep 1000", Timeout, "ProxyCommand sent no SSH banner within 0.1s"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newServer(t).start()
 			h := s.hostOf("pve1")
-			h.ConnectTimeout = 300 * time.Millisecond
+			if tt.code == Timeout { // it never answers, so any limit gives the same result
+				h.ConnectTimeout = 100 * time.Millisecond
+			}
 			h.Target.ProxyCommand = tt.command
 			_, err := newPool(t).Run(t.Context(), h, clock(t))
 			if codeOf(err) != tt.code || !strings.Contains(err.Error(), tt.text) {
@@ -136,48 +140,36 @@ func TestProxyCommandFailures(t *testing.T) {
 	}
 }
 
-// TestProxyCommandGroupEnds: what the command started ends with it.
+// TestProxyCommandGroupEnds: what the command started ends with it. That child holds a FIFO
+// open for as long as it lives.
 func TestProxyCommandGroupEnds(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "pid")
-	s := newServer(t).start()
-	h := s.hostOf("pve1")
-	h.ConnectTimeout = 300 * time.Millisecond
-	h.Target.ProxyCommand = "sh -c 'trap \"\" TERM; sleep 1000 & echo $! > " + file + "; wait; sleep 1000'"
-	if _, err := newPool(t).Run(t.Context(), h, clock(t)); codeOf(err) != Timeout {
-		t.Fatal(err)
-	}
-	b, err := os.ReadFile(file)
+	fifo := filepath.Join(t.TempDir(), "fifo")
+	mkfifo(t, fifo)
+	h := newServer(t).start().hostOf("pve1")
+	h.Target.ProxyCommand = "sh -c 'trap \"\" TERM; sleep 1000 > " + fifo + " & wait; sleep 1000'"
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	p, done := newPool(t), make(chan error, 1)
+	go func() { _, err := p.Run(ctx, h, clock(t)); done <- err }()
+	child, err := os.Open(fifo)
 	if err != nil {
 		t.Fatal(err)
 	}
-	pid, err := strconv.Atoi(strings.TrimSpace(string(b)))
-	if err != nil {
-		t.Fatal(err)
+	defer child.Close()
+	cancel()
+	if err := <-done; codeOf(err) != Cancelled {
+		t.Errorf("got %v", err)
 	}
-	await(t, "the child's end", func() bool { return !running(pid) })
+	child.SetReadDeadline(time.Now().Add(testbed.Patience))
+	if _, err := io.ReadAll(child); err != nil {
+		t.Errorf("the child still runs: %v", err)
+	}
 }
 
-// running reports whether a process lives, a zombie not counted.
-func running(pid int) bool {
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return false
-	}
-	_, rest, _ := strings.Cut(string(b), ") ")
-	return !strings.HasPrefix(rest, "Z")
-}
-
-// await polls, for what other processes do.
-func await(t *testing.T, what string, is func() bool) {
+func mkfifo(t *testing.T, path string) {
 	t.Helper()
-	tick, end := time.NewTicker(10*time.Millisecond), time.After(10*time.Second)
-	defer tick.Stop()
-	for !is() {
-		select {
-		case <-tick.C:
-		case <-end:
-			t.Fatalf("%s: not within 10 s", what)
-		}
+	if out, err := exec.Command(need(t, "mkfifo", "coreutils"), "-m", "0644", path).CombinedOutput(); err != nil {
+		t.Fatalf("mkfifo: %v: %s", err, out)
 	}
 }
 
@@ -235,7 +227,7 @@ func TestControlMaster(t *testing.T) {
 	}
 	defer master.Wait()
 	defer master.Process.Kill()
-	await(t, "the master's socket", func() bool { _, err := os.Stat(sock); return err == nil })
+	testbed.Await(t, "the master's socket", func() bool { _, err := os.Stat(sock); return err == nil })
 	runAll(t, p, repeat(h, 20))
 	master.Process.Kill()
 	master.Wait()
@@ -244,68 +236,40 @@ func TestControlMaster(t *testing.T) {
 	}
 }
 
-// TestHalfOpen stops the sshd process of a connection, as a node that lost power
-// does without a word. The next call finds the node again.
+// TestHalfOpen has a connection fall silent, as that to a node that lost power does. The next
+// call finds the node again.
 func TestHalfOpen(t *testing.T) {
-	d := startSSHD(t, "")
-	key := newEd25519()
-	d.authorize(t, key)
-	h := d.host(t)
-	h.Signers = key.pem
-	p := newPool(t)
-	p.time.busy, p.time.alive, p.time.check = 100*time.Millisecond, 200*time.Millisecond, 200*time.Millisecond
-	if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
-		t.Fatal(err)
-	}
-	stopped := descendants(d.cmd.Process.Pid)
-	for _, pid := range stopped {
-		exec.Command("kill", "-STOP", strconv.Itoa(pid)).Run()
-		defer exec.Command("kill", "-KILL", strconv.Itoa(pid)).Run()
-	}
-	if len(stopped) == 0 {
-		t.Fatal("no process to stop")
-	}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-	defer cancel()
-	if _, err := p.Run(ctx, h, clock(t)); err != nil {
-		t.Errorf("got %v", err)
-	}
-}
-
-// descendants returns the processes below pid.
-func descendants(pid int) []int {
-	var out []int
-	dirs, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, dir := range dirs {
-		b, err := os.ReadFile(dir)
-		if err != nil {
-			continue
+	simulate(t, func(t *testing.T) {
+		s := newServer(t)
+		var powerLost atomic.Bool
+		answers := func() bool { return !powerLost.Load() || s.conns.total.Load() > 1 }
+		s.open = func(ssh.NewChannel) bool { return answers() }
+		s.request = func(*ssh.Request) bool { return answers() }
+		p, h := newPool(t), s.start().hostOf("pve1")
+		mustRun(t, p, h, clock(t))
+		powerLost.Store(true)
+		mustRun(t, p, h, clock(t))
+		if n := s.conns.total.Load(); n != 2 {
+			t.Errorf("%d connections, want 2", n)
 		}
-		head, rest, _ := strings.Cut(string(b), " (")
-		_, rest, _ = strings.Cut(rest, ") ")
-		f := strings.Fields(rest)
-		if len(f) > 1 && f[1] == strconv.Itoa(pid) {
-			child, _ := strconv.Atoi(head)
-			out = append(out, child)
-			out = append(out, descendants(child)...)
-		}
-	}
-	return out
+	})
 }
 
 // TestBastionLostDuringADial costs one more dial, not an error.
 func TestBastionLostDuringADial(t *testing.T) {
-	bastion, s := newServer(t), newServer(t).start()
-	var once sync.Once
-	bastion.open = func(ssh.NewChannel) bool {
-		lost := false
-		once.Do(func() { bastion.drop(); lost = true })
-		return !lost
-	}
-	bastion.start()
-	if _, err := newPool(t).Run(t.Context(), s.through("pve1", bastion), clock(t)); err != nil {
-		t.Error(err)
-	}
+	simulate(t, func(t *testing.T) {
+		bastion, s := newServer(t), newServer(t).start()
+		var once sync.Once
+		bastion.open = func(ssh.NewChannel) bool {
+			lost := false
+			once.Do(func() { bastion.drop(); lost = true })
+			return !lost
+		}
+		bastion.start()
+		if _, err := newPool(t).Run(t.Context(), s.through("pve1", bastion), clock(t)); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 func TestAddressOfThisSide(t *testing.T) {

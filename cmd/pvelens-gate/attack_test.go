@@ -16,6 +16,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 var loginShells = []string{"bash", "dash", "fish", "tcsh"}
@@ -302,7 +303,7 @@ func TestSupervision(t *testing.T) {
 	}
 	key := newKey(t)
 	installGate(t, key)
-	const stubborn = `trap '' TERM HUP; sleep 60 & echo $$ $! >/run/stand-in/pid; while :; do sleep 1; done`
+	const stubborn = `trap '' TERM HUP; sleep 600 & echo $$ $! >/run/stand-in/pid; while :; do sleep 1; done`
 	standIn(t, "/usr/local/bin/docker", stubborn)
 	standIn(t, "/usr/local/bin/podman", stubborn)
 	standIn(t, "/run/stand-in/date", `. /run/stand-in/date.sh`)
@@ -313,6 +314,9 @@ func TestSupervision(t *testing.T) {
 	isNode(t, true)
 	c := dial(t, addr, "gate-dash", key)
 
+	// With a factor of 10, the limits of the runtimes outlast testbed.Patience.
+	setTimeFactor := func(factor string) { shell(t, `echo "$1" >/etc/pvelens-gate.time-factor`, factor) }
+	setTimeFactor("10")
 	dateIs("sleep 1; echo late; exit 7")
 	if r := run(c, clock); r != (result{stdout: "late\n", exit: 7}) {
 		t.Errorf("stdin at its end: %v", r)
@@ -333,12 +337,14 @@ func TestSupervision(t *testing.T) {
 	if r := run(c, clock); r.exit != 128+11 {
 		t.Errorf("ended by a signal: %v", r)
 	}
+	setTimeFactor("1")
 	dateIs(stubborn)
 	if r := run(c, clock); r.exit != exitLimit || r.stderr != "pvelens-gate: command clock: timed out after 5 s\n" {
 		t.Errorf("over the limit: %v", r)
 	}
-	waitFor(t, "the date that ignores TERM", gone)
+	testbed.Await(t, "the date that ignores TERM", gone)
 
+	setTimeFactor("10")
 	isNode(t, false)
 	for _, how := range []string{"session", "connection"} {
 		for _, form := range []string{"host-podman-ps", "host-docker-ps"} {
@@ -351,13 +357,13 @@ func TestSupervision(t *testing.T) {
 			if err := s.Start(formLine(t, form)); err != nil {
 				t.Fatal(err)
 			}
-			waitFor(t, form+" to start", func() bool { return !gone() })
+			testbed.Await(t, form+" to start", func() bool { return !gone() })
 			if how == "session" {
 				s.Close()
 			} else {
 				c.Close()
 			}
-			waitFor(t, fmt.Sprintf("%s after its %s closed", form, how), gone)
+			testbed.Await(t, fmt.Sprintf("%s after its %s closed", form, how), gone)
 		}
 	}
 	shell(t, `umount "$(readlink -f /bin/date)"`)

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 const installScript = "../pvelens/gate_install.sh"
@@ -51,7 +52,7 @@ func TestInstallScript(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, first)
 	}
-	waitFor(t, "the running sshd to read its files again", func() bool {
+	testbed.Await(t, "the running sshd to read its files again", func() bool {
 		c, err := ssh.Dial("tcp", running, login(key))
 		if err == nil {
 			c.Close()

@@ -9,18 +9,18 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"golang.org/x/crypto/ssh"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // What needs users, a sudoers file and an sshd runs in namespaces of its own, as
@@ -28,13 +28,11 @@ import (
 // them, processes end with the test, and nothing of it is left on the machine.
 const inside = "PVELENS_TEST_GATE"
 
-var unshare = []string{"unshare", "--mount", "--propagation", "private", "--pid", "--fork", "--kill-child", "--mount-proc"}
-
 // inNamespace runs the test again inside a namespace, and reports whether this is
 // the run inside.
 func inNamespace(t *testing.T, programs ...string) bool {
 	t.Helper()
-	if os.Getenv(inside) != "" {
+	if os.Getenv(inside) != "" && testbed.Isolated(t) {
 		setUp(t)
 		return true
 	}
@@ -42,33 +40,16 @@ func inNamespace(t *testing.T, programs ...string) bool {
 		t.Skip("takes half a minute: run it with CI=true, as .ci/run does")
 	}
 	t.Parallel()
-	for _, p := range append(programs, "unshare", "mount") {
+	for _, p := range programs {
 		if _, err := exec.LookPath(p); err != nil {
 			skip(t, "install "+p)
 		}
-	}
-	if os.Geteuid() != 0 {
-		skip(t, "run as root")
-	}
-	if err := exec.Command(unshare[0], append(unshare[1:], "true")...).Run(); err != nil {
-		skip(t, "run where root may make namespaces")
 	}
 	dir := t.TempDir()
 	if out, err := exec.Command("go", "build", "-o", dir+"/gate", ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	// The shell is the first process there, and takes in those that lose their parent.
-	cmd := exec.Command(unshare[0], append(unshare[1:], "/bin/sh", "-c", `"$@"; exit $?`, "sh", self, "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=5m")...)
-	cmd.Env = append(os.Environ(), inside+"="+dir)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("inside the namespace: %v\n%s", err, out)
-	}
-	return false
+	return testbed.Isolated(t, inside+"="+dir)
 }
 
 func skip(t *testing.T, reason string) {
@@ -82,13 +63,6 @@ func skip(t *testing.T, reason string) {
 func setUp(t *testing.T) {
 	t.Helper()
 	shell(t, `
-		mkdir "$1/etc"
-		cp -a /etc/. "$1/etc" || [ -s "$1/etc/shadow" ] # a file may vanish meanwhile
-		rm -f "$1"/etc/*.lock
-		touch "$1/etc/.pvelens-test-copy"
-		mount --bind "$1/etc" /etc
-		[ -e /etc/.pvelens-test-copy ] # from here on nothing reaches the machine's own
-		mount -t tmpfs -o mode=755 tmpfs /run
 		mount -t tmpfs -o mode=755 tmpfs /usr/local
 		for dir in /bin /sbin /usr/bin /usr/sbin; do # a stand-in must not replace a node's own program
 			if [ ! -L "$dir" ]; then
@@ -96,14 +70,13 @@ func setUp(t *testing.T) {
 				mount -t overlay overlay -o "lowerdir=$dir,upperdir=/run/above$dir,workdir=/run/work$dir" "$dir"
 			fi
 		done
-		mkdir -p /run/sshd /usr/local/bin /usr/local/sbin
+		mkdir -p /usr/local/bin /usr/local/sbin
 		mkdir -m 1777 /run/stand-in
-		rm -f /etc/ssh/sshd_config.d/* /etc/nologin
+		rm -f /etc/ssh/sshd_config.d/*
 		printf 'Include /etc/ssh/sshd_config.d/*.conf\n' >/etc/ssh/sshd_config
 		printf 'Defaults env_reset, use_pty\nroot ALL=(ALL:ALL) ALL\n@includedir /etc/sudoers.d\n' >/etc/sudoers
-		sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf # sudo resolves the host name, and DNS can stall
 		[ -s /etc/ssh/ssh_host_ed25519_key ] || ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
-	`, os.Getenv(inside))
+	`)
 }
 
 // shell runs a script with the words as its arguments and returns what it prints.
@@ -149,7 +122,7 @@ func stay(t *testing.T, name, user string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = cmd.Wait() })
-	waitFor(t, name, func() bool {
+	testbed.Await(t, name, func() bool {
 		b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", cmd.Process.Pid))
 		return string(b) == name+"\n"
 	})
@@ -176,22 +149,20 @@ func newKey(t *testing.T) ssh.Signer {
 	return signer
 }
 
+// lastPort was given to an sshd. Each test has a network of its own.
+var lastPort = 2200
+
 // startSSHD starts an sshd with the configuration, which may allow all it likes,
 // and returns its address.
 func startSSHD(t *testing.T, config string) string {
 	t.Helper()
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := free.Addr().String()
-	_, port, _ := net.SplitHostPort(addr)
+	lastPort++
+	port := strconv.Itoa(lastPort)
 	file := filepath.Join(t.TempDir(), "sshd_config")
 	config = "Port " + port + "\nListenAddress 127.0.0.1\nHostKey /etc/ssh/ssh_host_ed25519_key\nPidFile /run/sshd.pid\nMaxStartups 100\nMaxSessions 10\nUsePAM yes\n" + config
 	if err := os.WriteFile(file, []byte(config), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	free.Close()
 	cmd := exec.Command("/usr/sbin/sshd", "-D", "-e", "-f", file)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	stderr, err := cmd.StderrPipe()
@@ -208,12 +179,12 @@ func startSSHD(t *testing.T, config string) string {
 		t.Fatalf("sshd: %s", line[:n])
 	}
 	go io.Copy(io.Discard, stderr)
-	return addr
+	return "127.0.0.1:" + port
 }
 
 func dial(t *testing.T, addr, user string, signer ssh.Signer) *ssh.Client {
 	t.Helper()
-	c, err := ssh.Dial("tcp", addr, &ssh.ClientConfig{User: user, Auth: []ssh.AuthMethod{ssh.PublicKeys(signer)}, HostKeyCallback: ssh.InsecureIgnoreHostKey(), Timeout: 10 * time.Second})
+	c, err := ssh.Dial("tcp", addr, &ssh.ClientConfig{User: user, Auth: []ssh.AuthMethod{ssh.PublicKeys(signer)}, HostKeyCallback: ssh.InsecureIgnoreHostKey(), Timeout: testbed.Patience})
 	if err != nil {
 		t.Fatalf("%s: %v", user, err)
 	}
@@ -252,15 +223,4 @@ func run(c *ssh.Client, line string, env ...string) result {
 		r.exit = -1
 	}
 	return r
-}
-
-// waitFor asks until it is so, for at most ten seconds.
-func waitFor(t *testing.T, what string, so func() bool) {
-	t.Helper()
-	for end := time.Now().Add(10 * time.Second); !so(); {
-		if time.Now().After(end) {
-			t.Fatalf("waited 10 s for %s", what)
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
 }

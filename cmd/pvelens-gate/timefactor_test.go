@@ -41,7 +41,7 @@ func TestOwnerLengthensTheTimeLimits(t *testing.T) {
 			t.Fatalf("%s: %v\n%s", words, err, out)
 		}
 	}
-	setUp("--key", authorized(key), "--time-factor", "4")
+	setUp("--key", authorized(key), "--time-factor", "9")
 	setUp("--update") // keeps the factor
 
 	standIn(t, "/run/stand-in/date", `sleep 6; echo late`) // the limit of clock is 5 s

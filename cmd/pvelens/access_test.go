@@ -25,6 +25,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/transport"
 )
@@ -62,7 +63,7 @@ type problem struct{ Node, Code, Message, Hint string }
 
 func startNodes(t *testing.T) *nodes {
 	enterNode(t)
-	n := &nodes{t: t, ports: map[string]int{"pve1": freePort(t), "pve3": freePort(t)}, outputs: map[string]string{}, at: time.Now().UTC().Format(time.RFC3339)}
+	n := &nodes{t: t, ports: map[string]int{"pve1": 2201, "pve3": 2203}, outputs: map[string]string{}, at: time.Now().UTC().Format(time.RFC3339)}
 	shell(t, `
 		ssh-keygen -q -t ed25519 -N '' -C you@desk -f /run/client/id
 		usermod -s /run/programs/wire root
@@ -98,7 +99,7 @@ func startNodes(t *testing.T) *nodes {
 // as returns who asks: the program with a profile for this user.
 func (n *nodes) as(user, become string) *client {
 	home := fmt.Sprintf("/run/client/%s-%s", user, become)
-	putFile(n.t, home+"/profiles.toml", fmt.Sprintf("[profiles.real]\nnodes = [\"pve1\", \"pve3\"]\nssh_user = %q\nbecome = %q\nssh_config = \"/run/client/ssh_config\"\nconnect_timeout = \"20s\"\ndeadline = \"10m\"\npermitted_networks = [\"192.168.20.0/24\"]\n", user, become))
+	putFile(n.t, home+"/profiles.toml", fmt.Sprintf("[profiles.real]\nnodes = [\"pve1\", \"pve3\"]\nssh_user = %q\nbecome = %q\nssh_config = \"/run/client/ssh_config\"\nconnect_timeout = \"1m\"\ndeadline = \"10m\"\npermitted_networks = [\"192.168.20.0/24\"]\n", user, become))
 	return &client{n, user + ", become " + become, home, home + "/state"}
 }
 
@@ -622,6 +623,9 @@ func (n *nodes) noGate(t *testing.T) {
 func (n *nodes) cancelled(t *testing.T) {
 	putFile(t, "/run/hang", "/usr/sbin/corosync-quorumtool\n")
 	defer os.Remove("/run/hang")
+	// The command's own limit must not be what ends it, so that outlasts testbed.Patience.
+	putFile(t, "/etc/pvelens-gate.time-factor", "10\n")
+	defer os.Remove("/etc/pvelens-gate.time-factor")
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan answer, 1)
 	go func() { ended <- n.as("pvelens", "gate").ask(ctx, "cluster-health", "--json") }()
@@ -629,21 +633,11 @@ func (n *nodes) cancelled(t *testing.T) {
 		out, _ := exec.Command("/bin/sh", "-c", `cd /proc; for p in $(cat /run/hung 2>/dev/null); do [ ! -d $p ] || echo "program $p"; done; grep -ls pvelens-gate [0-9]*/comm`).Output()
 		return string(out)
 	}
-	waitFor(t, 20*time.Second, "the program that hangs to start", func() bool { return strings.Contains(running(), "program") })
+	testbed.Await(t, "the program that hangs to start", func() bool { return strings.Contains(running(), "program") })
 	cancel()
-	// The command's own limit of 10 s must not be what ends it.
-	waitFor(t, 7*time.Second, "everything to end after the call was cancelled", func() bool { return running() == "" })
+	testbed.Await(t, "everything to end after the call was cancelled", func() bool { return running() == "" })
 	if a := <-ended; a.code == exitOK {
 		t.Errorf("cancelled: exit %d: %s", a.code, a.out)
-	}
-}
-
-func waitFor(t *testing.T, limit time.Duration, what string, so func() bool) {
-	t.Helper()
-	for end := time.Now().Add(limit); !so(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited %v for %s", limit, what)
-		}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestMistakesPointToTheRightCommand(t *testing.T) {
@@ -26,7 +27,7 @@ func TestMistakesPointToTheRightCommand(t *testing.T) {
 }
 
 func TestProfileWithoutNodesNamesWhatWorks(t *testing.T) {
-	in := newInstallation(t, fmt.Sprintf("[profiles.lab]\nbackup_servers = [\"ssh://127.0.0.1:%d\"]\n", freePort(t)))
+	in := newInstallation(t, fmt.Sprintf("[profiles.lab]\nbackup_servers = [\"ssh://127.0.0.1:%d\"]\n", testbed.RefusingPort(t)))
 	if _, err := in.try("status"); !strings.Contains(fmt.Sprint(err), "backup_server_health") {
 		t.Errorf("got %v", err)
 	}

@@ -22,6 +22,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // What needs users, sudo and files in /etc/pve runs as root in namespaces of its
@@ -29,14 +30,12 @@ import (
 // /var/lib and /var/log are empty, and nothing of it is left on the machine.
 const inside = "PVELENS_TEST_NODES"
 
-var unshare = []string{"unshare", "--mount", "--uts", "--pid", "--propagation", "private", "--fork", "--kill-child", "--mount-proc"}
-
 // inNamespace runs the test again inside namespaces, and reports whether this is
 // the run inside. Each prepare function runs outside first, and may add files to dir.
 func inNamespace(t *testing.T, packages map[string]string, prepare ...func(t *testing.T, dir string)) bool {
 	t.Helper()
 	if os.Getenv(inside) != "" {
-		return true
+		return testbed.Isolated(t)
 	}
 	takesLong(t)
 	for _, program := range []string{"unshare", "mount", "useradd", "usermod"} {
@@ -45,39 +44,12 @@ func inNamespace(t *testing.T, packages map[string]string, prepare ...func(t *te
 	for program, pkg := range packages {
 		need(t, program, pkg)
 	}
-	lacking := ""
-	switch try := exec.Command(unshare[0], append(slices.Clone(unshare[1:]), "true")...); {
-	case os.Geteuid() != 0:
-		lacking = "run as root"
-	case try.Run() != nil:
-		lacking = "run where root may make namespaces"
-	}
-	if lacking != "" && os.Getenv("CI") == "true" {
-		t.Fatal(lacking)
-	} else if lacking != "" {
-		t.Skip(lacking)
-	}
 	dir := t.TempDir()
 	buildGates(t, dir)
 	for _, step := range prepare {
 		step(t, dir)
 	}
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	// The shell is the first process there, and takes in those that lose their parent.
-	cmd := exec.Command(unshare[0], append(slices.Clone(unshare[1:]), "/bin/sh", "-c", `"$@"; exit $?`, "sh", self, "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=20m")...)
-	cmd.Env = append(os.Environ(), inside+"="+dir)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Errorf("inside the namespaces: %v", err)
-	}
-	if t.Failed() || testing.Verbose() {
-		t.Logf("inside the namespaces:\n%s", out)
-	}
-	return false
+	return testbed.Isolated(t, inside+"="+dir)
 }
 
 // buildGates builds the gate, and one whose table lacks a form, has another limit
@@ -124,13 +96,7 @@ func shell(t testing.TB, script string, words ...string) string {
 func enterNode(t *testing.T) {
 	t.Helper()
 	shell(t, `
-		mkdir "$1/etc"
-		cp -a /etc/. "$1/etc" || [ -s "$1/etc/shadow" ] # a file may vanish meanwhile
-		rm -f "$1"/etc/*.lock
-		touch "$1/etc/.pvelens-test-copy"
-		mount --bind "$1/etc" /etc
-		[ -e /etc/.pvelens-test-copy ] # from here on nothing reaches the machine's own
-		for dir in /run /usr/local /var/lib /var/log /sys/fs/cgroup; do
+		for dir in /usr/local /var/lib /var/log /sys/fs/cgroup; do
 			mount -t tmpfs -o mode=755 tmpfs "$dir"
 		done
 		for dir in /bin /sbin /usr/bin /usr/sbin; do
@@ -144,16 +110,15 @@ func enterNode(t *testing.T) {
 		printf 'export PBS_PASSWORD=SECRETofbashrc DOCKER_HOST=tcp://127.0.0.1:1\n' >/root/.bashrc
 		touch /run/environ
 		chmod 0666 /run/environ
-		mkdir -p /run/sshd /run/lock /run/client /etc/ssh/keys /usr/local/bin /usr/local/sbin
+		mkdir -p /run/lock /run/client /etc/ssh/keys /usr/local/bin /usr/local/sbin
 		mkdir -m 1777 /run/wire
-		rm -f /etc/ssh/sshd_config.d/* /etc/sudoers.d/* /etc/nologin
+		rm -f /etc/ssh/sshd_config.d/* /etc/sudoers.d/*
 		printf 'Include /etc/ssh/sshd_config.d/*.conf\n' >/etc/ssh/sshd_config
 		printf 'Defaults env_reset, use_pty, logfile=/run/sudo.log\nroot ALL=(ALL:ALL) ALL\n@includedir /etc/sudoers.d\n' >/etc/sudoers
 		printf '127.0.0.1 localhost pve1 pve3\n' >/etc/hosts
-		sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf # sudo resolves the host name, and DNS can stall
 		[ -s /etc/ssh/ssh_host_ed25519_key ] || ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
 		getent group www-data >/dev/null || groupadd --system www-data
-	`, os.Getenv(inside))
+	`)
 	if err := syscall.Sethostname([]byte("pve1")); err != nil {
 		t.Fatal(err)
 	}
@@ -369,7 +334,7 @@ func putPrograms(t *testing.T) {
 			cat >"$1" <<-END
 				#!/bin/sh
 				case "$1" in */pct | */qm) tr '\0' '\n' </proc/\$\$/environ >>/run/environ ;; esac
-				if [ "\$(cat /run/hang 2>/dev/null)" = "$1" ]; then echo \$\$ >>/run/hung; exec sleep 61; fi
+				if [ "\$(cat /run/hang 2>/dev/null)" = "$1" ]; then echo \$\$ >>/run/hung; exec sleep 600; fi
 				$2="$1" exec /run/programs/pvelens.test "\$@"
 			END
 			chmod 0755 "$1"

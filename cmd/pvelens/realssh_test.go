@@ -4,20 +4,17 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"os/user"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // forcedCommand is what sshd runs in the place of a node: it answers the line
@@ -104,7 +101,7 @@ func realNode(t *testing.T) (env func(string) string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	port := freePort(t)
+	port := testbed.SSHD(t, sshd, path("sshd_config"))
 	pub := func(name string) string {
 		b, err := os.ReadFile(path(name + ".pub"))
 		if err != nil {
@@ -116,7 +113,7 @@ func realNode(t *testing.T) (env func(string) string) {
 		"forced":      "#!/bin/sh\nGORACE=atexit_sleep_ms=0 PVELENS_TEST_NODE=pve1 exec " + self + "\n",
 		"authorized":  fmt.Sprintf("restrict,command=%q %s", path("forced"), pub("id")),
 		"known_hosts": fmt.Sprintf("[127.0.0.1]:%d %s", port, pub("host")),
-		"sshd_config": fmt.Sprintf("ListenAddress 127.0.0.1\nPort %d\nHostKey %s\nAuthorizedKeysFile %s\nPidFile none\nStrictModes no\nPasswordAuthentication no\nUsePAM no\nPermitRootLogin yes\nSetEnv HOME=%s\n", port, path("host"), path("authorized"), dir),
+		"sshd_config": fmt.Sprintf("HostKey %s\nAuthorizedKeysFile %s\nPidFile none\nStrictModes no\nPasswordAuthentication no\nUsePAM no\nPermitRootLogin yes\nSetEnv HOME=%s\n", path("host"), path("authorized"), dir),
 		"ssh_config":  fmt.Sprintf("Host pve1\n  HostName 127.0.0.1\n  Port %d\n  User %s\n  IdentityFile %s\n  IdentitiesOnly yes\n  IdentityAgent none\n  UserKnownHostsFile %s\n", port, me.Username, path("id"), path("known_hosts")),
 	} {
 		if err := os.WriteFile(path(name), []byte(text), 0o700); err != nil {
@@ -126,84 +123,12 @@ func realNode(t *testing.T) (env func(string) string) {
 	if err := os.MkdirAll(path("conf"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	profile := fmt.Sprintf("[profiles.real]\nnodes = [\"pve1\"]\nssh_config = %q\nconnect_timeout = \"10s\"\ndeadline = \"5m\"\n", path("ssh_config"))
+	profile := fmt.Sprintf("[profiles.real]\nnodes = [\"pve1\"]\nssh_config = %q\nconnect_timeout = \"1m\"\ndeadline = \"5m\"\n", path("ssh_config"))
 	if err := os.WriteFile(path("conf/profiles.toml"), []byte(profile), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	startSSHD(t, sshd, path("sshd_config"), port)
 	vars := map[string]string{"USER": me.Username, "PVELENS_HOME": path("conf"), "XDG_STATE_HOME": path("state"), "HOME": me.HomeDir, "PATH": os.Getenv("PATH")}
 	return func(name string) string { return vars[name] }
-}
-
-var (
-	portOffset = rand.Int32N(portCount)
-	portsTried atomic.Int32
-)
-
-// Test servers use ports below the ephemeral range, so that the kernel cannot give one away
-// while its server is stopped.
-const (
-	firstPort = 20000
-	portCount = 10000
-)
-
-// freePort returns a different unused port on each call.
-func freePort(t *testing.T) int {
-	t.Helper()
-	for range portCount {
-		port := firstPort + int((portOffset+portsTried.Add(1))%portCount)
-		if l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port)); err == nil {
-			l.Close()
-			return port
-		}
-	}
-	t.Fatal("no port is free")
-	return 0
-}
-
-// startSSHD runs sshd until the test ends, and waits until it listens.
-func startSSHD(t *testing.T, sshd, config string, port int) {
-	t.Helper()
-	if err := os.MkdirAll("/run/sshd", 0o755); err != nil && os.Getuid() == 0 {
-		t.Fatal(err)
-	}
-	var log bytes.Buffer
-	cmd := exec.Command(sshd, "-D", "-e", "-f", config)
-	stderr, err := cmd.StderrPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	listening, ended := make(chan bool, 1), make(chan bool)
-	go func() {
-		defer close(ended)
-		buf := make([]byte, 4096)
-		for {
-			n, err := stderr.Read(buf)
-			log.Write(buf[:n])
-			if bytes.Contains(log.Bytes(), []byte("listening on 127.0.0.1 port "+strconv.Itoa(port))) {
-				select {
-				case listening <- true:
-				default:
-				}
-			}
-			if err != nil {
-				return
-			}
-		}
-	}()
-	t.Cleanup(func() {
-		_ = cmd.Process.Kill()
-		<-ended
-		_ = cmd.Wait()
-	})
-	select {
-	case <-listening:
-	case <-ended:
-		t.Fatalf("sshd ended: %s", log.String())
-	}
 }
 
 func TestToolsOverARealSSHD(t *testing.T) {

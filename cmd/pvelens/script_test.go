@@ -4,10 +4,13 @@ import (
 	"context"
 	"os"
 	"runtime/debug"
+	"strconv"
 	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestMain(m *testing.M) {
@@ -30,12 +33,21 @@ func TestMain(m *testing.M) {
 }
 
 func TestScripts(t *testing.T) {
+	refusingPort := testbed.RefusingPort(t)
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("PVELENS_HOME", e.WorkDir+"/conf")
 			e.Setenv("XDG_STATE_HOME", e.WorkDir+"/state")
+			e.Setenv("REFUSING_PORT", strconv.Itoa(refusingPort))
 			return os.MkdirAll(e.WorkDir+"/conf", 0o700)
+		},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"expand": func(ts *testscript.TestScript, _ bool, files []string) { // the variables in files
+				for _, file := range files {
+					ts.Check(os.WriteFile(ts.MkAbs(file), []byte(os.Expand(ts.ReadFile(file), ts.Getenv)), 0o600))
+				}
+			},
 		},
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,

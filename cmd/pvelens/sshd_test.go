@@ -3,14 +3,14 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"os/user"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // A lab is a folder with keys, a few real sshds on loopback, and the ssh_config
@@ -82,16 +82,15 @@ func (l *lab) do(program string, args ...string) string {
 // serve starts an sshd; the first of two settings of a kind counts.
 func (l *lab) serve(name string, settings ...string) {
 	l.Helper()
-	l.ports[name] = freePort(l.T)
 	lines := append(settings, "ForceCommand "+l.path("forced"), "HostKey "+l.path("host"), "PubkeyAuthentication yes",
-		"ListenAddress 127.0.0.1", fmt.Sprintf("Port %d", l.ports[name]), "AuthorizedKeysFile "+l.path("authorized"),
+		"AuthorizedKeysFile "+l.path("authorized"),
 		"PidFile none", "StrictModes no", "PasswordAuthentication no", "KbdInteractiveAuthentication no", "UsePAM no", "PermitRootLogin yes",
 		"SetEnv HOME="+l.dir) // or bash would run the developer's .bashrc for every command
 	if strings.HasPrefix(settings[0], "HostKey ") {
 		lines = append(lines[:len(settings)+1], lines[len(settings)+2:]...) // host keys add up
 	}
 	l.put(name+".sshd", strings.Join(lines, "\n")+"\n")
-	startSSHD(l.T, l.sshd, l.path(name+".sshd"), l.ports[name])
+	l.ports[name] = testbed.SSHD(l.T, l.sshd, l.path(name+".sshd"))
 }
 
 // agent is an ssh-agent that holds the encrypted key.
@@ -106,14 +105,7 @@ func (l *lab) agent() string {
 		_ = cmd.Process.Kill()
 		_ = cmd.Wait()
 	})
-	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		if c, err := net.Dial("unix", socket); err == nil {
-			c.Close()
-			break
-		} else if time.Now().After(end) {
-			l.Fatal(err)
-		}
-	}
+	testbed.Await(l.T, "ssh-agent", func() bool { return testbed.Accepts("unix", socket) })
 	l.put("phrase", "#!/bin/sh\necho secret\n")
 	add := exec.Command(need(l.T, "ssh-add", "openssh-client"), "-q", l.path("locked"))
 	add.Env = append(os.Environ(), "SSH_AUTH_SOCK="+socket, "SSH_ASKPASS="+l.path("phrase"), "SSH_ASKPASS_REQUIRE=force", "DISPLAY=:0")
@@ -181,7 +173,7 @@ func TestUserReachesNodes(t *testing.T) {
 			hops += strings.Replace(config("plain", id), "pve1", fmt.Sprintf("hop%d", i+1), 1)
 		}
 		l.put("ssh_config", tt.config+hops+"Host *\n IdentityAgent none\n"+common)
-		l.put("conf/profiles.toml", fmt.Sprintf("[profiles.p]\nnodes = [\"pve1\"]\nssh_config = %q\n%s\n", l.path("ssh_config"), tt.profile))
+		l.put("conf/profiles.toml", fmt.Sprintf("[profiles.p]\nnodes = [\"pve1\"]\nssh_config = %q\nconnect_timeout = \"1m\"\ndeadline = \"5m\"\n%s\n", l.path("ssh_config"), tt.profile))
 		vars := map[string]string{"PVELENS_HOME": l.path("conf"), "XDG_STATE_HOME": l.path("state"), "PATH": os.Getenv("PATH"), "HOME": l.dir}
 		var out, errs bytes.Buffer
 		_ = run(t.Context(), []string{"list-nodes", "--json"}, stdio{in: os.Stdin, out: &out, err: &errs}, func(name string) string { return vars[name] })

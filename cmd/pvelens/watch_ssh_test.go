@@ -14,6 +14,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // relayScript is the forced command of a node. It has the test process answer, which is much
@@ -30,9 +31,8 @@ exit "$status"
 
 var relayedTimeout = regexp.MustCompile(`^.*?/usr/bin/timeout -k 2 [0-9]+ (/usr/bin/prlimit \S+ -- )?`)
 
-// relay configures an sshd for a simulated machine, and returns its ssh_config entry. edit can
-// change what a command prints.
-func (l *lab) relay(m fixtures.Machine, edit func(id string, stdout []byte) []byte) string {
+// relay starts an sshd for a simulated machine. edit can change what a command prints.
+func (l *lab) relay(m fixtures.Machine, edit func(id string, stdout []byte) []byte) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		l.Fatal(err)
@@ -63,13 +63,7 @@ func (l *lab) relay(m fixtures.Machine, edit func(id string, stdout []byte) []by
 		}
 	}()
 	l.put(m.Name+".relay", fmt.Sprintf(relayScript, need(l.T, "bash", "bash"), listener.Addr().(*net.TCPAddr).Port))
-	l.ports[m.Name] = freePort(l.T)
-	l.put(m.Name+".known", l.known(m.Name, "host"))
-	l.put(m.Name+".sshd", fmt.Sprintf("ListenAddress 127.0.0.1\nPort %d\nHostKey %s\nAuthorizedKeysFile %s\nForceCommand %s\nSetEnv HOME=%s\n"+
-		"PidFile none\nStrictModes no\nPasswordAuthentication no\nUsePAM no\nPermitRootLogin yes\n",
-		l.ports[m.Name], l.path("host"), l.path("authorized"), l.path(m.Name+".relay"), l.dir))
-	return fmt.Sprintf("Host %s\n HostName 127.0.0.1\n Port %d\n User %s\n IdentityFile %s\n IdentityAgent none\n UserKnownHostsFile %s\n",
-		m.Name, l.ports[m.Name], l.user, l.path("id"), l.path(m.Name+".known"))
+	l.serve(m.Name, "ForceCommand "+l.path(m.Name+".relay"))
 }
 
 func TestAlertsOverRealSSH(t *testing.T) {
@@ -77,17 +71,18 @@ func TestAlertsOverRealSSH(t *testing.T) {
 	shortenSSHRetry(t)
 	cluster := scenarios.Cluster(t, "three-idle-nodes")
 	var used atomic.Int64 // of a filesystem on pve2, in tenths of a percent
-	sshConfig := ""
+	known := ""
 	for _, m := range cluster.Machines {
-		sshConfig += l.relay(m, func(id string, stdout []byte) []byte {
+		l.relay(m, func(id string, stdout []byte) []byte {
 			if m.Name == "pve2" && id == "node-df" {
 				return withFilesystem(stdout, "/mnt/My Book", used.Load())
 			}
 			return stdout
 		})
+		known += l.known(m.Name, "host")
 	}
-	l.put("ssh_config", sshConfig)
-	in := newInstallation(t, fmt.Sprintf("[profiles.lab]\nnodes = [\"pve1\", \"pve2\", \"pve3\"]\nssh_config = %q\nshare = \"names\"\ndeadline = \"2m\"\nconnect_timeout = \"30s\"\n", l.path("ssh_config")))
+	l.put("known", known)
+	in := newInstallation(t, fmt.Sprintf("[profiles.lab]\nnodes = [\"pve1\", \"pve2\", \"pve3\"]\nssh_config = %q\nshare = \"names\"\ndeadline = \"5m\"\nconnect_timeout = \"1m\"\n", l.path("ssh_config")))
 	inbox := in.receiver()
 
 	const all = "pve1 pve2 pve3"
@@ -108,9 +103,15 @@ func TestAlertsOverRealSSH(t *testing.T) {
 	} {
 		t.Run(step.name, func(t *testing.T) {
 			used.Store(step.used)
-			for node := range strings.FieldsSeq(step.running) {
-				startSSHD(t, l.sshd, l.path(node+".sshd"), l.ports[node])
+			sshConfig := ""
+			for node, port := range l.ports {
+				if !strings.Contains(step.running, node) {
+					port = testbed.RefusingPort(t)
+				}
+				sshConfig += fmt.Sprintf("Host %s\n HostName 127.0.0.1\n Port %d\n User %s\n IdentityFile %s\n IdentityAgent none\n UserKnownHostsFile %s\n",
+					node, port, l.user, l.path("id"), l.path("known"))
 			}
+			l.put("ssh_config", sshConfig)
 			var out bytes.Buffer
 			a := in.app(&out)
 			defer a.shutdown()

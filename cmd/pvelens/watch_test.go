@@ -21,6 +21,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
@@ -191,7 +192,7 @@ func TestOneFailingTargetDoesNotAffectAnother(t *testing.T) {
 
 func TestFailingToSaveStateIsAnAlert(t *testing.T) {
 	for _, blocked := range []string{"history/lab/lock", "history/lab/next", "audit.jsonl"} {
-		in := newInstallation(t, "[profiles.lab]\nnodes = [\"ssh://127.0.0.1:"+fmt.Sprint(freePort(t))+"\"]\n")
+		in := newInstallation(t, "[profiles.lab]\nnodes = [\"ssh://127.0.0.1:"+fmt.Sprint(testbed.RefusingPort(t))+"\"]\n")
 		if blocked != "audit.jsonl" { // a simulated cluster has its audit log in memory
 			in.simulate(scenarios.Cluster(t, "three-idle-nodes"))
 		}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -275,20 +276,22 @@ func noted(t *testing.T, env *ask.Env, tool, client string) {
 }
 
 func TestRepliesComeAfterTheInputEnded(t *testing.T) {
-	env := asktest.Replay(t, fixtures.Heimlabor(), fixtures.Options{Spoil: func(_ context.Context, _ string, _ allowlist.Command, a fixtures.Answer) fixtures.Answer {
-		time.Sleep(20 * time.Millisecond)
-		return a
-	}})
-	w := dialServer(t, t.Context(), env, tools.All())
-	w.hello()
-	w.send(`{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"list_guests","arguments":{}}}`)
-	w.in.Close()
-	if r := w.reply(2); r.Error != nil || r.Result.IsError {
-		t.Errorf("reply: %s", r.Raw)
-	}
-	if err := <-w.done; err != nil {
-		t.Errorf("Serve: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		env := asktest.Replay(t, fixtures.Heimlabor(), fixtures.Options{Spoil: func(_ context.Context, _ string, _ allowlist.Command, a fixtures.Answer) fixtures.Answer {
+			time.Sleep(20 * time.Millisecond)
+			return a
+		}})
+		w := dialServer(t, t.Context(), env, tools.All())
+		w.hello()
+		w.send(`{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"list_guests","arguments":{}}}`)
+		w.in.Close()
+		if r := w.reply(2); r.Error != nil || r.Result.IsError {
+			t.Errorf("reply: %s", r.Raw)
+		}
+		if err := <-w.done; err != nil {
+			t.Errorf("Serve: %v", err)
+		}
+	})
 }
 
 func TestASignalEndsRunningCalls(t *testing.T) {

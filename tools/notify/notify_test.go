@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 )
@@ -89,11 +90,10 @@ func TestErrorsNameNoAddress(t *testing.T) {
 		http.Error(w, "hiddenpath", http.StatusForbidden)
 	}))
 	defer s.Close()
-	closed := httptest.NewServer(nil)
-	closed.Close()
+	closed := fmt.Sprint("http://127.0.0.1:", testbed.RefusingPort(t))
 	for address, want := range map[string]string{
-		s.URL + "/hiddenpath":      "certificate is not trusted",
-		closed.URL + "/hiddenpath": "connection refused",
+		s.URL + "/hiddenpath":  "certificate is not trusted",
+		closed + "/hiddenpath": "connection refused",
 	} {
 		check(t, target(t, Webhook, address).Send(t.Context(), Message{}), want)
 	}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -13,8 +12,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 )
 
@@ -109,12 +108,10 @@ func TestRealNtfyWithAccessToken(t *testing.T) {
 	} else if err != nil {
 		t.Skip(err)
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	if !testbed.Isolated(t) {
+		return
 	}
-	address := l.Addr().String()
-	l.Close()
+	const address = "127.0.0.1:2586"
 	const token = "tk_00000000000000000000000000000"
 	dir := t.TempDir()
 	config := filepath.Join(dir, "server.yml")
@@ -129,13 +126,7 @@ func TestRealNtfyWithAccessToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = server.Wait() })
-	for range 300 {
-		if c, err := net.Dial("tcp", address); err == nil {
-			c.Close()
-			break
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+	testbed.Await(t, "ntfy", func() bool { return testbed.Accepts("tcp", address) })
 
 	m := Message{Title: "1 critical", Body: "nas is full " + strings.Repeat("ü", 5000), Type: "failure"}
 	check(t, target(t, Ntfy, "http://"+address+"/lab").Send(t.Context(), m), "403")

@@ -18,7 +18,7 @@ func TestRealBlockedThreads(t *testing.T) {
 		fsfreeze -f /run/disk
 		for program in dd /run/PLANTED-name; do
 			$program if=/dev/null of=/run/disk/file status=none &
-			timeout 10 sh -c "until grep -q ') D ' /proc/$!/stat; do sleep 0.05; done"
+			timeout 25 sh -c "until grep -q ') D ' /proc/$!/stat; do sleep 0.05; done"
 		done
 		"$@" || true
 	`

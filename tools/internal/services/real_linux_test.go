@@ -12,11 +12,15 @@ import (
 	"testing"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/internal/procfs"
 )
 
-// The real grep reads this machine's /proc, in which the test itself is a server and its client.
+// The real grep reads a real /proc, in which the test itself is a server and its client.
 func TestRealProcShowsWhoListens(t *testing.T) {
+	if !testbed.Isolated(t) {
+		return
+	}
 	words := allowlist.ByID("host-processes").Words()
 	if _, err := os.Stat(words[0]); err != nil {
 		t.Skip(err)
@@ -62,6 +66,9 @@ func TestRealProcShowsWhoListens(t *testing.T) {
 }
 
 func TestRealProcKeepsItsSecrets(t *testing.T) {
+	if !testbed.Isolated(t) {
+		return
+	}
 	log, err := os.Create(filepath.Join(t.TempDir(), "PLANTED-file"))
 	if err != nil {
 		t.Fatal(err)
