@@ -28,7 +28,7 @@ type Backups struct {
 // A GuestBackup is a guest's backups with what to do first, where one is missing.
 type GuestBackup struct {
 	estate.BackupCalendar
-	Fix    string        `json:"fix,omitempty"`
+	Fix    string        `json:"fix,omitempty" verbatim:"true"`
 	Remedy *judge.Remedy `json:"remedy,omitempty"`
 
 	problems []judge.Finding // its warnings and critical findings

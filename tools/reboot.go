@@ -22,7 +22,7 @@ var RebootTool = Define("reboot", "Plan a node reboot (does not reboot)",
 		if all := inv.Nodes(); in.Node == "" && len(all) == 1 {
 			in.Node = all[0]
 		} else if in.Node == "" {
-			return nil, ask.Errorf(show.InvalidArgument, "specify a node: %s", show.Few(all)).WithHint("pvelens reboot %s", all[0])
+			return nil, ask.Errorf(show.InvalidArgument, "specify a node: %s", show.Few(all)).WithHint("pvelens reboot %s", judge.Pasted(all[0]))
 		}
 		at, err := inv.Node(in.Node)
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
@@ -100,12 +101,13 @@ func toolCallOf(s *ask.Session) func(argv []string) string {
 	}
 }
 
-// suggestion names a pvelens command in a sentence, or the tool call that replaces it.
+// suggestion names a pvelens command in a sentence, or the tool call that replaces it. A sentence is
+// masked and wrapped, so NAME stands for an operand that would need quotes in a shell.
 func suggestion(s *ask.Session, argv ...string) string {
 	if translate := toolCallOf(s); translate != nil {
-		if call := translate(argv); call != "" {
+		if call := translate(argv); call != "" && !show.Altered(call) {
 			return call
 		}
 	}
-	return "`pvelens " + strings.Join(argv, " ") + "`"
+	return "`pvelens " + strings.Join(show.Each(argv, judge.Pasted), " ") + "`"
 }

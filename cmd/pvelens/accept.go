@@ -211,7 +211,7 @@ func (s acceptSelector) confirmation(l *history.Look, until time.Time) string {
 			continue
 		}
 		for _, f := range others {
-			open = show.AppendOnce(open, judge.Need{Code: f.Code, Subject: f.Subject}.Selector())
+			open = show.AppendOnce(open, f.Code+":"+judge.Pasted(f.Subject))
 		}
 	}
 	layout := time.DateOnly

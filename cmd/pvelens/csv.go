@@ -162,7 +162,27 @@ func pickColumns(columns []csvColumn, fields []string) []csvColumn {
 }
 
 func csvRecord(row jsonObject, columns []csvColumn) []string {
-	return show.Each(columns, func(c csvColumn) string { return csvCell(row.at(c)) })
+	return show.Each(columns, func(c csvColumn) string {
+		parent, name := c[:len(c)-1], c[len(c)-1]
+		if name == "fix" {
+			return csvFix(row.at(c), row.at(slices.Concat(parent, csvColumn{"remedy"})))
+		}
+		return csvCell(row.at(c))
+	})
+}
+
+// csvFix leaves out the commands of a fix that needs an apostrophe, which would undo their quoting.
+func csvFix(fix, remedy json.RawMessage) string {
+	var text string
+	if json.Unmarshal(fix, &text) != nil || !formulaStart.MatchString(text) {
+		return text
+	}
+	var r judge.Remedy
+	if json.Unmarshal(remedy, &r) != nil {
+		return ""
+	}
+	r.Commands = nil
+	return withoutFormulas(r.String())
 }
 
 // formulaStart matches where a spreadsheet could begin a formula: at the start of a cell,
@@ -180,8 +200,10 @@ func csvCell(value json.RawMessage) string {
 		return string(value)
 	case json.Unmarshal(value, &texts) == nil:
 		text = strings.Join(texts, ", ")
-	default:
-		text = string(value)
+	default: // JSON can hold commands, and has an escape that leaves them as they are
+		return formulaStart.ReplaceAllStringFunc(string(value), func(start string) string { return strings.Replace(start, ";", `\u003b`, 1) })
 	}
-	return formulaStart.ReplaceAllString(text, "$1'$2")
+	return withoutFormulas(text)
 }
+
+func withoutFormulas(text string) string { return formulaStart.ReplaceAllString(text, "$1'$2") }

@@ -184,7 +184,9 @@ func (s *page) rootCause(c judge.RootCause) {
 		s.line("Next step", show.Bold, show.Join(" ", c.Remedy.Advice, c.Remedy.Precondition))
 		s.remedy(labelWidth, &judge.Remedy{Commands: c.Remedy.Commands})
 	}
-	s.line("Code", show.Dim, c.Selector())
+	unwrapped := s.Terminal // the selector is quoted for a shell
+	unwrapped.Width = 0
+	unwrapped.Hang(&s.Builder, show.Dim, "Code", labelWidth, c.Selector())
 }
 
 func evidenceText(e judge.Evidence) string {

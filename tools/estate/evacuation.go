@@ -64,10 +64,10 @@ type EvacStep struct {
 	Step    int    `json:"step"`
 	VMID    int    `json:"vmid,omitempty"`
 	On      string `json:"on,omitempty"`
-	Command string `json:"command,omitempty"`
+	Command string `json:"command,omitempty" verbatim:"true"`
 	Note    string `json:"note,omitempty"`
 	// Line runs Command over SSH. It is absent if the profile's login cannot, as behind a gate.
-	Line string `json:"line,omitempty"`
+	Line string `json:"line,omitempty" verbatim:"true"`
 	// Precondition marks the first steps, without which the others are unsafe.
 	Precondition bool `json:"precondition,omitempty"`
 }

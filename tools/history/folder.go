@@ -67,10 +67,14 @@ func (d Folder) Read(e Entry) (*Look, error) { return d.readLook(e.file()) }
 
 func (d Folder) readLook(name string) (*Look, error) {
 	l, err := read[Look](d, name)
-	if err == nil && l.Version == 0 {
+	if err != nil {
+		return nil, err
+	}
+	if l.Version == 0 {
 		l.upgrade()
 	}
-	return l, err
+	l.dropMaskedCommands()
+	return l, nil
 }
 
 // Last is the newest look that can be read, or nil.

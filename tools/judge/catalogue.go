@@ -29,7 +29,7 @@ type Rule struct {
 	// Remedy is the default remedy. It may contain the placeholders listed in template.go.
 	Remedy *Remedy `json:"-"`
 	// Fix is Remedy as text. registerRules sets it.
-	Fix string `json:"fix"`
+	Fix string `json:"fix" verbatim:"true"`
 
 	// Priority orders findings of equal severity, highest first.
 	Priority Priority `json:"-"`

@@ -82,10 +82,12 @@ func needsQuotes(arg string) bool {
 }
 
 // printable reports whether every argument is known and reaches the screen unchanged.
-// An argument that was shortened or masked names something else.
+// An argument that was shortened or masked names something else. This is the only check for
+// secrets, because nothing masks a line after it is quoted.
 func printable(argv []string) bool {
 	for _, arg := range argv {
-		if arg == "" || show.Altered(arg) {
+		const noBreakSpace = '\u00a0' // browsers copy it as a blank
+		if arg == "" || show.Altered(arg) || runLabel.MatchString(arg) || strings.ContainsRune(arg, noBreakSpace) {
 			return false
 		}
 	}

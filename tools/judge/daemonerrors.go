@@ -51,7 +51,7 @@ func proxyError(t *Target) *Finding {
 		reason = fmt.Sprintf("open %s (%s)", last.Name, show.Quote(last.Info))
 		remedy = Remedy{
 			Advice:   "The log and its directory must belong to www-data, on a filesystem with free space.",
-			Commands: []Command{onNode("namei", "-l", last.Name)},
+			Commands: []Command{onNode("namei", "-l", operand(last.Name))},
 		}
 	case t.View.State == nil:
 		return nil // the key is on /etc/pve, which is down

@@ -28,7 +28,7 @@ type Finding struct {
 	// Threshold is the limit that was exceeded, and where it is set.
 	Threshold string `json:"threshold,omitempty"`
 	// Fix is Remedy as one text.
-	Fix    string  `json:"fix,omitempty"`
+	Fix    string  `json:"fix,omitempty" verbatim:"true"`
 	Remedy *Remedy `json:"remedy,omitempty"`
 	// Accepted says until when and why the user accepted the finding, which makes it Info.
 	Accepted string `json:"accepted,omitempty"`

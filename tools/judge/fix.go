@@ -31,7 +31,7 @@ func On(node string, words ...string) string {
 // Pasted is a name in a line that somebody pastes into a shell: NAME stands for one that a
 // shell would take for more.
 func Pasted(word string) string {
-	if !plain(word) {
+	if !plain(word) || show.Altered(word) || len(word) > show.MaxQuote {
 		return "NAME"
 	}
 	return show.ID(word) // a long one in quotes, which a shell takes off
@@ -40,7 +40,5 @@ func Pasted(word string) string {
 // plain reports whether no shell takes the word for more than a name, and no program
 // for an option.
 func plain(word string) bool {
-	return word != "" && word[0] != '-' && !strings.ContainsFunc(word, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:@+=,%", r))
-	})
+	return !needsQuotes(word) && word[0] != '-'
 }

@@ -110,7 +110,7 @@ func reportOpenRCFault(t *Target, name string, fault openRCFault) *Finding {
 	summary := "the service " + show.ID(name) + " " + fault.predicate
 	f := serviceFailure(t, fault.severity, name, summary, evidence).remedy(Remedy{
 		Advice:   fault.advice + " " + openRCLogAdvice,
-		Commands: []Command{inGuest("rc-service", name, fault.verb)},
+		Commands: []Command{inGuest("rc-service", operand(name), fault.verb)},
 	})
 	if fault.since != 0 {
 		f.failingSince(fault.since)

@@ -21,7 +21,7 @@ type Need struct {
 	What    string  `json:"what"`
 	Summary string  `json:"summary,omitempty"`
 	Detail  string  `json:"detail,omitempty"`
-	Fix     string  `json:"fix,omitempty"`
+	Fix     string  `json:"fix,omitempty" verbatim:"true"`
 	Remedy  *Remedy `json:"remedy,omitempty"`
 	Why     string  `json:"why"`
 	Code    string  `json:"code"`

@@ -37,7 +37,7 @@ func checkPackageFiles(t *Target) []*Finding {
 		f.keyed(file.Path).explains(webScriptsCause(t)).mayFollowFrom(servicesCause(t.Subject)).remedy(Remedy{
 			Advice:       "Reinstall its package.",
 			Precondition: "First remove any hook in /etc/apt/apt.conf.d that patches it.",
-			Commands:     []Command{onNode("apt", "reinstall", file.Package).interactive()},
+			Commands:     []Command{onNode("apt", "reinstall", operand(file.Package)).interactive()},
 		})
 		findings = append(findings, f)
 	}

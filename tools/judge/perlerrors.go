@@ -102,11 +102,9 @@ func perlRemedy(t *Target, changed []parse.DamagedFile, began time.Time) Remedy 
 	if len(upgrades) > 0 && len(upgrades) <= 3 && !acrossReleases {
 		argv := []string{"apt", "install"}
 		for _, c := range upgrades {
-			argv = append(argv, c.Name+"="+c.From)
+			argv = append(argv, operand(c.Name+"="+c.From))
 		}
-		if printable(argv) {
-			remedy.Advice += " If there is no fix yet, run " + localLine(argv) + " to go back."
-		}
+		remedy.Advice, _ = withCall(remedy.Advice, "If there is no fix yet, run "+localLine(argv)+" to go back.", argv)
 	}
 	return remedy
 }

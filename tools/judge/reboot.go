@@ -21,7 +21,7 @@ type Reboot struct {
 	Why          string   `json:"why,omitempty"` // what the sentence leads to
 	Node         string   `json:"node"`
 	May          string   `json:"may"`
-	First        []string `json:"first"`
+	First        []string `json:"first" verbatim:"true"`
 	Down         []string `json:"down"`
 	Hang         []string `json:"hang"`          // storages that a guest of the node serves
 	ByThemselves []string `json:"by_themselves"` // in the order in which they start
@@ -58,7 +58,7 @@ type RebootGuest struct {
 	Name    string    `json:"name,omitempty"`
 	Running bool      `json:"running"`
 	Starts  StartMode `json:"starts"`
-	Command *Command  `json:"command,omitempty"` // for a manual start
+	Command *Command  `json:"command,omitempty" verbatim:"true"` // for a manual start
 }
 
 func (g RebootGuest) label() string { return show.Guest(g.Type, g.VMID, g.Name) }
@@ -77,7 +77,7 @@ const (
 // A Start is a guest that a person starts, with the command.
 type Start struct {
 	Guest   string `json:"guest"`
-	Command string `json:"command"`
+	Command string `json:"command" verbatim:"true"`
 }
 
 // Reboot plans a reboot of v.Node.

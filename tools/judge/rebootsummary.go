@@ -22,7 +22,7 @@ type RebootSummary struct {
 // A GuestStart is a guest with the command that starts it.
 type GuestStart struct {
 	Guest   string `json:"guest"`
-	Command string `json:"command,omitempty"`
+	Command string `json:"command,omitempty" verbatim:"true"`
 }
 
 func (r *Reboot) summary() *RebootSummary {

@@ -17,17 +17,17 @@ type Remedy struct {
 	// Precondition must be shown wherever the commands are.
 	Precondition string `json:"precondition,omitempty"`
 	// Commands are steps to run in order, not alternatives.
-	Commands []Command `json:"commands,omitempty"`
+	Commands []Command `json:"commands,omitempty" verbatim:"true"`
 }
 
 // A Command is a suggested command.
 type Command struct {
 	// Line can be pasted into a shell on the machine that runs pvelens or, if OnHost is set,
 	// into a root shell on Host.
-	Line string `json:"line"`
+	Line string `json:"line" verbatim:"true"`
 	// Host is the machine on which Argv runs. It is empty for a pvelens command.
 	Host string   `json:"host,omitempty"`
-	Argv []string `json:"argv"`
+	Argv []string `json:"argv" verbatim:"true"`
 	// OnHost is set when the profile's SSH login cannot run the command, as behind a gate.
 	OnHost bool `json:"on_host,omitempty"`
 
@@ -93,31 +93,6 @@ func (c Command) Instruction() string {
 	return "Run as root on " + show.ID(c.Host) + ":"
 }
 
-// String renders the remedy on one line, with the commands last.
-func (r *Remedy) String() string {
-	if r == nil {
-		return ""
-	}
-	parts := []string{r.Advice, r.Precondition}
-	for i, c := range r.Commands {
-		switch {
-		case i > 0 && c.Instruction() == r.Commands[i-1].Instruction():
-			parts = append(parts, "&&")
-		case i > 0 && c.OnHost:
-			// A shell comment keeps a command for another machine from running here.
-			parts = append(parts, "#", c.Instruction())
-		case i > 0:
-			parts = append(parts, "# Run locally:")
-		case c.OnHost:
-			parts = append(parts, c.Instruction())
-		default:
-			parts = append(parts, "Run:")
-		}
-		parts = append(parts, c.Line)
-	}
-	return show.Join(" ", parts...)
-}
-
 // tableFix renders a remedy for display below a table row. Without a remedy it shows text.
 func tableFix(r *Remedy, text string) show.Fix {
 	if r == nil {
@@ -173,8 +148,10 @@ func (j Judge) resolveAt(at location, r Remedy) *Remedy {
 	resolved := &Remedy{Advice: r.Advice, Precondition: r.Precondition}
 	for _, c := range r.Commands {
 		if call := j.toolCall(c); call != "" {
-			resolved.Advice = show.Join(" ", resolved.Advice, "Call "+call+".")
-			continue
+			if advice, ok := withCall(resolved.Advice, "Call "+call+".", c.Argv); ok {
+				resolved.Advice = advice
+				continue
+			}
 		}
 		built, ok := j.build(at, c)
 		if !ok {
@@ -210,12 +187,16 @@ func (j Judge) build(at location, c Command) (built Command, ok bool) {
 	case guestCommand:
 		built.Argv = slices.Concat(at.guestExec(), c.Argv)
 	}
-	if !printable(built.Argv) || !printable([]string{operand(built.Host)}) {
+	// The host's name is also shown unquoted, in the instruction.
+	if !printable(built.Argv) || !printable([]string{operand(built.Host)}) || hasShellSyntax(built.Host) {
 		return Command{}, false
 	}
 	login := Login{SSH: []string{built.Host}}
 	if j.Login != nil {
 		login = j.Login(at.Cluster, built.Host)
+	}
+	if !printable(login.SSH) {
+		login = Login{}
 	}
 	if built.Argv[0] == "podman" { // the containers were listed as the login user, and root has others
 		login.Sudo = false

@@ -258,7 +258,7 @@ func (c *StorageComponent) lacksDisk(g parse.VolumeGroup) {
 	known := show.Only(g.Missing, func(disk string) bool { return disk != "" })
 	if len(known) > 0 {
 		message += ", last seen as " + show.ID(known[0])
-		fix = runOn(c.Node, "Check the disk's cable, power and bay.", "vgextend", "--restoremissing", operand(c.Name), known[0])
+		fix = runOn(c.Node, "Check the disk's cable, power and bay.", "vgextend", "--restoremissing", operand(c.Name), operand(known[0]))
 		fix.Precondition = "Run this only if the same disk is back under that name and pvs still marks it as missing."
 	}
 	if len(g.Partial) > 0 {

@@ -105,7 +105,7 @@ func freeSpaceRemedy(r estate.Storage) Remedy {
 	case estate.HoldsBackups(*c):
 		list := runOn(r.Node, "Check which backups use the space, then review their retention (prune-backups).", "pvesm", "list", operand(c.ID), "--content", "backup")
 		if r.Filesystem != "" { // other files can fill it too
-			list.Commands = append(list.Commands, onHost(r.Node, "du", "-xhd2", r.Filesystem))
+			list.Commands = append(list.Commands, onHost(r.Node, "du", "-xhd2", operand(r.Filesystem)))
 		}
 		return list
 	case c.Path != "":

@@ -49,7 +49,14 @@ func placeholdersFor(f *Finding, at location) map[string]string {
 	return values
 }
 
-func (f *Finding) selector() string { return Need{Code: f.Code, Subject: f.Subject}.Selector() }
+// selector is part of a sentence, where quotes would not survive masking and wrapping.
+func (f *Finding) selector() string {
+	selector := f.Code + ":" + f.Subject
+	if needsQuotes(selector) || show.Altered(selector) {
+		return f.Code + ":NAME"
+	}
+	return selector
+}
 
 func expand(template Remedy, values map[string]string) Remedy {
 	r := Remedy{
@@ -68,7 +75,7 @@ func expandText(text string, values map[string]string) string {
 		return text
 	}
 	return placeholderPattern.ReplaceAllStringFunc(text, func(name string) string {
-		if name == findingPlaceholder { // which is already quoted
+		if name == findingPlaceholder { // which needs no quotes
 			return cmp.Or(values[name], genericValues[name])
 		}
 		return cmp.Or(show.ID(values[name]), genericValues[name], name)

@@ -69,6 +69,7 @@ func strip(s string, newline rune) string {
 // none. Reports are built from cleaned text; this is the net below, for the field
 // that a builder forgot. report is a pointer to a struct. A text field with the tag
 // redacted:"true" is not masked again, because that would hide words of a log's diagnosis.
+// A field with the tag verbatim:"true" holds a command, and is never rewritten.
 func Scrub(report any) { scrub(reflect.ValueOf(report)) }
 
 func scrub(v reflect.Value) {
@@ -80,6 +81,8 @@ func scrub(v reflect.Value) {
 	case reflect.Struct:
 		for i := range v.NumField() {
 			switch field := v.Type().Field(i); {
+			case isVerbatim(field):
+				dropUnprintable(v.Field(i))
 			case field.Type.Kind() == reflect.String && field.Tag.Get("redacted") == "true" && v.Field(i).CanSet():
 				v.Field(i).SetString(strip(v.Field(i).String(), '\n'))
 			case field.IsExported():

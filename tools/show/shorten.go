@@ -6,8 +6,8 @@ import (
 )
 
 // Squeeze cuts every list of an answer, at any depth, to most entries, and every text to
-// length bytes: what a node sends must not fill an answer, wherever it stands. A fix that
-// would be cut is left out whole.
+// length bytes: what a node sends must not fill an answer, wherever it stands. A fix or a
+// command that would be cut is left out whole.
 func Squeeze(r Tabler, most, length int) {
 	r.Head().LeftOut += squeeze(reflect.ValueOf(r).Elem(), most, length)
 }
@@ -27,13 +27,11 @@ func squeeze(v reflect.Value, most, length int) (lost int) {
 			lost += squeeze(v.Index(i), most, length)
 		}
 	case reflect.Struct:
+		dropOversized(v, length)
 		for i := range v.NumField() {
 			f, field := v.Type().Field(i), v.Field(i)
-			if !f.IsExported() || f.Tag.Get("json") == "-" {
+			if !f.IsExported() || f.Tag.Get("json") == "-" || isVerbatim(f) {
 				continue
-			}
-			if f.Name == "Fix" && field.Kind() == reflect.String && field.Len() > length {
-				field.SetString("")
 			}
 			if field.Kind() == reflect.Slice && field.Len() > most {
 				lost += leaveOut(v, f.Name, field.Len()-most)

@@ -31,7 +31,7 @@ var style = pageCSS + chartsCSS
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"bar": newBar, "blocks": blocks, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
 	"memory": show.Memory, "percent": show.Share, "ratio": estate.Ratio, "schedule": schedule, "ticks": ticks,
-	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence,
+	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence, "pasted": judge.Pasted,
 	"readings": judge.Readings, "diskState": diskState, "diskReadings": diskReadings,
 	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes,
 	"no":    func(b *bool) bool { return b != nil && !*b },
