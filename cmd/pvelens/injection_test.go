@@ -65,12 +65,10 @@ func hostileText(random *rand.Rand, withBlanks bool) string {
 	parts := []string{
 		"';canary;#", `";canary;"`, "$(canary)", "`canary`", "|canary&", `\`, "!!", ";=1", "<b>&amp;", "*_[x]~", "2026-01-01T00:00:00Z", "Иванов",
 	}
-	if withBlanks {
-		parts = append(parts, " token ';canary;#", "a  b")
-	}
+	ending := show.Either(withBlanks, "a  b token ';canary;#", ";key=")
 	for {
 		random.Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
-		text := hostileMark + strings.Join(parts[random.IntN(3):], "") + ";key="
+		text := hostileMark + strings.Join(parts[random.IntN(3):], "") + ending
 		if !show.Altered(text) {
 			return text
 		}
