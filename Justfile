@@ -38,8 +38,8 @@ pictures:
     rm /tmp/pvelens-page.html
 
 lint:
-    go vet ./...
-    go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./...
+    go vet ./... ./fixtures/testdata/testbed
+    go run honnef.co/go/tools/cmd/staticcheck@v0.8.2 ./... ./fixtures/testdata/testbed
 
 # all benchmarks take minutes; name one to run it alone
 bench which=".":

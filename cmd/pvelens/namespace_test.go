@@ -58,7 +58,7 @@ func buildGates(t *testing.T, dir string) {
 	t.Helper()
 	goTool := need(t, "go", "Go")
 	build := func(in, out string) {
-		cmd := exec.Command(goTool, "build", "-buildvcs=false", "-o", out, "./cmd/pvelens-gate")
+		cmd := exec.Command(goTool, "build", "-trimpath", "-buildvcs=false", "-o", out, "./cmd/pvelens-gate")
 		cmd.Dir, cmd.Env = in, append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off", "GOFLAGS=")
 		if text, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, text)
