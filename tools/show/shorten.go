@@ -27,7 +27,7 @@ func squeeze(v reflect.Value, most, length int) (lost int) {
 			lost += squeeze(v.Index(i), most, length)
 		}
 	case reflect.Struct:
-		dropOversized(v, length)
+		lost += dropOversized(v, length)
 		for i := range v.NumField() {
 			f, field := v.Type().Field(i), v.Field(i)
 			if !f.IsExported() || f.Tag.Get("json") == "-" || isVerbatim(f) {

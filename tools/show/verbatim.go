@@ -40,7 +40,8 @@ func dropUnprintable(field reflect.Value) {
 
 // dropOversized empties the verbatim fields of a struct if one of them exceeds length bytes, or if a
 // text beside them does, because that may be the condition for running them. A Fix has its own.
-func dropOversized(v reflect.Value, length int) {
+// It returns how many fields of commands it emptied.
+func dropOversized(v reflect.Value, length int) (lost int) {
 	oversized := false
 	var commands []reflect.Value
 	for field, value := range v.Fields() {
@@ -54,13 +55,15 @@ func dropOversized(v reflect.Value, length int) {
 		switch {
 		case field.Name == "Fix" && size > length:
 			value.SetZero()
-		case field.Name != "Fix" && isVerbatim(field):
+		case field.Name != "Fix" && isVerbatim(field) && !value.IsZero():
 			commands = append(commands, value)
 		}
 	}
-	if oversized {
-		for _, value := range commands {
-			value.SetZero()
-		}
+	if !oversized {
+		return 0
 	}
+	for _, value := range commands {
+		value.SetZero()
+	}
+	return len(commands)
 }
