@@ -314,6 +314,23 @@ func makeFresh(t *testing.T, files ...string) {
 // untouched are the programs of the allowlist that are the machine's own here.
 var untouched = []string{"/bin/grep", "/bin/df", "/bin/date", "/bin/echo", "/bin/true", "/usr/bin/tail", "/usr/bin/stat", "/usr/bin/head", "/usr/bin/find", "/usr/bin/prlimit", "/usr/bin/dpkg-query", allowlist.GatePath}
 
+// rememberedAnswer runs a stand-in once for each user and command, because starting the test
+// program thousands of times takes minutes. If two run at once, the second mv fails.
+const rememberedAnswer = `
+sum=$({ id -u; printf '%s\0' "$` + standIn + `" "$@"; } | md5sum)
+answer=/run/answers/${sum%% *}
+if [ ! -d "$answer" ]; then
+	new=$(mktemp -d /run/answers/new.XXXXXXXX)
+	/run/programs/pvelens.test "$@" >"$new/out" 2>"$new/err"
+	echo $? >"$new/status"
+	mv -T "$new" "$answer" 2>/dev/null
+fi
+cat "$answer/out"
+cat "$answer/err" >&2
+read -r status <"$answer/status"
+exit "$status"
+`
+
 // putPrograms puts stand-ins in the place of what only a Proxmox node has. A
 // program hangs while the file /run/hang has its name.
 func putPrograms(t *testing.T) {
@@ -322,12 +339,15 @@ func putPrograms(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shell(t, `install -D -m 0755 "$1" /run/programs/pvelens.test`, self)
+	shell(t, `install -D -m 0755 "$1" /run/programs/pvelens.test; mkdir -m 1777 /run/answers`, self)
+	putFile(t, "/run/programs/answer", rememberedAnswer)
+	present := slices.Clone(untouched)
 	for _, f := range allowlist.Forms() {
 		program := f.Argv[0]
-		if !f.SentTo(allowlist.PVE) || slices.Contains(untouched, program) {
+		if !f.SentTo(allowlist.PVE) || slices.Contains(present, program) {
 			continue
 		}
+		present = append(present, program)
 		shell(t, `
 			mkdir -p "${1%/*}"
 			rm -f "$1"
@@ -335,7 +355,7 @@ func putPrograms(t *testing.T) {
 				#!/bin/sh
 				case "$1" in */pct | */qm) tr '\0' '\n' </proc/\$\$/environ >>/run/environ ;; esac
 				if [ "\$(cat /run/hang 2>/dev/null)" = "$1" ]; then echo \$\$ >>/run/hung; exec sleep 600; fi
-				$2="$1" exec /run/programs/pvelens.test "\$@"
+				$2="$1" exec /bin/sh /run/programs/answer "\$@"
 			END
 			chmod 0755 "$1"
 		`, program, standIn)
