@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"os"
 	"path"
 	"regexp"
 	"runtime"
@@ -172,7 +173,7 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 	slowSweep(t)
 	t.Parallel()
 	type trial struct{ verdict, command string }
-	tried := map[trial]bool{}
+	tried, judged := map[trial]bool{}, map[string]bool{}
 	for _, name := range scenarios.Sample() {
 		t.Run(name, func(t *testing.T) {
 			sc := rememberedCluster(t, name)
@@ -181,6 +182,11 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 			}
 			intact, sent := deepWatch(t, sc, nil)
 			found := gradedCodes(intact)
+			added := show.Only(slices.Collect(maps.Keys(found)), func(verdict string) bool { return !judged[verdict] })
+			if len(added) < 4 && os.Getenv("PVELENS_TEST_ALL") != "true" {
+				t.Skip("a hundred scans for few new findings are left to the exhaustive run")
+			}
+			maps.Copy(judged, found)
 			untried := show.Only(sent, func(command string) (isNew bool) {
 				for verdict := range found {
 					isNew = isNew || !tried[trial{verdict, command}]

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"os/exec"
 	"slices"
 	"strings"
@@ -49,7 +50,7 @@ func TestHostileCommandsOverSSH(t *testing.T) {
 		return strings.HasSuffix(line, "\x00")
 	})
 	lines = append(lines, strings.Repeat("/usr/sbin/qm list ", 1<<16), strings.Repeat("x", 200_000), allowlist.GatePath+" --version"+strings.Repeat(" ", 130_000))
-	for _, sh := range loginShells {
+	for turn, sh := range loginShells {
 		c := dial(t, addr, "gate-"+sh, key)
 		if r := run(c, "/bin/echo pvelens-probe"); r != (result{stdout: "pvelens-probe\n"}) {
 			t.Fatalf("%s: a permitted command: %v", sh, r)
@@ -70,8 +71,11 @@ func TestHostileCommandsOverSSH(t *testing.T) {
 				}
 			})
 		}
-		for _, line := range lines {
-			work <- line
+		for i, line := range lines {
+			// In CI the shells share the lines. The exhaustive run gives each line to each shell.
+			if i%len(loginShells) == turn || os.Getenv("PVELENS_TEST_ALL") == "true" {
+				work <- line
+			}
 		}
 		close(work)
 		wg.Wait()

@@ -61,8 +61,9 @@ func takesLong(t *testing.T) {
 // missing program is a failure.
 func need(t *testing.T, program, pkg string) string {
 	t.Helper()
-	if program == "sshd" && os.Getuid() != 0 && os.Getenv("CI") != "true" {
-		t.Skip("run as root: sshd lets in no locked account")
+	exhaustive := os.Getenv("PVELENS_TEST_ALL") == "true" && os.Getuid() == 0 // sshd lets in no locked account
+	if program == "sshd" && os.Getenv("CI") != "true" && !exhaustive {
+		t.Skip("takes long: run it as root with CI=true, as .ci/run does")
 	}
 	for _, dir := range append(filepath.SplitList(os.Getenv("PATH")), "/usr/sbin", "/sbin") {
 		if p := filepath.Join(dir, program); isExecutable(p) {
