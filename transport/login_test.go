@@ -145,7 +145,7 @@ func TestSlowAgent(t *testing.T) {
 			ours, theirs := net.Pipe()
 			go agent.ServeAgent(slowAgent{agent.NewKeyring(), hang, key}, theirs)
 			p := newPool(t)
-			p.dialAgent = func(string) (net.Conn, error) { return ours, nil }
+			p.dialAgent = func(string) (io.ReadWriteCloser, error) { return ours, nil }
 			_, err := p.Run(t.Context(), h, clock(t))
 			if codeOf(err) != Timeout || !strings.Contains(err.Error(), "timed out waiting for ssh-agent") {
 				t.Errorf("got %v", err)

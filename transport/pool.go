@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"maps"
 	"net"
 	"os"
@@ -56,7 +57,7 @@ type Pool struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 
-	dialAgent func(path string) (net.Conn, error)
+	dialAgent func(path string) (io.ReadWriteCloser, error)
 	writers   sync.WaitGroup // calls that may still write to the audit log
 
 	mu    sync.Mutex

@@ -3,6 +3,7 @@
 package transport
 
 import (
+	"io"
 	"io/fs"
 	"net"
 	"os"
@@ -12,7 +13,7 @@ import (
 // usualAgent is asked when nothing names one.
 const usualAgent = ""
 
-func dialAgent(path string) (net.Conn, error) { return net.Dial("unix", path) }
+func dialAgent(path string) (io.ReadWriteCloser, error) { return net.Dial("unix", path) }
 
 // othersMay is what a file's mode permits to others than its owner, and whether that is
 // this user.
