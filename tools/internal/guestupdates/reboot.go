@@ -21,7 +21,7 @@ func setReboot(row *estate.NodeUpdates, state parse.AptState) {
 		row.RunningKernel, row.NewestKernel = show.Clean(state.Running), show.Clean(newest)
 	}
 	switch {
-	case isVM && newest != "" && parse.CompareReleases(newest, state.Running) > 0:
+	case isVM && newest != "" && compareKernels(newest, state.Running) > 0:
 		row.Reboot = estate.BackupYes
 		row.RebootReason = "running kernel " + row.RunningKernel + ", but the newest installed kernel is " + row.NewestKernel
 	case state.RebootRequested == nil:
@@ -43,5 +43,10 @@ func newestKernel(state parse.AptState) string {
 	if state.Running == "" || len(alike) == 0 {
 		return ""
 	}
-	return slices.MaxFunc(alike, parse.CompareReleases)
+	return slices.MaxFunc(alike, compareKernels)
+}
+
+// compareKernels ignores the flavour, so that 6.12.74+deb13+1-amd64 follows 6.12.74+deb13-amd64.
+func compareKernels(a, b string) int {
+	return parse.CompareReleases(kernelFlavour.ReplaceAllString(a, ""), kernelFlavour.ReplaceAllString(b, ""))
 }
