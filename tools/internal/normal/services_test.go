@@ -185,6 +185,20 @@ func TestStories(t *testing.T) {
 			m.start("postgresql@17-main", "127.0.0.1:5432")
 			m.expect(time.Hour, "ports postgresql@17-main.service lo:5432")
 		},
+		"one of two PHP versions that ran side by side stops": func(m *machine) {
+			m.start("php7.4-fpm")
+			m.start("php8.2-fpm")
+			m.settle()
+			m.stop("php7.4-fpm")
+			m.expect(time.Hour, "stopped php7.4-fpm.service")
+		},
+		"the older of two PostgreSQL clusters stops": func(m *machine) {
+			m.start("postgresql@15-main", "*:5432")
+			m.start("postgresql@17-main", "*:5433")
+			m.settle()
+			m.stop("postgresql@15-main")
+			m.expect(time.Hour, "stopped postgresql@15-main.service -5432")
+		},
 		"numbered instances are not versions": func(m *machine) {
 			for _, name := range []string{"queue@1", "queue@2", "runner-01", "runner-02", "runner10", "runner11"} {
 				m.start(name)

@@ -48,10 +48,15 @@ func (c *comparison) handOver(before []service, current map[serviceID]services.S
 }
 
 // successorOf returns a newer version of a unit, the service that has its ports, or a new unit that
-// runs the same programs.
+// runs the same programs. A version that was steady beside it has clients of its own, and succeeds
+// it only by taking its ports.
 func (c *comparison) successorOf(old service, known []service) *services.Service {
 	running := show.Only(c.host.Services, func(s services.Service) bool { return s.State == services.Running && s.Kind == old.Kind })
-	if newer := estate.Find(running, func(s services.Service) bool { return isNewerVersion(s.Unit, old.Unit) }); newer != nil {
+	isUpgrade := func(s services.Service) bool {
+		ranBeside := slices.ContainsFunc(known, func(k service) bool { return k.serviceID == idOf(s) && k.Steady })
+		return isNewerVersion(s.Unit, old.Unit) && !ranBeside
+	}
+	if newer := estate.Find(running, isUpgrade); newer != nil {
 		return newer
 	}
 	if ports := old.expectedPorts(); len(ports) > 0 {
