@@ -129,7 +129,8 @@ func (b *builder) addTo(client *services.Host, d Dependency) {
 var strength = []Basis{Compose, Mount, Connection, Resolver, StartOrder}
 
 // graph keeps the best account of each pair: configured before observed, current before
-// remembered, and a named client before its host as a whole.
+// remembered, and a named client before its host as a whole. An unanswered connection is kept
+// beside those to other ports.
 func (b *builder) graph() Graph {
 	slices.SortStableFunc(b.found, func(x, y Dependency) int {
 		return cmp.Or(
@@ -142,17 +143,22 @@ func (b *builder) graph() Graph {
 	})
 	type pair struct{ client, server End }
 	g := Graph{byClient: map[string][]Dependency{}, byServer: map[string][]Dependency{}}
-	seen := map[pair]bool{}
-	for _, d := range b.found {
-		if seen[pair{d.Client, d.Server}] {
+	kept := map[pair][]*Dependency{}
+	for i := range b.found {
+		d := &b.found[i]
+		covers := func(better *Dependency) bool {
+			return !d.Unanswered || better.Basis != Connection || better.Port == d.Port
+		}
+		if slices.ContainsFunc(kept[pair{d.Client, d.Server}], covers) {
 			continue
 		}
 		for _, client := range []End{d.Client, wholeHost(d.Client)} {
-			seen[pair{client, d.Server}] = true
-			seen[pair{client, wholeHost(d.Server)}] = true
+			for _, server := range []End{d.Server, wholeHost(d.Server)} {
+				kept[pair{client, server}] = append(kept[pair{client, server}], d)
+			}
 		}
-		g.byClient[d.Client.Subject] = append(g.byClient[d.Client.Subject], d)
-		g.byServer[d.Server.Subject] = append(g.byServer[d.Server.Subject], d)
+		g.byClient[d.Client.Subject] = append(g.byClient[d.Client.Subject], *d)
+		g.byServer[d.Server.Subject] = append(g.byServer[d.Server.Subject], *d)
 	}
 	return g
 }

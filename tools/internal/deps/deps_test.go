@@ -62,6 +62,18 @@ func TestConnectionsLinkServices(t *testing.T) {
 	want(t, g.Affected([]string{"db", "wiki"}), toWiki)
 }
 
+func TestAWorkingConnectionHidesNoUnansweredOne(t *testing.T) {
+	wiki := guest("wiki", 3, service("app", 80))
+	wiki.Connections = []services.Connection{
+		{Peer: lan(90), Port: 5432, Unit: "app", Unanswered: true},
+		{Peer: lan(90), Port: 6379, Unit: "app"},
+		{Peer: lan(90), Port: 6379, Unit: "app", Unanswered: true}, // a new connection to a port that works
+		{Peer: lan(90), Port: 389, Unit: "app"},
+	}
+	want(t, Build(Facts{Hosts: []services.Host{wiki}}).Needs("wiki", "app"),
+		"app in wiki -> 192.168.1.90: connection to port 6379", "app in wiki -> 192.168.1.90: connection to port 5432")
+}
+
 func TestClosedLocalConnectionBelongsToTheHost(t *testing.T) {
 	h := guest("cloud", 2, service("php", 9000), service("mariadb", 3306))
 	h.Connections = []services.Connection{{Peer: netip.MustParseAddr("127.0.0.1"), Port: 3306}}
