@@ -19,18 +19,28 @@ type fileClock struct {
 func (c fileClock) resolve(stamps []stamp) []time.Time {
 	const day = 24 * 60 * 60
 	latest := c.modified.Unix() + day
-	var lastLocal stamp
+	swap := orderIn(stamps, latest) == dayFirst
+	var lastLocal, latestLocal stamp
 	for i := range stamps {
 		s := &stamps[i]
 		if !s.found {
 			continue
 		}
-		s.complete(c.modified.UTC().Year(), latest)
+		s.completeYear(c.modified.UTC().Year(), latest)
+		if swap && s.order == eitherOrder {
+			s.wall = s.swapped()
+		}
 		if s.found = s.wall <= latest; s.found && !s.zoned && (!s.loose || lastLocal.loose || !lastLocal.found) {
 			lastLocal = *s
+			if s.wall > latestLocal.wall || latestLocal.loose && !s.loose {
+				latestLocal = *s
+			}
 		}
 	}
-	offset := c.offsetOf(lastLocal.wall)
+	offset, certain := c.offsetOf(lastLocal.wall)
+	if !certain { // systemd's StandardOutput=file: writes over the start, and leaves older lines at the end
+		offset, _ = c.offsetOf(latestLocal.wall)
+	}
 	times := make([]time.Time, len(stamps))
 	var previous time.Time
 	for i, s := range stamps {
@@ -49,38 +59,59 @@ func (c fileClock) resolve(stamps []stamp) []time.Time {
 	return times
 }
 
-// complete chooses the year, and the order of day and month, that give the latest possible time.
-func (s *stamp) complete(year int, latest int64) {
-	at := time.Unix(s.wall, 0).UTC()
-	if s.noYear {
-		for y := year + 1; y >= year-1; y-- {
-			if s.wall = at.AddDate(y-2000, 0, 0).Unix(); s.wall <= latest {
-				break
+// orderIn decides the order of day and month for a whole file: that of the last date that shows it,
+// or else the one that gives the last date the latest possible time.
+func orderIn(stamps []stamp, latest int64) dateOrder {
+	guess := noOrder
+	for _, s := range slices.Backward(stamps) {
+		switch {
+		case !s.found:
+		case !s.loose && (s.order == monthFirst || s.order == dayFirst):
+			return s.order
+		case s.order == eitherOrder && guess == noOrder:
+			guess = monthFirst
+			if swapped := s.swapped(); swapped <= latest && (swapped > s.wall || s.wall > latest) {
+				guess = dayFirst
 			}
 		}
 	}
-	if s.ambiguous && at.Day() <= 12 {
-		swapped := time.Date(at.Year(), time.Month(at.Day()), int(at.Month()), at.Hour(), at.Minute(), at.Second(), 0, time.UTC).Unix()
-		if swapped <= latest && (swapped > s.wall || s.wall > latest) {
-			s.wall = swapped
+	return guess
+}
+
+// swapped returns the time with its day and month exchanged.
+func (s stamp) swapped() int64 {
+	at := time.Unix(s.wall, 0).UTC()
+	return time.Date(at.Year(), time.Month(at.Day()), int(at.Month()), at.Hour(), at.Minute(), at.Second(), 0, time.UTC).Unix()
+}
+
+// completeYear chooses the year that gives the latest possible time.
+func (s *stamp) completeYear(year int, latest int64) {
+	if !s.noYear {
+		return
+	}
+	at := time.Unix(s.wall, 0).UTC()
+	for y := year + 1; y >= year-1; y-- {
+		if s.wall = at.AddDate(y-2000, 0, 0).Unix(); s.wall <= latest {
+			return
 		}
 	}
 }
 
 // offsetOf chooses the zone in which the last local timestamp agrees with the modification time.
-// Programs often log in UTC, or in a zone of their own, whatever the host's zone is.
-func (c fileClock) offsetOf(lastWall int64) time.Duration {
+// Programs often log in UTC, or in a zone of their own, whatever the host's zone is. If no zone
+// agrees, it only keeps the timestamp out of the future.
+func (c fileClock) offsetOf(lastWall int64) (_ time.Duration, agrees bool) {
 	const slack = time.Minute
 	ahead := time.Unix(lastWall, 0).Sub(c.modified.Truncate(time.Second))
 	if !c.cut && ahead.Abs() < 24*time.Hour {
 		if offset := roundUp(ahead-slack, 15*time.Minute); isZone(offset) && offset-ahead <= maxWriteDelay {
-			return offset
+			return offset, true
 		}
 	}
 	if ahead > slack {
-		return roundUp(ahead-slack, time.Hour)
+		return roundUp(ahead-slack, time.Hour), false
 	}
-	return 0
+	return 0, false
 }
 
 func roundUp(d, unit time.Duration) time.Duration {

@@ -18,10 +18,31 @@ type stamp struct {
 	// zoned means that wall really is UTC.
 	zoned  bool
 	noYear bool
-	// ambiguous means that the day and the month may be the other way round.
-	ambiguous bool
+	order  dateOrder
 	// loose means that words precede it, so it may be a time that the message only mentions.
 	loose bool
+}
+
+// A dateOrder is what a date with slashes shows about the order of its day and month.
+type dateOrder uint8
+
+const (
+	noOrder dateOrder = iota // it has another form, or its day and month are equal
+	monthFirst
+	dayFirst
+	eitherOrder // it was read with the month first
+)
+
+func orderOf(first, second int) dateOrder {
+	switch {
+	case first > 12:
+		return dayFirst
+	case second > 12:
+		return monthFirst
+	case first == second:
+		return noOrder
+	}
+	return eitherOrder
 }
 
 var timeFields = []string{
@@ -149,7 +170,10 @@ func (p *stampParser) date() bool {
 		if !p.number(&p.month, 1, 2) {
 			return false
 		}
-		if p.ambiguous = slashed && p.day <= 12 && p.month <= 12; slashed && p.day <= 12 {
+		if slashed {
+			p.order = orderOf(p.day, p.month)
+		}
+		if slashed && p.order != dayFirst {
 			p.day, p.month = p.month, p.day
 		}
 	}
