@@ -56,6 +56,10 @@ func ownerOf(p procfs.Process) owner {
 		return owner{OpenRC, m[1]}
 	}
 	for _, group := range slices.Backward(strings.Split(p.Cgroup, "/")) {
+		// A scope below a user's manager holds a program that somebody started, as in tmux.
+		if strings.HasPrefix(group, "user@") && strings.HasSuffix(p.Cgroup, ".scope") && !strings.HasSuffix(p.Cgroup, "/init.scope") {
+			break
+		}
 		if strings.HasSuffix(group, ".service") {
 			return owner{Systemd, group}
 		}
