@@ -51,6 +51,18 @@ func (w *walk) portsOf(s *services.Service) []services.Port {
 	return show.Only(s.Ports, func(p services.Port) bool { return w.target.Serves(p) && (!p.Ephemeral || w.target.Port.Number != 0) })
 }
 
+// portsInUse is portsOf for a service as it runs now. If it offers the network nothing but TCP ports
+// in the ephemeral range, those were probably configured.
+func (w *walk) portsInUse(s *services.Service) []services.Port {
+	ports := w.portsOf(s)
+	if s == nil || s.Plumbing || w.target.Port.Number != 0 || listensOnNetwork(*s) {
+		return ports
+	}
+	return append(ports, show.Only(s.Ports, func(p services.Port) bool {
+		return p.Ephemeral && p.Protocol == procfs.TCP && !p.Published && !p.OnlyLoopback()
+	})...)
+}
+
 // checkPorts observes the ports, and what the firewall does to them.
 func (w *walk) checkPorts() {
 	m := w.target.Machine
@@ -64,7 +76,7 @@ func (w *walk) checkPorts() {
 		now := locate.Find(m.Services, s.Unit)
 		w.checkClosedPorts(s, now)
 		var endpoints []string
-		for _, p := range w.portsOf(now) {
+		for _, p := range w.portsInUse(now) {
 			if o := w.judgePort(*now, p); o.state != OK {
 				if !slices.Contains(w.reported, report{port: true, unit: s.Unit}) {
 					w.add(o)
@@ -145,7 +157,7 @@ func (w *walk) judgePort(s services.Service, p services.Port) observation {
 	case fromItself:
 		o.state = OK
 	case !p.OnlyLoopback():
-		if asked.IsValid() && slices.Contains(m.Addresses, asked) && !slices.ContainsFunc(p.Addresses, func(a netip.Addr) bool { return a.IsUnspecified() || a == asked }) {
+		if asked.IsValid() && slices.Contains(m.Addresses, asked) && !w.isServedAt(asked, p) {
 			o.detail = fmt.Sprintf("It does not answer on %s.", asked)
 			break
 		}
@@ -163,6 +175,15 @@ func (w *walk) judgePort(s services.Service, p services.Port) observation {
 		o.state, o.detail = Suspect, "Other machines cannot connect. That is fine if only "+m.Who+" uses it."
 	}
 	return o
+}
+
+// isServedAt reports whether the target answers on a port at an address. Several services can share
+// a port, each on an address of its own.
+func (w *walk) isServedAt(address netip.Addr, port services.Port) bool {
+	serves := func(p services.Port) bool {
+		return samePort(p, port) && slices.ContainsFunc(p.Addresses, func(a netip.Addr) bool { return a.IsUnspecified() || a == address })
+	}
+	return serves(port) || slices.ContainsFunc(w.target.Machine.Services, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, serves) })
 }
 
 // remoteClient names another machine that connects to a port of the target's.
