@@ -221,6 +221,23 @@ func TestLogsOfAStoppedGuestComeFromItsNode(t *testing.T) {
 	}
 }
 
+// The owner of a guest can choose its name, and must not gain log access by it.
+func TestAGuestCannotBorrowAnEntryOfTheLogSwitch(t *testing.T) {
+	for name, allowed := range map[string]bool{"radio": true, "pve1": false, "PVE3": false, "104": false} {
+		rename := func(a fixtures.Answer) fixtures.Answer {
+			a.Stdout = bytes.ReplaceAll(a.Stdout, []byte("mosquitto"), []byte(name))
+			return a
+		}
+		env := withLogs(t, fixtures.Homelab(), logReplies{"state": rename, "guest-configs": rename, "lxc-list": rename})
+		_, profile := asktest.Behind(t, env)
+		profile.Logs = profiles.LogAccess{Only: []string{name}}
+		_, err := call(t, env, "get_logs", whyOf("113"))
+		if sent := forms(t, env)["lxc-journal"] > 0; sent != allowed || allowed != (err == nil) {
+			t.Errorf("CT 113 is named %s, which is listed: its journal was read: %t, error: %v", name, sent, err)
+		}
+	}
+}
+
 func TestLogsAreSelectedOnTheClient(t *testing.T) {
 	journal := journalOf("one connect(x)", "two password=hunter2secret", "Basic authentication failed", "four", "five")
 	env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": replyWith(journal)})

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"pvelens/allowlist"
 	"pvelens/tools/internal/logscope"
@@ -18,7 +19,19 @@ func (s *Session) LogsAllowed(e *Entry, guest *Place) error {
 	if guest == nil {
 		return s.logsAllowed(e.Name(), e.Dest, shortName(e.Dest), e.Node())
 	}
-	return s.logsAllowed(strconv.Itoa(guest.VMID), guest.Name)
+	return s.guestLogsAllowed(strconv.Itoa(guest.VMID), guest.Name)
+}
+
+// guestLogsAllowed ignores a name that the profile would use for something else: a number, which
+// is a VMID, or the name of a node.
+func (s *Session) guestLogsAllowed(vmid, name string) error {
+	isNumber := strings.Trim(name, "0123456789") == ""
+	isNode := slices.ContainsFunc(s.Nodes, func(e *Entry) bool { return e.IsNamed(name) }) ||
+		slices.ContainsFunc(cmp.Or(s.Last(), &Inventory{}).Nodes(), func(node string) bool { return strings.EqualFold(node, name) })
+	if isNumber || isNode {
+		return s.logsAllowed(vmid)
+	}
+	return s.logsAllowed(vmid, name)
 }
 
 // logsAllowed takes the names of one machine, first the one to recommend.
@@ -49,7 +62,7 @@ func (s *Session) mayReadLogs(e *Entry, c allowlist.Command) error {
 	if vmid == nil {
 		return s.LogsAllowed(e, nil)
 	}
-	return s.logsAllowed(vmid[0], s.guestName(e, vmid[0]))
+	return s.guestLogsAllowed(vmid[0], s.guestName(e, vmid[0]))
 }
 
 // guestName returns the name of a guest in the cluster of a node, or "".
