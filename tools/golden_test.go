@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -173,7 +174,10 @@ func most(tool string) int {
 // answer that was cut says so. TestReportsFitTheirSchemas holds this for the scenarios.
 func TestConciseAnswersFit(t *testing.T) {
 	slowSweep(t)
-	large := Size{Nodes: 32, Guests: 2500, Offline: 3}
+	large := Size{Nodes: 12, Guests: 800, Offline: 3}
+	if os.Getenv("PVELENS_TEST_ALL") == "true" {
+		large = Size{Nodes: 32, Guests: 2500, Offline: 3}
+	}
 	for _, size := range []Size{{Nodes: 3, Guests: 50, Seed: 7}, large} {
 		env := asktest.Replay(t, Generate(size), fixtures.Options{})
 		flooded := withLogs(t, simulatingLogs(Generate(size)), floodedJournals())

@@ -74,7 +74,7 @@ func TestGateUpgradeInBothDirections(t *testing.T) {
 	keepFresh(t)
 	paired := releases(t)
 	if os.Getenv("PVELENS_TEST_ALL") != "true" {
-		paired = paired[len(paired)-2:] // each pairing runs thousands of commands through sudo
+		paired = paired[len(paired)-1:] // each pairing runs thousands of commands through sudo
 	}
 	for _, r := range paired {
 		t.Run(string(r), func(t *testing.T) {
