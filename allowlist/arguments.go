@@ -186,11 +186,30 @@ func (p program) takes(option string) (values []string) {
 	return values
 }
 
+// processLink matches the links in /proc that lead out of it.
+var processLink = regexp.MustCompile(`^/proc/[^/]+(?:/task/[^/]+)?/(root|cwd|exe|fd|map_files)(/.*|$)`)
+
+// resolvedFile returns a path as the process in whose root it lies sees it, or "" if it could
+// lead anywhere.
+func resolvedFile(file string) string {
+	link := processLink.FindStringSubmatch(path.Clean(file))
+	switch {
+	case slices.Contains(strings.Split(file, "/"), ".."), link != nil && link[1] != "root":
+		return ""
+	case link != nil && link[2] != "": // the root itself is a directory
+		return resolvedFile(link[2])
+	}
+	return file
+}
+
 // value reports whether text is what the table wants, which is a placeholder or literal.
 func (p program) value(option, want, text string) (Argument, bool) {
 	argument := Argument{Program: p.name, Kind: OptionArgument, Option: option, Text: text}
 	if placeholder, ok := placeholders[want]; ok {
 		argument.Kind = placeholder.kind
+		if want == "FILE" {
+			text = resolvedFile(text)
+		}
 		return argument, placeholder.shape.MatchString(text)
 	}
 	return argument, want != "" && text == want
