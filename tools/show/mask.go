@@ -31,7 +31,6 @@ var secrets = []struct {
 	// …Key = …, &sig=…, psk=…: these words are common, and mean a secret only before =
 	{regexp.MustCompile(`(?i)((?:key|\bsig|signature|psk|\bpw|community)\s*=\s*)(?:"[^"]*"?|'[^']*'?|[^\s,;&"']+)`), "${1}" + masked},
 	{regexp.MustCompile(`(?i)((?:password|passwd|passwort|kennwort|_pass|\bpwd?|psk|secret|token|cookie|api[_-]?key):\s+)[^\s"']*[0-9][^\s"']*`), "${1}" + masked},
-	{regexp.MustCompile(`(?i)(--?(?:password|passwd|pass|secret|token|api-?key|auth-?key))[ =]+[^\s]+`), "${1} " + masked},
 	// curl -u user:password, smbclient -U user%password, sshpass -p password
 	{regexp.MustCompile(`((?:^|\s)-[uU] *[^\s:%]+[:%]|sshpass +-p *)[^\s"']+`), "${1}" + masked},
 	// webhooks and repositories with a token in the path
@@ -108,7 +107,21 @@ func mask(s string) string {
 	for _, x := range secrets {
 		s = x.shape.ReplaceAllString(s, x.stays)
 	}
-	return s
+	return secretOptions.ReplaceAllStringFunc(s, secretOption)
+}
+
+var (
+	// secretOptions are --password VALUE, --db-password VALUE and the like.
+	secretOptions = regexp.MustCompile(`(?i)([\w.+-]*-(?:password|passwd|pass|secret|token|api-?key|auth-?key))[ =]+[^\s]+`)
+	// nameInProse is their look-alike: a name such as base-passwd before a verb or a version.
+	nameInProse = regexp.MustCompile(`^\w[\w.+-]* (?:was|went|is|has|(?:\d+:)?\d+(?:\.\d+)+(?:(?:[+~-]|build|ubuntu)[a-z\d.+~-]*)?)$`)
+)
+
+func secretOption(s string) string {
+	if nameInProse.MatchString(s) {
+		return s
+	}
+	return secretOptions.ReplaceAllString(s, "${1} "+masked)
 }
 
 // Altered reports whether [Clean] has shortened or masked the text, or would change it.
