@@ -18,6 +18,7 @@ import (
 	"pvelens/tools/history"
 	"pvelens/tools/notify"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 	"pvelens/tools/web"
 )
 
@@ -64,7 +65,7 @@ func (a *app) readHTTPSettings() (text string, settings *web.Settings, err error
 	if settings, err = web.Decode([]byte(text)); err != nil {
 		return "", nil, ask.Errorf(show.Config, "%s: %s", a.httpPath(), err)
 	}
-	return text, settings, nil
+	return userinput.LineFeeds(text), settings, nil
 }
 
 // editHTTPSettings changes http.toml under a lock. It writes in place, because a rename would

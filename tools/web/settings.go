@@ -72,7 +72,7 @@ func Decode(text []byte) (*Settings, error) {
 	if bytes.ContainsRune(text, 0) {
 		return nil, errors.New("line 1: the file is not UTF-8 text; save it as UTF-8")
 	}
-	text = bytes.TrimPrefix(text, []byte(byteOrderMark))
+	text = []byte(userinput.LineFeeds(strings.TrimPrefix(string(text), byteOrderMark)))
 	s := &Settings{Tokens: map[string]*Token{}}
 	if err := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().Decode(s); err != nil {
 		return nil, readable(text, err)
