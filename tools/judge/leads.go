@@ -52,7 +52,7 @@ var hostPackage = regexp.MustCompile(`^((proxmox|pve)-kernel-\d|(pve-firmware|pv
 // UpgradeLead describes the kernel, firmware and Proxmox packages that a node received before a
 // failure, or returns "". The log's times are in zone.
 func UpgradeLead(changes []parse.PackageChange, zone *time.Location, failure time.Time) string {
-	var packages []string
+	var upgraded, added []string
 	var last time.Time
 	for _, change := range changes {
 		at, err := time.ParseInLocation(time.DateTime, change.At, zone)
@@ -60,15 +60,19 @@ func UpgradeLead(changes []parse.PackageChange, zone *time.Location, failure tim
 		if err != nil || !installed || !hostPackage.MatchString(change.Name) || !shortlyBefore(at, failure) {
 			continue
 		}
-		packages = show.AppendOnce(packages, show.ID(change.Name))
+		if change.Action == "upgrade" {
+			upgraded = show.AppendOnce(upgraded, show.ID(change.Name))
+		} else {
+			added = show.AppendOnce(added, show.ID(change.Name))
+		}
 		if at.After(last) {
 			last = at
 		}
 	}
-	if len(packages) == 0 {
-		return ""
-	}
-	return "an upgrade installed " + show.Few(packages) + " " + beforeFailure(last, failure)
+	what := show.Join(", and ",
+		show.If(len(upgraded) > 0, "an upgrade installed "+show.Few(upgraded)),
+		show.If(len(added) > 0, show.Few(added)+show.Either(len(added) == 1, " was", " were")+" installed"))
+	return show.If(what != "", what+" "+beforeFailure(last, failure))
 }
 
 // daemonPackage matches the packages that the Proxmox daemons are made of.
