@@ -17,6 +17,7 @@ func init() {
 		Title:    "Recurring errors of Proxmox daemons",
 		Scope:    ScopeNode,
 		Requires: []Input{daemonLogSource},
+		Uses:     []Input{metricErrorsSource},
 	}, checkRecurringErrors, Rule{
 		Code:     "CONFIG_UNPARSABLE",
 		Severity: Warning,
@@ -40,8 +41,7 @@ func init() {
 		Detection: "The last five minutes of the journal have repeated errors about cluster locks or messages, a " +
 			"member's certificate, the authentication key, Perl code, abandoned API requests, usage graphs, a metric server or inotify watches.",
 		Notes: "A certificate that other nodes reject is found only while the web interface is " +
-			"in use. SSH failures between nodes appear only when a task fails. A Graphite server that " +
-			"refuses TCP connections is not reported.",
+			"in use. SSH failures between nodes appear only when a task fails.",
 		Remedy: &Remedy{
 			Advice:   "Read the recent errors.",
 			Commands: []Command{journalLatest("-t", "pmxcfs", "-t", "pveproxy", "-t", "pvescheduler", "-t", "pvestatd")},
@@ -117,7 +117,9 @@ var recurringErrors = []recurringError{
 
 func checkRecurringErrors(t *Target) []*Finding {
 	const repeats = 3 // the scheduler runs once a minute
-	recent := eventSeries{events: daemonLogSource.Get(t).Events}.since(t.Now.Add(-5 * time.Minute).Unix())
+	from := t.Now.Add(-5 * time.Minute).Unix()
+	recent := eventSeries{events: daemonLogSource.Get(t).Events}.since(from)
+	recent.events = append(recent.events, failedMetricConnections(t, from)...)
 	findings := []*Finding{
 		failedGraphUpdates(t, recent.of(allowlist.EventRRDUpdate)),
 		abandonedRequests(t, recent.of(allowlist.EventClientGaveUp)),
@@ -156,6 +158,21 @@ func (r recurringError) report(t *Target, severity Severity, last parse.JournalE
 		f.causedBy(corosyncCause(t))
 	}
 	return f.keyed(show.Join(" ", string(r.kind), last.Name)).remedy(Remedy{Advice: values.Replace(r.advice)})
+}
+
+var metricErrorsSource = NewSource("storage-reasons", parse.MetricConnectionErrors)
+
+// failedMetricConnections returns the failures that span three of pvestatd's rounds, since a
+// single round connects several times.
+func failedMetricConnections(t *Target, from int64) (failures []parse.JournalEvent) {
+	const threeRounds = 15 * time.Second // they start ten seconds apart
+	events, _ := metricErrorsSource.Try(t)
+	for _, series := range (eventSeries{events: events}).since(from).byName() {
+		if series.span() > threeRounds {
+			failures = append(failures, series.events...)
+		}
+	}
+	return failures
 }
 
 // failedGraphUpdates reports RRD files that reject every update. A healthy node rejects one now
