@@ -23,8 +23,9 @@ type CoverageList struct {
 	MoreStorages int                  `json:"more_storages,omitempty"`
 	judge.Found
 
-	tally     estate.BackupTally
-	templates int // among the rows of all pages
+	tally      estate.BackupTally
+	templates  int // among the rows of all pages
+	jobsUnread bool
 }
 
 // Sentence counts the guests by their backups.
@@ -45,7 +46,7 @@ func (l *CoverageList) Tables() []show.Table {
 	rows := estate.BackupTable(l.Items)
 	rows.Title = l.Sentence()
 	rows.Notes = []string{l.rowCount()}
-	return l.Below(rows, estate.JobTable(l.Jobs, l.MoreJobs), estate.StorageTable(l.Storages, l.MoreStorages))
+	return l.Below(rows, estate.JobTableOf(l.Jobs, l.MoreJobs, l.jobsUnread), estate.StorageTable(l.Storages, l.MoreStorages))
 }
 
 // rowCount names templates apart, because the counts in the title leave them out.
@@ -135,6 +136,7 @@ var backupCoverage = Define("backup_coverage", "Check that every guest has a bac
 			}
 			findings = slices.Concat(findings, r.Findings, r.JobFindings)
 			out.Jobs = append(out.Jobs, r.Jobs...)
+			out.jobsUnread = out.jobsUnread || !r.Kept.JobsRead
 			out.Storages = append(out.Storages, r.Kept.ReadStorages()...)
 		}
 		show.Sort(rows, estate.CompareBackups)

@@ -261,14 +261,19 @@ func SudoTrouble(out Output) *Error {
 		if !ok {
 			why = line
 		}
-		e := Errorf(show.PermissionDenied, "sudo refused to run %s for this user: %s", out.Form.ID, show.ID(strings.TrimSpace(why)))
+		command, program := out.Form.ID, out.Form.Argv[0]
+		if wrapper := out.Form.MemoryLimit(); wrapper != nil && out.Become != allowlist.ViaGate {
+			program = wrapper[0]
+			command += " through " + program
+		}
+		e := Errorf(show.PermissionDenied, "sudo refused to run %s for this user: %s", command, show.ID(strings.TrimSpace(why)))
 		switch {
 		case out.Become == allowlist.ViaGate:
 			return e.WithHint("on the node, run the gate's install script again: it lets the user start the gate as root")
 		case out.Form.Rights == allowlist.WWWData:
-			return e.WithHint("add the user to the group www-data, allow it in sudoers with NOPASSWD, or use the gate: `pvelens gate install-script`")
+			return e.WithHint("add the user to the group www-data, allow %s in sudoers with NOPASSWD, or use the gate: `pvelens gate install-script`", program)
 		}
-		return e.WithHint("allow it in sudoers with NOPASSWD, or use the gate: `pvelens gate install-script`")
+		return e.WithHint("allow %s in sudoers with NOPASSWD, or use the gate: `pvelens gate install-script`", program)
 	}
 	return nil
 }

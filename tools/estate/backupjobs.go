@@ -246,6 +246,15 @@ func JobTable(jobs []BackupJob, more int) show.Table {
 		Noted(show.More(more, "jobs"), show.If(len(jobs) == 0, "No backup job is configured."))
 }
 
+// JobTableOf is [JobTable] for a list that is empty if the jobs were unread.
+func JobTableOf(jobs []BackupJob, more int, unread bool) show.Table {
+	table := JobTable(jobs, more)
+	if unread && len(jobs) == 0 {
+		table.Notes = []string{"The backup jobs could not be read."}
+	}
+	return table
+}
+
 // A PassedJob is a backup job that does not take a guest although it looks as
 // if it did.
 type PassedJob struct {

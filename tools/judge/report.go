@@ -216,7 +216,8 @@ func (r *Report) Tables() []show.Table {
 		show.TableOf("Storages", r.Storages, "storages node used_bytes size=total_bytes use=used_ratio reason cluster"),
 	)
 	backups := show.Each(r.Backups, func(b estate.BackupCalendar) estate.GuestBackup { return b.GuestBackup })
-	jobs, guests := estate.JobTable(r.Jobs, 0), estate.BackupTable(backups)
+	jobsUnread := slices.ContainsFunc(backups, func(b estate.GuestBackup) bool { return b.Covered == estate.Unknown })
+	jobs, guests := estate.JobTableOf(r.Jobs, 0, jobsUnread), estate.BackupTable(backups)
 	jobs.Title, guests.Title = "Backup jobs", "Backups"
 	for _, remark := range r.Fine {
 		if remark.About == AboutBackups {

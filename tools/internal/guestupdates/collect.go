@@ -4,6 +4,7 @@ package guestupdates
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"slices"
 
@@ -20,6 +21,9 @@ const (
 	// APT takes 53 MiB with the lists of Debian 12.
 	aptMemory = 160 << 20
 )
+
+// errLowMemory is a limit in a list of guests, and a failure if there is no other guest to report.
+var errLowMemory error = ask.Errorf(show.Unsupported, "the container has less than %s of free memory, so APT was not run", show.Bytes(new(int64(aptMemory))))
 
 // otherOSTypes are the container types that do not use APT.
 var otherOSTypes = []string{"alpine", "archlinux", "centos", "fedora", "gentoo", "nixos", "opensuse"}
@@ -41,7 +45,8 @@ func Rows(s *ask.Session, j judge.Judge, places []*ask.Place) []estate.NodeUpdat
 			row := estate.NodeUpdates{Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, Name: name, Type: p.Type, Reboot: estate.Unknown}
 			if err := inspect(s, j, p, &row); err != nil {
 				row.Reason = show.Clean(ask.AsError(err).Message)
-				if ask.CauseOf(err) != show.CauseNotInspectable {
+				limit := ask.CauseOf(err) == show.CauseNotInspectable || errors.Is(err, errLowMemory) && len(places) > 1
+				if !limit {
 					s.Miss(p.Node, err)
 				}
 			}
@@ -76,7 +81,7 @@ func inspect(s *ask.Session, j judge.Judge, p *ask.Place, row *estate.NodeUpdate
 		return nil
 	}
 	if lacksMemory(p.Guest) {
-		return ask.NotInspectable(p.Subject(), "it has less than "+show.Bytes(new(int64(aptMemory)))+" of free memory, so APT was not run")
+		return errLowMemory
 	}
 	packages, err := s.GuestAptPackages(e, p)
 	if err != nil {
