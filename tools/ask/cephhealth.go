@@ -1,6 +1,22 @@
 package ask
 
-import "pvelens/tools/parse"
+import (
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// cephBlocks returns an error if listing a storage would hang, although pvestatd's last sample
+// still shows it as active.
+func (s *Session) cephBlocks(c *Cluster, st parse.StorageConfig) error {
+	if !estate.OwnCeph([]parse.StorageConfig{st}) {
+		return nil
+	}
+	if _, health := s.Isolated().Ceph(c); health.Ok && health.Value.NoAnswer {
+		return Errorf(show.HostUnreachable, "Ceph's monitors do not answer").WithCause(show.CauseStorageInactive)
+	}
+	return nil
+}
 
 // cephHealth treats a connection timeout as an answer, because monitors without quorum do not
 // reply at all.

@@ -210,6 +210,9 @@ func (s *Session) readOn(c *Cluster, st parse.StorageConfig, nodes []string, mis
 			why, asked = *AsError(err), true
 			why.Node = cmp.Or(why.Node, node)
 		}
+		if AsError(err).Code == show.Timeout { // a storage that hangs would use up the deadline on the next node
+			break
+		}
 	}
 	src.Reason = why.Message
 	src.Problem = show.Problem(why)

@@ -18,6 +18,9 @@ const maxNotesBytes = 4 << 20
 // contentOf lists a storage without starting Perl where that gives the same answer, and
 // otherwise through pvesh.
 func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageConfig) (parse.StorageContent, error) {
+	if err := s.cephBlocks(c, st); err != nil {
+		return parse.StorageContent{}, err
+	}
 	// A failed attempt is no problem of the result, because pvesh then answers.
 	direct := s.Isolated()
 	directory := direct.listDirectory(c, e, node, st)

@@ -16,6 +16,9 @@ func (s *Session) TemplateFiles(c *Cluster, node string, st parse.StorageConfig,
 	if err != nil {
 		return nil, err
 	}
+	if err := s.cephBlocks(c, st); err != nil {
+		return nil, err
+	}
 	files, err := s.templateDirectory(c, e, node, st)
 	if err != nil && usePerl && AsError(err).Code != show.Timeout && CauseOf(err) != show.CauseStorageInactive {
 		return Hear(s, e, "content", parse.TemplatesOfContent, node, st.ID)
