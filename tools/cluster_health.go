@@ -26,7 +26,7 @@ func (l *ClusterHealthList) Brief() {
 			if n.ClockOffsetS != nil && math.Abs(*n.ClockOffsetS) < 1 {
 				n.ClockOffsetS = nil
 			}
-			if n.LRM == "active" && n.LRMAgeS != nil && *n.LRMAgeS < 60 {
+			if (n.LRM == "active" || n.LRM == "idle") && n.LRMAgeS != nil && *n.LRMAgeS < 60 {
 				n.LRM, n.LRMAgeS = "", nil
 			}
 		}

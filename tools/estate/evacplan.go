@@ -344,7 +344,7 @@ func (v *EvacView) unreached(id, from, to string) string {
 		return "storage " + show.ID(id) + " is not active there"
 	case v.unmounted(*st, from, to):
 		return "storage " + show.ID(id) + " is not mounted there"
-	case st.Shared && v.placeOn(*st, to).Same(v.placeOn(*st, from)) == Other:
+	case st.Shared && v.onDifferentDisks(*st, from, to):
 		return "storage " + show.ID(id) + " is marked shared, but is on different disks there"
 	}
 	return ""
@@ -376,6 +376,27 @@ func (v *EvacView) lacksStorage(to *EvacNode, id string, vmid int, copied int64)
 	}
 	left := max(*row.Total-*row.Used-to.copies[id], 0)
 	return show.If(left < copied, fmt.Sprintf("storage %s has %s free, but %s is needed", show.ID(id), show.Bytes(&left), show.Bytes(&copied)))
+}
+
+// onDifferentDisks reports whether a storage is another one on each of two nodes.
+func (v *EvacView) onDifferentDisks(st parse.StorageConfig, a, b string) bool {
+	return v.placeOn(st, a).Same(v.placeOn(st, b)) == Other && !v.oneFilesystem(st, a, b)
+}
+
+// oneFilesystem reports whether two nodes mount the same device for a storage, with the same size
+// and usage. Separate disks would differ by the volumes of their guests.
+func (v *EvacView) oneFilesystem(st parse.StorageConfig, a, b string) bool {
+	here, there := MountOf(v.Sites[a].Mounts, st.Path), MountOf(v.Sites[b].Mounts, st.Path)
+	if here == nil || there == nil || here.Target == "/" || here.Source != there.Source || !BelowAny(here.Source, []string{"/dev"}) {
+		return false
+	}
+	sample := func(node string) (total, used int64) {
+		row := ValueOr(v.Cluster.State.RRD.Storages[parse.StorageOn{Node: node, Storage: st.ID}], parse.RRDStorage{})
+		return ValueOr(row.Total, 0), ValueOr(row.Used, 0)
+	}
+	totalA, usedA := sample(a)
+	totalB, usedB := sample(b)
+	return totalA > 0 && totalA == totalB && max(usedA-usedB, usedB-usedA) <= usedA/100 // the samples are seconds apart
 }
 
 // placeOn is where a storage lies, as a node sees it.

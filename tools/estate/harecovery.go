@@ -18,7 +18,17 @@ type Unrecoverable struct {
 // Unrecoverables checks every started HA guest, using only the cluster's configuration.
 // A guest that HA rules pin to its node is skipped, because that is deliberate.
 func Unrecoverables(cluster ClusterView, files *parse.ClusterConfigs) (found []Unrecoverable) {
-	v := EvacView{Cluster: cluster, Configs: files}
+	return UnrecoverablesWith(cluster, files, func(string) []parse.Mount { return nil })
+}
+
+// UnrecoverablesWith is [Unrecoverables], and also compares the mounts behind shared directories.
+func UnrecoverablesWith(cluster ClusterView, files *parse.ClusterConfigs, mounts func(node string) []parse.Mount) (found []Unrecoverable) {
+	v := EvacView{Cluster: cluster, Configs: files, Sites: map[string]EvacSite{}}
+	if files != nil && slices.ContainsFunc(files.Storages, func(s parse.StorageConfig) bool { return s.Shared && ownFolder(s) && HoldsDisks(s) }) {
+		for _, node := range NodeNames(cluster.State) {
+			v.Sites[node] = EvacSite{Mounts: mounts(node)}
+		}
+	}
 	v.Prepare()
 	for _, g := range v.guests {
 		ha := v.haOf(g)
@@ -46,6 +56,14 @@ func Unrecoverables(cluster ClusterView, files *parse.ClusterConfigs) (found []U
 	return found
 }
 
+// mayShare reports whether one of the nodes may have the same directory as the guest's node.
+func (v *EvacView) mayShare(st parse.StorageConfig, nodes []string) bool {
+	return slices.ContainsFunc(nodes, func(node string) bool {
+		unread := v.Sites[v.Node].Mounts == nil || v.Sites[node].Mounts == nil
+		return OnNode(st, node) && (unread || !v.onDifferentDisks(st, v.Node, node))
+	})
+}
+
 // localTies lists the disks and devices of a guest that none of the permitted nodes has.
 func (v *EvacView) localTies(cfg parse.GuestConfig, permitted []string) (ties []string) {
 	replicated := slices.ContainsFunc(v.replicas[cfg.VMID], func(r replica) bool { return slices.Contains(permitted, r.Target) })
@@ -56,6 +74,8 @@ func (v *EvacView) localTies(cfg parse.GuestConfig, permitted []string) (ties []
 		case d.Kind == parse.DiskUnused, d.Kind == parse.DiskCDROM: // other nodes may have the same ISO image
 		case storage != nil && !slices.ContainsFunc(permitted, func(node string) bool { return OnNode(*storage, node) }):
 			ties = append(ties, key+" is on storage "+show.ID(d.Storage)+", which no other permitted node has")
+		case storage != nil && storage.Shared && ownFolder(*storage) && !v.mayShare(*storage, permitted):
+			ties = append(ties, key+" is on storage "+show.ID(d.Storage)+", which is marked shared, but is on different disks on the other nodes")
 		case !v.local(d):
 		case storage == nil:
 			ties = append(ties, key+" uses host path "+show.ID(d.Source)+" and is not marked shared")

@@ -174,7 +174,7 @@ func (h *ClusterHealth) nodes(j Judge, v estate.ClusterFacts) (found []*Finding)
 		f, lrm, subject := v.Facts[name], estate.LRMOf(ha, name), v.Subject("node", name)
 		n := estate.HealthNode{
 			Node: name, Maintenance: estate.Maintenance(ha, name), PVEVersion: show.Clean(f.Version), Reason: f.Reason,
-			LRM: show.Clean(cmp.Or(lrm.Mode, lrm.State)), LRMAgeS: v.AgeOn(name, lrm.Timestamp),
+			LRM: show.Clean(estate.LRMState(ha, name)), LRMAgeS: v.AgeOn(name, lrm.Timestamp),
 		}
 		if n.PVEVersion != "" {
 			h.PVEVersions = show.AppendOnce(h.PVEVersions, n.PVEVersion)

@@ -2,16 +2,19 @@ package judge
 
 import (
 	"pvelens/tools/estate"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
 func init() {
-	registerCheck(Check{ID: "ha-recovery", Title: "HA guests that cannot fail over", Scope: ScopeCluster}, checkHARecovery, Rule{
+	registerRules(Rule{
 		Code:     "HA_CANNOT_RECOVER",
 		Severity: Warning,
 		Why:      "If the guest's node fails, HA cannot start the guest anywhere else.",
 		Detection: "A started HA guest has a local disk without replication, an unshared bind mount, an unmapped device, " +
 			"or no other permitted node online. A guest that HA rules pin to its node is skipped.",
+		Notes: "A directory that is marked shared counts as local if every other permitted node has it on a disk of its own. " +
+			"The same device with the same size, and usage within 1%, is taken to be one filesystem.",
 		Remedy: &Remedy{
 			Advice: "Use shared storage or replication for its disks, and resource mappings for its devices. " +
 				"If it should stay on its node, pin it with a strict HA rule or a restricted group.",
@@ -20,12 +23,13 @@ func init() {
 	})
 }
 
-func checkHARecovery(t *Target) (findings []*Finding) {
+// HARecovery reports the HA guests that cannot fail over. mounts returns nil for a node that cannot be read.
+func HARecovery(t *Target, mounts func(node string) []parse.Mount) (findings []*Finding) {
 	if t.Files == nil || len(t.Files.HAResources) == 0 {
 		t.NotApplicable("there are no HA resources")
 		return nil
 	}
-	for _, u := range estate.Unrecoverables(t.View, t.Files) {
+	for _, u := range estate.UnrecoverablesWith(t.View, t.Files, mounts) {
 		evidence := show.Each(u.Reasons, func(reason string) Evidence { return fact("reason", reason) })
 		f := t.Judge.Find("HA_CANNOT_RECOVER", "", u.Guest.Subject(), "HA cannot recover it on another node, because "+u.Reasons[0], evidence...)
 		if len(u.Reasons) > 1 {

@@ -223,12 +223,19 @@ func countIn(state string, n int) string {
 
 func (v StatusFacts) nodesOverview() string {
 	var online, offline, total int
+	var maintained []string
 	for _, c := range v.Clusters {
+		for _, n := range c.Health.Nodes {
+			if n.Maintenance && estate.ValueOr(n.Online, false) {
+				maintained = append(maintained, n.Node)
+			}
+		}
 		online += len(c.nodes(true))
 		offline += len(c.nodes(false))
 		total += len(c.Health.Nodes)
 	}
-	return show.Join(", ", countIn("online", online), countIn("offline", offline), countIn("unknown", total-online-offline))
+	maintenance := show.If(len(maintained) > 0, " ("+show.Few(maintained)+" in HA maintenance mode)")
+	return show.Join(", ", countIn("online", online)+maintenance, countIn("offline", offline), countIn("unknown", total-online-offline))
 }
 
 func (v StatusFacts) guestsWithoutTemplates() []estate.Guest {

@@ -55,6 +55,11 @@ func init() {
 func checkClusterHealth(t *Target) []*judge.Finding {
 	health, findings := t.Judge.ClusterHealthOf(t.Session.HealthView(t.Result.Inv, t.Cluster.Of), false)
 	t.Cluster.Health = health
+	if health.HA != nil && estate.ValueOr(health.Quorate, false) {
+		for _, n := range health.Nodes { // the HA manager also speaks for nodes that are offline
+			t.Settle(estate.Subject(t.View.Name, "node", n.Node), true, "HA_FENCE", "HA_NODE_MAINTENANCE")
+		}
+	}
 	ask.Parallel(show.Only(findings, judge.IsHAError), func(_ int, f *judge.Finding) { explainHAError(*t, f) })
 	return findings
 }
