@@ -124,8 +124,9 @@ func observationOf(s *ask.Session, record judge.ScanRecord, d destinations, valu
 			reads, listed := record.Support(code, subject)
 			return history.Support{Reads: reads, Listed: listed, Measurements: len(values.of(code, subject))}
 		},
-		Reads: record.Reads(),
-		Near:  values.near,
+		Undecided: record.Undecided,
+		Reads:     record.Reads(),
+		Near:      values.near,
 		Gaps: show.Each(s.Gaps(), func(gap show.Problem) show.Problem {
 			gap.Node = cmp.Or(d.nodes[gap.Node], gap.Node)
 			return gap

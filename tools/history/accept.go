@@ -24,11 +24,13 @@ type Acceptance struct {
 	Why      string         `json:"why"`
 	// Version is 0 if Item is a word from a version 1 message instead of the finding's key.
 	Version int `json:"version,omitempty"`
+	// Parts is [judge.Finding.FailedParts]. One more ends the acceptance.
+	Parts int `json:"failed_parts,omitempty"`
 }
 
 // Accept makes an acceptance of a finding at a place.
 func Accept(f *judge.Finding, place, name string, until time.Time, why string) Acceptance {
-	return Acceptance{f.Code, place, f.Key, name, f.Severity, f.Count("errors"), until, why, formatVersion}
+	return Acceptance{f.Code, place, f.Key, name, f.Severity, f.Count("errors"), until, why, formatVersion, f.FailedParts()}
 }
 
 // Of reports whether the acceptance is of a finding at a place, however bad that is.
@@ -37,13 +39,14 @@ func (a Acceptance) Of(f *judge.Finding, place string) bool {
 }
 
 func (a Acceptance) covers(code, place, key string) bool {
-	return a.Code == code && a.Place == place && (a.Item == key || a.Version == 0 && itemMatches(a.Item, key))
+	return a.Code == code && a.Place == place && (a.Item == key || splitFrom(code, a.Item, key) || a.Version == 0 && itemMatches(a.Item, key))
 }
 
 // Holds reports whether it still keeps a finding quiet that it is of.
 func (a Acceptance) Holds(f *judge.Finding, name string, now time.Time) bool {
 	vmidReused := guestOf(f.Subject) != "" && a.Name != name
-	return !vmidReused && now.Before(a.Until) && f.Severity.Rank() >= a.Severity.Rank() && (a.Errors == 0 || f.Count("errors") < 2*a.Errors)
+	spread := a.Parts > 0 && f.FailedParts() > a.Parts
+	return !vmidReused && !spread && now.Before(a.Until) && f.Severity.Rank() >= a.Severity.Rank() && (a.Errors == 0 || f.Count("errors") < 2*a.Errors)
 }
 
 func (a Acceptance) String() string {

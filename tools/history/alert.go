@@ -48,6 +48,8 @@ type Observation struct {
 	Gaps []show.Problem
 	// Support returns what the scan saw of a finding. It may be nil.
 	Support func(code, subject string) Support
+	// Undecided is [judge.ScanRecord.Undecided]. It may be nil.
+	Undecided func(code, subject, key string) bool
 	// Reads grades every source that the scan read.
 	Reads []reply.Read
 }
@@ -133,6 +135,7 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 	f.Since = show.At(l.At().Unix())
 	f.Looks = 1
 	f.Errors = f.Count("errors")
+	f.Parts, f.Ongoing = f.FailedParts(), f.IsOngoing()
 	covered, unread := l.observation().Coverage(f.Code, l.subjectOf(&f))
 	f.Unread = unread
 	f.Basis = l.basisOf(&f, covered)
@@ -150,6 +153,9 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 	}
 	f.Since = was.Since
 	f.Looks = was.Looks + 1
+	if f.Parts == 0 { // they could not be counted
+		f.Parts = was.Parts
+	}
 	if f.Errors < 2*was.Errors {
 		f.Errors = was.Errors
 	}

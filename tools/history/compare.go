@@ -66,7 +66,7 @@ func News(before, now *Look, least judge.Severity) []Piece {
 		case f.Outdated || f.Accepted != "" || !counts(f) && !counts(old):
 		case !counts(old):
 			out = append(out, Piece{New, *f})
-		case f.Severity.Rank() < old.Severity.Rank() || f.Errors > old.Errors:
+		case f.Severity.Rank() < old.Severity.Rank() || f.Errors > old.Errors || old.Parts > 0 && f.Parts > old.Parts:
 			out = append(out, Piece{Worse, *f})
 		case f.Severity.Rank() > old.Severity.Rank() && before.Rules == now.Rules && !old.Outdated:
 			out = append(out, Piece{Better, *f})
@@ -74,7 +74,7 @@ func News(before, now *Look, least judge.Severity) []Piece {
 	}
 	for k, f := range was {
 		sameRules := before.Rules == now.Rules && !f.Outdated
-		if is[k] == nil && counts(f) && sameRules && !f.rule().Event && !now.lacks(f.Place) && !now.abandons(f) {
+		if is[k] == nil && counts(f) && sameRules && (f.Ongoing || !f.rule().Event) && !now.lacks(f.Place) && !now.abandons(f) {
 			f.State = StateResolved
 			out = append(out, Piece{Resolved, *f})
 		}

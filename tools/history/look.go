@@ -82,6 +82,9 @@ type Finding struct {
 	// Outdated is set if the version or the profile changed after it was last found. If it then
 	// disappears, that is not reported as a recovery.
 	Outdated bool `json:"outdated,omitempty"`
+	// Parts and Ongoing store [judge.Finding.FailedParts] and [judge.Finding.IsOngoing].
+	Parts   int  `json:"failed_parts,omitempty"`
+	Ongoing bool `json:"ongoing,omitempty"`
 	// Legacy is set while Key is a word from a version 1 message.
 	Legacy bool `json:"legacy,omitempty"`
 
@@ -164,7 +167,7 @@ func (l *Look) known(before *Look) map[string]*Finding {
 			f.Place = naming.Place(f.Subject)
 		}
 	}
-	earlier.Findings = l.rekey(earlier.Findings)
+	earlier.Findings = l.rekey(l.splitMerged(earlier.Findings))
 	out := earlier.byKey()
 	maps.DeleteFunc(out, func(_ string, f *Finding) bool {
 		guest := guestOf(f.Place)

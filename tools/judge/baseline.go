@@ -170,6 +170,7 @@ func lostPorts(t *Target, loss normal.Loss, find func(code, summary string) *Fin
 		remedy.Advice = "Check its configuration and its log. " + acceptAdvice
 		f = find("SERVICE_GONE", lostServiceName(loss)+" is running, but no longer listens on "+portList(loss.Closed)).acceptableRemedy(remedy)
 	}
+	f.countingParts(len(loss.Closed) + len(loss.Loopback))
 	if len(loss.Instead) > 0 {
 		f.detail("It has opened " + portList(loss.Instead) + ".")
 	}
@@ -216,7 +217,6 @@ func portList(ports []services.Port) string {
 var (
 	unitFailureCodes  = []string{"GUEST_SERVICE_FAILED", "NODE_SERVICE_DOWN", "NODE_UNIT_FAILED"}
 	mountFailureCodes = []string{"GUEST_SHARE_NOT_MOUNTED", "MOUNT_MISSING", "FSTAB_BLOCKS_BOOT"}
-	diskFailureCodes  = []string{"LVM_DISK_MISSING", "ZFS_DEVICE_LOST", "ZFS_POOL_DEGRADED", "ZFS_POOL_SUSPENDED", "STORAGE_DIR_NOT_MOUNTED"}
 )
 
 // JoinLosses lists each loss under the finding of another check about the same fault.
@@ -236,8 +236,9 @@ func JoinLosses(findings []Finding, guests []estate.Guest) {
 	}
 	bySubject := estate.Index(guests, (*estate.Guest).Subject)
 	for _, loss := range losses {
+		storage := storageOfLostDisk(loss, losses, others)
 		for _, other := range others {
-			if sameFault(loss, other, bySubject[other.Subject]) {
+			if slices.Contains(storage, other) || sameFault(loss, other, bySubject[other.Subject]) {
 				id := lossCause(loss.Subject, loss.Key)
 				other.explains(id)
 				loss.mayFollowFrom(id)
@@ -255,11 +256,8 @@ func sameFault(loss, other *Finding, guest *estate.Guest) bool {
 		return other.Subject == loss.Subject && sameKey && slices.Contains(codes, other.Code)
 	}
 	isDisk := strings.HasPrefix(loss.Key, services.DiskPrefix)
-	if thing.Cluster != host.Cluster {
+	if thing.Cluster != host.Cluster || other.Code != "GUEST_DEVICE_MISSING" {
 		return false
-	}
-	if other.Code != "GUEST_DEVICE_MISSING" {
-		return isDisk && thing.Name == host.Name && slices.Contains(diskFailureCodes, other.Code)
 	}
 	device := strings.ReplaceAll(strings.ToLower(other.Key), "0x", "")
 	byUSBPath := strings.HasPrefix(device, "/dev/bus/usb") || serialPort.MatchString(other.Key)

@@ -197,6 +197,19 @@ func unmountedStorageCause(cluster, node, storage string) causeID {
 	return causeID("unmounted " + estate.StorageSubject(cluster, node, storage, false))
 }
 
+// cephOSDsCause is OSDs that are down: those of an entity such as "host pve1", or any for "".
+func cephOSDsCause(cluster, entity string) causeID {
+	return causeID("ceph osds " + cluster + " " + entity)
+}
+
+// cephSpaceCause is an OSD that is short of space.
+func cephSpaceCause(cluster string) causeID { return causeID("ceph space " + cluster) }
+
+// cephCheckCause is whatever fails one health check. For daemons that are down, each node has its own.
+func cephCheckCause(cluster string, fault parse.CephFault) causeID {
+	return causeID("ceph check " + cluster + " " + fault.Code + " " + fault.DownOn)
+}
+
 // cephReleaseCause is an unsupported Ceph release, on however many nodes it runs.
 func cephReleaseCause(t *Target, major int) causeID {
 	return causeID(fmt.Sprint("ceph release ", t.View.Name, " ", major))

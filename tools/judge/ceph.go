@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,9 +25,12 @@ func init() {
 		Code:      "CEPH_UNHEALTHY",
 		Severity:  Warning,
 		Priority:  priorityDataLoss,
+		Keyed:     true,
 		Why:       "Ceph reports a problem, such as OSDs that are down or full, degraded data or missing monitors.",
 		Detection: "Reads ceph health detail if a storage uses the cluster's own Ceph. Muted checks are skipped. Critical for HEALTH_ERR and unavailable placement groups.",
-		Notes: "Ceph's inactive storages are listed under it. An offline node or a lost link is " +
+		Notes: "Each health check is its own finding, and so is each daemon, host or pool that it lists. An alert does not " +
+			"resolve when its check is muted or replaced by a worse one, or while the monitors do not answer.\n" +
+			"Ceph's inactive storages are listed under it. An offline node or a lost link is " +
 			"named where its daemons are down. Ceph's networks are not read, so any interface " +
 			"there with an address and no link counts as a probable cause.",
 		Remedy: &Remedy{
@@ -45,7 +49,7 @@ type cephStep struct {
 // cephSteps are in their order: the first that fits counts.
 var cephSteps = []cephStep{
 	{[]string{"OSD_DOWN", "OSD_HOST_DOWN", "MON_DOWN"}, "If the daemon has stopped, find out why and start it in its node's Ceph panel. If it is running, check its node's clock, and its link and routes to Ceph's networks. Keep all other nodes up until Ceph has recovered."},
-	{[]string{"OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL", "POOL_NEARFULL", "PG_BACKFILL_FULL", "PG_RECOVERY_FULL"}, "Free up space or add an OSD. Ceph blocks writes when an OSD is full."},
+	{[]string{"OSD_FULL", "OSD_BACKFILLFULL", "OSD_NEARFULL", "POOL_NEARFULL", "POOL_BACKFILLFULL", "PG_BACKFILL_FULL", "PG_RECOVERY_FULL"}, "Free up space or add an OSD. Ceph blocks writes when an OSD is full."},
 	{[]string{"POOL_FULL", "POOL_NEAR_FULL"}, "Free up space in the pool, or raise its quota."},
 	{[]string{"MON_DISK_"}, "Free up space on the root filesystem of the monitor's node, which holds its database."},
 	{[]string{"MON_CLOCK_SKEW"}, "The monitors' clocks differ. Make sure that every node synchronises with the same time servers."},
@@ -68,32 +72,75 @@ func (j Judge) Ceph(cluster, node string, h parse.CephHealth) StorageComponent {
 	r := j.component(cluster, node, estate.ComponentCeph, "ceph")
 	r.subject, r.Says = estate.Subject(cluster, "storage", "ceph"), show.Clean(h.Status)
 	if h.NoAnswer {
-		r.find("CEPH_UNHEALTHY", Critical, cephNoAnswer).
+		r.find("CEPH_UNHEALTHY", Critical, cephNoAnswer).keyed("no answer").
 			detail("They have no quorum, or " + show.ID(node) + " cannot reach them.").
 			remedy(Remedy{Advice: "More than half of the monitors must run and reach each other. On each of their nodes, " +
 				"check the ceph-mon service, the free space on / and the link to Ceph's network."})
 		r.settle()
 		return *r
 	}
-	if h.Status == "HEALTH_OK" {
-		r.settle()
-		return *r
+	for _, fault := range h.Faults() {
+		if !fault.Muted {
+			r.cephFault(fault)
+		}
 	}
-	h.Checks = show.Only(h.Checks, func(c parse.CephCheck) bool { return !c.Muted })
-	worst := show.Only(h.Checks, blocksIO)
-	other := show.Only(h.Checks, func(c parse.CephCheck) bool { return !blocksIO(c) })
-	h.Checks = slices.Concat(worst, other)
-	evidence := show.Each(h.Checks, func(c parse.CephCheck) Evidence {
-		return Evidence{Name: show.Clean(c.Code), Value: show.Clean(strings.Join(c.Details, "; "))}
-	})
-	step := "Review Ceph's health checks."
-	if i := slices.IndexFunc(cephSteps, func(s cephStep) bool { return len(cephSays(h, s.checks...)) > 0 }); i >= 0 {
-		step = cephSteps[i].step
+	if len(r.found) == 0 && h.Status != "HEALTH_OK" {
+		r.find("CEPH_UNHEALTHY", show.Either(h.Status == "HEALTH_ERR", Critical, Warning), "health is "+show.ID(h.Status)).keyed("status")
 	}
-	r.find("CEPH_UNHEALTHY", show.Either(len(worst) > 0, Critical, Warning), "health is "+show.ID(h.Status)+": "+show.Few(cephSays(h, "")), evidence...).
-		remedy(runOn(node, step, "ceph", "health", "detail"))
 	r.settle()
 	return *r
+}
+
+func (c *StorageComponent) cephFault(fault parse.CephFault) {
+	summary := show.Clean(fault.Message) + " (" + show.ID(fault.Code) + ")"
+	detail := show.If(fault.Entity != "", "Ceph reports "+summary+".")
+	switch {
+	case fault.DownOn != "" && fault.Code == "OSD_DOWN":
+		summary = show.ID(fault.Entity) + " on " + show.ID(fault.DownOn) + " is down"
+	case fault.DownOn != "", fault.Code == "OSD_HOST_DOWN" && fault.Entity != "":
+		summary = show.If(fault.DownOn == "", "every OSD of ") + show.Clean(fault.Entity) + " is down"
+	case fault.Entity != "":
+		summary = show.Clean(strings.TrimSuffix(fault.Details[0], "."))
+	}
+	step := RuleOf("CEPH_UNHEALTHY").Remedy.Advice
+	if known := estate.Find(cephSteps, func(s cephStep) bool { return isCephCheck(fault.Code, s.checks...) }); known != nil {
+		step = known.step
+	}
+	evidence := fact(show.Clean(fault.Code), cmp.Or(strings.Join(fault.Details, "; "), fault.Message))
+	f := c.find("CEPH_UNHEALTHY", show.Either(blocksIO(fault.CephCheck), Critical, Warning), summary, evidence).
+		keyed(fault.Key()).detail(detail).remedy(runOn(c.Node, step, "ceph", "health", "detail"))
+	linkCephFault(f, c.Cluster, fault)
+}
+
+// cephStages lists checks of which Ceph reports only the last that applies to an entity.
+var cephStages = [][]string{
+	{"OSD_NEARFULL", "OSD_BACKFILLFULL", "OSD_FULL", "OSD_DOWN"},
+	{"POOL_NEARFULL", "POOL_NEAR_FULL", "POOL_BACKFILLFULL", "POOL_FULL"},
+	{"MON_DISK_LOW", "MON_DISK_CRIT", "MON_DOWN"},
+	{"MON_CLOCK_SKEW", "MON_DOWN"},
+}
+
+// CephUndecided is [Target.Undecided] for Ceph. A fault is not over if it was muted, has reached a
+// later stage, or the monitors do not answer.
+func CephUndecided(h parse.CephHealth) func(key string) bool {
+	hidden := map[string]bool{}
+	for _, fault := range h.Faults() {
+		if fault.Muted {
+			hidden[show.Clean(fault.Key())] = true
+		}
+		for _, stages := range cephStages {
+			for _, code := range stages[:max(slices.Index(stages, fault.Code), 0)] {
+				earlier := fault
+				earlier.Code = code
+				hidden[show.Clean(earlier.Key())] = true
+			}
+		}
+	}
+	return func(key string) bool { return h.NoAnswer || hidden[key] }
+}
+
+func isCephCheck(code string, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(code, prefix) })
 }
 
 // blocksIO reports whether guests may have to wait for their disks.
@@ -103,7 +150,7 @@ func blocksIO(c parse.CephCheck) bool { return c.Error || c.Code == "PG_AVAILABI
 func cephSays(h parse.CephHealth, codes ...string) []string {
 	var out []string
 	for _, c := range h.Checks {
-		if slices.ContainsFunc(codes, func(code string) bool { return strings.HasPrefix(c.Code, code) }) {
+		if isCephCheck(c.Code, codes...) {
 			out = append(out, show.Clean(c.Message))
 		}
 	}

@@ -30,19 +30,19 @@ func cephOf(t *testing.T, name string) *parse.CephHealth {
 func TestCeph(t *testing.T) {
 	for name, want := range map[string][3]string{
 		"ok":       {"ok"},
-		"flag":     {"warning", "health is HEALTH_WARN: noout flag(s) set", "Run: ssh pve1 ceph health detail"},
-		"down":     {"warning", "health is HEALTH_WARN: 1 osds down", "Keep all other nodes up"},
-		"inactive": {"critical", "health is HEALTH_WARN: Reduced data availability", "Free up space"},
+		"flag":     {"warning", "noout flag(s) set", "Run: ssh pve1 ceph health detail"},
+		"down":     {"warning", "osd.1 on pve2 is down", "Keep all other nodes up"},
+		"inactive": {"critical", "Reduced data availability", "Wait for Ceph"},
 		"muted":    {"ok"},
-		"both":     {"warning", "health is HEALTH_WARN: noout flag(s) set", "Review"},
-		"error":    {"critical", "health is HEALTH_ERR: 1 full osd(s)", "Free up space"},
+		"both":     {"warning", "noout flag(s) set", "Review"},
+		"error":    {"critical", "1 full osd(s)", "Free up space"},
 	} {
 		r := Judge{}.Ceph("", "pve1", *cephOf(t, name))
-		found := r.found
+		found := Findings(r.found...)
 		if r.State != want[0] || (len(found) == 0) != (want[1] == "") {
 			t.Errorf("%s: %+v, %d findings", name, r, len(found))
 		}
-		for _, f := range found {
+		for _, f := range found[:min(len(found), 1)] {
 			if !strings.HasPrefix(f.Message, want[1]) || !strings.Contains(f.Fix, want[2]) {
 				t.Errorf("%s: %s. %s", name, f.Message, f.Fix)
 			}

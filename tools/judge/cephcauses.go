@@ -1,8 +1,6 @@
 package judge
 
 import (
-	"slices"
-
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -10,20 +8,40 @@ import (
 
 var cephMonitorsSource = NewSource("ceph-monitors", parse.CephMonitors)
 
+// linkCephFault lists the checks that follow from stopped or full OSDs under them, and makes one
+// item of what a check says about one node.
+func linkCephFault(f *Finding, cluster string, fault parse.CephFault) {
+	switch {
+	case fault.Code == "OSD_DOWN":
+		f.explains(cephOSDsCause(cluster, "")).explains(cephOSDsCause(cluster, "host "+fault.DownOn))
+	case isCephCheck(fault.Code, "OSD_HOST_DOWN", "OSD_ROOT_DOWN", "PG_AVAILABILITY", "PG_DEGRADED", "OBJECT_", "SLOW_OPS"):
+		f.mayFollowFrom(cephOSDsCause(cluster, fault.Entity)).mayFollowFrom(cephOSDsCause(cluster, ""))
+	case isCephCheck(fault.Code, "OSD_NEARFULL", "OSD_BACKFILLFULL", "OSD_FULL"):
+		f.explains(cephSpaceCause(cluster))
+	case isCephCheck(fault.Code, "POOL_NEARFULL", "POOL_BACKFILLFULL", "POOL_FULL", "PG_BACKFILL_FULL", "PG_RECOVERY_FULL"):
+		f.mayFollowFrom(cephSpaceCause(cluster))
+	}
+	f.causedBy(cephCheckCause(cluster, fault))
+}
+
 // ExplainCeph joins a finding about Ceph's health to the storages that it takes down, and to the
 // offline nodes and lost links that can cause it. on returns the target for a node.
 func ExplainCeph(t *Target, f *Finding, health parse.CephHealth, on func(node string) *Target) {
 	if f == nil || t.Files == nil || t.View.State == nil {
 		return
 	}
-	nodes := health.DownOn()
+	var nodes []string
+	fault := estate.Find(health.Faults(), func(fault parse.CephFault) bool { return show.Clean(fault.Key()) == f.Key })
+	if fault != nil && fault.DownOn != "" {
+		nodes = []string{fault.DownOn}
+	}
 	if health.NoAnswer {
 		nodes, _ = cephMonitorsSource.Try(t)
 		if len(nodes) > 0 {
 			f.detail("Monitors: " + show.Few(show.IDs(nodes)) + ".")
 		}
 	}
-	if health.NoAnswer || len(nodes) > 0 || slices.ContainsFunc(health.Checks, blocksIO) {
+	if health.NoAnswer || len(nodes) > 0 || fault != nil && blocksIO(fault.CephCheck) {
 		for _, storage := range t.Files.Storages {
 			if estate.OwnCeph([]parse.StorageConfig{storage}) {
 				f.explains(downCause(estate.Subject(t.View.Name, "storage", storage.ID)))
@@ -42,6 +60,7 @@ func ExplainCeph(t *Target, f *Finding, health parse.CephHealth, on func(node st
 			f.causedBy(downCause(subject))
 			continue
 		}
+		f.mayFollowFrom(downCause(subject))
 		for _, link := range cutInterfaces(on(node)) {
 			cut = append(cut, show.ID(link)+" on "+show.ID(node))
 			f.causedBy(uplinkCause(subject, link))

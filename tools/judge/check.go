@@ -73,6 +73,10 @@ type Target struct {
 	Guest *estate.AuditGuest
 	// Runtime is set in container scope.
 	Runtime *estate.RuntimeAnswer
+
+	// Undecided is set by a check whose sources can be silent about a fault that persists. An
+	// alert does not resolve while it is true of the alert's key.
+	Undecided func(key string) bool
 }
 
 // A PureCheck is a check that needs nothing but a [Target].

@@ -14,6 +14,8 @@ import (
 type findingFacts struct {
 	firstFailure time.Time
 	errors       float64 // the value of an error counter
+	parts        int     // how many disks, ports or the like have failed
+	ongoing      bool    // it is a state, although its rule is about events
 	killed       bool    // a container received SIGKILL
 	silent       bool    // a VM has stopped all activity
 	localReason  bool    // a service would have failed even with its dependencies working
@@ -49,6 +51,29 @@ func (f *Finding) countingErrors(n int64) *Finding {
 	}
 	return f
 }
+
+// countingParts records how many parts of one whole have failed. One more renews an alert and ends
+// an acceptance. Unlike keys, a count survives a reboot that renames the parts.
+func (f *Finding) countingParts(n int) *Finding {
+	if f != nil {
+		f.facts.parts = n
+	}
+	return f
+}
+
+// FailedParts returns how many disks, ports or the like the finding covers, or 0 if that is unknown.
+func (f Finding) FailedParts() int { return f.facts.parts }
+
+// stillOngoing marks a finding of an Event rule as a state.
+func (f *Finding) stillOngoing() *Finding {
+	if f != nil {
+		f.facts.ongoing = true
+	}
+	return f
+}
+
+// IsOngoing reports whether a finding of an Event rule resolves instead of ageing out.
+func (f Finding) IsOngoing() bool { return f.facts.ongoing }
 
 // exitedWith records the exit code of a container.
 func (f *Finding) exitedWith(code int) *Finding {

@@ -275,6 +275,8 @@ func TestLogicDoesNotReadEvidence(t *testing.T) {
 		"tools/judge/diagnosis.go": "displays it",
 		"tools/judge/facts.go":     "recovers the facts of stored findings",
 		"tools/history/legacy.go":  "recovers the keys of findings stored by version 1",
+
+		"tools/history/splitalerts.go": "recovers the faults that a stored finding merged",
 	}
 	s := sources(t)
 	written := map[ast.Node]bool{}

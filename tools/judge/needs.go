@@ -103,7 +103,9 @@ func (n *Need) include(fault fault, names map[string]string) {
 		n.Members = append(n.Members, FindingRef{f.Code, f.Subject})
 		n.sayMore(prefix + f.Message)
 		worseThanCause := f.Severity.Rank() < fault.cause.Severity.Rank()
-		if f.SaysDown() || worseThanCause || f.Subject != fault.cause.Subject {
+		anotherPart := f.Key != fault.cause.Key && (f.Code == fault.cause.Code || f.Code == "GUEST_SERVICE_FAILED" || f.Code == "SERVICE_GONE") &&
+			f.Key+".service" != fault.cause.Key
+		if f.SaysDown() || worseThanCause || anotherPart || f.Subject != fault.cause.Subject {
 			n.Effects = show.AppendOnce(n.Effects, prefix+cmp.Or(f.Summary, f.Message))
 		}
 	}

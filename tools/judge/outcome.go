@@ -47,6 +47,8 @@ type CheckTrace struct {
 	Reads [][]reply.Read
 	// Listed holds the subjects of the pools and disks that the run saw.
 	Listed []string
+	// Undecided is [Target.Undecided].
+	Undecided func(key string) bool
 }
 
 // A CheckResult holds the outcomes of one check, sorted by subject.

@@ -171,12 +171,12 @@ func (c *StorageComponent) array(a parse.Array) {
 		if failed != "" {
 			summary += " (" + failed + " failed)"
 		}
-		f := c.find("RAID_DEGRADED", "", summary)
+		f := c.find("RAID_DEGRADED", "", summary).countingParts(int(*a.Want - *a.Have))
 		if a.Rebuilding {
 			f.remedy(inspect("Wait for the rebuild to finish before removing any disk."))
 		}
 	case failed != "":
-		c.find("RAID_DEGRADED", Warning, "disk "+failed+" failed and a spare has taken over").
+		c.find("RAID_DEGRADED", Warning, "disk "+failed+" failed and a spare has taken over").countingParts(len(a.Failed)).
 			remedy(inspect("Check that disk's cable and SMART data, then add a new spare."))
 	}
 }
@@ -253,11 +253,11 @@ func lacking(l parse.LVM) []parse.VolumeGroup {
 // with a part on that disk are damaged, and are not found again after a restart.
 func (c *StorageComponent) lacksDisk(g parse.VolumeGroup) {
 	c.Says = "partial"
-	severity, message := Warning, "volume group is missing a disk"
+	severity, message := Warning, "volume group is missing "+show.Either(len(g.Missing) > 1, show.Many(len(g.Missing), "disk"), "a disk")
 	fix := *RuleOf("LVM_DISK_MISSING").Remedy
 	known := show.Only(g.Missing, func(disk string) bool { return disk != "" })
 	if len(known) > 0 {
-		message += ", last seen as " + show.ID(known[0])
+		message += ", last seen as " + show.Few(show.IDs(known))
 		fix = runOn(c.Node, "Check the disk's cable, power and bay.", "vgextend", "--restoremissing", operand(c.Name), operand(known[0]))
 		fix.Precondition = "Run this only if the same disk is back under that name and pvs still marks it as missing."
 	}
@@ -267,5 +267,5 @@ func (c *StorageComponent) lacksDisk(g parse.VolumeGroup) {
 	}
 	c.find("LVM_DISK_MISSING", severity, message, show.Each(known, func(disk string) Evidence {
 		return fact("last seen as", disk)
-	})...).remedy(fix).explains(poolFailure(c.Cluster, c.Node, g.Name))
+	})...).remedy(fix).explains(poolFailure(c.Cluster, c.Node, g.Name)).countingParts(len(g.Missing))
 }

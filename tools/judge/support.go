@@ -12,21 +12,35 @@ import (
 // subject among the pools and disks that exist.
 func (r *ScanRecord) Support(code, subject string) (reads []reply.Read, listed bool) {
 	thing := estate.ThingOf(subject)
+	for _, trace := range r.traces(code, thing) {
+		reads = append(reads, slices.Concat(trace.Reads...)...)
+		listed = listed || slices.Contains(trace.Listed, subject)
+	}
+	if !isOnHost(thing) {
+		reads = append(reads, r.Inventory[thing.Cluster].on(r.nodeOf(thing))...)
+	}
+	return reply.Merge(reads), listed
+}
+
+// Undecided reports whether a check could not tell if the fault with a key persists.
+func (r *ScanRecord) Undecided(code, subject, key string) bool {
+	return slices.ContainsFunc(r.traces(code, estate.ThingOf(subject)), func(trace *CheckTrace) bool {
+		return trace.Undecided != nil && trace.Undecided(key)
+	})
+}
+
+func (r *ScanRecord) traces(code string, thing estate.Thing) (traces []*CheckTrace) {
 	for _, result := range r.Checks {
 		if !slices.Contains(result.Codes, code) {
 			continue
 		}
 		for _, outcome := range result.candidates(thing) {
 			if outcome.Trace != nil && r.concerns(result.Scope, outcome.Subject, thing) {
-				reads = append(reads, slices.Concat(outcome.Trace.Reads...)...)
-				listed = listed || slices.Contains(outcome.Trace.Listed, subject)
+				traces = append(traces, outcome.Trace)
 			}
 		}
 	}
-	if !isOnHost(thing) {
-		reads = append(reads, r.Inventory[thing.Cluster].on(r.nodeOf(thing))...)
-	}
-	return reply.Merge(reads), listed
+	return traces
 }
 
 // Reads returns the worst grade of every source that the scan read.

@@ -228,7 +228,8 @@ func (c *StorageComponent) poolSpace(v StorageView, name string) {
 		for _, root := range roots {
 			load.Commands = append(load.Commands, onNode("zfs", "load-key", "-r", operand(root)).interactive())
 		}
-		f := c.find("ZFS_LOCKED", "", "encryption key is not loaded for "+show.Few(locked)).detail("Guests stored there cannot start.").remedy(load)
+		f := c.find("ZFS_LOCKED", "", "encryption key is not loaded for "+show.Few(locked)).detail("Guests stored there cannot start.").remedy(load).
+			countingParts(len(locked))
 		for _, storage := range storages {
 			v.stopsGuests(f, storage, c.Node)
 		}
@@ -324,7 +325,7 @@ func (c *StorageComponent) poolState(p parse.ZPool, boots bool) {
 		severity = Warning
 		detail = "It is only a log device; the data is still redundant."
 	}
-	c.find("ZFS_POOL_DEGRADED", severity, message, evidence...).detail(detail).remedy(fix)
+	c.find("ZFS_POOL_DEGRADED", severity, message, evidence...).detail(detail).remedy(fix).countingParts(len(names))
 }
 
 // alone finds disks without whose like the whole pool is lost: one that was added beside
@@ -473,10 +474,11 @@ func (c *StorageComponent) deviceErrors(p parse.ZPool) {
 	if gone != nil {
 		idle := show.Few(show.Each(gone, func(e Evidence) string { return show.ID(e.Name) }))
 		c.find("ZFS_DEVICE_LOST", "", "cache or spare device "+idle+" is unavailable", gone[:min(len(gone), 6)]...).
-			detail("The pool's data is not affected.").remedy(c.restoreAuxiliary(p.Devices))
+			detail("The pool's data is not affected.").remedy(c.restoreAuxiliary(p.Devices)).countingParts(len(gone))
 	}
 	if had != nil {
-		f := c.measure("ZFS_DEVICE_ERRORS", "ZFS pool has errors on "+show.Few(names), "highest error count", float64(worst), had[:min(len(had), 6)]...)
+		f := c.measure("ZFS_DEVICE_ERRORS", "ZFS pool has errors on "+show.Few(names), "highest error count", float64(worst), had[:min(len(had), 6)]...).
+			countingParts(len(had))
 		if faulty := faultyDisks(p); len(faulty) > 1 && p.State == "ONLINE" { // otherwise the pool's state says so
 			f.detail(sharedFaultDetail).advise(sharedFaultAdvice(faulty))
 		}

@@ -146,7 +146,7 @@ func (s section) withoutNames(code string, subjects []string) string {
 		if id := estate.ThingOf(p.Subject).VMID(); id != 0 {
 			guests = show.AppendOnce(guests, show.Guest(p.GuestType, id, ""))
 		}
-		if value := measurement(p.Finding.Finding); value != "" {
+		if value := cmp.Or(anonymousKey(p.Finding.Finding), measurement(p.Finding.Finding)); value != "" {
 			values = show.AppendOnce(values, value)
 		}
 	}

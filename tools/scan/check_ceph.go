@@ -16,6 +16,7 @@ func checkCeph(t *Target) []*judge.Finding {
 	switch {
 	case health.Ok:
 		findings := judge.FindingsOf([]judge.StorageComponent{t.Judge.Ceph(t.View.Name, node, *health.Value)})
+		t.Undecided = judge.CephUndecided(*health.Value)
 		on := func(node string) *judge.Target { return &t.On(node).Target }
 		for _, f := range findings {
 			judge.ExplainCeph(on(node), f, *health.Value, on)

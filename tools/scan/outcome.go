@@ -68,8 +68,8 @@ func (t *Target) outcome(ran bool, findings []judge.Finding) judge.CheckOutcome 
 	if t.localReads != nil {
 		reads = append(reads, t.localReads)
 	}
-	if len(reads) > 0 || len(t.listed) > 0 {
-		outcome.Trace = &judge.CheckTrace{Reads: reads, Listed: t.listed}
+	if len(reads) > 0 || len(t.listed) > 0 || t.Undecided != nil {
+		outcome.Trace = &judge.CheckTrace{Reads: reads, Listed: t.listed, Undecided: t.Undecided}
 	}
 	switch failure := slices.IndexFunc(outcome.Gaps, isFailure); {
 	case failure >= 0:
