@@ -20,6 +20,7 @@ func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Hos
 	survey.Reach(s, inv, hosts)
 	known := baseline.Load(s)
 	detailed := survey.WithInactive(s, inv, hosts)
+	survey.MarkFailed(s, inv, detailed)
 	for i, h := range hosts {
 		if record, ok := known.For(h); ok {
 			_, report := normal.Compare(record, h, s.Judged)

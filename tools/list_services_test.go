@@ -94,7 +94,7 @@ func TestReportDocumentsServicesAndAddresses(t *testing.T) {
 		}
 	}
 	for _, want := range [][2]string{
-		{"Guests", "192.168.1.54"}, {"Services", "worker systemd inactive"},
+		{"Guests", "192.168.1.54"}, {"Services", "worker systemd failed"},
 		{"Services", "127.0.0.1:5432 loopback"}, {"Services", "http://192.168.1.51"},
 	} {
 		if !strings.Contains(rows[want[0]], want[1]) {
