@@ -319,6 +319,7 @@ var topics = [][]Form{
 	guestCommands,
 	insideGuestCommands,
 	serviceCommands,
+	floodCommands,
 	changeCommands,
 	guestUpdateCommands,
 	guestLogCommands,

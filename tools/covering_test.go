@@ -49,7 +49,14 @@ func featuresOf(t *testing.T, env *ask.Env, answers []exchange) features {
 // beyondScenarios holds the finding codes and commands that no scenario can reach, with the reason.
 var beyondScenarios = map[string]string{
 	"SMART_CABLE": "it needs an earlier scan's readings; TestRepeatedScansLeaveAnIdleDiskAlone has them",
+
+	"process-owners":      needsFlood,
+	"processes-by-pid":    needsFlood,
+	"lxc-services-by-pid": needsFlood,
+	"node-access-by-pid":  needsFlood,
 }
+
+const needsFlood = "it needs megabytes of output; TestAFloodConcernsOnlyItsContainer has them"
 
 // coverage holds the features of each scenario, by its name.
 type coverage map[string]features

@@ -43,13 +43,20 @@ func inHalves[T any](ids []string, read func([]string) (T, error), retry func(er
 func halves(ids []string) (first, second []string) { return ids[:len(ids)/2], ids[len(ids)/2:] }
 
 // hearInBatch is Hear for a batch of PIDs, or for the largest part of it that holds pid and can
-// be read.
-func hearInBatch[T any](s *Session, e *Entry, id string, parser func([]byte) (T, []parse.Note, error), batch []string, pid string) (T, error) {
+// be read. vmid is the container of pid.
+func hearInBatch[T any](s *Session, e *Entry, id string, parser func([]byte) (T, []parse.Note, error), batch []string, pid string, vmid int) (T, error) {
 	retry := s.retriesInHalves(id)
 	for {
 		value, err := Hear(s, e, id, parser, batch...)
-		if err == nil || len(batch) == 1 || !retry(err) {
+		switch {
+		case err == nil, CauseOf(err).IsLimit():
 			return value, err
+		case !retry(err):
+			s.consultFailed(e, id)
+			return value, err
+		case len(batch) == 1:
+			s.consultFailed(e, id)
+			return value, blame(e, vmid, err)
 		}
 		first, second := halves(batch)
 		batch = show.Either(slices.Contains(first, pid), first, second)

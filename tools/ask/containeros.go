@@ -19,6 +19,6 @@ func (s *Session) LinkedOSRelease(e *Entry, p *Place) (parse.OSRelease, error) {
 	if err != nil {
 		return parse.OSRelease{}, err
 	}
-	all, err := Hear(s, e, "lxc-os-release", parse.ReadGuestSystems, pid)
+	all, err := hearInBatch(s, e, "lxc-os-release", parse.ReadGuestSystems, []string{pid}, pid, p.VMID)
 	return all.ByInit[pid].OS, err
 }

@@ -15,7 +15,7 @@ func (s *Session) DockerRoot(e *Entry, vmid int) (parse.DockerRoot, error) {
 		return parse.DockerRoot{}, err
 	}
 	batch := batchContaining(slices.Sorted(maps.Values(processes)), processes[vmid])
-	roots, err := hearInBatch(s, e, "lxc-docker-roots", parse.DockerRoots, batch, processes[vmid])
+	roots, err := hearInBatch(s, e, "lxc-docker-roots", parse.DockerRoots, batch, processes[vmid], vmid)
 	for _, root := range roots {
 		if root.PID == processes[vmid] {
 			return root, nil

@@ -150,10 +150,7 @@ func hearAs[K comparable, T any](ctx context.Context, s *Session, e *Entry, pars
 	q := questionOf(e, form, values)
 	defer s.consult(q)
 	result, err := cached(s, parsedKey[K, T]{q, parserKey}, func() (parsed[T], error) {
-		text, err := cached(s, outputKey(q), func() ([]byte, error) {
-			out, err := s.Ask(ctx, e, form, values...)
-			return bytes.Clone(out), err // drops the spare capacity, since it is kept for the whole call
-		})
+		text, err := s.output(ctx, e, form, values)
 		if err != nil {
 			return parsed[T]{}, err
 		}
@@ -169,6 +166,14 @@ func hearAs[K comparable, T any](ctx context.Context, s *Session, e *Entry, pars
 	}
 	s.Notes(e.Name(), form, result.notes) // for every reader, because each check has its own gaps
 	return Heard[T]{Value: result.value, Ok: true, Lost: len(result.notes) > 0}, nil
+}
+
+// output is Ask, at most once a call.
+func (s *Session) output(ctx context.Context, e *Entry, form string, values []string) ([]byte, error) {
+	return cached(s, outputKey(questionOf(e, form, values)), func() ([]byte, error) {
+		out, err := s.Ask(ctx, e, form, values...)
+		return bytes.Clone(out), err // drops the spare capacity, since it is kept for the whole call
+	})
 }
 
 // Anew is Hear for what may have changed since it was read in this call.

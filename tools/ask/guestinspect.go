@@ -142,7 +142,7 @@ func batchContaining(pids []string, pid string) []string {
 // PIDs in which the node-wide commands read it.
 func (s *Session) containerInits(e *Entry, vmid int) (pid string, batch []string, err error) {
 	processes, err := Hear(s, e, "lxc-services", parse.LXCServices)
-	if err != nil {
+	if err = cmp.Or(err, s.Omitted(e, "lxc-services", vmid)); err != nil {
 		return "", nil, err
 	}
 	pid = processes[vmid].First
@@ -164,7 +164,7 @@ func (s *Session) containerSystems(e *Entry, command string, vmid int) (all pars
 	if err != nil {
 		return all, "", err
 	}
-	all, err = hearInBatch(s, e, command, parse.ReadGuestSystems, batch, pid)
+	all, err = hearInBatch(s, e, command, parse.ReadGuestSystems, batch, pid, vmid)
 	return all, pid, err
 }
 
@@ -231,7 +231,9 @@ func (s *Session) vmSystem(e *Entry, p *Place) (parse.GuestSystem, error) {
 // GuestUnits returns the failed, restarting and running services of a running guest, or nil
 // if the guest does not use systemd.
 func (s *Session) GuestUnits(e *Entry, p *Place) ([]parse.GuestUnit, error) {
-	out, err := s.runInGuest(e, p, "failed", "units")
+	out, err := Once(s, question{e: e, form: "failed units", values: p.Subject()}, func() (Output, error) {
+		return s.runInGuest(e, p, "failed", "units")
+	})
 	switch {
 	case err != nil:
 		return nil, err

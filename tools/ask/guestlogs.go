@@ -19,7 +19,7 @@ func (s *Session) ContainerUnitLinks(e *Entry, vmid int) (parse.UnitLinks, error
 	if err != nil {
 		return parse.UnitLinks{}, err
 	}
-	all, err := hearInBatch(s, e, "lxc-unit-links", parse.ContainerUnitLinks, batch, pid)
+	all, err := hearInBatch(s, e, "lxc-unit-links", parse.ContainerUnitLinks, batch, pid, vmid)
 	return all[pid], err
 }
 

@@ -93,13 +93,18 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 		retry := s.retriesInHalves(id)
 		byVMID := map[int]T{}
 		failed := containerErrors{byVMID: map[int]error{}}
+		omitted := s.omitted(e, "lxc-services")
+		for _, vmid := range slices.Sorted(maps.Keys(omitted)) {
+			failed.error, failed.byVMID[vmid] = omitted[vmid], omitted[vmid]
+		}
 		for _, part := range inBatches(slices.Sorted(maps.Keys(vmids)), maxInits, read, retry) {
 			if part.err != nil {
 				vmid := vmids[part.ids[0]]
 				if len(part.ids) > 1 || vmid == NodeNamespace || !retry(part.err) {
 					return result{}, part.err
 				}
-				failed.error, failed.byVMID[vmid] = part.err, part.err
+				failed.error = blame(e, vmid, part.err)
+				failed.byVMID[vmid] = failed.error
 			}
 			for _, pid := range part.ids {
 				if value, found := part.value[pid]; found {
@@ -112,7 +117,11 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 		}
 		return result{byVMID, nil}, nil
 	})
-	return r.byVMID, cmp.Or(err, r.err)
+	err = cmp.Or(err, r.err)
+	if err != nil && len(r.byVMID) == 0 && !CauseOf(err).IsLimit() {
+		s.consultFailed(e, id)
+	}
+	return r.byVMID, err
 }
 
 // containerErrors is a failure that concerns only some containers of a node.

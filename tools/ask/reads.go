@@ -74,9 +74,24 @@ func (s *Session) consult(q question) {
 	if s.reads == nil {
 		return
 	}
-	if grade, asked := s.gradeOf(q); asked {
+	if grade, asked := s.gradeOf(q); asked && !(grade == reply.Failed && batched()[q.form]) {
 		s.reads.Add(reply.Read{Source: q.source(), Grade: grade})
 	}
+}
+
+// batched holds the IDs of the commands that read a batch of containers. A failed batch is split,
+// so its reader calls consultFailed only for the containers that stay unread.
+var batched = sync.OnceValue(func() map[string]bool {
+	ids := map[string]bool{}
+	for _, f := range allowlist.Forms() {
+		ids[f.ID] = strings.Contains(strings.Join(f.Argv, " "), "{init}")
+	}
+	return ids
+})
+
+// consultFailed records that a command failed for what this view is about.
+func (s *Session) consultFailed(e *Entry, id string) {
+	s.reads.Add(reply.Read{Source: reply.SourceOf(e.Name(), id), Grade: reply.Failed})
 }
 
 func (s *Session) gradeOf(q question) (grade reply.Grade, asked bool) {

@@ -101,6 +101,9 @@ func (s *Session) Runtimes(p *DockerPlace) (parse.Runtimes, error) {
 	}
 	all, err := Hear(s, p.Entry, "lxc-services", parse.LXCServices)
 	s.sawRuntimes(p.Entry, "lxc-services", p.Vmid(), all[p.Guest.VMID])
+	if err == nil {
+		err = s.Omitted(p.Entry, "lxc-services", p.Guest.VMID)
+	}
 	return all[p.Guest.VMID], err
 }
 

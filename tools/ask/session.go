@@ -308,7 +308,7 @@ func (s *Session) Ask(ctx context.Context, e *Entry, id string, values ...string
 func (s *Session) ask(ctx context.Context, e *Entry, id string, values ...string) ([]byte, error) {
 	out, err := s.Exec(ctx, e, id, values...)
 	if err != nil {
-		return nil, err
+		return s.searchInParts(ctx, e, out, err)
 	}
 	bad := Failure(out)
 	if bad != nil && bad.Code == show.PermissionDenied && out.Become == allowlist.Sudo && out.Form.Rights == allowlist.WWWData {

@@ -60,6 +60,7 @@ func roleOfProgram(_ *anonymiser, name string) string { return string(parse.Role
 var (
 	backupNotes = field{regexp.MustCompile(`"notes" ?: ?("(?:[^"\\]|\\.)*")`), (*anonymiser).backupNoteInJSON}
 	notesFiles  = field{regexp.MustCompile(`\.notes:(.+)`), (*anonymiser).backupNote}
+	statusNames = field{regexp.MustCompile(`Name:\t([^\n]+)`), roleOfProgram}
 	fileModes   = field{regexp.MustCompile(`(?m)^(?:\d+:\d+: *\d+ +\d+ )?[-a-z][-rwxsStT]{9}[+.]? `), verbatim}
 
 	fields = map[string]field{
@@ -79,7 +80,8 @@ var (
 		"disk-serials": {regexp.MustCompile(`"(?:serial|wwn)" ?: ?"((?:[^"\\]|\\.)+)"`), (*anonymiser).diskSerial},
 
 		// The name of an application is often that of its guest.
-		"node-access": {regexp.MustCompile(`Name:\t([^\n]+)`), roleOfProgram},
+		"node-access":        statusNames,
+		"node-access-by-pid": statusNames,
 
 		// File modes, which look like words.
 		"node-device-modes": fileModes,
@@ -91,10 +93,11 @@ var (
 		"qemu-routing-tables": {regexp.MustCompile(`(?:\s[0-9A-F]{8}){2}`), (*anonymiser).kernelAddresses},
 		"node-network":        {regexp.MustCompile(`(?:\s[0-9A-F]{8}){2}`), (*anonymiser).kernelAddresses},
 
-		"processes":      procFields,
-		"sockets":        procFields,
-		"host-processes": procFields,
-		"qemu-processes": procFields,
+		"processes":        procFields,
+		"processes-by-pid": procFields,
+		"sockets":          procFields,
+		"host-processes":   procFields,
+		"qemu-processes":   procFields,
 
 		// Colon-separated numbers, which can look like an IPv6 or MAC address.
 		"state":            {regexp.MustCompile(`(?m)(?::[0-9.eU+-]*){3,}$`), verbatim},
