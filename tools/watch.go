@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/baseline"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -53,12 +54,14 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 		result.Findings = append(result.Findings, outageFindings(s, j, result.Findings)...)
 		result.Findings = append(result.Findings, judge.Findings(j.Silent(hosts.probeOthers(s))...)...)
 	}
+	rebuiltAt := baseline.RebuiltAt(s)
 	s.DropCache() // makes room for the facts
 	out := &history.Look{Rules: rulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
 	if in.Deep && len(result.Clusters) > 0 {
 		out.Deep = true
 		out.DeepAt = s.Judged.UTC()
 	}
+	out.BaselineRebuiltAt = rebuiltAt
 	names := judge.GuestLabels(result.Guests)
 	out.Findings = show.Each(result.Findings, func(f judge.Finding) history.Finding {
 		stored := history.Finding{Finding: f, Name: judge.Who(f.Subject, names)}

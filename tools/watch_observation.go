@@ -122,7 +122,7 @@ func observationOf(s *ask.Session, record judge.ScanRecord, d destinations, valu
 		},
 		Support: func(code, subject string) history.Support {
 			reads, listed := record.Support(code, subject)
-			return history.Support{Reads: reads, Listed: listed, Measurements: len(values.of(code, subject))}
+			return history.Support{Reads: reads, Listed: listed, Measurements: len(values.of(code, subject)), Present: record.Listed(code, subject)}
 		},
 		Undecided: record.Undecided,
 		Reads:     record.Reads(),

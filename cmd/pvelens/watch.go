@@ -178,6 +178,10 @@ func (a *app) showNews(before, now *history.Look, news []history.Piece) error {
 	case terminal(a.out):
 		s.say(0, "No changes"+show.If(since != "", " since "+s.Local(since))+". For open problems, run: pvelens status")
 	}
+	if before != nil && now.BaselineRebuiltAt.After(before.BaselineRebuiltAt) && !now.BaselineRebuiltAt.Before(before.At()) {
+		s.WriteString(show.If(s.Len() > 0, "\n"))
+		s.say(0, "The baseline was damaged and is being learned again. Services, mounts and devices that are missing now are no longer reported.")
+	}
 	if !now.Complete && s.Len() > 0 {
 		s.WriteString("\n")
 		s.say(0, "The scan was incomplete. For details, run: pvelens status --why")

@@ -203,7 +203,7 @@ func (l *Look) notFound(f Finding) Finding {
 
 // checked reports whether the scan would have found the finding if it were still present.
 func (l *Look) checked(f *Finding) bool {
-	if l.lacks(f.Place) {
+	if l.lacks(f.Place) || l.seesAgain(f) {
 		return true
 	}
 	if l.containersUnread(f) {

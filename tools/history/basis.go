@@ -25,6 +25,8 @@ type basis struct {
 	Listed bool `json:"listed,omitempty"`
 	// Gauges counts the subject's measurements, if the finding is about a percentage.
 	Gauges int `json:"gauges,omitempty"`
+	// Awaits is [judge.Finding.Awaits]. If it is set, it alone decides about a recovery.
+	Awaits []string `json:"awaits,omitempty"`
 }
 
 // Support is what a scan saw of one code and subject, whether or not it found a fault.
@@ -34,6 +36,17 @@ type Support struct {
 	Listed bool
 	// Measurements counts the values that were compared with the code's thresholds.
 	Measurements int
+	// Present is [judge.ScanRecord.Listed].
+	Present []string
+}
+
+// seesAgain reports whether the scan saw everything that a finding had reported as missing.
+func (l *Look) seesAgain(was *Finding) bool {
+	if was.Basis == nil || len(was.Basis.Awaits) == 0 {
+		return false
+	}
+	present := l.support(was).Present
+	return !slices.ContainsFunc(was.Basis.Awaits, func(sign string) bool { return !slices.Contains(present, sign) })
 }
 
 func (l *Look) support(f *Finding) Support {
@@ -45,7 +58,7 @@ func (l *Look) support(f *Finding) Support {
 
 func (l *Look) basisOf(f *Finding, covered bool) *basis {
 	now := l.support(f)
-	b := &basis{Sources: reply.Answering(now.Reads), Covered: covered, Listed: now.Listed}
+	b := &basis{Sources: reply.Answering(now.Reads), Covered: covered, Listed: now.Listed, Awaits: f.Awaits()}
 	// A percentage has a value for as long as its subject exists. Ages and error counts are
 	// measured only while there is a fault.
 	if f.Threshold != "" && f.rule().Unit == "percent" {
@@ -66,6 +79,9 @@ func (l *Look) proves(was *Finding) bool {
 	b := was.Basis
 	if b == nil || was.Outdated || l.lacks(was.Place) {
 		return true
+	}
+	if len(b.Awaits) > 0 {
+		return l.seesAgain(was)
 	}
 	now := l.support(was)
 	// A check may skip a load-dependent value when a cheaper one shows that all is calm.

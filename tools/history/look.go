@@ -34,6 +34,8 @@ type Look struct {
 	Deep    bool `json:"deep,omitempty"`
 	// DeepAt is the time of the latest deep scan up to this one.
 	DeepAt time.Time `json:"deep_at,omitzero"`
+	// BaselineRebuiltAt is when a damaged baseline was last replaced.
+	BaselineRebuiltAt time.Time `json:"baseline_rebuilt_at,omitzero"`
 	// Rules tells under which rules was judged: two looks with others cannot tell that a
 	// finding went away.
 	Rules    string    `json:"rules"`

@@ -42,7 +42,9 @@ var lossRules = []Rule{{
 		"not return after a reboot does.\n" +
 		"pvelens cannot tell why a unit was stopped. The same holds for the last running Podman " +
 		"container, because Podman is then not queried. A job that starts at boot and listens for " +
-		"15 minutes looks like a service.",
+		"15 minutes looks like a service.\n" +
+		"A service that picks its only port anew at each start, below 32768, cannot be told from " +
+		"one whose port was changed by mistake. Give it a fixed port, or accept each change.",
 	Remedy: &Remedy{
 		Advice:   "Check its log, and start it again. " + acceptAdvice,
 		Commands: []Command{inGuest("journalctl", "--no-pager", "-n", "50", "-u", "{key}")},
@@ -99,7 +101,7 @@ func Lost(t *Target, loss normal.Loss) *Finding {
 	lastSeen := show.Ago(*show.AgeS(t.Now, loss.LastSeen.Unix()))
 	find := func(code, summary string) *Finding {
 		summary += "; last seen " + show.If(loss.Kind != normal.MountGone && loss.Kind != normal.DeviceGone, "working ") + lastSeen
-		return j.Find(code, "", t.Subject, summary, fact("last_seen_at", show.At(loss.LastSeen.Unix()))).keyed(loss.Key)
+		return j.Find(code, "", t.Subject, summary, fact("last_seen_at", show.At(loss.LastSeen.Unix()))).keyed(loss.Key).awaiting(loss.Signs())
 	}
 	// What a node lost between the same two scans is probably one disk or hub.
 	together := lossCause(t.Subject, show.At(loss.LastSeen.Unix()))

@@ -12,6 +12,7 @@ import (
 // Facts are not stored, and other programs cannot set them. For such findings, the accessors in
 // this file recover them from the evidence; no other logic may read it.
 type findingFacts struct {
+	awaits       []string
 	firstFailure time.Time
 	errors       float64 // the value of an error counter
 	parts        int     // how many disks, ports or the like have failed
@@ -33,6 +34,18 @@ func (f *Finding) failingSince(unix int64) *Finding {
 	}
 	return f
 }
+
+// awaiting records the signs of something that is missing.
+func (f *Finding) awaiting(signs []string) *Finding {
+	if f != nil {
+		f.facts.awaits = signs
+	}
+	return f
+}
+
+// Awaits returns what [ScanRecord.Listed] must hold for the finding to count as repaired. It is
+// nil if the finding's absence is enough.
+func (f *Finding) Awaits() []string { return f.facts.awaits }
 
 // failingSinceTask is failingSince for the start or end of a task, in RFC 3339.
 func (f *Finding) failingSinceTask(taskTime string) *Finding {

@@ -45,7 +45,8 @@ type CheckOutcome struct {
 type CheckTrace struct {
 	// Reads grades every source that the run read, if the scan traced them. Runs share batches.
 	Reads [][]reply.Read
-	// Listed holds the subjects of the pools and disks that the run saw.
+	// Listed holds the subjects of the pools and disks that the run saw, or the signs of what a
+	// host has; see [Finding.Awaits].
 	Listed []string
 	// Undecided is [Target.Undecided].
 	Undecided func(key string) bool

@@ -1,12 +1,9 @@
 package scan
 
 import (
-	"time"
-
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/normal"
-	"pvelens/tools/internal/reply"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -21,10 +18,6 @@ func init() {
 	}, checkBaseline)
 }
 
-// relearningFor outlasts the time for which an alert waits for its evidence, so that a loss which
-// a rebuilt baseline has forgotten is closed without being announced as a recovery.
-const relearningFor = 8 * 24 * time.Hour
-
 func checkBaseline(t *Target) []*judge.Finding {
 	host := t.surveyed.Host
 	known := baseline.Load(t.Session)
@@ -35,15 +28,15 @@ func checkBaseline(t *Target) []*judge.Finding {
 			t.Miss((*ask.Error)(&gap))
 		}
 	}
+	_, report := normal.Compare(record, host, t.Now)
+	if forAlerts := len(t.Session.Reads()) > 0; forAlerts {
+		t.listed = report.Signs
+	}
 	if known == nil {
 		t.NotApplicable(show.Either(baseline.Kept(t.Session), "there is no baseline yet; this scan starts one", "there is no baseline"))
 		t.decidesNothing = true
 		return nil
 	}
-	relearning := t.Now.Sub(known.RebuiltAt) < relearningFor
-	t.localReads = []reply.Read{{Source: reply.SourceOf("", "baseline"), Grade: show.Either(relearning, reply.Blank, reply.Answered)}}
-
-	_, report := normal.Compare(record, host, t.Now)
 	switch {
 	case host.State == services.Stopped, host.State == services.Paused:
 		t.NotApplicable("the guest is not running")

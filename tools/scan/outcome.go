@@ -65,9 +65,6 @@ func (t *Target) prepareGuest(check judge.Check) bool {
 func (t *Target) outcome(ran bool, findings []judge.Finding) judge.CheckOutcome {
 	outcome := judge.CheckOutcome{Subject: t.Subject, State: judge.CheckPassed, Ran: ran && !t.decidesNothing, Gaps: t.gaps(), Settled: t.settled}
 	reads := t.Session.Reads()
-	if t.localReads != nil {
-		reads = append(reads, t.localReads)
-	}
 	if len(reads) > 0 || len(t.listed) > 0 || t.Undecided != nil {
 		outcome.Trace = &judge.CheckTrace{Reads: reads, Listed: t.listed, Undecided: t.Undecided}
 	}

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/reply"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -31,7 +30,6 @@ type Target struct {
 	settled        map[judge.FindingRef]bool
 	listed         []string      // see judge.CheckTrace.Listed
 	surveyed       *surveyedHost // set in host scope
-	localReads     []reply.Read  // of what is not a command
 }
 
 // fork returns a copy of the target with an empty record of gaps.
@@ -59,7 +57,11 @@ func (t *Target) Fetch(source judge.Input, args ...string) (any, error) {
 	if t.Entry == nil {
 		return nil, t.unreachable
 	}
-	return ask.HearAs(t.Session, t.Entry, source, source.Command(), source.Decode, args...)
+	value, err := ask.HearAs(t.Session, t.Entry, source, source.Command(), source.Decode, args...)
+	if err == nil && t.Place != nil {
+		err = t.Session.Omitted(t.Entry, source.Command(), t.Place.VMID)
+	}
+	return value, err
 }
 
 // Miss implements [judge.Reader].

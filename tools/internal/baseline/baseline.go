@@ -48,6 +48,17 @@ func Load(s *ask.Session) *normal.Baseline {
 	return loaded.baseline
 }
 
+// RebuiltAt returns when a scan last replaced a damaged file, which may be this one, or zero.
+func RebuiltAt(s *ask.Session) time.Time {
+	switch loaded := read(s); {
+	case errors.Is(loaded.err, errDamaged):
+		return s.Begun.UTC().Truncate(time.Second)
+	case loaded.baseline != nil:
+		return loaded.baseline.RebuiltAt
+	}
+	return time.Time{}
+}
+
 // Known returns the hosts of the session's latest inventory that the baseline remembers, with their
 // steady services and the connections that were seen. ok is false if there is no baseline.
 func Known(s *ask.Session) (hosts []services.Host, ok bool) {

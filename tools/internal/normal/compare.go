@@ -2,6 +2,8 @@ package normal
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"time"
 
 	"pvelens/tools/estate"
@@ -51,6 +53,8 @@ const (
 // A Report is the result of comparing a host with its record.
 type Report struct {
 	Losses []Loss
+	// Signs names what was seen; see [Loss.Signs].
+	Signs []string
 	// Booting is set if something is missing only because the host has just started.
 	Booting bool
 	// Each of these is set if the absence of such a loss proves that there is none.
@@ -60,9 +64,23 @@ type Report struct {
 // A comparison is one host in one scan.
 type comparison struct {
 	Report
-	host services.Host
-	now  time.Time
+	host     services.Host
+	now      time.Time
+	replaced map[string]time.Time
 }
+
+// local converts a time of the host's clock, which may be wrong, to that of the scan. A small
+// difference is only the time that the scan took to reach the host.
+func (c *comparison) local(t time.Time) time.Time {
+	behind := c.now.Sub(c.host.ReadAt)
+	if t.IsZero() || c.host.ReadAt.IsZero() || behind.Abs() < time.Minute {
+		return t
+	}
+	return t.Add(behind)
+}
+
+// since returns the age of a time of the host's clock.
+func (c *comparison) since(t time.Time) time.Duration { return c.now.Sub(c.local(t)) }
 
 // Compare returns a host's record after a scan, and what the host has lost. Whatever belongs to a
 // part that was not read stays as it is.
@@ -73,13 +91,17 @@ func Compare(before Record, h services.Host, now time.Time) (Record, Report) {
 	if !isComparable(h) {
 		return after, c.Report
 	}
-	after.Identity = h.Identity
+	c.replaced = maps.Clone(before.Replaced)
+	c.host.Services = append(slices.Clip(h.Services), c.reattached(before.Services)...)
+	after.Identity, after.Traits = h.Identity, h.Traits
 	if h.Has(services.PortsPart) && len(h.Addresses) > 0 {
 		after.Addresses = capped(h.Addresses)
 	}
 	after.Services = c.compareServices(before.Services)
 	after.Mounts = c.compareMounts(before.Mounts)
 	after.Devices, after.Passthrough = c.compareDevices(before.Devices, before.Passthrough)
+	after.Replaced = c.stillReplaced()
+	c.Signs = c.presentSigns()
 	return after, c.Report
 }
 
@@ -88,7 +110,7 @@ func isComparable(h services.Host) bool {
 	return h.State == services.Running && (h.VMID == 0 || h.Identity != "")
 }
 
-func (c *comparison) booting() bool { return c.now.Sub(c.host.BootedAt) < bootTime }
+func (c *comparison) booting() bool { return c.since(c.host.BootedAt) < bootTime }
 
 // lose marks something as lost, and returns the loss with its times filled in.
 func (c *comparison) lose(s *sighting, loss Loss) Loss {
@@ -102,5 +124,6 @@ func (c *comparison) lose(s *sighting, loss Loss) Loss {
 
 // rebootedSince reports whether the host started between the last sighting and the loss.
 func (c *comparison) rebootedSince(s sighting) bool {
-	return c.host.BootedAt.After(s.LastSeen) && c.host.BootedAt.Before(cmp.Or(s.MissingSince, c.now))
+	booted := c.local(c.host.BootedAt)
+	return booted.After(s.LastSeen) && booted.Before(cmp.Or(s.MissingSince, c.now))
 }

@@ -12,6 +12,10 @@ import (
 // forgetConnectionAfter is longer than a month, so that a monthly job stays known.
 const forgetConnectionAfter = 45 * day
 
+// regularAfter is how far apart two sightings must be of a connection that no service is known to
+// have opened. Until then, it may be somebody's test.
+const regularAfter = time.Hour
+
 // A connection is traffic with a host of the profile, which may be the host itself.
 type connection struct {
 	Inbound bool       `json:"inbound,omitempty"`
@@ -21,7 +25,11 @@ type connection struct {
 	Port      uint16    `json:"port"`
 	Unit      string    `json:"unit,omitempty"`
 	LastSeen  time.Time `json:"last_seen"`
+	// UnconfirmedSince is the first sighting of a connection that is not yet regular.
+	UnconfirmedSince time.Time `json:"unconfirmed_since,omitzero"`
 }
+
+func (c connection) isRegular() bool { return c.UnconfirmedSince.IsZero() }
 
 // learnConnections adds the connections of a scan, once every host has its addresses.
 func (b *Baseline) learnConnections(hosts []services.Host, now time.Time) {
@@ -46,6 +54,9 @@ func (b *Baseline) learnConnections(hosts []services.Host, now time.Time) {
 			c := connection{Inbound: seen.Inbound, Peer: seen.Peer, PeerPlace: owners[seen.Peer], Port: seen.Port, Unit: seen.Unit, LastSeen: now}
 			if slices.Contains(record.Addresses, c.Peer) { // every Docker host has 172.17.0.1
 				c.PeerPlace = h.Place
+			}
+			if c.Inbound || !slices.ContainsFunc(record.Services, func(s service) bool { return s.Unit == c.Unit }) {
+				c.UnconfirmedSince = now
 			}
 			if !seen.Unanswered && (c.PeerPlace != "" || c.Peer.IsLoopback()) {
 				all = withConnection(all, c)
@@ -80,6 +91,9 @@ func withConnection(all []connection, c connection) []connection {
 		if known.Inbound == c.Inbound && known.Peer == c.Peer && known.Port == c.Port && sameUnit {
 			known.Unit = cmp.Or(known.Unit, c.Unit)
 			known.LastSeen = latest(known.LastSeen, c.LastSeen)
+			if c.isRegular() || known.LastSeen.Sub(known.UnconfirmedSince) >= regularAfter {
+				known.UnconfirmedSince = time.Time{}
+			}
 			merged = true
 		}
 	}

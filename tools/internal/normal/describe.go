@@ -60,6 +60,9 @@ func (r *Record) describeService(unit string, sockets []string, seen sighting) e
 		s.serviceID = serviceID{services.Kind(kind), name}
 	}
 	s.Name = strings.TrimSuffix(s.Unit, ".service")
+	if s.Kind == services.OpenRC {
+		s.Programs = []string{s.Name}
+	}
 	for _, socket := range sockets {
 		text, udp := strings.CutSuffix(strings.TrimLeft(socket, "<->"), "/udp")
 		at, err := netip.ParseAddrPort(strings.Replace(text, "*", "0.0.0.0", 1))

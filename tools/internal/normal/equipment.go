@@ -74,7 +74,11 @@ func (c *comparison) compareDevices(before []equipment, passedBefore []string) (
 		})
 	}
 	after, c.DevicesDecided = c.compareEquipment(DeviceGone, before, current, func(gone equipment) bool {
-		return taken && !gone.lost() || replaced(gone)
+		if replaced(gone) {
+			c.replace(equipmentSign(DeviceGone, gone.ID))
+			return true
+		}
+		return taken && !gone.lost()
 	})
 	if c.Booting { // decide once it has started
 		return after, passedBefore

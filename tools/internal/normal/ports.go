@@ -43,10 +43,15 @@ func (p port) servedBy(now services.Port) bool {
 func (c *comparison) holderOf(p port) *services.Service {
 	return estate.Find(c.host.Services, func(s services.Service) bool {
 		return s.State == services.Running && slices.ContainsFunc(s.Ports, func(now services.Port) bool {
-			// The system's stub resolver is no substitute for a DNS server.
-			return p.servedBy(now) && (!s.Plumbing || now.Activated || s.Kind == services.BarePort)
+			return p.servedBy(now) && offers(s, now)
 		})
 	})
+}
+
+// offers reports whether a port can stand for that of another service. The system's stub resolver
+// is no substitute for a DNS server.
+func offers(s services.Service, p services.Port) bool {
+	return !s.Plumbing || p.Activated || s.Kind == services.BarePort
 }
 
 // comparePorts returns the ports of a running service after this scan. sameRun says whether the
@@ -78,7 +83,7 @@ func (c *comparison) comparePorts(s service, now services.Service, sameRun, sett
 		if slices.ContainsFunc(after, func(other port) bool { return other.portID == p.portID }) {
 			continue
 		}
-		restarted := now.StartedAt.After(p.LastSeen)
+		restarted := c.local(now.StartedAt).After(p.LastSeen)
 		chosenAnew := restarted && keptAny && !p.lost() && hasSubstitute(s, now, p)
 		switch {
 		case !c.seesPort(p.Published):
@@ -87,6 +92,8 @@ func (c *comparison) comparePorts(s service, now services.Service, sameRun, sett
 		case !s.Steady, !p.expected(), p.acceptanceOver(c.now), c.holderOf(p) != nil:
 		case onLoopback(now, p), (p.confirmed() || restarted || p.lost()) && !chosenAnew:
 			lost = append(lost, p)
+		case chosenAnew:
+			c.replace(signOf(p.model()))
 		}
 	}
 	c.losePorts(lost, now, after)
@@ -119,7 +126,7 @@ func (c *comparison) losePorts(ports []port, s services.Service, open []port) {
 		p := &ports[i]
 		p.MissingSince = cmp.Or(p.MissingSince, c.now)
 		// A service that crashes at once is always starting.
-		starting := c.now.Sub(s.StartedAt) < startTime && c.now.Sub(p.MissingSince) < startTime
+		starting := c.since(s.StartedAt) < startTime && c.now.Sub(p.MissingSince) < startTime
 		if starting && !onLoopback(s, *p) {
 			c.ServicesDecided = false
 			continue
@@ -141,8 +148,8 @@ func (c *comparison) losePorts(ports []port, s services.Service, open []port) {
 	if all.Kind == 0 {
 		return
 	}
-	if s.StartedAt.After(all.LastSeen) {
-		all.RestartedAt = s.StartedAt
+	if started := c.local(s.StartedAt); started.After(all.LastSeen) {
+		all.RestartedAt = started
 	}
 	for _, p := range open {
 		if p.FirstSeen.After(all.LastSeen) && isDeliberate(p.model()) {

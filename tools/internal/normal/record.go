@@ -39,14 +39,17 @@ type Baseline struct {
 
 // A Record is what is known of one host.
 type Record struct {
-	Identity    string       `json:"identity,omitempty"`
-	ListedAt    time.Time    `json:"listed_at"`
-	Addresses   []netip.Addr `json:"addresses,omitempty"`
-	Passthrough []string     `json:"passthrough,omitempty"`
-	Services    []service    `json:"services,omitempty"`
-	Mounts      []equipment  `json:"mounts,omitempty"`
-	Devices     []equipment  `json:"devices,omitempty"`
-	Connections []connection `json:"connections,omitempty"`
+	Identity    string          `json:"identity,omitempty"`
+	Traits      services.Traits `json:"traits,omitzero"`
+	ListedAt    time.Time       `json:"listed_at"`
+	Addresses   []netip.Addr    `json:"addresses,omitempty"`
+	Passthrough []string        `json:"passthrough,omitempty"`
+	Services    []service       `json:"services,omitempty"`
+	Mounts      []equipment     `json:"mounts,omitempty"`
+	Devices     []equipment     `json:"devices,omitempty"`
+	Connections []connection    `json:"connections,omitempty"`
+	// Replaced holds the signs of what has got a successor, and since when.
+	Replaced map[string]time.Time `json:"replaced,omitempty"`
 }
 
 // A sighting says when something was there.
@@ -135,7 +138,7 @@ func (b *Baseline) For(h services.Host) (r Record, ok bool) {
 	if !ok {
 		r, ok = b.Hosts[h.Subject] // a description does not name its cluster
 	}
-	if r.Identity != "" && h.Identity != "" && r.Identity != h.Identity {
+	if !r.describes(h) {
 		return Record{}, false
 	}
 	return r, ok
@@ -218,7 +221,7 @@ func (b *Baseline) Accept(place, key string, now time.Time) (next *Baseline, ok 
 }
 
 // Recall fills a host with what is normal for it: its steady services, mounts and devices, and
-// the connections that were seen.
+// its regular connections.
 func (r Record) Recall(h services.Host) services.Host {
 	h.Addresses = r.Addresses
 	for _, s := range r.Services {
@@ -237,7 +240,7 @@ func (r Record) Recall(h services.Host) services.Host {
 	for _, d := range show.Only(r.Devices, equipment.isNormal) {
 		h.Devices = append(h.Devices, services.Device{ID: d.ID, Name: d.Name})
 	}
-	for _, c := range r.Connections {
+	for _, c := range show.Only(r.Connections, connection.isRegular) {
 		h.Connections = append(h.Connections, services.Connection{Inbound: c.Inbound, Peer: c.Peer, Port: c.Port, Unit: c.Unit, LastSeen: c.LastSeen})
 	}
 	return h

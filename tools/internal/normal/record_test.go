@@ -32,7 +32,7 @@ func TestConnectionsAccumulateAndAge(t *testing.T) {
 		seen     []services.Connection
 		want     string
 	}{
-		{0, "10.0.0.2", []services.Connection{to("10.0.0.2:5432", ""), to("10.0.0.99:22", "laptop")}, "10.0.0.2:5432  1 Nov"},
+		{0, "10.0.0.2", []services.Connection{to("10.0.0.2:5432", ""), to("10.0.0.99:22", "laptop")}, ""},
 		{1, "10.0.0.2", []services.Connection{to("10.0.0.2:5432", "php")}, "10.0.0.2:5432 php 2 Nov"},
 		{2, "10.0.0.2", []services.Connection{to("10.0.0.2:6379", "php")}, "10.0.0.2:6379 php 3 Nov, 10.0.0.2:5432 php 2 Nov"},
 		{3, "10.0.0.3", []services.Connection{to("10.0.0.3:5432", "")}, "10.0.0.3:5432 php 4 Nov, 10.0.0.3:6379 php 3 Nov"},
@@ -40,12 +40,29 @@ func TestConnectionsAccumulateAndAge(t *testing.T) {
 		{48, "10.0.0.3", nil, ""},
 	} {
 		wiki := guestAt("home/guest/1", "10.0.0.1", step.seen...)
+		wiki.Services = []services.Service{{Kind: services.Systemd, Unit: "php", State: services.Running}}
 		b = b.Learn([]services.Host{wiki, guestAt("home/guest/2", step.database)}, noon.AddDate(0, 0, step.day))
 		got := strings.Join(show.Each(b.Hosts[wiki.Place].Recall(services.Host{}).Connections, func(c services.Connection) string {
 			return fmt.Sprintf("%s:%d %s %s", c.Peer, c.Port, c.Unit, c.LastSeen.Format("2 Jan"))
 		}), ", ")
 		if got != step.want {
 			t.Errorf("day %d: got %q, want %q", step.day, got, step.want)
+		}
+	}
+}
+
+func TestATestConnectionIsNotRecalled(t *testing.T) {
+	accepted := to("10.0.0.1:8006", "pveproxy.service")
+	accepted.Inbound = true
+	hosts := []services.Host{guestAt("home/guest/1", "10.0.0.1", to("10.0.0.2:8006", "curl")), guestAt("home/node/a", "10.0.0.2", accepted)}
+	hosts[1].Services = []services.Service{{Kind: services.Systemd, Unit: accepted.Unit, State: services.Running}}
+	var b *Baseline
+	for _, after := range []time.Duration{0, time.Minute, 2 * time.Hour} {
+		b = b.Learn(hosts, noon.Add(after))
+		for place, record := range b.Hosts {
+			if got := record.Recall(services.Host{}).Connections; (got != nil) != (after > time.Hour) {
+				t.Errorf("%s after %s: %v", place, after, got)
+			}
 		}
 	}
 }

@@ -97,7 +97,7 @@ func (c *comparison) learns(s services.Service) bool {
 
 // running updates the record of a service that is running.
 func (c *comparison) running(s service, now services.Service) service {
-	sameRun := !s.StartedAt.IsZero() && now.StartedAt.Sub(s.StartedAt).Abs() <= clockJitter
+	sameRun := s.startedAbout(now.StartedAt)
 	s.sighting = s.again(c.now)
 	s.Name, s.Programs = now.Name, now.Programs[:min(len(now.Programs), mostPrograms)]
 	s.StartedAt = now.StartedAt.UTC().Truncate(time.Second)
@@ -110,6 +110,10 @@ func (c *comparison) running(s service, now services.Service) service {
 }
 
 const mostPrograms = 4
+
+func (s service) startedAbout(t time.Time) bool {
+	return !s.StartedAt.IsZero() && t.Sub(s.StartedAt).Abs() <= clockJitter
+}
 
 func (c *comparison) startsWithHost(s services.Service) bool {
 	if s.Container != nil && restartsItself(*s.Container) {
@@ -130,7 +134,7 @@ func (c *comparison) hasSettled(s services.Service, withHost bool) bool {
 	case listens, withHost:
 		needed = steadyAfter
 	}
-	return !s.StartedAt.IsZero() && c.now.Sub(s.StartedAt) >= needed
+	return !s.StartedAt.IsZero() && c.since(s.StartedAt) >= needed
 }
 
 // notRunning handles a steady unit, program or port that is absent, and reports whether its
@@ -195,7 +199,7 @@ func (c *comparison) stoppedByOwner(s service, container estate.Container) bool 
 		return false
 	}
 	byShutdown := !restartsItself(container) && beforeBoot >= 0 && beforeBoot <= bootTime
-	stillLost := s.lost() && finished.Before(s.MissingSince)
+	stillLost := s.lost() && c.local(finished).Before(s.MissingSince)
 	return !byShutdown && !stillLost
 }
 

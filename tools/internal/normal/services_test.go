@@ -120,6 +120,15 @@ func TestStories(t *testing.T) {
 			m.start("mosquitto", "*:1883", "*:20002")
 			m.expect(time.Hour, "")
 		},
+		"an OpenRC daemon is restarted outside its cgroup, and stops later": func(m *machine) {
+			m.service("worker").Kind = services.OpenRC
+			m.settle()
+			m.stop("worker")
+			m.Daemons = []services.Daemon{{Program: "worker", StartedAt: m.now}}
+			m.settle()
+			m.Daemons = nil
+			m.expect(time.Hour, "stopped worker.service")
+		},
 		"a reload closes one port": func(m *machine) {
 			m.start("nginx", "*:80", "*:443")
 			m.settle()

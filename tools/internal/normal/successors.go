@@ -23,6 +23,9 @@ func (c *comparison) handOver(before []service, current map[serviceID]services.S
 		if heir == nil {
 			continue
 		}
+		if old.lost() {
+			c.replace(serviceSign(old.serviceID))
+		}
 		after = slices.DeleteFunc(after, func(s service) bool { return s.serviceID == old.serviceID })
 		if !c.learns(*heir) {
 			continue
@@ -70,7 +73,7 @@ func (c *comparison) successorOf(old service, known []service) *services.Service
 		return nil
 	}
 	return estate.Find(running, func(s services.Service) bool {
-		isNew := s.StartedAt.After(old.LastSeen) && !slices.ContainsFunc(known, func(k service) bool { return k.serviceID == idOf(s) })
+		isNew := c.local(s.StartedAt).After(old.LastSeen) && !slices.ContainsFunc(known, func(k service) bool { return k.serviceID == idOf(s) })
 		return isNew && !s.Plumbing && len(old.Programs) > 0 && slices.Equal(s.Programs, old.Programs)
 	})
 }

@@ -73,6 +73,22 @@ func (r *reader) readDescriptor(pid PID, file, text string) {
 	}
 }
 
+// startOfSearch returns the start of the latest grep, unless that is too old to be the search.
+func (r *reader) startOfSearch() time.Time {
+	const longestSearch = 5 * time.Minute
+	var search, latest time.Duration
+	for _, p := range r.Processes {
+		latest = max(latest, p.afterBoot)
+		if p.Name == "grep" {
+			search = max(search, p.afterBoot)
+		}
+	}
+	if search == 0 || latest-search > longestSearch || r.BootedAt.IsZero() {
+		return time.Time{}
+	}
+	return r.BootedAt.Add(search).Truncate(time.Second)
+}
+
 // finishProcesses drops kernel threads, and processes that ended while they were read.
 func (r *reader) finishProcesses() {
 	for pid, p := range r.Processes {

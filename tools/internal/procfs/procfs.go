@@ -23,7 +23,10 @@ type Inode uint64
 // A Snapshot is what one search of /proc showed.
 type Snapshot struct {
 	// BootedAt is zero if processes were not read.
-	BootedAt  time.Time
+	BootedAt time.Time
+	// ReadAt is when the search started, by the host's clock. It is zero if the search did not
+	// list its own process.
+	ReadAt    time.Time
 	Processes map[PID]*Process
 	// Networks holds the network namespace of each process that the command named.
 	Networks map[PID]*Network
@@ -54,6 +57,7 @@ func Parse(out []byte) (Snapshot, []parse.Note, error) {
 	if !understood && len(bytes.TrimSpace(out)) > 0 {
 		return Snapshot{}, nil, errors.New("processes and sockets: expected PATH:LINE:TEXT from /proc")
 	}
+	r.ReadAt = r.startOfSearch()
 	r.finishProcesses()
 	return r.Snapshot, nil, nil
 }
@@ -73,6 +77,8 @@ func (r *reader) read(file, text string) {
 		if seconds, err := strconv.ParseInt(strings.TrimPrefix(text, "btime "), 10, 64); err == nil {
 			r.BootedAt = time.Unix(seconds, 0).UTC()
 		}
+	case file == "self/stat":
+		entry(r.Processes, OwnNamespace).readStat(text)
 	case directory == "net":
 		entry(r.Networks, OwnNamespace).read(name, text)
 	case err != nil:

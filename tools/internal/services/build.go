@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/procfs"
@@ -15,6 +16,7 @@ import (
 // Facts is what was read about one host. Any of it may be missing.
 type Facts struct {
 	Processes map[procfs.PID]procfs.Process
+	ReadAt    time.Time
 	Network   procfs.Network
 	// Holders may include the processes of other hosts on the same node.
 	Holders  map[procfs.Inode][]procfs.PID
@@ -28,10 +30,13 @@ func (h *Host) Fill(facts Facts) {
 	b.addProcesses()
 	b.addListeners()
 	h.InitPID = initProcess(facts.Processes)
-	h.BootedAt = facts.Processes[h.InitPID].StartedAt
+	if h.InitPID != 0 {
+		h.BootedAt, h.ReadAt = facts.Processes[h.InitPID].StartedAt, facts.ReadAt
+	}
 	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
 	h.NoGateway = len(h.Addresses) > 0 && !facts.Network.Gateway.IsGlobalUnicast()
 	h.Services = b.sorted()
+	h.Daemons = b.daemons(h.InitPID)
 	h.Connections = b.connections(h.Services)
 }
 

@@ -19,6 +19,7 @@ type Host struct {
 	// Identity tells a guest from another that has had its VMID. It is "" for other hosts, and if
 	// the configuration was not read.
 	Identity string
+	Traits   Traits
 	Kind     HostKind
 	Name     string
 	// Who is the label for people, such as "CT 103 (wiki)".
@@ -30,6 +31,8 @@ type Host struct {
 	State   State
 	// BootedAt is when its first process started, or zero if that is unknown.
 	BootedAt time.Time
+	// ReadAt is when its processes were read, or zero. Like all start times, it is by its own clock.
+	ReadAt time.Time
 	// InitPID is that process, or 0. For an LXC guest, PIDs are those of its node.
 	InitPID procfs.PID
 	// Addresses starts with the one on the network of the default gateway. If none were
@@ -38,6 +41,7 @@ type Host struct {
 	// NoGateway is set if its addresses were read and it has no IPv4 default gateway.
 	NoGateway   bool
 	Services    []Service
+	Daemons     []Daemon
 	Connections []Connection
 	Mounts      []Mount
 	// Devices and Passthrough are read only by scans, and only for nodes. Passthrough lists the PCI
@@ -48,6 +52,14 @@ type Host struct {
 	Runtimes []Kind
 	// Unread says why a part is missing. The absence of something from such a part proves nothing.
 	Unread map[Part]string
+}
+
+// Traits are the parts of [Host.Identity], by which a guest is recognised after one has changed.
+type Traits struct {
+	// Origin is its type and its time of creation.
+	Origin string `json:"origin"`
+	Name   string `json:"name"`
+	MAC    string `json:"mac,omitempty"`
 }
 
 // A HostKind is the type of a [Host].

@@ -49,6 +49,9 @@ func TestRealProcShowsWhoListens(t *testing.T) {
 	if own == nil || own.StartedAt.Before(snapshot.BootedAt) {
 		t.Fatalf("own process: %+v", own)
 	}
+	if snapshot.ReadAt.Before(own.StartedAt) {
+		t.Errorf("read at %s, before the test started at %s", snapshot.ReadAt, own.StartedAt)
+	}
 	var host Host
 	host.Fill(Facts{Processes: ByContainer(snapshot.Processes)[0], Network: *network, Holders: snapshot.Holders(network.Sockets)})
 	i := slices.IndexFunc(host.Services, func(s Service) bool {
@@ -86,9 +89,10 @@ func TestRealProcKeepsItsSecrets(t *testing.T) {
 	defer input.Close()
 
 	for id, words := range map[string][]string{
-		"processes":      allowlist.ByID("processes").Words(),
-		"host-processes": allowlist.ByID("host-processes").Words(),
-		"qemu-processes": allowlist.ByID("qemu-processes").Words("100"),
+		"processes":        allowlist.ByID("processes").Words(),
+		"processes-by-pid": allowlist.ByID("processes-by-pid").Words(strconv.Itoa(child.Process.Pid)),
+		"host-processes":   allowlist.ByID("host-processes").Words(),
+		"qemu-processes":   allowlist.ByID("qemu-processes").Words("100"),
 	} {
 		words = words[slices.Index(words, "--")+1:]
 		out, _ := exec.Command(words[0], words[1:]...).Output()

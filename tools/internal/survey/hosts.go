@@ -44,23 +44,25 @@ func guestHost(p *ask.Place) services.Host {
 	case estate.Running, estate.Stopped, estate.Unknown:
 		state = services.State(p.Status)
 	}
+	identity, traits := identityOf(p)
 	return services.Host{
-		Subject: p.Subject(), Place: estate.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)), Identity: identityOf(p),
+		Subject: p.Subject(), Place: estate.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)), Identity: identity, Traits: traits,
 		Kind: services.HostKind(p.Type), Name: p.Name, Who: p.Who(), Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, State: state,
 	}
 }
 
 // identityOf survives migration and restoring a backup. A new guest differs in at least one field.
-func identityOf(p *ask.Place) string {
+func identityOf(p *ask.Place) (string, services.Traits) {
 	if p.Config == nil {
-		return ""
+		return "", services.Traits{}
 	}
 	mac := ""
 	if nics := p.Config.Current.NICs; len(nics) > 0 {
 		mac = nics[0].MAC
 	}
-	sum := sha256.Sum256(fmt.Appendln(nil, p.Type, p.Name, mac, estate.ValueOr(p.Config.Current.CreatedAt, 0)))
-	return fmt.Sprintf("%x", sum[:6])
+	created := estate.ValueOr(p.Config.Current.CreatedAt, 0)
+	sum := sha256.Sum256(fmt.Appendln(nil, p.Type, p.Name, mac, created))
+	return fmt.Sprintf("%x", sum[:6]), services.Traits{Origin: fmt.Sprint(p.Type, " ", created), Name: p.Name, MAC: mac}
 }
 
 func dockerHost(e *ask.Entry) services.Host {

@@ -1,7 +1,9 @@
 package survey
 
 import (
+	"cmp"
 	"maps"
+	"time"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/procfs"
@@ -14,6 +16,7 @@ type nodeProc struct {
 	processes    map[int]map[procfs.PID]procfs.Process // by VMID
 	networks     map[int]*procfs.Network
 	holders      map[procfs.Inode][]procfs.PID
+	readAt       time.Time
 	processesErr error
 	networksErr  error
 }
@@ -32,6 +35,7 @@ func readNodeProc(s *ask.Session, e *ask.Entry) nodeProc {
 			sockets = append(sockets, network.Sockets...)
 		}
 		node.processes, node.holders = services.ByContainer(snapshot.Processes), snapshot.Holders(sockets)
+		node.readAt = snapshot.ReadAt
 		return node, nil
 	})
 	return node
@@ -41,7 +45,8 @@ func readNodeProc(s *ask.Session, e *ask.Entry) nodeProc {
 func (c *collector) readFromNode(e *ask.Entry, vmid int) {
 	node := readNodeProc(c.s, e)
 	c.facts.Processes, c.facts.Holders = node.processes[vmid], node.holders
-	c.checkProcesses(node.processesErr)
+	c.facts.ReadAt = node.readAt
+	c.checkProcesses(cmp.Or(node.processesErr, c.s.Omitted(e, "processes", vmid)))
 	c.useNetwork(node.networks[vmid], ask.ErrorFor(vmid, node.networksErr))
 }
 
@@ -55,7 +60,7 @@ func (c *collector) readDockerHost(e *ask.Entry) {
 
 // useSearch takes the result of a command that ran on the host itself.
 func (c *collector) useSearch(snapshot procfs.Snapshot, err error) {
-	c.facts.Processes = map[procfs.PID]procfs.Process{}
+	c.facts.Processes, c.facts.ReadAt = map[procfs.PID]procfs.Process{}, snapshot.ReadAt
 	for pid, p := range snapshot.Processes {
 		c.facts.Processes[pid] = *p
 	}
