@@ -48,7 +48,6 @@ func TestAFloodConcernsOnlyItsContainer(t *testing.T) {
 		if look.Complete || len(problems) == 0 || slices.ContainsFunc(problems, func(text string) bool { return !strings.Contains(text, "CT 104") }) {
 			t.Errorf("%s: complete %v, problems %q", command, look.Complete, problems)
 		}
-		t.Log(problems)
 		// An alert about another container needs this evidence to resolve.
 		for _, f := range look.After(nil).Findings {
 			if f.Code == "SERVICE_LOOPBACK_ONLY" && command != "lxc-unit-links" && !slices.Contains(f.Basis.Sources, reply.SourceOf("birch", command)) {

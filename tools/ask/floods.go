@@ -9,8 +9,8 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/internal/procfs"
-	"pvelens/tools/internal/reply"
 	"pvelens/tools/show"
+	"pvelens/transport"
 )
 
 // A search of /proc reads all containers of a node, and has no arguments to split. If it is
@@ -64,20 +64,20 @@ func floodedSearch(out Output) map[procfs.PID]int {
 
 // searchInParts repeats a flooded search without the containers that print too much. For any other
 // failed command, it returns failure.
-func (s *Session) searchInParts(ctx context.Context, e *Entry, out Output, failure error) ([]byte, error) {
+func (s *Session) searchInParts(ctx context.Context, e *Entry, out Output, failure error) (Output, error) {
 	id, sizes := out.Form.ID, floodedSearch(out)
 	if len(sizes) == 0 {
-		return nil, failure
+		return out, failure
 	}
 	parts := s.Isolated()
 	parts.reads = nil // the search as a whole is the source
 	listing, err := parts.output(ctx, e, "process-owners", nil)
 	if err != nil {
-		return nil, parts.blameFlood(ctx, e, out, failure, err)
+		return out, parts.blameFlood(ctx, e, out, failure, err)
 	}
 	owners := procfs.ParseOwners(listing)
 	if len(owners) == 0 {
-		return nil, failure
+		return out, failure
 	}
 	pids := map[int][]string{}
 	for _, pid := range slices.Sorted(maps.Keys(owners)) {
@@ -101,8 +101,10 @@ func (s *Session) searchInParts(ctx context.Context, e *Entry, out Output, failu
 		}
 	}
 	s.root().once.LoadOrStore(omittedKey{e: e, form: id}, omitted)
-	s.grade(question{e: e, form: id}, reply.Answered)
-	return slices.Concat(outputs...), nil
+	const matched, noMatch = 0, 1
+	joined := slices.Concat(outputs...)
+	out.Result = transport.Result{Stdout: joined, Exit: show.Either(len(joined) > 0, matched, noMatch)}
+	return out, nil
 }
 
 // searchProcesses reads the processes of one container. Together, they may print as much as one batch.

@@ -306,9 +306,13 @@ func (s *Session) Ask(ctx context.Context, e *Entry, id string, values ...string
 }
 
 func (s *Session) ask(ctx context.Context, e *Entry, id string, values ...string) ([]byte, error) {
-	out, err := s.Exec(ctx, e, id, values...)
+	out, err := s.exec(ctx, e, id, values)
 	if err != nil {
-		return s.searchInParts(ctx, e, out, err)
+		out, err = s.searchInParts(ctx, e, out, err)
+	}
+	s.gradeOutput(questionOf(e, id, values), out, err)
+	if err != nil {
+		return nil, err
 	}
 	bad := Failure(out)
 	if bad != nil && bad.Code == show.PermissionDenied && out.Become == allowlist.Sudo && out.Form.Rights == allowlist.WWWData {
