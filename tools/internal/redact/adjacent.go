@@ -12,6 +12,10 @@ func isDecoration(text string) bool { return alnums.index(text) < 0 }
 // "value:", or after the logger's prefix.
 func awaitedValue(line string) (span, bool) {
 	line = strings.TrimRight(line, " *|#│║")
+	words := scanner{text: line}
+	if list, n := words.wordListAt(max(alnums.index(line), 0)); n >= longList && list.to == len(line) {
+		return list, true
+	}
 	from := strings.LastIndexByte(line, ' ') + 1
 	prefix, text := strings.TrimRight(line[:from], " "), line[from:]
 	if n := len(text); n > 2 && quotes[text[0]] {
@@ -29,6 +33,21 @@ func awaitedValue(line string) (span, bool) {
 		return at, !isCommon(text) && text[0] != '<' && text[0] != '[' && !(assigns && variableBytes.all(name))
 	}
 	return at, strings.ContainsAny(prefix[len(prefix)-1:], "]:|") && looksLikePassword(text)
+}
+
+// hideLeadingValue hides what a label before the first line would announce. A short word is kept,
+// because it is far more often a message.
+func hideLeadingValue(lines []string) {
+	const minPassword = 8
+	for i, line := range lines[:min(len(lines), maxGap)] {
+		if isDecoration(line) {
+			continue
+		}
+		if at, ok := awaitedValue(line); ok && (at.to-at.from >= minPassword || !letters.all(line[at.from:at.to])) {
+			lines[i] = replace(line, []span{at})
+		}
+		return
+	}
 }
 
 // hideKeyBlocks hides the body of each private key. It works from both markers, because

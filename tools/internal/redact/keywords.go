@@ -34,7 +34,10 @@ var keywordRules = []struct {
 	{wholeWord, `htpasswd`, positional(3, " -b", " -cb", " -Bb")},
 	{wholeWord, `rabbitmqctl`, positional(3, " add_user", " change_password")},
 
-	{anyEnding, `password passwd passphrase passcode passwort kennwort wachtwoord lösenord adgangskode passord
+	{anyEnding, `passphrase seedphrase`, phrase(password)},
+	{lastPart, `mnemonic`, phrase(token)},
+	{lastPart, `phrase words seed`, (*scanner).qualifiedPhrase},
+	{anyEnding, `password passwd passcode passwort kennwort wachtwoord lösenord adgangskode passord
 		salasana contraseña contrasena hasło haslo jelszó şifre пароль 密码 密碼 口令 パスワード 비밀번호
 		dbpass rootpass adminpass userpass smtppass storepass keypass bindpw rootpw dbpwd`, labelled(password)},
 	{lastPart, `psk pword pswd senha heslo parola passe`, labelled(password)},
@@ -42,7 +45,7 @@ var keywordRules = []struct {
 	{wholeWord, `requirepass masterauth`, labelled(directive)},
 	{anyEnding, `token secret credential credentials apikey authkey accesskey secretkey privatekey privkey
 		presharedkey passkey appkey masterkey licensekey encryptionkey 密钥 令牌`, labelled(token)},
-	{lastPart, `creds jwt community mnemonic`, labelled(token)},
+	{lastPart, `creds jwt community`, labelled(token)},
 	{lastPart, `key keys schlüssel`, qualified(secretKeys, token, ambiguous)},
 	{lastPart, `code codes`, qualified(secretCodes, code, notSecret)},
 	{lastPart, `pin otp totp`, labelled(code)},

@@ -160,6 +160,9 @@ func (s *scanner) assignment(key span, from int, k kind, certain bool) {
 		s.awaits = k >= code
 		return
 	}
+	if k == code && s.hideCode(from) {
+		return
+	}
 	v := s.valueAt(from)
 	text := s.str(v.span)
 	if !isSecret(text, k) {

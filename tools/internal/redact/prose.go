@@ -1,6 +1,9 @@
 package redact
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 var (
 	// announcements mark a sentence that hands out a secret.
@@ -21,7 +24,7 @@ var (
 // "a password was generated for this session: x".
 func (s *scanner) prose(key span, k kind) {
 	first := s.fieldAfter(key.to)
-	if s.adjacentValue(key, s.valueAt(first.from), k) || k == ambiguous {
+	if k == code && s.hideCode(first.from) || s.adjacentValue(key, s.valueAt(first.from), k) || k == ambiguous {
 		return
 	}
 	const maxWords = 14
@@ -35,12 +38,16 @@ func (s *scanner) prose(key span, k kind) {
 		}
 		next := s.fieldAfter(field.to)
 		stated := copulas.has(word) || word == "to" && (n == 0 || setters.has(previous)) || word == "=" || word == "BY"
+		endsLabel := colon && !subjects.has(word) && codeLinks.has(strings.TrimSuffix(s.str(first), ":"))
+		if k == code && (stated || endsLabel) && s.hideCode(next.from) {
+			return
+		}
 		if stated || colon && !subjects.has(word) && s.announces(key, first, field.to) {
 			if next.from == len(s.text) {
 				s.awaits = colon
 				return
 			}
-			if v := s.valueAt(next.from); s.isStatedValue(v, k, colon) {
+			if v := s.valueAt(next.from); s.isStatedValue(v, k, colon) || k >= password && s.isHandedOut(key, v.span) {
 				s.hideAhead(v.span)
 				return
 			}
@@ -80,7 +87,8 @@ func (s *scanner) adjacentValue(key span, v value, k kind) bool {
 		secret = !isMeasure(text) || digits.all(strings.ReplaceAll(text, "-", ""))
 	case token:
 		variable := strings.Contains(s.str(key), "_") && variableBytes.all(s.str(key))
-		secret = looksGenerated(text) || isUUID(text) || variable && count(text, lowers) > 0 && looksLikePassword(text)
+		secret = looksGenerated(text) || isUUID(text) || variable && count(text, lowers) > 0 && looksLikePassword(text) ||
+			s.isChosenToken(key, text)
 	}
 	if secret {
 		s.hide(v.span)
@@ -99,6 +107,37 @@ func (s *scanner) isStatedValue(v value, k kind, afterColon bool) bool {
 	last := len(s.text)-v.to < reach && isDecoration(s.text[v.to:]) || afterColon && s.at(v.to) == '.'
 	return last && len(text) > 3 && !isCommon(text) && (!isMeasure(text) || digits.all(text)) &&
 		(k >= password || afterColon && strings.Contains(text, "-"))
+}
+
+var (
+	// sequels open the rest of a sentence that has handed out a password.
+	sequels = setOf(`and but please until which`)
+	// qualities are said of a password.
+	qualities = setOf(`absent active case-insensitive case-sensitive identical kept mandatory necessary obsolete public
+		random safe secure shown sufficient temporary unique unsafe`)
+)
+
+// isHandedOut reports whether v is a password in the middle of a sentence.
+func (s *scanner) isHandedOut(key, v span) bool {
+	text, next := s.str(v), s.fieldAfter(v.to)
+	if isJoinedWords(text) {
+		return true
+	}
+	endsClause := strings.IndexByte(",;.(-", s.at(next.from)) >= 0 || sequels.has(s.str(next))
+	isWord := len(text) > 3 && nameBytes.all(text) && !isMeasure(text) && !isHarmless(text)
+	describes := qualities.has(text) || slices.ContainsFunc(strings.Split(text, "-"), isCommon)
+	return endsClause && isWord && !describes && announcements.occurIn(s.before(key.from, 32))
+}
+
+// isChosenToken reports whether the word after a label such as "credentials" is a password that a
+// person chose, rather than the name of a secret or a parser's token.
+func (s *scanner) isChosenToken(key span, text string) bool {
+	before := s.str(s.wordBefore(key.from))
+	if !looksLikePassword(text) || strings.ContainsAny(text, "=(") || strings.EqualFold(before, "unexpected") {
+		return false
+	}
+	isMixed := count(text, uppers) > 0 && count(text, lowers) > 0 && count(text, digits) > 0
+	return isMixed || givers.has(before) && !strings.ContainsAny(text, "-_./@")
 }
 
 // defaultAccount handles "admin / x", and "admin:x" in a sentence about logging in.

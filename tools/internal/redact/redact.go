@@ -19,7 +19,13 @@ const hidden = "[hidden]"
 // Lines redacts consecutive messages of one log source, oldest first, and returns as
 // many. A message may have several lines. Escape sequences, invisible characters and
 // invalid UTF-8 are removed first; a tab becomes a space.
-func Lines(messages []string) []string {
+func Lines(messages []string) []string { return redactMessages(messages, false) }
+
+// Tail is [Lines] for messages whose predecessors were not read. It assumes that those ended with
+// a label, so that where a read begins does not uncover a value.
+func Tail(messages []string) []string { return redactMessages(messages, true) }
+
+func redactMessages(messages []string, isTail bool) []string {
 	lines := make([]string, 0, len(messages))
 	counts := make([]int, len(messages))
 	for i, message := range messages {
@@ -31,6 +37,9 @@ func Lines(messages []string) []string {
 
 	hideKeyBlocks(lines)
 	hideSecrets(lines)
+	if isTail {
+		hideLeadingValue(lines)
+	}
 
 	out := make([]string, len(messages))
 	for i, n := range counts {
