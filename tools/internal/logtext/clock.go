@@ -1,6 +1,7 @@
 package logtext
 
 import (
+	"bytes"
 	"slices"
 	"time"
 )
@@ -13,6 +14,29 @@ type fileClock struct {
 	modified time.Time
 	// cut means that the file's last lines are missing, so modified says nothing about the zone.
 	cut bool
+	// isWhole means that the file is in use and was read in full, so its latest line is known.
+	isWhole bool
+	// hostZone is that of the host's other files, or nil.
+	hostZone *time.Duration
+}
+
+// commonZone returns the zone that the last lines of the files show, or nil unless they show one.
+func commonZone(tails []tail) (zone *time.Duration) {
+	for _, t := range tails {
+		body := bytes.TrimRight(t.body, "\n")
+		s, found := findStamp(string(body[bytes.LastIndexByte(body, '\n')+1:]))
+		if !found || s.zoned || s.loose {
+			continue
+		}
+		s.completeYear(t.modified.Year(), t.modified.Add(24*time.Hour).Unix())
+		if offset, agrees := (fileClock{modified: t.modified, cut: t.cut}).offsetOf(s.wall); agrees {
+			if zone != nil && *zone != offset {
+				return nil
+			}
+			zone = &offset
+		}
+	}
+	return zone
 }
 
 // resolve returns the time of each stamp, or zero where there is none or it is implausible.
@@ -99,7 +123,7 @@ func (s *stamp) completeYear(year int, latest int64) {
 
 // offsetOf chooses the zone in which the last local timestamp agrees with the modification time.
 // Programs often log in UTC, or in a zone of their own, whatever the host's zone is. If no zone
-// agrees, it only keeps the timestamp out of the future.
+// agrees, it takes the likeliest that keeps the timestamp out of the future.
 func (c fileClock) offsetOf(lastWall int64) (_ time.Duration, agrees bool) {
 	const slack = time.Minute
 	ahead := time.Unix(lastWall, 0).Sub(c.modified.Truncate(time.Second))
@@ -108,8 +132,17 @@ func (c fileClock) offsetOf(lastWall int64) (_ time.Duration, agrees bool) {
 			return offset, true
 		}
 	}
-	if ahead > slack {
-		return roundUp(ahead-slack, time.Hour), false
+	const maxLateWrite = 15 * time.Minute
+	nearest := roundUp(ahead-slack, time.Hour)
+	isNear := nearest-ahead <= maxLateWrite
+	// Hardly anybody lives in the other zones west of UTC, so there a pause is likelier.
+	isAmerican := nearest >= -10*time.Hour && nearest <= -3*time.Hour
+	switch {
+	case isNear && nearest == 0:
+	case c.hostZone != nil && ahead-slack <= *c.hostZone:
+		return *c.hostZone, false
+	case ahead > slack, c.isWhole && isNear && isAmerican:
+		return nearest, false
 	}
 	return 0, false
 }

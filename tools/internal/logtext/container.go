@@ -41,10 +41,11 @@ func ParseContainer(stdout, stderr []byte, id, name string, read Read) Log {
 			covered.to = last
 		}
 	}
+	read.isTail = read.Limit > 0 && len(records) >= read.Limit
 	log.addRecords(source, records, covered, read)
 	log.lacks(Unreadable, source, unreadable)
 	log.lacksEnd(source, cut)
-	if read.Limit > 0 && len(records) >= read.Limit {
+	if read.isTail {
 		log.lacksBefore(source, covered.from)
 	}
 	return log
@@ -161,7 +162,7 @@ func (l *Log) addHealth(source Source, results []healthResult, read Read) {
 			e.Severity, verdict = Error, fmt.Sprintf("health check failed with exit code %d", result.ExitCode)
 		}
 		lines := []string{verdict}
-		for _, line := range redactLines(splitLines(result.Output)) {
+		for _, line := range redactLines(splitLines(result.Output), false) {
 			if text := strings.TrimSpace(line.redacted); text != "" && !isProgressMeter(text) {
 				lines = append(lines, text)
 			}

@@ -59,14 +59,7 @@ func (l Log) Digest(f Filter, memory *Memory) []Group {
 	history := newHistory(*cmp.Or(f.Whole, &l), memory)
 	window := cmp.Or(f.NewSince, f.Since, history.readAt.Add(-NewFor))
 	for i := range groups {
-		g := &groups[i]
-		// As in an excerpt, an error needs only a baseline before itself. By that rule most
-		// routine messages of a short log would be new.
-		baselineEnd := window
-		if g.Severity >= Error {
-			baselineEnd = g.First
-		}
-		history.markNew(g, window, baselineEnd)
+		history.markForDisplay(&groups[i], window)
 	}
 	return rank(withoutCopies(groups))
 }

@@ -3,6 +3,7 @@ package logtext
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -97,6 +98,9 @@ func (l Log) Excerpt(q Question) Excerpt {
 		chosen = append(chosen, in.oddities()...)
 	}
 	result.Groups, result.Omitted = in.quote(chosen)
+	for i := range result.Groups {
+		in.history.markForDisplay(&result.Groups[i], q.Now.Add(-NewFor))
+	}
 	return result
 }
 
@@ -316,8 +320,9 @@ func (in *inquiry) quote(chosen []*suspect) (groups []Group, omitted int) {
 	chosen = withoutSyslogCopies(chosen)
 	merit := map[*suspect]int{}
 	hasError := map[Source]bool{}
+	specific := cmp.Or(firstNaming(chosen, "/dev/"), firstNaming(chosen, "/"))
 	for _, s := range chosen {
-		merit[s] = s.merit(!hasError[s.Source])
+		merit[s] = s.merit(!hasError[s.Source], s == specific)
 		hasError[s.Source] = hasError[s.Source] || s.Severity >= Error
 	}
 	// Of many last words, the very last usually gives the reason.
@@ -339,12 +344,33 @@ func (in *inquiry) quote(chosen []*suspect) (groups []Group, omitted int) {
 	return groups, omitted
 }
 
-// merit is lowest for what is quoted first: the first failure of each source, then the last words.
-func (s *suspect) merit(firstOfSource bool) int {
+// firstNaming returns the first error that names a path below a directory, or nil. Among many
+// symptoms, that is the likeliest to give the cause.
+func firstNaming(chosen []*suspect, directory string) *suspect {
+	var c classifier
+	for _, s := range chosen {
+		if s.Severity < Error || s.role.tier() > 0 {
+			continue
+		}
+		line, _, _ := strings.Cut(s.Example.redacted, "\n")
+		c.tokenise(line)
+		for i, t := range c.tokens {
+			if strings.HasPrefix(t.text, directory) && strings.Count(t.text, "/") > 1 && !c.isVariable(i) {
+				return s
+			}
+		}
+	}
+	return nil
+}
+
+// merit is lowest for what is quoted first: the first failure of each source, the most specific
+// one, then the last words.
+func (s *suspect) merit(firstOfSource, mostSpecific bool) int {
 	isError := s.Severity >= Error
 	givesReason := isError && s.role.tier() == 0
 	return slices.Index([]bool{
 		givesReason && firstOfSource,
+		mostSpecific,
 		isError && s.lastWords,
 		s.lastWords,
 		givesReason && s.Count >= repeated,

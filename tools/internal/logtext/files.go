@@ -3,6 +3,7 @@ package logtext
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"time"
 	"unicode/utf8"
 )
@@ -18,6 +19,7 @@ func ParseFiles(out []byte, read Read) Log {
 	var log Log
 	f := framer{out: out, limit: cmp.Or(read.Limit, defaultTail), cut: read.Cut}
 	f.split()
+	zone := commonZone(f.tails)
 	for _, t := range f.tails {
 		source := Source{Host: read.Host, Kind: File, Name: sourceName(t.path)}
 		if id, ok := jsonFileID(t.path); ok {
@@ -27,7 +29,7 @@ func ParseFiles(out []byte, read Read) Log {
 			t.modified = read.At
 		}
 		if t.received {
-			log.addTail(source, t, f.limit, read)
+			log.addTail(source, t, f.limit, zone, read)
 		} else {
 			log.lacks(NotReceived, source, 1)
 		}
@@ -48,11 +50,11 @@ func ParseTask(out []byte, upid string, read Read) Log {
 		log.lacks(NotReceived, source, 1)
 		return log
 	}
-	log.addTail(source, tail{modified: read.end(), body: body, cut: read.Cut}, cmp.Or(read.Limit, defaultTaskTail), read)
+	log.addTail(source, tail{modified: read.end(), body: body, cut: read.Cut}, cmp.Or(read.Limit, defaultTaskTail), nil, read)
 	return log
 }
 
-func (l *Log) addTail(source Source, t tail, limit int, read Read) {
+func (l *Log) addTail(source Source, t tail, limit int, zone *time.Duration, read Read) {
 	body := t.body
 	if isBinary(body) {
 		l.lacks(Binary, source, 1)
@@ -75,20 +77,24 @@ func (l *Log) addTail(source Source, t tail, limit int, read Read) {
 		body = bytes.Join(bytes.FieldsFunc(body, func(r rune) bool { return r == 0 }), []byte("\n"))
 	}
 
+	read.isTail = partial
+	isLive := source.Kind == File && !t.cut && !rotatedName.MatchString(t.path)
 	first := len(l.streams)
 	if source.Kind == Container {
 		records, unreadable := jsonFileRecords(body, t.cut)
 		l.addRecords(source, records, period{}, read)
 		l.lacks(Unreadable, source, unreadable)
 	} else {
-		clock := fileClock{modified: t.modified, cut: t.cut}
+		clock := fileClock{modified: t.modified, cut: t.cut, hostZone: zone, isWhole: isLive && !partial}
 		if lines := splitLines(string(body)); source.Kind == Task || !l.addSyslog(source, lines, clock, read) {
 			l.addFile(source, lines, clock, read)
 		}
 	}
 
 	covered := span(l.streams[first:])
-	if !t.cut {
+	if last := lastDated(l.streams[first:]); partial && isLive && !last.IsZero() && t.modified.Sub(last) > maxWriteDelay {
+		l.lacks(StaleTail, source, 1)
+	} else if !t.cut {
 		covered.to = later(covered.to, read.At)
 	}
 	for i := range l.streams[first:] {
@@ -97,6 +103,21 @@ func (l *Log) addTail(source Source, t tail, limit int, read Read) {
 	if partial {
 		l.lacksBefore(source, covered.from)
 	}
+}
+
+// rotatedName matches a file that logrotate has set aside. A copy has the time of the rotation.
+var rotatedName = regexp.MustCompile(`[.-]\d+$`)
+
+// lastDated is the time of the latest entry that has a timestamp, or zero.
+func lastDated(streams []stream) (last time.Time) {
+	for _, s := range streams {
+		for i := range s.entries {
+			if !s.entries[i].Approximate {
+				last = later(last, s.entries[i].Time)
+			}
+		}
+	}
+	return last
 }
 
 // span is the period from the first entry to the last.
@@ -152,7 +173,7 @@ func isBinary(body []byte) bool {
 func (l *Log) addFile(source Source, raw []string, clock fileClock, read Read) {
 	lines := make([]line, len(raw))
 	stamps := make([]stamp, len(raw))
-	for i, text := range redactLines(raw) {
+	for i, text := range redactLines(raw, read.isTail) {
 		lines[i], stamps[i] = newLine(text, raw[i])
 	}
 	times := clock.resolve(stamps)

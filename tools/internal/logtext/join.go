@@ -97,12 +97,12 @@ func (l *Log) addRecords(source Source, records []record, covered period, read R
 		for n < len(order) && byWriter(order[0], order[n]) == 0 {
 			n++
 		}
-		entries, order = join(entries, source, linesOf(order[:n])), order[n:]
+		entries, order = join(entries, source, linesOf(order[:n], read)), order[n:]
 	}
 	l.addStream(source, entries, covered, read)
 }
 
-func linesOf(records []*record) []line {
+func linesOf(records []*record, read Read) []line {
 	raw := make([]string, 0, len(records))
 	owners := make([]*record, 0, len(records))
 	for _, r := range records {
@@ -111,7 +111,7 @@ func linesOf(records []*record) []line {
 		}
 	}
 	lines := make([]line, len(raw))
-	for i, text := range redactLines(raw) {
+	for i, text := range redactLines(raw, read.mayLackLabel(records[0].at)) {
 		l, r := &lines[i], owners[i]
 		*l, _ = newLine(text, raw[i])
 		l.at, l.program, l.priority, l.attached = r.at, r.program, r.priority, i > 0 && r == owners[i-1]
@@ -124,7 +124,7 @@ func (l *Log) addStream(source Source, entries []Entry, covered period, read Rea
 	shortened := 0
 	for i := range entries {
 		if e := &entries[i]; len(e.Text.redacted) > maxEntry {
-			e.Text = e.Text.Clip(maxEntry)
+			e.Text = e.Text.MessageFirst().Clip(maxEntry)
 			shortened++
 		}
 	}
@@ -179,7 +179,7 @@ const tracebackHeader = "Traceback (most recent call last)"
 
 func (m *message) add(l line) {
 	if n := len(m.lines); n == 0 {
-		m.first, m.inTraceback, m.plain = l, false, 0
+		m.first, m.inTraceback, m.plain, m.classifier.stamped = l, false, 0, l.stamped
 	} else if !isFrame(l.text.redacted, m.lines[n-1]) {
 		m.plain++
 	}

@@ -14,6 +14,7 @@ import (
 // above 4 KiB is null, and counts as Shortened.
 func ParseJournal(out []byte, read Read) Log {
 	j := journalReader{whole: Source{Host: read.Host, Kind: Journal}, known: names{}, bySource: map[Source][]record{}, cut: read.Cut}
+	j.units = map[Source]string{}
 	for line := range bytes.Lines(out) {
 		j.readLine(line)
 	}
@@ -22,14 +23,20 @@ func ParseJournal(out []byte, read Read) Log {
 	}
 	adoptOrphans(j.bySource)
 
+	isLimited := j.count > 0 && (j.cut || read.Limit > 0 && j.count+j.unreadable >= read.Limit)
+	if isLimited {
+		read.Since = j.oldest
+	}
 	var log Log
 	for _, source := range slices.SortedFunc(maps.Keys(j.bySource), Source.compare) {
-		log.addRecords(source, j.bySource[source], period{j.oldest, read.end()}, read)
+		records := j.bySource[source]
+		source.Unit = j.units[source]
+		log.addRecords(source, records, period{j.oldest, read.end()}, read)
 	}
 	log.lacks(Unreadable, j.whole, j.unreadable)
 	log.lacks(Shortened, j.whole, j.omitted)
 	log.lacksEnd(j.whole, j.cut)
-	if j.count > 0 && (j.cut || read.Limit > 0 && j.count+j.unreadable >= read.Limit) {
+	if isLimited {
 		log.lacksBefore(j.whole, j.oldest)
 	}
 	return log
@@ -40,7 +47,9 @@ type journalReader struct {
 	whole    Source
 	known    names
 	bySource map[Source][]record
-	oldest   time.Time
+	// units has the unit that last ran each container. Its last words can lack that field.
+	units  map[Source]string
+	oldest time.Time
 	// count includes the messages that journalctl omitted.
 	count, omitted, unreadable int
 	cut                        bool
@@ -70,6 +79,11 @@ func (j *journalReader) add(at time.Time, fields *journalFields) {
 	}
 	source, r := fields.place(j.whole, j.known)
 	r.at = at
+	if source.Kind == Container && j.units[source] == "" {
+		if unit := j.known.of(fields[fieldWritingUnit]); strings.HasSuffix(unit, ".service") && !hasAnyPrefix(unit, runtimeUnits) {
+			j.units[source] = unit
+		}
+	}
 	records := j.bySource[source]
 	if len(records) == cap(records) {
 		// append grows a long slice by a quarter, which would allocate five times its final size.
@@ -77,6 +91,9 @@ func (j *journalReader) add(at time.Time, fields *journalFields) {
 	}
 	j.bySource[source] = append(records, r)
 }
+
+// runtimeUnits begin the names of units that pass on the output of unrelated containers.
+var runtimeUnits = []string{"docker.service", "snap.docker.", "containerd.service", "podman.service", "podman-restart.service", "user@"}
 
 const (
 	fieldTime = iota

@@ -33,6 +33,8 @@ type Source struct {
 	ID string
 	// Program is set for a syslog file, in which each program is a source of its own.
 	Program string
+	// Unit is the systemd unit that runs a container, if the journal shows one.
+	Unit string
 }
 
 // String is the name, followed by the program if there is one.
@@ -45,7 +47,8 @@ func (s Source) String() string {
 
 func (s Source) compare(other Source) int {
 	return cmp.Or(cmp.Compare(s.Host, other.Host), cmp.Compare(s.Kind, other.Kind),
-		cmp.Compare(s.Name, other.Name), cmp.Compare(s.ID, other.ID), cmp.Compare(s.Program, other.Program))
+		cmp.Compare(s.Name, other.Name), cmp.Compare(s.ID, other.ID), cmp.Compare(s.Program, other.Program),
+		cmp.Compare(s.Unit, other.Unit))
 }
 
 // Entry is one message with its continuation lines.
@@ -69,12 +72,22 @@ type Read struct {
 	Host string
 	// At is when the command ran.
 	At time.Time
-	// Until is the end of the period that the command asked for. Zero means unbounded.
-	Until time.Time
+	// Since and Until are the period that the command asked for. Zero means unbounded.
+	Since, Until time.Time
 	// Limit is what the command asked for at most: lines of a journal or container, bytes of a tail.
 	Limit int
 	// Cut means that the output ended early, because of a size or time limit.
 	Cut bool
+
+	// isTail means that the source has earlier lines than those in the output.
+	isTail bool
+}
+
+// mayLackLabel reports whether the label of a secret may have been logged just before a writer's
+// first message, and not have been read.
+func (r Read) mayLackLabel(first time.Time) bool {
+	const maxLabelDelay = 10 * time.Minute
+	return r.isTail || first.Before(r.Since.Add(maxLabelDelay))
 }
 
 // end is the end of the period that the command could show.
@@ -99,6 +112,9 @@ const (
 	Binary GapKind = "binary"
 	// EndlessLine is a tail that holds no beginning of a line.
 	EndlessLine GapKind = "endless_line"
+	// StaleTail is a large file that was written after the latest timestamp in its tail, as when
+	// systemd's StandardOutput=file: writes over its start.
+	StaleTail GapKind = "stale_tail"
 	// NotReceived is a listed file whose tail did not arrive.
 	NotReceived GapKind = "not_received"
 	// Shortened counts messages that were too long to keep whole, or that journalctl left out.
@@ -112,6 +128,11 @@ type Gap struct {
 	Source Source
 	Count  int
 	Before time.Time
+}
+
+// MayHideNewest reports whether the latest messages can be among those that are missing.
+func (g Gap) MayHideNewest() bool {
+	return slices.Contains([]GapKind{OutputCut, Unreadable, EndlessLine, StaleTail, NotReceived}, g.Kind)
 }
 
 // period is a span of time in which every message of a source was read.
@@ -168,6 +189,13 @@ func (l Log) Sources() []Source {
 	}
 	slices.SortFunc(sources, Source.compare)
 	return slices.Compact(sources)
+}
+
+// HasOutput reports whether any message is a program's own, and not from systemd or a health check.
+func (l Log) HasOutput() bool {
+	return slices.ContainsFunc(l.streams, func(s stream) bool {
+		return slices.ContainsFunc(s.entries, func(e Entry) bool { return e.role == statement || e.role == request })
+	})
 }
 
 // Only returns the chosen sources, with their gaps and those that concern a whole output.

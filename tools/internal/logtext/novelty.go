@@ -18,7 +18,7 @@ func (s Source) lineage() Source {
 	if dot := strings.LastIndexByte(s.Name, '.'); s.Kind == File && dot > 0 && isNumber(s.Name[dot+1:]) {
 		s.Name = s.Name[:dot]
 	}
-	s.ID = ""
+	s.ID, s.Unit = "", ""
 	return s
 }
 
@@ -73,13 +73,34 @@ func newHistory(l Log, memory *Memory) history {
 func (h history) firstSeen(g *Group) time.Time {
 	known := h.sources[g.Source.lineage()]
 	first := known.first[g.template]
-	if known.remembered != nil {
+	if known.remembered == nil {
+		return first
+	}
+	for _, template := range []uint64{g.template, releasedTemplate(g.Example)} {
 		// A memory has whole seconds, which must not move a time that the log has exactly.
-		if seen, ok := known.remembered.templates[h.memory.templateHash(g.Source, g.template)]; ok && seen.first < first.Unix() {
-			return time.Unix(seen.first, 0).UTC()
+		if seen, ok := known.remembered.templates[h.memory.templateHash(g.Source, template)]; ok && seen.first < first.Unix() {
+			first = time.Unix(seen.first, 0).UTC()
 		}
 	}
 	return first
+}
+
+// releasedTemplate is the template under which an earlier release remembered a message.
+func releasedTemplate(t Text) uint64 {
+	c := classifier{keepsDetails: true}
+	_, _, template := c.classify(strings.Split(t.redacted, "\n"), noPriority)
+	return template
+}
+
+// markForDisplay decides whether a digest or an excerpt shows a group as new. An error needs only
+// a baseline before itself. By that rule most routine messages of a short log would be new.
+func (h history) markForDisplay(g *Group, since time.Time) {
+	baselineEnd := since
+	if g.Severity >= Error {
+		baselineEnd = g.First
+	}
+	g.New = false
+	h.markNew(g, since, baselineEnd)
 }
 
 // markNew calls a group new if it was first seen after since, and the source was read without it,

@@ -36,6 +36,11 @@ type reading struct {
 func (c *classifier) classify(lines []string, priority priority) (Severity, role, uint64) {
 	c.template = c.template[:0]
 	first := c.read(lines[0])
+	if first.method == first.status && !c.keepsDetails {
+		if members := essence(lines[0], 1); members != "" {
+			c.tokenise(members)
+		}
+	}
 	c.appendTemplate(first)
 	severity := first.severity
 	for i := 1; i < len(lines); i++ {
@@ -131,7 +136,7 @@ func (c *classifier) declaredLevel() (Severity, int) {
 			return level, i
 		}
 		level, ok := levelWords[t.lower]
-		if !ok || c.isNegated(i) {
+		if !ok || c.isNegated(i) || levelsThatAreNames[t.lower] && !c.isInLevelPosition(i) {
 			continue
 		}
 		labels := t.after == ':' && (words == 1 || level >= Warning && t.lower != "fail") && t.before != '"'
@@ -140,6 +145,19 @@ func (c *classifier) declaredLevel() (Severity, int) {
 		}
 	}
 	return Info, -1
+}
+
+// isInLevelPosition reports whether token i has brackets of its own, or directly follows the time.
+func (c *classifier) isInLevelPosition(i int) bool {
+	t := c.tokens[i]
+	if strings.IndexByte("[<|", t.before) >= 0 && strings.IndexByte("]>|", t.after) >= 0 {
+		return true
+	}
+	if i == 0 {
+		return c.stamped
+	}
+	previous := c.tokens[i-1]
+	return isDigit(previous.text[0]) && previous.before == ':' && previous.after == ' '
 }
 
 // levelField reads token i as the value of a level field in JSON or logfmt.
@@ -155,6 +173,11 @@ func (c *classifier) levelField(i int) (Severity, bool) {
 	value := c.word(i)
 	if len(value) == 2 && value[1] == '0' && value[0] >= '1' && value[0] <= '6' && c.line[0] == '{' { // pino and Bunyan
 		return [...]Severity{Debug, Debug, Info, Warning, Error, Fatal}[value[0]-'1'], true
+	}
+	// Levels from 0 to 4, as in Nextcloud. One in a nested object, or without a message, is data.
+	if len(value) == 1 && value[0] >= '0' && value[0] <= '4' && c.word(i-1) == "level" &&
+		strings.LastIndexByte(c.line[:c.tokens[i].start], '{') == 0 && c.contains(`"message":`) {
+		return [...]Severity{Debug, Info, Warning, Error, Fatal}[value[0]-'0'], true
 	}
 	if level, ok := levelLetters[value]; ok {
 		return level, true

@@ -7,7 +7,7 @@ import (
 
 // A template is a message without what varies between occurrences. It depends on that message
 // alone, never on the order of messages. A Memory stores hashes of templates, so a change
-// to them makes messages that a release has seen look new.
+// to them makes messages that a release has seen look new, unless history.firstSeen knows both.
 
 // placeholder stands for any run of variable tokens.
 const placeholder = '#'
@@ -110,6 +110,8 @@ func (c *classifier) isVariable(i int) bool {
 	end := t.start + len(t.text)
 	switch {
 	case i > 0 && (nameKeys[previous] && vocabulary[t.lower] == nil || c.tokens[i-1].isHTTPMethod()):
+		return true
+	case !c.keepsDetails && (previous == "err_id" || previous == "error_id" || previous == "url" && t.text[0] == '/'):
 		return true
 	case previous == "for" && c.word(i+1) == "from":
 		return true

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pvelens/tools/internal/redact"
+	"pvelens/tools/show"
 )
 
 // Text is a redacted message without escapes. Newlines separate it from its continuation lines.
@@ -21,9 +22,9 @@ const (
 )
 
 // redactLines is the only way from a command's output to a Text or a name.
-func redactLines(raw []string) []Text {
+func redactLines(raw []string, isTail bool) []Text {
 	texts := make([]Text, len(raw))
-	for i, line := range redact.Lines(raw) {
+	for i, line := range show.Either(isTail, redact.Tail, redact.Lines)(raw) {
 		texts[i] = Text{line}
 	}
 	return texts
@@ -31,7 +32,7 @@ func redactLines(raw []string) []Text {
 
 // sourceName makes a name from a command's output fit for display.
 func sourceName(raw string) string {
-	name := strings.Join(strings.Fields(redactLines([]string{raw})[0].redacted), " ")
+	name := strings.Join(strings.Fields(redactLines([]string{raw}, false)[0].redacted), " ")
 	return clipLine(name, maxName)
 }
 

@@ -22,6 +22,11 @@ type classifier struct {
 	tokens      []token
 	buffer      []byte
 	template    []byte
+	// stamped means that the message had a timestamp, which is removed if it came first.
+	stamped bool
+	// keepsDetails gives the templates in the memories of earlier releases, which include the
+	// details of a structured line.
+	keepsDetails bool
 }
 
 var separators = func() (is [256]bool) {

@@ -11,6 +11,9 @@ var levelWords = map[string]Severity{
 	"fatal": Fatal, "fata": Fatal, "ftl": Fatal, "crit": Fatal, "critical": Fatal, "emerg": Fatal, "emergency": Fatal, "alert": Fatal, "panic": Fatal,
 }
 
+// levelsThatAreNames are also written in capitals in the middle of a message.
+var levelsThatAreNames = setOf("ftl")
+
 func isLevelWord(word string) bool {
 	_, known := levelWords[strings.ToLower(word)]
 	return known
