@@ -99,6 +99,8 @@ func (s *Session) askAgent(e *Entry, vmid int, form string, values ...string) (O
 	switch {
 	case form == "qemu-services", form == "qemu-sockets", form == overviewCommand:
 		memory = 0 // what ran a moment ago may be stopped now, and would be started
+	case isUnfinishedSearch(out):
+		memory = agentBackoff // it may still run, so it is not started again
 	case strings.Contains(form, "docker") || strings.Contains(form, "podman"):
 		memory = runtimeMemory
 	}

@@ -76,6 +76,9 @@ func (s *Session) unwrapAgentReply(p *DockerPlace, form string, values []string)
 	}
 	got, err := parse.QemuGuestExec(out.Stdout)
 	switch {
+	case err != nil && isUnfinishedSearch(out):
+		return Output{}, Errorf(show.Timeout, "a search of its journal timed out after 10 s").
+			WithHint("if the journal is large, limit it with SystemMaxUse= in the VM's journald.conf")
 	case errors.Is(err, parse.ErrGuestExecTimeout):
 		p.Entry.agent(p.Guest.VMID).leaveAlone()
 		return Output{}, agentTrouble(parse.AgentTimedOut, out)

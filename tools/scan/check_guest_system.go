@@ -99,8 +99,8 @@ func serviceMayHaveFailed(t *Target, links parse.UnitLinks) bool {
 
 // ranOutOfMemoryThisWeek reads the kernel log that checkGuestKernel needs anyway.
 func ranOutOfMemoryThisWeek(t *Target) bool {
-	journal, _ := t.Session.VMKernelLog(t.Entry, t.Place) // that check reports a failure
-	return journal.HasOOMKill()
+	journal, err := t.Session.VMKernelLog(t.Entry, t.Place) // that check reports a failure
+	return journal.HasOOMKill() || timedOut(err)
 }
 
 func checkGuestKernel(t *Target) []*judge.Finding {

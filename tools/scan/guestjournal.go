@@ -3,8 +3,10 @@ package scan
 import (
 	"time"
 
+	"pvelens/tools/ask"
 	"pvelens/tools/internal/logread"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // guestJournal implements [judge.GuestJournal].
@@ -12,7 +14,10 @@ type guestJournal struct{ target *Target }
 
 func (g guestJournal) Failures() []parse.UnitFailure {
 	t := g.target
-	failures, _ := t.Session.UnitFailures(t.Entry, t.Place)
+	failures, err := t.Session.UnitFailures(t.Entry, t.Place)
+	if timedOut(err) { // a crash loop would go unnoticed
+		t.Miss(err)
+	}
 	return failures
 }
 
@@ -24,6 +29,11 @@ func (g guestJournal) Errors(since, until int64) []parse.LoggedError {
 			return logged
 		}
 	}
-	logged, _ := t.Session.JournalErrors(t.Entry, t.Place, since, until)
+	logged, err := t.Session.JournalErrors(t.Entry, t.Place, since, until)
+	if timedOut(err) {
+		t.NotInspected("the search of its journal for the reason of a failure timed out")
+	}
 	return logged
 }
+
+func timedOut(err error) bool { return err != nil && ask.AsError(err).Code == show.Timeout }
