@@ -94,6 +94,13 @@ func (a *app) open(name string) (*ask.Backend, error) {
 	if err != nil {
 		return nil, err
 	}
+	b.Reload = func() (*profiles.Profile, error) {
+		cfg, err := a.config()
+		if err != nil {
+			return nil, err
+		}
+		return cfg.Select(p.Name)
+	}
 	if a.backends == nil {
 		a.backends = map[string]*ask.Backend{}
 	}

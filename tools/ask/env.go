@@ -35,6 +35,9 @@ type Backend struct {
 	History string
 	// Baseline describes what is normal for the demo or a scenario, which keep no baseline.
 	Baseline string
+	// Reload reads the profile again, so that log access can be withdrawn from a running server.
+	// It is nil for a profile without a file.
+	Reload func() (*profiles.Profile, error)
 }
 
 // Send sends a command to its host.

@@ -9,9 +9,33 @@ import (
 	"strings"
 
 	"pvelens/allowlist"
+	"pvelens/profiles"
 	"pvelens/tools/internal/logscope"
 	"pvelens/tools/show"
 )
+
+// LogAccess is the profile's setting as it is now, or none if that cannot be read.
+func (s *Session) LogAccess() profiles.LogAccess {
+	access, _ := s.currentLogAccess()
+	return access
+}
+
+// currentLogAccess reads the profile once for each call. Access that was off when the profile was
+// opened stays off, because its connections refuse log commands.
+func (s *Session) currentLogAccess() (profiles.LogAccess, error) {
+	if s.Reload == nil || !s.Profile.Logs.Any() {
+		return s.Profile.Logs, nil
+	}
+	type key struct{}
+	profile, err := cached(s, key{}, s.Reload)
+	if err != nil {
+		return profiles.LogAccess{}, err
+	}
+	return profile.Logs, nil
+}
+
+// gateWords have a meaning in the gate's list of logs, but none in the profile's.
+var gateWords = []string{"all", "none", "host"}
 
 // LogsAllowed returns an error that says how to allow them, unless the logs of a guest on a host
 // may be read. Without a guest, it asks about the host's own logs, which include a node's tasks.
@@ -23,12 +47,12 @@ func (s *Session) LogsAllowed(e *Entry, guest *Place) error {
 }
 
 // guestLogsAllowed ignores a name that the profile would use for something else: a number, which
-// is a VMID, or the name of a node.
+// is a VMID, the name of a node, or one of the gate's words.
 func (s *Session) guestLogsAllowed(vmid, name string) error {
 	isNumber := strings.Trim(name, "0123456789") == ""
 	isNode := slices.ContainsFunc(s.Nodes, func(e *Entry) bool { return e.IsNamed(name) }) ||
 		slices.ContainsFunc(cmp.Or(s.Last(), &Inventory{}).Nodes(), func(node string) bool { return strings.EqualFold(node, name) })
-	if isNumber || isNode {
+	if isNumber || isNode || slices.Contains(gateWords, strings.ToLower(name)) {
 		return s.logsAllowed(vmid)
 	}
 	return s.logsAllowed(vmid, name)
@@ -37,16 +61,21 @@ func (s *Session) guestLogsAllowed(vmid, name string) error {
 // logsAllowed takes the names of one machine, first the one to recommend.
 func (s *Session) logsAllowed(names ...string) error {
 	refusal := &Error{Code: show.Refused, Cause: show.CauseNotAllowed}
-	switch access := s.Profile.Logs; {
+	switch access, err := s.currentLogAccess(); {
 	case logscope.Denied(s.Caller):
 		refusal.Message, refusal.Hint = "this client may not read logs", "use a token with the scope logs"
 	case s.Via != nil:
 		refusal.Message = "logs are never read for a recording"
+	case err != nil:
+		refusal.Message, refusal.Hint = "log access is off while the profile cannot be read", "the owner can run `pvelens doctor`"
 	case !access.Any():
 		refusal.Message, refusal.Hint = "log access is off", "the owner can set logs = true in the profile"
 	case !access.Covers(names...):
 		refusal.Message = "log access is off for " + show.ID(names[0])
 		refusal.Hint = "the owner can add " + show.Quote(names[0]) + " to logs in the profile"
+		if access.Covers("all") {
+			refusal.Hint = `"all" in the list does not mean every machine; the owner can set logs = true in the profile`
+		}
 	default:
 		return nil
 	}

@@ -43,7 +43,7 @@ var (
 )
 
 // AnyLogsAllowed is [Session.LogsAllowed] before the machine is known.
-func (s *Session) AnyLogsAllowed() error { return s.logsAllowed(s.Profile.Logs.Only...) }
+func (s *Session) AnyLogsAllowed() error { return s.logsAllowed(s.LogAccess().Only...) }
 
 // ReadLog runs a log command on a host, or in its guest if that is not nil. No error quotes what
 // the command printed.
