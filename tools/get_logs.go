@@ -25,12 +25,12 @@ func (in getLogsIn) rows() int { return cmp.Or(in.Limit, defaultRows) }
 
 // A logQuery is the arguments that decide what the pages hold.
 type logQuery struct {
-	Subject ask.Text `json:"subject" help:"guest, node, service, container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
-	Since   string   `json:"since,omitempty" help:"start of the period, such as 03:12, or its length; default: 48h"`
-	Until   string   `json:"until,omitempty" help:"end of the period; a length in since counts back from it"`
-	Grep    string   `json:"grep,omitempty" help:"only lines that match this text or regular expression, in any case"`
-	Lines   int      `json:"lines,omitempty" help:"only the newest so many lines" min:"1" max:"100000"`
-	Raw     bool     `json:"raw,omitempty" help:"lines in order instead of a digest; the first page has the newest"`
+	Subject ask.Text   `json:"subject" help:"guest, node, service, container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
+	Since   string     `json:"since,omitempty" help:"start of the period, such as 03:12, or its length; default: 48h"`
+	Until   string     `json:"until,omitempty" help:"end of the period; a length in since counts back from it"`
+	Grep    searchText `json:"grep,omitempty" help:"only lines that match this text or regular expression, in any case"`
+	Lines   int        `json:"lines,omitempty" help:"only the newest so many lines" min:"1" max:"100000"`
+	Raw     bool       `json:"raw,omitempty" help:"lines in order instead of a digest; the first page has the newest"`
 }
 
 var getLogs = Define("get_logs", "Read the logs of a guest, service or task",
@@ -41,7 +41,7 @@ var getLogs = Define("get_logs", "Read the logs of a guest, service or task",
 		if err := s.AnyLogsAllowed(); err != nil {
 			return nil, err
 		}
-		key := logPagesKey{s.Fleet, in.logQuery}
+		key := logPagesKey{s.Fleet, in.logQuery, strings.Join(s.LogAccess().Only, " ")}
 		pages, found := recentLogPages.get(key)
 		if !found || in.Offset == 0 {
 			var err error
@@ -73,7 +73,7 @@ func (q logQuery) read(s *ask.Session) (*logPages, error) {
 	pages := &logPages{about: logs.about, since: since, until: cmp.Or(until, s.Judged), answered: logs.Answered}
 	log := logs.Log
 	if q.Grep != "" {
-		log = log.Where(logMatcher(q.Grep))
+		log = log.Where(logMatcher(string(q.Grep)))
 	}
 	if since.IsZero() && !logs.isTask {
 		pages.since = pages.until.Add(-defaultLogPeriod)

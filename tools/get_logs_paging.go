@@ -20,6 +20,8 @@ const (
 type logPagesKey struct {
 	fleet *ask.Fleet
 	query logQuery
+	// allowed is the profile's list of machines, so that no page outlasts a change to it.
+	allowed string
 }
 
 type cachedLogPages struct {

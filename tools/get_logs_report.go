@@ -79,7 +79,7 @@ type logPages struct {
 
 	gaps       []LogGap
 	failures   []error // the gaps that make the result incomplete
-	hasOlder   bool    // a limit kept older lines of the period from being read
+	hasOlder   bool    // a limit kept lines of the period from being read
 	otherFiles []string
 	selector   string
 }
@@ -122,11 +122,14 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 }
 
 func groupMessage(g logtext.Group) LogMessage {
+	g.Example = g.Example.MessageFirst()
 	return LogMessage{
 		Severity: g.Severity.String(), Count: g.Count, FirstAt: show.At(g.First.Unix()), LastAt: show.At(g.Last.Unix()),
 		Approximate: g.Approximate, NotSeenBefore: g.New, Kind: g.Source.Kind, Source: g.Source.String(), Text: g.Example.String(), whole: g.Example,
 	}
 }
+
+const noLineFound = "no line was found; consoles and files outside /var/log are not read"
 
 func (p *logPages) setGaps(logs subjectLogs) {
 	for _, gap := range logs.Gaps {
@@ -147,11 +150,14 @@ func (p *logPages) setGaps(logs subjectLogs) {
 		described := describeLogGap(gap)
 		p.gaps = append(p.gaps, described)
 		switch gap.Kind {
-		case logtext.LimitReached, logtext.EndlessLine:
+		case logtext.LimitReached, logtext.EndlessLine, logtext.StaleTail:
 			p.hasOlder = true
 		case logtext.OutputCut, logtext.NotReceived, logtext.Unreadable:
 			p.failures = append(p.failures, ask.Errorf(show.Unsupported, "a part of the logs was cut or unreadable"))
 		}
+	}
+	if p.answered && !logs.isTask && logs.hosts == nil && len(p.failures) == 0 && !logread.HasOutput(logs.Log) {
+		p.gaps = append(p.gaps, LogGap{Reason: "its own output: " + noLineFound})
 	}
 	if p.answered && !logs.isTask && !p.since.IsZero() && p.until.Sub(p.since) > logread.Week {
 		p.gaps = append(p.gaps, LogGap{Reason: "log files that were last written more than a week ago, and compressed ones"})
@@ -177,6 +183,9 @@ func describeLogGap(g logtext.Gap) LogGap {
 		gap.Reason = "a binary file"
 	case logtext.EndlessLine:
 		gap.Reason = "its last line is longer than the part that is read"
+	case logtext.StaleTail:
+		gap.Reason = "its newest lines, if it is overwritten from its start: its end is older than its last write"
+		gap.Hint = "in a systemd unit, send the output to append:PATH instead of file:PATH"
 	case logtext.NotReceived:
 		gap.Reason = "it was listed, but its text did not arrive"
 	case logtext.Shortened:
@@ -265,7 +274,7 @@ func (p *logPages) sentence(in getLogsIn) string {
 	if fresh := len(show.Only(p.rows, func(m LogMessage) bool { return m.NotSeenBefore })); fresh > 0 {
 		text += " and " + show.Many(fresh, "message") + " not seen before"
 	}
-	_, err := logExpression(in.Grep)
+	_, err := logExpression(string(in.Grep))
 	literal := show.If(err != nil && p.lines == 0, " The pattern is not a valid regular expression, so it was searched as text.")
 	return p.about + ": " + text + "." + literal + show.If(p.hasOlder || len(p.failures) > 0, " Not everything was read.")
 }

@@ -151,6 +151,7 @@ func TestLogsSayWhyTheyAreRefused(t *testing.T) {
 		`add "113" to logs`: func(p *profiles.Profile) { p.Logs = profiles.LogAccess{Only: []string{"104", "pve1"}} },
 		`allow = "guests"`:  func(p *profiles.Profile) { p.Allow = string(allowlist.Node) },
 		"--logs all":        func(*profiles.Profile) {},
+		`"all" in the list`: func(p *profiles.Profile) { p.Logs = profiles.LogAccess{Only: []string{"all"}} },
 	} {
 		env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": gate, "lxc-log-files": gate})
 		_, profile := asktest.Behind(t, env)
@@ -223,7 +224,7 @@ func TestLogsOfAStoppedGuestComeFromItsNode(t *testing.T) {
 
 // The owner of a guest can choose its name, and must not gain log access by it.
 func TestAGuestCannotBorrowAnEntryOfTheLogSwitch(t *testing.T) {
-	for name, allowed := range map[string]bool{"radio": true, "pve1": false, "PVE3": false, "104": false} {
+	for name, allowed := range map[string]bool{"radio": true, "pve1": false, "PVE3": false, "104": false, "all": false} {
 		rename := func(a fixtures.Answer) fixtures.Answer {
 			a.Stdout = bytes.ReplaceAll(a.Stdout, []byte("mosquitto"), []byte(name))
 			return a
@@ -245,6 +246,7 @@ func TestLogsAreSelectedOnTheClient(t *testing.T) {
 		`"lines":2`: "four,five", `"grep":"CONNECT("`: "one connect(x)", `"grep":"^f(ou|iv)","lines":1`: "five", `"grep":"hunter2"`: "",
 		`"grep":"failed"`: "Basic authentication failed", `"since":"2026-11-29T19:14:58Z","until":"2026-11-29T19:14:58Z"`: "four",
 		`"limit":2,"offset":1`: "Basic authentication failed,four", `"grep":"[hidden]"`: "two password=[hidden]", `"grep":"[a-f]ive"`: "five",
+		`"grep":"password=h"`: "", `"grep":"password=.+"`: "two password=[hidden]",
 	} {
 		if got := strings.Join(logTexts(logsOf(t, env, "113/zigbee2mqtt", `"raw":true,`+args)), ","); got != want {
 			t.Errorf("%s: %q", args, got)
@@ -253,7 +255,7 @@ func TestLogsAreSelectedOnTheClient(t *testing.T) {
 	if r := logsOf(t, env, "113/zigbee2mqtt", `"lines":2`); len(r.Items) != 2 || *r.Lines != 2 || !strings.Contains(r.InShort, "the newest 2 of 5 log lines from") {
 		t.Errorf("a digest of two lines: %s %+v", r.InShort, r.Items)
 	}
-	for _, args := range []string{`"since":"soon"`, `"until":"never"`, `"since":"today","until":"2026-11-01"`, `"lines":0`} {
+	for _, args := range []string{`"since":"soon"`, `"until":"never"`, `"since":"today","until":"2026-11-01"`, `"lines":0`, `"grep":"password=a\u001b"`} {
 		if _, err := call(t, env, "get_logs", `{"subject":"113",`+args+`}`); err == nil || ask.AsError(err).Code != show.InvalidArgument {
 			t.Errorf("%s: %v", args, err)
 		}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/show"
@@ -153,10 +154,13 @@ func params(t reflect.Type) []Param {
 	return out
 }
 
+// A searchText is an argument that may look like a secret, because it is never sent or shown.
+type searchText string
+
 // kinds are the types that an argument can have.
 var kinds = map[reflect.Type]string{
 	reflect.TypeFor[string](): "string", reflect.TypeFor[ask.Text](): "text", reflect.TypeFor[int](): "integer",
-	reflect.TypeFor[bool](): "boolean", reflect.TypeFor[*bool](): "boolean",
+	reflect.TypeFor[bool](): "boolean", reflect.TypeFor[*bool](): "boolean", reflect.TypeFor[searchText](): "string",
 }
 
 func number(s string) *int {
@@ -241,8 +245,15 @@ func (p Param) set(f reflect.Value, arg json.RawMessage) error {
 				return bad
 			}
 		}
-		if p.Max != nil && len(s) > *p.Max || p.Required && s == "" || s != show.Clean(s) {
+		if p.Max != nil && len(s) > *p.Max || p.Required && s == "" {
 			return bad
+		}
+		switch {
+		case s == show.Clean(s):
+		case s == show.Mask(s), strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsGraphic(r) }):
+			return bad
+		case f.Type() != reflect.TypeFor[searchText]():
+			return ask.Errorf(show.InvalidArgument, "%s must not contain a password or token", cmp.Or(p.label, p.Name))
 		}
 		f.SetString(s)
 	}

@@ -78,6 +78,12 @@ func (r *DiagnosisReport) describeReading(reading logquote.Reading) {
 		e := ask.AsError(refusal)
 		r.LogsOff = show.Sentence(show.Join("; ", e.Message, e.Hint))
 	}
+	if reading.Answered && (!reading.Found || len(reading.Silent) > 0) {
+		reasons = append(reasons, "the output of "+cmp.Or(show.Few(show.IDs(reading.Silent)), "its programs")+": "+noLineFound)
+	}
+	if reading.Partial {
+		reasons = append(reasons, "the newest lines of a log: it was cut or unreadable, or may be overwritten from its start")
+	}
 	for _, reason := range reasons {
 		r.CannotSee = append(r.CannotSee, show.Sentence("In "+reading.Machine.Who+", "+reason))
 	}
@@ -87,21 +93,32 @@ func (r *DiagnosisReport) describeReading(reading logquote.Reading) {
 func (r *DiagnosisReport) addLogSteps(quotes []logquote.Quote, readings []logquote.Reading, now time.Time) {
 	const mostSteps = 3
 	erring := show.Only(quotes, func(q logquote.Quote) bool { return q.Errors != nil })
-	for _, q := range erring[:min(len(erring), mostSteps)] {
+	full := len(r.Path) + mostSteps
+	for _, q := range erring {
 		isOwn := q.Relation == trace.Itself && q.IsFresh()
 		step := trace.Step{Stage: trace.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Text: describeErrors(q, now)}
-		if !slices.Contains(r.Path, step) { // logs without a known writer read alike
+		if len(r.Path) < full && !slices.Contains(r.Path, step) { // logs without a known writer read alike
 			r.Path = append(r.Path, step)
 		}
 	}
 	if len(quotes) > 0 || len(readings) == 0 || readings[0].Refusal != nil {
 		return
 	}
-	step := trace.Step{Stage: trace.Log, State: trace.OK, Text: "no current errors were found in the logs of " + readings[0].Who}
-	if !readings[0].Answered || slices.ContainsFunc(readings[0].Gaps, func(g logread.Gap) bool { return !g.Harmless() }) {
-		step.State, step.Text = trace.Unknown, "not all logs of "+readings[0].Who+" could be read"
+	r.Path = append(r.Path, quietLogStep(readings[0]))
+}
+
+// quietLogStep describes logs in which there was nothing to quote.
+func quietLogStep(reading logquote.Reading) trace.Step {
+	step := trace.Step{Stage: trace.Log, State: trace.Unknown}
+	switch {
+	case !reading.Answered, reading.Partial, slices.ContainsFunc(reading.Gaps, func(g logread.Gap) bool { return !g.Harmless() }):
+		step.Text = "not all logs of " + reading.Who + " could be read"
+	case !reading.Found:
+		step.Text = "nothing from " + cmp.Or(show.Few(show.IDs(reading.Silent)), "any program") + " was found in the logs of " + reading.Machine.Who
+	default:
+		step.State, step.Text = trace.OK, "no current errors were found in the logs of "+reading.Who
 	}
-	r.Path = append(r.Path, step)
+	return step
 }
 
 // describeErrors holds no text from a log, not even the name of a file.

@@ -100,8 +100,10 @@ func TestLogsWithoutAKnownWriterShareAStep(t *testing.T) {
 	quote := logquote.Quote{Target: locate.Target{Machine: &locate.Machine{}}, Relation: trace.Beside}
 	quote.Errors = &logtext.Errors{Since: now.Add(-time.Hour), Last: now, Count: 5}
 	var report DiagnosisReport
-	report.addLogSteps([]logquote.Quote{quote, quote}, nil, now)
-	if len(report.Path) != 1 {
-		t.Errorf("got the steps %+v, want one", report.Path)
+	other := quote
+	other.Errors = &logtext.Errors{Since: now, Last: now, Count: 1}
+	report.addLogSteps([]logquote.Quote{quote, quote, quote, other}, nil, now)
+	if len(report.Path) != 2 {
+		t.Errorf("got the steps %+v, want two", report.Path)
 	}
 }

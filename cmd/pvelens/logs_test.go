@@ -137,3 +137,28 @@ func TestLogsNeedTheirOwnScope(t *testing.T) {
 		}
 	}
 }
+
+func TestLogAccessCanBeWithdrawnFromARunningServer(t *testing.T) {
+	in := newInstallation(t, oneProfile+"logs = true")
+	a := in.app(io.Discard)
+	a.runsNothing = true
+	opened, err := a.open("lab")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer opened.Pool.Close()
+	in.simulateWith(plantedLogs(new(atomic.Int64))).backends["lab"].Reload = opened.Reload
+	token := in.run("token", "trusted", "read", "logs")
+	in.serve()
+
+	const firstPage = "/api/get_logs?subject=113&limit=1"
+	for setting, refusal := range map[string]string{"false": "log access is off", "[104]": "off for 113", "[": "cannot be read"} {
+		in.write("profiles.toml", oneProfile+"logs = true")
+		in.expect(token, firstPage, "", 200, logMarker)
+		in.write("profiles.toml", oneProfile+"logs = "+setting)
+		in.expect(token, firstPage+"&offset=1", "", 403, refusal)
+		if strings.Contains(in.expect(token, "/api/diagnose?subject=113/zigbee2mqtt", "", 200, refusal), logMarker) {
+			t.Errorf("a diagnosis has log text after logs = %s", setting)
+		}
+	}
+}

@@ -38,7 +38,8 @@ type Reading struct {
 	Refusal  error
 	Answered bool
 	Gaps     []logread.Gap
-	quotes   []Quote
+	Coverage
+	quotes []Quote
 }
 
 // A visit is the stops of a path in one machine.
@@ -146,8 +147,12 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 	}
 	writers := v.writers(outcome.Broken)
 	request := v.request(writers)
+	if m == outcome.Broken.Machine {
+		request.Down = show.Only(outcome.Broken.Services, func(s services.Service) bool { return writer{Service: s, named: true}.isDown(m) })
+	}
 	result := logread.Read(s, request)
 	reading := Reading{Machine: m, Who: whoIsRead(request), Answered: result.Answered, Gaps: result.Gaps}
+	reading.Coverage = v.coverage(writers, result)
 	// Only the machines with the subject or the break are searched beyond the path.
 	isCentral := v.stops[0].Relation == trace.Itself || m == outcome.Broken.Machine
 	owned := claims{}
@@ -167,17 +172,24 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome) Reading {
 	if isCentral {
 		reading.quotes = append(reading.quotes, unowned(m, owned.rest(result.Log), result.Memory, s.Judged)...)
 	}
+	if slices.ContainsFunc(reading.quotes, func(q Quote) bool { return q.AtBreak }) {
+		// The logs of containers beside the path are then not missed.
+		reading.Gaps = slices.DeleteFunc(reading.Gaps, func(g logread.Gap) bool {
+			return slices.ContainsFunc(writers, func(w writer) bool { return w.relation == trace.Beside && g.Container != "" && w.Name == g.Container })
+		})
+	}
 	return reading
 }
 
 // claims are the sources that have been assigned to a writer.
 type claims map[logtext.Source]bool
 
-// take claims the sources of a log, and returns it without the files that were claimed earlier:
-// if two services match one file, the nearer one quotes it.
+// take claims the sources of a log, and returns it without those that were claimed earlier: if two
+// services match one file, or a unit runs a container, the nearer one quotes it.
 func (c claims) take(log logtext.Log) logtext.Log {
 	log = log.Only(func(source logtext.Source) bool {
-		return source.Kind != logtext.File || source.Program != "" || !c[source]
+		isShared := source.Kind == logtext.File && source.Program == "" || source.Unit != ""
+		return !isShared || !c[source]
 	})
 	for _, source := range log.Sources() {
 		c[source] = true

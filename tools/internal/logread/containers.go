@@ -142,9 +142,9 @@ func (r *reader) unreadOf(containers []container) (unread []container) {
 		c.name, c.driver = cmp.Or(c.name, r.containers[c.id].name), r.containers[c.id].driver
 		inJournal := slices.ContainsFunc(journal, func(s logtext.Source) bool { return s.Kind == logtext.Container && s.Name == c.name })
 		switch {
-		case inFiles[c.id], inJournal:
+		case inFiles[c.id], inJournal, slices.Contains(r.asked, c.id):
 		case c.driver == "json-file" && c.isDocker() && sawAllFiles: // silent for a week
-		case c.driver == "journald" && len(journal) > 0:
+		case c.driver == "journald" && len(journal) > 0 && !isCutAfter(r.logs[journalKey], r.Since):
 		case c.driver == "none":
 			r.gaps = append(r.gaps, Gap{What: containerLog, Container: c.label(), Err: ask.ErrNoLogKept})
 		default:
@@ -164,6 +164,7 @@ func (r *reader) readContainers(containers []container) {
 	for _, c := range containers[affordable:] {
 		r.gaps = append(r.gaps, Gap{What: containerLog, Container: c.label(), Err: r.overBudget()})
 	}
+	r.asked = append(r.asked, show.Each(containers[:affordable], func(c container) string { return c.id })...)
 	ask.Parallel(containers[:affordable], func(_ int, c container) {
 		command := show.Either(c.isDocker(), ask.DockerLog, ask.PodmanLog)
 		if reply, ok := r.run(Gap{What: containerLog, Container: c.label()}, command, c.id); ok {

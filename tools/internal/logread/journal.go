@@ -29,7 +29,7 @@ func (r *reader) readJournal(unit string) (ok bool) {
 	reply, ok := r.run(Gap{What: "the journal"}, command, values...)
 	if ok {
 		read := r.describe(reply, journalLines)
-		read.Until = r.Until
+		read.Since, read.Until = since, r.Until
 		r.keep(journalKey+unit, logtext.ParseJournal(reply.Stdout, read), unit != "")
 	}
 	return ok
@@ -47,7 +47,7 @@ func (r *reader) readBuriedUnits(programs []services.Service) {
 	}
 	reread := 0
 	for _, s := range programs {
-		if r.commandsLeft() > 0 && isSelectable(s.Unit) && r.readJournal(s.Unit) {
+		if _, done := r.logs[journalKey+s.Unit]; !done && r.commandsLeft() > 0 && isSelectable(s.Unit) && r.readJournal(s.Unit) {
 			again := sourceSet(r.logs[journalKey+s.Unit].Sources())
 			journal = journal.Only(func(source logtext.Source) bool { return !again[source] })
 			reread++

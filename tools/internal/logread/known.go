@@ -1,6 +1,7 @@
 package logread
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"sync"
@@ -31,7 +32,7 @@ func KnownErrors(s *ask.Session, e *ask.Entry, guest *ask.Place, since, until ti
 	for _, entry := range log.Entries(logtext.Filter{Since: since, Until: until}) {
 		matches := func(p *regexp.Regexp) bool { return p.MatchString(entry.Text.String()) }
 		if row := slices.IndexFunc(phrasePatterns(), matches); row >= 0 {
-			found = append(found, parse.LoggedError{Source: entry.Source.Name, Time: entry.Time.Unix(), Class: phrases[row].Class})
+			found = append(found, parse.LoggedError{Source: cmp.Or(entry.Source.Unit, entry.Source.Name), Time: entry.Time.Unix(), Class: phrases[row].Class})
 		}
 	}
 	return found, true

@@ -31,6 +31,11 @@ func selectServices(log logtext.Log, list []services.Service, chosen map[logtext
 	})
 }
 
+// HasOutput reports whether a log has more than what service managers and health checks said.
+func HasOutput(log logtext.Log) bool {
+	return log.Only(func(s logtext.Source) bool { return !isSupervisor(s) && !strings.HasPrefix(s.Program, "/etc/init.d/") }).HasOutput()
+}
+
 func isSupervisor(s logtext.Source) bool {
 	return s.Program == "supervise-daemon" || s.Program == "start-stop-daemon"
 }
@@ -87,6 +92,8 @@ func (o owner) isCalled(name string) bool {
 func (o owner) owns(s logtext.Source) bool {
 	isContainer := locate.IsContainer(o.Service)
 	switch {
+	case s.Unit != "" && o.Kind == services.Systemd:
+		return s.Unit == o.Unit
 	case s.Kind == logtext.Container, s.Kind == logtext.Health, s.ID != "":
 		return isContainer && (s.Name == o.Name || o.Container != nil && s.ID == o.Container.ID)
 	case isContainer:

@@ -41,6 +41,9 @@ type Request struct {
 	// Favoured are services of a whole machine that get a command of their own if one is left and
 	// the journal is too long.
 	Favoured []services.Service
+	// Down are services whose last words are fetched before anything else that needs a command of
+	// its own.
+	Down []services.Service
 	// Since and Until are the period of interest; zero means the last [Week], and no end. The
 	// result can hold more, so select from it with a [logtext.Filter].
 	Since, Until time.Time
@@ -149,6 +152,8 @@ type reader struct {
 	chosen []logtext.Source
 	// containers are those that the runtime has described, by ID.
 	containers map[string]container
+	// asked are the IDs of the containers whose logs were requested from the runtime.
+	asked []string
 }
 
 func (r *reader) connect() (err error) {
@@ -216,10 +221,20 @@ func (r *reader) readFiles() {
 
 func (r *reader) readMachine() {
 	ask.Together(func() { r.readJournal("") }, r.readFiles)
+	r.readLastWords()
 	containers := r.allContainers()
-	r.readHealth(containers)
+	if r.commandsLeft() > 0 || slices.ContainsFunc(containers, func(c container) bool { return c.checked || c.name == "" }) {
+		r.readHealth(containers)
+	}
 	r.readContainers(r.unreadOf(containers))
 	r.readBuriedUnits(r.Favoured)
+}
+
+// readLastWords reads the services that are down, unless the journal or the files had them.
+func (r *reader) readLastWords() {
+	r.readContainers(r.unreadOf(r.containersOf(r.Down)))
+	journal := Result{Log: r.logs[journalKey]}
+	r.readBuriedUnits(show.Only(r.Down, func(s services.Service) bool { return !HasOutput(journal.Of(s)) }))
 }
 
 // readServices asks a container's runtime if enough commands are left, since that returns more of
@@ -241,6 +256,7 @@ func (r *reader) readServices() {
 		reads = append(reads, func() { r.readJournal("") })
 	}
 	ask.Together(reads...)
+	r.readLastWords()
 	if isChecked || len(r.unreadOf(containers)) > r.commandsLeft() { // their log drivers may excuse some
 		r.readHealth(containers)
 	}
