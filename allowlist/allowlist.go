@@ -84,7 +84,7 @@ var programs = []program{
 		name: "find",
 		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
 			"-path=GLOB -type=NAME -uid=NUMBER -ctime=NUMBER -mtime=NUMBER -links=NUMBER " +
-			"-size=NAME -prune -o -not -printf=FORMAT -ls -exec=COMMAND",
+			"-lname=GLOB -size=NAME -prune -o -not -printf=FORMAT -ls -exec=COMMAND",
 		operands: lines{"PATH..."},
 		why:      "Prints, or passes what it finds to a program of this table: no -delete or -fprint.",
 	},

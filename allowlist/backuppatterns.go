@@ -55,7 +55,7 @@ const storageFilesPattern = `[[:print:]]*/(dump(/[^/[:cntrl:]]+\.(tgz|tar|vma)[.
 const storageFilesFormat = `%y %s %Ts %Tz %p\n`
 
 // pbsConfigPattern lists the keys that may leave a backup server. Comments and maintenance
-// messages are free text and stay there, as do the bucket and client of an S3 backend.
+// messages are free text and do not match, nor do the bucket and client of an S3 backend.
 const pbsConfigPattern = `^[a-z-]+: *\S+` +
 	`|^\s+(path|gc-schedule|prune-schedule|verify-new|store|ns|max-depth|schedule|disable` +
 	`|keep-[a-z]+|remote|remote-store|sync-direction|remove-vanished|run-on-mount)\s.*` +

@@ -43,7 +43,7 @@ var backupServerCommands = []Form{
 	{
 		ID:      "pbs-jobs",
 		Why:     "Results of backup server jobs",
-		Reveals: "Times, results and filtered errors of each job's last run",
+		Reveals: "Same as pbs-job-results, but an error can quote a maintenance message",
 		Argv: argv{
 			"/bin/grep", "-rasoHP", "--include=*.json", "--include=active",
 			pbsJobsPattern, "/var/lib/proxmox-backup/jobstates",
@@ -52,6 +52,92 @@ var backupServerCommands = []Form{
 
 		Role: PBS, Rights: Root, Effect: None, Since: 2,
 		Limit: 10, Cap: 4 * mib, exits: files,
+		ReplacedBy: "pbs-job-results",
+		output:     filteredFiles,
+	},
+	{
+		ID:      "pbs-job-results",
+		Why:     "Results of backup server jobs",
+		Reveals: "Times, results and filtered errors of each job's last run",
+		Argv: argv{
+			"/bin/grep", "-rasoHP", "--include=*.json", "--include=active",
+			pbsJobResultsPattern, "/var/lib/proxmox-backup/jobstates",
+			"/var/log/proxmox-backup/tasks/active",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 4,
+		Limit: 10, Cap: 4 * mib, exits: files,
+		output: filteredFiles,
+	},
+	{
+		ID:      "pbs-task-faults",
+		Why:     "Why a job or a verification failed",
+		Reveals: "Task IDs and users, fixed phrases, and namespaces, IDs and times of snapshots",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasoHP", "--include=UPID:*:verif*", "--include=UPID:*:prunejob:*",
+			"--include=UPID:*:garbage_collection:*", "--include=UPID:*:syncjob:*",
+			pbsTaskFaultsPattern, "/var/log/proxmox-backup/tasks",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 4,
+		Limit: 20, Cap: 16 * mib, exits: files,
+		output: filteredFiles,
+	},
+	{
+		ID:      "pbs-datastore-errors",
+		Why:     "Datastores that the server cannot open",
+		Reveals: "Messages that consist of a datastore's name or path and a system error",
+		Argv: argv{
+			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=short-unix",
+			"--reverse", "--since=-2min", "--lines=1000", "--case-sensitive=true",
+			pbsDatastoreErrorsPattern, "--unit=proxmox-backup-proxy.service",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 4,
+		Limit: 10, Cap: mib, exits: search,
+		output: journalMessages,
+	},
+	{
+		// 34 is the user backup on every Debian system. The links are read, not followed.
+		ID:      "pbs-open-datastores",
+		Why:     "Whether a datastore at another path is mounted",
+		Reveals: "Paths of the files named .lock that the user backup has open",
+		Argv: argv{
+			"/usr/bin/find", "/proc", "-maxdepth", "3", "-regextype", "posix-extended",
+			"-regex", `[/]proc/[^/]+`, "-not", "-uid", "34", "-prune",
+			"-o", "-lname", "*/.lock", "-printf", `%l\n`,
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 4,
+		Limit: 10, Cap: mib, exits: search,
+		output: report,
+	},
+	{
+		ID:      "pbs-notifications",
+		Why:     "Failed notifications of a backup server",
+		Reveals: "When notifications were sent or failed, and the boot ID; no message text",
+		Argv: argv{
+			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=json",
+			"--output-fields=PRIORITY", "--reverse", "--since=-7d", "--lines=20",
+			"--case-sensitive=true", "--grep=^(could not notify|notified) via target ",
+			"--unit=proxmox-backup.service",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 4,
+		Limit: 10, Cap: 64 * kib, exits: search,
+		output: journalMetadata,
+	},
+	{
+		ID:      "pbs-certificate",
+		Why:     "Certificate expiry of a backup server",
+		Reveals: "Public certificates; no private key",
+		Argv: argv{
+			"/bin/grep", "-PzasoH", certificatePattern, "/etc/proxmox-backup/proxy.pem",
+		},
+
+		Role: PBS, Rights: Root, Effect: None, Since: 4,
+		Limit: 10, Cap: mib, exits: files,
 		output: filteredFiles,
 	},
 	{

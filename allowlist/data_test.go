@@ -244,7 +244,7 @@ func TestFilesOfForms(t *testing.T) {
 }
 
 func TestBackupServerCredentialsAreNeverRead(t *testing.T) {
-	withoutSecrets := []string{"datastore.cfg", "prune.cfg", "verification.cfg", "sync.cfg"}
+	withoutSecrets := []string{"datastore.cfg", "prune.cfg", "verification.cfg", "sync.cfg", "proxy.pem"}
 	for _, f := range forms {
 		for _, arg := range f.Argv {
 			if under("/etc/proxmox-backup")(arg) && !slices.Contains(withoutSecrets, path.Base(arg)) {
