@@ -49,9 +49,9 @@ func TestDamageWhenASourceIsMissing(t *testing.T) {
 		{"no later logs or listing", "pbs-verify-failed-at-another-path", "offsite", garbled("pbs-snapshot-events"), damaged},
 		{"no outcomes", "pbs-verify-failed-then-pruned", "offsite", garbled("pbs-task-ends"), unknown},
 		{"no log of the collection", "pbs-gc-missing-chunks", "offsite", garbled("pbs-task-ends"), `.complete == false and .servers[0].state == "warning"`},
-		{"older gate", "pbs-corrupt-chunks", "pbs", olderGate, `.servers[0].datastores[0].corrupt_chunks == 3`},
+		{"older gate", "pbs-real-repaired-after-gc", "pbs1", olderGate, `severity("PBS_CORRUPT_CHUNKS") == "info"`},
 		{"damage behind an older gate", "pbs-verify-skips-failed", "offsite", olderGate, `.servers[0].state == "unknown"`},
-		{"older recording", "pbs-corrupt-chunks", "offsite", olderRecording, `.servers[0].datastores[0].corrupt_chunks == 0`},
+		{"older recording", "home-pbs-with-offsite-sync", "offsite", olderRecording, `.servers[0].datastores[0].corrupt_chunks == 0`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -59,6 +59,41 @@ func TestDamageWhenASourceIsMissing(t *testing.T) {
 			answer := replied(t, env, `backup_server_health {"server":"`+c.server+`"}`)
 			if (inquiry{conditions: []string{c.want}}).broken(t, answer) != "" {
 				t.Errorf("want %s, got %s", c.want, answer)
+			}
+		})
+	}
+}
+
+// Without the commands of revision 4, these scenarios hold only what the real server printed.
+func TestRealBackupServerBehindAnOlderGate(t *testing.T) {
+	olderGate := func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if c.Form().Since >= 4 {
+			return fixtures.Answer{Exit: 126, Stderr: []byte("pvelens-gate: refused (no-form)\n")}
+		}
+		return a
+	}
+	const (
+		undamaged = `severity("PBS_VERIFY_FAILED") == null`
+		unmounted = `finding("PBS_DATASTORE_UNAVAILABLE"; "host/pbs1").key == "store-2"`
+		job       = `finding("PBS_JOB_FAILED"; "host/pbs1") | `
+	)
+	for name, want := range map[string]string{
+		"healthy":                      `.complete and (.servers[0] | .state == "ok" and (.reason | test("not checked")))`,
+		"full":                         undamaged + ` and severity("PBS_JOB_FAILED") == "warning"`,
+		"full-then-freed":              undamaged + ` and .servers[0].state == "unknown"`,
+		"unmounted-other-path":         unmounted,
+		"unmounted-other-path-at-boot": unmounted,
+		"wrong-owner-chunks":           job + `.fix | test("owner")`,
+		"empty-index":                  job + `.message | test("damaged index")`,
+		"sync-owner-mismatch":          job + `.fix | test("owner")`,
+		"maintenance-source-of-sync":   `tostring | test("offline maintenance mode") and (test("Anna") | not)`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			env := asktest.Replay(t, scenarios.Cluster(t, "pbs-real-"+name), fixtures.Options{Spoil: olderGate})
+			answer := replied(t, env, `backup_server_health {}`)
+			if (inquiry{conditions: []string{want}}).broken(t, answer) != "" {
+				t.Errorf("want %s, got %s", want, answer)
 			}
 		})
 	}

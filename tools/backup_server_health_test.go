@@ -80,7 +80,7 @@ func TestOnlyBackupServerIsMatchedWithoutItsAddress(t *testing.T) {
 
 func TestGarbledBackupServerIsNeverOK(t *testing.T) {
 	sc := scenarios.Cluster(t, "home-pbs-with-offsite-sync")
-	for _, id := range []string{"pbs-version", "pbs-config", "pbs-jobs", "pbs-usage", "pbs-gc-status", "pbs-verify-failures", "mounts", "disks"} {
+	for _, id := range []string{"pbs-version", "pbs-config", "pbs-job-results", "pbs-datastore-errors", "pbs-notifications", "pbs-certificate", "pbs-usage", "pbs-gc-status", "pbs-verify-failures", "mounts", "disks"} {
 		env := asktest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 			if machine == "pbs" && c.ID() == id {
 				return printed("a new format\n")

@@ -342,17 +342,17 @@ func TestBriefLossOfSSHIsRetried(t *testing.T) {
 }
 
 func TestBackupServerFindingsReachWatchAndThePage(t *testing.T) {
-	in := newInstallation(t, oneProfile).simulate(scenarios.Cluster(t, "pbs-corrupt-chunks"))
+	in := newInstallation(t, oneProfile).simulate(scenarios.Cluster(t, "pbs-gc-missing-chunks"))
 	inbox := in.receiver()
 	in.run("watch")
 	if got := inbox.take(); !strings.Contains(got, "new PBS_") {
 		t.Errorf("received %q", got)
 	}
-	if page := in.run("report", "--html", "-"); !regexp.MustCompile(`<h3><b>.*corrupt`).MatchString(page) {
-		t.Error("the page does not mention the corrupt chunks")
+	if page := in.run("report", "--html", "-"); !regexp.MustCompile(`<h3><b>.*lacks chunks`).MatchString(page) {
+		t.Error("the page does not mention the missing chunks")
 	}
 
-	asleep := scenarios.Cluster(t, "pbs-corrupt-chunks")
+	asleep := scenarios.Cluster(t, "pbs-gc-missing-chunks")
 	for i, m := range asleep.Machines {
 		if m.Role == allowlist.PBS {
 			asleep.Machines[i].Behaviour = fixtures.Refuses

@@ -6,32 +6,74 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // recentDamage is how long a failed verification is presumed to matter if later logs cannot be read.
 const recentDamage = 30 * 24 * time.Hour
 
-// missesChunks searches the logs of garbage collections, unless the last one ended OK.
-func (s *Session) missesChunks(e *Entry, store string, server *estate.BackupServer) bool {
-	last, recorded := server.States[parse.PBSJobID{Kind: parse.PBSGarbageCollection, ID: store}]
-	if !recorded || last.Result == parse.PBSOK || last.Result == parse.PBSNeverRan {
-		return false
+// taskFaults searches the task logs for causes, if a verification or a job's last run needs one.
+func (s *Session) taskFaults(e *Entry, failures []parse.PBSLogEntry, server *estate.BackupServer) map[parse.PBSTask]parse.PBSTaskFaults {
+	troubled := slices.ContainsFunc(server.Jobs, func(job parse.PBSJob) bool {
+		result := server.States[job.PBSJobID].Result
+		return result == parse.PBSFailed || result == parse.PBSWarnings
+	})
+	if !troubled && len(failures) == 0 {
+		return nil
 	}
-	return estate.MissesChunks(store, Tell(s, e, "pbs-task-ends", parse.PBSTaskLogs).Value)
+	return Told(s, e, "pbs-task-faults", parse.ParsePBSTaskFaults, s.missIfAvailable).Value
+}
+
+// findDamage reads what verifications and garbage collections say about a datastore.
+func (s *Session) findDamage(e *Entry, store *estate.Datastore, failures []parse.PBSLogEntry, server *estate.BackupServer) {
+	failures = show.Only(failures, func(entry parse.PBSLogEntry) bool { return entry.Task.Store == store.Name })
+	ends := func() []parse.PBSLogEntry { return Tell(s, e, "pbs-task-ends", parse.PBSTaskLogs).Value }
+	last, recorded := server.States[parse.PBSJobID{Kind: parse.PBSGarbageCollection, ID: store.Name}]
+	if recorded && last.Result != parse.PBSOK && last.Result != parse.PBSNeverRan {
+		store.MissesChunks = estate.MissesChunks(store.Name, ends())
+	}
+	failures, store.Verifications = estate.WithoutUnsaved(failures, server.TaskFaults)
+	damage, known := s.remainingDamage(e, estate.DamageOf(store.Name, failures), *store, server)
+	switch {
+	case len(damage) > 0:
+		store.Damage = s.withNamespaces(e, damage, *store, server)
+		store.SetAsideDoubtful(failures, Tell(s, e, "pbs-snapshot-events", parse.PBSTaskLogs).Value, ends(), server.TaskFaults)
+	case known && !server.FailuresUnread:
+		for _, entry := range failures {
+			store.Verifications[entry.Task] = estate.VerificationRepaired
+		}
+		if store.MissesChunks && estate.PassedSinceCollection(store.Name, ends(), server.Jobs) {
+			store.MissesChunks, store.ChunksRestored = false, true
+		}
+	}
+}
+
+// withNamespaces takes each snapshot's namespace from the task's log, or else from the datastore.
+func (s *Session) withNamespaces(e *Entry, damage estate.Damage, store estate.Datastore, server *estate.BackupServer) estate.Damage {
+	return show.Each(damage, func(f estate.FailedVerification) estate.FailedVerification {
+		f.Namespace = server.TaskFaults[f.Task].Snapshots[f.Snapshot].Namespace
+		if f.Namespace == "" && f.Exists {
+			listed := Tell(s, e, "pbs-snapshots", parse.PBSNamespaces, datastoreDirectory(store, server.Mounts)).Value[f.Snapshot]
+			if len(listed) == 1 {
+				f.Namespace = listed[0]
+			}
+		}
+		return f
+	})
 }
 
 // remainingDamage drops the failed verifications whose snapshots are gone or have passed since.
 // It reads each source only while a failure is left, the largest last.
-func (s *Session) remainingDamage(e *Entry, damage estate.Damage, store estate.Datastore, server *estate.BackupServer) estate.Damage {
+func (s *Session) remainingDamage(e *Entry, damage estate.Damage, store estate.Datastore, server *estate.BackupServer) (_ estate.Damage, known bool) {
 	if directory := datastoreDirectory(store, server.Mounts); len(damage) > 0 && directory != "" && store.Readable() {
 		listing := Tell(s, e, "pbs-snapshots", parse.PBSSnapshots, directory)
 		if !listing.Ok || listing.Lost {
-			return nil // unknown: nothing else shows a snapshot that was deleted by hand
+			return nil, false // nothing else shows a snapshot that was deleted by hand
 		}
 		damage = damage.StillIn(listing.Value)
 	}
 	if len(damage) == 0 {
-		return nil
+		return nil, true
 	}
 	// A log does not say how deep a run went, so a snapshot that exists must have passed by name.
 	ends := Tell(s, e, "pbs-task-ends", parse.PBSTaskLogs)
@@ -39,14 +81,14 @@ func (s *Session) remainingDamage(e *Entry, damage estate.Damage, store estate.D
 		return !f.Exists && f.DisprovedByFullRun(ends.Value, server.Jobs)
 	})
 	if len(damage) == 0 {
-		return nil
+		return nil, true
 	}
 	events := Tell(s, e, "pbs-snapshot-events", parse.PBSTaskLogs)
 	if ends.Ok && events.Ok {
-		return damage.AfterEvents(events.Value)
+		return damage.AfterEvents(events.Value), true
 	}
 	return slices.DeleteFunc(damage.AfterEvents(events.Value), func(f estate.FailedVerification) bool {
 		mayBeLongGone := !f.Exists && server.Now.Sub(time.Unix(f.Task.Started, 0)) > recentDamage
 		return mayBeLongGone || f.DisprovedByFullRun(ends.Value, server.Jobs)
-	})
+	}), false
 }

@@ -29,34 +29,80 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) estate.BackupServer {
 		}
 		return server
 	}
-	var failures []parse.PBSLogEntry
+	var (
+		failures     []parse.PBSLogEntry
+		accessErrors []parse.PBSAccessError
+		aborted      []string
+	)
 	Together(
 		func() {
 			logs := Tell(s, e, "pbs-verify-failures", parse.PBSTaskLogs)
 			failures, server.FailuresUnread = logs.Value, !logs.Ok
 		},
 		func() { server.Zone = s.Zone(e) },
+		func() { server.States = s.backupJobStates(e) },
 		func() {
-			if states := Tell(s, e, "pbs-jobs", parse.PBSJobStates); !states.Lost {
-				server.States = states.Value
-			}
+			logged := Told(s, e, "pbs-datastore-errors", parse.PBSAccessErrors, s.noteIfUnavailable)
+			accessErrors = logged.Value
+			server.Outdated = logged.Cause == show.CauseGateOutdated || logged.Cause == show.CauseNotRecorded
 		},
+		func() {
+			server.Notifications = Told(s, e, "pbs-notifications", parse.PBSNotifications, s.noteIfUnavailable).Value
+		},
+		func() {
+			server.CertificateExpiry = Told(s, e, "pbs-certificate", parse.PBSCertificateExpiry, s.noteIfUnavailable).Value
+		},
+		func() { aborted = Told(s, e, "disk-activity", parse.ReadDiskActivity, s.missIfAvailable).Value.Aborted },
 		func() {
 			if proc := Told(s, e, "node-proc", parse.ParseNodeProc, s.Note).Value; proc != nil && proc.Uptime != nil {
 				server.Boot = s.Judged.Add(-time.Duration(*proc.Uptime) * time.Second)
 			}
 		},
 	)
-	Parallel(server.Datastores, func(i int, _ estate.Datastore) {
-		store := &server.Datastores[i]
+	server.Datastores = Each(server.Datastores, func(store estate.Datastore) estate.Datastore {
 		if store.Removable && store.GCSchedule == "" {
 			store.GCOnUnmount = Tell(s, e, "pbs-gc-on-unmount", parse.PBSGCOnUnmount).Value[store.Name]
 		}
-		s.measureDatastore(e, store, &server)
-		store.MissesChunks = s.missesChunks(e, store.Name, &server)
-		store.Damage = s.remainingDamage(e, estate.DamageOf(store.Name, failures), *store, &server)
+		s.measureDatastore(e, &store, &server)
+		if mount := estate.MountOf(server.Mounts, store.Directory()); mount != nil && store.Readable() {
+			store.ReadOnly = mount.ReadOnly || slices.Contains(aborted, mount.Target)
+		}
+		return store
+	})
+	s.attributeAccessErrors(e, accessErrors, &server)
+	server.TaskFaults = s.taskFaults(e, failures, &server)
+	Parallel(server.Datastores, func(i int, _ estate.Datastore) {
+		s.findDamage(e, &server.Datastores[i], failures, &server)
 	})
 	return server
+}
+
+// missIfAvailable is Miss for a command with a fallback behind older gates and in older recordings.
+func (s *Session) missIfAvailable(host string, err error) {
+	if !Unavailable(err) {
+		s.Miss(host, err)
+	}
+}
+
+// noteIfUnavailable is Miss, except that an older gate or recording is only noted. The check then
+// still counts as run, so that its other alerts can resolve.
+func (s *Session) noteIfUnavailable(host string, err error) {
+	if Unavailable(err) {
+		s.Note(host, err)
+	} else {
+		s.Miss(host, err)
+	}
+}
+
+func (s *Session) backupJobStates(e *Entry) map[parse.PBSJobID]parse.PBSJobState {
+	command := "pbs-job-results"
+	if _, err := Hear(s, e, command, parse.PBSJobStates); Unavailable(err) {
+		command = "pbs-jobs"
+	}
+	if states := Tell(s, e, command, parse.PBSJobStates); !states.Lost {
+		return states.Value
+	}
+	return nil
 }
 
 func (s *Session) backupServerConfig(e *Entry) (estate.BackupServer, error) {
@@ -125,10 +171,12 @@ func (s *Session) measureDatastore(e *Entry, store *estate.Datastore, server *es
 	}
 	directory := datastoreDirectory(*store, server.Mounts)
 	if directory == "" {
+		var leftover map[string]*int64
 		Together(
-			func() { store.CorruptChunks = Tell(s, e, "pbs-gc-logs", parse.PBSGCLogs).Value[store.Name] },
-			func() { store.Usage, store.NoUsage = s.filesystemOf(e, store.PBSDatastore, server) },
+			func() { leftover = Tell(s, e, "pbs-gc-logs", parse.PBSGCLogs).Value },
+			func() { s.locateDatastore(e, store, server) },
 		)
+		store.CorruptChunks = leftover[store.Name]
 		return
 	}
 	Together(
@@ -153,20 +201,6 @@ func (s *Session) corruptChunks(e *Entry, store, directory string) *int64 {
 	}
 	s.Miss(e.Name(), err)
 	return count
-}
-
-// filesystemOf finds the local filesystem that holds a datastore, or says why it cannot.
-func (s *Session) filesystemOf(e *Entry, store parse.PBSDatastore, server *estate.BackupServer) (*parse.NodeFilesystem, string) {
-	path := store.Directory()
-	mount := estate.MountOf(server.Mounts, path)
-	if mount == nil || mount.Target == "/" && !server.UsedSinceBoot(store.Name) { // its disk may have failed to mount
-		return nil, "no separate filesystem is mounted at " + show.ID(path)
-	}
-	df := Tell(s, e, "node-df", parse.DF)
-	if fs := estate.Find(df.Value, func(fs parse.NodeFilesystem) bool { return fs.Target == mount.Target }); fs != nil {
-		return fs, ""
-	}
-	return nil, cmp.Or(df.Why, show.ID(path)+" is not on a local filesystem")
 }
 
 // backupClients returns the storages that point to a backup server, or may do so.

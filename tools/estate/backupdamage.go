@@ -16,7 +16,9 @@ type Damage []FailedVerification
 type FailedVerification struct {
 	// Snapshot is TYPE/ID/TIME, or empty if the task's log names none or is lost.
 	Snapshot string
-	Task     parse.PBSTask
+	// Namespace is its prefix, such as "ns/lab/". It is empty for the root, or if it is unknown.
+	Namespace string
+	Task      parse.PBSTask
 	// Exists is set if the snapshot was seen in the datastore.
 	Exists bool
 }
@@ -121,11 +123,14 @@ func coversDatastore(run parse.PBSTask, jobs []parse.PBSJob) bool {
 // MissesChunks reports whether the latest garbage collection that can tell found a chunk
 // missing. One that is still running, or was cut off, does not disprove the one before it.
 func MissesChunks(store string, ends []parse.PBSLogEntry) bool {
-	var latest parse.PBSLogEntry
+	return lastCollection(store, ends).Event == parse.PBSChunkMissing
+}
+
+func lastCollection(store string, ends []parse.PBSLogEntry) (latest parse.PBSLogEntry) {
 	for _, end := range ends {
 		if end.Task.Kind == parse.PBSGarbageCollection && end.Task.Store == store && end.Task.Started > latest.Task.Started {
 			latest = end
 		}
 	}
-	return latest.Event == parse.PBSChunkMissing
+	return latest
 }

@@ -28,9 +28,16 @@ type BackupServer struct {
 	Jobs       []parse.PBSJob
 	// States is nil if the results of the jobs were not read.
 	States map[parse.PBSJobID]parse.PBSJobState
+	// TaskFaults is read only if a job or a verification had trouble.
+	TaskFaults map[parse.PBSTask]parse.PBSTaskFaults
+	// Notifications has the latest first.
+	Notifications     []parse.PBSNotification
+	CertificateExpiry *time.Time
 
 	// FailuresUnread is set when the task logs could not be searched for failed verifications.
 	FailuresUnread bool
+	// Outdated is set when the gate or recording lacks access errors, notifications and the certificate.
+	Outdated bool
 	// ClientsUnread is set when a cluster that may use the server did not answer.
 	ClientsUnread bool
 	// Boot is when the server started, or zero if that is unknown.
@@ -59,15 +66,26 @@ type Datastore struct {
 	parse.PBSDatastore
 	// Missing is set when the datastore is known not to be mounted.
 	Missing bool
+	// Unmounted is the mount point that it lacks, if that is known.
+	Unmounted string
+	// ReadOnly is set when its filesystem accepts no writes.
+	ReadOnly bool
+	// AccessError is the system error with which the server fails to open it.
+	AccessError string
 	// Usage is nil, and NoUsage says why, if it was not measured.
 	Usage   *parse.NodeFilesystem
 	NoUsage string
-	// CorruptChunks is the count of the last complete garbage collection, if it is known.
+	// CorruptChunks is how many the last complete garbage collection left that no backup needs.
 	CorruptChunks *int64
 	// MissesChunks is set when garbage collection found that chunks of backups do not exist.
 	MissesChunks bool
-	Damage       Damage
-	Snapshots    []parse.PBSSnapshot
+	// ChunksRestored is set instead if all its snapshots have passed a verification since.
+	ChunksRestored bool
+	Damage         Damage
+	// Doubtful is the number of snapshots that failed only in a VerificationDoubtful.
+	Doubtful      int
+	Verifications map[parse.PBSTask]VerificationOutcome
+	Snapshots     []parse.PBSSnapshot
 }
 
 // Readable reports whether the datastore's disks may be accessed.
@@ -77,7 +95,14 @@ func (d Datastore) Readable() bool {
 
 // Blocked reports whether nothing can be written to the datastore.
 func (d Datastore) Blocked() bool {
-	return d.Missing || d.Maintenance != "" || d.Usage != nil && ValueOr(d.Usage.Available, 1) == 0
+	return d.Missing || d.Maintenance != "" || d.Unwritable()
+}
+
+// Unwritable reports whether the datastore's filesystem refuses the server's writes.
+func (d Datastore) Unwritable() bool {
+	fs := ValueOr(d.Usage, parse.NodeFilesystem{})
+	full := ValueOr(fs.Available, 1) == 0 || ValueOr(fs.Inodes, 0) > 0 && ValueOr(fs.InodesUsed, 0) == *fs.Inodes
+	return full || d.ReadOnly || d.AccessError != ""
 }
 
 // A DatastoreClient is a Proxmox VE storage on a backup server.

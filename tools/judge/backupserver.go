@@ -12,17 +12,6 @@ import (
 
 func init() {
 	registerRules(Rule{
-		Code:      "PBS_CORRUPT_CHUNKS",
-		Severity:  Critical,
-		Priority:  priorityNoBackup,
-		Keyed:     true,
-		Why:       "A datastore has corrupt chunks. Backups that use them cannot be restored completely.",
-		Detection: "The last complete garbage collection counted bad chunks that backups still refer to.",
-		Remedy: &Remedy{
-			Advice: "Check the server's disks and memory. Then verify all of datastore {key} with Skip Verified cleared. " +
-				"When that has finished, back up the affected guests. The count is updated by the next garbage collection.",
-		},
-	}, Rule{
 		Code:     "PBS_DATASTORE_FULL",
 		Severity: Warning,
 		Compare:  ">=", Warning: 85, Critical: 95, Unit: "percent",
@@ -35,12 +24,16 @@ func init() {
 				"frees the space about a day after a backup is pruned.",
 		},
 	}, Rule{
-		Code:      "PBS_DATASTORE_UNAVAILABLE",
-		Severity:  Critical,
-		Priority:  priorityStorage,
-		Keyed:     true,
-		Why:       "A datastore's disk or share is not mounted, so backups and restores fail.",
-		Detection: "A datastore under /mnt/datastore has no .chunks directory. Unplugged removable datastores are not reported.",
+		Code:     "PBS_DATASTORE_UNAVAILABLE",
+		Severity: Critical,
+		Priority: priorityStorage,
+		Keyed:    true,
+		Why:      "A datastore is not mounted, is read-only or cannot be opened, so backups to it fail.",
+		Detection: "It has no .chunks directory, its filesystem is absent or read-only, or the server logged within two " +
+			"minutes that it cannot open it. Unplugged removable datastores are not reported.",
+		Notes: "Outside /mnt/datastore/NAME, a filesystem is absent if /etc/fstab, a mount unit or the server's open " +
+			"lock file says where it belongs. A wrong owner shows once the proxy has restarted, and only if garbage " +
+			"collection is scheduled. Until then, it makes tasks fail.",
 		Remedy: &Remedy{
 			Advice:   "Mount the disk or share, or import the ZFS pool, that holds datastore {key}.",
 			Commands: []Command{onNode("systemctl", "--failed")},
@@ -105,7 +98,8 @@ type DatastoreHealth struct {
 	UsedBytes      *int64               `json:"used_bytes,omitempty"`
 	AvailableBytes *int64               `json:"available_bytes,omitempty"`
 	UsedRatio      *float64             `json:"used_ratio,omitempty"`
-	CorruptChunks  *int64               `json:"corrupt_chunks,omitempty"`
+	// CorruptChunks is 0 if no backup is known to need one. The server does not count those that are needed.
+	CorruptChunks *int64 `json:"corrupt_chunks,omitempty"`
 }
 
 type serverCheck struct {
@@ -135,6 +129,8 @@ func (j Judge) BackupServer(server estate.BackupServer, hostFindings ...*Finding
 	case server.FailuresUnread:
 		state = estate.Unknown
 		health.Reason = "earlier verifications could not be read"
+	case server.Outdated:
+		health.Reason = "access errors, notifications and the certificate were not checked: the gate or recording is too old"
 	}
 	for _, store := range server.Datastores {
 		health.Datastores = append(health.Datastores, c.datastore(store))
@@ -142,6 +138,8 @@ func (j Judge) BackupServer(server estate.BackupServer, hostFindings ...*Finding
 	for _, job := range server.Jobs {
 		health.Jobs = append(health.Jobs, c.job(job))
 	}
+	c.certificate()
+	c.notifications()
 	show.Sort(health.Jobs, func(a, b BackupServerJob) int {
 		return cmp.Or(strings.Compare(a.Datastore, b.Datastore), cmp.Compare(a.Kind, b.Kind))
 	})
@@ -180,7 +178,7 @@ func (c *serverCheck) offline() {
 func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 	row := DatastoreHealth{
 		Datastore: show.Clean(store.Name), State: estate.HealthOK, Path: show.Clean(store.Directory()), Removable: store.Removable,
-		Backend: store.Backend, Maintenance: store.Maintenance, CorruptChunks: store.CorruptChunks,
+		Backend: store.Backend, Maintenance: store.Maintenance,
 	}
 	name := "datastore " + show.ID(store.Name)
 	earlier := len(c.found)
@@ -190,9 +188,7 @@ func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 		row.Reason = "its removable device is not mounted"
 	case store.Missing:
 		row.State = stateOffline
-		f := c.find("PBS_DATASTORE_UNAVAILABLE", "", name+" is unavailable").keyed(store.Name).
-			detail("There is no chunk store at " + show.ID(store.Directory()) + ".")
-		c.blocks(f, store)
+		c.unmounted(store)
 	case !store.Readable():
 		row.State = stateOffline
 	case store.Backend == parse.PBSBackendS3:
@@ -207,20 +203,52 @@ func (c *serverCheck) datastore(store estate.Datastore) DatastoreHealth {
 	if store.Maintenance != "" {
 		c.maintenance(store)
 	}
-	collected := c.server.States[parse.PBSJobID{Kind: parse.PBSGarbageCollection, ID: store.Name}].Finished()
-	switch corrupt := store.CorruptChunks; {
-	case corrupt == nil && collected && row.State == estate.HealthOK:
-		row.State = estate.Unknown
-		row.Reason = "the number of corrupt chunks could not be read"
-		c.undecided(show.CauseNotInspectable, name+": "+row.Reason)
-	case corrupt != nil && *corrupt > 0:
-		c.find("PBS_CORRUPT_CHUNKS", "", name+" has "+show.Many(int(*corrupt), "corrupt chunk"), measured("corrupt_chunks", corrupt, "errors")...).
-			keyed(store.Name).countingErrors(*corrupt).explains(corruptionCause(c.subject, store.Name))
-	}
-	c.damage(store)
+	c.unusable(store)
+	c.damage(store, &row)
 	c.missingJobs(store)
 	row.State = worstOr(row.State, c.found[earlier:])
 	return row
+}
+
+func (c *serverCheck) unavailable(store estate.Datastore, state string) *Finding {
+	f := c.find("PBS_DATASTORE_UNAVAILABLE", "", "datastore "+show.ID(store.Name)+" "+state).keyed(store.Name)
+	c.blocks(f, store)
+	return f
+}
+
+// explainsMount lists the findings about a mount under f. Those about filesystems name the server
+// as a node.
+func (c *serverCheck) explainsMount(f *Finding, target string) *Finding {
+	node := "node/" + cmp.Or(c.server.Node, c.server.Name)
+	return f.explains(nodeMountCause(c.subject, target)).explains(nodeMountCause(node, target))
+}
+
+func (c *serverCheck) unmounted(store estate.Datastore) {
+	f := c.explainsMount(c.unavailable(store, "is unavailable"), cmp.Or(store.Unmounted, store.Directory()))
+	if store.Unmounted != "" {
+		f.detail("Nothing is mounted at " + show.ID(store.Unmounted) + ".")
+	} else {
+		f.detail("There is no chunk store at " + show.ID(store.Directory()) + ".")
+	}
+}
+
+// unusable reports a datastore that is mounted, but takes no backups.
+func (c *serverCheck) unusable(store estate.Datastore) {
+	switch {
+	case store.Missing:
+	case store.ReadOnly && store.Maintenance == "":
+		mount := estate.MountOf(c.server.Mounts, store.Directory())
+		c.explainsMount(c.unavailable(store, "is on a read-only filesystem"), mount.Target).
+			detail("Backups, pruning and garbage collection fail.").remedy(Remedy{
+			Advice:   "Check the kernel log for disk errors, and repair any. Then mount " + show.ID(mount.Target) + " read-write.",
+			Commands: []Command{onNode("dmesg", "-T", "--level=emerg,alert,crit,err,warn")},
+		})
+	case store.AccessError != "":
+		c.unavailable(store, "cannot be opened: "+show.Quote(store.AccessError)).remedy(Remedy{
+			Advice:   serverJobFaults[cmp.Or(parse.PBSJobFaultOf(store.AccessError), parse.PBSDiskFault)].advice,
+			Commands: []Command{onNode("ls", "-la", operand(store.Directory()))},
+		})
+	}
 }
 
 func (c *serverCheck) usage(store estate.Datastore, row *DatastoreHealth) {
@@ -235,10 +263,13 @@ func (c *serverCheck) usage(store estate.Datastore, row *DatastoreHealth) {
 		summary = " has used " + show.Percent(inodes) + " of its inodes"
 	}
 	f := c.measure("PBS_DATASTORE_FULL", "datastore "+show.ID(store.Name)+summary, "used", ratio*100).keyed(store.Name)
-	if *fs.Available == 0 {
+	if ratio >= 1 {
 		f.explains(datastoreCause(c.subject, store.Name))
 	}
 	if mount := estate.MountOf(c.server.Mounts, store.Directory()); mount != nil {
+		if mount.Target == "/" {
+			row.Reason = "on the root filesystem"
+		}
 		host := cmp.Or(c.server.Node, c.server.Name)
 		pool, _, _ := strings.Cut(mount.Source, "/")
 		f.explains(spaceCause("", host, mount.Target))

@@ -5,25 +5,36 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
 // repairAdvice avoids a plain rerun, which skips the damaged snapshots and ends OK.
 func repairAdvice(store string) string {
-	return "Check the server's disks and memory. Then verify all of datastore " + store + " with Skip Verified cleared. " +
-		"Back up the affected guests again, and delete the snapshots that still fail, or pull them again with Re-sync Corrupt."
+	return "Check the server's disks, memory and free space. Then verify all of datastore " + store + " with Skip Verified cleared. " +
+		"Back up the affected guests again, and delete the snapshots that still fail, or pull them again with Re-sync Corrupt. " +
+		"Finally, verify all of it once more."
 }
 
 func init() {
 	registerRules(Rule{
+		Code:     "PBS_CORRUPT_CHUNKS",
+		Severity: Info,
+		Priority: priorityNoBackup,
+		Keyed:    true,
+		Why:      "A datastore had corrupt chunks, which have been replaced or whose backups are gone.",
+		Detection: "The last complete garbage collection counted leftover bad chunks. One that a backup still needs " +
+			"is not in that count, and is reported as PBS_MISSING_CHUNKS.",
+		Remedy: &Remedy{Advice: "Garbage collection removes them after a day. If new ones appear, check the server's disks and memory."},
+	}, Rule{
 		Code:     "PBS_MISSING_CHUNKS",
 		Severity: Critical,
 		Priority: priorityNoBackup,
 		Keyed:    true,
 		Why:      "Backups in a datastore refer to chunks that do not exist, and cannot be restored completely.",
 		Detection: "The log of the latest garbage collection reports a non-existent chunk. It clears when a garbage " +
-			"collection finishes without one.",
-		Remedy: &Remedy{Advice: repairAdvice("{key}") + " The next garbage collection shows whether any chunk is still missing."},
+			"collection finishes without one, or the whole datastore passes a verification that skips nothing.",
+		Remedy: &Remedy{Advice: repairAdvice("{key}")},
 	}, Rule{
 		Code:     "PBS_VERIFY_FAILED",
 		Severity: Critical,
@@ -34,7 +45,10 @@ func init() {
 			"prune or sync, or has passed a verification, or when a verification that covers it has skipped nothing.",
 		Notes: "All verification logs that the server still has are read, including manual runs " +
 			"and verify-new. A failure is forgotten when the server deletes its log. An " +
-			"aborted verification is a warning, not a sign of damage.\n" +
+			"aborted verification is a warning, not a sign of damage. Nor is one that " +
+			"could not save its results, as on a full disk. An older gate hides that reason, so " +
+			"a run that failed on every snapshot gives unknown if the datastore cannot be " +
+			"written to, or garbage collection has since found all chunks.\n" +
 			"Snapshots of guests in a mounted datastore at /mnt/datastore/NAME can be listed, " +
 			"and clear when they are gone. Others clear after a prune or sync that removed " +
 			"them and ended OK, or a verification of the same scope or the whole datastore " +
@@ -47,7 +61,33 @@ func init() {
 }
 
 // damage reports what garbage collections and verifications found wrong in a datastore.
-func (c *serverCheck) damage(store estate.Datastore) {
+func (c *serverCheck) damage(store estate.Datastore, row *DatastoreHealth) {
+	name := "datastore " + show.ID(store.Name)
+	leftover := store.CorruptChunks
+	collected := c.server.States[parse.PBSJobID{Kind: parse.PBSGarbageCollection, ID: store.Name}].Finished()
+	switch {
+	case store.MissesChunks || len(store.Damage) > 0:
+		row.Reason = "has damaged backups"
+		c.damagedBackups(store)
+	case store.Doubtful > 0:
+		row.State = estate.Unknown
+		row.Reason = "a verification probably could not save its results for " + show.Many(store.Doubtful, "snapshot") +
+			"; repeat it with Skip Verified cleared"
+		c.undecided(show.CauseNotInspectable, name+": "+row.Reason)
+	case leftover == nil && collected && row.State == estate.HealthOK:
+		row.State = estate.Unknown
+		row.Reason = "the number of corrupt chunks could not be read"
+		c.undecided(show.CauseNotInspectable, name+": "+row.Reason)
+	case leftover != nil && !store.Missing:
+		row.CorruptChunks = new(int64(0))
+	}
+	if leftover != nil && *leftover > 0 {
+		summary := name + " still holds " + show.Many(int(*leftover), "corrupt chunk") + " that no backup needs"
+		c.find("PBS_CORRUPT_CHUNKS", "", summary, measured("corrupt_chunks", leftover, "errors")...).keyed(store.Name).countingErrors(*leftover)
+	}
+}
+
+func (c *serverCheck) damagedBackups(store estate.Datastore) {
 	name := "datastore " + show.ID(store.Name)
 	cause := corruptionCause(c.subject, store.Name)
 	if store.MissesChunks {
@@ -60,7 +100,7 @@ func (c *serverCheck) damage(store estate.Datastore) {
 	var snapshots []string
 	for _, failure := range store.Damage {
 		if failure.Snapshot != "" {
-			snapshots = append(snapshots, show.ID(failure.Snapshot))
+			snapshots = append(snapshots, show.ID(failure.Namespace+failure.Snapshot))
 		}
 	}
 	summary := name + " has snapshots that failed verification"

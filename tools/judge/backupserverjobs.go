@@ -19,9 +19,9 @@ func init() {
 		Keyed:    true,
 		Why:      "The last garbage collection, prune, verify or sync job on a backup server failed or was interrupted.",
 		Detection: "Read from the job's state file. It is critical if verification found a bad backup, and " +
-			"information if the job is no longer scheduled.",
+			"information if that has been repaired or the job is no longer scheduled.",
 		Remedy: &Remedy{
-			Advice:   "Read the task's log on the backup server under Administration → Tasks, then run the job again.",
+			Advice:   "Find the task's UPID, read its log with proxmox-backup-manager task log UPID, then run the job again.",
 			Commands: []Command{onNode("proxmox-backup-manager", "task", "list", "--all", "true")},
 		},
 	}, Rule{
@@ -62,7 +62,7 @@ func init() {
 			"that it could not read, copy or remove.",
 		Detection: "Read from the job's state file. It is informational for a prune, verify or sync job that is no longer scheduled.",
 		Remedy: &Remedy{
-			Advice:   "Read the warnings in the task's log on the backup server under Administration → Tasks.",
+			Advice:   "Find the task's UPID, and read the warnings with proxmox-backup-manager task log UPID.",
 			Commands: []Command{onNode("proxmox-backup-manager", "task", "list", "--all", "true")},
 		},
 	})
@@ -224,7 +224,7 @@ func (c *serverCheck) jobOverdue(job parse.PBSJob, last parse.PBSJobState) {
 	f := c.find("PBS_JOB_OVERDUE", "", summary, fact("schedule", job.Schedule)).keyed(jobKey(job.Kind, job.ID)).
 		detail("Its schedule is " + show.Quote(job.Schedule) + ".")
 	for _, store := range c.server.Datastores {
-		if store.Name != job.Store || store.Maintenance == "" && !store.Missing {
+		if store.Name != job.Store || !store.Blocked() {
 			continue
 		}
 		f.causedBy(datastoreCause(c.subject, store.Name))
@@ -241,6 +241,11 @@ func (c *serverCheck) jobFailed(job parse.PBSJob, last parse.PBSJobState) {
 	if last.Result == parse.PBSFailed && fault != parse.PBSAborted {
 		summary = jobName(job) + " failed: " + show.Because(last.Message, "no reason was recorded")
 	}
+	outcome := ofLastRun(last, c.storeOf(job).Verifications)
+	if fault == parse.PBSFoundDamage && (outcome == estate.VerificationUnsaved || outcome == estate.VerificationDoubtful) {
+		fault = parse.PBSCannotWrite
+		summary = jobName(job) + show.Either(outcome == estate.VerificationDoubtful, " probably", "") + " could not save its results"
+	}
 	foundCorruption := job.Kind == parse.PBSVerify && fault == parse.PBSFoundDamage
 	if foundCorruption {
 		severity = Critical
@@ -248,11 +253,16 @@ func (c *serverCheck) jobFailed(job parse.PBSJob, last parse.PBSJobState) {
 	failedAt := cmp.Or(last.Ended, last.Started).Unix()
 	f := c.find("PBS_JOB_FAILED", severity, summary, fact("at", show.At(failedAt))).failingSince(failedAt).
 		keyed(jobKey(job.Kind, job.ID))
-	f.explainServerJobFault(last.Message)
-	if c.storeOf(job).Blocked() {
-		f.causedBy(datastoreCause(c.subject, job.Store))
+	c.explainRun(f, last, fault)
+	for _, store := range c.server.Datastores {
+		isSource := job.Kind == parse.PBSSync && job.Remote == "" && store.Name == job.RemoteStore
+		if store.Name == job.Store && store.Blocked() || isSource && (!store.Readable() || store.AccessError != "") {
+			f.causedBy(datastoreCause(c.subject, store.Name))
+		}
 	}
 	switch {
+	case foundCorruption && outcome == estate.VerificationRepaired:
+		f.expected("Those snapshots have since passed a verification or been removed.")
 	case foundCorruption:
 		f.causedBy(corruptionCause(c.subject, job.Store)).advise(repairAdvice(show.ID(job.Store)))
 	case !c.automatic(job):
@@ -267,7 +277,10 @@ func (c *serverCheck) jobWarned(job parse.PBSJob, last parse.PBSJobState) {
 	}
 	f := c.find("PBS_JOB_WARNINGS", "", jobName(job)+" ended with "+warnings, fact("at", show.At(last.Ended.Unix()))).
 		failingSince(last.Ended.Unix()).keyed(jobKey(job.Kind, job.ID))
+	c.explainRun(f, last, 0)
 	switch {
+	case job.Kind == parse.PBSGarbageCollection && c.storeOf(job).ChunksRestored:
+		f.expected("Chunks were missing, but all snapshots have since passed a verification.")
 	case job.Kind == parse.PBSGarbageCollection:
 		f.detail("It warns about missing chunks, without which backups cannot be restored, and about stray index files.").
 			mayFollowFrom(corruptionCause(c.subject, job.Store))

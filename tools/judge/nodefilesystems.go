@@ -25,7 +25,7 @@ func init() {
 		Detection: "Reads df for local disks, ZFS datasets with a quota, and /run, /tmp, /dev/shm and /var/log in memory. Usage is used / (used + available), as df computes it. One level lower with 256 GiB free. A filesystem that holds a storage is reported as STORAGE_FULL.",
 		Remedy: &Remedy{
 			Advice:   "Find what is using the space.",
-			Commands: []Command{onNode("du", "-xhd2", "{key}")},
+			Commands: []Command{onNode("du", "-xhd1", "{key}")}, // a datastore has 65,536 directories at depth 2
 		},
 	}, Rule{
 		Code:      "NODE_FS_READ_ONLY",
@@ -51,7 +51,7 @@ func init() {
 		Detection: "Reads inode usage from df. Btrfs and FAT are skipped.",
 		Remedy: &Remedy{
 			Advice:   "Find the directory with the most files.",
-			Commands: []Command{onNode("du", "--inodes", "-xd3", "{key}")},
+			Commands: []Command{onNode("du", "--inodes", "-xd3", "-t1000", "{key}")},
 		},
 	}, Rule{
 		Code:      "NODE_ROOTFS_FULL",

@@ -24,7 +24,9 @@ type datedCertificate struct {
 	}
 }
 
-var certificatePaths = []string{"/etc/pve/pve-root-ca.pem", "/etc/pve/local/pve-ssl.pem", "/etc/pve/local/pveproxy-ssl.pem"}
+const pbsCertificatePath = "/etc/proxmox-backup/proxy.pem"
+
+var certificatePaths = []string{"/etc/pve/pve-root-ca.pem", "/etc/pve/local/pve-ssl.pem", "/etc/pve/local/pveproxy-ssl.pem", pbsCertificatePath}
 
 // firstCertificates returns the first certificate of each file, by path. The others in a
 // file are its chain.
@@ -65,6 +67,19 @@ func CertificateFiles(out []byte) ([]Certificate, []Note, error) {
 		}
 	}
 	return list, nil, nil
+}
+
+// PBSCertificateExpiry parses the command pbs-certificate, which has the same format.
+func PBSCertificateExpiry(out []byte) (*time.Time, []Note, error) {
+	found, err := firstCertificates(out)
+	if err != nil {
+		return nil, nil, err
+	}
+	c, ok := found[pbsCertificatePath]
+	if !ok {
+		return nil, nil, errors.New("proxy.pem is missing or unreadable")
+	}
+	return new(c.Body.Validity.NotAfter.UTC()), nil, nil
 }
 
 // RedactCertificates reduces the output of certificate-files to the validity dates, for

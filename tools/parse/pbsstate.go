@@ -48,7 +48,7 @@ var (
 	}
 )
 
-// PBSJobStates reads the output of pbs-jobs, which has one piece of a state file per line:
+// PBSJobStates reads the output of pbs-job-results or pbs-jobs, one piece of a state file per line:
 //
 //	/var/lib/proxmox-backup/jobstates/prunejob-daily.json:"OK"
 //	/var/lib/proxmox-backup/jobstates/prunejob-daily.json:"endtime":1795910500
@@ -99,12 +99,24 @@ func (s PBSJobState) with(piece string) PBSJobState {
 	case `"count"`:
 		s.Warnings = parseInt(value)
 	case `"message"`:
-		s.Message = strings.Trim(value, ` "\`)
+		s.Message = pbsErrorText(value)
 	default:
+		if strings.HasSuffix(piece, pbsMaintenanceError) {
+			s.Message = piece
+		}
 		s.Result = cmp.Or(pbsResults[key], s.Result)
 	}
 	return s
 }
+
+// pbsErrorText removes a maintenance message, and the opening quote of a path that was withheld.
+func pbsErrorText(value string) string {
+	text := strings.SplitAfter(strings.Trim(value, ` "\`), pbsMaintenanceError)[0]
+	return strings.TrimSuffix(text, " '")
+}
+
+// Ran reports whether task is the job's last run.
+func (s PBSJobState) Ran(task PBSTask) bool { return s.task != "" && s.task == task.upid }
 
 // Finished reports whether the last run reached its end without an error.
 func (s PBSJobState) Finished() bool { return s.Result == PBSOK || s.Result == PBSWarnings }
@@ -164,7 +176,8 @@ func PBSUsage(out []byte) (*NodeFilesystem, []Note, error) {
 
 var pbsChunksLine = regexp.MustCompile(`^"still-bad": ?(\d{1,18})$`)
 
-// PBSCorruptChunks reads the output of pbs-gc-status. It returns nil if there is no count.
+// PBSCorruptChunks reads the output of pbs-gc-status: the number of corrupt chunks that no backup
+// needs any more. It returns nil if there is no count.
 func PBSCorruptChunks(out []byte) (*int64, []Note, error) {
 	counts, notes, err := eachMatch("garbage collection status", `"still-bad":COUNT`, out, pbsChunksLine,
 		func(m []string) *int64 { return parseInt(m[1]) })

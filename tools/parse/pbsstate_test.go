@@ -19,6 +19,9 @@ func FuzzPBSParsers(f *testing.F) {
 	f.Add("/var/log/proxmox-backup/tasks/2F/" + task + "verificationjob:main\\x3av\\x2d1:root@pam::vm/101/2026-11-29T02:30:01Z\n")
 	f.Add("/var/log/proxmox-backup/tasks/archive:" + task + "verify:main:\n")
 	f.Add("datastore: usb\n\tgc-on-unmount true\n")
+	f.Add("1798318020.001204 pbs proxmox-backup-proxy[129]: read fs info on \"/x\" failed - EIO: I/O error\n")
+	f.Add("/backup/.lock\n")
+	f.Add(`{"PRIORITY":"3","__REALTIME_TIMESTAMP":"1798318020001204"}`)
 	f.Fuzz(func(t *testing.T, input string) {
 		reportsGarbage(t, ParsePBSConfig, input)
 		reportsGarbage(t, PBSVersion, input)
@@ -29,6 +32,10 @@ func FuzzPBSParsers(f *testing.F) {
 		reportsGarbage(t, PBSSnapshots, input)
 		reportsGarbage(t, PBSTaskLogs, input)
 		reportsGarbage(t, PBSGCOnUnmount, input)
+		reportsGarbage(t, ParsePBSTaskFaults, input)
+		reportsGarbage(t, PBSAccessErrors, input)
+		reportsGarbage(t, PBSOpenDatastores, input)
+		reportsGarbage(t, PBSNotifications, input)
 		states, _, _ := PBSJobStates([]byte(input))
 		for id, state := range states {
 			if state.Result == PBSOK && state.Ended == nil {

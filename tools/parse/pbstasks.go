@@ -105,13 +105,17 @@ func pbsEventOf(phrase string) (event PBSEvent, snapshot string) {
 	return 0, ""
 }
 
-// pbsTaskOf decodes a task's type and ID. The store is empty for a type that is not known.
-func pbsTaskOf(upid, taskType, id string) PBSTask {
-	id = pbsEscape.ReplaceAllStringFunc(strings.ReplaceAll(id, "-", "/"), func(escape string) string {
+// pbsUnescape decodes a task's ID, which is escaped like the name of a systemd unit.
+func pbsUnescape(id string) string {
+	return pbsEscape.ReplaceAllStringFunc(strings.ReplaceAll(id, "-", "/"), func(escape string) string {
 		code, _ := strconv.ParseUint(escape[2:], 16, 8)
 		return string(rune(code))
 	})
-	store, rest, _ := strings.Cut(id, ":")
+}
+
+// pbsTaskOf decodes a task's type and ID. The store is empty for a type that is not known.
+func pbsTaskOf(upid, taskType, id string) PBSTask {
+	store, rest, _ := strings.Cut(pbsUnescape(id), ":")
 	task := PBSTask{Store: store, Started: pbsTaskStart(upid).Unix(), upid: upid}
 	switch taskType {
 	case "garbage_collection":

@@ -43,6 +43,7 @@ var encodedOutput = map[string]func(out []byte, rename func(string) string) []by
 	"node-history":        parse.RenameRRDFiles,
 	"guest-history":       parse.RenameRRDFiles,
 	"guest-history-month": parse.RenameRRDFiles,
+	"pbs-certificate":     func(out []byte, _ func(string) string) []byte { return parse.RedactCertificates(out) },
 	"certificate-files":   func(out []byte, _ func(string) string) []byte { return parse.RedactCertificates(out) },
 }
 
