@@ -17,7 +17,69 @@ var firewallCommands = []Form{
 		Limit: 10, Cap: 8 * mib, exits: files,
 		output: filteredFiles,
 	},
+	{
+		ID:  "firewall-config",
+		Why: "Ports and connections that the firewall blocks",
+		Reveals: "What firewall-rules does, and enabled outbound rules, output policies, and the " +
+			"options for the backend, the IP filter and connection tracking helpers; no comments",
+		Argv: argv{
+			"/bin/grep", "-rasoiE", "--include=cluster.fw", "--include=host.fw",
+			"--include=[1-9]*.fw", "--exclude-dir=priv", firewallConfigPattern,
+			"/etc/pve/firewall", "/etc/pve/nodes",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None, Since: 4,
+		Limit: 10, Cap: 8 * mib, exits: files,
+		output: filteredFiles,
+	},
+	{
+		ID:      "firewall-errors",
+		Why:     "A firewall that cannot apply its configuration",
+		Reveals: "When its updates failed in the last minute, and the boot ID; no message text",
+		Argv: argv{
+			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=json",
+			"--output-fields=SYSLOG_IDENTIFIER", "--reverse", "--since=-1min", "--lines=5",
+			"--case-sensitive=true", firewallErrorsPattern,
+			"--unit=pve-firewall.service", "--unit=proxmox-firewall.service",
+		},
+
+		Role: PVE, Rights: Root, Effect: None, Since: 4,
+		Limit: 10, Cap: 64 * kib, exits: search,
+		output: journalMetadata,
+	},
+	{
+		ID:      "firewall-load-errors",
+		Why:     "Firewall rules that are not in effect",
+		Reveals: "A subset of firewall-errors",
+		Argv: argv{
+			"/usr/bin/journalctl", "--no-pager", "--quiet", "--output=json",
+			"--output-fields=SYSLOG_IDENTIFIER", "--reverse", "--since=-1min", "--lines=5",
+			"--case-sensitive=true", firewallLoadErrorsPattern,
+			"--unit=pve-firewall.service", "--unit=proxmox-firewall.service",
+		},
+
+		Role: PVE, Rights: Root, Effect: None, Since: 4,
+		Limit: 10, Cap: 64 * kib, exits: search,
+		output: journalMetadata, variantOf: "firewall-errors",
+	},
 }
+
+// firewallErrorsPattern leaves out the error that only says that pve-cluster is stopped.
+const firewallErrorsPattern = `--grep=^(status update error|error updating firewall rules): ` +
+	`(?!Connection refused)`
+
+// firewallLoadErrorsPattern also leaves out what pve-firewall reports after loading its IP rules.
+const firewallLoadErrorsPattern = firewallErrorsPattern +
+	`(?!unable to apply firewall changes|ebtables_restore_cmdlist)`
+
+// firewallConfigPattern matches a well-formed line up to the # that starts its comment.
+const firewallConfigPattern = `^\s*(\[[a-z]+(\s+[a-z0-9_-]+)?\]` +
+	`|(enable|dhcp|ipfilter|nftables):\s*[0-9]+|policy_(in|out):\s*(ACCEPT|DROP|REJECT)` +
+	`|nf_conntrack_helpers:\s*[a-z,-]+` +
+	`|(IN|OUT|GROUP)\s+[a-z0-9_()/-]+(\s+--?[a-z-]+ [a-z0-9_.:/,+-]+)*` +
+	`|([a-z][a-z0-9_-]+\s+|!\s*)?[0-9a-f]*[.:][0-9a-f.:/-]+` + // an alias, or an address in a set
+	`|(!\s*)?(dc/|guest/)?[a-z][a-z0-9_-]+` + // an alias in a set
+	`)\s*(#|$)`
 
 // firewallRulesPattern matches a well-formed line up to the # that starts its comment.
 const firewallRulesPattern = `^\s*(\[[a-z]+(\s+[a-z0-9_-]+)?\]` +

@@ -112,9 +112,13 @@ var (
 		"package-states": {regexp.MustCompile(`(?m)\t[uihrp][ncHUFWti][R ]?$`), verbatim},
 		"zpool-state":    {regexp.MustCompile(`\[[U_]+\]`), verbatim},
 		"node-hardware":  {regexp.MustCompile(`PRODUCT=.*`), verbatim},
-		"firewall-rules": {regexp.MustCompile(`\b\w+\((?:ACCEPT|DROP|REJECT)\)|-(?:[ds]port|p|proto) [\w,:-]+`), verbatim},
 		"node-proc":      {regexp.MustCompile(`(?s).+`), verbatim},
+
+		"firewall-rules":  {firewallSyntax, verbatim},
+		"firewall-config": {firewallSyntax, verbatim},
 	}
+
+	firewallSyntax = regexp.MustCompile(`\b[\w/]+\((?:ACCEPT|DROP|REJECT)\)|(?:-(?:[ds]port|p|proto)|nf_conntrack_helpers:) [\w,:-]+`)
 
 	// guestNameIn finds the VMID and name of a guest in .rrd and in configuration files.
 	guestNameIn = regexp.MustCompile(`(?m)(?:^pve[^/]*-vm[^/]*|/lxc|/qemu-server)/(\d+)(?::[^:\n]*:|\.conf:(?:host)?name: *)([\w.-]+)`)
