@@ -19,6 +19,7 @@ type ServiceList struct {
 	Items            []servicelist.Row `json:"items"`
 	NotInspected     []servicelist.Gap `json:"not_inspected"`
 	MoreNotInspected int               `json:"more_not_inspected,omitempty"`
+	LinkNote         string            `json:"link_note,omitempty"`
 
 	now     time.Time
 	summary string
@@ -54,6 +55,7 @@ var listServices = Define("list_services", "List services with their ports and l
 		}
 		out.InShort = show.Join(" ", out.summary, countNotInspected(out.NotInspected), servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		out.LinkNote = servicelist.LinkNote(out.Items)
 		if inBrief(s) {
 			show.Without(out.Items, "unit", "node")
 			for i, gap := range out.NotInspected {
@@ -109,7 +111,7 @@ func servicesNotRunning(rows []servicelist.Row) string {
 
 // Tables shows the services to people.
 func (l *ServiceList) Tables() []show.Table {
-	footer := show.Table{}.Noted(l.summary, show.If(l.Truncated, l.Page.Note("rows"))).Noted(servicelist.ReachNotes(l.Items)...)
+	footer := show.Table{}.Noted(l.summary, show.If(l.Truncated, l.Page.Note("rows")), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
 	for _, gap := range l.NotInspected {
 		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))
 	}

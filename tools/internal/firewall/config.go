@@ -1,5 +1,5 @@
-// Package firewall works out whom the Proxmox VE firewall admits to a port, as pve-firewall 6
-// does for IPv4. It is pure: package survey collects the data.
+// Package firewall works out what the Proxmox VE firewall lets through, as pve-firewall 6 (iptables)
+// and proxmox-firewall 1.2 (nftables) do for IPv4. It is pure: package survey collects the data.
 package firewall
 
 import (
@@ -16,21 +16,44 @@ type Config struct {
 	cluster file
 	nodes   map[string]*file
 	guests  map[int]*file
+	// blacklist holds the members of the IP set of that name.
+	blacklist spans
+	// inboundOnly is set if outbound rules and the choice of backend were not read.
+	inboundOnly bool
 }
 
 type file struct {
-	enabled *bool
-	policy  action
-	noDHCP  bool
-	rules   []rule
-	aliases map[string]string
-	sets    map[string][]string
-	groups  map[string][]rule
+	enabled                    *bool
+	policies                   [2]action // by direction
+	noDHCP, ipFilter, nftables bool
+	helpers                    []string // of connection tracking
+	rules                      []rule
+	aliases                    map[string]string
+	sets                       map[string][]entry
+	groups                     map[string][]rule
+	// definedAt holds the line of each alias, and of each set as +NAME.
+	definedAt map[string]int
 	// malformed is set if a section's header is one that the firewall would not recognise.
 	malformed bool
 
 	section, name string // where parsing has got to
+	line          int
 }
+
+// An entry is a line of an IP set.
+type entry struct {
+	text string
+	line int
+}
+
+type direction int
+
+const (
+	inbound direction = iota
+	outbound
+)
+
+func (d direction) String() string { return [...]string{"input", "output"}[d] }
 
 type action string
 
@@ -40,8 +63,10 @@ const (
 	reject action = "REJECT"
 )
 
-// A rule is an enabled inbound rule, or a reference to a security group.
+// A rule is an enabled rule, or a reference to a security group.
 type rule struct {
+	line                             int
+	direction                        direction
 	text                             string
 	action                           action
 	group, macro                     string
@@ -55,7 +80,7 @@ var (
 	macroCall  = regexp.MustCompile(`^(\S+)\((ACCEPT|DROP|REJECT)\)$`)
 )
 
-// Parse parses the output of firewall-rules, in which a # stands for a comment.
+// Parse parses the output of firewall-config, in which a # stands for a comment.
 //
 //	/etc/pve/firewall/101.fw:[RULES]
 //	/etc/pve/firewall/101.fw:IN SSH(ACCEPT) -source +dc/admins -log nolog #
@@ -81,7 +106,17 @@ func Parse(out []byte) (*Config, []parse.Note, error) {
 	if c.cluster.enabled == nil {
 		return nil, nil, errors.New("the options of cluster.fw are missing")
 	}
+	c.blacklist = scope{backend: iptables, cluster: &c.cluster}.members(c.cluster.sets["blacklist"])
 	return c, nil, nil
+}
+
+// ParseInbound parses the output of firewall-rules, which older gates and recordings have instead.
+func ParseInbound(out []byte) (*Config, []parse.Note, error) {
+	c, notes, err := Parse(out)
+	if err == nil {
+		c.inboundOnly = true
+	}
+	return c, notes, err
 }
 
 func fileOf[K comparable](files map[K]*file, key K) *file {
@@ -92,6 +127,7 @@ func fileOf[K comparable](files map[K]*file, key K) *file {
 }
 
 func (f *file) read(line string) {
+	f.line++
 	line, commented := strings.CutSuffix(line, "#")
 	line = strings.TrimSpace(line)
 	if m := header.FindStringSubmatch(strings.ToLower(line)); m != nil {
@@ -106,15 +142,16 @@ func (f *file) read(line string) {
 	case "aliases":
 		if fields := strings.Fields(line); len(fields) == 2 {
 			f.aliases[strings.ToLower(fields[0])] = fields[1]
+			f.definedAt[strings.ToLower(fields[0])] = f.line
 		}
 	case "ipset":
-		f.sets[f.name] = append(f.sets[f.name], line)
+		f.sets[f.name] = append(f.sets[f.name], entry{line, f.line})
 	case "rules":
-		if r, ok := parseRule(line); ok {
+		if r, ok := parseRule(line, f.line); ok {
 			f.rules = append(f.rules, r)
 		}
 	case "group":
-		if r, ok := parseRule(line); ok && r.group == "" && r.iface == "" {
+		if r, ok := parseRule(line, f.line); ok && r.group == "" {
 			f.groups[f.name] = append(f.groups[f.name], r)
 		}
 	}
@@ -122,12 +159,13 @@ func (f *file) read(line string) {
 
 func (f *file) startSection(section, name string, commented bool) {
 	if f.aliases == nil {
-		f.aliases, f.sets, f.groups = map[string]string{}, map[string][]string{}, map[string][]rule{}
+		f.aliases, f.sets, f.groups = map[string]string{}, map[string][]entry{}, map[string][]rule{}
+		f.definedAt = map[string]int{}
 	}
 	f.section, f.name = section, name
 	switch section {
 	case "ipset":
-		f.sets[name] = []string{}
+		f.sets[name], f.definedAt["+"+name] = []entry{}, f.line
 	case "group":
 		f.groups[name] = []rule{}
 	case "options", "aliases", "rules":
@@ -146,21 +184,32 @@ func (f *file) readOption(line string) {
 	case "dhcp":
 		f.noDHCP = value == "0"
 	case "policy_in":
-		f.policy = action(strings.ToUpper(value))
+		f.policies[inbound] = action(strings.ToUpper(value))
+	case "policy_out":
+		f.policies[outbound] = action(strings.ToUpper(value))
+	case "ipfilter":
+		f.ipFilter = value == "1"
+	case "nftables":
+		f.nftables = value == "1"
+	case "nf_conntrack_helpers":
+		f.helpers = strings.Split(value, ",")
 	}
 }
 
 // parseRule returns false for a line that the firewall skips, or that concerns only ICMP.
-func parseRule(line string) (r rule, ok bool) {
+func parseRule(line string, number int) (r rule, ok bool) {
 	words := strings.Fields(line)
 	if len(words) < 2 || len(words)%2 != 0 {
 		return r, false
 	}
-	r.text = strings.Join(words[:2], " ")
+	r.line, r.text = number, strings.Join(words[:2], " ")
+	if strings.EqualFold(words[0], "out") {
+		r.direction = outbound
+	}
 	switch m := macroCall.FindStringSubmatch(words[1]); {
 	case strings.EqualFold(words[0], "group"):
 		r.group = words[1]
-	case !strings.EqualFold(words[0], "in"):
+	case r.direction != outbound && !strings.EqualFold(words[0], "in"):
 		return r, false
 	case m != nil:
 		r.macro, r.action = m[1], action(m[2])

@@ -16,7 +16,7 @@ import (
 // read filters files with the real grep and parses the result. Semicolons separate lines.
 func read(t *testing.T, files map[string]string) *Config {
 	t.Helper()
-	argv := allowlist.ByID("firewall-rules").Argv
+	argv := allowlist.ByID("firewall-config").Argv
 	pattern := argv[slices.IndexFunc(argv, func(word string) bool { return word[0] == '^' })]
 	var out []byte
 	for name, text := range files {
@@ -43,7 +43,7 @@ const (
 
 func target(port uint16, iface string) Target {
 	address := netip.MustParsePrefix("192.168.1.20/24")
-	return Target{procfs.TCP, port, iface, address.Addr(), address}
+	return Target{Protocol: procfs.TCP, Port: port, Interface: iface, Address: address.Addr(), Subnet: address}
 }
 
 func TestGuestRules(t *testing.T) {
@@ -74,7 +74,9 @@ func TestGuestRules(t *testing.T) {
 		{"IN ACCEPT -i net0 -dest 192.168.1.20", open, ""},
 		{"IN ACCEPT -dest 192.168.1.21", blocked, "policy"},
 		{"IN ACCEPT -source fd00::/8", blocked, "policy"},
-		{"IN ACCEPT -source 203.0.113.0/24", blocked, "policy"},
+		{"IN ACCEPT -source 203.0.113.0/24", some, "admits only 203.0.113.0/24"},
+		{"IN ACCEPT -source 203.0.113.0/24,192.168.1.7", some, "admits only 192.168.1.7, 203.0.113.0/24"},
+		{"IN DROP -source 203.0.113.0/24;IN ACCEPT", open, ""},
 		{"IN ACCEPT -source dc/lan", open, "the firewall admits only 192.168.1.0/24"},
 		{"IN ACCEPT -source 192.168.1.0/25;IN ACCEPT -source 192.168.1.128-192.168.1.255", open, "192.168.1.0/24"},
 		{"IN ACCEPT -source 10.8.0.0/24", some, "admits only 10.8.0.0/24"},
@@ -84,7 +86,7 @@ func TestGuestRules(t *testing.T) {
 		{"IN ACCEPT -source dc/desk;[ALIASES];desk 192.168.1.9", some, "192.168.1.7"},
 		{"IN ACCEPT -source nobody;IN ACCEPT -source +dc/nobody", blocked, "policy"},
 		{"IN ACCEPT -source +admins", some, "192.168.1.7-192.168.1.8"},
-		{"IN ACCEPT -source +guest/own;[IPSET own];192.168.1.130;!192.168.1.128/25;dc/lan", some, "192.168.1.0/25, 192.168.1.130"},
+		{"[IPSET own];192.168.1.130;!192.168.1.128/25;dc/lan;[RULES];IN ACCEPT -source +guest/own", some, "192.168.1.0/25, 192.168.1.130"},
 		{"GROUP none;GROUP missing;GROUP web", open, ""},
 		{"GROUP web -i net1;|GROUP web", blocked, "policy"},
 		{"IN ACCEPT -source +sdn/lab-all", unknown, "+sdn/lab-all"},
@@ -98,7 +100,7 @@ func TestGuestRules(t *testing.T) {
 			"firewall/cluster.fw": on + "policy_in: ACCEPT;" + shared + "[RULES];IN ACCEPT", // for nodes only
 			"firewall/101.fw":     on + "[RULES];" + c.rules,
 		})
-		got := config.Guest(101, Node{}, target(80, "net0"))
+		got := Filter{config, Node{}, 101}.Reach(target(80, "net0"))
 		if got.Reach != c.want || !strings.Contains(got.Reason, c.reason) || c.reason == "" && got.Reason != "" {
 			t.Errorf("%s: got %+v, want %s: %s", c.rules, got, c.want, c.reason)
 		}
@@ -106,7 +108,7 @@ func TestGuestRules(t *testing.T) {
 }
 
 func TestNodeRules(t *testing.T) {
-	node := Node{"pve1", netip.MustParsePrefix("192.168.1.20/24"), []netip.Addr{netip.MustParseAddr("192.168.1.21")}}
+	node := Node{Name: "pve1", Network: netip.MustParsePrefix("192.168.1.20/24"), Peers: []netip.Addr{netip.MustParseAddr("192.168.1.21")}}
 	for _, c := range []struct {
 		host, cluster string
 		port          uint16
@@ -134,7 +136,7 @@ func TestNodeRules(t *testing.T) {
 		if c.port == 5405 {
 			to.Protocol = procfs.UDP
 		}
-		if got := config.Node(node, to); got.Reach != c.want {
+		if got := (Filter{config, node, 0}).Reach(to); got.Reach != c.want {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
@@ -142,10 +144,10 @@ func TestNodeRules(t *testing.T) {
 
 func TestUnknownAddressesClaimNothing(t *testing.T) {
 	config := read(t, map[string]string{"firewall/cluster.fw": on, "firewall/101.fw": on + "[RULES];IN ACCEPT -dest 192.168.1.20"})
-	if got := config.Guest(101, Node{}, Target{Protocol: procfs.TCP, Port: 80}); got.Reach != unknown {
+	if got := (Filter{config, Node{}, 101}).Reach(Target{Protocol: procfs.TCP, Port: 80}); got.Reach != unknown {
 		t.Errorf("guest: got %+v", got)
 	}
-	if got := config.Node(Node{}, target(8006, "")); got.Reach != unknown {
+	if got := (Filter{Config: config}).Reach(target(8006, "")); got.Reach != unknown {
 		t.Errorf("node: got %+v", got)
 	}
 	if _, _, err := Parse(nil); err == nil {

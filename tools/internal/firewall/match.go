@@ -29,29 +29,50 @@ func when(condition bool) match {
 
 // A scope resolves the names in a file's rules.
 type scope struct {
+	backend        backend
 	cluster, guest *file
 	// localNetwork is empty if it is unknown.
 	localNetwork spans
 }
 
-// applies returns whether a rule concerns the target, and for which sources.
+// datacenter returns the scope of what cluster.fw defines.
+func (sc scope) datacenter() scope {
+	sc.guest = nil
+	return sc
+}
+
+// applies returns whether a rule concerns the target's address, and for which peers.
 func (sc scope) applies(r rule, t Target) (match, spans) {
-	m := min(r.matchesInterface(t), r.matchesPort(t), r.matchesSourcePort(t))
-	if m == never {
-		return never, nil
+	near, far := r.dest, r.source
+	if r.direction == outbound {
+		near, far = far, near
 	}
-	dests, destMatch := sc.addresses(r.dest)
+	own, ownMatch := sc.addresses(near)
+	peers, peerMatch := sc.addresses(far)
+	return min(t.isAmong(own), ownMatch, peerMatch), peers
+}
+
+func (t Target) isAmong(addresses spans) match {
 	switch {
-	case len(dests) == 0:
-		return never, nil
-	case dests.covers(everyAddress):
+	case len(addresses) == 0:
+		return never
+	case addresses.covers(everyAddress):
+		return always
 	case t.Address.Is4():
-		m = min(m, when(dests.covers(single(number(t.Address)))))
-	default:
-		m = perhaps
+		return when(addresses.covers(host(t.Address)))
 	}
-	sources, sourceMatch := sc.addresses(r.source)
-	return min(m, destMatch, sourceMatch), sources
+	return perhaps
+}
+
+// matchesTraffic tests all but the addresses.
+func (r rule) matchesTraffic(b backend, t Target) match {
+	if r.protocol == "" && r.destPorts+r.sourcePorts != "" {
+		if b == iptables {
+			return never // it rejects ports without a protocol
+		}
+		r.destPorts, r.sourcePorts = "", "" // nftables ignores them
+	}
+	return min(r.matchesInterface(t), r.matchesPort(b, t), r.matchesSourcePort(b, t))
 }
 
 func (r rule) matchesInterface(t Target) match {
@@ -63,40 +84,41 @@ func (r rule) matchesInterface(t Target) match {
 
 var protocolNumbers = map[procfs.Protocol]string{procfs.TCP: "6", procfs.UDP: "17"}
 
-func (r rule) matchesPort(t Target) match {
+func (m macro) ports(protocol procfs.Protocol) string {
+	if protocol == procfs.UDP {
+		return m.udp
+	}
+	return m.tcp
+}
+
+func (r rule) matchesPort(b backend, t Target) match {
 	if r.protocol != "" && r.protocol != string(t.Protocol) && r.protocol != protocolNumbers[t.Protocol] {
 		return never
 	}
-	if r.protocol == "" && r.destPorts+r.sourcePorts != "" {
-		return never // the firewall rejects ports without a protocol
-	}
 	if r.macro == "" {
-		return listed(r.destPorts, t.Port)
+		return b.listed(r.destPorts, t.Port)
 	}
 	m, known := macros[strings.ToLower(r.macro)]
-	ports := m.tcp
-	if t.Protocol == procfs.UDP {
-		ports = m.udp
-	}
+	ports := m.ports(t.Protocol)
 	switch {
 	case !known:
 		return perhaps
 	case ports == "":
 		return never
 	case r.protocol != "" && m.tcp != "" && m.udp != "", r.destPorts != "" && r.destPorts != ports:
-		return min(perhaps, listed(ports, t.Port)) // it contradicts the macro
+		return min(perhaps, b.listed(ports, t.Port)) // it contradicts the macro
 	}
-	return listed(ports, t.Port)
+	return b.listed(ports, t.Port)
 }
 
 // clientPorts are the source ports that operating systems choose from.
 var clientPorts = spans{{32768, 65536}}
 
-func (r rule) matchesSourcePort(t Target) match {
+func (r rule) matchesSourcePort(b backend, t Target) match {
 	if r.sourcePorts == "" {
 		return always
 	}
-	ports, m := parsePorts(r.sourcePorts)
+	ports, m := b.parsePorts(r.sourcePorts)
 	switch {
 	case m != always || ports.covers(clientPorts):
 		return m
@@ -106,11 +128,11 @@ func (r rule) matchesSourcePort(t Target) match {
 	return perhaps
 }
 
-func listed(list string, port uint16) match {
+func (b backend) listed(list string, port uint16) match {
 	if list == "" {
 		return always
 	}
-	ports, m := parsePorts(list)
+	ports, m := b.parsePorts(list)
 	if m != always {
 		return m
 	}
@@ -118,7 +140,7 @@ func listed(list string, port uint16) match {
 }
 
 // parsePorts returns never for a list that the firewall rejects, and perhaps for an unknown name.
-func parsePorts(list string) (ports spans, m match) {
+func (b backend) parsePorts(list string) (ports spans, m match) {
 	const mostNumbers = 15
 	m, numbers := always, 0
 	for item := range strings.SplitSeq(list, ",") {
@@ -131,16 +153,18 @@ func parsePorts(list string) (ports spans, m match) {
 		switch port, known := serviceNames[item]; {
 		case known:
 			ports = union(ports, single(port))
+		case serviceAliases[item] != 0:
+			ports, m = union(ports, single(serviceAliases[item])), min(m, when(b == nftables))
 		case firstErr == nil && lastErr == nil && first <= last:
 			ports = union(ports, spans{{first, last + 1}})
 			numbers += 1 + strings.Count(item, ":")
-		case plainName.MatchString(item):
-			m = perhaps
+		case plainName.MatchString(item), b == nftables:
+			m = min(m, perhaps)
 		default:
 			return nil, never
 		}
 	}
-	return ports, min(m, when(numbers <= mostNumbers))
+	return ports, min(m, when(b == nftables || numbers <= mostNumbers))
 }
 
 var (
@@ -166,6 +190,39 @@ func (sc scope) addresses(text string) (spans, match) {
 		return addresses, always
 	}
 	return everyAddress, perhaps
+}
+
+// comesTooEarly reports whether a line of a file uses a name that is defined only further down.
+// pve-firewall skips such a line.
+func (sc scope) comesTooEarly(f *file, line int, text string) bool {
+	ref := reference.FindStringSubmatch(text)
+	if ref == nil || sc.backend != iptables {
+		return false
+	}
+	name := ref[1] + strings.ToLower(ref[3])
+	return f.definedAt[name] > line && (f == sc.cluster || sc.cluster.definedAt[name] == 0)
+}
+
+// lacks reports whether a text names an alias or a set that does not exist.
+func (sc scope) lacks(text string) bool {
+	ref := reference.FindStringSubmatch(text)
+	return ref != nil && ref[2] != "sdn" && !slices.ContainsFunc(sc.files(ref[2]), func(f *file) bool {
+		return f.definedAt[ref[1]+strings.ToLower(ref[3])] != 0
+	})
+}
+
+// hasIPv6 reports whether a source or a destination names an IPv6 address.
+func (sc scope) hasIPv6(text string) bool {
+	ref := reference.FindStringSubmatch(text)
+	switch {
+	case ref == nil:
+		return strings.Contains(text, ":")
+	case ref[1] == "":
+		return strings.Contains(sc.alias(ref[2], ref[3]), ":")
+	}
+	return slices.ContainsFunc(sc.files(ref[2]), func(f *file) bool {
+		return slices.ContainsFunc(f.sets[ref[3]], func(e entry) bool { return !strings.HasPrefix(e.text, "+") && sc.hasIPv6(e.text) })
+	})
 }
 
 // files returns the files that a prefix such as dc/ selects, in the order in which they are searched.
@@ -197,7 +254,7 @@ func (sc scope) set(prefix, name string) (spans, match) {
 		case defined && name == "management":
 			return sc.management()
 		case defined:
-			return scope{cluster: sc.cluster}.members(entries), always
+			return sc.datacenter().members(entries), always
 		}
 	}
 	// The SDN and the firewall itself define further sets, and the backends differ on capitals.
@@ -207,38 +264,47 @@ func (sc scope) set(prefix, name string) (spans, match) {
 	return nil, never
 }
 
-// management returns the set that may reach a node's own services. It includes the local network.
-func (sc scope) management() (spans, match) {
-	cluster, entries := scope{cluster: sc.cluster}, slices.Clone(sc.cluster.sets["management"])
-	local := cmp.Or(cluster.alias("", "local_network"), sc.localNetwork.addressList())
-	if local == "" {
-		return everyAddress, perhaps
-	}
-	return cluster.members(append(entries, local)), always
+// local returns the network of the cluster's nodes, or "" if it is unknown.
+func (sc scope) local() string {
+	return cmp.Or(sc.alias("dc", "local_network"), sc.localNetwork.addressList())
 }
 
-// members evaluates an IP set, in which the most specific entry decides.
-func (sc scope) members(entries []string) (members spans) {
-	var included, excluded [33][]spans // by prefix length
-	for _, entry := range entries {
-		entry, negated := strings.CutPrefix(entry, "!")
-		entry = strings.TrimSpace(entry)
-		if ref := reference.FindStringSubmatch(entry); ref != nil {
-			entry = sc.alias(ref[2], ref[3])
+// management returns the set that may reach a node's own services. It includes the local network.
+func (sc scope) management() (spans, match) {
+	if sc.local() == "" {
+		return everyAddress, perhaps
+	}
+	return sc.datacenter().members(append([]entry{{text: sc.local()}}, sc.cluster.sets["management"]...)), always
+}
+
+// members evaluates an IP set. With iptables the most specific entry decides, and with nftables
+// any exclusion does.
+func (sc scope) members(entries []entry) (members spans) {
+	var included, excluded [33][]spans // by rank
+	for _, e := range entries {
+		text, negated := strings.CutPrefix(e.text, "!")
+		text = strings.TrimSpace(text)
+		if sc.comesTooEarly(cmp.Or(sc.guest, sc.cluster), e.line, text) {
+			continue
 		}
-		if !strings.Contains(entry, "/") {
-			entry += "/32"
+		if ref := reference.FindStringSubmatch(text); ref != nil {
+			text = sc.alias(ref[2], ref[3])
 		}
-		switch p, err := netip.ParsePrefix(entry); {
-		case err != nil || !p.Addr().Is4() || p.Bits() == 0: // the firewall skips it
+		addresses, _ := parseAddresses(text) // the firewall skips what is invalid
+		rank := 32
+		if p, err := netip.ParsePrefix(text); err == nil && sc.backend == iptables {
+			rank = p.Bits()
+		}
+		switch {
+		case addresses == nil, sc.backend == iptables && (rank == 0 || strings.Contains(text, "-")):
 		case negated:
-			excluded[p.Bits()] = append(excluded[p.Bits()], network(p))
+			excluded[rank] = append(excluded[rank], addresses)
 		default:
-			included[p.Bits()] = append(included[p.Bits()], network(p))
+			included[rank] = append(included[rank], addresses)
 		}
 	}
-	for length := range included {
-		members = union(append(included[length], members)...).without(union(excluded[length]...))
+	for rank := range included {
+		members = union(append(included[rank], members)...).without(union(excluded[rank]...))
 	}
 	return members
 }

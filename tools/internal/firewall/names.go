@@ -1,6 +1,6 @@
 package firewall
 
-// A macro holds the TCP and UDP ports that a macro of pve-firewall 6.0 opens to clients.
+// A macro holds the TCP and UDP ports that a macro or a built-in rule concerns.
 type macro struct{ tcp, udp string }
 
 // macros are keyed by their name in lower case.
@@ -26,6 +26,7 @@ var macros = map[string]macro{
 	"gre":               {},
 	"hkp":               {tcp: "11371"},
 	"http":              {tcp: "80"},
+	"http/3":            {udp: "443"},
 	"https":             {tcp: "443"},
 	"icpv2":             {udp: "3130"},
 	"icq":               {tcp: "5190"},
@@ -52,6 +53,7 @@ var macros = map[string]macro{
 	"ntp":               {udp: "123"},
 	"openvpn":           {udp: "1194"},
 	"ospf":              {},
+	"pbs":               {tcp: "8007"},
 	"pca":               {tcp: "5631", udp: "5632"},
 	"ping":              {},
 	"pmg":               {tcp: "8006"},
@@ -100,13 +102,11 @@ var serviceNames = map[string]uint64{
 	"ssh":            22,
 	"telnet":         23,
 	"smtp":           25,
-	"mail":           25,
 	"domain":         53,
 	"bootps":         67,
 	"bootpc":         68,
 	"tftp":           69,
 	"http":           80,
-	"www":            80,
 	"kerberos":       88,
 	"pop3":           110,
 	"sunrpc":         111,
@@ -114,7 +114,6 @@ var serviceNames = map[string]uint64{
 	"netbios-ns":     137,
 	"netbios-dgm":    138,
 	"netbios-ssn":    139,
-	"imap":           143,
 	"imap2":          143,
 	"snmp":           161,
 	"snmp-trap":      162,
@@ -123,7 +122,6 @@ var serviceNames = map[string]uint64{
 	"https":          443,
 	"microsoft-ds":   445,
 	"submissions":    465,
-	"smtps":          465,
 	"isakmp":         500,
 	"syslog":         514,
 	"printer":        515,
@@ -156,9 +154,24 @@ var serviceNames = map[string]uint64{
 	"amqp":           5672,
 	"redis":          6379,
 	"http-alt":       8080,
-	"webcache":       8080,
 	"git":            9418,
 	"zabbix-agent":   10050,
 	"zabbix-trapper": 10051,
 	"webmin":         10000,
+}
+
+// serviceAliases follow the first name on a line of /etc/services. Only nftables accepts them.
+var serviceAliases = map[string]uint64{"mail": 25, "www": 80, "imap": 143, "smtps": 465, "webcache": 8080}
+
+// helperPorts are the ports that nftables opens on a node for each connection tracking helper.
+var helperPorts = map[string]macro{
+	"amanda":     {udp: "10080"},
+	"ftp":        {tcp: "21"},
+	"irc":        {tcp: "6667"},
+	"netbios-ns": {udp: "137"},
+	"pptp":       {tcp: "1723"},
+	"sane":       {tcp: "6566"},
+	"sip":        {udp: "5060"},
+	"snmp":       {udp: "161"},
+	"tftp":       {udp: "69"},
 }

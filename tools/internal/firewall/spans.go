@@ -73,6 +73,9 @@ func network(p netip.Prefix) spans {
 	return spans{{start, start + 1<<(32-p.Bits())}}
 }
 
+// host is empty for anything but an IPv4 address.
+func host(a netip.Addr) spans { return network(netip.PrefixFrom(a, a.BitLen())) }
+
 // parseAddresses parses a list of addresses, networks and ranges, and leaves out IPv6.
 func parseAddresses(list string) (spans, bool) {
 	var all []spans

@@ -11,177 +11,163 @@ import (
 	"pvelens/tools/internal/services"
 )
 
-// A Target is a port at one address.
+// A Target is a machine's own end of some traffic.
 type Target struct {
 	Protocol procfs.Protocol
-	Port     uint16
+	// Port is that of the server, whichever end that is.
+	Port uint16
 	// Interface is a guest's device, such as net0, or a node's interface. It, Address and Subnet
 	// are zero if they are unknown.
 	Interface string
 	Address   netip.Addr
 	// Subnet is the LAN. If it is unknown, all private networks are.
 	Subnet netip.Prefix
+	// Configured is the address in a container's configuration, which the IP filter permits.
+	Configured netip.Addr
+	// IPv6 is set if the port also listens on IPv6.
+	IPv6 bool
 }
 
-// A Verdict says who can connect to a target. Reason is a lower-case clause. For a port that the
-// LAN can reach, it is set only if other private networks cannot.
-type Verdict struct {
-	Reach  services.Reach
-	Reason string
+// A Filter is the firewall of a node, or of those devices of a guest that have firewall=1.
+type Filter struct {
+	Config *Config
+	Node   Node
+	// VMID is 0 for the node itself.
+	VMID int
 }
 
-// A Node is what the built-in rules need to know about a node.
-type Node struct {
-	Name string
-	// Network is the subnet of its address in the cluster, or zero if that is unknown.
-	Network netip.Prefix
-	// Peers are the addresses of the cluster's other nodes.
-	Peers []netip.Addr
-}
+var (
+	privateNetworks, _ = parseAddresses("10.0.0.0/8,100.64.0.0/10,172.16.0.0/12,192.168.0.0/16")
+	// noClients are the addresses from which no other machine connects.
+	noClients, _ = parseAddresses("0.0.0.0/8,127.0.0.0/8,224.0.0.0/3")
 
-var privateNetworks, _ = parseAddresses("10.0.0.0/8,100.64.0.0/10,172.16.0.0/12,192.168.0.0/16")
+	outboundUnread = services.ReachUnknown.Because("outbound rules were not read, because the gate or recording is too old")
+)
 
 func (f *file) isOn() bool { return f != nil && f.enabled != nil && *f.enabled }
 
-// Guest evaluates a port behind a guest's network device that has firewall=1.
-func (c *Config) Guest(vmid int, node Node, t Target) Verdict {
-	guest, name := c.guests[vmid], fmt.Sprintf("%d.fw", vmid)
-	if !c.cluster.isOn() || !guest.isOn() {
-		return Verdict{Reach: services.LAN}
+// isOn reports whether the machine's own rules and policies apply.
+func (f Filter) isOn() bool {
+	if f.VMID != 0 {
+		return f.Config.cluster.isOn() && f.Config.guests[f.VMID].isOn()
 	}
-	ch := chain{target: t, scope: scope{&c.cluster, guest, network(node.Network)}}
-	if !guest.noDHCP && t.Protocol == procfs.UDP && t.Port == 68 {
-		ch.add(step{accept, everyAddress, always, "the built-in rule for DHCP"})
-	}
-	ch.addRules(name, guest)
-	return ch.verdict(guest.policy, name)
+	return f.Config.cluster.isOn() && (f.hostFile().enabled == nil || f.hostFile().isOn())
 }
 
-// Node evaluates a port of a node itself.
-func (c *Config) Node(node Node, t Target) Verdict {
-	host := cmp.Or(c.nodes[node.Name], &file{})
-	if !c.cluster.isOn() || host.enabled != nil && !host.isOn() {
-		return Verdict{Reach: services.LAN}
+func (f Filter) policyFile() (string, *file) {
+	if f.VMID != 0 {
+		return fmt.Sprintf("%d.fw", f.VMID), f.Config.guests[f.VMID]
 	}
-	ch := chain{target: t, scope: scope{cluster: &c.cluster, localNetwork: network(node.Network)}}
-	ch.addRules("host.fw", host)
-	ch.addRules("cluster.fw", &c.cluster)
-	if t.Protocol == procfs.TCP && listed("22,3128,5900:5999,8006,60000:60050", t.Port) == always {
-		sources, m := ch.scope.management()
-		ch.add(step{accept, sources, m, "the built-in rule for management"})
-	}
-	if t.Protocol == procfs.UDP && listed("5404:5405", t.Port) == always && len(node.Peers) > 0 {
-		corosync := step{accept, everyAddress, perhaps, "the built-in rule for Corosync"}
-		if node.Network.Contains(t.Address) { // the peers' addresses on other links are unknown
-			corosync.sources, corosync.match = nil, always
-			for _, peer := range node.Peers {
-				corosync.sources = union(corosync.sources, network(netip.PrefixFrom(peer, peer.BitLen())))
-			}
-		}
-		ch.add(corosync)
-	}
-	return ch.verdict(c.cluster.policy, "cluster.fw")
+	return "cluster.fw", &f.Config.cluster
 }
 
-// A chain holds, in order, the rules that concern one target.
-type chain struct {
-	target Target
-	scope  scope
-	steps  []step
-	// malformed names a file that cannot be evaluated.
-	malformed string
+func (f Filter) policy(d direction) step {
+	if !f.isOn() {
+		return step{action: accept, peers: everyAddress, match: always}
+	}
+	name, own := f.policyFile()
+	defaults := [...]action{inbound: drop, outbound: accept}
+	policy := cmp.Or(own.policies[d], defaults[d])
+	return step{policy, everyAddress, always, fmt.Sprintf("the %s policy %s in %s", d, policy, name)}
 }
 
-type step struct {
-	action  action
-	sources spans
-	match   match
-	name    string
+// evaluate is certain only of what every backend that may be in use agrees on.
+func (f Filter) evaluate(d direction, t Target, peers spans) outcome {
+	backends := f.backends()
+	o := f.chain(backends[0], d, t).outcome(peers)
+	for _, b := range backends[1:] {
+		other := f.chain(b, d, t).outcome(peers)
+		o.least, o.most = o.least.within(other.least), union(o.most, other.most)
+		o.doubt = cmp.Or(o.doubt, "iptables and nftables differ here, and the backend in use could not be read")
+	}
+	return o
 }
 
-func (ch *chain) add(s step) {
-	if s.match != never {
-		ch.steps = append(ch.steps, s)
-	}
-}
-
-func (ch *chain) addRules(fileName string, f *file) {
-	if f.malformed {
-		ch.malformed = fileName
-	}
-	for _, r := range f.rules {
-		if r.group == "" {
-			m, sources := ch.scope.applies(r, ch.target)
-			ch.add(step{r.action, sources, m, fmt.Sprintf("the rule %q in %s", r.text, fileName)})
-			continue
-		}
-		group := strings.ToLower(r.group)
-		groupMatch := r.matchesInterface(ch.target)
-		if group != r.group { // the backends differ on capitals
-			groupMatch = min(groupMatch, perhaps)
-		}
-		groupScope := scope{cluster: ch.scope.cluster, localNetwork: ch.scope.localNetwork}
-		for _, member := range ch.scope.cluster.groups[group] {
-			m, sources := groupScope.applies(member, ch.target)
-			name := fmt.Sprintf("the rule %q in the security group %s", member.text, group)
-			ch.add(step{member.action, sources, min(m, groupMatch), name})
-		}
-	}
-}
-
-// run returns the sources that are admitted. Of the steps that perhaps apply, it takes either
-// those that accept or those that do not. It also returns the steps that decided something.
-func (ch *chain) run(sources spans, hopeful bool) (admitted spans, deciding []step) {
-	for _, s := range ch.steps {
-		hit := sources.within(s.sources)
-		if len(hit) == 0 || s.match == perhaps && (s.action == accept) != hopeful {
-			continue
-		}
-		if s.action == accept {
-			admitted = union(admitted, hit)
-		}
-		sources, deciding = sources.without(hit), append(deciding, s)
-	}
-	return admitted, deciding
-}
-
-func (ch *chain) verdict(policy action, fileName string) Verdict {
-	if ch.scope.cluster.malformed {
-		ch.malformed = "cluster.fw"
-	}
-	if ch.malformed != "" {
-		return Verdict{services.ReachUnknown, ch.malformed + " has a malformed section header"}
-	}
-	policy = cmp.Or(policy, drop)
-	ch.add(step{policy, everyAddress, always, fmt.Sprintf("the input policy %s in %s", policy, fileName)})
-
-	lan := network(ch.target.Subnet)
+// Reach says who can connect to a port. If the LAN can, there is a reason only if other private
+// networks cannot.
+func (f Filter) Reach(t Target) services.Verdict {
+	lan := network(t.Subnet)
 	private := union(privateNetworks, lan)
 	if lan == nil {
 		lan = private
 	}
-	least, denying := ch.run(private, false)
-	most, deciding := ch.run(private, true)
-	switch {
-	case least.covers(private), least.covers(lan) && !least.covers(most):
-		return Verdict{Reach: services.LAN}
-	case least.covers(lan):
-		return Verdict{services.LAN, describe(least, private)}
-	case len(most) == 0:
-		_, deciding = ch.run(lan, true)
-		return Verdict{services.Blocked, deciding[len(deciding)-1].name + " blocks it"}
-	case least.covers(most):
-		return Verdict{services.Restricted, describe(least, private)}
+	switch o := f.evaluate(inbound, t, everyAddress); {
+	case o.least.covers(private), o.least.covers(lan) && !o.least.covers(o.most):
+		return services.Allowed
+	case o.least.covers(lan):
+		return services.LAN.Because(describe(o.least, private))
+	case noClients.covers(o.most) && t.IPv6 && o.admitsIPv6:
+		return services.ReachUnknown.Because("IPv4 is blocked, and the rules for IPv6 are not evaluated")
+	case noClients.covers(o.most):
+		return services.Blocked.Because(f.evaluate(inbound, t, lan).blocker + " blocks it")
+	case o.least.covers(o.most):
+		return services.Restricted.Because(describe(o.least, private))
+	default:
+		return services.ReachUnknown.Because(o.doubt)
 	}
-	deciding = append(deciding, denying...)
-	unsure := deciding[slices.IndexFunc(deciding, func(s step) bool { return s.match == perhaps })]
-	return Verdict{services.ReachUnknown, unsure.name + " cannot be evaluated"}
 }
 
-// describe names the admitted sources, or the refused ones if those are fewer.
-func describe(admitted, all spans) string {
-	if refused := all.without(admitted); refused.size() < admitted.size() && len(refused) <= len(admitted) {
-		return "the firewall blocks " + refused.addressList()
+// describe names the admitted sources, or if most are admitted, the private ones that are not.
+func describe(admitted, private spans) string {
+	if admitted.size() > everyAddress.size()/2 {
+		return "the firewall blocks " + private.without(admitted).addressList()
 	}
 	return "the firewall admits only " + admitted.addressList()
+}
+
+// Admits says whether one client can connect to a port. Its address is zero if it is unknown.
+func (f Filter) Admits(t Target, client netip.Addr) services.Verdict {
+	return f.passes(inbound, t, client)
+}
+
+// Sends says whether the machine can connect to a server. Its address is zero if it is unknown.
+func (f Filter) Sends(t Target, server netip.Addr) services.Verdict {
+	if f.Config.inboundOnly && f.isOn() {
+		return outboundUnread
+	}
+	return f.passes(outbound, t, server)
+}
+
+func (f Filter) passes(d direction, t Target, peer netip.Addr) services.Verdict {
+	peers := host(peer)
+	if peers == nil {
+		peers = privateNetworks
+	}
+	switch o := f.evaluate(d, t, peers); {
+	case peer.Is6() && f.isOn():
+		return services.ReachUnknown.Because("firewall rules for IPv6 are not evaluated")
+	case o.least.covers(peers):
+		return services.Allowed
+	case len(o.most) == 0:
+		return services.Blocked.Because(o.blocker + " blocks it")
+	case o.least.covers(o.most):
+		return services.ReachUnknown.Because("the IPv4 address of the other end is not known")
+	default:
+		return services.ReachUnknown.Because(o.doubt)
+	}
+}
+
+// Outbound sums up the outgoing connections of a machine. They are blocked if each needs a rule,
+// and restricted if a rule refuses some.
+func (f Filter) Outbound() services.Verdict {
+	switch policy := f.policy(outbound); {
+	case !f.isOn():
+		return services.Allowed
+	case f.Config.inboundOnly:
+		return outboundUnread
+	case policy.action != accept:
+		return services.Blocked.Because(policy.name + " blocks what no rule accepts")
+	}
+	_, own := f.policyFile()
+	rules := own.rules
+	if f.VMID == 0 {
+		rules = slices.Concat(f.hostFile().rules, rules)
+	}
+	refuses := func(r rule) bool { return r.direction == outbound && r.action != accept }
+	for _, r := range rules {
+		if refuses(r) || slices.ContainsFunc(f.Config.cluster.groups[strings.ToLower(r.group)], refuses) {
+			return services.Restricted.Because(fmt.Sprintf("the rule %q blocks some", r.text))
+		}
+	}
+	return services.Allowed
 }

@@ -3,8 +3,10 @@ package servicelist
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
+	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
@@ -31,18 +33,32 @@ func (r Row) Address() string { return cmp.Or(r.Link, r.Endpoint) }
 // ReachText is the reach for people.
 func (r Row) ReachText() string { return show.Either(r.Reach == services.LAN, "LAN", string(r.Reach)) }
 
-// ReachNotes gives each reason for a blocked or unknown reach once, with its hosts.
+// ReachNotes gives each reason for a limited or unknown reach once, with its hosts and their ports.
 func ReachNotes(rows []Row) []string {
+	type place struct{ reason, host string }
 	var reasons []string
-	hosts := map[string][]string{}
+	hosts, ports := map[string][]string{}, map[place][]string{}
 	for _, r := range rows {
 		if r.ReachReason != "" {
-			reason := r.ReachText() + ": " + r.ReachReason
-			reasons = show.AppendOnce(reasons, reason)
-			hosts[reason] = show.AppendOnce(hosts[reason], r.Who)
+			at := place{r.ReachText() + ": " + r.ReachReason, r.Who}
+			reasons = show.AppendOnce(reasons, at.reason)
+			hosts[at.reason] = show.AppendOnce(hosts[at.reason], at.host)
+			ports[at] = show.AppendOnce(ports[at], strconv.Itoa(r.Port)+show.If(r.Protocol != procfs.TCP, "/"+string(r.Protocol)))
 		}
 	}
-	return show.Each(reasons, func(reason string) string { return show.Sentence(show.Few(hosts[reason]) + ", " + reason) })
+	return show.Each(reasons, func(reason string) string {
+		places := show.Each(hosts[reason], func(host string) string {
+			own := ports[place{reason, host}]
+			return host + show.Either(len(own) == 1, " port ", " ports ") + show.Few(own)
+		})
+		return show.Sentence(show.Few(places) + ", " + reason)
+	})
+}
+
+// LinkNote warns of the links whose port does not settle their scheme, or is "".
+func LinkNote(rows []Row) string {
+	isGuess := func(r Row) bool { return r.Link != "" && r.Port != 80 && r.Port != 443 }
+	return show.If(slices.ContainsFunc(rows, isGuess), "http or https is guessed from the port. If a link fails, try the other.")
 }
 
 func inGroups(rows []Row, groups ...group) []Row {

@@ -120,7 +120,7 @@ func (h Host) addressFor(p Port) (netip.Addr, bool) {
 	}
 	for i, address := range slices.Concat(own, p.Addresses) {
 		isFirst := i == 0 && len(own) > 0
-		if !address.IsGlobalUnicast() || dockerBridge.Contains(address) && !isFirst {
+		if !address.IsGlobalUnicast() || dockerBridge.Contains(address) && !isFirst || slices.Contains(p.BlockedAt, address) {
 			continue
 		}
 		listens := slices.ContainsFunc(p.Addresses, func(bound netip.Addr) bool {

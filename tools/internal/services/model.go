@@ -155,6 +155,8 @@ type Port struct {
 	// reach is unknown.
 	Reach       Reach
 	ReachReason string
+	// BlockedAt lists the addresses at which a restricted port admits nobody.
+	BlockedAt []netip.Addr
 }
 
 // A Reach says who can connect to a port, as far as its address and the Proxmox firewall decide.

@@ -9,7 +9,6 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/firewall"
 	"pvelens/tools/internal/services"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -28,230 +27,67 @@ func Reach(s *ask.Session, inv *ask.Inventory, hosts []services.Host) {
 				if g == nil {
 					g = guardOf(s, inv, h)
 				}
-				v := g.verdict(*port)
-				port.Reach, port.ReachReason = v.Reach, show.Clean(v.Reason)
+				v, blockedAt := g.verdict(*port)
+				port.Reach, port.ReachReason, port.BlockedAt = v.Reach, show.Clean(v.Reason), blockedAt
 			}
 		}
 	})
 }
 
-// A guard is what stands between the LAN and one host.
-type guard struct {
-	host    services.Host
-	devices []device
-	links   []parse.Link // of the node; read only with the rules
-	// evaluate is nil if no firewall applies.
-	evaluate func(firewall.Target) firewall.Verdict
-	// unread says why nothing can be evaluated.
-	unread string
+// ReachAt is the reach of a port at one of its host's addresses.
+func ReachAt(s *ask.Session, inv *ask.Inventory, h services.Host, port services.Port, address netip.Addr) services.Verdict {
+	g := guardOf(s, inv, h)
+	if g.filter != nil {
+		port.Addresses = []netip.Addr{address}
+	}
+	v, _ := g.verdict(port)
+	return cleaned(v)
 }
 
-// A device is a way into a host. Its name, address and subnet are zero if they are unknown.
-type device struct {
-	name     string
-	address  netip.Addr
-	subnet   netip.Prefix
-	filtered bool
-}
+func cleaned(v services.Verdict) services.Verdict { return v.Reach.Because(show.Clean(v.Reason)) }
 
-func guardOf(s *ask.Session, inv *ask.Inventory, h services.Host) *guard {
-	g := &guard{host: h, devices: []device{{address: mainAddress(h), filtered: true}}}
-	if h.Kind == services.DockerHost {
-		return g
+// verdict also returns the addresses at which a restricted port is blocked.
+func (g *guard) verdict(port services.Port) (v services.Verdict, blockedAt []netip.Addr) {
+	entrances, doubt := g.entrancesOf(port)
+	if doubt != "" {
+		return services.ReachUnknown.Because(doubt), nil
 	}
-	if err := g.read(s, inv); err != nil {
-		s.Tolerate(h.Node, err)
-		g.unread = "the firewall could not be read: " + ask.AsError(err).Message
-	}
-	return g
-}
-
-func mainAddress(h services.Host) netip.Addr {
-	if i := slices.IndexFunc(h.Addresses, netip.Addr.Is4); i >= 0 {
-		return h.Addresses[i]
-	}
-	return netip.Addr{}
-}
-
-func (g *guard) read(s *ask.Session, inv *ask.Inventory) error {
-	h := g.host
-	c := clusterOf(inv, h)
-	if c == nil {
-		return ask.Errorf(show.NotFound, "the cluster of %s is unknown", h.Who)
-	}
-	config := c.Config(h.VMID)
-	if config != nil {
-		g.devices = guestDevices(config.Current, mainAddress(h))
-	}
-	switches := c.Firewalls
-	if switches == nil {
-		pools, err := ask.Hear(s, c.Server, "pools", parse.Pools)
-		if err != nil {
-			return err
-		}
-		switches = pools.Firewalls
-	}
-	if !switches[0].On || !switches[h.VMID].On { // a node's VMID is 0, like the datacenter's
-		return nil
-	}
-	if config == nil && h.Kind != services.Node {
-		place := &ask.Place{In: c}
-		place.Type, place.Node, place.VMID = string(h.Kind), h.Node, h.VMID
-		config, err := s.ConfigOf(place)
-		if err != nil {
-			return err
-		}
-		g.devices = guestDevices(config.Current, mainAddress(h))
-	}
-	if !slices.ContainsFunc(g.devices, func(d device) bool { return d.filtered }) {
-		return nil
-	}
-	return g.readRules(s, c)
-}
-
-func clusterOf(inv *ask.Inventory, h services.Host) *ask.Cluster {
-	if inv != nil {
-		for _, c := range inv.Clusters {
-			if inv.Label(c) == h.Cluster && slices.Contains(c.Nodes(), h.Node) {
-				return c
+	verdicts := show.Each(entrances, func(d device) services.Verdict { return g.through(d, port) })
+	if g.combine(entrances, verdicts).Reach == services.Blocked && slices.ContainsFunc(port.Addresses, netip.Addr.IsUnspecified) {
+		// A rule for one of its other addresses shows that the address is on that device.
+		for _, address := range g.unplaced() {
+			for _, d := range withAddress(g.devices, address) {
+				if there := g.through(d, port); there.Reach != services.Blocked {
+					entrances, verdicts = append(entrances, d), append(verdicts, there)
+				}
 			}
 		}
 	}
-	return nil
+	v = g.combine(entrances, verdicts)
+	for i, d := range entrances {
+		if v.Reach == services.Restricted && verdicts[i].Reach == services.Blocked {
+			blockedAt = append(blockedAt, d.address)
+		}
+	}
+	return v, blockedAt
 }
 
-func (g *guard) readRules(s *ask.Session, c *ask.Cluster) (err error) {
-	var rules *firewall.Config
-	ask.Together(
-		func() { rules, err = ask.Hear(s, c.Server, "firewall-rules", firewall.Parse) },
-		func() {
-			if e, offline := c.At(g.host.Node); offline == nil {
-				g.links = ask.Told(s, e, "addresses", parse.Links, s.Note).Value
-			}
-		},
-	)
-	if err != nil {
-		return err
-	}
-	node := g.node(c)
-	if g.host.Kind != services.Node {
-		g.evaluate = func(t firewall.Target) firewall.Verdict { return rules.Guest(g.host.VMID, node, t) }
-		return nil
-	}
-	g.devices[0].address = cmp.Or(g.devices[0].address, node.Network.Addr())
-	g.evaluate = func(t firewall.Target) firewall.Verdict {
-		t.Interface, _ = g.linkTo(t.Address)
-		return rules.Node(node, t)
-	}
-	return nil
-}
-
-func (g *guard) node(c *ask.Cluster) firewall.Node {
-	node := firewall.Node{Name: g.host.Node}
-	var own netip.Addr
-	if g.host.Kind == services.Node {
-		own = mainAddress(g.host) // .members has no address for a node outside a cluster
-	}
-	for _, member := range c.State.Members.Nodes {
-		switch address, err := netip.ParseAddr(member.IP); {
-		case err != nil:
-		case member.Name == node.Name:
-			own = address
-		default:
-			node.Peers = append(node.Peers, address)
-		}
-	}
-	_, node.Network = g.linkTo(own)
-	return node
-}
-
-// linkTo returns the node's interface and address on the network of an address.
-func (g *guard) linkTo(address netip.Addr) (name string, prefix netip.Prefix) {
-	for _, link := range g.links {
-		for _, a := range link.Addresses {
-			if a.Prefix.Addr() == address || name == "" && a.Prefix.Contains(address) {
-				name, prefix = link.Name, a.Prefix
-			}
-		}
-	}
-	return name, prefix
-}
-
-// guestDevices returns a guest's connected network devices.
-func guestDevices(settings parse.GuestSettings, main netip.Addr) (devices []device) {
-	nics := settings.AllNICs()
-	if len(nics) == 0 {
-		return []device{{address: main}} // passed through, and so beyond the firewall
-	}
-	for _, nic := range nics {
-		prefix := nic.IPv4Address
-		for _, cloudInit := range settings.CloudInit {
-			if cloudInit.Index == nic.Index {
-				prefix = cmp.Or(prefix, cloudInit.IPv4Address)
-			}
-		}
-		if !nic.LinkDown {
-			devices = append(devices, device{nic.Key, prefix.Addr(), prefix, nic.Firewall})
-		}
-	}
-	// An address that no device is configured with came by DHCP, or was set inside the guest.
-	var candidates []*device
-	for i, d := range devices {
-		if d.address == main || d.subnet.Contains(main) {
-			devices[i].address = main
-			return devices
-		}
-		if !d.address.IsValid() || len(devices) == 1 {
-			candidates = append(candidates, &devices[i])
-		}
-	}
-	if len(candidates) == 1 && main.IsValid() {
-		candidates[0].address, candidates[0].subnet = main, netip.Prefix{}
-	}
-	return devices
-}
-
-// entrances returns the devices through which a socket's address is reached.
-func (g *guard) entrances(bound netip.Addr) []device {
-	if !bound.Is4() || bound.IsUnspecified() || bound.IsMulticast() {
-		return g.devices
-	}
-	var known, possible []device
-	for _, d := range g.devices {
-		_, nodeNetwork := g.linkTo(bound)
-		switch {
-		case d.address == bound, d.subnet.Contains(bound), g.host.Kind == services.Node && nodeNetwork.IsValid():
-			d.address = bound
-			known = append(known, d)
-		case !d.address.IsValid():
-			d.address = bound
-			possible = append(possible, d)
-		}
-	}
-	if known != nil {
-		return known
-	}
-	return possible
-}
-
-func (g *guard) verdict(port services.Port) firewall.Verdict {
-	if g.unread != "" {
-		return firewall.Verdict{Reach: services.ReachUnknown, Reason: g.unread}
-	}
-	if len(g.devices) == 0 {
-		return firewall.Verdict{Reach: services.ReachUnknown, Reason: "its network devices are disconnected"}
-	}
+// entrancesOf returns the ways to a port, or why they are unknown.
+func (g *guard) entrancesOf(port services.Port) (entrances []device, doubt string) {
 	addresses := show.Only(port.Addresses, func(a netip.Addr) bool { return !a.IsLoopback() })
 	// IPv4 decides, if the port has it. A socket on [::] usually accepts both.
 	ipv4 := show.Only(addresses, func(a netip.Addr) bool { return a.Unmap().Is4() || a.IsUnspecified() })
 	switch {
+	case g.unread != "":
+		return nil, g.unread
+	case len(g.devices) == 0:
+		return nil, "its network devices are disconnected"
 	case len(ipv4) > 0:
-	case len(addresses) > 0 && g.evaluate != nil:
-		return firewall.Verdict{Reach: services.ReachUnknown, Reason: "firewall rules for IPv6 are not evaluated"}
+	case len(addresses) > 0 && g.filter != nil:
+		return nil, "firewall rules for IPv6 are not evaluated"
 	default:
 		ipv4 = []netip.Addr{netip.IPv4Unspecified()}
 	}
-	var entrances []device
 	for _, address := range ipv4 {
 		for _, d := range g.entrances(address.Unmap()) {
 			if !slices.Contains(entrances, d) {
@@ -259,35 +95,48 @@ func (g *guard) verdict(port services.Port) firewall.Verdict {
 			}
 		}
 	}
-	if entrances == nil {
-		reason := "it listens only on " + ipv4[0].String() + ", which may not be on the LAN"
-		return firewall.Verdict{Reach: services.ReachUnknown, Reason: reason}
-	}
-	return combine(entrances, show.Each(entrances, func(d device) firewall.Verdict { return g.through(d, port) }))
+	return entrances, show.If(entrances == nil, "its address "+ipv4[0].String()+" may not be on the LAN")
 }
 
-func (g *guard) through(d device, port services.Port) firewall.Verdict {
-	if g.evaluate == nil || !d.filtered {
-		return firewall.Verdict{Reach: services.LAN}
+func (g *guard) through(d device, port services.Port) services.Verdict {
+	if g.filter == nil || !d.filtered {
+		return services.Allowed
 	}
-	_, nodeNetwork := g.linkTo(d.address)
-	return g.evaluate(firewall.Target{
-		Protocol: port.Protocol, Port: port.Number,
-		Interface: d.name, Address: d.address, Subnet: cmp.Or(d.subnet, nodeNetwork),
-	})
+	return g.filter.Reach(g.target(d, port))
+}
+
+func (g *guard) target(d device, port services.Port) firewall.Target {
+	return firewall.Target{
+		Protocol: port.Protocol, Port: port.Number, IPv6: slices.ContainsFunc(port.Addresses, netip.Addr.Is6),
+		Interface: d.name, Address: d.address, Subnet: g.subnetOf(d), Configured: d.configured,
+	}
 }
 
 // combine joins the verdicts of several devices. If they differ, only some sources get through.
-func combine(devices []device, verdicts []firewall.Verdict) firewall.Verdict {
-	if !slices.ContainsFunc(verdicts, func(v firewall.Verdict) bool { return v.Reach != verdicts[0].Reach }) {
-		return verdicts[0]
+func (g *guard) combine(devices []device, verdicts []services.Verdict) services.Verdict {
+	first := verdicts[0]
+	sameReach := !slices.ContainsFunc(verdicts, func(v services.Verdict) bool { return v.Reach != first.Reach })
+	if sameReach && first.Reach != services.Restricted {
+		return first
 	}
-	var parts []string
+	// A node's other networks, such as that of Corosync, take nothing away from the LAN. Nor does an alias.
+	oneInterface := !slices.ContainsFunc(devices, func(d device) bool { return d.name != devices[0].name })
+	if i := slices.Index(devices, g.devices[0]); i >= 0 && verdicts[i].Reach == services.LAN && (g.host.Kind == services.Node || oneInterface) {
+		return verdicts[i]
+	}
+	var reasons []string
+	places := map[string][]string{}
 	for i, v := range verdicts {
 		if v.Reach == services.ReachUnknown {
 			return v
 		}
-		parts = append(parts, "on "+cmp.Or(devices[i].name, devices[i].address.String())+", "+cmp.Or(v.Reason, "it is open"))
+		d, reason := devices[i], cmp.Or(v.Reason, "it is open")
+		hasAlias := slices.ContainsFunc(devices, func(other device) bool { return other.name == d.name && other != d })
+		reasons = show.AppendOnce(reasons, reason)
+		places[reason] = append(places[reason], show.Either(d.address.IsValid() && (hasAlias || d.name == ""), d.address.String(), d.name))
 	}
-	return firewall.Verdict{Reach: services.Restricted, Reason: strings.Join(parts, "; ")}
+	if len(reasons) > 1 {
+		reasons = show.Each(reasons, func(reason string) string { return "on " + show.Few(places[reason]) + ", " + reason })
+	}
+	return services.Restricted.Because(strings.Join(reasons, "; "))
 }

@@ -21,7 +21,7 @@ func reachIn(t *testing.T, scenario string, need ask.Need, rules *fixtures.Answe
 	t.Helper()
 	var reads atomic.Int32
 	spoil := func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
-		if c.ID() == "firewall-rules" && reads.Add(1) > 0 && rules != nil {
+		if (c.ID() == "firewall-config" || c.ID() == "firewall-rules") && reads.Add(1) > 0 && rules != nil {
 			return *rules
 		}
 		return a
@@ -57,7 +57,7 @@ func TestReachFollowsTheFirewall(t *testing.T) {
 		"101:22":   "restricted the firewall admits only 10.20.0.7",
 		"101:80":   "lan",
 		"101:8080": "loopback",
-		"101:8081": "unknown it listens only on 172.17.0.1, which may not be on the LAN",
+		"101:8081": "unknown its address 172.17.0.1 may not be on the LAN",
 		"101:8082": "unknown firewall rules for IPv6 are not evaluated",
 		"101:9100": "blocked the input policy DROP in 101.fw blocks it",
 		"103:3000": "lan the firewall admits only 10.20.0.0/24",

@@ -1,0 +1,214 @@
+package firewall
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A chain holds, in one backend's order, the rules that concern one target.
+type chain struct {
+	scope
+	direction direction
+	target    Target
+	steps     []step
+	// fault says why it cannot be evaluated.
+	fault string
+	// admitsIPv6 is set if a rule accepts some IPv6 addresses.
+	admitsIPv6 bool
+}
+
+type step struct {
+	action action
+	peers  spans
+	match  match
+	name   string
+}
+
+const managementPorts = "22,3128,5900:5999,8006"
+
+func (f Filter) chain(b backend, d direction, t Target) *chain {
+	cluster := &f.Config.cluster
+	ch := &chain{scope: scope{b, cluster, f.Config.guests[f.VMID], network(f.Node.Network)}, direction: d, target: t}
+	// iptables applies the blacklist to every firewall bridge. nftables has no such set.
+	if b == iptables && d == inbound && len(f.Config.blacklist) > 0 && cluster.isOn() && (f.VMID != 0 || f.isOn()) {
+		ch.add(step{drop, f.Config.blacklist, always, "the IP set blacklist in cluster.fw"})
+	}
+	switch {
+	case !f.isOn():
+	case f.VMID != 0:
+		ch.addGuestDefaults()
+		ch.addRules(f.policyFile())
+	case b == nftables:
+		ch.addNftablesDefaults(f.hostFile())
+		ch.addRules("host.fw", f.hostFile())
+		ch.addRules("cluster.fw", cluster)
+	default:
+		ch.addRules("host.fw", f.hostFile())
+		ch.addRules("cluster.fw", cluster)
+		ch.addIptablesDefaults(f.Node)
+	}
+	if f.isOn() || len(ch.steps) > 0 {
+		ch.checkHeaders("cluster.fw", cluster)
+		ch.fault = cmp.Or(ch.fault, f.Node.fault(b))
+	}
+	ch.add(f.policy(d))
+	return ch
+}
+
+func (ch *chain) add(s step) {
+	if s.match != never {
+		ch.steps = append(ch.steps, s)
+	}
+}
+
+// addBuiltIn adds a step if the target has one of the ports.
+func (ch *chain) addBuiltIn(d direction, m macro, s step) {
+	if ports := m.ports(ch.target.Protocol); d == ch.direction && ports != "" {
+		s.match, s.name = min(s.match, ch.backend.listed(ports, ch.target.Port)), "the built-in rule for "+s.name
+		ch.add(s)
+	}
+}
+
+func (ch *chain) addGuestDefaults() {
+	switch dhcp := (macro{udp: "68"}); {
+	case !ch.guest.noDHCP:
+		ch.addBuiltIn(inbound, dhcp, step{accept, everyAddress, always, "DHCP"})
+	case ch.backend == nftables:
+		ch.addBuiltIn(inbound, dhcp, step{drop, everyAddress, always, "DHCP"})
+	}
+	entries, hasSet := ch.guest.sets["ipfilter-"+ch.target.Interface]
+	if !ch.guest.ipFilter && (!hasSet || ch.backend == nftables) {
+		return
+	}
+	permitted := ch.members(entries)
+	if !hasSet || ch.backend == iptables {
+		permitted = union(permitted, host(ch.target.Configured))
+	}
+	foreign := ch.target.isAmong(everyAddress.without(permitted))
+	if ch.direction == inbound {
+		foreign = min(foreign, perhaps) // only ARP is filtered
+	}
+	ch.add(step{drop, everyAddress, foreign, "the IP filter of " + ch.target.Interface})
+}
+
+// addNftablesDefaults adds what precedes a node's rules.
+func (ch *chain) addNftablesDefaults(host *file) {
+	management, m := ch.management()
+	ch.addBuiltIn(inbound, macro{tcp: managementPorts}, step{accept, management, m, "management"})
+	ch.addBuiltIn(inbound, macro{udp: "5405:5412"}, step{accept, everyAddress, always, "Corosync"})
+	ch.addBuiltIn(inbound, macros["smb"], step{reject, everyAddress, always, "SMB, which nftables applies before all others,"})
+	ch.addBuiltIn(inbound, macro{udp: "1900"}, step{drop, everyAddress, always, "UPnP, which nftables applies before all others,"})
+	for _, helper := range host.helpers {
+		ch.addBuiltIn(inbound, helperPorts[helper], step{accept, everyAddress, always, helper})
+	}
+}
+
+// addIptablesDefaults adds what follows a node's rules.
+func (ch *chain) addIptablesDefaults(node Node) {
+	management, m := ch.management()
+	ch.addBuiltIn(inbound, macro{tcp: managementPorts + ",60000:60050"}, step{accept, management, m, "management"})
+	local, _ := ch.addresses(ch.local()) // as certain as the management set
+	ch.addBuiltIn(outbound, macro{tcp: managementPorts}, step{accept, local, m, "management"})
+	if len(node.Peers) == 0 {
+		return
+	}
+	corosync := step{accept, everyAddress, perhaps, "Corosync"}
+	if node.Network.Contains(ch.target.Address) { // the peers' addresses on other links are unknown
+		corosync.peers, corosync.match = nil, always
+		for _, peer := range node.Peers {
+			corosync.peers = union(corosync.peers, host(peer))
+		}
+	}
+	ch.addBuiltIn(ch.direction, macro{udp: "5404:5405"}, corosync)
+}
+
+func (ch *chain) checkHeaders(fileName string, f *file) {
+	if f.malformed {
+		ch.fault = fileName + " has a malformed section header"
+	}
+}
+
+// undefinedName ends the fault of a rule that iptables would merely skip.
+const undefinedName = " uses an undefined name, so nftables cannot load the rules"
+
+func (ch *chain) addRules(fileName string, f *file) {
+	ch.checkHeaders(fileName, f)
+	for _, r := range f.rules {
+		if r.group == "" {
+			ch.addRule(ch.scope, f, r, always, fileName)
+			continue
+		}
+		group := strings.ToLower(r.group)
+		members, defined := ch.cluster.groups[group]
+		if !defined && ch.backend == nftables {
+			ch.fault = r.nameIn(fileName) + undefinedName
+		}
+		for _, member := range members {
+			limit := r.matchesInterface(ch.target)
+			switch {
+			case member.iface != "" && ch.backend == iptables:
+				limit = never
+			case member.iface != "", group != r.group: // the backends differ on capitals
+				limit = min(limit, perhaps)
+			}
+			ch.addRule(ch.datacenter(), ch.cluster, member, limit, "the security group "+group)
+		}
+	}
+}
+
+func (r rule) nameIn(place string) string { return fmt.Sprintf("the rule %q in %s", r.text, place) }
+
+func (ch *chain) addRule(sc scope, f *file, r rule, limit match, place string) {
+	if ch.backend == nftables && (sc.lacks(r.source) || sc.lacks(r.dest)) {
+		ch.fault = r.nameIn(place) + undefinedName
+	}
+	limit = min(limit, when(r.direction == ch.direction), r.matchesTraffic(ch.backend, ch.target))
+	if limit == never || sc.comesTooEarly(f, r.line, r.source) || sc.comesTooEarly(f, r.line, r.dest) {
+		return
+	}
+	m, peers := sc.applies(r, ch.target)
+	ch.add(step{r.action, peers, min(m, limit), r.nameIn(place)})
+	ch.admitsIPv6 = ch.admitsIPv6 || r.action == accept && (sc.hasIPv6(r.source) || sc.hasIPv6(r.dest))
+}
+
+// run returns the peers that are accepted. Of the steps that perhaps apply, it takes either
+// those that accept or those that do not. It also returns the steps that decided something.
+func (ch *chain) run(peers spans, hopeful bool) (accepted spans, deciding []step) {
+	for _, s := range ch.steps {
+		hit := peers.within(s.peers)
+		if len(hit) == 0 || s.match == perhaps && (s.action == accept) != hopeful {
+			continue
+		}
+		if s.action == accept {
+			accepted = union(accepted, hit)
+		}
+		peers, deciding = peers.without(hit), append(deciding, s)
+	}
+	return accepted, deciding
+}
+
+// An outcome holds the peers that are certainly accepted, and those that may be.
+type outcome struct {
+	least, most spans
+	// doubt says why they differ, and blocker names the last step that decided something.
+	doubt, blocker string
+	admitsIPv6     bool
+}
+
+// outcome needs at least one peer.
+func (ch *chain) outcome(peers spans) outcome {
+	if ch.fault != "" {
+		return outcome{most: peers, doubt: ch.fault}
+	}
+	least, denying := ch.run(peers, false)
+	most, deciding := ch.run(peers, true)
+	o := outcome{least: least, most: most, blocker: deciding[len(deciding)-1].name, admitsIPv6: ch.admitsIPv6}
+	if !least.covers(most) {
+		deciding = append(deciding, denying...)
+		unsure := deciding[slices.IndexFunc(deciding, func(s step) bool { return s.match == perhaps })]
+		o.doubt = unsure.name + " cannot be evaluated"
+	}
+	return o
+}
