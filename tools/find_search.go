@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -181,9 +182,12 @@ func (f *finder) searchDocker(containers []estate.Container) {
 		match := Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State}
 		subject := c.Where.Subject("")
 		portApplies := q.port.Number != 0 && (!q.hasHost() || f.owners[subject] || f.isDockerHostAddress(c.Host))
+		network := services.NetworkWith(c, q.address)
 		possible := byPort.maybe([]estate.Container{c})
 		switch {
 		case q.text.in(c.Name):
+		case network != "":
+			match.Why = fmt.Sprintf("%s on network %s", q.address, show.ID(network))
 		case portApplies && byPort.chooses(c):
 			match.Why = fmt.Sprintf("publishes port %d", q.port.Number)
 			f.published[subject] = true

@@ -76,7 +76,7 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	}
 	report.describe(target, facts, outcome)
 	report.addLogs(s, outcome)
-	report.Verdict = report.verdict(facts.Complete && (!outcome.Unproven || target.IsMachine()))
+	report.Verdict = report.verdict(facts.Complete && !outcome.Unproven)
 	report.addLeads(s, inv, target, outcome)
 	report.OtherMatches = show.Each(source.directory.Namesakes(target, text), describeMatch)
 	if n := source.directory.Unentered(); n > 0 {

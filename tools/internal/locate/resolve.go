@@ -168,11 +168,14 @@ func portOfAddress(text string) userinput.PortRef {
 
 func (d *Directory) atAddress(address netip.Addr, port userinput.PortRef) ([]Target, error) {
 	owners := d.owners(address)
+	d.Enter(owners...)
+	if found := d.containersAt(address); len(found) > 0 {
+		return found, nil
+	}
 	if len(owners) == 0 {
-		return nil, ask.Errorf(show.NotFound, "no guest or node is known to have the address %s", address).
+		return nil, ask.Errorf(show.NotFound, "no guest, node or container is known to have the address %s", address).
 			WithHint("check_ip_availability shows who uses an address")
 	}
-	d.Enter(owners...)
 	return show.Each(owners, func(m *Machine) Target {
 		if port.Number == 0 {
 			return Target{Machine: m}
@@ -181,6 +184,27 @@ func (d *Directory) atAddress(address netip.Addr, port userinput.PortRef) ([]Tar
 		t.Address = address
 		return t
 	}), nil
+}
+
+// containersAt returns the containers that have an address, or else would have it if they ran. It
+// returns none if a running machine has the address itself.
+func (d *Directory) containersAt(address netip.Addr) (found []Target) {
+	for _, m := range d.machines {
+		if m.State == services.Running && slices.Contains(m.Addresses, address) {
+			return nil
+		}
+		for _, s := range m.Services {
+			if s.Container != nil && services.NetworkWith(*s.Container, address) != "" {
+				t := Target{Machine: m, Services: []services.Service{s}}
+				if m.OwnAddress(s) == address {
+					t.Address = address
+				}
+				found = append(found, t)
+			}
+		}
+	}
+	running := show.Only(found, func(t Target) bool { return t.Services[0].State == services.Running })
+	return show.Either(len(running) > 0, running, found)
 }
 
 // qualified reads MACHINE:PORT, MACHINE/SERVICE and stack/MACHINE/PROJECT. ok is false if the text

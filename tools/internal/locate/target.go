@@ -23,6 +23,8 @@ type Target struct {
 	Services []services.Service
 	// Project is set if Services are those of a Compose project.
 	Project string
+	// Family is set if Services are those whose names start with this word.
+	Family string
 	// Port and Address are set if the target is meant to answer there.
 	Port    userinput.PortRef
 	Address netip.Addr
@@ -40,6 +42,8 @@ func (t Target) String() string {
 		return t.Machine.Who
 	case t.Project != "":
 		return "Compose project " + show.ID(t.Project) + " in " + t.Machine.Who
+	case t.Family != "":
+		return show.ID(t.Family) + "-*" + show.Either(t.Machine.Kind == services.Node, " on ", " in ") + t.Machine.Who
 	case len(t.Services) != 1:
 		return fmt.Sprintf("port %d of %s", t.Port.Number, t.Machine.Who)
 	}
@@ -72,6 +76,8 @@ func (t Target) Selector() string {
 		return show.Either(m.Guest != nil, host, m.Subject)
 	case t.Project != "":
 		return "stack/" + host + "/" + t.Project
+	case t.Family != "":
+		return host + "/" + t.Family
 	case t.Port.Number != 0:
 		return fmt.Sprintf("%s:%d", host, t.Port.Number) + show.If(t.Port.Protocol != "", "/"+t.Port.Protocol)
 	}
@@ -86,13 +92,20 @@ func (t Target) Serves(p services.Port) bool {
 	return t.Port.Number == 0 || int(p.Number) == t.Port.Number && (t.Port.Protocol == "" || t.Port.Protocol == string(p.Protocol))
 }
 
-// OnPort returns the services that listen on a port of the machine, or else those that used to.
+// OnPort returns the services that listen on a port of the machine, or else those that used to. It
+// includes the containers for which another publishes the port.
 func OnPort(m *Machine, port userinput.PortRef) Target {
 	t := Target{Machine: m, Port: port}
 	for _, list := range [][]services.Service{m.Services, m.Remembered.Services} {
 		t.Services = show.Only(list, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, t.Serves) })
 		if len(t.Services) > 0 {
 			break
+		}
+	}
+	for _, publisher := range t.Services {
+		for _, p := range show.Only(publisher.Ports, t.Serves) {
+			behind := show.Only(m.Behind(publisher, p), func(s services.Service) bool { return Find(t.Services, s.Unit) == nil })
+			t.Services = append(t.Services, behind...)
 		}
 	}
 	return t
@@ -169,13 +182,29 @@ func named(machines []*Machine, name string) (found []Target) {
 	return found
 }
 
+// InFamily reports whether a name starts with a word, as paperless-consumer does with paperless.
+func InFamily(name, word string) bool {
+	rest, found := strings.CutPrefix(strings.ToLower(name), strings.ToLower(word))
+	return word != "" && found && strings.IndexAny(rest, "-_") == 0
+}
+
+// asFamily replaces the matches in a machine with one target, if they are parts of one application.
+func asFamily(m *Machine, word string, matches []Target) []Target {
+	members := show.Only(m.Known(), func(s services.Service) bool { return !s.Plumbing && InFamily(s.Name, word) })
+	hasStranger := slices.ContainsFunc(matches, func(t Target) bool { return Find(members, t.Services[0].Unit) == nil })
+	if len(matches) == 0 || len(members) < 2 || hasStranger {
+		return matches
+	}
+	return []Target{{Machine: m, Services: members, Family: strings.ToLower(word)}}
+}
+
 // loosely returns what is named so, or else runs a program of that name.
 func loosely(machines []*Machine, name string) (found []Target) {
 	if found = named(machines, name); len(found) > 0 {
 		return found
 	}
 	for _, m := range machines {
-		found = append(found, servicesMatching(m, func(s services.Service) bool { return runsProgram(s, name) })...)
+		found = append(found, asFamily(m, name, servicesMatching(m, func(s services.Service) bool { return runsProgram(s, name) }))...)
 	}
 	return found
 }
@@ -188,9 +217,9 @@ func resembling(machines []*Machine, text string) (found []Target) {
 	}
 	has := func(name string) bool { return strings.Contains(strings.ToLower(name), strings.ToLower(text)) }
 	for _, m := range machines {
-		found = append(found, servicesMatching(m, func(s services.Service) bool {
+		found = append(found, asFamily(m, text, servicesMatching(m, func(s services.Service) bool {
 			return !s.Plumbing && (has(s.Name) || s.Container != nil && has(imageName(s.Container.Image)))
-		})...)
+		}))...)
 	}
 	return found
 }

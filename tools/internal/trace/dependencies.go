@@ -150,16 +150,21 @@ func (w *walk) checkDependencies() {
 		if other != nil {
 			next = w.walk(server(other, d), &d, w.depth+1)
 		}
+		// One of many peers, as of a proxy or a monitor, need not matter to a client. Nor need
+		// what only some other program in the machine uses.
+		const many = 3
+		doubtful := d.Basis == deps.Connection && w.client != nil && connections >= many ||
+			d.Basis == deps.Resolver && w.client != nil || m.Kind == services.Node && d.Basis != deps.Compose
+		passage := w.world.Passage(d)
+		w.checkWayOut(d, passage, doubtful)
 		switch {
 		case next != nil && next.depth <= w.depth && next.target.Machine == m: // a cycle
 		case next != nil && next.firstBreak() != nil && w.includes(next.firstBreak().origin()): // likewise
 		case next != nil && next.firstBreak() != nil:
-			// One of many peers, as of a proxy or a monitor, need not matter to a client. Nor need
-			// what only some other program in the machine uses.
-			const many = 3
-			doubtful := d.Basis == deps.Connection && w.client != nil && connections >= many ||
-				d.Basis == deps.Resolver && w.client != nil || m.Kind == services.Node && d.Basis != deps.Compose
-			w.addBroken(Dependency, next, doubtful)
+			w.addBeyond(Dependency, *next.firstBreak(), doubtful)
+		case passage.In.Reach == services.Blocked && other != nil:
+			w.addBeyond(Dependency, refusedClient(server(other, d), d, passage), doubtful)
+		case passage.Out.Reach == services.Blocked:
 		case d.Unanswered:
 			w.add(observation{stage: Dependency, state: Suspect, text: "a " + d.Reason() + " of " + d.Server.Host + " is not being answered"})
 		case next != nil && next.doubt() != nil:
@@ -167,6 +172,8 @@ func (w *walk) checkDependencies() {
 			w.add(observation{stage: Dependency, state: Suspect, text: next.target.String() + ": " + doubt.text, detail: doubt.detail})
 		case next == nil || !next.isProven():
 			unknown = show.AppendOnce(unknown, d.Server.String())
+		case passage.In.Reach == services.ReachUnknown:
+			w.addf(Dependency, Unknown, "%s is up, but its firewall may refuse %s: %s", d.Server, passage.Client, passage.In.Reason)
 		default:
 			fine = show.AppendOnce(fine, d.Server.String())
 		}
@@ -196,16 +203,12 @@ func (w *walk) doubt() *observation {
 
 // isProven reports whether the target was seen to run and listen.
 func (w *walk) isProven() bool {
-	return w.target.Machine.State == services.Running && !w.has(Port, Unknown) && !w.has(Service, Unknown)
+	return w.target.Machine.State == services.Running && !w.lacks(Port, Service)
 }
 
-// addBroken adds a step that leads to the break of another walk.
-func (w *walk) addBroken(stage Stage, other *walk, doubtful bool) {
-	beyond := *other.firstBreak()
-	text := other.target.String() + ": " + beyond.text
-	if beyond.beyond != nil {
-		text = other.target.String() + " needs " + beyond.text
-	}
+// addBeyond adds a step that leads to a break in another target.
+func (w *walk) addBeyond(stage Stage, beyond observation, doubtful bool) {
+	text := beyond.target.String() + show.Either(beyond.beyond != nil, " needs ", ": ") + beyond.text
 	w.add(observation{stage: stage, state: show.Either(doubtful, Suspect, Broken), text: text, symptom: true, beyond: &beyond})
 }
 
@@ -242,9 +245,13 @@ func (w *walk) checkProxies() {
 		}
 	}
 	for _, proxy := range proxies {
+		doubtful := len(proxies) > 1 || proxy.target.Port.Number != webPorts[0]
+		if !doubtful {
+			w.onlyProxy = proxy
+		}
 		switch {
 		case proxy.firstBreak() != nil:
-			w.addBroken(Proxy, proxy, len(proxies) > 1 || proxy.target.Port.Number != webPorts[0])
+			w.addBeyond(Proxy, *proxy.firstBreak(), doubtful)
 		case proxy.isProven():
 			w.addf(Proxy, OK, "%s listens on port %d", proxy.target, proxy.target.Port.Number)
 		default:

@@ -112,6 +112,9 @@ func isAboutService(f judge.Finding) bool {
 
 // names reports whether a finding about a service is about one of the target's.
 func (w *walk) names(f judge.Finding) bool {
+	if locate.InFamily(f.Key, w.target.Family) {
+		return true
+	}
 	project := estate.ThingOf(f.Subject).Part
 	return project != "" && project == w.target.Project || slices.ContainsFunc(slices.Concat(w.target.Services, w.backends()), func(s services.Service) bool {
 		isRuntime := s.Kind == services.Docker && strings.TrimSuffix(f.Key, ".service") == "docker"

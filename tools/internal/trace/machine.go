@@ -68,6 +68,8 @@ func (w *walk) checkNetwork() {
 	case w.has(Network, Broken, Suspect):
 	case !m.Has(services.PortsPart) || len(m.Addresses) == 0:
 		w.addf(Network, Unknown, "its addresses were not read")
+	case w.target.Address.IsValid() && !m.Holds(w.target.Address):
+		w.addf(Network, Suspect, "it has the address %s, but was not seen to have %s", m.Addresses[0], w.target.Address)
 	case m.NoGateway && len(m.Runtimes) > 0 && !w.target.Address.IsValid():
 		// The kernel's tables do not say which interface has an address.
 		w.addf(Network, Unknown, "it has no default gateway, and %s may belong to a container network", m.Addresses[0])
@@ -125,6 +127,10 @@ func (w *walk) checkServices() {
 		case now == nil && !m.Has(partOf(s)):
 			w.addf(Service, Unknown, "%s could not be checked: %s", locate.Label(s), m.Unread[partOf(s)])
 		case now == nil && (s.Kind == services.BarePort || w.startsOnDemand(s)):
+		case w.target.Family != "" && someRun && s.State != services.Failed && s.LastSeen.IsZero() && (now == nil || now.State == services.Stopped):
+			w.addf(Service, Suspect, "%s is not running", locate.Label(s)) // it may be a job that has finished
+		case now != nil && s.Kind == services.BarePort && !w.target.IsMachine():
+			w.addLimit(Service, "the program behind "+s.Name+" is not known")
 		case now == nil:
 			down.text = locate.Label(s) + show.Either(s.State == services.Failed, " has failed", " is not running") + lastSeen(s)
 			w.add(down)

@@ -1,7 +1,6 @@
 package trace
 
 import (
-	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -88,6 +87,11 @@ func (w *walk) checkPorts() {
 				exposed = append(exposed, p)
 			}
 		}
+		if now != nil {
+			w.checkUnreadPorts(*now)
+		} else if !m.Has(partOf(s)) || w.startsOnDemand(s) {
+			w.addLimit(Port, "the ports of "+locate.Label(s)+" were not checked")
+		}
 		if len(endpoints) > 0 {
 			fine = append(fine, show.If(s.Kind != services.BarePort, show.ID(s.Name)+" on ")+some(endpoints))
 		}
@@ -96,11 +100,11 @@ func (w *walk) checkPorts() {
 	case len(fine) > 0:
 		const most = 4
 		w.addf(Port, OK, "%s", show.Join(" ", strings.Join(fine[:min(len(fine), most)], "; "), show.More(max(0, len(fine)-most), "")))
-	case w.has(Port, Broken, Suspect), w.has(Service, Broken):
+	case w.has(Port, Broken, Suspect, Unknown), w.has(Service, Broken):
 	case w.target.Port.Number != 0:
 		w.addClosedPort()
 	default:
-		w.addf(Port, OK, "no listening or published port")
+		w.addNoPort()
 	}
 	w.checkFirewall(exposed)
 }
@@ -114,6 +118,8 @@ func (w *walk) addClosedPort() {
 	switch m := w.target.Machine; {
 	case m.Unread[services.ContainersPart] != "":
 		o.state, o.text = Unknown, o.text+", but a container may publish it"
+	case slices.ContainsFunc(m.Services, func(s services.Service) bool { return s.PublishesUnlisted(w.target.Serves) }):
+		o.state, o.text = Unknown, fmt.Sprintf("port %d is in a published range, of which only the first ports are checked", w.target.Port.Number)
 	case w.target.WebName != "":
 		o.state, o.detail = Suspect, "That is fine if the name leads to a reverse proxy."
 	case w.client != nil && w.client.Basis != deps.Connection: // the kernel or a forwarding rule may serve it
@@ -219,46 +225,7 @@ func (w *walk) servesItsOwnMachine(s services.Service, p services.Port, alwaysWa
 	case alwaysWas:
 		return hasClient || hasWebServer
 	}
-	return hasClient && hasWebServer && (w.target.IsMachine() || w.target.Project != "")
-}
-
-// checkFirewall observes the ports that other machines could reach.
-func (w *walk) checkFirewall(ports []services.Port) {
-	m := w.target.Machine
-	fromItself := w.client != nil && w.client.Client.Subject == m.Subject
-	if len(ports) == 0 || fromItself || m.Kind == services.DockerHost || w.has(Firewall, Broken, Suspect) {
-		return
-	}
-	with := func(reach ...services.Reach) []services.Port {
-		return show.Only(ports, func(p services.Port) bool { return slices.Contains(reach, p.Reach) })
-	}
-	if blocked := with(services.Blocked); len(blocked) > 0 {
-		wasOpen := slices.ContainsFunc(blocked, func(p services.Port) bool {
-			_, before := portIn(m.Remembered.Services, p)
-			return before != nil && before.Reach == services.LAN
-		})
-		o := observation{
-			stage: Firewall, state: Broken, text: "the Proxmox firewall blocks " + numbers(blocked),
-			detail: show.If(blocked[0].ReachReason != "", "Reason: "+show.Sentence(blocked[0].ReachReason)),
-			next:   "If it should be reachable, add a rule that accepts it under Firewall.",
-		}
-		if !wasOpen && (len(blocked) < len(ports) || w.target.IsMachine() && m.Guest == nil) {
-			o.state = Suspect
-		}
-		w.add(o)
-	}
-	if unknown := with(services.ReachUnknown, ""); len(unknown) > 0 {
-		w.addf(Firewall, Unknown, "%s: %s", numbers(unknown), cmp.Or(unknown[0].ReachReason, "the rules were not evaluated"))
-	}
-	if restricted := with(services.Restricted); len(restricted) > 0 {
-		w.add(observation{
-			stage: Firewall, state: Suspect, text: "the Proxmox firewall admits only some clients to " + numbers(restricted),
-			detail: "Reason: " + show.Sentence(restricted[0].ReachReason),
-		})
-	}
-	if open := with(services.LAN); len(open) > 0 {
-		w.addf(Firewall, OK, "%s", show.Join("; ", "Proxmox does not block "+numbers(open), open[0].ReachReason))
-	}
+	return hasClient && hasWebServer && (w.target.IsMachine() || w.target.Project != "" || w.target.Family != "")
 }
 
 func numbers(ports []services.Port) string {

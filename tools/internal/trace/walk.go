@@ -3,6 +3,7 @@ package trace
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +27,12 @@ type World interface {
 	Graph() deps.Graph
 	// MountTables returns the mounts of each process, or nil for one whose mounts cannot be read.
 	MountTables(m *locate.Machine, pids []procfs.PID) [][]parse.GuestMount
+	// ReachAt returns the reach of a port at one address of its machine.
+	ReachAt(m *locate.Machine, p services.Port, address netip.Addr) services.Verdict
+	// Passage returns what the firewalls at both ends do to the connection of a dependency.
+	Passage(d deps.Dependency) services.Passage
+	// Outbound returns how far a machine's firewall limits its outgoing connections.
+	Outbound(m *locate.Machine) services.Verdict
 }
 
 // An Outcome is a [Result] with the problems behind it.
@@ -40,7 +47,7 @@ type Outcome struct {
 	Since  time.Time
 	// Stops lists what was walked, the target first.
 	Stops []Stop
-	// Unproven is set if the state of the target itself could not be read.
+	// Unproven is set if the target's firewall, or the state of a service or port that was asked for, is unknown.
 	Unproven bool
 }
 
@@ -51,9 +58,11 @@ func Follow(world World, t locate.Target) Outcome {
 	if t.WebName != "" {
 		w.checkProxies()
 	}
-	out := Outcome{Causes: w.causes, Unproven: slices.ContainsFunc(w.seen, func(o observation) bool {
-		return o.state == Unknown && (o.stage == Service || o.stage == Port)
-	})}
+	if t.Machine.State == services.Running {
+		w.checkClients()
+		w.checkOutbound()
+	}
+	out := Outcome{Causes: w.causes, Unproven: w.lacks(Firewall) || !t.IsMachine() && w.lacks(Port, Service)}
 	first := w.firstBreak()
 	if first != nil {
 		origin := first.origin()
@@ -86,7 +95,9 @@ type observation struct {
 	next   string
 	// symptom is set if the reason is not established, and follows if another observation is nearer to it.
 	symptom, follows bool
-	cause            *judge.RootCause
+	// limit marks an unknown step that is so on healthy systems too.
+	limit bool
+	cause *judge.RootCause
 
 	target locate.Target
 	beyond *observation // the break of a dependency
@@ -160,6 +171,8 @@ type walk struct {
 	depth  int
 	// isProxy is set if the target is in front of the subject rather than needed by it.
 	isProxy bool
+	// onlyProxy is the proxy through which the target is evidently reached, or nil.
+	onlyProxy *walk
 
 	seen     []observation
 	causes   []judge.RootCause
@@ -167,6 +180,8 @@ type walk struct {
 	record   *judge.ScanRecord
 	// unreadMounts is set if something has bind mounts, but its mount table was not read.
 	unreadMounts bool
+	// leftOut holds a sentence for each thing that a step did not cover.
+	leftOut []string
 }
 
 func (w *walk) add(o observation) {
@@ -178,6 +193,15 @@ func (w *walk) addf(stage Stage, state State, format string, args ...any) {
 	w.add(observation{stage: stage, state: state, text: fmt.Sprintf(format, args...)})
 }
 
+func (w *walk) addLimit(stage Stage, text string) {
+	w.add(observation{stage: stage, state: Unknown, limit: true, text: text})
+}
+
+// lacks reports whether one of the stages is unknown for more than a limit.
+func (w *walk) lacks(stages ...Stage) bool {
+	return slices.ContainsFunc(w.seen, func(o observation) bool { return o.state == Unknown && !o.limit && slices.Contains(stages, o.stage) })
+}
+
 // has reports whether a stage has an observation in one of the states.
 func (w *walk) has(stage Stage, states ...State) bool {
 	return slices.ContainsFunc(w.seen, func(o observation) bool { return o.stage == stage && slices.Contains(states, o.state) })
@@ -185,7 +209,7 @@ func (w *walk) has(stage Stage, states ...State) bool {
 
 // check observes everything but the dependencies.
 func (w *walk) check(withFindings bool) {
-	w.seen, w.causes, w.reported = nil, nil, nil
+	w.seen, w.causes, w.reported, w.leftOut = nil, nil, nil, nil
 	if withFindings {
 		facts := w.world.Examine(w.target.Machine)
 		w.record = &facts.Record
@@ -280,6 +304,7 @@ func (w *walk) blindSpots(first *observation) (texts []string) {
 	if first != nil || m.State != services.Running {
 		return texts
 	}
+	texts = append(texts, w.leftOut...)
 	if w.unreadMounts {
 		texts = append(texts, "Whether the source of a mount was deleted: not all mount tables were read.")
 	}

@@ -1,0 +1,156 @@
+package trace
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+func reasonIs(reason string) string { return show.If(reason != "", "Reason: "+show.Sentence(reason)) }
+
+// checkFirewall observes the ports that other machines could reach.
+func (w *walk) checkFirewall(ports []services.Port) {
+	m := w.target.Machine
+	fromItself := w.client != nil && w.client.Client.Subject == m.Subject
+	if len(ports) == 0 || fromItself || m.Kind == services.DockerHost || w.has(Firewall, Broken, Suspect) {
+		return
+	}
+	if asked := w.target.Address; slices.Contains(m.Addresses, asked) {
+		ports = show.Each(ports, func(p services.Port) services.Port {
+			v := w.world.ReachAt(m, p, asked)
+			p.Reach, p.ReachReason = v.Reach, v.Reason
+			return p
+		})
+	}
+	with := func(reach ...services.Reach) []services.Port {
+		return show.Only(ports, func(p services.Port) bool { return slices.Contains(reach, p.Reach) })
+	}
+	allBlocked := len(with(services.Blocked)) == len(ports)
+	for _, blocked := range byReason(with(services.Blocked)) {
+		wasOpen := slices.ContainsFunc(blocked, func(p services.Port) bool {
+			_, before := portIn(m.Remembered.Services, p)
+			return before != nil && before.Reach == services.LAN
+		})
+		o := observation{
+			stage: Firewall, state: Broken, text: "the Proxmox firewall blocks " + numbers(blocked), detail: reasonIs(blocked[0].ReachReason),
+			next: "If it should be reachable, add a rule that accepts it under Firewall.",
+		}
+		if !wasOpen && (!allBlocked || w.target.IsMachine() && m.Guest == nil) {
+			o.state = Suspect
+		}
+		w.add(o)
+	}
+	for _, unknown := range byReason(with(services.ReachUnknown, "")) {
+		w.add(observation{
+			stage: Firewall, state: Unknown, limit: w.target.IsMachine(), // many have a port on a tunnel or a container bridge
+			text: numbers(unknown) + ": " + cmp.Or(unknown[0].ReachReason, "the rules were not evaluated"),
+		})
+	}
+	for _, restricted := range byReason(with(services.Restricted)) {
+		w.add(observation{
+			stage: Firewall, state: Suspect, text: "the Proxmox firewall admits only some clients to " + numbers(restricted),
+			detail: reasonIs(restricted[0].ReachReason),
+		})
+	}
+	for _, open := range byReason(with(services.LAN)) {
+		w.addf(Firewall, OK, "%s", show.Join("; ", "Proxmox does not block "+numbers(open), open[0].ReachReason))
+	}
+}
+
+func byReason(ports []services.Port) (groups [][]services.Port) {
+	for _, p := range ports {
+		if i := slices.IndexFunc(groups, func(g []services.Port) bool { return g[0].ReachReason == p.ReachReason }); i >= 0 {
+			groups[i] = append(groups[i], p)
+		} else {
+			groups = append(groups, []services.Port{p})
+		}
+	}
+	return groups
+}
+
+// refusedClient is the break in a server whose firewall does not admit one client.
+func refusedClient(server locate.Target, d deps.Dependency, p services.Passage) observation {
+	return observation{
+		stage: Firewall, state: Broken, target: server, detail: reasonIs(p.In.Reason),
+		text: fmt.Sprintf("the Proxmox firewall does not admit %s to port %d", p.Client, d.Port),
+		next: "If it should connect, accept it in the firewall of " + d.Server.Host + ".",
+	}
+}
+
+// heldBack is the break in a client whose firewall does not let it connect.
+func heldBack(client locate.Target, d deps.Dependency, p services.Passage) observation {
+	return observation{
+		stage: Firewall, state: Broken, target: client, detail: reasonIs(p.Out.Reason),
+		text: fmt.Sprintf("the Proxmox firewall of %s blocks its connections to port %d of %s", p.Client, d.Port, d.Server.Host),
+		next: "If it should connect, add an outbound rule to the firewall of " + p.Client + ".",
+	}
+}
+
+// addOnce is add for what several dependencies can have in common.
+func (w *walk) addOnce(o observation) {
+	if !slices.ContainsFunc(w.seen, func(seen observation) bool { return seen.text == o.text }) {
+		w.add(o)
+	}
+}
+
+func (w *walk) addUnknownWayOut(v services.Verdict) {
+	w.addOnce(observation{stage: Firewall, state: Unknown, text: "outgoing connections: " + v.Reason})
+}
+
+// checkWayOut observes what the target's own firewall does to a connection that it needs.
+func (w *walk) checkWayOut(d deps.Dependency, p services.Passage, doubtful bool) {
+	switch p.Out.Reach {
+	case services.Blocked:
+		o := heldBack(w.target, d, p)
+		o.state = show.Either(doubtful, Suspect, Broken)
+		w.addOnce(o)
+	case services.ReachUnknown:
+		w.addUnknownWayOut(p.Out)
+	}
+}
+
+// checkOutbound observes what the firewall may do to the connections that no scan has seen.
+func (w *walk) checkOutbound() {
+	m := w.target.Machine
+	tested := slices.ContainsFunc(w.needs(), func(d deps.Dependency) bool { return d.Basis == deps.Connection && d.Server.Subject != m.Subject })
+	switch v := w.world.Outbound(m); {
+	case v.Reach == services.LAN, w.has(Firewall, Broken):
+	case v.Reach == services.ReachUnknown:
+		w.addUnknownWayOut(v)
+	case v.Reach == services.Blocked && !tested:
+		w.add(observation{stage: Firewall, state: Suspect, text: "the Proxmox firewall limits its outgoing connections", detail: reasonIs(v.Reason)})
+	default:
+		w.leftOut = append(w.leftOut, "Outgoing connections that no scan has seen: "+show.Sentence(v.Reason))
+	}
+}
+
+// checkClients observes the known clients that a firewall keeps from the target. Only for its
+// proxy is that the target's own break.
+func (w *walk) checkClients() {
+	if w.has(Firewall, Broken) {
+		return
+	}
+	clients := show.Only(w.neededBy(), func(d deps.Dependency) bool { return w.target.Port.Number == 0 || int(d.Port) == w.target.Port.Number })
+	for _, d := range clients {
+		isProxy := w.onlyProxy != nil && d.Basis == deps.Connection && w.onlyProxy.target.Machine.Subject == d.Client.Subject
+		var o observation
+		switch p := w.world.Passage(d); {
+		case p.In.Reach == services.Blocked:
+			o = refusedClient(w.target, d, p)
+		case p.Out.Reach != services.Blocked:
+			continue
+		case isProxy:
+			w.addBeyond(Proxy, heldBack(w.onlyProxy.target, d, p), false)
+			continue
+		default:
+			o = heldBack(w.target, d, p)
+		}
+		o.state = show.Either(isProxy, Broken, Suspect)
+		w.addOnce(o)
+	}
+}
