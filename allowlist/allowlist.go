@@ -124,8 +124,8 @@ var programs = []program{
 	},
 	{
 		name: "ceph", options: "--conf=/etc/pve/ceph.conf --connect-timeout=NUMBER --format=json",
-		operands: lines{"health detail", "osd pool ls detail"},
-		why:      "Both are queries that the monitors answer with read permission.",
+		operands: lines{"health detail", "osd pool ls detail", "osd tree down"},
+		why:      "All are queries that the monitors answer with read permission.",
 	},
 	{
 		name: "smartctl", options: "-n=standby -H -A -j", operands: lines{"/dev/{disk}"},

@@ -96,6 +96,19 @@ var storageCommands = []Form{
 		output: filteredFiles,
 	},
 	{
+		ID:      "ceph-osds-down",
+		Why:     "Ceph OSDs that are down",
+		Reveals: "Their numbers, weights, device classes and places in the CRUSH map",
+		Argv: argv{
+			"/usr/bin/ceph", "--conf", "/etc/pve/ceph.conf", "--connect-timeout", "5",
+			"osd", "tree", "down", "--format", "json",
+		},
+
+		Role: PVE, Rights: Root, Effect: None,
+		Limit: 15, Cap: mib, exits: zero, Since: 4,
+		output: report,
+	},
+	{
 		ID:      "ceph-pools",
 		Why:     "Redundancy of Ceph pools",
 		Reveals: "Pool names and settings",

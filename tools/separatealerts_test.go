@@ -112,6 +112,17 @@ func TestSeparateAlertsForCeph(t *testing.T) {
 	a.expect(cephWarns(noout, cephCheck("OSD_DOWN", osdDown(1), osdDown(11))), "new OSD_DOWN osd.1")
 }
 
+func TestSeparateAlertsForAnOutOSDAndASecondFlag(t *testing.T) {
+	t.Parallel()
+	flags := func(set string) string {
+		return strings.Replace(cephCheck("OSDMAP_FLAGS"), `:"summary"`, `:"`+set+` flag(s) set"`, 1)
+	}
+	a := followAlerts(t, "ceph-osd-marked-out", "CEPH_UNHEALTHY")
+	a.expect(cephWarns(flags("noscrub"), cephCheck("OSD_DOWN", osdDown(1))), "new OSDMAP_FLAGS", "new OSD_DOWN osd.1")
+	a.expect(cephWarns(flags("pauserd,pausewr,noscrub")), "worse OSDMAP_FLAGS")
+	a.expect(replyOf("", "ceph-osds-down", printed(`{"nodes":[],"stray":[]}`)), "resolved OSDMAP_FLAGS", "resolved OSD_DOWN osd.1")
+}
+
 // knetLogs gives pve1 a journal of "SECONDS_AGO LINK STATE" about pve2, oldest first.
 func knetLogs(now time.Time, events ...string) fixtures.Spoil {
 	var journal string

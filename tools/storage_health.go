@@ -165,7 +165,7 @@ var allComponents = []string{estate.ComponentZPool, estate.ComponentThin, estate
 
 // cephOf judges the cluster's own Ceph, where it has one.
 func cephOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster) []judge.StorageComponent {
-	node, h := s.Ceph(c)
+	node, h := s.CephWithOSDs(c)
 	switch {
 	case h.Ok:
 		return []judge.StorageComponent{judgeOf(s).Ceph(inv.Label(c), node, *h.Value)}

@@ -48,3 +48,17 @@ func (s *Session) cephHealth(e *Entry) Heard[*parse.CephHealth] {
 	s.Notes(e.Name(), command, result.notes)
 	return Heard[*parse.CephHealth]{Value: result.value, Ok: true, Lost: len(result.notes) > 0}
 }
+
+// CephWithOSDs is [Session.Ceph], and also reads [parse.CephHealth.Out].
+func (s *Session) CephWithOSDs(c *Cluster) (node string, h Heard[*parse.CephHealth]) {
+	node, h = s.Ceph(c)
+	if !h.Ok || h.Value.NoAnswer {
+		return node, h
+	}
+	if e, err := c.At(node); err == nil {
+		health := *h.Value
+		health.Out = Told(s, e, "ceph-osds-down", parse.CephOutOSDs, s.Tolerate).Value
+		h.Value = &health
+	}
+	return node, h
+}

@@ -30,6 +30,8 @@ func init() {
 		Detection: "Reads ceph health detail if a storage uses the cluster's own Ceph. Muted checks are skipped. Critical for HEALTH_ERR and unavailable placement groups.",
 		Notes: "Each health check is its own finding, and so is each daemon, host or pool that it lists. An alert does not " +
 			"resolve when its check is muted or replaced by a worse one, or while the monitors do not answer.\n" +
+			"An OSD that is down is still reported after Ceph has marked it out. Behind a gate without " +
+			"ceph-osds-down, its alert resolves at that point.\n" +
 			"Ceph's inactive storages are listed under it. An offline node or a lost link is " +
 			"named where its daemons are down. Ceph's networks are not read, so any interface " +
 			"there with an address and no link counts as a probable cause.",
@@ -94,9 +96,12 @@ func (j Judge) Ceph(cluster, node string, h parse.CephHealth) StorageComponent {
 func (c *StorageComponent) cephFault(fault parse.CephFault) {
 	summary := show.Clean(fault.Message) + " (" + show.ID(fault.Code) + ")"
 	detail := show.If(fault.Entity != "", "Ceph reports "+summary+".")
+	if fault.Out {
+		detail = "It is marked out, so Ceph no longer warns about it. Destroy it if it is gone for good."
+	}
 	switch {
-	case fault.DownOn != "" && fault.Code == "OSD_DOWN":
-		summary = show.ID(fault.Entity) + " on " + show.ID(fault.DownOn) + " is down"
+	case fault.Entity != "" && fault.Code == "OSD_DOWN":
+		summary = show.ID(fault.Entity) + show.If(fault.DownOn != "", " on "+show.ID(fault.DownOn)) + " is down"
 	case fault.DownOn != "", fault.Code == "OSD_HOST_DOWN" && fault.Entity != "":
 		summary = show.If(fault.DownOn == "", "every OSD of ") + show.Clean(fault.Entity) + " is down"
 	case fault.Entity != "":
@@ -106,9 +111,9 @@ func (c *StorageComponent) cephFault(fault parse.CephFault) {
 	if known := estate.Find(cephSteps, func(s cephStep) bool { return isCephCheck(fault.Code, s.checks...) }); known != nil {
 		step = known.step
 	}
-	evidence := fact(show.Clean(fault.Code), cmp.Or(strings.Join(fault.Details, "; "), fault.Message))
+	evidence := fact(show.Clean(fault.Code), cmp.Or(strings.Join(fault.Details, "; "), fault.Message, summary))
 	f := c.find("CEPH_UNHEALTHY", show.Either(blocksIO(fault.CephCheck), Critical, Warning), summary, evidence).
-		keyed(fault.Key()).detail(detail).remedy(runOn(c.Node, step, "ceph", "health", "detail"))
+		keyed(fault.Key()).countingParts(len(fault.Flags())).detail(detail).remedy(runOn(c.Node, step, "ceph", "health", "detail"))
 	linkCephFault(f, c.Cluster, fault)
 }
 
@@ -127,6 +132,9 @@ func CephUndecided(h parse.CephHealth) func(key string) bool {
 	for _, fault := range h.Faults() {
 		if fault.Muted {
 			hidden[show.Clean(fault.Key())] = true
+		}
+		if fault.Out {
+			hidden[show.Clean("OSD_HOST_DOWN host "+fault.DownOn)] = true
 		}
 		for _, stages := range cephStages {
 			for _, code := range stages[:max(slices.Index(stages, fault.Code), 0)] {

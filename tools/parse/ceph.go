@@ -13,6 +13,8 @@ type CephHealth struct {
 	Checks []CephCheck
 	// NoAnswer is set, and nothing else, when no monitor with quorum could be reached.
 	NoAnswer bool
+	// Out lists the OSDs that are down and marked out, which no check mentions.
+	Out []CephOSD
 }
 
 var cephTimeout = regexp.MustCompile(`(?m)^(\[errno 110\] RADOS |Cluster connection interrupted or )?timed out`)

@@ -35,6 +35,7 @@ func FuzzCephLayout(f *testing.F) {
 	f.Add([]byte(`[{"pool_name":"vms","size":3,"min_size":2},{"pool_name":"cut"}]`))
 	f.Add([]byte("[mon.pve1]\n[mon.]\n"))
 	f.Fuzz(func(t *testing.T, out []byte) {
+		_, _, _ = CephOutOSDs(out)
 		pools, _, _ := CephPools(out)
 		for _, p := range pools {
 			if p.Size == nil || p.MinSize == nil {

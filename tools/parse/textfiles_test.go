@@ -321,6 +321,7 @@ func FuzzLines(f *testing.F) {
 			t.Error("a backup log was lost")
 		}
 		_, _, _ = StorageReasons([]byte(line))
+		_, _, _ = MetricConnectionErrors([]byte(line))
 		_, _, _ = AptRepositories([]byte(line))
 		_, _, _ = ParseVzdumpDefaults([]byte(line))
 		_, _ = Clock([]byte(line))

@@ -12,7 +12,7 @@ func init() {
 }
 
 func checkCeph(t *Target) []*judge.Finding {
-	node, health := t.Session.Ceph(t.Cluster.Of)
+	node, health := t.Session.CephWithOSDs(t.Cluster.Of)
 	switch {
 	case health.Ok:
 		findings := judge.FindingsOf([]judge.StorageComponent{t.Judge.Ceph(t.View.Name, node, *health.Value)})
