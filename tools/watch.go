@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/routine"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -53,10 +54,14 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	if len(result.Clusters) == 0 {
 		result.Findings = append(result.Findings, outageFindings(s, j, result.Findings)...)
 		result.Findings = append(result.Findings, judge.Findings(j.Silent(hosts.probeOthers(s))...)...)
+		result.Work = routine.Find(s, result.Inv, nil, nil)
+		result.Findings = result.Work.Explain(j, result.Findings)
 	}
 	rebuiltAt := baseline.RebuiltAt(s)
+	interrupted, shutdowns := result.Work.Interrupted(), result.Work.Shutdowns()
 	s.DropCache() // makes room for the facts
 	out := &history.Look{Rules: rulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
+	out.Shutdowns = shutdowns
 	if in.Deep && len(result.Clusters) > 0 {
 		out.Deep = true
 		out.DeepAt = s.Judged.UTC()
@@ -77,7 +82,9 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	for _, a := range result.Runtimes {
 		containerFacts(a, out)
 	}
-	out.Observe(observationOf(s, result.Record, hosts, values))
+	observed := observationOf(s, result.Record, hosts, values)
+	observed.Interrupted = interrupted
+	out.Observe(observed)
 	return out, nil
 }
 
@@ -99,6 +106,8 @@ func outageFindings(s *ask.Session, j judge.Judge, found []judge.Finding) []judg
 		case slices.ContainsFunc(found, func(f judge.Finding) bool { return f.Subject == subject && f.Severity == judge.Critical }):
 		case answers:
 			findings = append(findings, j.ClusterFSDown(subject))
+		case s.RefusesRoot(e):
+			findings = append(findings, j.Silent([]string{e.Dest})[0].RefusingRoot())
 		default:
 			findings = append(findings, j.Silent([]string{e.Dest})...)
 		}

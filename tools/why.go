@@ -187,6 +187,8 @@ func (r *DiagnosisReport) Headline() string {
 		return opening + "no problem found on its clients; the server itself was not inspected."
 	case b != nil && len(b.Via) > 0:
 		return opening + "the first break is at " + b.Via[len(b.Via)-1] + "."
+	case r.InProgress != "" && len(r.Causes) == 0 && (isOff || b != nil && (b.Stage == trace.Node || b.Stage == trace.Guest)):
+		return r.Diagnosis.Headline()
 	case b == nil && r.logErrors().State == trace.Broken:
 		return show.Sentence(r.logErrors().Text)
 	case r.About == "" && len(r.Causes) > 0 && (b == nil || b.Code != ""):

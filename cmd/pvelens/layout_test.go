@@ -95,6 +95,7 @@ var mayImportInternal = map[string]string{
 	"procfs":       "parse",
 	"recent":       "ask parse show services",
 	"reply":        "../allowlist",
+	"routine":      "../allowlist ask estate history judge parse show baseline services survey",
 	"servicelist":  "show userinput procfs services",
 	"services":     "estate show procfs",
 	"shelltest":    "",
@@ -104,11 +105,11 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools":         "baseline deps guestupdates locate logquote logread logtext normal procfs recent servicelist services survey trace",
+	"tools":         "baseline deps guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
 	"tools/ask":     "logscope procfs reply",
 	"tools/history": "reply",
 	"tools/judge":   "normal procfs reply servicelist services",
-	"tools/scan":    "logread baseline normal reply services survey",
+	"tools/scan":    "logread baseline normal reply routine services survey",
 	"tools/web":     "logscope servicelist",
 }
 

@@ -76,6 +76,7 @@ func (s *page) status(r *judge.Status) {
 	s.caveats(r.Skipped)
 	s.needs(r.Needs)
 	s.WriteString("\n")
+	s.lines("Under way", show.Yellow, s.firstFew(r.InProgress))
 	hasRoom := len(r.Needs) == 0 || s.why
 	for _, remark := range r.Fine {
 		if hasRoom || remark.About == judge.AboutGuests || remark.About == judge.AboutBackups {

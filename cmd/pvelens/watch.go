@@ -98,6 +98,8 @@ func (a *app) watch(ctx context.Context, env *ask.Env, f *ask.Fleet, targets []n
 	failures, unsaved := deliver(ctx, f, show.Only(targets, receivesAlerts), look)
 	if err := cmp.Or(unsaved, folder.Add(look)); err != nil {
 		failures = append(failures, saveFailed(err))
+	} else if problem := look.Unsaved(); problem != nil {
+		failures = append(failures, alertFailure(ctx, f, targets, cannotSave, (*ask.Error)(problem)))
 	}
 	if len(failures) == 0 && look.Watches() {
 		failures = ask.Each(show.Only(targets, isHeartbeat), func(t notify.Target) error { return send(ctx, f, t, notify.Message{}) })
@@ -118,7 +120,7 @@ func (a *app) scanWithRetry(ctx context.Context, env *ask.Env, f *ask.Fleet, bef
 	}
 	news := history.News(before, look.After(before), judge.Warning)
 	lostHost := slices.ContainsFunc(news, func(p history.Piece) bool {
-		return p.What == history.New && p.Code == history.UnreachableCode
+		return p.What == history.New && (p.Code == history.UnreachableCode || p.Code == "NODE_CLUSTER_FS_DOWN") // an upgrade restarts pmxcfs
 	})
 	recovery := slices.ContainsFunc(news, func(p history.Piece) bool { return p.What == history.Resolved || p.What == history.Better })
 	unconfirmed := recovery && !deep && before.Deep
@@ -167,12 +169,15 @@ func (a *app) showNews(before, now *history.Look, news []history.Piece) error {
 	switch {
 	case len(news) > 0:
 		s.say(0, notify.Compose(news, notify.Names).Title+show.If(since != "", " since "+s.Local(since))+".")
-		s.needs(history.Needs(news, history.New, history.Worse))
+		s.needs(history.Needs(show.Only(news, func(p history.Piece) bool { return !p.IsNotice() }), history.New, history.Worse))
 		labels := map[string]string{history.Resolved: "Resolved", history.Better: "Improved"}
 		for _, p := range news {
 			if label := labels[p.What]; label != "" {
 				s.WriteString("\n")
 				s.line(label, show.Green, p.Sentence())
+			} else if p.IsNotice() {
+				s.WriteString("\n")
+				s.line("Notice", show.Yellow, p.Sentence())
 			}
 		}
 	case terminal(a.out):

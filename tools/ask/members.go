@@ -412,3 +412,13 @@ func (s *Session) IsDown(e *Entry) bool {
 		return code == show.HostUnreachable || code == show.Timeout
 	})
 }
+
+// RefusesRoot reports whether a node of the last inventory rejected a login as root, whose
+// authorized_keys is in /etc/pve.
+func (s *Session) RefusesRoot(e *Entry) bool {
+	met, host := s.root().met.Load(), e.Host.Load()
+	return met != nil && host != nil && host.Target.User == "root" && slices.ContainsFunc(*met, func(m *member) bool {
+		err := m.failure()
+		return m.Entry == e && err != nil && AsError(err).Code == show.AuthFailed
+	})
+}

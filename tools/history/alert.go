@@ -26,7 +26,8 @@ import (
 // ² Unless the alert is held: a transient one for one more
 // scan, and one whose value is still near its threshold for keepFiringFor.
 //
-// A finding counts as checked only if the scan also has the evidence that raised it.
+// A finding counts as checked only if the scan also has the evidence that raised it. One that work
+// in progress explains counts as not checked.
 type State string
 
 const (
@@ -44,6 +45,8 @@ type Observation struct {
 	Coverage func(code, subject string) (covered bool, without []string)
 	// Near reports whether a value only just missed the threshold of a severity.
 	Near func(code, subject string, severity judge.Severity) bool
+	// Interrupted reports whether routine work is stopping or starting a subject's machine. It may be nil.
+	Interrupted func(subject string) bool
 	// Gaps are the sources that were not read, with nodes under their Proxmox names.
 	Gaps []show.Problem
 	// Support returns what the scan saw of a finding. It may be nil.
@@ -77,7 +80,14 @@ func (l *Look) After(before *Look) *Look {
 	for _, was := range known {
 		was.Outdated = was.Outdated || before.Rules != l.Rules
 	}
-	next.Findings = show.Each(l.Findings, func(f Finding) Finding { return l.found(f, known[l.key(&f)], before) })
+	next.Findings = make([]Finding, 0, len(l.Findings))
+	for _, f := range l.Findings {
+		if was := known[l.key(&f)]; f.During == "" && !l.seemsBetter(&f, was) {
+			next.Findings = append(next.Findings, l.found(f, was, before))
+		} else if was != nil {
+			next.Findings = append(next.Findings, suspended(*was))
+		}
+	}
 	fireCorroborated(next.Findings)
 	if before == nil {
 		return &next
@@ -139,12 +149,15 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 	covered, unread := l.observation().Coverage(f.Code, l.subjectOf(&f))
 	f.Unread = unread
 	f.Basis = l.basisOf(&f, covered)
+	if f.Code == judge.RestartingCode {
+		f.Basis = nil // its sources change with every stage
+	}
 	if was != nil && l.doubtsSeverity(&f, was) {
 		return l.unproven(*was)
 	}
 	f.State = StateFiring
 	starts := was == nil || was.Severity == judge.Info && f.Severity != judge.Info
-	f.doubted = starts && l.doubtsNew(&f, before)
+	f.doubted = starts && !f.IsNotice() && l.doubtsNew(&f, before)
 	if starts && f.rule().Transient || f.doubted {
 		f.State = StatePending
 	}
@@ -164,6 +177,7 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 		f.Severity = was.Severity
 		f.HeldSince = cmp.Or(was.HeldSince, l.At())
 	}
+	f.Unrepaired = l.awaitsRepair(&f, was)
 	return f
 }
 
@@ -206,7 +220,10 @@ func (l *Look) checked(f *Finding) bool {
 	if l.lacks(f.Place) || l.seesAgain(f) {
 		return true
 	}
-	if l.containersUnread(f) {
+	if f.Code == judge.RestartingCode {
+		return l.isBack(f)
+	}
+	if l.containersUnread(f) || l.interrupts(f) {
 		return false
 	}
 	covered, without := l.observation().Coverage(f.Code, l.subjectOf(f))

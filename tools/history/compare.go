@@ -41,7 +41,7 @@ func Needs(news []Piece, kinds ...string) []judge.Need {
 	names := map[string]string{}
 	for _, p := range news {
 		if slices.Contains(kinds, p.What) {
-			if p.What == Better { // which may need nobody any more
+			if p.What == Better || p.Severity == judge.Info { // which may need nobody any more
 				p.Severity = judge.Warning
 			}
 			findings = append(findings, p.Finding.Finding)
@@ -53,22 +53,29 @@ func Needs(news []Piece, kinds ...string) []judge.Need {
 
 // News says what became of the findings between two looks, the worst first. before may be
 // nil; now is the result of After, directly or over others. Findings milder than least are no
-// news, but one that has become so is better.
+// news, except for a notice and the end of an alert.
 func News(before, now *Look, least judge.Severity) []Piece {
 	was, is := now.known(before), now.byKey()
 	out := []Piece{}
 	counts := func(f *Finding) bool {
-		return f != nil && f.Accepted == "" && f.Severity.Rank() <= least.Rank() && f.State != StatePending && judge.Known(f.Code)
+		return f != nil && f.Accepted == "" && (f.Severity.Rank() <= least.Rank() || f.IsNotice() || f.Unrepaired) && f.State != StatePending && judge.Known(f.Code)
 	}
 	for k, f := range is {
 		old := was[k]
 		switch {
 		case f.Outdated || f.Accepted != "" || !counts(f) && !counts(old):
+		case !counts(old) && f.Unrepaired: // the reader never heard of the alert
 		case !counts(old):
 			out = append(out, Piece{New, *f})
 		case f.Severity.Rank() < old.Severity.Rank() || f.Errors > old.Errors || old.Parts > 0 && f.Parts > old.Parts:
 			out = append(out, Piece{Worse, *f})
-		case f.Severity.Rank() > old.Severity.Rank() && before.Rules == now.Rules && !old.Outdated:
+		case before.Rules != now.Rules || old.Outdated:
+		case !counts(f) && f.Severity == judge.Info && f.State != StatePending:
+			if !f.onlyAges() {
+				old.State = StateResolved
+				out = append(out, Piece{Resolved, *old})
+			}
+		case f.Severity.Rank() > old.Severity.Rank():
 			out = append(out, Piece{Better, *f})
 		}
 	}

@@ -47,6 +47,8 @@ type Look struct {
 	Spaces []judge.Space                `json:"spaces"`
 	// Answering lists the sources that answered when they were last read, up to this scan.
 	Answering []reply.Source `json:"answering,omitempty"`
+	// Shutdowns lists the hosts that are expected to stop answering.
+	Shutdowns []Shutdown `json:"shutdowns,omitempty"`
 
 	observed *Observation
 }
@@ -87,6 +89,8 @@ type Finding struct {
 	// Parts and Ongoing store [judge.Finding.FailedParts] and [judge.Finding.IsOngoing].
 	Parts   int  `json:"failed_parts,omitempty"`
 	Ongoing bool `json:"ongoing,omitempty"`
+	// Unrepaired is set if its alert has improved to information, and is still to be resolved.
+	Unrepaired bool `json:"unrepaired,omitempty"`
 	// Legacy is set while Key is a word from a version 1 message.
 	Legacy bool `json:"legacy,omitempty"`
 
@@ -195,6 +199,11 @@ func (l *Look) Watches() bool {
 		return !consequence && !l.knownOff(gap.Node)
 	}
 	return len(failures) > 0 && l.MoreProblems == 0 && !slices.ContainsFunc(failures, unexpected)
+}
+
+// Unsaved returns the problem that kept the scan from updating its baseline, or nil.
+func (l *Look) Unsaved() *show.Problem {
+	return estate.Find(l.observation().Gaps, func(gap show.Problem) bool { return gap.Cause == show.CauseStateUnsaved })
 }
 
 func (l *Look) knownOff(node string) bool {

@@ -2,11 +2,12 @@ package judge
 
 func init() {
 	registerRules(Rule{
-		Code:      "NODE_CLUSTER_FS_DOWN",
-		Severity:  Critical,
-		Priority:  priorityOutage,
-		Why:       "Without the cluster filesystem, the node cannot start, back up or configure guests.",
-		Detection: "The node answers over SSH, but /etc/pve/.members is missing or its mount is disconnected.",
+		Code:     "NODE_CLUSTER_FS_DOWN",
+		Severity: Critical,
+		Priority: priorityOutage,
+		Why:      "Without the cluster filesystem, the node cannot start, back up or configure guests.",
+		Detection: "The node answers over SSH, but /etc/pve/.members is missing or its mount is disconnected. " +
+			"It is also assumed for an offline member that refuses root's key, which is stored there.",
 		Remedy: &Remedy{
 			Advice:   "Find out why pve-cluster is not running.",
 			Commands: []Command{onNode("journalctl", "-b", "-u", "pve-cluster", "-n", "30")},

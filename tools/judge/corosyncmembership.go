@@ -2,7 +2,6 @@ package judge
 
 import (
 	"fmt"
-	"time"
 
 	"pvelens/allowlist"
 	"pvelens/tools/estate"
@@ -22,7 +21,7 @@ func init() {
 		Transient: true,
 		Why:       "A node is running but cannot join its cluster, so it cannot start, change or back up guests.",
 		Detection: "Corosync exited over its key or configuration, the node has none of its link addresses, corosync rejects packets while a member is offline, or " +
-			"an offline member answers over SSH. The first two minutes after boot do not count.",
+			"an offline member answers over SSH.",
 		Notes: "If an offline member is in the profile and answers over SSH before the scan " +
 			"ends, its corosync log is read. The reason can be a damaged or different " +
 			"authkey, an outdated config_version, an invalid configuration, a link address " +
@@ -36,9 +35,6 @@ func init() {
 }
 
 func checkMembership(t *Target) []*Finding {
-	if bootedWithin(t, 2*time.Minute) {
-		return nil
-	}
 	unit := nodeUnitsSource.Get(t).Service("corosync")
 	running := unit.Running()
 	offline := estate.Offline(t.View.State, t.Node)

@@ -20,6 +20,8 @@ type Diagnosis struct {
 	State string `json:"state,omitempty"`
 	// Verdict is ok, warning, critical or unknown.
 	Verdict string `json:"verdict"`
+	// InProgress names the routine work that interrupts the subject.
+	InProgress string `json:"in_progress,omitempty"`
 	// Causes lists the problems of the subject, most urgent first.
 	Causes     []RootCause `json:"root_causes"`
 	MoreCauses int         `json:"more_root_causes,omitempty"`
@@ -33,6 +35,8 @@ type Diagnosis struct {
 	MoreNotes    int             `json:"more_notes,omitempty"`
 	NotInspected []Uninspected   `json:"not_inspected,omitempty"`
 	Skipped      []SkippedChecks `json:"skipped,omitempty"`
+
+	expected []Finding // those that work in progress explains
 }
 
 // A RootCause is one problem with its symptoms and the evidence for it.
@@ -56,6 +60,7 @@ type DiagnosisFacts struct {
 	Leads       Leads
 	Complete    bool
 	NodeOffline bool
+	InProgress  string
 }
 
 // Diagnose selects the faults whose cause or symptoms concern the subject.
@@ -65,6 +70,8 @@ func Diagnose(v DiagnosisFacts) Diagnosis {
 		Subject:      v.Subject,
 		Who:          Who(v.Subject, labels),
 		Node:         v.Node,
+		InProgress:   v.InProgress,
+		expected:     show.Only(v.Findings, func(f Finding) bool { return f.During != "" }),
 		Causes:       []RootCause{},
 		NotInspected: v.Record.NotInspected(labels),
 		Skipped:      slices.DeleteFunc(v.Record.Skipped(), func(s SkippedChecks) bool { return s.Cause == show.CauseDeepOnly }),
@@ -88,7 +95,7 @@ func Diagnose(v DiagnosisFacts) Diagnosis {
 	}
 	for _, f := range v.Findings {
 		saidByState := f.SaysDown() && d.State == StateOffline && f.Accepted == ""
-		if f.Severity == Info && v.concernsSubject(f) && !saidByState {
+		if f.Severity == Info && v.concernsSubject(f) && !saidByState && f.Code != RestartingCode {
 			if f.Accepted != "" {
 				d.Accepted++
 			}
@@ -109,6 +116,9 @@ func (v DiagnosisFacts) note(f Finding, labels map[string]string) string {
 	}
 	if f.Accepted != "" {
 		note += " (accepted: " + f.Accepted + ")"
+	}
+	if f.During != "" {
+		note += "; expected while " + f.During
 	}
 	return note
 }
@@ -181,8 +191,12 @@ func (d Diagnosis) Headline() string {
 		opening = who + " is " + d.State + "; "
 	}
 	switch {
+	case len(d.Causes) > 0 && d.InProgress != "":
+		return d.InProgress + ". Apart from that, " + needAttention(len(d.Causes)+d.MoreCauses) + "."
 	case len(d.Causes) > 0:
 		return opening + needAttention(len(d.Causes)+d.MoreCauses) + "."
+	case d.InProgress != "":
+		return d.InProgress + "; try again when that is over."
 	case d.Verdict == estate.Unknown:
 		return opening + "not everything could be checked."
 	case d.Accepted > 0:

@@ -19,6 +19,7 @@ type findingFacts struct {
 	ongoing      bool    // it is a state, although its rule is about events
 	killed       bool    // a container received SIGKILL
 	silent       bool    // a VM has stopped all activity
+	crash        bool    // a service or VM did not stop in an orderly way
 	localReason  bool    // a service would have failed even with its dependencies working
 }
 
@@ -103,6 +104,17 @@ func (f *Finding) goneSilent() *Finding {
 	}
 	return f
 }
+
+// crashedIf records whether a service or VM failed, as opposed to being stopped.
+func (f *Finding) crashedIf(crashed bool) *Finding {
+	if f != nil {
+		f.facts.crash = crashed
+	}
+	return f
+}
+
+// IsCrash reports whether a node's service or a VM has failed. It is false for a stored finding.
+func (f Finding) IsCrash() bool { return f.facts.crash }
 
 // HasLocalReason reports whether the exit status or log of a failed service shows a fault that no
 // dependency causes. It is false for a stored finding.

@@ -32,6 +32,8 @@ type Finding struct {
 	Remedy *Remedy `json:"remedy,omitempty"`
 	// Accepted says until when and why the user accepted the finding, which makes it Info.
 	Accepted string `json:"accepted,omitempty"`
+	// During names the work in progress that explains the finding, which makes it Info.
+	During string `json:"during,omitempty"`
 
 	draft      *draft // nil once Findings has collected the finding
 	links      causeLinks

@@ -90,7 +90,7 @@ func init() {
 		Down:     true,
 		Why:      "A guest that is configured to run is stopped.",
 		Detection: "The guest is stopped although onboot is set or its requested HA state is started. This is information " +
-			"while a task holds its lock or the node is still starting its guests.",
+			"while a reboot, migration, backup or other task explains it.",
 		Remedy: &Remedy{
 			Advice:   "Start the guest, or disable Start at boot if it should stay off.",
 			Commands: []Command{guestTool("start")},
@@ -130,6 +130,7 @@ func (j Judge) pausedVM(subject string, l estate.GuestLook, state string) *Findi
 		severity = Info // a desktop OS has gone to sleep
 	}
 	f := j.Find("GUEST_PAUSED", severity, subject, "not running (QEMU state: "+state+")", fact("status", state))
+	f.crashedIf(state == "guest-panicked" || state == "internal-error" || state == "watchdog")
 	switch state {
 	case "postmigrate":
 		return f.remedy(checkTasks(l.Row.Node, "Check whether the VM is running on the migration target before you resume it. Two instances would corrupt its disks."))
@@ -166,25 +167,21 @@ func checkTasks(node, advice string) Remedy {
 }
 
 func (j Judge) stoppedGuest(subject string, l estate.GuestLook) *Finding {
-	stopped := func(severity Severity) *Finding {
-		return j.Find("GUEST_STOPPED_ONBOOT", severity, subject, "stopped, although "+l.Wanted(), fact("status", estate.Stopped), fact("wanted", l.Wanted()))
-	}
+	f := j.Find("GUEST_STOPPED_ONBOOT", "", subject, "stopped, although "+l.Wanted(), fact("status", estate.Stopped), fact("wanted", l.Wanted()))
 	lock := l.Lock()
 	switch {
 	case lock != nil && estate.ValueOr(lock.Explained, false):
-		return stopped(Info).detail("A running task holds its " + show.ID(lock.Name) + " lock.").remedyOf("GUEST_LOCKED")
+		return f.ExpectedDuring(l.Row.Who() + " is locked by a running task")
 	case lock != nil && lock.Name != "mounted": // pct start ignores this lock
-		return stopped(Warning).detail("It is locked (" + show.ID(lock.Name) + ").").
+		return f.detail("It is locked (" + show.ID(lock.Name) + ").").
 			remedy(Remedy{Advice: "Resolve the lock first; the guest cannot start while it is locked."})
 	case l.Managed() && l.Ha().State == "error":
-		return stopped(Warning).remedyOf("HA_RESOURCE_ERROR")
+		return f.remedyOf("HA_RESOURCE_ERROR")
 	case l.Managed():
 		// Starting it would only request the state that is already requested.
-		return stopped(Warning).remedy(Remedy{Advice: "Find out why HA has not started it.", Commands: []Command{onNode("ha-manager", "status")}})
-	case l.NodeRuns("startall"):
-		return stopped(Info).detail("The node is still starting its guests.").remedyOf("GUEST_LOCKED")
+		return f.remedy(Remedy{Advice: "Find out why HA has not started it.", Commands: []Command{onNode("ha-manager", "status")}})
 	}
-	return stopped(Warning)
+	return f
 }
 
 // guestLock reports a lock, as a warning if no task holds it.

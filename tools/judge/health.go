@@ -147,6 +147,7 @@ func verdict(checks []estate.HealthCheck) string {
 }
 
 func (h *health) note(check string, o outcome) {
+	h.Diagnosis.explain(o.found)
 	worst := Findings(o.found...)
 	switch {
 	case o.result != "":

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -56,7 +55,7 @@ func storageReport(t *Target, target string) (report *parse.RRDStorage, isStorag
 
 func unmountedEntry(t *Target, entry parse.NodeFstabEntry) *Finding {
 	mounted := slices.ContainsFunc(MountsSource.Get(t), func(m parse.Mount) bool { return m.Target == entry.Target })
-	if mounted || entry.OnDemand || bootedWithin(t, 2*time.Minute) {
+	if mounted || entry.OnDemand {
 		return nil
 	}
 	summary := show.ID(entry.Target) + " is in /etc/fstab but not mounted"

@@ -15,7 +15,7 @@ func init() {
 		Down:     true,
 		Why:      "The node has left the cluster, and its guests may be down.",
 		Detection: "Reads the membership from a node with quorum. Information only after a clean shutdown in " +
-			"maintenance mode; a warning if the shutdown cannot be confirmed.",
+			"maintenance mode; a warning if the shutdown cannot be confirmed. See also NODE_RESTARTING.",
 		Remedy: &Remedy{
 			Advice: "Check its power, network and corosync service.",
 		},
@@ -60,4 +60,18 @@ func (j Judge) sshFailure(subject, summary string) *Finding {
 func (j Judge) SilentMember(subject, sshError string) *Finding {
 	return j.sshFailure(subject, "cannot be queried over SSH, although the cluster reports it online").
 		detail("Error: " + sshError + ".")
+}
+
+// RefusingRoot rewords a finding about a node whose sshd answers, but rejects root's key.
+func (f *Finding) RefusingRoot() *Finding {
+	if f == nil {
+		return nil
+	}
+	if f.SaysDown() { // no cluster confirms that it has left
+		f.Summary = "refuses root's SSH login; if the key is right, pve-cluster is probably stopped"
+		return f.detail("Root's authorized_keys is in /etc/pve.").advise("Test the login. If it used to work, run systemctl status pve-cluster at the console.")
+	}
+	f.Summary = "refuses root's SSH key; pve-cluster is probably stopped"
+	return f.detail("The node is running, and its guests may be too. Root's authorized_keys is in /etc/pve, which that service provides.").
+		remedy(Remedy{Advice: "Log in at its console or with a password, and run systemctl status pve-cluster. If it is running, authorise the key again."})
 }

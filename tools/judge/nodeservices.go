@@ -5,7 +5,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"pvelens/allowlist"
 	"pvelens/tools/parse"
@@ -17,6 +16,7 @@ func init() {
 		ID:            "node-services",
 		Title:         "Proxmox services and systemd units",
 		Scope:         ScopeNode,
+		Codes:         []string{RestartingCode},
 		Requires:      []Input{nodeUnitsSource},
 		HostOnly:      true,
 		BackupServers: true,
@@ -27,7 +27,7 @@ func init() {
 		Keyed:    true,
 		Group:    groupNodeServices,
 		Why:      "A core Proxmox service is not running.",
-		Detection: "Reads the state of the core services from systemd, once the node has finished booting. Corosync " +
+		Detection: "Reads the state of the core services from systemd. Corosync " +
 			"counts only in a cluster. A warning if the service was disabled.",
 		Notes: "The reason is found as for NODE_UNIT_FAILED. For pve-cluster, it can also be a " +
 			"pmxcfs that was left running in local mode. Proxmox packages that were upgraded " +
@@ -92,12 +92,7 @@ func coreServiceDown(t *Target, unit parse.SystemdUnit) bool {
 	if coreServices[unit.Name] == "" || !unit.Installed() || unit.Running() {
 		return false
 	}
-	if unit.Name == "corosync.service" && !inCluster(t) {
-		return false
-	}
-	// pvescheduler starts only after all guests have.
-	waitsForGuests := unit.Name == "pvescheduler.service" && nodeUnitsSource.Get(t).Service("pve-guests").Active == "activating"
-	return unit.Failed() || !waitsForGuests && !bootedWithin(t, 2*time.Minute)
+	return unit.Name != "corosync.service" || inCluster(t)
 }
 
 func serviceDownFinding(t *Target, unit parse.SystemdUnit) *Finding {
@@ -122,7 +117,7 @@ func serviceDownFinding(t *Target, unit parse.SystemdUnit) *Finding {
 			evidence = append(evidence, fact("first_at", show.At(began)))
 		}
 	}
-	f := t.Judge.Find("NODE_SERVICE_DOWN", severity, t.Subject, summary, evidence...).keyed(unit.Name)
+	f := t.Judge.Find("NODE_SERVICE_DOWN", severity, t.Subject, summary, evidence...).keyed(unit.Name).crashedIf(unit.Failed())
 	if began != 0 {
 		f.failingSince(began)
 	}

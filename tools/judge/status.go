@@ -15,6 +15,8 @@ type Status struct {
 	Sentence string `json:"sentence"`
 	// Needs lists what needs attention, most urgent first.
 	Needs []Need `json:"needs"`
+	// InProgress lists the routine work, such as a reboot, that keeps something from running.
+	InProgress []string `json:"in_progress,omitempty"`
 	// Fine holds one line each about nodes, guests, backups and storage.
 	Fine []Remark `json:"fine"`
 	// BackupSummary holds the numbers of the line about backups.
@@ -48,6 +50,8 @@ const (
 func (r *Status) Say(complete bool) {
 	today := len(show.Only(r.Needs, func(n Need) bool { return n.When == Today }))
 	switch {
+	case len(r.Needs) == 0 && len(r.InProgress) > 0:
+		r.Sentence = "Work is in progress; no problem was seen."
 	case len(r.Needs) == 0 && complete && r.BackupSummary.Late > 0:
 		r.Sentence = "Nothing needs attention, but " + show.Many(r.BackupSummary.Late, "guest") + " missed a backup."
 	case len(r.Needs) == 0 && complete:
@@ -73,6 +77,7 @@ func needAttention(problems int) string {
 // Tables renders the status for formats other than its own screen.
 func (r *Status) Tables() []show.Table {
 	return []show.Table{NeedsTable(r.Sentence, r.Needs).
+		Noted(estate.Prefixed("In progress: ", r.InProgress)...).
 		Noted(estate.Prefixed("Not inspected: ", show.Texts(r.NotInspected))...).
 		Noted(show.Texts(r.Skipped)...)}
 }
@@ -103,6 +108,7 @@ func StatusOf(v StatusFacts) *Status {
 	findings, cautions := v.separateCautions()
 	status := &Status{
 		Needs:         Needs(findings, labels),
+		InProgress:    inProgress(v.Findings, labels),
 		Fine:          v.overview(),
 		BackupSummary: v.backupTally().BackupSummary,
 		NotKnown:      v.notKnown(),

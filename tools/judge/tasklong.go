@@ -17,7 +17,6 @@ func init() {
 		Warning:  24,
 		Unit:     "hours",
 		Keyed:    true,
-		Event:    true,
 		Why: "A task that runs this long may be stuck on a storage or guest. A stuck backup blocks later " +
 			"backups on the node and keeps its guest locked.",
 		Detection: "Reads the active tasks started since the node booted, except consoles. A backup is reported " +

@@ -83,6 +83,9 @@ type section struct {
 }
 
 func sections(news []history.Piece) []section {
+	isNotice := func(p history.Piece) bool { return p.What == history.New && p.IsNotice() }
+	announced := show.Only(news, isNotice)
+	news = slices.DeleteFunc(slices.Clone(news), isNotice)
 	of := func(kinds ...string) ([]judge.Need, []history.Piece) {
 		return history.Needs(news, kinds...), show.Only(news, func(p history.Piece) bool { return slices.Contains(kinds, p.What) })
 	}
@@ -94,6 +97,7 @@ func sections(news []history.Piece) []section {
 	return []section{
 		{label: "Critical", count: show.Many(len(critical), "critical problem"), messageType: "failure", needs: critical, news: bad},
 		{label: "Warning", count: show.Many(len(warnings), "warning"), messageType: "warning", needs: warnings, news: bad},
+		{label: "Notice", count: show.Many(len(announced), "node") + " rebooting or shutting down", messageType: "warning", needs: history.Needs(announced, history.New), news: announced},
 		{label: "Resolved", count: fmt.Sprint(len(resolved), " resolved"), messageType: "success", needs: resolved, news: gone, resolved: true},
 		{label: "Improved", count: fmt.Sprint(len(improved), " improved"), messageType: "success", needs: improved, news: better},
 	}

@@ -187,6 +187,8 @@ type HAService struct {
 	Node   string `key:"node"`
 	State  string `key:"state"`  // started, stopped, fence, error, ignored and so on
 	Target string `key:"target"` // where it is on its way to
+	// Running is set once its node has confirmed the start.
+	Running bool `key:"running"`
 }
 
 // LRM is one node's local resource manager. An old Timestamp means that it is dead,

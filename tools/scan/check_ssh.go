@@ -22,11 +22,14 @@ func init() {
 func checkSSH(t *Target) []*judge.Finding {
 	inv := t.Result.Inv
 	var silent []string
+	var findings []*judge.Finding
 	answering := t.Session.WithoutClusterFS()
 	explained := offlineMembersExplainUnplaced(t)
 	for _, e := range inv.Unplaced {
 		if _, answers := answering[e]; answers || explained {
 			t.Settle("host/"+hostName(e), answers, "NODE_SILENT")
+		} else if t.Session.RefusesRoot(e) {
+			findings = append(findings, t.Judge.Silent([]string{e.Name()})[0].RefusingRoot())
 		} else {
 			silent = append(silent, e.Name())
 		}
@@ -36,7 +39,7 @@ func checkSSH(t *Target) []*judge.Finding {
 			silent = append(silent, host.Dest)
 		}
 	}
-	findings := t.Judge.Silent(append(silent, silentBackupServers(t)...))
+	findings = append(findings, t.Judge.Silent(append(silent, silentBackupServers(t)...))...)
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
 			subject := estate.Subject(inv.Label(c), "node", node)

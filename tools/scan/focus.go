@@ -31,7 +31,7 @@ func Examine(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) jud
 	if focus.Docker != nil {
 		host := r.runtimeTarget(ask.NewDockerHost(focus.Docker))
 		r.checkContainersOf(host)
-		r.checkHost(host)
+		r.checkOneHost(host)
 		return r.finish().facts(s, host.Subject, host.Node)
 	}
 	c := r.result.Clusters[slices.Index(inv.Clusters, focus.Cluster)]
@@ -55,14 +55,16 @@ func Examine(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) jud
 	}
 	ask.Together(parts...)
 	if c.Node(focus.Node) != nil {
-		r.checkHost(node)
+		r.checkOneHost(node)
 	}
 	if focus.Guest != nil {
-		r.checkHost(deep.forGuest(focus.Guest))
+		r.checkOneHost(deep.forGuest(focus.Guest))
 	}
 	r.checkNodesWithoutClusterFS()
 	return r.finish().facts(s, subject, focus.Node)
 }
+
+func (r *runner) checkOneHost(t Target) { r.result.Hosts = append(r.result.Hosts, r.checkHost(t)) }
 
 func (r *runner) checkContainersOf(guest Target) {
 	for _, place := range guest.Session.ScannedDockerPlaces(r.result.Inv) {
@@ -98,6 +100,7 @@ func (r *Result) facts(s *ask.Session, subject, node string) judge.DiagnosisFact
 		Findings:    r.Findings,
 		Guests:      r.Guests,
 		Record:      record,
+		InProgress:  r.Work.On(subject),
 		Leads:       r.Leads,
 		Complete:    s.IsComplete(),
 		NodeOffline: slices.ContainsFunc(record.Failures(), func(p show.Problem) bool { return p.Cause == show.CauseNodeOffline }),

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/routine"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -23,6 +24,8 @@ type Result struct {
 	Findings []judge.Finding
 	Leads    judge.Leads
 	Record   judge.ScanRecord
+	// Work is the routine work in progress, which Findings already allow for.
+	Work *routine.Work
 }
 
 // A Cluster holds the data of one cluster.

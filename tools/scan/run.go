@@ -92,7 +92,7 @@ func runWithoutInventory(s *ask.Session, j judge.Judge, checks []registered, inv
 	r := newRunner(s, j, checks, &ask.Inventory{})
 	r.checkNodesWithoutClusterFS()
 	result := r.finish()
-	explained := len(result.Findings) > 0 && result.Findings[0].Severity == judge.Critical
+	explained := slices.ContainsFunc(result.Findings, func(f judge.Finding) bool { return f.Severity == judge.Critical || f.During != "" })
 	if !explained {
 		return nil, inventoryErr
 	}
@@ -169,6 +169,7 @@ func (r *runner) record(check registered, outcome judge.CheckOutcome, findings .
 func (r *runner) finish() *Result {
 	result := r.result
 	result.Findings = judge.Findings(r.findings...)
+	r.explainRoutineWork()
 	judge.JoinLosses(result.Findings, result.Guests)
 	result.Leads = r.findLeads()
 	for _, check := range r.checks {

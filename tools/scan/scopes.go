@@ -202,6 +202,7 @@ func (r *runner) checkNodesWithoutClusterFS() {
 	checks := show.Only(r.inScope(judge.ScopeNode), func(c registered) bool { return c.HostOnly })
 	sites := r.base.Session.WithoutClusterFS()
 	r.checkIsolatedNodes()
+	r.checkRefusedKeys()
 	for _, e := range r.result.Inv.Unplaced {
 		if _, answers := sites[e]; answers {
 			continue

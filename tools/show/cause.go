@@ -17,6 +17,8 @@ const (
 
 	// CauseStorageInactive: the node answers, but a storage is inactive or not mounted.
 	CauseStorageInactive Cause = "storage_inactive"
+	// CauseStateUnsaved: pvelens cannot update what it keeps between scans.
+	CauseStateUnsaved Cause = "state_unsaved"
 )
 
 // Limits: the source cannot answer in this setup, and a retry will not change that.

@@ -43,7 +43,7 @@ func Load(s *ask.Session) *normal.Baseline {
 	case errors.Is(loaded.err, errNewer):
 		s.Note("", ask.Errorf(show.Config, "the baseline %s, and is not used", loaded.err).WithHint("update pvelens"))
 	case loaded.err != nil:
-		s.Note("", ask.Errorf(show.Config, "cannot read the baseline: %s", loaded.err))
+		s.Note("", ask.Errorf(show.Config, "cannot read the baseline: %s", loaded.err).WithCause(show.CauseStateUnsaved))
 	}
 	return loaded.baseline
 }
@@ -85,7 +85,7 @@ func Learn(s *ask.Session, hosts []services.Host) {
 		return b.Learn(hosts, s.Begun), nil
 	})
 	if err != nil {
-		s.Note("", ask.Errorf(show.Config, "cannot save the baseline: %s", err))
+		s.Note("", ask.Errorf(show.Config, "cannot save the baseline: %s", err).WithCause(show.CauseStateUnsaved))
 	}
 }
 

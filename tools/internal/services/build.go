@@ -29,6 +29,7 @@ func (h *Host) Fill(facts Facts) {
 	b.addContainers()
 	b.addProcesses()
 	b.addListeners()
+	h.InstallingSince = installingSince(facts.Processes)
 	h.InitPID = initProcess(facts.Processes)
 	if h.InitPID != 0 {
 		h.BootedAt, h.ReadAt = facts.Processes[h.InitPID].StartedAt, facts.ReadAt

@@ -35,6 +35,8 @@ type Host struct {
 	ReadAt time.Time
 	// InitPID is that process, or 0. For an LXC guest, PIDs are those of its node.
 	InitPID procfs.PID
+	// InstallingSince is when its running package installer started, or zero.
+	InstallingSince time.Time
 	// Addresses starts with the one on the network of the default gateway. If none were
 	// read, it holds those of the guest's configuration.
 	Addresses []netip.Addr

@@ -168,6 +168,7 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		w.causes = append(w.causes, cause)
 	}
 	w.placeInformation(facts.Findings)
+	w.placeOperation(facts)
 	m := w.target.Machine
 	for _, f := range facts.Findings {
 		thing := estate.ThingOf(f.Subject)
@@ -238,13 +239,27 @@ func (w *walk) placeInformation(findings []judge.Finding) {
 	for _, f := range findings {
 		b := bearings[f.Code]
 		hasFailed := f.Code == "GUEST_SERVICE_FAILED" || f.Code == "DOCKER_UNHEALTHY" || f.Code == "DOCKER_RESTARTING"
-		if f.Severity != judge.Info || !w.isOwn(f) || !w.concerns(f) || b.effect == shows && !hasFailed {
+		if f.Severity != judge.Info || f.During != "" || !w.isOwn(f) || !w.concerns(f) || b.effect == shows && !hasFailed {
 			continue
 		}
 		if b.stage == Node && w.target.Machine.Guest != nil {
 			b.stage = Guest
 		}
 		w.add(observation{stage: b.stage, state: Suspect, text: summaryOf(f), detail: show.Join(" ", f.Detail, show.If(f.Accepted != "", "It was accepted: "+show.Sentence(f.Accepted)))})
+	}
+}
+
+// placeOperation names the routine work that keeps the target from running.
+func (w *walk) placeOperation(facts judge.DiagnosisFacts) {
+	m := w.target.Machine
+	interrupted := slices.ContainsFunc(facts.Findings, func(f judge.Finding) bool { return f.During != "" && w.isOwn(f) && w.concerns(f) }) ||
+		slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return locate.Find(m.Services, s.Unit) == nil })
+	if facts.InProgress == "" || m.State == services.Running && (!interrupted || w.has(Service, Broken)) {
+		return
+	}
+	stage := show.Either(m.Guest == nil || m.State == services.Unknown, Node, Guest)
+	if !w.has(stage, Broken) {
+		w.add(observation{stage: stage, state: Broken, text: facts.InProgress, next: "Wait for that to finish."})
 	}
 }
 
