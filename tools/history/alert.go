@@ -156,7 +156,7 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 		return l.unproven(*was)
 	}
 	f.State = StateFiring
-	starts := was == nil || was.Severity == judge.Info && f.Severity != judge.Info
+	starts := was == nil || was.Severity == judge.Info && !was.Unrepaired && f.Severity != judge.Info
 	f.doubted = starts && !f.IsNotice() && l.doubtsNew(&f, before)
 	if starts && f.rule().Transient || f.doubted {
 		f.State = StatePending

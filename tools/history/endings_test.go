@@ -14,6 +14,7 @@ func TestRepairedAlertsEndResolved(t *testing.T) {
 		{"NODE_VERSION_SKEW", "warning info gone", "new resolved -"},
 		{"NODE_OFFLINE", "warning info info gone", "new better - resolved"},
 		{"NODE_OFFLINE", "info gone", "- -"},
+		{"NODE_HOT", "warning warning info warning warning", "- new better worse -"},
 		{"TASK_FAILED", "warning info gone", "new resolved -"},
 		{"TASK_LONG", "warning gone", "new resolved"},
 		{"FS_ERRORS", "warning info gone", "new - -"},
