@@ -251,6 +251,14 @@ var slots = []slot{
 		rule: "a task's UPID up to its type, which cannot be a console",
 	},
 	{
+		name: "{pbstask}", most: 1,
+		shape: `UPID:[A-Za-z0-9-]{1,63}(:[0-9A-F]{8,16}){4}:(acme|apt|backup|barcode|benchmark|` +
+			`catalog|create|delete|dir|disk|eject|format|garbage|inventory|label|load|logrotate|` +
+			`mount|move|notification|prune|reader|realm|rewind|s3|srv|sync|tape|unload|unmount|` +
+			`verif|wipe|zfs)[a-z_-]{0,24}`,
+		rule: "a backup server task's UPID up to its type, which cannot be a console",
+	},
+	{
 		name: "{ip}", shape: `[0-9a-f:][0-9a-f:.]{1,44}`, most: 1,
 		rule: "one unicast address in its shortest form: no zone, not IPv4-mapped, loopback " +
 			"or unspecified",
@@ -326,5 +334,6 @@ var topics = [][]Form{
 	logCommands,
 	dockerHostCommands,
 	backupServerCommands,
+	backupServerTaskCommands,
 	anyHostCommands,
 }

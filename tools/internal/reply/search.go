@@ -21,7 +21,7 @@ var otherSearches = []string{
 	"host-docker-errors", "lxc-docker-errors", "lxc-failed-units", "lxc-foreign-directories",
 	"lxc-unit-links", "mail-queue", "node-logs", "package-files", "package-log", "pbs-gc-logs", "pools",
 	"qemu-agent-log", "qemu-docker-errors", "qemu-failed-units", "replication-errors",
-	"host-package-log", "lxc-package-log", "qemu-package-log",
+	"pbs-tasks", "host-package-log", "lxc-package-log", "qemu-package-log",
 	"board-sensors", "gpu-sensors", "local-templates", "storage-templates",
 	"smb-disconnected", "task-errors", "task-log-errors", "vzdump-defaults", "vzdump-extras",
 }
