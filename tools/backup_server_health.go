@@ -25,16 +25,16 @@ type backupServerHealthIn struct {
 }
 
 var backupServerHealth = Define("backup_server_health", "Check Proxmox Backup Server",
-	"Reports each Proxmox Backup Server's datastore usage, corrupt chunks and disk health, and whether its garbage collection, prune, verify and sync jobs are missing, failed or overdue. For the backups of a guest, use backup_coverage.",
+	"Reports each Proxmox Backup Server's datastores, disks, missing, failed or overdue jobs, and when each backup group, including hosts, was last backed up and verified. For the backups of a guest, use backup_coverage.",
 	func(s *ask.Session, in backupServerHealthIn) (*BackupServerList, error) {
 		entries, err := chooseBackupServers(s, in.Server)
 		if err != nil {
 			return nil, err
 		}
 		var inv *ask.Inventory
-		if len(entries) > 0 && len(s.Nodes) > 0 {
+		if len(entries) > 0 {
 			// The nodes only add which jobs write to the server, which must work without them.
-			inv, err = s.Isolated().Inventory(ask.NeedCluster | ask.NeedPools)
+			inv, err = s.Isolated().InventoryIfAny(ask.NeedCluster | ask.NeedPools)
 			s.Note("", err)
 		}
 		out := &BackupServerList{Servers: ask.Each(entries, func(e *ask.Entry) judge.BackupServerHealth {
@@ -52,7 +52,7 @@ var backupServerHealth = Define("backup_server_health", "Check Proxmox Backup Se
 	})
 
 func chooseBackupServers(s *ask.Session, name string) ([]*ask.Entry, error) {
-	chosen := show.Only(s.BackupServers, func(e *ask.Entry) bool { return name == "" || e.IsNamed(strings.TrimPrefix(name, "host/")) })
+	chosen := show.Only(s.BackupServers, func(e *ask.Entry) bool { return name == "" || e == backupServerNamed(s, name) })
 	if name != "" && len(chosen) == 0 {
 		hint := "add it to backup_servers in the profile"
 		if known := s.Profile.BackupServers; len(known) > 0 {
@@ -92,7 +92,7 @@ func (l *BackupServerList) Tables() []show.Table {
 	var tables []show.Table
 	for _, server := range l.Servers {
 		tables = append(tables, show.TableOf(backupServerSentence(server), server.Datastores,
-			"datastore state used=used_ratio free=available_bytes corrupt_chunks maintenance=maintenance_mode notes=reason").Noted(server.Reason))
+			"datastore state used=used_ratio free=available_bytes maintenance=maintenance_mode notes=reason").Noted(server.Reason))
 		if len(server.Jobs) > 0 {
 			tables = append(tables, show.TableOf("", server.Jobs, "datastore job() state schedule last_run=last_run_at",
 				func(job judge.BackupServerJob) string {
@@ -101,6 +101,9 @@ func (l *BackupServerList) Tables() []show.Table {
 					}
 					return string(job.Kind) + " " + job.Job
 				}))
+		}
+		if len(server.Groups) > 0 {
+			tables = append(tables, server.GroupTable(""))
 		}
 	}
 	return l.Below(tables...)

@@ -30,6 +30,9 @@ type subjectLogs struct {
 }
 
 func readSubjectLogs(s *ask.Session, text string, since, until time.Time) (logs subjectLogs, err error) {
+	if task, ok := logread.ParseServerTask(text); ok {
+		return readBackupServerTaskLog(s, task)
+	}
 	if logread.IsTask(text) {
 		return readTaskLog(s, text)
 	}
@@ -39,7 +42,7 @@ func readSubjectLogs(s *ask.Session, text string, since, until time.Time) (logs 
 	}
 	request := logread.Request{Since: since, Until: until}
 	switch {
-	case subject.withoutClusterFS:
+	case subject.withoutClusterFS, subject.backupServer != nil:
 		request.Machine = subject.target.Machine
 		logs = subjectLogs{Result: logread.Read(s, request), about: request.Machine.Who}
 	case subject.remote != nil:
@@ -146,6 +149,28 @@ func readRemoteLogs(s *ask.Session, r remote, request logread.Request) subjectLo
 		logs.Gaps = append(logs.Gaps, logread.Gap{What: "the logs of " + show.Many(more, "more client"), Err: err})
 	}
 	return logs
+}
+
+// readBackupServerTaskLog tries every server, because a UPID has the host name and not the SSH destination.
+func readBackupServerTaskLog(s *ask.Session, task logread.Task) (logs subjectLogs, err error) {
+	logs = subjectLogs{about: "task " + task.Type + " on " + task.Node, isTask: true}
+	err = ask.Errorf(show.NotFound, "the task ran on a backup server, and the profile has none")
+	named := backupServerNamed(s, task.Node)
+	servers := show.Only(s.BackupServers, func(e *ask.Entry) bool { return e != named })
+	if named != nil {
+		servers = slices.Insert(servers, 0, named)
+	}
+	for i, e := range servers {
+		log, failure := logread.ReadServerTask(s, e, task)
+		if failure == nil {
+			logs.Log, logs.Answered = log, true
+			return logs, nil
+		}
+		if i == 0 || named == nil && ask.AsError(err).Code == show.NotFound {
+			err = failure
+		}
+	}
+	return logs, err
 }
 
 func readTaskLog(s *ask.Session, upid string) (subjectLogs, error) {

@@ -109,11 +109,10 @@ func diagnoseUnlisted(s *ask.Session, name string, err error) (*DiagnosisReport,
 	if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, judgeOf(s), name); ok {
 		return (&DiagnosisReport{Diagnosis: diagnosis, Recent: []estate.Event{}}).finished(), nil
 	}
-	return nil, unlistedError(s, name, err)
-}
-
-func isBackupServer(s *ask.Session, name string) bool {
-	return slices.ContainsFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(name) })
+	if e := backupServerNamed(s, name); e != nil {
+		return (&DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, judgeOf(s), s.Last(), e), Recent: []estate.Event{}}).finished(), nil
+	}
+	return nil, err
 }
 
 // finished labels the problems and writes the summary.
@@ -135,10 +134,6 @@ const recentPeriod = 48 * time.Hour
 // recentEvents returns the latest events of the focus and the number left out. A guest's events
 // include the upgrades and reboots of its node.
 func recentEvents(s *ask.Session, inv *ask.Inventory, focus scan.Focus) (events []estate.Event, omitted int) {
-	const (
-		mostEvents  = 6
-		mostDetails = 3
-	)
 	since := s.Judged.Add(-recentPeriod)
 	events, _ = nodeEventsOf(s, inv, focus.Cluster, focus.Site, since)
 	events = estate.Timeline(show.Only(events, func(e estate.Event) bool {
@@ -148,7 +143,16 @@ func recentEvents(s *ask.Session, inv *ask.Inventory, focus scan.Focus) (events 
 		}
 		return relevant && e.Unix >= since.Unix()
 	}))
-	events, page := show.Cut(events, 0, mostEvents)
+	return latestEvents(events)
+}
+
+// latestEvents shortens a timeline for a diagnosis.
+func latestEvents(timeline []estate.Event) (events []estate.Event, omitted int) {
+	const (
+		mostEvents  = 6
+		mostDetails = 3
+	)
+	events, page := show.Cut(timeline, 0, mostEvents)
 	for i, e := range events {
 		if len(e.Details) > mostDetails {
 			events[i].More = len(e.Details) - mostDetails

@@ -68,10 +68,10 @@ func nodeUpdatesSentence(nodes []estate.NodeUpdates, besideGuests bool) string {
 
 // Tables shows the updates to people.
 func (l *UpdatesList) Tables() []show.Table {
-	nodes := show.Table{Columns: []string{"node", "pve", ">updates", ">security", "checked", "reboot", "kernel", "repositories", "notes"}}
+	nodes := show.Table{Columns: []string{"node", "version", ">updates", ">security", "checked", "reboot", "kernel", "repositories", "notes"}}
 	for _, r := range l.nodes() {
 		nodes.Rows = append(nodes.Rows, []string{
-			r.Node, r.PVEVersion, show.Count(r.Updates, ""), securityUpdates(r), lastUpdateCheck(r),
+			r.Node, r.Version(), show.Count(r.Updates, ""), securityUpdates(r), lastUpdateCheck(r),
 			r.Reboot, r.RunningKernel, strings.Join(r.Repositories, ", "), cmp.Or(r.Reason, r.RebootReason),
 		})
 	}
@@ -136,7 +136,7 @@ func (l *UpdatesList) packageTable() show.Table {
 type pendingUpdatesIn struct {
 	Common
 	Listed
-	Node   string   `json:"node,omitempty" help:"only this node" pos:"true"`
+	Node   string   `json:"node,omitempty" help:"one node or backup server" pos:"true"`
 	Guests bool     `json:"guests,omitempty" help:"also check each guest; takes seconds per guest"`
 	Guest  ask.Text `json:"guest,omitempty" help:"only this guest, by VMID or name"`
 }
@@ -149,10 +149,12 @@ var pendingUpdates = Define("pending_updates", "List pending updates",
 		"needs a reboot; on request also those of guests with APT. It refreshes nothing: stale package "+
 		"lists give no count. A detailed result names the packages.",
 	func(s *ask.Session, in pendingUpdatesIn) (*UpdatesList, error) {
-		inv, err := s.Inventory(show.Either(in.Guests, ask.NeedConfigs, 0))
+		hosts, err := chooseHosts(s, show.Either(in.Guests, ask.NeedConfigs, 0), in.Node)
 		if err != nil {
 			return nil, err
 		}
+		inv := hosts.inv
+		in.Node = hosts.node
 		if in.Guest == "" && namesOnlyAGuest(inv, in.Node) {
 			in.Guest, in.Node = ask.Text(in.Node), ""
 		}
@@ -160,7 +162,7 @@ var pendingUpdates = Define("pending_updates", "List pending updates",
 		out.Findings = judge.Findings()
 		var rows []estate.NodeUpdates
 		if in.Guest == "" {
-			if rows, out.Findings, err = updatesOfNodes(s, inv, in.Node); err != nil {
+			if rows, out.Findings, err = updatesOfHosts(s, hosts); err != nil {
 				return nil, err
 			}
 		}
@@ -181,14 +183,21 @@ func updatesPage(s *ask.Session, nodes []estate.NodeUpdates, guests []*ask.Place
 	return append(rows, updatesOfGuests(s, guests, in.Guest != "")...), page
 }
 
-func updatesOfNodes(s *ask.Session, inv *ask.Inventory, node string) ([]estate.NodeUpdates, []judge.Finding, error) {
-	sites, err := s.SitesOf(inv, node)
+func updatesOfHosts(s *ask.Session, hosts hostChoice) ([]estate.NodeUpdates, []judge.Finding, error) {
+	sites, err := s.SitesOf(hosts.inv, hosts.node)
 	if err != nil {
 		return nil, nil, err
 	}
 	var rows []estate.NodeUpdates
 	var findings []*judge.Finding
-	for _, v := range ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return s.UpdateFacts(inv, at) }) {
+	var nodes, servers []estate.UpdateFacts
+	ask.Together(
+		func() {
+			nodes = ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return s.UpdateFacts(hosts.inv, at) })
+		},
+		func() { servers = fromBackupServers(s, hosts, (*ask.Session).BackupServerUpdates) },
+	)
+	for _, v := range append(nodes, servers...) {
 		row, found := judgeOf(s).NodeUpdatesOf(v)
 		if inBrief(s) {
 			row.Brief()

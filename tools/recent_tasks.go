@@ -97,6 +97,8 @@ func (l *TaskList) Tables() []show.Table {
 		switch {
 		case !w.Read:
 			t.Notes = append(t.Notes, w.Node+": not read: "+w.Reason)
+		case !w.Whole && w.OldestAt == "":
+			t.Notes = append(t.Notes, w.Node+": earlier tasks may have been archived")
 		case !w.Whole:
 			t.Notes = append(t.Notes, w.Node+": task history starts at "+w.OldestAt)
 		}
@@ -113,7 +115,11 @@ func (l *TaskList) withLogCommands(t show.Table) show.Table {
 	t = t.Noted("pvelens logs takes a task's UPID, which --fields started_at,upid lists.")
 	wanted := show.Only(l.Items, l.showsUPID)
 	for _, r := range wanted[:min(len(wanted), most)] {
-		if task, err := logread.ParseTask(r.UPID); err == nil {
+		task, err := logread.ParseTask(r.UPID)
+		if onServer, ok := logread.ParseServerTask(r.UPID); ok {
+			task, err = onServer, nil
+		}
+		if err == nil && !estate.IsConsole(task.Type) {
 			t.CommandNotes = append(t.CommandNotes, len(t.Notes))
 			t = t.Noted(strings.Join(append([]string{"pvelens", "logs", task.ID}, l.flags...), " "))
 		}
@@ -125,7 +131,7 @@ type recentTasksIn struct {
 	Common
 	Listed
 	Guest  ask.Text `json:"guest,omitempty" help:"only this guest (VMID or name)" pos:"true"`
-	Node   string   `json:"node,omitempty" help:"only this node"`
+	Node   string   `json:"node,omitempty" help:"one node or backup server"`
 	Type   string   `json:"type,omitempty" help:"only this type, such as vzdump or qmigrate" max:"40"`
 	Failed bool     `json:"failed,omitempty" help:"only tasks that failed"`
 	Since  string   `json:"since,omitempty" help:"such as 7d or yesterday; default 48h"`
@@ -157,15 +163,22 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 		if in.Guest != "" {
 			need = ask.NeedConfigs // the name may stand nowhere else
 		}
-		inv, err := s.Inventory(need)
+		if in.Node == "" && namesOnlyABackupServer(s, in.Guest) {
+			in.Guest, in.Node = "", hostSubject(backupServerNamed(s, string(in.Guest)).Dest)
+		}
+		hosts, err := chooseHosts(s, need, in.Node)
 		if err != nil {
 			return nil, err
+		}
+		inv := hosts.inv
+		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.AnyLogsAllowed() == nil, flags: profileFlags(s)}
+		if len(inv.Clusters) == 0 { // beside those of nodes, their tasks would show each backup twice
+			return out, out.ofBackupServers(s, hosts, in, since)
 		}
 		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
 		if err != nil {
 			return nil, err
 		}
-		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.AnyLogsAllowed() == nil, flags: profileFlags(s)}
 		var rows []estate.Task
 		for _, c := range clusters {
 			more, windows := taskRowsOf(s, inv, c, at, since)
@@ -196,16 +209,59 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 		}
 		estate.SortTasks(rows)
 		out.Findings = judge.Findings(judgeOf(s).TaskFindings(rows)...)
-		out.Counts = estate.CountTasks(rows)
-		if in.Failed {
-			rows = slices.DeleteFunc(rows, func(r estate.Task) bool { return r.Result != parse.TaskFailed })
-		}
-		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
-		if inBrief(s) {
-			out.Brief()
-		}
+		out.setRows(s, rows, in)
 		return out, nil
 	})
+
+func (l *TaskList) setRows(s *ask.Session, rows []estate.Task, in recentTasksIn) {
+	l.Counts = estate.CountTasks(rows)
+	if in.Failed {
+		rows = slices.DeleteFunc(rows, func(r estate.Task) bool { return r.Result != parse.TaskFailed })
+	}
+	l.Items, l.Page = show.Cut(rows, in.Offset, in.Limit)
+	if inBrief(s) {
+		l.Brief()
+	}
+}
+
+// namesOnlyABackupServer reports whether a name that was given as a guest is meant as a backup
+// server's, as in `pvelens tasks pbs`.
+func namesOnlyABackupServer(s *ask.Session, name ask.Text) bool {
+	if backupServerNamed(s, string(name)) == nil {
+		return false
+	}
+	inv, err := s.Isolated().Inventory(ask.NeedConfigs)
+	if err == nil {
+		_, err = inv.Find(name)
+	}
+	return err != nil
+}
+
+// ofBackupServers lists their tasks. A guest is the ID of a backup group there, and a type can be
+// its beginning, so that sync includes syncjob.
+func (l *TaskList) ofBackupServers(s *ask.Session, hosts hostChoice, in recentTasksIn, since time.Time) error {
+	taskType := strings.NewReplacer("vzdump", "backup", "verify", "verif", "gc", "garbage").Replace(strings.ToLower(in.Type))
+	matches := func(kind, id string) bool {
+		isOfGuest := in.Guest == "" || strings.Contains(strings.ReplaceAll(id, ":", "/")+"/", "/"+string(in.Guest)+"/")
+		return isOfGuest && (strings.HasPrefix(kind, taskType) || kind == in.Type)
+	}
+	var rows []estate.Task
+	known := in.Guest == "" && in.Type == ""
+	for _, v := range fromBackupServers(s, hosts, backupServerTasks) {
+		l.Windows = append(l.Windows, v.Window(since))
+		v.Tasks = show.Only(v.Tasks, func(t parse.Task) bool { return matches(t.Type, t.ID) })
+		known = known || len(v.Tasks) > 0 || v.NotRead != ""
+		rows = append(rows, estate.TaskRows(v, since)...)
+	}
+	if !known {
+		return ask.Errorf(show.NotFound, "no backup server task matches %s", show.Quote(show.Join(" ", in.Type, string(in.Guest)))).
+			WithHint("give a VMID or a host's backup ID; common types are backup, sync, verify, prune and gc")
+	}
+	estate.SortTasks(rows)
+	l.Findings = judge.Findings()
+	l.setRows(s, rows, in)
+	return nil
+}
 
 // taskTypeOf returns Proxmox's name for a task type.
 func taskTypeOf(name string) string {

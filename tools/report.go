@@ -44,15 +44,18 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 			view := evacViewOf(s, l.Inv, ask.Site{Cluster: c.Of, Node: c.Of.State.Members.Node})
 			r.Losses = append(r.Losses, r.Lose(view.Cluster.Name, judgeOf(s).PlanEvacuation(view).NMinus1...)...)
 		}
-		if len(s.Profile.PermittedNetworks) == 0 {
+		switch {
+		case len(s.Nodes) == 0: // only nodes know the addresses in use
+		case len(s.Profile.PermittedNetworks) == 0:
 			s.Note("", ask.Errorf(show.Config, "IP addresses are not listed because profile %s has no permitted_networks", s.Profile.Name).WithHint("pvelens list-addresses suggests some"))
-		} else {
+		default:
 			b := addressbook.FromInventory(s, l.Inv, nil)
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
 		addServices(s, l, r)
 		r.Usage = usageChartsOf(s, l)
-		r.Status = *l.Status(s)
+		addBackupServers(s, l, r)
+		r.Status = *statusOfScan(s, l)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})

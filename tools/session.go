@@ -219,6 +219,7 @@ func budget(s *ask.Session) int {
 // this order, each down to some number.
 var firstToGo = map[string]string{
 	"backup_coverage":       "Storages:1 Findings:3 Jobs:3 Items:1",
+	"backup_server_health":  "Servers.Groups:12 Findings:6 Servers.Groups:3",
 	"capabilities":          "Items.Missing:6",
 	"cluster_health":        "Findings:10 Clusters.Nodes:3",
 	"config_audit":          "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",

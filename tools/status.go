@@ -23,5 +23,5 @@ var StatusTool = Define("status", "Show what needs attention",
 		if err != nil {
 			return nil, err
 		}
-		return result.Status(s), nil
+		return statusOfScan(s, result), nil
 	})

@@ -110,7 +110,7 @@ func lastScan(r judge.StorageComponent) string {
 type storageHealthIn struct {
 	Common
 	Listed
-	Node string `json:"node,omitempty" help:"only this node" pos:"true"`
+	Node string `json:"node,omitempty" help:"one node or backup server" pos:"true"`
 	Kind string `json:"kind,omitempty" help:"only this kind of component" enum:"zpool,thin-pool,disk,filesystem,storage,ceph"`
 }
 
@@ -118,8 +118,13 @@ var storageHealth = Define("storage_health", "Check disk and pool health",
 	"Reports the health of disks (SMART, wear, temperature, serial number), ZFS pools, RAID arrays, LVM thin pools, Ceph and node filesystems, worst first. "+
 		"Without kind, node or detail, healthy ones are only counted. Disks in standby are not woken. "+
 		"For free space per storage, use list_storage.",
-	with(inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in storageHealthIn) (*StorageHealth, error) {
-		at, clusters, err := inv.Narrow(in.Node)
+	func(s *ask.Session, in storageHealthIn) (*StorageHealth, error) {
+		hosts, err := chooseHosts(s, ask.NeedCluster|ask.NeedConfigs, in.Node)
+		if err != nil {
+			return nil, err
+		}
+		inv := hosts.inv
+		at, clusters, err := inv.Narrow(hosts.node)
 		if err != nil {
 			return nil, err
 		}
@@ -136,6 +141,9 @@ var storageHealth = Define("storage_health", "Check disk and pool health",
 			addSerials(s, c, rows)
 			return rows
 		})...)
+		rows = append(rows, slices.Concat(fromBackupServers(s, hosts, func(s *ask.Session, e *ask.Entry) []judge.StorageComponent {
+			return backupServerComponents(s, e, in.Kind)
+		})...)...)
 		out := &StorageHealth{Health: judge.SortComponents(rows)}
 		out.Findings = judge.Findings(judge.FindingsOf(rows)...)
 		if out.Health == estate.HealthOK && !s.IsComplete() {
@@ -158,7 +166,7 @@ var storageHealth = Define("storage_health", "Check disk and pool health",
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		return out, nil
-	}))
+	})
 
 // allComponents are what a node is asked for.
 var allComponents = []string{estate.ComponentZPool, estate.ComponentThin, estate.ComponentDisk, estate.ComponentFilesystem}

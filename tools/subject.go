@@ -2,6 +2,7 @@ package tools
 
 import (
 	"cmp"
+	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/baseline"
@@ -11,7 +12,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// A resolvedSubject is what the subject of why or logs means. One of target and remote is set.
+// A resolvedSubject is what the subject of why or logs means. One of target and remote is set,
+// or both for a backup server with clients.
 type resolvedSubject struct {
 	// target's machine has been entered only if finding it needed that.
 	target locate.Target
@@ -19,12 +21,14 @@ type resolvedSubject struct {
 	// withoutClusterFS is set for a node that has no /etc/pve and is in no inventory. source is then nil.
 	withoutClusterFS bool
 	source           *traceSource
+	// backupServer is set if target is one. source is then nil unless remote is set.
+	backupServer *ask.Entry
 }
 
 func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 	s.Whole = true
 	lookup := s.Isolated() // trouble with other machines does not concern the subject
-	inv, invErr := lookup.Inventory(scan.Needs)
+	inv, invErr := lookup.InventoryIfAny(scan.Needs)
 	if invErr != nil && len(s.Dockers) == 0 {
 		return resolveUnlisted(s, text, invErr)
 	}
@@ -32,19 +36,27 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 	remembered, _ := baseline.Known(s)
 	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
 	target, err := source.directory.Identify(text)
+	if e := backupServerNamed(s, text); e != nil && (err != nil || strings.HasPrefix(text, hostPrefix)) {
+		subject := backupServerSubject(e)
+		if r, found := source.findRemote(text); found {
+			subject.remote, subject.source = &r, source
+		}
+		return subject, nil
+	}
 	if err == nil {
 		return resolvedSubject{target: target, source: source}, nil
+	}
+	if len(s.Nodes)+len(s.Dockers) == 0 {
+		_, notAServer := chooseBackupServers(s, text)
+		return resolvedSubject{}, cmp.Or(notAServer, err)
 	}
 	err = show.Either(invErr != nil && len(s.Nodes) > 0, invErr, err)
 	unlisted, unlistedErr := resolveUnlisted(s, text, err)
 	if unlistedErr == nil || ask.AsError(err).Code != show.NotFound {
 		return unlisted, unlistedErr
 	}
-	if r, found := source.findRemote(text); found && (r.address.IsValid() || !isBackupServer(s, text)) {
+	if r, found := source.findRemote(text); found {
 		return resolvedSubject{remote: &r, source: source}, nil
-	}
-	if isBackupServer(s, text) {
-		return resolvedSubject{}, unlistedErr
 	}
 	if id, storageErr := inv.StorageID(text); storageErr == nil {
 		return resolvedSubject{}, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).
@@ -62,12 +74,12 @@ func resolveUnlisted(s *ask.Session, name string, err error) (resolvedSubject, e
 			return resolvedSubject{target: locate.Target{Machine: &locate.Machine{Host: host, Site: site}}, withoutClusterFS: true}, nil
 		}
 	}
-	return resolvedSubject{}, unlistedError(s, name, err)
+	if e := backupServerNamed(s, name); e != nil {
+		return backupServerSubject(e), nil
+	}
+	return resolvedSubject{}, err
 }
 
-func unlistedError(s *ask.Session, name string, err error) error {
-	if ask.AsError(err).Code == show.NotFound && isBackupServer(s, name) {
-		return ask.Errorf(show.NotFound, "%s is a backup server, not a guest or node", name).WithHint("use backup_server_health")
-	}
-	return err
+func backupServerSubject(e *ask.Entry) resolvedSubject {
+	return resolvedSubject{target: locate.Target{Machine: backupServerMachine(e)}, backupServer: e}
 }

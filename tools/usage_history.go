@@ -53,12 +53,12 @@ var usageHistory = Define("usage_history", "Show usage over time",
 			return nil, err
 		}
 		inv, err := s.Inventory(ask.NeedConfigs | ask.NeedCluster)
-		if err != nil {
-			return nil, err
+		var subject usageSubject
+		if err == nil {
+			subject, err = resolveUsageSubject(inv, string(in.Subject))
 		}
-		subject, err := resolveUsageSubject(inv, string(in.Subject))
 		if err != nil {
-			return nil, err
+			return nil, explainBackupServerUsage(s, string(in.Subject), err)
 		}
 		out := &UsageHistory{FromAt: show.At(period.From), ToAt: show.At(period.To)}
 		var parts []usagePart

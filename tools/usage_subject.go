@@ -66,6 +66,16 @@ func resolveUsageSubject(inv *ask.Inventory, arg string) (usageSubject, error) {
 	return usageSubject{}, ask.Errorf(show.NotFound, "no guest, node or storage is named %s", show.Quote(arg)).WithHint("%s", hint)
 }
 
+// explainBackupServerUsage replaces the error for a subject that is a backup server.
+func explainBackupServerUsage(s *ask.Session, subject string, err error) error {
+	onlyServers := len(s.Nodes) == 0 && len(s.BackupServers) > 0
+	if !onlyServers && (backupServerNamed(s, subject) == nil || ask.AsError(err).Code != show.NotFound) {
+		return err
+	}
+	return ask.Errorf(ask.AsError(err).Code, "the usage history of a backup server is not read").
+		WithHint("for its current usage, use %s%s", suggestion(s, "backup-server-health"), show.If(!onlyServers, "; for a datastore's trend, give its Proxmox VE storage"))
+}
+
 // resolveUsageStorage accepts [CLUSTER/]storage/[NODE/]ID, NODE/ID, "ID on NODE" and ID.
 func resolveUsageStorage(inv *ask.Inventory, arg string) (subject usageSubject, err error) {
 	clusterPrefix := ""

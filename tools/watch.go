@@ -51,7 +51,7 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 		result = &scan.Result{Inv: &ask.Inventory{}}
 	}
 	hosts := destinationsOf(s, result.Inv)
-	if len(result.Clusters) == 0 {
+	if len(result.Record.Clusters) == 0 {
 		result.Findings = append(result.Findings, outageFindings(s, j, result.Findings)...)
 		result.Findings = append(result.Findings, judge.Findings(j.Silent(hosts.probeOthers(s))...)...)
 		result.Work = routine.Find(s, result.Inv, nil, nil)
@@ -62,7 +62,7 @@ func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {
 	s.DropCache() // makes room for the facts
 	out := &history.Look{Rules: rulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
 	out.Shutdowns = shutdowns
-	if in.Deep && len(result.Clusters) > 0 {
+	if in.Deep && len(result.Record.Clusters) > 0 {
 		out.Deep = true
 		out.DeepAt = s.Judged.UTC()
 	}

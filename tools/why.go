@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
+	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
@@ -22,7 +23,7 @@ type whyIn struct {
 
 // WhyTool is diagnose on the command line.
 var WhyTool = Define("why", "Find out why something does not work",
-	"Follows the path to a guest, node, service, container, Compose project, network storage, port, address or URL, and shows where it first breaks. "+
+	"Follows the path to a guest, node, backup server, service, container, Compose project, network storage, port, address or URL, and shows where it first breaks. "+
 		"It runs every check of that machine, including the slow ones, and lists dependencies and recent changes. With log access, it quotes the lines that matter.",
 	diagnoseSubject)
 
@@ -46,6 +47,8 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case subject.backupServer != nil:
+		return diagnoseBackupServer(s, subject)
 	case subject.withoutClusterFS:
 		report, err := diagnoseUnlisted(s, text, ask.ClusterFSDown())
 		if err == nil {
@@ -75,6 +78,9 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 		outcome = trace.Follow(source, target)
 	}
 	report.describe(target, facts, outcome)
+	if e := backupServerNamed(s, text); e != nil && target.Machine.State == services.Running { // it runs in this guest or node
+		report.addCauses(scan.DiagnoseBackupServer(s, judgeOf(s), inv, e).Causes)
+	}
 	report.addLogs(s, outcome)
 	report.Verdict = report.verdict(facts.Complete && !outcome.Unproven)
 	report.addLeads(s, inv, target, outcome)

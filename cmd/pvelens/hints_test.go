@@ -14,7 +14,7 @@ func TestMistakesPointToTheRightCommand(t *testing.T) {
 	for line, want := range map[string]string{
 		"backup-server-health main": "backup servers: pbs",
 		"why tank":                  "pvelens disks",
-		"why pbs":                   "pbs is a backup server, not a guest or node",
+		"history host/pbs":          "pvelens backup-server-health",
 		"explain auth_failed":       "The host rejected every SSH key",
 		"quorum":                    "did you mean cluster",
 		"guests --format ansible":   "pvelens list-guests",
@@ -28,7 +28,7 @@ func TestMistakesPointToTheRightCommand(t *testing.T) {
 
 func TestProfileWithoutNodesNamesWhatWorks(t *testing.T) {
 	in := newInstallation(t, fmt.Sprintf("[profiles.lab]\nbackup_servers = [\"ssh://127.0.0.1:%d\"]\n", testbed.RefusingPort(t)))
-	if _, err := in.try("status"); !strings.Contains(fmt.Sprint(err), "backup_server_health") {
+	if _, err := in.try("guests"); !strings.Contains(fmt.Sprint(err), "backup_server_health") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -92,6 +92,7 @@ var mayImportInternal = map[string]string{
 	"redact":       "",
 	"logtext":      "show redact",
 	"normal":       "estate show procfs services",
+	"pbsgroups":    "parse",
 	"procfs":       "parse",
 	"recent":       "ask parse show services",
 	"reply":        "../allowlist",
@@ -108,8 +109,8 @@ var internalImports = map[string]string{
 	"tools":         "baseline deps guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
 	"tools/ask":     "logscope procfs reply",
 	"tools/history": "reply",
-	"tools/judge":   "normal procfs reply servicelist services",
-	"tools/scan":    "logread baseline normal reply routine services survey",
+	"tools/judge":   "normal pbsgroups procfs reply servicelist services",
+	"tools/scan":    "logread baseline normal pbsgroups reply routine services survey",
 	"tools/web":     "logscope servicelist",
 }
 
@@ -133,7 +134,7 @@ var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/firewall", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
 	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
-	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact",
+	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/pbsgroups",
 }
 
 func TestImportsFollowTheLayout(t *testing.T) {

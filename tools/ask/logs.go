@@ -25,6 +25,8 @@ const (
 	PodmanLog      LogCommand = "podman-logs"
 	PodmanHealth   LogCommand = "podman-health"
 	TaskLog        LogCommand = "task-log"
+
+	BackupServerTaskLog LogCommand = "pbs-task-log"
 )
 
 // A LogReply is what a log command printed. It is not redacted yet.
@@ -59,7 +61,7 @@ func (s *Session) ReadLog(e *Entry, guest *Place, command LogCommand, values ...
 	if err := s.prepareLogRead(place, command); err != nil {
 		return LogReply{}, err
 	}
-	id := show.If(command != TaskLog, place.Place.Type+"-") + string(command)
+	id := show.If(command != TaskLog && command != BackupServerTaskLog, place.Place.Type+"-") + string(command)
 	out, err := Once(s, question{e: e, form: "log " + id, values: strings.Join(values, " ")}, func() (Output, error) {
 		if place.Place.Type == "qemu" {
 			return s.readLogInVM(place, id, values)

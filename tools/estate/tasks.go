@@ -248,7 +248,7 @@ func CountTasks(rows []Task) TaskCounts {
 	}
 	for _, r := range rows {
 		*by[r.Result]++
-		c.Backups += BoolInt(r.Type == "vzdump")
+		c.Backups += BoolInt(r.Type == "vzdump" || r.Type == "backup")
 	}
 	return c
 }

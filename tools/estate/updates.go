@@ -48,6 +48,9 @@ type NodeUpdates struct {
 	OS      string `json:"os,omitempty"`
 	AtLeast int    `json:"at_least,omitempty"`
 	Held    int    `json:"held,omitempty"`
+
+	// PBSVersion is set if Node is a backup server.
+	PBSVersion string `json:"pbs_version,omitempty"`
 }
 
 // UpdateFacts is what one node told of its packages; what it did not is nil.
@@ -61,6 +64,10 @@ type UpdateFacts struct {
 	Repos         []parse.AptRepository
 	Reason        string
 	Now           time.Time
+
+	// BackupServer is set if Node is one. Repos then holds only those that APT has fetched.
+	BackupServer bool
+	PBSVersion   string
 }
 
 const (
@@ -68,6 +75,7 @@ const (
 	PkgcacheFile   = "/var/cache/apt/pkgcache.bin"
 	DpkgStatusFile = "/var/lib/dpkg/status"
 
+	pbsUpdatesFile  = "/var/lib/proxmox-backup/pkg-state.json"
 	enterpriseLists = "/var/lib/apt/lists/enterprise.proxmox.com_"
 )
 
@@ -79,10 +87,26 @@ func ModifiedAt(stamps []parse.Stamp, path string) *int64 {
 	return nil
 }
 
+// ListedAt returns when the list of updates was made, or nil if that is unknown.
+func (v UpdateFacts) ListedAt() *int64 {
+	if v.BackupServer {
+		return ModifiedAt(v.Stamps, pbsUpdatesFile)
+	}
+	return ModifiedAt(v.Stamps, PkgupdatesFile)
+}
+
+// Version returns that of Proxmox VE, or of the backup server.
+func (r NodeUpdates) Version() string {
+	if r.PBSVersion != "" {
+		return "PBS " + r.PBSVersion
+	}
+	return r.PVEVersion
+}
+
 // Subscribed reports whether the enterprise repository has ever given its lists: without a
 // subscription it gives none. apt removes them when the repository is taken out.
 func (v UpdateFacts) Subscribed() bool {
-	return slices.ContainsFunc(v.Stamps, func(s parse.Stamp) bool { return strings.HasPrefix(s.Path, enterpriseLists) })
+	return v.BackupServer || slices.ContainsFunc(v.Stamps, func(s parse.Stamp) bool { return strings.HasPrefix(s.Path, enterpriseLists) })
 }
 
 // WithoutInstalled takes out of the list what was installed after it was made.
@@ -95,7 +119,7 @@ func (v *UpdateFacts) WithoutInstalled(log []parse.PackageChange) {
 // ListOutdated reports whether packages, or what apt knows of them, changed after the
 // list was made.
 func (v UpdateFacts) ListOutdated() bool {
-	at := ModifiedAt(v.Stamps, PkgupdatesFile)
+	at := v.ListedAt()
 	return at != nil && slices.ContainsFunc([]string{PkgcacheFile, DpkgStatusFile}, func(path string) bool {
 		newer := ModifiedAt(v.Stamps, path)
 		return newer != nil && *newer > *at

@@ -80,6 +80,8 @@ type BackupServerHealth struct {
 	MoreDatastores int               `json:"more_datastores,omitempty"`
 	Jobs           []BackupServerJob `json:"jobs"`
 	MoreJobs       int               `json:"more_jobs,omitempty"`
+	Groups         []BackupGroup     `json:"groups,omitempty"`
+	MoreGroups     int               `json:"more_groups,omitempty"`
 
 	Findings []*Finding `json:"-"`
 	// Gaps says what could not be decided although every command ran.

@@ -229,6 +229,19 @@ func unusableJobCause(subject string) causeID { return causeID("unusable " + sub
 // excludedVolumeCause is a guest's volume that its backups leave out.
 func excludedVolumeCause(guest, key string) causeID { return causeID("excluded " + guest + " " + key) }
 
+// incomingBackupsCause is whatever keeps the backups of clients from arriving in a datastore.
+func incomingBackupsCause(server, store string) causeID {
+	return causeID("incoming " + server + " " + store)
+}
+
+// lastSnapshotCause is whatever ended a group's backups with one snapshot, and so its copies too.
+func lastSnapshotCause(group string, taken int64) causeID {
+	return causeID(fmt.Sprint("last snapshot ", group, " ", taken))
+}
+
+// syncCause is whatever keeps a sync job from copying new snapshots.
+func syncCause(server, job string) causeID { return causeID("sync " + server + " " + job) }
+
 // datastoreCause is a fault of a datastore that stops or fails its jobs.
 func datastoreCause(server, name string) causeID {
 	return causeID("datastore " + server + " " + name)

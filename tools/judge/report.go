@@ -35,6 +35,8 @@ type Report struct {
 	StorageServers []estate.StorageServer `json:"storage_servers"`
 	estate.StorageFiles
 
+	BackupServers []BackupServerHealth `json:"backup_servers,omitempty"`
+
 	Usage []estate.UsageChart `json:"-"` // for the page
 
 	// These are read only for the metrics.
@@ -224,13 +226,20 @@ func (r *Report) Tables() []show.Table {
 			guests = guests.Noted(remark.Text + ".")
 		}
 	}
-	out = append(out, jobs, guests,
+	out = append(out, jobs, guests)
+	for _, server := range r.BackupServers {
+		name := show.ID(server.Server)
+		out = append(out,
+			show.TableOf("Datastores on "+name, server.Datastores, "datastore state used=used_ratio free=available_bytes reason").Noted(server.Reason),
+			server.GroupTable("Backup groups on "+name))
+	}
+	out = append(out,
 		show.TableOf("If a node fails", r.Losses, "node goes_down=down recovered_by_ha=back lost_with_its_disks=gone keeps_quorum"))
 	out = append(out, r.inventoryTables()...)
 	for _, n := range r.Networks {
 		out = append(out, n.table())
 	}
-	out = append(out, show.TableOf("Updates", r.Updates, "node pve_version updates security reboot because=reboot_reason cluster"))
+	out = append(out, show.TableOf("Updates", r.Updates, "node pve_version pbs_version updates security reboot because=reboot_reason cluster"))
 	return slices.DeleteFunc(out, func(t show.Table) bool { return len(t.Rows) == 0 && len(t.Notes) == 0 && t.Title != r.Sentence })
 }
 

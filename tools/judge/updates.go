@@ -38,7 +38,7 @@ func init() {
 		Code:      "REPO_NONE",
 		Severity:  Warning,
 		Why:       "Without a Proxmox VE repository, the node gets no Proxmox or kernel updates.",
-		Detection: "Reads the components of the enabled APT sources. Their URLs stay on the node.",
+		Detection: "Reads the components of the enabled APT sources. Their URLs stay on the node. On a backup server, APT must have fetched the index.",
 		Remedy: &Remedy{
 			Advice: "Add the enterprise or no-subscription repository under {node} → Updates → Repositories.",
 		},
@@ -91,15 +91,20 @@ func init() {
 // NodeUpdatesOf builds one node's row and judges it.
 func (j Judge) NodeUpdatesOf(v estate.UpdateFacts) (estate.NodeUpdates, []*Finding) {
 	r := estate.NodeUpdates{
-		Node: v.Node, Cluster: v.Cluster, PVEVersion: show.Clean(v.Packages.PVE),
+		Node: v.Node, Cluster: v.Cluster, PVEVersion: show.Clean(v.Packages.PVE), PBSVersion: show.Clean(v.PBSVersion),
 		Reboot: estate.Unknown, Repositories: []string{}, Reason: v.Reason,
 	}
 	if v.Reason != "" {
 		r.RebootReason = v.Reason
 		return r, nil
 	}
-	subject := estate.Subject(v.Cluster, "node", v.Node)
-	found := append(j.repositories(subject, &r, v), j.rebootPending(subject, &r, v), j.updateList(subject, &r, v))
+	subject := estate.Subject(v.Cluster, show.Either(v.BackupServer, "host", "node"), v.Node)
+	reboot, list := j.rebootPending(subject, &r, v), j.updateList(subject, &r, v)
+	if v.BackupServer {
+		reboot.remedy(Remedy{Advice: "Reboot while no backup or job is running."})
+		list.remedy(Remedy{Advice: "Refresh the update list on the backup server under Administration → Updates."})
+	}
+	found := append(j.repositories(subject, &r, v), reboot, list)
 	old := Judge{Limits: j.Limits}.updateList(subject, &r, v) != nil // whatever is ignored
 	return r, append(found, j.waiting(subject, &r, v, old))
 }
@@ -112,7 +117,7 @@ func (j Judge) updateList(subject string, r *estate.NodeUpdates, v estate.Update
 		r.List = estate.ListMissing
 		return j.Find("UPDATES_STALE", Warning, subject, "the update list has never been refreshed")
 	}
-	at := estate.ModifiedAt(v.Stamps, estate.PkgupdatesFile)
+	at := v.ListedAt()
 	if at == nil {
 		return nil
 	}
@@ -188,10 +193,10 @@ func (j Judge) rebootPending(subject string, r *estate.NodeUpdates, v estate.Upd
 
 const repoEnterprise = "enterprise" // wants a subscription
 
-// repoKinds are the repositories of Proxmox VE itself, by their components; those of Ceph
-// and of the backup server are others.
+// repoKinds are the repositories of Proxmox VE and of the backup server, by their components.
 var repoKinds = map[string]string{
 	"pve-enterprise": repoEnterprise, "pve-no-subscription": "no-subscription", "pvetest": "test", "pve-test": "test",
+	"pbs-enterprise": repoEnterprise, "pbs-no-subscription": "no-subscription", "pbs-test": "test",
 }
 
 func (j Judge) repositories(subject string, r *estate.NodeUpdates, v estate.UpdateFacts) []*Finding {
@@ -201,7 +206,8 @@ func (j Judge) repositories(subject string, r *estate.NodeUpdates, v estate.Upda
 	var files []Evidence
 	for _, repo := range v.Repos {
 		for _, c := range repo.Components {
-			if kind := repoKinds[c]; kind != "" && repo.Enabled && !slices.Contains(r.Repositories, kind) {
+			isOwn := strings.HasPrefix(c, "pbs") == v.BackupServer
+			if kind := repoKinds[c]; kind != "" && isOwn && repo.Enabled && !slices.Contains(r.Repositories, kind) {
 				r.Repositories, files = append(r.Repositories, kind), append(files, fact(kind, repo.File))
 			}
 		}
@@ -219,6 +225,10 @@ func (j Judge) repositories(subject string, r *estate.NodeUpdates, v estate.Upda
 		out = append(out, j.Find("REPO_ENTERPRISE_NO_SUB", severity, subject, message, files...))
 	}
 	switch {
+	case v.BackupServer && len(files) == 0:
+		advice := "Add a subscription, or the no-subscription repository under Administration → Repositories. Then refresh the updates."
+		out = append(out, j.Find("REPO_NONE", "", subject, "no Proxmox Backup Server repository has been fetched").advise(advice))
+	case v.BackupServer:
 	case len(files) == 0:
 		out = append(out, j.Find("REPO_NONE", "", subject, "no Proxmox VE repository is enabled"))
 	case len(files) > 1:

@@ -190,7 +190,11 @@ func Updates(out []byte) ([]Update, []Note, error) {
 	if err != nil || len(raw) == 0 {
 		return nil, nil, err
 	}
-	return jsonRows(pkgupdatesPath, raw, func(u *Update, o jsonObject) bool {
+	return updateRows(pkgupdatesPath, raw)
+}
+
+func updateRows(subject string, raw []byte) ([]Update, []Note, error) {
+	return jsonRows(subject, raw, func(u *Update, o jsonObject) bool {
 		switch {
 		case strings.Contains(strings.ToLower(u.Origin), "security"):
 			u.Security = "yes"

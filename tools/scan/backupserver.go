@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -19,6 +20,35 @@ func judgeBackupServer(s *ask.Session, j judge.Judge, server estate.BackupServer
 
 // BackupServer runs the datastore, job and host checks on one backup server. inv may be nil.
 func BackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *ask.Entry) judge.BackupServerHealth {
+	health, _ := examineBackupServer(s, j, inv, e)
+	return health
+}
+
+// DiagnoseBackupServer is [BackupServer] as a diagnosis.
+func DiagnoseBackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *ask.Entry) judge.Diagnosis {
+	health, r := examineBackupServer(s, j, inv, e)
+	r.findings = health.Findings
+	facts := r.finish().facts(s, "host/"+hostName(e), hostName(e))
+	facts.NodeOffline = health.State == judge.StateOffline
+	facts.Complete = facts.Complete && !facts.NodeOffline && health.State != estate.Unknown
+	return judge.Diagnose(facts)
+}
+
+// runWithoutNodes scans a profile of backup servers. One of them may be asleep, but not all.
+func runWithoutNodes(s *ask.Session, j judge.Judge, checks []registered, inv *ask.Inventory) (*Result, error) {
+	errs := ask.Each(s.BackupServers, func(e *ask.Entry) error {
+		_, err := ask.Hear(s, e, "pbs-version", parse.PBSVersion)
+		return err
+	})
+	if len(show.Only(errs, isUnreachable)) == len(errs) {
+		return nil, errs[0]
+	}
+	result := newRunner(s, j, checks, inv).checkEverything()
+	result.Record.Clusters = []string{""} // every subject of the profile was examined
+	return result, nil
+}
+
+func examineBackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *ask.Entry) (judge.BackupServerHealth, *runner) {
 	s = s.ForCheck()
 	server := s.BackupServer(inv, e)
 	r := newRunner(s, j, registry, &ask.Inventory{})
@@ -30,7 +60,10 @@ func BackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *ask.Entr
 		t.BackupServer = true
 		r.runAll(show.Only(r.inScope(judge.ScopeNode), func(c registered) bool { return c.BackupServers }), t)
 	}
-	health := judgeBackupServer(s, j, server, r.findings)
+	groups := judgeGroups(s, j, inv, e, server)
+	health := judgeBackupServer(s, j, server, slices.Concat(r.findings, groups.findings))
+	health.Groups = groups.rows
+	health.Reason = show.Join("; ", health.Reason, show.If(groups.unread, "incoming backups were not checked"))
 	complete := s.IsComplete()
 	for _, outcomes := range r.outcomes {
 		complete = complete && !slices.ContainsFunc(outcomes, func(o judge.CheckOutcome) bool { return o.State == judge.CheckCouldNotRun })
@@ -38,5 +71,5 @@ func BackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *ask.Entr
 	if health.State == estate.HealthOK && !complete {
 		health.State = estate.Unknown
 	}
-	return health
+	return health, r
 }

@@ -42,7 +42,8 @@ func init() {
 			"REBOOT_PENDING", "REPO_ENTERPRISE_NO_SUB", "REPO_NONE", "REPO_SEVERAL",
 			"UPDATES_PENDING", "UPDATES_SECURITY", "UPDATES_STALE",
 		},
-		Offline: true,
+		Offline:       true,
+		BackupServers: true,
 	}, checkUpdates)
 	Register(judge.Check{
 		ID:    "tasks",
@@ -97,8 +98,20 @@ func checkCapacity(t *Target) []*judge.Finding {
 }
 
 func checkUpdates(t *Target) []*judge.Finding {
+	if t.Cluster == nil {
+		return checkBackupServerUpdates(t)
+	}
 	updates, findings := t.Judge.NodeUpdatesOf(t.Session.UpdateFacts(t.Result.Inv, t.Site()))
 	t.Cluster.Node(t.Node).Updates = updates
+	return findings
+}
+
+func checkBackupServerUpdates(t *Target) []*judge.Finding {
+	if slices.ContainsFunc(t.Session.Nodes, t.Entry.SameHost) {
+		t.NotApplicable("the backup server is updated as a node")
+		return nil
+	}
+	_, findings := t.Judge.NodeUpdatesOf(t.Session.BackupServerUpdates(t.Entry))
 	return findings
 }
 

@@ -49,7 +49,10 @@ func RunFor(s *ask.Session, j judge.Judge, code string) (*Result, error) {
 func runChecks(s *ask.Session, j judge.Judge, checks []registered) (*Result, error) {
 	s.Whole = true
 	s.Ahead(prefetched...)
-	inv, err := s.Inventory(Needs)
+	inv, err := s.InventoryIfAny(Needs)
+	if err == nil && len(s.Nodes) == 0 {
+		return runWithoutNodes(s, j, checks, inv)
+	}
 	if err != nil {
 		return runWithoutInventory(s, j, checks, err)
 	}

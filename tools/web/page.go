@@ -145,6 +145,8 @@ func (v *view) sections() {
 	}
 	fine("storage", judge.AboutStorage, len(v.Storages) > 0, "Usage is unknown")
 	fine("backups", judge.AboutBackups, len(v.Backups) > 0, "No current backup was found")
+	groups := show.Join("; ", show.Each(v.BackupServers, judge.BackupServerHealth.GroupSummary)...)
+	add("servers", "Backup servers", len(v.BackupServers) > 0, cmp.Or(groups, "No backup group is known"))
 	outside := len(v.Outside())
 	add("outside", "Not backed up", outside > 0, fmt.Sprintf("%s excluded from backups", show.Many(outside, "volume")))
 	mounted := slices.ContainsFunc(v.Nodes, func(n judge.Capacity) bool { return len(n.Filesystems) > 0 })
@@ -172,6 +174,15 @@ func (v *view) sections() {
 	}
 	add("updates", "Updates", known, show.If(security == 0, "No security updates")+show.If(security > 0, show.Many(security, "update")+" may fix security issues"))
 	add("unknown", "Not checked", len(v.NotKnown)+len(v.NotInspected)+len(v.Skipped) > 0, "What this report does not cover")
+}
+
+// Day returns the date of a result's timestamp in the page's time zone.
+func (v *view) Day(at string) string {
+	t, err := time.Parse(time.RFC3339, at)
+	if err != nil {
+		return "no record"
+	}
+	return t.In(v.At.Location()).Format("2 Jan 2006")
 }
 
 // GuestsOn are a node's guests, those that use most memory first.

@@ -1,0 +1,88 @@
+package tools
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// hostPrefix selects a backup server even if a guest or node has the same name.
+const hostPrefix = "host/"
+
+// backupServerNamed returns the backup server that a name, a subject or a URL means, or nil.
+func backupServerNamed(s *ask.Session, text string) *ask.Entry {
+	name := text
+	if strings.HasPrefix(text, hostPrefix) {
+		name = estate.ThingOf(text).Name
+	}
+	host, _ := userinput.HostAndPort(name)
+	for _, candidate := range []string{name, "ssh://" + name, host} {
+		if i := slices.IndexFunc(s.BackupServers, func(e *ask.Entry) bool { return e.IsNamed(candidate) }); i >= 0 {
+			return s.BackupServers[i]
+		}
+	}
+	return nil
+}
+
+func backupServerName(e *ask.Entry) string { return strings.TrimPrefix(e.Dest, "ssh://") }
+
+func backupServerMachine(e *ask.Entry) *locate.Machine {
+	name := backupServerName(e)
+	host := services.Host{Name: name, Subject: hostPrefix + name, Place: hostPrefix + name, Who: show.ID(name), Kind: services.DockerHost, State: services.Running}
+	return &locate.Machine{Host: host, Docker: e} // logs are read in the same way on every host outside a cluster
+}
+
+// A hostChoice is the nodes and backup servers that a node argument selects.
+type hostChoice struct {
+	inv *ask.Inventory
+	// node narrows inv, unless it is empty.
+	node    string
+	servers []*ask.Entry
+}
+
+// chooseHosts selects every host for an empty name. A backup server can be named while no node answers.
+func chooseHosts(s *ask.Session, need ask.Need, name string) (hostChoice, error) {
+	isNode := slices.ContainsFunc(s.Nodes, func(e *ask.Entry) bool { return e.IsNamed(name) })
+	if e := backupServerNamed(s, name); e != nil && !isNode {
+		_, _ = s.Isolated().InventoryIfAny(0) // only accepted findings need it
+		return hostChoice{inv: &ask.Inventory{}, servers: []*ask.Entry{e}}, nil
+	}
+	inv, err := s.InventoryIfAny(need)
+	choice := hostChoice{inv: inv, node: name}
+	if err == nil && (name == "" || len(s.Nodes) == 0) {
+		choice.servers, err = chooseBackupServers(s, name)
+	}
+	return choice, err
+}
+
+// fromBackupServers reads the chosen servers. Beside nodes, it leaves out those that are nodes
+// themselves, and neither an older gate nor a server that may be asleep makes the result incomplete.
+func fromBackupServers[T any](s *ask.Session, hosts hostChoice, read func(*ask.Session, *ask.Entry) T) []T {
+	besideNodes := len(hosts.inv.Clusters) > 0
+	if besideNodes {
+		s = s.ForCheck()
+	}
+	return slices.Concat(ask.Each(hosts.servers, func(e *ask.Entry) []T {
+		if !besideNodes {
+			return []T{read(s, e)}
+		}
+		_, err := ask.Hear(s, e, "pbs-version", parse.PBSVersion)
+		switch {
+		case slices.ContainsFunc(s.Nodes, e.SameHost):
+		case err == nil:
+			return []T{read(s, e)}
+		case ask.AsError(err).Code == show.HostUnreachable || ask.AsError(err).Code == show.Timeout:
+			s.Note(e.Name(), ask.NotInspectable(hostSubject(e.Dest), "the backup server is offline"))
+		default:
+			s.Miss(e.Name(), err)
+		}
+		return nil
+	})...)
+}

@@ -1,0 +1,38 @@
+package scan
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/judge"
+)
+
+func init() {
+	Register(judge.Check{
+		ID:    "backup-groups",
+		Title: "Incoming backups and copies on backup servers",
+		Scope: judge.ScopeProfile,
+		Codes: []string{"PBS_BACKUP_FAILED", "PBS_GROUP_STALE", "PBS_SYNC_STALE"},
+	}, checkBackupGroups)
+}
+
+func checkBackupGroups(t *Target) (findings []*judge.Finding) {
+	s, inv := t.Session, t.Result.Inv
+	if len(s.BackupServers) == 0 {
+		t.NotApplicable("the profile has no backup_servers")
+	}
+	servers := ask.Each(s.BackupServers, func(e *ask.Entry) serverGroups {
+		return judgeGroups(s, t.Judge, inv, e, s.BackupServer(inv, e))
+	})
+	for _, server := range servers {
+		findings = slices.Concat(findings, server.findings)
+		for _, g := range server.rows {
+			// An alert resolves only when backups arrive again, and not when its group is given up.
+			reported := slices.ContainsFunc(server.findings, func(f *judge.Finding) bool { return f != nil && f.Subject == g.Subject })
+			if reported || g.Arriving {
+				t.listed = append(t.listed, g.Subject)
+			}
+		}
+	}
+	return findings
+}

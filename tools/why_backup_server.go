@@ -1,0 +1,51 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/trace"
+	"pvelens/tools/judge"
+	"pvelens/tools/parse"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+// diagnoseBackupServer runs the checks of a backup server, and adds what its clients report.
+func diagnoseBackupServer(s *ask.Session, subject resolvedSubject) (*DiagnosisReport, error) {
+	e := subject.backupServer
+	report := &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, judgeOf(s), s.Last(), e), Recent: []estate.Event{}}
+	if subject.remote != nil {
+		clients, err := subject.source.diagnoseRemote(*subject.remote)
+		if err != nil {
+			return nil, err
+		}
+		report.NeededBy = clients.NeededBy
+		report.addCauses(clients.Causes)
+	}
+	if report.State != judge.StateOffline {
+		report.Recent, report.MoreRecent = backupServerEvents(s.Isolated(), e)
+		report.addLogs(s, trace.Outcome{Stops: []trace.Stop{{Target: subject.target, Relation: trace.Itself}}})
+	}
+	report.Verdict = report.verdict(report.Verdict != estate.Unknown)
+	return report.finished(), nil
+}
+
+// addCauses adds the problems that are not listed yet.
+func (r *DiagnosisReport) addCauses(causes []judge.RootCause) {
+	for _, cause := range causes {
+		if !slices.ContainsFunc(r.Causes, func(c judge.RootCause) bool { return trace.SameProblem(c, cause) }) {
+			r.Causes = append(r.Causes, cause)
+		}
+	}
+}
+
+// backupServerEvents returns the latest upgrades and failed tasks, and the number left out.
+func backupServerEvents(s *ask.Session, e *ask.Entry) (events []estate.Event, omitted int) {
+	since := s.Judged.Add(-recentPeriod)
+	failed := show.Only(estate.TaskRows(backupServerTasks(s, e), since), func(t estate.Task) bool { return t.Result == parse.TaskFailed })
+	upgrades := estate.PackageEvents(backupServerName(e), ask.Tell(s, e, "package-log", parse.PackageChanges).Value, s.Zone(e))
+	events = show.Only(slices.Concat(estate.TaskEvents(failed), upgrades), func(e estate.Event) bool { return e.Unix >= since.Unix() })
+	return latestEvents(estate.Timeline(events))
+}
