@@ -26,10 +26,11 @@ func (s *Session) BackupServerUpdates(e *Entry) estate.UpdateFacts {
 	Together(
 		func() { list = Tell(s, e, "pbs-updates", parse.PBSUpdates) },
 		func() { v.PBSVersion = Tell(s, e, "pbs-version", parse.PBSVersion).Value },
-		func() { v.Packages = Tell(s, e, "node-packages", parse.ParsePackages).Value },
 		func() { v.Proc = Tell(s, e, "node-proc", parse.ParseNodeProc).Value },
 	)
-	v.Packages.PVE = ""
+	if list.Ok { // an older recording lacks both
+		v.Packages.NewestKernel = Tell(s, e, "node-packages", parse.ParsePackages).Value.NewestKernel
+	}
 	v.Updates, v.Stamps, v.Listed, v.Reason = list.Value.Updates, list.Value.Stamps, list.Ok, list.Why
 	v.Repos = []parse.AptRepository{{File: "/var/lib/apt/lists", Components: slices.Clone(list.Value.Fetched), Enabled: true}}
 	if v.ListOutdated() && len(v.Updates) > 0 {

@@ -31,7 +31,13 @@ func DiagnoseBackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *
 	facts := r.finish().facts(s, "host/"+hostName(e), hostName(e))
 	facts.NodeOffline = health.State == judge.StateOffline
 	facts.Complete = facts.Complete && !facts.NodeOffline && health.State != estate.Unknown
-	return judge.Diagnose(facts)
+	diagnosis := judge.Diagnose(facts)
+	for _, note := range []string{health.Reason, health.GroupSummary()} {
+		if note != "" {
+			diagnosis.Notes = append(diagnosis.Notes, note)
+		}
+	}
+	return diagnosis
 }
 
 // runWithoutNodes scans a profile of backup servers. One of them may be asleep, but not all.
