@@ -60,14 +60,16 @@ var backupServerTaskCommands = []Form{
 			"-o", "-name", "*_pbs*test_*Packages*", "-printf", `pbs-test\n`,
 			"-o", "-name", "status", "-printf", `%Ts:%s:%p\n`,
 			"-o", "-name", "pkg-state.json", "-type", "f", "-printf", `%Ts:%s:%p\n`,
-			"-exec", "/usr/bin/tail", "-v", "-n", "+1", "{}", "+",
+			"-exec", "/bin/grep", "-haoE", pbsUpdatesPattern, "{}", "+",
 		},
 
 		Role: PBS, Rights: Root, Effect: None, Since: 4,
 		Limit: 10, Cap: 16 * mib, exits: missing,
-		output: wholeFiles,
+		output: filteredFiles,
 	},
 }
+
+const pbsUpdatesPattern = `"package_status":\[|"(Package|Version|OldVersion|Origin)":"[^"\\]*"`
 
 // pbsTaskListPattern is tasksPattern, but also stops before the owner's maintenance message.
 const pbsTaskListPattern = `^UPID:\S+( [0-9A-F]{8}(((?<!maintenance mode:) +(- +)?` +

@@ -21,7 +21,10 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 		if err != nil {
 			return nil, err
 		}
-		r := &judge.Report{Guests: l.Guests, Containers: []estate.ContainerPlace{}, Storages: []judge.Space{}, Networks: []judge.AddressUse{}}
+		r := &judge.Report{
+			Nodes: []judge.Capacity{}, Guests: append([]estate.Guest{}, l.Guests...), Containers: []estate.ContainerPlace{}, Storages: []judge.Space{},
+			Jobs: []estate.BackupJob{}, Backups: []estate.BackupCalendar{}, Losses: []judge.Loss{}, Networks: []judge.AddressUse{},
+		}
 		for _, a := range l.Runtimes {
 			if len(a.Containers) > 0 {
 				r.Containers = append(r.Containers, a.Place)

@@ -33,8 +33,8 @@ func TestReportCostsAnAudit(t *testing.T) {
 	}
 	audit := asked(configAudit)
 	for form, times := range asked(ReportTool) {
-		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history"}, func(f string) bool { return form[len("pve1"):] == f })
-		inventory := slices.Contains([]string{" board-sensors", " gpu-sensors", " disk-serials", " local-templates"}, form[len("pve1"):])
+		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history"}, func(f string) bool { return form[strings.Index(form, " "):] == f })
+		inventory := slices.Contains([]string{" board-sensors", " gpu-sensors", " disk-serials", " local-templates"}, form[strings.Index(form, " "):])
 		if times > audit[form] && !((addresses || inventory) && times == 1) {
 			t.Errorf("%s was asked %d times, in an audit %d times", form, times, audit[form])
 		}

@@ -190,19 +190,19 @@ func Updates(out []byte) ([]Update, []Note, error) {
 	if err != nil || len(raw) == 0 {
 		return nil, nil, err
 	}
-	return updateRows(pkgupdatesPath, raw)
-}
-
-func updateRows(subject string, raw []byte) ([]Update, []Note, error) {
-	return jsonRows(subject, raw, func(u *Update, o jsonObject) bool {
-		switch {
-		case strings.Contains(strings.ToLower(u.Origin), "security"):
-			u.Security = "yes"
-		case debianUpdate.MatchString(u.To):
-			u.Security = "likely"
-		}
+	return jsonRows(pkgupdatesPath, raw, func(u *Update, o jsonObject) bool {
+		u.setSecurity()
 		return true
 	})
+}
+
+func (u *Update) setSecurity() {
+	switch {
+	case strings.Contains(strings.ToLower(u.Origin), "security"):
+		u.Security = "yes"
+	case debianUpdate.MatchString(u.To):
+		u.Security = "likely"
+	}
 }
 
 // debianUpdate tells versions such as 1.10.0-3+deb12u1.

@@ -1,8 +1,8 @@
 package parse
 
 import (
-	"encoding/json"
 	"errors"
+	"regexp"
 	"slices"
 )
 
@@ -15,32 +15,37 @@ type PBSUpdateList struct {
 	Fetched []string
 }
 
-// PBSUpdates reads the output of pbs-updates (Proxmox Backup Server 4.2):
+var pbsUpdateField = regexp.MustCompile(`^"(\w+)":"(.*)"$`)
+
+// PBSUpdates reads the output of pbs-updates (Proxmox Backup Server 4.2). Package starts an update.
 //
 //	1795919461:42:/var/lib/proxmox-backup/pkg-state.json
 //	pbs-no-subscription
-//	==> /var/lib/proxmox-backup/pkg-state.json <==
-//	{"notified":null,"package_status":[]}
-func PBSUpdates(out []byte) (list PBSUpdateList, notes []Note, err error) {
-	var state struct {
-		Packages json.RawMessage `json:"package_status"`
-	}
+//	"package_status":[
+//	"Package":"openssl"
+//	"Version":"3.5.9-1~deb13u2"
+func PBSUpdates(out []byte) (PBSUpdateList, []Note, error) {
+	var list PBSUpdateList
 	for line := range lines(out) {
-		switch m := stampLine.FindStringSubmatch(line); {
-		case m != nil:
-			list.Stamps = append(list.Stamps, Stamp{Path: m[2], Modified: *parseInt(m[1])})
+		switch stamp, field := stampLine.FindStringSubmatch(line), pbsUpdateField.FindStringSubmatch(line); {
+		case stamp != nil:
+			list.Stamps = append(list.Stamps, Stamp{Path: stamp[2], Modified: *parseInt(stamp[1])})
 		case slices.Contains([]string{"pbs-enterprise", "pbs-no-subscription", "pbs-test"}, line):
 			list.Fetched = append(list.Fetched, line)
-		case line == "==> /var/lib/proxmox-backup/pkg-state.json <==":
-		case json.Unmarshal([]byte(line), &state) != nil:
-			return PBSUpdateList{}, nil, errors.New("backup server updates: expected a file time, a repository or JSON")
+		case line == `"package_status":[`:
+			list.Updates = []Update{}
+		case field != nil && field[1] == "Package":
+			list.Updates = append(list.Updates, Update{Package: field[2]})
+		case field != nil && len(list.Updates) > 0:
+			last := &list.Updates[len(list.Updates)-1]
+			setField(last, field[1], field[2])
+			last.setSecurity()
+		default:
+			return PBSUpdateList{}, nil, errors.New("backup server updates: expected a file time, a repository or a package")
 		}
 	}
-	if list.Stamps == nil || len(list.Stamps) > 1 && state.Packages == nil {
+	if list.Stamps == nil || len(list.Stamps) > 1 && list.Updates == nil {
 		return PBSUpdateList{}, nil, errors.New("backup server updates: the output is incomplete")
 	}
-	if state.Packages != nil {
-		list.Updates, notes, err = updateRows("backup server updates", state.Packages)
-	}
-	return list, notes, err
+	return list, nil, nil
 }

@@ -3,12 +3,15 @@ package tools
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
+	"pvelens/tools/judge"
 )
 
 func TestBackupServerIsWatchedWithoutNodes(t *testing.T) {
@@ -46,5 +49,19 @@ func TestBackupServerIsWatchedWithoutNodes(t *testing.T) {
 			t.Errorf("%s: announced %q, want %q", step.name, got, step.want)
 		}
 		state = next
+	}
+}
+
+func TestReportOfABackupServerWithoutNodes(t *testing.T) {
+	t.Parallel()
+	env := asktest.Replay(t, scenarios.Cluster(t, "pbs-incoming-backup-failed"), fixtures.Options{})
+	result, err := ReportTool.Call(t.Context(), env, []byte(`{}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := result.(*judge.Report)
+	text, err := Encode(r)
+	if err != nil || !r.Complete || len(r.BackupServers[0].Groups) != 6 || len(r.Updates) != 1 || strings.Contains(string(text), ":null") {
+		t.Errorf("got %s, %v", text, err)
 	}
 }
