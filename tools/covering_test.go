@@ -50,7 +50,6 @@ func featuresOf(t *testing.T, env *ask.Env, answers []exchange) features {
 var beyondScenarios = map[string]string{
 	"SMART_CABLE": "it needs an earlier scan's readings; TestRepeatedScansLeaveAnIdleDiskAlone has them",
 
-	"process-owners":      needsFlood,
 	"processes-by-pid":    needsFlood,
 	"lxc-services-by-pid": needsFlood,
 	"node-access-by-pid":  needsFlood,

@@ -177,8 +177,8 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 	for _, name := range scenarios.Sample() {
 		t.Run(name, func(t *testing.T) {
 			sc := rememberedCluster(t, name)
-			if !slices.ContainsFunc(sc.Machines, func(m fixtures.Machine) bool { return m.Role == allowlist.PVE }) {
-				t.Skip("watch needs a node")
+			if !slices.ContainsFunc(sc.Machines, func(m fixtures.Machine) bool { return m.Role == allowlist.PVE || m.Role == allowlist.PBS }) {
+				t.Skip("watch needs a node or a backup server")
 			}
 			intact, sent := deepWatch(t, sc, nil)
 			found := gradedCodes(intact)
