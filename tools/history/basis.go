@@ -73,7 +73,8 @@ func (l *Look) basisOf(f *Finding, covered bool) *basis {
 // proves reports whether the scan has the evidence with which a finding was last judged. None is
 // required of a finding from another version or profile, which is never announced as recovered.
 func (l *Look) proves(was *Finding) bool {
-	if undecided := l.observation().Undecided; undecided != nil && !was.Outdated && undecided(was.Code, l.subjectOf(was), was.Key) {
+	isState := was.Ongoing || !was.rule().Event
+	if undecided := l.observation().Undecided; undecided != nil && isState && !was.Outdated && undecided(was.Code, l.subjectOf(was), was.Key) {
 		return false
 	}
 	b := was.Basis

@@ -247,6 +247,8 @@ func checkKernelEvents(t *Target) []*Finding {
 func failedProbes(t *Target) []*Finding {
 	boot := nodeBootTime(t)
 	atBoot := journalEvents(t, allowlist.EventProbeFailed, allowlist.EventFirmwareMissing).during(boot-5, boot+120)
+	bootLogged := journalEvents(t, allowlist.EventBoot).between(boot-5, boot+120)
+	t.Undecided = func(string) bool { return !bootLogged }
 	var findings []*Finding
 	for device, events := range atBoot.byName() {
 		failures := events.of(allowlist.EventProbeFailed)
@@ -258,7 +260,7 @@ func failedProbes(t *Target) []*Finding {
 		if firmware := events.of(allowlist.EventFirmwareMissing).last().Info; firmware != "" {
 			f.detail("It could not load the firmware file " + show.ID(firmware) + ".")
 		}
-		findings = append(findings, f.keyed("probe "+device).remedy(Remedy{
+		findings = append(findings, f.stillOngoing().keyed("probe "+device).remedy(Remedy{
 			Advice:   "Read the driver's messages. If this began with a kernel upgrade, update pve-firmware or boot the previous kernel.",
 			Commands: []Command{onNode("journalctl", "-k", "-g", operand(device))},
 		}))

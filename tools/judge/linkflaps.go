@@ -40,10 +40,13 @@ const linkLossesPerDay = 5
 func checkLinkFlaps(t *Target) []*Finding {
 	restarts := journalEvents(t, allowlist.EventBoot, allowlist.EventShutdown)
 	var findings []*Finding
+	fast := map[string]bool{}
+	t.Undecided = func(port string) bool { return !fast[port] }
 	for port, history := range journalEvents(t, allowlist.EventLinkDown, allowlist.EventLinkUp).byName() {
 		if !isUplink(t, port) {
 			continue
 		}
+		fast[port] = history.last().Kind == allowlist.EventLinkUp && !cameUpSlow(history.last())
 		losses := history.of(allowlist.EventLinkDown).where(func(e parse.JournalEvent) bool {
 			return !restarts.between(e.Time-120, e.Time+120)
 		})
@@ -51,7 +54,7 @@ func checkLinkFlaps(t *Target) []*Finding {
 		if losses.busiestDay() >= linkLossesPerDay {
 			f = losses.report(t, "NODE_LINK_UNSTABLE", "", t.Subject, show.ID(port)+" lost its link")
 		} else {
-			f = downshiftedLink(t, history.of(allowlist.EventLinkUp))
+			f = downshiftedLink(t, history.of(allowlist.EventLinkUp)).stillOngoing()
 		}
 		findings = append(findings, f.keyed(port).causedBy(nicCause(t, port)))
 	}
@@ -77,13 +80,14 @@ func isUplink(t *Target, port string) bool {
 	return master.Kind == "bond" || len(otherUplinks) == 0 && bridgeInUse(t, *master)
 }
 
+func cameUpSlow(e parse.JournalEvent) bool {
+	speed := strings.ReplaceAll(e.Info, " ", "")
+	return speed == "10Mbps" || speed == "100Mbps"
+}
+
 func downshiftedLink(t *Target, ups eventSeries) *Finding {
-	slow := func(e parse.JournalEvent) bool {
-		speed := strings.ReplaceAll(e.Info, " ", "")
-		return speed == "10Mbps" || speed == "100Mbps"
-	}
-	fast := ups.where(func(e parse.JournalEvent) bool { return !slow(e) })
-	if !slow(ups.last()) || fast.count() == 0 {
+	fast := ups.where(func(e parse.JournalEvent) bool { return !cameUpSlow(e) })
+	if !cameUpSlow(ups.last()) || fast.count() == 0 {
 		return nil
 	}
 	summary := fmt.Sprintf("the link of %s fell from %s to %s", show.ID(ups.last().Name), show.Clean(fast.last().Info), ups.last().Info)

@@ -33,14 +33,15 @@ func init() {
 func checkNodeLogin(t *Target) []*Finding {
 	// The window is short, because the daily rotation of the access log hides later logins.
 	since := max(t.Now.Add(-2*time.Hour).Unix(), nodeLogsSource.Get(t).LastPageStart)
-	failures := journalEvents(t, allowlist.EventLoginError).since(since)
-	last := failures.last()
-	if last.LacksQuorum() && estate.Quorate(t.View.State) {
+	logged := journalEvents(t, allowlist.EventLoginError)
+	failures, last := logged.since(since), logged.last()
+	if nodeLogsSource.Get(t).LastPageStart > last.Time && logged.count() > 0 || last.LacksQuorum() && estate.Quorate(t.View.State) {
 		return nil
 	}
+	t.Undecided = func(string) bool { return true } // a failure that only ages is not repaired
 	f := failures.report(t, "NODE_LOGIN_FAILED", "", t.Subject, "the login of root@pam failed with "+show.Quote(last.Info))
 	if last.LacksQuorum() {
 		f.remedy(Remedy{Advice: "Restore quorum. This login has to write to /etc/pve."})
 	}
-	return []*Finding{f.mayFollowFrom(servicesCause(t.Subject))}
+	return []*Finding{f.stillOngoing().mayFollowFrom(servicesCause(t.Subject))}
 }

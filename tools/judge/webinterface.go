@@ -21,7 +21,7 @@ func init() {
 		Why:      "The web interface is a blank page, although all services are running.",
 		Detection: "The current access log has two requests for /PVE/StdWorkspace.js, which browsers send when the " +
 			"scripts fail, and no later login to the web interface. One request is enough if a script differs from its package.",
-		Notes: "It ends at the next login or the daily log rotation. Patches that break only " +
+		Notes: "It ends at the next login or the daily log rotation; only a login resolves its alert. Patches that break only " +
 			"part of the interface are not detected.",
 		Remedy: &Remedy{
 			Advice:       "If a current browser with an empty cache also fails, reinstall the scripts.",
@@ -32,7 +32,10 @@ func init() {
 }
 
 func checkWebInterface(t *Target) []*Finding {
-	failures := nodeLogsSource.Get(t).BlankPages
+	logs := nodeLogsSource.Get(t)
+	failures := logs.BlankPages
+	repaired := logs.LastPageStart != 0 && len(failures) == 0
+	t.Undecided = func(string) bool { return !repaired }
 	if len(failures) == 0 {
 		return nil
 	}
@@ -49,6 +52,6 @@ func checkWebInterface(t *Target) []*Finding {
 		summary = fmt.Sprintf("the web interface's JavaScript failed to load %d times, last at %s", len(failures), nodeTime(t, last))
 	}
 	f := t.Judge.Find("NODE_WEB_UI_BROKEN", "", t.Subject, summary, fact("first_at", show.At(failures[0])), fact("last_at", show.At(last)))
-	f.failingSince(failures[0]).detail(describeFiles(patched)).causedBy(webScriptsCause(t))
+	f.stillOngoing().failingSince(failures[0]).detail(describeFiles(patched)).causedBy(webScriptsCause(t))
 	return []*Finding{f.detail("The usual cause is a third-party patch, such as one that hides the subscription notice.")}
 }
