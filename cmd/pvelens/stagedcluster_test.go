@@ -39,6 +39,9 @@ type stagedCluster struct {
 	dockerHost    bool // the profile also lists the guest as one, which does not answer
 	nasDown       bool
 	ceph          string // its health checks
+	vmState       string // if set, the guest is a VM in this state
+
+	backupServer *fixtures.Machine // it provides the storage nas in place of the guest
 }
 
 type stagedTask struct {
@@ -80,6 +83,9 @@ func (c *stagedCluster) scenario() fixtures.Scenario {
 	}
 	if c.dockerHost {
 		sc.Machines = append(sc.Machines, fixtures.Machine{Name: "web", Role: allowlist.Docker, Address: "10.0.0.101", Lost: noSSH})
+	}
+	if c.backupServer != nil {
+		sc.Machines = append(sc.Machines, *c.backupServer)
 	}
 	return sc
 }
@@ -139,6 +145,15 @@ func (c *stagedCluster) output(node string) map[string]string {
 	}
 	if node != "pve1" || c.guestStopped && c.guestServices == "" {
 		out["lxc-services"] = ""
+	}
+	if c.vmState != "" {
+		out["state"] = strings.NewReplacer(`"lxc"`, `"qemu"`, ":running:", ":"+c.vmState+":").Replace(out["state"])
+		out["guest-configs"] = strings.NewReplacer("/lxc/", "/qemu-server/", "hostname", "name", "net0", "#", "rootfs", "scsi0").Replace(out["guest-configs"])
+		out["qemu-status"] = fmt.Sprintf(`{"vmid":101,"status":%q,"qmpstatus":%q}`, show.Either(c.vmState == "stopped", "stopped", "running"), c.vmState)
+		out["lxc-services"] = ""
+	}
+	if c.backupServer != nil {
+		out["cluster-configs"] = strings.NewReplacer("nfs:", "pbs:", "10.0.0.101", c.backupServer.Address, "content iso", "datastore main").Replace(out["cluster-configs"])
 	}
 	for command, text := range c.extra {
 		out[command] += show.If(node == "pve1", text)

@@ -65,6 +65,7 @@ const (
 	// A stopped guest needs no backup job, so this must not be sent while it is only interrupted.
 	uncovered = "better BACKUP_UNCOVERED guest/101"
 
+	skewed   = `"MON_CLOCK_SKEW":{"severity":"HEALTH_WARN","summary":{"message":"clock skew detected on mon.pve1"}}`
 	degraded = `"PG_DEGRADED":{"severity":"HEALTH_WARN","summary":{"message":"Degraded data redundancy"}}`
 )
 
@@ -110,6 +111,37 @@ func (c *stagedCluster) lockForBackup() {
 	c.extra["backup-logs"] = "/var/log/vzdump/lxc-101.log:" + c.now.Format(time.DateTime) + " INFO: Starting Backup of VM 101 (lxc)\n"
 }
 
+// logLinks logs the state of both corosync links to pve1.
+func (c *stagedCluster) logLinks(state string) {
+	for link := range 2 {
+		c.log("pve2", "corosync", fmt.Sprintf("  [KNET  ] %s: host: 1 link: %d is %s", show.Either(state == "up", "rx", "link"), link, state))
+	}
+}
+
+func (c *stagedCluster) rebootUnseen() {
+	c.orderReboot()
+	c.stopCorosync()
+	c.logLinks("down")
+	c.wait(2)
+	c.boot()
+	c.logLinks("up")
+}
+
+func (c *stagedCluster) complete(kind string) {
+	c.begin("pve1", kind, "101")
+	c.finish(kind, "OK")
+}
+
+// runContainer gives the guest one Docker container.
+func (c *stagedCluster) runContainer(state string) {
+	id := strings.Repeat("7c", 32)
+	c.extra["guest-configs"] = "/etc/pve/nodes/pve1/lxc/101.conf:features: nesting=1\n"
+	c.extra["lxc-services"] = "/proc/1101/cgroup:0::/lxc/101/ns/init.scope\n/proc/1101/status:NSpid:\t1101\t1\n" +
+		"/proc/812/comm:dockerd\n/proc/812/cgroup:0::/lxc/101/ns/system.slice/docker.service\n"
+	c.extra["lxc-docker-ps"] = fmt.Sprintf(`{"id":%q,"names":"api","image":"api:1","state":%q}`+"\n", id, state)
+	c.extra["lxc-docker-inspect"] = fmt.Sprintf(`{"id":%q,"name":"/api","image":"api:1","status":%q,"restart_policy":"always"}`+"\n", id, state)
+}
+
 const webServer = "nginx.service nginx boot *:80\n"
 
 var stagedOperations = []struct {
@@ -130,15 +162,18 @@ var stagedOperations = []struct {
 		r.stopSSH()
 		r.sends()
 		r.stopCorosync()
+		r.logLinks("down")
 		r.ceph = osdDownOn("pve1") + "," + degraded
 		r.sends()
 		r.prints("why pve1", "pve1 is rebooting or was just shut down; try again")
 		r.wait(2)
 		r.boot()
-		r.log("pve2", "corosync", "  [KNET  ] link: host: 1 link: 0 is down")
+		r.ceph += "," + skewed
+		r.extra["cluster-configs"] = "/etc/pve/replication.cfg:local: 101-0\n/etc/pve/replication.cfg:\ttarget pve2\n/etc/pve/replication.cfg:\tsource pve1\n"
+		r.extra["replication"] = "\"101\":{\n\"local/pve2\":{\n\"fail_count\":1\n"
 		r.wait(1)
 		r.sends()
-		r.log("pve2", "corosync", "  [KNET  ] rx: host: 1 link: 0 is up")
+		r.logLinks("up")
 		r.begin("pve1", "startall", "")
 		r.units["pveproxy"], r.units["pve-guests"], r.ceph = "", "activating", degraded
 		r.wait(10)
@@ -147,7 +182,82 @@ var stagedOperations = []struct {
 		r.finishBoot()
 		r.sends("resolved " + restarting)
 		r.wait(5)
-		r.sends("new CEPH_UNHEALTHY storage/ceph")
+		r.sends("new REPL_FAILED guest/101", "new CEPH_UNHEALTHY storage/ceph")
+	}},
+	{name: "reboots between two runs, and then a loop", nodes: 2, run: func(r *stagedRun) {
+		for range 3 {
+			r.rebootUnseen()
+			r.finishBoot()
+		}
+		r.ceph = osdDownOn("pve1")
+		r.prints("status", "osd.1 on pve1 is down")
+		r.ceph = ""
+		r.wait(40)
+		r.sends()
+		for range 6 {
+			r.rebootUnseen()
+		}
+		clear(r.units)
+		r.sends("new "+stopped, uncovered)
+	}},
+	{name: "shutdown that hangs and was not logged", nodes: 1, run: func(r *stagedRun) {
+		r.begin("pve1", "stopall", "")
+		r.units["pve-guests"] = "deactivating"
+		r.sends("new " + restarting)
+		r.wait(60)
+		r.sends("worse " + restarting)
+	}},
+	{name: "backup server's reboot", nodes: 1, run: func(r *stagedRun) {
+		server := scenarios.Cluster(r.t, "pbs-real-healthy").Machines[0]
+		output := map[string]string{}
+		server.Address, server.Source = "10.0.0.20", stagedNode{&cachedSource{Source: server.Source}, output}
+		r.backupServer = &server
+		r.watch()
+		output["journal-events"] = r.log("pbs1", "systemd-logind", "System is rebooting.")
+		r.sends()
+		server.Lost, r.nasDown = noSSH, true
+		r.sends()
+		r.sends()
+		r.wait(15)
+		r.sends("new STORAGE_INACTIVE storage/pve1/nas")
+	}},
+	{name: "VM that reboots, dies and is backed up", nodes: 1, run: func(r *stagedRun) {
+		r.vmState = "running"
+		r.watch()
+		r.complete("qmreboot")
+		r.vmState = "stopped"
+		r.sends()
+		r.complete("qmstart")
+		r.wait(1)
+		r.sends("new "+stopped, "better BACKUP_NONE guest/101", uncovered)
+		r.lockForBackup()
+		r.vmState = "prelaunch"
+		r.sends()
+	}},
+	{name: "container in a guest that reboots", nodes: 1, run: func(r *stagedRun) {
+		const looping = "DOCKER_RESTARTING guest/101"
+		r.guestServices = "booted 20s\n"
+		r.runContainer("restarting")
+		r.sends()
+		r.guestServices = ""
+		r.sends("new " + looping)
+		r.guestServices = "booted 20s\n"
+		r.runContainer("running")
+		r.sends()
+		r.guestServices = "session-1.scope dpkg 10s\n"
+		r.sends()
+		r.guestServices = ""
+		r.sends("resolved " + looping)
+	}},
+	{name: "guest in a reboot loop", nodes: 1, run: func(r *stagedRun) {
+		for range 4 {
+			r.wait(1)
+			r.complete("vzreboot")
+		}
+		r.guestServices = "booted 5s\n"
+		r.sends("new GUEST_RESTART_LOOP guest/101")
+		r.guestStopped = true
+		r.sends()
 	}},
 	{name: "shutdown that is first seen late and lasts", nodes: 3, run: func(r *stagedRun) {
 		r.stopSSH()
@@ -248,6 +358,12 @@ var stagedOperations = []struct {
 		r.wait(1)
 		r.sends("new "+stopped, uncovered)
 	}},
+	{name: "HA move that hangs", nodes: 2, ha: true, run: func(r *stagedRun) {
+		r.complete("vzshutdown")
+		r.haState, r.guestStopped = "relocate", true
+		r.wait(15)
+		r.sends("new "+stopped, uncovered)
+	}},
 	{name: "stop-mode backup", nodes: 1, run: func(r *stagedRun) {
 		r.lockForBackup()
 		r.guestStopped, r.nasDown = true, true
@@ -294,6 +410,20 @@ var stagedOperations = []struct {
 		r.guestServices = ""
 		r.sends()
 		r.sends("new SERVICE_GONE guest/101")
+	}},
+	{name: "service that stops after another was accepted", nodes: 1, run: func(r *stagedRun) {
+		const broker = "mosquitto.service mosquitto boot *:1883\n"
+		r.guestServices = webServer + broker
+		r.sends()
+		r.guestServices = broker
+		r.prints("accept SERVICE_GONE:guest/101", "Accepted as normal: CT 101 (web): nginx")
+		r.wait(15)
+		r.guestServices = "mosquitto.service mosquitto 10m\n"
+		r.sends()
+		r.sends("new SERVICE_GONE guest/101")
+		r.prints("accept SERVICE_GONE:guest/101 --until 30d", "mosquitto")
+		r.guestServices = ""
+		r.prints("status", "mosquitto is not running")
 	}},
 	{name: "stopped pve-cluster", nodes: 3, run: func(r *stagedRun) {
 		r.offline["pve1"], r.lost["pve1"] = true, keyRefused

@@ -45,8 +45,8 @@ type Observation struct {
 	Coverage func(code, subject string) (covered bool, without []string)
 	// Near reports whether a value only just missed the threshold of a severity.
 	Near func(code, subject string, severity judge.Severity) bool
-	// Interrupted reports whether routine work is stopping or starting a subject's machine. It may be nil.
-	Interrupted func(subject string) bool
+	// Interrupted reports whether routine work can conceal a fault. It may be nil.
+	Interrupted func(code, subject string) bool
 	// Gaps are the sources that were not read, with nodes under their Proxmox names.
 	Gaps []show.Problem
 	// Support returns what the scan saw of a finding. It may be nil.
@@ -82,7 +82,7 @@ func (l *Look) After(before *Look) *Look {
 	}
 	next.Findings = make([]Finding, 0, len(l.Findings))
 	for _, f := range l.Findings {
-		if was := known[l.key(&f)]; f.During == "" && !l.seemsBetter(&f, was) {
+		if was := known[l.key(&f)]; f.During == "" && !l.seemsChanged(&f, was) {
 			next.Findings = append(next.Findings, l.found(f, was, before))
 		} else if was != nil {
 			next.Findings = append(next.Findings, suspended(*was))
@@ -166,8 +166,9 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 	}
 	f.Since = was.Since
 	f.Looks = was.Looks + 1
-	if f.Parts == 0 { // they could not be counted
-		f.Parts = was.Parts
+	// Zero means that they could not be counted. A service that keeps crashing is worse only once.
+	if f.Parts == 0 || judge.IsLoss(f.Code) {
+		f.Parts = max(f.Parts, was.Parts)
 	}
 	if f.Errors < 2*was.Errors {
 		f.Errors = was.Errors

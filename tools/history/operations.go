@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 )
 
@@ -32,11 +33,19 @@ func (l *Look) isBack(notice *Finding) bool {
 // stopped its machine.
 func (l *Look) interrupts(f *Finding) bool {
 	interrupted := l.observation().Interrupted
-	return interrupted != nil && !f.SaysDown() && interrupted(l.subjectOf(f))
+	return interrupted != nil && (!f.SaysDown() || l.betweenStates(f)) && interrupted(f.Code, l.subjectOf(f))
 }
 
-func (l *Look) seemsBetter(f, was *Finding) bool {
-	return was != nil && f.Accepted == "" && f.Severity.Rank() > was.Severity.Rank() && l.interrupts(was)
+// betweenStates reports whether a finding's VM is neither stopped nor running. The backup of a
+// stopped VM starts QEMU without booting it.
+func (l *Look) betweenStates(f *Finding) bool { return estate.Passing(l.GuestFacts(f)["status"]) }
+
+// seemsChanged reports whether a severity may differ only because of routine work.
+func (l *Look) seemsChanged(f, was *Finding) bool {
+	if was == nil || f.Accepted != "" || f.Severity == was.Severity {
+		return false
+	}
+	return (f.Severity.Rank() > was.Severity.Rank() || l.betweenStates(f)) && l.interrupts(was)
 }
 
 // suspended keeps a finding as it was until the work in progress is over.

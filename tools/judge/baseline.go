@@ -146,6 +146,7 @@ func stoppedSteadyService(t *Target, loss normal.Loss, find func(code, summary s
 		return find("SERVICE_GONE", "nothing listens on "+portList(loss.Closed)).acceptableRemedy(lostServiceRemedy(loss))
 	}
 	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").acceptableRemedy(lostServiceRemedy(loss))
+	f.countingParts(len(loss.Closed) + 1) // worse than the loss of its ports, which has the same key
 	if len(loss.Closed) > 0 {
 		f.detail("It used to listen on " + portList(loss.Closed) + ".")
 	}

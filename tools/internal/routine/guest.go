@@ -146,7 +146,9 @@ func (w *Work) byHA(p *ask.Place, tasks []parse.Task) operation {
 		return operation{} // that task decides
 	}
 	isAway := func(name string) bool { return w.powerOf(w.member(p.In, name)).stage == away }
-	inTransit := slices.Contains([]string{"migrate", "relocate", "request_start", "request_start_balance"}, service.State)
+	// The manager ends request_start by itself. The other states wait for a node, which may be stuck.
+	advances := len(tasks) > 0 && w.within(powerLimit, unix(*tasks[0].End))
+	inTransit := service.State == "request_start" || advances && slices.Contains([]string{"migrate", "relocate", "request_start_balance"}, service.State)
 	if inTransit || awaitsStart(service) && slices.ContainsFunc(offlineMembers(p.In), isAway) {
 		return operation{p.Who() + " is being moved or started by HA", down}
 	}

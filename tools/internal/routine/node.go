@@ -133,8 +133,15 @@ func (w *Work) ownAccount(e *ask.Entry, name string, boot int64) power {
 	if last := len(events) - 1; last >= 0 && events[last].Kind == allowlist.EventShutdown && events[last].Time > boot {
 		announced = unix(events[last].Time)
 	}
+	if announced.IsZero() && guests.Active == "deactivating" {
+		if stopall := estate.Find(w.tasksOf(e), func(t parse.Task) bool { return t.Type == "stopall" && t.Runs(boot) }); stopall != nil {
+			announced = unix(stopall.Start)
+		}
+	}
 	stopsGuests := guests.Active == "deactivating" || !announced.IsZero() && guests.Installed() && !guests.Running()
 	switch {
+	case w.keepsRebooting(events):
+		return power{}
 	case w.within(powerLimit, announced), stopsGuests && (announced.IsZero() || w.within(bulkLimit, announced)):
 		return power{shuttingDown, name, w.s.Judged.UTC()}
 	case stopsGuests:
@@ -154,6 +161,17 @@ func (w *Work) ownAccount(e *ask.Entry, name string, boot int64) power {
 		return power{stage: recovering, name: name}
 	}
 	return power{}
+}
+
+// keepsRebooting takes a node's shutdowns and starts, each of which can be several events.
+func (w *Work) keepsRebooting(events []parse.JournalEvent) bool {
+	reboots := 0
+	for i := 1; i < len(events); i++ {
+		if events[i-1].Kind == allowlist.EventShutdown && events[i].Kind != allowlist.EventShutdown && w.within(bulkLimit, unix(events[i].Time)) {
+			reboots++
+		}
+	}
+	return reboots >= loopReboots
 }
 
 // absence finds out whether a node that does not answer was shut down.

@@ -54,7 +54,8 @@ func (w *Work) behindShared(f *judge.Finding) *operation {
 			return thing.Kind == "storage" && s.ID == cmp.Or(thing.Part, thing.Name) || f.Key == "/mnt/pve/"+s.ID
 		})
 		if storage != nil && len(storage.Servers()) == 1 {
-			if op := w.causing(clients, w.machineAt(storage.Servers()[0])); op != nil {
+			server := storage.Servers()[0]
+			if op := cmp.Or(w.causing(clients, w.machineAt(server)), w.causing(down, w.backupServerAt(server))); op != nil {
 				return op
 			}
 		}
@@ -82,7 +83,11 @@ func (w *Work) behindMissingVotes(c *ask.Cluster) *operation {
 	return w.onAny(down, c, c.Nodes()...)
 }
 
-var cephRestartChecks = []string{"OSD_DOWN", "OSD_HOST_DOWN", "MON_DOWN", "MGR_DOWN", "MDS_INSUFFICIENT_STANDBY", "PG_DEGRADED", "OBJECT_MISPLACED"}
+// cephSymptoms is symptoms for Ceph's health checks. A node that has started must run its daemons.
+var cephSymptoms = byCode(map[effect]string{
+	down:    `OSD_DOWN OSD_HOST_DOWN MON_DOWN MGR_DOWN MDS_INSUFFICIENT_STANDBY`,
+	clients: `PG_DEGRADED OBJECT_MISPLACED MON_CLOCK_SKEW`,
+})
 
 // behindCeph excuses lost redundancy, but never blocked I/O or a daemon on another node.
 func (w *Work) behindCeph(f *judge.Finding, c *ask.Cluster) *operation {
@@ -92,14 +97,14 @@ func (w *Work) behindCeph(f *judge.Finding, c *ask.Cluster) *operation {
 	}
 	fault := estate.Find(health.Value.Faults(), func(fault parse.CephFault) bool { return fault.Key() == f.Key })
 	switch nodes := health.Value.DownOn(); {
-	case fault == nil, !slices.Contains(cephRestartChecks, fault.Code):
+	case fault == nil, cephSymptoms[fault.Code] == 0:
 		return nil
 	case fault.DownOn != "":
-		return w.onAll(clients, c, fault.DownOn)
+		return w.onAll(down, c, fault.DownOn)
 	case len(nodes) > 0:
-		return w.onAll(clients, c, nodes...)
+		return w.onAll(down, c, nodes...)
 	}
-	return w.onAny(clients, c, c.Nodes()...)
+	return w.onAny(cephSymptoms[fault.Code], c, c.Nodes()...)
 }
 
 // reboots returns, for each member, the stage of its reboot that has the effect, or nil.
@@ -148,6 +153,16 @@ func (w *Work) machineAt(server string) string {
 		return ""
 	}
 	return subjects[0]
+}
+
+// backupServerAt returns the subject of the backup server with an address or host name, or "".
+func (w *Work) backupServerAt(server string) string {
+	for _, e := range w.s.BackupServers {
+		if strings.EqualFold(server, addressOf(e)) || strings.EqualFold(server, e.Name()) {
+			return hostSubject(e.Dest)
+		}
+	}
+	return ""
 }
 
 // hostsIn returns the subjects of the profile's Docker hosts and backup servers that a node runs.

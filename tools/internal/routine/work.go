@@ -2,6 +2,7 @@ package routine
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -67,16 +68,23 @@ func (w *Work) On(subject string) string {
 	return ""
 }
 
-// Interrupted returns a test for subjects whose machine is being stopped or started. It keeps
+// Interrupted returns a test for faults that the work can conceal: all those of a machine that is
+// being stopped or started, and those of services that have had no time to fail again. It keeps
 // nothing of the session alive.
-func (w *Work) Interrupted() func(subject string) bool {
-	machines := map[string]bool{}
-	for subject := range w.hosts {
-		if slices.ContainsFunc(w.operationsOn(subject), func(op operation) bool { return op.effects&starting == starting }) {
-			machines[subject] = true
+func (w *Work) Interrupted() func(code, subject string) bool {
+	machines := map[string]effect{}
+	backupServers := show.Each(w.s.BackupServers, func(e *ask.Entry) string { return hostSubject(e.Dest) })
+	for _, subject := range slices.AppendSeq(backupServers, maps.Keys(w.hosts)) {
+		for _, op := range w.operationsOn(subject) {
+			if op.effects&servicesDown != 0 {
+				machines[subject] |= op.effects
+			}
 		}
 	}
-	return func(subject string) bool { return machines[machineOf(subject)] }
+	return func(code, subject string) bool {
+		effects := machines[machineOf(subject)]
+		return effects&down != 0 || effects != 0 && symptoms[code]&(servicesDown|teardown) != 0
+	}
 }
 
 // Shutdowns returns what a later scan must know, if it finds that a host no longer answers.
