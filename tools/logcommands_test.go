@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/tools/recording"
 )
 
@@ -40,6 +41,7 @@ func sentForLogs(t *testing.T) map[string]bool {
 		{fixtures.Homelab(), floodedJournals(), []string{"pve1/pveproxy", "113/zigbee2mqtt", "110/docker.service"}},
 		{simulatingLogs(scenarioNamed("docker-zoo")), nil, []string{"308/punhealthy", "406/punhealthy"}},
 		{simulatingLogs(scenarioNamed("docker-hosts")), nil, []string{"nas", "nas/mounts", "podbox/punhealthy"}},
+		{scenarios.Cluster(t, "pbs-incoming-backup-failed"), nil, []string{"UPID:pbs1:00000081:0003B4BC:00000008:6B300EB0:backup"}},
 	} {
 		env := withLogs(t, tt.scenario, tt.replies)
 		for _, subject := range tt.subjects {

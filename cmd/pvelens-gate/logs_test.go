@@ -37,8 +37,8 @@ func TestLogsAreRefusedUnlessListed(t *testing.T) {
 				continue
 			}
 			h := host{role: allowlist.PVE, logs: allowedLogs()}
-			if f.Role == allowlist.Docker {
-				h.role = allowlist.Docker
+			if !f.SentTo(h.role) {
+				h.role = f.Role
 			}
 			want := tt.guest && f.EntersGuest() || tt.host && !f.EntersGuest()
 			_, err := judge(h, fill(f), "")

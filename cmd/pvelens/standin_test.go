@@ -15,7 +15,7 @@ const standIn = "PVELENS_TEST_PROGRAM"
 // standInProgram answers as a program of a Proxmox node would: it prints the
 // recording to root, and to others what the real one prints to them.
 func standInProgram(program string, args []string) int {
-	c, err := allowlist.Check(allowlist.PVE, append([]string{program}, args...)...)
+	c, err := allowlist.Check(allowlist.Both, append([]string{program}, args...)...)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "not permitted")
 		return 2
@@ -26,7 +26,7 @@ func standInProgram(program string, args []string) int {
 	a, ok := fixtures.AnswerOf(fixtures.HeimlaborPVE1(), c)
 	if !ok { // the recordings are of pve1; pve3 is another one like it
 		words := strings.Split(strings.ReplaceAll(strings.Join(c.Argv(), "\x1f"), "/pve3/", "/pve1/"), "\x1f")
-		if c, err = allowlist.Check(allowlist.PVE, words...); err == nil {
+		if c, err = allowlist.Check(allowlist.Both, words...); err == nil {
 			a, ok = fixtures.AnswerOf(fixtures.HeimlaborPVE1(), c)
 		}
 	}
