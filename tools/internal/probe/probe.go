@@ -1,0 +1,70 @@
+// Package probe describes a request to a site and its result. It connects to nothing.
+package probe
+
+import (
+	"net/netip"
+	"time"
+)
+
+// A Request is a proposed probe. Its fields come from discovery or the profile, never from a tool's
+// arguments.
+type Request struct {
+	// Machine is the subject of the guest, node, backup server or Docker host that should have the address.
+	Machine string
+	Address netip.AddrPort
+	// Name is sent in SNI and Host; "" asks by address.
+	Name string
+	TLS  bool
+	// HandshakeOnly stops before the HTTP request.
+	HandshakeOnly bool
+}
+
+// An Outcome is how far a probe came.
+type Outcome string
+
+const (
+	NotSent     Outcome = ""            // refused by the rules, or cancelled: it says nothing about the site
+	Unreachable Outcome = "unreachable" // no route, or no reply to the connection attempt
+	Refused     Outcome = "refused"     // the port is closed
+	TLSFailed   Outcome = "tls_failed"  // the handshake was rejected, or the port does not speak TLS
+	TimedOut    Outcome = "timed_out"   // connected, but the handshake or the response did not come
+	NoResponse  Outcome = "no_response" // closed without a valid HTTP response
+	Connected   Outcome = "connected"   // the success of HandshakeOnly
+	Answered    Outcome = "answered"    // with any status
+)
+
+// A Result holds no text from the server.
+type Result struct {
+	Outcome Outcome
+	// Err says why the outcome is NotSent.
+	Err     error
+	Status  int
+	Elapsed time.Duration
+	// Certificate is nil unless a TLS handshake was completed.
+	Certificate *Certificate
+}
+
+// A Certificate holds the facts of a served leaf certificate.
+type Certificate struct {
+	NotBefore, NotAfter time.Time
+	// FitsName refers to the request's name, or to its address if it has none.
+	FitsName bool
+	// Trusted is set if this computer trusts the issuer, whatever the name and the leaf's dates.
+	Trusted bool
+}
+
+// A LookupOutcome is how a name lookup ended.
+type LookupOutcome string
+
+const (
+	NotLookedUp  LookupOutcome = "" // refused by the rules, or cancelled
+	Resolved     LookupOutcome = "resolved"
+	NoSuchName   LookupOutcome = "no_such_name"
+	LookupFailed LookupOutcome = "lookup_failed" // the resolver failed or did not answer
+)
+
+// A Lookup is what this computer's resolver says about a name. Its addresses are never dialled.
+type Lookup struct {
+	Outcome   LookupOutcome
+	Addresses []netip.Addr // sorted
+}
