@@ -320,6 +320,7 @@ var topics = [][]Form{
 	insideGuestCommands,
 	serviceCommands,
 	floodCommands,
+	routeCommands,
 	changeCommands,
 	guestUpdateCommands,
 	guestLogCommands,

@@ -70,7 +70,7 @@ func (c Command) Values() map[string][]string {
 // without a path looks at all that is mounted.
 func (c Command) Reads(dir string) bool {
 	dir = strings.TrimSuffix(dir, "/") + "/"
-	return slices.ContainsFunc(c.words, func(w string) bool {
+	return slices.ContainsFunc(slices.Concat(c.words, c.Form().below), func(w string) bool {
 		path := strings.TrimSuffix(w, "/") + "/"
 		return w == "df" || strings.HasPrefix(w, "/") && (strings.HasPrefix(path, dir) || strings.HasPrefix(dir, path))
 	})

@@ -341,6 +341,7 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if f.ID == "lxc-package-log" {
 			mounts = false // it opens only /var/log, which a running system has mounted
 		}
+		mounts = mounts || f.below != nil
 		resumesGPU := slices.Contains(f.Argv, "/sys/bus/pci/drivers/amdgpu/")
 		if ids, _ := f.After(); (ids != nil) != (runtime || mounts || resumesGPU || f.Effect.Has(Activates) || f.Effect.Has(Labels) || f.Effect.Has(ZFS)) {
 			t.Errorf("%s: its looks are %q", f.ID, ids)

@@ -53,6 +53,8 @@ type Form struct {
 	// ReplacedBy is the ID of the command that clients prefer to this one.
 	ReplacedBy string `json:"replaced_by,omitempty"`
 	after      look
+	// below lists the directories that it enters below the root of a process; see [Command.Reads].
+	below argv
 
 	output output
 	// variantOf names a command that reveals the same, or more, by another route.
