@@ -31,7 +31,7 @@ func (MaskSecrets) Text(s string) string { return show.Mask(s) }
 
 // Output implements [Filter].
 func (MaskSecrets) Output(id, stdout string) string {
-	if encodedOutput[id] != nil {
+	if encodedOutput[id] != nil || routeCommand.MatchString(id) {
 		return stdout
 	}
 	return show.Mask(stdout)
@@ -156,6 +156,9 @@ func (a *anonymiser) Text(s string) string { return a.text(show.Mask(s)) }
 func (a *anonymiser) Output(id, stdout string) string {
 	if anonymise := encodedOutput[id]; anonymise != nil {
 		return string(anonymise([]byte(stdout), a.text))
+	}
+	if routeCommand.MatchString(id) {
+		return a.routes(stdout)
 	}
 	f, ok := fields[id]
 	if !ok {

@@ -1,0 +1,54 @@
+package routes
+
+import (
+	"path"
+	"strings"
+)
+
+const containerRecord = "config.v2.json"
+
+// A Container is what Docker has recorded about one. The caller supplies its names and its port.
+type Container struct {
+	Name string
+	// Service and Project are Compose's.
+	Service, Project string
+	// Port is the lowest TCP port that it exposes, or 0.
+	Port uint16
+	// Aliases are other names that lead to it on its networks.
+	Aliases []string
+
+	recorded                       bool
+	domain                         string // of SWAG
+	labels, arguments, environment settings
+}
+
+var jsonEscapes = strings.NewReplacer(`\u0026`, "&", `\n`, " ", `\"`, "`")
+
+// Container reads the record of a container from the root of its Docker daemon.
+func (r Root) Container(id string) (c Container) {
+	e := r.file(path.Join("/var/lib/docker/containers", id, containerRecord))
+	if e == nil {
+		return c
+	}
+	c.recorded = len(e.tokens) > 0
+	for _, token := range e.tokens {
+		token = strings.TrimPrefix(token, `"`)
+		key, value, isMember := strings.Cut(token, `":`)
+		if !isMember {
+			key, value, _ = strings.Cut(token, "=")
+		}
+		switch key = strings.ToLower(key); {
+		case key == "hostname", key == "aliases":
+			c.Aliases = append(c.Aliases, splitList(strings.ToLower(value))...)
+		case key == "url":
+			c.domain = strings.ToLower(value)
+		case strings.HasPrefix(key, "--"):
+			c.arguments.at(strings.Split(key[2:], ".")...).add(value)
+		case strings.HasPrefix(key, "traefik_"):
+			c.environment.at(strings.Split(key, "_")[1:]...).add(value)
+		default:
+			c.labels.at(strings.Split(key, ".")[1:]...).add(jsonEscapes.Replace(value))
+		}
+	}
+	return c
+}

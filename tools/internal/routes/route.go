@@ -1,0 +1,148 @@
+// Package routes derives the routes of nginx, Caddy and Traefik from their filtered configuration.
+// It is pure. What a configuration leaves open is unknown, and never guessed.
+package routes
+
+import (
+	"net/netip"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// A Scheme is the protocol of a site or an upstream.
+type Scheme string
+
+// The schemes. An upstream that speaks another protocol, such as FastCGI, has none.
+const (
+	HTTP  Scheme = "http"
+	HTTPS Scheme = "https"
+)
+
+// Port returns the default port, or 0.
+func (s Scheme) Port() uint16 {
+	switch s {
+	case HTTP:
+		return 80
+	case HTTPS:
+		return 443
+	}
+	return 0
+}
+
+// A Site is the part of a URL by which a proxy chooses a route.
+type Site struct {
+	Scheme Scheme `json:"scheme"`
+	// Host is in lower case. It can start or end with a wildcard, and is "*" for any name.
+	Host string `json:"host"`
+	Port uint16 `json:"port"`
+	// Path is a prefix, unless Exact is set.
+	Path  string `json:"path"`
+	Exact bool   `json:"exact,omitempty"`
+}
+
+const anyHost = "*"
+
+// IsNamed reports whether the site has one host name, so that its URL can be opened.
+func (s Site) IsNamed() bool { return !strings.Contains(s.Host, "*") && s.Host != "localhost" }
+
+// URL leaves out a default port and the path "/".
+func (s Site) URL() string {
+	url := string(s.Scheme) + "://" + s.Host
+	if s.Port != s.Scheme.Port() {
+		url += ":" + strconv.Itoa(int(s.Port))
+	}
+	if s.Path != "/" {
+		url += s.Path
+	}
+	return url
+}
+
+// An Action is what a proxy does with the requests for a site.
+type Action string
+
+// The actions.
+const (
+	Forward Action = "forward"
+	// Serve answers from files, a FastCGI socket or the proxy's own interface.
+	Serve   Action = "serve"
+	Unknown Action = "unknown"
+	// respond is a redirect or a fixed response. It hides other rules, but is no route.
+	respond Action = "respond"
+)
+
+// A Route leads from a site to its upstreams.
+type Route struct {
+	Site
+	// Proxy is the unit of the proxy's service.
+	Proxy     string     `json:"proxy"`
+	Action    Action     `json:"action"`
+	Upstreams []Upstream `json:"upstreams,omitempty"`
+	// Exceptions is set if a rule that was not understood sends some of the requests elsewhere.
+	Exceptions bool `json:"exceptions,omitempty"`
+	// Remembered is set if only an earlier scan read the route.
+	Remembered bool `json:"-"`
+}
+
+// An Upstream is a server to which a proxy forwards requests.
+type Upstream struct {
+	Scheme Scheme `json:"scheme,omitempty"`
+	// Host is an address or a name, as the proxy has it.
+	Host string `json:"host"`
+	Port uint16 `json:"port"`
+	// Subject and Unit identify its machine and its service, as far as they are known.
+	Subject string `json:"subject,omitempty"`
+	Unit    string `json:"unit,omitempty"`
+	// Internal is set if Port is one inside a Docker container, and not one of the machine.
+	Internal bool `json:"internal,omitempty"`
+	// Proven is set once the service was seen to listen at that address, and it was its machine's only
+	// one on that network. A second address may be a floating one.
+	Proven bool `json:"proven,omitempty"`
+}
+
+func (u Upstream) String() string {
+	if address := u.Address(); address.IsValid() {
+		return netip.AddrPortFrom(address, u.Port).String()
+	}
+	return u.Host + ":" + strconv.Itoa(int(u.Port))
+}
+
+// Address returns the zero value if the upstream is given by name.
+func (u Upstream) Address() netip.Addr {
+	address, _ := netip.ParseAddr(u.Host)
+	return address.Unmap()
+}
+
+// A guest can send anything in place of a filter's output, so these shapes are checked again.
+var (
+	hostShape     = regexp.MustCompile(`^(\*|(\*\.)?[\w-]+(\.[\w-]+)*(\.\*)?)$`)
+	pathShape     = regexp.MustCompile(`^/[\w./-]{0,80}$`)
+	upstreamShape = regexp.MustCompile(`^(?:(\w+)://)?(?:([\w.-]+)|\[([0-9a-f:.]+)\])(?::(\d+))?$`)
+)
+
+const longestName = 253
+
+func parseUpstream(text string) (u Upstream, ok bool) {
+	parts := upstreamShape.FindStringSubmatch(strings.ToLower(text))
+	if parts == nil || len(text) > longestName {
+		return Upstream{}, false
+	}
+	u.Host = parts[2] + parts[3]
+	if scheme := Scheme(parts[1]); scheme.Port() != 0 {
+		u.Scheme, u.Port = scheme, scheme.Port()
+	}
+	if parts[4] != "" {
+		u.Port = portOf(parts[4])
+	}
+	return u, u.Port != 0
+}
+
+// portOf returns the number after the last colon, or 0.
+func portOf(address string) uint16 {
+	port, err := strconv.ParseUint(address[strings.LastIndexByte(address, ':')+1:], 10, 16)
+	if err != nil {
+		return 0
+	}
+	return uint16(port)
+}
+
+func unquote(text string) string { return strings.Trim(text, "\"' \t\r\n") }

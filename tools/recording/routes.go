@@ -1,0 +1,36 @@
+package recording
+
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	// The output of these commands is a sequence of tokens that NUL ends. Masking would take the token
+	// after a word such as "password" for its value.
+	routeCommand = regexp.MustCompile(`^(?:lxc|qemu|host)-(?:proxy|nginx|caddy|traefik|container)-(?:routes|sites|files)$`)
+
+	dottedName = regexp.MustCompile(`[\w-]+(?:\.[\w-]+)+`)
+	fileSuffix = regexp.MustCompile(`(?:\.subdomain|\.subfolder|\.v2)?\.(?:conf|d|json|toml|types|ya?ml)$`)
+	notASite   = regexp.MustCompile(`(?i)^(?:[\d.]+$|--|traefik\.(?:(?:enable|tcp|udp)$|http\.)|http\.(?:routers|services|middlewares)\b|` +
+		`com\.docker\.compose\.service$|entrypoints\.|providers\.(?:docker|file)\b|loadbalancer\.servers$|host\.(?:docker|containers)\.internal$)`)
+)
+
+func (a *anonymiser) routes(stdout string) string {
+	records := strings.Split(stdout, "\x00")
+	for i, record := range records {
+		records[i] = claim(record, dottedName, a.siteName, a.text)
+	}
+	return strings.Join(records, "\x00")
+}
+
+// siteName replaces every label, because a domain can consist of common words. Files are often named
+// after their site.
+func (a *anonymiser) siteName(text string) string {
+	suffix := fileSuffix.FindString(text)
+	name := strings.TrimSuffix(text, suffix)
+	if !strings.Contains(name, ".") || notASite.MatchString(name) {
+		return ""
+	}
+	return alphanumerics.ReplaceAllStringFunc(name, a.pseudonym) + a.text(suffix)
+}
