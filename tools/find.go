@@ -70,6 +70,9 @@ var FindTool = Define("find", "Find a guest, container, image, address, port or 
 		containers := estate.Containers(answers...)
 		f.searchDocker(containers)
 		mayBeName := !query.address.IsValid() && query.port.Number == 0
+		if mayBeName {
+			f.searchSites(answers)
+		}
 		if len(f.out.Items) == 0 && mayBeName {
 			f.searchHostName(containers)
 		}
@@ -87,7 +90,7 @@ func (f Find) label() string {
 	if f.VMID != 0 {
 		return show.Guest(f.Type, f.VMID, f.Name)
 	}
-	return f.What + " " + show.ID(f.Name)
+	return f.What + " " + show.Either(f.What == "site", f.Name, show.ID(f.Name))
 }
 
 func (f *finder) sentence() string {

@@ -112,6 +112,7 @@ func servicesNotRunning(rows []servicelist.Row) string {
 // Tables shows the services to people.
 func (l *ServiceList) Tables() []show.Table {
 	footer := show.Table{}.Noted(l.summary, show.If(l.Truncated, l.Page.Note("rows")), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
+	footer = footer.Noted(servicelist.SiteNotes(l.Items)...)
 	for _, gap := range l.NotInspected {
 		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))
 	}

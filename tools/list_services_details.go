@@ -27,7 +27,7 @@ func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Hos
 			detailed[i].Services = withLosses(detailed[i].Services, report.Losses)
 		}
 	}
-	return detailed
+	return withSites(s, inv, detailed)
 }
 
 func withLosses(current []services.Service, losses []normal.Loss) []services.Service {

@@ -32,6 +32,7 @@ func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Rebo
 			impact.NotRead = append(impact.NotRead, h.Who)
 		}
 	}
+	impact.Sites = sitesThatStop(withSites(quiet, inv, hosts), down)
 	var clients []string
 	needs := map[string][]string{}
 	for _, d := range deps.Collect(quiet, inv, hosts).Affected(down) {

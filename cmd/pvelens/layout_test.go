@@ -84,32 +84,34 @@ var mayImportInternal = map[string]string{
 	"baseline":     "ask history show normal services survey",
 	"deps":         "ask estate parse show baseline services",
 	"firewall":     "parse procfs services",
-	"locate":       "ask estate parse show userinput services survey",
+	"locate":       "routes sites procfs ask estate parse show userinput services survey",
 	"logread":      "../allowlist ask estate history parse show baseline locate logtext services",
 	"guestupdates": "ask estate judge parse show",
 	"logquote":     "ask show locate logread logtext services trace",
 	"logscope":     "",
 	"redact":       "",
 	"logtext":      "show redact",
-	"normal":       "estate show procfs services",
+	"normal":       "routes estate show procfs services",
 	"procfs":       "parse",
 	"recent":       "ask parse show services",
 	"reply":        "../allowlist",
 	"routine":      "../allowlist ask estate history judge parse show baseline services survey",
 	"servicelist":  "show userinput procfs services",
-	"services":     "estate show procfs",
+	"services":     "routes estate show procfs",
+	"routes":       "procfs",
 	"shelltest":    "",
+	"sites":        "ask estate parse show procfs routes services",
 	"survey":       "ask estate judge parse show firewall procfs services",
-	"trace":        "estate judge parse show userinput deps locate procfs services",
+	"trace":        "routes estate judge parse show userinput deps locate procfs services",
 }
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools":         "baseline deps guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
-	"tools/ask":     "logscope procfs reply",
+	"tools":         "routes sites baseline deps guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
+	"tools/ask":     "routes logscope procfs reply",
 	"tools/history": "reply",
 	"tools/judge":   "normal procfs reply servicelist services",
-	"tools/scan":    "logread baseline normal reply routine services survey",
+	"tools/scan":    "routes sites logread baseline normal reply routine services survey",
 	"tools/web":     "logscope servicelist",
 }
 
@@ -133,7 +135,7 @@ var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/firewall", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
 	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
-	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact",
+	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/routes",
 }
 
 func TestImportsFollowTheLayout(t *testing.T) {

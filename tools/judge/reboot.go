@@ -47,6 +47,8 @@ type RebootImpact struct {
 	// Elsewhere lists what depends on them and keeps running. Note says that there may be more.
 	Elsewhere []string `json:"elsewhere"`
 	Note      string   `json:"note"`
+	// Sites lists the URLs whose proxy or upstream is among them.
+	Sites []string `json:"sites,omitempty"`
 	// NotRead lists the guests whose services are unknown.
 	NotRead []string `json:"not_read,omitempty"`
 }
@@ -314,6 +316,9 @@ func (r *Reboot) Tables() []show.Table {
 	during = during.Noted(show.Beside("  Storages that hang", r.Hang...)...)
 	if impact := r.Services; impact != nil {
 		during = during.Noted(show.Beside("  Services that stop", impact.Stop...)...)
+		if len(impact.Sites) > 0 {
+			during = during.Noted(show.Beside("  Sites that stop", show.Join(", ", impact.Sites...))...)
+		}
 		if impact.NotRead != nil {
 			during = during.Noted(show.Beside("  Services not known", show.Few(impact.NotRead))...)
 		}

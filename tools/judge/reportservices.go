@@ -11,7 +11,7 @@ func (r *Report) serviceTable() show.Table {
 	table := show.TableOf("Services", servicelist.ByHost(r.Services), "host() service=name type=kind state() listens_on() reach() link",
 		func(row servicelist.Row) string { return row.Who }, servicelist.Row.Condition,
 		func(row servicelist.Row) string { return row.Endpoint }, servicelist.Row.ReachText)
-	return table.Noted(servicelist.ReachNotes(r.Services)...).
+	return table.Noted(servicelist.ReachNotes(r.Services)...).Noted(servicelist.SiteNotes(r.Services)...).
 		Noted(estate.Prefixed("Not inspected: ", show.Texts(r.ServicesNotInspected))...)
 }
 

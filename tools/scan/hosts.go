@@ -53,7 +53,7 @@ func (r *runner) checkAllHosts() {
 	}
 	r.result.Hosts = make([]services.Host, len(targets))
 	ask.Limited(partWorkers, targets, func(i int, target func() Target) { r.result.Hosts[i] = r.checkHost(target()) })
-	baseline.Learn(s, r.result.Hosts)
+	baseline.Learn(s, withRoutes(s, r.result.Inv, r.result.Hosts))
 }
 
 // checkHost must run after the container checks of the target.

@@ -33,7 +33,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"memory": show.Memory, "percent": show.Share, "ratio": estate.Ratio, "schedule": schedule, "ticks": ticks,
 	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence, "pasted": judge.Pasted,
 	"readings": judge.Readings, "diskState": diskState, "diskReadings": diskReadings,
-	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes,
+	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes,
 	"no":    func(b *bool) bool { return b != nil && !*b },
 	"scale": func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
 }).Parse(text))

@@ -94,6 +94,9 @@ func (d *Directory) candidates(text string) ([]Target, error) {
 			return found, err
 		}
 	}
+	if found := d.routed(text); len(found) > 0 {
+		return found, nil
+	}
 	if guestErr != nil && !strings.ContainsAny(text, "/:") { // such as "VM 101" for a container
 		return nil, guestErr
 	}

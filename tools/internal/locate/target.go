@@ -30,6 +30,8 @@ type Target struct {
 	Address netip.Addr
 	// WebName is the host name that led here by its first label. It may belong to a reverse proxy.
 	WebName string
+	// Via lists the proxies whose routes led here, the outermost first.
+	Via []Hop
 }
 
 // IsMachine reports whether the machine as a whole is meant.

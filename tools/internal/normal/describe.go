@@ -43,6 +43,8 @@ func (r *Record) describe(fields []string, now time.Time) error {
 		address, err := netip.ParseAddr(rest[0])
 		r.Addresses = append(r.Addresses, address)
 		return err
+	case what == "route" && len(rest) == 5:
+		return r.describeRoute(rest)
 	case what == "mount" && len(rest) == 2:
 		r.Mounts = append(r.Mounts, equipment{ID: rest[0], Name: rest[1], sighting: seen})
 	case what == "device" && len(rest) > 0:

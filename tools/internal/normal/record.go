@@ -10,6 +10,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
@@ -48,6 +49,7 @@ type Record struct {
 	Mounts      []equipment     `json:"mounts,omitempty"`
 	Devices     []equipment     `json:"devices,omitempty"`
 	Connections []connection    `json:"connections,omitempty"`
+	Routes      []routes.Route  `json:"routes,omitempty"`
 	// Replaced holds the signs of what has got a successor, and since when.
 	Replaced map[string]time.Time `json:"replaced,omitempty"`
 }
@@ -168,6 +170,7 @@ func (b *Baseline) Learn(hosts []services.Host, now time.Time) *Baseline {
 			continue
 		}
 		record, _ = Compare(record, h, now)
+		record.Routes = h.Routes[:min(len(h.Routes), mostRoutes)] // they include the remembered ones
 		next.Hosts[h.Place] = record
 		learned = append(learned, h)
 	}
@@ -223,7 +226,7 @@ func (b *Baseline) Accept(place, key string, now time.Time) (next *Baseline, ok 
 // Recall fills a host with what is normal for it: its steady services, mounts and devices, and
 // its regular connections.
 func (r Record) Recall(h services.Host) services.Host {
-	h.Addresses = r.Addresses
+	h.Addresses, h.Routes = r.Addresses, r.Routes
 	for _, s := range r.Services {
 		if !s.Steady || s.accepted() {
 			continue

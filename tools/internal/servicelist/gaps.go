@@ -38,7 +38,7 @@ func Gaps(hosts []services.Host) []Gap {
 }
 
 func gapReason(h services.Host) string {
-	reason := cmp.Or(h.Unread[services.ProcessesPart], h.Unread[services.PortsPart], h.Unread[services.ContainersPart])
+	reason := cmp.Or(h.Unread[services.ProcessesPart], h.Unread[services.PortsPart], h.Unread[services.ContainersPart], h.Unread[services.RoutesPart])
 	switch {
 	case h.State == services.Stopped:
 		return ""

@@ -43,6 +43,9 @@ func (q Query) Among(hosts []services.Host) Query {
 	label, _, _ := strings.Cut(name, ".")
 	hasLabel := func(r Row) bool { return isURL || strings.EqualFold(r.Name, label) || strings.EqualFold(r.Host, label) }
 	q.Text = name
+	if slices.ContainsFunc(matching(name), func(r Row) bool { return r.hasSite(name) }) && label != name {
+		return q // the port is the proxy's
+	}
 	if label != "" && len(matching(name)) == 0 && slices.ContainsFunc(matching(label), hasLabel) {
 		q.Text = label
 	}
@@ -54,7 +57,7 @@ func (q Query) selects(h services.Host, s services.Service, row Row) bool {
 	named := q.Text != "" && (q.inName(s.Name) || strings.EqualFold(s.Unit, q.Text) || s.Container != nil && q.inName(s.Container.Project))
 	hidden := s.Plumbing && !row.Down() && row.Link == "" && !q.All && !named && q.Port == 0
 	return !hidden &&
-		(named || q.inName(h.Name)) &&
+		(named || q.inName(h.Name) || row.hasSite(q.Text)) &&
 		(!q.Address.IsValid() || slices.Contains(h.Addresses, q.Address)) &&
 		(q.Port == 0 || q.Port == row.Port) &&
 		(q.Protocol == "" || q.Protocol == row.Protocol) &&

@@ -35,6 +35,10 @@ type Row struct {
 	Reach       services.Reach  `json:"reach,omitempty"`
 	ReachReason string          `json:"reach_reason,omitempty"`
 	Link        string          `json:"link,omitempty"`
+	// URLs are the sites that lead to it; the first is its link. Forwards are those that a proxy sends
+	// to no known service.
+	URLs     []string `json:"urls,omitempty"`
+	Forwards []string `json:"forwards,omitempty"`
 
 	// Subject and Who are those of the host.
 	Subject string `json:"-"`
@@ -61,7 +65,7 @@ func Rows(hosts []services.Host, q Query) []Row {
 				ports = []services.Port{{}}
 			}
 			for _, p := range ports {
-				if row := newRow(h, s, p); q.selects(h, s, row) {
+				if row := newRow(h, s, p).withSites(h, s, ports); q.selects(h, s, row) {
 					row.hostIndex = i
 					rows = append(rows, row)
 				}

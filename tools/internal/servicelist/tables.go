@@ -57,7 +57,7 @@ func ReachNotes(rows []Row) []string {
 
 // LinkNote warns of the links whose port does not settle their scheme, or is "".
 func LinkNote(rows []Row) string {
-	isGuess := func(r Row) bool { return r.Link != "" && r.Port != 80 && r.Port != 443 }
+	isGuess := func(r Row) bool { return r.Link != "" && len(r.URLs) == 0 && r.Port != 80 && r.Port != 443 }
 	return show.If(slices.ContainsFunc(rows, isGuess), "http or https is guessed from the port. If a link fails, try the other.")
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/routes"
 )
 
 // A Host is a node, a guest or a Docker host. Its text is sanitised.
@@ -52,6 +53,11 @@ type Host struct {
 	Passthrough []string
 	// Runtimes are the container runtimes that listed their containers.
 	Runtimes []Kind
+	// Routes are those of its reverse proxies, and Proxies the units whose routes were read. Sites holds
+	// what leads to its services, by unit. Package sites sets all three.
+	Routes  []routes.Route
+	Proxies []string
+	Sites   map[string][]Site
 	// Unread says why a part is missing. The absence of something from such a part proves nothing.
 	Unread map[Part]string
 }
@@ -98,6 +104,7 @@ const (
 	ContainersPart Part = "containers"
 	MountsPart     Part = "mounts"
 	DevicesPart    Part = "devices"
+	RoutesPart     Part = "routes"
 )
 
 // Has reports whether nothing is missing from a part.

@@ -57,7 +57,7 @@ func listensOnNetwork(s services.Service) bool { return slices.ContainsFunc(s.Po
 // sockets and short connections, which no scan sees.
 func (w *walk) siblings() []services.Service {
 	t, m := w.target, w.target.Machine
-	if m.Guest == nil || len(t.Services) != 1 || locate.IsContainer(t.Services[0]) {
+	if w.isProxy || m.Guest == nil || len(t.Services) != 1 || locate.IsContainer(t.Services[0]) {
 		return nil
 	}
 	own := t.Services[0]
@@ -235,7 +235,7 @@ func (w *walk) checkProxies() {
 	for _, subject := range subjects {
 		for _, port := range webPorts {
 			t := locate.OnPort(w.world.Enter(subject), userinput.PortRef{Number: port})
-			if len(t.Services) > 0 && (t.Machine != own || locate.Find(w.target.Services, t.Services[0].Unit) == nil) {
+			if len(t.Services) > 0 && !lacksRoute(t, w.target.WebName) && (t.Machine != own || locate.Find(w.target.Services, t.Services[0].Unit) == nil) {
 				// What else a proxy serves does not matter here.
 				proxy := w.walk(t, &deps.Dependency{Basis: deps.Connection}, deepest)
 				proxy.isProxy = true

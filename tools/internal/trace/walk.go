@@ -54,15 +54,12 @@ type Outcome struct {
 // Follow traces the path to a target.
 func Follow(world World, t locate.Target) Outcome {
 	tr := &tracer{world: world, visited: map[visit]*walk{}}
-	w := tr.walk(t, nil, 0)
-	if t.WebName != "" {
-		w.checkProxies()
-	}
+	w := tr.start(t)
 	if t.Machine.State == services.Running {
 		w.checkClients()
 		w.checkOutbound()
 	}
-	out := Outcome{Causes: w.causes, Unproven: w.lacks(Firewall) || !t.IsMachine() && w.lacks(Port, Service)}
+	out := Outcome{Causes: w.causes, Unproven: endsUnknown(t) || w.lacks(Firewall) || !t.IsMachine() && w.lacks(Port, Service)}
 	first := w.firstBreak()
 	if first != nil {
 		origin := first.origin()
@@ -309,7 +306,7 @@ func (w *walk) blindSpots(first *observation) (texts []string) {
 		texts = append(texts, "Whether the source of a mount was deleted: not all mount tables were read.")
 	}
 	texts = append(texts,
-		"Whether requests succeed: pvelens does not connect to services, and does not read their configuration.",
+		"Whether requests succeed: pvelens does not connect to services, and reads no configuration but the routes of proxies.",
 		"Firewalls "+show.If(m.Kind != services.Node, "inside the machine, ")+"on routers or on clients.")
 	if w.target.WebName != "" {
 		texts = append(texts, "Where "+show.ID(w.target.WebName)+" points: it was matched by name, not looked up in DNS.")

@@ -1,0 +1,81 @@
+package ask
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/show"
+)
+
+// ProxyFiles reads the filtered configuration below the roots of some processes, with at least the
+// given filters. p is nil for a Docker host. Only a VM costs a Perl start.
+func (s *Session) ProxyFiles(e *Entry, p *Place, wanted map[procfs.PID][]routes.Filter) (map[procfs.PID]routes.Root, error) {
+	var pids []string
+	for pid := range wanted {
+		pids = append(pids, strconv.Itoa(int(pid)))
+	}
+	slices.Sort(pids)
+	return Once(s, question{e: e, form: "proxy files " + (&DockerPlace{Guest: p}).Vmid(), values: strings.Join(pids, " ")},
+		func() (map[procfs.PID]routes.Root, error) {
+			var out []byte
+			var err error
+			switch {
+			case p == nil:
+				if _, err = s.Runtimes(NewDockerHost(e)); err == nil { // shows its automounts
+					out, err = filtered(s.Exec(s.Ctx, e, "host-proxy-routes", pids...))
+				}
+			case p.Type == "lxc":
+				out, err = s.containerProxyFiles(placeAt(e, p), pids, wanted)
+			default:
+				out, err = filtered(s.runInGuest(e, p, "proxy", "routes", pids...))
+			}
+			return routes.Parse(out), err
+		})
+}
+
+// containerProxyFiles lists the files first, so that no filter runs in vain or on a huge file.
+func (s *Session) containerProxyFiles(p *DockerPlace, pids []string, wanted map[procfs.PID][]routes.Filter) ([]byte, error) {
+	if err := s.lookInto(p); err != nil {
+		return nil, err
+	}
+	send := func(id string, pids []string) ([]byte, error) {
+		return filtered(s.Exec(s.Ctx, p.Entry, id, slices.Insert(slices.Sorted(slices.Values(pids)), 1, p.Vmid())...))
+	}
+	listing, err := send("lxc-proxy-files", pids)
+	if err != nil {
+		return nil, err
+	}
+	roots := map[routes.Filter][]string{}
+	for pid, root := range routes.Parse(listing) {
+		for _, filter := range show.Only(wanted[pid], root.Needs) {
+			roots[filter] = show.AppendOnce(roots[filter], strconv.Itoa(int(pid)))
+		}
+	}
+	filters := slices.Sorted(maps.Keys(roots))
+	tokens, errs := make([][]byte, len(filters)), make([]error, len(filters))
+	Parallel(filters, func(i int, filter routes.Filter) { tokens[i], errs[i] = send("lxc-"+string(filter), roots[filter]) })
+	for _, err := range errs {
+		if err != nil {
+			return nil, err
+		}
+	}
+	return slices.Concat(listing, slices.Concat(tokens...)), nil
+}
+
+// filtered rejects the output of a filter that gave up, which only its message tells from a missing file.
+func filtered(out Output, err error) ([]byte, error) {
+	switch {
+	case err != nil:
+		return nil, err
+	case bytes.Contains(out.Stderr, []byte("grep: ")), len(out.Stdout) > 0 && !bytes.HasSuffix(out.Stdout, []byte{0}):
+		return nil, Errorf(show.Unsupported, "grep could not filter the configuration")
+	case out.Exit > 2, len(out.Stdout) == 0 && len(out.Stderr) > 0:
+		return nil, failureOf(out)
+	}
+	return out.Stdout, nil
+}

@@ -1,0 +1,50 @@
+package tools
+
+import (
+	"maps"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/survey"
+	"pvelens/tools/show"
+)
+
+// withSites adds the routes of the hosts' proxies, and the sites of their services.
+func withSites(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+	remembered, _ := baseline.Known(s)
+	return sites.Survey(s, inv, hosts, remembered)
+}
+
+// searchSites matches the names of sites, and of the services and guests behind them. Only a host name
+// or URL is worth reading the proxies; for other texts, the baseline has to do.
+func (f *finder) searchSites(runtimes []estate.RuntimeAnswer) {
+	quiet := f.s.Isolated()
+	quiet.Whole = true
+	request, isSite := routes.ParseSite(string(f.query.text))
+	var hosts []services.Host
+	if isSite {
+		hosts = withSites(quiet, f.inv, survey.All(quiet, f.inv, runtimes))
+	} else if remembered, ok := baseline.Known(quiet); ok {
+		hosts = sites.Link(survey.Hosts(quiet, f.inv), remembered)
+	}
+	entrances := sites.Find(hosts, request)
+	for _, h := range hosts {
+		for _, unit := range slices.Sorted(maps.Keys(h.Sites)) {
+			state := estate.ValueOr(locate.Find(h.Services, unit), services.Service{}).State
+			for _, site := range h.Sites[unit] {
+				isRequested := slices.ContainsFunc(entrances, func(e sites.Entrance) bool { return e.Site == site.Site })
+				isOfMatch := !site.Forwarded && (f.query.text.in(unit) || f.query.text.in(h.Name))
+				if isRequested || isOfMatch || f.query.text.in(site.Host) {
+					why := show.Either(site.Forwarded, "forwarded by ", "served by ") + show.ID(unit)
+					f.add(Find{What: "site", Name: site.URL(), Where: h.Who, State: string(state), Why: why})
+				}
+			}
+		}
+	}
+}

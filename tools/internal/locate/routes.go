@@ -1,0 +1,151 @@
+package locate
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// A Hop is a proxy on the way to a target.
+type Hop struct {
+	Proxy Target
+	Route routes.Route
+	// Upstream is the one that was followed, and Next its machine. If Next is nil, the target is the
+	// proxy itself.
+	Upstream routes.Upstream
+	Next     *Machine
+}
+
+// mostHops ends a loop of proxies.
+const mostHops = 3
+
+// routed returns what the routes for a URL or a host name lead to.
+func (d *Directory) routed(text string) (found []Target) {
+	request, ok := routes.ParseSite(text)
+	if !ok {
+		return nil
+	}
+	d.readRoutes(show.Only(d.machines, func(m *Machine) bool {
+		return sites.MayProxy(m.Host) || len(m.Remembered.Routes) > 0
+	}))
+	isForwarded := func(e sites.Entrance) bool { return e.Action == routes.Forward }
+	if !slices.ContainsFunc(sites.Find(d.Hosts(), request), isForwarded) {
+		// The proxy may be in a VM or on a Docker host that no scan has seen.
+		d.readRoutes(show.Only(d.machines, func(m *Machine) bool { return m.State == services.Unknown && m.Remembered.Subject == "" }))
+	}
+	for _, e := range sites.Find(d.Hosts(), request) {
+		t := d.follow(d.Machine(e.Subject), e.Route, request, nil)
+		if !slices.ContainsFunc(found, func(other Target) bool { return other.Selector() == t.Selector() }) {
+			found = append(found, t)
+		}
+	}
+	return found
+}
+
+// readRoutes enters the machines, and links the routes of all anew.
+func (d *Directory) readRoutes(machines []*Machine) {
+	d.Enter(machines...)
+	ask.Parallel(machines, func(_ int, m *Machine) { m.Host, _ = sites.Read(d.s, m.Guest, m.Host) }) // Unread has the error
+	for i, h := range sites.Link(d.Hosts(), show.Each(d.machines, func(m *Machine) services.Host { return m.Remembered })) {
+		d.machines[i].Host = h
+	}
+}
+
+func (d *Directory) follow(m *Machine, r routes.Route, request routes.Site, via []Hop) Target {
+	hop := Hop{Proxy: serviceAt(m, r.Proxy, r.Port), Route: r}
+	t := hop.Proxy
+	if len(r.Upstreams) > 0 {
+		hop.Upstream = d.upstreamOf(m, r)
+		if next, ok := d.behind(hop.Upstream); ok {
+			t, hop.Next = next, next.Machine
+		}
+	}
+	t.Via = append(via, hop)
+	if hop.Next == nil || len(t.Via) == mostHops {
+		return t
+	}
+	request.Port = hop.Upstream.Port
+	inner := routes.Match(show.Only(hop.Next.Routes, func(r routes.Route) bool { return r.Proxy == hop.Upstream.Unit }), request)
+	if len(inner) == 1 && slices.ContainsFunc(inner[0].Upstreams, func(u routes.Upstream) bool { return u.Subject != "" }) {
+		return d.follow(hop.Next, inner[0], request, t.Via)
+	}
+	return t
+}
+
+// upstreamOf returns the first upstream that leads to a machine, after entering those that it may mean.
+func (d *Directory) upstreamOf(proxy *Machine, r routes.Route) routes.Upstream {
+	i := max(0, slices.IndexFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject != "" }))
+	u := r.Upstreams[i]
+	var owners []*Machine
+	if m := d.Machine(u.Subject); m != nil {
+		d.readRoutes([]*Machine{m})
+	}
+	if u.Address().IsGlobalUnicast() && !u.Internal {
+		owners = d.owners(u.Address())
+		d.readRoutes(owners)
+	}
+	for _, linked := range proxy.Routes {
+		if linked.Site == r.Site && linked.Proxy == r.Proxy && i < len(linked.Upstreams) {
+			u = linked.Upstreams[i]
+		}
+	}
+	if u.Subject == "" && len(owners) == 1 && !owners[0].Has(services.PortsPart) { // known by its MAC address, or from before it stopped
+		u.Subject = owners[0].Subject
+	}
+	return u
+}
+
+// behind returns the target of an upstream. One that has only a guest's name has a WebName.
+func (d *Directory) behind(u routes.Upstream) (t Target, ok bool) {
+	m := d.Machine(u.Subject)
+	if m == nil {
+		if u.Address().IsValid() {
+			return t, false
+		}
+		label, _, _ := strings.Cut(u.Host, ".")
+		named, _ := d.machinesCalled(u.Host, label) // an ambiguous name stays unknown
+		if len(named) != 1 {
+			return t, false
+		}
+		d.Enter(named[0].Machine)
+		t = meantFor(named[0].Machine, tcpPort(u.Port))
+		t.WebName = u.Host
+		return t, true
+	}
+	if u.Internal {
+		return serviceAt(m, u.Unit, 0), true
+	}
+	t = meantFor(m, tcpPort(u.Port))
+	if s := Find(m.Known(), u.Unit); s != nil && len(t.Services) == 0 {
+		t.Services = []services.Service{*s}
+	}
+	if slices.Contains(m.Addresses, u.Address()) {
+		t.Address = u.Address()
+	}
+	return t, true
+}
+
+func tcpPort(number uint16) userinput.PortRef {
+	return userinput.PortRef{Number: int(number), Protocol: string(procfs.TCP)}
+}
+
+// serviceAt returns a service with a port, unless it is a container that does not publish that port.
+func serviceAt(m *Machine, unit string, port uint16) Target {
+	s := Find(m.Known(), unit)
+	if s == nil { // it had not run for long enough to be remembered
+		name, isUnit := strings.CutSuffix(unit, ".service")
+		s = &services.Service{Name: name, Unit: unit, Kind: show.Either(isUnit, services.Systemd, services.Docker), State: services.Unknown}
+	}
+	t := Target{Machine: m, Services: []services.Service{*s}, Port: tcpPort(port)}
+	if port == 0 || IsContainer(*s) && !slices.ContainsFunc(s.Ports, t.Serves) {
+		t.Port = userinput.PortRef{}
+	}
+	return t
+}

@@ -1,0 +1,25 @@
+package normal
+
+import (
+	"cmp"
+	"errors"
+
+	"pvelens/tools/internal/routes"
+)
+
+// mostRoutes bounds the routes of a record.
+const mostRoutes = 2000
+
+// describeRoute reads PROXY URL UPSTREAM SUBJECT UNIT. An upstream with a name is a container.
+func (r *Record) describeRoute(fields []string) error {
+	site, isSite := routes.ParseSite(fields[1])
+	to, isUpstream := routes.ParseSite(fields[2])
+	if !isSite || !isUpstream {
+		return errors.New("expected two URLs")
+	}
+	site.Port = cmp.Or(site.Port, site.Scheme.Port())
+	u := routes.Upstream{Scheme: to.Scheme, Host: to.Host, Port: cmp.Or(to.Port, to.Scheme.Port()), Subject: fields[3], Unit: fields[4]}
+	u.Proven, u.Internal = u.Address().IsGlobalUnicast(), !u.Address().IsValid()
+	r.Routes = append(r.Routes, routes.Route{Site: site, Proxy: fields[0], Action: routes.Forward, Upstreams: []routes.Upstream{u}})
+	return nil
+}

@@ -1,0 +1,61 @@
+package sites
+
+import (
+	"net/netip"
+	"testing"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+func webServer(port uint16, addresses ...string) services.Host {
+	ports := []services.Port{{Protocol: procfs.TCP, Number: port, Addresses: []netip.Addr{netip.IPv4Unspecified()}}}
+	return services.Host{
+		Subject: "guest/102", State: services.Running, Addresses: show.Each(addresses, netip.MustParseAddr),
+		Services: []services.Service{{Unit: "web.service", State: services.Running, Ports: ports}},
+	}
+}
+
+func TestOnlyARouteThatWorkedGoesStale(t *testing.T) {
+	proxy := services.Host{
+		Subject: "guest/101", State: services.Running, Proxies: []string{"edge"},
+		Routes: []routes.Route{{Proxy: "edge", Upstreams: []routes.Upstream{{Host: "10.0.0.2", Port: 80}}}},
+	}
+	for name, tt := range map[string]struct {
+		before, after services.Host
+		want          bool
+	}{
+		"moved":            {webServer(80, "10.0.0.2", "172.17.0.1"), webServer(80, "10.0.0.3"), true},
+		"never worked":     {webServer(81, "10.0.0.2"), webServer(80, "10.0.0.3"), false},
+		"floating address": {webServer(80, "10.0.0.2", "10.0.0.3"), webServer(80, "10.0.0.3"), false},
+		"no lease yet":     {webServer(80, "10.0.0.2"), webServer(80), false},
+		"stopped":          {webServer(80, "10.0.0.2"), services.Host{Subject: "guest/102", State: services.Stopped}, false},
+	} {
+		linked := Link([]services.Host{proxy, tt.after}, Link([]services.Host{proxy, tt.before}, nil))
+		if got := tt.after.HasLeft(linked[0].Routes[0].Upstreams[0]); got != tt.want {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+func TestNamesResolveOnlyOnTheProxysNetworks(t *testing.T) {
+	container := func(name, service, network string) services.Service {
+		c := &estate.Container{ID: name}
+		c.Service, c.Networks = service, []parse.ContainerNetwork{{Name: network}}
+		return services.Service{Name: name, Unit: name, Kind: services.Docker, State: services.Running, Container: c}
+	}
+	all := []services.Service{
+		container("edge", "", "front"), container("a-web", "web", "front"), container("b-web", "web", "back"),
+		container("a-app", "app", "front"), container("b-app", "app", "front"),
+	}
+	m := newMachine(services.Host{Services: all}, routes.Root{})
+	for name, want := range map[string]string{"web": "a-web", "b-web": "", "app": "", "b-app": "b-app", "127.0.0.1": "edge"} {
+		if got := m.place(all[0], routes.Route{Upstreams: []routes.Upstream{{Host: name, Port: 80}}}).Upstreams[0].Unit; got != want {
+			t.Errorf("%s leads to %q, want %q", name, got, want)
+		}
+	}
+}

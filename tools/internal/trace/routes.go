@@ -1,0 +1,128 @@
+package trace
+
+import (
+	"fmt"
+	"slices"
+
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// start walks the subject of a trace, and the proxies in front of it.
+func (tr *tracer) start(t locate.Target) *walk {
+	if len(t.Via) > 0 {
+		return tr.followRoute(t)
+	}
+	w := tr.walk(t, nil, 0)
+	isDirect := t.Port.Number != 0 && len(t.Services) > 0 && !slices.Contains(webPorts, t.Port.Number)
+	if t.WebName != "" && !isDirect {
+		w.checkProxies()
+	}
+	return w
+}
+
+// lacksRoute reports whether a proxy is known to have no route for a name.
+func lacksRoute(proxy locate.Target, name string) bool {
+	m := proxy.Machine
+	isKnown := len(m.Routes)+len(m.Proxies) > 0 && m.Unread[services.RoutesPart] == ""
+	return isKnown && len(routes.Match(m.Routes, routes.Site{Host: name, Path: "/"})) == 0
+}
+
+func (tr *tracer) followRoute(t locate.Target) *walk {
+	last := t.Via[len(t.Via)-1]
+	w := &walk{tracer: tr, target: t, isProxy: endsUnknown(t)}
+	tr.visited[visit{selector: t.Selector()}], tr.order = w, append(tr.order, w)
+	if last.Next != nil {
+		w.client = connectionOf(last)
+	}
+	w.check(true)
+	w.client = nil  // it is the subject
+	if !w.isProxy { // what else a proxy serves does not matter
+		w.checkDependencies()
+	}
+	client := visitorOf(t.Via[0].Proxy)
+	for _, hop := range t.Via {
+		if hop.Next != nil {
+			w.checkProxy(hop.Proxy, client)
+			client = connectionOf(hop)
+			w.checkPassage(hop, *client)
+		}
+		w.checkRoute(hop)
+	}
+	return w
+}
+
+func connectionOf(hop locate.Hop) *deps.Dependency {
+	m, s := hop.Proxy.Machine, hop.Proxy.Services[0]
+	return &deps.Dependency{
+		Basis: deps.Connection, Address: hop.Upstream.Address(), Port: hop.Upstream.Port,
+		Client: deps.End{Subject: m.Subject, Host: m.Who, Unit: s.Unit, Service: s.Name},
+		Server: deps.End{Subject: hop.Next.Subject, Host: hop.Next.Who},
+	}
+}
+
+// visitorOf is any client, or for a proxy that never offered its port to the network, a tunnel beside it.
+func visitorOf(proxy locate.Target) *deps.Dependency {
+	offersPort := func(s services.Service) bool {
+		return slices.ContainsFunc(s.Ports, func(p services.Port) bool { return proxy.Serves(p) && !p.OnlyLoopback() })
+	}
+	m := proxy.Machine
+	isOffered := proxy.Port.Number != 0 && slices.ContainsFunc(slices.Concat(m.Services, m.Remembered.Services), offersPort)
+	return &deps.Dependency{Basis: deps.Connection, Client: deps.End{Subject: show.If(!isOffered, m.Subject)}}
+}
+
+func (w *walk) checkProxy(t locate.Target, client *deps.Dependency) {
+	proxy := &walk{tracer: w.tracer, target: t, client: client, isProxy: true}
+	w.order = append(w.order, proxy)
+	if proxy.check(false); proxy.firstBreak() != nil || !proxy.isProven() {
+		proxy.check(true)
+	}
+	if first := proxy.firstBreak(); first != nil {
+		w.addBeyond(Proxy, *first, false)
+	} else if !proxy.isProven() {
+		w.addf(Proxy, Unknown, "%s could not be checked", t)
+	}
+}
+
+// checkPassage observes the firewalls between a proxy and its upstream.
+func (w *walk) checkPassage(hop locate.Hop, d deps.Dependency) {
+	if hop.Next == hop.Proxy.Machine || hop.Next.State != services.Running || w.has(Firewall, Broken) {
+		return
+	}
+	switch p := w.world.Passage(d); {
+	case p.In.Reach == services.Blocked:
+		w.add(refusedClient(w.target, d, p))
+	case p.Out.Reach == services.Blocked:
+		w.addBeyond(Proxy, heldBack(hop.Proxy, d, p), false)
+	}
+}
+
+func (w *walk) checkRoute(hop locate.Hop) {
+	r, u := hop.Route, hop.Upstream
+	sends := fmt.Sprintf("%s %s %s to %s", hop.Proxy, show.Either(r.Remembered, "last sent", "sends"), r.URL(), u)
+	switch {
+	case r.Action == routes.Serve:
+	case r.Action == routes.Unknown:
+		w.addf(Proxy, Unknown, "%s has a rule for %s, but its upstream was not understood", hop.Proxy, r.URL())
+	case hop.Next == nil:
+		w.addf(Proxy, Unknown, "%s, which is no known guest or container", sends)
+	case hop.Next.HasLeft(u):
+		w.add(observation{
+			stage: Proxy, state: show.Either(len(r.Upstreams) > 1 || r.Remembered, Suspect, Broken),
+			text: fmt.Sprintf("%s, but %s has moved to %s", sends, hop.Next.Who, hop.Next.Addresses[0]),
+			next: "Correct the upstream in the proxy, or give " + hop.Next.Who + " its old address.",
+		})
+	case len(r.Upstreams) > 1:
+		w.addf(Proxy, Unknown, "%s; its other upstreams were not followed", sends)
+	default:
+		w.addf(Proxy, show.Either(r.Remembered, Unknown, OK), "%s%s", sends, show.If(r.Exceptions, "; other rules take some requests"))
+	}
+}
+
+// endsUnknown reports whether a route was found, but not what is behind it.
+func endsUnknown(t locate.Target) bool {
+	return slices.ContainsFunc(t.Via, func(hop locate.Hop) bool { return hop.Next == nil && hop.Route.Action != routes.Serve })
+}

@@ -1,0 +1,23 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+)
+
+// sitesThatStop returns the URLs whose proxy, or all of whose upstreams, are among the subjects.
+func sitesThatStop(hosts []services.Host, down []string) []string {
+	survives := func(u routes.Upstream) bool { return !slices.Contains(down, u.Subject) }
+	var stopped []services.Site
+	for _, h := range hosts {
+		for _, r := range h.Routes {
+			losesUpstreams := len(r.Upstreams) > 0 && !slices.ContainsFunc(r.Upstreams, survives)
+			if r.IsNamed() && h.State == services.Running && (losesUpstreams || slices.Contains(down, h.Subject)) {
+				stopped = append(stopped, services.Site{Site: r.Site})
+			}
+		}
+	}
+	return services.URLs(stopped)
+}

@@ -1,0 +1,77 @@
+package scan
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/survey"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+func init() {
+	Register(judge.Check{
+		ID:    "routes",
+		Title: "Routes of reverse proxies that used to work",
+		Scope: judge.ScopeHost,
+		Codes: []string{"ROUTE_ADDRESS_STALE"},
+	}, checkRoutes)
+}
+
+func checkRoutes(t *Target) []*judge.Finding {
+	record, _ := baseline.Load(t.Session).For(t.surveyed.Host)
+	if len(record.Routes) == 0 {
+		t.NotApplicable("no earlier scan has seen a route here")
+		return nil
+	}
+	proxy, err := sites.Read(t.Session, t.Place, t.surveyed.Host)
+	if err != nil {
+		t.Miss(err)
+	}
+	earlier := []services.Host{record.Recall(services.Host{Subject: proxy.Subject})}
+	proxy = sites.Link([]services.Host{proxy}, earlier)[0]
+	quiet := t.Session.Isolated() // the guests' own checks report what cannot be read
+	guests := upstreamGuests(quiet, proxy)
+	if len(judge.StaleRoutes(&t.Target, proxy, guests)) > 0 { // unless another machine has taken over
+		all := survey.All(quiet, quiet.Last(), survey.Runtimes(quiet, quiet.Last()))
+		others := show.Only(all, func(h services.Host) bool { return h.Subject != proxy.Subject })
+		proxy = sites.Link(slices.Insert(others, 0, proxy), earlier)[0]
+	}
+	isUnread := func(h services.Host) bool { return h.State != services.Stopped && !h.Has(services.PortsPart) }
+	if slices.ContainsFunc(guests, isUnread) || slices.ContainsFunc(proxy.Routes, func(r routes.Route) bool { return r.Remembered }) {
+		t.Settle(t.Subject, false, "ROUTE_ADDRESS_STALE")
+	}
+	return judge.StaleRoutes(&t.Target, proxy, guests)
+}
+
+// upstreamGuests surveys the guests to which routes used to lead, by commands that a scan sends anyway.
+func upstreamGuests(s *ask.Session, proxy services.Host) []services.Host {
+	subjects := map[string]bool{}
+	for _, r := range proxy.Routes {
+		for _, u := range r.Upstreams {
+			if u.Proven && !r.Remembered && u.Subject != proxy.Subject {
+				subjects[u.Subject] = true
+			}
+		}
+	}
+	var places []*ask.Place
+	for subject := range subjects {
+		if p := sites.Guests(s, s.Last())[subject]; p != nil {
+			places = append(places, p)
+		}
+	}
+	return append(ask.Each(places, func(p *ask.Place) services.Host { return survey.Guest(s, p, nil) }), proxy)
+}
+
+// withRoutes reads the routes for the baseline, if one is kept.
+func withRoutes(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+	if !baseline.Kept(s) {
+		return hosts
+	}
+	remembered, _ := baseline.Known(s)
+	return sites.Survey(s, inv, hosts, remembered)
+}
