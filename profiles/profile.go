@@ -38,6 +38,9 @@ type Profile struct {
 	Allow              string            `toml:"allow"`                // files, node or guests: how far the permitted commands may reach
 	Logs               LogAccess         `toml:"logs"`                 // whose log text may be read; nobody's by default
 	PermittedNetworks  []netip.Prefix    `toml:"permitted_networks"`   // whose addresses may be checked, masked; none means no address may
+	Probe              bool              `toml:"probe"`                // permits requests to the sites of its machines
+	ProbeDomains       []string          `toml:"probe_domains"`        // whose names may be looked up
+	ProbeExclude       []string          `toml:"probe_exclude"`        // sites, addresses and machines that are never probed
 	ConnectTimeout     time.Duration     `toml:"connect_timeout"`      // for one connection
 	Deadline           time.Duration     `toml:"deadline"`             // for one tool call
 	Ignore             []string          `toml:"ignore"`               // CODE, CODE:SUBJECT or CODE:tag:TAG

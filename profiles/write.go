@@ -26,7 +26,8 @@ type First struct {
 	Become                       string
 	IdentityFile                 string
 	KnownHosts                   string
-	Logs                         bool
+	Logs, Probe                  bool
+	ProbeDomains                 []string
 	Name                         string // of the profile; empty means homelab
 }
 

@@ -5,6 +5,8 @@
 // and writes a line of the audit log before and after each. Host keys are always
 // checked; there is no switch. The promise would break if anything here took a
 // string to run, or returned a connection.
+//
+// Apart from SSH, it connects only to a [ProbeTarget].
 package transport
 
 import (
@@ -59,6 +61,9 @@ type Pool struct {
 
 	dialAgent func(path string) (io.ReadWriteCloser, error)
 	writers   sync.WaitGroup // calls that may still write to the audit log
+
+	resolver   *net.Resolver // of probed names; nil is the system's
+	interfaces interfaceCache
 
 	mu    sync.Mutex
 	nodes map[string]*node

@@ -35,8 +35,10 @@ type Backend struct {
 	History string
 	// Baseline describes what is normal for the demo or a scenario, which keep no baseline.
 	Baseline string
-	// Reload reads the profile again, so that log access can be withdrawn from a running server.
-	// It is nil for a profile without a file.
+	// Probes describes how the sites of the demo or a scenario respond.
+	Probes string
+	// Reload reads the profile again, so that log access and probing can be withdrawn from a running
+	// server. It may be nil.
 	Reload func() (*profiles.Profile, error)
 }
 

@@ -60,7 +60,7 @@ func Backend(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, 
 		}
 		return transport.Result{Stdout: a.Stdout, Stderr: a.Stderr, Exit: a.Exit, HostKey: m.Name}, nil
 	}
-	return &ask.Backend{
+	return withProbes(sc.Probes, &ask.Backend{
 		Profile: p, Source: "replay", Baseline: sc.Baseline, Now: func() time.Time { return sc.Clock },
 		Pool: transport.New(transport.Options{Audit: audit, Answer: answer}),
 		Host: func(_ context.Context, name string, role allowlist.Role) (*transport.Host, error) {
@@ -69,7 +69,7 @@ func Backend(sc fixtures.Scenario, p *profiles.Profile, audit *transport.Audit, 
 				Become: allowlist.Become(p.Become), Allow: allowlist.Reach(p.Allow), Logs: p.Logs.Any(),
 			}, nil
 		},
-	}
+	})
 }
 
 // place is where a machine is reached.

@@ -1,0 +1,138 @@
+package ask
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync"
+
+	"pvelens/profiles"
+	"pvelens/tools/internal/probe"
+	"pvelens/tools/show"
+	"pvelens/transport"
+)
+
+// The limits of one call.
+const (
+	mostTargets = 512 // of one machine
+	mostLookups = 1024
+)
+
+// Probing reports whether this call may probe sites.
+func (s *Session) Probing() bool { return s.probeProfile().Probe }
+
+// probeProfile reads the profile once for each call. It returns one that permits nothing if that
+// fails, if probing was off when the profile was opened, or if the call is not about the present.
+func (s *Session) probeProfile() *profiles.Profile {
+	isLive := s.Source == "" && s.Env.At == nil
+	if !s.Profile.Probe || s.Via != nil || !isLive && s.Probes == "" {
+		return &profiles.Profile{}
+	}
+	if s.Reload == nil {
+		return s.Profile
+	}
+	type key struct{}
+	profile, err := cached(s, key{}, s.Reload)
+	if err != nil {
+		return &profiles.Profile{}
+	}
+	return profile
+}
+
+func (s *Session) probeTarget(inv *Inventory, r probe.Request) (transport.ProbeTarget, error) {
+	m := s.probedMachine(inv, r.Machine)
+	return s.Pool.CheckProbe(s.probeProfile(), transport.ProbeRequest{
+		Address: r.Address, Name: r.Name, TLS: r.TLS, HandshakeOnly: r.HandshakeOnly,
+		Machine: m.names, Verify: m.verify,
+	})
+}
+
+// MayProbe returns why [Session.Probe] would refuse a request, or nil.
+func (s *Session) MayProbe(inv *Inventory, r probe.Request) error {
+	_, err := s.probeTarget(inv, r)
+	return err
+}
+
+// ProbeExcluded reports whether the owner has excluded a request's name, address or machine.
+func (s *Session) ProbeExcluded(inv *Inventory, r probe.Request) bool {
+	return s.probeProfile().ExcludesProbe(r.Address, r.Name, s.probedMachine(inv, r.Machine).names)
+}
+
+// ProbeAddresses returns the addresses at which a machine may be probed, IPv4 first. If the machine
+// claims any, the result is limited to those.
+func (s *Session) ProbeAddresses(inv *Inventory, subject string, claimed ...netip.Addr) []netip.Addr {
+	if !s.Probing() {
+		return nil
+	}
+	if len(claimed) == 0 {
+		claimed = s.probedMachine(inv, subject).addresses()
+	}
+	var permitted []netip.Addr
+	for _, a := range claimed {
+		const anyPort = 1
+		if !slices.Contains(permitted, a) && s.MayProbe(inv, probe.Request{Machine: subject, Address: netip.AddrPortFrom(a, anyPort)}) == nil {
+			permitted = append(permitted, a)
+		}
+	}
+	slices.SortStableFunc(permitted, func(a, b netip.Addr) int { return a.BitLen() - b.BitLen() })
+	return permitted
+}
+
+// Probe sends one request, if the rules permit it. It records no problem in the session.
+func (s *Session) Probe(inv *Inventory, r probe.Request) probe.Result {
+	target, err := s.probeTarget(inv, r)
+	if err != nil {
+		return probe.Result{Err: err}
+	}
+	earlier, ok := countUse(s, r.Machine, r, mostTargets)
+	if !ok {
+		return probe.Result{Err: fmt.Errorf("its machine has more than %d targets", mostTargets)}
+	}
+	switch sent, err := s.Pool.Probe(s.probeContext(), target); {
+	case errors.Is(err, transport.ErrNotRecorded) && s.Probes != "":
+		return probe.Script(s.Probes).Answer(r, earlier, s.Now())
+	case err != nil:
+		return probe.Result{Err: err}
+	default:
+		return probe.Result{Outcome: probeOutcome(r, sent), Status: sent.Status, Elapsed: sent.Elapsed, Certificate: certificateFacts(r, sent.Chain, trustedRoots(), s.Now())}
+	}
+}
+
+// LookUp resolves a discovered name, if it is under one of the profile's probe_domains.
+func (s *Session) LookUp(name string) probe.Lookup {
+	type key struct{ name string }
+	if _, ok := countUse(s, "", key{name}, mostLookups); !ok {
+		return probe.Lookup{}
+	}
+	found, err := cached(s, key{name}, func() ([]netip.Addr, error) { return s.Pool.LookUp(s.probeContext(), s.probeProfile(), name) })
+	if errors.Is(err, transport.ErrNotRecorded) {
+		return probe.Script(s.Probes).LookUp(name)
+	}
+	found = show.Each(found, netip.Addr.Unmap)
+	slices.SortFunc(found, netip.Addr.Compare)
+	return probe.Lookup{Outcome: lookupOutcome(err), Addresses: slices.Compact(found)}
+}
+
+func (s *Session) probeContext() context.Context { return s.asked(s.Ctx, &Entry{}) }
+
+type useCounts[T comparable] struct {
+	mu   sync.Mutex
+	uses map[T]int
+}
+
+type useCountsKey[T comparable] struct{ machine string }
+
+// countUse returns how often this call has used an item before. It refuses a new item once the
+// machine has the most that it may have of that type.
+func countUse[T comparable](s *Session, machine string, item T, most int) (earlier int, ok bool) {
+	c, _ := cached(s, useCountsKey[T]{machine}, func() (*useCounts[T], error) { return &useCounts[T]{uses: map[T]int{}}, nil })
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if earlier = c.uses[item]; earlier == 0 && len(c.uses) == most {
+		return 0, false
+	}
+	c.uses[item]++
+	return earlier, true
+}

@@ -1,0 +1,107 @@
+package ask
+
+import (
+	"errors"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// mostLeases is how many addresses outside its configuration one guest may have verified in a call.
+const mostLeases = 4
+
+// verify fails unless the machine has the address. It reads nothing from inside a guest.
+func (m probedMachine) verify(a netip.Addr) error {
+	e, err := m.entry()
+	if err != nil {
+		return err
+	}
+	switch host, err := m.s.HostOf(m.s.Ctx, e); {
+	case err != nil:
+		return err
+	case len(host.Target.ProxyJump) > 0, host.Target.ProxyCommand != "":
+		return errors.New("it is behind an SSH proxy, so its address may mean another machine here")
+	case m.guest == nil && slices.Contains(m.hostAddresses(e), a):
+		return nil
+	case m.guest == nil:
+		return errors.New("the host is not known to have this address")
+	case m.guest.Status != estate.Running:
+		return errors.New("the guest is not running")
+	case slices.Contains(configuredAddresses(m.nics()), a):
+		return nil
+	}
+	type key struct {
+		subject string
+		address netip.Addr
+	}
+	_, err = cached(m.s, key{m.names[0], a}, func() (struct{}, error) { return struct{}{}, m.verifyLease(e, a) })
+	return err
+}
+
+// hostAddresses returns the address of the SSH connection. Only a node is believed about its other
+// addresses, because a Docker host or a backup server may be a guest.
+func (m probedMachine) hostAddresses(e *Entry) (found []netip.Addr) {
+	if m.cluster != nil {
+		found = show.Each(m.nodeNetworks(e), netip.Prefix.Addr)
+	}
+	if host, err := m.s.HostOf(m.s.Ctx, e); err == nil {
+		found = slices.Insert(found, 0, m.s.Pool.Peer(m.s.Ctx, host))
+	}
+	return found
+}
+
+// verifyLease requires the node's neighbour table to map the address to a MAC in the guest's
+// configuration. A node knows only the neighbours that it has talked to, so it may ping first.
+func (m probedMachine) verifyLease(e *Entry, a netip.Addr) error {
+	if !slices.ContainsFunc(m.nodeNetworks(e), func(n netip.Prefix) bool { return isHostIn(n, a) }) {
+		return errors.New("the address is neither in the guest's configuration nor on a network of its node")
+	}
+	if m.isReserved(e, a) {
+		return errors.New("the address is that of a gateway, a node or another guest")
+	}
+	if _, ok := countUse(m.s, m.names[0], a, mostLeases); !ok {
+		return errors.New("the guest claims too many addresses")
+	}
+	table, _ := Hear(m.s, e, "neighbours", parse.Neighbours) // an unread table confirms nothing
+	isFresh := func(n parse.Neighbour) bool { return n.Addr == a && n.Grade() == parse.GradeAnswered }
+	if !m.isSeenAt(a, table) && !slices.ContainsFunc(table, isFresh) && m.s.Env.Probes.Take(time.Now()) {
+		_, _ = m.s.Exec(m.s.Ctx, e, "ping", a.String()) // ARP is answered even if the ping is not
+		after, _ := Anew(m.s.Ctx, m.s, e, "neighbours", parse.Neighbours, nil)
+		table = after.Value
+	}
+	if !m.isSeenAt(a, table) {
+		return errors.New("the node does not see the guest's MAC at this address")
+	}
+	return nil
+}
+
+// isSeenAt reports whether the table has the guest, and nobody else, at an address.
+func (m probedMachine) isSeenAt(a netip.Addr, table []parse.Neighbour) bool {
+	holders := show.Only(table, func(n parse.Neighbour) bool { return n.Addr == a && n.MAC != "" })
+	return len(holders) > 0 && !slices.ContainsFunc(holders, func(n parse.Neighbour) bool { return !hasMAC(m.nics(), n.MAC) })
+}
+
+// isReserved is true for addresses that no ARP reply can win, and if that cannot be ruled out.
+func (m probedMachine) isReserved(e *Entry, a netip.Addr) bool {
+	routes, err := Hear(m.s, e, "routes", parse.Routes)
+	return err != nil || slices.Contains(m.hostAddresses(e), a) ||
+		slices.ContainsFunc(routes, func(r parse.Route) bool { return slices.Contains(r.Gateways, a) }) ||
+		slices.ContainsFunc(m.cluster.State.Members.Nodes, func(n parse.Member) bool { return n.IP == a.String() }) ||
+		slices.ContainsFunc(m.configs(), func(c parse.GuestConfig) bool {
+			return slices.Contains(configuredAddresses(configuredNICs(&c)), a)
+		})
+}
+
+// isHostIn is false for a network's first address and its broadcast address.
+func isHostIn(network netip.Prefix, a netip.Addr) bool {
+	return network.Contains(a.Prev()) && network.Contains(a.Next())
+}
+
+func hasMAC(nics []parse.GuestNIC, mac string) bool {
+	return mac != "" && slices.ContainsFunc(nics, func(nic parse.GuestNIC) bool { return strings.EqualFold(nic.MAC, mac) })
+}

@@ -1,0 +1,75 @@
+package ask
+
+import (
+	"cmp"
+	"crypto/x509"
+	"errors"
+	"net"
+	"runtime"
+	"time"
+
+	"pvelens/tools/internal/probe"
+	"pvelens/transport"
+)
+
+func probeOutcome(r probe.Request, sent transport.ProbeResult) probe.Outcome {
+	switch {
+	case sent.Status != 0:
+		return probe.Answered
+	case sent.Refused:
+		return probe.Refused
+	case !sent.Connected:
+		return probe.Unreachable
+	case sent.TimedOut:
+		return probe.TimedOut
+	case r.TLS && len(sent.Chain) == 0:
+		return probe.TLSFailed
+	case r.HandshakeOnly:
+		return probe.Connected
+	}
+	return probe.NoResponse
+}
+
+func lookupOutcome(err error) probe.LookupOutcome {
+	switch failure, wasAsked := errors.AsType[*net.DNSError](err); {
+	case err == nil:
+		return probe.Resolved
+	case !wasAsked:
+		return probe.NotLookedUp
+	case failure.IsNotFound:
+		return probe.NoSuchName
+	}
+	return probe.LookupFailed
+}
+
+// trustedRoots is nil for those of the system. It is empty on macOS and Windows, whose verifiers
+// download from URLs in the certificate, which a guest chooses.
+func trustedRoots() *x509.CertPool {
+	if runtime.GOOS == "darwin" || runtime.GOOS == "windows" {
+		return x509.NewCertPool()
+	}
+	return nil
+}
+
+func certificateFacts(r probe.Request, chain []*x509.Certificate, roots *x509.CertPool, now time.Time) *probe.Certificate {
+	if len(chain) == 0 {
+		return nil
+	}
+	leaf := chain[0]
+	options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool(), CurrentTime: now}
+	if now.After(leaf.NotAfter) {
+		options.CurrentTime = leaf.NotAfter
+	} else if now.Before(leaf.NotBefore) {
+		options.CurrentTime = leaf.NotBefore
+	}
+	for _, issuer := range chain[1:] {
+		options.Intermediates.AddCert(issuer)
+	}
+	_, err := leaf.Verify(options)
+	return &probe.Certificate{
+		NotBefore: leaf.NotBefore,
+		NotAfter:  leaf.NotAfter,
+		FitsName:  leaf.VerifyHostname(cmp.Or(r.Name, r.Address.Addr().String())) == nil,
+		Trusted:   err == nil,
+	}
+}

@@ -1,0 +1,82 @@
+package probe
+
+import (
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A Script holds the responses of simulated sites, as fixtures/README.md describes them.
+type Script string
+
+// find returns the remaining words of the first line that begins with these two.
+func (s Script) find(first, second string) []string {
+	for line := range strings.Lines(string(s)) {
+		line, _, _ = strings.Cut(line, "#")
+		words := strings.Fields(line)
+		if len(words) > 2 && (words[0] == first || words[0] == "*" && first != "lookup") && (words[1] == second || words[1] == "*") {
+			return words[2:]
+		}
+	}
+	return nil
+}
+
+// Answer returns the result of a request that has been sent so many times before.
+func (s Script) Answer(r Request, earlier int, now time.Time) Result {
+	words := s.find(r.Address.String(), r.Name)
+	if words == nil {
+		return Result{Outcome: Refused}
+	}
+	attempts := strings.Split(words[0], ",")
+	answer := attempts[min(earlier, len(attempts)-1)]
+	status, err := strconv.Atoi(answer)
+	if err != nil {
+		return Result{Outcome: Outcome(answer)}
+	}
+	result := Result{Outcome: Answered, Status: status, Elapsed: duration(option(words, "ms", "20") + "ms")}
+	if r.HandshakeOnly {
+		result.Outcome, result.Status = Connected, 0
+	}
+	if r.TLS {
+		from, until, _ := strings.Cut(option(words, "cert", "-720h..1440h"), "..")
+		result.Certificate = &Certificate{
+			NotBefore: now.Add(duration(from)),
+			NotAfter:  now.Add(duration(until)),
+			FitsName:  !slices.Contains(words, "misnamed"),
+			Trusted:   !slices.Contains(words, "untrusted"),
+		}
+	}
+	return result
+}
+
+// LookUp returns the result of a name lookup.
+func (s Script) LookUp(name string) (result Lookup) {
+	for _, word := range s.find("lookup", name) {
+		address, err := netip.ParseAddr(word)
+		if err != nil {
+			return Lookup{Outcome: LookupOutcome(word)}
+		}
+		result = Lookup{Outcome: Resolved, Addresses: append(result.Addresses, address)}
+	}
+	return result
+}
+
+func option(words []string, key, preset string) string {
+	for _, word := range words {
+		if value, ok := strings.CutPrefix(word, key+"="); ok {
+			return value
+		}
+	}
+	return preset
+}
+
+// duration panics on a mistake, because only fixtures have scripts.
+func duration(text string) time.Duration {
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		panic(err)
+	}
+	return d
+}

@@ -1,0 +1,91 @@
+package transport
+
+import (
+	"context"
+	"net"
+	"net/netip"
+	"regexp"
+	"sync"
+	"time"
+)
+
+// Peer returns the address at which a host is reached directly, or the zero address if that is
+// unknown. A name counts only through a connection whose host key was verified.
+func (p *Pool) Peer(ctx context.Context, h *Host) netip.Addr {
+	if len(h.Target.ProxyJump) > 0 || h.Target.ProxyCommand != "" {
+		return netip.Addr{}
+	}
+	if literal, err := netip.ParseAddr(h.Target.HostName); err == nil {
+		return literal.Unmap()
+	}
+	n, err := p.node(h)
+	if err != nil || take(ctx, n.turn, nil, "waiting for a connection") != nil {
+		return netip.Addr{}
+	}
+	defer give(n.turn)
+	if n.conn == nil || n.conn.master || !n.conn.usable() {
+		return netip.Addr{}
+	}
+	peer, _ := n.conn.client.RemoteAddr().(*net.TCPAddr)
+	return peer.AddrPort().Addr().Unmap()
+}
+
+// IsLocal reports whether an address is one of this computer's. For a pool that replays, none is.
+func (p *Pool) IsLocal(address netip.Addr) bool {
+	networks, _ := p.localNetworks() // none if they cannot be listed
+	for _, n := range networks {
+		if n.Addr() == address.Unmap() {
+			return true
+		}
+	}
+	return false
+}
+
+// An interfaceCache spares each probe of a scan from listing the interfaces again.
+type interfaceCache struct {
+	mu       sync.Mutex
+	expires  time.Time
+	networks []netip.Prefix
+	err      error
+}
+
+// localNetworks returns this computer's addresses, and the networks of its containers and VMs.
+func (p *Pool) localNetworks() ([]netip.Prefix, error) {
+	if p.opt.Answer != nil {
+		return nil, nil
+	}
+	c := &p.interfaces
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Now().After(c.expires) {
+		c.networks, c.err = listLocalNetworks()
+		c.expires = time.Now().Add(time.Second)
+	}
+	return c.networks, c.err
+}
+
+var containerBridge = regexp.MustCompile(`^(docker|podman|cni|flannel|virbr|lx[cd]br|incusbr|vboxnet|vmnet|br-[0-9a-f]{12}$|bridge1\d\d$|vEthernet \((WSL|nat|Default))`)
+
+func listLocalNetworks() (networks []netip.Prefix, err error) {
+	interfaces, err := net.Interfaces()
+	if err != nil {
+		return nil, err
+	}
+	for _, link := range interfaces {
+		addresses, err := link.Addrs()
+		if err != nil {
+			return nil, err
+		}
+		for _, a := range addresses {
+			network, err := netip.ParsePrefix(a.String())
+			if err != nil {
+				continue // an anycast address on Windows
+			}
+			if !containerBridge.MatchString(link.Name) {
+				network = netip.PrefixFrom(network.Addr(), network.Addr().BitLen())
+			}
+			networks = append(networks, network)
+		}
+	}
+	return networks, nil
+}

@@ -1,0 +1,225 @@
+package transport
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"os"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"pvelens/profiles"
+)
+
+// probeText is all that a site is sent. Only the host varies.
+const probeText = "GET / HTTP/1.1\r\nHost: %s\r\nUser-Agent: pvelens-probe\r\nAccept: text/html\r\nConnection: close\r\n\r\n"
+
+const (
+	maxProbes     = 192 // at once
+	maxPortProbes = 64  // of these, to one address and port
+	maxLookups    = 32
+	maxHeaders    = 64 << 10
+
+	// A body is discarded within these limits, because servers log an error if it is left unread.
+	maxBody  = 256 << 10
+	bodyWait = 200 * time.Millisecond
+)
+
+// probeTimeout exceeds the three seconds after which a proxy finds that its upstream is gone.
+func probeTimeout(profile *profiles.Profile) time.Duration {
+	return min(max(profile.Deadline/5, 4*time.Second), 15*time.Second)
+}
+
+// A ProbeResult says how far a probe came. It holds no text of a header or body.
+type ProbeResult struct {
+	Refused, Connected, TimedOut bool
+	// Chain is the unverified chain of a completed handshake, leaf first.
+	Chain []*x509.Certificate
+	// Status is 0 without a valid response.
+	Status  int
+	Elapsed time.Duration
+}
+
+// Probe connects once to the target's address. An error says nothing about the site: the probe was
+// not sent, or was cancelled. A pool that replays fails with [ErrNotRecorded].
+func (p *Pool) Probe(ctx context.Context, t ProbeTarget) (result ProbeResult, err error) {
+	r := t.request
+	if !r.Address.IsValid() {
+		return result, &Error{Code: Internal, Message: "the probe target was not checked"}
+	}
+	line := AuditLine{Node: r.Machine[0], Form: "probe-get", Values: map[string]string{"address": r.Address.String()}}
+	if r.HandshakeOnly {
+		line.Form = "probe-handshake"
+	}
+	if r.Name != "" {
+		line.Values["name"] = r.Name
+	}
+	if _, vmid, isGuest := strings.Cut("/"+line.Node, "/guest/"); isGuest {
+		line.Values["vmid"] = vmid
+	}
+	queues := []chan struct{}{p.queue(r.Address.String(), maxPortProbes), p.queue("all", maxProbes)}
+	err = p.sendProbe(ctx, line, t.timeout, queues, func(ctx context.Context) (status int, err error) {
+		result, err = p.visit(ctx, r)
+		return result.Status, err
+	})
+	return result, err
+}
+
+// LookUp resolves a name under the profile's probe_domains. The error is a *net.DNSError only if
+// the resolver was asked.
+func (p *Pool) LookUp(ctx context.Context, profile *profiles.Profile, name string) (found []netip.Addr, err error) {
+	if !mayLookUp(profile, name) {
+		return nil, &Error{Code: Refused, Message: "the profile does not permit this lookup"}
+	}
+	line := AuditLine{Form: "probe-lookup", Values: map[string]string{"name": name}}
+	queues := []chan struct{}{p.queue("lookups", maxLookups)}
+	var failure error
+	err = p.sendProbe(ctx, line, probeTimeout(profile), queues, func(ctx context.Context) (int, error) {
+		found, failure = cmp.Or(p.resolver, net.DefaultResolver).LookupNetIP(ctx, "ip", name+".") // the dot disables search domains
+		return 0, nil
+	})
+	return found, cmp.Or(err, failure)
+}
+
+// sendProbe calls send once each queue has room and the audit log has the line. It waits for one
+// round of hanging probes at most.
+func (p *Pool) sendProbe(ctx context.Context, line AuditLine, timeout time.Duration, queues []chan struct{}, send func(context.Context) (status int, err error)) error {
+	ctx, done, err := p.beginWriting(ctx)
+	if err != nil {
+		return err
+	}
+	defer done()
+	patience := time.After(timeout * 3 / 2)
+	for _, queue := range queues {
+		select {
+		case queue <- struct{}{}:
+			defer give(queue)
+		case <-patience:
+			return &Error{Code: Timeout, Message: "too many other probes are waiting for a response"}
+		case <-ctx.Done():
+		}
+		if ctx.Err() != nil {
+			return ended(ctx, "nothing was sent")
+		}
+	}
+	line.Event = "allowed"
+	line.Asker, _ = ctx.Value(askerKey{}).(Asker)
+	_, err = p.audited(ctx, line, func() (Result, error) {
+		if p.opt.Answer != nil {
+			return Result{}, &Error{Code: Unsupported, Message: "a recording is never probed", Err: ErrNotRecorded}
+		}
+		limited, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		status, err := send(limited)
+		if deadline, ok := ctx.Deadline(); ok && !time.Now().Before(deadline) {
+			<-ctx.Done() // a dial can notice the deadline before the context does
+		}
+		if status == 0 && ctx.Err() != nil {
+			err = ended(ctx, "probing")
+		}
+		return Result{Exit: cmp.Or(status, -1)}, err
+	})
+	return err
+}
+
+// queue returns the tokens that limit one kind of probe.
+func (p *Pool) queue(name string, size int) chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	key := "probe " + name
+	if p.doors[key] == nil {
+		p.doors[key] = make(chan struct{}, size)
+	}
+	return p.doors[key]
+}
+
+// visit uses no HTTP client, and so has no proxies, redirects, cookies or retries.
+func (p *Pool) visit(ctx context.Context, r ProbeRequest) (result ProbeResult, err error) {
+	start := time.Now()
+	finish := func() ProbeResult {
+		result.Elapsed, result.TimedOut = time.Since(start), ctx.Err() != nil
+		return result
+	}
+	dial := p.opt.Dial
+	if dial == nil {
+		dial = dialerFor(r.Address).DialContext
+	}
+	tcp, err := dial(ctx, "tcp", r.Address.String())
+	if call, ok := errors.AsType[*os.SyscallError](err); ok && call.Syscall == "socket" {
+		return result, asError("", err) // a failure of this computer
+	}
+	if err != nil {
+		const refusedOnWindows = syscall.Errno(10061)
+		result.Refused = errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, refusedOnWindows)
+		return finish(), nil
+	}
+	result.Connected = true
+	defer tcp.Close()
+	defer context.AfterFunc(ctx, func() { tcp.Close() })()
+
+	stream := tcp
+	if r.TLS {
+		// Nothing secret is sent, and the caller judges the certificate.
+		secure := tls.Client(tcp, &tls.Config{ServerName: r.Name, InsecureSkipVerify: true})
+		if secure.Handshake() != nil {
+			return finish(), nil
+		}
+		defer secure.Close()
+		stream, result.Chain = secure, secure.ConnectionState().PeerCertificates
+	}
+	if r.HandshakeOnly {
+		return finish(), nil
+	}
+	result.Status = getRoot(stream, r.host())
+	result = finish()
+	if result.Status != 0 && stream.SetReadDeadline(time.Now().Add(bodyWait)) == nil {
+		_, _ = io.CopyN(io.Discard, stream, maxBody)
+	}
+	return result, nil
+}
+
+// dialerFor returns a dialer that checks the final address just before it connects.
+func dialerFor(checked netip.AddrPort) *net.Dialer {
+	return &net.Dialer{ControlContext: func(_ context.Context, _, address string, _ syscall.RawConn) error {
+		if address != checked.String() {
+			return errors.New("the address was not checked")
+		}
+		return nil
+	}}
+}
+
+// getRoot returns the status of the final response, or 0.
+func getRoot(stream io.ReadWriter, host string) int {
+	if _, err := fmt.Fprintf(stream, probeText, host); err != nil {
+		return 0
+	}
+	headers := bufio.NewReader(io.LimitReader(stream, maxHeaders))
+	for {
+		response, err := http.ReadResponse(headers, nil)
+		if err != nil {
+			return 0
+		}
+		if response.StatusCode >= http.StatusOK {
+			return response.StatusCode
+		}
+	}
+}
+
+// host is the Host header as a browser sends it.
+func (r ProbeRequest) host() string {
+	host := net.JoinHostPort(cmp.Or(r.Name, r.Address.Addr().String()), strconv.Itoa(int(r.Address.Port())))
+	if r.TLS {
+		return strings.TrimSuffix(host, ":443")
+	}
+	return strings.TrimSuffix(host, ":80")
+}

@@ -1,0 +1,93 @@
+package transport
+
+import (
+	"errors"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/profiles"
+)
+
+// A ProbeRequest is a proposed probe.
+type ProbeRequest struct {
+	Address netip.AddrPort
+	// Name is sent in SNI and Host, and is never resolved. It may be empty.
+	Name               string
+	TLS, HandshakeOnly bool
+	// Machine lists what the profile may call the machine that should have the address. The first
+	// entry goes into the audit log.
+	Machine []string
+	// Verify fails unless that machine has the address, by evidence from outside any guest.
+	Verify func(netip.Addr) error
+}
+
+// A ProbeTarget is a request that has passed every rule. Only [Pool.CheckProbe] creates one.
+type ProbeTarget struct {
+	request ProbeRequest
+	timeout time.Duration
+}
+
+// CheckProbe returns a target, or the reason for refusing it. It connects to no site.
+func (p *Pool) CheckProbe(profile *profiles.Profile, r ProbeRequest) (ProbeTarget, error) {
+	address := r.Address.Addr().Unmap()
+	r.Address = netip.AddrPortFrom(address, r.Address.Port())
+	local, err := p.localNetworks()
+	switch {
+	case !profile.Probe:
+		err = errors.New("probing is off")
+	case err != nil:
+		err = errors.New("this computer's addresses cannot be listed")
+	case !address.IsGlobalUnicast(), address.Zone() != "", within(metadataServices, address):
+		err = errors.New("loopback, link-local, multicast and metadata addresses are never probed")
+	case within(local, address):
+		err = errors.New("the address belongs to this computer or its containers")
+	case !within(profile.PermittedNetworks, address):
+		err = errors.New("the address is outside permitted_networks")
+	case isRefusedPort(r.Address.Port()):
+		err = errors.New("SSH and printer ports are never probed")
+	case r.Name != "" && !isHostName(r.Name):
+		err = errors.New("the name is not a plain host name")
+	case profile.ExcludesProbe(r.Address, r.Name, r.Machine):
+		err = errors.New("it is listed in probe_exclude")
+	case len(r.Machine) == 0, r.Verify == nil:
+		err = errors.New("the address belongs to no machine of the profile")
+	default:
+		err = r.Verify(address)
+	}
+	if err != nil {
+		return ProbeTarget{}, err
+	}
+	return ProbeTarget{request: r, timeout: probeTimeout(profile)}, nil
+}
+
+// mayLookUp reports whether a name may be sent to this computer's resolver.
+func mayLookUp(profile *profiles.Profile, name string) bool {
+	isUnder := func(domain string) bool { return strings.HasSuffix("."+name, "."+domain) }
+	return profile.Probe && isHostName(name) && slices.ContainsFunc(profile.ProbeDomains, isUnder) &&
+		!profile.ExcludesProbe(netip.AddrPort{}, name, nil)
+}
+
+// metadataServices are those of cloud providers that are not link-local.
+var metadataServices = []netip.Prefix{
+	netip.MustParsePrefix("100.100.100.200/32"),
+	netip.MustParsePrefix("168.63.129.16/32"),
+	netip.MustParsePrefix("192.0.0.192/32"),
+	netip.MustParsePrefix("fd00:ec2::/64"),
+	netip.MustParsePrefix("fd20:ce::254/128"),
+}
+
+// isRefusedPort is true where a connection can get this computer banned, or a request is printed.
+func isRefusedPort(port uint16) bool {
+	return port == 0 || port == 22 || port == 515 || 9100 <= port && port <= 9107
+}
+
+var hostNameShape = regexp.MustCompile(`^[a-z0-9_-]+(\.[a-z0-9_-]+)*$`)
+
+func isHostName(name string) bool { return len(name) <= 253 && hostNameShape.MatchString(name) }
+
+func within(networks []netip.Prefix, address netip.Addr) bool {
+	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(address) })
+}
