@@ -131,7 +131,7 @@ const containerFilter = `(?i)"traefik\.http\.routers\.[\w-]+\.rule":"` + traefik
 	`|(?:http[._](?:tls|redirections)|asDefault)(?:=false)?)` +
 	`|(?:providers[._]file[._](?:directory|filename)|configFile)=[\w./-]++(?=")` +
 	`|providers[._]docker[._]defaultRule=(?:` + defaultRule + `)?` +
-	`|providers[._](?:docker(?:[._](?:exposedByDefault|constraints))?|swarm|http|redis)(?:=false)?)` +
+	`|providers[._](?:docker(?:[._](?:exposedByDefault|constraints))?|swarm|http)(?:=false)?)` +
 	`|"URL=[a-z0-9.-]++(?=".{0,20000}?"Image":"[\w./]*linuxserver/swag)` +
 	`|"Hostname":"[\w.-]*+|"Aliases":\[(?:"[\w.-]++",)*+"[\w.-]++`
 

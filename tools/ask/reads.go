@@ -32,7 +32,8 @@ var perGuest = sync.OnceValue(func() map[string]bool {
 	ids := map[string]bool{}
 	for _, f := range allowlist.Forms() {
 		words := strings.Join(f.Argv, " ")
-		ids[f.ID] = strings.Contains(words, "{vmid}") && !strings.Contains(words, "{pid}")
+		before, _, hasVMID := strings.Cut(words, "{vmid}")
+		ids[f.ID] = hasVMID && !strings.Contains(words, "{pid}") && !strings.Contains(before, "{init}")
 	}
 	return ids
 })
