@@ -3,6 +3,8 @@ package main
 import (
 	"bytes"
 	"context"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -10,6 +12,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools"
+	"pvelens/tools/judge"
 	"pvelens/tools/notify"
 )
 
@@ -42,5 +46,45 @@ func TestScansLearnRoutesAndWatchReportsAStaleOne(t *testing.T) {
 		if out, err := lab.try("report", format, "-"); !strings.Contains(out, "https://notes.example.org") || !strings.Contains(out, "nas.example.org") {
 			t.Errorf("report %s lacks a site: %v", format, err)
 		}
+	}
+}
+
+func TestWatchReportsAPortOnceTheFirewallBeginsToBlockIt(t *testing.T) {
+	sc := scenarios.Cluster(t, "sites-port-blocked")
+	sc.Baseline = ""
+	var admitted string
+	change := func(_ context.Context, _ string, _ allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		a.Stdout = bytes.ReplaceAll(a.Stdout, []byte("-dport 22"), []byte("-dport "+admitted))
+		return a
+	}
+	lab := newInstallation(t, oneProfile).simulateWith(sc, fixtures.Options{Spoil: change})
+	inbox, news := lab.receiver(), regexp.MustCompile(`\w+ FIREWALL`)
+	for i, step := range []struct{ admitted, want string }{
+		{"22", ""}, {"22", ""}, {"80", ""}, {"22", "new FIREWALL"}, {"22", ""}, {"80", "resolved FIREWALL"},
+	} {
+		admitted = step.admitted
+		_, _ = lab.try("watch")
+		if got := inbox.take(); news.FindString(got) != step.want {
+			t.Fatalf("scan %d: watch sent %q, want %q", i, got, step.want)
+		}
+	}
+}
+
+func TestARecordingKeepsRoutesAndHidesTheirNames(t *testing.T) {
+	text := newInstallation(t, oneProfile).simulateWith(scenarios.Cluster(t, "sites-healthy"), fixtures.Options{}).run("record", "-")
+	file := filepath.Join(t.TempDir(), "recording.txt")
+	if err := os.WriteFile(file, []byte(text+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	report, err := tools.ReportTool.Call(t.Context(), replayEnv(file), []byte(`{}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var urls []string
+	for _, row := range report.(*judge.Report).Services {
+		urls = append(urls, row.URLs...)
+	}
+	if len(urls) != 4 || regexp.MustCompile(`notes|start|example|org`).MatchString(strings.Join(urls, " ")) {
+		t.Errorf("the replay has the sites %q", urls)
 	}
 }

@@ -147,6 +147,9 @@ func silentCause(node string, addr netip.Addr) causeID {
 // internetCause is the fault that keeps a node from reaching the internet.
 func internetCause(t *Target) causeID { return causeID("internet " + t.Subject) }
 
+// firewallCause is a guest's firewall that has no rules, and so drops every connection.
+func firewallCause(subject string) causeID { return causeID("firewall " + subject) }
+
 // deviceCause is a setting that blocks one network device of a guest.
 func deviceCause(g estate.Guest, nic parse.GuestNIC) causeID {
 	return causeID("network device " + g.Subject() + " " + nic.Key)

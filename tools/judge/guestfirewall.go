@@ -59,7 +59,7 @@ func GuestFirewall(t *Target, facts FirewallFacts) []*Finding {
 		findings = append(findings, f.keyed(nic.Key).explains(deviceCause(t.Guest.Row, nic)))
 	}
 	if facts.Rules == 0 && !options.AcceptsInput {
-		findings = append(findings, blockedInput(t, facts).keyed("input"))
+		findings = append(findings, blockedInput(t, facts).keyed("input").explains(firewallCause(t.Subject)))
 	}
 	return findings
 }

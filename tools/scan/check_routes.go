@@ -66,12 +66,3 @@ func upstreamGuests(s *ask.Session, proxy services.Host) []services.Host {
 	}
 	return append(ask.Each(places, func(p *ask.Place) services.Host { return survey.Guest(s, p, nil) }), proxy)
 }
-
-// withRoutes reads the routes for the baseline, if one is kept.
-func withRoutes(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
-	if !baseline.Kept(s) {
-		return hosts
-	}
-	remembered, _ := baseline.Known(s)
-	return sites.Survey(s, inv, hosts, remembered)
-}

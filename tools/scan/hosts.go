@@ -5,6 +5,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
 	"pvelens/tools/internal/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -53,7 +54,11 @@ func (r *runner) checkAllHosts() {
 	}
 	r.result.Hosts = make([]services.Host, len(targets))
 	ask.Limited(partWorkers, targets, func(i int, target func() Target) { r.result.Hosts[i] = r.checkHost(target()) })
-	baseline.Learn(s, withRoutes(s, r.result.Inv, r.result.Hosts))
+	if baseline.Kept(s) {
+		survey.Reach(s.Isolated(), r.result.Inv, r.result.Hosts)
+		remembered, _ := baseline.Known(s)
+		baseline.Learn(s, sites.Survey(s, r.result.Inv, r.result.Hosts, remembered))
+	}
 }
 
 // checkHost must run after the container checks of the target.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"strconv"
 	"strings"
 	"time"
 
@@ -42,6 +43,10 @@ func (r *Record) describe(fields []string, now time.Time) error {
 	case what == "address" && len(rest) == 1:
 		address, err := netip.ParseAddr(rest[0])
 		r.Addresses = append(r.Addresses, address)
+		return err
+	case what == "reachable" && len(rest) == 1:
+		number, err := strconv.ParseUint(rest[0], 10, 16)
+		r.Reachable = append(r.Reachable, portID{procfs.TCP, uint16(number)})
 		return err
 	case what == "route" && len(rest) == 5:
 		return r.describeRoute(rest)

@@ -50,6 +50,8 @@ type Record struct {
 	Devices     []equipment     `json:"devices,omitempty"`
 	Connections []connection    `json:"connections,omitempty"`
 	Routes      []routes.Route  `json:"routes,omitempty"`
+	// Reachable lists the steady ports to which the firewall has admitted someone.
+	Reachable []portID `json:"reachable,omitempty"`
 	// Replaced holds the signs of what has got a successor, and since when.
 	Replaced map[string]time.Time `json:"replaced,omitempty"`
 }
@@ -171,6 +173,7 @@ func (b *Baseline) Learn(hosts []services.Host, now time.Time) *Baseline {
 		}
 		record, _ = Compare(record, h, now)
 		record.Routes = h.Routes[:min(len(h.Routes), mostRoutes)] // they include the remembered ones
+		record.Reachable = record.reachable(h)
 		next.Hosts[h.Place] = record
 		learned = append(learned, h)
 	}
