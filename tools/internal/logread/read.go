@@ -270,7 +270,7 @@ func (r *reader) finish() Result {
 	for _, key := range slices.Sorted(maps.Keys(r.logs)) {
 		all = logtext.Merge(all, r.logs[key])
 	}
-	all = all.NameContainers(r.containerName)
+	all = all.NameContainers(r.containerName).DemoteProbes(r.s.Pool.IsLocal)
 	slices.SortStableFunc(r.gaps, compareGaps)
 	result := Result{Log: r.choose(all), Gaps: slices.CompactFunc(r.gaps, sameGap), Answered: r.answered}
 	if r.answered {
