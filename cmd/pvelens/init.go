@@ -111,6 +111,7 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	}
 	first := setup.Result()
 	first.Logs = a.agreesToLogs()
+	a.offerProbing(&first, func() ([]string, error) { return a.findDomains(c.Context(), setup.Result(), path) })
 	if err := first.Write(path); err != nil {
 		return err
 	}
