@@ -1,0 +1,47 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// waysOut lists the only files whose code may match each pattern.
+var waysOut = []struct {
+	pattern *regexp.Regexp
+	files   string
+}{
+	{
+		regexp.MustCompile(`\.Dial|net\.(Lookup|Resolve|DefaultResolver|Listen(Packet|UDP|IP))|\.(Socket|Sendto)\(|\.SendMail`),
+		"transport/dial.go transport/probe.go transport/pool.go transport/system_unix.go transport/system_windows.go tools/notify/mail.go",
+	},
+	{
+		regexp.MustCompile(`http\.(Client|Transport|DefaultClient|DefaultTransport|Get|Head|Post|PostForm)\b|httputil`),
+		"tools/notify/send.go tools/web/callers.go", // the owner's notification targets and OAuth issuer
+	},
+	{regexp.MustCompile(`ProbeTarget\{|\.request\b[\w.]* =`), "transport/probetarget.go"},
+	{regexp.MustCompile(`\.CheckProbe\(|Pool\.(Probe|LookUp)\b`), "tools/ask/probe.go"},
+}
+
+func TestNothingElseConnects(t *testing.T) {
+	for _, p := range packages(t) {
+		for _, name := range slices.Concat(p.GoFiles, p.IgnoredGoFiles) {
+			if strings.HasSuffix(name, "_test.go") {
+				continue
+			}
+			code, err := os.ReadFile(filepath.Join(p.Dir, name))
+			if err != nil {
+				t.Fatal(err)
+			}
+			file := strings.TrimPrefix(p.ImportPath, "pvelens/") + "/" + name
+			for _, way := range waysOut {
+				if found := way.pattern.Find(code); found != nil && !slices.Contains(strings.Fields(way.files), file) {
+					t.Errorf("%s uses %s", file, found)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package ask_test
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/probe"
+	"pvelens/tools/show"
+)
+
+func describeProbe(r probe.Result) string {
+	text := string(r.Outcome) + show.If(r.Status != 0, fmt.Sprint(" ", r.Status))
+	if c := r.Certificate; c != nil {
+		text += " tls" + show.If(!c.Trusted, " untrusted") + show.If(!c.FitsName, " misnamed") + show.If(c.NotAfter.Before(time.Now()), " expired")
+	}
+	return text
+}
+
+func TestProbesOfRealNginxAndDnsmasq(t *testing.T) {
+	backend := siteLab(t)
+	if backend == nil {
+		return
+	}
+	t.Setenv("HTTPS_PROXY", "http://127.0.0.1:81")
+	backend.Profile.Deadline = time.Hour
+	s := sessionOf(t, backend)
+	handshake := labRequest("login.example.com", 443)
+	handshake.HandshakeOnly = true
+	for r, want := range map[probe.Request]string{
+		labRequest("ok.example.com", 443):         "answered 200 tls",
+		labRequest("ok-split.example.com", 443):   "answered 200 tls",
+		labRequest("ok.example.org", 443):         "answered 200 tls misnamed",
+		labRequest("expired.example.com", 443):    "answered 200 tls expired",
+		labRequest("selfsigned.example.com", 443): "answered 200 tls untrusted",
+		labRequest("moved.example.com", 443):      "answered 302 tls",
+		labRequest("dead.example.com", 443):       "answered 502 tls",
+		labRequest("closes.example.com", 443):     "no_response tls",
+		labRequest("unknown.example.com", 443):    "tls_failed",
+		labRequest("ok.example.com", 80):          "tls_failed",
+		labRequest("ok.example.com", 81):          "refused",
+		handshake:                                 "connected tls",
+		requestTo("host/"+labAddress, labAddress): "answered 200",
+		requestTo("host/10.20.2.2", "10.20.2.2"):  "unreachable",
+	} {
+		if got := s.Probe(nil, r); describeProbe(got) != want {
+			t.Errorf("%+v: got %q (%v), want %q", r, describeProbe(got), got.Err, want)
+		}
+	}
+	for _, own := range []string{"10.20.0.2", "10.20.1.2"} {
+		if s.MayProbe(nil, requestTo("host/"+own, own)) == nil {
+			t.Errorf("%s is on this computer, but may be probed", own)
+		}
+	}
+	for name, want := range map[string]string{
+		"ok.example.com":       "{resolved [10.20.0.60]}",
+		"ok-split.example.com": "{resolved [203.0.113.7]}",
+		"gone.example.com":     "{no_such_name []}", // the search domain would resolve it
+		"ok.lan":               "{lookup_failed []}",
+	} {
+		if got := fmt.Sprint(s.LookUp(name)); got != want {
+			t.Errorf("%s: got %s, want %s", name, got, want)
+		}
+	}
+	log, err := os.ReadFile("/run/access.log")
+	must(t, err)
+	client, _, _ := strings.Cut(string(log), " ")
+	if !s.Pool.IsLocal(netip.MustParseAddr(client)) || strings.Contains(string(log), " 401 ") || strings.Contains(string(log), "/next") {
+		t.Errorf("nginx logged:\n%s", log)
+	}
+}
+
+// This benchmark is a test because it needs namespaces. Run it with -v.
+func TestProbesBesideBlackboxExporter(t *testing.T) {
+	exporter := os.Getenv("PVELENS_TEST_BLACKBOX")
+	if exporter == "" {
+		t.Skip("set PVELENS_TEST_BLACKBOX to the path of prometheus-blackbox-exporter")
+	}
+	backend := siteLab(t)
+	if backend == nil {
+		return
+	}
+	const modules = `modules:
+  default: {prober: http, timeout: 4s}
+  tuned:
+    prober: http
+    timeout: 4s
+    http: {valid_status_codes: [200, 302, 401], follow_redirects: false, tls_config: {insecure_skip_verify: true}}
+`
+	must(t, os.WriteFile("/run/blackbox.yml", []byte(modules), 0o600))
+	startServer(t, "9115", exporter, "--config.file=/run/blackbox.yml", "--log.level=error")
+	var names []string
+	for kind, count := range map[string]int{"ok": 130, "hangs": 20, "dead": 10, "login": 10, "moved": 10, "selfsigned": 10, "expired": 10} {
+		for i := range count {
+			names = append(names, fmt.Sprintf("%s-%d.example.com", kind, i))
+		}
+	}
+	measure := func(tool string, verdict func(name string) string) map[string]int {
+		start, counts := time.Now(), map[string]int{}
+		for i, v := range ask.Each(names, verdict) {
+			kind, _, _ := strings.Cut(names[i], "-")
+			counts[kind+": "+v]++
+		}
+		t.Logf("%s: %.2f s", tool, time.Since(start).Seconds())
+		for _, v := range slices.Sorted(maps.Keys(counts)) {
+			t.Logf("%5d %s", counts[v], v)
+		}
+		return counts
+	}
+	s := sessionOf(t, backend)
+	counts := measure("pvelens", func(name string) string {
+		return string(s.LookUp(name).Outcome) + " " + describeProbe(s.Probe(nil, labRequest(name, 443)))
+	})
+	if counts["ok: resolved answered 200 tls"] != 130 || counts["hangs: resolved timed_out tls"] != 20 {
+		t.Error("hanging sites affected the others")
+	}
+	for _, module := range []string{"default", "tuned"} {
+		measure("exporter, "+module, func(name string) string {
+			response, err := http.Get("http://127.0.0.1:9115/probe?module=" + module + "&target=https://" + name)
+			if err != nil {
+				return err.Error()
+			}
+			defer response.Body.Close()
+			metrics, _ := io.ReadAll(response.Body)
+			return show.Either(strings.Contains(string(metrics), "\nprobe_success 1"), "up", "down")
+		})
+	}
+}

@@ -1,0 +1,216 @@
+package transport
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/netip"
+	"reflect"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pvelens/allowlist"
+	"pvelens/profiles"
+)
+
+// A probeRig has a dialer and a resolver that count their calls and use no network.
+type probeRig struct {
+	*Pool
+	profile        profiles.Profile
+	dials, queries atomic.Int32
+}
+
+// newProbeRig answers each request with respond's text, and hangs if that is empty.
+func newProbeRig(t *testing.T, respond func(request string) string) *probeRig {
+	rig := &probeRig{profile: profiles.Profile{
+		Probe: true, ProbeDomains: []string{"example.com"}, ProbeExclude: []string{"private.example.com"},
+		PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")},
+	}}
+	rig.Pool = New(Options{Audit: MemoryAudit(), Dial: func(context.Context, string, string) (net.Conn, error) {
+		rig.dials.Add(1)
+		client, server := net.Pipe()
+		go func() {
+			defer server.Close()
+			request := make([]byte, 4096)
+			n, _ := server.Read(request)
+			if response := respond(string(request[:n])); response != "" {
+				io.WriteString(server, response)
+			} else {
+				io.Copy(io.Discard, server)
+			}
+		}()
+		return client, nil
+	}})
+	rig.resolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		rig.queries.Add(1)
+		return nil, errors.New("only recorded")
+	}}
+	rig.interfaces.expires, rig.interfaces.networks = time.Now().Add(time.Hour), []netip.Prefix{netip.MustParsePrefix("172.17.0.1/16")}
+	t.Cleanup(func() { rig.Close() })
+	return rig
+}
+
+const probedSite, responseOK = "10.0.0.5:80", "HTTP/1.1 200 OK\r\n\r\n"
+
+func respondWith(text string) func(string) string { return func(string) string { return text } }
+
+func siteRequest(address, name string) ProbeRequest {
+	return ProbeRequest{Address: netip.MustParseAddrPort(address), Name: name, Machine: []string{"guest/103"}, Verify: func(netip.Addr) error { return nil }}
+}
+
+// send ignores a refusal, as a careless caller would.
+func (rig *probeRig) send(ctx context.Context, r ProbeRequest) (ProbeResult, error) {
+	target, _ := rig.CheckProbe(&rig.profile, r)
+	return rig.Probe(ctx, target)
+}
+
+func TestRefusedTargetsAreNeverDialled(t *testing.T) {
+	rig := newProbeRig(t, respondWith(responseOK))
+	want := func(dials int32, r ProbeRequest) {
+		t.Helper()
+		if _, err := rig.send(t.Context(), r); rig.dials.Swap(0) != dials || (err == nil) != (dials == 1) {
+			t.Errorf("%s %q: want %d dials; error: %v", r.Address, r.Name, dials, err)
+		}
+	}
+	for address := range strings.FieldsSeq(`127.0.0.1:80 [::1]:80 [::ffff:127.0.0.1]:80 0.0.0.0:80 [::]:80 169.254.169.254:80
+		[fe80::1]:80 [fd00::5%eth0]:80 224.0.0.1:80 [ff02::1]:80 255.255.255.255:80 100.100.100.200:80 [fd00:ec2::254]:80
+		172.17.0.1:80 [::ffff:172.17.0.2]:80 10.0.0.5:0 10.0.0.5:22 10.0.0.5:515 10.0.0.5:9100 10.0.0.5:9107`) {
+		want(0, siteRequest(address, ""))
+	}
+	for _, name := range []string{"a\r\nCookie: b", "a\n", "a/b", "a b", "u@a", "a:1", "*.example.com", "a..b", strings.Repeat("a", 254), "private.example.com", "Private.example.com"} {
+		want(0, siteRequest(probedSite, name))
+	}
+	for _, verify := range []func(netip.Addr) error{nil, func(netip.Addr) error { return errors.New("another machine's") }} {
+		r := siteRequest(probedSite, "")
+		r.Verify = verify
+		want(0, r)
+	}
+	want(1, siteRequest("[fd00::5]:9108", "wiki.example.com"))
+	rig.profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/24")}
+	want(0, siteRequest("10.0.1.5:80", ""))
+	want(1, siteRequest(probedSite, ""))
+	rig.profile.Probe = false
+	want(0, siteRequest(probedSite, ""))
+}
+
+func TestProbeTargetCannotBeForged(t *testing.T) {
+	for field := range reflect.TypeFor[ProbeTarget]().Fields() {
+		if field.IsExported() {
+			t.Errorf("%s is exported", field.Name)
+		}
+	}
+	recheck := dialerFor(netip.MustParseAddrPort(probedSite)).ControlContext
+	for _, address := range []string{probedSite, "10.0.0.5:81", "10.0.0.6:80"} {
+		if err := recheck(t.Context(), "tcp4", address, nil); (err == nil) != (address == probedSite) {
+			t.Errorf("%s: %v", address, err)
+		}
+	}
+}
+
+func TestOnlyTheOwnersDomainsAreLookedUp(t *testing.T) {
+	rig := newProbeRig(t, nil)
+	for name, want := range map[string]bool{
+		"example.com": true, "a.b.example.com": true,
+		"notexample.com": false, "example.com.other.test": false, "com": false, "private.example.com": false, "-a b.example.com": false,
+	} {
+		for _, rig.profile.Probe = range []bool{true, false} {
+			if _, err := rig.LookUp(t.Context(), &rig.profile, name); (rig.queries.Swap(0) > 0) != (want && rig.profile.Probe) {
+				t.Errorf("%s, with probe = %v: %v", name, rig.profile.Probe, err)
+			}
+		}
+	}
+}
+
+func TestAProbeIsOneFixedRequest(t *testing.T) {
+	for response, status := range map[string]int{
+		"HTTP/1.1 302 Found\r\nLocation: http://10.0.0.6/\r\n\r\n":              302,
+		"HTTP/1.1 103 Early Hints\r\n\r\n" + responseOK:                         200,
+		"HTTP/1.0 502 Bad Gateway\n\n" + strings.Repeat("x", 2*maxBody):         502,
+		"HTTP/1.1 200 OK\r\nX: " + strings.Repeat("x", maxHeaders) + "\r\n\r\n": 0,
+		"SSH-2.0-OpenSSH\r\n": 0,
+	} {
+		rig := newProbeRig(t, func(request string) string {
+			if request != "GET / HTTP/1.1\r\nHost: wiki.example.com\r\nUser-Agent: pvelens-probe\r\nAccept: text/html\r\nConnection: close\r\n\r\n" {
+				t.Errorf("sent %q", request)
+			}
+			return response
+		})
+		got, err := rig.send(t.Context(), siteRequest(probedSite, "wiki.example.com"))
+		if err != nil || got.Status != status || rig.dials.Load() != 1 || rig.queries.Load() != 0 {
+			t.Errorf("%.30q: %+v, %v, %d dials, %d queries", response, got, err, rig.dials.Load(), rig.queries.Load())
+		}
+	}
+}
+
+func TestNoProbeWithoutAuditOrFromARecording(t *testing.T) {
+	for name, change := range map[string]func(*Options){
+		"unwritable log": func(o *Options) { o.Audit = nil },
+		"recording": func(o *Options) {
+			o.Answer = func(context.Context, *Host, allowlist.Command) (Result, error) { return Result{}, nil }
+		},
+	} {
+		rig := newProbeRig(t, respondWith(responseOK))
+		change(&rig.opt)
+		_, probeErr := rig.send(t.Context(), siteRequest(probedSite, ""))
+		_, lookupErr := rig.LookUp(t.Context(), &rig.profile, "example.com")
+		if probeErr == nil || lookupErr == nil || rig.dials.Load()+rig.queries.Load() > 0 {
+			t.Errorf("%s: %v, %v", name, probeErr, lookupErr)
+		}
+	}
+}
+
+func TestCloseEndsAProbeAndWaitsForItsAuditLine(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		rig, start := newProbeRig(t, respondWith("")), time.Now()
+		go func() {
+			if got, err := rig.send(AskedBy(t.Context(), Asker{Tool: "status"}), siteRequest(probedSite, "a.lan")); err == nil {
+				t.Errorf("a cancelled probe has a verdict: %+v", got)
+			}
+		}()
+		synctest.Wait()
+		l := rig.opt.Audit.Lines()[0]
+		if got := fmt.Sprintln(l.Event, l.Tool, l.Node, l.Form, l.Values); got != "allowed status guest/103 probe-get map[address:10.0.0.5:80 name:a.lan vmid:103]\n" {
+			t.Error(got)
+		}
+		rig.Close()
+		if lines := rig.opt.Audit.Lines(); len(lines) != 2 || lines[1].Code != Cancelled || time.Since(start) > 0 {
+			t.Errorf("after %s: %+v", time.Since(start), lines)
+		}
+		synctest.Wait()
+	})
+}
+
+func TestHangingSitesCostAtMostTwoTimeouts(t *testing.T) {
+	for _, c := range []struct{ hanging, answered, timedOut, timeouts int }{{20, 180, 20, 1}, {200, 0, 2 * maxPortProbes, 2}} {
+		synctest.Test(t, func(t *testing.T) {
+			rig := newProbeRig(t, func(request string) string {
+				if strings.Contains(request, "hangs-true") {
+					return ""
+				}
+				return responseOK
+			})
+			var answered, timedOut atomic.Int32
+			var all sync.WaitGroup
+			start := time.Now()
+			for i := range 200 {
+				all.Go(func() {
+					if got, _ := rig.send(t.Context(), siteRequest(probedSite, fmt.Sprint("hangs-", i < c.hanging))); got.Status != 0 {
+						answered.Add(1)
+					} else if got.TimedOut {
+						timedOut.Add(1)
+					}
+				})
+			}
+			all.Wait()
+			if took := time.Since(start); int(answered.Load()) != c.answered || int(timedOut.Load()) != c.timedOut || took != time.Duration(c.timeouts)*probeTimeout(&rig.profile) {
+				t.Errorf("%+v: %d answered and %d timed out in %s", c, answered.Load(), timedOut.Load(), took)
+			}
+		})
+	}
+}
