@@ -214,3 +214,17 @@ func TestHangingSitesCostAtMostTwoTimeouts(t *testing.T) {
 		})
 	}
 }
+
+func TestANamedHostHasAPeerOnlyAfterLogin(t *testing.T) {
+	s := newServer(t).start()
+	h := s.hostOf("nas")
+	address := net.JoinHostPort(h.Target.HostName, fmt.Sprint(h.Target.Port))
+	h.KnownHosts = []byte(strings.ReplaceAll(string(h.KnownHosts), h.Target.HostName, "nas"))
+	h.Target.HostName = "nas"
+	p := poolWith(t, Options{Dial: func(_ context.Context, network, _ string) (net.Conn, error) { return net.Dial(network, address) }})
+	before := p.Peer(t.Context(), h)
+	_, err := p.Run(t.Context(), h, clock(t))
+	if after := p.Peer(t.Context(), h); err != nil || before.IsValid() || !after.IsLoopback() {
+		t.Errorf("%s, then %s: %v", before, after, err)
+	}
+}

@@ -15,8 +15,8 @@ var waysOut = []struct {
 	files   string
 }{
 	{
-		regexp.MustCompile(`\.Dial|net\.(Lookup|Resolve|DefaultResolver|Listen(Packet|UDP|IP))|\.(Socket|Sendto)\(|\.SendMail`),
-		"transport/dial.go transport/probe.go transport/pool.go transport/system_unix.go transport/system_windows.go tools/notify/mail.go",
+		regexp.MustCompile(`\.Dial|net\.(Resolve\w+Addr|DefaultResolver|Listen(Packet|UDP|IP))|\.(AF_INET|AF_PACKET)|\.Lookup(Host|IP|NetIP|Addr|CNAME|MX|NS|SRV|TXT)|\.SendMail`),
+		"transport/dial.go transport/probe.go transport/system_unix.go transport/system_windows.go tools/notify/mail.go",
 	},
 	{
 		regexp.MustCompile(`http\.(Client|Transport|DefaultClient|DefaultTransport|Get|Head|Post|PostForm)\b|httputil`),

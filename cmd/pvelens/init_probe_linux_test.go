@@ -27,7 +27,7 @@ func TestInitProbesOnlyAfterAYesInATerminal(t *testing.T) {
 		}
 		return fmt.Sprint(p.Probe, p.ProbeDomains)
 	}
-	for typed, want := range map[string]string{"y\ny\n": "true [example.com]", "y\n": "true []", "\ny\n": "false []", "\x04": "false []"} {
+	for typed, want := range map[string]string{"y\ny\n": "true [example.org]", "y\n": "true []", "\ny\n": "false []", "\x04": "false []"} {
 		user, program := openTerminal(t)
 		fmt.Fprint(user, typed, strings.Repeat("\n", mostDomainQuestions))
 		if got := settings(stdio{program, program, program}); got != want {

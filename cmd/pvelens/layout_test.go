@@ -92,6 +92,7 @@ var mayImportInternal = map[string]string{
 	"redact":       "",
 	"logtext":      "show redact",
 	"normal":       "routes estate show procfs services",
+	"probe":        "",
 	"procfs":       "parse",
 	"recent":       "ask parse show services",
 	"reply":        "../allowlist",
@@ -108,7 +109,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools":         "routes sites baseline deps guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
-	"tools/ask":     "routes logscope procfs reply",
+	"tools/ask":     "routes logscope probe procfs reply",
 	"tools/history": "reply",
 	"tools/judge":   "normal procfs reply servicelist services",
 	"tools/scan":    "routes sites logread baseline normal reply routine services survey",
@@ -135,7 +136,7 @@ var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/firewall", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
 	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
-	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/routes",
+	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/probe", "pvelens/tools/internal/routes",
 }
 
 func TestImportsFollowTheLayout(t *testing.T) {
