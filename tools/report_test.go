@@ -16,7 +16,7 @@ import (
 )
 
 // A report asks the nodes nothing twice, and beside what an audit asks only who has
-// which address, the nodes' usage history, and their sensors, serial numbers and ISO images.
+// which address, the sites, the nodes' usage history, and their sensors, serial numbers and ISO images.
 func TestReportCostsAnAudit(t *testing.T) {
 	asked := func(tool Tool) map[string]int {
 		env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
@@ -35,7 +35,8 @@ func TestReportCostsAnAudit(t *testing.T) {
 	for form, times := range asked(ReportTool) {
 		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history"}, func(f string) bool { return form[len("pve1"):] == f })
 		inventory := slices.Contains([]string{" board-sensors", " gpu-sensors", " disk-serials", " local-templates"}, form[len("pve1"):])
-		if times > audit[form] && !((addresses || inventory) && times == 1) {
+		sites := slices.Contains([]string{" lxc-automounts", " lxc-proxy-files", " lxc-nginx-routes"}, form[len("pve1"):])
+		if times > audit[form] && !((addresses || inventory || sites) && times == 1) {
 			t.Errorf("%s was asked %d times, in an audit %d times", form, times, audit[form])
 		}
 	}
