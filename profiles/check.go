@@ -50,6 +50,7 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 		return err
 	})
 	c.probe(p)
+	c.sites(p.Sites)
 	p.ConnectTimeout = c.duration("connect_timeout", raw.ConnectTimeout, 5*time.Second, 100*time.Millisecond, 5*time.Minute)
 	p.Deadline = c.duration("deadline", raw.Deadline, defaultDeadline, time.Second, time.Hour)
 	c.ignore(p.Ignore)

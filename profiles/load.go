@@ -129,6 +129,7 @@ var forms = map[string]string{
 	"probe":                `true or false`,
 	"probe_domains":        `a list of domains without a wildcard, such as ["example.com", "lan"]`,
 	"probe_exclude":        `a list such as ["wiki.example.com", "*.lab.example.com", "10.0.0.5:8080", "103"]`,
+	"sites":                `a list such as ["https://wiki.example.com -> http://103:8080"]`,
 	"connect_timeout":      `a duration from "100ms" to "5m", such as "5s"`,
 	"deadline":             `a duration from "1s" to "1h" and not below connect_timeout, such as "20s"`,
 	"ignore":               `a list of CODE, CODE:SUBJECT or CODE:tag:TAG, such as ["SNAPSHOT_OLD:immich"]`,

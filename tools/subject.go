@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
@@ -23,6 +24,9 @@ type resolvedSubject struct {
 
 func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 	s.Whole = true
+	if listed, ok := sites.FindListed(s, text); ok {
+		text = listed.Upstreams[0].String()
+	}
 	lookup := s.Isolated() // trouble with other machines does not concern the subject
 	inv, invErr := lookup.Inventory(scan.Needs)
 	if invErr != nil && len(s.Dockers) == 0 {
