@@ -20,6 +20,8 @@ type Doctor struct {
 	Nodes []estate.Checkup `json:"nodes"`
 	// Settings are problems in the profile, the notify file and the accepted findings.
 	Settings []estate.Step `json:"settings,omitempty"`
+	// ProbeTargets is empty unless probing is on.
+	ProbeTargets []probeTarget `json:"probe_targets,omitempty"`
 }
 
 // Tables shows the check-ups to people, a table a host.
@@ -59,6 +61,7 @@ func (d *Doctor) Tables() []show.Table {
 		}
 		out = append(out, t)
 	}
+	out = append(out, d.targetTables()...)
 	if len(d.Settings) > 0 {
 		out = append(out, show.Table{Title: "Configuration:", Notes: stepNotes(d.Settings)})
 	}
@@ -113,6 +116,7 @@ func Diagnose(ctx context.Context, env *ask.Env, profile string, resolveOnly boo
 		}
 	}
 	if !resolveOnly {
+		out.listTargets(s.Isolated())
 		out.checkIgnores(s)
 		out.checkAcceptances(s.Isolated())
 	}

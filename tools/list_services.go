@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/servicelist"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 )
 
@@ -20,6 +21,8 @@ type ServiceList struct {
 	NotInspected     []servicelist.Gap `json:"not_inspected"`
 	MoreNotInspected int               `json:"more_not_inspected,omitempty"`
 	LinkNote         string            `json:"link_note,omitempty"`
+	Sites            []uptime.Row      `json:"sites,omitempty"`
+	MoreSites        int               `json:"more_sites,omitempty"`
 
 	now     time.Time
 	summary string
@@ -39,7 +42,7 @@ type listServicesIn struct {
 
 var listServices = Define("list_services", "List services with their ports and links",
 	"Lists what runs on nodes, in guests and on Docker hosts, one row per port, with state, reach from the LAN and web link. "+
-		"Services that are not running come first. Ports are never probed.",
+		"Services that are not running come first. Probes sites if allowed.",
 	func(s *ask.Session, in listServicesIn) (*ServiceList, error) {
 		scope, err := newServiceScope(s, in)
 		if err != nil {
@@ -56,7 +59,10 @@ var listServices = Define("list_services", "List services with their ports and l
 		out.InShort = show.Join(" ", out.summary, countNotInspected(out.NotInspected), servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.LinkNote = servicelist.LinkNote(out.Items)
+		out.Sites = scope.askSites(s, hosts, rows)
 		if inBrief(s) {
+			kept := min(len(out.Sites), mostBriefSites)
+			out.Sites, out.MoreSites = out.Sites[:kept], len(out.Sites)-kept
 			show.Without(out.Items, "unit", "node")
 			for i, gap := range out.NotInspected {
 				kept := min(len(gap.Hosts), mostHostsPerGap)
@@ -66,7 +72,10 @@ var listServices = Define("list_services", "List services with their ports and l
 		return out, nil
 	})
 
-const mostHostsPerGap = 8
+const (
+	mostHostsPerGap = 8
+	mostBriefSites  = 3
+)
 
 func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap, port int) string {
 	where := map[string]bool{}
@@ -116,5 +125,5 @@ func (l *ServiceList) Tables() []show.Table {
 	for _, gap := range l.NotInspected {
 		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))
 	}
-	return append(servicelist.Tables(l.Items, l.now), footer)
+	return slices.Concat(servicelist.Tables(l.Items, l.now), uptime.Tables(l.Sites), []show.Table{footer})
 }

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -34,6 +35,10 @@ type DiagnosisReport struct {
 	// Recent lists the subject's latest tasks and changes, newest first.
 	Recent     []estate.Event `json:"recent"`
 	MoreRecent int            `json:"more_recent,omitempty"`
+	// Sites holds the results of probes.
+	Sites []uptime.Row `json:"sites,omitempty"`
+
+	outage string // a clause about the first site that fails
 }
 
 // NeedsYou reports whether a problem was found.
@@ -122,7 +127,7 @@ func (r *DiagnosisReport) finished() *DiagnosisReport {
 		r.Causes[i].Role = cmp.Or(cause.Role, string(trace.RoleOf(cause)))
 	}
 	r.InShort = r.Headline()
-	if b := r.FirstBreak; b != nil && b.Code == "" {
+	if b := r.FirstBreak; b != nil && b.Code == "" && r.outage == "" {
 		r.InShort += " " + b.Who + ": " + b.What
 	} else {
 		r.InShort = show.Join(" ", r.InShort, judge.Urgent(r.needs(), mostInShort-len(r.InShort)))

@@ -29,8 +29,8 @@ type labFault struct {
 	vmid           int
 	cause, repair  string
 	broken, healed probe
-	// right holds without log access, and logged with it.
-	right, logged []inquiry
+	// right holds without log access, and logged with it. probed holds with probing on.
+	right, logged, probed []inquiry
 }
 
 func asks(question string, conditions ...string) inquiry { return inquiry{question, conditions} }
@@ -138,6 +138,7 @@ var labFaults = []labFault{
 			breaksAt("wiki", "guest/103", "service"),
 			suspects("http://10.20.0.101/", "postgresql"),
 		},
+		probed: onlyItem("10.20.0.101 returns 500, because postgresql in CT 103 (db) is not running"),
 	},
 	{
 		name: "PHP-FPM is stopped", vmid: labWiki,
@@ -149,6 +150,7 @@ var labFaults = []labFault{
 			suspects("http://10.20.0.102/", "php-fpm"),
 			suspects("http://10.20.0.101/", "php-fpm"),
 		},
+		probed: onlyItem("10.20.0.101 returns 502, because php-fpm in CT 102 (wiki) is not running"),
 	},
 	{
 		name: "the queue is recreated without its .env", vmid: labApps,
@@ -180,6 +182,7 @@ var labFaults = []labFault{
 		broken: probe{labProxy, "curl -so /dev/null 127.0.0.1; " + wikiAnswers("500").script, "500"},
 		healed: wikiAnswers("200"),
 		right:  []inquiry{alarms(``), noCause("wiki")},
+		probed: onlyItem("10.20.0.101 returns 500"),
 		logged: []inquiry{quotes("wiki", "postgresql in CT 103", `password authentication failed for user "wiki"`)},
 	},
 }
@@ -189,10 +192,14 @@ type labOwner struct {
 	lab     *realLab
 	history string
 	ahead   time.Duration
+	// responses switches probing on.
+	responses string
 }
 
 func (o *labOwner) env(t *testing.T) *ask.Env {
-	env := asktest.Replay(t, o.lab.scenario(t, time.Now().Add(o.ahead)), fixtures.Options{})
+	sc := o.lab.scenario(t, time.Now().Add(o.ahead))
+	sc.Probes = o.responses
+	env := asktest.Replay(t, sc, fixtures.Options{})
 	backend, err := env.Open("")
 	if err != nil {
 		t.Fatal(err)
@@ -231,6 +238,7 @@ func TestRealServices(t *testing.T) {
 		noCause("http://10.20.0.101/", `.verdict == "ok"`, `.possible_causes == null`),
 	)
 	owner.readsLogs(t, quietLogs...)
+	owner.probes(t, alarms(``))
 	for _, fault := range slices.Concat(labFaults, unknownPrograms) {
 		t.Run(fault.name, func(t *testing.T) {
 			if fault.logged != nil {
@@ -240,6 +248,7 @@ func TestRealServices(t *testing.T) {
 			l.await(t, fault.broken)
 			owner.after(t, 10*time.Minute, fault.right...)
 			owner.readsLogs(t, fault.logged...)
+			owner.probes(t, fault.probed...)
 			l.do(t, fault.vmid, fault.repair)
 			l.await(t, fault.healed)
 			owner.after(t, time.Hour, healthyLab...)

@@ -51,6 +51,7 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
 		addServices(s, l, r)
+		r.Sites = l.Sites
 		r.Usage = usageChartsOf(s, l)
 		r.Status = *l.Status(s)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})

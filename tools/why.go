@@ -68,6 +68,8 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 			}
 		},
 	)
+	asked := source.askSites(target, text)
+	target.Probed = slices.ContainsFunc(asked, wasAsked)
 	outcome := trace.Follow(source, target)
 	if locate.IsName(target, text) && (outcome.FirstBreak == nil || target.Machine.State == services.Stopped) {
 		// Something else of that name may be meant, which is worth entering the other guests.
@@ -75,8 +77,9 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 		outcome = trace.Follow(source, target)
 	}
 	report.describe(target, facts, outcome)
+	report.addSites(asked, s.Judged)
 	report.addLogs(s, outcome)
-	report.Verdict = report.verdict(facts.Complete && !outcome.Unproven)
+	report.Verdict = report.verdict(facts.Complete && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite()))
 	report.addLeads(s, inv, target, outcome)
 	report.OtherMatches = show.Each(source.directory.Namesakes(target, text), describeMatch)
 	if n := source.directory.Unentered(); n > 0 {
@@ -183,6 +186,8 @@ func (r *DiagnosisReport) Headline() string {
 	isRemote := r.DependencyNote != "" && len(r.Path) == 0
 	isOff := slices.ContainsFunc(r.Path, func(s trace.Step) bool { return s.State == trace.Off })
 	switch {
+	case r.outage != "":
+		return r.outageHeadline()
 	case isRemote && len(r.Causes) == 0:
 		return opening + "no problem found on its clients; the server itself was not inspected."
 	case b != nil && len(b.Via) > 0:

@@ -94,7 +94,7 @@ func diagnosis(t *testing.T, env *ask.Env) (all []string) {
 
 // withoutBaseline removes what a recording does not hold.
 func withoutBaseline(sc fixtures.Scenario) fixtures.Scenario {
-	sc.Baseline = ""
+	sc.Baseline, sc.Probes = "", ""
 	return sc
 }
 

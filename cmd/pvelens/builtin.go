@@ -45,13 +45,28 @@ func (a *app) selectableProfiles() []string {
 	return show.AppendOnce(a.profileNames(), outageName)
 }
 
+// demoProbes holds the simulated responses of the demo's sites.
+const demoProbes = `
+192.168.1.31:443 zigbee.example.com 502 ms=9
+192.168.1.27:8080 * refused
+* cloud.example.com 302 ms=142
+* jellyfin.example.com 302 ms=24
+* photos.example.com 200 ms=38
+192.168.1.31:443 * 200 ms=17
+192.168.1.11:8006 * 200 ms=11 cert=-2022h..138h
+* * 200 ms=6
+lookup * 192.168.1.31
+`
+
 // builtInBackend queries an embedded cluster. Its audit log is in memory.
 func (a *app) builtInBackend(name string) *ask.Backend {
 	cluster, folder := fixtures.HomelabOnline, demoName
 	if name == outageName {
 		cluster, folder = fixtures.Homelab, outageHistory
 	}
-	b := replay.Backend(cluster(), &profiles.Profile{
+	sc := cluster()
+	sc.Probes = demoProbes
+	b := replay.Backend(sc, &profiles.Profile{
 		Name: name, SSHUser: "root", Resolver: "builtin", Transport: "ssh", PermittedNetworks: []netip.Prefix{netip.MustParsePrefix("192.168.1.0/24")},
 		ConnectTimeout: demoTimeout, Deadline: demoTimeout, Logs: profiles.LogAccess{All: true},
 	}, transport.MemoryAudit(), nil)

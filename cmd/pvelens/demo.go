@@ -71,7 +71,7 @@ func (s *page) statusExcerpt(r *judge.Status) {
 	s.needs(shown)
 	fmt.Fprintf(s, "  and %d more\n\n", len(r.Needs)-len(shown))
 	for _, remark := range r.Fine {
-		if remark.About == judge.AboutGuests || remark.About == judge.AboutBackups {
+		if remark.About == judge.AboutGuests || remark.About == judge.AboutSites || remark.About == judge.AboutBackups {
 			s.line(remark.About, show.Bold, remark.Text)
 		}
 	}

@@ -101,6 +101,8 @@ var mayImportInternal = map[string]string{
 	"services":     "routes estate show procfs",
 	"routes":       "procfs",
 	"shelltest":    "",
+	"sitecheck":    "ask estate history parse show baseline deps probe procfs routes services sites uptime",
+	"uptime":       "show probe routes services",
 	"sites":        "ask estate parse show procfs routes services",
 	"survey":       "ask estate judge parse show firewall procfs services",
 	"trace":        "routes estate judge parse show userinput deps locate procfs services",
@@ -108,12 +110,12 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools":         "routes sites baseline deps guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
 	"tools/ask":     "routes logscope probe procfs reply",
+	"tools":         "sitecheck uptime routes sites baseline deps guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
 	"tools/history": "reply",
-	"tools/judge":   "normal procfs reply servicelist services",
-	"tools/scan":    "routes sites logread baseline normal reply routine services survey",
-	"tools/web":     "logscope servicelist",
+	"tools/judge":   "probe uptime normal procfs reply servicelist services",
+	"tools/scan":    "sitecheck uptime routes sites logread baseline normal reply routine services survey",
+	"tools/web":     "uptime logscope servicelist",
 }
 
 func init() {

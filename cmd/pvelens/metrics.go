@@ -93,6 +93,7 @@ func writeUsageMetrics(w io.Writer, r *judge.Report) error {
 		sample(s, "pvelens_temperature_celsius", &t.Celsius, temperatureHelp)
 	}
 	sampleInventory(profile, r)
+	sampleSites(profile, r)
 	_, err := io.WriteString(w, all.String())
 	return err
 }

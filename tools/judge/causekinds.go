@@ -289,6 +289,27 @@ func nestingCause(guest string) causeID { return causeID("nesting " + guest) }
 // nvidiaDevicesCause is an NVIDIA driver that has not created the devices that a guest is given.
 func nvidiaDevicesCause(t *Target) causeID { return causeID("nvidia devices " + t.Subject) }
 
+// --- Sites ---
+
+// findingCause is the fault that one particular finding reports.
+func findingCause(f *Finding) causeID {
+	return causeID("finding " + f.Code + " " + f.Subject + " " + f.Key)
+}
+
+// siteServerCause is the unknown fault of a service that has sites.
+func siteServerCause(subject, unit string) causeID { return causeID("server " + subject + " " + unit) }
+
+// siteNamesCause is whatever keeps this computer from finding sites by name.
+func siteNamesCause() causeID { return causeID("site names") }
+
+// servedCertificateCause is one certificate that a machine serves for several sites.
+func servedCertificateCause(subject string, expiry int64) causeID {
+	return causeID(fmt.Sprint("certificate ", subject, " ", expiry))
+}
+
+// storedSitesCause stands for the causes that the stored findings about one proxy's sites have lost.
+func storedSitesCause(code, subject string) causeID { return causeID(code + " " + subject) }
+
 // --- Containers ---
 
 // runtimeCause is the fault that keeps a guest's Docker daemon from running.

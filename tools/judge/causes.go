@@ -127,6 +127,9 @@ func (f Finding) allLinks() causeLinks {
 	if rule.Down || failedStart {
 		links.symptomOf = append(slices.Clip(links.symptomOf), downCause(f.Subject))
 	}
+	if f.isAboutSite() && f.facts.ofSites == "" {
+		links.symptomOf = append(slices.Clip(links.symptomOf), storedSitesCause(f.Code, f.Subject))
+	}
 	if failedStart {
 		links.lastResort = []causeID{downCause(f.Subject)}
 	}

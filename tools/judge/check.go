@@ -49,6 +49,8 @@ type Check struct {
 	// PerNode marks a cluster check whose findings about one node, its guests and its storages
 	// do not depend on the other nodes.
 	PerNode bool
+	// Last marks a profile check that reads the findings of all others. Only a whole scan runs it.
+	Last bool
 }
 
 // A Target is what one run of a check examines. Its data is shared and must not be changed.

@@ -13,6 +13,7 @@ import (
 // this file recover them from the evidence; no other logic may read it.
 type findingFacts struct {
 	awaits       []string
+	ofSites      string // the predicate of its summary for several sites
 	firstFailure time.Time
 	errors       float64 // the value of an error counter
 	parts        int     // how many disks, ports or the like have failed

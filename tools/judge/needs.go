@@ -81,6 +81,7 @@ func newNeed(fault fault, names map[string]string) Need {
 	if fault.severity == Critical {
 		need.When = Today
 	}
+	need.leadWithSites(fault)
 	return need
 }
 
@@ -101,6 +102,9 @@ func (n *Need) include(fault fault, names map[string]string) {
 		}
 		n.About = show.AppendOnce(n.About, f.Subject)
 		n.Members = append(n.Members, FindingRef{f.Code, f.Subject})
+		if f.isAboutSite() { // the summary names it
+			continue
+		}
 		n.sayMore(prefix + f.Message)
 		worseThanCause := f.Severity.Rank() < fault.cause.Severity.Rank()
 		anotherPart := f.Key != fault.cause.Key && (f.Code == fault.cause.Code || f.Code == "GUEST_SERVICE_FAILED" || f.Code == "SERVICE_GONE") &&

@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 )
 
@@ -28,6 +29,7 @@ type Report struct {
 
 	Services             []servicelist.Row `json:"services"`
 	ServicesNotInspected []servicelist.Gap `json:"services_not_inspected"`
+	Sites                []uptime.Row      `json:"sites,omitempty"`
 	// Addresses holds the main IP address of each node and guest, by subject.
 	Addresses map[string]string `json:"-"`
 
@@ -207,6 +209,7 @@ func (l *Loss) lose(b estate.GuestBackup, storages []Space) {
 
 func (r *Report) Tables() []show.Table {
 	out := []show.Table{r.Status.Tables()[0].Noted(r.Careful...).Noted(estate.Prefixed("Not checked: ", r.NotKnown)...)}
+	out = append(out, uptime.Tables(r.Sites)...)
 	out = append(out,
 		show.TableOf("Nodes", r.Nodes, "node address() online cpus=cpu_count cpu_use=cpu_ratio >memory_used() memory_total=memory_total_bytes cluster",
 			r.nodeAddress, func(c Capacity) string { return show.Bytes(c.InUse()) }),

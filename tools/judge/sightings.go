@@ -13,7 +13,7 @@ func (r *ScanRecord) Listed(code, subject string) (listed []string) {
 			continue
 		}
 		for _, outcome := range result.candidates(estate.ThingOf(subject)) {
-			if outcome.Trace != nil && outcome.Subject == subject {
+			if outcome.Trace != nil && (outcome.Subject == subject || result.Scope == ScopeProfile) {
 				listed = append(listed, outcome.Trace.Listed...)
 			}
 		}

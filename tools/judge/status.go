@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 )
 
@@ -42,6 +43,7 @@ type Remark struct {
 const (
 	AboutNodes   = "Nodes"
 	AboutGuests  = "Guests"
+	AboutSites   = "Sites"
 	AboutBackups = "Backups"
 	AboutStorage = "Storage"
 )
@@ -87,6 +89,7 @@ type StatusFacts struct {
 	Findings []Finding
 	Guests   []estate.Guest
 	Clusters []StatusCluster
+	Sites    []uptime.Row
 	Leads    Leads
 	Record   ScanRecord
 	// Problems must name nodes by their Proxmox names.
@@ -214,6 +217,7 @@ func (v StatusFacts) overview() []Remark {
 	return slices.DeleteFunc([]Remark{
 		{AboutNodes, v.nodesOverview()},
 		{AboutGuests, v.guestsOverview()},
+		{AboutSites, uptime.Tally(v.Sites)},
 		{AboutBackups, v.backupsOverview()},
 		{AboutStorage, v.storageOverview()},
 	}, func(r Remark) bool { return r.Text == "" })

@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/routine"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -26,6 +27,8 @@ type Result struct {
 	Record   judge.ScanRecord
 	// Work is the routine work in progress, which Findings already allow for.
 	Work *routine.Work
+	// Sites is empty unless probing is on.
+	Sites []uptime.Row
 }
 
 // A Cluster holds the data of one cluster.

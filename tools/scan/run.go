@@ -74,6 +74,7 @@ func (r *runner) checkEverything() *Result {
 	r.checkAllHosts()
 	r.checkNodesWithoutClusterFS()
 	r.recordInventoryReads()
+	r.whole = true
 	return r.finish()
 }
 
@@ -109,6 +110,7 @@ type runner struct {
 	checks []registered
 	result *Result
 	base   Target // the fields that all targets share
+	whole  bool   // everything in the profile was checked
 
 	mu       sync.Mutex
 	findings []*judge.Finding
@@ -138,7 +140,7 @@ func newRunner(s *ask.Session, j judge.Judge, checks []registered, inv *ask.Inve
 }
 
 func (r *runner) inScope(scope judge.Scope) []registered {
-	return show.Only(r.checks, func(c registered) bool { return c.Scope == scope })
+	return show.Only(r.checks, func(c registered) bool { return c.Scope == scope && !c.Last })
 }
 
 func (r *runner) runAll(checks []registered, t Target) {
@@ -171,6 +173,9 @@ func (r *runner) finish() *Result {
 	result.Findings = judge.Findings(r.findings...)
 	r.explainRoutineWork()
 	judge.JoinLosses(result.Findings, result.Guests)
+	if r.whole {
+		r.checkLast()
+	}
 	result.Leads = r.findLeads()
 	for _, check := range r.checks {
 		outcomes := r.outcomes[check.ID]

@@ -29,6 +29,7 @@ func (r *Result) Status(s *ask.Session) *judge.Status {
 	facts := judge.StatusFacts{
 		Findings: r.Findings,
 		Guests:   r.Guests,
+		Sites:    r.Sites,
 		Leads:    r.Leads,
 		Record:   r.Record,
 		Problems: s.Gaps(),

@@ -16,6 +16,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -33,7 +34,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"memory": show.Memory, "percent": show.Share, "ratio": estate.Ratio, "schedule": schedule, "ticks": ticks,
 	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence, "pasted": judge.Pasted,
 	"readings": judge.Readings, "diskState": diskState, "diskReadings": diskReadings,
-	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes,
+	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes, "siteLabel": uptime.LabelOf,
 	"no":    func(b *bool) bool { return b != nil && !*b },
 	"scale": func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
 }).Parse(text))
@@ -134,6 +135,7 @@ func (v *view) sections() {
 			used, total = used+*u, total+*n.MemoryTotalBytes
 		}
 	}
+	add("sites", "Sites", len(v.Sites) > 0, uptime.Tally(v.Sites))
 	add("services", "Services", len(v.Services) > 0, v.Inventory.heading())
 	add("nodes", "Nodes and guests", len(v.Nodes) > 0, show.Memory(&used, &total)+" of memory in use")
 	fine := func(id, name string, there bool, says string) {

@@ -32,6 +32,8 @@ type Target struct {
 	WebName string
 	// Via lists the proxies whose routes led here, the outermost first.
 	Via []Hop
+	// Probed is set once one of its sites has been asked.
+	Probed bool
 }
 
 // IsMachine reports whether the machine as a whole is meant.

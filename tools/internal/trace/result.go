@@ -16,6 +16,8 @@ const (
 	Service    Stage = "service"
 	Mounts     Stage = "mounts"
 	Dependency Stage = "dependency"
+	// Site is added before the trace, if sites may be probed.
+	Site Stage = "site"
 	// Log is added after the trace, if logs may be read.
 	Log Stage = "log"
 )

@@ -306,7 +306,8 @@ func (w *walk) blindSpots(first *observation) (texts []string) {
 		texts = append(texts, "Whether the source of a mount was deleted: not all mount tables were read.")
 	}
 	texts = append(texts,
-		"Whether requests succeed: pvelens does not connect to services, and reads no configuration but the routes of proxies.",
+		show.Either(w.target.Probed, "Whether other requests succeed: a probe asks only for /, and does not log in.",
+			"Whether requests succeed: no probe was sent, and pvelens reads no configuration but the routes of proxies."),
 		"Firewalls "+show.If(m.Kind != services.Node, "inside the machine, ")+"on routers or on clients.")
 	if w.target.WebName != "" {
 		texts = append(texts, "Where "+show.ID(w.target.WebName)+" points: it was matched by name, not looked up in DNS.")

@@ -1,0 +1,68 @@
+package tools
+
+import (
+	"cmp"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/sitecheck"
+	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/survey"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+// A probeTarget is an address at which a site is asked.
+type probeTarget struct {
+	Site     string `json:"site"`
+	Upstream bool   `json:"upstream,omitempty"`
+	Address  string `json:"address,omitempty"`
+	// Sends is the most that it gets, and Reason says why that is no request.
+	Sends  string `json:"sends"`
+	Reason string `json:"reason,omitempty"`
+}
+
+// listTargets also reports the profile's sites that lead nowhere. It sends no probe.
+func (d *Doctor) listTargets(s *ask.Session) {
+	if !s.Probing() && len(s.Profile.Sites) == 0 {
+		return
+	}
+	s.Whole = true
+	inv, err := s.Inventory(scan.Needs)
+	if err != nil && len(s.Nodes) > 0 {
+		d.addUnchecked("sites", err)
+		return
+	}
+	inv = cmp.Or(inv, &ask.Inventory{})
+	hosts := survey.All(s, inv, survey.Runtimes(s, inv))
+	for _, r := range sites.Listed(s, hosts) {
+		if u := r.Upstreams[0]; u.Subject == "" {
+			d.AddSetting(estate.Step{Name: "sites", Status: estate.Warn, Message: u.Host + " does not name exactly one machine", Hint: "give the guest's VMID, name or address"})
+		}
+	}
+	if !s.Probing() {
+		return
+	}
+	plan := sitecheck.New(s, inv, hosts)
+	plan.Restrain(plan.Distinct())
+	for _, site := range plan.Distinct() {
+		for _, e := range site.Endpoints() {
+			d.ProbeTargets = append(d.ProbeTargets, probeTarget{
+				Site: site.URL(), Upstream: e != site.Front, Address: show.If(e.Request.Address.IsValid(), e.Request.Address.String()),
+				Sends: cmp.Or(show.If(e.Skip != "", "nothing"), show.If(e.Limit != "", "handshake"), "GET /"), Reason: cmp.Or(e.Skip, e.Limit),
+			})
+		}
+	}
+}
+
+func (d *Doctor) targetTables() []show.Table {
+	if len(d.ProbeTargets) == 0 {
+		return nil
+	}
+	table := show.TableOf("Probe targets", d.ProbeTargets, "site() address sends",
+		func(t probeTarget) string { return show.Either(t.Upstream, "  its upstream", t.Site) })
+	for _, t := range d.ProbeTargets {
+		table = table.Noted(show.If(t.Reason != "", show.If(t.Upstream, "Upstream of ")+t.Site+": "+t.Reason+"."))
+	}
+	return []show.Table{table}
+}

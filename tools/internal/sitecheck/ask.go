@@ -1,0 +1,200 @@
+package sitecheck
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"net/http"
+	"net/netip"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/history"
+	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+const (
+	// probeTimeout is the shortest that a profile can have.
+	probeTimeout = 4 * time.Second
+	// A reload is over within confirmAfter.
+	confirmAfter = time.Second
+)
+
+// An Occasion is the reason for asking.
+type Occasion int
+
+const (
+	// Scan asks every site.
+	Scan Occasion = iota
+	// Diagnosis asks a few, and repeats a request that has begun to be refused.
+	Diagnosis
+)
+
+// Ask probes some of the plan's sites. If no probe connects, they stay unknown, and cutOff says
+// whether one used to. It notes in s if their state cannot be stored, and then sends no HTTP request.
+func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cutOff bool) {
+	if len(chosen) == 0 {
+		return false
+	}
+	p.Restrain(chosen)
+	r := round{Plan: p, memory: newMemory(), occasion: occasion}
+	if s.Source != "" {
+		r.assumeBaseline(chosen)
+		return r.run(chosen)
+	}
+	err := errors.New("the profile has no history directory")
+	dir := filepath.Join(s.History, "probes")
+	if s.History != "" {
+		var unlock func()
+		if unlock, err = history.Folder(dir).Lock(time.Now().Add(3 * probeTimeout)); err == nil {
+			defer unlock()
+		}
+		if err = cmp.Or(err, r.load(dir)); err == nil {
+			err = r.save(dir) // shows that refusals can be counted
+		}
+	}
+	r.unsaved = err != nil
+	if cutOff = r.run(chosen); err == nil {
+		err = r.save(dir)
+	}
+	if err != nil {
+		s.Note("", ask.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
+	}
+	return cutOff
+}
+
+// A round is one call of [Plan.Ask].
+type round struct {
+	*Plan
+	*memory
+	occasion Occasion
+	unsaved  bool
+}
+
+// assumeBaseline makes the routes and services in the baseline of a fixture count as having answered.
+func (r round) assumeBaseline(chosen []*uptime.Site) {
+	for _, site := range chosen {
+		front := site.Front
+		earlier := cmp.Or(r.remembered[front.Host.Subject], &services.Host{})
+		isKnown := slices.ContainsFunc(earlier.Routes, func(route routes.Route) bool { return route.Site == site.Site })
+		if isKnown || front.Request.Name == "" && unitIn(earlier, front.Service.Unit) != nil {
+			for _, e := range site.Endpoints() {
+				r.Endpoints[e.Key()] = uptime.Record{SeenAt: r.s.Now(), WorkedAt: r.s.Judged.Add(-retryAfter), Usual: http.StatusOK}
+			}
+		}
+	}
+}
+
+func (r round) run(chosen []*uptime.Site) (cutOff bool) {
+	r.expire(r.s.Now())
+	var endpoints []*uptime.Endpoint
+	for _, site := range chosen {
+		endpoints = append(endpoints, site.Endpoints()...)
+	}
+	named := show.Only(chosen, func(site *uptime.Site) bool { return site.Front.Request.Name != "" && site.Front.Skip == "" })
+	var lookups []probe.Lookup
+	ask.Together(
+		func() { r.send(endpoints) },
+		func() {
+			lookups = ask.Each(named, func(site *uptime.Site) probe.Lookup { return r.s.LookUp(site.Host) })
+		},
+	)
+	if r.reachesNothing(endpoints) {
+		for _, e := range endpoints {
+			cutOff = cutOff || e.Past.Worked()
+			e.Result, e.Skip = probe.Result{}, cmp.Or(e.Skip, "this computer reaches none of the sites")
+		}
+		return cutOff
+	}
+	for _, e := range endpoints {
+		if e.WasAsked() {
+			e.Past = e.Past.With(e.Request, e.Result, r.s.Now())
+			r.Endpoints[e.Key()] = e.Past
+		}
+	}
+	for i, site := range named {
+		r.Names[site.URL()], site.NameFault = r.Names[site.URL()].with(lookups[i], site.Front.Host.Addresses, r.s.Now())
+	}
+	return false
+}
+
+// send asks each endpoint that may be asked, and endpoints that are alike only once.
+func (r round) send(endpoints []*uptime.Endpoint) {
+	asked := map[string]*uptime.Endpoint{}
+	byAddress := map[netip.Addr][]*uptime.Endpoint{}
+	for _, e := range endpoints {
+		r.recall(e)
+		if address := e.Request.Address.Addr(); e.Skip == "" && asked[e.Key()] == nil {
+			asked[e.Key()], byAddress[address] = e, append(byAddress[address], e)
+		}
+	}
+	addresses := slices.Collect(maps.Keys(byAddress))
+	refusals := ask.Each(addresses, func(address netip.Addr) int {
+		p := pacer{
+			send:    func(request probe.Request) probe.Result { return r.s.Probe(r.inv, request) },
+			timeout: probeTimeout, pause: show.Either(r.s.Probes == "", confirmAfter, 0), refusals: len(r.Refusals[address]),
+		}
+		p.run(byAddress[address])
+		return p.refusals
+	})
+	for i, address := range addresses {
+		for len(r.Refusals[address]) < refusals[i] {
+			r.Refusals[address] = append(r.Refusals[address], r.s.Now())
+		}
+	}
+	for _, e := range show.Only(endpoints, func(e *uptime.Endpoint) bool { return e.Skip == "" }) {
+		twin := asked[e.Key()]
+		e.Request, e.Result, e.Limit = twin.Request, twin.Result, twin.Limit
+		if e.Result.Outcome == probe.NotSent {
+			e.Skip = show.CleanError(cmp.Or(e.Result.Err, errors.New("a failure could not be confirmed")).Error())
+		}
+	}
+}
+
+// recall gives an endpoint its record, and the limits that follow from it.
+func (r round) recall(e *uptime.Endpoint) {
+	e.Past = r.Endpoints[e.Key()]
+	isDue := r.s.Now().Sub(e.Past.AskedAt).Abs() >= retryAfter || r.occasion == Diagnosis && e.Past.LastFailed()
+	switch {
+	case e.Closed && !e.Past.Worked():
+		e.Skip = cmp.Or(e.Skip, "nothing listens on its port")
+	case e.Limit != "":
+	case r.unsaved:
+		e.Limit = "refusals cannot be counted, so no request is sent"
+	case uptime.IsRefusal(e.Past.Status) && !isDue:
+		e.Limit = "it refuses anonymous requests, so it gets one a day"
+	}
+}
+
+// reachesNothing reports whether open ports on several machines were tried, and no probe connected.
+func (r round) reachesNothing(endpoints []*uptime.Endpoint) bool {
+	connects := func(e *uptime.Endpoint) bool {
+		return !slices.Contains([]probe.Outcome{probe.NotSent, probe.Unreachable, probe.Refused}, e.Result.Outcome)
+	}
+	if slices.ContainsFunc(endpoints, connects) || !slices.ContainsFunc(endpoints, (*uptime.Endpoint).IsShielded) {
+		return false
+	}
+	if r.occasion == Diagnosis {
+		endpoints = slices.Concat(endpoints, r.witness())
+	}
+	shielded := show.Only(endpoints, (*uptime.Endpoint).IsShielded)
+	return !slices.ContainsFunc(endpoints, connects) && slices.ContainsFunc(shielded, func(e *uptime.Endpoint) bool { return e.Host != shielded[0].Host })
+}
+
+// witness connects to the web interface of a node, which a diagnosis would not otherwise ask.
+func (r round) witness() []*uptime.Endpoint {
+	for _, site := range r.Sites {
+		if e := site.Front; e.Host.Kind == services.Node && e.Skip == "" && e.Result.Outcome == probe.NotSent {
+			e.Request.HandshakeOnly = true
+			e.Result = r.s.Probe(r.inv, e.Request)
+			return []*uptime.Endpoint{e}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,36 @@
+package sitecheck
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/probe"
+)
+
+// A nameRecord says how a host name used to resolve.
+type nameRecord struct {
+	ResolvedAt time.Time `json:"resolved_at"`
+	// Direct is set if it led to the site's own machine.
+	Direct bool `json:"direct,omitempty"`
+	// Failed is set if the resolver gave no answer last time.
+	Failed bool `json:"failed,omitempty"`
+}
+
+// with returns the record after a lookup, and a predicate if the name has stopped leading to the
+// machine with these addresses. A public answer is normal with split DNS or a tunnel.
+func (r nameRecord) with(lookup probe.Lookup, own []netip.Addr, now time.Time) (next nameRecord, fault string) {
+	isDirect := slices.ContainsFunc(lookup.Addresses, func(a netip.Addr) bool { return slices.Contains(own, a) })
+	switch {
+	case lookup.Outcome == probe.Resolved && r.Direct && !isDirect && slices.ContainsFunc(lookup.Addresses, netip.Addr.IsPrivate):
+		return r, "resolves to " + lookup.Addresses[0].String() + ", which is not its server"
+	case lookup.Outcome == probe.Resolved:
+		return nameRecord{ResolvedAt: now, Direct: isDirect}, ""
+	case lookup.Outcome == probe.NotLookedUp, r.ResolvedAt.IsZero():
+		return r, ""
+	case lookup.Outcome == probe.NoSuchName, r.Failed:
+		fault = "no longer resolves on this computer"
+	}
+	r.Failed = true
+	return r, fault
+}

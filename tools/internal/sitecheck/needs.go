@@ -1,0 +1,62 @@
+package sitecheck
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+// applicationServers are reached through Unix sockets, which no scan sees.
+var applicationServers = []string{"php*fpm*", "uwsgi*", "gunicorn*", "puma*", "fcgiwrap"}
+
+// Needs returns the services without which an endpoint cannot answer, the nearest first.
+func (p *Plan) Needs(e *uptime.Endpoint) []*uptime.Endpoint {
+	found := []*uptime.Endpoint{e}
+	for i := 0; i < len(found) && len(found) < mostOnPath; i++ {
+		for _, next := range p.neededBy(found[i]) {
+			isSame := func(other *uptime.Endpoint) bool {
+				return other.Host == next.Host && other.Service.Unit == next.Service.Unit
+			}
+			if next.Host.Subject != "" && !slices.ContainsFunc(found, isSame) {
+				found = append(found, next)
+			}
+		}
+	}
+	return found[1:]
+}
+
+func (p *Plan) neededBy(e *uptime.Endpoint) (needed []*uptime.Endpoint) {
+	if upstreams := p.behind(e); len(upstreams) > 0 || e.Service.Unit == "" {
+		return upstreams
+	}
+	if e.Service.IsWebServer() && e.Service.Container == nil {
+		servers := show.Only(p.servicesOf(e.Host), func(s services.Service) bool {
+			return s.Kind == e.Service.Kind && s.IsOneOf(applicationServers...)
+		})
+		if len(servers) == 1 { // of several, the one for this site is not known
+			needed = append(needed, &uptime.Endpoint{Host: e.Host, Service: servers[0]})
+		}
+	}
+	if slices.ContainsFunc(e.Host.Routes, func(r routes.Route) bool { return r.Proxy == e.Service.Unit && r.Action != routes.Serve }) {
+		return needed // its connections are those of other sites
+	}
+	graph, _ := ask.Once(p.s, p, func() (deps.Graph, error) { return deps.Collect(p.s, p.inv, p.all), nil })
+	for _, d := range graph.Needs(e.Host.Subject, e.Service.Unit) {
+		h := p.hosts[d.Server.Subject]
+		if h == nil {
+			continue
+		}
+		server := p.endpoint(h, d.Server.Unit, d.Port, "", "")
+		server.Closed = server.Closed && d.Port != 0
+		// A web program usually outlives its other peers.
+		if d.Basis == deps.Compose || d.Basis == deps.Connection && server.Service.IsBackend(services.Port{Number: d.Port}) {
+			needed = append(needed, server)
+		}
+	}
+	return needed
+}

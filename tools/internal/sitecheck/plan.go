@@ -1,0 +1,285 @@
+// Package sitecheck chooses the sites to probe, asks them without locking anyone out, and remembers
+// what used to work. Package uptime judges the results.
+package sitecheck
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+// A Plan holds the sites of some hosts. Making one sends no probe.
+type Plan struct {
+	// Sites includes those that others cover.
+	Sites []*uptime.Site
+
+	s                 *ask.Session
+	inv               *ask.Inventory
+	all               []services.Host
+	hosts, remembered map[string]*services.Host // by subject
+	byURL             map[string]*uptime.Site
+}
+
+// mostSites limits the routes of one machine that become sites.
+const mostSites = 500
+
+// New reads the routes of the hosts, which should be all of the profile's. inv may be nil.
+func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
+	s = s.ForCheck().Isolated()
+	remembered, _ := baseline.Known(s)
+	hosts = sites.Survey(s, inv, hosts, remembered)
+	subject := func(h *services.Host) string { return h.Subject }
+	p := &Plan{
+		s: s, inv: inv, all: hosts, byURL: map[string]*uptime.Site{},
+		hosts: estate.Index(hosts, subject), remembered: estate.Index(remembered, subject),
+	}
+	for _, r := range sites.Listed(s, hosts) {
+		p.add(&uptime.Site{Site: r.Site, Front: p.upstream(r.Upstreams[0], r.Host)})
+	}
+	for i, h := range hosts {
+		named := show.Only(h.Routes, routes.Route.IsNamed)
+		for _, r := range named[:min(len(named), mostSites)] {
+			p.addRoute(&hosts[i], r)
+		}
+	}
+	for i := range hosts {
+		p.addPrograms(&hosts[i])
+	}
+	p.markCovered()
+	slices.SortStableFunc(p.Sites, func(a, b *uptime.Site) int {
+		return cmp.Or(estate.BoolInt(a.Front.Request.Name == "")-estate.BoolInt(b.Front.Request.Name == ""), cmp.Compare(a.Label(), b.Label()))
+	})
+	return p
+}
+
+// Distinct returns the sites that no other covers.
+func (p *Plan) Distinct() []*uptime.Site {
+	return show.Only(p.Sites, func(s *uptime.Site) bool { return !s.Covered })
+}
+
+// add keeps one site for each URL. Of two proxies, it prefers one that runs, and then the outer one.
+func (p *Plan) add(site *uptime.Site) {
+	earlier := p.byURL[site.URL()]
+	leadsToEarlier := func(u *uptime.Endpoint) bool { return socketOf(u) == socketOf(earlier.Front) }
+	switch {
+	case earlier == nil:
+		p.byURL[site.URL()], p.Sites = site, append(p.Sites, site)
+	case earlier.Front.IsOff() && !site.Front.IsOff(), slices.ContainsFunc(site.Upstreams, leadsToEarlier):
+		*earlier = *site
+	}
+}
+
+type socket struct {
+	subject string
+	port    uint16
+}
+
+func socketOf(e *uptime.Endpoint) socket { return socket{e.Host.Subject, e.Request.Address.Port()} }
+
+// markCovered finds the sites that are only a part of another's path.
+func (p *Plan) markCovered() {
+	type visit struct {
+		socket
+		name string
+	}
+	used := map[visit]bool{}
+	for _, site := range p.Sites {
+		if site.Front.Request.Name != "" {
+			used[visit{socket: socketOf(site.Front)}] = true
+		}
+		for _, u := range site.Upstreams {
+			if socketOf(u) != socketOf(site.Front) && !site.Front.IsOff() {
+				used[visit{socket: socketOf(u)}], used[visit{socketOf(u), u.Request.Name}] = true, true
+			}
+		}
+	}
+	for _, site := range p.Sites {
+		site.Covered = used[visit{socketOf(site.Front), site.Front.Request.Name}]
+	}
+}
+
+// addRoute leaves out a path that has no service of its own.
+func (p *Plan) addRoute(h *services.Host, r routes.Route) {
+	site := &uptime.Site{Site: r.Site, Front: p.endpoint(h, r.Proxy, r.Port, r.Scheme, r.Host)}
+	if r.Path == "/" {
+		site.Upstreams = p.behind(site.Front)
+		p.add(site)
+		return
+	}
+	atRoot := p.behind(site.Front)
+	for _, u := range r.Upstreams {
+		isSame := func(e *uptime.Endpoint) bool { return e.Host.Subject == u.Subject && e.Service.Unit == u.Unit }
+		if u.Unit != "" && !slices.ContainsFunc(atRoot, isSame) {
+			site.Upstreams = append(site.Upstreams, p.upstream(u, r.Host))
+		}
+	}
+	if len(site.Upstreams) > 0 {
+		site.Front.Path, site.Front.Limit = r.Path, "no path is ever requested"
+		p.add(site)
+	}
+}
+
+// addPrograms adds the known web programs at the host's own address.
+func (p *Plan) addPrograms(h *services.Host) {
+	for _, s := range p.servicesOf(h) {
+		ports := s.Ports
+		if earlier := p.recalled(h, s.Unit); earlier != nil {
+			ports = slices.Concat(ports, earlier.Ports)
+		}
+		for _, port := range ports {
+			secure, isWeb := s.ServesWeb(port)
+			if r := estate.Find(h.Routes, func(r routes.Route) bool { return r.Proxy == s.Unit && r.Port == port.Number }); r != nil {
+				secure, isWeb = r.Scheme == routes.HTTPS, true
+			} else if slices.ContainsFunc(h.Routes, func(r routes.Route) bool { return r.Proxy == s.Unit }) && port.Number == routes.HTTP.Port() {
+				continue // it only redirects
+			}
+			if !isWeb || port.Protocol != procfs.TCP || port.OnlyLoopback() || port.Ephemeral {
+				continue
+			}
+			scheme := show.Either(secure, routes.HTTPS, routes.HTTP)
+			front := p.endpoint(h, s.Unit, port.Number, scheme, "")
+			if address := front.Request.Address; address.IsValid() {
+				host := address.String()[:strings.LastIndexByte(address.String(), ':')]
+				p.add(&uptime.Site{Site: routes.Site{Scheme: scheme, Host: host, Port: port.Number, Path: "/"}, Front: front, Upstreams: p.behind(front)})
+			}
+		}
+	}
+}
+
+// behind returns the upstreams that a request for / reaches through an endpoint.
+func (p *Plan) behind(e *uptime.Endpoint) (upstreams []*uptime.Endpoint) {
+	request := routes.Site{Host: cmp.Or(e.Request.Name, e.Request.Address.Addr().String()), Port: e.Request.Address.Port(), Path: "/"}
+	for _, r := range routes.Match(e.Host.Routes, request) {
+		if r.Proxy == e.Service.Unit {
+			upstreams = show.Each(r.Upstreams, func(u routes.Upstream) *uptime.Endpoint { return p.upstream(u, e.Request.Name) })
+		}
+	}
+	return upstreams
+}
+
+func (p *Plan) upstream(u routes.Upstream, name string) *uptime.Endpoint {
+	h := p.hosts[u.Subject]
+	if h == nil {
+		return &uptime.Endpoint{
+			Host: &services.Host{}, Service: services.Service{Name: u.String()}, Skip: show.ID(u.Host) + " is no known machine",
+			Request: probe.Request{Address: netip.AddrPortFrom(u.Address(), u.Port), Name: name},
+		}
+	}
+	e := p.endpoint(h, u.Unit, u.Port, u.Scheme, name)
+	switch address := u.Address(); {
+	case u.Internal:
+		e.Service, e.Skip = p.service(h, u.Unit), "it is inside a Docker network"
+		e.Closed = e.Service.State != services.Running && h.Has(services.ContainersPart)
+		e.Request.Address = netip.AddrPort{}
+		if u.Port == transmissionPort {
+			e.Request.Address = netip.AddrPortFrom(netip.Addr{}, u.Port) // it may be behind a VPN container
+		}
+	case u.Scheme == "":
+		e.Skip = "it does not speak HTTP"
+	case address.IsGlobalUnicast():
+		e.Request.Address = netip.AddrPortFrom(address, u.Port)
+		if h.Has(services.PortsPart) && !slices.Contains(h.Addresses, address) {
+			e.Skip, e.Closed = "its machine no longer has that address", true
+		} else if _, port := listenerOn(h, u.Unit, u.Port); port.OnlyLoopback() {
+			e.Closed = true
+		}
+	}
+	return e
+}
+
+// endpoint describes a port of a service. unit may be "".
+func (p *Plan) endpoint(h *services.Host, unit string, number uint16, scheme routes.Scheme, name string) *uptime.Endpoint {
+	holder, port := listenerOn(h, unit, number)
+	if earlier := p.remembered[h.Subject]; unit == "" && earlier != nil && holder.Unit == "" {
+		former, _ := listenerOn(earlier, "", number)
+		unit = former.Unit
+	}
+	if _, err := netip.ParseAddr(name); err == nil {
+		name = ""
+	}
+	e := &uptime.Endpoint{
+		Host: h, Service: p.service(h, cmp.Or(unit, holder.Unit)), Closed: port.Number == 0 && h.Has(services.PortsPart),
+		Request: probe.Request{Machine: h.Subject, Address: netip.AddrPortFrom(p.addressOf(h, port), number), Name: name, TLS: scheme == routes.HTTPS},
+	}
+	switch {
+	case h.State != services.Running:
+		e.Skip = h.Who + " is not known to run"
+	case port.Activated:
+		e.Skip, e.Limit = onDemand, onDemand
+	case port.OnlyLoopback():
+		e.Skip = "it listens only on loopback"
+	case holder.IsBackend(services.Port{Protocol: procfs.TCP, Number: number, Published: port.Published}), holder.IsOneOf("sshd", "dropbear"):
+		e.Skip = "it does not speak HTTP"
+	}
+	return e
+}
+
+// listenerOn returns the service that has a TCP port, preferably the unit, or zero values.
+func listenerOn(h *services.Host, unit string, number uint16) (holder services.Service, port services.Port) {
+	for _, s := range h.Services {
+		for _, own := range s.Ports {
+			if own.Protocol == procfs.TCP && own.Number == number && (port.Number == 0 || s.Unit == unit) {
+				holder, port = s, own
+			}
+		}
+	}
+	return holder, port
+}
+
+// addressOf returns the first of a host's addresses at which a port listens, preferably a permitted one.
+func (p *Plan) addressOf(h *services.Host, port services.Port) netip.Addr {
+	own := h.Addresses
+	if earlier := p.remembered[h.Subject]; len(own) == 0 && earlier != nil {
+		own = earlier.Addresses
+	}
+	if h.Kind == services.DockerHost && h.State == services.Running {
+		own = slices.Concat(p.s.ProbeAddresses(p.inv, h.Subject), own)
+	}
+	bound := show.Only(own, func(a netip.Addr) bool {
+		return port.Number == 0 || slices.ContainsFunc(port.Addresses, func(b netip.Addr) bool { return b == a || b.IsUnspecified() && (b.Is6() || a.Is4()) })
+	})
+	permitted := show.Only(bound, func(a netip.Addr) bool {
+		return slices.ContainsFunc(p.s.Profile.PermittedNetworks, func(n netip.Prefix) bool { return n.Contains(a) })
+	})
+	return cmp.Or(slices.Concat(permitted, bound)...)
+}
+
+func unitIn(h *services.Host, unit string) *services.Service {
+	return estate.Find(h.Services, func(s services.Service) bool { return s.Unit == unit })
+}
+
+func (p *Plan) recalled(h *services.Host, unit string) *services.Service {
+	return unitIn(cmp.Or(p.remembered[h.Subject], &services.Host{}), unit)
+}
+
+// servicesOf includes those that only the baseline knows.
+func (p *Plan) servicesOf(h *services.Host) []services.Service {
+	earlier := cmp.Or(p.remembered[h.Subject], &services.Host{}).Services
+	return slices.Concat(h.Services, show.Only(earlier, func(s services.Service) bool { return unitIn(h, s.Unit) == nil }))
+}
+
+// service counts a container that was removed as stopped.
+func (p *Plan) service(h *services.Host, unit string) services.Service {
+	if s := unitIn(h, unit); s != nil {
+		return *s
+	}
+	name, isUnit := strings.CutSuffix(unit, ".service")
+	kind := show.Either(isUnit || unit == "", services.Systemd, services.Docker)
+	s := estate.ValueOr(p.recalled(h, unit), services.Service{Name: name, Unit: unit, Kind: kind, State: services.Unknown})
+	if slices.Contains(h.Runtimes, s.Kind) {
+		s.State = services.Stopped
+	}
+	return s
+}

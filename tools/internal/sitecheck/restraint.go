@@ -1,0 +1,93 @@
+package sitecheck
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+const (
+	onDemand         = "a request would start the service or keep it awake"
+	transmissionPort = 9091
+	// mostOnPath ends a loop of proxies.
+	mostOnPath = 64
+)
+
+// Restrain decides what each endpoint of the sites may be sent. It sends no probe.
+func (p *Plan) Restrain(chosen []*uptime.Site) {
+	ask.Parallel(chosen, func(_ int, site *uptime.Site) {
+		isOff := site.Rests((*uptime.Endpoint).IsOff)
+		for _, e := range site.Endpoints() {
+			for _, reached := range p.PathFrom(e) {
+				e.Limit = cmp.Or(e.Limit, p.harmTo(reached))
+				if p.s.ProbeExcluded(p.inv, reached.Request) || p.s.ProbeExcluded(p.inv, site.Front.Request) {
+					e.Skip = "it is in probe_exclude"
+				}
+			}
+			if isOff || e.IsOff() {
+				e.Skip = "its guest or container is not running"
+			}
+			if e.Skip != "" {
+				continue
+			}
+			if err := p.s.MayProbe(p.inv, e.Request); err != nil {
+				e.Skip = show.CleanError(err.Error())
+			}
+		}
+	})
+}
+
+// PathFrom returns an endpoint, and all that a request to it may reach.
+func (p *Plan) PathFrom(e *uptime.Endpoint) []*uptime.Endpoint {
+	path := []*uptime.Endpoint{e}
+	for i := 0; i < len(path) && len(path) < mostOnPath; i++ {
+		path = append(path, p.behind(path[i])...)
+	}
+	return path
+}
+
+// harmTo says why no request may reach an endpoint, or returns "".
+func (p *Plan) harmTo(e *uptime.Endpoint) string {
+	// Which containers and routes Sablier manages is not read.
+	hasSablier := slices.ContainsFunc(e.Host.Services, func(s services.Service) bool { return s.IsOneOf("sablier") })
+	switch {
+	case e.Service.IsOneOf("*transmission*"), strings.Contains(e.Request.Name, "transmission"),
+		e.Request.Address.Port() == transmissionPort && !e.Service.IsOneOf("authelia"):
+		return "Transmission counts requests as failed logins"
+	case hasSablier:
+		return onDemand
+	case p.maySleep(e.Host):
+		return "a request could wake a disk"
+	}
+	return e.Limit
+}
+
+// maySleep reports whether a guest has data apart from its system disk, on a node with a disk that is
+// in standby or about to be. Which disk holds that data is not known.
+func (p *Plan) maySleep(h *services.Host) bool {
+	guest := sites.Guests(p.s, p.inv)[h.Subject]
+	if guest == nil || guest.Config == nil || h.State != services.Running {
+		return false
+	}
+	disks := show.Only(guest.Config.Current.Disks, func(d parse.GuestDisk) bool {
+		return d.Kind == parse.DiskVolume || d.Kind == parse.DiskBind || d.Kind == parse.DiskDevice
+	})
+	if !slices.ContainsFunc(disks, func(d parse.GuestDisk) bool { return d.Storage == "" || d.Storage != disks[0].Storage }) {
+		return false
+	}
+	type key struct{ ask.Site }
+	node := ask.Site{Cluster: guest.In, Node: guest.Node}
+	sleeps, _ := ask.Once(p.s, key{node}, func() (bool, error) {
+		view := p.s.StorageView(p.inv, node.Cluster, node.Wants, estate.ComponentDisk)
+		return slices.ContainsFunc(view.Sites[node.Node].Disks, func(d estate.DiskFacts) bool { return d.SMART != nil && d.MaySleep() }), nil
+	})
+	return sleeps
+}

@@ -1,0 +1,168 @@
+package uptime
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
+)
+
+// An Endpoint is a port at which a site is asked: that of its proxy, or of an upstream.
+type Endpoint struct {
+	// Host is empty for a machine that is not known.
+	Host *services.Host
+	// Service is in the state Unknown if it was not found.
+	Service services.Service
+	Request probe.Request
+	// Path is set for a proxy that has the site below its root. It is never sent.
+	Path string
+	// Closed is set if the machine's ports were read, and nothing listens on this one.
+	Closed bool
+	// Skip says why nothing is sent, and Limit why no HTTP request is.
+	Skip, Limit string
+
+	Result probe.Result
+	// Past includes Result.
+	Past Record
+}
+
+// A Record is what is remembered of an endpoint.
+type Record struct {
+	SeenAt   time.Time `json:"seen_at"`
+	WorkedAt time.Time `json:"worked_at,omitzero"`
+	// Usual is the status that it then returned.
+	Usual int `json:"usual,omitempty"`
+	// AskedAt, Outcome and Status are those of the last HTTP request.
+	AskedAt time.Time     `json:"asked_at,omitzero"`
+	Outcome probe.Outcome `json:"outcome,omitempty"`
+	Status  int           `json:"status,omitempty"`
+	// Fitted and Trusted are set once a certificate was so.
+	Fitted  bool `json:"fitted,omitempty"`
+	Trusted bool `json:"trusted,omitempty"`
+}
+
+// IsRefusal reports whether a server may count a status against its client.
+func IsRefusal(status int) bool {
+	return status == http.StatusUnauthorized || status == http.StatusForbidden || status == http.StatusTooManyRequests
+}
+
+// Worked reports whether the endpoint has ever answered.
+func (r Record) Worked() bool { return !r.WorkedAt.IsZero() }
+
+// Rejects reports whether a result is a failure. A new login or rate limit is none.
+func (r Record) Rejects(result probe.Result) bool {
+	switch status := result.Status; {
+	case result.Outcome != probe.Answered:
+		return result.Outcome != probe.NotSent && result.Outcome != probe.Connected
+	case status >= http.StatusInternalServerError:
+		return true
+	case status < http.StatusBadRequest, status == http.StatusUnauthorized, status == http.StatusTooManyRequests:
+		return false
+	}
+	return r.Usual != 0 && r.Usual < http.StatusBadRequest
+}
+
+// LastFailed reports whether the last HTTP request failed, which a handshake cannot disprove.
+func (r Record) LastFailed() bool {
+	return r.Rejects(probe.Result{Outcome: r.Outcome, Status: r.Status})
+}
+
+// With returns the record after a probe.
+func (r Record) With(request probe.Request, result probe.Result, now time.Time) Record {
+	r.SeenAt = now
+	switch result.Outcome {
+	case probe.NotSent, probe.Unreachable, probe.Refused, probe.TLSFailed:
+		return r
+	}
+	if !request.HandshakeOnly {
+		r.AskedAt, r.Outcome, r.Status = now, result.Outcome, result.Status
+	}
+	if !r.Rejects(result) && !r.LastFailed() {
+		r.WorkedAt, r.Usual = now, r.Status
+	}
+	if c := result.Certificate; c != nil {
+		r.Fitted, r.Trusted = r.Fitted || c.FitsName, r.Trusted || c.Trusted
+	}
+	return r
+}
+
+// Lost reports whether a result fails at a stage that the endpoint used to pass.
+func (r Record) Lost(result probe.Result) bool {
+	passedHandshake := result.Outcome == probe.Answered || result.Outcome == probe.NoResponse ||
+		result.Outcome == probe.TimedOut && r.Outcome == probe.TimedOut
+	return r.Worked() && r.Rejects(result) && (r.Usual != 0 || !passedHandshake && !r.LastFailed())
+}
+
+// Key identifies the endpoint across scans and changes of address.
+func (e *Endpoint) Key() string {
+	r := e.Request
+	return fmt.Sprint(e.Host.Place, " ", r.Address.Port(), " ", r.TLS, " ", r.Name, e.Path)
+}
+
+func (e *Endpoint) String() string {
+	return show.Join(show.Either(e.Host.Kind == services.Node, " on ", " in "), show.ID(e.Service.Name), e.Host.Who)
+}
+
+// Latest is Result, or the new refusal that stands until a request may be sent again.
+func (e *Endpoint) Latest() probe.Result {
+	if e.Result.Outcome == probe.Connected && IsRefusal(e.Past.Status) && e.Past.LastFailed() {
+		return probe.Result{Outcome: probe.Answered, Status: e.Past.Status}
+	}
+	return e.Result
+}
+
+// WasAsked reports whether a probe was sent.
+func (e *Endpoint) WasAsked() bool { return e.Result.Outcome != probe.NotSent }
+
+// FailsEarly reports whether no request gets as far as what is behind the endpoint.
+func (e *Endpoint) FailsEarly() bool {
+	return e.IsOff() || e.Closed || e.IsShielded() || e.Result.Outcome == probe.TLSFailed
+}
+
+// Fails reports whether the endpoint was asked in vain.
+func (e *Endpoint) Fails() bool { return e.Past.Rejects(e.Latest()) }
+
+// Works reports whether it was asked, and nothing speaks against it.
+func (e *Endpoint) Works() bool {
+	return e.WasAsked() && !e.Fails() && !e.Past.LastFailed()
+}
+
+// Serves reports whether it answered with content, which no login does in the place of an application.
+func (e *Endpoint) Serves() bool {
+	return e.Result.Outcome == probe.Answered && e.Result.Status < http.StatusMultipleChoices
+}
+
+// IsShielded reports whether a connection failed although the port may be open, as behind a firewall.
+func (e *Endpoint) IsShielded() bool {
+	return !e.Closed && (e.Result.Outcome == probe.Unreachable || e.Result.Outcome == probe.Refused)
+}
+
+// IsOff reports whether its guest or container is stopped, which may be intended.
+func (e *Endpoint) IsOff() bool {
+	return e.Host.State == services.Stopped || e.Host.State == services.Paused ||
+		e.Service.State == services.Stopped || e.Service.State == services.Paused
+}
+
+var predicates = map[probe.Outcome]string{
+	probe.NotSent:     "was not asked",
+	probe.Unreachable: "cannot be reached",
+	probe.Refused:     "refuses connections",
+	probe.TLSFailed:   "fails the TLS handshake",
+	probe.TimedOut:    "times out",
+	probe.NoResponse:  "sends no valid response",
+	probe.Connected:   "accepts connections",
+}
+
+// Predicate says what the endpoint does, such as "returns 502".
+func (e *Endpoint) Predicate() string {
+	switch {
+	case e.Result.Outcome == probe.Answered:
+		return fmt.Sprint("returns ", e.Result.Status)
+	case e.Latest().Outcome == probe.Answered:
+		return fmt.Sprint("returned ", e.Past.Status, " when last asked")
+	}
+	return predicates[e.Result.Outcome]
+}

@@ -1,0 +1,169 @@
+// Package uptime says what the results of probes mean for a site. It is pure: package sitecheck
+// chooses the sites and asks them.
+package uptime
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/show"
+)
+
+// A Site is a route, a site of the profile, or a web program at its own address.
+type Site struct {
+	routes.Site
+	// Front is where visitors arrive.
+	Front     *Endpoint
+	Upstreams []*Endpoint
+	// Covered is set for an own address that another site has as its upstream or proxy.
+	Covered bool
+	// NameFault says how its host name has stopped leading to it, as a predicate.
+	NameFault string
+	// Stranded is set if a check has found that its guest or service should run, and does not.
+	Stranded bool
+	// Excuse names the routine work or the accepted finding that interrupts it.
+	Excuse string
+	// Cause is a clause that says why it is down, if that is known.
+	Cause string
+}
+
+// A State is the verdict on a site.
+type State string
+
+// The states.
+const (
+	Down State = "down"
+	// NeverUp fails, and no probe has seen it work.
+	NeverUp State = "never_up"
+	Unknown State = "unknown"
+	// Off has a guest or container that was stopped, or is interrupted by routine work.
+	Off State = "off"
+	// Reachable accepts connections or asks for a login. The application behind it is unknown.
+	Reachable State = "reachable"
+	Up        State = "up"
+)
+
+// Label is the URL without its scheme.
+func (s *Site) Label() string { return LabelOf(s.URL()) }
+
+// LabelOf returns a URL without its scheme.
+func LabelOf(url string) string {
+	_, label, _ := strings.Cut(url, "://")
+	return label
+}
+
+// Endpoints starts with the front.
+func (s *Site) Endpoints() []*Endpoint { return append([]*Endpoint{s.Front}, s.Upstreams...) }
+
+// Rests reports whether a test holds for the front, or for each of at least one upstream.
+func (s *Site) Rests(on func(*Endpoint) bool) bool { return on(s.Front) || s.allUpstreams(on) }
+
+func (s *Site) allUpstreams(test func(*Endpoint) bool) bool {
+	return len(s.Upstreams) > 0 && len(show.Only(s.Upstreams, test)) == len(s.Upstreams)
+}
+
+// failing returns the endpoint that shows a failure, or nil. An upstream may admit only its proxy,
+// so only a failure that the proxy would share counts.
+func (s *Site) failing() *Endpoint {
+	isDead := func(u *Endpoint) bool {
+		isClientError := u.Latest().Outcome == probe.Answered && u.Latest().Status < http.StatusInternalServerError
+		return u.Fails() && !u.IsShielded() && !isClientError
+	}
+	switch {
+	case s.Front.Fails():
+		return s.Front
+	case !s.Front.Serves() && s.allUpstreams(isDead):
+		return s.Upstreams[0]
+	}
+	return nil
+}
+
+// State judges the site.
+func (s *Site) State() State {
+	responds := func(e *Endpoint) bool {
+		return e.Works() && e.Result.Outcome == probe.Answered && !IsRefusal(e.Result.Status)
+	}
+	switch failing := s.failing(); {
+	case s.Stranded:
+		return Down
+	case s.Excuse != "", s.Rests((*Endpoint).IsOff):
+		return Off
+	case failing != nil:
+		return show.Either(failing.Past.Lost(failing.Latest()), Down, NeverUp)
+	case !s.Front.Works():
+		return Unknown
+	case s.NameFault != "":
+		return Down
+	case slices.ContainsFunc(s.Endpoints(), responds):
+		return Up
+	}
+	return Reachable
+}
+
+// Answers reports whether an earlier outage is certainly over.
+func (s *Site) Answers() bool {
+	inDoubt := func(u *Endpoint) bool { return u.Closed || u.Past.Worked() && !u.Works() }
+	return (s.State() == Up || s.State() == Reachable) && (s.Front.Serves() || !s.allUpstreams(inDoubt))
+}
+
+// FailsByName reports whether only the name lookup fails.
+func (s *Site) FailsByName() bool { return s.NameFault != "" && !s.Stranded && s.failing() == nil }
+
+// Predicate says what a visitor finds.
+func (s *Site) Predicate() string {
+	switch {
+	case s.Front.Fails():
+	case s.Stranded, s.failing() != nil:
+		return "is down"
+	case s.NameFault != "":
+		return s.NameFault
+	}
+	return s.Front.Predicate()
+}
+
+// UpstreamNote is a clause about the first upstream that was asked, or "".
+func (s *Site) UpstreamNote() string {
+	for _, u := range s.Upstreams {
+		if u.WasAsked() {
+			return "asked directly, " + u.String() + " " + u.Predicate()
+		}
+	}
+	return ""
+}
+
+// A CertificateState is the verdict on a served certificate.
+type CertificateState string
+
+// The states of a certificate. One that was never trusted, or never fitted its name, is valid.
+const (
+	Valid     CertificateState = "valid"
+	Expiring  CertificateState = "expiring"
+	Expired   CertificateState = "expired"
+	WrongName CertificateState = "wrong_name"
+	Untrusted CertificateState = "untrusted"
+)
+
+// Certificate judges what the front served, and says so in a predicate. Both are empty without one.
+func (s *Site) Certificate(now time.Time) (CertificateState, string) {
+	const notice, lastPart = 14 * 24 * time.Hour, 6
+	c, past := s.Front.Result.Certificate, s.Front.Past
+	if c == nil {
+		return "", ""
+	}
+	date := c.NotAfter.UTC().Format(time.DateOnly)
+	switch left := c.NotAfter.Sub(now); {
+	case left < 0:
+		return Expired, "expired on " + date
+	case past.Fitted && !c.FitsName && s.Front.Request.Name != "":
+		return WrongName, "no longer fits the name"
+	case past.Trusted && !c.Trusted:
+		return Untrusted, "is no longer trusted"
+	case left < notice && left < c.NotAfter.Sub(c.NotBefore)/lastPart:
+		return Expiring, "expires on " + date
+	}
+	return Valid, "is valid until " + date
+}

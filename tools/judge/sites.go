@@ -1,0 +1,165 @@
+package judge
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+func init() {
+	registerRules(Rule{
+		Code:     "SITE_DOWN",
+		Severity: Critical,
+		Priority: priorityGuest,
+		Keyed:    true,
+		Why:      "A site that used to answer no longer does.",
+		Detection: "With probing on, two probes in one scan get no response or a 5xx status from the site, or from the " +
+			"upstream behind its login. A new 4xx status, and a name that no longer leads to the site, are warnings.",
+		Notes: "A site that never answered, a new login, routine work, and a guest or container that its owner stopped " +
+			"do not count. The alert resolves only when the site answers.",
+		Remedy: &Remedy{Advice: "Follow the path to the site.", Commands: []Command{pvelens("why", "{key}")}},
+	}, Rule{
+		Code:     "SITE_CERTIFICATE",
+		Severity: Warning,
+		Priority: priorityCertificate,
+		Keyed:    true,
+		Why:      "Browsers and apps reject the certificate that a site serves, or soon will.",
+		Detection: "With probing on, the served certificate has under 14 days and under a sixth of its lifetime left, or has " +
+			"lost this computer's trust. Critical once it has expired or no longer fits the name.",
+		Notes:  "The dates count only for a certificate that fits the name, has a trusted issuer, or replaced one that did.",
+		Remedy: &Remedy{Advice: "Renew or replace the certificate. If its file is already right, reload the server."},
+	}, Rule{
+		Code:      "SITES_UNREACHABLE",
+		Severity:  Warning,
+		Priority:  priorityNode,
+		Why:       "The computer that runs pvelens cannot reach the sites, so it would not notice an outage.",
+		Detection: "With probing on, SSH works but no probe connects, although some used to.",
+		Remedy:    &Remedy{Advice: "Check this computer's connection to the LAN."},
+	})
+}
+
+// SitesUnreachable reports that no probe connects.
+func (j Judge) SitesUnreachable(subject string) *Finding {
+	return j.Find("SITES_UNREACHABLE", "", subject, "this computer reaches none of the sites, so their state is unknown").
+		awaiting([]string{connectedSign})
+}
+
+// The signs that resolve the alerts. The last two precede a URL.
+const connectedSign, answersSign, certifiedSign = "connected", "answers ", "certified "
+
+// SiteSigns returns what the sites prove; see [Finding.Awaits].
+func SiteSigns(sites []*uptime.Site, now time.Time) (signs []string) {
+	if slices.ContainsFunc(sites, func(s *uptime.Site) bool { return s.Front.Works() }) {
+		signs = append(signs, connectedSign)
+	}
+	for _, s := range sites {
+		if s.Answers() {
+			signs = append(signs, answersSign+s.URL())
+		}
+		if state, _ := s.Certificate(now); state == uptime.Valid {
+			signs = append(signs, certifiedSign+s.URL())
+		}
+	}
+	return signs
+}
+
+// Sites reports the sites that are down or serve a bad certificate. It links the findings behind
+// them, and adds what those show to the sites.
+func Sites(t *Target, sites []*uptime.Site, v SiteFacts) (findings []*Finding) {
+	search := newSiteSearch(v)
+	for _, s := range sites {
+		findings = append(findings, siteDown(t, s, search), siteCertificate(t, s, search))
+	}
+	return findings
+}
+
+func siteDown(t *Target, s *uptime.Site, search siteSearch) *Finding {
+	isHalted := s.Front.Past.Worked() && !s.Front.Serves() && s.Rests(func(e *uptime.Endpoint) bool { return e.Closed || e.IsOff() })
+	if s.State() != uptime.Down && !isHalted {
+		return nil
+	}
+	cause := search.explain(s)
+	if s.Excuse = cause.excuse; s.Excuse != "" {
+		return nil
+	}
+	s.Stranded, s.Cause = isHalted && cause.finding != nil && s.State() != uptime.NeverUp, cause.clause
+	if s.State() != uptime.Down {
+		return nil
+	}
+	status := s.Front.Latest().Status
+	isMild := s.FailsByName() || s.Front.Fails() && status != 0 && status < http.StatusInternalServerError
+	subject, predicate := s.Front.Host.Subject, show.Join(", because ", s.Predicate(), s.Cause)
+	f := t.Judge.Find("SITE_DOWN", show.Either(isMild, Warning, Critical), subject, s.Label()+" "+predicate).
+		keyed(s.URL()).awaiting([]string{answersSign + s.URL()})
+	if f == nil {
+		return nil
+	}
+	f.facts.ofSites = show.Join(", because ", "are down", s.Cause)
+	switch {
+	case cause.finding != nil:
+		cause.finding.explains(findingCause(cause.finding))
+		return f.causedBy(findingCause(cause.finding))
+	case s.FailsByName():
+		f.facts.ofSites = "can no longer be found by name from this computer"
+		return f.causedBy(siteNamesCause()).detail("The server itself answers.").
+			remedy(Remedy{Advice: "Check the DNS record, and the DNS server that this computer uses."})
+	}
+	f.detail(asSentence(s.UpstreamNote()))
+	if len(cause.suspects) > 0 {
+		f.detail("Possibly related: " + show.Few(cause.suspects) + ".")
+	}
+	return f.causedBy(siteServerCause(cause.at.Host.Subject, cause.at.Service.Unit))
+}
+
+func siteCertificate(t *Target, s *uptime.Site, search siteSearch) *Finding {
+	state, predicate := s.Certificate(t.Now)
+	past, subject := s.Front.Past, s.Front.Host.Subject
+	if state == "" || state == uptime.Valid || !past.Worked() || !past.Fitted && !past.Trusted || s.State() == uptime.Off {
+		return nil
+	}
+	isInFile := slices.ContainsFunc(search.byMachine[subject], func(f *Finding) bool { return f.Code == "CERT_EXPIRING" })
+	if isInFile && s.Front.Service.IsOneOf("pveproxy") && (state == uptime.Expired || state == uptime.Expiring) {
+		return nil
+	}
+	severity := show.Either(state == uptime.Expired || state == uptime.WrongName, Critical, Warning)
+	predicate = " a certificate that " + predicate
+	f := t.Judge.Find("SITE_CERTIFICATE", severity, subject, s.Label()+" serves"+predicate).
+		keyed(s.URL()).awaiting([]string{certifiedSign + s.URL()})
+	if f == nil {
+		return nil
+	}
+	f.facts.ofSites = "serve" + predicate
+	return f.causedBy(servedCertificateCause(subject, s.Front.Result.Certificate.NotAfter.Unix()))
+}
+
+func (f Finding) isAboutSite() bool { return f.Code == "SITE_DOWN" || f.Code == "SITE_CERTIFICATE" }
+
+// leadWithSites makes the sites of a fault the item's summary, and its cause the detail.
+func (n *Need) leadWithSites(fault fault) {
+	sites := show.Only(append([]Finding{fault.cause}, fault.symptoms...), Finding.isAboutSite)
+	if len(sites) == 0 {
+		return
+	}
+	first := sites[0]
+	n.Summary = first.Summary
+	if len(sites) > 1 {
+		plural := show.Either(first.Code == "SITE_DOWN", "are down", "serve a bad certificate")
+		differs := func(f Finding) bool { return f.facts.ofSites == "" || f.facts.ofSites != first.facts.ofSites }
+		if !slices.ContainsFunc(sites, differs) {
+			plural = first.facts.ofSites
+		}
+		n.Summary = show.Few(show.Each(sites, func(f Finding) string { return uptime.LabelOf(f.Key) })) + " " + plural
+	}
+	switch cause := fault.cause; {
+	case cause.isAboutSite():
+	case IsLoss(cause.Code) && slices.Contains(first.links.symptomOf, findingCause(&cause)):
+		n.Detail = "" // the summary says as much
+	default:
+		n.Detail = show.Join(" ", "Cause: "+show.Sentence(cmp.Or(cause.Summary, cause.Message)), cause.Detail)
+	}
+	n.What = show.Join(". ", n.Summary, n.Detail)
+}

@@ -1,0 +1,27 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sitecheck"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+// askSites probes the sites of the listed services. It needs all hosts, because what a request would
+// reach decides whether it may be sent.
+func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows []servicelist.Row) []uptime.Row {
+	if !s.Probing() || scope.guest != nil || scope.site.Node != "" {
+		return nil
+	}
+	isListed := func(e *uptime.Endpoint) bool {
+		return slices.ContainsFunc(rows, func(r servicelist.Row) bool { return r.Subject == e.Host.Subject && r.Name == e.Service.Name })
+	}
+	plan := sitecheck.New(s, scope.inv, hosts)
+	chosen := show.Only(plan.Distinct(), func(site *uptime.Site) bool { return slices.ContainsFunc(site.Endpoints(), isListed) })
+	plan.Ask(s, chosen, sitecheck.Scan)
+	return uptime.Rows(chosen, s.Judged)
+}

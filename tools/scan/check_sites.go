@@ -1,0 +1,44 @@
+package scan
+
+import (
+	"cmp"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/sitecheck"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+func init() {
+	Register(judge.Check{
+		ID:    "sites",
+		Title: "Responses and certificates of sites",
+		Scope: judge.ScopeProfile,
+		Codes: []string{"SITES_UNREACHABLE", "SITE_CERTIFICATE", "SITE_DOWN"},
+		Last:  true,
+	}, checkSites)
+}
+
+func checkSites(t *Target) (findings []*judge.Finding) {
+	if !t.Session.Probing() {
+		t.NotApplicable("probing is off")
+		return nil
+	}
+	result := t.Result
+	plan := sitecheck.New(t.Session, result.Inv, result.Hosts)
+	sites := plan.Distinct()
+	if cutOff := plan.Ask(t.Session, sites, sitecheck.Scan); cutOff {
+		findings = append(findings, t.Judge.SitesUnreachable(estate.Subject(result.Clusters[0].Facts.Name, "cluster")))
+	} else {
+		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Needs: plan.Needs, Excuse: func(subject string) string {
+			return cmp.Or(result.Work.On(subject), show.If(result.Work.StoppedByOwner(subject), "a guest that it needs was shut down"))
+		}})
+	}
+	t.listed = judge.SiteSigns(sites, t.Now)
+	result.Sites = uptime.Rows(sites, t.Now)
+	if estate.Find(sites, func(s *uptime.Site) bool { return s.Front.WasAsked() }) == nil {
+		t.NotApplicable("no site could be asked")
+	}
+	return findings
+}

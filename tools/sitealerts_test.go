@@ -1,0 +1,131 @@
+package tools
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/fixtures"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/history"
+	"pvelens/tools/judge"
+)
+
+// A siteWatch makes each call as a new process would, with nothing but the stored state.
+type siteWatch struct {
+	t     *testing.T
+	sc    fixtures.Scenario
+	dir   string
+	later time.Duration
+	state *history.Look
+}
+
+func newSiteWatch(t *testing.T, scenario string) *siteWatch {
+	return &siteWatch{t: t, sc: rememberedCluster(t, scenario), dir: t.TempDir()}
+}
+
+func (w *siteWatch) env(script string) *ask.Env {
+	w.sc.Probes = script + "\n* * 200\nlookup * 10.20.0.101"
+	env := asktest.Replay(w.t, w.sc, fixtures.Options{})
+	backend, _ := env.Open("") // a replay always opens
+	backend.Source, backend.History, backend.Now = "", w.dir, func() time.Time { return w.sc.Clock.Add(w.later) }
+	return env
+}
+
+func (w *siteWatch) expect(script, want string) {
+	w.t.Helper()
+	_, look := lossesIn(w.t, w.env(script))
+	next := look.After(w.state)
+	var got []string
+	for _, kind := range []string{history.New, history.Worse, history.Resolved} {
+		for _, item := range history.Needs(history.News(w.state, next, judge.Warning), kind) {
+			got = append(got, kind+" "+item.Code)
+		}
+	}
+	if w.state = next; strings.Join(got, ", ") != want {
+		w.t.Errorf("with %q: got %q, want %q", script, got, want)
+	}
+}
+
+// requests returns the name and address of each HTTP request that a question causes, one a line.
+func (w *siteWatch) requests(env *ask.Env, question string) (sent string) {
+	replied(w.t, env, question)
+	for _, line := range asktest.AuditLines(w.t, env) {
+		if line.Event == "allowed" && line.Form == "probe-get" {
+			sent += line.Values["name"] + " " + line.Values["address"] + "\n"
+		}
+	}
+	return sent
+}
+
+func TestSiteAlerts(t *testing.T) {
+	const notes = "10.20.0.101:443 notes.example.org "
+	w := newSiteWatch(t, "probes-healthy")
+	w.expect(notes+"502", "")
+	w.expect(notes+"200 cert=-8h..4h", "")
+	w.expect(notes+"502", "new SITE_DOWN")
+	w.expect("* * unreachable", "new SITES_UNREACHABLE")
+	w.expect(notes+"302\n10.20.0.104:80 * unreachable", "resolved SITES_UNREACHABLE")
+	w.expect(notes+"200 cert=-2000h..160h", "new SITE_CERTIFICATE, resolved SITE_DOWN")
+	w.expect(notes+"200 misnamed", "worse SITE_CERTIFICATE")
+	w.expect("lookup * no_such_name", "new SITE_DOWN, resolved SITE_CERTIFICATE")
+	w.expect(notes+"200 untrusted\nlookup * 203.0.113.7", "new SITE_CERTIFICATE, resolved SITE_DOWN")
+	w.expect(notes+"403", "new SITE_DOWN, resolved SITE_CERTIFICATE")
+	w.expect(notes+"403", "")
+}
+
+func TestRefusalsAreCountedAcrossProcesses(t *testing.T) {
+	w := newSiteWatch(t, "probes-healthy")
+	for i, step := range []struct {
+		later    time.Duration
+		question string
+		want     int
+	}{
+		{0, `list_services {}`, 3},
+		{time.Minute, `why {"subject":"start.example.org"}`, 0},
+		{11 * time.Minute, `list_services {}`, 1},
+		{23 * time.Hour, `list_services {}`, 0},
+		{25 * time.Hour, `list_services {}`, 1},
+	} {
+		w.later = step.later
+		if sent := w.requests(w.env("10.20.0.101:443 * 401"), step.question); strings.Count(sent, "10.20.0.101") != step.want {
+			t.Errorf("step %d: want %d requests to the proxy, got\n%s", i, step.want, sent)
+		}
+	}
+	if err := os.WriteFile(filepath.Join(w.dir, "probes", "probes.json"), []byte(`{"version":99}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if sent := w.requests(w.env(""), `list_services {}`); sent != "" {
+		t.Errorf("without a usable state, it sent\n%s", sent)
+	}
+}
+
+func TestNoRequestReachesWhatItCouldHarm(t *testing.T) {
+	w := newSiteWatch(t, "probes-restraint")
+	env := w.env("")
+	_, profile := asktest.Behind(t, env)
+	profile.ProbeExclude = []string{"103", "birch"}
+	if sent := w.requests(env, `list_services {}`); sent != "nas.example.org 10.20.0.101:443\n" {
+		t.Errorf("sent\n%s", sent)
+	}
+}
+
+func TestWhyOnlySelectsAListedSite(t *testing.T) {
+	w := newSiteWatch(t, "probes-healthy")
+	env := w.env("")
+	_, profile := asktest.Behind(t, env)
+	profile.Sites = []string{"https://tunnel.example.org -> http://103:8080"}
+	if sent := w.requests(env, `why {"subject":"https://tunnel.example.org/secret"}`); sent != "tunnel.example.org 10.20.0.103:8080\n" {
+		t.Errorf("sent\n%s", sent)
+	}
+	if sent := w.requests(w.env(""), `why {"subject":"http://films.secret.example.org"}`); sent == "" || strings.Contains(sent, "secret") {
+		t.Errorf("sent\n%s", sent)
+	}
+	q := inquiry{conditions: []string{`any(.items[]; .name == "shop-web-1" and (.urls | index("https://tunnel.example.org") != null))`}}
+	if got := replied(t, env, `list_services {}`); q.broken(t, got) != "" {
+		t.Errorf("the site is no link: %s", got)
+	}
+}

@@ -1,0 +1,126 @@
+package tools
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/sitecheck"
+	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+const mostDiagnosedSites = 4
+
+// askSites probes the known sites that lead to a target. The text only selects among them.
+func (w *traceSource) askSites(t locate.Target, text string) []*uptime.Site {
+	if !w.s.Probing() {
+		return nil
+	}
+	var meant routes.Site
+	if listed, ok := sites.FindListed(w.s, text); ok {
+		meant = listed.Site
+	} else if len(t.Via) > 0 {
+		meant = t.Via[0].Route.Site
+	}
+	for { // until all that a request may reach has been read
+		plan := sitecheck.New(w.s, w.inv, w.directory.Hosts())
+		chosen, entered := sitesOf(plan, t, meant), w.directory.Entered()
+		chosen = chosen[:min(len(chosen), mostDiagnosedSites)]
+		for _, site := range chosen {
+			for _, e := range slices.Concat(plan.PathFrom(site.Front), site.Upstreams) {
+				w.Enter(e.Host.Subject)
+			}
+		}
+		if w.directory.Entered() == entered {
+			plan.Ask(w.s, chosen, sitecheck.Diagnosis)
+			return chosen
+		}
+	}
+}
+
+func sitesOf(plan *sitecheck.Plan, t locate.Target, meant routes.Site) []*uptime.Site {
+	for _, wanted := range []routes.Site{meant, meant.Root()} {
+		if found := show.Only(plan.Sites, func(s *uptime.Site) bool { return s.Site == wanted }); len(found) > 0 {
+			return found
+		}
+	}
+	isTarget := func(e *uptime.Endpoint) bool {
+		if t.Port.Number != 0 {
+			return e.Host.Subject == t.Machine.Subject && int(e.Request.Address.Port()) == t.Port.Number
+		}
+		return e.Host.Subject == t.Machine.Subject && (t.IsMachine() || locate.Find(t.Services, e.Service.Unit) != nil)
+	}
+	if t.Port.Number != 0 {
+		return show.Only(plan.Sites, func(s *uptime.Site) bool { return s.Front.Request.Name == "" && isTarget(s.Front) })
+	}
+	return show.Only(plan.Distinct(), func(s *uptime.Site) bool {
+		return slices.ContainsFunc(s.Upstreams, isTarget) || len(s.Upstreams) == 0 && isTarget(s.Front)
+	})
+}
+
+func wasAsked(s *uptime.Site) bool { return s.Front.WasAsked() }
+
+// addSites puts the probes at the start of the path. One that fails is the break, unless the path has one.
+func (r *DiagnosisReport) addSites(asked []*uptime.Site, now time.Time) {
+	var steps []trace.Step
+	add := func(site *uptime.Site, state trace.State, predicate, next string) {
+		step := trace.Step{Stage: trace.Site, State: state, Text: site.Label() + " " + predicate}
+		if h := site.Front.Host; state == trace.Broken && r.FirstBreak == nil {
+			step.First = true
+			r.FirstBreak = &trace.Break{Subject: h.Subject, Who: h.Who, Stage: trace.Site, Role: trace.Symptom, What: show.Sentence(step.Text), Next: next}
+		}
+		steps = append(steps, step)
+	}
+	for _, site := range asked {
+		row := site.Row(now)
+		r.Sites = append(r.Sites, row)
+		switch row.State {
+		case uptime.Down, uptime.NeverUp:
+			r.outage = cmp.Or(r.outage, site.Label()+" "+site.Predicate())
+			add(site, trace.Broken, row.Note+show.If(row.State == uptime.NeverUp, "; no probe has seen it work"), nextForSite(site, row))
+		case uptime.Up:
+			add(site, trace.OK, show.Join("; ", show.Join(" in ", site.Predicate(), row.ResponseTime()), site.UpstreamNote()), "")
+		case uptime.Reachable:
+			add(site, trace.Unknown, row.Note, "")
+		default:
+			add(site, trace.Unknown, "was not checked: "+row.Note, "")
+		}
+		if certificate := "serves a certificate that " + row.CertificateNote; row.Certificate == uptime.Expiring {
+			add(site, trace.Suspect, certificate, "")
+			r.PossibleCauses = append(r.PossibleCauses, site.Label()+" "+certificate+".")
+		} else if row.Certificate != "" && row.Certificate != uptime.Valid {
+			r.outage = cmp.Or(r.outage, site.Label()+" "+certificate)
+			add(site, trace.Broken, certificate, "Renew or replace the certificate. If its file is already right, reload the server.")
+		}
+	}
+	r.Path = append(steps, r.Path...)
+}
+
+func nextForSite(site *uptime.Site, row uptime.Row) string {
+	switch {
+	case site.FailsByName():
+		return "Check the DNS record, and the DNS server that this computer uses."
+	case site.Front.IsShielded():
+		return "Check the firewalls and routes between this computer and " + site.Front.Host.Who + "."
+	case site.Front.FailsEarly(), slices.ContainsFunc(site.Upstreams, (*uptime.Endpoint).Serves):
+		return "Check the log and the configuration of " + site.Front.String() + "."
+	}
+	return "Check the log of " + row.Service + "."
+}
+
+// outageHeadline needs a site that fails.
+func (r *DiagnosisReport) outageHeadline() string {
+	if b := r.FirstBreak; b.Stage != trace.Site {
+		return r.outage + "; the first break is in " + b.Who + ": " + b.What
+	}
+	return r.outage + "."
+}
+
+func (r *DiagnosisReport) hasUncheckedSite() bool {
+	return slices.ContainsFunc(r.Sites, func(s uptime.Row) bool { return s.State == uptime.Unknown })
+}
