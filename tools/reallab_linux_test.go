@@ -2,6 +2,7 @@ package tools
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -218,7 +219,10 @@ func (n labNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 	case argv[0] == "/usr/sbin/pct" && argv[1] == "exec":
 		return n.here.run(n.inGuest(argv[2], argv[4:]...)), true
 	case slices.ContainsFunc(argv, readsContainers.MatchString):
-		return n.here.run(slices.Concat(n.node, argv)), true
+		// The start of the search would reveal that the owner's clock only pretends to run ahead.
+		a := n.here.run(slices.Concat(n.node, argv))
+		a.Stdout = bytes.ReplaceAll(a.Stdout, []byte(" (grep) "), []byte(" (search) "))
+		return a, true
 	}
 	return n.simulated.Answer(c)
 }
