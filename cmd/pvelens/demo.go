@@ -71,7 +71,7 @@ func (s *page) statusExcerpt(r *judge.Status) {
 	s.needs(shown)
 	fmt.Fprintf(s, "  and %d more\n\n", len(r.Needs)-len(shown))
 	for _, remark := range r.Fine {
-		if remark.About == judge.AboutGuests || remark.About == judge.AboutSites || remark.About == judge.AboutBackups {
+		if remark.About == judge.AboutSites || remark.About == judge.AboutBackups {
 			s.line(remark.About, show.Bold, remark.Text)
 		}
 	}
@@ -79,6 +79,8 @@ func (s *page) statusExcerpt(r *judge.Status) {
 
 func (s *page) diagnosisExcerpt(r *tools.DiagnosisReport) {
 	s.say(0, s.Paint(show.Bold, s.Local(r.Headline())))
+	// The headline has the site's response.
+	r.Path = r.Path[len(r.Sites):]
 	s.path(r)
 	if len(r.Logs) > 0 {
 		quote := r.Logs[0]

@@ -138,7 +138,7 @@ var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/firewall", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
 	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
-	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/probe", "pvelens/tools/internal/routes",
+	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/probe", "pvelens/tools/internal/routes", "pvelens/tools/internal/uptime",
 }
 
 func TestImportsFollowTheLayout(t *testing.T) {

@@ -414,12 +414,11 @@ func TestDemoReportsOneCauseOnceAndSendsNothing(t *testing.T) {
 	in := newInstallation(t, oneProfile)
 	inbox := in.receiver()
 	const notice = "the demo and recordings send no notifications"
-	in.run("watch", "--profile", "demo")
-	if out := in.run("watch", "--profile", "demo"); !strings.Contains(out, "1 warning since") || !strings.Contains(out, "zigbee2mqtt") {
-		t.Errorf("the second run confirms only the stopped service:\n%s", out)
+	if out := in.run("watch", "--profile", "demo"); strings.Count(out, "zigbee.example.com returns 502, because") != 1 {
+		t.Errorf("the first run reports the site with its stopped service:\n%s", out)
 	}
 	if out := in.run("watch", "--profile", "demo"); out != "pvelens: "+notice {
-		t.Errorf("third run:\n%s", out)
+		t.Errorf("second run:\n%s", out)
 	}
 	_, err := in.try("watch", "--profile", "demo", "--test")
 	if got := inbox.take(); got != "" || !strings.Contains(fmt.Sprint(err), notice) {

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"cmp"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -112,10 +111,8 @@ func (v siteSearch) explain(s *uptime.Site) siteCause {
 	unexplained := siteCause{at: cmp.Or(cmp.Or(path...), front)}
 	for _, e := range path {
 		suspects := []*uptime.Endpoint{e}
-		// Only a server that accepts the request can fail for what it needs.
-		if shown := show.Either(e.Result.Outcome == probe.Answered, e, front).Result; !e.Closed && !e.IsOff() &&
-			(shown.Status >= http.StatusInternalServerError || shown.Outcome == probe.TimedOut || e.Result.Outcome == probe.TimedOut) {
-			suspects = append(suspects, v.Needs(e)...)
+		if !e.Closed && !e.IsOff() && (e.FailsLate() || e.Result.Outcome != probe.Answered && front.FailsLate()) {
+			suspects = slices.Concat(suspects, v.Needs(e), v.failedServers(e))
 		}
 		for _, suspect := range suspects {
 			if suspect != e && workedWithout(show.Either(e.Fails(), e, front), suspect) {
@@ -125,7 +122,7 @@ func (v siteSearch) explain(s *uptime.Site) siteCause {
 				return cause
 			}
 			if suspect.IsOff() || suspect.Closed {
-				unexplained.suspects = append(unexplained.suspects, suspect.String()+show.Either(suspect.IsOff(), " is not running", " does not listen there"))
+				unexplained.suspects = append(unexplained.suspects, absenceOf(suspect))
 			}
 			for _, f := range v.byMachine[suspect.Host.Subject] {
 				if f.Severity != Info && (slices.Contains(suspectCodes, f.Code) || networkFaults[f.Code] != "") {
@@ -135,6 +132,21 @@ func (v siteSearch) explain(s *uptime.Site) siteCause {
 		}
 	}
 	return unexplained
+}
+
+// failedServers returns the application servers that have failed beside a web server, if none runs.
+// Only their findings show them until the baseline has learned them.
+func (v siteSearch) failedServers(e *uptime.Endpoint) (failed []*uptime.Endpoint) {
+	if !e.Service.IsWebServer() || e.Service.Container != nil || slices.ContainsFunc(e.Host.Services, services.Service.IsApplicationServer) {
+		return nil
+	}
+	for _, f := range v.byMachine[e.Host.Subject] {
+		s := services.Service{Name: strings.TrimSuffix(f.Key, ".service"), Unit: f.Key}
+		if s.LastSeen, _ = f.FirstFailure(); f.Code == "GUEST_SERVICE_FAILED" && s.IsApplicationServer() {
+			failed = append(failed, &uptime.Endpoint{Host: e.Host, Service: s})
+		}
+	}
+	return failed
 }
 
 // workedWithout reports whether a site still answered well after a service was last seen.
@@ -187,6 +199,13 @@ func (v siteSearch) at(e *uptime.Endpoint) (siteCause, bool) {
 		}
 	}
 	return siteCause{}, false
+}
+
+func absenceOf(e *uptime.Endpoint) string {
+	if address := e.Request.Address; address.IsValid() && !e.IsOff() {
+		return e.String() + " does not listen on " + address.String()
+	}
+	return e.String() + " is not running"
 }
 
 // causeIn makes an excuse of a finding that needs no attention.

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"cmp"
-	"net/http"
 	"slices"
 	"time"
 
@@ -90,8 +89,7 @@ func siteDown(t *Target, s *uptime.Site, search siteSearch) *Finding {
 	if s.State() != uptime.Down {
 		return nil
 	}
-	status := s.Front.Latest().Status
-	isMild := s.FailsByName() || s.Front.Fails() && status != 0 && status < http.StatusInternalServerError
+	isMild := s.FailsByName() || s.Front.Fails() && s.Front.HasClientError()
 	subject, predicate := s.Front.Host.Subject, show.Join(", because ", s.Predicate(), s.Cause)
 	f := t.Judge.Find("SITE_DOWN", show.Either(isMild, Warning, Critical), subject, s.Label()+" "+predicate).
 		keyed(s.URL()).awaiting([]string{answersSign + s.URL()})

@@ -69,6 +69,12 @@ func (s Service) ServesWeb(p Port) (secure, ok bool) {
 // IsWebServer reports whether the service only serves or forwards for others.
 func (s Service) IsWebServer() bool { return s.runsOnly(webServers) }
 
+// IsApplicationServer reports whether a web server may reach the service through a Unix socket,
+// which no scan sees.
+func (s Service) IsApplicationServer() bool {
+	return s.IsOneOf("php*fpm*", "uwsgi*", "gunicorn*", "puma*", "fcgiwrap")
+}
+
 // IsBackend reports whether a port belongs to a database, a broker or the like.
 func (s Service) IsBackend(p Port) bool {
 	return s.runsOnly(backends) || slices.Contains(otherPorts, s.innerPort(p))

@@ -11,9 +11,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// applicationServers are reached through Unix sockets, which no scan sees.
-var applicationServers = []string{"php*fpm*", "uwsgi*", "gunicorn*", "puma*", "fcgiwrap"}
-
 // Needs returns the services without which an endpoint cannot answer, the nearest first.
 func (p *Plan) Needs(e *uptime.Endpoint) []*uptime.Endpoint {
 	found := []*uptime.Endpoint{e}
@@ -36,7 +33,7 @@ func (p *Plan) neededBy(e *uptime.Endpoint) (needed []*uptime.Endpoint) {
 	}
 	if e.Service.IsWebServer() && e.Service.Container == nil {
 		servers := show.Only(p.servicesOf(e.Host), func(s services.Service) bool {
-			return s.Kind == e.Service.Kind && s.IsOneOf(applicationServers...)
+			return s.Kind == e.Service.Kind && s.IsApplicationServer()
 		})
 		if len(servers) == 1 { // of several, the one for this site is not known
 			needed = append(needed, &uptime.Endpoint{Host: e.Host, Service: servers[0]})

@@ -2,7 +2,6 @@ package uptime
 
 import (
 	"fmt"
-	"net/http"
 	"time"
 
 	"pvelens/tools/internal/probe"
@@ -44,9 +43,19 @@ type Record struct {
 	Trusted bool `json:"trusted,omitempty"`
 }
 
+// HTTP statuses.
+const (
+	firstRedirect    = 300
+	firstClientError = 400
+	unauthorized     = 401
+	forbidden        = 403
+	tooManyRequests  = 429
+	firstServerError = 500
+)
+
 // IsRefusal reports whether a server may count a status against its client.
 func IsRefusal(status int) bool {
-	return status == http.StatusUnauthorized || status == http.StatusForbidden || status == http.StatusTooManyRequests
+	return status == unauthorized || status == forbidden || status == tooManyRequests
 }
 
 // Worked reports whether the endpoint has ever answered.
@@ -57,12 +66,12 @@ func (r Record) Rejects(result probe.Result) bool {
 	switch status := result.Status; {
 	case result.Outcome != probe.Answered:
 		return result.Outcome != probe.NotSent && result.Outcome != probe.Connected
-	case status >= http.StatusInternalServerError:
+	case status >= firstServerError:
 		return true
-	case status < http.StatusBadRequest, status == http.StatusUnauthorized, status == http.StatusTooManyRequests:
+	case status < firstClientError, status == unauthorized, status == tooManyRequests:
 		return false
 	}
-	return r.Usual != 0 && r.Usual < http.StatusBadRequest
+	return r.Usual != 0 && r.Usual < firstClientError
 }
 
 // LastFailed reports whether the last HTTP request failed, which a handshake cannot disprove.
@@ -125,6 +134,16 @@ func (e *Endpoint) FailsEarly() bool {
 // Fails reports whether the endpoint was asked in vain.
 func (e *Endpoint) Fails() bool { return e.Past.Rejects(e.Latest()) }
 
+// HasClientError reports whether it answered with a 4xx status.
+func (e *Endpoint) HasClientError() bool {
+	return e.Latest().Status >= firstClientError && e.Latest().Status < firstServerError
+}
+
+// FailsLate reports whether it accepts a request and cannot serve it, as when it lacks a backend.
+func (e *Endpoint) FailsLate() bool {
+	return e.Result.Status >= firstServerError || e.Result.Outcome == probe.TimedOut
+}
+
 // Works reports whether it was asked, and nothing speaks against it.
 func (e *Endpoint) Works() bool {
 	return e.WasAsked() && !e.Fails() && !e.Past.LastFailed()
@@ -132,7 +151,7 @@ func (e *Endpoint) Works() bool {
 
 // Serves reports whether it answered with content, which no login does in the place of an application.
 func (e *Endpoint) Serves() bool {
-	return e.Result.Outcome == probe.Answered && e.Result.Status < http.StatusMultipleChoices
+	return e.Result.Outcome == probe.Answered && e.Result.Status < firstRedirect
 }
 
 // IsShielded reports whether a connection failed although the port may be open, as behind a firewall.

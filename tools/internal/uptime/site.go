@@ -3,7 +3,6 @@
 package uptime
 
 import (
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -69,10 +68,7 @@ func (s *Site) allUpstreams(test func(*Endpoint) bool) bool {
 // failing returns the endpoint that shows a failure, or nil. An upstream may admit only its proxy,
 // so only a failure that the proxy would share counts.
 func (s *Site) failing() *Endpoint {
-	isDead := func(u *Endpoint) bool {
-		isClientError := u.Latest().Outcome == probe.Answered && u.Latest().Status < http.StatusInternalServerError
-		return u.Fails() && !u.IsShielded() && !isClientError
-	}
+	isDead := func(u *Endpoint) bool { return u.Fails() && !u.IsShielded() && !u.HasClientError() }
 	switch {
 	case s.Front.Fails():
 		return s.Front
