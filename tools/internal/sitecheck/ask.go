@@ -63,6 +63,9 @@ func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cu
 	if cutOff = r.run(chosen); err == nil {
 		err = r.save(dir)
 	}
+	if s.Ctx.Err() != nil {
+		s.Miss("", ask.Errorf(show.Timeout, "the deadline passed before all sites were checked").WithHint("raise deadline in the profile"))
+	}
 	if err != nil {
 		s.Note("", ask.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
 	}

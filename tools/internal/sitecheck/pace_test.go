@@ -67,7 +67,7 @@ func TestConcurrentRequestsShareTheRefusalBudget(t *testing.T) {
 			refused.Add(1)
 			return probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden, Elapsed: 150 * time.Millisecond}
 		})
-		if refused.Load() != mostRefusals {
+		if refused.Load() != 3 {
 			t.Errorf("%s: %d refusals", name, refused.Load())
 		}
 	}
