@@ -328,6 +328,7 @@ var topics = [][]Form{
 	insideGuestCommands,
 	serviceCommands,
 	floodCommands,
+	routeCommands,
 	changeCommands,
 	guestUpdateCommands,
 	guestLogCommands,

@@ -56,6 +56,7 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
 		addServices(s, l, r)
+		r.Sites = l.Sites
 		r.Usage = usageChartsOf(s, l)
 		addBackupServers(s, l, r)
 		r.Status = *statusOfScan(s, l)

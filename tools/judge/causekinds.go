@@ -147,6 +147,9 @@ func silentCause(node string, addr netip.Addr) causeID {
 // internetCause is the fault that keeps a node from reaching the internet.
 func internetCause(t *Target) causeID { return causeID("internet " + t.Subject) }
 
+// firewallCause is a guest's firewall that has no rules, and so drops every connection.
+func firewallCause(subject string) causeID { return causeID("firewall " + subject) }
+
 // deviceCause is a setting that blocks one network device of a guest.
 func deviceCause(g estate.Guest, nic parse.GuestNIC) causeID {
 	return causeID("network device " + g.Subject() + " " + nic.Key)
@@ -298,6 +301,27 @@ func nestingCause(guest string) causeID { return causeID("nesting " + guest) }
 
 // nvidiaDevicesCause is an NVIDIA driver that has not created the devices that a guest is given.
 func nvidiaDevicesCause(t *Target) causeID { return causeID("nvidia devices " + t.Subject) }
+
+// --- Sites ---
+
+// findingCause is the fault that one particular finding reports.
+func findingCause(f *Finding) causeID {
+	return causeID("finding " + f.Code + " " + f.Subject + " " + f.Key)
+}
+
+// siteServerCause is the unknown fault of a service that has sites.
+func siteServerCause(subject, unit string) causeID { return causeID("server " + subject + " " + unit) }
+
+// siteNamesCause is whatever keeps this computer from finding sites by name.
+func siteNamesCause() causeID { return causeID("site names") }
+
+// servedCertificateCause is one certificate that a machine serves for several sites.
+func servedCertificateCause(subject string, expiry int64) causeID {
+	return causeID(fmt.Sprint("certificate ", subject, " ", expiry))
+}
+
+// storedSitesCause stands for the causes that the stored findings about one proxy's sites have lost.
+func storedSitesCause(code, subject string) causeID { return causeID(code + " " + subject) }
 
 // --- Containers ---
 

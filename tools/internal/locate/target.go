@@ -30,6 +30,10 @@ type Target struct {
 	Address netip.Addr
 	// WebName is the host name that led here by its first label. It may belong to a reverse proxy.
 	WebName string
+	// Via lists the proxies whose routes led here, the outermost first.
+	Via []Hop
+	// Probed is set once one of its sites has been asked.
+	Probed bool
 }
 
 // IsMachine reports whether the machine as a whole is meant.
