@@ -150,8 +150,8 @@ func TestHAState(t *testing.T) {
 			Master: "pve1", Timestamp: new(int64(1795970465)),
 			Nodes: []HANodeState{{Name: "pve1", State: "online"}, {Name: "pve2", State: "unknown"}, {Name: "pve3", State: "online"}},
 			Services: []HAService{
-				{SID: "ct:101", Node: "pve1", State: "started"}, {SID: "ct:120", Node: "pve3", State: "ignored"},
-				{SID: "vm:200", Node: "pve1", State: "started"}, {SID: "vm:210", Node: "pve2", State: "fence"},
+				{SID: "ct:101", Node: "pve1", State: "started", Running: true}, {SID: "ct:120", Node: "pve3", State: "ignored"},
+				{SID: "vm:200", Node: "pve1", State: "started", Running: true}, {SID: "vm:210", Node: "pve2", State: "fence"},
 			},
 		},
 		LRMs: []LRM{{"pve1", "active", "active", new(int64(1795970465))}, {"pve2", "active", "active", new(int64(1795884065))}, {"pve3", "active", "active", new(int64(1795970465))}},
