@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
+	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
@@ -68,8 +69,11 @@ var clusterHealth = Define("cluster_health", "Show cluster health",
 			return s.HealthView(inv, c)
 		})
 		out, findings := &ClusterHealthList{Clusters: []judge.ClusterHealth{}}, []*judge.Finding{}
-		for _, v := range views {
+		links := scan.CorosyncLinks(s, judgeOf(s), inv)
+		for i, v := range views {
 			h, found := judgeOf(s).ClusterHealthOf(v, !s.IsComplete())
+			found = append(found, links[i]...)
+			h.Rate(found)
 			out.Clusters, findings = append(out.Clusters, h), append(findings, found...)
 		}
 		out.Findings = judge.Findings(findings...)

@@ -154,6 +154,9 @@ type ClusterHealth struct {
 	ZFSCacheBytes               *int64   `json:"zfs_cache_bytes,omitempty"`
 }
 
+// Rate sets the health from all findings about the cluster, if any of them is a problem.
+func (h *ClusterHealth) Rate(findings []*Finding) { h.Health = worstOr(h.Health, findings) }
+
 // ClusterHealthOf builds the health of a cluster and judges it. incomplete says that
 // something that it rests on was not read, so that it is not known to be well.
 func (j Judge) ClusterHealthOf(v estate.ClusterFacts, incomplete bool) (ClusterHealth, []*Finding) {
