@@ -195,6 +195,8 @@ type outcome struct {
 	// doubt says why they differ, and blocker names the last step that decided something.
 	doubt, blocker string
 	admitsIPv6     bool
+	// refusers names the steps that certainly refuse some peers.
+	refusers []string
 }
 
 // outcome needs at least one peer.
@@ -205,6 +207,11 @@ func (ch *chain) outcome(peers spans) outcome {
 	least, denying := ch.run(peers, false)
 	most, deciding := ch.run(peers, true)
 	o := outcome{least: least, most: most, blocker: deciding[len(deciding)-1].name, admitsIPv6: ch.admitsIPv6}
+	for _, s := range deciding {
+		if s.action != accept {
+			o.refusers = append(o.refusers, s.name)
+		}
+	}
 	if !least.covers(most) {
 		deciding = append(deciding, denying...)
 		unsure := deciding[slices.IndexFunc(deciding, func(s step) bool { return s.match == perhaps })]

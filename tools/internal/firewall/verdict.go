@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/show"
 )
 
 // A Target is a machine's own end of some traffic.
@@ -95,22 +96,23 @@ func (f Filter) Reach(t Target) services.Verdict {
 	case o.least.covers(private), o.least.covers(lan) && !o.least.covers(o.most):
 		return services.Allowed
 	case o.least.covers(lan):
-		return services.LAN.Because(describe(o.least, private))
+		return services.LAN.Because(f.describe(t, o.least, private))
 	case noClients.covers(o.most) && t.IPv6 && o.admitsIPv6:
 		return services.ReachUnknown.Because("IPv4 is blocked, and the rules for IPv6 are not evaluated")
 	case noClients.covers(o.most):
 		return services.Blocked.Because(f.evaluate(inbound, t, lan).blocker + " blocks it")
 	case o.least.covers(o.most):
-		return services.Restricted.Because(describe(o.least, private))
+		return services.Restricted.Because(f.describe(t, o.least, private))
 	default:
 		return services.ReachUnknown.Because(o.doubt)
 	}
 }
 
 // describe names the admitted sources, or if most are admitted, the private ones that are not.
-func describe(admitted, private spans) string {
+func (f Filter) describe(t Target, admitted, private spans) string {
 	if admitted.size() > everyAddress.size()/2 {
-		return "the firewall blocks " + private.without(admitted).addressList()
+		blocked := private.without(admitted)
+		return show.Join(" with ", "the firewall blocks "+blocked.addressList(), show.Few(f.evaluate(inbound, t, blocked).refusers))
 	}
 	return "the firewall admits only " + admitted.addressList()
 }
