@@ -29,13 +29,17 @@ func (r *ScanRecord) Undecided(code, subject, key string) bool {
 	})
 }
 
-func (r *ScanRecord) traces(code string, thing estate.Thing) (traces []*CheckTrace) {
+func (r *ScanRecord) traces(code string, thing estate.Thing) []*CheckTrace {
+	return r.tracesWhere(code, thing, func(scope Scope, target string) bool { return r.concerns(scope, target, thing) })
+}
+
+func (r *ScanRecord) tracesWhere(code string, thing estate.Thing, wanted func(scope Scope, target string) bool) (traces []*CheckTrace) {
 	for _, result := range r.Checks {
 		if !slices.Contains(result.Codes, code) {
 			continue
 		}
 		for _, outcome := range result.candidates(thing) {
-			if outcome.Trace != nil && r.concerns(result.Scope, outcome.Subject, thing) {
+			if outcome.Trace != nil && wanted(result.Scope, outcome.Subject) {
 				traces = append(traces, outcome.Trace)
 			}
 		}
