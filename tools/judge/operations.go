@@ -2,6 +2,8 @@ package judge
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -62,7 +64,8 @@ func inProgress(findings []Finding, labels map[string]string) (sentences []strin
 	}
 	for _, operation := range operations {
 		others := touched[operation]
-		sentences = append(sentences, operation+"."+show.If(len(others) > 1, " This affects "+show.Few(others)+"."))
+		unnamed := slices.ContainsFunc(others, func(who string) bool { return !strings.HasPrefix(operation, who+" ") })
+		sentences = append(sentences, operation+"."+show.If(unnamed, " This affects "+show.Few(others)+"."))
 	}
 	return sentences
 }
