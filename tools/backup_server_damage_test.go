@@ -72,13 +72,25 @@ func TestRealBackupServerBehindAnOlderGate(t *testing.T) {
 		}
 		return a
 	}
+	for question, want := range map[string]string{
+		`backup_server_health {}`: "no problem found, but not everything was checked",
+		`why {"subject":"pbs1"}`:  "no problem found, but not everything was checked",
+		`status {}`:               "the certificate on pbs1",
+		`recent_tasks {}`:         "No task list could be read",
+	} {
+		env := asktest.Replay(t, scenarios.Cluster(t, "pbs-real-healthy"), fixtures.Options{Spoil: olderGate})
+		answer := replied(t, env, question)
+		if (inquiry{conditions: []string{`tostring | test("` + want + `")`}}).broken(t, answer) != "" {
+			t.Errorf("want %s, got %s", want, answer)
+		}
+	}
 	const (
 		undamaged = `severity("PBS_VERIFY_FAILED") == null`
 		unmounted = `finding("PBS_DATASTORE_UNAVAILABLE"; "host/pbs1").key == "store-2"`
 		job       = `finding("PBS_JOB_FAILED"; "host/pbs1") | `
 	)
 	for name, want := range map[string]string{
-		"healthy":                      `.complete and (.servers[0] | .state == "ok" and (.reason | test("not checked")))`,
+		"healthy":                      `.complete and (.servers[0] | .state == "ok" and (.not_checked | length == 4))`,
 		"full":                         undamaged + ` and severity("PBS_JOB_FAILED") == "warning"`,
 		"full-then-freed":              undamaged + ` and .servers[0].state == "unknown"`,
 		"unmounted-other-path":         unmounted,

@@ -75,7 +75,7 @@ func backupServerSentence(server judge.BackupServerHealth) string {
 	name := "Backup server " + show.ID(server.Server)
 	switch server.State {
 	case estate.HealthOK:
-		return name + " is healthy."
+		return name + show.Either(len(server.NotChecked) == 0, " is healthy.", ": no problem found, but not everything was checked.")
 	case estate.HealthWarning, estate.HealthCritical:
 		return name + " needs attention."
 	case estate.Unknown:
@@ -92,7 +92,7 @@ func (l *BackupServerList) Tables() []show.Table {
 	var tables []show.Table
 	for _, server := range l.Servers {
 		tables = append(tables, show.TableOf(backupServerSentence(server), server.Datastores,
-			"datastore state used=used_ratio free=available_bytes maintenance=maintenance_mode notes=reason").Noted(server.Reason))
+			"datastore state used=used_ratio free=available_bytes maintenance=maintenance_mode notes=reason").Noted(server.Notes()...))
 		if len(server.Jobs) > 0 {
 			tables = append(tables, show.TableOf("", server.Jobs, "datastore job() state schedule last_run=last_run_at",
 				func(job judge.BackupServerJob) string {

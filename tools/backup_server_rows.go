@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"strings"
 	"time"
 
 	"pvelens/tools/ask"
@@ -67,9 +68,26 @@ func addBackupServers(s *ask.Session, result *scan.Result, r *judge.Report) {
 	}
 }
 
+// nameUnreadParts adds what an older gate or recording hides of each server. The scan has no gap
+// for that, so that the server's other alerts can resolve.
+func nameUnreadParts(s *ask.Session, inv *ask.Inventory, skipped []judge.SkippedChecks) {
+	entry := estate.Find(skipped, func(c judge.SkippedChecks) bool {
+		return c.Cause == show.CauseGateOutdated || c.Cause == show.CauseNotRecorded
+	})
+	if entry == nil {
+		return
+	}
+	for _, e := range s.BackupServers {
+		if parts := s.BackupServer(inv, e).Unread(); len(parts) > 0 {
+			entry.Also = append(entry.Also, strings.Join(parts, ", ")+" on "+show.ID(backupServerName(e)))
+		}
+	}
+}
+
 // statusOfScan summarises a scan. Without nodes, the overview is about the backup servers.
 func statusOfScan(s *ask.Session, result *scan.Result) *judge.Status {
 	status := result.Status(s)
+	nameUnreadParts(s.Isolated(), result.Inv, status.Skipped)
 	if len(s.Nodes) > 0 {
 		return status
 	}

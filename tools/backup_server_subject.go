@@ -31,6 +31,23 @@ func backupServerNamed(s *ask.Session, text string) *ask.Entry {
 	return nil
 }
 
+// resolveDatastore returns the backup server that has a datastore. If none does, it returns notFound.
+func resolveDatastore(s *ask.Session, name string, notFound error) (resolvedSubject, error) {
+	servers := slices.Concat(ask.Each(s.BackupServers, func(e *ask.Entry) []*ask.Entry {
+		config, _ := ask.Hear(s.Isolated(), e, "pbs-config", parse.ParsePBSConfig)
+		has := slices.ContainsFunc(config.Datastores, func(store parse.PBSDatastore) bool { return store.Name == name })
+		return show.Either(has, []*ask.Entry{e}, nil)
+	})...)
+	switch len(servers) {
+	case 0:
+		return resolvedSubject{}, notFound
+	case 1:
+		return backupServerSubject(servers[0]), nil
+	}
+	return resolvedSubject{}, ask.Errorf(show.Ambiguous, "%d backup servers have a datastore named %s", len(servers), show.ID(name)).
+		WithHint("give one of them: %s", show.Few(show.Each(servers, backupServerName)))
+}
+
 func backupServerName(e *ask.Entry) string { return strings.TrimPrefix(e.Dest, "ssh://") }
 
 func backupServerMachine(e *ask.Entry) *locate.Machine {
@@ -58,6 +75,11 @@ func chooseHosts(s *ask.Session, need ask.Need, name string) (hostChoice, error)
 	choice := hostChoice{inv: inv, node: name}
 	if err == nil && (name == "" || len(s.Nodes) == 0) {
 		choice.servers, err = chooseBackupServers(s, name)
+	} else if err == nil && len(s.BackupServers) > 0 {
+		if _, err = inv.Node(name); err != nil && ask.AsError(err).Code == show.NotFound {
+			err = ask.Errorf(show.NotFound, "no node or backup server named %s", show.ID(name)).
+				WithHint("%s; backup servers: %s", ask.AsError(err).Hint, show.Few(show.Each(s.BackupServers, backupServerName)))
+		}
 	}
 	return choice, err
 }

@@ -60,6 +60,11 @@ func TestReportOfABackupServerWithoutNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := result.(*judge.Report)
+	for _, table := range r.Tables() {
+		if table.Title == "Backup jobs" {
+			t.Errorf("a profile without nodes has %+v", table)
+		}
+	}
 	text, err := Encode(r)
 	if err != nil || !r.Complete || len(r.BackupServers[0].Groups) != 6 || len(r.Updates) != 1 || strings.Contains(string(text), ":null") {
 		t.Errorf("got %s, %v", text, err)

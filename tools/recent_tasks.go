@@ -31,7 +31,10 @@ type TaskList struct {
 	flags     []string // select the profile in a command
 	// sharedJobs counts the backups that a list of one guest's tasks leaves out.
 	sharedJobs estate.TaskCounts
+	unread     bool // no host's list was read, so Counts means nothing
 }
+
+const tasksUnread = "No task list could be read."
 
 // sharedJobsNote keeps a guest's empty list from suggesting that no backup ran or failed.
 func (l *TaskList) sharedJobsNote() string {
@@ -46,6 +49,9 @@ func (l *TaskList) showsUPID(r estate.Task) bool { return l.namesLogs && r.Resul
 func (l *TaskList) Sentence() string { return show.Join(" ", l.lastFailure(), l.sharedJobsNote()) }
 
 func (l *TaskList) lastFailure() string {
+	if l.unread {
+		return tasksUnread
+	}
 	c := l.Counts
 	all := show.Many(c.OK+c.Warnings+c.Failed+c.Unknown+c.Running, "task")
 	if c.Failed == 0 {
@@ -92,6 +98,9 @@ func (l *TaskList) Tables() []show.Table {
 	c := l.Counts
 	sum := fmt.Sprintf("%d ok, %d with warnings, %d failed, %d unknown, %d running", c.OK, c.Warnings, c.Failed, c.Unknown, c.Running)
 	t = t.Noted(l.Page.Note("tasks"), "since "+l.Since+": "+sum, show.If(c.Backups == 0 && len(l.Items) > 0, "None of these tasks is a backup."), l.sharedJobsNote())
+	if l.unread {
+		t.Notes = []string{tasksUnread}
+	}
 	t = l.withLogCommands(t)
 	for _, w := range l.Windows {
 		switch {
@@ -215,6 +224,7 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 
 func (l *TaskList) setRows(s *ask.Session, rows []estate.Task, in recentTasksIn) {
 	l.Counts = estate.CountTasks(rows)
+	l.unread = len(rows) == 0 && !slices.ContainsFunc(l.Windows, func(w estate.TaskWindow) bool { return w.Read })
 	if in.Failed {
 		rows = slices.DeleteFunc(rows, func(r estate.Task) bool { return r.Result != parse.TaskFailed })
 	}

@@ -142,7 +142,11 @@ var storageHealth = Define("storage_health", "Check disk and pool health",
 			return rows
 		})...)
 		rows = append(rows, slices.Concat(fromBackupServers(s, hosts, func(s *ask.Session, e *ask.Entry) []judge.StorageComponent {
-			return backupServerComponents(s, e, in.Kind)
+			rows := backupServerComponents(s, e, in.Kind)
+			if all || in.Kind == estate.ComponentStorage {
+				rows = append(rows, judgeOf(s).UnavailableDatastores(s.DatastoreMounts(e))...)
+			}
+			return rows
 		})...)...)
 		out := &StorageHealth{Health: judge.SortComponents(rows)}
 		out.Findings = judge.Findings(judge.FindingsOf(rows)...)

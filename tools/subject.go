@@ -48,7 +48,7 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 	}
 	if len(s.Nodes)+len(s.Dockers) == 0 {
 		_, notAServer := chooseBackupServers(s, text)
-		return resolvedSubject{}, cmp.Or(notAServer, err)
+		return resolveDatastore(s, text, cmp.Or(notAServer, err))
 	}
 	err = show.Either(invErr != nil && len(s.Nodes) > 0, invErr, err)
 	unlisted, unlistedErr := resolveUnlisted(s, text, err)
@@ -63,6 +63,9 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 			WithHint("give its node, or use %s", suggestion(s, "disks"))
 	}
 	target, err = source.directory.Resembling(text, err)
+	if err != nil && ask.AsError(err).Code == show.NotFound {
+		return resolveDatastore(s, text, err)
+	}
 	return resolvedSubject{target: target, source: source}, err
 }
 

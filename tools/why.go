@@ -213,6 +213,8 @@ func (r *DiagnosisReport) Headline() string {
 		return r.Diagnosis.Headline()
 	case r.Verdict == estate.Unknown:
 		return opening + "not everything could be checked."
+	case len(r.Skipped) > 0:
+		return opening + "no problem found, but not everything was checked."
 	}
 	return opening + "no problem found."
 }

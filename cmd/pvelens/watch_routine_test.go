@@ -181,6 +181,10 @@ var stagedOperations = []struct {
 		r.finish("startall", "OK")
 		r.finishBoot()
 		r.sends("resolved " + restarting)
+		ceph := r.ceph
+		r.ceph = ""
+		r.prints("status", "pve1 has just started. This affects CT 101 (web).")
+		r.ceph = ceph
 		r.wait(5)
 		r.sends("new REPL_FAILED guest/101", "new CEPH_UNHEALTHY storage/ceph")
 	}},
@@ -430,6 +434,8 @@ var stagedOperations = []struct {
 		r.sends("new NODE_CLUSTER_FS_DOWN node/pve1", "new "+offline, "new "+noMargin)
 		r.prints("status", "pve1: refuses root's SSH key; pve-cluster is probably stopped")
 		r.prints("why 101", "pve-cluster is probably stopped")
+		r.prints("why pve1", "pve1 is running, but cut off from its cluster;")
+		r.prints("why pve1", "its cluster lists it as offline")
 		r.offline["pve1"], r.lost["pve1"] = false, ""
 		r.sends("resolved NODE_CLUSTER_FS_DOWN node/pve1", "resolved "+offline, "resolved "+noMargin)
 	}},

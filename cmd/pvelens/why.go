@@ -190,6 +190,9 @@ func (s *page) rootCause(c judge.RootCause) {
 }
 
 func evidenceText(e judge.Evidence) string {
+	if code, ok := strings.CutPrefix(e.Name, "first "); ok && code == strings.ToUpper(code) {
+		return code + " since " + e.Value
+	}
 	name := strings.ReplaceAll(strings.TrimSuffix(e.Name, "_bytes"), "_", " ") + ": "
 	switch n, err := strconv.ParseInt(e.Value, 10, 64); {
 	case e.Unit == "bytes" && err == nil:

@@ -20,6 +20,25 @@ func TestWhySaysWhatAnOfflineNodeLeavesUnchecked(t *testing.T) {
 	}
 }
 
+func TestWhyLeadsWithWorkOnlyIfItExplainsSomething(t *testing.T) {
+	const work = "pbs1 is starting up"
+	for _, during := range []string{"", work} {
+		d := judge.Diagnose(judge.DiagnosisFacts{Subject: "host/pbs1", Node: "pbs1", InProgress: work, Findings: []judge.Finding{
+			{Code: "PBS_DATASTORE_FULL", Subject: "host/pbs1", Severity: judge.Critical},
+			{Code: "NODE_SERVICE_DOWN", Subject: "host/pbs1", Severity: judge.Info, During: during},
+		}})
+		if strings.HasPrefix(d.Headline(), work) != (during != "") {
+			t.Errorf("during %q: %s", during, d.Headline())
+		}
+	}
+}
+
+func TestWhyKeepsTheCodeOfASymptom(t *testing.T) {
+	if got := evidenceText(judge.Evidence{Name: "first TASK_FAILED", Value: "noon"}); got != "TASK_FAILED since noon" {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestWhyLabelsAProblemByItsRole(t *testing.T) {
 	for role, label := range map[string]string{"symptom": "Symptom", "cause": "Cause", "problem": "Problem"} {
 		s := page{Terminal: show.Terminal{Width: 80}}

@@ -64,9 +64,7 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) estate.BackupServer {
 			store.GCOnUnmount = Tell(s, e, "pbs-gc-on-unmount", parse.PBSGCOnUnmount).Value[store.Name]
 		}
 		s.measureDatastore(e, &store, &server)
-		if mount := estate.MountOf(server.Mounts, store.Directory()); mount != nil && store.Readable() {
-			store.ReadOnly = mount.ReadOnly || slices.Contains(aborted, mount.Target)
-		}
+		store.ReadOnly = isReadOnly(store, server.Mounts, aborted)
 		return store
 	})
 	s.attributeAccessErrors(e, accessErrors, &server)
@@ -75,6 +73,30 @@ func (s *Session) BackupServer(inv *Inventory, e *Entry) estate.BackupServer {
 		s.findDamage(e, &server.Datastores[i], failures, &server)
 	})
 	return server
+}
+
+// DatastoreMounts reads only whether a server's datastores are mounted and writable. It opens no
+// file on their disks.
+func (s *Session) DatastoreMounts(e *Entry) estate.BackupServer {
+	server, err := s.backupServerConfig(e)
+	if err != nil {
+		s.Miss(server.Name, err)
+		return server
+	}
+	aborted := Told(s, e, "disk-activity", parse.ReadDiskActivity, s.missIfAvailable).Value.Aborted
+	server.Datastores = Each(server.Datastores, func(store estate.Datastore) estate.Datastore {
+		if store.Readable() {
+			s.datastoreUsage(e, &store, &server)
+		}
+		store.ReadOnly = isReadOnly(store, server.Mounts, aborted)
+		return store
+	})
+	return server
+}
+
+func isReadOnly(store estate.Datastore, mounts []parse.Mount, aborted []string) bool {
+	mount := estate.MountOf(mounts, store.Directory())
+	return mount != nil && store.Readable() && (mount.ReadOnly || slices.Contains(aborted, mount.Target))
 }
 
 // missIfAvailable is Miss for a command with a fallback behind older gates and in older recordings.
@@ -170,24 +192,30 @@ func (s *Session) measureDatastore(e *Entry, store *estate.Datastore, server *es
 		return
 	}
 	directory := datastoreDirectory(*store, server.Mounts)
-	if directory == "" {
-		var leftover map[string]*int64
-		Together(
-			func() { leftover = Tell(s, e, "pbs-gc-logs", parse.PBSGCLogs).Value },
-			func() { s.locateDatastore(e, store, server) },
-		)
-		store.CorruptChunks = leftover[store.Name]
-		return
-	}
+	var corrupt *int64
 	Together(
-		func() { store.CorruptChunks = s.corruptChunks(e, store.Name, directory) },
+		func() { s.datastoreUsage(e, store, server) },
 		func() {
-			usage := Tell(s, e, "pbs-usage", parse.PBSUsage, directory)
-			store.Usage = usage.Value
-			store.NoUsage = usage.Why
-			store.Missing = usage.Ok && usage.Value == nil
+			if directory == "" {
+				corrupt = Tell(s, e, "pbs-gc-logs", parse.PBSGCLogs).Value[store.Name]
+			} else {
+				corrupt = s.corruptChunks(e, store.Name, directory)
+			}
 		},
 	)
+	store.CorruptChunks = corrupt
+}
+
+func (s *Session) datastoreUsage(e *Entry, store *estate.Datastore, server *estate.BackupServer) {
+	directory := datastoreDirectory(*store, server.Mounts)
+	if directory == "" {
+		s.locateDatastore(e, store, server)
+		return
+	}
+	usage := Tell(s, e, "pbs-usage", parse.PBSUsage, directory)
+	store.Usage = usage.Value
+	store.NoUsage = usage.Why
+	store.Missing = usage.Ok && usage.Value == nil
 }
 
 // corruptChunks reads the count from the datastore, or from the task logs behind an older gate.

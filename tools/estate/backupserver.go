@@ -53,6 +53,11 @@ type BackupServer struct {
 // Subject names the server in findings.
 func (s BackupServer) Subject() string { return "host/" + show.Clean(s.Name) }
 
+// Unread names what an older gate or recording lacks.
+func (s BackupServer) Unread() []string {
+	return show.Either(s.Outdated, []string{"access errors", "notifications", "the certificate"}, nil)
+}
+
 // UsedSinceBoot reports whether a job has succeeded on a datastore since the server started.
 func (s BackupServer) UsedSinceBoot(store string) bool {
 	return !s.Boot.IsZero() && slices.ContainsFunc(s.Jobs, func(job parse.PBSJob) bool {

@@ -82,10 +82,17 @@ type BackupServerHealth struct {
 	MoreJobs       int               `json:"more_jobs,omitempty"`
 	Groups         []BackupGroup     `json:"groups,omitempty"`
 	MoreGroups     int               `json:"more_groups,omitempty"`
+	// NotChecked names the parts that State does not cover.
+	NotChecked []string `json:"not_checked,omitempty"`
 
 	Findings []*Finding `json:"-"`
 	// Gaps says what could not be decided although every command ran.
 	Gaps []show.Problem `json:"-"`
+}
+
+// Notes returns the sentences below a table of the server's datastores.
+func (h BackupServerHealth) Notes() []string {
+	return []string{show.If(len(h.NotChecked) > 0, "Not checked: "+strings.Join(h.NotChecked, ", ")+"."), show.If(h.Reason != "", "Reason: "+show.Sentence(h.Reason))}
 }
 
 // DatastoreHealth is the state of one datastore. Its usage is that of its whole filesystem.
@@ -132,8 +139,9 @@ func (j Judge) BackupServer(server estate.BackupServer, hostFindings ...*Finding
 		state = estate.Unknown
 		health.Reason = "earlier verifications could not be read"
 	case server.Outdated:
-		health.Reason = "access errors, notifications and the certificate were not checked: the gate or recording is too old"
+		health.Reason = "the gate or recording is too old for some checks"
 	}
+	health.NotChecked = server.Unread()
 	for _, store := range server.Datastores {
 		health.Datastores = append(health.Datastores, c.datastore(store))
 	}
@@ -152,6 +160,24 @@ func (j Judge) BackupServer(server estate.BackupServer, hostFindings ...*Finding
 	health.Findings = c.found
 	health.Gaps = c.gaps
 	return health
+}
+
+// UnavailableDatastores returns a row for each datastore that is not mounted or takes no writes.
+func (j Judge) UnavailableDatastores(server estate.BackupServer) (rows []StorageComponent) {
+	for _, store := range server.Datastores {
+		c := &serverCheck{about: about{judge: j, subject: server.Subject()}, server: server}
+		if store.Missing && !store.Removable {
+			c.unmounted(store)
+		}
+		c.unusable(store)
+		if len(c.found) > 0 {
+			row := j.component("", server.Name, estate.ComponentStorage, store.Name)
+			row.about = c.about
+			row.settle()
+			rows = append(rows, *row)
+		}
+	}
+	return rows
 }
 
 // worstOr returns critical or warning if there is such a finding, and otherwise state.

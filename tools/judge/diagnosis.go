@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/show"
@@ -37,6 +38,12 @@ type Diagnosis struct {
 	Skipped      []SkippedChecks `json:"skipped,omitempty"`
 
 	expected []Finding // those that work in progress explains
+	// undisturbed is set if the subject runs, and the work in progress explains nothing.
+	undisturbed bool
+	// cutOff is set for a node that answers, although its cluster lists it as offline.
+	cutOff bool
+	// partial is set if the facts name parts that were not checked.
+	partial bool
 }
 
 // A RootCause is one problem with its symptoms and the evidence for it.
@@ -61,6 +68,8 @@ type DiagnosisFacts struct {
 	Complete    bool
 	NodeOffline bool
 	InProgress  string
+	// NotChecked names the parts that were left out without a gap in Record.
+	NotChecked []string
 }
 
 // Diagnose selects the faults whose cause or symptoms concern the subject.
@@ -80,6 +89,15 @@ func Diagnose(v DiagnosisFacts) Diagnosis {
 		d.State = guest.Status
 	} else if v.NodeOffline {
 		d.State = StateOffline
+		d.cutOff = slices.ContainsFunc(v.Findings, func(f Finding) bool {
+			return f.Subject == v.Subject && (f.Code == "NODE_CLUSTER_FS_DOWN" || f.Code == "COROSYNC_ISOLATED")
+		})
+	}
+	d.undisturbed = (d.State == "" || d.State == estate.Running) && !slices.ContainsFunc(v.Findings, func(f Finding) bool {
+		return f.During != "" && v.concernsSubject(f) || f.Code == RestartingCode && v.concernsNode(f)
+	})
+	if d.partial = len(v.NotChecked) > 0; d.partial {
+		d.Notes = append(d.Notes, "not checked: "+strings.Join(v.NotChecked, ", "))
 	}
 	for _, fault := range faultsOf(v.Findings) {
 		need := newNeed(fault, labels)
@@ -188,10 +206,10 @@ func (d Diagnosis) Headline() string {
 	}
 	opening := who + ": "
 	if d.State != "" && d.State != estate.Unknown {
-		opening = who + " is " + d.State + "; "
+		opening = who + " is " + show.Either(d.cutOff, "running, but cut off from its cluster", d.State) + "; "
 	}
 	switch {
-	case len(d.Causes) > 0 && d.InProgress != "":
+	case len(d.Causes) > 0 && d.InProgress != "" && !d.undisturbed:
 		return d.InProgress + ". Apart from that, " + needAttention(len(d.Causes)+d.MoreCauses) + "."
 	case len(d.Causes) > 0:
 		return opening + needAttention(len(d.Causes)+d.MoreCauses) + "."
@@ -201,6 +219,8 @@ func (d Diagnosis) Headline() string {
 		return opening + "not everything could be checked."
 	case d.Accepted > 0:
 		return opening + show.Many(d.Accepted, "accepted problem") + ", nothing else found."
+	case d.partial || len(d.Skipped) > 0:
+		return opening + "no problem found, but not everything was checked."
 	}
 	return opening + "no problem found."
 }

@@ -98,6 +98,8 @@ func (n *Need) include(fault fault, names map[string]string) {
 		prefix := ""
 		if who != n.Who {
 			prefix = who + ": "
+		} else if f.Code == "NODE_OFFLINE" {
+			prefix = "its cluster lists it as "
 		}
 		n.About = show.AppendOnce(n.About, f.Subject)
 		n.Members = append(n.Members, FindingRef{f.Code, f.Subject})

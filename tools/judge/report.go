@@ -226,11 +226,13 @@ func (r *Report) Tables() []show.Table {
 			guests = guests.Noted(remark.Text + ".")
 		}
 	}
-	out = append(out, jobs, guests)
+	if len(r.Nodes)+len(r.Jobs)+len(backups) > 0 {
+		out = append(out, jobs, guests)
+	}
 	for _, server := range r.BackupServers {
 		name := show.ID(server.Server)
 		out = append(out,
-			show.TableOf("Datastores on "+name, server.Datastores, "datastore state used=used_ratio free=available_bytes reason").Noted(server.Reason),
+			show.TableOf("Datastores on "+name, server.Datastores, "datastore state used=used_ratio free=available_bytes reason").Noted(server.Notes()...),
 			server.GroupTable("Backup groups on "+name))
 	}
 	out = append(out,

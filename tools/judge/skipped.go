@@ -55,7 +55,9 @@ type SkippedChecks struct {
 	Checks []string   `json:"checks"`
 	// InPart lists those of Checks that ran, but without one of their sources.
 	InPart []string `json:"in_part,omitempty"`
-	Hint   string   `json:"hint,omitempty"`
+	// Also names what other checks, which count as run, had to leave out.
+	Also []string `json:"also,omitempty"`
+	Hint string   `json:"hint,omitempty"`
 }
 
 func (s SkippedChecks) String() string {
@@ -63,6 +65,7 @@ func (s SkippedChecks) String() string {
 	if len(s.InPart) > 0 {
 		list = show.Join("; ", list, "parts of "+strings.Join(s.InPart, ", "))
 	}
+	list = show.Join("; ", list, strings.Join(s.Also, "; "))
 	return show.Join(" ", s.Why+": "+list+".", s.Hint)
 }
 

@@ -31,6 +31,7 @@ func DiagnoseBackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *
 	facts := r.finish().facts(s, "host/"+hostName(e), hostName(e))
 	facts.NodeOffline = health.State == judge.StateOffline
 	facts.Complete = facts.Complete && !facts.NodeOffline && health.State != estate.Unknown
+	facts.NotChecked = health.NotChecked
 	diagnosis := judge.Diagnose(facts)
 	for _, note := range []string{health.Reason, health.GroupSummary()} {
 		if note != "" {
@@ -69,7 +70,9 @@ func examineBackupServer(s *ask.Session, j judge.Judge, inv *ask.Inventory, e *a
 	groups := judgeGroups(s, j, inv, e, server)
 	health := judgeBackupServer(s, j, server, slices.Concat(r.findings, groups.findings))
 	health.Groups = groups.rows
-	health.Reason = show.Join("; ", health.Reason, show.If(groups.unread, "incoming backups were not checked"))
+	if groups.unread {
+		health.NotChecked = append(health.NotChecked, "incoming backups")
+	}
 	complete := s.IsComplete()
 	for _, outcomes := range r.outcomes {
 		complete = complete && !slices.ContainsFunc(outcomes, func(o judge.CheckOutcome) bool { return o.State == judge.CheckCouldNotRun })
