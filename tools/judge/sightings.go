@@ -1,22 +1,12 @@
 package judge
 
-import (
-	"slices"
-
-	"pvelens/tools/estate"
-)
+import "pvelens/tools/estate"
 
 // Listed returns what the checks of a code saw on a subject; see [CheckTrace.Listed].
 func (r *ScanRecord) Listed(code, subject string) (listed []string) {
-	for _, result := range r.Checks {
-		if !slices.Contains(result.Codes, code) {
-			continue
-		}
-		for _, outcome := range result.candidates(estate.ThingOf(subject)) {
-			if outcome.Trace != nil && (outcome.Subject == subject || result.Scope == ScopeProfile) {
-				listed = append(listed, outcome.Trace.Listed...)
-			}
-		}
+	examined := func(scope Scope, target string) bool { return target == subject || scope == ScopeProfile }
+	for _, trace := range r.tracesWhere(code, estate.ThingOf(subject), examined) {
+		listed = append(listed, trace.Listed...)
 	}
 	return listed
 }
