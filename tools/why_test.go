@@ -92,7 +92,8 @@ func TestWhyListsTheClientsOfAHealthyNAS(t *testing.T) {
 	for _, subject := range []string{"nas-backup", "192.168.1.10", "192.168.1.9"} {
 		report := answer[*DiagnosisReport](t, env, "why", whyOf(subject))
 		hasNode := slices.ContainsFunc(report.NeededBy, func(l trace.Link) bool { return l.Subject == "node/pve1" })
-		if !hasNode || report.Verdict == "ok" || len(report.CannotSee) == 0 {
+		examined := subject == "192.168.1.9" // the profile's backup server
+		if !hasNode || (report.Verdict == "ok") != examined || !examined && len(report.CannotSee) == 0 {
 			t.Errorf("%s: verdict %s, needed by %+v", subject, report.Verdict, report.NeededBy)
 		}
 		for _, cause := range report.Causes {
