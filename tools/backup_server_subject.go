@@ -75,7 +75,7 @@ func chooseHosts(s *ask.Session, need ask.Need, name string) (hostChoice, error)
 	choice := hostChoice{inv: inv, node: name}
 	if err == nil && (name == "" || len(s.Nodes) == 0) {
 		choice.servers, err = chooseBackupServers(s, name)
-	} else if err == nil && len(s.BackupServers) > 0 {
+	} else if err == nil && len(s.BackupServers) > 0 && !namesOnlyAGuest(inv, name) {
 		if _, err = inv.Node(name); err != nil && ask.AsError(err).Code == show.NotFound {
 			err = ask.Errorf(show.NotFound, "no node or backup server named %s", show.ID(name)).
 				WithHint("%s; backup servers: %s", ask.AsError(err).Hint, show.Few(show.Each(s.BackupServers, backupServerName)))
