@@ -10,7 +10,7 @@ package allowlist
 // discard ends an alternative whose match is not printed.
 const discard = `(*SKIP)(*F)`
 
-// routePath matches a first segment that reads like a word, and after it only common words.
+// routePath matches a first segment of up to 24 letters, and after it only common words.
 const routePath = `/(?:[A-Za-z._][a-z._-]{0,23}(?:[0-9]{1,2}[a-z]{0,5})?` +
 	`(?:/(?:api|v[0-9]|wss?|websockets?|socket|auth|hub|health|metrics)){0,2}/?)?`
 
@@ -25,17 +25,24 @@ const (
 const (
 	nginxWords = `(?:\s++|#.*+|` + doubleQuoted + `|` + singleQuoted +
 		`|(?:\$\{\w+\}|\\.|[^\s;}{])(?:\$\{|\\.|[^\s;{])*+)++`
-	nginxBlock = `(?<block>\{(?:(?<!\S)(?:#|--)\s.*+|` + doubleQuoted + `|` + singleQuoted +
+	nginxBlock = `(?<block>\{(?:(?<!\S)#\s.*+|` + doubleQuoted + `|` + singleQuoted +
 		`|[^}{]|(?&block))*+\})`
+	luaBlock = `(?<lua>\{(?>(?:--)?\[(?<level>=*)\[[\s\S]*?\]\k<level>\]|--.*+|` + doubleQuoted + `|` + singleQuoted +
+		`|[^}{]|(?&lua))*+\})`
+	// nginxNoUser rejects an @ in the rest of the directive, or of the string that has just begun.
+	nginxNoUser   = `(?!(?:(?:[^;@\\]++|\\[^@]?)*+|(?<=")(?:[^"@\\]++|\\[^@]?)*+|(?<=')(?:[^'@\\]++|\\[^@]?)*+|[^\s"'@]*+)@)`
 	nginxPass     = `(?:proxy|grpc|fastcgi|uwsgi)_pass`
-	nginxUpstream = `(?![^;]*@)(?:[$}{\w]+://)?+(?:\$\{\w+\}|[\w$.:\[\]-])++` + anyQuote
+	nginxUpstream = nginxNoUser + `(?:[$}{\w]+://)?+(?:\$\{\w+\}|[\w$.:\[\]-])++` + anyQuote
 )
 
 const nginxFilter = `\A(?![\s\S]*?(?m:^[ \t]*+(?:(?:http|server|(?:location|upstream) .*)\s*\{|` +
 	`(?:include|listen|server_name|set|return|` + nginxPass + `)\s.*;)))[\s\S]++` + discard +
+	`|\G(?<=set_by_lua_block)` + nginxWords + `(?&lua)` + discard +
 	`|\G(?<=[^}{;])` + nginxWords + discard + // the rest of a directive
 	`|(?:\s++|#.*+)` + discard +
-	`|(?:map|geo|split_clients|\w+_by_lua_block)\b(?:` + nginxWords + `)?` + nginxBlock + discard +
+	`|set_by_lua(?:_block|_file)?(?=\s)` +
+	`|\w+_by_lua_block\b(?:` + nginxWords + `)?` + luaBlock + discard +
+	`|(?:map|geo|split_clients)\b(?:` + nginxWords + `)?` + nginxBlock + discard +
 	`|[}{]` +
 	`|server_name(?=\s)(?:\s+` + anyQuote + siteName + anyQuote + `(?=[\s;]))*+(?:\s*;)?` +
 	`|listen\s+[\w.:\[\]*]++(?:\s+(?:ssl|http2|quic|default\w*|reuseport|deferred|` +
@@ -46,13 +53,13 @@ const nginxFilter = `\A(?![\s\S]*?(?m:^[ \t]*+(?:(?:http|server|(?:location|upst
 	`|server\s[^;{]*\sdown\b` + discard + `|server\s+` + hostAndPort + `(?=[\s;])` +
 	`|` + nginxPass + `\s+` + anyQuote + nginxUpstream +
 	// A variable has a value only if Nginx Proxy Manager defines it, or an upstream's address uses it.
-	`|set\s+\$(?:server|port|forward_scheme)\s+` + anyQuote + hostAndPort + anyQuote + `(?=\s*;)` +
+	`|set\s+\$(?:server|port|forward_scheme)\s+` + anyQuote + nginxNoUser + hostAndPort + anyQuote + `(?=\s*;)` +
 	`|set\s+\$(?<name>\w+)\s+` + anyQuote + nginxUpstream + `(?=(?:/[^;\s]*)?\s*;[\s\S]{0,4000}?` +
-	`_pass\s+"?(?![^;]*@)(?:[$}{\w]+://)?(?:[$}{\w.-]+:)?\$\{?\k<name>\b)` +
+	`_pass\s+"?` + nginxNoUser + `(?:[$}{\w]+://)?(?:[$}{\w.-]+:)?\$\{?\k<name>\b)` +
 	`|set\s+\$\w+` +
 	`|include\s+` + anyQuote + `[\w./*?\[\]-]++` + anyQuote + `(?=\s*;)` +
 	// Only a rewrite that redirects every request.
-	`|rewrite(?=\s+\^?/?\(?(?:\.\*)?\)?\$?\s+(?:https?://|\S+\s+(?:permanent|redirect)))` +
+	`|rewrite(?=\s+\^?/?(?:\(?\.\*\)?\$?)?\s+(?:https?://|\S+\s+(?:permanent|redirect)))` +
 	`|(?:http|server|listen|location|include|if|root|alias|return|internal|` + nginxPass + `)(?=[\s;({~])` +
 	`|` + nginxWords + discard
 
@@ -90,6 +97,7 @@ const (
 
 	assigned  = `[ \t]*[:=][ \t]*`
 	endOfLine = `(?=[ \t\r]*(?:#.*)?$)`
+	tableBody = `.*+(?:\n(?![ \t]*(?:\[|\{\{)).*+)*+`
 	// nested matches the rest of a YAML line, and the lines that are indented further.
 	nested = `.*+(?:\n(?:\k<indent> .*+|[ \t\r]*+(?:#.*)?$))*+`
 )
@@ -101,20 +109,23 @@ const traefikFilter = `(?mi)\A(?![\s\S]*?^[ \t]*+\[*(?:http\.)?(?:routers|loadBa
 	`|\G(?:\s++|#.*+)++\K- +` + traefikName + endOfLine +
 	`|^[ \t]*\K\{\{` +
 	`|^[ \t]*rule` + assigned + `(?:[>|]-?|["']{0,3})` + traefikRule +
-	`|^(?<indent> *+)(?:(?:plugins?|headers|\w+Auth|certificatesResolvers):|[\w-]+: *[>|])` + nested + discard +
+	`|^(?<indent> *+)` + anyQuote + `(?:(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote +
+	` *:|[\w-]+` + anyQuote + `: *[>|])` + nested + discard +
+	`|^[ \t]*\[[^\]\n]*(?<!routers|services)\.[ "']*(?:custom\w+)?headers[ "']*\]` + tableBody + discard +
 	`|^[ \t]*\[\[?(?:http\.(?:routers|services)|entryPoints|providers)[\w."-]*\]` +
 	`|^[ \t]*\[http\.middlewares\.[\w"-]+\.redirectScheme\]` +
-	`|^[ \t]*\[\[?\w[\w."-]*\.[\w"-]+\].*+(?:\n(?![ \t]*(?:\[|\{\{)).*+)*+` + discard + // any other table
+	`|^[ \t]*\[\[?\w[\w."-]*\.[\w"-]+\]` + tableBody + discard + // any other table
 	`|^[ \t]*\[` +
 	`|^[ \t]*(?:entryPoints|middlewares)` + assigned + `(?:\[(?:[\s,]*+` + traefikName + `)*+[\s,]*\]|` +
 	traefikName + endOfLine + `)?` +
-	`|^[ \t]*(?:- +|servers` + assigned + `\[ *\{ *(?!.*\{))?url` + assigned + anyQuote + `(?:` + traefikURL + `)?` +
+	`|^[ \t]*(?:- +|servers` + assigned + `\[ *\{ *(?!.*\{))?url` + assigned + anyQuote + `(?:(?![^#\n]*@)` + traefikURL + `)?` +
 	`|^[ \t]*defaultRule` + assigned + anyQuote + `(?:` + defaultRule + `)?` +
 	`|^[ \t]*service` + assigned + traefikName + endOfLine +
 	`|^[ \t]*address` + assigned + anyQuote + traefikAddress +
 	`|^[ \t]*(?:directory|filename)` + assigned + anyQuote + `[\w./-]++` + anyQuote + endOfLine +
 	`|^[ \t]*(?:tls|asDefault|exposedByDefault|priority)` + assigned + anyQuote + `(?:true|false|-?[0-9]+)` +
 	`|^[ \t]*(?:tls|constraints|<<)(?=[ \t]*[:=.])` +
+	`|^[ \t]*(?:http|providers|docker)` + assigned + `\{(?!\s*\})` + // flow style, which is not read
 	`|^ *` + anyQuote + `[\w.-]++` + anyQuote + `(?=:(?: *[{&*]|` + endOfLine + `))` +
 	`|.*?(?:"""[\s\S]*?"""|'''[\s\S]*?''')` + discard +
 	`|.++` + discard
@@ -161,7 +172,11 @@ const (
 		`|config/caddy|(root|var/lib/caddy)(/\.config(/caddy)?)?` +
 		`|(etc/traefik/)?(` + traefikDirectory + `/)*` + traefikDirectory + `)?`
 
-	routeEntries = routeDirectories + `|` + nginxFiles + `|` + caddyFiles + `|` + traefikFiles + `|` + containerFiles
+	// otherDirectories are only listed, to show that Traefik may have more files.
+	otherDirectories = routeRoot + `(etc/traefik|(` + traefikDirectory + `/)*(dynamic|rules|conf\.d))/(` +
+		traefikDirectory + `/)*[[:alnum:]_-]+`
+
+	routeEntries = routeDirectories + `|` + otherDirectories + `|` + nginxFiles + `|` + caddyFiles + `|` + traefikFiles + `|` + containerFiles
 )
 
 // routeEntryFormat prints the type, size, modification time, path and a symlink's target.

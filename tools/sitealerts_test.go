@@ -113,6 +113,27 @@ func TestNoRequestReachesWhatItCouldHarm(t *testing.T) {
 	}
 }
 
+func TestNoRequestPassesAProxyUnchecked(t *testing.T) {
+	w := newSiteWatch(t, "probes-healthy")
+	if sent := w.requests(w.env(""), `why {"subject":"10.20.0.101:443"}`); sent != "" {
+		t.Errorf("the default server was sent\n%s", sent)
+	}
+	env := w.env("")
+	_, profile := asktest.Behind(t, env)
+	profile.ProbeExclude = []string{"127.0.0.1:3000", "localhost:3000"}
+	if sent := w.requests(env, `list_services {}`); sent == "" || strings.Contains(sent, "charts.") {
+		t.Errorf("sent\n%s", sent)
+	}
+}
+
+func TestWhyIgnoresASiteCertificateThatNeverCounted(t *testing.T) {
+	env := newSiteWatch(t, "probes-healthy").env("10.20.0.101:443 * 200 misnamed untrusted cert=-48h..-24h")
+	q := inquiry{conditions: []string{`.first_break == null`}}
+	if got := replied(t, env, `why {"subject":"https://notes.example.org"}`); q.broken(t, got) != "" {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestWhyOnlySelectsAListedSite(t *testing.T) {
 	w := newSiteWatch(t, "probes-healthy")
 	env := w.env("")

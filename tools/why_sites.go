@@ -90,6 +90,9 @@ func (r *DiagnosisReport) addSites(asked []*uptime.Site, now time.Time) {
 		default:
 			add(site, trace.Unknown, "was not checked: "+row.Note, "")
 		}
+		if past := site.Front.Past; !past.Fitted && !past.Trusted {
+			continue // its visitors already ignore the certificate
+		}
 		if certificate := "serves a certificate that " + row.CertificateNote; row.Certificate == uptime.Expiring {
 			add(site, trace.Suspect, certificate, "")
 			r.PossibleCauses = append(r.PossibleCauses, site.Label()+" "+certificate+".")

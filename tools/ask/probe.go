@@ -106,7 +106,7 @@ func (s *Session) LookUp(name string) probe.Lookup {
 	if _, ok := countUse(s, "", key{name}, mostLookups); !ok {
 		return probe.Lookup{}
 	}
-	found, err := cached(s, key{name}, func() ([]netip.Addr, error) { return s.Pool.LookUp(s.probeContext(), s.probeProfile(), name) })
+	found, err := s.Pool.LookUp(s.probeContext(), s.probeProfile(), name)
 	if errors.Is(err, transport.ErrNotRecorded) {
 		return probe.Script(s.Probes).LookUp(name)
 	}

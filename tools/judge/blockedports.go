@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
@@ -27,6 +28,14 @@ func BlockedPorts(t *Target, s services.Service) *Finding {
 		return nil
 	}
 	summary := "the Proxmox firewall now blocks " + portList(blocked) + " of " + show.ID(s.Name) + " for everyone"
-	return t.Judge.Find("FIREWALL_BLOCKS_PORT", "", t.Subject, summary).keyed(s.Unit).
-		detail(show.Sentence("The reason: " + blocked[0].ReachReason)).mayFollowFrom(firewallCause(t.Subject))
+	f := t.Judge.Find("FIREWALL_BLOCKS_PORT", "", t.Subject, summary).keyed(s.Unit)
+	if f == nil {
+		return nil
+	}
+	for _, p := range blocked {
+		if p.Protocol == procfs.TCP {
+			f.facts.blockedPorts = append(f.facts.blockedPorts, p.Number)
+		}
+	}
+	return f.detail(show.Sentence("The reason: " + blocked[0].ReachReason)).mayFollowFrom(firewallCause(t.Subject))
 }

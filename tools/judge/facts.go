@@ -12,8 +12,10 @@ import (
 // Facts are not stored, and other programs cannot set them. For such findings, the accessors in
 // this file recover them from the evidence; no other logic may read it.
 type findingFacts struct {
-	awaits       []string
-	ofSites      string // the predicate of its summary for several sites
+	awaits  []string
+	ofSites string // the predicate of its summary for several sites
+	// blockedPorts are the TCP ports to which the firewall admits nobody.
+	blockedPorts []uint16
 	firstFailure time.Time
 	errors       float64 // the value of an error counter
 	parts        int     // how many disks, ports or the like have failed

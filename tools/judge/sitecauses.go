@@ -108,17 +108,22 @@ func (v siteSearch) explain(s *uptime.Site) siteCause {
 			return u.Host.Subject != "" && (!u.Works() || u.Result.Outcome != probe.Answered)
 		})
 	}
-	unexplained := siteCause{at: cmp.Or(cmp.Or(path...), front)}
+	var unexplained, excused siteCause
+alternatives:
 	for _, e := range path {
 		suspects := []*uptime.Endpoint{e}
 		if !e.Closed && !e.IsOff() && (e.FailsLate() || e.Result.Outcome != probe.Answered && front.FailsLate()) {
 			suspects = slices.Concat(suspects, v.Needs(e), v.failedServers(e))
 		}
-		for _, suspect := range suspects {
+		for i, suspect := range suspects {
 			if suspect != e && workedWithout(show.Either(e.Fails(), e, front), suspect) {
 				continue
 			}
-			if cause, found := v.at(suspect); found {
+			isBeside := func(client *uptime.Endpoint) bool { return client != suspect && client.Host == suspect.Host }
+			if cause, found := v.at(suspect, isBeside(front) || slices.ContainsFunc(suspects[:i], isBeside)); cause.excuse != "" {
+				excused = cause
+				continue alternatives // a stopped spare excuses no other upstream
+			} else if found {
 				return cause
 			}
 			if suspect.IsOff() || suspect.Closed {
@@ -130,7 +135,12 @@ func (v siteSearch) explain(s *uptime.Site) siteCause {
 				}
 			}
 		}
+		unexplained.at = cmp.Or(unexplained.at, e)
 	}
+	if unexplained.at == nil && excused.excuse != "" {
+		return excused
+	}
+	unexplained.at = cmp.Or(unexplained.at, front)
 	return unexplained
 }
 
@@ -166,8 +176,9 @@ func (v siteSearch) betweenProxyAndUpstream(s *uptime.Site) (siteCause, bool) {
 	return siteCause{}, false
 }
 
-// at searches an endpoint's node, then its machine, then its service.
-func (v siteSearch) at(e *uptime.Endpoint) (siteCause, bool) {
+// at searches an endpoint's node, then its machine, then its service. A local client, which is on the
+// same machine, does not pass the Proxmox firewall.
+func (v siteSearch) at(e *uptime.Endpoint, hasLocalClient bool) (siteCause, bool) {
 	h := e.Host
 	if excuse := v.Excuse(h.Subject); excuse != "" {
 		return siteCause{excuse: excuse}, true
@@ -188,7 +199,7 @@ func (v siteSearch) at(e *uptime.Endpoint) (siteCause, bool) {
 		switch {
 		case e.Service.Kind == services.Docker && !runs && (key == "docker" && predicate != "" || f.Code == "DOCKER_UNREACHABLE"):
 			return causeIn(f, "Docker in "+h.Who+" "+cmp.Or(predicate, "does not respond")), true
-		case f.Code == "FIREWALL_BLOCKS_PORT" && f.Key == e.Service.Unit && (e.IsShielded() || e.Result.Outcome == probe.NotSent):
+		case !hasLocalClient && slices.Contains(f.facts.blockedPorts, e.Request.Address.Port()) && (e.IsShielded() || !e.WasAsked() && !e.Closed):
 			return causeIn(f, "the firewall blocks "+e.String()), true
 		case predicate == "" || key != strings.TrimSuffix(e.Service.Unit, ".service"):
 		case isAboutPort && !e.Closed, runs && f.Code == "DOCKER_OOM", runs && f.Severity == Info && !e.Closed:

@@ -29,7 +29,11 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 	plan := sitecheck.New(t.Session, result.Inv, result.Hosts)
 	sites := plan.Distinct()
 	if cutOff := plan.Ask(t.Session, sites, sitecheck.Scan); cutOff {
-		findings = append(findings, t.Judge.SitesUnreachable(estate.Subject(result.Clusters[0].Facts.Name, "cluster")))
+		subject := result.Hosts[0].Subject // probes went to several hosts
+		if len(result.Clusters) > 0 {
+			subject = estate.Subject(result.Clusters[0].Facts.Name, "cluster")
+		}
+		findings = append(findings, t.Judge.SitesUnreachable(subject))
 	} else {
 		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Needs: plan.Needs, Excuse: func(subject string) string {
 			return cmp.Or(result.Work.On(subject), show.If(result.Work.StoppedByOwner(subject), "a guest that it needs was shut down"))

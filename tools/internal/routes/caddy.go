@@ -24,7 +24,7 @@ func Caddy(root Root) (Table, error) {
 	for _, server := range http.get("servers").children {
 		b.partial = b.partial || !server.has("listen")
 		for _, address := range server.get("listen").values {
-			if !b.spend(len(server.get("routes").children)) {
+			if !b.spend(server.cost()) {
 				break
 			}
 			c := caddyListener{builder: b, port: portOf(address), scheme: caddyScheme(http, server, portOf(address)), restricted: map[Site]target{}}
@@ -74,7 +74,7 @@ func (c caddyListener) walk(routes outline, outer scope) {
 	for _, route := range routes.children {
 		for _, s := range c.scopes(route.get("match"), outer) {
 			for _, handler := range route.get("handle").children {
-				if !c.spend(1) {
+				if !c.spend(handler.get("upstreams").cost()) {
 					return
 				}
 				switch handler.text("handler") {
@@ -129,7 +129,7 @@ func (c caddyListener) addRestricted() {
 
 // scopes returns the parts of outer that any of the matcher sets selects.
 func (c caddyListener) scopes(sets outline, outer scope) (all []scope) {
-	if !c.spend(1) || len(sets.children) == 0 {
+	if !c.spend(sets.cost()) || len(sets.children) == 0 {
 		return []scope{outer}
 	}
 	for _, set := range sets.children {

@@ -12,6 +12,9 @@ import (
 // largestFile is the size above which the commands leave a file unread.
 const largestFile = 1 << 20
 
+// longestPath limits a path while its symlinks are expanded.
+const longestPath = 1024
+
 // A Root holds the filtered files below the root directory of a process.
 type Root struct {
 	entries  map[string]*entry
@@ -76,7 +79,7 @@ func (r Root) resolve(name string) (string, *entry) {
 		segment, rest, _ = strings.Cut(rest, "/")
 		next := path.Join(at, segment)
 		switch e := r.entries[next]; {
-		case e == nil || steps > deepest:
+		case e == nil || steps > deepest || len(e.link)+len(rest) > longestPath:
 			return "", nil
 		case e.link == "":
 			at = next
@@ -116,6 +119,8 @@ func filterOf(name string) Filter {
 		return CaddyFilter
 	case path.Base(name) == containerRecord:
 		return ContainerFilter
+	case path.Ext(name) == "":
+		return ""
 	}
 	return TraefikFilter
 }

@@ -226,14 +226,23 @@ func (s nginxServer) targetOf(block []directive, mayFallBack bool) target {
 // unknownValue is part of no address.
 const unknownValue = "?"
 
+// otherVariables stands for those that a block does not set by name.
+const otherVariables = "*"
+
 func assignments(block []directive) map[string]string {
 	values := map[string]string{}
 	for _, d := range block {
 		switch d.name {
 		case "set":
 			values[d.arg(0)] = cmp.Or(d.arg(1), unknownValue)
+		case "set_by_lua", "set_by_lua_block", "set_by_lua_file":
+			values = map[string]string{otherVariables: unknownValue} // which one it sets is not sent
 		case "if":
-			for name := range assignments(d.block) {
+			conditional := assignments(d.block)
+			if conditional[otherVariables] != "" {
+				values = map[string]string{}
+			}
+			for name := range conditional {
 				values[name] = unknownValue
 			}
 		}
@@ -256,7 +265,7 @@ func (s nginxServer) passTarget(d directive, own map[string]string) target {
 		if name == "request_uri" || name == "uri" {
 			return "/"
 		}
-		value := cmp.Or(own["$"+name], s.variables["$"+name], unknownValue)
+		value := cmp.Or(own["$"+name], own[otherVariables], s.variables["$"+name], unknownValue)
 		return value[:min(len(value), longestName+1)]
 	})
 	scheme := ""

@@ -24,6 +24,15 @@ func (o outline) get(key string) outline {
 func (o outline) has(key string) bool    { return o.get(key).key != "" }
 func (o outline) text(key string) string { return last(o.get(key).values) }
 
+// cost returns the steps that reading all of it takes.
+func (o outline) cost() int {
+	steps := 1 + costOf(o.values)
+	for _, child := range o.children {
+		steps += child.cost()
+	}
+	return steps
+}
+
 func last(values []string) string {
 	if len(values) == 0 {
 		return ""
@@ -67,7 +76,7 @@ func parseOutline(tokens []string) (outline, bool) {
 func splitList(text string) (values []string) {
 	for value := range strings.SplitSeq(strings.Trim(text, "[] "), ",") {
 		if value = unquote(value); value != "" {
-			values = append(values, value)
+			values = append(values, value[:min(len(value), longestName+1)]) // still too long to be valid
 		}
 	}
 	return values

@@ -198,6 +198,24 @@ func TestUnusableConfigurationsGiveNoRoutes(t *testing.T) {
 	}
 }
 
+func TestRepeatedWorkIsCharged(t *testing.T) {
+	for _, sets := range [][]outline{make([]outline, 100), {{children: []outline{{values: make([]string, 100)}}}}} {
+		c := caddyListener{builder: newBuilder()}
+		if c.scopes(outline{children: sets}, unknownScope); c.steps < 100 {
+			t.Errorf("%d matcher sets cost %d steps", len(sets), c.steps)
+		}
+	}
+	long := "/" + strings.Repeat("a", longestPath) + ".yml"
+	root := Root{entries: map[string]*entry{"/": {isDir: true}, long: {}, "/link": {link: long}, "/a.yml": {tokens: []string{long}}}}
+	if root.file("/link") != nil {
+		t.Error("an overlong symlink was followed")
+	}
+	proxy := traefik{builder: newBuilder()}
+	if proxy.readFiles(root, parseYAML([]string{"filename: /a.yml"})); proxy.steps < 100 {
+		t.Errorf("a long token costs %d steps", proxy.steps)
+	}
+}
+
 func TestMatch(t *testing.T) {
 	var all []Route
 	for _, s := range []Site{

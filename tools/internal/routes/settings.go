@@ -69,6 +69,9 @@ func (s *settings) isOff() bool {
 	return slices.ContainsFunc(s.all(), func(value string) bool { return strings.EqualFold(value, "false") })
 }
 
+// isFlow reports whether the options are in braces, where the filter does not read them.
+func (s *settings) isFlow() bool { return s.text() == "{" }
+
 func (s *settings) isOn() bool { return s != nil && !s.isOff() }
 
 // parseSettings returns nil for a template, whose structure is known only once it has run.

@@ -74,6 +74,15 @@ func (b *builder) spend(steps int) bool {
 	return b.steps <= mostSteps && len(b.rules)+len(b.conditional) <= mostRules
 }
 
+// costOf returns the steps that reading texts takes.
+func costOf(texts []string) (steps int) {
+	const bytesPerStep = 8
+	for _, text := range texts {
+		steps += 1 + len(text)/bytesPerStep
+	}
+	return steps
+}
+
 // Root returns the site with all its paths.
 func (s Site) Root() Site { return Site{Scheme: s.Scheme, Host: s.Host, Port: s.Port, Path: "/"} }
 
@@ -121,6 +130,9 @@ func (b *builder) table() (Table, error) {
 	}
 	table := Table{Partial: b.partial}
 	for site, t := range b.rules {
+		if t.action == respond && b.interrupts(site) {
+			t.action = Unknown
+		}
 		if t.action == respond || b.isRedundant(site, t) {
 			continue
 		}
@@ -137,6 +149,26 @@ func (b *builder) table() (Table, error) {
 		return cmp.Or(order, -1)
 	})
 	return table, nil
+}
+
+// interrupts reports whether a site would otherwise seem to lead to the upstream of a wildcard or a
+// shorter path. A start page and files such as robots.txt do belong to that application.
+func (b *builder) interrupts(site Site) bool {
+	wider := site.Root()
+	if site == wider {
+		for domain := site.Host; domain != ""; {
+			_, domain, _ = strings.Cut(domain, ".")
+			if wider.Host = "*." + domain; b.rules[wider].action == Forward {
+				return true
+			}
+		}
+	}
+	for end := 1; end < len(site.Path) && !strings.Contains(site.Path, "."); end++ {
+		if wider.Path = site.Path[:end]; b.rules[wider].action == Forward {
+			return true
+		}
+	}
+	return false
 }
 
 // isRedundant is true of default pages, of files below another route's root, and of the plain twin

@@ -20,13 +20,14 @@ func Traefik(root Root, own Container, containers []Container) (Table, error) {
 		return Table{}, ErrNotFound
 	}
 	t := traefik{builder: newBuilder(), services: map[string]target{}, redirects: map[string]bool{}}
+	t.partial = static.get("providers").isFlow()
 	t.readEntryPoints(static.get("entrypoints"))
 	for _, name := range static.get("providers").keys() {
 		switch options := static.get("providers", name); {
 		case options.isOff():
 		case name == "file":
 			t.readFiles(root, options)
-		case name == "docker" && options.get("constraints") == nil:
+		case name == "docker" && options.get("constraints") == nil && !options.isFlow():
 			for _, c := range containers {
 				t.readLabels(c, options)
 			}
@@ -97,6 +98,9 @@ func (t *traefik) readEntryPoints(all *settings) {
 		if protocol == "udp" {
 			continue
 		}
+		if e.get("http").isFlow() {
+			address = unknownValue // it may have TLS, or redirect
+		}
 		t.entryPoints[name] = entryPoint{portOf(address), e.get("http", "tls").isOn(), e.get("http", "redirections") != nil}
 		if e.get("asdefault").isOn() {
 			t.defaults = append(t.defaults, name)
@@ -117,14 +121,16 @@ func (t *traefik) readFiles(root Root, options *settings) {
 	for pending := []string{start}; len(pending) > 0; pending = pending[1:] {
 		name := pending[0]
 		pending = append(pending, root.children[name]...)
+		mayBeUnsearched := name != start && root.entries[name].isDir && len(root.children[name]) == 0
+		t.partial = t.partial || mayBeUnsearched
 		if !slices.Contains([]string{".yml", ".yaml", ".toml"}, path.Ext(name)) {
 			continue
 		}
 		var file *settings
-		if e := root.file(name); e != nil && t.spend(len(e.tokens)) {
+		if e := root.file(name); e != nil && t.spend(0) && t.spend(costOf(e.tokens)) {
 			file = parseSettings(name, e.tokens)
 		}
-		t.partial = t.partial || file == nil
+		t.partial = t.partial || file == nil || file.get("http").isFlow()
 		services := file.get("http", "services")
 		for _, service := range services.keys() {
 			to := forwardTo(services.get(service, "loadbalancer", "servers", "url").all()...)

@@ -105,7 +105,10 @@ func (r round) run(chosen []*uptime.Site) (cutOff bool) {
 	ask.Together(
 		func() { r.send(endpoints) },
 		func() {
-			lookups = ask.Each(named, func(site *uptime.Site) probe.Lookup { return r.s.LookUp(site.Host) })
+			lookups = ask.Each(named, func(site *uptime.Site) probe.Lookup {
+				lookUp := func() probe.Lookup { return r.s.LookUp(site.Host) }
+				return r.Names[site.URL()].confirmed(lookUp, site.Front.Host.Addresses, r.pause())
+			})
 		},
 	)
 	if r.reachesNothing(endpoints) {
@@ -123,9 +126,13 @@ func (r round) run(chosen []*uptime.Site) (cutOff bool) {
 	}
 	for i, site := range named {
 		r.Names[site.URL()], site.NameFault = r.Names[site.URL()].with(lookups[i], site.Front.Host.Addresses, r.s.Now())
+		site.NameInDoubt = r.Names[site.URL()].Fault != ""
 	}
 	return false
 }
+
+// pause is the time before a failure is confirmed. Simulated sites need none.
+func (r round) pause() time.Duration { return show.Either(r.s.Probes == "", confirmAfter, 0) }
 
 // send asks each endpoint that may be asked, and endpoints that are alike only once.
 func (r round) send(endpoints []*uptime.Endpoint) {
@@ -141,7 +148,7 @@ func (r round) send(endpoints []*uptime.Endpoint) {
 	refusals := ask.Each(addresses, func(address netip.Addr) int {
 		p := pacer{
 			send:    func(request probe.Request) probe.Result { return r.s.Probe(r.inv, request) },
-			timeout: probeTimeout, pause: show.Either(r.s.Probes == "", confirmAfter, 0), refusals: len(r.Refusals[address]),
+			timeout: probeTimeout, pause: r.pause(), refusals: len(r.Refusals[address]),
 		}
 		p.run(byAddress[address])
 		return p.refusals
@@ -154,6 +161,9 @@ func (r round) send(endpoints []*uptime.Endpoint) {
 	for _, e := range show.Only(endpoints, func(e *uptime.Endpoint) bool { return e.Skip == "" }) {
 		twin := asked[e.Key()]
 		e.Request, e.Result, e.Limit = twin.Request, twin.Result, twin.Limit
+		if twin.Past.Unconfirmed {
+			r.Endpoints[e.Key()] = twin.Past
+		}
 		if e.Result.Outcome == probe.NotSent {
 			e.Skip = show.CleanError(cmp.Or(e.Result.Err, errors.New("a failure could not be confirmed")).Error())
 		}

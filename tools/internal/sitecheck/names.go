@@ -15,6 +15,8 @@ type nameRecord struct {
 	Direct bool `json:"direct,omitempty"`
 	// Failed is set if the resolver gave no answer last time.
 	Failed bool `json:"failed,omitempty"`
+	// Fault stands until the name leads to the site again.
+	Fault string `json:"fault,omitempty"`
 }
 
 // with returns the record after a lookup, and a predicate if the name has stopped leading to the
@@ -23,14 +25,25 @@ func (r nameRecord) with(lookup probe.Lookup, own []netip.Addr, now time.Time) (
 	isDirect := slices.ContainsFunc(lookup.Addresses, func(a netip.Addr) bool { return slices.Contains(own, a) })
 	switch {
 	case lookup.Outcome == probe.Resolved && r.Direct && !isDirect && slices.ContainsFunc(lookup.Addresses, netip.Addr.IsPrivate):
-		return r, "resolves to " + lookup.Addresses[0].String() + ", which is not its server"
+		r.Failed, r.Fault = false, "resolves to "+lookup.Addresses[0].String()+", which is not its server"
+		return r, r.Fault
 	case lookup.Outcome == probe.Resolved:
 		return nameRecord{ResolvedAt: now, Direct: isDirect}, ""
 	case lookup.Outcome == probe.NotLookedUp, r.ResolvedAt.IsZero():
 		return r, ""
 	case lookup.Outcome == probe.NoSuchName, r.Failed:
-		fault = "no longer resolves on this computer"
+		r.Fault = "no longer resolves on this computer"
 	}
 	r.Failed = true
-	return r, fault
+	return r, r.Fault
+}
+
+// confirmed looks a name up, and again if the resolver's answer would be a new fault.
+func (r nameRecord) confirmed(lookUp func() probe.Lookup, own []netip.Addr, pause time.Duration) probe.Lookup {
+	first := lookUp()
+	if _, fault := r.with(first, own, r.ResolvedAt); fault == "" || r.Fault != "" || r.Failed {
+		return first
+	}
+	time.Sleep(pause)
+	return lookUp()
 }

@@ -18,8 +18,14 @@ const (
 	retryAfter    = 24 * time.Hour
 )
 
+const noTurn = "its server is slow, so the request is left to the next scan"
+
+func usuallySucceeds(r uptime.Record) bool {
+	return r.Usual != 0 && !uptime.IsRefusal(r.Usual) && !uptime.IsRefusal(r.Status)
+}
+
 // A pacer sends the probes of one address. Any request may be refused, so each holds a part of the
-// address's budget until it is answered or evidently hangs.
+// address's budget until it ends. Only one that usually succeeds gives it up when it evidently hangs.
 type pacer struct {
 	send func(probe.Request) probe.Result
 	// timeout is that of one probe, and pause the time before a failure is confirmed.
@@ -36,7 +42,8 @@ type pacer struct {
 func (p *pacer) run(endpoints []*uptime.Endpoint) {
 	p.changed.L = &p.mu
 	risk := func(r uptime.Record) int {
-		return 2*estate.BoolInt(uptime.IsRefusal(r.Status)) + estate.BoolInt(r.AskedAt.IsZero())
+		neverConnected := !r.SeenAt.IsZero() && r.AskedAt.IsZero() && !r.Worked() // it would always be the oldest
+		return 2*estate.BoolInt(neverConnected) + estate.BoolInt(uptime.IsRefusal(r.Status)) + estate.BoolInt(!usuallySucceeds(r))
 	}
 	slices.SortStableFunc(endpoints, func(a, b *uptime.Endpoint) int {
 		return cmp.Or(risk(a.Past)-risk(b.Past), a.Past.AskedAt.Compare(b.Past.AskedAt))
@@ -50,13 +57,16 @@ func (p *pacer) run(endpoints []*uptime.Endpoint) {
 		}
 		switch {
 		case e.Limit != "":
-		case time.Since(begun) > p.timeout:
-			e.Limit = "its server is slow, so the request is left to the next scan"
+		case time.Since(begun) >= p.timeout:
+			e.Limit = noTurn
 		case !p.reserve(budget):
 			e.Limit = "its server has refused other requests, so this one waits ten minutes"
+		case time.Since(begun) >= p.timeout: // while it waited
+			p.count(0, -1)
+			e.Limit = noTurn
 		}
 		e.Request.HandshakeOnly = e.Limit != ""
-		running.Go(func() { e.Result = p.confirmed(e.Request, e.Past) })
+		running.Go(func() { e.Result, e.Past.Unconfirmed = p.confirmed(e.Request, e.Past) })
 	}
 	running.Wait()
 }
@@ -87,15 +97,10 @@ func (p *pacer) attempt(r probe.Request, past uptime.Record) probe.Result {
 	if r.HandshakeOnly {
 		return p.send(r)
 	}
-	patience := p.timeout / 16
-	switch {
-	case uptime.IsRefusal(past.Status):
-		patience = p.timeout
-	case past.AskedAt.IsZero():
-		patience = p.timeout / 8
-	}
 	release := sync.OnceFunc(func() { p.count(0, -1) })
-	defer time.AfterFunc(patience, release).Stop()
+	if usuallySucceeds(past) && !past.Unconfirmed {
+		defer time.AfterFunc(p.timeout/16, release).Stop()
+	}
 	defer release()
 	result := p.send(r)
 	p.count(estate.BoolInt(uptime.IsRefusal(result.Status)), 0)
@@ -104,9 +109,9 @@ func (p *pacer) attempt(r probe.Request, past uptime.Record) probe.Result {
 
 // confirmed reports the failure of an endpoint that used to work only if a second probe fails too.
 // That one does not wait for the end of a first that hangs.
-func (p *pacer) confirmed(r probe.Request, past uptime.Record) probe.Result {
-	if !past.Worked() || !r.HandshakeOnly && past.LastFailed() {
-		return p.attempt(r, past)
+func (p *pacer) confirmed(r probe.Request, past uptime.Record) (result probe.Result, unconfirmed bool) {
+	if !past.Worked() || !r.HandshakeOnly && (past.LastFailed() || past.Unconfirmed) {
+		return p.attempt(r, past), past.Unconfirmed
 	}
 	var first, second probe.Result
 	done := make(chan struct{})
@@ -117,7 +122,7 @@ func (p *pacer) confirmed(r probe.Request, past uptime.Record) probe.Result {
 	select {
 	case <-done:
 		if !past.Rejects(first) {
-			return first
+			return first, past.Unconfirmed
 		}
 		time.Sleep(p.pause)
 	case <-time.After(p.timeout / 2):
@@ -126,8 +131,8 @@ func (p *pacer) confirmed(r probe.Request, past uptime.Record) probe.Result {
 		second = p.attempt(r, past)
 	}
 	<-done
-	if uptime.IsRefusal(first.Status) && second.Outcome == probe.NotSent || !past.Rejects(first) {
-		return first
+	if !past.Rejects(first) {
+		return first, past.Unconfirmed
 	}
-	return second
+	return second, past.Unconfirmed || uptime.IsRefusal(first.Status) && second.Outcome == probe.NotSent
 }

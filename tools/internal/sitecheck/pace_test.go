@@ -54,18 +54,33 @@ func TestHangingSitesCostAtMostTwoTimeouts(t *testing.T) {
 			outcomes[e.Result.Outcome]++
 		}
 		t.Log(name, took)
-		if took > 2*probeTimeout || outcomes[probe.TimedOut] != 20 || outcomes[probe.Answered] != 180 || past.Worked() && hung.Load() != 40 {
+		hanging := 20
+		if !past.Worked() {
+			hanging = mostRefusals // the others wait for the next scan
+		}
+		if took > 2*probeTimeout || outcomes[probe.TimedOut] != hanging || outcomes[probe.Answered] != 9*hanging || past.Worked() && hung.Load() != 40 {
 			t.Errorf("%s: took %s for %v, with %d hanging requests", name, took, outcomes, hung.Load())
 		}
 	}
 }
 
+func TestARefusalThatCannotBeRepeatedCountsInTheNextRun(t *testing.T) {
+	past := pasts["working"]
+	for _, want := range []bool{false, true} {
+		sites, _ := paced(t, past, func(int) probe.Result { return probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden} })
+		if past = sites[0].Past; sites[0].Fails() != want {
+			t.Errorf("got %+v, want a failure: %v", sites[0].Result, want)
+		}
+	}
+}
+
 func TestConcurrentRequestsShareTheRefusalBudget(t *testing.T) {
+	delays := map[string]time.Duration{"new": 600 * time.Millisecond, "working": 150 * time.Millisecond}
 	for name, past := range pasts {
 		var refused atomic.Int32
 		paced(t, past, func(int) probe.Result {
 			refused.Add(1)
-			return probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden, Elapsed: 150 * time.Millisecond}
+			return probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden, Elapsed: delays[name]}
 		})
 		if refused.Load() != 3 {
 			t.Errorf("%s: %d refusals", name, refused.Load())

@@ -113,6 +113,12 @@ func (p *Plan) markCovered() {
 // addRoute leaves out a path that has no service of its own.
 func (p *Plan) addRoute(h *services.Host, r routes.Route) {
 	site := &uptime.Site{Site: r.Site, Front: p.endpoint(h, r.Proxy, r.Port, r.Scheme, r.Host)}
+	if front := site.Front; belongsToAnother(front) {
+		front.Skip, front.Closed = "its proxy does not publish that port", true
+		if front.Service.State == services.Running {
+			front.Request.Address = netip.AddrPort{} // so it does not cover the other service
+		}
+	}
 	if r.Path == "/" {
 		site.Upstreams = p.behind(site.Front)
 		p.add(site)
@@ -129,6 +135,16 @@ func (p *Plan) addRoute(h *services.Host, r routes.Route) {
 		site.Front.Path, site.Front.Limit = r.Path, "no path is ever requested"
 		p.add(site)
 	}
+}
+
+// belongsToAnother reports whether the number of a container's port leads to another service on its machine.
+func belongsToAnother(e *uptime.Endpoint) bool {
+	c := e.Service.Container
+	if c == nil || c.HostNetwork || strings.HasPrefix(c.NetworkMode, "container:") {
+		return false
+	}
+	holder, port := listenerOn(e.Host, e.Service.Unit, e.Request.Address.Port())
+	return port.Number != 0 && holder.Unit != e.Service.Unit && (holder.Container != nil || !holder.IsPortProxy())
 }
 
 // addPrograms adds the known web programs at the host's own address.
@@ -150,6 +166,9 @@ func (p *Plan) addPrograms(h *services.Host) {
 			}
 			scheme := show.Either(secure, routes.HTTPS, routes.HTTP)
 			front := p.endpoint(h, s.Unit, port.Number, scheme, "")
+			if slices.ContainsFunc(routesOf(front), func(r routes.Route) bool { return r.Port == port.Number && r.Host != "*" && r.Host != "localhost" }) {
+				front.Limit = "a request without a name could reach any of its sites"
+			}
 			if address := front.Request.Address; address.IsValid() {
 				host := address.String()[:strings.LastIndexByte(address.String(), ':')]
 				p.add(&uptime.Site{Site: routes.Site{Scheme: scheme, Host: host, Port: port.Number, Path: "/"}, Front: front, Upstreams: p.behind(front)})
@@ -161,12 +180,14 @@ func (p *Plan) addPrograms(h *services.Host) {
 // behind returns the upstreams that a request for / reaches through an endpoint.
 func (p *Plan) behind(e *uptime.Endpoint) (upstreams []*uptime.Endpoint) {
 	request := routes.Site{Host: cmp.Or(e.Request.Name, e.Request.Address.Addr().String()), Port: e.Request.Address.Port(), Path: "/"}
-	for _, r := range routes.Match(e.Host.Routes, request) {
-		if r.Proxy == e.Service.Unit {
-			upstreams = show.Each(r.Upstreams, func(u routes.Upstream) *uptime.Endpoint { return p.upstream(u, e.Request.Name) })
-		}
+	for _, r := range routes.Match(routesOf(e), request) {
+		upstreams = show.Each(r.Upstreams, func(u routes.Upstream) *uptime.Endpoint { return p.upstream(u, e.Request.Name) })
 	}
 	return upstreams
+}
+
+func routesOf(e *uptime.Endpoint) []routes.Route {
+	return show.Only(e.Host.Routes, func(r routes.Route) bool { return r.Proxy == e.Service.Unit })
 }
 
 func (p *Plan) upstream(u routes.Upstream, name string) *uptime.Endpoint {
@@ -174,10 +195,11 @@ func (p *Plan) upstream(u routes.Upstream, name string) *uptime.Endpoint {
 	if h == nil {
 		return &uptime.Endpoint{
 			Host: &services.Host{}, Service: services.Service{Name: u.String()}, Skip: show.ID(u.Host) + " is no known machine",
-			Request: probe.Request{Address: netip.AddrPortFrom(u.Address(), u.Port), Name: name},
+			Request: probe.Request{Address: netip.AddrPortFrom(u.Address(), u.Port), Name: name}, Upstream: u,
 		}
 	}
 	e := p.endpoint(h, u.Unit, u.Port, u.Scheme, name)
+	e.Upstream = u
 	switch address := u.Address(); {
 	case u.Internal:
 		e.Service, e.Skip = p.service(h, u.Unit), "it is inside a Docker network"

@@ -2,6 +2,7 @@ package sitecheck
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -28,7 +29,7 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 		for _, e := range site.Endpoints() {
 			for _, reached := range p.PathFrom(e) {
 				e.Limit = cmp.Or(e.Limit, p.harmTo(reached))
-				if p.s.ProbeExcluded(p.inv, reached.Request) || p.s.ProbeExcluded(p.inv, site.Front.Request) {
+				if p.isExcluded(reached) || p.isExcluded(site.Front) {
 					e.Skip = "it is in probe_exclude"
 				}
 			}
@@ -45,6 +46,13 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 	})
 }
 
+// isExcluded also tries the name by which a proxy knows the endpoint.
+func (p *Plan) isExcluded(e *uptime.Endpoint) bool {
+	u, alias := e.Upstream, e.Request
+	alias.Name, alias.Address = strings.TrimSuffix(u.Host, "."), netip.AddrPortFrom(u.Address(), u.Port)
+	return p.s.ProbeExcluded(p.inv, e.Request) || u.Host != "" && p.s.ProbeExcluded(p.inv, alias)
+}
+
 // PathFrom returns an endpoint, and all that a request to it may reach.
 func (p *Plan) PathFrom(e *uptime.Endpoint) []*uptime.Endpoint {
 	path := []*uptime.Endpoint{e}
@@ -59,7 +67,7 @@ func (p *Plan) harmTo(e *uptime.Endpoint) string {
 	// Which containers and routes Sablier manages is not read.
 	hasSablier := slices.ContainsFunc(e.Host.Services, func(s services.Service) bool { return s.IsOneOf("sablier") })
 	switch {
-	case e.Service.IsOneOf("*transmission*"), strings.Contains(e.Request.Name, "transmission"),
+	case e.Service.IsOneOf("*transmission*"), strings.Contains(e.Request.Name, "transmission"), strings.Contains(e.Upstream.Host, "transmission"),
 		e.Request.Address.Port() == transmissionPort && !e.Service.IsOneOf("authelia"):
 		return "Transmission counts requests as failed logins"
 	case hasSablier:

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
@@ -18,6 +19,8 @@ type Endpoint struct {
 	Request probe.Request
 	// Path is set for a proxy that has the site below its root. It is never sent.
 	Path string
+	// Upstream is how its proxy names it. It is zero for a proxy's own port.
+	Upstream routes.Upstream
 	// Closed is set if the machine's ports were read, and nothing listens on this one.
 	Closed bool
 	// Skip says why nothing is sent, and Limit why no HTTP request is.
@@ -38,6 +41,8 @@ type Record struct {
 	AskedAt time.Time     `json:"asked_at,omitzero"`
 	Outcome probe.Outcome `json:"outcome,omitempty"`
 	Status  int           `json:"status,omitempty"`
+	// Unconfirmed is set if a later request was refused, and could not be repeated.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Fitted and Trusted are set once a certificate was so.
 	Fitted  bool `json:"fitted,omitempty"`
 	Trusted bool `json:"trusted,omitempty"`
@@ -87,7 +92,7 @@ func (r Record) With(request probe.Request, result probe.Result, now time.Time) 
 		return r
 	}
 	if !request.HandshakeOnly {
-		r.AskedAt, r.Outcome, r.Status = now, result.Outcome, result.Status
+		r.AskedAt, r.Outcome, r.Status, r.Unconfirmed = now, result.Outcome, result.Status, false
 	}
 	if !r.Rejects(result) && !r.LastFailed() {
 		r.WorkedAt, r.Usual = now, r.Status

@@ -22,6 +22,8 @@ type Site struct {
 	Covered bool
 	// NameFault says how its host name has stopped leading to it, as a predicate.
 	NameFault string
+	// NameInDoubt is set until a lookup disproves an earlier fault.
+	NameInDoubt bool
 	// Stranded is set if a check has found that its guest or service should run, and does not.
 	Stranded bool
 	// Excuse names the routine work or the accepted finding that interrupts it.
@@ -103,7 +105,7 @@ func (s *Site) State() State {
 // Answers reports whether an earlier outage is certainly over.
 func (s *Site) Answers() bool {
 	inDoubt := func(u *Endpoint) bool { return u.Closed || u.Past.Worked() && !u.Works() }
-	return (s.State() == Up || s.State() == Reachable) && (s.Front.Serves() || !s.allUpstreams(inDoubt))
+	return (s.State() == Up || s.State() == Reachable) && !s.NameInDoubt && (s.Front.Serves() || !s.allUpstreams(inDoubt))
 }
 
 // FailsByName reports whether only the name lookup fails.

@@ -1,0 +1,44 @@
+package judge
+
+import (
+	"net/netip"
+	"testing"
+
+	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+func TestASiteIsExcusedOnlyByWhatStopsIt(t *testing.T) {
+	proxy, app, spare := &services.Host{Subject: "guest/101"}, &services.Host{Subject: "guest/102"}, &services.Host{Subject: "guest/103"}
+	at := func(h *services.Host, port uint16) *uptime.Endpoint {
+		return &uptime.Endpoint{Host: h, Request: probe.Request{Address: netip.AddrPortFrom(netip.Addr{}, port)}}
+	}
+	blocked := func(h *services.Host) Finding {
+		f := Finding{Code: "FIREWALL_BLOCKS_PORT", Severity: Info, Subject: h.Subject, Accepted: "intended"}
+		f.facts.blockedPorts = []uint16{80}
+		return f
+	}
+	search := newSiteSearch(SiteFacts{
+		Findings: []Finding{blocked(proxy), blocked(app)},
+		Needs:    func(*uptime.Endpoint) []*uptime.Endpoint { return nil },
+		Excuse:   func(subject string) string { return show.If(subject == spare.Subject, "stopped") },
+	})
+	front := at(proxy, 443)
+	front.Result = probe.Result{Outcome: probe.Answered, Status: 502}
+	for name, tt := range map[string]struct {
+		upstreams []*uptime.Endpoint
+		excused   bool
+	}{
+		"blocked port":     {[]*uptime.Endpoint{at(app, 80)}, true},
+		"another port":     {[]*uptime.Endpoint{at(app, 81)}, false},
+		"beside the proxy": {[]*uptime.Endpoint{at(proxy, 80)}, false},
+		"stopped":          {[]*uptime.Endpoint{at(spare, 80)}, true},
+		"stopped spare":    {[]*uptime.Endpoint{at(spare, 80), at(app, 81)}, false},
+	} {
+		if got := search.explain(&uptime.Site{Front: front, Upstreams: tt.upstreams}); (got.excuse != "") != tt.excused {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
