@@ -170,8 +170,13 @@ func (f Form) SentTo(role Role) bool {
 // match reports whether the literal parts of f fit words; bad is the first value
 // that breaks its slot's rule, or nil.
 func (f Form) match(words []string) (bad *Refusal, fits bool) {
-	if words[0] != f.Argv[0] { // the program is always a literal
-		return nil, false
+	for i, pattern := range f.Argv { // most forms differ before their first slot
+		if !isLiteral(pattern) {
+			break
+		}
+		if i == len(words) || words[i] != pattern {
+			return nil, false
+		}
 	}
 	argv := stretch(f.Argv, len(words))
 	if argv == nil {
