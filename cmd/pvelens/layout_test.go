@@ -83,7 +83,7 @@ var mayImport = map[string][]string{
 var mayImportInternal = map[string]string{
 	"baseline":     "ask history show normal services survey",
 	"deps":         "ask estate parse show baseline services",
-	"firewall":     "parse procfs services",
+	"firewall":     "show parse procfs services",
 	"locate":       "routes sites procfs ask estate parse show userinput services survey",
 	"logread":      "../allowlist ask estate history parse show baseline locate logtext services",
 	"guestupdates": "ask estate judge parse show",
