@@ -10,6 +10,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
@@ -106,6 +107,7 @@ func TestBackupsWithoutStorages(t *testing.T) {
 // Every tool that speaks of backups says the same of the same guest; one may say
 // less than the audit, never anything else.
 func TestToolsAgreeAboutBackups(t *testing.T) {
+	testbed.Slow(t)
 	about := regexp.MustCompile(`^(BACKUP|PBS)_`)
 	for _, scenario := range []string{"heimlabor", "trouble", "noquorum", "pve8-single", "pve74-single"} {
 		t.Run(scenario, func(t *testing.T) {

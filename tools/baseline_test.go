@@ -14,6 +14,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
@@ -76,7 +77,7 @@ func lossesIn(t *testing.T, env *ask.Env) (losses []string, look *history.Look) 
 }
 
 func TestHealthyHomelabsLoseNothingInAMonth(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	const day = 24 * time.Hour
 	for _, name := range scenarios.Names() {
 		if !strings.HasPrefix(name, "home-") {

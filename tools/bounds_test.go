@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/show"
 )
@@ -34,7 +35,7 @@ func fill(v reflect.Value, entries int) {
 // However much a node sends, and wherever in an answer it stands: the answer has an end,
 // and counts what was left out.
 func TestEveryAnswerHasABound(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	for _, tool := range All() {
 		for detailed, most := range map[bool]int{false: 2 * maxConcise, true: maxAnswer} {
 			r := reflect.New(tool.Out).Interface().(show.Tabler)

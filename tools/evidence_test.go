@@ -17,6 +17,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
@@ -170,7 +171,7 @@ func gradedCodes(scan *history.Look) map[string]bool {
 // Two empty replies are the same as true ones: that of a search, which a healthy host gives, and
 // a successful listing without entries, which says that they were removed but not that they recovered.
 func TestGoodNewsNeedsEvidence(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	t.Parallel()
 	type trial struct{ verdict, command string }
 	tried, judged := map[trial]bool{}, map[string]bool{}

@@ -15,6 +15,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/show"
 )
@@ -139,7 +140,7 @@ var theirs = map[string]bool{"recent_tasks.items.message": true, "recent_tasks.g
 // TestForeignWordsNeverSpeakAsOurs: a name that a guest or a node gave stands in a
 // field of its own, or in quotes and shortened within a sentence.
 func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	for _, sc := range []struct {
 		folder    string
 		scenario  fixtures.Scenario

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 )
 
@@ -173,7 +174,7 @@ func most(tool string) int {
 // A model's context must not be filled by one call, however large the cluster, and an
 // answer that was cut says so. TestReportsFitTheirSchemas holds this for the scenarios.
 func TestConciseAnswersFit(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	large := Size{Nodes: 12, Guests: 800, Offline: 3}
 	if os.Getenv("PVELENS_TEST_ALL") == "true" {
 		large = Size{Nodes: 32, Guests: 2500, Offline: 3}

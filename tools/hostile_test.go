@@ -8,6 +8,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/show"
@@ -92,6 +93,7 @@ var questions = map[string]string{
 // that drives a terminal or hides reaches a report, an error, a table or a
 // completion.
 func TestHostileNodesTexts(t *testing.T) {
+	testbed.Slow(t)
 	state := func(form string) bool { return form == "state" }
 	others := func(form string) bool { return form != "state" }
 	for _, v := range []struct {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/show"
 )
 
@@ -73,7 +74,7 @@ pvestatd-dead
 
 // Whoever reads but the beginning of an answer at its defaults knows the answer.
 func TestFirstBytesHoldTheAnswer(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	asked, name := map[string]bool{}, ""
 	env := withLogs(t, fixtures.Homelab(), nil)
 	for line := range strings.Lines(strings.TrimSpace(firstBytes)) {

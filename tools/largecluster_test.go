@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
@@ -15,7 +16,7 @@ import (
 // Both tools over a cluster of sixteen nodes, two of them off: files only where
 // that is promised, one archive list a storage, and no guest forgotten.
 func TestLargeClusterCoverageAndPlan(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	t.Parallel()
 	size := Size{Nodes: 16, Guests: 800, Offline: 2, Seed: 3}
 	env := asktest.Replay(t, Generate(size), fixtures.Options{})

@@ -21,6 +21,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/judge"
@@ -65,6 +66,7 @@ func TestEachCodeIsMadeInOneFile(t *testing.T) {
 // TestEachCommandOnceACall: whatever an answer is made from, no node is asked the
 // same thing twice for it.
 func TestEachCommandOnceACall(t *testing.T) {
+	testbed.Slow(t)
 	t.Parallel()
 	for _, name := range []string{"heimlabor", "trouble"} {
 		for _, tool := range All() {
@@ -101,6 +103,7 @@ func (e exchange) findings() (all []judge.Finding) {
 // TestAllAnswersKeepTheLaws asks each tool about each scenario. The laws share one pass,
 // because an answer keeps its session alive, and those of all scenarios would fill the memory.
 func TestAllAnswersKeepTheLaws(t *testing.T) {
+	testbed.Slow(t)
 	var mu sync.Mutex
 	suggested := map[string]judge.Command{}
 	t.Run("scenarios", func(t *testing.T) {
@@ -289,7 +292,7 @@ var misleading = []struct {
 // with one source that is of no use. Then nothing may be promised as before: fresh, in
 // a backup, running, free, ok, complete.
 func TestNoPromiseWithoutItsSource(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	for _, name := range []string{"sound-cluster", "sound-homelab"} {
 		for _, q := range inquiries(t, name) {
 			if !strings.HasSuffix(q.question, "}") || strings.HasPrefix(q.question, "capabilities") {

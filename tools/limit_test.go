@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -62,7 +63,7 @@ func eachList(t *testing.T, test func(t *testing.T, env *ask.Env, tool Tool, req
 }
 
 func TestExplicitLimitIsHonoured(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	eachList(t, func(t *testing.T, env *ask.Env, tool Tool, required string) {
 		for _, limit := range []int{1, 15, 50, 51} {
 			page := pageOf(t, env, tool, fmt.Sprintf(`{%s"limit":%d}`, required, limit))

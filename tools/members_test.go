@@ -14,6 +14,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/show"
@@ -53,7 +54,7 @@ var everyNode = map[string]string{
 // ssh_config calls it, the answer is the same; one that never says it costs its own
 // part alone.
 func TestFirstAnswersInAnyOrder(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	const soon, late, never = time.Second, 5 * time.Second, time.Hour
 	orders := [][]time.Duration{{0, soon, late}, {0, late, soon}, {soon, 0, late}, {late, 0, soon}, {soon, late, 0}, {late, soon, 0}, {never, 0, soon}, {soon, never, 0}, {0, soon, never}}
 	// With an address of the cluster a node is known before it has said who it is.

@@ -86,6 +86,7 @@ func realNetwork(t *testing.T, label string) (node namespace, lan string, on fun
 // ping; silence is free; who was there a moment ago is remembered, although our own
 // question made the kernel forget.
 func TestARealNetwork(t *testing.T) {
+	testbed.Slow(t)
 	t.Parallel()
 	node, lan, on := realNetwork(t, "addresses")
 	for _, a := range []string{"10.20.0.50", "10.20.0.60", "10.20.0.61", "10.20.0.62"} {

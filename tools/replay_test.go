@@ -34,14 +34,6 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// slowSweep leaves a test of many tools, sizes or faults to CI, to keep go test ./... quick.
-func slowSweep(t *testing.T) {
-	t.Helper()
-	if os.Getenv("CI") != "true" && os.Getenv("PVELENS_TEST_ALL") != "true" {
-		t.Skip("takes long: run it with CI=true, as .ci/run does")
-	}
-}
-
 // call asks one tool; args is a JSON object.
 func call(t testing.TB, env *ask.Env, tool, args string) (show.Tabler, error) {
 	t.Helper()

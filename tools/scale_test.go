@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 )
 
@@ -18,7 +19,7 @@ var clusterTools = []string{"cluster_health", "storage_health", "recent_tasks", 
 
 // A big cluster is answered within the deadline, small, and without keeping much.
 func TestScale(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	t.Parallel()
 	env := asktest.Replay(t, Generate(Size{Nodes: 12, Guests: 900}), fixtures.Options{})
 	for _, name := range clusterTools {

@@ -11,6 +11,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 )
 
@@ -97,7 +98,7 @@ func grepDenied(argv []string) []byte {
 // An output that came in part, not at all or as something else may change an
 // answer, but then the answer is not complete and says why.
 func TestSpoiledOutputsAreToldFrom(t *testing.T) {
-	slowSweep(t)
+	testbed.Slow(t)
 	t.Parallel()
 	calls := []struct{ tool, args string }{
 		{"list_nodes", `{}`}, {"get_node_capacity", `{}`}, {"list_guests", `{}`}, {"list_storage", `{}`}, {"list_snapshots", `{}`}, {"list_backups", `{}`},

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
@@ -48,6 +49,7 @@ func anonymousShape(t *testing.T, env *ask.Env, name, args string) (lines []stri
 }
 
 func TestAnonymisedRecordingReplaysServices(t *testing.T) {
+	testbed.Slow(t)
 	demo := withoutBaseline(fixtures.Homelab())
 	original := asktest.Replay(t, demo, fixtures.Options{})
 	backend, err := asktest.Replay(t, demo, fixtures.Options{}).Open("")

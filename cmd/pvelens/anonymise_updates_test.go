@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestAnonymisationKeepsTheUpdatesOfGuests(t *testing.T) {
+	testbed.Slow(t)
 	t.Parallel()
 	in := newInstallation(t, oneProfile).simulate(fixtures.Homelab())
 	file := filepath.Join(t.TempDir(), "recording.txt")

@@ -13,6 +13,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/estate"
 )
 
@@ -69,6 +70,7 @@ func countsInCSV(t *testing.T, text string) backupCounts {
 }
 
 func TestBackupCountsAgreeEverywhere(t *testing.T) {
+	testbed.Slow(t)
 	for _, name := range []string{
 		"homelab", "backups-late", "backup-each-promise", "backup-excluded-stopped", "backup-uncovered-stale", "backup-failure-reasons",
 		"mounts-and-their-backups", "status-with-a-doubtful-backup",

@@ -101,6 +101,7 @@ func (in *installation) startPrometheus(token string) (series func(query string)
 }
 
 func TestDashboardQueriesInRealPrometheus(t *testing.T) {
+	testbed.Slow(t)
 	lint := exec.Command(need(t, "promtool", "prometheus"), "check", "metrics")
 	if !testbed.Isolated(t) {
 		return

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 )
 
@@ -87,6 +88,7 @@ func TestEveryCommandHasATool(t *testing.T) {
 }
 
 func TestToolsGiveTheFactsOfCommands(t *testing.T) {
+	testbed.Slow(t)
 	demo := fixtures.Homelab()
 	demo.Logs = true
 	in := newInstallation(t, oneProfile).simulate(demo)

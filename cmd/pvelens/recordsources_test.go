@@ -8,11 +8,13 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/recording"
 )
 
 // Commands that probe an address are left out, because record cannot foresee the address.
 func TestARecordingHasTheSourcesOfEveryCommand(t *testing.T) {
+	testbed.Slow(t)
 	var answered sync.Map
 	note := func(_ context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if !a.NotRecorded {

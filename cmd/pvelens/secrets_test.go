@@ -17,6 +17,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
@@ -58,6 +59,7 @@ func (s leaky) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 // as a person, a program and an MCP client do, and looks for them in all that is
 // said, sent and written down, and in the audit log.
 func TestNoPlantedSecretComesOut(t *testing.T) {
+	testbed.Slow(t)
 	root, planted := scenarios.Secrets()
 	sc := fixtures.Heimlabor()
 	sc.Machines[0].Source = leaky{scenarios.Tree(t, fixtures.HeimlaborClock, fixtures.HeimlaborPVE1(), root)}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -98,6 +99,7 @@ func (b beliefs) observe(subject string, percent float64) {
 // Whatever faults, outages and delivery failures occur, a working target ends each run knowing
 // exactly what was last observed, and thinning keeps every transition.
 func TestRandomSequencesKeepTheAlertRules(t *testing.T) {
+	testbed.Slow(t)
 	errDown := errors.New("target is down")
 	values := []float64{50, 84.9, 85.1, 90, 94.9, 95.1}
 	for seed := range uint64(8) {

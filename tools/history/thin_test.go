@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -111,6 +112,7 @@ func TestWhatAlwaysChangesIsThinned(t *testing.T) {
 }
 
 func TestFourWeeksOfACrashLoop(t *testing.T) {
+	testbed.Slow(t)
 	const scans = 28 * scansADay
 	eventful := func(n int) *Look {
 		l := crashLoop(n)

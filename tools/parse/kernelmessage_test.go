@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // journalOf parses a message as journalctl prints it.
@@ -78,6 +79,7 @@ var quotingMessages = []string{
 }
 
 func TestQuotedTextMatchesNoSignature(t *testing.T) {
+	testbed.Slow(t)
 	tried := 0
 	for _, s := range allowlist.Signatures() {
 		if s.Program != "kernel" || s.Kind == allowlist.EventSegfault || s.Kind == allowlist.EventToolCrash {

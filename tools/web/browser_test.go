@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/estate"
 )
 
@@ -37,6 +38,7 @@ for (const page of [0, 1, 2, 3]) for (const width of [320, 390, 1280]) {
 // TestPageInABrowser opens the page in Chromium: it has no error and breaks no policy,
 // and nobody has to scroll sideways, however long a name is.
 func TestPageInABrowser(t *testing.T) {
+	testbed.Slow(t)
 	chromium, err := exec.LookPath("chromium")
 	if err != nil {
 		if os.Getenv("CI") == "true" {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
@@ -96,6 +97,7 @@ func TestASlowScanDoesNotUndoALaterOne(t *testing.T) {
 }
 
 func TestAGuestCannotGrowItsRecord(t *testing.T) {
+	testbed.Slow(t)
 	m := newMachine(t)
 	for round := range 3 {
 		m.Services, m.Mounts = nil, nil
