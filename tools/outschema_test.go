@@ -15,6 +15,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/show"
@@ -23,6 +24,7 @@ import (
 // TestReportsFitTheirSchemas: what a tool answers fits the output schema that
 // clients were given, whatever the cluster looks like.
 func TestReportsFitTheirSchemas(t *testing.T) {
+	testbed.Slow(t)
 	schemas := map[string]*jsonschema.Resolved{}
 	for _, tool := range All() {
 		var err error
