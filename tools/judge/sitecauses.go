@@ -131,6 +131,10 @@ alternatives:
 		return excused
 	}
 	if len(s.Upstreams) == 1 && front.FailsLate() {
+		// The upstream may have come up after its proxy was asked.
+		if excuse := v.Excuse(s.Upstreams[0].Host.Subject); excuse != "" {
+			return siteCause{excuse: excuse}
+		}
 		if clause := v.blocked(front, s.Upstreams[0]); clause != "" {
 			return siteCause{clause: clause, at: s.Upstreams[0]}
 		}

@@ -31,7 +31,7 @@ func checkContainerNetwork(t *Target) []*judge.Finding {
 		t.NotApplicable("the guest is not a container with a connected network device")
 		return nil
 	}
-	if judge.AwaitsLease(t.Guest.Row) {
+	if hasJustStarted(t) {
 		t.NotApplicable("the container has just started")
 		t.Settle(t.Subject, false, containerNetworkCodes...)
 		return nil
@@ -64,7 +64,7 @@ func checkGuestFirewall(t *Target) []*judge.Finding {
 		t.NotApplicable("the guest's firewall is not in effect")
 		return nil
 	}
-	if t.Guest.Row.Type == "lxc" && !judge.AwaitsLease(t.Guest.Row) {
+	if t.Guest.Row.Type == "lxc" && !hasJustStarted(t) {
 		namespaces, err := t.Session.ContainerNetworks(t.Entry)
 		t.Miss(ask.ErrorFor(vmid, err))
 		facts.Network = namespaces[vmid]

@@ -17,10 +17,11 @@ func init() {
 
 func checkLeases(t *Target) []*judge.Finding {
 	guest := t.Place
-	if judge.AwaitsLease(guest.Guest) {
+	isEarly := hasJustStarted(t)
+	if isEarly {
 		t.Settle(t.Subject, false, judge.NoLeaseCode)
 	}
-	if len(judge.DHCPDevices(guest.Guest, guest.Config)) == 0 {
+	if isEarly || len(judge.DHCPDevices(guest.Guest, guest.Config)) == 0 {
 		t.NotApplicable("no network device is expected to have a DHCP lease")
 		return nil
 	}
