@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"os"
 	"strconv"
 	"strings"
@@ -46,7 +47,9 @@ type ProbeResult struct {
 	// Chain is the unverified chain of a completed handshake, leaf first.
 	Chain []*x509.Certificate
 	// Status is 0 without a valid response.
-	Status  int
+	Status int
+	// Loops is set if the response redirects to the URL that was asked for.
+	Loops   bool
 	Elapsed time.Duration
 	// From is this computer's address in the connection.
 	From netip.Addr
@@ -197,7 +200,9 @@ func (p *Pool) visit(ctx context.Context, r ProbeRequest) (result ProbeResult, e
 	if r.HandshakeOnly {
 		return finish(), nil
 	}
-	result.Status = getRoot(stream, r.host())
+	if response := getRoot(stream, r.host()); response != nil {
+		result.Status, result.Loops = response.StatusCode, r.loops(response)
+	}
 	result = finish()
 	if result.Status != 0 && stream.SetReadDeadline(time.Now().Add(bodyWait)) == nil {
 		_, _ = io.CopyN(io.Discard, stream, maxBody)
@@ -215,21 +220,36 @@ func dialerFor(checked netip.AddrPort) *net.Dialer {
 	}}
 }
 
-// getRoot returns the status of the final response, or 0.
-func getRoot(stream io.ReadWriter, host string) int {
+// getRoot returns the final response, or nil.
+func getRoot(stream io.ReadWriter, host string) *http.Response {
 	if _, err := fmt.Fprintf(stream, probeText, host); err != nil {
-		return 0
+		return nil
 	}
 	headers := bufio.NewReader(io.LimitReader(stream, maxHeaders))
 	for {
 		response, err := http.ReadResponse(headers, nil)
 		if err != nil {
-			return 0
+			return nil
 		}
 		if response.StatusCode >= http.StatusOK {
-			return response.StatusCode
+			return response
 		}
 	}
+}
+
+// loops reports whether a browser would repeat the request forever. A cookie may change the next response.
+func (r ProbeRequest) loops(response *http.Response) bool {
+	location := response.Header.Get("Location")
+	if response.StatusCode/100 != 3 || location == "" || response.Header.Get("Set-Cookie") != "" {
+		return false
+	}
+	asked, defaultPort := url.URL{Scheme: "http", Host: r.host(), Path: "/"}, ":80"
+	if r.TLS {
+		asked.Scheme, defaultPort = "https", ":443"
+	}
+	next, err := asked.Parse(location)
+	return err == nil && next.Scheme == asked.Scheme && next.RequestURI() == "/" &&
+		strings.EqualFold(strings.TrimSuffix(next.Host, defaultPort), asked.Host)
 }
 
 // host is the Host header as a browser sends it.

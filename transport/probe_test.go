@@ -148,6 +148,30 @@ func TestAProbeIsOneFixedRequest(t *testing.T) {
 	}
 }
 
+func TestOnlyARedirectToTheSameURLIsALoop(t *testing.T) {
+	for response, isLoop := range map[string]bool{
+		"301 Moved\r\nLocation: http://wiki.example.com/":                true,
+		"308 Moved\r\nLocation: HTTP://Wiki.example.com:80":              true,
+		"302 Found\r\nLocation: /":                                       true,
+		"302 Found\r\nLocation: //wiki.example.com/#top":                 true,
+		"302 Found\r\nLocation: /\r\nSet-Cookie: seen=1":                 false,
+		"302 Found\r\nLocation: /login":                                  false,
+		"302 Found\r\nLocation: /?lang=en":                               false,
+		"301 Moved\r\nLocation: https://wiki.example.com/":               false,
+		"301 Moved\r\nLocation: http://wiki.example.com:8080/":           false,
+		"301 Moved\r\nLocation: http://wiki.example.com@www.example.com": false,
+		"301 Moved\r\nLocation: %zz":                                     false,
+		"302 Found":                                                      false,
+		"200 OK\r\nLocation: /":                                          false,
+	} {
+		rig := newProbeRig(t, respondWith("HTTP/1.1 "+response+"\r\n\r\n"))
+		got, err := rig.send(t.Context(), siteRequest(probedSite, "wiki.example.com"))
+		if err != nil || got.Status == 0 || got.Loops != isLoop || rig.dials.Load() != 1 {
+			t.Errorf("%q: %+v, %v, %d dials", response, got, err, rig.dials.Load())
+		}
+	}
+}
+
 func TestNoProbeWithoutAuditOrFromARecording(t *testing.T) {
 	for name, change := range map[string]func(*Options){
 		"unwritable log": func(o *Options) { o.Audit = nil },

@@ -15,6 +15,8 @@ import (
 
 func probeOutcome(r probe.Request, sent transport.ProbeResult) probe.Outcome {
 	switch {
+	case sent.Loops:
+		return probe.Looped
 	case sent.Status != 0:
 		return probe.Answered
 	case sent.Refused:

@@ -80,8 +80,8 @@ func newSiteSearch(v SiteFacts) siteSearch {
 // explain searches only the part of the path that the probes have not cleared.
 func (v siteSearch) explain(s *uptime.Site) siteCause {
 	front := s.Front
-	if excuse := v.Excuse(front.Host.Subject); excuse != "" || s.FailsByName() {
-		return siteCause{excuse: excuse}
+	if excuse := v.Excuse(front.Host.Subject); excuse != "" || s.FailsByName() || s.Loops() {
+		return siteCause{excuse: excuse, at: front}
 	}
 	path := []*uptime.Endpoint{front}
 	if !front.FailsEarly() && len(s.Upstreams) > 0 {

@@ -19,7 +19,7 @@ func init() {
 		Keyed:    true,
 		Why:      "A site that used to answer no longer does.",
 		Detection: "With probing on, two probes in one scan get no response or a 5xx status from the site, or from the " +
-			"upstream behind its login. A new 4xx status, and a name that no longer leads to the site, are warnings.",
+			"upstream behind its login, or the site redirects to itself. A new 4xx status, and a name that no longer leads to the site, are warnings.",
 		Notes: "A site that never answered, routine work, and a guest or container that its owner stopped " +
 			"do not count. The alert resolves only when the site answers, or when a 401 has lasted a day and is taken for a login.",
 		Remedy: &Remedy{Advice: "Follow the path to the site.", Commands: []Command{pvelens("why", "{key}")}},

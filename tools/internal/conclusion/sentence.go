@@ -137,6 +137,8 @@ func (t trouble) failure() failure {
 		f := failure{o.Site.Label(), o.Predicate, "has been down"}
 		if status := o.Site.Front.Result.Status; o.OfCertificate {
 			f.perfect = "" // the predicate has the date
+		} else if o.Site.Loops() {
+			f.perfect = "has been redirecting to itself"
 		} else if status != 0 && o.Site.Front.Fails() {
 			f.perfect = fmt.Sprint("has been returning ", status)
 		}

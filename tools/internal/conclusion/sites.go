@@ -48,6 +48,9 @@ func nextForSite(site *uptime.Site, row uptime.Row) string {
 	switch {
 	case site.FailsByName():
 		return "Check the DNS record, and the DNS server that this computer uses."
+	case site.Loops():
+		return "Look for a redirect to HTTPS or to the site's own name in " + row.Service +
+			". Behind a proxy, it must go by the proxy's Host and X-Forwarded-Proto headers."
 	case site.Front.IsShielded():
 		return "Check the firewalls and routes between this computer and " + site.Front.Host.Who + "."
 	case site.Front.FailsEarly(), slices.ContainsFunc(site.Upstreams, (*uptime.Endpoint).Serves):
@@ -64,7 +67,7 @@ func (o Outage) endsAtProxy() bool { return o.Site.Front.FailsEarly() && len(o.S
 // mayFollowFrom reports whether a break would produce what the probes saw.
 func (o Outage) mayFollowFrom(b trace.Fault) bool {
 	switch site := o.Site; {
-	case o.OfCertificate, site.FailsByName():
+	case o.OfCertificate, site.FailsByName(), site.Loops():
 		return false
 	case o.endsAtProxy():
 		return b.Relation == trace.InFront || b.Target.Machine.Subject == site.Front.Host.Subject ||

@@ -30,7 +30,8 @@ const (
 	TimedOut    Outcome = "timed_out"   // connected, but the handshake or the response did not come
 	NoResponse  Outcome = "no_response" // closed without a valid HTTP response
 	Connected   Outcome = "connected"   // the success of HandshakeOnly
-	Answered    Outcome = "answered"    // with any status
+	Looped      Outcome = "looped"      // redirected to the URL that was asked for
+	Answered    Outcome = "answered"    // with any other response
 )
 
 // A Result holds no text from the server.

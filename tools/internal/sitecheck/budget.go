@@ -108,7 +108,7 @@ func (b *budget) end(t *turn, result probe.Result) {
 	b.update(func() {
 		b.open = slices.DeleteFunc(b.open, func(other *turn) bool { return other == t })
 		if !uptime.IsRefusal(result.Status) {
-			b.relaxed = b.relaxed || result.Outcome == probe.Answered
+			b.relaxed = b.relaxed || result.Status != 0
 			return
 		}
 		b.refusals++

@@ -114,7 +114,7 @@ func (r Record) With(request probe.Request, result probe.Result, now time.Time) 
 
 // Lost reports whether a result fails at a stage that the endpoint used to pass.
 func (r Record) Lost(result probe.Result) bool {
-	passedHandshake := result.Outcome == probe.Answered || result.Outcome == probe.NoResponse ||
+	passedHandshake := result.Outcome == probe.Answered || result.Outcome == probe.Looped || result.Outcome == probe.NoResponse ||
 		result.Outcome == probe.TimedOut && r.Outcome == probe.TimedOut
 	return r.Worked() && r.Rejects(result) && (r.Usual != 0 || !passedHandshake && !r.LastFailed())
 }
@@ -192,6 +192,7 @@ var predicates = map[probe.Outcome]string{
 	probe.TLSFailed:   "fails the TLS handshake",
 	probe.TimedOut:    "times out",
 	probe.NoResponse:  "sends no valid response",
+	probe.Looped:      "redirects to itself",
 	probe.Connected:   "accepts connections",
 }
 

@@ -70,7 +70,9 @@ func (s *Site) allUpstreams(test func(*Endpoint) bool) bool {
 // failing returns the endpoint that shows a failure, or nil. An upstream may admit only its proxy,
 // so only a failure that the proxy would share counts.
 func (s *Site) failing() *Endpoint {
-	isDead := func(u *Endpoint) bool { return u.Fails() && !u.IsShielded() && !u.HasClientError() }
+	isDead := func(u *Endpoint) bool {
+		return u.Fails() && !u.IsShielded() && !u.HasClientError() && u.Result.Outcome != probe.Looped
+	}
 	switch {
 	case s.Front.Fails():
 		return s.Front
@@ -110,6 +112,9 @@ func (s *Site) Answers() bool {
 
 // FailsByName reports whether only the name lookup fails.
 func (s *Site) FailsByName() bool { return s.NameFault != "" && !s.Stranded && s.failing() == nil }
+
+// Loops reports whether the site redirects to itself, which no stopped or unreachable service explains.
+func (s *Site) Loops() bool { return s.Front.Result.Outcome == probe.Looped }
 
 // Predicate says what a visitor finds.
 func (s *Site) Predicate() string {
