@@ -26,7 +26,8 @@ type watchIn struct {
 	Deep bool `json:"deep,omitempty" help:"also run the slow checks"`
 }
 
-func (in watchIn) mayScanDeep() bool { return in.Deep }
+// Every run gets the time of a deep scan. Sites are asked last, so one slow guest would hide their outages.
+func (watchIn) mayScanDeep() bool { return true }
 
 // watchName is the name of WatchTool.
 const watchName = "watch"

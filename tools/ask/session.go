@@ -75,8 +75,8 @@ const deepDeadlineFactor = 6
 func (s *Session) UseDeepDeadline() {
 	s.Cancel()
 	limit := deepDeadlineFactor * s.Profile.Deadline
-	late := Errorf(show.Timeout, "the deep scan exceeded its deadline of %s", limit).
-		WithHint("raise `deadline` in the profile; a deep scan may take %d times as long", deepDeadlineFactor)
+	late := Errorf(show.Timeout, "the scan exceeded its deadline of %s", limit).
+		WithHint("raise `deadline` in the profile; this scan may take %d times as long", deepDeadlineFactor)
 	s.Ctx, s.Cancel = context.WithTimeoutCause(s.Caller, limit, late)
 }
 
