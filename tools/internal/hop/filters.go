@@ -94,7 +94,7 @@ func (in *inspection) serverRules() *Obstacle {
 		Clause:   fmt.Sprintf("the firewall inside %s does not admit %s to port %d", in.server.Who, in.client, in.Port.Number),
 		Next:     "Allow the port in the firewall inside " + in.server.Who + ".",
 	}
-	if in.client.Subject == "" && in.State != MayFail { // its visitors may all come through a VPN
+	if in.client.Subject == "" && in.State != MayFail && in.server.mayHaveTunnel() { // its visitors may all come through it
 		for _, tunnel := range []string{"tailscale0", "wg0", "tun0"} {
 			p := in.packet()
 			p.In = tunnel
@@ -106,6 +106,16 @@ func (in *inspection) serverRules() *Obstacle {
 		o.Next = "Correct the forwarding rules in " + in.server.Who + ". If Docker's own are missing, restart Docker."
 	}
 	return in.withFormerAddress(o, "the firewall inside ", admits)
+}
+
+// dockerNetworks is the range from which Docker takes its networks first.
+var dockerNetworks = netip.MustParsePrefix("172.16.0.0/12")
+
+// mayHaveTunnel reports whether a machine has a further address, which can be that of a VPN.
+func (e end) mayHaveTunnel() bool {
+	return !e.Has(services.PortsPart) || slices.ContainsFunc(e.Addresses, func(a netip.Addr) bool {
+		return a != e.address && a.Is4() && !(len(e.Runtimes) > 0 && dockerNetworks.Contains(a))
+	})
 }
 
 func forwardingOff(e end, atServer bool) *Obstacle {

@@ -17,7 +17,9 @@ type Packet struct {
 	Destination netip.AddrPort
 	In, Out     string
 
-	isLocal, isTranslated bool
+	isLocal bool
+	// original is the destination before it was translated, or zero.
+	original netip.AddrPort
 }
 
 type match int
@@ -65,7 +67,13 @@ func (c condition) matches(p Packet) match {
 	case "--dport", "--dports":
 		return matchPort(values, int(p.Destination.Port()))
 	case "--state", "--ctstate":
-		return matchIf(slices.Contains(values, "NEW") || p.isTranslated && slices.Contains(values, "DNAT"))
+		return matchIf(slices.Contains(values, "NEW") || p.original.IsValid() && slices.Contains(values, "DNAT"))
+	case "--ctorigdst":
+		return matchAddress(c.value, cmp.Or(p.original, p.Destination).Addr())
+	case "--ctorigdstport":
+		return matchPort(values, int(cmp.Or(p.original, p.Destination).Port()))
+	case "--ctdir":
+		return matchIf(c.value == "ORIGINAL")
 	case "--dst-type":
 		return matchIf(p.isLocal && slices.Contains(values, "LOCAL") || !p.isLocal && slices.Contains(values, "UNICAST"))
 	}
@@ -73,6 +81,9 @@ func (c condition) matches(p Packet) match {
 }
 
 func matchAddress(text string, address netip.Addr) match {
+	if !strings.Contains(text, "/") {
+		text += "/32"
+	}
 	switch network, err := netip.ParsePrefix(text); {
 	case network.Addr().IsLoopback():
 		return never

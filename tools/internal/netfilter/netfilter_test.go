@@ -34,6 +34,26 @@ func TestOnlyACertainDropBlocks(t *testing.T) {
 	}
 }
 
+func TestARuleCanMatchAPortBeforeItsTranslation(t *testing.T) {
+	packet := Packet{Protocol: procfs.TCP, Destination: netip.MustParseAddrPort("10.0.0.2:8080")}
+	for condition, blocks := range map[string]bool{
+		"--ctorigdstport 8080": true,
+		"--ctorigdst 10.0.0.2 --ctorigdstport 8080 --ctdir ORIGINAL": true,
+		"--ctorigdst 10.0.0.0/24":                                    true,
+		"--ctorigdstport 80":                                         false,
+		"--ctorigdst 172.18.0.2":                                     false,
+		"--ctorigdstport 8080 --ctdir REPLY":                         false,
+	} {
+		saved := "*nat\n:PREROUTING ACCEPT [0:0]\n-A PREROUTING -j DNAT --to-destination 172.18.0.2:80\nCOMMIT\n" +
+			"*filter\n:FORWARD ACCEPT [0:0]\n-A FORWARD -m conntrack " + condition + " -j DROP\nCOMMIT\n"
+		rules, err := Parse(Reduce([]byte(saved)))
+		got := rules.Receives(packet, func(netip.Addr) string { return "docker0" })
+		if err != nil || got.Undecided || (got.Blocker != "") != blocks {
+			t.Errorf("%s: got %+v, %v", condition, got, err)
+		}
+	}
+}
+
 func TestIncompleteRulesAreAnError(t *testing.T) {
 	for _, text := range []string{"", "garbage\nCOMMIT", "-A missing -j ACCEPT\nCOMMIT", "-A INPUT -m comment --comment \"cut\nCOMMIT"} {
 		if _, err := Parse([]byte("*filter\n:INPUT DROP [0:0]\n" + text)); err == nil {

@@ -14,7 +14,9 @@ var (
 	freeTextOption = regexp.MustCompile(`^--([a-z]+-prefix|string|hex-string|[a-z-]*name|match-set|path)$`)
 	plainValue     = regexp.MustCompile(`^[\w.:,/+*-]{1,200}$`)
 
-	keptOptions = []string{"-s", "-d", "-p", "-i", "-o", "--dport", "--dports", "--state", "--ctstate", "--dst-type"}
+	keptOptions = []string{
+		"-s", "-d", "-p", "-i", "-o", "--dport", "--dports", "--state", "--ctstate", "--ctorigdst", "--ctorigdstport", "--ctdir", "--dst-type",
+	}
 	// plainModules match every packet unless they have options.
 	plainModules = []string{"tcp", "udp", "multiport", "state", "conntrack", "addrtype", "comment"}
 )

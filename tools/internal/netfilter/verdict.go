@@ -107,6 +107,6 @@ func (r Rules) Receives(p Packet, interfaceTo func(netip.Addr) string) Verdict {
 	if len(ends) > 1 || err != nil || to.Addr() == p.Destination.Addr() || to.Addr().IsLoopback() {
 		return Verdict{Undecided: true}
 	}
-	p.Destination, p.Out, p.isLocal, p.isTranslated = to, interfaceTo(to.Addr()), false, true
+	p.original, p.Destination, p.Out, p.isLocal = p.Destination, to, interfaceTo(to.Addr()), false
 	return r.filter("FORWARD", p)
 }
