@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -93,6 +94,11 @@ func (f Find) label() string {
 	return f.What + " " + show.Either(f.What == "site", f.Name, show.ID(f.Name))
 }
 
+// shortLabel leaves room in a table for the path of a site, which tells its routes apart.
+func (f Find) shortLabel() string {
+	return show.Either(f.What == "site", uptime.LabelOf(f.Name), f.label())
+}
+
 func (f *finder) sentence() string {
 	items := f.out.Items
 	portUnused := f.query.hasHost() && f.query.port.Number != 0 && !f.listens && len(f.published) == 0
@@ -137,7 +143,7 @@ func (f *finder) portCaveat() string {
 
 // Tables shows the matches.
 func (l *Finds) Tables() []show.Table {
-	t := show.TableOf(l.Sentence, l.Items, "name() where state match=why", Find.label)
+	t := show.TableOf(l.Sentence, l.Items, "name() where state match=why", Find.shortLabel)
 	if l.Truncated {
 		t = t.Noted(l.Page.Note("matches"))
 	}

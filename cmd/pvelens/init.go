@@ -281,7 +281,7 @@ func (a *app) showDiscovery(d *tools.Discovery, first profiles.First, path strin
 	for _, client := range clients {
 		mcp = mcp.Noted(show.Beside("  "+client.Name, client.Command+client.File+client.Note)...)
 	}
-	tables = append(tables, mcp, show.Table{}.Noted("Entry for those files:").NotedCommand("", clientBlock))
+	tables = append(tables, show.Table{}.Noted("To be notified of problems, see `pvelens watch --help`."), mcp, show.Table{}.Noted("Entry for those files:").NotedCommand("", clientBlock))
 	if err := a.screen().Print(a.out, tables...); err != nil {
 		return err
 	}

@@ -79,7 +79,7 @@ func (s *page) status(r *judge.Status) {
 	s.lines("Under way", show.Yellow, s.firstFew(r.InProgress))
 	hasRoom := len(r.Needs) == 0 || s.why
 	for _, remark := range r.Fine {
-		if hasRoom || remark.About == judge.AboutGuests || remark.About == judge.AboutBackups {
+		if hasRoom || remark.About != judge.AboutNodes && remark.About != judge.AboutStorage {
 			s.line(remark.About, show.Bold, remark.Text)
 		}
 	}
