@@ -26,6 +26,8 @@ func (w *traceSource) askSites(t locate.Target, text string) []*uptime.Site {
 		meant = listed.Site
 	} else if len(t.Via) > 0 {
 		meant = t.Via[0].Route.Site
+	} else {
+		w.directory.EnterProxiesOf(t.Machine)
 	}
 	for { // until all that a request may reach has been read
 		plan := sitecheck.New(w.s, w.inv, w.directory.Hosts())

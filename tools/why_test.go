@@ -9,6 +9,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/trace"
 )
@@ -24,6 +25,36 @@ func TestWhyMentionsNamesakes(t *testing.T) {
 	other := answer[*DiagnosisReport](t, env, "why", whyOf("110/jellyfin"))
 	if b := other.FirstBreak; b == nil || b.Stage != trace.Service || b.Role != trace.Symptom || !other.NeedsYou() {
 		t.Errorf("the stopped container gives %+v", b)
+	}
+}
+
+func TestWhyKnowsASiteByItsFirstLabel(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	if report := answer[*DiagnosisReport](t, env, "why", whyOf("photos")); report.Subject != "guest/104" {
+		t.Errorf("photos leads to %s", report.Subject)
+	}
+	for _, subject := range []string{"https://fotos.example.com", "phots"} {
+		if _, err := call(t, env, "why", whyOf(subject)); err == nil || !strings.Contains(ask.AsError(err).Hint, "photos.example.com?") {
+			t.Errorf("%s: %v", subject, err)
+		}
+	}
+}
+
+func TestWhyKnowsTheAddressOfANodeThatIsOffline(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	for _, subject := range []string{"192.168.1.13", "https://192.168.1.13:8006"} {
+		if a := answer[*DiagnosisReport](t, env, "why", whyOf(subject)).Conclusion; !strings.Contains(a.Sentence, "pve3 is offline") {
+			t.Errorf("%s: %s", subject, a.Sentence)
+		}
+	}
+}
+
+func TestWhyNamesAGuestsSiteBehindAProxyInDocker(t *testing.T) {
+	homelab := fixtures.HomelabOnline()
+	homelab.Probes = "* * 502"
+	env := asktest.Replay(t, homelab, fixtures.Options{})
+	if a := answer[*DiagnosisReport](t, env, "why", whyOf("113")).Conclusion; !strings.HasPrefix(a.Sentence, "zigbee.example.com ") {
+		t.Error(a.Sentence)
 	}
 }
 

@@ -129,7 +129,7 @@ func (s *page) sentence(text string) {
 
 // writerLabel shortens the name of a service, at a separator if it has one.
 func writerLabel(name string) string {
-	const widest = 14
+	const widest = 20
 	if len(name) > widest {
 		if i := strings.LastIndexAny(name[:widest], "-_@."); i > 0 {
 			return name[:i] + "…"

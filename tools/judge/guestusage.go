@@ -85,7 +85,7 @@ func init() {
 	}, Rule{
 		Code:      "PRESSURE_CPU",
 		Severity:  Warning,
-		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests},
+		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests, OnlySlows: true},
 		Compare:   ">",
 		Warning:   10,
 		Critical:  40,
@@ -104,7 +104,7 @@ func init() {
 	}, Rule{
 		Code:      "PRESSURE_IO",
 		Severity:  Warning,
-		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests},
+		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests, OnlySlows: true},
 		Compare:   ">",
 		Warning:   10,
 		Critical:  40,

@@ -28,7 +28,7 @@ func init() {
 	}, Rule{
 		Code:      "NODE_CPU_HIGH",
 		Severity:  Warning,
-		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests},
+		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests, OnlySlows: true},
 		Compare:   ">=",
 		Warning:   90,
 		Unit:      "percent",
@@ -62,7 +62,7 @@ func init() {
 	}, Rule{
 		Code:      "NODE_IO_WAIT",
 		Severity:  Warning,
-		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests},
+		Path:      impact.Path{At: impact.Node, Effect: impact.MayBreak, Scope: impact.Guests, OnlySlows: true},
 		Compare:   ">",
 		Warning:   20,
 		Unit:      "percent",

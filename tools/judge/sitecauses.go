@@ -113,6 +113,10 @@ alternatives:
 			if clause := v.blocked(suspect.Client, suspect); clause != "" {
 				return siteCause{clause: clause, at: suspect}
 			}
+			isOwnBackend := suspect != e && suspect.Host == e.Host && suspect.Service.IsApplicationServer()
+			if isOwnBackend && suspect.IsOff() && show.Either(e.WasAsked(), e, front).LacksBackend() {
+				return siteCause{clause: absenceOf(suspect), at: suspect}
+			}
 			if suspect.IsOff() || suspect.Closed {
 				unexplained.suspects = append(unexplained.suspects, absenceOf(suspect))
 			}

@@ -105,7 +105,7 @@ func (a *Answer) Brief() {
 
 // Draw returns the answer and the verdict.
 func Draw(f Facts) (a Answer, verdict string) {
-	f.Outcome.Breaks, f.Outcome.Suspects = show.Each(f.Outcome.Breaks, withSubject), show.Each(f.Outcome.Suspects, withSubject)
+	f.Outcome.Breaks, f.Outcome.Suspects = show.Each(f.Outcome.Breaks, withSubject), withLoadLast(show.Each(f.Outcome.Suspects, withSubject))
 	t := f.trouble()
 	switch {
 	case f.isInterrupted(t):
@@ -171,13 +171,9 @@ func (f Facts) siteName() string {
 	if len(f.Target.Via) > 0 {
 		name = f.Target.Via[0].Route.Host // WebName would be that of its upstream
 	}
-	port := f.Target.Port.Number
-	isDirect := len(f.Target.Via) == 0 && !isWebPort(port)
-	return show.If(name != "", show.ID(name)+show.If(isDirect, ":"+strconv.Itoa(port)))
+	isDirect := len(f.Target.Via) == 0 && !f.Target.HasDefaultPort()
+	return show.If(name != "", show.ID(name)+show.If(isDirect, ":"+strconv.Itoa(f.Target.Port.Number)))
 }
-
-// isWebPort is true for 0, which a name without a port has.
-func isWebPort(port int) bool { return port == 0 || port == 80 || port == 443 }
 
 // subject names what was asked for, or what is behind the site that was.
 func (f Facts) subject() string {

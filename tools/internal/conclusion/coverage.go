@@ -67,6 +67,9 @@ func (f Facts) unchecked(kind Kind) string {
 	if m := f.Target.Machine; m != nil && m.State == services.Running && !f.Target.Probed && (m.Guest != nil || !f.isMachine()) && (kind == OK || kind == Suspect) {
 		parts = append(parts, "requests (no probe sent)")
 	}
+	if m := f.Target.Machine; m != nil && m.Kind == services.DockerHost && !f.Target.Answers && len(f.Outcome.Breaks) == 0 {
+		parts = append(parts, "its firewall")
+	}
 	if f.LogsOff && kind != Explained {
 		parts = append(parts, "logs (no access)")
 	}

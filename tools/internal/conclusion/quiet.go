@@ -61,7 +61,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 	}
 	if others := a.unmentioned(f.Diagnosis.Causes); len(others) > 0 && a.Kind != Problem && !f.isHost() {
 		// It decides the verdict, so it is named.
-		a.add("unrelated", show.Begin(f.describe(others[0]), lineWidth))
+		a.add("also", show.Begin(f.describe(others[0]), lineWidth))
 		a.mention(&others[0])
 	}
 	if a.Kind == Suspect || !f.isHost() {
@@ -103,7 +103,7 @@ func (f Facts) doubt() string {
 // isUnrouted reports whether a site was asked only because a domain name resembles that of its guest.
 func (f Facts) isUnrouted(asked *uptime.Site) bool {
 	t := f.Target
-	return len(t.Via) == 0 && strings.Contains(t.WebName, ".") && !strings.EqualFold(asked.Host, t.WebName) && isWebPort(t.Port.Number)
+	return len(t.Via) == 0 && strings.Contains(t.WebName, ".") && !strings.EqualFold(asked.Host, t.WebName) && t.HasDefaultPort()
 }
 
 // isRestriction reports whether a suspect is only a firewall that refuses no known client.

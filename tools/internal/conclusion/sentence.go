@@ -1,7 +1,6 @@
 package conclusion
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,6 +9,8 @@ import (
 
 	"pvelens/tools/internal/evidence"
 	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
@@ -23,13 +24,13 @@ func (t trouble) sentence() (text string, statesFault bool) {
 	case t.join != nil:
 		return t.because(t.join.Cause) + ".", false
 	case b == nil && t.outage != nil && t.outage.OfCertificate && t.renewal() != "":
-		return t.outage.String() + ", although " + t.renewal() + "; it has probably not been reloaded.", false
+		return t.outage.String() + ". " + t.renewal() + "; if that was a renewal, the server has not loaded it.", false
 	case b == nil && t.outage != nil && (t.outage.OfCertificate || t.outage.Site.FailsByName()):
 		return t.outage.String() + ".", false
 	case b == nil && t.outage != nil:
-		return t.failure().dated(t.start()) + t.afterChangeOrUnknown(), false
+		return t.failure().dated(t.start()) + t.bestLead(""), false
 	case b == nil:
-		return t.despite(t.errors.Text) + t.afterChangeOrUnknown(), false
+		return t.despite(t.errors.Text) + show.If(t.change != nil, ", "+t.afterChange()) + ".", false
 	case t.isUnlinked():
 		return show.Join(" ", t.outage.String(), t.afterChange()) + ", and " + t.clause() + "; that may or may not be the cause.", true
 	case t.isOwnSymptom():
@@ -89,7 +90,7 @@ func (t trouble) ownSymptom() (text string, statesFault bool) {
 	if b.Target.IsMachine() || hasReason(*b) || start.Precision != evidence.Exact && start.Precision != evidence.OrEarlier {
 		return opening(t.clause()) + t.beginning(), true
 	}
-	return opening(failing(b.Target.String()).dated(start)) + t.afterChangeOrUnknown(), false
+	return opening(failing(b.Target.String()).dated(start)) + t.bestLead(b.Target.String()), false
 }
 
 // isBesideStop reports whether the subject's guest is stopped, which its network fault does not explain.
@@ -218,9 +219,28 @@ func (t trouble) afterChange() string {
 	default:
 		delay = show.Long(int64(gap/time.Second)) + " "
 	}
-	return delay + "after " + t.change.Clause()
+	return delay + "after " + t.change.Clause() + show.If(t.change.Machine != t.namedMachine(), t.change.Machine.AsPlace())
 }
 
-func (t trouble) afterChangeOrUnknown() string {
-	return cmp.Or(show.If(t.change != nil, ", "+t.afterChange()), "; the cause is not established") + "."
+// namedMachine returns the machine that the sentence names before any change, or nil.
+func (t trouble) namedMachine() *locate.Machine {
+	switch {
+	case t.fault != nil:
+		return t.fault.Target.Machine
+	case t.outage != nil:
+		return nil
+	}
+	return t.Target.Machine
+}
+
+// bestLead ends a sentence that has no cause. The sentence has just named who, which may be "".
+func (t trouble) bestLead(who string) string {
+	lines := show.Only(t.Evidence.Lines, t.isSupportedBy)
+	switch {
+	case t.change != nil:
+		return ", " + t.afterChange() + "."
+	case len(lines) == 0, lines[0].Relation == trace.InFront, lines[0].Rank >= logtext.Consequence, lines[0].Writer.IsMachine():
+		return "; the cause is not established."
+	}
+	return ", and " + within(who, lines[0].Writer.String()+" logs the quoted error") + "."
 }

@@ -72,7 +72,7 @@ func (o Outage) mayFollowFrom(b trace.Fault) bool {
 	case o.endsAtProxy():
 		return b.Relation == trace.InFront || b.Target.Machine.Subject == site.Front.Host.Subject ||
 			b.Stage == trace.Node && b.Target.Machine.Node == site.Front.Host.Node
-	case len(site.Upstreams) == 0 && site.Front.Result.Status != 0 && !lacksBackend(site.Front): // the request got in
+	case len(site.Upstreams) == 0 && site.Front.Result.Status != 0 && !site.Front.LacksBackend(): // the request got in
 		return b.Relation != trace.Itself || b.Outgoing || b.Stage != trace.Port && b.Stage != trace.Firewall
 	case slices.ContainsFunc(site.Upstreams, (*uptime.Endpoint).Serves): // the application has what it needs
 		return b.Relation == trace.InFront || b.Relation != trace.Needed && !b.Outgoing
@@ -96,12 +96,7 @@ func (o Outage) leavesOpen(b trace.Fault) bool {
 	endpoints := o.Site.Endpoints()
 	server := endpoints[len(endpoints)-1]
 	isUp := server.WasAsked() && !server.FailsEarly()
-	return b.Relation == trace.Itself && b.Stage == trace.Service && !o.passesThrough(b) && isUp && !lacksBackend(server)
-}
-
-func lacksBackend(e *uptime.Endpoint) bool {
-	const badGateway, gatewayTimeout = 502, 504
-	return e.Result.Status >= badGateway && e.Result.Status <= gatewayTimeout
+	return b.Relation == trace.Itself && b.Stage == trace.Service && !o.passesThrough(b) && isUp && !server.LacksBackend()
 }
 
 // answering returns the sites whose application responded.

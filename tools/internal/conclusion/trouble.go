@@ -140,7 +140,7 @@ func (t trouble) answer() Answer {
 	t.addChanges(&a)
 	t.addProbes(&a)
 	if !t.isExplained() {
-		a.addSuspects(t.Outcome.Suspects)
+		a.addSuspects(t.suspects())
 	}
 	a.Quotes = quotes(show.Only(t.Evidence.Lines, t.isSupportedBy), show.Either(t.isExplained(), mostPerKind, mostQuotes))
 	for _, b := range t.otherFaults {
@@ -178,15 +178,6 @@ func (a *Answer) addProblem(c judge.RootCause) {
 	}
 }
 
-func (a *Answer) addSuspects(suspects []trace.Fault) {
-	for _, s := range firstFew(suspects, mostPerKind) {
-		if s.Problem == nil || len(a.unmentioned([]judge.RootCause{*s.Problem})) > 0 {
-			a.add("maybe", s.Clause)
-			a.mention(s.Problem)
-		}
-	}
-}
-
 // need says how the subject depends on the machine of a fault.
 func (t trouble) need(b trace.Fault) string {
 	links := show.Only(t.Outcome.DependsOn, func(l trace.Link) bool { return l.Subject == b.Target.Machine.Subject })
@@ -200,12 +191,21 @@ func (t trouble) need(b trace.Fault) string {
 func (t trouble) addChanges(a *Answer) {
 	least := show.Either(t.isExplained(), evidence.OwnJustBefore, evidence.JustBefore)
 	changes := show.Only(t.Evidence.Changes, func(c evidence.Change) bool { return c.Tie >= least })
-	if len(changes) == 0 && !t.isExplained() && t.start().Precision != evidence.Exact {
+	if t.outage != nil && t.outage.Site.FailsByName() {
+		changes = show.Only(t.Evidence.Leads, func(c evidence.Change) bool { return c.Tie >= evidence.JustBefore && servesDNS(c.Machine) })
+	} else if len(changes) == 0 && !t.isExplained() && t.start().Precision != evidence.Exact {
 		changes = firstFew(t.Evidence.Changes, 1)
 	}
 	for _, c := range firstFew(changes, mostPerKind) {
 		a.add(string(trace.ChangedRow), at(c.At)+show.If(c.Machine != t.Target.Machine, " in "+c.Machine.Who)+", "+c.Text())
 	}
+}
+
+func servesDNS(m *locate.Machine) bool {
+	const port = 53
+	return slices.ContainsFunc(m.Services, func(s services.Service) bool {
+		return slices.ContainsFunc(s.Ports, func(p services.Port) bool { return p.Number == port && !p.OnlyLoopback() })
+	})
 }
 
 func (t trouble) addProbes(a *Answer) {
@@ -231,8 +231,10 @@ func (t trouble) isSupportedBy(line evidence.Line) bool {
 	switch b := t.fault; {
 	case t.join != nil:
 		return true
+	case t.outage != nil && t.outage.endsAtProxy() && line.Writer.Machine.Subject != t.outage.Site.Front.Host.Subject:
+		return false
 	case b == nil:
-		return t.outage == nil || !t.outage.OfCertificate && !t.outage.Site.FailsByName()
+		return t.outage == nil || !t.outage.OfCertificate && !t.outage.Site.FailsByName() && !t.outage.Site.Loops()
 	case !t.isExplained():
 		return true
 	case b.Stage == trace.Proxy, b.Stage == trace.Network, b.Stage == trace.Firewall:

@@ -60,13 +60,20 @@ func (s *selection) changes(lines []candidate) (all []Change) {
 			if i == 0 {
 				add(c)
 			} else if lead.Related && c.Tie > Loose && (h.Relation != trace.InFront || !isBehindProxy) {
-				c.Tie = JustBefore
+				if h.Relation != trace.Needed || !slices.ContainsFunc(lines, h.wrote) {
+					c.Tie = JustBefore
+				}
 				add(c)
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Change) int { return cmp.Or(int(b.Tie-a.Tie), cmp.Compare(s.distance(a), s.distance(b))) })
 	return all
+}
+
+// wrote reports whether a line is an error of one of the stop's services.
+func (h History) wrote(line candidate) bool {
+	return line.Writer.Machine == h.Target.Machine && locate.Find(h.Target.Services, line.service().Unit) != nil
 }
 
 func (c Change) isSame(other Change) bool {

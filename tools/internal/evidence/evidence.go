@@ -73,7 +73,8 @@ const (
 	Loose Tie = iota
 	// JustBefore was made shortly before the start to something else, or earlier to the service itself.
 	JustBefore
-	// OwnJustBefore was made shortly before the start, to the failing service's own files or packages.
+	// OwnJustBefore was made shortly before the start, to the files or packages of the failing service,
+	// or of a dependency that has logged errors since.
 	OwnJustBefore
 	// Named was made before the start, to a file or package that an error names.
 	Named

@@ -69,14 +69,14 @@ func (s *selection) joinFile(c candidate) *Join {
 		case file.Mode.Type() != fs.ModeSymlink && c.objectsTo(file.Lead, s.isNear(file.At)):
 			return &Join{
 				Label: "file", isChange: true,
-				Fact:  fmt.Sprintf("%s%s changed at %s", name, inMachine(file.Machine), at),
+				Fact:  fmt.Sprintf("%s%s changed at %s", name, file.Machine.AsPlace(), at),
 				Cause: fmt.Sprintf("%s cannot use %s, which now has mode %03o and owner %s", c.who(), name, file.Mode.Perm(), file.Owner),
 				Next:  "Correct the owner or mode of " + name + ", then restart " + c.name() + ".",
 			}
 		case c.Fault == 0 && c.quote.Down && file.Change != recent.Attributes && (s.isNear(file.At) || s.failed.Sub(file.At).Abs() <= shortly):
 			return &Join{
 				Label: "file", isChange: true,
-				Fact:  fmt.Sprintf("%s%s was written at %s", name, inMachine(file.Machine), at),
+				Fact:  fmt.Sprintf("%s%s was written at %s", name, file.Machine.AsPlace(), at),
 				Cause: c.who() + " fails on " + name + ", which had just been edited",
 				Next:  "Correct " + name + ", then start " + c.name() + ".",
 			}

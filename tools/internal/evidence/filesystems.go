@@ -169,10 +169,10 @@ func joinMount(c candidate) *Join {
 		return nil
 	}
 	if mount := c.containerMount(c.Paths[0]); mount.Source != "" {
-		return &Join{Label: "mount", Fact: show.ID(mount.Destination) + " of " + c.name() + " is " + show.ID(mount.Source) + inMachine(m)}
+		return &Join{Label: "mount", Fact: show.ID(mount.Destination) + " of " + c.name() + " is " + show.ID(mount.Source) + m.AsPlace()}
 	}
 	if mount := mountOf(m, c.machinePaths()[0]); mount.Type != "" {
-		return &Join{Label: "mount", Fact: "that file is on the " + show.ID(mount.Type) + " mount " + show.ID(mount.Target) + inMachine(m)}
+		return &Join{Label: "mount", Fact: "that file is on the " + show.ID(mount.Type) + " mount " + show.ID(mount.Target) + m.AsPlace()}
 	}
 	return nil
 }

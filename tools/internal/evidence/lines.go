@@ -138,6 +138,3 @@ func (s *selection) hasPassed(q logquote.Quote) bool {
 	isEdited := slices.ContainsFunc(s.ownChanges(), func(c Change) bool { return c.isOwnEdit() && q.Errors.Since.Sub(c.At).Abs() < shortly })
 	return !slices.ContainsFunc(lines, mayLast) && (!isWeb || s.siteAnswers()) && !isEdited
 }
-
-// inMachine names a machine as the place of something.
-func inMachine(m *locate.Machine) string { return show.Either(m.Guest == nil, " on ", " in ") + m.Who }

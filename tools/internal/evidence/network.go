@@ -62,7 +62,7 @@ func joinTakenPort(c candidate) *Join {
 	name := locate.Label(*holder)
 	return &Join{
 		Label: "port",
-		Fact:  fmt.Sprintf("%s listens on port %d%s", name, port.Number, inMachine(m)),
+		Fact:  fmt.Sprintf("%s listens on port %d%s", name, port.Number, m.AsPlace()),
 		Cause: fmt.Sprintf("%s has taken port %d, which %s needs", name, port.Number, c.who()),
 		Next:  "Stop " + name + " or give it another port, then start " + c.name() + ".",
 	}
@@ -122,7 +122,7 @@ func (c candidate) joinServer(m *locate.Machine, address netip.Addr) *Join {
 		owner.Fact, owner.Next = owner.Fact+", which is "+string(m.State), show.Either(m.State == services.Paused, "Resume ", "Start ")+m.Who+"."
 		return owner
 	case holder != nil:
-		server := locate.Label(*holder) + inMachine(m)
+		server := locate.Label(*holder) + m.AsPlace()
 		j := &Join{Label: "port", Fact: fmt.Sprintf("%s listens on port %d", server, port.Number)}
 		if port.OnlyLoopback() && !address.IsLoopback() && c.Fault == logtext.Refused {
 			j.Fact += ", but only on loopback"
@@ -138,14 +138,14 @@ func (c candidate) joinServer(m *locate.Machine, address netip.Addr) *Join {
 }
 
 func (c candidate) joinClosedPort(m *locate.Machine) *Join {
-	j := &Join{Label: "port", Fact: "nothing" + inMachine(m) + " listens on that port"}
+	j := &Join{Label: "port", Fact: "nothing" + m.AsPlace() + " listens on that port"}
 	others := show.Only(m.Services, func(s services.Service) bool {
 		return !s.Plumbing && (m != c.Writer.Machine || s.Unit != c.service().Unit)
 	})
 	j.Cause = c.who() + " connects to a port of " + m.Who + " on which nothing listens"
 	j.Next = "Start the service that should listen there, or correct the port in its client."
 	if earlier, port := c.listener(m.Remembered.Services); earlier != nil {
-		server := locate.Label(*earlier) + inMachine(m)
+		server := locate.Label(*earlier) + m.AsPlace()
 		j.Fact = fmt.Sprintf("%s used to listen on port %d", server, port.Number)
 		j.Cause = fmt.Sprintf("%s connects to port %d, on which %s no longer listens", c.who(), port.Number, server)
 		j.Next = "Check " + server + "."
@@ -221,7 +221,7 @@ func joinContainer(c candidate) *Join {
 	}
 	server := named[0]
 	name, runs := locate.Label(server), server.State == services.Running
-	j := &Join{Label: "name", Fact: "that host is " + name + inMachine(c.Writer.Machine) + ", which is " + show.If(!runs, "not ") + "running"}
+	j := &Join{Label: "name", Fact: "that host is " + name + c.Writer.Machine.AsPlace() + ", which is " + show.If(!runs, "not ") + "running"}
 	if !runs {
 		j.Cause, j.Next = c.who()+" needs "+name+", which is not running", "Check why "+name+" has stopped, and start it."
 	}

@@ -10,6 +10,8 @@ type Path struct {
 	// NeverIntended keeps a symptom on the path even as information. Others then mean that
 	// something was stopped on purpose.
 	NeverIntended bool
+	// OnlySlows is set for load, which can explain a timeout but no other failure.
+	OnlySlows bool
 }
 
 // A Stage is a part of the path.

@@ -46,6 +46,9 @@ func (m *Machine) Known() []services.Service {
 	return known
 }
 
+// AsPlace names the machine as the place of something, after a space.
+func (m *Machine) AsPlace() string { return show.Either(m.Guest == nil, " on ", " in ") + m.Who }
+
 // Find returns the service with a unit, or nil.
 func Find(list []services.Service, unit string) *services.Service {
 	return estate.Find(list, func(s services.Service) bool { return s.Unit == unit })
@@ -194,8 +197,17 @@ func (d *Directory) owners(address netip.Addr) []*Machine {
 		return found
 	}
 	return show.Only(d.machines, func(m *Machine) bool {
-		return slices.Contains(m.Addresses, address) || slices.Contains(m.Remembered.Addresses, address)
+		return slices.Contains(m.Addresses, address) || slices.Contains(m.Remembered.Addresses, address) || m.isMemberAt(address)
 	})
+}
+
+// isMemberAt reports whether the cluster knows a node by an address, which it does even while the node is off.
+func (m *Machine) isMemberAt(address netip.Addr) bool {
+	if m.Kind != services.Node {
+		return false
+	}
+	member := m.Site.Cluster.State.Members.Find(m.Site.Node)
+	return member != nil && member.IP == address.String()
 }
 
 // neighbours returns the running guests whose MAC address their node has seen with an address.

@@ -28,13 +28,18 @@ func (d *Directory) Identify(text string) (Target, error) {
 	case err != nil:
 		return Target{}, err
 	}
+	d.readProxies()
 	return Target{}, d.notFound(text)
 }
 
 // Resembling is the last resort after [Directory.Identify] has found nothing, and returns notFound if
-// no service has the text in its name or image either.
+// no site's name begins with the text, and no service has it in its name or image.
 func (d *Directory) Resembling(text string, notFound error) (Target, error) {
-	switch found := resembling(d.machines, text); len(found) {
+	found := d.sitesCalled(text)
+	if len(found) == 0 {
+		found = resembling(d.machines, text)
+	}
+	switch len(found) {
 	case 0:
 		return Target{}, notFound
 	case 1:
@@ -321,10 +326,12 @@ func ambiguous(text string, found []Target) error {
 }
 
 func (d *Directory) notFound(text string) error {
-	message := "no guest, node, service, container or project matches " + show.Quote(text)
+	message := "no site, guest, node, service, container or project matches " + show.Quote(text)
 	name, _ := userinput.HostAndPort(text)
-	label, _, _ := strings.Cut(name, ".")
-	hint := cmp.Or(show.DidYouMean(label, namesIn(d.machines)), "list_services shows what runs where")
+	hint := cmp.Or(show.DidYouMean(firstLabel(name), namesIn(d.machines)), d.similarSite(name), "list_services shows what runs where")
+	if strings.Contains(name, ".") {
+		hint = cmp.Or(d.similarSite(name), hint)
+	}
 	if _, err := userinput.Port(text); err == nil {
 		message = "no guest has the VMID " + text + ", and nothing is known to listen on that port"
 		if strings.Trim(text, "0123456789") != "" {

@@ -32,21 +32,39 @@ func (d *Directory) routed(text string) (found []Target) {
 	if !ok {
 		return nil
 	}
-	d.readRoutes(show.Only(d.machines, func(m *Machine) bool {
-		return sites.MayProxy(m.Host) || len(m.Remembered.Routes) > 0
-	}))
+	d.readProxies()
 	isForwarded := func(e sites.Entrance) bool { return e.Action == routes.Forward && !e.Gone }
 	if !slices.ContainsFunc(sites.Find(d.Hosts(), request), isForwarded) {
 		// The proxy may be in a VM or on a Docker host that no scan has seen.
 		d.readRoutes(show.Only(d.machines, func(m *Machine) bool { return m.State == services.Unknown && m.Remembered.Subject == "" }))
 	}
 	for _, e := range sites.Find(d.Hosts(), request) {
-		t := d.follow(d.Machine(e.Subject), e.Route, request, nil)
+		found = appendDistinct(found, d.follow(d.Machine(e.Subject), e.Route, request, nil))
+	}
+	return found
+}
+
+func appendDistinct(found []Target, more ...Target) []Target {
+	for _, t := range more {
 		if !slices.ContainsFunc(found, func(other Target) bool { return other.Selector() == t.Selector() }) {
 			found = append(found, t)
 		}
 	}
 	return found
+}
+
+func (d *Directory) readProxies() {
+	d.readRoutes(show.Only(d.machines, func(m *Machine) bool {
+		return sites.MayProxy(m.Host) || len(m.Remembered.Routes) > 0
+	}))
+}
+
+// EnterProxiesOf enters the machines that the baseline knows to have a route to one.
+func (d *Directory) EnterProxiesOf(m *Machine) {
+	leadsThere := func(r routes.Route) bool {
+		return slices.ContainsFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject == m.Subject })
+	}
+	d.Enter(show.Only(d.machines, func(proxy *Machine) bool { return slices.ContainsFunc(proxy.Remembered.Routes, leadsThere) })...)
 }
 
 // readRoutes enters the machines, and links all routes again.

@@ -42,6 +42,11 @@ type Target struct {
 // IsMachine reports whether the machine as a whole is meant.
 func (t Target) IsMachine() bool { return len(t.Services) == 0 && t.Port.Number == 0 }
 
+// HasDefaultPort reports whether the target has no port, or one that a URL leaves out.
+func (t Target) HasDefaultPort() bool {
+	return t.Port.Number == 0 || t.Port.Number == schemePorts["http"] || t.Port.Number == schemePorts["https"]
+}
+
 // String names the target for people.
 func (t Target) String() string {
 	switch {

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/survey"
 	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 )
@@ -36,10 +37,7 @@ func (p *Plan) neededBy(e *uptime.Endpoint) (needed []*uptime.Endpoint) {
 		return upstreams
 	}
 	if e.Service.IsWebServer() && e.Service.Container == nil {
-		servers := show.Only(p.servicesOf(e.Host), func(s services.Service) bool {
-			return s.Kind == e.Service.Kind && s.IsApplicationServer()
-		})
-		if len(servers) == 1 { // of several, the one for this site is not known
+		if servers := p.applicationServers(e); len(servers) == 1 { // of several, the one for this site is not known
 			needed = append(needed, &uptime.Endpoint{Host: e.Host, Service: servers[0]})
 		}
 	}
@@ -64,6 +62,20 @@ func (p *Plan) neededBy(e *uptime.Endpoint) (needed []*uptime.Endpoint) {
 		}
 	}
 	return needed
+}
+
+// applicationServers returns those that run or used to run beside a web server, or else those that are
+// enabled. The baseline takes half a day to learn a service without a port.
+func (p *Plan) applicationServers(e *uptime.Endpoint) []services.Service {
+	isServer := func(s services.Service) bool { return s.Kind == e.Service.Kind && s.IsApplicationServer() }
+	if known := show.Only(p.servicesOf(e.Host), isServer); len(known) > 0 {
+		return known
+	}
+	enabled := show.Only(survey.WithInactive(p.s, p.inv, []services.Host{*e.Host})[0].Services, isServer)
+	for i := range enabled {
+		enabled[i].State = services.Stopped
+	}
+	return enabled
 }
 
 // Obstacle returns a clause about what certainly keeps a client from a server, or "".

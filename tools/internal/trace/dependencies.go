@@ -92,6 +92,21 @@ func (w *walk) checkSiblings() {
 			w.addf(Service, Suspect, "%s, in the same guest, is not running%s", locate.Label(s), lastSeen(s))
 		}
 	}
+	w.checkIdleServer()
+}
+
+// checkIdleServer observes a web server's only application server, if that is enabled and does not
+// run. No finding reports it before the baseline has learned it.
+func (w *walk) checkIdleServer() {
+	m := w.target.Machine
+	servers := show.Only(w.backends(), services.Service.IsApplicationServer)
+	if len(servers) != 1 || w.subject.Answers || locate.Find(m.Idle, servers[0].Unit) == nil || slices.Contains(w.reported, report{unit: servers[0].Unit}) {
+		return
+	}
+	w.seen = append(w.seen, observation{
+		stage: Service, state: show.Either(w.subject.Failing, Broken, Suspect), symptom: true, target: locate.Target{Machine: m, Services: servers},
+		text: locate.Label(servers[0]) + " is not running", next: "Check its log, and start it again.",
+	})
 }
 
 // eachUnit collects the dependencies of some services of the target, or without any, of its machine.

@@ -33,6 +33,8 @@ type Fault struct {
 	AboutDNS bool
 	// Marginal is set if it need not stop the subject, and Outgoing if it is on the way to a dependency.
 	Marginal, Outgoing bool
+	// OnlySlows is set for load, which can explain a timeout but no other failure.
+	OnlySlows bool
 	// Began is when it first failed, and LastWorked when a scan last saw it work. Both can be zero.
 	Began, LastWorked time.Time
 }
@@ -60,7 +62,7 @@ func (o *observation) fault() Fault {
 		Target: origin.culprit(), Relation: Itself, Stage: origin.stage, Role: show.Either(origin.symptom, Symptom, Cause),
 		Clause: origin.located(), Rows: origin.rows, Problem: origin.cause, Next: origin.next, Began: origin.began, LastWorked: origin.lastWorked,
 	}
-	f.AboutDNS, f.Marginal, f.Outgoing = o.aboutDNS, o.marginal, o.outgoing
+	f.AboutDNS, f.Marginal, f.Outgoing, f.OnlySlows = o.aboutDNS, o.marginal, o.outgoing, origin.onlySlows
 	if len(f.Rows) == 0 {
 		f.Detail = origin.detail
 	}

@@ -112,7 +112,8 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		thing := estate.ThingOf(f.Subject)
 		onNode := thing.Kind == "node" && thing.Name == m.Node && thing.Cluster == m.Cluster && m.Guest != nil
 		if onNode && f.Severity != judge.Info && !placed[f.Code] && pathOf(f.Code).Scope == impact.Guests {
-			w.add(observation{stage: Stage(pathOf(f.Code).At), state: Suspect, text: m.Node + ": " + summaryOf(f), detail: f.Detail})
+			path := pathOf(f.Code)
+			w.add(observation{stage: Stage(path.At), state: Suspect, onlySlows: path.OnlySlows, text: m.Node + ": " + summaryOf(f), detail: f.Detail})
 		}
 	}
 }
@@ -130,7 +131,7 @@ func (w *walk) placeFault(cause judge.RootCause) {
 	head, role := cause.Findings[0], cmp.Or(Role(cause.Role), RoleOf(cause))
 	own := show.Only(cause.Findings, w.concerns)
 	b := pathOf(head.Code)
-	o := observation{stage: Stage(b.At), state: Broken, text: summaryOf(head), symptom: role != Cause, cause: &cause}
+	o := observation{stage: Stage(b.At), state: Broken, text: summaryOf(head), symptom: role != Cause, onlySlows: b.OnlySlows, cause: &cause}
 	switch {
 	case b.Effect == 0 || !w.isOwn(head) && b.At == impact.Guest:
 		o.stage = show.Either(w.isOwn(head), Stage(w.bearingOf(own[0]).At), Node)

@@ -122,7 +122,7 @@ func (w *walk) addClosedPort() {
 		o.state, o.text = Unknown, o.text+", but a container may publish it"
 	case slices.ContainsFunc(m.Services, func(s services.Service) bool { return s.PublishesUnlisted(w.target.Serves) }):
 		o.state, o.text = Unknown, fmt.Sprintf("port %d is in a published range, of which only the first ports are checked", w.target.Port.Number)
-	case w.target.WebName != "" && slices.Contains(webPorts, w.target.Port.Number):
+	case w.target.WebName != "" && w.target.HasDefaultPort():
 		o.state, o.detail = Suspect, "That is fine if the name leads to a reverse proxy."
 	case w.client != nil && w.client.Basis != deps.Connection: // the kernel or a forwarding rule may serve it
 		o.state = Suspect
@@ -173,12 +173,14 @@ func newPorts(now *services.Service, earlier services.Service, closed services.P
 func (w *walk) checkTakenPorts() {
 	m := w.target.Machine
 	for _, s := range m.Remembered.Services {
-		if locate.Find(m.Idle, s.Unit) == nil || w.target.Port.Number == 0 && locate.Find(w.target.Services, s.Unit) == nil {
+		now := locate.Find(m.Services, s.Unit)
+		shouldRun := locate.Find(m.Idle, s.Unit) != nil || now != nil && couldNotStart(*now)
+		if !shouldRun || w.target.Port.Number == 0 && locate.Find(w.target.Services, s.Unit) == nil {
 			continue
 		}
 		for _, p := range w.portsOf(&s) {
-			holder, now := w.listener(p)
-			if holder != nil && !now.Activated && now.OnlyLoopback() == p.OnlyLoopback() && holder.StartedAt.After(s.LastSeen) {
+			holder, held := w.listener(p)
+			if holder != nil && !held.Activated && held.OnlyLoopback() == p.OnlyLoopback() && holder.StartedAt.After(s.LastSeen) {
 				w.add(observation{
 					stage: Port, state: show.Either(w.isWanted(s), Broken, Suspect), began: holder.StartedAt,
 					text: fmt.Sprintf("%s in %s has taken port %d from %s", locate.Label(*holder), m.Who, p.Number, locate.Label(s)),
@@ -188,6 +190,11 @@ func (w *walk) checkTakenPorts() {
 			}
 		}
 	}
+}
+
+// couldNotStart also holds for a container that was stopped by hand before the attempt.
+func couldNotStart(s services.Service) bool {
+	return s.Container != nil && (s.State == services.Failed || s.State == services.Stopped && s.Container.StartError != "")
 }
 
 // isWanted tells a unit that has lost its port from one that its owner has replaced.

@@ -18,7 +18,7 @@ func (tr *tracer) start(t locate.Target) *walk {
 		return tr.followRoute(t)
 	}
 	w := tr.walk(t, nil, 0)
-	if isDirect := t.Port.Number != 0 && !slices.Contains(webPorts, t.Port.Number); t.WebName != "" && !isDirect {
+	if t.WebName != "" && t.HasDefaultPort() {
 		w.checkProxies()
 	}
 	if w.onlyProxy == nil {

@@ -113,6 +113,8 @@ type observation struct {
 	symptom, follows bool
 	// marginal marks a break that need not stop the subject, so that any other comes first.
 	marginal bool
+	// onlySlows marks a sign of load.
+	onlySlows bool
 	// outgoing is set for what was found on the way to a dependency, and aboutDNS if that is the resolver.
 	outgoing, aboutDNS bool
 	// limit marks an unknown step that is so on healthy systems too.

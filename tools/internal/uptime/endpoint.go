@@ -65,6 +65,8 @@ const (
 	forbidden        = 403
 	tooManyRequests  = 429
 	firstServerError = 500
+	badGateway       = 502
+	gatewayTimeout   = 504
 )
 
 // IsRefusal reports whether a server may count a status against its client.
@@ -156,6 +158,16 @@ func (e *Endpoint) HasClientError() bool {
 // FailsLate reports whether it accepts a request and cannot serve it, as when it lacks a backend.
 func (e *Endpoint) FailsLate() bool {
 	return e.Result.Status >= firstServerError || e.Result.Outcome == probe.TimedOut
+}
+
+// LacksBackend reports whether its status says that it got no response from what is behind it.
+func (e *Endpoint) LacksBackend() bool {
+	return e.Result.Status >= badGateway && e.Result.Status <= gatewayTimeout
+}
+
+// TimesOut reports whether the probe, or the proxy that it asked, waited in vain.
+func (e *Endpoint) TimesOut() bool {
+	return e.Result.Outcome == probe.TimedOut || e.Result.Outcome == probe.Unreachable || e.Result.Status == gatewayTimeout
 }
 
 // Works reports whether it was asked, and nothing speaks against it.
