@@ -112,9 +112,8 @@ func (c *StorageComponent) cephFault(fault parse.CephFault) {
 		step = known.step
 	}
 	evidence := fact(show.Clean(fault.Code), cmp.Or(strings.Join(fault.Details, "; "), fault.Message, summary))
-	query := show.Either(fault.Out, []string{"ceph", "osd", "tree"}, []string{"ceph", "health", "detail"})
 	f := c.find("CEPH_UNHEALTHY", show.Either(blocksIO(fault.CephCheck), Critical, Warning), summary, evidence).
-		keyed(fault.Key()).countingParts(len(fault.Flags())).detail(detail).remedy(runOn(c.Node, step, query...))
+		keyed(fault.Key()).countingParts(len(fault.Flags())).detail(detail).remedy(runOn(c.Node, step, "ceph", "health", "detail"))
 	linkCephFault(f, c.Cluster, fault)
 }
 
