@@ -112,8 +112,12 @@ func (c *StorageComponent) cephFault(fault parse.CephFault) {
 		step = known.step
 	}
 	evidence := fact(show.Clean(fault.Code), cmp.Or(strings.Join(fault.Details, "; "), fault.Message, summary))
+	remedy := runOn(c.Node, step, "ceph", "health", "detail")
+	if fault.Out { // Ceph no longer counts it against its health
+		remedy = runOn(c.Node, step, "ceph", "osd", "tree")
+	}
 	f := c.find("CEPH_UNHEALTHY", show.Either(blocksIO(fault.CephCheck), Critical, Warning), summary, evidence).
-		keyed(fault.Key()).countingParts(len(fault.Flags())).detail(detail).remedy(runOn(c.Node, step, "ceph", "health", "detail"))
+		keyed(fault.Key()).countingParts(len(fault.Flags())).detail(detail).remedy(remedy)
 	linkCephFault(f, c.Cluster, fault)
 }
 
