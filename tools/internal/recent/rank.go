@@ -92,7 +92,7 @@ func subjectOf(s services.Service) (sub subject) {
 func (sub subject) names(name string) bool {
 	stem := stemOf(name)
 	return slices.ContainsFunc(sub.stems, func(own string) bool {
-		return stem == own || stem == "lib"+own || stem == own+"d" || stem+"d" == own
+		return stem == own || stem == "lib"+own || stem == own+"d" || stem+"d" == own && !sub.container
 	})
 }
 

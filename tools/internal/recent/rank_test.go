@@ -116,3 +116,15 @@ func TestLeads(t *testing.T) {
 		}
 	}
 }
+
+func TestAContainerOwnsTheFilesOfItsRuntime(t *testing.T) {
+	for path, want := range map[string]bool{
+		"/etc/docker/daemon.json":                                          true,
+		"/etc/containerd/config.toml":                                      true,
+		"/etc/systemd/system/getty.target.wants/container-getty@2.service": false,
+	} {
+		if got := subjectOf(wiki).owns(path); got != want {
+			t.Errorf("%s: got %t", path, got)
+		}
+	}
+}
