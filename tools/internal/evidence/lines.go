@@ -39,7 +39,12 @@ func (c candidate) wasStopped() bool {
 
 func linesOf(q *logquote.Quote) (lines []candidate) {
 	const mostLines = 3
-	for _, g := range slices.SortedStableFunc(slices.Values(q.Groups), logtext.Group.Compare) {
+	groups := slices.Clone(q.Groups)
+	if q.Down && !slices.ContainsFunc(groups, func(g logtext.Group) bool { return g.Rank < logtext.Consequence }) {
+		slices.Reverse(groups) // without an error, its very last words are the likeliest reason
+	}
+	slices.SortStableFunc(groups, logtext.Group.Compare)
+	for _, g := range groups {
 		c := candidate{Line{q.Target, q.Relation, g, g.Latest.Gist()}, g.Latest.Mentions(), q, len(lines)}
 		if len(lines) > 0 {
 			best := lines[0]

@@ -40,6 +40,8 @@ func (in *inquiry) rankOf(s *suspect) Rank {
 	switch {
 	case s.role == request:
 		return failedRequest
+	case in.Down && relayedExit.MatchString(s.Latest.redacted):
+		return boilerplate
 	case s.Severity < Error, s.role == probe, relayedExit.MatchString(s.Latest.redacted):
 		return Consequence
 	case s.role == supervision && s.Severity < Fatal:
