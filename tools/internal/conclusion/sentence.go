@@ -25,7 +25,7 @@ func (t trouble) sentence() (text string, statesFault bool) {
 		return t.because(t.join.Cause) + ".", false
 	case b == nil && t.outage != nil && t.outage.OfCertificate && t.renewal() != "":
 		return t.outage.String() + ". " + t.renewal() + "; if that was a renewal, the server has not loaded it.", false
-	case b == nil && t.outage != nil && (t.outage.OfCertificate || t.outage.Site.FailsByName()):
+	case b == nil && t.outage != nil && t.outage.precedesRequest():
 		return t.outage.String() + ".", false
 	case b == nil && t.outage != nil:
 		return t.failure().dated(t.start()) + t.bestLead(""), false

@@ -61,13 +61,19 @@ func nextForSite(site *uptime.Site, row uptime.Row) string {
 
 func (o Outage) String() string { return o.Site.Label() + " " + o.Predicate }
 
+// precedesRequest reports whether the site fails before any request is sent: by its name or its certificate.
+func (o Outage) precedesRequest() bool { return o.OfCertificate || o.Site.FailsByName() }
+
+// explainsItself reports whether no break on the path, and no logged error, can be the reason.
+func (o Outage) explainsItself() bool { return o.precedesRequest() || o.Site.Loops() }
+
 // endsAtProxy reports whether the request never got past the proxy.
 func (o Outage) endsAtProxy() bool { return o.Site.Front.FailsEarly() && len(o.Site.Upstreams) > 0 }
 
 // mayFollowFrom reports whether a break would produce what the probes saw.
 func (o Outage) mayFollowFrom(b trace.Fault) bool {
 	switch site := o.Site; {
-	case o.OfCertificate, site.FailsByName(), site.Loops():
+	case o.explainsItself():
 		return false
 	case o.endsAtProxy():
 		return b.Relation == trace.InFront || b.Target.Machine.Subject == site.Front.Host.Subject ||

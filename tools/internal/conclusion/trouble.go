@@ -59,7 +59,7 @@ func (f Facts) trouble() trouble {
 	if t.join != nil && t.isUnlinked() {
 		t.fault, t.otherFaults = nil, f.Outcome.Breaks
 	}
-	if t.join == nil && (t.outage == nil || !t.outage.OfCertificate && !t.outage.Site.FailsByName()) {
+	if t.join == nil && (t.outage == nil || !t.outage.precedesRequest()) {
 		t.change = estate.Find(f.Evidence.Changes, func(c evidence.Change) bool { return c.Tie >= evidence.OwnJustBefore && t.concerns(c.Machine) })
 	}
 	return t
@@ -234,7 +234,7 @@ func (t trouble) isSupportedBy(line evidence.Line) bool {
 	case t.outage != nil && t.outage.endsAtProxy() && line.Writer.Machine.Subject != t.outage.Site.Front.Host.Subject:
 		return false
 	case b == nil:
-		return t.outage == nil || !t.outage.OfCertificate && !t.outage.Site.FailsByName() && !t.outage.Site.Loops()
+		return t.outage == nil || !t.outage.explainsItself()
 	case !t.isExplained():
 		return true
 	case b.Stage == trace.Proxy, b.Stage == trace.Network, b.Stage == trace.Firewall:
@@ -276,7 +276,7 @@ func (t trouble) next() *judge.Remedy {
 		return advice("Check that change or undo it, then restart the service.")
 	case t.fault != nil:
 		return remedyOf(*t.fault)
-	case t.outage != nil && (t.errors == nil || t.outage.OfCertificate || t.outage.Site.FailsByName()):
+	case t.outage != nil && (t.errors == nil || t.outage.precedesRequest()):
 		return advice(t.outage.Next)
 	}
 	return advice("Start with the first quoted error.")

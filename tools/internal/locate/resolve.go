@@ -328,10 +328,8 @@ func ambiguous(text string, found []Target) error {
 func (d *Directory) notFound(text string) error {
 	message := "no site, guest, node, service, container or project matches " + show.Quote(text)
 	name, _ := userinput.HostAndPort(text)
-	hint := cmp.Or(show.DidYouMean(firstLabel(name), namesIn(d.machines)), d.similarSite(name), "list_services shows what runs where")
-	if strings.Contains(name, ".") {
-		hint = cmp.Or(d.similarSite(name), hint)
-	}
+	site := d.similarSite(name)
+	hint := cmp.Or(show.If(strings.Contains(name, "."), site), show.DidYouMean(firstLabel(name), namesIn(d.machines)), site, "list_services shows what runs where")
 	if _, err := userinput.Port(text); err == nil {
 		message = "no guest has the VMID " + text + ", and nothing is known to listen on that port"
 		if strings.Trim(text, "0123456789") != "" {

@@ -131,7 +131,7 @@ func (d *Directory) upstreamOf(proxy *Machine, r routes.Route) routes.Upstream {
 // behind returns the target of an upstream. One that has only a guest's name has a WebName.
 func (d *Directory) behind(u routes.Upstream) (t Target, ok bool) {
 	m := d.Machine(u.Subject)
-	label, _, _ := strings.Cut(u.Host, ".")
+	label := firstLabel(u.Host)
 	if m == nil {
 		if u.Address().IsValid() {
 			return t, false
