@@ -85,7 +85,7 @@ func (in *inspection) serverRules() *Obstacle {
 		return forwardingOff(in.server, true)
 	}
 	if v.Blocker == "" {
-		in.verdict.ServerRulesPass = !v.Undecided
+		in.verdict.ServerRulesPass, in.verdict.ServerRulesUndecided = !v.Undecided, v.Undecided
 		return nil
 	}
 	o := &Obstacle{
@@ -94,7 +94,7 @@ func (in *inspection) serverRules() *Obstacle {
 		Clause:   fmt.Sprintf("the firewall inside %s does not admit %s to port %d", in.server.Who, in.client, in.Port.Number),
 		Next:     "Allow the port in the firewall inside " + in.server.Who + ".",
 	}
-	if in.client.Subject == "" && in.State != MayFail && in.server.mayHaveTunnel() { // its visitors may all come through it
+	if in.client.Subject == "" && in.State != MayFail && in.server.MayHaveTunnel(in.server.address) { // its visitors may all come through it
 		for _, tunnel := range []string{"tailscale0", "wg0", "tun0"} {
 			p := in.packet()
 			p.In = tunnel
@@ -108,21 +108,20 @@ func (in *inspection) serverRules() *Obstacle {
 	return in.withFormerAddress(o, "the firewall inside ", admits)
 }
 
-// dockerNetworks is the range from which Docker takes its networks first.
-var dockerNetworks = netip.MustParsePrefix("172.16.0.0/12")
-
-// mayHaveTunnel reports whether a machine has a further address, which can be that of a VPN.
-func (e end) mayHaveTunnel() bool {
-	return !e.Has(services.PortsPart) || slices.ContainsFunc(e.Addresses, func(a netip.Addr) bool {
-		return a != e.address && a.Is4() && !(len(e.Runtimes) > 0 && dockerNetworks.Contains(a))
-	})
-}
-
 func forwardingOff(e end, atServer bool) *Obstacle {
 	return &Obstacle{
 		Kind: Routing, AtServer: atServer, Evidence: "net.ipv4.ip_forward is 0",
 		Clause: "IP forwarding is off in " + e.Who + ", which cuts its containers off from the network",
 		Next:   "Set it to 1 in " + e.Who + ", also in the sysctl configuration.",
+	}
+}
+
+// untranslated is doubtful, because a router may know the way back, or nftables may translate.
+func untranslated(e end) *Obstacle {
+	return &Obstacle{
+		Kind: Routing, Doubtful: true, Evidence: "iptables does not masquerade them",
+		Clause: e.Who + " has no NAT rule for the connections of its containers",
+		Next:   "If a firewall has flushed the rules of the container runtime, restart that runtime in " + e.Who + ".",
 	}
 }
 
@@ -147,6 +146,9 @@ func (in *inspection) clientRules() *Obstacle {
 	}
 	if v.Forwarded && rules.ForwardingOff {
 		return forwardingOff(in.client, false)
+	}
+	if v.Forwarded && v.Blocker == "" && in.server.Subject != in.client.Subject && rules.KeepsSource(p) {
+		return untranslated(in.client)
 	}
 	return show.Either(v.Blocker == "", nil, &Obstacle{
 		Kind: Filtering, Evidence: "iptables " + v.Blocker, Doubtful: in.Unit == "" && len(in.client.Runtimes) > 0,

@@ -73,6 +73,8 @@ type Verdict struct {
 	Neighbours map[netip.Addr]bool
 	// ServerRulesPass is set if the iptables rules inside the server were read, and admit the client.
 	ServerRulesPass bool
+	// ServerRulesUndecided is set if that depends on a condition that is not evaluated.
+	ServerRulesUndecided bool
 }
 
 type end struct {

@@ -95,6 +95,12 @@ func (r Rules) Sends(p Packet) Verdict {
 // Forwards tests a packet that leaves one of the machine's containers.
 func (r Rules) Forwards(p Packet) Verdict { return r.filter("FORWARD", p) }
 
+// KeepsSource reports whether a packet leaves with its own source address. It is false without a
+// nat table, because the rules may then be where iptables-save does not show them.
+func (r Rules) KeepsSource(p Packet) bool {
+	return r.chains[chainID{"nat", "POSTROUTING"}] != nil && allEndIn(r.ends("nat", "POSTROUTING", p), "ACCEPT")
+}
+
 // Receives tests a packet for one of the machine's addresses. interfaceTo names the interface that
 // leads to a container's address, or returns "".
 func (r Rules) Receives(p Packet, interfaceTo func(netip.Addr) string) Verdict {

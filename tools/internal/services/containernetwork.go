@@ -22,6 +22,14 @@ func NetworkWith(c estate.Container, address netip.Addr) string {
 // bridgePools are where Docker and Podman take the networks of their bridges from by default.
 var bridgePools = []netip.Prefix{netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("10.88.0.0/15")}
 
+// MayHaveTunnel reports whether a machine has an address besides the given one, which can be that of a VPN.
+func (h Host) MayHaveTunnel(besides netip.Addr) bool {
+	return !h.Has(PortsPart) || slices.ContainsFunc(h.Addresses, func(a netip.Addr) bool {
+		inPool := slices.ContainsFunc(bridgePools, func(pool netip.Prefix) bool { return pool.Contains(a) })
+		return a != besides && a.Is4() && !(inPool && len(h.Runtimes) > 0)
+	})
+}
+
 // OwnAddress returns the address at which other machines reach a container directly, as on a
 // macvlan network. It is zero if there is none.
 func (h Host) OwnAddress(s Service) netip.Addr {

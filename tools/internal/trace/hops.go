@@ -46,6 +46,9 @@ func obstructed(found hop.Obstacle, client, server locate.Target) observation {
 // addInFront adds the obstacle of a hop that leads towards the target.
 func (w *walk) addInFront(v hop.Verdict, client, server locate.Target) {
 	w.ownRulesPass = w.ownRulesPass || v.ServerRulesPass && server.Machine == w.target.Machine
+	if v.ServerRulesUndecided && w.subject.Failing {
+		w.addOnce(observation{stage: Firewall, state: Unknown, text: "an iptables rule inside " + server.Machine.Who + " has a condition that is not evaluated"})
+	}
 	if v.Obstacle == nil {
 		return
 	}
