@@ -46,7 +46,7 @@ func (s *selection) mayExplain(c candidate, isBest bool) bool {
 		return c.quote.AtBreak && (isBest || s.confirmsFinding(c))
 	case c.Relation == trace.Needed && c.Fault == logtext.NoSpace:
 		return true
-	case s.probes.SiteFails:
+	case s.probes.SiteFails && (c.AnswersProbe || !s.siteHangs()):
 		return isBest && c.AnswersProbe
 	case c.cannotConnect(), c.Fault == logtext.Unresolved:
 		// A monitor or a hub works well although some of its peers are gone.

@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"net/http"
 	"net/netip"
 	"strings"
 	"testing"
@@ -12,10 +13,12 @@ import (
 	"pvelens/tools/internal/logquote"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/normal"
+	"pvelens/tools/internal/probe"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/recent"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 )
@@ -139,6 +142,20 @@ func TestAFailedLookupConfirmsADoubtfulResolver(t *testing.T) {
 		facts.Outcome.Suspects = []trace.Fault{{AboutDNS: true, Relation: trace.Itself, Clause: "it uses another DNS server"}}
 		if j := append(Select(facts).Joins, Join{})[0]; strings.Contains(j.Cause, "another DNS server") != want {
 			t.Errorf("%s: got %+v", message, j)
+		}
+	}
+}
+
+func TestAnErrorExplainsAHangingSiteWithoutAnsweringItsProbe(t *testing.T) {
+	for outcome, want := range map[probe.Outcome]bool{probe.TimedOut: true, probe.Answered: false} {
+		facts := factsWith("app", "connect EHOSTUNREACH 10.0.0.3:1883")
+		front := &uptime.Endpoint{Host: &facts.Hosts[0], Result: probe.Result{Outcome: outcome}}
+		if outcome == probe.Answered {
+			front.Result.Status = http.StatusInternalServerError
+		}
+		facts.Sites = []*uptime.Site{{Front: front}}
+		if joins := Select(facts).Joins; len(joins) != 1 || (joins[0].Cause != "") != want {
+			t.Errorf("%v: got %+v", outcome, joins)
 		}
 	}
 }

@@ -90,6 +90,11 @@ func (s *selection) siteAnswers() bool {
 	return slices.ContainsFunc(s.Sites, func(site *uptime.Site) bool { return site.State() == uptime.Up })
 }
 
+// siteHangs reports whether a probe gave up before the subject could log why it fails.
+func (s *selection) siteHangs() bool {
+	return slices.ContainsFunc(s.Sites, func(site *uptime.Site) bool { return site.Front.TimesOut() })
+}
+
 // firstBreak returns the zero value if the path has none.
 func (s *selection) firstBreak() trace.Fault {
 	if len(s.Outcome.Breaks) == 0 {
