@@ -81,6 +81,12 @@ type Target struct {
 	Undecided func(key string) bool
 }
 
+// tooEarly ends a check whose fault cannot show so soon after a start. Its open alerts stay open.
+func (t *Target) tooEarly() []*Finding {
+	t.Undecided = func(string) bool { return true }
+	return nil
+}
+
 // A PureCheck is a check that needs nothing but a [Target].
 type PureCheck struct {
 	Check

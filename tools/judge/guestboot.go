@@ -66,7 +66,7 @@ func checkGuestBoot(t *Target) []*Finding {
 	}
 	use := t.Guest.Numbers()
 	if slices.Contains([]*int64{use.Uptime, use.DiskRead, use.DiskWrite, use.NetIn, use.NetOut}, nil) || *use.Uptime < vmBootSeconds {
-		return nil
+		return t.tooEarly()
 	}
 	if *use.DiskRead >= smallestOS {
 		return []*Finding{withUpgradeBeforeBoot(t, stuckAfterLoader(t, use), *use.Uptime, estate.LayerQEMU, estate.LayerKernel)}

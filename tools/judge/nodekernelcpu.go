@@ -36,7 +36,7 @@ func checkKernelCPU(t *Target) []*Finding {
 	const busyShare = 0.8
 	proc := ProcSource.Get(t)
 	if estate.ValueOr(proc.Uptime, 0) < time.Hour.Seconds() {
-		return nil
+		return t.tooEarly()
 	}
 	for _, cpu := range cpuTimesSource.Get(t) {
 		share := estate.Ratio(&cpu.Kernel, &cpu.Total)

@@ -36,7 +36,7 @@ func init() {
 
 func checkTimeSync(t *Target) []*Finding {
 	if bootedWithin(t, 15*time.Minute) {
-		return nil
+		return t.tooEarly()
 	}
 	// The init script of a removed package still yields a unit, which exits at once.
 	units := slices.DeleteFunc(slices.Clone(nodeUnitsSource.Get(t)), parse.SystemdUnit.Exited)
