@@ -27,7 +27,7 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		{host: "[RULES];IN ACCEPT", port: 1900, udp: true, iptables: open, nftables: blocked},
 		{port: 5410, udp: true, iptables: blocked, nftables: open},
 		{port: 60000, iptables: open, nftables: blocked},
-		{host: "nf_conntrack_helpers: sip,ftp", port: 21, iptables: blocked, nftables: open},
+		{host: "nf_conntrack_helpers: sip,ftp", port: 21, iptables: blocked, nftables: blocked},
 		{cluster: blacklist, port: 22, iptables: some, nftables: open},
 		{cluster: blacklist, host: "enable: 0", port: 22, iptables: open, nftables: open},
 		{cluster: blacklist, host: "enable: 0", guest: "[RULES]", port: 22, iptables: some, nftables: open},

@@ -41,7 +41,7 @@ func (f Filter) chain(b backend, d direction, t Target) *chain {
 		ch.addGuestDefaults()
 		ch.addRules(f.policyFile())
 	case b == nftables:
-		ch.addNftablesDefaults(f.hostFile())
+		ch.addNftablesDefaults()
 		ch.addRules("host.fw", f.hostFile())
 		ch.addRules("cluster.fw", cluster)
 	default:
@@ -93,16 +93,14 @@ func (ch *chain) addGuestDefaults() {
 	ch.add(step{drop, everyAddress, foreign, "the IP filter of " + ch.target.Interface})
 }
 
-// addNftablesDefaults adds what precedes a node's rules.
-func (ch *chain) addNftablesDefaults(host *file) {
+// addNftablesDefaults adds what precedes a node's rules. The rule that accepts the port of a
+// connection tracking helper is left out, because no packet matches it.
+func (ch *chain) addNftablesDefaults() {
 	management, m := ch.management()
 	ch.addBuiltIn(inbound, macro{tcp: managementPorts}, step{accept, management, m, "management"})
 	ch.addBuiltIn(inbound, macro{udp: "5405:5412"}, step{accept, everyAddress, always, "Corosync"})
 	ch.addBuiltIn(inbound, macros["smb"], step{reject, everyAddress, always, "SMB, which nftables applies before all others,"})
 	ch.addBuiltIn(inbound, macro{udp: "1900"}, step{drop, everyAddress, always, "UPnP, which nftables applies before all others,"})
-	for _, helper := range host.helpers {
-		ch.addBuiltIn(inbound, helperPorts[helper], step{accept, everyAddress, always, helper})
-	}
 }
 
 // addIptablesDefaults adds what follows a node's rules.

@@ -26,7 +26,6 @@ type file struct {
 	enabled                    *bool
 	policies                   [2]action // by direction
 	noDHCP, ipFilter, nftables bool
-	helpers                    []string // of connection tracking
 	rules                      []rule
 	aliases                    map[string]string
 	sets                       map[string][]entry
@@ -191,8 +190,6 @@ func (f *file) readOption(line string) {
 		f.ipFilter = value == "1"
 	case "nftables":
 		f.nftables = value == "1"
-	case "nf_conntrack_helpers":
-		f.helpers = strings.Split(value, ",")
 	}
 }
 

@@ -162,16 +162,3 @@ var serviceNames = map[string]uint64{
 
 // serviceAliases follow the first name on a line of /etc/services. Only nftables accepts them.
 var serviceAliases = map[string]uint64{"mail": 25, "www": 80, "imap": 143, "smtps": 465, "webcache": 8080}
-
-// helperPorts are the ports that nftables opens on a node for each connection tracking helper.
-var helperPorts = map[string]macro{
-	"amanda":     {udp: "10080"},
-	"ftp":        {tcp: "21"},
-	"irc":        {tcp: "6667"},
-	"netbios-ns": {udp: "137"},
-	"pptp":       {tcp: "1723"},
-	"sane":       {tcp: "6566"},
-	"sip":        {udp: "5060"},
-	"snmp":       {udp: "161"},
-	"tftp":       {udp: "69"},
-}
