@@ -42,6 +42,7 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		{guest: guest + "IN SSH(ACCEPT) -source dc/nobody", port: 80, iptables: blocked, nftables: unknown},
 		{guest: guest + "GROUP missing", port: 80, iptables: blocked, nftables: unknown},
 		{guest: on + "dhcp: 0;policy_in: ACCEPT", port: 68, udp: true, iptables: open, nftables: blocked},
+		{guest: on + "policy_in: ACCEPT;ipfilter: 1;[IPSET ipfilter-net0];192.168.1.22", port: 68, udp: true, iptables: open, nftables: unknown},
 		{guest: guest + "IN ACCEPT -source fd00::/8", port: 80, ipv6: true, iptables: unknown, nftables: unknown},
 
 		{cluster: "policy_out: DROP", port: 8006, out: true, iptables: open, nftables: blocked},
@@ -51,6 +52,9 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		{cluster: "[group jail];OUT REJECT", guest: guest + "GROUP jail", port: 80, out: true, iptables: blocked, nftables: blocked},
 		{guest: on + "[IPSET ipfilter-net0];192.168.1.21", port: 80, out: true, iptables: blocked, nftables: open},
 		{guest: on + "ipfilter: 1;[IPSET ipfilter-net0];192.168.1.20", port: 80, out: true, iptables: open, nftables: open},
+		{guest: on + "policy_out: DROP", port: 67, udp: true, out: true, iptables: open, nftables: open},
+		{guest: on + "dhcp: 0", port: 67, udp: true, out: true, iptables: open, nftables: blocked},
+		{guest: on + "ipfilter: 1;[IPSET ipfilter-net0];192.168.1.22", port: 67, udp: true, out: true, iptables: open, nftables: blocked},
 	} {
 		to := target(c.port, "net0")
 		to.IPv6 = c.ipv6

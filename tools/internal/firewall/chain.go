@@ -72,12 +72,25 @@ func (ch *chain) addBuiltIn(d direction, m macro, s step) {
 }
 
 func (ch *chain) addGuestDefaults() {
-	switch dhcp := (macro{udp: "68"}); {
-	case !ch.guest.noDHCP:
-		ch.addBuiltIn(inbound, dhcp, step{accept, everyAddress, always, "DHCP"})
-	case ch.backend == nftables:
-		ch.addBuiltIn(inbound, dhcp, step{drop, everyAddress, always, "DHCP"})
+	if ch.backend == nftables {
+		ch.addIPFilter()
+		ch.addDHCP()
+	} else {
+		ch.addDHCP()
+		ch.addIPFilter()
 	}
+}
+
+func (ch *chain) addDHCP() {
+	s := step{accept, everyAddress, always, "DHCP"}
+	if ch.guest.noDHCP {
+		s.action, s.match = drop, when(ch.backend == nftables)
+	}
+	ch.addBuiltIn(inbound, macro{udp: "68"}, s)
+	ch.addBuiltIn(outbound, macro{udp: "67"}, s)
+}
+
+func (ch *chain) addIPFilter() {
 	entries, hasSet := ch.guest.sets["ipfilter-"+ch.target.Interface]
 	if !ch.guest.ipFilter && (!hasSet || ch.backend == nftables) {
 		return
