@@ -14,6 +14,7 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 	const (
 		guest     = on + "[RULES];"
 		blacklist = "[IPSET blacklist];192.168.1.9"
+		mixed     = "[ALIASES];desk 192.168.1.7;six fd00::20;[IPSET admins];desk;fd00::7"
 	)
 	for _, c := range []struct {
 		cluster, host, guest string
@@ -43,6 +44,10 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		{guest: guest + "GROUP missing", port: 80, iptables: blocked, nftables: unknown},
 		{guest: on + "dhcp: 0;policy_in: ACCEPT", port: 68, udp: true, iptables: open, nftables: blocked},
 		{guest: on + "policy_in: ACCEPT;ipfilter: 1;[IPSET ipfilter-net0];192.168.1.22", port: 68, udp: true, iptables: open, nftables: unknown},
+		{cluster: mixed, guest: guest + "IN ACCEPT -source +dc/admins -dest fd00::20", port: 80, iptables: blocked, nftables: some},
+		{cluster: mixed, guest: guest + "IN ACCEPT -source dc/desk -dest dc/six", port: 80, iptables: blocked, nftables: some},
+		{cluster: mixed, guest: guest + "IN ACCEPT -source dc/six -dest 192.168.1.20", port: 80, iptables: blocked, nftables: blocked},
+		{cluster: mixed, guest: "[IPSET own];fd00::20;" + guest + "IN ACCEPT -source +dc/admins -dest +own", port: 80, iptables: blocked, nftables: blocked},
 		{guest: guest + "IN ACCEPT -source fd00::/8", port: 80, ipv6: true, iptables: unknown, nftables: unknown},
 
 		{cluster: "policy_out: DROP", port: 8006, out: true, iptables: open, nftables: blocked},
@@ -55,6 +60,7 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		{guest: on + "policy_out: DROP", port: 67, udp: true, out: true, iptables: open, nftables: open},
 		{guest: on + "dhcp: 0", port: 67, udp: true, out: true, iptables: open, nftables: blocked},
 		{guest: on + "ipfilter: 1;[IPSET ipfilter-net0];192.168.1.22", port: 67, udp: true, out: true, iptables: open, nftables: blocked},
+		{guest: "[IPSET own];192.168.1.20;" + guest + "OUT DROP -source +own -dest fd00::/8", port: 80, out: true, iptables: open, nftables: blocked},
 	} {
 		to := target(c.port, "net0")
 		to.IPv6 = c.ipv6

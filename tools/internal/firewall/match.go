@@ -43,6 +43,9 @@ func (sc scope) datacenter() scope {
 
 // applies returns whether a rule concerns the target's address, and for which peers.
 func (sc scope) applies(r rule, t Target) (match, spans) {
+	if sc.backend == nftables && r.source != "" && !strings.HasPrefix(r.dest, "+") && sc.hasIPv6(r.dest) {
+		r.dest = "" // for the source's IPv4 addresses, it leaves out the destination and keeps the rule
+	}
 	near, far := r.dest, r.source
 	if r.direction == outbound {
 		near, far = far, near
