@@ -48,6 +48,11 @@ func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 		{cluster: mixed, guest: guest + "IN ACCEPT -source dc/desk -dest dc/six", port: 80, iptables: blocked, nftables: some},
 		{cluster: mixed, guest: guest + "IN ACCEPT -source dc/six -dest 192.168.1.20", port: 80, iptables: blocked, nftables: blocked},
 		{cluster: mixed, guest: "[IPSET own];fd00::20;" + guest + "IN ACCEPT -source +dc/admins -dest +own", port: 80, iptables: blocked, nftables: blocked},
+		{cluster: "[IPSET Management];10.8.0.5;[ALIASES];local_network fd00::/64", port: 8006, iptables: some, nftables: blocked},
+		{cluster: "[IPSET admins];192.168.1.0/24", guest: "[IPSET Admins];192.168.1.9;" + guest + "IN ACCEPT -source +admins", port: 80, iptables: some, nftables: open},
+		{guest: "[IPSET Own];192.168.1.9;" + guest + "IN ACCEPT -source +own", port: 80, iptables: some, nftables: unknown},
+		{cluster: "[group Web];IN Web(ACCEPT)", guest: guest + "GROUP web", port: 80, iptables: open, nftables: unknown},
+		{cluster: "[group Web];IN Web(ACCEPT)", guest: guest + "GROUP Web", port: 80, iptables: unknown, nftables: open},
 		{guest: guest + "IN ACCEPT -source fd00::/8", port: 80, ipv6: true, iptables: unknown, nftables: unknown},
 
 		{cluster: "policy_out: DROP", port: 8006, out: true, iptables: open, nftables: blocked},

@@ -91,7 +91,7 @@ func (ch *chain) addDHCP() {
 }
 
 func (ch *chain) addIPFilter() {
-	entries, hasSet := ch.guest.sets["ipfilter-"+ch.target.Interface]
+	entries, hasSet := ch.entries(ch.guest, "ipfilter-"+ch.target.Interface)
 	if !ch.guest.ipFilter && (!hasSet || ch.backend == nftables) {
 		return
 	}
@@ -141,9 +141,6 @@ func (ch *chain) checkHeaders(fileName string, f *file) {
 	}
 }
 
-// undefinedName ends the fault of a rule that iptables would merely skip.
-const undefinedName = " uses an undefined name, so nftables cannot load the rules"
-
 func (ch *chain) addRules(fileName string, f *file) {
 	ch.checkHeaders(fileName, f)
 	for _, r := range f.rules {
@@ -152,16 +149,15 @@ func (ch *chain) addRules(fileName string, f *file) {
 			continue
 		}
 		group := strings.ToLower(r.group)
-		members, defined := ch.cluster.groups[group]
-		if !defined && ch.backend == nftables {
-			ch.fault = r.nameIn(fileName) + undefinedName
+		if ch.backend == nftables && ch.cluster.spelling[group] != r.group {
+			ch.fault = r.nameIn(fileName) + " uses an undefined name, so nftables cannot load the rules"
 		}
-		for _, member := range members {
+		for _, member := range ch.cluster.groups[group] {
 			limit := r.matchesInterface(ch.target)
 			switch {
 			case member.iface != "" && ch.backend == iptables:
 				limit = never
-			case member.iface != "", group != r.group: // the backends differ on capitals
+			case member.iface != "", group != r.group && ch.backend == iptables:
 				limit = min(limit, perhaps)
 			}
 			ch.addRule(ch.datacenter(), ch.cluster, member, limit, "the security group "+group)
@@ -173,7 +169,8 @@ func (r rule) nameIn(place string) string { return fmt.Sprintf("the rule %q in %
 
 func (ch *chain) addRule(sc scope, f *file, r rule, limit match, place string) {
 	if ch.backend == nftables && (sc.lacks(r.source) || sc.lacks(r.dest)) {
-		ch.fault = r.nameIn(place) + undefinedName
+		// Later versions skip the rule, as iptables does, but the version is not known.
+		ch.fault = r.nameIn(place) + " uses an undefined name, so proxmox-firewall before 1.2.3 cannot load the rules"
 	}
 	limit = min(limit, when(r.direction == ch.direction), r.matchesTraffic(ch.backend, ch.target))
 	if limit == never || sc.comesTooEarly(f, r.line, r.source) || sc.comesTooEarly(f, r.line, r.dest) {

@@ -32,6 +32,8 @@ type file struct {
 	groups                     map[string][]rule
 	// definedAt holds the line of each alias, and of each set as +NAME.
 	definedAt map[string]int
+	// spelling holds the name of each group, and of each set as +NAME, with its capitals.
+	spelling map[string]string
 	// malformed is set if a section's header is one that the firewall would not recognise.
 	malformed bool
 
@@ -75,7 +77,7 @@ type rule struct {
 
 var (
 	outputLine = regexp.MustCompile(`^/etc/pve/(?:firewall/([^/:]+)|nodes/([^/:]+)/host)\.fw:(.*)$`)
-	header     = regexp.MustCompile(`^\[([a-z]+)(?:\s+(\S+))?\]$`)
+	header     = regexp.MustCompile(`(?i)^\[([a-z]+)(?:\s+(\S+))?\]$`)
 	macroCall  = regexp.MustCompile(`^(\S+)\((ACCEPT|DROP|REJECT)\)$`)
 )
 
@@ -129,7 +131,7 @@ func (f *file) read(line string) {
 	f.line++
 	line, commented := strings.CutSuffix(line, "#")
 	line = strings.TrimSpace(line)
-	if m := header.FindStringSubmatch(strings.ToLower(line)); m != nil {
+	if m := header.FindStringSubmatch(line); m != nil {
 		f.startSection(m[1], m[2], commented)
 		return
 	}
@@ -156,17 +158,18 @@ func (f *file) read(line string) {
 	}
 }
 
-func (f *file) startSection(section, name string, commented bool) {
+func (f *file) startSection(kind, spelling string, commented bool) {
 	if f.aliases == nil {
 		f.aliases, f.sets, f.groups = map[string]string{}, map[string][]entry{}, map[string][]rule{}
-		f.definedAt = map[string]int{}
+		f.definedAt, f.spelling = map[string]int{}, map[string]string{}
 	}
+	section, name := strings.ToLower(kind), strings.ToLower(spelling)
 	f.section, f.name = section, name
 	switch section {
 	case "ipset":
-		f.sets[name], f.definedAt["+"+name] = []entry{}, f.line
+		f.sets[name], f.definedAt["+"+name], f.spelling["+"+name] = []entry{}, f.line, spelling
 	case "group":
-		f.groups[name] = []rule{}
+		f.groups[name], f.spelling[name] = []rule{}, spelling
 	case "options", "aliases", "rules":
 		f.malformed = f.malformed || commented || name != ""
 	default:

@@ -210,7 +210,11 @@ func (sc scope) comesTooEarly(f *file, line int, text string) bool {
 func (sc scope) lacks(text string) bool {
 	ref := reference.FindStringSubmatch(text)
 	return ref != nil && ref[2] != "sdn" && !slices.ContainsFunc(sc.files(ref[2]), func(f *file) bool {
-		return f.definedAt[ref[1]+strings.ToLower(ref[3])] != 0
+		if ref[1] == "+" {
+			_, defined := sc.entries(f, ref[3])
+			return defined
+		}
+		return f.definedAt[strings.ToLower(ref[3])] != 0
 	})
 }
 
@@ -224,7 +228,8 @@ func (sc scope) hasIPv6(text string) bool {
 		return strings.Contains(sc.alias(ref[2], ref[3]), ":")
 	}
 	return slices.ContainsFunc(sc.files(ref[2]), func(f *file) bool {
-		return slices.ContainsFunc(f.sets[ref[3]], func(e entry) bool { return !strings.HasPrefix(e.text, "+") && sc.hasIPv6(e.text) })
+		entries, _ := sc.entries(f, ref[3])
+		return slices.ContainsFunc(entries, func(e entry) bool { return !strings.HasPrefix(e.text, "+") && sc.hasIPv6(e.text) })
 	})
 }
 
@@ -248,9 +253,21 @@ func (sc scope) alias(prefix, name string) string {
 	return ""
 }
 
+// entries looks up a set in one file. Only iptables ignores the capitals of its header.
+func (sc scope) entries(f *file, name string) (entries []entry, defined bool) {
+	if sc.backend == nftables {
+		if f.spelling["+"+strings.ToLower(name)] != name {
+			return nil, false
+		}
+		name = strings.ToLower(name)
+	}
+	entries, defined = f.sets[name]
+	return entries, defined
+}
+
 func (sc scope) set(prefix, name string) (spans, match) {
 	for _, f := range sc.files(prefix) {
-		entries, defined := f.sets[name]
+		entries, defined := sc.entries(f, name)
 		switch {
 		case defined && f == sc.guest:
 			return sc.members(entries), always
@@ -277,7 +294,8 @@ func (sc scope) management() (spans, match) {
 	if sc.local() == "" {
 		return everyAddress, perhaps
 	}
-	return sc.datacenter().members(append([]entry{{text: sc.local()}}, sc.cluster.sets["management"]...)), always
+	entries, _ := sc.entries(sc.cluster, "management")
+	return sc.datacenter().members(append([]entry{{text: sc.local()}}, entries...)), always
 }
 
 // members evaluates an IP set. With iptables the most specific entry decides, and with nftables
