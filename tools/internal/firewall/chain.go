@@ -50,7 +50,10 @@ func (f Filter) chain(b backend, d direction, t Target) *chain {
 		ch.addIptablesDefaults(f.Node)
 	}
 	if f.isOn() || len(ch.steps) > 0 {
-		ch.checkHeaders("cluster.fw", cluster)
+		ch.checkSyntax("cluster.fw", cluster)
+		if b == nftables { // it loads the rules of a node and its guests together
+			ch.checkSyntax("host.fw", f.hostFile())
+		}
 		ch.fault = cmp.Or(ch.fault, f.Node.fault(b))
 	}
 	ch.add(f.policy(d))
@@ -112,7 +115,7 @@ func (ch *chain) addNftablesDefaults() {
 	management, m := ch.management()
 	ch.addBuiltIn(inbound, macro{tcp: managementPorts}, step{accept, management, m, "management"})
 	ch.addBuiltIn(inbound, macro{udp: "5405:5412"}, step{accept, everyAddress, always, "Corosync"})
-	ch.addBuiltIn(inbound, macros["smb"], step{reject, everyAddress, always, "SMB, which nftables applies before all others,"})
+	ch.addBuiltIn(inbound, macros["SMB"], step{reject, everyAddress, always, "SMB, which nftables applies before all others,"})
 	ch.addBuiltIn(inbound, macro{udp: "1900"}, step{drop, everyAddress, always, "UPnP, which nftables applies before all others,"})
 }
 
@@ -135,14 +138,17 @@ func (ch *chain) addIptablesDefaults(node Node) {
 	ch.addBuiltIn(ch.direction, macro{udp: "5404:5405"}, corosync)
 }
 
-func (ch *chain) checkHeaders(fileName string, f *file) {
-	if f.malformed {
+func (ch *chain) checkSyntax(fileName string, f *file) {
+	switch {
+	case f.malformed:
 		ch.fault = fileName + " has a malformed section header"
+	case ch.backend == nftables && f.irregular.line != 0:
+		ch.fault = fmt.Sprintf("nftables rejects the line %q in %s, or reads it differently from iptables", f.irregular.text, fileName)
 	}
 }
 
 func (ch *chain) addRules(fileName string, f *file) {
-	ch.checkHeaders(fileName, f)
+	ch.checkSyntax(fileName, f)
 	for _, r := range f.rules {
 		if r.group == "" {
 			ch.addRule(ch.scope, f, r, always, fileName)

@@ -36,12 +36,15 @@ type file struct {
 	spelling map[string]string
 	// malformed is set if a section's header is one that the firewall would not recognise.
 	malformed bool
+	// irregular is the first line that nftables rejects, or reads differently from iptables. Some
+	// such lines are not in the output at all, and show only as Node.CannotLoad.
+	irregular entry
 
 	section, name string // where parsing has got to
 	line          int
 }
 
-// An entry is a line of an IP set.
+// An entry is a line of a file, usually of an IP set.
 type entry struct {
 	text string
 	line int
@@ -108,6 +111,10 @@ func Parse(out []byte) (*Config, []parse.Note, error) {
 		return nil, nil, errors.New("the options of cluster.fw are missing")
 	}
 	c.blacklist = scope{backend: iptables, cluster: &c.cluster}.members(c.cluster.sets["blacklist"])
+	scope{backend: nftables, cluster: &c.cluster}.checkSets(&c.cluster)
+	for _, guest := range c.guests {
+		scope{backend: nftables, cluster: &c.cluster, guest: guest}.checkSets(guest)
+	}
 	return c, nil, nil
 }
 
@@ -133,6 +140,7 @@ func (f *file) read(line string) {
 	line = strings.TrimSpace(line)
 	if m := header.FindStringSubmatch(line); m != nil {
 		f.startSection(m[1], m[2], commented)
+		f.noteIrregular(entry{line, f.line}, f.section == "ipset" && m[1] != "IPSET" || f.section == "group" && m[1] != "group")
 		return
 	}
 	switch f.section {
@@ -140,6 +148,8 @@ func (f *file) read(line string) {
 		if !commented { // the firewall rejects an option with a comment
 			f.readOption(line)
 		}
+		key, _, _ := strings.Cut(line, ":")
+		f.noteIrregular(entry{line, f.line}, commented || key != strings.ToLower(key))
 	case "aliases":
 		if fields := strings.Fields(line); len(fields) == 2 {
 			f.aliases[strings.ToLower(fields[0])] = fields[1]
@@ -147,14 +157,47 @@ func (f *file) read(line string) {
 		}
 	case "ipset":
 		f.sets[f.name] = append(f.sets[f.name], entry{line, f.line})
-	case "rules":
-		if r, ok := parseRule(line, f.line); ok {
-			f.rules = append(f.rules, r)
+	case "rules", "group":
+		f.readRule(line)
+	}
+}
+
+func (f *file) readRule(line string) {
+	r, ok := parseRule(line, f.line)
+	switch {
+	case ok && f.section == "rules":
+		f.rules = append(f.rules, r)
+	case ok && r.group == "":
+		f.groups[f.name] = append(f.groups[f.name], r)
+	default:
+		f.noteIrregular(entry{line, f.line}, !strings.Contains(line, "-icmp-type "))
+		return
+	}
+	f.noteIrregular(entry{r.text, f.line}, r.isIrregular())
+}
+
+// isIrregular reports whether nftables rejects a rule that iptables parses, or gives it another meaning.
+func (r rule) isIrregular() bool {
+	if r.group != "" {
+		return !strings.HasPrefix(r.text, "GROUP")
+	}
+	name, known := macroNames[strings.ToLower(r.macro)]
+	return known && name != r.macro || strings.Contains(r.macro, "/") || r.protocol != strings.ToLower(r.protocol)
+}
+
+// checkSets notes ranges and undefined aliases, which nftables rejects in a set.
+func (sc scope) checkSets(f *file) {
+	for _, entries := range f.sets {
+		for _, e := range entries {
+			text := strings.TrimLeft(e.text, "! \t")
+			f.noteIrregular(e, sc.lacks(text) || strings.Contains(text, "-") && !reference.MatchString(text))
 		}
-	case "group":
-		if r, ok := parseRule(line, f.line); ok && r.group == "" {
-			f.groups[f.name] = append(f.groups[f.name], r)
-		}
+	}
+}
+
+func (f *file) noteIrregular(e entry, irregular bool) {
+	if irregular && (f.irregular.line == 0 || e.line < f.irregular.line) {
+		f.irregular = e
 	}
 }
 

@@ -101,7 +101,7 @@ func (r rule) matchesPort(b backend, t Target) match {
 	if r.macro == "" {
 		return b.listed(r.destPorts, t.Port)
 	}
-	m, known := macros[strings.ToLower(r.macro)]
+	m, known := macros[macroNames[strings.ToLower(r.macro)]]
 	ports := m.ports(t.Protocol)
 	switch {
 	case !known:
