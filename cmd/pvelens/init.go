@@ -249,7 +249,7 @@ func (a *app) showDiscovery(d *tools.Discovery, first profiles.First, path strin
 	}
 	found := show.Table{Title: "Found " + what + " with " + show.Many(d.Guests, "guest") + "."}
 	for _, node := range d.Nodes {
-		state := "connected as " + node.Destination
+		state := "connected via " + node.Destination
 		if node.Trouble != "" {
 			state = "not connected: " + node.Trouble
 		}

@@ -189,7 +189,7 @@ func (a *app) showNews(before, now *history.Look, news []history.Piece) error {
 	}
 	if !now.Complete && s.Len() > 0 {
 		s.WriteString("\n")
-		s.say(0, "The scan was incomplete. For details, run: pvelens status --why")
+		s.say(0, "The scan was incomplete. For details, run: pvelens status "+show.If(now.Deep, "--deep ")+"--why")
 	}
 	_, err := io.WriteString(a.out, s.String())
 	return err

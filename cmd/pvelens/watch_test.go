@@ -239,6 +239,14 @@ func TestWatchScansDeepOnceADay(t *testing.T) {
 	}
 }
 
+func TestAnIncompleteDeepScanSuggestsAnother(t *testing.T) {
+	edit := func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		return show.Either(c.ID() == "lxc-failed-units", fixtures.Answer{Lost: "TIMEOUT\nno answer in time\n"}, a)
+	}
+	in := newInstallation(t, oneProfile).simulateWith(scenarios.Cluster(t, "host-misconfigured"), fixtures.Options{Spoil: edit})
+	assertContainsAll(t, in.run("watch"), "For details, run: pvelens status --deep --why")
+}
+
 func TestServeRunsWatch(t *testing.T) {
 	in := newInstallation(t, oneProfile).simulate(scenarios.Cluster(t, "three-idle-nodes"))
 	inbox := in.receiver()
