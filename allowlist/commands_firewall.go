@@ -21,7 +21,7 @@ var firewallCommands = []Form{
 		ID:  "firewall-config",
 		Why: "Ports and connections that the firewall blocks",
 		Reveals: "What firewall-rules does, and enabled outbound rules, output policies, and the " +
-			"options for the backend, the IP filter and connection tracking helpers; no comments",
+			"options for the backend and the IP filter; no comments",
 		Argv: argv{
 			"/bin/grep", "-rasoiE", "--include=cluster.fw", "--include=host.fw",
 			"--include=[1-9]*.fw", "--exclude-dir=priv", firewallConfigPattern,
@@ -111,7 +111,6 @@ const firewallLoadErrorsPattern = firewallErrorsPattern +
 // firewallConfigPattern matches a well-formed line up to the # that starts its comment.
 const firewallConfigPattern = `^\s*(\[[a-z]+(\s+[a-z0-9_-]+)?\]` +
 	`|(enable|dhcp|ipfilter|nftables):\s*[0-9]+|policy_(in|out):\s*(ACCEPT|DROP|REJECT)` +
-	`|nf_conntrack_helpers:\s*[a-z,-]+` +
 	`|(IN|OUT|GROUP)\s+[a-z0-9_()/-]+(\s+--?[a-z-]+ [a-z0-9_.:/,+-]+)*` +
 	`|([a-z][a-z0-9_-]+\s+|!\s*)?[0-9a-f]*[.:][0-9a-f.:/-]+` + // an alias, or an address in a set
 	`|(!\s*)?(dc/|guest/)?[a-z][a-z0-9_-]+` + // an alias in a set

@@ -118,7 +118,7 @@ var (
 		"firewall-config": {firewallSyntax, verbatim},
 	}
 
-	firewallSyntax = regexp.MustCompile(`\b[\w/]+\((?:ACCEPT|DROP|REJECT)\)|(?:-(?:[ds]port|p|proto)|nf_conntrack_helpers:) [\w,:-]+`)
+	firewallSyntax = regexp.MustCompile(`\b[\w/]+\((?:ACCEPT|DROP|REJECT)\)|-(?:[ds]port|p|proto) [\w,:-]+`)
 
 	// guestNameIn finds the VMID and name of a guest in .rrd and in configuration files.
 	guestNameIn = regexp.MustCompile(`(?m)(?:^pve[^/]*-vm[^/]*|/lxc|/qemu-server)/(\d+)(?::[^:\n]*:|\.conf:(?:host)?name: *)([\w.-]+)`)
