@@ -299,6 +299,8 @@ func same(q string, a, b map[string]any) string {
 	return gocmp.Diff(still(b), still(a))
 }
 
+var measurement = regexp.MustCompile(`[\d.]+(%| [KMGT]iB)`)
+
 // frozen puts 0 for every number, and one time for every time.
 func frozen(v any) any {
 	switch v := v.(type) {
@@ -323,6 +325,7 @@ func frozen(v any) any {
 		if _, err := time.Parse(time.RFC3339, v); err == nil {
 			return "a time"
 		}
+		return measurement.ReplaceAllString(v, "0")
 	}
 	return v
 }
