@@ -249,7 +249,11 @@ func sharesService(a, b locate.Target) bool {
 }
 
 func quotes(lines []evidence.Line, most int) []Quote {
-	return show.Each(firstFew(lines, most), func(line evidence.Line) Quote {
+	lines = slices.Clone(firstFew(lines, most))
+	if !slices.ContainsFunc(lines, func(line evidence.Line) bool { return line.Severity >= logtext.Error }) {
+		slices.SortStableFunc(lines, func(a, b evidence.Line) int { return a.Last.Compare(b.Last) }) // in the order of the log
+	}
+	return show.Each(lines, func(line evidence.Line) Quote {
 		who := line.Writer.Machine.Name
 		if len(line.Writer.Services) == 1 {
 			who = line.Writer.Services[0].Name
