@@ -50,6 +50,13 @@ nodes = ["birch"]` + nodeAccess + `logs = [101, "films"]
 
 [profiles.` + servicesProfile + `.thresholds]
 STORAGE_FULL = { warning = 85, critical = 97.5 }
+
+[profiles.` + sitesProfile + `]
+nodes = ["birch"]` + nodeAccess + `permitted_networks = ["10.20.0.0/24"]
+probe = true
+probe_domains = ["example.org"]
+probe_exclude = ["*.lab.example.org", "10.20.0.5:8080", "105"]
+sites = ["https://shop.example.org -> http://103:8080"]
 `
 
 // Suggested commands name the ssh_config, so its path must not be one of this machine.
@@ -128,6 +135,7 @@ func TestFreezeStoredData(t *testing.T) {
 	f.freezeBaseline()
 	f.freezeLogMemory()
 	f.freezePoolReadings()
+	f.freezeSites()
 	f.rotateAuditLog()
 	f.node.become(fixtures.Heimlabor())
 	f.onNode(f.dir, "list-nodes")
@@ -139,6 +147,7 @@ func TestFreezeStoredData(t *testing.T) {
 	f.freezeTokens()
 	f.freezeNotifyFile()
 	f.freezeRecording()
+	f.freezeOpenAlerts()
 	f.remove("lock", "pvelens/*.lock", "pvelens/history/*/lock", "pvelens/history/*/*/lock")
 	if err := os.CopyFS(*freezeInto, os.DirFS(f.dir)); err != nil {
 		t.Fatal(err)

@@ -11,13 +11,16 @@ import (
 // releasesDir holds the list of releases, and a folder of stored data for each.
 const releasesDir = "../../fixtures/releases"
 
-// Frozen data has a profile each for the fixture Heimlabor, [healthyServices] and [unusedPools].
+// Frozen data has a profile each for the fixture Heimlabor, [healthyServices], [unusedPools],
+// [healthySites] and each of [openAlerts].
 const (
 	storedProfile   = "real"
 	storedHistory   = "pvelens/history/" + storedProfile
 	servicesProfile = "services"
 	servicesHistory = "pvelens/history/" + servicesProfile
 	poolsProfile    = "pools"
+	sitesProfile    = "sites"
+	sitesHistory    = "pvelens/history/" + sitesProfile
 
 	storedBaseline     = servicesHistory + "/baseline/baseline.json.gz"
 	storedLogMemory    = servicesHistory + "/logs/seen.json"
@@ -26,6 +29,10 @@ const (
 	storedAgentMarker  = storedHistory + "/agent-200-*"
 	storedAuditLog     = "pvelens/audit.jsonl"
 	storedAuditArchive = storedAuditLog + "-000001.gz"
+
+	storedProbes        = sitesHistory + "/probes/probes.json"
+	storedSitesBaseline = sitesHistory + "/baseline/baseline.json.gz"
+	storedAcceptedParts = "pvelens/history/failed_parts/accepted.json.gz"
 
 	// No command writes these two, but the release has read them.
 	editedProfiles     = "profiles-edited.toml"
@@ -51,6 +58,8 @@ const (
 	cachesRelease release = "2877bb4a"
 	// baselineRelease added the baseline, log access, audit archives and the gate's time factor.
 	baselineRelease release = "afbfabc4"
+	// probesRelease added routes, probes, and alerts that wait for a repair.
+	probesRelease release = "7a60788e"
 )
 
 // releases returns every release, the oldest first.

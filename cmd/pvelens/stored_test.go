@@ -52,6 +52,13 @@ var storedKinds = []storedKind{
 	{"audit archive", baselineRelease, []string{storedAuditArchive, storedAuditLog + ".1"}, checkStoredAuditArchive},
 	{"baseline", baselineRelease, []string{storedBaseline}, checkStoredBaseline},
 	{"log memory", baselineRelease, []string{storedLogMemory}, checkStoredLogMemory},
+	{"probes", probesRelease, []string{storedProbes}, checkStoredProbes},
+	{"audited probes", probesRelease, []string{storedAuditArchive}, checkStoredProbeAudit},
+	{"routes", probesRelease, []string{storedSitesBaseline}, checkStoredRoutes},
+	{"site alerts", probesRelease, []string{sitesHistory + "/told-*.json.gz"}, checkStoredSiteAlerts},
+	{"open alerts", probesRelease, []string{"pvelens/history/unrepaired/told-*.json.gz"}, checkStoredOpenAlerts},
+	{"accepted parts", probesRelease, []string{storedAcceptedParts}, checkStoredAcceptedParts},
+	{"shutdown", probesRelease, []string{"pvelens/history/shutdowns/[0-9]*.json.gz"}, checkStoredShutdown},
 }
 
 // TestStoredDataOfReleasesOpensWhole reads the files that each release's own binary wrote.
