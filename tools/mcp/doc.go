@@ -1,0 +1,2 @@
+// Package mcp serves the tools to clients of the Model Context Protocol.
+package mcp
