@@ -97,6 +97,13 @@ func (n *nginx) addServer(block []directive) {
 	if len(listens) == 0 && !hasUnread {
 		listens = []directive{{args: []string{"80"}}}
 	}
+	// A socket file, like any other listener that the filter cuts short, has no port. Beside one that
+	// has, it hides no site, and neither does an unread file once the server has its names.
+	if known := slices.DeleteFunc(slices.Clone(listens), func(d directive) bool { return listenerOf(d).port == 0 }); len(known) > 0 {
+		listens, hasUnread = known, hasUnread && !has(block, "server_name")
+	} else if !hasUnread && !has(block, "server_name") {
+		return
+	}
 	n.partial = n.partial || hasUnread
 	names, locations, sslOn := n.serverNames(block), n.serverLocations(block), has(block, "ssl")
 	for _, d := range listens {

@@ -135,8 +135,9 @@ func (l *nginxLoader) include(d directive, depth int) (directives []directive) {
 	return directives
 }
 
-// holdsNoRoutes knows the unsearched files of nginx itself, Certbot and Nginx Proxy Manager.
+// holdsNoRoutes knows the unsearched files of nginx itself, Certbot, Nginx Proxy Manager and NPMplus.
 func holdsNoRoutes(name string) bool {
 	return strings.HasSuffix(name, ".types") || strings.HasSuffix(name, "_params") ||
-		strings.HasPrefix(name, "/etc/letsencrypt/") || strings.HasPrefix(name, "/data/nginx/")
+		strings.HasPrefix(name, "/etc/letsencrypt/") || strings.HasPrefix(name, "/data/nginx/") ||
+		strings.HasPrefix(name, "/data/custom_nginx/") || name == "/tmp/ip_ranges.conf"
 }
