@@ -66,6 +66,14 @@ func (in *inspection) packet() netfilter.Packet {
 	return netfilter.Packet{Protocol: in.Port.Protocol, Source: in.client.address, Destination: netip.AddrPortFrom(in.server.address, in.Port.Number)}
 }
 
+// receives tests a packet against the rules inside the server.
+func (in *inspection) receives(rules netfilter.Rules, p netfilter.Packet) netfilter.Verdict {
+	if container, isPublished := in.server.PublishedFrom(in.Port); isPublished {
+		return rules.ReceivesPublished(p, container, in.server.interfaceTo)
+	}
+	return rules.Receives(p, in.server.interfaceTo)
+}
+
 func (in *inspection) serverRules() *Obstacle {
 	if in.State == Works || in.State == Untested && !in.server.publishes(in.Port) {
 		return nil
@@ -77,7 +85,7 @@ func (in *inspection) serverRules() *Obstacle {
 	from := func(source netip.Addr) netfilter.Verdict {
 		p := in.packet()
 		p.Source, p.In = source, in.server.interfaceTo(in.server.address)
-		return rules.Receives(p, in.server.interfaceTo)
+		return in.receives(rules, p)
 	}
 	admits := func(source netip.Addr) bool { v := from(source); return v.Blocker == "" && !v.Undecided }
 	v := from(in.client.address)
@@ -98,7 +106,7 @@ func (in *inspection) serverRules() *Obstacle {
 		for _, tunnel := range []string{"tailscale0", "wg0", "tun0"} {
 			p := in.packet()
 			p.In = tunnel
-			o.Doubtful = o.Doubtful || rules.Receives(p, in.server.interfaceTo).Blocker == ""
+			o.Doubtful = o.Doubtful || in.receives(rules, p).Blocker == ""
 		}
 	}
 	if v.Forwarded {

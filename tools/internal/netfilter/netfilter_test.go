@@ -61,3 +61,26 @@ func TestIncompleteRulesAreAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestAPublishedPortMayBeTranslatedOutOfSight(t *testing.T) {
+	const dockerChain = "*nat\n:PREROUTING ACCEPT\n:DOCKER -\nCOMMIT\n"
+	filter := func(input, forward, rules string) string {
+		return "*filter\n:INPUT " + input + "\n:FORWARD " + forward + "\n" + rules + "COMMIT\n"
+	}
+	packet := Packet{Protocol: procfs.TCP, Destination: netip.MustParseAddrPort("10.0.0.2:8080")}
+	blocked, undecided := Verdict{Blocker: "-P INPUT DROP"}, Verdict{Undecided: true}
+	for saved, want := range map[string]Verdict{
+		filter("ACCEPT", "ACCEPT", ""): {},
+		filter("DROP", "ACCEPT", ""):   undecided,
+		filter("ACCEPT", "DROP", ""):   undecided,
+		filter("DROP", "DROP", ""):     blocked,
+		filter("DROP", "DROP", "-A FORWARD -d 172.18.0.2/32 -p tcp --dport 80 -j ACCEPT\n"): undecided,
+		dockerChain + filter("DROP", "ACCEPT", ""):                                          blocked,
+	} {
+		rules, err := Parse([]byte(saved))
+		got := rules.ReceivesPublished(packet, netip.MustParseAddrPort("172.18.0.2:80"), func(netip.Addr) string { return "docker0" })
+		if err != nil || got != want {
+			t.Errorf("%s: got %+v, %v; want %+v", saved, got, err, want)
+		}
+	}
+}

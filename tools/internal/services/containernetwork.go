@@ -50,6 +50,23 @@ func (h Host) Holds(address netip.Addr) bool {
 	return slices.Contains(h.Addresses, address) || slices.ContainsFunc(h.Services, func(s Service) bool { return h.OwnAddress(s) == address })
 }
 
+// PublishedFrom returns where a runtime forwards a port of the host. The address is zero unless the
+// container has exactly one.
+func (h Host) PublishedFrom(p Port) (container netip.AddrPort, isPublished bool) {
+	for _, s := range h.Services {
+		i := slices.IndexFunc(s.Ports, func(own Port) bool { return own.Published && own.Number == p.Number && own.Protocol == p.Protocol })
+		if i < 0 || s.Container == nil {
+			continue
+		}
+		var address netip.Addr
+		if networks := s.Container.Networks; len(networks) == 1 {
+			address = networks[0].IPv4.Addr()
+		}
+		return netip.AddrPortFrom(address, s.innerPort(s.Ports[i])), true
+	}
+	return container, false
+}
+
 // UsesNetworkOf reports whether a container shares the network of another.
 func (s Service) UsesNetworkOf(other Service) bool {
 	if s.Container == nil || other.Container == nil {
