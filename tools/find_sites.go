@@ -1,6 +1,8 @@
 package tools
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -34,15 +36,23 @@ func (f *finder) searchSites(runtimes []estate.RuntimeAnswer) {
 		hosts = sites.Link(survey.Hosts(quiet, f.inv), remembered, f.s.Profile.ProbeDomains)
 	}
 	entrances := sites.Find(hosts, request)
-	shown := map[routes.Site]bool{}
+	shown, inClosedMachine := map[routes.Site]bool{}, map[routes.Site]bool{}
+	for _, h := range hosts {
+		for _, site := range h.Sites[""] {
+			inClosedMachine[site.Site] = true
+		}
+	}
 	for _, h := range hosts {
 		for _, unit := range slices.Sorted(maps.Keys(h.Sites)) {
 			state := estate.ValueOr(locate.Find(h.Services, unit), services.Service{}).State
 			for _, site := range h.Sites[unit] {
+				if site.Forwarded && inClosedMachine[site.Site] {
+					continue
+				}
 				isRequested := slices.ContainsFunc(entrances, func(e sites.Entrance) bool { return e.Site == site.Site })
 				isOfMatch := !site.Forwarded && (f.query.text.in(unit) || f.query.text.in(h.Name))
 				if isRequested || isOfMatch || f.query.text.in(site.Host) {
-					why := show.Either(site.Forwarded, "forwarded by ", "served by ") + show.ID(unit)
+					why := show.Either(site.Forwarded, "forwarded by ", "served by ") + cmp.Or(show.ID(unit), fmt.Sprint("port ", site.ServicePort))
 					f.add(Find{What: "site", Name: site.URL(), Where: h.Who, State: string(state), Why: why})
 					shown[site.Site] = true
 				}

@@ -79,6 +79,7 @@ func Survey(s *ask.Session, inv *ask.Inventory, hosts, remembered []services.Hos
 		}
 	}
 	ask.Parallel(proxies, func(_ int, h *services.Host) { *h, _ = Read(quiet, Guests(s, inv)[h.Subject], *h) }) // Unread has the error
+	addOutsideAddresses(quiet, inv, hosts, remembered)
 	return withListed(s, Link(hosts, remembered, s.Profile.ProbeDomains))
 }
 

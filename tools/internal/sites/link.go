@@ -101,7 +101,9 @@ func (l linker) link(proxy *services.Host, u, before routes.Upstream) routes.Ups
 		u.Proven = u.Unit != "" && address.Is4() && len(neighbours) == 1
 	}
 	isOpaque := owner != nil && owner.State != services.Stopped && !owner.Has(services.PortsPart)
-	if u.Unit == "" && before.Unit != "" && (!isOpaque || u.Subject == before.Subject) {
+	former := l.bySubject[before.Subject]
+	mayRemain := owner == nil && former != nil && former != proxy && isClosed(former)
+	if u.Unit == "" && (before.Unit != "" || mayRemain) && (!isOpaque || u.Subject == before.Subject) {
 		before.Scheme = u.Scheme
 		return before
 	}
@@ -147,7 +149,8 @@ func listener(h services.Host, u routes.Upstream) string {
 	return ""
 }
 
-// addSites lists each named site under its service, or else under its proxy.
+// addSites lists each named site under its service, or else under its proxy. A machine whose services
+// are not known also lists it, under the unit "".
 func (l linker) addSites(proxy *services.Host) {
 	add := func(subject, unit string, site services.Site) {
 		if h := l.bySubject[subject]; h != nil {
@@ -164,6 +167,11 @@ func (l linker) addSites(proxy *services.Host) {
 		linked := show.Only(r.Upstreams, func(u routes.Upstream) bool { return u.Unit != "" })
 		for _, u := range linked {
 			add(u.Subject, u.Unit, services.Site{Site: r.Site, ServicePort: show.Either(u.Internal, 0, u.Port)})
+		}
+		for _, u := range r.Upstreams {
+			if h := l.bySubject[u.Subject]; u.Unit == "" && h != nil && isClosed(h) {
+				add(u.Subject, "", services.Site{Site: r.Site, ServicePort: u.Port})
+			}
 		}
 		if len(linked) == 0 {
 			add(proxy.Subject, r.Proxy, services.Site{Site: r.Site, ServicePort: r.Port, Forwarded: r.Action != routes.Serve})

@@ -83,3 +83,36 @@ func TestNamesResolveOnlyOnTheProxysNetworks(t *testing.T) {
 		}
 	}
 }
+
+func TestARouteStaysWithAVMThatCannotBeEntered(t *testing.T) {
+	appliance := func(state services.State, addresses ...string) services.Host {
+		return services.Host{
+			Subject: "guest/102", Name: "house", Kind: services.VM, State: state, Addresses: show.Each(addresses, netip.MustParseAddr),
+			Unread: map[services.Part]string{services.PortsPart: "it is an appliance"},
+		}
+	}
+	heir := webServer(8123, "10.0.0.2")
+	heir.Subject = "guest/103"
+	for name, tt := range map[string]struct {
+		upstream string
+		after    []services.Host
+		want     string
+	}{
+		"running":    {"10.0.0.2", []services.Host{appliance(services.Running, "10.0.0.2")}, "guest/102"},
+		"booting":    {"10.0.0.2", []services.Host{appliance(services.Running)}, "guest/102"},
+		"stopped":    {"10.0.0.2", []services.Host{appliance(services.Stopped)}, "guest/102"},
+		"by name":    {"house.lan", []services.Host{appliance(services.Running)}, "guest/102"},
+		"taken over": {"10.0.0.2", []services.Host{appliance(services.Stopped), heir}, "guest/103"},
+		"deleted":    {"10.0.0.2", nil, ""},
+		"a NAS":      {"10.0.0.9", []services.Host{appliance(services.Running, "10.0.0.2")}, ""},
+	} {
+		proxy := services.Host{
+			Subject: "guest/101", State: services.Running, Proxies: []string{"edge"},
+			Routes: []routes.Route{{Proxy: "edge", Upstreams: []routes.Upstream{{Host: tt.upstream, Port: 8123}}}},
+		}
+		before := Link([]services.Host{proxy, appliance(services.Running, "10.0.0.2")}, nil, nil)
+		if got := Link(append([]services.Host{proxy}, tt.after...), before, nil)[0].Routes[0].Upstreams[0].Subject; got != tt.want {
+			t.Errorf("%s: it leads to %q, want %q", name, got, tt.want)
+		}
+	}
+}
