@@ -16,6 +16,7 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/overtime"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -122,7 +123,7 @@ func Define[In common, Out any, R interface {
 				s.UseDeepDeadline()
 			}
 			s.Tool, s.Fields = name, only
-			return inTime(s.Ctx, func() (show.Tabler, error) {
+			return inTime(overtime.ForProbes(s), func() (show.Tabler, error) {
 				r, err := run(s, in)
 				if err != nil {
 					return nil, err

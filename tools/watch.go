@@ -26,7 +26,7 @@ type watchIn struct {
 	Deep bool `json:"deep,omitempty" help:"also run the slow checks"`
 }
 
-// Every run gets the time of a deep scan. Sites are asked last, so one slow guest would hide their outages.
+// Every run gets the time of a deep scan. Nobody waits for it, and an incomplete scan resolves no alert.
 func (watchIn) mayScanDeep() bool { return true }
 
 // watchName is the name of WatchTool.

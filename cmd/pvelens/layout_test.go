@@ -107,7 +107,8 @@ var mayImportInternal = map[string]string{
 	"services":     "routes estate show procfs",
 	"routes":       "procfs",
 	"shelltest":    "",
-	"sitecheck":    "ask estate history parse show baseline deps hop probe procfs routes services sites survey uptime",
+	"sitecheck":    "ask estate history parse show baseline deps hop overtime probe procfs routes services sites survey uptime",
+	"overtime":     "../profiles ask show",
 	"uptime":       "show probe routes services",
 	"sites":        "ask estate parse show procfs routes services",
 	"survey":       "ask estate judge parse show firewall procfs services",
@@ -117,10 +118,10 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":     "routes logscope netfilter probe procfs reply",
-	"tools":         "conclusion evidence sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
+	"tools":         "conclusion evidence overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
 	"tools/history": "reply",
 	"tools/judge":   "impact probe routes uptime normal pbsgroups procfs reply servicelist services",
-	"tools/scan":    "deps impact sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
+	"tools/scan":    "deps impact overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
 	"tools/web":     "uptime logscope servicelist",
 }
 

@@ -4,6 +4,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/overtime"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/sites"
 	"pvelens/tools/internal/survey"
@@ -32,7 +33,8 @@ func (r *runner) checkAllHosts() {
 	if len(r.inScope(judge.ScopeHost)) == 0 {
 		return
 	}
-	s := r.base.Session
+	s := r.base.Session.ForCheck()
+	s.Ctx = overtime.ForRoutes(s)
 	var targets []func() Target // built on demand to save memory
 	for _, c := range r.result.Clusters {
 		guests := map[string][]*ask.Place{}
@@ -53,7 +55,11 @@ func (r *runner) checkAllHosts() {
 		targets = append(targets, func() Target { return r.hostTarget(e, estate.HostName(e.Dest), estate.Where{Host: e.Dest}.Subject("")) })
 	}
 	r.result.Hosts = make([]services.Host, len(targets))
-	ask.Limited(partWorkers, targets, func(i int, target func() Target) { r.result.Hosts[i] = r.checkHost(target()) })
+	ask.Limited(partWorkers, targets, func(i int, target func() Target) {
+		t := target()
+		t.Session = s
+		r.result.Hosts[i] = r.checkHost(t)
+	})
 	if baseline.Kept(s) {
 		survey.Reach(s.Isolated(), r.result.Inv, r.result.Hosts)
 		remembered, _ := baseline.Known(s)

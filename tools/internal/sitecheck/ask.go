@@ -12,6 +12,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/overtime"
 	"pvelens/tools/internal/probe"
 	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
@@ -55,7 +56,7 @@ func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cu
 	dir := memoryDir(s)
 	if s.History != "" {
 		var unlock func()
-		longestRound := 3 * max(probeTimeout, s.Profile.Deadline/5) // timeouts grow with the deadline
+		longestRound := overtime.Round(s.Profile)
 		if unlock, err = history.Folder(dir).Lock(time.Now().Add(longestRound)); err == nil {
 			defer unlock()
 		}
@@ -67,7 +68,7 @@ func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cu
 	if cutOff = r.run(chosen); err == nil {
 		err = r.save(dir)
 	}
-	if s.Ctx.Err() != nil {
+	if p.s.Ctx.Err() != nil {
 		s.Miss("", ask.Errorf(show.Timeout, "the deadline passed before all sites were checked").WithHint("raise deadline in the profile"))
 	}
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/overtime"
 	"pvelens/tools/internal/probe"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/routes"
@@ -39,8 +40,10 @@ const mostSites = 500
 // New reads the routes of the hosts, which should be all of the profile's. inv may be nil.
 func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
 	s = s.ForCheck().Isolated()
+	reading := s.Isolated()
+	reading.Ctx, s.Ctx = overtime.ForRoutes(s), overtime.ForProbes(s)
 	remembered, _ := baseline.Known(s)
-	hosts = sites.Survey(s, inv, hosts, remembered)
+	hosts = sites.Survey(reading, inv, hosts, remembered)
 	subject := func(h *services.Host) string { return h.Subject }
 	p := &Plan{
 		s: s, inv: inv, all: hosts, byURL: map[string]*uptime.Site{}, listed: map[string]listing{},
