@@ -184,7 +184,7 @@ func (r round) recall(e *uptime.Endpoint) {
 	isDue := r.s.Now().Sub(e.Past.AskedAt).Abs() >= retryAfter || r.occasion == Diagnosis && e.Past.LastFailed()
 	switch {
 	case e.Closed && !e.Past.Worked():
-		e.Skip = cmp.Or(e.Skip, "nothing listens on its port")
+		e.Skip = cmp.Or(e.Skip, whyClosed(e))
 	case !r.OtherDevices[e.Request.Address.Addr()].IsZero():
 		e.Skip = cmp.Or(e.Skip, otherDevice)
 	case e.Skip == "" && r.isFiltered(e):

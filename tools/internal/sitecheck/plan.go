@@ -142,7 +142,7 @@ func (p *Plan) addRoute(h *services.Host, r routes.Route) {
 // belongsToAnother reports whether the number of a container's port leads to another service on its machine.
 func belongsToAnother(e *uptime.Endpoint) bool {
 	c := e.Service.Container
-	if c == nil || c.HostNetwork || strings.HasPrefix(c.NetworkMode, "container:") {
+	if c == nil || c.HostNetwork || strings.HasPrefix(c.NetworkMode, "container:") || ownAddressOf(e).IsValid() {
 		return false
 	}
 	holder, port := listenerOn(e.Host, e.Service.Unit, e.Request.Address.Port())
@@ -256,6 +256,8 @@ func (p *Plan) endpoint(h *services.Host, unit string, number uint16, scheme rou
 	switch {
 	case h.State != services.Running:
 		e.Skip = h.Who + " is not known to run"
+	case ownAddressOf(e).IsValid():
+		leaveAtOwnAddress(e)
 	case port.Activated:
 		e.Skip, e.Limit = onDemand, onDemand
 	case port.OnlyLoopback():
