@@ -134,6 +134,7 @@ func (r round) run(chosen []*uptime.Site) (cutOff bool) {
 		r.Names[site.URL()], site.NameFault = r.Names[site.URL()].with(lookups[i], site.Front.Host.Addresses, r.s.Now())
 		site.NameInDoubt = r.Names[site.URL()].Fault != ""
 	}
+	r.noteStarts(chosen)
 	return false
 }
 

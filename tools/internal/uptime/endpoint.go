@@ -52,6 +52,8 @@ type Record struct {
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Slow is set if a later request was closed before its response, to give others a turn.
 	Slow bool `json:"slow,omitempty"`
+	// FailingSince is when a site that uses the endpoint was first seen to fail, until it works again.
+	FailingSince time.Time `json:"failing_since,omitzero"`
 	// Fitted and Trusted are set once a certificate was so.
 	Fitted  bool `json:"fitted,omitempty"`
 	Trusted bool `json:"trusted,omitempty"`

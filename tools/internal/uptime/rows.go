@@ -58,7 +58,7 @@ func (s *Site) note() string {
 	case Up:
 		return ""
 	case Off:
-		return cmp.Or(s.Excuse, "its guest or container is not running")
+		return cmp.Or(s.Excuse, s.Starting, "its guest or container is not running")
 	case Unknown:
 		return cmp.Or(s.Front.Skip, show.Join("; ", show.Either(s.Front.Past.Slow, "it did not respond at once", "its last request failed"), s.Front.Limit))
 	case Reachable:

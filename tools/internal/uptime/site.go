@@ -28,6 +28,8 @@ type Site struct {
 	Stranded bool
 	// Excuse names the routine work or the accepted finding that interrupts it.
 	Excuse string
+	// Starting is a clause about the service that it waits for, if that has only just started.
+	Starting string
 	// Cause is a clause that says why it is down, if that is known.
 	Cause string
 }
@@ -88,6 +90,8 @@ func (s *Site) State() State {
 		return e.Works() && e.Result.Outcome == probe.Answered && !IsRefusal(e.Result.Status) && !e.mayBeLogin()
 	}
 	switch failing := s.failing(); {
+	case s.Starting != "":
+		return Off
 	case s.Stranded:
 		return Down
 	case s.Excuse != "", s.Rests((*Endpoint).IsOff):
