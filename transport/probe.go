@@ -44,8 +44,11 @@ func probeTimeout(profile *profiles.Profile) time.Duration {
 // A ProbeResult says how far a probe came. It holds no text of a header or body.
 type ProbeResult struct {
 	Refused, Connected, TimedOut bool
-	// Chain is the unverified chain of a completed handshake, leaf first.
+	// Chain is the unverified chain, leaf first, of a handshake that was completed or that got as far as
+	// the request for a client certificate.
 	Chain []*x509.Certificate
+	// CertificateRequested is set if the server made that request. None is ever sent.
+	CertificateRequested bool
 	// Status is 0 without a valid response.
 	Status int
 	// Loops is set if the response redirects to the URL that was asked for.
@@ -190,8 +193,15 @@ func (p *Pool) visit(ctx context.Context, r ProbeRequest) (result ProbeResult, e
 	stream := tcp
 	if r.TLS {
 		// Nothing secret is sent, and the caller judges the certificate.
-		secure := tls.Client(tcp, &tls.Config{ServerName: r.Name, InsecureSkipVerify: true})
+		sendNone := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			result.CertificateRequested = true
+			return &tls.Certificate{}, nil
+		}
+		secure := tls.Client(tcp, &tls.Config{ServerName: r.Name, InsecureSkipVerify: true, GetClientCertificate: sendNone})
 		if secure.Handshake() != nil {
+			if result.CertificateRequested { // before TLS 1.3, the refusal is part of the handshake
+				result.Chain = secure.ConnectionState().PeerCertificates
+			}
 			return finish(), nil
 		}
 		defer secure.Close()

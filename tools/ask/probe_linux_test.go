@@ -49,6 +49,8 @@ func TestProbesOfRealNginxAndDnsmasq(t *testing.T) {
 		labRequest("moved.example.com", 443):      "answered 302 tls",
 		labRequest("dead.example.com", 443):       "answered 502 tls",
 		labRequest("closes.example.com", 443):     "no_response tls",
+		labRequest("private.example.com", 443):    "needs_certificate 400 tls",
+		labRequest("optional.example.com", 443):   "answered 200 tls",
 		labRequest("unknown.example.com", 443):    "tls_failed",
 		labRequest("ok.example.com", 80):          "tls_failed",
 		labRequest("ok.example.com", 81):          "refused",

@@ -52,6 +52,8 @@ http {
 	server { listen 443; server_name ~^closes; return 444; }
 	server { listen 443; server_name ~^dead; location / { proxy_pass http://127.0.0.1:81; } }
 	server { listen 443; server_name ~^hangs; location / { proxy_pass http://127.0.0.1:82; } }
+	server { listen 443; server_name ~^private; ssl_client_certificate /run/ca.pem; ssl_verify_client on; location / { return 200; } }
+	server { listen 443; server_name ~^optional; ssl_client_certificate /run/ca.pem; ssl_verify_client optional; return 200; }
 	server { listen 443; server_name ~^expired; ssl_certificate /run/expired.pem; return 200; }
 	server { listen 443; server_name ~^selfsigned; ssl_certificate /run/selfsigned.pem; return 200; }
 }`

@@ -17,6 +17,8 @@ func probeOutcome(r probe.Request, sent transport.ProbeResult) probe.Outcome {
 	switch {
 	case sent.Loops:
 		return probe.Looped
+	case !r.HandshakeOnly && needsCertificate(sent):
+		return probe.NeedsCertificate
 	case sent.Status != 0:
 		return probe.Answered
 	case sent.Refused:
@@ -31,6 +33,13 @@ func probeOutcome(r probe.Request, sent transport.ProbeResult) probe.Outcome {
 		return probe.Connected
 	}
 	return probe.NoResponse
+}
+
+// needsCertificate is false for a server to which a client certificate is optional. One that requires
+// it ends the connection, or like nginx returns 400.
+func needsCertificate(sent transport.ProbeResult) bool {
+	const badRequest = 400
+	return sent.CertificateRequested && (sent.Status == 0 && !sent.TimedOut || sent.Status == badRequest)
 }
 
 func lookupOutcome(err error) probe.LookupOutcome {

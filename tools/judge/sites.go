@@ -99,7 +99,7 @@ func siteDown(t *Target, s *uptime.Site, search siteSearch) *Finding {
 	if s.State() != uptime.Down {
 		return nil
 	}
-	isMild := s.FailsByName() || s.Front.Fails() && s.Front.HasClientError()
+	isMild := s.FailsByName() || s.Front.Fails() && s.Front.TurnsAway()
 	subject, predicate := s.Front.Host.Subject, show.Join(", because ", s.Predicate(), s.Cause)
 	f := t.Judge.Find("SITE_DOWN", show.Either(isMild, Warning, Critical), subject, s.Label()+" "+predicate).
 		keyed(s.URL()).awaiting([]string{answersSign + s.URL()})

@@ -32,6 +32,9 @@ const (
 	Connected   Outcome = "connected"   // the success of HandshakeOnly
 	Looped      Outcome = "looped"      // redirected to the URL that was asked for
 	Answered    Outcome = "answered"    // with any other response
+
+	// NeedsCertificate asked for a client certificate, and did not serve the request without one.
+	NeedsCertificate Outcome = "needs_certificate"
 )
 
 // A Result holds no text from the server.

@@ -79,9 +79,12 @@ func IsRefusal(status int) bool {
 // Worked reports whether the endpoint has ever answered.
 func (r Record) Worked() bool { return !r.WorkedAt.IsZero() }
 
-// Rejects reports whether a result is a failure. A 401 is taken for a login after a day.
+// Rejects reports whether a result is a failure. A 401, or the demand for a client certificate, is taken
+// for a login after a day.
 func (r Record) Rejects(result probe.Result) bool {
 	switch status := result.Status; {
+	case result.Outcome == probe.NeedsCertificate:
+		return r.Usual != 0 && r.Usual < firstClientError && r.SeenAt.Sub(r.WorkedAt) < 24*time.Hour
 	case result.Outcome != probe.Answered:
 		return result.Outcome != probe.NotSent && result.Outcome != probe.Connected
 	case status >= firstServerError:
@@ -157,6 +160,11 @@ func (e *Endpoint) HasClientError() bool {
 	return e.Latest().Status >= firstClientError && e.Latest().Status < firstServerError
 }
 
+// TurnsAway reports whether it is there, and blames its client: with a 4xx status, or for lacking a certificate.
+func (e *Endpoint) TurnsAway() bool {
+	return e.HasClientError() || e.Result.Outcome == probe.NeedsCertificate
+}
+
 // FailsLate reports whether it accepts a request and cannot serve it, as when it lacks a backend.
 func (e *Endpoint) FailsLate() bool {
 	return e.Result.Status >= firstServerError || e.Result.Outcome == probe.TimedOut
@@ -208,6 +216,8 @@ var predicates = map[probe.Outcome]string{
 	probe.NoResponse:  "sends no valid response",
 	probe.Looped:      "redirects to itself",
 	probe.Connected:   "accepts connections",
+
+	probe.NeedsCertificate: "requires a client certificate",
 }
 
 // Predicate says what the endpoint does, such as "returns 502".

@@ -73,10 +73,11 @@ func (s *Site) allUpstreams(test func(*Endpoint) bool) bool {
 // so only a failure that the proxy would share counts.
 func (s *Site) failing() *Endpoint {
 	isDead := func(u *Endpoint) bool {
-		return u.Fails() && !u.IsShielded() && !u.HasClientError() && u.Result.Outcome != probe.Looped
+		return u.Fails() && !u.IsShielded() && !u.TurnsAway() && u.Result.Outcome != probe.Looped
 	}
 	switch {
-	case s.Front.Fails():
+	case s.dropsThisClient():
+	case s.Front.Fails(), s.failsOnlyThroughProxy():
 		return s.Front
 	case !s.Front.Serves() && s.allUpstreams(isDead):
 		return s.Upstreams[0]
@@ -102,6 +103,7 @@ func (s *Site) State() State {
 		return Unknown
 	case s.NameFault != "":
 		return Down
+	case s.Front.rejectsRequest():
 	case slices.ContainsFunc(s.Endpoints(), responds) && !s.allUpstreams((*Endpoint).FailsLate): // a login page may have status 200
 		return Up
 	}
@@ -123,7 +125,7 @@ func (s *Site) Loops() bool { return s.Front.Result.Outcome == probe.Looped }
 // Predicate says what a visitor finds.
 func (s *Site) Predicate() string {
 	switch {
-	case s.Front.Fails():
+	case s.Front.Fails(), s.failsOnlyThroughProxy():
 	case s.Stranded, s.failing() != nil:
 		return "is down"
 	case s.NameFault != "":
