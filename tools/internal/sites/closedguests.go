@@ -20,7 +20,7 @@ import (
 // isClosed reports whether nothing shows which ports and addresses a machine has now.
 func isClosed(h *services.Host) bool { return !h.Has(services.PortsPart) || len(h.Addresses) == 0 }
 
-// A closedGuest runs, and cannot be entered.
+// A closedGuest cannot be entered, or is a VM that is off and has no configured address.
 type closedGuest struct {
 	*services.Host
 	place *ask.Place
@@ -31,7 +31,11 @@ type closedGuest struct {
 func addOutsideAddresses(s *ask.Session, inv *ask.Inventory, hosts, remembered []services.Host) {
 	var closed []closedGuest
 	for i, h := range hosts {
-		if p := Guests(s, inv)[h.Subject]; p != nil && p.Config != nil && p.Status == estate.Running && !h.Has(services.PortsPart) {
+		p := Guests(s, inv)[h.Subject]
+		if p == nil || p.Config == nil || h.Has(services.PortsPart) {
+			continue
+		}
+		if p.Status == estate.Running || h.Kind == services.VM && len(h.Addresses) == 0 {
 			closed = append(closed, closedGuest{&hosts[i], p})
 		}
 	}
