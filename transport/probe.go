@@ -52,8 +52,10 @@ type ProbeResult struct {
 	// Status is 0 without a valid response.
 	Status int
 	// Loops is set if the response redirects to the URL that was asked for.
-	Loops   bool
-	Elapsed time.Duration
+	Loops bool
+	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.
+	RetryAfter time.Duration
+	Elapsed    time.Duration
 	// From is this computer's address in the connection.
 	From netip.Addr
 }
@@ -211,7 +213,7 @@ func (p *Pool) visit(ctx context.Context, r ProbeRequest) (result ProbeResult, e
 		return finish(), nil
 	}
 	if response := getRoot(stream, r.host()); response != nil {
-		result.Status, result.Loops = response.StatusCode, r.loops(response)
+		result.Status, result.Loops, result.RetryAfter = response.StatusCode, r.loops(response), retryAfter(response)
 	}
 	result = finish()
 	if result.Status != 0 && stream.SetReadDeadline(time.Now().Add(bodyWait)) == nil {
@@ -260,6 +262,22 @@ func (r ProbeRequest) loops(response *http.Response) bool {
 	next, err := asked.Parse(location)
 	return err == nil && next.Scheme == asked.Scheme && next.RequestURI() == "/" &&
 		strings.EqualFold(strings.TrimSuffix(next.Host, defaultPort), asked.Host)
+}
+
+// retryAfter returns between a second and a day, or 0 if the response names no valid time.
+func retryAfter(response *http.Response) time.Duration {
+	const longest = 24 * time.Hour
+	if response.StatusCode != http.StatusTooManyRequests {
+		return 0
+	}
+	header := response.Header.Get("Retry-After")
+	if seconds, err := strconv.ParseUint(header, 10, 32); err == nil {
+		return min(max(time.Duration(seconds)*time.Second, time.Second), longest)
+	}
+	if at, err := http.ParseTime(header); err == nil {
+		return min(max(time.Until(at), time.Second), longest)
+	}
+	return 0
 }
 
 // host is the Host header as a browser sends it.

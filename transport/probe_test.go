@@ -252,3 +252,22 @@ func TestANamedHostHasAPeerOnlyAfterLogin(t *testing.T) {
 		t.Errorf("%s, then %s: %v", before, after, err)
 	}
 }
+
+func TestRetryAfterIsReadOnlyAsATime(t *testing.T) {
+	for response, want := range map[string]time.Duration{
+		"429 Slow\r\nRetry-After: 90":                            90 * time.Second,
+		"429 Slow\r\nRetry-After: 0":                             time.Second,
+		"429 Slow\r\nRetry-After: 4000000000":                    24 * time.Hour,
+		"429 Slow\r\nRetry-After: Wed, 21 Oct 2015 07:28:00 GMT": time.Second,
+		"429 Slow\r\nRetry-After: Fri, 01 Jan 2100 00:00:00 GMT": 24 * time.Hour,
+		"429 Slow\r\nRetry-After: -1":                            0,
+		"429 Slow\r\nRetry-After: soon":                          0,
+		"429 Slow":                                               0,
+		"503 Busy\r\nRetry-After: 90":                            0,
+	} {
+		rig := newProbeRig(t, respondWith("HTTP/1.1 "+response+"\r\n\r\n"))
+		if got, err := rig.send(t.Context(), siteRequest(probedSite, "wiki.example.com")); err != nil || got.RetryAfter != want {
+			t.Errorf("%q: got %s and %v, want %s", response, got.RetryAfter, err, want)
+		}
+	}
+}

@@ -98,7 +98,7 @@ func (s *Session) Probe(ctx context.Context, inv *Inventory, r probe.Request) pr
 		return probe.Result{Err: err, OtherDevice: errors.Is(err, transport.ErrOtherDevice)}
 	default:
 		return probe.Result{
-			Outcome: probeOutcome(r, sent), Status: sent.Status, Elapsed: sent.Elapsed, From: sent.From,
+			Outcome: probeOutcome(r, sent), Status: sent.Status, Elapsed: sent.Elapsed, From: sent.From, RetryAfter: sent.RetryAfter,
 			Certificate: certificateFacts(r, sent.Chain, trustedRoots(), s.Now()),
 		}
 	}
@@ -116,7 +116,8 @@ func (s *Session) LookUp(name string) probe.Lookup {
 	}
 	found = show.Each(found, netip.Addr.Unmap)
 	slices.SortFunc(found, netip.Addr.Compare)
-	return probe.Lookup{Outcome: lookupOutcome(err), Addresses: slices.Compact(found)}
+	refusal, _ := errors.AsType[*transport.Error](err)
+	return probe.Lookup{Outcome: lookupOutcome(err), Addresses: slices.Compact(found), Forbidden: refusal != nil && refusal.Code == transport.Refused}
 }
 
 // HasLeft reports whether this computer is no longer on the network of an address that it had.

@@ -48,6 +48,8 @@ type Result struct {
 	From    netip.Addr
 	Status  int
 	Elapsed time.Duration
+	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.
+	RetryAfter time.Duration
 	// Certificate is nil unless a TLS handshake was completed.
 	Certificate *Certificate
 }
@@ -77,4 +79,6 @@ const (
 type Lookup struct {
 	Outcome   LookupOutcome
 	Addresses []netip.Addr // sorted
+	// Forbidden is set if the outcome is NotLookedUp because of the profile.
+	Forbidden bool
 }

@@ -39,8 +39,9 @@ func (s Script) Answer(r Request, earlier int, now time.Time) Result {
 		return Result{Outcome: Outcome(answer)}
 	}
 	result := Result{Outcome: Answered, From: s.From(), Status: status, Elapsed: duration(option(words, "ms", "20") + "ms")}
+	result.RetryAfter = duration(option(words, "retry", "0s"))
 	if r.HandshakeOnly {
-		result.Outcome, result.Status = Connected, 0
+		result.Outcome, result.Status, result.RetryAfter = Connected, 0, 0
 	}
 	if r.TLS {
 		from, until, _ := strings.Cut(option(words, "cert", "-720h..1440h"), "..")
