@@ -72,6 +72,16 @@ const (
 	respond Action = "respond"
 )
 
+// An Origin says where a route is written down.
+type Origin string
+
+// The origins. That of a route stored by an earlier release is "".
+const (
+	InFile Origin = "file"
+	// InLabels is a route that exists only while its container does.
+	InLabels Origin = "labels"
+)
+
 // A Route leads from a site to its upstreams.
 type Route struct {
 	Site
@@ -79,6 +89,7 @@ type Route struct {
 	Proxy     string     `json:"proxy"`
 	Action    Action     `json:"action"`
 	Upstreams []Upstream `json:"upstreams,omitempty"`
+	Origin    Origin     `json:"origin,omitempty"`
 	// Exceptions is set if a rule that was not understood sends some of the requests elsewhere.
 	Exceptions bool `json:"exceptions,omitempty"`
 	// Remembered is set if only an earlier scan read the route.

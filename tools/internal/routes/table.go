@@ -33,6 +33,7 @@ const (
 type target struct {
 	action    Action
 	upstreams []Upstream
+	inLabels  bool
 }
 
 func (t target) equal(other target) bool {
@@ -145,9 +146,11 @@ func (b *builder) table() (Table, error) {
 			continue
 		}
 		other, hasOther := b.conditional[site.Root()]
-		table.Routes = append(table.Routes, Route{
-			Site: site, Action: t.action, Upstreams: slices.Clone(t.upstreams), Exceptions: hasOther && !other.equal(t),
-		})
+		route := Route{Site: site, Action: t.action, Upstreams: slices.Clone(t.upstreams), Origin: InFile, Exceptions: hasOther && !other.equal(t)}
+		if t.inLabels {
+			route.Origin = InLabels
+		}
+		table.Routes = append(table.Routes, route)
 	}
 	slices.SortFunc(table.Routes, func(a, b Route) int {
 		order := cmp.Or(cmp.Compare(a.Host, b.Host), cmp.Compare(a.Path, b.Path), cmp.Compare(b.Scheme, a.Scheme), cmp.Compare(a.Port, b.Port))

@@ -230,6 +230,7 @@ func (t *traefik) addRouter(r router) {
 			return
 		}
 		e, scheme, to := t.entryPoints[name], HTTP, t.targetOf(r)
+		to.inLabels = r.provider == "docker"
 		if e.tls || r.get("tls").isOn() {
 			scheme = HTTPS
 		}

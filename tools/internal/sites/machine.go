@@ -70,6 +70,9 @@ func (m machine) tableOf(proxy services.Service, root routes.Root) (routes.Table
 // place gives a route its proxy, its published port, and the upstreams that are on this machine.
 func (m machine) place(proxy services.Service, r routes.Route) routes.Route {
 	r.Proxy, r.Port = proxy.Unit, publishedPort(proxy, r.Port)
+	if proxy.IsOneOf("docker-gen", "nginx-proxy", "caddy-docker-proxy") { // they write the proxy's files
+		r.Origin = routes.InLabels
+	}
 	hasOwnNetwork := proxy.Container != nil && !proxy.Container.HostNetwork
 	for i := range r.Upstreams {
 		u := &r.Upstreams[i]
