@@ -107,7 +107,7 @@ var mayImportInternal = map[string]string{
 	"services":     "routes estate show procfs",
 	"routes":       "procfs",
 	"shelltest":    "",
-	"sitecheck":    "ask estate history parse show baseline deps hop overtime probe procfs routes services sites survey uptime",
+	"sitecheck":    "ask estate history parse show baseline deps hop overtime probe procfs routes routine services sites survey uptime",
 	"overtime":     "../profiles ask show",
 	"uptime":       "show probe routes services",
 	"sites":        "ask estate parse show procfs routes services",
@@ -119,7 +119,8 @@ var mayImportInternal = map[string]string{
 var internalImports = map[string]string{
 	"tools/ask":     "routes logscope netfilter probe procfs reply",
 	"tools":         "conclusion evidence overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
-	"tools/history": "reply",
+	"tools/history": "reply uptime",
+	"tools/notify":  "uptime",
 	"tools/judge":   "impact probe routes uptime normal pbsgroups procfs reply servicelist services",
 	"tools/scan":    "deps impact overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
 	"tools/web":     "uptime logscope servicelist",

@@ -312,6 +312,12 @@ func findingCause(f *Finding) causeID {
 // siteServerCause is the unknown fault of a service that has sites.
 func siteServerCause(subject, unit string) causeID { return causeID("server " + subject + " " + unit) }
 
+// siteRemovalCause is the removal or stop of containers, routes or the machine itself.
+func siteRemovalCause(subject string) causeID { return causeID("removed from " + subject) }
+
+// unwatchedCause is one reason for not asking sites.
+func unwatchedCause(reason string) causeID { return causeID("unwatched " + reason) }
+
 // siteNamesCause is whatever keeps this computer from finding sites by name.
 func siteNamesCause() causeID { return causeID("site names") }
 

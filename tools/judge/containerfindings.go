@@ -138,7 +138,7 @@ func (j Judge) ContainerFindings(answers []estate.RuntimeAnswer, chosen func(est
 		rows := estate.Containers(a)
 		about := func(f *Finding, of ...estate.Container) {
 			if chosen == nil || slices.ContainsFunc(of, chosen) {
-				out = append(out, f.forRuntime(a.Place.Runtime))
+				out = append(out, f.forRuntime(a.Place.Runtime).aboutContainers(of))
 			}
 		}
 		for _, c := range rows {

@@ -4,6 +4,9 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
 )
 
 // findingFacts is what logic needs to know about a finding, beyond its exported fields. A check
@@ -14,6 +17,8 @@ import (
 type findingFacts struct {
 	awaits  []string
 	ofSites string // the predicate of its summary for several sites
+	// containers names those that it is about.
+	containers []string
 	// blockedPorts are the TCP ports to which the firewall admits nobody.
 	blockedPorts []uint16
 	firstFailure time.Time
@@ -50,6 +55,16 @@ func (f *Finding) awaiting(signs []string) *Finding {
 // Awaits returns what [ScanRecord.Listed] must hold for the finding to count as repaired. It is
 // nil if the finding's absence is enough.
 func (f *Finding) Awaits() []string { return f.facts.awaits }
+
+func (f *Finding) aboutContainers(containers []estate.Container) *Finding {
+	if f != nil {
+		f.facts.containers = show.Each(containers, func(c estate.Container) string { return c.Name })
+	}
+	return f
+}
+
+// Containers names the Docker or Podman containers that the finding is about. It is nil for a stored finding.
+func (f Finding) Containers() []string { return f.facts.containers }
 
 // failingSinceTask is failingSince for the start or end of a task, in RFC 3339.
 func (f *Finding) failingSinceTask(taskTime string) *Finding {

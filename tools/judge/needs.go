@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 )
 
@@ -42,6 +43,8 @@ type Need struct {
 	Effects []string `json:"-"`
 	// About lists the subjects of all findings in the item.
 	About []string `json:"-"`
+	// Sites holds the URLs of the sites that are down or unwatched.
+	Sites []string `json:"-"`
 	// Members lists the findings themselves.
 	Members []FindingRef `json:"-"`
 }
@@ -66,6 +69,16 @@ func Needs(findings []Finding, names map[string]string) []Need {
 		needs[i].include(fault, names)
 	}
 	return needs
+}
+
+// SiteOutages returns the findings of each item in which a site is down or unwatched, its cause first.
+func SiteOutages(findings []Finding) (outages [][]Finding) {
+	for _, fault := range faultsOf(findings) {
+		if slices.ContainsFunc(fault.findings(), func(f Finding) bool { return uptime.IsOutage(f.Code, f.Key) }) {
+			outages = append(outages, fault.findings())
+		}
+	}
+	return outages
 }
 
 // isOutage reports whether a fault takes down a node, a site, or something that others need.
@@ -111,6 +124,11 @@ func (n *Need) include(fault fault, names map[string]string) {
 	}
 	n.About = show.AppendOnce(n.About, fault.cause.Subject)
 	n.Members = append(n.Members, FindingRef{fault.cause.Code, fault.cause.Subject})
+	for _, f := range fault.findings() {
+		if uptime.IsOutage(f.Code, f.Key) {
+			n.Sites = show.AppendOnce(n.Sites, f.Key)
+		}
+	}
 	n.includeLeads(fault.cause)
 	for _, f := range fault.symptoms {
 		n.includeLeads(f)

@@ -19,9 +19,10 @@ func init() {
 		Keyed:    true,
 		Why:      "A site that used to answer no longer does.",
 		Detection: "With probing on, two probes in one scan get no response or a 5xx status from the site, or from the " +
-			"upstream behind its login, or the site redirects to itself. A new 4xx status, and a name that no longer leads to the site, are warnings.",
-		Notes: "A site that never answered, routine work, and a guest or container that its owner stopped " +
-			"do not count. The alert resolves only when the site answers, or when a 401 has lasted a day and is taken for a login.",
+			"upstream behind its login, or the site redirects to itself. A site whose route, container or guest is gone or stopped is down too. A new 4xx status, and a name that no longer leads to the site, are warnings.",
+		Notes: "A site that never answered, routine work, and a shutdown of the site's own guest do not count. " +
+			"The alert resolves only when the site answers. It ends without a message if the site is retired, " +
+			"or if a 401 has lasted a day and is taken for a login.",
 		Remedy: &Remedy{Advice: "Follow the path to the site.", Commands: []Command{pvelens("why", "{key}")}},
 	}, Rule{
 		Code:     "SITE_CERTIFICATE",
@@ -57,8 +58,8 @@ func (j Judge) LeftNetwork(subject string) *Finding {
 		awaiting([]string{connectedSign})
 }
 
-// The signs that resolve the alerts. The last two precede a URL.
-const connectedSign, answersSign, certifiedSign = "connected", "answers ", "certified "
+// connectedSign resolves SITES_UNREACHABLE. Package uptime has the signs of each site.
+const connectedSign = "connected"
 
 // SiteSigns returns what the sites prove; see [Finding.Awaits].
 func SiteSigns(sites []*uptime.Site, now time.Time) (signs []string) {
@@ -66,12 +67,7 @@ func SiteSigns(sites []*uptime.Site, now time.Time) (signs []string) {
 		signs = append(signs, connectedSign)
 	}
 	for _, s := range sites {
-		if s.Answers() {
-			signs = append(signs, answersSign+s.URL())
-		}
-		if state, _ := s.Certificate(now); state == uptime.Valid {
-			signs = append(signs, certifiedSign+s.URL())
-		}
+		signs = append(signs, s.Signs(now)...)
 	}
 	return signs
 }
@@ -81,28 +77,29 @@ func SiteSigns(sites []*uptime.Site, now time.Time) (signs []string) {
 func Sites(t *Target, sites []*uptime.Site, v SiteFacts) (findings []*Finding) {
 	search := newSiteSearch(v)
 	for _, s := range sites {
-		findings = append(findings, siteDown(t, s, search), siteCertificate(t, s, search))
+		findings = append(findings, siteDown(t, s, search), siteUnwatched(t, s, v), siteCertificate(t, s, search))
 	}
 	return findings
 }
 
 func siteDown(t *Target, s *uptime.Site, search siteSearch) *Finding {
-	isHalted := s.Front.Past.Worked() && !s.Front.Serves() && s.Rests(func(e *uptime.Endpoint) bool { return e.Closed || e.IsOff() })
-	if s.State() != uptime.Down && !isHalted {
+	isHalted := s.Front.Past.Worked() && s.IsHalted()
+	if s.Excuse != "" || s.State() != uptime.Down && !isHalted {
 		return nil
 	}
 	cause := search.explain(s)
 	if s.Excuse = cause.excuse; s.Excuse != "" {
 		return nil
 	}
-	s.Stranded, s.Cause = isHalted && cause.finding != nil && s.State() != uptime.NeverUp, cause.clause
+	s.Stranded = s.Stranded || isHalted && cause.finding != nil && s.State() != uptime.NeverUp
+	s.Cause = cmp.Or(cause.clause, show.If(s.Stranded, s.Absence()))
 	if s.State() != uptime.Down {
 		return nil
 	}
 	isMild := s.FailsByName() || s.Front.Fails() && s.Front.TurnsAway()
 	subject, predicate := s.Front.Host.Subject, show.Join(", because ", s.Predicate(), s.Cause)
 	f := t.Judge.Find("SITE_DOWN", show.Either(isMild, Warning, Critical), subject, s.Label()+" "+predicate).
-		keyed(s.URL()).awaiting([]string{answersSign + s.URL()})
+		keyed(s.URL()).awaiting(s.Awaited())
 	if f == nil {
 		return nil
 	}
@@ -113,6 +110,9 @@ func siteDown(t *Target, s *uptime.Site, search siteSearch) *Finding {
 			Commands: []Command{journalLatest("-u", "proxmox-backup-proxy")},
 		})
 	}
+	if s.Stranded && s.Absence() != "" && (cause.finding == nil || s.Unrouted) {
+		f.mayBeIntended()
+	}
 	switch {
 	case cause.finding != nil:
 		cause.finding.explains(findingCause(cause.finding))
@@ -121,6 +121,9 @@ func siteDown(t *Target, s *uptime.Site, search siteSearch) *Finding {
 		f.facts.ofSites = "can no longer be found by name from this computer"
 		return f.causedBy(siteNamesCause()).detail("The server itself answers.").
 			remedy(Remedy{Advice: "Check the DNS record, and the DNS server that this computer uses."})
+	}
+	if f.isRetirable() {
+		return f.causedBy(siteRemovalCause(s.Own()[0].Host.Subject))
 	}
 	f.detail(asSentence(s.UpstreamNote()))
 	if len(cause.suspects) > 0 {
@@ -142,7 +145,7 @@ func siteCertificate(t *Target, s *uptime.Site, search siteSearch) *Finding {
 	severity := show.Either(state == uptime.Expired || state == uptime.WrongName, Critical, Warning)
 	predicate = " a certificate that " + predicate
 	f := t.Judge.Find("SITE_CERTIFICATE", severity, subject, s.Label()+" serves"+predicate).
-		keyed(s.URL()).awaiting([]string{certifiedSign + s.URL()})
+		keyed(s.URL()).awaiting(s.AwaitedCertificate())
 	if f == nil {
 		return nil
 	}
@@ -150,7 +153,7 @@ func siteCertificate(t *Target, s *uptime.Site, search siteSearch) *Finding {
 	return f.causedBy(servedCertificateCause(subject, s.Front.Result.Certificate.NotAfter.Unix()))
 }
 
-func (f Finding) isAboutSite() bool { return f.Code == "SITE_DOWN" || f.Code == "SITE_CERTIFICATE" }
+func (f Finding) isAboutSite() bool { return uptime.IsSiteAlert(f.Code, f.Key) }
 
 // leadWithSites makes the sites of a fault the item's summary, and its cause the detail.
 func (n *Need) leadWithSites(fault fault) {
@@ -159,9 +162,10 @@ func (n *Need) leadWithSites(fault fault) {
 		return
 	}
 	first := sites[0]
+	sites = show.Only(sites, func(f Finding) bool { return f.Code == first.Code })
 	n.Summary = first.Summary
 	if len(sites) > 1 {
-		plural := show.Either(first.Code == "SITE_DOWN", "are down", "serve a bad certificate")
+		plural := pluralPredicates[first.Code]
 		differs := func(f Finding) bool { return f.facts.ofSites == "" || f.facts.ofSites != first.facts.ofSites }
 		if !slices.ContainsFunc(sites, differs) {
 			plural = first.facts.ofSites
@@ -177,5 +181,15 @@ func (n *Need) leadWithSites(fault fault) {
 	default:
 		n.Detail = show.Join(" ", "Cause: "+show.Sentence(cmp.Or(cause.Summary, cause.Message)), cause.Detail)
 	}
+	if retirable := show.Only(sites, Finding.isRetirable); len(retirable) > 0 {
+		n.Remedy = retirement(retirable)
+		n.Fix = n.Remedy.String()
+	}
 	n.What = show.Join(". ", n.Summary, n.Detail)
+}
+
+var pluralPredicates = map[string]string{
+	"SITE_DOWN":        "are down",
+	"SITE_UNWATCHED":   "can no longer be checked",
+	"SITE_CERTIFICATE": "serve a bad certificate",
 }

@@ -1,8 +1,6 @@
 package scan
 
 import (
-	"cmp"
-
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/sitecheck"
 	"pvelens/tools/internal/uptime"
@@ -15,7 +13,7 @@ func init() {
 		ID:    "sites",
 		Title: "Responses and certificates of sites",
 		Scope: judge.ScopeProfile,
-		Codes: []string{"SITES_UNREACHABLE", "SITE_CERTIFICATE", "SITE_DOWN"},
+		Codes: []string{"SITES_UNREACHABLE", "SITE_CERTIFICATE", "SITE_DOWN", "SITE_UNWATCHED"},
 		Last:  true,
 	}, checkSites)
 }
@@ -32,13 +30,14 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 	if cutOff := plan.Ask(t.Session, sites, sitecheck.Scan); cutOff {
 		findings = append(findings, t.Judge.SitesUnreachable(plan.Subject()))
 	} else {
-		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Needs: plan.Needs, Obstacle: plan.Obstacle, Excuse: func(subject string) string {
-			return cmp.Or(result.Work.On(subject), show.If(result.Work.StoppedByOwner(subject), "a guest that it needs was shut down"))
-		}})
+		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Needs: plan.Needs, Obstacle: plan.Obstacle, Excuse: result.Work.On})
 	}
-	t.listed = judge.SiteSigns(sites, t.Now)
+	for subject, surplus := range plan.Surplus {
+		findings = append(findings, t.Judge.SurplusSites(subject, sitecheck.MostSites, surplus))
+	}
+	t.listed = append(judge.SiteSigns(sites, t.Now), show.Each(plan.Retired(), uptime.RetiredSign)...)
 	result.Sites = uptime.Rows(sites, t.Now)
-	if estate.Find(sites, func(s *uptime.Site) bool { return s.Front.WasAsked() }) == nil {
+	if estate.Find(sites, func(s *uptime.Site) bool { return s.Front.WasAsked() || s.Watched }) == nil && len(plan.Retired()) == 0 {
 		t.NotApplicable("no site could be asked")
 	}
 	return findings

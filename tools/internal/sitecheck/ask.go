@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"net/http"
 	"net/netip"
 	"slices"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"pvelens/tools/history"
 	"pvelens/tools/internal/overtime"
 	"pvelens/tools/internal/probe"
-	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/survey"
 	"pvelens/tools/internal/uptime"
@@ -43,30 +41,31 @@ const (
 // Ask probes some of the plan's sites. If no probe connects, they stay unknown, and cutOff says
 // whether one used to. It notes in s if their state cannot be stored, and then sends no HTTP request.
 func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cutOff bool) {
-	if len(chosen) == 0 {
+	if len(chosen) == 0 && (occasion != Scan || len(p.known.Watchlist) == 0) {
 		return false
 	}
 	p.Restrain(chosen)
 	r := round{Plan: p, memory: newMemory(), occasion: occasion}
 	if s.Source != "" {
-		r.assumeBaseline(chosen)
+		r.memory = p.known
 		return r.run(chosen)
 	}
 	err := errors.New("the profile has no history directory")
-	dir := memoryDir(s)
+	dir := s.History
 	if s.History != "" {
 		var unlock func()
 		longestRound := overtime.Round(s.Profile)
-		if unlock, err = history.Folder(dir).Lock(time.Now().Add(longestRound)); err == nil {
+		if unlock, err = history.Folder(memoryDir(dir)).Lock(time.Now().Add(longestRound)); err == nil {
 			defer unlock()
 		}
 		if err = cmp.Or(err, r.load(dir)); err == nil {
+			r.recoverFromLoss(s)
 			err = r.save(dir) // shows that refusals can be counted
 		}
 	}
 	r.unsaved = err != nil
 	if cutOff = r.run(chosen); err == nil {
-		err = r.save(dir)
+		err = r.saveWithSpare(dir)
 	}
 	if p.s.Ctx.Err() != nil {
 		s.Miss("", ask.Errorf(show.Timeout, "the deadline passed before all sites were checked").WithHint("raise deadline in the profile"))
@@ -85,22 +84,9 @@ type round struct {
 	unsaved  bool
 }
 
-// assumeBaseline makes the routes and services in the baseline of a fixture count as having answered.
-func (r round) assumeBaseline(chosen []*uptime.Site) {
-	for _, site := range chosen {
-		front := site.Front
-		earlier := cmp.Or(r.remembered[front.Host.Subject], &services.Host{})
-		isKnown := slices.ContainsFunc(earlier.Routes, func(route routes.Route) bool { return route.Site == site.Site })
-		if isKnown || front.Request.Name == "" && unitIn(earlier, front.Service.Unit) != nil {
-			for _, e := range site.Endpoints() {
-				r.Endpoints[e.Key()] = uptime.Record{SeenAt: r.s.Now(), WorkedAt: r.s.Judged.Add(-retryAfter), Usual: http.StatusOK}
-			}
-		}
-	}
-}
-
 func (r round) run(chosen []*uptime.Site) (cutOff bool) {
 	r.expire(r.s.Now())
+	r.markWatched(r.memory)
 	var endpoints []*uptime.Endpoint
 	for _, site := range chosen {
 		endpoints = append(endpoints, site.Endpoints()...)
@@ -132,9 +118,17 @@ func (r round) run(chosen []*uptime.Site) (cutOff bool) {
 	}
 	for i, site := range named {
 		r.Names[site.URL()], site.NameFault = r.Names[site.URL()].with(lookups[i], site.Front.Host.Addresses, r.s.Now())
-		site.NameInDoubt = r.Names[site.URL()].Fault != ""
+		site.Lookup = leadOf(lookups[i], site.Front.Host.Addresses)
+	}
+	for _, site := range chosen {
+		name := r.Names[site.URL()]
+		site.NameInDoubt, site.NameWasDirect = name.Fault != "", name.Direct
+		r.judgeAbsence(site)
 	}
 	r.noteStarts(chosen)
+	if r.occasion == Scan {
+		r.updateWatchlist(chosen)
+	}
 	return false
 }
 
@@ -167,14 +161,14 @@ func (r round) send(endpoints []*uptime.Endpoint) {
 	}
 	for _, e := range show.Only(endpoints, func(e *uptime.Endpoint) bool { return e.Skip == "" }) {
 		twin := asked[e.Key()]
-		e.Request, e.Result, e.Limit, e.Past = twin.Request, twin.Result, twin.Limit, twin.Past
+		e.Request, e.Result, e.Limit, e.Postponed, e.Past = twin.Request, twin.Result, twin.Limit, twin.Postponed, twin.Past
 		if twin.Past.Unconfirmed {
 			r.Endpoints[e.Key()] = twin.Past
 		}
 		if e.Result.OtherDevice {
 			e.Skip, r.OtherDevices[e.Request.Address.Addr()] = otherDevice, r.s.Now()
 		} else if e.Result.Outcome == probe.NotSent {
-			e.Skip = show.CleanError(cmp.Or(e.Result.Err, errors.New("a failure could not be confirmed")).Error())
+			e.Skip, e.Postponed = show.CleanError(cmp.Or(e.Result.Err, errors.New("a failure could not be confirmed")).Error()), true
 		}
 	}
 }
@@ -182,7 +176,7 @@ func (r round) send(endpoints []*uptime.Endpoint) {
 // recall gives an endpoint its record, and the limits that follow from it.
 func (r round) recall(e *uptime.Endpoint) {
 	e.Past = r.Endpoints[e.Key()]
-	isDue := r.s.Now().Sub(e.Past.AskedAt).Abs() >= retryAfter || r.occasion == Diagnosis && e.Past.LastFailed()
+	isDue := r.s.Now().Sub(e.Past.AskedAt).Abs() >= waitAfter(e.Past) || r.occasion == Diagnosis && e.Past.LastFailed()
 	switch {
 	case e.Closed && !e.Past.Worked():
 		e.Skip = cmp.Or(e.Skip, whyClosed(e))
@@ -192,10 +186,20 @@ func (r round) recall(e *uptime.Endpoint) {
 		e.Skip = "the Proxmox firewall limits who may connect, so it is tried once a day"
 	case e.Limit != "":
 	case r.unsaved:
-		e.Limit = "refusals cannot be counted, so no request is sent"
+		e.Limit, e.Postponed = "refusals cannot be counted, so no request is sent", true
+	case e.Past.IsThrottled() && !isDue:
+		e.Limit, e.Postponed = "it has asked for fewer requests, so the next one waits", true
 	case uptime.IsRefusal(e.Past.Status) && !isDue:
 		e.Limit = "it refuses anonymous requests, so it gets one a day"
 	}
+}
+
+// waitAfter is how long an endpoint that has refused a request gets no other.
+func waitAfter(r uptime.Record) time.Duration {
+	if r.IsThrottled() {
+		return cmp.Or(time.Duration(r.RetryAfterS)*time.Second, refusalWindow)
+	}
+	return retryAfter
 }
 
 // isFiltered reports whether an upstream was tried recently, has never answered, and admits only

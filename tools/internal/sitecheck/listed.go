@@ -25,7 +25,7 @@ func (p *Plan) addListed(listed []routes.Route) {
 			p.listed[r.Host] = listing{r.Port, earlier.Front.Upstream, r.Upstreams[0]}
 			site.Front.Forwards, site.Upstreams = true, []*uptime.Endpoint{earlier.Front}
 		}
-		p.add(site)
+		p.add(site, knownSite{Source: fromProfile, Route: routes.Route{Site: r.Site}})
 	}
 }
 

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/ask"
 	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/uptime"
 )
 
 // A nameRecord says how a host name used to resolve.
@@ -22,13 +24,14 @@ type nameRecord struct {
 // with returns the record after a lookup, and a predicate if the name has stopped leading to the
 // machine with these addresses. A public answer is normal with split DNS or a tunnel.
 func (r nameRecord) with(lookup probe.Lookup, own []netip.Addr, now time.Time) (next nameRecord, fault string) {
-	isDirect := slices.ContainsFunc(lookup.Addresses, func(a netip.Addr) bool { return slices.Contains(own, a) })
-	switch {
-	case lookup.Outcome == probe.Resolved && r.Direct && !isDirect && slices.ContainsFunc(lookup.Addresses, netip.Addr.IsPrivate):
+	switch lead := leadOf(lookup, own); {
+	case lead == uptime.LookupOff:
+		return nameRecord{}, ""
+	case lead == uptime.OtherMachine && r.Direct:
 		r.Failed, r.Fault = false, "resolves to "+lookup.Addresses[0].String()+", which is not its server"
 		return r, r.Fault
 	case lookup.Outcome == probe.Resolved:
-		return nameRecord{ResolvedAt: now, Direct: isDirect}, ""
+		return nameRecord{ResolvedAt: now, Direct: sharesAddress(lookup.Addresses, own)}, ""
 	case lookup.Outcome == probe.NotLookedUp, r.ResolvedAt.IsZero():
 		return r, ""
 	case lookup.Outcome == probe.NoSuchName, r.Failed:
@@ -36,6 +39,30 @@ func (r nameRecord) with(lookup probe.Lookup, own []netip.Addr, now time.Time) (
 	}
 	r.Failed = true
 	return r, r.Fault
+}
+
+// leadOf says where a name leads, for the machine with these addresses.
+func leadOf(lookup probe.Lookup, own []netip.Addr) uptime.Lookup {
+	switch {
+	case lookup.Forbidden:
+		return uptime.LookupOff
+	case lookup.Outcome != probe.Resolved:
+		return uptime.NoAddress
+	case !sharesAddress(lookup.Addresses, own) && slices.ContainsFunc(lookup.Addresses, netip.Addr.IsPrivate):
+		return uptime.OtherMachine
+	}
+	return uptime.OwnOrPublic
+}
+
+func sharesAddress(a, b []netip.Addr) bool {
+	return slices.ContainsFunc(a, func(address netip.Addr) bool { return slices.Contains(b, address) })
+}
+
+// resolve looks a name up once for all plans of a call.
+func (p *Plan) resolve(name string) []netip.Addr {
+	type key struct{ name string }
+	found, _ := ask.Once(p.s, key{name}, func() ([]netip.Addr, error) { return p.s.LookUp(name).Addresses, nil })
+	return found
 }
 
 // confirmed looks a name up, and again if the resolver's answer would be a new fault.

@@ -13,6 +13,14 @@ import (
 	"pvelens/tools/show"
 )
 
+// Any request may be refused, so an address has at most three in progress, less its recent refusals. Once
+// it has served one, or after two seconds, a request that takes over slowAfter no longer holds up the others:
+//
+//   - That of a new site behind a proxy is closed if another new site waits, and repeated after the rest.
+//   - That of a site that used to succeed stays open without counting. A slow refusal, or the third,
+//     closes those beyond the limit.
+//   - Any other keeps its turn.
+
 // A rank orders the endpoints of an address by how likely they are to hold up the others.
 type rank int
 
@@ -78,12 +86,14 @@ func (p pacer) run(endpoints []*uptime.Endpoint) {
 		var t *turn
 		if e.Limit == "" {
 			t, e.Limit = p.take(most, policyOf(e), deadline)
+			e.Postponed = t == nil
 		}
 		running.Go(func() {
 			for p.ask(e, t) {
 				<-allBegun
 				e.Past.Slow = true
 				t, e.Limit = p.take(most, keepsTurn, deadline)
+				e.Postponed = t == nil
 			}
 		})
 	}
@@ -121,7 +131,7 @@ func (p pacer) ask(e *uptime.Endpoint, t *turn) (wasClosed bool) {
 	}()
 	select {
 	case <-done:
-		if e.Result = first; !past.Rejects(first) {
+		if e.Result = first; !past.Rejects(first) || first.RetryAfter > confirmAfter {
 			return wasClosed
 		}
 		time.Sleep(p.pause)

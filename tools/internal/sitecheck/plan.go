@@ -4,6 +4,7 @@ package sitecheck
 
 import (
 	"cmp"
+	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
@@ -21,10 +22,13 @@ import (
 	"pvelens/tools/show"
 )
 
-// A Plan holds the sites of some hosts. Making one sends no probe.
+// A Plan holds the sites of some hosts. Making one connects to none of them. It looks a name up only if
+// two proxies have it.
 type Plan struct {
 	// Sites includes those that others cover.
 	Sites []*uptime.Site
+	// Surplus counts the routes that were left out, by the subject of their machine.
+	Surplus map[string]int
 
 	s                 *ask.Session
 	inv               *ask.Inventory
@@ -32,10 +36,18 @@ type Plan struct {
 	hosts, remembered map[string]*services.Host // by subject
 	byURL             map[string]*uptime.Site
 	listed            map[string]listing // by host name
+	// known is the memory as it was when the plan was made, and found what the plan would store in it.
+	known *memory
+	found map[*uptime.Site]knownSite
+	added []placedRoute // since the last scan
+	// withdrawn lists the URLs of known sites that their owner has removed, renamed or moved.
+	withdrawn []string
+	// retired is set by a scan; see [Plan.Retired].
+	retired []string
 }
 
-// mostSites limits the routes of one machine that become sites.
-const mostSites = 500
+// MostSites limits the routes of one machine that become sites.
+const MostSites = 500
 
 // New reads the routes of the hosts, which should be all of the profile's. inv may be nil.
 func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
@@ -46,19 +58,27 @@ func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
 	hosts = sites.Survey(reading, inv, hosts, remembered)
 	subject := func(h *services.Host) string { return h.Subject }
 	p := &Plan{
-		s: s, inv: inv, all: hosts, byURL: map[string]*uptime.Site{}, listed: map[string]listing{},
+		Surplus: map[string]int{},
+		s:       s, inv: inv, all: hosts, byURL: map[string]*uptime.Site{}, listed: map[string]listing{},
 		hosts: estate.Index(hosts, subject), remembered: estate.Index(remembered, subject),
+		known: knownMemory(s), found: map[*uptime.Site]knownSite{},
 	}
 	p.addListed(sites.Listed(s, hosts))
-	for i, h := range hosts {
-		named := show.Only(h.Routes, routes.Route.IsNamed)
-		for _, r := range named[:min(len(named), mostSites)] {
-			p.addRoute(&hosts[i], r)
-		}
+	for i := range hosts {
+		p.restoreLinks(&hosts[i])
+	}
+	missing := p.restoreRoutes()
+	for i := range hosts {
+		p.addRoutes(&hosts[i])
 	}
 	for i := range hosts {
 		p.addPrograms(&hosts[i])
 	}
+	p.addMissing(missing)
+	if s.Source != "" {
+		p.assumeBaseline(p.known, http.StatusOK)
+	}
+	p.markWatched(p.known)
 	p.markCovered()
 	slices.SortStableFunc(p.Sites, func(a, b *uptime.Site) int {
 		return cmp.Or(estate.BoolInt(a.Front.Request.Name == "")-estate.BoolInt(b.Front.Request.Name == ""), cmp.Compare(a.Label(), b.Label()))
@@ -71,15 +91,15 @@ func (p *Plan) Distinct() []*uptime.Site {
 	return show.Only(p.Sites, func(s *uptime.Site) bool { return !s.Covered })
 }
 
-// add keeps one site for each URL. Of two proxies, it prefers one that runs, and then the outer one.
-func (p *Plan) add(site *uptime.Site) {
-	earlier := p.byURL[site.URL()]
-	leadsToEarlier := func(u *uptime.Endpoint) bool { return socketOf(u) == socketOf(earlier.Front) }
-	switch {
+// add keeps one site for each URL.
+func (p *Plan) add(site *uptime.Site, found knownSite) {
+	found.Machine, found.Who = site.Front.Host.Subject, site.Front.Host.Who
+	p.found[site] = found
+	switch earlier := p.byURL[site.URL()]; {
 	case earlier == nil:
 		p.byURL[site.URL()], p.Sites = site, append(p.Sites, site)
-	case earlier.Front.IsOff() && !site.Front.IsOff(), slices.ContainsFunc(site.Upstreams, leadsToEarlier):
-		*earlier = *site
+	case p.prefers(site, earlier):
+		*earlier, p.found[earlier] = *site, found
 	}
 }
 
@@ -112,9 +132,23 @@ func (p *Plan) markCovered() {
 	}
 }
 
+// addRoutes puts the watched sites first, so that new ones cannot displace them.
+func (p *Plan) addRoutes(h *services.Host) {
+	named := show.Only(h.Routes, routes.Route.IsNamed)
+	if len(named) > MostSites {
+		isNew := func(r routes.Route) int { return estate.BoolInt(!p.known.Watchlist[r.URL()].Watched) }
+		slices.SortStableFunc(named, func(a, b routes.Route) int { return isNew(a) - isNew(b) })
+		p.Surplus[h.Subject], named = len(named)-MostSites, named[:MostSites]
+	}
+	for _, r := range named {
+		p.addRoute(h, r)
+	}
+}
+
 // addRoute leaves out a path that has no service of its own.
 func (p *Plan) addRoute(h *services.Host, r routes.Route) {
 	site := &uptime.Site{Site: r.Site, Front: p.endpoint(h, r.Proxy, r.Port, r.Scheme, r.Host)}
+	found := knownSite{Source: fromRoute, Route: r, Partial: h.Unread[services.RoutesPart] != "" && !r.Remembered}
 	if front := site.Front; belongsToAnother(front) {
 		front.Skip, front.Closed = "its proxy does not publish that port", true
 		if front.Service.State == services.Running {
@@ -123,7 +157,7 @@ func (p *Plan) addRoute(h *services.Host, r routes.Route) {
 	}
 	if r.Path == "/" {
 		site.Upstreams = p.behind(site.Front)
-		p.add(site)
+		p.add(site, found)
 		return
 	}
 	atRoot := p.behind(site.Front)
@@ -135,7 +169,7 @@ func (p *Plan) addRoute(h *services.Host, r routes.Route) {
 	}
 	if len(site.Upstreams) > 0 {
 		site.Front.Path, site.Front.Limit = r.Path, "no path is ever requested"
-		p.add(site)
+		p.add(site, found)
 	}
 }
 
@@ -173,7 +207,8 @@ func (p *Plan) addPrograms(h *services.Host) {
 			}
 			if address := front.Request.Address; address.IsValid() {
 				host := address.String()[:strings.LastIndexByte(address.String(), ':')]
-				p.add(&uptime.Site{Site: routes.Site{Scheme: scheme, Host: host, Port: port.Number, Path: "/"}, Front: front, Upstreams: p.behind(front)})
+				at := routes.Site{Scheme: scheme, Host: host, Port: port.Number, Path: "/"}
+				p.add(&uptime.Site{Site: at, Front: front, Upstreams: p.behind(front)}, knownSite{Source: fromProgram, Route: routes.Route{Site: at, Proxy: s.Unit}})
 			}
 		}
 	}
@@ -208,10 +243,14 @@ func routesOf(e *uptime.Endpoint) []routes.Route {
 func (p *Plan) upstream(u routes.Upstream, name string) *uptime.Endpoint {
 	h := p.hosts[u.Subject]
 	if h == nil {
-		return &uptime.Endpoint{
+		e := &uptime.Endpoint{
 			Host: &services.Host{}, Service: services.Service{Name: u.String()}, Skip: show.ID(u.Host) + " is no known machine",
 			Request: probe.Request{Address: netip.AddrPortFrom(u.Address(), u.Port), Name: name}, Upstream: u,
 		}
+		if e.Removed = p.isDeleted(u.Subject); e.Removed {
+			e.Host.Who = show.ID(strings.Replace(u.Subject, "guest/", "guest ", 1))
+		}
+		return e
 	}
 	var published uint16
 	if u.Internal {
@@ -252,6 +291,7 @@ func (p *Plan) endpoint(h *services.Host, unit string, number uint16, scheme rou
 		Host: h, Service: p.service(h, cmp.Or(unit, holder.Unit)), Closed: port.Number == 0 && h.Has(services.PortsPart),
 		Request: probe.Request{Machine: h.Subject, Address: netip.AddrPortFrom(p.addressOf(h, port), number), Name: name, TLS: scheme == routes.HTTPS},
 	}
+	e.Removed = e.Service.State == services.Stopped && unitIn(h, e.Service.Unit) == nil
 	e.Forwards = slices.ContainsFunc(rootRoutes(e), func(r routes.Route) bool { return r.Action != routes.Serve })
 	switch {
 	case h.State != services.Running:
@@ -320,7 +360,7 @@ func (p *Plan) service(h *services.Host, unit string) services.Service {
 	name, isUnit := strings.CutSuffix(unit, ".service")
 	kind := show.Either(isUnit || unit == "", services.Systemd, services.Docker)
 	s := estate.ValueOr(p.recalled(h, unit), services.Service{Name: name, Unit: unit, Kind: kind, State: services.Unknown})
-	if slices.Contains(h.Runtimes, s.Kind) {
+	if slices.Contains(h.Runtimes, s.Kind) && h.Has(services.ContainersPart) {
 		s.State = services.Stopped
 	}
 	return s

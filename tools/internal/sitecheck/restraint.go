@@ -2,7 +2,6 @@ package sitecheck
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -22,22 +21,29 @@ const (
 	mostOnPath = 64
 )
 
-// Restrain decides what each endpoint of the sites may be sent. It sends no probe.
+// Restrain decides what each endpoint of the sites may be sent. It connects to none of them.
 func (p *Plan) Restrain(chosen []*uptime.Site) {
+	shielded := p.behindExcludedSites()
 	ask.Parallel(chosen, func(_ int, site *uptime.Site) {
-		isOff := site.Rests((*uptime.Endpoint).IsOff)
+		// A watched site is asked although its container is off, because its proxy may know better.
+		isOff := site.Rests((*uptime.Endpoint).GuestIsOff) || !site.Watched && site.Rests((*uptime.Endpoint).IsOff)
 		for _, e := range site.Endpoints() {
-			path := p.PathFrom(e)
-			if e == site.Front && e.Path == "" {
-				path = append(path, site.Upstreams...) // the profile may list one that no route shows
-			}
-			for _, reached := range path {
+			for _, reached := range p.reachedThrough(site, e) {
 				e.Limit = cmp.Or(e.Limit, p.harmTo(reached))
 				if p.isExcluded(reached) || p.isExcluded(site.Front) {
-					e.Skip = "it is in probe_exclude"
+					e.Skip = isExcluded
+				} else if slices.ContainsFunc(p.candidatesFor(reached), p.isExcluded) {
+					e.Limit = mayBeExcluded
 				}
 			}
-			if isOff || e.IsOff() {
+			if limit := shielded[socketOf(e)]; e == site.Front && e.Request.Name == "" && limit != "" {
+				e.Skip, e.Limit = cmp.Or(show.If(limit == isExcluded, limit), e.Skip), limit
+			}
+			switch {
+			case e.Skip == isExcluded:
+			case site.Unrouted: // the proxy's default server would answer, which may be any of its sites
+				e.Skip = "its proxy has no route for it"
+			case isOff, e.IsOff():
 				e.Skip = "its guest or container is not running"
 			}
 			if e.Skip != "" {
@@ -50,11 +56,16 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 	})
 }
 
-// isExcluded also tries the name by which a proxy knows the endpoint.
-func (p *Plan) isExcluded(e *uptime.Endpoint) bool {
-	u, alias := e.Upstream, e.Request
-	alias.Name, alias.Address = strings.TrimSuffix(u.Host, "."), netip.AddrPortFrom(u.Address(), u.Port)
-	return p.s.ProbeExcluded(p.inv, e.Request) || u.Host != "" && p.s.ProbeExcluded(p.inv, alias)
+// reachedThrough returns an endpoint of a site, and all that a request to it may reach.
+func (p *Plan) reachedThrough(site *uptime.Site, e *uptime.Endpoint) []*uptime.Endpoint {
+	path := p.PathFrom(e)
+	if e != site.Front || e.Path != "" {
+		return path
+	}
+	if len(site.Upstreams) == 0 && e.Forwards {
+		return append(path, p.upstreamsOf(p.known.Watchlist[site.URL()])...) // its route is no longer understood
+	}
+	return append(path, site.Upstreams...) // the profile may list one that no route shows
 }
 
 // PathFrom returns an endpoint, and all that a request to it may reach.
@@ -68,18 +79,21 @@ func (p *Plan) PathFrom(e *uptime.Endpoint) []*uptime.Endpoint {
 
 // harmTo says why no request may reach an endpoint, or returns "".
 func (p *Plan) harmTo(e *uptime.Endpoint) string {
-	// Which containers and routes Sablier manages is not read.
-	hasSablier := slices.ContainsFunc(e.Host.Services, func(s services.Service) bool { return s.IsOneOf("sablier") })
 	switch {
 	case e.Service.IsOneOf("*transmission*"), strings.Contains(e.Request.Name, "transmission"), strings.Contains(e.Upstream.Host, "transmission"),
 		(e.Request.Address.Port() == transmissionPort || e.Upstream.Port == transmissionPort) && !e.Service.IsOneOf("authelia"):
 		return "Transmission counts requests as failed logins"
-	case hasSablier:
+	case hasSablier(e.Host):
 		return onDemand
 	case p.maySleep(e.Host):
 		return "a request could wake a disk"
 	}
 	return e.Limit
+}
+
+// hasSablier reports whether a machine starts containers on demand. Which ones is not read.
+func hasSablier(h *services.Host) bool {
+	return slices.ContainsFunc(h.Services, func(s services.Service) bool { return s.IsOneOf("sablier") })
 }
 
 // maySleep reports whether a guest may use a disk that is in standby or about to be. Data apart from

@@ -30,8 +30,12 @@ type Endpoint struct {
 	Forwards bool
 	// Closed is set if the machine's ports were read, and nothing listens on this one.
 	Closed bool
+	// Removed is set if its container or its guest no longer exists.
+	Removed bool
 	// Skip says why nothing is sent, and Limit why no HTTP request is.
 	Skip, Limit string
+	// Postponed is set if Skip or Limit applies only for now, so that a later scan sends the request.
+	Postponed bool
 
 	Result probe.Result
 	// Past includes Result.
@@ -48,6 +52,8 @@ type Record struct {
 	AskedAt time.Time     `json:"asked_at,omitzero"`
 	Outcome probe.Outcome `json:"outcome,omitempty"`
 	Status  int           `json:"status,omitempty"`
+	// RetryAfterS is how long that response asked its client to wait.
+	RetryAfterS int `json:"retry_after_s,omitempty"`
 	// Unconfirmed is set if a later request was refused, and could not be repeated.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Slow is set if a later request was closed before its response, to give others a turn.
@@ -76,6 +82,12 @@ func IsRefusal(status int) bool {
 	return status == unauthorized || status == forbidden || status == tooManyRequests
 }
 
+// IsThrottled reports whether the last request was refused for its rate, and not because a login is missing.
+func (r Record) IsThrottled() bool { return r.Status == tooManyRequests }
+
+// Succeeded reports whether the endpoint usually returns a page or a redirect.
+func (r Record) Succeeded() bool { return r.Usual != 0 && r.Usual < firstClientError }
+
 // Worked reports whether the endpoint has ever answered.
 func (r Record) Worked() bool { return !r.WorkedAt.IsZero() }
 
@@ -92,7 +104,7 @@ func (r Record) Rejects(result probe.Result) bool {
 	case status < firstClientError, status == unauthorized && r.SeenAt.Sub(r.WorkedAt) >= 24*time.Hour:
 		return false
 	}
-	return r.Usual != 0 && r.Usual < firstClientError
+	return r.Succeeded()
 }
 
 // LastFailed reports whether the last HTTP request failed, which a handshake cannot disprove.
@@ -109,6 +121,7 @@ func (r Record) With(request probe.Request, result probe.Result, now time.Time) 
 	}
 	if !request.HandshakeOnly {
 		r.AskedAt, r.Outcome, r.Status, r.Unconfirmed, r.Slow = now, result.Outcome, result.Status, false, false
+		r.RetryAfterS = int(result.RetryAfter.Seconds())
 	}
 	if !r.Rejects(result) && !r.LastFailed() && !r.Slow {
 		r.WorkedAt, r.Usual = now, r.Status
@@ -201,11 +214,19 @@ func (e *Endpoint) IsShielded() bool {
 	return !e.Closed && (e.Result.Outcome == probe.Unreachable || e.Result.Outcome == probe.Refused)
 }
 
-// IsOff reports whether its guest or container is stopped, which may be intended.
+// IsOff reports whether its guest or container is stopped or removed, which may be intended.
 func (e *Endpoint) IsOff() bool {
-	return e.Host.State == services.Stopped || e.Host.State == services.Paused ||
-		e.Service.State == services.Stopped || e.Service.State == services.Paused
+	return e.Removed || e.GuestIsOff() || e.Service.State == services.Stopped || e.Service.State == services.Paused
 }
+
+// GuestIsOff reports whether its machine is stopped or paused.
+func (e *Endpoint) GuestIsOff() bool {
+	return e.Host.State == services.Stopped || e.Host.State == services.Paused
+}
+
+// IsAbsent reports whether the machine's own data shows that nothing is there to answer, and no probe
+// contradicts that.
+func (e *Endpoint) IsAbsent() bool { return (e.Closed || e.IsOff()) && !e.Works() }
 
 var predicates = map[probe.Outcome]string{
 	probe.NotSent:     "was not asked",

@@ -63,7 +63,7 @@ func (s *Site) note() string {
 		if s.dropsThisClient() {
 			return "its proxy closes the connection, as for a client that it does not admit; " + s.UpstreamNote()
 		}
-		return cmp.Or(s.Front.Skip, show.Join("; ", show.Either(s.Front.Past.Slow, "it did not respond at once", "its last request failed"), s.Front.Limit))
+		return cmp.Or(s.Unwatched, s.Front.Skip, show.Join("; ", show.Either(s.Front.Past.Slow, "it did not respond at once", "its last request failed"), s.Front.Limit))
 	case Reachable:
 		return show.Join("; ", s.Predicate(), s.Front.Limit, cmp.Or(s.UpstreamNote(), show.If(len(s.Upstreams) > 0 || s.Front.Forwards, "upstream unknown")))
 	}

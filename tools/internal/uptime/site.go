@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/internal/probe"
 	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
 
@@ -24,15 +25,40 @@ type Site struct {
 	NameFault string
 	// NameInDoubt is set until a lookup disproves an earlier fault.
 	NameInDoubt bool
-	// Stranded is set if a check has found that its guest or service should run, and does not.
+	// Lookup is what this scan found for its host name.
+	Lookup Lookup
+	// NameWasDirect is set if that name used to lead to the machine of its front.
+	NameWasDirect bool
+	// Watched is set from the first time that it works until its owner retires it.
+	Watched bool
+	// Unrouted is set if its proxy was read, and no longer has a route for it.
+	Unrouted bool
+	// Unwatched says why a watched site can no longer be asked.
+	Unwatched string
+	// Stranded is set if its route, guest or service should be there, and is not.
 	Stranded bool
-	// Excuse names the routine work or the accepted finding that interrupts it.
+	// Excuse names the routine work, the accepted finding or the owner's shutdown that interrupts it.
 	Excuse string
 	// Starting is a clause about the service that it waits for, if that has only just started.
 	Starting string
 	// Cause is a clause that says why it is down, if that is known.
 	Cause string
 }
+
+// A Lookup says where a host name leads.
+type Lookup int
+
+// The values of [Lookup].
+const (
+	// NoAddress also stands for a name that was not looked up this time.
+	NoAddress Lookup = iota
+	// LookupOff is for a name that the profile does not allow to be looked up.
+	LookupOff
+	// OtherMachine is a private address that is not the front's.
+	OtherMachine
+	// OwnOrPublic is an address of the front, or a public one, as with a tunnel.
+	OwnOrPublic
+)
 
 // A State is the verdict on a site.
 type State string
@@ -43,7 +69,7 @@ const (
 	// NeverUp fails, and no probe has seen it work.
 	NeverUp State = "never_up"
 	Unknown State = "unknown"
-	// Off has a guest or container that was stopped, or is interrupted by routine work.
+	// Off has a guest that its owner has stopped, is interrupted by routine work, or is stopped and not watched.
 	Off State = "off"
 	// Reachable accepts connections or asks for a login. The application behind it is unknown.
 	Reachable State = "reachable"
@@ -69,6 +95,43 @@ func (s *Site) allUpstreams(test func(*Endpoint) bool) bool {
 	return len(s.Upstreams) > 0 && len(show.Only(s.Upstreams, test)) == len(s.Upstreams)
 }
 
+// Own returns the endpoints of the application itself: its upstreams on known machines, or else its front.
+func (s *Site) Own() []*Endpoint {
+	if known := show.Only(s.Upstreams, func(u *Endpoint) bool { return u.Host.Subject != "" || u.Removed }); len(known) > 0 {
+		return known
+	}
+	return []*Endpoint{s.Front}
+}
+
+// IsHalted reports whether a part that the site needs is absent, so that no response can come from its
+// application.
+func (s *Site) IsHalted() bool {
+	return s.Unrouted || !s.Front.Serves() && s.Rests((*Endpoint).IsAbsent)
+}
+
+// Absence is a clause about the route, container or guest that was removed or stopped, or "".
+func (s *Site) Absence() string {
+	absent := s.Front
+	switch {
+	case s.Front.IsOff():
+	case s.allUpstreams((*Endpoint).IsOff):
+		absent = s.Upstreams[0]
+	case s.Unrouted:
+		return s.Front.String() + " no longer has a route for it"
+	default:
+		return ""
+	}
+	switch {
+	case absent.Removed && absent.Host.State == services.Running:
+		return "container " + absent.String() + " was removed"
+	case absent.Removed:
+		return absent.Host.Who + " no longer exists"
+	case absent.GuestIsOff():
+		return absent.Host.Who + " is " + string(absent.Host.State)
+	}
+	return absent.String() + " is " + string(absent.Service.State)
+}
+
 // failing returns the endpoint that shows a failure, or nil. An upstream may admit only its proxy,
 // so only a failure that the proxy would share counts.
 func (s *Site) failing() *Endpoint {
@@ -91,14 +154,14 @@ func (s *Site) State() State {
 		return e.Works() && e.Result.Outcome == probe.Answered && !IsRefusal(e.Result.Status) && !e.mayBeLogin()
 	}
 	switch failing := s.failing(); {
-	case s.Starting != "":
+	case s.Excuse != "", s.Starting != "":
 		return Off
 	case s.Stranded:
 		return Down
-	case s.Excuse != "", s.Rests((*Endpoint).IsOff):
+	case s.IsHalted() && s.Rests((*Endpoint).IsOff):
 		return Off
 	case failing != nil:
-		return show.Either(failing.Past.Lost(failing.Latest()), Down, NeverUp)
+		return show.Either(failing.Past.Lost(failing.Latest()) || s.Watched && failing.Fails(), Down, NeverUp)
 	case !s.Front.Works():
 		return Unknown
 	case s.NameFault != "":
@@ -113,7 +176,7 @@ func (s *Site) State() State {
 // Answers reports whether an earlier outage is certainly over.
 func (s *Site) Answers() bool {
 	inDoubt := func(u *Endpoint) bool { return u.Closed || u.Past.Worked() && !u.Works() }
-	return (s.State() == Up || s.State() == Reachable) && !s.NameInDoubt && (s.Front.Serves() || !s.allUpstreams(inDoubt))
+	return (s.State() == Up || s.State() == Reachable) && !s.NameInDoubt && !s.IsHalted() && (s.Front.Serves() || !s.allUpstreams(inDoubt))
 }
 
 // FailsByName reports whether only the name lookup fails.

@@ -1,0 +1,64 @@
+package uptime
+
+import "time"
+
+const (
+	// A site flaps from its third outage on, if each began within flapWindow of the last recovery.
+	flapsFrom  = 3
+	flapWindow = 6 * time.Hour
+	// Its alert then waits for steadyScans good scans in a row. That number doubles with each further
+	// alert, but need not be exceeded after steadyFor.
+	steadyScans = 4
+	steadyFor   = time.Hour
+)
+
+// An Outage is what a stored alert remembers about its sites.
+type Outage struct {
+	// Sites holds the URLs that were down in the item of a finding that is not itself about a site.
+	Sites []string `json:"sites,omitempty"`
+	// Number counts the site's recent alerts, including this one.
+	Number int `json:"number,omitempty"`
+	// GoodScans counts the scans in a row since GoodSince in which the site has answered.
+	GoodScans int       `json:"good_scans,omitempty"`
+	GoodSince time.Time `json:"good_since,omitzero"`
+	// LastedS is set once it is over.
+	LastedS int64 `json:"lasted_s,omitempty"`
+}
+
+// Flaps reports whether its site keeps failing and recovering. o may be nil.
+func (o *Outage) Flaps() bool { return o != nil && o.Number >= flapsFrom }
+
+// Lasted is 0 unless the outage is over. o may be nil.
+func (o *Outage) Lasted() time.Duration {
+	if o == nil {
+		return 0
+	}
+	return time.Duration(o.LastedS) * time.Second
+}
+
+// IsSteady reports whether a site that answers has done so for long enough to end its alert.
+func (o *Outage) IsSteady(now time.Time) bool {
+	const mostDoublings = 8
+	if !o.Flaps() {
+		return true
+	}
+	needed := steadyScans << min(o.Number-flapsFrom, mostDoublings)
+	return o.GoodScans >= needed || o.GoodScans >= steadyScans && now.Sub(o.GoodSince) >= steadyFor
+}
+
+// An Ending is that of an alert about a site. One that has not recovered was withdrawn without a message.
+type Ending struct {
+	Code      string    `json:"code"`
+	URL       string    `json:"url"`
+	At        time.Time `json:"at"`
+	Recovered bool      `json:"recovered,omitempty"`
+	Number    int       `json:"number,omitempty"`
+	LastedS   int64     `json:"lasted_s,omitempty"`
+	// IsNew is set in the scan that ends the alert.
+	IsNew bool `json:"-"`
+}
+
+// IsRecentRecovery reports whether another outage now would count towards flapping.
+func (e Ending) IsRecentRecovery(now time.Time) bool {
+	return e.Recovered && now.Sub(e.At).Abs() < flapWindow
+}

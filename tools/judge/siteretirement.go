@@ -1,0 +1,28 @@
+package judge
+
+import (
+	"slices"
+
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/show"
+)
+
+// mayBeIntended marks a site that lacks its route, container or guest. That is what a failed update
+// leaves behind, and also what its owner does to get rid of it.
+func (f *Finding) mayBeIntended() {
+	f.Evidence = append(f.Evidence, fact(uptime.RetirableEvidence, "yes"))
+	f.remedy(*retirement([]Finding{*f}))
+}
+
+func (f Finding) isRetirable() bool {
+	return slices.ContainsFunc(f.Evidence, func(e Evidence) bool { return e.Name == uptime.RetirableEvidence })
+}
+
+// retirement returns the remedy for such sites.
+func retirement(sites []Finding) *Remedy {
+	selectors := show.Each(sites, func(f Finding) string { return f.Code + ":" + uptime.LabelOf(f.Key) })
+	return Judge{}.resolve(sites[0].Subject, Remedy{
+		Advice:   "Restore or start what is missing. If this is intended, retire " + show.Either(len(sites) == 1, "the site.", "the sites."),
+		Commands: []Command{pvelens(append([]string{"accept"}, selectors...)...)},
+	})
+}
