@@ -27,7 +27,7 @@ import (
 // scan, and one whose value is still near its threshold for keepFiringFor.
 //
 // A finding counts as checked only if the scan also has the evidence that raised it. One that work
-// in progress explains counts as not checked.
+// in progress explains counts as not checked. sitealerts.go has the rules for sites.
 type State string
 
 const (
@@ -80,25 +80,39 @@ func (l *Look) After(before *Look) *Look {
 	for _, was := range known {
 		was.Outdated = was.Outdated || before.Rules != l.Rules
 	}
-	next.Findings = make([]Finding, 0, len(l.Findings))
+	next.Findings, next.Endings = l.siteAlerts(known, before)
+	held := heldByOutages(known, next.Findings, next.Endings)
+	next.Findings = slices.Grow(next.Findings, len(l.Findings))
 	for _, f := range l.Findings {
-		if was := known[l.key(&f)]; f.During == "" && !l.seemsChanged(&f, was) {
+		key := l.key(&f)
+		switch was := known[key]; {
+		case f.isAboutSite():
+		case f.During == "" && !l.seemsChanged(&f, was) && !(held[key] == untilBack && f.isMilderThan(was)):
 			next.Findings = append(next.Findings, l.found(f, was, before))
-		} else if was != nil {
+		case was != nil:
 			next.Findings = append(next.Findings, suspended(*was))
 		}
 	}
 	fireCorroborated(next.Findings)
+	l.joinOutages(next.Findings, known, held)
 	if before == nil {
 		return &next
 	}
 	next.DeepAt = cmp.Or(l.DeepAt, before.DeepAt)
 	found := l.byKey()
 	for _, key := range slices.Sorted(maps.Keys(known)) {
-		if found[key] != nil {
+		was := *known[key]
+		switch {
+		case found[key] != nil, was.isAboutSite():
 			continue
+		case held[key] == untilBack:
+			was.Missing = true
+			next.Findings = append(next.Findings, was)
+			continue
+		case held[key] == backNow:
+			was.HeldSince = cmp.Or(was.HeldSince, l.At()) // the site is the second witness
 		}
-		if f := l.notFound(*known[key]); f.State != StateResolved {
+		if f := l.notFound(was); f.State != StateResolved {
 			next.Findings = append(next.Findings, f)
 		}
 	}
@@ -152,12 +166,12 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 	if f.Code == judge.RestartingCode {
 		f.Basis = nil // its sources change with every stage
 	}
-	if was != nil && l.doubtsSeverity(&f, was) {
+	if was != nil && !f.isAboutSite() && l.doubtsSeverity(&f, was) {
 		return l.unproven(*was)
 	}
 	f.State = StateFiring
 	starts := was == nil || was.Severity == judge.Info && !was.Unrepaired && f.Severity != judge.Info
-	f.doubted = starts && !f.IsNotice() && l.doubtsNew(&f, before)
+	f.doubted = starts && !f.IsNotice() && !f.isAboutSite() && l.doubtsNew(&f, before)
 	if starts && f.rule().Transient || f.doubted {
 		f.State = StatePending
 	}

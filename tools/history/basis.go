@@ -27,6 +27,8 @@ type basis struct {
 	Gauges int `json:"gauges,omitempty"`
 	// Awaits is [judge.Finding.Awaits]. If it is set, it alone decides about a recovery.
 	Awaits []string `json:"awaits,omitempty"`
+	// Containers is [judge.Finding.Containers].
+	Containers []string `json:"containers,omitempty"`
 }
 
 // Support is what a scan saw of one code and subject, whether or not it found a fault.
@@ -58,7 +60,7 @@ func (l *Look) support(f *Finding) Support {
 
 func (l *Look) basisOf(f *Finding, covered bool) *basis {
 	now := l.support(f)
-	b := &basis{Sources: reply.Answering(now.Reads), Covered: covered, Listed: now.Listed, Awaits: f.Awaits()}
+	b := &basis{Sources: reply.Answering(now.Reads), Covered: covered, Listed: now.Listed, Awaits: f.Awaits(), Containers: f.Containers()}
 	// A percentage has a value for as long as its subject exists. Ages and error counts are
 	// measured only while there is a fault.
 	if f.Threshold != "" && f.rule().Unit == "percent" {

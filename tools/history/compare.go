@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -28,10 +29,13 @@ type Piece struct {
 
 // Sentence says whom the news is about, and what is or was wrong.
 func (p Piece) Sentence() string {
+	if p.What == Resolved && uptime.IsOutage(p.Code, p.Key) {
+		return uptime.Recovery([]string{p.Key}, p.Code, p.Outage.Lasted())
+	}
 	if p.What == Resolved {
 		return p.Name + ", was: " + show.Sentence(cmp.Or(p.Summary, p.Message))
 	}
-	return judge.Need{Who: p.Name, What: p.Message}.Sentence()
+	return show.Join(" ", judge.Need{Who: p.Name, What: p.Message}.Sentence(), show.If(p.Outage.Flaps(), uptime.Flapping))
 }
 
 // Needs are the news of these kinds, as the status shows what needs a person: one trouble
@@ -81,7 +85,13 @@ func News(before, now *Look, least judge.Severity) []Piece {
 	}
 	for k, f := range was {
 		sameRules := before.Rules == now.Rules && !f.Outdated
-		if is[k] == nil && counts(f) && sameRules && (f.Ongoing || !f.rule().Event) && !now.lacks(f.Place) && !now.abandons(f) {
+		switch end := now.endingOf(f); {
+		case is[k] != nil || !counts(f):
+		case end != nil && end.Recovered:
+			f.State, f.Outage = StateResolved, &uptime.Outage{LastedS: end.LastedS}
+			out = append(out, Piece{Resolved, *f})
+		case end != nil, f.isAboutSite() && now.observed != nil: // only a scan of an earlier release has no endings
+		case sameRules && (f.Ongoing || !f.rule().Event) && !now.lacks(f.Place) && !now.lacksContainers(f) && !now.abandons(f):
 			f.State = StateResolved
 			out = append(out, Piece{Resolved, *f})
 		}
@@ -159,6 +169,18 @@ func keysOf(subject string, was, is map[string]string, partly bool) (out []Chang
 func (l *Look) lacks(place string) bool {
 	guest := guestOf(place)
 	return guest != "" && l.Facts[guest] == nil && l.whole(guest)
+}
+
+// lacksContainers reports whether all containers of a finding were removed, which repairs nothing.
+func (l *Look) lacksContainers(f *Finding) bool {
+	if f.Basis == nil || len(f.Basis.Containers) == 0 {
+		return false
+	}
+	machine := cmp.Or(guestOf(f.Place), "host/"+estate.ThingOf(f.Subject).Name)
+	return !slices.ContainsFunc(f.Basis.Containers, func(name string) bool {
+		container := machine + "/container/" + name
+		return l.Facts[container] != nil || !l.whole(container)
+	})
 }
 
 // whole reports whether a subject that the look has no facts of does not exist.

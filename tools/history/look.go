@@ -22,6 +22,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -49,6 +50,8 @@ type Look struct {
 	Answering []reply.Source `json:"answering,omitempty"`
 	// Shutdowns lists the hosts that are expected to stop answering.
 	Shutdowns []Shutdown `json:"shutdowns,omitempty"`
+	// Endings says how the recent alerts about sites have ended.
+	Endings []uptime.Ending `json:"endings,omitempty"`
 
 	observed *Observation
 }
@@ -93,6 +96,8 @@ type Finding struct {
 	Unrepaired bool `json:"unrepaired,omitempty"`
 	// Legacy is set while Key is a word from a version 1 message.
 	Legacy bool `json:"legacy,omitempty"`
+	// Outage is set for an alert about a site, and for a finding that was in the same item.
+	Outage *uptime.Outage `json:"outage,omitempty"`
 
 	doubted bool // it is new, and a source of its checks has just stopped answering
 }
@@ -132,8 +137,11 @@ func Place(cluster, subject string) string {
 	return cluster + "/" + subject
 }
 
-// key is the same for one trouble of one thing in all looks.
+// key is the same for one trouble of one thing in all looks. A site stays the same on another machine.
 func (l *Look) key(f *Finding) string {
+	if f.isAboutSite() {
+		return f.Code + "\x00\x00" + f.Key
+	}
 	return strings.Join([]string{f.Code, l.placeOf(f), f.Key}, "\x00")
 }
 
@@ -177,7 +185,7 @@ func (l *Look) known(before *Look) map[string]*Finding {
 	out := earlier.byKey()
 	maps.DeleteFunc(out, func(_ string, f *Finding) bool {
 		guest := guestOf(f.Place)
-		return another(before.Facts[guest], l.Facts[guest])
+		return !f.isAboutSite() && another(before.Facts[guest], l.Facts[guest])
 	})
 	return out
 }

@@ -1,0 +1,182 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// An alert about a site ends in one of two ways. It is resolved by a scan that has the signs which it
+// awaits, or it is withdrawn without a message, as when the site is retired. The findings that were in its
+// item end with it, so that one outage has one alert and one recovery.
+
+// keepEndings is how long a target that cannot be reached can still learn of a recovery.
+const keepEndings = 30 * 24 * time.Hour
+
+func (f *Finding) isAboutSite() bool { return uptime.IsSiteAlert(f.Code, f.Key) }
+
+func (f *Finding) isMilderThan(was *Finding) bool {
+	return f.Accepted == "" && f.Severity.Rank() > was.Severity.Rank()
+}
+
+func (f *Finding) endedWith(e uptime.Ending) bool { return e.Code == f.Code && e.URL == f.Key }
+
+func (l *Look) endingOf(f *Finding) *uptime.Ending {
+	if l == nil {
+		return nil
+	}
+	return estate.Find(l.Endings, f.endedWith)
+}
+
+// siteAlerts returns the open alerts about sites, and how the recent ones have ended.
+func (l *Look) siteAlerts(known map[string]*Finding, before *Look) (open []Finding, endings []uptime.Ending) {
+	open = []Finding{}
+	found := map[string]bool{}
+	for _, f := range l.Findings {
+		if key := l.key(&f); f.isAboutSite() && !found[key] {
+			found[key] = true
+			open = append(open, l.siteFound(f, known[key], before))
+		}
+	}
+	for _, e := range cmp.Or(before, &Look{}).Endings {
+		if e.IsNew = false; l.At().Sub(e.At).Abs() < keepEndings && !slices.ContainsFunc(open, func(f Finding) bool { return f.endedWith(e) }) {
+			endings = append(endings, e)
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(known)) {
+		if found[key] || !known[key].isAboutSite() {
+			continue
+		}
+		if f, end := l.siteNotFound(*known[key]); end != nil {
+			endings = append(endings, *end)
+		} else {
+			open = append(open, f)
+		}
+	}
+	return open, endings
+}
+
+// siteFound keeps an outage at its worst severity, because a site that fails differently has not improved.
+func (l *Look) siteFound(f Finding, was *Finding, before *Look) Finding {
+	f = l.found(f, was, before)
+	f.Outage = &uptime.Outage{Number: 1}
+	if end := before.endingOf(&f); was == nil && end != nil && end.IsRecentRecovery(l.At()) {
+		f.Outage.Number = end.Number + 1
+	}
+	if was != nil {
+		f.Outage.Number = max(1, estate.ValueOr(was.Outage, uptime.Outage{}).Number)
+		for _, sign := range estate.ValueOr(was.Basis, basis{}).Awaits {
+			f.Basis.Awaits = show.AppendOnce(slices.Clip(f.Basis.Awaits), sign)
+		}
+		if f.Code == uptime.DownCode && f.isMilderThan(was) {
+			f.Severity = was.Severity
+		}
+	}
+	return f
+}
+
+// siteNotFound is the transition of an alert that the scan did not report. It returns how that has ended, if it has.
+func (l *Look) siteNotFound(f Finding) (Finding, *uptime.Ending) {
+	now := l.At()
+	o := estate.ValueOr(f.Outage, uptime.Outage{Number: 1})
+	f.Missing, f.Outage = true, &o
+	end := &uptime.Ending{Code: f.Code, URL: f.Key, At: now, Number: o.Number, IsNew: true}
+	awaited := estate.ValueOr(f.Basis, basis{}).Awaits
+	progress := uptime.ProgressOf(f.Key, awaited, l.support(&f).Present)
+	if len(awaited) == 0 && !l.checked(&f) {
+		progress = uptime.Unlisted
+	}
+	switch {
+	case progress == uptime.Recovered:
+		o.GoodScans, o.GoodSince = o.GoodScans+1, cmp.Or(o.GoodSince, now)
+		if f.State, f.UnprovenSince = StateFiring, (time.Time{}); !o.IsSteady(now) {
+			return f, nil
+		}
+		if since, err := time.Parse(time.RFC3339, f.Since); err == nil {
+			end.LastedS = max(0, int64(o.GoodSince.Sub(since).Seconds()))
+		}
+		end.Recovered = true
+		return f, end
+	case progress == uptime.Withdrawn, progress == uptime.Unlisted && l.abandons(&f), f.Outdated && l.checked(&f):
+		return f, end
+	case progress == uptime.Unproven || !l.checked(&f):
+		f.State, f.UnprovenSince = StateUnknown, time.Time{}
+	default:
+		f = l.unproven(f)
+	}
+	o.GoodScans, o.GoodSince = 0, time.Time{}
+	return f, nil
+}
+
+// A hold says how an outage bears on another finding that was in its item.
+type hold int
+
+const (
+	notHeld hold = iota
+	// untilBack keeps the finding open, since its end would be read as that of the outage.
+	untilBack
+	backNow
+)
+
+// heldByOutages returns the holds of the known findings, by key.
+func heldByOutages(known map[string]*Finding, aboutSites []Finding, endings []uptime.Ending) map[string]hold {
+	sites := map[string]hold{}
+	for _, f := range aboutSites {
+		if uptime.IsOutage(f.Code, f.Key) && f.Accepted == "" {
+			sites[f.Key] = untilBack
+		}
+	}
+	for _, e := range endings {
+		if uptime.IsOutage(e.Code, e.URL) && e.IsNew && e.Recovered && sites[e.URL] == notHeld {
+			sites[e.URL] = backNow
+		}
+	}
+	held := map[string]hold{}
+	for key, f := range known {
+		if f.Outage != nil && f.State != StatePending && !f.Outdated {
+			for _, url := range f.Outage.Sites {
+				held[key] = max(held[key], sites[url])
+			}
+		}
+	}
+	return held
+}
+
+// joinOutages notes the sites of each finding that shares their item. A further symptom of an outage
+// that was announced with its cause stays pending.
+func (l *Look) joinOutages(findings []Finding, known map[string]*Finding, held map[string]hold) {
+	byKey := map[string]*Finding{}
+	for i := range findings {
+		f := &findings[i]
+		key := l.key(f)
+		if byKey[key] = f; held[key] == untilBack {
+			f.Outage = known[key].Outage
+		}
+	}
+	keyOf := func(f judge.Finding) string { return l.key(&Finding{Finding: f}) }
+	wasAnnounced := func(f judge.Finding) bool {
+		was := known[keyOf(f)]
+		return was != nil && was.State != StatePending && was.Severity != judge.Info
+	}
+	isOutage := func(f judge.Finding) bool { return uptime.IsOutage(f.Code, f.Key) }
+	for _, item := range judge.SiteOutages(show.Each(l.Findings, func(f Finding) judge.Finding { return f.Finding })) {
+		cause, sites := item[0], show.Only(item, isOutage)
+		isOld := wasAnnounced(cause) && !slices.ContainsFunc(sites, func(f judge.Finding) bool { return !wasAnnounced(f) })
+		for _, member := range item {
+			f := byKey[keyOf(member)]
+			if f == nil || f.isAboutSite() {
+				continue
+			}
+			f.Outage = &uptime.Outage{Sites: show.Each(sites, func(f judge.Finding) string { return f.Key })}
+			if isOld && !wasAnnounced(member) && estate.MachineOf(member.Subject) == estate.MachineOf(cause.Subject) {
+				f.State = StatePending
+			}
+		}
+	}
+}
