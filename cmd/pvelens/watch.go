@@ -168,7 +168,7 @@ func (a *app) showNews(before, now *history.Look, news []history.Piece) error {
 	s.Width = min(cmp.Or(s.Width, screenWidth), widest)
 	switch {
 	case len(news) > 0:
-		s.say(0, notify.Compose(news, notify.Names).Title+show.If(since != "", " since "+s.Local(since))+".")
+		s.say(0, notify.Compose(news, notify.Codes).Title+show.If(since != "", " since "+s.Local(since))+".")
 		s.needs(history.Needs(show.Only(news, func(p history.Piece) bool { return !p.IsNotice() }), history.New, history.Worse))
 		labels := map[string]string{history.Resolved: "Resolved", history.Better: "Improved"}
 		for _, p := range news {

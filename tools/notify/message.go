@@ -10,6 +10,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -21,7 +22,7 @@ const (
 )
 
 // A Message is all the news of one look, as a phone shows it: Title is one line and holds
-// nothing that a node said, Body the sentences, the worst first. As JSON it is what Apprise
+// nothing that a node said, apart from the host name of a site, Body the sentences, the worst first. As JSON it is what Apprise
 // takes.
 type Message struct {
 	Title string `json:"title"`
@@ -55,21 +56,26 @@ func Compose(news []history.Piece, share string) Message {
 		m.News = append(m.News, item)
 	}
 	var lines, counts []string
-	for _, s := range sections(news) {
+	headline := ""
+	for _, s := range sections(withoutCausesOfRecoveries(news)) {
 		if len(s.needs) == 0 {
 			continue
 		}
+		if len(counts) == 0 && share == Names {
+			headline = s.headline()
+		}
 		m.Type = cmp.Or(m.Type, s.messageType)
 		counts = append(counts, s.count)
-		for _, line := range s.lines(share) {
-			lines = append(lines, s.label+": "+line)
-		}
+		lines = append(lines, s.lines(share)...)
+	}
+	m.Title = strings.Join(counts, ", ")
+	if headline != "" {
+		m.Title = headline + show.If(len(lines) > 1, fmt.Sprintf(" (+%d more)", len(lines)-1))
 	}
 	if more := len(lines) - mostLines; more > 1 {
 		lines = append(lines[:mostLines], fmt.Sprintf("and %d more; run pvelens status", more))
 	}
 	m.Type = cmp.Or(m.Type, "success")
-	m.Title = strings.Join(counts, ", ")
 	m.Body = strings.Join(lines, "\n")
 	return m
 }
@@ -103,22 +109,26 @@ func sections(news []history.Piece) []section {
 	}
 }
 
-// lines has one line per item or, without names, per code.
+// lines has one entry per item or, without names, per code.
 func (s section) lines(share string) []string {
 	if share == Names {
-		return show.Each(s.needs, s.withNames)
+		others := show.Only(s.needs, func(n judge.Need) bool { return !isOutage(n) })
+		return append(s.outageLines(), show.Each(others, func(n judge.Need) string { return s.label + ": " + s.withNames(n) })...)
 	}
 	var codes []string
 	subjects := map[string][]string{}
 	for _, n := range s.needs {
 		for _, f := range n.Members {
-			if f.Code == n.Code || judge.RuleOf(f.Code).Down { // other symptoms add little without names
+			if f.Code == n.Code || judge.RuleOf(f.Code).Down || f.Code == uptime.DownCode { // other symptoms add little without names
 				codes = show.AppendOnce(codes, f.Code)
 				subjects[f.Code] = append(subjects[f.Code], f.Subject)
 			}
 		}
 	}
-	return show.Each(codes, func(code string) string { return s.withoutNames(code, subjects[code]) })
+	slices.SortStableFunc(codes, func(a, b string) int {
+		return estate.BoolInt(b == uptime.DownCode) - estate.BoolInt(a == uptime.DownCode)
+	})
+	return show.Each(codes, func(code string) string { return s.label + ": " + s.withoutNames(code, subjects[code]) })
 }
 
 func (s section) withNames(n judge.Need) string {
@@ -168,7 +178,9 @@ func (s section) withoutNames(code string, subjects []string) string {
 	if s.resolved {
 		return text
 	}
-	return text + ". " + judge.RuleOf(code).Why
+	mayBeIntended := slices.ContainsFunc(s.news, func(p history.Piece) bool { return p.Code == code && isRetirable(p) })
+	flaps := slices.ContainsFunc(s.news, func(p history.Piece) bool { return p.Code == code && p.Outage.Flaps() })
+	return show.Join(" ", text+".", judge.RuleOf(code).Why, show.If(mayBeIntended, retireWithoutNames), show.If(flaps, uptime.Flapping))
 }
 
 // measurement renders a finding's first number with a unit, such as "used 96%", or "".

@@ -153,9 +153,13 @@ func withEndpoint(to url.URL, endpoint string) url.URL {
 }
 
 // chatText joins title and body. A zero-width space after each @ prevents mentions in
-// services that have no option to disable them.
+// services that have no option to disable them. A title is left out if the body starts with the same site.
 func chatText(m Message) string {
-	return strings.ReplaceAll(m.Title+"\n"+m.Body, "@", "@\u200b")
+	text := m.Title + "\n" + m.Body
+	if site, _, _ := strings.Cut(m.Title, " "); strings.Contains(site, ".") && strings.HasPrefix(m.Body, site) {
+		text = m.Body
+	}
+	return strings.ReplaceAll(text, "@", "@\u200b")
 }
 
 // truncate shortens text to at most limit bytes of valid UTF-8.

@@ -1,0 +1,94 @@
+package notify
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/history"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// An item in which a site is down begins with that site instead of a label and a machine, and ends with
+// the next step. Its recovery is one sentence.
+
+const retireWithoutNames = "Its container, route or guest was removed or stopped. If that is intended, pvelens status shows how to retire the site."
+
+func isOutagePiece(p history.Piece) bool { return uptime.IsOutage(p.Code, p.Key) }
+
+func isOutage(n judge.Need) bool { return len(n.Sites) > 0 }
+
+func isRetirable(p history.Piece) bool {
+	return slices.ContainsFunc(p.Evidence, func(e judge.Evidence) bool { return e.Name == uptime.RetirableEvidence })
+}
+
+// withoutCausesOfRecoveries leaves out what has ended together with the outage that it explained.
+func withoutCausesOfRecoveries(news []history.Piece) []history.Piece {
+	isBack := func(url string) bool {
+		return slices.ContainsFunc(news, func(p history.Piece) bool { return p.What == history.Resolved && p.Key == url && isOutagePiece(p) })
+	}
+	wasDown := func(url string) bool {
+		return slices.ContainsFunc(news, func(p history.Piece) bool {
+			return p.What == history.Resolved && p.Key == url && p.Code == uptime.DownCode
+		})
+	}
+	return show.Only(news, func(p history.Piece) bool {
+		if p.What != history.Resolved || p.Outage == nil {
+			return true
+		}
+		return !slices.ContainsFunc(p.Outage.Sites, isBack) && (p.Code != uptime.UnwatchedCode || !wasDown(p.Key))
+	})
+}
+
+// headline names the sites of the section's first item, if it is an outage.
+func (s section) headline() string {
+	outages := show.Only(s.needs, isOutage)
+	if len(outages) == 0 {
+		return ""
+	}
+	sites := outages[0].Sites
+	if s.resolved {
+		sites = show.Each(s.recoveries()[0], func(p history.Piece) string { return p.Key })
+	}
+	name := uptime.LabelOf(sites[0]) + show.If(len(sites) > 1, " and "+show.Many(len(sites)-1, "other site"))
+	switch isDown := slices.ContainsFunc(outages[0].Members, func(f judge.FindingRef) bool { return f.Code == uptime.DownCode }); {
+	case s.resolved:
+		return "Resolved: " + name
+	case isDown:
+		return name + show.Either(len(sites) == 1, " is down", " are down")
+	}
+	return name + " cannot be checked"
+}
+
+// recoveries groups the sites whose outages began together.
+func (s section) recoveries() (groups [][]history.Piece) {
+	for _, group := range show.Groups(show.Only(s.news, isOutagePiece), func(p history.Piece) string { return p.Code + p.Since }) {
+		groups = append(groups, group)
+	}
+	return groups
+}
+
+func (s section) outageLines() []string {
+	if s.resolved {
+		return show.Each(s.recoveries(), func(group []history.Piece) string {
+			return uptime.Recovery(show.Each(group, func(p history.Piece) string { return p.Key }), group[0].Code, group[0].Outage.Lasted())
+		})
+	}
+	return show.Each(show.Only(s.needs, isOutage), func(n judge.Need) string {
+		flaps := func(p history.Piece) bool { return slices.Contains(n.Sites, p.Key) && p.Outage.Flaps() }
+		text := show.Join(" ", show.Sentence(n.What), show.If(slices.ContainsFunc(s.news, flaps), uptime.Flapping))
+		return show.Join("\nNext: ", text, nextStep(n.Remedy))
+	})
+}
+
+// nextStep has the commands only if they are those of pvelens, since others are too long for a phone.
+func nextStep(r *judge.Remedy) string {
+	if r == nil {
+		return ""
+	}
+	if len(r.Commands) == 1 && slices.Equal(r.Commands[0].Argv[:min(1, len(r.Commands[0].Argv))], []string{"pvelens"}) {
+		return strings.TrimSuffix(r.Advice, ".") + ": " + r.Commands[0].Line
+	}
+	return r.Advice
+}
