@@ -22,9 +22,11 @@ import (
 
 const acceptHelp = `Snoozes a current finding until a date. status only counts it and watch sends no alert, unless it gets worse. Without an argument, lists the accepted findings.
 
-SUBJECT is a guest's name or VMID, a node, storage, disk, mount point or container, or tag:TAG. pvelens status --why prints CODE:SUBJECT below each problem.
+SUBJECT is a guest's name or VMID, a node, storage, disk, mount point, container or site, or tag:TAG. pvelens status --why prints CODE:SUBJECT below each problem.
 
 For a service, port, mount or device that has gone, omit --until to make the new state normal.
+
+For sites that are down or can no longer be checked, omit --until to retire them, as in: pvelens accept SITE_DOWN:wiki.example.com SITE_DOWN:git.example.com. A retired site is watched again once it answers.
 
 To silence a finding permanently, add it to ignore in the profile.`
 
@@ -35,7 +37,7 @@ func (a *app) acceptCommand() *cobra.Command {
 	end := c.Flags().Bool("end", false, "end the acceptance now")
 	a.addListFormats(c)
 	c.Args = func(_ *cobra.Command, args []string) error {
-		if len(args) > 1 {
+		if len(args) > 1 && (*end || *until != "" || slices.ContainsFunc(args, func(arg string) bool { return !retiresSites(arg) })) {
 			return usage("accept takes one CODE:SUBJECT; unexpected argument %q", args[1])
 		}
 		if len(args) == 0 && (*end || *until != "") {
@@ -62,8 +64,8 @@ func (a *app) acceptCommand() *cobra.Command {
 				return selector.end(all, folder.Last(), now)
 			})
 		}
-		if *until == "" && judge.IsLoss(selector.Code) {
-			return a.acceptAsNormal(c.Context(), env, f, selector)
+		if *until == "" && (judge.IsLoss(selector.Code) || retiresSites(args[0])) {
+			return a.acceptAsNormal(c.Context(), env, f, args)
 		}
 		expiry, err := parseUntil(*until, now)
 		if err != nil {
@@ -83,8 +85,15 @@ func (a *app) acceptCommand() *cobra.Command {
 	return c
 }
 
-// acceptAsNormal changes the baseline, so that the selected losses are no longer expected.
-func (a *app) acceptAsNormal(ctx context.Context, env *ask.Env, f *ask.Fleet, selector acceptSelector) error {
+// retiresSites reports whether an argument without --until stops the watching of sites.
+func retiresSites(argument string) bool {
+	selector, err := parseAcceptSelector(argument)
+	return err == nil && (selector.Code == "SITE_DOWN" || selector.Code == "SITE_UNWATCHED")
+}
+
+// acceptAsNormal changes the baseline, so that the selected losses are no longer expected, or retires
+// the selected sites. It changes nothing unless every argument matches.
+func (a *app) acceptAsNormal(ctx context.Context, env *ask.Env, f *ask.Fleet, arguments []string) error {
 	if f.Source != "" || env.At != nil {
 		return usage("only scans of a real profile keep a baseline").WithHint("add --until to snooze the finding")
 	}
@@ -92,9 +101,18 @@ func (a *app) acceptAsNormal(ctx context.Context, env *ask.Env, f *ask.Fleet, se
 	if err != nil {
 		return err
 	}
-	findings := selector.findings(look)
-	if len(findings) == 0 {
-		return ask.Errorf(show.NotFound, "no current finding matches %s", selector).WithHint("%s", selector.suggestion(look))
+	var findings []history.Finding
+	for _, argument := range arguments {
+		selector, _ := parseAcceptSelector(argument) // the caller has checked it
+		selected := show.Only(selector.findings(look), func(f history.Finding) bool { return f.Key != "" })
+		if len(selected) == 0 {
+			return ask.Errorf(show.NotFound, "no current finding matches %s", selector).WithHint("%s", selector.suggestion(look))
+		}
+		for _, one := range selected {
+			if !slices.ContainsFunc(findings, func(other history.Finding) bool { return other.Key == one.Key && other.Subject == one.Subject }) {
+				findings = append(findings, one)
+			}
+		}
 	}
 	var accepted []history.Acceptance
 	screen := a.textPage()
@@ -104,7 +122,11 @@ func (a *app) acceptAsNormal(ctx context.Context, env *ask.Env, f *ask.Fleet, se
 			return err
 		}
 		accepted = append(accepted, history.Accept(&one.Finding, place, look.PlainName(&one), time.Time{}, "normal"))
-		screen.say(0, "Accepted as normal: "+one.Name+": "+show.Sentence(one.Summary))
+		if retiresSites(one.Code) {
+			screen.say(0, "Retired "+one.Key+". It is watched again once it answers.")
+		} else {
+			screen.say(0, "Accepted as normal: "+one.Name+": "+show.Sentence(one.Summary))
+		}
 	}
 	if a.json {
 		return a.printJSON(struct {
@@ -150,7 +172,7 @@ func (s acceptSelector) matches(one history.Acceptance, guest map[string]string)
 		return false
 	case s.Tag != "":
 		return slices.Contains(strings.Split(strings.ToLower(guest["tags"]), ", "), s.Tag)
-	case s.Subject == "", s.Subject == one.Item, judge.IgnoreCovers(s.Subject, one.Place):
+	case s.Subject == "", s.Subject == one.Item, namesSite(s.Subject, one.Item), judge.IgnoreCovers(s.Subject, one.Place):
 		return true
 	}
 	thing := estate.ThingOf(one.Place)
@@ -163,6 +185,13 @@ func (s acceptSelector) matches(one history.Acceptance, guest map[string]string)
 	}
 	sameGuest := strings.EqualFold(ref.Name, one.Name) || ref.VMID == thing.VMID() && fits(string(ref.Type), guest["type"])
 	return sameGuest && fits(ref.Cluster, thing.Cluster) && fits(ref.Node, guest["node"])
+}
+
+// namesSite reports whether a text is a site's URL, perhaps without its scheme or with a final slash.
+func namesSite(text, url string) bool {
+	_, label, isURL := strings.Cut(strings.TrimSuffix(url, "/"), "://")
+	text = strings.TrimSuffix(text, "/")
+	return isURL && (strings.EqualFold(text, label) || strings.EqualFold(text, strings.TrimSuffix(url, "/")))
 }
 
 // findings returns the selected alerts or, if there are none, the selected information.
@@ -228,7 +257,9 @@ func (s acceptSelector) confirmation(l *history.Look, until time.Time) string {
 func (s acceptSelector) suggestion(l *history.Look) string {
 	var subjects []string
 	for _, f := range l.Findings {
-		if f.Code == s.Code {
+		if _, site, isSite := strings.Cut(f.Key, "://"); f.Code == s.Code && isSite {
+			subjects = show.AppendOnce(subjects, site)
+		} else if f.Code == s.Code {
 			subjects = show.AppendOnce(subjects, show.ID(cmp.Or(l.GuestFacts(&f)["name"], path.Base(f.Subject))))
 		}
 	}

@@ -194,8 +194,8 @@ func (r Record) isNewerThan(now time.Time) bool {
 	return r.ListedAt.After(now) && r.ListedAt.Sub(now) < time.Hour
 }
 
-// Accept returns the baseline in which the loss with a key is normal. ok is false if the host
-// has no such loss.
+// Accept returns the baseline in which the loss with a key, or that of the route for a host name, is
+// normal. ok is false if the host has no such loss.
 func (b *Baseline) Accept(place, key string, now time.Time) (next *Baseline, ok bool) {
 	if b == nil || key == "" {
 		return b, false
@@ -220,6 +220,9 @@ func (b *Baseline) Accept(place, key string, now time.Time) (next *Baseline, ok 
 		for i := range list {
 			accept(&list[i].sighting)
 		}
+	}
+	if kept := show.Only(r.GoneRoutes, func(gone routes.Route) bool { return gone.Host != key }); len(kept) < len(r.GoneRoutes) {
+		r.GoneRoutes, ok = kept, true
 	}
 	if !ok {
 		return b, false
