@@ -23,6 +23,8 @@ type siteWatch struct {
 	dir   string
 	later time.Duration
 	state *history.Look
+	// onlySites hides the other findings, which a later clock causes.
+	onlySites bool
 }
 
 func newSiteWatch(t *testing.T, scenario string) *siteWatch {
@@ -44,7 +46,9 @@ func (w *siteWatch) expect(script, want string) {
 	var got []string
 	for _, kind := range []string{history.New, history.Worse, history.Resolved} {
 		for _, item := range history.Needs(history.News(w.state, next, judge.Warning), kind) {
-			got = append(got, kind+" "+item.Code)
+			if !w.onlySites || strings.HasPrefix(item.Code, "SITE") {
+				got = append(got, kind+" "+item.Code)
+			}
 		}
 	}
 	if w.state = next; strings.Join(got, ", ") != want {
