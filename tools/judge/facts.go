@@ -25,6 +25,7 @@ type findingFacts struct {
 	errors       float64 // the value of an error counter
 	parts        int     // how many disks, ports or the like have failed
 	ongoing      bool    // it is a state, although its rule is about events
+	retirable    bool    // the owner may have meant to get rid of its site
 	killed       bool    // a container received SIGKILL
 	silent       bool    // a VM has stopped all activity
 	crash        bool    // a service or VM did not stop in an orderly way

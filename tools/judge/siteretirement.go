@@ -1,8 +1,6 @@
 package judge
 
 import (
-	"slices"
-
 	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 )
@@ -10,13 +8,12 @@ import (
 // mayBeIntended marks a site that lacks its route, container or guest. That is what a failed update
 // leaves behind, and also what its owner does to get rid of it.
 func (f *Finding) mayBeIntended() {
+	f.facts.retirable = true
 	f.Evidence = append(f.Evidence, fact(uptime.RetirableEvidence, "yes"))
 	f.remedy(*retirement([]Finding{*f}))
 }
 
-func (f Finding) isRetirable() bool {
-	return slices.ContainsFunc(f.Evidence, func(e Evidence) bool { return e.Name == uptime.RetirableEvidence })
-}
+func (f Finding) isRetirable() bool { return f.facts.retirable }
 
 // retirement returns the remedy for such sites.
 func retirement(sites []Finding) *Remedy {

@@ -21,7 +21,7 @@ func TestTwoProxiesOfAMachineAreKeptApart(t *testing.T) {
 			{Unit: "outer", Container: &estate.Container{}, Ports: []services.Port{{Protocol: procfs.TCP, Number: 80}}},
 		},
 	}
-	p := Plan{byURL: map[string]*uptime.Site{}}
+	p := Plan{byURL: map[string]*uptime.Site{}, known: newMemory(), found: map[*uptime.Site]knownSite{}}
 	if p.addRoute(h, h.Routes[0]); !p.Sites[0].Front.Closed || p.Sites[0].Front.Skip == "" {
 		t.Error("the inner proxy is asked at the port of the outer one")
 	}
