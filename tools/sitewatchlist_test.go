@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
@@ -233,4 +234,25 @@ func TestExcludingASiteEndsItsAlertQuietly(t *testing.T) {
 	if news := history.News(w.state, next, "warning"); len(news) > 0 || slices.ContainsFunc(next.Findings, func(f history.Finding) bool { return f.Key == string(notesSite) }) {
 		t.Errorf("got the news %+v and the findings %+v", news, next.Findings)
 	}
+}
+
+func TestALoginProvesNoRecoveryOfAContainerThatIsNotListed(t *testing.T) {
+	t.Parallel()
+	r := newModelRun(t)
+	r.containers["jobs"] = partRemoved
+	r.watch()
+	r.blindness = dockerUnlisted
+	w := &siteWatch{t: t, dir: r.dir, sc: scenarios.Variant(t, "probes-healthy", r.entries(t)), state: history.Folder(r.dir).Last(), onlySites: true, later: r.clock}
+	w.expect("* jobs.example.org 302\n"+r.probes(), "")
+}
+
+func TestSitesOfAClusterThatIsNotSeenStayWatched(t *testing.T) {
+	t.Parallel()
+	w := newSiteWatch(t, "probes-healthy")
+	w.expect("", "")
+	home := w.sc
+	w.sc = fixtures.Heimlabor()
+	w.holds(w.env(""), `status {}`, `any(.needs[]; .code == "SITE_UNWATCHED" and (.summary | test("notes.example.org.* was not found")))`)
+	w.sc = home
+	w.holds(w.env("* notes.example.org 404"), `status {}`, `[.needs[] | select(.code == "SITE_DOWN") | .key] == ["https://notes.example.org"]`)
 }

@@ -155,14 +155,6 @@ func (p *Plan) wasRenamed(k knownSite) bool {
 	})
 }
 
-// isDeleted reports whether a machine is missing although every destination of the profile was placed.
-func (p *Plan) isDeleted(subject string) bool {
-	if subject == "" || p.hosts[subject] != nil || len(p.all) == 0 || p.inv == nil || len(p.inv.Unplaced) > 0 {
-		return false
-	}
-	return len(p.inv.Clusters) > 0 || len(p.s.Nodes) == 0
-}
-
 // addMissing adds the watched sites that have no route or service, unless they were withdrawn.
 func (p *Plan) addMissing(missing []knownSite) {
 	for _, k := range missing {
@@ -186,6 +178,8 @@ func (p *Plan) missingSite(k knownSite) *uptime.Site {
 	case p.hasMoved(k), p.wasRenamed(k), p.lostItsService(k) && (h == nil || !p.isInLabels(k)):
 		return nil
 	case h == nil && len(r.Upstreams) == 0 && p.isDeleted(k.Machine):
+		return nil
+	case h == nil && p.byURL[r.URL()] != nil && p.inv != nil && len(p.inv.Unplaced) == 0: // as when its node has joined a cluster
 		return nil
 	case h == nil:
 		return &uptime.Site{Site: r.Site, Front: p.frontOnMissingMachine(k), Upstreams: p.upstreamsOf(k)}
@@ -211,9 +205,11 @@ func (p *Plan) hasProgram(k knownSite) bool {
 
 func (p *Plan) frontOnMissingMachine(k knownSite) *uptime.Endpoint {
 	return &uptime.Endpoint{
-		Host:    &services.Host{Subject: k.Machine, Who: k.Who, State: services.Unknown},
+		Host:    &services.Host{Subject: k.Machine, Place: p.placeOf(k.Machine), Who: k.Who, State: services.Unknown},
 		Service: services.Service{Name: k.Route.Proxy, Unit: k.Route.Proxy, State: services.Unknown},
-		Request: probe.Request{Address: netip.AddrPortFrom(netip.Addr{}, k.Route.Port), Name: show.If(k.Source == fromRoute, k.Route.Host)},
+		Request: probe.Request{
+			Address: netip.AddrPortFrom(netip.Addr{}, k.Route.Port), Name: show.If(k.Source == fromRoute, k.Route.Host), TLS: k.Route.Scheme == routes.HTTPS,
+		},
 		Removed: p.isDeleted(k.Machine), Skip: k.Who + " was not found",
 	}
 }

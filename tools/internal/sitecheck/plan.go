@@ -36,7 +36,7 @@ type Plan struct {
 	hosts, remembered map[string]*services.Host // by subject
 	byURL             map[string]*uptime.Site
 	listed            map[string]listing // by host name
-	// known is the memory as it was when the plan was made, and found what the plan would store in it.
+	// known is the memory as it was when the plan was made, with subjects for places, and found what the plan would store in it.
 	known *memory
 	found map[*uptime.Site]knownSite
 	added []placedRoute // since the last scan
@@ -62,6 +62,9 @@ func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
 		s:       s, inv: inv, all: hosts, byURL: map[string]*uptime.Site{}, listed: map[string]listing{},
 		hosts: estate.Index(hosts, subject), remembered: estate.Index(remembered, subject),
 		known: knownMemory(s), found: map[*uptime.Site]knownSite{},
+	}
+	for url, known := range p.known.Watchlist {
+		p.known.Watchlist[url] = known.withMachines(p.subjectOf)
 	}
 	p.addListed(sites.Listed(s, hosts))
 	for i := range hosts {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"pvelens/tools/ask"
@@ -32,7 +31,7 @@ type knownSite struct {
 	Source source `json:"source"`
 	// Route has the unit of a web program as its proxy.
 	Route routes.Route `json:"route"`
-	// Machine and Who are the subject and the label of its front.
+	// Machine and Who are the place and the label of its front.
 	Machine string `json:"machine"`
 	Who     string `json:"who"`
 	// Partial is set if the route was read although its proxy was not understood completely.
@@ -162,7 +161,10 @@ func (r round) updateWatchlist(chosen []*uptime.Site) {
 				delete(m.RetiredAt, url)
 			}
 		}
-		m.Watchlist[url] = known
+		if r.hosts[known.Machine] == nil && len(before.Endpoints) > 0 {
+			known.Endpoints = before.Endpoints
+		}
+		m.Watchlist[url] = known.withMachines(r.placeOf)
 		if known.Watched && (site.Covered || wasAsked[site] && r.excludes(site)) {
 			site.Unwatched = ""
 			m.retire(url, now)
@@ -227,7 +229,7 @@ func Retire(historyDir, url string, now time.Time) error {
 func RetireProgram(historyDir, place, unit string, now time.Time) error {
 	return changeMemory(historyDir, func(m *memory) error {
 		for url, known := range m.Watchlist {
-			if known.Source == fromProgram && known.Route.Proxy == unit && strings.HasSuffix("/"+place, "/"+known.Machine) {
+			if known.Source == fromProgram && known.Route.Proxy == unit && known.Machine == place {
 				m.retire(url, now)
 			}
 		}

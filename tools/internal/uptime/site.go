@@ -175,7 +175,10 @@ func (s *Site) State() State {
 
 // Answers reports whether an earlier outage is certainly over.
 func (s *Site) Answers() bool {
-	inDoubt := func(u *Endpoint) bool { return u.Closed || u.Past.Worked() && !u.Works() }
+	inDoubt := func(u *Endpoint) bool {
+		isUnread := u.Host.State == services.Unknown || u.Upstream.Internal && u.Service.State != services.Running
+		return u.Closed || (u.Past.Worked() || isUnread) && !u.Works()
+	}
 	return (s.State() == Up || s.State() == Reachable) && !s.NameInDoubt && !s.IsHalted() && (s.Front.Serves() || !s.allUpstreams(inDoubt))
 }
 

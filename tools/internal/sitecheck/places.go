@@ -1,0 +1,56 @@
+package sitecheck
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/history"
+)
+
+// A subject names its cluster only while several answer. The watch list therefore stores places, which
+// always do.
+
+// withMachines returns the site with the name of each machine replaced.
+func (k knownSite) withMachines(rename func(string) string) knownSite {
+	k.Machine, k.Route.Upstreams = rename(k.Machine), slices.Clone(k.Route.Upstreams)
+	for i, u := range k.Route.Upstreams {
+		if u.Subject != "" {
+			k.Route.Upstreams[i].Subject = rename(u.Subject)
+		}
+	}
+	return k
+}
+
+// soleCluster returns "" unless exactly one cluster has answered.
+func (p *Plan) soleCluster() string {
+	if p.inv == nil || len(p.inv.Clusters) != 1 {
+		return ""
+	}
+	return p.inv.Clusters[0].Name
+}
+
+func (p *Plan) placeOf(subject string) string {
+	if p.soleCluster() == "" {
+		return subject
+	}
+	return history.Place(p.soleCluster(), subject)
+}
+
+func (p *Plan) subjectOf(place string) string {
+	if p.soleCluster() == "" || estate.ThingOf(place).Cluster != p.soleCluster() {
+		return place
+	}
+	return strings.TrimPrefix(place, p.soleCluster()+"/")
+}
+
+// isDeleted reports whether a machine is missing from a cluster that has answered, or is a host that the
+// profile no longer has.
+func (p *Plan) isDeleted(subject string) bool {
+	if subject == "" || p.hosts[subject] != nil || len(p.all) == 0 || p.inv == nil {
+		return false
+	}
+	thing := estate.ThingOf(p.placeOf(subject))
+	return thing.Kind == "host" || slices.ContainsFunc(p.inv.Clusters, func(c *ask.Cluster) bool { return c.Name == thing.Cluster })
+}
