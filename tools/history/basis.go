@@ -16,6 +16,16 @@ const unprovenFor = 7 * 24 * time.Hour
 
 // A basis is the evidence with which a finding was judged. A later scan needs the same evidence
 // to change the alert. A source that was already missing is no part of it, so it blocks nothing.
+// Evidence is missing when:
+//
+//   - a command that answered fails, times out or prints nothing, unless it searches for faults;
+//   - a guest's configuration, the HA state, or all storages, backup jobs, replication jobs or HA
+//     resources are gone from the cluster's files;
+//   - pvestatd's samples are more than a minute old;
+//   - a percentage was not measured, as for an unmounted filesystem or a stopped guest;
+//   - the journal does not say that a corosync link is up again;
+//   - a Ceph health check is muted, or a worse one has replaced it;
+//   - the host does not list the pool, RAID array or disk.
 type basis struct {
 	// Sources are those that answered.
 	Sources []reply.Source `json:"sources,omitempty"`
