@@ -51,7 +51,7 @@ func readSubjectLogs(s *ask.Session, text string, since, until time.Time) (logs 
 		if err := logread.Allowed(s, subject.target.Machine); err != nil {
 			return logs, err
 		}
-		logs = readTargetLogs(s, subject.source.directory, subject.target, request)
+		logs = readTargetLogs(s, subject.source.Directory, subject.target, request)
 	}
 	notRefused := func(g logread.Gap) bool { return ask.AsError(g.Err).Code != show.Refused }
 	if !logs.Answered && len(logs.Gaps) > 0 && !slices.ContainsFunc(logs.Gaps, notRefused) {

@@ -39,7 +39,7 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 	inv = cmp.Or(inv, &ask.Inventory{})
 	remembered, _ := baseline.Known(s)
 	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
-	target, err := source.directory.Identify(text)
+	target, err := source.Directory.Identify(text)
 	if e := backupServerNamed(s, text); e != nil && (err != nil || strings.HasPrefix(text, hostPrefix)) {
 		subject := backupServerSubject(e)
 		if r, found := source.findRemote(text); found {
@@ -66,7 +66,7 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 		return resolvedSubject{}, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).
 			WithHint("give its node, or use %s", suggestion(s, "disks"))
 	}
-	target, err = source.directory.Resembling(text, err)
+	target, err = source.Directory.Resembling(text, err)
 	if err != nil && ask.AsError(err).Code == show.NotFound {
 		return resolveDatastore(s, text, err)
 	}
@@ -77,7 +77,7 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 func diagnoseMachine(s *ask.Session, inv *ask.Inventory, subject, name string) (*DiagnosisReport, error) {
 	remembered, _ := baseline.Known(s)
 	source := newTraceSource(s, inv, locate.Open(s.Isolated(), inv, remembered))
-	target, err := source.directory.Identify(subject)
+	target, err := source.Directory.Identify(subject)
 	if err != nil {
 		return nil, err
 	}

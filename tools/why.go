@@ -7,6 +7,8 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/conclusion"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
@@ -57,7 +59,7 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 			return nil, err
 		}
 		known := report.checksOnly()
-		known.Evidence = report.addLogs(s, trace.Outcome{Stops: []trace.Stop{{Target: subject.target, Relation: trace.Itself}}})
+		known.Evidence = report.addLogs(s, trace.Outcome{Stops: []trace.Stop{{Target: subject.target, Relation: diagnosis.Itself}}})
 		return report.conclude(known), nil
 	case subject.remote != nil:
 		return subject.source.diagnoseRemote(*subject.remote)
@@ -67,7 +69,7 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 
 // diagnoseTarget follows the path to a machine, or to something in it.
 func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *DiagnosisReport {
-	source, target, inv := subject.source, subject.target, subject.source.inv
+	source, target, inv := subject.source, subject.target, subject.source.Inv
 	report := &DiagnosisReport{Recent: []estate.Event{}}
 	ask.Together(
 		func() { report.facts = source.examineTarget(target.Machine) },
@@ -78,16 +80,17 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 		},
 	)
 	asked := source.askSites(target, text)
-	target = withProbes(target, asked)
-	outcome := trace.Follow(source, target)
+	worst, ofSites := source.explainSites(asked, report.facts.Findings)
+	target = trace.WithProbes(target, asked)
+	outcome := source.Follow(target, worst)
 	if locate.IsName(target, text) && (outcome.FirstBreak == nil || target.Machine.State == services.Stopped) {
 		// Something else of that name may be meant, which is worth entering the other guests.
-		source.directory.EnterAll()
-		outcome = trace.Follow(source, target)
+		source.Directory.EnterAll()
+		outcome = source.Follow(target, worst)
 	}
 	report.describe(target, outcome)
-	known := conclusion.Facts{Now: s.Judged, Target: target, Outcome: outcome, Sites: asked}
-	if known.Off = report.isMerelyOff() && target.WebName == "" && len(target.Via) == 0 && !slices.ContainsFunc(asked, isDown); known.Off {
+	known := conclusion.Facts{Now: s.Judged, Target: target, Outcome: outcome, Sites: asked, OfSites: ofSites}
+	if known.Off = report.isMerelyOff() && target.WebName == "" && len(target.Via) == 0 && !target.Failing; known.Off {
 		report.MarkOff()
 	}
 	if e := backupServerNamed(s, text); e != nil && target.Machine.State == services.Running { // it runs in this guest or node
@@ -96,8 +99,8 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	report.addSites(asked, s.Judged)
 	known.Evidence = report.addEvidence(source, target, outcome, asked)
 	known.Proven = report.facts.Complete && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
-	report.OtherMatches = show.Each(source.directory.Namesakes(target, text), describeMatch)
-	if n := source.directory.Unentered(); n > 0 {
+	report.OtherMatches = show.Each(source.Directory.Namesakes(target, text), describeMatch)
+	if n := source.Directory.Unentered(); n > 0 {
 		report.DependencyNote += " " + show.Many(n, "other machine") + show.Either(n == 1, " was", " were") + " not searched."
 	}
 	if m := target.Machine; target.IsMachine() && m.Kind == services.Node {
@@ -122,7 +125,7 @@ func describeMatch(t locate.Target) string {
 func (r *DiagnosisReport) describe(t locate.Target, outcome trace.Outcome) {
 	d := judge.Diagnose(r.facts)
 	others := show.Only(d.Causes, func(c judge.RootCause) bool {
-		return !slices.ContainsFunc(outcome.Causes, func(onPath judge.RootCause) bool { return trace.SameProblem(c, onPath) })
+		return !slices.ContainsFunc(outcome.Causes, func(onPath judge.RootCause) bool { return diagnosis.SameProblem(c, onPath) })
 	})
 	r.Diagnosis, r.Result = d, outcome.Result
 	r.Causes = append([]judge.RootCause{}, outcome.Causes...)
@@ -139,6 +142,6 @@ func (r *DiagnosisReport) describe(t locate.Target, outcome trace.Outcome) {
 // check objects to that.
 func (r *DiagnosisReport) isMerelyOff() bool {
 	b := r.FirstBreak
-	own := show.Either(estate.ThingOf(r.Subject).VMID() != 0, trace.Guest, trace.Node)
+	own := show.Either(estate.ThingOf(r.Subject).VMID() != 0, impact.Guest, impact.Node)
 	return b != nil && r.About == "" && b.Code == "" && b.Stage == own && b.Subject == r.Subject
 }

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -27,7 +28,7 @@ func diagnoseBackupServer(s *ask.Session, subject resolvedSubject) (*DiagnosisRe
 	known := report.checksOnly()
 	if report.State != judge.StateOffline {
 		report.Recent, report.MoreRecent = backupServerEvents(s.Isolated(), e)
-		known.Evidence = report.addLogs(s, trace.Outcome{Stops: []trace.Stop{{Target: subject.target, Relation: trace.Itself}}})
+		known.Evidence = report.addLogs(s, trace.Outcome{Stops: []trace.Stop{{Target: subject.target, Relation: diagnosis.Itself}}})
 	}
 	return report.conclude(known), nil
 }
@@ -35,7 +36,7 @@ func diagnoseBackupServer(s *ask.Session, subject resolvedSubject) (*DiagnosisRe
 // addCauses adds the problems that are not listed yet.
 func (r *DiagnosisReport) addCauses(causes []judge.RootCause) {
 	for _, cause := range causes {
-		if !slices.ContainsFunc(r.Causes, func(c judge.RootCause) bool { return trace.SameProblem(c, cause) }) {
+		if !slices.ContainsFunc(r.Causes, func(c judge.RootCause) bool { return diagnosis.SameProblem(c, cause) }) {
 			r.Causes = append(r.Causes, cause)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/evidence"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logquote"
@@ -17,13 +18,13 @@ import (
 
 // addEvidence adds the logs and changes along the path, and returns those that bear on the trouble.
 func (r *DiagnosisReport) addEvidence(w *traceSource, t locate.Target, outcome trace.Outcome, asked []*uptime.Site) evidence.Evidence {
-	facts := evidence.Facts{Subject: t, Outcome: outcome, Sites: asked, Examined: w.examined, Hosts: w.directory.Hosts(), Holders: w.directory.Holders}
+	facts := evidence.Facts{Subject: t, Outcome: outcome, Sites: asked, Examined: w.Examined, Hosts: w.Directory.Hosts(), Holders: w.Directory.Holders}
 	facts.Histories = ask.Each(w.searchedStops(t, outcome, asked), func(stop trace.Stop) evidence.History {
-		return evidence.History{Stop: stop, History: recent.Read(w.s.Isolated(), w.inv, stop.Target.Machine.Host)}
+		return evidence.History{Stop: stop, History: recent.Read(w.Session.Isolated(), w.Inv, stop.Target.Machine.Host)}
 	})
-	found := r.selectEvidence(w.s, facts)
+	found := r.selectEvidence(w.Session, facts)
 	if len(facts.Histories) > 0 {
-		r.addChanges(w.s, facts.Histories[0], found.Leads)
+		r.addChanges(w.Session, facts.Histories[0], found.Leads)
 	}
 	return found
 }
@@ -32,9 +33,9 @@ func (r *DiagnosisReport) addEvidence(w *traceSource, t locate.Target, outcome t
 // the subject's, and then others on the path. The choice is made before any log is read.
 func (w *traceSource) searchedStops(t locate.Target, outcome trace.Outcome, asked []*uptime.Site) (stops []trace.Stop) {
 	const mostMachines = 5
-	isFailing := len(outcome.Breaks) > 0 || logquote.ProbesOf(asked).SiteFails ||
-		slices.ContainsFunc(asked, func(site *uptime.Site) bool { return evidence.HasBadCertificate(site, w.s.Judged) })
-	mayLogErrors := logread.Allowed(w.s, t.Machine) == nil
+	isFailing := outcome.Break != nil || logquote.ProbesOf(asked).SiteFails ||
+		slices.ContainsFunc(asked, func(site *uptime.Site) bool { return diagnosis.HasBadCertificate(site, w.Session.Judged) })
+	mayLogErrors := logread.Allowed(w.Session, t.Machine) == nil
 	for _, stop := range append([]trace.Stop{{Target: outcome.Broken}}, outcome.Stops...) {
 		m := stop.Target.Machine
 		if m == nil || m.State != services.Running {
@@ -57,13 +58,13 @@ func (w *traceSource) searchedStops(t locate.Target, outcome trace.Outcome, aske
 }
 
 // addChanges lists the best leads, and at least one that concerns the service.
-func (r *DiagnosisReport) addChanges(s *ask.Session, first evidence.History, leads []evidence.Change) {
+func (r *DiagnosisReport) addChanges(s *ask.Session, first evidence.History, leads []diagnosis.Change) {
 	const mostLeads = 8
-	leads = show.Only(leads, func(c evidence.Change) bool {
+	leads = show.Only(leads, func(c diagnosis.Change) bool {
 		inRecent := c.Kind == recent.Packages && c.Machine.Kind == services.Node && !c.Related && s.Judged.Sub(c.At) < recentPeriod
 		return !inRecent
 	})
-	if i := slices.IndexFunc(leads, func(c evidence.Change) bool { return c.Related }); i >= mostLeads {
+	if i := slices.IndexFunc(leads, func(c diagnosis.Change) bool { return c.Related }); i >= mostLeads {
 		leads[mostLeads-1] = leads[i]
 	}
 	for _, c := range leads[:min(len(leads), mostLeads)] {

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/evidence"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logquote"
 	"pvelens/tools/internal/logread"
@@ -21,8 +23,8 @@ import (
 type LogQuote struct {
 	Who string `json:"who"`
 	// Subject gives the whole log to get_logs.
-	Subject  string         `json:"subject"`
-	Relation trace.Relation `json:"relation"`
+	Subject  string             `json:"subject"`
+	Relation diagnosis.Relation `json:"relation"`
 	// ErrorsSince is set if errors are still being logged. They are LongStanding if they began
 	// well before the trouble, or more than a day ago.
 	ErrorsSince  string       `json:"errors_since,omitempty"`
@@ -68,7 +70,7 @@ func (r *DiagnosisReport) quoteFailedStart(s *ask.Session, m *locate.Machine) []
 		return nil
 	}
 	excerpt.Errors = nil // the task has ended
-	relation := show.Either(m.Subject == r.Subject, trace.Itself, trace.Needed)
+	relation := show.Either(m.Subject == r.Subject, diagnosis.Itself, diagnosis.Needed)
 	return []logquote.Quote{{Target: locate.Target{Machine: m}, Relation: relation, AtBreak: true, Excerpt: excerpt}}
 }
 
@@ -104,8 +106,8 @@ func (r *DiagnosisReport) addLogSteps(found evidence.Evidence, readings []logquo
 	erring := show.Only(found.Quotes, func(q logquote.Quote) bool { return q.Errors != nil })
 	full := len(r.Path) + mostSteps
 	for _, q := range erring {
-		isOwn := q.Relation == trace.Itself && q.IsFresh() && !found.Untroubled
-		step := trace.Step{Stage: trace.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Text: describeErrors(q, now, found.Untroubled)}
+		isOwn := q.Relation == diagnosis.Itself && q.IsFresh() && !found.Untroubled
+		step := trace.Step{Stage: impact.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Text: describeErrors(q, now, found.Untroubled)}
 		if len(r.Path) < full && !slices.Contains(r.Path, step) { // logs without a known writer read alike
 			r.Path = append(r.Path, step)
 		}
@@ -118,7 +120,7 @@ func (r *DiagnosisReport) addLogSteps(found evidence.Evidence, readings []logquo
 
 // quietLogStep describes logs in which there was nothing to quote.
 func quietLogStep(reading logquote.Reading) trace.Step {
-	step := trace.Step{Stage: trace.Log, State: trace.Unknown}
+	step := trace.Step{Stage: impact.Log, State: trace.Unknown}
 	switch {
 	case !reading.Answered, reading.Partial, slices.ContainsFunc(reading.Gaps, func(g logread.Gap) bool { return !g.Harmless() }):
 		step.Text = "not all logs of " + reading.Who + " could be read"
@@ -147,7 +149,7 @@ func (r *DiagnosisReport) quote(s *ask.Session, quotes []logquote.Quote) {
 	room := mostQuotedLines
 	for i, q := range quotes {
 		n := min(len(q.Groups), room)
-		if i > 0 && q.Relation != trace.Itself {
+		if i > 0 && q.Relation != diagnosis.Itself {
 			n = min(n, mostLinesOfOthers)
 		}
 		if n == 0 {

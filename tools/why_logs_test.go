@@ -10,11 +10,12 @@ import (
 	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/evidence"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logquote"
 	"pvelens/tools/internal/logtext"
-	"pvelens/tools/internal/trace"
 )
 
 func diagnoseWithLogs(t *testing.T, access profiles.LogAccess, spoil fixtures.Spoil, subject string) (report *DiagnosisReport, logCommands int) {
@@ -38,10 +39,10 @@ func TestDiagnosisQuotesTheServiceAndItsDependency(t *testing.T) {
 			t.Fatalf("%v: %d commands, %+v, %s", access, sent, report.Logs, report.LogsOff)
 		}
 		own, broker := report.Logs[0], report.Logs[1]
-		if own.Relation != trace.Itself || !strings.Contains(own.Lines[0].Text, "Not authorized") {
+		if own.Relation != diagnosis.Itself || !strings.Contains(own.Lines[0].Text, "Not authorized") {
 			t.Errorf("%v: the service's quote is %+v", access, own)
 		}
-		if broker.Relation != trace.Needed || broker.Subject != "113/mosquitto" {
+		if broker.Relation != diagnosis.Needed || broker.Subject != "113/mosquitto" {
 			t.Errorf("%v: the broker's quote is %+v", access, broker)
 		}
 	}
@@ -90,7 +91,7 @@ func TestQuietLogsAreNamedAsTheyWereRead(t *testing.T) {
 		"105":              "logs of CT 105",
 	} {
 		report, _ := diagnoseWithLogs(t, profiles.LogAccess{All: true}, nil, subject)
-		if last := report.Path[len(report.Path)-1]; last.Stage != trace.Log || !strings.Contains(last.Text, want) {
+		if last := report.Path[len(report.Path)-1]; last.Stage != impact.Log || !strings.Contains(last.Text, want) {
 			t.Errorf("%s: %+v", subject, report.Path)
 		}
 	}
@@ -98,7 +99,7 @@ func TestQuietLogsAreNamedAsTheyWereRead(t *testing.T) {
 
 func TestLogsWithoutAKnownWriterShareAStep(t *testing.T) {
 	now := time.Date(2026, 11, 29, 16, 0, 0, 0, time.UTC)
-	quote := logquote.Quote{Target: locate.Target{Machine: &locate.Machine{}}, Relation: trace.Beside}
+	quote := logquote.Quote{Target: locate.Target{Machine: &locate.Machine{}}, Relation: diagnosis.Beside}
 	quote.Errors = &logtext.Errors{Since: now.Add(-time.Hour), Last: now, Count: 5}
 	var report DiagnosisReport
 	other := quote

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/conclusion"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
@@ -71,7 +72,7 @@ func (r *DiagnosisReport) checksOnly() conclusion.Facts {
 // conclude sets the verdict and the answer, from the report and the facts that it does not keep.
 func (r *DiagnosisReport) conclude(f conclusion.Facts) *DiagnosisReport {
 	for i, cause := range r.Causes {
-		r.Causes[i].Role = cmp.Or(cause.Role, string(trace.RoleOf(cause)))
+		r.Causes[i].Role = cmp.Or(cause.Role, string(diagnosis.RoleOf(cause)))
 	}
 	f.Diagnosis, f.Path, f.Namesakes = r.Diagnosis, r.Path, r.OtherMatches
 	f.LogsOff, f.Unrelated = r.LogsOff != "", len(r.OnMachine)

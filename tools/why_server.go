@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/conclusion"
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
@@ -41,7 +42,7 @@ func (r *remote) addClient(m *locate.Machine, who, reason string) {
 
 // findRemote returns the remote that a storage's name, or a server's address or host name, means.
 func (w *traceSource) findRemote(text string) (r remote, found bool) {
-	id, _ := w.inv.StorageID(text)
+	id, _ := w.Inv.StorageID(text)
 	server, _ := userinput.HostAndPort(text)
 	if r.address, _ = userinput.Address(text); r.address.IsValid() {
 		server = r.address.String()
@@ -52,12 +53,12 @@ func (w *traceSource) findRemote(text string) (r remote, found bool) {
 		return strings.EqualFold(name, server) || notAnAddress != nil && strings.EqualFold(label, server)
 	}
 	r.who = show.ID(server)
-	for _, c := range w.inv.Clusters {
+	for _, c := range w.Inv.Clusters {
 		for _, storage := range estate.ValueOr(c.Cluster, parse.ClusterConfigs{}).Storages {
 			switch servers := storage.Servers(); {
 			case storage.ID == id && len(servers) > 0:
 				r.who = "storage " + show.ID(id)
-				r.subject = cmp.Or(r.subject, estate.Subject(w.inv.Label(c), "storage", show.Clean(id)))
+				r.subject = cmp.Or(r.subject, estate.Subject(w.Inv.Label(c), "storage", show.Clean(id)))
 				w.addStorage(&r, c, storage)
 			case id == "" && slices.ContainsFunc(servers, isServer):
 				w.addStorage(&r, c, storage)
@@ -67,7 +68,7 @@ func (w *traceSource) findRemote(text string) (r remote, found bool) {
 	if r.address.IsValid() {
 		throughStorage := r.clients
 		for _, d := range w.Graph().NeededFrom(r.address) {
-			if m := w.directory.Machine(d.Client.Subject); d.Basis != deps.Mount || !slices.Contains(throughStorage, m) {
+			if m := w.Directory.Machine(d.Client.Subject); d.Basis != deps.Mount || !slices.Contains(throughStorage, m) {
 				r.addClient(m, d.Client.String(), d.Reason())
 			}
 		}
@@ -77,10 +78,10 @@ func (w *traceSource) findRemote(text string) (r remote, found bool) {
 
 // addStorage adds a storage with the nodes, guests and backup jobs that use it.
 func (w *traceSource) addStorage(r *remote, c *ask.Cluster, storage parse.StorageConfig) {
-	r.storages = append(r.storages, clusterStorage{storage, w.inv.Label(c)})
+	r.storages = append(r.storages, clusterStorage{storage, w.Inv.Label(c)})
 	name := "storage " + show.ID(storage.ID) + show.If(storage.Disabled, ", which is disabled")
-	for _, h := range w.directory.Hosts() {
-		m := w.directory.Machine(h.Subject)
+	for _, h := range w.Directory.Hosts() {
+		m := w.Directory.Machine(h.Subject)
 		var config *parse.GuestSettings
 		if m.Guest != nil && m.Guest.Config != nil {
 			config = &m.Guest.Config.Current
@@ -92,7 +93,7 @@ func (w *traceSource) addStorage(r *remote, c *ask.Cluster, storage parse.Storag
 	for _, job := range c.Cluster.BackupJobs {
 		if job.Enabled && job.Storage == storage.ID {
 			r.neededBy = append(r.neededBy, trace.Link{
-				Who: "backup job " + show.ID(job.ID), Subject: estate.Subject(w.inv.Label(c), "job", show.Clean(job.ID)), Reason: "writes to " + name,
+				Who: "backup job " + show.ID(job.ID), Subject: estate.Subject(w.Inv.Label(c), "job", show.Clean(job.ID)), Reason: "writes to " + name,
 			})
 		}
 	}
@@ -115,7 +116,7 @@ func (r *remote) concerns(f judge.Finding) bool {
 
 // diagnoseRemote reports what a scan finds about a remote.
 func (w *traceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
-	result, err := scan.Run(w.s.Isolated(), judgeOf(w.s))
+	result, err := scan.Run(w.Session.Isolated(), judgeOf(w.Session))
 	if err != nil {
 		return nil, err
 	}
@@ -127,11 +128,11 @@ func (w *traceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
 	for _, m := range r.clients {
 		record := result.Record.Only(m.Subject, m.Node)
 		for _, gap := range record.Failures() {
-			w.s.Miss("", (*ask.Error)(&gap))
+			w.Session.Miss("", (*ask.Error)(&gap))
 		}
 		facts := judge.DiagnosisFacts{Subject: m.Subject, Node: m.Node, Findings: result.Findings, Guests: result.Guests, Record: record, Leads: result.Leads}
 		for _, cause := range judge.Diagnose(facts).Causes {
-			isListed := slices.ContainsFunc(report.Causes, func(c judge.RootCause) bool { return trace.SameProblem(c, cause) })
+			isListed := slices.ContainsFunc(report.Causes, func(c judge.RootCause) bool { return diagnosis.SameProblem(c, cause) })
 			if !isListed && slices.ContainsFunc(cause.Findings, r.concerns) {
 				report.Causes = append(report.Causes, cause)
 			}
@@ -162,7 +163,7 @@ func (w *traceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
 // linkTo names the machine of the profile that has a server's address, or else the server.
 func (w *traceSource) linkTo(server string) trace.Link {
 	address, _ := netip.ParseAddr(server)
-	owners := show.Only(w.directory.Hosts(), func(h services.Host) bool { return slices.Contains(h.Addresses, address) })
+	owners := show.Only(w.Directory.Hosts(), func(h services.Host) bool { return slices.Contains(h.Addresses, address) })
 	if len(owners) == 1 {
 		return trace.Link{Who: owners[0].Who, Subject: owners[0].Subject}
 	}

@@ -1,45 +1,50 @@
 package tools
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 
-	"pvelens/tools/internal/conclusion"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/routine"
 	"pvelens/tools/internal/sitecheck"
 	"pvelens/tools/internal/sites"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/internal/uptime"
+	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
-const mostDiagnosedSites = 4
-
 // askSites probes the known sites that lead to a target. The text only selects among them.
 func (w *traceSource) askSites(t locate.Target, text string) []*uptime.Site {
-	if !w.s.Probing() {
+	if !w.Session.Probing() {
 		return nil
 	}
 	var meant routes.Site
-	if listed, ok := sites.FindListed(w.s, text); ok {
+	if listed, ok := sites.FindListed(w.Session, text); ok {
 		meant = listed.Site
 	} else if len(t.Via) > 0 {
 		meant = t.Via[0].Route.Site
+		if request, ok := routes.ParseSite(text); ok && !t.Via[0].Route.IsNamed() {
+			meant.Host = request.Host // a wildcard may have replaced the route of a watched site
+		}
 	} else {
-		w.directory.EnterProxiesOf(t.Machine)
+		w.Directory.EnterProxiesOf(t.Machine)
 	}
 	for { // until all that a request may reach has been read
-		plan := sitecheck.New(w.s, w.inv, w.directory.Hosts())
-		chosen, entered := sitesOf(plan, t, meant), w.directory.Entered()
-		chosen = chosen[:min(len(chosen), mostDiagnosedSites)]
+		plan := sitecheck.New(w.Session, w.Inv, w.Directory.Hosts())
+		chosen, entered := sitesOf(plan, t, meant), w.Directory.Entered()
 		for _, site := range chosen {
 			for _, e := range slices.Concat(plan.PathFrom(site.Front), site.Upstreams) {
 				w.Enter(e.Host.Subject)
 			}
 		}
-		if w.directory.Entered() == entered {
-			plan.Ask(w.s, chosen, sitecheck.Diagnosis)
+		if w.Directory.Entered() == entered {
+			plan.Ask(w.Session, chosen, sitecheck.Diagnosis)
 			return chosen
 		}
 	}
@@ -65,46 +70,50 @@ func sitesOf(plan *sitecheck.Plan, t locate.Target, meant routes.Site) []*uptime
 	})
 }
 
-func wasAsked(s *uptime.Site) bool { return s.Front.WasAsked() }
-
-func isDown(s *uptime.Site) bool { return s.State() == uptime.Down || s.State() == uptime.NeverUp }
-
-// withProbes tells the trace what the probes of a target have shown.
-func withProbes(t locate.Target, asked []*uptime.Site) locate.Target {
-	t.Probed, t.Failing = slices.ContainsFunc(asked, wasAsked), slices.ContainsFunc(asked, isDown)
-	t.Unreached = slices.ContainsFunc(asked, func(s *uptime.Site) bool { return s.Front.IsShielded() && (len(t.Via) > 0 || len(s.Upstreams) == 0) })
-	t.Answers = t.Probed && !slices.ContainsFunc(asked, func(s *uptime.Site) bool { return s.State() != uptime.Up || s.Front.HasClientError() })
-	return t
+// explainSites diagnoses the sites as a scan does. It returns the worst outage, or nil, and the findings
+// that need attention.
+func (w *traceSource) explainSites(asked []*uptime.Site, known []judge.Finding) (*trace.SiteTrace, []judge.Finding) {
+	if len(asked) == 0 {
+		return nil, nil
+	}
+	guests := slices.Collect(maps.Values(sites.Guests(w.Session, w.Inv)))
+	work := routine.Find(w.Session, w.Inv, guests, w.Directory.Hosts())
+	worst := w.Explain(asked, work.On)
+	found := judge.Sites(&judge.Target{Judge: judgeOf(w.Session), Now: w.Session.Judged}, asked, judge.SiteFacts{Findings: slices.Clone(known), Excuse: work.On})
+	return worst, show.Only(judge.Findings(found...), func(f judge.Finding) bool { return f.Severity != judge.Info })
 }
 
 // addSites puts the probes at the start of the path. One that fails is the break, unless the path has one.
 func (r *DiagnosisReport) addSites(asked []*uptime.Site, now time.Time) {
+	const mostSteps = 4 // after which a site that works gets none
 	var steps []trace.Step
 	add := func(site *uptime.Site, state trace.State, predicate, next string) {
-		step := trace.Step{Stage: trace.Site, State: state, Text: site.Label() + " " + predicate}
+		step := trace.Step{Stage: impact.Site, State: state, Text: site.Label() + " " + predicate}
 		if h := site.Front.Host; state == trace.Broken && r.FirstBreak == nil {
 			step.First = true
-			r.FirstBreak = &trace.Break{Subject: h.Subject, Who: h.Who, Stage: trace.Site, Role: trace.Symptom, What: show.Sentence(step.Text), Next: next}
+			r.FirstBreak = &trace.Break{Subject: h.Subject, Who: h.Who, Stage: impact.Site, Role: diagnosis.Symptom, What: show.Sentence(step.Text), Next: next}
 		}
 		steps = append(steps, step)
 	}
 	for _, site := range asked {
 		row := site.Row(now)
-		r.Sites = append(r.Sites, row)
+		r.Sites, r.InProgress = append(r.Sites, row), cmp.Or(r.InProgress, site.Starting)
 		switch row.State {
 		case uptime.Down, uptime.NeverUp: // an outage
 		case uptime.Up:
-			add(site, trace.OK, show.Join("; ", show.Join(" in ", site.Predicate(), row.ResponseTime()), site.UpstreamNote()), "")
+			if len(steps) < mostSteps {
+				add(site, trace.OK, show.Join("; ", show.Join(" in ", site.Predicate(), row.ResponseTime()), site.UpstreamNote()), "")
+			}
 		case uptime.Reachable:
 			add(site, trace.Unknown, row.Note, "")
 		default:
 			add(site, trace.Unknown, "was not checked: "+row.Note, "")
 		}
-		for _, o := range conclusion.Outages(site, now) {
-			response := row.Note + show.If(row.State == uptime.NeverUp, "; no probe has seen it work")
+		for _, o := range diagnosis.Outages(site, now) {
+			response := show.Join("; ", o.Predicate, site.UpstreamNote(), show.If(row.State == uptime.NeverUp, "no probe has seen it work"))
 			add(site, trace.Broken, show.Either(o.OfCertificate, o.Predicate, response), o.Next)
 		}
-		if conclusion.CertificateOf(site, now) == uptime.Expiring {
+		if past := site.Front.Past; row.Certificate == uptime.Expiring && (past.Fitted || past.Trusted) {
 			certificate := "serves a certificate that " + row.CertificateNote
 			add(site, trace.Suspect, certificate, "")
 			r.PossibleCauses = append(r.PossibleCauses, site.Label()+" "+certificate+".")

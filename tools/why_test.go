@@ -11,6 +11,8 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/trace"
 )
 
@@ -23,7 +25,7 @@ func TestWhyMentionsNamesakes(t *testing.T) {
 		t.Fatalf("got %s and %q", report.Subject, report.OtherMatches)
 	}
 	other := answer[*DiagnosisReport](t, env, "why", whyOf("110/jellyfin"))
-	if b := other.FirstBreak; b == nil || b.Stage != trace.Service || b.Role != trace.Symptom || !other.NeedsYou() {
+	if b := other.FirstBreak; b == nil || b.Stage != impact.Service || b.Role != diagnosis.Symptom || !other.NeedsYou() {
 		t.Errorf("the stopped container gives %+v", b)
 	}
 }
@@ -80,7 +82,7 @@ func TestAmbiguousMatchesCanBePassedBack(t *testing.T) {
 func TestWhyFollowsThePathToANodeThatIsOffline(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	report := answer[*DiagnosisReport](t, env, "why", whyOf("syncthing"))
-	if report.Verdict == "ok" || report.FirstBreak == nil || report.FirstBreak.Stage != trace.Node {
+	if report.Verdict == "ok" || report.FirstBreak == nil || report.FirstBreak.Stage != impact.Node {
 		t.Fatalf("verdict %s, path %+v", report.Verdict, report.Path)
 	}
 	for _, step := range report.Path {
@@ -139,30 +141,30 @@ func TestWhyLabelsAgreeWithTheVerdict(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	for _, tt := range []struct {
 		subject  string
-		breakAt  trace.Stage
-		role     trace.Role
+		breakAt  impact.Stage
+		role     diagnosis.Role
 		needsYou bool
 	}{
-		{"paperless-db", "", trace.Problem, true},
-		{"paperless-webserver", trace.Guest, trace.Cause, true},
-		{"106:8000", trace.Guest, trace.Cause, true},
-		{"192.168.1.25:8000", trace.Guest, trace.Cause, true},
-		{":8000", trace.Guest, trace.Cause, true},
-		{"106:8001", trace.Port, trace.Problem, true},
+		{"paperless-db", "", diagnosis.Problem, true},
+		{"paperless-webserver", impact.Guest, diagnosis.Cause, true},
+		{"106:8000", impact.Guest, diagnosis.Cause, true},
+		{"192.168.1.25:8000", impact.Guest, diagnosis.Cause, true},
+		{":8000", impact.Guest, diagnosis.Cause, true},
+		{"106:8001", impact.Port, diagnosis.Problem, true},
 		{"minecraft", "", "", false},
 		{"pve3", "", "", false},
-		{"117", trace.Node, "", true},
+		{"117", impact.Node, "", true},
 	} {
 		report := answer[*DiagnosisReport](t, env, "why", whyOf(tt.subject))
-		var marked trace.Stage
+		var marked impact.Stage
 		for _, step := range report.Path {
 			if step.First {
 				marked = step.Stage
 			}
 		}
-		var role trace.Role
+		var role diagnosis.Role
 		if len(report.Causes) > 0 {
-			role = trace.Role(report.Causes[0].Role)
+			role = diagnosis.Role(report.Causes[0].Role)
 		}
 		if marked != tt.breakAt || (report.FirstBreak == nil) != (marked == "") || role != tt.role || report.NeedsYou() != tt.needsYou {
 			t.Errorf("%s: break at %q, role %q: %s", tt.subject, marked, role, report.InShort)

@@ -82,15 +82,16 @@ var mayImport = map[string][]string{
 // tools, and the names of internal packages stand alone.
 var mayImportInternal = map[string]string{
 	"baseline":     "ask history show normal services survey",
-	"conclusion":   "estate judge show evidence impact locate logtext services trace uptime",
+	"conclusion":   "estate judge show diagnosis evidence impact locate logtext services trace uptime",
+	"diagnosis":    "estate judge parse show deps hop impact locate logtext probe recent services uptime",
 	"deps":         "ask estate parse show baseline services",
 	"firewall":     "show parse procfs services",
 	"hop":          "ask estate parse show baseline netfilter normal procfs services survey",
-	"locate":       "baseline normal routes sites procfs ask estate parse show userinput services survey",
+	"locate":       "baseline normal routes sites procfs ask estate parse show userinput services survey uptime",
 	"logread":      "../allowlist ask estate history parse show baseline locate logtext services",
 	"guestupdates": "ask estate judge parse show",
-	"logquote":     "ask show locate logread logtext routes services trace uptime",
-	"evidence":     "estate judge parse show locate logquote logtext procfs recent routes services trace uptime",
+	"logquote":     "ask show diagnosis locate logread logtext routes services trace uptime",
+	"evidence":     "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime",
 	"impact":       "",
 	"logscope":     "",
 	"redact":       "",
@@ -107,22 +108,22 @@ var mayImportInternal = map[string]string{
 	"services":     "routes estate show procfs",
 	"routes":       "procfs",
 	"shelltest":    "",
-	"sitecheck":    "ask estate history parse show baseline deps hop overtime probe procfs routes routine services sites survey uptime",
+	"sitecheck":    "ask estate history parse show baseline overtime probe procfs routes routine services sites survey uptime",
 	"overtime":     "../profiles ask show",
 	"uptime":       "show probe routes services",
 	"sites":        "ask estate parse show procfs routes services",
 	"survey":       "ask estate judge parse show firewall procfs services",
-	"trace":        "impact routes estate judge parse show userinput deps hop locate procfs services",
+	"trace":        "impact routes ask estate judge parse show userinput deps diagnosis hop locate procfs services sites survey uptime",
 }
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":     "routes logscope netfilter probe procfs reply",
-	"tools":         "conclusion evidence overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
+	"tools":         "conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
 	"tools/history": "reply uptime",
 	"tools/notify":  "uptime",
 	"tools/judge":   "impact probe routes uptime normal pbsgroups procfs reply servicelist services",
-	"tools/scan":    "deps impact overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
+	"tools/scan":    "deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
 	"tools/web":     "uptime logscope servicelist",
 }
 
@@ -144,7 +145,7 @@ func init() {
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
-	"pvelens/tools/internal/conclusion", "pvelens/tools/internal/firewall", "pvelens/tools/internal/netfilter", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
+	"pvelens/tools/internal/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/firewall", "pvelens/tools/internal/netfilter", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
 	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
 	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/pbsgroups",
 	"pvelens/tools/internal/probe", "pvelens/tools/internal/routes", "pvelens/tools/internal/uptime",

@@ -3,8 +3,10 @@ package judge
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
@@ -72,73 +74,80 @@ func SiteSigns(sites []*uptime.Site, now time.Time) (signs []string) {
 	return signs
 }
 
-// Sites reports the sites that are down or serve a bad certificate. It links the findings behind
-// them, and adds what those show to the sites.
+// SiteFacts is what the rest of a scan knows about the machines behind sites.
+type SiteFacts struct {
+	Findings []Finding
+	// Excuse says why a machine is meant to be out of service, or returns "".
+	Excuse func(subject string) string
+
+	// Deprecated: the sites carry their diagnosis, so Needs and Obstacle are not called.
+	Needs    func(*uptime.Endpoint) []*uptime.Endpoint
+	Obstacle func(client, server *uptime.Endpoint) string
+}
+
+// Sites reports the diagnosed sites that are down or serve a bad certificate, and links the findings
+// behind them.
 func Sites(t *Target, sites []*uptime.Site, v SiteFacts) (findings []*Finding) {
-	search := newSiteSearch(v)
 	for _, s := range sites {
-		findings = append(findings, siteDown(t, s, search), siteUnwatched(t, s, v), siteCertificate(t, s, search))
+		findings = append(findings, siteDown(t, s, v), siteUnwatched(t, s, v), siteCertificate(t, s, v))
 	}
 	return findings
 }
 
-func siteDown(t *Target, s *uptime.Site, search siteSearch) *Finding {
-	isHalted := s.Front.Past.Worked() && s.IsHalted()
-	if s.Excuse != "" || s.State() != uptime.Down && !isHalted {
-		return nil
-	}
-	cause := search.explain(s)
-	if s.Excuse = cause.excuse; s.Excuse != "" {
-		return nil
-	}
-	s.Stranded = s.Stranded || isHalted && cause.finding != nil && s.State() != uptime.NeverUp
-	s.Cause = cmp.Or(cause.clause, show.If(s.Stranded, s.Absence()))
+func siteDown(t *Target, s *uptime.Site, v SiteFacts) *Finding {
 	if s.State() != uptime.Down {
 		return nil
 	}
-	isMild := s.FailsByName() || s.Front.Fails() && s.Front.TurnsAway()
 	subject, predicate := s.Front.Host.Subject, show.Join(", because ", s.Predicate(), s.Cause)
-	f := t.Judge.Find("SITE_DOWN", show.Either(isMild, Warning, Critical), subject, s.Label()+" "+predicate).
+	f := t.Judge.Find("SITE_DOWN", show.Either(s.IsMildlyDown(), Warning, Critical), subject, s.Label()+" "+predicate).
 		keyed(s.URL()).awaiting(s.Awaited())
 	if f == nil {
 		return nil
 	}
 	f.facts.ofSites = show.Join(", because ", "are down", s.Cause)
+	e := s.Explanation
+	if e.Next != "" {
+		f.remedy(Remedy{Advice: e.Next, Commands: []Command{pvelens("why", f.Key)}})
+	}
 	if s.Front.Host.Kind == uptime.BackupServer {
 		f.remedy(Remedy{
 			Advice:   "Check the log of proxmox-backup-proxy, and any firewall in front of it.",
 			Commands: []Command{journalLatest("-u", "proxmox-backup-proxy")},
 		})
 	}
-	if s.Stranded && s.Absence() != "" && (cause.finding == nil || s.Unrouted) {
+	cause := estate.Find(v.Findings, func(c Finding) bool {
+		return e.Finding == uptime.FindingID{Code: c.Code, Subject: c.Subject, Key: c.Key}
+	})
+	if s.Stranded && s.Absence() != "" && (cause == nil || s.Unrouted) {
 		f.mayBeIntended()
 	}
 	switch {
-	case cause.finding != nil:
-		cause.finding.explains(findingCause(cause.finding))
-		return f.causedBy(findingCause(cause.finding))
+	case cause != nil:
+		cause.explains(findingCause(cause))
+		return f.causedBy(findingCause(cause))
 	case s.FailsByName():
 		f.facts.ofSites = "can no longer be found by name from this computer"
-		return f.causedBy(siteNamesCause()).detail("The server itself answers.").
-			remedy(Remedy{Advice: "Check the DNS record, and the DNS server that this computer uses."})
+		return f.causedBy(siteNamesCause()).detail("The server itself answers.")
 	}
 	if f.isRetirable() {
 		return f.causedBy(siteRemovalCause(s.Own()[0].Host.Subject))
 	}
-	f.detail(asSentence(s.UpstreamNote()))
-	if len(cause.suspects) > 0 {
-		f.detail("Possibly related: " + show.Few(cause.suspects) + ".")
+	f.detail(show.If(s.Cause == "", asSentence(s.UpstreamNote())))
+	if len(e.Suspects) > 0 {
+		f.detail("Possibly related: " + show.Few(e.Suspects) + ".")
 	}
-	return f.causedBy(siteServerCause(cause.at.Host.Subject, cause.at.Service.Unit))
+	return f.causedBy(siteServerCause(e.Subject, e.Unit))
 }
 
-func siteCertificate(t *Target, s *uptime.Site, search siteSearch) *Finding {
+func siteCertificate(t *Target, s *uptime.Site, v SiteFacts) *Finding {
 	state, predicate := s.Certificate(t.Now)
 	past, subject := s.Front.Past, s.Front.Host.Subject
 	if state == "" || state == uptime.Valid || !past.Worked() || !past.Fitted && !past.Trusted || s.State() == uptime.Off {
 		return nil
 	}
-	isInFile := slices.ContainsFunc(search.byMachine[subject], func(f *Finding) bool { return f.Code == "CERT_EXPIRING" || f.Code == "PBS_CERT_EXPIRING" })
+	isInFile := slices.ContainsFunc(v.Findings, func(f Finding) bool {
+		return f.Subject == subject && (f.Code == "CERT_EXPIRING" || f.Code == "PBS_CERT_EXPIRING") && (f.Severity != Info || f.Accepted != "")
+	})
 	if isInFile && s.Front.Service.IsOneOf("pveproxy", "proxmox-backup-proxy") && (state == uptime.Expired || state == uptime.Expiring) {
 		return nil
 	}
@@ -172,11 +181,13 @@ func (n *Need) leadWithSites(fault fault) {
 		}
 		n.Summary = show.Few(show.Each(sites, func(f Finding) string { return uptime.LabelOf(f.Key) })) + " " + plural
 	}
-	switch cause := fault.cause; {
+	cause := fault.cause
+	isNamed, predicate := slices.Contains(first.links.symptomOf, findingCause(&cause)), ruleOrZero(cause.Code).Predicate
+	switch {
 	case cause.isAboutSite():
-	case IsLoss(cause.Code) && slices.Contains(first.links.symptomOf, findingCause(&cause)):
+	case isNamed && (IsLoss(cause.Code) || cause.Code == "ROUTE_GONE"):
 		n.Detail = "" // the summary says as much
-	case n.endsWithSummaryOf(cause):
+	case n.endsWithSummaryOf(cause), isNamed && (cause.SaysDown() || predicate != "" && strings.HasSuffix(cause.Summary, predicate)):
 		n.Detail = cause.Detail
 	default:
 		n.Detail = show.Join(" ", "Cause: "+show.Sentence(cmp.Or(cause.Summary, cause.Message)), cause.Detail)

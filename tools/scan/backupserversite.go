@@ -12,14 +12,14 @@ import (
 // probeBackupServer reports a failure of a server's interface that none of its other findings
 // explains, such as a proxy that runs but hangs.
 func (r *runner) probeBackupServer(inv *ask.Inventory, e *ask.Entry, ofServer []*judge.Finding) {
-	plan, sites := sitecheck.AskBackupServer(r.base.Session, inv, e)
+	_, sites := sitecheck.AskBackupServer(r.base.Session, inv, e)
 	if len(sites) == 0 {
 		return
 	}
-	found := judge.Sites(&r.base.Target, sites, judge.SiteFacts{
-		Findings: judge.Findings(slices.Concat(r.findings, ofServer)...),
-		Needs:    plan.Needs, Obstacle: plan.Obstacle, Excuse: func(string) string { return "" },
-	})
+	known := judge.Findings(slices.Concat(r.findings, ofServer)...)
+	noWork := func(string) string { return "" }
+	explainSites(r.base.Session, &Result{Inv: &ask.Inventory{}, Findings: known}, sites, noWork)
+	found := judge.Sites(&r.base.Target, sites, judge.SiteFacts{Findings: known, Excuse: noWork})
 	if sites[0].Cause == "" {
 		r.findings = append(r.findings, show.Only(found, func(f *judge.Finding) bool { return f != nil })...)
 	}

@@ -30,7 +30,8 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 	if cutOff := plan.Ask(t.Session, sites, sitecheck.Scan); cutOff {
 		findings = append(findings, t.Judge.SitesUnreachable(plan.Subject()))
 	} else {
-		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Needs: plan.Needs, Obstacle: plan.Obstacle, Excuse: result.Work.On})
+		explainSites(t.Session, result, sites, result.Work.On)
+		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Excuse: result.Work.On})
 	}
 	for subject, surplus := range plan.Surplus {
 		findings = append(findings, t.Judge.SurplusSites(subject, sitecheck.MostSites, surplus))

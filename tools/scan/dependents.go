@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
@@ -58,7 +59,11 @@ func (r *runner) nameDependents() {
 			dependencies = append(dependencies, graph.NeededBy(s.Subject, f.Key)...)
 		}
 		for _, d := range dependencies {
-			if client := servers[d.Client.Subject]; isNeed(graph, d) && client != nil && client.State == services.Running {
+			link := diagnosis.Link{
+				Dependency: d, Among: graph.Needs(d.Client.Subject, d.Client.Unit), Of: diagnosis.Itself,
+				StoresData: services.Service{Name: d.Server.Service}.IsBackend(services.Port{Number: d.Port}),
+			}
+			if client := servers[d.Client.Subject]; link.Grade() >= diagnosis.Marginal && client != nil && client.State == services.Running {
 				uses = append(uses, use{d.Client.String(), d.Server.Unit, d.Port, client == s})
 			}
 		}
@@ -73,25 +78,6 @@ func (r *runner) nameDependents() {
 		}
 		r.result.Findings[i].NeededBy = show.Few(names)
 	}
-}
-
-// isNeed reports whether a client can be expected to fail without its server. A monitor or dashboard,
-// which polls many machines, needs only its databases.
-func isNeed(graph deps.Graph, d deps.Dependency) bool {
-	const many = 4
-	if !d.Essential() || d.Once {
-		return false
-	}
-	if d.Basis != deps.Connection || (services.Service{Name: d.Server.Service}).IsBackend(services.Port{Number: d.Port}) {
-		return true
-	}
-	polled := map[string]bool{}
-	for _, other := range graph.Needs(d.Client.Subject, d.Client.Unit) {
-		if other.Basis == deps.Connection {
-			polled[other.Server.Host] = true
-		}
-	}
-	return len(polled) < many
 }
 
 func serversOf(session *ask.Session, hosts []services.Host) map[string]*server {

@@ -1,5 +1,5 @@
-// Package conclusion turns the path and the evidence of a diagnosis into its verdict and its
-// answer: one sentence, what supports it, and the next step. It is pure.
+// Package conclusion lays out a diagnosis as the answer of why: one sentence, what supports it, and
+// the next step. It is pure.
 package conclusion
 
 import (
@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/evidence"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/internal/uptime"
@@ -25,6 +27,8 @@ type Facts struct {
 	Outcome   trace.Outcome
 	Evidence  evidence.Evidence
 	Sites     []*uptime.Site
+	// OfSites holds the warnings and critical findings that a scan would have about Sites.
+	OfSites []judge.Finding
 	// Path has the steps of Outcome, of the sites and of the logs.
 	Path []trace.Step
 	// Proven is set if everything was read that could show a fault.
@@ -99,17 +103,17 @@ func (a *Answer) IsHealthy() bool { return a.Kind == OK || a.Kind == Suspect }
 func (a *Answer) Brief() {
 	a.Quotes, a.Fine = nil, ""
 	if a.Next != nil {
-		a.Next = advice(show.Join(" ", a.Next.Advice, a.Next.Precondition))
+		a.Next = diagnosis.Advice(show.Join(" ", a.Next.Advice, a.Next.Precondition))
 	}
 }
 
 // Draw returns the answer and the verdict.
 func Draw(f Facts) (a Answer, verdict string) {
-	f.Outcome.Breaks, f.Outcome.Suspects = show.Each(f.Outcome.Breaks, withSubject), withLoadLast(show.Each(f.Outcome.Suspects, withSubject))
+	f.Outcome.Suspects = withLoadLast(f.Outcome.Suspects)
 	t := f.trouble()
 	switch {
 	case f.isInterrupted(t):
-		a = Answer{Kind: InProgress, Sentence: f.Diagnosis.InProgress + "; try again when that is over."}
+		a = Answer{Kind: InProgress, Sentence: opening(f.Diagnosis.InProgress) + "; try again when that is over."}
 	case f.Off:
 		a = f.switchedOff()
 	case t.exists():
@@ -130,11 +134,11 @@ func Draw(f Facts) (a Answer, verdict string) {
 
 func (f Facts) verdict(t trouble) string {
 	isUrgent := func(c judge.RootCause) bool { return c.When == judge.Today }
-	isDown := func(s *uptime.Site) bool { return s.State() == uptime.Down }
+	isCritical := func(f judge.Finding) bool { return f.Severity == judge.Critical }
 	switch {
-	case slices.ContainsFunc(f.Diagnosis.Causes, isUrgent), slices.ContainsFunc(f.Sites, isDown) && !f.isInterrupted(t):
+	case slices.ContainsFunc(f.Diagnosis.Causes, isUrgent), slices.ContainsFunc(f.OfSites, isCritical):
 		return string(judge.Critical)
-	case len(f.Diagnosis.Causes) > 0, t.exists() && !f.Off:
+	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off:
 		return string(judge.Warning)
 	case !f.Proven:
 		return estate.Unknown
@@ -147,13 +151,13 @@ func (f Facts) isInterrupted(t trouble) bool {
 	switch {
 	case f.Diagnosis.InProgress == "":
 		return false
-	case t.fault != nil:
-		return t.fault.Problem == nil && t.fault.Relation == trace.Itself && isAtMachine(*t.fault)
+	case t.Fault != nil:
+		return t.Fault.Problem == nil && t.Fault.Relation == diagnosis.Itself && isAtMachine(*t.Fault)
 	}
 	return !t.exists() && len(f.problems())+len(f.answering()) == 0
 }
 
-func isAtMachine(b trace.Fault) bool { return b.Stage == trace.Node || b.Stage == trace.Guest }
+func isAtMachine(b diagnosis.Fault) bool { return b.Stage == impact.Node || b.Stage == impact.Guest }
 
 // isMachine reports whether a whole machine or storage was asked for, rather than a service or site.
 func (f Facts) isMachine() bool {
@@ -184,7 +188,7 @@ func (f Facts) subject() string {
 }
 
 // steps returns the steps in a state, at any of the stages or else at all.
-func (f Facts) steps(state trace.State, stages ...trace.Stage) []trace.Step {
+func (f Facts) steps(state trace.State, stages ...impact.Stage) []trace.Step {
 	return show.Only(f.Path, func(s trace.Step) bool {
 		return s.State == state && (len(stages) == 0 || slices.Contains(stages, s.Stage))
 	})
@@ -205,23 +209,8 @@ func (a *Answer) mention(c *judge.RootCause) {
 
 func (a *Answer) unmentioned(causes []judge.RootCause) []judge.RootCause {
 	return show.Only(causes, func(c judge.RootCause) bool {
-		return !slices.ContainsFunc(a.mentioned, func(m judge.RootCause) bool { return trace.SameProblem(c, m) })
+		return !slices.ContainsFunc(a.mentioned, func(m judge.RootCause) bool { return diagnosis.SameProblem(c, m) })
 	})
-}
-
-func advice(text string) *judge.Remedy {
-	if text == "" {
-		return nil
-	}
-	return &judge.Remedy{Advice: text}
-}
-
-// remedyOf has the commands of a fault's finding, unless the path gave other advice.
-func remedyOf(b trace.Fault) *judge.Remedy {
-	if c := b.Problem; c != nil && c.Remedy != nil && c.Remedy.Advice == b.Next {
-		return c.Remedy
-	}
-	return advice(b.Next)
 }
 
 func firstFew[T any](all []T, n int) []T { return all[:min(n, len(all))] }

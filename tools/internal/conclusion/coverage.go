@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/show"
@@ -23,11 +24,11 @@ func (t trouble) fine(kind Kind) string {
 		short, _, _ := strings.Cut(strings.TrimPrefix(name, "the "), " (")
 		names = show.AppendOnce(names, short)
 	}
-	if len(t.steps(trace.OK, trace.Log)) > 0 && kind == OK {
+	if len(t.steps(trace.OK, impact.Log)) > 0 && kind == OK {
 		names = append(names, "logs")
 	}
 	// If something fails although nothing is broken, one of these is not as fine as it looks.
-	lead := show.If(kind == Failing && t.fault == nil && (t.outage == nil || !t.outage.OfCertificate), "no break at")
+	lead := show.If(kind == Failing && t.Fault == nil && (t.Outage == nil || !t.Outage.OfCertificate), "no break at")
 	for n := len(names); n > 0; n-- {
 		if line := show.Join(" ", lead, strings.Join(names[:n], ", "), show.More(len(names)-n, "")); len(line) <= lineWidth {
 			return line
@@ -36,8 +37,8 @@ func (t trouble) fine(kind Kind) string {
 	return ""
 }
 
-var uncheckedParts = map[trace.Stage]string{
-	trace.Site: "the application's response", trace.Proxy: "route", trace.Port: "ports", trace.Service: "services", trace.Dependency: "a dependency", trace.Log: "logs",
+var uncheckedParts = map[impact.Stage]string{
+	impact.Site: "the application's response", impact.Proxy: "route", impact.Port: "ports", impact.Service: "services", impact.Dependency: "a dependency", impact.Log: "logs",
 }
 
 var skipReasons = map[show.Cause]string{
@@ -52,9 +53,9 @@ func (f Facts) unchecked(kind Kind) string {
 	parts := slices.Clone(f.Diagnosis.NotChecked)
 	reason := ""
 	for _, step := range f.steps(trace.Unknown) {
-		if reason == "" && (kind == Unknown || step.Stage == trace.Site && kind == OK && !f.isMachine()) {
+		if reason == "" && (kind == Unknown || step.Stage == impact.Site && kind == OK && !f.isMachine()) {
 			reason = step.Text
-		} else if step.Stage != trace.Site || kind != Explained {
+		} else if step.Stage != impact.Site || kind != Explained {
 			parts = show.AppendOnce(parts, cmp.Or(uncheckedParts[step.Stage], string(step.Stage)))
 		}
 	}
@@ -67,7 +68,7 @@ func (f Facts) unchecked(kind Kind) string {
 	if m := f.Target.Machine; m != nil && m.State == services.Running && !f.Target.Probed && (m.Guest != nil || !f.isMachine()) && (kind == OK || kind == Suspect) {
 		parts = append(parts, "requests (no probe sent)")
 	}
-	if m := f.Target.Machine; m != nil && m.Kind == services.DockerHost && !f.Target.Answers && len(f.Outcome.Breaks) == 0 {
+	if m := f.Target.Machine; m != nil && m.Kind == services.DockerHost && !f.Target.Answers && f.Outcome.Break == nil {
 		parts = append(parts, "its firewall")
 	}
 	if f.LogsOff && kind != Explained {

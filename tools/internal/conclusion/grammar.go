@@ -5,41 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"pvelens/tools/estate"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/show"
 )
 
 // This file only joins words. No verdict depends on it.
-
-// withSubject completes the clause of a fault that repeats the summary of a finding. A summary is
-// written to follow "WHO: ", and so can lack a subject.
-func withSubject(b trace.Fault) trace.Fault {
-	if b.Problem == nil {
-		return b
-	}
-	who, summary := b.Problem.Who, b.Problem.Findings[0].Summary
-	if summary == "" || !strings.HasSuffix(b.Clause, ", "+summary) {
-		return b
-	}
-	switch word, _, _ := strings.Cut(summary, " "); strings.TrimRight(word, ",;:") {
-	case "offline", "unreachable", "stopped", "paused", "frozen", "locked", "not", "in":
-		b.Clause = who + " is " + summary
-	case "is", "was", "has", "does", "did", "cannot", "refuses", "booted", "rebooted", "restarted", "crashed":
-		b.Clause = who + " " + summary
-	case "no":
-		if head, _ := show.Reason(summary); !commonVerb.MatchString(head) {
-			b.Clause = who + " has " + summary
-		}
-	default:
-		if estate.ThingOf(b.Problem.Subject).Kind == "storage" {
-			b.Clause = who + " has a fault: " + summary
-		}
-	}
-	return b
-}
-
-var commonVerb = regexp.MustCompile(`\b(is|are|was|were|has|have|can|exists|answers|responds)\b`)
 
 // explain joins a statement about who with its reason.
 func explain(statement, who, clause string) string {

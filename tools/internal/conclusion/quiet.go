@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/trace"
 	"pvelens/tools/internal/uptime"
@@ -14,8 +16,8 @@ import (
 )
 
 func (f Facts) switchedOff() Answer {
-	b := f.Outcome.Breaks[0]
-	a := Answer{Kind: Off, Next: advice(b.Next), Quotes: quotes(f.Evidence.Lines, mostPerKind)}
+	b := f.Outcome.Break
+	a := Answer{Kind: Off, Next: diagnosis.Advice(b.Next), Quotes: quotes(f.Evidence.Lines, mostPerKind)}
 	a.Sentence = opening(b.Clause) + show.If(f.Proven && f.Diagnosis.Accepted+len(a.Quotes)+len(f.Outcome.Suspects) == 0, "; no fault was found that explains it") + "."
 	a.addSuspects(f.Outcome.Suspects)
 	f.addAccepted(&a)
@@ -29,7 +31,7 @@ func (f Facts) problems() []judge.RootCause {
 		return f.Diagnosis.Causes
 	}
 	return show.Only(f.Diagnosis.Causes, func(c judge.RootCause) bool {
-		isSuspect := slices.ContainsFunc(f.Outcome.Suspects, func(s trace.Fault) bool { return s.Problem != nil && trace.SameProblem(c, *s.Problem) })
+		isSuspect := slices.ContainsFunc(f.Outcome.Suspects, func(s diagnosis.Fault) bool { return s.Problem != nil && diagnosis.SameProblem(c, *s.Problem) })
 		return isSuspect || estate.ThingOf(c.Subject).Kind == "host" // a backup server that runs in the guest
 	})
 }
@@ -37,14 +39,14 @@ func (f Facts) problems() []judge.RootCause {
 // withoutTrouble answers for a subject that was not seen to fail.
 func (f Facts) withoutTrouble() (a Answer) {
 	standing := opening(f.standing())
-	suspects := show.Only(f.Outcome.Suspects, func(s trace.Fault) bool { return !isRestriction(s) })
+	suspects := show.Only(f.Outcome.Suspects, func(s diagnosis.Fault) bool { return !isRestriction(s) })
 	introduction := show.Either(standing == "", opening(f.subject())+": ", standing+"; ")
 	switch problems := f.problems(); {
 	case len(problems) > 0:
 		a = f.aboutProblems(problems)
 	case len(suspects) > 0:
 		first := suspects[0]
-		a = Answer{Kind: Suspect, Next: remedyOf(first)}
+		a = Answer{Kind: Suspect, Next: first.Remedy()}
 		a.Sentence = introduction + "no break found, but a possible cause of trouble: " + within(f.standingSubject(), first.Clause) + "."
 		a.addFault(first)
 		suspects = suspects[1:]
@@ -56,7 +58,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 		a = Answer{Kind: OK, Sentence: introduction + "no break found, but " + f.doubt() + "."}
 	default:
 		isPartial := len(f.Diagnosis.NotChecked)+len(f.Diagnosis.Skipped)+len(f.Diagnosis.NotInspected) > 0
-		found := show.Either(len(f.Diagnosis.Causes)+f.Diagnosis.Accepted+len(f.Outcome.Suspects) == 0, "no problem found", "nothing was found that keeps it from working")
+		found := show.Either(len(f.Diagnosis.Causes)+len(f.OfSites)+f.Diagnosis.Accepted+len(f.Outcome.Suspects) == 0, "no problem found", "nothing was found that keeps it from working")
 		a = Answer{Kind: OK, Sentence: introduction + found + show.If(isPartial, ", but not everything was checked") + "."}
 	}
 	if others := a.unmentioned(f.Diagnosis.Causes); len(others) > 0 && a.Kind != Problem && !f.isHost() {
@@ -68,14 +70,14 @@ func (f Facts) withoutTrouble() (a Answer) {
 		a.addSuspects(suspects)
 	}
 	for _, c := range firstFew(f.Evidence.Changes, 1) {
-		a.add(string(trace.ChangedRow), at(c.At)+", "+c.Clause())
+		a.add(string(diagnosis.ChangedRow), at(c.At)+", "+c.Clause())
 	}
 	for _, s := range firstFew(show.Only(f.Outcome.Suspects, isRestriction), 1) {
 		a.add("note", show.Join(". ", within(f.subject(), s.Clause), s.Detail))
 	}
-	for _, step := range firstFew(f.steps(trace.Suspect, trace.Site, trace.Log), 1) {
+	for _, step := range firstFew(f.steps(trace.Suspect, impact.Site, impact.Log), 1) {
 		// Errors of its neighbours do not matter to something that answers.
-		a.add("note", show.If(step.Stage == trace.Site || len(f.answering()) == 0, step.Text))
+		a.add("note", show.If(step.Stage == impact.Site || len(f.answering()) == 0, step.Text))
 	}
 	f.addAccepted(&a)
 	return a
@@ -107,8 +109,8 @@ func (f Facts) isUnrouted(asked *uptime.Site) bool {
 }
 
 // isRestriction reports whether a suspect is only a firewall that refuses no known client.
-func isRestriction(s trace.Fault) bool {
-	return s.Stage == trace.Firewall && s.Problem == nil && s.Next == ""
+func isRestriction(s diagnosis.Fault) bool {
+	return s.Stage == impact.Firewall && s.Problem == nil && s.Next == ""
 }
 
 func (f Facts) addAccepted(a *Answer) {
@@ -126,9 +128,9 @@ func (f Facts) aboutProblems(problems []judge.RootCause) Answer {
 	switch standing := f.standing(); {
 	case standing != "":
 		a.Sentence = opening(standing) + ", but " + show.Either(f.isMachine() && first.Who == f.Diagnosis.Who, "it", first.Who) + " needs attention: " + show.Sentence(first.Brief().What)
-	case trace.Role(first.Role) == trace.Cause:
+	case diagnosis.Role(first.Role) == diagnosis.Cause:
 		a.Kind = Explained
-	case trace.Role(first.Role) == trace.Symptom:
+	case diagnosis.Role(first.Role) == diagnosis.Symptom:
 		a.Kind = Failing
 	}
 	a.addProblem(first)
@@ -138,6 +140,11 @@ func (f Facts) aboutProblems(problems []judge.RootCause) Answer {
 	}
 	a.Quotes = quotes(f.Evidence.Lines, mostPerKind)
 	return a
+}
+
+// answering returns the sites whose application responded.
+func (f Facts) answering() []*uptime.Site {
+	return show.Only(f.Sites, func(s *uptime.Site) bool { return s.State() == uptime.Up })
 }
 
 // respondent returns the site that speaks for the subject, or nil.
@@ -165,7 +172,7 @@ func (f Facts) standing() string {
 		return ""
 	case m.Guest != nil && m.Guest.Template:
 		return m.Who + " is a template"
-	case m.State != services.Running, len(f.steps(trace.Unknown, trace.Node)) > 0:
+	case m.State != services.Running, len(f.steps(trace.Unknown, impact.Node)) > 0:
 		return ""
 	case f.Target.IsMachine() && m.Guest == nil:
 		return m.Who + " is up"
@@ -173,9 +180,9 @@ func (f Facts) standing() string {
 		return m.Who + " is running"
 	case len(f.answering()) > 0:
 		return f.subject() + " answers"
-	case len(f.steps(trace.OK, trace.Service)) > 0 && (len(f.Target.Services) == 1 || f.Target.Port.Number == 0):
+	case len(f.steps(trace.OK, impact.Service)) > 0 && (len(f.Target.Services) == 1 || f.Target.Port.Number == 0):
 		return f.subject() + " is running"
-	case len(f.steps(trace.OK, trace.Port)) > 0:
+	case len(f.steps(trace.OK, impact.Port)) > 0:
 		return f.subject() + " is listening"
 	}
 	return m.Who + " is running"

@@ -7,42 +7,41 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/internal/evidence"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
 // sentence says what fails, since when and why. It also reports whether it holds the fault's clause.
 func (t trouble) sentence() (text string, statesFault bool) {
-	b := t.fault
+	b := t.Fault
 	switch {
-	case t.join != nil:
-		return t.because(t.join.Cause) + ".", false
-	case b == nil && t.outage != nil && t.outage.OfCertificate && t.renewal() != "":
-		return t.outage.String() + ". " + t.renewal() + "; if that was a renewal, the server has not loaded it.", false
-	case b == nil && t.outage != nil && t.outage.precedesRequest():
-		return t.outage.String() + ".", false
-	case b == nil && t.outage != nil:
-		return t.failure().dated(t.start()) + t.bestLead(""), false
+	case t.Join != nil:
+		return t.because(t.Join.Cause) + ".", false
+	case b == nil && t.Outage != nil && t.Outage.OfCertificate && t.renewal() != "":
+		return t.Outage.String() + ". " + t.renewal() + "; if that was a renewal, the server has not loaded it.", false
+	case b == nil && t.Outage != nil && t.Outage.PrecedesRequest():
+		return t.Outage.String() + ".", false
+	case b == nil && t.Outage != nil:
+		return t.failure().dated(t.Start) + t.bestLead(""), false
 	case b == nil:
-		return t.despite(t.errors.Text) + show.If(t.change != nil, ", "+t.afterChange()) + ".", false
-	case t.isUnlinked():
-		return show.Join(" ", t.outage.String(), t.afterChange()) + ", and " + t.clause() + "; that may or may not be the cause.", true
+		return t.despite(t.errors.Text) + show.If(t.Change != nil, ", "+t.afterChange()) + ".", false
+	case t.Certainty == diagnosis.Possible:
+		return show.Join(" ", t.Outage.String(), t.afterChange()) + ", and " + t.clause() + "; that may or may not be the cause.", true
 	case t.isOwnSymptom():
 		return t.ownSymptom()
 	case t.isBesideStop():
 		return t.Target.Machine.Who + " is stopped, and " + within(t.Target.Machine.Who, t.clause()) + ".", true
-	case !t.isSeenToFail() && t.isMachine() && b.Relation == trace.Itself && effectOf(*b) != "":
+	case !t.Fails && t.isMachine() && b.Relation == diagnosis.Itself && effectOf(*b) != "":
 		return explain(t.despite(effectOf(*b)), t.subject(), t.clause()) + t.beginning(), true
-	case !t.isSeenToFail():
+	case !t.Fails:
 		return t.despite(t.asDependency()) + t.beginning(), true
 	}
-	return t.because(t.clause()) + "." + show.If(t.change != nil, " That began "+t.afterChange()+"."), true
+	return t.because(t.clause()) + "." + show.If(t.Change != nil, " That began "+t.afterChange()+"."), true
 }
 
 // renewal says that the file of a bad certificate is newer than its server, or is "".
@@ -55,18 +54,18 @@ func (t trouble) renewal() string {
 
 // clause describes the fault, without a time that the sentence gives anyway.
 func (t trouble) clause() string {
-	if t.start().At.IsZero() {
-		return t.fault.Clause
+	if t.Start.At.IsZero() {
+		return t.Fault.Clause
 	}
-	return lastSeenPhrase.ReplaceAllString(t.fault.Clause, "")
+	return lastSeenPhrase.ReplaceAllString(t.Fault.Clause, "")
 }
 
 var lastSeenPhrase = regexp.MustCompile(`; last seen working [^;]*`)
 
 // asDependency is the clause, with the reason why another machine's fault matters.
 func (t trouble) asDependency() string {
-	for _, who := range []string{t.fault.Target.String(), t.fault.Target.Machine.Who} {
-		if rest, ok := strings.CutPrefix(t.clause(), who+" "); ok && t.fault.Relation == trace.Needed {
+	for _, who := range []string{t.Fault.Target.String(), t.Fault.Target.Machine.Who} {
+		if rest, ok := strings.CutPrefix(t.clause(), who+" "); ok && t.Fault.Relation == diagnosis.Needed {
 			return who + ", which it needs, " + rest
 		}
 	}
@@ -75,19 +74,19 @@ func (t trouble) asDependency() string {
 
 // isOwnSymptom reports whether the fault only says that the subject, or a part of it, fails.
 func (t trouble) isOwnSymptom() bool {
-	b := t.fault
-	if t.outage != nil || t.siteName() != "" || b.Role == trace.Cause || b.Relation != trace.Itself {
+	b := t.Fault
+	if t.Outage != nil || t.siteName() != "" || b.Role == diagnosis.Cause || b.Relation != diagnosis.Itself {
 		return false
 	}
 	if t.isMachine() {
-		return b.Stage != trace.Node || t.Target.Machine.Guest == nil
+		return b.Stage != impact.Node || t.Target.Machine.Guest == nil
 	}
-	return b.Stage == trace.Service || b.Stage == trace.Port
+	return b.Stage == impact.Service || b.Stage == impact.Port
 }
 
 func (t trouble) ownSymptom() (text string, statesFault bool) {
-	b, start := t.fault, t.start()
-	if b.Target.IsMachine() || hasReason(*b) || start.Precision != evidence.Exact && start.Precision != evidence.OrEarlier {
+	b, start := t.Fault, t.Start
+	if b.Target.IsMachine() || b.HasLocalReason() || start.Precision != diagnosis.Exact && start.Precision != diagnosis.OrEarlier {
 		return opening(t.clause()) + t.beginning(), true
 	}
 	return opening(failing(b.Target.String()).dated(start)) + t.bestLead(b.Target.String()), false
@@ -95,16 +94,16 @@ func (t trouble) ownSymptom() (text string, statesFault bool) {
 
 // isBesideStop reports whether the subject's guest is stopped, which its network fault does not explain.
 func (t trouble) isBesideStop() bool {
-	b := t.fault
-	if t.Target.Machine.State != services.Stopped || b.Relation != trace.Itself || b.Stage != trace.Network && b.Stage != trace.Firewall {
+	b := t.Fault
+	if t.Target.Machine.State != services.Stopped || b.Relation != diagnosis.Itself || b.Stage != impact.Network && b.Stage != impact.Firewall {
 		return false
 	}
 	return b.Problem == nil || !slices.ContainsFunc(b.Problem.Findings, judge.Finding.SaysDown)
 }
 
 // effectOf returns the failure of a service that the checks put down to a fault of its machine, or "".
-func effectOf(b trace.Fault) string {
-	if b.Problem == nil || b.Role != trace.Cause || !b.Target.IsMachine() {
+func effectOf(b diagnosis.Fault) string {
+	if b.Problem == nil || b.Role != diagnosis.Cause || !b.Target.IsMachine() {
 		return ""
 	}
 	for _, f := range b.Problem.Findings[1:] {
@@ -115,26 +114,13 @@ func effectOf(b trace.Fault) string {
 	return ""
 }
 
-// isSeenToFail is false if the subject may work in spite of the fault.
-func (t trouble) isSeenToFail() bool {
-	switch {
-	case t.outage != nil, t.Target.Machine.State != services.Running:
-		return true
-	case t.isMachine(), t.mayBeHarmless():
-		return false
-	case len(t.answering()) > 0:
-		return t.siteName() == "" && len(t.steps(trace.Broken, trace.Service)) > 0
-	}
-	return t.fault.Relation != trace.Needed || len(t.steps(trace.Broken, trace.Port, trace.Service, trace.Log)) > 0
-}
-
 // A failure is a subject with its predicate in two tenses.
 type failure struct{ who, present, perfect string }
 
 func failing(who string) failure { return failure{who, "is failing", "has been failing"} }
 
 func (t trouble) failure() failure {
-	if o := t.outage; o != nil {
+	if o := t.Outage; o != nil {
 		f := failure{o.Site.Label(), o.Predicate, "has been down"}
 		if status := o.Site.Front.Result.Status; o.OfCertificate {
 			f.perfect = "" // the predicate has the date
@@ -148,11 +134,11 @@ func (t trouble) failure() failure {
 	who := t.subject()
 	if t.siteName() != "" && len(t.answering()) == 0 {
 		who = t.siteName()
-	} else if t.join != nil && t.join.Writer.Machine != nil && (t.isMachine() || len(t.answering()) > 0 || t.fault != nil && !t.isSeenToFail()) {
-		return failing(t.join.Writer.String())
+	} else if t.Join != nil && t.Join.Writer.Machine != nil && (t.isMachine() || len(t.answering()) > 0 || t.Fault != nil && !t.Fails) {
+		return failing(t.Join.Writer.String())
 	}
 	switch m := t.Target.Machine; {
-	case t.fault != nil && t.fault.Relation == trace.InFront, t.fault != nil && t.fault.Stage == trace.Port && t.fault.Relation == trace.Itself:
+	case t.Fault != nil && t.Fault.Relation == diagnosis.InFront, t.Fault != nil && t.Fault.Stage == impact.Port && t.Fault.Relation == diagnosis.Itself:
 		return failure{who, "is unreachable", "has been unreachable"}
 	case m == nil, m.State == services.Running:
 		return failing(who)
@@ -162,45 +148,32 @@ func (t trouble) failure() failure {
 	return failure{who, "is down", "has been down"}
 }
 
-func (f failure) dated(start evidence.Start) string {
+func (f failure) dated(start diagnosis.Start) string {
 	switch {
 	case start.At.IsZero(), f.perfect == "":
 		return f.who + " " + f.present
-	case start.Precision == evidence.LastWorked:
+	case start.Precision == diagnosis.LastWorked:
 		return f.who + " " + f.present + " (last seen working at " + at(start.At) + ")"
 	}
 	return f.who + " " + f.perfect + " since " + moment(start)
 }
 
-func moment(start evidence.Start) string {
-	return at(start.At) + show.If(start.Precision == evidence.OrEarlier, " or earlier")
+func moment(start diagnosis.Start) string {
+	return at(start.At) + show.If(start.Precision == diagnosis.OrEarlier, " or earlier")
 }
 
 func (t trouble) because(clause string) string {
 	f := t.failure()
-	return explain(opening(f.dated(t.start())), f.who, clause)
-}
-
-func (t trouble) start() evidence.Start {
-	switch b := t.fault; {
-	case t.evidenceIsAboutAnother():
-	case !t.Evidence.Start.At.IsZero(), b == nil:
-		return t.Evidence.Start
-	case !b.Began.IsZero():
-		return evidence.Start{At: b.Began, Precision: evidence.Exact}
-	case !b.LastWorked.IsZero():
-		return evidence.Start{At: b.LastWorked, Precision: evidence.LastWorked}
-	}
-	return evidence.Start{}
+	return explain(opening(f.dated(t.Start)), f.who, clause)
 }
 
 // beginning ends a sentence whose verb cannot take a time.
 func (t trouble) beginning() string {
-	switch start := t.start(); {
-	case start.At.IsZero(), t.fault.Problem != nil && judge.RuleOf(t.fault.Problem.Code).Event: // an event states its own time
-		return show.If(t.change != nil, ", "+t.afterChange()) + "."
-	case start.Precision == evidence.LastWorked:
-		return " (last seen working at " + at(start.At) + ")" + show.If(t.change != nil, ", "+t.afterChange()) + "."
+	switch start := t.Start; {
+	case start.At.IsZero(), t.Fault.Problem != nil && judge.RuleOf(t.Fault.Problem.Code).Event: // an event states its own time
+		return show.If(t.Change != nil, ", "+t.afterChange()) + "."
+	case start.Precision == diagnosis.LastWorked:
+		return " (last seen working at " + at(start.At) + ")" + show.If(t.Change != nil, ", "+t.afterChange()) + "."
 	default:
 		return "; " + show.Join(", ", "this began at "+moment(start), t.afterChange()) + "."
 	}
@@ -208,26 +181,26 @@ func (t trouble) beginning() string {
 
 // afterChange is a phrase such as "2 minutes after package x was removed", or "".
 func (t trouble) afterChange() string {
-	if t.change == nil {
+	if t.Change == nil {
 		return ""
 	}
-	start, delay := t.start(), ""
-	switch gap := start.At.Sub(t.change.At); {
-	case start.Precision != evidence.Exact:
+	start, delay := t.Start, ""
+	switch gap := start.At.Sub(t.Change.At); {
+	case start.Precision != diagnosis.Exact:
 	case gap < time.Minute:
 		delay = "just "
 	default:
 		delay = show.Long(int64(gap/time.Second)) + " "
 	}
-	return delay + "after " + t.change.Clause() + show.If(t.change.Machine != t.namedMachine(), t.change.Machine.AsPlace())
+	return delay + "after " + t.Change.Clause() + show.If(t.Change.Machine != t.namedMachine(), t.Change.Machine.AsPlace())
 }
 
 // namedMachine returns the machine that the sentence names before any change, or nil.
 func (t trouble) namedMachine() *locate.Machine {
 	switch {
-	case t.fault != nil:
-		return t.fault.Target.Machine
-	case t.outage != nil:
+	case t.Fault != nil:
+		return t.Fault.Target.Machine
+	case t.Outage != nil:
 		return nil
 	}
 	return t.Target.Machine
@@ -235,11 +208,11 @@ func (t trouble) namedMachine() *locate.Machine {
 
 // bestLead ends a sentence that has no cause. The sentence has just named who, which may be "".
 func (t trouble) bestLead(who string) string {
-	lines := show.Only(t.Evidence.Lines, t.isSupportedBy)
+	lines := t.Lines
 	switch {
-	case t.change != nil:
+	case t.Change != nil:
 		return ", " + t.afterChange() + "."
-	case len(lines) == 0, lines[0].Relation == trace.InFront, lines[0].Rank >= logtext.Consequence, lines[0].Writer.IsMachine():
+	case len(lines) == 0, lines[0].Relation == diagnosis.InFront, lines[0].Rank >= logtext.Consequence, lines[0].Writer.IsMachine():
 		return "; the cause is not established."
 	}
 	return ", and " + within(who, lines[0].Writer.String()+" logs the quoted error") + "."

@@ -4,8 +4,8 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/recent"
 	"pvelens/tools/internal/routes"
@@ -13,14 +13,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// HasBadCertificate reports whether visitors now refuse a certificate that they used to accept.
-func HasBadCertificate(site *uptime.Site, now time.Time) bool {
-	state, _ := site.Certificate(now)
-	return (site.Front.Past.Fitted || site.Front.Past.Trusted) && (state == uptime.Expired || state == uptime.WrongName || state == uptime.Untrusted)
-}
-
 func (s *selection) siteWithBadCertificate() *uptime.Site {
-	if i := slices.IndexFunc(s.Sites, func(site *uptime.Site) bool { return HasBadCertificate(site, s.Now) }); i >= 0 {
+	if i := slices.IndexFunc(s.Sites, func(site *uptime.Site) bool { return diagnosis.HasBadCertificate(site, s.Now) }); i >= 0 {
 		return s.Sites[i]
 	}
 	return nil
@@ -32,18 +26,18 @@ func (s *selection) ofCertificate(site *uptime.Site) Evidence {
 	served := site.Front.Result.Certificate
 	hasExpired := served.NotAfter.Before(s.Now)
 	if hasExpired {
-		e.Start = Start{served.NotAfter, Exact}
+		e.Start = diagnosis.Start{At: served.NotAfter, Precision: diagnosis.Exact}
 	}
 	file := s.certificateFile(site)
 	if file == nil {
 		return e
 	}
-	e.Leads = slices.Insert(slices.DeleteFunc(e.Leads, file.isSame), 0, *file)
+	e.Leads = slices.Insert(slices.DeleteFunc(e.Leads, file.IsSame), 0, *file)
 	if server := site.Front.Service; !hasExpired {
-		e.Changes = []Change{*file}
+		e.Changes = []diagnosis.Change{*file}
 	} else if !server.StartedAt.IsZero() && file.At.After(server.StartedAt) {
 		// A reload leaves no trace and the file is not read, so this establishes nothing.
-		e.Joins = []Join{{
+		e.Joins = []diagnosis.Join{{
 			Label:  "file",
 			Fact:   file.PathText() + " changed at " + show.At(file.At.Unix()) + ", after " + site.Front.String() + " had started",
 			Next:   "Reload " + site.Front.String() + ". If it still serves the expired certificate, renew that.",
@@ -55,7 +49,7 @@ func (s *selection) ofCertificate(site *uptime.Site) Evidence {
 
 // certificateFile returns the last change to a certificate of the site's server, or nil. It leaves out
 // files that are named after another site.
-func (s *selection) certificateFile(site *uptime.Site) *Change {
+func (s *selection) certificateFile(site *uptime.Site) *diagnosis.Change {
 	for _, h := range show.Only(s.Histories, func(h History) bool { return h.Target.Machine.Subject == site.Front.Host.Subject }) {
 		files := show.Only(h.Files(h.Target.Services), func(f recent.Lead) bool {
 			return slices.Contains([]string{".crt", ".cer", ".pem"}, path.Ext(f.Path)) && !strings.Contains(path.Base(f.Path), "key")
@@ -65,7 +59,7 @@ func (s *selection) certificateFile(site *uptime.Site) *Change {
 			return !slices.ContainsFunc(site.Front.Host.Routes, func(r routes.Route) bool { return isNamedAfter(f, r.Host) })
 		})
 		if files = append(own, shared...); len(files) > 0 {
-			return &Change{h.Target.Machine, files[0], JustBefore}
+			return &diagnosis.Change{Machine: h.Target.Machine, Lead: files[0], Tie: diagnosis.JustBefore}
 		}
 	}
 	return nil

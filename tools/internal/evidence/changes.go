@@ -5,9 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/recent"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/show"
 )
 
@@ -20,17 +21,17 @@ const (
 )
 
 // ownChanges returns the changes in the first machine, for a subject without trouble.
-func (s *selection) ownChanges() []Change {
-	return show.Only(s.changes(nil), func(c Change) bool { return c.Machine == s.Histories[0].Target.Machine })
+func (s *selection) ownChanges() []diagnosis.Change {
+	return show.Only(s.changes(nil), func(c diagnosis.Change) bool { return c.Machine == s.Histories[0].Target.Machine })
 }
 
-func (c Change) isOwnEdit() bool {
+func isOwnEdit(c diagnosis.Change) bool {
 	return c.Related && c.Kind != recent.Restart && (len(c.Packages) == 0 || !c.Packages[0].Superseded)
 }
 
 // untested returns the service's own change of the last hour, unless a probe has shown it to work.
-func (s *selection) untested(all []Change) []Change {
-	i := slices.IndexFunc(all, func(c Change) bool { return c.isOwnEdit() && s.Now.Sub(c.At) < time.Hour })
+func (s *selection) untested(all []diagnosis.Change) []diagnosis.Change {
+	i := slices.IndexFunc(all, func(c diagnosis.Change) bool { return isOwnEdit(c) && s.Now.Sub(c.At) < time.Hour })
 	if i < 0 || s.siteAnswers() {
 		return nil
 	}
@@ -38,46 +39,44 @@ func (s *selection) untested(all []Change) []Change {
 }
 
 // changes returns all changes of the first machine, and those of the others that may matter.
-func (s *selection) changes(lines []candidate) (all []Change) {
-	add := func(c Change) {
-		if !slices.ContainsFunc(all, c.isSame) {
+func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
+	add := func(c diagnosis.Change) {
+		if !slices.ContainsFunc(all, c.IsSame) {
 			all = append(all, c)
 		}
 	}
 	for _, line := range lines {
 		for _, c := range slices.Concat(s.namedFiles(line), s.namedPackages(line)) {
 			if s.isNear(c.At) || c.At.After(s.latestStart()) || line.quote.Down && s.latestStart().Sub(c.At) < day {
-				c.Tie = show.Either(s.isNear(c.At), Named, JustBefore)
+				c.Tie = show.Either(s.isNear(c.At), diagnosis.Named, diagnosis.JustBefore)
 				add(c)
 			}
 		}
 	}
 	// What changed in a proxy does not matter if the failure is behind it.
-	isBehindProxy := len(s.Outcome.Breaks) > 0 || len(lines) > 0 && lines[0].Relation != trace.InFront
+	isBehindProxy := s.Outcome.Break != nil || len(lines) > 0 && lines[0].Relation != diagnosis.InFront
 	for i, h := range s.Histories {
 		for _, lead := range h.Leads(h.Target.Services) {
-			c := Change{h.Target.Machine, lead, s.tieOf(lead, h.Target)}
+			c := diagnosis.Change{Machine: h.Target.Machine, Lead: lead, Tie: s.tieOf(lead, h.Target)}
 			if i == 0 {
 				add(c)
-			} else if lead.Related && c.Tie > Loose && (h.Relation != trace.InFront || !isBehindProxy) {
-				if h.Relation != trace.Needed || !slices.ContainsFunc(lines, h.wrote) {
-					c.Tie = JustBefore
+			} else if lead.Related && c.Tie > diagnosis.Loose && (h.Relation != diagnosis.InFront || !isBehindProxy) {
+				if h.Relation != diagnosis.Needed || !slices.ContainsFunc(lines, h.wrote) {
+					c.Tie = diagnosis.JustBefore
 				}
 				add(c)
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Change) int { return cmp.Or(int(b.Tie-a.Tie), cmp.Compare(s.distance(a), s.distance(b))) })
+	slices.SortStableFunc(all, func(a, b diagnosis.Change) int {
+		return cmp.Or(int(b.Tie-a.Tie), cmp.Compare(s.distance(a), s.distance(b)))
+	})
 	return all
 }
 
 // wrote reports whether a line is an error of one of the stop's services.
 func (h History) wrote(line candidate) bool {
 	return line.Writer.Machine == h.Target.Machine && locate.Find(h.Target.Services, line.service().Unit) != nil
-}
-
-func (c Change) isSame(other Change) bool {
-	return c.Machine == other.Machine && c.Kind == other.Kind && c.At.Equal(other.At) && c.Path == other.Path && c.Service == other.Service
 }
 
 // isNear reports whether a change came after the subject last worked, or else shortly before it failed.
@@ -92,22 +91,22 @@ func (s *selection) isNear(at time.Time) bool {
 	}
 }
 
-func (s *selection) tieOf(l recent.Lead, t locate.Target) Tie {
+func (s *selection) tieOf(l recent.Lead, t locate.Target) diagnosis.Tie {
 	before := s.latestStart().Sub(l.At)
 	isOwn := l.Related && l.Kind != recent.Restart
 	switch {
 	case l.Kind == recent.Installation, len(l.Packages) > 0 && l.Packages[0].Superseded, before < -rounding:
-		return Loose
+		return diagnosis.Loose
 	case s.isNear(l.At):
-		return show.Either(isOwn, OwnJustBefore, JustBefore)
+		return show.Either(isOwn, diagnosis.OwnJustBefore, diagnosis.JustBefore)
 	case !isOwn || before > day:
-		return Loose
+		return diagnosis.Loose
 	case l.At.After(s.worked):
-		return JustBefore
+		return diagnosis.JustBefore
 	case s.hasRestarted(t): // an edit takes effect only then
-		return show.Either(before <= together && !s.failed.IsZero(), OwnJustBefore, JustBefore)
+		return show.Either(before <= together && !s.failed.IsZero(), diagnosis.OwnJustBefore, diagnosis.JustBefore)
 	}
-	return Loose
+	return diagnosis.Loose
 }
 
 // hasRestarted reports whether a service of the target has ended or started since the subject worked.
@@ -121,12 +120,12 @@ func (s *selection) hasRestarted(t locate.Target) bool {
 }
 
 // distance orders changes by how closely they precede the start.
-func (s *selection) distance(c Change) time.Duration {
+func (s *selection) distance(c diagnosis.Change) time.Duration {
 	const weight = 10
 	d := s.latestStart().Sub(c.At)
 	if d < -rounding {
 		d = shortly - weight*d // what came afterwards is more often a repair than a cause
-	} else if s.start().Precision == LastWorked {
+	} else if s.start().Precision == diagnosis.LastWorked {
 		d = min(d, c.At.Sub(s.worked).Abs())
 	}
 	if !c.Related {
@@ -136,22 +135,22 @@ func (s *selection) distance(c Change) time.Duration {
 }
 
 // telling keeps the few changes that are worth a place beside the answer.
-func (s *selection) telling(e Evidence) []Change {
+func (s *selection) telling(e Evidence) []diagnosis.Change {
 	const mostChanges = 3
 	all := e.Leads
 	if len(all) == 0 || len(e.Joins) > 0 && e.Joins[0].Cause != "" {
 		return nil
 	}
-	kept := show.Only(all, func(c Change) bool {
+	kept := show.Only(all, func(c diagnosis.Change) bool {
 		switch {
-		case s.firstBreak().Role == trace.Cause:
+		case s.firstBreak().Role == diagnosis.Cause:
 			stage := s.firstBreak().Stage
-			return c.Tie >= OwnJustBefore && c.Machine == s.Outcome.Broken.Machine && (stage == trace.Service || stage == trace.Port || stage == trace.Proxy)
-		case all[0].Tie >= OwnJustBefore:
-			return c.Tie >= OwnJustBefore || c.Tie == JustBefore && c.Related && c.Kind != recent.Restart && s.isNear(c.At)
+			return c.Tie >= diagnosis.OwnJustBefore && c.Machine == s.Outcome.Broken.Machine && (stage == impact.Service || stage == impact.Port || stage == impact.Proxy)
+		case all[0].Tie >= diagnosis.OwnJustBefore:
+			return c.Tie >= diagnosis.OwnJustBefore || c.Tie == diagnosis.JustBefore && c.Related && c.Kind != recent.Restart && s.isNear(c.At)
 		}
 		isAddition := len(c.Packages) > 0 && !slices.ContainsFunc(c.Packages, func(p recent.Package) bool { return p.From != "" && p.From != p.To })
-		return c.Tie == JustBefore && (c.Related || c.Kind != recent.Restart && !isAddition)
+		return c.Tie == diagnosis.JustBefore && (c.Related || c.Kind != recent.Restart && !isAddition)
 	})
 	return kept[:min(len(kept), mostChanges)]
 }

@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/recent"
 	"pvelens/tools/show"
 )
 
 // namedFiles returns the changes, before a line was last logged, to the files that it names.
-func (s *selection) namedFiles(c candidate) (changes []Change) {
+func (s *selection) namedFiles(c candidate) (changes []diagnosis.Change) {
 	for _, h := range s.Histories {
 		for _, file := range h.Files(h.Target.Services) {
 			isLocal := h.Target.Machine == c.Writer.Machine
@@ -23,7 +24,7 @@ func (s *selection) namedFiles(c candidate) (changes []Change) {
 			byName := file.Related && file.Mode.IsRegular() && path.Ext(name) != "" && slices.Contains(c.Words, name) &&
 				!slices.ContainsFunc(c.machinePaths(), func(p string) bool { return strings.EqualFold(path.Base(p), name) })
 			if file.At.Sub(c.Last) <= rounding && (isLocal && c.concerns(file) || byName) {
-				changes = append(changes, Change{h.Target.Machine, file, Named})
+				changes = append(changes, diagnosis.Change{Machine: h.Target.Machine, Lead: file, Tie: diagnosis.Named})
 			}
 		}
 	}
@@ -59,7 +60,7 @@ func (c candidate) objectsTo(file recent.Lead, isNear bool) bool {
 }
 
 // joinFile finds a changed file that explains the line. Other changes that it names remain leads.
-func (s *selection) joinFile(c candidate) *Join {
+func (s *selection) joinFile(c candidate) *diagnosis.Join {
 	for _, file := range s.namedFiles(c) {
 		if file.Machine != c.Writer.Machine || !c.concerns(file.Lead) || file.Change == recent.Entries {
 			continue
@@ -67,15 +68,15 @@ func (s *selection) joinFile(c candidate) *Join {
 		name, at := file.PathText(), show.At(file.At.Unix())
 		switch {
 		case file.Mode.Type() != fs.ModeSymlink && c.objectsTo(file.Lead, s.isNear(file.At)):
-			return &Join{
-				Label: "file", isChange: true,
+			return &diagnosis.Join{
+				Label: "file", IsChange: true,
 				Fact:  fmt.Sprintf("%s%s changed at %s", name, file.Machine.AsPlace(), at),
 				Cause: fmt.Sprintf("%s cannot use %s, which now has mode %03o and owner %s", c.who(), name, file.Mode.Perm(), file.Owner),
 				Next:  "Correct the owner or mode of " + name + ", then restart " + c.name() + ".",
 			}
 		case c.Fault == 0 && c.quote.Down && file.Change != recent.Attributes && (s.isNear(file.At) || s.failed.Sub(file.At).Abs() <= shortly):
-			return &Join{
-				Label: "file", isChange: true,
+			return &diagnosis.Join{
+				Label: "file", IsChange: true,
 				Fact:  fmt.Sprintf("%s%s was written at %s", name, file.Machine.AsPlace(), at),
 				Cause: c.who() + " fails on " + name + ", which had just been edited",
 				Next:  "Correct " + name + ", then start " + c.name() + ".",

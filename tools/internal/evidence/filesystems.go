@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -100,17 +100,17 @@ func (s *selection) findingOf(c candidate) *judge.Finding {
 
 // confirmsFinding reports whether a service on the path has met a fault that is still there.
 func (s *selection) confirmsFinding(c candidate) bool {
-	return c.Relation != trace.Beside && !c.isChronic() && s.findingOf(c) != nil
+	return c.Relation != diagnosis.Beside && !c.isChronic() && s.findingOf(c) != nil
 }
 
-func (s *selection) joinFinding(c candidate) *Join {
+func (s *selection) joinFinding(c candidate) *diagnosis.Join {
 	f := s.findingOf(c)
 	if f == nil {
 		return nil
 	}
-	return &Join{
+	return &diagnosis.Join{
 		Label:   "mount",
-		inCause: true,
+		InCause: true,
 		Fact:    c.Writer.Machine.Who + ": " + f.Summary,
 		Cause:   c.who() + " " + mountFaults[c.Fault].predicate + ": " + f.Summary,
 		Next:    estate.ValueOr(f.Remedy, judge.Remedy{}).Advice,
@@ -118,13 +118,13 @@ func (s *selection) joinFinding(c candidate) *Join {
 }
 
 // joinReadOnlyMount finds a mount that is configured to be read-only, to which no check objects.
-func joinReadOnlyMount(c candidate) *Join {
+func joinReadOnlyMount(c candidate) *diagnosis.Join {
 	if c.Fault != logtext.ReadOnly {
 		return nil
 	}
-	join := func(point, owner string) *Join {
+	join := func(point, owner string) *diagnosis.Join {
 		point = show.ID(point)
-		return &Join{
+		return &diagnosis.Join{
 			Label: "mount",
 			Fact:  point + " is read-only in the configuration of " + owner,
 			Cause: c.who() + " writes to " + point + ", which is mounted read-only",
@@ -149,13 +149,13 @@ func joinReadOnlyMount(c candidate) *Join {
 }
 
 // joinSandbox finds a unit that cannot write to a root filesystem that the checks found writable.
-func (s *selection) joinSandbox(c candidate) *Join {
+func (s *selection) joinSandbox(c candidate) *diagnosis.Join {
 	m := c.Writer.Machine
 	isUnit := c.service().Kind == services.Systemd
 	if c.Fault != logtext.ReadOnly || !isUnit || len(c.Paths) == 0 || mountOf(m, c.Paths[0]).Target != "/" || !s.Examined[m].Complete {
 		return nil
 	}
-	return &Join{
+	return &diagnosis.Join{
 		Label: "mount",
 		Fact:  "no check found that filesystem read-only, so systemd probably sandboxes " + c.name(),
 		Next:  "Check ProtectSystem, ProtectHome and ReadWritePaths in " + show.ID(c.service().Unit) + ".",
@@ -163,16 +163,16 @@ func (s *selection) joinSandbox(c candidate) *Join {
 }
 
 // joinMount says where a file is, unless that is simply the root filesystem.
-func joinMount(c candidate) *Join {
+func joinMount(c candidate) *diagnosis.Join {
 	m := c.Writer.Machine
 	if _, isAboutFile := mountFaults[c.Fault]; !isAboutFile || len(c.machinePaths()) == 0 {
 		return nil
 	}
 	if mount := c.containerMount(c.Paths[0]); mount.Source != "" {
-		return &Join{Label: "mount", Fact: show.ID(mount.Destination) + " of " + c.name() + " is " + show.ID(mount.Source) + m.AsPlace()}
+		return &diagnosis.Join{Label: "mount", Fact: show.ID(mount.Destination) + " of " + c.name() + " is " + show.ID(mount.Source) + m.AsPlace()}
 	}
 	if mount := mountOf(m, c.machinePaths()[0]); mount.Type != "" {
-		return &Join{Label: "mount", Fact: "that file is on the " + show.ID(mount.Type) + " mount " + show.ID(mount.Target) + m.AsPlace()}
+		return &diagnosis.Join{Label: "mount", Fact: "that file is on the " + show.ID(mount.Type) + " mount " + show.ID(mount.Target) + m.AsPlace()}
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logquote"
 	"pvelens/tools/internal/logtext"
@@ -17,7 +19,6 @@ import (
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/recent"
 	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/internal/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -58,7 +59,7 @@ func factsWith(unit, message string) Facts {
 	writer := locate.Target{Machine: home, Services: []services.Service{*locate.Find(home.Services, unit)}}
 	return Facts{
 		Now: now, Hosts: []services.Host{home.Host, db.Host, off.Host},
-		Quotes: []logquote.Quote{{Target: writer, Relation: trace.Itself, Excerpt: excerpt}},
+		Quotes: []logquote.Quote{{Target: writer, Relation: diagnosis.Itself, Excerpt: excerpt}},
 		Examined: map[*locate.Machine]judge.DiagnosisFacts{home: {Complete: true, Findings: []judge.Finding{
 			{Code: "GUEST_FS_FULL", Subject: "home", Key: "/srv/media", Severity: judge.Critical, Summary: "/srv/media is full"},
 			{Code: "GUEST_FS_FULL", Subject: "home", Key: "/", Severity: judge.Critical, Summary: "/ is full"},
@@ -101,7 +102,7 @@ func TestJoins(t *testing.T) {
 		{"app", "lookup db.home.arpa: no such host", "", "matches db, which is running at 10.0.0.2"},
 	} {
 		e := Select(factsWith(c.unit, c.message))
-		j := append(e.Joins, Join{})[0]
+		j := append(e.Joins, diagnosis.Join{})[0]
 		if len(e.Lines) != 1 || (j.Cause == "") != (c.cause == "") || (j.Cause+j.Fact == "") != (c.cause+c.fact == "") ||
 			!strings.Contains(j.Cause, c.cause) || !strings.Contains(j.Fact, c.fact) {
 			t.Errorf("%s: %d lines, cause %q, fact %q", c.message, len(e.Lines), j.Cause, j.Fact)
@@ -111,7 +112,7 @@ func TestJoins(t *testing.T) {
 
 func TestAnErrorDoesNotExplainAnotherBreak(t *testing.T) {
 	facts := factsWith("app", "connect EHOSTUNREACH 10.0.0.3:1883")
-	facts.Outcome.Breaks = []trace.Fault{{Role: trace.Symptom}}
+	facts.Outcome.Break = &diagnosis.Fault{Role: diagnosis.Symptom}
 	if joins := Select(facts).Joins; len(joins) != 1 || joins[0].Cause != "" {
 		t.Errorf("got %+v", joins)
 	}
@@ -121,7 +122,7 @@ func TestAServersErrorDatesOnlyABlockedWayOut(t *testing.T) {
 	for _, outgoing := range []bool{true, false} {
 		facts := factsWith("app", "error: connection timed out")
 		facts.Now = now.Add(5 * time.Minute)
-		facts.Outcome.Breaks = []trace.Fault{{Role: trace.Cause, Stage: trace.Firewall, Outgoing: outgoing}}
+		facts.Outcome.Break = &diagnosis.Fault{Role: diagnosis.Cause, Stage: impact.Firewall, Outgoing: outgoing}
 		if start := Select(facts).Start; start.At.IsZero() == outgoing {
 			t.Errorf("outgoing %v: starts at %v", outgoing, start.At)
 		}
@@ -130,7 +131,7 @@ func TestAServersErrorDatesOnlyABlockedWayOut(t *testing.T) {
 
 func TestAMarginalBreakHidesNoCause(t *testing.T) {
 	facts := factsWith("app", "open /srv/media/a: permission denied")
-	facts.Outcome.Breaks = []trace.Fault{{Role: trace.Symptom, Marginal: true}}
+	facts.Outcome.Break = &diagnosis.Fault{Role: diagnosis.Symptom, Marginal: true}
 	if joins := Select(facts).Joins; len(joins) != 1 || joins[0].Cause == "" {
 		t.Errorf("got %+v", joins)
 	}
@@ -139,8 +140,8 @@ func TestAMarginalBreakHidesNoCause(t *testing.T) {
 func TestAFailedLookupConfirmsADoubtfulResolver(t *testing.T) {
 	for message, want := range map[string]bool{"lookup a.lan: no such host": true, "lookup gone.example.com: no such host": false, "cannot sing": false} {
 		facts := factsWith("app", message)
-		facts.Outcome.Suspects = []trace.Fault{{AboutDNS: true, Relation: trace.Itself, Clause: "it uses another DNS server"}}
-		if j := append(Select(facts).Joins, Join{})[0]; strings.Contains(j.Cause, "another DNS server") != want {
+		facts.Outcome.Suspects = []diagnosis.Fault{{AboutDNS: true, Relation: diagnosis.Itself, Clause: "it uses another DNS server"}}
+		if j := append(Select(facts).Joins, diagnosis.Join{})[0]; strings.Contains(j.Cause, "another DNS server") != want {
 			t.Errorf("%s: got %+v", message, j)
 		}
 	}

@@ -4,17 +4,17 @@ import (
 	"cmp"
 	"slices"
 
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logquote"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/show"
 )
 
 // A candidate is a line with what it names.
 type candidate struct {
-	Line
+	diagnosis.Line
 	logtext.Mentions
 	quote *logquote.Quote
 	// place is 0 for the best line of its writer.
@@ -45,7 +45,7 @@ func linesOf(q *logquote.Quote) (lines []candidate) {
 	}
 	slices.SortStableFunc(groups, logtext.Group.Compare)
 	for _, g := range groups {
-		c := candidate{Line{q.Target, q.Relation, g, g.Latest.Gist()}, g.Latest.Mentions(), q, len(lines)}
+		c := candidate{diagnosis.Line{Writer: q.Target, Relation: q.Relation, Group: g, Gist: g.Latest.Gist()}, g.Latest.Mentions(), q, len(lines)}
 		if len(lines) > 0 {
 			best := lines[0]
 			isEnough := best.AnswersProbe || best.Fault != 0 || len(best.Paths) > 0
@@ -72,7 +72,7 @@ func (s *selection) candidates() (all []candidate) {
 	standing := func(c candidate) int {
 		return slices.Index([]bool{
 			c.quote.AtBreak && c.quote.Down && c.Rank <= logtext.Consequence,
-			c.AnswersProbe && c.Relation != trace.InFront,
+			c.AnswersProbe && c.Relation != diagnosis.InFront,
 			c.quote.AtBreak && c.Rank < logtext.Consequence,
 			c.AnswersProbe,
 			c.Rank < logtext.Consequence,
@@ -89,7 +89,7 @@ func (s *selection) choose(all []candidate) []candidate {
 	chosen := show.Only(all, func(c candidate) bool { return s.isCentral(c) || s.accompanies(c, central) })
 	// A proxy's errors and failed requests only repeat that something behind them fails.
 	givesReason := func(c candidate) bool {
-		return c.quote.AtBreak && c.Rank <= logtext.Consequence || c.Rank < logtext.Consequence && c.Relation != trace.InFront
+		return c.quote.AtBreak && c.Rank <= logtext.Consequence || c.Rank < logtext.Consequence && c.Relation != diagnosis.InFront
 	}
 	if slices.ContainsFunc(central, func(c candidate) bool {
 		return givesReason(c) && (c.quote.Down || c.AnswersProbe || !s.probes.SiteFails)
@@ -104,22 +104,22 @@ func (s *selection) isCentral(c candidate) bool {
 	switch {
 	case c.wasStopped(), !c.quote.Down && c.Severity < logtext.Warning:
 		return false
-	case c.quote.Down && (c.quote.AtBreak || c.Relation == trace.Itself), c.AnswersProbe, s.confirmsFinding(c):
+	case c.quote.Down && (c.quote.AtBreak || c.Relation == diagnosis.Itself), c.AnswersProbe, s.confirmsFinding(c):
 		return true
 	case c.isChronic(), s.predates(c), s.endedBefore(c.Last):
 		return false
 	}
-	return c.quote.AtBreak || c.Relation == trace.Itself || c.Relation == trace.InFront
+	return c.quote.AtBreak || c.Relation == diagnosis.Itself || c.Relation == diagnosis.InFront
 }
 
 // accompanies reports whether an error of a dependency, or in a log of unknown origin, began with the trouble.
 func (s *selection) accompanies(c candidate, central []candidate) bool {
-	isNear := c.Relation == trace.Needed || len(c.Writer.Services) == 0
+	isNear := c.Relation == diagnosis.Needed || len(c.Writer.Services) == 0
 	if !isNear || c.Rank >= logtext.Consequence || c.wasStopped() || c.isChronic() || s.predates(c) || s.endedBefore(c.Last) {
 		return false
 	}
 	if s.failed.IsZero() || s.rough {
-		return s.firstBreak().Role != trace.Cause && (len(central) == 0 || !s.worked.IsZero())
+		return s.firstBreak().Role != diagnosis.Cause && (len(central) == 0 || !s.worked.IsZero())
 	}
 	return c.First.Sub(s.failed).Abs() <= together
 }
@@ -140,6 +140,6 @@ func (s *selection) hasPassed(q logquote.Quote) bool {
 	}
 	mayLast := func(c candidate) bool { return c.Fault != 0 && c.Fault != logtext.NotFound }
 	isWeb := len(q.Target.Machine.Sites) > 0 || slices.ContainsFunc(q.Groups, func(g logtext.Group) bool { return g.Rank > logtext.Consequence })
-	isEdited := slices.ContainsFunc(s.ownChanges(), func(c Change) bool { return c.isOwnEdit() && q.Errors.Since.Sub(c.At).Abs() < shortly })
+	isEdited := slices.ContainsFunc(s.ownChanges(), func(c diagnosis.Change) bool { return isOwnEdit(c) && q.Errors.Since.Sub(c.At).Abs() < shortly })
 	return !slices.ContainsFunc(lines, mayLast) && (!isWeb || s.siteAnswers()) && !isEdited
 }

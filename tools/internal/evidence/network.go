@@ -7,12 +7,12 @@ import (
 	"strconv"
 	"strings"
 
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/show"
 )
 
@@ -38,7 +38,7 @@ func (c candidate) listener(among []services.Service) (*services.Service, servic
 	return nil, services.Port{}
 }
 
-func joinTakenPort(c candidate) *Join {
+func joinTakenPort(c candidate) *diagnosis.Join {
 	m := c.Writer.Machine
 	if c.Fault != logtext.AddressInUse || c.Writer.IsMachine() || c.hasOwnNetwork() {
 		return nil
@@ -60,7 +60,7 @@ func joinTakenPort(c candidate) *Join {
 		return nil
 	}
 	name := locate.Label(*holder)
-	return &Join{
+	return &diagnosis.Join{
 		Label: "port",
 		Fact:  fmt.Sprintf("%s listens on port %d%s", name, port.Number, m.AsPlace()),
 		Cause: fmt.Sprintf("%s has taken port %d, which %s needs", name, port.Number, c.who()),
@@ -69,7 +69,7 @@ func joinTakenPort(c candidate) *Join {
 }
 
 // joinAddress says who has or had the address that a line names.
-func (s *selection) joinAddress(c candidate) *Join {
+func (s *selection) joinAddress(c candidate) *diagnosis.Join {
 	if s.Holders == nil {
 		return nil
 	}
@@ -84,9 +84,9 @@ func (s *selection) joinAddress(c candidate) *Join {
 		case current != nil && c.cannotConnect():
 			return c.joinServer(current, address)
 		case current != nil && current != c.Writer.Machine:
-			return &Join{Label: "address", Fact: address.String() + " belongs to " + current.Who}
+			return &diagnosis.Join{Label: "address", Fact: address.String() + " belongs to " + current.Who}
 		case current == nil && address.IsPrivate() && (c.Fault == logtext.Unreachable || c.Fault == logtext.ForeignAddress) && !c.hasOwnNetwork():
-			return &Join{Label: "address", Fact: "no guest or node is known to have the address in that error"}
+			return &diagnosis.Join{Label: "address", Fact: "no guest or node is known to have the address in that error"}
 		}
 	}
 	return nil
@@ -103,8 +103,8 @@ func (s *selection) namesBackend(c candidate) bool {
 	})
 }
 
-func (c candidate) joinFormerAddress(m *locate.Machine, old netip.Addr) *Join {
-	j := &Join{Label: "address", Fact: fmt.Sprintf("%s had %s, and now has %s", m.Who, old, m.Addresses[0])}
+func (c candidate) joinFormerAddress(m *locate.Machine, old netip.Addr) *diagnosis.Join {
+	j := &diagnosis.Join{Label: "address", Fact: fmt.Sprintf("%s had %s, and now has %s", m.Who, old, m.Addresses[0])}
 	if c.cannotConnect() || c.Fault == logtext.ForeignAddress {
 		j.Cause = fmt.Sprintf("%s still uses %s, an address that %s no longer has", c.who(), old, m.Who)
 		j.Next = "Correct the address where it is configured, or give " + m.Who + " its old one."
@@ -113,9 +113,9 @@ func (c candidate) joinFormerAddress(m *locate.Machine, old netip.Addr) *Join {
 }
 
 // joinServer says what a failed connection finds at its server. address is one of the server's, or loopback.
-func (c candidate) joinServer(m *locate.Machine, address netip.Addr) *Join {
+func (c candidate) joinServer(m *locate.Machine, address netip.Addr) *diagnosis.Join {
 	holder, port := c.listener(m.Services)
-	owner := &Join{Label: "address", Fact: address.String() + " belongs to " + m.Who}
+	owner := &diagnosis.Join{Label: "address", Fact: address.String() + " belongs to " + m.Who}
 	switch {
 	case m.State == services.Stopped || m.State == services.Paused:
 		owner.Cause = c.who() + " needs " + m.Who + ", which is " + string(m.State)
@@ -123,7 +123,7 @@ func (c candidate) joinServer(m *locate.Machine, address netip.Addr) *Join {
 		return owner
 	case holder != nil:
 		server := locate.Label(*holder) + m.AsPlace()
-		j := &Join{Label: "port", Fact: fmt.Sprintf("%s listens on port %d", server, port.Number)}
+		j := &diagnosis.Join{Label: "port", Fact: fmt.Sprintf("%s listens on port %d", server, port.Number)}
 		if port.OnlyLoopback() && !address.IsLoopback() && c.Fault == logtext.Refused {
 			j.Fact += ", but only on loopback"
 			j.Cause, j.Next = c.who()+" needs "+server+", which listens only on loopback", "Have "+server+" listen on its network address."
@@ -137,8 +137,8 @@ func (c candidate) joinServer(m *locate.Machine, address netip.Addr) *Join {
 	return owner
 }
 
-func (c candidate) joinClosedPort(m *locate.Machine) *Join {
-	j := &Join{Label: "port", Fact: "nothing" + m.AsPlace() + " listens on that port"}
+func (c candidate) joinClosedPort(m *locate.Machine) *diagnosis.Join {
+	j := &diagnosis.Join{Label: "port", Fact: "nothing" + m.AsPlace() + " listens on that port"}
 	others := show.Only(m.Services, func(s services.Service) bool {
 		return !s.Plumbing && (m != c.Writer.Machine || s.Unit != c.service().Unit)
 	})
@@ -163,7 +163,7 @@ func (c candidate) joinClosedPort(m *locate.Machine) *Join {
 
 // joinName says which machine has the host name that a line names. DNS need not agree
 // with the name of a guest, so that establishes nothing.
-func (s *selection) joinName(c candidate) *Join {
+func (s *selection) joinName(c candidate) *diagnosis.Join {
 	if !c.cannotConnect() && c.Fault != logtext.Unresolved {
 		return nil
 	}
@@ -176,7 +176,7 @@ func (s *selection) joinName(c candidate) *Join {
 		return nil
 	}
 	m := named[0]
-	j := &Join{Label: "name", Fact: "that host name matches " + m.Who + ", which is " + string(m.State)}
+	j := &diagnosis.Join{Label: "name", Fact: "that host name matches " + m.Who + ", which is " + string(m.State)}
 	if m.State == services.Running && len(m.Addresses) > 0 {
 		j.Fact += " at " + m.Addresses[0].String()
 	}
@@ -184,17 +184,17 @@ func (s *selection) joinName(c candidate) *Join {
 }
 
 // joinResolver confirms a doubt about the subject's DNS server by a failed lookup.
-func (s *selection) joinResolver(c candidate) *Join {
-	i := slices.IndexFunc(s.Outcome.Suspects, func(f trace.Fault) bool { return f.AboutDNS })
-	if i < 0 || c.Fault != logtext.Unresolved || c.Relation != trace.Itself {
+func (s *selection) joinResolver(c candidate) *diagnosis.Join {
+	i := slices.IndexFunc(s.Outcome.Suspects, func(f diagnosis.Fault) bool { return f.AboutDNS })
+	if i < 0 || c.Fault != logtext.Unresolved || c.Relation != diagnosis.Itself {
 		return nil
 	}
 	doubt := s.Outcome.Suspects[i]
 	// A server that is merely unusual resolves public names as well as any.
-	if doubt.Relation == trace.Itself && !slices.ContainsFunc(c.Hosts, s.isLocalName) {
+	if doubt.Relation == diagnosis.Itself && !slices.ContainsFunc(c.Hosts, s.isLocalName) {
 		return nil
 	}
-	return &Join{Label: "dns", Fact: doubt.Clause, Cause: "a name lookup fails: " + doubt.Clause, Next: doubt.Next, inCause: true}
+	return &diagnosis.Join{Label: "dns", Fact: doubt.Clause, Cause: "a name lookup fails: " + doubt.Clause, Next: doubt.Next, InCause: true}
 }
 
 // isLocalName reports whether a host name is in a private domain, or is that of a known site.
@@ -207,7 +207,7 @@ func (s *selection) isLocalName(host string) bool {
 }
 
 // joinContainer finds the container of the same project that a line names as its server.
-func joinContainer(c candidate) *Join {
+func joinContainer(c candidate) *diagnosis.Join {
 	own := c.service().Container
 	if own == nil || !c.cannotConnect() && c.Fault != logtext.Unresolved {
 		return nil
@@ -221,7 +221,7 @@ func joinContainer(c candidate) *Join {
 	}
 	server := named[0]
 	name, runs := locate.Label(server), server.State == services.Running
-	j := &Join{Label: "name", Fact: "that host is " + name + c.Writer.Machine.AsPlace() + ", which is " + show.If(!runs, "not ") + "running"}
+	j := &diagnosis.Join{Label: "name", Fact: "that host is " + name + c.Writer.Machine.AsPlace() + ", which is " + show.If(!runs, "not ") + "running"}
 	if !runs {
 		j.Cause, j.Next = c.who()+" needs "+name+", which is not running", "Check why "+name+" has stopped, and start it."
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/recent"
@@ -39,7 +40,7 @@ func (c candidate) namesPackage(p recent.Package) bool {
 }
 
 // packageChanges returns the last change of each package in the writer's machine, up to the line.
-func (s *selection) packageChanges(c candidate) (changes []Change) {
+func (s *selection) packageChanges(c candidate) (changes []diagnosis.Change) {
 	for _, h := range s.Histories {
 		if h.Target.Machine != c.Writer.Machine || locate.IsContainer(c.service()) {
 			continue
@@ -48,7 +49,7 @@ func (s *selection) packageChanges(c candidate) (changes []Change) {
 			for _, p := range run.Packages {
 				if !p.Superseded && p.At.Sub(c.Last) <= rounding {
 					lead := recent.Lead{Kind: recent.Packages, At: p.At, Related: p.Related, Packages: []recent.Package{p}}
-					changes = append(changes, Change{h.Target.Machine, lead, Named})
+					changes = append(changes, diagnosis.Change{Machine: h.Target.Machine, Lead: lead, Tie: diagnosis.Named})
 				}
 			}
 		}
@@ -56,28 +57,30 @@ func (s *selection) packageChanges(c candidate) (changes []Change) {
 	return changes
 }
 
-func (s *selection) namedPackages(c candidate) []Change {
-	return show.Only(s.packageChanges(c), func(change Change) bool { return c.namesPackage(change.Packages[0]) })
+func (s *selection) namedPackages(c candidate) []diagnosis.Change {
+	return show.Only(s.packageChanges(c), func(change diagnosis.Change) bool { return c.namesPackage(change.Packages[0]) })
 }
 
 // joinPackage explains that something is missing by a removed package: one that the line names, or
 // one of the service's own if the error began just afterwards.
-func (s *selection) joinPackage(c candidate) *Join {
+func (s *selection) joinPackage(c candidate) *diagnosis.Join {
 	if !c.lacksSomething() {
 		return nil
 	}
-	removed := show.Only(s.packageChanges(c), func(change Change) bool { return change.Packages[0].To == "" })
-	found := show.Only(removed, func(change Change) bool { return c.namesPackage(change.Packages[0]) })
+	removed := show.Only(s.packageChanges(c), func(change diagnosis.Change) bool { return change.Packages[0].To == "" })
+	found := show.Only(removed, func(change diagnosis.Change) bool { return c.namesPackage(change.Packages[0]) })
 	if len(found) == 0 && c.Fault == logtext.NotFound {
-		found = show.Only(removed, func(change Change) bool { return change.Related && s.isNear(change.At) && !s.hasLaterEdit(change) })
+		found = show.Only(removed, func(change diagnosis.Change) bool {
+			return change.Related && s.isNear(change.At) && !s.hasLaterEdit(change)
+		})
 	}
 	if len(found) == 0 {
 		return nil
 	}
-	names := show.Few(show.Each(found, func(change Change) string { return show.ID(change.Packages[0].Name) }))
+	names := show.Few(show.Each(found, func(change diagnosis.Change) string { return show.ID(change.Packages[0].Name) }))
 	removal := show.Either(len(found) == 1, "the package "+names+" was", "the packages "+names+" were") + " removed from " + c.Writer.Machine.Who
-	return &Join{
-		Label: "package", isChange: true,
+	return &diagnosis.Join{
+		Label: "package", IsChange: true,
 		Fact:  removal + " at " + show.At(found[0].At.Unix()),
 		Cause: removal,
 		Next:  "Install " + names + " again, then restart the service.",
@@ -85,8 +88,8 @@ func (s *selection) joinPackage(c candidate) *Join {
 }
 
 // hasLaterEdit reports whether one of the service's files was written between a change and the failure.
-func (s *selection) hasLaterEdit(change Change) bool {
-	return slices.ContainsFunc(s.changes(nil), func(c Change) bool {
-		return c.Tie == OwnJustBefore && c.Change == recent.Written && c.Mode.IsRegular() && c.At.After(change.At)
+func (s *selection) hasLaterEdit(change diagnosis.Change) bool {
+	return slices.ContainsFunc(s.changes(nil), func(c diagnosis.Change) bool {
+		return c.Tie == diagnosis.OwnJustBefore && c.Change == recent.Written && c.Mode.IsRegular() && c.At.After(change.At)
 	})
 }

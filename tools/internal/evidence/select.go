@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logquote"
 	"pvelens/tools/internal/logtext"
@@ -52,20 +54,20 @@ type selection struct {
 func Select(facts Facts) Evidence {
 	s := selection{Facts: facts, probes: logquote.ProbesOf(facts.Sites)}
 	s.Quotes = show.Each(s.Quotes, s.setAside)
-	isErring := func(q logquote.Quote) bool { return q.Relation == trace.Itself && q.IsFresh() && !s.hasPassed(q) }
-	isBroken := len(s.Outcome.Breaks) > 0 || s.probes.SiteFails || slices.ContainsFunc(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak })
+	isErring := func(q logquote.Quote) bool { return q.Relation == diagnosis.Itself && q.IsFresh() && !s.hasPassed(q) }
+	isBroken := s.Outcome.Break != nil || s.probes.SiteFails || slices.ContainsFunc(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak })
 	if site := s.siteWithBadCertificate(); site != nil && !isBroken {
 		return s.ofCertificate(site)
 	}
 	if !isBroken && !slices.ContainsFunc(s.Quotes, isErring) {
 		leads := s.ownChanges()
-		return Evidence{Quotes: s.Quotes, Leads: leads, Changes: s.untested(leads), Untroubled: true}
+		return Evidence{Clues: diagnosis.Clues{Changes: s.untested(leads)}, Quotes: s.Quotes, Leads: leads, Untroubled: true}
 	}
 	candidates := s.candidates()
 	s.date(candidates)
 	chosen := s.choose(candidates)
-	e := Evidence{Start: s.start(), Joins: s.joins(chosen), Leads: s.changes(chosen)}
-	e.Lines = show.Each(chosen, func(c candidate) Line { return c.Line })
+	e := Evidence{Clues: diagnosis.Clues{Start: s.start(), Joins: s.joins(chosen)}, Leads: s.changes(chosen)}
+	e.Lines = show.Each(chosen, func(c candidate) diagnosis.Line { return c.Line })
 	e.Changes = s.telling(e)
 	e.Quotes = show.Only(s.Quotes, func(q logquote.Quote) bool { return !s.isOver(q) })
 	return e
@@ -78,9 +80,9 @@ func (s *selection) setAside(q logquote.Quote) logquote.Quote {
 		return other.Kind == services.Systemd && locate.Find(s.Subject.Services, other.Unit) == nil && !other.IsApplicationServer() &&
 			other.Name != q.Target.Machine.Name && !locate.InFamily(other.Name, q.Target.Machine.Name)
 	}
-	if q.Relation == trace.Itself && !q.AtBreak && len(s.Subject.Services) > 0 && slices.ContainsFunc(q.Target.Services, isNeighbour) &&
-		(s.siteAnswers() || len(s.Outcome.Breaks) > 0) {
-		q.Relation, q.Errors = trace.Beside, nil
+	if q.Relation == diagnosis.Itself && !q.AtBreak && len(s.Subject.Services) > 0 && slices.ContainsFunc(q.Target.Services, isNeighbour) &&
+		(s.siteAnswers() || s.Outcome.Break != nil) {
+		q.Relation, q.Errors = diagnosis.Beside, nil
 	}
 	return q
 }
@@ -90,15 +92,7 @@ func (s *selection) siteAnswers() bool {
 	return slices.ContainsFunc(s.Sites, func(site *uptime.Site) bool { return site.State() == uptime.Up })
 }
 
-// siteHangs reports whether a probe gave up before the subject could log why it fails.
-func (s *selection) siteHangs() bool {
-	return slices.ContainsFunc(s.Sites, func(site *uptime.Site) bool { return site.Front.TimesOut() })
-}
-
 // firstBreak returns the zero value if the path has none.
-func (s *selection) firstBreak() trace.Fault {
-	if len(s.Outcome.Breaks) == 0 {
-		return trace.Fault{}
-	}
-	return s.Outcome.Breaks[0]
+func (s *selection) firstBreak() diagnosis.Fault {
+	return estate.ValueOr(s.Outcome.Break, diagnosis.Fault{})
 }

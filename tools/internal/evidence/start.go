@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/logtext"
-	"pvelens/tools/internal/trace"
 )
 
 // together is the most time between two events that count as parts of one failure.
@@ -20,8 +21,8 @@ func (s *selection) date(candidates []candidate) {
 		s.worked = s.probes.WorkedAt
 	}
 	i := slices.IndexFunc(candidates, func(c candidate) bool {
-		isCentral := c.quote.AtBreak || c.AnswersProbe || c.Relation == trace.Itself || c.Relation == trace.InFront
-		isUnaware := first.Stage == trace.Firewall && !first.Outgoing && c.Relation == trace.Itself // no client gets to it
+		isCentral := c.quote.AtBreak || c.AnswersProbe || c.Relation == diagnosis.Itself || c.Relation == diagnosis.InFront
+		isUnaware := first.Stage == impact.Firewall && !first.Outgoing && c.Relation == diagnosis.Itself // no client gets to it
 		return isCentral && !isUnaware && c.Severity >= logtext.Error && !c.wasStopped() && (c.quote.Down || c.AnswersProbe || !c.isChronic()) && !s.predates(c)
 	})
 	if i >= 0 {
@@ -42,16 +43,16 @@ func (s *selection) predates(c candidate) bool {
 	return !c.quote.Down && s.worked.Sub(c.First) > time.Second
 }
 
-func (s *selection) start() Start {
+func (s *selection) start() diagnosis.Start {
 	switch {
 	case !s.failed.IsZero() && !s.rough:
-		return Start{s.failed, Exact}
+		return diagnosis.Start{At: s.failed, Precision: diagnosis.Exact}
 	case !s.worked.IsZero():
-		return Start{s.worked, LastWorked}
+		return diagnosis.Start{At: s.worked, Precision: diagnosis.LastWorked}
 	case !s.failed.IsZero() && s.Now.Sub(s.failed) > time.Minute:
-		return Start{s.failed, OrEarlier}
+		return diagnosis.Start{At: s.failed, Precision: diagnosis.OrEarlier}
 	}
-	return Start{}
+	return diagnosis.Start{}
 }
 
 // endedBefore reports whether something last happened well before the trouble began.

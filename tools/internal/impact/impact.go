@@ -17,7 +17,7 @@ type Path struct {
 // A Stage is a part of the path.
 type Stage string
 
-// The stages at which a rule can be.
+// The stages, in the order in which they are followed.
 const (
 	Site     Stage = "site"
 	Proxy    Stage = "proxy"
@@ -28,6 +28,9 @@ const (
 	Port     Stage = "port"
 	Service  Stage = "service"
 	Mounts   Stage = "mounts"
+	// No rule is at these.
+	Dependency Stage = "dependency"
+	Log        Stage = "log"
 )
 
 // An Effect says what a finding means for the path.

@@ -9,8 +9,10 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/baseline"
 	"pvelens/tools/internal/normal"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/sites"
 	"pvelens/tools/internal/survey"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -61,6 +63,8 @@ type Directory struct {
 	inv      *ask.Inventory
 	machines []*Machine
 	runtimes map[string]*ask.DockerPlace // by subject
+	// scanned is set if a scan has already read the services and routes of all machines.
+	scanned bool
 }
 
 // Open reads what the nodes show of themselves and their LXC containers. inv needs the guests'
@@ -104,6 +108,19 @@ func Open(s *ask.Session, inv *ask.Inventory, remembered []services.Host) *Direc
 	return d
 }
 
+// OfScan is [Open] for the hosts of a whole scan.
+func OfScan(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Directory {
+	remembered, _ := baseline.Known(s)
+	d := Open(s, inv, remembered)
+	scanned := estate.Index(sites.Survey(s, inv, hosts, remembered), func(h *services.Host) string { return h.Subject })
+	for _, m := range d.machines {
+		m.Host = estate.ValueOr(scanned[m.Subject], m.Host)
+		d.recallAddresses(m)
+	}
+	d.scanned = true
+	return d
+}
+
 // Machine returns the machine with a subject, or nil.
 func (d *Directory) Machine(subject string) *Machine {
 	if i := slices.IndexFunc(d.machines, func(m *Machine) bool { return m.Subject == subject }); i >= 0 {
@@ -119,7 +136,7 @@ func (d *Directory) Hosts() []services.Host {
 
 // Entered counts the machines that have been entered.
 func (d *Directory) Entered() int {
-	return len(show.Only(d.machines, func(m *Machine) bool { return m.Entered }))
+	return len(show.Only(d.machines, func(m *Machine) bool { return m.Entered || d.scanned }))
 }
 
 // Unentered counts the VMs and Docker hosts of which nothing has been read.
@@ -133,6 +150,9 @@ func (d *Directory) Unentered() int {
 func (d *Directory) Enter(machines ...*Machine) {
 	machines = show.Only(machines, func(m *Machine) bool { return !m.Entered })
 	ask.Parallel(machines, func(_ int, m *Machine) {
+		if m.Entered = true; d.scanned {
+			return
+		}
 		s := d.s.Isolated()
 		var runtimes []estate.RuntimeAnswer
 		if place := d.runtimes[m.Subject]; place != nil {
@@ -146,7 +166,7 @@ func (d *Directory) Enter(machines ...*Machine) {
 		default:
 			m.Host = survey.Guest(s, m.Guest, runtimes)
 		}
-		m.Entered, m.Gaps = true, s.Gaps()
+		m.Gaps = s.Gaps()
 		d.recallAddresses(m)
 	})
 	if len(machines) == 0 {
@@ -192,7 +212,9 @@ func (d *Directory) owners(address netip.Addr) []*Machine {
 	if found := d.neighbours(address); len(found) > 0 {
 		return found
 	}
-	d.Enter(d.machines...)
+	if !d.scanned {
+		d.Enter(d.machines...)
+	}
 	if found := current(); len(found) > 0 {
 		return found
 	}

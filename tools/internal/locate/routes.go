@@ -5,10 +5,12 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -69,7 +71,9 @@ func (d *Directory) EnterProxiesOf(m *Machine) {
 
 // readRoutes enters the machines, and links all routes again.
 func (d *Directory) readRoutes(machines []*Machine) {
-	d.Enter(machines...)
+	if d.Enter(machines...); d.scanned {
+		return
+	}
 	ask.Parallel(machines, func(_ int, m *Machine) { m.Host, _ = sites.Read(d.s, m.Guest, m.Host) }) // Unread has the error
 	remembered := show.Each(d.machines, func(m *Machine) services.Host { return m.Remembered })
 	for i, h := range sites.Link(d.Hosts(), remembered, d.s.Profile.ProbeDomains) {
@@ -77,11 +81,46 @@ func (d *Directory) readRoutes(machines []*Machine) {
 	}
 }
 
+// Behind returns the path to one server of a site. ok is false if its front is no known machine.
+func (d *Directory) Behind(site *uptime.Site, server *uptime.Endpoint) (t Target, ok bool) {
+	front := site.Front
+	m := d.Machine(front.Host.Subject)
+	if m == nil {
+		return t, false
+	}
+	d.readRoutes(show.Only(d.machines, func(other *Machine) bool { return other == m || other.Subject == server.Host.Subject }))
+	if front.Service.Unit == "" { // nothing is known to listen there
+		server = front
+	}
+	u, address := server.Upstream, server.Request.Address
+	if u.Subject == "" && server.Host.Subject != "" { // no route leads to it
+		u = routes.Upstream{Subject: server.Host.Subject, Unit: server.Service.Unit, Host: address.Addr().String(), Port: address.Port()}
+	}
+	r := estate.Find(slices.Concat(m.Routes, m.GoneRoutes), func(r routes.Route) bool { return r.Site == site.Site && r.Proxy == front.Service.Unit })
+	switch {
+	case r == nil && server == front:
+		return d.behind(u)
+	case r == nil:
+		r = &routes.Route{Site: site.Site, Proxy: front.Service.Unit, Action: routes.Forward, Upstreams: []routes.Upstream{u}}
+		r.Port = front.Request.Address.Port()
+	case server == front, u.Subject == "":
+		return d.follow(m, *r, site.Site, nil), true
+	}
+	return d.followTo(u, m, *r, site.Site, nil), true
+}
+
 func (d *Directory) follow(m *Machine, r routes.Route, request routes.Site, via []Hop) Target {
-	hop := Hop{Proxy: serviceAt(m, r.Proxy, r.Port), Route: r}
+	var u routes.Upstream
+	if len(r.Upstreams) > 0 {
+		u = d.upstreamOf(m, r)
+	}
+	return d.followTo(u, m, r, request, via)
+}
+
+func (d *Directory) followTo(u routes.Upstream, m *Machine, r routes.Route, request routes.Site, via []Hop) Target {
+	hop := Hop{Proxy: serviceAt(m, r.Proxy, r.Port), Route: r, Upstream: u}
 	t := hop.Proxy
 	if len(r.Upstreams) > 0 {
-		hop.Upstream = d.upstreamOf(m, r)
 		if next, ok := d.behind(hop.Upstream); ok {
 			t, hop.Next = next, next.Machine
 		}

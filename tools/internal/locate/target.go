@@ -47,6 +47,24 @@ func (t Target) HasDefaultPort() bool {
 	return t.Port.Number == 0 || t.Port.Number == schemePorts["http"] || t.Port.Number == schemePorts["https"]
 }
 
+// StoresData reports whether the target is a database, a cache or a broker.
+func (t Target) StoresData() bool {
+	isBackend := func(s services.Service) bool { return s.IsBackend(services.Port{Number: uint16(t.Port.Number)}) }
+	return isBackend(services.Service{}) || slices.ContainsFunc(t.Services, isBackend)
+}
+
+// HasInProject reports whether a container is in the Compose project of one of the target's.
+func (t Target) HasInProject(s services.Service) bool {
+	return s.Container != nil && s.Container.Project != "" && slices.ContainsFunc(t.Services, func(own services.Service) bool {
+		return own.Container != nil && own.Container.Project == s.Container.Project
+	})
+}
+
+// Overlaps reports whether two targets have a service in common.
+func (t Target) Overlaps(other Target) bool {
+	return t.Machine == other.Machine && slices.ContainsFunc(t.Services, func(s services.Service) bool { return Find(other.Services, s.Unit) != nil })
+}
+
 // String names the target for people.
 func (t Target) String() string {
 	switch {

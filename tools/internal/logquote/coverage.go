@@ -3,10 +3,10 @@ package logquote
 import (
 	"slices"
 
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/logread"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/show"
 )
 
@@ -25,7 +25,7 @@ func (v visit) coverage(writers []writer, result logread.Result) (c Coverage) {
 	isPartial := func(log logtext.Log) bool { return slices.ContainsFunc(log.Gaps, logtext.Gap.MayHideNewest) }
 	hasService := false
 	for _, w := range writers {
-		if !w.named && (w.relation == trace.Beside || w.State != services.Running || w.Kind == services.BarePort) {
+		if !w.named && (w.relation == diagnosis.Beside || w.State != services.Running || w.Kind == services.BarePort) {
 			continue
 		}
 		log := result.Of(w.Service)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logread"
 	"pvelens/tools/internal/logtext"
@@ -23,7 +24,7 @@ const mostMachines = 5
 type Quote struct {
 	// Target has no services if the writer is not known.
 	Target   locate.Target
-	Relation trace.Relation
+	Relation diagnosis.Relation
 	// AtBreak is set for the service in which the path first breaks.
 	AtBreak bool
 	logtext.Excerpt
@@ -59,7 +60,7 @@ func Collect(s *ask.Session, outcome trace.Outcome, probes logtext.Probes) (quot
 	}
 	// A stray error beside the path is worth showing only if there is nothing else.
 	isStray := func(q Quote) bool {
-		return q.Relation == trace.Beside && q.Errors != nil && q.Errors.Count == 1 && !q.answersProbe()
+		return q.Relation == diagnosis.Beside && q.Errors != nil && q.Errors.Count == 1 && !q.answersProbe()
 	}
 	if others := show.Only(quotes, func(q Quote) bool { return !isStray(q) }); len(others) > 0 || outcome.FirstBreak != nil {
 		quotes = others
@@ -79,7 +80,7 @@ func (q Quote) rank() int {
 	if q.AtBreak {
 		return -1
 	}
-	relations := []trace.Relation{trace.Itself, trace.Needed, trace.Beside, trace.InFront}
+	relations := []diagnosis.Relation{diagnosis.Itself, diagnosis.Needed, diagnosis.Beside, diagnosis.InFront}
 	isStale := q.Errors != nil && q.Errors.Chronic
 	return slices.Index(relations, q.Relation) + show.Either(isStale, len(relations), 0)
 }
@@ -88,7 +89,7 @@ func (q Quote) rank() int {
 func visits(s *ask.Session, outcome trace.Outcome) (all []visit) {
 	stops := slices.Clone(outcome.Stops)
 	isUrgent := func(stop trace.Stop) bool {
-		return stop.Relation == trace.Itself || stop.Target.Machine == outcome.Broken.Machine
+		return stop.Relation == diagnosis.Itself || stop.Target.Machine == outcome.Broken.Machine
 	}
 	stops = append(show.Only(stops, isUrgent), slices.DeleteFunc(stops, isUrgent)...)
 	for _, stop := range stops {
@@ -109,30 +110,30 @@ func visits(s *ask.Session, outcome trace.Outcome) (all []visit) {
 // A writer is a service whose log is consulted.
 type writer struct {
 	services.Service
-	relation trace.Relation
+	relation diagnosis.Relation
 	// named is false for a service that is only part of a machine that was asked about.
 	named bool
 }
 
 // writers lists the services on the path, and then the machine's other ones.
 func (v visit) writers(broken locate.Target) (all []writer) {
-	add := func(list []services.Service, relation trace.Relation, named bool) {
+	add := func(list []services.Service, relation diagnosis.Relation, named bool) {
 		for _, s := range list {
 			if !slices.ContainsFunc(all, func(w writer) bool { return w.Kind == s.Kind && w.Unit == s.Unit }) {
 				all = append(all, writer{s, relation, named})
 			}
 		}
 	}
-	rest := trace.Beside
+	rest := diagnosis.Beside
 	for _, stop := range v.stops {
 		add(stop.Target.Services, stop.Relation, true)
-		if len(stop.Target.Services) == 0 && rest != trace.Itself {
+		if len(stop.Target.Services) == 0 && rest != diagnosis.Itself {
 			rest = stop.Relation
 		}
 	}
 	if broken.Machine == v.machine {
 		add(broken.Services, v.stops[0].Relation, true)
-		add(runtimesOfStopped(broken), trace.Needed, true)
+		add(runtimesOfStopped(broken), diagnosis.Needed, true)
 	}
 	add(show.Only(v.machine.Known(), func(s services.Service) bool { return !s.Plumbing }), rest, false)
 	return all
@@ -163,7 +164,7 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome, probes logtext.Probes
 	reading := Reading{Machine: m, Who: whoIsRead(request), Answered: result.Answered, Gaps: result.Gaps}
 	reading.Coverage = v.coverage(writers, result)
 	// Only the machines with the subject or the break are searched beyond the path.
-	isCentral := v.stops[0].Relation == trace.Itself || m == outcome.Broken.Machine
+	isCentral := v.stops[0].Relation == diagnosis.Itself || m == outcome.Broken.Machine
 	owned, question := claims{}, logtext.Question{Now: s.Judged, Memory: result.Memory, Probes: probes}
 	for _, w := range writers {
 		q := w.quote(m, owned.take(result.Of(w.Service)), outcome, question)
@@ -184,7 +185,9 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome, probes logtext.Probes
 	if slices.ContainsFunc(reading.quotes, func(q Quote) bool { return q.AtBreak }) {
 		// The logs of containers beside the path are then not missed.
 		reading.Gaps = slices.DeleteFunc(reading.Gaps, func(g logread.Gap) bool {
-			return slices.ContainsFunc(writers, func(w writer) bool { return w.relation == trace.Beside && g.Container != "" && w.Name == g.Container })
+			return slices.ContainsFunc(writers, func(w writer) bool {
+				return w.relation == diagnosis.Beside && g.Container != "" && w.Name == g.Container
+			})
 		})
 	}
 	return reading
@@ -222,7 +225,7 @@ func (w writer) quote(m *locate.Machine, log logtext.Log, outcome trace.Outcome,
 	} else {
 		question.StartedAt = w.StartedAt
 	}
-	if q.AtBreak || w.named && w.relation != trace.InFront {
+	if q.AtBreak || w.named && w.relation != diagnosis.InFront {
 		question.Began = outcome.Since
 	}
 	q.Excerpt = log.Excerpt(question)
@@ -268,12 +271,12 @@ func (q Quote) matters(named bool) bool {
 	switch {
 	case len(q.Groups) == 0:
 		return false
-	case q.AtBreak, q.Relation == trace.Itself, q.answersProbe():
+	case q.AtBreak, q.Relation == diagnosis.Itself, q.answersProbe():
 		return true
 	}
 	// A dependency may have refused the subject once, when the trouble began.
 	hasError := slices.ContainsFunc(q.Groups, func(g logtext.Group) bool { return g.Severity >= logtext.Error })
-	return q.IsFresh() || named && q.Relation == trace.Needed && q.Errors == nil && hasError
+	return q.IsFresh() || named && q.Relation == diagnosis.Needed && q.Errors == nil && hasError
 }
 
 // unowned quotes recent trouble in the logs that no known service has written, such as those of a
@@ -284,7 +287,7 @@ func unowned(m *locate.Machine, log logtext.Log, question logtext.Question) (quo
 	isCurrent := func(g logtext.Group) bool { return g.Last.After(booted) && question.Now.Sub(g.Last) < 24*time.Hour }
 	for _, source := range log.Sources() {
 		own := log.Only(func(other logtext.Source) bool { return other == source })
-		q := Quote{Target: locate.Target{Machine: m}, Relation: trace.Beside}
+		q := Quote{Target: locate.Target{Machine: m}, Relation: diagnosis.Beside}
 		q.Excerpt = own.Excerpt(question)
 		if q.answersProbe() || (q.Errors == nil || q.IsFresh()) && slices.ContainsFunc(q.Groups, isCurrent) {
 			quotes = append(quotes, q)

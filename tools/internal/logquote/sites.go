@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/logtext"
 	"pvelens/tools/internal/routes"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/internal/uptime"
 	"pvelens/tools/show"
 )
@@ -51,7 +51,7 @@ func (w writer) forSubject(m *locate.Machine, log logtext.Log, subject locate.Ta
 			others = append(others, names...)
 		}
 	}
-	several, inFront := len(slices.Compact(hosts)) > 1, w.relation == trace.InFront
+	several, inFront := len(slices.Compact(hosts)) > 1, w.relation == diagnosis.InFront
 	if !inFront && (len(own) == 0 || len(subject.Via) == 0) {
 		return log, several
 	}

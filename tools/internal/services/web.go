@@ -79,3 +79,15 @@ func (s Service) IsApplicationServer() bool {
 func (s Service) IsBackend(p Port) bool {
 	return s.runsOnly(backends) || slices.Contains(otherPorts, s.innerPort(p))
 }
+
+// IsExposed reports whether a port is meant for other machines.
+func (p Port) IsExposed() bool { return !p.OnlyLoopback() && !p.Ephemeral }
+
+// ListensOnNetwork reports whether the service has such a port.
+func (s Service) ListensOnNetwork() bool { return slices.ContainsFunc(s.Ports, Port.IsExposed) }
+
+// WebPorts are those that a URL leaves out, that of HTTPS first.
+var WebPorts = []int{443, 80}
+
+// IsWeb reports whether the port is one of [WebPorts].
+func (p Port) IsWeb() bool { return slices.Contains(WebPorts, int(p.Number)) }

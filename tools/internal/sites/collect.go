@@ -60,8 +60,7 @@ func isProxy(s services.Service) bool {
 	if s.Container == nil {
 		return s.Kind != services.Docker && s.Kind != services.Podman
 	}
-	isWebPort := func(p services.Port) bool { return p.Number == routes.HTTP.Port() || p.Number == routes.HTTPS.Port() }
-	return proxyImage.MatchString(s.Container.Image+" "+s.Name) || slices.ContainsFunc(s.Ports, isWebPort)
+	return proxyImage.MatchString(s.Container.Image+" "+s.Name) || slices.ContainsFunc(s.Ports, services.Port.IsWeb)
 }
 
 func rootOf(h services.Host, s services.Service) procfs.PID {

@@ -2,24 +2,17 @@ package trace
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"time"
 
-	"pvelens/tools/estate"
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
-
-// isInProject reports whether a container is in the Compose project of one of the target's.
-func (w *walk) isInProject(s services.Service) bool {
-	return s.Container != nil && s.Container.Project != "" && slices.ContainsFunc(w.target.Services, func(own services.Service) bool {
-		return own.Container != nil && own.Container.Project == s.Container.Project
-	})
-}
 
 func networksOf(s services.Service) []string {
 	if s.Container == nil {
@@ -43,7 +36,7 @@ func (w *walk) checkCompanions() {
 	needs := w.needs()
 	var running []string
 	for _, s := range m.Services {
-		inProject := w.isInProject(s)
+		inProject := w.target.HasInProject(s)
 		isNear := inProject || slices.ContainsFunc(w.target.Services, func(own services.Service) bool { return shareNetwork(own, s) })
 		isChecked := locate.Find(w.target.Services, s.Unit) != nil ||
 			slices.ContainsFunc(needs, func(d deps.Dependency) bool { return d.Server.Subject == m.Subject && d.Server.Unit == s.Unit })
@@ -61,7 +54,7 @@ func (w *walk) checkCompanions() {
 		}
 	}
 	if len(running) > 0 {
-		w.add(observation{stage: Dependency, state: OK, text: "running in its project or network: " + some(running), working: running})
+		w.add(observation{stage: impact.Dependency, state: OK, text: "running in its project or network: " + some(running), working: running})
 	}
 }
 
@@ -78,34 +71,16 @@ func (w *walk) checkCompanion(next *walk, inProject bool) {
 	if !isMissed && (!s.Container.ManuallyStopped || s.Container.LongStopped() || !inProject) {
 		return // a job that has finished, or a leftover
 	}
-	isClient := storesData(w.target) || slices.ContainsFunc(w.neededBy(), func(d deps.Dependency) bool { return d.Client.Subject == m.Subject && d.Client.Unit == s.Unit }) && w.isFailing()
+	isClient := w.target.StoresData() || slices.ContainsFunc(w.neededBy(), func(d deps.Dependency) bool { return d.Client.Subject == m.Subject && d.Client.Unit == s.Unit }) && w.isFailing()
 	if isClient {
 		return
 	}
 	w.order = append(w.order, next)
-	isInFront := listensOnNetwork(s) && !storesData(next.target) && !slices.ContainsFunc(w.target.Services, listensOnNetwork)
-	w.addBeyond(Dependency, *first, !inProject || isInFront || !w.isServedBy(next.target) || !isMissed && !w.isFailing())
+	grade := diagnosis.GradeCompanion(w.target, next.target, w.isFailing(), w.subject.Failing)
+	w.addBeyond(impact.Dependency, *first, grade <= diagnosis.Optional || !isMissed && !w.isFailing())
 	o := &w.seen[len(w.seen)-1]
-	o.marginal = !storesData(next.target)
-	o.rows = []Row{{NeedsRow, locate.Label(s) + show.Either(inProject, ": same Compose project", ": same network")}}
-}
-
-// isServedBy reports whether another container of the project is evidently part of the target's
-// application. One Compose file can also hold unrelated ones, and tools that manage containers.
-func (w *walk) isServedBy(companion locate.Target) bool {
-	isOtherApplication := func(s services.Service) bool {
-		return w.isInProject(s) && locate.Find(w.target.Services, s.Unit) == nil && !s.IsBackend(services.Port{}) &&
-			slices.ContainsFunc(s.Container.Ports, func(p estate.ContainerPort) bool { return p.Published || p.Configured })
-	}
-	isAlone := !slices.ContainsFunc(w.target.Machine.Services, isOtherApplication)
-	if storesData(companion) {
-		return isAlone || w.isFailing()
-	}
-	managesContainers := slices.ContainsFunc(companion.Services[0].Container.Mounts, func(m parse.ContainerMount) bool {
-		return path.Base(m.Destination) == "docker.sock"
-	})
-	// Without its worker, a page still loads. A web server needs what is behind it.
-	return isAlone && !managesContainers && (!w.subject.Failing || slices.ContainsFunc(w.target.Services, services.Service.IsWebServer))
+	o.marginal = grade == diagnosis.Marginal
+	o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: locate.Label(s) + show.Either(inProject, ": same Compose project", ": same network")}}
 }
 
 // stayedDown reports whether a container ended with its machine, and nothing was set to start it again.
@@ -129,7 +104,7 @@ func (w *walk) checkRestartPolicies() {
 		for i := range w.seen {
 			o := &w.seen[i]
 			culprits := o.culprit().Services
-			if o.stage == Service && o.state == Broken && o.symptom && len(culprits) == 1 && culprits[0].Unit == s.Unit {
+			if o.stage == impact.Service && o.state == Broken && o.symptom && len(culprits) == 1 && culprits[0].Unit == s.Unit {
 				o.clause = fmt.Sprintf("%s has no restart policy, and did not come back when %s restarted", locate.Label(s), m.Who)
 				o.text, o.symptom, o.began = o.clause, false, m.BootedAt
 				o.next = "Start it, and give it the restart policy unless-stopped."
@@ -156,8 +131,8 @@ func (w *walk) separated(client, server locate.Target) *observation {
 		return show.ID(s.Name) + " is on " + show.Few(show.IDs(networksOf(s)))
 	}
 	return &observation{
-		stage: Network, state: show.Either(w.isFailing() && len(b.Ports) == 0, Broken, Suspect), target: client,
+		stage: impact.Network, state: show.Either(w.isFailing() && len(b.Ports) == 0, Broken, Suspect), target: client,
 		text: fmt.Sprintf("%s shares no network with %s", client, locate.Label(b)),
-		rows: []Row{{RouteRow, on(a) + "; " + on(b)}}, next: "Attach both containers to one network.",
+		rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: on(a) + "; " + on(b)}}, next: "Attach both containers to one network.",
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/services"
@@ -146,7 +147,7 @@ func (w *walk) checkDeletedMounts() {
 func (w *walk) addDeleted(holder string, d deletedMount, harmful bool) {
 	at := show.ID(show.Clean(d.Target))
 	o := observation{
-		stage: Mounts, state: Suspect, text: holder + " holds a deleted file or directory at " + at,
+		stage: impact.Mounts, state: Suspect, text: holder + " holds a deleted file or directory at " + at,
 		detail: "To use what has replaced it, restart " + holder + ".",
 	}
 	if harmful && !d.mayBeFile() {

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
@@ -19,7 +20,7 @@ const (
 
 // A tracer holds what the walks of one trace share.
 type tracer struct {
-	world   World
+	world   *World
 	subject locate.Target
 	visited map[visit]*walk
 	order   []*walk
@@ -50,10 +51,6 @@ func (tr *tracer) walk(t locate.Target, client *deps.Dependency, depth int) *wal
 	return w
 }
 
-func isExposed(p services.Port) bool { return !p.OnlyLoopback() && !p.Ephemeral }
-
-func listensOnNetwork(s services.Service) bool { return slices.ContainsFunc(s.Ports, isExposed) }
-
 // siblings returns the other services in the guest of a web server. It can reach them through Unix
 // sockets and short connections, which no scan sees.
 func (w *walk) siblings() []services.Service {
@@ -62,7 +59,7 @@ func (w *walk) siblings() []services.Service {
 		return nil
 	}
 	own := t.Services[0]
-	isWeb := func(p services.Port) bool { return slices.Contains(webPorts, int(p.Number)) || m.Link(own, p) != "" }
+	isWeb := func(p services.Port) bool { return p.IsWeb() || m.Link(own, p) != "" }
 	if !slices.ContainsFunc(own.Ports, isWeb) {
 		return nil
 	}
@@ -80,16 +77,16 @@ func (w *walk) isBackend(s services.Service) bool {
 	isUnidentified := len(s.Programs) == 0 && !s.LastSeen.IsZero()
 	isNamesake := s.Name == m.Name || locate.InFamily(s.Name, m.Name)
 	servesLocally := slices.ContainsFunc(s.Ports, services.Port.OnlyLoopback) || s.IsApplicationServer() || s.IsBackend(services.Port{})
-	return !listensOnNetwork(s) && (servesLocally || isNamesake || isUnidentified)
+	return !s.ListensOnNetwork() && (servesLocally || isNamesake || isUnidentified)
 }
 
 // checkSiblings observes the other siblings, which the target may not need.
 func (w *walk) checkSiblings() {
 	m := w.target.Machine
 	for _, s := range w.siblings() {
-		mayMatter := !w.isBackend(s) && (listensOnNetwork(s) || w.depth == 0 && !w.subject.Answers)
+		mayMatter := !w.isBackend(s) && (s.ListensOnNetwork() || w.depth == 0 && !w.subject.Answers)
 		if mayMatter && locate.Find(m.Services, s.Unit) == nil && m.Has(partOf(s)) && !w.startsOnDemand(s) {
-			w.addf(Service, Suspect, "%s, in the same guest, is not running%s", locate.Label(s), lastSeen(s))
+			w.addf(impact.Service, Suspect, "%s, in the same guest, is not running%s", locate.Label(s), lastSeen(s))
 		}
 	}
 	w.checkIdleServer()
@@ -104,7 +101,7 @@ func (w *walk) checkIdleServer() {
 		return
 	}
 	w.seen = append(w.seen, observation{
-		stage: Service, state: show.Either(w.subject.Failing, Broken, Suspect), symptom: true, target: locate.Target{Machine: m, Services: servers},
+		stage: impact.Service, state: show.Either(w.subject.Failing, Broken, Suspect), symptom: true, target: locate.Target{Machine: m, Services: servers},
 		text: locate.Label(servers[0]) + " is not running", next: "Check its log, and start it again.",
 	})
 }
@@ -170,17 +167,17 @@ func (w *walk) includes(o *observation) bool {
 func (w *walk) doubt() *observation {
 	return estate.Find(w.seen, func(o observation) bool {
 		// A peer that the target may not need is too remote.
-		return o.state == Suspect && o.beyond == nil && (o.stage == Port || o.stage == Service || o.stage == Dependency || o.stopsWrites())
+		return o.state == Suspect && o.beyond == nil && (o.stage == impact.Port || o.stage == impact.Service || o.stage == impact.Dependency || o.stopsWrites())
 	})
 }
 
 // isProven reports whether the target was seen to run and listen.
 func (w *walk) isProven() bool {
-	return w.target.Machine.State == services.Running && !w.lacks(Port, Service)
+	return w.target.Machine.State == services.Running && !w.lacks(impact.Port, impact.Service)
 }
 
 // addBeyond adds a step that leads to a break in another target.
-func (w *walk) addBeyond(stage Stage, beyond observation, doubtful bool) {
+func (w *walk) addBeyond(stage impact.Stage, beyond observation, doubtful bool) {
 	text := beyond.target.String() + show.Either(beyond.beyond != nil, " needs ", ": ") + beyond.text
 	if beyond.clause != "" && w.client == nil {
 		text = beyond.clause
@@ -188,14 +185,12 @@ func (w *walk) addBeyond(stage Stage, beyond observation, doubtful bool) {
 	w.add(observation{stage: stage, state: show.Either(doubtful, Suspect, Broken), text: text, symptom: true, marginal: beyond.marginal, aboutDNS: beyond.aboutDNS, beyond: &beyond})
 }
 
-var webPorts = []int{443, 80}
-
 // checkProxies observes the web servers that are known to connect to the target's machine, or share
 // it. A host name probably leads to one of them.
 func (w *walk) checkProxies() {
 	own := w.target.Machine
 	clients := w.neededBy()
-	if !slices.ContainsFunc(w.target.Services, listensOnNetwork) {
+	if !slices.ContainsFunc(w.target.Services, services.Service.ListensOnNetwork) {
 		clients = w.world.Graph().NeededBy(own.Subject, "")
 	}
 	var subjects []string
@@ -209,7 +204,7 @@ func (w *walk) checkProxies() {
 	}
 	var proxies []*walk
 	for _, subject := range subjects {
-		for _, port := range webPorts {
+		for _, port := range services.WebPorts {
 			t := locate.OnPort(w.world.Enter(subject), userinput.PortRef{Number: port})
 			if len(t.Services) > 0 && !lacksRoute(t, w.target.WebName) && (t.Machine != own || locate.Find(w.target.Services, t.Services[0].Unit) == nil) {
 				// What else a proxy serves does not matter here.
@@ -221,17 +216,17 @@ func (w *walk) checkProxies() {
 		}
 	}
 	for _, proxy := range proxies {
-		doubtful := len(proxies) > 1 || proxy.target.Port.Number != webPorts[0]
+		doubtful := len(proxies) > 1 || proxy.target.Port.Number != services.WebPorts[0]
 		if !doubtful {
 			w.onlyProxy = proxy
 		}
 		switch {
 		case proxy.firstBreak() != nil:
-			w.addBeyond(Proxy, *proxy.firstBreak(), doubtful)
+			w.addBeyond(impact.Proxy, *proxy.firstBreak(), doubtful)
 		case proxy.isProven():
-			w.addf(Proxy, OK, "%s listens on port %d", proxy.target, proxy.target.Port.Number)
+			w.addf(impact.Proxy, OK, "%s listens on port %d", proxy.target, proxy.target.Port.Number)
 		default:
-			w.addf(Proxy, Unknown, "%s could not be checked", proxy.target)
+			w.addf(impact.Proxy, Unknown, "%s could not be checked", proxy.target)
 		}
 	}
 }

@@ -2,72 +2,32 @@ package trace
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
-	"time"
 
-	"pvelens/tools/internal/hop"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
-// A Fault is something on the path that is broken, or may be.
-type Fault struct {
-	// Target is where it is, and Relation what that is to the subject.
-	Target   locate.Target
-	Relation Relation
-	Stage    Stage
-	// Role is Cause or Symptom.
-	Role Role
-	// Clause names its machine, and can follow "because".
-	Clause string
-	// Detail holds sentences that explain it, if Rows do not.
-	Detail string
-	Rows   []Row
-	// Problem is set if a finding describes it. Next is then the advice of its remedy.
-	Problem *judge.RootCause
-	Next    string
-	// AboutDNS is set if it keeps the subject from resolving names.
-	AboutDNS bool
-	// Marginal is set if it need not stop the subject, and Outgoing if it is on the way to a dependency.
-	Marginal, Outgoing bool
-	// OnlySlows is set for load, which can explain a timeout but no other failure.
-	OnlySlows bool
-	// Began is when it first failed, and LastWorked when a scan last saw it work. Both can be zero.
-	Began, LastWorked time.Time
-}
-
-// A Row is one line of evidence for a fault.
-type Row struct {
-	Label RowLabel
-	Text  string
-}
-
-// A RowLabel says what a [Row] shows.
-type RowLabel string
-
-// The labels.
-const (
-	RouteRow    RowLabel = "route"
-	ChangedRow  RowLabel = "changed"
-	FirewallRow RowLabel = "firewall"
-	NeedsRow    RowLabel = "needs"
-)
-
-func (o *observation) fault() Fault {
+func (o *observation) fault() diagnosis.Fault {
 	origin := o.origin()
-	f := Fault{
-		Target: origin.culprit(), Relation: Itself, Stage: origin.stage, Role: show.Either(origin.symptom, Symptom, Cause),
-		Clause: origin.located(), Rows: origin.rows, Problem: origin.cause, Next: origin.next, Began: origin.began, LastWorked: origin.lastWorked,
+	f := diagnosis.Fault{
+		Target: origin.culprit(), Relation: diagnosis.Itself, Stage: origin.stage, Role: show.Either(origin.symptom, diagnosis.Symptom, diagnosis.Cause),
+		Clause: withSubject(origin.located(), origin.cause), Brief: origin.brief, Rows: origin.rows, Problem: origin.cause, Next: origin.next, Began: origin.began, LastWorked: origin.lastWorked,
 	}
 	f.AboutDNS, f.Marginal, f.Outgoing, f.OnlySlows = o.aboutDNS, o.marginal, o.outgoing, origin.onlySlows
+	f.Follows, f.Aside, f.Route, f.Obstacle, f.Accepted = o.follows, o.aside, origin.route, origin.obstacle, origin.accepted
 	if len(f.Rows) == 0 {
 		f.Detail = origin.detail
 	}
 	if o.beyond != nil {
-		f.Relation = show.Either(o.stage == Proxy, InFront, Needed)
+		f.Relation = show.Either(o.stage == impact.Proxy, diagnosis.InFront, diagnosis.Needed)
 		f.Rows = slices.Concat(o.rows, f.Rows)
 		f.Rows = f.Rows[max(0, len(f.Rows)-2):]
 	}
@@ -99,7 +59,7 @@ func (o *observation) located() string {
 			return "on " + o.cause.Who + ", " + rest
 		}
 	}
-	if strings.Contains(o.text, m.Who) || o.stage == Node && o.cause == nil {
+	if strings.Contains(o.text, m.Who) || o.stage == impact.Node && o.cause == nil {
 		return o.text
 	}
 	where := show.Either(m.Guest == nil, "on ", "in ") + m.Who
@@ -113,55 +73,61 @@ func (o *observation) located() string {
 	return where + ", " + o.text
 }
 
-// breaks returns the first break, followed by those that would remain after its repair.
-func (w *walk) breaks(first *observation) []Fault {
-	if first == nil {
-		return nil
+// withSubject completes the clause of a fault that repeats the summary of a finding. A summary is
+// written to follow "WHO: ", and so can lack a subject.
+func withSubject(clause string, problem *judge.RootCause) string {
+	if problem == nil {
+		return clause
 	}
-	found := []*observation{first}
-	for _, o := range w.inOrder() {
-		if o.state == Broken && !o.follows && !slices.ContainsFunc(found, o.mayFollowFrom) {
-			found = append(found, o)
+	who, summary := problem.Who, problem.Findings[0].Summary
+	if summary == "" || !strings.HasSuffix(clause, ", "+summary) {
+		return clause
+	}
+	switch word, _, _ := strings.Cut(summary, " "); strings.TrimRight(word, ",;:") {
+	case "offline", "unreachable", "stopped", "paused", "frozen", "locked", "not", "in":
+		return who + " is " + summary
+	case "is", "was", "has", "does", "did", "cannot", "refuses", "booted", "rebooted", "restarted", "crashed":
+		return who + " " + summary
+	case "no":
+		if head, _ := show.Reason(summary); !commonVerb.MatchString(head) {
+			return who + " has " + summary
+		}
+	default:
+		if estate.ThingOf(problem.Subject).Kind == "storage" {
+			return who + " has a fault: " + summary
 		}
 	}
-	return show.Each(found, (*observation).fault)
+	return clause
 }
 
-// mayFollowFrom reports whether another break could explain this one.
-func (o *observation) mayFollowFrom(other *observation) bool {
-	a, b := o.origin(), other.origin()
-	switch {
-	case a.cause != nil && b.cause != nil && SameProblem(*a.cause, *b.cause), a.located() == b.located():
-		return true
-	case a.target.Machine == b.target.Machine && a.obstacle != nil && b.obstacle != nil:
-		return a.obstacle.Kind == b.obstacle.Kind && (a.obstacle.Kind == hop.Routing || a.obstacle.AtServer == b.obstacle.AtServer)
-	case !a.symptom, a.cause != nil && a.cause.Findings[0].HasLocalReason():
-		return false
+var commonVerb = regexp.MustCompile(`\b(is|are|was|were|has|have|can|exists|answers|responds)\b`)
+
+func (w *walk) faults(first *observation) (f diagnosis.Faults) {
+	if first != nil {
+		f.Break = new(first.fault())
 	}
-	return a.target.Machine == b.target.Machine || o.beyond == nil && other.stage != Proxy
-}
-
-func (w *walk) suspects() []Fault {
-	return show.Each(show.Only(w.inOrder(), func(o *observation) bool { return o.state == Suspect }), (*observation).fault)
+	f.OtherBreaks = diagnosis.Independent(show.Each(w.inState(Broken), (*observation).fault), f.Break)
+	f.Suspects = show.Each(w.inState(Suspect), (*observation).fault)
+	return f
 }
 
 // fine names what was seen to be in order.
 func (w *walk) fine() (names []string) {
-	isFine := func(stage Stage) bool { return w.has(stage, OK) && !w.has(stage, Broken, Suspect, Unknown) }
+	isFine := func(stage impact.Stage) bool { return w.has(stage, OK) && !w.has(stage, Broken, Suspect, Unknown) }
 	m := w.target.Machine
 	for _, part := range []struct {
-		stage Stage
+		stage impact.Stage
 		name  string
-	}{{Proxy, "the proxy"}, {Node, cmp.Or(m.Node, m.Name)}, {Guest, m.Who}, {Network, "the network"}, {Firewall, "the firewall"}, {Mounts, "mounts"}} {
+	}{{impact.Proxy, "the proxy"}, {impact.Node, cmp.Or(m.Node, m.Name)}, {impact.Guest, m.Who}, {impact.Network, "the network"}, {impact.Firewall, "the firewall"}, {impact.Mounts, "mounts"}} {
 		isBrokenBeyond := slices.ContainsFunc(w.seen, func(o observation) bool {
-			return o.state == Broken && o.origin().stage == part.stage && part.stage != Node && part.stage != Guest
+			return o.state == Broken && o.origin().stage == part.stage && part.stage != impact.Node && part.stage != impact.Guest
 		})
 		if isFine(part.stage) && !isBrokenBeyond {
 			names = append(names, part.name)
 		}
 	}
 	for _, o := range w.inOrder() {
-		if o.stage != Service || !w.has(Port, Broken) {
+		if o.stage != impact.Service || !w.has(impact.Port, Broken) {
 			for _, name := range o.working {
 				names = show.AppendOnce(names, name)
 			}

@@ -6,30 +6,13 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
-
-// pathOf is the zero value for a code whose findings are not placed on the path.
-func pathOf(code string) impact.Path {
-	p := judge.RuleOf(code).Path
-	return show.Either(p.Scope == impact.Connections, impact.Path{}, p)
-}
-
-// RoleOf says whether a problem may be called a cause.
-func RoleOf(c judge.RootCause) Role {
-	switch pathOf(c.Code).Effect {
-	case impact.Symptom:
-		return Symptom
-	case impact.Breaks:
-		return Cause
-	}
-	explains := slices.ContainsFunc(c.Members, func(f judge.FindingRef) bool { return pathOf(f.Code).Effect == impact.Symptom })
-	return show.Either(explains, Cause, Problem)
-}
 
 // isFailedStart reports whether a finding says why the target's guest is stopped: it was meant to
 // run, and the task that should have started it failed.
@@ -42,11 +25,11 @@ func (w *walk) bearingOf(f judge.Finding) impact.Path {
 	if w.isFailedStart(f) {
 		return impact.Path{At: impact.Guest, Effect: impact.Breaks}
 	}
-	return pathOf(f.Code)
+	return diagnosis.PathOf(f.Code)
 }
 
 // isAboutService reports whether a finding is about one service, container or project.
-func isAboutService(f judge.Finding) bool { return pathOf(f.Code).Scope == impact.Unit }
+func isAboutService(f judge.Finding) bool { return diagnosis.PathOf(f.Code).Scope == impact.Unit }
 
 // names reports whether a finding about a service is about one of the target's.
 func (w *walk) names(f judge.Finding) bool {
@@ -67,7 +50,7 @@ func (w *walk) concerns(f judge.Finding) bool {
 		return false
 	case w.target.IsMachine():
 		return true
-	case pathOf(f.Code).Scope == impact.Containers:
+	case diagnosis.PathOf(f.Code).Scope == impact.Containers:
 		return slices.ContainsFunc(w.target.Services, locate.IsContainer)
 	}
 	return !isAboutService(f) || w.names(f)
@@ -82,12 +65,12 @@ func (w *walk) isOwn(f judge.Finding) bool {
 // placeFindings puts the problems of the machine on the path, and keeps those that concern the target.
 func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 	placed := map[string]bool{}
-	for _, cause := range judge.Diagnose(facts).Causes {
-		if Role(cause.Role) == Problem || !slices.ContainsFunc(cause.Findings, w.concerns) {
+	for _, cause := range w.world.problemsOf(w.target.Machine) {
+		if diagnosis.Role(cause.Role) == diagnosis.Problem || !slices.ContainsFunc(cause.Findings, w.concerns) {
 			continue
 		}
 		if w.isBesidePath(cause) {
-			if cause.Role = string(Problem); w.target.IsMachine() {
+			if cause.Role = string(diagnosis.Problem); w.target.IsMachine() {
 				w.causes = append(w.causes, cause)
 			}
 			continue
@@ -95,13 +78,13 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		for _, f := range cause.Findings {
 			placed[f.Code] = true
 		}
-		if slices.ContainsFunc(cause.Findings, w.isFailedStart) && RoleOf(cause) == Problem {
-			cause.Role = string(Cause)
+		if slices.ContainsFunc(cause.Findings, w.isFailedStart) && diagnosis.RoleOf(cause) == diagnosis.Problem {
+			cause.Role = string(diagnosis.Cause)
 		}
 		before := len(w.seen)
 		w.placeFault(cause)
 		if !slices.ContainsFunc(w.seen[before:], func(o observation) bool { return o.state == Broken }) {
-			cause.Role = string(Problem) // whatever else it explains
+			cause.Role = string(diagnosis.Problem) // whatever else it explains
 		}
 		w.causes = append(w.causes, cause)
 	}
@@ -111,9 +94,9 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 	for _, f := range facts.Findings {
 		thing := estate.ThingOf(f.Subject)
 		onNode := thing.Kind == "node" && thing.Name == m.Node && thing.Cluster == m.Cluster && m.Guest != nil
-		if onNode && f.Severity != judge.Info && !placed[f.Code] && pathOf(f.Code).Scope == impact.Guests {
-			path := pathOf(f.Code)
-			w.add(observation{stage: Stage(path.At), state: Suspect, onlySlows: path.OnlySlows, text: m.Node + ": " + summaryOf(f), detail: f.Detail})
+		if onNode && f.Severity != judge.Info && !placed[f.Code] && diagnosis.PathOf(f.Code).Scope == impact.Guests {
+			path := diagnosis.PathOf(f.Code)
+			w.add(observation{stage: path.At, state: Suspect, onlySlows: path.OnlySlows, text: m.Node + ": " + summaryOf(f), detail: f.Detail})
 		}
 	}
 }
@@ -128,62 +111,70 @@ func (w *walk) isBesidePath(cause judge.RootCause) bool {
 
 // placeFault adds the cause of a fault, and the first of its symptoms at each other stage.
 func (w *walk) placeFault(cause judge.RootCause) {
-	head, role := cause.Findings[0], cmp.Or(Role(cause.Role), RoleOf(cause))
+	head, role := cause.Findings[0], cmp.Or(diagnosis.Role(cause.Role), diagnosis.RoleOf(cause))
 	own := show.Only(cause.Findings, w.concerns)
-	b := pathOf(head.Code)
-	o := observation{stage: Stage(b.At), state: Broken, text: summaryOf(head), symptom: role != Cause, onlySlows: b.OnlySlows, cause: &cause}
+	b := diagnosis.PathOf(head.Code)
+	o := observation{stage: b.At, state: Broken, text: summaryOf(head), symptom: role != diagnosis.Cause, onlySlows: b.OnlySlows, cause: &cause}
 	switch {
 	case b.Effect == 0 || !w.isOwn(head) && b.At == impact.Guest:
-		o.stage = show.Either(w.isOwn(head), Stage(w.bearingOf(own[0]).At), Node)
+		o.stage = show.Either(w.isOwn(head), w.bearingOf(own[0]).At, impact.Node)
 	case !w.concerns(head):
-		o.stage = Dependency
+		o.stage = impact.Dependency
 	case b.At == impact.Node && w.isOwn(head) && w.target.Machine.Guest != nil:
-		o.stage = Guest // pressure is measured for both
+		o.stage = impact.Guest // pressure is measured for both
 	}
 	if !w.isOwn(head) {
 		o.text = cause.Who + ": " + o.text
 	}
+	if isDuplicateOf(w.target.Machine, head) {
+		o.brief = w.target.Machine.Who + " shares its address with another machine"
+		o.clause = o.brief
+	}
 	// A fault of the machine need not affect this one service.
 	ownFailure := slices.ContainsFunc(own, func(f judge.Finding) bool {
 		b := w.bearingOf(f)
-		return isAboutService(f) || b.At == impact.Service || b.Effect != impact.MayBreak && w.blocksAll(f, Stage(b.At))
+		return isAboutService(f) || b.At == impact.Service || b.Effect != impact.MayBreak && w.blocksAll(f, b.At)
 	})
-	if role == Problem || !w.target.IsMachine() && !ownFailure {
+	if role == diagnosis.Problem || !w.target.IsMachine() && !ownFailure {
 		o.state = Suspect
 	}
 	w.add(o)
-	stages := []Stage{o.stage}
+	stages := []impact.Stage{o.stage}
 	for _, f := range own {
-		if b := pathOf(f.Code); b.Effect == impact.Symptom && w.isOwn(f) && !slices.Contains(stages, Stage(b.At)) {
-			stages = append(stages, Stage(b.At))
-			w.add(observation{stage: Stage(b.At), state: Broken, text: summaryOf(f), symptom: true, follows: true, cause: &cause})
+		if b := diagnosis.PathOf(f.Code); b.Effect == impact.Symptom && w.isOwn(f) && !slices.Contains(stages, b.At) {
+			stages = append(stages, b.At)
+			w.add(observation{stage: b.At, state: Broken, text: summaryOf(f), symptom: true, follows: true, cause: &cause})
 		}
 		if isAboutService(f) {
-			w.reported = append(w.reported, report{pathOf(f.Code).At == impact.Port, f.Key})
+			w.reported = append(w.reported, report{diagnosis.PathOf(f.Code).At == impact.Port, f.Key})
 		}
 	}
 }
 
 // blocksAll reports whether a fault at a stage stops every service of the machine.
-func (w *walk) blocksAll(f judge.Finding, stage Stage) bool {
+func (w *walk) blocksAll(f judge.Finding, stage impact.Stage) bool {
 	if w.target.Machine.Kind == services.Node {
-		return f.SaysDown() || pathOf(f.Code).Scope == impact.WebInterface && slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return s.Name == "pveproxy" })
+		return f.SaysDown() || diagnosis.PathOf(f.Code).Scope == impact.WebInterface && slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return s.Name == "pveproxy" })
 	}
-	return stage != Mounts
+	return stage != impact.Mounts
 }
 
 // placeInformation adds the informational and accepted findings that could explain trouble. That
 // something was stopped on purpose is no such finding.
 func (w *walk) placeInformation(findings []judge.Finding) {
 	for _, f := range findings {
-		b := pathOf(f.Code)
+		b := diagnosis.PathOf(f.Code)
 		if f.Severity != judge.Info || f.During != "" || !w.isOwn(f) || !w.concerns(f) || b.Effect == impact.Symptom && !b.NeverIntended {
 			continue
 		}
 		if b.At == impact.Node && w.target.Machine.Guest != nil {
 			b.At = impact.Guest
 		}
-		w.add(observation{stage: Stage(b.At), state: Suspect, text: summaryOf(f), detail: show.Join(" ", f.Detail, show.If(f.Accepted != "", "It was accepted: "+show.Sentence(f.Accepted)))})
+		o := observation{stage: b.At, state: Suspect, text: summaryOf(f), detail: f.Detail}
+		if f.Accepted != "" {
+			o.accepted, o.detail = &f, show.Join(" ", f.Detail, "It was accepted: "+show.Sentence(f.Accepted))
+		}
+		w.add(o)
 	}
 }
 
@@ -192,10 +183,10 @@ func (w *walk) placeOperation(facts judge.DiagnosisFacts) {
 	m := w.target.Machine
 	interrupted := slices.ContainsFunc(facts.Findings, func(f judge.Finding) bool { return f.During != "" && w.isOwn(f) && w.concerns(f) }) ||
 		slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return locate.Find(m.Services, s.Unit) == nil })
-	if facts.InProgress == "" || m.State == services.Running && (!interrupted || w.has(Service, Broken)) {
+	if facts.InProgress == "" || m.State == services.Running && (!interrupted || w.has(impact.Service, Broken)) {
 		return
 	}
-	stage := show.Either(m.Guest == nil || m.State == services.Unknown, Node, Guest)
+	stage := show.Either(m.Guest == nil || m.State == services.Unknown, impact.Node, impact.Guest)
 	if !w.has(stage, Broken) {
 		w.add(observation{stage: stage, state: Broken, text: facts.InProgress, next: "Wait for that to finish."})
 	}

@@ -4,35 +4,21 @@ import (
 	"slices"
 	"testing"
 
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/judge"
 )
 
 func TestEveryRuleOnThePathIsAtAStageThatIsShown(t *testing.T) {
 	for _, rule := range judge.Catalogue {
-		if p := pathOf(rule.Code); p.Effect != 0 && !slices.Contains(stages, Stage(p.At)) {
+		if p := diagnosis.PathOf(rule.Code); p.Effect != 0 && !slices.Contains(stages, p.At) {
 			t.Errorf("%s is at the stage %q", rule.Code, p.At)
 		}
 	}
 }
 
-func TestOnlyAnExplanationIsACause(t *testing.T) {
-	for _, tt := range []struct {
-		codes []string
-		want  Role
-	}{
-		{[]string{"DOCKER_UNHEALTHY"}, Symptom},
-		{[]string{"GUEST_SERVICE_FAILED", "SERVICE_GONE"}, Symptom},
-		{[]string{"GUEST_MEM_HIGH", "DOCKER_RESTARTING"}, Cause},
-		{[]string{"GUEST_MEM_HIGH"}, Problem},
-		{[]string{"CT_BIND_MOUNT_DENIED"}, Cause},
-		{[]string{"BACKUP_STALE", "BACKUP_UNCOVERED"}, Problem},
-	} {
-		need := judge.Need{Code: tt.codes[0]}
-		for _, code := range tt.codes {
-			need.Members = append(need.Members, judge.FindingRef{Code: code})
-		}
-		if got := RoleOf(judge.RootCause{Need: need}); got != tt.want {
-			t.Errorf("%v is a %s, want %s", tt.codes, got, tt.want)
-		}
+func TestASummaryGetsItsSubject(t *testing.T) {
+	offline := &judge.RootCause{Need: judge.Need{Who: "pve2", Code: "NODE_OFFLINE"}, Findings: []judge.Finding{{Summary: "offline"}}}
+	if got := withSubject("on pve2, offline", offline); got != "pve2 is offline" {
+		t.Error(got)
 	}
 }

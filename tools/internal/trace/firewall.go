@@ -6,7 +6,9 @@ import (
 
 	"pvelens/tools/internal/deps"
 	"pvelens/tools/internal/hop"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/survey"
 	"pvelens/tools/show"
 )
 
@@ -16,12 +18,12 @@ func reasonIs(reason string) string { return show.If(reason != "", "Reason: "+sh
 func (w *walk) checkFirewall(ports []services.Port) {
 	m := w.target.Machine
 	fromItself := w.client != nil && w.client.Client.Subject == m.Subject
-	if len(ports) == 0 || fromItself || m.Kind == services.DockerHost || w.has(Firewall, Broken, Suspect) {
+	if len(ports) == 0 || fromItself || m.Kind == services.DockerHost || w.has(impact.Firewall, Broken, Suspect) {
 		return
 	}
 	if asked := w.target.Address; slices.Contains(m.Addresses, asked) {
 		ports = show.Each(ports, func(p services.Port) services.Port {
-			v := w.world.ReachAt(m, p, asked)
+			v := survey.ReachAt(w.world.Session.Isolated(), w.world.Inv, m.Host, p, asked)
 			p.Reach, p.ReachReason = v.Reach, v.Reason
 			return p
 		})
@@ -36,7 +38,7 @@ func (w *walk) checkFirewall(ports []services.Port) {
 			return before != nil && before.Reach == services.LAN
 		})
 		o := observation{
-			stage: Firewall, state: Broken, text: "the Proxmox firewall blocks " + numbers(blocked), detail: reasonIs(blocked[0].ReachReason),
+			stage: impact.Firewall, state: Broken, text: "the Proxmox firewall blocks " + numbers(blocked), detail: reasonIs(blocked[0].ReachReason),
 			next: "If it should be reachable, add a rule that accepts it under Firewall.",
 		}
 		if !wasOpen && (!allBlocked || w.target.IsMachine() && m.Guest == nil) {
@@ -46,26 +48,26 @@ func (w *walk) checkFirewall(ports []services.Port) {
 	}
 	for _, unknown := range byReason(with(services.ReachUnknown, "")) {
 		w.add(observation{
-			stage: Firewall, state: Unknown, limit: w.target.IsMachine(), // many have a port on a tunnel or a container bridge
+			stage: impact.Firewall, state: Unknown, limit: w.target.IsMachine(), // many have a port on a tunnel or a container bridge
 			text: numbers(unknown) + ": " + cmp.Or(unknown[0].ReachReason, "the rules were not evaluated"),
 		})
 	}
 	for _, restricted := range byReason(with(services.Restricted)) {
 		if w.admitsItsClients() {
-			w.addf(Firewall, OK, "Proxmox admits its known clients to %s; %s", numbers(restricted), restricted[0].ReachReason)
+			w.addf(impact.Firewall, OK, "Proxmox admits its known clients to %s; %s", numbers(restricted), restricted[0].ReachReason)
 			continue
 		}
 		if w.isLimitedOnPurpose(restricted) {
-			w.addf(Firewall, OK, "Proxmox admits the likely clients to %s; %s", numbers(restricted), restricted[0].ReachReason)
+			w.addf(impact.Firewall, OK, "Proxmox admits the likely clients to %s; %s", numbers(restricted), restricted[0].ReachReason)
 			continue
 		}
 		w.add(observation{
-			stage: Firewall, state: Suspect, text: "the Proxmox firewall admits only some clients to " + numbers(restricted),
+			stage: impact.Firewall, state: Suspect, text: "the Proxmox firewall admits only some clients to " + numbers(restricted),
 			detail: reasonIs(restricted[0].ReachReason),
 		})
 	}
 	for _, open := range byReason(with(services.LAN)) {
-		w.addf(Firewall, OK, "%s", show.Join("; ", "Proxmox does not block "+numbers(open), open[0].ReachReason))
+		w.addf(impact.Firewall, OK, "%s", show.Join("; ", "Proxmox does not block "+numbers(open), open[0].ReachReason))
 	}
 }
 
@@ -74,7 +76,7 @@ func (w *walk) admitsItsClients() bool {
 	var clients []deps.Dependency
 	if w.client != nil {
 		clients = append(clients, *w.client)
-	} else if storesData(w.target) {
+	} else if w.target.StoresData() {
 		clients = show.Only(w.neededBy(), func(d deps.Dependency) bool { return d.Client.Subject != d.Server.Subject })
 	}
 	return len(clients) > 0 && !slices.ContainsFunc(clients, func(d deps.Dependency) bool { return w.world.Hop(d, hop.Works).In.Reach != services.LAN })
@@ -108,19 +110,19 @@ func (w *walk) addOnce(o observation) {
 }
 
 func (w *walk) addUnknownWayOut(v services.Verdict) {
-	w.addOnce(observation{stage: Firewall, state: Unknown, text: "outgoing connections: " + v.Reason})
+	w.addOnce(observation{stage: impact.Firewall, state: Unknown, text: "outgoing connections: " + v.Reason})
 }
 
 // checkOutbound observes what the firewall may do to the connections that no scan has seen.
 func (w *walk) checkOutbound() {
 	m := w.target.Machine
 	tested := slices.ContainsFunc(w.needs(), func(d deps.Dependency) bool { return d.Basis == deps.Connection && d.Server.Subject != m.Subject })
-	switch v := w.world.Outbound(m); {
-	case v.Reach == services.LAN, w.has(Firewall, Broken):
+	switch v := survey.Outbound(w.world.Session.Isolated(), w.world.Inv, m.Host); {
+	case v.Reach == services.LAN, w.has(impact.Firewall, Broken):
 	case v.Reach == services.ReachUnknown:
 		w.addUnknownWayOut(v)
 	case v.Reach == services.Blocked && !tested:
-		w.add(observation{stage: Firewall, state: Suspect, text: "the Proxmox firewall limits its outgoing connections", detail: reasonIs(v.Reason)})
+		w.add(observation{stage: impact.Firewall, state: Suspect, text: "the Proxmox firewall limits its outgoing connections", detail: reasonIs(v.Reason)})
 	default:
 		w.leftOut = append(w.leftOut, "Outgoing connections that no scan has seen: "+show.Sentence(v.Reason))
 	}
@@ -129,7 +131,7 @@ func (w *walk) checkOutbound() {
 // checkClients observes the known clients that cannot reach the target. Only for its
 // proxy is that the target's own break.
 func (w *walk) checkClients() {
-	if w.has(Firewall, Broken) || len(w.target.Via) > 0 {
+	if w.has(impact.Firewall, Broken) || len(w.target.Via) > 0 {
 		return
 	}
 	clients := show.Only(w.neededBy(), func(d deps.Dependency) bool { return w.target.Port.Number == 0 || int(d.Port) == w.target.Port.Number })

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/hop"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
@@ -24,21 +26,21 @@ func (w *walk) stateOf(d deps.Dependency) hop.State {
 }
 
 // isFailing reports whether a probe of the subject has failed, or the target's own service.
-func (w *walk) isFailing() bool { return w.subject.Failing || w.has(Service, Broken) }
+func (w *walk) isFailing() bool { return w.subject.Failing || w.has(impact.Service, Broken) }
 
 // obstructed places an obstacle at one end of its hop.
 func obstructed(found hop.Obstacle, client, server locate.Target) observation {
 	isRoute := found.Kind == hop.Routing
 	o := observation{
-		stage: show.Either(isRoute, Network, Firewall), state: show.Either(found.Doubtful, Suspect, Broken),
+		stage: show.Either(isRoute, impact.Network, impact.Firewall), state: show.Either(found.Doubtful, Suspect, Broken),
 		target: show.Either(found.AtServer, server, client),
 		text:   found.Clause, clause: found.Clause, detail: reasonIs(found.Evidence), next: found.Next, obstacle: &found,
 	}
 	if found.Evidence != "" {
-		o.rows = append(o.rows, Row{show.Either(isRoute, RouteRow, FirewallRow), found.Evidence})
+		o.rows = append(o.rows, diagnosis.Row{Label: show.Either(isRoute, diagnosis.RouteRow, diagnosis.FirewallRow), Text: found.Evidence})
 	}
 	if found.Change != "" {
-		o.rows = append(o.rows, Row{ChangedRow, found.Change})
+		o.rows = append(o.rows, diagnosis.Row{Label: diagnosis.ChangedRow, Text: found.Change})
 	}
 	return o
 }
@@ -47,7 +49,7 @@ func obstructed(found hop.Obstacle, client, server locate.Target) observation {
 func (w *walk) addInFront(v hop.Verdict, client, server locate.Target) {
 	w.ownRulesPass = w.ownRulesPass || v.ServerRulesPass && server.Machine == w.target.Machine
 	if v.ServerRulesUndecided && w.subject.Failing {
-		w.addOnce(observation{stage: Firewall, state: Unknown, text: "an iptables rule inside " + server.Machine.Who + " has a condition that is not evaluated"})
+		w.addOnce(observation{stage: impact.Firewall, state: Unknown, text: "an iptables rule inside " + server.Machine.Who + " has a condition that is not evaluated"})
 	}
 	if v.Obstacle == nil {
 		return
@@ -55,7 +57,7 @@ func (w *walk) addInFront(v hop.Verdict, client, server locate.Target) {
 	v.Obstacle.Doubtful = v.Obstacle.Doubtful || w.subject.Answers
 	switch o := obstructed(*v.Obstacle, client, server); {
 	case o.target.Machine != w.target.Machine:
-		w.addBeyond(Proxy, o, o.state == Suspect)
+		w.addBeyond(impact.Proxy, o, o.state == Suspect)
 	case !slices.ContainsFunc(w.seen, func(seen observation) bool { return seen.stage == o.stage && seen.stopsClients() }):
 		w.seen = slices.DeleteFunc(w.seen, func(seen observation) bool { return seen.stage == o.stage && seen.state == OK })
 		w.add(o)
@@ -91,7 +93,7 @@ func usesOldAddress(client locate.Target, verb string, server *locate.Machine, o
 	clause := fmt.Sprintf("%s %s an address that %s no longer has", client, verb, server.Who)
 	moved := hop.Moved(server.Host, old)
 	o := observation{
-		stage: Network, state: Broken, target: client, text: clause, clause: clause, detail: show.Sentence(moved), rows: []Row{{ChangedRow, moved}},
+		stage: impact.Network, state: Broken, target: client, text: clause, clause: clause, detail: show.Sentence(moved), rows: []diagnosis.Row{{Label: diagnosis.ChangedRow, Text: moved}},
 		next: fmt.Sprintf("Replace %s with %s in its configuration or in DNS, or give %s its old address.", old, server.Addresses[0], server.Who),
 	}
 	if f := server.GaveUp(old); f != nil {
@@ -134,7 +136,7 @@ func (w *walk) checkResolver() {
 	own, usual, ok := w.world.Graph().UnusualResolver(m.Subject)
 	if ok && w.isFailing() && m.State == services.Running {
 		w.add(observation{
-			stage: Network, state: Suspect, aboutDNS: true,
+			stage: impact.Network, state: Suspect, aboutDNS: true,
 			text:   fmt.Sprintf("%s uses the DNS server %s, while most guests use %s", m.Who, own, usual.Host),
 			detail: "That server may not know local names.", next: "Check the DNS server of " + m.Who + ".",
 		})

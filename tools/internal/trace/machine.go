@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
@@ -17,36 +18,36 @@ func (w *walk) checkMachine() {
 	m := w.target.Machine
 	reason := cmp.Or(m.Unread[services.ProcessesPart], "its state is not known")
 	switch {
-	case w.has(Node, Broken):
+	case w.has(impact.Node, Broken):
 	case m.Docker == nil && estate.Offline(m.Site.Cluster.State, m.Node):
 		inMaintenance := estate.Maintenance(m.Site.Cluster.Ha, m.Node)
 		w.add(observation{
-			stage: Node, state: Broken, symptom: true, text: m.Node + " is offline" + show.If(inMaintenance, " (maintenance mode)"),
+			stage: impact.Node, state: Broken, symptom: true, text: m.Node + " is offline" + show.If(inMaintenance, " (maintenance mode)"),
 			next: show.Either(inMaintenance, "Power it on when the maintenance is finished.", "If that is not intended, check its power and network."),
 		})
-	case w.has(Node, Suspect):
+	case w.has(impact.Node, Suspect):
 	case m.State == services.Unknown:
-		w.addf(Node, Unknown, "%s", reason)
+		w.addf(impact.Node, Unknown, "%s", reason)
 	case m.Kind == services.DockerHost && !m.Has(services.ProcessesPart) && !m.Has(services.ContainersPart):
-		w.addf(Node, Unknown, "%s", reason)
+		w.addf(impact.Node, Unknown, "%s", reason)
 	case m.Guest != nil && m.State != services.Running && !m.NodeAnswers():
-		w.addf(Node, Unknown, "%s could not be asked", m.Node)
+		w.addf(impact.Node, Unknown, "%s could not be asked", m.Node)
 	default:
-		w.addf(Node, OK, "%s is online", cmp.Or(m.Node, m.Name))
+		w.addf(impact.Node, OK, "%s is online", cmp.Or(m.Node, m.Name))
 	}
 	switch {
-	case m.Guest == nil, m.State == services.Unknown, w.has(Guest, Broken):
+	case m.Guest == nil, m.State == services.Unknown, w.has(impact.Guest, Broken):
 	case m.Guest.Template:
-		w.addf(Guest, OK, "%s is a template, which never runs", m.Who)
+		w.addf(impact.Guest, OK, "%s is a template, which never runs", m.Who)
 	case m.State != services.Running:
 		staysOff := m.State == services.Stopped && m.Guest.Config != nil && !m.Guest.Config.Current.OnBoot && m.Guest.HAState == ""
 		w.add(observation{
-			stage: Guest, state: Broken, symptom: true, text: m.Who + " is " + string(m.State),
+			stage: impact.Guest, state: Broken, symptom: true, text: m.Who + " is " + string(m.State),
 			detail: show.If(staysOff, "It is not set to start at boot."),
 			next:   "If that is not intended, " + show.Either(m.State == services.Stopped, "start", "resume") + " it.",
 		})
-	case !w.has(Guest, Suspect):
-		w.addf(Guest, OK, "%s is running%s", m.Who, since(m.BootedAt))
+	case !w.has(impact.Guest, Suspect):
+		w.addf(impact.Guest, OK, "%s is running%s", m.Who, since(m.BootedAt))
 	}
 }
 
@@ -67,18 +68,18 @@ func (w *walk) covers(codes ...string) bool {
 func (w *walk) checkNetwork() {
 	m := w.target.Machine
 	switch {
-	case w.has(Network, Broken, Suspect):
+	case w.has(impact.Network, Broken, Suspect):
 	case !m.Has(services.PortsPart) || len(m.Addresses) == 0:
-		w.addf(Network, Unknown, "its addresses were not read")
+		w.addf(impact.Network, Unknown, "its addresses were not read")
 	case w.target.Address.IsValid() && !m.Holds(w.target.Address):
-		w.addf(Network, Suspect, "it has the address %s, but was not seen to have %s", m.Addresses[0], w.target.Address)
+		w.addf(impact.Network, Suspect, "it has the address %s, but was not seen to have %s", m.Addresses[0], w.target.Address)
 	case m.NoGateway && len(m.Runtimes) > 0 && !w.target.Address.IsValid():
 		// The kernel's tables do not say which interface has an address.
-		w.addf(Network, Unknown, "it has no default gateway, and %s may belong to a container network", m.Addresses[0])
+		w.addf(impact.Network, Unknown, "it has no default gateway, and %s may belong to a container network", m.Addresses[0])
 	case m.Guest != nil && !w.covers("NET_NO_DEFAULT_ROUTE", "NET_VLAN_NOT_CARRIED"):
-		w.addf(Network, Unknown, "it has the address %s, but not all network checks could run", m.Addresses[0])
+		w.addf(impact.Network, Unknown, "it has the address %s, but not all network checks could run", m.Addresses[0])
 	default:
-		w.addf(Network, OK, "it has the address %s", cmp.Or(w.target.Address, m.Addresses[0]))
+		w.addf(impact.Network, OK, "it has the address %s", cmp.Or(w.target.Address, m.Addresses[0]))
 	}
 }
 
@@ -123,18 +124,19 @@ func (w *walk) checkServices() {
 	someRun := slices.ContainsFunc(scope, func(s services.Service) bool { return s.State == services.Running })
 	for _, s := range scope {
 		now := locate.Find(m.Services, s.Unit)
-		down := observation{stage: Service, state: Broken, symptom: true, next: "Read its log to find out why."}
+		down := observation{stage: impact.Service, state: Broken, symptom: true, next: "Read its log to find out why."}
 		switch {
 		case slices.Contains(w.reported, report{unit: s.Unit}):
 		case now == nil && !m.Has(partOf(s)):
-			w.addf(Service, Unknown, "%s could not be checked: %s", locate.Label(s), m.Unread[partOf(s)])
+			w.addf(impact.Service, Unknown, "%s could not be checked: %s", locate.Label(s), m.Unread[partOf(s)])
 		case now == nil && (s.Kind == services.BarePort || w.startsOnDemand(s)):
 		case w.target.Family != "" && someRun && s.State != services.Failed && s.LastSeen.IsZero() && (now == nil || now.State == services.Stopped):
-			w.addf(Service, Suspect, "%s is not running", locate.Label(s)) // it may be a job that has finished
+			w.addf(impact.Service, Suspect, "%s is not running", locate.Label(s)) // it may be a job that has finished
 		case now != nil && s.Kind == services.BarePort && !w.target.IsMachine():
-			w.addLimit(Service, "the program behind "+s.Name+" is not known")
+			w.addLimit(impact.Service, "the program behind "+s.Name+" is not known")
 		case now == nil:
-			down.text = locate.Label(s) + show.Either(s.State == services.Failed, " has failed", " is not running") + lastSeen(s)
+			predicate := show.Either(s.State == services.Failed, " has failed", " is not running")
+			down.text, down.brief = locate.Label(s)+predicate+lastSeen(s), locate.Label(s)+m.AsPlace()+predicate
 			w.add(down)
 		case now.State == services.Stopped && w.target.Project != "" && someRun: // a job that has finished
 		case now.State != services.Running && w.target.IsMachine(): // the checks know whether that matters
@@ -153,17 +155,17 @@ func (w *walk) checkServices() {
 	}
 	switch names := show.Each(running, func(s services.Service) string { return show.ID(s.Name) }); {
 	case len(running) == 1:
-		w.add(observation{stage: Service, state: OK, text: locate.Label(running[0]) + " is running" + since(running[0].StartedAt), working: names})
+		w.add(observation{stage: impact.Service, state: OK, text: locate.Label(running[0]) + " is running" + since(running[0].StartedAt), working: names})
 	case len(running) > 1:
-		w.add(observation{stage: Service, state: OK, text: some(names) + " are running", working: names})
+		w.add(observation{stage: impact.Service, state: OK, text: some(names) + " are running", working: names})
 	}
 	if !w.target.IsMachine() {
 		return
 	}
 	if reason := cmp.Or(m.Unread[services.ProcessesPart], m.Unread[services.ContainersPart]); reason != "" {
-		w.addf(Service, Unknown, "not all services could be listed: %s", strings.TrimPrefix(reason, m.Who+": "))
-	} else if len(scope) == 0 && !w.has(Service, Broken, Suspect) {
-		w.addf(Service, OK, "nothing runs besides system services")
+		w.addf(impact.Service, Unknown, "not all services could be listed: %s", strings.TrimPrefix(reason, m.Who+": "))
+	} else if len(scope) == 0 && !w.has(impact.Service, Broken, Suspect) {
+		w.addf(impact.Service, OK, "nothing runs besides system services")
 	}
 }
 
@@ -179,10 +181,10 @@ func some(texts []string) string {
 func (w *walk) checkMounts() {
 	m := w.target.Machine
 	switch {
-	case w.has(Mounts, Broken, Suspect), m.Kind == services.DockerHost:
+	case w.has(impact.Mounts, Broken, Suspect), m.Kind == services.DockerHost:
 	case m.Guest == nil && w.covers("MOUNT_STALE"), m.Guest != nil && m.Has(services.ProcessesPart) && w.covers("GUEST_FS_READONLY", "CT_BIND_MOUNT_DENIED"):
-		w.addf(Mounts, OK, "the mount checks found nothing")
+		w.addf(impact.Mounts, OK, "the mount checks found nothing")
 	default:
-		w.addf(Mounts, Unknown, "not all mounts could be checked")
+		w.addf(impact.Mounts, Unknown, "not all mounts could be checked")
 	}
 }

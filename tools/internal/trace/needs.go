@@ -7,8 +7,11 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/hop"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
 )
@@ -26,16 +29,15 @@ func (w *walk) checkDependencies() {
 }
 
 func (w *walk) checkNeeds(needs []deps.Dependency) {
-	connections := len(show.Only(needs, func(d deps.Dependency) bool { return d.Basis == deps.Connection }))
 	var fine, names, unknown []string
 	for _, d := range needs {
 		before := len(w.seen)
-		switch w.checkNeed(d, connections) {
+		switch w.checkNeed(d, needs) {
 		case OK:
 			fine = show.AppendOnce(fine, d.Server.String())
 			if d.Basis != deps.Resolver {
 				names = append(names, cmp.Or(d.Server.Service, d.Server.Host))
-			} else if !w.has(Network, Broken, Suspect) {
+			} else if !w.has(impact.Network, Broken, Suspect) {
 				names = append(names, "DNS")
 			}
 		case Unknown:
@@ -46,21 +48,21 @@ func (w *walk) checkNeeds(needs []deps.Dependency) {
 			o.outgoing, o.aboutDNS = true, d.Basis == deps.Resolver
 			o.marginal = o.marginal || o.aboutDNS
 			if o.beyond != nil {
-				o.rows = []Row{{NeedsRow, d.Server.String() + ": " + d.Reason()}}
+				o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: d.Server.String() + ": " + d.Reason()}}
 			}
 		}
 	}
 	if len(fine) > 0 {
-		w.add(observation{stage: Dependency, state: OK, text: some(fine) + show.Either(len(fine) == 1, " is up", " are up"), working: names})
+		w.add(observation{stage: impact.Dependency, state: OK, text: some(fine) + show.Either(len(fine) == 1, " is up", " are up"), working: names})
 	}
 	if len(unknown) > 0 {
-		w.addf(Dependency, Unknown, "%s could not be checked", some(unknown))
+		w.addf(impact.Dependency, Unknown, "%s could not be checked", some(unknown))
 	}
 }
 
 // checkNeed observes a dependency and the hop to it. It returns OK or Unknown for one that needs no step
 // of its own, and otherwise "".
-func (w *walk) checkNeed(d deps.Dependency, connections int) State {
+func (w *walk) checkNeed(d deps.Dependency, all []deps.Dependency) State {
 	m := w.target.Machine
 	var other *locate.Machine
 	if len(w.visited) < mostVisits {
@@ -72,20 +74,16 @@ func (w *walk) checkNeed(d deps.Dependency, connections int) State {
 	if other != nil {
 		far = server(other, d)
 	}
-	isCasual := w.isCasual(d, far)
+	grade := w.link(d, far, all).Grade()
+	isCasual, doubtful := grade == diagnosis.Casual, grade <= diagnosis.Optional
 	if other != nil {
 		known := len(w.order)
 		next = w.walk(far, &d, w.depth+1)
 		for _, reached := range w.order[known:] {
-			reached.isAside = reached.isAside || isCasual && !storesData(far)
+			reached.isAside = reached.isAside || isCasual && !far.StoresData()
 		}
 		next.isAside, beyond = next.isAside && isCasual, next.firstBreak()
 	}
-	// One of many peers, as of a proxy or a monitor, need not matter to a client.
-	const many = 3
-	isOptional := connections >= many && (w.client != nil || !storesData(far)) || w.subject.Answers && !storesData(far)
-	doubtful := isCasual || d.Basis == deps.Connection && isOptional ||
-		d.Basis == deps.Resolver && (w.client != nil && !w.isProxy || w.subject.Answers) || m.Kind == services.Node && d.Basis != deps.Compose
 	connection := d
 	if d.Client.Unit == "" && d.Basis != deps.Mount && len(w.target.Services) == 1 {
 		connection.Client.Unit = w.target.Services[0].Unit
@@ -107,53 +105,47 @@ func (w *walk) checkNeed(d deps.Dependency, connections int) State {
 		obstacle.state = show.Either(doubtful, Suspect, obstacle.state)
 		w.addOnce(*obstacle)
 	case beyond == nil || beyond.stage != obstacle.stage && other.State == services.Running:
-		w.addBeyond(Dependency, *obstacle, doubtful || obstacle.state == Suspect)
+		w.addBeyond(impact.Dependency, *obstacle, doubtful || obstacle.state == Suspect)
 	}
 	switch {
 	case next != nil && next.depth <= w.depth && other == m: // a cycle
 	case beyond != nil && w.includes(beyond.origin()): // likewise
 	case beyond != nil:
-		w.addBeyond(Dependency, *beyond, doubtful)
+		w.addBeyond(impact.Dependency, *beyond, doubtful)
 	case obstacle != nil:
 	case d.Unanswered:
-		w.add(observation{stage: Dependency, state: Suspect, text: "a " + d.Reason() + " of " + d.Server.Host + " is not being answered"})
+		w.add(observation{stage: impact.Dependency, state: Suspect, text: "a " + d.Reason() + " of " + d.Server.Host + " is not being answered"})
 	case next != nil && next.doubt() != nil:
-		w.addBeyond(Dependency, *next.doubt(), true)
+		w.addBeyond(impact.Dependency, *next.doubt(), true)
 		w.seen[len(w.seen)-1].detail = next.doubt().detail
 	case next == nil || !next.isProven():
 		return Unknown
 	case v.In.Reach == services.ReachUnknown:
-		w.addf(Dependency, Unknown, "%s is up, but its firewall may refuse %s: %s", d.Server, v.Client, v.In.Reason)
+		w.addf(impact.Dependency, Unknown, "%s is up, but its firewall may refuse %s: %s", d.Server, v.Client, v.In.Reason)
 	default:
 		return OK
 	}
 	return ""
 }
 
-// storesData reports whether a target is a database, a cache or a broker, which nobody uses in passing.
-func storesData(t locate.Target) bool {
-	isBackend := func(s services.Service) bool { return s.IsBackend(services.Port{Number: uint16(t.Port.Number)}) }
-	return isBackend(services.Service{}) || slices.ContainsFunc(t.Services, isBackend)
-}
-
-// isCasual reports whether a connection is too little evidence that the target needs its server: it
-// was seen only once, or another program in the machine may have opened it.
-func (w *walk) isCasual(d deps.Dependency, server locate.Target) bool {
-	own := slices.Concat(w.target.Services, w.backends())
-	isOwn := d.Client.Unit != "" || len(own) == 0 || !slices.ContainsFunc(w.target.Machine.Known(), func(s services.Service) bool {
-		isServer := server.Machine == w.target.Machine && locate.Find(server.Services, s.Unit) != nil
-		return !s.Plumbing && !isServer && locate.Find(own, s.Unit) == nil && !w.isInProject(s)
-	})
-	switch {
-	case d.Basis != deps.Connection:
-		return false
-	case !storesData(server):
-		return d.Once && !(d.Unanswered && w.isFailing()) || !isOwn
+// link gathers what is known of one of the target's dependencies.
+func (w *walk) link(d deps.Dependency, server locate.Target, all []deps.Dependency) diagnosis.Link {
+	m, own := w.target.Machine, slices.Concat(w.target.Services, w.backends())
+	isStranger := func(s services.Service) bool {
+		isServer := server.Machine == m && locate.Find(server.Services, s.Unit) != nil
+		return !s.Plumbing && !isServer && locate.Find(own, s.Unit) == nil && !w.target.HasInProject(s)
+	}
+	leadsThere := func(r routes.Route) bool {
+		return locate.Find(own, r.Proxy) != nil && slices.ContainsFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject == d.Server.Subject })
 	}
 	// An application server opens a connection for each request, so scans see only closed ones.
-	isOwn = isOwn || slices.ContainsFunc(own, services.Service.IsApplicationServer)
-	isInUse := d.LastSeen.IsZero() && d.Client.Unit != ""
-	return !isOwn || d.Once && !isInUse && !w.isFailing()
+	opensIt := server.StoresData() && slices.ContainsFunc(own, services.Service.IsApplicationServer)
+	return diagnosis.Link{
+		Dependency: d, Among: all, StoresData: server.StoresData(), Of: w.relation(), OnNode: m.Kind == services.Node,
+		Shared:       d.Client.Unit == "" && len(own) > 0 && !opensIt && slices.ContainsFunc(m.Known(), isStranger),
+		ForOtherSite: w.subject.Failing && slices.ContainsFunc(m.Routes, leadsThere),
+		Failing:      w.isFailing(), Answers: w.subject.Answers,
+	}
 }
 
 // looksTroubled reports whether the checks of a running dependency are worth their cost.
@@ -171,7 +163,7 @@ func (w *walk) looksTroubled() bool {
 	})
 	hasUnmeasuredDisk := m.Kind == services.VM || m.Guest.Config != nil && len(m.Guest.Config.Current.Disks) > 1
 	return mayBeCrashing || estate.ValueOr(estate.Ratio(m.Guest.DiskUsedBytes, m.Guest.DiskTotalBytes), 0) >= nearlyFull ||
-		w.subject.Failing && w.client.Basis != deps.Resolver || hasUnmeasuredDisk && storesData(w.target) && !w.subject.Answers
+		w.subject.Failing && w.client.Basis != deps.Resolver || hasUnmeasuredDisk && w.target.StoresData() && !w.subject.Answers
 }
 
 func (o *observation) stopsWrites() bool { return o.cause != nil && o.cause.Findings[0].StopsWrites() }
@@ -179,13 +171,13 @@ func (o *observation) stopsWrites() bool { return o.cause != nil && o.cause.Find
 // checkWrites makes a break of a filesystem to which a database or the like cannot write. Its other
 // filesystems may hold only dumps, and so count only if something fails.
 func (w *walk) checkWrites() {
-	if !storesData(w.target) || w.subject.Answers {
+	if !w.target.StoresData() || w.subject.Answers {
 		return
 	}
 	for i := range w.seen {
 		o := &w.seen[i]
-		if o.state == Suspect && o.stopsWrites() && (o.cause.Key == "/" || estate.Below(o.cause.Key, "/var/lib") || w.subject.Failing) {
-			o.state, o.symptom, o.marginal, o.cause.Role = Broken, false, true, string(Cause)
+		if o.state == Suspect && o.stopsWrites() && (diagnosis.HoldsData(o.cause.Key) || w.subject.Failing) {
+			o.state, o.symptom, o.marginal, o.cause.Role = Broken, false, true, string(diagnosis.Cause)
 			o.clause = w.target.String() + " cannot write to its disk: " + o.text
 		}
 	}

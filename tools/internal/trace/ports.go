@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/services"
@@ -55,7 +57,7 @@ func (w *walk) portsOf(s *services.Service) []services.Port {
 // in the ephemeral range, those were probably configured.
 func (w *walk) portsInUse(s *services.Service) []services.Port {
 	ports := w.portsOf(s)
-	if s == nil || s.Plumbing || w.target.Port.Number != 0 || listensOnNetwork(*s) {
+	if s == nil || s.Plumbing || w.target.Port.Number != 0 || s.ListensOnNetwork() {
 		return ports
 	}
 	return append(ports, show.Only(s.Ports, func(p services.Port) bool {
@@ -67,7 +69,7 @@ func (w *walk) portsInUse(s *services.Service) []services.Port {
 func (w *walk) checkPorts() {
 	m := w.target.Machine
 	if !m.Has(services.PortsPart) {
-		w.addf(Port, Unknown, "its ports could not be read: %s", strings.TrimPrefix(m.Unread[services.PortsPart], m.Who+": "))
+		w.addf(impact.Port, Unknown, "its ports could not be read: %s", strings.TrimPrefix(m.Unread[services.PortsPart], m.Who+": "))
 		return
 	}
 	w.checkTakenPorts()
@@ -92,7 +94,7 @@ func (w *walk) checkPorts() {
 		if now != nil {
 			w.checkUnreadPorts(*now)
 		} else if !m.Has(partOf(s)) || w.startsOnDemand(s) {
-			w.addLimit(Port, "the ports of "+locate.Label(s)+" were not checked")
+			w.addLimit(impact.Port, "the ports of "+locate.Label(s)+" were not checked")
 		}
 		if len(endpoints) > 0 {
 			fine = append(fine, show.If(s.Kind != services.BarePort, show.ID(s.Name)+" on ")+some(endpoints))
@@ -101,8 +103,8 @@ func (w *walk) checkPorts() {
 	switch {
 	case len(fine) > 0:
 		const most = 4
-		w.addf(Port, OK, "%s", show.Join(" ", strings.Join(fine[:min(len(fine), most)], "; "), show.More(max(0, len(fine)-most), "")))
-	case w.has(Port, Broken, Suspect, Unknown), w.has(Service, Broken):
+		w.addf(impact.Port, OK, "%s", show.Join(" ", strings.Join(fine[:min(len(fine), most)], "; "), show.More(max(0, len(fine)-most), "")))
+	case w.has(impact.Port, Broken, Suspect, Unknown), w.has(impact.Service, Broken):
 	case w.target.Port.Number != 0:
 		w.addClosedPort()
 	default:
@@ -114,7 +116,7 @@ func (w *walk) checkPorts() {
 // addClosedPort observes a port that was asked for, and on which nothing is known to have listened.
 func (w *walk) addClosedPort() {
 	o := observation{
-		stage: Port, state: Broken, symptom: true, text: fmt.Sprintf("nothing listens on port %d", w.target.Port.Number),
+		stage: impact.Port, state: Broken, symptom: true, text: fmt.Sprintf("nothing listens on port %d", w.target.Port.Number),
 		next: "Check the port number, and whether its service is running.",
 	}
 	switch m := w.target.Machine; {
@@ -129,7 +131,7 @@ func (w *walk) addClosedPort() {
 	}
 	w.add(o)
 	for _, s := range w.target.Machine.Idle {
-		w.addf(Service, Suspect, "%s, which may serve that port, is not running", locate.Label(s))
+		w.addf(impact.Service, Suspect, "%s, which may serve that port, is not running", locate.Label(s))
 	}
 }
 
@@ -143,7 +145,7 @@ func (w *walk) checkClosedPorts(s services.Service, now *services.Service) {
 	for _, p := range w.portsOf(earlier) {
 		if holder, _ := w.listener(p); holder == nil && w.target.Machine.Has(partOf(s)) {
 			o := observation{
-				stage: Port, state: Broken, symptom: true, follows: isDown,
+				stage: impact.Port, state: Broken, symptom: true, follows: isDown,
 				text: fmt.Sprintf("%s no longer listens on port %d", locate.Label(s), p.Number) + show.If(!isDown, lastSeen(*earlier)),
 				next: "Read its log, and check the port in its configuration.",
 			}
@@ -182,7 +184,7 @@ func (w *walk) checkTakenPorts() {
 			holder, held := w.listener(p)
 			if holder != nil && !held.Activated && held.OnlyLoopback() == p.OnlyLoopback() && holder.StartedAt.After(s.LastSeen) {
 				w.add(observation{
-					stage: Port, state: show.Either(w.isWanted(s), Broken, Suspect), began: holder.StartedAt,
+					stage: impact.Port, state: show.Either(w.isWanted(s), Broken, Suspect), began: holder.StartedAt,
 					text: fmt.Sprintf("%s in %s has taken port %d from %s", locate.Label(*holder), m.Who, p.Number, locate.Label(s)),
 					next: "Stop " + locate.Label(*holder) + " or give it another port, then start " + locate.Label(s) + ".",
 				})
@@ -199,9 +201,11 @@ func couldNotStart(s services.Service) bool {
 
 // isWanted tells a unit that has lost its port from one that its owner has replaced.
 func (w *walk) isWanted(s services.Service) bool {
-	hasFailed := func(f judge.Finding) bool { return f.Key == s.Unit && w.isOwn(f) && pathOf(f.Code).NeverIntended }
+	hasFailed := func(f judge.Finding) bool {
+		return f.Key == s.Unit && w.isOwn(f) && diagnosis.PathOf(f.Code).NeverIntended
+	}
 	return locate.Find(w.target.Services, s.Unit) != nil || w.subject.Failing ||
-		!w.subject.Answers && slices.ContainsFunc(w.world.Examine(w.target.Machine).Findings, hasFailed)
+		!w.subject.Answers && slices.ContainsFunc(w.world.examine(w.target.Machine).Findings, hasFailed)
 }
 
 // judgePort decides whether a port listens where its clients expect it.
@@ -209,7 +213,7 @@ func (w *walk) judgePort(s services.Service, p services.Port) observation {
 	m := w.target.Machine
 	earlier, before := portIn(m.Remembered.Services, p)
 	o := observation{
-		stage: Port, state: Broken, text: locate.Label(s) + " listens only on " + endpoint(p),
+		stage: impact.Port, state: Broken, text: locate.Label(s) + " listens only on " + endpoint(p),
 		next: "Check the listening address in its configuration, then restart it.",
 	}
 	if locate.IsContainer(s) {
@@ -263,17 +267,17 @@ func (w *walk) remoteClient(p services.Port) string {
 // servesItsOwnMachine reports whether there is reason to think that a port is meant to be on loopback.
 func (w *walk) servesItsOwnMachine(s services.Service, p services.Port, alwaysWas bool) bool {
 	m := w.target.Machine
-	if w.target.Port.Number == 0 && slices.ContainsFunc(s.Ports, isExposed) {
+	if w.target.Port.Number == 0 && slices.ContainsFunc(s.Ports, services.Port.IsExposed) {
 		return true // a control or metrics port
 	}
 	hasClient := slices.ContainsFunc(slices.Concat(m.Connections, m.Remembered.Connections), func(c services.Connection) bool {
 		return c.Port == p.Number && c.Peer.IsLoopback()
 	})
 	hasNeighbour := slices.ContainsFunc(m.Services, func(other services.Service) bool {
-		return !other.Plumbing && other.State == services.Running && (other.Unit != s.Unit || slices.ContainsFunc(s.Ports, isExposed))
+		return !other.Plumbing && other.State == services.Running && (other.Unit != s.Unit || slices.ContainsFunc(s.Ports, services.Port.IsExposed))
 	})
 	hasWebServer := slices.ContainsFunc(m.Services, func(other services.Service) bool {
-		return slices.ContainsFunc(other.Ports, func(p services.Port) bool { return isExposed(p) && slices.Contains(webPorts, int(p.Number)) })
+		return slices.ContainsFunc(other.Ports, func(p services.Port) bool { return p.IsExposed() && p.IsWeb() })
 	})
 	switch {
 	case s.Plumbing, w.target.Probed && !w.target.Failing && hasWebServer:

@@ -1,25 +1,10 @@
-// Package trace follows the path from a node to a service and on to its dependencies, and says
-// where it first breaks. It reads nothing itself.
+// Package trace follows the path from a node to a service and on to its dependencies, and observes
+// what is broken. Package diagnosis decides which break matters.
 package trace
 
-// A Stage is a part of the path.
-type Stage string
-
-// The stages, in the order in which they are followed.
-const (
-	Proxy      Stage = "proxy"
-	Node       Stage = "node"
-	Guest      Stage = "guest"
-	Network    Stage = "network"
-	Firewall   Stage = "firewall"
-	Port       Stage = "port"
-	Service    Stage = "service"
-	Mounts     Stage = "mounts"
-	Dependency Stage = "dependency"
-	// Site is added before the trace, if sites may be probed.
-	Site Stage = "site"
-	// Log is added after the trace, if logs may be read.
-	Log Stage = "log"
+import (
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 )
 
 // A State is the result of a step.
@@ -36,23 +21,11 @@ const (
 	Off State = "off"
 )
 
-// A Role says how much a problem explains.
-type Role string
-
-// The roles.
-const (
-	Cause Role = "cause"
-	// Symptom is a failure whose reason is not established.
-	Symptom Role = "symptom"
-	// Problem needs attention, but is not known to keep anything from working.
-	Problem Role = "problem"
-)
-
 // A Step is one observation on the path. A stage can have several.
 type Step struct {
-	Stage Stage  `json:"step"`
-	State State  `json:"state"`
-	Text  string `json:"text"`
+	Stage impact.Stage `json:"step"`
+	State State        `json:"state"`
+	Text  string       `json:"text"`
 	// First marks the step that holds or leads to the first break.
 	First bool `json:"first_break,omitempty"`
 }
@@ -60,11 +33,11 @@ type Step struct {
 // A Break is the place where the path first breaks.
 type Break struct {
 	// Subject is that of its machine, which is another one if a dependency is broken.
-	Subject string `json:"subject"`
-	Who     string `json:"who"`
-	Stage   Stage  `json:"step"`
-	Role    Role   `json:"role"`
-	What    string `json:"what"`
+	Subject string         `json:"subject"`
+	Who     string         `json:"who"`
+	Stage   impact.Stage   `json:"step"`
+	Role    diagnosis.Role `json:"role"`
+	What    string         `json:"what"`
 	// Via lists the dependencies that lead to it.
 	Via []string `json:"via,omitempty"`
 	// Code is set if a finding describes it. Otherwise Next says what to do.

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/routes"
 	"pvelens/tools/internal/services"
@@ -89,20 +91,20 @@ func (w *walk) checkProxy(hop locate.Hop, client *deps.Dependency) *walk {
 	t := hop.Proxy
 	proxy := &walk{tracer: w.tracer, target: t, client: client, isProxy: true}
 	w.order = append(w.order, proxy)
-	if proxy.check(false); proxy.firstBreak() != nil || !proxy.isProven() {
+	if proxy.check(false); proxy.firstBreak() != nil || !proxy.isProven() || w.subject.Unreached {
 		proxy.check(true)
 	}
 	if u := hop.Upstream; !u.Address().IsValid() && hop.Next != t.Machine && t.Machine.State == services.Running {
 		proxy.checkNeeds(show.Only(proxy.needs(), func(d deps.Dependency) bool { return d.Basis == deps.Resolver && d.Essential() }))
 		proxy.checkResolver()
 		for _, o := range show.Only(proxy.seen, func(o observation) bool { return o.aboutDNS && o.state == Suspect }) {
-			w.addBeyond(Proxy, o, true)
+			w.addBeyond(impact.Proxy, o, true)
 		}
 	}
 	if first := proxy.firstBreak(); first != nil {
-		w.addBeyond(Proxy, *first, false)
+		w.addBeyond(impact.Proxy, *first, false)
 	} else if !proxy.isProven() {
-		w.addf(Proxy, Unknown, "%s could not be checked", t)
+		w.addf(impact.Proxy, Unknown, "%s could not be checked", t)
 	}
 	return proxy
 }
@@ -127,34 +129,35 @@ func (w *walk) checkRoute(hop locate.Hop) {
 	switch {
 	case r.Gone && w.isServing():
 		clause := fmt.Sprintf("%s no longer has a route for %s", hop.Proxy, show.ID(r.Host))
-		w.addBeyond(Proxy, observation{
-			stage: Proxy, state: Broken, target: hop.Proxy, text: clause, clause: clause,
-			rows: []Row{{RouteRow, fmt.Sprintf("it used to lead to %s", u)}}, next: judge.RuleOf("ROUTE_GONE").Remedy.Advice,
+		w.addBeyond(impact.Proxy, observation{
+			stage: impact.Proxy, state: Broken, target: hop.Proxy, text: clause, clause: clause, route: r.Host, brief: hop.Proxy.String() + " no longer has a route for it",
+			rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: fmt.Sprintf("it used to lead to %s", u)}}, next: judge.RuleOf("ROUTE_GONE").Remedy.Advice,
 		}, r.Remembered)
 	case r.Gone: // a container takes its labels with it
-		w.addf(Proxy, Suspect, "%s used to send %s to %s", hop.Proxy, r.URL(), u)
+		w.addf(impact.Proxy, Suspect, "%s used to send %s to %s", hop.Proxy, r.URL(), u)
 	case r.Action == routes.Serve:
 	case r.Action == routes.Unknown:
-		w.addf(Proxy, Unknown, "%s has a rule for %s, but its upstream was not understood", hop.Proxy, r.URL())
+		w.addf(impact.Proxy, Unknown, "%s has a rule for %s, but its upstream was not understood", hop.Proxy, r.URL())
 	case hop.Next == nil:
-		w.addf(Proxy, Unknown, "%s, which is no known guest or container", sends)
+		w.addf(impact.Proxy, Unknown, "%s, which is no known guest or container", sends)
 	case hop.Next.HasLeft(u):
 		o := usesOldAddress(hop.Proxy, "still sends requests to", hop.Next, u.Address())
-		o.stage, o.state = Proxy, show.Either(len(r.Upstreams) > 1 || r.Remembered, Suspect, Broken)
+		o.stage, o.state = impact.Proxy, show.Either(len(r.Upstreams) > 1 || r.Remembered, Suspect, Broken)
 		o.text, o.detail = fmt.Sprintf("%s, but %s has moved to %s", sends, hop.Next.Who, hop.Next.Addresses[0]), ""
-		o.rows = slices.Insert(o.rows, 0, Row{RouteRow, fmt.Sprintf("%s → %s", hop.Proxy, u)})
+		o.brief, o.route = "its proxy uses an address that "+hop.Next.Who+" no longer has", u.Host
+		o.rows = slices.Insert(o.rows, 0, diagnosis.Row{Label: diagnosis.RouteRow, Text: fmt.Sprintf("%s → %s", hop.Proxy, u)})
 		o.next = "Correct the upstream in the proxy, or give " + hop.Next.Who + " its old address."
 		w.add(o)
 	case len(r.Upstreams) > 1:
-		w.addf(Proxy, Unknown, "%s; its other upstreams were not followed", sends)
+		w.addf(impact.Proxy, Unknown, "%s; its other upstreams were not followed", sends)
 	default:
-		w.addf(Proxy, show.Either(r.Remembered, Unknown, OK), "%s%s", sends, show.If(r.Exceptions, "; other rules take some requests"))
+		w.addf(impact.Proxy, show.Either(r.Remembered, Unknown, OK), "%s%s", sends, show.If(r.Exceptions, "; other rules take some requests"))
 	}
 }
 
 // isServing reports whether the target's machine and service run.
 func (w *walk) isServing() bool {
-	return w.target.Machine.State == services.Running && !w.has(Service, Broken)
+	return w.target.Machine.State == services.Running && !w.has(impact.Service, Broken)
 }
 
 // endsUnknown reports whether a route was found, but not what is behind it.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/show"
@@ -25,11 +26,11 @@ func (w *walk) checkUnreadPorts(s services.Service) {
 	switch {
 	case s.State != services.Running:
 	case m.OwnAddress(s).IsValid():
-		w.addLimit(Port, fmt.Sprintf("the ports of %s at its own address %s are not read", locate.Label(s), m.OwnAddress(s)))
+		w.addLimit(impact.Port, fmt.Sprintf("the ports of %s at its own address %s are not read", locate.Label(s), m.OwnAddress(s)))
 	case owner != nil && len(checked) == 0 && locate.Find(w.scope(), owner.Unit) == nil:
-		w.addLimit(Port, locate.Label(s)+" uses the network of "+show.ID(owner.Name)+", whose ports were not checked")
+		w.addLimit(impact.Port, locate.Label(s)+" uses the network of "+show.ID(owner.Name)+", whose ports were not checked")
 	case len(skipped) > 0 && len(checked) == 0:
-		w.addLimit(Port, locate.Label(s)+" has only "+some(show.Each(skipped, endpoint))+
+		w.addLimit(impact.Port, locate.Label(s)+" has only "+some(show.Each(skipped, endpoint))+
 			", which may be temporary; give MACHINE:PORT to check it")
 	case len(skipped) > 0:
 		w.leftOut = show.AppendOnce(w.leftOut, "Ports that the kernel or the runtime probably chose: give MACHINE:PORT to check one.")
@@ -44,7 +45,7 @@ func (w *walk) checkUnreadPorts(s services.Service) {
 func (w *walk) checkStoppedBehind(publisher services.Service) {
 	for _, s := range w.target.Machine.Services {
 		if len(w.target.Services) == 1 && s.State == services.Stopped && s.UsesNetworkOf(publisher) {
-			w.addf(Service, Suspect, "%s, which shares its network, is stopped", locate.Label(s))
+			w.addf(impact.Service, Suspect, "%s, which shares its network, is stopped", locate.Label(s))
 		}
 	}
 }
@@ -55,14 +56,14 @@ func (w *walk) addNoPort() {
 	hasUnowned := slices.ContainsFunc(m.Services, func(s services.Service) bool { return s.Kind == services.BarePort && !s.Plumbing })
 	switch {
 	case w.target.IsMachine() && m.Unread[services.ContainersPart] != "":
-		w.addLimit(Port, "no listening port was found, but a container may publish one")
+		w.addLimit(impact.Port, "no listening port was found, but a container may publish one")
 	case slices.ContainsFunc(w.scope(), locate.IsContainer):
-		w.addf(Port, OK, "no published port; ports inside containers are not read")
+		w.addf(impact.Port, OK, "no published port; ports inside containers are not read")
 	case w.target.IsMachine():
-		w.addf(Port, OK, "no listening port; those of system services are not checked")
+		w.addf(impact.Port, OK, "no listening port; those of system services are not checked")
 	case hasUnowned:
-		w.addLimit(Port, "it has no known port, but the owner of some ports here is not known")
+		w.addLimit(impact.Port, "it has no known port, but the owner of some ports here is not known")
 	default:
-		w.addf(Port, OK, "no listening or published port")
+		w.addf(impact.Port, OK, "no listening or published port")
 	}
 }

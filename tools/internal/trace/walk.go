@@ -3,43 +3,20 @@ package trace
 import (
 	"cmp"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/hop"
+	"pvelens/tools/internal/impact"
 	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/services"
 	"pvelens/tools/judge"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
-
-// A World supplies the data of a trace on demand.
-type World interface {
-	// Enter returns a machine with its services, or nil if there is none with that subject.
-	Enter(subject string) *locate.Machine
-	// Examine runs the checks of a machine. It is costly.
-	Examine(m *locate.Machine) judge.DiagnosisFacts
-	// Graph returns the dependencies that follow from the machines entered so far.
-	Graph() deps.Graph
-	// MountTables returns the mounts of each process, or nil for one whose mounts cannot be read.
-	MountTables(m *locate.Machine, pids []procfs.PID) [][]parse.GuestMount
-	// ReachAt returns the reach of a port at one address of its machine.
-	ReachAt(m *locate.Machine, p services.Port, address netip.Addr) services.Verdict
-	// AdmitsLikelyClient reports whether a port is open to the guest that it is evidently meant for.
-	AdmitsLikelyClient(m *locate.Machine, p services.Port) bool
-	// Hop judges the connection of a dependency from both ends.
-	Hop(d deps.Dependency, state hop.State) hop.Verdict
-	// Visit does so for any visitor, or for this computer if it has failed to connect.
-	Visit(t locate.Target, p services.Port, unreached bool) hop.Verdict
-	// Outbound returns how far a machine's firewall limits its outgoing connections.
-	Outbound(m *locate.Machine) services.Verdict
-}
 
 // An Outcome is a [Result] with the problems behind it.
 type Outcome struct {
@@ -51,10 +28,9 @@ type Outcome struct {
 	// broke. Both can be zero.
 	Broken locate.Target
 	Since  time.Time
-	// Breaks starts with the first break. The others are independent of it.
-	Breaks []Fault
-	// Suspects could explain trouble, but are also found on healthy systems.
-	Suspects []Fault
+	// Outage is that of the site which was followed, or nil.
+	Outage *diagnosis.Outage
+	diagnosis.Faults
 	// Fine holds short names of what is in order.
 	Fine []string
 	// Stops lists what was walked, the target first.
@@ -63,26 +39,24 @@ type Outcome struct {
 	Unproven bool
 }
 
-// Follow traces the path to a target.
-func Follow(world World, t locate.Target) Outcome {
-	tr := &tracer{world: world, subject: t, visited: map[visit]*walk{}}
-	w := tr.start(t)
-	if t.Machine.State == services.Running {
-		w.checkClients()
-		w.checkOutbound()
-	}
-	out := Outcome{Causes: w.causes, Unproven: endsUnknown(t) || w.lacks(Firewall) || !t.IsMachine() && w.lacks(Port, Service)}
+// Follow traces the path to a target. If one of its sites fails, the break of that site comes first.
+func (world *World) Follow(t locate.Target, site *SiteTrace) Outcome {
+	w := world.trace(t)
+	var out Outcome
 	first := w.firstBreak()
+	if site != nil {
+		out.Outage, first = &site.outage, w.adopt(site)
+	}
+	out.Causes, out.Unproven = w.causes, endsUnknown(t) || w.lacks(impact.Firewall) || !t.IsMachine() && w.lacks(impact.Port, impact.Service)
 	if first != nil {
 		origin := first.origin()
 		out.FirstBreak, out.Broken, out.Since = first.describe(), origin.culprit(), origin.since()
 		if origin.cause != nil {
-			others := show.Only(out.Causes, func(c judge.RootCause) bool { return !SameProblem(c, *origin.cause) })
+			others := show.Only(out.Causes, func(c judge.RootCause) bool { return !diagnosis.SameProblem(c, *origin.cause) })
 			out.Causes = append([]judge.RootCause{*origin.cause}, others...)
 		}
 	}
-	out.Path, out.Stops = w.steps(first), tr.stops()
-	out.Breaks, out.Suspects, out.Fine = w.breaks(first), w.suspects(), w.fine()
+	out.Path, out.Stops, out.Faults, out.Fine = w.steps(first), w.stops(), w.faults(first), w.fine()
 	out.PossibleCauses = w.possibleCauses()
 	out.DependsOn = links(w.needs(), t, func(d deps.Dependency) deps.End { return d.Server })
 	out.NeededBy = links(w.neededBy(), t, func(d deps.Dependency) deps.End { return d.Client })
@@ -91,35 +65,33 @@ func Follow(world World, t locate.Target) Outcome {
 	return out
 }
 
-// SameProblem reports whether two problems have the same cause.
-func SameProblem(a, b judge.RootCause) bool {
-	return a.Code == b.Code && a.Subject == b.Subject && a.Key == b.Key
+func (world *World) trace(t locate.Target) *walk {
+	w := (&tracer{world: world, subject: t, visited: map[visit]*walk{}}).start(t)
+	if t.Machine.State == services.Running {
+		w.checkClients()
+		w.checkOutbound()
+	}
+	return w
 }
 
 // An observation is what a [Step] is made from.
 type observation struct {
-	stage  Stage
+	stage  impact.Stage
 	state  State
 	text   string // a clause
 	detail string // sentences that explain it
 	next   string
-	// clause replaces text in a [Fault].
-	clause            string
-	rows              []Row
-	began, lastWorked time.Time
+	// clause replaces text in a [diagnosis.Fault], whose fields the following become.
+	clause, brief, route                                             string
+	rows                                                             []diagnosis.Row
+	began, lastWorked                                                time.Time
+	symptom, follows, aside, marginal, onlySlows, outgoing, aboutDNS bool
 	// working names the services that were found to be in order.
 	working []string
-	// symptom is set if the reason is not established, and follows if another observation is nearer to it.
-	symptom, follows bool
-	// marginal marks a break that need not stop the subject, so that any other comes first.
-	marginal bool
-	// onlySlows marks a sign of load.
-	onlySlows bool
-	// outgoing is set for what was found on the way to a dependency, and aboutDNS if that is the resolver.
-	outgoing, aboutDNS bool
 	// limit marks an unknown step that is so on healthy systems too.
 	limit    bool
 	cause    *judge.RootCause
+	accepted *judge.Finding
 	obstacle *hop.Obstacle
 
 	target locate.Target
@@ -174,7 +146,7 @@ func (o *observation) describe() *Break {
 	origin := o.origin()
 	m := origin.target.Machine
 	b := &Break{
-		Subject: m.Subject, Who: m.Who, Stage: origin.stage, Role: show.Either(origin.symptom, Symptom, Cause),
+		Subject: m.Subject, Who: m.Who, Stage: origin.stage, Role: show.Either(origin.symptom, diagnosis.Symptom, diagnosis.Cause),
 		What: show.Join(" ", show.Sentence(origin.text), origin.detail), Next: origin.next,
 	}
 	for at := o.beyond; at != nil; at = at.beyond {
@@ -223,21 +195,21 @@ func (w *walk) add(o observation) {
 	w.seen = append(w.seen, o)
 }
 
-func (w *walk) addf(stage Stage, state State, format string, args ...any) {
+func (w *walk) addf(stage impact.Stage, state State, format string, args ...any) {
 	w.add(observation{stage: stage, state: state, text: fmt.Sprintf(format, args...)})
 }
 
-func (w *walk) addLimit(stage Stage, text string) {
+func (w *walk) addLimit(stage impact.Stage, text string) {
 	w.add(observation{stage: stage, state: Unknown, limit: true, text: text})
 }
 
 // lacks reports whether one of the stages is unknown for more than a limit.
-func (w *walk) lacks(stages ...Stage) bool {
+func (w *walk) lacks(stages ...impact.Stage) bool {
 	return slices.ContainsFunc(w.seen, func(o observation) bool { return o.state == Unknown && !o.limit && slices.Contains(stages, o.stage) })
 }
 
 // has reports whether a stage has an observation in one of the states.
-func (w *walk) has(stage Stage, states ...State) bool {
+func (w *walk) has(stage impact.Stage, states ...State) bool {
 	return slices.ContainsFunc(w.seen, func(o observation) bool { return o.stage == stage && slices.Contains(states, o.state) })
 }
 
@@ -245,7 +217,7 @@ func (w *walk) has(stage Stage, states ...State) bool {
 func (w *walk) check(withFindings bool) {
 	w.seen, w.causes, w.reported, w.leftOut = nil, nil, nil, nil
 	if withFindings {
-		facts := w.world.Examine(w.target.Machine)
+		facts := w.world.examine(w.target.Machine)
 		w.record = &facts.Record
 		w.placeFindings(facts)
 	}
@@ -264,7 +236,7 @@ func (w *walk) check(withFindings bool) {
 	}
 }
 
-var stages = []Stage{Proxy, Node, Guest, Network, Firewall, Port, Service, Mounts, Dependency}
+var stages = []impact.Stage{impact.Proxy, impact.Node, impact.Guest, impact.Network, impact.Firewall, impact.Port, impact.Service, impact.Mounts, impact.Dependency}
 
 func (w *walk) inOrder() []*observation {
 	var all []*observation
@@ -277,31 +249,19 @@ func (w *walk) inOrder() []*observation {
 	return all
 }
 
-// firstBreak returns the first broken step that is not explained by a later one, as a closed port
-// is by its failed service, and that by its missing share. It is nil if nothing is broken.
-func (w *walk) firstBreak() *observation {
-	broken := show.Only(w.inOrder(), func(o *observation) bool { return o.state == Broken })
-	rank := func(o *observation) int {
-		switch {
-		case o.follows:
-			return 5
-		case o.marginal:
-			return 4
-		case o.outgoing && o.beyond == nil:
-			return 1
-		case !o.symptom, o.stage == Proxy, o.stage == Node:
-			return 0
-		case o.stage == Service && o.cause != nil && o.cause.Findings[0].HasLocalReason():
-			return 1
-		case o.stage == Dependency:
-			return 2
-		}
-		return 3
+func (w *walk) inState(state State) []*observation {
+	return show.Only(w.inOrder(), func(o *observation) bool { return o.state == state })
+}
+
+// firstBreak is nil if nothing is broken.
+func (w *walk) firstBreak() *observation { return w.breakFor(nil) }
+
+func (w *walk) breakFor(outage *diagnosis.Outage) *observation {
+	broken := w.inState(Broken)
+	if i := diagnosis.First(show.Each(broken, (*observation).fault), outage); i >= 0 {
+		return broken[i]
 	}
-	if len(broken) == 0 {
-		return nil
-	}
-	return slices.MinFunc(broken, func(a, b *observation) int { return cmp.Compare(rank(a), rank(b)) })
+	return nil
 }
 
 // steps lists a few observations of each stage, always including the first break.

@@ -24,8 +24,6 @@ type Endpoint struct {
 	Path string
 	// Upstream is how its proxy names it. It is zero for a proxy's own port.
 	Upstream routes.Upstream
-	// Client is set for a dependency, to the service that connects to it.
-	Client *Endpoint
 	// Forwards is set for a proxy, which may answer in the place of what is behind it.
 	Forwards bool
 	// Closed is set if the machine's ports were read, and nothing listens on this one.

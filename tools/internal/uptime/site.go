@@ -42,7 +42,8 @@ type Site struct {
 	// Starting is a clause about the service that it waits for, if that has only just started.
 	Starting string
 	// Cause is a clause that says why it is down, if that is known.
-	Cause string
+	Cause       string
+	Explanation Explanation
 }
 
 // A Lookup says where a host name leads.

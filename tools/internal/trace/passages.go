@@ -1,4 +1,4 @@
-package tools
+package trace
 
 import (
 	"net/netip"
@@ -16,73 +16,66 @@ import (
 	"pvelens/tools/show"
 )
 
-func (w *traceSource) ReachAt(m *locate.Machine, p services.Port, address netip.Addr) services.Verdict {
-	return survey.ReachAt(w.s.Isolated(), w.inv, m.Host, p, address)
-}
-
 // AdmitsLikelyClient accepts any running guest for a database or the like, and otherwise a proxy
 // with a route to the port.
-func (w *traceSource) AdmitsLikelyClient(m *locate.Machine, p services.Port) bool {
-	s := w.s.Isolated()
+func (w *World) AdmitsLikelyClient(m *locate.Machine, p services.Port) bool {
+	s := w.Session.Isolated()
 	isAdmitted := func(h services.Host) bool {
 		return h.Subject != m.Subject && h.Kind != services.Node && h.State == services.Running &&
-			survey.Passage(s, w.inv, h, &m.Host, netip.Addr{}, p).In.Reach == services.LAN
+			survey.Passage(s, w.Inv, h, &m.Host, netip.Addr{}, p).In.Reach == services.LAN
 	}
 	if (services.Service{}).IsBackend(p) {
-		return slices.ContainsFunc(w.directory.Hosts(), isAdmitted)
+		return slices.ContainsFunc(w.Directory.Hosts(), isAdmitted)
 	}
-	proxies := show.Only(w.directory.Hosts(), func(h services.Host) bool { return sites.MayProxy(h) && isAdmitted(h) })
+	proxies := show.Only(w.Directory.Hosts(), func(h services.Host) bool { return sites.MayProxy(h) && isAdmitted(h) })
 	if len(proxies) == 0 {
 		return false
 	}
 	leadsHere := func(r routes.Route) bool {
 		return slices.ContainsFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject == m.Subject && u.Port == p.Number })
 	}
-	return slices.ContainsFunc(sites.Survey(s, w.inv, append(proxies, m.Host), nil), func(h services.Host) bool {
+	return slices.ContainsFunc(sites.Survey(s, w.Inv, append(proxies, m.Host), nil), func(h services.Host) bool {
 		return h.Subject != m.Subject && slices.ContainsFunc(h.Routes, leadsHere)
 	})
 }
 
-func (w *traceSource) Outbound(m *locate.Machine) services.Verdict {
-	return survey.Outbound(w.s.Isolated(), w.inv, m.Host)
-}
-
-// Hop is the zero value for a dependency that crosses no network.
-func (w *traceSource) Hop(d deps.Dependency, state hop.State) hop.Verdict {
+// Hop judges the connection of a dependency from both ends. It is the zero value for one that crosses no network.
+func (w *World) Hop(d deps.Dependency, state hop.State) hop.Verdict {
 	client := w.opener(d)
 	if d.Port == 0 || client == nil || client.Subject == d.Server.Subject {
 		return hop.Verdict{}
 	}
 	c := hop.Connection{
-		Client: client.Host, Unit: d.Client.Unit, Server: services.Host{Who: d.Server.Host}, Address: d.Address, State: state,
+		Client: client.Host, Unit: d.Client.Unit, Server: services.Host{Who: d.Server.Host}, Address: d.Address, State: min(state, w.Effort),
 		Port: services.Port{Protocol: show.Either(d.Basis == deps.Resolver, procfs.UDP, procfs.TCP), Number: d.Port},
 	}
-	if m := w.directory.Machine(d.Server.Subject); m != nil {
+	if m := w.Directory.Machine(d.Server.Subject); m != nil {
 		c.Server = m.Host
 	}
-	return hop.Judge(w.s, w.inv, c)
+	return hop.Judge(w.Session, w.Inv, c)
 }
 
-func (w *traceSource) Visit(t locate.Target, p services.Port, unreached bool) hop.Verdict {
+// Visit is Hop for any visitor, or for this computer if it has failed to connect.
+func (w *World) Visit(t locate.Target, p services.Port, unreached bool) hop.Verdict {
 	c := hop.Connection{Client: services.Host{Who: "any visitor"}, Server: t.Machine.Host, Address: t.Address, Port: p, State: hop.Untested}
 	if unreached {
-		c.State = hop.MayFail
+		c.State = w.Effort
 		if peers := w.sshClients(t.Machine); len(peers) == 1 {
 			c.Client = services.Host{Who: "this computer", Addresses: peers}
 		}
 	}
-	return hop.Judge(w.s, w.inv, c)
+	return hop.Judge(w.Session, w.Inv, c)
 }
 
 // sshClients returns who is logged in to a guest's node, other than nodes. This computer is among them.
-func (w *traceSource) sshClients(guest *locate.Machine) (peers []netip.Addr) {
+func (w *World) sshClients(guest *locate.Machine) (peers []netip.Addr) {
 	const ssh = 22
-	node := w.directory.Machine(estate.Subject(guest.Cluster, "node", guest.Node))
+	node := w.Directory.Machine(estate.Subject(guest.Cluster, "node", guest.Node))
 	if node == nil {
 		return nil
 	}
 	for _, c := range show.Only(node.Connections, func(c services.Connection) bool { return c.Inbound && c.Port == ssh && c.Peer.IsGlobalUnicast() }) {
-		if owner, _ := w.directory.Holders(c.Peer); (owner == nil || owner.Kind != services.Node) && !slices.Contains(peers, c.Peer) {
+		if owner, _ := w.Directory.Holders(c.Peer); (owner == nil || owner.Kind != services.Node) && !slices.Contains(peers, c.Peer) {
 			peers = append(peers, c.Peer)
 		}
 	}
@@ -91,14 +84,14 @@ func (w *traceSource) sshClients(guest *locate.Machine) (peers []netip.Addr) {
 
 // opener returns the machine that opens the connection of a dependency, or nil. The node does so
 // for a guest's storages and bind mounts.
-func (w *traceSource) opener(d deps.Dependency) *locate.Machine {
-	client := w.directory.Machine(d.Client.Subject)
+func (w *World) opener(d deps.Dependency) *locate.Machine {
+	client := w.Directory.Machine(d.Client.Subject)
 	if client == nil || client.Guest == nil || d.Basis != deps.Mount {
 		return client
 	}
 	mounts := func(m *locate.Machine) bool {
 		return m != nil && slices.ContainsFunc(slices.Concat(m.Mounts, m.Remembered.Mounts), func(mount services.Mount) bool { return mount.Server == d.Address })
 	}
-	node := w.directory.Machine(estate.Subject(client.Cluster, "node", client.Node))
+	node := w.Directory.Machine(estate.Subject(client.Cluster, "node", client.Node))
 	return show.Either(mounts(client) && (client.Kind == services.VM || !mounts(node)), client, node)
 }

@@ -1,0 +1,211 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/hop"
+	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// A Role says how much a problem explains.
+type Role string
+
+// The roles.
+const (
+	Cause Role = "cause"
+	// Symptom is a failure whose reason is not established.
+	Symptom Role = "symptom"
+	// Problem needs attention, but is not known to keep anything from working.
+	Problem Role = "problem"
+)
+
+// A Relation says what something on the path is to the subject.
+type Relation string
+
+// The relations, nearest first.
+const (
+	Itself  Relation = "subject"
+	Needed  Relation = "dependency"
+	InFront Relation = "proxy"
+	// Beside is not on the path, but in one of its machines.
+	Beside Relation = "same_machine"
+)
+
+// A Fault is something on the path that is broken, or may be.
+type Fault struct {
+	// Target is where it is, and Relation what that is to the subject.
+	Target   locate.Target
+	Relation Relation
+	Stage    impact.Stage
+	// Role is Cause or Symptom.
+	Role Role
+	// Clause names its machine, and can follow "because". Brief is a shorter one, or "".
+	Clause, Brief string
+	// Detail holds sentences that explain it, if Rows do not.
+	Detail string
+	Rows   []Row
+	// Problem is set if a finding describes it. Next is then the advice of its remedy.
+	Problem *judge.RootCause
+	Next    string
+	// Route is the key that a finding about its route would have.
+	Route string
+	// Obstacle is set if it keeps a connection from being made.
+	Obstacle *hop.Obstacle
+	// Accepted is set for a suspect that the owner has accepted.
+	Accepted *judge.Finding
+	// AboutDNS is set if it keeps the subject from resolving names.
+	AboutDNS bool
+	// Marginal is set if it need not stop the subject, and Outgoing if it is on the way to a dependency.
+	Marginal, Outgoing bool
+	// Follows is set if another fault is nearer to its reason, and Aside if it is not on the path of the outage.
+	Follows, Aside bool
+	// IsAbsence is set if the site shows that its route, container or guest is gone.
+	IsAbsence bool
+	// OnlySlows is set for load, which can explain a timeout but no other failure.
+	OnlySlows bool
+	// Began is when it first failed, and LastWorked when a scan last saw it work. Both can be zero.
+	Began, LastWorked time.Time
+}
+
+// A Row is one line of evidence for a fault.
+type Row struct {
+	Label RowLabel
+	Text  string
+}
+
+// A RowLabel says what a [Row] shows.
+type RowLabel string
+
+// The labels.
+const (
+	RouteRow    RowLabel = "route"
+	ChangedRow  RowLabel = "changed"
+	FirewallRow RowLabel = "firewall"
+	NeedsRow    RowLabel = "needs"
+)
+
+// Faults is what is wrong on the path to a subject.
+type Faults struct {
+	// Break is the one that [First] chose, or nil. OtherBreaks are independent of it.
+	Break       *Fault
+	OtherBreaks []Fault
+	// Suspects could explain trouble, but are also found on healthy systems.
+	Suspects []Fault
+}
+
+// HasLocalReason reports whether a symptom shows a fault that no dependency causes.
+func (b Fault) HasLocalReason() bool {
+	return b.Problem != nil && b.Problem.Findings[0].HasLocalReason()
+}
+
+// Remedy has the commands of the fault's finding, unless the path gave other advice.
+func (b Fault) Remedy() *judge.Remedy {
+	if c := b.Problem; c != nil && c.Remedy != nil && c.Remedy.Advice == b.Next {
+		return c.Remedy
+	}
+	return Advice(b.Next)
+}
+
+// isOnTheWay reports whether the fault keeps requests from arriving at a service that may be in order.
+func (b Fault) isOnTheWay() bool {
+	return b.Stage == impact.Proxy || b.Stage == impact.Network || b.Stage == impact.Firewall
+}
+
+func (b Fault) isInFront() bool { return b.Relation == InFront || b.Stage == impact.Proxy }
+
+// First returns the index of the break that fits an outage best and that no other explains, as a
+// failed service does its closed port, and a missing share that service. The breaks are in the order
+// of the path, and the outage may be nil. It returns -1 if none fits.
+func First(breaks []Fault, o *Outage) int {
+	first := -1
+	for i, b := range breaks {
+		if o.fit(b) != cleared && (first < 0 || cmp.Or(int(o.fit(breaks[first])-o.fit(b)), b.distance()-breaks[first].distance()) < 0) {
+			first = i
+		}
+	}
+	return first
+}
+
+// distance is lower the nearer a break is to the reason for all others.
+func (b Fault) distance() int {
+	switch isOwn := b.Relation == Itself; {
+	case b.Follows:
+		return 5
+	case b.Marginal:
+		return 4
+	case isOwn && b.Outgoing:
+		return 1
+	case b.isInFront(), isOwn && (b.Role == Cause || b.Stage == impact.Node):
+		return 0
+	case isOwn && b.Stage == impact.Service && b.HasLocalReason():
+		return 1
+	case !isOwn, b.Stage == impact.Dependency:
+		return 2
+	}
+	return 3
+}
+
+// Independent returns the breaks that would remain after the repair of the first, which may be nil.
+func Independent(breaks []Fault, first *Fault) []Fault {
+	var found []Fault
+	if first != nil {
+		found = append(found, *first)
+	}
+	known := len(found)
+	if first == nil && len(breaks) > 0 {
+		found = append(found, breaks[First(breaks, nil)])
+	}
+	for _, b := range breaks {
+		if !b.Follows && !slices.ContainsFunc(found, b.mayFollowFrom) {
+			found = append(found, b)
+		}
+	}
+	return found[known:]
+}
+
+// IsSame reports whether two faults are one, seen on different paths.
+func (b Fault) IsSame(other Fault) bool {
+	return b.Problem != nil && other.Problem != nil && SameProblem(*b.Problem, *other.Problem) || b.Clause == other.Clause
+}
+
+// mayFollowFrom reports whether another break could explain this one.
+func (b Fault) mayFollowFrom(other Fault) bool {
+	together := b.Target.Machine == other.Target.Machine
+	switch {
+	case b.IsSame(other):
+		return true
+	case together && b.Obstacle != nil && other.Obstacle != nil:
+		return b.Obstacle.Kind == other.Obstacle.Kind && (b.Obstacle.Kind == hop.Routing || b.Obstacle.AtServer == other.Obstacle.AtServer)
+	case b.Role == Cause, b.HasLocalReason():
+		return false
+	}
+	return together || b.Relation == Itself && !other.isInFront()
+}
+
+// SameProblem reports whether two problems have the same cause.
+func SameProblem(a, b judge.RootCause) bool {
+	return a.Code == b.Code && a.Subject == b.Subject && a.Key == b.Key
+}
+
+// PathOf is the zero value for a code whose findings are not placed on the path.
+func PathOf(code string) impact.Path {
+	p := judge.RuleOf(code).Path
+	return show.Either(p.Scope == impact.Connections, impact.Path{}, p)
+}
+
+// RoleOf says whether a problem may be called a cause.
+func RoleOf(c judge.RootCause) Role {
+	switch PathOf(c.Code).Effect {
+	case impact.Symptom:
+		return Symptom
+	case impact.Breaks:
+		return Cause
+	}
+	explains := slices.ContainsFunc(c.Members, func(f judge.FindingRef) bool { return PathOf(f.Code).Effect == impact.Symptom })
+	return show.Either(explains, Cause, Problem)
+}

@@ -1,0 +1,89 @@
+package diagnosis
+
+import (
+	"path"
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// A Grade says what the loss of a dependency means for its client.
+type Grade int
+
+// The grades, weakest first.
+const (
+	// Casual is too little evidence of any need.
+	Casual Grade = iota
+	// Optional is a possible cause at most.
+	Optional
+	// Marginal is a break, but many services work without it.
+	Marginal
+	Required
+)
+
+// A Link is a dependency with what is known of both ends.
+type Link struct {
+	deps.Dependency
+	// StoresData is set if the server is a database, a cache or a broker, which nobody uses in passing.
+	StoresData bool
+	// Among lists all dependencies of the client.
+	Among []deps.Dependency
+	// Shared is set if another program in the client's machine may have opened the connection.
+	Shared bool
+	// ForOtherSite is set if the client is a proxy, and the server is behind a site that is not the subject.
+	ForOtherSite bool
+	// Of says what the client is to the subject, and OnNode whether it is a node or runs on one.
+	Of     Relation
+	OnNode bool
+	// Failing is set if the subject or the client was seen to fail, and Answers if the subject was seen to work.
+	Failing, Answers bool
+}
+
+// Grade says how much the client needs the server.
+func (l Link) Grade() Grade {
+	const many = 3 // as a proxy or a monitor has
+	isConnection := l.Basis == deps.Connection
+	peers := len(show.Only(l.Among, func(d deps.Dependency) bool { return d.Basis == deps.Connection }))
+	isRegular := !l.Once || show.Either(l.StoresData, l.Failing || l.LastSeen.IsZero() && l.Client.Unit != "", l.Failing && l.Unanswered)
+	switch {
+	case !l.Essential(), isConnection && (l.Shared || !isRegular):
+		return Casual
+	case isConnection && peers >= many && (l.Of != Itself || !l.StoresData),
+		isConnection && !l.StoresData && (l.Answers || l.ForOtherSite),
+		l.Basis == deps.Resolver && (l.Of == Needed || l.Answers),
+		l.OnNode && l.Basis != deps.Compose:
+		return Optional
+	case l.Basis == deps.Resolver:
+		return Marginal
+	}
+	return Required
+}
+
+// GradeCompanion grades a container that shares only a Compose project or a network with the client.
+// One Compose file can also hold unrelated applications, and tools that manage containers. failing is
+// set if the client or the subject was seen to fail, and siteFails if a probe saw that.
+func GradeCompanion(client, companion locate.Target, failing, siteFails bool) Grade {
+	s := companion.Services[0]
+	isOtherApplication := func(other services.Service) bool {
+		return client.HasInProject(other) && locate.Find(client.Services, other.Unit) == nil && !other.IsBackend(services.Port{}) &&
+			slices.ContainsFunc(other.Container.Ports, func(p estate.ContainerPort) bool { return p.Published || p.Configured })
+	}
+	isAlone := !slices.ContainsFunc(client.Machine.Services, isOtherApplication)
+	managesContainers := slices.ContainsFunc(s.Container.Mounts, func(m parse.ContainerMount) bool { return path.Base(m.Destination) == "docker.sock" })
+	isInFront := s.ListensOnNetwork() && !slices.ContainsFunc(client.Services, services.Service.ListensOnNetwork)
+	switch {
+	case !client.HasInProject(s):
+		return Optional
+	case companion.StoresData():
+		return show.Either(isAlone || failing, Required, Optional)
+	// Without its worker, a page still loads. A web server needs what is behind it.
+	case !isAlone, managesContainers, isInFront, siteFails && !slices.ContainsFunc(client.Services, services.Service.IsWebServer):
+		return Optional
+	}
+	return Marginal
+}

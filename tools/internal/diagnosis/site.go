@@ -1,0 +1,149 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// Surroundings is what decides whether an outage is news, and which finding it belongs to.
+type Surroundings struct {
+	// Findings includes those about the machine of the fault, also the informational ones.
+	Findings []judge.Finding
+	// Needed lists what the site is known to need.
+	Needed []locate.Target
+	// Work describes the routine work that interrupts a machine, or returns "".
+	Work func(subject string) string
+}
+
+// Settle writes the diagnosis of an outage into its site: either its excuse, or its cause.
+func (r Result) Settle(s Surroundings) {
+	site, at := r.Outage.Site, r.Outage.failing()
+	e := uptime.Explanation{Subject: at.Host.Subject, Unit: at.Service.Unit}
+	var finding *judge.Finding
+	var clause string
+	if r.Fault != nil {
+		finding, clause = r.Fault.Report(s.Findings)
+	}
+	if site.Excuse = r.excuse(s, finding, clause); site.Excuse != "" {
+		return
+	}
+	switch r.Certainty {
+	case Located, Established:
+		site.Cause, e.Subject, e.Unit = clause, r.Fault.Target.Machine.Subject, ""
+		if own := r.Fault.Target.Services; len(own) > 0 {
+			e.Unit = own[0].Unit
+		}
+		if finding != nil && finding.Severity != judge.Info {
+			e.Finding = uptime.FindingID{Code: finding.Code, Subject: finding.Subject, Key: finding.Key}
+		}
+	case Possible:
+		e.Suspects = []string{clause}
+	}
+	for _, suspect := range r.Suspects {
+		// Load and the like would change the text with every scan.
+		if site.Cause == "" && !suspect.OnlySlows && r.Outage.fit(suspect) != cleared && (suspect.Problem != nil || suspect.Stage == impact.Service) {
+			_, clause := suspect.Report(nil)
+			e.Suspects = show.AppendOnce(e.Suspects, clause)
+		}
+	}
+	e.Next = estate.ValueOr(r.Next, judge.Remedy{}).Advice
+	site.Explanation = e
+}
+
+// excuse names the routine work on the path, or the accepted fault, that accounts for an outage.
+func (r Result) excuse(s Surroundings, finding *judge.Finding, clause string) string {
+	o := r.Outage
+	interrupted := []string{o.Site.Front.Host.Subject}
+	if o.explainsItself() {
+		return s.Work(interrupted[0])
+	}
+	isInFront := o.endsAtProxy() || r.Certainty >= Located && r.Fault.isInFront()
+	if !isInFront && (!answers(o.Server) || len(o.Site.Upstreams) == 1 && o.Site.Front.FailsLate()) {
+		interrupted = append(interrupted, o.Server.Host.Subject) // it may have come up after its proxy was asked
+	}
+	tolerated := ""
+	if r.Certainty >= Located {
+		if r.Fault.Stage != impact.Proxy { // a wrong route outlasts any work on its upstream
+			interrupted = append(interrupted, r.Fault.Target.Machine.Subject)
+		}
+		if finding != nil && finding.Severity == judge.Info {
+			tolerated = cmp.Or(finding.During, clause)
+		}
+	} else if o.failing() == o.Server && !o.Server.HasClientError() {
+		for _, t := range show.Only(s.Needed, locate.Target.StoresData) { // its clients take a while to reconnect
+			interrupted = append(interrupted, t.Machine.Subject)
+		}
+	}
+	for _, b := range r.Suspects {
+		isCutOff := o.failing().IsShielded() || !b.isOnTheWay() && b.Stage != impact.Mounts
+		if b.Accepted != nil && r.Certainty < Located && isCutOff && o.fit(b) == explains {
+			tolerated = cmp.Or(tolerated, b.inWordsOf(*b.Accepted))
+		}
+	}
+	return cmp.Or(append(show.Each(interrupted, s.Work), tolerated)...)
+}
+
+// Report returns the finding that reports a fault, or nil, and the shortest clause for it. The path
+// also observes what the checks report for connections, or as information.
+func (b Fault) Report(findings []judge.Finding) (*judge.Finding, string) {
+	if b.Problem != nil {
+		clauses := show.Each(b.Problem.Findings, b.inWordsOf)
+		return &b.Problem.Findings[0], cmp.Or(b.Brief, cmp.Or(clauses...), b.Clause)
+	}
+	for _, f := range findings {
+		rule := judge.RuleOf(f.Code)
+		isAtStage := show.Either(isAboutUnit(rule), b.Stage == impact.Service || b.Stage == impact.Port, rule.Path.At == b.Stage)
+		counts := f.Severity != judge.Info || f.Accepted != "" || f.During != "" || rule.Path.At == impact.Node && f.SaysDown()
+		if clause := b.inWordsOf(f); clause != "" && isAtStage && counts && b.Obstacle == nil {
+			return &f, clause
+		}
+	}
+	return nil, cmp.Or(b.Brief, b.Clause)
+}
+
+// isAboutUnit reports whether the key of a rule's findings names a service.
+func isAboutUnit(r judge.Rule) bool {
+	return r.Path.Scope == impact.Unit || r.Path.Scope == impact.Containers || r.Keyed && r.Path == impact.Path{At: impact.Node, Effect: impact.Symptom}
+}
+
+// inWordsOf states the fault with the predicate of a finding. It is "" if that is about something else.
+func (b Fault) inWordsOf(f judge.Finding) string {
+	rule, m, own := judge.RuleOf(f.Code), b.Target.Machine, b.Target.Services
+	key := strings.TrimSuffix(f.Key, ".service")
+	named := estate.Find(own, func(s services.Service) bool { return strings.TrimSuffix(s.Unit, ".service") == key })
+	label := func(s services.Service) string { return (&uptime.Endpoint{Host: &m.Host, Service: s}).String() }
+	blocked := estate.Find(own, func(s services.Service) bool {
+		return slices.ContainsFunc(s.Ports, func(p services.Port) bool { return b.Target.Serves(p) && f.BlocksPort(p.Number) })
+	})
+	isDocker := key == string(services.Docker) && rule.Predicate != "" || rule.Path.Scope == impact.Containers
+	switch {
+	case rule.Path.At == impact.Proxy:
+		return show.If(f.Key == b.Route, cmp.Or(b.Brief, b.Clause))
+	case m.Guest != nil && f.Subject == estate.Subject(m.Cluster, "node", m.Node):
+		return show.If(rule.Predicate != "" && !isAboutUnit(rule), m.Node+" "+rule.Predicate)
+	case estate.MachineOf(f.Subject) != m.Subject:
+		return ""
+	case blocked != nil:
+		return "the firewall blocks " + label(*blocked)
+	case isDocker && (named != nil || slices.ContainsFunc(own, locate.IsContainer)):
+		return "Docker in " + m.Who + " " + cmp.Or(rule.Predicate, "does not respond")
+	case rule.Predicate == "":
+		return ""
+	case !isAboutUnit(rule):
+		return m.Who + " " + rule.Predicate
+	case named == nil:
+		return ""
+	case f.Code == "SERVICE_GONE" && estate.ValueOr(locate.Find(m.Services, named.Unit), services.Service{}).State == services.Running:
+		return label(*named) + " has closed its port"
+	}
+	return label(*named) + " " + rule.Predicate
+}

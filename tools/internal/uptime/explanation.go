@@ -1,0 +1,22 @@
+package uptime
+
+// An Explanation is what package diagnosis has found out about a site that is down, beside [Site.Cause].
+type Explanation struct {
+	// Subject and Unit name the place of the cause, or else of what seems to fail.
+	Subject, Unit string
+	// Finding is zero unless a check reports the cause.
+	Finding FindingID
+	// Suspects holds a clause for each possible cause, if none is known.
+	Suspects []string
+	// Next is a sentence of advice.
+	Next string
+}
+
+// A FindingID identifies a finding.
+type FindingID struct{ Code, Subject, Key string }
+
+// IsMildlyDown reports whether the server of a site that is down still works: it turns this client
+// away, or only its name no longer leads to it.
+func (s *Site) IsMildlyDown() bool {
+	return s.FailsByName() || s.Front.Fails() && s.Front.TurnsAway()
+}

@@ -1,0 +1,29 @@
+package scan
+
+import (
+	"cmp"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/hop"
+	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// explainSites diagnoses the sites that are down, from what a scan has read and found.
+func explainSites(s *ask.Session, r *Result, sites []*uptime.Site, work func(subject string) string) {
+	down := show.Only(sites, func(site *uptime.Site) bool { return site.State() == uptime.Down })
+	if len(down) == 0 {
+		return
+	}
+	s = s.ForCheck().Isolated()
+	world := trace.World{
+		Session: s, Inv: r.Inv, Directory: locate.OfScan(s, r.Inv, r.Hosts), Effort: hop.Untested, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
+		RunChecks: func(m *locate.Machine) judge.DiagnosisFacts {
+			return judge.DiagnosisFacts{Subject: m.Subject, Node: cmp.Or(m.Node, m.Name), Findings: r.Findings, Guests: r.Guests, InProgress: work(m.Subject)}
+		},
+	}
+	world.Explain(down, work)
+}
