@@ -1,0 +1,119 @@
+package tools
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+// TestStatusAndWhyAgreeOnEverySite asks why about each site of a scan, by its URL and by its guest.
+// A scenario without probes is given some: sites that answer and, if it has a baseline, sites that fail.
+func TestStatusAndWhyAgreeOnEverySite(t *testing.T) {
+	testbed.Slow(t)
+	t.Parallel()
+	sample := scenarios.Sample()
+	for _, name := range scenarios.Names() {
+		if !slices.Contains(sample, name) && !strings.HasPrefix(name, "agreement-") && !strings.HasPrefix(name, "probes-") {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			sc := scenarios.Cluster(t, name)
+			if sc.Probes != "" {
+				agreeOnSites(t, sc, "")
+				return
+			}
+			sc.Probes = "* * 200"
+			agreeOnSites(t, sc, "")
+			for _, sc.Probes = range show.Either(sc.Baseline == "", nil, []string{"* * 500", "* * 502", "* * refused"}) {
+				agreeOnSites(t, sc, uptime.NeverUp)
+			}
+		})
+	}
+}
+
+// agreeOnSites leaves out the sites in one state, which may be "".
+func agreeOnSites(t *testing.T, sc fixtures.Scenario, except uptime.State) {
+	var result *scan.Result
+	scanner := Define("scan", "", "", func(s *ask.Session, _ statusIn) (_ *judge.Status, err error) {
+		if result, err = scan.Run(s, judgeOf(s)); err != nil {
+			return nil, err
+		}
+		return statusOfScan(s, result), nil
+	})
+	if _, err := scanner.Call(t.Context(), scenarioEnv(t, sc), nil); err != nil {
+		return // no node answers, so there are no sites
+	}
+	if slices.ContainsFunc(result.Findings, func(f judge.Finding) bool { return f.Code == "SITES_UNREACHABLE" }) {
+		return // only a scan asks enough sites to know that
+	}
+	reports := map[string]*DiagnosisReport{}
+	for _, site := range show.Only(result.Sites, func(r uptime.Row) bool { return r.State != except }) {
+		subjects := []string{site.URL}
+		if site.State == uptime.Down && estate.ThingOf(site.Subject).VMID() != 0 {
+			subjects = append(subjects, site.Subject)
+		}
+		for _, subject := range subjects {
+			if reports[subject] == nil {
+				why, err := call(t, scenarioEnv(t, sc), "why", whyOf(subject))
+				if err != nil {
+					t.Errorf("probes %.20q: why %s: %v", sc.Probes, subject, err)
+					continue
+				}
+				reports[subject] = why.(*DiagnosisReport)
+			}
+			if what := disagreement(site, result.Findings, reports[subject], subject == site.URL); what != "" {
+				t.Errorf("probes %.20q: why %s disagrees on the %s of %s\nstatus: %s, %s\n   why: %s, %s",
+					sc.Probes, subject, what, site.URL, site.State, site.Note, reports[subject].Verdict, reports[subject].Headline())
+			}
+		}
+	}
+}
+
+// disagreement names what why contradicts, or returns "". It may be worse for its other problems, and
+// for a whole guest it may lead with another site.
+func disagreement(site uptime.Row, findings []judge.Finding, why *DiagnosisReport, byURL bool) string {
+	own := estate.Find(why.Sites, func(r uptime.Row) bool { return r.URL == site.URL })
+	if own == nil && why.Path == nil { // a backup server has no path, and its site is one of its checks
+		own = &site
+	}
+	if own == nil || own.State != site.State {
+		return "state"
+	}
+	hasOthers := !byURL || len(why.Causes) > 0
+	finding := estate.Find(findings, func(f judge.Finding) bool { return f.Key == site.URL && f.Severity != judge.Info }) // the worst is first
+	switch verdict := judge.Severity(why.Verdict); {
+	case finding != nil && finding.Code == uptime.UnwatchedCode: // that is about the watching, so why need only not know
+		return show.If(why.Verdict == estate.HealthOK, "severity")
+	case finding == nil && verdict == judge.Critical && !hasOthers,
+		finding != nil && verdict != finding.Severity && (verdict != judge.Critical || !hasOthers):
+		return "severity"
+	}
+	_, cause, isExplained := strings.Cut(site.Note, ", because ")
+	leadsWithIt := byURL || strings.HasPrefix(why.Headline(), site.Label()+" ")
+	switch {
+	case site.State != uptime.Down, !isExplained, why.Path == nil:
+	case own.Note != site.Note && !strings.Contains(cause, why.FirstBreak.Who), !strings.Contains(own.Note, ", because "):
+		return "cause"
+	case leadsWithIt && (!strings.Contains(why.Headline(), " because ") || !namesPlaceOf(cause, why)):
+		return "cause in the sentence"
+	}
+	return ""
+}
+
+// namesPlaceOf reports whether the machine of why's break, or its node, is in both a cause and why's sentence.
+func namesPlaceOf(cause string, why *DiagnosisReport) bool {
+	return slices.ContainsFunc([]string{why.FirstBreak.Who, why.Node, why.Who}, func(who string) bool {
+		return strings.Contains(cause, who) && strings.Contains(why.Headline(), who)
+	})
+}
