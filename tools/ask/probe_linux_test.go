@@ -73,7 +73,8 @@ func TestProbesOfRealNginxAndDnsmasq(t *testing.T) {
 		"gone.example.com":     "{no_such_name []}", // the search domain would resolve it
 		"ok.lan":               "{lookup_failed []}",
 	} {
-		if got := fmt.Sprint(s.LookUp(name)); got != want {
+		found := s.LookUp(name)
+		if got := fmt.Sprint("{", found.Outcome, " ", found.Addresses, "}"); got != want || found.Forbidden {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
 	}
