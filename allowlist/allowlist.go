@@ -333,6 +333,7 @@ var topics = [][]Form{
 	serviceCommands,
 	floodCommands,
 	routeCommands,
+	proxyConfigCommands,
 	changeCommands,
 	guestUpdateCommands,
 	guestLogCommands,

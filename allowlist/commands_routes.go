@@ -127,7 +127,8 @@ var routeCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 4,
 		Limit: 10, Cap: 16 * mib, exits: files, after: noContainerAutomount, below: routeTrees,
-		output: filteredFiles,
+		ReplacedBy: "lxc-traefik-config",
+		output:     filteredFiles,
 	},
 	{
 		// Enters var, lib, docker, containers and container IDs.
@@ -150,7 +151,8 @@ var routeCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Reads, Since: 4,
 		Limit: 10, Cap: 16 * mib, exits: files, after: noContainerAutomount, below: routeTrees,
-		output: filteredFiles,
+		ReplacedBy: "lxc-container-config",
+		output:     filteredFiles,
 	},
 	{
 		ID:      "qemu-proxy-routes",
@@ -174,7 +176,8 @@ var routeCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 4,
 		Limit: 25, Cap: 16 * mib, exits: zero, after: noVMAutomount, below: routeTrees,
-		output: filteredFiles,
+		ReplacedBy: "qemu-proxy-config",
+		output:     filteredFiles,
 	},
 	{
 		ID:      "host-proxy-routes",
@@ -198,6 +201,7 @@ var routeCommands = []Form{
 
 		Role: Docker, Rights: Root, Effect: Reads, Since: 4,
 		Limit: 10, Cap: 16 * mib, exits: search, after: noHostAutomount, below: routeTrees,
-		output: filteredFiles, variantOf: "qemu-proxy-routes",
+		ReplacedBy: "host-proxy-config",
+		output:     filteredFiles, variantOf: "qemu-proxy-routes",
 	},
 }

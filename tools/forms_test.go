@@ -23,9 +23,11 @@ var composed = map[string][]string{
 		"lxc-errors-a", "lxc-errors-b", "lxc-errors-c", "lxc-errors-d", "lxc-errors-e", "lxc-errors-f",
 		"qemu-errors-a", "qemu-errors-b", "qemu-errors-c", "qemu-errors-d", "qemu-errors-e", "qemu-errors-f",
 	},
-	`"lxc-"+string(filter)`: {
+	`"lxc-" + string(filter)`: {
 		"lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes", "lxc-traefik-routes", "lxc-container-routes",
 	},
+	`ByID(id).ReplacedBy`: {"lxc-traefik-config", "lxc-container-config"},
+	`"proxy", "config"`:   {"qemu-proxy-config"},
 	`"proxy", "routes"`:   {"qemu-proxy-routes"},
 	`"routing", "tables"`: {"qemu-routing-tables"},
 	`"changed", "files"`:  {"lxc-changed-files", "qemu-changed-files", "host-changed-files"},

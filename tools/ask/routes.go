@@ -2,11 +2,14 @@ package ask
 
 import (
 	"bytes"
+	"cmp"
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"pvelens/allowlist"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/internal/routes"
 	"pvelens/tools/show"
@@ -27,15 +30,27 @@ func (s *Session) ProxyFiles(e *Entry, p *Place, wanted map[procfs.PID][]routes.
 			switch {
 			case p == nil:
 				if _, err = s.Runtimes(NewDockerHost(e)); err == nil { // shows its automounts
-					out, err = filtered(s.Exec(s.Ctx, e, "host-proxy-routes", pids...))
+					out, err = filtered(s.Exec(s.Ctx, e, "host-proxy-config", pids...))
+					if needsOlderSearch(err) {
+						out, err = filtered(s.Exec(s.Ctx, e, "host-proxy-routes", pids...))
+					}
 				}
 			case p.Type == "lxc":
 				out, err = s.containerProxyFiles(placeAt(e, p), pids, wanted)
 			default:
-				out, err = filtered(s.runInGuest(e, p, "proxy", "routes", pids...))
+				out, err = filtered(s.runInGuest(e, p, "proxy", "config", pids...))
+				if needsOlderSearch(err) {
+					out, err = filtered(s.runInGuest(e, p, "proxy", "routes", pids...))
+				}
 			}
 			return routes.Parse(out), err
 		})
+}
+
+// needsOlderSearch reports whether a search was refused where the one that it replaces, which enters
+// fewer directories, may run.
+func needsOlderSearch(err error) bool {
+	return Unavailable(err) || errors.As(err, new(automountError))
 }
 
 // containerProxyFiles lists the files first, so that no filter runs in vain or on a huge file.
@@ -58,7 +73,14 @@ func (s *Session) containerProxyFiles(p *DockerPlace, pids []string, wanted map[
 	}
 	filters := slices.Sorted(maps.Keys(roots))
 	tokens, errs := make([][]byte, len(filters)), make([]error, len(filters))
-	Parallel(filters, func(i int, filter routes.Filter) { tokens[i], errs[i] = send("lxc-"+string(filter), roots[filter]) })
+	Parallel(filters, func(i int, filter routes.Filter) {
+		id := "lxc-" + string(filter)
+		newer := allowlist.ByID(id).ReplacedBy
+		tokens[i], errs[i] = send(cmp.Or(newer, id), roots[filter])
+		if newer != "" && Unavailable(errs[i]) {
+			tokens[i], errs[i] = send(id, roots[filter])
+		}
+	})
 	for _, err := range errs {
 		if err != nil {
 			return nil, err

@@ -1,6 +1,7 @@
 package routes
 
 import (
+	"cmp"
 	"path"
 	"strings"
 )
@@ -16,6 +17,8 @@ type Container struct {
 	Port uint16
 	// Aliases are other names that lead to it on its networks.
 	Aliases []string
+	// Ready is set if it runs, and has passed its health check if it has one. Traefik ignores the others.
+	Ready bool
 
 	recorded                       bool
 	domain                         string            // of SWAG
@@ -25,9 +28,16 @@ type Container struct {
 
 var jsonEscapes = strings.NewReplacer(`\u0026`, "&", `\n`, " ", `\"`, "`")
 
+// dataRoots are where Docker keeps its data by default, on TrueNAS and as a snap.
+var dataRoots = []string{"/var/lib/docker", "/mnt/.ix-apps/docker", "/var/snap/docker/common/var-lib-docker"}
+
 // Container reads the record of a container from the root of its Docker daemon.
 func (r Root) Container(id string) (c Container) {
-	e := r.file(path.Join("/var/lib/docker/containers", id, containerRecord))
+	var e *entry
+	for _, dir := range dataRoots {
+		name := path.Join(dir, "containers", id, containerRecord)
+		e = cmp.Or(e, r.file(name), r.entries[name]) // the listing can lack the directories above it
+	}
 	if e == nil {
 		return c
 	}

@@ -23,9 +23,10 @@ import (
 // Each proxy runs in namespaces of its own, where /etc is a copy and loopback the only network.
 func TestRealProxiesTakeTheSameRoutes(t *testing.T) {
 	for name, argv := range map[string][]string{
-		"nginx-debian":  {"nginx", "-e", "stderr", "-g", "daemon off; master_process off;"},
-		"caddy-debian":  {"caddy", "run", "--config", "/etc/caddy/Caddyfile"},
-		"traefik-files": {"traefik"},
+		"nginx-debian":      {"nginx", "-e", "stderr", "-g", "daemon off; master_process off;"},
+		"caddy-debian":      {"caddy", "run", "--config", "/etc/caddy/Caddyfile"},
+		"traefik-files":     {"traefik"},
+		"traefik-negations": {"traefik"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("PATH", os.Getenv("PATH")+":"+os.Getenv("PVELENS_TEST_DAEMONS")+"/usr/sbin")

@@ -92,11 +92,19 @@ type Route struct {
 	Origin    Origin     `json:"origin,omitempty"`
 	// Exceptions is set if a rule that was not understood sends some of the requests elsewhere.
 	Exceptions bool `json:"exceptions,omitempty"`
+	// Conflict is set if the proxy discards the rule. Its action is then unknown.
+	Conflict *Conflict `json:"conflict,omitempty"`
 	// Remembered is set if only an earlier scan read the route.
 	Remembered bool `json:"-"`
 	// Gone is set if its proxy no longer has it, and GoneSince once a scan has stored that.
 	Gone      bool      `json:"-"`
 	GoneSince time.Time `json:"gone_since,omitzero"`
+}
+
+// A Conflict is a router that the labels of several containers define differently.
+type Conflict struct {
+	Router     string   `json:"router"`
+	Containers []string `json:"containers"`
 }
 
 // An Upstream is a server to which a proxy forwards requests.

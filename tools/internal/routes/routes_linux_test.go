@@ -21,14 +21,23 @@ import (
 // The commands for an LXC container, and the one that does the same inside a machine.
 var (
 	fromNode = []string{
-		"lxc-proxy-files", "lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes", "lxc-traefik-routes", "lxc-container-routes",
+		"lxc-proxy-files", "lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes", "lxc-traefik-config", "lxc-container-config",
 	}
-	fromInside = []string{"host-proxy-routes"}
+	fromInside = []string{"host-proxy-config"}
 )
+
+// releasedFor returns the commands that an older gate permits instead.
+func releasedFor(commands []string) (released []string) {
+	for _, id := range commands {
+		released = append(released, strings.Replace(id, "-config", "-routes", 1))
+	}
+	return released
+}
 
 // An installation is the root directory of process 7, below a temporary directory.
 type installation struct {
 	dir, program, want string
+	wantReleased       string // behind an older gate, if that differs
 	containers         []string
 }
 
@@ -43,7 +52,7 @@ func must(t testing.TB, err error) {
 
 func containerID(name string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(name))) }
 
-// install writes an archive, whose entries are "want", "container NAME", "LINK -> TARGET" and files.
+// install writes an archive, whose entries are "want", "want released", "container NAME", "LINK -> TARGET" and files.
 func install(t testing.TB, program, archive string) installation {
 	in := installation{dir: t.TempDir(), program: program}
 	for _, f := range txtar.Parse([]byte(archive)).Files {
@@ -57,6 +66,8 @@ func install(t testing.TB, program, archive string) installation {
 		switch {
 		case name == "want":
 			in.want = string(f.Data)
+		case name == "want released":
+			in.wantReleased = string(f.Data)
 		case isLink:
 			must(t, os.Symlink(target, file))
 		default:
@@ -76,7 +87,9 @@ func installFile(t testing.TB, file string) installation {
 // send runs commands with the real find and grep.
 func (in installation) send(t testing.TB, commands []string) (out []byte) {
 	for _, id := range commands {
-		argv := slices.DeleteFunc(allowlist.ByID(id).Argv, func(word string) bool { return strings.HasPrefix(word, "/sys/") })
+		argv := slices.DeleteFunc(allowlist.ByID(id).Argv, func(word string) bool {
+			return strings.HasPrefix(word, "/sys/") || strings.HasPrefix(word, "/proc/1/")
+		})
 		argv[slices.Index(argv, "/proc/{init}/root/")] = in.root() + "/"
 		var stderr bytes.Buffer
 		cmd := exec.Command(argv[0], argv[1:]...)
@@ -102,7 +115,7 @@ func (in installation) table(out []byte) (Table, error) {
 	var containers []Container
 	for _, name := range in.containers {
 		c := root.Container(containerID(name))
-		c.Name, c.Port = name, 3000
+		c.Name, c.Port, c.Ready = name, 3000, !strings.HasPrefix(name, "stopped")
 		containers = append(containers, c)
 	}
 	return Traefik(root, own, containers)
@@ -123,6 +136,9 @@ func describe(table Table) string {
 			fmt.Fprintf(&b, " %s://%s", u.Scheme, u)
 		}
 		note(r.Exceptions, " (exceptions)")
+		if r.Conflict != nil {
+			fmt.Fprint(&b, " ", *r.Conflict)
+		}
 		b.WriteString("\n")
 	}
 	note(table.Partial, "partial\n")
@@ -135,7 +151,11 @@ func TestRoutesLeaveTheHostWithoutSecrets(t *testing.T) {
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			in := installFile(t, file)
-			for _, commands := range [][]string{fromNode, fromInside} {
+			for i, commands := range [][]string{fromNode, fromInside, releasedFor(fromNode), releasedFor(fromInside)} {
+				want := in.want
+				if i >= 2 && in.wantReleased != "" {
+					want = in.wantReleased
+				}
 				out := in.send(t, commands)
 				for record := range strings.SplitSeq(string(out), "\x00") {
 					if strings.Contains(record, "PLANTED") {
@@ -143,7 +163,7 @@ func TestRoutesLeaveTheHostWithoutSecrets(t *testing.T) {
 					}
 				}
 				table, err := in.table(out)
-				if diff := cmp.Diff(in.want, describe(table)); diff != "" || err != nil {
+				if diff := cmp.Diff(want, describe(table)); diff != "" || err != nil {
 					t.Errorf("%s: %v\n%s", commands[0], err, diff)
 				}
 			}

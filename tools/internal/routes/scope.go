@@ -1,5 +1,7 @@
 package routes
 
+import "slices"
+
 // A scope is the set of requests that the matchers of Caddy or Traefik select.
 type scope struct {
 	host, path string
@@ -8,6 +10,8 @@ type scope struct {
 	conditional, restricted bool
 	// rewritten is set if further matchers no longer see the path that the client sent.
 	rewritten bool
+	// excluded are the paths that a negated matcher takes out of it.
+	excluded []scope
 }
 
 var unknownScope = scope{host: anyHost, path: "/", conditional: true}
@@ -24,6 +28,9 @@ func (b *builder) intersect(left, right []scope) (both []scope) {
 	}
 	for _, l := range left {
 		for _, r := range right {
+			if !b.spend(stepsPerScope * (len(l.excluded) + len(r.excluded))) {
+				return nil
+			}
 			if s, ok := l.and(r); ok {
 				both = append(both, s)
 			}
@@ -49,5 +56,6 @@ func (s scope) and(other scope) (scope, bool) {
 		return scope{}, false
 	}
 	s.conditional, s.restricted = s.conditional || other.conditional, s.restricted || other.restricted
+	s.excluded = slices.Concat(s.excluded, other.excluded)
 	return s, true
 }

@@ -34,6 +34,7 @@ type target struct {
 	action    Action
 	upstreams []Upstream
 	inLabels  bool
+	conflict  *Conflict
 }
 
 func (t target) equal(other target) bool {
@@ -147,6 +148,7 @@ func (b *builder) table() (Table, error) {
 		}
 		other, hasOther := b.conditional[site.Root()]
 		route := Route{Site: site, Action: t.action, Upstreams: slices.Clone(t.upstreams), Origin: InFile, Exceptions: hasOther && !other.equal(t)}
+		route.Conflict = t.conflict
 		if t.inLabels {
 			route.Origin = InLabels
 		}

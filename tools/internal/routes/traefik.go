@@ -35,11 +35,13 @@ func Traefik(root Root, own Container, containers []Container) (Table, error) {
 			t.partial = true
 		}
 	}
+	t.markConflicts()
 	slices.SortStableFunc(t.routers, func(a, b router) int { return cmp.Compare(b.priority, a.priority) })
-	t.priorities = map[Site]int{}
+	t.priorities, t.gaps = map[Site]int{}, map[Site][]Site{}
 	for _, r := range t.routers {
 		t.addRouter(r)
 	}
+	t.closeGaps()
 	return t.table()
 }
 
@@ -75,6 +77,8 @@ type traefik struct {
 	services    map[string]target // by name@provider
 	redirects   map[string]bool   // middlewares, by name@provider
 	priorities  map[Site]int
+	// gaps are the paths that a rule excludes and no later one has taken, by their root.
+	gaps map[Site][]Site
 }
 
 type entryPoint struct {
@@ -86,6 +90,10 @@ type router struct {
 	*settings
 	provider, service, rule string
 	priority                int
+	name                    string
+	// container has the router in its labels, and is ready.
+	container string
+	conflict  *Conflict
 }
 
 func (t *traefik) readEntryPoints(all *settings) {
@@ -152,7 +160,7 @@ func (t *traefik) readLabels(c Container, options *settings) {
 	services := c.labels.get("http", "services")
 	names := services.keys()
 	if len(names) == 0 {
-		names = []string{"/" + c.Name} // its implicit service, by a name that no label can have
+		names = []string{strings.ToLower(c.defaultName())}
 	}
 	for _, name := range names {
 		to := labelledTarget(c, services.get(name, "loadbalancer", "server"))
@@ -174,7 +182,11 @@ func (t *traefik) readLabels(c Container, options *settings) {
 		rule := c.expand(template.text())
 		t.routers = append(t.routers, router{provider: "docker", service: implied, rule: rule, priority: len(rule)})
 	}
-	t.readRouters(http, router{provider: "docker", service: implied, rule: c.expand(template.text())})
+	defaults := router{provider: "docker", service: implied, rule: c.expand(template.text())}
+	if c.Ready {
+		defaults.container = c.Name
+	}
+	t.readRouters(http, defaults)
 }
 
 func labelledTarget(c Container, server *settings) target {
@@ -194,7 +206,7 @@ func (t *traefik) readRouters(http *settings, defaults router) {
 	}
 	for _, name := range http.get("routers").keys() {
 		r := defaults
-		r.settings = http.get("routers", name)
+		r.name, r.settings = name, http.get("routers", name)
 		if rule := r.get("rule"); rule != nil {
 			r.rule = rule.text()
 		}
@@ -243,7 +255,7 @@ func (t *traefik) addRouter(r router) {
 			continue
 		}
 		for _, s := range scopes {
-			t.addRule(s.site(scheme, e.port), to, s.conditional, r.priority)
+			t.addScope(s, s.site(scheme, e.port), to, r.priority)
 		}
 	}
 }
@@ -262,6 +274,8 @@ func (t *traefik) addRule(site Site, to target, conditional bool, priority int) 
 
 func (t *traefik) targetOf(r router) target {
 	switch to, known := t.services[qualify(r.service, r.provider)]; {
+	case r.conflict != nil:
+		return target{action: Unknown, conflict: r.conflict}
 	case known:
 		return to
 	case r.service == "noop@internal":

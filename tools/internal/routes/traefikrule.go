@@ -6,13 +6,21 @@ import (
 )
 
 var (
-	ruleToken    = regexp.MustCompile(`\w+\([^()]*\)|&&|\|\||[()]`)
+	ruleToken    = regexp.MustCompile(`\w+\([^()]*\)|&&|\|\||[()!]`)
 	ruleArgument = regexp.MustCompile(`[\w./*?-]+`)
 )
 
 var notInName = regexp.MustCompile(`[^A-Za-z0-9]+`)
 
 func normalize(name string) string { return strings.Trim(notInName.ReplaceAllString(name, "-"), "-") }
+
+// defaultName is what Traefik calls the service and the router that it creates for a container.
+func (c Container) defaultName() string {
+	if c.Project != "" {
+		return normalize(c.Service + "_" + c.Project)
+	}
+	return normalize(c.Name)
+}
 
 // expand returns the default rule for a container, or "" if it is unknown.
 func (c Container) expand(template string) string {
@@ -24,10 +32,8 @@ func (c Container) expand(template string) string {
 		name = c.Name
 	case strings.Contains(action, ".Labels"):
 		name = c.Service
-	case strings.Contains(action, ".Name") && c.Project != "":
-		name = normalize(c.Service + "_" + c.Project)
 	case strings.Contains(action, ".Name"):
-		name = normalize(c.Name)
+		name = c.defaultName()
 	}
 	if name == "" {
 		return ""
@@ -76,6 +82,9 @@ func (p *ruleParser) operand(depth int) (scopes []scope) {
 	if len(p.tokens) == 0 || depth > deepest {
 		return []scope{unknownScope}
 	}
+	if p.accept("!") {
+		return []scope{complement(p.operand(depth + 1))}
+	}
 	if p.accept("(") {
 		if scopes = p.union(depth + 1); !p.accept(")") { // any condition may follow the cut
 			return p.intersect(scopes, []scope{unknownScope})
@@ -92,4 +101,14 @@ func (p *ruleParser) operand(depth int) (scopes []scope) {
 		}
 	}
 	return scopes
+}
+
+// complement is known only for paths.
+func complement(scopes []scope) scope {
+	for _, s := range scopes {
+		if s.host != anyHost || s.conditional || s.excluded != nil || s.path == "/" && !s.exact {
+			return unknownScope
+		}
+	}
+	return scope{host: anyHost, path: "/", excluded: scopes}
 }
