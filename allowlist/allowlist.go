@@ -162,7 +162,7 @@ var programs = []program{
 	// Programs that have no way to change a file or setting.
 	{
 		name: "grep",
-		options: "-E -P -H -h -I -R -r -a -i -l -n -o -s -z -m=NUMBER " +
+		options: "-E -P -H -h -I -R -r -a -i -l -n -o -q -s -z -m=NUMBER " +
 			"--include=GLOB --exclude=NAME --exclude-dir=NAME",
 		operands: lines{"PATTERN FILE..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
@@ -331,6 +331,7 @@ var topics = [][]Form{
 	guestCommands,
 	insideGuestCommands,
 	serviceCommands,
+	containerSocketCommands,
 	floodCommands,
 	routeCommands,
 	proxyConfigCommands,

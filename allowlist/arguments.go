@@ -129,11 +129,16 @@ func (p program) parse(words argv, wanted []string) (found []Argument, err error
 }
 
 // action accounts for find's -exec COMMAND {} +. The command must accept find's own paths in
-// place of {}, since it gets what is below them.
+// place of {}, since it gets what is below them. Only grep -q, which tests one path and prints
+// nothing, may end with {} ; instead.
 func (p program) action(words argv, earlier []Argument) (found []Argument, rest argv, err error) {
 	end := slices.IndexFunc(words, func(word string) bool { return word == "{}" || word == ";" })
-	if end < 0 || len(words) < end+2 || words[end] != "{}" || words[end+1] != "+" {
-		return nil, nil, fmt.Errorf("%s must end with {} +", words[0])
+	terminator := "+"
+	if end > 2 && words[1] == "grep" && words[2] == "-q" {
+		terminator = ";"
+	}
+	if end < 0 || len(words) < end+2 || words[end] != "{}" || words[end+1] != terminator {
+		return nil, nil, fmt.Errorf("%s must end with {} %s", words[0], terminator)
 	}
 	command := slices.Clone(words[1:end])
 	for _, a := range earlier {

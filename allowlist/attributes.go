@@ -122,8 +122,10 @@ var (
 // passive command (one of ids) has shown that this is safe for the same host, guest or
 // storage. The gate repeats the check itself, except inside VMs.
 var (
-	vmProcesses = argv{"qemu-services", "qemu-overview", "qemu-processes"}
-	vmSearches  = argv{"qemu-services", "qemu-sockets", "qemu-overview", "qemu-processes"}
+	vmProcesses = argv{"qemu-services", "qemu-overview", "qemu-processes", "qemu-survey"}
+	vmSearches  = argv{
+		"qemu-services", "qemu-sockets", "qemu-overview", "qemu-processes", "qemu-survey",
+	}
 
 	// The runtime is already running.
 	dockerInContainer = look{ids: argv{"lxc-services"}, shows: "docker"}

@@ -66,7 +66,8 @@ var serviceCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 3,
 		Limit: 25, Cap: 16 * mib, exits: zero,
-		output: filteredFiles,
+		ReplacedBy: "qemu-survey",
+		output:     filteredFiles,
 	},
 }
 

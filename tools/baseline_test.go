@@ -37,7 +37,7 @@ func (text everyGuestRuns) Open(name string) (fs.File, error) {
 type withoutProcesses struct{ fixtures.Source }
 
 func (w withoutProcesses) Answer(c allowlist.Command) (fixtures.Answer, bool) {
-	if slices.Contains([]string{"processes", "sockets", "qemu-processes"}, c.ID()) {
+	if slices.Contains([]string{"processes", "sockets", "qemu-survey"}, c.ID()) {
 		return fixtures.Answer{}, false
 	}
 	return w.Source.Answer(c)
@@ -159,17 +159,17 @@ func TestOnlyRealScansLearn(t *testing.T) {
 func TestUnreadPartsClaimNothing(t *testing.T) {
 	sc := scenarios.Cluster(t, "baseline-losses")
 	for command, unreported := range map[string]string{
-		"processes":      "SERVICE_LOOPBACK_ONLY",
-		"sockets":        "SERVICE_LOOPBACK_ONLY",
-		"qemu-processes": "SERVICE_GONE",
-		"mounts":         "MOUNT_GONE",
-		"disks":          "DEVICE_GONE",
-		"node-hardware":  "DEVICE_GONE",
+		"processes":                  "SERVICE_LOOPBACK_ONLY",
+		"sockets":                    "SERVICE_LOOPBACK_ONLY",
+		"qemu-survey qemu-processes": "SERVICE_GONE",
+		"mounts":                     "MOUNT_GONE",
+		"disks":                      "DEVICE_GONE",
+		"node-hardware":              "DEVICE_GONE",
 	} {
 		for name, f := range map[string]fault{"times out": timedOut, "is empty": noOutput} {
 			t.Run(command+" "+name, func(t *testing.T) {
 				t.Parallel()
-				losses, look := lossesIn(t, asktest.Replay(t, sc, withFault(f, "", command)))
+				losses, look := lossesIn(t, asktest.Replay(t, sc, withFault(f, "", strings.Fields(command)...)))
 				codes := show.Each(losses, func(loss string) string { return strings.Fields(loss)[0] })
 				if len(codes) != 3 || slices.Contains(codes, unreported) || look.Complete && name == "times out" {
 					t.Errorf("got %v; complete: %v", losses, look.Complete)

@@ -188,7 +188,7 @@ func TestLogsSayWhatWasNotRead(t *testing.T) {
 		complete, hasLines bool
 	}{
 		"no journal":      {"113", "no systemd journal", logReplies{"lxc-journal": noJournal}, true, true},
-		"no agent":        {"110", "guest agent", logReplies{"qemu-processes": noAgent}, false, false},
+		"no agent":        {"110", "guest agent", logReplies{"qemu-survey": noAgent}, false, false},
 		"old gate":        {"113", "gate is outdated", logReplies{"lxc-journal": oldGate, "lxc-log-files": oldGate}, false, false},
 		"driver none":     {"106/paperless-webserver", "log driver", logReplies{"lxc-docker-logs": noDriver}, false, false},
 		"none, in guest":  {"106", "log driver", logReplies{"lxc-log-files": replyWith(fixtures.Answer{}), "lxc-docker-health": replace("json-file", "none")}, false, true},

@@ -184,15 +184,15 @@ func TestVMSystemFilesWithGNUAndBusyBox(t *testing.T) {
 // guest with a sign of trouble costs more.
 func TestStatusEntersGuestsSparingly(t *testing.T) {
 	for scenario, want := range map[string]map[string]int{
-		"vm-disk-full-healthy":     {"qemu-processes": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
-		"vm-kernel-errors-healthy": {"qemu-processes": 1, "qemu-filesystems": 1, "qemu-kernel-log": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
+		"vm-disk-full-healthy":     {"qemu-survey": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
+		"vm-kernel-errors-healthy": {"qemu-survey": 1, "qemu-filesystems": 1, "qemu-kernel-log": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1},
 		"service-error-in-log": {
-			"qemu-processes": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1,
+			"qemu-survey": 1, "qemu-filesystems": 1, "lxc-docker-ps": 1, "lxc-docker-inspect": 1,
 			"lxc-failed-units": 1, "lxc-unit-failures": 1,
 			"lxc-errors-a": 1, "lxc-errors-b": 1, "lxc-errors-c": 1, "lxc-errors-d": 1, "lxc-errors-e": 1, "lxc-errors-f": 1,
 		},
 		"agent-windows":       {"qemu-filesystems": 1},
-		"agent-not-installed": {"qemu-processes": 1, "qemu-history": 1},
+		"agent-not-installed": {"qemu-survey": 1, "qemu-history": 1},
 	} {
 		env := asktest.Replay(t, scenarios.Cluster(t, scenario), fixtures.Options{})
 		answer[*judge.Status](t, env, "status", `{}`)

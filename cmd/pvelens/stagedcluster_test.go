@@ -175,7 +175,7 @@ func (n stagedNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 		a.Stdout = []byte(text)
 		return a, true
 	}
-	if strings.Contains(c.ID(), "process") || c.ID() == "sockets" {
+	if strings.Contains(c.ID(), "process") || c.ID() == "sockets" || c.ID() == "qemu-survey" {
 		return fixtures.Answer{}, false // left to fixtures.WithServices
 	}
 	return n.base.Answer(c)

@@ -1,10 +1,14 @@
 package ask
 
 import (
+	"maps"
+	"slices"
 	"strconv"
 
+	"pvelens/allowlist"
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // Sockets reads the network namespaces of a node and its running containers, by VMID. A container
@@ -20,4 +24,20 @@ func networksByPID(out []byte) (map[string]*procfs.Network, []parse.Note, error)
 		byPID[strconv.Itoa(int(pid))] = network
 	}
 	return byPID, notes, err
+}
+
+// ContainerSockets reads the network namespaces of processes in Docker or Podman containers, from
+// their Docker host or from the node of their LXC container. A process that has ended is absent.
+func (s *Session) ContainerSockets(e *Entry, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+	id := show.Either(e.Role == allowlist.Docker, "host-container-sockets", "sockets")
+	networks := map[procfs.PID]*procfs.Network{}
+	for batch := range slices.Chunk(pids, maxInits) {
+		values := show.Each(batch, func(pid procfs.PID) string { return strconv.Itoa(int(pid)) })
+		snapshot, err := Hear(s, e, id, procfs.Parse, values...)
+		if err != nil {
+			return networks, err
+		}
+		maps.Copy(networks, snapshot.Networks)
+	}
+	return networks, nil
 }

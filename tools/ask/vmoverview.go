@@ -1,6 +1,8 @@
 package ask
 
 import (
+	"bytes"
+
 	"pvelens/tools/internal/procfs"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -9,6 +11,7 @@ import (
 const (
 	overviewCommand  = "qemu-overview"
 	processesCommand = "qemu-processes"
+	surveyCommand    = "qemu-survey"
 )
 
 // VMOverview returns what a scan learns about a VM while it looks for container runtimes, so it
@@ -31,7 +34,11 @@ type vmSearch struct {
 
 func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
 	return Once(s, question{e: p.Entry, form: "overview", values: p.Vmid()}, func() (search vmSearch, err error) {
-		out, err := s.runInVM(p, processesCommand, []string{p.Vmid()})
+		out, err := s.runInVM(p, surveyCommand, []string{p.Vmid()})
+		socketsErr := surveyFailure(out, err)
+		if socketsErr != nil {
+			out, err = s.runInVM(p, processesCommand, []string{p.Vmid()})
+		}
 		if Unavailable(err) || err != nil && AsError(err).Code == show.Internal {
 			// The gate or the recording is older, or the VM has too many open files.
 			search.procErr = err
@@ -49,9 +56,25 @@ func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
 		search.command, search.overview = out.Form.ID, overview
 		if search.procErr == nil {
 			search.proc, _, search.procErr = procfs.Parse(out.Stdout)
+			search.proc.ContainersErr = socketsErr
 		}
 		return search, nil
 	})
+}
+
+// surveyFailure returns why the search that includes the sockets of containers failed, if the one
+// without them may succeed.
+func surveyFailure(out Output, err error) error {
+	const timedOut = 124 // higher statuses are those of a missing or killed program
+	switch {
+	case Unavailable(err), err != nil && AsError(err).Code == show.Internal:
+		return err
+	case err != nil:
+		return nil
+	case out.Exit >= timedOut, len(out.Stdout) == 0 && bytes.Contains(out.Stderr, []byte("find: ")):
+		return failureOf(out)
+	}
+	return nil
 }
 
 // VMProcesses returns the processes and sockets of a running VM, from the same request as

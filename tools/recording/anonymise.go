@@ -99,6 +99,9 @@ var (
 		"sockets":          procFields,
 		"host-processes":   procFields,
 		"qemu-processes":   procFields,
+		"qemu-survey":      procFields,
+
+		"host-container-sockets": procFields,
 
 		// Colon-separated numbers, which can look like an IPv6 or MAC address.
 		"state":            {regexp.MustCompile(`(?m)(?::[0-9.eU+-]*){3,}$`), verbatim},

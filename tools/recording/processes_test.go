@@ -32,7 +32,7 @@ func TestProcessesAndSocketsAreAnonymisedConsistently(t *testing.T) {
 		return netip.AddrPortFrom(netip.MustParseAddr(filter.Text(address)), port)
 	}
 	original, _, _ := procfs.Parse([]byte(output))
-	for _, id := range []string{"processes", "processes-by-pid", "sockets", "host-processes", "qemu-processes"} {
+	for _, id := range []string{"processes", "processes-by-pid", "sockets", "host-processes", "qemu-processes", "qemu-survey", "host-container-sockets"} {
 		anonymised := filter.Output(id, output)
 		unwrapped := filter.Output(id, string(GuestExec(Answer{Stdout: []byte(output)}).Stdout))
 		for _, private := range []string{"smith", "25A8C0", ".37.", "341200FD", "3f2504e0"} {

@@ -21,10 +21,12 @@ type connection struct {
 	Inbound bool       `json:"inbound,omitempty"`
 	Peer    netip.Addr `json:"peer"`
 	// PeerPlace is the host that had the address. It is empty for loopback.
-	PeerPlace string    `json:"peer_place,omitempty"`
-	Port      uint16    `json:"port"`
-	Unit      string    `json:"unit,omitempty"`
-	LastSeen  time.Time `json:"last_seen"`
+	PeerPlace string `json:"peer_place,omitempty"`
+	// PeerUnit is the container that had it instead. Such an address changes with each start.
+	PeerUnit string    `json:"peer_unit,omitempty"`
+	Port     uint16    `json:"port"`
+	Unit     string    `json:"unit,omitempty"`
+	LastSeen time.Time `json:"last_seen"`
 	// UnconfirmedSince is the first sighting of a connection that is not yet regular.
 	UnconfirmedSince time.Time `json:"unconfirmed_since,omitzero"`
 }
@@ -46,7 +48,7 @@ func (b *Baseline) learnConnections(hosts []services.Host, now time.Time) {
 		record := b.Hosts[h.Place]
 		var all []connection
 		for _, c := range record.Connections {
-			if c, ok := b.follow(c); ok && now.Sub(c.LastSeen) < forgetConnectionAfter {
+			if c, ok := b.follow(c); ok && now.Sub(c.LastSeen) < forgetConnectionAfter && record.knowsPeerOf(c) {
 				all = withConnection(all, c)
 			}
 		}
@@ -55,7 +57,10 @@ func (b *Baseline) learnConnections(hosts []services.Host, now time.Time) {
 			if slices.Contains(record.Addresses, c.Peer) { // every Docker host has 172.17.0.1
 				c.PeerPlace = h.Place
 			}
-			if !seen.Unanswered && (c.PeerPlace != "" || c.Peer.IsLoopback()) {
+			if seen.PeerUnit != "" {
+				c.PeerPlace, c.PeerUnit = "", seen.PeerUnit
+			}
+			if !seen.Unanswered && (c.PeerPlace != "" || c.PeerUnit != "" || c.Peer.IsLoopback()) {
 				all = withConnection(all, c)
 			}
 		}
@@ -63,6 +68,11 @@ func (b *Baseline) learnConnections(hosts []services.Host, now time.Time) {
 		record.Connections = slices.Clone(capped(all))
 		b.Hosts[h.Place] = record
 	}
+}
+
+// knowsPeerOf is false for a connection to a container that has been forgotten.
+func (r Record) knowsPeerOf(c connection) bool {
+	return c.PeerUnit == "" || slices.ContainsFunc(r.Services, func(s service) bool { return s.Unit == c.PeerUnit })
 }
 
 // follow gives a connection its peer's new address. ok is false if the peer is gone.
@@ -85,8 +95,9 @@ func withConnection(all []connection, c connection) []connection {
 	for i := range all {
 		known := &all[i]
 		sameUnit := known.Unit == c.Unit || known.Unit == "" || c.Unit == ""
-		if known.Inbound == c.Inbound && known.Peer == c.Peer && known.Port == c.Port && sameUnit {
-			known.Unit = cmp.Or(known.Unit, c.Unit)
+		samePeer := known.PeerUnit == c.PeerUnit && (known.Peer == c.Peer || c.PeerUnit != "")
+		if known.Inbound == c.Inbound && samePeer && known.Port == c.Port && sameUnit {
+			known.Unit, known.Peer = cmp.Or(known.Unit, c.Unit), c.Peer
 			known.LastSeen = latest(known.LastSeen, c.LastSeen)
 			if c.isRegular() || known.LastSeen.Sub(known.UnconfirmedSince) >= regularAfter {
 				known.UnconfirmedSince = time.Time{}

@@ -256,7 +256,7 @@ func (r Record) Recall(h services.Host) services.Host {
 		ofService := !c.Inbound && slices.ContainsFunc(r.Services, func(s service) bool { return s.Unit == c.Unit })
 		if c.isRegular() || ofService || (services.Service{}).IsBackend(services.Port{Number: c.Port}) {
 			h.Connections = append(h.Connections, services.Connection{
-				Inbound: c.Inbound, Peer: c.Peer, Port: c.Port, Unit: c.Unit, LastSeen: c.LastSeen, Once: !c.isRegular(),
+				Inbound: c.Inbound, Peer: c.Peer, Port: c.Port, Unit: c.Unit, PeerUnit: c.PeerUnit, LastSeen: c.LastSeen, Once: !c.isRegular(),
 			})
 		}
 	}

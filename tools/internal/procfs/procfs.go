@@ -30,6 +30,9 @@ type Snapshot struct {
 	Processes map[PID]*Process
 	// Networks holds the network namespace of each process that the command named.
 	Networks map[PID]*Network
+	// ContainersErr is why the search of a VM lacks the namespaces of its containers. The caller of
+	// [Parse] sets it.
+	ContainersErr error
 }
 
 // Parse parses the commands processes, sockets, host-processes and qemu-processes (GNU grep 3.8

@@ -18,6 +18,8 @@ type Facts struct {
 	Processes map[procfs.PID]procfs.Process
 	ReadAt    time.Time
 	Network   procfs.Network
+	// Namespaces holds the networks of the processes of [Facts.ContainerProcesses].
+	Namespaces map[procfs.PID]procfs.Network
 	// Holders may include the processes of other hosts on the same node.
 	Holders  map[procfs.Inode][]procfs.PID
 	Runtimes []estate.RuntimeAnswer
@@ -25,10 +27,9 @@ type Facts struct {
 
 // Fill derives the host's addresses, services and connections.
 func (h *Host) Fill(facts Facts) {
-	b := builder{Facts: facts, services: map[owner]*Service{}, ofSystem: map[owner]bool{}}
-	b.addContainers()
-	b.addProcesses()
+	b := newBuilder(facts)
 	b.addListeners()
+	b.addContainerSockets()
 	h.InstallingSince = installingSince(facts.Processes)
 	h.InitPID = initProcess(facts.Processes)
 	if h.InitPID != 0 {
@@ -46,6 +47,17 @@ type builder struct {
 	Facts
 	services map[owner]*Service
 	ofSystem map[owner]bool // it has a process outside the sessions of users
+	// containerAt holds the containers that have an address, which are several if they share a network.
+	containerAt  map[netip.Addr][]*Service
+	ofContainers []Connection
+}
+
+// newBuilder starts with the containers and the processes.
+func newBuilder(facts Facts) *builder {
+	b := &builder{Facts: facts, services: map[owner]*Service{}, ofSystem: map[owner]bool{}}
+	b.addContainers()
+	b.addProcesses()
+	return b
 }
 
 // initProcess returns the oldest process whose parent is outside the host.

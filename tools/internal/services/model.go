@@ -107,6 +107,8 @@ const (
 	MountsPart     Part = "mounts"
 	DevicesPart    Part = "devices"
 	RoutesPart     Part = "routes"
+	// ContainerPortsPart is marked if reading failed. Only [Service.Sockets] says that it succeeded.
+	ContainerPortsPart Part = "container ports"
 )
 
 // Has reports whether nothing is missing from a part.
@@ -131,6 +133,8 @@ type Service struct {
 	Plumbing bool
 	// Container is set for Docker and Podman.
 	Container *estate.Container
+	// Sockets is set for a running container whose network namespace was read.
+	Sockets *ContainerSockets
 	// LastSeen is set only for a service that the baseline remembers.
 	LastSeen time.Time
 }
@@ -201,6 +205,8 @@ type Connection struct {
 	Port    uint16
 	// Unit is that of the host's own service, or "" if the connection is already closed.
 	Unit string
+	// PeerUnit is set if the server is a container of the same host. Port is then one inside it.
+	PeerUnit string
 	// Unanswered is set if the server has not accepted the connection.
 	Unanswered bool
 	// Once is set for a remembered connection that is not yet known to be regular.

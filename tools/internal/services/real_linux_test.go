@@ -93,6 +93,7 @@ func TestRealProcKeepsItsSecrets(t *testing.T) {
 		"processes-by-pid": allowlist.ByID("processes-by-pid").Words(strconv.Itoa(child.Process.Pid)),
 		"host-processes":   allowlist.ByID("host-processes").Words(),
 		"qemu-processes":   allowlist.ByID("qemu-processes").Words("100"),
+		"qemu-survey":      allowlist.ByID("qemu-survey").Words("100"),
 	} {
 		words = words[slices.Index(words, "--")+1:]
 		out, _ := exec.Command(words[0], words[1:]...).Output()

@@ -72,6 +72,9 @@ func (s *Service) listen(port Port) {
 func (b *builder) connections(all []Service) []Connection {
 	listeners := listenersOf(all)
 	seen := map[Connection]bool{}
+	for _, c := range b.ofContainers {
+		seen[c] = true
+	}
 	for _, socket := range b.Network.Sockets {
 		if socket.Protocol != procfs.TCP || socket.Remote.Port() == 0 {
 			continue
@@ -85,11 +88,14 @@ func (b *builder) connections(all []Service) []Connection {
 		}
 		if holder, _ := b.holderOf(socket); holder != nil && c.Unit == "" {
 			c.Unit = holder.Unit
+			if server := b.containerServing(socket.Remote); server != nil && !c.Inbound && !holder.IsPortProxy() {
+				c.PeerUnit = server.Unit
+			}
 		}
 		seen[c] = true
 	}
 	return slices.SortedFunc(maps.Keys(seen), func(a, b Connection) int {
-		return cmp.Or(a.Peer.Compare(b.Peer), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Unit, b.Unit),
+		return cmp.Or(a.Peer.Compare(b.Peer), cmp.Compare(a.Port, b.Port), cmp.Compare(a.Unit, b.Unit), cmp.Compare(a.PeerUnit, b.PeerUnit),
 			cmp.Compare(estate.BoolInt(a.Inbound), estate.BoolInt(b.Inbound)), cmp.Compare(estate.BoolInt(a.Unanswered), estate.BoolInt(b.Unanswered)))
 	})
 }

@@ -45,7 +45,7 @@ func readNodeProc(s *ask.Session, e *ask.Entry) nodeProc {
 func (c *collector) readFromNode(e *ask.Entry, vmid int) {
 	node := readNodeProc(c.s, e)
 	c.facts.Processes, c.facts.Holders = node.processes[vmid], node.holders
-	c.facts.ReadAt = node.readAt
+	c.facts.ReadAt, c.namespaces = node.readAt, c.readsNamespacesFrom(e)
 	c.checkProcesses(cmp.Or(node.processesErr, c.s.Omitted(e, "processes", vmid)))
 	c.useNetwork(node.networks[vmid], ask.ErrorFor(vmid, node.networksErr))
 }
@@ -56,6 +56,7 @@ func (c *collector) readDockerHost(e *ask.Entry) {
 		err = ask.NotInspectable(c.host.Subject, "its grep cannot search /proc, as with BusyBox")
 	}
 	c.useSearch(snapshot, err)
+	c.namespaces = c.readsNamespacesFrom(e)
 }
 
 // useSearch takes the result of a command that ran on the host itself.
@@ -71,6 +72,9 @@ func (c *collector) useSearch(snapshot procfs.Snapshot, err error) {
 	}
 	c.useNetwork(snapshot.Networks[procfs.OwnNamespace], err)
 	c.facts.Holders = snapshot.Holders(c.facts.Network.Sockets)
+	c.namespaces = func([]procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+		return snapshot.Networks, snapshot.ContainersErr
+	}
 }
 
 func (c *collector) checkProcesses(err error) {

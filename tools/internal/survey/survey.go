@@ -113,6 +113,8 @@ type collector struct {
 	s     *ask.Session
 	host  services.Host
 	facts services.Facts
+	// namespaces is nil if those of its containers cannot be read.
+	namespaces namespaceReader
 }
 
 // miss records that parts of the host could not be read. It ignores a nil error.
@@ -152,6 +154,7 @@ func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
 	if reason := c.host.Unread[services.ProcessesPart]; reason != "" && !listed {
 		c.unread(services.ContainersPart, reason)
 	}
+	c.readContainerSockets()
 	c.host.Fill(c.facts)
 	runsDocker := slices.ContainsFunc(c.host.Services, func(s services.Service) bool { return slices.Contains(s.Programs, "dockerd") })
 	if runsDocker && !listed && len(runtimes) > 0 {
