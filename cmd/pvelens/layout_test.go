@@ -105,7 +105,7 @@ var mayImportInternal = map[string]string{
 	"reply":        "../allowlist",
 	"routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
 	"servicelist":  "show userinput procfs services",
-	"services":     "routes estate show procfs",
+	"services":     "routes estate parse show procfs",
 	"routes":       "procfs",
 	"shelltest":    "",
 	"sitecheck":    "ask estate history parse show baseline overtime probe procfs routes routine services sites survey uptime",

@@ -75,6 +75,9 @@ func (f *Finding) detail(sentences string) *Finding {
 	return f
 }
 
+// AddDetail appends sentences that only a later part of a scan knows. It ignores "".
+func (f *Finding) AddDetail(sentences string) { f.detail(sentences) }
+
 // because appends a reason to the summary.
 func (f *Finding) because(reason string) *Finding {
 	if f == nil {

@@ -175,6 +175,7 @@ func (r *runner) finish() *Result {
 	result := r.result
 	result.Findings = judge.Findings(r.findings...)
 	r.explainRoutineWork()
+	r.addContainerChanges()
 	judge.JoinLosses(result.Findings, result.Guests)
 	if r.whole {
 		r.checkLast()

@@ -62,6 +62,8 @@ func (r *Record) describe(fields []string, now time.Time) error {
 		return err
 	case what == "route" && len(rest) == 5:
 		return r.describeRoute(rest)
+	case what == "container" && len(rest) > 1:
+		return r.describeContainer(rest[0], rest[1], rest[2:], seen.LastSeen)
 	case what == "mount" && len(rest) == 2:
 		r.Mounts = append(r.Mounts, equipment{ID: rest[0], Name: rest[1], sighting: seen})
 	case what == "device" && len(rest) > 0:
@@ -99,5 +101,26 @@ func (r *Record) describeService(unit string, sockets []string, seen sighting) e
 		s.Ports = append(s.Ports, p)
 	}
 	r.Services = append(r.Services, s)
+	return nil
+}
+
+// describeContainer reads networks, mounts as SOURCE:TARGET, and ports as *:NUMBER.
+func (r *Record) describeContainer(name, image string, attachments []string, worked time.Time) error {
+	was := setup{Image: image, CreatedAt: worked.Add(-day)}
+	for _, text := range attachments {
+		switch source, target, hasColon := strings.Cut(text, ":"); {
+		case source == "*":
+			number, err := strconv.ParseUint(target, 10, 16)
+			if err != nil {
+				return err
+			}
+			was.Listening, was.PortsRead = append(was.Listening, listener{Port: uint16(number)}), true
+		case hasColon:
+			was.Mounts = append(was.Mounts, containerMount{Source: source, Target: target})
+		default:
+			was.Networks = append(was.Networks, text)
+		}
+	}
+	r.Containers = append(r.Containers, container{serviceID: serviceID{services.Docker, name}, ListedAt: worked, Last: was, WorkedAt: worked})
 	return nil
 }

@@ -47,6 +47,7 @@ type Record struct {
 	Former      []FormerAddress `json:"former_addresses,omitempty"`
 	Passthrough []string        `json:"passthrough,omitempty"`
 	Services    []service       `json:"services,omitempty"`
+	Containers  []container     `json:"containers,omitempty"`
 	Mounts      []equipment     `json:"mounts,omitempty"`
 	Devices     []equipment     `json:"devices,omitempty"`
 	Connections []connection    `json:"connections,omitempty"`
@@ -174,6 +175,9 @@ func (b *Baseline) Learn(hosts []services.Host, now time.Time) *Baseline {
 			continue
 		}
 		record, _ = Compare(record, h, now)
+		if isComparable(h) {
+			record.Containers = (&comparison{host: h, now: now}).learnContainers(record.Containers)
+		}
 		record.Routes = h.Routes[:min(len(h.Routes), mostRoutes)] // they include the remembered ones
 		record.GoneRoutes = recentlyGone(h.GoneRoutes, now)
 		record.Reachable = record.reachable(h)

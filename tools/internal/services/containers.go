@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/procfs"
+	"pvelens/tools/parse"
 )
 
 // largestRange limits the ports that are listed of one published range.
@@ -48,6 +49,11 @@ func containerState(c estate.Container) State {
 		return Failed
 	}
 	return Stopped
+}
+
+// IsReady reports whether a service runs, and passes its health check if it has one.
+func (s Service) IsReady() bool {
+	return s.State == Running && (s.Container == nil || s.Container.Health == parse.HealthNone || s.Container.Health == parse.HealthHealthy)
 }
 
 func (s *Service) publish(port estate.ContainerPort) {

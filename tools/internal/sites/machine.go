@@ -49,7 +49,7 @@ func (m machine) recordOf(s services.Service) (c routes.Container) {
 	}
 	c = m.daemon.Container(s.Container.ID)
 	c.Name, c.Service, c.Project = s.Name, s.Container.Service, s.Container.Project
-	c.Ready = s.State == services.Running && (s.Container.Health == parse.HealthNone || s.Container.Health == parse.HealthHealthy)
+	c.Ready = s.IsReady()
 	for _, p := range s.Container.Ports {
 		if number := uint16(p.ContainerPort); p.Protocol == string(procfs.TCP) && (c.Port == 0 || number < c.Port) {
 			c.Port = number

@@ -1,0 +1,54 @@
+package scan
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/tools/internal/baseline"
+	"pvelens/tools/internal/normal"
+	"pvelens/tools/internal/services"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// containerFaultCodes are the findings whose key is the name of a failing container.
+var containerFaultCodes = []string{
+	"DOCKER_EXITED_NONZERO", "DOCKER_NETWORK_LOST", "DOCKER_OOM", "DOCKER_RESTARTING", "DOCKER_START_DENIED", "DOCKER_UNHEALTHY",
+}
+
+// addContainerChanges tells in the finding about a failing container how that has changed. It
+// follows the survey of the hosts, which has the container's ports.
+func (r *runner) addContainerChanges() {
+	type containerKey struct{ subject, name string }
+	faults := map[containerKey][]*judge.Finding{}
+	for i, f := range r.result.Findings {
+		if key := (containerKey{f.Subject, f.Key}); f.Severity != judge.Info && slices.Contains(containerFaultCodes, f.Code) {
+			faults[key] = append(faults[key], &r.result.Findings[i])
+		}
+	}
+	if len(faults) == 0 {
+		return
+	}
+	known := baseline.Load(r.base.Session.Isolated()) // the baseline check reports a damaged file
+	for _, h := range r.result.Hosts {
+		record, _ := known.For(h)
+		for _, s := range show.Only(h.Services, func(s services.Service) bool { return s.Container != nil }) {
+			for _, f := range faults[containerKey{s.Container.Subject(s.Container.Project), s.Unit}] {
+				f.AddDetail(changeSentence(record.ContainerChanges(h, s.Unit, r.base.Now), r.base.Now))
+			}
+		}
+	}
+}
+
+// changeSentence leaves out the changes with which a container has worked for a day.
+func changeSentence(changes []normal.ContainerChange, now time.Time) string {
+	const mostChanges = 4
+	var clauses []string
+	for _, change := range changes {
+		if len(clauses) < mostChanges && (change.WorksSince.IsZero() || now.Sub(change.WorksSince) < 24*time.Hour) {
+			clauses = append(clauses, change.Clause(func(t time.Time) string { return show.At(t.Unix()) }))
+		}
+	}
+	return show.If(len(clauses) > 0, "It "+strings.Join(clauses, ", and ")+".")
+}
