@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -64,11 +65,23 @@ func (c Container) finishedQuickly() bool {
 func (c Container) LongStopped() bool { return parse.Ended(c.Status) >= longUnused }
 
 // Unwanted reports whether nobody expects the container to run: it was stopped manually,
-// was shut down long ago, or is an old one-off experiment.
+// was shut down long ago, or is a one-off command or an old experiment.
 func (c Container) Unwanted() bool {
 	shutDown := c.exitedOnSignal() && !c.OOMKilled && c.StartError == ""
 	experiment := c.Project == "" && !c.serves()
-	return c.ManuallyStopped || c.LongStopped() && (shutDown || experiment)
+	return c.ManuallyStopped || c.LongStopped() && (shutDown || experiment) || experiment && c.endedAsCommand()
+}
+
+// generatedName is the shape of the name that a runtime invents. Swarm and other managers, which need
+// no restart policy, name their containers differently.
+var generatedName = regexp.MustCompile(`^[a-z]+_[a-z]+[0-9]?$`)
+
+// endedAsCommand reports whether an unnamed container ended by itself within an hour, and was not meant to be
+// tried again. Whoever ran it has its exit status.
+func (c Container) endedAsCommand() bool {
+	const firstSignal = 128
+	byItself := c.State == parse.StateExited && ValueOr(c.ExitCode, firstSignal) < firstSignal && !c.OOMKilled && c.StartError == ""
+	return byItself && c.Ran > 0 && c.Ran < time.Hour && c.RestartPolicy != "on-failure" && generatedName.MatchString(c.Name)
 }
 
 // NetworkOwner returns the container whose network c shares, or nil if it is not in all.
