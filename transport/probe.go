@@ -53,6 +53,8 @@ type ProbeResult struct {
 	Status int
 	// Loops is set if the response redirects to the URL that was asked for.
 	Loops bool
+	// RedirectsWithinSite is set if it redirects to another page of the same site, and not to a login server there.
+	RedirectsWithinSite bool
 	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.
 	RetryAfter time.Duration
 	Elapsed    time.Duration
@@ -214,6 +216,7 @@ func (p *Pool) visit(ctx context.Context, r ProbeRequest) (result ProbeResult, e
 	}
 	if response := getRoot(stream, r.host()); response != nil {
 		result.Status, result.Loops, result.RetryAfter = response.StatusCode, r.loops(response), retryAfter(response)
+		result.RedirectsWithinSite = r.redirectsWithinSite(response)
 	}
 	result = finish()
 	if result.Status != 0 && stream.SetReadDeadline(time.Now().Add(bodyWait)) == nil {

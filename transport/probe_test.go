@@ -172,6 +172,30 @@ func TestOnlyARedirectToTheSameURLIsALoop(t *testing.T) {
 	}
 }
 
+func TestARedirectIsJudgedByWhereItLeads(t *testing.T) {
+	for response, isWithin := range map[string]bool{
+		"302 Found\r\nLocation: /login?next=/":                       true,
+		"302 Found\r\nLocation: web/":                                true,
+		"301 Moved\r\nLocation: http://Wiki.example.com:80/doku.php": true,
+		"302 Found\r\nLocation: /?lang=en":                           true,
+		"302 Found\r\nLocation: /":                                   false,
+		"301 Moved\r\nLocation: https://wiki.example.com/start":      false,
+		"302 Found\r\nLocation: http://wiki.example.com:9091/login":  false,
+		"302 Found\r\nLocation: //login.example.com/start":           false,
+		"302 Found\r\nLocation: /oauth2/start":                       false,
+		"302 Found\r\nLocation: /authelia/?rd=http%3A%2F%2Fwiki":     false,
+		"302 Found\r\nLocation: %zz":                                 false,
+		"302 Found":                                                  false,
+		"200 OK\r\nLocation: /login":                                 false,
+	} {
+		rig := newProbeRig(t, respondWith("HTTP/1.1 "+response+"\r\n\r\n"))
+		got, err := rig.send(t.Context(), siteRequest(probedSite, "wiki.example.com"))
+		if err != nil || got.Status == 0 || got.RedirectsWithinSite != isWithin || rig.dials.Load() != 1 {
+			t.Errorf("%q: %+v, %v, %d dials", response, got, err, rig.dials.Load())
+		}
+	}
+}
+
 func TestNoProbeWithoutAuditOrFromARecording(t *testing.T) {
 	for name, change := range map[string]func(*Options){
 		"unwritable log": func(o *Options) { o.Audit = nil },

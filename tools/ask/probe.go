@@ -99,7 +99,7 @@ func (s *Session) Probe(ctx context.Context, inv *Inventory, r probe.Request) pr
 	default:
 		return probe.Result{
 			Outcome: probeOutcome(r, sent), Status: sent.Status, Elapsed: sent.Elapsed, From: sent.From, RetryAfter: sent.RetryAfter,
-			Certificate: certificateFacts(r, sent.Chain, trustedRoots(), s.Now()),
+			Certificate: certificateFacts(r, sent.Chain, trustedRoots(), s.Now()), RedirectsWithinSite: sent.RedirectsWithinSite,
 		}
 	}
 }

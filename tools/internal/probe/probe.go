@@ -48,6 +48,8 @@ type Result struct {
 	From    netip.Addr
 	Status  int
 	Elapsed time.Duration
+	// RedirectsWithinSite is set for a redirect to another page of the site, unless that is a known login server's.
+	RedirectsWithinSite bool
 	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.
 	RetryAfter time.Duration
 	// Certificate is nil unless a TLS handshake was completed.

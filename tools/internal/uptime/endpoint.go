@@ -204,7 +204,7 @@ func (e *Endpoint) Serves() bool {
 // mayBeLogin reports whether a proxy's response says nothing about what is behind it.
 func (e *Endpoint) mayBeLogin() bool {
 	status := e.Result.Status
-	return e.Forwards && (IsRefusal(status) || firstRedirect <= status && status < firstClientError)
+	return e.Forwards && !e.Result.RedirectsWithinSite && (IsRefusal(status) || firstRedirect <= status && status < firstClientError)
 }
 
 // IsShielded reports whether a connection failed although the port may be open, as behind a firewall.
