@@ -2,9 +2,9 @@ package tools
 
 import (
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/routes"
-	"pvelens/tools/internal/sitecheck"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/show"
 )
 

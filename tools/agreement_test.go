@@ -10,7 +10,7 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"

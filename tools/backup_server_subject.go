@@ -6,8 +6,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"

@@ -14,8 +14,8 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/sites"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/collect/survey"
 )
 
 // DiscoverDomains proposes probe_domains from the routes of a profile's proxies, the most used first.

@@ -5,9 +5,9 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/sitecheck"
-	"pvelens/tools/internal/sites"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )

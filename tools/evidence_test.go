@@ -21,7 +21,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -9,7 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -8,12 +8,12 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/routes"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/sites"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 

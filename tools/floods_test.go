@@ -12,7 +12,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"

@@ -57,7 +57,7 @@ func TestEveryFormHasAUser(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, more := range []string{"addressbook/*.go", "ask/*.go", "internal/*/*.go", "judge/*.go", "scan/*.go", "../transport/*.go"} {
+	for _, more := range []string{"addressbook/*.go", "ask/*.go", "internal/*/*.go", "internal/*/*/*.go", "judge/*.go", "scan/*.go", "../transport/*.go"} {
 		found, _ := filepath.Glob(more)
 		files = append(files, found...)
 	}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/logread"
-	"pvelens/tools/internal/logtext"
+	"pvelens/tools/internal/collect/logread"
+	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/show"
 )
 

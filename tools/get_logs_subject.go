@@ -10,10 +10,10 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/logread"
-	"pvelens/tools/internal/logtext"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/logread"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/servicelist"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/normal"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/services"
 )
 
 // serviceGone is the state of a service that only the baseline knows.

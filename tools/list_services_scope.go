@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/procfs"
-	"pvelens/tools/internal/servicelist"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )

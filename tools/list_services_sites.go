@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/servicelist"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/sitecheck"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

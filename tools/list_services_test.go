@@ -10,7 +10,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask/asktest"
-	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -6,7 +6,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )

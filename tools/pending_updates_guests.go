@@ -9,7 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/guestupdates"
+	"pvelens/tools/internal/collect/guestupdates"
 	"pvelens/tools/show"
 )
 

@@ -4,10 +4,10 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/deps"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/sites"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -3,8 +3,8 @@ package tools
 import (
 	"slices"
 
-	"pvelens/tools/internal/routes"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/services"
 )
 
 // sitesThatStop returns the URLs whose proxy, or all of whose upstreams, are among the subjects.

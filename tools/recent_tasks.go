@@ -9,7 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/logread"
+	"pvelens/tools/internal/collect/logread"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"

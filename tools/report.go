@@ -4,7 +4,7 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"pvelens/fixtures/scenarios"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/transport"
 )

@@ -15,7 +15,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
-	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/model/servicelist"
 )
 
 func TestRoutesStartPerlOnlyOncePerVM(t *testing.T) {

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/sites"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/overtime"
+	"pvelens/tools/internal/collect/overtime"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

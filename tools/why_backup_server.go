@@ -5,8 +5,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/internal/trace"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"

@@ -4,15 +4,15 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/answer/evidence"
+	"pvelens/tools/internal/answer/logquote"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/logread"
+	"pvelens/tools/internal/collect/recent"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/internal/evidence"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/logquote"
-	"pvelens/tools/internal/logread"
-	"pvelens/tools/internal/recent"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

@@ -7,15 +7,15 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/answer/evidence"
+	"pvelens/tools/internal/answer/logquote"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/logread"
+	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/internal/evidence"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/logquote"
-	"pvelens/tools/internal/logread"
-	"pvelens/tools/internal/logtext"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 

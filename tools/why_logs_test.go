@@ -10,12 +10,12 @@ import (
 	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/answer/evidence"
+	"pvelens/tools/internal/answer/logquote"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/internal/evidence"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/logquote"
-	"pvelens/tools/internal/logtext"
+	"pvelens/tools/internal/model/impact"
 )
 
 func diagnoseWithLogs(t *testing.T, access profiles.LogAccess, spoil fixtures.Spoil, subject string) (report *DiagnosisReport, logCommands int) {

@@ -4,10 +4,10 @@ import (
 	"cmp"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/conclusion"
+	"pvelens/tools/internal/answer/conclusion"
+	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/internal/trace"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -2,9 +2,9 @@ package tools
 
 import (
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/hop"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/hop"
+	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 )

@@ -11,9 +11,9 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/trace"
+	"pvelens/tools/internal/model/impact"
 )
 
 func whyOf(subject string) string { return fmt.Sprintf(`{"subject":%q}`, subject) }

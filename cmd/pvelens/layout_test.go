@@ -17,14 +17,14 @@ import (
 type goPackage struct {
 	ImportPath, Dir string
 	GoFiles         []string
-	Imports         []string
+	Imports, Deps   []string
 	IgnoredGoFiles  []string
 }
 
 // packages are the module's packages with the imports of their non-test files.
 func packages(t *testing.T) []goPackage {
 	t.Helper()
-	cmd := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,Imports,IgnoredGoFiles", "pvelens/...")
+	cmd := exec.Command("go", "list", "-json=ImportPath,Dir,GoFiles,Imports,Deps,IgnoredGoFiles", "pvelens/...")
 	cmd.Dir = root(t)
 	cmd.Env = append(os.Environ(), "GOOS=linux")
 	out, err := cmd.Output()
@@ -79,41 +79,46 @@ var mayImport = map[string][]string{
 }
 
 // mayImportInternal is mayImport for the packages under tools/internal. Paths are relative to
-// tools, and the names of internal packages stand alone.
+// tools, and an imported internal package is named without its stage.
 var mayImportInternal = map[string]string{
-	"baseline":     "ask history show normal services survey",
-	"conclusion":   "estate judge show diagnosis evidence impact locate logtext services trace uptime",
-	"diagnosis":    "estate judge parse show deps hop impact locate logtext probe recent services uptime",
-	"deps":         "ask estate parse show baseline services",
-	"firewall":     "show parse procfs services",
-	"hop":          "ask estate parse show baseline netfilter normal procfs services survey",
-	"locate":       "baseline normal routes sites procfs ask estate parse show userinput services survey uptime",
-	"logread":      "../allowlist ask estate history parse show baseline locate logtext services",
-	"guestupdates": "ask estate judge parse show",
-	"logquote":     "ask show diagnosis locate logread logtext routes services trace uptime",
-	"evidence":     "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime",
-	"impact":       "",
-	"logscope":     "",
-	"redact":       "",
-	"logtext":      "show redact",
-	"normal":       "routes estate show procfs services",
-	"netfilter":    "procfs",
-	"pbsgroups":    "parse",
-	"probe":        "",
-	"procfs":       "parse",
-	"recent":       "ask parse show services",
-	"reply":        "../allowlist",
-	"routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
-	"servicelist":  "show userinput procfs services",
-	"services":     "routes estate parse show procfs",
-	"routes":       "procfs",
-	"shelltest":    "",
-	"sitecheck":    "ask estate history parse show baseline overtime probe procfs routes routine services sites survey uptime",
-	"overtime":     "../profiles ask show",
-	"uptime":       "show probe routes services",
-	"sites":        "ask estate parse show procfs routes services",
-	"survey":       "ask estate judge parse show firewall procfs services",
-	"trace":        "impact routes ask estate judge parse show userinput deps diagnosis hop locate procfs services sites survey uptime",
+	"decode/logscope":  "",
+	"decode/logtext":   "show redact",
+	"decode/netfilter": "procfs",
+	"decode/pbsgroups": "parse",
+	"decode/probe":     "",
+	"decode/procfs":    "parse",
+	"decode/redact":    "",
+	"decode/reply":     "../allowlist",
+	"decode/routes":    "procfs",
+
+	"model/firewall":    "show parse procfs services",
+	"model/impact":      "",
+	"model/normal":      "routes estate show procfs services",
+	"model/servicelist": "show userinput procfs services",
+	"model/services":    "routes estate parse show procfs",
+	"model/uptime":      "show probe routes services",
+
+	"collect/baseline":     "ask history show normal services survey",
+	"collect/deps":         "ask estate parse show baseline services",
+	"collect/guestupdates": "ask estate judge parse show",
+	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
+	"collect/locate":       "baseline normal routes sites procfs ask estate parse show userinput services survey uptime",
+	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext services",
+	"collect/overtime":     "../profiles ask show",
+	"collect/recent":       "ask parse show services",
+	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
+	"collect/sitecheck":    "ask estate history parse show baseline overtime probe procfs routes routine services sites survey uptime",
+	"collect/sites":        "ask estate parse show procfs routes services",
+	"collect/survey":       "ask estate judge parse show firewall procfs services",
+
+	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent services uptime",
+
+	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime",
+	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime",
+	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime",
+	"answer/trace":      "impact routes ask estate judge parse show userinput deps diagnosis hop locate procfs services sites survey uptime",
+
+	"shelltest": "",
 }
 
 // internalImports says which internal packages each of the others may import.
@@ -129,8 +134,10 @@ var internalImports = map[string]string{
 
 func init() {
 	importPath := func(name string) string {
-		if _, internal := mayImportInternal[name]; internal {
-			name = "internal/" + name
+		for internal := range mayImportInternal {
+			if name == internal || name == path.Base(internal) {
+				return "pvelens/tools/internal/" + internal
+			}
 		}
 		return path.Join("pvelens/tools", name)
 	}
@@ -145,10 +152,10 @@ func init() {
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
-	"pvelens/tools/internal/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/firewall", "pvelens/tools/internal/netfilter", "pvelens/tools/internal/normal", "pvelens/tools/internal/procfs",
-	"pvelens/tools/internal/reply", "pvelens/tools/internal/servicelist", "pvelens/tools/internal/services",
-	"pvelens/tools/internal/logtext", "pvelens/tools/internal/redact", "pvelens/tools/internal/pbsgroups",
-	"pvelens/tools/internal/probe", "pvelens/tools/internal/routes", "pvelens/tools/internal/uptime",
+	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
+	"pvelens/tools/internal/decode/reply", "pvelens/tools/internal/model/servicelist", "pvelens/tools/internal/model/services",
+	"pvelens/tools/internal/decode/logtext", "pvelens/tools/internal/decode/redact", "pvelens/tools/internal/decode/pbsgroups",
+	"pvelens/tools/internal/decode/probe", "pvelens/tools/internal/decode/routes", "pvelens/tools/internal/model/uptime",
 }
 
 func TestImportsFollowTheLayout(t *testing.T) {
@@ -173,6 +180,29 @@ func TestImportsFollowTheLayout(t *testing.T) {
 				t.Errorf("%s imports %s", p.ImportPath, i)
 			case strings.HasPrefix(i, "github.com/modelcontextprotocol/") && p.ImportPath != "pvelens/tools/mcp":
 				t.Errorf("%s imports %s", p.ImportPath, i)
+			}
+		}
+	}
+}
+
+// stages are the folders of tools/internal, in the order of the data flow.
+var stages = []string{"decode", "model", "collect", "diagnosis", "answer"}
+
+// stageOf returns an index of stages, or -1.
+func stageOf(importPath string) int {
+	folder, _, _ := strings.Cut(strings.TrimPrefix(importPath, "pvelens/tools/internal/"), "/")
+	return slices.Index(stages, folder)
+}
+
+func TestNoStageDependsOnALaterOne(t *testing.T) {
+	for _, p := range packages(t) {
+		stage := stageOf(p.ImportPath)
+		if stage < 0 && strings.Contains(p.ImportPath, "/internal/") && path.Base(p.ImportPath) != "shelltest" {
+			t.Errorf("%s belongs in one of the folders %v", p.ImportPath, stages)
+		}
+		for _, dependency := range p.Deps {
+			if stage >= 0 && strings.HasPrefix(dependency, "pvelens/") && stageOf(dependency) > stage {
+				t.Errorf("%s depends on %s, directly or through another package", p.ImportPath, dependency)
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/transport"

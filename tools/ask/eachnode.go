@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"pvelens/allowlist"
-	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )

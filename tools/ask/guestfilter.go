@@ -3,8 +3,8 @@ package ask
 import (
 	"strconv"
 
-	"pvelens/tools/internal/netfilter"
-	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/decode/netfilter"
+	"pvelens/tools/internal/decode/procfs"
 )
 
 // GuestFilterRules reads the iptables rules of a running guest, which costs a Perl start. It does so

@@ -10,7 +10,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
-	"pvelens/tools/internal/logscope"
+	"pvelens/tools/internal/decode/logscope"
 	"pvelens/tools/show"
 )
 

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"pvelens/profiles"
-	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )

@@ -17,7 +17,7 @@ import (
 
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )

@@ -17,7 +17,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/replay"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/decode/probe"
 	"pvelens/transport"
 )
 

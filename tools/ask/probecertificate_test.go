@@ -15,7 +15,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/profiles"
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/decode/probe"
 	"pvelens/transport"
 )
 

@@ -21,7 +21,7 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/decode/probe"
 	"pvelens/transport"
 )
 

@@ -9,7 +9,7 @@ import (
 	"runtime"
 	"time"
 
-	"pvelens/tools/internal/probe"
+	"pvelens/tools/internal/decode/probe"
 	"pvelens/transport"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"pvelens/allowlist"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/show"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 )
 
 // This file records what each check read, including reads whose failure the check tolerates.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"pvelens/allowlist"
-	"pvelens/tools/internal/netfilter"
+	"pvelens/tools/internal/decode/netfilter"
 	"pvelens/tools/parse"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"pvelens/allowlist"
-	"pvelens/tools/internal/procfs"
-	"pvelens/tools/internal/routes"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/show"
 )
 

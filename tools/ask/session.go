@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"pvelens/allowlist"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/transport"

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"pvelens/allowlist"
-	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -3,7 +3,7 @@ package ask
 import (
 	"bytes"
 
-	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/judge"
 )
 

@@ -21,8 +21,8 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/decode/reply"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

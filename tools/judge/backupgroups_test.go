@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/pbsgroups"
+	"pvelens/tools/internal/decode/pbsgroups"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

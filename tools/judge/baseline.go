@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/normal"
-	"pvelens/tools/internal/procfs"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -1,9 +1,9 @@
 package judge
 
 import (
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/procfs"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 

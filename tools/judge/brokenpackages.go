@@ -1,6 +1,6 @@
 package judge
 
-import "pvelens/tools/internal/impact"
+import "pvelens/tools/internal/model/impact"
 
 func init() {
 	registerCheck(Check{

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 )
 
 // A Rule describes one finding code. A code never changes its meaning.

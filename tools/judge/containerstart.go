@@ -7,7 +7,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

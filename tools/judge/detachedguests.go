@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

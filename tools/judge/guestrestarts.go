@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

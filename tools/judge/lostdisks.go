@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"pvelens/tools/internal/normal"
+	"pvelens/tools/internal/model/normal"
 )
 
 func TestLostDiskIsListedOnlyUnderItsOwnStorage(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

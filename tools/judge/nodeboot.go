@@ -3,7 +3,7 @@ package judge
 import (
 	"cmp"
 
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 )
 
 func init() {

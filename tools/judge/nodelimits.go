@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"pvelens/allowlist"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 )
 
 func init() {

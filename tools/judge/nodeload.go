@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/show"
 )
 

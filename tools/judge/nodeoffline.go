@@ -2,7 +2,7 @@ package judge
 
 import (
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/show"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

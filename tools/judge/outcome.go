@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/show"
 )
 

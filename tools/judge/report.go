@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/servicelist"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

@@ -2,7 +2,7 @@ package judge
 
 import (
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/show"
 )
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/routes"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 

@@ -1,7 +1,7 @@
 package judge
 
 import (
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

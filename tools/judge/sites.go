@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

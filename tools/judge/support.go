@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/reply"
+	"pvelens/tools/internal/decode/reply"
 )
 
 // Support returns what the checks for a code read about a subject, and whether they listed the

@@ -10,7 +10,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

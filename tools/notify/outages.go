@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"pvelens/tools/history"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"pvelens/tools/internal/procfs"
+	"pvelens/tools/internal/decode/procfs"
 )
 
 func TestProcessesAndSocketsAreAnonymisedConsistently(t *testing.T) {

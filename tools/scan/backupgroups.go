@@ -6,7 +6,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/pbsgroups"
+	"pvelens/tools/internal/decode/pbsgroups"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"

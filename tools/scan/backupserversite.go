@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/sitecheck"
+	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -2,9 +2,9 @@ package scan
 
 import (
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/normal"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

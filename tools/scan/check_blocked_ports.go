@@ -3,9 +3,9 @@ package scan
 import (
 	"slices"
 
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 )
 

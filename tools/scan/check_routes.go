@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/routes"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/sites"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

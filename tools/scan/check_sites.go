@@ -2,8 +2,8 @@ package scan
 
 import (
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/sitecheck"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/normal"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

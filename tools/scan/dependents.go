@@ -7,12 +7,12 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/routes"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/logread"
+	"pvelens/tools/internal/collect/logread"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -3,7 +3,7 @@ package scan
 import (
 	"time"
 
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/judge"
 )
 

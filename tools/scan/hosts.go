@@ -3,11 +3,11 @@ package scan
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/baseline"
-	"pvelens/tools/internal/overtime"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/sites"
-	"pvelens/tools/internal/survey"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/overtime"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

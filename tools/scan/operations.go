@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/routine"
+	"pvelens/tools/internal/collect/routine"
 	"pvelens/tools/judge"
 )
 

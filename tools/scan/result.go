@@ -5,9 +5,9 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/routine"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/collect/routine"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -4,10 +4,10 @@ import (
 	"cmp"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/hop"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/trace"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/hop"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -23,7 +23,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"pvelens/tools"
-	"pvelens/tools/internal/logscope"
+	"pvelens/tools/internal/decode/logscope"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

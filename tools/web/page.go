@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/servicelist"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/servicelist"
+	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/show"
 )
 

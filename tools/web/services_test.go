@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/procfs"
-	"pvelens/tools/internal/servicelist"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/services"
 )
 
 func pageWithServices(t *testing.T, name string) string {

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/logtext"
-	"pvelens/tools/internal/recent"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/recent"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/model/uptime"
 )
 
 // Clues is what logs and recent changes show. Each list has the best first.

@@ -10,10 +10,10 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/logtext"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

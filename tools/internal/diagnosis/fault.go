@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/internal/hop"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/locate"
+	"pvelens/tools/internal/collect/hop"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/deps"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/services"
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )

@@ -3,7 +3,7 @@ package diagnosis
 import (
 	"testing"
 
-	"pvelens/tools/internal/deps"
+	"pvelens/tools/internal/collect/deps"
 )
 
 func TestGrade(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/probe"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/probe"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

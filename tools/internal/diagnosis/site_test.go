@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"pvelens/tools/internal/impact"
-	"pvelens/tools/internal/locate"
-	"pvelens/tools/internal/probe"
-	"pvelens/tools/internal/services"
-	"pvelens/tools/internal/uptime"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/probe"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )

@@ -1,0 +1,218 @@
+// Package conclusion lays out a diagnosis as the answer of why: one sentence, what supports it, and
+// the next step. It is pure.
+package conclusion
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/evidence"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// Facts is what an answer is drawn from. A backup server or a storage has no Target and no Outcome.
+type Facts struct {
+	Now       time.Time
+	Target    locate.Target
+	Diagnosis judge.Diagnosis
+	Outcome   trace.Outcome
+	Evidence  evidence.Evidence
+	Sites     []*uptime.Site
+	// OfSites holds the warnings and critical findings that a scan would have about Sites.
+	OfSites []judge.Finding
+	// Path has the steps of Outcome, of the sites and of the logs.
+	Path []trace.Step
+	// Proven is set if everything was read that could show a fault.
+	Proven bool
+	// Off is set if the first break is only that the machine which was asked for is switched off.
+	Off bool
+	// Server names the machine behind a subject that is known only through its clients.
+	Server string
+	// LogsOff is set if log access was refused.
+	LogsOff bool
+	// Namesakes describes what else has the subject's name.
+	Namesakes []string
+	// Unrelated counts the problems of the machine that Diagnosis.Causes leaves out.
+	Unrelated int
+}
+
+// A Kind says what an answer claims.
+type Kind string
+
+// The kinds.
+const (
+	Explained  Kind = "explained"   // something fails, and the cause is established
+	Failing    Kind = "failing"     // something fails, and the cause is not established
+	Problem    Kind = "problem"     // nothing was seen to fail, but something needs attention
+	Suspect    Kind = "suspect"     // nothing was seen to fail, but something could explain trouble
+	InProgress Kind = "in_progress" // routine work interrupts the subject
+	Off        Kind = "off"         // the machine is switched off, and no check objects
+	Unknown    Kind = "unknown"     // nothing was found, but too little was read
+	OK         Kind = "ok"
+)
+
+// An Answer is the first screen of a diagnosis. Only Quotes holds log text.
+type Answer struct {
+	Kind     Kind   `json:"kind"`
+	Sentence string `json:"sentence"`
+	// Evidence and Quotes have the best first.
+	Evidence []Row         `json:"evidence,omitempty"`
+	Quotes   []Quote       `json:"-"` // JSON has log text only in the diagnosis's logs
+	Next     *judge.Remedy `json:"next_step,omitempty"`
+	// OtherBreaks would remain after the repair of the first.
+	OtherBreaks []Break `json:"other_breaks,omitempty"`
+	Fine        string  `json:"fine,omitempty"`
+	Unchecked   string  `json:"unchecked,omitempty"`
+	// OtherProblems counts those that the answer does not mention.
+	OtherProblems int `json:"other_problems,omitempty"`
+
+	mentioned []judge.RootCause
+}
+
+// A Row is one piece of evidence.
+type Row struct {
+	Label string `json:"label"`
+	Text  string `json:"text"`
+}
+
+// A Quote is one line of a log.
+type Quote struct {
+	Who  string
+	Text string `redacted:"true"`
+}
+
+// A Break is a further failure, with a sentence of advice.
+type Break struct {
+	What string `json:"what"`
+	Next string `json:"next_step,omitempty"`
+}
+
+// IsHealthy reports whether the subject runs, and nothing on its path fails or needs attention.
+func (a *Answer) IsHealthy() bool { return a.Kind == OK || a.Kind == Suspect }
+
+// Brief drops what the path, the logs and the findings of a diagnosis repeat.
+func (a *Answer) Brief() {
+	a.Quotes, a.Fine = nil, ""
+	if a.Next != nil {
+		a.Next = diagnosis.Advice(show.Join(" ", a.Next.Advice, a.Next.Precondition))
+	}
+}
+
+// Draw returns the answer and the verdict.
+func Draw(f Facts) (a Answer, verdict string) {
+	f.Outcome.Suspects = withLoadLast(f.Outcome.Suspects)
+	t := f.trouble()
+	switch {
+	case f.isInterrupted(t):
+		a = Answer{Kind: InProgress, Sentence: opening(f.Diagnosis.InProgress) + "; try again when that is over."}
+	case f.Off:
+		a = f.switchedOff()
+	case t.exists():
+		a = t.answer()
+	default:
+		a = f.withoutTrouble()
+	}
+	if a.Kind != InProgress {
+		a.add("under way", show.If(a.Kind != Explained, f.Diagnosis.InProgress))
+		a.Fine, a.Unchecked = t.fine(a.Kind), f.unchecked(a.Kind)
+	}
+	if len(f.Namesakes) > 0 {
+		a.add("same name", show.Join(" ", f.Namesakes[0], show.More(len(f.Namesakes)-1, "")))
+	}
+	a.OtherProblems = f.Unrelated + len(a.unmentioned(f.Diagnosis.Causes))
+	return a, f.verdict(t)
+}
+
+func (f Facts) verdict(t trouble) string {
+	isUrgent := func(c judge.RootCause) bool { return c.When == judge.Today }
+	isCritical := func(f judge.Finding) bool { return f.Severity == judge.Critical }
+	switch {
+	case slices.ContainsFunc(f.Diagnosis.Causes, isUrgent), slices.ContainsFunc(f.OfSites, isCritical):
+		return string(judge.Critical)
+	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off:
+		return string(judge.Warning)
+	case !f.Proven:
+		return estate.Unknown
+	}
+	return estate.HealthOK
+}
+
+// isInterrupted reports whether routine work is the best explanation that there is.
+func (f Facts) isInterrupted(t trouble) bool {
+	switch {
+	case f.Diagnosis.InProgress == "":
+		return false
+	case t.Fault != nil:
+		return t.Fault.Problem == nil && t.Fault.Relation == diagnosis.Itself && isAtMachine(*t.Fault)
+	}
+	return !t.exists() && len(f.problems())+len(f.answering()) == 0
+}
+
+func isAtMachine(b diagnosis.Fault) bool { return b.Stage == impact.Node || b.Stage == impact.Guest }
+
+// isMachine reports whether a whole machine or storage was asked for, rather than a service or site.
+func (f Facts) isMachine() bool {
+	return f.Target.Machine == nil || f.Target.IsMachine() && f.siteName() == ""
+}
+
+// isHost reports whether a node, a server or a storage was asked for.
+func (f Facts) isHost() bool {
+	return f.Target.Machine == nil || f.Target.Machine.Guest == nil && f.isMachine()
+}
+
+// siteName returns the host name that was asked for, or "".
+func (f Facts) siteName() string {
+	name := f.Target.WebName
+	if len(f.Target.Via) > 0 {
+		name = f.Target.Via[0].Route.Host // WebName would be that of its upstream
+	}
+	isDirect := len(f.Target.Via) == 0 && !f.Target.HasDefaultPort()
+	return show.If(name != "", show.ID(name)+show.If(isDirect, ":"+strconv.Itoa(f.Target.Port.Number)))
+}
+
+// subject names what was asked for, or what is behind the site that was.
+func (f Facts) subject() string {
+	if f.Target.Machine == nil {
+		return f.Diagnosis.Who
+	}
+	return f.Target.String()
+}
+
+// steps returns the steps in a state, at any of the stages or else at all.
+func (f Facts) steps(state trace.State, stages ...impact.Stage) []trace.Step {
+	return show.Only(f.Path, func(s trace.Step) bool {
+		return s.State == state && (len(stages) == 0 || slices.Contains(stages, s.Stage))
+	})
+}
+
+// add appends a row, unless it is empty or says nothing new.
+func (a *Answer) add(label, text string) {
+	if !strings.Contains(a.Sentence, text) && !slices.ContainsFunc(a.Evidence, func(r Row) bool { return r.Text == text }) {
+		a.Evidence = append(a.Evidence, Row{label, text})
+	}
+}
+
+func (a *Answer) mention(c *judge.RootCause) {
+	if c != nil {
+		a.mentioned = append(a.mentioned, *c)
+	}
+}
+
+func (a *Answer) unmentioned(causes []judge.RootCause) []judge.RootCause {
+	return show.Only(causes, func(c judge.RootCause) bool {
+		return !slices.ContainsFunc(a.mentioned, func(m judge.RootCause) bool { return diagnosis.SameProblem(c, m) })
+	})
+}
+
+func firstFew[T any](all []T, n int) []T { return all[:min(n, len(all))] }
+
+func at(t time.Time) string { return show.At(t.Unix()) }

@@ -1,0 +1,83 @@
+package conclusion
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+)
+
+// lineWidth is what a row's text can take of 80 columns.
+const lineWidth = 63
+
+// fine names in one line what was seen to be in order.
+func (t trouble) fine(kind Kind) string {
+	var names []string
+	if sites := t.answering(); len(sites) > 0 && t.respondent() == nil && kind == OK {
+		names = append(names, show.Either(len(sites) == 1, sites[0].Label(), show.Many(len(sites), "site")))
+	}
+	for _, name := range t.Outcome.Fine {
+		short, _, _ := strings.Cut(strings.TrimPrefix(name, "the "), " (")
+		names = show.AppendOnce(names, short)
+	}
+	if len(t.steps(trace.OK, impact.Log)) > 0 && kind == OK {
+		names = append(names, "logs")
+	}
+	// If something fails although nothing is broken, one of these is not as fine as it looks.
+	lead := show.If(kind == Failing && t.Fault == nil && (t.Outage == nil || !t.Outage.OfCertificate), "no break at")
+	for n := len(names); n > 0; n-- {
+		if line := show.Join(" ", lead, strings.Join(names[:n], ", "), show.More(len(names)-n, "")); len(line) <= lineWidth {
+			return line
+		}
+	}
+	return ""
+}
+
+var uncheckedParts = map[impact.Stage]string{
+	impact.Site: "the application's response", impact.Proxy: "route", impact.Port: "ports", impact.Service: "services", impact.Dependency: "a dependency", impact.Log: "logs",
+}
+
+var skipReasons = map[show.Cause]string{
+	show.CauseGateOutdated: "the gate is outdated",
+	show.CauseNotAllowed:   "limited by the allow setting",
+	show.CauseNotRecorded:  "not recorded",
+}
+
+// unchecked says where a fault would have gone unnoticed. It gives a reason in full only if the
+// answer depends on it.
+func (f Facts) unchecked(kind Kind) string {
+	parts := slices.Clone(f.Diagnosis.NotChecked)
+	reason := ""
+	for _, step := range f.steps(trace.Unknown) {
+		if reason == "" && (kind == Unknown || step.Stage == impact.Site && kind == OK && !f.isMachine()) {
+			reason = step.Text
+		} else if step.Stage != impact.Site || kind != Explained {
+			parts = show.AppendOnce(parts, cmp.Or(uncheckedParts[step.Stage], string(step.Stage)))
+		}
+	}
+	if left := f.Diagnosis.NotInspected; len(left) > 0 {
+		reason = cmp.Or(reason, show.If(left[0].Who != f.Diagnosis.Who, left[0].Who+": ")+show.Begin(strings.TrimSuffix(left[0].Reason, "."), lineWidth))
+	}
+	if f.Server != "" {
+		parts = append(parts, f.Server+" itself")
+	}
+	if m := f.Target.Machine; m != nil && m.State == services.Running && !f.Target.Probed && (m.Guest != nil || !f.isMachine()) && (kind == OK || kind == Suspect) {
+		parts = append(parts, "requests (no probe sent)")
+	}
+	if m := f.Target.Machine; m != nil && m.Kind == services.DockerHost && !f.Target.Answers && f.Outcome.Break == nil {
+		parts = append(parts, "its firewall")
+	}
+	if f.LogsOff && kind != Explained {
+		parts = append(parts, "logs (no access)")
+	}
+	for _, skipped := range f.Diagnosis.Skipped {
+		if why := skipReasons[skipped.Cause]; why != "" {
+			parts = append(parts, show.Many(len(skipped.Checks), "check")+" ("+why+")")
+		}
+	}
+	return show.Join("; ", reason, strings.Join(parts, ", "))
+}

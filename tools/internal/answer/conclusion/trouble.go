@@ -1,0 +1,175 @@
+package conclusion
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// A trouble is a diagnosis with the facts that its answer shows.
+type trouble struct {
+	Facts
+	diagnosis.Result
+	// errors is the step about the subject's fresh errors, or nil.
+	errors *trace.Step
+}
+
+func (f Facts) trouble() trouble {
+	errors := estate.Find(f.Path, func(s trace.Step) bool { return s.Stage == impact.Log && s.State == trace.Broken })
+	return trouble{f, diagnosis.Explain(diagnosis.Facts{
+		Subject: f.Target, Outage: f.Outcome.Outage, Faults: f.Outcome.Faults, Clues: f.Evidence.Clues,
+		IsMachine: f.isMachine(), IsSite: f.siteName() != "", Answers: len(f.answering()) > 0,
+		Broken: show.Each(f.steps(trace.Broken), func(s trace.Step) impact.Stage { return s.Stage }),
+	}), errors}
+}
+
+func (t trouble) exists() bool {
+	return t.Outage != nil || t.Fault != nil || t.Join != nil || t.errors != nil
+}
+
+func (t trouble) isExplained() bool { return t.Certainty == diagnosis.Established }
+
+// How much evidence an answer holds.
+const (
+	mostQuotes  = 3
+	quoteBytes  = 230
+	mostPerKind = 2
+)
+
+func (t trouble) answer() Answer {
+	a := Answer{Kind: show.Either(t.isExplained(), Explained, Failing), Next: t.Next}
+	var statesFault bool
+	a.Sentence, statesFault = t.sentence()
+	if b := t.Fault; b != nil {
+		if f := estate.Find(t.OfSites, func(f judge.Finding) bool { return b.IsAbsence && f.Key == t.Outage.Site.URL() }); f != nil {
+			a.Next = f.Remedy // it has the command that retires the site
+		}
+		a.add(string(b.Stage), show.If(!statesFault, t.clause()))
+		a.addFault(*b)
+		if b.Relation == diagnosis.Needed && len(b.Rows) == 0 {
+			a.add(string(diagnosis.NeedsRow), t.need(*b))
+		}
+	}
+	for _, j := range firstFew(t.Evidence.Joins, mostPerKind) {
+		isStray := j.Cause == "" && len(t.Evidence.Lines) > 0 && len(t.Lines) == 0 // its line is not shown
+		a.add(j.Label, show.If(!isStray && !repeats(j.Fact, a.Sentence), j.Fact))
+	}
+	t.addChanges(&a)
+	t.addProbes(&a)
+	if !t.isExplained() {
+		a.addSuspects(t.Suspects)
+	}
+	a.Quotes = quotes(t.Lines, show.Either(t.isExplained(), mostPerKind, mostQuotes))
+	for _, b := range t.Others {
+		a.mention(b.Problem)
+		a.OtherBreaks = append(a.OtherBreaks, Break{show.Sentence(b.Clause), b.Next})
+	}
+	return a
+}
+
+func (a *Answer) addFault(b diagnosis.Fault) {
+	for _, row := range b.Rows {
+		a.add(string(row.Label), row.Text)
+	}
+	a.add("detail", b.Detail)
+	if b.Problem != nil {
+		a.addProblem(*b.Problem)
+	}
+}
+
+// addProblem adds what a finding says beyond its summary.
+func (a *Answer) addProblem(c judge.RootCause) {
+	a.mention(&c)
+	a.add("detail", c.Detail)
+	effects := c.Effects
+	for _, f := range c.Findings {
+		if f.Key != c.Key && f.Subject == c.Subject {
+			effects = show.AppendOnce(slices.Clip(effects), cmp.Or(f.Summary, f.Message))
+		}
+	}
+	for _, text := range firstFew(effects, mostPerKind) {
+		a.add("related", text)
+	}
+	for _, lead := range firstFew(c.Leads, 1) {
+		a.add("lead", lead)
+	}
+}
+
+// need says how the subject depends on the machine of a fault.
+func (t trouble) need(b diagnosis.Fault) string {
+	links := show.Only(t.Outcome.DependsOn, func(l trace.Link) bool { return l.Subject == b.Target.Machine.Subject })
+	if len(links) == 1 {
+		return links[0].Who + ": " + links[0].Reason
+	}
+	return b.Target.String() + show.If(len(links) == 0, ", through another service")
+}
+
+// addChanges shows a change without a tie only if nothing else is known.
+func (t trouble) addChanges(a *Answer) {
+	least := show.Either(t.isExplained(), diagnosis.OwnJustBefore, diagnosis.JustBefore)
+	changes := show.Only(t.Evidence.Changes, func(c diagnosis.Change) bool { return c.Tie >= least })
+	if t.Outage != nil && t.Outage.Site.FailsByName() {
+		changes = show.Only(t.Evidence.Leads, func(c diagnosis.Change) bool { return c.Tie >= diagnosis.JustBefore && servesDNS(c.Machine) })
+	} else if len(changes) == 0 && !t.isExplained() && t.Start.Precision != diagnosis.Exact {
+		changes = firstFew(t.Evidence.Changes, 1)
+	}
+	for _, c := range firstFew(changes, mostPerKind) {
+		a.add(string(diagnosis.ChangedRow), at(c.At)+show.If(c.Machine != t.Target.Machine, " in "+c.Machine.Who)+", "+c.Text())
+	}
+}
+
+func servesDNS(m *locate.Machine) bool {
+	const port = 53
+	return slices.ContainsFunc(m.Services, func(s services.Service) bool {
+		return slices.ContainsFunc(s.Ports, func(p services.Port) bool { return p.Number == port && !p.OnlyLoopback() })
+	})
+}
+
+func (t trouble) addProbes(a *Answer) {
+	if o := t.Outage; o != nil && !o.OfCertificate {
+		// The sentence has a status, and "down" is enough beside a cause.
+		isNew := o.Site.Front.Result.Status == 0 && !t.isExplained() && !repeats(o.Predicate, a.Sentence)
+		response := show.If(isNew, "the site "+o.Predicate)
+		a.add("probe", show.Join("; ", response, o.Site.UpstreamNote(), show.If(o.Site.State() == uptime.NeverUp, "no probe has seen the site work")))
+	}
+	var down []string
+	for _, site := range t.Sites {
+		for _, o := range diagnosis.Outages(site, t.Now) {
+			switch {
+			case t.Outage != nil && site == t.Outage.Site && o.OfCertificate == t.Outage.OfCertificate:
+			case o.OfCertificate:
+				a.OtherBreaks = append(a.OtherBreaks, Break{show.Sentence(o.String()), o.Next})
+			default:
+				down = append(down, site.Label())
+			}
+		}
+	}
+	a.add("also down", show.Few(down))
+}
+
+func quotes(lines []diagnosis.Line, most int) []Quote {
+	lines = slices.Clone(firstFew(lines, most))
+	if !slices.ContainsFunc(lines, func(line diagnosis.Line) bool { return line.Severity >= logtext.Error }) {
+		slices.SortStableFunc(lines, func(a, b diagnosis.Line) int { return a.Last.Compare(b.Last) }) // in the order of the log
+	}
+	return show.Each(lines, func(line diagnosis.Line) Quote {
+		who := line.Writer.Machine.Name
+		if len(line.Writer.Services) == 1 {
+			who = line.Writer.Services[0].Name
+		}
+		if line.Relation == diagnosis.InFront { // it often runs the same program as its upstream
+			who = "proxy"
+		}
+		return Quote{Who: cmp.Or(show.If(who != "", show.ID(who)), "log"), Text: line.Gist.Clip(quoteBytes).String()}
+	})
+}

@@ -1,0 +1,156 @@
+package evidence
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/recent"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/show"
+)
+
+const (
+	// rounding allows for logs with whole seconds, and for a service that stops just before its package is logged.
+	rounding = 3 * time.Second
+	// shortly is how long before the first failure a change is suspect by its time alone.
+	shortly = 15 * time.Minute
+	day     = 24 * time.Hour
+)
+
+// ownChanges returns the changes in the first machine, for a subject without trouble.
+func (s *selection) ownChanges() []diagnosis.Change {
+	return show.Only(s.changes(nil), func(c diagnosis.Change) bool { return c.Machine == s.Histories[0].Target.Machine })
+}
+
+func isOwnEdit(c diagnosis.Change) bool {
+	return c.Related && c.Kind != recent.Restart && (len(c.Packages) == 0 || !c.Packages[0].Superseded)
+}
+
+// untested returns the service's own change of the last hour, unless a probe has shown it to work.
+func (s *selection) untested(all []diagnosis.Change) []diagnosis.Change {
+	i := slices.IndexFunc(all, func(c diagnosis.Change) bool { return isOwnEdit(c) && s.Now.Sub(c.At) < time.Hour })
+	if i < 0 || s.siteAnswers() {
+		return nil
+	}
+	return all[i : i+1]
+}
+
+// changes returns all changes of the first machine, and those of the others that may matter.
+func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
+	add := func(c diagnosis.Change) {
+		if !slices.ContainsFunc(all, c.IsSame) {
+			all = append(all, c)
+		}
+	}
+	for _, line := range lines {
+		for _, c := range slices.Concat(s.namedFiles(line), s.namedPackages(line)) {
+			if s.isNear(c.At) || c.At.After(s.latestStart()) || line.quote.Down && s.latestStart().Sub(c.At) < day {
+				c.Tie = show.Either(s.isNear(c.At), diagnosis.Named, diagnosis.JustBefore)
+				add(c)
+			}
+		}
+	}
+	// What changed in a proxy does not matter if the failure is behind it.
+	isBehindProxy := s.Outcome.Break != nil || len(lines) > 0 && lines[0].Relation != diagnosis.InFront
+	for i, h := range s.Histories {
+		for _, lead := range h.Leads(h.Target.Services) {
+			c := diagnosis.Change{Machine: h.Target.Machine, Lead: lead, Tie: s.tieOf(lead, h.Target)}
+			if i == 0 {
+				add(c)
+			} else if lead.Related && c.Tie > diagnosis.Loose && (h.Relation != diagnosis.InFront || !isBehindProxy) {
+				if h.Relation != diagnosis.Needed || !slices.ContainsFunc(lines, h.wrote) {
+					c.Tie = diagnosis.JustBefore
+				}
+				add(c)
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b diagnosis.Change) int {
+		return cmp.Or(int(b.Tie-a.Tie), cmp.Compare(s.distance(a), s.distance(b)))
+	})
+	return all
+}
+
+// wrote reports whether a line is an error of one of the stop's services.
+func (h History) wrote(line candidate) bool {
+	return line.Writer.Machine == h.Target.Machine && locate.Find(h.Target.Services, line.service().Unit) != nil
+}
+
+// isNear reports whether a change came after the subject last worked, or else shortly before it failed.
+func (s *selection) isNear(at time.Time) bool {
+	switch before := s.latestStart().Sub(at); {
+	case before < -rounding:
+		return false
+	case s.worked.IsZero():
+		return before <= shortly
+	default:
+		return !at.Before(s.worked.Truncate(time.Second)) && min(before, at.Sub(s.worked)) <= time.Hour
+	}
+}
+
+func (s *selection) tieOf(l recent.Lead, t locate.Target) diagnosis.Tie {
+	before := s.latestStart().Sub(l.At)
+	isOwn := l.Related && l.Kind != recent.Restart
+	switch {
+	case l.Kind == recent.Installation, len(l.Packages) > 0 && l.Packages[0].Superseded, before < -rounding:
+		return diagnosis.Loose
+	case s.isNear(l.At):
+		return show.Either(isOwn, diagnosis.OwnJustBefore, diagnosis.JustBefore)
+	case !isOwn || before > day:
+		return diagnosis.Loose
+	case l.At.After(s.worked):
+		return diagnosis.JustBefore
+	case s.hasRestarted(t): // an edit takes effect only then
+		return show.Either(before <= together && !s.failed.IsZero(), diagnosis.OwnJustBefore, diagnosis.JustBefore)
+	}
+	return diagnosis.Loose
+}
+
+// hasRestarted reports whether a service of the target has ended or started since the subject worked.
+func (s *selection) hasRestarted(t locate.Target) bool {
+	for _, own := range t.Services {
+		if now := locate.Find(t.Machine.Services, own.Unit); now == nil || now.StartedAt.After(s.worked) {
+			return true
+		}
+	}
+	return false
+}
+
+// distance orders changes by how closely they precede the start.
+func (s *selection) distance(c diagnosis.Change) time.Duration {
+	const weight = 10
+	d := s.latestStart().Sub(c.At)
+	if d < -rounding {
+		d = shortly - weight*d // what came afterwards is more often a repair than a cause
+	} else if s.start().Precision == diagnosis.LastWorked {
+		d = min(d, c.At.Sub(s.worked).Abs())
+	}
+	if !c.Related {
+		d = weight * (d + time.Minute)
+	}
+	return d
+}
+
+// telling keeps the few changes that are worth a place beside the answer.
+func (s *selection) telling(e Evidence) []diagnosis.Change {
+	const mostChanges = 3
+	all := e.Leads
+	if len(all) == 0 || len(e.Joins) > 0 && e.Joins[0].Cause != "" {
+		return nil
+	}
+	kept := show.Only(all, func(c diagnosis.Change) bool {
+		switch {
+		case s.firstBreak().Role == diagnosis.Cause:
+			stage := s.firstBreak().Stage
+			return c.Tie >= diagnosis.OwnJustBefore && c.Machine == s.Outcome.Broken.Machine && (stage == impact.Service || stage == impact.Port || stage == impact.Proxy)
+		case all[0].Tie >= diagnosis.OwnJustBefore:
+			return c.Tie >= diagnosis.OwnJustBefore || c.Tie == diagnosis.JustBefore && c.Related && c.Kind != recent.Restart && s.isNear(c.At)
+		}
+		isAddition := len(c.Packages) > 0 && !slices.ContainsFunc(c.Packages, func(p recent.Package) bool { return p.From != "" && p.From != p.To })
+		return c.Tie == diagnosis.JustBefore && (c.Related || c.Kind != recent.Restart && !isAddition)
+	})
+	return kept[:min(len(kept), mostChanges)]
+}

@@ -1,0 +1,87 @@
+package evidence
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/recent"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/show"
+)
+
+// namedFiles returns the changes, before a line was last logged, to the files that it names.
+func (s *selection) namedFiles(c candidate) (changes []diagnosis.Change) {
+	for _, h := range s.Histories {
+		for _, file := range h.Files(h.Target.Services) {
+			isLocal := h.Target.Machine == c.Writer.Machine
+			// A bare name can come from the reply of a dependency.
+			name := strings.ToLower(path.Base(file.Path))
+			byName := file.Related && file.Mode.IsRegular() && path.Ext(name) != "" && slices.Contains(c.Words, name) &&
+				!slices.ContainsFunc(c.machinePaths(), func(p string) bool { return strings.EqualFold(path.Base(p), name) })
+			if file.At.Sub(c.Last) <= rounding && (isLocal && c.concerns(file) || byName) {
+				changes = append(changes, diagnosis.Change{Machine: h.Target.Machine, Lead: file, Tie: diagnosis.Named})
+			}
+		}
+	}
+	return changes
+}
+
+// concerns reports whether the line names a file, or has an error that a change to this directory produces.
+func (c candidate) concerns(file recent.Lead) bool {
+	return slices.ContainsFunc(c.machinePaths(), func(named string) bool {
+		switch {
+		case !file.Mode.IsDir():
+			return named == file.Path || strings.Replace(named, "-enabled/", "-available/", 1) == file.Path // as Debian links them
+		case file.Change == recent.Entries:
+			return c.Fault == logtext.NoFile && path.Dir(named) == file.Path
+		}
+		const othersMayEnter = 0o001
+		return c.Fault == logtext.Denied && (named == file.Path || estate.Below(named, file.Path) && file.Mode&othersMayEnter == 0)
+	})
+}
+
+// objectsTo reports whether the line's error can be due to the owner or mode of a file. isNear is
+// set if it changed just before the trouble.
+func (c candidate) objectsTo(file recent.Lead, isNear bool) bool {
+	const othersMayRead = 0o004
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(c.Words, word) })
+	}
+	if has("denied", "eacces") {
+		isPrivate, wasSet := file.Mode&othersMayRead == 0, file.Change == recent.Attributes
+		return c.Fault == logtext.Denied && (isNear && (isPrivate || wasSet) || isPrivate && wasSet && c.quote.Down)
+	}
+	return c.Fault == logtext.Denied || c.Fault == 0 && has("world", "world-readable", "world-writable")
+}
+
+// joinFile finds a changed file that explains the line. Other changes that it names remain leads.
+func (s *selection) joinFile(c candidate) *diagnosis.Join {
+	for _, file := range s.namedFiles(c) {
+		if file.Machine != c.Writer.Machine || !c.concerns(file.Lead) || file.Change == recent.Entries {
+			continue
+		}
+		name, at := file.PathText(), show.At(file.At.Unix())
+		switch {
+		case file.Mode.Type() != fs.ModeSymlink && c.objectsTo(file.Lead, s.isNear(file.At)):
+			return &diagnosis.Join{
+				Label: "file", IsChange: true,
+				Fact:  fmt.Sprintf("%s%s changed at %s", name, file.Machine.AsPlace(), at),
+				Cause: fmt.Sprintf("%s cannot use %s, which now has mode %03o and owner %s", c.who(), name, file.Mode.Perm(), file.Owner),
+				Next:  "Correct the owner or mode of " + name + ", then restart " + c.name() + ".",
+			}
+		case c.Fault == 0 && c.quote.Down && file.Change != recent.Attributes && (s.isNear(file.At) || s.failed.Sub(file.At).Abs() <= shortly):
+			return &diagnosis.Join{
+				Label: "file", IsChange: true,
+				Fact:  fmt.Sprintf("%s%s was written at %s", name, file.Machine.AsPlace(), at),
+				Cause: c.who() + " fails on " + name + ", which had just been edited",
+				Next:  "Correct " + name + ", then start " + c.name() + ".",
+			}
+		}
+	}
+	return nil
+}

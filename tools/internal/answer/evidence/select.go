@@ -1,0 +1,98 @@
+package evidence
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/logquote"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/recent"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// Facts is all that a diagnosis has read. Only Quotes holds log text.
+type Facts struct {
+	Now     time.Time
+	Subject locate.Target
+	Outcome trace.Outcome
+	Sites   []*uptime.Site
+	Quotes  []logquote.Quote
+	// Histories starts with the machine that has the break, or else with the subject's.
+	Histories []History
+	// Examined holds the findings of the machines whose checks have run.
+	Examined map[*locate.Machine]judge.DiagnosisFacts
+	Hosts    []services.Host
+	// Holders is [locate.Directory.Holders], or nil.
+	Holders func(netip.Addr) (current, former *locate.Machine)
+}
+
+// A History is what changed in the machine of a stop.
+type History struct {
+	trace.Stop
+	recent.History
+}
+
+// selection is the state of one call of [Select].
+type selection struct {
+	Facts
+	probes logtext.Probes
+	// The trouble began between worked and failed. Either can be zero.
+	worked, failed time.Time
+	// rough is set if it may have begun well before failed.
+	rough bool
+}
+
+// Select finds the evidence among the facts.
+func Select(facts Facts) Evidence {
+	s := selection{Facts: facts, probes: logquote.ProbesOf(facts.Sites)}
+	s.Quotes = show.Each(s.Quotes, s.setAside)
+	isErring := func(q logquote.Quote) bool { return q.Relation == diagnosis.Itself && q.IsFresh() && !s.hasPassed(q) }
+	isBroken := s.Outcome.Break != nil || s.probes.SiteFails || slices.ContainsFunc(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak })
+	if site := s.siteWithBadCertificate(); site != nil && !isBroken {
+		return s.ofCertificate(site)
+	}
+	if !isBroken && !slices.ContainsFunc(s.Quotes, isErring) {
+		leads := s.ownChanges()
+		return Evidence{Clues: diagnosis.Clues{Changes: s.untested(leads)}, Quotes: s.Quotes, Leads: leads, Untroubled: true}
+	}
+	candidates := s.candidates()
+	s.date(candidates)
+	chosen := s.choose(candidates)
+	e := Evidence{Clues: diagnosis.Clues{Start: s.start(), Joins: s.joins(chosen)}, Leads: s.changes(chosen)}
+	e.Lines = show.Each(chosen, func(c candidate) diagnosis.Line { return c.Line })
+	e.Changes = s.telling(e)
+	e.Quotes = show.Only(s.Quotes, func(q logquote.Quote) bool { return !s.isOver(q) })
+	return e
+}
+
+// setAside takes a service that may only share the subject's guest off the path, if the site works
+// in spite of its errors or something else is broken.
+func (s *selection) setAside(q logquote.Quote) logquote.Quote {
+	isNeighbour := func(other services.Service) bool {
+		return other.Kind == services.Systemd && locate.Find(s.Subject.Services, other.Unit) == nil && !other.IsApplicationServer() &&
+			other.Name != q.Target.Machine.Name && !locate.InFamily(other.Name, q.Target.Machine.Name)
+	}
+	if q.Relation == diagnosis.Itself && !q.AtBreak && len(s.Subject.Services) > 0 && slices.ContainsFunc(q.Target.Services, isNeighbour) &&
+		(s.siteAnswers() || s.Outcome.Break != nil) {
+		q.Relation, q.Errors = diagnosis.Beside, nil
+	}
+	return q
+}
+
+// siteAnswers reports whether a probe has just seen the subject work.
+func (s *selection) siteAnswers() bool {
+	return slices.ContainsFunc(s.Sites, func(site *uptime.Site) bool { return site.State() == uptime.Up })
+}
+
+// firstBreak returns the zero value if the path has none.
+func (s *selection) firstBreak() diagnosis.Fault {
+	return estate.ValueOr(s.Outcome.Break, diagnosis.Fault{})
+}

@@ -1,0 +1,62 @@
+package evidence
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+)
+
+// together is the most time between two events that count as parts of one failure.
+const together = 2 * time.Minute
+
+// date finds when the subject last worked, and when it first failed.
+func (s *selection) date(candidates []candidate) {
+	first := s.firstBreak()
+	s.worked, s.failed = first.LastWorked, first.Began
+	if s.probes.SiteFails && s.probes.WorkedAt.After(s.worked) {
+		s.worked = s.probes.WorkedAt
+	}
+	i := slices.IndexFunc(candidates, func(c candidate) bool {
+		isCentral := c.quote.AtBreak || c.AnswersProbe || c.Relation == diagnosis.Itself || c.Relation == diagnosis.InFront
+		isUnaware := first.Stage == impact.Firewall && !first.Outgoing && c.Relation == diagnosis.Itself // no client gets to it
+		return isCentral && !isUnaware && c.Severity >= logtext.Error && !c.wasStopped() && (c.quote.Down || c.AnswersProbe || !c.isChronic()) && !s.predates(c)
+	})
+	if i >= 0 {
+		// A unit's first failure may belong to earlier trouble, which its log shows to have ended.
+		if c := candidates[i]; s.failed.IsZero() || c.quote.AtBreak && c.quote.Down && s.failed.Before(c.quote.FailingRun) {
+			s.failed = c.First
+			s.rough = c.Approximate || c.quote.Errors != nil && c.quote.Errors.Earlier ||
+				c.AnswersProbe && c.Last.Sub(c.First) <= s.probes.ProbeTook+time.Second // nobody else has asked
+		}
+	}
+	if !s.failed.IsZero() && s.worked.Sub(s.failed) > together {
+		s.failed = time.Time{}
+	}
+}
+
+// predates reports whether a running service already logged a message while the subject worked.
+func (s *selection) predates(c candidate) bool {
+	return !c.quote.Down && s.worked.Sub(c.First) > time.Second
+}
+
+func (s *selection) start() diagnosis.Start {
+	switch {
+	case !s.failed.IsZero() && !s.rough:
+		return diagnosis.Start{At: s.failed, Precision: diagnosis.Exact}
+	case !s.worked.IsZero():
+		return diagnosis.Start{At: s.worked, Precision: diagnosis.LastWorked}
+	case !s.failed.IsZero() && s.Now.Sub(s.failed) > time.Minute:
+		return diagnosis.Start{At: s.failed, Precision: diagnosis.OrEarlier}
+	}
+	return diagnosis.Start{}
+}
+
+// endedBefore reports whether something last happened well before the trouble began.
+func (s *selection) endedBefore(last time.Time) bool { return s.start().At.Sub(last) > together }
+
+// latestStart is the time by which the trouble had begun.
+func (s *selection) latestStart() time.Time { return cmp.Or(s.failed, s.Now) }

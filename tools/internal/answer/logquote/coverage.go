@@ -1,0 +1,46 @@
+package logquote
+
+import (
+	"slices"
+
+	"pvelens/tools/internal/collect/logread"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+)
+
+// Coverage says how far the absence of errors in a machine's logs can be trusted.
+type Coverage struct {
+	// Found is set if the services that the machine was read for wrote any of the lines. Where it
+	// has no known service, a line of any program counts.
+	Found bool
+	// Silent names the services on the path of which no line was found.
+	Silent []string
+	// Partial is set if the newest lines of a log on the path may be missing.
+	Partial bool
+}
+
+func (v visit) coverage(writers []writer, result logread.Result) (c Coverage) {
+	isPartial := func(log logtext.Log) bool { return slices.ContainsFunc(log.Gaps, logtext.Gap.MayHideNewest) }
+	hasService := false
+	for _, w := range writers {
+		if !w.named && (w.relation == diagnosis.Beside || w.State != services.Running || w.Kind == services.BarePort) {
+			continue
+		}
+		log := result.Of(w.Service)
+		found := logread.HasOutput(log)
+		if !found {
+			c.Silent = show.AppendOnce(c.Silent, w.Name)
+		}
+		if w.relation == v.stops[0].Relation {
+			hasService, c.Found = true, c.Found || found
+		}
+		c.Partial = c.Partial || isPartial(log)
+	}
+	if !hasService {
+		c.Found = logread.HasOutput(result.Log)
+	}
+	c.Partial = c.Partial || len(v.stops[0].Target.Services) == 0 && isPartial(result.Log)
+	return c
+}

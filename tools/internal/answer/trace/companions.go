@@ -1,0 +1,138 @@
+package trace
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+func networksOf(s services.Service) []string {
+	if s.Container == nil {
+		return nil
+	}
+	return show.Each(s.Container.Networks, func(n parse.ContainerNetwork) string { return n.Name })
+}
+
+// defaultNetworks hold containers that have nothing to do with each other.
+var defaultNetworks = []string{"bridge", "podman", "host", "none"}
+
+func shareNetwork(a, b services.Service) bool {
+	return a.UsesNetworkOf(b) || b.UsesNetworkOf(a) || slices.ContainsFunc(networksOf(a), func(name string) bool {
+		return !slices.Contains(defaultNetworks, name) && slices.Contains(networksOf(b), name)
+	})
+}
+
+// checkCompanions observes the other containers of the target's Compose project and of its networks.
+func (w *walk) checkCompanions() {
+	m := w.target.Machine
+	needs := w.needs()
+	var running []string
+	for _, s := range m.Services {
+		inProject := w.target.HasInProject(s)
+		isNear := inProject || slices.ContainsFunc(w.target.Services, func(own services.Service) bool { return shareNetwork(own, s) })
+		isChecked := locate.Find(w.target.Services, s.Unit) != nil ||
+			slices.ContainsFunc(needs, func(d deps.Dependency) bool { return d.Server.Subject == m.Subject && d.Server.Unit == s.Unit })
+		if !isNear || isChecked || s.Plumbing || s.Container.OneOff {
+			continue
+		}
+		next := &walk{tracer: w.tracer, target: locate.Target{Machine: m, Services: []services.Service{s}}, client: &deps.Dependency{Client: deps.End{Subject: m.Subject}}}
+		if s.State == services.Running && !isUnhealthy(s) {
+			running = append(running, show.ID(s.Name))
+			if inProject && w.isFailing() && len(w.order) < mostVisits { // its log may say why
+				w.order = append(w.order, next)
+			}
+		} else if len(w.order) < mostVisits {
+			w.checkCompanion(next, inProject)
+		}
+	}
+	if len(running) > 0 {
+		w.add(observation{stage: impact.Dependency, state: OK, text: "running in its project or network: " + some(running), working: running})
+	}
+}
+
+// checkCompanion observes one that is not in order. Only one of the project that is meant to run is a
+// break, unless it needs the target rather than the reverse.
+func (w *walk) checkCompanion(next *walk, inProject bool) {
+	m, s := w.target.Machine, next.target.Services[0]
+	next.check(true)
+	first := next.firstBreak()
+	if first == nil {
+		return
+	}
+	isMissed := len(next.reported) > 0 || locate.Find(m.Remembered.Services, s.Unit) != nil || stayedDown(m, s)
+	if !isMissed && (!s.Container.ManuallyStopped || s.Container.LongStopped() || !inProject) {
+		return // a job that has finished, or a leftover
+	}
+	isClient := w.target.StoresData() || slices.ContainsFunc(w.neededBy(), func(d deps.Dependency) bool { return d.Client.Subject == m.Subject && d.Client.Unit == s.Unit }) && w.isFailing()
+	if isClient {
+		return
+	}
+	w.order = append(w.order, next)
+	grade := diagnosis.GradeCompanion(w.target, next.target, w.isFailing(), w.subject.Failing)
+	w.addBeyond(impact.Dependency, *first, grade <= diagnosis.Optional || !isMissed && !w.isFailing())
+	o := &w.seen[len(w.seen)-1]
+	o.marginal = grade == diagnosis.Marginal
+	o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: locate.Label(s) + show.Either(inProject, ": same Compose project", ": same network")}}
+}
+
+// stayedDown reports whether a container ended with its machine, and nothing was set to start it again.
+func stayedDown(m *locate.Machine, s services.Service) bool {
+	const rebootTime = 5 * time.Minute
+	c := s.Container
+	if c == nil || c.State != parse.StateExited || c.RestartPolicy != "no" || c.OOMKilled || c.StartError != "" || c.ExitCode == nil {
+		return false
+	}
+	started, _ := time.Parse(time.RFC3339, c.StartedAt)
+	finished, _ := time.Parse(time.RFC3339, c.FinishedAt)
+	// After a crash of the machine, Docker records 255 and the time of its own start.
+	wasEnded := slices.Contains([]int{137, 143, 255}, *c.ExitCode) || *c.ExitCode == 0 && locate.Find(m.Remembered.Services, s.Unit) != nil
+	return wasEnded && started.Before(m.BootedAt) && m.BootedAt.Sub(finished).Abs() <= rebootTime
+}
+
+// checkRestartPolicies gives the reason for containers that did not come back after a reboot.
+func (w *walk) checkRestartPolicies() {
+	m := w.target.Machine
+	for _, s := range show.Only(m.Services, func(s services.Service) bool { return stayedDown(m, s) }) {
+		for i := range w.seen {
+			o := &w.seen[i]
+			culprits := o.culprit().Services
+			if o.stage == impact.Service && o.state == Broken && o.symptom && len(culprits) == 1 && culprits[0].Unit == s.Unit {
+				o.clause = fmt.Sprintf("%s has no restart policy, and did not come back when %s restarted", locate.Label(s), m.Who)
+				o.text, o.symptom, o.began = o.clause, false, m.BootedAt
+				o.next = "Start it, and give it the restart policy unless-stopped."
+			}
+		}
+	}
+}
+
+// separated observes two running containers that have no network in common, or returns nil. They may
+// still meet at a published port, or share only a volume.
+func (w *walk) separated(client, server locate.Target) *observation {
+	if client.Machine != server.Machine || len(client.Services) != 1 || len(server.Services) != 1 || w.subject.Answers {
+		return nil
+	}
+	a, b := client.Services[0], server.Services[0]
+	hasOwnNetworks := func(s services.Service) bool {
+		return s.State == services.Running && len(networksOf(s)) > 0 && !s.Container.HostNetwork
+	}
+	inCommon := slices.ContainsFunc(networksOf(a), func(name string) bool { return slices.Contains(networksOf(b), name) })
+	if !hasOwnNetworks(a) || !hasOwnNetworks(b) || inCommon || server.Port.Number != 0 {
+		return nil
+	}
+	on := func(s services.Service) string {
+		return show.ID(s.Name) + " is on " + show.Few(show.IDs(networksOf(s)))
+	}
+	return &observation{
+		stage: impact.Network, state: show.Either(w.isFailing() && len(b.Ports) == 0, Broken, Suspect), target: client,
+		text: fmt.Sprintf("%s shares no network with %s", client, locate.Label(b)),
+		rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: on(a) + "; " + on(b)}}, next: "Attach both containers to one network.",
+	}
+}

@@ -1,0 +1,195 @@
+package trace
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// isFailedStart reports whether a finding says why the target's guest is stopped: it was meant to
+// run, and the task that should have started it failed.
+func (w *walk) isFailedStart(f judge.Finding) bool {
+	return f.IsFailedStart() && f.Severity != judge.Info && w.target.Machine.State == services.Stopped && w.isOwn(f)
+}
+
+// bearingOf is the zero value for a finding that is not on the path.
+func (w *walk) bearingOf(f judge.Finding) impact.Path {
+	if w.isFailedStart(f) {
+		return impact.Path{At: impact.Guest, Effect: impact.Breaks}
+	}
+	return diagnosis.PathOf(f.Code)
+}
+
+// isAboutService reports whether a finding is about one service, container or project.
+func isAboutService(f judge.Finding) bool { return diagnosis.PathOf(f.Code).Scope == impact.Unit }
+
+// names reports whether a finding about a service is about one of the target's.
+func (w *walk) names(f judge.Finding) bool {
+	if locate.InFamily(f.Key, w.target.Family) {
+		return true
+	}
+	project := estate.ThingOf(f.Subject).Part
+	return project != "" && project == w.target.Project || slices.ContainsFunc(slices.Concat(w.target.Services, w.backends()), func(s services.Service) bool {
+		isRuntime := s.Kind == services.Docker && strings.TrimSuffix(f.Key, ".service") == "docker"
+		return f.Key == s.Unit || isRuntime || s.Container != nil && project == s.Container.Project && f.Key == s.Container.Service
+	})
+}
+
+// concerns reports whether a finding bears on the target.
+func (w *walk) concerns(f judge.Finding) bool {
+	switch {
+	case w.bearingOf(f).Effect == 0:
+		return false
+	case w.target.IsMachine():
+		return true
+	case diagnosis.PathOf(f.Code).Scope == impact.Containers:
+		return slices.ContainsFunc(w.target.Services, locate.IsContainer)
+	}
+	return !isAboutService(f) || w.names(f)
+}
+
+// isOwn reports whether a finding is about the target's machine or something in it.
+func (w *walk) isOwn(f judge.Finding) bool {
+	own, thing := estate.ThingOf(w.target.Machine.Subject), estate.ThingOf(f.Subject)
+	return thing.Cluster == own.Cluster && thing.Name == own.Name && thing.VMID() == own.VMID()
+}
+
+// placeFindings puts the problems of the machine on the path, and keeps those that concern the target.
+func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
+	placed := map[string]bool{}
+	for _, cause := range w.world.problemsOf(w.target.Machine) {
+		if diagnosis.Role(cause.Role) == diagnosis.Problem || !slices.ContainsFunc(cause.Findings, w.concerns) {
+			continue
+		}
+		if w.isBesidePath(cause) {
+			if cause.Role = string(diagnosis.Problem); w.target.IsMachine() {
+				w.causes = append(w.causes, cause)
+			}
+			continue
+		}
+		for _, f := range cause.Findings {
+			placed[f.Code] = true
+		}
+		if slices.ContainsFunc(cause.Findings, w.isFailedStart) && diagnosis.RoleOf(cause) == diagnosis.Problem {
+			cause.Role = string(diagnosis.Cause)
+		}
+		before := len(w.seen)
+		w.placeFault(cause)
+		if !slices.ContainsFunc(w.seen[before:], func(o observation) bool { return o.state == Broken }) {
+			cause.Role = string(diagnosis.Problem) // whatever else it explains
+		}
+		w.causes = append(w.causes, cause)
+	}
+	w.placeInformation(facts.Findings)
+	w.placeOperation(facts)
+	m := w.target.Machine
+	for _, f := range facts.Findings {
+		thing := estate.ThingOf(f.Subject)
+		onNode := thing.Kind == "node" && thing.Name == m.Node && thing.Cluster == m.Cluster && m.Guest != nil
+		if onNode && f.Severity != judge.Info && !placed[f.Code] && diagnosis.PathOf(f.Code).Scope == impact.Guests {
+			path := diagnosis.PathOf(f.Code)
+			w.add(observation{stage: path.At, state: Suspect, onlySlows: path.OnlySlows, text: m.Node + ": " + summaryOf(f), detail: f.Detail})
+		}
+	}
+}
+
+// isBesidePath reports whether a fault elsewhere affects a guest only in ways that keep nothing in
+// it from working, as an inactive storage fails its backup.
+func (w *walk) isBesidePath(cause judge.RootCause) bool {
+	own := show.Only(cause.Findings, w.isOwn)
+	isOnPath := func(f judge.Finding) bool { return w.bearingOf(f).Effect != 0 }
+	return w.target.Machine.Guest != nil && !w.isOwn(cause.Findings[0]) && len(own) > 0 && !slices.ContainsFunc(own, isOnPath)
+}
+
+// placeFault adds the cause of a fault, and the first of its symptoms at each other stage.
+func (w *walk) placeFault(cause judge.RootCause) {
+	head, role := cause.Findings[0], cmp.Or(diagnosis.Role(cause.Role), diagnosis.RoleOf(cause))
+	own := show.Only(cause.Findings, w.concerns)
+	b := diagnosis.PathOf(head.Code)
+	o := observation{stage: b.At, state: Broken, text: summaryOf(head), symptom: role != diagnosis.Cause, onlySlows: b.OnlySlows, cause: &cause}
+	switch {
+	case b.Effect == 0 || !w.isOwn(head) && b.At == impact.Guest:
+		o.stage = show.Either(w.isOwn(head), w.bearingOf(own[0]).At, impact.Node)
+	case !w.concerns(head):
+		o.stage = impact.Dependency
+	case b.At == impact.Node && w.isOwn(head) && w.target.Machine.Guest != nil:
+		o.stage = impact.Guest // pressure is measured for both
+	}
+	if !w.isOwn(head) {
+		o.text = cause.Who + ": " + o.text
+	}
+	if isDuplicateOf(w.target.Machine, head) {
+		o.brief = w.target.Machine.Who + " shares its address with another machine"
+		o.clause = o.brief
+	}
+	// A fault of the machine need not affect this one service.
+	ownFailure := slices.ContainsFunc(own, func(f judge.Finding) bool {
+		b := w.bearingOf(f)
+		return isAboutService(f) || b.At == impact.Service || b.Effect != impact.MayBreak && w.blocksAll(f, b.At)
+	})
+	if role == diagnosis.Problem || !w.target.IsMachine() && !ownFailure {
+		o.state = Suspect
+	}
+	w.add(o)
+	stages := []impact.Stage{o.stage}
+	for _, f := range own {
+		if b := diagnosis.PathOf(f.Code); b.Effect == impact.Symptom && w.isOwn(f) && !slices.Contains(stages, b.At) {
+			stages = append(stages, b.At)
+			w.add(observation{stage: b.At, state: Broken, text: summaryOf(f), symptom: true, follows: true, cause: &cause})
+		}
+		if isAboutService(f) {
+			w.reported = append(w.reported, report{diagnosis.PathOf(f.Code).At == impact.Port, f.Key})
+		}
+	}
+}
+
+// blocksAll reports whether a fault at a stage stops every service of the machine.
+func (w *walk) blocksAll(f judge.Finding, stage impact.Stage) bool {
+	if w.target.Machine.Kind == services.Node {
+		return f.SaysDown() || diagnosis.PathOf(f.Code).Scope == impact.WebInterface && slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return s.Name == "pveproxy" })
+	}
+	return stage != impact.Mounts
+}
+
+// placeInformation adds the informational and accepted findings that could explain trouble. That
+// something was stopped on purpose is no such finding.
+func (w *walk) placeInformation(findings []judge.Finding) {
+	for _, f := range findings {
+		b := diagnosis.PathOf(f.Code)
+		if f.Severity != judge.Info || f.During != "" || !w.isOwn(f) || !w.concerns(f) || b.Effect == impact.Symptom && !b.NeverIntended {
+			continue
+		}
+		if b.At == impact.Node && w.target.Machine.Guest != nil {
+			b.At = impact.Guest
+		}
+		o := observation{stage: b.At, state: Suspect, text: summaryOf(f), detail: f.Detail}
+		if f.Accepted != "" {
+			o.accepted, o.detail = &f, show.Join(" ", f.Detail, "It was accepted: "+show.Sentence(f.Accepted))
+		}
+		w.add(o)
+	}
+}
+
+// placeOperation names the routine work that keeps the target from running.
+func (w *walk) placeOperation(facts judge.DiagnosisFacts) {
+	m := w.target.Machine
+	interrupted := slices.ContainsFunc(facts.Findings, func(f judge.Finding) bool { return f.During != "" && w.isOwn(f) && w.concerns(f) }) ||
+		slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return locate.Find(m.Services, s.Unit) == nil })
+	if facts.InProgress == "" || m.State == services.Running && (!interrupted || w.has(impact.Service, Broken)) {
+		return
+	}
+	stage := show.Either(m.Guest == nil || m.State == services.Unknown, impact.Node, impact.Guest)
+	if !w.has(stage, Broken) {
+		w.add(observation{stage: stage, state: Broken, text: facts.InProgress, next: "Wait for that to finish."})
+	}
+}
+
+func summaryOf(f judge.Finding) string { return cmp.Or(f.Summary, f.Message) }

@@ -1,0 +1,40 @@
+package trace
+
+import (
+	"slices"
+
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+)
+
+// A Stop is a target that the trace has passed.
+type Stop struct {
+	Target   locate.Target
+	Relation diagnosis.Relation
+}
+
+// stops lists the targets in the order in which they were walked. A web server's target includes
+// the services behind it.
+func (tr *tracer) stops() (all []Stop) {
+	for _, w := range tr.order {
+		behind := w.backends()
+		if w.client == nil { // any of these may be behind a Unix socket
+			behind = show.Only(w.siblings(), func(s services.Service) bool { return !s.ListensOnNetwork() })
+		}
+		stop := Stop{Target: w.target, Relation: w.relation()}
+		stop.Target.Services = slices.Concat(w.target.Services, behind)
+		if !w.isAside {
+			all = append(all, stop)
+		}
+	}
+	return all
+}
+
+func (w *walk) relation() diagnosis.Relation {
+	if w.client == nil {
+		return diagnosis.Itself
+	}
+	return show.Either(w.isProxy, diagnosis.InFront, diagnosis.Needed)
+}

@@ -1,0 +1,69 @@
+package trace
+
+import (
+	"fmt"
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+)
+
+// checkUnreadPorts says which ports of a service the port step does not cover.
+func (w *walk) checkUnreadPorts(s services.Service) {
+	m := w.target.Machine
+	if w.target.Port.Number != 0 {
+		w.checkStoppedBehind(s)
+		return
+	}
+	checked := w.portsInUse(&s)
+	skipped := show.Only(s.Ports, func(p services.Port) bool {
+		return !slices.ContainsFunc(checked, func(other services.Port) bool { return samePort(p, other) })
+	})
+	owner := estate.Find(m.Services, s.UsesNetworkOf)
+	switch {
+	case s.State != services.Running:
+	case m.OwnAddress(s).IsValid():
+		w.addLimit(impact.Port, fmt.Sprintf("the ports of %s at its own address %s are not read", locate.Label(s), m.OwnAddress(s)))
+	case owner != nil && len(checked) == 0 && locate.Find(w.scope(), owner.Unit) == nil:
+		w.addLimit(impact.Port, locate.Label(s)+" uses the network of "+show.ID(owner.Name)+", whose ports were not checked")
+	case len(skipped) > 0 && len(checked) == 0:
+		w.addLimit(impact.Port, locate.Label(s)+" has only "+some(show.Each(skipped, endpoint))+
+			", which may be temporary; give MACHINE:PORT to check it")
+	case len(skipped) > 0:
+		w.leftOut = show.AppendOnce(w.leftOut, "Ports that the kernel or the runtime probably chose: give MACHINE:PORT to check one.")
+	}
+	if s.PublishesUnlisted(w.target.Serves) {
+		w.leftOut = show.AppendOnce(w.leftOut, "Large ranges of published ports: only their first ports were checked.")
+	}
+}
+
+// checkStoppedBehind observes the stopped containers in the network of one that publishes the
+// port, if no other is known to serve it.
+func (w *walk) checkStoppedBehind(publisher services.Service) {
+	for _, s := range w.target.Machine.Services {
+		if len(w.target.Services) == 1 && s.State == services.Stopped && s.UsesNetworkOf(publisher) {
+			w.addf(impact.Service, Suspect, "%s, which shares its network, is stopped", locate.Label(s))
+		}
+	}
+}
+
+// addNoPort observes a target for which no port was found.
+func (w *walk) addNoPort() {
+	m := w.target.Machine
+	hasUnowned := slices.ContainsFunc(m.Services, func(s services.Service) bool { return s.Kind == services.BarePort && !s.Plumbing })
+	switch {
+	case w.target.IsMachine() && m.Unread[services.ContainersPart] != "":
+		w.addLimit(impact.Port, "no listening port was found, but a container may publish one")
+	case slices.ContainsFunc(w.scope(), locate.IsContainer):
+		w.addf(impact.Port, OK, "no published port; ports inside containers are not read")
+	case w.target.IsMachine():
+		w.addf(impact.Port, OK, "no listening port; those of system services are not checked")
+	case hasUnowned:
+		w.addLimit(impact.Port, "it has no known port, but the owner of some ports here is not known")
+	default:
+		w.addf(impact.Port, OK, "no listening or published port")
+	}
+}

@@ -1,0 +1,218 @@
+package locate
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// A Hop is a proxy on the way to a target.
+type Hop struct {
+	Proxy Target
+	Route routes.Route
+	// Upstream is the one that was followed, and Next its machine. If Next is nil, the target is the
+	// proxy itself.
+	Upstream routes.Upstream
+	Next     *Machine
+}
+
+// mostHops ends a loop of proxies.
+const mostHops = 3
+
+// routed returns what the routes for a URL or a host name lead to.
+func (d *Directory) routed(text string) (found []Target) {
+	request, ok := routes.ParseSite(text)
+	if !ok {
+		return nil
+	}
+	d.readProxies()
+	isForwarded := func(e sites.Entrance) bool { return e.Action == routes.Forward && !e.Gone }
+	if !slices.ContainsFunc(sites.Find(d.Hosts(), request), isForwarded) {
+		// The proxy may be in a VM or on a Docker host that no scan has seen.
+		d.readRoutes(show.Only(d.machines, func(m *Machine) bool { return m.State == services.Unknown && m.Remembered.Subject == "" }))
+	}
+	for _, e := range sites.Find(d.Hosts(), request) {
+		found = appendDistinct(found, d.follow(d.Machine(e.Subject), e.Route, request, nil))
+	}
+	return found
+}
+
+func appendDistinct(found []Target, more ...Target) []Target {
+	for _, t := range more {
+		if !slices.ContainsFunc(found, func(other Target) bool { return other.Selector() == t.Selector() }) {
+			found = append(found, t)
+		}
+	}
+	return found
+}
+
+func (d *Directory) readProxies() {
+	d.readRoutes(show.Only(d.machines, func(m *Machine) bool {
+		return sites.MayProxy(m.Host) || len(m.Remembered.Routes) > 0
+	}))
+}
+
+// EnterProxiesOf enters the machines that the baseline knows to have a route to one.
+func (d *Directory) EnterProxiesOf(m *Machine) {
+	leadsThere := func(r routes.Route) bool {
+		return slices.ContainsFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject == m.Subject })
+	}
+	d.Enter(show.Only(d.machines, func(proxy *Machine) bool { return slices.ContainsFunc(proxy.Remembered.Routes, leadsThere) })...)
+}
+
+// readRoutes enters the machines, and links all routes again.
+func (d *Directory) readRoutes(machines []*Machine) {
+	if d.Enter(machines...); d.scanned {
+		return
+	}
+	ask.Parallel(machines, func(_ int, m *Machine) { m.Host, _ = sites.Read(d.s, m.Guest, m.Host) }) // Unread has the error
+	remembered := show.Each(d.machines, func(m *Machine) services.Host { return m.Remembered })
+	for i, h := range sites.Link(d.Hosts(), remembered, d.s.Profile.ProbeDomains) {
+		d.machines[i].Host = h
+	}
+}
+
+// Behind returns the path to one server of a site. ok is false if its front is no known machine.
+func (d *Directory) Behind(site *uptime.Site, server *uptime.Endpoint) (t Target, ok bool) {
+	front := site.Front
+	m := d.Machine(front.Host.Subject)
+	if m == nil {
+		return t, false
+	}
+	d.readRoutes(show.Only(d.machines, func(other *Machine) bool { return other == m || other.Subject == server.Host.Subject }))
+	if front.Service.Unit == "" { // nothing is known to listen there
+		server = front
+	}
+	u, address := server.Upstream, server.Request.Address
+	if u.Subject == "" && server.Host.Subject != "" { // no route leads to it
+		u = routes.Upstream{Subject: server.Host.Subject, Unit: server.Service.Unit, Host: address.Addr().String(), Port: address.Port()}
+	}
+	r := estate.Find(slices.Concat(m.Routes, m.GoneRoutes), func(r routes.Route) bool { return r.Site == site.Site && r.Proxy == front.Service.Unit })
+	switch {
+	case r == nil && server == front:
+		return d.behind(u)
+	case r == nil:
+		r = &routes.Route{Site: site.Site, Proxy: front.Service.Unit, Action: routes.Forward, Upstreams: []routes.Upstream{u}}
+		r.Port = front.Request.Address.Port()
+	case server == front, u.Subject == "":
+		return d.follow(m, *r, site.Site, nil), true
+	}
+	return d.followTo(u, m, *r, site.Site, nil), true
+}
+
+func (d *Directory) follow(m *Machine, r routes.Route, request routes.Site, via []Hop) Target {
+	var u routes.Upstream
+	if len(r.Upstreams) > 0 {
+		u = d.upstreamOf(m, r)
+	}
+	return d.followTo(u, m, r, request, via)
+}
+
+func (d *Directory) followTo(u routes.Upstream, m *Machine, r routes.Route, request routes.Site, via []Hop) Target {
+	hop := Hop{Proxy: serviceAt(m, r.Proxy, r.Port), Route: r, Upstream: u}
+	t := hop.Proxy
+	if len(r.Upstreams) > 0 {
+		if next, ok := d.behind(hop.Upstream); ok {
+			t, hop.Next = next, next.Machine
+		}
+	}
+	t.Via = append(via, hop)
+	if hop.Next == nil || len(t.Via) == mostHops {
+		return t
+	}
+	request.Port = hop.Upstream.Port
+	known := slices.Concat(hop.Next.Routes, hop.Next.GoneRoutes)
+	inner := routes.Match(show.Only(known, func(r routes.Route) bool { return r.Proxy == hop.Upstream.Unit }), request)
+	if len(inner) == 1 && slices.ContainsFunc(inner[0].Upstreams, func(u routes.Upstream) bool { return u.Subject != "" }) {
+		return d.follow(hop.Next, inner[0], request, t.Via)
+	}
+	return t
+}
+
+// upstreamOf returns the first upstream that leads to a machine, after entering those that it may mean.
+func (d *Directory) upstreamOf(proxy *Machine, r routes.Route) routes.Upstream {
+	i := max(0, slices.IndexFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject != "" }))
+	u := r.Upstreams[i]
+	var owners []*Machine
+	if m := d.Machine(u.Subject); m != nil {
+		d.readRoutes([]*Machine{m})
+	}
+	if u.Address().IsGlobalUnicast() && !u.Internal {
+		owners = d.owners(u.Address())
+		d.readRoutes(owners)
+	}
+	for _, linked := range proxy.Routes {
+		if linked.Site == r.Site && linked.Proxy == r.Proxy && i < len(linked.Upstreams) {
+			u = linked.Upstreams[i]
+		}
+	}
+	if u.Subject == "" && len(owners) == 1 && !owners[0].Has(services.PortsPart) { // known by its MAC address, or from before it stopped
+		u.Subject = owners[0].Subject
+	}
+	if current, former := d.Holders(u.Address()); u.Subject == "" && current == nil && former != nil {
+		d.Enter(former)
+		if len(OnPort(former, tcpPort(u.Port)).Services) > 0 {
+			u.Subject, u.Proven = former.Subject, true
+		}
+	}
+	return u
+}
+
+// behind returns the target of an upstream. One that has only a guest's name has a WebName.
+func (d *Directory) behind(u routes.Upstream) (t Target, ok bool) {
+	m := d.Machine(u.Subject)
+	label := firstLabel(u.Host)
+	if m == nil {
+		if u.Address().IsValid() {
+			return t, false
+		}
+		named, _ := d.machinesCalled(u.Host, label) // an ambiguous name stays unknown
+		if len(named) != 1 {
+			return t, false
+		}
+		d.Enter(named[0].Machine)
+		t = meantFor(named[0].Machine, tcpPort(u.Port))
+		t.WebName = u.Host
+		return t, true
+	}
+	if u.Internal {
+		return serviceAt(m, u.Unit, 0), true
+	}
+	t = meantFor(m, tcpPort(u.Port))
+	if s := Find(m.Known(), u.Unit); s != nil && len(t.Services) == 0 {
+		t.Services = []services.Service{*s}
+	}
+	if slices.Contains(m.Addresses, u.Address()) {
+		t.Address = u.Address()
+	} else if strings.EqualFold(m.Name, label) || strings.EqualFold(m.Name, u.Host) {
+		t.WebName = u.Host
+	}
+	return t, true
+}
+
+func tcpPort(number uint16) userinput.PortRef {
+	return userinput.PortRef{Number: int(number), Protocol: string(procfs.TCP)}
+}
+
+// serviceAt returns a service with a port, unless it is a container that does not publish that port.
+func serviceAt(m *Machine, unit string, port uint16) Target {
+	s := Find(m.Known(), unit)
+	if s == nil { // it had not run for long enough to be remembered
+		name, isUnit := strings.CutSuffix(unit, ".service")
+		s = &services.Service{Name: name, Unit: unit, Kind: show.Either(isUnit, services.Systemd, services.Docker), State: services.Unknown}
+	}
+	t := Target{Machine: m, Services: []services.Service{*s}, Port: tcpPort(port)}
+	if port == 0 || IsContainer(*s) && !slices.ContainsFunc(s.Ports, t.Serves) {
+		t.Port = userinput.PortRef{}
+	}
+	return t
+}

@@ -1,0 +1,270 @@
+package locate
+
+import (
+	"fmt"
+	"net/netip"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// A Target is a machine, or a part of one.
+type Target struct {
+	Machine *Machine
+	// Services is empty for a whole machine, and for a port on which nothing is known to listen.
+	// They come from [Machine.Known], so they may not be running.
+	Services []services.Service
+	// Project is set if Services are those of a Compose project.
+	Project string
+	// Family is set if Services are those whose names start with this word.
+	Family string
+	// Port and Address are set if the target is meant to answer there.
+	Port    userinput.PortRef
+	Address netip.Addr
+	// WebName is the host name that led here by its first label. It may belong to a reverse proxy.
+	WebName string
+	// Via lists the proxies whose routes led here, the outermost first.
+	Via []Hop
+	// Probed is set once one of its sites has been asked.
+	Probed bool
+	// Failing is set if such a probe failed, Unreached if it could not even connect, and Answers if
+	// all succeeded.
+	Failing, Unreached, Answers bool
+}
+
+// IsMachine reports whether the machine as a whole is meant.
+func (t Target) IsMachine() bool { return len(t.Services) == 0 && t.Port.Number == 0 }
+
+// HasDefaultPort reports whether the target has no port, or one that a URL leaves out.
+func (t Target) HasDefaultPort() bool {
+	return t.Port.Number == 0 || t.Port.Number == schemePorts["http"] || t.Port.Number == schemePorts["https"]
+}
+
+// StoresData reports whether the target is a database, a cache or a broker.
+func (t Target) StoresData() bool {
+	isBackend := func(s services.Service) bool { return s.IsBackend(services.Port{Number: uint16(t.Port.Number)}) }
+	return isBackend(services.Service{}) || slices.ContainsFunc(t.Services, isBackend)
+}
+
+// HasInProject reports whether a container is in the Compose project of one of the target's.
+func (t Target) HasInProject(s services.Service) bool {
+	return s.Container != nil && s.Container.Project != "" && slices.ContainsFunc(t.Services, func(own services.Service) bool {
+		return own.Container != nil && own.Container.Project == s.Container.Project
+	})
+}
+
+// Overlaps reports whether two targets have a service in common.
+func (t Target) Overlaps(other Target) bool {
+	return t.Machine == other.Machine && slices.ContainsFunc(t.Services, func(s services.Service) bool { return Find(other.Services, s.Unit) != nil })
+}
+
+// String names the target for people.
+func (t Target) String() string {
+	switch {
+	case t.IsMachine():
+		return t.Machine.Who
+	case t.Project != "":
+		return "Compose project " + show.ID(t.Project) + " in " + t.Machine.Who
+	case t.Family != "":
+		return show.ID(t.Family) + "-*" + show.Either(t.Machine.Kind == services.Node, " on ", " in ") + t.Machine.Who
+	case len(t.Services) != 1:
+		return fmt.Sprintf("port %d of %s", t.Port.Number, t.Machine.Who)
+	}
+	return Label(t.Services[0]) + show.Either(t.Machine.Kind == services.Node, " on ", " in ") + t.Machine.Who
+}
+
+// Label names a service in a sentence.
+func Label(s services.Service) string {
+	if s.Kind == services.BarePort {
+		return s.Name
+	}
+	return show.If(IsContainer(s), "container ") + show.ID(s.Name)
+}
+
+// IsContainer also holds for a remembered container, which has no details.
+func IsContainer(s services.Service) bool {
+	return s.Kind == services.Docker || s.Kind == services.Podman
+}
+
+// Selector returns a text that [Directory.Identify] resolves to this target alone.
+func (t Target) Selector() string {
+	m := t.Machine
+	host := m.Name
+	if m.Guest != nil {
+		host = strconv.Itoa(m.VMID)
+	}
+	host = show.Join("/", m.Cluster, host)
+	switch {
+	case t.IsMachine():
+		return show.Either(m.Guest != nil, host, m.Subject)
+	case t.Project != "":
+		return "stack/" + host + "/" + t.Project
+	case t.Family != "":
+		return host + "/" + t.Family
+	case t.Port.Number != 0:
+		return fmt.Sprintf("%s:%d", host, t.Port.Number) + show.If(t.Port.Protocol != "", "/"+t.Port.Protocol)
+	}
+	s := t.Services[0]
+	namesakes := show.Only(m.Known(), func(other services.Service) bool { return isNamed(other, s.Name) })
+	// NODE/NAME can also mean a guest.
+	return host + "/" + show.Either(len(namesakes) > 1 || m.Kind == services.Node, s.Unit, s.Name)
+}
+
+// Serves reports whether a port is the one that was asked for. Any is, if none was.
+func (t Target) Serves(p services.Port) bool {
+	return t.Port.Number == 0 || int(p.Number) == t.Port.Number && (t.Port.Protocol == "" || t.Port.Protocol == string(p.Protocol))
+}
+
+// OnPort returns the services that listen on a port of the machine, or else those that used to. It
+// includes the containers for which another publishes the port.
+func OnPort(m *Machine, port userinput.PortRef) Target {
+	t := Target{Machine: m, Port: port}
+	for _, list := range [][]services.Service{m.Services, m.Remembered.Services} {
+		t.Services = show.Only(list, func(s services.Service) bool { return slices.ContainsFunc(s.Ports, t.Serves) })
+		if len(t.Services) > 0 {
+			break
+		}
+	}
+	for _, publisher := range t.Services {
+		for _, p := range show.Only(publisher.Ports, t.Serves) {
+			behind := show.Only(m.Behind(publisher, p), func(s services.Service) bool { return Find(t.Services, s.Unit) == nil })
+			t.Services = append(t.Services, behind...)
+		}
+	}
+	return t
+}
+
+// meantFor is [OnPort], or else the containers that would publish the port if they ran.
+func meantFor(m *Machine, port userinput.PortRef) Target {
+	t := OnPort(m, port)
+	if len(t.Services) > 0 {
+		return t
+	}
+	wouldPublish := func(p estate.ContainerPort) bool {
+		inRange := p.HostPort <= port.Number && port.Number <= max(p.HostPort, p.HostPortEnd)
+		return p.Configured && inRange && (port.Protocol == "" || port.Protocol == p.Protocol)
+	}
+	all := show.Only(m.Services, func(s services.Service) bool {
+		return s.Container != nil && slices.ContainsFunc(s.Container.Ports, wouldPublish)
+	})
+	failing := show.Only(all, func(s services.Service) bool { return s.State != services.Stopped })
+	t.Services = show.Either(len(failing) > 0, failing, all)
+	return t
+}
+
+var separators = strings.NewReplacer("-", "", "_", "", " ", "")
+
+// alike ignores case and separators: homeassistant is home-assistant.
+func alike(a, b string) bool {
+	return a != "" && strings.EqualFold(separators.Replace(a), separators.Replace(b))
+}
+
+func isNamed(s services.Service, name string) bool {
+	template, _, _ := strings.Cut(s.Name, "@")
+	return alike(s.Name, name) || alike(s.Unit, name) || alike(template, name) || s.Container != nil && alike(s.Container.Service, name)
+}
+
+// runsProgram is the weaker match: postgres for postgresql.service, and pihole for pihole-FTL.
+func runsProgram(s services.Service, name string) bool {
+	firstWord, _, _ := strings.Cut(s.Name, "-")
+	return !IsContainer(s) && alike(firstWord, name) || slices.ContainsFunc(s.Programs, func(program string) bool { return alike(program, name) })
+}
+
+// projectsNamed returns the machine's Compose project of that name, if it has one.
+func projectsNamed(m *Machine, name string) []Target {
+	members := show.Only(m.Services, func(s services.Service) bool {
+		return s.Container != nil && strings.EqualFold(s.Container.Project, name)
+	})
+	if name == "" || len(members) == 0 {
+		return nil
+	}
+	return []Target{{Machine: m, Services: members, Project: members[0].Container.Project}}
+}
+
+// servicesMatching leaves out idle units if another matches: postgresql.service only starts
+// postgresql@17-main.service.
+func servicesMatching(m *Machine, matches func(services.Service) bool) []Target {
+	found := show.Only(m.Known(), matches)
+	active := show.Only(found, func(s services.Service) bool {
+		return Find(m.Idle, s.Unit) == nil || Find(m.Remembered.Services, s.Unit) != nil
+	})
+	return show.Each(show.Either(len(active) > 0, active, found), func(s services.Service) Target {
+		return Target{Machine: m, Services: []services.Service{s}}
+	})
+}
+
+// named returns the projects and services with a name. A project stands for its own containers.
+func named(machines []*Machine, name string) (found []Target) {
+	for _, m := range machines {
+		projects := projectsNamed(m, name)
+		found = append(found, projects...)
+		found = append(found, servicesMatching(m, func(s services.Service) bool {
+			return isNamed(s, name) && (projects == nil || Find(projects[0].Services, s.Unit) == nil)
+		})...)
+	}
+	return found
+}
+
+// InFamily reports whether a name starts with a word, as paperless-consumer does with paperless.
+func InFamily(name, word string) bool {
+	rest, found := strings.CutPrefix(strings.ToLower(name), strings.ToLower(word))
+	return word != "" && found && strings.IndexAny(rest, "-_") == 0
+}
+
+// asFamily replaces the matches in a machine with one target, if they are parts of one application.
+func asFamily(m *Machine, word string, matches []Target) []Target {
+	members := show.Only(m.Known(), func(s services.Service) bool { return !s.Plumbing && InFamily(s.Name, word) })
+	hasStranger := slices.ContainsFunc(matches, func(t Target) bool { return Find(members, t.Services[0].Unit) == nil })
+	if len(matches) == 0 || len(members) < 2 || hasStranger {
+		return matches
+	}
+	return []Target{{Machine: m, Services: members, Family: strings.ToLower(word)}}
+}
+
+// loosely returns what is named so, or else runs a program of that name.
+func loosely(machines []*Machine, name string) (found []Target) {
+	if found = named(machines, name); len(found) > 0 {
+		return found
+	}
+	for _, m := range machines {
+		found = append(found, asFamily(m, name, servicesMatching(m, func(s services.Service) bool { return runsProgram(s, name) }))...)
+	}
+	return found
+}
+
+// resembling returns the services that have a text in their name or in that of their image.
+func resembling(machines []*Machine, text string) (found []Target) {
+	const shortest = 3
+	if len(text) < shortest || ask.Digits(text) {
+		return nil
+	}
+	has := func(name string) bool { return strings.Contains(strings.ToLower(name), strings.ToLower(text)) }
+	for _, m := range machines {
+		found = append(found, asFamily(m, text, servicesMatching(m, func(s services.Service) bool {
+			return !s.Plumbing && (has(s.Name) || s.Container != nil && has(imageName(s.Container.Image)))
+		}))...)
+	}
+	return found
+}
+
+// imageName leaves out the registry, owner, tag and digest.
+func imageName(image string) string {
+	image, _, _ = strings.Cut(image, "@")
+	name, _, _ := strings.Cut(path.Base(image), ":")
+	return name
+}
+
+// withUnit returns the service whose manager knows it by exactly that name.
+func withUnit(m *Machine, unit string) []Target {
+	if s := estate.Find(m.Known(), func(s services.Service) bool { return s.Unit == unit }); s != nil {
+		return []Target{{Machine: m, Services: []services.Service{*s}}}
+	}
+	return nil
+}

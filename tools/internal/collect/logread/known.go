@@ -1,0 +1,46 @@
+package logread
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+
+	"pvelens/allowlist"
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+var phrasePatterns = sync.OnceValue(func() []*regexp.Regexp {
+	return show.Each(allowlist.LogPhrases(), func(p allowlist.LogPhrase) *regexp.Regexp { return regexp.MustCompile(p.Pattern) })
+})
+
+// KnownErrors is [ask.Session.JournalErrors] from the one read of a guest's journal that [Read]
+// makes too. ok is false if that is not allowed, fails, or does not reach back to since.
+func KnownErrors(s *ask.Session, e *ask.Entry, guest *ask.Place, since, until time.Time) (found []parse.LoggedError, ok bool) {
+	r := &reader{Request: Request{Machine: &locate.Machine{Guest: guest}, Entry: e}, s: s.Isolated(), logs: map[string]logtext.Log{}}
+	r.readJournal("")
+	log := r.logs[journalKey]
+	if !r.answered || len(r.gaps) > 0 || isCutAfter(log, since) {
+		return nil, false
+	}
+	phrases := allowlist.LogPhrases()
+	for _, entry := range log.Entries(logtext.Filter{Since: since, Until: until}) {
+		matches := func(p *regexp.Regexp) bool { return p.MatchString(entry.Text.String()) }
+		if row := slices.IndexFunc(phrasePatterns(), matches); row >= 0 {
+			found = append(found, parse.LoggedError{Source: cmp.Or(entry.Source.Unit, entry.Source.Name), Time: entry.Time.Unix(), Class: phrases[row].Class})
+		}
+	}
+	return found, true
+}
+
+// isCutAfter reports whether a limit may have kept messages after a time from being read.
+func isCutAfter(log logtext.Log, t time.Time) bool {
+	return slices.ContainsFunc(log.Gaps, func(g logtext.Gap) bool {
+		return (g.Kind == logtext.LimitReached || g.Kind == logtext.OutputCut) && (g.Before.IsZero() || g.Before.After(t))
+	})
+}

@@ -1,0 +1,88 @@
+package recent
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// Read returns what changed on a running host within [Window]. It sends two commands, which
+// start Perl only for a VM. What it cannot read is a gap of the result, not of the session.
+func Read(s *ask.Session, inv *ask.Inventory, host services.Host) History {
+	if host.State != services.Running {
+		return History{gaps: []string{"changes inside " + host.Who + " can be seen only while it runs"}}
+	}
+	h := History{host: host, now: s.Judged}
+	var files, log []byte
+	search, filesErr := searcher(s, inv, host)
+	logErr := filesErr
+	if filesErr == nil {
+		ask.Together(
+			func() { files, filesErr = search("changed", "files") },
+			func() { log, logErr = search("package", "log") },
+		)
+	}
+	if filesErr == nil {
+		h.listing, filesErr = parseListing(files, host.Kind == services.LXC)
+	}
+	if logErr == nil {
+		h.packages, _, logErr = parse.PackageChanges(log)
+	}
+	h.gaps = gaps(filesErr, logErr)
+	return h
+}
+
+func gaps(filesErr, logErr error) (clauses []string) {
+	reason := func(err error) string { return show.Clean(ask.AsError(err).Message) }
+	if filesErr != nil && logErr != nil && ask.CauseOf(filesErr) == ask.CauseOf(logErr) {
+		return []string{"changed files and packages were not read: " + reason(filesErr)}
+	}
+	if filesErr != nil {
+		clauses = append(clauses, "changed files were not read: "+reason(filesErr))
+	}
+	if logErr != nil {
+		clauses = append(clauses, "changed packages were not read: "+reason(logErr))
+	}
+	return clauses
+}
+
+// A search runs the host's variant of changed-files or package-log.
+type search func(noun, verb string) ([]byte, error)
+
+func searcher(s *ask.Session, inv *ask.Inventory, host services.Host) (search, error) {
+	for _, e := range s.Dockers {
+		if place := ask.NewDockerHost(e); place.Place.Subject("") == host.Subject {
+			if _, err := s.Runtimes(place); err != nil { // shows its automounts
+				return nil, err
+			}
+			return func(noun, verb string) ([]byte, error) { return ask.Hear(s, e, "host-"+noun+"-"+verb, raw) }, nil
+		}
+	}
+	for _, c := range cmp.Or(inv, &ask.Inventory{}).Clusters {
+		if inv.Label(c) != host.Cluster || !slices.Contains(c.Nodes(), host.Node) {
+			continue
+		}
+		e, err := c.At(host.Node)
+		if err != nil {
+			return nil, err
+		}
+		if host.Kind == services.Node {
+			return func(noun, _ string) ([]byte, error) {
+				return ask.Hear(s, e, show.Either(noun == "package", "package-log", "host-changed-files"), raw)
+			}, nil
+		}
+		for _, p := range inv.Places(c) {
+			if p.VMID == host.VMID {
+				_, err := s.ConfigOf(p)
+				return func(noun, verb string) ([]byte, error) { return s.SearchGuest(e, p, noun, verb) }, err
+			}
+		}
+	}
+	return nil, ask.Errorf(show.NotFound, "%s was not found", host.Who)
+}
+
+func raw(out []byte) ([]byte, []parse.Note, error) { return out, nil, nil }

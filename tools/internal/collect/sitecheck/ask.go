@@ -1,0 +1,240 @@
+package sitecheck
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/history"
+	"pvelens/tools/internal/collect/overtime"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/decode/probe"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/show"
+)
+
+const (
+	// probeTimeout is the shortest that a profile can have.
+	probeTimeout = 4 * time.Second
+	// A reload is over within confirmAfter.
+	confirmAfter = time.Second
+)
+
+const otherDevice = "another device answered at its address, which is left alone for an hour"
+
+// An Occasion is the reason for asking.
+type Occasion int
+
+const (
+	// Scan asks every site.
+	Scan Occasion = iota
+	// Diagnosis asks a few, and repeats a request that has begun to be refused.
+	Diagnosis
+)
+
+// Ask probes some of the plan's sites. If no probe connects, they stay unknown, and cutOff says
+// whether one used to. It notes in s if their state cannot be stored, and then sends no HTTP request.
+func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cutOff bool) {
+	if len(chosen) == 0 && (occasion != Scan || len(p.known.Watchlist) == 0) {
+		return false
+	}
+	p.Restrain(chosen)
+	r := round{Plan: p, memory: newMemory(), occasion: occasion}
+	if s.Source != "" {
+		r.memory = p.known
+		return r.run(chosen)
+	}
+	err := errors.New("the profile has no history directory")
+	dir := s.History
+	if s.History != "" {
+		var unlock func()
+		longestRound := overtime.Round(s.Profile)
+		if unlock, err = history.Folder(memoryDir(dir)).Lock(time.Now().Add(longestRound)); err == nil {
+			defer unlock()
+		}
+		if err = cmp.Or(err, r.load(dir)); err == nil {
+			r.recoverFromLoss(s)
+			err = r.save(dir) // shows that refusals can be counted
+		}
+	}
+	r.unsaved = err != nil
+	if cutOff = r.run(chosen); err == nil {
+		err = r.saveWithSpare(dir)
+	}
+	if p.s.Ctx.Err() != nil {
+		s.Miss("", ask.Errorf(show.Timeout, "the deadline passed before all sites were checked").WithHint("raise deadline in the profile"))
+	}
+	if err != nil {
+		s.Note("", ask.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
+	}
+	return cutOff
+}
+
+// A round is one call of [Plan.Ask].
+type round struct {
+	*Plan
+	*memory
+	occasion Occasion
+	unsaved  bool
+}
+
+func (r round) run(chosen []*uptime.Site) (cutOff bool) {
+	r.expire(r.s.Now())
+	r.markWatched(r.memory)
+	var endpoints []*uptime.Endpoint
+	for _, site := range chosen {
+		endpoints = append(endpoints, site.Endpoints()...)
+	}
+	named := show.Only(chosen, func(site *uptime.Site) bool { return site.Front.Request.Name != "" && site.Front.Skip == "" })
+	var lookups []probe.Lookup
+	ask.Together(
+		func() { r.send(endpoints) },
+		func() {
+			lookups = ask.Each(named, func(site *uptime.Site) probe.Lookup {
+				lookUp := func() probe.Lookup { return r.s.LookUp(site.Host) }
+				return r.Names[site.URL()].confirmed(lookUp, site.Front.Host.Addresses, r.pause())
+			})
+		},
+	)
+	if r.reachesNothing(endpoints) {
+		for _, e := range endpoints {
+			cutOff = cutOff || e.Past.Worked()
+			e.Result, e.Skip = probe.Result{}, cmp.Or(e.Skip, "this computer reaches none of the sites")
+		}
+		return cutOff
+	}
+	r.rememberOrigin(endpoints)
+	for _, e := range endpoints {
+		if e.WasAsked() {
+			e.Past = e.Past.With(e.Request, e.Result, r.s.Now())
+			r.Endpoints[e.Key()] = e.Past
+		}
+	}
+	for i, site := range named {
+		r.Names[site.URL()], site.NameFault = r.Names[site.URL()].with(lookups[i], site.Front.Host.Addresses, r.s.Now())
+		site.Lookup = leadOf(lookups[i], site.Front.Host.Addresses)
+	}
+	for _, site := range chosen {
+		name := r.Names[site.URL()]
+		site.NameInDoubt, site.NameWasDirect = name.Fault != "", name.Direct
+		r.judgeAbsence(site)
+	}
+	r.noteStarts(chosen)
+	if r.occasion == Scan {
+		r.updateWatchlist(chosen)
+	}
+	return false
+}
+
+// pause is the time before a failure is confirmed. Simulated sites need none.
+func (r round) pause() time.Duration { return show.Either(r.s.Probes == "", confirmAfter, 0) }
+
+// send asks each endpoint that may be asked, and endpoints that are alike only once.
+func (r round) send(endpoints []*uptime.Endpoint) {
+	asked := map[string]*uptime.Endpoint{}
+	byAddress := map[netip.Addr][]*uptime.Endpoint{}
+	for _, e := range endpoints {
+		r.recall(e)
+		if address := e.Request.Address.Addr(); e.Skip == "" && asked[e.Key()] == nil {
+			asked[e.Key()], byAddress[address] = e, append(byAddress[address], e)
+		}
+	}
+	addresses := slices.Collect(maps.Keys(byAddress))
+	refusals := ask.Each(addresses, func(address netip.Addr) int {
+		p := pacer{
+			budget: newBudget(r.s.Ctx, len(r.Refusals[address])), pause: r.pause(),
+			send: func(ctx context.Context, request probe.Request) probe.Result { return r.s.Probe(ctx, r.inv, request) },
+		}
+		p.run(byAddress[address])
+		return p.refusals
+	})
+	for i, address := range addresses {
+		for len(r.Refusals[address]) < refusals[i] {
+			r.Refusals[address] = append(r.Refusals[address], r.s.Now())
+		}
+	}
+	for _, e := range show.Only(endpoints, func(e *uptime.Endpoint) bool { return e.Skip == "" }) {
+		twin := asked[e.Key()]
+		e.Request, e.Result, e.Limit, e.Postponed, e.Past = twin.Request, twin.Result, twin.Limit, twin.Postponed, twin.Past
+		if twin.Past.Unconfirmed {
+			r.Endpoints[e.Key()] = twin.Past
+		}
+		if e.Result.OtherDevice {
+			e.Skip, r.OtherDevices[e.Request.Address.Addr()] = otherDevice, r.s.Now()
+		} else if e.Result.Outcome == probe.NotSent {
+			e.Skip, e.Postponed = show.CleanError(cmp.Or(e.Result.Err, errors.New("a failure could not be confirmed")).Error()), true
+		}
+	}
+}
+
+// recall gives an endpoint its record, and the limits that follow from it.
+func (r round) recall(e *uptime.Endpoint) {
+	e.Past = r.Endpoints[e.Key()]
+	isDue := r.s.Now().Sub(e.Past.AskedAt).Abs() >= waitAfter(e.Past) || r.occasion == Diagnosis && e.Past.LastFailed()
+	switch {
+	case e.Closed && !e.Past.Worked():
+		e.Skip = cmp.Or(e.Skip, whyClosed(e))
+	case !r.OtherDevices[e.Request.Address.Addr()].IsZero():
+		e.Skip = cmp.Or(e.Skip, otherDevice)
+	case e.Skip == "" && r.isFiltered(e):
+		e.Skip = "the Proxmox firewall limits who may connect, so it is tried once a day"
+	case e.Limit != "":
+	case r.unsaved:
+		e.Limit, e.Postponed = "refusals cannot be counted, so no request is sent", true
+	case e.Past.IsThrottled() && !isDue:
+		e.Limit, e.Postponed = "it has asked for fewer requests, so the next one waits", true
+	case uptime.IsRefusal(e.Past.Status) && !isDue:
+		e.Limit = "it refuses anonymous requests, so it gets one a day"
+	}
+}
+
+// waitAfter is how long an endpoint that has refused a request gets no other.
+func waitAfter(r uptime.Record) time.Duration {
+	if r.IsThrottled() {
+		return cmp.Or(time.Duration(r.RetryAfterS)*time.Second, refusalWindow)
+	}
+	return retryAfter
+}
+
+// isFiltered reports whether an upstream was tried recently, has never answered, and admits only
+// some clients. Another probe would only wait for its timeout.
+func (r round) isFiltered(e *uptime.Endpoint) bool {
+	if e.Upstream.Host == "" || e.Past.Worked() || !e.Past.AskedAt.IsZero() || r.s.Now().Sub(e.Past.SeenAt).Abs() >= retryAfter {
+		return false
+	}
+	_, port := listenerOn(e.Host, e.Service.Unit, e.Request.Address.Port())
+	return port.Number != 0 && survey.ReachAt(r.s, r.inv, *e.Host, port, e.Request.Address.Addr()).Reach == services.Restricted
+}
+
+// reachesNothing reports whether open ports on several machines were tried, and no probe connected.
+func (r round) reachesNothing(endpoints []*uptime.Endpoint) bool {
+	connects := func(e *uptime.Endpoint) bool {
+		return !slices.Contains([]probe.Outcome{probe.NotSent, probe.Unreachable, probe.Refused}, e.Result.Outcome)
+	}
+	if slices.ContainsFunc(endpoints, connects) || !slices.ContainsFunc(endpoints, (*uptime.Endpoint).IsShielded) {
+		return false
+	}
+	if r.occasion == Diagnosis {
+		endpoints = slices.Concat(endpoints, r.witness())
+	}
+	shielded := show.Only(endpoints, (*uptime.Endpoint).IsShielded)
+	return !slices.ContainsFunc(endpoints, connects) && slices.ContainsFunc(shielded, func(e *uptime.Endpoint) bool { return e.Host != shielded[0].Host })
+}
+
+// witness connects to the web interface of a node, which a diagnosis would not otherwise ask.
+func (r round) witness() []*uptime.Endpoint {
+	for _, site := range r.Sites {
+		if e := site.Front; e.Host.Kind == services.Node && e.Skip == "" && e.Result.Outcome == probe.NotSent {
+			e.Request.HandshakeOnly = true
+			e.Result = r.s.Probe(r.s.Ctx, r.inv, e.Request)
+			return []*uptime.Endpoint{e}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,154 @@
+package sitecheck
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"maps"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/model/uptime"
+)
+
+const (
+	memoryFile = "probes.json"
+	// spareFile is a copy outside the directory of memoryFile, so that one accident does not lose both.
+	spareFile     = "probes-spare.json"
+	memoryVersion = 1
+	largestMemory = 64 << 20
+	forgetAfter   = 30 * 24 * time.Hour
+)
+
+// A memory is what all processes of a profile know about its sites.
+type memory struct {
+	Version   int                        `json:"version"`
+	Endpoints map[string]uptime.Record   `json:"endpoints"`
+	Names     map[string]nameRecord      `json:"names"`
+	Refusals  map[netip.Addr][]time.Time `json:"refusals"`
+	// OtherDevices says when an address last led to another device than its guest.
+	OtherDevices map[netip.Addr]time.Time `json:"other_devices,omitempty"`
+	Origin       origin                   `json:"origin,omitzero"`
+	// Watchlist and RetiredAt are keyed by URL. RetiredAt tells the next scans to close a site's alerts.
+	Watchlist map[string]knownSite `json:"sites,omitempty"`
+	RetiredAt map[string]time.Time `json:"retired_at,omitempty"`
+
+	loss loss
+}
+
+// A loss says what had happened to the stored memory.
+type loss int
+
+const (
+	nothingLost loss = iota
+	restoredFromSpare
+	allLost
+)
+
+var errDamaged = errors.New("it is damaged")
+
+func memoryDir(historyDir string) string { return filepath.Join(historyDir, "probes") }
+
+// storedMemory is not ok if probing is off, or its state cannot be read.
+func storedMemory(s *ask.Session) (m *memory, ok bool) {
+	m = newMemory()
+	return m, s.Probing() && s.History != "" && m.load(s.History) == nil
+}
+
+func newMemory() *memory {
+	return &memory{
+		Version: memoryVersion, Endpoints: map[string]uptime.Record{}, Names: map[string]nameRecord{},
+		Refusals: map[netip.Addr][]time.Time{}, OtherDevices: map[netip.Addr]time.Time{},
+		Watchlist: map[string]knownSite{}, RetiredAt: map[string]time.Time{},
+	}
+}
+
+// load uses the spare if the file is missing or damaged, and leaves the memory empty if both are.
+func (m *memory) load(historyDir string) error {
+	err := m.read(filepath.Join(memoryDir(historyDir), memoryFile))
+	if !errors.Is(err, errDamaged) && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	switch spareErr := m.read(filepath.Join(historyDir, spareFile)); {
+	case spareErr == nil:
+		m.loss = restoredFromSpare
+	case errors.Is(err, errDamaged), errors.Is(spareErr, errDamaged):
+		m.loss = allLost
+	case !errors.Is(spareErr, fs.ErrNotExist):
+		return spareErr
+	}
+	return nil
+}
+
+func (m *memory) read(path string) error {
+	f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	var stored memory
+	err = json.NewDecoder(io.LimitReader(f, largestMemory)).Decode(&stored)
+	switch {
+	case stored.Version > memoryVersion:
+		return errors.New(path + " was written by a newer version of pvelens")
+	case err != nil, stored.Version < 1, stored.Endpoints == nil:
+		return errDamaged
+	}
+	maps.Copy(m.Endpoints, stored.Endpoints)
+	maps.Copy(m.Names, stored.Names)
+	maps.Copy(m.Refusals, stored.Refusals)
+	maps.Copy(m.OtherDevices, stored.OtherDevices)
+	maps.Copy(m.Watchlist, stored.Watchlist)
+	maps.Copy(m.RetiredAt, stored.RetiredAt)
+	m.Origin = stored.Origin
+	return nil
+}
+
+// expire never forgets anything about a watched site.
+func (m *memory) expire(now time.Time) {
+	inUse := map[string]bool{}
+	for _, site := range m.Watchlist {
+		for _, key := range site.Endpoints {
+			inUse[key] = inUse[key] || site.Watched
+		}
+	}
+	maps.DeleteFunc(m.Endpoints, func(key string, r uptime.Record) bool { return !inUse[key] && now.Sub(r.SeenAt) > forgetAfter })
+	maps.DeleteFunc(m.Names, func(url string, r nameRecord) bool {
+		return !m.Watchlist[url].Watched && now.Sub(r.ResolvedAt) > forgetAfter
+	})
+	maps.DeleteFunc(m.RetiredAt, func(_ string, at time.Time) bool { return now.Sub(at).Abs() > forgetAfter })
+	maps.DeleteFunc(m.OtherDevices, func(_ netip.Addr, at time.Time) bool { return now.Sub(at).Abs() > time.Hour })
+	for address, times := range m.Refusals {
+		m.Refusals[address] = slices.DeleteFunc(times, func(at time.Time) bool { return now.Sub(at).Abs() > refusalWindow })
+	}
+	maps.DeleteFunc(m.Refusals, func(_ netip.Addr, times []time.Time) bool { return len(times) == 0 })
+}
+
+// save needs the lock.
+func (m *memory) save(historyDir string) error {
+	return m.write(historyDir, filepath.Join(memoryDir(historyDir), memoryFile))
+}
+
+// saveWithSpare needs the lock.
+func (m *memory) saveWithSpare(historyDir string) error {
+	return errors.Join(m.save(historyDir), m.write(historyDir, filepath.Join(historyDir, spareFile)))
+}
+
+func (m *memory) write(historyDir, path string) error {
+	temporary := filepath.Join(memoryDir(historyDir), "next")
+	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(json.NewEncoder(f).Encode(m), f.Sync(), f.Close()); err != nil {
+		_ = os.Remove(temporary)
+		return err
+	}
+	return os.Rename(temporary, path)
+}

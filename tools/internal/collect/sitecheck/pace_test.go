@@ -1,0 +1,101 @@
+package sitecheck
+
+import (
+	"context"
+	"maps"
+	"net/http"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pvelens/tools/internal/decode/probe"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/show"
+)
+
+// A pacedRun is what one proxy with 200 sites saw, on a simulated clock.
+type pacedRun struct {
+	sites                    []*uptime.Endpoint
+	took                     time.Duration
+	open, mostOpen, refusals int
+}
+
+func paced(t *testing.T, past uptime.Record, answer func(site int) probe.Result) (run pacedRun) {
+	synctest.Test(t, func(t *testing.T) {
+		for i := range 200 {
+			run.sites = append(run.sites, &uptime.Endpoint{Host: &services.Host{}, Request: probe.Request{Name: strconv.Itoa(i)}, Forwards: true, Past: past})
+		}
+		p := pacer{budget: newBudget(t.Context(), 0), pause: confirmAfter}
+		p.send = func(ctx context.Context, r probe.Request) probe.Result {
+			if r.HandshakeOnly {
+				return probe.Result{Outcome: probe.Connected}
+			}
+			p.update(func() { run.open, run.mostOpen = run.open+1, max(run.mostOpen, run.open+1) })
+			defer p.update(func() { run.open-- })
+			site, _ := strconv.Atoi(r.Name)
+			select {
+			case <-time.After(answer(site).Elapsed):
+				return answer(site)
+			case <-ctx.Done():
+				return probe.Result{}
+			}
+		}
+		begun := time.Now()
+		p.run(run.sites)
+		run.took, run.refusals = time.Since(begun), p.refusals
+	})
+	return run
+}
+
+var served = probe.Result{Outcome: probe.Answered, Status: http.StatusOK, Elapsed: 5 * time.Millisecond}
+
+var pasts = map[string]uptime.Record{
+	"new":     {},
+	"working": uptime.Record{}.With(probe.Request{}, served, time.Unix(1, 0)),
+}
+
+func TestHangingSitesCostAtMostTwoTimeouts(t *testing.T) {
+	for name, want := range map[string]map[probe.Outcome]int{
+		"new":     {probe.Answered: 180, probe.TimedOut: 3, probe.Connected: 17},
+		"working": {probe.Answered: 180, probe.TimedOut: 20},
+	} {
+		run := paced(t, pasts[name], func(site int) probe.Result {
+			return show.Either(site < 20, probe.Result{Outcome: probe.TimedOut, Elapsed: probeTimeout}, served)
+		})
+		outcomes := map[probe.Outcome]int{}
+		for _, e := range run.sites {
+			outcomes[e.Result.Outcome]++
+		}
+		working := len(show.Only(run.sites, (*uptime.Endpoint).Works))
+		if run.took > 2*probeTimeout || !maps.Equal(outcomes, want) || working != 180 || name == "new" && run.mostOpen > mostRefusals {
+			t.Errorf("%s: took %s for %v, of which %d work, with %d at once", name, run.took, outcomes, working, run.mostOpen)
+		}
+	}
+}
+
+func TestARefusalThatCannotBeRepeatedCountsInTheNextRun(t *testing.T) {
+	past := pasts["working"]
+	for _, want := range []bool{false, true} {
+		first := paced(t, past, func(int) probe.Result { return probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden} }).sites[0]
+		if past = first.Past; first.Fails() != want {
+			t.Errorf("got %+v, want a failure: %v", first.Result, want)
+		}
+	}
+}
+
+func TestConcurrentRequestsShareTheRefusalBudget(t *testing.T) {
+	for name, past := range pasts {
+		for _, delay := range []time.Duration{150 * time.Millisecond, 600 * time.Millisecond, 3 * time.Second} {
+			for _, refusing := range []int{20, 200} {
+				run := paced(t, past, func(site int) probe.Result {
+					return show.Either(site < refusing, probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden, Elapsed: delay}, served)
+				})
+				if run.refusals != 3 || refusing == 200 && delay < time.Second && run.mostOpen > 3 {
+					t.Errorf("%d %s sites that take %s: %d refusals, %d at once", refusing, name, delay, run.refusals, run.mostOpen)
+				}
+			}
+		}
+	}
+}

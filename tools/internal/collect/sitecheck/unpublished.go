@@ -1,0 +1,37 @@
+package sitecheck
+
+import (
+	"net/netip"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+)
+
+// The ports inside a container are not read, so one that its machine lacks may be open all the same.
+
+// ownAddressOf returns the address at which visitors reach the container of an endpoint without passing
+// a port of its machine, as on a macvlan network. It is zero if there is none.
+func ownAddressOf(e *uptime.Endpoint) netip.Addr {
+	owner := estate.ValueOr(estate.Find(e.Host.Services, e.Service.UsesNetworkOf), e.Service)
+	holder, _ := listenerOn(e.Host, owner.Unit, e.Request.Address.Port())
+	if e.Service.State != services.Running || holder.Unit == owner.Unit {
+		return netip.Addr{}
+	}
+	return e.Host.OwnAddress(owner)
+}
+
+// leaveAtOwnAddress makes an endpoint unknown. No node vouches for the address of a container.
+func leaveAtOwnAddress(e *uptime.Endpoint) {
+	address := ownAddressOf(e)
+	e.Request.Address, e.Closed = netip.AddrPortFrom(address, e.Request.Address.Port()), false
+	e.Skip = "its container has the address " + address.String() + " to itself, which cannot be verified"
+}
+
+// whyClosed says why the machine of an endpoint lacks its port.
+func whyClosed(e *uptime.Endpoint) string {
+	if c := e.Service.Container; c != nil && !c.HostNetwork && e.Service.State == services.Running {
+		return "its container does not publish that port"
+	}
+	return "nothing listens on its port"
+}

@@ -1,0 +1,164 @@
+// Package survey collects the services of nodes, guests and Docker hosts.
+//
+// Every function records in the session what it could not read, and says so in the host's Unread.
+// Commands are sent once per session, so a scan and a tool can both ask.
+package survey
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+)
+
+// All returns each node followed by its guests, then the Docker hosts. inv may be nil.
+// runtimes are the answers of the container runtimes; see [Runtimes].
+func All(s *ask.Session, inv *ask.Inventory, runtimes []estate.RuntimeAnswer) []services.Host {
+	bySubject := map[string][]estate.RuntimeAnswer{}
+	for _, r := range runtimes {
+		bySubject[r.Place.Subject("")] = append(bySubject[r.Place.Subject("")], r)
+	}
+	var jobs []func() services.Host
+	if inv == nil {
+		inv = &ask.Inventory{}
+	}
+	for _, c := range inv.Clusters {
+		guests := map[string][]*ask.Place{}
+		for _, p := range inv.Places(c) {
+			if !p.Template {
+				guests[p.Node] = append(guests[p.Node], p)
+			}
+		}
+		for _, node := range c.Nodes() {
+			jobs = append(jobs, func() services.Host { return Node(s, inv, ask.Site{Cluster: c, Node: node}) })
+			for _, p := range guests[node] {
+				jobs = append(jobs, func() services.Host { return Guest(s, p, bySubject[p.Subject()]) })
+			}
+		}
+	}
+	for _, e := range s.Dockers {
+		jobs = append(jobs, func() services.Host { return DockerHost(s, e, bySubject[dockerHostSubject(e)]) })
+	}
+	return ask.Each(jobs, func(job func() services.Host) services.Host { return job() })
+}
+
+// Runtimes queries the container runtimes as a scan does. The session must have Whole set, so that
+// a VM is searched only once.
+func Runtimes(s *ask.Session, inv *ask.Inventory) []estate.RuntimeAnswer {
+	return ask.Answers(s.AskDocker(s.ScannedDockerPlaces(inv)))
+}
+
+// Node returns the services of a node itself.
+func Node(s *ask.Session, inv *ask.Inventory, site ask.Site) services.Host {
+	c := collector{s: s, host: nodeHost(inv, site)}
+	if e, err := site.Cluster.At(site.Node); err != nil {
+		c.unreachable(err)
+	} else {
+		c.withMounts(func() { c.readFromNode(e, ask.NodeNamespace) }, func() ([]services.Mount, error) { return nodeMounts(s, e) })
+	}
+	return c.finish(nil)
+}
+
+// Guest returns the services of a guest. runtimes are the answers of that guest.
+func Guest(s *ask.Session, p *ask.Place, runtimes []estate.RuntimeAnswer) services.Host {
+	c := collector{s: s, host: guestHost(p)}
+	e, err := p.In.At(p.Node)
+	switch {
+	case c.host.State == services.Stopped:
+	case err != nil:
+		c.unreachable(err)
+	case c.host.State != services.Running:
+	case c.host.Kind == services.LXC:
+		c.withMounts(func() { c.readFromNode(e, p.VMID) }, func() ([]services.Mount, error) { return containerMounts(s, e, p) })
+	default:
+		c.useSearch(s.VMProcesses(e, p))
+		c.useVMMounts(s.VMOverview(e, p).System)
+	}
+	host := c.finish(runtimes)
+	if host.BootedAt.IsZero() && host.State == services.Running && p.UptimeS != nil {
+		host.BootedAt = s.Judged.Add(-time.Duration(*p.UptimeS) * time.Second)
+	}
+	if len(host.Addresses) == 0 && p.Config != nil {
+		for _, nic := range slices.Concat(p.Config.Current.AllNICs(), p.Config.Current.CloudInit) {
+			host.Addresses = append(host.Addresses, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
+		}
+	}
+	if p.Config != nil {
+		for _, nic := range p.Config.Current.AllNICs() { // of several in its main subnet, the configured one is its own
+			if i := slices.Index(host.Addresses, nic.IPv4Address.Addr()); i > 0 && nic.IPv4Gateway.IsValid() && nic.IPv4Address.Contains(host.Addresses[0]) {
+				host.Addresses[0], host.Addresses[i] = host.Addresses[i], host.Addresses[0]
+			}
+		}
+	}
+	return host
+}
+
+// DockerHost returns the services of a host that is reached directly.
+func DockerHost(s *ask.Session, e *ask.Entry, runtimes []estate.RuntimeAnswer) services.Host {
+	c := collector{s: s, host: dockerHost(e)}
+	c.readDockerHost(e)
+	c.unread(services.MountsPart, "the mounts of a Docker host are not read")
+	return c.finish(runtimes)
+}
+
+func dockerHostSubject(e *ask.Entry) string { return estate.Where{Host: e.Dest}.Subject("") }
+
+// A collector gathers the facts of one host.
+type collector struct {
+	s     *ask.Session
+	host  services.Host
+	facts services.Facts
+	// namespaces is nil if those of its containers cannot be read.
+	namespaces namespaceReader
+}
+
+// miss records that parts of the host could not be read. It ignores a nil error.
+func (c *collector) miss(err error, parts ...services.Part) {
+	if err == nil {
+		return
+	}
+	c.s.Miss(cmp.Or(c.host.Node, c.host.Name), err)
+	for _, part := range parts {
+		c.unread(part, ask.AsError(err).Message)
+	}
+}
+
+func (c *collector) unread(part services.Part, reason string) {
+	if c.host.Unread == nil {
+		c.host.Unread = map[services.Part]string{}
+	}
+	c.host.Unread[part] = cmp.Or(c.host.Unread[part], reason)
+}
+
+func (c *collector) unreachable(err error) {
+	c.host.State = services.Unknown
+	c.miss(err, services.ProcessesPart, services.PortsPart, services.ContainersPart, services.MountsPart)
+}
+
+func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
+	c.facts.Runtimes = runtimes
+	listed := false
+	for _, r := range runtimes {
+		if r.Place.Status == estate.PlaceOK {
+			listed = true
+			c.host.Runtimes = append(c.host.Runtimes, services.Kind(cmp.Or(r.Place.Runtime, string(services.Docker))))
+		} else if r.Place.Runtime != "" && !r.Place.Idle {
+			c.unread(services.ContainersPart, show.Clean(cmp.Or(r.Place.Reason, r.Place.Status)))
+		}
+	}
+	if reason := c.host.Unread[services.ProcessesPart]; reason != "" && !listed {
+		c.unread(services.ContainersPart, reason)
+	}
+	c.readContainerSockets()
+	c.host.Fill(c.facts)
+	runsDocker := slices.ContainsFunc(c.host.Services, func(s services.Service) bool { return slices.Contains(s.Programs, "dockerd") })
+	if runsDocker && !listed && len(runtimes) > 0 {
+		c.unread(services.ContainersPart, show.Clean(cmp.Or(runtimes[0].Place.Reason, runtimes[0].Place.Status)))
+	}
+	return c.host
+}

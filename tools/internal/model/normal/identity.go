@@ -1,0 +1,24 @@
+package normal
+
+import (
+	"slices"
+
+	"pvelens/tools/internal/model/services"
+)
+
+// describes reports whether the record is that of the host, and not of an earlier guest with its VMID.
+func (r Record) describes(h services.Host) bool {
+	was, is := r.Traits, h.Traits
+	switch {
+	case r.Identity == "", h.Identity == "", r.Identity == h.Identity:
+		return true
+	case was.Origin == "", was.Origin != is.Origin:
+		return false
+	case was.MAC != "" && was.MAC == is.MAC:
+		return true // it was renamed
+	}
+	// A guest that was rebuilt under its old name has a new MAC address too, but no services yet.
+	return (was.Name == is.Name || was.MAC == is.MAC) && slices.ContainsFunc(r.Services, func(s service) bool {
+		return s.Steady && slices.ContainsFunc(h.Services, func(now services.Service) bool { return idOf(now) == s.serviceID })
+	})
+}

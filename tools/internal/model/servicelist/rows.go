@@ -1,0 +1,176 @@
+// Package servicelist turns surveyed hosts into the list of services that people read. It is pure.
+package servicelist
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"time"
+
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+)
+
+// A Row is one port of a service, or a service without any.
+type Row struct {
+	Name string `json:"name"`
+	// Host is the name of the guest, node or Docker host.
+	Host    string        `json:"host"`
+	VMID    int           `json:"vmid,omitempty"`
+	Node    string        `json:"node,omitempty"`
+	Cluster string        `json:"cluster,omitempty"`
+	Kind    services.Kind `json:"kind"`
+	// Unit is the name that systemd, OpenRC or the container runtime knows.
+	Unit       string         `json:"unit,omitempty"`
+	State      services.State `json:"state"`
+	Unhealthy  bool           `json:"unhealthy,omitempty"`
+	StartedAt  string         `json:"started_at,omitempty"`
+	LastSeenAt string         `json:"last_seen_at,omitempty"`
+	// Listen holds the addresses of the port; * stands for all.
+	Listen      []string        `json:"listen,omitempty"`
+	Port        int             `json:"port,omitempty"`
+	Protocol    procfs.Protocol `json:"protocol,omitempty"`
+	Reach       services.Reach  `json:"reach,omitempty"`
+	ReachReason string          `json:"reach_reason,omitempty"`
+	Link        string          `json:"link,omitempty"`
+	// URLs are the sites that lead to it; the first is its link. Forwards are those that a proxy sends
+	// to no known service.
+	URLs     []string `json:"urls,omitempty"`
+	Forwards []string `json:"forwards,omitempty"`
+
+	// Subject and Who are those of the host.
+	Subject string `json:"-"`
+	Who     string `json:"-"`
+	// Endpoint is the address and port as people type them.
+	Endpoint string `json:"-"`
+
+	hostIndex int
+}
+
+// Down reports whether the service does not run.
+func (r Row) Down() bool { return r.State != services.Running }
+
+// Condition is the state, or "unhealthy" for a container that runs and fails its health check.
+func (r Row) Condition() string { return show.Either(r.Unhealthy, "unhealthy", string(r.State)) }
+
+// Rows returns what a query selects: first what does not run, then links, then other ports.
+func Rows(hosts []services.Host, q Query) []Row {
+	rows := []Row{}
+	for i, h := range hosts {
+		for _, s := range h.Services {
+			ports := listedPorts(s, q)
+			if len(ports) == 0 {
+				ports = []services.Port{{}}
+			}
+			for _, p := range ports {
+				if row := newRow(h, s, p).withSites(h, s, ports); q.selects(h, s, row) {
+					row.hostIndex = i
+					rows = append(rows, row)
+				}
+			}
+		}
+	}
+	show.Sort(rows, func(a, b Row) int { return cmp.Compare(a.group(), b.group()) })
+	return rows
+}
+
+// ByHost returns a copy of the rows in the order of their hosts.
+func ByHost(rows []Row) []Row {
+	rows = slices.Clone(rows)
+	show.Sort(rows, func(a, b Row) int {
+		return cmp.Or(cmp.Compare(a.hostIndex, b.hostIndex), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Port, b.Port))
+	})
+	return rows
+}
+
+// Count returns the number of services that the rows belong to.
+func Count(rows []Row) int {
+	type service struct {
+		subject, name string
+		kind          services.Kind
+	}
+	seen := map[service]bool{}
+	for _, r := range rows {
+		seen[service{r.Subject, r.Name, r.Kind}] = true
+	}
+	return len(seen)
+}
+
+type group int
+
+const (
+	down group = iota
+	linked
+	listening
+	portless
+)
+
+func (r Row) group() group {
+	switch {
+	case r.Down():
+		return down
+	case r.Link != "":
+		return linked
+	case r.Port != 0:
+		return listening
+	}
+	return portless
+}
+
+// listedPorts leaves out the ports that the kernel chose, unless the service has no others.
+func listedPorts(s services.Service, q Query) []services.Port {
+	chosen := show.Only(s.Ports, func(p services.Port) bool {
+		return !p.Ephemeral || p.Published || p.Protocol == procfs.TCP && !p.OnlyLoopback()
+	})
+	if q.All || q.Port != 0 || len(chosen) == 0 {
+		return s.Ports
+	}
+	return chosen
+}
+
+func newRow(h services.Host, s services.Service, p services.Port) Row {
+	row := Row{
+		Name: s.Name, Host: cmp.Or(h.Name, h.Who), VMID: h.VMID, Node: h.Node, Cluster: h.Cluster, Subject: h.Subject, Who: h.Who,
+		Kind: s.Kind, State: s.State, StartedAt: timestamp(s.StartedAt), LastSeenAt: timestamp(s.LastSeen),
+		Unhealthy: s.State == services.Running && s.Container != nil && s.Container.Health == "unhealthy",
+	}
+	if s.Kind != services.BarePort && s.Kind != services.Program {
+		row.Unit = s.Unit
+	}
+	if p.Number == 0 {
+		return row
+	}
+	row.Port, row.Protocol, row.Link = int(p.Number), p.Protocol, h.Link(s, p)
+	row.Listen, row.Endpoint = listenAddresses(p), endpoint(h, p)
+	if !row.Down() {
+		row.Reach = cmp.Or(p.Reach, show.Either(p.OnlyLoopback(), services.Loopback, services.ReachUnknown))
+		row.ReachReason = p.ReachReason
+	}
+	return row
+}
+
+func timestamp(t time.Time) string { return show.If(!t.IsZero(), show.At(t.Unix())) }
+
+func listenAddresses(p services.Port) []string {
+	if slices.ContainsFunc(p.Addresses, netip.Addr.IsUnspecified) {
+		return []string{"*"}
+	}
+	return show.Texts(p.Addresses)
+}
+
+// endpoint names one address of a port, preferably the host's first.
+func endpoint(h services.Host, p services.Port) string {
+	onAll := slices.ContainsFunc(p.Addresses, netip.Addr.IsUnspecified)
+	candidates := slices.Concat(
+		show.Only(h.Addresses, func(a netip.Addr) bool { return onAll || slices.Contains(p.Addresses, a) }),
+		show.Only(p.Addresses, func(a netip.Addr) bool { return !onAll && !a.IsLoopback() }),
+		show.Only(p.Addresses, func(netip.Addr) bool { return !onAll }),
+	)
+	text := fmt.Sprintf("*:%d", p.Number)
+	if len(candidates) > 0 {
+		text = netip.AddrPortFrom(candidates[0], p.Number).String()
+	}
+	return text + show.If(p.Protocol != procfs.TCP, "/"+string(p.Protocol))
+}

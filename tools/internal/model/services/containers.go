@@ -1,0 +1,108 @@
+package services
+
+import (
+	"net/netip"
+	"slices"
+	"time"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/parse"
+)
+
+// largestRange limits the ports that are listed of one published range.
+const largestRange = 16
+
+// proxies are the programs that hold published ports.
+var proxies = []string{"dockerd", "docker-proxy", "conmon", "rootlessport"}
+
+func (b *builder) addContainers() {
+	for _, runtime := range b.Runtimes {
+		kind := Docker
+		if runtime.Place.Runtime == string(Podman) {
+			kind = Podman
+		}
+		for i, c := range runtime.Containers {
+			service := &Service{
+				Name: c.Name, Kind: kind, Unit: c.Name, State: containerState(c),
+				Plumbing: c.OneOff || c.Replaced, Container: &runtime.Containers[i],
+			}
+			if service.Plumbing && service.State != Running {
+				continue
+			}
+			if service.State != Stopped && service.State != Failed {
+				service.StartedAt, _ = time.Parse(time.RFC3339, c.StartedAt)
+			}
+			for _, port := range c.Ports {
+				service.publish(port)
+			}
+			b.services[owner{kind, c.ID}] = service
+		}
+	}
+}
+
+func containerState(c estate.Container) State {
+	switch state := State(c.State); {
+	case state == Running, state == Restarting, state == Paused:
+		return state
+	case c.ExitCode != nil && *c.ExitCode != 0 && !c.ManuallyStopped:
+		return Failed
+	}
+	return Stopped
+}
+
+// IsReady reports whether a service runs, and passes its health check if it has one.
+func (s Service) IsReady() bool {
+	return s.State == Running && (s.Container == nil || s.Container.Health == parse.HealthNone || s.Container.Health == parse.HealthHealthy)
+}
+
+func (s *Service) publish(port estate.ContainerPort) {
+	if !port.Published || port.Configured || port.HostPort == 0 {
+		return
+	}
+	var addresses []netip.Addr
+	for _, text := range port.Addresses {
+		address, err := netip.ParseAddr(text)
+		if err != nil { // as for *
+			address = netip.IPv4Unspecified()
+		}
+		addresses = append(addresses, address)
+	}
+	if addresses == nil {
+		addresses = []netip.Addr{netip.IPv4Unspecified()}
+	}
+	last := min(max(port.HostPort, port.HostPortEnd), port.HostPort+largestRange-1)
+	for number := port.HostPort; number <= last; number++ {
+		s.listen(Port{
+			Protocol: procfs.Protocol(port.Protocol), Number: uint16(number), Addresses: addresses,
+			Published: true, Ephemeral: port.Ephemeral,
+		})
+	}
+}
+
+// isPublished reports whether a listener is a runtime's proxy for one of its containers.
+func (b *builder) isPublished(socket procfs.Socket) bool {
+	number := int(socket.Local.Port())
+	for _, runtime := range b.Runtimes {
+		for _, c := range runtime.Containers {
+			for _, p := range c.Ports {
+				inRange := p.HostPort <= number && number <= max(p.HostPort, p.HostPortEnd)
+				if inRange && p.Published && !p.Configured && p.Protocol == string(socket.Protocol) && b.heldByProxy(socket) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// heldByProxy is false for a socket of another service that has the same port on another address.
+func (b *builder) heldByProxy(socket procfs.Socket) bool {
+	holder, _ := b.holderOf(socket)
+	return holder == nil || holder.IsPortProxy()
+}
+
+// IsPortProxy reports whether a service holds published ports on behalf of containers.
+func (s Service) IsPortProxy() bool {
+	return slices.ContainsFunc(s.Programs, func(name string) bool { return slices.Contains(proxies, name) })
+}

@@ -1,0 +1,44 @@
+package services
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/show"
+)
+
+// A Site is a URL that leads to a service.
+type Site struct {
+	routes.Site
+	// ServicePort is the port at which it arrives, or 0 for one inside a container.
+	ServicePort uint16
+	// Forwarded is set if the service is only its proxy, and the one behind it is not known.
+	Forwarded bool
+}
+
+// URLs returns each URL once: whole sites before paths, and HTTPS before HTTP. It leaves out the paths
+// of a site that is there as a whole.
+func URLs(sites []Site) []string {
+	listed := map[routes.Site]bool{}
+	for _, s := range sites {
+		listed[s.Site] = true
+	}
+	sites = show.Only(sites, func(s Site) bool { return s.Site == s.Root() || !listed[s.Root()] })
+	slices.SortFunc(sites, func(a, b Site) int {
+		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(b.Scheme, a.Scheme), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Port, b.Port))
+	})
+	return slices.Compact(show.Each(sites, Site.URL))
+}
+
+// HasLeft reports whether the host no longer has the address at which an upstream used to reach it,
+// while its service still runs.
+func (h Host) HasLeft(u routes.Upstream) bool {
+	runs := func(s Service) bool { return s.Unit == u.Unit && s.State == Running }
+	holdsPort := func(s Service) bool {
+		return slices.ContainsFunc(s.Ports, func(p Port) bool { return p.Number == u.Port })
+	}
+	isOnline := h.Has(PortsPart) && len(h.Addresses) > 0 && !h.NoGateway // and not just waiting for a lease
+	return u.Proven && u.Subject == h.Subject && isOnline && !slices.Contains(h.Addresses, u.Address()) &&
+		(slices.ContainsFunc(h.Services, runs) || slices.ContainsFunc(h.Services, holdsPort))
+}

@@ -1,0 +1,120 @@
+package uptime
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/tools/internal/decode/probe"
+	"pvelens/tools/show"
+)
+
+// A Row is a site as results list it.
+type Row struct {
+	URL   string `json:"url"`
+	State State  `json:"state"`
+	// Service and Subject name what is behind the site, or else its proxy.
+	Service              string           `json:"service"`
+	Subject              string           `json:"subject"`
+	Status               int              `json:"status,omitempty"`
+	ResponseS            *float64         `json:"response_s,omitempty"`
+	Certificate          CertificateState `json:"certificate,omitempty"`
+	CertificateExpiresAt string           `json:"certificate_expires_at,omitempty"`
+	// Note explains a state other than up.
+	Note string `json:"note,omitempty"`
+
+	CertificateNote string `json:"-"`
+}
+
+var worstFirst = []State{Down, NeverUp, Unknown, Off, Reachable, Up}
+
+// Rows lists the sites, the worst first.
+func Rows(sites []*Site, now time.Time) []Row {
+	rows := show.Each(sites, func(s *Site) Row { return s.Row(now) })
+	slices.SortStableFunc(rows, func(a, b Row) int { return slices.Index(worstFirst, a.State) - slices.Index(worstFirst, b.State) })
+	return rows
+}
+
+// Row describes the site.
+func (s *Site) Row(now time.Time) Row {
+	behind, result := s.Front, s.Front.Result
+	if len(s.Upstreams) > 0 && s.Upstreams[0].Host.Subject != "" {
+		behind = s.Upstreams[0]
+	}
+	r := Row{URL: s.URL(), State: s.State(), Service: behind.String(), Subject: behind.Host.Subject, Status: result.Status, Note: s.note()}
+	if result.Outcome == probe.Answered {
+		r.ResponseS = new(float64(result.Elapsed.Microseconds()) / 1e6)
+	}
+	if r.Certificate, r.CertificateNote = s.Certificate(now); result.Certificate != nil {
+		r.CertificateExpiresAt = show.At(result.Certificate.NotAfter.Unix())
+	}
+	return r
+}
+
+func (s *Site) note() string {
+	switch s.State() {
+	case Up:
+		return ""
+	case Off:
+		return cmp.Or(s.Excuse, s.Starting, "its guest or container is not running")
+	case Unknown:
+		if s.dropsThisClient() {
+			return "its proxy closes the connection, as for a client that it does not admit; " + s.UpstreamNote()
+		}
+		return cmp.Or(s.Unwatched, s.Front.Skip, show.Join("; ", show.Either(s.Front.Past.Slow, "it did not respond at once", "its last request failed"), s.Front.Limit))
+	case Reachable:
+		return show.Join("; ", s.Predicate(), s.Front.Limit, cmp.Or(s.UpstreamNote(), show.If(len(s.Upstreams) > 0 || s.Front.Forwards, "upstream unknown")))
+	}
+	if s.Cause != "" {
+		return s.Predicate() + ", because " + s.Cause
+	}
+	return show.Join("; ", s.Predicate(), s.UpstreamNote())
+}
+
+// Label is the URL without its scheme.
+func (r Row) Label() string { return LabelOf(r.URL) }
+
+// Text is the state as people read it.
+func (s State) Text() string { return strings.ReplaceAll(string(s), "_", " ") }
+
+// ResponseTime is "" without a response.
+func (r Row) ResponseTime() string {
+	if r.ResponseS == nil {
+		return ""
+	}
+	return fmt.Sprintf("%.0f ms", max(1, *r.ResponseS*1000))
+}
+
+// Tally counts the sites in each state, such as "11 up, 1 down".
+func Tally(rows []Row) (text string) {
+	for _, state := range slices.Backward(worstFirst) {
+		if n := len(show.Only(rows, func(r Row) bool { return r.State == state })); n > 0 {
+			text = show.Join(", ", text, fmt.Sprint(n, " ", state.Text()))
+		}
+	}
+	return text
+}
+
+// Tables is empty without rows.
+func Tables(rows []Row) []show.Table {
+	if len(rows) == 0 {
+		return nil
+	}
+	table := show.TableOf("Sites", rows, "site=url state() time() certificate()",
+		func(r Row) string { return r.State.Text() }, Row.ResponseTime,
+		func(r Row) string { return strings.TrimPrefix(r.CertificateNote, "is ") })
+	for _, r := range rows {
+		table = table.Noted(show.If(r.Note != "", r.Label()+": "+r.Note+"."))
+	}
+	return []show.Table{table}
+}
+
+// IsUp is nil for a state that is neither working nor an outage.
+func (s State) IsUp() *bool {
+	if s != Up && s != Reachable && s != Down {
+		return nil
+	}
+	return new(s != Down)
+}
