@@ -51,6 +51,15 @@ func TestComposeDownOfALabelledSiteIsOneMessage(t *testing.T) {
 	r.expectMessage("Resolved: jobs.example.org\njobs.example.org is back after 3 h 12 min.")
 }
 
+func TestOneMessageNamesEveryRemovedContainer(t *testing.T) {
+	t.Parallel()
+	r := newModelRun(t)
+	r.containers["shop"], r.containers["vault"] = partRemoved, partRemoved
+	r.expectMessage("buy.example.org and 1 other site are down\n" +
+		"buy.example.org, vault.example.org are down, because container shop in CT 103 (apps) was removed, and container vault in CT 103 (apps) was removed.\n" +
+		"Next: Restore or start what is missing. If this is intended, retire the sites: pvelens accept SITE_DOWN:buy.example.org SITE_DOWN:vault.example.org")
+}
+
 func TestACrashIsOneAlertAndOneRecovery(t *testing.T) {
 	t.Parallel()
 	r := newModelRun(t)

@@ -17,6 +17,8 @@ import (
 type findingFacts struct {
 	awaits  []string
 	ofSites string // the predicate of its summary for several sites
+	// siteCause is the clause that says why its site is down, or "".
+	siteCause string
 	// containers names those that it is about.
 	containers []string
 	// blockedPorts are the TCP ports to which the firewall admits nobody.

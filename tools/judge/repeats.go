@@ -34,6 +34,12 @@ func (n *Need) endsWithSummaryOf(f Finding) bool {
 	return f.Summary != "" && strings.HasSuffix(n.Summary, " "+f.Summary)
 }
 
+// onlyRepeatsPredicate reports whether the summary adds nothing to the words in which a site's outage names it.
+func (f Finding) onlyRepeatsPredicate() bool {
+	predicate := ruleOrZero(f.Code).Predicate
+	return predicate != "" && strings.HasSuffix(f.Summary, predicate)
+}
+
 // blankRepeats empties the cells that one of the findings says again.
 func blankRepeats(tables []show.Table, findings []Finding) {
 	for _, t := range tables {

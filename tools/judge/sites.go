@@ -104,7 +104,7 @@ func siteDown(t *Target, s *uptime.Site, v SiteFacts) *Finding {
 	if f == nil {
 		return nil
 	}
-	f.facts.ofSites = show.Join(", because ", "are down", s.Cause)
+	f.facts.ofSites, f.facts.siteCause = show.Join(", because ", "are down", s.Cause), s.Cause
 	e := s.Explanation
 	if e.Next != "" {
 		f.remedy(Remedy{Advice: e.Next, Commands: []Command{pvelens("why", f.Key)}})
@@ -171,6 +171,7 @@ func (n *Need) leadWithSites(fault fault) {
 		return
 	}
 	first := sites[0]
+	unwatched := show.Only(sites, func(f Finding) bool { return f.Code != first.Code && f.Code == uptime.UnwatchedCode })
 	sites = show.Only(sites, func(f Finding) bool { return f.Code == first.Code })
 	n.Summary = first.Summary
 	if len(sites) > 1 {
@@ -178,25 +179,46 @@ func (n *Need) leadWithSites(fault fault) {
 		differs := func(f Finding) bool { return f.facts.ofSites == "" || f.facts.ofSites != first.facts.ofSites }
 		if !slices.ContainsFunc(sites, differs) {
 			plural = first.facts.ofSites
+		} else if fault.cause.isAboutSite() {
+			plural = show.Join(", because ", plural, causesOfSites(sites))
 		}
-		n.Summary = show.Few(show.Each(sites, func(f Finding) string { return uptime.LabelOf(f.Key) })) + " " + plural
+		n.Summary = labelsOf(sites) + " " + plural
 	}
 	cause := fault.cause
-	isNamed, predicate := slices.Contains(first.links.symptomOf, findingCause(&cause)), ruleOrZero(cause.Code).Predicate
+	isNamed := slices.Contains(first.links.symptomOf, findingCause(&cause))
 	switch {
 	case cause.isAboutSite():
 	case isNamed && (IsLoss(cause.Code) || cause.Code == "ROUTE_GONE"):
 		n.Detail = "" // the summary says as much
-	case n.endsWithSummaryOf(cause), isNamed && (cause.SaysDown() || predicate != "" && strings.HasSuffix(cause.Summary, predicate)):
+	case n.endsWithSummaryOf(cause), isNamed && (cause.SaysDown() || cause.onlyRepeatsPredicate()):
 		n.Detail = cause.Detail
 	default:
 		n.Detail = show.Join(" ", "Cause: "+show.Sentence(cmp.Or(cause.Summary, cause.Message)), cause.Detail)
+	}
+	if len(unwatched) > 0 {
+		n.Detail = show.Join(" ", n.Detail, labelsOf(unwatched)+" "+pluralPredicates[uptime.UnwatchedCode]+".")
 	}
 	if retirable := show.Only(sites, Finding.isRetirable); len(retirable) > 0 {
 		n.Remedy = retirement(retirable)
 		n.Fix = n.Remedy.String()
 	}
 	n.What = show.Join(". ", n.Summary, n.Detail)
+}
+
+func labelsOf(sites []Finding) string {
+	return show.Few(show.Each(sites, func(f Finding) string { return uptime.LabelOf(f.Key) }))
+}
+
+// causesOfSites lists the different causes of some sites, as when each has lost its own container.
+func causesOfSites(sites []Finding) string {
+	const most = 4
+	var causes []string
+	for _, f := range sites {
+		if f.facts.siteCause != "" {
+			causes = show.AppendOnce(causes, f.facts.siteCause)
+		}
+	}
+	return strings.Join(causes[:min(len(causes), most)], ", and ")
 }
 
 var pluralPredicates = map[string]string{

@@ -19,7 +19,7 @@ func init() {
 			"its machine cannot be read, or its request was put off in two scans in a row. A machine with more than 500 sites is also reported.",
 		Notes: "Routine work, a shutdown of the site's own guest, and probe_exclude do not count. The alert resolves only when the site answers.",
 		Remedy: &Remedy{
-			Advice:   "Check that the site works, and see why it gets no probe. To stop watching it, add it to probe_exclude.",
+			Advice:   "Check that the site works, and remove what keeps the probe from it. To stop watching it, add it to probe_exclude.",
 			Commands: []Command{pvelens("doctor")},
 		},
 	})

@@ -76,18 +76,19 @@ func (s section) outageLines() []string {
 		})
 	}
 	return show.Each(show.Only(s.needs, isOutage), func(n judge.Need) string {
-		flaps := func(p history.Piece) bool { return slices.Contains(n.Sites, p.Key) && p.Outage.Flaps() }
-		text := show.Join(" ", show.Sentence(n.What), show.If(slices.ContainsFunc(s.news, flaps), uptime.Flapping))
-		return show.Join("\nNext: ", text, nextStep(n.Remedy))
+		sites := show.Only(s.news, func(p history.Piece) bool { return slices.Contains(n.Sites, p.Key) })
+		flaps := slices.ContainsFunc(sites, func(p history.Piece) bool { return p.Outage.Flaps() })
+		text := show.Join(" ", show.Sentence(n.What), show.If(flaps, uptime.Flapping))
+		return show.Join("\nNext: ", text, nextStep(n.Remedy, slices.ContainsFunc(sites, isRetirable)))
 	})
 }
 
-// nextStep has the commands only if they are those of pvelens, since others are too long for a phone.
-func nextStep(r *judge.Remedy) string {
-	if r == nil {
+// nextStep has no command but the one that retires a site, since an alert must be of use without a terminal.
+func nextStep(r *judge.Remedy, isRetirable bool) string {
+	switch {
+	case r == nil:
 		return ""
-	}
-	if len(r.Commands) == 1 && slices.Equal(r.Commands[0].Argv[:min(1, len(r.Commands[0].Argv))], []string{"pvelens"}) {
+	case isRetirable && len(r.Commands) == 1:
 		return strings.TrimSuffix(r.Advice, ".") + ": " + r.Commands[0].Line
 	}
 	return r.Advice
