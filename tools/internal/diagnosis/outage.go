@@ -146,7 +146,7 @@ func (o *Outage) fit(b Fault) fit {
 	tookRequest := server.Result.Outcome == probe.Answered && !front.LacksBackend() && front.Result.Status != 0
 	switch {
 	case o.explainsItself(),
-		o.endsAtProxy() && b.Relation != InFront,
+		o.endsAtProxy() && !o.isOfProxy(b),
 		b.Aside && b.Relation == Needed,
 		tookRequest && isInbound && (b.Stage == impact.Port || b.Stage == impact.Firewall),
 		// A proxy can drop an upstream that answers, such as an unhealthy container, but does not wait for it.
@@ -160,6 +160,12 @@ func (o *Outage) fit(b Fault) fit {
 		return mayMatch
 	}
 	return explains
+}
+
+// isOfProxy reports whether a fault is on the way to the upstream. If that is no known machine, the
+// proxy is itself the target of the path.
+func (o Outage) isOfProxy(b Fault) bool {
+	return b.Relation == InFront || b.Relation == Itself && o.Server.Host.Subject == "" && b.Target.Machine.Subject == o.Site.Front.Host.Subject
 }
 
 // passesThrough reports whether a break affects a whole machine, or a service that a probe asked.

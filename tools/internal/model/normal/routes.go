@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/internal/decode/routes"
@@ -32,7 +33,8 @@ func recentlyGone(gone []routes.Route, now time.Time) (kept []routes.Route) {
 	return kept
 }
 
-// describeRoute reads PROXY URL UPSTREAM SUBJECT UNIT. An upstream with a name is a container.
+// describeRoute reads PROXY URL UPSTREAM SUBJECT UNIT. An upstream with a name is a container, and
+// a hyphen stands for an unknown machine or unit.
 func (r *Record) describeRoute(fields []string) error {
 	site, isSite := routes.ParseSite(fields[1])
 	to, isUpstream := routes.ParseSite(fields[2])
@@ -40,8 +42,8 @@ func (r *Record) describeRoute(fields []string) error {
 		return errors.New("expected two URLs")
 	}
 	site.Port = cmp.Or(site.Port, site.Scheme.Port())
-	u := routes.Upstream{Scheme: to.Scheme, Host: to.Host, Port: cmp.Or(to.Port, to.Scheme.Port()), Subject: fields[3], Unit: fields[4]}
-	u.Proven, u.Internal = u.Address().IsGlobalUnicast(), !u.Address().IsValid()
+	u := routes.Upstream{Scheme: to.Scheme, Host: to.Host, Port: cmp.Or(to.Port, to.Scheme.Port()), Subject: strings.TrimPrefix(fields[3], "-"), Unit: strings.TrimPrefix(fields[4], "-")}
+	u.Proven, u.Internal = u.Address().IsGlobalUnicast() && u.Unit != "", !u.Address().IsValid()
 	r.Routes = append(r.Routes, routes.Route{Site: site, Proxy: fields[0], Action: routes.Forward, Upstreams: []routes.Upstream{u}})
 	return nil
 }
