@@ -105,8 +105,8 @@ func (l *Look) After(before *Look) *Look {
 		switch {
 		case found[key] != nil, was.isAboutSite():
 			continue
-		case held[key] == untilBack:
-			was.Missing = true
+		case held[key] == untilBack, held[key] == withdrawnNow:
+			was.Missing, was.Outdated = true, held[key] == withdrawnNow
 			next.Findings = append(next.Findings, was)
 			continue
 		case held[key] == backNow:

@@ -86,8 +86,8 @@ type Finding struct {
 	Basis *basis `json:"basis,omitempty"`
 	// UnprovenSince is when it cleared or changed severity in a scan that lacked that evidence.
 	UnprovenSince time.Time `json:"unproven_since,omitzero"`
-	// Outdated is set if the version or the profile changed after it was last found. If it then
-	// disappears, that is not reported as a recovery.
+	// Outdated is set if the version or the profile changed, or its site was retired, after it was last
+	// found. If it then disappears, that is not reported as a recovery.
 	Outdated bool `json:"outdated,omitempty"`
 	// Parts and Ongoing store [judge.Finding.FailedParts] and [judge.Finding.IsOngoing].
 	Parts   int  `json:"failed_parts,omitempty"`

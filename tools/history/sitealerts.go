@@ -119,6 +119,8 @@ type hold int
 
 const (
 	notHeld hold = iota
+	// withdrawnNow ends the finding without a message, like the alert about its site.
+	withdrawnNow
 	// untilBack keeps the finding open, since its end would be read as that of the outage.
 	untilBack
 	backNow
@@ -133,8 +135,8 @@ func heldByOutages(known map[string]*Finding, aboutSites []Finding, endings []up
 		}
 	}
 	for _, e := range endings {
-		if uptime.IsOutage(e.Code, e.URL) && e.IsNew && e.Recovered && sites[e.URL] == notHeld {
-			sites[e.URL] = backNow
+		if uptime.IsOutage(e.Code, e.URL) && e.IsNew && sites[e.URL] != untilBack {
+			sites[e.URL] = max(sites[e.URL], show.Either(e.Recovered, backNow, withdrawnNow))
 		}
 	}
 	held := map[string]hold{}

@@ -110,6 +110,9 @@ func (r round) judgeAbsence(site *uptime.Site) {
 	if r.isShutDown(site) {
 		site.Excuse = shutDownByOwner
 	}
+	if state := site.State(); !site.Watched && !r.RetiredAt[site.URL()].IsZero() && (state == uptime.NeverUp || site.IsHalted()) {
+		site.Excuse = "it was retired, and is watched again once it answers"
+	}
 	isOnDemand := slices.ContainsFunc(site.Own(), func(e *uptime.Endpoint) bool { return hasSablier(e.Host) && e.IsOff() && !e.Removed })
 	site.Stranded = site.Watched && site.IsHalted() && !isOnDemand && !r.excludes(site)
 }
