@@ -99,6 +99,18 @@ func (r *modelRun) retire(s modelSite) {
 	delete(r.open, s)
 }
 
+// accept retires a site as the command does.
+func (r *modelRun) accept(s modelSite) {
+	fleet, err := r.env(r.t, r.dir).Fleet("")
+	if err == nil {
+		err = AcceptAsNormal(fleet, "birch/guest/101", string(s))
+	}
+	if err != nil {
+		r.fail("%s cannot be retired: %v", s, err)
+	}
+	r.retire(s)
+}
+
 func (r *modelRun) repair(s modelSite) {
 	delete(r.responses, s)
 	delete(r.unresolved, s)
@@ -147,14 +159,7 @@ func (r *modelRun) change(random *rand.Rand) string {
 		r.containers["edge"] = show.Either(r.containers["edge"] == partRuns, partRemoved, partRuns)
 		return fmt.Sprint("Traefik gets state ", r.containers["edge"])
 	case kind == 12 && len(r.open[s]) > 0 && !r.works(s) && !r.isExcused(s) && container != "" && r.containers[container] == partRemoved:
-		fleet, err := r.env(r.t, r.dir).Fleet("")
-		if err == nil {
-			err = AcceptAsNormal(fleet, "birch/guest/101", string(s))
-		}
-		if err != nil {
-			r.fail("%s cannot be retired: %v", s, err)
-		}
-		r.retire(s)
+		r.accept(s)
 		return fmt.Sprint("the owner retires ", s)
 	}
 	return "nothing changes"

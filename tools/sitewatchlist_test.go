@@ -64,8 +64,14 @@ func TestACrashIsOneAlertAndOneRecovery(t *testing.T) {
 	t.Parallel()
 	r := newModelRun(t)
 	r.containers["shop"] = partCrashed
-	if m := notify.Compose(r.watch(), notify.Names); m.Title != "buy.example.org is down" || strings.Count(m.Body, "buy.example.org") != 1 || len(m.News) < 2 {
+	news := r.watch()
+	const sentence = "buy.example.org returns 502, because shop in CT 103 (apps) has failed. It exited with code 1."
+	if m := notify.Compose(news, notify.Names); m.Title != "buy.example.org is down" || !strings.HasPrefix(m.Body, sentence) || len(m.News) < 2 {
 		t.Errorf("got %+v", m)
+	}
+	if m := notify.Compose(news, notify.Codes); strings.Contains(m.Body, "\n") || strings.Contains(m.Body, "shop") ||
+		!strings.HasPrefix(m.Body, "Critical: SITE_DOWN") || !strings.Contains(m.Body, "Cause: DOCKER_EXITED_NONZERO on CT 103") {
+		t.Errorf("without names, got %+v", m)
 	}
 	r.expectMessage("")
 	r.containers["shop"], r.responses[shopSite] = partRuns, "502"
@@ -84,6 +90,20 @@ func TestRemovingACrashedContainerResolvesNothing(t *testing.T) {
 	r.withdraw(shopSite)
 	r.expectMessage("")
 	r.expectMessage("")
+}
+
+func TestTheCauseOfARetiredSiteEndsWithIt(t *testing.T) {
+	t.Parallel()
+	r := newModelRun(t)
+	r.unrouted[shopSite] = true
+	r.watch()
+	r.accept(shopSite)
+	r.expectMessage("")
+	r.expectMessage("")
+	r.unrouted[shopSite], r.responses[shopSite] = false, "500"
+	r.expectMessage("")
+	w := siteWatch{t: t}
+	w.holds(r.env(t, r.dir), `list_services {"detail":"detailed"}`, `any(.sites[]; .url == "https://buy.example.org" and .state == "off" and (.note | test("retired")))`)
 }
 
 func TestAFlappingSiteIsReportedOnce(t *testing.T) {

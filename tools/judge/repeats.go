@@ -40,6 +40,21 @@ func (f Finding) onlyRepeatsPredicate() bool {
 	return predicate != "" && strings.HasSuffix(f.Summary, predicate)
 }
 
+// beyondPredicate returns a sentence with what a summary adds to the words in which a site's outage names
+// its service. ok is false if the summary does not begin with that service.
+func (f Finding) beyondPredicate() (sentence string, ok bool) {
+	rest := strings.TrimPrefix(strings.TrimPrefix(f.Summary, "container "), "service ")
+	name, rest, _ := strings.Cut(rest, " ")
+	if f.Key == "" || strings.Trim(name, `"`) != f.Key {
+		return "", false
+	}
+	rest, repeats := strings.CutPrefix(rest, ruleOrZero(f.Code).Predicate+" (")
+	if repeats {
+		return asSentence(strings.Replace(rest, ")", "", 1)), true
+	}
+	return asSentence("it " + rest), true
+}
+
 // blankRepeats empties the cells that one of the findings says again.
 func blankRepeats(tables []show.Table, findings []Finding) {
 	for _, t := range tables {

@@ -186,12 +186,15 @@ func (n *Need) leadWithSites(fault fault) {
 	}
 	cause := fault.cause
 	isNamed := slices.Contains(first.links.symptomOf, findingCause(&cause))
+	addition, isAboutService := cause.beyondPredicate()
 	switch {
 	case cause.isAboutSite():
 	case isNamed && (IsLoss(cause.Code) || cause.Code == "ROUTE_GONE"):
 		n.Detail = "" // the summary says as much
 	case n.endsWithSummaryOf(cause), isNamed && (cause.SaysDown() || cause.onlyRepeatsPredicate()):
 		n.Detail = cause.Detail
+	case isNamed && isAboutService && first.facts.siteCause != "":
+		n.Detail = show.Join(" ", addition, cause.Detail)
 	default:
 		n.Detail = show.Join(" ", "Cause: "+show.Sentence(cmp.Or(cause.Summary, cause.Message)), cause.Detail)
 	}

@@ -111,24 +111,22 @@ func sections(news []history.Piece) []section {
 
 // lines has one entry per item or, without names, per code.
 func (s section) lines(share string) []string {
+	others := show.Only(s.needs, func(n judge.Need) bool { return !isOutage(n) })
 	if share == Names {
-		others := show.Only(s.needs, func(n judge.Need) bool { return !isOutage(n) })
 		return append(s.outageLines(), show.Each(others, func(n judge.Need) string { return s.label + ": " + s.withNames(n) })...)
 	}
 	var codes []string
 	subjects := map[string][]string{}
-	for _, n := range s.needs {
+	for _, n := range others {
 		for _, f := range n.Members {
-			if f.Code == n.Code || judge.RuleOf(f.Code).Down || f.Code == uptime.DownCode { // other symptoms add little without names
+			if f.Code == n.Code || judge.RuleOf(f.Code).Down { // other symptoms add little without names
 				codes = show.AppendOnce(codes, f.Code)
 				subjects[f.Code] = append(subjects[f.Code], f.Subject)
 			}
 		}
 	}
-	slices.SortStableFunc(codes, func(a, b string) int {
-		return estate.BoolInt(b == uptime.DownCode) - estate.BoolInt(a == uptime.DownCode)
-	})
-	return show.Each(codes, func(code string) string { return s.label + ": " + s.withoutNames(code, subjects[code]) })
+	outages := show.Each(show.Only(s.needs, isOutage), s.outageWithoutNames)
+	return append(outages, show.Each(codes, func(code string) string { return s.label + ": " + s.withoutNames(code, subjects[code]) })...)
 }
 
 func (s section) withNames(n judge.Need) string {

@@ -1,8 +1,10 @@
 package notify
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/uptime"
@@ -78,9 +80,29 @@ func (s section) outageLines() []string {
 	return show.Each(show.Only(s.needs, isOutage), func(n judge.Need) string {
 		sites := show.Only(s.news, func(p history.Piece) bool { return slices.Contains(n.Sites, p.Key) })
 		flaps := slices.ContainsFunc(sites, func(p history.Piece) bool { return p.Outage.Flaps() })
-		text := show.Join(" ", show.Sentence(n.What), show.If(flaps, uptime.Flapping))
+		text := show.Join(" ", show.Terminal{Zone: time.Local}.Local(show.Sentence(n.What)), show.If(flaps, uptime.Flapping))
 		return show.Join("\nNext: ", text, nextStep(n.Remedy, slices.ContainsFunc(sites, isRetirable)))
 	})
+}
+
+// outageWithoutNames is the entry of one outage: its sites, and then the code of its cause.
+func (s section) outageWithoutNames(n judge.Need) string {
+	var code string
+	var subjects []string
+	for _, p := range s.news {
+		if slices.Contains(n.Sites, p.Key) && isOutagePiece(p) && cmp.Or(code, p.Code) == p.Code {
+			code, subjects = p.Code, append(subjects, p.Subject)
+		}
+	}
+	own := s
+	own.news = show.Only(s.news, func(p history.Piece) bool {
+		return slices.Contains(n.Sites, p.Key) || p.Code == n.Code && p.Key == n.Key
+	})
+	text := own.withoutNames(code, subjects) + show.If(len(subjects) > 1, show.Either(s.resolved, ".", "")+" This concerns "+show.Many(len(subjects), "site")+".")
+	if !uptime.IsOutage(n.Code, n.Key) {
+		text += " Cause: " + own.withoutNames(n.Code, []string{n.Subject})
+	}
+	return s.label + ": " + text
 }
 
 // nextStep has no command but the one that retires a site, since an alert must be of use without a terminal.
