@@ -82,7 +82,7 @@ func Explain(f Facts) Result {
 	r.Start = r.start(f.Start)
 	r.Lines = show.Only(f.Lines, r.isSupportedBy)
 	r.Suspects = slices.DeleteFunc(slices.Clone(f.Suspects), func(s Fault) bool {
-		return s.OnlySlows && r.Outage != nil && !r.Outage.Site.Front.TimesOut()
+		return r.Outage != nil && (s.OnlySlows && !r.Outage.Site.Front.TimesOut() || !r.Outage.shows(s.Response))
 	})
 	r.Next = r.next(f)
 	return r

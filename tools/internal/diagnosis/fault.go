@@ -56,6 +56,8 @@ type Fault struct {
 	Route string
 	// Obstacle is set if it keeps a connection from being made.
 	Obstacle *hop.Obstacle
+	// Response is how its proxy would answer.
+	Response Response
 	// Accepted is set for a suspect that the owner has accepted.
 	Accepted *judge.Finding
 	// AboutDNS is set if it keeps the subject from resolving names.

@@ -145,6 +145,7 @@ func (o *Outage) fit(b Fault) fit {
 	isWayIn := b.Relation == InFront || isInbound && b.isOnTheWay()
 	tookRequest := server.Result.Outcome == probe.Answered && !front.LacksBackend() && front.Result.Status != 0
 	switch {
+	case b.Response == PlainToTLS && o.Site.Loops() && !o.PrecedesRequest():
 	case o.explainsItself(),
 		o.endsAtProxy() && !o.isOfProxy(b),
 		b.Aside && b.Relation == Needed,
@@ -152,7 +153,7 @@ func (o *Outage) fit(b Fault) fit {
 		// A proxy can drop an upstream that answers, such as an unhealthy container, but does not wait for it.
 		answers(server) && !isWayIn && (!o.passesThrough(b) || front.TimesOut() || b.Stage == impact.Mounts):
 		return cleared
-	case b.Aside, o.workedWithout(b),
+	case b.Aside, o.workedWithout(b), !o.shows(b.Response),
 		b.Relation == Needed && (server.HasClientError() || server.IsOff() && !server.GuestIsOff()),
 		isInbound && b.Stage == impact.Network && tookRequest,
 		// It is only a neighbour of a server that is up, and that does not report a missing backend.

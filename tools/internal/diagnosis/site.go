@@ -50,7 +50,7 @@ func (r Result) Settle(s Surroundings) {
 	}
 	for _, suspect := range r.Suspects {
 		// Load and the like would change the text with every scan.
-		if site.Cause == "" && !suspect.OnlySlows && r.Outage.fit(suspect) != cleared && (suspect.Problem != nil || suspect.Stage == impact.Service) {
+		if site.Cause == "" && !suspect.OnlySlows && r.Outage.fit(suspect) != cleared && (suspect.Problem != nil || suspect.Stage == impact.Service || suspect.Response != AnyResponse) {
 			_, clause := suspect.Report(nil)
 			e.Suspects = show.AppendOnce(e.Suspects, clause)
 		}

@@ -21,6 +21,11 @@ func networksOf(s services.Service) []string {
 	return show.Each(s.Container.Networks, func(n parse.ContainerNetwork) string { return n.Name })
 }
 
+// attachment is a clause with the networks of a container.
+func attachment(s services.Service) string {
+	return show.ID(s.Name) + " is on " + show.Few(show.IDs(networksOf(s)))
+}
+
 // defaultNetworks hold containers that have nothing to do with each other.
 var defaultNetworks = []string{"bridge", "podman", "host", "none"}
 
@@ -120,19 +125,13 @@ func (w *walk) separated(client, server locate.Target) *observation {
 		return nil
 	}
 	a, b := client.Services[0], server.Services[0]
-	hasOwnNetworks := func(s services.Service) bool {
-		return s.State == services.Running && len(networksOf(s)) > 0 && !s.Container.HostNetwork
-	}
 	inCommon := slices.ContainsFunc(networksOf(a), func(name string) bool { return slices.Contains(networksOf(b), name) })
-	if !hasOwnNetworks(a) || !hasOwnNetworks(b) || inCommon || server.Port.Number != 0 {
+	if !a.HasOwnNetwork() || !b.HasOwnNetwork() || inCommon || server.Port.Number != 0 {
 		return nil
-	}
-	on := func(s services.Service) string {
-		return show.ID(s.Name) + " is on " + show.Few(show.IDs(networksOf(s)))
 	}
 	return &observation{
 		stage: impact.Network, state: show.Either(w.isFailing() && len(b.Ports) == 0, Broken, Suspect), target: client,
 		text: fmt.Sprintf("%s shares no network with %s", client, locate.Label(b)),
-		rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: on(a) + "; " + on(b)}}, next: "Attach both containers to one network.",
+		rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: attachment(a) + "; " + attachment(b)}}, next: "Attach both containers to one network.",
 	}
 }

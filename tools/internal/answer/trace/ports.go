@@ -21,6 +21,8 @@ var backendPorts = []uint16{3306, 5432, 6379, 9000, 11211, 27017, 27117}
 
 func samePort(a, b services.Port) bool { return a.Number == b.Number && a.Protocol == b.Protocol }
 
+func tcpPort(number uint16) services.Port { return services.Port{Protocol: procfs.TCP, Number: number} }
+
 func portIn(list []services.Service, port services.Port) (*services.Service, *services.Port) {
 	for i, s := range list {
 		if j := slices.IndexFunc(s.Ports, func(p services.Port) bool { return samePort(p, port) }); j >= 0 {

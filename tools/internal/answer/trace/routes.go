@@ -50,20 +50,21 @@ func (tr *tracer) followRoute(t locate.Target) *walk {
 	}
 	client := visitorOf(t.Via[0].Proxy)
 	for i, hop := range t.Via {
-		front := w
+		front, upstream := w, t
+		if i+1 < len(t.Via) {
+			upstream = t.Via[i+1].Proxy
+		}
 		if hop.Next != nil {
 			front = w.checkProxy(hop, client)
 			client = connectionOf(hop)
-			upstream := t
-			if i+1 < len(t.Via) {
-				upstream = t.Via[i+1].Proxy
-			}
 			w.checkPassage(hop.Proxy, upstream, *client)
+			w.checkBridge(hop, upstream)
 		}
 		if i == 0 {
 			w.checkVisitor(front)
+			w.checkName(hop)
 		}
-		w.checkRoute(hop)
+		w.checkRoute(hop, upstream)
 	}
 	return w
 }
@@ -111,9 +112,6 @@ func (w *walk) checkProxy(hop locate.Hop, client *deps.Dependency) *walk {
 
 // checkPassage observes the hop from a proxy to its upstream.
 func (w *walk) checkPassage(proxy, upstream locate.Target, d deps.Dependency) {
-	if o := w.separated(proxy, upstream); o != nil {
-		w.add(*o)
-	}
 	if upstream.Machine.State != services.Running {
 		return
 	}
@@ -123,7 +121,7 @@ func (w *walk) checkPassage(proxy, upstream locate.Target, d deps.Dependency) {
 	w.addInFront(w.world.Hop(d, w.stateOf(d)), proxy, upstream)
 }
 
-func (w *walk) checkRoute(hop locate.Hop) {
+func (w *walk) checkRoute(hop locate.Hop, upstream locate.Target) {
 	r, u := hop.Route, hop.Upstream
 	sends := fmt.Sprintf("%s %s %s to %s", hop.Proxy, show.Either(r.Remembered, "last sent", "sends"), r.URL(), u)
 	switch {
@@ -136,6 +134,7 @@ func (w *walk) checkRoute(hop locate.Hop) {
 	case r.Gone: // a container takes its labels with it
 		w.addf(impact.Proxy, Suspect, "%s used to send %s to %s", hop.Proxy, r.URL(), u)
 	case r.Action == routes.Serve:
+	case w.checkUpstream(hop, upstream):
 	case r.Action == routes.Unknown:
 		w.addf(impact.Proxy, Unknown, "%s has a rule for %s, but its upstream was not understood", hop.Proxy, r.URL())
 	case hop.Next == nil:

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -57,6 +58,9 @@ func (w *walk) addNoPort() {
 	switch {
 	case w.target.IsMachine() && m.Unread[services.ContainersPart] != "":
 		w.addLimit(impact.Port, "no listening port was found, but a container may publish one")
+	case len(w.scope()) == 1 && w.scope()[0].Sockets != nil:
+		inside := show.Each(w.scope()[0].Sockets.Listening, endpoint)
+		w.addf(impact.Port, OK, "no published port; inside, it listens on %s", cmp.Or(some(inside), "none"))
 	case slices.ContainsFunc(w.scope(), locate.IsContainer):
 		w.addf(impact.Port, OK, "no published port; ports inside containers are not read")
 	case w.target.IsMachine():

@@ -93,6 +93,7 @@ type observation struct {
 	cause    *judge.RootCause
 	accepted *judge.Finding
 	obstacle *hop.Obstacle
+	response diagnosis.Response
 
 	target locate.Target
 	beyond *observation // the break of a dependency

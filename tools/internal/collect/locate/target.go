@@ -37,6 +37,8 @@ type Target struct {
 	// Failing is set if such a probe failed, Unreached if it could not even connect, and Answers if
 	// all succeeded.
 	Failing, Unreached, Answers bool
+	// Elsewhere holds the addresses of its site's name, if that has never led to its proxy.
+	Elsewhere []netip.Addr
 }
 
 // IsMachine reports whether the machine as a whole is meant.

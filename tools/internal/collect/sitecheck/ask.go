@@ -118,7 +118,7 @@ func (r round) run(chosen []*uptime.Site) (cutOff bool) {
 	}
 	for i, site := range named {
 		r.Names[site.URL()], site.NameFault = r.Names[site.URL()].with(lookups[i], site.Front.Host.Addresses, r.s.Now())
-		site.Lookup = leadOf(lookups[i], site.Front.Host.Addresses)
+		site.Lookup, site.Addresses = leadOf(lookups[i], site.Front.Host.Addresses), lookups[i].Addresses
 	}
 	for _, site := range chosen {
 		name := r.Names[site.URL()]

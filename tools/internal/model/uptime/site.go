@@ -3,6 +3,7 @@
 package uptime
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -25,8 +26,9 @@ type Site struct {
 	NameFault string
 	// NameInDoubt is set until a lookup disproves an earlier fault.
 	NameInDoubt bool
-	// Lookup is what this scan found for its host name.
-	Lookup Lookup
+	// Lookup is what this scan found for its host name, and Addresses what that resolved to.
+	Lookup    Lookup
+	Addresses []netip.Addr
 	// NameWasDirect is set if that name used to lead to the machine of its front.
 	NameWasDirect bool
 	// Watched is set from the first time that it works until its owner retires it.

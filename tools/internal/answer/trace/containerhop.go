@@ -1,0 +1,216 @@
+package trace
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// A containerHop leads from a proxy to a container of the same machine, without a published port.
+type containerHop struct {
+	locate.Hop
+	machine *locate.Machine
+	proxy   services.Service
+	// server is the container that the route means, or nil.
+	server *services.Service
+	// isLoopback is set if the route leads into the proxy's own network namespace.
+	isLoopback bool
+}
+
+func newContainerHop(h locate.Hop) containerHop {
+	m, u := h.Proxy.Machine, h.Upstream
+	c := containerHop{Hop: h, machine: m, proxy: h.Proxy.Services[0]}
+	isIsolated := m.NetworkOwner(c.proxy).HasOwnNetwork()
+	isNamed := func(s services.Service) bool {
+		return s.State == services.Running && s.Container != nil && (strings.EqualFold(s.Name, u.Host) || strings.EqualFold(s.Container.Service, u.Host))
+	}
+	switch named := show.Only(m.Services, isNamed); {
+	case isIsolated && (u.Host == "localhost" || u.Address().IsLoopback()):
+		c.server, c.isLoopback = &c.proxy, true
+	case u.Internal:
+		c.server = locate.Find(m.Services, u.Unit)
+	case isIsolated && u.Host != "" && u.Subject == "" && len(named) == 1:
+		c.server = &named[0]
+	}
+	return c
+}
+
+// mismatch returns the first step at which a connection would fail, or nil.
+func (c containerHop) mismatch() *mismatch {
+	var found *mismatch
+	switch {
+	case c.proxy.State != services.Running:
+	case c.server == nil && !c.Upstream.Internal:
+		found = c.vacantAddress()
+	case c.server == nil, c.server.State != services.Running, c.server.Container == nil:
+	case c.isLoopback:
+		found = c.ownLoopback()
+	default:
+		found = cmp.Or(c.noCommonNetwork(), c.unresolvedName(), c.vacantAddress(), c.closedPort())
+	}
+	if found != nil {
+		// A name that no route links to the container may also be that of a guest.
+		found.response, found.doubtful = diagnosis.NoConnection, found.doubtful || c.Next != nil && c.Next != c.machine
+	}
+	return found
+}
+
+func (c containerHop) serverName() string { return locate.Label(*c.server) + c.machine.AsPlace() }
+
+func (c containerHop) proxyName() string { return show.ID(c.proxy.Name) }
+
+// setting names the place where the route is changed.
+func (c containerHop) setting() string {
+	return show.Either(c.Route.Origin == routes.InLabels, "its labels", "the proxy")
+}
+
+func (c containerHop) commonNetworks() []string {
+	own := networksOf(c.machine.NetworkOwner(c.proxy))
+	return show.Only(networksOf(c.machine.NetworkOwner(*c.server)), func(name string) bool { return slices.Contains(own, name) })
+}
+
+func (c containerHop) noCommonNetwork() *mismatch {
+	from, to := c.machine.NetworkOwner(c.proxy), c.machine.NetworkOwner(*c.server)
+	if !from.HasOwnNetwork() || !to.HasOwnNetwork() || len(c.commonNetworks()) > 0 {
+		return nil
+	}
+	return &mismatch{
+		stage: impact.Network, at: *c.server, evidence: attachment(from) + "; " + attachment(to),
+		clause: fmt.Sprintf("%s shares no network with %s", c.Proxy, locate.Label(*c.server)), next: "Attach both containers to one network.",
+		doubtful: c.machine.OwnAddress(to).IsValid() && c.Upstream.Address().IsValid(), // the LAN may lead there
+	}
+}
+
+// unresolvedName does not apply to a proxy that gets its addresses from Docker.
+func (c containerHop) unresolvedName() *mismatch {
+	owner := c.machine.NetworkOwner(*c.server)
+	isOwnName := strings.EqualFold(c.server.Name, c.Upstream.Host) || strings.EqualFold(c.server.Container.Service, c.Upstream.Host)
+	switch {
+	case !isOwnName, c.Route.Origin == routes.InLabels, c.proxy.IsOneOf("traefik"):
+		return nil
+	case owner.Unit != c.server.Unit:
+		return &mismatch{
+			stage: impact.Proxy, at: *c.server, doubtful: true, // the name may be an alias of the owner
+			clause: fmt.Sprintf("%s asks for %s by name, but that uses the network of %s and has no name of its own there", c.Proxy, locate.Label(*c.server), show.ID(owner.Name)),
+			next:   "Use " + show.ID(owner.Name) + " as the upstream's name.",
+		}
+	case slices.Equal(c.commonNetworks(), []string{"bridge"}):
+		return &mismatch{
+			stage: impact.Network, at: *c.server, doubtful: true, // they may be linked
+			clause: fmt.Sprintf("%s shares only Docker's default network with %s, and that resolves no names", c.Proxy, locate.Label(*c.server)),
+			next:   "Create a network, and attach both containers to it.",
+		}
+	}
+	return nil
+}
+
+// vacantAddress finds an address on one of the proxy's bridges that no container has.
+func (c containerHop) vacantAddress() *mismatch {
+	address, from := c.Upstream.Address(), c.machine.NetworkOwner(c.proxy)
+	if !from.HasOwnNetwork() || !c.machine.Has(services.ContainersPart) || c.machine.Holds(address) || c.Next != nil && c.Next != c.machine {
+		return nil
+	}
+	bridge := estate.Find(from.Container.Networks, func(n parse.ContainerNetwork) bool {
+		return n.IPv4.Contains(address) && slices.Contains(c.machine.Addresses, n.Gateway)
+	})
+	mayHaveIt := func(s services.Service) bool {
+		isUnread := s.State == services.Running && s.Container != nil && s.Container.Told == nil
+		return isUnread || s.Container != nil && services.NetworkWith(*s.Container, address) != ""
+	}
+	if bridge == nil || slices.ContainsFunc(c.machine.Services, mayHaveIt) {
+		return nil
+	}
+	return &mismatch{
+		stage: impact.Proxy, at: estate.ValueOr(c.server, c.proxy),
+		clause: fmt.Sprintf("%s sends requests to %s, which no container on the network %s has", c.Proxy, address, show.ID(bridge.Name)),
+		next:   "Use the container's name as the upstream. Its address can change with each start.",
+	}
+}
+
+func (c containerHop) ownLoopback() *mismatch {
+	number, sockets := c.Upstream.Port, c.machine.SocketsAt(c.proxy)
+	meant, _ := portIn(c.machine.Services, tcpPort(number))
+	switch {
+	case sockets != nil && sockets.Listener(number) != nil, sockets == nil && (meant == nil || c.proxy.Exposes(number)):
+		return nil
+	case c.Upstream.Internal && c.Upstream.Unit != c.proxy.Unit: // a container that shares its network should listen
+		return nil
+	}
+	found := &mismatch{
+		stage: impact.Proxy, at: c.proxy, doubtful: sockets == nil,
+		clause: fmt.Sprintf("%s sends requests to %s, which is its own container and not the machine", c.Proxy, c.Upstream),
+		next:   "Use a container's name or the machine's address as the upstream.",
+	}
+	if meant == nil || meant.Unit == c.proxy.Unit {
+		found.stage, found.symptom = impact.Port, true
+		found.clause = fmt.Sprintf("nothing listens on %s inside %s", c.Upstream, c.Proxy)
+		found.next = "Read its log, and check the upstream."
+	} else {
+		found.evidence = fmt.Sprintf("%s has port %d of the machine", locate.Label(*meant), number)
+	}
+	return found
+}
+
+func (c containerHop) closedPort() *mismatch {
+	number, owner, sockets := c.Upstream.Port, c.machine.NetworkOwner(*c.server), c.machine.SocketsAt(*c.server)
+	if !owner.HasOwnNetwork() {
+		return nil
+	}
+	inner := owner.InnerPort(number)
+	switch isPublished := inner != number && !owner.Exposes(number); {
+	case sockets != nil && sockets.Listener(number) != nil:
+		return c.confinedPort(*sockets)
+	case isPublished && (sockets == nil || sockets.Listener(inner) != nil):
+		return &mismatch{
+			stage: impact.Proxy, at: *c.server, doubtful: sockets == nil,
+			clause: fmt.Sprintf("%s sends requests to the published port %d of %s, which is port %d inside their network", c.Proxy, number, locate.Label(*c.server), inner),
+			next:   fmt.Sprintf("Change the port to %d in %s.", inner, c.setting()),
+		}
+	case sockets == nil, c.server.Sockets == nil:
+		return nil
+	}
+	return c.otherPort()
+}
+
+// confinedPort finds a port that is open only inside its container.
+func (c containerHop) confinedPort(sockets services.ContainerSockets) *mismatch {
+	number := c.Upstream.Port
+	if slices.ContainsFunc(sockets.Listening, func(p services.Port) bool { return p.Number == number && !p.OnlyLoopback() }) {
+		return nil
+	}
+	return &mismatch{
+		stage: impact.Port, at: *c.server,
+		clause: fmt.Sprintf("%s listens only on %s inside it, which %s cannot reach", c.serverName(), endpoint(*sockets.Listener(number)), c.proxyName()),
+		next:   "Have it listen on 0.0.0.0, then recreate the container.",
+	}
+}
+
+// otherPort describes a container without the port of its route. If it declares that port, its other
+// ones may only be what is left of it.
+func (c containerHop) otherPort() *mismatch {
+	number := c.Upstream.Port
+	open := show.Only(c.server.Sockets.Listening, func(p services.Port) bool { return p.IsExposed() && p.Protocol == procfs.TCP })
+	if len(open) == 0 || c.server.Exposes(number) {
+		return &mismatch{
+			stage: impact.Port, at: *c.server, symptom: true, evidence: show.If(len(open) > 0, "it listens on "+numbers(open)),
+			clause: fmt.Sprintf("%s does not listen on port %d, to which %s sends requests", c.serverName(), number, c.proxyName()),
+			next:   "Read its log, and check the port in its configuration.",
+		}
+	}
+	return &mismatch{
+		stage: impact.Proxy, at: *c.server,
+		clause: fmt.Sprintf("%s listens on %s, but %s sends requests to port %d", c.serverName(), numbers(open), c.proxyName(), number),
+		next:   "Change the port in " + c.setting() + ".",
+	}
+}
