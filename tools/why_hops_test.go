@@ -110,3 +110,34 @@ func TestTheNameOfAContainerInAnothersNetworkIsAPossibleCause(t *testing.T) {
 		t.Errorf("status: %+v", needs)
 	}
 }
+
+func TestThePastOfAContainerJoinsTheCause(t *testing.T) {
+	const updated, who = "was updated from 1 to 2 at 2026-11-29T14:00:00Z and ", "guest/103 3h container wiki registry.example/wiki:"
+	for name, tt := range map[string]struct{ was, sockets, network, cause string }{
+		"new port":      {"1 edge *:3000", "*:80", "edge", updated + "now listens on port 80, but proxy still sends requests to port 3000"},
+		"same image":    {"2 edge *:3000", "*:80", "edge", "was recreated at 2026-11-29T14:00:00Z and now listens on port 80"},
+		"lost port":     {"1 edge *:3000 *:9100", "*:9100", "edge", updated + "now does not listen on port 3000"},
+		"confined port": {"1 edge *:3000", "127.0.0.1:3000", "edge", updated + "now listens only on 127.0.0.1:3000"},
+		"left network":  {"2 edge *:3000", "*:3000", "inner", "left the network edge"},
+		"other change":  {"2 edge data:/srv *:80", "*:80", "edge", ") does not listen on port 3000"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := behindTraefik()
+			g.response, g.baseline = "502", who+tt.was+"\n"
+			g.wiki().sockets, g.wiki().network = tt.sockets, tt.network
+			g.wantCause(t, tt.cause)
+		})
+	}
+}
+
+func TestAnUpdateThatKeepsThePortIsNoCause(t *testing.T) {
+	g := behindTraefik()
+	g.baseline = "guest/103 3h container wiki registry.example/wiki:1 edge *:3000\n"
+	for response, want := range map[string]conclusion.Kind{"200": conclusion.OK, "502": conclusion.Failing} {
+		g.response = response
+		if a := g.why(t).Conclusion; a.Kind != want || strings.Contains(a.Sentence, "because") {
+			t.Errorf("response %s: %s: %s", response, a.Kind, a.Sentence)
+		}
+	}
+}

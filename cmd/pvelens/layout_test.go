@@ -116,7 +116,7 @@ var mayImportInternal = map[string]string{
 	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime",
-	"answer/trace":      "impact routes ask estate judge parse show userinput deps diagnosis hop locate procfs services sites survey uptime",
+	"answer/trace":      "impact routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sites survey uptime",
 
 	"shelltest": "",
 }

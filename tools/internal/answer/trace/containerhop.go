@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/normal"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -26,9 +27,11 @@ type containerHop struct {
 	server *services.Service
 	// isLoopback is set if the route leads into the proxy's own network namespace.
 	isLoopback bool
+	// past is that of server.
+	past past
 }
 
-func newContainerHop(h locate.Hop) containerHop {
+func (w *World) containerHop(h locate.Hop) containerHop {
 	m, u := h.Proxy.Machine, h.Upstream
 	c := containerHop{Hop: h, machine: m, proxy: h.Proxy.Services[0]}
 	isIsolated := m.NetworkOwner(c.proxy).HasOwnNetwork()
@@ -43,6 +46,7 @@ func newContainerHop(h locate.Hop) containerHop {
 	case isIsolated && u.Host != "" && u.Subject == "" && len(named) == 1:
 		c.server = &named[0]
 	}
+	c.past = w.pastOf(m, c.server)
 	return c
 }
 
@@ -85,11 +89,16 @@ func (c containerHop) noCommonNetwork() *mismatch {
 	if !from.HasOwnNetwork() || !to.HasOwnNetwork() || len(c.commonNetworks()) > 0 {
 		return nil
 	}
-	return &mismatch{
+	found := &mismatch{
 		stage: impact.Network, at: *c.server, evidence: attachment(from) + "; " + attachment(to),
 		clause: fmt.Sprintf("%s shares no network with %s", c.Proxy, locate.Label(*c.server)), next: "Attach both containers to one network.",
 		doubtful: c.machine.OwnAddress(to).IsValid() && c.Upstream.Address().IsValid(), // the LAN may lead there
 	}
+	if left := c.past.leaving(networksOf(from)); left != nil {
+		found.clause = fmt.Sprintf("%s left the network %s, and now shares none with %s", c.serverName(), show.ID(left.From), c.proxyName())
+		found.next = "Attach it to " + show.ID(left.From) + " again."
+	}
+	return found
 }
 
 // unresolvedName does not apply to a proxy that gets its addresses from Docker.
@@ -189,28 +198,35 @@ func (c containerHop) confinedPort(sockets services.ContainerSockets) *mismatch 
 	if slices.ContainsFunc(sockets.Listening, func(p services.Port) bool { return p.Number == number && !p.OnlyLoopback() }) {
 		return nil
 	}
+	listens := c.past.introduce(c.past.closing(normal.LoopbackOnly, number), "listens only on "+endpoint(*sockets.Listener(number)))
 	return &mismatch{
 		stage: impact.Port, at: *c.server,
-		clause: fmt.Sprintf("%s listens only on %s inside it, which %s cannot reach", c.serverName(), endpoint(*sockets.Listener(number)), c.proxyName()),
+		clause: fmt.Sprintf("%s %s inside it, which %s cannot reach", c.serverName(), listens, c.proxyName()),
 		next:   "Have it listen on 0.0.0.0, then recreate the container.",
 	}
 }
 
-// otherPort describes a container without the port of its route. If it declares that port, its other
-// ones may only be what is left of it.
+// otherPort describes a container without the port of its route. If it declares that port or used to
+// have it, its other ones may only be what is left of it, unless they are new.
 func (c containerHop) otherPort() *mismatch {
 	number := c.Upstream.Port
 	open := show.Only(c.server.Sockets.Listening, func(p services.Port) bool { return p.IsExposed() && p.Protocol == procfs.TCP })
-	if len(open) == 0 || c.server.Exposes(number) {
+	change, hasMoved := c.past.closing(normal.PortsChanged, number), !c.server.Exposes(number)
+	if change != nil {
+		hasMoved = len(change.Opened) > 0
+	}
+	if len(open) == 0 || !hasMoved {
+		closed := c.past.introduce(change, fmt.Sprint("does not listen on port ", number))
 		return &mismatch{
 			stage: impact.Port, at: *c.server, symptom: true, evidence: show.If(len(open) > 0, "it listens on "+numbers(open)),
-			clause: fmt.Sprintf("%s does not listen on port %d, to which %s sends requests", c.serverName(), number, c.proxyName()),
+			clause: fmt.Sprintf("%s %s, to which %s sends requests", c.serverName(), closed, c.proxyName()),
 			next:   "Read its log, and check the port in its configuration.",
 		}
 	}
+	listens, sends := c.past.introduce(change, "listens on "+numbers(open)), show.Either(change == nil, "sends", "still sends")
 	return &mismatch{
 		stage: impact.Proxy, at: *c.server,
-		clause: fmt.Sprintf("%s listens on %s, but %s sends requests to port %d", c.serverName(), numbers(open), c.proxyName(), number),
-		next:   "Change the port in " + c.setting() + ".",
+		clause: fmt.Sprintf("%s %s, but %s %s requests to port %d", c.serverName(), listens, c.proxyName(), sends, number),
+		next:   "Change the port in " + c.setting() + show.If(c.past.hasNewImage(change), ", or go back to the previous image") + ".",
 	}
 }

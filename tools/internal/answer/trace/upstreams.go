@@ -37,7 +37,7 @@ func (w *walk) checkUpstream(h locate.Hop, server locate.Target) bool {
 	if w.subject.Answers || h.Route.Remembered || len(h.Route.Upstreams) > 1 {
 		return false
 	}
-	found := cmp.Or(discardedRouter(h), newContainerHop(h).mismatch(), loopbackOfHost(h, server), wrongScheme(h, server))
+	found := cmp.Or(discardedRouter(h), w.world.containerHop(h).mismatch(), loopbackOfHost(h, server), wrongScheme(h, server))
 	if found == nil || found.doubtful && !w.subject.Failing {
 		return false
 	}
