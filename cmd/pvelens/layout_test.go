@@ -111,7 +111,7 @@ var mayImportInternal = map[string]string{
 	"collect/sites":        "ask estate parse show procfs routes services",
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
 
-	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent services uptime",
+	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime",
 
 	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime",

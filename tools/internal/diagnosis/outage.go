@@ -66,7 +66,7 @@ func answers(e *uptime.Endpoint) bool { return e.Works() && e.Result.Outcome == 
 
 // failing returns the server, unless the probes show that the trouble lies before it.
 func (o Outage) failing() *uptime.Endpoint {
-	if o.Site.Front.FailsEarly() || answers(o.Server) || o.Server.Host.Subject == "" {
+	if o.Site.Front.FailsEarly() || answers(o.Server) || o.Server.Host.Subject == "" || o.mayIgnoreLabels() {
 		return o.Site.Front
 	}
 	return o.Server
@@ -81,6 +81,8 @@ func (o Outage) advice() string {
 			". Behind a proxy, it must go by the proxy's Host and X-Forwarded-Proto headers."
 	case site.Front.IsShielded():
 		return "Check the firewalls and routes between this computer and " + site.Front.Host.Who + "."
+	case o.mayIgnoreLabels():
+		return "Check the log of " + site.Front.String() + ". It returns 404 if it cannot read labels from Docker, or if a middleware is missing."
 	case site.Front.FailsEarly(), answers(o.Server):
 		return "Check the log and the configuration of " + site.Front.String() + "."
 	}

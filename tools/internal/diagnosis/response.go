@@ -1,6 +1,11 @@
 package diagnosis
 
-import "pvelens/tools/internal/model/uptime"
+import (
+	"slices"
+
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/uptime"
+)
 
 // A Response is how a proxy answers its visitors while it has a fault.
 type Response int
@@ -14,12 +19,15 @@ const (
 	NoRoute
 	// PlainToTLS passes on what a TLS port does with a plain request.
 	PlainToTLS
+	// NoLogin is that of a proxy whose login server fails, or has taken its middleware with it.
+	NoLogin
 )
 
 // HTTP statuses.
 const (
-	badRequest = 400
-	notFound   = 404
+	badRequest  = 400
+	notFound    = 404
+	serverError = 500
 )
 
 // shows reports whether the probes saw a response. Where a login answers in the place of the
@@ -31,6 +39,8 @@ func (o Outage) shows(r Response) bool {
 		return front.LacksBackend() || front.TimesOut() || isHiddenByLogin(o.Site)
 	case NoRoute:
 		return status == notFound
+	case NoLogin:
+		return status == notFound || status == serverError
 	case PlainToTLS:
 		return o.Site.Loops() || status == badRequest || front.LacksBackend() && !answers(o.Server)
 	}
@@ -38,3 +48,13 @@ func (o Outage) shows(r Response) bool {
 }
 
 func isHiddenByLogin(site *uptime.Site) bool { return !site.Front.Fails() && !site.FailsByName() }
+
+// mayIgnoreLabels reports whether Traefik answers as if it had no route, although a container's labels
+// give it one, and the container was not seen to return that status itself.
+func (o Outage) mayIgnoreLabels() bool {
+	front := o.Site.Front
+	isLabelled := func(r routes.Route) bool {
+		return r.Site == o.Site.Site && r.Proxy == front.Service.Unit && r.Origin == routes.InLabels
+	}
+	return o.shows(NoRoute) && !o.Server.Fails() && !o.Server.HasClientError() && front.Service.IsOneOf("traefik") && slices.ContainsFunc(front.Host.Routes, isLabelled)
+}

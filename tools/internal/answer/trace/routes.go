@@ -65,6 +65,7 @@ func (tr *tracer) followRoute(t locate.Target) *walk {
 			w.checkName(hop)
 		}
 		w.checkRoute(hop, upstream)
+		w.checkLogin(hop)
 	}
 	return w
 }

@@ -94,6 +94,8 @@ type Route struct {
 	Exceptions bool `json:"exceptions,omitempty"`
 	// Conflict is set if the proxy discards the rule. Its action is then unknown.
 	Conflict *Conflict `json:"conflict,omitempty"`
+	// Middlewares names those of a Traefik router. It is not stored.
+	Middlewares []string `json:"-"`
 	// Remembered is set if only an earlier scan read the route.
 	Remembered bool `json:"-"`
 	// Gone is set if its proxy no longer has it, and GoneSince once a scan has stored that.

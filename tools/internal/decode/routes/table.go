@@ -31,10 +31,11 @@ const (
 
 // A target is where a rule sends requests.
 type target struct {
-	action    Action
-	upstreams []Upstream
-	inLabels  bool
-	conflict  *Conflict
+	action      Action
+	upstreams   []Upstream
+	inLabels    bool
+	conflict    *Conflict
+	middlewares []string
 }
 
 func (t target) equal(other target) bool {
@@ -148,7 +149,7 @@ func (b *builder) table() (Table, error) {
 		}
 		other, hasOther := b.conditional[site.Root()]
 		route := Route{Site: site, Action: t.action, Upstreams: slices.Clone(t.upstreams), Origin: InFile, Exceptions: hasOther && !other.equal(t)}
-		route.Conflict = t.conflict
+		route.Conflict, route.Middlewares = t.conflict, t.middlewares
 		if t.inLabels {
 			route.Origin = InLabels
 		}

@@ -236,13 +236,14 @@ func (t *traefik) addRouter(r router) {
 		return
 	}
 	scopes := t.ruleScopes(r.rule)
-	redirects := slices.ContainsFunc(r.get("middlewares").names(), func(name string) bool { return t.redirects[qualify(name, r.provider)] })
+	middlewares := r.get("middlewares").names()
+	redirects := slices.ContainsFunc(middlewares, func(name string) bool { return t.redirects[qualify(name, r.provider)] })
 	for _, name := range names {
 		if !t.spend(1 + len(scopes)) {
 			return
 		}
 		e, scheme, to := t.entryPoints[name], HTTP, t.targetOf(r)
-		to.inLabels = r.provider == "docker"
+		to.inLabels, to.middlewares = r.provider == "docker", middlewares
 		if e.tls || r.get("tls").isOn() {
 			scheme = HTTPS
 		}

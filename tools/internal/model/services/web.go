@@ -69,6 +69,13 @@ func (s Service) ServesWeb(p Port) (secure, ok bool) {
 // IsWebServer reports whether the service only serves or forwards for others.
 func (s Service) IsWebServer() bool { return s.runsOnly(webServers) }
 
+// IsLoginServer reports whether proxies ask the service before they pass a request on. Its database
+// and its workers do not count.
+func (s Service) IsLoginServer() bool {
+	isPart := s.IsBackend(Port{}) || s.IsOneOf("*worker*")
+	return !isPart && s.IsOneOf("authelia", "authentik*", "oauth2-proxy", "tinyauth", "traefik-forward-auth", "vouch-proxy")
+}
+
 // IsApplicationServer reports whether a web server may reach the service through a Unix socket,
 // which no scan sees.
 func (s Service) IsApplicationServer() bool {

@@ -1,0 +1,56 @@
+package trace
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+)
+
+// loginWords are in the usual names of a middleware that asks a login server.
+var loginWords = []string{"auth", "sso", "login", "oidc"}
+
+// loginOf returns the container that a route probably asks whether a visitor may pass, or nil, and the
+// middleware that does so. Only the names of middlewares leave a host, and not their addresses.
+func loginOf(h locate.Hop) (login *services.Service, middleware string) {
+	servers := show.Only(h.Proxy.Machine.Services, func(s services.Service) bool {
+		return s.Container != nil && !s.Plumbing && !s.Container.LongStopped() && s.IsLoginServer()
+	})
+	for _, middleware := range h.Route.Middlewares {
+		name, _, _ := strings.Cut(strings.ToLower(middleware), "@")
+		meant := show.Only(servers, func(s services.Service) bool { return strings.Contains(name, strings.ToLower(s.Name)) })
+		if len(meant) == 0 && !strings.Contains(name, "basic") && slices.ContainsFunc(loginWords, func(word string) bool { return strings.Contains(name, word) }) {
+			meant = servers
+		}
+		if len(meant) == 1 {
+			return &meant[0], middleware
+		}
+	}
+	return nil, ""
+}
+
+// checkLogin observes the login server of a route, if that is not in order.
+func (w *walk) checkLogin(h locate.Hop) {
+	m := h.Proxy.Machine
+	login, middleware := loginOf(h)
+	if login == nil || w.subject.Answers || login.State == services.Running && !isUnhealthy(*login) {
+		return
+	}
+	target := locate.Target{Machine: m, Services: []services.Service{*login}}
+	next := &walk{tracer: w.tracer, target: target, client: &deps.Dependency{Client: deps.End{Subject: m.Subject}}}
+	next.check(true)
+	first := next.firstBreak()
+	if first == nil || target.Overlaps(w.target) {
+		return
+	}
+	w.order = append(w.order, next)
+	w.addBeyond(impact.Proxy, *first, !w.subject.Failing)
+	o := &w.seen[len(w.seen)-1]
+	o.response = diagnosis.NoLogin
+	o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: locate.Label(*login) + ": the login server, going by the middleware " + show.ID(middleware)}}
+}
