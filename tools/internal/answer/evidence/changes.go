@@ -5,10 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/recent"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 
@@ -58,6 +61,9 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 	for i, h := range s.Histories {
 		for _, lead := range h.Leads(h.Target.Services) {
 			c := diagnosis.Change{Machine: h.Target.Machine, Lead: lead, Tie: s.tieOf(lead, h.Target)}
+			if s.isOfOtherStack(c) {
+				continue
+			}
 			if i == 0 {
 				add(c)
 			} else if lead.Related && c.Tie > diagnosis.Loose && (h.Relation != diagnosis.InFront || !isBehindProxy) {
@@ -72,6 +78,17 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 		return cmp.Or(int(b.Tie-a.Tie), cmp.Compare(s.distance(a), s.distance(b)))
 	})
 	return all
+}
+
+// isOfOtherStack reports whether a file belongs to a Compose project that has nothing on the path.
+func (s *selection) isOfOtherStack(c diagnosis.Change) bool {
+	owners := locate.Target{Machine: c.Machine, Services: show.Only(c.Machine.Services, func(owner services.Service) bool {
+		return owner.Container != nil && owner.Container.WorkingDir != "" && c.Path != "" && estate.Below(c.Path, owner.Container.WorkingDir)
+	})}
+	isOnPath := func(stop trace.Stop) bool {
+		return stop.Target.Machine == c.Machine && (stop.Target.IsMachine() || stop.Target.Overlaps(owners))
+	}
+	return !c.Related && len(owners.Services) > 0 && !slices.ContainsFunc(s.Outcome.Stops, isOnPath)
 }
 
 // wrote reports whether a line is an error of one of the stop's services.

@@ -139,6 +139,12 @@ func (v visit) writers(broken locate.Target) (all []writer) {
 	return all
 }
 
+// isOtherStack reports whether a writer is a container that only shares its machine with those on the path.
+func (v visit) isOtherStack(w writer) bool {
+	hasContainer := func(stop trace.Stop) bool { return slices.ContainsFunc(stop.Target.Services, locate.IsContainer) }
+	return w.relation == diagnosis.Beside && locate.IsContainer(w.Service) && slices.ContainsFunc(v.stops, hasContainer)
+}
+
 // runtimesOfStopped returns Docker's own service if a container does not run. One that could not
 // be started has logged nothing itself.
 func runtimesOfStopped(t locate.Target) []services.Service {
@@ -168,7 +174,7 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome, probes logtext.Probes
 	owned, question := claims{}, logtext.Question{Now: s.Judged, Memory: result.Memory, Probes: probes}
 	for _, w := range writers {
 		q := w.quote(m, owned.take(result.Of(w.Service)), outcome, question)
-		if (isCentral || w.named) && q.matters(w.named) {
+		if (isCentral || w.named) && !v.isOtherStack(w) && q.matters(w.named) {
 			reading.quotes = append(reading.quotes, q)
 		}
 	}

@@ -26,23 +26,14 @@ func attachment(s services.Service) string {
 	return show.ID(s.Name) + " is on " + show.Few(show.IDs(networksOf(s)))
 }
 
-// defaultNetworks hold containers that have nothing to do with each other.
-var defaultNetworks = []string{"bridge", "podman", "host", "none"}
-
-func shareNetwork(a, b services.Service) bool {
-	return a.UsesNetworkOf(b) || b.UsesNetworkOf(a) || slices.ContainsFunc(networksOf(a), func(name string) bool {
-		return !slices.Contains(defaultNetworks, name) && slices.Contains(networksOf(b), name)
-	})
-}
-
-// checkCompanions observes the other containers of the target's Compose project and of its networks.
+// checkCompanions observes the other containers of the target's Compose project and of its private networks.
 func (w *walk) checkCompanions() {
 	m := w.target.Machine
-	needs := w.needs()
+	needs, public := w.needs(), publicNetworks(m)
 	var running []string
 	for _, s := range m.Services {
 		inProject := w.target.HasInProject(s)
-		isNear := inProject || slices.ContainsFunc(w.target.Services, func(own services.Service) bool { return shareNetwork(own, s) })
+		isNear := inProject || slices.ContainsFunc(w.target.Services, func(own services.Service) bool { return shareNetwork(own, s, public) })
 		isChecked := locate.Find(w.target.Services, s.Unit) != nil ||
 			slices.ContainsFunc(needs, func(d deps.Dependency) bool { return d.Server.Subject == m.Subject && d.Server.Unit == s.Unit })
 		if !isNear || isChecked || s.Plumbing || s.Container.OneOff {

@@ -126,7 +126,8 @@ func (w *walk) eachUnit(own []services.Service, of func(subject, unit string) []
 }
 
 func (w *walk) needs() []deps.Dependency {
-	return w.eachUnit(slices.Concat(w.target.Services, w.backends()), w.world.Graph().Needs, func(d deps.Dependency) deps.End { return d.Server })
+	all := w.eachUnit(slices.Concat(w.target.Services, w.backends()), w.world.Graph().Needs, func(d deps.Dependency) deps.End { return d.Server })
+	return slices.DeleteFunc(all, w.isOfNeighbour)
 }
 
 func (w *walk) neededBy() []deps.Dependency {
@@ -146,7 +147,7 @@ func links(list []deps.Dependency, t locate.Target, far func(deps.Dependency) de
 
 // server returns what a dependency needs of a machine.
 func server(m *locate.Machine, d deps.Dependency) locate.Target {
-	if d.Port != 0 {
+	if d.Port != 0 && !d.Internal {
 		return locate.OnPort(m, userinput.PortRef{Number: int(d.Port)})
 	}
 	t := locate.Target{Machine: m}

@@ -47,6 +47,8 @@ type Dependency struct {
 	// Address and Port are where the client reaches the server, if that is known.
 	Address netip.Addr
 	Port    uint16
+	// Internal is set if Port is one inside a container, and not one of its host.
+	Internal bool
 	// What names the mount point or storage.
 	What string
 	// LastSeen is set for a connection that only an earlier scan saw.

@@ -98,6 +98,11 @@ func (b *builder) addConnections(h *services.Host) {
 		peer := b.owner(h, c.Peer)
 		server := show.Either(c.Inbound, h, peer)
 		switch {
+		case c.PeerUnit != "":
+			d.Client, d.Server, d.Internal = endOf(h, c.Unit), endOf(h, c.PeerUnit), true
+			if d.Client.Unit != "" && d.Server.Unit != "" {
+				b.found = append(b.found, d)
+			}
 		case c.Port == ssh, server != nil && listener(server, c.Port).Plumbing:
 		case !c.Inbound && (peer != nil || b.lans[lanOf(c.Peer)]):
 			d.Client = endOf(h, c.Unit)

@@ -1,0 +1,50 @@
+package trace
+
+import (
+	"slices"
+
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/services"
+)
+
+// publicNetworks returns the networks of a machine that hold containers which have nothing to do with
+// each other: the default ones, and those of its proxies.
+func publicNetworks(m *locate.Machine) []string {
+	public := []string{"bridge", "podman", "host", "none"}
+	for _, s := range m.Services {
+		if slices.ContainsFunc(m.Routes, func(r routes.Route) bool { return r.Proxy == s.Unit && r.IsNamed() && r.Action == routes.Forward }) {
+			public = append(public, networksOf(m.NetworkOwner(s))...)
+		}
+	}
+	return public
+}
+
+func shareNetwork(a, b services.Service, public []string) bool {
+	return a.UsesNetworkOf(b) || b.UsesNetworkOf(a) || slices.ContainsFunc(networksOf(a), func(name string) bool {
+		return !slices.Contains(public, name) && slices.Contains(networksOf(b), name)
+	})
+}
+
+// isOfNeighbour reports whether a connection probably serves another application than the target.
+func (w *walk) isOfNeighbour(d deps.Dependency) bool {
+	m, own := w.target.Machine, w.target.Services
+	if d.Basis != deps.Connection || len(own) == 0 {
+		return false
+	}
+	if d.Internal { // the target may be a proxy, and this the upstream of another site
+		return len(w.target.Via) > 0 && slices.ContainsFunc(m.Routes, func(r routes.Route) bool {
+			leadsThere := slices.ContainsFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject == m.Subject && u.Unit == d.Server.Unit })
+			return r.Proxy == d.Client.Unit && r.Host != w.target.Via[0].Route.Host && leadsThere
+		})
+	}
+	// The tables of a container show even its closed connections, so those would have its name.
+	isUnread := func(s services.Service) bool {
+		return s.Container == nil || s.Container.HostNetwork || s.State == services.Running && s.Sockets == nil
+	}
+	isStranger := func(s services.Service) bool {
+		return s.Container != nil && locate.Find(own, s.Unit) == nil && !w.target.HasInProject(s)
+	}
+	return d.Client.Unit == "" && !slices.ContainsFunc(own, isUnread) && slices.ContainsFunc(m.Services, isStranger)
+}
