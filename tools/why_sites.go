@@ -65,9 +65,7 @@ func sitesOf(plan *sitecheck.Plan, t locate.Target, meant routes.Site) []*uptime
 	if t.Port.Number != 0 {
 		return show.Only(plan.Sites, func(s *uptime.Site) bool { return s.Front.Request.Name == "" && isTarget(s.Front) })
 	}
-	return show.Only(plan.Distinct(), func(s *uptime.Site) bool {
-		return slices.ContainsFunc(s.Upstreams, isTarget) || len(s.Upstreams) == 0 && isTarget(s.Front)
-	})
+	return show.Only(plan.Distinct(), func(s *uptime.Site) bool { return slices.ContainsFunc(s.Own(), isTarget) })
 }
 
 // explainSites diagnoses the sites as a scan does. It returns the worst outage, or nil, and the findings
