@@ -114,13 +114,12 @@ func (l *Look) siteNotFound(f Finding) (Finding, *uptime.Ending) {
 	return f, nil
 }
 
-// A hold says how an outage bears on another finding that was in its item.
+// A hold says how an outage bears on another finding that was in its item. It is 0 for none.
 type hold int
 
 const (
-	notHeld hold = iota
 	// withdrawnNow ends the finding without a message, like the alert about its site.
-	withdrawnNow
+	withdrawnNow hold = iota + 1
 	// untilBack keeps the finding open, since its end would be read as that of the outage.
 	untilBack
 	backNow
