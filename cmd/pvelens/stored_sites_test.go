@@ -75,9 +75,10 @@ func checkStoredProbes(t *testing.T, r release) {
 		t.Errorf("the trusted certificate is forgotten: %s", out)
 	}
 
-	// Probes of another cluster cannot learn again what reading has lost.
+	// Probes of another cluster cannot learn again what reading has lost. A scan would also retire
+	// the site that this profile no longer lists.
 	in := r.installSites(t, fixtures.HomelabOnline(), "* * 200")
-	in.run("status")
+	in.run("why", "zigbee.example.com")
 	r.wantRewrittenWhole(in, storedProbes)
 }
 
