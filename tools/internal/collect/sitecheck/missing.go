@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/model/services"
@@ -106,14 +107,8 @@ func (p *Plan) lostItsService(k knownSite) bool {
 	return len(upstreams) > 0 && len(show.Only(upstreams, isGone)) == len(upstreams)
 }
 
-// A placedRoute is a route with the subject of its proxy's machine.
-type placedRoute struct {
-	machine string
-	routes.Route
-}
-
 // newRoutes returns the named routes that no earlier scan has read.
-func (p *Plan) newRoutes(known []knownSite) (found []placedRoute) {
+func (p *Plan) newRoutes(known []knownSite) (found []sites.Entrance) {
 	wasKnown := map[routes.Site]bool{}
 	for _, k := range known {
 		wasKnown[k.Route.Site] = len(p.known.Watchlist) == 0 || p.known.Watchlist[k.Route.URL()].Source != ""
@@ -121,7 +116,7 @@ func (p *Plan) newRoutes(known []knownSite) (found []placedRoute) {
 	for _, h := range p.all {
 		for _, r := range h.Routes {
 			if r.IsNamed() && !r.Remembered && !wasKnown[r.Site] {
-				found = append(found, placedRoute{h.Subject, r})
+				found = append(found, sites.Entrance{Subject: h.Subject, Route: r})
 			}
 		}
 	}
@@ -130,23 +125,23 @@ func (p *Plan) newRoutes(known []knownSite) (found []placedRoute) {
 
 // successors returns the new routes that may have replaced a site. Plain HTTP replaces no HTTPS site,
 // because it is what remains when a certificate breaks the configuration.
-func (p *Plan) successors(k knownSite) []placedRoute {
-	return show.Only(p.added, func(r placedRoute) bool {
-		isBehind := slices.ContainsFunc(k.Route.Upstreams, func(u routes.Upstream) bool { return u.Subject == r.machine && u.Unit == r.Proxy })
+func (p *Plan) successors(k knownSite) []sites.Entrance {
+	return show.Only(p.added, func(r sites.Entrance) bool {
+		isBehind := slices.ContainsFunc(k.Route.Upstreams, func(u routes.Upstream) bool { return u.Subject == r.Subject && u.Unit == r.Proxy })
 		return !isBehind && (r.Scheme == routes.HTTPS || k.Route.Scheme == routes.HTTP || r.Host != k.Route.Host)
 	})
 }
 
 // hasMoved reports whether the site's name has got a new route with another scheme or port.
 func (p *Plan) hasMoved(k knownSite) bool {
-	return slices.ContainsFunc(p.successors(k), func(r placedRoute) bool { return r.Host == k.Route.Host && r.Path == k.Route.Path })
+	return slices.ContainsFunc(p.successors(k), func(r sites.Entrance) bool { return r.Host == k.Route.Host && r.Path == k.Route.Path })
 }
 
 // wasRenamed reports whether a new route leads where the site's did.
 func (p *Plan) wasRenamed(k knownSite) bool {
-	return slices.ContainsFunc(p.successors(k), func(r placedRoute) bool {
+	return slices.ContainsFunc(p.successors(k), func(r sites.Entrance) bool {
 		if len(k.Route.Upstreams) == 0 {
-			return len(r.Upstreams) == 0 && r.machine == k.Machine && r.Action == k.Route.Action
+			return len(r.Upstreams) == 0 && r.Subject == k.Machine && r.Action == k.Route.Action
 		}
 		former := k.Route.Upstreams[0]
 		return slices.ContainsFunc(r.Upstreams, func(u routes.Upstream) bool {

@@ -39,7 +39,7 @@ type Plan struct {
 	// known is the memory as it was when the plan was made, with subjects for places, and found what the plan would store in it.
 	known *memory
 	found map[*uptime.Site]knownSite
-	added []placedRoute // since the last scan
+	added []sites.Entrance // since the last scan
 	// withdrawn lists the URLs of known sites that their owner has removed, renamed or moved.
 	withdrawn []string
 	// retired is set by a scan; see [Plan.Retired].
