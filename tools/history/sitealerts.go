@@ -39,7 +39,10 @@ func (l *Look) siteAlerts(known map[string]*Finding, before *Look) (open []Findi
 	open = []Finding{}
 	found := map[string]bool{}
 	for _, f := range l.Findings {
-		if key := l.key(&f); f.isAboutSite() && !found[key] {
+		if !f.isAboutSite() {
+			continue
+		}
+		if key := l.key(&f); !found[key] {
 			found[key] = true
 			open = append(open, l.siteFound(f, known[key], before))
 		}
@@ -152,6 +155,9 @@ func heldByOutages(known map[string]*Finding, aboutSites []Finding, endings []up
 // joinOutages notes the sites of each finding that shares their item. A further symptom of an outage
 // that was announced with its cause stays pending.
 func (l *Look) joinOutages(findings []Finding, known map[string]*Finding, held map[string]hold) {
+	if len(held) == 0 && !slices.ContainsFunc(l.Findings, func(f Finding) bool { return f.isAboutSite() }) {
+		return
+	}
 	byKey := map[string]*Finding{}
 	for i := range findings {
 		f := &findings[i]
