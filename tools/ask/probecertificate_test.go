@@ -19,7 +19,7 @@ import (
 	"pvelens/transport"
 )
 
-// probeOfServer sends a probe to a real server on loopback, which stands in for a Docker host.
+// probeOfServer sends a probe to a real server on loopback, which simulates a Docker host.
 func probeOfServer(t *testing.T, server net.Addr, handshakeOnly bool) probe.Result {
 	const host = "10.20.0.60"
 	pool := transport.New(transport.Options{Audit: transport.MemoryAudit(), Dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
