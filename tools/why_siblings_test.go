@@ -81,3 +81,18 @@ func TestAnErrorAtAnOldAddressNamesTheContainerWithThatPort(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEditOfTheDNSServerIsNoLeadForAnErrorWithoutAConnection(t *testing.T) {
+	const file = "/etc/dnsmasq.d/home.conf"
+	for message, want := range map[string]bool{"template not compiled": false, "lookup db.home: no such host": true, "db.home: connection refused": true} {
+		g := withEvidence(behindTraefik(), "")
+		g.entries["birch/lxc-resolvers.out"] = "/proc/1103/root/etc/resolv.conf:nameserver 10.20.0.104\n"
+		g.entries[dockerEvidence+"guest-104-services.txt"] = "address 10.20.0.104\ndnsmasq.service dnsmasq boot *:53 *:53/udp\n"
+		g.entries[dockerEvidence+"guest-104-changes.txt"] = "100h /etc/hostname\n6m " + file + "\n"
+		g.response, g.baseline = "500", "guest/104 2h dnsmasq.service *:53\nguest/104 2h address 10.20.0.104\n"
+		g.logErrors("wiki", message)
+		if a := g.why(t).Conclusion; strings.Contains(fmt.Sprint(a.Sentence, a.Evidence), file) != want {
+			t.Errorf("%s: %s %v", message, a.Sentence, a.Evidence)
+		}
+	}
+}

@@ -57,6 +57,9 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 	// What changed in a proxy does not matter if the failure is behind it.
 	isBehindProxy := s.Outcome.Break != nil || len(lines) > 0 && lines[0].Relation != diagnosis.InFront
 	for i, h := range s.Histories {
+		if h.IsResolver && s.clearsDNS(lines) {
+			continue
+		}
 		for _, lead := range h.Leads(h.Target.Services) {
 			c := diagnosis.Change{Machine: h.Target.Machine, Lead: lead, Tie: s.tieOf(lead, h.Target)}
 			if s.isOfOtherStack(c) || s.isOfOtherSite(c) {

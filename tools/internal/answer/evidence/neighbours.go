@@ -8,8 +8,10 @@ import (
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/recent"
+	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -63,4 +65,14 @@ func (s *selection) isOfOtherSite(c diagnosis.Change) bool {
 		return isNeeded || hasWholeProject || len(c.Machine.Sites[user.Unit]) == 0
 	}
 	return len(users) > 0 && !slices.ContainsFunc(users, mayMatter)
+}
+
+// clearsDNS reports whether the subject has logged why it fails, and nothing points to a name or a connection.
+func (s *selection) clearsDNS(lines []candidate) bool {
+	own := show.Only(lines, func(line candidate) bool { return line.Relation == diagnosis.Itself })
+	isAboutNetwork := func(line candidate) bool {
+		fault := line.Gist.Mentions().Fault
+		return fault == logtext.Unresolved || fault == logtext.Refused || fault == logtext.Unreachable
+	}
+	return len(own) > 0 && !slices.ContainsFunc(own, isAboutNetwork) && !slices.ContainsFunc(s.Sites, (*uptime.Site).FailsByName)
 }

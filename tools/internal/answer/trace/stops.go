@@ -3,6 +3,7 @@ package trace
 import (
 	"slices"
 
+	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
@@ -13,6 +14,8 @@ import (
 type Stop struct {
 	Target   locate.Target
 	Relation diagnosis.Relation
+	// IsResolver is set if it is needed only as a DNS server.
+	IsResolver bool
 }
 
 // stops lists the targets in the order in which they were walked. A web server's target includes
@@ -23,7 +26,7 @@ func (tr *tracer) stops() (all []Stop) {
 		if w.client == nil { // any of these may be behind a Unix socket
 			behind = show.Only(w.siblings(), func(s services.Service) bool { return !s.ListensOnNetwork() })
 		}
-		stop := Stop{Target: w.target, Relation: w.relation()}
+		stop := Stop{Target: w.target, Relation: w.relation(), IsResolver: w.client != nil && w.client.Basis == deps.Resolver}
 		stop.Target.Services = slices.Concat(w.target.Services, behind)
 		if !w.isAside {
 			all = append(all, stop)
