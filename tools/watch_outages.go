@@ -103,7 +103,7 @@ func (a alertScan) amend(s *ask.Session, run *checkRun) *scannedSites {
 	for _, site := range sites {
 		// An outage that is held back has no diagnosis yet, because it may turn out to be a reboot.
 		scanned.observations = append(scanned.observations, quiet.observe(site, site.Row(s.Judged), diagnosisOf(site, run.Findings, reports[site.URL()], quiet.sites)))
-		scanned.unsettled = scanned.unsettled || isExcusedForNow(site, run.Result)
+		scanned.unsettled = scanned.unsettled || isExcusedForNow(site, run.Work)
 	}
 	isConnecting := func(p tunnels.Passage) bool { return p.State == services.TunnelConnecting }
 	scanned.unsettled = scanned.unsettled || slices.ContainsFunc(tunnels.All(run.Hosts), isConnecting)
@@ -138,10 +138,8 @@ func workOn(work *routine.Work, site *uptime.Site) string {
 }
 
 // isExcusedForNow reports whether a site waits for a start, or for routine work on any machine that it needs.
-func isExcusedForNow(site *uptime.Site, result *scan.Result) bool {
-	excuses := func(h services.Host) bool { return site.Excuse != "" && result.Work.On(h.Subject) == site.Excuse }
-	return site.Watched && site.State() == uptime.Off &&
-		(site.Starting != "" || workOn(result.Work, site) != "" || slices.ContainsFunc(result.Hosts, excuses))
+func isExcusedForNow(site *uptime.Site, work *routine.Work) bool {
+	return site.Watched && site.State() == uptime.Off && (site.Starting != "" || site.AwaitsWork || workOn(work, site) != "")
 }
 
 // withUnreadSites adds the outages that probes have seen of sites whose machines the scan could not read.

@@ -34,7 +34,7 @@ func (r *DiagnosisReport) addEvidence(w *traceSource, t locate.Target, outcome t
 func (w *traceSource) searchedStops(t locate.Target, outcome trace.Outcome, asked []*uptime.Site) (stops []trace.Stop) {
 	const mostMachines = 5
 	isFailing := outcome.Break != nil || logquote.ProbesOf(asked).SiteFails ||
-		slices.ContainsFunc(asked, func(site *uptime.Site) bool { return diagnosis.HasBadCertificate(site, w.Session.Judged) })
+		slices.ContainsFunc(asked, func(site *uptime.Site) bool { return site.HasBadCertificate(w.Session.Judged) })
 	mayLogErrors := logread.Allowed(w.Session, t.Machine) == nil
 	for _, stop := range append([]trace.Stop{{Target: outcome.Broken}}, outcome.Stops...) {
 		m := stop.Target.Machine
@@ -52,6 +52,7 @@ func (w *traceSource) searchedStops(t locate.Target, outcome trace.Outcome, aske
 			stops = append(stops, stop)
 		case i >= 0 && m != outcome.Broken.Machine:
 			stops[i].Target.Services = slices.Concat(stops[i].Target.Services, stop.Target.Services)
+			stops[i].IsResolver = stops[i].IsResolver && stop.IsResolver
 		}
 	}
 	return stops

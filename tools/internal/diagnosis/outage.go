@@ -30,7 +30,7 @@ func Outages(site *uptime.Site, now time.Time) (all []Outage) {
 		o.Predicate, o.Next = site.Predicate(), o.advice()
 		all = append(all, o)
 	}
-	if HasBadCertificate(site, now) {
+	if site.HasBadCertificate(now) {
 		state, predicate := site.Certificate(now)
 		o.Predicate, o.OfCertificate = "serves a certificate that "+predicate, true
 		o.Next = "If the certificate's file was already renewed, reload " + site.Front.String() + ". Otherwise renew or replace it."
@@ -40,12 +40,6 @@ func Outages(site *uptime.Site, now time.Time) (all []Outage) {
 		all = append(all, o)
 	}
 	return all
-}
-
-// HasBadCertificate reports whether visitors now refuse a certificate that they used to accept.
-func HasBadCertificate(site *uptime.Site, now time.Time) bool {
-	state, _ := site.Certificate(now)
-	return (site.Front.Past.Fitted || site.Front.Past.Trusted) && (state == uptime.Expired || state == uptime.WrongName || state == uptime.Untrusted)
 }
 
 // serverOf prefers an upstream that fails although it runs, because a stopped spare explains no other.

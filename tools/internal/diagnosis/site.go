@@ -35,7 +35,8 @@ func (r Result) Settle(s Surroundings) {
 	if r.Fault != nil {
 		finding, clause = r.Fault.Report(s.Findings)
 	}
-	if site.Excuse = r.excuse(s, finding, clause); site.Excuse != "" {
+	work, tolerated := r.excuse(s, finding, clause)
+	if site.Excuse, site.AwaitsWork = cmp.Or(work, tolerated), work != ""; site.Excuse != "" {
 		return
 	}
 	switch r.Certainty {
@@ -66,23 +67,22 @@ func (r Result) Settle(s Surroundings) {
 }
 
 // excuse names the routine work on the path, or the accepted fault, that accounts for an outage.
-func (r Result) excuse(s Surroundings, finding *judge.Finding, clause string) string {
+func (r Result) excuse(s Surroundings, finding *judge.Finding, clause string) (work, tolerated string) {
 	o := r.Outage
 	interrupted := []string{o.Site.Front.Host.Subject}
 	if o.explainsItself() {
-		return cmp.Or(show.Each(append(interrupted, s.Resolvers...), s.Work)...)
+		return cmp.Or(show.Each(append(interrupted, s.Resolvers...), s.Work)...), ""
 	}
 	isInFront := o.endsAtProxy() || r.Certainty >= Located && r.Fault.isInFront()
 	if !isInFront && (!answers(o.Server) || len(o.Site.Upstreams) == 1 && o.Site.Front.FailsLate()) {
 		interrupted = append(interrupted, o.Server.Host.Subject) // it may have come up after its proxy was asked
 	}
-	tolerated := ""
 	if r.Certainty >= Located {
 		if r.Fault.Stage != impact.Proxy { // a wrong route outlasts any work on its upstream
 			interrupted = append(interrupted, r.Fault.Target.Machine.Subject)
 		}
 		if finding != nil && finding.Severity == judge.Info {
-			tolerated = cmp.Or(finding.During, clause)
+			work, tolerated = finding.During, clause
 		}
 	} else if o.failing() == o.Server && !o.Server.HasClientError() {
 		for _, t := range show.Only(s.Needed, locate.Target.StoresData) { // its clients take a while to reconnect
@@ -95,7 +95,7 @@ func (r Result) excuse(s Surroundings, finding *judge.Finding, clause string) st
 			tolerated = cmp.Or(tolerated, b.inWordsOf(*b.Accepted))
 		}
 	}
-	return cmp.Or(append(show.Each(interrupted, s.Work), tolerated)...)
+	return cmp.Or(append(show.Each(interrupted, s.Work), work)...), tolerated
 }
 
 // Report returns the finding that reports a fault, or nil, and the shortest clause for it. The path

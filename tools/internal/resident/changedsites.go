@@ -29,7 +29,7 @@ type change struct {
 }
 
 func (c change) isConfirmed() bool {
-	return c.kind != sitecheck.Fails || c.last.Sub(c.first) >= Grace
+	return c.kind == sitecheck.Recovers || c.kind == sitecheck.Retired || c.last.Sub(c.first) >= Grace
 }
 
 // A streak counts the recent scans that one site has caused.

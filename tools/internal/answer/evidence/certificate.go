@@ -14,7 +14,7 @@ import (
 )
 
 func (s *selection) siteWithBadCertificate() *uptime.Site {
-	if i := slices.IndexFunc(s.Sites, func(site *uptime.Site) bool { return diagnosis.HasBadCertificate(site, s.Now) }); i >= 0 {
+	if i := slices.IndexFunc(s.Sites, func(site *uptime.Site) bool { return site.HasBadCertificate(s.Now) }); i >= 0 {
 		return s.Sites[i]
 	}
 	return nil

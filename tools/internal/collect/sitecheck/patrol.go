@@ -30,9 +30,11 @@ type post struct {
 	scanned uptime.Row
 	// worked is set if the scan found nothing wrong, so that probes alone can judge the site.
 	worked bool
-	// responded is what the alerts were last based on.
-	responded bool
-	latest    *uptime.Site
+	// responded and hadBadCertificate are what the alerts were last based on.
+	responded, hadBadCertificate bool
+	// hasBadCertificate and latest come from the last round.
+	hasBadCertificate bool
+	latest            *uptime.Site
 }
 
 // A Change is how a site differs from what its alerts are based on.
@@ -45,6 +47,8 @@ const (
 	Recovers
 	// Retired is a site that is down, and that its owner has given up since.
 	Retired
+	// CertificateTurns is a site that responds, and whose certificate has gone bad or is good again.
+	CertificateTurns
 )
 
 // A Sighting is what a patrol has seen of one site.
@@ -63,7 +67,8 @@ func (p *Patrol) Adopt(plan *Plan, unread []*uptime.Site) {
 	kept := map[string]*post{}
 	for _, site := range unread {
 		if i := slices.IndexFunc(p.posts, func(at *post) bool { return at.scanned.URL == site.URL() }); i >= 0 {
-			kept[site.URL()], p.posts[i].responded = p.posts[i], site.Responds()
+			at := p.posts[i]
+			kept[site.URL()], at.responded, at.hadBadCertificate = at, site.Responds(), at.hasBadCertificate
 		}
 	}
 	if plan == nil || plan.IsPartial() && len(p.posts) > 0 { // a full disk may also have kept commands from running
@@ -76,6 +81,7 @@ func (p *Patrol) Adopt(plan *Plan, unread []*uptime.Site) {
 			at = &post{
 				pattern: plan.patternOf(site), scanned: site.Row(plan.s.Judged),
 				worked: state == uptime.Up || state == uptime.Reachable, responded: site.Responds(),
+				hadBadCertificate: site.HasBadCertificate(plan.s.Judged),
 			}
 			p.read = append(p.read, requestsOf(&at.pattern)...)
 		}
@@ -157,6 +163,7 @@ func (p *Plan) couldNotRead(url string) bool {
 func (at *post) judged() *uptime.Site {
 	site := at.latest.Copy()
 	site.Excuse, site.Starting, site.Cause, site.Explanation = "", "", "", uptime.Explanation{}
+	site.AwaitsWork = false
 	return &site
 }
 
@@ -208,7 +215,7 @@ func (p *Patrol) Ask(s *ask.Session) []Sighting {
 	})
 	sightings := make([]Sighting, len(sites))
 	for i, at := range p.posts {
-		at.latest = sites[i]
+		at.latest, at.hasBadCertificate = sites[i], sites[i].HasBadCertificate(s.Now())
 		sightings[i] = at.sighting(s)
 		if at.wasRetired(p.memory.memory) {
 			sightings[i].Change = Retired
@@ -232,6 +239,9 @@ func (at *post) sighting(s *ask.Session) Sighting {
 		seen.Change = show.Either(at.responded && now.State == uptime.Down, Fails, Unchanged)
 	case at.worked && now.State == uptime.Up: // the scan may have sent it only a handshake
 		seen.State, seen.Note = uptime.Up, ""
+	}
+	if at.worked && seen.Change == Unchanged && now.Certificate != "" && at.hasBadCertificate != at.hadBadCertificate {
+		seen.Change = CertificateTurns
 	}
 	seen.State, seen.Note = site.FromOutside(seen.State, seen.Note)
 	if now.ResponseS != nil || now.Status != 0 {

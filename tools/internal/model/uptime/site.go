@@ -49,6 +49,8 @@ type Site struct {
 	Stranded bool
 	// Excuse names the routine work, the accepted finding or the owner's shutdown that interrupts it.
 	Excuse string
+	// AwaitsWork is set if the diagnosis has put its outage down to routine work, which ends by itself.
+	AwaitsWork bool
 	// Starting is a clause about the service that it waits for, if that has only just started.
 	Starting string
 	// FailingSince is when a probe first saw it fail, or zero.
@@ -286,4 +288,10 @@ func (s *Site) Certificate(now time.Time) (CertificateState, string) {
 		return Expiring, "expires on " + date
 	}
 	return Valid, "is valid until " + date
+}
+
+// HasBadCertificate reports whether visitors now refuse a certificate that they used to accept.
+func (s *Site) HasBadCertificate(now time.Time) bool {
+	state, _ := s.Certificate(now)
+	return (s.Front.Past.Fitted || s.Front.Past.Trusted) && (state == Expired || state == WrongName || state == Untrusted)
 }
