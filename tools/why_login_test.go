@@ -54,6 +54,7 @@ func TestALoginHidesNoPortThatAContainerHasClosed(t *testing.T) {
 	for _, tt := range []struct{ before, after, cause string }{
 		{"*:3000", "127.0.0.1:3000", "listens only on 127.0.0.1:3000"},
 		{"*:3000", "*:80", "port 3000"},
+		{"*:3000", "*:3000/udp", "port 3000"},
 		{"*:3000", "", ""},   // the sockets cannot be read
 		{"*:80", "*:80", ""}, // a rule inside it may redirect the port
 	} {

@@ -60,7 +60,7 @@ type Result struct {
 	Change *Change
 	// Replacement is that of the failing container, unless the cause is established.
 	Replacement *Replacement
-	// Lead is a suspect that would give the site's very response, if nothing else explains that.
+	// Lead is a suspect that would cause this very failure, if nothing else explains that.
 	Lead *Fault
 	// Lines, Changes and Suspects are those that bear on the failure.
 	Lines    []Line
@@ -91,9 +91,7 @@ func Explain(f Facts) Result {
 		return r.Outage != nil && (s.OnlySlows && !r.Outage.Site.Front.TimesOut() || !r.Outage.shows(s.Response)) || r.repeatsAbsence(s)
 	})
 	r.Others = slices.DeleteFunc(slices.Clone(r.Others), r.repeatsAbsence)
-	if r.Outage != nil && r.Certainty == Unexplained {
-		r.Lead = estate.Find(r.Suspects, func(s Fault) bool { return s.Response != AnyResponse && r.Outage.fit(s) != cleared })
-	}
+	r.Lead = estate.Find(r.Suspects, r.isLead)
 	if r.Certainty != Established && r.Certainty != Possible && (r.Outage != nil || r.Fails) {
 		r.Replacement = f.Replacement
 	}
@@ -108,6 +106,16 @@ func Explain(f Facts) Result {
 		r.Next = &next
 	}
 	return r
+}
+
+// isLead reports whether a suspect would account for what is still unexplained: the site's response, or the
+// failure of its own service.
+func (r Result) isLead(s Fault) bool {
+	if r.Outage == nil || s.Response == AnyResponse || r.Outage.fit(s) == cleared {
+		return false
+	}
+	b := r.Fault
+	return r.Certainty == Unexplained || r.Certainty == Located && s.Outgoing && b.Target.Overlaps(s.Target) && !b.IsAbsence && !b.HasLocalReason()
 }
 
 // repeatsAbsence reports whether a fault only says that a route has gone, with its container or with

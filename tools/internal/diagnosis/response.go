@@ -23,6 +23,8 @@ const (
 	PlainToTLS
 	// NoLogin is that of a proxy whose login server fails, or has taken its middleware with it.
 	NoLogin
+	// OtherServer is whatever comes of asking the wrong server.
+	OtherServer
 )
 
 // HTTP statuses.

@@ -42,6 +42,8 @@ func (t trouble) sentence() (text string, statesFault bool) {
 		return explain(t.despite(effectOf(*b)), t.subject(), t.clause()) + t.beginning(), true
 	case !t.Fails:
 		return t.despite(t.asDependency()) + t.beginning(), true
+	case t.Lead != nil:
+		return t.because(t.clause()) + ". A possible cause: " + t.Lead.Clause + ".", true
 	}
 	return t.because(t.clause()) + "." + show.If(t.Change != nil, " That began "+t.afterChange()+"."), true
 }
@@ -53,7 +55,7 @@ func (t trouble) replacement() string {
 	if r == nil || r.IsBare && t.Change != nil {
 		return ""
 	}
-	return show.Either(t.Fault != nil && t.Change == nil, "It", opening(r.Container)) + " " + r.Predicate + "."
+	return show.Either(t.Fault != nil && t.Change == nil && t.Lead == nil, "It", opening(r.Container)) + " " + r.Predicate + "."
 }
 
 // renewal says that the file of a bad certificate is newer than its server, or is "".

@@ -35,9 +35,7 @@ func (w *World) containerHop(h locate.Hop) containerHop {
 	m, u := h.Proxy.Machine, h.Upstream
 	c := containerHop{Hop: h, machine: m, proxy: h.Proxy.Services[0]}
 	isIsolated := m.NetworkOwner(c.proxy).HasOwnNetwork()
-	isNamed := func(s services.Service) bool {
-		return s.State == services.Running && s.Container != nil && (strings.EqualFold(s.Name, u.Host) || strings.EqualFold(s.Container.Service, u.Host))
-	}
+	isNamed := func(s services.Service) bool { return answersTo(s, u.Host) }
 	switch named := show.Only(m.Services, isNamed); {
 	case isIsolated && (u.Host == "localhost" || u.Address().IsLoopback()):
 		c.server, c.isLoopback = &c.proxy, true
@@ -56,12 +54,12 @@ func (c containerHop) mismatch() *mismatch {
 	switch {
 	case c.proxy.State != services.Running:
 	case c.server == nil && !c.Upstream.Internal:
-		found = c.vacantAddress()
+		found = cmp.Or(c.vacantAddress(), c.sharedName())
 	case c.server == nil, c.server.State != services.Running, c.server.Container == nil:
 	case c.isLoopback:
 		found = c.ownLoopback()
 	default:
-		found = cmp.Or(c.noCommonNetwork(), c.unresolvedName(), c.vacantAddress(), c.closedPort(), c.strayNetwork())
+		found = cmp.Or(c.noCommonNetwork(), c.unresolvedName(), c.vacantAddress(), c.closedPort(), c.strayNetwork(), c.sharedName())
 	}
 	if found != nil {
 		// A name that no route links to the container may also be that of a guest.
@@ -210,7 +208,7 @@ func (c containerHop) closedPort() *mismatch {
 // confinedPort finds a port that is open only inside its container.
 func (c containerHop) confinedPort(sockets services.ContainerSockets) *mismatch {
 	number := c.Upstream.Port
-	if slices.ContainsFunc(sockets.Listening, func(p services.Port) bool { return p.Number == number && !p.OnlyLoopback() }) {
+	if sockets.Offers(number) {
 		return nil
 	}
 	listens := c.past.introduce(c.past.closing(normal.LoopbackOnly, number), "listens only on "+endpoint(*sockets.Listener(number)))

@@ -25,6 +25,7 @@ func (w *walk) checkDependencies() {
 	if w.client == nil {
 		w.checkResolver()
 		w.checkCompanions()
+		w.checkNamesakes()
 	}
 }
 

@@ -11,10 +11,13 @@ import (
 	"pvelens/tools/parse"
 )
 
+// defaultNetworks resolve no names.
+var defaultNetworks = []string{"bridge", "podman", "host", "none"}
+
 // publicNetworks returns the networks of a machine that hold containers which have nothing to do with
 // each other: the default ones, and those of its proxies.
 func publicNetworks(m *locate.Machine) []string {
-	public := []string{"bridge", "podman", "host", "none"}
+	public := slices.Clone(defaultNetworks)
 	for _, s := range m.Services {
 		if slices.ContainsFunc(m.Routes, func(r routes.Route) bool { return r.Proxy == s.Unit && r.IsNamed() && r.Action == routes.Forward }) {
 			public = append(public, networksOf(m.NetworkOwner(s))...)

@@ -20,9 +20,7 @@ func innerPortOf(site *uptime.Site, u *uptime.Endpoint) (isOpen, isKnown bool) {
 		return false, false
 	}
 	sharesLoopback := u.Host.NetworkOwner(u.Service).Unit == u.Host.NetworkOwner(site.Front.Service).Unit
-	return slices.ContainsFunc(sockets.Listening, func(p services.Port) bool {
-		return p.Number == u.Upstream.Port && (sharesLoopback || !p.OnlyLoopback())
-	}), true
+	return sockets.Offers(u.Upstream.Port) || sharesLoopback && sockets.Listener(u.Upstream.Port) != nil, true
 }
 
 func listensInside(site *uptime.Site) bool {

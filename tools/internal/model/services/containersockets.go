@@ -22,6 +22,11 @@ func (s ContainerSockets) Listener(number uint16) *Port {
 	return estate.Find(s.Listening, func(p Port) bool { return p.Protocol == procfs.TCP && p.Number == number })
 }
 
+// Offers reports whether a TCP port is open to clients outside the container.
+func (s ContainerSockets) Offers(number uint16) bool {
+	return slices.ContainsFunc(s.Listening, func(p Port) bool { return p.Protocol == procfs.TCP && p.Number == number && !p.OnlyLoopback() })
+}
+
 // dockerResolver is where dockerd answers DNS inside a container's network.
 var dockerResolver = netip.MustParseAddr("127.0.0.11")
 
