@@ -91,6 +91,7 @@ func main() {
 	stamp()
 	pack()
 	image()
+	check(os.WriteFile(filepath.Join(dist, "compose.yaml"), must(os.ReadFile("docs/deploy/compose.yaml")), 0o644))
 	if !*native {
 		run("go", "run", sbom, "bin", "-json", "-std", "-noserial", "-notimestamp", "-version", "v"+version,
 			"-output", filepath.Join(dist, "pvelens.cdx.json"), program("pvelens", "linux", "amd64"))
