@@ -24,7 +24,7 @@ func TestEveryFormPermitsItsWords(t *testing.T) {
 }
 
 // formsToMutate is every form with CI=true. Otherwise it is every sixteenth, because all of
-// them take half a minute.
+// them take over a minute.
 func formsToMutate() (chosen []Form) {
 	for i, f := range forms {
 		if os.Getenv("CI") == "true" || i%16 == 0 {
@@ -34,13 +34,22 @@ func formsToMutate() (chosen []Form) {
 	return chosen
 }
 
+// samplesToMutate has a second sample, with other values in the slots, only with PVELENS_TEST_ALL=true.
+func samplesToMutate(f Form) [][]string {
+	first, second := fill(f.Argv, 1), fill(f.Argv, 2)
+	if os.Getenv("PVELENS_TEST_ALL") != "true" || slices.Equal(first, second) {
+		return [][]string{first}
+	}
+	return [][]string{first, second}
+}
+
 // Every mutation of permitted words is refused, or differs in a slot's value
 // alone and is permitted by the same form, or is itself an entry of the table.
 func TestEveryMutationIsRefused(t *testing.T) {
 	t.Parallel()
 	tried, chosen := 0, formsToMutate()
 	for _, f := range chosen {
-		for _, words := range [][]string{fill(f.Argv, 1), fill(f.Argv, 2)} {
+		for _, words := range samplesToMutate(f) {
 			for _, m := range mutations(words) {
 				tried++
 				c, err := Check(hostRole(f), m...)
