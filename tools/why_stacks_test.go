@@ -159,14 +159,33 @@ func TestAReplyThatChangedWithItsContainerIsMentioned(t *testing.T) {
 	}
 }
 
+// The processes, the sockets and the containers are read at different moments of a crash loop.
 func TestAPortThatDockerHoldsBelongsToItsContainer(t *testing.T) {
-	g := behindNginx()
-	g.upstream, g.programs = "http://10.20.0.103:8085", "docker.service docker-proxy boot *:8085\n"
-	g.entries["probes"] = "10.20.0.103:443 * 502\n10.20.0.103:8085 * no_response\n* * 200\n"
-	g.wiki().published, g.wiki().crashed = 8085, true
-	g.add(simulatedContainer{name: "cache", image: "redis:7", network: "inner", exposed: 6379, crashed: true, project: "forge"})
-	if r := g.why(t); !strings.Contains(r.About, "container wiki") || !strings.Contains(r.Conclusion.Sentence, "container wiki") {
-		t.Errorf("about %s: %s", r.About, r.Conclusion.Sentence)
+	const byDocker, byNobody = "docker.service docker-proxy boot *:8085\n", "init.scope systemd boot *:8085\n"
+	for name, tt := range map[string]struct {
+		holder    string
+		crashed   bool
+		inspected map[string]any
+		cause     string
+	}{
+		"it has exited":                 {byDocker, true, nil, "container wiki"},
+		"it has just lost its ports":    {byDocker, false, map[string]any{"ports": struct{}{}, "restarts": 7}, "nothing listens on port 8085"},
+		"its port has just been opened": {byNobody, true, map[string]any{"status": "restarting", "restarts": 7}, "keeps restarting"},
+	} {
+		g := behindNginx()
+		g.upstream, g.programs = "http://10.20.0.103:8085", tt.holder
+		g.entries["baseline"] = "guest/103 2h route proxy " + wikiURL + " " + g.upstream + " guest/103 wiki\n"
+		g.entries["probes"] = "10.20.0.103:443 * 502\n10.20.0.103:8085 * no_response\n* * 200\n"
+		g.wiki().published, g.wiki().crashed, g.wiki().inspected = 8085, tt.crashed, tt.inspected
+		g.add(simulatedContainer{name: "cache", image: "redis:7", network: "inner", exposed: 6379, crashed: true, project: "forge"})
+		if r := g.why(t); !strings.Contains(r.About, "container wiki") || !strings.Contains(r.Conclusion.Sentence, tt.cause) {
+			t.Errorf("%s: about %s: %s", name, r.About, r.Conclusion.Sentence)
+		}
+		for _, n := range g.needs(t) {
+			if len(n.Sites) > 0 && strings.Contains(fmt.Sprint(n.What, n.More), "cache") {
+				t.Errorf("%s: status says %s %v", name, n.What, n.More)
+			}
+		}
 	}
 }
 

@@ -211,7 +211,7 @@ func (d *Directory) behind(u routes.Upstream) (t Target, ok bool) {
 		return serviceAt(m, u.Unit, 0), true
 	}
 	t = meantFor(m, tcpPort(u.Port))
-	if s := Find(m.Known(), u.Unit); s != nil && len(t.Services) == 0 {
+	if s := Find(m.Known(), u.Unit); s != nil && !t.hasServer() {
 		t.Services = []services.Service{*s}
 	}
 	if slices.Contains(m.Addresses, u.Address()) {

@@ -148,11 +148,16 @@ func OnPort(m *Machine, port userinput.PortRef) Target {
 	return t
 }
 
+// hasServer is false if the target's port is at most held on behalf of a container.
+func (t Target) hasServer() bool {
+	return slices.ContainsFunc(t.Services, func(s services.Service) bool { return !s.IsPortProxy() })
+}
+
 // meantFor is [OnPort], or else the containers that would publish the port if they ran. Docker can hold
 // the port of one that keeps restarting.
 func meantFor(m *Machine, port userinput.PortRef) Target {
 	t := OnPort(m, port)
-	if slices.ContainsFunc(t.Services, func(s services.Service) bool { return !s.IsPortProxy() }) {
+	if t.hasServer() {
 		return t
 	}
 	wouldPublish := func(p estate.ContainerPort) bool {

@@ -87,7 +87,8 @@ func (b *builder) isPublished(socket procfs.Socket) bool {
 		for _, c := range runtime.Containers {
 			for _, p := range c.Ports {
 				inRange := p.HostPort <= number && number <= max(p.HostPort, p.HostPortEnd)
-				if inRange && p.Published && !p.Configured && p.Protocol == string(socket.Protocol) && b.heldByProxy(socket) {
+				mayBeOpen := !p.Configured || containerState(c) == Restarting // each attempt opens it
+				if inRange && p.Published && mayBeOpen && p.Protocol == string(socket.Protocol) && b.heldByProxy(socket) {
 					return true
 				}
 			}
