@@ -6,6 +6,9 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/history"
+	"pvelens/tools/judge"
+	"pvelens/tools/notify"
 	"pvelens/tools/show"
 )
 
@@ -32,11 +35,20 @@ func TestTheMonitorFollowsATunnel(t *testing.T) {
 			t.Errorf("a tunnel with a connection was read %d times between scans", len(sent))
 		}
 		process = idle
-		m.expectAfter(10*time.Minute, alert+".*has no connection")
+		m.expectAfter(10*time.Minute, alert+".*has no connection.*Next: Check its log, its token")
 		process = oneConnection
 		m.expectAfter(10*time.Minute, "(?i)resolved")
 		m.expectPast(site, `up .*\ndown .*out.example.org is unreachable from outside.*\nup .*`)
 		process = ""
 		m.expectAfter(10*time.Minute, alert+".*is not running")
 	})
+}
+
+func TestTheTitleOfAnAlertNamesALostTunnel(t *testing.T) {
+	for scenario, want := range map[string]string{"tunnel-token": "A Cloudflare tunnel is down", "tunnel-replica-lost": "1 warning"} {
+		scan, _ := deepWatch(t, rememberedCluster(t, scenario), nil)
+		if m := notify.Compose(history.News(nil, firing(scan), judge.Warning), notify.Names); m.Title != want {
+			t.Errorf("%s: the title is %q, want %q", scenario, m.Title, want)
+		}
+	}
 }

@@ -136,7 +136,7 @@ func (s section) withNames(n judge.Need) string {
 	}
 	text := n.Sentence()
 	if len(n.Effects) > 0 {
-		text += " Effect: " + show.Few(n.Effects) + "."
+		text += show.Either(isTunnel(n), " Also: ", " Effect: ") + show.Few(n.Effects) + "."
 	}
 	if s.resolved {
 		text = n.Who + ", was: " + show.Sentence(n.Brief().What)
@@ -144,7 +144,7 @@ func (s section) withNames(n judge.Need) string {
 	if len(n.Also) > 0 {
 		text += " Also: " + show.Few(n.Also) + "."
 	}
-	if uptime.IsSiteAlert(n.Code, n.Key) && s.messageType != "success" && n.Remedy != nil {
+	if (uptime.IsSiteAlert(n.Code, n.Key) || isTunnel(n)) && s.messageType != "success" && n.Remedy != nil {
 		text += "\nNext: " + n.Remedy.Advice
 	}
 	return text

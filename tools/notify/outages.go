@@ -20,6 +20,8 @@ func isOutagePiece(p history.Piece) bool { return uptime.IsOutage(p.Code, p.Key)
 
 func isOutage(n judge.Need) bool { return len(n.Sites) > 0 }
 
+func isTunnel(n judge.Need) bool { return judge.Finding{Code: n.Code}.IsTunnelDown() }
+
 func isRetirable(p history.Piece) bool {
 	return slices.ContainsFunc(p.Evidence, func(e judge.Evidence) bool { return e.Name == uptime.RetirableEvidence })
 }
@@ -42,11 +44,11 @@ func withoutCausesOfRecoveries(news []history.Piece) []history.Piece {
 	})
 }
 
-// headline names the sites of the section's first item, if it is an outage.
+// headline names the sites or the tunnel of the section's first item, if it is an outage.
 func (s section) headline() string {
 	outages := show.Only(s.needs, isOutage)
 	if len(outages) == 0 {
-		return ""
+		return show.If(s.messageType == "failure" && isTunnel(s.needs[0]), "A Cloudflare tunnel is down")
 	}
 	sites := outages[0].Sites
 	if s.resolved {
