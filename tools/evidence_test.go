@@ -146,11 +146,21 @@ func headlines(news []history.Piece) []string {
 
 // falseNews lists what is said about findings when a damaged scan comes between intact ones.
 func falseNews(intact, damaged *history.Look) []string {
+	return headlines(newsOfDamage(intact, damaged))
+}
+
+// falseNewsOfEmptyList is falseNews without the outages of sites whose containers are not listed.
+func falseNewsOfEmptyList(intact, damaged *history.Look) []string {
+	isRemoval := func(p history.Piece) bool { return p.Code == "SITE_DOWN" && strings.Contains(p.Message, "was removed") }
+	return headlines(slices.DeleteFunc(newsOfDamage(intact, damaged), isRemoval))
+}
+
+func newsOfDamage(intact, damaged *history.Look) []history.Piece {
 	before := firing(intact)
 	first := damaged.After(before)
 	second := damaged.After(first) // some alerts resolve only in a second scan
 	news := slices.Concat(announced(before, first), show.Only(announced(first, second), isGoodNews), announced(first, intact.After(first)))
-	return headlines(slices.DeleteFunc(news, reportsSilence))
+	return slices.DeleteFunc(news, reportsSilence)
 }
 
 func falseChanges(intact, damaged *history.Look) []string {
@@ -210,7 +220,7 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 				}
 				try(lateReply, falseNews, falseChanges)
 				if !reply.IsSearch(allowlist.ByID(command)) {
-					try(emptyReply, falseNews)
+					try(emptyReply, falseNewsOfEmptyList)
 				}
 				if command == "state" {
 					for _, d := range staleSamples {

@@ -285,3 +285,19 @@ func TestSitesOfAClusterThatIsNotSeenStayWatched(t *testing.T) {
 	w.sc = home
 	w.holds(w.env("* notes.example.org 404"), `status {}`, `[.needs[] | select(.code == "SITE_DOWN") | .key] == ["https://notes.example.org"]`)
 }
+
+func TestOneFailedReadDoesNotAnnounceUnwatchedSites(t *testing.T) {
+	t.Parallel()
+	sc := rememberedCluster(t, "probes-healthy")
+	intact, _ := deepWatch(t, sc, nil)
+	for _, command := range []string{"routes", "neighbours", "guest-configs"} {
+		damaged, _ := deepWatch(t, sc, lateReply.to(command))
+		if said := falseNews(intact, damaged); len(said) > 0 {
+			t.Errorf("%s fails once: %q", command, said)
+		}
+		first := damaged.After(firing(intact))
+		if said := headlines(announced(first, damaged.After(first))); !slices.Contains(said, "new warning SITE_UNWATCHED guest/101") {
+			t.Errorf("%s fails twice: %q", command, said)
+		}
+	}
+}

@@ -91,7 +91,11 @@ func (m probedMachine) verifyLease(e *Entry, a netip.Addr) error {
 	if !slices.ContainsFunc(m.nodeNetworks(e), func(n netip.Prefix) bool { return isHostIn(n, a) }) {
 		return errors.New("the address is neither in the guest's configuration nor on a network of its node")
 	}
-	if m.isReserved(e, a) {
+	routes, err := Hear(m.s, e, "routes", parse.Routes)
+	if err != nil {
+		return errors.New("the gateways of its node could not be read")
+	}
+	if m.isReserved(e, a, routes) {
 		return errors.New("the address is that of a gateway, a node or another guest")
 	}
 	if _, ok := countUse(m.s, m.names[0], a, mostLeases); !ok {
@@ -119,10 +123,9 @@ func (m probedMachine) isSeenAt(a netip.Addr, table []parse.Neighbour) bool {
 	return len(holders) > 0 && !slices.ContainsFunc(holders, func(n parse.Neighbour) bool { return !hasMAC(m.nics(), n.MAC) })
 }
 
-// isReserved is true for addresses that no ARP reply can win, and if that cannot be ruled out.
-func (m probedMachine) isReserved(e *Entry, a netip.Addr) bool {
-	routes, err := Hear(m.s, e, "routes", parse.Routes)
-	return err != nil || slices.Contains(m.hostAddresses(e), a) ||
+// isReserved is true for addresses that no ARP reply can win.
+func (m probedMachine) isReserved(e *Entry, a netip.Addr, routes []parse.Route) bool {
+	return slices.Contains(m.hostAddresses(e), a) ||
 		slices.ContainsFunc(routes, func(r parse.Route) bool { return slices.Contains(r.Gateways, a) }) ||
 		slices.ContainsFunc(m.cluster.State.Members.Nodes, func(n parse.Member) bool { return n.IP == a.String() }) ||
 		slices.ContainsFunc(m.configs(), func(c parse.GuestConfig) bool {

@@ -171,7 +171,7 @@ func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
 	}
 	f.State = StateFiring
 	starts := was == nil || was.Severity == judge.Info && !was.Unrepaired && f.Severity != judge.Info
-	f.doubted = starts && !f.IsNotice() && !f.isAboutSite() && l.doubtsNew(&f, before)
+	f.doubted = starts && !f.IsNotice() && l.doubtsNew(&f, before)
 	if starts && f.rule().Transient || f.doubted {
 		f.State = StatePending
 	}

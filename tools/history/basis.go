@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/reply"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 )
 
@@ -133,7 +134,13 @@ func (l *Look) doubtsSeverity(f, was *Finding) bool {
 // doubtsNew reports whether a new finding may only reflect a source that has just stopped
 // answering. The next scan either has the source again or confirms the finding.
 func (l *Look) doubtsNew(f *Finding, before *Look) bool {
-	return before != nil && !f.Urgent() && reply.Lost(before.Answering, l.support(f).Reads, reply.NotAsked, reply.Blank, reply.Failed)
+	if before == nil {
+		return false
+	}
+	if f.isAboutSite() { // a probe is its own evidence, but the permission for it rests on what other checks read
+		return f.Code == uptime.UnwatchedCode && reply.Lost(before.Answering, l.observation().Reads, reply.Blank, reply.Failed)
+	}
+	return !f.Urgent() && reply.Lost(before.Answering, l.support(f).Reads, reply.NotAsked, reply.Blank, reply.Failed)
 }
 
 // answering returns the sources that answered when they were last read.

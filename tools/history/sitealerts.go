@@ -59,7 +59,7 @@ func (l *Look) siteAlerts(known map[string]*Finding, before *Look) (open []Findi
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(known)) {
-		if found[key] || !known[key].isAboutSite() {
+		if found[key] || !known[key].isAboutSite() || known[key].State == StatePending {
 			continue
 		}
 		if f, end := l.siteNotFound(*known[key]); end != nil {

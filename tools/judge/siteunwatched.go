@@ -17,7 +17,8 @@ func init() {
 		Why:      "pvelens can no longer ask a site, so it would not notice an outage.",
 		Detection: "With probing on, a site that has worked gets no probe: its address cannot be verified or is not permitted, " +
 			"its machine cannot be read, or its request was put off in two scans in a row. A machine with more than 500 sites is also reported.",
-		Notes: "Routine work, a shutdown of the site's own guest, and probe_exclude do not count. The alert resolves only when the site answers.",
+		Notes: "Routine work, a shutdown of the site's own guest, and probe_exclude do not count. " +
+			"If a command has only just stopped answering, watch waits for a second scan. The alert resolves only when the site answers.",
 		Remedy: &Remedy{
 			Advice:   "Check that the site works, and remove what keeps the probe from it. To stop watching it, add it to probe_exclude.",
 			Commands: []Command{pvelens("doctor")},

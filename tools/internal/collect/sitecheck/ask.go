@@ -43,6 +43,7 @@ const (
 // Ask probes some of the plan's sites. If no probe connects, they stay unknown, and cutOff says
 // whether one used to. It notes in s if their state cannot be stored, and then sends no HTTP request.
 func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cutOff bool) {
+	defer s.InheritReads(p.s) // an alert about a site that cannot be asked rests on them
 	if len(chosen) == 0 && (occasion != Scan || len(p.known.Watchlist) == 0) {
 		return false
 	}
