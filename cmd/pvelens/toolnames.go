@@ -24,6 +24,9 @@ var toolMention = regexp.MustCompile("`?\\b([a-z]+(?:_[a-z]+)+)\\b( --[a-z-]+ [a
 // instead of tools.
 func asCommands(text string) string {
 	text = strings.ReplaceAll(text, "detail=detailed", "--detail detailed")
+	if !strings.Contains(text, "_") { // every start converts all help texts
+		return text
+	}
 	all := tools.All()
 	var named []string
 	text = toolMention.ReplaceAllStringFunc(text, func(mention string) string {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"golang.org/x/tools/txtar"
 
@@ -18,10 +19,12 @@ import (
 // entries, and holds only baseline commands.
 const formatVersion = 2
 
+var commandHashes = sync.OnceValue(allowlist.Hashes)
+
 // versionEntries record the format and the hash of each allowlisted command.
 func versionEntries() []txtar.File {
 	var commands []byte
-	hashes := allowlist.Hashes()
+	hashes := commandHashes()
 	for _, id := range slices.Sorted(maps.Keys(hashes)) {
 		commands = fmt.Appendln(commands, id, hashes[id])
 	}
@@ -49,7 +52,7 @@ func checkFormat(files fs.FS) error {
 // changedCommands returns the commands whose definition differed when they were recorded.
 func changedCommands(files fs.FS) map[string]bool {
 	text, _ := fs.ReadFile(files, "commands") // absent in version 1
-	hashes := allowlist.Hashes()
+	hashes := commandHashes()
 	changed := map[string]bool{}
 	for line := range strings.Lines(string(text)) {
 		id, hash, _ := strings.Cut(strings.TrimSpace(line), " ")
