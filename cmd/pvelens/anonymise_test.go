@@ -99,7 +99,7 @@ func withoutBaseline(sc fixtures.Scenario) fixtures.Scenario {
 }
 
 func TestAnonymisationKeepsTheDiagnosis(t *testing.T) {
-	for _, name := range scenarios.Sample() {
+	for _, name := range scenariosToRecord() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			env := asktest.Replay(t, withoutBaseline(scenarios.Cluster(t, name)), fixtures.Options{})

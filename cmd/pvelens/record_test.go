@@ -21,9 +21,20 @@ import (
 	"pvelens/transport"
 )
 
+// scenariosToRecord leaves three in four to the exhaustive run. Most scenarios differ only in the
+// content of a few replies.
+func scenariosToRecord() (names []string) {
+	for i, name := range scenarios.Sample() {
+		if i%4 == 0 || name == "homelab" || os.Getenv("PVELENS_TEST_ALL") == "true" {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // A recording gives the same results as the cluster it was made from.
 func TestARecordingAnswersAsItsCluster(t *testing.T) {
-	for _, name := range scenarios.Sample() {
+	for _, name := range scenariosToRecord() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sc := withoutBaseline(scenarios.Cluster(t, name))
