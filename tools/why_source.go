@@ -38,9 +38,11 @@ func focusOn(m *locate.Machine) scan.Focus {
 // examineTarget runs the checks of the machine whose gaps make the result incomplete.
 func (w *traceSource) examineTarget(m *locate.Machine) judge.DiagnosisFacts {
 	var facts judge.DiagnosisFacts
-	ask.Together( // a runtime that hangs must leave time for the checks
+	outline := *m // Enter rewrites m while the checks run
+	// A runtime that hangs must leave time for the checks.
+	ask.Together(
 		func() { w.Directory.Enter(m) },
-		func() { facts = examine(w.Session, w.Inv, m) },
+		func() { facts = examine(w.Session, w.Inv, &outline) },
 	)
 	for _, gap := range m.Gaps {
 		if !gap.Cause.IsLimit() {
