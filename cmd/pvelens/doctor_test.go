@@ -75,3 +75,16 @@ func TestDoctorSuggestsAnOutsideNameForADNSServer(t *testing.T) {
 		}
 	}
 }
+
+func TestDoctorDoesNotProposeABackupServerThatIsWatched(t *testing.T) {
+	sc := fixtures.HomelabOnline()
+	sc.Probes = "* * 200\n"
+	backend, err := asktest.Replay(t, sc, fixtures.Options{}).Open("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, proposed, _ := strings.Cut(outputWith(t, backend, "doctor"), "Devices that could be watched")
+	if !strings.Contains(proposed, ":2049") || strings.Contains(proposed, ":8007") {
+		t.Errorf("proposed: %s", proposed)
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -83,7 +84,10 @@ func (c *proposer) add(name string, protocol profiles.DeviceProtocol, address ne
 	profile := c.s.Profile
 	known := slices.Concat(profile.Devices, show.Each(c.found, func(p Proposal) profiles.Device { return p.Device }))
 	d := profiles.Device{Name: name, Protocol: protocol, Address: netip.AddrPortFrom(address, port)}
-	if slices.ContainsFunc(known, func(other profiles.Device) bool { return other.Address == d.Address }) ||
+	isWatched := slices.ContainsFunc(c.Sites, func(site *uptime.Site) bool {
+		return site.Front.Host.Kind == uptime.BackupServer && site.Front.Request.Address == d.Address
+	})
+	if isWatched || slices.ContainsFunc(known, func(other profiles.Device) bool { return other.Address == d.Address }) ||
 		protocol != profiles.DeviceDNS && c.machineAt(address) != nil || profile.ExcludesProbe(d.Address, "", nil) ||
 		!slices.ContainsFunc(profile.PermittedNetworks, func(n netip.Prefix) bool { return n.Contains(address) }) {
 		return
