@@ -52,12 +52,14 @@ func (o outages) inInventory(inv *ask.Inventory, clusters []*ask.Cluster, vmid i
 	return o.at(func(subject string) bool { return wanted[subject] })
 }
 
-// named keeps the sites with a URL, a host name or its first label. It keeps none if the text is the name of a guest.
+// named keeps the sites with a URL, a host name, its first label or the name of an application. It keeps
+// none if the text is the name of a guest.
 func (o outages) named(s *ask.Session, text ask.Text) outages {
 	wanted := strings.TrimSuffix(strings.TrimSpace(string(text)), "/")
 	lastScan := sync.OnceValue(func() *history.Look { return lastScanOfACluster(history.Folder(s.History)) })
+	called := estate.Find(o.view.Sites, func(site timeline.Site) bool { return uptime.IsCalled(site.Name, site.URL, wanted) })
 	o.urls = show.Only(o.urls, func(url string) bool {
-		if uptime.HasShortName(url, wanted) {
+		if uptime.HasShortName(url, wanted) || called != nil && called.URL == url {
 			return lastScan() != nil // or nothing shows that it is no guest's name
 		}
 		label := strings.TrimSuffix(uptime.LabelOf(url), "/")

@@ -38,6 +38,7 @@ func (a *app) everyday() []*cobra.Command {
 		c := a.toolCommand(t)
 		c.GroupID = "words"
 		if t.Name == "changes" {
+			c.Use = "changes [SITE | GUEST]"
 			addFallback(c, "node")
 			preferUntil(c)
 		}
