@@ -125,6 +125,9 @@ func (g *dockerGuest) describe(c *simulatedContainer) (listed, inspected map[str
 		inspected["status"], inspected["exit_code"], inspected["finished"], inspected["restart_policy"] = "exited", 1, "2026-11-29T15:40:00Z", "no"
 	}
 	maps.Copy(inspected, c.inspected)
+	if inspected["status"] == "created" {
+		listed["state"], listed["status"] = "created", "Created"
+	}
 	return listed, inspected
 }
 

@@ -61,6 +61,45 @@ func TestAStoppedDependencyAndItsCrashedClientAreOneItem(t *testing.T) {
 	}
 }
 
+func TestAContainerThatComposeNeverStartedFollowsFromWhatItWaitsFor(t *testing.T) {
+	for _, tt := range []struct {
+		status, condition string
+		isBlamed          bool
+	}{
+		{"created", "service_healthy", true},
+		{"created", "service_completed_successfully", true},
+		{"created", "service_started", false},
+		{"exited", "service_healthy", false},
+	} {
+		g := behindTraefik()
+		g.add(simulatedContainer{name: "schema", network: "edge", project: "wiki", inspected: map[string]any{"health": map[string]any{"status": "unhealthy", "streak": 3}}})
+		g.response, g.wiki().crashed = "404", true
+		g.wiki().inspected = map[string]any{"status": tt.status, "exit_code": 0, "compose": map[string]string{
+			"project": "wiki", "service": "wiki", "number": "1", "oneoff": "False", "depends_on": "schema:" + tt.condition + ":false",
+		}}
+		if a := g.why(t).Conclusion; strings.Contains(a.Sentence, "because container schema") != tt.isBlamed {
+			t.Errorf("%+v: %s", tt, a.Sentence)
+		}
+		if needs := g.needs(t); tt.isBlamed && len(needs) != 1 {
+			t.Errorf("%+v: %+v", tt, needs)
+		}
+	}
+}
+
+func TestACrashInTheSameComposeFileDoesNotExplainAnotherContainer(t *testing.T) {
+	for _, state := range []map[string]any{{"exit_code": 0}, {"exit_code": 1}, {"status": "created", "exit_code": 0}, {"status": "dead"}} {
+		g := behindTraefik()
+		g.add(simulatedContainer{name: "importer", network: "edge", crashed: true, project: "wiki"})
+		g.response, g.wiki().crashed, g.wiki().inspected = "404", true, state
+		if a := g.why(t).Conclusion; strings.Contains(a.Sentence, "importer") || !strings.Contains(a.Sentence, "because") {
+			t.Errorf("%v: %s", state, a.Sentence)
+		}
+		if needs := g.needs(t); len(needs) != 2 || strings.Contains(needs[0].What, "importer") {
+			t.Errorf("%v: %+v", state, needs)
+		}
+	}
+}
+
 func TestAnUpdateIsInTheSentenceOfAFailure(t *testing.T) {
 	for response, crashed := range map[string]bool{"404": true, "500": false} {
 		g := behindTraefik()

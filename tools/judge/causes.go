@@ -139,6 +139,10 @@ func (f Finding) allLinks() causeLinks {
 	if rule.Group != "" {
 		links.groups = []causeID{groupCause(rule.Group, f.Subject)}
 	}
+	// One Compose file can hold unrelated applications, so sharing it is no reason to be one item.
+	if rule.Group == groupContainerDown && len(f.Containers()) > 0 {
+		links.groups = show.Each(f.Containers(), func(name string) causeID { return groupCause(rule.Group, f.Subject+" "+name) })
+	}
 	// The runtime cannot always tell that it was the OOM killer that sent SIGKILL.
 	aboutMemory := rule.Group == groupGuestMemory || f.wasKilled()
 	if guest := estate.ThingOf(f.Subject).Guest(); aboutMemory && guest != "" {

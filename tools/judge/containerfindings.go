@@ -336,5 +336,26 @@ func (j Judge) stoppedService(subject, runtime string, s estate.ComposeStack, se
 	if isNeeded || databaseImage.MatchString(stopped[0].Image) { // its own container has no finding if it ended cleanly
 		f.explains(databaseCause(subject))
 	}
+	for _, awaited := range awaitedBy(stopped[0], s) {
+		f.mayFollowFrom(containerDownCause(awaited))
+	}
 	return f
+}
+
+// awaitedBy returns the containers whose failure explains why Compose has created another one, but has not
+// tried to start it.
+func awaitedBy(c estate.Container, s estate.ComposeStack) (awaited []estate.Container) {
+	if c.State != parse.StateCreated || c.StartError != "" {
+		return nil
+	}
+	for _, d := range c.DependsOn {
+		service := estate.Find(s.Services, func(o estate.StackService) bool { return o.Service == d.Service })
+		needsSuccess := d.Condition == "service_healthy" || d.Condition == "service_completed_successfully"
+		for _, other := range estate.ValueOr(service, estate.StackService{}).Containers {
+			if needsSuccess || other.StartError != "" {
+				awaited = append(awaited, other)
+			}
+		}
+	}
+	return awaited
 }

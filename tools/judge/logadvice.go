@@ -96,7 +96,7 @@ var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 	},
 	allowlist.LogDatabaseVersion: {
 		what:   "that the database files belong to another server version",
-		advice: "Go back to the previous server version, then follow the database's upgrade procedure.",
+		advice: "The files need the previous server version until you have followed the database's upgrade procedure.",
 	},
 	allowlist.LogDatabaseCorrupt: {
 		what:   "that its database is corrupt",

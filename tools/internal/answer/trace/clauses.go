@@ -30,7 +30,7 @@ func (o *observation) located() string {
 	}
 	where := show.Either(m.Guest == nil, "on ", "in ") + m.Who
 	for _, s := range o.culprit().Services {
-		for _, name := range []string{s.Unit, locate.Label(s), "container " + show.Quote(s.Name)} {
+		for _, name := range []string{s.Unit, locate.Label(s), "container " + show.Quote(s.Name), "service " + show.Quote(s.Name)} {
 			if rest, ok := strings.CutPrefix(o.text, name+" "); ok {
 				return locate.Label(s) + " " + where + " " + rest
 			}

@@ -56,7 +56,7 @@ func (w *walk) faults(first *observation, outage *diagnosis.Outage) (f diagnosis
 		f.Break = new(first.fault())
 	}
 	switch isProven := first != nil && (outage == nil || outage.IsDueTo(*f.Break, nil)); {
-	case isProven && f.Break.Stage == impact.Service:
+	case isProven && (f.Break.Stage == impact.Service || f.Break.Stage == impact.Dependency && !f.Break.Target.Overlaps(w.target)):
 		f.Replacement = w.replacementOf(f.Break.Target)
 	case isProven:
 	case outage == nil || outage.FailingHop().Involves(diagnosis.Itself):
