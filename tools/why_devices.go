@@ -28,20 +28,22 @@ func deviceNamed(s *ask.Session, text string) *profiles.Device {
 }
 
 // deviceAsker returns a function that probes each listed device once, when a path first leads to it.
-func (w *traceSource) deviceAsker() func(netip.Addr, string) uptime.DeviceSites {
+func (w *traceSource) deviceAsker() func(func(*uptime.Site) bool) []*uptime.Site {
 	plan := sync.OnceValue(func() *sitecheck.Plan { return sitecheck.New(w.Session, w.Inv, w.Directory.Hosts()) })
 	asked := map[*uptime.Site]bool{}
-	return func(address netip.Addr, hostName string) uptime.DeviceSites {
+	return func(isWanted func(*uptime.Site) bool) []*uptime.Site {
 		if len(w.Session.Profile.Devices) == 0 || !w.Session.Probing() {
 			return nil
 		}
-		device := uptime.SitesOfDevice(plan().Sites, address, hostName)
-		if len(device) > 0 && !asked[device[0]] {
-			asked[device[0]] = true
-			w.Session.Reading("the replies of " + device[0].Front.Host.Who)
-			plan().Ask(w.Session, device, occasionOf(w.Session))
+		entries := show.Only(plan().Sites, isWanted)
+		if unasked := show.Only(entries, func(s *uptime.Site) bool { return !asked[s] }); len(unasked) > 0 {
+			for _, s := range unasked {
+				asked[s] = true
+			}
+			w.Session.Reading("the replies of " + unasked[0].Front.Host.Who)
+			plan().Ask(w.Session, unasked, occasionOf(w.Session))
 		}
-		return device
+		return entries
 	}
 }
 

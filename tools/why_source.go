@@ -19,7 +19,7 @@ func newTraceSource(s *ask.Session, inv *ask.Inventory, directory *locate.Direct
 			return examine(s.Isolated(), inv, m)
 		},
 	}}
-	w.Device = w.deviceAsker()
+	w.Listed = w.deviceAsker()
 	return w
 }
 

@@ -2,7 +2,6 @@ package scan
 
 import (
 	"cmp"
-	"net/netip"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/answer/trace"
@@ -22,9 +21,7 @@ func explainSites(s *ask.Session, r *Result, sites []*uptime.Site, work func(sub
 	s = s.ForCheck().Isolated()
 	world := trace.World{
 		Session: s, Inv: r.Inv, Directory: locate.OfScan(s, r.Inv, r.Hosts), Effort: hop.Untested, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
-		Device: func(address netip.Addr, hostName string) uptime.DeviceSites {
-			return uptime.SitesOfDevice(sites, address, hostName)
-		},
+		Listed: func(isWanted func(*uptime.Site) bool) []*uptime.Site { return show.Only(sites, isWanted) },
 		RunChecks: func(m *locate.Machine) judge.DiagnosisFacts {
 			return judge.DiagnosisFacts{Subject: m.Subject, Node: cmp.Or(m.Node, m.Name), Findings: r.Findings, Guests: r.Guests, InProgress: work(m.Subject)}
 		},

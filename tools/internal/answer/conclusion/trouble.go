@@ -146,7 +146,7 @@ func (t trouble) addChanges(a *Answer) {
 	least := show.Either(t.isExplained(), diagnosis.OwnJustBefore, diagnosis.JustBefore)
 	changes := show.Only(t.Changes, func(c diagnosis.Change) bool { return c.Tie >= least })
 	if t.Outage != nil && t.Outage.Site.FailsByName() {
-		changes = show.Only(t.Evidence.Leads, func(c diagnosis.Change) bool { return c.Tie >= diagnosis.JustBefore && c.Machine.ServesDNS() })
+		changes = show.Only(t.Evidence.Leads, func(c diagnosis.Change) bool { return c.Tie >= least && c.Machine.ServesDNS() })
 	}
 	for _, c := range firstFew(changes, mostPerKind) {
 		a.add(string(diagnosis.ChangedRow), at(c.At)+show.If(c.Machine != t.Target.Machine, " in "+c.Machine.Who)+", "+c.Text())

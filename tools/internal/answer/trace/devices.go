@@ -25,10 +25,15 @@ type deviceUse struct {
 	doubtful bool
 }
 
+// device returns the probes of the listed device with an address, or else with a host name.
+func (world *World) device(address netip.Addr, hostName string) uptime.DeviceSites {
+	return world.Listed(func(s *uptime.Site) bool { return s.IsOfDevice(address, hostName) })
+}
+
 // checkDevice observes a server that the owner has listed as a device. It returns Broken if it has added
 // a step, and otherwise OK or Unknown.
 func (w *walk) checkDevice(use deviceUse) State {
-	device := w.world.Device(use.address, use.name)
+	device := w.world.device(use.address, use.name)
 	fault := device.FaultAt(use.port)
 	if fault == nil {
 		return show.Either(device.Serves(use.port), OK, Unknown)
@@ -55,7 +60,7 @@ func (world *World) explainEntry(o diagnosis.Outage) {
 	site.Explanation = uptime.Explanation{Subject: site.Front.Host.Subject, Next: o.Next, IsEstablished: true}
 	isSilent := site.Front.Result.Outcome == probe.Unreachable
 	site.Explanation.Path = diagnosis.PathFailingAt(site, show.Either(isSilent, diagnosis.NetworkHop, diagnosis.ServerHop), "")
-	fault := world.Device(address, "").FaultAt(site.Port)
+	fault := world.device(address, "").FaultAt(site.Port)
 	if fault == nil {
 		return
 	}

@@ -12,7 +12,6 @@ import (
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
-	"pvelens/tools/userinput"
 )
 
 // stateOf says how much of a connection is worth reading.
@@ -145,25 +144,5 @@ func (w *walk) checkResolver() {
 			text:   fmt.Sprintf("%s uses the DNS server %s, while most guests use %s", m.Who, own, usual.Host),
 			detail: "That server may not know local names.", next: "Check the DNS server of " + m.Who + ".",
 		})
-	}
-}
-
-const dnsPort = 53
-
-// checkNameServers observes the DNS servers, if a name has stopped resolving. Which of them this computer
-// uses is not known, so they are a break only if none is left.
-func (w *walk) checkNameServers() {
-	if !w.subject.Unresolved {
-		return
-	}
-	breaks := show.Each(w.world.Directory.Resolvers(), func(subject string) *observation {
-		server := locate.OnPort(w.world.Enter(subject), userinput.PortRef{Number: dnsPort})
-		return w.walk(server, &deps.Dependency{Basis: deps.Resolver}, deepest).firstBreak()
-	})
-	for _, first := range show.Only(breaks, func(o *observation) bool { return o != nil }) {
-		w.addBeyond(impact.Dependency, *first, slices.Contains(breaks, nil))
-		o := &w.seen[len(w.seen)-1]
-		o.hop, o.produces = diagnosis.NameHop, diagnosis.AnyFailure
-		o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: first.target.String() + ": DNS server"}}
 	}
 }

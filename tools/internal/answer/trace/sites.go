@@ -28,7 +28,9 @@ func WithProbes(t locate.Target, asked []*uptime.Site) locate.Target {
 	t.Answers = t.Probed && !slices.ContainsFunc(asked, func(s *uptime.Site) bool { return s.State() != uptime.Up || s.Front.HasClientError() })
 	if len(asked) == 1 {
 		t.Past, t.Delivery = asked[0].Front.Past, asked[0].Delivery
-		t.Unresolved = asked[0].NameFault != "" && asked[0].Lookup == uptime.NoAddress && asked[0].NameWasDirect
+		if s := asked[0]; s.NameFault != "" && s.Lookup == uptime.NoAddress {
+			t.LastResolved = s.NameLedHereAt
+		}
 	}
 	for _, s := range asked {
 		if s.IsCutOff() {

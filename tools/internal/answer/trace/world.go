@@ -29,8 +29,8 @@ type World struct {
 	// RunChecks may be costly. Examined holds its results, and must not be nil.
 	RunChecks func(*locate.Machine) judge.DiagnosisFacts
 	Examined  map[*locate.Machine]judge.DiagnosisFacts
-	// Device returns the probes of the listed device with an address, or else with a host name.
-	Device func(address netip.Addr, hostName string) uptime.DeviceSites
+	// Listed returns some of the entries of devices, with the results of their probes.
+	Listed func(isWanted func(*uptime.Site) bool) []*uptime.Site
 
 	graph        deps.Graph
 	graphEntered int // the machines that had been entered when graph was built, or 0

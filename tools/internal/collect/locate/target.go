@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -42,9 +43,10 @@ type Target struct {
 	CutOff string
 	// Past is what is remembered of the front of its site, if only one was asked.
 	Past uptime.Record
-	// Delivery is that of the same site. Unresolved is set if its name used to lead to its proxy, and now leads nowhere.
-	Delivery   uptime.Delivery
-	Unresolved bool
+	// Delivery is that of the same site.
+	Delivery uptime.Delivery
+	// LastResolved is when its name last led to its proxy. It is zero unless the name now leads nowhere.
+	LastResolved time.Time
 	// Elsewhere holds the addresses of its site's name, if that has never led to its proxy.
 	Elsewhere []netip.Addr
 }

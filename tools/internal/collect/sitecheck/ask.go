@@ -174,7 +174,8 @@ func (r round) remember(chosen []*uptime.Site, lookups map[*uptime.Site]probe.Lo
 		if site.Tunnel != nil {
 			delete(r.Names, url)
 		}
-		site.NameInDoubt, site.NameWasDirect = r.Names[url].Fault != "" || r.Names[url].Failed, r.Names[url].Direct
+		name := r.Names[url]
+		site.NameInDoubt, site.NameLedHereAt = name.Fault != "" || name.Failed, show.Either(name.Direct, name.ResolvedAt, time.Time{})
 	}
 }
 

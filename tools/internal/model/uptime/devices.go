@@ -17,13 +17,16 @@ const Device services.HostKind = "device"
 // DeviceSites are the entries of one [Device].
 type DeviceSites []*Site
 
-// SitesOfDevice returns those of the device with an address or, if that is invalid, with the first label
-// of a host name.
+// SitesOfDevice returns the entries of one device; see [Site.IsOfDevice].
 func SitesOfDevice(sites []*Site, address netip.Addr, hostName string) DeviceSites {
+	return show.Only(sites, func(s *Site) bool { return s.IsOfDevice(address, hostName) })
+}
+
+// IsOfDevice reports whether the site is an entry of the device with an address or, if that is invalid,
+// with the first label of a host name.
+func (s *Site) IsOfDevice(address netip.Addr, hostName string) bool {
 	label, _, _ := strings.Cut(strings.ToLower(hostName), ".")
-	return show.Only(sites, func(s *Site) bool {
-		return s.Front.Host.Kind == Device && (s.Front.Request.Address.Addr() == address || !address.IsValid() && label != "" && s.Device == label)
-	})
+	return s.Front.Host.Kind == Device && (s.Front.Request.Address.Addr() == address || !address.IsValid() && label != "" && s.Device == label)
 }
 
 // IsSilent reports whether the device used to answer, and no probe now gets so much as a refusal.

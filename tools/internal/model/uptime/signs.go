@@ -72,7 +72,7 @@ func (s *Site) Awaited() []string {
 		answers:  true,
 		succeeds: s.Front.Past.Succeeded(),
 		resolves: s.NameInDoubt,
-		leads:    s.NameInDoubt && s.NameWasDirect,
+		leads:    s.NameInDoubt && !s.NameLedHereAt.IsZero(),
 	})
 }
 

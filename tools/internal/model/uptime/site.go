@@ -38,8 +38,8 @@ type Site struct {
 	// Lookup is what this scan found for its host name, and Addresses what that resolved to.
 	Lookup    Lookup
 	Addresses []netip.Addr
-	// NameWasDirect is set if that name used to lead to the machine of its front.
-	NameWasDirect bool
+	// NameLedHereAt is when that name last resolved, if it then led to the machine of its front.
+	NameLedHereAt time.Time
 	// Watched is set from the first time that it works until its owner retires it.
 	Watched bool
 	// Unrouted is set if its proxy was read, and no longer has a route for it.
