@@ -43,7 +43,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes, "siteLabel": uptime.LabelOf,
 	"no":      func(b *bool) bool { return b != nil && !*b },
 	"scale":   func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
-	"slotKey": slotKey, "prose": prose,
+	"slotKey": slotKey, "prose": prose, "breakable": breakable,
 }).Parse(text + strings.TrimSpace(liveText)))
 
 // Write writes a report as a page, with times in zone. The page runs no script and

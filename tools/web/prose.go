@@ -23,6 +23,11 @@ func prose(text string) template.HTML {
 	return template.HTML(html.String())
 }
 
+// breakable escapes a host name, and lets a narrow screen break it before a dot.
+func breakable(name string) template.HTML {
+	return template.HTML(strings.ReplaceAll(template.HTMLEscapeString(name), ".", "<wbr>."))
+}
+
 // Prose is [prose] with times in the page's zone.
 func (v *view) Prose(text string) template.HTML {
 	return prose(show.Terminal{Zone: v.At.Location()}.LocalOn(v.At, text))

@@ -21,9 +21,10 @@ type siteView struct {
 	Day, Month                     []stretch
 	Figures                        []figure
 	Incidents                      []incidentView
-	// Earlier counts the incidents that are left out, and Command lists them.
+	// Earlier counts the incidents that are left out.
 	Earlier int
-	Command string
+	// Argument names the site in a command.
+	Argument string
 	// IsExpanded is set for the first outage, whose details are what a visitor has come for.
 	IsExpanded bool
 }
@@ -70,15 +71,19 @@ func newSiteView(v timeline.View, site timeline.Site, mostIncidents int, zone *t
 		s.Since = "since " + moment(site.Open.Start, v.Now, zone)
 	}
 	s.Day, s.Month = dayBar(v, site.URL, zone), monthBar(v, site.URL, zone)
+	watched := v.Recent(timeline.Kept, site.URL).Watched()
 	for _, window := range []struct {
 		name   string
 		length time.Duration
 	}{{"24 hours", timeline.Day}, {"7 days", 7 * timeline.Day}, {"30 days", timeline.Month}, {"Year", timeline.Kept}} {
 		tally := v.Recent(window.length, site.URL)
 		s.Figures = append(s.Figures, figure{window.name, cmp.Or(tally.Percent(), "unknown"), outagesText(tally, window.length)})
+		if tally.Watched() == watched { // a longer window would repeat it
+			break
+		}
 	}
 	incidents := timeline.Fold(v.IncidentsOf(site.URL, site.Open, v.Now.Add(-timeline.Kept), v.Now))
-	s.Earlier, s.Command = max(0, len(incidents)-mostIncidents), "pvelens changes "+judge.Pasted(uptime.LabelOf(site.URL))+" --since 366d"
+	s.Earlier, s.Argument = max(0, len(incidents)-mostIncidents), judge.Pasted(uptime.LabelOf(site.URL))
 	for _, in := range slices.Backward(incidents[s.Earlier:]) {
 		cause := cmp.Or(localOn(in.Start, in.Cause), "No cause was recorded.")
 		if in.Ending == timeline.Ongoing && s.Sentence+s.Note != "" { // the diagnosis above already shows the cause

@@ -76,3 +76,20 @@ func TestOnlyOurOwnCommandsBecomeCode(t *testing.T) {
 		}
 	}
 }
+
+func TestANewOutageLeadsToWhyAndHasOneFigure(t *testing.T) {
+	v := timeline.View{Now: time.Date(2026, 11, 29, 16, 20, 0, 0, time.UTC)}
+	v.IntervalS = 600
+	seen := []timeline.Observation{{Row: uptime.Row{URL: "https://wiki.lan", State: uptime.Down}, Sentence: "It logs an error."}}
+	v.Observe(v.Now.Add(-10*time.Minute), seen)
+	v.Past = timeline.Assemble(v.Observe(v.Now, seen))
+	var html strings.Builder
+	if err := page.ExecuteTemplate(&html, "monitor", newMonitorView("lab", v, scanState{}, time.UTC)); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"<code>pvelens why wiki.lan</code>", "<b>wiki<wbr>.lan</b>", "<dd><b>"} {
+		if strings.Count(html.String(), want) != 1 {
+			t.Errorf("want %q once in\n%s", want, &html)
+		}
+	}
+}
