@@ -182,6 +182,8 @@ func (w *walk) checkMounts() {
 	m := w.target.Machine
 	switch {
 	case w.has(impact.Mounts, Broken, Suspect), m.Kind == services.DockerHost:
+	case w.unreadMounts && w.subject.Failing && w.subject.LastResolved.IsZero() && w.firstBreak() == nil:
+		w.addLimit(impact.Mounts, "a mount whose source was deleted would not be seen")
 	case m.Guest == nil && w.covers("MOUNT_STALE"), m.Guest != nil && m.Has(services.ProcessesPart) && w.covers("GUEST_FS_READONLY", "CT_BIND_MOUNT_DENIED"):
 		w.addf(impact.Mounts, OK, "the mount checks found nothing")
 	default:
