@@ -1,12 +1,14 @@
 package diagnosis
 
 import (
+	"path"
 	"slices"
 	"time"
 
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/recent"
 	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 )
 
@@ -60,6 +62,14 @@ type Change struct {
 // IsSame reports whether two leads are one change.
 func (c Change) IsSame(other Change) bool {
 	return c.Machine == other.Machine && c.Kind == other.Kind && c.At.Equal(other.At) && c.Path == other.Path && c.Service == other.Service
+}
+
+// isReadByCompose reports whether the change is to a file that only Compose reads, so that no restart applies it.
+func (c Change) isReadByCompose() bool {
+	return c.Machine != nil && slices.ContainsFunc(c.Machine.Services, func(s services.Service) bool {
+		own := s.Container
+		return s.Kind == services.Docker && own != nil && (slices.Contains(own.ConfigFiles, c.Path) || c.Path == path.Join(own.WorkingDir, ".env"))
+	})
 }
 
 // A Tie says how a change is related to the trouble.

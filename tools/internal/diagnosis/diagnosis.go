@@ -218,6 +218,8 @@ func (r Result) next(f Facts) *judge.Remedy {
 		return r.Lead.Remedy()
 	case r.Echo != nil && r.Change == nil:
 		return Advice("Start with the error in the log of " + r.Echo.Writer.String() + ".")
+	case r.Change != nil && r.Change.isReadByCompose():
+		return Advice("Check that change or undo it, then run docker compose up -d in its directory.")
 	case r.Change != nil && r.Certainty == Located && len(b.Target.Services) == 1:
 		return Advice("Check that change or undo it, then restart " + locate.Label(b.Target.Services[0]) + ".")
 	case r.Change != nil:
