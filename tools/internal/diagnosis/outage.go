@@ -77,6 +77,8 @@ func (o Outage) describe() (place, next string) {
 	switch front := o.Site.Front; {
 	case front.CannotResolve():
 		place, next = "The server itself answers.", uptime.ResolvingAdvice
+	case front.HasStandingRefusal() && o.Server.Service.StartedAt.After(front.Past.AskedAt):
+		place, next = "It has not been asked since "+o.Server.String()+" started.", "Open the site to see whether it works again."
 	case front.Request.Listed && !front.Past.Worked():
 		next = "It has never answered. Check its entry under devices in the profile, and any firewall in front of it."
 	case mayIgnoreLabels(o.Site, o.Server):

@@ -175,7 +175,7 @@ func failing(who string) failure { return failure{who, "is failing", "has been f
 func (t trouble) failure() failure {
 	if o := t.Outage; o != nil {
 		f := failure{o.Site.Label(), o.Predicate, "has been down"}
-		if status := o.Site.Front.Result.Status; o.OfCertificate {
+		if status := o.Site.Front.Latest().Status; o.OfCertificate {
 			f.perfect = "" // the predicate has the date
 		} else if o.Site.Loops() {
 			f.perfect = "has been redirecting to itself"

@@ -158,6 +158,9 @@ func (t trouble) addProbes(a *Answer) {
 		// The sentence has a status, and "down" is enough beside a cause.
 		isNew := o.Site.Front.Result.Status == 0 && !t.isExplained() && !repeats(o.Predicate, a.Sentence)
 		response := show.If(isNew, "the site "+o.Predicate)
+		if front := o.Site.Front; front.HasStandingRefusal() {
+			response = "the site was last asked at " + at(front.Past.AskedAt) + "; after a refusal, the next request waits so that this computer is not banned"
+		}
 		a.add("probe", show.Join("; ", response, o.Site.UpstreamNote(), show.If(o.Site.State() == uptime.NeverUp, "no probe has seen the site work")))
 	}
 	var down []string

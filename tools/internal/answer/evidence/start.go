@@ -59,4 +59,9 @@ func (s *selection) start() diagnosis.Start {
 func (s *selection) endedBefore(last time.Time) bool { return s.start().At.Sub(last) > together }
 
 // latestStart is the time by which the trouble had begun.
-func (s *selection) latestStart() time.Time { return cmp.Or(s.failed, s.Now) }
+func (s *selection) latestStart() time.Time {
+	if o := s.Outcome.Outage; o != nil && o.Site.Front.HasStandingRefusal() {
+		return cmp.Or(s.failed, o.Site.Front.Past.AskedAt)
+	}
+	return cmp.Or(s.failed, s.Now)
+}

@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 
@@ -31,6 +32,9 @@ func (w *walk) replacementOf(t locate.Target) *diagnosis.Replacement {
 	change := estate.Find(w.world.pastOf(t.Machine, &t.Services[0]), func(c normal.ContainerChange) bool {
 		site := w.subject.Past
 		if c.Kind == normal.Recreated && !site.Login && site.WorkedAt.Sub(c.At) > time.Minute { // probes know it sooner than scans
+			return false
+		}
+		if uptime.IsRefusal(site.Status) && site.LastFailed() && c.At.After(site.AskedAt) { // it may be the repair
 			return false
 		}
 		return !c.At.IsZero() && (c.WorksSince.IsZero() || w.subject.Failing && site.Worked() && !site.WorkedAt.After(c.At))

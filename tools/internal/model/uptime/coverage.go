@@ -89,6 +89,8 @@ func (s *Site) Coverage() Coverage {
 			show.If(best.Past.Health.Path == "", ", and add it to probe_paths in the profile") + "."
 	case best.Past.Login:
 		c.Advice = "It refuses anonymous requests. Add a path that needs no login to probe_paths in the profile."
+	case IsRefusal(best.Past.Status):
+		c.Advice = asSentence(best.Limit)
 	default:
 		c.Advice = "It gets no request: " + best.Limit + "."
 	}

@@ -198,10 +198,16 @@ func (e *Endpoint) String() string {
 
 // Latest is Result, or the new refusal that stands until a request may be sent again.
 func (e *Endpoint) Latest() probe.Result {
-	if e.Result.Outcome == probe.Connected && IsRefusal(e.Past.Status) && e.Past.LastFailed() {
+	if e.HasStandingRefusal() {
 		return probe.Result{Outcome: probe.Answered, Status: e.Past.Status}
 	}
 	return e.Result
+}
+
+// HasStandingRefusal reports whether it got only a handshake, and has refused its last request. It may have
+// been repaired since.
+func (e *Endpoint) HasStandingRefusal() bool {
+	return e.Result.Outcome == probe.Connected && IsRefusal(e.Past.Status) && e.Past.LastFailed()
 }
 
 // WasAsked reports whether a probe was sent.

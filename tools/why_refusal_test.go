@@ -1,0 +1,32 @@
+package tools
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/fixtures"
+	"pvelens/tools/ask"
+)
+
+func TestARepairIsNotBlamedForARefusalThatIsOnlyRemembered(t *testing.T) {
+	g := withEvidence(behindTraefik(), "")
+	g.response, g.baseline = "200", "guest/103 10m container wiki registry.example/wiki:2 edge *:3000\n"
+	withMonitorOf(t, func(m *monitored) fixtures.Scenario { return g.scenario(m.t) }, func(m *monitored) {
+		g.response = "403"
+		m.expectAfter(3*time.Minute, "^wiki.example.org .*403")
+
+		now := m.backend.Now().UTC().Format(time.RFC3339)
+		g.response, g.wiki().image, g.wiki().inspected = "200", "registry.example/wiki:3", map[string]any{"created": now, "started": now}
+		withEvidence(g, "-8m /opt/wiki/compose.yaml\n") // which is now
+		m.expectAfter(2 * time.Minute)
+		env := &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}
+		a := answer[*DiagnosisReport](m.t, env, "why", whyOf(wikiURL)).Conclusion
+		if !matchAll([]string{a.Sentence, a.Next.Advice}, `403.* It has not been asked since wiki .* started\.$`, "^Open the site") ||
+			strings.Contains(a.Sentence, "updated") || strings.Contains(a.Sentence, "compose.yaml") || !strings.Contains(fmt.Sprint(a.Evidence), "last asked at") {
+			m.t.Errorf("%s %v %v", a.Sentence, a.Evidence, a.Next)
+		}
+		m.expectAfter(8*time.Minute, "^wiki.example.org is back")
+	})
+}
