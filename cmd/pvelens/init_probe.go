@@ -114,7 +114,7 @@ func (m *monitorSetup) showOffer(o *offer) {
 	m.introduce(show.Join(" ",
 		show.If(!m.current.Probe, "A yes also covers sites that appear later, but only on your own machines in "+strings.Join(show.Texts(m.networks), ", ")+"."),
 		show.If(len(o.entries(offeredDomain))+len(o.entries(offeredDevice)) > 0, "Guests can name any domain or device, so check that these are yours."),
-		show.If(len(o.items) > 0, "To leave some out, type their numbers, such as 1 3-5.")))
+		show.If(len(o.items) > 1, "To leave some out, type their numbers, such as 1 3-5.")))
 }
 
 // acceptsOffer takes only a typed yes for one. Enter is a no only if sites are watched already.
