@@ -131,3 +131,13 @@ func TestTheMonitorWatchesASiteByItsSockets(t *testing.T) {
 		})
 	}
 }
+
+func TestALoginEndsNoOutageWhileTheSocketsBehindItAreUnknown(t *testing.T) {
+	const setup = "login"
+	inConsecutiveScans(t, func(expect func(fixtures.Scenario, string)) {
+		expect(unpublishedWiki(t, setup), "")
+		expect(unpublishedWiki(t, setup, moveWiki), "new SITE_DOWN")
+		expect(unpublishedWiki(t, setup, func(g *dockerGuest) { g.wiki().sockets = "" }), "")
+		expect(unpublishedWiki(t, setup), "resolved SITE_DOWN")
+	})
+}

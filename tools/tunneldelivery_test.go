@@ -1,10 +1,17 @@
 package tools
 
 import (
+	"context"
+	"slices"
 	"testing"
 	"time"
 
+	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/history"
+	"pvelens/tools/internal/model/uptime"
 )
 
 // behindTunnel is a wiki that only cloudflared leads to, and that no scan has seen.
@@ -41,9 +48,65 @@ func TestTheMonitorWatchesWhatATunnelDeliversTo(t *testing.T) {
 				m.expectAfter(10 * time.Minute)
 				isSpoiled = true
 				m.expectAfter(70*time.Minute, "^wiki.example.org .*because .*"+cause)
-				isSpoiled = false
+				if c.published != 0 { // its probes succeed
+					m.spoil = func(ctx context.Context, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+						return unreadableReply.to("lxc-cloudflared-state")(ctx, "", c, a)
+					}
+					m.expectAfter(70 * time.Minute)
+				}
+				isSpoiled, m.spoil = false, nil
 				m.expectAfter(70*time.Minute, "^wiki.example.org is back")
 			})
+		})
+	}
+}
+
+// Probes succeed throughout these outages, so only the check that found one can show its end.
+func TestAFailedDeliveryIsNotResolvedByAFailedRead(t *testing.T) {
+	testbed.Slow(t)
+	t.Parallel()
+	const route, tunnel = "guest/101 2h route cloudflared.service " + wikiURL, "guest/101 2h tunnel cloudflared.service\n"
+	withRule := func(service, settings string) string {
+		return "ingress:\n  - hostname: wiki.example.org\n    service: " + service + "\n    originRequest:\n      " + settings + "\n"
+	}
+	inDocker := func(network, sockets string) fixtures.Scenario {
+		g := behindTunnel()
+		g.response, g.wiki().published, g.wiki().network, g.wiki().sockets = "200", 3000, network, sockets
+		g.entries["baseline"] = "guest/103 2h route tunnel " + wikiURL + " http://wiki:3000 guest/103 wiki\nguest/103 2h tunnel tunnel\n"
+		return g.scenario(t)
+	}
+	withCertificate := func(settings string) fixtures.Scenario {
+		return scenarios.Variant(t, "tunnel-hop-self-signed", map[string]string{
+			"baseline": route + " https://10.20.0.104:8443 guest/104 wiki.service\n" + tunnel,
+			dockerEvidence + "guest-101-files/etc/cloudflared/config.yml": withRule("https://10.20.0.104:8443", settings),
+		})
+	}
+	withProxy := func(service string) fixtures.Scenario {
+		return scenarios.Variant(t, "tunnel-hop-redirect-loop", map[string]string{
+			"baseline": route + " " + service + " guest/102 nginx.service\n" + tunnel +
+				"guest/102 2h route nginx.service " + wikiURL + " http://10.20.0.104:3000 guest/104 wiki.service\n",
+			dockerEvidence + "guest-101-files/etc/cloudflared/config.yml": withRule(service, "noTLSVerify: true"),
+		})
+	}
+	for name, c := range map[string]struct{ broken, repaired fixtures.Scenario }{
+		"network":     {inDocker("inner", "*:3000"), inDocker("edge", "")},
+		"port":        {inDocker("edge", "127.0.0.1:3000"), inDocker("edge", "*:3000")},
+		"scheme":      {withProxy("http://10.20.0.102"), withProxy("https://10.20.0.102")},
+		"certificate": {withCertificate("originServerName: wiki.example.org"), withCertificate("noTLSVerify: true")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			broken, sent := deepWatch(t, c.broken, nil)
+			resolves := func(next *history.Look) bool {
+				return slices.ContainsFunc(newsOfDamage(broken, next), func(p history.Piece) bool { return p.Code == uptime.DownCode && isGoodNews(p) })
+			}
+			if repaired, _ := deepWatch(t, c.repaired, nil); !resolves(repaired) {
+				t.Errorf("the repair resolves no outage: %q", falseNews(broken, repaired))
+			}
+			for _, command := range sent {
+				if damaged, _ := deepWatch(t, c.broken, unreadableReply.to(command)); resolves(damaged) {
+					t.Errorf("the outage resolves if %s fails", command)
+				}
+			}
 		})
 	}
 }

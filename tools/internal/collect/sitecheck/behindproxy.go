@@ -40,9 +40,12 @@ func closeLostNetworks(site *uptime.Site) {
 		servers := show.Only(u.Host.Services, func(s services.Service) bool {
 			return s.Unit == u.Service.Unit || s.UsesNetworkOf(u.Service) && s.Sockets != nil && s.Sockets.Offers(u.Upstream.Port)
 		})
-		u.Closed = u.Closed || slices.ContainsFunc(servers, func(s services.Service) bool {
+		isLost := slices.ContainsFunc(servers, func(s services.Service) bool {
 			owner := u.Host.NetworkOwner(s)
 			return s.State == services.Running && (owner.State != services.Running || !s.StartedAt.IsZero() && owner.StartedAt.After(s.StartedAt))
 		})
+		if isLost {
+			u.Closed, site.Checks.Failed = true, uptime.NetworkCheck
+		}
 	}
 }

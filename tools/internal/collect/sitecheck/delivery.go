@@ -2,6 +2,7 @@ package sitecheck
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,11 +17,18 @@ import (
 // judgeDelivery compares the rule of a site's tunnel with the sockets and routes of its origin.
 func (p *Plan) judgeDelivery(site *uptime.Site) {
 	d, front := &site.Delivery, site.Front
+	if isUnread := site.Tunnel.State == services.TunnelUnknown && (d.Rule.Remembered || len(d.Rule.Upstreams) == 0); isUnread || site.IsCutOff() {
+		site.Checks.DoubtAll()
+	}
 	if len(d.Rule.Upstreams) != 1 || site.Path != "/" {
 		return
 	}
 	u := d.Rule.Upstreams[0]
 	origin := p.upstream(u, site.Host)
+	doubtUnread(site, origin)
+	isPlain := u.Scheme == routes.HTTP && u.Port == routes.HTTP.Port()
+	isRemembered := func(r routes.Route) bool { return r.Remembered }
+	site.Checks.DoubtIf(isPlain && (d.Rule.Remembered || slices.ContainsFunc(rootRoutes(front), isRemembered)), uptime.SchemeCheck)
 	if origin.Host != front.Host || front.Service.State != services.Running {
 		return // the tunnel leads elsewhere, or the site fails at home too
 	}
@@ -31,10 +39,20 @@ func (p *Plan) judgeDelivery(site *uptime.Site) {
 	}
 	// A rule that is only remembered may have been corrected since.
 	isCurrent := !d.Rule.Remembered && !site.IsCutOff() && !front.Closed
-	d.Fails = isCurrent && isKnown && !connects
+	if isKnown && !connects {
+		check := failedCheck(processOf(site.Tunnel), origin)
+		failDeliveryIf(isCurrent, site, check)
+		site.Checks.DoubtIf(!isCurrent, check)
+	}
 	d.OnlyListens = isKnown && connects && front.Skip != "" && !front.Closed
-	if isCurrent && !d.Fails && u.Unit == front.Service.Unit && u.Scheme == routes.HTTP && u.Port == routes.HTTP.Port() {
+	if isCurrent && !d.Fails && u.Unit == front.Service.Unit && isPlain {
 		judgePlainDelivery(site, origin)
+	}
+}
+
+func failDeliveryIf(fails bool, site *uptime.Site, check uptime.HopCheck) {
+	if fails {
+		site.Delivery.Fails, site.Checks.Failed = true, check
 	}
 }
 
@@ -45,7 +63,11 @@ func tunnelConnects(t *tunnels.Passage, origin *uptime.Endpoint) (connects, isKn
 		isLocal := u.Host == "localhost" || u.Address().IsLoopback()
 		return !origin.Closed, h.Has(services.PortsPart) && h.Has(services.ContainersPart) && (origin.Closed || isLocal)
 	}
-	return innerPortOf(estate.ValueOr(unitIn(t.Host, t.Unit), services.Service{}), origin)
+	return innerPortOf(processOf(t), origin)
+}
+
+func processOf(t *tunnels.Passage) services.Service {
+	return estate.ValueOr(unitIn(t.Host, t.Unit), services.Service{})
 }
 
 // judgePlainDelivery finds a tunnel that uses port 80 of a proxy which has the site only over HTTPS.
@@ -55,7 +77,7 @@ func judgePlainDelivery(site *uptime.Site, origin *uptime.Endpoint) {
 	hasPlainRoute := len(routes.Match(show.Only(routesOf(site.Front), isPlain), routes.Site{Host: site.Host, Path: "/"})) > 0
 	for _, r := range rootRoutes(site.Front) {
 		if r.PlainHTTP != 0 && !hasPlainRoute && d.Rule.OriginRequest.Host == "" {
-			d.Fails = r.PlainHTTP == routes.FixedResponse
+			failDeliveryIf(r.PlainHTTP == routes.FixedResponse, site, uptime.SchemeCheck)
 			d.Clause = site.Tunnel.String() + " delivers to port 80 of " + origin.String() + ", which " +
 				show.Either(d.Fails, "only redirects or refuses", "may only redirect") + " requests for that name"
 			d.Next = "Have the tunnel's rule use https, with the site's name as originServerName."
@@ -70,11 +92,12 @@ func judgeOriginCertificate(site *uptime.Site, now time.Time) {
 	c, settings, u := front.Result.Certificate, d.Rule.OriginRequest, cmp.Or(d.Rule.Upstreams...)
 	isOrigin := u.Scheme == routes.HTTPS && u.Subject == front.Host.Subject && u.Unit == front.Service.Unit
 	if c == nil || !isOrigin || settings.VerifiedName == "" || d.Rule.Remembered || d.Fails {
+		site.Checks.DoubtIf(u.Scheme == routes.HTTPS && !settings.Unverified, uptime.CertificateCheck)
 		return
 	}
 	name := show.Either(settings.VerifiedName == "*", front.Request.Name, settings.VerifiedName)
 	isPrivate := !strings.Contains(name, ".") || routes.Upstream{Host: name}.Address().IsValid()
-	d.Fails = name == front.Request.Name && !c.FitsName || c.NotAfter.Before(now) && !site.HasBadCertificate(now)
+	failDeliveryIf(name == front.Request.Name && !c.FitsName || c.NotAfter.Before(now) && !site.HasBadCertificate(now), site, uptime.CertificateCheck)
 	if d.Fails || isPrivate && !settings.OwnIssuers {
 		d.Clause = site.Tunnel.String() + " requires a valid certificate for " + show.ID(name) + ", which " + front.String() + show.Either(d.Fails, " lacks", " probably lacks")
 		d.Next = "Set originServerName in the tunnel's rule to a name for which the origin has a valid certificate, or set noTLSVerify."

@@ -17,10 +17,7 @@ func innerPortOf(proxy services.Service, u *uptime.Endpoint) (isOpen, isKnown bo
 		return false, false
 	}
 	from, to := u.Host.NetworkOwner(proxy), u.Host.NetworkOwner(u.Service)
-	isShared := func(n parse.ContainerNetwork) bool {
-		return slices.ContainsFunc(to.Container.Networks, func(other parse.ContainerNetwork) bool { return other.Name == n.Name })
-	}
-	if from.HasOwnNetwork() && to.HasOwnNetwork() && !slices.ContainsFunc(from.Container.Networks, isShared) {
+	if sharesNoNetwork(proxy, u) {
 		return false, !u.Host.OwnAddress(to).IsValid() // the LAN may lead there
 	}
 	sockets := u.Host.SocketsAt(u.Service)
@@ -29,6 +26,33 @@ func innerPortOf(proxy services.Service, u *uptime.Endpoint) (isOpen, isKnown bo
 	}
 	sharesLoopback := from.Unit == to.Unit
 	return sockets.Offers(u.Upstream.Port) || sharesLoopback && sockets.Listener(u.Upstream.Port) != nil, true
+}
+
+func sharesNoNetwork(proxy services.Service, u *uptime.Endpoint) bool {
+	from, to := u.Host.NetworkOwner(proxy), u.Host.NetworkOwner(u.Service)
+	isShared := func(n parse.ContainerNetwork) bool {
+		return slices.ContainsFunc(to.Container.Networks, func(other parse.ContainerNetwork) bool { return other.Name == n.Name })
+	}
+	return from.HasOwnNetwork() && to.HasOwnNetwork() && !slices.ContainsFunc(from.Container.Networks, isShared)
+}
+
+// failedCheck says why an upstream accepts no connection from its proxy.
+func failedCheck(proxy services.Service, u *uptime.Endpoint) uptime.HopCheck {
+	if u.Upstream.Internal && sharesNoNetwork(proxy, u) {
+		return uptime.NetworkCheck
+	}
+	return uptime.PortCheck
+}
+
+// doubtUnread notes the checks for which too little was read of an upstream.
+func doubtUnread(site *uptime.Site, u *uptime.Endpoint) {
+	if !u.Upstream.Internal {
+		site.Checks.DoubtIf(!u.Host.Has(services.PortsPart) && !u.Works(), uptime.PortCheck)
+		return
+	}
+	isInspected := u.Service.Container != nil && u.Service.Container.Told != nil
+	site.Checks.DoubtIf(!isInspected, uptime.NetworkCheck)
+	site.Checks.DoubtIf(!isInspected || u.Host.SocketsAt(u.Service) == nil, uptime.PortCheck)
 }
 
 func listensInside(site *uptime.Site) bool {
@@ -45,8 +69,11 @@ func closeInnerPorts(site *uptime.Site) {
 	}
 	for _, u := range site.Upstreams {
 		if isOpen, isKnown := innerPortOf(site.Front.Service, u); isKnown && !isOpen {
-			u.Closed = true
+			u.Closed, site.Checks.Failed = true, failedCheck(site.Front.Service, u)
 		}
+	}
+	if len(site.Upstreams) == 1 { // a spare may be stopped for good
+		doubtUnread(site, site.Upstreams[0])
 	}
 }
 

@@ -63,7 +63,7 @@ func (s *Site) Signs(now time.Time) []string {
 	})
 	hasLogin := front.Past.Usual == unauthorized || front.Result.Outcome == probe.NeedsCertificate && !front.Fails()
 	moot := s.signsOf(map[sign]bool{succeeds: hasLogin, resolves: s.Lookup == LookupOff, leads: s.Lookup == LookupOff})
-	return append(signs, show.Each(moot, waived.of)...)
+	return slices.Concat(signs, s.Checks.signs(s.URL()), show.Each(moot, waived.of))
 }
 
 // Awaited returns the signs that end an outage of the site.
@@ -73,6 +73,8 @@ func (s *Site) Awaited() []string {
 		succeeds: s.Front.Past.Succeeded(),
 		resolves: s.NameInDoubt,
 		leads:    s.NameInDoubt && !s.NameLedHereAt.IsZero(),
+
+		sign(s.Checks.Failed): s.Checks.Failed != "",
 	})
 }
 

@@ -29,6 +29,7 @@ type Site struct {
 	Tunnel       *tunnels.Passage
 	TunnelExcuse string
 	Delivery     Delivery
+	Checks       HopChecks
 	// Covered is set for an own address that another site has as its upstream or proxy.
 	Covered bool
 	// NameFault says how its host name has stopped leading to it, as a predicate.
