@@ -142,12 +142,16 @@ func (r round) ask(chosen, lookedUp []*uptime.Site) (lookups map[*uptime.Site]pr
 	named := show.Only(lookedUp, func(site *uptime.Site) bool {
 		return site.Front.Request.Name != "" && site.Front.Skip == "" && site.Tunnel == nil
 	})
+	own := map[*uptime.Site][]netip.Addr{} // read now, since sending rewrites the endpoints
+	for _, site := range named {
+		own[site] = site.Front.Host.Addresses
+	}
 	ask.Together(
 		func() { r.send(endpointsOf(chosen)) },
 		func() {
 			lookups = ask.By(named, func(site *uptime.Site) probe.Lookup {
 				lookUp := func() probe.Lookup { return r.s.LookUp(site.Host) }
-				return r.Names[site.URL()].confirmed(lookUp, site.Front.Host.Addresses, r.pause())
+				return r.Names[site.URL()].confirmed(lookUp, own[site], r.pause())
 			})
 		},
 	)
