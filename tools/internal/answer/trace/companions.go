@@ -140,8 +140,7 @@ func (w *walk) separated(client, server locate.Target) *observation {
 		return nil
 	}
 	a, b := client.Services[0], server.Services[0]
-	inCommon := slices.ContainsFunc(networksOf(a), func(name string) bool { return slices.Contains(networksOf(b), name) })
-	if !a.HasOwnNetwork() || !b.HasOwnNetwork() || inCommon || server.Port.Number != 0 {
+	if !a.IsIsolatedFrom(b) || server.Port.Number != 0 {
 		return nil
 	}
 	return &observation{

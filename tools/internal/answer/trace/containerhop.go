@@ -88,7 +88,7 @@ func (c containerHop) commonNetworks() []string {
 
 func (c containerHop) noCommonNetwork() *mismatch {
 	from, to := c.machine.NetworkOwner(c.proxy), c.machine.NetworkOwner(*c.server)
-	if !from.HasOwnNetwork() || !to.HasOwnNetwork() || len(c.commonNetworks()) > 0 {
+	if !from.IsIsolatedFrom(to) {
 		return nil
 	}
 	found := &mismatch{

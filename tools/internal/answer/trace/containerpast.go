@@ -12,7 +12,6 @@ import (
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
 	"pvelens/tools/internal/model/services"
-	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 
@@ -34,7 +33,7 @@ func (w *walk) replacementOf(t locate.Target) *diagnosis.Replacement {
 		if c.Kind == normal.Recreated && !site.Login && site.WorkedAt.Sub(c.At) > time.Minute { // probes know it sooner than scans
 			return false
 		}
-		if uptime.IsRefusal(site.Status) && site.LastFailed() && c.At.After(site.AskedAt) { // it may be the repair
+		if site.IsNewlyRefused() && c.At.After(site.AskedAt) { // it may be the repair
 			return false
 		}
 		return !c.At.IsZero() && (c.WorksSince.IsZero() || w.subject.Failing && site.Worked() && !site.WorkedAt.After(c.At))

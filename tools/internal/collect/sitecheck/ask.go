@@ -258,7 +258,7 @@ func (r round) limitAfterRefusal(e *uptime.Endpoint) {
 	switch {
 	case e.Past.IsThrottled() && !isDue:
 		e.Limit, e.Postponed = "it has asked for fewer requests, so the next one waits", true
-	case isNewlyRefused(e.Past) && !isDue:
+	case e.Past.IsNewlyRefused() && !isDue:
 		e.Limit = "it has begun to refuse requests, so it gets one every ten minutes"
 	case uptime.IsRefusal(e.Past.Status) && !isDue:
 		e.Limit = "it refuses anonymous requests, so it gets one a day"
@@ -270,11 +270,8 @@ func waitAfter(r uptime.Record) time.Duration {
 	if r.IsThrottled() {
 		return cmp.Or(time.Duration(r.RetryAfterS)*time.Second, refusalWindow)
 	}
-	return show.Either(isNewlyRefused(r), refusalWindow, retryAfter)
+	return show.Either(r.IsNewlyRefused(), refusalWindow, retryAfter)
 }
-
-// isNewlyRefused reports whether the last request was refused, although the endpoint usually succeeds.
-func isNewlyRefused(r uptime.Record) bool { return uptime.IsRefusal(r.Status) && r.LastFailed() }
 
 // isFiltered reports whether an upstream was tried recently, has never answered, and admits only
 // some clients. Another probe would only wait for its timeout.

@@ -38,7 +38,7 @@ func (r round) firstPath(past uptime.Record) string {
 	h, now := past.Health, r.s.Now()
 	var isHealthFirst bool
 	switch {
-	case isNewlyRefused(past) && h.RootFailed, past.IsThrottled() && !h.Counts():
+	case past.IsNewlyRefused() && h.RootFailed, past.IsThrottled() && !h.Counts():
 	case !h.Counts():
 		isHealthFirst = h.ReplacesRoot && h.IsWorthTrying(now)
 	case !h.WatchesRoot():

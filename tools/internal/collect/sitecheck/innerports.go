@@ -5,7 +5,6 @@ import (
 
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
-	"pvelens/tools/parse"
 )
 
 // No probe reaches a container inside a Docker network, and a login answers in its place. Its sockets
@@ -17,7 +16,7 @@ func innerPortOf(proxy services.Service, u *uptime.Endpoint) (isOpen, isKnown bo
 		return false, false
 	}
 	from, to := u.Host.NetworkOwner(proxy), u.Host.NetworkOwner(u.Service)
-	if sharesNoNetwork(proxy, u) {
+	if from.IsIsolatedFrom(to) {
 		return false, !u.Host.OwnAddress(to).IsValid() // the LAN may lead there
 	}
 	sockets := u.Host.SocketsAt(u.Service)
@@ -28,17 +27,9 @@ func innerPortOf(proxy services.Service, u *uptime.Endpoint) (isOpen, isKnown bo
 	return sockets.Offers(u.Upstream.Port) || sharesLoopback && sockets.Listener(u.Upstream.Port) != nil, true
 }
 
-func sharesNoNetwork(proxy services.Service, u *uptime.Endpoint) bool {
-	from, to := u.Host.NetworkOwner(proxy), u.Host.NetworkOwner(u.Service)
-	isShared := func(n parse.ContainerNetwork) bool {
-		return slices.ContainsFunc(to.Container.Networks, func(other parse.ContainerNetwork) bool { return other.Name == n.Name })
-	}
-	return from.HasOwnNetwork() && to.HasOwnNetwork() && !slices.ContainsFunc(from.Container.Networks, isShared)
-}
-
 // failedCheck says why an upstream accepts no connection from its proxy.
 func failedCheck(proxy services.Service, u *uptime.Endpoint) uptime.HopCheck {
-	if u.Upstream.Internal && sharesNoNetwork(proxy, u) {
+	if u.Upstream.Internal && u.Host.NetworkOwner(proxy).IsIsolatedFrom(u.Host.NetworkOwner(u.Service)) {
 		return uptime.NetworkCheck
 	}
 	return uptime.PortCheck

@@ -88,8 +88,8 @@ func placeOf(e *uptime.Endpoint) int {
 // refused leaves room for the sites that answer.
 func (p pacer) shareOf(r uptime.Record) int {
 	switch {
-	case isNewlyRefused(r) && (p.isForOwner || r.RetryAfterS > 0 && !p.isRepeated):
-	case isNewlyRefused(r):
+	case r.IsNewlyRefused() && (p.isForOwner || r.RetryAfterS > 0 && !p.isRepeated):
+	case r.IsNewlyRefused():
 		return mostRefusals - 1
 	case uptime.IsRefusal(r.Status):
 		return 1

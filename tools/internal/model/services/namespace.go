@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -17,6 +18,14 @@ func (h Host) NetworkOwner(s Service) Service {
 // HasOwnNetwork reports whether a service is a running container that is attached to networks of its runtime.
 func (s Service) HasOwnNetwork() bool {
 	return s.State == Running && s.Container != nil && len(s.Container.Networks) > 0 && !s.Container.HostNetwork
+}
+
+// IsIsolatedFrom reports whether two containers have networks of their own, and none in common.
+func (s Service) IsIsolatedFrom(other Service) bool {
+	isShared := func(own parse.ContainerNetwork) bool {
+		return slices.ContainsFunc(other.Container.Networks, func(n parse.ContainerNetwork) bool { return n.Name == own.Name })
+	}
+	return s.HasOwnNetwork() && other.HasOwnNetwork() && !slices.ContainsFunc(s.Container.Networks, isShared)
 }
 
 // SocketsAt returns the TCP listeners of all containers in the network namespace of one. It is nil

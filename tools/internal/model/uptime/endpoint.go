@@ -105,6 +105,9 @@ func IsRefusal(status int) bool {
 // IsThrottled reports whether the last request was refused for its rate, and not because a login is missing.
 func (r Record) IsThrottled() bool { return r.Status == tooManyRequests }
 
+// IsNewlyRefused reports whether the last request was refused, although the endpoint usually succeeds.
+func (r Record) IsNewlyRefused() bool { return IsRefusal(r.Status) && r.LastFailed() }
+
 // Succeeded reports whether the endpoint usually returns a page or a redirect.
 func (r Record) Succeeded() bool { return r.Usual != 0 && r.Usual < firstClientError }
 
@@ -207,7 +210,7 @@ func (e *Endpoint) Latest() probe.Result {
 // HasStandingRefusal reports whether it got only a handshake, and has refused its last request. It may have
 // been repaired since.
 func (e *Endpoint) HasStandingRefusal() bool {
-	return e.Result.Outcome == probe.Connected && IsRefusal(e.Past.Status) && e.Past.LastFailed()
+	return e.Result.Outcome == probe.Connected && e.Past.IsNewlyRefused()
 }
 
 // WasAsked reports whether a probe was sent.
