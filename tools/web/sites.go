@@ -63,7 +63,8 @@ func newSiteView(v timeline.View, site timeline.Site, mostIncidents int, zone *t
 	localOn := show.Terminal{Zone: zone}.LocalOn
 	local := func(text string) string { return localOn(v.Now, text) }
 	hash := sha256.Sum256([]byte(site.URL))
-	s := siteView{Site: site, ID: fmt.Sprintf("site-%x", hash[:8]), Uptime: v.Recent(timeline.Month, site.URL).Percent()}
+	month, year := v.Recent(timeline.Month, site.URL), v.Recent(timeline.Kept, site.URL)
+	s := siteView{Site: site, ID: fmt.Sprintf("site-%x", hash[:8]), Uptime: month.Percent()}
 	s.Note, s.Next = local(site.Note), local(site.Next)
 	s.Sentence = local(cmp.Or(site.Sentence, show.If(site.Note != "" && site.IsOutage(), show.Sentence(site.Label()+" "+site.Note))))
 	s.Certificate = certificateText(site.Row, zone)
@@ -71,14 +72,18 @@ func newSiteView(v timeline.View, site timeline.Site, mostIncidents int, zone *t
 		s.Since = "since " + moment(site.Open.Start, v.Now, zone)
 	}
 	s.Day, s.Month = dayBar(v, site.URL, zone), monthBar(v, site.URL, zone)
-	watched := v.Recent(timeline.Kept, site.URL).Watched()
 	for _, window := range []struct {
 		name   string
 		length time.Duration
-	}{{"24 hours", timeline.Day}, {"7 days", 7 * timeline.Day}, {"30 days", timeline.Month}, {"Year", timeline.Kept}} {
-		tally := v.Recent(window.length, site.URL)
-		s.Figures = append(s.Figures, figure{window.name, cmp.Or(tally.Percent(), "unknown"), outagesText(tally, window.length)})
-		if tally.Watched() == watched { // a longer window would repeat it
+		tally  timeline.Tally
+	}{
+		{"24 hours", timeline.Day, v.Recent(timeline.Day, site.URL)},
+		{"7 days", 7 * timeline.Day, v.Recent(7*timeline.Day, site.URL)},
+		{"30 days", timeline.Month, month},
+		{"Year", timeline.Kept, year},
+	} {
+		s.Figures = append(s.Figures, figure{window.name, cmp.Or(window.tally.Percent(), "unknown"), outagesText(window.tally, window.length)})
+		if window.tally.Watched() == year.Watched() { // a longer window would repeat it
 			break
 		}
 	}
