@@ -16,7 +16,6 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
-	"pvelens/tools/ask"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
@@ -90,7 +89,7 @@ func TestASingleWatchAsksTheDevicesWithoutSSH(t *testing.T) {
 func (m *monitored) watchOnce(patterns ...string) {
 	m.t.Helper()
 	m.apply()
-	env := &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}
+	env := m.ownerEnv()
 	if err := (Watcher{Env: env, Alerts: m}).Once(m.t.Context()); err != nil {
 		m.t.Fatal(err)
 	}
@@ -115,7 +114,7 @@ func TestAskingAboutARefusalBlindsNoOtherSite(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.responses[nasSite] = "403"
 		m.expectAfter(time.Minute, "^nas.example.org return.* 403")
-		env := &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}
+		env := m.ownerEnv()
 		answer[*judge.Status](m.t, env, "status", `{}`)
 		if why := answer[*DiagnosisReport](m.t, env, "why", whyOf("nas.example.org")); !strings.Contains(why.Headline(), "403") {
 			t.Errorf("why does not state the refusal: %s", why.Headline())

@@ -92,9 +92,14 @@ func withMonitorOf(t *testing.T, scenario func(*monitored) fixtures.Scenario, st
 	})
 }
 
+// ownerEnv has the profile and the history of the monitor.
+func (m *monitored) ownerEnv() *ask.Env {
+	return &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}
+}
+
 func (m *monitored) start() {
 	open := func() (*ask.Env, error) {
-		return &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}, nil
+		return m.ownerEnv(), nil
 	}
 	env, _ := open()
 	ctx, cancel := context.WithCancel(m.t.Context())
@@ -574,7 +579,7 @@ func TestTheFirstLabelOfASiteFindsItsOutages(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.containers["shop"] = partCrashed
 		m.expectAfter(2*time.Minute, "^buy.example.org ")
-		env := &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}
+		env := m.ownerEnv()
 		if events := answer[*ChangeList](m.t, env, "what_changed", `{"guest":"buy"}`).Items; len(events) != 1 || events[0].Source != fromMonitor {
 			t.Errorf("%+v", events)
 		}

@@ -45,7 +45,7 @@ func TestASiteWithOnlyAnAddressGoesByItsName(t *testing.T) {
 		}
 		fails = false
 		m.expectAfter(2*time.Minute, label+"is back")
-		env := &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}
+		env := m.ownerEnv()
 		if events := answer[*ChangeList](m.t, env, "what_changed", `{"guest":"Home Assistant"}`).Items; len(events) == 0 || events[0].About[0] != "10.20.0.104:8123" {
 			m.t.Errorf("its name finds no outage: %+v", events)
 		}

@@ -8,7 +8,6 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools/ask"
-	"pvelens/tools/ask/asktest"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -47,11 +46,7 @@ func TestASilentDNSServerExplainsTheNamesThatWereLostWithIt(t *testing.T) {
 			t.Parallel()
 			history := t.TempDir()
 			at := func(ago time.Duration, replies string) *ask.Env {
-				sc := withNameServers(t, c.devices, replies)
-				env := asktest.Replay(t, sc, fixtures.Options{})
-				backend, _ := env.Open("") // a replay always opens
-				backend.Source, backend.History, backend.Now = "", history, func() time.Time { return sc.Clock.Add(-ago) }
-				return env
+				return withHistoryAt(t, withNameServers(t, c.devices, replies), history, ago)
 			}
 			answer[*judge.Status](t, at(3*time.Hour, namesResolve), "status", "{}")
 			answer[*judge.Status](t, at(10*time.Minute, c.earlier+namesResolve), "status", "{}")

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"pvelens/fixtures"
-	"pvelens/tools/ask"
 )
 
 func TestARepairIsNotBlamedForARefusalThatIsOnlyRemembered(t *testing.T) {
@@ -21,7 +20,7 @@ func TestARepairIsNotBlamedForARefusalThatIsOnlyRemembered(t *testing.T) {
 		g.response, g.wiki().image, g.wiki().inspected = "200", "registry.example/wiki:3", map[string]any{"created": now, "started": now}
 		withEvidence(g, "-8m /opt/wiki/compose.yaml\n") // which is now
 		m.expectAfter(2 * time.Minute)
-		env := &ask.Env{Open: func(string) (*ask.Backend, error) { return m.backend, nil }}
+		env := m.ownerEnv()
 		a := answer[*DiagnosisReport](m.t, env, "why", whyOf(wikiURL)).Conclusion
 		if !matchAll([]string{a.Sentence, a.Next.Advice}, `403.* It has not been asked since wiki .* started\.$`, "^Open the site") ||
 			strings.Contains(a.Sentence, "updated") || strings.Contains(a.Sentence, "compose.yaml") || !strings.Contains(fmt.Sprint(a.Evidence), "last asked at") {

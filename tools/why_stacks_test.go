@@ -22,7 +22,11 @@ func withEvidence(g *dockerGuest, changes string) *dockerGuest {
 
 // remembering returns the guest at a time, with a history that it shares with other calls.
 func (g *dockerGuest) remembering(t *testing.T, history string, ago time.Duration) *ask.Env {
-	sc := g.scenario(t)
+	return withHistoryAt(t, g.scenario(t), history, ago)
+}
+
+// withHistoryAt replays a scenario as a live homelab, some time before its clock.
+func withHistoryAt(t *testing.T, sc fixtures.Scenario, history string, ago time.Duration) *ask.Env {
 	env := asktest.Replay(t, sc, fixtures.Options{})
 	backend, _ := env.Open("") // a replay always opens
 	backend.Source, backend.History, backend.Now = "", history, func() time.Time { return sc.Clock.Add(-ago) }
