@@ -1,6 +1,8 @@
 package main
 
 import (
+	"encoding/json"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,8 +26,17 @@ type openAlert struct {
 var openAlerts = []openAlert{
 	{"failed_parts", "ZFS_POOL_DEGRADED", "ZFS_POOL_DEGRADED", stagesOf("zpool-degraded-below-a-guest", "zpool-degraded-below-a-guest")},
 	{"ongoing", "NODE_LOGIN_FAILED", "", stagesOf("root-login-disabled")},
-	{"unrepaired", "BACKUP_UNCOVERED", "", stagesOfStoppedGuest},
+	{"unrepaired", "GUEST_LOCKED", "", stagesOfLockedGuest},
 	{"shutdowns", "NODE_RESTARTING", "", func(t *testing.T) []fixtures.Scenario { return []fixtures.Scenario{rebootingNode(t).scenario()} }},
+}
+
+// frozenBy returns the fault with which a release's data was written. Later releases leave the other
+// alerts of a stopped guest as they were, so the lack of a backup job no longer sets the field.
+func (a openAlert) frozenBy(r release) openAlert {
+	if a.field == "unrepaired" && (r == probesRelease || r == monitorRelease) {
+		a.code, a.stages = "BACKUP_UNCOVERED", stagesOfStoppedGuest
+	}
+	return a
 }
 
 func (a openAlert) history() string { return "pvelens/history/" + a.field }
@@ -47,6 +58,16 @@ func standaloneNode(t *testing.T) *stagedCluster {
 		base: sound.Machines[0].Source, now: sound.Clock, booted: sound.Clock.Add(-240 * time.Hour), nodes: []string{"pve1"},
 		lost: map[string]string{}, journal: map[string]string{}, units: map[string]string{},
 	}
+}
+
+// Hibernation excuses a lock that no task holds, but does not release it.
+func stagesOfLockedGuest(t *testing.T) []fixtures.Scenario {
+	c := standaloneNode(t)
+	c.lock = "snapshot"
+	stuck := c.scenario()
+	c.wait(1)
+	c.lock = "suspended"
+	return []fixtures.Scenario{stuck, c.scenario()}
 }
 
 // A stopped guest needs no backup job, which excuses the lack of one but does not repair it.
@@ -114,6 +135,7 @@ func (in *installation) wantAlertKept(profile, code string) {
 func checkStoredOpenAlerts(t *testing.T, r release) {
 	for _, alert := range openAlerts {
 		t.Run(alert.field, func(t *testing.T) {
+			alert := alert.frozenBy(r)
 			r.wantScansWhole(t, alert.history(), alert.field)
 			stages := alert.stages(t)
 			r.installWith(t, alert.field, stages[len(stages)-1]).wantAlertKept(alert.field, alert.code)
@@ -138,5 +160,25 @@ func checkStoredShutdown(t *testing.T, r release) {
 	out, err := r.installWith(t, "shutdowns", node.scenario()).try("watch", "--json")
 	if !strings.Contains(out, `"news":[]`) {
 		t.Errorf("want no news, got %s (error: %v)", out, err)
+	}
+}
+
+// Otherwise, a fault that no longer sets its field would be noticed only when a release is frozen.
+func TestTheStagesOfOpenAlertsSetTheirFields(t *testing.T) {
+	for _, alert := range openAlerts {
+		t.Run(alert.field, func(t *testing.T) {
+			t.Parallel()
+			stages := alert.stages(t)
+			in := newInstallation(t, fmt.Sprintf("[profiles.%s]\nnodes = [%q]\n", alert.field, stages[0].Machines[0].Name))
+			for _, stage := range stages {
+				if out, err := in.simulate(stage).try("watch"); err != nil {
+					t.Logf("%v\n%s", err, out) // some faults leave the scan incomplete
+				}
+			}
+			stored, err := json.Marshal(history.Folder(in.backends[alert.field].History).Last())
+			if err != nil || !strings.Contains(string(stored), `"`+alert.field+`":`) {
+				t.Errorf("the last scan has no %s (error: %v)", alert.field, err)
+			}
+		})
 	}
 }

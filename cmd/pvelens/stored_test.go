@@ -170,6 +170,9 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 			}
 			text = fmt.Sprint(tables)
 		}
+		if field.Name == "NoReminders" { // the opposite of its key
+			text = fmt.Sprint(!value.Bool())
+		}
 		got[field.Tag.Get("toml")] = text
 	}
 	for key, want := range table {
