@@ -110,3 +110,22 @@ func TestAFailedDeliveryIsNotResolvedByAFailedRead(t *testing.T) {
 		})
 	}
 }
+
+// A proxy's default server answers for any name, so only its routes can show that a lost one is back.
+func TestADefaultServerEndsNoOutageWhileTheRoutesAreUnknown(t *testing.T) {
+	testbed.Slow(t)
+	t.Parallel()
+	sc := rememberedCluster(t, "tunnel-before-proxy-route-gone")
+	broken, sent := deepWatch(t, sc, nil)
+	resolves := func(next *history.Look) bool {
+		return slices.ContainsFunc(newsOfDamage(broken, next), func(p history.Piece) bool { return p.Code == uptime.DownCode && isGoodNews(p) })
+	}
+	if repaired, _ := deepWatch(t, scenarios.Cluster(t, "tunnel-before-proxy-healthy"), nil); !resolves(repaired) {
+		t.Errorf("the repair resolves no outage: %q", falseNews(broken, repaired))
+	}
+	for _, command := range sent {
+		if damaged, _ := deepWatch(t, sc, unreadableReply.to(command)); resolves(damaged) {
+			t.Errorf("the outage resolves if %s fails", command)
+		}
+	}
+}

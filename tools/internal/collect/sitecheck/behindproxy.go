@@ -30,6 +30,19 @@ func doubtFailingProxies(sites []*uptime.Site, others []*uptime.Endpoint) {
 	}
 }
 
+// checkRoute keeps a proxy's default server, which answers for any name, from ending the outage of a lost
+// route. A success does end it if probes can tell the difference: they have seen the site fail, or the proxy
+// rejects unknown names.
+func (p *Plan) checkRoute(site *uptime.Site) {
+	site.Checks.DoubtIf(p.found[site].Route.Remembered, uptime.RouteCheck)
+	if !site.Unrouted || site.Front.Past.LastFailed() {
+		return
+	}
+	if rejectsUnknownNames := site.Front.Service.IsOneOf("traefik") && hasNoDefaultSite(site.Front); !rejectsUnknownNames {
+		site.Checks.Failed = uptime.RouteCheck
+	}
+}
+
 // closeLostNetworks closes the upstreams that are left in the former network namespace of another
 // container. They still listen, where nothing can connect.
 func closeLostNetworks(site *uptime.Site) {

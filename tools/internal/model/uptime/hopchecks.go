@@ -3,19 +3,20 @@ package uptime
 import "slices"
 
 // A HopCheck is a scan's test of a hop that no probe takes: from a tunnel to its origin, or from a proxy to
-// a container behind a login. Probes succeed throughout such an outage, so only the check that has found
-// it can show its end. Alerts store these values as signs.
+// an application in whose place a login or a default server answers. Probes succeed throughout such an
+// outage, so only the check that has found it can show its end. Alerts store these values as signs.
 type HopCheck string
 
 // The checks.
 const (
+	RouteCheck       HopCheck = "hop-route"
 	NetworkCheck     HopCheck = "hop-network"
 	PortCheck        HopCheck = "hop-port"
 	SchemeCheck      HopCheck = "hop-scheme"
 	CertificateCheck HopCheck = "hop-certificate"
 )
 
-var allHopChecks = []HopCheck{NetworkCheck, PortCheck, SchemeCheck, CertificateCheck}
+var allHopChecks = []HopCheck{RouteCheck, NetworkCheck, PortCheck, SchemeCheck, CertificateCheck}
 
 // HopChecks holds their results for one site. A check that does not apply counts as passed.
 type HopChecks struct {
