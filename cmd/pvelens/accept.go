@@ -187,6 +187,12 @@ func (s acceptSelector) matches(one history.Acceptance, guest map[string]string)
 	return sameGuest && fits(ref.Cluster, thing.Cluster) && fits(ref.Node, guest["node"])
 }
 
+// isNameOfSite reports whether the selector has the name by which alerts call a finding's site, such as "Jellyfin".
+func (s acceptSelector) isNameOfSite(f history.Finding) bool {
+	name := f.SiteNames[f.Key]
+	return s.Code == f.Code && name != "" && strings.EqualFold(s.Subject, name)
+}
+
 // namesSite reports whether a text is a site's URL, perhaps without its scheme or with a final slash.
 func namesSite(text, url string) bool {
 	_, label, isURL := strings.Cut(strings.TrimSuffix(url, "/"), "://")
@@ -199,7 +205,7 @@ func namesSite(text, url string) bool {
 // findings returns the selected alerts or, if there are none, the selected information.
 func (s acceptSelector) findings(l *history.Look) []history.Finding {
 	selected := show.Only(l.Findings, func(f history.Finding) bool {
-		return s.matches(history.Accept(&f.Finding, l.Place(f.Subject), l.PlainName(&f), time.Time{}, ""), l.GuestFacts(&f))
+		return s.isNameOfSite(f) || s.matches(history.Accept(&f.Finding, l.Place(f.Subject), l.PlainName(&f), time.Time{}, ""), l.GuestFacts(&f))
 	})
 	alerts := show.Only(selected, func(f history.Finding) bool { return f.Severity != judge.Info || f.Accepted != "" })
 	if len(alerts) > 0 {
@@ -273,10 +279,13 @@ func (s acceptSelector) suggestion(l *history.Look) string {
 
 // end returns the selected acceptances, expired. last is the latest saved scan, or nil.
 func (s acceptSelector) end(existing []history.Acceptance, last *history.Look, now time.Time) ([]history.Acceptance, error) {
-	facts := cmp.Or(last, &history.Look{}).Facts
+	last = cmp.Or(last, &history.Look{})
 	var ended []history.Acceptance
 	for _, one := range existing {
-		if s.matches(one, facts[estate.ThingOf(one.Place).Guest()]) {
+		isNamed := slices.ContainsFunc(last.Findings, func(f history.Finding) bool {
+			return s.isNameOfSite(f) && f.Code == one.Code && f.Key == one.Item
+		})
+		if isNamed || s.matches(one, last.Facts[estate.ThingOf(one.Place).Guest()]) {
 			one.Until = now
 			ended = append(ended, one)
 		}

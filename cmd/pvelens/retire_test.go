@@ -48,3 +48,23 @@ func TestRetiringASiteEndsItsAlertWithoutAMessage(t *testing.T) {
 	become("probes-healthy", "* nas.example.org 502\n* * 200")
 	expect("failure: new SITE_DOWN; ping")
 }
+
+func TestAcceptTakesTheNameByWhichAlertsCallASite(t *testing.T) {
+	in := newInstallation(t, oneProfile)
+	become := func(probes string) {
+		in.simulate(scenarios.Variant(t, "probes-healthy", map[string]string{
+			"probes": probes + "* * 200\n", "baseline": "",
+			"birch/root/evidence/guest-104-services.txt": "address 10.20.0.104\nnginx.service nginx boot *:80\nsmart.service homeassistant boot *:8123\n",
+		}))
+		in.run("watch")
+	}
+	become("")
+	become("10.20.0.104:8123 * 500\n10.20.0.101:443 buy.example.org 502\n")
+
+	const selector = "SITE_DOWN:home assistant"
+	if out := in.run("accept", selector, "--until", "30d"); !strings.Contains(out, "http://10.20.0.104:8123") || strings.Contains(out, "https://buy") {
+		t.Errorf("--until printed %s", out)
+	}
+	assertContainsAll(t, in.run("accept", selector, "--end"), "No longer accepted", "No accepted findings")
+	assertContainsAll(t, in.run("accept", selector), "Retired http://10.20.0.104:8123.")
+}
