@@ -56,7 +56,8 @@ func TestInitSetsUpTheMonitorFromFlags(t *testing.T) {
 	}
 	before := files()
 	c.run("init", "--notify", "webhook="+inbox.url+"/s3cret", "--http", ":8765")
-	if c.run("init", "--service"); files() != before {
+	assertContainsAll(t, c.run("init", "--service"), "Page:      Unchanged", "pvelens init --service --http :8765")
+	if files() != before {
 		t.Errorf("a second run has changed the files to:\n%s", files())
 	}
 
@@ -147,5 +148,5 @@ func TestInitStartsNoServiceWhoseKeyNeedsTheAgent(t *testing.T) {
 	if c.wantCalls(); code != exitFailed {
 		t.Errorf("exit status %d", code)
 	}
-	assertContainsAll(t, c.run("init", "-i", l.path("id"), "--service"), "The monitor is running")
+	assertContainsAll(t, c.run("init", "-i", l.path("id"), "--service"), "The monitor is running", "Page:      None")
 }

@@ -127,9 +127,14 @@ func lanAddress(networks []netip.Prefix) string {
 
 func (m *monitorSetup) describePage(s *page) {
 	access := m.outcome.access
-	opensPage := m.again(show.If(pathExists(systemdRuntime), "--service ") + "--http :" + pagePort)
+	servesAt := func(address string) string {
+		return m.again(show.If(pathExists(systemdRuntime), "--service ") + "--http " + shellWord(address))
+	}
+	opensPage := servesAt(":" + pagePort)
 	if access == nil {
-		if m.asks {
+		if address := m.outcome.pageAddress; address != "" {
+			s.lines("Page:", show.Bold, []string{"Unchanged. To see its link and token, run:", servesAt(address)})
+		} else {
 			s.line("Page:", show.Bold, "None. To add it, run: "+opensPage)
 		}
 		return

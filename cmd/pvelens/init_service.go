@@ -43,7 +43,7 @@ func (m *monitorSetup) setUpService(ctx context.Context) error {
 		}
 	}
 	m.warnOfProxy(s)
-	m.outcome.hasService = starts || s.installed != ""
+	m.outcome.hasService, m.outcome.pageAddress = starts || s.installed != "", s.address
 	switch o := &m.outcome; {
 	case starts && hasSystemd:
 		return m.startService(ctx, s)

@@ -24,8 +24,10 @@ type setupOutcome struct {
 	headline   string
 	commands   []string
 	hasService bool
-	access     *pageAccess   // nil without a page
+	access     *pageAccess   // nil unless this run has set up a page
 	status     *judge.Status // nil without a scan
+	// pageAddress is where the service listens, or "".
+	pageAddress string
 	// subscription is the ntfy topic that this run has chosen, or "".
 	subscription string
 	warnings     []string
