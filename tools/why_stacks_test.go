@@ -125,6 +125,21 @@ func TestOnlyFilesThatAContainerCanSeeAreLeads(t *testing.T) {
 	}
 }
 
+func TestManyFilesAboveAMountAreNotSuspectedForIt(t *testing.T) {
+	for directories, want := range map[[2]string]bool{{"/etc/vim", "/etc/fonts"}: false, {"/etc/pages/one", "/etc/pages/two"}: true} {
+		var changes strings.Builder
+		for i := range 8 {
+			fmt.Fprintf(&changes, "6m %s/%d.conf\n", directories[i%2], i)
+		}
+		g := withEvidence(behindTraefik(), changes.String())
+		g.response, g.wiki().inspected = "500", map[string]any{"mounts": []map[string]any{{"type": "bind", "src": "/etc/pages", "dst": "/config"}}}
+		g.logErrors("wiki", "template not compiled")
+		if a := g.why(t).Conclusion; strings.Contains(a.Sentence+a.Next.Advice, "/etc") != want {
+			t.Errorf("%s: %s %s %v", directories, a.Sentence, a.Next.Advice, a.Evidence)
+		}
+	}
+}
+
 func TestErrorsFromBeforeASiteLastWorkedDoNotDateItsFailure(t *testing.T) {
 	g := withEvidence(behindTraefik(), "6m /opt/wiki/compose.yaml\n")
 	for minute := 20; minute < 60; minute += 3 {

@@ -47,10 +47,12 @@ func isSystemWide(l recent.Lead, among []services.Service) bool {
 	return sharedSettings.MatchString(l.Path) || mayBeLoaded && slices.ContainsFunc(among, isProgram)
 }
 
-// mounts reports whether a container has a file of its machine, or a part of a directory.
-func mounts(s services.Service, path string) bool {
-	return s.Container != nil && slices.ContainsFunc(s.Container.Mounts, func(m parse.ContainerMount) bool {
-		return m.Source != "" && (estate.Below(path, m.Source) || estate.Below(m.Source, path))
+// mounts reports whether a container has a changed file of its machine, or a part of a changed directory.
+// A group of files has only the directory that they share, so they may all lie beside a mount below it.
+func mounts(s services.Service, c diagnosis.Change) bool {
+	isScattered := c.Change == recent.Many && !c.Concerns(s)
+	return slices.ContainsFunc(s.Container.Mounts, func(m parse.ContainerMount) bool {
+		return m.Source != "" && (estate.Below(c.Path, m.Source) || estate.Below(m.Source, c.Path) && !isScattered)
 	})
 }
 
@@ -63,8 +65,7 @@ func (s *selection) touches(c diagnosis.Change, among []services.Service) bool {
 		}
 		created, _ := time.Parse(time.RFC3339, own.Container.CreatedAt)
 		isApplied := c.At.Sub(created) <= rounding || estate.Below(c.Path, "/etc")
-		isScattered := c.Change == recent.Many && c.Path == "/" // which is above every mount
-		return mounts(own, c.Path) && !isScattered || c.Concerns(own) && isApplied
+		return mounts(own, c) || c.Concerns(own) && isApplied
 	})
 }
 
