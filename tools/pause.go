@@ -109,7 +109,11 @@ func PausesFor(f *ask.Fleet, name string) ([]history.Pause, error) {
 	case len(names)+len(machineNames) == 0:
 		return nil, ask.Errorf(show.NotFound, "no site or guest is known yet").WithHint("run pvelens watch once, or pause everything")
 	}
-	hint := cmp.Or(show.DidYouMean(name, append(names, machineNames...)), "pvelens services lists the sites, and pvelens guests the guests")
+	hint := "pvelens services lists the sites, and pvelens guests the guests"
+	if f.Source != "" {
+		hint = "the demo and recordings store no sites, so name a guest or a node"
+	}
+	hint = cmp.Or(show.DidYouMean(name, append(names, machineNames...)), hint)
 	return nil, ask.Errorf(show.NotFound, "no site, guest or node is called %s", show.Quote(name)).WithHint("%s", hint)
 }
 

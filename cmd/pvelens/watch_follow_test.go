@@ -161,6 +161,15 @@ func TestPause(t *testing.T) {
 	f.expectSent("failure: new SITE_DOWN; ping")
 }
 
+func TestPauseSaysThatTheDemoStoresNoSites(t *testing.T) {
+	in := newInstallation(t, "")
+	in.run("watch", "--profile", "demo")
+	_, err := in.try("pause", "zigbee.example.com", "--for", "1h", "--profile", "demo")
+	if err == nil || !strings.Contains(ask.AsError(err).Hint, "store no sites") {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestPauseListsTheRecurringOnes(t *testing.T) {
 	f := newFollowed(t)
 	f.write("profiles.toml", oneProfile+"pauses = ['apps -> 00:00-12:00', 'apps -> 12:00-24:00', 'aps -> sun 03:00-04:00']")
