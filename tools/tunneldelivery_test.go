@@ -94,20 +94,7 @@ func TestAFailedDeliveryIsNotResolvedByAFailedRead(t *testing.T) {
 		"scheme":      {withProxy("http://10.20.0.102"), withProxy("https://10.20.0.102")},
 		"certificate": {withCertificate("originServerName: wiki.example.org"), withCertificate("noTLSVerify: true")},
 	} {
-		t.Run(name, func(t *testing.T) {
-			broken, sent := deepWatch(t, c.broken, nil)
-			resolves := func(next *history.Look) bool {
-				return slices.ContainsFunc(newsOfDamage(broken, next), func(p history.Piece) bool { return p.Code == uptime.DownCode && isGoodNews(p) })
-			}
-			if repaired, _ := deepWatch(t, c.repaired, nil); !resolves(repaired) {
-				t.Errorf("the repair resolves no outage: %q", falseNews(broken, repaired))
-			}
-			for _, command := range sent {
-				if damaged, _ := deepWatch(t, c.broken, unreadableReply.to(command)); resolves(damaged) {
-					t.Errorf("the outage resolves if %s fails", command)
-				}
-			}
-		})
+		t.Run(name, func(t *testing.T) { wantOnlyRepairToResolve(t, c.broken, c.repaired) })
 	}
 }
 
@@ -115,16 +102,21 @@ func TestAFailedDeliveryIsNotResolvedByAFailedRead(t *testing.T) {
 func TestADefaultServerEndsNoOutageWhileTheRoutesAreUnknown(t *testing.T) {
 	testbed.Slow(t)
 	t.Parallel()
-	sc := rememberedCluster(t, "tunnel-before-proxy-route-gone")
-	broken, sent := deepWatch(t, sc, nil)
+	wantOnlyRepairToResolve(t, rememberedCluster(t, "tunnel-before-proxy-route-gone"), scenarios.Cluster(t, "tunnel-before-proxy-healthy"))
+}
+
+// wantOnlyRepairToResolve fails unless an outage ends with its repair, and with the failure of no command.
+func wantOnlyRepairToResolve(t *testing.T, outage, repair fixtures.Scenario) {
+	t.Helper()
+	broken, sent := deepWatch(t, outage, nil)
 	resolves := func(next *history.Look) bool {
 		return slices.ContainsFunc(newsOfDamage(broken, next), func(p history.Piece) bool { return p.Code == uptime.DownCode && isGoodNews(p) })
 	}
-	if repaired, _ := deepWatch(t, scenarios.Cluster(t, "tunnel-before-proxy-healthy"), nil); !resolves(repaired) {
+	if repaired, _ := deepWatch(t, repair, nil); !resolves(repaired) {
 		t.Errorf("the repair resolves no outage: %q", falseNews(broken, repaired))
 	}
 	for _, command := range sent {
-		if damaged, _ := deepWatch(t, sc, unreadableReply.to(command)); resolves(damaged) {
+		if damaged, _ := deepWatch(t, outage, unreadableReply.to(command)); resolves(damaged) {
 			t.Errorf("the outage resolves if %s fails", command)
 		}
 	}
