@@ -59,10 +59,10 @@ var listServices = Define("list_services", "List services with their ports and l
 		out.InShort = show.Join(" ", out.summary, countNotInspected(out.NotInspected), servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.LinkNote = servicelist.LinkNote(out.Items)
-		out.Sites = scope.askSites(s, hosts, rows, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "")
+		sites := scope.askSites(s, hosts, rows, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "")
+		out.Sites, _ = show.Cut(sites, in.Offset, in.Limit)
+		out.MoreSites = max(len(sites)-in.Offset-len(out.Sites), 0)
 		if inBrief(s) {
-			kept := min(len(out.Sites), mostBriefSites)
-			out.Sites, out.MoreSites = out.Sites[:kept], len(out.Sites)-kept
 			show.Without(out.Items, "unit", "node")
 			for i, gap := range out.NotInspected {
 				kept := min(len(gap.Hosts), mostHostsPerGap)
@@ -72,10 +72,7 @@ var listServices = Define("list_services", "List services with their ports and l
 		return out, nil
 	})
 
-const (
-	mostHostsPerGap = 8
-	mostBriefSites  = 3
-)
+const mostHostsPerGap = 8
 
 func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap, port int) string {
 	where := map[string]bool{}
@@ -120,7 +117,10 @@ func servicesNotRunning(rows []servicelist.Row) string {
 
 // Tables shows the services to people.
 func (l *ServiceList) Tables() []show.Table {
-	footer := show.Table{}.Noted(l.summary, show.If(l.Truncated, l.Page.Note("rows")), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
+	footer := show.Table{}.Noted(l.summary, show.If(l.Returned < l.Total, l.Page.Note("rows")), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
+	if l.MoreSites > 0 {
+		footer = footer.Noted("Not shown: " + show.Many(l.MoreSites, "more site") + "; raise --limit.")
+	}
 	footer = footer.Noted(servicelist.SiteNotes(l.Items)...)
 	for _, gap := range l.NotInspected {
 		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
@@ -11,20 +13,50 @@ import (
 	"pvelens/tools/show"
 )
 
-// askSites probes the sites of the listed services, and perhaps the devices. It needs all hosts, because what a request would
-// reach decides whether it may be sent.
-func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows []servicelist.Row, withDevices bool) []uptime.Row {
-	if !s.Probing() || scope.guest != nil || scope.site.Node != "" {
+// askSites probes the sites of the listed services. If the list is not filtered, it includes those of
+// its hosts that lead to no known service, and in a list of the whole profile the devices.
+func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows []servicelist.Row, unfiltered bool) []uptime.Row {
+	if !s.Probing() {
 		return nil
 	}
+	isWhole := scope.guest == nil && scope.site.Node == ""
 	isListed := func(e *uptime.Endpoint) bool {
-		return withDevices && e.Request.Listed || slices.ContainsFunc(rows, func(r servicelist.Row) bool { return r.Subject == e.Host.Subject && r.Name == e.Service.Name })
+		switch {
+		case unfiltered && isWhole && e.Request.Listed:
+			return true
+		case unfiltered && e.Service.Name == "":
+			return slices.ContainsFunc(hosts, func(h services.Host) bool { return h.Subject == e.Host.Subject })
+		}
+		return slices.ContainsFunc(rows, func(r servicelist.Row) bool { return r.Subject == e.Host.Subject && r.Name == e.Service.Name })
 	}
-	plan := sitecheck.New(s, scope.inv, hosts)
-	chosen := show.Only(plan.Distinct(), func(site *uptime.Site) bool {
-		t := site.Tunnel
-		return slices.ContainsFunc(site.Endpoints(), isListed) || t != nil && isListed(&uptime.Endpoint{Host: t.Host, Service: services.Service{Name: t.Name}})
-	})
+	choose := func(plan *sitecheck.Plan) []*uptime.Site {
+		return show.Only(plan.Distinct(), func(site *uptime.Site) bool {
+			t := site.Tunnel
+			return slices.ContainsFunc(site.Endpoints(), isListed) || t != nil && isListed(&uptime.Endpoint{Host: t.Host, Service: services.Service{Name: t.Name}})
+		})
+	}
+	var plan *sitecheck.Plan
+	if isWhole {
+		plan = sitecheck.New(s, scope.inv, hosts)
+	} else {
+		plan = scope.withProxies(s, hosts).planSites(choose)
+	}
+	chosen := choose(plan)
 	plan.Ask(s, chosen, sitecheck.Scan)
 	return uptime.Rows(chosen, s.Judged)
+}
+
+// withProxies reads the hosts and the proxies in front of them. Without a baseline, any machine may have one.
+func (scope serviceScope) withProxies(s *ask.Session, hosts []services.Host) *traceSource {
+	remembered, _ := baseline.Known(s)
+	source := newTraceSource(s, scope.inv, locate.Open(s, scope.inv, remembered))
+	if len(remembered) == 0 {
+		source.Directory.EnterAll()
+	}
+	for _, h := range hosts {
+		if m := source.Enter(h.Subject); m != nil {
+			source.Directory.EnterProxiesOf(m)
+		}
+	}
+	return source
 }

@@ -35,9 +35,22 @@ func (w *traceSource) askSites(t locate.Target, text string) []*uptime.Site {
 	} else {
 		w.Directory.EnterProxiesOf(t.Machine)
 	}
-	for { // until all that a request may reach has been read
+	choose := func(plan *sitecheck.Plan) []*uptime.Site { return sitesOf(plan, t, meant) }
+	plan := w.planSites(choose)
+	chosen := choose(plan)
+	if len(chosen) > 0 {
+		w.Session.Reading("the replies of " + show.Many(len(chosen), "site"))
+	}
+	plan.Ask(w.Session, chosen, occasionOf(w.Session))
+	return chosen
+}
+
+// planSites reads every machine that a request for the chosen sites may reach, because that decides
+// whether it may be sent.
+func (w *traceSource) planSites(choose func(*sitecheck.Plan) []*uptime.Site) *sitecheck.Plan {
+	for {
 		plan := sitecheck.New(w.Session, w.Inv, w.Directory.Hosts())
-		chosen, entered := sitesOf(plan, t, meant), w.Directory.Entered()
+		chosen, entered := choose(plan), w.Directory.Entered()
 		for _, site := range chosen {
 			for _, e := range slices.Concat(plan.PathFrom(site.Front), site.Upstreams) {
 				w.Enter(e.Host.Subject)
@@ -47,11 +60,7 @@ func (w *traceSource) askSites(t locate.Target, text string) []*uptime.Site {
 			w.Directory.ReadAllRoutes()
 		}
 		if w.Directory.Entered() == entered {
-			if len(chosen) > 0 {
-				w.Session.Reading("the replies of " + show.Many(len(chosen), "site"))
-			}
-			plan.Ask(w.Session, chosen, occasionOf(w.Session))
-			return chosen
+			return plan
 		}
 	}
 }
