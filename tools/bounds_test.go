@@ -37,7 +37,11 @@ func fill(v reflect.Value, entries int) {
 func TestEveryAnswerHasABound(t *testing.T) {
 	testbed.Slow(t)
 	for _, tool := range All() {
-		for detailed, most := range map[bool]int{false: 2 * maxConcise, true: maxAnswer} {
+		ceiling := max(budget(tool.Name), 2*maxConcise)
+		if tool.Out == reflect.TypeFor[DiagnosisReport]() {
+			ceiling = maxList
+		}
+		for detailed, most := range map[bool]int{false: ceiling, true: maxAnswer} {
 			r := reflect.New(tool.Out).Interface().(show.Tabler)
 			fill(reflect.ValueOf(r).Elem(), 24)
 			before := sizeOf(r)

@@ -3,6 +3,7 @@ package tools
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/judge"
@@ -25,6 +26,20 @@ func dropStructuredText(s *ask.Session, r show.Tabler) {
 		f.Detail = ""
 		f.Remedy = nil
 	})
+}
+
+// wholeSentences returns the leading sentences of a text that fit into limit bytes. Only a first
+// sentence that is longer than that is cut.
+func wholeSentences(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	for end := limit; end > 0; end-- {
+		if text[end-1:end+1] == ". " && strings.Count(text[:end], `"`)%2 == 0 {
+			return text[:end]
+		}
+	}
+	return show.Begin(text, limit)
 }
 
 // eachFinding visits the findings that appear in the JSON encoding of v.

@@ -144,7 +144,7 @@ func (f *finder) portCaveat() string {
 // Tables shows the matches.
 func (l *Finds) Tables() []show.Table {
 	t := show.TableOf(l.Sentence, l.Items, "name() where state match=why", Find.shortLabel)
-	if l.Truncated {
+	if l.Returned < l.Total {
 		t = t.Noted(l.Page.Note("matches"))
 	}
 	if l.enter != nil {

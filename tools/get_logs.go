@@ -21,7 +21,7 @@ type getLogsIn struct {
 	Offset int `json:"offset,omitempty" help:"rows to skip" min:"0" max:"1000000"`
 }
 
-func (in getLogsIn) rows() int { return cmp.Or(in.Limit, defaultRows) }
+func (in getLogsIn) rows() int { return cmp.Or(in.Limit, conciseLimit) }
 
 // A logQuery is the arguments that decide what the pages hold.
 type logQuery struct {

@@ -71,7 +71,7 @@ func (l *CapacityList) Tables() []show.Table {
 		t.Notes = append(t.Notes, judge.FindingLines(c.Findings)...)
 		out = append(append(out, t), c.HardwareTables()...)
 	}
-	if l.Truncated {
+	if l.Returned < l.Total {
 		out = append(out, show.Table{Notes: []string{l.Page.Note("nodes")}})
 	}
 	return out

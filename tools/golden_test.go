@@ -161,14 +161,15 @@ func TestNoPerlForLists(t *testing.T) {
 	}
 }
 
-// most is how long an answer may be when nobody asked for more: 8 KiB where many
-// things are judged, else 4 KiB.
+// most is how long an answer may be when nobody asked for more.
 func most(tool string) int {
 	switch tool {
-	case "cluster_health", "config_audit", "get_logs", "guest_health_summary", "inspect_compose_stack", "plan_node_evacuation", "storage_health":
+	case "get_guest_config", "get_guest_status", "check_ip_availability", "node_health_summary":
+		return 4 << 10
+	case "config_audit":
 		return 8 << 10
 	}
-	return 4 << 10
+	return budget(tool)
 }
 
 // A model's context must not be filled by one call, however large the cluster, and an

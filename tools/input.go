@@ -25,7 +25,7 @@ type Common struct {
 
 // Paged are the arguments of tools that answer with a list.
 type Paged struct {
-	Limit  int `json:"limit,omitempty" help:"maximum number of rows" min:"1" max:"500" default:"50"`
+	Limit  int `json:"limit,omitempty" help:"maximum number of rows" min:"1" max:"500" default:"240"`
 	Offset int `json:"offset,omitempty" help:"rows to skip" min:"0" max:"1000000"`
 }
 

@@ -51,7 +51,7 @@ func TestListGuestsObservesAddressesOnRequest(t *testing.T) {
 }
 
 func TestListGuestsDropsColumnsBeforeRows(t *testing.T) {
-	env := asktest.Replay(t, Generate(Size{Nodes: 2, Guests: 28, Seed: 7}), fixtures.Options{})
+	env := asktest.Replay(t, Generate(Size{Nodes: 2, Guests: 200, Seed: 7}), fixtures.Options{})
 	l := answer[*GuestList](t, env, "list_guests", `{}`)
 	if l.Truncated || l.Items[0].OSType != "" || !strings.Contains(l.Hint, "os_type") {
 		t.Errorf("got %+v, %+v and the note %q", l.Page, l.Items[0], l.Hint)

@@ -49,7 +49,7 @@ func (l *SnapshotList) Tables() []show.Table {
 	if l.Snapshots == 0 {
 		t.Title = "No snapshots found."
 	}
-	if l.Truncated {
+	if l.Returned < l.Total {
 		t = t.Noted(l.Page.Note("guests"))
 	}
 	t.Notes = append(t.Notes, fmt.Sprintf("Guests checked: %d. Snapshots: %d. Guests without one: %d (%d cannot be snapshotted).",

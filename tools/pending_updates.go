@@ -82,7 +82,7 @@ func (l *UpdatesList) Tables() []show.Table {
 		tables = append(tables, guestUpdatesTable(guests))
 	}
 	tables[0].Title = l.Sentence()
-	if last := len(tables) - 1; l.Truncated {
+	if last := len(tables) - 1; l.Returned < l.Total {
 		tables[last] = tables[last].Noted(l.Page.Note(l.rowNoun()))
 	}
 	if packages := l.packageTable(); len(packages.Rows) > 0 {

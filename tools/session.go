@@ -160,13 +160,16 @@ func inventoryGuests(inv *ask.Inventory) []estate.Guest {
 // A concise answer is at most this long as JSON, so that a model's context is
 // not filled by one call. Whoever gives a limit gets that many rows.
 const (
-	maxList     = 4 << 10
-	maxConcise  = 8 << 10   // of what judges, not lists
-	maxAnswer   = 512 << 10 // of any, whatever was asked for and whatever nodes send
-	maxRow      = 1 << 10   // what each row that was asked for may add to a concise answer
-	defaultRows = 50
-	fewEntries  = 3   // what other lists keep while rows are left out
-	mostInShort = 240 // of an answer's first 300 bytes
+	maxList    = 32 << 10  // holds 60 guests or containers
+	maxConcise = 8 << 10   // of what judges, not lists
+	maxAnswer  = 512 << 10 // of any, whatever was asked for and whatever nodes send
+	maxRow     = 1 << 10   // what each row that was asked for may add to a concise answer
+	maxAside   = 4 << 10   // up to which a result keeps what was not asked for
+
+	defaultRows  = 240 // four ports or addresses for each of 60 guests
+	conciseLimit = 50  // a caller who sets a higher limit gets whole rows
+	fewEntries   = 3   // what other lists keep while rows are left out
+	mostInShort  = 240 // of an answer's first 300 bytes; no further finding is added beyond it
 )
 
 // inBrief reports whether rows need only what a concise answer tells. Fields that were
@@ -187,7 +190,7 @@ func inShort(s *ask.Session, r show.Tabler) string {
 			text = show.Join(" ", text, judge.Urgent(judge.Needs(found, names), room))
 		}
 	}
-	text = show.Begin(text, mostInShort)
+	text = wholeSentences(text, show.MaxNote)
 	if p, ok := r.(interface{ postscript() string }); ok {
 		text = show.Join(" ", text, p.postscript())
 	}
@@ -202,20 +205,22 @@ func forModel(s *ask.Session, limit int) bool {
 
 // uncut reports whether somebody asked for more than a concise answer.
 func uncut(s *ask.Session, limit int) bool {
-	return s.Detailed || s.Env.Uncut || limit > defaultRows
+	return s.Detailed || s.Env.Uncut || limit > conciseLimit && limit != defaultRows
 }
 
-// budget is how long the answers of the tool that s asks for may be.
-func budget(s *ask.Session) int {
-	if strings.HasPrefix(s.Tool, "list_") || slices.Contains([]string{
-		"backup_coverage", "recent_tasks", "what_changed", "pending_updates", "get_node_capacity", "find", "find_free_address", "capabilities",
-	}, s.Tool) {
+// budget is the size limit of a tool's concise results.
+func budget(tool string) int {
+	switch tool {
+	case "list_services": // a guest has several services, and they have sites
+		return 2 * maxList
+	case "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation":
+		return maxList
+	}
+	if strings.HasPrefix(tool, "list_") {
 		return maxList
 	}
 	return maxConcise
 }
-
-const diagnosisLists = "Notes:2 OnNode:2 OnMachine:2 Recent:2 OtherMatches:3 NeededBy:6 DependsOn:6 Leads:4 PossibleCauses:3 Logs:2 Causes:1"
 
 // firstToGo are the lists of a tool's answer that give up their last entries first, in
 // this order, each down to some number.
@@ -225,13 +230,12 @@ var firstToGo = map[string]string{
 	"capabilities":          "Items.Missing:6",
 	"cluster_health":        "Findings:10 Clusters.Nodes:3",
 	"config_audit":          "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
-	"diagnose":              diagnosisLists,
 	"find":                  "NotSearched:5 Items:1",
 	"get_node_capacity":     "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
-	"list_backups":          "Findings:3 Guests:5 Storages:5 Items:1",
-	"list_guest_containers": "Places:2 Findings:3 NotSearched:5 Items:1",
+	"list_backups":          "Findings:20 Storages:5 Items:60 Findings:3 Guests:5 Items:1",
+	"list_guest_containers": "Places:2 NotSearched:5 Findings:20 Items:1",
+	"list_services":         "NotInspected:3 Sites:60 Items:1",
 	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",
-	"node_health_summary":   diagnosisLists,
 	"plan_node_evacuation":  "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
 }
 
@@ -243,24 +247,45 @@ func shorten(s *ask.Session, r show.Tabler, limit int) {
 	if s.Tool == watchName { // is held against the next look
 		return
 	}
+	most := maxAnswer
 	if !uncut(s, limit) {
+		most = budget(s.Tool)
 		dropStructuredText(s, r)
-		fewerRows(r, budget(s), firstToGo[s.Tool], "")
+		if report, ok := r.(*DiagnosisReport); ok {
+			report.dropUnrelated(most)
+			most = maxList // possible causes may exceed the budget
+		} else {
+			if most >= maxList { // the room is for rows
+				dropInformation(r, maxAside+sizeOfRows(r))
+			}
+			fewerRows(r, most, firstToGo[s.Tool], "")
+		}
 	}
 	if s.Env.Uncut || forPeople(s.Tool) {
 		return // people's, who want it whole
 	}
-	squeeze(r, show.Either(uncut(s, limit), maxAnswer, budget(s)))
+	squeeze(r, most)
 }
 
 // shortenAroundRows keeps every row of the page, because the caller chose their number, and
 // makes the rest of the answer concise.
 func shortenAroundRows(s *ask.Session, r show.Tabler) {
 	dropStructuredText(s, r)
-	name := pagedList(r)
-	rows := reflect.ValueOf(r).Elem().FieldByName(name)
-	fewerRows(r, budget(s)+min(sizeOf(rows.Interface()), rows.Len()*maxRow), firstToGo[s.Tool], name)
+	if budget(s.Tool) >= maxList {
+		dropInformation(r, maxAside+sizeOfRows(r))
+	}
+	fewerRows(r, budget(s.Tool)+sizeOfRows(r), firstToGo[s.Tool], pagedList(r))
 	squeeze(r, maxAnswer)
+}
+
+// sizeOfRows is the room that the rows of a page are given.
+func sizeOfRows(r show.Tabler) int {
+	name := pagedList(r)
+	if name == "" {
+		return 0
+	}
+	rows := reflect.ValueOf(r).Elem().FieldByName(name)
+	return min(sizeOf(rows.Interface()), rows.Len()*maxRow)
 }
 
 // pagedList names the list that limit and offset apply to, or is empty if there is none.
@@ -274,13 +299,15 @@ func pagedList(r show.Tabler) string {
 
 // squeeze cuts all lists and texts until most bytes hold the answer.
 func squeeze(r show.Tabler, most int) {
-	for lists := 10 * defaultRows; lists > 0 && sizeOf(r) > most; lists /= 2 {
+	summary := r.Head().InShort
+	for lists := mostRowsPerPage; lists > 0 && sizeOf(r) > most; lists /= 2 {
 		show.Squeeze(r, lists, show.Either(lists > 8, show.MaxError, 25*lists))
+		r.Head().InShort = summary
 	}
 }
 
-// fewerRows leaves out rows, until most bytes hold the answer. The list named keep stays whole.
-func fewerRows(r show.Tabler, most int, first, keep string) {
+// fewerProblems leaves the problems a quarter of most bytes.
+func fewerProblems(r show.Tabler, most int) {
 	h := r.Head()
 	if sizeOf(h.Problems) > most/4 { // one of each kind stays longest
 		seen, once, more := map[show.Code]bool{}, []show.Problem{}, []show.Problem{}
@@ -296,6 +323,11 @@ func fewerRows(r show.Tabler, most int, first, keep string) {
 	}
 	for sizeOf(h.Problems) > most/4 && show.Less(r, "Problems", 1) {
 	}
+}
+
+// fewerRows leaves out rows, until most bytes hold the answer. The list named keep stays whole.
+func fewerRows(r show.Tabler, most int, first, keep string) {
+	fewerProblems(r, most)
 	for _, list := range strings.Fields(cmp.Or(first, "Findings:6")) {
 		name, least, _ := strings.Cut(list, ":")
 		if name == "Findings" && pagedList(r) != "" {

@@ -80,7 +80,7 @@ func (l *StorageHealth) Tables() []show.Table {
 		}
 	}
 	tables := []show.Table{{Title: l.Sentence()}}
-	if l.Truncated {
+	if l.Returned < l.Total {
 		tables[0] = tables[0].Noted(l.Page.Note("rows"))
 	}
 	if disks != nil {

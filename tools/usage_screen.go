@@ -40,7 +40,7 @@ func (h *UsageHistory) headline() string {
 // Tables shows the history with sparklines.
 func (h *UsageHistory) Tables() []show.Table {
 	if h.ranking != nil {
-		return []show.Table{h.ranking.table(h.InShort).Noted(show.If(h.Truncated, h.Page.Note("guests")))}
+		return []show.Table{h.ranking.table(h.InShort).Noted(show.If(h.Returned < h.Total, h.Page.Note("guests")))}
 	}
 	head := show.Table{Title: h.InShort}.Noted("From " + h.FromAt + " to " + h.ToAt + ".")
 	if h.CreatedAt != "" {
@@ -55,7 +55,7 @@ func (h *UsageHistory) Tables() []show.Table {
 	if len(h.Items) > 0 && len(h.NoData) > 0 {
 		head = head.Noted("No data for " + show.Few(show.Each(h.NoData, func(subject string) string { return judge.Who(subject, nil) })) + ".")
 	}
-	if h.Truncated {
+	if h.Returned < h.Total {
 		head = head.Noted(h.Page.Note("rows"))
 	}
 	tables := []show.Table{head}

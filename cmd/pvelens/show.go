@@ -62,7 +62,7 @@ func omittedRows(r show.Tabler) []string {
 		return show.Each(logs.NotShown, func(note string) string { return "Not shown: " + note })
 	}
 	if field := reflect.Indirect(reflect.ValueOf(r)).FieldByName("Page"); field.IsValid() {
-		if page, ok := field.Interface().(show.Page); ok && page.Truncated {
+		if page, ok := field.Interface().(show.Page); ok && page.Returned < page.Total {
 			return []string{page.Note("rows")}
 		}
 	}

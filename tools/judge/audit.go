@@ -188,7 +188,7 @@ func (a *Audit) Tables() []show.Table {
 		omitted += g.MoreFindings
 	}
 	t = t.Alike("subject").Noted(show.More(omitted, "findings"))
-	if a.Truncated {
+	if a.Returned < a.Total {
 		t = t.Noted(a.Page.Note("subjects"))
 	}
 	for _, g := range a.Checks {

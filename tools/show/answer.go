@@ -111,7 +111,7 @@ func (a *Answer) Sort() {
 }
 
 // A Page says which part of a list was returned. Next is the offset of the next
-// part, absent on the last.
+// part, absent on the last. Truncated is set if there is a next part.
 type Page struct {
 	Total     int  `json:"total"`
 	Returned  int  `json:"returned"`
@@ -126,7 +126,7 @@ func Cut[T any](all []T, offset, limit int) ([]T, Page) {
 	from := min(max(offset, 0), len(all))
 	to := min(from+limit, len(all))
 	out := append([]T{}, all[from:to]...)
-	p.Returned, p.Truncated = len(out), len(out) < len(all)
+	p.Returned, p.Truncated = len(out), to < len(all)
 	if to < len(all) {
 		p.Next = &to
 	}
@@ -144,7 +144,7 @@ func (p Page) Note(what string) string {
 	switch {
 	case p.Next != nil:
 		return fmt.Sprintf("%d of %d %s; more with --offset %d", p.Returned, p.Total, what, *p.Next)
-	case p.Truncated:
+	case p.Returned < p.Total:
 		return fmt.Sprintf("%d of %d %s", p.Returned, p.Total, what)
 	}
 	return Count(&p.Total, what)

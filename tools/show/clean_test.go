@@ -117,7 +117,7 @@ func TestCutNeverLosesCount(t *testing.T) {
 		offset, limit, returned int
 		next                    int
 		truncated               bool
-	}{{0, 5, 5, 0, false}, {0, 2, 2, 2, true}, {4, 2, 1, 0, true}, {9, 2, 0, 0, true}, {2, 3, 3, 0, true}} {
+	}{{0, 5, 5, 0, false}, {0, 2, 2, 2, true}, {4, 2, 1, 0, false}, {9, 2, 0, 0, false}, {2, 3, 3, 0, false}, {2, 2, 2, 4, true}} {
 		out, p := show.Cut(all, c.offset, c.limit)
 		next := 0
 		if p.Next != nil {
