@@ -81,6 +81,7 @@ func FromInventory(s *ask.Session, inv *ask.Inventory, segment *estate.Segment) 
 	}
 	b.storages(nodes)
 	b.files()
+	b.devices()
 	s.Sightings.Remember(s.Begun, b.sightings())
 	return b
 }

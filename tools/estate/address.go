@@ -77,8 +77,8 @@ type Holder struct {
 	Who     string // a guest or node, in words; "" for anybody else
 	Detail  string // who, where and why, in words
 	Role    string // "gateway" or "DNS server", for an address that a configuration depends on
-	// Source is config, cloudinit, agent, lxc, container, node, sdn, storage, network
-	// or file; memory is who had it lately, while this process ran.
+	// Source is config, cloudinit, agent, lxc, container, node, sdn, storage, network,
+	// file or profile; memory is who had it lately, while this process ran.
 	Source  string
 	Address netip.Addr
 	MAC     string
@@ -262,9 +262,12 @@ func (v AddressView) Rows() []AddressRow {
 		}
 		owner, known := v.Owners[n.MAC], false
 		for i, r := range rows[:min(len(rows), holdersSeen)] {
-			bare := r.MAC == "" && r.How == "node" && owner == ""
+			bare := r.MAC == "" && (r.How == "node" || r.How == "profile") && owner == ""
 			if r.MAC == n.MAC || bare || owner != "" && r.Of == owner {
 				rows[i].Live, known = true, true
+				if r.How == "profile" {
+					rows[i].MAC = n.MAC
+				}
 			}
 		}
 		if !known {

@@ -119,7 +119,7 @@ func (w *weighing) holders() {
 			w.elsewhere(other, show.ID(h.Detail)+" uses it")
 		case unsure != "":
 			w.unsure = w.add(h.Source, true, estate.Weak, "%s; %s", h.Detail, unsure)
-		case slices.Contains([]string{"sdn", "storage", "network", "file"}, h.Source):
+		case slices.Contains([]string{"sdn", "storage", "network", "file", "profile"}, h.Source):
 			w.reserved = w.add(h.Source, true, estate.Configured, "%s", h.Detail)
 		case h.Source == "config" || h.Source == "cloudinit":
 			w.used = w.add(h.Source, true, estate.Configured, "%s (%s)", h.Detail, cmp.Or(h.State, estate.Stopped))
