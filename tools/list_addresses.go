@@ -1,6 +1,8 @@
 package tools
 
 import (
+	"slices"
+
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -30,6 +32,14 @@ func ownerWithNote(r estate.AddressRow) string {
 		return r.Who
 	}
 	return r.Who + " (" + r.Note + ")"
+}
+
+func addressesInShort(rows []estate.AddressRow) string {
+	if len(rows) == 0 {
+		return "No address is known."
+	}
+	addresses := slices.Compact(show.Each(rows, func(r estate.AddressRow) string { return r.Address }))
+	return "Known addresses: " + show.Few(addresses) + "."
 }
 
 type listAddressesIn struct {
@@ -65,6 +75,9 @@ var listAddresses = Define("list_addresses", "List known IP addresses",
 		rows := show.Only(b.Rows(networks...), only)
 		out := &AddressList{Open: b.Gaps()}
 		out.Findings = judge.Findings(judgeOf(s).Addresses(b.Facts()...)...)
+		if in.Guest != "" || len(out.Findings) > 0 { // which would otherwise stand in for the answer
+			out.InShort = addressesInShort(rows)
+		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		if forModel(s, in.Limit) {
 			for i := range out.Items {

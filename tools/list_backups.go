@@ -67,6 +67,39 @@ func (l *BackupList) Tables() []show.Table {
 	return l.Below(guests, archives, estate.StorageTable(l.Storages, 0))
 }
 
+// archivesInShort sums up the archives that a filter chose from some storages.
+func archivesInShort(rows []estate.Archive, storages []estate.ReadStorage) string {
+	var read, unread []string
+	for _, st := range storages {
+		if st.Read {
+			read = show.AppendOnce(read, show.ID(st.Storage))
+		} else {
+			unread = show.AppendOnce(unread, show.Join(" on ", show.ID(st.Storage), st.Node))
+		}
+	}
+	guests, newest := map[string]bool{}, ""
+	for _, a := range rows {
+		if a.VMID != nil {
+			guests[fmt.Sprint(a.Cluster, "/", *a.VMID)] = true
+		}
+		newest = max(newest, a.CreatedAt)
+	}
+	var text string
+	switch {
+	case len(rows) > 0:
+		text = fmt.Sprintf("%s of %s on %s", show.Many(len(rows), "archive"), show.Many(len(guests), "guest"), show.Few(read))
+		text = show.Join("; the newest is from ", text, newest) + "."
+	case len(read) > 0:
+		text = "No matching archive on " + show.Few(read) + "."
+	case len(unread) == 0:
+		text = "No backup storage matches."
+	}
+	if len(unread) > 0 {
+		text = show.Join(" ", text, "Not read: "+show.Few(unread)+".")
+	}
+	return text
+}
+
 type listBackupsIn struct {
 	Common
 	Listed
@@ -126,6 +159,9 @@ var listBackups = Define("list_backups", "List backup archives",
 		}
 		show.Sort(out.Guests, estate.CompareBackups)
 		rows = slices.DeleteFunc(rows, func(a estate.Archive) bool { return a.Created != nil && a.Created.Before(since) })
+		if in.Storage != "" || in.Node != "" || in.Since != "" {
+			out.InShort = archivesInShort(rows, out.Storages)
+		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.newestOnly = s.Env.Uncut && !s.Detailed && only == 0 && in.Since == "" && in.Offset == 0 && in.Limit > mostRowsPerPage
 		out.Findings = judge.Findings(findings...)

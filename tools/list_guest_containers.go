@@ -175,6 +175,9 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		out.Findings = judge.Findings(judgeOf(s).ContainerFindings(answers, in.chooses)...)
 		rows := slices.DeleteFunc(all, func(c estate.Container) bool { return !in.chooses(c) })
 		out.InShort = containersInShort(rows, out.NotSearched)
+		if len(rows) == 0 {
+			out.InShort = show.Join(" ", "No container was found.", out.InShort)
+		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		if inBrief(s) {
 			estate.Brief(out.Items, "started_at", "restarts", "restart_policy", "restart_max", "oom_killed", "start_error", "privileged")

@@ -76,7 +76,8 @@ func rankedUsage(s *ask.Session, in usageHistoryIn) (*UsageHistory, error) {
 		return nil, err
 	}
 	out := &UsageHistory{FromAt: busy.FromAt, ToAt: busy.ToAt, ranking: busy}
-	out.InShort = top.Sentence
+	measured := show.Each(busy.Guests, func(g BusyGuest) estate.MetricUsage { return g.MetricUsage })
+	out.InShort = show.Join(" ", top.Sentence, coverageCaveat(measured))
 	out.Findings = []judge.Finding{}
 	busy.Guests, out.Page = show.Cut(busy.Guests, in.Offset, in.Limit)
 	out.Items = show.Each(busy.Guests, func(g BusyGuest) estate.MetricUsage {

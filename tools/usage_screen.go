@@ -1,7 +1,6 @@
 package tools
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -15,26 +14,6 @@ func isStorageRow(r estate.MetricUsage) bool { return estate.ThingOf(r.Subject).
 
 func fullWhen(r estate.MetricUsage) string {
 	return estate.Forecast{Days: float64(*r.FullInS) / 86400}.When()
-}
-
-// headline names the storage that fills first, or else sums up the first metric.
-func (h *UsageHistory) headline() string {
-	if len(h.Items) == 0 && len(h.NoData) == 0 {
-		return "No history could be read."
-	}
-	if len(h.Items) == 0 {
-		return "No usage was recorded in this period."
-	}
-	if growing := show.Only(h.Items, func(r estate.MetricUsage) bool { return r.FullInS != nil }); growing != nil {
-		first := slices.MinFunc(growing, func(a, b estate.MetricUsage) int { return cmp.Compare(*a.FullInS, *b.FullInS) })
-		return fmt.Sprintf("At the current rate, %s will be full %s.", judge.Who(first.Subject, nil), fullWhen(first))
-	}
-	r := h.Items[0]
-	if isStorageRow(r) {
-		return "The available history shows no sustained storage growth."
-	}
-	return fmt.Sprintf("%s: %s averaged %s and peaked at %s (%s).",
-		cmp.Or(h.Guest, judge.Who(r.Subject, nil)), r.Label, r.Unit.Format(r.Average), r.Unit.Format(r.Peak), r.PeakAt)
 }
 
 // Tables shows the history with sparklines.
