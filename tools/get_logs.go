@@ -25,7 +25,7 @@ func (in getLogsIn) rows() int { return cmp.Or(in.Limit, conciseLimit) }
 
 // A logQuery is the arguments that decide what the pages hold.
 type logQuery struct {
-	Subject ask.Text   `json:"subject" help:"guest, node, service, container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
+	Subject ask.Text   `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE (pve1/ssh), container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`
 	Since   string     `json:"since,omitempty" help:"start of the period, such as 03:12, or its length; default: 48h"`
 	Until   string     `json:"until,omitempty" help:"end of the period; a length in since counts back from it"`
 	Grep    searchText `json:"grep,omitempty" help:"only lines that match this text or regular expression, in any case"`
@@ -87,6 +87,11 @@ func (q logQuery) read(s *ask.Session) (*logPages, error) {
 	newSince := cmp.Or(since, pages.until.Add(-logtext.NewFor))
 	pages.setRows(q, log, logtext.Filter{Since: pages.since, Until: until, NewSince: newSince, Whole: &logs.Log}, logs)
 	pages.setGaps(logs)
+	if isSearch := q.Since != "" || q.Grep != ""; isSearch && pages.hasOlder && pages.beyondLines == 0 {
+		// What was asked for may be in the part that was not read.
+		unread := ask.Errorf(show.Unsupported, "a log was not read for the whole period")
+		pages.failures = append(pages.failures, unread.WithHint("choose a shorter period, or one service as the subject"))
+	}
 	return pages, nil
 }
 

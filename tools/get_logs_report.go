@@ -114,7 +114,7 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 	if q.Raw {
 		return
 	}
-	for _, g := range log.Digest(filter, logs.Memory) {
+	for _, g := range log.SplitByHostName(log.Digest(filter, logs.Memory), filter) {
 		m := groupMessage(g)
 		m.Host = logs.hosts[g.Source.Host]
 		p.rows = append(p.rows, m)
@@ -276,7 +276,14 @@ func (p *logPages) sentence(in getLogsIn) string {
 	}
 	_, err := logExpression(string(in.Grep))
 	literal := show.If(err != nil && p.lines == 0, " The pattern is not a valid regular expression, so it was searched as text.")
-	return p.about + ": " + text + "." + literal + show.If(p.hasOlder || len(p.failures) > 0, " Not everything was read.")
+	text = p.about + ": " + text + "." + literal
+	switch {
+	case len(p.failures) > 0:
+		text += " Not everything was read."
+	case p.hasOlder:
+		text += " Long logs are read only at their end."
+	}
+	return text
 }
 
 func (p *logPages) notShown(s *ask.Session, in getLogsIn, r *LogReport) (notes []string) {

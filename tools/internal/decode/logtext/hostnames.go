@@ -1,0 +1,84 @@
+package logtext
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+var (
+	// bareHostKeys may precede a host name that has no domain.
+	bareHostKeys = setOf("host hostname server node domain upstream lookup resolve to")
+	// privateEndings belong to host names that a template does not recognise.
+	privateEndings = setOf("local test example localhost box")
+)
+
+// SplitByHostName divides the groups of a digest, which f selected, by the host names in their lines.
+// The most frequent names of a group keep its place. The others follow the groups of like importance,
+// so that the queries of a DNS server cannot crowd out other messages.
+func (l Log) SplitByHostName(groups []Group, f Filter) []Group {
+	variants := l.groupsByHostName(f)
+	var notable, moreNotable, ordinary, moreOrdinary []Group
+	for _, g := range groups {
+		parts := variants[groupKey{g.Source, g.template}]
+		for i := range parts {
+			parts[i].New = g.New
+		}
+		slices.SortStableFunc(parts, func(a, b Group) int { return cmp.Or(b.Count-a.Count, b.Last.Compare(a.Last)) })
+		first := min(len(parts), groupsPerTurn)
+		if g.class() == routine {
+			ordinary, moreOrdinary = append(ordinary, parts[:first]...), append(moreOrdinary, parts[first:]...)
+		} else {
+			notable, moreNotable = append(notable, parts[:first]...), append(moreNotable, parts[first:]...)
+		}
+	}
+	return slices.Concat(notable, moreNotable, ordinary, moreOrdinary)
+}
+
+// groupsByHostName returns, for each template, one group for each list of host names.
+func (l Log) groupsByHostName(f Filter) map[groupKey][]Group {
+	type variant struct {
+		groupKey
+		names string
+	}
+	var c classifier
+	groups, index := map[groupKey][]Group{}, map[variant]int{}
+	for _, s := range l.streams {
+		for i := range s.entries {
+			e := &s.entries[i]
+			if !f.admits(e) {
+				continue
+			}
+			key := groupKey{e.Source, e.template}
+			v := variant{key, c.hostNames(e.Text.String())}
+			if _, known := index[v]; !known {
+				index[v] = len(groups[key])
+				groups[key] = append(groups[key], Group{})
+			}
+			groups[key][index[v]].add(e)
+		}
+	}
+	return groups
+}
+
+// hostNames lists the words of a message that may name a host. A word that names none does no harm,
+// unless it varies within a template.
+func (c *classifier) hostNames(message string) string {
+	c.tokenise(strings.ReplaceAll(message, "\n", " "))
+	var names []string
+	for i, t := range c.tokens {
+		name, isExpected := t.lower, bareHostKeys[c.word(i-1)]
+		if _, rest, isURL := strings.Cut(name, "://"); isURL {
+			name, isExpected = rest, true
+		}
+		name, _, _ = strings.Cut(name, "/")
+		if name == "" || strings.Contains(name, "@") {
+			continue
+		}
+		dot := strings.LastIndexByte(name, '.')
+		if isHostName(name) || dot > 0 && privateEndings[name[dot+1:]] || isExpected && !isIdentifier(name) {
+			names = append(names, name)
+		}
+	}
+	return strings.Join(names, " ")
+}
