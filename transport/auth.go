@@ -44,6 +44,7 @@ type credentials struct {
 	asking  atomic.Bool            // the agent was asked and has not answered
 	greeted atomic.Value           // what the server said first
 	closing atomic.Bool            // the server announced its shutdown
+	browser atomic.Bool            // Tailscale SSH asked for a login in a browser
 }
 
 // ErrShuttingDown is the cause of an Error when a host refuses the login during its shutdown. Its
@@ -145,6 +146,9 @@ func (c *credentials) observe(ctx *ssh.ClientAuthContext) (ssh.AuthMethod, error
 func (c *credentials) banner(text string) error {
 	if strings.HasPrefix(strings.ToLower(text), ErrShuttingDown.Error()) {
 		c.closing.Store(true)
+	}
+	if strings.Contains(text, "Tailscale SSH requires an additional check") {
+		c.browser.Store(true)
 	}
 	if strings.TrimSpace(text) != "" {
 		c.greeted.CompareAndSwap(nil, "; server message: "+said(string(text)))

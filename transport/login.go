@@ -97,6 +97,12 @@ func (n *node) loginFailure(ctx context.Context, stream *preamble, who *credenti
 		}
 	case !spoke:
 		return n.noSSH(before, slow)
+	case slow && who.browser.Load():
+		return &Error{
+			Code: Timeout, Message: "Tailscale SSH at " + n.address() + " is waiting for a login in a browser" + who.words(),
+			Hint: "open the link and retry; check mode asks again, by default every 12 hours, " +
+				`so a monitor needs an "accept" rule in the tailnet's SSH policy, or ordinary SSH`,
+		}
 	case slow:
 		return &Error{
 			Code: Timeout, Message: fmt.Sprintf("the login at %s did not finish within %s", n.address(), seconds(n.timeout)) + who.words(),

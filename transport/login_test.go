@@ -130,6 +130,32 @@ func TestNoneAuth(t *testing.T) {
 	}
 }
 
+// In check mode, Tailscale SSH sends a link and holds the login until somebody has opened it.
+func TestStalledLoginNamesTailscaleCheckMode(t *testing.T) {
+	const link = "https://login.tailscale.com/a/0123456789ab"
+	for hint, banner := range map[string]string{
+		`"accept" rule`: "# Tailscale SSH requires an additional check.\n# To authenticate, visit: " + link + "\n",
+		"overloaded":    "Welcome. See " + link + "\n",
+	} {
+		runSimulated(t, hint, func(t *testing.T) {
+			opened := make(chan struct{})
+			defer close(opened)
+			s := newServer(t)
+			s.cfg.BannerCallback = func(ssh.ConnMetadata) string { return banner }
+			s.cfg.NoClientAuthCallback = func(ssh.ConnMetadata) (*ssh.Permissions, error) {
+				<-opened
+				return nil, io.EOF
+			}
+			h := s.start().hostOf("pve1")
+			_, err := newPool(t).Run(t.Context(), h, clock(t))
+			var e *Error
+			if !errors.As(err, &e) || e.Code != Timeout || !strings.Contains(e.Hint, hint) || !strings.Contains(e.Message, link) {
+				t.Errorf("got %#v", err)
+			}
+		})
+	}
+}
+
 // TestSlowAgent has an agent that waits for a touch that does not come. Its connection must end
 // with the dial.
 func TestSlowAgent(t *testing.T) {
