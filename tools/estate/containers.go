@@ -253,6 +253,7 @@ func ContainersOf(at ContainerPlace, listed []parse.Container, told map[string]*
 		return r
 	})
 	followTasks(rows, awake)
+	markJobs(rows)
 	return rows
 }
 

@@ -46,8 +46,8 @@ type StackService struct {
 }
 
 // A ComposeStack is what the labels of a project's containers tell. OneOff are
-// containers of docker compose run, which are no part of the stack's state. State is
-// absent where there is no container.
+// containers of docker compose run and a manager's jobs, which are no part of the stack's
+// state. State is absent where there is no container.
 type ComposeStack struct {
 	Project        string         `json:"project"`
 	State          string         `json:"state,omitempty"`
@@ -121,7 +121,7 @@ func StackOf(rows []Container, project string) ComposeStack {
 			r.OneOff = append(r.OneOff, c)
 			continue
 		}
-		s := service(c.Service)
+		s := service(cmp.Or(c.Service, c.Name))
 		s.Containers = append(s.Containers, c)
 		for _, d := range c.DependsOn {
 			s.DependsOn = show.AppendOnce(s.DependsOn, d.Service)

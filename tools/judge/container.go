@@ -47,6 +47,8 @@ func init() {
 			"unless-stopped, and it exited on a stop signal, or with status 1 or 2 and no " +
 			"earlier restart. It is still a warning if it did not come back after a reboot, " +
 			"or a running service depends on it.\n" +
+			"In a project that another manager has labelled, such as Nextcloud All-in-One, a container " +
+			"without the restart policy of the others is a job, and is reported only if it fails.\n" +
 			"A start error can show a missing device, network or bind mount source, a volume " +
 			"that does not mount, or a port in use. In an LXC container without nesting, that " +
 			"is named if no other reason is known.\n" +
@@ -163,9 +165,12 @@ func (j Judge) containerFinding(c estate.Container, code string, severity Severi
 	return j.Find(code, severity, c.Subject(c.Project), "container "+show.Quote(c.Name)+" "+predicate, evidence...).keyed(c.Name)
 }
 
+func isFinishedOneOff(c estate.Container) bool {
+	return c.OneOff && c.State != parse.StateRunning && c.State != parse.StateRestarting && !c.FailedJob()
+}
+
 func (j Judge) oneContainer(c estate.Container) []*Finding {
-	finishedOneOff := c.OneOff && c.State != parse.StateRunning && c.State != parse.StateRestarting
-	if c.Replaced || c.HoldsPod() || finishedOneOff {
+	if c.Replaced || c.HoldsPod() || isFinishedOneOff(c) {
 		return nil
 	}
 	state := j.containerState(c).explains(containerDownCause(c)).mayFollowFrom(noWritesCause(c.Subject("")))

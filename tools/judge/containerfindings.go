@@ -30,13 +30,15 @@ func init() {
 			Commands: []Command{inGuest("docker", "start", "{key}")},
 		},
 	}, Rule{
-		Code:      "COMPOSE_PROJECT_COLLISION",
-		Severity:  Warning,
-		Priority:  priorityStack,
-		Why:       "When two directories share a project name, Compose commands in one can replace the other's containers.",
-		Detection: "Containers of one project have different working directory labels.",
+		Code:     "COMPOSE_PROJECT_COLLISION",
+		Severity: Warning,
+		Priority: priorityStack,
+		Why:      "When two directories share a project name, Compose commands in one can replace the other's containers.",
+		Detection: "Containers of one project have different working directory labels, and no dependency joins those groups. " +
+			"After a stack is moved, its unchanged containers keep the old label.",
 		Remedy: &Remedy{
-			Advice: "Give one project a different name in its Compose file. Named volumes are prefixed with the project name, " +
+			Advice: "If the stack was only moved, keep its name and recreate its containers from the new directory. " +
+				"Otherwise give one project a different name in its Compose file. Named volumes are prefixed with the project name, " +
 				"so pin their current names first.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
 		},
@@ -252,7 +254,7 @@ func (j Judge) summed(subject string, rows []estate.Container, about func(*Findi
 // where at least one of them does not run: it cannot start beside the other.
 func (j Judge) portConflicts(at estate.ContainerPlace, rows []estate.Container, about func(*Finding, ...estate.Container)) {
 	rows = show.Only(rows, func(c estate.Container) bool {
-		return slices.ContainsFunc(c.Ports, func(p estate.ContainerPort) bool { return p.HostPort != 0 })
+		return !isFinishedOneOff(c) && slices.ContainsFunc(c.Ports, func(p estate.ContainerPort) bool { return p.HostPort != 0 })
 	})
 	for i, x := range rows {
 		var conflicts sum
@@ -273,7 +275,7 @@ func (j Judge) portConflicts(at estate.ContainerPlace, rows []estate.Container, 
 
 // stack evaluates a Compose project's name and its services.
 func (j Judge) stack(subject, runtime string, s estate.ComposeStack, all []estate.Container, about func(*Finding, ...estate.Container)) {
-	if len(s.WorkingDirs) > 1 {
+	if len(s.WorkingDirs) > 1 && hasUnrelatedDirectories(all) {
 		summary := fmt.Sprintf("project name %s is used in %s", show.Quote(s.Project), show.Few(show.Quotes(s.WorkingDirs)))
 		about(j.Find("COMPOSE_PROJECT_COLLISION", "", subject, summary), all...)
 	}

@@ -342,7 +342,7 @@ func containerMounts(o jsonObject) []ContainerMount {
 
 // Compose says which project a container belongs to, from its labels. podman-compose 1.x
 // sets its own label beside Compose's. OneOff is made by "compose run" and not part of "up":
-// those of version 1 have no number.
+// those of version 1 have no number. Other managers set only the project, to group their containers.
 type Compose struct {
 	Project     string       `json:"project,omitempty" key:"podman_project|project"`
 	Service     string       `json:"service,omitempty" key:"service"`
@@ -365,7 +365,11 @@ func newCompose(o jsonObject, container string) *Compose {
 	if o.fill(&c); c.Project == "" {
 		return nil
 	}
-	c.OneOff = strings.EqualFold(o.text("oneoff"), "true") || o.text("number") == "" || temporary.MatchString(container)
+	unnumbered := c.Service != "" && o.text("number") == ""
+	if unnumbered && o.text("oneoff") == "" && c.WorkingDir == "" {
+		return nil // the labels come from an image that Compose built
+	}
+	c.OneOff = strings.EqualFold(o.text("oneoff"), "true") || unnumbered || temporary.MatchString(container)
 	c.ConfigFiles, c.DependsOn = configFiles(c.WorkingDir, o.text("config_files")), dependencies(o.text("depends_on"))
 	return &c
 }

@@ -25,7 +25,7 @@ func (b *builder) addContainers() {
 		for i, c := range runtime.Containers {
 			service := &Service{
 				Name: c.Name, Kind: kind, Unit: c.Name, State: containerState(c),
-				Plumbing: c.OneOff || c.Replaced, Container: &runtime.Containers[i],
+				Plumbing: c.OneOff && !c.FailedJob() || c.Replaced, Container: &runtime.Containers[i],
 			}
 			if service.Plumbing && service.State != Running {
 				continue
