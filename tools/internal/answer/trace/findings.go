@@ -77,6 +77,7 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		if diagnosis.Role(cause.Role) == diagnosis.Problem || !slices.ContainsFunc(cause.Findings, w.concerns) {
 			continue
 		}
+		cause = facts.WithoutBystanders(cause, w.concerns)
 		if w.isBesidePath(cause) {
 			if cause.Role = string(diagnosis.Problem); w.target.IsMachine() {
 				w.causes = append(w.causes, cause)
