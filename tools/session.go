@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/decode/logscope"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -77,6 +78,9 @@ func judgeOf(s *ask.Session) judge.Judge {
 	j.AnyNode = s.AnyNode
 	j.Flags = profileFlags(s)
 	j.ToolCall = toolCallOf(s)
+	if !s.Profile.Logs.Any() {
+		j.LogAdvice = logAccessAdvice(logscope.HowToAllow)
+	}
 	for code, l := range s.Profile.Thresholds {
 		j.Limits[code] = judge.Limit{Warning: l.Warning, Critical: l.Critical}
 	}

@@ -54,7 +54,7 @@ func (r *DiagnosisReport) selectEvidence(s *ask.Session, facts evidence.Facts) e
 		quotes = append(r.quoteFailedStart(s, m), quotes...)
 	}
 	for _, reading := range readings {
-		r.describeReading(reading)
+		r.describeReading(s, reading)
 	}
 	facts.Now, facts.Quotes = s.Judged, quotes
 	found := evidence.Select(facts)
@@ -74,8 +74,8 @@ func (r *DiagnosisReport) quoteFailedStart(s *ask.Session, m *locate.Machine) []
 	return []logquote.Quote{{Target: locate.Target{Machine: m}, Relation: relation, AtBreak: true, Excerpt: excerpt}}
 }
 
-// describeReading says why some logs of a machine are missing.
-func (r *DiagnosisReport) describeReading(reading logquote.Reading) {
+// describeReading says why some logs of a machine are missing. A failure makes the result incomplete.
+func (r *DiagnosisReport) describeReading(s *ask.Session, reading logquote.Reading) {
 	refusal := reading.Refusal
 	var reasons []string
 	for _, gap := range show.Only(reading.Gaps, func(g logread.Gap) bool { return !g.Harmless() }) {
@@ -83,14 +83,19 @@ func (r *DiagnosisReport) describeReading(reading logquote.Reading) {
 			refusal = gap.Err
 		} else {
 			reasons = show.AppendOnce(reasons, gap.What+": "+e.Message)
+			reportFailure(s, reading.Machine, ask.Wrapf(gap.Err, "%s in %s", gap.What, reading.Machine.Who))
 		}
 	}
 	if refusal != nil && r.LogsOff == "" {
 		e := ask.AsError(refusal)
 		r.LogsOff = show.Sentence(show.Join("; ", e.Message, e.Hint))
+		r.logAdvice = logAccessAdvice(e.Hint)
 	}
 	if reading.Answered && (!reading.Found || len(reading.Silent) > 0) {
 		reasons = append(reasons, "the output of "+cmp.Or(show.Few(show.IDs(reading.Silent)), "its programs")+": "+noLineFound)
+	}
+	if reading.Damaged {
+		reportFailure(s, reading.Machine, ask.Errorf(show.Unsupported, "a part of the logs of %s was cut or unreadable", reading.Machine.Who))
 	}
 	if reading.Partial {
 		reasons = append(reasons, "the newest lines of a log: it was cut or unreadable, or may be overwritten from its start")
@@ -98,6 +103,14 @@ func (r *DiagnosisReport) describeReading(reading logquote.Reading) {
 	for _, reason := range reasons {
 		r.CannotSee = append(r.CannotSee, show.Sentence("In "+reading.Machine.Who+", "+reason))
 	}
+}
+
+// logAccessAdvice follows the advice for a failure whose reason is not known. how is the hint of the refusal.
+func logAccessAdvice(how string) string {
+	if how == "" {
+		return ""
+	}
+	return "Log access would show the error: " + how + "."
 }
 
 // addLogSteps adds the last stage of the path. Errors are a symptom, so they are never the break.

@@ -40,7 +40,8 @@ type DiagnosisReport struct {
 	// Past gives their uptime and their latest outages.
 	Past []conclusion.Row `json:"past,omitempty"`
 
-	facts judge.DiagnosisFacts // of the subject's machine
+	facts     judge.DiagnosisFacts // of the subject's machine
+	logAdvice string               // says how to allow logs, if they were refused
 }
 
 // NeedsYou reports whether a problem was found.
@@ -78,6 +79,7 @@ func (r *DiagnosisReport) conclude(f conclusion.Facts) *DiagnosisReport {
 	}
 	f.Diagnosis, f.Path, f.Namesakes = r.Diagnosis, r.Path, r.OtherMatches
 	f.LogsOff, f.Unrelated = r.LogsOff != "", len(r.OnMachine)
+	f.LogAdvice = r.logAdvice
 	r.Conclusion, r.Verdict = conclusion.Draw(f)
 	r.InShort = r.Conclusion.Sentence
 	return r

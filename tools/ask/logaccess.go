@@ -69,7 +69,7 @@ func (s *Session) logsAllowed(names ...string) error {
 	case err != nil:
 		refusal.Message, refusal.Hint = "log access is off while the profile cannot be read", "the owner can run `pvelens doctor`"
 	case !access.Any():
-		refusal.Message, refusal.Hint = "log access is off", "the owner can set logs = true in the profile"
+		refusal.Message, refusal.Hint = "log access is off", logscope.HowToAllow
 	case !access.Covers(names...):
 		refusal.Message = "log access is off for " + show.ID(names[0])
 		refusal.Hint = "the owner can add " + show.Quote(names[0]) + " to logs in the profile"

@@ -1,9 +1,11 @@
 package judge
 
 import (
+	"regexp"
 	"slices"
 	"time"
 
+	"pvelens/allowlist"
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -15,9 +17,6 @@ const unhealthyWindow = 10 * time.Minute
 // ExplainFromLogs adds the known errors in their logs to the findings about Docker containers
 // that crash or are unhealthy. It calls readLogs only if there are any.
 func (j Judge) ExplainFromLogs(findings []*Finding, runtime estate.RuntimeAnswer, readLogs func(ids []string) []parse.LoggedError) {
-	if runtime.Place.Runtime != "docker" {
-		return
-	}
 	failures := map[string]*Finding{}
 	var failed []estate.Container
 	findings = show.Only(findings, func(f *Finding) bool { return f != nil && f.Severity != Info })
@@ -31,13 +30,32 @@ func (j Judge) ExplainFromLogs(findings []*Finding, runtime estate.RuntimeAnswer
 	if failed == nil {
 		return
 	}
-	logged := readLogs(show.Each(failed, func(c estate.Container) string { return c.ID }))
+	var logged []parse.LoggedError
+	if runtime.Place.Runtime == "docker" {
+		logged = readLogs(show.Each(failed, func(c estate.Container) string { return c.ID }))
+	}
 	for _, c := range failed {
 		from, to := j.failurePeriod(c)
 		if e, found := likeliestError(logged, c.ID, from, to); found {
-			failures[c.ID].withLoggedError(e)
+			failures[c.ID].withLoggedMeaning(e, meaningIn(c, e.Class))
+		} else {
+			j.suggestLogAccess(failures[c.ID])
 		}
 	}
+}
+
+// beforePostgres18 matches the tag of an image of PostgreSQL 9 to 17.
+var beforePostgres18 = regexp.MustCompile(`(:|[:-]pg)(9|1[0-7])\b[^/]*$`)
+
+// meaningIn allows for PostgreSQL 18, whose image reports old data even if the volume at its former path is empty.
+func meaningIn(c estate.Container, class allowlist.LogError) failureMeaning {
+	isAtOldPath := func(m parse.ContainerMount) bool {
+		return estate.CleanPath(m.Destination) == "/var/lib/postgresql/data"
+	}
+	if class == allowlist.LogDatabaseVersion && c.Told != nil && slices.ContainsFunc(c.Told.Mounts, isAtOldPath) && !beforePostgres18.MatchString(c.Image) {
+		return oldDataPath
+	}
+	return logErrorMeanings[class]
 }
 
 func reportsFailureOf(f *Finding, c estate.Container) bool {

@@ -245,6 +245,8 @@ func explainGuestUnit(t *Target, service failedService, log *unitLog) {
 		} else if last.Result == "exit-code" && last.Status == exitConfig {
 			f.facts.localReason = true
 			f.because("of a configuration error").advise(logErrorMeanings[allowlist.LogConfig].adviceFor(t.Guest.Row.Type))
+		} else {
+			t.Judge.suggestLogAccess(f)
 		}
 		isRuntime := last.Unit == "docker.service" || last.Unit == "containerd.service"
 		if isRuntime && (!found || slices.Contains(nestingLogErrors, logged.Class)) {

@@ -52,7 +52,9 @@ func OpenRCServices(t *Target, state parse.OpenRC, running map[string]bool) []*F
 		if service.Enabled == 0 && !service.InBootRunlevel {
 			fault.severity = Info
 		}
-		findings = append(findings, reportOpenRCFault(t, name, fault))
+		f := reportOpenRCFault(t, name, fault)
+		t.Judge.suggestLogAccess(f)
+		findings = append(findings, f)
 	}
 	return findings
 }

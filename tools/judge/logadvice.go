@@ -23,6 +23,13 @@ func (m failureMeaning) adviceFor(guestType string) string {
 
 const passDevice = "under {vmid} → Resources → Add → Device Passthrough, then restart the container."
 
+// oldDataPath covers two faults. The line that tells them apart is not among the phrases that are searched.
+var oldDataPath = failureMeaning{
+	what: "that PostgreSQL rejects the volume at the path used before version 18",
+	advice: "If the log says \"unused mount/volume\", there is no old database: mount the volume at /var/lib/postgresql. " +
+		"Otherwise the files need the previous version until you upgrade them.",
+}
+
 // logErrorMeanings continue "its log shows".
 var logErrorMeanings = map[allowlist.LogError]failureMeaning{
 	allowlist.LogWatchLimit: {

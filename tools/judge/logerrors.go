@@ -31,10 +31,13 @@ func likeliestError(logged []parse.LoggedError, source string, from, to int64) (
 // withLoggedError adds an error from the log to a finding, and its advice to the remedy. The
 // remedy keeps its commands, which show the full message.
 func (f *Finding) withLoggedError(logged parse.LoggedError) *Finding {
+	return f.withLoggedMeaning(logged, logErrorMeanings[logged.Class])
+}
+
+func (f *Finding) withLoggedMeaning(logged parse.LoggedError, meaning failureMeaning) *Finding {
 	if f == nil {
 		return nil
 	}
-	meaning := logErrorMeanings[logged.Class]
 	f.Summary += "; its log shows " + meaning.what
 	f.Evidence = append(f.Evidence, fact("log_error", string(logged.Class)), fact("logged_at", show.At(logged.Time)))
 	f.facts.localReason = slices.Contains(localErrors, logged.Class)
@@ -50,6 +53,13 @@ func (f *Finding) withLoggedError(logged parse.LoggedError) *Finding {
 		f.mayFollowFrom(shareCause(guest))
 	}
 	return f
+}
+
+// suggestLogAccess extends the advice for a failure whose error was not found, if log access is off.
+func (j Judge) suggestLogAccess(f *Finding) {
+	if f != nil && f.Remedy != nil && f.Severity != Info && j.LogAdvice != "" {
+		f.advise(show.Join(" ", f.Remedy.Advice, j.LogAdvice))
+	}
 }
 
 // guestType is lxc or qemu for a finding in a guest that is still being built, and otherwise "".

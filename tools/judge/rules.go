@@ -71,6 +71,8 @@ type Judge struct {
 	// ToolCall translates the arguments of a suggested pvelens command into a tool call, or returns
 	// "". It is nil unless the reader has tools.
 	ToolCall func(argv []string) string
+	// LogAdvice says how to allow log access, or is empty if the profile allows it.
+	LogAdvice string
 	// Measured receives every value that is compared with a threshold. It may be nil.
 	Measured func(code, subject string, value float64)
 }

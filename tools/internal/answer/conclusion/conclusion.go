@@ -36,8 +36,9 @@ type Facts struct {
 	Off bool
 	// Server names the machine behind a subject that is known only through its clients.
 	Server string
-	// LogsOff is set if log access was refused.
-	LogsOff bool
+	// LogsOff is set if log access was refused, and LogAdvice then says how to allow it.
+	LogsOff   bool
+	LogAdvice string
 	// Namesakes describes what else has the subject's name.
 	Namesakes []string
 	// Unrelated counts the problems of the machine that Diagnosis.Causes leaves out.

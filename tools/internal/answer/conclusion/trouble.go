@@ -3,12 +3,14 @@ package conclusion
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -97,12 +99,39 @@ func (t trouble) answer() Answer {
 	if !t.isExplained() {
 		a.addSuspects(t.Suspects)
 	}
+	if t.needsLogs() {
+		a.addAdvice(t.LogAdvice)
+	}
 	a.Quotes = quotes(t.Lines, show.Either(t.isExplained(), mostPerKind, mostQuotes))
 	for _, b := range t.Others {
 		a.mention(b.Problem)
 		a.OtherBreaks = append(a.OtherBreaks, Break{show.Sentence(b.Clause), b.Advice()})
 	}
 	return a
+}
+
+// needsLogs reports whether a program fails for a reason that only its log would give.
+func (t trouble) needsLogs() bool {
+	if t.isExplained() || len(t.Lines) > 0 {
+		return false
+	}
+	b := t.Fault
+	if b == nil {
+		return t.Outage != nil && !t.Outage.PrecedesRequest()
+	}
+	neverRanOrFailed := func(s services.Service) bool {
+		return s.Container != nil && (s.Container.StartError != "" || s.Container.ManuallyStopped || s.State == services.Paused)
+	}
+	return b.Target.Machine.State == services.Running && len(b.Target.Services) > 0 && !b.IsAbsence && !b.HasLocalReason() &&
+		!slices.ContainsFunc(b.Target.Services, neverRanOrFailed)
+}
+
+// addAdvice appends a sentence to the next step, without repeating it.
+func (a *Answer) addAdvice(sentence string) {
+	if next := estate.ValueOr(a.Next, judge.Remedy{}); !strings.Contains(next.Advice, sentence) {
+		next.Advice = show.Join(" ", next.Advice, sentence)
+		a.Next = &next
+	}
 }
 
 func (a *Answer) addFault(b diagnosis.Fault) {

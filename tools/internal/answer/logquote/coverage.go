@@ -1,8 +1,6 @@
 package logquote
 
 import (
-	"slices"
-
 	"pvelens/tools/internal/collect/logread"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
@@ -19,10 +17,11 @@ type Coverage struct {
 	Silent []string
 	// Partial is set if the newest lines of a log on the path may be missing.
 	Partial bool
+	// Damaged is set if that is due to a reply that was cut or unreadable, rather than to the log itself.
+	Damaged bool
 }
 
 func (v visit) coverage(writers []writer, result logread.Result) (c Coverage) {
-	isPartial := func(log logtext.Log) bool { return slices.ContainsFunc(log.Gaps, logtext.Gap.MayHideNewest) }
 	hasService := false
 	for _, w := range writers {
 		if !w.named && (w.relation == diagnosis.Beside || w.State != services.Running || w.Kind == services.BarePort) {
@@ -36,11 +35,23 @@ func (v visit) coverage(writers []writer, result logread.Result) (c Coverage) {
 		if w.relation == v.stops[0].Relation {
 			hasService, c.Found = true, c.Found || found
 		}
-		c.Partial = c.Partial || isPartial(log)
+		c.addGaps(log)
 	}
 	if !hasService {
 		c.Found = logread.HasOutput(result.Log)
 	}
-	c.Partial = c.Partial || len(v.stops[0].Target.Services) == 0 && isPartial(result.Log)
+	if len(v.stops[0].Target.Services) == 0 {
+		c.addGaps(result.Log)
+	}
 	return c
+}
+
+func (c *Coverage) addGaps(log logtext.Log) {
+	for _, gap := range log.Gaps {
+		c.Partial = c.Partial || gap.MayHideNewest()
+		switch gap.Kind {
+		case logtext.OutputCut, logtext.NotReceived, logtext.Unreadable:
+			c.Damaged = true
+		}
+	}
 }

@@ -3,6 +3,9 @@ package logscope
 
 import "context"
 
+// HowToAllow is the hint for a profile without log access.
+const HowToAllow = "the owner can set logs = true in the profile"
+
 type key struct{}
 
 // Deny returns a context whose calls read no logs. Nothing removes the mark.
