@@ -19,7 +19,7 @@ import (
 
 type whyIn struct {
 	Common
-	Subject ask.Text `json:"subject" help:"guest, node, service, container, Compose project, storage, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
+	Subject ask.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
 }
 
 // A diagnosis waits for probes and runs the deep checks before it reads any log.
@@ -100,7 +100,8 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	}
 	report.addSites(asked, s.Judged)
 	known.Evidence = report.addEvidence(source, target, outcome, asked)
-	known.Proven = report.facts.Complete && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
+	source.reportFailedReads(outcome)
+	known.Proven = s.IsComplete() && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
 	report.OtherMatches = show.Each(source.Directory.Namesakes(target, text), describeMatch)
 	if n := source.Directory.Unentered(); n > 0 {
 		report.DependencyNote += " " + show.Many(n, "other machine") + show.Either(n == 1, " was", " were") + " not searched."

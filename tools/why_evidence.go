@@ -22,6 +22,11 @@ func (r *DiagnosisReport) addEvidence(w *traceSource, t locate.Target, outcome t
 	facts.Histories = ask.Each(w.searchedStops(t, outcome, asked), func(stop trace.Stop) evidence.History {
 		return evidence.History{Stop: stop, History: recent.Read(w.Session.Isolated(), w.Inv, stop.Target.Machine.Host)}
 	})
+	for _, history := range facts.Histories {
+		for _, err := range history.Errors {
+			reportFailure(w.Session, history.Target.Machine, ask.Wrapf(err, "recent changes in %s", history.Target.Machine.Who))
+		}
+	}
 	found := r.selectEvidence(w.Session, facts)
 	if len(facts.Histories) > 0 {
 		r.addChanges(w.Session, facts.Histories[0], found.Leads)

@@ -33,6 +33,7 @@ func Read(s *ask.Session, inv *ask.Inventory, host services.Host) History {
 		h.packages, _, logErr = parse.PackageChanges(log)
 	}
 	h.gaps = gaps(filesErr, logErr)
+	h.Errors = show.Only([]error{filesErr, logErr}, func(err error) bool { return err != nil })
 	return h
 }
 

@@ -21,6 +21,8 @@ type History struct {
 	listing  listing
 	packages []parse.PackageChange
 	gaps     []string
+	// Errors holds those of the reads that failed or were excluded.
+	Errors []error
 }
 
 // Leads returns the changes, the latest first. Those that concern the services in focus are related.
