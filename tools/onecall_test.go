@@ -1,0 +1,157 @@
+package tools
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+func TestSixtyGuestsNeedNoPaging(t *testing.T) {
+	env := asktest.Replay(t, Generate(Size{Nodes: 2, Guests: 60, Seed: 7}), fixtures.Options{})
+	for _, tool := range []Tool{listGuests, listAddresses, listSnapshots, backupCoverage} {
+		if page := pageOf(t, env, tool, `{}`); page.Total == 0 || page.Returned != page.Total {
+			t.Errorf("%s: %+v", tool.Name, page.Page)
+		}
+	}
+	if backups := answer[*BackupList](t, env, "list_backups", `{}`); len(backups.Guests) != 60 {
+		t.Errorf("list_backups has %d guests", len(backups.Guests))
+	}
+}
+
+func TestSixtyContainersNeedNoPaging(t *testing.T) {
+	env := asktest.Replay(t, newVMHomelab(30).scenario(t), fixtures.Options{})
+	containers := answer[*ContainerList](t, env, "list_guest_containers", `{"guest":102}`)
+	if containers.Returned != 61 || containers.Truncated || sizeOf(containers)-sizeOf(containers.Items) > maxAside {
+		t.Errorf("containers: %+v in %d bytes", containers.Page, sizeOf(containers))
+	}
+	services := answer[*ServiceList](t, env, "list_services", `{}`)
+	if services.Returned < 61 || services.Truncated || len(services.Sites) < 31 || services.MoreSites > 0 {
+		t.Errorf("services: %+v, %d sites and %d more", services.Page, len(services.Sites), services.MoreSites)
+	}
+	t.Logf("containers take %d bytes, services %d", sizeOf(containers), sizeOf(services))
+	if last := pageOf(t, env, listGuestContainers, `{"guest":102,"offset":50}`); last.Returned != 11 || last.Truncated || last.Next != nil {
+		t.Errorf("the last page: %+v", last.Page)
+	}
+	if whole := answer[*ContainerList](t, env, "list_guest_containers", `{"guest":102,"limit":100}`); whole.Items[0].ID == "" {
+		t.Error("a raised limit no longer gives whole rows")
+	}
+}
+
+func TestSitesFollowTheArgumentsOfListServices(t *testing.T) {
+	env := asktest.Replay(t, newVMHomelab(5).scenario(t), fixtures.Options{})
+	list := func(arguments string) (urls []string, more int) {
+		l := answer[*ServiceList](t, env, "list_services", arguments)
+		return show.Each(l.Sites, func(site uptime.Row) string { return site.URL }), l.MoreSites
+	}
+	all, _ := list(`{}`)
+	first, more := list(`{"limit":4}`)
+	rest, none := list(`{"offset":4}`)
+	if len(first) != 4 || more != len(rest) || none != 0 || !slices.Equal(append(first, rest...), all) {
+		t.Errorf("%v and %d more, then %v and %d more; want %v", first, more, rest, none, all)
+	}
+	if urls, _ := list(`{"guest":104}`); !slices.Equal(urls, []string{notesURL}) {
+		t.Errorf("behind another guest's proxy: %v", urls)
+	}
+	if urls, _ := list(`{"guest":102}`); len(urls) < 5 || slices.Contains(urls, notesURL) {
+		t.Errorf("behind the guest's own proxy: %v", urls)
+	}
+	if urls, _ := list(`{"node":"birch"}`); !slices.Equal(urls, all) {
+		t.Errorf("on the node: %v, want %v", urls, all)
+	}
+}
+
+func TestLongDiagnosisKeepsEveryPossibleCause(t *testing.T) {
+	text := strings.Repeat("word ", 80)
+	r := &DiagnosisReport{About: "wiki"}
+	r.Subject = "guest/102"
+	r.Recent = []estate.Event{{What: text}, {What: text}, {What: text}, {What: "configuration changed", VMID: 102}}
+	for range 12 {
+		r.PossibleCauses, r.OnNode, r.OnMachine = append(r.PossibleCauses, text), append(r.OnNode, text), append(r.OnMachine, text)
+		r.Causes = append(r.Causes, judge.RootCause{Need: judge.Need{What: text}, Role: "problem", Findings: []judge.Finding{{Code: "PORT_CONFLICT"}}})
+	}
+	r.Causes = slices.Insert(r.Causes, 5, judge.RootCause{Role: "problem", Findings: []judge.Finding{{Code: "BACKUP_STALE"}}})
+	shorten(&ask.Session{Env: &ask.Env{}, Tool: "diagnose"}, r, defaultRows)
+	if len(r.PossibleCauses) != 12 || len(r.Causes) != 12 || r.Causes[5].What != text {
+		t.Errorf("kept %d possible causes and %d causes", len(r.PossibleCauses), len(r.Causes))
+	}
+	if r.MoreOnNode != 12 || r.MoreOnMachine != 12 || r.MoreRecent != 3 || r.Recent[0].VMID != 102 {
+		t.Errorf("kept %d problems of the node, %d of the machine and the events %v", len(r.OnNode), len(r.OnMachine), r.Recent)
+	}
+}
+
+func TestSummaryKeepsWholeSentences(t *testing.T) {
+	sentence := `It fails "again. And again" because` + strings.Repeat(" of this", 70) + "."
+	for _, text := range []string{sentence, sentence + " " + sentence} {
+		r := &DiagnosisReport{Answer: show.Answer{InShort: text}}
+		if got := inShort(&ask.Session{}, r); got != sentence {
+			t.Errorf("got %q", got)
+		}
+	}
+}
+
+func TestFilteredSummariesLeadWithTheAnswer(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	for _, tt := range []struct{ tool, arguments, want string }{
+		{"list_backups", `{"storage":"nas-backup","guest":101}`, "30 archives of 1 guest on nas-backup; the newest is from 2026-11-29T01:30:02Z."},
+		{"list_backups", `{"storage":"nas-backup","since":"1h"}`, "No matching archive on nas-backup."},
+		{"list_addresses", `{"guest":103}`, "Known addresses: 192.168.1.22."},
+		{"list_guest_containers", `{"name":"absent"}`, "No container was found."},
+	} {
+		if got := answer[show.Tabler](t, env, tt.tool, tt.arguments).Head().InShort; !strings.HasPrefix(got, tt.want) {
+			t.Errorf("%s %s: %q, want %q", tt.tool, tt.arguments, got, tt.want)
+		}
+	}
+}
+
+func TestUsageSummaryStatesLevelAndCoverage(t *testing.T) {
+	for _, tt := range []struct {
+		subject, metric string
+		used, coverage  float64
+		want            string
+		rulesOutGrowth  bool
+	}{
+		{"storage/data", "used", 99.5, 1, "99.5% full", false},
+		{"storage/data", "used", 40.5, 0.0002, "less than 1% of the period", false},
+		{"storage/data", "used", 40.5, 1, "40.5% full", true},
+		{"node/pve1", "root_disk", 99.5, 1, "the root disk of pve1 was 99.5% full", false},
+		{"node/pve1", "memory", 99.5, 0.205, "only 20.5% of the period", false},
+	} {
+		h := UsageHistory{Items: []estate.MetricUsage{{Subject: tt.subject, Metric: tt.metric, Latest: tt.used, Limit: new(100.0), CoverageRatio: tt.coverage}}}
+		if got := h.headline(); !strings.Contains(got, tt.want) || strings.Contains(got, "no sustained") != tt.rulesOutGrowth {
+			t.Errorf("%+v: %s", tt, got)
+		}
+	}
+}
+
+func TestLogDigestKeepsHostNamesApart(t *testing.T) {
+	digest := func(messages []string) []string {
+		env := withLogs(t, fixtures.Homelab(), logReplies{"lxc-journal": replyWith(journalOf(messages...)), "lxc-log-files": replyWith(fixtures.Answer{})})
+		return logTexts(logsOf(t, env, "113/zigbee2mqtt", ""))
+	}
+	var messages []string
+	formats := []string{"error: no certificate for %s.example.com after %d tries", "error: refused host=%s try=%d", "error: cannot connect to %s in %d ms"}
+	for _, format := range formats {
+		for i, name := range []string{"db1", "db2", "db1"} {
+			messages = append(messages, fmt.Sprintf(format, name, i+10))
+		}
+	}
+	if got := digest(messages); len(got) != 2*len(formats) {
+		t.Errorf("got %q", got)
+	}
+	flood := []string{"error: the disk is full"}
+	for i := range 200 {
+		flood = append(flood, fmt.Sprintf("error: no reply for name%d.example.com", i))
+	}
+	if got := digest(flood); !slices.Contains(got, flood[0]) {
+		t.Errorf("names crowded out another error: %q", got)
+	}
+}
