@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/show"
 )
@@ -25,6 +25,16 @@ func TestFailedReadMakesResultIncomplete(t *testing.T) {
 	homelab := newVMHomelab(1)
 	homelab.failing = "https://wiki.example.org"
 	scenario := homelab.scenario(t)
+	history := t.TempDir() // records that the VM has an agent
+	replay := func(options fixtures.Options) *ask.Env {
+		env := asktest.Replay(t, scenario, options)
+		backend, err := env.Open("")
+		if err != nil {
+			t.Fatal(err)
+		}
+		backend.History = history
+		return env
+	}
 	for _, c := range []struct{ tool, arguments string }{
 		{"diagnose", whyOf(homelab.failing)},
 		{"diagnose", whyOf(notesURL)},
@@ -33,7 +43,7 @@ func TestFailedReadMakesResultIncomplete(t *testing.T) {
 		{"list_guest_containers", `{"guest":102}`},
 		{"list_services", `{"guest":102}`},
 	} {
-		env := asktest.Replay(t, scenario, fixtures.Options{})
+		env := replay(fixtures.Options{})
 		healthy := answer[show.Tabler](t, env, c.tool, c.arguments)
 		if !healthy.Head().Complete {
 			t.Errorf("%v is incomplete without a fault: %v", c, healthy.Head().Problems)
@@ -45,14 +55,12 @@ func TestFailedReadMakesResultIncomplete(t *testing.T) {
 			if strings.HasPrefix(id, "qemu-") {
 				failure = agentLost
 			}
-			r, err := call(t, asktest.Replay(t, scenario, withFault(failure, "", id)), c.tool, c.arguments)
+			r, err := call(t, replay(withFault(failure, "", id)), c.tool, c.arguments)
 			if err != nil || !r.Head().Complete && len(r.Head().Problems) > 0 {
 				continue
 			}
-			if got, _ := Encode(r); string(got) != string(want) || allowlist.ByID(id).ReadsLogs() {
+			if got, _ := Encode(r); string(got) != string(want) {
 				t.Errorf("%v does not report that %s failed:\n%s\nwithout the fault:\n%s", c, id, got, want)
-			} else {
-				t.Log("SAME", c, id)
 			}
 		}
 	}

@@ -49,6 +49,9 @@ var listServices = Define("list_services", "List services with their ports and l
 			return nil, err
 		}
 		hosts := scope.survey(s)
+		for _, h := range hosts {
+			reportUnreadRoutes(s, scope.inv, h)
+		}
 		query := scope.query.Among(hosts)
 		rows := servicelist.Rows(hosts, query)
 		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged}

@@ -43,6 +43,7 @@ func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows [
 	}
 	chosen := choose(plan)
 	plan.Ask(s, chosen, sitecheck.Scan)
+	reportUnverifiedSites(s, scope.inv, chosen)
 	return uptime.Rows(chosen, s.Judged)
 }
 

@@ -101,6 +101,7 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	report.addSites(asked, s.Judged)
 	known.Evidence = report.addEvidence(source, target, outcome, asked)
 	source.reportFailedReads(outcome)
+	reportUnverifiedSites(s, inv, asked)
 	known.Proven = s.IsComplete() && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
 	report.OtherMatches = show.Each(source.Directory.Namesakes(target, text), describeMatch)
 	if n := source.Directory.Unentered(); n > 0 {

@@ -1,11 +1,16 @@
 package tools
 
 import (
+	"cmp"
 	"slices"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/parse"
 )
 
 // reportFailure makes a diagnosis incomplete, unless the error is a known limit.
@@ -15,11 +20,44 @@ func reportFailure(s *ask.Session, m *locate.Machine, err error) {
 	}
 }
 
+// reportUnreadRoutes makes a result incomplete if reading a host's proxies failed. The session has the reply.
+func reportUnreadRoutes(s *ask.Session, inv *ask.Inventory, h services.Host) {
+	if h.Unread[services.RoutesPart] == "" {
+		return
+	}
+	if _, err := sites.Read(s.Isolated(), sites.Guests(s, inv)[h.Subject], h); !ask.CauseOf(err).IsLimit() {
+		s.Miss(h.Node, err)
+	}
+}
+
+// reportUnverifiedSites makes a result incomplete if a site was not probed, and the tables that would
+// have confirmed its guest's address could not be read.
+func reportUnverifiedSites(s *ask.Session, inv *ask.Inventory, asked []*uptime.Site) {
+	quiet := s.Isolated()
+	for _, site := range asked {
+		guest := sites.Guests(s, inv)[site.Front.Host.Subject]
+		if guest == nil || site.State() != uptime.Unknown {
+			continue
+		}
+		node, err := guest.In.At(guest.Node)
+		if err != nil {
+			continue // which the guest's own survey reports
+		}
+		_, linksErr := ask.Hear(quiet, node, "addresses", parse.Links)
+		_, routesErr := ask.Hear(quiet, node, "routes", parse.Routes)
+		_, neighboursErr := ask.Hear(quiet, node, "neighbours", parse.Neighbours)
+		if err := cmp.Or(linksErr, routesErr, neighboursErr); !ask.CauseOf(err).IsLimit() {
+			s.Miss(guest.Node, err)
+		}
+	}
+}
+
 // reportFailedReads reports what could not be read of the machines on the path. Other machines were only
 // searched, and have no bearing on the result.
 func (w *traceSource) reportFailedReads(outcome trace.Outcome) {
 	for _, stop := range outcome.Stops {
 		m := stop.Target.Machine
+		reportUnreadRoutes(w.Session, w.Inv, m.Host)
 		facts := w.Examined[m]
 		for _, gap := range slices.Concat(m.Gaps, facts.Record.Failures()) {
 			if !gap.Cause.IsLimit() {
