@@ -96,7 +96,7 @@ func TestUncutListsHaveNoDefaultLimit(t *testing.T) {
 		uncut bool
 		args  string
 		want  int
-	}{{false, `{}`, 50}, {true, `{}`, 2000}, {true, `{"limit":50}`, 50}, {true, `{"offset":1}`, 1999}} {
+	}{{false, `{}`, defaultRows}, {true, `{}`, 2000}, {true, `{"limit":50}`, 50}, {true, `{"offset":1}`, 1999}} {
 		env.Uncut = c.uncut
 		result, err := many.Call(t.Context(), env, []byte(c.args))
 		if err != nil || result.(*GuestList).Returned != c.want {

@@ -211,10 +211,10 @@ func TestConciseAnswersFit(t *testing.T) {
 			}
 		}
 	}
-	env := asktest.Replay(t, Generate(Size{Nodes: 3, Guests: 50, Seed: 7}), fixtures.Options{})
+	env := asktest.Replay(t, Generate(Size{Nodes: 3, Guests: 300, Seed: 7}), fixtures.Options{})
 	whole := answer[*BackupList](t, env, "list_backups", `{"limit":500}`)
 	short := answer[*BackupList](t, env, "list_backups", `{}`)
-	if whole.Truncated || whole.MoreGuests != 0 || len(whole.Guests) != 50 {
+	if whole.Truncated || whole.MoreGuests != 0 || len(whole.Guests) != 300 {
 		t.Errorf("with limit 500: truncated %v, %d guests and %d more, want all", whole.Truncated, len(whole.Guests), whole.MoreGuests)
 	}
 	if !short.Truncated || short.Next == nil || *short.Next != len(short.Items) || short.Total != whole.Total {
@@ -226,7 +226,7 @@ func TestConciseAnswersFit(t *testing.T) {
 			break
 		}
 	}
-	if len(short.Guests)+short.MoreGuests != 50 || len(short.Findings)+short.MoreFindings != len(whole.Findings) {
+	if len(short.Guests)+short.MoreGuests != 300 || len(short.Findings)+short.MoreFindings != len(whole.Findings) {
 		t.Error("what was cut is not counted")
 	}
 }

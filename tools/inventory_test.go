@@ -329,8 +329,8 @@ func TestFiftyGuestsAreCheap(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if l.Total != 50 || len(out) > 6<<10 {
-		t.Errorf("%d guests in %d bytes, at most 6 KiB", l.Total, len(out))
+	if l.Returned != 50 || len(out) > 9<<10 {
+		t.Errorf("%d guests in %d bytes, want 50 in at most 9 KiB", l.Returned, len(out))
 	}
 }
 

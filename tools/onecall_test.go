@@ -2,11 +2,13 @@ package tools
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/profiles"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
@@ -17,13 +19,25 @@ import (
 
 func TestSixtyGuestsNeedNoPaging(t *testing.T) {
 	env := asktest.Replay(t, Generate(Size{Nodes: 2, Guests: 60, Seed: 7}), fixtures.Options{})
-	for _, tool := range []Tool{listGuests, listAddresses, listSnapshots, backupCoverage} {
+	for _, tool := range []Tool{listGuests, listSnapshots, backupCoverage} {
 		if page := pageOf(t, env, tool, `{}`); page.Total == 0 || page.Returned != page.Total {
 			t.Errorf("%s: %+v", tool.Name, page.Page)
 		}
 	}
 	if backups := answer[*BackupList](t, env, "list_backups", `{}`); len(backups.Guests) != 60 {
 		t.Errorf("list_backups has %d guests", len(backups.Guests))
+	}
+}
+
+func TestHundredAddressesNeedNoPaging(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	_, profile := asktest.Behind(t, env)
+	for i := range 100 {
+		address := netip.MustParseAddrPort(fmt.Sprintf("192.168.1.%d:80", 150+i))
+		profile.Devices = append(profile.Devices, profiles.Device{Protocol: profiles.DeviceHTTP, Address: address})
+	}
+	if page := pageOf(t, env, listAddresses, `{}`); page.Returned < 100 || page.Truncated {
+		t.Errorf("got %+v", page.Page)
 	}
 }
 
@@ -37,7 +51,6 @@ func TestSixtyContainersNeedNoPaging(t *testing.T) {
 	if services.Returned < 61 || services.Truncated || len(services.Sites) < 31 || services.MoreSites > 0 {
 		t.Errorf("services: %+v, %d sites and %d more", services.Page, len(services.Sites), services.MoreSites)
 	}
-	t.Logf("containers take %d bytes, services %d", sizeOf(containers), sizeOf(services))
 	if last := pageOf(t, env, listGuestContainers, `{"guest":102,"offset":50}`); last.Returned != 11 || last.Truncated || last.Next != nil {
 		t.Errorf("the last page: %+v", last.Page)
 	}

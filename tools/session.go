@@ -217,6 +217,8 @@ func budget(tool string) int {
 	switch tool {
 	case "list_services": // a guest has several services, and they have sites
 		return 2 * maxList
+	case "get_node_capacity", "find_free_address", "capabilities":
+		return maxConcise / 2
 	case "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation":
 		return maxList
 	}

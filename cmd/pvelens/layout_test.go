@@ -132,7 +132,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply",
-	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logtext normal procfs recent routine servicelist services survey trace",
+	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace",
 	"tools/history": "impact reply sitealert uptime",
 	"tools/notify":  "uptime",
 	"tools/judge":   "tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline",
