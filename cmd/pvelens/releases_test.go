@@ -70,6 +70,8 @@ const (
 	probesRelease release = "7a60788e"
 	// monitorRelease added the running monitor with its service, the outage history and pauses.
 	monitorRelease release = "1f26cc44"
+	// deliveryRelease added what lets an alert be sent despite a broken profile or a full disk.
+	deliveryRelease release = "feea66e7"
 )
 
 // releases returns every release, the oldest first.

@@ -65,6 +65,7 @@ var storedKinds = []storedKind{
 	{"watch list", monitorRelease, []string{storedProbes}, checkStoredWatchlist},
 	{"tunnel", monitorRelease, []string{storedTunnelBaseline}, checkStoredTunnel},
 	{"units", monitorRelease, storedUnits, checkStoredUnits},
+	{"delivery", deliveryRelease, []string{storedNotifyNote, monitorHistory + "/unsaved-alerts"}, checkStoredDelivery},
 }
 
 // TestStoredDataOfReleasesOpensWhole reads the files that each release's own binary wrote.
