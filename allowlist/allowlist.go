@@ -71,9 +71,12 @@ var programs = []program{
 	{
 		name: "docker",
 		options: "--host=unix:///var/run/docker.sock -a --no-trunc --format=FORMAT " +
-			"--timestamps --tail=NUMBER",
-		operands: lines{"ps", "version", "container inspect {container}", "container logs {cid}"},
-		why:      "These verbs send only GET and HEAD requests to the local daemon.",
+			"--timestamps --tail=NUMBER --tail={lines}",
+		operands: lines{
+			"ps", "version", "container inspect {container}", "container inspect {cid}",
+			"container logs {cid}",
+		},
+		why: "These verbs send only GET and HEAD requests to the local daemon.",
 	},
 	{
 		name: "podman", options: "-a --no-trunc --format=FORMAT --timestamps --tail=NUMBER",
@@ -91,7 +94,7 @@ var programs = []program{
 	{
 		name: "journalctl",
 		options: "--no-pager --quiet --output=NAME --output-fields=NAME --reverse --lines=NUMBER " +
-			"--all --since=AGE --since={since} --until={until} " +
+			"--lines={lines} --all --since=AGE --since={since} --until={until} " +
 			"--case-sensitive=true --grep=PATTERN --identifier=NAME --unit=NAME",
 		operands: lines{"", "NAME..."},
 		why:      "These only select and format entries: no --vacuum, --rotate or --cursor-file.",
@@ -167,7 +170,10 @@ var programs = []program{
 		operands: lines{"PATTERN FILE..."},
 		why:      "Prints what matches. No pattern can write or run anything.",
 	},
-	{name: "tail", options: "-v -n=+1 -c=NUMBER", operands: lines{"FILE..."}, why: "Prints files."},
+	{
+		name: "tail", options: "-v -n=+1 -c=NUMBER -c={bytes}", operands: lines{"FILE..."},
+		why: "Prints files.",
+	},
 	{name: "head", options: "-v -c=NUMBER", operands: lines{"FILE..."}, why: "Prints files."},
 	{
 		name: "stat", options: "-c=FORMAT --format=FORMAT --file-system", operands: lines{"PATH..."},
@@ -288,6 +294,11 @@ var slots = []slot{
 		name: "{logs}", shape: logsRoot + `|none`, most: 1,
 		rule: "lib, which needs log access, or none",
 	},
+	{name: "{lines}", shape: `1000?`, most: 1, rule: "100 or 1000"},
+	{
+		name: "{bytes}", shape: `([1-9][0-9]?|1[0-9]{2}|20[0-9])000`, most: 1,
+		rule: "1000..209000, in whole thousands",
+	},
 }
 
 // GuestPath is the entire environment of a command that enters a guest, so that
@@ -344,6 +355,7 @@ var topics = [][]Form{
 	guestUpdateCommands,
 	guestLogCommands,
 	logCommands,
+	vmLogCommands,
 	bundleCommands,
 	dockerHostCommands,
 	backupServerCommands,

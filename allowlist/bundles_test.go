@@ -41,7 +41,7 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 				if program[0] != "df" || !slices.Contains(program, "--local") {
 					t.Errorf("%s measures filesystems with %q", f.ID, program)
 				}
-			case listed.ID == "" || !slices.Equal(program, listed.commands()[1]):
+			case listed.ID == "" || !readsNoMoreThan(program, listed.commands()[1]):
 				t.Errorf("%s: its part differs from %s", f.ID, id)
 			case listed.ReadsLogs() && !f.ReadsLogs():
 				t.Errorf("%s runs %s without log access", f.ID, id)
@@ -59,6 +59,16 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 	if checked == 0 || checked != all {
 		t.Errorf("%d of %d programs that find runs once have a heading", checked, all)
 	}
+}
+
+// readsNoMoreThan reports whether a part is a listed program, possibly for fewer containers or lines.
+func readsNoMoreThan(part, listed argv) bool {
+	if listed[0] == "timeout" { // the bundle has its own
+		listed = listed[2:]
+	}
+	return slices.EqualFunc(part, listed, func(own, other string) bool {
+		return own == other || own == "{cid}" && other == "{container}" || own == "{lines}" && other == "1000"
+	})
 }
 
 // searchesTunnelJournal reports whether the word at end closes a search of cloudflared's messages in a

@@ -1,7 +1,7 @@
 package allowlist
 
-// Unfiltered log text, which can hold secrets. These are the only commands with the output
-// logText, and both the client and the gate refuse them until the owner allows log access.
+// Unfiltered log text, which can hold secrets. Both the client and the gate refuse a command with
+// the output logText until the owner allows log access.
 var logCommands = []Form{
 	{
 		// Without --all, a message above 4 KiB is left out, which bounds the reply.
@@ -44,7 +44,8 @@ var logCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 3,
 		Limit: 25, Cap: 32 * mib, exits: zero,
-		output: logText, variantOf: "host-journal",
+		ReplacedBy: "qemu-journal-tail",
+		output:     logText, variantOf: "host-journal",
 	},
 	{
 		// For a service whose messages are buried under those of others.
@@ -89,7 +90,8 @@ var logCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 3,
 		Limit: 25, Cap: 32 * mib, exits: zero,
-		output: logText, variantOf: "host-journal",
+		ReplacedBy: "qemu-unit-journal-tail",
+		output:     logText, variantOf: "host-journal",
 	},
 	{
 		// Each branch before the last one excludes something. find passes on only regular
@@ -156,7 +158,8 @@ var logCommands = []Form{
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 3,
 		Limit: 25, Cap: 32 * mib, exits: zero, after: noVMAutomount,
-		output: logText, variantOf: "host-log-files",
+		ReplacedBy: "qemu-log-files-tail",
+		output:     logText, variantOf: "host-log-files",
 	},
 	{
 		ID:      "task-log",

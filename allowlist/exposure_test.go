@@ -83,7 +83,8 @@ func outputOfProgram(t *testing.T, f Form) output {
 		if has("--output", is("json")) && has("--output-fields", namesNoMessage) {
 			return journalMetadata
 		}
-		if !has("--grep", func(string) bool { return true }) && !has("--identifier", func(string) bool { return true }) {
+		selects := func(pattern string) bool { return "--grep="+pattern != notAnAgentRequest }
+		if !has("--grep", selects) && !has("--identifier", func(string) bool { return true }) {
 			return logText
 		}
 		return journalMessages

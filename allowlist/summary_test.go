@@ -102,6 +102,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return "the state of the units " + codeList("and", c.operands(ValueArgument)...), "the properties " + fields("--property")
 	case c.has("ps") && c.has("--format"):
 		return "the list of containers", s.templateFields(c.value("--format"))
+	case c.has("logs") && c.has("--tail"):
+		return "the output of the given container", "its last " + c.value("--tail") + " lines, **unfiltered**"
 	case c.has("inspect") && c.has("--format"):
 		return "the runtime's record of each given container", s.templateFields(c.value("--format"))
 	}
@@ -207,6 +209,9 @@ func (s *summariser) templateFields(template string) string {
 	}
 	if regexp.MustCompile(`\.[A-Z]`).MatchString(template) {
 		s.lacks("a field of the template " + template)
+	}
+	if labels == nil {
+		return "the fields " + codeList("and", fields...) + keys
 	}
 	return "the fields " + codeList("and", fields...) + keys + ", and the labels " + codeList("and", labels...)
 }

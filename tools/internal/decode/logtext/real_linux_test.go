@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pvelens/allowlist"
 )
 
 func run(t *testing.T, argv ...string) []byte {
@@ -70,4 +72,19 @@ func TestRealJournalctl(t *testing.T) {
 		"--output-fields=MESSAGE,PRIORITY,_SYSTEMD_UNIT"), readNow)
 	assertStrings(t, "entries", sourcedTexts(l), "app.service: cannot sing", "app.service: say \"é\"\ntwice")
 	assertStrings(t, "gaps", gaps(l), "shortened 1")
+}
+
+func TestRequestsToTheAgentDoNotCrowdOutAJournal(t *testing.T) {
+	dir := t.TempDir()
+	requests := []string{"info: guest-ping called", `info: guest-exec called: "docker ps"`, "info: guest-exec-status called, pid: 7"}
+	var export strings.Builder
+	for i, message := range append([]string{"cannot sing", "info: guest-fsfreeze called"}, slices.Repeat(requests, 100)...) {
+		fmt.Fprintf(&export, "__REALTIME_TIMESTAMP=%d\n__MONOTONIC_TIMESTAMP=%d\n_BOOT_ID=%s\n_SYSTEMD_UNIT=app.service\nMESSAGE=%s\n\n",
+			now.UnixMicro()+int64(i), i+1, containerID[:32], message)
+	}
+	write(t, dir+"/export", export.String())
+	run(t, "/lib/systemd/systemd-journal-remote", "--output", dir+"/test.journal", dir+"/export")
+	words := allowlist.ByID("qemu-journal-tail").Words("100", fmt.Sprint("@", now.Unix()-60), fmt.Sprint("@", now.Unix()+60), "100")
+	out := run(t, append(words[slices.Index(words, "journalctl"):], "--file", dir+"/test.journal")...)
+	assertStrings(t, "entries", sourcedTexts(ParseJournal(out, readNow)), "app.service: cannot sing", "app.service: info: guest-fsfreeze called")
 }
