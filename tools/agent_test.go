@@ -10,9 +10,8 @@ import (
 	"pvelens/tools/judge"
 )
 
-// The same question is answered from memory for a while, and an agent that did
-// not answer in time is left alone, across calls.
-func TestTheAgentIsAskedOnce(t *testing.T) {
+// Each call asks again, since the disk may have been cleaned up in between.
+func TestTheAgentIsAskedOncePerCall(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Heimlabor(), fixtures.Options{})
 	for range 3 {
 		r := answer[*judge.GuestStatus](t, env, "get_guest_status", `{"guest":200}`)
@@ -20,7 +19,7 @@ func TestTheAgentIsAskedOnce(t *testing.T) {
 			t.Fatalf("got %v, %s", r.DiskUsedBytes, r.AgentState)
 		}
 	}
-	if n := forms(t, env)["qemu-filesystems"]; n != 1 {
+	if n := forms(t, env)["qemu-filesystems"]; n != 3 {
 		t.Errorf("the agent was asked %d times", n)
 	}
 }

@@ -35,6 +35,9 @@ func withBundles(sc fixtures.Scenario) fixtures.Scenario {
 var bundleSearches = map[string]string{"qemu-survey": "qemu-survey", "qemu-checkup": "qemu-changed-files", "lxc-logs": "lxc-log-files"}
 
 func (n bundlingNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
+	if c.ID() == "qemu-docker-logs-tail" {
+		return n.containerOutput(c.Values()["vmid"][0], c.Values()["cid"][0]), true
+	}
 	search := bundleSearches[c.ID()]
 	if search == "" {
 		return n.Source.Answer(c)
@@ -65,6 +68,17 @@ func (n bundlingNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 		whole = fixtures.Answer(recording.GuestExec(recording.Answer(whole)))
 	}
 	return whole, true
+}
+
+func (n bundlingNode) containerOutput(vmid, id string) fixtures.Answer {
+	health, _ := n.printed(fixtures.Command("qemu-docker-health", vmid, id))
+	whole, _ := n.printed(fixtures.Command("qemu-docker-logs", vmid, id))
+	whole.Stdout = fmt.Appendf(nil, "\x00qemu-docker-health\n%s\x00ok\n\x00qemu-docker-logs\n%s\x00ok\n", health.Stdout, whole.Stdout)
+	if len(health.Stdout) == 0 {
+		whole.Stdout = []byte("\x00qemu-docker-health\n\x00qemu-docker-logs\n")
+		whole.Stderr = []byte("Error response from daemon: No such container: " + id + "\n")
+	}
+	return fixtures.Answer(recording.GuestExec(recording.Answer(whole)))
 }
 
 // printed returns what a command's program prints in its guest, if it ends there.

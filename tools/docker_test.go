@@ -329,8 +329,8 @@ func TestADockerHostIsDown(t *testing.T) {
 	}
 }
 
-// The agent is left alone while the VM is locked, is not asked the same again at
-// once, and not at all for a while after it did not answer.
+// The agent is left alone while the VM is locked, is not asked again for a later
+// page, and is not sent a command again that may still be running.
 func TestTheAgentIsLeftAlone(t *testing.T) {
 	env := asktest.Replay(t, scenarioNamed("docker-zoo"), fixtures.Options{})
 	ask := func(args string) estate.ContainerPlace {
@@ -345,15 +345,15 @@ func TestTheAgentIsLeftAlone(t *testing.T) {
 	if p := perl(t, env); len(p) > 0 {
 		t.Errorf("asked: %v", p)
 	}
-	for range 3 {
-		if p := ask(`{"guest":"402"}`); p.Status != estate.PlaceOK {
+	for _, offset := range []string{"0", "1", "2"} {
+		if p := ask(`{"guest":"402","offset":` + offset + `}`); p.Status != estate.PlaceOK {
 			t.Errorf("from memory: %+v", p)
 		}
 	}
 	if n := forms(t, env)["qemu-docker-ps"]; n != 1 {
 		t.Errorf("VM 402 was asked %d times", n)
 	}
-	if l := answer[*ContainerList](t, env, "list_guest_containers", `{"guest":"402","detail":"detailed"}`); l.Items[0].RestartPolicy == "" || forms(t, env)["qemu-docker-ps"] != 1 {
+	if l := answer[*ContainerList](t, env, "list_guest_containers", `{"guest":"402","detail":"detailed"}`); l.Items[0].RestartPolicy == "" || forms(t, env)["qemu-docker-ps"] != 2 {
 		t.Errorf("another question: %+v, %v", l.Items[0], forms(t, env))
 	}
 	for range 2 {
@@ -361,8 +361,8 @@ func TestTheAgentIsLeftAlone(t *testing.T) {
 			t.Errorf("no answer in time: %+v", p)
 		}
 	}
-	if n := forms(t, env)["qemu-docker-ps"]; n != 1 {
-		t.Errorf("VM 404 was asked %d times", n-1)
+	if n := forms(t, env)["qemu-docker-ps"]; n != 2 {
+		t.Errorf("VM 404 was asked %d times", n-2)
 	}
 }
 

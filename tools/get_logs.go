@@ -43,13 +43,17 @@ var getLogs = Define("get_logs", "Read the logs of a guest, service or task",
 		}
 		key := logPagesKey{s.Fleet, in.logQuery, strings.Join(s.LogAccess().Only, " ")}
 		pages, found := recentLogPages.get(key)
-		if !found || in.Offset == 0 {
+		isReused := found && in.Offset > 0
+		if !isReused {
 			var err error
 			if pages, err = in.read(s); err != nil {
 				return nil, err
 			}
 		}
 		report := pages.report(s, in)
+		if isReused {
+			report.ReusedAgeS = new(int64(time.Since(pages.readAt) / time.Second))
+		}
 		if report.Next != nil && !s.Env.Uncut {
 			recentLogPages.put(key, pages)
 		} else if in.Offset == 0 {
@@ -66,11 +70,15 @@ func (q logQuery) read(s *ask.Session) (*logPages, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.FollowUp() // to find the subject
 	logs, err := readSubjectLogs(s, string(q.Subject), since, until)
+	if (err != nil || logs.LostContainer) && s.StartOver() {
+		logs, err = readSubjectLogs(s, string(q.Subject), since, until)
+	}
 	if err != nil {
 		return nil, err
 	}
-	pages := &logPages{about: logs.about, since: since, until: cmp.Or(until, s.Judged), answered: logs.Answered}
+	pages := &logPages{about: logs.about, since: since, until: cmp.Or(until, s.Judged), answered: logs.Answered, readAt: time.Now()}
 	log := logs.Log
 	if q.Grep != "" {
 		log = log.Where(logMatcher(string(q.Grep)))

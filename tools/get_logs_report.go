@@ -70,6 +70,7 @@ func (r *LogReport) Tables() []show.Table {
 type logPages struct {
 	about        string
 	since, until time.Time
+	readAt       time.Time
 	answered     bool
 	rows         []LogMessage
 	lines        int

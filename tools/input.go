@@ -31,6 +31,8 @@ type Paged struct {
 
 func (p Paged) rows() int { return p.Limit }
 
+func (p Paged) isLaterPage() bool { return p.Offset > 0 }
+
 func (p *Paged) removeLimit() { p.Limit = math.MaxInt32 / 2 } // leaves room to add an offset
 
 // removeDefaultLimit makes a list return every row unless the caller gave a limit. The

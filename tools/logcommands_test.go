@@ -24,7 +24,7 @@ func simulatingLogs(sc fixtures.Scenario) fixtures.Scenario {
 func floodedJournals() logReplies {
 	flood := journalOf(distinctMessages(5000)...)
 	inVM := fixtures.Answer(recording.GuestExec(recording.Answer(flood)))
-	return logReplies{"host-journal": replyWith(flood), "lxc-journal": replyWith(flood), "qemu-journal": replyWith(inVM)}
+	return logReplies{"host-journal": replyWith(flood), "lxc-journal": replyWith(flood), "qemu-journal-tail": replyWith(inVM)}
 }
 
 // sentForLogs asks for the logs of each kind of machine, service, container and task, and returns

@@ -122,6 +122,9 @@ func Define[In common, Out any, R interface {
 			if scan, ok := any(in).(interface{ mayScanDeep() bool }); ok && scan.mayScanDeep() {
 				s.UseDeepDeadline()
 			}
+			if p, ok := common(in).(interface{ isLaterPage() bool }); ok && p.isLaterPage() {
+				s.FollowUp()
+			}
 			s.Tool, s.Fields = name, only
 			return inTime(overtime.ForProbes(s), func() (show.Tabler, error) {
 				r, err := run(s, in)

@@ -157,7 +157,7 @@ func (s *Session) Observed(p *Place) ([]parse.GuestInterface, error) {
 		if _, reason := AgentAllowed(p.Config); reason != "" {
 			return nil, Errorf(show.Unsupported, "%s", reason)
 		}
-		said, trouble, err := s.askAgent(e, p.VMID, form, p.Node, fmt.Sprint(p.VMID))
+		said, trouble, err := s.askAgent(e, p, form, p.Node, fmt.Sprint(p.VMID))
 		if err != nil {
 			return nil, err
 		}

@@ -3,52 +3,31 @@ package ask
 import (
 	"bytes"
 	"context"
-	"maps"
-	"strings"
-	"sync"
+	"errors"
 	"sync/atomic"
 	"time"
 
+	"pvelens/allowlist"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/reply"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
-// How long an agent's answer is used again in this process, that of a container
-// runtime for less; and how long an agent is left alone after one that did not
-// come in time, when the program may still run.
+// An agent's socket takes one client at a time, but most requests hold it for milliseconds of the
+// second or two that they take. A log can hold it for a second, and qm waits only three for a ping.
 const (
-	agentMemory   = time.Minute
-	runtimeMemory = 10 * time.Second
-	agentBackoff  = 5 * time.Minute
+	mostAgentRequests = 4
+	mostAgentLogReads = 3
 )
 
-// An agent that has answered its previous question is left alone only for firstBackoff, since its VM may
-// be rebooting. It is not blamed for a question that its caller gave up within agentPatience.
-const (
-	firstBackoff  = 20 * time.Second
-	agentPatience = 10 * time.Second
-)
-
-// An agent is what this process knows of a VM's agent. Its socket takes one client at
-// a time, but a question holds it for milliseconds of the second or two that Proxmox's
-// programs take, and they wait for it. So two may be on their way.
+// An agent is what this process knows of a VM's agent.
 type agent struct {
 	turns         chan struct{}
-	silent        atomic.Int64 // Unix seconds until which it is left alone
-	noProcessList atomic.Bool  // the VM lacks GNU grep or /proc
-	responded     atomic.Bool  // it has answered a request
-	answeredLast  atomic.Bool  // and none has timed out since
-	mu            sync.Mutex
-	heard         map[string]agentAnswer // by question
-}
-
-// An agentAnswer is what a VM's agent said to one question.
-type agentAnswer struct {
-	// A session that wants fresh answers uses it only until freshUntil.
-	until, freshUntil time.Time
-	out               Output
-	trouble           parse.Trouble
+	noProcessList atomic.Bool // the VM lacks GNU grep or /proc
+	responded     atomic.Bool // it has answered a request
+	logTurns      chan struct{}
+	backoff       agentBackoff
 }
 
 func (e *Entry) agent(vmid int) *agent {
@@ -59,90 +38,97 @@ func (e *Entry) agent(vmid int) *agent {
 		if e.agents == nil {
 			e.agents = map[int]*agent{}
 		}
-		a = &agent{turns: make(chan struct{}, 2), heard: map[string]agentAnswer{}}
+		a = &agent{turns: make(chan struct{}, mostAgentRequests), logTurns: make(chan struct{}, mostAgentLogReads)}
 		e.agents[vmid] = a
 	}
 	return a
 }
 
-// askAgent puts a question to the agent of a VM that may be asked, and says what
-// trouble the agent had. What it said lately is answered from memory.
-func (s *Session) askAgent(e *Entry, vmid int, form string, values ...string) (Output, parse.Trouble, error) {
-	a, question := e.agent(vmid), form+" "+strings.Join(values, " ")
-	select {
-	case a.turns <- struct{}{}:
-		defer func() { <-a.turns }()
-	case <-s.Ctx.Done():
-		return Output{}, parse.OtherTrouble, context.Cause(s.Ctx)
+// askAgent sends a command to the agent of a VM that may be asked, and says what trouble it had.
+func (s *Session) askAgent(e *Entry, p *Place, id string, values ...string) (Output, parse.Trouble, error) {
+	q, form := questionOf(e, id, values), allowlist.ByID(id)
+	out, err := s.reuseOrSend(q, form, func() (Output, error) {
+		if err := s.confirmRuntime(e, p, form); err != nil {
+			return Output{}, err
+		}
+		return s.sendToAgent(e, p, form, values)
+	})
+	s.gradeOutput(q, out, err)
+	return out, troubleOfReply(out, err), err
+}
+
+func troubleOfReply(out Output, err error) parse.Trouble {
+	switch {
+	case err == nil:
+		return parse.GuestAgentError(out.Exit, out.Stderr)
+	case AsError(err).Code == show.Timeout:
+		return parse.AgentTimedOut
 	}
-	if h, known := a.answer(question); known && (!s.root().WantsFresh || time.Now().Before(h.freshUntil)) {
-		s.gradeOutput(questionOf(e, form, values), h.out, nil)
-		return h.out, h.trouble, nil
+	return parse.OtherTrouble
+}
+
+func (s *Session) sendToAgent(e *Entry, p *Place, form allowlist.Form, values []string) (Output, error) {
+	a := e.agent(p.VMID)
+	queues := []chan struct{}{a.turns}
+	if form.ReadsLogs() {
+		queues = []chan struct{}{a.logTurns, a.turns}
 	}
-	if wait := time.Until(time.Unix(a.silent.Load(), 0)); wait > 0 {
-		err := Errorf(show.Timeout, "the guest agent of VM %d timed out; pvelens waits up to %s before contacting it again", vmid, plainSeconds(agentBackoff)).
+	for _, queue := range queues {
+		select {
+		case queue <- struct{}{}:
+			defer func() { <-queue }()
+		case <-s.Ctx.Done():
+			return Output{}, context.Cause(s.Ctx)
+		}
+	}
+	if wait := a.backoff.remaining(); wait > 0 {
+		err := Errorf(show.Timeout, "the guest agent of VM %d timed out; pvelens waits up to %s before contacting it again", p.VMID, plainSeconds(longBackoff)).
 			WithHint("try again in %d s", int(wait/time.Second)+1)
 		err.Node = e.Name()
-		s.gradeOutput(questionOf(e, form, values), Output{}, err)
-		return Output{}, parse.AgentTimedOut, err
+		return Output{}, err
 	}
+	isBooting := p.UptimeS != nil && *p.UptimeS < StartsWithin
+	request := agentRequest{command: commandKey(form.ID, values), call: s.callNumber(), isImpatient: s.root().WantsFresh || isBooting}
+	if failure, found := a.backoff.recentFailure(request); found {
+		if failure.call != request.call {
+			s.noteAge(failure.at)
+		}
+		failure.out.Form = form
+		return failure.out, nil
+	}
+
 	sentAt := time.Now()
-	out, err := s.Exec(s.Ctx, e, form, values...)
-	trouble := parse.OtherTrouble
-	if err == nil {
-		trouble = parse.GuestAgentError(out.Exit, out.Stderr)
-	} else if AsError(err).Code == show.Timeout {
-		trouble = parse.AgentTimedOut
+	out, err := s.sendCommand(s.Ctx, e, form, values)
+	hasWorked := a.responded.Load() || s.agentSeenBefore(p)
+	isSilent := troubleOfReply(out, err) == parse.AgentSilent
+	// An agent that is busy with another client misses a ping, just as a dead one does.
+	if isSilent && hasWorked && !isBooting && !a.backoff.wasSilent() || err == nil && reply.IsInterrupted(out.Stderr) {
+		out, err = s.sendCommand(s.Ctx, e, form, values)
 	}
-	if trouble == parse.AgentTimedOut {
-		a.noteTimeout(s.Ctx.Err() != nil && time.Since(sentAt) < agentPatience)
-	}
-	if err != nil {
-		return out, trouble, err
-	}
-	if trouble == parse.NoTrouble {
+
+	switch trouble := troubleOfReply(out, err); {
+	case err == nil && (isStillRunning(out) || reply.IsUndelivered(out.Stderr)):
 		a.responded.Store(true)
-		a.answeredLast.Store(true)
+		a.backoff.noteSlowCommand(request, out)
+	case trouble == parse.NoTrouble:
+		a.responded.Store(true)
+		a.backoff.noteAnswer(request)
+	case trouble == parse.AgentSilent:
+		a.backoff.noteSilence(request, out, hasWorked)
+	case trouble == parse.AgentTimedOut && (s.Ctx.Err() == nil || time.Since(sentAt) >= agentPatience):
+		a.backoff.noteTimeout()
 	}
-	if out.Form.ReadsLogs() || form == vmTunnelCommand { // large or not yet redacted, and stale at once
-		return out, trouble, nil
-	}
-	memory := agentMemory
-	switch {
-	case form == "qemu-services", form == "qemu-sockets", form == overviewCommand:
-		memory = 0 // what ran a moment ago may be stopped now, and would be started
-	case isUnfinishedSearch(out):
-		memory = agentBackoff // it may still run, so it is not started again
-	case strings.Contains(form, "docker") || strings.Contains(form, "podman"), strings.Contains(form, "proxy"), form == checkupCommand,
-		form == surveyCommand && bytes.Contains(out.Stdout, []byte(dockerListCommand)):
-		memory = runtimeMemory
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.heard[question] = agentAnswer{time.Now().Add(memory), time.Now().Add(show.Either(memory == agentMemory, 0, memory)), out, trouble}
-	return out, trouble, nil
+	return out, err
 }
 
-// answer is what the agent said lately; what is old is forgotten.
-func (a *agent) answer(question string) (h agentAnswer, known bool) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	maps.DeleteFunc(a.heard, func(_ string, h agentAnswer) bool { return !time.Now().Before(h.until) })
-	h, known = a.heard[question]
-	return h, known
-}
-
-func (a *agent) noteTimeout(wasCutShort bool) {
-	switch {
-	case wasCutShort && a.answeredLast.Load():
-	case a.answeredLast.Swap(false):
-		a.silent.Store(time.Now().Add(firstBackoff).Unix())
-	case time.Now().Unix() >= a.silent.Load(): // two questions that time out together count once
-		a.leaveAlone()
+// isStillRunning reports whether qm stopped waiting for a program that the agent had started.
+func isStillRunning(out Output) bool {
+	if out.Exit != 0 || bytes.Contains(out.Stdout, []byte(`"out-data"`)) { // which may be long
+		return false
 	}
+	_, err := parse.QemuGuestExec(out.Stdout)
+	return errors.Is(err, parse.ErrGuestExecTimeout)
 }
-
-func (a *agent) leaveAlone() { a.silent.Store(time.Now().Add(agentBackoff).Unix()) }
 
 func plainSeconds(d time.Duration) string { return show.Seconds(show.Ptr(int64(d.Seconds()))) }
 

@@ -62,9 +62,18 @@ func (s *Session) takePart(e *Entry, command string, values []string) (Output, b
 	return out, ok
 }
 
+// dockerUnitSeen records that a bundle could tell from systemd that Docker is active in a VM.
+type dockerUnitSeen struct {
+	e    *Entry
+	vmid string
+}
+
 // keepSurveyParts drops a list of containers that lacks a running one, which has started since.
 func (s *Session) keepSurveyParts(p *DockerPlace, parts []part, running []string) {
 	for _, part := range parts {
+		if part.command == dockerListCommand {
+			s.root().bundled.Store(dockerUnitSeen{p.Entry, p.Vmid()}, true)
+		}
 		if part.succeeded && (part.command != dockerListCommand || listsAll(part.stdout, running)) {
 			s.keepPart(p.Entry, part.command, []string{p.Vmid()}, transport.Result{Stdout: part.stdout})
 		}
@@ -101,6 +110,14 @@ type checkupWanted struct {
 func (s *Session) ExpectCheckup(p *Place) {
 	if e, err := p.In.At(p.Node); err == nil && s.Via == nil {
 		s.root().bundled.Store(checkupWanted{e, strconv.Itoa(p.VMID)}, true)
+	}
+}
+
+// ReadCheckup is [Session.ExpectCheckup] for a VM that has been searched, and reads at once.
+func (s *Session) ReadCheckup(p *Place) {
+	if e, err := p.In.At(p.Node); err == nil {
+		s.ExpectCheckup(p)
+		s.awaitCheckup(placeAt(e, p), changedFilesCommand)
 	}
 }
 

@@ -56,6 +56,18 @@ func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
 	return out
 }
 
+// ListContainers returns a guest's containers without their details. It reports no failure, and shares
+// its commands with [Session.AskDocker].
+func (s *Session) ListContainers(guest *Place) []estate.RuntimeAnswer {
+	p := NewDockerPlace(guest)
+	p.Brief = true
+	places := append([]*DockerPlace{p}, s.askPlace(p)...)
+	for _, p := range places {
+		p.Containers = estate.ContainersOf(p.Place, p.listed, nil)
+	}
+	return Answers(places)
+}
+
 // Answers are what the runtimes of places said.
 func Answers(places []*DockerPlace) []estate.RuntimeAnswer {
 	return show.Each(places, func(p *DockerPlace) estate.RuntimeAnswer { return p.RuntimeAnswer })

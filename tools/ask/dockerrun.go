@@ -1,7 +1,7 @@
 package ask
 
 import (
-	"errors"
+	"slices"
 	"strings"
 
 	"pvelens/tools/estate"
@@ -69,7 +69,10 @@ func (s *Session) runInVM(p *DockerPlace, form string, values []string) (Output,
 }
 
 func (s *Session) unwrapAgentReply(p *DockerPlace, form string, values []string) (Output, error) {
-	out, trouble, err := s.askAgent(p.Entry, p.Guest.VMID, form, values...)
+	out, trouble, err := s.askAgent(p.Entry, p.Guest, form, values...)
+	if err == nil {
+		err = slowCommandError(out)
+	}
 	if err != nil {
 		return Output{}, err
 	}
@@ -80,27 +83,38 @@ func (s *Session) unwrapAgentReply(p *DockerPlace, form string, values []string)
 		return Output{}, agentTrouble(trouble, out)
 	}
 	got, err := parse.QemuGuestExec(out.Stdout)
-	switch {
-	case err != nil && isUnfinishedSearch(out):
-		return Output{}, Errorf(show.Timeout, "a search of its journal timed out after 10 s").
-			WithHint("if the journal is large, limit it with SystemMaxUse= in the VM's journald.conf")
-	case errors.Is(err, parse.ErrGuestExecTimeout):
-		p.Entry.agent(p.Guest.VMID).leaveAlone()
-		return Output{}, agentTrouble(parse.AgentTimedOut, out)
-	case err != nil:
+	if err != nil {
 		return Output{}, Unread(form, err)
 	}
 	return Output{Result: transport.Result{Exit: got.Exit, Stdout: got.Stdout, Stderr: got.Stderr}, Form: out.Form}, nil
 }
 
+// errReplyTooLarge has the code after which callers try a command that prints less.
+var errReplyTooLarge = verdict{status: estate.PlaceUnknown, code: show.Internal, text: "the output was more than the guest agent could deliver in time"}
+
+// slowCommandError returns the error of a command that took too long although the agent works, or nil.
+func slowCommandError(out Output) error {
+	switch {
+	case reply.IsUndelivered(out.Stderr):
+		return errReplyTooLarge
+	case !isStillRunning(out):
+		return nil
+	case slices.Contains(out.Form.Argv, "journalctl"):
+		return Errorf(show.Timeout, "a search of its journal timed out after 10 s").
+			WithHint("if the journal is large, limit it with SystemMaxUse= in the VM's journald.conf")
+	}
+	return Errorf(show.Timeout, "%s timed out after 10 s in the guest", out.Form.ID).
+		WithHint("it may still be running, so pvelens waits %s before starting it again, or %s if it keeps timing out",
+			plainSeconds(shortBackoff), plainSeconds(longBackoff))
+}
+
 // agentVerdicts are those on a VM whose agent gave no answer.
 var agentVerdicts = map[parse.Trouble]verdict{
-	parse.AgentTimedOut: {estate.PlaceTimeout, show.Timeout,
-		"the command timed out after 10 s in the guest; pvelens waits " + plainSeconds(agentBackoff) + " before contacting its agent again", ""},
-	parse.AgentSilent:  {estate.PlaceAgentOff, show.Unsupported, agentMessages[parse.AgentSilent], ""},
-	parse.AgentOff:     {estate.PlaceAgentOff, show.Unsupported, agentMessages[parse.AgentOff], ""},
-	parse.GuestStopped: {estate.PlaceGuestStopped, show.NotFound, agentMessages[parse.GuestStopped], ""},
-	parse.GuestMissing: {estate.PlaceUnknown, show.NotFound, agentMessages[parse.GuestMissing], ""},
+	parse.AgentTimedOut: {estate.PlaceTimeout, show.Timeout, agentMessages[parse.AgentTimedOut], ""},
+	parse.AgentSilent:   {estate.PlaceAgentOff, show.Unsupported, agentMessages[parse.AgentSilent], ""},
+	parse.AgentOff:      {estate.PlaceAgentOff, show.Unsupported, agentMessages[parse.AgentOff], ""},
+	parse.GuestStopped:  {estate.PlaceGuestStopped, show.NotFound, agentMessages[parse.GuestStopped], ""},
+	parse.GuestMissing:  {estate.PlaceUnknown, show.NotFound, agentMessages[parse.GuestMissing], ""},
 	parse.AgentBlocked: {estate.PlaceUnknown, show.Unsupported, "guest-exec is disabled in the guest agent",
 		"enable guest-exec in the guest's qemu-ga configuration, or add the VM to docker_hosts"},
 	parse.AgentUnsupported: {estate.PlaceUnknown, show.Unsupported, "the guest agent does not support guest-exec", ""},

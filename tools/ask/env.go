@@ -94,8 +94,9 @@ type Entry struct {
 	sudoAll atomic.Bool                   // files of www-data need sudo there too
 	Host    atomic.Pointer[transport.Host]
 
-	mu     sync.Mutex
-	agents map[int]*agent // by VMID
+	mu      sync.Mutex
+	agents  map[int]*agent // by VMID
+	replies map[question]*sharedReply
 }
 
 // A place is where an entry is reached: behind two jump hosts one address is two

@@ -85,7 +85,7 @@ func (s *Session) agentFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems,
 			return &filesystems, nil
 		}
 	}
-	out, trouble, err := s.askAgent(e, p.VMID, command, p.Node, fmt.Sprint(p.VMID))
+	out, trouble, err := s.askAgent(e, p, command, p.Node, fmt.Sprint(p.VMID))
 	switch {
 	case err != nil:
 		return nil, agentFailure{err, trouble}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -64,16 +63,6 @@ func (s *Session) VMKernelLog(e *Entry, p *Place) (parse.Journal, error) {
 		return parse.Journal{}, NotInspectable(p.Subject(), "it has no searchable systemd journal")
 	}
 	return parseJournalctl(out, parse.JournalEvents)
-}
-
-// isUnfinishedSearch reports whether a VM's agent replied that journalctl was still running. That
-// happens with a large journal, and is no reason to stop using the agent.
-func isUnfinishedSearch(out Output) bool {
-	if !slices.Contains(out.Form.Argv, "journalctl") {
-		return false
-	}
-	_, err := parse.QemuGuestExec(out.Stdout)
-	return errors.Is(err, parse.ErrGuestExecTimeout)
 }
 
 // parseJournalctl accepts only complete output. journalctl exits 1 both on an error and if

@@ -3,7 +3,6 @@ package ask
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"regexp"
 	"strings"
 
@@ -36,6 +35,10 @@ type LogReply struct {
 	Cut bool
 	// Failure is set if the command failed after it had printed something.
 	Failure error
+	// Limit is the most lines, or bytes of each file, that were asked for. It is 0 for the command's usual limit.
+	Limit int
+	// Health is the output of [DockerHealth] for the container, if that came with its log.
+	Health []byte
 }
 
 // Errors of [Session.ReadLog] that describe the machine rather than a fault.
@@ -62,16 +65,18 @@ func (s *Session) ReadLog(e *Entry, guest *Place, command LogCommand, values ...
 		return LogReply{}, err
 	}
 	id := show.If(command != TaskLog && command != BackupServerTaskLog, place.Place.Type+"-") + string(command)
-	out, err := Once(s, question{e: e, form: "log " + id, values: strings.Join(values, " ")}, func() (Output, error) {
+	read, err := Once(s, question{e: e, form: "log " + id, values: strings.Join(values, " ")}, func() (logOutput, error) {
 		if out, isPart := s.takePart(e, id, values); isPart {
-			return out, nil
+			return logOutput{Output: out}, nil
 		}
 		if place.Place.Type == "qemu" {
-			return s.readLogInVM(place, id, values)
+			return s.readVMLog(place, command, id, values)
 		}
-		return s.Exec(s.Ctx, e, id, values...)
+		out, err := s.Exec(s.Ctx, e, id, values...)
+		return logOutput{Output: out}, err
 	})
-	reply := LogReply{Stdout: out.Stdout, Stderr: out.Stderr, Cut: out.Truncated}
+	out := read.Output
+	reply := LogReply{Stdout: out.Stdout, Stderr: out.Stderr, Cut: out.Truncated, Limit: read.limit, Health: read.health}
 	switch {
 	case err != nil && AsError(err).Code == show.Timeout && len(out.Stdout) > 0:
 		reply.Cut = true
@@ -121,30 +126,6 @@ func (s *Session) LogRuntimes(e *Entry, guest *Place) (parse.Runtimes, error) {
 		err = s.agentLimit(e, guest, err)
 	}
 	return runtimes, err
-}
-
-// readLogInVM is runInVM for output that is of use even if it is cut.
-func (s *Session) readLogInVM(p *DockerPlace, id string, values []string) (Output, error) {
-	out, trouble, err := s.askAgent(p.Entry, p.Guest.VMID, id, values...)
-	inner := Output{Form: out.Form, Root: true}
-	switch {
-	case err != nil:
-		return inner, err
-	case out.Truncated:
-	case trouble == parse.NoProgram:
-		return inner, NotInspectable(p.Guest.Subject(), unsupportedOS)
-	case trouble != parse.NoTrouble:
-		return inner, s.agentLimit(p.Entry, p.Guest, agentTrouble(trouble, out))
-	}
-	inner.Result, err = unwrapLogReply(out.Stdout)
-	switch {
-	case errors.Is(err, parse.ErrGuestExecTimeout):
-		p.Entry.agent(p.Guest.VMID).leaveAlone()
-		return inner, agentTrouble(parse.AgentTimedOut, out)
-	case err == nil && (inner.Exit == 124 || inner.Exit == 143): // timeout of GNU and of BusyBox
-		return inner, Errorf(show.Timeout, "%s exceeded its time limit in the guest", id)
-	}
-	return inner, err
 }
 
 var (

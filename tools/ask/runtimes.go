@@ -94,7 +94,7 @@ func (s *Session) mounted(ctx context.Context, e *Entry, c allowlist.Command, lo
 func (s *Session) Runtimes(p *DockerPlace) (parse.Runtimes, error) {
 	if p.Place.Type != "lxc" {
 		return Once(s, question{e: p.Entry, form: "services", values: p.Vmid()}, func() (parse.Runtimes, error) {
-			if p.Place.Type == "qemu" && s.Whole {
+			if p.Place.Type == "qemu" {
 				return s.runtimesFromOverview(p)
 			}
 			return s.look(p)

@@ -23,7 +23,7 @@ import (
 // A Session is one tool call. It is the only path to a node: every command goes
 // through allowlist.Check here, and every answer's problems are kept here.
 type Session struct {
-	// WantsFresh keeps the call from using what a guest agent told an earlier one up to a minute ago.
+	// WantsFresh is set for the monitor, which takes from other calls only what is seconds old.
 	WantsFresh bool
 
 	*Fleet
@@ -55,6 +55,7 @@ type Session struct {
 	ahead     sync.Map // what was asked before it was needed, see Ahead
 	sent      sync.Map // how much each entry has sent, see held
 	bundled   sync.Map // replies that a bundle has brought, see keepPart
+	reuse     reuseState
 	narration atomic.Pointer[narration]
 	traced    bool       // see TraceReads
 	grades    sync.Map   // the reply.Grade of each question
@@ -97,6 +98,7 @@ func (s *Session) Finish(a *show.Answer) {
 	a.Source, a.Fields = s.Source, s.Fields
 	a.Problems = mergeLimits(append(a.Problems, s.Problems...))
 	a.Complete = s.IsComplete()
+	a.ReusedAgeS = cmp.Or(a.ReusedAgeS, s.reusedAge())
 	if s.Detailed {
 		a.Sources = append(a.Sources, s.sources...)
 	}
@@ -132,8 +134,13 @@ func (s *Session) Exec(ctx context.Context, e *Entry, id string, values ...strin
 }
 
 func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string) (Output, error) {
+	form := allowlist.ByID(id)
+	return s.reuseOrSend(questionOf(e, id, values), form, func() (Output, error) { return s.sendCommand(ctx, e, form, values) })
+}
+
+func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form, values []string) (Output, error) {
 	ctx = s.asked(ctx, e)
-	c, err := allowlist.Check(e.Role, allowlist.ByID(id).Words(values...)...)
+	c, err := allowlist.Check(e.Role, form.Words(values...)...)
 	if err != nil {
 		if r := (*allowlist.Refusal)(nil); errors.As(err, &r) {
 			if host, herr := s.HostOf(ctx, e); herr == nil {
@@ -161,7 +168,7 @@ func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string
 	send := func() (transport.Result, error) {
 		result, err := s.Pool.Run(ctx, host, c)
 		result.Stdout = reducedOutput(c, result.Stdout)
-		if s.Via != nil && id == surveyCommand {
+		if s.Via != nil && form.ID == surveyCommand {
 			result.Stdout = withoutParts(result.Stdout)
 		}
 		return result, err

@@ -10,8 +10,6 @@ import (
 	"pvelens/tools/show"
 )
 
-const vmTunnelCommand = "qemu-cloudflared-state"
-
 // Tunnels searches a guest, or with a nil p a Docker host, for cloudflared, and for its files below the roots
 // of some of the machine's own processes. withLogs applies as far as logs may and can be read. Each call
 // reads again.

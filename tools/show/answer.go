@@ -79,6 +79,7 @@ type Source struct {
 type Answer struct {
 	Profile      string    `json:"profile"`
 	CollectedAt  string    `json:"collected_at"`
+	ReusedAgeS   *int64    `json:"reused_age_s,omitempty"` // of the oldest data from an earlier call
 	JudgedAt     string    `json:"judged_at,omitempty"`
 	Source       string    `json:"source,omitempty"`
 	Complete     bool      `json:"complete"`

@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/model/services"
@@ -18,11 +20,12 @@ import (
 
 // A container is one of Docker or Podman. Its name and log driver are "" until they are known.
 type container struct {
-	id, name string
-	runtime  services.Kind
-	driver   string
-	checked  bool // it has a health check
-	failing  bool
+	id, name     string
+	runtime      services.Kind
+	driver       string
+	checked      bool // it has a health check
+	failing      bool
+	passesChecks bool
 }
 
 func (c container) isDocker() bool { return c.runtime == services.Docker }
@@ -42,7 +45,8 @@ func knownContainer(s services.Service) (container, bool) {
 	}
 	return container{
 		id: s.Container.ID, name: s.Name, runtime: s.Kind, checked: s.Container.Checked() || s.Container.Health != "",
-		failing: s.State == services.Failed || s.State == services.Restarting || s.Container.Health == "unhealthy",
+		failing:      s.State == services.Failed || s.State == services.Restarting || s.Container.Health == "unhealthy",
+		passesChecks: s.Container.Health == parse.HealthHealthy && estate.ValueOr(s.Container.FailingChecks, 0) == 0,
 	}, true
 }
 
@@ -54,6 +58,7 @@ func (r *reader) containersOf(list []services.Service) (found []container) {
 		}
 		err := ask.NotInspectable(r.Machine.Subject, "its runtime does not list it; it may have been removed, or the runtime stopped")
 		r.gaps = append(r.gaps, Gap{What: containerLog, Container: s.Name, Err: err})
+		r.lostContainer = true
 	}
 	return found
 }
@@ -95,24 +100,29 @@ func (r *reader) readHealth(containers []container) {
 		command := show.Either(runtime == services.Docker, ask.DockerHealth, ask.PodmanHealth)
 		for batch := range slices.Chunk(ofRuntime, mostPerCommand) {
 			if r.commandsLeft() <= 0 {
+				r.mu.Lock()
+				defer r.mu.Unlock()
 				r.gaps = append(r.gaps, Gap{What: "some health checks", Err: r.overBudget()})
 				return
 			}
 			ids := show.Each(batch, func(c container) string { return c.id })
 			if reply, ok := r.run(Gap{What: "the health checks"}, command, ids...); ok {
-				r.keep("health "+ids[0], logtext.ParseHealth(reply.Stdout, r.describe(reply, 0)), false)
-				r.learnContainers(reply.Stdout)
+				r.keepHealth(ids[0], reply)
 			}
 		}
 	}
 }
 
-func (r *reader) learnContainers(out []byte) {
-	for line := range bytes.Lines(out) {
+func (r *reader) keepHealth(firstID string, reply ask.LogReply) {
+	r.keep("health "+firstID, logtext.ParseHealth(reply.Stdout, r.describe(reply, 0)), false)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for line := range bytes.Lines(reply.Stdout) {
 		var described struct{ ID, Name, Driver string }
 		if json.Unmarshal(line, &described) == nil { // ParseHealth counts the other lines
 			name := show.Clean(strings.TrimPrefix(described.Name, "/"))
 			r.containers[described.ID] = container{name: name, driver: described.Driver}
+			r.lostContainer = r.lostContainer || r.containerName(described.ID) != name
 		}
 	}
 }
@@ -126,6 +136,15 @@ func (r *reader) containerName(id string) string {
 	return container{id: id, name: r.containers[id].name}.label()
 }
 
+// sawAllFiles reports whether the files hold every JSON log that was written in the last week. One
+// such log proves that Docker keeps them where they were searched for.
+func (r *reader) sawAllFiles() bool {
+	files := r.logs[filesKey]
+	isJSONLog := func(s logtext.Source) bool { return s.ID != "" }
+	isCut := func(g logtext.Gap) bool { return g.Kind == logtext.OutputCut || g.Kind == logtext.NotReceived }
+	return slices.ContainsFunc(files.Sources(), isJSONLog) && !slices.ContainsFunc(files.Gaps, isCut)
+}
+
 // unreadOf returns the containers whose logs are in neither the files nor the journal.
 func (r *reader) unreadOf(containers []container) (unread []container) {
 	files, journal := r.logs[filesKey], r.logs[journalKey].Sources()
@@ -135,9 +154,7 @@ func (r *reader) unreadOf(containers []container) (unread []container) {
 			inFiles[s.ID] = true
 		}
 	}
-	isCut := func(g logtext.Gap) bool { return g.Kind == logtext.OutputCut || g.Kind == logtext.NotReceived }
-	// One JSON log proves that Docker keeps them where they were searched for.
-	sawAllFiles := len(inFiles) > 0 && !slices.ContainsFunc(files.Gaps, isCut)
+	sawAllFiles := r.sawAllFiles()
 	for _, c := range containers {
 		c.name, c.driver = cmp.Or(c.name, r.containers[c.id].name), r.containers[c.id].driver
 		inJournal := slices.ContainsFunc(journal, func(s logtext.Source) bool { return s.Kind == logtext.Container && s.Name == c.name })
@@ -165,11 +182,15 @@ func (r *reader) readContainers(containers []container) {
 		r.gaps = append(r.gaps, Gap{What: containerLog, Container: c.label(), Err: r.overBudget()})
 	}
 	r.asked = append(r.asked, show.Each(containers[:affordable], func(c container) string { return c.id })...)
+	described := maps.Clone(r.containers)
 	ask.Parallel(containers[:affordable], func(_ int, c container) {
 		command := show.Either(c.isDocker(), ask.DockerLog, ask.PodmanLog)
 		if reply, ok := r.run(Gap{What: containerLog, Container: c.label()}, command, c.id); ok {
 			log := logtext.ParseContainer(reply.Stdout, reply.Stderr, c.id, c.label(), r.describe(reply, containerLines))
 			r.keep("container "+c.id, log, true)
+			if _, isKnown := described[c.id]; !isKnown && reply.Health != nil {
+				r.keepHealth(c.id, ask.LogReply{Stdout: reply.Health})
+			}
 		}
 	})
 }

@@ -57,6 +57,9 @@ func (r *reader) readBuriedUnits(programs []services.Service) {
 	journal := r.logs[journalKey]
 	isShort := func(g logtext.Gap) bool { return g.Kind == logtext.LimitReached && g.Before.After(r.Since) }
 	if !slices.ContainsFunc(journal.Gaps, isShort) {
+		programs = show.Only(programs, isGuestAgent)
+	}
+	if len(programs) == 0 {
 		return
 	}
 	reread := 0
@@ -72,6 +75,9 @@ func (r *reader) readBuriedUnits(programs []services.Service) {
 	}
 	r.logs[journalKey] = journal
 }
+
+// isGuestAgent reports whether the journal of a whole VM leaves out most of a service's messages.
+func isGuestAgent(s services.Service) bool { return slices.Contains(s.Programs, "qemu-ga") }
 
 // isSelectable reports whether the allowlist admits the name of a unit.
 func isSelectable(unit string) bool {

@@ -28,14 +28,20 @@ func KnownErrors(s *ask.Session, e *ask.Entry, guest *ask.Place, since, until ti
 	if !r.answered || len(r.gaps) > 0 || isCutAfter(log, since) {
 		return nil, false
 	}
-	phrases := allowlist.LogPhrases()
 	for _, entry := range log.Entries(logtext.Filter{Since: since, Until: until}) {
-		matches := func(p *regexp.Regexp) bool { return p.MatchString(entry.Text.String()) }
-		if row := slices.IndexFunc(phrasePatterns(), matches); row >= 0 {
-			found = append(found, parse.LoggedError{Source: cmp.Or(entry.Source.Unit, entry.Source.Name), Time: entry.Time.Unix(), Class: phrases[row].Class})
+		if class, known := classOf(entry); known {
+			found = append(found, parse.LoggedError{Source: cmp.Or(entry.Source.Unit, entry.Source.Name), Time: entry.Time.Unix(), Class: class})
 		}
 	}
 	return found, true
+}
+
+func classOf(entry logtext.Entry) (class allowlist.LogError, known bool) {
+	row := slices.IndexFunc(phrasePatterns(), func(p *regexp.Regexp) bool { return p.MatchString(entry.Text.String()) })
+	if row < 0 {
+		return class, false
+	}
+	return allowlist.LogPhrases()[row].Class, true
 }
 
 // isCutAfter reports whether a limit may have kept messages after a time from being read.

@@ -51,6 +51,8 @@ type Request struct {
 	Mentioning *regexp.Regexp
 	// Entry, if set, is asked instead of the machine's own.
 	Entry *ask.Entry
+	// PreviewSuffices is set if nothing fails, so that a VM's logs may be from before the probes.
+	PreviewSuffices bool
 }
 
 // A Result is what was read.
@@ -63,6 +65,8 @@ type Result struct {
 	Gaps []Gap
 	// Answered is set if any log command succeeded.
 	Answered bool
+	// LostContainer is set if a container that was asked for no longer exists under its name.
+	LostContainer bool
 	// Memory is nil if none is kept.
 	Memory *logtext.Memory
 }
@@ -153,7 +157,8 @@ type reader struct {
 	// containers are those that the runtime has described, by ID.
 	containers map[string]container
 	// asked are the IDs of the containers whose logs were requested from the runtime.
-	asked []string
+	asked         []string
+	lostContainer bool
 }
 
 func (r *reader) connect() (err error) {
@@ -178,6 +183,8 @@ func (r *reader) connect() (err error) {
 // commandsLeft is the number of commands that may still be sent.
 func (r *reader) commandsLeft() int {
 	const hostCommands = 40
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	return show.Either(r.Machine.Guest != nil, guestCommands, hostCommands) - r.sent
 }
 
@@ -190,6 +197,7 @@ func (r *reader) run(gap Gap, command ask.LogCommand, values ...string) (reply a
 	r.answered = r.answered || err == nil
 	if gap.Err = show.Either(err != nil, err, reply.Failure); gap.Err != nil {
 		r.gaps = append(r.gaps, gap)
+		r.lostContainer = r.lostContainer || gap.Container != "" && ask.AsError(gap.Err).Code == show.NotFound
 	}
 	return reply, err == nil
 }
@@ -204,7 +212,7 @@ func (r *reader) keep(key string, log logtext.Log, chosen bool) {
 }
 
 func (r *reader) describe(reply ask.LogReply, limit int) logtext.Read {
-	return logtext.Read{Host: r.Machine.Place, At: r.s.Begun, Limit: limit, Cut: reply.Cut}
+	return logtext.Read{Host: r.Machine.Place, At: r.s.Begun, Limit: cmp.Or(reply.Limit, limit), Cut: reply.Cut}
 }
 
 // The keys in reader.logs of the whole journal and of the files.
@@ -214,6 +222,9 @@ const (
 )
 
 func (r *reader) readFiles() {
+	if r.readPreview() {
+		return
+	}
 	if reply, ok := r.run(Gap{What: "the log files"}, ask.LogFiles); ok {
 		r.keep(filesKey, logtext.ParseFiles(reply.Stdout, r.describe(reply, fileTailBytes)), false)
 	}
@@ -249,7 +260,22 @@ func (r *reader) readServices() {
 	tooMany := len(containers) > r.commandsLeft()-show.Either(isChecked, 1, 0)
 	hasDocker := slices.ContainsFunc(containers, container.isDocker)
 
+	if len(programs) == 0 && hasDocker && r.readPreview() && r.sawAllFiles() {
+		r.readHealth(show.Only(containers, func(c container) bool { return c.checked && !c.passesChecks }))
+		return
+	}
+	if len(programs) == 0 && !tooMany && r.Machine.Kind == services.VM { // each log may bring its health checks
+		r.readContainers(r.unreadOf(containers))
+		r.readHealth(show.Only(containers, func(c container) bool { return c.checked && r.containers[c.id].name == "" }))
+		return
+	}
+
 	var reads []func()
+	// In a VM, a request that waits for another takes two seconds more.
+	isHealthRead := len(programs) == 0 && r.Machine.Kind == services.VM
+	if isHealthRead {
+		reads = append(reads, func() { r.readHealth(containers) })
+	}
 	if len(programs) > 0 || tooMany && hasDocker {
 		reads = append(reads, r.readFiles)
 	}
@@ -258,7 +284,7 @@ func (r *reader) readServices() {
 	}
 	ask.Together(reads...)
 	r.readLastWords()
-	if isChecked || len(r.unreadOf(containers)) > r.commandsLeft() { // their log drivers may excuse some
+	if !isHealthRead && (isChecked || len(r.unreadOf(containers)) > r.commandsLeft()) { // their log drivers may excuse some
 		r.readHealth(containers)
 	}
 	r.readContainers(r.unreadOf(containers))
@@ -273,7 +299,7 @@ func (r *reader) finish() Result {
 	}
 	all = all.NameContainers(r.containerName).DemoteProbes(r.s.Pool.IsLocal)
 	slices.SortStableFunc(r.gaps, compareGaps)
-	result := Result{Log: r.choose(all), Gaps: slices.CompactFunc(r.gaps, sameGap), Answered: r.answered}
+	result := Result{Log: r.choose(all), Gaps: slices.CompactFunc(r.gaps, sameGap), Answered: r.answered, LostContainer: r.lostContainer}
 	if r.answered {
 		result.Memory = remember(r.s, all)
 	}

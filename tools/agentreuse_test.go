@@ -1,0 +1,140 @@
+package tools
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/recording"
+)
+
+func (vm *servedVM) diagnose(subject string) *DiagnosisReport {
+	return answer[*DiagnosisReport](vm.t, vm.env, "diagnose", whyOf(subject))
+}
+
+// rounds counts how many requests in a row a question waits for.
+func rounds(question func()) int {
+	start := time.Now()
+	question()
+	return int(time.Since(start) / requestTakes)
+}
+
+func TestRoundsOfADiagnosisInAVM(t *testing.T) {
+	for name, tt := range map[string]struct {
+		subject string
+		change  func(*vmHomelab)
+		want    int
+	}{
+		"healthy site":      {wikiURL, func(*vmHomelab) {}, 2},
+		"by name":           {"102/wiki", func(*vmHomelab) {}, 2},
+		"without a scan":    {wikiURL, func(h *vmHomelab) { h.entries["baseline"] = "" }, 2},
+		"another is broken": {wikiURL, func(h *vmHomelab) { h.containers[3].crashed = true }, 2},
+		"502":               {wikiURL, func(h *vmHomelab) { h.failing = wikiURL }, 3},
+		"crash":             {wikiURL, func(h *vmHomelab) { h.failing, h.wiki().crashed = wikiURL, true }, 3},
+	} {
+		h := newVMHomelab(2)
+		tt.change(h)
+		withServedVM(t, h, func(vm *servedVM) {
+			if got := rounds(func() { vm.diagnose(tt.subject) }); got != tt.want {
+				t.Errorf("%s: %d rounds, want %d: %v", name, got, tt.want, vm.sent)
+			}
+		})
+	}
+}
+
+func TestAFollowUpReusesTheListAndSaysItsAge(t *testing.T) {
+	withServedVM(t, newVMHomelab(2), func(vm *servedVM) {
+		nextPage := func() *ContainerList {
+			return answer[*ContainerList](vm.t, vm.env, "list_guest_containers", `{"guest":102,"offset":2}`)
+		}
+		vm.list()
+		vm.expectSent("qemu-survey", "qemu-docker-inspect")
+		time.Sleep(30 * time.Second)
+		if l := nextPage(); len(l.Items) != 3 || estate.ValueOr(l.ReusedAgeS, 0) != 32 {
+			t.Errorf("the next page: %+v", l)
+		}
+		vm.expectSent()
+		if r := vm.logs("102/wiki"); len(r.Items) == 0 || estate.ValueOr(r.ReusedAgeS, 0) != 34 {
+			t.Errorf("the log: %+v", r)
+		}
+		vm.expectSent("qemu-docker-logs-tail")
+		time.Sleep(time.Minute)
+		if l := nextPage(); l.ReusedAgeS != nil {
+			t.Errorf("reused after %d s", *l.ReusedAgeS)
+		}
+		vm.expectSent("qemu-survey", "qemu-docker-inspect")
+	})
+}
+
+func TestAQuestionAfterARepairSeesIt(t *testing.T) {
+	withServedVM(t, newVMHomelab(1), func(vm *servedVM) {
+		for _, isBroken := range []bool{true, false, true} {
+			vm.wiki().crashed = isBroken
+			vm.apply()
+			if l := vm.list(); strings.Contains(l.InShort, "Not running") != isBroken || l.ReusedAgeS != nil {
+				t.Errorf("broken is %v: %s", isBroken, l.InShort)
+			}
+			if r := vm.diagnose("102/wiki"); (r.FirstBreak != nil) != isBroken {
+				t.Errorf("broken is %v: %s", isBroken, r.InShort)
+			}
+		}
+	})
+}
+
+func TestTheLogOfAContainerThatWasCreatedSinceTheList(t *testing.T) {
+	for name, earlier := range map[string]*strings.Replacer{
+		"new":       strings.NewReplacer("wiki", "blog"),
+		"recreated": strings.NewReplacer(containerID("wiki"), containerID("removed")),
+		"renamed":   strings.NewReplacer(containerID("wiki"), containerID("wiki-db"), containerID("wiki-db"), containerID("wiki")),
+	} {
+		h := newVMHomelab(1)
+		h.entries[dockerEvidence+"docker-"+containerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:59:00Z ready again\n"
+		h.wiki().project, h.containers[2].project = "docs", "docs"
+		withServedVM(t, h, func(vm *servedVM) {
+			vm.fault = func(c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+				if c.ID() == "qemu-docker-inspect" { // of all, whichever were asked for
+					a = fixtures.Ask(vm.node, c.ID(), "102", containerID("proxy"), containerID("wiki"), containerID("wiki-db"))
+				}
+				return fixtures.Answer{Stdout: []byte(earlier.Replace(string(a.Stdout)))}
+			}
+			vm.expectAllListed()
+			vm.fault = nil
+			if r := vm.logs("102/wiki"); len(r.Items) != 1 || r.Items[0].Text != "ready again" || !r.Complete || r.ReusedAgeS != nil {
+				t.Errorf("%s: %+v", name, r)
+			}
+		})
+	}
+}
+
+// A query would start Docker through its socket unit.
+func TestAFollowUpDoesNotQueryADockerThatHasStopped(t *testing.T) {
+	for _, subject := range []string{"102", "102/wiki"} {
+		withServedVM(t, newVMHomelab(1), func(vm *servedVM) {
+			vm.list()
+			vm.sent = nil
+			vm.entries["birch/qemu-services+102.inner.out"] = "/proc/1/cgroup:0::/init.scope\n/etc/mtab: / ext4\n"
+			vm.apply()
+			vm.fail("qemu-docker-logs-tail", fixtures.Answer(recording.GuestExec(recording.Answer{Exit: 1})))
+			_, _ = call(vm.t, vm.env, "get_logs", whyOf(subject)) // the container may no longer be found
+			isQuery := func(id string) bool {
+				_, needs := allowlist.ByID(id).After()
+				return needs == "docker"
+			}
+			if slices.ContainsFunc(vm.sent, isQuery) || !slices.Contains(vm.sent, "qemu-survey") {
+				t.Errorf("%s: sent %v", subject, vm.sent)
+			}
+		})
+	}
+}
+
+func TestCallsAtOnceShareTheirRequests(t *testing.T) {
+	withServedVM(t, newVMHomelab(1), func(vm *servedVM) {
+		ask.Together(vm.expectAllListed, vm.expectAllListed, vm.expectAllListed)
+		vm.expectSent("qemu-survey", "qemu-docker-inspect")
+	})
+}

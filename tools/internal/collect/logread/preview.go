@@ -1,0 +1,62 @@
+package logread
+
+import (
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/parse"
+)
+
+// A diagnosis reads a VM's log files while it still reads the routes and checks, because each further
+// request takes two seconds. That preview lacks only what the diagnosis's own probes cause.
+
+// readPreview reports whether it has added the preview to the logs.
+func (r *reader) readPreview() bool {
+	if !r.PreviewSuffices || r.Machine.Guest == nil {
+		return false
+	}
+	reply, ok := r.s.PreviewLogFiles(r.Entry, r.Machine.Guest)
+	if ok {
+		r.keep(filesKey, logtext.ParseFiles(reply.Stdout, r.describe(reply, fileTailBytes)), false)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.answered = true
+	}
+	return ok
+}
+
+// KnownContainerErrors is [ask.Session.DockerLogErrors] from the preview. ok is false if that does not
+// reach back to the failure of each container.
+func KnownContainerErrors(s *ask.Session, p *ask.DockerPlace, failed []estate.Container) (found []parse.LoggedError, ok bool) {
+	if p.Guest == nil {
+		return nil, false
+	}
+	reply, ok := s.Isolated().PreviewLogFiles(p.Entry, p.Guest)
+	if !ok {
+		return nil, false
+	}
+	files := logtext.ParseFiles(reply.Stdout, logtext.Read{At: s.Begun, Limit: reply.Limit})
+	for _, c := range failed {
+		log := files.Only(func(source logtext.Source) bool { return source.ID == c.ID })
+		if len(log.Sources()) == 0 || slices.ContainsFunc(log.Gaps, logtext.Gap.MayHideNewest) || isCutAfter(log, failureBegan(c, s.Judged)) {
+			return nil, false
+		}
+		for _, entry := range log.Entries(logtext.Filter{}) {
+			if class, known := classOf(entry); known {
+				found = append(found, parse.LoggedError{Source: c.ID, Time: entry.Time.Unix(), Class: class})
+			}
+		}
+	}
+	return found, true
+}
+
+// failureBegan returns a time before which the checks look for no reason of a container's failure.
+func failureBegan(c estate.Container, now time.Time) time.Time {
+	if finished, err := time.Parse(time.RFC3339, c.FinishedAt); err == nil && c.State != parse.StateRunning {
+		return finished.Add(-2 * time.Minute)
+	}
+	return now.Add(-10 * time.Minute)
+}
