@@ -36,7 +36,7 @@ func readSubjectLogs(s *ask.Session, text string, since, until time.Time) (logs 
 	if logread.IsTask(text) {
 		return readTaskLog(s, text)
 	}
-	subject, err := resolveSubject(s, text)
+	subject, err := resolveSubject(s, text, forLogs)
 	if err != nil {
 		return logs, err
 	}

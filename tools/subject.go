@@ -29,7 +29,15 @@ type resolvedSubject struct {
 	backupServer *ask.Entry
 }
 
-func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
+// A subjectUse says what a subject is resolved for.
+type subjectUse int
+
+const (
+	forLogs subjectUse = iota
+	forDiagnosis
+)
+
+func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubject, error) {
 	s.Whole = true
 	if listed, ok := sites.FindListed(s, text); ok {
 		text = listed.Upstreams[0].String()
@@ -46,6 +54,9 @@ func resolveSubject(s *ask.Session, text string) (resolvedSubject, error) {
 	inv = cmp.Or(inv, &ask.Inventory{})
 	remembered, _ := baseline.Known(s)
 	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
+	if use == forDiagnosis {
+		source.Directory.ExpectDiagnosis(text, s.WantsFresh)
+	}
 	target, err := source.Directory.Identify(text)
 	if e := backupServerNamed(s, text); e != nil && (err != nil || strings.HasPrefix(text, hostPrefix)) {
 		subject := backupServerSubject(e)
@@ -109,6 +120,7 @@ func (w *traceSource) resolveSiteName(text string, err error) (resolvedSubject, 
 func diagnoseMachine(s *ask.Session, inv *ask.Inventory, subject, name string) (*DiagnosisReport, error) {
 	remembered, _ := baseline.Known(s)
 	source := newTraceSource(s, inv, locate.Open(s.Isolated(), inv, remembered))
+	source.Directory.ExpectDiagnosis(subject, false)
 	target, err := source.Directory.Identify(subject)
 	if err != nil {
 		return nil, err

@@ -43,7 +43,7 @@ func statusOf(t *testing.T, env *ask.Env) *judge.Status {
 func TestPerlStartsOfAVMHomelab(t *testing.T) {
 	const (
 		scan = "qemu-survey qemu-docker-inspect qemu-proxy-config"
-		inVM = scan + " qemu-checkup qemu-log-files qemu-docker-health"
+		inVM = scan + " qemu-checkup qemu-log-files-tail"
 		inCT = "lxc-failed-units lxc-logs lxc-logs"
 	)
 	for _, tt := range []struct {
@@ -55,8 +55,8 @@ func TestPerlStartsOfAVMHomelab(t *testing.T) {
 		{"", wikiURL, false, scan, "1 problem"},
 		{"", wikiURL, true, scan + " qemu-docker-errors", "1 problem"},
 		{wikiURL, "", false, inVM, "no problem found"},
-		{wikiURL, wikiURL, false, inVM, "returns 502"},
-		{wikiURL, wikiURL, true, "qemu-survey qemu-docker-inspect qemu-proxy-config qemu-checkup qemu-docker-errors qemu-docker-logs qemu-docker-logs qemu-docker-logs", "exited with code 1"},
+		{wikiURL, wikiURL, false, inVM + " qemu-log-files-tail qemu-docker-health", "returns 502"},
+		{wikiURL, wikiURL, true, inVM + strings.Repeat(" qemu-docker-logs-tail", 3), "exited with code 1"},
 		{notesURL, "", false, inCT, "no problem found"},
 		{notesURL, notesURL, false, inCT + " lxc-filter-rules lxc-filter-rules", "the cause is not established"},
 		{notesURL, notesURL, true, inCT, "not running"},

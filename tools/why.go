@@ -49,7 +49,7 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	}
 	s.Narrate()
 	s.Reading("nodes, guests and their services")
-	subject, err := resolveSubject(s, text)
+	subject, err := resolveSubject(s, text, forDiagnosis)
 	switch {
 	case err != nil:
 		return nil, err

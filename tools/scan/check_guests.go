@@ -1,10 +1,12 @@
 package scan
 
 import (
+	"slices"
 	"strconv"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/logread"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -88,6 +90,12 @@ func checkContainers(t *Target) []*judge.Finding {
 	}
 	findings := t.Judge.ContainerFindings([]estate.RuntimeAnswer{*t.Runtime}, nil, files)
 	t.Judge.ExplainFromLogs(findings, *t.Runtime, func(ids []string) []parse.LoggedError {
+		if t.readsLogs {
+			failed := show.Only(t.Runtime.Containers, func(c estate.Container) bool { return slices.Contains(ids, c.ID) })
+			if logged, ok := logread.KnownContainerErrors(t.Session, t.Docker, failed); ok {
+				return logged
+			}
+		}
 		logged, err := t.Session.DockerLogErrors(t.Docker, ids)
 		noteSpoiled(t, err, "the search of its containers' logs for the reason of a failure")
 		return logged

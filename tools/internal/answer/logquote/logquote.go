@@ -173,6 +173,7 @@ func (v visit) read(s *ask.Session, outcome trace.Outcome, probes logtext.Probes
 	}
 	writers := v.writers(outcome.Broken)
 	request := v.request(writers)
+	request.PreviewSuffices = outcome.FirstBreak == nil && !probes.SiteFails
 	if m == outcome.Broken.Machine {
 		request.Down = show.Only(outcome.Broken.Services, func(s services.Service) bool { return writer{Service: s, named: true}.isDown(m) })
 	}

@@ -65,12 +65,17 @@ type Directory struct {
 	runtimes map[string]*ask.DockerPlace // by subject
 	// scanned is set if a scan has already read the services and routes of all machines.
 	scanned bool
+	// remembered are the hosts of the baseline.
+	remembered []services.Host
+	// expected is the subject of a diagnosis, or ""; see [Directory.ExpectDiagnosis].
+	expected      string
+	expectsOutage bool
 }
 
 // Open reads what the nodes show of themselves and their LXC containers. inv needs the guests'
 // configurations and state. What cannot be read leaves the session complete; see [Machine.Gaps].
 func Open(s *ask.Session, inv *ask.Inventory, remembered []services.Host) *Directory {
-	d := &Directory{s: s.Isolated(), inv: inv, runtimes: map[string]*ask.DockerPlace{}}
+	d := &Directory{s: s.Isolated(), inv: inv, remembered: remembered, runtimes: map[string]*ask.DockerPlace{}}
 	for _, place := range d.s.ScannedDockerPlaces(inv) {
 		d.runtimes[place.Place.Subject("")] = place
 	}
@@ -147,7 +152,9 @@ func (d *Directory) Unentered() int {
 }
 
 // Enter reads all services of the machines, unless it already has.
-func (d *Directory) Enter(machines ...*Machine) {
+func (d *Directory) Enter(machines ...*Machine) { d.enter(machines, false) }
+
+func (d *Directory) enter(machines []*Machine, routesFollow bool) {
 	machines = show.Only(machines, func(m *Machine) bool { return !m.Entered })
 	ask.Parallel(machines, func(_ int, m *Machine) {
 		if m.Entered = true; d.scanned {
@@ -156,7 +163,10 @@ func (d *Directory) Enter(machines ...*Machine) {
 		s := d.s.Isolated()
 		var runtimes []estate.RuntimeAnswer
 		if place := d.runtimes[m.Subject]; place != nil {
-			runtimes = ask.Answers(d.s.AskDocker([]*ask.DockerPlace{place}))
+			ask.Together(
+				func() { runtimes = ask.Answers(d.s.AskDocker([]*ask.DockerPlace{place})) },
+				func() { d.readAhead(*m, routesFollow) },
+			)
 		}
 		switch {
 		case m.Docker != nil:

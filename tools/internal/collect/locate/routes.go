@@ -97,7 +97,7 @@ func (d *Directory) ReadKnownTunnels() {
 
 // readRoutes enters the machines, and links all routes again.
 func (d *Directory) readRoutes(machines []*Machine) {
-	if d.Enter(machines...); d.scanned {
+	if d.enter(machines, true); d.scanned {
 		return
 	}
 	ask.Parallel(machines, func(_ int, m *Machine) { m.Host, _ = sites.Read(d.s, m.Guest, m.Host) }) // Unread has the error
