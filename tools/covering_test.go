@@ -53,10 +53,16 @@ var beyondScenarios = map[string]string{
 	"qemu-docker-logs-tail": "scenarios answer no bundle; TestPerlStartsOfAVMHomelab does",
 	"lxc-logs":              "scenarios answer no bundle; TestPerlStartsOfAVMHomelab does",
 
+	"qemu-journal":      needsOlderGate,
+	"qemu-unit-journal": needsOlderGate,
+	"qemu-log-files":    needsOlderGate,
+
 	"processes-by-pid":    needsFlood,
 	"lxc-services-by-pid": needsFlood,
 	"node-access-by-pid":  needsFlood,
 }
+
+const needsOlderGate = "it needs an older gate; TestAnOlderGateStillGivesTheLogsOfAVM has one"
 
 const needsFlood = "it needs megabytes of output; TestAFloodConcernsOnlyItsContainer has them"
 

@@ -126,7 +126,8 @@ func (l *realLab) possibleReads(t *testing.T) (reads []labRead) {
 		guests[g][words[2]] = words[3:]
 	}
 	for _, form := range allowlist.Forms() {
-		if !form.SentTo(allowlist.PVE) || form.ReplacedBy != "" || unneededReads.MatchString(form.ID) {
+		isObsolete := form.ReplacedBy != "" && !strings.HasSuffix(form.ReplacedBy, tailSuffix) // a tail is cut from the whole
+		if !form.SentTo(allowlist.PVE) || isObsolete || unneededReads.MatchString(form.ID) {
 			continue
 		}
 		for g, values := range guests {

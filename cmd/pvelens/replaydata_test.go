@@ -102,6 +102,8 @@ func (r labRead) split() []labRead {
 // assemble answers a read from the recorded ones, however it groups its subjects and whichever period it asks for.
 func (r labRead) assemble(recorded func(labRead) (recordedOutput, bool)) (recordedOutput, bool) {
 	switch parts := r.split(); {
+	case strings.HasSuffix(r.command, tailSuffix):
+		return r.assembleTail(recorded)
 	case r.command == "lxc-logs":
 		journal, hasJournal := r.as("lxc-journal").assemble(recorded)
 		files, hasFiles := recorded(r.as("lxc-log-files"))
