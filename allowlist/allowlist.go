@@ -191,8 +191,9 @@ var programs = []program{
 		why:      "Prints the sizes of directories.",
 	},
 	{
-		name:     "df",
-		options:  "-P -k --local --type=NAME --exclude-type=NAME --block-size=NUMBER --output=NAME",
+		name: "df",
+		options: "-P -k -i -T -t=NAME --local --type=NAME --exclude-type=NAME " +
+			"--block-size=NUMBER --output=NAME",
 		operands: lines{""},
 		why:      "Prints the sizes of filesystems.",
 	},
@@ -213,6 +214,7 @@ var programs = []program{
 		why: "Sends one echo request.",
 	},
 	{name: "echo", operands: lines{"pvelens-probe"}, why: "Prints a word."},
+	{name: "printf", operands: lines{"FORMAT"}, why: "Prints a fixed heading."},
 	{name: "true", operands: lines{"lock-probe"}, why: "Does nothing."},
 	{name: "pvelens-gate", options: "--version", operands: lines{""}, why: "Prints its version."},
 }
@@ -350,6 +352,7 @@ var topics = [][]Form{
 	floodCommands,
 	routeCommands,
 	proxyConfigCommands,
+	busyBoxCommands,
 	tunnelCommands,
 	changeCommands,
 	guestUpdateCommands,

@@ -130,7 +130,8 @@ func (p program) parse(words argv, wanted []string) (found []Argument, err error
 
 // action accounts for find's -exec COMMAND {} +. The command must accept find's own paths in
 // place of {}, since it gets what is below them. Only grep -q, which tests one path and prints
-// nothing, may end with {} ; instead. A command without {} ends with ; and must be complete.
+// nothing, may end with {} ; instead, or test the status of a process from its net directory.
+// A command without {} ends with ; and must be complete.
 func (p program) action(words argv, earlier []Argument) (found []Argument, rest argv, err error) {
 	option := Argument{Program: p.name, Kind: OptionArgument, Text: words[0]}
 	end := slices.IndexFunc(words, func(word string) bool { return strings.Contains(word, "{}") || word == ";" })
@@ -138,11 +139,11 @@ func (p program) action(words argv, earlier []Argument) (found []Argument, rest 
 		wrapped, err := unwrap(words[1:end])
 		return slices.Insert(wrapped, 0, option), words[end+1:], err
 	}
-	terminator := "+"
+	operands, terminator := argv{"{}"}, "+"
 	if end > 2 && path.Base(words[1]) == "grep" && words[2] == "-q" {
-		terminator = ";"
+		operands, terminator = argv{"{}", statusBesideNet}, ";"
 	}
-	if end < 0 || len(words) < end+2 || words[end] != "{}" || words[end+1] != terminator {
+	if end < 0 || len(words) < end+2 || !slices.Contains(operands, words[end]) || words[end+1] != terminator {
 		return nil, nil, fmt.Errorf("%s must end with {} %s", words[0], terminator)
 	}
 	command := slices.Clone(words[1:end])

@@ -122,9 +122,12 @@ var (
 // passive command (one of ids) has shown that this is safe for the same host, guest or
 // storage. The gate repeats the check itself, except inside VMs.
 var (
-	vmProcesses = argv{"qemu-services", "qemu-overview", "qemu-processes", "qemu-survey"}
-	vmSearches  = argv{
+	vmProcesses = argv{
+		"qemu-services", "qemu-overview", "qemu-processes", "qemu-survey", "qemu-busybox-survey",
+	}
+	vmSearches = argv{
 		"qemu-services", "qemu-sockets", "qemu-overview", "qemu-processes", "qemu-survey",
+		"qemu-busybox-survey",
 	}
 
 	// The runtime is already running.

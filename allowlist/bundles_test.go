@@ -51,7 +51,7 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 	all := 0
 	for _, f := range forms {
 		for i, word := range f.Argv {
-			if word == ";" && f.Argv[i-1] != "{}" && !searchesTunnelJournal(f, i) {
+			if word == ";" && f.Argv[i-1] != "{}" && !searchesTunnelJournal(f, i) && f.ID != busyBoxSurvey {
 				all++
 			}
 		}

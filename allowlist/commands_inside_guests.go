@@ -44,6 +44,24 @@ var insideGuestCommands = []Form{
 		output: report,
 	},
 	{
+		// The Linux agent leaves out filesystems without a block device, such as ZFS.
+		ID:      "qemu-df",
+		Why:     "Filesystem usage in a VM, including ZFS",
+		Reveals: "Device or dataset, mount point and usage of local filesystems",
+		Argv: argv{
+			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--", "timeout", "8",
+			"df", "--local", "--block-size=1", "--output=source,fstype,used,avail,target",
+			"--type=ext4", "--type=ext3", "--type=ext2", "--type=xfs", "--type=btrfs",
+			"--type=bcachefs", "--type=f2fs", "--type=jfs", "--type=reiserfs", "--type=vfat",
+			"--type=exfat", "--type=ntfs", "--type=ntfs3", "--type=fuseblk", "--type=zfs",
+			"--type=tmpfs",
+		},
+
+		Role: PVE, Rights: Root, Effect: Agent, Since: 7,
+		Limit: 25, Cap: 4 * mib, exits: zero,
+		output: report, variantOf: "qemu-filesystems",
+	},
+	{
 		ID:      "lxc-df",
 		Why:     "Filesystem usage in a container",
 		Reveals: "Mount points and their sources inside the container",

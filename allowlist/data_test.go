@@ -346,6 +346,9 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 			docker := slices.Index(f.Argv, "docker")
 			mounts, runtime = false, !slices.Equal(f.Argv[docker-8:docker-6], argv{"-path", dockerIsActive})
 		}
+		if f.ID == busyBoxSurvey { // likewise; see TestBusyBoxSurveyAsksDockerOnlyIfItRuns
+			mounts, runtime = false, false
+		}
 		if f.ID == "qemu-docker-logs-tail" { // its only starting point exists only while Docker runs
 			find := slices.Index(f.Argv, "find")
 			mounts, runtime = false, !slices.Equal(f.Argv[find+1:find+3], argv{dockerIsActive, "-path"})

@@ -92,6 +92,8 @@ func (h watchedHomes) run(t *testing.T, c call) string {
 		switch {
 		case i > 0 && c.words[i-1] == "-uid":
 			words[i] = "-0" // as in an unprivileged container, no directory belongs to a user of the node
+		case i > 0 && c.words[i-1] == "-regex" && !c.has("-regextype"): // a basic expression, for BusyBox
+			words[i] = `\(\.\|\.` + plantedRoot + `\)\(` + word + `\)`
 		case i > 0 && c.words[i-1] == "-regex":
 			words[i] = `\.(` + word + `)`
 		case word == "/":

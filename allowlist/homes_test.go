@@ -27,7 +27,7 @@ var homeReads = []homeRead{
 			"or origin settings. They do not open `cert.pem` or the JSON credentials.",
 	},
 	{
-		commands: []string{"qemu-proxy-routes", "host-proxy-routes", "qemu-proxy-config", "host-proxy-config"},
+		commands: []string{"qemu-proxy-routes", "host-proxy-routes", "qemu-proxy-config", "host-proxy-config", "qemu-busybox-proxy-config"},
 		enters:   []string{"/root"},
 		opens:    []string{"/root/.config/caddy/autosave.json"},
 		does:     "They open `/root/.config/caddy/autosave.json`, and print its metadata and its routes.",
@@ -45,7 +45,7 @@ var homeReads = []homeRead{
 		does:     "It opens no file. It prints the metadata of `/root/.config/caddy/autosave.json` and of the directories that lead to it.",
 	},
 	{
-		commands: []string{"lxc-changed-files", "qemu-changed-files", "host-changed-files", "qemu-checkup"},
+		commands: []string{"lxc-changed-files", "qemu-changed-files", "host-changed-files", "qemu-checkup", "qemu-busybox-changes"},
 		enters:   bothHomes,
 		does: "They open no file. They print the path, owner, mode and times of Compose files, and of configuration files that changed " +
 			"in the last week, outside hidden directories.",

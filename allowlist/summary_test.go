@@ -96,6 +96,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return inputs(c), "its last " + c.value("-c") + " bytes, **unfiltered**"
 	case c.program == "stat":
 		return "the metadata of " + inputs(c), s.format("stat", c.value("-c"))
+	case c.program == "df" && c.has("-t"):
+		return "the usage of " + c.value("-t") + " filesystems", "their sources, figures and mount points"
 	case c.program == "df" && c.has("--local") && c.has("--output"):
 		return "the usage of local filesystems", "the columns " + fields("--output")
 	case c.program == "systemctl" && c.has("--property"):

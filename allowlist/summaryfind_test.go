@@ -28,6 +28,8 @@ func rulesOf(c call) (rules [][]term) {
 			t.command, words = slices.Clone(words[:end]), words[end+1:]
 			if t.command[end-1] == "{}" {
 				t.command[end-1] = foundPath
+			} else if t.command[end-1] == statusBesideNet {
+				t.command[end-1] = "/proc/PID/status"
 			}
 		case c.values(t.name) != nil:
 			t.value, words = words[0], words[1:]
@@ -84,13 +86,15 @@ func (s *summariser) rule(terms []term) string {
 			conditions = append(conditions, s.condition(t))
 		case t.name == "-prune":
 			act("goes no further there")
-		case t.name == "-false":
+		case t.name == "-false", t.name == "-type" && t.value == "p":
 			act("continues with the next rule")
 		case t.name == "-printf" && t.value == partSucceeded: // the page explains it once
 		case t.name == "-printf" && strings.HasPrefix(t.value, `\0`):
 			act("prints a heading")
 		case t.name == "-printf":
 			act("prints " + s.format("find", t.value))
+		case t.name == "-exec" && t.command[0] == "printf":
+			act("starts `printf`, which prints a heading")
 		case t.name == "-exec":
 			c, _ := innermost(t.command) // the whole command has been unwrapped
 			reads, prints := s.describe(c)
@@ -123,6 +127,8 @@ func (s *summariser) condition(t term) string {
 		if c, _ := innermost(t.command); t.isNegated && c.has("-q") && c.has("--include") {
 			return "`grep -q` does not find " + s.meaning(filterMeanings, c.operands(PatternArgument)[0]) +
 				" in its " + codeList("or", c.values("--include")...)
+		} else if t.isNegated && c.has("-q") && !c.has("-r") {
+			return "`grep -q` does not find " + s.meaning(filterMeanings, c.operands(PatternArgument)[0]) + " in " + inputs(c)
 		}
 	}
 	return s.meaning(conditionMeanings, not+t.name+" "+t.value)
