@@ -102,6 +102,7 @@ var (
 		"qemu-survey":      procFields,
 
 		"host-container-sockets": procFields,
+		"qemu-busybox-survey":    procFields,
 
 		// Colon-separated numbers, which can look like an IPv6 or MAC address.
 		"state":            {regexp.MustCompile(`(?m)(?::[0-9.eU+-]*){3,}$`), verbatim},

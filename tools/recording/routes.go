@@ -8,7 +8,7 @@ import (
 var (
 	// The output of these commands is a sequence of tokens that NUL ends. Masking would take the token
 	// after a word such as "password" for its value.
-	routeCommand = regexp.MustCompile(`^(?:lxc|qemu|host)-(?:proxy|nginx|caddy|traefik|container|cloudflared)-(?:routes|sites|files|config|state)$`)
+	routeCommand = regexp.MustCompile(`^(?:lxc|qemu|qemu-busybox|host)-(?:proxy|nginx|caddy|traefik|container|cloudflared)-(?:routes|sites|files|config|state)$`)
 
 	dottedName = regexp.MustCompile(`[\w-]+(?:\.[\w-]+)+`)
 	fileSuffix = regexp.MustCompile(`(?:\.subdomain|\.subfolder|\.v2)?\.(?:conf|d|json|toml|types|ya?ml)$`)

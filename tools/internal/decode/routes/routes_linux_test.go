@@ -103,8 +103,9 @@ func (in installation) send(t testing.TB, commands []string) (out []byte) {
 	return out
 }
 
-func (in installation) table(out []byte) (Table, error) {
-	root := Parse(out)[7]
+func (in installation) table(out []byte) (Table, error) { return in.tableOf(Parse(out)[7]) }
+
+func (in installation) tableOf(root Root) (Table, error) {
 	own := root.Container(containerID("own"))
 	switch in.program {
 	case "nginx":
