@@ -126,6 +126,7 @@ type Container struct {
 	Told            *parse.ContainerDetail `json:"-"` // by inspect, uncleaned; nil where it told nothing
 	MaybeHost       bool                   `json:"-"` // podman names no network: it may use the guest's
 	ManuallyStopped bool                   `json:"-"` // see stoppedManually
+	Supervised      bool                   `json:"-"` // see markSupervised
 	Replaced        bool                   `json:"-"` // a task of Docker Swarm that another one followed
 	RestartsAnHour  float64                `json:"-"` // while they were counted
 	Unproven        time.Duration          `json:"-"` // how long it runs without any check having succeeded
@@ -252,6 +253,7 @@ func ContainersOf(at ContainerPlace, listed []parse.Container, told map[string]*
 		}
 		return r
 	})
+	markSupervised(rows)
 	followTasks(rows, awake)
 	markJobs(rows)
 	return rows

@@ -67,6 +67,9 @@ func (c Container) LongStopped() bool { return parse.Ended(c.Status) >= longUnus
 // Unwanted reports whether nobody expects the container to run: it was stopped manually,
 // was shut down long ago, or is a one-off command or an old experiment.
 func (c Container) Unwanted() bool {
+	if c.Supervised { // its owner has no way to remove a container that has ended
+		return c.ManuallyStopped || c.LongStopped()
+	}
 	shutDown := c.exitedOnSignal() && !c.OOMKilled && c.StartError == ""
 	experiment := c.Project == "" && !c.serves()
 	return c.ManuallyStopped || c.LongStopped() && (shutDown || experiment) || experiment && c.endedAsCommand()

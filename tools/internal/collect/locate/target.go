@@ -11,6 +11,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/supervisor"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
@@ -187,6 +188,9 @@ func alike(a, b string) bool {
 }
 
 func isNamed(s services.Service, name string) bool {
+	if addOn := supervisor.AddOn(s.Name); addOn != "" && alike(addOn, name) {
+		return true
+	}
 	template, _, _ := strings.Cut(s.Name, "@")
 	return alike(s.Name, name) || alike(s.Unit, name) || alike(template, name) || s.Container != nil && alike(s.Container.Service, name)
 }

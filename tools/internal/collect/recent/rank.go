@@ -1,11 +1,13 @@
 package recent
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"pvelens/tools/internal/decode/supervisor"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -77,7 +79,8 @@ func stemOf(name string) string { return stemPattern.FindString(strings.ToLower(
 
 func subjectOf(s services.Service) (sub subject) {
 	if s.Container != nil {
-		return subject{[]string{string(s.Kind), "containerd"}, s.Container.WorkingDir, true}
+		directory := cmp.Or(s.Container.WorkingDir, supervisor.ConfigDirectory(s.Name))
+		return subject{[]string{string(s.Kind), "containerd"}, directory, true}
 	}
 	if s.Kind == services.Docker || s.Kind == services.Podman { // it is only remembered
 		sub.stems = []string{string(s.Kind)}

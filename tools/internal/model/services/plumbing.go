@@ -21,6 +21,7 @@ var plumbing = strings.Fields(`
 	docker containerd podman podman-restart snap.docker.dockerd
 	pve-* pvedaemon pvestatd pvescheduler pvefw-logger proxmox-firewall spiceproxy qmeventd rrdcached corosync
 	lxcfs lxc-monitord watchdog-mux ksmtuned kvm
+	qemu-guest hassos-* haos-* ha-cli@* rauc
 `)
 
 // plumbingPorts are those of SSH, DHCP clients, the port mapper, time services, mDNS and LLMNR.
