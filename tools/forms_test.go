@@ -37,6 +37,8 @@ var composed = map[string][]string{
 	`"apt", verb`:            {"lxc-apt-state", "lxc-apt-list", "qemu-apt-state", "qemu-apt-list"},
 	`"filter", "rules"`:      {"lxc-filter-rules", "qemu-filter-rules"},
 	`"route", "rules"`:       {"lxc-route-rules", "qemu-route-rules"},
+	`"busybox", "changes"`:   {"qemu-busybox-changes"},
+	`"proxy-config"`:         {"qemu-busybox-proxy-config"},
 	`"df", "inodes"`:         {"lxc-df-inodes", "qemu-df-inodes"},
 	`"-config"`:              {"lxc-config", "qemu-config"},
 	`"-status"`:              {"lxc-status", "qemu-status"},

@@ -24,9 +24,10 @@ const (
 // An agent is what this process knows of a VM's agent.
 type agent struct {
 	turns         chan struct{}
+	logTurns      chan struct{}
+	busyBox       atomic.Bool // it has rejected the options of GNU's tools
 	noProcessList atomic.Bool // the VM lacks GNU grep or /proc
 	responded     atomic.Bool // it has answered a request
-	logTurns      chan struct{}
 	backoff       agentBackoff
 }
 

@@ -125,7 +125,7 @@ const changedFilesCommand = "qemu-changed-files"
 
 // awaitCheckup sends the bundle if it is expected and has the command as a part.
 func (s *Session) awaitCheckup(p *DockerPlace, command string) {
-	if _, wanted := s.root().bundled.Load(checkupWanted{p.Entry, p.Vmid()}); !wanted {
+	if _, wanted := s.root().bundled.Load(checkupWanted{p.Entry, p.Vmid()}); !wanted || usesBusyBox(p.Entry, p.Guest) {
 		return
 	}
 	if command != changedFilesCommand && !slices.Contains(allowlist.ByID(checkupCommand).Argv, `\0`+command+`\n`) {

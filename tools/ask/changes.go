@@ -1,6 +1,10 @@
 package ask
 
-import "strconv"
+import (
+	"strconv"
+
+	"pvelens/tools/internal/decode/busybox"
+)
 
 // SearchGuest returns what the command lxc-NOUN-VERB, which reads a container's files from its
 // node, or qemu-NOUN-VERB prints for a guest.
@@ -23,7 +27,16 @@ func (s *Session) SearchGuest(e *Entry, p *Place, noun, verb string) ([]byte, er
 			return out.Stdout, nil
 		})
 	}
+	if usesBusyBox(e, p) {
+		if noun == "package" {
+			return nil, nil // it has no dpkg, and the changed files include the database of apk
+		}
+		noun, verb = "busybox", "changes"
+	}
 	out, err := s.runInGuest(e, p, noun, verb)
+	if busybox.Rejected(out.Stdout, out.Stderr) {
+		return nil, needsGNU(p.Subject(), "the search", "find")
+	}
 	if err == nil && out.Exit > 2 { // find and grep exit with 1 or 2 if a file is missing
 		return nil, Wrapf(failureOf(out), "%s", p.Who()).About(p.Subject())
 	}

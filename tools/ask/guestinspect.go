@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/decode/reply"
+	"pvelens/tools/internal/decode/busybox"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -52,23 +52,17 @@ func runsWindows(p *Place) bool {
 	return p.Type == "qemu" && p.Config != nil && strings.HasPrefix(p.Config.Current.OSType, "w")
 }
 
-// VMFilesystems queries a VM's guest agent for its filesystems, once per call. The trouble is
+// VMFilesystems measures a VM's filesystems through its agent, once per call. The trouble is
 // the agent's own; the error says whether that is a limit or a failure.
 func (s *Session) VMFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble, error) {
 	if _, reason := AgentAllowed(p.Config); reason != "" {
 		return nil, parse.NoTrouble, NotInspectable(p.Subject(), reason)
 	}
 	filesystems, err := Once(s, question{e: e, form: "agent filesystems", values: p.Subject()}, func() (*parse.AgentFilesystems, error) {
-		if s.Whole && !runsWindows(p) {
-			// A scan makes this request anyway. Do not wait for a dead agent twice.
-			if _, err := s.Runtimes(placeAt(e, p)); AgentTroubleOf(err) == parse.AgentSilent {
-				return nil, err
-			}
-		}
-		return s.agentFilesystems(e, p)
+		return s.measureVM(e, p)
 	})
 	if errors.Is(err, transport.ErrNotRecorded) {
-		return nil, parse.OtherTrouble, notRecorded("qemu-filesystems")
+		return nil, parse.OtherTrouble, notRecorded(agentFilesystemsCommand)
 	}
 	if err != nil {
 		return nil, AgentTroubleOf(err), s.agentLimit(e, p, err)
@@ -78,13 +72,7 @@ func (s *Session) VMFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, pa
 }
 
 func (s *Session) agentFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, error) {
-	const command = "qemu-filesystems"
-	if df, isPart := s.takePart(e, command, []string{fmt.Sprint(p.VMID)}); isPart {
-		if filesystems, ok := parse.FilesystemsOfDF(df.Stdout); ok {
-			s.grade(questionOf(e, command, []string{p.Node, fmt.Sprint(p.VMID)}), reply.Answered)
-			return &filesystems, nil
-		}
-	}
+	const command = agentFilesystemsCommand
 	out, trouble, err := s.askAgent(e, p, command, p.Node, fmt.Sprint(p.VMID))
 	switch {
 	case err != nil:
@@ -257,16 +245,18 @@ func (s *Session) GuestUnits(e *Entry, p *Place) ([]parse.GuestUnit, error) {
 }
 
 // GuestInodes returns the inode usage of a running guest, or nil if it has no ext4 or XFS
-// filesystem, or must be entered and lacks GNU df.
+// filesystem, or no df.
 func (s *Session) GuestInodes(e *Entry, p *Place) ([]parse.InodeUse, error) {
 	if inodes, ok, err := s.inodesFromNode(e, p); ok || err != nil {
 		return inodes, err
 	}
 	out, err := s.runInGuest(e, p, "df", "inodes")
-	rejected := slices.Contains([]int{1, 64, 127}, out.Exit) // GNU and BusyBox, BSD, not installed
+	rejected := slices.Contains([]int{1, 64, 127}, out.Exit) // GNU, BSD, not installed
 	switch {
 	case err != nil:
 		return nil, err
+	case busybox.Rejected(out.Stdout, out.Stderr):
+		return nil, needsGNU(p.Subject(), "counting its inodes", "df")
 	case rejected && len(out.Stdout) == 0:
 		return nil, nil
 	case out.Exit > 1:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"pvelens/tools/internal/decode/busybox"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -55,12 +56,16 @@ func (s *Session) JournalErrors(e *Entry, p *Place, since, until int64) ([]parse
 
 // VMKernelLog returns the known kernel messages of a VM. It is empty without a journal.
 func (s *Session) VMKernelLog(e *Entry, p *Place) (parse.Journal, error) {
+	const withoutJournal = "it has no searchable systemd journal"
+	if s.VMOverview(e, p).OpenRC.InUse() {
+		return parse.Journal{}, NotInspectable(p.Subject(), withoutJournal)
+	}
 	out, err := s.runInGuest(e, p, "kernel", "log")
 	if err != nil {
 		return parse.Journal{}, err
 	}
 	if parse.WithoutJournalSearch(out.Exit, out.Stderr) {
-		return parse.Journal{}, NotInspectable(p.Subject(), "it has no searchable systemd journal")
+		return parse.Journal{}, NotInspectable(p.Subject(), withoutJournal)
 	}
 	return parseJournalctl(out, parse.JournalEvents)
 }
@@ -83,8 +88,8 @@ func parseJournalctl[T any](out Output, parser func([]byte) (T, []parse.Note, er
 }
 
 // DockerLogErrors returns the known errors in the logs of Docker containers. It finds none if
-// they use another log driver or data directory, or if grep is not GNU's. If some logs cannot
-// be read, it returns the errors of the others too.
+// they use another log driver or data directory. If some logs cannot be read,
+// it returns the errors of the others too.
 func (s *Session) DockerLogErrors(p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
 	read := func(batch []string) ([]parse.LoggedError, error) { return s.dockerLogErrors(p, batch) }
 	for _, part := range inBatches(ids, maxIDs, read, spoiledOutput) {
@@ -95,6 +100,11 @@ func (s *Session) DockerLogErrors(p *DockerPlace, ids []string) (found []parse.L
 }
 
 func (s *Session) dockerLogErrors(p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
+	withoutGNU := needsGNU(p.Place.Subject(""), "the search of its containers' logs for known errors", "grep")
+	withoutGNU.Command = p.Place.Type + "-docker-errors" // so that the limit holds no alert open
+	if usesBusyBox(p.Entry, p.Guest) {
+		return nil, withoutGNU
+	}
 	var out Output
 	if p.Guest == nil {
 		out, err = s.run(p, "docker", "log-errors", ids...)
@@ -106,6 +116,9 @@ func (s *Session) dockerLogErrors(p *DockerPlace, ids []string) (found []parse.L
 	}
 	if err != nil {
 		return nil, err
+	}
+	if busybox.Rejected(out.Stdout, out.Stderr) {
+		return nil, withoutGNU
 	}
 	if out.Exit == 2 && bytes.Contains(out.Stderr, []byte("memory exhausted")) {
 		return nil, failureOf(out)

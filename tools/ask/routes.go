@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pvelens/allowlist"
+	"pvelens/tools/internal/decode/busybox"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/show"
@@ -37,6 +38,8 @@ func (s *Session) ProxyFiles(e *Entry, p *Place, wanted map[procfs.PID][]routes.
 				}
 			case p.Type == "lxc":
 				out, err = s.containerProxyFiles(placeAt(e, p), pids, wanted)
+			case usesBusyBox(e, p):
+				return s.busyBoxProxyFiles(e, p, pids)
 			default:
 				out, err = filtered(s.runInGuest(e, p, "proxy", "config", pids...))
 				if needsOlderSearch(err) {
@@ -94,6 +97,8 @@ func filtered(out Output, err error) ([]byte, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case busybox.Rejected(out.Stdout, out.Stderr):
+		return nil, needsGNU("", "reading the configuration", "find")
 	case bytes.Contains(out.Stderr, []byte("grep: ")), len(out.Stdout) > 0 && !bytes.HasSuffix(out.Stdout, []byte{0}):
 		return nil, Errorf(show.Unsupported, "grep could not filter the configuration")
 	case out.Exit > 2, len(out.Stdout) == 0 && (len(out.Stderr) > 0 || out.Exit == 2):

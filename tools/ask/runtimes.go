@@ -114,6 +114,9 @@ func (s *Session) look(p *DockerPlace) (parse.Runtimes, error) {
 		all, err := Anew(s.Ctx, s, p.Entry, "lxc-services", parse.LXCServices, nil)
 		return all.Value[p.Guest.VMID], err
 	}
+	if usesBusyBox(p.Entry, p.Guest) {
+		return s.runtimesFromOverview(p)
+	}
 	root := true
 	if p.Guest == nil {
 		host, err := s.HostOf(s.Ctx, p.Entry)
@@ -123,6 +126,9 @@ func (s *Session) look(p *DockerPlace) (parse.Runtimes, error) {
 	if err != nil {
 		return parse.Runtimes{}, err
 	}
+	if usesBusyBox(p.Entry, p.Guest) { // as it has just shown
+		return s.runtimesFromOverview(p)
+	}
 	r, err := parse.HostServices(out, root)
 	if err == nil && r.Docker == parse.CannotTell {
 		return s.lookAtSockets(p)
@@ -131,7 +137,7 @@ func (s *Session) look(p *DockerPlace) (parse.Runtimes, error) {
 	return r, err
 }
 
-// lookAtSockets is the fallback for BusyBox, whose grep cannot search /proc selectively.
+// lookAtSockets is the last resort for BusyBox: on a Docker host, or behind an older gate.
 func (s *Session) lookAtSockets(p *DockerPlace) (parse.Runtimes, error) {
 	out, err := s.told(p, "sockets")
 	if err != nil {
@@ -149,6 +155,7 @@ func (s *Session) told(p *DockerPlace, form string) ([]byte, error) {
 	}
 	r, err := s.runInVM(p, "qemu-"+form, []string{p.Vmid()})
 	if err == nil && form == "services" {
+		noteBusyBox(p, r)
 		p.Entry.agent(p.Guest.VMID).noProcessList.Store(r.Exit != 0 && len(r.Stdout) == 0)
 	}
 	return r.Stdout, err

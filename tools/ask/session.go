@@ -168,7 +168,7 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 	send := func() (transport.Result, error) {
 		result, err := s.Pool.Run(ctx, host, c)
 		result.Stdout = reducedOutput(c, result.Stdout)
-		if s.Via != nil && form.ID == surveyCommand {
+		if s.Via != nil && (form.ID == surveyCommand || form.ID == busyBoxSurveyCommand) {
 			result.Stdout = withoutParts(result.Stdout)
 		}
 		return result, err

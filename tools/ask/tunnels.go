@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strconv"
 
+	"pvelens/tools/internal/decode/busybox"
 	"pvelens/tools/internal/decode/cloudflared"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/show"
@@ -41,7 +42,7 @@ func (s *Session) searchTunnels(e *Entry, p *Place, roots []procfs.PID, logs str
 	switch says := func(text string) bool { return bytes.Contains(out.Stderr, []byte(text)) }; {
 	case err != nil:
 		return cloudflared.Search{}, err
-	case says("BusyBox"), says("grep: "):
+	case busybox.Rejected(out.Stdout, out.Stderr), says("BusyBox"), says("grep: "):
 		return cloudflared.Search{}, NotInspectable("", "that needs GNU find and grep")
 	case out.Exit > 1, len(out.Stdout) == 0 && len(missingPath.ReplaceAll(out.Stderr, nil)) > 0, says("timeout: sending signal"):
 		return cloudflared.Search{}, failureOf(out)
@@ -57,7 +58,7 @@ func (s *Session) TunnelOrigins(e *Entry, p *Place, root procfs.PID) (cloudflare
 	if err != nil {
 		return cloudflared.Search{}, err
 	}
-	if out.Exit > 1 {
+	if out.Exit > 1 || busybox.Rejected(out.Stdout, out.Stderr) {
 		return cloudflared.Search{}, failureOf(out)
 	}
 	return cloudflared.Parse(out.Stdout), nil

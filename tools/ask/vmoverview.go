@@ -2,6 +2,7 @@ package ask
 
 import (
 	"bytes"
+	"errors"
 
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/parse"
@@ -35,36 +36,77 @@ type vmSearch struct {
 }
 
 func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
-	return Once(s, question{e: p.Entry, form: "overview", values: p.Vmid()}, func() (search vmSearch, err error) {
-		out, err := s.runInVM(p, surveyCommand, []string{p.Vmid()})
-		parts, own, _ := splitBundle(out.Stdout)
-		out.Stdout = own
-		socketsErr := surveyFailure(out, err)
-		if socketsErr != nil {
-			out, err = s.runInVM(p, processesCommand, []string{p.Vmid()})
+	return Once(s, question{e: p.Entry, form: "overview", values: p.Vmid()}, func() (vmSearch, error) {
+		if !usesBusyBox(p.Entry, p.Guest) {
+			if search, err := s.searchGNUVM(p); !errors.Is(err, errRejected) {
+				return search, err
+			}
 		}
-		if Unavailable(err) || err != nil && AsError(err).Code == show.Internal {
-			// The gate or the recording is older, or the VM has too many open files.
+		search, err := s.searchBusyBoxVM(p)
+		if !Unavailable(err) && CauseOf(err) != show.CauseNotInspectable {
+			return search, err
+		}
+		// Its grep may be GNU's, although its find is not.
+		search, grepErr := s.searchWithGrep(p, err)
+		if len(search.proc.Processes) == 0 && CauseOf(err) != show.CauseNotRecorded {
 			search.procErr = err
-			out, err = s.runInVM(p, overviewCommand, []string{p.Vmid()})
 		}
-		if err != nil {
-			return vmSearch{}, err
-		}
-		p.Entry.agent(p.Guest.VMID).noProcessList.Store(out.Exit != 0 && len(out.Stdout) == 0)
-		overview, notes, err := parse.ParseVMOverview(out.Stdout)
-		if err != nil {
-			return vmSearch{}, Unread(out.Form.ID, err)
-		}
-		s.Notes(p.Guest.Node, out.Form.ID, notes)
-		s.keepSurveyParts(p, parts, overview.Runtimes.Running)
-		search.command, search.overview = out.Form.ID, overview
-		if search.procErr == nil {
-			search.proc, _, search.procErr = procfs.Parse(out.Stdout)
-			search.proc.ContainersErr = socketsErr
-		}
-		return search, nil
+		return search, grepErr
 	})
+}
+
+var errRejected = errors.New("the VM rejected the options of GNU's tools")
+
+func (s *Session) searchGNUVM(p *DockerPlace) (vmSearch, error) {
+	out, err := s.runInVM(p, surveyCommand, []string{p.Vmid()})
+	parts, own, _ := splitBundle(out.Stdout)
+	out.Stdout = own
+	if noteBusyBox(p, out) {
+		return vmSearch{}, errRejected
+	}
+	if failure := surveyFailure(out, err); failure != nil {
+		search, err := s.searchWithGrep(p, failure)
+		s.keepSurveyParts(p, parts, search.overview.Runtimes.Running)
+		return search, err
+	}
+	if err != nil {
+		return vmSearch{}, err
+	}
+	search, err := s.parseSearch(p, out)
+	s.keepSurveyParts(p, parts, search.overview.Runtimes.Running)
+	return search, err
+}
+
+// searchWithGrep reads all but the sockets of containers, which socketsErr has prevented.
+func (s *Session) searchWithGrep(p *DockerPlace, socketsErr error) (vmSearch, error) {
+	var procErr error
+	out, err := s.runInVM(p, processesCommand, []string{p.Vmid()})
+	if Unavailable(err) || err != nil && AsError(err).Code == show.Internal {
+		// The gate or the recording is older, or the VM has too many open files.
+		procErr = err
+		out, err = s.runInVM(p, overviewCommand, []string{p.Vmid()})
+	}
+	if err != nil {
+		return vmSearch{}, err
+	}
+	search, err := s.parseSearch(p, out)
+	search.proc.ContainersErr = socketsErr
+	if procErr != nil {
+		search.proc, search.procErr = procfs.Snapshot{}, procErr
+	}
+	return search, err
+}
+
+func (s *Session) parseSearch(p *DockerPlace, out Output) (vmSearch, error) {
+	p.Entry.agent(p.Guest.VMID).noProcessList.Store(out.Exit != 0 && len(out.Stdout) == 0)
+	overview, notes, err := parse.ParseVMOverview(out.Stdout)
+	if err != nil {
+		return vmSearch{}, Unread(out.Form.ID, err)
+	}
+	s.Notes(p.Guest.Node, out.Form.ID, notes)
+	search := vmSearch{command: out.Form.ID, overview: overview}
+	search.proc, _, search.procErr = procfs.Parse(out.Stdout)
+	return search, nil
 }
 
 // surveyFailure returns why the search that includes the sockets of containers failed, if the one
@@ -106,12 +148,18 @@ func (s *Session) runtimesFromOverview(p *DockerPlace) (parse.Runtimes, error) {
 	search, err := s.searchVM(p)
 	overview := search.overview
 	switch {
+	case Unavailable(err) && usesBusyBox(p.Entry, p.Guest):
+		return s.lookAtSockets(p)
 	case Unavailable(err):
 		return s.look(p)
 	case err != nil:
 		return parse.Runtimes{}, err
 	case overview.Runtimes.Docker == parse.CannotTell:
-		return s.lookAtSockets(p)
+		runtimes, err := s.lookAtSockets(p)
+		if err == nil && runtimes.Docker == parse.CannotTell && CauseOf(search.procErr) == show.CauseGateOutdated {
+			err = search.procErr
+		}
+		return runtimes, err
 	}
 	s.sawRuntimes(p.Entry, search.command, p.Vmid(), overview.Runtimes)
 	return overview.Runtimes, nil

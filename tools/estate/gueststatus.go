@@ -161,6 +161,14 @@ type FilesystemUse struct {
 	AvailableBytes *int64   `json:"available_bytes,omitempty"`
 	UsedRatio      *float64 `json:"used_ratio,omitempty"`
 	Remote         bool     `json:"remote,omitempty"` // a share: somebody else's space, not in the guest's sums
+	Pool           *PoolUse `json:"zfs_pool,omitempty"`
+}
+
+// A PoolUse is the sum of the mounted datasets of a ZFS pool in a VM, and the space that they share.
+type PoolUse struct {
+	Name           string `json:"name"`
+	UsedBytes      int64  `json:"used_bytes"`
+	AvailableBytes int64  `json:"available_bytes"`
 }
 
 // State tells the guest's state, where it is known from, and what cannot be

@@ -25,10 +25,12 @@ func init() {
 		Priority: priorityGuest,
 		Keyed:    true,
 		Why:      "When a filesystem fills up, applications fail to write and databases can stop.",
-		Detection: "Usage is used / (used + available), from df in a container or from a VM's guest agent. Network shares, " +
+		Detection: "Usage is used / (used + available), from df or from a VM's guest agent. Network shares, " +
 			"read-only images and Windows partitions without a drive letter are ignored. With the default thresholds, " +
 			"the severity is one level lower while 256 GiB or more is available.",
-		Notes: "The file that filled the disk is not named; the suggested du command finds it.",
+		Notes: "The file that filled the disk is not named; the suggested du command finds it. " +
+			"In a VM, the mounted datasets of a ZFS pool are added up, and one with a quota is also judged by itself. " +
+			"Snapshots and zvols count only as less available space, so the pool can be fuller than reported.",
 		Remedy: &Remedy{
 			Advice:   "Find out what is using the space, or enlarge the disk under {vmid} → {disks-tab}.",
 			Commands: []Command{inGuest("du", "-xhd2", "{key}")},
@@ -130,14 +132,14 @@ func (j Judge) lowerForAmpleSpace(f *Finding, available *int64) {
 // guestFilesystems finds full filesystems inside a guest.
 func (j Judge) guestFilesystems(subject string, all []estate.FilesystemUse) []*Finding {
 	var out []*Finding
-	for _, fs := range all {
+	for _, fs := range spacesOf(all) {
 		onWindows := windowsDrive.MatchString(fs.MountPoint)
 		// Windows' recovery and EFI partitions have no drive letter and are full by design.
 		reserved := !onWindows && !strings.HasPrefix(fs.MountPoint, "/")
 		if fs.UsedRatio == nil || fs.Remote || reserved {
 			continue
 		}
-		summary := show.ID(strings.TrimSuffix(fs.MountPoint, `\`)) + " is " + show.Percent(fs.UsedRatio) + " full"
+		summary := fs.name() + " is " + show.Percent(fs.UsedRatio) + " full"
 		if fs.AvailableBytes != nil {
 			summary += " (" + show.Bytes(fs.AvailableBytes) + " available)"
 		}
@@ -151,10 +153,22 @@ func (j Judge) guestFilesystems(subject string, all []estate.FilesystemUse) []*F
 		if *fs.UsedRatio >= exhausted {
 			f.explains(noWritesCause(subject))
 		}
+		if fs.Pool != nil {
+			adviseOnZFS(f, fs)
+		}
 		if onWindows {
 			f.remedy(Remedy{Advice: "Free up space in Windows under Settings → System → Storage, or enlarge the disk on the VM's Hardware tab."})
 		}
 		out = append(out, f)
 	}
 	return out
+}
+
+func adviseOnZFS(f *Finding, full space) {
+	advice := "Find out which data or snapshots use the space, or raise the quota of the dataset."
+	if full.isPool {
+		f.detail("Its largest dataset is " + show.ID(full.MountPoint) + ".")
+		advice = "Find out which data or snapshots use the space, or enlarge the pool."
+	}
+	f.remedy(Remedy{Advice: advice, Commands: []Command{inGuest("zfs", "list", "-r", "-o", "space", operand(full.Pool.Name))}})
 }

@@ -20,12 +20,31 @@ func init() {
 		Keyed:    true,
 		Why:      "The VM's own kernel killed a process, stalled or lost access to its data, which the node cannot see.",
 		Detection: "Searches the last seven days of a VM's journal for OOM kills, CPU lockups, disk and filesystem errors, and NFS " +
-			"servers that do not respond. Lockups are information unless they recur or happen during backups. A plain scan does so only if the VM has had an OOM kill since it booted.",
+			"servers that do not respond. Lockups are information unless they recur or happen during backups. A plain scan does so only if the VM has had an OOM kill since it booted. " +
+			"Without a journal, as in Alpine, only the number of OOM kills since the boot is known. It is information once the VM has run for three days.",
 		Remedy: &Remedy{
 			Advice:   "Read the VM's kernel messages.",
 			Commands: []Command{inGuest(journalLatest("--no-pager", "_TRANSPORT=kernel").Argv...)},
 		},
 	})
+}
+
+const vmMemoryAdvice = "Add memory under {vmid} → Hardware, raise its ballooning minimum, or limit the workload."
+
+// UndatedOOMKills reports the kernel's count for a VM that has no journal. Such kills explain no
+// other finding, because they may be as old as the boot.
+func UndatedOOMKills(t *Target, kills int64) *Finding {
+	if kills == 0 {
+		return nil
+	}
+	severity := Info
+	if uptime := t.Guest.Row.UptimeS; uptime != nil && *uptime < int64(eventFreshFor.Seconds()) {
+		severity = Warning
+	}
+	summary := "ran out of memory " + show.Many(int(kills), "time") + " since it booted"
+	return t.Judge.Find("GUEST_KERNEL_ERROR", severity, t.Subject, summary, measured("count", &kills, "events")...).keyed("oom").
+		detail("That includes containers that reached their own limits. Without a journal, the times and processes are unknown.").
+		remedy(Remedy{Advice: vmMemoryAdvice, Commands: []Command{inGuest("dmesg")}})
 }
 
 // GuestKernelErrors reports the known messages in a VM's kernel log.
@@ -38,8 +57,7 @@ func GuestKernelErrors(t *Target, journal parse.Journal) []*Finding {
 	}
 
 	kills := events(allowlist.EventOOMKill)
-	oom := report(kills, "oom", "ran out of memory and OOM-killed "+show.Quote(kills.last().Name),
-		"Add memory under {vmid} → Hardware, raise its ballooning minimum, or limit the workload.")
+	oom := report(kills, "oom", "ran out of memory and OOM-killed "+show.Quote(kills.last().Name), vmMemoryAdvice)
 	findings := []*Finding{oom.explains(guestMemoryCause(t.Subject)), guestLockups(t, events(allowlist.EventLockup).episodes())}
 
 	diskErrors := events(allowlist.EventDiskError)

@@ -28,6 +28,7 @@ type GuestStatus struct {
 	Memory         *estate.Memory         `json:"memory,omitempty"`
 	DiskSource     string                 `json:"disk_source,omitempty"`
 	Filesystems    []estate.FilesystemUse `json:"filesystems,omitempty"`
+	Unmeasured     []string               `json:"unmeasured_filesystems,omitempty"`
 	NetInBytes     *int64                 `json:"net_in_bytes,omitempty"`
 	NetOutBytes    *int64                 `json:"net_out_bytes,omitempty"`
 	DiskReadBytes  *int64                 `json:"disk_read_bytes,omitempty"`
@@ -137,23 +138,8 @@ func (r *GuestStatus) disk(l estate.GuestLook, n parse.GuestStatus) {
 		return
 	}
 	r.AgentState = l.AgentWord()
-	if a := l.Agent; a != nil {
-		if a.Counted > 0 {
-			r.DiskUsedBytes, r.DiskTotalBytes, r.DiskSource = show.Ptr(a.Used), show.Ptr(a.Total), "agent"
-		}
-		for _, f := range a.Filesystems {
-			if f.Skip == "" || f.Skip == parse.SkipRemote {
-				use := estate.FilesystemUse{
-					MountPoint: show.Clean(f.Mountpoint), Type: show.Clean(f.Type), Remote: f.Skip == parse.SkipRemote,
-					TotalBytes: f.Total, UsedBytes: f.Used, UsedRatio: estate.Ratio(f.Used, f.Total),
-				}
-				if use.UsedRatio != nil {
-					// The agent's total excludes the blocks reserved for root.
-					use.AvailableBytes = new(max(*f.Total-*f.Used, 0))
-				}
-				r.Filesystems = append(r.Filesystems, use)
-			}
-		}
+	if l.Agent != nil {
+		r.useFilesystems(*l.Agent)
 	}
 }
 
@@ -184,9 +170,8 @@ func (r *GuestStatus) Tables() []show.Table {
 			"  balloon", show.Bytes(m.BalloonBytes), "  OOM kills", show.Count(m.OOMKills, ""))
 	}
 	facts = append(facts, "disk", of(r.DiskUsedBytes, r.DiskTotalBytes, r.DiskSource))
-	for _, f := range r.Filesystems {
-		facts = append(facts, "  "+f.MountPoint, of(f.UsedBytes, f.TotalBytes, show.Percent(f.UsedRatio)))
-	}
+	facts = append(facts, filesystemFacts("  ", r.Filesystems)...)
+	facts = append(facts, "  not measured", show.Few(r.Unmeasured))
 	facts = append(facts, "network", estate.InOut("in ", r.NetInBytes, ", out ", r.NetOutBytes), "disk i/o", estate.InOut("read ", r.DiskReadBytes, ", written ", r.DiskWriteBytes))
 	if p := r.Pressure; p != nil {
 		facts = append(facts, "pressure", fmt.Sprintf("cpu %s, io %s, memory %s (%% of the last 10 s)", show.Count(p.CPUSome, ""), show.Count(p.IOSome, ""), show.Count(p.MemSome, "")))

@@ -215,6 +215,8 @@ func (h *health) disk() outcome {
 	switch {
 	case h.r.Type == "lxc":
 		return checked(h.containerDisks())
+	case len(h.status.Unmeasured) > 0:
+		return checked("the usage of " + show.Few(h.status.Unmeasured) + " could not be measured")
 	case h.Look.Agent != nil && len(h.r.Filesystems) > 0:
 		return checked("")
 	case h.status.AgentState == estate.NotConfigured:
@@ -375,9 +377,7 @@ func (r *GuestHealth) Tables() []show.Table {
 	if r.MemoryUsedBytes != nil {
 		facts = append(facts, "memory", estate.Share(show.Bytes(r.MemoryUsedBytes), show.Bytes(r.MemoryTotalBytes), estate.MemoryWords[r.MemorySource]))
 	}
-	for _, f := range r.Filesystems {
-		facts = append(facts, "disk "+f.MountPoint, estate.Share(show.Bytes(f.UsedBytes), show.Bytes(f.TotalBytes), show.Percent(f.UsedRatio)))
-	}
+	facts = append(facts, filesystemFacts("disk ", r.Filesystems)...)
 	if s := r.Snapshots; s != nil {
 		facts = append(facts, "snapshots", fmt.Sprint(s.Count)+show.If(s.OldestAt != "", " (oldest "+s.OldestAt+")"))
 	}

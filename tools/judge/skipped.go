@@ -14,24 +14,41 @@ type Uninspected struct {
 	Who     string `json:"who"`
 	Subject string `json:"subject"`
 	Reason  string `json:"reason"`
+	// Partly is set for a guest whose inside was read except for what Reason names.
+	Partly bool `json:"partly,omitempty"`
 }
 
 func (u Uninspected) String() string { return u.Who + ": " + u.Reason }
 
 // NotInspected lists each subject with a permanent limit once.
 func (r *ScanRecord) NotInspected(names map[string]string) []Uninspected {
-	reasons := map[string]string{}
+	reasons, entered := map[string][]string{}, r.enteredGuests()
 	r.eachGap(func(_ Check, outcome CheckOutcome, gap show.Problem) {
 		switch {
-		case gap.Cause == show.CauseNotInspectable && reasons[gap.Subject] == "":
-			reasons[gap.Subject] = gap.Message
+		case gap.Cause == show.CauseNotInspectable && (reasons[gap.Subject] == nil || entered[gap.Subject]):
+			reasons[gap.Subject] = show.AppendOnce(reasons[gap.Subject], gap.Message)
 		case excludesGuest(outcome, gap):
-			reasons[outcome.Subject] = "excluded by the allow setting"
+			reasons[outcome.Subject] = []string{"excluded by the allow setting"}
+			delete(entered, outcome.Subject)
 		}
 	})
 	return show.Each(slices.Sorted(maps.Keys(reasons)), func(subject string) Uninspected {
-		return Uninspected{Who: Who(subject, names), Subject: subject, Reason: reasons[subject]}
+		reason := show.Join("; ", reasons[subject]...)
+		return Uninspected{Who: Who(subject, names), Subject: subject, Reason: reason, Partly: entered[subject]}
 	})
+}
+
+// enteredGuests returns the subjects of the guests whose own files were read.
+func (r *ScanRecord) enteredGuests() map[string]bool {
+	entered := map[string]bool{}
+	for _, result := range r.Checks {
+		if result.Check.ID == "guest-system" {
+			for _, outcome := range result.Outcomes {
+				entered[outcome.Subject] = outcome.Ran && len(outcome.Gaps) == 0
+			}
+		}
+	}
+	return entered
 }
 
 func excludesGuest(outcome CheckOutcome, gap show.Problem) bool {

@@ -153,6 +153,8 @@ type AgentFilesystems struct {
 	Total       int64             // bytes of the counted ones, each device once
 	Used        int64
 	Counted     int // how many were counted; 0 means that nothing was measured
+	// Unmeasured holds the mount points of local filesystems whose usage no source gave.
+	Unmeasured []string
 }
 
 // An AgentFilesystem is one mount inside a VM.
@@ -189,7 +191,7 @@ func FilesystemsOfAgent(out []byte) (AgentFilesystems, []Note, error) {
 	return fs, notes, err
 }
 
-var diskUsageRow = regexp.MustCompile(`^(\S+) +(\w+) +(\d{1,18}) +(\d{1,18}) (/.*)$`)
+var diskUsageRow = regexp.MustCompile(`^(\S.*?) +(\w+) +(\d{1,18}) +(\d{1,18}) (/.*)$`)
 
 // FilesystemsOfDF returns what [FilesystemsOfAgent] would, from df in a VM (GNU coreutils 9.1). ok is
 // false unless it understands every row, and one is for the root.
@@ -206,11 +208,33 @@ func FilesystemsOfDF(out []byte) (fs AgentFilesystems, ok bool) {
 		used := parseInt(m[3])
 		f := AgentFilesystem{Mountpoint: m[5], Device: strings.TrimPrefix(m[1], "/dev/"), Type: m[2], Used: used}
 		f.Total = positive(new(*used + *parseInt(m[4])))
-		f.Skip = filesystemSkip(f, true)
+		f.Skip = filesystemSkip(f, !strings.HasPrefix(f.Device, "zram"))
 		fs.Filesystems, ok = append(fs.Filesystems, f), ok || f.Mountpoint == "/"
 	}
 	fs.count()
 	return fs, ok
+}
+
+// With adds the filesystems of another source, for the types of which a has counted none. Two
+// sources can name one device differently.
+func (a AgentFilesystems) With(other AgentFilesystems) AgentFilesystems {
+	counted, replaced := map[string]bool{}, map[string]bool{}
+	for _, f := range a.Filesystems {
+		counted[f.Type] = counted[f.Type] || f.Skip == ""
+	}
+	var all AgentFilesystems
+	for _, f := range other.Filesystems {
+		if !counted[f.Type] {
+			all.Filesystems, replaced[f.Mountpoint] = append(all.Filesystems, f), true
+		}
+	}
+	for _, f := range a.Filesystems {
+		if !replaced[f.Mountpoint] {
+			all.Filesystems = append(all.Filesystems, f)
+		}
+	}
+	all.count()
+	return all
 }
 
 func filesystemSkip(f AgentFilesystem, hasDisk bool) string {
@@ -220,7 +244,7 @@ func filesystemSkip(f AgentFilesystem, hasDisk bool) string {
 		return SkipRemote
 	case slices.Contains(readOnlyTypes, kind):
 		return "read-only"
-	case slices.Contains(virtualTypes, kind) || strings.HasPrefix(kind, "fuse"):
+	case slices.Contains(virtualTypes, kind) || strings.HasPrefix(kind, "fuse") && kind != "fuseblk":
 		return "virtual"
 	case !hasDisk && !slices.Contains(diskTypesOfBSD, kind):
 		return "virtual"
@@ -261,8 +285,7 @@ func (a *AgentFilesystems) count() {
 	}
 }
 
-// representsBetter compares two mounts of one device. ZFS datasets share their free space, so
-// the largest shows best how full the pool is.
+// representsBetter compares two mounts of one device. The largest ZFS dataset stands for its pool.
 func (f AgentFilesystem) representsBetter(other AgentFilesystem) bool {
 	if strings.EqualFold(f.Type, "zfs") && *f.Used != *other.Used {
 		return *f.Used > *other.Used

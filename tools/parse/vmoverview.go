@@ -14,6 +14,8 @@ type VMOverview struct {
 	OOMKills int64
 	// ContainerdOnly is set if containerd runs without dockerd or kubelet, as after a failed Docker start.
 	ContainerdOnly bool
+	// OpenRC is read only with the command for BusyBox.
+	OpenRC OpenRC
 }
 
 var (

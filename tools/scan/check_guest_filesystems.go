@@ -1,8 +1,10 @@
 package scan
 
 import (
+	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 func init() {
@@ -28,7 +30,7 @@ func checkGuestInodes(t *Target) []*judge.Finding {
 	inodes, err := t.Session.GuestInodes(t.Entry, t.Place)
 	t.Miss(err)
 	if err == nil && inodes == nil {
-		t.NotApplicable("the guest has no ext4 or XFS filesystem, or no GNU df")
+		t.NotApplicable("the guest has no ext4 or XFS filesystem, or no df")
 	}
 	return t.Judge.GuestInodes(t.Place.Guest, inodes)
 }
@@ -46,5 +48,10 @@ func checkGuestFilesystems(t *Target) []*judge.Finding {
 		measured, err = measureContainer(t)
 	}
 	t.Miss(err)
+	if guest.Agent != nil && len(guest.Agent.Unmeasured) > 0 {
+		limit := ask.NotInspectable(t.Subject, "the usage of "+show.Few(show.IDs(guest.Agent.Unmeasured))+" could not be measured")
+		limit.Command = "qemu-df" // an alert that was raised without it can still resolve
+		t.Miss(limit)
+	}
 	return t.Judge.GuestFilesystems(guest, measured)
 }

@@ -1,8 +1,12 @@
 package scan
 
 import (
+	"strings"
+
+	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 func init() {
@@ -63,10 +67,10 @@ func checkGuestServices(t *Target) []*judge.Finding {
 	return judge.GuestUnits(&t.Target, units, guestJournal{t})
 }
 
-// unitLinks is the zero value for a VM.
+// unitLinks has only the state of OpenRC for a VM.
 func unitLinks(t *Target) parse.UnitLinks {
 	if t.Place.Type != "lxc" {
-		return parse.UnitLinks{}
+		return parse.UnitLinks{OpenRC: vmOverview(t).OpenRC}
 	}
 	links, err := t.Session.ContainerUnitLinks(t.Entry, t.Place.VMID)
 	t.Miss(err)
@@ -75,16 +79,36 @@ func unitLinks(t *Target) parse.UnitLinks {
 
 var openRCProcessesSource = judge.NewSource("lxc-services", parse.OpenRCProcesses)
 
-// checkOpenRCServices never enters the container, so a deep scan adds nothing.
+// checkOpenRCServices needs no command of its own, so a deep scan adds nothing.
 func checkOpenRCServices(t *Target, state parse.OpenRC) []*judge.Finding {
-	running, ok := openRCProcessesSource.Read(t)
+	running, ok := runningOpenRCServices(t)
 	if !ok {
 		return nil
 	}
 	if state.HasDaemonWithoutCgroup() {
 		t.NotInspected("a crash cannot be detected for OpenRC services that have no cgroup")
+		if t.Place.Type == "qemu" { // that is usual in a VM, and no alert was raised for such a crash
+			t.Settle(t.Subject, true, "GUEST_SERVICE_FAILED")
+		}
 	}
-	return judge.OpenRCServices(&t.Target, state, running[t.Place.VMID])
+	return judge.OpenRCServices(&t.Target, state, running)
+}
+
+func runningOpenRCServices(t *Target) (running map[string]bool, ok bool) {
+	if t.Place.Type == "lxc" {
+		byVMID, ok := openRCProcessesSource.Read(t)
+		return byVMID[t.Place.VMID], ok
+	}
+	snapshot, err := t.Session.VMProcesses(t.Entry, t.Place)
+	t.Miss(err)
+	running = map[string]bool{}
+	for _, process := range snapshot.Processes {
+		if cgroup, isService := strings.CutPrefix(process.Cgroup, "/openrc."); isService {
+			name, _, _ := strings.Cut(cgroup, "/")
+			running[name] = true
+		}
+	}
+	return running, err == nil
 }
 
 // serviceMayHaveFailed looks for a signal that costs no Perl start.
@@ -114,5 +138,8 @@ func checkGuestKernel(t *Target) []*judge.Finding {
 	}
 	journal, err := t.Session.VMKernelLog(t.Entry, t.Place)
 	t.Miss(err)
+	if ask.CauseOf(err) == show.CauseNotInspectable {
+		return []*judge.Finding{judge.UndatedOOMKills(&t.Target, vmOverview(t).OOMKills)}
+	}
 	return judge.GuestKernelErrors(&t.Target, journal)
 }

@@ -97,6 +97,9 @@ func checkContainers(t *Target) []*judge.Finding {
 			}
 		}
 		logged, err := t.Session.DockerLogErrors(t.Docker, ids)
+		if ask.CauseOf(err) == show.CauseNotInspectable && !t.readsLogs {
+			t.Miss(err)
+		}
 		noteSpoiled(t, err, "the search of its containers' logs for the reason of a failure")
 		return logged
 	})

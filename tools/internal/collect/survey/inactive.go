@@ -31,7 +31,7 @@ func WithInactive(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []s
 		}
 	}
 	return ask.Each(hosts, func(h services.Host) services.Host {
-		if h.Kind != services.Node && h.Kind != services.LXC || !h.Has(services.ProcessesPart) {
+		if h.Kind != services.Node && h.Kind != services.LXC && h.Kind != services.VM || !h.Has(services.ProcessesPart) {
 			return h
 		}
 		e, err := clusters[h.Cluster].At(h.Node)
@@ -39,10 +39,15 @@ func WithInactive(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []s
 			return h // the survey has recorded it
 		}
 		var inactive []services.Service
-		if h.Kind == services.Node {
+		switch p := places[h.Subject]; h.Kind {
+		case services.Node:
 			inactive, err = failedOnNode(s, e)
-		} else {
-			inactive, err = inactiveInContainer(s, e, places[h.Subject], h)
+		case services.VM: // from the request that has listed its processes
+			inactive = inactiveInGuest(s, p, h, parse.UnitLinks{OpenRC: s.VMOverview(e, p).OpenRC})
+		default:
+			var links parse.UnitLinks
+			links, err = s.ContainerUnitLinks(e, p.VMID)
+			inactive = inactiveInGuest(s, p, h, links)
 		}
 		s.Tolerate(h.Node, err)
 		h.Services = slices.Concat(h.Services, show.Only(inactive, func(unit services.Service) bool { return !runs(h, unit.Kind, unit.Unit) }))
@@ -81,9 +86,8 @@ func failedOnNode(s *ask.Session, e *ask.Entry) (failed []services.Service, _ er
 	return failed, err
 }
 
-// inactiveInContainer asks the checks, which know the units that are idle in healthy containers.
-func inactiveInContainer(s *ask.Session, e *ask.Entry, p *ask.Place, h services.Host) (inactive []services.Service, _ error) {
-	links, err := s.ContainerUnitLinks(e, p.VMID)
+// inactiveInGuest asks the checks, which know the units that are idle in healthy containers.
+func inactiveInGuest(s *ask.Session, p *ask.Place, h services.Host, links parse.UnitLinks) (inactive []services.Service) {
 	guest := estate.GuestLook{Row: p.Guest, Config: cmp.Or(p.Config, &parse.GuestConfig{}), Now: s.Judged}
 	for _, unit := range slices.Compact(slices.Sorted(slices.Values(links.Enabled))) {
 		_, active := links.Started[unit]
@@ -101,5 +105,5 @@ func inactiveInContainer(s *ask.Session, e *ask.Entry, p *ask.Place, h services.
 		crashed := state.Started != 0 || state.Failed != 0
 		inactive = append(inactive, inactiveUnit(services.OpenRC, f.Key, show.Either(crashed, services.Failed, enabledButInactive)))
 	}
-	return inactive, err
+	return inactive
 }
