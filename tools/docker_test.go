@@ -366,8 +366,7 @@ func TestTheAgentIsLeftAlone(t *testing.T) {
 	}
 }
 
-// A VM without docker may have podman, which is asked at once after it; the next
-// call asks what answered last time first.
+// A VM without docker may have podman, which each call asks once.
 func TestPodmanInAVM(t *testing.T) {
 	env := asktest.Replay(t, scenarioNamed("docker-zoo"), fixtures.Options{})
 	for range 2 {
@@ -375,7 +374,7 @@ func TestPodmanInAVM(t *testing.T) {
 			t.Errorf("%+v", p)
 		}
 	}
-	if f := forms(t, env); f["qemu-docker-ps"] != 0 || f["qemu-podman-ps"] != 1 {
+	if f := forms(t, env); f["qemu-docker-ps"] != 0 || f["qemu-podman-ps"] != 2 {
 		t.Errorf("forms %v", f)
 	}
 }

@@ -27,6 +27,15 @@ func floodedJournals() logReplies {
 	return logReplies{"host-journal": replyWith(flood), "lxc-journal": replyWith(flood), "qemu-journal-tail": replyWith(inVM)}
 }
 
+// withoutTails is floodedJournals behind a gate that lacks the smaller reads of a VM.
+func withoutTails() logReplies {
+	replies := logReplies{"qemu-journal": floodedJournals()["qemu-journal-tail"]}
+	for _, id := range []string{"qemu-journal-tail", "qemu-unit-journal-tail", "qemu-log-files-tail"} {
+		replies[id] = replyWith(fixtures.Answer{Exit: 126, Stderr: []byte("pvelens-gate: refused (no-form)\n")})
+	}
+	return replies
+}
+
 // sentForLogs asks for the logs of each kind of machine, service, container and task, and returns
 // the commands that this sent.
 func sentForLogs(t *testing.T) map[string]bool {
@@ -38,7 +47,8 @@ func sentForLogs(t *testing.T) map[string]bool {
 		subjects []string
 	}{
 		{fixtures.Homelab(), nil, []string{"pve1", "106", "110", "106/paperless-webserver", "110/jellyfin", task}},
-		{withBundles(newVMHomelab(1).scenario(t)), nil, []string{"104"}},
+		{withBundles(newVMHomelab(1).scenario(t)), nil, []string{"104", "102/wiki"}},
+		{fixtures.Homelab(), withoutTails(), []string{"110/docker.service"}},
 		{fixtures.Homelab(), floodedJournals(), []string{"pve1/pveproxy", "113/zigbee2mqtt", "110/docker.service"}},
 		{simulatingLogs(scenarioNamed("docker-zoo")), nil, []string{"308/punhealthy", "406/punhealthy"}},
 		{simulatingLogs(scenarioNamed("docker-hosts")), nil, []string{"nas", "nas/mounts", "podbox/punhealthy"}},
