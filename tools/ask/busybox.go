@@ -23,6 +23,11 @@ func usesBusyBox(e *Entry, p *Place) bool {
 	return p != nil && p.Type == "qemu" && e.agent(p.VMID).busyBox.Load()
 }
 
+// skipsGNUSearch is false while recording, because a replay recognises BusyBox by the rejection.
+func (s *Session) skipsGNUSearch(p *DockerPlace) bool {
+	return s.Via == nil && usesBusyBox(p.Entry, p.Guest)
+}
+
 // noteBusyBox remembers a VM that has rejected a command, and reports whether it did.
 func noteBusyBox(p *DockerPlace, out Output) bool {
 	rejected := busybox.Rejected(out.Stdout, out.Stderr)

@@ -114,7 +114,7 @@ func (s *Session) look(p *DockerPlace) (parse.Runtimes, error) {
 		all, err := Anew(s.Ctx, s, p.Entry, "lxc-services", parse.LXCServices, nil)
 		return all.Value[p.Guest.VMID], err
 	}
-	if usesBusyBox(p.Entry, p.Guest) {
+	if s.skipsGNUSearch(p) {
 		return s.runtimesFromOverview(p)
 	}
 	root := true

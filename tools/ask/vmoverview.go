@@ -37,7 +37,7 @@ type vmSearch struct {
 
 func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
 	return Once(s, question{e: p.Entry, form: "overview", values: p.Vmid()}, func() (vmSearch, error) {
-		if !usesBusyBox(p.Entry, p.Guest) {
+		if !s.skipsGNUSearch(p) {
 			if search, err := s.searchGNUVM(p); !errors.Is(err, errRejected) {
 				return search, err
 			}
