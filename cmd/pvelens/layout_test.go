@@ -81,6 +81,8 @@ var mayImport = map[string][]string{
 // mayImportInternal is mayImport for the packages under tools/internal. Paths are relative to
 // tools, and an imported internal package is named without its stage.
 var mayImportInternal = map[string]string{
+	"decode/busybox":     "",
+	"decode/supervisor":  "",
 	"decode/logscope":    "",
 	"decode/logtext":     "show redact",
 	"decode/cloudflared": "procfs routes",
@@ -107,10 +109,10 @@ var mayImportInternal = map[string]string{
 	"collect/glance":       "ask procfs services survey",
 	"collect/guestupdates": "ask estate judge parse show",
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
-	"collect/locate":       "baseline normal routes sites procfs ask estate parse show userinput services survey uptime",
+	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime",
 	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext services",
 	"collect/overtime":     "../profiles ask show",
-	"collect/recent":       "ask parse show services",
+	"collect/recent":       "supervisor ask parse show services",
 	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
 	"collect/sitecheck":    "../profiles ask estate history parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime",
 	"collect/sitelog":      "history show timeline",
@@ -131,8 +133,9 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply",
+	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox",
 	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace",
+	"tools/estate":  "supervisor",
 	"tools/history": "impact reply sitealert uptime",
 	"tools/notify":  "uptime",
 	"tools/judge":   "tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline",
@@ -162,6 +165,7 @@ var pure = []string{
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
 	"pvelens/tools/internal/decode/reply", "pvelens/tools/internal/model/servicelist", "pvelens/tools/internal/model/services",
+	"pvelens/tools/internal/decode/busybox", "pvelens/tools/internal/decode/supervisor",
 	"pvelens/tools/internal/decode/logtext", "pvelens/tools/internal/decode/redact", "pvelens/tools/internal/decode/pbsgroups",
 	"pvelens/tools/internal/decode/probe", "pvelens/tools/internal/decode/routes", "pvelens/tools/internal/model/uptime", "pvelens/tools/internal/model/sitealert",
 	"pvelens/tools/internal/model/timeline", "pvelens/tools/internal/decode/cloudflared", "pvelens/tools/internal/model/tunnels",
