@@ -17,7 +17,7 @@ package allowlist
 //
 //	COMMAND  a program of this table, with its arguments
 //	PATH     an absolute path, which the program does not open for reading
-//	FILE     a path below /etc, /usr, /var, /mnt, /proc or a listed part of /sys; never a device
+//	FILE     a path below /etc, /usr, /var, /mnt, /proc or parts of /lib and /sys; never a device
 //	NUMBER   a decimal number
 //	AGE      a time in the past, such as -7d
 //	GLOB, NAME, PATTERN, FORMAT  text that does not start with "-"
@@ -356,6 +356,7 @@ var topics = [][]Form{
 	tunnelCommands,
 	changeCommands,
 	guestUpdateCommands,
+	guestFactCommands,
 	guestLogCommands,
 	logCommands,
 	vmLogCommands,

@@ -38,7 +38,7 @@ type Argument struct {
 var (
 	noOption = regexp.MustCompile(`^[^-]`)
 	// Opening a device, or a control file elsewhere in /sys, can have an effect.
-	plainFile = regexp.MustCompile(`^/(etc|usr|var|mnt|proc|sys/(bus|class/net|devices|firmware|fs|module))(/|$)`)
+	plainFile = regexp.MustCompile(`^/(etc|usr|var|mnt|proc|lib/apk|sys/(bus|class/net|devices|firmware|fs|module))(/|$)`)
 
 	placeholders = map[string]struct {
 		kind  ArgumentKind

@@ -50,6 +50,9 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 	}
 	all := 0
 	for _, f := range forms {
+		if strings.HasSuffix(f.ID, "-kernel-tables") {
+			continue // its programs replace no listed command, and BusyBox cannot print a heading
+		}
 		for i, word := range f.Argv {
 			if word == ";" && f.Argv[i-1] != "{}" && !searchesTunnelJournal(f, i) && f.ID != busyBoxSurvey {
 				all++

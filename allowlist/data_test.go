@@ -342,6 +342,9 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if f.ID == "lxc-package-log" {
 			mounts = false // it opens only /var/log, which a running system has mounted
 		}
+		if strings.HasSuffix(f.ID, "-kernel-tables") || strings.HasSuffix(f.ID, "-package-versions") {
+			mounts = false // they open only /sys, /run and the package database, which a running system has mounted
+		}
 		if f.ID == "qemu-survey" { // it opens only /proc, /etc and /run, and looks for Docker itself
 			docker := slices.Index(f.Argv, "docker")
 			mounts, runtime = false, !slices.Equal(f.Argv[docker-8:docker-6], argv{"-path", dockerIsActive})

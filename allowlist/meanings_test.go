@@ -62,6 +62,10 @@ const (
 
 // filterMeanings says what each pattern of grep or journalctl matches.
 var filterMeanings = map[string]string{
+	mountSourcePattern: "a mount's IDs, paths, flags and type, a source that is a plain path or `[USER@]HOST:PATH`, " +
+		"and the options for its protocol version, owner IDs and modes",
+	networkSettingsPattern: "DNS servers, search domains, the kinds and VLAN IDs of interfaces, and the module `nf_tables`",
+
 	taskFailurePattern: "the error phrases in [taskfailures.go](taskfailures.go), some of which name a node, storage, volume, " +
 		"dataset, interface, directory or device",
 	backupLogDetailsPattern: "fixed phrases such as \"No space left on device\", a few of which include numeric IDs",

@@ -92,6 +92,10 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return grepInput(c), prints
 	case c.program == "journalctl":
 		return s.journal(c)
+	case c.program == "ip" && c.has("addr"):
+		return "the kernel's interfaces", "their names, states and addresses"
+	case c.program == "ip" && c.has("route"):
+		return "the kernel's routing tables", "all routes"
 	case c.program == "tail" && c.has("-c"):
 		return inputs(c), "its last " + c.value("-c") + " bytes, **unfiltered**"
 	case c.program == "stat":

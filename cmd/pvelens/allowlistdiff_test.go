@@ -40,14 +40,14 @@ func earlierJSON(t *testing.T, without ...string) (release, gate string) {
 }
 
 func TestAllowlistDiffListsTheRiskiestFirst(t *testing.T) {
-	release, gate := earlierJSON(t, "cpu-model", "smb-disconnected", "quorum", "lxc-route-rules", "qemu-route-rules")
+	release, gate := earlierJSON(t, "cpu-model", "smb-disconnected", "quorum", "lxc-route-rules", "qemu-route-rules", "lxc-kernel-tables", "qemu-kernel-tables")
 	code, text := diffAgainst(t, release, "-")
 	if code != exitOK {
 		t.Fatalf("exit status %d: %s", code, text)
 	}
 	rest := text
 	for _, want := range []string{
-		"5 commands added, 0 changed, 0 removed",
+		"7 commands added, 0 changed, 0 removed",
 		"New programs\n  corosync-quorumtool, in quorum\n  ip inside a guest, in lxc-route-rules",
 		"New verbs and options\n", "    -s\n", "    -4\n",
 		"New paths", "    /proc/fs/cifs/Stats\n",
