@@ -35,6 +35,8 @@ var composed = map[string][]string{
 	`"changed", "files"`:     {"lxc-changed-files", "qemu-changed-files", "host-changed-files"},
 	`"package", "log"`:       {"lxc-package-log", "qemu-package-log", "host-package-log"},
 	`"apt", verb`:            {"lxc-apt-state", "lxc-apt-list", "qemu-apt-state", "qemu-apt-list"},
+	`"kernel", "tables"`:     {"lxc-kernel-tables", "qemu-kernel-tables"},
+	`"package", "versions"`:  {"lxc-package-versions", "qemu-package-versions"},
 	`"filter", "rules"`:      {"lxc-filter-rules", "qemu-filter-rules"},
 	`"route", "rules"`:       {"lxc-route-rules", "qemu-route-rules"},
 	`"busybox", "changes"`:   {"qemu-busybox-changes"},

@@ -215,11 +215,11 @@ func uncut(s *ask.Session, limit int) bool {
 // budget is the size limit of a tool's concise results.
 func budget(tool string) int {
 	switch tool {
-	case "list_services": // a guest has several services, and they have sites
+	case "list_services", "list_sites": // a guest has several services, and a site has a long row
 		return 2 * maxList
 	case "get_node_capacity", "find_free_address", "capabilities":
 		return maxConcise / 2
-	case "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation":
+	case "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation", "inspect_machine":
 		return maxList
 	}
 	if strings.HasPrefix(tool, "list_") {
@@ -238,6 +238,7 @@ var firstToGo = map[string]string{
 	"config_audit":          "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
 	"find":                  "NotSearched:5 Items:1",
 	"get_node_capacity":     "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
+	"inspect_machine":       "Machines.Packages:10 Machines.Datasets:20 Machines.Mounts:20 Machines.Routes:20 Machines.Chains:5",
 	"list_backups":          "Findings:20 Storages:5 Items:60 Findings:3 Guests:5 Items:1",
 	"list_guest_containers": "Places:2 NotSearched:5 Findings:20 Items:1",
 	"list_services":         "NotInspected:3 Sites:60 Items:1",

@@ -86,6 +86,7 @@ var mayImportInternal = map[string]string{
 	"decode/logscope":    "",
 	"decode/logtext":     "show redact",
 	"decode/cloudflared": "procfs routes",
+	"decode/machine":     "parse",
 	"decode/netfilter":   "procfs",
 	"decode/pbsgroups":   "parse",
 	"decode/probe":       "",
@@ -94,6 +95,7 @@ var mayImportInternal = map[string]string{
 	"decode/reply":       "../allowlist",
 	"decode/routes":      "procfs",
 
+	"model/facts":       "parse show firewall machine netfilter",
 	"model/firewall":    "show parse procfs services",
 	"model/impact":      "",
 	"model/normal":      "routes estate parse show procfs services",
@@ -110,6 +112,7 @@ var mayImportInternal = map[string]string{
 	"collect/guestupdates": "ask estate judge parse show",
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
 	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime",
+	"collect/inspect":      "ask estate parse show facts firewall machine netfilter survey",
 	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext services",
 	"collect/overtime":     "../profiles ask show",
 	"collect/recent":       "supervisor ask parse show services",
@@ -133,12 +136,12 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox",
-	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace",
+	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox machine",
+	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine",
 	"tools/estate":  "supervisor",
 	"tools/history": "impact reply sitealert uptime",
 	"tools/notify":  "uptime",
-	"tools/judge":   "tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline",
+	"tools/judge":   "facts tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline",
 	"tools/scan":    "deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
 	"tools/web":     "uptime logscope servicelist timeline",
 }

@@ -30,6 +30,8 @@ type file struct {
 	aliases                    map[string]string
 	sets                       map[string][]entry
 	groups                     map[string][]rule
+	// written holds the text of all enabled rules by security group, and the file's own under "".
+	written map[string][]string
 	// definedAt holds the line of each alias, and of each set as +NAME.
 	definedAt map[string]int
 	// spelling holds the name of each group, and of each set as +NAME, with its capitals.
@@ -89,12 +91,20 @@ var (
 //	/etc/pve/firewall/101.fw:[RULES]
 //	/etc/pve/firewall/101.fw:IN SSH(ACCEPT) -source +dc/admins -log nolog #
 func Parse(out []byte) (*Config, []parse.Note, error) {
+	c, err := parseFiles(out)
+	if err == nil && c.cluster.enabled == nil {
+		return nil, nil, errors.New("the options of cluster.fw are missing")
+	}
+	return c, nil, err
+}
+
+func parseFiles(out []byte) (*Config, error) {
 	c := &Config{nodes: map[string]*file{}, guests: map[int]*file{}}
 	for line := range strings.Lines(string(out)) {
 		m := outputLine.FindStringSubmatch(strings.TrimSuffix(line, "\n"))
 		if m == nil {
 			if !strings.HasPrefix(line, "/etc/pve/") {
-				return nil, nil, errors.New("expected a file name and a line of a firewall file")
+				return nil, errors.New("expected a file name and a line of a firewall file")
 			}
 			continue // a copy in another directory
 		}
@@ -107,15 +117,12 @@ func Parse(out []byte) (*Config, []parse.Note, error) {
 			fileOf(c.guests, vmid).read(m[3])
 		}
 	}
-	if c.cluster.enabled == nil {
-		return nil, nil, errors.New("the options of cluster.fw are missing")
-	}
 	c.blacklist = scope{backend: iptables, cluster: &c.cluster}.members(c.cluster.sets["blacklist"])
 	scope{backend: nftables, cluster: &c.cluster}.checkSets(&c.cluster)
 	for _, guest := range c.guests {
 		scope{backend: nftables, cluster: &c.cluster, guest: guest}.checkSets(guest)
 	}
-	return c, nil, nil
+	return c, nil
 }
 
 // ParseInbound parses the output of firewall-rules, which older gates and recordings have instead.
@@ -164,6 +171,9 @@ func (f *file) read(line string) {
 
 func (f *file) readRule(line string) {
 	r, ok := parseRule(line, f.line)
+	if ok || strings.Contains(line, "-icmp-type ") {
+		f.written[f.name] = append(f.written[f.name], strings.Replace(line, " -log nolog", "", 1))
+	}
 	switch {
 	case ok && f.section == "rules":
 		f.rules = append(f.rules, r)
@@ -204,7 +214,7 @@ func (f *file) noteIrregular(e entry, irregular bool) {
 func (f *file) startSection(kind, spelling string, commented bool) {
 	if f.aliases == nil {
 		f.aliases, f.sets, f.groups = map[string]string{}, map[string][]entry{}, map[string][]rule{}
-		f.definedAt, f.spelling = map[string]int{}, map[string]string{}
+		f.definedAt, f.spelling, f.written = map[string]int{}, map[string]string{}, map[string][]string{}
 	}
 	section, name := strings.ToLower(kind), strings.ToLower(spelling)
 	f.section, f.name = section, name

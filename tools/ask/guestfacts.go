@@ -1,0 +1,49 @@
+package ask
+
+import (
+	"maps"
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// ReadInGuest runs one command in a running guest. It does not search a VM for container runtimes
+// first, so it costs one request to the agent.
+func (s *Session) ReadInGuest(e *Entry, p *Place, command machine.GuestCommand) (Output, error) {
+	if p.Type == "lxc" {
+		return s.runInGuest(e, p, command.Noun, command.Verb)
+	}
+	if _, reason := AgentAllowed(p.Config); reason != "" {
+		return Output{}, NotInspectable(p.Subject(), reason)
+	}
+	if runsWindows(p) {
+		return Output{}, NotInspectable(p.Subject(), windowsOS)
+	}
+	out, err := s.run(placeAt(e, p), command.Noun, command.Verb)
+	if err != nil {
+		return out, s.agentLimit(e, p, err)
+	}
+	return out, nil
+}
+
+// QueryablePools returns the ZFS pools of a node that can be listed without hanging or waking a
+// disk. If it leaves a pool out, it also returns the reason.
+func (s *Session) QueryablePools(c *Cluster, e *Entry) ([]string, error) {
+	heard, err := hear(s.Ctx, s, e, "zpool-state", parse.ReadPoolStates, nil)
+	if err != nil {
+		return nil, err
+	}
+	states := heard.Value.ZFS
+	if heard.Lost || slices.Contains(slices.Collect(maps.Values(states)), "SUSPENDED") {
+		return nil, Errorf(show.Unsupported, "ZFS was not queried: a pool is suspended or its state is unreadable, so zfs could hang")
+	}
+	pools := s.AwakePools(c, e.Node(), e, states, func() ([]estate.DiskFacts, string) { return s.disks(c, e, ignoreProblem) })
+	skipped := show.Only(slices.Sorted(maps.Keys(states)), func(pool string) bool { return !slices.Contains(pools, pool) })
+	if len(skipped) > 0 {
+		return pools, Errorf(show.Unsupported, "these pools were not queried, to avoid waking a disk: %s", show.Few(show.IDs(skipped)))
+	}
+	return pools, nil
+}

@@ -1,0 +1,109 @@
+package tools
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/inspect"
+	"pvelens/tools/internal/model/facts"
+	"pvelens/tools/show"
+)
+
+type inspectMachineIn struct {
+	Common
+	Subject ask.Text    `json:"subject,omitempty" help:"node or guest; default: all nodes" pos:"true"`
+	Name    ask.Text    `json:"name,omitempty" help:"only this interface, VLAN, IP set, chain, mount, dataset, device or package" pos:"true" max:"100"`
+	Topic   facts.Topic `json:"topic,omitempty" help:"what to show" enum:"network,firewall,mounts,datasets,devices,packages" default:"network"`
+}
+
+var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts, devices or packages",
+	"Shows one topic of a node, VM or LXC container. network: interfaces, bridges, bonds, VLANs and their guests, routes, DNS servers. "+
+		"firewall: Proxmox rules in order, IP sets, a guest's iptables. mounts: sources, read-only state. datasets: ZFS. "+
+		"devices: PCI and USB, and which guest has each. packages: installed versions; give name.",
+	func(s *ask.Session, in inspectMachineIn) (*facts.Result, error) {
+		s.WantsFresh = true
+		inv, err := s.Inventory(inspect.Needs(in.Topic))
+		if err != nil {
+			return nil, err
+		}
+		targets, err := inspectionTargets(s, inv, in.Subject)
+		if err != nil {
+			return nil, err
+		}
+		result := inspect.Read(s, inv, targets, in.Topic)
+		if name := strings.TrimSpace(string(in.Name)); name != "" {
+			if valid := result.Names(); !result.Keep(name) && s.IsComplete() {
+				where := show.Few(show.Each(result.Machines, func(m facts.Machine) string { return m.Name }))
+				return nil, unknownName(in.Topic.Noun()+" of "+where, name, valid)
+			}
+		} else if !s.Detailed {
+			result.HidePlumbing()
+		}
+		result.Notes = topicLimits(result, targets)
+		return result, nil
+	})
+
+// inspectionTargets returns the node or guest with a name, or all nodes for "".
+func inspectionTargets(s *ask.Session, inv *ask.Inventory, name ask.Text) ([]inspect.Target, error) {
+	if name == "" {
+		return inspect.Nodes(inv), nil
+	}
+	site, err := inv.Node(string(name))
+	if err == nil {
+		return []inspect.Target{{Site: *site}}, nil
+	}
+	if ask.AsError(err).Code == show.Ambiguous {
+		return nil, err
+	}
+	guest, err := inv.Find(name)
+	if err != nil && (ask.AsError(err).Code == show.NotFound || strings.HasPrefix(string(name), "/")) {
+		valid := inv.Nodes()
+		for _, g := range inventoryGuests(inv) {
+			valid = append(valid, g.Name)
+		}
+		return nil, unknownName("node or guest", string(name), valid)
+	}
+	if err != nil {
+		return nil, err
+	}
+	_, err = s.ConfigOf(guest)
+	return []inspect.Target{{Site: ask.Site{Cluster: guest.In, Node: guest.Node}, Guest: guest}}, err
+}
+
+// unknownName lists the valid names, or the nearest ones if there are too many.
+func unknownName(what, name string, valid []string) error {
+	const mostListed = 80
+	err := ask.Errorf(show.NotFound, "no %s matches %s", what, show.Quote(name))
+	valid = show.Only(valid, func(name string) bool { return name != "" })
+	switch {
+	case len(valid) == 0:
+		return err.WithHint("there is none")
+	case len(valid) <= mostListed:
+		return err.WithHint("valid names: %s", strings.Join(show.IDs(valid), ", "))
+	}
+	hint := fmt.Sprintf("there are %d, too many to list here", len(valid))
+	return err.WithHint("%s", show.Join("; the nearest: ", hint, show.Few(show.IDs(show.Near(name, valid)))))
+}
+
+// topicLimits says what a reader could wrongly take for absent.
+func topicLimits(result *facts.Result, targets []inspect.Target) (notes []string) {
+	if slices.ContainsFunc(result.Machines, func(m facts.Machine) bool { return m.Proxmox != nil && m.Proxmox.Enabled }) {
+		notes = append(notes, "The first matching rule decides. Not listed: disabled and FORWARD rules, "+
+			"and built-in rules for replies, DHCP, ICMP, broadcasts and the cluster.")
+	}
+	if len(targets) != 1 || targets[0].Guest == nil {
+		return notes
+	}
+	switch {
+	case result.Topic == facts.FirewallTopic:
+		notes = append(notes, "Inside a guest, IPv6 and native nftables rules are not read.")
+		if len(result.Machines[0].Chains) > 0 {
+			notes = append(notes, "A ? stands for further conditions.")
+		}
+	case result.Topic == facts.DatasetsTopic && targets[0].Guest.Type == "qemu":
+		notes = append(notes, "These are the node's datasets for this VM. Those inside it are among its mounts.")
+	}
+	return notes
+}

@@ -1,0 +1,43 @@
+package inspect
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/model/facts"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// devices lists those of a node. For a guest, it keeps those that the guest is given.
+func (r *reader) devices() {
+	hardware := facts.Hardware{Node: r.Node}
+	if r.entry != nil {
+		r.readHardware(&hardware)
+	}
+	if configs := r.Cluster.Cluster; configs != nil {
+		hardware.Mappings = configs.Mappings
+	} else {
+		hardware.Read = nil // a mapped device would look missing
+	}
+	r.out.Devices = show.Only(hardware.Devices(r.guests()), func(d facts.Device) bool { return r.Guest == nil || len(d.Guests) > 0 })
+}
+
+func (r *reader) readHardware(h *facts.Hardware) {
+	var pci ask.Heard[[]parse.PCIDevice]
+	var usb ask.Heard[parse.NodeHardware]
+	var paths ask.Heard[[]string]
+	ask.Together(
+		func() { pci = ask.Tell(r.s, r.entry, "node-pci", parse.PCIDevices) },
+		func() { usb = ask.Tell(r.s, r.entry, "node-hardware", parse.ReadNodeHardware) },
+		func() {
+			paths = ask.Tell(r.s, r.entry, "node-devices", parse.DevicePaths)
+			if slices.Contains(paths.Value, "/dev/dri/by-path") {
+				h.GPUFiles = ask.Told(r.s, r.entry, "node-device-modes", machine.GPUFiles, r.s.Tolerate).Value
+			}
+		},
+	)
+	h.PCI, h.USB, h.Paths = pci.Value, usb.Value, paths.Value
+	h.Read = map[facts.Bus]bool{facts.PCI: pci.Ok, facts.USB: usb.Ok, facts.DeviceFile: paths.Ok}
+}

@@ -1,0 +1,90 @@
+package inspect
+
+import (
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/decode/netfilter"
+	"pvelens/tools/internal/model/facts"
+	"pvelens/tools/internal/model/firewall"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+func (r *reader) firewall() {
+	if r.Guest == nil || r.entry == nil || r.guestIsOff() {
+		r.proxmoxFirewall()
+		return
+	}
+	var rules netfilter.Rules
+	var err error
+	ask.Together(r.proxmoxFirewall, func() { rules, err = r.guestRules() })
+	r.out.Chains = rules.Chains()
+	switch {
+	case ask.CauseOf(err) == show.CauseNotInspectable:
+		r.out.ChainsNote = show.Sentence("No rules were read inside the guest: " + ask.AsError(err).Message)
+	case err != nil:
+		r.miss(err)
+	case len(r.out.Chains) == 0:
+		r.out.ChainsNote = "Inside the guest, iptables has no rules."
+	}
+}
+
+func (r *reader) proxmoxFirewall() {
+	filter := firewall.Filter{Node: firewall.Node{Name: r.Node}}
+	var err error
+	ask.Together(
+		func() {
+			filter.Config, err = ask.Hear(r.s, r.Cluster.Server, "firewall-config", firewall.ParseForListing)
+		},
+		func() {
+			if r.Cluster.Firewalls[0].On {
+				filter.Node = survey.FirewallNode(r.s, r.inv, r.Site)
+			}
+		},
+	)
+	if err == nil && r.Cluster.Firewalls[0].On { // then cluster.fw must have been read
+		_, err = ask.Hear(r.s, r.Cluster.Server, "firewall-config", firewall.Parse)
+	}
+	if err != nil {
+		r.miss(err)
+		return
+	}
+	var nics []parse.GuestNIC
+	if r.Guest != nil {
+		filter.VMID, nics = r.Guest.VMID, r.Guest.Config.Current.AllNICs()
+	}
+	r.out.Firewall = facts.ProxmoxFirewall(filter, nics)
+}
+
+// guestRules lists a guest's iptables rules, unless that could load a kernel module.
+func (r *reader) guestRules() (netfilter.Rules, error) {
+	loaded, err := r.filterIsLoaded()
+	if err != nil {
+		return netfilter.Rules{}, err
+	}
+	if !loaded {
+		return netfilter.Rules{}, r.notInspectable("the kernel module nf_tables is not loaded, and listing them could load it")
+	}
+	out, err := r.runInGuest(machine.FilterRules)
+	if err != nil {
+		return netfilter.Rules{}, err
+	}
+	if out.Exit != 0 {
+		return netfilter.Rules{}, r.failure(out, "iptables-save")
+	}
+	rules, err := netfilter.Parse(out.Stdout)
+	if err != nil {
+		return rules, ask.Unread(out.Form.ID, err)
+	}
+	return rules, nil
+}
+
+func (r *reader) filterIsLoaded() (bool, error) {
+	if r.Guest.Type == "lxc" { // it shares the kernel of the node's first process
+		out, err := r.s.Exec(r.s.Ctx, r.entry, "lxc-filter-state", "1")
+		return netfilter.ParseState(out.Stdout, out.Exit).Loaded, err
+	}
+	tables, err := r.kernelTables()
+	return tables.FilterLoaded, err
+}

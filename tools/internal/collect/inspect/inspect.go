@@ -1,0 +1,150 @@
+// Package inspect reads the facts of one topic from nodes and guests, and sends only the commands
+// that this topic needs.
+package inspect
+
+import (
+	"cmp"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/model/facts"
+	"pvelens/tools/show"
+)
+
+// A Target is a node, or a guest on it.
+type Target struct {
+	ask.Site
+	Guest *ask.Place
+}
+
+// Needs returns what the inventory must hold for a topic.
+func Needs(topic facts.Topic) ask.Need {
+	switch topic {
+	case facts.DatasetsTopic, facts.DevicesTopic:
+		return ask.NeedConfigs | ask.NeedCluster
+	case facts.FirewallTopic:
+		return ask.NeedConfigs | ask.NeedPools
+	}
+	return ask.NeedConfigs
+}
+
+// Nodes returns all nodes of an inventory, which may be nil.
+func Nodes(inv *ask.Inventory) (targets []Target) {
+	if inv == nil {
+		return nil
+	}
+	for _, c := range inv.Clusters {
+		for _, node := range c.Nodes() {
+			targets = append(targets, Target{Site: ask.Site{Cluster: c, Node: node}})
+		}
+	}
+	return targets
+}
+
+// Read returns a topic of each target, and reports to s what it could not read.
+func Read(s *ask.Session, inv *ask.Inventory, targets []Target, topic facts.Topic) *facts.Result {
+	read := map[facts.Topic]func(*reader){
+		facts.NetworkTopic:  (*reader).network,
+		facts.FirewallTopic: (*reader).firewall,
+		facts.MountsTopic:   (*reader).mounts,
+		facts.DatasetsTopic: (*reader).datasets,
+		facts.DevicesTopic:  (*reader).devices,
+		facts.PackagesTopic: (*reader).packages,
+	}[topic]
+	return &facts.Result{Topic: topic, Machines: readEach(s, inv, targets, read)}
+}
+
+// A reader fills in the facts of one machine.
+type reader struct {
+	Target
+	s   *ask.Session
+	inv *ask.Inventory
+	// entry is nil if the node cannot be reached. The cluster's files can be read even then.
+	entry *ask.Entry
+	out   facts.Machine
+}
+
+func readEach(s *ask.Session, inv *ask.Inventory, targets []Target, read func(*reader)) []facts.Machine {
+	return ask.Each(targets, func(t Target) facts.Machine {
+		r := &reader{Target: t, s: s.Isolated(), inv: inv}
+		cluster := inv.Label(t.Cluster)
+		r.out.Subject, r.out.Name = estate.Subject(cluster, "node", t.Node), show.Join("/", cluster, show.ID(t.Node))
+		if t.Guest != nil {
+			r.out.Subject, r.out.Name = t.Guest.Subject(), t.Guest.Who()
+		}
+		var err error
+		r.entry, err = t.Cluster.At(t.Node)
+		r.miss(err)
+		read(r)
+		for _, problem := range r.s.Gaps() {
+			if !r.s.IsComplete() {
+				r.out.Unread = cmp.Or(r.out.Unread, problem.Message)
+				s.Miss(t.Node, (*ask.Error)(&problem))
+			} else {
+				s.Note(t.Node, (*ask.Error)(&problem))
+			}
+		}
+		return show.Cleaned(r.out)
+	})
+}
+
+func (r *reader) miss(err error) { r.s.Miss(r.Node, err) }
+
+// guests returns the target if it is a guest, or else the guests on it.
+func (r *reader) guests() (guests []facts.Guest) {
+	places := []*ask.Place{r.Guest}
+	if r.Guest == nil {
+		type key struct{ cluster *ask.Cluster }
+		places, _ = ask.Once(r.s, key{r.Cluster}, func() ([]*ask.Place, error) { return r.inv.Places(r.Cluster), nil })
+	}
+	for _, p := range places {
+		if p.Node == r.Node && p.Config != nil {
+			guests = append(guests, facts.Guest{Who: p.Who(), Stopped: p.Status == estate.Stopped, GuestSettings: p.Config.Current})
+		}
+	}
+	return guests
+}
+
+// notInspectable is the error for what the guest cannot show by its nature.
+func (r *reader) notInspectable(reason string) error {
+	return ask.NotInspectable(r.Guest.Subject(), reason)
+}
+
+func (r *reader) guestIsOff() bool { return r.Guest.Status == estate.Stopped || r.Guest.Asleep() }
+
+func (r *reader) runInGuest(command machine.GuestCommand) (ask.Output, error) {
+	if r.guestIsOff() {
+		return ask.Output{}, r.notInspectable("it is " + r.Guest.Status + ", so nothing inside it can be read")
+	}
+	return r.s.ReadInGuest(r.entry, r.Guest, command)
+}
+
+// failure is the error for a command that printed nothing of use.
+func (r *reader) failure(out ask.Output, program string) error {
+	const notInstalled = 127
+	if out.Exit == notInstalled {
+		return r.notInspectable(program + " is not installed in it")
+	}
+	return ask.Errorf(show.Unsupported, "%s gave no result in the guest (exit status %d)", program, out.Exit).About(r.Guest.Subject())
+}
+
+func (r *reader) kernelTables() (machine.Tables, error) {
+	out, err := r.runInGuest(machine.KernelTables)
+	if err != nil {
+		return machine.Tables{}, err
+	}
+	if len(out.Stdout) == 0 || out.Exit > 1 {
+		return machine.Tables{}, r.failure(out, "find")
+	}
+	tables, err := machine.ParseTables(out.Stdout, out.Stderr)
+	if err != nil {
+		return machine.Tables{}, ask.Unread(out.Form.ID, err)
+	}
+	return tables, nil
+}
+
+// mayFallBack reports whether older commands could read a part of what a guest has not shown.
+func (r *reader) mayFallBack(err error) bool {
+	return !r.guestIsOff() && (ask.CauseOf(err).IsLimit() || ask.AsError(err).Code == show.Unsupported)
+}

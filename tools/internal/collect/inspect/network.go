@@ -1,0 +1,131 @@
+package inspect
+
+import (
+	"net/netip"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/model/facts"
+	"pvelens/tools/parse"
+)
+
+// Searchable returns the interfaces and devices of all nodes, with their guests.
+func Searchable(s *ask.Session, inv *ask.Inventory) []facts.Machine {
+	result := facts.Result{Machines: readEach(s, inv, Nodes(inv), func(r *reader) { ask.Together(r.nodeInterfaces, r.devices) })}
+	result.HidePlumbing()
+	return result.Machines
+}
+
+func (r *reader) network() {
+	switch {
+	case r.Guest != nil:
+		r.guestNetwork()
+	case r.entry == nil:
+		r.nodeInterfaces()
+	default:
+		r.nodeNetwork()
+	}
+}
+
+func (r *reader) nodeInterfaces() {
+	var links []machine.Link
+	if r.entry != nil {
+		links = ask.Tell(r.s, r.entry, "addresses", machine.NodeLinks).Value
+	}
+	r.out.Interfaces, r.out.Segments = facts.Interfaces(links), facts.Segments(r.guests(), links)
+}
+
+func (r *reader) nodeNetwork() {
+	var cards map[string]parse.CardState
+	ask.Together(
+		func() {
+			r.nodeInterfaces()
+			r.addPortVLANs()
+		},
+		func() { r.out.Routes = facts.Routes(ask.Tell(r.s, r.entry, "routes", parse.Routes).Value) },
+		func() {
+			if network := ask.Told(r.s, r.entry, "node-network", parse.ParseNodeNetwork, r.s.Tolerate); network.Ok {
+				cards = network.Value.Cards
+			}
+		},
+		func() {
+			if logs := ask.Tell(r.s, r.entry, "node-logs", parse.ParseNodeLogs); logs.Ok {
+				r.out.DNS = &machine.DNS{Servers: logs.Value.Nameservers}
+			}
+		},
+	)
+	for i, link := range r.out.Interfaces {
+		if link.Kind == machine.Ethernet { // a virtual interface reports a nominal speed
+			r.out.Interfaces[i].SpeedMbit = cards[link.Name].SpeedMbit
+		}
+	}
+}
+
+func (r *reader) addPortVLANs() {
+	var ports []string
+	for _, link := range r.out.Interfaces {
+		if link.VLANAware != nil && *link.VLANAware {
+			ports = append(ports, link.Ports...)
+		}
+	}
+	if ports == nil {
+		return
+	}
+	vlans := ask.Tell(r.s, r.entry, "bridge-vlans", machine.PortVLANs).Value
+	for i, link := range r.out.Interfaces {
+		if slices.Contains(ports, link.Name) {
+			r.out.Interfaces[i].VLANs = vlans[link.Name]
+		}
+	}
+}
+
+func (r *reader) guestNetwork() {
+	r.out.NICs = r.Guest.Config.Current.AllNICs()
+	if r.entry == nil {
+		return
+	}
+	tables, err := r.kernelTables()
+	hasAddress := slices.ContainsFunc(tables.Links, func(l machine.Link) bool { return len(l.Addresses) > 0 })
+	switch {
+	case err != nil:
+	case tables.Links == nil, tables.Routes == nil && hasAddress:
+		err = r.notInspectable("its program ip is missing or has failed, so not all routes are known")
+	case tables.DNS == nil:
+		err = r.notInspectable("its resolv.conf could not be searched")
+	}
+	r.miss(err)
+	if err != nil && r.mayFallBack(err) {
+		r.addBasicNetwork(&tables)
+	}
+	r.out.Interfaces, r.out.Routes, r.out.DNS = facts.Interfaces(tables.Links), facts.Routes(tables.Routes), tables.DNS
+}
+
+// addBasicNetwork fills in what needs no program in the guest: its addresses, and a container's
+// gateway and DNS servers. The result is incomplete already, so it reports no further failure.
+func (r *reader) addBasicNetwork(tables *machine.Tables) {
+	quiet := r.s.Isolated()
+	if tables.Links == nil {
+		interfaces, _ := quiet.Observed(r.Guest)
+		for _, i := range interfaces {
+			tables.Links = append(tables.Links, machine.Link{Name: i.Name, MAC: i.MAC, Addresses: i.Addresses})
+		}
+	}
+	if r.Guest.Type != "lxc" {
+		return
+	}
+	if tables.DNS == nil {
+		resolvers, _ := quiet.ContainerResolvers(r.entry)
+		if own, found := resolvers[r.Guest.VMID]; found {
+			tables.DNS = &machine.DNS{Servers: own.Servers, Upstreams: own.ResolvedServers}
+		}
+	}
+	if tables.Routes == nil {
+		networks, _ := quiet.ContainerNetworks(r.entry)
+		for _, route := range networks[r.Guest.VMID].Routes {
+			if route.Destination.IsUnspecified() && !route.Gateway.IsUnspecified() {
+				tables.Routes = append(tables.Routes, parse.Route{Gateways: []netip.Addr{route.Gateway}, Devs: []string{route.Interface}})
+			}
+		}
+	}
+}

@@ -1,0 +1,106 @@
+package facts
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// Gateways returns those of the main table's default routes.
+func (n Network) Gateways() (gateways []string) {
+	for _, r := range n.Routes {
+		if !r.network.IsValid() && r.Table == "" {
+			gateways = append(gateways, show.Texts(r.Gateways)...)
+		}
+	}
+	return gateways
+}
+
+// DNSServers describes the resolver, or is "" if that was not read.
+func (n Network) DNSServers() string {
+	if n.DNS == nil {
+		return ""
+	}
+	servers := strings.Join(show.Texts(n.DNS.Servers), ", ")
+	return cmp.Or(show.Join("; ", servers, labelled("systemd-resolved asks", show.Texts(n.DNS.Upstreams)...)), "none")
+}
+
+func networkSummary(m Machine) string {
+	rows := count(len(m.Interfaces), "interface")
+	if m.Unread == "" { // a name can select only these
+		rows = cmp.Or(rows, count(len(m.NICs), "configured device"), labelled("guests on", count(len(m.Segments), "network")))
+	}
+	return show.Join("; ", rows, labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()))
+}
+
+// StateText is the state as people read it.
+func (i Interface) StateText() string { return strings.ReplaceAll(string(i.State), "_", " ") }
+
+// Details describes what the interface is connected to, and any unusual setting.
+func (i Interface) Details() string {
+	const usualMTU = 1500
+	var role string
+	switch {
+	case i.VLANAware != nil && *i.VLANAware:
+		role = "VLAN-aware"
+	case i.VLANAware != nil:
+		role = "not VLAN-aware"
+	case i.VLAN != 0:
+		role = show.Join(" on ", fmt.Sprint("VLAN ", i.VLAN), show.ID(i.Parent))
+	case i.Kind == machine.Bond:
+		role = show.Join(", using ", show.ID(i.BondMode), show.ID(i.ActivePort))
+	}
+	var speed, mtu string
+	if i.SpeedMbit != nil {
+		speed = fmt.Sprint(*i.SpeedMbit, " Mbit/s")
+	}
+	if i.MTU != 0 && i.MTU != usualMTU {
+		mtu = fmt.Sprint("MTU ", i.MTU)
+	}
+	return show.Join("; ", role, labelled("ports", show.IDs(i.Ports)...), labelled("in", show.ID(i.PortOf)), labelled("VLANs", i.VLANs...), speed, mtu)
+}
+
+// Tagging names the segment's VLANs.
+func (s Segment) Tagging() string {
+	tag := "untagged"
+	if s.VLAN != 0 {
+		tag = fmt.Sprint("VLAN ", s.VLAN)
+	}
+	return show.Join(", ", tag, labelled("trunks", show.IDs(s.Trunks)...))
+}
+
+func networkTables(m Machine) []show.Table {
+	interfaces := show.TableOf("", m.Interfaces, "interface=name kind state() addresses notes()", Interface.StateText, Interface.Details)
+	segments := show.Table{Title: "Guests on " + m.Name}
+	for _, s := range m.Segments {
+		segments = segments.Noted(show.ID(s.Bridge) + ", " + s.Tagging() + "\t" + strings.Join(s.Guests, ", "))
+	}
+	nics := show.TableOf("Devices in Proxmox VE", m.NICs, "device=key name bridge vlan trunks mac firewall link_down ipv4()", configuredIPv4)
+	routes := show.TableOf("Routes of "+m.Name, m.Routes, "destination via interface=interfaces type table metric link_down")
+	if m.DNS != nil {
+		interfaces = interfaces.Noted(labelled("DNS search domains:", show.IDs(m.DNS.Search)...))
+	}
+	return []show.Table{interfaces, segments, nics, routes}
+}
+
+func configuredIPv4(nic parse.GuestNIC) string {
+	if nic.IPv4Address.IsValid() {
+		return nic.IPv4Address.String()
+	}
+	return nic.IPv4Mode
+}
+
+// NetworkReport returns the tables of a report, whose titles are headings.
+func NetworkReport(machines []Machine) (all []show.Table) {
+	for _, m := range machines {
+		tables := networkTables(m)
+		tables[0] = tables[0].Noted(labelled("DNS servers:", m.DNSServers()))
+		tables[0].Title = "Network of " + m.Name
+		all = append(all, tables...)
+	}
+	return all
+}

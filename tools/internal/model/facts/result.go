@@ -1,0 +1,154 @@
+// Package facts holds what pvelens shows about a machine whether or not anything is wrong, and puts
+// it into tables. It is pure: package inspect collects the data.
+package facts
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/show"
+)
+
+// A Topic is one kind of fact.
+type Topic string
+
+// The topics.
+const (
+	NetworkTopic  Topic = "network"
+	FirewallTopic Topic = "firewall"
+	MountsTopic   Topic = "mounts"
+	DatasetsTopic Topic = "datasets"
+	DevicesTopic  Topic = "devices"
+	PackagesTopic Topic = "packages"
+)
+
+// A Result holds one topic of some machines.
+type Result struct {
+	show.Answer
+	Topic        Topic     `json:"topic"`
+	Machines     []Machine `json:"machines"`
+	MoreMachines int       `json:"more_machines,omitempty"`
+	// Notes say what the topic leaves out.
+	Notes []string `json:"notes,omitempty"`
+}
+
+// A Machine is a node or guest. Only the fields of one topic are set.
+type Machine struct {
+	Subject string `json:"subject"`
+	Name    string `json:"name"`
+	// Unread says why a source could not be read. A missing row then proves nothing.
+	Unread string `json:"unread,omitempty"`
+	Network
+	Firewall
+	Mounts       []Mount   `json:"mounts,omitempty"`
+	MoreMounts   int       `json:"more_mounts,omitempty"`
+	Datasets     []Dataset `json:"datasets,omitempty"`
+	MoreDatasets int       `json:"more_datasets,omitempty"`
+	Devices      []Device  `json:"devices,omitempty"`
+	MoreDevices  int       `json:"more_devices,omitempty"`
+	Packages     []Package `json:"packages,omitempty"`
+	MorePackages int       `json:"more_packages,omitempty"`
+}
+
+// A view is how one topic is filtered and shown.
+type view struct {
+	// noun is what a name selects, and names lists the valid ones.
+	noun  string
+	names func(Machine) []string
+	// keep drops the rows that a name does not select, and reports whether any is left.
+	keep func(m *Machine, name string) bool
+	// summary is a clause, or "" without rows.
+	summary func(Machine) string
+	tables  func(Machine) []show.Table
+}
+
+var views = map[Topic]view{
+	NetworkTopic:  {"interface or VLAN", networkNames, keepNetwork, networkSummary, networkTables},
+	FirewallTopic: {"security group, IP set, alias or chain", firewallNames, keepFirewall, firewallSummary, firewallTables},
+	MountsTopic:   {"mount", mountNames, keepMounts, mountSummary, mountTables},
+	DatasetsTopic: {"ZFS dataset", datasetNames, keepDatasets, datasetSummary, datasetTables},
+	DevicesTopic:  {"device", deviceNames, keepDevices, deviceSummary, deviceTables},
+	PackagesTopic: {"installed package", packageNames, keepPackages, packageSummary, packageTables},
+}
+
+// Noun is what a name selects.
+func (t Topic) Noun() string { return views[t].noun }
+
+// Names returns the sorted names that [Result.Keep] accepts.
+func (r *Result) Names() []string {
+	names := slices.Concat(show.Each(r.Machines, views[r.Topic].names)...)
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Keep drops what a name does not select, and reports whether anything is left.
+func (r *Result) Keep(name string) (found bool) {
+	for i := range r.Machines {
+		found = views[r.Topic].keep(&r.Machines[i], name) || found
+	}
+	return found
+}
+
+// HidePlumbing drops the interfaces, routes and mounts that every machine or container has.
+func (r *Result) HidePlumbing() {
+	for i := range r.Machines {
+		m := &r.Machines[i]
+		m.Network.hidePlumbing()
+		m.Mounts = slices.DeleteFunc(m.Mounts, isSystemMount)
+		m.Devices = slices.DeleteFunc(m.Devices, Device.isPlumbing)
+	}
+}
+
+// Sentence sums up each machine.
+func (r *Result) Sentence() string {
+	return strings.Join(show.Each(r.Machines, r.sentenceOf), " ")
+}
+
+func (r *Result) sentenceOf(m Machine) string {
+	summary := views[r.Topic].summary(m)
+	switch {
+	case summary == "" && m.Unread != "":
+		summary = "unknown; " + m.Unread
+	case summary == "":
+		summary = "no " + r.Topic.Noun() + " found"
+	case m.Unread != "":
+		summary += ". Only partly read: " + m.Unread
+	}
+	return m.Name + ": " + summary + "."
+}
+
+// Tables shows each machine below its summary.
+func (r *Result) Tables() []show.Table {
+	var all []show.Table
+	for _, m := range r.Machines {
+		tables := show.Only(views[r.Topic].tables(m), func(t show.Table) bool { return len(t.Rows)+len(t.Notes) > 0 })
+		if len(tables) == 0 || tables[0].Title != "" {
+			tables = slices.Insert(tables, 0, show.Table{})
+		}
+		tables[0].Title = r.sentenceOf(m)
+		all = append(all, tables...)
+	}
+	if len(r.Notes) > 0 {
+		all = append(all, show.Table{Notes: r.Notes})
+	}
+	return all
+}
+
+// contains reports whether any of the texts holds a part, in any letter case.
+func contains(part string, texts ...string) bool {
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(part)) })
+}
+
+// isAmong reports whether any of the texts equals a name, in any letter case.
+func isAmong(name string, texts ...string) bool {
+	return slices.ContainsFunc(texts, func(text string) bool { return strings.EqualFold(text, name) })
+}
+
+// count is "" for none.
+func count(n int, noun string) string { return show.If(n > 0, show.Many(n, noun)) }
+
+// labelled is "" without values.
+func labelled(label string, values ...string) string {
+	text := strings.Join(values, ", ")
+	return show.If(text != "", label+" "+text)
+}
