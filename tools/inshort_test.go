@@ -19,6 +19,8 @@ homelab
 	list_guests {}: "running":14 | "unknown":3 | "total":20
 	get_guest_config {"guest":101}: "onboot":true | "cores":1 | "memory_bytes":536870912
 	get_guest_status {"guest":101}: "status":"running" | "cpu_ratio":0.01 | "memory_used_bytes": | "uptime_s":
+	inspect_machine {}: pve1: 2 interfaces; gateway 192.168.1.1 | pve3: unknown
+	list_sites {}: sites in what could be read
 	list_storage {}: Fullest: tank on pve1, 79.4% | Most free: nas-backup on pve1, at most 2.5 TiB
 	list_snapshots {}: "guests":20,"snapshots":0
 	list_backups {}: CT 107 (vaultwarden): the last backup on nas-backup is 19 days old

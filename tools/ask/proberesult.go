@@ -7,9 +7,11 @@ import (
 	"errors"
 	"net"
 	"runtime"
+	"slices"
 	"time"
 
 	"pvelens/tools/internal/decode/probe"
+	"pvelens/tools/show"
 	"pvelens/transport"
 )
 
@@ -82,6 +84,8 @@ func certificateFacts(r probe.Request, chain []*x509.Certificate, roots *x509.Ce
 		options.Intermediates.AddCert(issuer)
 	}
 	_, err := leaf.Verify(options)
+	const mostNames = 100
+	names := slices.Concat(leaf.DNSNames, show.Texts(leaf.IPAddresses))
 	return &probe.Certificate{
 		NotBefore: leaf.NotBefore,
 		NotAfter:  leaf.NotAfter,
@@ -89,5 +93,9 @@ func certificateFacts(r probe.Request, chain []*x509.Certificate, roots *x509.Ce
 		Trusted:   err == nil,
 
 		WithoutChain: len(chain) == 1 && !bytes.Equal(leaf.RawIssuer, leaf.RawSubject),
+
+		Issuer:    show.Clean(leaf.Issuer.String()),
+		Names:     show.Each(names[:min(len(names), mostNames)], show.Clean),
+		MoreNames: max(len(names)-mostNames, 0),
 	}
 }

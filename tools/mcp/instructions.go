@@ -19,6 +19,8 @@ var toolGuide = []struct{ topic, tool string }{
 	{"Disks, SMART, ZFS", "storage_health"},
 	{"Free space", "list_storage"},
 	{"Usage over time; busiest guests (by=cpu)", "usage_history"},
+	{"Bridges, VLANs, routes, DNS, firewall, mounts, PCI/USB, package versions", "inspect_machine"},
+	{"A site's route, login, certificate", "list_sites"},
 	{"Who has an IP address", "check_ip_availability"},
 	{"Updates", "pending_updates"},
 	{"Quorum, HA", "cluster_health"},

@@ -1,19 +1,16 @@
 package trace
 
 import (
-	"slices"
 	"strings"
 
 	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
-
-// loginWords are in the usual names of a middleware that asks a login server.
-var loginWords = []string{"auth", "sso", "login", "oidc"}
 
 // loginOf returns the container that a route probably asks whether a visitor may pass, or nil, and the
 // evidence for that. Only the names of middlewares leave a host, and not their addresses.
@@ -24,7 +21,7 @@ func (w *walk) loginOf(h locate.Hop) (login *services.Service, evidence string) 
 	for _, middleware := range h.Route.Middlewares {
 		name, _, _ := strings.Cut(strings.ToLower(middleware), "@")
 		meant := show.Only(servers, func(s services.Service) bool { return strings.Contains(name, strings.ToLower(s.Name)) })
-		if len(meant) == 0 && !strings.Contains(name, "basic") && slices.ContainsFunc(loginWords, func(word string) bool { return strings.Contains(name, word) }) {
+		if len(meant) == 0 && !strings.Contains(name, "basic") && routes.SuggestsLogin(name) {
 			meant = servers
 		}
 		if len(meant) == 1 {

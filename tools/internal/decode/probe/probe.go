@@ -49,7 +49,7 @@ const (
 	NeedsCertificate Outcome = "needs_certificate"
 )
 
-// A Result holds no text from the server.
+// A Result holds no text from the server, except for the names in its certificate.
 type Result struct {
 	Outcome Outcome
 	// Err says why the outcome is NotSent.
@@ -79,6 +79,10 @@ type Certificate struct {
 	Trusted bool
 	// WithoutChain is set if another certificate has signed it, and the server sent no other.
 	WithoutChain bool
+	// Issuer and Names are sanitised but untrusted, and are never stored. MoreNames counts those left out.
+	Issuer    string   `json:"-"`
+	Names     []string `json:"-"`
+	MoreNames int      `json:"-"`
 }
 
 // A LookupOutcome is how a name lookup ended.

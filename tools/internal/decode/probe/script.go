@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -65,6 +66,11 @@ func (s Script) Answer(r Request, earlier int, now time.Time) Result {
 			Trusted:   !slices.Contains(words, "untrusted"),
 
 			WithoutChain: slices.Contains(words, "chainless"),
+			Issuer:       "CN=Example CA",
+			Names:        []string{cmp.Or(r.Name, r.Address.Addr().String())},
+		}
+		if !result.Certificate.FitsName {
+			result.Certificate.Names = []string{"other.invalid"}
 		}
 	}
 	return result

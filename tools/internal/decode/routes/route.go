@@ -103,6 +103,8 @@ type Route struct {
 	Conflict *Conflict `json:"conflict,omitempty"`
 	// Middlewares names those of a Traefik router. It is not stored.
 	Middlewares []string `json:"-"`
+	// Router is the rule of Traefik that defines it. It is not stored.
+	Router Router `json:"-"`
 	// ResolvedOnce is set if the proxy looks its upstreams up only when it loads its configuration, and
 	// PlainHTTP says what it does with the same request on port 80. They are not stored.
 	ResolvedOnce bool      `json:"-"`
@@ -117,6 +119,9 @@ type Route struct {
 	Gone      bool      `json:"-"`
 	GoneSince time.Time `json:"gone_since,omitzero"`
 }
+
+// A Router is defined in the labels of a container, or in a file.
+type Router struct{ Name, Container, File string }
 
 // A File is a part of a proxy's configuration.
 type File struct {

@@ -36,6 +36,7 @@ type target struct {
 	inLabels     bool
 	conflict     *Conflict
 	middlewares  []string
+	router       Router
 	file         File
 	resolvedOnce bool
 	origin       OriginRequest
@@ -152,7 +153,7 @@ func (b *builder) table() (Table, error) {
 		}
 		other, hasOther := b.conditional[site.Root()]
 		route := Route{Site: site, Action: t.action, Upstreams: slices.Clone(t.upstreams), Origin: InFile, Exceptions: hasOther && !other.equal(t)}
-		route.Conflict, route.Middlewares, route.File = t.conflict, t.middlewares, t.file
+		route.Conflict, route.Middlewares, route.Router, route.File = t.conflict, t.middlewares, t.router, t.file
 		route.ResolvedOnce, route.OriginRequest, route.PlainHTTP = t.resolvedOnce, t.origin, b.plainHTTP(site)
 		if t.inLabels {
 			route.Origin = InLabels

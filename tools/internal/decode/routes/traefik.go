@@ -92,8 +92,9 @@ type router struct {
 	priority                int
 	name                    string
 	// container has the router in its labels, and is ready.
-	container string
-	conflict  *Conflict
+	container  string
+	conflict   *Conflict
+	definition Router
 }
 
 func (t *traefik) readEntryPoints(all *settings) {
@@ -150,7 +151,7 @@ func (t *traefik) readFiles(root Root, options *settings) {
 			}
 			t.services[service+"@file"] = to
 		}
-		t.readRouters(file.get("http"), router{provider: "file"})
+		t.readRouters(file.get("http"), router{provider: "file", definition: Router{File: name}})
 	}
 }
 
@@ -182,9 +183,9 @@ func (t *traefik) readLabels(c Container, options *settings) {
 	isWeb := http != nil || c.Port != 0 && c.labels.get("tcp") == nil && c.labels.get("udp") == nil
 	if template != nil && isWeb && implied != "" && http.get("routers") == nil {
 		rule := c.expand(template.text())
-		t.routers = append(t.routers, router{provider: "docker", service: implied, rule: rule, priority: len(rule)})
+		t.routers = append(t.routers, router{provider: "docker", service: implied, rule: rule, priority: len(rule), definition: Router{Container: c.Name}})
 	}
-	defaults := router{provider: "docker", service: implied, rule: c.expand(template.text())}
+	defaults := router{provider: "docker", service: implied, rule: c.expand(template.text()), definition: Router{Container: c.Name}}
 	if c.Ready {
 		defaults.container = c.Name
 	}
@@ -208,7 +209,7 @@ func (t *traefik) readRouters(http *settings, defaults router) {
 	}
 	for _, name := range http.get("routers").keys() {
 		r := defaults
-		r.name, r.settings = name, http.get("routers", name)
+		r.name, r.definition.Name, r.settings = name, name, http.get("routers", name)
 		if rule := r.get("rule"); rule != nil {
 			r.rule = rule.text()
 		}
@@ -245,7 +246,7 @@ func (t *traefik) addRouter(r router) {
 			return
 		}
 		e, scheme, to := t.entryPoints[name], HTTP, t.targetOf(r)
-		to.inLabels, to.middlewares = r.provider == "docker", middlewares
+		to.inLabels, to.middlewares, to.router = r.provider == "docker", middlewares, r.definition
 		if e.tls || r.get("tls").isOn() {
 			scheme = HTTPS
 		}

@@ -1,0 +1,110 @@
+package tools
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/show"
+)
+
+type siteList struct {
+	show.Answer
+	show.Page
+	Items []uptime.Description `json:"items"`
+	// NotInspected names the machines whose routes may be missing, each with the reason.
+	NotInspected     []string `json:"not_inspected,omitempty"`
+	MoreNotInspected int      `json:"more_not_inspected,omitempty"`
+}
+
+type listSitesIn struct {
+	Common
+	Listed
+	Name ask.Text `json:"name,omitempty" help:"URL, part of a host name, service or guest" pos:"true"`
+}
+
+var listSites = Define("list_sites", "List web sites with their routes and certificates",
+	"Lists each site's proxy, upstreams, the file or container labels that define its route, and whether a login is in front. "+
+		"If probes are allowed, adds its state, the address that its name resolves to, and its certificate's issuer and names.",
+	func(s *ask.Session, in listSitesIn) (*siteList, error) {
+		plan, err := planAllSites(s)
+		if err != nil {
+			return nil, err
+		}
+		out := &siteList{NotInspected: unreadRoutes(plan.Hosts())}
+		probed := plan.Distinct()
+		all := slices.Concat(probed, plan.OtherRoutes())
+		name := strings.TrimSpace(string(in.Name))
+		chosen := sitesMatching(all, name)
+		if name != "" && len(chosen) == 0 && s.IsComplete() {
+			return nil, unknownName("known site", name, show.Each(all, func(site *uptime.Site) string { return uptime.LabelOf(site.URL()) }))
+		}
+		chosen, out.Page = show.Cut(chosen, in.Offset, in.Limit)
+		out.InShort = show.Many(out.Total, "site") + show.If(len(out.NotInspected) > 0 || !s.IsComplete(), " in what could be read") + "."
+		if s.Probing() {
+			plan.Ask(s, show.Only(chosen, func(site *uptime.Site) bool { return slices.Contains(probed, site) }), sitecheck.BesideMonitor)
+		} else {
+			out.InShort += " States, addresses and certificates need probe = true in the profile."
+			for _, site := range chosen {
+				site.Front.Skip = "probes are off"
+			}
+		}
+		out.Items = show.Each(chosen, plan.Describe)
+		return out, nil
+	})
+
+// planAllSites reads every machine, because what a request would reach decides whether it may be sent.
+func planAllSites(s *ask.Session) (*sitecheck.Plan, error) {
+	scope, err := newServiceScope(s, listServicesIn{})
+	if err != nil {
+		return nil, err
+	}
+	view := s.ForCheck()
+	hosts := survey.All(view, scope.inv, survey.Runtimes(view, scope.inv))
+	withSites(view, scope.inv, hosts) // reports what the plan would skip in silence
+	for _, problem := range view.Gaps() {
+		if problem.Cause != show.CauseNotInspectable {
+			s.Miss(problem.Node, (*ask.Error)(&problem))
+		}
+	}
+	return sitecheck.New(s, scope.inv, hosts), nil
+}
+
+func unreadRoutes(hosts []services.Host) (gaps []string) {
+	for _, h := range hosts {
+		for _, part := range []services.Part{services.RoutesPart, services.ProcessesPart} {
+			if reason := h.Unread[part]; reason != "" && h.State == services.Running {
+				gaps = append(gaps, h.Who+": "+reason)
+				break
+			}
+		}
+	}
+	return gaps
+}
+
+// sitesMatching prefers the sites with exactly that host name.
+func sitesMatching(all []*uptime.Site, name string) []*uptime.Site {
+	if request, ok := routes.ParseSite(name); ok {
+		if exact := show.Only(all, func(site *uptime.Site) bool { return site.Host == request.Host }); len(exact) > 0 {
+			return exact
+		}
+	}
+	isNamed := func(e *uptime.Endpoint) bool {
+		return strings.EqualFold(e.Service.Name, name) || strings.EqualFold(e.Host.Name, name) || e.Host.VMID != 0 && strconv.Itoa(e.Host.VMID) == name
+	}
+	return show.Only(all, func(site *uptime.Site) bool {
+		return !ask.Digits(name) && text(name).in(site.URL()) || slices.ContainsFunc(site.Endpoints(), isNamed)
+	})
+}
+
+// Tables shows each site as a block.
+func (l *siteList) Tables() []show.Table {
+	footer := show.Table{}.Noted(l.InShort, show.If(l.Truncated, l.Page.Note("sites"))).Noted(show.Beside("Not inspected", l.NotInspected...)...)
+	return append(show.Each(l.Items, uptime.Description.Table), footer)
+}
