@@ -15,7 +15,7 @@ import (
 type findIn struct {
 	Common
 	Listed
-	Text ask.Text `json:"text" help:"name, VMID, tag, image, IP address, MAC address or port" required:"true" pos:"true" max:"100"`
+	Text ask.Text `json:"text" help:"name, VMID, tag, image, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
 }
 
 // Finds is what was found under a text. NotSearched names places whose containers
@@ -31,7 +31,7 @@ type Finds struct {
 	enter *judge.Remedy // the command that opens a shell in the first guest
 }
 
-// A Find is one guest, container, node or storage.
+// A Find is one guest, container, node, storage, site, interface, VLAN or device.
 type Find struct {
 	What  string `json:"what"`
 	Name  string `json:"name"`
@@ -44,7 +44,7 @@ type Find struct {
 
 // FindTool searches everything for one text.
 var FindTool = Define("find", "Find a guest, container, image, address, port or tag",
-	"Searches guests, Docker containers, nodes and storages at once. Use it to learn where something runs or what listens on a port. "+
+	"Searches guests, Docker containers, nodes, storages, bridges, VLANs and PCI or USB devices at once. Use it to learn where something runs or what listens on a port. "+
 		"In VMs, it sees only Docker's published ports.",
 	func(s *ask.Session, in findIn) (*Finds, error) {
 		query, err := parseFindQuery(string(in.Text))
@@ -62,7 +62,12 @@ var FindTool = Define("find", "Find a guest, container, image, address, port or 
 				f.searchCluster(c)
 			}
 		}
-		answers := ask.Answers(s.AskDocker(places))
+		var answers []estate.RuntimeAnswer
+		var ofNodes equipment
+		ask.Together(
+			func() { answers = ask.Answers(s.AskDocker(places)) },
+			func() { ofNodes = f.readEquipment() },
+		)
 		for _, p := range estate.Places(answers) {
 			if p.Status != estate.PlaceOK && p.Status != estate.PlaceNoDocker {
 				f.out.NotSearched = append(f.out.NotSearched, p.Text())
@@ -77,6 +82,7 @@ var FindTool = Define("find", "Find a guest, container, image, address, port or 
 		if len(f.out.Items) == 0 && mayBeName {
 			f.searchHostName(containers)
 		}
+		f.searchEquipment(ofNodes)
 		if inv != nil && f.query.port.Number != 0 {
 			f.searchListeners()
 		}

@@ -4,6 +4,8 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/inspect"
+	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
@@ -15,7 +17,7 @@ type reportIn struct{ Common }
 // ReportTool is everything that an audit reads, as one answer for people. The nodes are
 // asked only for what the audit did not need: their routes, SDN and usage history.
 var ReportTool = Define("report", "Write a full report as HTML or Markdown",
-	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, IP addresses and updates.",
+	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, the network, IP addresses and updates.",
 	func(s *ask.Session, _ reportIn) (*judge.Report, error) {
 		l, err := scan.Run(s, judgeOf(s))
 		if err != nil {
@@ -55,6 +57,7 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 			b := addressbook.FromInventory(s, l.Inv, nil)
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
+		addNetwork(s, l, r)
 		addServices(s, l, r)
 		if r.Sites = l.Sites; len(r.Sites) > 0 {
 			r.Timeline = timelineOf(s)
@@ -65,6 +68,13 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})
+
+// addNetwork lists the nodes whose interfaces could be read.
+func addNetwork(s *ask.Session, result *scan.Result, r *judge.Report) {
+	network := inspect.Read(s.ForCheck(), result.Inv, inspect.Nodes(result.Inv), facts.NetworkTopic)
+	network.HidePlumbing()
+	r.NodeNetworks = show.Only(network.Machines, func(m facts.Machine) bool { return len(m.Interfaces) > 0 })
+}
 
 // addServices reads as a check does, so that an older gate leaves the report complete.
 func addServices(s *ask.Session, result *scan.Result, r *judge.Report) {

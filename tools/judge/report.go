@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
@@ -39,6 +40,8 @@ type Report struct {
 	Disks          []StorageComponent     `json:"disks"`
 	StorageServers []estate.StorageServer `json:"storage_servers"`
 	estate.StorageFiles
+
+	NodeNetworks []facts.Machine `json:"node_networks,omitempty"`
 
 	BackupServers []BackupServerHealth `json:"backup_servers,omitempty"`
 
@@ -244,6 +247,7 @@ func (r *Report) Tables() []show.Table {
 	out = append(out,
 		show.TableOf("If a node fails", r.Losses, "node goes_down=down recovered_by_ha=back lost_with_its_disks=gone keeps_quorum"))
 	out = append(out, r.inventoryTables()...)
+	out = append(out, facts.NetworkReport(r.NodeNetworks)...)
 	for _, n := range r.Networks {
 		out = append(out, n.table())
 	}

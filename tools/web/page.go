@@ -187,6 +187,7 @@ func (v *view) sections() {
 	default:
 		add("lost", "If a node fails", len(v.Losses)*len(v.Guests) > 0, "What goes down, and what HA recovers")
 	}
+	add("network", "Network", len(v.NodeNetworks) > 0, "Bridges, VLANs and their guests")
 	taken := 0
 	for _, n := range v.Networks {
 		taken += len(n.Taken)
