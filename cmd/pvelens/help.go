@@ -93,7 +93,7 @@ func hideToolNames(root *cobra.Command, args []string) {
 
 func rootHelp(root *cobra.Command) string {
 	var b strings.Builder
-	b.WriteString(root.Long + "\n\nUsage: pvelens [COMMAND] [--profile NAME] [--json] [--why]\n")
+	b.WriteString(root.Long + "\nUsage: pvelens [COMMAND] [--profile NAME] [--json] [--why]\n")
 	others := show.Only(root.Commands(), func(c *cobra.Command) bool { return isListed(c) && !isToolName(c) })
 	for _, group := range helpGroups {
 		fmt.Fprintf(&b, "\n%s:\n", group.title)

@@ -28,6 +28,13 @@ var nouns = []noun{
 	{name: "vms", title: "List virtual machines", aliases: []string{"vm"}},
 	{name: "lxc", title: "List LXC containers", aliases: []string{"lxcs", "cts"}},
 	{name: "addresses", title: "List known IP addresses and their owners", aliases: []string{"ips"}},
+	{name: "network", title: "Show interfaces, bridges, VLANs, routes and DNS servers", fallback: "name"},
+	{name: "firewall", title: "List the firewall rules of a node or guest, in order", fallback: "name"},
+	{name: "sites", title: "List web sites with their routes and certificates"},
+	{name: "mounts", title: "List the mounts of a node or guest", fallback: "name"},
+	{name: "datasets", title: "List ZFS datasets with their usage and quotas", fallback: "name"},
+	{name: "devices", title: "List PCI and USB devices, and which guest has each", fallback: "name"},
+	{name: "packages", title: "Show the installed version of a package", fallback: "name"},
 	{name: "cluster", title: "Show quorum, HA and replication"},
 	{name: "capacity", title: "Show each node's room, filesystems and temperatures", aliases: []string{"sensors", "temperatures"}},
 	{name: "pbs", title: "Check Proxmox Backup Server", aliases: []string{"datastores"}},
@@ -48,6 +55,11 @@ func (a *app) nounCommand(n noun) *cobra.Command {
 		_ = c.Flags().Set("type", guestType)
 		_ = c.Flags().MarkHidden("type")
 	}
+	if topic := command.Preset["topic"]; topic != "" {
+		c.Long = n.title + ". SUBJECT is a node or guest; without it, all nodes are shown. NAME selects rows."
+		_ = c.Flags().Set("topic", topic)
+		_ = c.Flags().MarkHidden("topic")
+	}
 	if c.Flags().Lookup("since") != nil {
 		_ = c.Flags().MarkHidden("hours") // only some commands have this older spelling
 	}
@@ -58,9 +70,12 @@ func (a *app) nounCommand(n noun) *cobra.Command {
 }
 
 // addFallback gives a command's only argument to a flag, if it names nothing in its usual meaning.
-// If it names nothing there either, the first error stands.
+// If it names nothing there either, the first error stands, or both if the flag is its second argument.
 func addFallback(c *cobra.Command, flag string) {
-	c.Use = strings.TrimSuffix(c.Use, "]") + " | " + strings.ToUpper(flag) + "]"
+	isSecondArgument := strings.HasSuffix(c.Use, "["+strings.ToUpper(flag)+"]")
+	if !isSecondArgument {
+		c.Use = strings.TrimSuffix(c.Use, "]") + " | " + strings.ToUpper(flag) + "]"
+	}
 	notFound := func(err error) bool { return err != nil && ask.AsError(err).Code == show.NotFound }
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -69,8 +84,14 @@ func addFallback(c *cobra.Command, flag string) {
 			return err
 		}
 		_ = c.Flags().Set(flag, args[0]) // the tool checks the value
-		if retryErr := run(c, nil); !notFound(retryErr) {
+		retryErr := run(c, nil)
+		if !notFound(retryErr) {
 			return retryErr
+		}
+		if isSecondArgument {
+			first, second := ask.AsError(err), ask.AsError(retryErr)
+			return ask.Errorf(show.NotFound, "%s, and %s", first.Message, second.Message).
+				WithHint("for SUBJECT, %s. For NAME, %s", first.Hint, second.Hint)
 		}
 		return err
 	}

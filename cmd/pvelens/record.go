@@ -124,6 +124,9 @@ func (a *app) askEverything(ctx context.Context, env *ask.Env, guests []string) 
 				questions = append(questions, map[string]string{name: guest})
 			}
 		}
+		if t.Name == "inspect_machine" {
+			questions = topicQuestions(guests)
+		}
 		for _, args := range questions {
 			args["profile"], args["detail"] = a.profile, "detailed"
 			raw, _ := json.Marshal(args) // of texts
@@ -144,6 +147,19 @@ func (a *app) askEverything(ctx context.Context, env *ask.Env, guests []string) 
 		return nil
 	}
 	return failed
+}
+
+// topicQuestions asks for each topic of inspect_machine, about the nodes and about each guest.
+func topicQuestions(guests []string) (questions []map[string]string) {
+	for _, command := range tools.Commands {
+		if topic := command.Preset["topic"]; topic != "" {
+			questions = append(questions, map[string]string{"topic": topic})
+			for _, guest := range guests {
+				questions = append(questions, map[string]string{"topic": topic, "subject": guest})
+			}
+		}
+	}
+	return questions
 }
 
 // checkOverwrite refuses to replace a file that holds anything but a recording.
