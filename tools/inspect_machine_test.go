@@ -1,0 +1,72 @@
+package tools
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/model/facts"
+)
+
+// inspected returns all rows of a topic, which must be complete.
+func inspected(t *testing.T, env *ask.Env, subject string, topic facts.Topic) facts.Machine {
+	t.Helper()
+	r := answer[*facts.Result](t, env, "inspect_machine", fmt.Sprintf(`{"subject":%q,"topic":%q,"detail":"detailed"}`, subject, topic))
+	if !r.Complete {
+		t.Fatalf("%s of %s: %v", topic, subject, r.Problems)
+	}
+	return r.Machines[0]
+}
+
+func TestInspectionStartsLittlePerl(t *testing.T) {
+	for topic, starts := range map[facts.Topic][3]int{
+		facts.NetworkTopic:  {0, 1, 1},
+		facts.FirewallTopic: {0, 1, 2},
+		facts.MountsTopic:   {0, 1, 1},
+		facts.DatasetsTopic: {0, 0, 0},
+		facts.DevicesTopic:  {0, 0, 0},
+		facts.PackagesTopic: {0, 1, 1},
+	} {
+		for i, subject := range []string{"pve1", "jellyfin", "110"} {
+			env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+			inspected(t, env, subject, topic)
+			if got := perl(t, env); len(got) != starts[i] {
+				t.Errorf("%s of %s: want %d starts, got %q", topic, subject, starts[i], got)
+			}
+		}
+	}
+}
+
+func TestInspectionOfTheDemo(t *testing.T) {
+	env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+	for question, want := range map[string]string{
+		`inspect_machine {"node":"pve3","name":"bond"}`:                       `"bond_mode":"active-backup","active_port":"eno1","ports":["eno1","eno2"],"vlans":["1 untagged","2-4094"]`,
+		`inspect_machine {"name":"VLAN 20"}`:                                  `"guests_by_bridge":[{"bridge":"vmbr0","vlan":20,"guests":["CT 117 (pihole-2)"]}]`,
+		`inspect_machine {"subject":"pve1"}`:                                  `"vlan_aware":false,"ports":["eno1"]`,
+		`inspect_machine {"guest":103,"topic":"datasets"}`:                    `"refquota_bytes":34359738368,"mountpoint":"/rpool/data/subvol-103-disk-0"},{"name":"tank/media"`,
+		`inspect_machine {"subject":"pve1","topic":"devices","name":"gpu"}`:   `"guests":["CT 103 (jellyfin) as dev0","CT 112 (frigate) as dev0"]`,
+		`inspect_machine {"subject":115,"topic":"packages","name":"openssl"}`: `"complete":false,"in_short":"CT 115 (minecraft): unknown; it is stopped`,
+		`inspect_machine {"subject":"pve1","name":"vmbr9"}`:                   `valid names: eno1, lo, vmbr0`,
+		`inspect_machine {"subject":"pve9"}`:                                  `valid names: pve1, pve2, pve3, pihole,`,
+		`inspect_machine {"topic":"firewall","name":"admins"}`:                `valid names: iot, nas, no-iot`,
+
+		`list_sites {"name":"forgejo"}`: `"url":"https://git.example.com","state":"unknown","note":"probes are off"`,
+		`list_sites {"name":"wiki"}`:    `valid names: cloud.example.com, git.example.com,`,
+		`find {"text":"vmbr0"}`:         `{"what":"bridge","name":"vmbr0","where":"pve3","state":"up","why":"VLAN-aware; ports bond0;`,
+		`find {"text":"vlan 20"}`:       `"why":"on vmbr0: CT 117 (pihole-2)"`,
+		`find {"text":"10c4:ea60"}`:     `given to VM 102 (homeassistant) as usb0`,
+	} {
+		tool, args, _ := strings.Cut(question, " ")
+		var got []byte
+		r, err := call(t, env, tool, args)
+		if err == nil {
+			got, err = Encode(r)
+		}
+		if !strings.Contains(fmt.Sprint(string(got), err), want) {
+			t.Errorf("%s: got %s, %v\nwant %s", question, got, err, want)
+		}
+	}
+}
