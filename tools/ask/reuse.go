@@ -196,7 +196,7 @@ func (s *Session) takesEarlier(q question, r *sharedReply) bool {
 // describesContainers reports whether a reply is about the containers or proxies of a VM.
 func describesContainers(out Output) bool {
 	id := out.Form.ID
-	if id == surveyCommand {
+	if id == surveyCommand || id == busyBoxSurveyCommand {
 		return bytes.Contains(out.Stdout, []byte(dockerListCommand))
 	}
 	return id == checkupCommand || strings.Contains(id, "docker") || strings.Contains(id, "podman") || strings.Contains(id, "proxy")
