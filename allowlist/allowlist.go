@@ -25,8 +25,8 @@ var programs = []program{
 	// Wrappers. None of them starts a shell.
 	{
 		name: "env", options: "-i -u=NAME",
-		operands: lines{"COMMAND", GuestPath + " COMMAND", memoryTempDir + " COMMAND"},
-		why:      "Only removes variables and sets PATH or TMPDIR.",
+		operands: lines{"COMMAND", GuestPath + " COMMAND", memoryTempDir + " COMMAND", "TZ=UTC COMMAND"},
+		why:      "Only removes variables and sets PATH, TMPDIR or TZ.",
 	},
 	{
 		name: "timeout", options: "-k=NUMBER -v", operands: lines{"NUMBER COMMAND"},
@@ -71,10 +71,10 @@ var programs = []program{
 	{
 		name: "docker",
 		options: "--host=unix:///var/run/docker.sock -a --no-trunc --format=FORMAT " +
-			"--timestamps --tail=NUMBER --tail={lines}",
+			"--timestamps --tail=NUMBER --tail={lines} -v",
 		operands: lines{
 			"ps", "version", "container inspect {container}", "container inspect {cid}",
-			"container logs {cid}",
+			"container logs {cid}", "system df",
 		},
 		why: "These verbs send only GET and HEAD requests to the local daemon.",
 	},
@@ -86,8 +86,8 @@ var programs = []program{
 	{
 		name: "find",
 		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
-			"-path=GLOB -type=NAME -uid=NUMBER -ctime=NUMBER -mtime=NUMBER -links=NUMBER " +
-			"-lname=GLOB -size=NAME -prune -o -not -false -printf=FORMAT -ls -exec=COMMAND",
+			"-path=GLOB -type=NAME -uid=NUMBER -ctime=NUMBER -mtime=NUMBER -links=NUMBER -perm=NUMBER " +
+			"-lname=GLOB -size=NAME -prune -o -not -false -printf=FORMAT -print -ls -exec=COMMAND",
 		operands: lines{"PATH..."},
 		why:      "Prints, or starts a program of this table: no -delete or -fprint.",
 	},
@@ -215,6 +215,7 @@ var programs = []program{
 	},
 	{name: "echo", operands: lines{"pvelens-probe"}, why: "Prints a word."},
 	{name: "printf", operands: lines{"FORMAT"}, why: "Prints a fixed heading."},
+	{name: "sleep", operands: lines{"1"}, why: "Waits for a second."},
 	{name: "true", operands: lines{"lock-probe"}, why: "Does nothing."},
 	{name: "pvelens-gate", options: "--version", operands: lines{""}, why: "Prints its version."},
 }
@@ -301,6 +302,7 @@ var slots = []slot{
 		name: "{bytes}", shape: `([1-9][0-9]?|1[0-9]{2}|20[0-9])000`, most: 1,
 		rule: "1000..209000, in whole thousands",
 	},
+	{name: "{sample}", shape: `proc|none`, most: 1, rule: "proc, to measure CPU usage, or none"},
 }
 
 // GuestPath is the entire environment of a command that enters a guest, so that
@@ -349,6 +351,7 @@ var topics = [][]Form{
 	insideGuestCommands,
 	serviceCommands,
 	containerSocketCommands,
+	workloadCommands,
 	floodCommands,
 	routeCommands,
 	proxyConfigCommands,

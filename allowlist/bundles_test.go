@@ -50,7 +50,7 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 	}
 	all := 0
 	for _, f := range forms {
-		if strings.HasSuffix(f.ID, "-kernel-tables") {
+		if strings.HasSuffix(f.ID, "-kernel-tables") || isWorkloadCommand(f) {
 			continue // its programs replace no listed command, and BusyBox cannot print a heading
 		}
 		for i, word := range f.Argv {

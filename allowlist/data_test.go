@@ -339,6 +339,9 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if strings.HasSuffix(f.ID, "-changed-files") && slices.Contains(f.Argv, "-xdev") {
 			mounts = false // find stops at each mount point
 		}
+		if (strings.HasSuffix(f.ID, "-workloads") || strings.HasSuffix(f.ID, "-mount-owners")) && slices.Contains(f.Argv, "-xdev") {
+			mounts = false // find starts in directories that a running system has mounted, and stops at each mount point
+		}
 		if f.ID == "lxc-package-log" {
 			mounts = false // it opens only /var/log, which a running system has mounted
 		}

@@ -98,10 +98,14 @@ func TestDockerOnlyGets(t *testing.T) {
 	go func() { _ = s.Serve(l) }()
 	defer s.Close()
 	for _, f := range forms {
-		if f.Argv[0] != "docker" {
+		start := slices.Index(f.Argv, "docker")
+		if start < 0 || f.EntersGuest() {
 			continue
 		}
-		words := fill(f.Argv, 0)[1:]
+		words := fill(f.Argv, 0)[start+1:]
+		if end := slices.Index(words, ";"); end >= 0 { // find starts it
+			words = words[:end]
+		}
 		socket := slices.Index(words, "unix:///var/run/docker.sock")
 		if socket < 0 {
 			t.Errorf("%s: names no socket, so the environment chooses the daemon", f.ID)

@@ -52,6 +52,9 @@ func outputOfProgram(t *testing.T, f Form) output {
 		t.Fatalf("%s: %v", f.ID, err)
 	}
 	program := arguments[len(arguments)-1].Program
+	if program == "find" && slices.Contains(f.Argv, userCronPattern) { // its last rule only prunes
+		program = "grep"
+	}
 	has := func(option string, fits func(text string) bool) bool {
 		return slices.ContainsFunc(arguments, func(a Argument) bool {
 			return a.Program == program && a.Option == option && fits(a.Text)

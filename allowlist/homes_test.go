@@ -56,6 +56,11 @@ var homeReads = []homeRead{
 		does:     "It opens no file. It prints the path, owner and mode of directories that belong to a user of the node.",
 	},
 	{
+		commands: []string{"host-mount-owners", "qemu-mount-owners"},
+		enters:   bothHomes,
+		does:     "They open no file. They print the path, owner and mode of the directories and configuration files directly in `/root` and `/home/USER`.",
+	},
+	{
 		commands: []string{"root-usage", "root-inodes"},
 		enters:   bothHomes,
 		does:     "They open no file. They print the paths and sizes of very large files and directories on the node.",

@@ -106,6 +106,10 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return "the usage of local filesystems", "the columns " + fields("--output")
 	case c.program == "systemctl" && c.has("--property"):
 		return "the state of the units " + codeList("and", c.operands(ValueArgument)...), "the properties " + fields("--property")
+	case c.program == "sleep":
+		return "nothing", "nothing"
+	case c.has("df") && c.has("--format"):
+		return "the disk usage of Docker's objects", s.templateFields(c.value("--format"))
 	case c.has("ps") && c.has("--format"):
 		return "the list of containers", s.templateFields(c.value("--format"))
 	case c.has("logs") && c.has("--tail"):

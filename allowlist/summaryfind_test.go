@@ -84,6 +84,8 @@ func (s *summariser) rule(terms []term) string {
 		switch {
 		case t.isNegated:
 			conditions = append(conditions, s.condition(t))
+		case t.name == "-print":
+			act("prints its path")
 		case t.name == "-prune":
 			act("goes no further there")
 		case t.name == "-false", t.name == "-type" && t.value == "p":
