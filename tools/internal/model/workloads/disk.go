@@ -1,0 +1,119 @@
+package workloads
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/workload"
+	"pvelens/tools/parse"
+)
+
+// A DiskKind is a kind of data that Docker keeps.
+type DiskKind string
+
+// The kinds of data.
+const (
+	Image      DiskKind = "image"
+	Layer      DiskKind = "container" // what it has written outside its mounts
+	Volume     DiskKind = "volume"
+	Log        DiskKind = "log"
+	BuildCache DiskKind = "build_cache"
+)
+
+var diskKinds = map[string]DiskKind{"Images": Image, "Containers": Layer, "Local Volumes": Volume, "Build Cache": BuildCache}
+
+// A DiskTotal sums up one kind. UnusedBytes is what Docker calls reclaimable.
+type DiskTotal struct {
+	Kind        DiskKind `json:"kind"`
+	Count       int      `json:"count"`
+	InUse       *int     `json:"in_use,omitempty"`
+	SizeBytes   *int64   `json:"size_bytes,omitempty"`
+	UnusedBytes *int64   `json:"unused_bytes,omitempty"`
+}
+
+// A DiskItem is one image, container, volume or log. An image's size includes layers that it shares.
+type DiskItem struct {
+	Name      string   `json:"name"`
+	Kind      DiskKind `json:"kind"`
+	SizeBytes *int64   `json:"size_bytes,omitempty"`
+	InUse     *bool    `json:"in_use,omitempty"`
+}
+
+// DiskTotals has no row for logs if no log file was found.
+func DiskTotals(disk workload.Disk) (totals []DiskTotal) {
+	for _, t := range disk.Totals {
+		if kind, ok := diskKinds[t.Type]; ok {
+			totals = append(totals, DiskTotal{kind, t.Count, &t.Active, t.Size.Bytes(), t.Unused.Bytes()})
+		}
+	}
+	if len(disk.LogBytes) == 0 {
+		return totals
+	}
+	var sum int64
+	for _, size := range disk.LogBytes {
+		sum += size
+	}
+	return append(totals, DiskTotal{Kind: Log, Count: len(disk.LogBytes), SizeBytes: &sum})
+}
+
+// DiskItems returns the largest first.
+func DiskItems(disk workload.Disk) (items []DiskItem) {
+	objects := estate.ValueOr(disk.Objects, workload.DiskObjects{})
+	for _, image := range objects.Images {
+		items = append(items, DiskItem{imageName(image), Image, image.Size.Bytes(), hasUsers(image)})
+	}
+	for _, volume := range objects.Volumes {
+		items = append(items, DiskItem{volume.Name, Volume, volume.Size.Bytes(), hasUsers(volume)})
+	}
+	logs := maps.Clone(disk.LogBytes)
+	for _, c := range objects.Containers {
+		isActive := c.State == parse.StateRunning || c.State == parse.StateRestarting || c.State == "paused"
+		items = append(items, DiskItem{c.Name, Layer, c.Size.Bytes(), &isActive})
+		if size, ok := logs[c.ID]; ok {
+			items = append(items, DiskItem{c.Name, Log, &size, &isActive})
+			delete(logs, c.ID)
+		}
+	}
+	for id, size := range logs {
+		items = append(items, DiskItem{Name: id[:shortIDLength], Kind: Log, SizeBytes: &size})
+	}
+	slices.SortStableFunc(items, func(a, b DiskItem) int {
+		return cmp.Or(descending(a.SizeBytes, b.SizeBytes), cmp.Compare(a.Name, b.Name))
+	})
+	return items
+}
+
+// WithoutLogFiles returns the names of the containers that have run, and whose log was not found.
+func WithoutLogFiles(disk workload.Disk) (names []string) {
+	for _, c := range estate.ValueOr(disk.Objects, workload.DiskObjects{}).Containers {
+		if _, found := disk.LogBytes[c.ID]; !found && c.State != "created" {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
+
+func imageName(image workload.DiskObject) string {
+	if image.Tag != "<none>" {
+		return image.Name + ":" + image.Tag
+	}
+	id := strings.TrimPrefix(image.ID, "sha256:")
+	return id[:min(len(id), shortIDLength)]
+}
+
+func hasUsers(object workload.DiskObject) *bool {
+	n, err := strconv.Atoi(object.Users)
+	if err != nil || n < 0 {
+		return nil
+	}
+	return new(n > 0)
+}
+
+// descending puts what was not measured last.
+func descending[T int64 | float64](a, b *T) int {
+	return cmp.Compare(estate.ValueOr(b, -1), estate.ValueOr(a, -1))
+}
