@@ -19,6 +19,7 @@ import (
 var narrowedArgs = map[string]string{
 	"plan_node_evacuation": `{"node":"homelab"}`, "check_ip_availability": `{"address":"192.168.20.77"}`, "find_free_address": `{"network":"192.168.20.0/24"}`,
 	"get_guest_config": `{"guest":101}`, "get_guest_status": `{"guest":200}`, "guest_health_summary": `{"guest":101}`, "diagnose": `{"subject":"101"}`,
+	"list_workloads":        `{"subject":101}`,
 	"list_guest_containers": `{"guest":101}`, "inspect_compose_stack": `{"guest":101}`, "backup_coverage": `{"limit":500}`, "find": `{"text":":22"}`,
 }
 

@@ -47,6 +47,7 @@ var Commands = []Command{
 	{Name: "snapshots", Tool: "list_snapshots"},
 	{Name: "storage", Tool: "list_storage", Positional: "storage"},
 	{Name: "tasks", Tool: "recent_tasks"},
+	{Name: "timers", Tool: "list_workloads", Preset: map[string]string{"topic": "schedules"}, Positional: "subject"},
 	{Name: "updates", Tool: "pending_updates"},
 	{Name: "why", Tool: "diagnose", Separate: true},
 	{Name: "why", Tool: "guest_health_summary", Separate: true},

@@ -149,10 +149,12 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 		{"heimlabor", fixtures.Heimlabor(), questions},
 		{"scenarios/trouble", scenarioNamed("trouble"), map[string]string{
 			"plan_node_evacuation": `{"node":"w1","detail":"detailed"}`, "node_health_summary": `{"node":"w1"}`, "get_logs": `{"subject":"w1"}`,
+			"list_workloads": `{"subject":"w1"}`,
 		}},
 		{"scenarios/docker-zoo", scenarioNamed("docker-zoo"), map[string]string{
 			"node_health_summary":  `{"node":"zoo"}`,
 			"diagnose":             `{"subject":"301","detail":"detailed"}`,
+			"list_workloads":       `{"subject":"301"}`,
 			"get_logs":             `{"subject":"301","detail":"detailed"}`,
 			"plan_node_evacuation": `{"node":"zoo","detail":"detailed"}`, "inspect_compose_stack": `{"guest":"301","project":"media","detail":"detailed"}`,
 			"get_guest_config": `{"guest":"301","detail":"detailed"}`, "get_guest_status": `{"guest":"301","detail":"detailed"}`, "guest_health_summary": `{"guest":"301","detail":"detailed"}`,

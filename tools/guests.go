@@ -10,6 +10,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/workloads"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -36,6 +37,8 @@ type Guests struct {
 	Items    []GuestInUse `json:"items"`
 	// Period is set by top --since. Items then hold averages.
 	Period *BusyGuests `json:"period,omitempty"`
+	// Inside is set by top for one guest or Docker host.
+	Inside *workloads.Report `json:"inside,omitempty"`
 
 	busiest bool // they are compared by what they take of their nodes
 }
@@ -62,7 +65,8 @@ var GuestsTool = Define("guests", "List guests with their state, usage and addre
 
 // TopTool is the same list, the busiest first: why is a node slow?
 var TopTool = Define("top", "Show the busiest guests",
-	"Lists running guests by CPU usage, memory usage or wait time. Use it to find out why a node is slow, or with --since who was busy earlier.",
+	"Lists running guests by CPU usage, memory usage or wait time. Use it to find out why a node is slow, or with --since who was busy earlier. "+
+		"Given a guest or Docker host, it shows the CPU, memory and limits of each container and service there.",
 	func(s *ask.Session, in topIn) (*Guests, error) {
 		if in.By == "node" {
 			in.By = "cpu"
@@ -77,11 +81,12 @@ var TopTool = Define("top", "Show the busiest guests",
 		}
 		out, err := peoplesGuests(s, in.guestsIn)
 		if err != nil {
-			return nil, err
+			return topOfDockerHost(s, in.guestsIn, err)
 		}
 		out.busiest = true
 		out.Items = slices.DeleteFunc(out.Items, func(g GuestInUse) bool { return g.State != estate.Running })
 		out.Sentence = cmp.Or(busiestNow(out.Items, in.By), out.Sentence)
+		out.lookInside(s, in.guestsIn)
 		return out, nil
 	})
 
@@ -272,9 +277,13 @@ func (l *Guests) Tables() []show.Table {
 		return []show.Table{l.Period.table(l.Sentence)}
 	}
 	more := show.Either(l.busiest, "cores=cpu_count wait=waits_ratio", "address()")
-	return []show.Table{show.TableOf(l.Sentence, l.Items, "guest=name id() node state >memory() >cpu() "+more,
+	tables := []show.Table{show.TableOf(l.Sentence, l.Items, "guest=name id() node state >memory() >cpu() "+more,
 		func(g GuestInUse) string { return show.Guest(g.Type, g.VMID, "") },
 		func(g GuestInUse) string { return show.If(g.Used != nil, show.Memory(g.Used, g.Total)) },
 		func(g GuestInUse) string { return show.Share(g.CPURatio) },
 		func(g GuestInUse) string { return strings.Join(g.Addresses, " ") })}
+	if l.Inside != nil {
+		tables = append(tables, l.Inside.Screen()...)
+	}
+	return tables
 }

@@ -83,6 +83,7 @@ var questions = map[string]string{
 	"guest_health_summary":  `{"guest":102,"detail":"detailed"}`,
 	"check_ip_availability": `{"address":"192.168.20.77","detail":"detailed"}`,
 	"find_free_address":     `{"network":"192.168.20.0/24","detail":"detailed"}`,
+	"list_workloads":        `{"subject":"102"}`,
 	"inspect_compose_stack": `{"project":"media","detail":"detailed"}`,
 	"list_guest_containers": `{"port":8080,"detail":"detailed"}`,
 	"plan_node_evacuation":  `{"node":"pve1","detail":"detailed"}`,

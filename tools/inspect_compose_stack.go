@@ -22,7 +22,7 @@ type inspectComposeStackIn struct {
 }
 
 var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose stack",
-	"Shows one Docker Compose project: the state of its services, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. To list containers across guests, use list_guest_containers.",
+	"Shows one Docker Compose project: the state of its services, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. To list containers across guests, use list_guest_containers; for the owners of mounts, list_workloads.",
 	func(s *ask.Session, in inspectComposeStackIn) (*judge.Stack, error) {
 		places, inv, err := s.DockerPlaces(in.Guest, in.Host)
 		if err != nil {

@@ -47,6 +47,7 @@ func reached(t *testing.T, sc fixtures.Scenario, o fixtures.Options, dests ...st
 var everyNode = map[string]string{
 	"get_guest_config": `{"guest":101}`, "get_guest_status": `{"guest":101}`, "guest_health_summary": `{"guest":101}`, "diagnose": `{"subject":"101"}`,
 	"check_ip_availability": `{"address":"10.64.0.77"}`, "find_free_address": `{"network":"10.64.0.0/24"}`,
+	"list_workloads":        `{"subject":"101"}`,
 	"inspect_compose_stack": `{"project":"stack"}`, "plan_node_evacuation": `{"node":"node-01"}`, "find": `{"text":":22"}`, "get_logs": `{"subject":"101"}`,
 }
 

@@ -149,6 +149,10 @@ func asked(t *testing.T, env *ask.Env, tool Tool, scenario string) []string {
 			for _, n := range CompletionsOf(env, "node", "") {
 				out = append(out, fmt.Sprintf(`{"subject":%q,"raw":true}`, n))
 			}
+		case p.Name == "topic" && tool.Name == "list_workloads":
+			for _, topic := range p.Enum {
+				out = append(out, fmt.Sprintf(`{"subject":"104","topic":%q}`, topic))
+			}
 		case p.Name == "node" && p.Required:
 			for _, n := range CompletionsOf(env, "node", "") {
 				out = append(out, strings.ReplaceAll(`{"node":"NODE"}`, "NODE", n))

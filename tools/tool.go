@@ -275,7 +275,7 @@ func All() []Tool {
 	return []Tool{
 		listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
 		inspectMachine, listSites,
-		FindTool, listServices, listGuestContainers, inspectComposeStack, diagnoseTool, getLogs, guestHealthSummary, checkIP, listAddresses, findFree,
+		FindTool, listServices, listGuestContainers, listWorkloads, inspectComposeStack, diagnoseTool, getLogs, guestHealthSummary, checkIP, listAddresses, findFree,
 		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,
 	}
 }

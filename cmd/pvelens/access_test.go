@@ -184,6 +184,7 @@ func questions() [][]string {
 		"diagnose":              {{"101"}},
 		"list_services":         {{"102"}},
 		"list_addresses":        {{}},
+		"list_workloads":        {{"102", "services"}},
 		"inspect_compose_stack": {{"--guest", "102"}},
 		"list_guest_containers": {{"102"}},
 		"get_guest_status":      {{"101"}, {"200"}},

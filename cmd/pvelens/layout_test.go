@@ -94,6 +94,7 @@ var mayImportInternal = map[string]string{
 	"decode/redact":      "",
 	"decode/reply":       "../allowlist",
 	"decode/routes":      "procfs",
+	"decode/workload":    "",
 
 	"model/facts":       "parse show firewall machine netfilter",
 	"model/firewall":    "show parse procfs services",
@@ -103,6 +104,7 @@ var mayImportInternal = map[string]string{
 	"model/services":    "routes estate parse show procfs",
 	"model/sitealert":   "uptime",
 	"model/timeline":    "uptime",
+	"model/workloads":   "estate parse show procfs services workload",
 	"model/tunnels":     "estate show cloudflared procfs routes services",
 	"model/uptime":      "tunnels parse show probe routes services",
 
@@ -120,6 +122,7 @@ var mayImportInternal = map[string]string{
 	"collect/sitecheck":    "../profiles ask estate history parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime",
 	"collect/sitelog":      "history show timeline",
 	"collect/sites":        "baseline cloudflared tunnels ask estate parse show procfs routes services",
+	"collect/workloadread": "../allowlist ask estate parse show procfs services workload workloads",
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
 
 	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime",
@@ -137,7 +140,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox machine",
-	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine",
+	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads",
 	"tools/estate":  "supervisor",
 	"tools/history": "impact reply sitealert uptime",
 	"tools/notify":  "uptime",
@@ -169,6 +172,7 @@ var pure = []string{
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
 	"pvelens/tools/internal/decode/reply", "pvelens/tools/internal/model/servicelist", "pvelens/tools/internal/model/services",
 	"pvelens/tools/internal/decode/busybox", "pvelens/tools/internal/decode/supervisor",
+	"pvelens/tools/internal/decode/workload", "pvelens/tools/internal/model/workloads",
 	"pvelens/tools/internal/decode/logtext", "pvelens/tools/internal/decode/redact", "pvelens/tools/internal/decode/pbsgroups",
 	"pvelens/tools/internal/decode/probe", "pvelens/tools/internal/decode/routes", "pvelens/tools/internal/model/uptime", "pvelens/tools/internal/model/sitealert",
 	"pvelens/tools/internal/model/timeline", "pvelens/tools/internal/decode/cloudflared", "pvelens/tools/internal/model/tunnels",

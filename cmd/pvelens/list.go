@@ -13,7 +13,7 @@ import (
 // diagnoses of one subject.
 func isList(r show.Tabler) bool {
 	switch r.(type) {
-	case *tools.BackupList, *tools.UsageHistory, *tools.ClusterHealthList, *judge.Stack:
+	case *tools.BackupList, *tools.UsageHistory, *tools.ClusterHealthList, *tools.WorkloadList, *judge.Stack:
 		return true
 	}
 	field := rowsField(reflect.TypeOf(r).Elem())

@@ -24,6 +24,7 @@ var nouns = []noun{
 	{name: "storage", title: "List storages and their free space", aliases: []string{"storages", "df"}, fallback: "node"},
 	{name: "snapshots", title: "List the snapshots of each guest", aliases: []string{"snapshot"}, fallback: "node"},
 	{name: "tasks", title: "List recent Proxmox tasks and why they failed", fallback: "node"},
+	{name: "timers", title: "List a machine's timers and cron jobs", aliases: []string{"crontab"}},
 	{name: "ports", title: "Show what listens on a port"},
 	{name: "vms", title: "List virtual machines", aliases: []string{"vm"}},
 	{name: "lxc", title: "List LXC containers", aliases: []string{"lxcs", "cts"}},
@@ -59,6 +60,10 @@ func (a *app) nounCommand(n noun) *cobra.Command {
 		c.Long = n.title + ". SUBJECT is a node or guest; without it, all nodes are shown. NAME selects rows."
 		_ = c.Flags().Set("topic", topic)
 		_ = c.Flags().MarkHidden("topic")
+	}
+	if n.name == "timers" {
+		c.Long = n.title + ", with their schedules but never their arguments."
+		_ = c.Flags().MarkHidden("by")
 	}
 	if c.Flags().Lookup("since") != nil {
 		_ = c.Flags().MarkHidden("hours") // only some commands have this older spelling

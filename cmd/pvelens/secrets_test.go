@@ -97,6 +97,7 @@ func TestNoPlantedSecretComesOut(t *testing.T) {
 		"get_guest_config": {`{"guest":"101"}`, `{"guest":"106"}`, `{"guest":"107"}`, `{"guest":"201"}`, `{"guest":"202"}`, `{"guest":"205"}`},
 		"diagnose":         {`{"subject":"102"}`, `{"subject":"101"}`},
 		"get_guest_status": {`{"guest":"102"}`}, "guest_health_summary": {`{"guest":"102"}`, `{"guest":"101"}`}, "list_snapshots": {`{"guest":"102"}`},
+		"list_workloads":        {`{"subject":"102"}`},
 		"inspect_compose_stack": {`{"guest":"102","project":"immich"}`}, "list_guest_containers": {`{"name":"immich"}`, `{"port":2283}`},
 		"check_ip_availability": {`{"address":"192.168.20.101"}`}, "find_free_address": {`{"network":"192.168.20.0/24"}`},
 		"plan_node_evacuation": {`{"node":"pve1"}`}, "recent_tasks": {`{"hours":8760}`}, "find": {`{"text":"immich"}`}, "get_logs": {`{"subject":"102"}`},

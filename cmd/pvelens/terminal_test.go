@@ -27,7 +27,7 @@ func TestTerminal(t *testing.T) {
 	for _, words := range []string{
 		"demo", "status", "status --why", "guests", "services", "backups", "disks", "updates", "ip 192.168.1.50", "ip 192.168.1.25", "find jellyfin",
 		"inspect-compose-stack immich", "why paperless", "history", "backup-server-health",
-		"reboot pve2", "top --node pve1",
+		"reboot pve2", "top --node pve1", "top immich", "timers nextcloud",
 		"list-guests", "list-storage", "list-snapshots", "recent-tasks", "cluster-health", "config-audit", "config-audit --why", "list-guest-containers", "guest-health-summary 106",
 		"status --profile demo-outage", "backups --profile demo-outage", "reboot pve2 --profile demo-outage", "ip 192.168.1.50 --profile demo-outage",
 	} {

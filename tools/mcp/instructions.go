@@ -10,6 +10,7 @@ import (
 var toolGuide = []struct{ topic, tool string }{
 	{"Overall health", "config_audit"},
 	{"Anything that does not work, and what depends on it", "diagnose"},
+	{"CPU, memory, user, boot, timers, Docker's disk or mount owners in one machine", "list_workloads"},
 	{"What a program or task logged, if allowed", "get_logs"},
 	{"Search by name, address or port", "find"},
 	{"Guests' address, OS, privilege, devices", "list_guests"},

@@ -1,0 +1,65 @@
+package workloadread
+
+import (
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/decode/workload"
+	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// largestItems is how many items a concise report has.
+const largestItems = 20
+
+// DockerDisk measures what Docker stores, if its daemon runs.
+func (q Query) DockerDisk() (r workloads.Report, err error) {
+	disk, err := q.readDisk()
+	if err != nil {
+		return r, err
+	}
+	r.DiskTotals = workloads.DiskTotals(disk)
+	r.DiskItems, err = selected(q, "image, container or volume", workloads.DiskItems(disk), func(item workloads.DiskItem) []string {
+		return []string{item.Name, string(item.Kind)}
+	})
+	if q.Name == "" && !q.Session.Detailed && len(r.DiskItems) > largestItems {
+		r.DiskItems, r.MoreDiskItems = r.DiskItems[:largestItems], len(r.DiskItems)-largestItems
+	}
+	if names := workloads.WithoutLogFiles(disk); len(names) > 0 {
+		r.Notes = append(r.Notes, "Logs not measured, because of another log driver or data directory: "+show.Few(show.IDs(names))+".")
+	}
+	r.Notes = append(r.Notes, "Bind mounts are not counted. An unused volume may still hold data that you need.")
+	return r, err
+}
+
+func (q Query) readDisk() (disk workload.Disk, err error) {
+	if err := q.reachRuntime(); err != nil {
+		return disk, err
+	}
+	runtimes, err := q.Session.LogRuntimes(q.Place.Entry, q.Place.Guest)
+	switch {
+	case err != nil:
+		return disk, err
+	case runtimes.Docker == parse.Present:
+	case runtimes.Podman == parse.Present:
+		return disk, q.unsupported("the disk usage of Podman is not read")
+	default:
+		return disk, q.unsupported("no running Docker daemon was found, and a query could start one")
+	}
+	out, err := q.run(q.Place, "docker-disk")
+	if err != nil {
+		return disk, err
+	}
+	if disk, err = workload.ParseDisk(out.Stdout); err != nil {
+		return disk, ask.Unread(out.Form.ID, err)
+	}
+	if disk.Objects != nil && len(disk.Totals) > 0 {
+		return disk, nil
+	}
+	err = q.errorf(show.HostUnreachable, "docker system df failed or exceeded its time limit").
+		WithHint("it needs access to Docker's socket, and is slow if volumes hold very many files")
+	if len(workloads.DiskTotals(disk)) == 0 {
+		return disk, err
+	}
+	q.miss(err)
+	return disk, nil
+}

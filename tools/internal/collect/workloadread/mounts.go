@@ -1,0 +1,100 @@
+package workloadread
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/decode/workload"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/show"
+)
+
+func (q Query) containers() ([]estate.Container, error) {
+	if err := q.reachRuntime(); err != nil {
+		return nil, err
+	}
+	place := *q.Place
+	place.Brief = true
+	answers := ask.Answers(q.Session.AskDocker([]*ask.DockerPlace{&place}))
+	switch {
+	case place.Place.Status == estate.PlaceOK:
+		return estate.Containers(answers...), nil
+	case place.Err != nil:
+		return nil, place.Err
+	}
+	return nil, q.unsupported(place.Place.Reason)
+}
+
+// MountOwners lists the mounts of containers with the type, mode and owner of their sources.
+func (q Query) MountOwners() (r workloads.Report, err error) {
+	containers, err := q.containers()
+	if err != nil {
+		return r, err
+	}
+	containers, err = selected(q, "container or project", containers, func(c estate.Container) []string {
+		return []string{c.Name, c.Project}
+	})
+	if err != nil {
+		return r, err
+	}
+	var files map[workload.Location]workload.FileStatus
+	roots, err := q.roots(containers)
+	if err == nil {
+		files, err = q.readOwners(roots)
+	}
+	q.miss(err)
+	r.Mounts = append([]workloads.Mount{}, workloads.Mounts(containers, roots, files, q.Place.Config)...)
+	if err == nil && slices.ContainsFunc(r.Mounts, func(m workloads.Mount) bool { return m.UID == nil }) {
+		r.Notes = append(r.Notes, "An owner that is missing (?) is not known: pvelens takes no free path, "+
+			"and searches only the usual places on the machine and in running containers.")
+	}
+	return r, nil
+}
+
+func (q Query) isLXC() bool { return q.Place.Guest != nil && q.Place.Guest.Type == "lxc" }
+
+func (q Query) roots(containers []estate.Container) (roots workloads.Roots, err error) {
+	s, place := q.Session, q.Place
+	var snapshot procfs.Snapshot
+	init, vmid := 1, 0
+	switch {
+	case q.isLXC():
+		runtimes, _ := s.Runtimes(place) // it has just led to the containers
+		if init, err = strconv.Atoi(runtimes.First); err != nil || place.Config == nil {
+			return roots, q.errorf(show.Unsupported, "its init process or its configuration was not found")
+		}
+		vmid = place.Guest.VMID
+		snapshot, err = ask.Hear(s, place.Entry, "processes", procfs.Parse)
+	case place.Guest != nil:
+		snapshot, err = s.VMProcesses(place.Entry, place.Guest)
+	default:
+		snapshot, err = ask.Hear(s, place.Entry, "host-processes", procfs.Parse)
+	}
+	return workloads.RootsOf(init, services.ByContainer(snapshot.Processes)[vmid], containers), err
+}
+
+func (q Query) readOwners(roots workloads.Roots) (map[workload.Location]workload.FileStatus, error) {
+	place := q.Place
+	if q.isLXC() {
+		place = ask.NewDockerHost(place.Entry) // its node
+	}
+	const pidsPerCommand = 100
+	files := map[workload.Location]workload.FileStatus{}
+	pids := append([]int{roots.Machine}, slices.Sorted(maps.Values(roots.Containers))...)
+	for batch := range slices.Chunk(pids, pidsPerCommand) {
+		out, err := q.run(place, "mount-owners", show.Each(batch, strconv.Itoa)...)
+		maps.Copy(files, workload.ParseOwners(out.Stdout))
+		if err != nil {
+			return files, err
+		}
+	}
+	if _, ok := files[workload.Location{PID: roots.Machine, Path: "/"}]; !ok {
+		return files, q.unsupported("the owners of mounts were not read; that needs root and GNU find, which BusyBox systems lack")
+	}
+	return files, nil
+}

@@ -1,0 +1,129 @@
+package workloadread
+
+import (
+	"bytes"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/workload"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/show"
+)
+
+// The values of the parameter {sample}.
+const (
+	withCPU    = "proc"
+	withoutCPU = "none"
+)
+
+func (q Query) snapshot(sample string) (snapshot workload.Snapshot, stderr []byte, err error) {
+	out, err := q.run(q.Place, "workloads", sample)
+	if err != nil {
+		return snapshot, nil, err
+	}
+	if snapshot, err = workload.Parse(out.Stdout); err != nil {
+		return snapshot, nil, ask.Wrapf(ask.Unread(out.Form.ID, err), "%s", q.Place.Name())
+	}
+	if snapshot.HasSystemd && len(snapshot.Units) == 0 {
+		q.miss(q.errorf(show.HostUnreachable, "systemd did not answer, so its units are not known"))
+	}
+	if snapshot.Processes[1] == nil {
+		q.miss(q.errorf(show.PermissionDenied, "the processes of other users are hidden"))
+	}
+	return snapshot, out.Stderr, nil
+}
+
+func workloadNames(w workloads.Workload) []string {
+	if w.IsContainer() {
+		return []string{w.Name, w.Project}
+	}
+	return []string{w.Name, w.Name + ".service"}
+}
+
+// Usage measures the running services and containers.
+func (q Query) Usage(order func(a, b workloads.Workload) int) (r workloads.Report, err error) {
+	snapshot, _, err := q.snapshot(withCPU)
+	if err != nil {
+		return r, err
+	}
+	var containers []estate.Container
+	if workloads.HasContainers(snapshot) { // only now, or the query would show as Docker's CPU usage
+		containers, err = q.containers()
+		q.miss(err)
+	}
+	running := show.Only(workloads.List(snapshot, containers), func(w workloads.Workload) bool {
+		// The processes of a unit such as pve-container@101 have moved to another cgroup.
+		return w.IsRunning && (w.MemoryBytes != nil || w.Kind != services.Systemd)
+	})
+	if r.Running, err = selected(q, "running service or container", running, workloadNames); err != nil {
+		return r, err
+	}
+	slices.SortStableFunc(r.Running, order)
+	if slices.ContainsFunc(r.Running, func(w workloads.Workload) bool { return w.MemoryEstimated }) {
+		r.Notes = append(r.Notes, "Without a memory cgroup, memory is estimated (~) from processes, which counts shared pages repeatedly.")
+	}
+	if slices.ContainsFunc(r.Running, func(w workloads.Workload) bool { return w.CPUCores == nil || w.MemoryLimit == "" }) {
+		r.Notes = append(r.Notes, "A value that is missing (?) was not measured: no cgroup reports it.")
+	}
+	return r, nil
+}
+
+// Services lists services with their users and whether they start at boot.
+func (q Query) Services() (r workloads.Report, err error) {
+	snapshot, _, err := q.snapshot(withoutCPU)
+	if err != nil {
+		return r, err
+	}
+	if !snapshot.HasSystemd && !workloads.HasOpenRC(snapshot) {
+		return r, q.unsupported("it runs neither systemd nor OpenRC")
+	}
+	var running, stopped, dormant []workloads.Workload
+	for _, w := range workloads.List(snapshot, nil) {
+		w.Usage = workloads.Usage{}
+		switch {
+		case w.IsContainer():
+		case w.IsRunning:
+			running = append(running, w)
+		case w.IsDormant:
+			dormant = append(dormant, w)
+		default:
+			stopped = append(stopped, w)
+		}
+	}
+	if q.Name == "" && !q.Session.Detailed && len(dormant) > 0 {
+		r.Notes = append(r.Notes, "Left out: "+show.Many(len(dormant), "service")+" neither running nor enabled. Give a name to see one.")
+		dormant = nil
+	}
+	if !snapshot.HasSystemd {
+		r.Notes = append(r.Notes, "OpenRC also starts what the services of its runlevels need, which is not read. "+
+			"A user is known only while the service runs in its own cgroup.")
+	}
+	r.Services, err = selected(q, "service", slices.Concat(running, stopped, dormant), workloadNames)
+	return r, err
+}
+
+// Schedules lists timers and cron jobs.
+func (q Query) Schedules() (r workloads.Report, err error) {
+	snapshot, stderr, err := q.snapshot(withoutCPU)
+	if err != nil {
+		return r, err
+	}
+	if snapshot.SpoolIsMounted {
+		q.miss(q.unsupported("the crontabs in /var/spool were not read, because they are on a separate mount"))
+	}
+	for line := range bytes.Lines(stderr) {
+		if bytes.Contains(line, []byte("/cron")) {
+			q.miss(q.errorf(show.PermissionDenied, "some crontabs could not be read").WithHint("log in as root, or use the gate"))
+		}
+	}
+	if workloads.CronIsMissing(snapshot) {
+		r.Notes = append(r.Notes, "No running cron service was found, so the cron jobs may not run.")
+	}
+	r.Notes = append(r.Notes, "Schedules are in the machine's time zone. Not shown: arguments, jobs inside containers, and users' own timers.")
+	r.Schedules, err = selected(q, "timer or cron job", workloads.Jobs(snapshot), func(j workloads.Job) []string {
+		return []string{j.Name, j.Name + "." + string(j.Kind), j.Runs}
+	})
+	return r, err
+}

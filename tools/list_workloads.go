@@ -1,0 +1,121 @@
+package tools
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/workloadread"
+	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/show"
+)
+
+// WorkloadList is the result of list_workloads.
+type WorkloadList struct {
+	show.Answer
+	Machine string `json:"machine"`
+	workloads.Report
+}
+
+type listWorkloadsIn struct {
+	Common
+	Subject ask.Text `json:"subject" help:"a guest, node or Docker host" pos:"true" required:"true"`
+	Topic   string   `json:"topic,omitempty" help:"what to show" enum:"usage,services,schedules,docker_disk,mount_owners" default:"usage" pos:"true"`
+	Name    string   `json:"name,omitempty" help:"only this service, container, project or job"`
+	By      string   `json:"by,omitempty" help:"order of usage" enum:"cpu,memory" default:"memory"`
+}
+
+// mayScanDeep gives Docker the time to measure every volume.
+func (in listWorkloadsIn) mayScanDeep() bool { return in.Topic == "docker_disk" }
+
+var listWorkloads = Define("list_workloads", "Show usage, timers and Docker's disk",
+	"Looks inside one machine. usage: CPU, memory and limits of each container and service; services: their user and start at boot; "+
+		"schedules: timers and cron jobs; docker_disk: sizes of images, volumes, logs and build cache (slow); "+
+		"mount_owners: owner and mode of what containers mount.",
+	func(s *ask.Session, in listWorkloadsIn) (*WorkloadList, error) {
+		place, err := workloadPlace(s, in.Subject)
+		if err != nil {
+			return nil, err
+		}
+		out := &WorkloadList{Machine: place.Name()}
+		switch report, err := readWorkloads(s, place, in); {
+		case ask.CauseOf(err) == show.CauseNotAllowed, ask.Unavailable(err):
+			s.Miss(place.ProblemNode(), err)
+			out.InShort = out.Machine + " was not inspected."
+		case err != nil:
+			return nil, err
+		default:
+			out.Report, out.InShort = report, out.Machine+": "+report.Summary()+"."
+		}
+		return out, nil
+	})
+
+// Tables shows the result to people.
+func (l *WorkloadList) Tables() []show.Table {
+	return append([]show.Table{{Title: l.InShort}}, l.Screen()...)
+}
+
+func readWorkloads(s *ask.Session, place *ask.DockerPlace, in listWorkloadsIn) (r workloads.Report, err error) {
+	s.Whole, s.WantsFresh = true, true
+	query := workloadread.Query{Session: s, Place: place, Name: in.Name}
+	switch {
+	case in.Topic == "services":
+		r, err = query.Services()
+	case in.Topic == "schedules":
+		r, err = query.Schedules()
+	case in.Topic == "docker_disk":
+		r, err = query.DockerDisk()
+	case in.Topic == "mount_owners":
+		r, err = query.MountOwners()
+	case in.By == "memory":
+		r, err = query.Usage(workloads.ByMemory)
+	default:
+		r, err = query.Usage(workloads.ByCPU)
+	}
+	return r.Cleaned(), err
+}
+
+// workloadPlace prefers a Docker host to the node or guest of the same name, which is the same
+// machine by a slower or more limited route.
+func workloadPlace(s *ask.Session, subject ask.Text) (*ask.DockerPlace, error) {
+	name := string(subject)
+	hosts, _, err := s.DockerPlaces("", cmp.Or(strings.TrimPrefix(name, "host/"), name))
+	if err == nil {
+		return hosts[0], nil
+	}
+	if len(s.Nodes) == 0 {
+		return nil, err
+	}
+	inv, err := s.Inventory(ask.NeedConfigs | ask.NeedLive)
+	if err != nil {
+		return nil, err
+	}
+	guest, guestErr := inv.Find(subject)
+	site, nodeErr := inv.Node(name)
+	switch {
+	case guestErr == nil && nodeErr == nil:
+		return nil, ask.Errorf(show.Ambiguous, "%s names a guest and a node", show.Quote(name)).
+			WithHint("use %s or node/%s", guest.Subject(), site.Node)
+	case guestErr == nil:
+		return ask.NewDockerPlace(guest), nil
+	case nodeErr == nil:
+		entry, err := site.Cluster.At(site.Node)
+		if err != nil {
+			return nil, err
+		}
+		place := ask.NewDockerHost(entry)
+		place.Place.Host = site.Node
+		return place, nil
+	case ask.AsError(nodeErr).Code != show.NotFound:
+		return nil, nodeErr
+	case ask.AsError(guestErr).Code != show.NotFound:
+		return nil, guestErr
+	}
+	names := slices.Concat(inv.Nodes(),
+		show.Each(s.Dockers, func(e *ask.Entry) string { return e.Dest }),
+		show.Each(inventoryGuests(inv), func(g estate.Guest) string { return g.Name }))
+	return nil, ask.Errorf(show.NotFound, "no guest, node or Docker host is named %s", show.Quote(name)).
+		WithHint("%s", workloadread.ValidNames(name, names))
+}

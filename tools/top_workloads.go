@@ -1,0 +1,44 @@
+package tools
+
+import (
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+)
+
+// topOfDockerHost answers top for a name that no guest has. It returns noGuest if no Docker host has it either.
+func topOfDockerHost(s *ask.Session, in guestsIn, noGuest error) (*Guests, error) {
+	if in.Text == "" {
+		return nil, noGuest
+	}
+	hosts, _, err := s.DockerPlaces("", in.Text)
+	if err != nil {
+		return nil, noGuest
+	}
+	report, err := readWorkloads(s, hosts[0], listWorkloadsIn{By: in.By})
+	if err != nil {
+		return nil, err
+	}
+	return &Guests{Sentence: hosts[0].Name() + ": " + report.Summary() + ".", Items: []GuestInUse{}, Inside: &report}, nil
+}
+
+// lookInside adds the services and containers of the running guest that top was asked about. The
+// guest's own figures stand without them.
+func (l *Guests) lookInside(s *ask.Session, in guestsIn) {
+	inv := s.Last()
+	if _, err := inv.Node(in.Text); err == nil || in.Text == "" || len(l.Items) == 0 {
+		return
+	}
+	guest, err := inv.Find(ask.Text(in.Text))
+	if err != nil && len(l.Items) == 1 { // a part of its name
+		guest, err = inv.Find(ask.Text(show.Guest(l.Items[0].Type, l.Items[0].VMID, "")))
+	}
+	if err != nil {
+		return
+	}
+	report, err := readWorkloads(s, ask.NewDockerPlace(guest), listWorkloadsIn{By: in.By})
+	if err != nil {
+		s.Tolerate(guest.Node, err)
+		return
+	}
+	l.Inside, l.Sentence = &report, guest.Who()+": "+report.Summary()+"."
+}
