@@ -37,8 +37,10 @@ type local struct {
 func (l local) Answer(c allowlist.Command) (fixtures.Answer, bool) { return l.run(c.Argv()), true }
 
 func (l local) run(argv []string) fixtures.Answer {
-	if i := slices.Index(argv, "unix:///var/run/docker.sock"); i >= 0 {
-		argv[i] = l.socket
+	for i, word := range argv {
+		if word == "unix:///var/run/docker.sock" {
+			argv[i] = l.socket
+		}
 	}
 	cmd := exec.CommandContext(l.ctx, argv[0], argv[1:]...)
 	var out, errs bytes.Buffer
@@ -297,6 +299,11 @@ func askEverything(t *testing.T, sc fixtures.Scenario) {
 	for _, tool := range All() {
 		for _, args := range []string{`{}`, `{"detail":"detailed"}`, `{"host":"box","detail":"detailed"}`, `{"guest":"101","detail":"detailed"}`, `{"guest":"200","detail":"detailed"}`, `{"text":"web"}`, `{"address":"192.168.20.99"}`} {
 			_, _ = call(t, asktest.Replay(t, sc, fixtures.Options{}), tool.Name, args) // an error is an answer too
+		}
+	}
+	for _, subject := range []string{"box", "101", "200"} {
+		for _, topic := range []string{"docker_disk", "mount_owners"} {
+			_, _ = call(t, asktest.Replay(t, sc, fixtures.Options{}), "list_workloads", fmt.Sprintf(`{"subject":%q,"topic":%q}`, subject, topic))
 		}
 	}
 	if _, err := Diagnose(t.Context(), asktest.Replay(t, sc, fixtures.Options{}), "", false); err != nil {

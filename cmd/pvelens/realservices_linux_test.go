@@ -39,6 +39,7 @@ func testLab(t *testing.T, grace time.Duration, homelab ...string) {
 		}
 	}
 	l.scan(t, learned)
+	t.Run("workloads", l.compareWorkloads)
 }
 
 // learn returns a state directory with two days of the healthy lab.
