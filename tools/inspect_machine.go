@@ -23,7 +23,6 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		"firewall: Proxmox rules in order, IP sets, a guest's iptables. mounts: sources, read-only state. datasets: ZFS. "+
 		"devices: PCI and USB, and which guest has each. packages: installed versions; give name.",
 	func(s *ask.Session, in inspectMachineIn) (*facts.Result, error) {
-		s.WantsFresh = true
 		inv, err := s.Inventory(inspect.Needs(in.Topic))
 		if err != nil {
 			return nil, err

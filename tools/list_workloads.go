@@ -58,7 +58,7 @@ func (l *WorkloadList) Tables() []show.Table {
 }
 
 func readWorkloads(s *ask.Session, place *ask.DockerPlace, in listWorkloadsIn) (r workloads.Report, err error) {
-	s.Whole, s.WantsFresh = true, true
+	s.Whole = true
 	query := workloadread.Query{Session: s, Place: place, Name: in.Name}
 	switch {
 	case in.Topic == "services":

@@ -103,7 +103,7 @@ func slowCommandError(out Output) error {
 		return Errorf(show.Timeout, "a search of its journal timed out after 10 s").
 			WithHint("if the journal is large, limit it with SystemMaxUse= in the VM's journald.conf")
 	}
-	return Errorf(show.Timeout, "%s timed out after 10 s in the guest", out.Form.ID).
+	return Errorf(show.Timeout, "%s timed out in the guest", out.Form.ID).
 		WithHint("it may still be running, so pvelens waits %s before starting it again, or %s if it keeps timing out",
 			plainSeconds(shortBackoff), plainSeconds(longBackoff))
 }
