@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/show"
@@ -35,6 +36,9 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		if name := strings.TrimSpace(string(in.Name)); name != "" {
 			if valid := result.Names(); !result.Keep(name) && s.IsComplete() {
 				where := show.Few(show.Each(result.Machines, func(m facts.Machine) string { return m.Name }))
+				if in.Subject == "" {
+					where += " (no guest was searched)"
+				}
 				return nil, unknownName(in.Topic.Noun()+" of "+where, name, valid)
 			}
 		} else if !s.Detailed {
@@ -80,7 +84,7 @@ func unknownName(what, name string, valid []string) error {
 	case len(valid) == 0:
 		return err.WithHint("there is none")
 	case len(valid) <= mostListed:
-		return err.WithHint("valid names: %s", strings.Join(show.IDs(valid), ", "))
+		return err.WithHint("%s", show.Join(" ", show.DidYouMean(name, valid), "valid names: "+strings.Join(show.IDs(valid), ", ")))
 	}
 	hint := fmt.Sprintf("there are %d, too many to list here", len(valid))
 	return err.WithHint("%s", show.Join("; the nearest: ", hint, show.Few(show.IDs(show.Near(name, valid)))))
@@ -96,6 +100,8 @@ func topicLimits(result *facts.Result, targets []inspect.Target) (notes []string
 		return notes
 	}
 	switch {
+	case result.Topic == facts.FirewallTopic && targets[0].Guest.Status == estate.Stopped:
+		notes = append(notes, "The guest is stopped, so the rules inside it were not read.")
 	case result.Topic == facts.FirewallTopic:
 		notes = append(notes, "Inside a guest, IPv6 and native nftables rules are not read.")
 		if len(result.Machines[0].Chains) > 0 {

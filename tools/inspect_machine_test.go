@@ -45,6 +45,9 @@ func TestInspectionOfTheDemo(t *testing.T) {
 	for question, want := range map[string]string{
 		`inspect_machine {"node":"pve3","name":"bond"}`:                       `"bond_mode":"active-backup","active_port":"eno1","ports":["eno1","eno2"],"vlans":["1 untagged","2-4094"]`,
 		`inspect_machine {"name":"VLAN 20"}`:                                  `"guests_by_bridge":[{"bridge":"vmbr0","vlan":20,"guests":["CT 117 (pihole-2)"]}]`,
+		`inspect_machine {"subject":"pve1","topic":"firewall","name":"nas"}`:  `Rules that do not mention`,
+		`inspect_machine {"topic":"datasets","name":"tank"}`:                  `pve2: no ZFS dataset matches`,
+		`inspect_machine {"subject":"jelyfin"}`:                               `did you mean jellyfin?`,
 		`inspect_machine {"subject":"pve1"}`:                                  `"vlan_aware":false,"ports":["eno1"]`,
 		`inspect_machine {"guest":103,"topic":"datasets"}`:                    `"refquota_bytes":34359738368,"mountpoint":"/rpool/data/subvol-103-disk-0"},{"name":"tank/media"`,
 		`inspect_machine {"subject":"pve1","topic":"devices","name":"gpu"}`:   `"guests":["CT 103 (jellyfin) as dev0","CT 112 (frigate) as dev0"]`,

@@ -139,7 +139,7 @@ func (f containerFilter) maybe(rows []estate.Container) (out []MaybeContainer) {
 var listGuestContainers = Define("list_guest_containers", "List or find Docker containers",
 	"Lists Docker and Podman containers in guests and on Docker hosts, with state, health, image, ports and Compose project. "+
 		"Use it to find where a container runs or what publishes a port; not_searched names guests that could not be inspected. "+
-		"For a project's volumes and backups, use inspect_compose_stack.",
+		"For a project's volumes and backups, use inspect_compose_stack; for CPU and memory, list_workloads.",
 	func(s *ask.Session, in listGuestContainersIn) (*ContainerList, error) {
 		places, _, err := s.DockerPlaces(in.Guest, in.Host)
 		if err != nil {

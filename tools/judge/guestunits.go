@@ -26,8 +26,8 @@ func init() {
 		Detection: "Queries systemd in a deep scan, or after a signal: a container's enabled service is inactive or has " +
 			"just started, containerd runs without dockerd, or a VM ran out of memory. The exit status and known log " +
 			"errors give the reason. Units that routinely fail in guests are ignored. Disabled services and one-shot " +
-			"jobs that are not enabled at boot are information. In a container with OpenRC, every scan reads its state " +
-			"from the node; a service that may have been stopped on purpose is information.",
+			"jobs that are not enabled at boot are information. With OpenRC in a container or a BusyBox VM, every scan reads " +
+			"its state; a service that may have been stopped on purpose is information.",
 		Notes: "Without a signal, status lists the check as skipped, so an alert resolves at the " +
 			"next deep scan. Just started means in the last three minutes. The first five " +
 			"minutes after boot, services that distributions leave idle, and containerd " +
@@ -35,7 +35,7 @@ func init() {
 			"enabled one-shot service signals in every scan.\n" +
 			"A running service is crashing if it failed three times in the last hour, most " +
 			"recently within ten minutes. One that exits on purpose and is restarted is not. " +
-			"User services, units that were stopped cleanly and OpenRC services in VMs are " +
+			"User services and units that were stopped cleanly are " +
 			"not reported.\n" +
 			"The exit status can show an OOM kill, an illegal instruction, a missing program, " +
 			"user or directory, a configuration error, or a sandbox that needs nesting. The journal of the two " +

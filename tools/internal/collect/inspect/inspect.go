@@ -115,7 +115,7 @@ func (r *reader) guestIsOff() bool { return r.Guest.Status == estate.Stopped || 
 
 func (r *reader) runInGuest(command machine.GuestCommand) (ask.Output, error) {
 	if r.guestIsOff() {
-		return ask.Output{}, r.notInspectable("it is " + r.Guest.Status + ", so nothing inside it can be read")
+		return ask.Output{}, r.notInspectable(r.Guest.Who() + " is " + r.Guest.Status + ", so nothing inside it can be read")
 	}
 	return r.s.ReadInGuest(r.entry, r.Guest, command)
 }

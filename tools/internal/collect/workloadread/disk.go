@@ -23,11 +23,12 @@ func (q Query) DockerDisk() (r workloads.Report, err error) {
 	})
 	if q.Name == "" && !q.Session.Detailed && len(r.DiskItems) > largestItems {
 		r.DiskItems, r.MoreDiskItems = r.DiskItems[:largestItems], len(r.DiskItems)-largestItems
+		r.Notes = append(r.Notes, "The detailed result has the smaller items too.")
 	}
 	if names := workloads.WithoutLogFiles(disk); len(names) > 0 {
 		r.Notes = append(r.Notes, "Logs not measured, because of another log driver or data directory: "+show.Few(show.IDs(names))+".")
 	}
-	r.Notes = append(r.Notes, "Bind mounts are not counted. An unused volume may still hold data that you need.")
+	r.Notes = append(r.Notes, "Bind mounts are not counted, and images share layers. An unused volume may still hold data that you need.")
 	return r, err
 }
 
@@ -43,7 +44,7 @@ func (q Query) readDisk() (disk workload.Disk, err error) {
 	case runtimes.Podman == parse.Present:
 		return disk, q.unsupported("the disk usage of Podman is not read")
 	default:
-		return disk, q.unsupported("no running Docker daemon was found, and a query could start one")
+		return disk, q.unsupported("no running Docker daemon was found")
 	}
 	out, err := q.run(q.Place, "docker-disk")
 	if err != nil {

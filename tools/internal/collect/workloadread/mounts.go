@@ -50,7 +50,7 @@ func (q Query) MountOwners() (r workloads.Report, err error) {
 	q.miss(err)
 	r.Mounts = append([]workloads.Mount{}, workloads.Mounts(containers, roots, files, q.Place.Config)...)
 	if err == nil && slices.ContainsFunc(r.Mounts, func(m workloads.Mount) bool { return m.UID == nil }) {
-		r.Notes = append(r.Notes, "An owner that is missing (?) is not known: pvelens takes no free path, "+
+		r.Notes = append(r.Notes, "A missing owner is not known: pvelens takes no free path, "+
 			"and searches only the usual places on the machine and in running containers.")
 	}
 	return r, nil

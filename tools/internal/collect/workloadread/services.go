@@ -65,7 +65,7 @@ func (q Query) Usage(order func(a, b workloads.Workload) int) (r workloads.Repor
 		r.Notes = append(r.Notes, "Without a memory cgroup, memory is estimated (~) from processes, which counts shared pages repeatedly.")
 	}
 	if slices.ContainsFunc(r.Running, func(w workloads.Workload) bool { return w.CPUCores == nil || w.MemoryLimit == "" }) {
-		r.Notes = append(r.Notes, "A value that is missing (?) was not measured: no cgroup reports it.")
+		r.Notes = append(r.Notes, "A missing value was not measured: no cgroup reports it.")
 	}
 	return r, nil
 }
@@ -84,6 +84,7 @@ func (q Query) Services() (r workloads.Report, err error) {
 		w.Usage = workloads.Usage{}
 		switch {
 		case w.IsContainer():
+			r.Notes = show.AppendOnce(r.Notes, "Containers are under the topic usage.")
 		case w.IsRunning:
 			running = append(running, w)
 		case w.IsDormant:
@@ -93,7 +94,7 @@ func (q Query) Services() (r workloads.Report, err error) {
 		}
 	}
 	if q.Name == "" && !q.Session.Detailed && len(dormant) > 0 {
-		r.Notes = append(r.Notes, "Left out: "+show.Many(len(dormant), "service")+" neither running nor enabled. Give a name to see one.")
+		r.Notes = append(r.Notes, "Left out: "+show.Many(len(dormant), "service")+" not in use. The detailed result has all.")
 		dormant = nil
 	}
 	if !snapshot.HasSystemd {
@@ -122,6 +123,9 @@ func (q Query) Schedules() (r workloads.Report, err error) {
 		r.Notes = append(r.Notes, "No running cron service was found, so the cron jobs may not run.")
 	}
 	r.Notes = append(r.Notes, "Schedules are in the machine's time zone. Not shown: arguments, jobs inside containers, and users' own timers.")
+	if slices.ContainsFunc(workloads.Jobs(snapshot), func(j workloads.Job) bool { return j.Kind == workloads.Cron && j.Runs == "" }) {
+		r.Notes = append(r.Notes, "A job's program is left out if it cannot be told from an argument or a variable.")
+	}
 	r.Schedules, err = selected(q, "timer or cron job", workloads.Jobs(snapshot), func(j workloads.Job) []string {
 		return []string{j.Name, j.Name + "." + string(j.Kind), j.Runs}
 	})

@@ -2,6 +2,7 @@ package facts
 
 import (
 	"slices"
+	"strings"
 
 	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/show"
@@ -23,8 +24,9 @@ func keepPackages(m *Machine, name string) bool {
 }
 
 func packageSummary(m Machine) string {
-	if len(m.Packages) == 1 {
-		return show.ID(m.Packages[0].Name) + " " + show.ID(m.Packages[0].Version)
+	const mostNamed = 3
+	if len(m.Packages) <= mostNamed {
+		return strings.Join(show.Each(m.Packages, func(p Package) string { return show.ID(p.Name) + " " + show.ID(p.Version) }), ", ")
 	}
 	return count(len(m.Packages), "package")
 }

@@ -30,6 +30,8 @@ type Result struct {
 	MoreMachines int       `json:"more_machines,omitempty"`
 	// Notes say what the topic leaves out.
 	Notes []string `json:"notes,omitempty"`
+	// Only is the name that selected the rows, or "".
+	Only string `json:"only_matching,omitempty"`
 }
 
 // A Machine is a node or guest. Only the fields of one topic are set.
@@ -83,6 +85,7 @@ func (r *Result) Names() []string {
 
 // Keep drops what a name does not select, and reports whether anything is left.
 func (r *Result) Keep(name string) (found bool) {
+	r.Only = show.Clean(name)
 	for i := range r.Machines {
 		found = views[r.Topic].keep(&r.Machines[i], name) || found
 	}
@@ -109,10 +112,15 @@ func (r *Result) sentenceOf(m Machine) string {
 	switch {
 	case summary == "" && m.Unread != "":
 		summary = "unknown; " + m.Unread
+	case summary == "" && r.Only != "":
+		summary = "no " + r.Topic.Noun() + " matches " + show.Quote(r.Only)
 	case summary == "":
 		summary = "no " + r.Topic.Noun() + " found"
 	case m.Unread != "":
 		summary += ". Only partly read: " + m.Unread
+	}
+	if r.Only != "" && r.Topic == FirewallTopic { // a hidden rule may come first
+		summary += ". Rules that do not mention " + show.Quote(r.Only) + " are left out"
 	}
 	return m.Name + ": " + summary + "."
 }

@@ -43,7 +43,7 @@ func (r Report) Summary() string {
 			cmp.Or(strings.Join(show.IDs(w.Users), ", "), "unknown"), cmp.Or(bootText(w), "unknown"))
 	case r.Services != nil:
 		atBoot := show.Only(r.Services, func(w Workload) bool { return w.Boot == AtBoot })
-		return fmt.Sprintf("%s, %d of them started at boot", show.Many(len(r.Services), "service"), len(atBoot))
+		return fmt.Sprintf("%s, %d of them set to start at boot", show.Many(len(r.Services), "service"), len(atBoot))
 	case r.Schedules != nil:
 		return show.Many(len(r.jobsOf(Timer)), "timer") + " and " + show.Many(len(r.jobsOf(Cron)), "cron job")
 	case r.DiskTotals != nil:
