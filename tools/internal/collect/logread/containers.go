@@ -52,6 +52,9 @@ func knownContainer(s services.Service) (container, bool) {
 
 func (r *reader) containersOf(list []services.Service) (found []container) {
 	for _, s := range show.Only(list, locate.IsContainer) {
+		if now := locate.Find(r.Machine.Services, s.Unit); s.Container == nil && now != nil { // s is from the baseline
+			s = *now
+		}
 		if c, ok := knownContainer(s); ok {
 			found = append(found, c)
 			continue
