@@ -133,7 +133,8 @@ func (l *realLab) holds(condition string, input any, exit int) (bool, error) {
 	return result == true, err
 }
 
-// checkLogCommands limits what a diagnosis with log access costs each guest.
+// checkLogCommands limits what a diagnosis with log access costs each guest: three commands, and in
+// a VM the preview of its files, which replaces the search of its containers' logs.
 func checkLogCommands(t *testing.T, state, query string) {
 	audit, err := os.ReadFile(filepath.Join(state, "pvelens/audit.jsonl"))
 	if err != nil {
@@ -143,7 +144,7 @@ func checkLogCommands(t *testing.T, state, query string) {
 	for _, form := range allowlist.Forms() {
 		readsLogs[form.ID] = form.ReadsLogs()
 	}
-	reads := map[string]int{}
+	reads, previewed := map[string]int{}, map[string]bool{}
 	for text := range bytes.Lines(audit) {
 		var line transport.AuditLine
 		if err := json.Unmarshal(text, &line); err != nil {
@@ -153,6 +154,8 @@ func checkLogCommands(t *testing.T, state, query string) {
 		case line.Event != "allowed":
 		case strings.HasPrefix(line.Form, "lxc-errors-"):
 			t.Errorf("%s: %s was sent although the journal may be read", query, line.Form)
+		case line.Form == "qemu-log-files-tail" && !previewed[vmid]:
+			previewed[vmid] = true
 		case readsLogs[line.Form] && vmid != "":
 			if reads[vmid]++; reads[vmid] > 3 {
 				t.Errorf("%s: more than three log commands for CT %s", query, vmid)
