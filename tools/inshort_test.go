@@ -19,6 +19,7 @@ homelab
 	list_guests {}: "running":14 | "unknown":3 | "total":20
 	get_guest_config {"guest":101}: "onboot":true | "cores":1 | "memory_bytes":536870912
 	get_guest_status {"guest":101}: "status":"running" | "cpu_ratio":0.01 | "memory_used_bytes": | "uptime_s":
+	list_workloads {"subject":"immich"}: immich-server uses the most memory
 	inspect_machine {}: pve1: 2 interfaces; gateway 192.168.1.1 | pve3: unknown
 	list_sites {}: sites in what could be read
 	list_storage {}: Fullest: tank on pve1, 79.4% | Most free: nas-backup on pve1, at most 2.5 TiB
@@ -33,7 +34,7 @@ homelab
 	guest_health_summary {"guest":101}: "verdict":"ok"
 	guest_health_summary {"guest":107}: CT 107 (vaultwarden): the last backup on nas-backup is 19 days old | "verdict":"critical"
 	check_ip_availability {"address":"192.168.1.50"}: "verdict":"unknown","no_sign_of_use":true | node pve3 is offline
-	list_addresses {}: "total":38 | "address":"192.168.1.1","who":
+	list_addresses {}: "total":39 | "address":"192.168.1.1","who":
 	find_free_address {"network":"192.168.1.0/24"}: "free":[] | "address":"192.168.1.4","verdict":"unknown","no_sign_of_use":true
 	cluster_health {}: "health":"unknown","quorate":true,"one_more_node_may_fail":"no" | 1 of 3 votes would remain
 	storage_health {}: 1 critical (nvme0n1 on pve2) | has 4% of its rated life left | "health":"critical"

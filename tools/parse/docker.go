@@ -48,6 +48,8 @@ type Container struct {
 	On       []string `key:"networks"` // names of networks, sorted
 	Pod      string   `key:"pod"`      // podman: the pod's ID
 	Compose  *Compose // nil: not part of a project
+	// Inherited holds labels that come only from an image which Compose built. Compose is then nil.
+	Inherited *Compose `json:"-"`
 }
 
 // DockerPs reads what docker ps (20.10 to 29) and podman ps (4 and 5) print for the
@@ -81,6 +83,9 @@ func (c *Container) read(o jsonObject) bool {
 		labels = o.in("compose")
 	}
 	c.Compose = newCompose(labels, c.Name)
+	if own := c.Compose; own != nil && own.Service != "" && own.WorkingDir+labels.text("number")+labels.text("oneoff") == "" {
+		c.Compose, c.Inherited = nil, own
+	}
 	return o.want(isContainerID(c.ID), "id", "64 lower-case hex digits") && o.want(c.Name != "", "names", "a name") &&
 		o.want(c.Status != "" || o.has("state"), "status", "the container's state")
 }
@@ -366,9 +371,6 @@ func newCompose(o jsonObject, container string) *Compose {
 		return nil
 	}
 	unnumbered := c.Service != "" && o.text("number") == ""
-	if unnumbered && o.text("oneoff") == "" && c.WorkingDir == "" {
-		return nil // the labels come from an image that Compose built
-	}
 	c.OneOff = strings.EqualFold(o.text("oneoff"), "true") || unnumbered || temporary.MatchString(container)
 	c.ConfigFiles, c.DependsOn = configFiles(c.WorkingDir, o.text("config_files")), dependencies(o.text("depends_on"))
 	return &c

@@ -53,6 +53,9 @@ func (m machine) recordOf(s services.Service) (c routes.Container) {
 	}
 	c = m.daemon.Container(s.Container.ID)
 	c.Name, c.Service, c.Project = s.Name, s.Container.Service, s.Container.Project
+	if detail := s.Container.Told; detail != nil && detail.Inherited != nil { // Traefik uses them all the same
+		c.Service, c.Project = detail.Inherited.Service, detail.Inherited.Project
+	}
 	c.Ready = s.IsReady()
 	for _, p := range s.Container.Ports {
 		if number := uint16(p.ContainerPort); p.Protocol == string(procfs.TCP) && (c.Port == 0 || number < c.Port) {
