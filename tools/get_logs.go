@@ -23,6 +23,9 @@ type getLogsIn struct {
 
 func (in getLogsIn) rows() int { return cmp.Or(in.Limit, conciseLimit) }
 
+// A VM's logs can take several requests in a row, and a second, smaller read.
+func (getLogsIn) mayScanDeep() bool { return true }
+
 // A logQuery is the arguments that decide what the pages hold.
 type logQuery struct {
 	Subject ask.Text   `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE (pve1/ssh), container, Compose project, storage, :PORT, URL or a task's UPID" required:"true" pos:"true" max:"300"`

@@ -51,7 +51,7 @@ func TestInspectionOfTheDemo(t *testing.T) {
 		`inspect_machine {"subject":"pve1"}`:                                  `"vlan_aware":false,"ports":["eno1"]`,
 		`inspect_machine {"guest":103,"topic":"datasets"}`:                    `"refquota_bytes":34359738368,"mountpoint":"/rpool/data/subvol-103-disk-0"},{"name":"tank/media"`,
 		`inspect_machine {"subject":"pve1","topic":"devices","name":"gpu"}`:   `"guests":["CT 103 (jellyfin) as dev0","CT 112 (frigate) as dev0"]`,
-		`inspect_machine {"subject":115,"topic":"packages","name":"openssl"}`: `"complete":false,"in_short":"CT 115 (minecraft): unknown; it is stopped`,
+		`inspect_machine {"subject":115,"topic":"packages","name":"openssl"}`: `"complete":false,"in_short":"CT 115 (minecraft): unknown; CT 115 (minecraft) is stopped`,
 		`inspect_machine {"subject":"pve1","name":"vmbr9"}`:                   `valid names: eno1, lo, vmbr0`,
 		`inspect_machine {"subject":"pve9"}`:                                  `valid names: pve1, pve2, pve3, pihole,`,
 		`inspect_machine {"topic":"firewall","name":"admins"}`:                `valid names: iot, nas, no-iot`,

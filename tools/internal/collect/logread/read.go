@@ -261,6 +261,7 @@ func (r *reader) readServices() {
 	hasDocker := slices.ContainsFunc(containers, container.isDocker)
 
 	if len(programs) == 0 && hasDocker && r.readPreview() && r.sawAllFiles() {
+		r.readContainers(r.unreadOf(containers[:1])) // the subject may have another log driver
 		r.readHealth(show.Only(containers, func(c container) bool { return c.checked && !c.passesChecks }))
 		return
 	}
