@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/parse"
 )
 
@@ -62,13 +62,6 @@ func (c hostCache[T]) save(value T) {
 	if c.path == "" || os.MkdirAll(filepath.Dir(c.path), 0o700) != nil {
 		return
 	}
-	file, err := os.CreateTemp(filepath.Dir(c.path), "disks-*.tmp")
-	if err != nil {
-		return
-	}
-	defer os.Remove(file.Name())
 	c.Value = value
-	if errors.Join(json.NewEncoder(file).Encode(c), file.Close()) == nil {
-		_ = os.Rename(file.Name(), c.path)
-	}
+	_ = statefile.Replace(c.path, "", func(file *os.File) error { return json.NewEncoder(file).Encode(c) }) // it is only a cache
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -44,17 +45,15 @@ func (d Folder) Retell(target string, least judge.Severity, say func([]Piece) er
 }
 
 func (d Folder) tell(target string, delivered, now *Look, least judge.Severity, say func([]Piece) error) error {
-	temporary := next + "-" + target
-	if err := d.prepare(temporary, now, ""); err != nil {
-		return err
-	}
-	if news := append(News(delivered, now, least), missedOutages(delivered, now)...); len(news) > 0 {
-		if err := say(news); err != nil {
-			_ = os.Remove(d.path(temporary)) // the next attempt overwrites it anyway
+	return statefile.Replace(d.path(deliveredFile(target)), d.path(next+"-"+target), func(file *os.File) error {
+		if err := statefile.GzipJSON(now, "")(file); err != nil {
 			return err
 		}
-	}
-	return os.Rename(d.path(temporary), d.path(deliveredFile(target)))
+		if news := append(News(delivered, now, least), missedOutages(delivered, now)...); len(news) > 0 {
+			return say(news)
+		}
+		return nil
+	})
 }
 
 // Inherit gives each new target the state of a target of the same kind that is no longer

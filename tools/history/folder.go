@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/show"
 )
 
@@ -159,20 +160,6 @@ func (d Folder) Add(l *Look) error {
 	return err
 }
 
-// prepare writes a temporary file, with a comment in its gzip header.
-func (d Folder) prepare(temporary string, content any, comment string) error {
-	f, err := os.OpenFile(d.path(temporary), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	packed := gzip.NewWriter(f)
-	packed.Comment = comment
-	return cmp.Or(json.NewEncoder(packed).Encode(content), packed.Close(), f.Sync(), f.Close())
-}
-
 func (d Folder) write(name string, content any, comment string) error {
-	if err := d.prepare(next, content, comment); err != nil {
-		return err
-	}
-	return os.Rename(d.path(next), d.path(name))
+	return statefile.Replace(d.path(name), d.path(next), statefile.GzipJSON(content, comment))
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -17,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/show"
 )
 
@@ -180,13 +180,5 @@ func (b *AddressBook) save() error {
 	if err := os.MkdirAll(filepath.Dir(b.File), 0o700); err != nil {
 		return err
 	}
-	file, err := os.CreateTemp(filepath.Dir(b.File), "next-")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(file.Name())
-	if err := errors.Join(json.NewEncoder(file).Encode(b.entries), file.Sync(), file.Close()); err != nil {
-		return err
-	}
-	return os.Rename(file.Name(), b.File)
+	return statefile.Replace(b.File, "", statefile.JSON(b.entries))
 }

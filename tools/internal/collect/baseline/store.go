@@ -1,7 +1,6 @@
 package baseline
 
 import (
-	"bufio"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"pvelens/tools/history"
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/internal/model/normal"
 )
 
@@ -116,16 +116,5 @@ func (d store) update(last snapshot, now time.Time, change func(*normal.Baseline
 }
 
 func (d store) write(b *normal.Baseline) error {
-	temporary := filepath.Join(string(d), "next") // the lock makes it ours
-	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	buffered := bufio.NewWriter(f)
-	packed := gzip.NewWriter(buffered)
-	if err := errors.Join(json.NewEncoder(packed).Encode(b), packed.Close(), buffered.Flush(), f.Sync(), f.Close()); err != nil {
-		_ = os.Remove(temporary)
-		return err
-	}
-	return os.Rename(temporary, d.path())
+	return statefile.Replace(d.path(), filepath.Join(string(d), "next"), statefile.GzipJSON(b, ""))
 }

@@ -3,7 +3,6 @@ package logread
 import (
 	"crypto/rand"
 	"encoding/json"
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -13,6 +12,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/internal/decode/logtext"
 )
 
@@ -62,19 +62,5 @@ func loadMemory(dir string) *logtext.Memory {
 
 // saveMemory needs the lock.
 func saveMemory(dir string, memory *logtext.Memory) error {
-	text, err := json.Marshal(memory)
-	if err != nil {
-		return err
-	}
-	temporary := filepath.Join(dir, "next")
-	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		_ = os.Remove(temporary)
-		return err
-	}
-	return os.Rename(temporary, filepath.Join(dir, memoryFile))
+	return statefile.Replace(filepath.Join(dir, memoryFile), filepath.Join(dir, "next"), statefile.JSON(memory))
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/internal/model/uptime"
 )
 
@@ -150,14 +151,5 @@ func (m *memory) saveWithSpare(historyDir string) error {
 }
 
 func (m *memory) write(historyDir, path string) error {
-	temporary := filepath.Join(memoryDir(historyDir), "next")
-	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(json.NewEncoder(f).Encode(m), f.Sync(), f.Close()); err != nil {
-		_ = os.Remove(temporary)
-		return err
-	}
-	return os.Rename(temporary, path)
+	return statefile.Replace(path, filepath.Join(memoryDir(historyDir), "next"), statefile.JSON(m))
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pvelens/tools/history"
+	"pvelens/tools/internal/collect/statefile"
 	"pvelens/tools/internal/model/timeline"
 )
 
@@ -152,15 +153,8 @@ func (w *Writer) savePresent() error {
 
 // replace calls finish on the new file before that gets its name.
 func (w *Writer) replace(name string, content []byte, finish func(*os.File) error) error {
-	temporary := filepath.Join(w.dir, "next")
-	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	if err := errors.Join(err, finish(f), f.Close()); err != nil {
-		_ = os.Remove(temporary)
-		return err
-	}
-	return os.Rename(temporary, filepath.Join(w.dir, name))
+	return statefile.Replace(filepath.Join(w.dir, name), filepath.Join(w.dir, "next"), func(file *os.File) error {
+		_, err := file.Write(content)
+		return errors.Join(err, finish(file))
+	})
 }

@@ -1,0 +1,23 @@
+package statefile
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestAFailedWriteLeavesOnlyTheOldFile(t *testing.T) {
+	dir, full := t.TempDir(), errors.New("the disk is full")
+	path := filepath.Join(dir, "state")
+	for _, temporary := range []string{"", filepath.Join(dir, "next")} {
+		if err := Replace(path, temporary, JSON(1)); err != nil {
+			t.Fatal(err)
+		}
+		err := Replace(path, temporary, func(file *os.File) error { return errors.Join(JSON(2)(file), full) })
+		text, _ := os.ReadFile(path)
+		if files, _ := os.ReadDir(dir); !errors.Is(err, full) || string(text) != "1\n" || len(files) != 1 {
+			t.Errorf("with %q: got the error %v, the content %q and the files %v", temporary, err, text, files)
+		}
+	}
+}
