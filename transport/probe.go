@@ -38,9 +38,14 @@ const (
 	closeWait = 200 * time.Millisecond
 )
 
-// probeTimeout exceeds the three seconds after which a proxy finds that its upstream is gone.
-func probeTimeout(profile *profiles.Profile) time.Duration {
+// networkTimeout is for a connection or a DNS query, which no busy application delays.
+func networkTimeout(profile *profiles.Profile) time.Duration {
 	return min(max(profile.Deadline/5, 4*time.Second), 15*time.Second)
+}
+
+// probeTimeout is for a whole probe. A site on a busy disk can need several seconds, and still works.
+func probeTimeout(profile *profiles.Profile) time.Duration {
+	return max(networkTimeout(profile), 10*time.Second)
 }
 
 // A ProbeResult says how far a probe came. It holds no text of a header or body.
@@ -100,7 +105,7 @@ func (p *Pool) Probe(ctx context.Context, t ProbeTarget) (result ProbeResult, er
 	}
 	queues := []chan struct{}{p.queue(r.Address.String(), maxPortProbes), p.queue("all", maxProbes)}
 	err = p.sendProbe(ctx, line, t.timeout, queues, func(ctx context.Context) (status int, err error) {
-		result, err = p.visit(ctx, r)
+		result, err = p.visit(ctx, r, t.connectTimeout)
 		if (r.HandshakeOnly || r.DNS) && result.Connected && r.TLS == (len(result.Chain) > 0) {
 			return 0, err
 		}
@@ -118,7 +123,7 @@ func (p *Pool) LookUp(ctx context.Context, profile *profiles.Profile, name strin
 	line := AuditLine{Form: "probe-lookup", Values: map[string]string{"name": name}}
 	queues := []chan struct{}{p.queue("lookups", maxLookups)}
 	var failure error
-	err = p.sendProbe(ctx, line, probeTimeout(profile), queues, func(ctx context.Context) (int, error) {
+	err = p.sendProbe(ctx, line, networkTimeout(profile), queues, func(ctx context.Context) (int, error) {
 		found, failure = cmp.Or(p.resolver, net.DefaultResolver).LookupNetIP(ctx, "ip", name+".") // the dot disables search domains
 		if failure != nil {
 			return failed, nil
@@ -181,7 +186,7 @@ func (p *Pool) queue(name string, size int) chan struct{} {
 }
 
 // visit uses no HTTP client, and so has no proxies, redirects, cookies or retries.
-func (p *Pool) visit(ctx context.Context, r ProbeRequest) (result ProbeResult, err error) {
+func (p *Pool) visit(ctx context.Context, r ProbeRequest, connectTimeout time.Duration) (result ProbeResult, err error) {
 	start := time.Now()
 	finish := func() ProbeResult {
 		result.Elapsed, result.TimedOut = time.Since(start), ctx.Err() != nil
@@ -195,14 +200,17 @@ func (p *Pool) visit(ctx context.Context, r ProbeRequest) (result ProbeResult, e
 	if r.DNS {
 		network = "udp"
 	}
-	tcp, err := dial(ctx, network, r.Address.String())
+	connecting, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	tcp, err := dial(connecting, network, r.Address.String())
 	if call, ok := errors.AsType[*os.SyscallError](err); ok && call.Syscall == "socket" {
 		return result, asError("", err) // a failure of this computer
 	}
 	if err != nil {
 		const refusedOnWindows = syscall.Errno(10061)
 		result.Refused = errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, refusedOnWindows)
-		return finish(), nil
+		result.Elapsed, result.TimedOut = time.Since(start), connecting.Err() != nil
+		return result, nil
 	}
 	result.Connected = true
 	defer tcp.Close()

@@ -234,6 +234,21 @@ func TestCloseEndsAProbeAndWaitsForItsAuditLine(t *testing.T) {
 	})
 }
 
+func TestASlowSiteGetsTenSeconds(t *testing.T) {
+	for delay, want := range map[time.Duration]int{9 * time.Second: 200, 11 * time.Second: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			rig := newProbeRig(t, func(string) string {
+				time.Sleep(delay)
+				return responseOK
+			})
+			if got, err := rig.send(t.Context(), siteRequest(probedSite, "a.lan")); err != nil || got.Status != want {
+				t.Errorf("after %s: %+v, %v", delay, got, err)
+			}
+			time.Sleep(delay) // until the server has ended
+		})
+	}
+}
+
 func TestHangingSitesCostAtMostTwoTimeouts(t *testing.T) {
 	for _, c := range []struct{ hanging, answered, timedOut, timeouts int }{{20, 180, 20, 1}, {200, 0, 2 * maxPortProbes, 2}} {
 		synctest.Test(t, func(t *testing.T) {

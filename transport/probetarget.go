@@ -36,8 +36,8 @@ type ProbeRequest struct {
 
 // A ProbeTarget is a request that has passed every rule. Only [Pool.CheckProbe] creates one.
 type ProbeTarget struct {
-	request ProbeRequest
-	timeout time.Duration
+	request                 ProbeRequest
+	connectTimeout, timeout time.Duration
 }
 
 // CheckProbe returns a target, or the reason for refusing it. It connects to no site.
@@ -76,7 +76,11 @@ func (p *Pool) CheckProbe(profile *profiles.Profile, r ProbeRequest) (ProbeTarge
 	if err != nil {
 		return ProbeTarget{}, err
 	}
-	return ProbeTarget{request: r, timeout: probeTimeout(profile)}, nil
+	target := ProbeTarget{request: r, connectTimeout: networkTimeout(profile), timeout: probeTimeout(profile)}
+	if r.DNS {
+		target.timeout = target.connectTimeout
+	}
+	return target, nil
 }
 
 // hasPermittedPath admits no path of the table for a site that probe_paths lists.

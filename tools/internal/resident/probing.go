@@ -72,7 +72,12 @@ func (m *monitor) probe(send func(*sitecheck.Patrol, *ask.Session) []sitecheck.S
 			m.noteProfile(edited != nil && j.fleet == m.fleet, err)
 			m.takeProbes(sightings, began, date)
 		})
-	}, func() { m.probingSince = time.Time{} })
+	}, func() {
+		m.probingSince = time.Time{}
+		if m.now.Sub(began) >= m.probeEvery { // rounds without a gap would lock every scan out
+			m.roundAt = m.now.Add(catchUpAfter)
+		}
+	})
 }
 
 func (m *monitor) takeProbes(sightings []sitecheck.Sighting, began, date time.Time) {

@@ -14,11 +14,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// step is at least the timeout of one probe, which grows with the deadline.
+// step is the time for the routes, which grows with the deadline.
 func step(p *profiles.Profile) time.Duration { return max(4*time.Second, p.Deadline/5) }
 
 // Round is the longest that asking all sites takes: the wait for a turn, a probe and its confirmation.
-func Round(p *profiles.Profile) time.Duration { return 3 * step(p) }
+func Round(p *profiles.Profile) time.Duration { return 3 * max(10*time.Second, step(p)) }
 
 // ForRoutes returns the context in which to read routes. s must have the call's own deadline.
 func ForRoutes(s *ask.Session) context.Context { return extend(s, step(s.Profile)) }
