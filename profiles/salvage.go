@@ -3,7 +3,9 @@ package profiles
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -11,8 +13,9 @@ import (
 )
 
 // dispensable are the keys whose loss never lets pvelens read, probe or reveal more. A mistake in any
-// other key, or an unknown key, may be a limit that the owner meant to set.
-var dispensable = []string{"alert_errors", "devices", "ignore", "pauses", "probe_resolve", "probe_wake", "reminders", "thresholds"}
+// other key, or an unknown key, may be a limit that the owner meant to set. An entry of probe_paths may be
+// one too, but only for the site that it names.
+var dispensable = []string{"alert_errors", "devices", "ignore", "pauses", "probe_paths", "probe_resolve", "probe_wake", "reminders", "thresholds"}
 
 // A looseConfig is a file before any of its values is checked.
 type looseConfig struct {
@@ -85,7 +88,9 @@ func (s *salvage) add(written looseTable) {
 				s.keeps(withKey(s.kept, key, withKey(kept, code, limits)))
 			}
 		default:
-			s.keeps(withKey(s.kept, key, value))
+			if !s.keeps(withKey(s.kept, key, value)) && key == "probe_paths" {
+				s.turnPathOff(fmt.Sprint(value))
+			}
 		}
 	}
 }
@@ -93,10 +98,23 @@ func (s *salvage) add(written looseTable) {
 // addEntries halves a list until it has found the mistakes.
 func (s *salvage) addEntries(key string, entries []any) {
 	kept, _ := s.kept[key].([]any)
-	if !s.keeps(withKey(s.kept, key, slices.Concat(kept, entries))) && len(entries) > 1 {
+	switch {
+	case s.keeps(withKey(s.kept, key, slices.Concat(kept, entries))):
+	case len(entries) > 1:
 		s.addEntries(key, entries[:len(entries)/2])
 		s.addEntries(key, entries[len(entries)/2:])
+	case len(entries) == 1 && key == "probe_paths":
+		s.turnPathOff(fmt.Sprint(entries[0]))
 	}
+}
+
+// leadingSite finds the site at the start of a mistyped entry of probe_paths.
+var leadingSite = regexp.MustCompile(`(?i)^\s*(https?://)?[\w.:\[\]-]*\w`)
+
+// turnPathOff keeps all health paths from the site of a mistyped entry. Its front page is still requested.
+func (s *salvage) turnPathOff(entry string) {
+	kept, _ := s.kept["probe_paths"].([]any)
+	s.keeps(withKey(s.kept, "probe_paths", append(slices.Clip(kept), leadingSite.FindString(entry)+" -> "+noPath)))
 }
 
 // keeps adopts a table if it is a valid profile.

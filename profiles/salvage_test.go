@@ -60,3 +60,19 @@ func TestAnotherProfileIsNeverTakenForTheBrokenOne(t *testing.T) {
 		}
 	}
 }
+
+func TestAMistypedHealthPathLimitsOnlyItsSite(t *testing.T) {
+	for written, want := range map[string]string{
+		"['a.lan -> health', 'b.lan -> /up']":       "[a.lan -> off b.lan -> /up]",
+		"['a.lan->of', 'https://b.lan/up', '-> /']": "[a.lan -> off b.lan -> off]",
+		"['10.0.0.5:80 => /up', 7]":                 "[10.0.0.5:80 -> off]",
+		"'a.lan -> /up'":                            "[a.lan -> off]",
+	} {
+		cfg := Salvage(fileWith(t, "[profiles.home]\nnodes = ['a']\nprobe_paths = "+written), "home", func(*Profile) error { return nil })
+		if cfg == nil {
+			t.Errorf("%s: the profile is lost", written)
+		} else if got := fmt.Sprint(cfg.Profiles["home"].ProbePaths); got != want {
+			t.Errorf("%s: got %s, want %s", written, got, want)
+		}
+	}
+}
