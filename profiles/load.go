@@ -131,6 +131,7 @@ var forms = map[string]string{
 	"logs":                 `true, false, or a list of guests and hosts, such as [103, "wiki", "pve1"]`,
 	"permitted_networks":   `a list of networks, at most /16 and /64, such as ["10.0.0.0/24"]`,
 	"probe":                `true or false`,
+	"probe_cautious":       `true or false`,
 	"probe_domains":        `a list of domains without a wildcard, such as ["example.com", "lan"]`,
 	"probe_resolve":        `a domain on the internet, such as "cloudflare.com"`,
 	"probe_exclude":        `a list such as ["wiki.example.com", "*.lab.example.com", "10.0.0.5:8080", "103"]`,

@@ -43,6 +43,7 @@ type Profile struct {
 	ProbeResolve       string            `toml:"probe_resolve"`        // the outside domain that listed DNS servers must resolve, or ""
 	ProbeExclude       []string          `toml:"probe_exclude"`        // sites, addresses and machines that are never probed
 	ProbeWake          []string          `toml:"probe_wake"`           // guests that get requests although that may wake their disks
+	ProbeCautious      bool              `toml:"probe_cautious"`       // limits refused requests even from a private address
 	ProbePaths         []string          `toml:"probe_paths"`          // "SITE -> PATH" or "SITE -> off", instead of a known health path
 	Sites              []string          `toml:"sites"`                // "URL -> SERVICE" for sites whose routes cannot be read
 	Devices            []Device          `toml:"devices"`              // other machines that may be probed

@@ -112,6 +112,7 @@ func TestAnEditWithoutSSHStopsTheProbesOnlyIfItMayLimitThem(t *testing.T) {
 
 func TestAskingAboutARefusalBlindsNoOtherSite(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
+		m.edit = scripted(overVPN)
 		m.responses[nasSite] = "403"
 		m.expectAfter(time.Minute, "^nas.example.org return.* 403")
 		env := m.ownerEnv()
@@ -126,6 +127,7 @@ func TestAskingAboutARefusalBlindsNoOtherSite(t *testing.T) {
 
 func TestARefusalIsTriedAgainAndBlindsNoOtherSite(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
+		m.edit = scripted(overVPN)
 		m.responses[nasSite] = "403"
 		m.expectAfter(30 * time.Second)
 		clear(m.responses)
@@ -379,7 +381,7 @@ func TestAProxyThatFailsEverySiteProvesNothing(t *testing.T) {
 	withMonitorOf(t, func(m *monitored) fixtures.Scenario {
 		entries := m.entries(m.t)
 		entries[nginxSites] += nginxServer("transmission.example.org", "10.20.0.9:9091") + nginxServer("unfinished.example.org", "10.20.0.9:81")
-		entries["probes"] = "* unfinished.example.org 502\n" + entries["probes"]
+		entries["probes"] = "* unfinished.example.org 502\n* transmission.example.org 401\n" + entries["probes"]
 		return m.variant("probes-healthy", entries)
 	}, func(m *monitored) {
 		about := func(proxyResponse, name string) string {

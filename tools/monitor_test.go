@@ -413,8 +413,11 @@ func TestFrequentRequestsKeepNoDiskAwake(t *testing.T) {
 
 func TestFrequentProbesLockNobodyOut(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
-		m.edit = func(entries map[string]string) { entries["probes"] = "10.20.0.101:443 * 401\n" + entries["probes"] }
-		m.expectAfter(9*time.Minute, "returned 401", "can no longer be checked: its server has refused")
+		m.edit = func(entries map[string]string) {
+			entries["probes"] = overVPN + "10.20.0.101:443 * 401\n" + entries["probes"]
+		}
+		const blind = "can no longer be checked: its server has refused"
+		m.expectAfter(9*time.Minute, blind, blind) // for the site without a turn, and for those without a second request
 		refusals := func() int {
 			text, _ := os.ReadFile(filepath.Join(m.dir, "probes", "probes.json"))
 			var stored struct{ Refusals map[string][]time.Time }

@@ -90,14 +90,14 @@ func TestRefusalsAreCountedAcrossProcesses(t *testing.T) {
 		question string
 		want     int
 	}{
-		{0, `list_services {}`, 3},
+		{0, `list_services {}`, 2},
 		{time.Minute, `why {"subject":"start.example.org"}`, 0},
-		{11 * time.Minute, `list_services {}`, 1},
+		{11 * time.Minute, `list_services {}`, 2},
 		{23 * time.Hour, `list_services {}`, 0},
 		{25 * time.Hour, `list_services {}`, 1},
 	} {
 		w.later = step.later
-		if sent := w.requests(w.env("10.20.0.101:443 * 401"), step.question); strings.Count(sent, "10.20.0.101") != step.want {
+		if sent := w.requests(w.env(overVPN+"10.20.0.101:443 * 401"), step.question); strings.Count(sent, "10.20.0.101") != step.want {
 			t.Errorf("step %d: want %d requests to the proxy, got\n%s", i, step.want, sent)
 		}
 	}
@@ -111,6 +111,7 @@ func TestRefusalsAreCountedAcrossProcesses(t *testing.T) {
 
 func TestNoRequestReachesWhatItCouldHarm(t *testing.T) {
 	w := newSiteWatch(t, "probes-restraint")
+	w.expect("* notes.example.org 401", "") // Transmission has a password
 	env := w.env("")
 	_, profile := asktest.Behind(t, env)
 	profile.ProbeExclude = []string{"103", "birch"}

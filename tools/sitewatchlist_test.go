@@ -127,14 +127,20 @@ func TestAThrottledSiteIsAskedAgain(t *testing.T) {
 	for response, wait := range map[string]time.Duration{"429": 10 * time.Minute, "429 retry=90s": 90 * time.Second, "429 retry=1h": time.Hour} {
 		w := newSiteWatch(t, "probes-healthy")
 		w.expect("", "")
-		w.expect(notes+response, "new SITE_DOWN")
-		w.later = wait - time.Second
-		if sent := w.requests(w.env(""), `status {}`); strings.Contains(sent, "notes.example.org 10.20.0.101") {
+		from := overVPN                            // only a cautious probe waits without Retry-After
+		if w.onlySites = true; response != "429" { // the second request has to wait too
+			from = ""
+			w.expect(notes+response, "")
+			w.later = wait
+		}
+		w.expect(from+notes+response, "new SITE_DOWN")
+		w.later += wait - time.Second
+		if sent := w.requests(w.env(from), `status {}`); strings.Contains(sent, "notes.example.org 10.20.0.101") {
 			t.Errorf("after %s, a request came early:\n%s", response, sent)
 		}
-		w.expect("", "")
-		w.later = wait
-		w.expect("", "resolved SITE_DOWN")
+		w.expect(from, "")
+		w.later += time.Second
+		w.expect(from, "resolved SITE_DOWN")
 	}
 }
 

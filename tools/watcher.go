@@ -13,11 +13,9 @@ import (
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
-	"pvelens/tools/internal/collect/sitelog"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/internal/resident"
 	"pvelens/tools/scan"
-	"pvelens/tools/show"
 )
 
 // A Watcher scans one profile for alerts.
@@ -99,5 +97,5 @@ func occasionOf(s *ask.Session) sitecheck.Occasion {
 	if s.Tool == watchName {
 		return sitecheck.ForAlert
 	}
-	return show.Either(sitelog.HasMonitor(s.History, s.Now()), sitecheck.BesideMonitor, sitecheck.Diagnosis)
+	return sitecheck.Diagnosis
 }

@@ -13,12 +13,14 @@ func TestARepairIsNotBlamedForARefusalThatIsOnlyRemembered(t *testing.T) {
 	g := withEvidence(behindTraefik(), "")
 	g.response, g.baseline = "200", "guest/103 10m container wiki registry.example/wiki:2 edge *:3000\n"
 	withMonitorOf(t, func(m *monitored) fixtures.Scenario { return g.scenario(m.t) }, func(m *monitored) {
+		m.with(func() { m.reloaded = beCautious })
+		m.expectAfter(time.Minute)
 		g.response = "403"
 		m.expectAfter(3*time.Minute, "^wiki.example.org .*403")
 
 		now := m.backend.Now().UTC().Format(time.RFC3339)
 		g.response, g.wiki().image, g.wiki().inspected = "200", "registry.example/wiki:3", map[string]any{"created": now, "started": now}
-		withEvidence(g, "-8m /opt/wiki/compose.yaml\n") // which is now
+		withEvidence(g, "-9m /opt/wiki/compose.yaml\n") // which is now
 		m.expectAfter(2 * time.Minute)
 		env := m.ownerEnv()
 		a := answer[*DiagnosisReport](m.t, env, "why", whyOf(wikiURL)).Conclusion

@@ -120,3 +120,19 @@ func (p *Pool) HasLeft(former netip.Addr) bool {
 	}
 	return true
 }
+
+// SourceFor returns the address from which this computer would connect to another, or zero. It sends nothing:
+// connecting a UDP socket only chooses its route.
+func (p *Pool) SourceFor(target netip.Addr) netip.Addr {
+	const discardPort = 9
+	if p.opt.Answer != nil || p.opt.Dial != nil {
+		return netip.Addr{}
+	}
+	socket, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(target, discardPort)))
+	if err != nil {
+		return netip.Addr{}
+	}
+	defer socket.Close()
+	local, _ := socket.LocalAddr().(*net.UDPAddr)
+	return local.AddrPort().Addr().Unmap()
+}

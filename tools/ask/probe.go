@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -151,6 +152,19 @@ func (s *Session) HasLeft(former netip.Addr) bool {
 		return probe.Script(s.Probes).From() != former
 	}
 	return s.Pool.HasLeft(former)
+}
+
+// ProbesCautiously reports whether a server may ban this computer for refused requests. SWAG and CrowdSec exempt
+// the private IPv4 networks of RFC 1918, but SWAG exempts neither Tailscale nor IPv6.
+func (s *Session) ProbesCautiously(server netip.Addr) bool {
+	type key struct{ server netip.Addr }
+	source, _ := cached(s, key{server}, func() (netip.Addr, error) {
+		if s.Probes != "" { // a simulated computer is in the server's network, unless its script says otherwise
+			return cmp.Or(probe.Script(s.Probes).From(), server), nil
+		}
+		return s.Pool.SourceFor(server), nil
+	})
+	return s.probeProfile().ProbeCautious || !source.Is4() || !source.IsPrivate()
 }
 
 type useCounts[T comparable] struct {

@@ -114,7 +114,7 @@ func (s *scanned) asOnlyObserver(f *ask.Fleet, readings map[string]*reading, pau
 			return sitealert.Circumstances{Reminds: s.isPartial && reminds(f) && len(paused) == 0}
 		}
 		return sitealert.Circumstances{
-			OnlyProxy: site.ShowsOnlyProxy() && site.Front.Request.HandshakeOnly,
+			OnlyProxy: site.GetsOnlyHandshakes(),
 			Reminds:   reminds(f) && site.State() != uptime.Off && !paused.coverSite(site),
 		}
 	}

@@ -146,7 +146,7 @@ func (m *monitor) observeSites(j judge.Judge) history.Observation {
 			signs[f.Code] = append(signs[f.Code], m.signsOf(w, f.Code, j.Now)...)
 			circumstances[f.Key] = sitealert.Circumstances{
 				WorksSince: cmp.Or(w.worksSince, j.Now),
-				OnlyProxy:  w.Site.ShowsOnlyProxy() && (w.isUnproven || w.Site.Front.Request.HandshakeOnly),
+				OnlyProxy:  w.Site.ShowsOnlyProxy() && w.isUnproven || w.Site.GetsOnlyHandshakes(),
 				Reminds:    reminds(m.fleet) && m.expectsToWork(w) && (w.isDown() || w.unwatched.IsConfirmed()),
 			}
 		}

@@ -19,13 +19,6 @@ import (
 	"pvelens/tools/show"
 )
 
-const (
-	// probeTimeout is the shortest that a profile can have.
-	probeTimeout = 4 * time.Second
-	// A reload is over within confirmAfter.
-	confirmAfter = time.Second
-)
-
 const otherDevice = "another device answered at its address, which is left alone for an hour"
 
 // An Occasion is the reason for asking.
@@ -34,19 +27,15 @@ type Occasion int
 const (
 	// Scan asks every site.
 	Scan Occasion = iota
-	// Diagnosis asks a few, and repeats a request that has begun to be refused.
+	// Diagnosis asks a few.
 	Diagnosis
-	// BesideMonitor asks a few, and leaves that request to a running monitor. If it used up the refusals
-	// of a proxy, the monitor could ask none of that proxy's sites for ten minutes.
-	BesideMonitor
-	// ForAlert asks a few that have just been seen to fail. It spends no refusal, and a start excuses nothing.
+	// ForAlert asks a few that have just been seen to fail. A start excuses nothing.
 	ForAlert
-	// onPatrol asks without SSH, and confirming does so for sites that have begun to fail.
+	// onPatrol asks without SSH.
 	onPatrol
-	confirming
 )
 
-func (o Occasion) isPatrol() bool { return o == onPatrol || o == confirming }
+func (o Occasion) isPatrol() bool { return o == onPatrol }
 
 // Ask probes some of the plan's sites. If no probe connects, they stay unknown, and cutOff says
 // whether one used to. It notes in s if their state cannot be stored, and then sends no HTTP request.
@@ -221,7 +210,8 @@ func (r round) pace(endpoints []*uptime.Endpoint) {
 	}
 	addresses := slices.Collect(maps.Keys(byAddress))
 	refusals := ask.Each(addresses, func(address netip.Addr) int {
-		p := pacer{budget: newBudget(r.s.Ctx, len(r.Refusals[address])), pause: r.pause(), send: r.probe, isRepeated: r.occasion.isPatrol(), isForOwner: r.occasion == Diagnosis}
+		b := newBudget(r.s.Ctx, byAddress[address][0].IsCautious, len(r.Refusals[address]))
+		p := pacer{budget: b, send: r.probe, now: r.s.Now(), pause: r.pause(), isRepeated: r.occasion.isPatrol()}
 		p.run(byAddress[address])
 		return p.refusals
 	})
@@ -237,6 +227,7 @@ func (r round) recall(e *uptime.Endpoint) {
 	past := r.Endpoints[e.Key()].WithHealthPath(e.HealthPath)
 	e.Request.Path = r.firstPath(past)
 	e.Past = past.Expecting(e.Request.Path)
+	e.IsCautious = e.Skip == "" && r.s.ProbesCautiously(e.Request.Address.Addr())
 	switch {
 	case e.Closed && !e.Past.Worked():
 		e.Skip = cmp.Or(e.Skip, whyClosed(e))
@@ -245,32 +236,13 @@ func (r round) recall(e *uptime.Endpoint) {
 	case e.Skip == "" && r.isFiltered(e):
 		e.Skip = "the Proxmox firewall limits who may connect, so it is tried once a day"
 	case e.Limit != "":
+	case wantsPassword(e, past):
+		e.Limit = countsLogins
 	case r.unsaved:
 		e.Limit, e.Postponed = "refusals cannot be counted, so no request is sent", true
 	case e.Request.Path == "", past.Health.Counts(): // a new path may need no login
-		r.limitAfterRefusal(e)
+		limitAfterRefusal(e, r.s.Now())
 	}
-}
-
-func (r round) limitAfterRefusal(e *uptime.Endpoint) {
-	repeats := r.occasion == Diagnosis || r.occasion == confirming && e.Past.RetryAfterS == 0
-	isDue := r.s.Now().Sub(e.Past.AskedAt).Abs() >= waitAfter(e.Past) || repeats && e.Past.LastFailed()
-	switch {
-	case e.Past.IsThrottled() && !isDue:
-		e.Limit, e.Postponed = "it has asked for fewer requests, so the next one waits", true
-	case e.Past.IsNewlyRefused() && !isDue:
-		e.Limit = "it has begun to refuse requests, so it gets one every ten minutes"
-	case uptime.IsRefusal(e.Past.Status) && !isDue:
-		e.Limit = "it refuses anonymous requests, so it gets one a day"
-	}
-}
-
-// waitAfter is how long an endpoint that has refused a request gets no other.
-func waitAfter(r uptime.Record) time.Duration {
-	if r.IsThrottled() {
-		return cmp.Or(time.Duration(r.RetryAfterS)*time.Second, refusalWindow)
-	}
-	return show.Either(r.IsNewlyRefused(), refusalWindow, retryAfter)
 }
 
 // isFiltered reports whether an upstream was tried recently, has never answered, and admits only

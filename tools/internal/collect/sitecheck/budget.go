@@ -11,7 +11,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// Servers ban a client for its 401, 403 and 429 responses.
+// Servers ban a client for its 401, 403 and 429 responses, but by default none with a private address.
 const (
 	mostRefusals  = 3
 	refusalWindow = 10 * time.Minute
@@ -25,32 +25,20 @@ const (
 	budgetSpent = "its server has refused other requests, so this one waits ten minutes"
 )
 
-// A slowPolicy says what happens to a slow request while others wait.
-type slowPolicy int
-
-const (
-	keepsTurn slowPolicy = iota
-	// yieldsTurn closes it. A proxy then abandons the request, and logs no refusal.
-	yieldsTurn
-	// stopsCounting leaves it open until the address shows that it might refuse it.
-	stopsCounting
-)
-
 // A turn is the permission for one request, which ends with ctx.
 type turn struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	begun  time.Time
-	policy slowPolicy
+	// mayBeRefused keeps it from making way when it is slow.
+	mayBeRefused bool
 }
 
-func (t *turn) isSlow(policy slowPolicy) bool {
-	return t.policy == policy && time.Since(t.begun) >= slowAfter
-}
-
-// A budget limits the refusals of one address. Any request may be refused, so an open one counts too.
+// A budget lets an address have three requests in progress, apart from slow ones. A cautious budget also
+// deducts the recent refusals, since any of those requests may become another.
 type budget struct {
-	ctx context.Context
+	ctx        context.Context
+	isCautious bool
 
 	mu       sync.Mutex
 	changed  sync.Cond
@@ -61,11 +49,26 @@ type budget struct {
 	relaxed, refusesSlowly bool
 }
 
-func newBudget(ctx context.Context, refusals int) *budget {
-	b := &budget{ctx: ctx, refusals: refusals}
+func newBudget(ctx context.Context, isCautious bool, refusals int) *budget {
+	b := &budget{ctx: ctx, isCautious: isCautious, relaxed: !isCautious}
 	b.changed.L = &b.mu
-	time.AfterFunc(probeTimeout/2, func() { b.update(func() { b.relaxed = true }) })
+	if isCautious {
+		b.refusals = refusals
+		time.AfterFunc(hangsAfter, func() { b.update(func() { b.relaxed = true }) })
+	}
 	return b
+}
+
+// shareOf is the number of refusals that a request may use up. The last is kept for the sites that answer.
+func (b *budget) shareOf(past uptime.Record) int {
+	wasRefused := uptime.IsRefusal(past.Status)
+	switch {
+	case !b.isCautious, past.Usual != 0 && !uptime.IsRefusal(past.Usual) && !wasRefused:
+		return mostRefusals
+	case wasRefused && !past.LastFailed():
+		return 1
+	}
+	return mostRefusals - 1
 }
 
 func (b *budget) update(change func()) {
@@ -77,8 +80,9 @@ func (b *budget) update(change func()) {
 
 func (b *budget) wake() { b.update(func() {}) }
 
-// take waits until one more refusal would be within most. Without a turn, it returns the reason.
-func (b *budget) take(most int, policy slowPolicy, deadline time.Time) (*turn, string) {
+// take waits until one more refusal would be within the share of an endpoint. Without a turn, it returns the reason.
+func (b *budget) take(past uptime.Record, deadline time.Time) (*turn, string) {
+	most := b.shareOf(past)
 	defer time.AfterFunc(time.Until(deadline), b.wake).Stop()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -87,16 +91,13 @@ func (b *budget) take(most int, policy slowPolicy, deadline time.Time) (*turn, s
 			return nil, noTurn
 		}
 		isStrict := !b.relaxed || b.refusesSlowly
-		counted := show.Only(b.open, func(t *turn) bool { return isStrict || !t.isSlow(stopsCounting) })
+		counted := show.Only(b.open, func(t *turn) bool { return isStrict || t.mayBeRefused || time.Since(t.begun) < slowAfter })
 		if b.refusals+len(counted) < most {
-			t := &turn{begun: time.Now(), policy: policy}
+			t := &turn{begun: time.Now(), mayBeRefused: most < mostRefusals}
 			t.ctx, t.cancel = context.WithCancel(b.ctx)
 			b.open = append(b.open, t)
 			time.AfterFunc(slowAfter, b.wake)
 			return t, ""
-		}
-		if i := slices.IndexFunc(b.open, func(t *turn) bool { return t.isSlow(yieldsTurn) }); i >= 0 && !isStrict && policy == yieldsTurn {
-			b.open[i].cancel()
 		}
 	}
 	return nil, budgetSpent
@@ -107,7 +108,7 @@ func (b *budget) end(t *turn, result probe.Result) {
 	t.cancel()
 	b.update(func() {
 		b.open = slices.DeleteFunc(b.open, func(other *turn) bool { return other == t })
-		if !uptime.IsRefusal(result.Status) {
+		if !b.isCautious || !uptime.IsRefusal(result.Status) {
 			b.relaxed = b.relaxed || result.Status != 0
 			return
 		}

@@ -72,7 +72,7 @@ func (r round) askOtherPaths(asked []*uptime.Endpoint) {
 		second := *first
 		second.Request.Path, second.Result = show.If(first.Request.Path == "", first.Past.Health.Path), probe.Result{}
 		if second.Past = first.Past.Expecting(second.Request.Path); second.Request.Path == "" {
-			r.limitAfterRefusal(&second)
+			limitAfterRefusal(&second, r.s.Now())
 		}
 		return &second
 	})
@@ -117,6 +117,7 @@ func (p *Plan) AsWatched(site *uptime.Site) *uptime.Site {
 	p.disksBusySince = p.known.DisksBusySince
 	for _, e := range site.Endpoints() {
 		e.Past = p.known.Endpoints[e.Key()].WithHealthPath(e.HealthPath)
+		e.IsCautious = e.Skip == "" && p.s.ProbesCautiously(e.Request.Address.Addr())
 	}
 	return new(p.patternOf(site))
 }

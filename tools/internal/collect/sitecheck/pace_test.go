@@ -22,12 +22,12 @@ type pacedRun struct {
 	open, mostOpen, refusals int
 }
 
-func paced(t *testing.T, past uptime.Record, answer func(site int) probe.Result) (run pacedRun) {
+func paced(t *testing.T, isCautious bool, past uptime.Record, answer func(site int) probe.Result) (run pacedRun) {
 	synctest.Test(t, func(t *testing.T) {
 		for i := range 200 {
 			run.sites = append(run.sites, &uptime.Endpoint{Host: &services.Host{}, Request: probe.Request{Name: strconv.Itoa(i)}, Forwards: true, Past: past})
 		}
-		p := pacer{budget: newBudget(t.Context(), 0), pause: confirmAfter}
+		p := pacer{budget: newBudget(t.Context(), isCautious, 0), pause: confirmAfter}
 		p.send = func(ctx context.Context, r probe.Request) probe.Result {
 			if r.HandshakeOnly {
 				return probe.Result{Outcome: probe.Connected}
@@ -57,20 +57,20 @@ var pasts = map[string]uptime.Record{
 }
 
 func TestHangingSitesCostAtMostTwoTimeouts(t *testing.T) {
-	for name, want := range map[string]map[probe.Outcome]int{
-		"new":     {probe.Answered: 180, probe.TimedOut: 3, probe.Connected: 17},
-		"working": {probe.Answered: 180, probe.TimedOut: 20},
-	} {
-		run := paced(t, pasts[name], func(site int) probe.Result {
-			return show.Either(site < 20, probe.Result{Outcome: probe.TimedOut, Elapsed: probeTimeout}, served)
+	const timeout = 10 * time.Second
+	for _, c := range []struct {
+		past       string
+		isCautious bool
+	}{{"new", false}, {"working", false}, {"working", true}} {
+		run := paced(t, c.isCautious, pasts[c.past], func(site int) probe.Result {
+			return show.Either(site < 20, probe.Result{Outcome: probe.TimedOut, Elapsed: timeout}, served)
 		})
 		outcomes := map[probe.Outcome]int{}
 		for _, e := range run.sites {
 			outcomes[e.Result.Outcome]++
 		}
-		working := len(show.Only(run.sites, (*uptime.Endpoint).Works))
-		if run.took > 2*probeTimeout || !maps.Equal(outcomes, want) || working != 180 || name == "new" && run.mostOpen > mostRefusals {
-			t.Errorf("%s: took %s for %v, of which %d work, with %d at once", name, run.took, outcomes, working, run.mostOpen)
+		if run.took > 2*timeout || !maps.Equal(outcomes, map[probe.Outcome]int{probe.Answered: 180, probe.TimedOut: 20}) {
+			t.Errorf("%+v: took %s for %v", c, run.took, outcomes)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func TestHangingSitesCostAtMostTwoTimeouts(t *testing.T) {
 func TestARefusalThatCannotBeRepeatedCountsInTheNextRun(t *testing.T) {
 	past := pasts["working"]
 	for _, want := range []bool{false, true} {
-		first := paced(t, past, func(int) probe.Result { return probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden} }).sites[0]
+		first := paced(t, true, past, func(int) probe.Result { return probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden} }).sites[0]
 		if past = first.Past; first.Fails() != want {
 			t.Errorf("got %+v, want a failure: %v", first.Result, want)
 		}
@@ -89,10 +89,10 @@ func TestConcurrentRequestsShareTheRefusalBudget(t *testing.T) {
 	for name, past := range pasts {
 		for _, delay := range []time.Duration{150 * time.Millisecond, 600 * time.Millisecond, 3 * time.Second} {
 			for _, refusing := range []int{20, 200} {
-				run := paced(t, past, func(site int) probe.Result {
+				run := paced(t, true, past, func(site int) probe.Result {
 					return show.Either(site < refusing, probe.Result{Outcome: probe.Answered, Status: http.StatusForbidden, Elapsed: delay}, served)
 				})
-				if run.refusals != 3 || refusing == 200 && delay < time.Second && run.mostOpen > 3 {
+				if run.refusals != map[string]int{"new": 2, "working": 3}[name] || refusing == 200 && delay < time.Second && run.mostOpen > 3 {
 					t.Errorf("%d %s sites that take %s: %d refusals, %d at once", refusing, name, delay, run.refusals, run.mostOpen)
 				}
 			}

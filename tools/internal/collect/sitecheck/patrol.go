@@ -88,20 +88,20 @@ func requestsOf(site *uptime.Site) []probe.Request {
 
 // Round probes every site once, except those with some URLs.
 func (p *Patrol) Round(s *ask.Session, except []string) []Sighting {
-	return p.ask(s, onPatrol, func(at *post) bool { return !slices.Contains(except, at.scanned.URL) })
+	return p.ask(s, func(at *post) bool { return !slices.Contains(except, at.scanned.URL) })
 }
 
-// Confirm probes the sites with some URLs, even if they have just begun to refuse requests.
+// Confirm probes the sites with some URLs.
 func (p *Patrol) Confirm(s *ask.Session, urls []string) []Sighting {
-	return p.ask(s, confirming, func(at *post) bool { return slices.Contains(urls, at.scanned.URL) })
+	return p.ask(s, func(at *post) bool { return slices.Contains(urls, at.scanned.URL) })
 }
 
 // CatchUp probes the sites that are [Waiting].
 func (p *Patrol) CatchUp(s *ask.Session) []Sighting {
-	return p.ask(s, onPatrol, func(at *post) bool { return at.isWaiting })
+	return p.ask(s, func(at *post) bool { return at.isWaiting })
 }
 
-func (p *Patrol) ask(s *ask.Session, occasion Occasion, isChosen func(*post) bool) (sightings []Sighting) {
+func (p *Patrol) ask(s *ask.Session, isChosen func(*post) bool) (sightings []Sighting) {
 	defer p.lock()()
 	posts := show.Only(p.posts, isChosen)
 	if len(posts) == 0 {
@@ -109,7 +109,7 @@ func (p *Patrol) ask(s *ask.Session, occasion Occasion, isChosen func(*post) boo
 	}
 	sites := show.Each(posts, func(at *post) *uptime.Site { return new(at.pattern.Copy()) })
 	p.memory.use(s, func(m *memory) {
-		r := round{Plan: &Plan{s: s}, memory: m, occasion: occasion}
+		r := round{Plan: &Plan{s: s}, memory: m, occasion: onPatrol}
 		r.probe = func(ctx context.Context, request probe.Request) probe.Result {
 			return p.clearance.Probe(ctx, s, request)
 		}
@@ -125,9 +125,6 @@ func (p *Patrol) ask(s *ask.Session, occasion Occasion, isChosen func(*post) boo
 			sightings = append(sightings, at.sighting(sites[i], s.Now(), time.Time{}))
 		}
 	})
-	if slices.ContainsFunc(endpointsOf(sites), func(e *uptime.Endpoint) bool { return e.Result.Status != 0 && e.Past.Speed.HasJustSlowed() }) {
-		p.memory.flush(s) // or each scan of another process would restart the count
-	}
 	return sightings
 }
 

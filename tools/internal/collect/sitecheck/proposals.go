@@ -50,7 +50,7 @@ func (p *Plan) ProposeDevices() []Proposal {
 		for _, e := range site.Upstreams {
 			name, _, _ := strings.Cut(site.Host, ".")
 			protocol := cmp.Or(profiles.DeviceProtocol(e.Upstream.Scheme), profiles.DeviceTCP)
-			if p.harmTo(e) != "" {
+			if p.harmTo(e) != "" || isTransmission(e) {
 				protocol = profiles.DeviceTCP
 			}
 			if e.Host.Subject == "" && !e.Removed {

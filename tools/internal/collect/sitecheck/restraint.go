@@ -3,7 +3,6 @@ package sitecheck
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/model/services"
@@ -12,10 +11,9 @@ import (
 )
 
 const (
-	onDemand         = "a request would start the service or keep it awake"
-	mayWakeDisk      = uptime.MayWakeDisk
-	noRoute          = "its proxy has no route for it"
-	transmissionPort = 9091
+	onDemand    = "a request would start the service or keep it awake"
+	mayWakeDisk = uptime.MayWakeDisk
+	noRoute     = "its proxy has no route for it"
 	// mostOnPath ends a loop of proxies.
 	mostOnPath = 64
 )
@@ -33,11 +31,15 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 			e.HealthPath = p.healthPathOf(site, e)
 			for _, reached := range p.reachedThrough(site, e) {
 				e.Limit = cmp.Or(e.Limit, p.harmTo(reached))
+				e.ReachesTransmission = e.ReachesTransmission || isTransmission(reached)
 				if p.isExcluded(reached) || p.isExcluded(site.Front) {
 					e.Skip = isExcluded
 				} else if slices.ContainsFunc(p.candidatesFor(reached), p.isExcluded) {
 					e.Limit = mayBeExcluded
 				}
+			}
+			if wantsPassword(e, p.known.Endpoints[e.Key()]) {
+				e.Limit = countsLogins
 			}
 			if limit := shielded[socketOf(e)]; e == site.Front && e.Request.Name == "" && limit != "" {
 				e.Skip, e.Limit = cmp.Or(show.If(limit == isExcluded, limit), e.Skip), limit
@@ -89,9 +91,6 @@ func (p *Plan) PathFrom(e *uptime.Endpoint) []*uptime.Endpoint {
 // harmTo says why no request may reach an endpoint, or returns "".
 func (p *Plan) harmTo(e *uptime.Endpoint) string {
 	switch {
-	case e.Service.IsOneOf("*transmission*"), strings.Contains(e.Request.Name, "transmission"), strings.Contains(e.Upstream.Host, "transmission"),
-		(e.Request.Address.Port() == transmissionPort || e.Upstream.Port == transmissionPort) && !e.Service.IsOneOf("authelia"):
-		return "Transmission counts requests as failed logins"
 	case p.hasSablier(e.Host):
 		return onDemand
 	case p.maySleep(e.Host):

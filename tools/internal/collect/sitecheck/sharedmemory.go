@@ -10,31 +10,55 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/collect/overtime"
+	"pvelens/tools/internal/model/uptime"
 )
 
 // A sharedMemory is the memory of a patrol. It is read again only after another call has stored it, and
-// stored at once only if others must know of a refusal. While it cannot be stored, it still counts those.
+// stored at once only if others must know of a change. While it cannot be stored, it still counts refusals.
 type sharedMemory struct {
 	*memory
 	stored    os.FileInfo // the file as it was last read or written
 	hasGrown  bool
-	isOverdue bool // it has a refusal that could not be stored
+	isOverdue bool // it has such a change that could not be stored
 }
 
 // use calls change while no other process probes.
 func (c *sharedMemory) use(s *ask.Session, change func(*memory)) {
 	defer c.lock(s)()
-	refusals, others := maps.Clone(c.Refusals), len(c.OtherDevices)
+	refusals, others, records := maps.Clone(c.Refusals), len(c.OtherDevices), map[string]standing{}
 	for address, times := range refusals {
 		refusals[address] = slices.Clone(times)
+	}
+	for key, record := range c.Endpoints {
+		records[key] = standingOf(record)
 	}
 	change(c.memory)
 	for address, times := range c.Refusals {
 		c.isOverdue = c.isOverdue || !slices.Contains(refusals[address], times[len(times)-1])
 	}
+	for key, record := range c.Endpoints {
+		c.isOverdue = c.isOverdue || standingOf(record) != records[key]
+	}
 	if c.hasGrown = true; c.isOverdue || len(c.OtherDevices) > others {
 		c.store(s)
 	}
+}
+
+// A standing is the part of a record that other processes need at once.
+type standing struct {
+	fails, isRefused, isUnconfirmed, isSlowing bool
+	throttledAt                                time.Time
+}
+
+func standingOf(r uptime.Record) standing {
+	s := standing{
+		fails: !r.FailingSince.IsZero(), isRefused: uptime.IsRefusal(r.Status), isUnconfirmed: r.Unconfirmed,
+		isSlowing: r.Speed.HasJustSlowed(), // or each scan of another process would restart the count
+	}
+	if r.RetryAfterS > 0 {
+		s.throttledAt = r.AskedAt
+	}
+	return s
 }
 
 // flush stores what has not been stored yet.

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"time"
 
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/show"
@@ -45,15 +44,6 @@ func (r *Reader) Read(historyDir string) (*timeline.Board, error) {
 		r.board = &timeline.Board{Present: present, Past: timeline.Assemble(withOpen(slices.Clip(r.journal.content), present))}
 	}
 	return r.board, nil
-}
-
-// HasMonitor reports whether a monitor keeps a history current. It does not read the past outages.
-func HasMonitor(historyDir string, now time.Time) bool {
-	if historyDir == "" {
-		return false
-	}
-	present, err := readPresent(filepath.Join(historyDir, directory))
-	return err == nil && present.IsLive(now)
 }
 
 // cached is the content of a file, with the state in which that was read.

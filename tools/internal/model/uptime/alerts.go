@@ -45,7 +45,7 @@ func (n Names) Recovery(urls []string, code string, o *Outage) string {
 	case minutes > 0:
 		text += fmt.Sprintf(" after %d min", minutes)
 	}
-	return text + "." + show.If(onlyProxy, " Probes see only the proxy, so check that the application works.")
+	return text + "." + show.If(onlyProxy, " Probes do not reach the application, so check that it works.")
 }
 
 // Reminder is the sentence about sites that stay down. wereSeen is false if they cannot be asked.

@@ -58,7 +58,7 @@ func (e *Endpoint) method() Method {
 		return ByNothing
 	case e.Request.DNS:
 		return ByQuery
-	case e.Limit != "" && !e.Postponed, IsRefusal(e.Past.Usual):
+	case e.Limit != "" && !e.Postponed, e.IsCautious && IsRefusal(e.Past.Usual):
 		return ByHandshake
 	case e.Past.Health.Counts():
 		return ByHealthPath

@@ -36,6 +36,10 @@ type Endpoint struct {
 	Skip, Limit string
 	// Postponed is set if Skip or Limit applies only for now, so that a later scan sends the request.
 	Postponed bool
+	// IsCautious is set if its server may ban this computer for refused requests.
+	IsCautious bool
+	// ReachesTransmission is set if a request may get to that program, which counts it as a failed login.
+	ReachesTransmission bool
 	// Doubted is set if its proxy fails every site that usually succeeds, so that Result proves nothing.
 	Doubted bool
 
@@ -60,10 +64,8 @@ type Record struct {
 	Status  int           `json:"status,omitempty"`
 	// RetryAfterS is how long that response asked its client to wait.
 	RetryAfterS int `json:"retry_after_s,omitempty"`
-	// Unconfirmed is set if a later request was refused, and could not be repeated.
+	// Unconfirmed is set if that response was a new refusal, which no second request has confirmed.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
-	// Slow is set if a later request was closed before its response, to give others a turn.
-	Slow bool `json:"slow,omitempty"`
 	// Waiting is set if its last request got no turn.
 	Waiting bool `json:"waiting,omitempty"`
 	// FailingSince is when a site that uses the endpoint was first seen to fail, until it works again.
@@ -128,6 +130,8 @@ func (r Record) Rejects(result probe.Result) bool {
 		return true
 	case status < firstClientError, status == unauthorized && r.SeenAt.Sub(r.WorkedAt) >= 24*time.Hour:
 		return false
+	case r.Usual == unauthorized, r.Usual == forbidden: // a proxy that loses a route loses its login too
+		return !IsRefusal(status)
 	}
 	return r.Succeeded()
 }
@@ -151,11 +155,12 @@ func (r Record) With(request probe.Request, result probe.Result, now time.Time) 
 		r.Outcome = result.Outcome
 	}
 	if !request.HandshakeOnly {
-		r.AskedAt, r.Outcome, r.Status, r.Unconfirmed, r.Slow = now, result.Outcome, result.Status, false, false
+		r.Unconfirmed = IsRefusal(result.Status) && r.Rejects(result) && !r.LastFailed()
+		r.AskedAt, r.Outcome, r.Status = now, result.Outcome, result.Status
 		r.RetryAfterS = int(result.RetryAfter.Seconds())
 		r.Health = r.Health.with(request, result, r.Rejects(result), now)
 	}
-	if !r.Rejects(result) && !r.LastFailed() && !r.Slow {
+	if !r.Rejects(result) && !r.LastFailed() {
 		if result.Outcome == probe.Answered {
 			r.Login, r.Former = resemblesLogin(result), show.Either(request.Path == "", r.formerBefore(result.Status, now), r.Former)
 			if r.Health.Counts() == (request.Path != "") {
@@ -207,10 +212,10 @@ func (e *Endpoint) Latest() probe.Result {
 	return e.Result
 }
 
-// HasStandingRefusal reports whether it got only a handshake, and has refused its last request. It may have
+// HasStandingRefusal reports whether it got only a handshake, and has refused its last two requests. It may have
 // been repaired since.
 func (e *Endpoint) HasStandingRefusal() bool {
-	return e.Result.Outcome == probe.Connected && e.Past.IsNewlyRefused()
+	return e.Result.Outcome == probe.Connected && e.Past.IsNewlyRefused() && !e.Past.Unconfirmed
 }
 
 // WasAsked reports whether a probe was sent.
@@ -251,7 +256,7 @@ func (e *Endpoint) TimesOut() bool {
 
 // Works reports whether it was asked, and nothing speaks against it.
 func (e *Endpoint) Works() bool {
-	return e.WasAsked() && !e.Fails() && !e.Past.LastFailed() && !e.Past.Slow
+	return e.WasAsked() && !e.Fails() && !e.Past.LastFailed()
 }
 
 // Serves reports whether it answered with content, which no login does in the place of an application.

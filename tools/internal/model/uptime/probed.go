@@ -1,6 +1,7 @@
 package uptime
 
 import (
+	"slices"
 	"time"
 
 	"pvelens/tools/internal/model/services"
@@ -20,6 +21,12 @@ func (s *Site) HasRecovered(now time.Time) bool {
 // ShowsOnlyProxy reports whether a site that responds would do so without its application.
 func (s *Site) ShowsOnlyProxy() bool {
 	return s.State() == Reachable && s.Front.Forwards && !s.allUpstreams((*Endpoint).Works)
+}
+
+// GetsOnlyHandshakes reports whether a website was sent no request, neither at its proxy nor behind that.
+func (s *Site) GetsOnlyHandshakes() bool {
+	wasRequested := func(e *Endpoint) bool { return e.WasAsked() && !e.Request.HandshakeOnly }
+	return s.Front.Request.IsWeb() && s.Front.WasAsked() && !slices.ContainsFunc(s.Endpoints(), wasRequested)
 }
 
 // ShowsApplication reports whether the endpoint returned a page, or a redirect that is no login.

@@ -82,7 +82,7 @@ func (s *Site) note() string {
 		if s.admitsOnlyTunnel() {
 			return "its upstream " + s.Predicate() + ", and may admit only the tunnel"
 		}
-		return cmp.Or(s.Unwatched, s.Front.Skip, show.Join("; ", show.Either(s.Front.Past.Slow, "it did not respond at once", "its last request failed"), s.Front.Limit))
+		return cmp.Or(s.Unwatched, s.Front.Skip, show.Join("; ", "its last request failed", s.Front.Limit))
 	case Reachable:
 		return show.Join("; ", s.Predicate(), show.If(s.Front.Request.IsWeb(), s.Front.Limit), cmp.Or(s.Delivery.Clause, s.UpstreamNote(), s.unaskedUpstream()))
 	}
