@@ -25,6 +25,7 @@ import (
 	"pvelens/tools/history"
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/sitelog"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -404,7 +405,7 @@ func TestFrequentRequestsKeepNoDiskAwake(t *testing.T) {
 		s, _ := openForWatch(t.Context(), w.env(""), "") // a replay always opens
 		sightings := patrol.Round(s, nil)
 		s.Close()
-		notes := estate.Find(sightings, func(seen sitecheck.Sighting) bool { return seen.URL == string(notesSite) })
+		notes := estate.Find(sightings, func(seen sitealert.Sighting) bool { return seen.URL == string(notesSite) })
 		if got := !notes.Site.Front.Request.HandshakeOnly; got != step.wantRequest || notes.State != uptime.Up {
 			t.Errorf("after %s: requested %t, state %s", step.later, got, notes.State)
 		}

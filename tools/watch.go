@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/routine"
 	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -112,6 +113,10 @@ func (result *checkRun) look(s *ask.Session) (*history.Look, history.Observation
 	}
 	observed := observationOf(s, result.Record, result.hosts, result.values)
 	observed.Interrupted = interrupted
+	if plan := result.Plan; plan != nil {
+		sites := sitealert.Scanned(plan.Distinct(), plan.Retired(), s.Judged)
+		observed.Site = func(url string) sitealert.Circumstances { return sites[url] }
+	}
 	out.Observe(observed)
 	return out, observed
 }

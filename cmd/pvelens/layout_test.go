@@ -119,7 +119,7 @@ var mayImportInternal = map[string]string{
 	"collect/overtime":     "../profiles ask show",
 	"collect/recent":       "supervisor ask parse show services",
 	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
-	"collect/sitecheck":    "../profiles ask estate history parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile",
+	"collect/sitecheck":    "../profiles ask estate history parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert",
 	"collect/sitelog":      "history show timeline statefile",
 	"collect/statefile":    "",
 	"collect/sites":        "baseline cloudflared tunnels ask estate parse show procfs routes services",
@@ -141,7 +141,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox machine statefile",
-	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads",
+	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert",
 	"tools/estate":  "supervisor",
 	"tools/history": "impact reply sitealert uptime statefile",
 	"tools/notify":  "uptime statefile",

@@ -56,7 +56,7 @@ type Observation struct {
 	Undecided func(code, subject, key string) bool
 	// Reads grades every source that the scan read.
 	Reads []reply.Read
-	// Site describes the site with a URL. It may be nil.
+	// Site says what the probes show of the site with a URL. It may be nil. A look with SitesOnly needs nothing else.
 	Site func(url string) sitealert.Circumstances
 	// LeavesSites is set for the scan of a monitor, whose probes decide about the alerts of sites.
 	LeavesSites bool
@@ -160,24 +160,30 @@ func Items(findings []Finding) []judge.Need {
 
 func (f *Finding) ref() judge.FindingRef { return judge.FindingRef{Code: f.Code, Subject: f.Subject} }
 
-// found is the transition of a finding that the scan reported. was is nil if it is new.
-func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
+// firing returns a finding as a new alert.
+func (l *Look) firing(f Finding) Finding {
+	f.State = StateFiring
 	f.Place = l.placeOf(&f)
 	f.GuestType = l.GuestFacts(&f)[kind]
 	f.Since = show.At(l.At().Unix())
 	f.Looks = 1
 	f.Errors = f.Count("errors")
 	f.Parts, f.Ongoing = f.FailedParts(), f.IsOngoing()
+	return f
+}
+
+// found is the transition of a finding that the scan reported. was is nil if it is new.
+func (l *Look) found(f Finding, was *Finding, before *Look) Finding {
+	f = l.firing(f)
 	covered, unread := l.observation().Coverage(f.Code, l.subjectOf(&f))
 	f.Unread = unread
 	f.Basis = l.basisOf(&f, covered)
 	if f.Code == judge.RestartingCode {
 		f.Basis = nil // its sources change with every stage
 	}
-	if was != nil && !f.isAboutSite() && l.doubtsSeverity(&f, was) {
+	if was != nil && l.doubtsSeverity(&f, was) {
 		return l.unproven(*was)
 	}
-	f.State = StateFiring
 	starts := was == nil || was.Severity == judge.Info && !was.Unrepaired && f.Severity != judge.Info
 	f.doubted = starts && !f.IsNotice() && l.doubtsNew(&f, before)
 	if starts && f.rule().Transient || f.doubted {

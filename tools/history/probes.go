@@ -43,6 +43,17 @@ func (l *Look) afterProbes(before *Look) *Look {
 	return &next
 }
 
+// ChangesSiteAlerts reports whether the look opens, changes or ends an alert about a site. before may be nil.
+func (l *Look) ChangesSiteAlerts(before *Look) bool {
+	known := before.byKey()
+	maps.DeleteFunc(known, func(_ string, f *Finding) bool { return !f.isAboutSite() })
+	open, _ := l.siteAlerts(known, before)
+	return len(open) != len(known) || slices.ContainsFunc(open, func(is Finding) bool {
+		was := known[l.key(&is)]
+		return was == nil || was.State == StatePending || was.Severity != is.Severity || was.Accepted != is.Accepted || !was.alert().Equal(is.alert())
+	})
+}
+
 func (l *Look) outageKey(url string) string {
 	return l.key(&Finding{Finding: judge.Finding{Code: uptime.DownCode, Key: url}})
 }
@@ -67,8 +78,8 @@ func (l *Look) addCauses(known, sites map[string]*Finding) {
 				continue
 			}
 			if was := known[key]; was == nil || was.State == StatePending || was.Severity == judge.Info {
-				known[key] = new(l.found(*f, nil, nil))
-				known[key].State, known[key].Looks = StateFiring, 0
+				known[key] = new(l.firing(*f))
+				known[key].Basis, known[key].Looks = l.basisOf(f, false), 0
 			}
 			known[key].Outage = &uptime.Outage{Sites: show.Each(outages, func(f judge.Finding) string { return f.Key })}
 		}

@@ -14,9 +14,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// This file stores the states of package sitealert as findings and endings. A site works once a look has
-// the signs that its alert awaits. The findings that were in its item end with it, so that one outage has
-// one alert and one recovery.
+// This file stores the states of package sitealert as findings and endings. The findings that were in
+// the item of an outage end with it, so that one outage has one alert and one recovery.
 
 // keepEndings is how long a target that cannot be reached can still learn of a recovery.
 const keepEndings = 30 * 24 * time.Hour
@@ -78,12 +77,12 @@ func (l *Look) siteAlerts(known map[string]*Finding, before *Look) (open []Findi
 func (f *Finding) alert() sitealert.Alert {
 	since, _ := time.Parse(time.RFC3339, f.Since) // every release has stored it
 	a := sitealert.Alert{IsOpen: true, Since: since, Outage: estate.ValueOr(f.Outage, uptime.Outage{})}
-	a.Number = max(1, a.Number)
+	a.Number, a.Awaits, a.UnlistedSince = max(1, a.Number), estate.ValueOr(f.Basis, basis{}).Awaits, f.UnprovenSince
 	return a
 }
 
-func (l *Look) observe(f *Finding, verdict sitealert.Verdict) sitealert.Observation {
-	o := sitealert.Observation{At: l.At(), Verdict: verdict}
+func (l *Look) observe(f *Finding) sitealert.Observation {
+	o := sitealert.Observation{At: l.At()}
 	if site := l.observation().Site; site != nil {
 		o.Circumstances = site(f.Key)
 	}
@@ -93,55 +92,46 @@ func (l *Look) observe(f *Finding, verdict sitealert.Verdict) sitealert.Observat
 
 // siteFound keeps an outage at its worst severity, because a site that fails differently has not improved.
 func (l *Look) siteFound(f Finding, was *Finding, before *Look) Finding {
-	f = l.found(f, was, before)
+	f = l.firing(f)
 	var alert sitealert.Alert
-	seen := l.observe(&f, sitealert.Fails)
-	seen.Report = f.Outage.Diagnosis()
+	seen := l.observe(&f)
+	seen.Verdict, seen.Report, seen.Awaits = sitealert.Fails, f.Outage.Diagnosis(), f.Awaits()
 	if end := before.endingOf(&f); end != nil && end.Recovered {
 		alert.Number, alert.RecoveredAt = end.Number, end.At
 	}
 	if was != nil {
-		alert, seen.IsWorse = was.alert(), f.Severity.Rank() < was.Severity.Rank()
-		for _, sign := range estate.ValueOr(was.Basis, basis{}).Awaits {
-			f.Basis.Awaits = show.AppendOnce(slices.Clip(f.Basis.Awaits), sign)
-		}
+		alert, seen.IsWorse, f.Looks = was.alert(), f.Severity.Rank() < was.Severity.Rank(), was.Looks+1
 		if f.Code == uptime.DownCode && f.isMilderThan(was) {
 			f.Severity = was.Severity
 		}
 		if seen.Report.Early && f.Severity == was.Severity { // probes alone know no more than the alert
 			f.Finding = was.Finding
 		}
+	} else if f.doubted = l.doubtsNew(&f, before); f.doubted {
+		f.State = StatePending
 	}
 	alert = alert.After(seen)
-	f.Since, f.Outage = show.At(alert.Since.Unix()), &alert.Outage
+	f.Since, f.Outage, f.Basis = show.At(alert.Since.Unix()), &alert.Outage, &basis{Awaits: alert.Awaits}
 	return f
 }
 
 // siteNotFound is the transition of an alert that the look did not report. It returns how that has ended, if it has.
 func (l *Look) siteNotFound(f Finding) (Finding, *uptime.Ending) {
-	awaited := estate.ValueOr(f.Basis, basis{}).Awaits
-	progress := uptime.ProgressOf(f.Key, awaited, l.support(&f).Present)
-	if len(awaited) == 0 && !l.checked(&f) {
-		progress = uptime.Unlisted
+	alert, seen := f.alert(), l.observe(&f)
+	if !l.SitesOnly && l.checked(&f) {
+		seen.KnowsAllSites, seen.IsRetired = true, seen.IsRetired || f.Outdated // a new profile may ignore it
 	}
-	isHeldBack := l.SitesOnly && progress == uptime.Unproven
-	verdict := sitealert.Unknown
-	switch f.Missing = true; {
-	case progress == uptime.Recovered:
-		verdict, f.State, f.UnprovenSince = sitealert.Works, StateFiring, time.Time{}
-	case progress == uptime.Withdrawn, progress == uptime.Unlisted && l.abandons(&f), f.Outdated && l.checked(&f) && !isHeldBack:
-		verdict = sitealert.Withdrawn
-	case progress == uptime.Unproven || !l.checked(&f):
-		f.State, f.UnprovenSince = StateUnknown, time.Time{}
-	default:
-		f = l.unproven(f)
+	seen.Verdict = alert.VerdictOn(f.Code, seen.Circumstances)
+	alert = alert.After(seen)
+	f.Missing, f.State, f.UnprovenSince = true, StateUnknown, alert.UnlistedSince
+	if seen.Verdict == sitealert.Works {
+		f.State = StateFiring
 	}
-	alert := f.alert().After(l.observe(&f, verdict))
 	if f.Outage = &alert.Outage; alert.IsOpen {
 		return f, nil
 	}
 	end := &uptime.Ending{Code: f.Code, URL: f.Key, Name: f.SiteNames[f.Key], Subject: f.Subject, At: l.At(), Number: alert.Number, IsNew: true}
-	if end.Recovered = verdict == sitealert.Works; end.Recovered {
+	if end.Recovered = seen.Verdict == sitealert.Works; end.Recovered {
 		end.LastedS, end.OnlyProxy, end.Sentence = alert.LastedS, alert.OnlyProxy, cmp.Or(alert.Diagnosis().Sentence, show.Sentence(f.Summary))
 	}
 	return f, end

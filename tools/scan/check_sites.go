@@ -46,7 +46,7 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 	for subject, surplus := range plan.Surplus {
 		findings = append(findings, t.Judge.SurplusSites(subject, sitecheck.MostSites, surplus))
 	}
-	t.listed = append(judge.SiteSigns(sites, t.Now), show.Each(plan.Retired(), uptime.RetiredSign)...)
+	t.listed = judge.SiteSigns(sites, t.Now)
 	result.Sites, result.Plan = uptime.Rows(sites, t.Now), plan
 	if estate.Find(sites, func(s *uptime.Site) bool { return s.Front.WasAsked() || s.Watched }) == nil && len(plan.Retired()) == 0 {
 		t.NotApplicable("no site could be asked")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
@@ -30,14 +31,14 @@ type diagnosing struct {
 // A diagnosisJob is cancelled once all of its sites are back.
 type diagnosisJob struct{ cancel context.CancelFunc }
 
-// An inquiry is a question, with the trouble that its answer is for.
+// An inquiry is a question, with the search that its answer is for.
 type inquiry struct {
 	question
 	w *watched
-	t *trouble
+	t *search
 }
 
-func (i inquiry) isCurrent() bool { return i.w.trouble == i.t }
+func (i inquiry) isCurrent() bool { return i.w.search == i.t }
 
 func questionsOf(all []inquiry) []question {
 	return show.Each(all, func(i inquiry) question { return i.question })
@@ -45,7 +46,7 @@ func questionsOf(all []inquiry) []question {
 
 func (m *monitor) inquiries(isDue func(*watched) bool) (due []inquiry) {
 	for _, w := range m.sites {
-		if t := w.trouble; w.isFailing() && isDue(w) {
+		if t := w.search; w.IsFailing() && isDue(w) {
 			q := question{site: w.Site, since: t.First, atWork: t.atWork}
 			if t.reading != nil {
 				q.blamed = t.reading.report.Blame.Place
@@ -57,7 +58,7 @@ func (m *monitor) inquiries(isDue func(*watched) bool) (due []inquiry) {
 }
 
 func (m *monitor) needsDiagnosis(w *watched) bool {
-	t := w.trouble
+	t := w.search
 	from := t.DueAt().Add(-grace)
 	if t.diagnosis != nil || !t.diagnosedAt.Before(from.Add(-slack)) {
 		return false
@@ -66,7 +67,7 @@ func (m *monitor) needsDiagnosis(w *watched) bool {
 }
 
 func (m *monitor) needsCheck(w *watched) bool {
-	t := w.trouble
+	t := w.search
 	from := t.DueAt().Add(-t.Patience / 4)
 	switch {
 	case t.diagnosedAt.IsZero() && t.diagnosis == nil:
@@ -81,7 +82,7 @@ func (m *monitor) needsCheck(w *watched) bool {
 
 func (m *monitor) startDiagnoses() {
 	for _, d := range m.running {
-		if !slices.ContainsFunc(m.sites, func(w *watched) bool { return w.trouble != nil && w.trouble.diagnosis == d }) {
+		if !slices.ContainsFunc(m.sites, func(w *watched) bool { return w.search != nil && w.search.diagnosis == d }) {
 			d.cancel()
 		}
 	}
@@ -125,16 +126,16 @@ func (m *monitor) findExcuses(j job, p *paths, due []inquiry, alive map[string]b
 	seen := p.picture
 	j.apply(func() {
 		for n, i := range due {
-			if e := excuses[n]; i.isCurrent() && e.work != "" && e.work != i.t.excuse.work { // a scan announces a node's reboot
-				i.w.needScan(m.now)
+			if e := excuses[n]; i.isCurrent() && e.Work != "" && e.Work != i.t.Excuse.Work { // a scan announces a node's reboot
+				i.w.NeedScan(m.now)
 			}
-			i.t.allow(excuses[n])
+			i.t.Allow(excuses[n])
 			i.t.compare(seen)
 		}
 		m.hasNews = true
 	})
 	for n, i := range due {
-		if time.Until(excuses[n].until) <= grace+slack {
+		if time.Until(excuses[n].Until) <= grace+slack {
 			unexcused = append(unexcused, i)
 		}
 	}
@@ -201,15 +202,15 @@ func (m *monitor) takeTraced(due []inquiry, found *traced) {
 		case r == nil && t.scanned != nil:
 			t.reading = t.scanned
 		case r == nil && found != nil && found.withdrawn[w.URL]:
-			t.allow(excuse{until: t.First.Add(excuseLasts)})
-			w.needScan(m.now)
+			t.Allow(sitealert.Excuse{Until: t.First.Add(excuseLasts)})
+			w.NeedScan(m.now)
 		case r == nil && (found == nil || found.unasked[w.URL]):
-			w.needScan(m.now)
+			w.NeedScan(m.now)
 		case r == nil: // it works at the moment
 		case w.takeExcuse(r, m.now):
 			t.atWork = found.atWork
-			w.needScan(m.now)
-		case !t.diagnosedAt.IsZero() || r.report.Blame.Symptom == t.symptom:
+			w.NeedScan(m.now)
+		case !t.diagnosedAt.IsZero() || r.report.Blame.Symptom == t.Symptom:
 			t.reading = r
 			t.compare(r.picture)
 		}

@@ -111,8 +111,8 @@ func (m *monitor) runUntilSleep(ctx context.Context) {
 // resume forgets the failures from before this computer slept, or its clock jumped.
 func (m *monitor) resume() {
 	for _, w := range m.sites {
-		w.trouble, w.unwatched, w.badCertificate = nil, sitealert.Failure{}, sitealert.Failure{}
-		w.worksSince, w.failsSince = time.Time{}, time.Time{}
+		w.Forget()
+		w.updateSearch()
 	}
 	m.holdUntil, m.hasNews = time.Now().Add(settleFor), false
 	m.scanAt, m.roundAt = m.holdUntil, m.holdUntil
@@ -160,13 +160,13 @@ func (m *monitor) start(ctx context.Context, work func(job), finish func()) {
 }
 
 // keepOnly makes the sites those of some sightings.
-func (m *monitor) keepOnly(all []sitecheck.Sighting) {
+func (m *monitor) keepOnly(all []sitealert.Sighting) {
 	earlier := m.byURL
 	m.sites, m.byURL = nil, map[string]*watched{}
 	for _, seen := range all {
 		w := earlier[seen.URL]
 		if w == nil {
-			w = &watched{Sighting: seen}
+			w = &watched{Tracker: sitealert.Tracker{Sighting: seen, Patience: m.patience(), AlertSince: sinceOf(m.open[seen.URL])}}
 		}
 		m.sites, m.byURL[seen.URL] = append(m.sites, w), w
 	}
@@ -184,7 +184,7 @@ func (m *monitor) readPauses() {
 		m.scanAt, m.pausedInScan = m.now, nil
 	}
 	for _, w := range m.sites {
-		if t := w.trouble; t != nil && m.paused.coverSite(w.diagnosed()) {
+		if t := w.search; t != nil && m.paused.coverSite(w.diagnosed()) {
 			t.PausedUntil = m.now.Add(m.paused.endFor(w.diagnosed()).Sub(m.fleet.Now()))
 		} else if t != nil { // a pause that is ended early leaves time for the diagnosis
 			t.PausedUntil = earlier(t.PausedUntil, m.now.Add(t.Patience))

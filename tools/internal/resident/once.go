@@ -108,23 +108,14 @@ func (s *scanned) asOnlyObserver(f *ask.Fleet, readings map[string]*reading, pau
 			s.look.Findings[i].Outage = &uptime.Outage{Report: &report}
 		}
 	}
+	sites := sitealert.Scanned(s.sites, s.retired, s.look.At())
 	s.observed.Site = func(url string) sitealert.Circumstances {
-		site := s.siteAt(url)
-		if site == nil {
-			return sitealert.Circumstances{Reminds: s.isPartial && reminds(f) && len(paused) == 0}
+		c, isExpected := sites[url], s.isPartial && len(paused) == 0
+		if site := s.siteAt(url); site != nil {
+			isExpected = site.State() != uptime.Off && !paused.coverSite(site)
 		}
-		return sitealert.Circumstances{
-			OnlyProxy: site.GetsOnlyHandshakes(),
-			Reminds:   reminds(f) && site.State() != uptime.Off && !paused.coverSite(site),
-		}
-	}
-	if support := s.observed.Support; s.isPartial { // no check has seen the devices
-		signs := judge.SiteSigns(s.sites, s.look.At())
-		s.observed.Support = func(code, subject string) history.Support {
-			seen := support(code, subject)
-			seen.Present = slices.Concat(seen.Present, signs)
-			return seen
-		}
+		c.Reminds = reminds(f) && isExpected
+		return c
 	}
 	isPaused := func(found judge.Finding) bool {
 		return uptime.IsSiteAlert(found.Code, found.Key) && s.siteAt(found.Key) != nil && paused.coverSite(s.siteAt(found.Key))

@@ -14,6 +14,7 @@ import (
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
@@ -36,13 +37,6 @@ type question struct {
 	// blamed and atWork are what an earlier reading has added to its path.
 	blamed uptime.Place
 	atWork []string
-}
-
-// An excuse holds back the alert about a site for a time.
-type excuse struct {
-	until time.Time
-	// work and start are clauses. Both are empty if there is only a doubt.
-	work, start string
 }
 
 // paths is what has been read so far.
@@ -98,11 +92,11 @@ func (p *paths) entered() []services.Host {
 
 // excuses returns one for each question, which is zero if nothing excuses its site. A guest is entered only
 // if its node shows no work on it. alive holds the machines that have answered a probe.
-func (p *paths) excuses(questions []question, alive map[string]bool) []excuse {
+func (p *paths) excuses(questions []question, alive map[string]bool) []sitealert.Excuse {
 	began, outside := time.Now(), p.work()
 	var unexcused []string
 	for _, q := range questions {
-		if p.workOn(q, outside).work == "" {
+		if p.workOn(q, outside).Work == "" {
 			unexcused = append(unexcused, p.machinesOf(q)...)
 		}
 	}
@@ -114,27 +108,27 @@ func (p *paths) excuses(questions []question, alive map[string]bool) []excuse {
 		m := p.directory.Machine(subject)
 		return m != nil && m.Kind == services.VM && m.State == services.Running && !m.Has(services.ProcessesPart) && !alive[subject]
 	}
-	return show.Each(questions, func(q question) excuse {
+	return show.Each(questions, func(q question) sitealert.Excuse {
 		start, left := sitecheck.AwaitedStart(q.site, q.blamed, hosts, p.s.Now(), time.Since(q.since))
 		switch byWork := p.workOn(q, inside); {
-		case byWork.work != "":
+		case byWork.Work != "":
 			return byWork
 		case start != "":
-			return excuse{until: time.Now().Add(min(left, excuseLasts)), start: start}
+			return sitealert.Excuse{Until: time.Now().Add(min(left, excuseLasts)), Start: start}
 		case slices.ContainsFunc(p.machinesOf(q), mayBeRebooting) && (!q.site.Front.FailsLate() || q.site.Front.LacksBackend()):
-			return excuse{until: q.since.Add(excuseLasts)}
+			return sitealert.Excuse{Until: q.since.Add(excuseLasts)}
 		}
-		return excuse{}
+		return sitealert.Excuse{}
 	})
 }
 
-func (p *paths) workOn(q question, work *routine.Work) excuse {
-	e := excuse{until: time.Now().Add(excuseLasts), work: cmp.Or(show.Each(p.machinesOf(q), work.On)...)}
-	if own := subjectsOf(q.site.Own()); e.work == "" && len(show.Only(own, work.StoppedByOwner)) == len(own) {
-		e.work = "its guest was shut down"
+func (p *paths) workOn(q question, work *routine.Work) sitealert.Excuse {
+	e := sitealert.Excuse{Until: time.Now().Add(excuseLasts), Work: cmp.Or(show.Each(p.machinesOf(q), work.On)...)}
+	if own := subjectsOf(q.site.Own()); e.Work == "" && len(show.Only(own, work.StoppedByOwner)) == len(own) {
+		e.Work = "its guest was shut down"
 	}
 	if slices.ContainsFunc(work.Shutdowns(), func(s history.Shutdown) bool { return s.Node == q.site.Front.Host.Node }) {
-		e.until = time.Now().Add(rebootLasts)
+		e.Until = time.Now().Add(rebootLasts)
 	}
 	return e
 }

@@ -8,6 +8,7 @@ import (
 	"pvelens/profiles"
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/show"
 )
 
@@ -26,12 +27,14 @@ type probing struct {
 	unreadableRounds int
 }
 
-func (m *monitor) patience() time.Duration { return min(max(m.probeEvery, shortestGrace), grace) }
+func (m *monitor) patience() time.Duration {
+	return min(max(m.probeEvery, sitealert.ShortestGrace), grace)
+}
 
 // awaitingSecondLook returns the sites with a verdict for which it is time to decide.
-func (m *monitor) awaitingSecondLook(verdict sitecheck.Verdict) []*watched {
+func (m *monitor) awaitingSecondLook(verdict sitealert.Verdict) []*watched {
 	return show.Only(m.sites, func(w *watched) bool {
-		t := w.trouble
+		t := w.search
 		return t != nil && w.Verdict == verdict && !t.IsConfirmed() && t.confirmedAt.Before(t.DueAt()) && m.isDue(t.DueAt())
 	})
 }
@@ -41,17 +44,17 @@ func (m *monitor) startProbes() {
 	if !m.probingSince.IsZero() {
 		return
 	}
-	switch suspects, except := m.awaitingSecondLook(sitecheck.Fails), m.confirmed; {
+	switch suspects, except := m.awaitingSecondLook(sitealert.Fails), m.confirmed; {
 	case len(suspects) > 0:
 		urls := show.Each(suspects, func(w *watched) string { return w.URL })
 		for _, w := range suspects {
-			w.trouble.confirmedAt = m.now
+			w.search.confirmedAt = m.now
 		}
 		m.confirmed = show.Either(m.isDue(m.roundAt), append(except, urls...), nil)
-		m.probe(func(p *sitecheck.Patrol, s *ask.Session) []sitecheck.Sighting { return p.Confirm(s, urls) })
+		m.probe(func(p *sitecheck.Patrol, s *ask.Session) []sitealert.Sighting { return p.Confirm(s, urls) })
 	case m.isDue(m.roundAt):
 		m.roundAt, m.catchUpAt, m.confirmed = m.now.Add(m.probeEvery), time.Time{}, nil
-		m.probe(func(p *sitecheck.Patrol, s *ask.Session) []sitecheck.Sighting { return p.Round(s, except) })
+		m.probe(func(p *sitecheck.Patrol, s *ask.Session) []sitealert.Sighting { return p.Round(s, except) })
 	case !m.catchUpAt.IsZero() && m.isDue(m.catchUpAt):
 		m.catchUpAt = time.Time{}
 		m.probe((*sitecheck.Patrol).CatchUp)
@@ -59,11 +62,11 @@ func (m *monitor) startProbes() {
 }
 
 // probe sends nothing unless the profile still permits what it did when the last scan chose the sites.
-func (m *monitor) probe(send func(*sitecheck.Patrol, *ask.Session) []sitecheck.Sighting) {
+func (m *monitor) probe(send func(*sitecheck.Patrol, *ask.Session) []sitealert.Sighting) {
 	began, date := m.now, m.fleet.Now()
 	m.probingSince = began
 	m.start(m.awake, func(j job) {
-		var sightings []sitecheck.Sighting
+		var sightings []sitealert.Sighting
 		edited, err := j.editedProfile()
 		if err == nil && (edited == nil || probesAlike(*edited, *j.fleet.Profile)) {
 			j.withSession(j.ctx, func(s *ask.Session) { sightings = send(j.patrol, s) })
@@ -80,19 +83,20 @@ func (m *monitor) probe(send func(*sitecheck.Patrol, *ask.Session) []sitecheck.S
 	})
 }
 
-func (m *monitor) takeProbes(sightings []sitecheck.Sighting, began, date time.Time) {
+func (m *monitor) takeProbes(sightings []sitealert.Sighting, began, date time.Time) {
 	hasReturned := false
 	for _, seen := range sightings {
 		if w := m.byURL[seen.URL]; w != nil {
-			hasReturned = hasReturned || w.trouble != nil && m.open[w.URL] == nil && seen.Verdict == sitecheck.Works
+			hasReturned = hasReturned || w.search != nil && !w.HasAlert() && seen.Verdict == sitealert.Works
 			seen.At = began
-			w.see(seen, m.open[w.URL] != nil, m.patience(), date)
+			w.See(seen, date)
+			w.updateSearch()
 		}
 	}
 	if hasReturned {
 		m.afterShortOutage(began)
 	}
-	if slices.ContainsFunc(sightings, func(seen sitecheck.Sighting) bool { return seen.Verdict == sitecheck.Waiting }) {
+	if slices.ContainsFunc(sightings, func(seen sitealert.Sighting) bool { return seen.Verdict == sitealert.Waiting }) {
 		m.catchUpAt = m.now.Add(catchUpAfter)
 	}
 	if m.readPauses(); len(sightings) > 0 || len(m.sites) == 0 {

@@ -2,7 +2,7 @@
 // back, so that message never waits for SSH. Scans find the sites and all other problems, and a diagnosis
 // of the affected path adds the cause. Package sitealert turns what they observe into messages.
 //
-// A monitor is one loop (loop.go) that owns all state (site.go). It starts jobs, which never wait for a job
+// A monitor is one loop (loop.go) that has a tracker for each site. It starts jobs, which never wait for a job
 // of another kind: probes, scans, diagnoses and deliveries.
 package resident
 

@@ -29,6 +29,7 @@ type scanned struct {
 	began    time.Time
 	hosts    []services.Host
 	sites    []*uptime.Site
+	retired  []string
 	// isPartial is set if it could not ask the sites as usual, and isCutOff if this computer reaches none.
 	isPartial, isCutOff bool
 }
@@ -83,7 +84,7 @@ func (w Watcher) scan(ctx context.Context, deep bool, r scanRequest) (*scanned, 
 		out.hosts, out.isPartial = result.Hosts, result.Plan.IsPartial() && s.Probing()
 		out.isCutOff = slices.ContainsFunc(result.Findings, func(f judge.Finding) bool { return f.Code == sitesUnreachableCode })
 		if result.Plan != nil {
-			out.sites = result.Plan.Distinct()
+			out.sites, out.retired = result.Plan.Distinct(), result.Plan.Retired()
 			result.Findings = append(result.Findings, lostRecords(w.Tools.Judge(s), result.Plan)...)
 		}
 		r.use(s, result, out)

@@ -16,7 +16,7 @@ import (
 // scan twice within one busy minute.
 const loadLasts = 30 * time.Minute
 
-// withoutSites returns the look of a monitor's scan. It leaves the sites to [monitor.lookAtSites], and with them
+// withoutSites returns the look of a monitor's scan. It leaves the sites to [monitor.siteNews], and with them
 // the findings that explain their outages. isUnsettled is set if a later scan may have to send one of those.
 func (m *monitor) withoutSites(found *scanned) (look *history.Look, isUnsettled bool) {
 	held, unsettled := m.partsOfOutages(found)
@@ -43,8 +43,8 @@ func (m *monitor) partsOfOutages(found *scanned) (held, unsettled map[uptime.Fin
 	held, unsettled = map[uptime.FindingID]bool{}, map[uptime.FindingID]bool{}
 	isExpected := map[uptime.FindingID]bool{}
 	for _, w := range m.sites {
-		t, alert := w.trouble, m.open[w.URL]
-		if t == nil || t.scanned == nil || !w.isFailing() {
+		t, alert := w.search, m.open[w.URL]
+		if t == nil || t.scanned == nil || !w.IsFailing() {
 			continue
 		}
 		for _, cause := range t.scanned.causes {
@@ -65,7 +65,7 @@ func (m *monitor) partsOfOutages(found *scanned) (held, unsettled map[uptime.Fin
 // mayBeRepaired reports whether a site on a finding's machine has come back since a scan began to read it.
 func (m *monitor) mayBeRepaired(f judge.Finding, scanBegan time.Time) bool {
 	return slices.ContainsFunc(m.sites, func(w *watched) bool {
-		return w.backAt.After(scanBegan) && slices.Contains(subjectsOf(w.Site.Endpoints()), estate.MachineOf(f.Subject))
+		return w.BackAt.After(scanBegan) && slices.Contains(subjectsOf(w.Site.Endpoints()), estate.MachineOf(f.Subject))
 	})
 }
 

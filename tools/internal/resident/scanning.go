@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/collect/glance"
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/tunnels"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/scan"
@@ -40,9 +41,8 @@ type scanning struct {
 
 // sitesOfScan is what a monitor takes from a scan while its session is open.
 type sitesOfScan struct {
-	sightings []sitecheck.Sighting
+	sightings []sitealert.Sighting
 	inv       *ask.Inventory
-	retired   []string
 }
 
 // startScan lets a routine scan wait for the diagnoses, which it would slow down.
@@ -50,13 +50,13 @@ func (m *monitor) startScan() {
 	if !m.scanningSince.IsZero() || m.undelivered != nil {
 		return
 	}
-	hidden := m.awaitingSecondLook(sitecheck.Hidden)
-	asking := show.Only(m.sites, func(w *watched) bool { return !w.scanAt.IsZero() && m.isDue(later(w.scanAt, w.scans.nextAt())) })
+	hidden := m.awaitingSecondLook(sitealert.Hidden)
+	asking := show.Only(m.sites, func(w *watched) bool { return !w.ScanAt.IsZero() && m.isDue(later(w.ScanAt, w.scans.nextAt())) })
 	wait := show.Either(len(m.running) > 0, grace, 0)
 	switch isUrgent := len(hidden)+len(asking) > 0; {
 	case isUrgent:
 		for _, w := range hidden {
-			w.trouble.confirmedAt = m.now
+			w.search.confirmedAt = m.now
 		}
 		for _, w := range asking {
 			w.scans.spend(m.now)
@@ -76,7 +76,7 @@ var ReleaseMemory = debug.FreeOSMemory
 
 func (m *monitor) scanNow(mayBeDeep bool) {
 	for _, w := range m.sites {
-		w.scanAt = time.Time{}
+		w.ScanAt = time.Time{}
 	}
 	began, isFirst := m.now, m.scannedAt.IsZero()
 	m.scanningSince = began
@@ -93,7 +93,7 @@ func (m *monitor) scanNow(mayBeDeep bool) {
 				plan, out.sites, out.isPartial = nil, nil, true
 			}
 			if own = (sitesOfScan{sightings: j.patrol.Adopt(plan)}); plan != nil {
-				own.inv, own.retired = cmp.Or(s.Last(), &ask.Inventory{}), plan.Retired()
+				own.inv = cmp.Or(s.Last(), &ask.Inventory{})
 			}
 		}
 		found, err := j.scanWithRetry(j.ctx, j.fleet, request)
@@ -149,7 +149,7 @@ func (m *monitor) followProfile(j job, isFirst bool) job {
 func (m *monitor) takeScan(found *scanned, own sitesOfScan) {
 	m.isPartial, m.undelivered, m.processes = found.isPartial, found, glance.Of(found.hosts, found.look.At())
 	if !found.isPartial && own.inv != nil || !m.fleet.Profile.Probe {
-		m.inv, m.hosts, m.retired = own.inv, found.hosts, own.retired
+		m.inv, m.hosts, m.retired = own.inv, found.hosts, found.retired
 	}
 	m.keepOnly(own.sightings)
 	current := pictureOf(found.hosts, found.began)
@@ -157,22 +157,28 @@ func (m *monitor) takeScan(found *scanned, own sitesOfScan) {
 	addCauses(readings, found.look.Findings)
 	for _, seen := range own.sightings {
 		w, r := m.byURL[seen.URL], readings[seen.URL]
-		if seen.Verdict == sitecheck.Unseen {
+		if seen.Verdict == sitealert.Unknown {
 			r = cmp.Or(r, m.readUnseen(w, found))
 		}
-		m.takeSighting(w, seen, found.began)
-		if w.trouble != nil {
-			w.trouble.compare(current)
+		if w.SeeScanned(seen, found.began, m.fleet.Now()); found.isCutOff {
+			w.TurnOff(cutOff, false)
+		}
+		if w.degradedSince = cmp.Or(w.degradedSince, m.now); seen.Site.Degraded == "" {
+			w.degradedSince = time.Time{}
+		}
+		if w.Trouble != nil && seen.Verdict != sitealert.Unknown {
+			w.Trouble.EndExcuseBy(m.now.Add(excuseLasts)) // its node answers, so it can be asked again
+		}
+		if w.updateSearch(); w.search != nil {
+			w.search.compare(current)
 		}
 		switch {
-		case found.isCutOff:
-			w.turnOff(cutOff)
-		case r == nil, w.Verdict == sitecheck.Works && w.At.After(seen.At):
+		case found.isCutOff, r == nil, w.Verdict == sitealert.Works && w.At.After(seen.At):
 		case !w.takeExcuse(r, m.now):
-			w.trouble.takeScanned(r)
+			w.search.takeScanned(r)
 		}
 	}
-	m.afterScan(m.now, slices.ContainsFunc(m.sites, func(w *watched) bool { return w.trouble != nil && w.Verdict == sitecheck.Hidden }))
+	m.afterScan(m.now, slices.ContainsFunc(m.sites, func(w *watched) bool { return w.search != nil && w.Verdict == sitealert.Hidden }))
 	if slices.ContainsFunc(m.sites, func(w *watched) bool { return !w.degradedSince.IsZero() && m.now.Sub(w.degradedSince) < time.Hour }) {
 		m.scanAt = earlier(m.scanAt, m.now.Add(longestFollowUp)) // no probe or glance sees a health check pass again
 	}
@@ -180,42 +186,9 @@ func (m *monitor) takeScan(found *scanned, own sitesOfScan) {
 	m.record()
 }
 
-// takeSighting takes the probes of a scan.
-func (m *monitor) takeSighting(w *watched, seen sitecheck.Sighting, scanBegan time.Time) {
-	if seen.Verdict == sitecheck.Unseen {
-		wasOff := w.off != ""
-		if w.off = show.If(w.isStopped, w.off); wasOff && w.Verdict == sitecheck.Fails {
-			w.fail(m.open[w.URL] != nil, m.patience(), m.fleet.Now())
-		}
-		if seen.Site.Watched && seen.Site.Front.Skip != "" && w.off == "" && w.unwatched.First.IsZero() { // nor can it be probed
-			w.unwatched = w.unwatched.After(scanBegan, true, shortestGrace)
-		}
-		return
-	}
-	isOpen, date, isNew := m.open[w.URL] != nil, m.fleet.Now(), w.trouble == nil
-	scanAt := show.Either(w.Verdict == sitecheck.Unwatched, time.Time{}, w.scanAt)
-	if seen.Verdict == sitecheck.Hidden && w.Verdict != sitecheck.Fails { // no probe since could have seen it
-		seen.At = later(seen.At, w.At)
-	}
-	w.off = ""
-	if w.see(seen, isOpen, m.patience(), date); w.Verdict != sitecheck.Unwatched {
-		w.scanAt = scanAt // this was the scan
-	}
-	if seen.Verdict == sitecheck.Hidden && w.Verdict == sitecheck.Hidden {
-		w.fail(isOpen, grace, date)
-	}
-	w.isUnproven = w.isUnproven && w.backAt.After(scanBegan) && !w.backAt.Equal(seen.At)
-	if t := w.trouble; t != nil {
-		t.ExcusedUntil = earlier(t.ExcusedUntil, m.now.Add(excuseLasts)) // its node answers, so it can be asked again
-		if since := seen.Site.FailingSince; isNew && !since.IsZero() {
-			t.began = earlier(t.began, since)
-		}
-	}
-}
-
 // readUnseen returns the reading of a site whose machine does not answer, or nil.
 func (m *monitor) readUnseen(w *watched, found *scanned) *reading {
-	if w.Verdict == sitecheck.Works {
+	if w.Verdict == sitealert.Works {
 		return nil
 	}
 	site := withSilentMachine(m.fleet, w.Site, plainFindings(found.look.Findings), show.Each(m.sites, func(w *watched) *uptime.Site { return w.Site }))

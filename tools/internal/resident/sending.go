@@ -45,6 +45,17 @@ func (m *monitor) setState(state *history.Look) {
 		}
 	}
 	m.open = openOutages(m.state)
+	for _, w := range m.sites {
+		w.AlertSince = sinceOf(m.open[w.URL])
+	}
+}
+
+// sinceOf is zero without an alert.
+func sinceOf(alert *history.Finding) (since time.Time) {
+	if alert != nil {
+		since, _ = time.Parse(time.RFC3339, alert.Since) // every release has stored it
+	}
+	return since
 }
 
 // startDelivery puts the sites first.
@@ -54,7 +65,7 @@ func (m *monitor) startDelivery() {
 	}
 	if m.hasNews {
 		m.hasNews = false
-		if look := m.lookAtSites(); look != nil && m.changesAlerts(look) {
+		if look := m.siteNews(); look != nil && look.ChangesSiteAlerts(m.state) {
 			m.beatAt = earlier(m.beatAt, m.now.Add(grace)) // which repeats a delivery that has failed
 			m.report(look)
 			m.record()
@@ -92,8 +103,8 @@ func (m *monitor) report(look *history.Look) {
 	wereOpen := m.open
 	m.setState(look.After(m.state))
 	for url := range m.open {
-		if w := m.byURL[url]; w != nil && wereOpen[url] == nil && w.trouble != nil && w.trouble.scanned == nil {
-			w.needScan(m.now.Add(time.Minute)) // for what has failed with it, and what no probe sees
+		if w := m.byURL[url]; w != nil && wereOpen[url] == nil && w.search != nil && w.search.scanned == nil {
+			w.NeedScan(m.now.Add(time.Minute)) // for what has failed with it, and what no probe sees
 		}
 	}
 	m.deliver(func(j job, _ error) { // without the lock, the report fails too, and says so

@@ -71,8 +71,8 @@ func (m *monitor) record() {
 	}
 	var observations []timeline.Observation
 	for _, w := range m.sites {
-		if m.inv != nil || w.Site.Front.WasAsked() || w.off != "" {
-			site, row := w.asShown(m.open[w.URL] != nil)
+		if m.inv != nil || w.Site.Front.WasAsked() || w.Off != "" {
+			site, row := w.asShown()
 			observations = append(observations, observe(site, row, m.open[w.URL], m.paused))
 		}
 	}
@@ -112,8 +112,7 @@ func restoreUnsaved(f *ask.Fleet, past *sitelog.Writer) error {
 		return unsaved("the scan history", err)
 	}
 	for url, alert := range openOutages(kept) {
-		since, _ := time.Parse(time.RFC3339, alert.Since) // this version wrote it
-		past.Reopen(timeline.Period{URL: url, State: uptime.Down, Start: since, End: kept.At(), Cause: sentenceOf(alert)})
+		past.Reopen(timeline.Period{URL: url, State: uptime.Down, Start: sinceOf(alert), End: kept.At(), Cause: sentenceOf(alert)})
 	}
 	return nil
 }

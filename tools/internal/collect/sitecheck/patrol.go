@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
@@ -34,7 +35,7 @@ func (p *Patrol) lock() (unlock func()) {
 
 // Adopt replaces the sites with those of a scan, once it has asked and explained them. plan is nil if the scan
 // did not get that far. It returns what the scan saw of every site. Those that it could not read stay as they were.
-func (p *Patrol) Adopt(plan *Plan) (sightings []Sighting) {
+func (p *Patrol) Adopt(plan *Plan) (sightings []sitealert.Sighting) {
 	var adopted []*post
 	var read []probe.Request
 	if plan != nil {
@@ -87,21 +88,21 @@ func requestsOf(site *uptime.Site) []probe.Request {
 }
 
 // Round probes every site once, except those with some URLs.
-func (p *Patrol) Round(s *ask.Session, except []string) []Sighting {
+func (p *Patrol) Round(s *ask.Session, except []string) []sitealert.Sighting {
 	return p.ask(s, func(at *post) bool { return !slices.Contains(except, at.scanned.URL) })
 }
 
 // Confirm probes the sites with some URLs.
-func (p *Patrol) Confirm(s *ask.Session, urls []string) []Sighting {
+func (p *Patrol) Confirm(s *ask.Session, urls []string) []sitealert.Sighting {
 	return p.ask(s, func(at *post) bool { return slices.Contains(urls, at.scanned.URL) })
 }
 
-// CatchUp probes the sites that are [Waiting].
-func (p *Patrol) CatchUp(s *ask.Session) []Sighting {
+// CatchUp probes the sites that are [sitealert.Waiting].
+func (p *Patrol) CatchUp(s *ask.Session) []sitealert.Sighting {
 	return p.ask(s, func(at *post) bool { return at.isWaiting })
 }
 
-func (p *Patrol) ask(s *ask.Session, isChosen func(*post) bool) (sightings []Sighting) {
+func (p *Patrol) ask(s *ask.Session, isChosen func(*post) bool) (sightings []sitealert.Sighting) {
 	defer p.lock()()
 	posts := show.Only(p.posts, isChosen)
 	if len(posts) == 0 {

@@ -7,44 +7,13 @@ import (
 
 	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 
 // longestQueue is how long a site may wait for its turn before it counts as not asked.
 const longestQueue = 5 * time.Minute
-
-// A Verdict says what a [Sighting] shows.
-type Verdict int
-
-// The verdicts.
-const (
-	// Unseen is for a site that a scan could not read, and Waiting for one whose request got no turn.
-	// Neither says anything new.
-	Unseen Verdict = iota
-	Waiting
-	// Idle is for a site that is not expected to work, and Retired for one that its owner has just given up.
-	Idle
-	Retired
-	Works
-	Fails
-	// Hidden is for an outage that only a scan can see or confirm, as behind a login.
-	Hidden
-	// Unwatched is for a site that is expected to work, and of which nothing shows whether it does.
-	Unwatched
-)
-
-// A Sighting is what a scan or a patrol has seen of one site, without any excuse or cause.
-type Sighting struct {
-	uptime.Row
-	Verdict Verdict
-	// At is when its probes began, by the monotonic clock. The caller of a round sets it.
-	At time.Time
-	// OutdatesScan is set when a site first responds that did not at the last scan, or starts or ceases to be slow.
-	OutdatesScan bool
-	// Site must not be changed.
-	Site *uptime.Site
-}
 
 // A post is one site of a patrol.
 type post struct {
@@ -140,26 +109,26 @@ func (at *post) learn(site *uptime.Site, now time.Time) {
 	}
 }
 
-func (at *post) unseen() Sighting {
-	return Sighting{Row: at.scanned, Site: new(at.pattern.Copy())}
+func (at *post) unseen() sitealert.Sighting {
+	return sitealert.Sighting{Row: at.scanned, Site: new(at.pattern.Copy())}
 }
 
-func (at *post) sighting(site *uptime.Site, now, began time.Time) Sighting {
-	seen := Sighting{Row: site.Row(now), Verdict: at.verdictOn(site, now), At: began, Site: site}
+func (at *post) sighting(site *uptime.Site, now, began time.Time) sitealert.Sighting {
+	seen := sitealert.Sighting{Row: site.Row(now), Verdict: at.verdictOn(site, now), At: began, Site: site}
 	seen.OutdatesScan = site.Responds() && !at.hasResponded
 	at.front, at.hasResponded = site.Front, at.hasResponded || site.Responds()
 	switch seen.Verdict {
-	case Hidden:
+	case sitealert.Hidden:
 		seen.Site = cmp.Or(at.outage, site)
 		seen.Row = seen.Site.Row(now)
-	case Unwatched:
+	case sitealert.Unwatched:
 		if at.outage != nil || at.lacksSockets() {
 			site.Unwatched = "its machine cannot be read, and probes do not show whether it works"
 		} else {
 			site.Unwatched = cmp.Or(site.Front.Skip, site.Front.Limit, seen.Note)
 		}
 		seen.State, seen.Note = uptime.Unknown, site.Unwatched
-	case Works:
+	case sitealert.Works:
 		seen.OutdatesScan, at.isSlow = seen.OutdatesScan || seen.Slow != at.isSlow, seen.Slow
 		if seen.State == uptime.Reachable && at.scanned.State == uptime.Up { // the scan may send more than a handshake
 			seen.State, seen.Note = uptime.Up, show.If(seen.Degraded, seen.Note)
@@ -168,24 +137,24 @@ func (at *post) sighting(site *uptime.Site, now, began time.Time) Sighting {
 	return seen
 }
 
-func (at *post) verdictOn(site *uptime.Site, now time.Time) Verdict {
+func (at *post) verdictOn(site *uptime.Site, now time.Time) sitealert.Verdict {
 	front, state := site.Front, site.State()
 	isDown := state == uptime.Down || at.outage != nil
 	switch {
 	case at.isRetired:
-		return Retired
+		return sitealert.Withdrawn
 	case state == uptime.Down && site.ProbesFail() && front.Host.Kind != uptime.BackupServer: // which may be asleep
-		return Fails
+		return sitealert.Fails
 	case front.Limit == noTurn && (!at.pattern.Watched || now.Sub(front.Past.AskedAt) < longestQueue):
-		return Waiting
+		return sitealert.Waiting
 	case isDown && !at.isUnread:
-		return Hidden
+		return sitealert.Hidden
 	case at.lacksSockets() && at.pattern.Watched:
-		return Unwatched
+		return sitealert.Unwatched
 	case !isDown && state != uptime.Off && site.Responds() && (!front.Postponed || !front.Past.Succeeded()):
-		return Works
+		return sitealert.Works
 	case at.pattern.Watched && state != uptime.Off:
-		return Unwatched
+		return sitealert.Unwatched
 	}
-	return Idle
+	return sitealert.Idle
 }

@@ -7,14 +7,15 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 
 // Recall gives the patrol the sites that are known without SSH, until a scan replaces them. The listed
-// devices are asked, because they need no verified address. The other watched sites are [Unwatched].
+// devices are asked, because they need no verified address. The other watched sites are [sitealert.Unwatched].
 // It returns all sites of the patrol.
-func (p *Patrol) Recall(s *ask.Session) []Sighting {
+func (p *Patrol) Recall(s *ask.Session) []sitealert.Sighting {
 	defer p.lock()()
 	if !s.Probing() {
 		return nil

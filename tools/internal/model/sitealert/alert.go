@@ -1,6 +1,6 @@
-// Package sitealert is the state machine that turns the observations of one site into messages, for the
-// running monitor and for a single watch. It is pure: package resident observes, and package history
-// stores the states and knows which one each target has received.
+// Package sitealert owns the state of a site. A [Tracker] takes the probes of a running monitor and confirms
+// its failures, and an [Alert] turns those, or the ones of a single scan, into messages. It is pure: package
+// resident sends the probes, and package history stores the alerts and knows which each target has received.
 //
 //	state    observation                      next     message
 //	closed   a failure that is not confirmed  closed
@@ -9,11 +9,12 @@
 //	open     Fails or Unknown, a day later    open     Reminder
 //	open     Works, but the site flaps        open
 //	open     Works                            closed   the recovery
-//	open     Withdrawn                        closed
+//	open     Withdrawn, or Unlisted for long  closed
 package sitealert
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"pvelens/tools/internal/model/uptime"
@@ -28,22 +29,10 @@ const (
 	steadyFor        = 15 * time.Minute
 	longestSteadying = time.Hour
 
+	unlistedFor = 7 * 24 * time.Hour
 	remindEvery = 24 * time.Hour
 	// mostRevisions bounds the messages about an outage whose cause keeps changing.
 	mostRevisions = 4
-)
-
-// A Verdict is what an observation proves.
-type Verdict int
-
-// The verdicts.
-const (
-	// Unknown is for a site that was not asked, and for a failure that is excused or not confirmed.
-	Unknown Verdict = iota
-	Fails
-	Works
-	// Withdrawn is for a site that is no longer meant to work.
-	Withdrawn
 )
 
 // An Observation is what is known of a site at one time.
@@ -53,17 +42,9 @@ type Observation struct {
 	// Report and IsWorse describe a failure. IsWorse is set if its severity has risen, which is always sent.
 	Report  uptime.Report
 	IsWorse bool
+	// Awaits holds the signs that the site has lost with it.
+	Awaits []string
 	Circumstances
-}
-
-// Circumstances are the part of an observation that no finding holds.
-type Circumstances struct {
-	// WorksSince is zero unless a monitor has watched the site work since then.
-	WorksSince time.Time
-	// OnlyProxy is set if nothing behind its proxy was seen to work.
-	OnlyProxy bool
-	// Reminds is set if the owner wants reminders, and expects the site to work now.
-	Reminds bool
 }
 
 // An Alert is the state. The zero value is closed.
@@ -73,22 +54,51 @@ type Alert struct {
 	uptime.Outage
 	// RecoveredAt is when a closed alert ended with a recovery, or zero.
 	RecoveredAt time.Time
+	// Awaits holds the signs that end it.
+	Awaits        []string
+	UnlistedSince time.Time
+}
+
+// VerdictOn says what becomes of the open alert with a code, if no failure is confirmed.
+func (a Alert) VerdictOn(code string, c Circumstances) Verdict {
+	maySucceed := len(c.Signs) > 0 && (c.MayBeBack || code == uptime.CertificateCode)
+	switch {
+	case maySucceed && uptime.HasAll(c.Signs, a.Awaits):
+		return Works
+	case c.IsRetired, slices.Contains(c.Ignored, code), maySucceed && uptime.WaivesRest(c.Signs, a.Awaits):
+		return Withdrawn
+	case len(c.Signs) == 0 && c.KnowsAllSites:
+		return Unlisted
+	}
+	return Unknown
+}
+
+// Equal reports whether two states of an open alert would be stored alike.
+func (a Alert) Equal(b Alert) bool {
+	was, is := a.Diagnosis(), b.Diagnosis()
+	is.Began, is.Error = was.Began, was.Error // the first never changes, and the second is never stored
+	return was == is && a.Revision == b.Revision && a.Days == b.Days && a.GoodScans == b.GoodScans &&
+		a.UnlistedSince.Equal(b.UnlistedSince) && slices.Equal(a.Awaits, b.Awaits)
 }
 
 // After returns the state after an observation.
 func (a Alert) After(o Observation) Alert {
+	if a.UnlistedSince = cmp.Or(a.UnlistedSince, o.At); o.Verdict != Unlisted {
+		a.UnlistedSince = time.Time{}
+	}
 	switch {
 	case !a.IsOpen && o.Verdict == Fails:
 		return a.opened(o)
 	case !a.IsOpen:
 		return a
-	case o.Verdict == Withdrawn:
+	case o.Verdict == Withdrawn, o.Verdict == Unlisted && o.At.Sub(a.UnlistedSince) >= unlistedFor:
 		a.IsOpen = false
 		return a
 	case o.Verdict == Works:
 		return a.recovering(o)
 	case o.Verdict == Fails:
 		a = a.revised(o)
+		a.Awaits = slices.Compact(slices.Sorted(slices.Values(slices.Concat(a.Awaits, o.Awaits))))
 	}
 	a.GoodScans, a.GoodSince = 0, time.Time{}
 	if o.Reminds {
@@ -100,7 +110,7 @@ func (a Alert) After(o Observation) Alert {
 func (a Alert) daysAt(now time.Time) int { return int(now.Sub(a.Since) / remindEvery) }
 
 func (a Alert) opened(o Observation) Alert {
-	next := Alert{IsOpen: true, Since: o.At, Outage: uptime.Outage{Number: 1, Report: &o.Report, Told: &o.Report.Blame}}
+	next := Alert{IsOpen: true, Since: o.At, Awaits: o.Awaits, Outage: uptime.Outage{Number: 1, Report: &o.Report, Told: &o.Report.Blame}}
 	if began := o.Report.Began; !began.IsZero() && began.Before(o.At) {
 		next.Since = began
 	}

@@ -15,7 +15,7 @@ func (s *Site) ProbesFail() bool { return s.failing() != nil || s.NameFault != "
 
 // HasRecovered reports whether the site has all the signs that end an outage.
 func (s *Site) HasRecovered(now time.Time) bool {
-	return ProgressOf(s.URL(), s.Awaited(), s.Signs(now)) == Recovered
+	return HasAll(s.Signs(now), s.Awaited())
 }
 
 // ShowsOnlyProxy reports whether a site that responds would do so without its application.

@@ -14,8 +14,7 @@ import (
 type sign string
 
 const (
-	listed  sign = "listed" // the scan knows the site, in whatever state
-	retired sign = "retired"
+	listed sign = "listed" // the scan knows the site, in whatever state
 	// waived precedes a sign that can no longer be expected.
 	waived sign = "waived"
 
@@ -83,36 +82,12 @@ func (s *Site) AwaitedCertificate() []string {
 	return s.signsOf(map[sign]bool{certified: true, fits: s.Front.Past.Fitted && s.Front.Request.Name != "", trusted: s.Front.Past.Trusted})
 }
 
-// ListedSign says no more than that the site with a URL is known.
-func ListedSign(url string) string { return listed.of(url) }
+// HasAll reports whether the present signs include the awaited ones.
+func HasAll(present, awaited []string) bool {
+	return !slices.ContainsFunc(awaited, func(s string) bool { return !slices.Contains(present, s) })
+}
 
-// RetiredSign says that the site with a URL is no longer watched, by its owner's choice.
-func RetiredSign(url string) string { return retired.of(url) }
-
-// A Progress is what a scan shows of an open alert about a site.
-type Progress int
-
-// The values of [Progress].
-const (
-	// Unlisted means that the scan does not know the site, as when probing is off.
-	Unlisted Progress = iota
-	Unproven
-	// Withdrawn means that the alert no longer applies, although nothing was repaired.
-	Withdrawn
-	Recovered
-)
-
-// ProgressOf compares the signs that the alert about a URL awaits with those of a scan.
-func ProgressOf(url string, awaited, present []string) Progress {
-	has := func(s string) bool { return slices.Contains(present, s) }
-	missing := slices.DeleteFunc(slices.Clone(awaited), has)
-	switch {
-	case len(missing) == 0:
-		return Recovered
-	case has(retired.of(url)), !slices.ContainsFunc(missing, func(s string) bool { return !has(waived.of(s)) }):
-		return Withdrawn
-	case has(listed.of(url)):
-		return Unproven
-	}
-	return Unlisted
+// WaivesRest reports whether each awaited sign is present, or can no longer be expected.
+func WaivesRest(present, awaited []string) bool {
+	return !slices.ContainsFunc(awaited, func(s string) bool { return !slices.Contains(present, s) && !slices.Contains(present, waived.of(s)) })
 }
