@@ -103,6 +103,9 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	source.reportFailedReads(outcome)
 	reportUnverifiedSites(s, inv, asked)
 	known.Proven = s.IsComplete() && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
+	if start, ok := monitoredStart(s, outcome.Outage); ok {
+		known.Evidence.Start = start
+	}
 	report.OtherMatches = show.Each(source.Directory.Namesakes(target, text), describeMatch)
 	if n := source.Directory.Unentered(); n > 0 {
 		report.DependencyNote += " " + show.Many(n, "other machine") + show.Either(n == 1, " was", " were") + " not searched."

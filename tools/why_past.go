@@ -15,6 +15,9 @@ import (
 // diagnoseWithPast adds the uptime and the latest outages of the sites that were diagnosed.
 func diagnoseWithPast(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	r, err := diagnoseSubject(s, in)
+	if err != nil && s.Source == "" {
+		r, err = answerFromMonitor(s, string(in.Subject), err)
+	}
 	if err != nil || len(r.Sites) == 0 || s.Source != "" && s.Timeline == nil { // a recording has no past
 		return r, err
 	}

@@ -69,7 +69,7 @@ func newSiteView(v timeline.View, site timeline.Site, mostIncidents int, zone *t
 	s.Sentence = local(cmp.Or(site.Sentence, show.If(site.Note != "" && site.IsOutage(), show.Sentence(site.Label()+" "+site.Note))))
 	s.Certificate = certificateText(site.Row, zone)
 	if v.Live() && site.Open.State == show.Either(site.IsOutage(), uptime.Down, site.State) && site.Open.State != uptime.Up {
-		s.Since = "since " + moment(site.Open.Start, v.Now, zone)
+		s.Since = "since " + moment(cmp.Or(site.DownSince, site.Open.Start), v.Now, zone)
 	}
 	s.Day, s.Month = dayBar(v, site.URL, zone), monthBar(v, site.URL, zone)
 	for _, window := range []struct {

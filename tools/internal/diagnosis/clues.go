@@ -37,6 +37,8 @@ const (
 	LastWorked
 	// OrEarlier is the oldest failure that was read.
 	OrEarlier
+	// Monitored is when a running monitor first saw the site fail.
+	Monitored
 )
 
 // A Line is a group of like log messages. Its text is untrusted.

@@ -73,7 +73,11 @@ func (m *monitor) record() {
 	for _, w := range m.sites {
 		if m.inv != nil || w.Site.Front.WasAsked() || w.Off != "" {
 			site, row := w.asShown()
-			observations = append(observations, observe(site, row, m.open[w.URL], m.paused))
+			o := observe(site, row, m.open[w.URL], m.paused)
+			if w.IsFailing() {
+				o.DownSince = w.Trouble.Since.UTC().Truncate(time.Second)
+			}
+			observations = append(observations, o)
 		}
 	}
 	if m.isPartial {

@@ -207,6 +207,8 @@ func (f failure) dated(start diagnosis.Start) string {
 		return f.who + " " + f.present
 	case start.Precision == diagnosis.LastWorked:
 		return f.who + " " + f.present + " (last seen working at " + at(start.At) + ")"
+	case start.Precision == diagnosis.Monitored:
+		return f.who + " " + f.present + " (down since " + at(start.At) + ")"
 	}
 	return f.who + " " + f.perfect + " since " + moment(start)
 }

@@ -41,14 +41,17 @@ func (r round) dateFailureOf(site *uptime.Site) {
 	}
 }
 
+// failingSince prefers the record of the front, because an upstream may be shared with a site that failed earlier.
 func failingSince(site *uptime.Site, now time.Time) time.Time {
-	since := now
 	for _, e := range site.Endpoints() {
-		if at := e.Past.FailingSince; !at.IsZero() && at.Before(since) {
-			since = at
+		if !e.Past.SeenAt.IsZero() {
+			if since := e.Past.FailingSince; !since.IsZero() && since.Before(now) {
+				return since
+			}
+			break
 		}
 	}
-	return since
+	return now
 }
 
 func (r round) dateFailure(site *uptime.Site, since time.Time) {

@@ -32,6 +32,8 @@ type Site struct {
 // An Observation is what a scan or a round of probes has seen of a site.
 type Observation struct {
 	uptime.Row
+	// DownSince is the date of an outage as its alert gives it. That includes a time in which it was excused.
+	DownSince time.Time `json:"down_since,omitzero"`
 	// Sentence and Next are the diagnosis of an outage. Their times are in RFC 3339.
 	Sentence string `json:"sentence,omitempty"`
 	Next     string `json:"next_step,omitempty"`

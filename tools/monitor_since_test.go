@@ -1,0 +1,57 @@
+package tools
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+func (m *monitored) why(site modelSite) *DiagnosisReport {
+	return answer[*DiagnosisReport](m.t, m.ownerEnv(), "why", whyOf(site.host()))
+}
+
+func TestEveryScreenGivesAnOutageTheSameDate(t *testing.T) {
+	const since = "2026-11-29T16:05:30Z"
+	withMonitor(t, func(m *monitored) {
+		m.pause("buy", 3*time.Minute)
+		m.containers["shop"] = partCrashed
+		m.expectAfter(5*time.Minute, "^buy.example.org returns 502 .down since [^,]*16:05")
+		for range 2 {
+			view, err := NewTimelines(m.ownerEnv()).Of("")
+			if site := monitoredSite(view, string(shopSite)); site == nil || momentText(site.DownSince) != since {
+				m.t.Errorf("the page has %+v, %v", site, err)
+			}
+			if got := m.why(shopSite).Headline(); !strings.Contains(got, "since "+since+")") {
+				m.t.Errorf("why says: %s", got)
+			}
+			m.stop()
+			m.start()
+			m.expectAfter(2 * time.Minute)
+		}
+	})
+}
+
+func TestAnOutageIsNotDatedByAnEarlierFailure(t *testing.T) {
+	withMonitor(t, func(m *monitored) {
+		m.responses[nasSite] = "502"
+		m.expectAfter(30 * time.Second)
+		clear(m.responses)
+		m.expectAfter(20 * time.Minute)
+		m.responses[nasSite] = "502"
+		m.apply()
+		m.why(nasSite) // which stores what it has read, before the monitor's next probe
+		m.await(time.Minute, "^nas.example.org .*since [^,]*16:25")
+	})
+}
+
+func TestWhyAnswersFromTheMonitorWhileItsNodeIsDead(t *testing.T) {
+	withMonitor(t, func(m *monitored) {
+		m.spoil, m.edit = withoutSSH, scripted("* * unreachable")
+		m.expectAfter(2*time.Minute, "because birch does not answer")
+		r := m.why(shopSite)
+		if r.Complete || !r.NeedsYou() || !matchAll([]string{r.Headline(), fmt.Sprint(r.Conclusion.Evidence)}, "^buy.* because birch does not answer", "down since .*16:05") {
+			m.t.Errorf("complete: %t, with %+v", r.Complete, r.Conclusion)
+		}
+	})
+}

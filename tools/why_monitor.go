@@ -1,0 +1,69 @@
+package tools
+
+import (
+	"cmp"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/conclusion"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/timeline"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// monitoredSite returns what a running monitor last saw of a site, or nil.
+func monitoredSite(view timeline.View, url string) *timeline.Site {
+	if !view.Live() {
+		return nil
+	}
+	return estate.Find(view.Sites, func(site timeline.Site) bool { return site.URL == url })
+}
+
+// monitoredStart returns the date that a running monitor gives for an outage, which may be nil. A date from logs
+// would move with each restart of a program.
+func monitoredStart(s *ask.Session, outage *diagnosis.Outage) (diagnosis.Start, bool) {
+	if outage == nil || outage.OfCertificate || s.Source != "" {
+		return diagnosis.Start{}, false
+	}
+	view := timelineOf(s.Isolated()) // diagnoseWithPast reports a failure
+	site := monitoredSite(view, outage.Site.URL())
+	if site == nil || site.DownSince.IsZero() {
+		return diagnosis.Start{}, false
+	}
+	return diagnosis.Start{At: site.DownSince, Precision: diagnosis.Monitored}, true
+}
+
+// answerFromMonitor says what a running monitor knows of a site while no node answers. Otherwise it returns failure.
+func answerFromMonitor(s *ask.Session, name string, failure error) (*DiagnosisReport, error) {
+	if !isOutage(failure) || len(s.Nodes) == 0 || s.Last() != nil {
+		return nil, failure
+	}
+	named, err := PausesFor(s.Fleet, strings.TrimSpace(name)) // which knows the names of sites without SSH
+	if err != nil {
+		return nil, failure
+	}
+	site := monitoredSite(timelineOf(s), named[0].URL)
+	if site == nil {
+		return nil, failure
+	}
+	s.Miss("", failure)
+	r := &DiagnosisReport{Recent: []estate.Event{}, Sites: []uptime.Row{site.Row}}
+	r.Diagnosis = judge.Diagnosis{Subject: site.Subject, Who: site.Label(), Verdict: estate.Unknown, Causes: []judge.RootCause{}}
+	r.Conclusion = conclusion.Answer{
+		Kind:      conclusion.Unknown,
+		Sentence:  "No node can be read, and the monitor shows " + site.Label() + " as " + site.Shown().Text() + ".",
+		Next:      diagnosis.Advice(cmp.Or(site.Next, "Check the SSH connection with pvelens doctor.")),
+		Unchecked: "everything that needs SSH",
+	}
+	seen := show.Join("; ", site.Shown().Text(), site.Note)
+	if site.State == uptime.Down {
+		r.Verdict, r.Conclusion.Kind = string(judge.Critical), conclusion.Failing
+		r.Conclusion.Sentence = cmp.Or(site.Sentence, show.Sentence(site.Label()+" "+site.Note))
+		seen = "down since " + momentText(cmp.Or(site.DownSince, site.Open.Start))
+	}
+	r.Conclusion.Evidence, r.InShort = []conclusion.Row{{Label: "monitor", Text: seen}}, r.Conclusion.Sentence
+	return r, nil
+}
