@@ -61,3 +61,14 @@ func TestTheRebootOfTheOnlyNodeIsQuietForAQuarterOfAnHour(t *testing.T) {
 		})
 	}
 }
+
+func TestAGuestThatIsStartedAgainIsWatchedWithinAMinute(t *testing.T) {
+	for response, want := range map[string][]string{"": nil, "502": {"^notes.example.org .*502"}} {
+		withMonitor(t, func(m *monitored) {
+			m.guest = partStoppedByOwner
+			m.expectAfter(10 * time.Minute)
+			m.guest, m.responses[notesSite] = partRuns, response
+			m.expectAfter(90*time.Second, want...)
+		})
+	}
+}

@@ -35,6 +35,9 @@ type scanning struct {
 	hosts     []services.Host
 	processes *glance.Watch
 	retired   []string
+	// stoppedSince holds the guests of watched sites that are off, and guestsAt is when to read their states again.
+	stoppedSince map[string]time.Time
+	guestsAt     time.Time
 	// rejected is why an edited profile cannot be opened.
 	rejected error
 }
@@ -67,6 +70,8 @@ func (m *monitor) startScan() {
 		m.scanNow(true)
 	case m.isDue(m.glanceAt.Add(wait)):
 		m.glanceNow()
+	case m.isDue(m.guestsAt):
+		m.checkStoppedGuests()
 	}
 }
 
@@ -152,6 +157,7 @@ func (m *monitor) takeScan(found *scanned, own sitesOfScan) {
 		m.inv, m.hosts, m.retired = own.inv, found.hosts, found.retired
 	}
 	m.keepOnly(own.sightings)
+	m.noteStoppedGuests(found.sites)
 	current := pictureOf(found.hosts, found.began)
 	readings := readingsOf(found.sites, current)
 	addCauses(readings, found.look.Findings)
