@@ -78,7 +78,7 @@ func TestTheMonitorSendsALostInternetConnectionAsOneItem(t *testing.T) {
 		m.expectAfter(65*time.Second, servers+".*"+tunnel+".*Next: Check the internet connection")
 		m.expectAfter(12 * time.Minute)
 		lab = dnsLab{}
-		m.expectAfter(3*time.Minute, "^pihole:53 and router:53 are back", "^Resolved: .*"+tunnel)
+		m.expectAfter(3*time.Minute, "^pihole:53 and router:53 are back")
 
 		lab = dnsLab{piholeFails: true, dead: "unbound"}
 		m.expectAfter(65*time.Second, "^pihole:53 .*because unbound")

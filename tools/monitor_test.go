@@ -320,7 +320,7 @@ func TestADeadNodeIsOneAlertAndItsAddressesExpire(t *testing.T) {
 		}
 		m.expectPast(shopSite, "up 5m30s \ndown 5[0-9]m.* because birch does not answer.")
 		m.spoil, m.edit = nil, nil
-		m.expectAfter(10*time.Minute, "are back after", "^Resolved: .*SSH")
+		m.expectAfter(10*time.Minute, "are back after")
 	})
 }
 

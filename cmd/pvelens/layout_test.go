@@ -133,7 +133,7 @@ var mayImportInternal = map[string]string{
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime",
 	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sites survey tunnels uptime",
 
-	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
+	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
 
 	"shelltest": "",
 }

@@ -27,6 +27,12 @@ func (f *Finding) isFailedPartOfOutage() bool {
 	return f.Outage != nil && len(f.Outage.Sites) > 0 && f.Severity != judge.Info && f.rule().Path.Scope == impact.Unit
 }
 
+// hasOutlivedItsOutage reports whether the sites of a finding were said to be back, and no scan has found it since.
+// That message has announced its end too.
+func (f *Finding) hasOutlivedItsOutage() bool {
+	return !f.isAboutSite() && f.Outage != nil && len(f.Outage.Sites) == 0
+}
+
 func (f *Finding) isMilderThan(was *Finding) bool {
 	return f.Accepted == "" && f.Severity.Rank() > was.Severity.Rank()
 }

@@ -57,13 +57,13 @@ func (s section) headline() string {
 	} else if s.resolved {
 		sites = urlsOf(s.recoveries()[0])
 	}
-	name := namesOf(s.news).Heading(sites[0]) + show.If(len(sites) > 1, " and "+show.Many(len(sites)-1, "other site"))
+	name, isPlural := namesOf(s.news).Title(sites)
 	switch isDown := slices.ContainsFunc(outages[0].Members, func(f judge.FindingRef) bool { return f.Code == uptime.DownCode }); {
 	case s.resolved:
 		return "Resolved: " + name
 	case isDown:
 		isNew := slices.ContainsFunc(s.news, func(p history.Piece) bool { return p.What == history.New && slices.Contains(sites, p.Key) })
-		return name + show.Either(len(sites) == 1, " is ", " are ") + show.Either(isNew, "down", "still down")
+		return name + show.Either(isPlural, " are ", " is ") + show.Either(isNew, "down", "still down")
 	}
 	return name + " cannot be checked"
 }

@@ -128,7 +128,12 @@ func (s *scanned) asOnlyObserver(f *ask.Fleet, readings map[string]*reading, pau
 			held[idOf(member)] = isHeld
 		}
 	}
-	return s.holdBack(paused, func(found judge.Finding) bool { return held[idOf(found)] || isPaused(found) })
+	return s.holdBack(paused, func(found judge.Finding) bool {
+		if isHeld, isInItem := held[idOf(found)]; isInItem {
+			return isHeld || isPaused(found)
+		}
+		return isPaused(found) || slices.ContainsFunc(s.sites, func(site *uptime.Site) bool { return accompanies(found, site) })
+	})
 }
 
 func reminds(f *ask.Fleet) bool { return f.Profile.Probe && !f.Profile.NoReminders }

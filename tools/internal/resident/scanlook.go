@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -47,19 +48,43 @@ func (m *monitor) partsOfOutages(found *scanned) (held, unsettled map[uptime.Fin
 		if t == nil || t.scanned == nil || !w.IsFailing() {
 			continue
 		}
-		for _, cause := range t.scanned.causes {
-			switch id := idOf(cause.Finding); {
+		for _, part := range found.look.Findings {
+			id := idOf(part.Finding)
+			isInItem := slices.ContainsFunc(t.scanned.causes, func(f history.Finding) bool { return idOf(f.Finding) == id })
+			switch {
+			case !isInItem && !accompanies(part.Finding, t.scanned.site):
 			case m.paused.coverSite(t.scanned.site):
 				held[id] = held[id] || !isExpected[id]
 			case !t.IsConfirmed() || t.diagnosis != nil || !t.isDiagnosed() && !w.diagnoses.nextAt().After(found.began):
 				unsettled[id] = true
 			default:
-				isTold := alert != nil && alert.Outage.Told != nil && alert.Outage.Told.Place.Subject == estate.MachineOf(cause.Subject)
+				isTold := !isInItem
+				if alert != nil && alert.Outage.Told != nil {
+					told := alert.Outage.Told.Place.Subject
+					isTold = isTold || told == estate.MachineOf(part.Subject) || told == t.scanned.report.Blame.Place.Subject
+				}
 				held[id], isExpected[id] = isTold || held[id] && isExpected[id], true
 			}
 		}
 	}
 	return held, unsettled
+}
+
+// accompanies reports whether a finding only repeats the outage of a site: it is about the site's own service or
+// the one that is blamed, or about a failed start of the guest that is blamed.
+func accompanies(f judge.Finding, down *uptime.Site) bool {
+	if down.Cause == "" { // the finding may say more than the alert
+		return false
+	}
+	machine, blamed := estate.MachineOf(f.Subject), down.Explanation
+	if f.IsFailedStart() || f.SaysDown() {
+		return machine == blamed.Subject
+	}
+	isAbout := func(subject, unit string) bool {
+		return machine == subject && unit != "" && (f.Key == unit || f.Key+".service" == unit || slices.Equal(f.Containers(), []string{unit}))
+	}
+	isOwn := slices.ContainsFunc(down.Own(), func(e *uptime.Endpoint) bool { return isAbout(e.Host.Subject, e.Service.Unit) })
+	return judge.RuleOf(f.Code).Path.Scope == impact.Unit && (isOwn || isAbout(blamed.Subject, blamed.Unit))
 }
 
 // mayBeRepaired reports whether a site on a finding's machine has come back since a scan began to read it.

@@ -133,20 +133,24 @@ func (a Alert) revised(o Observation) Alert {
 	switch {
 	case o.IsWorse, a.Told == nil && !was.Early: // releases up to 1f26cc44 did not store what they had sent
 		a.Told = &is.Blame
-	case a.Revision < mostRevisions && improves(*cmp.Or(a.Told, &uptime.Blame{}), is.Blame):
+	case a.Revision < mostRevisions && improves(*cmp.Or(a.Told, &uptime.Blame{}), is):
 		a.Told, a.Revision = &is.Blame, a.Revision+1
 	}
 	return a
 }
 
-// improves reports whether a diagnosis adds a cause to the one that was sent, or corrects it.
-func improves(told, now uptime.Blame) bool {
+// improves reports whether a diagnosis adds a cause to the one that was sent, or corrects it. Further details
+// of the same cause are left to the page and to why.
+func improves(told uptime.Blame, report uptime.Report) bool {
+	now := report.Blame
+	quotesFirstError := told.Depth != uptime.CauseKnown && !told.HasError && report.Error != ""
+	isSameCause := told.Depth == uptime.CauseKnown && now.Place == told.Place
 	switch {
 	case told.Symptom != "" && now.Symptom != told.Symptom && now.Symptom == uptime.NoConnection:
 		return false // a second fault in front of the first, which it only hides
-	case now.Depth > told.Depth, now.HasError && !told.HasError, now.Tunnels > told.Tunnels:
+	case now.Depth > told.Depth, quotesFirstError, now.Tunnels > told.Tunnels:
 		return true
-	case now.Symptom != told.Symptom:
+	case now.Symptom != told.Symptom && !isSameCause:
 		return told.Depth == uptime.CauseKnown || told.Symptom == uptime.BadName
 	}
 	return told.IsAbsent && !now.IsAbsent || now.Depth == uptime.CauseKnown && now.Place != told.Place

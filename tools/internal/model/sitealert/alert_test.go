@@ -15,12 +15,23 @@ func because(unit string, symptom uptime.Symptom, isAbsent bool) Observation {
 	return Observation{Verdict: Fails, Report: uptime.Report{Cause: unit, Sentence: unit, Blame: blame}}
 }
 
+func withError(o Observation, line string) Observation {
+	o.Report.Sentence, o.Report.Blame.HasError, o.Report.Error = "logs", true, line
+	return o
+}
+
+var unexplained = Observation{Verdict: Fails, Report: uptime.Report{Blame: uptime.Blame{Symptom: uptime.BadResponse}}}
+
 var observations = map[string]Observation{
 	"works":       {Verdict: Works},
 	"unknown":     {},
 	"retired":     {Verdict: Withdrawn},
 	"probed":      {Verdict: Fails, Report: uptime.Report{Early: true, Blame: uptime.Blame{Symptom: uptime.BadResponse}}},
-	"unexplained": {Verdict: Fails, Report: uptime.Report{Blame: uptime.Blame{Symptom: uptime.BadResponse}}},
+	"unexplained": unexplained,
+	"logged":      withError(unexplained, ""),
+	"quoted":      withError(unexplained, "no such table"),
+	"detailed":    withError(because("wiki", uptime.BadResponse, false), "no such table"),
+	"closed":      because("wiki", uptime.NoConnection, false),
 	"crashed":     because("wiki", uptime.BadResponse, false),
 	"removed":     because("wiki", uptime.BadResponse, true),
 	"database":    because("db", uptime.BadResponse, false),
@@ -47,6 +58,8 @@ func TestMessages(t *testing.T) {
 		{time.Minute, "works unknown crashed unknown crashed works works", "- - alert - - back -"},
 		{time.Minute, "probed unexplained crashed probed crashed", "alert - revision - -"},
 		{time.Minute, "crashed unexplained crashed removed", "alert - - -"},
+		{time.Minute, "closed crashed detailed", "alert - -"},
+		{time.Minute, "unexplained logged quoted quoted", "alert - revision -"},
 		{time.Minute, "removed unexplained", "alert revision"},
 		{time.Minute, "crashed proxy crashed", "alert - -"},
 		{time.Minute, "proxy unexplained", "alert revision"},

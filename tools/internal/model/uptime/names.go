@@ -26,6 +26,18 @@ func (n Names) With(url, name string) Names {
 // Heading is the shortest text that tells a site from the others.
 func (n Names) Heading(url string) string { return cmp.Or(n[url], LabelOf(url)) }
 
+// Title names the sites of a message. Listed devices count only if no site is down with them.
+func (n Names) Title(urls []string) (title string, isPlural bool) {
+	websites := show.Only(urls, func(url string) bool { return strings.HasPrefix(url, "http") && !strings.Contains(url, "#") })
+	if len(websites) > 0 {
+		urls = websites
+	}
+	if len(urls) == 1 {
+		return n.Heading(urls[0]), false
+	}
+	return n.Heading(urls[0]) + " and " + show.Many(len(urls)-1, "other site"), true
+}
+
 // Label names a site in a sentence, such as "wiki.example.com" or "Jellyfin (192.168.1.5:8096)".
 func (n Names) Label(url string) string { return labelWith(n[url], url) }
 

@@ -1,0 +1,59 @@
+package tools
+
+import (
+	"testing"
+	"time"
+
+	"pvelens/fixtures"
+	"pvelens/tools/history"
+	"pvelens/tools/judge"
+	"pvelens/tools/notify"
+	"pvelens/tools/show"
+)
+
+func TestAContainerThatFailsWithItsDatabaseIsNoSecondAlert(t *testing.T) {
+	withGitea(t, func(a application) {
+		db := a.lab.containers[2]
+		a.responds("200", "424")
+		db.crashed, db.inspected = true, map[string]any{"finished": show.At(a.backend.Now().Unix())}
+		a.expectAfter(time.Minute, "^wiki.example.org .*because .*wiki-db")
+		a.lab.wiki().inspected = map[string]any{"status": "restarting", "restarts": 11, "exit_code": 1, "finished": show.At(a.backend.Now().Unix())}
+		a.expectAfter(20 * time.Minute)
+		for _, f := range history.Folder(a.dir).Last().Findings {
+			if f.Key == "wiki" && f.Severity != judge.Info {
+				a.t.Errorf("%s is an alert of its own", f.Summary)
+			}
+		}
+	})
+}
+
+func TestAFailedDNSServerIsOneAlertAndOneRecovery(t *testing.T) {
+	const guest = "address 10.20.0.104\nnginx.service nginx boot *:80\n"
+	withMonitorOf(t, func(m *monitored) fixtures.Scenario {
+		entries := m.entries(m.t)
+		scripted("device dns -> dns://10.20.0.104")(entries)
+		entries[dockerEvidence+"guest-104-services.txt"] = guest + "dnsmasq.service dnsmasq boot *:53 *:53/udp\n"
+		entries["birch/lxc-resolvers.out"] = "/proc/1103/root/etc/resolv.conf:nameserver 10.20.0.104\n"
+		return m.variant("probes-healthy", entries)
+	}, func(m *monitored) {
+		m.expectAfter(time.Hour)
+		m.spoil, m.edit = atNodeSpeed, func(entries map[string]string) {
+			scripted("10.20.0.104:53 * refused\nlookup * lookup_failed")(entries)
+			entries[dockerEvidence+"guest-104-services.txt"] = guest
+			entries[dockerEvidence+"guest-104-failed-units.txt"] = "dnsmasq.service loaded failed failed\n"
+		}
+		m.expectAfter(15*time.Minute, "^[^\n]*because dnsmasq[^\n]*\nNext: [^\n]*$")
+		m.edit = nil
+		m.expectAfter(15*time.Minute, "^[^\n]* are back[^\n]*$")
+	})
+}
+
+func TestADeviceAndTheSiteInFrontOfItAreOneOutage(t *testing.T) {
+	withUsual(t, "", "device box -> http://10.20.0.9:5000", func(m *monitored) {
+		m.edit = scripted("10.20.0.9:5000 * unreachable\n* nas.example.org 502")
+		m.expectAfter(5*time.Minute, "^[^\n]*because box[^\n]*\nNext: [^\n]*$")
+		if title := notify.Compose(m.pieces, notify.Names).Title; title != "nas.example.org is down" {
+			m.t.Errorf("the title is %q", title)
+		}
+	})
+}
