@@ -72,3 +72,21 @@ func TestAGuestThatIsStartedAgainIsWatchedWithinAMinute(t *testing.T) {
 		})
 	}
 }
+
+func TestABootExcusesOnlyWhatMayStillStart(t *testing.T) {
+	for failed, want := range map[string][]string{
+		"importer.service": nil,
+		"nginx.service":    {"^notes.example.org .*because nginx in CT 104 .* has failed"},
+	} {
+		withMonitor(t, func(m *monitored) {
+			m.with(func() { m.began = time.Now() }) // the scenario dates the boot by its own clock
+			m.spoil, m.edit = atNodeSpeed, func(entries map[string]string) {
+				scripted("10.20.0.104:80 * refused\n* notes.example.org 502")(entries)
+				entries[dockerEvidence+"guest-104-services.txt"] = "address 10.20.0.104\nbooted 1s\n"
+				entries[dockerEvidence+"guest-104-failed-units.txt"] = failed + " loaded failed failed\n"
+			}
+			m.expectAfter(70*time.Second, want...)
+			m.await(45 * time.Second)
+		})
+	}
+}

@@ -159,7 +159,7 @@ func checkGuestUnit(t *Target, unit parse.GuestUnit, log *unitLog) failedService
 		}
 	}
 	summary := show.ID(unit.Name) + " " + predicate + describeResult(last)
-	f := serviceFailure(t, severity, unit.Name, summary, evidence)
+	f := serviceFailure(t, severity, unit.Name, summary, evidence).crashedIf(unit.SubState == "failed")
 	if began != 0 {
 		f.failingSince(began)
 	}

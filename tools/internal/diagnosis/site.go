@@ -74,6 +74,9 @@ func (r Result) excuse(s Surroundings, finding *judge.Finding, clause string) (w
 	if o.explainsItself() {
 		return cmp.Or(show.Each(append(interrupted, s.Resolvers...), s.Work)...), ""
 	}
+	if r.Certainty >= Located && finding != nil && finding.Severity != judge.Info && (finding.IsCrash() || finding.Code == "DOCKER_EXITED_NONZERO") {
+		return "", "" // nothing will start it again
+	}
 	isInFront := o.endsAtProxy() || r.Certainty >= Located && r.Fault.isInFront()
 	if !isInFront && (!answers(o.Server) || len(o.Site.Upstreams) == 1 && o.Site.Front.FailsLate()) {
 		interrupted = append(interrupted, o.Server.Host.Subject) // it may have come up after its proxy was asked

@@ -49,7 +49,7 @@ func (m *monitor) inquiries(isDue func(*watched) bool) (due []inquiry) {
 		if t := w.search; w.IsFailing() && isDue(w) {
 			q := question{site: w.Site, since: t.First, atWork: t.atWork}
 			if t.reading != nil {
-				q.blamed = t.reading.report.Blame.Place
+				q.blamed, q.failedAtBoot = t.reading.report.Blame.Place, t.failedAtBoot
 			}
 			due = append(due, inquiry{q, w, t})
 		}
@@ -129,13 +129,15 @@ func (m *monitor) findExcuses(j job, p *paths, due []inquiry, alive map[string]b
 			if e := excuses[n]; i.isCurrent() && e.Work != "" && e.Work != i.t.Excuse.Work { // a scan announces a node's reboot
 				i.w.NeedScan(m.now)
 			}
-			i.t.Allow(excuses[n])
+			if !excuses[n].IsBoot || !i.t.failedAtBoot { // which a diagnosis may have found meanwhile
+				i.t.Allow(excuses[n])
+			}
 			i.t.compare(seen)
 		}
 		m.hasNews = true
 	})
 	for n, i := range due {
-		if time.Until(excuses[n].Until) <= grace+slack {
+		if time.Until(excuses[n].Until) <= grace+slack || excuses[n].IsBoot {
 			unexcused = append(unexcused, i)
 		}
 	}
@@ -207,11 +209,15 @@ func (m *monitor) takeTraced(due []inquiry, found *traced) {
 		case r == nil && (found == nil || found.unasked[w.URL]):
 			w.NeedScan(m.now)
 		case r == nil: // it works at the moment
+		case r.site.AwaitsWork && r.site.Excuse == t.Excuse.Work && t.Excuse.IsBoot: // it is still starting
 		case w.takeExcuse(r, m.now):
 			t.atWork = found.atWork
 			w.NeedScan(m.now)
 		case !t.diagnosedAt.IsZero() || r.report.Blame.Symptom == t.Symptom:
 			t.reading = r
+			if t.failedAtBoot = t.Excuse.IsBoot && slices.Contains(found.atWork, r.report.Blame.Place.Subject); t.failedAtBoot {
+				t.EndExcuseBy(m.now.Add(sitealert.ShortestGrace)) // which leaves time to read its log
+			}
 			t.compare(r.picture)
 		}
 	}

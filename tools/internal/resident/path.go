@@ -37,6 +37,8 @@ type question struct {
 	// blamed and atWork are what an earlier reading has added to its path.
 	blamed uptime.Place
 	atWork []string
+	// failedAtBoot is set if what is blamed has failed while its machine started, which then excuses nothing.
+	failedAtBoot bool
 }
 
 // paths is what has been read so far.
@@ -123,7 +125,11 @@ func (p *paths) excuses(questions []question, alive map[string]bool) []sitealert
 }
 
 func (p *paths) workOn(q question, work *routine.Work) sitealert.Excuse {
-	e := sitealert.Excuse{Until: time.Now().Add(excuseLasts), Work: cmp.Or(show.Each(p.machinesOf(q), work.On)...)}
+	interrupted := show.Only(p.machinesOf(q), func(subject string) bool { return work.On(subject) != "" })
+	e := sitealert.Excuse{Until: time.Now().Add(excuseLasts), Work: cmp.Or(show.Each(interrupted, work.On)...)}
+	if e.IsBoot = len(interrupted) > 0 && len(show.Only(interrupted, work.IsBooting)) == len(interrupted); e.IsBoot && q.failedAtBoot {
+		return sitealert.Excuse{}
+	}
 	if own := subjectsOf(q.site.Own()); e.Work == "" && len(show.Only(own, work.StoppedByOwner)) == len(own) {
 		e.Work = "its guest was shut down"
 	}

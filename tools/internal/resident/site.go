@@ -27,6 +27,8 @@ type search struct {
 	// searched is the symptom that the readings are for.
 	searched uptime.Symptom
 	atWork   []string
+	// failedAtBoot is set if the reading blames something that has failed in a machine which is starting.
+	failedAtBoot bool
 	// reading is the best so far, and scanned that of the last scan. Either may be nil.
 	reading, scanned *reading
 	// picture is the latest.
@@ -55,7 +57,7 @@ func (w *watched) updateSearch() {
 	}
 }
 
-func (t *search) forgetReading() { t.reading, t.diagnosedAt = nil, time.Time{} }
+func (t *search) forgetReading() { t.reading, t.diagnosedAt, t.failedAtBoot = nil, time.Time{}, false }
 
 // compare forgets a reading that a newer picture contradicts. p may be zero.
 func (t *search) compare(p picture) {
@@ -77,6 +79,7 @@ func (w *watched) takeExcuse(r *reading, now time.Time) bool {
 		w.TurnOff(site.Excuse, (site.Stranded || !site.Watched) && !site.AwaitsWork)
 		w.updateSearch()
 	case t == nil:
+	case t.failedAtBoot && site.Excuse == t.Excuse.Work: // a scan reads less than that diagnosis
 	case site.Excuse != "":
 		t.Allow(sitealert.Excuse{Until: now.Add(excuseLasts), Work: site.Excuse})
 	case site.Starting != "": // the check before the second probe finds out for how long

@@ -183,7 +183,7 @@ func (w *Work) byBackup(p *ask.Place, e *ask.Entry) operation {
 
 // byUptime finds a guest that has just started, even without a task, as after a reboot from inside.
 func (w *Work) byUptime(p *ask.Place, e *ask.Entry) operation {
-	op := operation{p.Who() + " is starting", servicesDown | clients}
+	op := operation{p.Who() + " is starting", justStarted}
 	var booted time.Time
 	switch h := w.hosts[p.Subject()]; {
 	case h != nil && !h.BootedAt.IsZero():

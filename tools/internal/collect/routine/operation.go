@@ -24,8 +24,9 @@ const (
 	packages     = impact.Packages
 	clients      = impact.Clients
 
-	starting = down | servicesDown | clients
-	stopping = starting | teardown
+	justStarted = servicesDown | clients
+	starting    = down | justStarted
+	stopping    = starting | teardown
 )
 
 // An operation explains nothing once it has taken longer than this.

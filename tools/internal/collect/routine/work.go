@@ -68,6 +68,12 @@ func (w *Work) On(subject string) string {
 	return ""
 }
 
+// IsBooting reports whether a machine runs, and is excused only because it has just started.
+func (w *Work) IsBooting(subject string) bool {
+	op := w.causing(servicesDown, subject)
+	return op != nil && op.effects == justStarted
+}
+
 // Interrupted returns a test for faults that the work can conceal: all those of a machine that is
 // being stopped or started, and those of services that have had no time to fail again. It keeps
 // nothing of the session alive.

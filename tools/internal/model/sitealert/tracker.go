@@ -53,6 +53,8 @@ type Excuse struct {
 	Until time.Time
 	// Work and Start are clauses. Both are empty if there is only a doubt.
 	Work, Start string
+	// IsBoot is set if the machines at work already run, so that a failure in them can be found.
+	IsBoot bool
 }
 
 // Allow takes an excuse, which may be zero.
