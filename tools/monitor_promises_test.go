@@ -22,7 +22,7 @@ const (
 	promiseTick = 5 * time.Second
 	// announcedWithin is the promise, for an outage and for its end.
 	announcedWithin = 2 * time.Minute
-	// A refused site is asked every ten minutes, and a flapping one must be steady for up to an hour.
+	// In cautious mode, a refused site is asked every ten minutes. A flapping one must be steady for up to an hour.
 	refusalStands = 10*time.Minute + announcedWithin
 	flapStands    = time.Hour + announcedWithin
 )
@@ -42,8 +42,8 @@ type promiseRun struct {
 	truth  map[modelSite]*siteTruth
 	story  []string
 
-	lacksSSH, lacksDNS, isSlow bool
-	lackedSSHAt                time.Time
+	lacksSSH, lacksDNS, isSlow, isCautious bool
+	lackedSSHAt                            time.Time
 	// replacing has the temporary name of Compose.
 	replacing string
 }
@@ -60,8 +60,11 @@ func (r *promiseRun) fail(format string, args ...any) {
 
 // render adds what [homelabModel] lacks to its scenario.
 func (r *promiseRun) render(entries map[string]string) {
-	script := show.If(r.lacksDNS, "lookup * lookup_failed\n") + strings.ReplaceAll(entries["probes"], " timed_out\n", " timed_out takes=4s\n")
-	entries["probes"] = show.Either(r.isSlow, strings.ReplaceAll(script, " 200\n", " 200 takes=1500ms\n"), script)
+	script := show.If(r.lacksDNS, "lookup * lookup_failed\n") + strings.ReplaceAll(entries["probes"], " timed_out\n", " timed_out takes=10s\n")
+	entries["probes"] = show.Either(r.isSlow, strings.ReplaceAll(script, " 200\n", " 200 takes=5s\n"), script)
+	if r.isCautious {
+		scripted(overVPN)(entries)
+	}
 	if name := r.replacing; name != "" {
 		rename := strings.NewReplacer(`"names":"`+name, `"names":"b7a4382129d9_`+name, `"name":"/`+name, `"name":"/b7a4382129d9_`+name)
 		for _, file := range []string{"birch/lxc-docker-ps+103.out", "birch/lxc-docker-inspect+103.out"} {
@@ -94,7 +97,7 @@ func (r *promiseRun) observe(now time.Time) {
 		r.lackedSSHAt = now
 	}
 	for s, truth := range r.truth {
-		if r.responses[s] == "403" {
+		if r.responses[s] == "403" && r.isCautious {
 			truth.refusedAt = now
 		}
 		switch {
@@ -258,8 +261,15 @@ func TestTheMonitorKeepsItsPromises(t *testing.T) {
 				testbed.Slow(t)
 			}
 			t.Parallel()
-			withMonitor(t, func(m *monitored) {
-				r := &promiseRun{monitored: m, random: rand.New(rand.NewPCG(seed, 0)), truth: map[modelSite]*siteTruth{}}
+			isCautious, usual := seed%4 == 3, withPassword(notesSite, shopSite)
+			withMonitorOf(t, func(m *monitored) fixtures.Scenario {
+				entries := m.entries(m.t)
+				if seed%2 == 0 {
+					entries["probes"] = usual.Replace(entries["probes"])
+				}
+				return m.variant("probes-healthy", entries)
+			}, func(m *monitored) {
+				r := &promiseRun{monitored: m, isCautious: isCautious, random: rand.New(rand.NewPCG(seed, 0)), truth: map[modelSite]*siteTruth{}}
 				for _, s := range modelSites {
 					r.truth[s] = &siteTruth{workedAt: time.Now()}
 				}

@@ -73,6 +73,8 @@ type homelabModel struct {
 	proxyIsDown bool
 	blindness   blindness
 	clock       time.Duration
+	// protected lists the sites whose applications want a password.
+	protected []modelSite
 }
 
 func newHomelabModel() *homelabModel {
@@ -111,7 +113,16 @@ func (m *homelabModel) probes() string {
 		}
 		fmt.Fprintln(&script, "lookup", s.host(), show.Either(m.unresolved[s], "no_such_name", show.Either(s == jobsSite, "10.20.0.103", "10.20.0.101")))
 	}
-	return script.String() + "* * 200\nlookup * 10.20.0.102\n"
+	return withPassword(m.protected...).Replace(script.String()) + "* * 200\nlookup * 10.20.0.102\n"
+}
+
+// withPassword edits a probe script, so that the applications of some sites return 401 while they work.
+func withPassword(sites ...modelSite) *strings.Replacer {
+	var pairs []string
+	for _, s := range sites {
+		pairs = append(pairs, s.host()+" 200", s.host()+" 401", modelUpstreams[s]+" * 200", modelUpstreams[s]+" * 401")
+	}
+	return strings.NewReplacer(pairs...)
 }
 
 func modelContainerID(name string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(name))) }

@@ -29,8 +29,9 @@ type modelRun struct {
 	story   []string
 }
 
-func newModelRun(t *testing.T) *modelRun {
+func newModelRun(t *testing.T, protected ...modelSite) *modelRun {
 	r := &modelRun{homelabModel: newHomelabModel(), t: t, dir: t.TempDir(), open: map[modelSite][]string{}, retired: map[modelSite]bool{}}
+	r.protected = protected
 	r.watch()
 	return r
 }
@@ -137,7 +138,7 @@ func (r *modelRun) change(random *rand.Rand) string {
 		r.repair(s)
 		return fmt.Sprint("repair ", s)
 	case kind < 5:
-		// A login hides a 4xx status, and an address gets only three refusals in ten minutes.
+		// A login hides a 4xx status.
 		r.responses[s] = oneOf(random, "502", "timed_out", show.Either(s == vaultSite, "500", "404"), show.Either(s == nasSite, "429", "503"))
 		return fmt.Sprint(s, " responds with ", r.responses[s])
 	case kind == 5:
@@ -213,7 +214,8 @@ func TestMessagesFollowWhatVisitorsSee(t *testing.T) {
 				testbed.Slow(t)
 			}
 			t.Parallel()
-			random, r := rand.New(rand.NewPCG(seed, 0)), newModelRun(t)
+			protected := [][]modelSite{nil, {notesSite}, nil, {notesSite, shopSite}}[seed%4]
+			random, r := rand.New(rand.NewPCG(seed, 0)), newModelRun(t, protected...)
 			for range steps {
 				r.story = append(r.story, r.disturb(random))
 				if random.IntN(10) == 0 {
@@ -225,7 +227,7 @@ func TestMessagesFollowWhatVisitorsSee(t *testing.T) {
 			}
 			clock := r.clock
 			r.homelabModel, r.story = newHomelabModel(), append(r.story, "everything is repaired")
-			r.clock = clock
+			r.clock, r.protected = clock, protected
 			for scans := 0; slices.ContainsFunc(slices.Collect(maps.Values(r.open)), func(codes []string) bool { return len(codes) > 0 }); scans++ {
 				if scans == 6 {
 					r.fail("these alerts were never resolved: %v", r.open)
