@@ -90,3 +90,13 @@ func TestABootExcusesOnlyWhatMayStillStart(t *testing.T) {
 		})
 	}
 }
+
+func TestAGuestThatABulkStartLeavesBehindIsAnOutage(t *testing.T) {
+	const tasks = "birch/root/var/log/pve/tasks/active"
+	withMonitor(t, func(m *monitored) {
+		m.guest = partStoppedByOwner
+		m.expectAfter(5 * time.Minute)
+		m.edit = func(entries map[string]string) { entries[tasks] = scenarioEntry(t, "broker-left-behind", tasks) }
+		m.expectAfter(time.Hour, "^notes.example.org .*because CT 104 .* is stopped")
+	})
+}

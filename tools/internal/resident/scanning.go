@@ -208,9 +208,10 @@ func (m *monitor) readUnseen(w *watched, found *scanned) *reading {
 	return r
 }
 
-// awaitsWork reports whether routine work, or a tunnel that connects, keeps a site from working.
+// awaitsWork reports whether routine work, or a tunnel that connects, keeps a site or a machine from working.
 func (s *scanned) awaitsWork() bool {
 	return slices.ContainsFunc(s.sites, func(site *uptime.Site) bool { return site.AwaitsWork || site.Excuse != "" && site.Unwatched != "" }) ||
+		slices.ContainsFunc(s.look.Findings, func(f history.Finding) bool { return f.SaysDown() && f.During != "" }) ||
 		slices.ContainsFunc(tunnels.All(s.hosts), func(p tunnels.Passage) bool { return p.State == services.TunnelConnecting })
 }
 

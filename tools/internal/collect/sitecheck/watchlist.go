@@ -138,11 +138,12 @@ func (r round) judgeAbsence(site *uptime.Site) {
 func (r round) isShutDown(site *uptime.Site) bool {
 	wasShutDown := r.Watchlist[site.URL()].ShutDown
 	return !site.Front.Serves() && !slices.ContainsFunc(site.Own(), func(e *uptime.Endpoint) bool {
-		if wasShutDown && (e.GuestIsOff() || e.Host.State == services.Unknown) {
-			return false
-		}
 		guest := sites.Guests(r.s, r.inv)[e.Host.Subject]
-		return !e.GuestIsOff() || guest == nil || !routine.Find(r.s, r.inv, []*ask.Place{guest}, nil).StoppedByOwner(e.Host.Subject)
+		if !e.GuestIsOff() || guest == nil {
+			return !wasShutDown || e.Host.State != services.Unknown
+		}
+		work := routine.Find(r.s, r.inv, []*ask.Place{guest}, nil)
+		return work.IsLeftBehind(e.Host.Subject) || !wasShutDown && !work.StoppedByOwner(e.Host.Subject)
 	})
 }
 
