@@ -26,7 +26,7 @@ func TestRecordServiceFaults(t *testing.T) {
 }
 
 func TestRecordStackFaults(t *testing.T) {
-	recordLab(t, "stacks", "stackfaults", "recordstacks", "record")
+	recordLab(t, "stacks", "stackfaults", "recordstacks", "recorddecoys", "record")
 }
 
 // recordLab writes the data of TestReplayedFaults. Each round has a file, named after its first fault.
@@ -53,7 +53,9 @@ func recordLab(t *testing.T, homelab ...string) {
 func (l *realLab) record(t *testing.T, faults []string, grace time.Duration) {
 	round := &recordedRound{Faults: faults, Phases: map[labPhase]recordedPhase{}, Outputs: map[string]map[labPhase]recordedOutput{}}
 	truth, state := loadTruth(t, replayDir), t.TempDir()
-	l.run(t, "noise/earlier.sh")
+	for _, script := range append(l.filesOf(faults, "earlier"), "noise/earlier.sh") {
+		l.run(t, script)
+	}
 	ports := l.webPorts(t)
 	l.recordPhase(t, round, beforeFaults, ports, func() { l.pvelens(t, state, "full", []string{"watch"}) })
 	if alert := l.phone.take(); alert != "" {

@@ -16,9 +16,15 @@ import (
 
 var showScreens = flag.Bool("screens", false, "print the alerts and the screens of why in TestReplayedFaults")
 
+var withDecoys = flag.Bool("decoys", true, "add harmless errors, edits and faults in TestReplayedFaults")
+
 const gradesFile = replayDir + "grades.txt"
 
-type faultScore struct{ alert, why faultGrade }
+type faultScore struct {
+	alert, why faultGrade
+	// next is that of the advice of why.
+	next faultGrade
+}
 
 // TestReplayedFaults grades the alert and the answer of why for each fault that was recorded.
 // A subtest is a round, and has the names of its faults.
@@ -37,6 +43,9 @@ func TestReplayedFaults(t *testing.T) {
 			recorded = append(recorded, l.round.Faults...)
 			t.Run(strings.Join(l.round.Faults, ","), func(t *testing.T) {
 				t.Parallel()
+				if *withDecoys {
+					l.round.addDecoys(homelab.peer)
+				}
 				own := l.score(t, truth)
 				mu.Lock()
 				defer mu.Unlock()
@@ -54,7 +63,7 @@ func TestReplayedFaults(t *testing.T) {
 			t.Fatalf("%s has %q, but the recorded faults are %q", gradesFile, graded, recorded)
 		}
 		for _, fault := range slices.Sorted(maps.Keys(scores)) {
-			if now, was := scores[fault], stored[fault]; now.alert.isBelow(was.alert) || now.why.isBelow(was.why) {
+			if now, was := scores[fault], stored[fault]; now.alert.isBelow(was.alert) || now.why.isBelow(was.why) || now.next.isBelow(was.next) {
 				t.Errorf("%s got worse: %+v, was %+v; -screens shows the answers", fault, now, was)
 			} else if now != was {
 				t.Logf("%s got better: %+v, was %+v; -update keeps that", fault, now, was)
@@ -104,6 +113,7 @@ func (l *replayedLab) score(t *testing.T, truth groundTruth) map[string]faultSco
 		scores[fault] = faultScore{
 			alert: grade("the alert", truth.answerOfAlert(fault, alert)),
 			why:   grade("why", answerOfWhy(screens[fault])),
+			next:  truth.gradeAdvice(fault, answerOfWhy(screens[fault])),
 		}
 		if *showScreens {
 			report = append(report, fmt.Sprintf("== %s %+v\n%s", fault, scores[fault], screens[fault]))
@@ -134,32 +144,33 @@ func loadScores(t *testing.T) map[string]faultScore {
 	for row := range strings.Lines(rows) {
 		var fault string
 		var score faultScore
-		_, err := fmt.Sscan(row, &fault, &score.alert, &score.why)
+		_, err := fmt.Sscan(row, &fault, &score.alert, &score.why, &score.next)
 		labMust(t, err)
 		scores[fault] = score
 	}
 	return scores
 }
 
-const scoreRow = "%-28v%-12v%v\n"
+const scoreRow = "%-28v%-12v%-12v%v\n"
 
 func scoreTable(scores map[string]faultScore) string {
-	table := fmt.Sprintf(scoreRow, "FAULT", "ALERT", "WHY")
+	table := fmt.Sprintf(scoreRow, "FAULT", "ALERT", "WHY", "NEXT")
 	for _, fault := range slices.Sorted(maps.Keys(scores)) {
-		table += fmt.Sprintf(scoreRow, fault, scores[fault].alert, scores[fault].why)
+		table += fmt.Sprintf(scoreRow, fault, scores[fault].alert, scores[fault].why, scores[fault].next)
 	}
 	return table
 }
 
 func scoreTotals(scores map[string]faultScore) string {
-	alerts, whys := map[faultGrade]int{}, map[faultGrade]int{}
+	alerts, whys, nexts := map[faultGrade]int{}, map[faultGrade]int{}, map[faultGrade]int{}
 	for _, score := range scores {
 		alerts[score.alert]++
 		whys[score.why]++
+		nexts[score.next]++
 	}
-	table := fmt.Sprintf(scoreRow, fmt.Sprintf("OF %d FAULTS", len(scores)), "ALERT", "WHY")
+	table := fmt.Sprintf(scoreRow, fmt.Sprintf("OF %d FAULTS", len(scores)), "ALERT", "WHY", "NEXT")
 	for _, grade := range faultGrades {
-		table += fmt.Sprintf(scoreRow, grade, alerts[grade], whys[grade])
+		table += fmt.Sprintf(scoreRow, grade, alerts[grade], whys[grade], nexts[grade])
 	}
 	return table
 }

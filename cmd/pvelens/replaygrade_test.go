@@ -60,8 +60,12 @@ type faultTruth struct {
 	Error    truthPattern   // the program's decisive words
 	Changed  truthPattern   // the change that caused it, if any
 	Innocent truthPattern   // what is on the site's path, but must not be blamed or recommended
+	Repaired truthPattern   // an earlier error, which must not be quoted
+	Misleads truthPattern   // advice that sounds right, and leads nowhere
 	// Shows and Omits apply to the whole screen of why, whatever its grade.
 	Shows, Omits truthPattern
+	// PassesProbes is set if no probe sees the fault, so that nothing shows when the site last worked.
+	PassesProbes bool `toml:"passes_probes"`
 	// AllSites is set if every site is down, so that an alert need not name this one.
 	AllSites bool `toml:"all_sites"`
 }
@@ -88,6 +92,8 @@ var (
 	lineWraps   = regexp.MustCompile(`[\s│]+`)
 	// asideRows assert nothing about this outage.
 	asideRows = regexp.MustCompile(`(?m)^  (fine|maybe|unchecked|uptime|outages) .*(\n   .*)*`)
+	// decoyItem reports the spare interfaces as a problem of their own, which they are.
+	decoyItem = regexp.MustCompile(`^(Warning|Critical): [^.]*vmbr9`)
 	// alertItem is a line with those that continue it.
 	alertItem = regexp.MustCompile(`.+(\n([ │>"]|Next:|Log\b|Error\b|Its? ).*)*`)
 
@@ -95,6 +101,7 @@ var (
 	// blamedSubject is the start of such a clause, or an event that the outage is said to follow.
 	blamedSubject = regexp.MustCompile(`(?i)\b(because|caused by|due to|after)( \S+){1,3}`)
 	undoAdvice    = regexp.MustCompile(`(?i)\b(undo|revert|roll back|go back|downgrade|previous (image|version))\b`)
+	closedPort    = regexp.MustCompile(`on which nothing listens|should listen there`)
 	settingsFile  = regexp.MustCompile(`/(etc|opt)/[^\s,;]+`)
 )
 
@@ -115,7 +122,8 @@ func (g groundTruth) answerOfAlert(fault, alert string) (a gradedAnswer) {
 	host, _, _ := strings.Cut(strings.TrimPrefix(g.Sites[f.Site].URL, "https://"), ":")
 	_, body, _ := strings.Cut(alert, "\n\n")
 	for _, item := range alertItem.FindAllString(body, -1) {
-		if !f.AllSites && !strings.Contains(item, host) {
+		isOfDecoy := decoyItem.MatchString(item)
+		if (!f.AllSites || isOfDecoy) && !strings.Contains(item, host) {
 			continue
 		}
 		lines := strings.SplitAfter(item+"\n", "\n")
@@ -142,6 +150,25 @@ func (g groundTruth) grade(fault string, a gradedAnswer) (faultGrade, []string) 
 	return gradeNeither, nil
 }
 
+// gradeAdvice grades the next step alone. It has the hop if it names that, or continues a conclusion that does.
+func (g groundTruth) gradeAdvice(fault string, a gradedAnswer) faultGrade {
+	f := g.Faults[fault]
+	withoutAdvice := gradedAnswer{conclusion: a.conclusion, evidence: a.evidence}
+	isMisled := len(g.wronglyBlamed(f, gradedAnswer{conclusion: a.conclusion})) > 0 && undoAdvice.MatchString(a.advice)
+	namesCause := slices.ContainsFunc(f.Cause, func(fact truthPattern) bool { return fact.in(a.advice) })
+	switch {
+	case isMisled, len(g.wronglyBlamed(f, a)) > len(g.wronglyBlamed(f, withoutAdvice)), decoyWords.MatchString(a.advice):
+		return gradeWrong
+	case a.advice == "":
+		return gradeNeither
+	case namesCause, f.Changed.in(a.advice):
+		return gradeExplained
+	case f.Hop.in(a.advice), f.Hop.in(causalClause.FindString(a.conclusion)):
+		return gradeLocated
+	}
+	return gradeNeither
+}
+
 func (g groundTruth) wronglyBlamed(f faultTruth, a gradedAnswer) []string {
 	claims := a.conclusion + " " + a.advice
 	blamed := slices.Concat(g.Noise.all(claims), settingsFile.FindAllString(a.conclusion, -1))
@@ -161,6 +188,13 @@ func (g groundTruth) wronglyBlamed(f faultTruth, a gradedAnswer) []string {
 	}
 	if !f.Changed.in(claims + a.evidence) {
 		blamed = append(blamed, undoAdvice.FindAllString(a.advice, -1)...)
+	}
+	blamed = slices.Concat(blamed, decoyWords.FindAllString(claims, -1), f.Misleads.all(a.advice))
+	if !f.PassesProbes {
+		blamed = slices.Concat(blamed, repairedWords.FindAllString(claims+a.evidence, -1), f.Repaired.all(a.evidence))
+	}
+	if decoyWords.MatchString(a.evidence) { // an answer can blame the closed port without its number
+		blamed = append(blamed, closedPort.FindAllString(claims, -1)...)
 	}
 	slices.Sort(blamed)
 	return slices.Compact(blamed)

@@ -14,6 +14,8 @@ type recordedHomelab struct {
 	nodes   []recordedNode
 	// workstation is the address from which the probes came.
 	workstation string
+	// peer is the address of a guest that runs in every round.
+	peer string
 	// scanGap separates the healthy scans. The first must not precede the boot of a machine.
 	scanGap time.Duration
 	// hasProblems is set if its first scans find something, such as guests without a backup.
@@ -33,6 +35,7 @@ func recordedHomelabs(t *testing.T) []recordedHomelab {
 			profile:     labFiles(t, "nodes")["full/profiles.toml"].Data,
 			nodes:       []recordedNode{{"pve1", "10.20.0.11"}, {"pve2", "10.20.0.12"}, {"pve3", "10.20.0.13"}},
 			workstation: "10.20.0.5",
+			peer:        "10.20.0.100",
 			scanGap:     24 * time.Hour,
 		},
 		{
@@ -40,6 +43,7 @@ func recordedHomelabs(t *testing.T) []recordedHomelab {
 			profile:     trialProfile,
 			nodes:       []recordedNode{{"pve1", "10.77.0.10"}},
 			workstation: "10.77.0.2",
+			peer:        "10.77.0.20",
 			scanGap:     30 * time.Second,
 			hasProblems: true,
 		},

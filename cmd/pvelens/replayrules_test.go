@@ -29,6 +29,8 @@ func TestGradesFollowTheFacts(t *testing.T) {
 		{"access-list", "It returns 403.\n\nNext: Check the log of memos.", gradeWrong},
 		{"access-list", "npm refuses the request.\n\nNext: Check who npm admits to memos.", gradeLocated},
 		{"unit-lacks-program", "flows.apps.home.arpa is down.", gradeNeither},
+		{"runtime-too-old", "flows has failed.\n\n  flows │ no /usr/local/bin/flows\n", gradeWrong},
+		{"bad-edit", "prometheus connects to a port on which nothing listens.\n\n  log │ 10.20.0.100:9191\n", gradeWrong},
 	} {
 		if got, blamed := truth.grade(c.fault, answerOfWhy(c.screen)); got != c.want {
 			t.Errorf("%s: %q is %s %q, want %s", c.fault, c.screen, got, blamed, c.want)
@@ -39,6 +41,21 @@ func TestGradesFollowTheFacts(t *testing.T) {
 	for fault, want := range map[string]faultGrade{"port-changed": gradeLocated, "container-paused": gradeWrong, "php-driver": gradeNeither} {
 		if got, _ := truth.grade(fault, truth.answerOfAlert(fault, alert)); got != want {
 			t.Errorf("%s: the alert is %s, want %s", fault, got, want)
+		}
+	}
+}
+
+func TestTheNextStepHasItsOwnGrade(t *testing.T) {
+	truth := loadTruth(t, replayDir)
+	for advice, want := range map[string]faultGrade{
+		"Allow 10.20.0.101.":    gradeExplained,
+		"Look at CT 102.":       gradeLocated,
+		"Try again.":            gradeNeither,
+		"Undo the edit.":        gradeWrong,
+		"Add the bridge vmbr9.": gradeWrong,
+	} {
+		if got := truth.gradeAdvice("firewall-omits-proxy", answerOfWhy("It returns 502.\n\nNext: "+advice)); got != want {
+			t.Errorf("%q is %s, want %s", advice, got, want)
 		}
 	}
 }
