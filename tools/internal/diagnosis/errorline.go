@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/symptom"
 )
 
 // findError chooses the line that a person would search for: of the reasons given by the program that
@@ -14,7 +15,7 @@ func (r *Result) findError() {
 			return line.Writer.Overlaps(b.Target)
 		}
 		h := r.Outage.FailingHop()
-		if line.Relation == InFront && (h.Kind == UpstreamHop || h.Shows.has(Denied)) { // it works, and has other sites
+		if line.Relation == InFront && (h.Kind == UpstreamHop || h.Shows.Has(symptom.Denied)) { // it works, and has other sites
 			return line.Latest.Names(r.Outage.Site.Host) || line.Latest.Names(r.Outage.Server.Upstream.Host)
 		}
 		return h.Involves(line.Relation) || Fault{Target: line.Writer}.isAt(h.To)

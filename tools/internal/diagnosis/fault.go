@@ -8,9 +8,9 @@ import (
 	"pvelens/tools/internal/collect/hop"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
-	"pvelens/tools/show"
 )
 
 // A Role says how much a problem explains.
@@ -64,7 +64,7 @@ type Fault struct {
 	// Hop uses what is broken, and Produces is how that then fails. If they are zero, they follow from
 	// Relation and Stage.
 	Hop      HopKind
-	Produces Symptoms
+	Produces symptom.Set
 	// Client is the unit that needs a broken dependency, if that is known.
 	Client string
 	// Accepted is set for a suspect that the owner has accepted.
@@ -145,23 +145,34 @@ func (b Fault) isOnTheWay() bool {
 
 func (b Fault) isInFront() bool { return b.Relation == InFront || b.Stage == impact.Proxy }
 
-// distance is lower the nearer a break is to the reason for all others.
-func (b Fault) distance() int {
+// A precedence decides between the breaks of one hop. An earlier one can be the reason for a later one.
+type precedence int
+
+const (
+	rootCause precedence = iota
+	ownReason
+	failedDependency
+	ownFailure
+	possiblyHarmless
+	consequence
+)
+
+func (b Fault) precedence() precedence {
 	switch isOwn := b.Relation == Itself; {
 	case b.Follows:
-		return 5
+		return consequence
 	case b.Marginal:
-		return 4
+		return possiblyHarmless
 	case isOwn && b.Outgoing:
-		return 1
+		return ownReason
 	case b.isInFront(), isOwn && (b.Role == Cause || b.Stage == impact.Node):
-		return 0
+		return rootCause
 	case isOwn && b.Stage == impact.Service && b.HasLocalReason():
-		return 1
+		return ownReason
 	case !isOwn, b.Stage == impact.Dependency:
-		return 2
+		return failedDependency
 	}
-	return 3
+	return ownFailure
 }
 
 // Independent returns the breaks that would remain after the repair of the first, which may be nil.
@@ -217,7 +228,10 @@ func SameProblem(a, b judge.RootCause) bool {
 // PathOf is the zero value for a code whose findings are not placed on the path.
 func PathOf(code string) impact.Path {
 	p := judge.RuleOf(code).Path
-	return show.Either(p.Scope == impact.Connections, impact.Path{}, p)
+	if p.Scope == impact.Connections {
+		return impact.Path{}
+	}
+	return p
 }
 
 // RoleOf says whether a problem may be called a cause.
@@ -229,5 +243,8 @@ func RoleOf(c judge.RootCause) Role {
 		return Cause
 	}
 	explains := slices.ContainsFunc(c.Members, func(f judge.FindingRef) bool { return PathOf(f.Code).Effect == impact.Symptom })
-	return show.Either(explains, Cause, Problem)
+	if explains {
+		return Cause
+	}
+	return Problem
 }

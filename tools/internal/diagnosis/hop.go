@@ -1,12 +1,13 @@
 package diagnosis
 
 import (
+	"fmt"
 	"slices"
 
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
-	"pvelens/tools/show"
 )
 
 // A HopKind is a step of a request.
@@ -33,7 +34,7 @@ type Hop struct {
 	// From is set for an [UpstreamHop].
 	From, To *uptime.Endpoint
 	// Shows is how it may fail. It is empty if the hop was seen to work.
-	Shows Symptoms
+	Shows symptom.Set
 	// Fails is set if the probes put the failure here, even without a known fault.
 	Fails bool
 }
@@ -41,52 +42,36 @@ type Hop struct {
 // chainOf returns the hops that a site's request reaches on its way to one server.
 func chainOf(site *uptime.Site, server *uptime.Endpoint) []Hop {
 	front, seen := site.Front, symptomsAt(site.Front)
-	network := Hop{Kind: NetworkHop, To: front, Shows: seen & (NoReply | Refused), Fails: front.IsShielded() && !front.IsOff()}
+	r := responses{site: site, proxy: front, server: server}
+	network := Hop{Kind: NetworkHop, To: front, Shows: seen.Only(symptom.NoReply | symptom.Refused)}
+	network.Fails = front.IsShielded() && !front.IsOff()
 	switch {
 	case site.FailsByName():
-		return []Hop{{Kind: NameHop, To: front, Shows: AnyFailure, Fails: true}}
+		return []Hop{{Kind: NameHop, To: front, Shows: symptom.AnyFailure, Fails: true}}
 	case site.Delivery.Fails:
-		delivery := Hop{Kind: UpstreamHop, From: site.TunnelEnd(), To: front, Shows: NoConnection, Fails: true}
-		return append([]Hop{delivery}, serverHops(front, Closed)...)
-	case server == front && !front.Forwards && !site.Unrouted && !site.Discarded:
+		delivery := Hop{Kind: UpstreamHop, From: site.TunnelEnd(), To: front, Shows: symptom.NoConnection, Fails: true}
+		return append([]Hop{delivery}, serverHops(front, symptom.Closed)...)
+	case server == front && !front.Forwards && !site.Unrouted && !site.Discarded: // it has no proxy
 		return append([]Hop{network}, serverHops(front, seen)...)
 	case front.FailsEarly():
-		return []Hop{network, {Kind: ProxyHop, To: front, Shows: seen | NotFound.when(site.Unrouted), Fails: true}}
+		return []Hop{network, {Kind: ProxyHop, To: front, Shows: seen.With(fromRoutes(r)), Fails: true}}
 	}
-	return proxiedHops(site, server)
-}
-
-// proxiedHops compares the response of a proxy with what its server does when it is asked directly.
-func proxiedHops(site *uptime.Site, server *uptime.Endpoint) []Hop {
-	front := site.Front
-	seen, direct := symptomsAt(front), symptomsAt(server).when(server != front && !answers(server))
-	// own is what the proxy did not merely pass on, and inferred what that says about its connection.
-	own := (seen &^ direct).when(!front.LacksBackend()) | NotFound.when(site.Unrouted)
-	isLost := seen.has(NoBackend|Hangs) || seen == 0 && direct.has(NoConnection) // a login hides it
-	inferred := (Closed | Refused | Garbled.when(!answers(server)) | (NoReply | Hangs).when(front.TimesOut())).when(isLost)
-	if direct == Closed {
-		inferred &= Closed
+	chain := []Hop{{Kind: ProxyHop, To: front}, {Kind: LoginHop, To: front}, {Kind: UpstreamHop, From: front, To: server}}
+	for i, h := range chain {
+		chain[i].Shows = r.symptomsOf(h.Kind)
+		chain[i].Fails = h.Kind == r.failingHop()
 	}
-	atServer, isSeenAtServer := direct, direct != 0 && !server.IsShielded() // it may admit only its proxy
-	switch {
-	case answers(server):
-		atServer = Dropped.when(seen.has(NoBackend|NotFound) && !front.TimesOut())
-	case !isSeenAtServer, server.Forwards && !direct.has(NoConnection):
-		atServer |= seen | inferred | Dropped.when(seen.has(NotFound) && (server.Forwards || !server.Service.IsReady()))
-	}
-	isOwnResponse := own.has(Garbled) || answers(server) && own.has(Denied|NotFound|ServerError) || site.Unrouted || mayIgnoreLabels(site, server)
-	isAmbiguous := answers(server) || server.Host.Subject == "" || seen.has(NoBackend|Denied|BadRequest|Loop)
-	return append([]Hop{
-		{Kind: ProxyHop, To: front, Shows: own, Fails: isOwnResponse || server == front},
-		{Kind: LoginHop, To: front, Shows: seen &^ direct & (NotFound.when(!site.Unrouted) | ServerError | NoBackend.when(front.Service.IsOneOf("caddy")))},
-		{Kind: UpstreamHop, From: front, To: server, Shows: seen | inferred, Fails: !isSeenAtServer && isAmbiguous},
-	}, serverHops(server, atServer)...)
+	return append(chain, serverHops(server, r.symptomsOf(ServerHop))...)
 }
 
 // serverHops has no failing dependency for a server that answers, or that was told to stop.
-func serverHops(server *uptime.Endpoint, shows Symptoms) []Hop {
-	isIndependent := answers(server) || server.IsOff() && !server.GuestIsOff()
-	return []Hop{{Kind: ServerHop, To: server, Shows: shows, Fails: true}, {Kind: DependencyHop, To: server, Shows: shows.when(!isIndependent)}}
+func serverHops(server *uptime.Endpoint, shows symptom.Set) []Hop {
+	chain := []Hop{{Kind: ServerHop, To: server, Shows: shows, Fails: true}}
+	wasStopped := server.IsOff() && !server.GuestIsOff()
+	if answers(server) || wasStopped {
+		return chain
+	}
+	return append(chain, Hop{Kind: DependencyHop, To: server, Shows: shows})
 }
 
 // mayIgnoreLabels reports whether Traefik answers as if it had no route, although a container's labels
@@ -96,29 +81,43 @@ func mayIgnoreLabels(site *uptime.Site, server *uptime.Endpoint) bool {
 	isLabelled := func(r routes.Route) bool {
 		return r.Site == site.Site && r.Proxy == front.Service.Unit && r.Origin == routes.InLabels
 	}
-	return symptomsAt(front) == NotFound && symptomsAt(server) == 0 && front.Service.IsOneOf("traefik") && slices.ContainsFunc(front.Host.Routes, isLabelled)
+	return symptomsAt(front) == symptom.NotFound && symptomsAt(server) == symptom.None &&
+		front.Service.IsOneOf("traefik") && slices.ContainsFunc(front.Host.Routes, isLabelled)
 }
 
 // uses reports whether a hop relies on the thing that has a fault.
 func (h Hop) uses(b Fault) bool {
-	isNeeded := b.Relation == Needed || b.Outgoing
-	isWayIn := b.Stage == impact.Network || b.Stage == impact.Firewall
-	isFront := func(front *uptime.Endpoint) bool {
-		return b.Target.Machine.Subject == front.Host.Subject && b.Relation == InFront || b.isAt(front)
-	}
-	switch {
-	case b.Hop != 0:
+	if b.Hop != 0 {
 		return b.Hop == h.Kind
-	case isNeeded: // a server that is down does not miss what only its neighbour needs
-		return h.Kind == DependencyHop && (b.Client == "" || b.Client == h.To.Service.Unit || !h.To.Closed)
-	case h.Kind == NetworkHop, h.Kind == ProxyHop:
-		return isFront(h.To) && isWayIn == (h.Kind == NetworkHop)
-	case h.Kind == UpstreamHop && isWayIn: // the probe has passed the network of the proxy's own machine
-		return b.Target.Machine.Subject != h.From.Host.Subject
-	case h.Kind == UpstreamHop:
-		return b.Stage == impact.Proxy || b.Relation == InFront && !b.isAt(h.From)
 	}
-	return h.Kind == ServerHop && b.Relation == Itself && !isWayIn
+	if b.Relation == Needed || b.Outgoing {
+		// A server that is down does not miss what only its neighbour needs.
+		isOfNeighbour := b.Client != "" && b.Client != h.To.Service.Unit && h.To.Closed
+		return h.Kind == DependencyHop && !isOfNeighbour
+	}
+	blocksPackets := b.Stage == impact.Network || b.Stage == impact.Firewall
+	switch h.Kind {
+	case NetworkHop:
+		return blocksPackets && b.isAtFront(h.To)
+	case ProxyHop:
+		return !blocksPackets && b.isAtFront(h.To)
+	case UpstreamHop:
+		if blocksPackets { // the probe has passed the network of the proxy's own machine
+			return b.Target.Machine.Subject != h.From.Host.Subject
+		}
+		isInFurtherProxy := b.Relation == InFront && !b.isAt(h.From)
+		return b.Stage == impact.Proxy || isInFurtherProxy
+	case ServerHop:
+		return !blocksPackets && b.Relation == Itself
+	}
+	return false
+}
+
+func (b Fault) isAtFront(front *uptime.Endpoint) bool {
+	if b.Relation == InFront {
+		return b.Target.Machine.Subject == front.Host.Subject
+	}
+	return b.isAt(front)
 }
 
 // Involves reports whether the services with a relation to the subject take part in the hop.
@@ -127,7 +126,11 @@ func (h Hop) Involves(r Relation) bool {
 	case NameHop:
 		return false
 	case NetworkHop: // a program can refuse a connection, but not drop its packets
-		return h.Shows.has(Refused) && r == show.Either(h.To.Forwards, InFront, Itself)
+		listener := Itself
+		if h.To.Forwards {
+			listener = InFront
+		}
+		return h.Shows.Has(symptom.Refused) && r == listener
 	case ProxyHop, LoginHop:
 		return r == InFront
 	case UpstreamHop:
@@ -136,31 +139,58 @@ func (h Hop) Involves(r Relation) bool {
 	return r != InFront
 }
 
-// describe says in a sentence where the request fails, and in another what to do if no fault is known.
-func (h Hop) describe() (place, next string) {
-	to := h.To.String()
+// place says in a sentence where the request fails, or is "".
+func (h Hop) place() string {
 	switch {
 	case h.Kind == NameHop:
-		return "", "Check the DNS record, and the DNS server that this computer uses."
+		return ""
 	case h.Kind == NetworkHop:
-		return "No connection reaches " + to + ".", "Check the firewalls and routes between this computer and " + h.To.Host.Who + "."
-	case h.Shows.has(Loop):
-		return "The redirect comes from " + to + show.If(h.From != nil, " or its proxy") + ".", "Look for a redirect to HTTPS or to the site's own name in " + to +
-			". Behind a proxy, it must go by the proxy's Host and X-Forwarded-Proto headers."
-	case h.Kind == ProxyHop && h.Shows.has(Denied):
-		return "Its proxy, " + to + ", refuses the request.", "Check the access rules of " + to + "."
+		return fmt.Sprintf("No connection reaches %s.", h.To)
+	case h.Shows.Has(symptom.Loop) && h.Kind == UpstreamHop:
+		return fmt.Sprintf("The redirect comes from %s or its proxy.", h.To)
+	case h.Shows.Has(symptom.Loop):
+		return fmt.Sprintf("The redirect comes from %s.", h.To)
+	case h.Kind == ProxyHop && h.Shows.Has(symptom.Denied):
+		return fmt.Sprintf("Its proxy, %s, refuses the request.", h.To)
 	case h.Kind == ProxyHop:
-		return "The request ends at its proxy, " + to + ".", "Check the log and the configuration of " + to + "."
-	case h.Kind != UpstreamHop:
-		return "The request fails in " + to + ".", "Check the log of " + to + "."
-	case h.Shows.has(Denied):
-		return "Its proxy, " + h.From.String() + ", refuses the request or passes on a refusal.", "Check the access rules of " + h.From.String() + ", and then the log of " + to + "."
+		return fmt.Sprintf("The request ends at its proxy, %s.", h.To)
+	case h.Kind == UpstreamHop && h.Shows.Has(symptom.Denied):
+		return fmt.Sprintf("Its proxy, %s, refuses the request or passes on a refusal.", h.From)
+	case h.Kind == UpstreamHop:
+		return fmt.Sprintf("The request fails between its proxy, %s, and %s.", h.From, h.To)
 	}
-	place = "The request fails between its proxy, " + h.From.String() + ", and " + to + "."
-	if answers(h.To) || h.To.Host.Subject == "" {
-		mayBeBlocked := answers(h.To) && h.Shows.has(Refused|NoReply) && h.To.Host.Subject != h.From.Host.Subject
-		return place, "Check the log and the configuration of " + h.From.String() + "." +
-			show.If(mayBeBlocked, " Also check whether a firewall in "+h.To.Host.Who+" blocks the proxy.")
+	return fmt.Sprintf("The request fails in %s.", h.To)
+}
+
+// advice says what to do if no fault is known.
+func (h Hop) advice() string {
+	switch {
+	case h.Kind == NameHop:
+		return "Check the DNS record, and the DNS server that this computer uses."
+	case h.Kind == NetworkHop:
+		return fmt.Sprintf("Check the firewalls and routes between this computer and %s.", h.To.Host.Who)
+	case h.Shows.Has(symptom.Loop):
+		return fmt.Sprintf("Look for a redirect to HTTPS or to the site's own name in %s. "+
+			"Behind a proxy, it must go by the proxy's Host and X-Forwarded-Proto headers.", h.To)
+	case h.Kind == ProxyHop && h.Shows.Has(symptom.Denied):
+		return fmt.Sprintf("Check the access rules of %s.", h.To)
+	case h.Kind == ProxyHop:
+		return fmt.Sprintf("Check the log and the configuration of %s.", h.To)
+	case h.Kind == UpstreamHop:
+		return h.upstreamAdvice()
 	}
-	return place, "Check the log of " + to + "."
+	return fmt.Sprintf("Check the log of %s.", h.To)
+}
+
+func (h Hop) upstreamAdvice() string {
+	checkProxy := fmt.Sprintf("Check the log and the configuration of %s.", h.From)
+	switch {
+	case h.Shows.Has(symptom.Denied):
+		return fmt.Sprintf("Check the access rules of %s, and then the log of %s.", h.From, h.To)
+	case answers(h.To) && h.Shows.Has(symptom.Refused|symptom.NoReply) && h.To.Host.Subject != h.From.Host.Subject:
+		return fmt.Sprintf("%s Also check whether a firewall in %s blocks the proxy.", checkProxy, h.To.Host.Who)
+	case answers(h.To), h.To.Host.Subject == "":
+		return checkProxy
+	}
+	return fmt.Sprintf("Check the log of %s.", h.To)
 }

@@ -50,9 +50,8 @@ func (l Link) Grade() Grade {
 	const many = 3 // as a proxy or a monitor has
 	isConnection := l.Basis == deps.Connection
 	peers := len(show.Only(l.Among, func(d deps.Dependency) bool { return d.Basis == deps.Connection }))
-	isRegular := !l.Once || show.Either(l.StoresData, l.Failing || l.LastSeen.IsZero() && l.Client.Unit != "", l.Failing && l.Unanswered)
 	switch {
-	case !l.Essential(), isConnection && (l.Shared || !isRegular):
+	case !l.Essential(), isConnection && (l.Shared || !l.isRegular()):
 		return Casual
 	case isConnection && peers >= many && (l.Of != Itself || !l.StoresData),
 		isConnection && !l.StoresData && (l.Answers || l.ForOtherSite),
@@ -63,6 +62,18 @@ func (l Link) Grade() Grade {
 		return Marginal
 	}
 	return Required
+}
+
+// isRegular reports whether a connection is more than a passing one.
+func (l Link) isRegular() bool {
+	switch {
+	case !l.Once:
+		return true
+	case l.StoresData:
+		isOpenNow := l.LastSeen.IsZero() && l.Client.Unit != ""
+		return l.Failing || isOpenNow
+	}
+	return l.Failing && l.Unanswered
 }
 
 // GradeCompanion grades a container that shares only a Compose project or a network with the client.
@@ -80,8 +91,8 @@ func GradeCompanion(client, companion locate.Target, failing, siteFails bool) Gr
 	switch {
 	case !client.HasInProject(s):
 		return Optional
-	case companion.StoresData():
-		return show.Either(isAlone || failing, Required, Optional)
+	case companion.StoresData() && (isAlone || failing):
+		return Required
 	// Without its worker, a page still loads. A web server needs what is behind it.
 	case !isAlone, managesContainers, isInFront, siteFails && !slices.ContainsFunc(client.Services, services.Service.IsWebServer):
 		return Optional

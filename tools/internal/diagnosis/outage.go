@@ -8,8 +8,8 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
-	"pvelens/tools/show"
 )
 
 // An Outage is a way in which a site fails its visitors.
@@ -37,7 +37,7 @@ func Outages(site *uptime.Site, now time.Time) (all []Outage) {
 	if site.HasBadCertificate(now) {
 		state, predicate := site.Certificate(now)
 		o.Predicate, o.OfCertificate = "serves a certificate that "+predicate, true
-		o.Place, o.chain = "", []Hop{{Kind: ProxyHop, To: site.Front, Shows: BadCertificate, Fails: true}}
+		o.Place, o.chain = "", []Hop{{Kind: ProxyHop, To: site.Front, Shows: symptom.BadCertificate, Fails: true}}
 		o.Next = "If the certificate's file was already renewed, reload " + site.Front.String() + ". Otherwise renew or replace it."
 		if state == uptime.Untrusted && site.Front.Result.Certificate.WithoutChain {
 			o.Next = "Have " + site.Front.String() + " serve the full chain, or make this computer trust the new issuer."
@@ -69,11 +69,14 @@ func (o Outage) FailingHop() Hop { return *estate.Find(o.chain, func(h Hop) bool
 // failing returns the end of that hop at which to look first.
 func (o Outage) failing() *uptime.Endpoint {
 	to := o.FailingHop().To
-	return show.Either(answers(to) || to.Host.Subject == "", o.Site.Front, to)
+	if answers(to) || to.Host.Subject == "" {
+		return o.Site.Front
+	}
+	return to
 }
 
 func (o Outage) describe() (place, next string) {
-	place, next = o.FailingHop().describe()
+	place, next = o.FailingHop().place(), o.FailingHop().advice()
 	switch front := o.Site.Front; {
 	case front.CannotResolve():
 		place, next = "The server itself answers.", uptime.ResolvingAdvice
@@ -115,8 +118,16 @@ func (o *Outage) orAbsence(found *Fault, subject locate.Target) *Fault {
 	if o == nil || o.OfCertificate || !o.Site.Stranded || o.Site.Absence() == "" {
 		return found
 	}
-	absent := Fault{Target: subject, Relation: show.Either(o.endsAtProxy(), InFront, Itself), Stage: impact.Service, Role: Symptom}
-	absent.Hop, absent.Produces = show.Either(o.Site.Unrouted || o.endsAtProxy(), ProxyHop, ServerHop), Closed|NotFound
+	absent := Fault{
+		Target: subject, Relation: Itself, Stage: impact.Service, Role: Symptom,
+		Hop: ServerHop, Produces: symptom.Closed | symptom.NotFound,
+	}
+	if o.endsAtProxy() {
+		absent.Relation = InFront
+	}
+	if o.endsAtProxy() || o.Site.Unrouted {
+		absent.Hop = ProxyHop
+	}
 	if found != nil && o.IsDueTo(*found, nil) {
 		absent = *found
 	}
@@ -130,5 +141,8 @@ func (o *Outage) orAbsence(found *Fault, subject locate.Target) *Fault {
 // reaches is false for a place that comes after the hop at which the request ends.
 func (o Outage) reaches(place locate.Target) bool {
 	h := o.FailingHop()
-	return h.Kind > ProxyHop || h.Kind == NameHop || Fault{Target: place}.isAt(h.To) && (h.Shows != NoReply || place.IsMachine())
+	if h.Kind > ProxyHop || h.Kind == NameHop {
+		return true
+	}
+	return Fault{Target: place}.isAt(h.To) && (h.Shows != symptom.NoReply || place.IsMachine())
 }

@@ -43,8 +43,11 @@ func (r Result) path() []uptime.Step {
 // unless a probe has shown otherwise. culprit names a login or a dependency that fails, and can be "".
 func PathFailingAt(site *uptime.Site, failing HopKind, culprit string) (path []uptime.Step) {
 	add := func(kind HopKind, isUsed bool, role uptime.StepRole, name string, state uptime.StepState) {
+		if kind == failing {
+			state = uptime.StepFails
+		}
 		if isUsed || kind == failing {
-			path = append(path, uptime.Step{Role: role, Name: name, State: show.Either(kind == failing, uptime.StepFails, state)})
+			path = append(path, uptime.Step{Role: role, Name: name, State: state})
 		}
 	}
 	front, server := site.Front, serverOf(site)

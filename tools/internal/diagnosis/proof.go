@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 )
 
 // A proof ties a fault to the hop that it breaks. Only prove creates one, and no fault is called the
@@ -30,7 +30,7 @@ func (o *Outage) prove(b Fault, lines []Line) *proof {
 
 // hopWith returns the first hop that fails as the fault would make it, or nil.
 func (o *Outage) hopWith(b Fault) *Hop {
-	return estate.Find(o.chain, func(h Hop) bool { return h.uses(b) && h.Shows.has(b.produces(h)) })
+	return estate.Find(o.chain, func(h Hop) bool { return h.uses(b) && h.Shows.Has(b.produces(h)) })
 }
 
 // IsDueTo reports whether a fault is proven to cause the outage.
@@ -39,7 +39,7 @@ func (o *Outage) IsDueTo(b Fault, lines []Line) bool { return o.prove(b, lines) 
 // mayBeDueTo reports whether a hop that uses what has the fault may be failing at all.
 func (o *Outage) mayBeDueTo(b Fault) bool {
 	return o.hopWith(b) != nil || slices.ContainsFunc(o.chain, func(h Hop) bool {
-		return h.Kind >= ServerHop && h.uses(b) && h.Shows.has(AnyFailure&^Dropped)
+		return h.Kind >= ServerHop && h.uses(b) && h.Shows.Has(symptom.NoService|symptom.ClientError)
 	})
 }
 
@@ -96,9 +96,18 @@ func First(breaks []Fault, o *Outage) int {
 		}
 		return unproven
 	}
+	precedes := func(a, b Fault) bool {
+		if place(a) != place(b) {
+			return place(a) < place(b)
+		}
+		return a.precedence() < b.precedence()
+	}
 	first := -1
 	for i, b := range breaks {
-		if (o == nil || o.mayBeDueTo(b)) && (first < 0 || cmp.Or(int(place(b)-place(breaks[first])), b.distance()-breaks[first].distance()) < 0) {
+		if o != nil && !o.mayBeDueTo(b) {
+			continue
+		}
+		if first < 0 || precedes(b, breaks[first]) {
 			first = i
 		}
 	}

@@ -114,10 +114,16 @@ func (b Fault) Report(findings []judge.Finding) (*judge.Finding, string) {
 	}
 	for _, f := range findings {
 		rule := judge.RuleOf(f.Code)
-		isAtStage := show.Either(isAboutUnit(rule), b.Stage == impact.Service || b.Stage == impact.Port, rule.Path.At == b.Stage)
+		isAtStage := rule.Path.At == b.Stage
+		if isAboutUnit(rule) {
+			isAtStage = b.Stage == impact.Service || b.Stage == impact.Port
+		}
 		counts := f.Severity != judge.Info || f.Accepted != "" || f.During != "" || rule.Path.At == impact.Node && f.SaysDown()
 		if clause := b.inWordsOf(f); clause != "" && isAtStage && counts && b.Obstacle == nil && b.Device == nil {
-			return &f, show.Either(b.Role == Cause && b.Stage == impact.Port, b.Clause, clause) // the path has seen both ends
+			if b.Role == Cause && b.Stage == impact.Port {
+				return &f, b.Clause // the path has seen both ends
+			}
+			return &f, clause
 		}
 	}
 	return nil, cmp.Or(b.Brief, b.Clause)

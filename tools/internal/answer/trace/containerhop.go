@@ -10,10 +10,10 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/routes"
-	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -112,7 +112,7 @@ func (c containerHop) strayNetwork() *mismatch {
 		return nil
 	}
 	return &mismatch{
-		stage: impact.Proxy, at: *c.server, doubtful: true, produces: diagnosis.NoReply, evidence: attachment(from) + "; " + attachment(to),
+		stage: impact.Proxy, at: *c.server, doubtful: true, produces: symptom.NoReply, evidence: attachment(from) + "; " + attachment(to),
 		clause: fmt.Sprintf("%s may use the address of %s on the network %s, which it cannot reach", c.Proxy, locate.Label(*c.server), show.ID(others[0])),
 		next:   "Give the container the label traefik.docker.network=" + show.ID(common[0]) + ", and recreate it.",
 	}
@@ -214,7 +214,7 @@ func (c containerHop) oldAddress() *mismatch {
 		return nil
 	}
 	return &mismatch{
-		stage: impact.Proxy, at: c.proxy, doubtful: true, produces: diagnosis.Refused,
+		stage: impact.Proxy, at: c.proxy, doubtful: true, produces: symptom.Refused,
 		clause: fmt.Sprintf("%s may still use the old address of %s", c.Proxy, locate.Label(*c.server)),
 		next:   "Reload nginx in " + locate.Label(c.proxy) + ". It looks that name up only when it loads its configuration.",
 	}

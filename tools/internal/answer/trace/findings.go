@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -148,7 +149,7 @@ func (w *walk) placeFault(cause judge.RootCause) {
 	}
 	if isDuplicateOf(w.target.Machine, head) {
 		o.brief = w.target.Machine.Who + " shares its address with another machine"
-		o.clause, o.produces = o.brief, diagnosis.AnyFailure
+		o.clause, o.produces = o.brief, symptom.AnyFailure
 	}
 	// A fault of the machine need not affect this one service.
 	ownFailure := slices.ContainsFunc(own, func(f judge.Finding) bool {

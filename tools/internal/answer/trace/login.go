@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/show"
 )
 
@@ -52,6 +53,6 @@ func (w *walk) checkLogin(h locate.Hop) {
 	w.order = append(w.order, next)
 	w.addBeyond(impact.Proxy, *first, !w.subject.Failing)
 	o := &w.seen[len(w.seen)-1]
-	o.hop, o.produces = diagnosis.LoginHop, diagnosis.AnyFailure
+	o.hop, o.produces = diagnosis.LoginHop, symptom.AnyFailure
 	o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: locate.Label(*login) + ": the login server, going by " + evidence}}
 }

@@ -8,9 +8,9 @@ import (
 
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/routes"
-	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -46,7 +46,7 @@ func (c containerHop) sharedName() *mismatch {
 	}
 	names := show.Each(found, func(s services.Service) string { return show.ID(s.Name) })
 	return &mismatch{
-		stage: impact.Proxy, at: c.proxy, produces: diagnosis.AnyFailure, doubtful: true,
+		stage: impact.Proxy, at: c.proxy, produces: symptom.AnyFailure, doubtful: true,
 		clause: fmt.Sprintf("%s asks for %s, a name that several containers share (%s)", c.Proxy, show.ID(c.Upstream.Host), show.Few(names)),
 		next:   "Use a name that only one container has as the upstream.",
 	}
@@ -70,7 +70,7 @@ func (w *walk) checkNamesakes() {
 			clause := fmt.Sprintf("the name %s also leads from %s to %s, on the network %s",
 				show.ID(name), show.ID(client.Name), show.ID(rival.Name), show.ID(namingNetworks(m, client, rival)[0]))
 			w.add(observation{
-				stage: impact.Dependency, state: Suspect, outgoing: true, produces: diagnosis.AnyFailure, text: clause, clause: clause,
+				stage: impact.Dependency, state: Suspect, outgoing: true, produces: symptom.AnyFailure, text: clause, clause: clause,
 				next: "Take " + show.ID(rival.Name) + " off that network, or rename its service. Then restart " + show.ID(client.Name) + ".",
 			})
 		}

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -48,7 +49,7 @@ func (w *walk) checkNameServers() {
 
 // placeAtName makes the fault of a DNS server one of the name lookup.
 func (o *observation) placeAtName(server string) {
-	o.hop, o.produces = diagnosis.NameHop, diagnosis.AnyFailure
+	o.hop, o.produces = diagnosis.NameHop, symptom.AnyFailure
 	o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: server + ": DNS server"}}
 }
 

@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -189,7 +190,7 @@ func (w *walk) checkTakenPorts() {
 			holder, held := w.listener(p)
 			if holder != nil && !held.Activated && held.OnlyLoopback() == p.OnlyLoopback() && holder.StartedAt.After(s.LastSeen) {
 				w.add(observation{
-					stage: impact.Port, state: show.Either(w.isWanted(s), Broken, Suspect), began: holder.StartedAt, produces: diagnosis.AnyFailure,
+					stage: impact.Port, state: show.Either(w.isWanted(s), Broken, Suspect), began: holder.StartedAt, produces: symptom.AnyFailure,
 					text: fmt.Sprintf("%s in %s has taken port %d from %s", locate.Label(*holder), m.Who, p.Number, locate.Label(s)),
 					next: "Stop " + locate.Label(*holder) + " or give it another port, then start " + locate.Label(s) + ".",
 				})

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/tunnels"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
@@ -27,7 +28,7 @@ func (w *walk) blameResolvers() {
 		culprit := origin.culprit()
 		isBeside := culprit.Machine == w.target.Machine && !culprit.Overlaps(w.target)
 		if origin.state == Broken && origin.stage == impact.Service && isBeside && slices.ContainsFunc(culprit.Services, isResolver) {
-			o.state, o.marginal, o.hop, o.produces = Broken, false, diagnosis.ServerHop, diagnosis.Unresolved
+			o.state, o.marginal, o.hop, o.produces = Broken, false, diagnosis.ServerHop, symptom.Unresolved
 		}
 	}
 }

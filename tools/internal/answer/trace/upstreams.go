@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/show"
 )
 
@@ -26,7 +27,7 @@ type mismatch struct {
 	clause, evidence, next string
 	// hop is the one to the upstream, and produces a failed connection, unless they are set.
 	hop      diagnosis.HopKind
-	produces diagnosis.Symptoms
+	produces symptom.Set
 	// doubtful is set if it follows from declarations and defaults, and not from what was seen.
 	doubtful bool
 	// symptom is set if the route may be right, and its server at fault.
@@ -47,7 +48,7 @@ func (w *walk) checkUpstream(h locate.Hop, server locate.Target) bool {
 		stage: found.stage, state: show.Either(w.subject.Failing && !found.doubtful, Broken, Suspect),
 		target: locate.Target{Machine: cmp.Or(found.machine, h.Proxy.Machine), Services: []services.Service{found.at}},
 		text:   found.clause, clause: found.clause, next: found.next,
-		hop: cmp.Or(found.hop, show.Either(found.symptom, diagnosis.ServerHop, diagnosis.UpstreamHop)), produces: cmp.Or(found.produces, diagnosis.NoConnection),
+		hop: cmp.Or(found.hop, show.Either(found.symptom, diagnosis.ServerHop, diagnosis.UpstreamHop)), produces: cmp.Or(found.produces, symptom.NoConnection),
 		symptom: found.symptom, follows: found.symptom && w.has(impact.Service, Broken),
 	}
 	if h.Upstream.Host != "" {
@@ -70,7 +71,7 @@ func discardedRouter(h locate.Hop) *mismatch {
 		return nil
 	}
 	return &mismatch{
-		stage: impact.Proxy, at: h.Proxy.Services[0], hop: diagnosis.ProxyHop, produces: diagnosis.NotFound,
+		stage: impact.Proxy, at: h.Proxy.Services[0], hop: diagnosis.ProxyHop, produces: symptom.NotFound,
 		clause: fmt.Sprintf("%s discards the router %s, which the labels of %s define differently", h.Proxy, show.ID(c.Router), show.Few(show.IDs(c.Containers))),
 		next:   "Give each container's router a name of its own, then recreate the container.",
 	}
@@ -139,7 +140,7 @@ func wrongScheme(h locate.Hop, server locate.Target) *mismatch {
 	}
 	if secure {
 		return &mismatch{
-			stage: impact.Proxy, at: s, machine: h.Next, produces: diagnosis.BadRequest | diagnosis.Loop | diagnosis.Garbled,
+			stage: impact.Proxy, at: s, machine: h.Next, produces: symptom.BadRequest | symptom.Loop | symptom.Garbled,
 			clause: fmt.Sprintf("%s sends plain HTTP to port %d of %s, which expects HTTPS", h.Proxy, u.Port, server),
 			next:   "Change the scheme of the upstream to https.",
 		}

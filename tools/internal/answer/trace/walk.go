@@ -14,6 +14,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -98,7 +99,7 @@ type observation struct {
 	obstacle *hop.Obstacle
 	device   *uptime.DeviceFault
 	hop      diagnosis.HopKind
-	produces diagnosis.Symptoms
+	produces symptom.Set
 
 	target locate.Target
 	beyond *observation // the break of a dependency
