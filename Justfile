@@ -18,6 +18,15 @@ test:
 faults *flags:
     go test ./cmd/pvelens -count=1 -v -run TestReplayedFaults {{flags}}
 
+# the same with a proof that accepts every fault, which must fail
+faults-without-proof:
+    #!/bin/sh -e
+    dir=$(mktemp -d) file=tools/internal/diagnosis/proof.go
+    trap 'rm -r "$dir"' EXIT
+    sed -E 's/^func .* (prove|mayBeDueTo)\(.*/& if true { return true }/' $file >"$dir/proof.go"
+    printf '{"Replace": {"%s": "%s"} }' $file "$dir/proof.go" >"$dir/overlay.json"
+    ! go test -overlay "$dir/overlay.json" ./cmd/pvelens -count=1 -v -run TestReplayedFaults
+
 # everything that a release consists of, in dist/; with a tag, only of that tag's commit
 release tag="":
     go run .ci/release.go {{tag}}

@@ -58,11 +58,12 @@ type outageCase[Lab any] struct {
 	want  string
 }
 
-// verdictOn returns the cause that a scan gives, that of why, the decisive error and the next step.
+// verdictOn returns the cause that a scan gives, that of why, the change that it names, the decisive error and the next step.
 func verdictOn(r *DiagnosisReport) string {
 	a := r.Conclusion
 	_, cause, _ := strings.Cut(a.Sentence, " because ")
-	return strings.Join([]string{r.Sites[0].Note, cause, a.DecisiveError, estate.ValueOr(a.Next, judge.Remedy{}).Advice}, "\n")
+	_, change, _ := strings.Cut(a.Sentence, " after ")
+	return strings.Join([]string{r.Sites[0].Note, cause, change, a.DecisiveError, estate.ValueOr(a.Next, judge.Remedy{}).Advice}, "\n")
 }
 
 // sweepHarmless adds each harmless thing to each outage.
@@ -82,6 +83,9 @@ func sweepHarmless[Lab interface {
 			if !strings.Contains(alone, outage.want) {
 				t.Fatalf("want %q in:\n%s", outage.want, alone)
 			}
+			if strings.Contains(alone, "undo") {
+				t.Errorf("no change is proven to be the cause:\n%s", alone)
+			}
 			for thing, add := range harmless {
 				if got := verdictWith(add); got != alone {
 					t.Errorf("with %s:\n%s\nalone:\n%s", thing, got, alone)
@@ -99,7 +103,7 @@ func TestWhatIsHarmlessNeverChangesTheCauseInAGuest(t *testing.T) {
 		"server stopped":       {func(l plainLab) { l.responds("502", "refused"); l.stop("nginx") }, "because nginx in CT 104 (films) is not running"},
 		"backend stopped":      {func(l plainLab) { l.responds("502", "502"); l.stop("php8.4-fpm") }, "because php8.4-fpm"},
 		"own error":            {func(l plainLab) { l.responds("500", "500"); l.logErrors("php8.4-fpm", "template not compiled") }, "template not compiled"},
-		"own edit":             {func(l plainLab) { l.responds("500", "500"); l[notesChanges] += "8m /etc/nginx/nginx.conf\n" }, "undo it"},
+		"own edit":             {func(l plainLab) { l.responds("500", "500"); l[notesChanges] += "8m /etc/nginx/nginx.conf\n" }, "/etc/nginx/nginx.conf was written"},
 		"database stopped": {func(l plainLab) {
 			l.responds("500", "500")
 			l[dockerEvidence+"guest-102-services.txt"] = "address 10.20.0.102\n"
@@ -123,6 +127,13 @@ func TestWhatIsHarmlessNeverChangesTheCauseInAGuest(t *testing.T) {
 		"a job's errors": func(l plainLab) { l.logErrors("importer", "connect to 10.20.0.103:8123: connection refused") },
 		"edits of other programs": func(l plainLab) {
 			l[notesChanges] += "7m /etc/logrotate.d/nginx\n6m /etc/vim/vimrc\n5m /etc/cron.d/php\n4m /etc/importer/feeds.conf\n"
+		},
+		"an edit of a program with a similar name": func(l plainLab) { l[notesChanges] += "5m /etc/nginx-exporter/config.yml\n" },
+		"a lost syslog server": func(l plainLab) {
+			l.logErrors("nginx", "connect() to 10.20.0.103:9091 failed (111: Connection refused) while logging to syslog")
+		},
+		"a lost metrics server": func(l plainLab) {
+			l.logErrors("php8.4-fpm", "metrics push: connect to 10.20.0.103:9091: connection refused")
 		},
 		"an edit of another site": func(l plainLab) { l[proxyChanges] += "6m /etc/nginx/sites-available/buy\n" },
 	})

@@ -108,7 +108,7 @@ func TestAnUpdateIsInTheSentenceOfAFailure(t *testing.T) {
 	for response, crashed := range map[string]bool{"404": true, "500": false} {
 		g := behindTraefik()
 		g.response, g.wiki().crashed, g.baseline = response, crashed, "guest/103 3h container wiki registry.example/wiki:1 edge *:3000\n"
-		if a := g.why(t).Conclusion; !strings.Contains(a.Sentence, "was updated from 1 to 2") || !strings.Contains(a.Next.Advice, "previous image") {
+		if a := g.why(t).Conclusion; !strings.Contains(a.Sentence, "was updated from 1 to 2") || strings.Contains(a.Next.Advice, "previous image") {
 			t.Errorf("response %s: %s %s", response, a.Sentence, a.Next.Advice)
 		}
 	}

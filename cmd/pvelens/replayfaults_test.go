@@ -12,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"pvelens/tools/show"
 )
 
 var showScreens = flag.Bool("screens", false, "print the alerts and the screens of why in TestReplayedFaults")
@@ -121,6 +123,10 @@ func (l *replayedLab) score(t *testing.T, truth groundTruth) map[string]faultSco
 		f, screen := truth.Faults[fault], unwrapAnswer(screens[fault])
 		if f.Shows.compiled != nil && !f.Shows.in(screen) || f.Omits.in(screen) {
 			t.Errorf("%s: why must show %v and omit %v:\n%s", fault, f.Shows.compiled, f.Omits.compiled, screens[fault])
+		}
+		_, body, _ := strings.Cut(alert, "\n\n")
+		if items := show.Only(alertItem.FindAllString(body, -1), f.OneItem.in); len(items) > 1 {
+			t.Errorf("%s: the alert has several items: %q", fault, items)
 		}
 		if strings.Contains(alert+screens[fault], "PLANTED") {
 			t.Errorf("%s: an answer has a secret", fault)

@@ -288,6 +288,11 @@ func guestMemoryCause(guest string) causeID { return groupCause(groupGuestMemory
 // guestDiskCause is a fault of a VM's disk, as the VM sees it.
 func guestDiskCause(guest string) causeID { return causeID("disk " + guest) }
 
+// readOnlyMountCause is the fault of a guest's filesystem that has become read-only.
+func readOnlyMountCause(subject, mountPoint string) causeID {
+	return causeID("read-only " + subject + " " + mountPoint)
+}
+
 // noWritesCause is the fault of a guest that cannot write to one of its filesystems.
 func noWritesCause(subject string) causeID { return causeID("no writes " + subject) }
 

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"time"
@@ -38,8 +39,20 @@ func (j Judge) ExplainFromLogs(findings []*Finding, runtime estate.RuntimeAnswer
 		from, to := j.failurePeriod(c)
 		if e, found := likeliestError(logged, c.ID, from, to); found {
 			failures[c.ID].withLoggedMeaning(e, meaningIn(c, e.Class))
+			if e.Class == allowlist.LogReadOnly {
+				failures[c.ID].mayFollowFromMountsOf(c)
+			}
 		} else {
 			j.suggestLogAccess(failures[c.ID])
+		}
+	}
+}
+
+// mayFollowFromMountsOf lists a failure under a read-only filesystem to which the container writes.
+func (f *Finding) mayFollowFromMountsOf(c estate.Container) {
+	for _, m := range show.Only(c.Mounts, func(m parse.ContainerMount) bool { return !m.ReadOnly }) {
+		for dir := m.Source; len(dir) > 1; dir = path.Dir(dir) {
+			f.mayFollowFrom(readOnlyMountCause(c.Subject(""), dir))
 		}
 	}
 }
@@ -78,5 +91,9 @@ func (j Judge) failurePeriod(c estate.Container) (from, to int64) {
 	if err != nil {
 		return 0, 0
 	}
-	return finished.Unix() - errorWindow, finished.Unix() + 1
+	from = finished.Unix() - errorWindow
+	if started, err := time.Parse(time.RFC3339, c.StartedAt); err == nil && !started.After(finished) {
+		from = max(from, started.Unix()-1) // only its last run
+	}
+	return from, finished.Unix() + 1
 }

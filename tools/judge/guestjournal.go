@@ -34,15 +34,24 @@ func (l *unitLog) failuresOf(unit string) []parse.UnitFailure {
 	return show.Only(l.journal.Failures(), func(f parse.UnitFailure) bool { return f.Unit == unit })
 }
 
+// longestRestartDelay is in seconds. When systemd gives up after it, it reports a failure without a run.
+const longestRestartDelay = 30
+
 // errorBehind returns the error that a unit logged just before it failed.
 func (l *unitLog) errorBehind(failure parse.UnitFailure) (parse.LoggedError, bool) {
 	// The journal can receive a process's last output just after systemd's message.
 	until := failure.Time + 1
+	from := failure.Time - errorWindow
+	for _, earlier := range l.failuresOf(failure.Unit) {
+		if failure.Time-earlier.Time > longestRestartDelay { // its errors are those of another run
+			from = max(from, earlier.Time+2)
+		}
+	}
 	among := func(logged []parse.LoggedError) (parse.LoggedError, bool) {
 		if failure.Result == "protocol" { // systemd misses the PID file, whatever kept the daemon from starting
 			logged = show.Only(logged, func(e parse.LoggedError) bool { return e.Class != allowlist.LogFile })
 		}
-		return likeliestError(logged, failure.Unit, failure.Time-errorWindow, until)
+		return likeliestError(logged, failure.Unit, from, until)
 	}
 	for _, search := range l.searches {
 		if earlier := search.lastFailure - failure.Time; earlier >= 0 && earlier <= errorWindow {

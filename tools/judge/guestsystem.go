@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -31,10 +32,10 @@ func init() {
 	}, Rule{
 		Code:     "GUEST_FS_READONLY",
 		Severity: Critical,
-		Path:     impact.Path{At: impact.Mounts, Effect: impact.Breaks},
+		Path:     impact.Path{At: impact.Mounts, Effect: impact.Breaks, Produces: symptom.NoService | symptom.Dropped},
 		During:   impact.Teardown,
 		Why:      "The kernel makes a filesystem read-only after a disk error, and nothing in the guest can write to it.",
-		Detection: "A container's volume or a VM's root filesystem is ext4 or XFS and is read-only, although it is configured " +
+		Detection: "A container's volume or a filesystem in a VM's fstab is ext4 or XFS and is read-only, although it is configured " +
 			"as writable.",
 		Notes: "Linux 6.12 to 6.14 show no flag when ext4 stops writing. The error is then reported only from the kernel log.",
 		Remedy: &Remedy{
@@ -146,8 +147,10 @@ func (j Judge) readOnlyGuestFilesystems(l estate.GuestLook, system parse.GuestSy
 	for _, d := range l.ContainerVolumes() {
 		writable = append(writable, path.Join("/", d.MountPoint))
 	}
-	if l.Row.Type == "qemu" && slices.ContainsFunc(system.Fstab, func(m parse.SystemMount) bool { return m.Target == "/" && !m.ReadOnly }) {
-		writable = []string{"/"}
+	for _, m := range system.Fstab {
+		if l.Row.Type == "qemu" && !m.ReadOnly && !m.OnDemand {
+			writable = append(writable, m.Target)
+		}
 	}
 	var out []*Finding
 	for _, m := range system.Mounts {
@@ -155,7 +158,10 @@ func (j Judge) readOnlyGuestFilesystems(l estate.GuestLook, system parse.GuestSy
 		conventional := strings.HasPrefix(m.Type, "ext") || m.Type == "xfs"
 		if m.ReadOnly && conventional && slices.Contains(writable, m.Target) {
 			f := j.Find("GUEST_FS_READONLY", "", l.Row.Subject(), show.ID(m.Target)+" has become read-only", fact("mount_point", m.Target))
-			out = append(out, f.keyed(m.Target).explains(noWritesCause(l.Row.Subject())))
+			if l.Row.Type == "lxc" || m.Target == "/" {
+				f.explains(noWritesCause(l.Row.Subject()))
+			}
+			out = append(out, f.keyed(m.Target).explains(readOnlyMountCause(l.Row.Subject(), m.Target)))
 		}
 	}
 	return out

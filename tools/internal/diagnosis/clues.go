@@ -9,7 +9,6 @@ import (
 	"pvelens/tools/internal/collect/recent"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/model/services"
-	"pvelens/tools/internal/model/uptime"
 )
 
 // Clues is what logs and recent changes show. Each list has the best first.
@@ -17,7 +16,7 @@ type Clues struct {
 	Start   Start
 	Lines   []Line
 	Changes []Change
-	Joins   []Join
+	Matches []Match
 }
 
 // A Start says when the trouble began. It is the zero value if that is unknown.
@@ -52,6 +51,12 @@ type Line struct {
 	// GivesReason is set for an error, for the last words of a program that ended itself with a failure,
 	// and for a health check that names a fault.
 	GivesReason bool
+	// IsMain is set for the line that best says why its writer fails.
+	IsMain bool
+	// WriterIsDown is set if the writer has ended, or keeps restarting.
+	WriterIsDown bool
+	// OfRuntime is set if Docker says why it could not start the broken container.
+	OfRuntime bool
 }
 
 // A Change is a lead in one of the machines on the path.
@@ -90,56 +95,16 @@ const (
 	Named
 )
 
-// A Join is a known fact about something that an error names. It holds no log text.
-type Join struct {
-	// Label is one word for the kind of fact, such as "file" or "port".
-	Label string
-	// Fact is a clause that names its machine, or "" if the cause already says it.
-	Fact string
-	// Cause is a clause that reads well after "because". It is empty unless the fact and the kind
-	// of error together establish the cause.
-	Cause string
-	// Next is a sentence, or "".
-	Next string
+// A Match is a known fact about something that an error names.
+type Match struct {
+	// Row states the fact, and holds no log text.
+	Row
 	// Writer logged the error.
 	Writer locate.Target
-
-	// IsChange is set if the fact is also a lead, and InCause if Cause states all of it.
-	IsChange, InCause bool
-}
-
-// A Witness is an error for which a reason is known.
-type Witness struct {
-	Line
-	// Best is set for the best line of all, and WritersBest for that of its writer.
-	Best, WritersBest bool
-	// AtBreak is set if the first break is in its writer, and Confirmed if a finding shows the same fault.
-	AtBreak, Confirmed bool
-	// AboutPeer is set if it fails to reach a machine that is not known to have a backend.
-	AboutPeer bool
-	// FailsRequests is set if its writer also logs failed requests.
-	FailsRequests bool
-}
-
-// Explains reports whether the reason for the error is also the reason for the trouble. first may be nil.
-func (w Witness) Explains(first *Fault, sites []*uptime.Site) bool {
-	fails := slices.ContainsFunc(sites, func(s *uptime.Site) bool { return s.State() == uptime.Down || s.State() == uptime.NeverUp })
-	works := slices.ContainsFunc(sites, func(s *uptime.Site) bool { return s.State() == uptime.Up })
-	hangs := slices.ContainsFunc(sites, func(s *uptime.Site) bool { return s.Front.TimesOut() }) // before it could log why
-	switch fault := w.Latest.Mentions().Fault; {
-	case first != nil && first.Marginal && w.Relation == Itself && !w.AtBreak:
-		return w.WritersBest && (w.AnswersProbe || w.Confirmed)
-	case first != nil:
-		return w.AtBreak && (w.Best || w.Confirmed)
-	case w.Relation == Needed && fault == logtext.NoSpace:
-		return true
-	case fails && (w.AnswersProbe || !hangs):
-		return w.Best && w.AnswersProbe
-	case fault == logtext.Refused, fault == logtext.Unreachable, fault == logtext.Unresolved:
-		// A monitor or a hub works well although some of its peers are gone.
-		if !w.FailsRequests && (works || w.AboutPeer) {
-			return false
-		}
-	}
-	return w.Best && w.Relation == Itself
+	// Fault is set if the fact would produce that error. It becomes the cause only with a proof.
+	Fault *Fault
+	// Hint is advice that holds without a proof, or "".
+	Hint string
+	// IsChange is set if the fact is also a recent change, and InFault if the fault's clause states all of it.
+	IsChange, InFault bool
 }

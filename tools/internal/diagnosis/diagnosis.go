@@ -2,7 +2,7 @@
 // It is pure. Packages trace and evidence observe for it; status, why and all other tools present
 // its [Result]. They differ only in how much they have read.
 //
-// A request is a chain of hops (hop.go), and a fault is the cause of an outage only with a proof (proof.go).
+// A request is a chain of hops (hop.go, hoptable.go), and a fault is the cause of an outage only with a proof (proof.go).
 //
 // [First] picks the break that is worth a closer look. The caller may then read logs and changes
 // around it, and [Explain] weighs all of that. [Link.Grade] says how much a dependency matters.
@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/internal/collect/recent"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -49,9 +50,9 @@ const (
 type Result struct {
 	Outage *Outage
 	Start  Start
-	// Fault is the break that fits the failure, and Join establishes a cause that the path alone does not.
+	// Fault is the break that fits the failure, and Reason the cause that logs or changes add to the path.
 	Fault     *Fault
-	Join      *Join
+	Reason    *Fault
 	Certainty Certainty
 	// Possible is a break that is not shown to belong to the outage, if nothing else is known.
 	Possible *Fault
@@ -66,8 +67,9 @@ type Result struct {
 	Replacement *Replacement
 	// Lead is a suspect that would cause this very failure, if nothing else explains that.
 	Lead *Fault
-	// Lines, Changes and Suspects are those that bear on the failure.
+	// Lines, Matches, Changes and Suspects are those that bear on the failure.
 	Lines    []Line
+	Matches  []Match
 	Changes  []Change
 	Suspects []Fault
 	// Others would remain after the repair.
@@ -78,50 +80,104 @@ type Result struct {
 // Explain makes the diagnosis.
 func Explain(f Facts) Result {
 	r := Result{Outage: f.Outage, Fault: f.Outage.orAbsence(f.Break, f.Subject), Others: f.OtherBreaks, Suspects: f.Suspects}
-	if r.Outage != nil {
-		r.requireProof(f.Lines)
-	}
-	if b := r.Fault; b != nil {
-		harmless := b.mayBeHarmless() && !slices.ContainsFunc(f.Lines, b.isWitnessedBy)
-		r.Fails = f.Outage != nil || f.Subject.Machine.State != services.Running || !harmless && f.suffersFrom(*b)
-		r.Certainty = show.Either(b.Role == Cause, Established, Located)
-	}
+	r.findCause(f)
+	r.dropIrrelevantFaults()
+	r.Start = r.start(f.Start)
+	r.Lines = show.Only(f.Lines, r.isSupportedBy)
+	r.Matches = show.Only(f.Matches, r.isWorthShowing)
 	if r.Certainty != Established {
-		r.refine(f)
+		r.findLeads(f)
 	}
-	r.Start, r.Lines, r.Lead = r.start(f.Start), show.Only(f.Lines, r.isSupportedBy), estate.Find(r.Suspects, r.isLead)
-	if r.Certainty != Established && (r.Outage != nil || r.Fails) {
-		r.Replacement = f.Replacement
-	}
-	if r.Certainty != Established && (r.Outage != nil || r.Fault != nil) {
-		r.findError()
-	}
-	if r.Possible != nil && (r.Join != nil || r.Error != nil || r.Change != nil || r.Lead != nil) {
+	knowsMore := r.Reason != nil || r.Error != nil || r.Change != nil || r.Lead != nil
+	if r.Possible != nil && knowsMore {
 		r.Possible, r.Others = nil, slices.Concat([]Fault{*r.Possible}, r.Others)
 	}
-	r.Changes = show.Only(f.Changes, func(c Change) bool {
-		isImplied := c.Kind == recent.Restart && r.Replacement != nil
-		isOutranked := c.Tie < OwnJustBefore && r.Replacement != nil && r.Replacement.OfImage
-		return !isImplied && !isOutranked
-	})
-	if r.Next = r.next(f); r.Next != nil && r.Replacement != nil && r.Replacement.OfImage && r.Change == nil && r.Lead == nil {
-		next := *r.Next
-		next.Advice += " If the update is at fault, go back to the previous image."
-		r.Next = &next
-	}
+	r.Changes = show.Only(f.Changes, r.isWorthListing)
+	r.Next = r.next(f)
 	return r
 }
 
-// requireProof keeps the break as the cause only with a proof, and the suspects only if their symptoms were seen.
-func (r *Result) requireProof(lines []Line) {
-	if r.Fault != nil && !r.Outage.IsDueTo(*r.Fault, lines) {
+// findCause puts the break on the path to the proof, and then what logs and changes suggest.
+func (r *Result) findCause(f Facts) {
+	seen := failure{outage: f.Outage, lines: f.Lines}
+	if r.Fault != nil && seen.prove(*r.Fault) {
+		seen.broken = r.Fault
+	} else if f.Outage != nil {
 		r.Fault, r.Possible = nil, r.Fault
 	}
-	r.Suspects = show.Only(r.Suspects, func(s Fault) bool {
-		isVague := s.Produces == 0 && !s.OnlySlows
-		return (r.Outage.hopWith(s) != nil || isVague && r.Outage.mayBeDueTo(s)) && !r.repeatsAbsence(s)
-	})
+	if b := r.Fault; b != nil {
+		isDown := f.Outage != nil || f.Subject.Machine.State != services.Running
+		r.Fails = isDown || seen.broken != nil && f.suffersFrom(*b)
+		if b.Role == Cause {
+			r.Certainty = Established
+			return
+		}
+		r.Certainty = Located
+	}
+	for _, m := range f.Matches {
+		if m.Fault != nil && seen.prove(*m.Fault) {
+			r.Reason, r.Certainty = m.Fault, Established
+			return
+		}
+	}
+}
+
+// findLeads chooses what an answer says in place of a cause.
+func (r *Result) findLeads(f Facts) {
+	r.Lead = estate.Find(r.Suspects, r.isLead)
+	if r.Outage != nil || r.Fails {
+		r.Replacement = f.Replacement
+	}
+	if r.Outage != nil || r.Fault != nil {
+		r.findError()
+	}
+	if r.Outage == nil || !r.Outage.PrecedesRequest() {
+		r.Change = estate.Find(f.Changes, func(c Change) bool {
+			return c.Tie >= OwnJustBefore && r.concerns(locate.Target{Machine: c.Machine})
+		})
+	}
+}
+
+// isWorthShowing is false for a fact whose error is not shown, or that the answer states elsewhere.
+func (r Result) isWorthShowing(m Match) bool {
+	if r.Reason != nil && m.Fault == r.Reason {
+		return !m.InFault
+	}
+	isQuoted := slices.ContainsFunc(r.Lines, func(line Line) bool { return line.Writer.Machine == m.Writer.Machine })
+	return !m.IsChange && (isQuoted || m.Hint != "")
+}
+
+func (r Result) isWorthListing(c Change) bool {
+	switch {
+	case r.Reason != nil:
+		return false
+	case r.Replacement == nil:
+		return true
+	case c.Kind == recent.Restart: // the replacement implies it
+		return false
+	}
+	return c.Tie >= OwnJustBefore || !r.Replacement.OfImage
+}
+
+// dropIrrelevantFaults keeps the suspects of an outage only if their symptoms were seen.
+func (r *Result) dropIrrelevantFaults() {
+	if r.Outage == nil {
+		return
+	}
 	r.Others = slices.DeleteFunc(slices.Clone(r.Others), r.repeatsAbsence)
+	r.Suspects = show.Only(r.Suspects, func(s Fault) bool {
+		h := r.Outage.hopWith(s)
+		switch {
+		case r.repeatsAbsence(s):
+			return false
+		case h == nil:
+			isVague := s.Produces == symptom.None && !s.OnlySlows
+			return isVague && r.Outage.mayBeDueTo(s)
+		case h.Kind == ServerHop && answers(h.To): // its machine is evidently in order
+			return s.Stage != impact.Node && s.Stage != impact.Guest
+		}
+		return true
+	})
 }
 
 // isLead reports whether a suspect would account for what is still unexplained: the site's response, or the
@@ -153,16 +209,6 @@ func (f Facts) suffersFrom(b Fault) bool {
 	return !f.IsMachine && (b.Relation != Needed || f.isBroken(impact.Port, impact.Service, impact.Log))
 }
 
-// refine looks among the clues for the reason, or else for a change that came just before.
-func (r *Result) refine(f Facts) {
-	r.Join = estate.Find(f.Joins, func(j Join) bool { return j.Cause != "" && r.concerns(j.Writer) })
-	if r.Join != nil {
-		r.Certainty = Established
-	} else if r.Outage == nil || !r.Outage.PrecedesRequest() {
-		r.Change = estate.Find(f.Changes, func(c Change) bool { return c.Tie >= OwnJustBefore && r.concerns(locate.Target{Machine: c.Machine}) })
-	}
-}
-
 // concerns reports whether a clue about a place could be the reason for the failure.
 func (r Result) concerns(place locate.Target) bool {
 	switch {
@@ -177,8 +223,12 @@ func (r Result) concerns(place locate.Target) bool {
 // isSupportedBy is false for a line that cannot add to a cause which was found without logs.
 func (r Result) isSupportedBy(line Line) bool {
 	switch b := r.Fault; {
-	case r.Join != nil:
+	case r.Reason != nil && r.Reason.Obstacle != nil:
+		return line.Writer.Overlaps(r.Reason.Target)
+	case r.Reason != nil:
 		return true
+	case b == nil && r.Outage != nil && line.Relation == Beside && answers(r.Outage.Server):
+		return false
 	case b == nil:
 		return r.concerns(line.Writer) && (r.Outage == nil || !r.Outage.explainsItself())
 	case r.Outage != nil && r.Outage.endsAtProxy() && line.Writer.Machine != b.Target.Machine:
@@ -203,41 +253,4 @@ func (r Result) start(ofClues Start) Start {
 		return Start{b.LastWorked, LastWorked}
 	}
 	return Start{}
-}
-
-func (r Result) next(f Facts) *judge.Remedy {
-	lead := estate.Find(f.Joins, func(j Join) bool { return j.Next != "" && r.concerns(j.Writer) })
-	switch b := r.Fault; {
-	case r.Join != nil && r.Join.Next != "":
-		return Advice(r.Join.Next)
-	case b != nil && (b.Role == Cause || b.HasLocalReason()):
-		return b.Remedy()
-	case lead != nil:
-		return Advice(lead.Next)
-	case r.Lead != nil:
-		return r.Lead.Remedy()
-	case r.Echo != nil && r.Change == nil:
-		return Advice("Start with the error in the log of " + r.Echo.Writer.String() + ".")
-	case r.Change != nil && r.Change.isReadByCompose():
-		return Advice("Check that change or undo it, then run docker compose up -d in its directory.")
-	case r.Change != nil && r.Certainty == Located && len(b.Target.Services) == 1:
-		return Advice("Check that change or undo it, then restart " + locate.Label(b.Target.Services[0]) + ".")
-	case r.Change != nil:
-		return Advice("Check that change or undo it, then restart the service.")
-	case b != nil:
-		return b.Remedy()
-	case r.Error != nil:
-		return Advice("Start with the error in the log of " + r.Error.Writer.String() + ".")
-	case r.Outage != nil:
-		return Advice(r.Outage.Next)
-	}
-	return Advice("Start with the first error in its log.")
-}
-
-// Advice returns a remedy without commands, or nil for no text.
-func Advice(text string) *judge.Remedy {
-	if text == "" {
-		return nil
-	}
-	return &judge.Remedy{Advice: text}
 }

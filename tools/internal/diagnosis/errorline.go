@@ -10,18 +10,8 @@ import (
 // findError chooses the line that a person would search for: of the reasons given by the program that
 // fails, one that a dependency confirms, or else the best.
 func (r *Result) findError() {
-	fails := func(line Line) bool {
-		if b := r.Fault; b != nil {
-			return line.Writer.Overlaps(b.Target)
-		}
-		h := r.Outage.FailingHop()
-		if line.Relation == InFront && (h.Kind == UpstreamHop || h.Shows.Has(symptom.Denied)) { // it works, and has other sites
-			return line.Latest.Names(r.Outage.Site.Host) || line.Latest.Names(r.Outage.Server.Upstream.Host)
-		}
-		return h.Involves(line.Relation) || Fault{Target: line.Writer}.isAt(h.To)
-	}
 	for _, line := range r.Lines {
-		if !line.GivesReason || !fails(line) || r.Fault == nil && (line.Relation == Needed || line.Relation == Beside) && !line.AnswersProbe {
+		if !line.GivesReason || !r.isOfFailingProgram(line) {
 			continue
 		}
 		if echo := estate.Find(r.Lines, func(other Line) bool { return other.Echoes(line) }); echo != nil {
@@ -29,6 +19,20 @@ func (r *Result) findError() {
 			return
 		}
 		r.Error = cmp.Or(r.Error, &line)
+	}
+}
+
+func (r Result) isOfFailingProgram(line Line) bool {
+	if r.Fault != nil {
+		return line.Writer.Overlaps(r.Fault.Target)
+	}
+	switch h := r.Outage.FailingHop(); {
+	case (line.Relation == Needed || line.Relation == Beside) && !line.AnswersProbe:
+		return false
+	case line.Relation == InFront && (h.Kind == UpstreamHop || h.Shows.Has(symptom.Denied)): // it works, and has other sites
+		return line.Latest.Names(r.Outage.Site.Host) || line.Latest.Names(r.Outage.Server.Upstream.Host)
+	default:
+		return h.Involves(line.Relation) || Fault{Target: line.Writer}.isAt(h.To)
 	}
 }
 

@@ -65,6 +65,10 @@ type Fault struct {
 	// Relation and Stage.
 	Hop      HopKind
 	Produces symptom.Set
+	// Error is set if only that message shows the fault, and Target is then its writer. Confirmed is set if
+	// a filesystem was seen to be in the state that it reports.
+	Error     *Line
+	Confirmed bool
 	// Client is the unit that needs a broken dependency, if that is known.
 	Client string
 	// Accepted is set for a suspect that the owner has accepted.
@@ -99,6 +103,13 @@ const (
 	ChangedRow  RowLabel = "changed"
 	FirewallRow RowLabel = "firewall"
 	NeedsRow    RowLabel = "needs"
+	AddressRow  RowLabel = "address"
+	PortRow     RowLabel = "port"
+	NameRow     RowLabel = "name"
+	DNSRow      RowLabel = "dns"
+	FileRow     RowLabel = "file"
+	MountRow    RowLabel = "mount"
+	PackageRow  RowLabel = "package"
 )
 
 // Faults is what is wrong on the path to a subject.

@@ -167,6 +167,8 @@ func (h Hop) advice() string {
 	switch {
 	case h.Kind == NameHop:
 		return "Check the DNS record, and the DNS server that this computer uses."
+	case h.Kind == NetworkHop && h.Shows.Has(symptom.Refused) && h.To.Service.Container != nil:
+		return fmt.Sprintf("Check the log of %s, and then the firewalls in front of it.", h.To) // a published port always seems open
 	case h.Kind == NetworkHop:
 		return fmt.Sprintf("Check the firewalls and routes between this computer and %s.", h.To.Host.Who)
 	case h.Shows.Has(symptom.Loop):

@@ -13,7 +13,7 @@ import (
 // path marks the hop of the proven fault, or else the one at which the probes put the failure.
 func (r Result) path() []uptime.Step {
 	o, b := r.Outage, r.Fault
-	if b == nil {
+	if b == nil || o.hopWith(*b) == nil {
 		path := PathFailingAt(o.Site, o.FailingHop().Kind, "")
 		for i, step := range path {
 			if step.State == uptime.StepFails && step.Role == uptime.RouteStep { // probes cannot tell it from its ends

@@ -5,36 +5,74 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/model/impact"
-	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 )
 
-// A proof ties a fault to the hop that it breaks. Only prove creates one, and no fault is called the
-// cause of an outage without it.
-type proof struct {
-	hop   Hop
-	fault Fault
+// A failure is what a fault has to account for.
+type failure struct {
+	// outage is nil if no probe has seen the subject fail.
+	outage *Outage
+	// broken is the break on the path that is already proven, or nil. A fault from a log can only be its reason.
+	broken *Fault
+	lines  []Line
 }
 
-// prove requires a hop that fails, uses what has the fault, and shows a symptom that the fault produces.
-// If the site can work in spite of the fault, one of the lines must point to it too. It returns nil otherwise.
-func (o *Outage) prove(b Fault, lines []Line) *proof {
-	h := o.hopWith(b)
-	if h == nil || (b.mayBeHarmless() || o.workedInSpiteOf(b)) && !slices.ContainsFunc(lines, b.isWitnessedBy) {
-		return nil
+// prove decides whether a fault may be called the cause, whether a check, the path, a log or a change showed it.
+func (f failure) prove(b Fault) bool {
+	return f.fits(b) && f.isCorroborated(b)
+}
+
+// fits reports whether a hop uses what has the fault, and fails as the fault would make it.
+func (f failure) fits(b Fault) bool {
+	switch {
+	case f.broken != nil:
+		return b.isInside(*f.broken)
+	case f.outage != nil:
+		return f.outage.hopWith(b) != nil
+	case b.Error != nil: // without a probe, the error is the only sign of a failure
+		return b.Relation == Itself || b.Confirmed
 	}
-	return &proof{*h, b}
+	return true
+}
+
+// isCorroborated asks for an error message wherever the subject could work in spite of the fault.
+func (f failure) isCorroborated(b Fault) bool {
+	switch {
+	case b.Error != nil:
+		return !b.Marginal && f.cameWith(*b.Error, b.Confirmed)
+	case b.mayBeHarmless(), f.outage != nil && f.outage.workedInSpiteOf(b):
+		return b.isWitnessedIn(f.lines)
+	}
+	return true
+}
+
+// cameWith reports whether an error belongs to the failure itself. Programs log many that they survive.
+func (f failure) cameWith(line Line, isConfirmed bool) bool {
+	switch {
+	case isConfirmed:
+		return true
+	case !line.IsMain:
+		return false
+	case line.WriterIsDown:
+		return line.EndsRun
+	case f.broken != nil, f.outage == nil:
+		return true // no request reaches the writer
+	}
+	return line.AnswersProbe || f.outage.Site.Front.TimesOut() // a request that hangs is logged only later
+}
+
+// IsDueTo reports whether a fault is proven to cause the outage.
+func (o *Outage) IsDueTo(b Fault, lines []Line) bool {
+	return failure{outage: o, lines: lines}.prove(b)
 }
 
 // hopWith returns the first hop that fails as the fault would make it, or nil.
 func (o *Outage) hopWith(b Fault) *Hop {
 	return estate.Find(o.chain, func(h Hop) bool { return h.uses(b) && h.Shows.Has(b.produces(h)) })
 }
-
-// IsDueTo reports whether a fault is proven to cause the outage.
-func (o *Outage) IsDueTo(b Fault, lines []Line) bool { return o.prove(b, lines) != nil }
 
 // mayBeDueTo reports whether a hop that uses what has the fault may be failing at all.
 func (o *Outage) mayBeDueTo(b Fault) bool {
@@ -68,18 +106,44 @@ func (b Fault) mayBeHarmless() bool {
 	return b.Marginal && (!b.isOfDisk() || !HoldsData(b.Problem.Key))
 }
 
-// isWitnessedBy reports whether an error is of the kind that the fault causes, or a client's error names its place.
-func (b Fault) isWitnessedBy(line Line) bool {
-	named := line.Gist.Mentions()
-	if b.isOfDisk() && (named.Fault == logtext.NoSpace || named.Fault == logtext.ReadOnly) {
-		return true
+// isInside reports whether a fault is in the service or the machine that another has broken.
+func (b Fault) isInside(broken Fault) bool {
+	if b.Target.IsMachine() && b.Error != nil && b.Error.WriterIsDown { // the log of a guest's start
+		return b.Target.Machine == broken.Target.Machine
 	}
-	isNamed := func(s services.Service) bool {
-		return line.Gist.Names(s.Name) || s.Container != nil && s.Container.Service != "" && line.Gist.Names(s.Container.Service)
+	return b.Target.Overlaps(broken.Target)
+}
+
+// isWitnessedIn reports whether an error is of the kind that the fault causes, or a client's errors name its place.
+func (b Fault) isWitnessedIn(lines []Line) bool {
+	var isNamed, hasOtherReason bool
+	for _, line := range lines {
+		kind := line.Gist.Mentions().Fault
+		isOfClient := line.Relation == Itself || line.Relation == InFront
+		switch {
+		case b.isOfDisk() && (kind == logtext.NoSpace || kind == logtext.ReadOnly):
+			return true
+		case b.AboutDNS && isOfClient && (kind == logtext.Unresolved || line.names(b.Target)):
+			return true
+		case !isOfClient, line.Writer.Overlaps(b.Target):
+		case line.names(b.Target):
+			isNamed = true
+		case line.Relation == Itself && line.GivesReason && line.AnswersProbe:
+			hasOtherReason = true
+		}
 	}
-	isOfClient := (line.Relation == Itself || line.Relation == InFront) && (b.AboutDNS || !line.Writer.Overlaps(b.Target))
-	return isOfClient && (b.AboutDNS && named.Fault == logtext.Unresolved || slices.ContainsFunc(b.Target.Services, isNamed) ||
-		slices.Contains(named.Ports, uint16(b.Target.Port.Number)) && slices.ContainsFunc(named.Addresses, b.Target.Machine.Holds))
+	return isNamed && (!hasOtherReason || b.Target.StoresData())
+}
+
+// names reports whether a line has the name of a service, or its address and port.
+func (l Line) names(t locate.Target) bool {
+	for _, s := range t.Services {
+		if l.Gist.Names(s.Name) || s.Container != nil && l.Gist.Names(s.Container.Service) {
+			return true
+		}
+	}
+	named := l.Gist.Mentions()
+	return slices.Contains(named.Ports, uint16(t.Port.Number)) && slices.ContainsFunc(named.Addresses, t.Machine.Holds)
 }
 
 // First returns the index of the break at the first hop that fails. Of several there, it takes the one that
@@ -91,8 +155,8 @@ func First(breaks []Fault, o *Outage) int {
 		if o == nil {
 			return ServerHop
 		}
-		if p := o.prove(b, nil); p != nil {
-			return min(p.hop.Kind, ServerHop) // a server fails with what it needs
+		if h := o.hopWith(b); h != nil && o.IsDueTo(b, nil) {
+			return min(h.Kind, ServerHop) // a server fails with what it needs
 		}
 		return unproven
 	}

@@ -112,7 +112,7 @@ func (w Watcher) explain(s *ask.Session, alike []*reading) []*reading {
 	}
 	next := estate.ValueOr(answer.Next, judge.Remedy{})
 	return show.Each(alike, func(r *reading) *reading {
-		failsAtOtherPort := r.site.Front.FailsEarly() && r.site.Port != asked.Port // the answer may name its port
+		failsAtOtherPort := r.site.Front.FailsEarly() && r.site.Port != asked.Port && asked.Cause != "" // which may name its port
 		if r.site.Predicate() != asked.Predicate() || failsAtOtherPort {
 			return r
 		}

@@ -123,7 +123,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a = f.switchedOff()
 	case t.exists():
 		a = t.answer()
-	case t.errors != nil && len(f.problems()) == 0:
+	case t.errors != nil && (len(f.problems()) == 0 || !t.lastSeriousError().IsZero()):
 		a = t.despiteErrors()
 	default:
 		a = f.withoutTrouble()

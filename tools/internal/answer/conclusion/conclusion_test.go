@@ -27,6 +27,11 @@ func service(name, vmid string) locate.Target {
 	return locate.Target{Machine: m, Services: []services.Service{{Name: name, Unit: name + ".service"}}}
 }
 
+func fullDiskOf(t locate.Target) diagnosis.Clues {
+	full := diagnosis.Fault{Target: t, Relation: diagnosis.Itself, Role: diagnosis.Cause, Clause: "its disk is full", Error: &diagnosis.Line{}, Confirmed: true}
+	return diagnosis.Clues{Matches: []diagnosis.Match{{Writer: t, Fault: &full}}}
+}
+
 // draw first chooses the outage and the break, as a trace does.
 func draw(f Facts, breaks ...diagnosis.Fault) (Answer, string) {
 	for _, site := range f.Sites {
@@ -61,7 +66,7 @@ func TestTheSentenceClaimsOnlyWhatIsShown(t *testing.T) {
 	logged := func(writer locate.Target, relation diagnosis.Relation) diagnosis.Clues {
 		return diagnosis.Clues{Lines: []diagnosis.Line{{Writer: writer, Relation: relation, GivesReason: true, Group: logtext.Group{Severity: logtext.Error}}}}
 	}
-	fullDisk := diagnosis.Clues{Joins: []diagnosis.Join{{Cause: "its disk is full", Writer: wiki}}}
+	fullDisk := fullDiskOf(wiki)
 	resolver := failed(service("dns", "100"), diagnosis.Needed)
 	resolver[0].Role, resolver[0].Marginal, resolver[0].AboutDNS = diagnosis.Cause, true, true
 
@@ -104,7 +109,7 @@ func TestTheSentenceClaimsOnlyWhatIsShown(t *testing.T) {
 			want: "wiki in CT 102 has been failing since 2026-01-02T12:00:00Z, 2 minutes after package driver was removed."},
 		"another change is left out": {breaks: failed(wiki, diagnosis.Itself), evidence: removal(diagnosis.JustBefore), kind: Failing,
 			want: "wiki in CT 102 has been failing since 2026-01-02T12:00:00Z; the cause is not established."},
-		"a join explains a symptom": {breaks: failed(wiki, diagnosis.Itself), evidence: fullDisk, kind: Explained,
+		"an error explains a symptom": {breaks: failed(wiki, diagnosis.Itself), evidence: fullDisk, kind: Explained,
 			want: "wiki in CT 102 is failing, because its disk is full."},
 	} {
 		a, verdict := draw(Facts{
@@ -197,7 +202,7 @@ func TestRoutineWorkHidesNoCause(t *testing.T) {
 	if a, _ := draw(facts); a.Kind != InProgress {
 		t.Errorf("without a cause: %+v", a)
 	}
-	facts.Evidence.Joins = []diagnosis.Join{{Cause: "its disk is full", Writer: wiki}}
+	facts.Evidence.Clues = fullDiskOf(wiki)
 	if a, _ := draw(facts); a.Kind != Explained || len(a.Evidence) > 0 {
 		t.Errorf("with a cause: %+v", a)
 	}

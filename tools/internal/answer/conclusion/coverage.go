@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
@@ -21,12 +22,9 @@ func (t trouble) fine(kind Kind) string {
 	if sites := t.answering(); len(sites) > 0 && t.respondent() == nil && kind == OK {
 		names = append(names, show.Either(len(sites) == 1, sites[0].Label(), show.Many(len(sites), "site")))
 	}
-	for _, name := range t.Outcome.Fine {
-		short, _, _ := strings.Cut(strings.TrimPrefix(name, "the "), " (")
-		logsErrors := slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool {
-			return line.GivesReason && line.Relation == diagnosis.Needed && len(line.Writer.Services) == 1 && line.Writer.Services[0].Name == name
-		})
-		if !logsErrors {
+	for _, part := range t.Outcome.Fine {
+		short, _, _ := strings.Cut(part.Name, " (")
+		if !t.isInDoubt(part) {
 			names = show.AppendOnce(names, short)
 		}
 	}
@@ -41,6 +39,26 @@ func (t trouble) fine(kind Kind) string {
 		}
 	}
 	return ""
+}
+
+// isInDoubt reports whether a log contradicts the checks, which found a part in order.
+func (t trouble) isInDoubt(part trace.Part) bool {
+	switch part.Stage {
+	case impact.Mounts:
+		return slices.ContainsFunc(t.Evidence.Matches, func(m diagnosis.Match) bool { return m.Label == diagnosis.MountRow }) ||
+			slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool {
+				kind := line.Latest.Mentions().Fault
+				return kind == logtext.ReadOnly || kind == logtext.NoSpace
+			})
+	case impact.Proxy:
+		return t.Error != nil && t.Error.Relation == diagnosis.InFront
+	case impact.Dependency:
+		return slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool {
+			writers := line.Writer.Services
+			return line.GivesReason && line.Relation == diagnosis.Needed && len(writers) == 1 && writers[0].Name == part.Name
+		})
+	}
+	return false
 }
 
 var uncheckedParts = map[impact.Stage]string{

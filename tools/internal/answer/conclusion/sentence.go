@@ -21,15 +21,15 @@ func (t trouble) sentence() (text string, statesFault bool) {
 	switch {
 	case b != nil && b.Outside != "":
 		return opening(b.Outside) + ".", true
-	case t.Join != nil:
-		return t.because(t.Join.Cause) + ".", false
-	case b == nil && t.Outage != nil && t.Outage.OfCertificate && t.renewal() != "":
-		return t.Outage.String() + ". " + t.renewal() + "; if that was a renewal, the server has not loaded it.", false
+	case t.Reason != nil:
+		return t.because(t.Reason.Clause) + ".", false
+	case b == nil && t.Outage != nil && t.Outage.OfCertificate && t.Evidence.Renewal != "":
+		return t.Outage.String() + ". " + t.Evidence.Renewal + "; if that was a renewal, the server has not loaded it.", false
 	case t.Possible != nil:
 		return t.Outage.String() + ", and " + lastSeenPhrase.ReplaceAllString(t.Possible.Clause, "") + "; that may or may not be the cause.", false
 	case b == nil && t.Outage != nil && t.Outage.PrecedesRequest() && t.Lead == nil:
 		return t.Outage.String() + ".", false
-	case b == nil && t.Outage != nil:
+	case b == nil && t.Outage != nil, t.FaultFollowsFromError():
 		return t.failure().dated(t.Start) + t.bestLead(""), false
 	case b == nil:
 		return t.despite(t.errors.Text) + show.If(t.Change != nil, ", "+t.afterChange()) + ".", false
@@ -59,7 +59,7 @@ func (t trouble) replacement() string {
 
 // place is a sentence about the hop that fails, unless a fault or an error names it.
 func (t trouble) place() string {
-	if t.Outage == nil || t.Fault != nil || t.Join != nil || t.Lead != nil || t.Error != nil {
+	if t.Outage == nil || t.Fault != nil || t.Reason != nil || t.Lead != nil || t.Error != nil {
 		return ""
 	}
 	return t.Outage.Place
@@ -68,8 +68,9 @@ func (t trouble) place() string {
 // loggedError is a sentence about the decisive error, unless the fault or [trouble.bestLead] has mentioned it.
 func (t trouble) loggedError() string {
 	switch {
-	case t.Error == nil, t.Lead == nil && t.Change == nil && (t.Fault == nil || t.isDatedFailure()):
+	case t.Error == nil, t.Lead == nil && t.Change == nil && (t.Fault == nil || t.isDatedFailure() || t.FaultFollowsFromError()):
 		return ""
+	case t.FaultFollowsFromError():
 	case t.Fault != nil && t.Echo == nil && mentionsLog(t.Fault.Clause) && !t.isDatedFailure():
 		return ""
 	case t.Fault != nil && t.Lead == nil && (t.Change == nil || t.isOwnSymptom()):
@@ -89,14 +90,6 @@ func (t trouble) errorPredicate() string {
 		return "logs an error"
 	}
 	return "logs an error that comes from " + t.Echo.Writer.String()
-}
-
-// renewal says that the file of a bad certificate is newer than its server, or is "".
-func (t trouble) renewal() string {
-	if e := t.Evidence; len(e.Joins) == 1 && len(e.Lines) == 0 { // any other join comes from a line
-		return e.Joins[0].Fact
-	}
-	return ""
 }
 
 // clause describes the fault, without a time that the sentence gives anyway.
@@ -187,8 +180,8 @@ func (t trouble) failure() failure {
 	who := t.subject()
 	if t.siteName() != "" && len(t.answering()) == 0 {
 		who = t.siteName()
-	} else if t.Join != nil && t.Join.Writer.Machine != nil && (t.isMachine() || len(t.answering()) > 0 || t.Fault != nil && !t.Fails) {
-		return failing(t.Join.Writer.String())
+	} else if t.Reason != nil && t.Reason.Target.Machine != nil && (t.isMachine() || len(t.answering()) > 0 || t.Fault != nil && !t.Fails) {
+		return failing(t.Reason.Target.String())
 	}
 	switch m := t.Target.Machine; {
 	case t.Fault != nil && t.Fault.Relation == diagnosis.InFront, t.Fault != nil && t.Fault.Stage == impact.Port && t.Fault.Relation == diagnosis.Itself:

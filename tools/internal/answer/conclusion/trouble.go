@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/answer/trace"
@@ -34,28 +35,46 @@ func (f Facts) trouble() trouble {
 }
 
 func (t trouble) exists() bool {
-	return t.Outage != nil || t.Fault != nil || t.Join != nil || t.errors != nil && !t.worksAnyway()
+	return t.Outage != nil || t.Fault != nil || t.Reason != nil || t.errors != nil && !t.worksAnyway()
 }
 
-// worksAnyway reports whether the site that was asked for answers, and its errors show neither a failed
+// errorsEndAfter is the silence after which errors no longer outweigh a probe that succeeds.
+const errorsEndAfter = 3 * time.Minute
+
+// worksAnyway reports whether the subject answers, and its current errors show neither a failed
 // request nor a fault of the system.
 func (t trouble) worksAnyway() bool {
-	isSerious := func(g logtext.Group) bool {
-		fault := g.Latest.Mentions().Fault
-		return g.Severity >= logtext.Error && (g.Rank > logtext.Consequence || g.Severity == logtext.Fatal || fault != 0 && fault != logtext.NotFound && fault != logtext.NoFile)
+	hasEnded := func(last time.Time) bool { return t.Now.Sub(last) > errorsEndAfter }
+	if t.respondent() != nil {
+		return hasEnded(t.lastSeriousError())
 	}
+	isErring := slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool { return !hasEnded(line.Last) })
+	return !isErring && (len(t.answering()) > 0 || t.passesHealthCheck())
+}
+
+// lastSeriousError is zero unless the subject has logged a failed request, a crash or a fault of the system.
+func (t trouble) lastSeriousError() (last time.Time) {
 	for _, q := range t.Evidence.Quotes {
-		if q.Relation == diagnosis.Itself && slices.ContainsFunc(q.Groups, isSerious) {
-			return false
+		for _, g := range q.Groups {
+			fault := g.Latest.Mentions().Fault
+			isOfSystem := fault != 0 && fault != logtext.NotFound && fault != logtext.NoFile
+			isSerious := g.Severity >= logtext.Error && (g.Rank > logtext.Consequence || g.Severity == logtext.Fatal || isOfSystem)
+			if q.Relation == diagnosis.Itself && isSerious && g.Last.After(last) {
+				last = g.Last
+			}
 		}
 	}
-	return t.respondent() != nil
+	return last
 }
 
 // despiteErrors answers for a site that works although its application logs errors.
 func (t trouble) despiteErrors() Answer {
 	own := show.Only(t.Lines, func(line diagnosis.Line) bool { return line.Relation == diagnosis.Itself })
-	return Answer{Kind: Suspect, Sentence: opening(t.standing()) + "; no break found, but " + t.errors.Text + ".", Quotes: quotes(own, mostPerKind)}
+	a := Answer{Kind: Suspect, Sentence: opening(t.standing()) + "; no break found, but " + t.errors.Text + ".", Quotes: quotes(own, mostPerKind)}
+	if !t.lastSeriousError().IsZero() {
+		t.addChanges(&a)
+	}
+	return a
 }
 
 func (t trouble) isExplained() bool { return t.Certainty == diagnosis.Established }
@@ -82,18 +101,24 @@ func (t trouble) answer() Answer {
 	if b := t.Fault; b != nil {
 		if f := estate.Find(t.OfSites, func(f judge.Finding) bool { return b.IsAbsence && f.Key == t.Outage.Site.URL() }); f != nil {
 			a.Next = new(*f.Remedy) // it has the command that retires the site
-			a.Next.Advice = show.Either(t.Change == nil, a.Next.Advice, "Check that change or undo it. If it is intended, retire the site.")
 		}
 		a.add(string(b.Stage), show.If(!statesFault, t.clause()))
-		a.addFault(*b)
+		if slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool { return line.OfRuntime }) && !hasStartObstacle(*b) {
+			a.mention(b.Problem) // its detail says that this error is not shown
+		} else {
+			a.addFault(*b)
+		}
 		if b.Relation == diagnosis.Needed && len(b.Rows) == 0 {
 			a.add(string(diagnosis.NeedsRow), t.need(*b))
 		}
 	}
-	for _, j := range firstFew(t.Evidence.Joins, mostPerKind) {
-		isStray := j.Cause == "" && len(t.Evidence.Lines) > 0 && len(t.Lines) == 0 // its line is not shown
-		a.add(j.Label, show.If(!isStray && !repeats(j.Fact, a.Sentence), j.Fact))
+	for _, m := range firstFew(t.Matches, mostPerKind) {
+		a.add(string(m.Label), show.If(!repeats(m.Text, a.Sentence), m.Text))
 	}
+	if t.Lead != nil && t.Lead.Obstacle != nil {
+		a.addFault(*t.Lead)
+	}
+	a.add("state", t.state())
 	t.addChanges(&a)
 	t.addProbes(&a)
 	if !t.isExplained() {

@@ -37,10 +37,9 @@ func (s *selection) ofCertificate(site *uptime.Site) Evidence {
 		e.Changes = []diagnosis.Change{*file}
 	} else if !server.StartedAt.IsZero() && file.At.After(server.StartedAt) {
 		// A reload leaves no trace and the file is not read, so this establishes nothing.
-		e.Joins = []diagnosis.Join{{
-			Label:  "file",
-			Fact:   file.PathText() + " changed at " + show.At(file.At.Unix()) + ", after " + site.Front.String() + " had started",
-			Next:   "Reload " + site.Front.String() + ". If it still serves the expired certificate, renew that.",
+		e.Renewal = file.PathText() + " changed at " + show.At(file.At.Unix()) + ", after " + site.Front.String() + " had started"
+		e.Matches = []diagnosis.Match{{
+			Hint:   "Reload " + site.Front.String() + ". If it still serves the expired certificate, renew that.",
 			Writer: locate.Target{Machine: file.Machine},
 		}}
 	}

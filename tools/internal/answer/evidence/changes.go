@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/logquote"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/recent"
 	"pvelens/tools/internal/diagnosis"
@@ -52,7 +53,9 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 	for _, line := range lines {
 		for _, c := range slices.Concat(s.namedFiles(line), s.namedPackages(line)) {
 			if s.isNear(c.At) || c.At.After(s.latestStart()) || line.quote.Down && s.latestStart().Sub(c.At) < day {
-				c.Tie = show.Either(s.isNear(c.At), diagnosis.Named, diagnosis.JustBefore)
+				if !s.isNear(c.At) {
+					c.Tie = diagnosis.JustBefore
+				}
 				add(c)
 			}
 		}
@@ -68,6 +71,9 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 			case s.touches(c, failing):
 				c.Related = true
 				c.Tie = s.tieOf(c.Lead, h.Target)
+				if s.isBesideLabels(c) {
+					c.Tie = min(c.Tie, diagnosis.JustBefore)
+				}
 			case s.touches(c, needed), isSystemWide(lead, failing) && (i == 0 || len(failing) > 0):
 				c.Tie = min(s.tieOf(lead, h.Target), diagnosis.JustBefore)
 			}
@@ -124,6 +130,8 @@ func (s *selection) tieOf(l recent.Lead, t locate.Target) diagnosis.Tie {
 		return diagnosis.Loose
 	case l.At.After(s.worked):
 		return diagnosis.JustBefore
+	case slices.ContainsFunc(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak && q.WorkingRun.After(l.At) }):
+		return diagnosis.Loose // it has worked with that edit
 	case s.hasRestarted(t) && s.worked.Sub(l.At) < time.Hour: // an edit may take effect only then
 		return show.Either(before <= together && !s.failed.IsZero(), diagnosis.OwnJustBefore, diagnosis.JustBefore)
 	}
@@ -159,7 +167,7 @@ func (s *selection) distance(c diagnosis.Change) time.Duration {
 func (s *selection) telling(e Evidence) []diagnosis.Change {
 	const mostChanges = 3
 	all := e.Leads
-	if len(all) == 0 || len(e.Joins) > 0 && e.Joins[0].Cause != "" {
+	if len(all) == 0 {
 		return nil
 	}
 	kept := show.Only(all, func(c diagnosis.Change) bool {

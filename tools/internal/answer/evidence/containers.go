@@ -14,8 +14,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// joinContainer finds the container of the same project that a line names as its server.
-func joinContainer(c candidate) *diagnosis.Join {
+// matchContainer finds the container of the same project that a line names as its server.
+func (s *selection) matchContainer(c candidate) *diagnosis.Match {
 	own := c.service().Container
 	if own == nil || !c.cannotConnect() && c.Fault != logtext.Unresolved {
 		return nil
@@ -29,16 +29,16 @@ func joinContainer(c candidate) *diagnosis.Join {
 	}
 	server := named[0]
 	name, runs := locate.Label(server), server.State == services.Running
-	j := &diagnosis.Join{Label: "name", Fact: "that host is " + name + c.Writer.Machine.AsPlace() + ", which is " + show.If(!runs, "not ") + "running"}
+	found := c.match(diagnosis.NameRow, "that host is "+name+c.Writer.Machine.AsPlace()+", which is "+show.If(!runs, "not ")+"running")
 	if !runs {
-		j.Cause, j.Next = c.who()+" needs "+name+", which is not running", "Check why "+name+" has stopped, and start it."
+		found.Fault = c.fault(c.who()+" needs "+name+", which is not running", "Check why "+name+" has stopped, and start it.")
 	}
-	return j
+	return found
 }
 
-// joinContainerAddress finds a container that asks for a port at one address of its network, while the
+// matchContainerAddress finds a container that asks for a port at one address of its network, while the
 // only container with that port has another.
-func joinContainerAddress(c candidate) *diagnosis.Join {
+func (s *selection) matchContainerAddress(c candidate) *diagnosis.Match {
 	own, m := c.service(), c.Writer.Machine
 	if own.Container == nil || !c.cannotConnect() || len(c.Addresses) != 1 || len(c.Ports) != 1 {
 		return nil
@@ -58,9 +58,11 @@ func joinContainerAddress(c candidate) *diagnosis.Join {
 		return nil
 	}
 	fact := fmt.Sprintf("%s has that port at %s", locate.Label(servers[0]), addressOf(servers[0]))
-	return &diagnosis.Join{
-		Label: "address", Fact: fact, InCause: true,
-		Cause: fmt.Sprintf("%s connects to port %d at the wrong address: %s", c.who(), servers[0].Sockets.Listener(c.Ports[0]).Number, fact),
-		Next:  "Restart " + c.name() + ", so that it looks the name up again. If it has a fixed address, use the name instead.",
-	}
+	found := c.match(diagnosis.AddressRow, fact)
+	found.Fault = c.fault(
+		fmt.Sprintf("%s connects to port %d at the wrong address: %s", c.who(), servers[0].Sockets.Listener(c.Ports[0]).Number, fact),
+		"Restart "+c.name()+", so that it looks the name up again. If it has a fixed address, use the name instead.",
+	)
+	found.InFault = true
+	return found
 }

@@ -1,5 +1,5 @@
 // Package evidence dates the trouble of a diagnosis, selects the log lines and changes that bear on
-// it, and joins what the lines name with known facts. It reads nothing itself, so log text can
+// it, and matches what the lines name with known facts. It reads nothing itself, so log text can
 // only select among the facts that it is given.
 package evidence
 
@@ -17,6 +17,8 @@ type Evidence struct {
 	// Behind then holds the errors that its proxy or a server that it needs logs about a subject that answers.
 	Behind []diagnosis.Line
 
+	// Renewal says that the file of an expired certificate is newer than its server, or is "".
+	Renewal string
 	// Quotes and Leads are for the full diagnosis, and are also set without trouble.
 	Quotes []logquote.Quote
 	Leads  []diagnosis.Change

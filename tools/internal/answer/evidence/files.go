@@ -59,8 +59,8 @@ func (c candidate) objectsTo(file recent.Lead, isNear bool) bool {
 	return c.Fault == logtext.Denied || c.Fault == 0 && has("world", "world-readable", "world-writable")
 }
 
-// joinFile finds a changed file that explains the line. Other changes that it names remain leads.
-func (s *selection) joinFile(c candidate) *diagnosis.Join {
+// matchFile finds a changed file that explains the line. Other changes that it names remain leads.
+func (s *selection) matchFile(c candidate) *diagnosis.Match {
 	for _, file := range s.namedFiles(c) {
 		if file.Machine != c.Writer.Machine || !c.concerns(file.Lead) || file.Change == recent.Entries {
 			continue
@@ -68,19 +68,21 @@ func (s *selection) joinFile(c candidate) *diagnosis.Join {
 		name, at := file.PathText(), show.At(file.At.Unix())
 		switch {
 		case file.Mode.Type() != fs.ModeSymlink && c.objectsTo(file.Lead, s.isNear(file.At)):
-			return &diagnosis.Join{
-				Label: "file", IsChange: true,
-				Fact:  fmt.Sprintf("%s%s changed at %s", name, file.Machine.AsPlace(), at),
-				Cause: fmt.Sprintf("%s cannot use %s, which now has mode %03o and owner %s", c.who(), name, file.Mode.Perm(), file.Owner),
-				Next:  "Correct the owner or mode of " + name + ", then restart " + c.name() + ".",
-			}
+			found := c.match(diagnosis.FileRow, fmt.Sprintf("%s%s changed at %s", name, file.Machine.AsPlace(), at))
+			found.Fault = c.fault(
+				fmt.Sprintf("%s cannot use %s, which now has mode %03o and owner %s", c.who(), name, file.Mode.Perm(), file.Owner),
+				"Correct the owner or mode of "+name+", then restart "+c.name()+".",
+			)
+			found.IsChange = true
+			return found
 		case c.Fault == 0 && c.quote.Down && file.Change != recent.Attributes && (s.isNear(file.At) || s.failed.Sub(file.At).Abs() <= shortly):
-			return &diagnosis.Join{
-				Label: "file", IsChange: true,
-				Fact:  fmt.Sprintf("%s%s was written at %s", name, file.Machine.AsPlace(), at),
-				Cause: c.who() + " fails on " + name + ", which had just been edited",
-				Next:  "Correct " + name + ", then start " + c.name() + ".",
-			}
+			found := c.match(diagnosis.FileRow, fmt.Sprintf("%s%s was written at %s", name, file.Machine.AsPlace(), at))
+			found.Fault = c.fault(
+				c.who()+" fails on "+name+", which had just been edited",
+				"Correct "+name+", then start "+c.name()+".",
+			)
+			found.IsChange = true
+			return found
 		}
 	}
 	return nil

@@ -103,37 +103,37 @@ func (s *selection) confirmsFinding(c candidate) bool {
 	return c.Relation != diagnosis.Beside && !c.isChronic() && s.findingOf(c) != nil
 }
 
-func (s *selection) joinFinding(c candidate) *diagnosis.Join {
+func (s *selection) matchMountFinding(c candidate) *diagnosis.Match {
 	f := s.findingOf(c)
 	if f == nil {
 		return nil
 	}
-	return &diagnosis.Join{
-		Label:   "mount",
-		InCause: true,
-		Fact:    c.Writer.Machine.Who + ": " + f.Summary,
-		Cause:   c.who() + " " + mountFaults[c.Fault].predicate + ": " + f.Summary,
-		Next:    estate.ValueOr(f.Remedy, judge.Remedy{}).Advice,
-	}
+	found := c.match(diagnosis.MountRow, c.Writer.Machine.Who+": "+f.Summary)
+	found.Fault = c.fault(
+		c.who()+" "+mountFaults[c.Fault].predicate+": "+f.Summary,
+		estate.ValueOr(f.Remedy, judge.Remedy{}).Advice,
+	)
+	found.InFault, found.Fault.Confirmed = true, s.confirmsFinding(c)
+	return found
 }
 
-// joinReadOnlyMount finds a mount that is configured to be read-only, to which no check objects.
-func joinReadOnlyMount(c candidate) *diagnosis.Join {
+// matchReadOnlyMount finds a mount that is read-only, and to which no check objects.
+func (s *selection) matchReadOnlyMount(c candidate) *diagnosis.Match {
 	if c.Fault != logtext.ReadOnly {
 		return nil
 	}
-	join := func(point, owner string) *diagnosis.Join {
+	configured := func(point, owner string) *diagnosis.Match {
 		point = show.ID(point)
-		return &diagnosis.Join{
-			Label: "mount",
-			Fact:  point + " is read-only in the configuration of " + owner,
-			Cause: c.who() + " writes to " + point + ", which is mounted read-only",
-			Next:  "Make that mount writable, or have " + c.name() + " write elsewhere.",
-		}
+		found := c.match(diagnosis.MountRow, point+" is read-only in the configuration of "+owner)
+		found.Fault = c.fault(
+			c.who()+" writes to "+point+", which is mounted read-only",
+			"Make that mount writable, or have "+c.name()+" write elsewhere.",
+		)
+		return found
 	}
 	for _, file := range c.Paths {
 		if m := c.containerMount(file); m.ReadOnly {
-			return join(m.Destination, c.who())
+			return configured(m.Destination, c.who())
 		}
 	}
 	if m := c.Writer.Machine; m.Guest != nil && m.Guest.Config != nil {
@@ -141,38 +141,57 @@ func joinReadOnlyMount(c candidate) *diagnosis.Join {
 			point := path.Join("/", disk.MountPoint)
 			holds := func(file string) bool { return disk.MountPoint != "" && estate.Below(file, point) }
 			if estate.ValueOr(disk.ReadOnly, false) && slices.ContainsFunc(c.machinePaths(), holds) {
-				return join(point, m.Who)
+				return configured(point, m.Who)
 			}
+		}
+	}
+	return c.matchReadOnlyDisk()
+}
+
+// matchReadOnlyDisk goes by the mount table. A database often names its files without their directory.
+func (c candidate) matchReadOnlyDisk() *diagnosis.Match {
+	paths := c.machinePaths()
+	if len(c.Paths) == 0 {
+		paths = c.usualDirectories()
+	}
+	for _, file := range paths {
+		if mount := mountOf(c.Writer.Machine, file); mount.ReadOnly {
+			point := show.ID(mount.Target)
+			found := c.match(diagnosis.MountRow, point+c.Writer.Machine.AsPlace()+" is mounted read-only")
+			found.Fault = c.fault(
+				c.who()+" writes to "+point+", which is mounted read-only",
+				"Check the kernel log for disk errors, then mount "+point+" writable again.",
+			)
+			found.InFault = true
+			return found
 		}
 	}
 	return nil
 }
 
-// joinSandbox finds a unit that cannot write to a root filesystem that the checks found writable.
-func (s *selection) joinSandbox(c candidate) *diagnosis.Join {
+// matchSandbox finds a unit that cannot write to a root filesystem that the checks found writable.
+func (s *selection) matchSandbox(c candidate) *diagnosis.Match {
 	m := c.Writer.Machine
 	isUnit := c.service().Kind == services.Systemd
 	if c.Fault != logtext.ReadOnly || !isUnit || len(c.Paths) == 0 || mountOf(m, c.Paths[0]).Target != "/" || !s.Examined[m].Complete {
 		return nil
 	}
-	return &diagnosis.Join{
-		Label: "mount",
-		Fact:  "no check found that filesystem read-only, so systemd probably sandboxes " + c.name(),
-		Next:  "Check ProtectSystem, ProtectHome and ReadWritePaths in " + show.ID(c.service().Unit) + ".",
-	}
+	found := c.match(diagnosis.MountRow, "no check found that filesystem read-only, so systemd probably sandboxes "+c.name())
+	found.Hint = "Check ProtectSystem, ProtectHome and ReadWritePaths in " + show.ID(c.service().Unit) + "."
+	return found
 }
 
-// joinMount says where a file is, unless that is simply the root filesystem.
-func joinMount(c candidate) *diagnosis.Join {
+// matchMount says where a file is, unless that is simply the root filesystem.
+func (s *selection) matchMount(c candidate) *diagnosis.Match {
 	m := c.Writer.Machine
 	if _, isAboutFile := mountFaults[c.Fault]; !isAboutFile || len(c.machinePaths()) == 0 {
 		return nil
 	}
 	if mount := c.containerMount(c.Paths[0]); mount.Source != "" {
-		return &diagnosis.Join{Label: "mount", Fact: show.ID(mount.Destination) + " of " + c.name() + " is " + show.ID(mount.Source) + m.AsPlace()}
+		return c.match(diagnosis.MountRow, show.ID(mount.Destination)+" of "+c.name()+" is "+show.ID(mount.Source)+m.AsPlace())
 	}
 	if mount := mountOf(m, c.machinePaths()[0]); mount.Type != "" {
-		return &diagnosis.Join{Label: "mount", Fact: "that file is on the " + show.ID(mount.Type) + " mount " + show.ID(mount.Target) + m.AsPlace()}
+		return c.match(diagnosis.MountRow, "that file is on the "+show.ID(mount.Type)+" mount "+show.ID(mount.Target)+m.AsPlace())
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package evidence
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/answer/logquote"
@@ -21,6 +20,8 @@ type candidate struct {
 	quote *logquote.Quote
 	// place is 0 for the best line of its writer.
 	place int
+	// isIncidental is set for a failed connection that the writer is not known to need.
+	isIncidental bool
 }
 
 func (c candidate) isChronic() bool { return c.quote.Errors != nil && c.quote.Errors.Chronic }
@@ -39,44 +40,70 @@ func (c candidate) wasStopped() bool {
 	return c.quote.Stopped || own.State == services.Paused || own.Container != nil && own.Container.ManuallyStopped
 }
 
-// gaveUp reports whether the writer is a container that ended itself with a failure, just after the line.
-func (c candidate) gaveUp() bool {
-	const firstSignal = 128
-	own := estate.ValueOr(c.service().Container, estate.Container{})
-	ended, _ := time.Parse(time.RFC3339, own.FinishedAt)
-	code := estate.ValueOr(own.ExitCode, 0)
-	return c.quote.Down && code > 0 && code < firstSignal && ended.Sub(c.Last) < rounding
+func (s *selection) candidateOf(q *logquote.Quote, g logtext.Group) candidate {
+	c := candidate{Mentions: g.Latest.Mentions(), quote: q}
+	c.Line = diagnosis.Line{Writer: q.Target, Relation: q.Relation, Group: g, Gist: g.Latest.Gist(), WriterIsDown: q.Down, OfRuntime: q.OfRuntime}
+	c.isIncidental = s.isAboutOptionalPeer(c)
+	switch {
+	case c.isIncidental:
+		c.GivesReason = g.EndsRun
+	case g.Rank == logtext.Consequence:
+		c.GivesReason = g.EndsRun || g.Source.Kind == logtext.Health && c.Fault != 0
+	default:
+		c.GivesReason = g.Rank < logtext.Consequence
+	}
+	return c
 }
 
-func linesOf(q *logquote.Quote) (lines []candidate) {
+// isOvertaken reports whether a running program got over an error, which ended before another began to repeat.
+func (c candidate) isOvertaken() bool {
+	return !c.quote.Down && slices.ContainsFunc(c.quote.Groups, func(later logtext.Group) bool {
+		return later.Count > 1 && later.Last.After(c.Last) && later.Rank <= c.Rank && !later.First.Before(c.Last)
+	})
+}
+
+func trueFirst(a, b bool) int { return estate.BoolInt(b) - estate.BoolInt(a) }
+
+// linesOf returns the few lines of one writer that say most, the best first.
+func (s *selection) linesOf(q *logquote.Quote) (lines []candidate) {
 	const mostLines = 3
-	groups := slices.Clone(q.Groups)
-	if q.Down && !slices.ContainsFunc(groups, func(g logtext.Group) bool { return g.Rank < logtext.Consequence }) {
-		slices.Reverse(groups) // without an error, its very last words are the likeliest reason
+	all := show.Each(q.Groups, func(g logtext.Group) candidate { return s.candidateOf(q, g) })
+	if q.Down && !slices.ContainsFunc(all, func(c candidate) bool { return c.Rank < logtext.Consequence }) {
+		slices.Reverse(all) // without an error, its very last words are the likeliest reason
 	}
-	// A running program has got over an error that ended before another began to repeat.
-	isOvertaken := func(g logtext.Group) int {
-		repeats := func(later logtext.Group) bool {
-			return later.Count > 1 && later.Last.After(g.Last) && later.Rank <= g.Rank && !later.First.Before(g.Last)
+	slices.SortStableFunc(all, func(a, b candidate) int {
+		return cmp.Or(
+			trueFirst(a.Rank <= logtext.Consequence, b.Rank <= logtext.Consequence),
+			trueFirst(!a.isIncidental, !b.isIncidental),
+			trueFirst(a.EndsRun, b.EndsRun),
+			a.Compare(b.Group),
+			trueFirst(!a.isOvertaken(), !b.isOvertaken()),
+		)
+	})
+	for _, c := range all {
+		if len(lines) == mostLines || len(lines) > 0 && !c.addsTo(lines[0]) {
+			break
 		}
-		return estate.BoolInt(!q.Down && slices.ContainsFunc(q.Groups, repeats))
-	}
-	slices.SortStableFunc(groups, func(a, b logtext.Group) int { return cmp.Or(a.Compare(b), isOvertaken(a)-isOvertaken(b)) })
-	for _, g := range groups {
-		c := candidate{diagnosis.Line{Writer: q.Target, Relation: q.Relation, Group: g, Gist: g.Latest.Gist()}, g.Latest.Mentions(), q, len(lines)}
-		c.GivesReason = g.Rank < logtext.Consequence || g.Rank == logtext.Consequence && len(lines) == 0 && (c.gaveUp() || g.Source.Kind == logtext.Health && c.Fault != 0)
-		if len(lines) > 0 {
-			best := lines[0]
-			isEnough := best.AnswersProbe || best.Fault != 0 || len(best.Paths) > 0
-			if len(lines) == mostLines || g.Rank > logtext.Consequence || isEnough && g.Compare(best.Group) > 0 {
-				break
-			}
-		}
+		c.place, c.IsMain = len(lines), len(lines) == 0
 		if !slices.ContainsFunc(lines, c.repeats) {
 			lines = append(lines, c)
 		}
 	}
 	return lines
+}
+
+// addsTo reports whether a line is worth quoting beside its writer's best.
+func (c candidate) addsTo(best candidate) bool {
+	switch {
+	case c.Rank > logtext.Consequence:
+		return false
+	case c.isIncidental:
+		return !best.GivesReason || c.AnswersProbe || c.EndsRun
+	case c.AnswersProbe && best.isAboutConnection(): // it may work without that peer
+		return true
+	}
+	isSpecific := best.AnswersProbe || best.Fault != 0 || len(best.Paths) > 0
+	return !isSpecific || c.Compare(best.Group) <= 0
 }
 
 func (c candidate) repeats(other candidate) bool {
@@ -86,24 +113,47 @@ func (c candidate) repeats(other candidate) bool {
 // candidates has the best line of each writer before the second of any.
 func (s *selection) candidates() (all []candidate) {
 	for i := range s.Quotes {
-		all = append(all, linesOf(&s.Quotes[i])...)
+		all = append(all, s.linesOf(&s.Quotes[i])...)
 	}
-	standing := func(c candidate) int {
-		return slices.Index([]bool{
-			c.quote.AtBreak && c.quote.Down && c.Rank <= logtext.Consequence,
-			c.AnswersProbe && c.Relation != diagnosis.InFront,
-			c.quote.AtBreak && c.Rank < logtext.Consequence,
-			c.AnswersProbe,
-			c.Rank < logtext.Consequence,
-			true,
-		}, true)
-	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Or(a.place-b.place, standing(a)-standing(b)) })
+	slices.SortStableFunc(all, func(a, b candidate) int {
+		return cmp.Or(trueFirst(!a.isIncidental, !b.isIncidental), cmp.Compare(a.place, b.place), cmp.Compare(a.relevance(), b.relevance()))
+	})
 	return all
+}
+
+// A relevance orders the lines of different writers, the most relevant first.
+type relevance int
+
+const (
+	lastWordsAtBreak relevance = iota
+	errorDuringProbe
+	errorAtBreak
+	proxyErrorDuringProbe
+	otherError
+	otherLine
+)
+
+func (c candidate) relevance() relevance {
+	switch isError := c.Rank < logtext.Consequence; {
+	case c.quote.AtBreak && c.quote.Down && c.Rank <= logtext.Consequence, c.quote.OfRuntime:
+		return lastWordsAtBreak
+	case c.AnswersProbe && c.Relation != diagnosis.InFront:
+		return errorDuringProbe
+	case c.quote.AtBreak && isError:
+		return errorAtBreak
+	case c.AnswersProbe:
+		return proxyErrorDuringProbe
+	case isError:
+		return otherError
+	}
+	return otherLine
 }
 
 // choose keeps the lines that belong to the trouble.
 func (s *selection) choose(all []candidate) []candidate {
+	if s.Outcome.Break != nil || s.probes.SiteFails {
+		all = slices.DeleteFunc(slices.Clone(all), func(c candidate) bool { return c.isIncidental && !c.mayStillMatter() })
+	}
 	central := show.Only(all, s.isCentral)
 	chosen := show.Only(all, func(c candidate) bool { return s.isCentral(c) || s.accompanies(c, central) })
 	// A proxy's errors and failed requests only repeat that something behind them fails.
@@ -118,14 +168,19 @@ func (s *selection) choose(all []candidate) []candidate {
 	return chosen
 }
 
+// mayStillMatter is false for an error that its writer logged once, and survived.
+func (c candidate) mayStillMatter() bool { return c.Count > 1 || c.AnswersProbe || c.EndsRun }
+
 // isCentral reports whether a line is the trouble's own: one of the break, the subject or its site.
 func (s *selection) isCentral(c candidate) bool {
 	switch {
 	case c.wasStopped(), !c.quote.Down && c.Severity < logtext.Warning:
 		return false
+	case !c.quote.Down && c.Severity < logtext.Error && c.service().StartedAt.Sub(c.Last) > rounding: // an earlier run
+		return false
 	case c.Relation == diagnosis.Beside && len(c.Writer.Services) > 0 && !c.quote.AtBreak: // it met the probe by chance
 		return false
-	case c.quote.Down && (c.quote.AtBreak || c.Relation == diagnosis.Itself), c.AnswersProbe, s.confirmsFinding(c):
+	case c.quote.Down && (c.quote.AtBreak || c.Relation == diagnosis.Itself), c.quote.OfRuntime, c.AnswersProbe, s.confirmsFinding(c):
 		return true
 	case c.isChronic(), s.predates(c), s.endedBefore(c.Last):
 		return false
@@ -151,13 +206,13 @@ func (s *selection) accompanies(c candidate, central []candidate) bool {
 // isOver reports whether all errors of a service beside the break had ended before the trouble began.
 func (s *selection) isOver(q logquote.Quote) bool {
 	isCurrent := func(g logtext.Group) bool { return !s.endedBefore(g.Last) }
-	return !q.AtBreak && !q.Down && !slices.ContainsFunc(q.Groups, isCurrent) && !slices.ContainsFunc(linesOf(&q), s.confirmsFinding)
+	return !q.AtBreak && !q.Down && !slices.ContainsFunc(q.Groups, isCurrent) && !slices.ContainsFunc(s.linesOf(&q), s.confirmsFinding)
 }
 
 // hasPassed reports whether the errors of a running service were one burst, after which a scan saw it
 // work. A fault of the system does not pass by itself, and only a probe disproves failed requests.
 func (s *selection) hasPassed(q logquote.Quote) bool {
-	lines := linesOf(&q)
+	lines := s.linesOf(&q)
 	seen := locate.Find(q.Target.Machine.Remembered.Services, lines[0].service().Unit)
 	if q.Down || seen == nil || q.Errors.Last.After(seen.LastSeen) || q.Errors.Last.Sub(q.Errors.Since) > together {
 		return false

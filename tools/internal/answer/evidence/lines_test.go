@@ -16,7 +16,7 @@ func TestTheLastWordsComeFirstIfNoneIsAnError(t *testing.T) {
 			journal = fmt.Appendf(journal, `{"__REALTIME_TIMESTAMP":"%d","_SYSTEMD_UNIT":"a.service","MESSAGE":%q}`+"\n", now.UnixMicro()+int64(i), message)
 		}
 		excerpt := logtext.ParseJournal(journal, logtext.Read{At: now}).Excerpt(logtext.Question{Now: now, Down: true})
-		if first := linesOf(&logquote.Quote{Excerpt: excerpt})[0].Gist.String(); first != reason {
+		if first := new(selection).linesOf(&logquote.Quote{Excerpt: excerpt})[0].Gist.String(); first != reason {
 			t.Errorf("%q: got %q", messages, first)
 		}
 	}

@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -57,15 +58,38 @@ func mounts(s services.Service, c diagnosis.Change) bool {
 }
 
 // touches reports whether a change has altered one of some services. A container sees what it mounts,
-// and the rest of its project only if it was created afterwards.
+// and the rest of its project only if it was created afterwards, and has not worked since.
 func (s *selection) touches(c diagnosis.Change, among []services.Service) bool {
-	return !s.isOfOtherSite(c) && slices.ContainsFunc(among, func(own services.Service) bool {
+	return !s.isOfOtherSite(c) && !document.MatchString(c.Path) && slices.ContainsFunc(among, func(own services.Service) bool {
 		if own.Container == nil || c.Kind != recent.File {
 			return c.Concerns(own)
 		}
 		created, _ := time.Parse(time.RFC3339, own.Container.CreatedAt)
-		isApplied := c.At.Sub(created) <= rounding || estate.Below(c.Path, "/etc")
+		isUntried := c.At.Sub(created) <= rounding && s.worked.Sub(created) < rounding
+		isApplied := isUntried && mayConfigure(c, own) || estate.Below(c.Path, "/etc")
 		return mounts(own, c) || c.Concerns(own) && isApplied
+	})
+}
+
+// document matches notes for people, which configure nothing.
+var document = regexp.MustCompile(`(?i)\.(md|rst)$|/(readme|notes|todo)(\.txt)?$`)
+
+// buildInput matches what Compose reads beside its own files.
+var buildInput = regexp.MustCompile(`(?i)env|compose|(docker|container)file`)
+
+// mayConfigure reports whether a file of a container's project can have gone into the container without a mount.
+func mayConfigure(c diagnosis.Change, own services.Service) bool {
+	isOneFile := c.Change != recent.Many && !c.Mode.IsDir()
+	return !isOneFile || slices.Contains(own.Container.ConfigFiles, c.Path) || buildInput.MatchString(path.Base(c.Path))
+}
+
+// isBesideLabels reports whether a change is to a file of a proxy that has kept running, and takes the
+// site's route from a container's labels. Such a file is more likely to be for another site.
+func (s *selection) isBesideLabels(c diagnosis.Change) bool {
+	return c.Kind == recent.File && slices.ContainsFunc(s.Subject.Via, func(hop locate.Hop) bool {
+		proxy := hop.Proxy.Services[0]
+		keptRunning := proxy.State == services.Running && c.At.Sub(proxy.StartedAt) > rounding
+		return hop.Route.Origin == routes.InLabels && keptRunning && proxy.Container != nil && mounts(proxy, c)
 	})
 }
 

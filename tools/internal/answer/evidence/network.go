@@ -38,7 +38,7 @@ func (c candidate) listener(among []services.Service) (*services.Service, servic
 	return nil, services.Port{}
 }
 
-func joinTakenPort(c candidate) *diagnosis.Join {
+func (s *selection) matchTakenPort(c candidate) *diagnosis.Match {
 	m := c.Writer.Machine
 	if c.Fault != logtext.AddressInUse || c.Writer.IsMachine() || c.hasOwnNetwork() {
 		return nil
@@ -60,16 +60,16 @@ func joinTakenPort(c candidate) *diagnosis.Join {
 		return nil
 	}
 	name := locate.Label(*holder)
-	return &diagnosis.Join{
-		Label: "port",
-		Fact:  fmt.Sprintf("%s listens on port %d%s", name, port.Number, m.AsPlace()),
-		Cause: fmt.Sprintf("%s has taken port %d, which %s needs", name, port.Number, c.who()),
-		Next:  "Stop " + name + " or give it another port, then start " + c.name() + ".",
-	}
+	found := c.match(diagnosis.PortRow, fmt.Sprintf("%s listens on port %d%s", name, port.Number, m.AsPlace()))
+	found.Fault = c.fault(
+		fmt.Sprintf("%s has taken port %d, which %s needs", name, port.Number, c.who()),
+		"Stop "+name+" or give it another port, then start "+c.name()+".",
+	)
+	return found
 }
 
-// joinAddress says who has or had the address that a line names.
-func (s *selection) joinAddress(c candidate) *diagnosis.Join {
+// matchAddress says who has or had the address that a line names.
+func (s *selection) matchAddress(c candidate) *diagnosis.Match {
 	if s.Holders == nil {
 		return nil
 	}
@@ -77,78 +77,94 @@ func (s *selection) joinAddress(c candidate) *diagnosis.Join {
 		current, former := s.Holders(address)
 		switch {
 		case address.IsLoopback() && c.cannotConnect() && !c.hasOwnNetwork():
-			return c.joinServer(c.Writer.Machine, address)
+			return c.matchServer(c.Writer.Machine, address)
 		case address.IsLoopback(), address.IsUnspecified():
 		case former != nil && current == nil && len(former.Addresses) > 0:
-			return c.joinFormerAddress(former, former.GaveUp(address).Address)
+			return c.matchFormerAddress(former, former.GaveUp(address).Address)
 		case current != nil && c.cannotConnect():
-			return c.joinServer(current, address)
+			return c.matchServer(current, address)
 		case current != nil && current != c.Writer.Machine:
-			return &diagnosis.Join{Label: "address", Fact: address.String() + " belongs to " + current.Who}
+			return c.match(diagnosis.AddressRow, address.String()+" belongs to "+current.Who)
 		case current == nil && address.IsPrivate() && (c.Fault == logtext.Unreachable || c.Fault == logtext.ForeignAddress) && !c.hasOwnNetwork():
-			return &diagnosis.Join{Label: "address", Fact: "no guest or node is known to have the address in that error"}
+			return c.match(diagnosis.AddressRow, "no guest or node is known to have the address in that error")
 		}
 	}
 	return nil
 }
 
-// namesBackend reports whether a line has the address of a machine with a database, a broker or the like.
-func (s *selection) namesBackend(c candidate) bool {
-	hasBackend := func(m *locate.Machine) bool {
-		return m != nil && slices.ContainsFunc(m.Known(), func(server services.Service) bool { return server.IsBackend(services.Port{}) })
+// matchObstacle confirms a rule that may drop a connection by that connection's timeout.
+func (s *selection) matchObstacle(c candidate) *diagnosis.Match {
+	for _, suspect := range s.Outcome.Suspects {
+		o := suspect.Obstacle
+		if o == nil || !o.ConfirmedByTimeout || c.Fault != logtext.Unreachable || c.Writer.Machine.Subject != o.Client {
+			continue
+		}
+		if slices.Contains(c.Addresses, o.Destination.Addr()) && slices.Contains(c.Ports, o.Destination.Port()) {
+			found := c.match(diagnosis.FirewallRow, o.Evidence)
+			found.Fault = c.fault(suspect.Clause, o.Next)
+			found.Fault.Obstacle = o
+			return found
+		}
 	}
-	return s.Holders != nil && slices.ContainsFunc(c.Addresses, func(address netip.Addr) bool {
-		current, former := s.Holders(address)
-		return hasBackend(current) || hasBackend(former)
-	})
+	return nil
 }
 
-func (c candidate) joinFormerAddress(m *locate.Machine, old netip.Addr) *diagnosis.Join {
-	j := &diagnosis.Join{Label: "address", Fact: fmt.Sprintf("%s had %s, and now has %s", m.Who, old, m.Addresses[0])}
+func (c candidate) matchFormerAddress(m *locate.Machine, old netip.Addr) *diagnosis.Match {
+	found := c.match(diagnosis.AddressRow, fmt.Sprintf("%s had %s, and now has %s", m.Who, old, m.Addresses[0]))
 	if c.cannotConnect() || c.Fault == logtext.ForeignAddress {
-		j.Cause = fmt.Sprintf("%s still uses %s, an address that %s no longer has", c.who(), old, m.Who)
-		j.Next = "Correct the address where it is configured, or give " + m.Who + " its old one."
+		found.Fault = c.fault(
+			fmt.Sprintf("%s still uses %s, an address that %s no longer has", c.who(), old, m.Who),
+			"Correct the address where it is configured, or give "+m.Who+" its old one.",
+		)
 	}
-	return j
+	return found
 }
 
-// joinServer says what a failed connection finds at its server. address is one of the server's, or loopback.
-func (c candidate) joinServer(m *locate.Machine, address netip.Addr) *diagnosis.Join {
+// matchServer says what a failed connection finds at its server. address is one of the server's, or loopback.
+func (c candidate) matchServer(m *locate.Machine, address netip.Addr) *diagnosis.Match {
 	holder, port := c.listener(m.Services)
-	owner := &diagnosis.Join{Label: "address", Fact: address.String() + " belongs to " + m.Who}
+	owner := c.match(diagnosis.AddressRow, address.String()+" belongs to "+m.Who)
 	switch {
 	case m.State == services.Stopped || m.State == services.Paused:
-		owner.Cause = c.who() + " needs " + m.Who + ", which is " + string(m.State)
-		owner.Fact, owner.Next = owner.Fact+", which is "+string(m.State), show.Either(m.State == services.Paused, "Resume ", "Start ")+m.Who+"."
+		verb := "Start "
+		if m.State == services.Paused {
+			verb = "Resume "
+		}
+		owner.Text += ", which is " + string(m.State)
+		owner.Fault = c.fault(c.who()+" needs "+m.Who+", which is "+string(m.State), verb+m.Who+".")
 		return owner
 	case holder != nil:
 		server := locate.Label(*holder) + m.AsPlace()
-		j := &diagnosis.Join{Label: "port", Fact: fmt.Sprintf("%s listens on port %d", server, port.Number)}
+		found := c.match(diagnosis.PortRow, fmt.Sprintf("%s listens on port %d", server, port.Number))
 		if port.OnlyLoopback() && !address.IsLoopback() && c.Fault == logtext.Refused {
-			j.Fact += ", but only on loopback"
-			j.Cause, j.Next = c.who()+" needs "+server+", which listens only on loopback", "Have "+server+" listen on its network address."
+			found.Text += ", but only on loopback"
+			found.Fault = c.fault(c.who()+" needs "+server+", which listens only on loopback", "Have "+server+" listen on its network address.")
 		}
-		return j
+		return found
 	case len(c.Ports) > 0 && c.Fault == logtext.Refused && m.Has(services.PortsPart):
-		return c.joinClosedPort(m)
+		return c.matchClosedPort(m)
 	case address.IsLoopback():
 		return nil
 	}
 	return owner
 }
 
-func (c candidate) joinClosedPort(m *locate.Machine) *diagnosis.Join {
-	j := &diagnosis.Join{Label: "port", Fact: "nothing" + m.AsPlace() + " listens on that port"}
+func (c candidate) matchClosedPort(m *locate.Machine) *diagnosis.Match {
+	found := c.match(diagnosis.PortRow, "nothing"+m.AsPlace()+" listens on that port")
 	others := show.Only(m.Services, func(s services.Service) bool {
 		return !s.Plumbing && (m != c.Writer.Machine || s.Unit != c.service().Unit)
 	})
-	j.Cause = c.who() + " connects to a port of " + m.Who + " on which nothing listens"
-	j.Next = "Start the service that should listen there, or correct the port in its client."
+	found.Fault = c.fault(
+		c.who()+" connects to a port of "+m.Who+" on which nothing listens",
+		"Start the service that should listen there, or correct the port in its client.",
+	)
 	if earlier, port := c.listener(m.Remembered.Services); earlier != nil {
 		server := locate.Label(*earlier) + m.AsPlace()
-		j.Fact = fmt.Sprintf("%s used to listen on port %d", server, port.Number)
-		j.Cause = fmt.Sprintf("%s connects to port %d, on which %s no longer listens", c.who(), port.Number, server)
-		j.Next = "Check " + server + "."
+		found.Text = fmt.Sprintf("%s used to listen on port %d", server, port.Number)
+		found.Fault = c.fault(
+			fmt.Sprintf("%s connects to port %d, on which %s no longer listens", c.who(), port.Number, server),
+			"Check "+server+".",
+		)
 		others = show.Only(others, func(s services.Service) bool { return s.Unit == earlier.Unit })
 	}
 	var open []string
@@ -157,34 +173,12 @@ func (c candidate) joinClosedPort(m *locate.Machine) *diagnosis.Join {
 			open = show.AppendOnce(open, strconv.Itoa(int(p.Number))+" ("+show.ID(s.Name)+")")
 		}
 	}
-	j.Fact += show.If(len(open) > 0, "; open now: "+show.Few(open))
-	return j
+	found.Text += show.If(len(open) > 0, "; open now: "+show.Few(open))
+	return found
 }
 
-// joinName says which machine has the host name that a line names. DNS need not agree
-// with the name of a guest, so that establishes nothing.
-func (s *selection) joinName(c candidate) *diagnosis.Join {
-	if !c.cannotConnect() && c.Fault != logtext.Unresolved {
-		return nil
-	}
-	named := show.Only(s.Hosts, func(m services.Host) bool {
-		return m.Subject != c.Writer.Machine.Subject && m.State != services.Unknown && slices.ContainsFunc(c.Hosts, func(host string) bool {
-			return strings.HasPrefix(host+".", strings.ToLower(m.Name)+".")
-		})
-	})
-	if len(named) != 1 {
-		return nil
-	}
-	m := named[0]
-	j := &diagnosis.Join{Label: "name", Fact: "that host name matches " + m.Who + ", which is " + string(m.State)}
-	if m.State == services.Running && len(m.Addresses) > 0 {
-		j.Fact += " at " + m.Addresses[0].String()
-	}
-	return j
-}
-
-// joinResolver confirms a doubt about the subject's DNS server by a failed lookup.
-func (s *selection) joinResolver(c candidate) *diagnosis.Join {
+// matchResolver confirms a doubt about the subject's DNS server by a failed lookup.
+func (s *selection) matchResolver(c candidate) *diagnosis.Match {
 	i := slices.IndexFunc(s.Outcome.Suspects, func(f diagnosis.Fault) bool { return f.AboutDNS })
 	if i < 0 || c.Fault != logtext.Unresolved || c.Relation != diagnosis.Itself {
 		return nil
@@ -194,7 +188,13 @@ func (s *selection) joinResolver(c candidate) *diagnosis.Join {
 	if doubt.Relation == diagnosis.Itself && !slices.ContainsFunc(c.Hosts, s.isLocalName) {
 		return nil
 	}
-	return &diagnosis.Join{Label: "dns", Fact: doubt.Clause, Cause: "a name lookup fails: " + doubt.Clause, Next: doubt.Advice(), InCause: true}
+	found := c.match(diagnosis.DNSRow, doubt.Clause)
+	found.Fault = c.fault(
+		"a name lookup fails: "+doubt.Clause,
+		doubt.Advice(),
+	)
+	found.InFault = true
+	return found
 }
 
 // isLocalName reports whether a host name is in a private domain, or is that of a known site.

@@ -61,30 +61,31 @@ func (s *selection) namedPackages(c candidate) []diagnosis.Change {
 	return show.Only(s.packageChanges(c), func(change diagnosis.Change) bool { return c.namesPackage(change.Packages[0]) })
 }
 
-// joinPackage explains that something is missing by a removed package: one that the line names, or
+// matchPackage explains that something is missing by a removed package: one that the line names, or
 // one of the service's own if the error began just afterwards.
-func (s *selection) joinPackage(c candidate) *diagnosis.Join {
+func (s *selection) matchPackage(c candidate) *diagnosis.Match {
 	if !c.lacksSomething() {
 		return nil
 	}
 	removed := show.Only(s.packageChanges(c), func(change diagnosis.Change) bool { return change.Packages[0].To == "" })
-	found := show.Only(removed, func(change diagnosis.Change) bool { return c.namesPackage(change.Packages[0]) })
-	if len(found) == 0 && c.Fault == logtext.NotFound {
-		found = show.Only(removed, func(change diagnosis.Change) bool {
+	missing := show.Only(removed, func(change diagnosis.Change) bool { return c.namesPackage(change.Packages[0]) })
+	if len(missing) == 0 && c.Fault == logtext.NotFound {
+		missing = show.Only(removed, func(change diagnosis.Change) bool {
 			return change.Related && s.isNear(change.At) && !s.hasLaterEdit(change)
 		})
 	}
-	if len(found) == 0 {
+	if len(missing) == 0 {
 		return nil
 	}
-	names := show.Few(show.Each(found, func(change diagnosis.Change) string { return show.ID(change.Packages[0].Name) }))
-	removal := show.Either(len(found) == 1, "the package "+names+" was", "the packages "+names+" were") + " removed from " + c.Writer.Machine.Who
-	return &diagnosis.Join{
-		Label: "package", IsChange: true,
-		Fact:  removal + " at " + show.At(found[0].At.Unix()),
-		Cause: removal,
-		Next:  "Install " + names + " again, then restart the service.",
-	}
+	names := show.Few(show.Each(missing, func(change diagnosis.Change) string { return show.ID(change.Packages[0].Name) }))
+	removal := show.Either(len(missing) == 1, "the package "+names+" was", "the packages "+names+" were") + " removed from " + c.Writer.Machine.Who
+	found := c.match(diagnosis.PackageRow, removal+" at "+show.At(missing[0].At.Unix()))
+	found.Fault = c.fault(
+		removal,
+		"Install "+names+" again, then restart the service.",
+	)
+	found.IsChange = true
+	return found
 }
 
 // hasLaterEdit reports whether one of the service's files was written between a change and the failure.

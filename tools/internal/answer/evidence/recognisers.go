@@ -1,58 +1,104 @@
 package evidence
 
 import (
-	"cmp"
 	"slices"
 
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
-	"pvelens/tools/show"
+	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/symptom"
 )
 
-// joins returns at most one fact for each line, and a cause first.
-func (s *selection) joins(lines []candidate) (all []diagnosis.Join) {
-	for i, c := range lines {
-		if c.Rank >= logtext.Consequence {
-			continue
-		}
-		j := cmp.Or(
-			s.joinFinding(c), joinReadOnlyMount(c), s.joinPackage(c), s.joinFile(c), joinTakenPort(c),
-			joinContainer(c), joinContainerAddress(c), s.joinResolver(c), s.joinAddress(c), s.joinName(c), s.joinSandbox(c), joinMount(c),
-		)
-		if j == nil || slices.ContainsFunc(all, func(other diagnosis.Join) bool {
-			return other.Label == j.Label && other.Writer.Selector() == c.Writer.Selector()
-		}) {
-			continue
-		}
-		if j.Writer = c.Writer; !s.witness(c, i == 0).Explains(s.Outcome.Break, s.Sites) {
-			if j.IsChange { // it is listed as one
-				continue
-			}
-			j.Cause, j.Next = "", ""
-		}
-		all = slices.Insert(all, show.Either(j.Cause != "" && (len(all) == 0 || all[0].Cause == ""), 0, len(all)), *j)
+// A recogniser compares what an error names with what is known, and returns nil if nothing matches. If the
+// fact would produce that error, the match has a fault. Only package diagnosis can make that the cause.
+type recogniser func(*selection, candidate) *diagnosis.Match
+
+// recognisers are tried in order, and a line gets the first match.
+var recognisers = []recogniser{
+	(*selection).matchMountFinding,
+	(*selection).matchReadOnlyMount,
+	(*selection).matchPackage,
+	(*selection).matchFile,
+	(*selection).matchTakenPort,
+	(*selection).matchObstacle,
+	(*selection).matchContainer,
+	(*selection).matchContainerAddress,
+	(*selection).matchResolver,
+	(*selection).matchAddress,
+	(*selection).matchSandbox,
+	(*selection).matchMount,
+}
+
+// matches returns at most one fact of each kind for each writer.
+func (s *selection) matches(lines []candidate) (all []diagnosis.Match) {
+	if m := s.directoryInPlaceOfFile(lines); m != nil {
+		return []diagnosis.Match{*m}
 	}
-	if len(all) > 0 && all[0].InCause && all[0].Cause != "" {
-		all[0].Fact = ""
+	for _, c := range lines {
+		m := s.recognise(c)
+		isLike := func(other diagnosis.Match) bool {
+			return other.Label == m.Label && other.Writer.Selector() == c.Writer.Selector()
+		}
+		if m != nil && !slices.ContainsFunc(all, isLike) {
+			all = append(all, *m)
+		}
 	}
 	return all
 }
 
-func (s *selection) witness(c candidate, isBest bool) diagnosis.Witness {
-	return diagnosis.Witness{
-		Line: c.Line, Best: isBest, WritersBest: c.place == 0, AtBreak: c.quote.AtBreak, Confirmed: s.confirmsFinding(c),
-		AboutPeer:     len(c.Addresses) > 0 && !s.namesBackend(c),
-		FailsRequests: slices.ContainsFunc(c.quote.Groups, func(g logtext.Group) bool { return g.Rank > logtext.Consequence && g.Severity >= logtext.Error }),
+func (s *selection) recognise(c candidate) *diagnosis.Match {
+	if c.Rank >= logtext.Consequence {
+		return nil
 	}
+	for _, try := range recognisers {
+		m := try(s, c)
+		if m == nil {
+			continue
+		}
+		if m.Fault != nil && c.isAboutConnection() {
+			m.Fault.Marginal = c.isIncidental || s.siteAnswers() && !c.failsRequests()
+		}
+		return m
+	}
+	return nil
+}
+
+// match starts a match for the line with its fact.
+func (c candidate) match(label diagnosis.RowLabel, fact string) *diagnosis.Match {
+	return &diagnosis.Match{Row: diagnosis.Row{Label: label, Text: fact}, Writer: c.Writer}
+}
+
+// fault describes what keeps the line's writer from working.
+func (c candidate) fault(clause, next string) *diagnosis.Fault {
+	f := &diagnosis.Fault{
+		Target: c.Writer, Relation: c.Relation, Stage: impact.Service, Role: diagnosis.Cause,
+		Clause: clause, Next: next, Error: &c.Line, Produces: symptom.NoService,
+	}
+	switch {
+	case c.Relation == diagnosis.InFront && c.isAboutConnection():
+		f.Hop = diagnosis.UpstreamHop
+	case c.Relation == diagnosis.Beside && c.AnswersProbe: // an application's own log file
+		f.Hop = diagnosis.ServerHop
+	}
+	if c.Relation != diagnosis.Needed && !c.isAboutConnection() {
+		f.Produces = f.Produces.With(symptom.ClientError) // as for a file that it cannot read
+	}
+	return f
 }
 
 // who names the writer with its machine.
 func (c candidate) who() string {
-	return show.If(c.Writer.IsMachine(), "a program in ") + c.Writer.String()
+	if c.Writer.IsMachine() {
+		return "a program in " + c.Writer.String()
+	}
+	return c.Writer.String()
 }
 
 // name names the writer alone.
 func (c candidate) name() string {
-	return show.Either(c.Writer.IsMachine(), "the program", locate.Label(c.service()))
+	if c.Writer.IsMachine() {
+		return "the program"
+	}
+	return locate.Label(c.service())
 }

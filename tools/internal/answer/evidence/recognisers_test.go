@@ -47,7 +47,7 @@ func machine(name, address string, state services.State, all ...services.Service
 func factsWith(unit, message string) Facts {
 	home := machine("home", "10.0.0.1", services.Running, listening("app", "0.0.0.0:81"), listening("caddy", "0.0.0.0:80"), listening("stub", "127.0.0.53:53"), container("queue", services.Stopped),
 		container("web", services.Running, parse.ContainerMount{Source: "/srv/media", Destination: "/data"}, parse.ContainerMount{Source: "/opt/c", Destination: "/config", ReadOnly: true}))
-	home.Mounts = []services.Mount{{Target: "/srv/media", Type: "ext4"}, {Target: "/mnt/nas", Type: "nfs4"}}
+	home.Mounts = []services.Mount{{Target: "/srv/media", Type: "ext4"}, {Target: "/mnt/nas", Type: "nfs4"}, {Target: "/mnt/disk", Type: "ext4", ReadOnly: true}}
 	db := machine("db", "10.0.0.2", services.Running, listening("postgres", "0.0.0.0:5433"), listening("redis", "127.0.0.1:6379"))
 	db.Former = []normal.FormerAddress{{Address: netip.MustParseAddr("10.0.0.22")}}
 	off := machine("mqtt", "10.0.0.3", services.Stopped)
@@ -71,7 +71,16 @@ func factsWith(unit, message string) Facts {
 	}
 }
 
-func TestJoins(t *testing.T) {
+// causeOf returns the clause of the cause that the diagnosis proves from the logs, or "".
+func causeOf(facts Facts) string {
+	known := diagnosis.Facts{Subject: facts.Quotes[0].Target, Faults: facts.Outcome.Faults, Clues: Select(facts).Clues}
+	for _, site := range facts.Sites {
+		known.Outage = &diagnosis.Outages(site, now)[0]
+	}
+	return estate.ValueOr(diagnosis.Explain(known).Reason, diagnosis.Fault{}).Clause
+}
+
+func TestRecognisers(t *testing.T) {
 	for _, c := range []struct{ unit, message, cause, fact string }{
 		{"app", "write error: No space left on device", "cannot write: / is full", ""},
 		{"app", "write /mnt/nas/a: no space left on device", "", "the nfs4 mount /mnt/nas"},
@@ -90,6 +99,8 @@ func TestJoins(t *testing.T) {
 		{"app", `connect() failed (113: No route to host), client: 10.0.0.3, upstream: "http://10.0.0.22:9091/"`, "10.0.0.22, an address that db no longer has", ""},
 		{"app", `connection to server at "10.0.0.2", port 5432 failed: Connection refused`, "nothing listens", "5433 (postgres)"},
 		{"app", "dial tcp 10.0.0.2:5433: i/o timeout", "", "postgres on db listens on port 5433"},
+		{"app", "connect ECONNREFUSED 10.0.0.2:9091", "", "nothing on db listens"},
+		{"app", "cannot write /mnt/disk/a: Read-only file system", "/mnt/disk, which is mounted read-only", ""},
 		{"app", "connect ECONNREFUSED 10.0.0.2:6379", "only on loopback", ""},
 		{"app", "connect EHOSTUNREACH 10.0.0.3:1883", "mqtt, which is stopped", ""},
 		{"app", "connect EHOSTUNREACH 10.0.0.4:8096", "", "films, which is stopped"},
@@ -99,22 +110,24 @@ func TestJoins(t *testing.T) {
 		{"web", "connect ECONNREFUSED 127.0.0.1:5432", "", ""},
 		{"web", "getaddrinfo ENOTFOUND queue", "container queue, which is not running", ""},
 		{"web", "the queue timed out", "", ""},
-		{"app", "lookup db.home.arpa: no such host", "", "matches db, which is running at 10.0.0.2"},
+		{"app", "lookup db.home.arpa: no such host", "", ""},
 	} {
 		e := Select(factsWith(c.unit, c.message))
-		j := append(e.Joins, diagnosis.Join{})[0]
-		if len(e.Lines) != 1 || (j.Cause == "") != (c.cause == "") || (j.Cause+j.Fact == "") != (c.cause+c.fact == "") ||
-			!strings.Contains(j.Cause, c.cause) || !strings.Contains(j.Fact, c.fact) {
-			t.Errorf("%s: %d lines, cause %q, fact %q", c.message, len(e.Lines), j.Cause, j.Fact)
+		cause, fact := causeOf(factsWith(c.unit, c.message)), append(e.Matches, diagnosis.Match{})[0].Text
+		if len(e.Lines) != 1 || (cause == "") != (c.cause == "") || (cause+fact == "") != (c.cause+c.fact == "") ||
+			!strings.Contains(cause, c.cause) || !strings.Contains(fact, c.fact) {
+			t.Errorf("%s: %d lines, cause %q, fact %q", c.message, len(e.Lines), cause, fact)
 		}
 	}
 }
 
+var elsewhere = locate.Target{Machine: machine("nas", "10.0.0.9", services.Running)}
+
 func TestAnErrorDoesNotExplainAnotherBreak(t *testing.T) {
 	facts := factsWith("app", "connect EHOSTUNREACH 10.0.0.3:1883")
-	facts.Outcome.Break = &diagnosis.Fault{Role: diagnosis.Symptom}
-	if joins := Select(facts).Joins; len(joins) != 1 || joins[0].Cause != "" {
-		t.Errorf("got %+v", joins)
+	facts.Outcome.Break = &diagnosis.Fault{Target: elsewhere, Role: diagnosis.Symptom}
+	if cause := causeOf(facts); len(Select(facts).Matches) != 1 || cause != "" {
+		t.Errorf("got %+v", cause)
 	}
 }
 
@@ -131,9 +144,9 @@ func TestAServersErrorDatesOnlyABlockedWayOut(t *testing.T) {
 
 func TestAMarginalBreakHidesNoCause(t *testing.T) {
 	facts := factsWith("app", "open /srv/media/a: permission denied")
-	facts.Outcome.Break = &diagnosis.Fault{Role: diagnosis.Symptom, Marginal: true}
-	if joins := Select(facts).Joins; len(joins) != 1 || joins[0].Cause == "" {
-		t.Errorf("got %+v", joins)
+	facts.Outcome.Break = &diagnosis.Fault{Target: elsewhere, Role: diagnosis.Symptom, Marginal: true}
+	if cause := causeOf(facts); !strings.Contains(cause, "not mapped") {
+		t.Errorf("got %+v", cause)
 	}
 }
 
@@ -141,8 +154,8 @@ func TestAFailedLookupConfirmsADoubtfulResolver(t *testing.T) {
 	for message, want := range map[string]bool{"lookup a.lan: no such host": true, "lookup gone.example.com: no such host": false, "cannot sing": false} {
 		facts := factsWith("app", message)
 		facts.Outcome.Suspects = []diagnosis.Fault{{AboutDNS: true, Relation: diagnosis.Itself, Clause: "it uses another DNS server"}}
-		if j := append(Select(facts).Joins, diagnosis.Join{})[0]; strings.Contains(j.Cause, "another DNS server") != want {
-			t.Errorf("%s: got %+v", message, j)
+		if cause := causeOf(facts); strings.Contains(cause, "another DNS server") != want {
+			t.Errorf("%s: got %+v", message, cause)
 		}
 	}
 }
@@ -155,8 +168,8 @@ func TestAnErrorExplainsAHangingSiteWithoutAnsweringItsProbe(t *testing.T) {
 			front.Result.Status = http.StatusInternalServerError
 		}
 		facts.Sites = []*uptime.Site{{Front: front}}
-		if joins := Select(facts).Joins; len(joins) != 1 || (joins[0].Cause != "") != want {
-			t.Errorf("%v: got %+v", outcome, joins)
+		if cause := causeOf(facts); len(Select(facts).Matches) != 1 || (cause != "") != want {
+			t.Errorf("%v: got %+v", outcome, cause)
 		}
 	}
 }
@@ -188,7 +201,7 @@ func TestErrorsNamePackages(t *testing.T) {
 		{"open a: No such file or directory", recent.Package{Name: "file"}, false},
 		{"app: cannot start", recent.Package{Name: "app", To: "2", Related: true}, false},
 	} {
-		if got := linesOf(&factsWith("app", c.message).Quotes[0])[0].namesPackage(c.p); got != c.want {
+		if got := new(selection).linesOf(&factsWith("app", c.message).Quotes[0])[0].namesPackage(c.p); got != c.want {
 			t.Errorf("%s names %s: %v", c.message, c.p.Name, got)
 		}
 	}

@@ -69,7 +69,7 @@ func Select(facts Facts) Evidence {
 	candidates := s.candidates()
 	s.date(candidates)
 	chosen := s.choose(candidates)
-	e := Evidence{Clues: diagnosis.Clues{Start: s.start(), Joins: s.joins(chosen)}, Leads: s.changes(chosen)}
+	e := Evidence{Clues: diagnosis.Clues{Start: s.start(), Matches: s.matches(chosen)}, Leads: s.changes(chosen)}
 	e.Lines = show.Each(chosen, func(c candidate) diagnosis.Line { return c.Line })
 	e.Changes = s.telling(e)
 	e.Quotes = show.Only(s.Quotes, func(q logquote.Quote) bool { return !s.isOver(q) })

@@ -22,8 +22,12 @@ func (s *selection) date(candidates []candidate) {
 	}
 	i := slices.IndexFunc(candidates, func(c candidate) bool {
 		isCentral := c.quote.AtBreak || c.AnswersProbe || c.Relation == diagnosis.Itself || c.Relation == diagnosis.InFront
+		if c.isIncidental && !c.mayStillMatter() {
+			return false
+		}
 		isUnaware := first.Stage == impact.Firewall && !first.Outgoing && c.Relation == diagnosis.Itself // no client gets to it
-		return isCentral && !isUnaware && c.Severity >= logtext.Error && !c.wasStopped() && (c.quote.Down || c.AnswersProbe || !c.isChronic()) && !s.predates(c)
+		return isCentral && !isUnaware && (c.Severity >= logtext.Error || c.EndsRun) && !c.wasStopped() &&
+			(c.quote.Down || c.AnswersProbe || !c.isChronic()) && !s.predates(c)
 	})
 	if i >= 0 {
 		// A unit's first failure may belong to earlier trouble, which its log shows to have ended.

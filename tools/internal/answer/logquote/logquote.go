@@ -27,6 +27,8 @@ type Quote struct {
 	Relation diagnosis.Relation
 	// AtBreak is set for the service in which the path first breaks.
 	AtBreak bool
+	// OfRuntime is set if Docker says why it could not start that service.
+	OfRuntime bool
 	logtext.Excerpt
 }
 
@@ -237,15 +239,20 @@ func (w writer) quote(m *locate.Machine, log logtext.Log, outcome trace.Outcome,
 	q.AtBreak = m == outcome.Broken.Machine && locate.Find(outcome.Broken.Services, w.Unit) != nil
 	question.Down = w.isDown(m)
 	log, question.SeveralSites = w.forSubject(m, log, outcome.Stops[0].Target)
-	if q.AtBreak { // its errors may have begun before the site failed, and it may be restarting
-		question.SiteFails = false
-	} else {
+	question.LastRun = w.lastRun(m, log)
+	if w.relation == diagnosis.Needed && m == outcome.Broken.Machine && locate.Find(runtimesOfStopped(outcome.Broken), w.Unit) != nil {
+		log, q.OfRuntime = aboutContainers(log, outcome.Broken.Services), true
+	}
+	if !q.AtBreak { // which may be restarting
 		question.StartedAt = w.StartedAt
 	}
 	if q.AtBreak || w.named && w.relation != diagnosis.InFront {
 		question.Began = outcome.Since
 	}
 	q.Excerpt = log.Excerpt(question)
+	if q.OfRuntime && len(q.Groups) > 1 {
+		q.Groups = []logtext.Group{startError(q.Groups, outcome.Broken.Services[0])}
+	}
 	return q
 }
 
@@ -286,7 +293,7 @@ func (q Quote) matters(named bool) bool {
 	switch {
 	case len(q.Groups) == 0:
 		return false
-	case q.AtBreak, q.Relation == diagnosis.Itself, q.answersProbe():
+	case q.AtBreak, q.OfRuntime, q.Relation == diagnosis.Itself, q.answersProbe():
 		return true
 	}
 	// A dependency may have refused the subject once, when the trouble began.

@@ -69,27 +69,34 @@ func (w *walk) faults(first *observation, outage *diagnosis.Outage) (f diagnosis
 	return f
 }
 
-// fine names what was seen to be in order.
-func (w *walk) fine() (names []string) {
-	isFine := func(stage impact.Stage) bool { return w.has(stage, OK) && !w.has(stage, Broken, Suspect, Unknown) }
+// A Part is a stage of the path, or a service at one.
+type Part struct {
+	Stage impact.Stage
+	// Name is as short as possible.
+	Name string
+}
+
+// fine returns what was seen to be in order.
+func (w *walk) fine() (parts []Part) {
 	m := w.target.Machine
-	for _, part := range []struct {
-		stage impact.Stage
-		name  string
-	}{{impact.Proxy, "the proxy"}, {impact.Node, cmp.Or(m.Node, m.Name)}, {impact.Guest, m.Who}, {impact.Network, "the network"}, {impact.Firewall, "the firewall"}, {impact.Mounts, "mounts"}} {
-		isBrokenBeyond := slices.ContainsFunc(w.seen, func(o observation) bool {
-			return o.state == Broken && o.origin().stage == part.stage && part.stage != impact.Node && part.stage != impact.Guest
+	for _, part := range []Part{
+		{impact.Proxy, "proxy"}, {impact.Node, cmp.Or(m.Node, m.Name)}, {impact.Guest, m.Who},
+		{impact.Network, "network"}, {impact.Firewall, "firewall"}, {impact.Mounts, "mounts"},
+	} {
+		isOwnMachine := part.Stage == impact.Node || part.Stage == impact.Guest
+		isBrokenBeyond := !isOwnMachine && slices.ContainsFunc(w.seen, func(o observation) bool {
+			return o.state == Broken && o.origin().stage == part.Stage
 		})
-		if isFine(part.stage) && !isBrokenBeyond {
-			names = append(names, part.name)
+		if w.has(part.Stage, OK) && !w.has(part.Stage, Broken, Suspect, Unknown) && !isBrokenBeyond {
+			parts = append(parts, part)
 		}
 	}
 	for _, o := range w.inOrder() {
 		if o.stage != impact.Service || !w.has(impact.Port, Broken) {
 			for _, name := range o.working {
-				names = show.AppendOnce(names, name)
+				parts = append(parts, Part{o.stage, name})
 			}
 		}
 	}
-	return names
+	return parts
 }

@@ -53,6 +53,8 @@ func (w *walk) concerns(f judge.Finding) bool {
 		return false
 	case w.target.IsMachine():
 		return true
+	case f.Code == "GUEST_FS_READONLY" && len(w.target.Services) == 1:
+		return mayUse(w.target.Services[0], f.Key)
 	case diagnosis.PathOf(f.Code).Scope == impact.Containers:
 		return slices.ContainsFunc(w.target.Services, locate.IsContainer)
 	}
@@ -158,6 +160,9 @@ func (w *walk) placeFault(cause judge.RootCause) {
 	})
 	if role == diagnosis.Problem || !w.target.IsMachine() && !ownFailure {
 		o.state = Suspect
+	}
+	if o.state == Broken {
+		o.produces = cmp.Or(o.produces, b.Produces)
 	}
 	// What would keep a guest from starting need not harm one that runs.
 	o.marginal = w.subject.Failing && o.stage == impact.Guest && !o.symptom && w.target.Machine.Has(services.ProcessesPart) && !slices.ContainsFunc(own, isAboutService)

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/show"
 )
 
@@ -36,6 +37,9 @@ func obstructed(found hop.Obstacle, client, server locate.Target) observation {
 		target: show.Either(found.AtServer, server, client),
 		text:   found.Clause, clause: found.Clause, detail: reasonIs(found.Evidence), next: found.Next, obstacle: &found,
 	}
+	if found.ConfirmedByTimeout {
+		o.produces = symptom.NoService | symptom.Dropped
+	}
 	if found.Evidence != "" {
 		o.rows = append(o.rows, diagnosis.Row{Label: show.Either(isRoute, diagnosis.RouteRow, diagnosis.FirewallRow), Text: found.Evidence})
 	}
@@ -59,6 +63,7 @@ func (w *walk) addInFront(v hop.Verdict, client, server locate.Target) {
 	if client.Selector() != server.Selector() {
 		o.hop = diagnosis.UpstreamHop
 	}
+	o.produces = o.produces.Only(symptom.NoConnection) // the request does not arrive
 	switch {
 	case o.target.Machine != w.target.Machine:
 		w.addBeyond(impact.Proxy, o, o.state == Suspect)

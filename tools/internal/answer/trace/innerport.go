@@ -45,7 +45,7 @@ func (p innerPort) mismatch() *mismatch {
 		return &mismatch{
 			stage: impact.Port, at: p.server, symptom: true, evidence: show.If(len(open) > 0, "it listens on "+numbers(open)),
 			clause: fmt.Sprintf("%s %s, to which %s sends requests", name, closed, p.sender),
-			next:   "Read its log, and check the port in its configuration.",
+			next:   "Read its log to find out why.",
 		}
 	}
 	listens, sends := p.past.introduce(change, "listens on "+numbers(open)), show.Either(change == nil, "sends", "still sends")

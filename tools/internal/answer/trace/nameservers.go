@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
@@ -16,6 +17,20 @@ import (
 
 const dnsPort = 53
 
+// cached is how long a name may still resolve without its server.
+const cached = 10 * time.Minute
+
+// withIdleNameServer gives a closed DNS port, whose service is not remembered, the one DNS server that is enabled there.
+func withIdleNameServer(t locate.Target) locate.Target {
+	idle := show.Only(t.Machine.Idle, func(s services.Service) bool {
+		return isResolver(s) || s.IsOneOf("dnsmasq", "pihole*", "adguard*", "blocky")
+	})
+	if t.Port.Number == dnsPort && len(t.Services) == 0 && len(idle) == 1 {
+		t.Services = idle
+	}
+	return t
+}
+
 // checkNameServers observes the DNS servers, if a name has stopped resolving. Which of them this computer
 // uses is not known, so they are a break only if none is left.
 func (w *walk) checkNameServers() {
@@ -23,6 +38,11 @@ func (w *walk) checkNameServers() {
 		return
 	}
 	guests, breaks := w.world.Directory.Resolvers(), map[string]*observation{}
+	for _, listed := range w.world.Listed(func(s *uptime.Site) bool { return s.Front.Request.DNS && s.Front.Host.VMID != 0 }) {
+		if listed.State() == uptime.Down && w.subject.LastResolved.Sub(listed.Front.Past.WorkedAt) <= cached {
+			guests = show.AppendOnce(guests, listed.Front.Host.Subject) // the baseline may not have learned it yet
+		}
+	}
 	for _, subject := range guests {
 		server := locate.OnPort(w.world.Enter(subject), userinput.PortRef{Number: dnsPort})
 		breaks[subject] = w.walk(server, &deps.Dependency{Basis: deps.Resolver}, deepest).firstBreak()
@@ -56,7 +76,6 @@ func (o *observation) placeAtName(server string) {
 // silentNameServers returns the listed DNS servers that have stopped answering, although their machine has
 // none of the breaks. A server does not count if the name has since resolved without it.
 func (w *walk) silentNameServers(breaks map[string]*observation) (silent []*uptime.DeviceFault, isOneLeft bool) {
-	const cached = 10 * time.Minute
 	for _, server := range w.world.Listed(func(s *uptime.Site) bool { return s.Front.Request.DNS && breaks[s.Front.Host.Subject] == nil }) {
 		switch e := server.Front; {
 		case !e.Fails(), e.CannotResolve():

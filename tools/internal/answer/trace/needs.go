@@ -110,6 +110,9 @@ func (w *walk) checkNeed(d deps.Dependency, all []deps.Dependency) (State, diagn
 		obstacle = cmp.Or(w.staleAddress(d, other, v), w.separated(w.target, far))
 	}
 	if found := v.Obstacle; found != nil && (other != nil || !found.AtServer) && (obstacle == nil || obstacle.state == Suspect) {
+		if found.ConfirmedByTimeout && d.Unanswered && beyond == nil {
+			found.Doubtful = false
+		}
 		obstacle = new(obstructed(*found, w.target, far))
 	}
 	switch {

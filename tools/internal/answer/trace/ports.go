@@ -153,7 +153,7 @@ func (w *walk) checkClosedPorts(s services.Service, now *services.Service) {
 			o := observation{
 				stage: impact.Port, state: Broken, symptom: true, follows: isDown,
 				text: fmt.Sprintf("%s no longer listens on port %d", locate.Label(s), p.Number) + show.If(!isDown, lastSeen(*earlier)),
-				next: "Read its log, and check the port in its configuration.",
+				next: "Read its log to find out why.",
 			}
 			if opened := newPorts(now, *earlier, p); !isDown && len(opened) > 0 {
 				o.text = fmt.Sprintf("%s listens on %s instead of %d", locate.Label(s), numbers(opened), p.Number)

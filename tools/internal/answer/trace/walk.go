@@ -33,8 +33,8 @@ type Outcome struct {
 	// Outage is that of the site which was followed, or nil.
 	Outage *diagnosis.Outage
 	diagnosis.Faults
-	// Fine holds short names of what is in order.
-	Fine []string
+	// Fine lists what is in order.
+	Fine []Part
 	// Stops lists what was walked, the target first.
 	Stops []Stop
 	// Unproven is set if the target's firewall, or the state of a service or port that was asked for, is unknown.

@@ -25,11 +25,16 @@ func (in *inspection) outbound() *Obstacle {
 
 func (in *inspection) inbound() *Obstacle {
 	isAnyone := in.client.Subject == "" && !in.client.address.IsValid() // also from the Internet
-	if in.verdict.In.Reach != services.Blocked || isAnyone {
+	verdict := in.verdict.In
+	mayNotBeLoaded := verdict.Reach == services.ReachUnknown && in.State != Works
+	if mayNotBeLoaded {
+		verdict = survey.WouldAdmit(in.s, in.inv, in.Server, in.server.address, in.Port, in.client.address)
+	}
+	if verdict.Reach != services.Blocked || isAnyone {
 		return nil
 	}
 	o := &Obstacle{
-		Kind: Filtering, AtServer: true, Evidence: in.verdict.In.Reason,
+		Kind: Filtering, AtServer: true, Evidence: verdict.Reason, Doubtful: mayNotBeLoaded, ConfirmedByTimeout: mayNotBeLoaded,
 		Clause: fmt.Sprintf("the Proxmox firewall of %s does not admit %s to port %d", in.server.Who, in.client, in.Port.Number),
 		Next:   "If it should connect, accept it in the firewall of " + in.server.Who + ".",
 	}
@@ -127,7 +132,7 @@ func forwardingOff(e end, atServer bool) *Obstacle {
 // untranslated is doubtful, because a router may know the way back, or nftables may translate.
 func untranslated(e end) *Obstacle {
 	return &Obstacle{
-		Kind: Routing, Doubtful: true, Evidence: "iptables does not masquerade them",
+		Kind: Routing, Doubtful: true, ConfirmedByTimeout: true, Evidence: "iptables does not masquerade them",
 		Clause: e.Who + " has no NAT rule for the connections of its containers",
 		Next:   "If a firewall has flushed the rules of the container runtime, restart that runtime in " + e.Who + ".",
 	}

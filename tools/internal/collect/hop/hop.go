@@ -57,6 +57,11 @@ type Obstacle struct {
 	AtServer bool
 	// Doubtful is set if the connection may work all the same.
 	Doubtful bool
+	// ConfirmedByTimeout is set if no doubt remains once the connection is known to time out.
+	ConfirmedByTimeout bool
+	// Client is the subject of the machine that connects to Destination.
+	Client      string
+	Destination netip.AddrPort
 	// Clause names both machines, and can follow "because". Evidence is the rule or route.
 	Clause, Evidence string
 	// Change is the change of address that explains it, or "".
@@ -108,6 +113,7 @@ func Judge(s *ask.Session, inv *ask.Inventory, c Connection) Verdict {
 	in.verdict.Neighbours = in.client.network.Answered
 	for _, test := range []func() *Obstacle{in.routeThere, in.routeBack, in.outbound, in.inbound, in.link, in.serverRules, in.clientRules} {
 		if o := test(); o != nil && (in.verdict.Obstacle == nil || !o.Doubtful) {
+			o.Client, o.Destination = c.Client.Subject, netip.AddrPortFrom(in.server.address, c.Port.Number)
 			if in.verdict.Obstacle = o; !o.Doubtful {
 				break
 			}

@@ -28,12 +28,18 @@ func KnownErrors(s *ask.Session, e *ask.Entry, guest *ask.Place, since, until ti
 	if !r.answered || len(r.gaps) > 0 || isCutAfter(log, since) {
 		return nil, false
 	}
+	stopped := map[string]int64{}
 	for _, entry := range log.Entries(logtext.Filter{Since: since, Until: until}) {
+		if entry.IsStopRequest() {
+			unit := cmp.Or(entry.Source.Unit, entry.Source.Name)
+			stopped[unit] = max(stopped[unit], entry.Time.Unix())
+		}
 		if class, known := classOf(entry); known {
 			found = append(found, parse.LoggedError{Source: cmp.Or(entry.Source.Unit, entry.Source.Name), Time: entry.Time.Unix(), Class: class})
 		}
 	}
-	return found, true
+	// A unit that had to be stopped has survived its earlier errors.
+	return slices.DeleteFunc(found, func(e parse.LoggedError) bool { return e.Time < stopped[e.Source] }), true
 }
 
 func classOf(entry logtext.Entry) (class allowlist.LogError, known bool) {

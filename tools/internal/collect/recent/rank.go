@@ -67,7 +67,9 @@ func (all subjects) owns(path string) bool {
 
 // A subject recognises the names that belong to a service.
 type subject struct {
-	stems     []string
+	stems []string
+	// words holds all parts of its names.
+	words     []string
 	directory string // of its Compose project
 	container bool
 }
@@ -80,12 +82,13 @@ func stemOf(name string) string { return stemPattern.FindString(strings.ToLower(
 func subjectOf(s services.Service) (sub subject) {
 	if s.Container != nil {
 		directory := cmp.Or(s.Container.WorkingDir, supervisor.ConfigDirectory(s.Name))
-		return subject{[]string{string(s.Kind), "containerd"}, directory, true}
+		return subject{stems: []string{string(s.Kind), "containerd"}, directory: directory, container: true}
 	}
 	if s.Kind == services.Docker || s.Kind == services.Podman { // it is only remembered
 		sub.stems = []string{string(s.Kind)}
 	}
 	for _, name := range append([]string{s.Name}, s.Programs...) {
+		sub.words = append(sub.words, wordsOf(name)...)
 		if stem := stemOf(name); stem != "" {
 			sub.stems = append(sub.stems, stem)
 		}
@@ -99,6 +102,25 @@ func (sub subject) names(name string) bool {
 	return slices.ContainsFunc(sub.stems, func(own string) bool {
 		return stem == own || stem == "lib"+own || stem == own+"d" || stem+"d" == own && !sub.container
 	})
+}
+
+var wordPattern = regexp.MustCompile(`[a-z]{2,}`)
+
+func wordsOf(name string) []string { return wordPattern.FindAllString(strings.ToLower(name), -1) }
+
+// genericWords can follow the name of a service in that of its own directory.
+var genericWords = []string{"app", "common", "conf", "config", "daemon", "data", "server"}
+
+// namesFile is stricter than names: a package nginx-core is a part of nginx, but /etc/nginx-exporter is another program's.
+func (sub subject) namesFile(name string) bool {
+	if !sub.names(name) {
+		return false
+	}
+	base, _, _ := strings.Cut(name, ".")
+	isForeign := func(word string) bool {
+		return !slices.Contains(sub.words, word) && !slices.Contains(genericWords, word)
+	}
+	return !slices.ContainsFunc(wordsOf(base)[1:], isForeign)
 }
 
 // serviceSettings matches the directories of /etc in which a file that is named after a service decides
@@ -118,10 +140,10 @@ func (sub subject) owns(path string) bool {
 	}
 	if rest, inEtc := strings.CutPrefix(path, "/etc/"); inEtc {
 		name, _, _ := strings.Cut(serviceSettings.ReplaceAllString(rest, ""), "/")
-		return below(path, sub.directory) || sub.names(name)
+		return below(path, sub.directory) || sub.namesFile(name)
 	}
 	_, belowTop, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/") // /home is not Home Assistant's
-	return below(path, sub.directory) || slices.ContainsFunc(strings.Split(belowTop, "/"), sub.names)
+	return below(path, sub.directory) || slices.ContainsFunc(strings.Split(belowTop, "/"), sub.namesFile)
 }
 
 func below(path, directory string) bool {

@@ -94,7 +94,7 @@ func disksAndShares(table []parse.SystemMount) (mounts []services.Mount) {
 			!slices.ContainsFunc(table, func(top parse.SystemMount) bool { return top.Target == m.Target && top.Type != m.Type })
 		if m.Target != "/" && (m.IsShare() || slices.Contains(diskTypes, m.Type) || idle) {
 			mounts = append(mounts, services.Mount{
-				Target: show.Clean(m.Target), Type: show.Clean(m.Type), Server: m.Server,
+				Target: show.Clean(m.Target), Type: show.Clean(m.Type), Server: m.Server, ReadOnly: m.ReadOnly,
 				OnDemand: estate.BelowAny(m.Target, automounts), Managed: estate.BelowAny(m.Target, managedDirectories),
 			})
 		}

@@ -128,3 +128,15 @@ func (g *guard) agree(devices []device, port services.Port, test func(firewall.T
 	}
 	return verdicts[0]
 }
+
+// WouldAdmit is [Admits] for a firewall that logs failed updates, whose rules may be in effect all the same.
+// It is unknown for any other.
+func WouldAdmit(s *ask.Session, inv *ask.Inventory, server services.Host, address netip.Addr, port services.Port, source netip.Addr) services.Verdict {
+	g := guardOf(s, inv, server)
+	if g.filter == nil || !g.filter.Node.CannotLoad {
+		return services.Verdict{Reach: services.ReachUnknown}
+	}
+	loaded := *g.filter
+	loaded.Node.CannotLoad = false
+	return cleaned(g.agree(g.entrances(address), port, func(t firewall.Target) services.Verdict { return loaded.Admits(t, source) }))
+}

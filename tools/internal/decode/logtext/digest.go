@@ -19,10 +19,12 @@ type Group struct {
 	// New means not seen before: an earlier period of the source was read and had no such message.
 	New bool
 
-	// Only an [Excerpt] sets Latest, which is the last message, Rank and AnswersProbe.
+	// Only an [Excerpt] sets Latest, which is the last message, Rank, AnswersProbe and EndsRun.
 	Latest       Text
 	Rank         Rank
 	AnswersProbe bool
+	// EndsRun is set if the program gave up just after this message.
+	EndsRun bool
 
 	template uint64
 	role     role

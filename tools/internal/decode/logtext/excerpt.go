@@ -13,7 +13,8 @@ type Question struct {
 	// Began is when the trouble began, or zero if that is unknown or there may be none.
 	Began time.Time
 	// Down means that the service is known to have stopped, failed or be restarting.
-	Down bool
+	Down    bool
+	LastRun Run
 	// Memory may be nil.
 	Memory *Memory
 
@@ -47,6 +48,8 @@ type Excerpt struct {
 	Down, Stopped bool
 	// FailingRun is when the first run of its present failures was started, or zero.
 	FailingRun time.Time
+	// WorkingRun is when the run was started with which its site last worked, or zero.
+	WorkingRun time.Time
 }
 
 // Errors describes the errors that a service is logging.
@@ -113,26 +116,37 @@ func (l Log) Excerpt(q Question) Excerpt {
 	if len(in.entries) == 0 {
 		return Excerpt{}
 	}
-	in.life = in.lifecycle()
+	var worked time.Time
+	if q.SiteFails {
+		worked = q.WorkedAt
+	}
+	in.life = in.lifecycle(worked)
 	in.Down = q.Down || in.failing(in.life, q.Now)
 	in.findRequests()
 	in.findSuspects()
-	in.dropEnded()
+	in.suspects = slices.DeleteFunc(in.suspects, in.isOver)
 
 	chosen := in.withFirstFailure(withoutOlder(in.currentErrors()))
-	result := Excerpt{Errors: in.summarise(chosen), Down: in.Down, FailingRun: in.life.failingRun}
+	result := Excerpt{Errors: in.summarise(chosen), Down: in.Down, FailingRun: in.life.failingRun, WorkingRun: in.life.workingRun}
 	result.Stopped = in.Down && !in.life.running && len(in.life.exits) == 0 && !in.life.lastChange.IsZero()
 	if !in.Down && in.Began.IsZero() {
 		chosen = slices.DeleteFunc(chosen, func(s *suspect) bool { return s.noise })
 	}
 	if !slices.ContainsFunc(chosen, func(s *suspect) bool { return s.lastWords || s.role.tier() == 0 && !s.chronic }) {
 		chosen = append(chosen, in.oddities()...)
+	} else if in.SiteFails && !slices.ContainsFunc(chosen, (*suspect).isPersistent) {
+		// A single error may be an accident, and must not hide a warning.
+		chosen = append(chosen, slices.DeleteFunc(in.oddities(), func(s *suspect) bool { return s.Severity != Warning })...)
 	}
 	result.Groups, result.Omitted = in.quote(chosen)
 	for i := range result.Groups {
 		in.history.markForDisplay(&result.Groups[i], q.Now.Add(-NewFor))
 	}
 	return result
+}
+
+func (s *suspect) isPersistent() bool {
+	return s.lastWords || s.AnswersProbe || s.role.tier() == 0 && s.Count > 1
 }
 
 func (in *inquiry) findSuspects() {
@@ -165,19 +179,10 @@ func (in *inquiry) findSuspects() {
 		for _, i := range in.lastWords(exit) {
 			if s := in.suspectAt(i); !in.isBackground(s) {
 				s.lastWords = true
+				s.EndsRun = s.EndsRun || in.endsRun(i, exit)
 			}
 		}
 	}
-}
-
-// dropEnded also drops what an earlier run logged, if the failing one has errors of its own.
-func (in *inquiry) dropEnded() {
-	isExplained := len(in.life.exits) > 0 && slices.ContainsFunc(in.suspects, func(s *suspect) bool {
-		return s.lastWords && s.Severity >= Error && !s.Last.Before(in.life.failingRun)
-	})
-	in.suspects = slices.DeleteFunc(in.suspects, func(s *suspect) bool {
-		return s.ended || isExplained && s.Last.Before(in.life.failingRun)
-	})
 }
 
 func (in *inquiry) suspectAt(i int) *suspect {

@@ -70,7 +70,7 @@ var (
 
 // Gist returns the part of a message that says what happened, as one line.
 func (t Text) Gist() Text {
-	lines := strings.Split(t.MessageFirst().redacted, "\n")
+	lines := strings.Split(messageOf(t.redacted, 1), "\n")
 	line := lines[0]
 	var c classifier
 	order, essential := byImportance(lines)

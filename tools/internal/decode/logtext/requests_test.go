@@ -40,10 +40,11 @@ func TestTimeSelectsErrors(t *testing.T) {
 
 func TestGist(t *testing.T) {
 	for text, want := range map[string]string{
-		"337:C 26 Dec 2026 21:34:18.801 # Write error: No space":                            "Write error: No space",
-		"[error] 1#1: *2 connect() failed, client: 10.0.0.5, server: a":                     "connect() failed",
-		"Traceback (most recent call last):\n  File \"a.py\", line 1, in b\nKeyError: 'DB'": "KeyError: 'DB'",
-		`Got error 'Uncaught Error: no f() in /a.php:9\nStack trace:\n#0 {main}'`:           "Uncaught Error: no f() in /a.php:9",
+		"337:C 26 Dec 2026 21:34:18.801 # Write error: No space":                                  "Write error: No space",
+		"[error] 1#1: *2 connect() failed, client: 10.0.0.5, server: a":                           "connect() failed",
+		"Traceback (most recent call last):\n  File \"a.py\", line 1, in b\nKeyError: 'DB'":       "KeyError: 'DB'",
+		`Got error 'Uncaught Error: no f() in /a.php:9\nStack trace:\n#0 {main}'`:                 "Uncaught Error: no f() in /a.php:9",
+		`{"level":"error","ts":1.5,"msg":"no \"a\"","request":{"uri":"/"},"error":"\u001b gone"}`: `no "a": \u001b gone`,
 		"10.0.0.5:5432 refused": "10.0.0.5:5432 refused",
 	} {
 		assertStrings(t, text, []string{Text{text}.Gist().String()}, want)

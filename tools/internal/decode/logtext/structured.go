@@ -66,3 +66,24 @@ func (t Text) MessageFirst() Text {
 	}
 	return Text{"{" + strings.Join(slices.Concat(messages, errors, rest), ",") + "}"}
 }
+
+// messageOf reduces a JSON line to its message, its file and its error, and returns any other line as it is.
+// Escapes other than that of a quotation mark are kept, since they can stand for control characters.
+func messageOf(line string, depth int) string {
+	var messages, details []string
+	for _, m := range membersOf(line) {
+		text := strings.ReplaceAll(strings.TrimSuffix(strings.TrimPrefix(m.value, `"`), `"`), `\"`, `"`)
+		switch {
+		case m.isMessage():
+			messages = append(messages, text)
+		case m.isText() && (m.isIn(errorMembers) || m.name == "file"):
+			details = append(details, text)
+		case m.isIn(errorMembers) && m.value[0] == '{' && depth > 0:
+			details = append(details, messageOf(m.value, depth-1))
+		}
+	}
+	if messages == nil {
+		return line
+	}
+	return strings.Join(slices.Compact(append(messages, details...)), ": ")
+}

@@ -68,14 +68,24 @@ type lifecycle struct {
 	lastChange time.Time
 	// failingRun is the second in which the run with the first of the exits began, or zero.
 	failingRun time.Time
+	// workingRun is when the run began that was last seen to work, or zero.
+	workingRun time.Time
+	// shutdown marks the entries that followed a request to stop.
+	shutdown map[int]bool
 }
 
-func (t timeline) lifecycle() (life lifecycle) {
+// lifecycle takes the time at which the service last worked, or zero.
+func (t timeline) lifecycle(worked time.Time) (life lifecycle) {
+	life.shutdown = map[int]bool{}
+	stopping := false
 	var started, run time.Time
 	ended, counted := -1, false
 	fail := func(i int) {
 		// After a long run, a failure begins new trouble.
 		if n := len(life.exits); n > 0 && t.at(i).Sub(t.at(life.exits[n-1])) > maxPause && t.at(i).Sub(started) > maxPause {
+			life.exits = nil
+		}
+		if n := len(life.exits); n > 0 && t.at(life.exits[n-1]).Before(worked) && t.at(i).After(worked) {
 			life.exits = nil
 		}
 		if len(life.exits) == 0 {
@@ -87,6 +97,24 @@ func (t timeline) lifecycle() (life lifecycle) {
 	for i, e := range t.entries {
 		if e.role == unitStarting || e.role == unitStarted && !life.running {
 			run = e.Time
+			if run.Before(worked) {
+				life.workingRun = run
+			}
+		}
+		switch {
+		case e.IsStopRequest():
+			stopping = true
+			// systemd logs its request only after it has sent the signal.
+			for j := i - 1; j >= 0 && !life.shutdown[j] && e.Time.Sub(t.at(j)) < sameMoment; j-- {
+				life.shutdown[j] = true
+			}
+		case e.role == unitStarting, e.role == unitStarted:
+			if stopping { // somebody has restarted it, so its earlier failures are another matter
+				life.exits = nil
+			}
+			stopping = false
+		case stopping:
+			life.shutdown[i] = true
 		}
 		switch e.role {
 		case unitStarting:
@@ -137,6 +165,8 @@ func (t timeline) lastWords(exit int) (words []int) {
 		switch e := t.entries[i]; {
 		case i < reported && (e.role == unitStarting || e.role == unitRestarting):
 			// Files often have whole seconds.
+			from = later(from, e.Time.Truncate(time.Second))
+		case i < reported && (e.role == unitFailed || e.role == unitEnded): // an earlier run
 			from = later(from, e.Time.Truncate(time.Second))
 		case e.role.tier() > 0:
 		case e.Severity >= Error:

@@ -117,6 +117,7 @@ const (
 	// The remaining roles are systemd's boilerplate.
 	unitStarting
 	unitStarted
+	unitStopping
 	unitEnded
 	unitExited
 	unitFailed
@@ -135,7 +136,7 @@ var systemdMessages = []struct {
 	{"Main process exited", unitExited}, {"Control process exited", unitExited},
 	{"Failed with result", unitFailed}, {"Scheduled restart job", unitRestarting},
 	{"Failed to start ", unitNote}, {"Start request repeated", unitNote}, {"Triggering OnFailure", unitNote},
-	{"Stopping ", unitNote}, {"Stopped ", unitNote}, {"Finished ", unitNote}, {"Consumed ", unitNote},
+	{"Stopping ", unitStopping}, {"Stopped ", unitNote}, {"Finished ", unitNote}, {"Consumed ", unitNote},
 	{"Reloading ", unitNote}, {"Reloaded ", unitNote}, {"Sent signal ", unitNote},
 }
 

@@ -1,6 +1,8 @@
 // Package impact has the terms in which a rule says how its findings bear on running services.
 package impact
 
+import "pvelens/tools/internal/model/symptom"
+
 // A Path places a rule on the path from a user to a service. The zero value is off the path: such
 // a finding appears there only as the cause of one that is on it.
 type Path struct {
@@ -12,6 +14,8 @@ type Path struct {
 	NeverIntended bool
 	// OnlySlows is set for load, which can explain a timeout but no other failure.
 	OnlySlows bool
+	// Produces is how a request then fails, if that differs from what is usual at its stage.
+	Produces symptom.Set
 }
 
 // A Stage is a part of the path.

@@ -236,6 +236,8 @@ type Mount struct {
 	Target, Type string
 	// Server is the address of a share's server.
 	Server netip.Addr
+	// ReadOnly is known only in a guest.
+	ReadOnly bool
 	// OnDemand is set below an automount, which comes and goes.
 	OnDemand bool
 	// Managed is set if Proxmox VE or a program mounts it as its configuration requires.

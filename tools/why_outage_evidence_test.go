@@ -1,0 +1,76 @@
+package tools
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/fixtures/scenarios"
+	"pvelens/tools/judge"
+)
+
+func TestARuleThatMayNotBeLoadedNeedsATimeoutAsProof(t *testing.T) {
+	for logged, want := range map[string]string{
+		"dial tcp 10.20.0.104:80: i/o timeout": "because the Proxmox firewall",
+		"dial tcp 10.20.0.104:81: i/o timeout": "a possible cause: the Proxmox firewall",
+	} {
+		l := newPlainLab(t)
+		l.responds("502", "200")
+		l[notesConfig] = strings.Replace(l[notesConfig], "type=veth", "firewall=1,type=veth", 1)
+		l["birch/root/etc/pve/firewall/cluster.fw"] = "[OPTIONS]\nenable: 1\n[IPSET admins]\n10.20.0.5\n"
+		l["birch/root/etc/pve/firewall/104.fw"] = "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -source +admins -p tcp -dport 80\n"
+		for _, second := range []string{"35", "45", "55"} {
+			l[dockerEvidence+"journal.txt"] += "2026-11-29T15:59:" + second + "+00:00 birch pve-firewall[900]: status update error: exit code 5\n"
+		}
+		l[dockerEvidence+"guest-101-journal.txt"] = "2026-11-29T15:59:59+0000 proxy nginx.service[9]: ERROR " + logged + "\n"
+		a := l.why(t).Conclusion
+		if !strings.Contains(a.Sentence, want) || !strings.Contains(a.Sentence, "10.20.0.101") || !strings.Contains(fmt.Sprint(a.Evidence), "104.fw") {
+			t.Errorf("%s: %s %v", logged, a.Sentence, a.Evidence)
+		}
+	}
+}
+
+func TestAnExitedContainerShowsItsStateAndOnlyItsLastRun(t *testing.T) {
+	g := withEvidence(behindNginx(), "")
+	g.response, g.wiki().crashed = "502", true
+	g.wiki().inspected = map[string]any{"started": "2026-11-29T15:39:55Z"}
+	g.entries[dockerEvidence+"docker-"+containerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:39:40.000000000Z ERROR open /a: permission denied\n" +
+		"2026-11-29T15:39:59.000000000Z this runtime is too old\n"
+	a := g.why(t).Conclusion
+	if a.DecisiveError != "this runtime is too old" || strings.Contains(fmt.Sprint(a.Sentence, a.Quotes), "permission") {
+		t.Errorf("%s %v", a.Sentence, a.Quotes)
+	}
+	if !matchAll([]string{fmt.Sprint(a.Evidence)}, `state exit code \d.*restart policy`) {
+		t.Errorf("the rows are %v", a.Evidence)
+	}
+}
+
+func TestErrorsThatHaveEndedDoNotOutweighAProbe(t *testing.T) {
+	for minute, isHealthy := range map[string]bool{"52": true, "59": false} {
+		l := newPlainLab(t)
+		l.responds("200", "200")
+		for _, second := range []string{"10", "20", "30"} {
+			l[dockerEvidence+"guest-104-journal.txt"] += "2026-11-29T15:" + minute + ":" + second + "+0000 films nginx.service[9]: ERROR open /a: permission denied\n"
+		}
+		if a := l.why(t).Conclusion; a.IsHealthy() != isHealthy || len(a.Quotes) == 0 {
+			t.Errorf("errors until 15:%s: %s %v", minute, a.Sentence, a.Quotes)
+		}
+	}
+}
+
+func TestADNSServersFailedUnitIsNamedBeforeTheBaselineKnowsIt(t *testing.T) {
+	history := t.TempDir()
+	answer[*judge.Status](t, withHistoryAt(t, withNameServers(t, guestDNS, namesResolve), history, time.Minute), "status", "{}")
+	failed := scenarios.Variant(t, "probes-healthy", map[string]string{
+		"probes": guestDNS + silentGuestDNS + namesFail + "* * 200\n", "baseline": "",
+		notesServices:              "address 10.20.0.104\nnginx.service nginx boot *:80\n",
+		"birch/lxc-unit-links.out": "1700000000:/proc/1104/root/etc/systemd/system/multi-user.target.wants/dnsmasq.service\n",
+
+		dockerEvidence + "guest-104-failed-units.txt": "dnsmasq.service loaded failed failed\n",
+	})
+	a := answer[*DiagnosisReport](t, withHistoryAt(t, failed, history, 0), "why", whyOf("buy.example.org")).Conclusion
+	if !strings.Contains(a.Sentence, "because dnsmasq in CT 104") || strings.Contains(fmt.Sprint(a.Next), "network") {
+		t.Errorf("%s %v", a.Sentence, a.Next)
+	}
+}
