@@ -65,7 +65,7 @@ func TestACrashIsOneAlertAndOneRecovery(t *testing.T) {
 	r := newModelRun(t)
 	r.containers["shop"] = partCrashed
 	news := r.watch()
-	const sentence = "buy.example.org returns 502, because shop in CT 103 (apps) has failed. It exited with code 1."
+	const sentence = "buy.example.org returns 502, because shop in CT 103 (apps) exited with code 1."
 	if m := notify.Compose(news, notify.Names); m.Title != "buy.example.org is down" || !strings.HasPrefix(m.Body, sentence) || len(m.News) < 2 {
 		t.Errorf("got %+v", m)
 	}

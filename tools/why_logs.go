@@ -2,7 +2,6 @@ package tools
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
@@ -120,7 +120,8 @@ func (r *DiagnosisReport) addLogSteps(found evidence.Evidence, readings []logquo
 	full := len(r.Path) + mostSteps
 	for _, q := range erring {
 		isOwn := q.Relation == diagnosis.Itself && q.IsFresh() && !found.Untroubled
-		step := trace.Step{Stage: impact.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Text: describeErrors(q, now, found.Untroubled)}
+		step := trace.Step{Stage: impact.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Clause: describeErrors(q, now, found.Untroubled)}
+		step.Text = step.Clause.String()
 		if len(r.Path) < full && !slices.Contains(r.Path, step) { // logs without a known writer read alike
 			r.Path = append(r.Path, step)
 		}
@@ -146,16 +147,21 @@ func quietLogStep(reading logquote.Reading) trace.Step {
 }
 
 // describeErrors holds no text from a log, not even the name of a file.
-func describeErrors(q logquote.Quote, now time.Time, isOver bool) string {
-	who := show.If(q.Target.IsMachine(), "something in ") + q.Target.String()
-	if q.Errors.Count == 1 {
-		return fmt.Sprintf("%s logged an error at %s", who, show.At(q.Errors.Last.Unix()))
+func describeErrors(q logquote.Quote, now time.Time, isOver bool) phrase.Clause {
+	who, last := q.Target.Name(), show.At(q.Errors.Last.Unix())
+	if q.Target.IsMachine() {
+		who.Thing, who.IsHost = "something", false
 	}
-	if silence := now.Sub(q.Errors.Last); silence > time.Hour || isOver && q.Errors.Last.Sub(q.Errors.Since) < silence {
-		return fmt.Sprintf("%s logged errors, most recently at %s", who, show.At(q.Errors.Last.Unix()))
+	since := "has been logging errors since " + show.At(q.Errors.Since.Unix())
+	switch silence := now.Sub(q.Errors.Last); {
+	case q.Errors.Count == 1:
+		return who.Does("logged an error at " + last)
+	case silence > time.Hour, isOver && q.Errors.Last.Sub(q.Errors.Since) < silence:
+		return who.Does("logged errors, most recently at " + last)
+	case q.Errors.Earlier, q.Errors.Approximate:
+		return who.Does(since + " or earlier")
 	}
-	isRough := q.Errors.Earlier || q.Errors.Approximate
-	return fmt.Sprintf("%s has been logging errors since %s%s", who, show.At(q.Errors.Since.Unix()), show.If(isRough, " or earlier"))
+	return who.Does(since)
 }
 
 func (r *DiagnosisReport) quote(s *ask.Session, quotes []logquote.Quote) {

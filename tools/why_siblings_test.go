@@ -62,7 +62,7 @@ func TestAnEarlierRunDoesNotExplainAnUnhealthyContainer(t *testing.T) {
 		g := behindTraefik()
 		g.response, g.wiki().inspected = "404", map[string]any{"started": started, "health": map[string]any{"status": "unhealthy", "streak": 3}}
 		g.entries[dockerEvidence+"docker-"+containerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:52:00.000000000Z pq: password authentication failed for user wiki\n"
-		if what := g.needs(t)[0].What; strings.Contains(what, "is unhealthy. Its log shows that a database login was rejected") != want {
+		if what := g.needs(t)[0].What; strings.Contains(what, "is unhealthy; its log shows that a database login was rejected") != want {
 			t.Errorf("started at %s: %s", started, what)
 		}
 	}

@@ -110,8 +110,13 @@ func Lost(t *Target, loss normal.Loss) *Finding {
 	}
 	lastSeen := show.Ago(*show.AgeS(t.Now, loss.LastSeen.Unix()))
 	find := func(code, summary string) *Finding {
-		summary += "; last seen " + show.If(loss.Kind != normal.MountGone && loss.Kind != normal.DeviceGone, "working ") + lastSeen
-		return j.Find(code, "", t.Subject, summary, fact("last_seen_at", show.At(loss.LastSeen.Unix()))).keyed(loss.Key).awaiting(loss.Signs())
+		isService := loss.Kind != normal.MountGone && loss.Kind != normal.DeviceGone
+		dated := summary + "; last seen " + show.If(isService, "working ") + lastSeen
+		f := j.Find(code, "", t.Subject, dated, fact("last_seen_at", show.At(loss.LastSeen.Unix())))
+		if f != nil && isService {
+			f.facts.wording = wording{predicate: summary, lastWorked: lastSeen}
+		}
+		return f.keyed(loss.Key).awaiting(loss.Signs())
 	}
 	// What a node lost between the same two scans is probably one disk or hub.
 	together := lossCause(t.Subject, show.At(loss.LastSeen.Unix()))
@@ -155,7 +160,7 @@ func stoppedSteadyService(t *Target, loss normal.Loss, find func(code, summary s
 	if loss.Manager == services.BarePort {
 		return find("SERVICE_GONE", "nothing listens on "+portList(loss.Closed)).acceptableRemedy(lostServiceRemedy(loss))
 	}
-	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").acceptableRemedy(lostServiceRemedy(loss))
+	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").ofService("is not running").acceptableRemedy(lostServiceRemedy(loss))
 	f.countingParts(len(loss.Closed) + 1) // worse than the loss of its ports, which has the same key
 	if len(loss.Closed) > 0 {
 		f.detail("It used to listen on " + portList(loss.Closed) + ".")
@@ -174,14 +179,16 @@ func stoppedSteadyService(t *Target, loss normal.Loss, find func(code, summary s
 func lostPorts(t *Target, loss normal.Loss, find func(code, summary string) *Finding) *Finding {
 	var f *Finding
 	if len(loss.Loopback) > 0 {
-		f = find("SERVICE_LOOPBACK_ONLY", lostServiceName(loss)+" listens only on loopback on "+portList(loss.Loopback))
+		predicate := "listens only on loopback on " + portList(loss.Loopback)
+		f = find("SERVICE_LOOPBACK_ONLY", lostServiceName(loss)+" "+predicate).ofService(predicate)
 		if len(loss.Closed) > 0 {
 			f.detail("It has also closed " + portList(loss.Closed) + ".")
 		}
 	} else {
 		remedy := lostServiceRemedy(loss)
 		remedy.Advice = "Check its configuration and its log. " + acceptAdvice
-		f = find("SERVICE_GONE", lostServiceName(loss)+" is running, but no longer listens on "+portList(loss.Closed)).acceptableRemedy(remedy)
+		predicate := "is running, but no longer listens on " + portList(loss.Closed)
+		f = find("SERVICE_GONE", lostServiceName(loss)+" "+predicate).ofService(predicate).acceptableRemedy(remedy)
 	}
 	f.countingParts(len(loss.Closed) + len(loss.Loopback))
 	if len(loss.Instead) > 0 {

@@ -384,7 +384,7 @@ func (j Judge) clocks(v estate.ClusterFacts, h ClusterHealth) (found []*Finding)
 }
 
 func (j Judge) noQuorum(subject string, evidence ...Evidence) *Finding {
-	return j.Find("CLUSTER_NO_QUORUM", "", subject, "no quorum", evidence...).mayFollowFrom(quorumCause(estate.ThingOf(subject).Cluster))
+	return j.Find("CLUSTER_NO_QUORUM", "", subject, "no quorum", evidence...).ofSubject("has").mayFollowFrom(quorumCause(estate.ThingOf(subject).Cluster))
 }
 
 // nameMissingNodes adds the members that the answering node does not see. A node that lists

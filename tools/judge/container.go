@@ -162,7 +162,8 @@ func init() {
 
 // containerFinding reports a Docker or Podman container. predicate continues its name.
 func (j Judge) containerFinding(c estate.Container, code string, severity Severity, predicate string, evidence ...Evidence) *Finding {
-	return j.Find(code, severity, c.Subject(c.Project), "container "+show.Quote(c.Name)+" "+predicate, evidence...).keyed(c.Name)
+	return j.Find(code, severity, c.Subject(c.Project), "container "+show.Quote(c.Name)+" "+predicate, evidence...).
+		ofService(predicate).keyed(c.Name)
 }
 
 func isFinishedOneOff(c estate.Container) bool {

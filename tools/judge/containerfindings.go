@@ -319,22 +319,23 @@ func (j Judge) stoppedService(subject, runtime string, s estate.ComposeStack, se
 	dependent := estate.Find(s.Services, func(o estate.StackService) bool {
 		return o.Running > 0 && slices.Contains(o.DependsOn, service.Service)
 	})
-	summary := name + " is not running"
+	predicate := "is not running"
 	switch {
 	case service.WaitsFor != "":
 		severity = Info
-		summary = name + " is waiting for " + show.Quote(service.WaitsFor) + " before it starts"
+		predicate = "is waiting for " + show.Quote(service.WaitsFor) + " before it starts"
 	case dependent != nil:
 		severity = Warning
-		summary += ", but " + show.Quote(dependent.Service) + " depends on it"
+		predicate += ", but " + show.Quote(dependent.Service) + " depends on it"
 	case severity == Info:
-		summary = name + " was stopped"
+		predicate = "was stopped"
 	}
 	isNeeded := slices.ContainsFunc(s.Services, func(o estate.StackService) bool { return slices.Contains(o.DependsOn, service.Service) })
 	if c := stopped[0]; isNeeded && severity == Warning && c.State == parse.StateExited && estate.ValueOr(c.ExitCode, 1) == 0 && c.RestartPolicy == "no" {
 		remedy = Remedy{Advice: "Start it, and give it the restart policy unless-stopped.", Commands: []Command{inGuest(runtime, "start", operand(c.Name))}}
 	}
-	f := j.Find("COMPOSE_SERVICE_MISSING", severity, subject, summary, evidence...).remedy(remedy).mayFollowFrom(containerDownCause(stopped[0]))
+	f := j.Find("COMPOSE_SERVICE_MISSING", severity, subject, name+" "+predicate, evidence...).ofService(predicate).
+		remedy(remedy).mayFollowFrom(containerDownCause(stopped[0]))
 	if isNeeded || databaseImage.MatchString(stopped[0].Image) { // its own container has no finding if it ended cleanly
 		f.explains(databaseCause(subject))
 	}

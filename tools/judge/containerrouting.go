@@ -132,7 +132,7 @@ func missingDefaultRoute(t *Target, devices []parse.GuestNIC, own parse.NetworkN
 		default:
 			continue
 		}
-		unrouted = t.Judge.Find("NET_NO_DEFAULT_ROUTE", severity, t.Subject, "there is no default route, "+reason)
+		unrouted = t.Judge.Find("NET_NO_DEFAULT_ROUTE", severity, t.Subject, "there is no default route, "+reason).givingReason()
 		if severity == Warning {
 			break
 		}

@@ -130,7 +130,7 @@ func fullRootVolume(t *Target) *Finding {
 		// A full pool also leaves nothing available, but then the volume is below its quota.
 		atQuota := estate.ValueOr(fs.Available, slack) < slack && estate.ValueOr(fs.Used, 0) > *root.SizeBytes-slack
 		if path.Base(fs.Source) == name && atQuota {
-			return startBlocked(t, "cannot start: its root volume is full ("+show.Bytes(fs.Used)+")").
+			return startBlocked(t, "cannot start: its root volume is full ("+show.Bytes(fs.Used)+")").ofSubject("").
 				remedy(Remedy{
 					Advice:   "Enlarge the volume and start the container.",
 					Commands: []Command{guestTool("resize", "rootfs", "+2G"), guestTool("start")},
@@ -161,7 +161,7 @@ func outdatedToolkit(t *Target) *Finding {
 	for _, r := range rejectedReleases {
 		affected := parse.CompareReleases(version, r.since) >= 0 && parse.CompareReleases(version, r.fixed) < 0
 		if affected && r.osType == t.Guest.Config.Current.OSType {
-			return startBlocked(t, "cannot start, probably because pve-container "+show.ID(version)+" rejects "+r.release+" and later").
+			return startBlocked(t, "cannot start, probably because pve-container "+show.ID(version)+" rejects "+r.release+" and later").ofSubject("").givingReason().
 				remedy(Remedy{Advice: "Update the node, so that it has pve-container " + r.fixed + " or later, then start the container."})
 		}
 	}
@@ -174,7 +174,7 @@ func unavailableBindSource(t *Target) *Finding {
 		return nil
 	}
 	summary := "its start failed, probably because the source of a bind mount was unavailable: " + show.Few(show.IDs(sources))
-	f := startBlocked(t, summary)
+	f := startBlocked(t, summary).givingReason()
 	f.mayFollowFromBindSources(*t.Guest)
 	return f.remedy(Remedy{
 		Advice:   "Check that the directory exists and that its disk or share is mounted, then start the container.",

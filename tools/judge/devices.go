@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
@@ -20,7 +21,7 @@ func (f *Finding) needsServer(server string) *Finding {
 // joinDevice links the outage of a site to the device that has caused it. An entry of that device heads the item.
 func (f *Finding) joinDevice(s *uptime.Site, findings []Finding) *Finding {
 	fault := s.Explanation.Device
-	f.facts.ofSites, f.facts.siteCause = "are down, because "+fault.Clause(), fault.Clause()
+	f.facts.ofSites, f.facts.siteCause = "are down, because "+fault.Clause(), phrase.Whole(fault.Clause())
 	id := devicePortCause(fault.Host.Subject, fault.Port)
 	if s.Front.Host.Subject == fault.Host.Subject && s.Front.Host.Kind == uptime.Device {
 		f.explains(id).NeededBy = show.Few(fault.Affected)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/show"
 )
 
@@ -17,8 +18,12 @@ import (
 type findingFacts struct {
 	awaits  []string
 	ofSites string // the predicate of its summary for several sites
-	// siteCause is the clause that says why its site is down, or "".
-	siteCause string
+	wording wording
+	// siteCause says why its site is down, or is zero. inRuleWords is set if it has the predicate of a rule.
+	siteCause   phrase.Clause
+	inRuleWords bool
+	// siteSymptom is the summary without that cause.
+	siteSymptom string
 	// containers names those that it is about.
 	containers []string
 	// blockedPorts are the TCP ports to which the firewall admits nobody.

@@ -68,7 +68,7 @@ func TestMergedFindingHasNoFactsOfItsParts(t *testing.T) {
 		return Judge{}.Find("DOCKER_EXITED_NONZERO", "", "stack/101/app", name).keyed(name).exitedWith(killedExit).failingSince(1)
 	}
 	merged := Merged([]*Finding{part("db"), part("web")})
-	if diff := cmp.Diff(findingFacts{}, merged[0].facts, cmp.AllowUnexported(findingFacts{})); diff != "" {
+	if diff := cmp.Diff(findingFacts{}, merged[0].facts, cmp.AllowUnexported(findingFacts{}, wording{})); diff != "" {
 		t.Error(diff)
 	}
 }

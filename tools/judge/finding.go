@@ -81,14 +81,19 @@ func (f *Finding) detail(sentences string) *Finding {
 }
 
 // AddDetail appends sentences that only a later part of a scan knows. It ignores "".
-func (f *Finding) AddDetail(sentences string) { f.detail(sentences) }
+func (f *Finding) AddDetail(sentences string) {
+	if f != nil && f.facts.wording.ownDetail == nil {
+		f.facts.wording.ownDetail = new(f.Detail)
+	}
+	f.detail(sentences)
+}
 
 // because appends a reason to the summary.
 func (f *Finding) because(reason string) *Finding {
 	if f == nil {
 		return nil
 	}
-	f.Summary += ", because " + reason
+	f.givingReason().extendSummary(", because " + reason)
 	f.deriveMessage()
 	return f
 }

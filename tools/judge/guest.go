@@ -124,7 +124,7 @@ func (j Judge) guestState(subject string, l estate.GuestLook) *Finding {
 	state, _, _ := l.State()
 	switch {
 	case state == "io-error":
-		return j.Find("GUEST_IO_ERROR", "", subject, "paused after a disk I/O error", fact("status", state)).
+		return j.Find("GUEST_IO_ERROR", "", subject, "paused after a disk I/O error", fact("status", state)).ofSubject("is").
 			detail("Its storage may be full or unreachable.").
 			mayFollowFrom(noWritesCause(subject)).
 			resumes(l)
@@ -143,7 +143,7 @@ func (j Judge) pausedVM(subject string, l estate.GuestLook, state string) *Findi
 	if state == "suspended" && l.Wanted() == "" {
 		severity = Info // a desktop OS has gone to sleep
 	}
-	f := j.Find("GUEST_PAUSED", severity, subject, "not running (QEMU state: "+state+")", fact("status", state))
+	f := j.Find("GUEST_PAUSED", severity, subject, "not running (QEMU state: "+state+")", fact("status", state)).ofSubject("is")
 	f.crashedIf(state == "guest-panicked" || state == "internal-error" || state == "watchdog")
 	switch state {
 	case "postmigrate":
@@ -181,7 +181,7 @@ func checkTasks(node, advice string) Remedy {
 }
 
 func (j Judge) stoppedGuest(subject string, l estate.GuestLook) *Finding {
-	f := j.Find("GUEST_STOPPED_ONBOOT", "", subject, "stopped, although "+l.Wanted(), fact("status", estate.Stopped), fact("wanted", l.Wanted()))
+	f := j.Find("GUEST_STOPPED_ONBOOT", "", subject, "stopped, although "+l.Wanted(), fact("status", estate.Stopped), fact("wanted", l.Wanted())).ofSubject("is")
 	lock := l.Lock()
 	switch {
 	case lock != nil && estate.ValueOr(lock.Explained, false):

@@ -43,7 +43,7 @@ const (
 )
 
 func notBooting(t *Target, summary string, evidence Evidence) *Finding {
-	return t.Judge.Find("GUEST_NOT_BOOTING", "", t.Subject, summary, evidence).
+	return t.Judge.Find("GUEST_NOT_BOOTING", "", t.Subject, summary, evidence).ofSubject("is").
 		explains(hangCause(t.Subject)).
 		explains(bootCause(t.Subject))
 }

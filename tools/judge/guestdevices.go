@@ -150,7 +150,7 @@ func missingUSBDevices(t *Target, wanted []passthrough) []*Finding {
 
 func missingDevice(t *Target, p passthrough, consequence string) *Finding {
 	summary := consequence + ": " + show.ID(p.device) + " (" + p.key + ") does not exist on " + t.Node
-	return t.Judge.Find("GUEST_DEVICE_MISSING", startSeverity(t), t.Subject, summary, fact(p.key, p.device)).
+	return t.Judge.Find("GUEST_DEVICE_MISSING", startSeverity(t), t.Subject, summary, fact(p.key, p.device)).ofSubject("").
 		keyed(p.device).
 		changes(t.Guest.GuestLook, p.key)
 }

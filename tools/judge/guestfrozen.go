@@ -38,7 +38,7 @@ func (j Judge) FrozenContainer(l estate.GuestLook) *Finding {
 	subject := l.Row.Subject()
 	// Proxmox freezes a container without changing its LXC state, so lxc-unfreeze would do nothing.
 	thaw := "echo 0 > /sys/fs/cgroup/lxc/" + strconv.Itoa(l.Row.VMID) + "/cgroup.freeze"
-	return j.Find("GUEST_FROZEN", "", subject, "frozen, although Proxmox shows it as running", fact("cgroup", "frozen")).
+	return j.Find("GUEST_FROZEN", "", subject, "frozen, although Proxmox shows it as running", fact("cgroup", "frozen")).ofSubject("is").
 		remedy(Remedy{
 			Advice:       "Thaw the container.",
 			Precondition: notBeingCopied,
@@ -114,7 +114,7 @@ func (j Judge) stalledWrites(l estate.GuestLook, points []parse.HistoryPoint) *F
 	}
 	subject := l.Row.Subject()
 	summary := "probably frozen: its steady disk writes stopped " + show.Long(int64(l.Now.Sub(since).Seconds())) + " ago"
-	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).goneSilent().
+	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).ofSubject("is").goneSilent().
 		detail("Its guest agent is not responding.").
 		explains(hangCause(subject))
 	advice := "Check the VM's storage, and open {vmid} → Console. If the VM does not respond, reset it."
@@ -136,7 +136,7 @@ func (j Judge) hungVM(l estate.GuestLook, points []parse.HistoryPoint) *Finding 
 	}
 	subject := l.Row.Subject()
 	summary := "probably frozen: no network traffic or disk writes for " + show.Long(int64(l.Now.Sub(since).Seconds()))
-	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).goneSilent().explains(hangCause(subject))
+	f := j.Find("GUEST_FROZEN", "", subject, summary, fact("since", show.At(since.Unix()))).ofSubject("is").goneSilent().explains(hangCause(subject))
 	f.mayFollowFrom(bootCause(subject))
 	if l.KeepsCoreBusy() {
 		f.detail("CPU usage is " + show.Percent(l.Row.CPURatio) + ".")

@@ -70,7 +70,7 @@ func checkGuestRestarts(t *Target) []*Finding {
 }
 
 func restartLoop(t *Target, summary string, last parse.Task) *Finding {
-	return t.Judge.Find("GUEST_RESTART_LOOP", "", t.Subject, summary, fact("last_at", show.At(last.Start)))
+	return t.Judge.Find("GUEST_RESTART_LOOP", "", t.Subject, summary, fact("last_at", show.At(last.Start))).ofSubject("")
 }
 
 func restartedByHA(t *Target) *Finding {
@@ -124,7 +124,7 @@ func restartedRapidly(t *Target) *Finding {
 	if !looping {
 		return nil
 	}
-	return t.Judge.Find("GUEST_RESTART_LOOP", "", t.Subject, describeLoop("rebooted", starts, interval), fact("last_at", show.At(starts[len(starts)-1]))).
+	return t.Judge.Find("GUEST_RESTART_LOOP", "", t.Subject, describeLoop("rebooted", starts, interval), fact("last_at", show.At(starts[len(starts)-1]))).ofSubject("").
 		detail("The task log does not account for that, so it probably reboots itself.").
 		remedy(Remedy{
 			Advice:   "Look in the container for a cron job, timer or watchdog that reboots it. Its log from before the last reboot may name it.",

@@ -158,8 +158,9 @@ func checkGuestUnit(t *Target, unit parse.GuestUnit, log *unitLog) failedService
 			evidence = append(evidence, fact("first_at", show.At(began)), fact("last_at", show.At(last.Time)))
 		}
 	}
-	summary := show.ID(unit.Name) + " " + predicate + describeResult(last)
-	f := serviceFailure(t, severity, unit.Name, summary, evidence).crashedIf(unit.SubState == "failed")
+	predicate += describeResult(last)
+	summary := show.ID(unit.Name) + " " + predicate
+	f := serviceFailure(t, severity, unit.Name, summary, evidence).ofService(predicate).crashedIf(unit.SubState == "failed")
 	if began != 0 {
 		f.failingSince(began)
 	}

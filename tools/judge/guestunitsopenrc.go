@@ -110,7 +110,7 @@ func reportOpenRCFault(t *Target, name string, fault openRCFault) *Finding {
 		evidence = append(evidence, fact("first_at", show.At(fault.since)))
 	}
 	summary := "the service " + show.ID(name) + " " + fault.predicate
-	f := serviceFailure(t, fault.severity, name, summary, evidence).remedy(Remedy{
+	f := serviceFailure(t, fault.severity, name, summary, evidence).ofService(fault.predicate).remedy(Remedy{
 		Advice:   fault.advice + " " + openRCLogAdvice,
 		Commands: []Command{inGuest("rc-service", operand(name), fault.verb)},
 	})

@@ -160,7 +160,7 @@ func (j Judge) service(subject, state, node string) *Finding {
 		nodeDown := downCause(estate.Subject(estate.ThingOf(subject).Cluster, "node", node))
 		return j.Find("HA_FENCE", "", subject, "waiting for HA to fence its node and recover it on another", evidence...).causedBy(nodeDown)
 	case state == "error":
-		return j.Find("HA_RESOURCE_ERROR", "", subject, "in the HA error state", evidence...).explains(downCause(subject))
+		return j.Find("HA_RESOURCE_ERROR", "", subject, "in the HA error state", evidence...).ofSubject("is").explains(downCause(subject))
 	}
 	return nil
 }

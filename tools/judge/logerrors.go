@@ -38,7 +38,8 @@ func (f *Finding) withLoggedMeaning(logged parse.LoggedError, meaning failureMea
 	if f == nil {
 		return nil
 	}
-	f.Summary += "; its log shows " + meaning.what
+	f.extendSummary("; its log shows " + meaning.what)
+	f.facts.wording.citesLog = true
 	f.Evidence = append(f.Evidence, fact("log_error", string(logged.Class)), fact("logged_at", show.At(logged.Time)))
 	f.facts.localReason = slices.Contains(localErrors, logged.Class)
 	f.deriveMessage()
@@ -59,6 +60,7 @@ func (f *Finding) withLoggedMeaning(logged parse.LoggedError, meaning failureMea
 func (j Judge) suggestLogAccess(f *Finding) {
 	if f != nil && f.Remedy != nil && f.Severity != Info && j.LogAdvice != "" {
 		f.advise(show.Join(" ", f.Remedy.Advice, j.LogAdvice))
+		f.facts.wording.suggestsLogs = true
 	}
 }
 

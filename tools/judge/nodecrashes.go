@@ -51,7 +51,7 @@ func nodeCrash(t *Target) *Finding {
 		return f
 	}
 	if fenced.count() == 0 || fenced.last().Time < crashes.last().Time-3600 {
-		f := crashes.report(t, "NODE_CRASHED", "", t.Subject, "booted after an unclean shutdown")
+		f := crashes.report(t, "NODE_CRASHED", "", t.Subject, "booted after an unclean shutdown").ofSubject("")
 		f.remedy(Remedy{
 			Advice:   RuleOf("NODE_CRASHED").Remedy.Advice,
 			Commands: []Command{journalBefore(crashes.last().Time)},
@@ -59,7 +59,7 @@ func nodeCrash(t *Target) *Finding {
 		describeCrashes(t, f, crashes)
 		return f.causedBy(crashCause(t))
 	}
-	f := fenced.report(t, "NODE_CRASHED", "", t.Subject, "reset by the HA watchdog (self-fencing)")
+	f := fenced.report(t, "NODE_CRASHED", "", t.Subject, "reset by the HA watchdog (self-fencing)").ofSubject("was")
 	return explainFencing(t, f, fenced.last().Time)
 }
 
@@ -76,7 +76,7 @@ func probableFencing(t *Target, crashes, logged eventSeries) *Finding {
 	if quorum.Kind != allowlist.EventQuorumLost || panicked || logged.between(boot-3600, boot) {
 		return nil
 	}
-	f := crashes.report(t, "NODE_CRASHED", "", t.Subject, "booted after an unclean shutdown")
+	f := crashes.report(t, "NODE_CRASHED", "", t.Subject, "booted after an unclean shutdown").ofSubject("")
 	f.detail("It had lost quorum at " + nodeTime(t, quorum.Time) + ", so the HA watchdog probably reset it.")
 	return explainFencing(t, f, quorum.Time)
 }

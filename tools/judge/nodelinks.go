@@ -97,10 +97,10 @@ func uplinkFinding(t *Target, wiring estate.Wiring, link parse.Link, configured 
 			Commands:     []Command{onNode("ifreload", "-a")},
 		})
 	case len(down) > 0 && len(down) == len(attached):
-		return t.Judge.Find("NODE_LINK_DOWN", severity, t.Subject, label+" has no uplink, because the link is down on "+show.Few(down)).
+		return t.Judge.Find("NODE_LINK_DOWN", severity, t.Subject, label+" has no uplink, because the link is down on "+show.Few(down)).givingReason().
 			countingParts(len(down))
 	case len(down) > 0 && needsEveryPort:
-		return t.Judge.Find("NODE_LINK_DOWN", severity, t.Subject, label+" is degraded, because the link is down on "+show.Few(down)).
+		return t.Judge.Find("NODE_LINK_DOWN", severity, t.Subject, label+" is degraded, because the link is down on "+show.Few(down)).givingReason().
 			countingParts(len(down))
 	}
 	return nil

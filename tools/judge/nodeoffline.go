@@ -40,19 +40,19 @@ func init() {
 func (j Judge) offline(subject, away string) *Finding {
 	switch away {
 	case estate.BackupYes:
-		return j.Find("NODE_OFFLINE", Info, subject, "offline (maintenance mode)").
+		return j.Find("NODE_OFFLINE", Info, subject, "offline (maintenance mode)").ofSubject("is").
 			remedy(Remedy{Advice: "Power it on when the maintenance is finished."})
 	case estate.Unknown:
-		return j.Find("NODE_OFFLINE", Warning, subject, "offline in maintenance mode, with no record of a clean shutdown").
+		return j.Find("NODE_OFFLINE", Warning, subject, "offline in maintenance mode, with no record of a clean shutdown").ofSubject("is").
 			remedy(Remedy{Advice: "Check whether the maintenance is still in progress, then power it on."})
 	}
-	return j.Find("NODE_OFFLINE", "", subject, "offline")
+	return j.Find("NODE_OFFLINE", "", subject, "offline").ofSubject("is")
 }
 
 // Silent finds the nodes that did not answer, and of which no other one knows.
 func (j Judge) Silent(names []string) []*Finding {
 	return show.Each(names, func(name string) *Finding {
-		return j.sshFailure(estate.HostSubject(name), "unreachable over SSH")
+		return j.sshFailure(estate.HostSubject(name), "unreachable over SSH").ofSubject("is")
 	})
 }
 
@@ -62,7 +62,7 @@ func (j Judge) sshFailure(subject, summary string) *Finding {
 
 // SilentMember reports a node that its cluster sees but that pvelens cannot reach over SSH.
 func (j Judge) SilentMember(subject, sshError string) *Finding {
-	return j.sshFailure(subject, "cannot be queried over SSH, although the cluster reports it online").
+	return j.sshFailure(subject, "cannot be queried over SSH, although the cluster reports it online").ofSubject("").
 		detail("Error: " + sshError + ".")
 }
 
@@ -71,6 +71,7 @@ func (f *Finding) RefusingRoot() *Finding {
 	if f == nil {
 		return nil
 	}
+	f.ofSubject("")
 	if f.SaysDown() { // no cluster confirms that it has left
 		f.Summary = "refuses root's SSH login; if the key is right, pve-cluster is probably stopped"
 		return f.detail("Root's authorized_keys is in /etc/pve.").advise("Test the login. If it used to work, run systemctl status pve-cluster at the console.")

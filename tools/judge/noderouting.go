@@ -114,7 +114,7 @@ func missingNodeRoute(t *Target, network parse.NodeNetwork) *Finding {
 			severity = Warning
 		}
 	}
-	return t.Judge.Find("NODE_NO_DEFAULT_ROUTE", severity, t.Subject, summary).explains(routingCause(t.Subject))
+	return t.Judge.Find("NODE_NO_DEFAULT_ROUTE", severity, t.Subject, summary).givingReason().explains(routingCause(t.Subject))
 }
 
 // downloadFailures is empty for a user who may not read the log.

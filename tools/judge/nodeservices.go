@@ -172,7 +172,7 @@ func failedUnitFinding(t *Target, unit parse.SystemdUnit) *Finding {
 	if harmless || haTurnedOff || unit.Transient() || unit.Load == "masked" || !unit.Installed() {
 		severity = Info
 	}
-	f := t.Judge.Find("NODE_UNIT_FAILED", severity, t.Subject, show.ID(unit.Name)+" has failed", fact("result", unit.Result)).keyed(unit.Name)
+	f := t.Judge.Find("NODE_UNIT_FAILED", severity, t.Subject, show.ID(unit.Name)+" has failed", fact("result", unit.Result)).ofService("has failed").keyed(unit.Name)
 	explainUnitFailure(t, f, unit)
 	switch {
 	case unit.Where != "":

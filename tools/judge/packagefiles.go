@@ -36,7 +36,7 @@ func checkPackageFiles(t *Target) []*Finding {
 	reported := map[string]bool{}
 	for _, file := range webFilesSource.Get(t) {
 		reported[file.Path] = true
-		f := t.Judge.Find("PACKAGE_FILE_DAMAGED", "", t.Subject, "the web interface cannot load, because "+describeFile(file))
+		f := t.Judge.Find("PACKAGE_FILE_DAMAGED", "", t.Subject, "the web interface cannot load, because "+describeFile(file)).givingReason()
 		f.keyed(file.Path).explains(webScriptsCause(t)).mayFollowFrom(servicesCause(t.Subject)).remedy(Remedy{
 			Advice:       "Reinstall its package.",
 			Precondition: "First remove any hook in /etc/apt/apt.conf.d that patches it.",

@@ -40,30 +40,6 @@ func (f Finding) onlyRepeatsPredicate() bool {
 	return predicate != "" && strings.HasSuffix(f.Summary, predicate)
 }
 
-// beyondPredicate returns the summary of a site's outage, and a sentence to follow it, with what the finding
-// adds to the words in which that names its service. ok is false if the finding does not begin with that service.
-func (f Finding) beyondPredicate(outage string) (summary, sentence string, ok bool) {
-	rest := strings.TrimPrefix(strings.TrimPrefix(f.Summary, "container "), "service ")
-	name, rest, _ := strings.Cut(rest, " ")
-	if f.Key == "" || strings.Trim(name, `"`) != f.Key {
-		return outage, "", false
-	}
-	predicate := strings.TrimPrefix(ruleOrZero(f.Code).Predicate, "has ")
-	addition, repeats := strings.CutPrefix(strings.TrimPrefix(rest, "has "), predicate)
-	switch {
-	case rest == "is not running": // any cause says more
-		return outage, "", true
-	case predicate == "" || !repeats:
-	case strings.HasPrefix(addition, "; "):
-		return outage, asSentence(addition[len("; "):]), true
-	case strings.HasPrefix(addition, " when "):
-		return outage, "That happened" + addition + ".", true
-	case strings.HasSuffix(outage, predicate):
-		return outage + addition, "", true
-	}
-	return outage, asSentence("it " + rest), true
-}
-
 func (n *Need) namesItsMachine() bool { return strings.Contains(n.Summary, n.Who) }
 
 // introduceCause precedes the summary of the finding behind an outage. It names the machine unless the item has.

@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
@@ -104,8 +105,10 @@ func siteDown(t *Target, s *uptime.Site, v SiteFacts) *Finding {
 	if f == nil {
 		return nil
 	}
-	f.facts.ofSites, f.facts.siteCause = show.Join(", because ", "are down", ofSeveralSites(s.Cause)), s.Cause
 	e := s.Explanation
+	f.facts.siteCause, f.facts.inRuleWords = cmp.Or(e.Cause, phrase.Whole(s.Cause)), e.IsInRuleWords
+	f.facts.siteSymptom = s.Label() + " " + s.Predicate()
+	f.facts.ofSites = show.Join(", because ", "are down", f.facts.siteCause.Plural().String())
 	if e.Next != "" {
 		f.remedy(Remedy{Advice: e.Next, Commands: []Command{pvelens("why", show.Either(s.Device == "", f.Key, s.Label()))}})
 	}
@@ -188,6 +191,7 @@ func (n *Need) leadWithSites(fault fault) {
 	unwatched := show.Only(sites, func(f Finding) bool { return f.Code != first.Code && f.Code == uptime.UnwatchedCode })
 	sites = show.Only(sites, func(f Finding) bool { return f.Code == first.Code })
 	n.Summary, n.siteLabels = first.Summary, labelsOf(sites)
+	symptom, inRuleWords := first.facts.siteSymptom, first.facts.inRuleWords
 	if len(sites) > 1 {
 		plural := pluralPredicates[first.Code]
 		differs := func(f Finding) bool { return f.facts.ofSites == "" || f.facts.ofSites != first.facts.ofSites }
@@ -197,10 +201,13 @@ func (n *Need) leadWithSites(fault fault) {
 			plural = show.Join(", because ", plural, causesOfSites(sites))
 		}
 		n.Summary = n.siteLabels + " " + plural
+		symptom = n.siteLabels + " " + pluralPredicates[first.Code]
+		inRuleWords = inRuleWords && !slices.ContainsFunc(sites, differs)
 	}
 	cause := fault.cause
 	isNamed := slices.Contains(first.links.symptomOf, findingCause(&cause))
-	summary, addition, isAboutService := cause.beyondPredicate(n.Summary)
+	wording, stated := cause.Wording(), first.facts.siteCause
+	isAboutService := isNamed && wording.About == phrase.Service && !stated.IsZero()
 	switch {
 	case cause.isAboutSite() && cause.Code != uptime.DownCode && !n.namesItsMachine():
 		n.Detail = show.Join(" ", n.Detail, show.Either(len(sites) == 1, "It is", "They are")+" served by "+n.Who+".")
@@ -209,10 +216,14 @@ func (n *Need) leadWithSites(fault fault) {
 		n.Detail = "" // the summary says as much
 	case n.endsWithSummaryOf(cause), isNamed && (cause.SaysDown() || cause.onlyRepeatsPredicate()):
 		n.Detail = cause.Detail
-	case isNamed && isAboutService && first.facts.siteCause != "":
-		n.Summary, n.Detail = summary, show.Join(" ", addition, cause.Detail)
+	case isAboutService && inRuleWords: // the finding's own words are more exact
+		n.Summary, n.Detail = symptom+stated.Subject.Does(wording.Clause.Predicate).AsReason(), cause.Detail
+	case isAboutService && cause.Code == "COMPOSE_SERVICE_MISSING": // any cause says more
+		n.Detail = cause.Detail
+	case isAboutService:
+		n.Detail = show.Join(" ", asSentence("it "+wording.Clause.Predicate), cause.Detail)
 	default:
-		n.Detail = show.Join(" ", n.introduceCause(first.facts.siteCause != "")+show.Sentence(cmp.Or(cause.Summary, cause.Message)), cause.Detail)
+		n.Detail = show.Join(" ", n.introduceCause(!stated.IsZero())+show.Sentence(cmp.Or(cause.Summary, cause.Message)), cause.Detail)
 	}
 	if len(unwatched) > 0 {
 		n.Detail = show.Join(" ", n.Detail, labelsOf(unwatched)+" "+pluralPredicates[uptime.UnwatchedCode]+".")
@@ -232,24 +243,16 @@ func labelsOf(sites []Finding) string {
 	return names.List(show.Each(sites, Finding.Item))
 }
 
-// ofSeveralSites puts the words with which a cause refers to its site into the plural.
-func ofSeveralSites(cause string) string {
-	if rest, ok := strings.CutPrefix(cause, "its "); ok {
-		cause = "their " + rest
-	}
-	if rest, ok := strings.CutSuffix(cause, " a route for it"); ok {
-		cause = rest + " routes for them"
-	}
-	return strings.Replace(cause, ", which it needs", ", which they need", 1)
-}
-
 // causesOfSites lists the different causes of some sites, as when each has lost its own container.
 func causesOfSites(sites []Finding) string {
 	const most = 4
 	var causes []string
-	for cause, alike := range show.Groups(sites, func(f Finding) string { return f.facts.siteCause }) {
-		if cause != "" {
-			causes = append(causes, show.Either(len(alike) > 1, ofSeveralSites(cause), cause))
+	for cause, alike := range show.Groups(sites, func(f Finding) phrase.Clause { return f.facts.siteCause }) {
+		if len(alike) > 1 {
+			cause = cause.Plural()
+		}
+		if !cause.IsZero() {
+			causes = append(causes, cause.String())
 		}
 	}
 	return strings.Join(causes[:min(len(causes), most)], ", and ")

@@ -279,7 +279,7 @@ func (j Judge) wrongContent(v StorageView, g parse.GuestConfig, s parse.StorageC
 	content = append(slices.DeleteFunc(content, func(c string) bool { return c == "none" }), needed)
 	summary := fmt.Sprintf("its next start will fail, because storage %s does not allow content type %s", show.ID(s.ID), needed)
 	subject := estate.Subject(v.Name, "guest", strconv.Itoa(g.VMID))
-	return j.Find("GUEST_STORAGE_UNUSABLE", "", subject, summary, fact("storage", s.ID)).
+	return j.Find("GUEST_STORAGE_UNUSABLE", "", subject, summary, fact("storage", s.ID)).givingReason().
 		keyed(s.ID).explains(downCause(subject)).
 		remedy(runOn(g.Node, "Add the content type to the storage.", "pvesm", "set", operand(s.ID), "--content", operand(strings.Join(content, ","))))
 }

@@ -47,7 +47,7 @@ func withoutCausesOfRecoveries(news []history.Piece) []history.Piece {
 
 // headline names what the section's first item has lost, or is "".
 func (s section) headline() string {
-	outages := show.Only(s.needs, isOutage)
+	outages := s.outages()
 	if len(outages) == 0 {
 		return show.If(s.messageType == "failure", s.lossOf(s.needs[0]))
 	}
@@ -118,11 +118,11 @@ func (s section) outageLines() (lines []string) {
 			return fmt.Sprint(p.Outage.Days, p.Missing, p.Outage.Diagnosis().Cause)
 		}), reminderLine)
 	}
-	for _, n := range show.Only(s.needs, isOutage) {
+	for _, n := range s.outages() {
 		sites := show.Only(s.news, func(p history.Piece) bool { return slices.Contains(n.Sites, p.Key) })
 		// Stored alerts are grouped by their proxy alone, and one site's sentence must not stand for another cause.
 		byCause := groupsOf(show.Only(sites, isDownPiece), func(p history.Piece) string {
-			return strings.Replace(p.Outage.Diagnosis().Sentence, p.SiteNames.Label(p.Key), "", 1) + p.Outage.Diagnosis().Cause
+			return p.Outage.Diagnosis().Identity(p.SiteNames.Label(p.Key))
 		})
 		if len(byCause) < 2 || !slices.ContainsFunc(sites, func(p history.Piece) bool { return p.Outage.Diagnosis().Sentence != "" }) || haveOneCause(byCause) {
 			lines = append(lines, alertLine(n, sites, s.tunnelsLostWith(n, sites)))
@@ -135,6 +135,32 @@ func (s section) outageLines() (lines []string) {
 		}
 	}
 	return lines
+}
+
+// outages joins the items for which only logs have shown a common cause.
+func (s section) outages() (joined []judge.Need) {
+	byCause := map[string]int{}
+	for _, n := range show.Only(s.needs, isOutage) {
+		id := s.causeOf(n)
+		if i, ok := byCause[id]; ok && id != "" {
+			joined[i].Sites = slices.Concat(joined[i].Sites, n.Sites)
+			continue
+		}
+		byCause[id], joined = len(joined), append(joined, n)
+	}
+	return joined
+}
+
+// causeOf returns the identity of the cause that all sites of an item have, or "".
+func (s section) causeOf(n judge.Need) (id string) {
+	for _, p := range show.Only(s.news, func(p history.Piece) bool { return slices.Contains(n.Sites, p.Key) }) {
+		report := p.Outage.Diagnosis()
+		if !isDownPiece(p) || isRetirable(p) || report.Cause == "" || report.CauseID != cmp.Or(id, report.CauseID) || report.CauseID == "" {
+			return ""
+		}
+		id = report.CauseID
+	}
+	return id
 }
 
 func isDownPiece(p history.Piece) bool { return p.Code == uptime.DownCode }
@@ -173,8 +199,7 @@ func alertLine(n judge.Need, sites []history.Piece, effects string) string {
 	text, report, explained := withCauseFirst(n), uptime.Report{}, ""
 	if i := slices.IndexFunc(sites, func(p history.Piece) bool { return p.Outage.Diagnosis().Sentence != "" }); i >= 0 {
 		report, explained = sites[i].Outage.Diagnosis(), sites[i].Key
-		sentence := strings.TrimSuffix(report.Sentence, " It logs an error.") // which gets a line of its own
-		text = show.Join(" ", sentence, alsoDown(namesOf(sites), n.Sites, explained))
+		text = show.Join(" ", report.Summary(), alsoDown(namesOf(sites), n.Sites, explained))
 	} else if len(sites) > 0 {
 		text = show.Join(" ", text, beginning(sites[0]))
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/symptom"
 )
 
@@ -39,4 +40,12 @@ func (r Result) isOfFailingProgram(line Line) bool {
 // Echoes reports whether a database or the like has logged the error that its client reports.
 func (l Line) Echoes(client Line) bool {
 	return l.Relation == Needed && l.Writer.StoresData() && !l.Writer.Overlaps(client.Writer) && l.Gist.SharesPhrase(client.Gist)
+}
+
+// WriterName names the program that logged a line, with its machine.
+func (l Line) WriterName() phrase.Name {
+	if l.Writer.IsMachine() {
+		return phrase.Name{Thing: "a program", Machine: l.Writer.Machine.Who}
+	}
+	return l.Writer.Name()
 }

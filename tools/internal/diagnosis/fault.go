@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/collect/hop"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -45,8 +46,8 @@ type Fault struct {
 	Stage    impact.Stage
 	// Role is Cause or Symptom.
 	Role Role
-	// Clause names its machine, and can follow "because". Brief is a shorter one, or "".
-	Clause, Brief string
+	// Clause names its machine. Brief is a shorter one, or zero.
+	Clause, Brief phrase.Clause
 	// Outside is set for a tunnel, which no probe passes. It says which sites are unreachable, and why.
 	Outside string
 	// Detail holds sentences that explain it, if Rows do not.
@@ -125,12 +126,14 @@ type Faults struct {
 
 // A Replacement says how a container was recreated since it last worked.
 type Replacement struct {
-	Container string
+	Container locate.Target
 	// Predicate continues its name.
 	Predicate string
 	OfImage   bool
 	// IsBare is set if nothing that can be seen is different.
 	IsBare bool
+	// IsOnlyChange is set if nothing else is known to have changed.
+	IsOnlyChange bool
 }
 
 // HasLocalReason reports whether a symptom shows a fault that no dependency causes.

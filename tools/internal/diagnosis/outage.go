@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
 )
@@ -132,10 +133,19 @@ func (o *Outage) orAbsence(found *Fault, subject locate.Target) *Fault {
 		absent = *found
 	}
 	if absent.Problem == nil && absent.Role == Symptom && absent.Relation != Needed {
-		absent.Clause, absent.Brief, absent.Next = o.Site.Absence(), "", "Restore or start what is missing."
+		absent.Clause, absent.Brief, absent.Next = o.absence(), phrase.Clause{}, "Restore or start what is missing."
 		absent.IsAbsence = true
 	}
 	return &absent
+}
+
+func (o Outage) absence() phrase.Clause {
+	clause := phrase.Whole(o.Site.Absence())
+	isOn := func(e *uptime.Endpoint) bool { return !e.IsOff() }
+	if s := o.Site; isOn(s.Front) && (len(s.Upstreams) == 0 || slices.ContainsFunc(s.Upstreams, isOn)) {
+		clause.OfSeveral = s.Front.String() + " no longer has routes for them"
+	}
+	return clause
 }
 
 // reaches is false for a place that comes after the hop at which the request ends.

@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -32,16 +33,17 @@ func (r Result) Settle(s Surroundings) {
 	site, at := r.Outage.Site, r.Outage.failing()
 	e := uptime.Explanation{Subject: at.Host.Subject, Unit: at.Service.Unit, Path: r.path()}
 	var finding *judge.Finding
-	var clause string
+	var clause phrase.Clause
 	if r.Fault != nil {
 		finding, clause = r.Fault.Report(s.Findings)
 	}
-	work, tolerated := r.excuse(s, finding, clause)
+	work, tolerated := r.excuse(s, finding, clause.String())
 	if site.Excuse, site.AwaitsWork = cmp.Or(work, tolerated), work != ""; site.Excuse != "" {
 		return
 	}
 	if r.Fault != nil {
-		site.Cause, e.Subject, e.Unit = clause, r.Fault.Target.Machine.Subject, ""
+		e.Cause = clause
+		site.Cause, e.Subject, e.Unit = clause.String(), r.Fault.Target.Machine.Subject, ""
 		if own := r.Fault.Target.Services; len(own) > 0 {
 			e.Unit = own[0].Unit
 		}
@@ -50,16 +52,17 @@ func (r Result) Settle(s Surroundings) {
 		}
 		if finding != nil && finding.Severity != judge.Info {
 			e.Finding = uptime.FindingID{Code: finding.Code, Subject: finding.Subject, Key: finding.Key}
+			e.IsInRuleWords = clause.Subject.Thing != "" && clause == r.Fault.inWordsOf(*finding)
 		}
 	} else if r.Possible != nil {
 		_, clause := r.Possible.Report(s.Findings)
-		e.Suspects = []string{clause}
+		e.Suspects = []string{clause.String()}
 	}
 	for _, suspect := range r.Suspects {
 		// Load and the like would change the text with every scan.
 		if site.Cause == "" && !suspect.OnlySlows && (suspect.Problem != nil || suspect.Stage == impact.Service || suspect.Produces != 0) {
 			_, clause := suspect.Report(nil)
-			e.Suspects = show.AppendOnce(e.Suspects, clause)
+			e.Suspects = show.AppendOnce(e.Suspects, clause.String())
 		}
 	}
 	e.Next = estate.ValueOr(r.Next, judge.Remedy{}).Advice
@@ -96,7 +99,7 @@ func (r Result) excuse(s Surroundings, finding *judge.Finding, clause string) (w
 	for _, b := range r.Suspects {
 		isCutOff := o.failing().IsShielded() || !b.isOnTheWay() && b.Stage != impact.Mounts
 		if b.Accepted != nil && r.Certainty < Located && isCutOff && o.IsDueTo(b, nil) {
-			tolerated = cmp.Or(tolerated, b.inWordsOf(*b.Accepted))
+			tolerated = cmp.Or(tolerated, b.inWordsOf(*b.Accepted).String())
 		}
 	}
 	return cmp.Or(append(show.Each(interrupted, s.Work), work)...), tolerated
@@ -104,10 +107,10 @@ func (r Result) excuse(s Surroundings, finding *judge.Finding, clause string) (w
 
 // Report returns the finding that reports a fault, or nil, and the shortest clause for it. The path
 // also observes what the checks report for connections, or as information.
-func (b Fault) Report(findings []judge.Finding) (*judge.Finding, string) {
+func (b Fault) Report(findings []judge.Finding) (*judge.Finding, phrase.Clause) {
 	if b.Problem != nil {
 		clauses := show.Each(b.Problem.Findings, b.inWordsOf)
-		if head := b.Problem.Findings[0]; clauses[0] == "" && b.Role == Cause && path.IsAbs(head.Key) {
+		if head := b.Problem.Findings[0]; clauses[0].IsZero() && b.Role == Cause && path.IsAbs(head.Key) {
 			clauses = nil // it names a mount, and its effects would hide that
 		}
 		return &b.Problem.Findings[0], cmp.Or(b.Brief, cmp.Or(clauses...), b.Clause)
@@ -119,7 +122,7 @@ func (b Fault) Report(findings []judge.Finding) (*judge.Finding, string) {
 			isAtStage = b.Stage == impact.Service || b.Stage == impact.Port
 		}
 		counts := f.Severity != judge.Info || f.Accepted != "" || f.During != "" || rule.Path.At == impact.Node && f.SaysDown()
-		if clause := b.inWordsOf(f); clause != "" && isAtStage && counts && b.Obstacle == nil && b.Device == nil {
+		if clause := b.inWordsOf(f); !clause.IsZero() && isAtStage && counts && b.Obstacle == nil && b.Device == nil {
 			if b.Role == Cause && b.Stage == impact.Port {
 				return &f, b.Clause // the path has seen both ends
 			}
@@ -134,35 +137,41 @@ func isAboutUnit(r judge.Rule) bool {
 	return r.Path.Scope == impact.Unit || r.Path.Scope == impact.Containers || r.Keyed && r.Path == impact.Path{At: impact.Node, Effect: impact.Symptom}
 }
 
-// inWordsOf states the fault with the predicate of a finding. It is "" if that is about something else.
-func (b Fault) inWordsOf(f judge.Finding) string {
+// inWordsOf states the fault with the predicate of a finding. It is zero if that is about something else.
+func (b Fault) inWordsOf(f judge.Finding) (none phrase.Clause) {
 	rule, m, own := judge.RuleOf(f.Code), b.Target.Machine, b.Target.Services
 	key := strings.TrimSuffix(f.Key, ".service")
 	named := estate.Find(own, func(s services.Service) bool { return strings.TrimSuffix(s.Unit, ".service") == key })
-	label := func(s services.Service) string { return (&uptime.Endpoint{Host: &m.Host, Service: s}).String() }
+	name := func(thing string) phrase.Name {
+		return phrase.Name{Thing: thing, Machine: m.Who, IsHost: m.Kind == services.Node || m.Kind == uptime.BackupServer}
+	}
 	blocked := estate.Find(own, func(s services.Service) bool {
 		return slices.ContainsFunc(s.Ports, func(p services.Port) bool { return b.Target.Serves(p) && f.BlocksPort(p.Number) })
 	})
 	isDocker := key == string(services.Docker) && rule.Predicate != "" || rule.Path.Scope == impact.Containers
+	isOfNode := m.Guest != nil && f.Subject == estate.Subject(m.Cluster, "node", m.Node)
 	switch {
+	case rule.Path.At == impact.Proxy && f.Key == b.Route:
+		return cmp.Or(b.Brief, b.Clause)
 	case rule.Path.At == impact.Proxy:
-		return show.If(f.Key == b.Route, cmp.Or(b.Brief, b.Clause))
-	case m.Guest != nil && f.Subject == estate.Subject(m.Cluster, "node", m.Node):
-		return show.If(rule.Predicate != "" && !isAboutUnit(rule), m.Node+" "+rule.Predicate)
+		return none
+	case isOfNode && rule.Predicate != "" && !isAboutUnit(rule):
+		return phrase.Name{Machine: m.Node}.Does(rule.Predicate)
 	case estate.MachineOf(f.Subject) != m.Subject:
-		return ""
+		return none
 	case blocked != nil:
-		return "the firewall blocks " + label(*blocked)
+		return phrase.Whole("the firewall blocks " + name(show.ID(blocked.Name)).String())
 	case isDocker && (named != nil || slices.ContainsFunc(own, locate.IsContainer)):
-		return "Docker in " + m.Who + " " + cmp.Or(rule.Predicate, "does not respond")
+		return phrase.Name{Thing: "Docker", Machine: m.Who}.Does(cmp.Or(rule.Predicate, "does not respond"))
 	case rule.Predicate == "":
-		return ""
+		return none
 	case !isAboutUnit(rule):
-		return m.Who + " " + rule.Predicate
+		return name("").Does(rule.Predicate)
 	case named == nil:
-		return ""
-	case f.Code == "SERVICE_GONE" && estate.ValueOr(locate.Find(m.Services, named.Unit), services.Service{}).State == services.Running:
-		return label(*named) + " has closed its port"
+		return none
 	}
-	return label(*named) + " " + rule.Predicate
+	if now := locate.Find(m.Services, named.Unit); f.Code == "SERVICE_GONE" && now != nil && now.State == services.Running {
+		return name(show.ID(named.Name)).Does("has closed its port")
+	}
+	return name(show.ID(named.Name)).Does(rule.Predicate)
 }

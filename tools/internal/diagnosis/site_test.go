@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -37,7 +38,7 @@ func wikiSite(front, upstream probe.Result) *uptime.Site {
 }
 
 func broken(t locate.Target, relation Relation, stage impact.Stage) Fault {
-	return Fault{Target: t, Relation: relation, Stage: stage, Role: Symptom, Clause: string(stage) + " of " + t.Services[0].Name, Outgoing: relation == Needed}
+	return Fault{Target: t, Relation: relation, Stage: stage, Role: Symptom, Clause: phrase.Whole(string(stage) + " of " + t.Services[0].Name), Outgoing: relation == Needed}
 }
 
 func settle(site *uptime.Site, around Surroundings, faults Faults, breaks ...Fault) {
@@ -134,7 +135,7 @@ func TestAServiceThatRunsIsNotSaidToHaveStopped(t *testing.T) {
 		remembered := service("wiki", "102")
 		remembered.Machine.Services = []services.Service{{Unit: "wiki.service", State: state}}
 		gone := judge.Finding{Code: "SERVICE_GONE", Severity: judge.Warning, Subject: "guest/102", Key: "wiki.service"}
-		if _, clause := broken(remembered, Itself, impact.Port).Report([]judge.Finding{gone}); clause != "wiki in CT 102 "+want {
+		if _, clause := broken(remembered, Itself, impact.Port).Report([]judge.Finding{gone}); clause.String() != "wiki in CT 102 "+want {
 			t.Errorf("%s: %s", state, clause)
 		}
 	}
@@ -142,7 +143,7 @@ func TestAServiceThatRunsIsNotSaidToHaveStopped(t *testing.T) {
 
 func TestAMissingMountIsNamedRatherThanItsEffect(t *testing.T) {
 	b := broken(wiki, Itself, impact.Node)
-	b.Role, b.Clause = Cause, "on pve1, /mnt/data is not mounted"
+	b.Role, b.Clause = Cause, phrase.Whole("on pve1, /mnt/data is not mounted")
 	b.Problem = &judge.RootCause{Findings: []judge.Finding{
 		{Code: "MOUNT_MISSING", Subject: "node/pve1", Key: "/mnt/data", Summary: "/mnt/data is not mounted"},
 		{Code: "GUEST_SERVICE_FAILED", Subject: "guest/102", Key: "wiki.service"},

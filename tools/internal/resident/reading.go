@@ -2,7 +2,6 @@ package resident
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"pvelens/tools/ask"
@@ -118,7 +117,7 @@ func (w Watcher) explain(s *ask.Session, alike []*reading) []*reading {
 		}
 		explained := *r
 		report := &explained.report
-		report.Sentence, report.Explained = strings.Replace(answer.Sentence, asked.Label(), r.site.Label(), 1), answer.HasLead
+		report.Sentence, report.CauseID, report.Explained = answer.SentenceFor(r.site.Label()), answer.CauseID, answer.HasLead
 		report.Next, report.OffersRetirement = next.Advice, slices.ContainsFunc(next.Commands, retires)
 		report.Blame.HasError, report.Error = answer.DecisiveError != "", show.If(s.Profile.AlertErrors, answer.DecisiveError)
 		if answer.HasLead {

@@ -2,6 +2,7 @@ package conclusion
 
 import (
 	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
@@ -14,7 +15,7 @@ func (f Facts) behindFrontPage() Answer {
 		clause, next = "its proxy has been logging other requests that fail", "Repeat such a request, and check the log of "+f.subject()+"."
 	}
 	return Answer{
-		Kind: Suspect, Sentence: opening(f.standing()) + ", but " + clause + " since " + at(first.First) + ".",
+		Kind: Suspect, Sentence: phrase.Capitalise(f.standing()) + ", but " + clause + " since " + at(first.First) + ".",
 		Quotes: quotes(f.Evidence.Behind, mostPerKind), Next: diagnosis.Advice(next),
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -80,7 +81,28 @@ type Answer struct {
 	// none, or if the cause is established without it.
 	DecisiveError string `json:"-" redacted:"true"`
 
-	mentioned []judge.RootCause
+	// OfSite is the sentence of an alert without the name of its site, or "". CauseID is [diagnosis.Result.CauseID].
+	OfSite, CauseID string `json:"-"`
+
+	// The rest is what the answer has said, so that it is not repeated.
+	mentioned   []judge.RootCause
+	stated      phrase.Clause
+	toldChanges bool
+}
+
+// SentenceFor returns the sentence for any site that fails in the same way.
+func (a *Answer) SentenceFor(label string) string {
+	if a.OfSite == "" {
+		return a.Sentence
+	}
+	return label + " " + a.OfSite
+}
+
+// add appends a row, unless it is empty or already there.
+func (a *Answer) add(label, text string) {
+	if row := (Row{label, text}); text != "" && !slices.Contains(a.Evidence, row) {
+		a.Evidence = append(a.Evidence, row)
+	}
 }
 
 // A Row is one piece of evidence.
@@ -118,7 +140,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 	t := f.trouble()
 	switch {
 	case f.isInterrupted(t):
-		a = Answer{Kind: InProgress, Sentence: opening(f.Diagnosis.InProgress) + "; try again when that is over."}
+		a = Answer{Kind: InProgress, Sentence: phrase.Capitalise(f.Diagnosis.InProgress) + "; try again when that is over."}
 	case f.Off:
 		a = f.switchedOff()
 	case t.exists():
@@ -187,11 +209,13 @@ func (f Facts) siteName() string {
 }
 
 // subject names what was asked for, or what is behind the site that was.
-func (f Facts) subject() string {
+func (f Facts) subject() string { return f.name().String() }
+
+func (f Facts) name() phrase.Name {
 	if f.Target.Machine == nil {
-		return f.Diagnosis.Who
+		return phrase.Name{Machine: f.Diagnosis.Who}
 	}
-	return f.Target.String()
+	return f.Target.Name()
 }
 
 // steps returns the steps in a state, at any of the stages or else at all.

@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -28,7 +29,7 @@ func service(name, vmid string) locate.Target {
 }
 
 func fullDiskOf(t locate.Target) diagnosis.Clues {
-	full := diagnosis.Fault{Target: t, Relation: diagnosis.Itself, Role: diagnosis.Cause, Clause: "its disk is full", Error: &diagnosis.Line{}, Confirmed: true}
+	full := diagnosis.Fault{Target: t, Relation: diagnosis.Itself, Role: diagnosis.Cause, Clause: phrase.Whole("its disk is full"), Error: &diagnosis.Line{}, Confirmed: true}
 	return diagnosis.Clues{Matches: []diagnosis.Match{{Writer: t, Fault: &full}}}
 }
 
@@ -56,7 +57,7 @@ func TestTheSentenceClaimsOnlyWhatIsShown(t *testing.T) {
 		return []*uptime.Site{{Site: routes.Site{Host: "w.lan", Path: "/"}, Front: endpoint(proxy, front), Upstreams: []*uptime.Endpoint{endpoint(wiki, upstream)}}}
 	}
 	failed := func(t locate.Target, relation diagnosis.Relation) []diagnosis.Fault {
-		return []diagnosis.Fault{{Target: t, Relation: relation, Stage: impact.Service, Role: diagnosis.Symptom, Clause: t.String() + " has failed"}}
+		return []diagnosis.Fault{{Target: t, Relation: relation, Stage: impact.Service, Role: diagnosis.Symptom, Clause: t.Name().Does("has failed")}}
 	}
 	start := diagnosis.Start{At: time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC), Precision: diagnosis.Exact}
 	removal := func(tie diagnosis.Tie) diagnosis.Clues {
@@ -163,7 +164,7 @@ func TestOnlyAChangeAtTheProxyPrecedesItsRefusal(t *testing.T) {
 func TestABusyNodeIsSuspectedOnlyOfSlowness(t *testing.T) {
 	wiki := service("wiki", "102")
 	suspect := func(code string) diagnosis.Fault {
-		return diagnosis.Fault{Target: wiki, Relation: diagnosis.Itself, Clause: code, OnlySlows: judge.RuleOf(code).Path.OnlySlows}
+		return diagnosis.Fault{Target: wiki, Relation: diagnosis.Itself, Clause: phrase.Whole(code), OnlySlows: judge.RuleOf(code).Path.OnlySlows}
 	}
 	suspects := []diagnosis.Fault{suspect("PRESSURE_CPU"), suspect("NODE_CPU_HIGH"), suspect("NODE_NIC_HANG")}
 	for result, want := range map[probe.Result]string{

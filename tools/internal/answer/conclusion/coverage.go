@@ -23,9 +23,8 @@ func (t trouble) fine(kind Kind) string {
 		names = append(names, show.Either(len(sites) == 1, sites[0].Label(), show.Many(len(sites), "site")))
 	}
 	for _, part := range t.Outcome.Fine {
-		short, _, _ := strings.Cut(part.Name, " (")
 		if !t.isInDoubt(part) {
-			names = show.AppendOnce(names, short)
+			names = show.AppendOnce(names, part.Name)
 		}
 	}
 	if len(t.steps(trace.OK, impact.Log)) > 0 && kind == OK {

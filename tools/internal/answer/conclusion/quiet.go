@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -19,7 +20,7 @@ import (
 func (f Facts) switchedOff() Answer {
 	b := f.Outcome.Break
 	a := Answer{Kind: Off, Next: diagnosis.Advice(b.Next), Quotes: quotes(f.Evidence.Lines, mostPerKind)}
-	a.Sentence = opening(b.Clause) + show.If(f.Proven && f.Diagnosis.Accepted+len(a.Quotes)+len(f.Outcome.Suspects) == 0, "; no fault was found that explains it") + "."
+	a.Sentence = phrase.Capitalise(b.Clause.String()) + show.If(f.Proven && f.Diagnosis.Accepted+len(a.Quotes)+len(f.Outcome.Suspects) == 0, "; no fault was found that explains it") + "."
 	a.addSuspects(f.Outcome.Suspects)
 	f.addAccepted(&a)
 	return a
@@ -39,9 +40,9 @@ func (f Facts) problems() []judge.RootCause {
 
 // withoutTrouble answers for a subject that was not seen to fail.
 func (f Facts) withoutTrouble() (a Answer) {
-	standing := opening(f.standing())
+	standing := phrase.Capitalise(f.standing())
 	suspects := show.Only(f.Outcome.Suspects, func(s diagnosis.Fault) bool { return !isRestriction(s) })
-	introduction := show.Either(standing == "", opening(f.subject())+": ", standing+"; ")
+	introduction := show.Either(standing == "", phrase.Capitalise(f.subject())+": ", standing+"; ")
 	switch problems := f.problems(); {
 	case len(f.Evidence.Behind) > 0 && !f.isHost():
 		a = f.behindFrontPage()
@@ -50,7 +51,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 	case len(suspects) > 0:
 		first := suspects[0]
 		a = Answer{Kind: Suspect, Next: first.Remedy()}
-		a.Sentence = introduction + "no break found, but a possible cause of trouble: " + within(f.standingSubject(), first.Clause) + "."
+		a.Sentence = introduction + "no break found, but a possible cause of trouble: " + first.Clause.After(f.standingSubject()).String() + "."
 		a.addFault(first)
 		suspects = suspects[1:]
 	case f.slowness() != "":
@@ -61,7 +62,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 	case f.Server != "":
 		a = Answer{Kind: Unknown, Sentence: "The clients of " + f.subject() + " report no problem, but the server itself was not inspected."}
 	case !f.Proven:
-		a = Answer{Kind: Unknown, Sentence: show.Either(standing == "", opening(f.subject())+": ", standing+", but ") + "not everything could be checked."}
+		a = Answer{Kind: Unknown, Sentence: show.Either(standing == "", phrase.Capitalise(f.subject())+": ", standing+", but ") + "not everything could be checked."}
 	case f.doubt() != "":
 		a = Answer{Kind: OK, Sentence: introduction + "no break found, but " + f.doubt() + "."}
 	default:
@@ -82,7 +83,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 		a.add(string(diagnosis.ChangedRow), at(c.At)+", "+c.Clause())
 	}
 	for _, s := range firstFew(show.Only(f.Outcome.Suspects, isRestriction), 1) {
-		a.add("note", show.Join(". ", within(f.subject(), s.Clause), s.Detail))
+		a.add("note", show.Join(". ", s.Clause.After(f.name()).String(), s.Detail))
 	}
 	for _, step := range firstFew(f.steps(trace.Suspect, impact.Site, impact.Log), 1) {
 		// Errors of its neighbours do not matter to something that answers.
@@ -133,13 +134,13 @@ func (f Facts) describe(c judge.RootCause) string {
 func (f Facts) aboutProblems(problems []judge.RootCause) Answer {
 	const mostOthers = 3
 	first := problems[0]
-	a := Answer{Kind: Problem, Next: first.Remedy, Sentence: opening(first.Brief().Sentence())}
+	a := Answer{Kind: Problem, Next: first.Remedy, Sentence: phrase.Capitalise(first.Brief().Sentence())}
 	if f.Server != "" && len(first.Sites) > 0 { // it begins with their names
 		a.Sentence = show.Sentence(first.Brief().What)
 	}
 	switch standing := f.standing(); {
 	case standing != "":
-		a.Sentence = opening(standing) + ", but " + show.Either(f.isMachine() && first.Who == f.Diagnosis.Who, "it", first.Who) + " needs attention: " + show.Sentence(first.Brief().What)
+		a.Sentence = phrase.Capitalise(standing) + ", but " + show.Either(f.isMachine() && first.Who == f.Diagnosis.Who, "it", first.Who) + " needs attention: " + show.Sentence(first.Brief().What)
 	case diagnosis.Role(first.Role) == diagnosis.Cause:
 		a.Kind = Explained
 	case diagnosis.Role(first.Role) == diagnosis.Symptom:
@@ -171,11 +172,11 @@ func (f Facts) respondent() *uptime.Site {
 	return nil
 }
 
-func (f Facts) standingSubject() string {
+func (f Facts) standingSubject() phrase.Name {
 	if site := f.respondent(); site != nil {
-		return site.Label()
+		return phrase.Name{Thing: site.Label()}
 	}
-	return f.subject()
+	return f.name()
 }
 
 // standing is a clause with the most that was seen of the subject working, or "".
@@ -207,9 +208,9 @@ func (f Facts) standing() string {
 }
 
 // despite sets a clause against what was seen working.
-func (f Facts) despite(clause string) string {
+func (f Facts) despite(clause phrase.Clause) string {
 	if standing := f.standing(); standing != "" {
-		clause = standing + ", but " + within(f.standingSubject(), clause)
+		return standing + ", but " + clause.After(f.standingSubject()).String()
 	}
-	return opening(clause)
+	return clause.String()
 }

@@ -18,7 +18,9 @@ func isLoad(s diagnosis.Fault) bool { return s.OnlySlows }
 func (a *Answer) addSuspects(suspects []diagnosis.Fault) {
 	for _, s := range firstFew(suspects, mostPerKind) {
 		if s.Problem == nil || len(a.unmentioned([]judge.RootCause{*s.Problem})) > 0 {
-			a.add("maybe", s.Clause)
+			if s.Clause != a.stated {
+				a.add("maybe", s.Clause.String())
+			}
 			a.mention(s.Problem)
 		}
 	}

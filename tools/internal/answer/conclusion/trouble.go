@@ -3,7 +3,6 @@ package conclusion
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -11,6 +10,7 @@ import (
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -70,7 +70,7 @@ func (t trouble) lastSeriousError() (last time.Time) {
 // despiteErrors answers for a site that works although its application logs errors.
 func (t trouble) despiteErrors() Answer {
 	own := show.Only(t.Lines, func(line diagnosis.Line) bool { return line.Relation == diagnosis.Itself })
-	a := Answer{Kind: Suspect, Sentence: opening(t.standing()) + "; no break found, but " + t.errors.Text + ".", Quotes: quotes(own, mostPerKind)}
+	a := Answer{Kind: Suspect, Sentence: phrase.Capitalise(t.standing()) + "; no break found, but " + t.errors.Text + ".", Quotes: quotes(own, mostPerKind)}
 	if !t.lastSeriousError().IsZero() {
 		t.addChanges(&a)
 	}
@@ -89,9 +89,16 @@ const (
 func (t trouble) answer() Answer {
 	a := Answer{Kind: show.Either(t.isExplained(), Explained, Failing), Next: t.Next}
 	a.HasLead = t.Certainty >= diagnosis.Located || t.Change != nil || t.Replacement != nil || t.Lead != nil || t.Error != nil
-	var statesFault bool
-	a.Sentence, statesFault = t.sentence()
-	a.Sentence = show.Join(" ", a.Sentence, inOneSentence(show.Join(" ", t.replacement(), t.place()), t.loggedError()))
+	a.Sentence, a.CauseID = show.Join(" ", phrase.Capitalise(t.sentence()), t.sequel()), t.CauseID()
+	if t.isAboutSite() {
+		a.OfSite = show.Join(" ", t.ofSite(), t.sequelOfAlert())
+	}
+	a.toldChanges = !t.replacement().IsZero() && t.Replacement.IsOnlyChange
+	if t.Lead != nil {
+		a.stated = t.Lead.Clause
+	} else if t.statesEffect() {
+		a.stated = phrase.Whole(effectOf(*t.Fault))
+	}
 	if t.Error != nil {
 		a.DecisiveError = t.Error.Gist.Clip(quoteBytes).String()
 	}
@@ -102,7 +109,9 @@ func (t trouble) answer() Answer {
 		if f := estate.Find(t.OfSites, func(f judge.Finding) bool { return b.IsAbsence && f.Key == t.Outage.Site.URL() }); f != nil {
 			a.Next = new(*f.Remedy) // it has the command that retires the site
 		}
-		a.add(string(b.Stage), show.If(!statesFault, t.clause()))
+		if !t.statesFault() {
+			a.add(string(b.Stage), t.clause().String())
+		}
 		if slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool { return line.OfRuntime }) && !hasStartObstacle(*b) {
 			a.mention(b.Problem) // its detail says that this error is not shown
 		} else {
@@ -113,7 +122,7 @@ func (t trouble) answer() Answer {
 		}
 	}
 	for _, m := range firstFew(t.Matches, mostPerKind) {
-		a.add(string(m.Label), show.If(!repeats(m.Text, a.Sentence), m.Text))
+		a.add(string(m.Label), m.Text)
 	}
 	if t.Lead != nil && t.Lead.Obstacle != nil {
 		a.addFault(*t.Lead)
@@ -124,13 +133,13 @@ func (t trouble) answer() Answer {
 	if !t.isExplained() {
 		a.addSuspects(t.Suspects)
 	}
-	if t.needsLogs() {
+	if t.needsLogs() && t.LogAdvice != "" && !t.suggestsLogs() {
 		a.addAdvice(t.LogAdvice)
 	}
 	a.Quotes = quotes(t.Lines, show.Either(t.isExplained(), mostPerKind, mostQuotes))
 	for _, b := range t.Others {
 		a.mention(b.Problem)
-		a.OtherBreaks = append(a.OtherBreaks, Break{show.Sentence(b.Clause), b.Advice()})
+		a.OtherBreaks = append(a.OtherBreaks, Break{show.Sentence(b.Clause.String()), b.Advice()})
 	}
 	return a
 }
@@ -151,12 +160,16 @@ func (t trouble) needsLogs() bool {
 		!slices.ContainsFunc(b.Target.Services, neverRanOrFailed)
 }
 
-// addAdvice appends a sentence to the next step, without repeating it.
+// suggestsLogs reports whether the break's finding already says how to allow log access.
+func (t trouble) suggestsLogs() bool {
+	return t.Fault != nil && t.Fault.Problem != nil && t.Fault.Problem.Findings[0].Wording().SuggestsLogs
+}
+
+// addAdvice appends a sentence to the next step.
 func (a *Answer) addAdvice(sentence string) {
-	if next := estate.ValueOr(a.Next, judge.Remedy{}); !strings.Contains(next.Advice, sentence) {
-		next.Advice = show.Join(" ", next.Advice, sentence)
-		a.Next = &next
-	}
+	next := estate.ValueOr(a.Next, judge.Remedy{})
+	next.Advice = show.Join(" ", next.Advice, sentence)
+	a.Next = &next
 }
 
 func (a *Answer) addFault(b diagnosis.Fault) {
@@ -172,7 +185,11 @@ func (a *Answer) addFault(b diagnosis.Fault) {
 // addProblem adds what a finding says beyond its summary.
 func (a *Answer) addProblem(c judge.RootCause) {
 	a.mention(&c)
-	a.add("detail", unsaid(c.Detail, a.Sentence))
+	if a.toldChanges {
+		a.add("detail", c.Findings[0].Wording().OwnDetail)
+	} else {
+		a.add("detail", c.Detail)
+	}
 	effects := c.Effects
 	for _, f := range c.Findings {
 		if f.Key != c.Key && f.Subject == c.Subject {
@@ -180,7 +197,9 @@ func (a *Answer) addProblem(c judge.RootCause) {
 		}
 	}
 	for _, text := range firstFew(effects, mostPerKind) {
-		a.add("related", text)
+		if phrase.Whole(text) != a.stated {
+			a.add("related", text)
+		}
 	}
 	for _, lead := range firstFew(c.Leads, 1) {
 		a.add("lead", lead)
@@ -210,7 +229,7 @@ func (t trouble) addChanges(a *Answer) {
 func (t trouble) addProbes(a *Answer) {
 	if o := t.Outage; o != nil && !o.OfCertificate {
 		// The sentence has a status, and "down" is enough beside a cause.
-		isNew := o.Site.Front.Result.Status == 0 && !t.isExplained() && !repeats(o.Predicate, a.Sentence)
+		isNew := o.Site.Front.Result.Status == 0 && !t.isExplained() && t.datesOutage() && t.hasOnset()
 		response := show.If(isNew, "the site "+o.Predicate)
 		if front := o.Site.Front; front.HasStandingRefusal() {
 			response = "the site was last asked at " + at(front.Past.AskedAt) + "; after a refusal, the next request waits so that this computer is not banned"

@@ -31,7 +31,7 @@ func (s *selection) matchContainer(c candidate) *diagnosis.Match {
 	name, runs := locate.Label(server), server.State == services.Running
 	found := c.match(diagnosis.NameRow, "that host is "+name+c.Writer.Machine.AsPlace()+", which is "+show.If(!runs, "not ")+"running")
 	if !runs {
-		found.Fault = c.fault(c.who()+" needs "+name+", which is not running", "Check why "+name+" has stopped, and start it.")
+		found.Fault = c.fault(c.who().Does("needs "+name+", which is not running"), "Check why "+name+" has stopped, and start it.")
 	}
 	return found
 }
@@ -60,7 +60,7 @@ func (s *selection) matchContainerAddress(c candidate) *diagnosis.Match {
 	fact := fmt.Sprintf("%s has that port at %s", locate.Label(servers[0]), addressOf(servers[0]))
 	found := c.match(diagnosis.AddressRow, fact)
 	found.Fault = c.fault(
-		fmt.Sprintf("%s connects to port %d at the wrong address: %s", c.who(), servers[0].Sockets.Listener(c.Ports[0]).Number, fact),
+		c.who().Does(fmt.Sprintf("connects to port %d at the wrong address: %s", servers[0].Sockets.Listener(c.Ports[0]).Number, fact)),
 		"Restart "+c.name()+", so that it looks the name up again. If it has a fixed address, use the name instead.",
 	)
 	found.InFault = true

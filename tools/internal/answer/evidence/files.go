@@ -70,7 +70,7 @@ func (s *selection) matchFile(c candidate) *diagnosis.Match {
 		case file.Mode.Type() != fs.ModeSymlink && c.objectsTo(file.Lead, s.isNear(file.At)):
 			found := c.match(diagnosis.FileRow, fmt.Sprintf("%s%s changed at %s", name, file.Machine.AsPlace(), at))
 			found.Fault = c.fault(
-				fmt.Sprintf("%s cannot use %s, which now has mode %03o and owner %s", c.who(), name, file.Mode.Perm(), file.Owner),
+				c.who().Does(fmt.Sprintf("cannot use %s, which now has mode %03o and owner %s", name, file.Mode.Perm(), file.Owner)),
 				"Correct the owner or mode of "+name+", then restart "+c.name()+".",
 			)
 			found.IsChange = true
@@ -78,7 +78,7 @@ func (s *selection) matchFile(c candidate) *diagnosis.Match {
 		case c.Fault == 0 && c.quote.Down && file.Change != recent.Attributes && (s.isNear(file.At) || s.failed.Sub(file.At).Abs() <= shortly):
 			found := c.match(diagnosis.FileRow, fmt.Sprintf("%s%s was written at %s", name, file.Machine.AsPlace(), at))
 			found.Fault = c.fault(
-				c.who()+" fails on "+name+", which had just been edited",
+				c.who().Does("fails on "+name+", which had just been edited"),
 				"Correct "+name+", then start "+c.name()+".",
 			)
 			found.IsChange = true

@@ -110,7 +110,7 @@ func (s *selection) matchMountFinding(c candidate) *diagnosis.Match {
 	}
 	found := c.match(diagnosis.MountRow, c.Writer.Machine.Who+": "+f.Summary)
 	found.Fault = c.fault(
-		c.who()+" "+mountFaults[c.Fault].predicate+": "+f.Summary,
+		c.who().Does(mountFaults[c.Fault].predicate+": "+f.Summary),
 		estate.ValueOr(f.Remedy, judge.Remedy{}).Advice,
 	)
 	found.InFault, found.Fault.Confirmed = true, s.confirmsFinding(c)
@@ -126,14 +126,14 @@ func (s *selection) matchReadOnlyMount(c candidate) *diagnosis.Match {
 		point = show.ID(point)
 		found := c.match(diagnosis.MountRow, point+" is read-only in the configuration of "+owner)
 		found.Fault = c.fault(
-			c.who()+" writes to "+point+", which is mounted read-only",
+			c.who().Does("writes to "+point+", which is mounted read-only"),
 			"Make that mount writable, or have "+c.name()+" write elsewhere.",
 		)
 		return found
 	}
 	for _, file := range c.Paths {
 		if m := c.containerMount(file); m.ReadOnly {
-			return configured(m.Destination, c.who())
+			return configured(m.Destination, c.who().String())
 		}
 	}
 	if m := c.Writer.Machine; m.Guest != nil && m.Guest.Config != nil {
@@ -159,7 +159,7 @@ func (c candidate) matchReadOnlyDisk() *diagnosis.Match {
 			point := show.ID(mount.Target)
 			found := c.match(diagnosis.MountRow, point+c.Writer.Machine.AsPlace()+" is mounted read-only")
 			found.Fault = c.fault(
-				c.who()+" writes to "+point+", which is mounted read-only",
+				c.who().Does("writes to "+point+", which is mounted read-only"),
 				"Check the kernel log for disk errors, then mount "+point+" writable again.",
 			)
 			found.InFault = true

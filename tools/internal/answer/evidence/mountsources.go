@@ -28,7 +28,7 @@ func (s *selection) directoryInPlaceOfFile(lines []candidate) *diagnosis.Match {
 		found.Row = diagnosis.Row{Label: diagnosis.MountRow, Text: source + ", which it mounts, is a directory"}
 		if c := estate.Find(lines, func(c candidate) bool { return c.findsDirectoryAt(mount) }); c != nil {
 			found.Fault = c.fault(
-				broken.String()+" mounts "+source+" as a file, but that is a directory",
+				broken.Name().Does("mounts "+source+" as a file, but that is a directory"),
 				"Put the file in the place of the directory "+source+", then start the container.",
 			)
 			found.Fault.Target = broken // Docker may have logged it

@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
@@ -62,7 +63,7 @@ func (s *selection) matchTakenPort(c candidate) *diagnosis.Match {
 	name := locate.Label(*holder)
 	found := c.match(diagnosis.PortRow, fmt.Sprintf("%s listens on port %d%s", name, port.Number, m.AsPlace()))
 	found.Fault = c.fault(
-		fmt.Sprintf("%s has taken port %d, which %s needs", name, port.Number, c.who()),
+		phrase.Whole(fmt.Sprintf("%s has taken port %d, which %s needs", name, port.Number, c.who())),
 		"Stop "+name+" or give it another port, then start "+c.name()+".",
 	)
 	return found
@@ -113,7 +114,7 @@ func (c candidate) matchFormerAddress(m *locate.Machine, old netip.Addr) *diagno
 	found := c.match(diagnosis.AddressRow, fmt.Sprintf("%s had %s, and now has %s", m.Who, old, m.Addresses[0]))
 	if c.cannotConnect() || c.Fault == logtext.ForeignAddress {
 		found.Fault = c.fault(
-			fmt.Sprintf("%s still uses %s, an address that %s no longer has", c.who(), old, m.Who),
+			c.who().Does(fmt.Sprintf("still uses %s, an address that %s no longer has", old, m.Who)),
 			"Correct the address where it is configured, or give "+m.Who+" its old one.",
 		)
 	}
@@ -131,14 +132,14 @@ func (c candidate) matchServer(m *locate.Machine, address netip.Addr) *diagnosis
 			verb = "Resume "
 		}
 		owner.Text += ", which is " + string(m.State)
-		owner.Fault = c.fault(c.who()+" needs "+m.Who+", which is "+string(m.State), verb+m.Who+".")
+		owner.Fault = c.fault(c.who().Does("needs "+m.Who+", which is "+string(m.State)), verb+m.Who+".")
 		return owner
 	case holder != nil:
 		server := locate.Label(*holder) + m.AsPlace()
 		found := c.match(diagnosis.PortRow, fmt.Sprintf("%s listens on port %d", server, port.Number))
 		if port.OnlyLoopback() && !address.IsLoopback() && c.Fault == logtext.Refused {
 			found.Text += ", but only on loopback"
-			found.Fault = c.fault(c.who()+" needs "+server+", which listens only on loopback", "Have "+server+" listen on its network address.")
+			found.Fault = c.fault(c.who().Does("needs "+server+", which listens only on loopback"), "Have "+server+" listen on its network address.")
 		}
 		return found
 	case len(c.Ports) > 0 && c.Fault == logtext.Refused && m.Has(services.PortsPart):
@@ -155,14 +156,14 @@ func (c candidate) matchClosedPort(m *locate.Machine) *diagnosis.Match {
 		return !s.Plumbing && (m != c.Writer.Machine || s.Unit != c.service().Unit)
 	})
 	found.Fault = c.fault(
-		c.who()+" connects to a port of "+m.Who+" on which nothing listens",
+		c.who().Does("connects to a port of "+m.Who+" on which nothing listens"),
 		"Start the service that should listen there, or correct the port in its client.",
 	)
 	if earlier, port := c.listener(m.Remembered.Services); earlier != nil {
 		server := locate.Label(*earlier) + m.AsPlace()
 		found.Text = fmt.Sprintf("%s used to listen on port %d", server, port.Number)
 		found.Fault = c.fault(
-			fmt.Sprintf("%s connects to port %d, on which %s no longer listens", c.who(), port.Number, server),
+			c.who().Does(fmt.Sprintf("connects to port %d, on which %s no longer listens", port.Number, server)),
 			"Check "+server+".",
 		)
 		others = show.Only(others, func(s services.Service) bool { return s.Unit == earlier.Unit })
@@ -188,9 +189,9 @@ func (s *selection) matchResolver(c candidate) *diagnosis.Match {
 	if doubt.Relation == diagnosis.Itself && !slices.ContainsFunc(c.Hosts, s.isLocalName) {
 		return nil
 	}
-	found := c.match(diagnosis.DNSRow, doubt.Clause)
+	found := c.match(diagnosis.DNSRow, doubt.Clause.String())
 	found.Fault = c.fault(
-		"a name lookup fails: "+doubt.Clause,
+		phrase.Whole("a name lookup fails: "+doubt.Clause.String()),
 		doubt.Advice(),
 	)
 	found.InFault = true

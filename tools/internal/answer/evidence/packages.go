@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/internal/collect/recent"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/show"
 )
 
@@ -81,10 +82,10 @@ func (s *selection) matchPackage(c candidate) *diagnosis.Match {
 	removal := show.Either(len(missing) == 1, "the package "+names+" was", "the packages "+names+" were") + " removed from " + c.Writer.Machine.Who
 	found := c.match(diagnosis.PackageRow, removal+" at "+show.At(missing[0].At.Unix()))
 	found.Fault = c.fault(
-		removal,
+		phrase.Whole(removal),
 		"Install "+names+" again, then restart the service.",
 	)
-	found.IsChange = true
+	found.IsChange, found.InFault = true, true
 	return found
 }
 

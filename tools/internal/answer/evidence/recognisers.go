@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/symptom"
 )
 
@@ -70,7 +71,7 @@ func (c candidate) match(label diagnosis.RowLabel, fact string) *diagnosis.Match
 }
 
 // fault describes what keeps the line's writer from working.
-func (c candidate) fault(clause, next string) *diagnosis.Fault {
+func (c candidate) fault(clause phrase.Clause, next string) *diagnosis.Fault {
 	f := &diagnosis.Fault{
 		Target: c.Writer, Relation: c.Relation, Stage: impact.Service, Role: diagnosis.Cause,
 		Clause: clause, Next: next, Error: &c.Line, Produces: symptom.NoService,
@@ -88,12 +89,7 @@ func (c candidate) fault(clause, next string) *diagnosis.Fault {
 }
 
 // who names the writer with its machine.
-func (c candidate) who() string {
-	if c.Writer.IsMachine() {
-		return "a program in " + c.Writer.String()
-	}
-	return c.Writer.String()
-}
+func (c candidate) who() phrase.Name { return c.WriterName() }
 
 // name names the writer alone.
 func (c candidate) name() string {

@@ -18,6 +18,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -77,7 +78,7 @@ func causeOf(facts Facts) string {
 	for _, site := range facts.Sites {
 		known.Outage = &diagnosis.Outages(site, now)[0]
 	}
-	return estate.ValueOr(diagnosis.Explain(known).Reason, diagnosis.Fault{}).Clause
+	return estate.ValueOr(diagnosis.Explain(known).Reason, diagnosis.Fault{}).Clause.String()
 }
 
 func TestRecognisers(t *testing.T) {
@@ -153,7 +154,7 @@ func TestAMarginalBreakHidesNoCause(t *testing.T) {
 func TestAFailedLookupConfirmsADoubtfulResolver(t *testing.T) {
 	for message, want := range map[string]bool{"lookup a.lan: no such host": true, "lookup gone.example.com: no such host": false, "cannot sing": false} {
 		facts := factsWith("app", message)
-		facts.Outcome.Suspects = []diagnosis.Fault{{AboutDNS: true, Relation: diagnosis.Itself, Clause: "it uses another DNS server"}}
+		facts.Outcome.Suspects = []diagnosis.Fault{{AboutDNS: true, Relation: diagnosis.Itself, Clause: phrase.Whole("it uses another DNS server")}}
 		if cause := causeOf(facts); strings.Contains(cause, "another DNS server") != want {
 			t.Errorf("%s: got %+v", message, cause)
 		}

@@ -1,76 +1,63 @@
 package trace
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/impact"
-	"pvelens/tools/judge"
-	"pvelens/tools/show"
+	"pvelens/tools/internal/model/phrase"
+	"pvelens/tools/internal/model/services"
 )
 
-// This file only joins words and leaves out repeated ones. No verdict depends on it.
-
 // located returns the observation as a clause that names its machine.
-func (o *observation) located() string {
+func (o *observation) located() phrase.Clause {
 	m := o.target.Machine
-	if o.clause != "" {
+	switch {
+	case !o.clause.IsZero():
 		return o.clause
+	case o.finding != nil:
+		return o.clauseOfFinding()
+	case o.stage == impact.Node:
+		return phrase.Whole(o.text)
 	}
-	if o.cause != nil {
-		if rest, ok := strings.CutPrefix(o.text, o.cause.Who+": "); ok {
-			return "on " + o.cause.Who + ", " + rest
-		}
-	}
-	if strings.Contains(o.text, m.Who) || o.stage == impact.Node && o.cause == nil {
-		return o.text
-	}
-	where := show.Either(m.Guest == nil, "on ", "in ") + m.Who
-	for _, s := range o.culprit().Services {
-		for _, name := range []string{s.Unit, locate.Label(s), "container " + show.Quote(s.Name), "service " + show.Quote(s.Name)} {
-			if rest, ok := strings.CutPrefix(o.text, name+" "); ok {
-				return locate.Label(s) + " " + where + " " + rest
-			}
-		}
-	}
-	return where + ", " + o.text
+	return m.NameOf("").Where(o.text)
 }
 
-// withSubject completes the clause of a fault that repeats the summary of a finding. A summary is
-// written to follow "WHO: ", and so can lack a subject.
-func withSubject(clause string, problem *judge.RootCause) string {
-	if problem == nil {
-		return clause
+func (o *observation) clauseOfFinding() phrase.Clause {
+	m, wording := o.target.Machine, o.finding.Wording()
+	clause, owner := wording.Clause, m.NameOf("")
+	if o.elsewhere != "" {
+		owner = phrase.Name{Machine: o.elsewhere, IsHost: true}
 	}
-	who, summary := problem.Who, problem.Findings[0].Summary
-	if summary == "" || !strings.HasSuffix(clause, ", "+summary) {
-		return clause
+	isKeyed := func(s services.Service) bool {
+		return s.Unit == o.finding.Key || s.Container != nil && s.Container.Service == o.finding.Key
 	}
-	switch word, _, _ := strings.Cut(summary, " "); strings.TrimRight(word, ",;:") {
-	case "offline", "unreachable", "stopped", "paused", "frozen", "locked", "not", "in":
-		return who + " is " + summary
-	case "is", "was", "has", "does", "did", "cannot", "refuses", "booted", "rebooted", "restarted", "crashed":
-		return who + " " + summary
-	case "no":
-		if head, _ := show.Reason(summary); !commonVerb.MatchString(head) {
-			return who + " has " + summary
-		}
+	switch service := estate.Find(o.culprit().Services, isKeyed); {
+	case wording.About == phrase.Service && service != nil && o.elsewhere == "":
+		clause.Subject = m.NameOf(locate.Label(*service))
+	case o.finding.IsTunnelDown(): // it names its sites and its machine
+	case wording.About == phrase.Subject:
+		clause.Subject = owner
+	case estate.ThingOf(o.finding.Subject).Kind == "storage":
+		clause.Subject, clause.Predicate = owner, "has a fault: "+clause.Predicate
+	case wording.About == phrase.Service:
+		clause.Place, clause.Predicate, clause.LastWorked = owner, summaryOf(*o.finding), ""
 	default:
-		if estate.ThingOf(problem.Subject).Kind == "storage" {
-			return who + " has a fault: " + summary
-		}
+		clause.Place = owner
 	}
 	return clause
 }
 
-var commonVerb = regexp.MustCompile(`\b(is|are|was|were|has|have|can|exists|answers|responds)\b`)
+// about makes a clause about a service of the target's machine.
+func (w *walk) about(s services.Service, predicate string) phrase.Clause {
+	return w.target.Machine.NameOf(locate.Label(s)).Does(predicate)
+}
 
 // addOnce is add for what several dependencies can have in common.
 func (w *walk) addOnce(o observation) {
-	if !slices.ContainsFunc(w.seen, func(seen observation) bool { return seen.text == o.text }) {
+	o.target = w.target
+	if !slices.ContainsFunc(w.seen, func(seen observation) bool { return seen.located() == o.located() }) {
 		w.add(o)
 	}
 }

@@ -1,7 +1,6 @@
 package trace
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -125,9 +125,13 @@ func (w *walk) checkRestartPolicies() {
 		}
 		s := estate.ValueOr(locate.Find(w.target.Machine.Services, culprits[0].Unit), services.Service{})
 		if missed := missedRestart(w.target.Machine, s); missed != nil {
-			who := locate.Label(s) + show.If(isNeeded, ", which it needs,")
-			o.clause = fmt.Sprintf("%s has no restart policy, and did not come back when %s restarted", who, missed.of)
-			o.text, o.brief, o.symptom, o.began = o.clause, o.clause, false, missed.at
+			predicate := "has no restart policy, and did not come back when " + missed.of + " restarted"
+			o.clause = phrase.Whole(locate.Label(s) + " " + predicate)
+			if isNeeded {
+				o.clause.Predicate = locate.Label(s) + ", which it needs, " + predicate
+				o.clause.OfSeveral = locate.Label(s) + ", which they need, " + predicate
+			}
+			o.text, o.brief, o.isLocal, o.symptom, o.began = o.clause.String(), o.clause, false, false, missed.at
 			o.next = "Start it, and give it the restart policy unless-stopped."
 		}
 	}
@@ -143,9 +147,10 @@ func (w *walk) separated(client, server locate.Target) *observation {
 	if !a.IsIsolatedFrom(b) || server.Port.Number != 0 {
 		return nil
 	}
+	clause := client.Name().Does("shares no network with " + locate.Label(b))
 	return &observation{
 		stage: impact.Network, state: show.Either(w.isFailing() && len(b.Ports) == 0, Broken, Suspect), target: client,
-		text: fmt.Sprintf("%s shares no network with %s", client, locate.Label(b)),
+		text: clause.String(), clause: clause,
 		rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: attachment(a) + "; " + attachment(b)}}, next: "Attach both containers to one network.",
 	}
 }

@@ -3,7 +3,6 @@ package trace
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -11,6 +10,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
@@ -42,7 +42,9 @@ func (w *walk) replacementOf(t locate.Target) *diagnosis.Replacement {
 		return nil
 	}
 	return &diagnosis.Replacement{
-		Container: locate.Label(t.Services[0]), Predicate: change.Clause(at), OfImage: change.Kind == normal.ImageChanged, IsBare: change.Kind == normal.Recreated,
+		Container: locate.Target{Machine: t.Machine, Services: t.Services}, Predicate: change.Clause(at),
+		IsOnlyChange: len(w.world.pastOf(t.Machine, &t.Services[0])) == 1,
+		OfImage:      change.Kind == normal.ImageChanged, IsBare: change.Kind == normal.Recreated,
 	}
 }
 
@@ -66,7 +68,7 @@ func (w *walk) checkReply() {
 	}
 	clause := fmt.Sprintf("it returned %d until %s %s", former.Status, w.target, event.Clause(at))
 	w.add(observation{
-		stage: impact.Service, state: Suspect, text: clause, clause: clause, detail: detail,
+		stage: impact.Service, state: Suspect, text: clause, clause: phrase.Whole(clause), detail: detail,
 		next: "Open the site. If it offers to install itself, check the container's volumes first.",
 	})
 }
@@ -102,8 +104,11 @@ func (p past) hasNewImage(change *normal.ContainerChange) bool {
 }
 
 // introduce puts the origin of a change, which may be nil, before a predicate about its result.
-func (p past) introduce(change *normal.ContainerChange, predicate string) string {
-	predicate = strings.Replace(show.If(change != nil, "now ")+predicate, "now does not listen", "no longer listens", 1)
+// changed replaces the predicate if there is a change.
+func (p past) introduce(change *normal.ContainerChange, predicate, changed string) string {
+	if change != nil {
+		predicate = changed
+	}
 	if event := p.origin(change); event != nil {
 		return event.Clause(at) + " and " + predicate
 	}

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -130,7 +131,7 @@ func (w *walk) checkDeletedMounts() {
 			point := configuredAt(configured, d.Target)
 			inherited := estate.Find(inGuest, func(g deletedMount) bool { return g.Device == d.Device && g.Root == d.Root })
 			if inherited == nil {
-				w.addDeleted(locate.Label(s), d, point != nil && point.isDirectory || isUnhealthy(s))
+				w.addDeleted(m.NameOf(locate.Label(s)), d, point != nil && point.isDirectory || isUnhealthy(s))
 			} else if point != nil {
 				used = append(used, *inherited)
 			}
@@ -138,20 +139,21 @@ func (w *walk) checkDeletedMounts() {
 	}
 	for _, d := range inGuest {
 		point := configuredAt(ofGuest, d.Target)
-		w.addDeleted(m.Who, d, point != nil && point.isDirectory && (w.target.IsMachine() || slices.Contains(used, d)))
+		w.addDeleted(m.NameOf(""), d, point != nil && point.isDirectory && (w.target.IsMachine() || slices.Contains(used, d)))
 	}
 }
 
 // addDeleted adds a break if there is evidence of harm and the source was no file, since editors
 // replace files all the time. Otherwise it adds a possible cause.
-func (w *walk) addDeleted(holder string, d deletedMount, harmful bool) {
+func (w *walk) addDeleted(name phrase.Name, d deletedMount, harmful bool) {
+	holder := cmp.Or(name.Thing, name.Machine)
 	at := show.ID(show.Clean(d.Target))
 	o := observation{
-		stage: impact.Mounts, state: Suspect, text: holder + " holds a deleted file or directory at " + at,
+		stage: impact.Mounts, state: Suspect, clause: name.Does("holds a deleted file or directory at " + at),
 		detail: "To use what has replaced it, restart " + holder + ".",
 	}
 	if harmful && !d.mayBeFile() {
-		o.state, o.text = Broken, holder+" holds a deleted directory at "+at
+		o.state, o.clause = Broken, name.Does("holds a deleted directory at "+at)
 		o.detail = "A bind mount stays empty after its source is deleted, even if that is recreated."
 		o.next = "Make sure that the source exists, then restart " + holder + "."
 	}

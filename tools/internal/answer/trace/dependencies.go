@@ -110,7 +110,9 @@ func (w *walk) checkSiblings() {
 	for _, s := range w.siblings() {
 		mayMatter := !w.isBackend(s) && !w.isOtherApplication(s) && (s.ListensOnNetwork() || w.depth == 0 && !w.subject.Answers)
 		if mayMatter && locate.Find(m.Services, s.Unit) == nil && m.Has(partOf(s)) && !w.startsOnDemand(s) {
-			w.addf(impact.Service, Suspect, "%s, in the same guest, is not running%s", locate.Label(s), lastSeen(s))
+			clause := m.NameOf("").Where(locate.Label(s) + ", in the same guest, is not running")
+			clause.LastWorked = lastSeen(s)
+			w.add(observation{stage: impact.Service, state: Suspect, clause: clause})
 		}
 	}
 	w.checkIdleServer()
@@ -131,7 +133,8 @@ func (w *walk) checkIdleServer() {
 	}
 	w.seen = append(w.seen, observation{
 		stage: impact.Service, state: show.Either(w.subject.Failing, Broken, Suspect), symptom: true, target: locate.Target{Machine: m, Services: servers},
-		text: locate.Label(servers[0]) + " is not running", next: "Check its log, and start it again.",
+		text: locate.Label(servers[0]) + " is not running", clause: w.about(servers[0], "is not running"), isLocal: true,
+		next: "Check its log, and start it again.",
 	})
 }
 
@@ -209,8 +212,8 @@ func (w *walk) isProven() bool {
 // addBeyond adds a step that leads to a break in another target.
 func (w *walk) addBeyond(stage impact.Stage, beyond observation, doubtful bool) {
 	text := beyond.target.String() + show.Either(beyond.beyond != nil, " needs ", ": ") + beyond.text
-	if beyond.clause != "" && w.client == nil {
-		text = beyond.clause
+	if !beyond.clause.IsZero() && !beyond.isLocal && w.client == nil {
+		text = beyond.clause.String()
 	}
 	o := observation{stage: stage, state: show.Either(doubtful, Suspect, Broken), text: text, symptom: true, marginal: beyond.marginal, aboutDNS: beyond.aboutDNS, beyond: &beyond}
 	if stage == impact.Proxy { // a proxy needs DNS only to find its upstream

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/decode/probe"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
@@ -40,7 +41,7 @@ func (w *walk) checkDevice(use deviceUse) State {
 	}
 	w.add(observation{
 		stage: use.stage, state: show.Either(use.doubtful, Suspect, Broken), device: fault,
-		text: fault.Clause(), clause: fault.Clause(), next: fault.Next, rows: []diagnosis.Row{use.row},
+		text: fault.Clause(), clause: phrase.Whole(fault.Clause()), next: fault.Next, rows: []diagnosis.Row{use.row},
 	})
 	return Broken
 }

@@ -17,7 +17,7 @@ func (o *observation) fault() diagnosis.Fault {
 	origin := o.origin()
 	f := diagnosis.Fault{
 		Target: origin.culprit(), Relation: diagnosis.Itself, Stage: origin.stage, Role: show.Either(origin.symptom, diagnosis.Symptom, diagnosis.Cause),
-		Clause: withSubject(origin.located(), origin.cause), Brief: origin.brief, Rows: origin.rows, Problem: origin.cause, Next: origin.next, Began: origin.began, LastWorked: origin.lastWorked,
+		Clause: origin.located(), Brief: origin.brief, Rows: origin.rows, Problem: origin.cause, Next: origin.next, Began: origin.began, LastWorked: origin.lastWorked,
 	}
 	f.AboutDNS, f.Marginal, f.Outgoing, f.OnlySlows = o.aboutDNS, o.marginal, o.outgoing, origin.onlySlows
 	f.Follows, f.Client, f.Route, f.Obstacle, f.Accepted = o.follows, o.client, origin.route, origin.obstacle, origin.accepted
@@ -76,11 +76,19 @@ type Part struct {
 	Name string
 }
 
+// shortName is that of a guest without its host name.
+func shortName(m *locate.Machine) string {
+	if m.Guest == nil {
+		return m.Who
+	}
+	return show.Guest(m.Guest.Type, m.VMID, "")
+}
+
 // fine returns what was seen to be in order.
 func (w *walk) fine() (parts []Part) {
 	m := w.target.Machine
 	for _, part := range []Part{
-		{impact.Proxy, "proxy"}, {impact.Node, cmp.Or(m.Node, m.Name)}, {impact.Guest, m.Who},
+		{impact.Proxy, "proxy"}, {impact.Node, cmp.Or(m.Node, m.Name)}, {impact.Guest, shortName(m)},
 		{impact.Network, "network"}, {impact.Firewall, "firewall"}, {impact.Mounts, "mounts"},
 	} {
 		isOwnMachine := part.Stage == impact.Node || part.Stage == impact.Guest

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/judge"
@@ -118,7 +119,8 @@ func (w *walk) placeOfNode(f judge.Finding, facts judge.DiagnosisFacts) {
 	o := observation{stage: path.At, state: Suspect, onlySlows: path.OnlySlows, text: m.Node + ": " + summaryOf(f), detail: f.Detail}
 	isUsed := func(key string) bool { return !isSpareDevice(m, key, w.target.Address) }
 	if slices.ContainsFunc(f.DetachedDevices(m.VMID), isUsed) && !w.subject.Answers {
-		facts.Subject, o.state, o.brief = f.Subject, Broken, "on "+m.Node+", "+summaryOf(f)
+		facts.Subject, o.state, o.brief = f.Subject, Broken, phrase.Name{Machine: m.Node, IsHost: true}.Where(summaryOf(f))
+		o.finding, o.elsewhere = &f, m.Node
 		o.cause = estate.Find(judge.Diagnose(facts).Causes, func(c judge.RootCause) bool { return c.Code == f.Code && c.Key == f.Key })
 	}
 	w.add(o)
@@ -146,11 +148,12 @@ func (w *walk) placeFault(cause judge.RootCause) {
 	case b.At == impact.Node && w.isOwn(head) && w.target.Machine.Guest != nil:
 		o.stage = impact.Guest // pressure is measured for both
 	}
+	o.finding = &head
 	if !w.isOwn(head) {
-		o.text = cause.Who + ": " + o.text
+		o.text, o.elsewhere = cause.Who+": "+o.text, cause.Who
 	}
 	if isDuplicateOf(w.target.Machine, head) {
-		o.brief = w.target.Machine.Who + " shares its address with another machine"
+		o.brief = w.target.Machine.NameOf("").Does("shares its address with another machine")
 		o.clause, o.produces = o.brief, symptom.AnyFailure
 	}
 	// A fault of the machine need not affect this one service.
@@ -171,7 +174,7 @@ func (w *walk) placeFault(cause judge.RootCause) {
 	for _, f := range own {
 		if b := diagnosis.PathOf(f.Code); b.Effect == impact.Symptom && w.isOwn(f) && !slices.Contains(stages, b.At) {
 			stages = append(stages, b.At)
-			w.add(observation{stage: b.At, state: Broken, text: summaryOf(f), symptom: true, follows: true, cause: &cause})
+			w.add(observation{stage: b.At, state: Broken, text: summaryOf(f), finding: &f, symptom: true, follows: true, cause: &cause})
 		}
 		if isAboutService(f) {
 			w.reported = append(w.reported, report{diagnosis.PathOf(f.Code).At == impact.Port, f.Key})
@@ -209,7 +212,7 @@ func (w *walk) placeInformation(findings []judge.Finding) {
 		if b.At == impact.Node && w.target.Machine.Guest != nil {
 			b.At = impact.Guest
 		}
-		o := observation{stage: b.At, state: Suspect, text: summaryOf(f), detail: f.Detail}
+		o := observation{stage: b.At, state: Suspect, text: summaryOf(f), finding: &f, detail: f.Detail}
 		if f.Accepted != "" {
 			o.accepted, o.detail = &f, show.Join(" ", f.Detail, "It was accepted: "+show.Sentence(f.Accepted))
 		}
@@ -227,7 +230,7 @@ func (w *walk) placeOperation(facts judge.DiagnosisFacts) {
 	}
 	stage := show.Either(m.Guest == nil || m.State == services.Unknown, impact.Node, impact.Guest)
 	if !w.has(stage, Broken) {
-		w.add(observation{stage: stage, state: Broken, text: facts.InProgress, next: "Wait for that to finish."})
+		w.add(observation{stage: stage, state: Broken, clause: phrase.Whole(facts.InProgress), next: "Wait for that to finish."})
 	}
 }
 

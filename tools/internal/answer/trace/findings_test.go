@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/judge"
 )
@@ -17,8 +18,8 @@ func TestEveryRuleOnThePathIsAtAStageThatIsShown(t *testing.T) {
 }
 
 func TestASummaryGetsItsSubject(t *testing.T) {
-	offline := &judge.RootCause{Need: judge.Need{Who: "pve2", Code: "NODE_OFFLINE"}, Findings: []judge.Finding{{Summary: "offline"}}}
-	if got := withSubject("on pve2, offline", offline); got != "pve2 is offline" {
+	silent := observation{target: locate.Target{Machine: &locate.Machine{}}, finding: judge.Judge{}.Silent([]string{"pve2"})[0], elsewhere: "pve2"}
+	if got := silent.located().String(); got != "pve2 is unreachable over SSH" {
 		t.Error(got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/show"
@@ -35,7 +36,7 @@ func obstructed(found hop.Obstacle, client, server locate.Target) observation {
 	o := observation{
 		stage: show.Either(isRoute, impact.Network, impact.Firewall), state: show.Either(found.Doubtful, Suspect, Broken),
 		target: show.Either(found.AtServer, server, client),
-		text:   found.Clause, clause: found.Clause, detail: reasonIs(found.Evidence), next: found.Next, obstacle: &found,
+		text:   found.Clause, clause: phrase.Whole(found.Clause), detail: reasonIs(found.Evidence), next: found.Next, obstacle: &found,
 	}
 	if found.ConfirmedByTimeout {
 		o.produces = symptom.NoService | symptom.Dropped
@@ -99,10 +100,11 @@ func (w *walk) checkVisitor(front *walk) {
 
 // usesOldAddress is the break in a client whose server has moved.
 func usesOldAddress(client locate.Target, verb string, server *locate.Machine, old netip.Addr) observation {
-	clause := fmt.Sprintf("%s %s an address that %s no longer has", client, verb, server.Who)
+	clause := client.Name().Does(verb + " an address that " + server.Who + " no longer has")
 	moved := hop.Moved(server.Host, old)
 	o := observation{
-		stage: impact.Network, state: Broken, target: client, text: clause, clause: clause, detail: show.Sentence(moved), rows: []diagnosis.Row{{Label: diagnosis.ChangedRow, Text: moved}},
+		stage: impact.Network, state: Broken, target: client, text: clause.String(), clause: clause,
+		detail: show.Sentence(moved), rows: []diagnosis.Row{{Label: diagnosis.ChangedRow, Text: moved}},
 		next: fmt.Sprintf("Replace %s with %s in its configuration or in DNS, or give %s its old address.", old, server.Addresses[0], server.Who),
 	}
 	if f := server.GaveUp(old); f != nil {
@@ -146,7 +148,7 @@ func (w *walk) checkResolver() {
 	if ok && w.isFailing() && m.State == services.Running {
 		w.add(observation{
 			stage: impact.Network, state: Suspect, aboutDNS: true, outgoing: true,
-			text:   fmt.Sprintf("%s uses the DNS server %s, while most guests use %s", m.Who, own, usual.Host),
+			clause: m.NameOf("").Does(fmt.Sprintf("uses the DNS server %s, while most guests use %s", own, usual.Host)),
 			detail: "That server may not know local names.", next: "Check the DNS server of " + m.Who + ".",
 		})
 	}

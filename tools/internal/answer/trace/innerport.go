@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
@@ -29,7 +30,7 @@ func (p innerPort) mismatch() *mismatch {
 		return nil
 	}
 	if confined := sockets.Listener(p.number); confined != nil {
-		listens := p.past.introduce(p.past.closing(normal.LoopbackOnly, p.number), "listens only on "+endpoint(*confined))
+		listens := p.past.introduce(p.past.closing(normal.LoopbackOnly, p.number), "listens", "now listens") + " only on " + endpoint(*confined)
 		return &mismatch{
 			stage: impact.Port, at: p.server, clause: fmt.Sprintf("%s %s inside it, which %s cannot reach", name, listens, p.sender),
 			next: "Have it listen on 0.0.0.0, then recreate the container.",
@@ -41,14 +42,14 @@ func (p innerPort) mismatch() *mismatch {
 		hasMoved = len(change.Opened) > 0
 	}
 	if len(open) == 0 || !hasMoved {
-		closed := p.past.introduce(change, fmt.Sprint("does not listen on port ", p.number))
+		closed := p.past.introduce(change, "does not listen", "no longer listens") + fmt.Sprint(" on port ", p.number)
 		return &mismatch{
 			stage: impact.Port, at: p.server, symptom: true, evidence: show.If(len(open) > 0, "it listens on "+numbers(open)),
 			clause: fmt.Sprintf("%s %s, to which %s sends requests", name, closed, p.sender),
 			next:   "Read its log to find out why.",
 		}
 	}
-	listens, sends := p.past.introduce(change, "listens on "+numbers(open)), show.Either(change == nil, "sends", "still sends")
+	listens, sends := p.past.introduce(change, "listens", "now listens")+" on "+numbers(open), show.Either(change == nil, "sends", "still sends")
 	return &mismatch{
 		stage: impact.Proxy, at: p.server, clause: fmt.Sprintf("%s %s, but %s %s requests to port %d", name, listens, p.sender, sends, p.number),
 		next: "Change the port in " + p.setting + show.If(p.past.hasNewImage(change), ", or go back to the previous image") + ".",
@@ -67,10 +68,14 @@ func (w *walk) checkPublished(s services.Service, p services.Port) bool {
 	}
 	found := innerPort{m, s, w.world.pastOf(m, &s), inner, "its port mapping", "that mapping"}.mismatch()
 	if found != nil {
+		var brief phrase.Clause
+		if found.symptom {
+			brief = w.about(s, "runs, but does not listen behind its published port")
+		}
 		w.add(observation{
 			stage: impact.Port, state: show.Either(w.subject.Failing, Broken, Suspect), symptom: found.symptom,
-			text: found.clause, clause: found.clause, next: found.next,
-			brief: show.If(found.symptom, locate.Label(s)+m.AsPlace()+" runs, but does not listen behind its published port"),
+			text: found.clause, clause: phrase.Whole(found.clause), next: found.next,
+			brief: brief,
 		})
 	}
 	return found != nil

@@ -43,7 +43,7 @@ func (w *walk) checkMachine() {
 	case m.State != services.Running:
 		staysOff := m.State == services.Stopped && m.Guest.Config != nil && !m.Guest.Config.Current.OnBoot && m.Guest.HAState == ""
 		w.add(observation{
-			stage: impact.Guest, state: Broken, symptom: true, text: m.Who + " is " + string(m.State),
+			stage: impact.Guest, state: Broken, symptom: true, clause: m.NameOf("").Does("is " + string(m.State)),
 			detail: show.If(staysOff, "It is not set to start at boot."),
 			next:   "If that is not intended, " + show.Either(m.State == services.Stopped, "start", "resume") + " it.",
 		})
@@ -55,7 +55,7 @@ func (w *walk) checkMachine() {
 func since(t time.Time) string { return show.If(!t.IsZero(), ", started "+show.At(t.Unix())) }
 
 func lastSeen(s services.Service) string {
-	return show.If(!s.LastSeen.IsZero(), "; last seen working "+show.At(s.LastSeen.Unix()))
+	return show.If(!s.LastSeen.IsZero(), show.At(s.LastSeen.Unix()))
 }
 
 // covers reports whether the checks would have raised the codes for the machine.
@@ -132,23 +132,30 @@ func (w *walk) checkServices() {
 			w.addf(impact.Service, Unknown, "%s could not be checked: %s", locate.Label(s), m.Unread[partOf(s)])
 		case now == nil && (s.Kind == services.BarePort || w.startsOnDemand(s)):
 		case w.target.Family != "" && someRun && s.State != services.Failed && s.LastSeen.IsZero() && (now == nil || now.State == services.Stopped):
-			w.addf(impact.Service, Suspect, "%s is not running", locate.Label(s)) // it may be a job that has finished
+			w.add(observation{stage: impact.Service, state: Suspect, clause: w.about(s, "is not running")}) // it may be a job that has finished
 		case now != nil && s.Kind == services.BarePort && !w.target.IsMachine():
 			w.addLimit(impact.Service, "the program behind "+s.Name+" is not known")
 		case now == nil:
-			predicate := show.Either(s.State == services.Failed, " has failed", " is not running")
-			down.text, down.brief = locate.Label(s)+predicate+lastSeen(s), locate.Label(s)+m.AsPlace()+predicate
+			down.brief = w.about(s, "is not running")
+			if s.State == services.Failed {
+				down.brief = w.about(s, "has failed")
+			}
+			down.clause = down.brief
+			down.clause.LastWorked = lastSeen(s)
 			w.add(down)
 		case now.State == services.Stopped && w.target.Project != "" && someRun: // a job that has finished
 		case now.State != services.Running && w.target.IsMachine(): // the checks know whether that matters
 		case now.State != services.Running:
-			down.text = locate.Label(s) + show.Either(now.State == services.Failed, " has failed", " is "+string(now.State))
+			down.clause = w.about(s, "is "+string(now.State))
+			if now.State == services.Failed {
+				down.clause = w.about(s, "has failed")
+			}
 			if now.State == services.Stopped || now.State == services.Paused {
 				down.next = "If that is not intended, start it."
 			}
 			w.add(down)
 		case now.Container != nil && now.Container.Health == "unhealthy" && !w.target.IsMachine():
-			down.text = locate.Label(s) + " is unhealthy"
+			down.clause = w.about(s, "is unhealthy")
 			w.add(down)
 		default:
 			running = append(running, *now)

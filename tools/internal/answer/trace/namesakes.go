@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/parse"
@@ -70,7 +71,7 @@ func (w *walk) checkNamesakes() {
 			clause := fmt.Sprintf("the name %s also leads from %s to %s, on the network %s",
 				show.ID(name), show.ID(client.Name), show.ID(rival.Name), show.ID(namingNetworks(m, client, rival)[0]))
 			w.add(observation{
-				stage: impact.Dependency, state: Suspect, outgoing: true, produces: symptom.AnyFailure, text: clause, clause: clause,
+				stage: impact.Dependency, state: Suspect, outgoing: true, produces: symptom.AnyFailure, text: clause, clause: phrase.Whole(clause),
 				next: "Take " + show.ID(rival.Name) + " off that network, or rename its service. Then restart " + show.ID(client.Name) + ".",
 			})
 		}

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
@@ -60,7 +61,7 @@ func (w *walk) checkNameServers() {
 	for _, fault := range silent {
 		o := observation{
 			stage: impact.Dependency, state: show.Either(isGuestLeft || isListedLeft, Suspect, Broken),
-			device: fault, text: fault.Clause(), clause: fault.Clause(), next: fault.Next,
+			device: fault, text: fault.Clause(), clause: phrase.Whole(fault.Clause()), next: fault.Next,
 		}
 		o.placeAtName(fault.Host.Who)
 		w.add(o)

@@ -38,7 +38,11 @@ func (w *walk) checkNeeds(needs []deps.Dependency) {
 		case OK:
 			fine = show.AppendOnce(fine, d.Server.String())
 			if d.Basis != deps.Resolver {
-				names = append(names, cmp.Or(d.Server.Service, d.Server.Host))
+				host := d.Server.Host
+				if m := w.world.Directory.Machine(d.Server.Subject); m != nil {
+					host = shortName(m)
+				}
+				names = append(names, cmp.Or(d.Server.Service, host))
 			} else if !w.has(impact.Network, Broken, Suspect) {
 				names = append(names, "DNS")
 			}
@@ -196,7 +200,7 @@ func (w *walk) checkWrites() {
 		o := &w.seen[i]
 		if o.state == Suspect && o.stopsWrites() && (diagnosis.HoldsData(o.cause.Key) || w.subject.Failing) {
 			o.state, o.symptom, o.marginal, o.cause.Role = Broken, false, true, string(diagnosis.Cause)
-			o.clause = w.target.String() + " cannot write to its disk: " + o.text
+			o.clause = w.target.Name().Does("cannot write to its disk: " + o.text)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/judge"
@@ -152,11 +153,14 @@ func (w *walk) checkClosedPorts(s services.Service, now *services.Service) {
 		if holder, _ := w.listener(p); holder == nil && w.target.Machine.Has(partOf(s)) {
 			o := observation{
 				stage: impact.Port, state: Broken, symptom: true, follows: isDown,
-				text: fmt.Sprintf("%s no longer listens on port %d", locate.Label(s), p.Number) + show.If(!isDown, lastSeen(*earlier)),
-				next: "Read its log to find out why.",
+				clause: w.about(s, fmt.Sprint("no longer listens on port ", p.Number)),
+				next:   "Read its log to find out why.",
+			}
+			if !isDown {
+				o.clause.LastWorked = lastSeen(*earlier)
 			}
 			if opened := newPorts(now, *earlier, p); !isDown && len(opened) > 0 {
-				o.text = fmt.Sprintf("%s listens on %s instead of %d", locate.Label(s), numbers(opened), p.Number)
+				o.clause = w.about(s, fmt.Sprintf("listens on %s instead of %d", numbers(opened), p.Number))
 				o.symptom, o.lastWorked, o.next = false, earlier.LastSeen, "Change the port back, or point its clients at the new one."
 			} else if !isDown && slices.Contains(w.reported, report{unit: s.Unit}) {
 				continue
@@ -191,8 +195,8 @@ func (w *walk) checkTakenPorts() {
 			if holder != nil && !held.Activated && held.OnlyLoopback() == p.OnlyLoopback() && holder.StartedAt.After(s.LastSeen) {
 				w.add(observation{
 					stage: impact.Port, state: show.Either(w.isWanted(s), Broken, Suspect), began: holder.StartedAt, produces: symptom.AnyFailure,
-					text: fmt.Sprintf("%s in %s has taken port %d from %s", locate.Label(*holder), m.Who, p.Number, locate.Label(s)),
-					next: "Stop " + locate.Label(*holder) + " or give it another port, then start " + locate.Label(s) + ".",
+					clause: phrase.Whole(fmt.Sprintf("%s in %s has taken port %d from %s", locate.Label(*holder), m.Who, p.Number, locate.Label(s))),
+					next:   "Stop " + locate.Label(*holder) + " or give it another port, then start " + locate.Label(s) + ".",
 				})
 				break
 			}
@@ -219,7 +223,7 @@ func (w *walk) judgePort(s services.Service, p services.Port) observation {
 	m := w.target.Machine
 	earlier, before := portIn(m.Remembered.Services, p)
 	o := observation{
-		stage: impact.Port, state: Broken, text: locate.Label(s) + " listens only on " + endpoint(p),
+		stage: impact.Port, state: Broken, clause: w.about(s, "listens only on "+endpoint(p)),
 		next: "Check the listening address in its configuration, then restart it.",
 	}
 	if locate.IsContainer(s) {

@@ -5,6 +5,7 @@ package trace
 import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 )
 
 // A State is the result of a step.
@@ -26,6 +27,8 @@ type Step struct {
 	Stage impact.Stage `json:"step"`
 	State State        `json:"state"`
 	Text  string       `json:"text"`
+	// Clause has the parts of Text, for a step about errors.
+	Clause phrase.Clause `json:"-"`
 	// First marks the step that holds or leads to the first break.
 	First bool `json:"first_break,omitempty"`
 }

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -142,11 +143,13 @@ func (w *walk) checkRoute(hop locate.Hop, upstream locate.Target) {
 	case r.Gone && w.isServing():
 		clause := fmt.Sprintf("%s no longer has a route for %s", hop.Proxy, show.ID(r.Host))
 		w.addBeyond(impact.Proxy, observation{
-			stage: impact.Proxy, state: Broken, hop: diagnosis.ProxyHop, target: hop.Proxy, text: clause, clause: clause, route: r.Host, brief: hop.Proxy.String() + " no longer has a route for it",
-			rows: []diagnosis.Row{{Label: diagnosis.RouteRow, Text: fmt.Sprintf("it used to lead to %s", u)}}, next: judge.RuleOf("ROUTE_GONE").Remedy.Advice,
+			stage: impact.Proxy, state: Broken, hop: diagnosis.ProxyHop, target: hop.Proxy, text: clause, clause: phrase.Whole(clause), route: r.Host,
+			brief: phrase.Clause{Subject: hop.Proxy.Name(), Predicate: "no longer has a route for it", OfSeveral: "no longer has routes for them"},
+			rows:  []diagnosis.Row{{Label: diagnosis.RouteRow, Text: fmt.Sprintf("it used to lead to %s", u)}}, next: judge.RuleOf("ROUTE_GONE").Remedy.Advice,
 		}, r.Remembered)
 	case r.Gone: // a container takes its labels with it
-		w.addf(impact.Proxy, Suspect, "%s used to send %s to %s", hop.Proxy, r.URL(), u)
+		clause := phrase.Whole(fmt.Sprintf("%s used to send %s to %s", hop.Proxy, r.URL(), u))
+		w.add(observation{stage: impact.Proxy, state: Suspect, clause: clause})
 	case r.Action == routes.Serve:
 	case w.checkUpstream(hop, upstream):
 	case r.Action == routes.Unknown:
@@ -163,7 +166,8 @@ func (w *walk) checkRoute(hop locate.Hop, upstream locate.Target) {
 		o := usesOldAddress(hop.Proxy, "still sends requests to", hop.Next, u.Address())
 		o.stage, o.state = impact.Proxy, show.Either(len(r.Upstreams) > 1 || r.Remembered, Suspect, Broken)
 		o.text, o.detail = fmt.Sprintf("%s, but %s has moved to %s", sends, hop.Next.Who, hop.Next.Addresses[0]), ""
-		o.brief, o.route = "its proxy uses an address that "+hop.Next.Who+" no longer has", u.Host
+		uses := " proxy uses an address that " + hop.Next.Who + " no longer has"
+		o.brief, o.route = phrase.Clause{Predicate: "its" + uses, OfSeveral: "their" + uses}, u.Host
 		o.rows = slices.Insert(o.rows, 0, diagnosis.Row{Label: diagnosis.RouteRow, Text: fmt.Sprintf("%s → %s", hop.Proxy, u)})
 		o.next = "Correct the upstream in the proxy, or give " + hop.Next.Who + " its old address."
 		w.add(o)

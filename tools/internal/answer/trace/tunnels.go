@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/tunnels"
 	"pvelens/tools/judge"
@@ -24,7 +25,7 @@ func (w *walk) checkTunnel(t locate.Target) bool {
 	if p == nil {
 		for _, other := range tunnels.All(hosts) {
 			if other.State.IsDown() && len(other.Routes()) == 0 {
-				w.add(observation{stage: impact.Proxy, state: Suspect, text: other.Clause(), clause: other.Clause(), detail: "Its sites are not known."})
+				w.add(observation{stage: impact.Proxy, state: Suspect, text: other.Clause(), clause: phrase.Whole(other.Clause()), detail: "Its sites are not known."})
 			}
 		}
 		return false
@@ -46,7 +47,7 @@ func (w *walk) addDownTunnel(p tunnels.Passage) {
 	m := w.world.Enter(p.Host.Subject)
 	service := estate.ValueOr(locate.Find(m.Known(), p.Unit), services.Service{Name: p.Name, Unit: p.Unit, State: services.Unknown})
 	o := observation{
-		stage: impact.Service, state: Broken, target: locate.Target{Machine: m, Services: []services.Service{service}}, text: p.Clause(), clause: p.Clause(),
+		stage: impact.Service, state: Broken, target: locate.Target{Machine: m, Services: []services.Service{service}}, text: p.Clause(), clause: phrase.Whole(p.Clause()),
 	}
 	isOwn := func(f judge.Finding) bool { return f.IsTunnelDown() && f.Subject == m.Subject && f.Key == p.Unit }
 	o.cause = estate.Find(w.world.problemsOf(m), func(c judge.RootCause) bool { return slices.ContainsFunc(c.Findings, isOwn) })

@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/show"
@@ -47,7 +48,7 @@ func (w *walk) checkUpstream(h locate.Hop, server locate.Target) bool {
 	o := observation{
 		stage: found.stage, state: show.Either(w.subject.Failing && !found.doubtful, Broken, Suspect),
 		target: locate.Target{Machine: cmp.Or(found.machine, h.Proxy.Machine), Services: []services.Service{found.at}},
-		text:   found.clause, clause: found.clause, next: found.next,
+		text:   found.clause, clause: phrase.Whole(found.clause), next: found.next,
 		hop: cmp.Or(found.hop, show.Either(found.symptom, diagnosis.ServerHop, diagnosis.UpstreamHop)), produces: cmp.Or(found.produces, symptom.NoConnection),
 		symptom: found.symptom, follows: found.symptom && w.has(impact.Service, Broken),
 	}
@@ -167,7 +168,7 @@ func (w *walk) checkName(first locate.Hop) {
 		}
 		clause := fmt.Sprintf("on this computer its name resolves to %s at %s, where nothing listens on port %d", m.Who, address, first.Route.Port)
 		w.add(observation{
-			stage: impact.Proxy, state: Suspect, text: clause, clause: clause, detail: "The probe went to " + first.Proxy.String() + " directly.",
+			stage: impact.Proxy, state: Suspect, text: clause, clause: phrase.Whole(clause), detail: "The probe went to " + first.Proxy.String() + " directly.",
 			next: "Point the DNS record at " + first.Proxy.Machine.Who + ", which has the proxy.",
 		})
 		return

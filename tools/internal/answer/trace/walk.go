@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
@@ -85,8 +86,14 @@ type observation struct {
 	text   string // a clause
 	detail string // sentences that explain it
 	next   string
+	// finding is set if text is its summary, and elsewhere names its subject if that is not the target's machine.
+	finding   *judge.Finding
+	elsewhere string
+	// isLocal is set if text is clause without its machine.
+	isLocal bool
 	// clause replaces text in a [diagnosis.Fault], whose fields the following become.
-	clause, brief, route, outside, client                     string
+	clause, brief                                             phrase.Clause
+	route, outside, client                                    string
 	rows                                                      []diagnosis.Row
 	began, lastWorked                                         time.Time
 	symptom, follows, marginal, onlySlows, outgoing, aboutDNS bool
@@ -201,6 +208,9 @@ type walk struct {
 
 func (w *walk) add(o observation) {
 	o.target = w.target
+	if o.text == "" {
+		o.text, o.isLocal = o.clause.Local().String(), true
+	}
 	w.seen = append(w.seen, o)
 }
 

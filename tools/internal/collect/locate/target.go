@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/supervisor"
+	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
@@ -79,18 +80,28 @@ func (t Target) Overlaps(other Target) bool {
 }
 
 // String names the target for people.
-func (t Target) String() string {
+func (t Target) String() string { return t.Name().String() }
+
+// Name has the parts of [Target.String].
+func (t Target) Name() phrase.Name {
+	name := phrase.Name{Machine: t.Machine.Who, IsHost: t.Machine.Kind == services.Node}
 	switch {
 	case t.IsMachine():
-		return t.Machine.Who
 	case t.Project != "":
-		return "Compose project " + show.ID(t.Project) + " in " + t.Machine.Who
+		name.Thing, name.IsHost = "Compose project "+show.ID(t.Project), false
 	case t.Family != "":
-		return show.ID(t.Family) + "-*" + show.Either(t.Machine.Kind == services.Node, " on ", " in ") + t.Machine.Who
+		name.Thing = show.ID(t.Family) + "-*"
 	case len(t.Services) != 1:
-		return fmt.Sprintf("port %d of %s", t.Port.Number, t.Machine.Who)
+		return phrase.Name{Thing: fmt.Sprintf("port %d of %s", t.Port.Number, t.Machine.Who)}
+	default:
+		name.Thing = Label(t.Services[0])
 	}
-	return Label(t.Services[0]) + show.Either(t.Machine.Kind == services.Node, " on ", " in ") + t.Machine.Who
+	return name
+}
+
+// NameOf names something in the machine, or for "" the machine itself.
+func (m *Machine) NameOf(thing string) phrase.Name {
+	return phrase.Name{Thing: thing, Machine: m.Who, IsHost: m.Guest == nil}
 }
 
 // Label names a service in a sentence.

@@ -89,18 +89,7 @@ func (in Incident) Text() string {
 }
 
 // reason is the part of the cause that does not depend on the site.
-func (in Incident) reason() string {
-	if _, clause, ok := strings.Cut(in.Cause, ", because "); ok {
-		return "because " + clause
-	}
-	if predicate, ok := strings.CutPrefix(in.Cause, uptime.LabelOf(in.URLs[0])+" "); ok {
-		return "each " + predicate
-	}
-	if _, predicate, ok := strings.Cut(in.Cause, " ("+uptime.LabelOf(in.URLs[0])+") "); ok { // after its name
-		return "each " + predicate
-	}
-	return in.Cause
-}
+func (in Incident) reason() string { return uptime.StoredReason(in.Cause, in.URLs[0]) }
 
 // Together joins the incidents, oldest first, of sites that failed and returned together for one reason.
 func Together(all []Incident) (joined []Incident) {

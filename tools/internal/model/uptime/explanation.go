@@ -1,9 +1,14 @@
 package uptime
 
+import "pvelens/tools/internal/model/phrase"
+
 // An Explanation is what package diagnosis has found out about a site that is down, beside [Site.Cause].
 type Explanation struct {
 	// Subject and Unit name the place of the cause, or else of what seems to fail.
 	Subject, Unit string
+	// Cause has the parts of [Site.Cause]. IsInRuleWords is set if its predicate is that of the finding's rule.
+	Cause         phrase.Clause
+	IsInRuleWords bool
 	// Finding is zero unless a check reports the cause.
 	Finding FindingID
 	// Device is set if the cause is a listed device.

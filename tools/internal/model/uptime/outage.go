@@ -35,6 +35,8 @@ type Report struct {
 	// Sentence and Next are the answer of why. They are empty if that was not asked.
 	Sentence string `json:"sentence,omitempty"`
 	Next     string `json:"next_step,omitempty"`
+	// CauseID is the same for all sites whose answers come to the same thing. Older reports have none.
+	CauseID string `json:"cause_id,omitempty"`
 	// Explained is set if that answer has found a cause or a lead, and OffersRetirement if Next ends with that.
 	Explained        bool `json:"explained,omitempty"`
 	OffersRetirement bool `json:"offers_retirement,omitempty"`

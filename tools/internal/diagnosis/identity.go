@@ -1,0 +1,46 @@
+package diagnosis
+
+import (
+	"fmt"
+	"strings"
+
+	"pvelens/tools/internal/model/impact"
+)
+
+// CauseID is the same for two outages if one's answer can stand for both. It is "" without an outage.
+func (r Result) CauseID() string {
+	switch {
+	case r.Outage == nil:
+		return ""
+	case r.Reason != nil && r.Reason.Obstacle != nil && !r.Reason.Obstacle.AtServer: // it stops all programs there
+		return "way out of " + r.Reason.Obstacle.Client
+	case r.Reason != nil && r.Reason.Obstacle != nil:
+		return "way into " + r.Reason.Obstacle.Destination.String()
+	}
+	var parts []string
+	if r.Fault == nil || r.Fault.isOnTheWay() { // each route can be wrong in its own way
+		h := r.Outage.FailingHop()
+		parts = append(parts, fmt.Sprintf("hop %d to %s/%s", h.Kind, h.To.Host.Subject, h.To.Service.Unit))
+	}
+	for _, b := range []*Fault{r.Reason, r.Fault, r.Possible, r.Lead} {
+		if b != nil {
+			parts = append(parts, b.id())
+		}
+	}
+	if c := r.Change; c != nil {
+		parts = append(parts, fmt.Sprint("change at ", c.At.Unix()))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func (b Fault) id() string {
+	switch {
+	case b.Device != nil:
+		return fmt.Sprint(b.Device.Host.Subject, ":", b.Device.Port)
+	case b.Problem != nil:
+		return b.Problem.Code + " " + b.Problem.Subject + " " + b.Problem.Key
+	case b.Stage == impact.Node, b.Stage == impact.Guest:
+		return b.Target.Machine.Subject
+	}
+	return string(b.Stage) + " of " + b.Target.Selector()
+}
