@@ -204,8 +204,13 @@ func (f Facts) siteName() string {
 	if len(f.Target.Via) > 0 {
 		name = f.Target.Via[0].Route.Host // WebName would be that of its upstream
 	}
-	isDirect := len(f.Target.Via) == 0 && !f.Target.HasDefaultPort()
-	return show.If(name != "", show.ID(name)+show.If(isDirect, ":"+strconv.Itoa(f.Target.Port.Number)))
+	switch {
+	case name == "":
+		return ""
+	case len(f.Target.Via) == 0 && !f.Target.HasDefaultPort():
+		return show.ID(name) + ":" + strconv.Itoa(f.Target.Port.Number)
+	}
+	return show.ID(name)
 }
 
 // subject names what was asked for, or what is behind the site that was.

@@ -78,7 +78,13 @@ func (c containerHop) proxyName() string { return show.ID(c.proxy.Name) }
 
 // setting names the place where the route is changed.
 func (c containerHop) setting() string {
-	return show.Either(c.Route.Origin == routes.InLabels, "its labels", show.Either(c.Route.Tunnel, "the tunnel's rule", "the proxy"))
+	switch {
+	case c.Route.Origin == routes.InLabels:
+		return "its labels"
+	case c.Route.Tunnel:
+		return "the tunnel's rule"
+	}
+	return "the proxy"
 }
 
 func (c containerHop) commonNetworks() []string {

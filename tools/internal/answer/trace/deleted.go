@@ -101,7 +101,13 @@ func (w *walk) mountHolders() (holders []services.Service) {
 		}
 	}
 	rank := func(s services.Service) int {
-		return show.Either(isUnhealthy(s), 0, show.Either(s.Container != nil, 1, 2))
+		switch {
+		case isUnhealthy(s):
+			return 0
+		case s.Container != nil:
+			return 1
+		}
+		return 2
 	}
 	slices.SortStableFunc(holders, func(a, b services.Service) int { return cmp.Compare(rank(a), rank(b)) })
 	return holders

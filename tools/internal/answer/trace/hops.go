@@ -32,17 +32,25 @@ func (w *walk) isFailing() bool { return w.subject.Failing || w.has(impact.Servi
 
 // obstructed places an obstacle at one end of its hop.
 func obstructed(found hop.Obstacle, client, server locate.Target) observation {
-	isRoute := found.Kind == hop.Routing
+	stage, label := impact.Firewall, diagnosis.FirewallRow
+	if found.Kind == hop.Routing {
+		stage, label = impact.Network, diagnosis.RouteRow
+	}
 	o := observation{
-		stage: show.Either(isRoute, impact.Network, impact.Firewall), state: show.Either(found.Doubtful, Suspect, Broken),
-		target: show.Either(found.AtServer, server, client),
-		text:   found.Clause, clause: phrase.Whole(found.Clause), detail: reasonIs(found.Evidence), next: found.Next, obstacle: &found,
+		stage: stage, state: Broken, target: client,
+		text: found.Clause, clause: phrase.Whole(found.Clause), detail: reasonIs(found.Evidence), next: found.Next, obstacle: &found,
+	}
+	if found.Doubtful {
+		o.state = Suspect
+	}
+	if found.AtServer {
+		o.target = server
 	}
 	if found.ConfirmedByTimeout {
 		o.produces = symptom.NoService | symptom.Dropped
 	}
 	if found.Evidence != "" {
-		o.rows = append(o.rows, diagnosis.Row{Label: show.Either(isRoute, diagnosis.RouteRow, diagnosis.FirewallRow), Text: found.Evidence})
+		o.rows = append(o.rows, diagnosis.Row{Label: label, Text: found.Evidence})
 	}
 	if found.Change != "" {
 		o.rows = append(o.rows, diagnosis.Row{Label: diagnosis.ChangedRow, Text: found.Change})

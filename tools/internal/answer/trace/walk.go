@@ -286,13 +286,16 @@ func (w *walk) breakFor(outage *diagnosis.Outage) *observation {
 // steps lists a few observations of each stage, always including the first break.
 func (w *walk) steps(first *observation) (steps []Step) {
 	const mostPerStage = 4
+	rank := func(o *observation) int {
+		if o == first {
+			return -1
+		}
+		return slices.Index([]State{Broken, Suspect, Unknown, OK}, o.state)
+	}
 	all := w.inOrder()
 	for _, stage := range stages {
 		own := show.Only(all, func(o *observation) bool { return o.stage == stage })
-		order := []State{Broken, Suspect, Unknown, OK}
-		slices.SortStableFunc(own, func(a, b *observation) int {
-			return cmp.Compare(show.Either(a == first, -1, slices.Index(order, a.state)), show.Either(b == first, -1, slices.Index(order, b.state)))
-		})
+		slices.SortStableFunc(own, func(a, b *observation) int { return cmp.Compare(rank(a), rank(b)) })
 		for i, o := range own {
 			if i == mostPerStage-1 && len(own) > mostPerStage {
 				steps = append(steps, Step{Stage: stage, State: o.state, Text: show.More(len(own)-i, "")})
@@ -327,10 +330,19 @@ func (w *walk) blindSpots(first *observation) (texts []string) {
 	if w.unreadMounts {
 		texts = append(texts, "Whether the source of a mount was deleted: not all mount tables were read.")
 	}
-	texts = append(texts,
-		show.Either(w.target.Probed, "Whether other requests succeed: a probe asks only for / or a health path, and does not log in.",
-			"Whether requests succeed: no probe was sent, and pvelens reads no configuration but the routes of proxies."),
-		"Firewalls "+show.If(m.Kind != services.Node, "inside the machine"+show.If(w.ownRulesPass, " other than iptables")+", ")+"on routers or on clients.")
+	if w.target.Probed {
+		texts = append(texts, "Whether other requests succeed: a probe asks only for / or a health path, and does not log in.")
+	} else {
+		texts = append(texts, "Whether requests succeed: no probe was sent, and pvelens reads no configuration but the routes of proxies.")
+	}
+	switch {
+	case m.Kind == services.Node:
+		texts = append(texts, "Firewalls on routers or on clients.")
+	case w.ownRulesPass:
+		texts = append(texts, "Firewalls inside the machine other than iptables, on routers or on clients.")
+	default:
+		texts = append(texts, "Firewalls inside the machine, on routers or on clients.")
+	}
 	if w.target.WebName != "" {
 		texts = append(texts, "Where "+show.ID(w.target.WebName)+" points: it was matched by name, not looked up in DNS.")
 	}
