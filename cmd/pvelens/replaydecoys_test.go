@@ -27,9 +27,11 @@ type decoyError struct {
 func (round *recordedRound) addDecoys(peer string) {
 	worked := round.Phases[beforeFaults].Ended
 	justAfter := worked.Add(time.Second)
+	refused := "ERROR metrics push: connect to " + peer + ":9191: connection refused"
 	errors := []decoyError{
 		{worked.Add(-5 * time.Second), "ERROR cannot open /run/session.lock: Too many open files"},
-		{justAfter, "ERROR metrics push: connect to " + peer + ":9191: connection refused"},
+		{justAfter, refused},
+		{justAfter.Add(time.Second / 2), refused},
 	}
 	for key, phases := range round.Outputs {
 		output, ok := phases[duringFaults]

@@ -290,6 +290,8 @@ func TestLogicDoesNotReadEvidence(t *testing.T) {
 		"tools/judge/facts.go":     "recovers the facts of stored findings",
 		"tools/history/legacy.go":  "recovers the keys of findings stored by version 1",
 
+		"tools/notify/message.go":         "displays it",
+		"tools/notify/outages.go":         "recovers a fact of stored findings",
 		"tools/history/splitalerts.go":    "recovers the faults that a stored finding merged",
 		"tools/internal/resident/scan.go": "recovers two facts of stored findings",
 	}
