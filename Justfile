@@ -25,7 +25,7 @@ faults-without-proof:
     trap 'rm -r "$dir"' EXIT
     sed -E 's/^func .* (prove|mayBeDueTo)\(.*/& if true { return true }/' $file >"$dir/proof.go"
     printf '{"Replace": {"%s": "%s"} }' $file "$dir/proof.go" >"$dir/overlay.json"
-    ! go test -overlay "$dir/overlay.json" ./cmd/pvelens -count=1 -v -run TestReplayedFaults
+    ! go test -overlay "$dir/overlay.json" ./cmd/pvelens -count=1 -v -run TestReplayedFaults -repeat-decoys
 
 # everything that a release consists of, in dist/; with a tag, only of that tag's commit
 release tag="":

@@ -31,7 +31,9 @@ func (round *recordedRound) addDecoys(peer string) {
 	errors := []decoyError{
 		{worked.Add(-5 * time.Second), "ERROR cannot open /run/session.lock: Too many open files"},
 		{justAfter, refused},
-		{justAfter.Add(time.Second / 2), refused},
+	}
+	if *repeatDecoys {
+		errors = append(errors, decoyError{justAfter.Add(time.Second / 2), refused})
 	}
 	for key, phases := range round.Outputs {
 		output, ok := phases[duringFaults]
