@@ -98,7 +98,9 @@ var mayImportInternal = map[string]string{
 
 	"model/facts":       "parse show firewall machine netfilter",
 	"model/firewall":    "show parse procfs services",
-	"model/impact":      "",
+	"model/phrase":      "",
+	"model/symptom":     "",
+	"model/impact":      "symptom",
 	"model/normal":      "routes estate parse show procfs services",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs",
@@ -106,14 +108,14 @@ var mayImportInternal = map[string]string{
 	"model/timeline":    "uptime",
 	"model/workloads":   "estate parse show procfs services workload",
 	"model/tunnels":     "estate show cloudflared procfs routes services",
-	"model/uptime":      "tunnels parse show probe routes services",
+	"model/uptime":      "tunnels parse show probe routes services phrase",
 
 	"collect/baseline":     "ask history show normal services survey statefile",
 	"collect/deps":         "../profiles ask estate parse show baseline services",
 	"collect/glance":       "ask procfs services survey",
 	"collect/guestupdates": "ask estate judge parse show",
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
-	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime",
+	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime phrase",
 	"collect/inspect":      "ask estate parse show facts firewall machine netfilter survey",
 	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext services statefile",
 	"collect/overtime":     "../profiles ask show",
@@ -126,12 +128,12 @@ var mayImportInternal = map[string]string{
 	"collect/workloadread": "../allowlist ask estate parse show procfs services workload workloads",
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
 
-	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime",
+	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
 
-	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime",
-	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime",
-	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime",
-	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sites survey tunnels uptime",
+	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase",
+	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
+	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
+	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sites survey tunnels uptime phrase symptom",
 
 	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
 
@@ -141,11 +143,11 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox machine statefile",
-	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert",
+	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase",
 	"tools/estate":  "supervisor",
 	"tools/history": "impact reply sitealert uptime statefile",
 	"tools/notify":  "uptime statefile",
-	"tools/judge":   "facts tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline",
+	"tools/judge":   "facts tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":    "deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
 	"tools/web":     "uptime logscope servicelist timeline",
 }
@@ -169,6 +171,7 @@ func init() {
 
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
+	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/symptom",
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
 	"pvelens/tools/internal/decode/reply", "pvelens/tools/internal/model/servicelist", "pvelens/tools/internal/model/services",
