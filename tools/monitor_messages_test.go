@@ -1,10 +1,12 @@
 package tools
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"pvelens/fixtures"
+	"pvelens/profiles"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/notify"
@@ -54,6 +56,24 @@ func TestADeviceAndTheSiteInFrontOfItAreOneOutage(t *testing.T) {
 		m.expectAfter(5*time.Minute, "^[^\n]*because box[^\n]*\nNext: [^\n]*$")
 		if title := notify.Compose(m.pieces, notify.Names).Title; title != "nas.example.org is down" {
 			m.t.Errorf("the title is %q", title)
+		}
+	})
+}
+
+func TestAnIgnoredOutageDoesNotHideItsContainer(t *testing.T) {
+	withGitea(t, func(a application) {
+		a.reloaded = func(p *profiles.Profile) error {
+			p.Ignore = []string{"SITE_DOWN"}
+			return nil
+		}
+		a.await(2 * time.Minute)
+		a.responds("502", "502")
+		a.lab.wiki().crashed, a.lab.wiki().inspected = true, map[string]any{"finished": show.At(a.backend.Now().Unix())}
+		a.await(20 * time.Minute)
+		firing := show.Only(history.Folder(a.dir).Last().Findings, func(f history.Finding) bool { return f.State == history.StateFiring })
+		codes := show.Each(firing, func(f history.Finding) string { return f.Code })
+		if !slices.Contains(codes, "DOCKER_EXITED_NONZERO") || slices.Contains(codes, "SITE_DOWN") {
+			a.t.Errorf("alerts: %v", codes)
 		}
 	})
 }

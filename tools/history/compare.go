@@ -105,9 +105,6 @@ func News(before, now *Look, least judge.Severity) []Piece {
 			out = append(out, Piece{Resolved, *f})
 		}
 	}
-	if least != judge.Info { // the history lists every end
-		out = slices.DeleteFunc(out, func(p Piece) bool { return p.What == Resolved && p.hasOutlivedItsOutage() })
-	}
 	for i := range out {
 		out[i].Basis = nil // only the stored alert needs it
 	}

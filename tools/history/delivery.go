@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/internal/collect/statefile"
@@ -44,12 +45,19 @@ func (d Folder) Retell(target string, least judge.Severity, say func([]Piece) er
 	return d.tell(target, delivered, last, least, say)
 }
 
+// webhookKind begins the name of a target that is a program, and so needs the end of every item that it was sent.
+const webhookKind = "webhook"
+
 func (d Folder) tell(target string, delivered, now *Look, least judge.Severity, say func([]Piece) error) error {
 	return statefile.Replace(d.path(deliveredFile(target)), d.path(next+"-"+target), func(file *os.File) error {
 		if err := statefile.GzipJSON(now, "")(file); err != nil {
 			return err
 		}
-		if news := append(News(delivered, now, least), missedOutages(delivered, now)...); len(news) > 0 {
+		news := append(News(delivered, now, least), missedOutages(delivered, now)...)
+		if !strings.HasPrefix(target, webhookKind) {
+			news = slices.DeleteFunc(news, func(p Piece) bool { return p.What == Resolved && p.hasOutlivedItsOutage() })
+		}
+		if len(news) > 0 {
 			return say(news)
 		}
 		return nil

@@ -128,11 +128,16 @@ func (s *scanned) asOnlyObserver(f *ask.Fleet, readings map[string]*reading, pau
 			held[idOf(member)] = isHeld
 		}
 	}
+	announced := show.Only(s.sites, func(site *uptime.Site) bool { // an ignored outage speaks for nothing else
+		return slices.ContainsFunc(s.look.Findings, func(f history.Finding) bool {
+			return f.Code == uptime.DownCode && f.Key == site.URL() && f.Accepted == ""
+		})
+	})
 	return s.holdBack(paused, func(found judge.Finding) bool {
 		if isHeld, isInItem := held[idOf(found)]; isInItem {
 			return isHeld || isPaused(found)
 		}
-		return isPaused(found) || slices.ContainsFunc(s.sites, func(site *uptime.Site) bool { return accompanies(found, site) })
+		return isPaused(found) || slices.ContainsFunc(announced, func(site *uptime.Site) bool { return accompanies(found, site) })
 	})
 }
 

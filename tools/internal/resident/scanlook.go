@@ -58,7 +58,7 @@ func (m *monitor) partsOfOutages(found *scanned) (held, unsettled map[uptime.Fin
 			case !t.IsConfirmed() || t.diagnosis != nil || !t.isDiagnosed() && !w.diagnoses.nextAt().After(found.began):
 				unsettled[id] = true
 			default:
-				isTold := !isInItem
+				isTold := !isInItem && alert != nil && alert.Accepted == ""
 				if alert != nil && alert.Outage.Told != nil {
 					told := alert.Outage.Told.Place.Subject
 					isTold = isTold || told == estate.MachineOf(part.Subject) || told == t.scanned.report.Blame.Place.Subject
