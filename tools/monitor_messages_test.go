@@ -66,10 +66,10 @@ func TestAnIgnoredOutageDoesNotHideItsContainer(t *testing.T) {
 			p.Ignore = []string{"SITE_DOWN"}
 			return nil
 		}
-		a.await(2 * time.Minute)
+		a.expectAfter(2 * time.Minute)
 		a.responds("502", "502")
 		a.lab.wiki().crashed, a.lab.wiki().inspected = true, map[string]any{"finished": show.At(a.backend.Now().Unix())}
-		a.await(20 * time.Minute)
+		a.expectAfter(20 * time.Minute)
 		firing := show.Only(history.Folder(a.dir).Last().Findings, func(f history.Finding) bool { return f.State == history.StateFiring })
 		codes := show.Each(firing, func(f history.Finding) string { return f.Code })
 		if !slices.Contains(codes, "DOCKER_EXITED_NONZERO") || slices.Contains(codes, "SITE_DOWN") {
