@@ -90,7 +90,8 @@ func (s *Session) sendToAgent(e *Entry, p *Place, form allowlist.Form, values []
 	}
 	isBooting := p.UptimeS != nil && *p.UptimeS < StartsWithin
 	request := agentRequest{command: commandKey(form.ID, values), call: s.callNumber(), isImpatient: s.root().WantsFresh || isBooting}
-	if failure, found := a.backoff.recentFailure(request); found {
+	// A recording must hold the reply to every command.
+	if failure, found := a.backoff.recentFailure(request); found && s.Via == nil {
 		if failure.call != request.call {
 			s.noteAge(failure.at)
 		}
