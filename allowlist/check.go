@@ -149,7 +149,8 @@ func Check(role Role, words ...string) (Command, error) {
 		}
 	}
 	refusal := noForm()
-	for i, f := range forms {
+	for i := range forms {
+		f := &forms[i]
 		bad, fits := f.match(words)
 		if !fits {
 			continue
@@ -180,13 +181,17 @@ func (f Form) SentTo(role Role) bool {
 
 // match reports whether the literal parts of f fit words; bad is the first value
 // that breaks its slot's rule, or nil.
-func (f Form) match(words []string) (bad *Refusal, fits bool) {
-	for i, pattern := range f.Argv { // most forms differ before their first slot
-		if !isLiteral(pattern) {
+func (f *Form) match(words []string) (bad *Refusal, fits bool) {
+	if len(words) < len(f.Argv) {
+		return nil, false
+	}
+	for i, pattern := range f.Argv { // a shortcut: most forms differ before any argument repeats
+		if isLiteral(pattern) {
+			if words[i] != pattern {
+				return nil, false
+			}
+		} else if repeatingSlot(pattern) != nil {
 			break
-		}
-		if i == len(words) || words[i] != pattern {
-			return nil, false
 		}
 	}
 	argv := stretch(f.Argv, len(words))

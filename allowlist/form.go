@@ -235,8 +235,10 @@ var (
 
 // ByID returns a copy of the form with an identity, or an empty one.
 func ByID(id string) Form {
-	if i := slices.IndexFunc(forms, func(f Form) bool { return f.ID == id }); i >= 0 {
-		return forms[i].clone()
+	for i := range forms {
+		if forms[i].ID == id {
+			return forms[i].clone()
+		}
 	}
 	return Form{}
 }
