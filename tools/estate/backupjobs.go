@@ -127,8 +127,7 @@ func (v *Backups) BackupLimit(job parse.BackupJob, node string) int {
 	site := v.Sites[node]
 	target, _ := v.Target(job, node)
 	storage := v.Storage(target)
-	prunes := ValueOr(cmp.Or(job.Remove, site.Settings.Remove), true)
-	if prunes || job.Protected || storage == nil {
+	if v.prunes(job, node) || job.Protected || storage == nil {
 		return 0
 	}
 	options, _ := configuredRetention(job, *storage, site.Defaults)

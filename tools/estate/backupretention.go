@@ -30,7 +30,7 @@ func (v *Backups) retentionOn(node string, job parse.BackupJob) string {
 		return ""
 	}
 	options, known := configuredRetention(job, *storage, site.Defaults)
-	prunes := ValueOr(cmp.Or(job.Remove, site.Settings.Remove), true)
+	prunes := v.prunes(job, node)
 	switch {
 	case prunes && len(options) > 0:
 		return strings.Join(show.Each(options, func(o parse.Option) string { return o.Key + "=" + o.Value }), ",")
@@ -38,4 +38,9 @@ func (v *Backups) retentionOn(node string, job parse.BackupJob) string {
 		return ""
 	}
 	return "keep-all=1"
+}
+
+// prunes reports whether a job applies its retention on a node, which "remove 0" turns off.
+func (v *Backups) prunes(job parse.BackupJob, node string) bool {
+	return ValueOr(cmp.Or(job.Remove, v.Sites[node].Settings.Remove), true)
 }

@@ -1,7 +1,6 @@
 package estate
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -125,10 +124,9 @@ type DatastoreClient struct {
 func (v *Backups) ClientOf(storage parse.StorageConfig) DatastoreClient {
 	client := DatastoreClient{Storage: storage.ID, Subject: v.At("storage", show.Clean(storage.ID)), Datastore: storage.Datastore}
 	for job, node := range v.runsTo(storage.ID) {
-		site := v.Sites[node]
-		retention, _ := configuredRetention(job, storage, site.Defaults)
+		retention, _ := configuredRetention(job, storage, v.Sites[node].Defaults)
 		client.Scheduled = true
-		client.Prunes = client.Prunes || len(retention) > 0 && ValueOr(cmp.Or(job.Remove, site.Settings.Remove), true)
+		client.Prunes = client.Prunes || len(retention) > 0 && v.prunes(job, node)
 		_, known := v.lastDue(job, node)
 		client.Overdue = client.Overdue || known && !v.RanOnSchedule(job, node)
 	}
