@@ -137,7 +137,11 @@ func (c Calendar) on(day time.Time) bool {
 // weekday to meet every date; 0 where there are not two.
 func (c Calendar) LongestGap() time.Duration {
 	begin, before, longest := time.Date(2024, 1, 1, 0, 0, 0, 0, time.UTC), -1, 0
-	for i := range 9 * 366 {
+	days := 9 * 366
+	if c.years == nil && len(c.months) == 12 && len(c.days) == 31 { // every week is the same
+		days = 2 * 7
+	}
+	for i := range days {
 		if !c.on(begin.AddDate(0, 0, i)) {
 			continue
 		}
