@@ -2,7 +2,6 @@ package show
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -11,9 +10,24 @@ import (
 var hints = strings.Fields(`// pass pwd pw psk sig secret token key kennwort community bearer basic credential cookie -u
 	eyj ghp_ gho_ ghs_ ghu_ ghr_ _pat_ glpat- xox akia aiza sk- sk_ hvs. hvb. hf_ npm_ sg.`)
 
+// hintsByFirstByte lets one pass over a text look for all hints.
+var hintsByFirstByte = func() (index [256][]string) {
+	for _, hint := range hints {
+		index[hint[0]] = append(index[hint[0]], hint)
+	}
+	return index
+}()
+
 func hinted(s string) bool {
 	s = strings.ReplaceAll(strings.ToLower(s), "disk", "") // vm-101-disk-0 has no sk-
-	return slices.ContainsFunc(hints, func(h string) bool { return strings.Contains(s, h) })
+	for i := range len(s) {
+		for _, hint := range hintsByFirstByte[s[i]] {
+			if strings.HasPrefix(s[i:], hint) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // secrets are the shapes of secrets, each with what may stay of it.
