@@ -115,9 +115,10 @@ type Audit struct {
 	space    int64 // bytes of all archives
 	archives int   // how many are kept
 
-	mu    sync.Mutex
-	lines []AuditLine // in memory
-	head  string
+	mu      sync.Mutex
+	lines   []AuditLine // in memory
+	chained int         // how many of them have their Prev
+	head    string
 }
 
 // FileAudit returns the log at path, which its first line creates with mode 0600. The
@@ -135,6 +136,7 @@ func (a *Audit) Start(version string) (head string, err error) {
 	err = a.append(context.Background(), AuditLine{Event: "start", Version: version, Table: allowlist.Hash()})
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.chainLines()
 	return a.head, err
 }
 
@@ -142,7 +144,17 @@ func (a *Audit) Start(version string) (head string, err error) {
 func (a *Audit) Lines() []AuditLine {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.chainLines()
 	return append([]AuditLine{}, a.lines...)
+}
+
+// chainLines completes the chain of a memory log, which is put off until somebody reads it.
+func (a *Audit) chainLines() {
+	for ; a.chained < len(a.lines); a.chained++ {
+		line := &a.lines[a.chained]
+		line.Prev = a.head
+		a.head = hashLine(line.encode())
+	}
 }
 
 // append notes one line. What it is about may only happen when this returns no error.
@@ -153,7 +165,7 @@ func (a *Audit) append(ctx context.Context, l AuditLine) error {
 	if a.path == "" {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		_, a.head = a.link(&l, a.head)
+		a.stamp(&l)
 		a.lines = append(a.lines, l)
 		return nil
 	}
@@ -340,10 +352,15 @@ func ownSize(log *os.File) (int64, error) {
 // link completes a line that follows the one with the hash prev, and returns it as it
 // is written, with its own hash.
 func (a *Audit) link(l *AuditLine, prev string) (text []byte, head string) {
-	l.At, l.PID, l.Prev = a.now().UTC().Truncate(time.Millisecond), os.Getpid(), prev
+	a.stamp(l)
+	l.Prev = prev
 	text = l.encode()
 	return append(text, '\n'), hashLine(text)
 }
+
+var ownPID = os.Getpid()
+
+func (a *Audit) stamp(l *AuditLine) { l.At, l.PID = a.now().UTC().Truncate(time.Millisecond), ownPID }
 
 func (l AuditLine) encode() []byte {
 	b, err := json.Marshal(l)
