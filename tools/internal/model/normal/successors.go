@@ -55,9 +55,10 @@ func (c *comparison) handOver(before []service, current map[serviceID]services.S
 // it only by taking its ports.
 func (c *comparison) successorOf(old service, known []service) *services.Service {
 	running := show.Only(c.host.Services, func(s services.Service) bool { return s.State == services.Running && s.Kind == old.Kind })
+	family, _ := splitVersion(old.Unit)
 	isUpgrade := func(s services.Service) bool {
-		ranBeside := slices.ContainsFunc(known, func(k service) bool { return k.serviceID == idOf(s) && k.Steady })
-		return isNewerVersion(s.Unit, old.Unit) && !ranBeside
+		ranBeside := func(k service) bool { return k.serviceID == idOf(s) && k.Steady }
+		return family != "" && isNewerVersion(s.Unit, old.Unit) && !slices.ContainsFunc(known, ranBeside)
 	}
 	if newer := estate.Find(running, isUpgrade); newer != nil {
 		return newer
@@ -73,8 +74,10 @@ func (c *comparison) successorOf(old service, known []service) *services.Service
 		return nil
 	}
 	return estate.Find(running, func(s services.Service) bool {
-		isNew := c.local(s.StartedAt).After(old.LastSeen) && !slices.ContainsFunc(known, func(k service) bool { return k.serviceID == idOf(s) })
-		return isNew && !s.Plumbing && len(old.Programs) > 0 && slices.Equal(s.Programs, old.Programs)
+		if s.Plumbing || len(old.Programs) == 0 || !slices.Equal(s.Programs, old.Programs) {
+			return false
+		}
+		return c.local(s.StartedAt).After(old.LastSeen) && !slices.ContainsFunc(known, func(k service) bool { return k.serviceID == idOf(s) })
 	})
 }
 
