@@ -121,9 +121,7 @@ type writer struct {
 func (v visit) writers(broken locate.Target) (all []writer) {
 	add := func(list []services.Service, relation diagnosis.Relation, named bool) {
 		for _, s := range list {
-			if now := locate.Find(v.machine.Services, s.Unit); s.Container == nil && now != nil && now.Container != nil {
-				s = *now // one that was found by a remembered port lacks the ID of its log
-			}
+			s = v.machine.Listed(s) // one that was found by a remembered port lacks the ID of its log
 			if !slices.ContainsFunc(all, func(w writer) bool { return w.Kind == s.Kind && w.Unit == s.Unit }) {
 				all = append(all, writer{s, relation, named})
 			}

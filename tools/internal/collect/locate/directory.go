@@ -48,6 +48,15 @@ func (m *Machine) Known() []services.Service {
 	return known
 }
 
+// Listed completes a container that only the baseline has named with what its runtime lists now.
+// It returns any other service as it is.
+func (m *Machine) Listed(s services.Service) services.Service {
+	if now := Find(m.Services, s.Unit); s.Container == nil && now != nil && now.Container != nil {
+		return *now
+	}
+	return s
+}
+
 // AsPlace names the machine as the place of something, after a space.
 func (m *Machine) AsPlace() string { return show.Either(m.Guest == nil, " on ", " in ") + m.Who }
 

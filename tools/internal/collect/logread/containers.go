@@ -52,10 +52,7 @@ func knownContainer(s services.Service) (container, bool) {
 
 func (r *reader) containersOf(list []services.Service) (found []container) {
 	for _, s := range show.Only(list, locate.IsContainer) {
-		if now := locate.Find(r.Machine.Services, s.Unit); s.Container == nil && now != nil { // s is from the baseline
-			s = *now
-		}
-		if c, ok := knownContainer(s); ok {
+		if c, ok := knownContainer(r.Machine.Listed(s)); ok {
 			found = append(found, c)
 			continue
 		}
