@@ -101,11 +101,11 @@ func (q Query) Services() (r workloads.Report, err error) {
 		r.Notes = append(r.Notes, "OpenRC also starts what the services of its runlevels need, which is not read. "+
 			"A user is known only while the service runs in its own cgroup.")
 	}
-	noun := "service"
-	if workloads.HasContainers(snapshot) {
-		noun = "service (containers are under the topic usage)"
+	r.Services, err = selected(q, "service", slices.Concat(running, stopped, dormant), workloadNames)
+	if err != nil && workloads.HasContainers(snapshot) {
+		unknown := ask.AsError(err)
+		return r, unknown.WithHint("containers are under the topic usage; %s", unknown.Hint)
 	}
-	r.Services, err = selected(q, noun, slices.Concat(running, stopped, dormant), workloadNames)
 	return r, err
 }
 
