@@ -106,17 +106,19 @@ func (r *Result) findCause(f Facts) {
 	case r.Fault == nil:
 	case seen.prove(*r.Fault):
 		seen.broken = r.Fault
-	case f.Outage == nil:
-	case slices.ContainsFunc(f.AllBreaks, seen.prove):
-		r.Fault = estate.Find(f.AllBreaks, seen.prove)
-		seen.broken, r.Others = r.Fault, Independent(f.AllBreaks, r.Fault)
-	default:
-		r.Fault, r.Possible = nil, r.Fault
+	case f.Outage != nil:
+		seen.broken = estate.Find(f.AllBreaks, seen.prove)
+		if seen.broken == nil {
+			r.Possible = r.Fault
+		} else {
+			r.Others = Independent(f.AllBreaks, seen.broken)
+		}
+		r.Fault = seen.broken
 	}
 	if b := r.Fault; b != nil {
 		isDown := f.Outage != nil || f.Subject.Machine.State != services.Running
 		r.Fails = isDown || seen.broken != nil && f.suffersFrom(*b)
-		if b.Role == Cause && (seen.broken != nil || isDown) {
+		if b.Role == Cause && seen.broken != nil {
 			r.Certainty = Established
 			return
 		}

@@ -136,20 +136,24 @@ func (b Fault) isWitnessedIn(lines []Line) bool {
 	return isNamed && (!hasOtherReason || b.Target.StoresData())
 }
 
+// MountCodes lists the findings about a mount point that produce each error.
+var MountCodes = map[logtext.Fault][]string{
+	logtext.NoSpace:  {"GUEST_FS_FULL", "GUEST_INODES_FULL", "NODE_ROOTFS_FULL", "NODE_FS_FULL", "NODE_INODES_FULL"},
+	logtext.ReadOnly: {"GUEST_FS_READONLY", "NODE_FS_READ_ONLY"},
+	logtext.Denied:   {"CT_BIND_MOUNT_DENIED", "GUEST_SHARE_NOT_MOUNTED", "MOUNT_GONE"},
+	logtext.NoFile:   {"CT_BIND_MOUNT_EMPTY", "GUEST_SHARE_NOT_MOUNTED", "MOUNT_GONE", "MOUNT_MISSING"},
+}
+
 // wouldFailWrite reports whether a line is a write error that the fault of a disk accounts for.
 func (b Fault) wouldFailWrite(line Line) bool {
 	named := line.Gist.Mentions()
-	codes := map[logtext.Fault][]string{
-		logtext.NoSpace:  {"GUEST_FS_FULL", "GUEST_INODES_FULL"},
-		logtext.ReadOnly: {"GUEST_FS_READONLY"},
-	}[named.Fault]
 	isOnDisk := func(file string) bool { return estate.Below(file, b.Problem.Key) }
 	switch {
-	case codes == nil, line.Relation != Itself && line.Writer.Machine != b.Target.Machine: // a client can pass the error on
+	case !named.Fault.IsOfWrite(), line.Relation != Itself && line.Writer.Machine != b.Target.Machine: // a client can pass the error on
 		return false
 	case !path.IsAbs(b.Problem.Key): // the fault is below all of its filesystems
 		return true
-	case !slices.Contains(codes, b.Problem.Code):
+	case !slices.Contains(MountCodes[named.Fault], b.Problem.Code):
 		return false
 	}
 	hasOwnPaths := slices.ContainsFunc(b.Target.Services, locate.IsContainer)

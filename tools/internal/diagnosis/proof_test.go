@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 )
 
@@ -43,6 +44,18 @@ func TestACauseNeedsItsProofWithoutAProbeToo(t *testing.T) {
 		b.Role, b.Marginal = Cause, isMarginal
 		if got := Explain(Facts{Subject: wiki, Faults: Faults{Break: &b}}).Certainty; got != want {
 			t.Errorf("marginal %t: the certainty is %d, want %d", isMarginal, got, want)
+		}
+	}
+}
+
+func TestTheCauseOfAStoppedMachineNeedsItsProof(t *testing.T) {
+	subject := service("wiki", "102")
+	subject.Machine.State = services.Stopped
+	for isMarginal, want := range map[bool]Certainty{false: Established, true: Located} {
+		b := broken(db, Needed, impact.Service)
+		b.Role, b.Marginal = Cause, isMarginal
+		if r := Explain(Facts{Subject: subject, Faults: Faults{Break: &b}}); r.Certainty != want || !r.Fails {
+			t.Errorf("marginal %t: fails is %t and the certainty %d, want %d", isMarginal, r.Fails, r.Certainty, want)
 		}
 	}
 }

@@ -30,6 +30,9 @@ const (
 // IsOfConnection reports whether a peer could not be found or reached.
 func (f Fault) IsOfConnection() bool { return f == Unresolved || f == Refused || f == Unreachable }
 
+// IsOfWrite reports whether a filesystem takes no more data.
+func (f Fault) IsOfWrite() bool { return f == NoSpace || f == ReadOnly }
+
 var faultPhrases = [...][]string{
 	NoSpace:        {"no space left", "enospc", "disk quota exceeded", "disk is full", "disk full"},
 	ReadOnly:       {"read-only file system", "erofs"},
