@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
@@ -20,8 +23,7 @@ func (s *selection) matchContainer(c candidate) *diagnosis.Match {
 		return nil
 	}
 	named := show.Only(c.Writer.Machine.Services, func(other services.Service) bool {
-		return other.Container != nil && other.Container != own && other.Container.Project == own.Project &&
-			(slices.Contains(c.Hosts, other.Name) || slices.Contains(c.Hosts, other.Container.Service))
+		return other.Container != nil && other.Container != own && other.Container.Project == own.Project && c.namesContainer(other)
 	})
 	if len(named) != 1 {
 		return nil
@@ -34,6 +36,44 @@ func (s *selection) matchContainer(c candidate) *diagnosis.Match {
 		found.Fault.Marginal = !c.needsContainer(server)
 	}
 	return found
+}
+
+// matchUnknownContainer lists the containers that the writer could reach, if it looks up a name that none
+// has. One of them may be its server under a new name, but nothing shows which.
+func (s *selection) matchUnknownContainer(c candidate) *diagnosis.Match {
+	own, m := c.service(), c.Writer.Machine
+	isBareName := func(host string) bool { return !strings.Contains(host, ".") }
+	isNamed := func(other services.Service) bool { return other.Container != nil && c.namesContainer(other) }
+	if own.Container == nil || c.Fault != logtext.Unresolved || !slices.ContainsFunc(c.Hosts, isBareName) {
+		return nil
+	}
+	if slices.ContainsFunc(m.Services, isNamed) {
+		return nil
+	}
+	peers := show.Only(trace.Resolvable(m, own), func(peer services.Service) bool { return peer.Unit != own.Unit })
+	hasPort := func(peer services.Service) bool {
+		return peer.Sockets != nil && slices.ContainsFunc(c.Ports, peer.Sockets.Offers)
+	}
+	heading := "on its networks"
+	if servers := show.Only(peers, hasPort); len(servers) > 0 {
+		peers, heading = servers, "on its networks with that port"
+	}
+	if len(peers) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(peers, func(a, b services.Service) int { return b.StartedAt.Compare(a.StartedAt) })
+	names := show.Each(peers, func(peer services.Service) string {
+		if own.Container.Project != "" && peer.Container.Project == own.Container.Project {
+			return show.ID(peer.Container.Service)
+		}
+		return show.ID(peer.Name)
+	})
+	return c.match(diagnosis.NameRow, "no container has that name; "+heading+": "+show.Few(names))
+}
+
+// namesContainer reports whether a host in the line is a container's name, or that of its Compose service.
+func (c candidate) namesContainer(s services.Service) bool {
+	return slices.Contains(c.Hosts, strings.ToLower(s.Name)) || slices.Contains(c.Hosts, strings.ToLower(s.Container.Service))
 }
 
 // matchContainerAddress finds a container that asks for a port at one address of its network, while the

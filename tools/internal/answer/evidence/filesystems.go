@@ -16,15 +16,12 @@ import (
 	"pvelens/tools/show"
 )
 
-// mountFaults says which findings about a mount point produce each error, and what a program then cannot do.
-var mountFaults = map[logtext.Fault]struct {
-	codes     []string
-	predicate string
-}{
-	logtext.NoSpace:  {[]string{"GUEST_FS_FULL", "GUEST_INODES_FULL", "NODE_ROOTFS_FULL", "NODE_FS_FULL", "NODE_INODES_FULL"}, "cannot write"},
-	logtext.ReadOnly: {[]string{"GUEST_FS_READONLY", "NODE_FS_READ_ONLY"}, "cannot write"},
-	logtext.Denied:   {[]string{"CT_BIND_MOUNT_DENIED", "GUEST_SHARE_NOT_MOUNTED", "MOUNT_GONE"}, "is denied access"},
-	logtext.NoFile:   {[]string{"CT_BIND_MOUNT_EMPTY", "GUEST_SHARE_NOT_MOUNTED", "MOUNT_GONE", "MOUNT_MISSING"}, "cannot find its files"},
+// mountPredicates says what a program cannot do after each error about a file.
+var mountPredicates = map[logtext.Fault]string{
+	logtext.NoSpace:  "cannot write",
+	logtext.ReadOnly: "cannot write",
+	logtext.Denied:   "is denied access",
+	logtext.NoFile:   "cannot find its files",
 }
 
 // containerMount returns the innermost mount of the writer's container that holds a file, or the zero value.
@@ -84,7 +81,7 @@ func mountOf(m *locate.Machine, file string) services.Mount {
 // findingOf returns the finding about a filesystem that produces the line's error, or nil.
 func (s *selection) findingOf(c candidate) *judge.Finding {
 	m, paths := c.Writer.Machine, c.machinePaths()
-	if len(paths) == 0 && (c.Fault == logtext.NoSpace || c.Fault == logtext.ReadOnly) {
+	if len(paths) == 0 && c.Fault.IsOfWrite() && c.namedTmpfs() == "" {
 		paths = c.usualDirectories()
 	}
 	return estate.Find(s.Examined[m].Findings, func(f judge.Finding) bool {
@@ -94,7 +91,7 @@ func (s *selection) findingOf(c candidate) *judge.Finding {
 			return inner == point || point != "/" && estate.Below(file, point) && len(inner) < len(point)
 		}
 		isSevere := c.Fault != logtext.NoSpace || f.Severity == judge.Critical
-		return f.Subject == m.Subject && slices.Contains(mountFaults[c.Fault].codes, f.Code) && isSevere && slices.ContainsFunc(paths, holds)
+		return f.Subject == m.Subject && slices.Contains(diagnosis.MountCodes[c.Fault], f.Code) && isSevere && slices.ContainsFunc(paths, holds)
 	})
 }
 
@@ -110,7 +107,7 @@ func (s *selection) matchMountFinding(c candidate) *diagnosis.Match {
 	}
 	found := c.match(diagnosis.MountRow, c.Writer.Machine.Who+": "+f.Summary)
 	found.Fault = c.fault(
-		c.who().Does(mountFaults[c.Fault].predicate+": "+f.Summary),
+		c.who().Does(mountPredicates[c.Fault]+": "+f.Summary),
 		estate.ValueOr(f.Remedy, judge.Remedy{}).Advice,
 	)
 	found.InFault, found.Fault.Confirmed = true, s.confirmsFinding(c)
@@ -172,7 +169,7 @@ func (c candidate) matchReadOnlyDisk() *diagnosis.Match {
 // matchMount says where a file is, unless that is simply the root filesystem.
 func (s *selection) matchMount(c candidate) *diagnosis.Match {
 	m := c.Writer.Machine
-	if _, isAboutFile := mountFaults[c.Fault]; !isAboutFile || len(c.machinePaths()) == 0 {
+	if _, isAboutFile := mountPredicates[c.Fault]; !isAboutFile || len(c.machinePaths()) == 0 {
 		return nil
 	}
 	if mount := c.containerMount(c.Paths[0]); mount.Source != "" {

@@ -18,11 +18,13 @@ type recogniser func(*selection, candidate) *diagnosis.Match
 // recognisers are tried in order, and a line gets the first match.
 var recognisers = []recogniser{
 	(*selection).matchMountFinding,
+	(*selection).matchTmpfs,
 	(*selection).matchReadOnlyMount,
 	(*selection).matchPackage,
 	(*selection).matchFile,
 	(*selection).matchObstacle,
 	(*selection).matchContainer,
+	(*selection).matchUnknownContainer,
 	(*selection).matchContainerAddress,
 	(*selection).matchAddress,
 	(*selection).matchMount,

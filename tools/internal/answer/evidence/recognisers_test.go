@@ -46,7 +46,8 @@ func machine(name, address string, state services.State, all ...services.Service
 // factsWith describes four machines, in which a service has just logged a message.
 func factsWith(unit, message string) Facts {
 	home := machine("home", "10.0.0.1", services.Running, listening("app", "0.0.0.0:81"), listening("caddy", "0.0.0.0:80"), listening("stub", "127.0.0.53:53"), container("queue", services.Stopped),
-		container("web", services.Running, parse.ContainerMount{Source: "/srv/media", Destination: "/data"}, parse.ContainerMount{Source: "/opt/c", Destination: "/config", ReadOnly: true}))
+		container("web", services.Running, parse.ContainerMount{Source: "/srv/media", Destination: "/data"}, parse.ContainerMount{Source: "/opt/c", Destination: "/config", ReadOnly: true}),
+		container("cache", services.Running, parse.ContainerMount{Type: "tmpfs", Destination: "/scratch"}))
 	home.Mounts = []services.Mount{{Target: "/srv/media", Type: "ext4"}, {Target: "/mnt/nas", Type: "nfs4"}, {Target: "/mnt/disk", Type: "ext4", ReadOnly: true}}
 	db := machine("db", "10.0.0.2", services.Running, listening("postgres", "0.0.0.0:5433"), listening("redis", "127.0.0.1:6379"))
 	db.Former = []normal.FormerAddress{{Address: netip.MustParseAddr("10.0.0.22")}}
@@ -87,6 +88,10 @@ func TestRecognisers(t *testing.T) {
 		{"app", "cannot write /srv/app/a: Read-only file system", "", ""},
 		{"app", "cannot write /mnt/nas/a: Read-only file system", "", "the nfs4 mount /mnt/nas"},
 		{"app", "write /dev/shm/a: no space left on device", "", ""},
+		{"cache", "write /scratch/a: no space left on device", "run out of space in /scratch, which is a tmpfs", "is a tmpfs"},
+		{"web", "write /dev/shm/a: no space left on device", "run out of space in /dev/shm, which is a tmpfs", "is a tmpfs"},
+		{"cache", "copy /scratch/a /app/a: no space left on device", "cannot write: / is full", ""},
+		{"cache", "open /scratch/a: permission denied", "", ""},
 		{"app", "Couldn't open '/srv/media/a.part': Permission denied (13)", "not mapped", ""},
 		{"app", "Couldn't open '/srv/media2/a.part': Permission denied (13)", "", ""},
 		{"app", "cannot parse /srv/media/a.part", "", ""},

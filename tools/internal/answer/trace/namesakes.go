@@ -31,11 +31,16 @@ func namingNetworks(m *locate.Machine, client, server services.Service) []string
 	})
 }
 
+// Resolvable returns the running containers that a client can find by name, which may include itself.
+func Resolvable(m *locate.Machine, client services.Service) []services.Service {
+	return show.Only(m.Services, func(s services.Service) bool {
+		return s.State == services.Running && len(namingNetworks(m, client, s)) > 0
+	})
+}
+
 // namesakes returns the containers to which a name leads a client.
 func namesakes(m *locate.Machine, client services.Service, name string) []services.Service {
-	return show.Only(m.Services, func(s services.Service) bool {
-		return name != "" && answersTo(s, name) && len(namingNetworks(m, client, s)) > 0
-	})
+	return show.Only(Resolvable(m, client), func(s services.Service) bool { return name != "" && answersTo(s, name) })
 }
 
 // sharedName finds an upstream to which containers of several projects answer. Those of one are replicas.
