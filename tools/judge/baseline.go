@@ -45,6 +45,8 @@ var lossRules = []Rule{{
 		"ports. One-shot jobs, system services, recreated containers and a unit replaced by a " +
 		"newer version or by another service on its ports do not count. A container that does " +
 		"not return after a reboot does.\n" +
+		"After a reboot, the finding says if the service is not enabled: for OpenRC in its default or boot " +
+		"runlevel, and for systemd in an LXC guest for the usual default targets.\n" +
 		"pvelens cannot tell why a unit was stopped. The same holds for the last running Podman " +
 		"container, because Podman is then not queried. A job that starts at boot and listens for " +
 		"15 minutes looks like a service.\n" +
@@ -146,6 +148,9 @@ func Lost(t *Target, loss normal.Loss) *Finding {
 	if loss.Rebooted {
 		f.detail("The " + show.Either(t.Guest == nil, "host", "guest") + " has restarted since.")
 	}
+	if loss.NotEnabled {
+		f.detail("The service is not enabled at boot.")
+	}
 	return f
 }
 
@@ -160,7 +165,7 @@ func stoppedSteadyService(t *Target, loss normal.Loss, find func(code, summary s
 	if loss.Manager == services.BarePort {
 		return find("SERVICE_GONE", "nothing listens on "+portList(loss.Closed)).acceptableRemedy(lostServiceRemedy(loss))
 	}
-	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").ofService("is not running").acceptableRemedy(lostServiceRemedy(loss))
+	f := find("SERVICE_GONE", lostServiceName(loss)+" is not running").ofService("is not running").acceptableRemedy(stoppedServiceRemedy(loss))
 	f.countingParts(len(loss.Closed) + 1) // worse than the loss of its ports, which has the same key
 	if len(loss.Closed) > 0 {
 		f.detail("It used to listen on " + portList(loss.Closed) + ".")
@@ -221,6 +226,23 @@ func lostServiceRemedy(loss normal.Loss) Remedy {
 		remedy.Commands = []Command{inGuest(string(loss.Manager), "logs", "--tail", "50", unit)}
 	case services.BarePort:
 		remedy.Advice = "Start the service or socket that had the port. " + acceptAdvice
+	}
+	return remedy
+}
+
+// stoppedServiceRemedy turns to what starts at boot if a reboot has left a service stopped.
+func stoppedServiceRemedy(loss normal.Loss) Remedy {
+	remedy, unit := lostServiceRemedy(loss), operand(loss.Key)
+	switch {
+	case loss.NotEnabled:
+		remedy.Advice = "Enable it at boot, and start it. " + acceptAdvice
+		remedy.Commands = []Command{inGuest("systemctl", "enable", "--now", unit)}
+		if loss.Manager == services.OpenRC {
+			remedy.Commands = []Command{inGuest("rc-update", "add", unit, "default"), inGuest("rc-service", unit, "start")}
+		}
+	case loss.Rebooted && loss.Manager == services.Systemd:
+		remedy.Advice = "Check its log and whether it is enabled at boot, and start it again. " + acceptAdvice
+		remedy.Commands = append(remedy.Commands, inGuest("systemctl", "is-enabled", unit))
 	}
 	return remedy
 }

@@ -1,6 +1,9 @@
 package scan
 
 import (
+	"slices"
+	"strings"
+
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/model/normal"
@@ -47,10 +50,32 @@ func checkBaseline(t *Target) []*judge.Finding {
 	case host.State != services.Running && len(t.surveyed.gaps) == 0:
 		t.Session.Incomplete()
 	}
+	for i, loss := range report.Losses {
+		if loss.Kind == normal.ServiceStopped && loss.Rebooted {
+			report.Losses[i].NotEnabled = isNotEnabled(t, loss)
+		}
+	}
 	if all := report.ServicesDecided && report.MountsDecided && report.DevicesDecided; !all || len(t.Session.Gaps()) > 0 {
 		t.Settle(t.Subject, report.ServicesDecided, "SERVICE_GONE", "SERVICE_LOOPBACK_ONLY")
 		t.Settle(t.Subject, report.MountsDecided, "MOUNT_GONE")
 		t.Settle(t.Subject, report.DevicesDecided, "DEVICE_GONE")
 	}
 	return show.Each(report.Losses, func(loss normal.Loss) *judge.Finding { return judge.Lost(&t.Target, loss) })
+}
+
+// isNotEnabled uses only what a scan reads anyway, so it is false for the systemd units of a VM or a host.
+func isNotEnabled(t *Target, loss normal.Loss) bool {
+	if t.Place == nil {
+		return false
+	}
+	switch loss.Manager {
+	case services.Systemd:
+		links := unitLinks(t)
+		isInstance := strings.Contains(loss.Key, "@") // another unit usually starts it
+		return len(links.Started) > 0 && !isInstance && !slices.Contains(links.Enabled, loss.Key)
+	case services.OpenRC:
+		script := unitLinks(t).OpenRC.Services[loss.Key]
+		return script.Installed && script.Enabled == 0 && !script.InBootRunlevel
+	}
+	return false
 }

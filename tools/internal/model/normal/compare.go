@@ -32,8 +32,11 @@ type Loss struct {
 	// RestartedAt is set if the service has started since it was last seen working.
 	RestartedAt time.Time
 	// Rebooted is set if the host has.
-	Rebooted  bool
-	Container *estate.Container
+	Rebooted bool
+	// NotEnabled is set for a service that a reboot has left stopped, and that is known not to be enabled.
+	// The baseline does not hold that, so the check adds it.
+	NotEnabled bool
+	Container  *estate.Container
 	// Containers are those of a stopped runtime.
 	Containers []string
 }
