@@ -90,13 +90,18 @@ func listsAll(ps []byte, ids []string) bool {
 }
 
 // withoutParts removes the parts from an agent's reply, so that a recording holds each command by itself.
+// BusyBox's df stays, because BusyBox rejects that command.
 func withoutParts(stdout []byte) []byte {
 	if !bytes.Contains(stdout, []byte(`\u0000`)) {
 		return stdout
 	}
 	return reducedAgentReply(stdout, func(out []byte) []byte {
-		_, own, _ := splitBundle(out)
-		return own
+		parts, own, _ := splitBundle(out)
+		df := slices.IndexFunc(parts, func(p part) bool { return p.command == dfCommand })
+		if df < 0 {
+			return own
+		}
+		return slices.Concat(heading(dfCommand), parts[df].stdout, heading("rest"), own)
 	})
 }
 
