@@ -66,6 +66,11 @@ type Line struct {
 // CameWithFailure reports whether the line was logged during the failed probe, or just before its writer gave up.
 func (l Line) CameWithFailure() bool { return l.AnswersProbe || l.EndsRun }
 
+// isFatalLookup reports whether the subject gives a name that does not resolve as its reason for failing.
+func (l Line) isFatalLookup() bool {
+	return l.Relation == Itself && l.IsMain && !l.IsIncidental && l.Gist.Mentions().Fault == logtext.Unresolved
+}
+
 // A Change is a lead in one of the machines on the path.
 type Change struct {
 	Machine *locate.Machine

@@ -203,8 +203,10 @@ func (r *Result) dropIrrelevantFaults() {
 // failure of its own service.
 func (r Result) isLead(s Fault) bool {
 	switch {
-	case r.Outage == nil, s.Produces == symptom.None, r.Certainty == Established:
+	case r.Outage == nil, r.Certainty == Established:
 		return false
+	case s.Produces == symptom.None:
+		return s.AboutDNS && r.Certainty == Unexplained && slices.ContainsFunc(r.Lines, Line.isFatalLookup)
 	case r.Certainty == Unexplained:
 		return true
 	case r.Fault.IsAbsence, r.Fault.HasLocalReason():

@@ -60,6 +60,23 @@ func TestTheCauseOfAStoppedMachineNeedsItsProof(t *testing.T) {
 	}
 }
 
+func TestAnUnusualResolverIsALeadOnlyAfterAFailedLookup(t *testing.T) {
+	resolver := Fault{Target: wiki, Relation: Itself, Stage: impact.Network, AboutDNS: true, Outgoing: true}
+	for message, want := range map[string]bool{"lookup db.home.arpa: no such host": true, "template not compiled": false} {
+		line := logged(wiki, Itself, message)
+		line.IsMain = true
+		r := Explain(Facts{
+			Subject: wiki,
+			Outage:  &Outages(wikiSite(returns(500), returns(500)), worked)[0],
+			Faults:  Faults{Suspects: []Fault{resolver}},
+			Clues:   Clues{Lines: []Line{line}},
+		})
+		if (r.Lead != nil) != want || r.Certainty != Unexplained {
+			t.Errorf("%s: the lead is %+v, and the certainty %d", message, r.Lead, r.Certainty)
+		}
+	}
+}
+
 func TestLoadIsNoSuspectIfAContainerCouldNotStart(t *testing.T) {
 	for startError, want := range map[string]int{"": 1, "no such file or directory": 0} {
 		subject := service("wiki", "102")
