@@ -112,10 +112,17 @@ func disagreement(site uptime.Row, findings []judge.Finding, why *tools.Diagnosi
 	case site.State != uptime.Down, !isExplained, why.Path == nil:
 	case own.Note != site.Note && !strings.Contains(cause, why.FirstBreak.Who), !strings.Contains(own.Note, ", because "):
 		return "cause"
-	case leadsWithIt && (!strings.Contains(why.Headline(), " because ") || !namesPlaceOf(cause, why)):
+	case leadsWithIt && (!givesReason(why) || !namesPlaceOf(cause, why)):
 		return "cause in the sentence"
 	}
 	return ""
+}
+
+// givesReason reports whether why's sentence has a cause. For a closed port, the error of its program
+// takes that place, which only why has read.
+func givesReason(why *tools.DiagnosisReport) bool {
+	hasError := strings.HasSuffix(why.Headline(), why.FirstBreak.Who+" logs an error.")
+	return strings.Contains(why.Headline(), " because ") || why.FirstBreak.Stage == "port" && hasError
 }
 
 // namesPlaceOf reports whether the machine of why's break, or its node, is in both a cause and why's sentence.
