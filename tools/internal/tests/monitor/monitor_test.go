@@ -86,7 +86,10 @@ func withMonitorOf(t *testing.T, scenario func(*monitored) fixtures.Scenario, st
 		m := &monitored{homelabModel: newHomelabModel(), t: t, dir: t.TempDir(), began: time.Now(), scenario: scenario}
 		m.apply()
 		m.start()
-		defer func() { m.stop() }()
+		defer func() {
+			m.stop()
+			time.Sleep(time.Minute) // an abandoned scan may still wait for a simulated reply
+		}()
 		m.expectAfter(5*time.Minute + time.Second)
 		story(m)
 	})
