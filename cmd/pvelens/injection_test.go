@@ -37,7 +37,7 @@ var (
 		network-uplink-settings zpool-locked refresh-fails-on-enterprise root-inodes-used-up pre-start-hook-causes vpn-sidecar-restarted
 		network-bad-cable web-page-down lvm-disk-missing-below-a-folder bond-member-without-speed nas-guest-order stacks-in-all-states
 		storage-skipped-after-upgrade pbs-real-wrong-owner pbs-real-empty-index pbs-incoming-backup-failed probes-proxy-hangs
-		probes-container-removed zfs-truenas-pool-full`)
+		probes-container-removed zfs-truenas-pool-full baseline-not-enabled-after-reboot openrc-not-enabled-after-reboot`)
 )
 
 // guestKinds must show hostile text on every outlet. Otherwise the test would pass if all
@@ -101,17 +101,6 @@ func extend(output []byte, name *regexp.Regexp, text string) []byte {
 
 func jsonEscaped(text string) string { return strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(text) }
 
-// rememberedSource saves running a scenario's programs again for each scan.
-type rememberedSource struct {
-	fixtures.Source
-	answers *sync.Map
-}
-
-func (s rememberedSource) Answer(c allowlist.Command) (fixtures.Answer, bool) {
-	answer, _ := s.answers.LoadOrStore(c.Line(), sync.OnceValues(func() (fixtures.Answer, bool) { return s.Source.Answer(c) }))
-	return answer.(func() (fixtures.Answer, bool))()
-}
-
 // An injection puts hostile text into the values of commands, and collects the output.
 type injection struct {
 	random   *rand.Rand
@@ -135,12 +124,6 @@ func (in *injection) call(ctx context.Context, env *ask.Env, tool tools.Tool, ar
 // scenario finds the values in a scenario's commands, and attacks those of each kind once for each code.
 func (in *injection) scenario(name string) {
 	sc := scenarios.Cluster(in.t, name)
-	sc.Machines = slices.Clone(sc.Machines)
-	for i, m := range sc.Machines {
-		if m.Source != nil {
-			sc.Machines[i].Source = rememberedSource{m.Source, &sync.Map{}}
-		}
-	}
 	var mu sync.Mutex
 	said := []byte(sc.Baseline)
 	env := asktest.Replay(in.t, sc, fixtures.Options{Spoil: func(_ context.Context, _ string, _ allowlist.Command, a fixtures.Answer) fixtures.Answer {
