@@ -45,8 +45,9 @@ var lossRules = []Rule{{
 		"ports. One-shot jobs, system services, recreated containers and a unit replaced by a " +
 		"newer version or by another service on its ports do not count. A container that does " +
 		"not return after a reboot does.\n" +
-		"After a reboot, the finding says if the service is not enabled: for OpenRC in its default or boot " +
-		"runlevel, and for systemd in an LXC guest for the usual default targets.\n" +
+		"If a service did not return after a reboot, the finding can add that it is not enabled. That means " +
+		"an OpenRC service of any guest that is in neither the default nor the boot runlevel, or a systemd " +
+		"unit of an LXC guest that is not enabled for the multi-user, graphical or default target.\n" +
 		"pvelens cannot tell why a unit was stopped. The same holds for the last running Podman " +
 		"container, because Podman is then not queried. A job that starts at boot and listens for " +
 		"15 minutes looks like a service.\n" +

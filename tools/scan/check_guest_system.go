@@ -67,16 +67,6 @@ func checkGuestServices(t *Target) []*judge.Finding {
 	return judge.GuestUnits(&t.Target, units, guestJournal{t})
 }
 
-// unitLinks has only the state of OpenRC for a VM.
-func unitLinks(t *Target) parse.UnitLinks {
-	if t.Place.Type != "lxc" {
-		return parse.UnitLinks{OpenRC: vmOverview(t).OpenRC}
-	}
-	links, err := t.Session.ContainerUnitLinks(t.Entry, t.Place.VMID)
-	t.Miss(err)
-	return links
-}
-
 var openRCProcessesSource = judge.NewSource("lxc-services", parse.OpenRCProcesses)
 
 // checkOpenRCServices needs no command of its own, so a deep scan adds nothing.

@@ -58,3 +58,13 @@ func vmOverview(t *Target) parse.VMOverview {
 	}
 	return t.Session.VMOverview(t.Entry, t.Place)
 }
+
+// unitLinks has only the state of OpenRC for a VM.
+func unitLinks(t *Target) parse.UnitLinks {
+	if t.Place.Type != "lxc" {
+		return parse.UnitLinks{OpenRC: vmOverview(t).OpenRC}
+	}
+	links, err := t.Session.ContainerUnitLinks(t.Entry, t.Place.VMID)
+	t.Miss(err)
+	return links
+}
