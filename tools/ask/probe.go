@@ -100,8 +100,14 @@ func (s *Session) ProbeAddresses(inv *Inventory, subject string, claimed ...neti
 	return permitted
 }
 
-// Probe sends one request, if the rules permit it. It records no problem in the session.
-func (s *Session) Probe(ctx context.Context, inv *Inventory, r probe.Request) probe.Result {
+// Probe sends one request, if the rules permit it. It records no problem in the session. Probes wait
+// in goroutines of their own and can outlast their call, so unlike other reads it does not panic then.
+func (s *Session) Probe(ctx context.Context, inv *Inventory, r probe.Request) (result probe.Result) {
+	defer func() {
+		if s.root().answered.Load() && recover() != nil {
+			result = probe.Result{Err: errors.New("the call is over")}
+		}
+	}()
 	return s.send(ctx, r, s.probeRequest(inv, r))
 }
 

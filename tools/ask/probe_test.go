@@ -105,6 +105,20 @@ func TestOnlyVerifiedAddressesAreProbed(t *testing.T) {
 }
 
 // On Debian 13, only root may ping unless a sysctl says otherwise.
+// A failure is confirmed after a pause, during which the caller can give up.
+func TestAProbeAfterTheEndOfItsCallIsNotSent(t *testing.T) {
+	sc := scenarios.Cluster(t, "nic-hang-healthy")
+	sc.Probes = "* * 200"
+	s := sessionOf(t, replay.Backend(sc, &profiles.Profile{Deadline: time.Minute, ConnectTimeout: time.Minute}, transport.MemoryAudit(), nil))
+	inv, err := s.Inventory(0)
+	must(t, err)
+	s.Ctx, s.Cancel = context.WithCancel(s.Ctx)
+	s.Close()
+	if got := s.Probe(t.Context(), inv, requestTo("guest/101", "10.20.0.101")); got.Outcome != probe.NotSent || got.Err == nil {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestAPingThatTheNodeRefusesIsTheReason(t *testing.T) {
 	sc := scenarios.Cluster(t, "nic-hang-healthy")
 	sc.Probes = "* * 200"
