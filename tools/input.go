@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -163,6 +164,7 @@ type searchText string
 var kinds = map[reflect.Type]string{
 	reflect.TypeFor[string](): "string", reflect.TypeFor[ask.Text](): "text", reflect.TypeFor[int](): "integer",
 	reflect.TypeFor[bool](): "boolean", reflect.TypeFor[*bool](): "boolean", reflect.TypeFor[searchText](): "string",
+	reflect.TypeFor[facts.Topic](): "string",
 }
 
 func number(s string) *int {

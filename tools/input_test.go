@@ -14,3 +14,13 @@ func BenchmarkDecode(b *testing.B) {
 		}
 	}
 }
+
+func TestEveryArgumentHasAType(t *testing.T) {
+	for _, tool := range All() {
+		for _, p := range tool.Params {
+			if p.Type == "" {
+				t.Errorf("%s: the Go type of %s is missing from kinds", tool.Name, p.Name)
+			}
+		}
+	}
+}
