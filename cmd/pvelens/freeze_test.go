@@ -55,6 +55,7 @@ STORAGE_FULL = { warning = 85, critical = 97.5 }
 nodes = ["birch"]` + nodeAccess + `permitted_networks = ["10.20.0.0/24"]
 probe = true
 probe_domains = ["example.org"]
+probe_cautious = true
 probe_exclude = ["*.lab.example.org", "10.20.0.5:8080", "105"]
 sites = ["https://shop.example.org -> http://103:8080"]
 
