@@ -13,7 +13,6 @@ import (
 	"unicode"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -140,7 +139,7 @@ func params(t reflect.Type) []Param {
 		}
 		tag := f.Tag.Get
 		p := Param{
-			Name: name, Type: kinds[f.Type], Help: tag("help"), Min: number(tag("min")), Max: number(tag("max")), Default: tag("default"),
+			Name: name, Type: argumentType(f.Type), Help: tag("help"), Min: number(tag("min")), Max: number(tag("max")), Default: tag("default"),
 			Required: tag("required") == "true", Pos: tag("pos") == "true", index: f.Index,
 		}
 		if e := tag("enum"); e != "" {
@@ -160,11 +159,19 @@ func params(t reflect.Type) []Param {
 // A searchText is an argument that may look like a secret, because it is never sent or shown.
 type searchText string
 
-// kinds are the types that an argument can have.
-var kinds = map[reflect.Type]string{
-	reflect.TypeFor[string](): "string", reflect.TypeFor[ask.Text](): "text", reflect.TypeFor[int](): "integer",
-	reflect.TypeFor[bool](): "boolean", reflect.TypeFor[*bool](): "boolean", reflect.TypeFor[searchText](): "string",
-	reflect.TypeFor[facts.Topic](): "string",
+// argumentType returns the [Param.Type] of a field, or "" if an argument cannot have its Go type.
+func argumentType(t reflect.Type) string {
+	switch {
+	case t == reflect.TypeFor[ask.Text]():
+		return "text"
+	case t.Kind() == reflect.String:
+		return "string"
+	case t.Kind() == reflect.Int:
+		return "integer"
+	case t.Kind() == reflect.Bool, t == reflect.TypeFor[*bool]():
+		return "boolean"
+	}
+	return ""
 }
 
 func number(s string) *int {

@@ -19,7 +19,7 @@ func TestEveryArgumentHasAType(t *testing.T) {
 	for _, tool := range All() {
 		for _, p := range tool.Params {
 			if p.Type == "" {
-				t.Errorf("%s: the Go type of %s is missing from kinds", tool.Name, p.Name)
+				t.Errorf("%s: argumentType does not know the Go type of %s", tool.Name, p.Name)
 			}
 		}
 	}
