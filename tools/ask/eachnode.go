@@ -3,6 +3,7 @@ package ask
 import (
 	"bytes"
 	"context"
+	"errors"
 	"reflect"
 	"sync"
 	"sync/atomic"
@@ -79,10 +80,13 @@ func cached[T any](s *Session, key any, f func() (T, error)) (T, error) {
 	return value.(T), err
 }
 
+// errCallOver is the panic that ends work on a call which has been answered or abandoned.
+var errCallOver = errors.New("the call is over")
+
 // cachedValue is not generic, so that the binary has one copy of it instead of one for each parser.
 func (s *Session) cachedValue(key any, f func() (any, error)) (any, error) {
 	if s.root().answered.Load() {
-		panic("the call is over") // its time has passed: who still works on it ends here
+		panic(errCallOver) // its time has passed: who still works on it ends here
 	}
 	known, _ := s.root().once.LoadOrStore(key, OnceValues(f))
 	return known.(func() (any, error))()

@@ -105,7 +105,7 @@ func (s *Session) ProbeAddresses(inv *Inventory, subject string, claimed ...neti
 func (s *Session) Probe(ctx context.Context, inv *Inventory, r probe.Request) (result probe.Result) {
 	defer func() {
 		if s.root().answered.Load() && recover() != nil {
-			result = probe.Result{Err: errors.New("the call is over")}
+			result = probe.Result{Err: errCallOver}
 		}
 	}()
 	return s.send(ctx, r, s.probeRequest(inv, r))

@@ -104,7 +104,6 @@ func TestOnlyVerifiedAddressesAreProbed(t *testing.T) {
 	want(probe.Answered, "guest/103", "10.20.0.103")
 }
 
-// On Debian 13, only root may ping unless a sysctl says otherwise.
 // A failure is confirmed after a pause, during which the caller can give up.
 func TestAProbeAfterTheEndOfItsCallIsNotSent(t *testing.T) {
 	sc := scenarios.Cluster(t, "nic-hang-healthy")
@@ -119,6 +118,7 @@ func TestAProbeAfterTheEndOfItsCallIsNotSent(t *testing.T) {
 	}
 }
 
+// On Debian 13, only root may ping unless a sysctl says otherwise.
 func TestAPingThatTheNodeRefusesIsTheReason(t *testing.T) {
 	sc := scenarios.Cluster(t, "nic-hang-healthy")
 	sc.Probes = "* * 200"
