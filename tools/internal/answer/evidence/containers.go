@@ -43,11 +43,10 @@ func (s *selection) matchContainer(c candidate) *diagnosis.Match {
 func (s *selection) matchUnknownContainer(c candidate) *diagnosis.Match {
 	own, m := c.service(), c.Writer.Machine
 	isBareName := func(host string) bool { return !strings.Contains(host, ".") }
-	isNamed := func(other services.Service) bool { return other.Container != nil && c.namesContainer(other) }
 	if own.Container == nil || c.Fault != logtext.Unresolved || !slices.ContainsFunc(c.Hosts, isBareName) {
 		return nil
 	}
-	if slices.ContainsFunc(m.Services, isNamed) {
+	if slices.ContainsFunc(m.Services, c.namesContainer) {
 		return nil
 	}
 	peers := show.Only(trace.Resolvable(m, own), func(peer services.Service) bool { return peer.Unit != own.Unit })
@@ -73,7 +72,7 @@ func (s *selection) matchUnknownContainer(c candidate) *diagnosis.Match {
 
 // namesContainer reports whether a host in the line is a container's name, or that of its Compose service.
 func (c candidate) namesContainer(s services.Service) bool {
-	return slices.Contains(c.Hosts, strings.ToLower(s.Name)) || slices.Contains(c.Hosts, strings.ToLower(s.Container.Service))
+	return slices.ContainsFunc(c.Hosts, s.HasHostName)
 }
 
 // matchContainerAddress finds a container that asks for a port at one address of its network, while the

@@ -3,7 +3,6 @@ package trace
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"pvelens/tools/internal/collect/locate"
@@ -20,7 +19,7 @@ import (
 // one. Which of them a client gets is not read, so that is never more than a possible cause.
 
 func answersTo(s services.Service, name string) bool {
-	return s.State == services.Running && s.Container != nil && (strings.EqualFold(s.Name, name) || strings.EqualFold(s.Container.Service, name))
+	return s.State == services.Running && s.HasHostName(name)
 }
 
 // namingNetworks returns the networks on which a client finds a container by name.
@@ -40,7 +39,7 @@ func Resolvable(m *locate.Machine, client services.Service) []services.Service {
 
 // namesakes returns the containers to which a name leads a client.
 func namesakes(m *locate.Machine, client services.Service, name string) []services.Service {
-	return show.Only(Resolvable(m, client), func(s services.Service) bool { return name != "" && answersTo(s, name) })
+	return show.Only(Resolvable(m, client), func(s services.Service) bool { return s.HasHostName(name) })
 }
 
 // sharedName finds an upstream to which containers of several projects answer. Those of one are replicas.

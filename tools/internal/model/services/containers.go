@@ -3,6 +3,7 @@ package services
 import (
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -54,6 +55,11 @@ func containerState(c estate.Container) State {
 // IsReady reports whether a service runs, and passes its health check if it has one.
 func (s Service) IsReady() bool {
 	return s.State == Running && (s.Container == nil || s.Container.Health == parse.HealthNone || s.Container.Health == parse.HealthHealthy)
+}
+
+// HasHostName reports whether a service is a container with that name, or part of a Compose service with it.
+func (s Service) HasHostName(host string) bool {
+	return s.Container != nil && host != "" && (strings.EqualFold(s.Name, host) || strings.EqualFold(s.Container.Service, host))
 }
 
 func (s *Service) publish(port estate.ContainerPort) {
