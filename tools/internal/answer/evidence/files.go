@@ -14,10 +14,19 @@ import (
 	"pvelens/tools/show"
 )
 
+// changedFiles returns the files of each history. They are listed once, because every quoted line is
+// compared with all of them.
+func (s *selection) changedFiles() [][]recent.Lead {
+	if s.files == nil {
+		s.files = show.Each(s.Histories, func(h History) []recent.Lead { return h.Files(h.Target.Services) })
+	}
+	return s.files
+}
+
 // namedFiles returns the changes, before a line was last logged, to the files that it names.
 func (s *selection) namedFiles(c candidate) (changes []diagnosis.Change) {
-	for _, h := range s.Histories {
-		for _, file := range h.Files(h.Target.Services) {
+	for i, h := range s.Histories {
+		for _, file := range s.changedFiles()[i] {
 			isLocal := h.Target.Machine == c.Writer.Machine
 			// A bare name can come from the reply of a dependency.
 			name := strings.ToLower(path.Base(file.Path))

@@ -48,6 +48,8 @@ type selection struct {
 	worked, failed time.Time
 	// rough is set if it may have begun well before failed.
 	rough bool
+	// files is nil until [selection.changedFiles] has listed them.
+	files [][]recent.Lead
 }
 
 // Select finds the evidence among the facts.
