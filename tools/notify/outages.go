@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/uptime"
@@ -102,10 +103,14 @@ func groupsOf[K comparable](sites []history.Piece, key func(history.Piece) K) (g
 	return groups
 }
 
-// recoveries groups the sites whose outages began together, and have ended alike.
+// recoveries groups the sites whose outages began together, lasted equally long and have ended alike.
 func (s section) recoveries() [][]history.Piece {
 	return groupsOf(show.Only(s.news, isOutagePiece), func(p history.Piece) string {
-		return fmt.Sprint(p.Code, p.Since, p.Outage != nil && p.Outage.OnlyProxy)
+		var lasted time.Duration
+		if isDownPiece(p) {
+			lasted = p.Outage.Lasted().Round(time.Minute)
+		}
+		return fmt.Sprint(p.Code, p.Since, lasted, p.Outage != nil && p.Outage.OnlyProxy)
 	})
 }
 

@@ -166,7 +166,7 @@ func (m *monitor) keepOnly(all []sitealert.Sighting) {
 	for _, seen := range all {
 		w := earlier[seen.URL]
 		if w == nil {
-			w = &watched{Tracker: sitealert.Tracker{Sighting: seen, Patience: m.patience(), AlertSince: sinceOf(m.open[seen.URL])}}
+			w = &watched{Tracker: sitealert.Tracker{Sighting: seen, Patience: m.patience(), Alert: alertOf(m.open[seen.URL])}}
 		}
 		m.sites, m.byURL[seen.URL] = append(m.sites, w), w
 	}

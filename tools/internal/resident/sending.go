@@ -48,12 +48,12 @@ func (m *monitor) setState(state *history.Look) {
 	}
 	m.ledger, m.open = m.state.SiteAlerts(), openOutages(m.state)
 	for _, w := range m.sites {
-		w.AlertSince = sinceOf(m.open[w.URL])
+		w.Alert = alertOf(m.open[w.URL])
 	}
 }
 
-// sinceOf is zero without an alert.
-func sinceOf(alert *sitealert.Entry) time.Time { return cmp.Or(alert, &sitealert.Entry{}).Since }
+// alertOf is zero without an entry.
+func alertOf(e *sitealert.Entry) sitealert.Alert { return cmp.Or(e, &sitealert.Entry{}).Alert }
 
 // startDelivery puts the sites first.
 func (m *monitor) startDelivery() {

@@ -20,8 +20,8 @@ type Tracker struct {
 	Sighting
 	// Patience is the time between a failure and the probe that confirms it.
 	Patience time.Duration
-	// AlertSince is the date in its open alert about an outage, or zero.
-	AlertSince time.Time
+	// Alert is its open alert about an outage, or zero.
+	Alert Alert
 	// Trouble is nil unless it fails.
 	Trouble                   *Trouble
 	Unwatched, BadCertificate Failure
@@ -32,7 +32,8 @@ type Tracker struct {
 	// BackAt is when an announced outage ended. If only its proxy showed that, isUnproven is set until a scan agrees.
 	BackAt     time.Time
 	isUnproven bool
-	worksSince time.Time // a date
+	// worksSince is the date of the first probe since its last failure that had all the signs which its alert awaits.
+	worksSince time.Time
 	// ScanAt is when it needs a scan, or zero.
 	ScanAt time.Time
 }
@@ -81,7 +82,9 @@ func (s *Tracker) See(seen Sighting, date time.Time) {
 	if seen.OutdatesScan || failsAnew || seen.Verdict == Withdrawn {
 		s.NeedScan(seen.At)
 	}
-	if s.Verdict != Works || s.worksSince.IsZero() {
+	if seen.Verdict != Works {
+		s.worksSince = time.Time{}
+	} else if s.worksSince.IsZero() && uptime.HasAll(seen.Site.Signs(date), s.Alert.Awaits) {
 		s.worksSince = date
 	}
 	s.Sighting = seen
@@ -147,7 +150,7 @@ func (s *Tracker) fail(date time.Time) {
 	if s.Trouble == nil {
 		s.Trouble = &Trouble{Since: cmp.Or(s.Site.FailingSince, date), Symptom: symptom}
 		if s.HasAlert() && s.BackAt.IsZero() { // an earlier process has announced it
-			s.Trouble.Since = s.AlertSince
+			s.Trouble.Since = s.Alert.Since
 		}
 	}
 	t := s.Trouble
@@ -181,7 +184,7 @@ func (s *Tracker) NeedScan(at time.Time) {
 }
 
 // HasAlert reports whether its owner was told that it is down.
-func (s *Tracker) HasAlert() bool { return !s.AlertSince.IsZero() }
+func (s *Tracker) HasAlert() bool { return !s.Alert.Since.IsZero() }
 
 // IsFailing includes a failure that is excused or not confirmed.
 func (s *Tracker) IsFailing() bool {

@@ -6,12 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures"
 	"pvelens/tools"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/judge"
+	"pvelens/tools/notify"
 	"pvelens/tools/show"
 )
 
@@ -81,4 +83,42 @@ func TestWhyAnswersFromTheMonitorWhileItsNodeIsDead(t *testing.T) {
 			m.t.Errorf("complete: %t, with %+v", r.Complete, r.Conclusion)
 		}
 	})
+}
+
+// The login page answers throughout, so it says nothing about when the application returned.
+func TestAnOutageLastsUntilItsEndIsSeen(t *testing.T) {
+	var changes []func(*harness.DockerGuest)
+	withMonitorOf(t, func(m *monitored) fixtures.Scenario { return unpublishedWiki(m.t, "login", changes...) }, func(m *monitored) {
+		changes = append(changes, moveWiki)
+		m.expectAfter(65*time.Minute, "^wiki.example.org .*because .*wiki")
+		changes = append(changes, func(g *harness.DockerGuest) { g.Wiki().Sockets = "" })
+		m.expectAfter(3 * time.Hour)
+		changes = nil
+		m.expectAfter(time.Hour, "^wiki.example.org is back after [34] h")
+	})
+}
+
+func TestRecoveriesThatAreSentTogetherKeepTheirOwnLengths(t *testing.T) {
+	r := newModelRun(t)
+	var sent []history.Piece
+	retell := func() {
+		err := history.Folder(r.dir).Retell("away", judge.Warning, func(news []history.Piece) error { sent = news; return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.responses[nasSite], r.responses[notesSite] = "500", "500"
+	r.watch()
+	retell()
+	for _, site := range []modelSite{nasSite, notesSite} {
+		delete(r.responses, site)
+		r.watch()
+	}
+	retell()
+	got := notify.Compose(sent, notify.Names).Body
+	for _, want := range []string{"nas.example.org is back after 15 min", "notes.example.org is back after 30 min"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
 }
