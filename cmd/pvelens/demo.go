@@ -55,7 +55,7 @@ func (a *app) demo(ctx context.Context) error {
 	const commandColumn = 22
 	s.Hang(&s.Builder, "", "Explore this cluster:", commandColumn, s.Paint(show.Cyan, "pvelens backups --profile demo")+" (or any other command)")
 	s.Hang(&s.Builder, "", "With a node offline:", commandColumn, s.Paint(show.Cyan, "pvelens status --profile "+outageName))
-	s.Hang(&s.Builder, "", "Set up your own:", commandColumn, s.Paint(show.Cyan, "pvelens init pve1"))
+	s.Hang(&s.Builder, "", "Set up your own:", commandColumn, s.Paint(show.Cyan, "pvelens init pve1")+" (add --assistant for an MCP client)")
 	_, err = io.WriteString(a.out, s.String())
 	return err
 }

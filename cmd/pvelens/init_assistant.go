@@ -115,7 +115,7 @@ func (m *monitorSetup) describeAccess(s *page) {
 		s.line("Probes:", show.Bold, "Off. To allow them, run: "+m.again("--probe"))
 	}
 	key := "pvelens only reads, but an assistant with its own shell can use your SSH key to change anything. " +
-		"The gate (docs/gate.md) prevents that only if its key is the only one within the assistant's reach."
+		"The gate (see `pvelens gate`) prevents that only if its key is the only one within the assistant's reach."
 	if p.Become == string(allowlist.ViaGate) {
 		key = "The gate lets this key only read. An assistant with its own shell can also use your other keys " +
 			"and your SSH agent, so keep them out of its reach."
