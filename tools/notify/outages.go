@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/uptime"
@@ -106,11 +105,7 @@ func groupsOf[K comparable](sites []history.Piece, key func(history.Piece) K) (g
 // recoveries groups the sites whose outages began together, lasted equally long and have ended alike.
 func (s section) recoveries() [][]history.Piece {
 	return groupsOf(show.Only(s.news, isOutagePiece), func(p history.Piece) string {
-		var lasted time.Duration
-		if isDownPiece(p) {
-			lasted = p.Outage.Lasted().Round(time.Minute)
-		}
-		return fmt.Sprint(p.Code, p.Since, lasted, p.Outage != nil && p.Outage.OnlyProxy)
+		return fmt.Sprint(p.Code, p.Since, uptime.Downtime(p.Code, p.Outage), p.Outage != nil && p.Outage.OnlyProxy)
 	})
 }
 

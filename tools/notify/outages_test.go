@@ -69,3 +69,21 @@ func TestATitleSaysWhatWasLost(t *testing.T) {
 		}
 	}
 }
+
+func TestRecoveriesThatStateOneLengthShareASentence(t *testing.T) {
+	recovery := func(url string, minutes int64) history.Piece {
+		p := history.Piece{What: history.Resolved}
+		p.Code, p.Key, p.Outage = uptime.DownCode, url, &uptime.Outage{LastedS: minutes * 60}
+		return p
+	}
+	const day = 24 * 60
+	s := section{resolved: true, news: []history.Piece{
+		recovery("https://a.example.org", 3*day),
+		recovery("https://b.example.org", 3*day+5),
+		recovery("https://c.example.org", 4*day),
+	}}
+	want := "a.example.org and b.example.org are back after 3 days. c.example.org is back after 4 days."
+	if got := strings.Join(s.outageLines(), " "); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -29,21 +29,30 @@ func IsOutage(code, key string) bool { return IsSiteAlert(code, key) && code != 
 
 // Recovery is the sentence that ends the alerts of a code about some sites. o may be nil.
 func (n Names) Recovery(urls []string, code string, o *Outage) string {
-	isOne, lasted, onlyProxy := len(urls) == 1, o.Lasted(), o != nil && o.OnlyProxy
+	isOne, onlyProxy := len(urls) == 1, o != nil && o.OnlyProxy
 	text := n.List(urls)
 	if code == UnwatchedCode {
 		return text + show.Either(isOne, " is checked again, and answers.", " are checked again, and answer.")
 	}
 	text += show.Either(isOne, " is ", " are ") + show.Either(onlyProxy, "reachable again", "back")
-	switch minutes := int(lasted.Round(time.Minute).Minutes()); {
-	case minutes >= 48*60:
-		text += " after " + show.Long(int64(lasted.Seconds()))
-	case minutes >= 60:
-		text += fmt.Sprintf(" after %d h %d min", minutes/60, minutes%60)
-	case minutes > 0:
-		text += fmt.Sprintf(" after %d min", minutes)
+	if downtime := Downtime(code, o); downtime != "" {
+		text += " after " + downtime
 	}
 	return text + "." + show.If(onlyProxy, " Probes do not reach the application, so check that it works.")
+}
+
+// Downtime is the length that [Names.Recovery] states, or "" if it states none. o may be nil.
+func Downtime(code string, o *Outage) string {
+	switch minutes := int(o.Lasted().Round(time.Minute).Minutes()); {
+	case code == UnwatchedCode || minutes <= 0:
+		return ""
+	case minutes >= 48*60:
+		return show.Long(int64(o.Lasted().Seconds()))
+	case minutes >= 60:
+		return fmt.Sprintf("%d h %d min", minutes/60, minutes%60)
+	default:
+		return fmt.Sprintf("%d min", minutes)
+	}
 }
 
 // Reminder is the sentence about sites that stay down. wereSeen is false if they cannot be asked.
