@@ -100,22 +100,14 @@ func TestAnOutageLastsUntilItsEndIsSeen(t *testing.T) {
 
 func TestRecoveriesThatAreSentTogetherKeepTheirOwnLengths(t *testing.T) {
 	r := newModelRun(t)
-	var sent []history.Piece
-	retell := func() {
-		err := history.Folder(r.dir).Retell("away", judge.Warning, func(news []history.Piece) error { sent = news; return nil })
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	r.responses[nasSite], r.responses[notesSite] = "500", "500"
 	r.watch()
-	retell()
+	r.retell()
 	for _, site := range []modelSite{nasSite, notesSite} {
 		delete(r.responses, site)
 		r.watch()
 	}
-	retell()
-	got := notify.Compose(sent, notify.Names).Body
+	got := notify.Compose(r.retell(), notify.Names).Body
 	for _, want := range []string{"nas.example.org is back after 15 min", "notes.example.org is back after 30 min"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)

@@ -500,21 +500,23 @@ func TestAnOutageIsSentWhileAScanCannotSaveItsProbes(t *testing.T) {
 	})
 }
 
+// retell returns the news for a target that has been away since the previous call.
+func (r *modelRun) retell() (sent []history.Piece) {
+	r.t.Helper()
+	if err := history.Folder(r.dir).Retell("away", judge.Warning, func(news []history.Piece) error { sent = news; return nil }); err != nil {
+		r.t.Fatal(err)
+	}
+	return sent
+}
+
 func TestATargetThatMissedAnOutageGetsItsCause(t *testing.T) {
 	r := newModelRun(t)
-	folder := history.Folder(r.dir)
-	var sent []history.Piece
-	retell := func() {
-		if err := folder.Retell("away", judge.Warning, func(news []history.Piece) error { sent = news; return nil }); err != nil {
-			t.Fatal(err)
-		}
-	}
-	retell()
+	r.retell()
 	r.containers["shop"] = partCrashed
 	r.watch()
 	clear(r.containers)
 	r.watch()
-	retell()
+	sent := r.retell()
 	want := regexp.MustCompile(`^buy.example.org is back after 15 min. The alert of .* could not be delivered: .*because.*shop`)
 	if got := notify.Compose(sent, notify.Names).Body; !want.MatchString(got) || strings.Contains(notify.Compose(sent, notify.Codes).Body, "shop") {
 		t.Errorf("got %q", got)
