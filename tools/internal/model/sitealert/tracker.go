@@ -184,7 +184,7 @@ func (s *Tracker) NeedScan(at time.Time) {
 }
 
 // HasAlert reports whether its owner was told that it is down.
-func (s *Tracker) HasAlert() bool { return !s.Alert.Since.IsZero() }
+func (s *Tracker) HasAlert() bool { return s.Alert.IsOpen }
 
 // IsFailing includes a failure that is excused or not confirmed.
 func (s *Tracker) IsFailing() bool {
