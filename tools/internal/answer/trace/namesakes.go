@@ -18,10 +18,6 @@ import (
 // Docker resolves the name of a Compose service on each of its networks, so two projects can compete for
 // one. Which of them a client gets is not read, so that is never more than a possible cause.
 
-func answersTo(s services.Service, name string) bool {
-	return s.State == services.Running && s.HasHostName(name)
-}
-
 // namingNetworks returns the networks on which a client finds a container by name.
 func namingNetworks(m *locate.Machine, client, server services.Service) []string {
 	own := networksOf(m.NetworkOwner(client))
