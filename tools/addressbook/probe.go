@@ -111,7 +111,7 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 	}
 	if err != nil {
 		b.s.Miss(u.Node, err)
-		return nil, "the probe failed: " + ask.AsError(err).Message
+		return nil, "ping could not be run: " + ask.AsError(err).Message
 	}
 	p := &estate.AddressProbe{Node: u.Node, Dev: u.Dev, Answered: out.Exit == 0}
 	for try := range 2 {
