@@ -88,7 +88,10 @@ func (s *Session) cachedValue(key any, f func() (any, error)) (any, error) {
 	if s.root().answered.Load() {
 		panic(errCallOver) // its time has passed: who still works on it ends here
 	}
-	known, _ := s.root().once.LoadOrStore(key, OnceValues(f))
+	known, ok := s.root().once.Load(key)
+	if !ok {
+		known, _ = s.root().once.LoadOrStore(key, OnceValues(f))
+	}
 	return known.(func() (any, error))()
 }
 

@@ -26,6 +26,9 @@ func (s *Session) saw(e *Entry, look, where, shows string) {
 // look has shown that the very same thing runs already.
 func (s *Session) awake(ctx context.Context, e *Entry, c allowlist.Command) error {
 	looks, shows := c.Form().After()
+	if looks == nil && shows != "files" {
+		return nil
+	}
 	values := c.Values()
 	places := slices.Concat(values["vmid"], values["storage"], values["pool"])
 	if places == nil {
@@ -34,7 +37,7 @@ func (s *Session) awake(ctx context.Context, e *Entry, c allowlist.Command) erro
 	if shows == "files" {
 		return s.mounted(ctx, e, c, looks, places[0])
 	}
-	if looks != nil && slices.ContainsFunc(places, func(where string) bool {
+	if slices.ContainsFunc(places, func(where string) bool {
 		return !slices.ContainsFunc(looks, func(look string) bool {
 			_, ok := s.sights.Load(sight{e, look, where, shows})
 			return ok
