@@ -46,7 +46,7 @@ func inNamespace(t *testing.T, programs ...string) bool {
 		}
 	}
 	dir := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", dir+"/gate", ".").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", dir+"/gate", ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return testbed.Isolated(t, inside+"="+dir)

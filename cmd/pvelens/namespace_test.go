@@ -58,7 +58,7 @@ func buildGates(t *testing.T, dir string) {
 	t.Helper()
 	goTool := need(t, "go", "Go")
 	build := func(in, out string) {
-		cmd := exec.Command(goTool, "build", "-trimpath", "-buildvcs=false", "-o", out, "./cmd/pvelens-gate")
+		cmd := exec.Command(goTool, "build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", out, "./cmd/pvelens-gate")
 		cmd.Dir, cmd.Env = in, append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off", "GOFLAGS=")
 		if text, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, text)
@@ -321,12 +321,12 @@ sum=$({ id -u; printf '%s\0' "$` + standIn + `" "$@"; } | md5sum)
 answer=/run/answers/${sum%% *}
 if [ ! -d "$answer" ]; then
 	new=$(mktemp -d /run/answers/new.XXXXXXXX)
-	/run/programs/pvelens.test "$@" >"$new/out" 2>"$new/err"
+	` + shortLived + ` /run/programs/pvelens.test "$@" >"$new/out" 2>"$new/err"
 	echo $? >"$new/status"
 	mv -T "$new" "$answer" 2>/dev/null
 fi
-cat "$answer/out"
-cat "$answer/err" >&2
+[ ! -s "$answer/out" ] || cat "$answer/out"
+[ ! -s "$answer/err" ] || cat "$answer/err" >&2
 read -r status <"$answer/status"
 exit "$status"
 `
@@ -354,8 +354,9 @@ func putPrograms(t *testing.T) {
 			cat >"$1" <<-END
 				#!/bin/sh
 				case "$1" in */pct | */qm) tr '\0' '\n' </proc/\$\$/environ >>/run/environ ;; esac
-				if [ "\$(cat /run/hang 2>/dev/null)" = "$1" ]; then echo \$\$ >>/run/hung; exec sleep 600; fi
-				$2="$1" exec /bin/sh /run/programs/answer "\$@"
+				if [ -e /run/hang ] && [ "\$(cat /run/hang 2>/dev/null)" = "$1" ]; then echo \$\$ >>/run/hung; exec sleep 600; fi
+				export $2="$1"
+				. /run/programs/answer
 			END
 			chmod 0755 "$1"
 		`, program, standIn)

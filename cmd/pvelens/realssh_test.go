@@ -111,7 +111,7 @@ func realNode(t *testing.T) (env func(string) string) {
 		return string(b)
 	}
 	for name, text := range map[string]string{
-		"forced":      "#!/bin/sh\nGORACE=atexit_sleep_ms=0 PVELENS_TEST_NODE=pve1 exec " + self + "\n",
+		"forced":      "#!/bin/sh\n" + shortLived + " PVELENS_TEST_NODE=pve1 exec " + self + "\n",
 		"authorized":  fmt.Sprintf("restrict,command=%q %s", path("forced"), pub("id")),
 		"known_hosts": fmt.Sprintf("[127.0.0.1]:%d %s", port, pub("host")),
 		"sshd_config": fmt.Sprintf("HostKey %s\nAuthorizedKeysFile %s\nPidFile none\nStrictModes no\nPasswordAuthentication no\nUsePAM no\nPermitRootLogin yes\nSetEnv HOME=%s\n", path("host"), path("authorized"), dir),

@@ -35,16 +35,15 @@ func newLab(t *testing.T) *lab {
 		if k == "locked" {
 			phrase = "secret"
 		}
-		l.do("ssh-keygen", "-q", "-t", "ed25519", "-N", phrase, "-f", l.path(k))
+		l.do("ssh-keygen", "-q", "-t", "ed25519", "-a", "1", "-N", phrase, "-f", l.path(k))
 	}
-	l.do("ssh-keygen", "-q", "-t", "rsa", "-b", "3072", "-N", "", "-f", l.path("rsa"))
 	l.do("ssh-keygen", "-q", "-s", l.path("ca"), "-I", "node", "-h", "-n", "pve-ca", l.path("host.pub"))
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	l.put("forced", "#!/bin/sh\nGORACE=atexit_sleep_ms=0 PVELENS_TEST_NODE=pve1 exec "+self+"\n")
-	l.put("noisy", "#!/bin/sh\necho welcome\nGORACE=atexit_sleep_ms=0 PVELENS_TEST_NODE=pve1 exec "+self+"\n")
+	l.put("forced", "#!/bin/sh\n"+shortLived+" PVELENS_TEST_NODE=pve1 exec "+self+"\n")
+	l.put("noisy", "#!/bin/sh\necho welcome\n"+shortLived+" PVELENS_TEST_NODE=pve1 exec "+self+"\n")
 	l.put("authorized", l.get("id.pub")+l.get("locked.pub"))
 	return l
 }
@@ -134,6 +133,7 @@ func TestUserReachesNodes(t *testing.T) {
 	l.serve("second", "AuthenticationMethods publickey,password", "PasswordAuthentication yes")
 	l.serve("noisy", "ForceCommand "+l.path("noisy"))
 	l.serve("mute", "ForceCommand /bin/true")
+	l.do("ssh-keygen", "-q", "-t", "rsa", "-b", "3072", "-N", "", "-f", l.path("rsa"))
 	l.serve("changed", "HostKey "+l.path("rsa"))
 	socket := l.agent()
 	known := l.known("second", "host") + l.known("noisy", "host") + l.known("mute", "host") + "pve-alias " + l.key("host") + "\n@cert-authority pve-ca " + l.key("ca") + "\n"

@@ -12,6 +12,10 @@ import (
 // standIn names the program whose place the test binary takes.
 const standIn = "PVELENS_TEST_PROGRAM"
 
+// shortLived is the environment in which the test binary starts and ends fastest, for when it
+// answers a single command.
+const shortLived = "GOGC=off GOMAXPROCS=1 GORACE=atexit_sleep_ms=0"
+
 // standInProgram answers as a program of a Proxmox node would: it prints the
 // recording to root, and to others what the real one prints to them.
 func standInProgram(program string, args []string) int {

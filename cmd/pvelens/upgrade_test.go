@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,11 +16,25 @@ import (
 	"pvelens/tools/show"
 )
 
-// buildReleases builds the programs of each release from the git history into dir/COMMIT.
+// pairedReleases are those whose client and gate are run against the current ones.
+func pairedReleases(t *testing.T) []release {
+	t.Helper()
+	all := releases(t)
+	if os.Getenv("PVELENS_TEST_ALL") == "true" {
+		return all
+	}
+	return all[len(all)-1:] // each pairing runs thousands of commands through sudo
+}
+
+// buildReleases builds the programs of each tested release from the git history into dir/COMMIT.
 // With -trimpath, the build cache holds their packages whatever the temporary directory.
 func buildReleases(t *testing.T, dir string) {
 	t.Helper()
+	needed := slices.Concat(pairedReleases(t), releasesSince(t, baselineRelease))
 	for _, r := range releases(t) {
+		if !slices.Contains(needed, r) {
+			continue
+		}
 		if exec.Command("git", "cat-file", "-e", string(r)).Run() != nil {
 			t.Fatal("this test needs the full git history")
 		}
@@ -72,11 +87,7 @@ func TestGateUpgradeInBothDirections(t *testing.T) {
 	}
 	user := startNodes(t).as("pvelens", "gate")
 	keepFresh(t)
-	paired := releases(t)
-	if os.Getenv("PVELENS_TEST_ALL") != "true" {
-		paired = paired[len(paired)-1:] // each pairing runs thousands of commands through sudo
-	}
-	for _, r := range paired {
+	for _, r := range pairedReleases(t) {
 		t.Run(string(r), func(t *testing.T) {
 			updateGate(t, r.program("pvelens-gate"))
 			if r == firstRelease {
