@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -155,7 +154,8 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 	if err := s.awake(ctx, e, c); err != nil {
 		return Output{}, err
 	}
-	host, err := s.rights(ctx, e, c.Form())
+	checked := c.Form()
+	host, err := s.rights(ctx, e, checked)
 	if err != nil {
 		return Output{}, err
 	}
@@ -179,25 +179,25 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 	}
 	s.announce(e, c)
 	r, err := send()
-	if c.Form().ReadsLogs() {
+	if checked.ReadsLogs() {
 		s.held(e).Add(int64(len(r.Stdout) + len(r.Stderr)))
 	} else if !r.Truncated { // which is discarded
 		s.held(e).Add(int64(len(r.Stdout)))
 	}
 	if class, _ := allowlist.GateRefusal(r.Exit, r.Stderr); class == allowlist.NoLogs {
-		return Output{Form: c.Form()}, logsRefusedByGate(e, c)
+		return Output{Form: checked}, logsRefusedByGate(e, c)
 	}
-	if excluded := notAllowed(e.Name(), c.Form(), r, err); excluded != nil {
+	if excluded := notAllowed(e.Name(), checked, r, err); excluded != nil {
 		s.Miss(e.Name(), excluded)
-		return Output{Form: c.Form()}, excluded
+		return Output{Form: checked}, excluded
 	}
 	s.root().record(e, c, r)
 	if r.HostKey != "" {
 		e.hostKey.Store(r.HostKey)
 	}
-	raised := c.Form().Raised(host.Become)
-	out := Output{r, c.Form(), host.Become, raised || host.Target.User == "root"}
-	if missing := unavailable(e.Name(), c.Form(), r, err); missing != nil {
+	raised := checked.Raised(host.Become)
+	out := Output{r, checked, host.Become, raised || host.Target.User == "root"}
+	if missing := unavailable(e.Name(), checked, r, err); missing != nil {
 		return out, missing
 	}
 	switch {
@@ -208,11 +208,11 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 			}
 		}
 		return out, err
-	case r.Truncated && c.Form().ReadsLogs(): // the part that arrived is of use
+	case r.Truncated && checked.ReadsLogs(): // the part that arrived is of use
 	case r.Truncated:
-		return out, Errorf(show.Internal, "%s printed more than %d bytes; the truncated output was discarded", c.ID(), c.Form().Cap)
+		return out, Errorf(show.Internal, "%s printed more than %d bytes; the truncated output was discarded", c.ID(), checked.Cap)
 	case r.Exit == 124 || r.Exit == 137 && len(r.Stdout) == 0:
-		return out, overTimeLimit(host, c.Form())
+		return out, overTimeLimit(host, checked)
 	case raised:
 		if bad := SudoTrouble(out); bad != nil {
 			return out, bad
@@ -503,60 +503,6 @@ func (s *Session) Detach(limit time.Duration) (context.Context, context.CancelFu
 		}
 	})
 	return ctx, func() { stop(); cancel() }
-}
-
-// A thousand goroutines that wait for nodes cost some 20 MB.
-const mostAtOnce = 1000
-
-// Parallel runs f for every item, side by side, and waits for all. A panic in one
-// becomes the caller's, so that it ends one call and not the program.
-func Parallel[T any](items []T, f func(i int, item T)) { Limited(mostAtOnce, items, f) }
-
-// Limited is Parallel with at most the given number of workers.
-func Limited[T any](workers int, items []T, f func(i int, item T)) {
-	if len(items) == 1 {
-		f(0, items[0])
-		return
-	}
-	var wg sync.WaitGroup
-	var once sync.Once
-	var next atomic.Int64
-	var broken any
-	for range min(len(items), workers) {
-		wg.Go(func() {
-			defer func() {
-				if p := recover(); p != nil {
-					once.Do(func() { broken = fmt.Sprintf("%v\n%s", p, debug.Stack()) })
-				}
-			}()
-			for i := int(next.Add(1)) - 1; i < len(items); i = int(next.Add(1)) - 1 {
-				f(i, items[i])
-			}
-		})
-	}
-	wg.Wait()
-	if broken != nil {
-		panic(broken)
-	}
-}
-
-// Together runs jobs side by side, as Parallel does.
-func Together(jobs ...func()) { Parallel(jobs, func(_ int, job func()) { job() }) }
-
-// Each is Parallel for what f tells of each item, in their order.
-func Each[T, R any](items []T, f func(item T) R) []R {
-	out := make([]R, len(items))
-	Parallel(items, func(i int, item T) { out[i] = f(item) })
-	return out
-}
-
-// By is Each with the answers by item, such as the name of a node.
-func By[T comparable, R any](items []T, f func(item T) R) map[T]R {
-	out := make(map[T]R, len(items))
-	for i, r := range Each(items, f) {
-		out[items[i]] = r
-	}
-	return out
 }
 
 // Counter returns what tells, whenever one of so many parts of a call is done, how far
