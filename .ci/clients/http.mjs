@@ -89,10 +89,12 @@ try {
   const scraper = await listen(() => {}); // only for a port that is free
   const at = new URL(scraper).port - 1;
   start("prometheus", `--config.file=${home}/prometheus.yml`, `--storage.tsdb.path=${home}/data`, `--web.listen-address=127.0.0.1:${at}`);
+  // Prometheus answers 503 until it is ready.
+  const resultOf = async (r) => (r.status === 503 ? [] : (await r.json()).data?.result ?? []);
   let found = [];
   for (let i = 0; i < 60 && found.length === 0; i++) {
     await pause(500);
-    found = await fetch(`http://127.0.0.1:${at}/api/v1/query?query=pvelens_findings`).then(async (r) => (await r.json()).data?.result ?? [], () => []);
+    found = await fetch(`http://127.0.0.1:${at}/api/v1/query?query=pvelens_findings`).then(resultOf, () => []);
   }
   assert.equal(found.length, 3, "pvelens_findings in Prometheus");
   console.log("Prometheus: ok");
