@@ -90,25 +90,17 @@ func (n *node) run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 }
 
 // answer asks who stands in for a host, within the limits that hold over SSH.
-func (p *Pool) answer(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
-	if ctx.Err() != nil {
-		return Result{}, ended(ctx, "nothing was sent")
-	}
-	form := c.Form()
-	ctx, cancel := context.WithTimeout(ctx, h.TimeFactor().Of(form.Timeout())+2*time.Second+p.time.grace)
+func (n *node) answer(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, h.TimeFactor().Of(c.Form().Timeout())+2*time.Second+n.pool.time.grace)
 	defer cancel()
-	defer context.AfterFunc(p.ctx, cancel)()
-	res, err := p.opt.Answer(ctx, h, c)
-	switch most := form.Cap; {
-	case p.ctx.Err() != nil:
+	defer context.AfterFunc(n.pool.ctx, cancel)()
+	res, err := n.pool.opt.Answer(ctx, h, c)
+	switch most := c.Form().Cap; {
+	case n.pool.ctx.Err() != nil:
 		return Result{}, errClosed
 	case ctx.Err() != nil:
 		return Result{}, ended(ctx, "running "+c.ID())
 	case err != nil:
-		n, invalid := p.node(h)
-		if invalid != nil {
-			return Result{}, invalid
-		}
 		return Result{}, n.openFailure(ctx, err)
 	case len(res.Stdout) > most:
 		res.Stdout, res.Exit, res.Truncated = res.Stdout[:most], -1, true

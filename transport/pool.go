@@ -166,15 +166,15 @@ func (p *Pool) audited(ctx context.Context, line AuditLine, run func() (Result, 
 // run sends c, and again when the connection was lost under it: once for each hop, since
 // those behind a lost one are found lost one by one.
 func (p *Pool) run(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
-	if p.opt.Answer != nil {
-		return p.answer(ctx, h, c)
-	}
 	n, err := p.node(h)
 	if err != nil {
 		return Result{}, err
 	}
 	if ctx.Err() != nil {
 		return Result{}, ended(ctx, "nothing was sent")
+	}
+	if p.opt.Answer != nil {
+		return n.answer(ctx, h, c)
 	}
 	for lost := 0; ; lost++ {
 		res, err := n.run(ctx, h, c)
