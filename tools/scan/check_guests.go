@@ -90,10 +90,12 @@ func checkContainers(t *Target) []*judge.Finding {
 	}
 	findings := t.Judge.ContainerFindings([]estate.RuntimeAnswer{*t.Runtime}, nil, files)
 	t.Judge.ExplainFromLogs(findings, *t.Runtime, func(ids []string) []parse.LoggedError {
+		var previewed []parse.LoggedError
 		if t.readsLogs {
 			failed := show.Only(t.Runtime.Containers, func(c estate.Container) bool { return slices.Contains(ids, c.ID) })
-			if logged, ok := logread.KnownContainerErrors(t.Session, t.Docker, failed); ok {
-				return logged
+			var complete bool
+			if previewed, complete = logread.KnownContainerErrors(t.Session, t.Docker, failed); complete {
+				return previewed
 			}
 		}
 		logged, err := t.Session.DockerLogErrors(t.Docker, ids)
@@ -101,7 +103,7 @@ func checkContainers(t *Target) []*judge.Finding {
 			t.Miss(err)
 		}
 		noteSpoiled(t, err, "the search of its containers' logs for the reason of a failure")
-		return logged
+		return append(previewed, logged...)
 	})
 	return findings
 }

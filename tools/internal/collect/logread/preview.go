@@ -9,10 +9,12 @@ import (
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // A diagnosis reads a VM's log files while it still reads the routes and checks, because each further
-// request takes two seconds. That preview lacks only what the diagnosis's own probes cause.
+// request takes two seconds. That preview lacks what the diagnosis's own probes cause, and can lack the
+// last run of a container that keeps restarting.
 
 // readPreview reports whether it has added the preview to the logs.
 func (r *reader) readPreview() bool {
@@ -29,8 +31,8 @@ func (r *reader) readPreview() bool {
 	return ok
 }
 
-// KnownContainerErrors is [ask.Session.DockerLogErrors] from the preview. ok is false if that does not
-// reach back to the failure of each container.
+// KnownContainerErrors is [ask.Session.DockerLogErrors] from the preview. ok is false if that may not
+// cover the failure of each container, and found is then incomplete.
 func KnownContainerErrors(s *ask.Session, p *ask.DockerPlace, failed []estate.Container) (found []parse.LoggedError, ok bool) {
 	if p.Guest == nil {
 		return nil, false
@@ -52,5 +54,14 @@ func KnownContainerErrors(s *ask.Session, p *ask.DockerPlace, failed []estate.Co
 			}
 		}
 	}
-	return found, true
+	return found, !slices.ContainsFunc(failed, func(c estate.Container) bool { return mayLackLastCrash(c, found, s.Judged) })
+}
+
+// mayLackLastCrash reports whether only the earlier runs of a crash loop have known errors. The container
+// may have run again between the preview and its inspection, and may have failed for another reason.
+func mayLackLastCrash(c estate.Container, found []parse.LoggedError, now time.Time) bool {
+	began, _ := services.FailurePeriod(c, now)
+	own := show.Only(found, func(e parse.LoggedError) bool { return e.Source == c.ID })
+	isRecent := func(e parse.LoggedError) bool { return e.Time >= began }
+	return c.State == parse.StateRestarting && len(own) > 0 && !slices.ContainsFunc(own, isRecent)
 }
