@@ -48,7 +48,7 @@ type findFreeIn struct {
 }
 
 var findFree = Define("find_free_address", "Find an unused IP address",
-	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
+	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It cannot see a router's DHCP range. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
 	func(s *ask.Session, in findFreeIn) (*FreeList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {
