@@ -2,7 +2,7 @@
 // that file, the MCP SDK's client, MCP's conformance suite, and Prometheus.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import http from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,8 +26,17 @@ const start = (...words) => {
 };
 const listen = (handler) => new Promise((done) => {
   const server = http.createServer(handler).listen(0, "127.0.0.1", () => done(`http://127.0.0.1:${server.address().port}`));
+  server.keepAliveTimeout = 0; // on a busy machine, a client could reuse a connection that has just timed out
   server.unref();
 });
+
+// failedChecks gives the reasons that the conformance suite saves, but leaves out of its summary.
+const failedChecks = (results) => readdirSync(results, { recursive: true })
+  .filter((file) => file.endsWith("checks.json"))
+  .flatMap((file) => JSON.parse(readFileSync(join(results, file), "utf8")))
+  .filter((check) => check.status === "FAILURE")
+  .map((check) => `${check.id}: ${check.errorMessage}\n`)
+  .join("");
 
 const token = (...words) => execFileSync(command, ["token", ...words], { env, encoding: "utf8" }).trim();
 const read = token("check", "read");
@@ -74,8 +83,9 @@ try {
   });
   const older = ["server-initialize", "ping"].map((name) => ["--spec-version", "2025-11-25", "--scenario", name]);
   for (const words of [["--requirements", "2026-07-28", "--expected-failures", "conformance.yml"], ["--scenario", "http-header-validation"], ...older]) {
-    const suite = start(process.execPath, "node_modules/@modelcontextprotocol/conformance/dist/index.js", "server", "--url", `${between}/mcp`, ...words);
-    assert.equal(await suite.ended, 0, suite.said);
+    const results = mkdtempSync(join(home, "conformance-"));
+    const suite = start(process.execPath, "node_modules/@modelcontextprotocol/conformance/dist/index.js", "server", "--url", `${between}/mcp`, "--output-dir", results, ...words);
+    assert.equal(await suite.ended, 0, failedChecks(results) + suite.said);
   }
   console.log("MCP conformance: ok");
 

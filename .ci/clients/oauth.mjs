@@ -19,6 +19,7 @@ const firstKey = newKey("RS256", "rsa", { modulusLength: 2048 });
 
 let handler;
 const listener = http.createServer((request, response) => handler(request, response)).listen(0, "127.0.0.1");
+listener.keepAliveTimeout = 0; // on a busy machine, a client could reuse a connection that has just timed out
 await once(listener, "listening");
 const issuer = `http://127.0.0.1:${listener.address().port}`;
 let address; // of pvelens
