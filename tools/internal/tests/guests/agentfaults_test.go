@@ -150,7 +150,7 @@ func TestLogsFitWhatTheAgentDelivers(t *testing.T) {
 		text := strings.Repeat("ok ", width/3) + "\n"
 		h.Entries[harness.EvidenceDir+"guest-102-journal.txt"] = strings.Repeat("2026-11-29T15:00:00+00:00 vm job.service[9]: "+text, 1100)
 		for _, c := range h.Containers {
-			h.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID(c.Name)[:12]+"-log.txt"] = strings.Repeat("2026-11-29T15:00:00Z "+text, 50_000/width)
+			h.Entries[harness.ContainerLog(c.Name)] = strings.Repeat("2026-11-29T15:00:00Z "+text, 50_000/width)
 		}
 		withServedVM(t, h, func(vm *servedVM) {
 			var lost []string

@@ -95,7 +95,7 @@ func TestTheLogOfAContainerThatWasCreatedSinceTheList(t *testing.T) {
 		"renamed":   strings.NewReplacer(harness.ContainerID("wiki"), harness.ContainerID("wiki-db"), harness.ContainerID("wiki-db"), harness.ContainerID("wiki")),
 	} {
 		h := harness.NewVMHomelab(1)
-		h.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:59:00Z ready again\n"
+		h.Entries[harness.ContainerLog("wiki")] = "2026-11-29T15:59:00Z ready again\n"
 		h.Wiki().Project, h.Containers[2].Project = "docs", "docs"
 		withServedVM(t, h, func(vm *servedVM) {
 			vm.fault = func(c allowlist.Command, a fixtures.Answer) fixtures.Answer {

@@ -13,10 +13,6 @@ import (
 	"pvelens/tools/show"
 )
 
-func logEntryOf(container string) string {
-	return harness.EvidenceDir + "docker-" + harness.ContainerID(container)[:12] + "-log.txt"
-}
-
 // crashLoop is a homelab whose wiki last ran from 15:59:57 to 15:59:58. Another container has failed for good.
 func crashLoop(t *testing.T, log string) fixtures.Scenario {
 	h := harness.NewVMHomelab(2)
@@ -24,9 +20,9 @@ func crashLoop(t *testing.T, log string) fixtures.Scenario {
 	h.Wiki().Inspected = map[string]any{
 		"status": "restarting", "restart_policy": "always", "restarts": 9, "started": "2026-11-29T15:59:57Z", "finished": "2026-11-29T15:59:58Z",
 	}
-	h.Entries[logEntryOf("wiki")] = log
+	h.Entries[harness.ContainerLog("wiki")] = log
 	h.Add(harness.Container{Name: "importer", Project: "importer", Network: "edge", Exposed: 9000, Crashed: true})
-	h.Entries[logEntryOf("importer")] = "2026-11-29T15:39:59.000000000Z FATAL open /data: permission denied\n"
+	h.Entries[harness.ContainerLog("importer")] = "2026-11-29T15:39:59.000000000Z FATAL open /data: permission denied\n"
 	return h.Scenario(t)
 }
 

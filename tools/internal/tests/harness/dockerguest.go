@@ -57,6 +57,11 @@ const (
 // ContainerID returns the ID of the simulated container with a name.
 func ContainerID(name string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(name))) }
 
+// ContainerLog returns the entry that holds the log of the simulated container with a name.
+func ContainerLog(name string) string {
+	return EvidenceDir + "docker-" + ContainerID(name)[:12] + "-log.txt"
+}
+
 // BehindNginx is a wiki that works, and has done so in earlier scans.
 func BehindNginx() *DockerGuest {
 	return &DockerGuest{Upstream: "http://wiki:3000", Response: "200", Entries: map[string]string{}, Containers: []*Container{
@@ -204,7 +209,7 @@ const GuestChanges = EvidenceDir + "guest-103-changes.txt"
 // LogErrors has a container log an error until just now.
 func (g *DockerGuest) LogErrors(name, message string) {
 	for minute := 55; minute < 60; minute++ {
-		g.Entries[EvidenceDir+"docker-"+ContainerID(name)[:12]+"-log.txt"] += fmt.Sprintf("2026-11-29T15:%d:58.000000000Z ERROR %s\n", minute, message)
+		g.Entries[ContainerLog(name)] += fmt.Sprintf("2026-11-29T15:%d:58.000000000Z ERROR %s\n", minute, message)
 	}
 }
 

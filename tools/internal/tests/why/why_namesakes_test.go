@@ -23,7 +23,7 @@ func TestANameThatAnotherStackHasTakenIsTheLead(t *testing.T) {
 	crashWith := func(line string) func(*harness.DockerGuest) {
 		return func(g *harness.DockerGuest) {
 			g.Response, g.Wiki().Crashed = "502", true
-			g.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:39:59.000000000Z " + line + "\n"
+			g.Entries[harness.ContainerLog("wiki")] = "2026-11-29T15:39:59.000000000Z " + line + "\n"
 		}
 	}
 	for name, tt := range map[string]struct {

@@ -38,7 +38,7 @@ func TestAnExitedContainerShowsItsStateAndOnlyItsLastRun(t *testing.T) {
 	g := harness.WithEvidence(harness.BehindNginx(), "")
 	g.Response, g.Wiki().Crashed = "502", true
 	g.Wiki().Inspected = map[string]any{"started": "2026-11-29T15:39:55Z"}
-	g.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:39:40.000000000Z ERROR open /a: permission denied\n" +
+	g.Entries[harness.ContainerLog("wiki")] = "2026-11-29T15:39:40.000000000Z ERROR open /a: permission denied\n" +
 		"2026-11-29T15:39:59.000000000Z this runtime is too old\n"
 	a := g.Why(t).Conclusion
 	if a.DecisiveError != "this runtime is too old" || strings.Contains(fmt.Sprint(a.Sentence, a.Quotes), "permission") {

@@ -267,7 +267,7 @@ func TestTheDecisiveErrorIsTheLineToSearchFor(t *testing.T) {
 		g := harness.WithEvidence(harness.BehindNginx(), "")
 		g.Response, g.Wiki().Crashed = "502", true
 		for line := range strings.SplitSeq(log, "\n") {
-			g.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID("wiki")[:12]+"-log.txt"] += "2026-11-29T15:39:59.000000000Z " + line + "\n"
+			g.Entries[harness.ContainerLog("wiki")] += "2026-11-29T15:39:59.000000000Z " + line + "\n"
 		}
 		if a := g.Why(t).Conclusion; !strings.Contains(a.DecisiveError, want) || strings.Contains(a.Sentence, "logs an error") == strings.Contains(a.Sentence, "its log shows") || strings.Contains(a.Sentence, want) {
 			t.Errorf("want %q, got %q: %s", want, a.DecisiveError, a.Sentence)

@@ -63,7 +63,7 @@ func TestAnEarlierRunDoesNotExplainAnUnhealthyContainer(t *testing.T) {
 	for started, want := range map[string]bool{"2026-11-29T15:51:00Z": true, "2026-11-29T15:54:00Z": false} {
 		g := harness.BehindTraefik()
 		g.Response, g.Wiki().Inspected = "404", map[string]any{"started": started, "health": map[string]any{"status": "unhealthy", "streak": 3}}
-		g.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:52:00.000000000Z pq: password authentication failed for user wiki\n"
+		g.Entries[harness.ContainerLog("wiki")] = "2026-11-29T15:52:00.000000000Z pq: password authentication failed for user wiki\n"
 		if what := g.StatusItems(t)[0].What; strings.Contains(what, "is unhealthy; its log shows that a database login was rejected") != want {
 			t.Errorf("started at %s: %s", started, what)
 		}

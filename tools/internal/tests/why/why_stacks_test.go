@@ -30,7 +30,7 @@ func TestAStoppedDependencyAndItsCrashedClientAreOneItem(t *testing.T) {
 	g.Add(harness.Container{Name: "redis", Image: "redis:7", Network: "edge", Exposed: 6379, Crashed: true, Project: "wiki", Inspected: map[string]any{"exit_code": 0}})
 	g.Response, g.Wiki().Crashed = "404", true
 	g.Wiki().Inspected = map[string]any{"compose": map[string]any{"project": "wiki", "service": "wiki", "number": "1", "oneoff": "False", "depends_on": "redis:service_started:false"}}
-	g.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID("wiki")[:12]+"-log.txt"] = "2026-11-29T15:39:59.000000000Z FATAL dial tcp: lookup redis: no such host\n"
+	g.Entries[harness.ContainerLog("wiki")] = "2026-11-29T15:39:59.000000000Z FATAL dial tcp: lookup redis: no such host\n"
 	if needs := g.StatusItems(t); len(needs) != 1 || !strings.Contains(needs[0].What, "redis") || !strings.Contains(needs[0].Remedy.Advice, "restart policy") {
 		t.Errorf("%+v", needs)
 	}
@@ -114,7 +114,7 @@ func TestManyFilesAboveAMountAreNotSuspectedForIt(t *testing.T) {
 func TestErrorsFromBeforeASiteLastWorkedDoNotDateItsFailure(t *testing.T) {
 	g := harness.WithEvidence(harness.BehindTraefik(), "6m /opt/wiki/compose.yaml\n")
 	for minute := 20; minute < 60; minute += 3 {
-		g.Entries[harness.EvidenceDir+"docker-"+harness.ContainerID("wiki")[:12]+"-log.txt"] += fmt.Sprintf("2026-11-29T15:%d:00.000000000Z ERROR feed not fetched\n", minute)
+		g.Entries[harness.ContainerLog("wiki")] += fmt.Sprintf("2026-11-29T15:%d:00.000000000Z ERROR feed not fetched\n", minute)
 	}
 	recreate := func() { g.Response, g.Wiki().Inspected = "500", map[string]any{"created": "2026-11-29T15:55:00Z"} }
 	if a := g.WhyAfterScan(t, recreate); strings.Contains(a.Sentence, "15:20") || !strings.Contains(a.Sentence, "compose.yaml") || len(a.Quotes) > 0 {
