@@ -314,15 +314,18 @@ func makeFresh(t *testing.T, files ...string) {
 // untouched are the programs of the allowlist that are the machine's own here.
 var untouched = []string{"/bin/grep", "/bin/df", "/bin/date", "/bin/echo", "/bin/true", "/usr/bin/tail", "/usr/bin/stat", "/usr/bin/head", "/usr/bin/find", "/usr/bin/prlimit", "/usr/bin/dpkg-query", allowlist.GatePath}
 
-// rememberedAnswer runs a stand-in once for each user and command, because starting the test
-// program thousands of times takes minutes. If two run at once, the second mv fails.
+// rememberedAnswer runs a stand-in for each command once as root and once for all other users,
+// because starting the test program thousands of times takes minutes. If two run at once, the
+// second mv fails.
 const rememberedAnswer = `
-sum=$({ id -u; printf '%s\0' "$` + standIn + `" "$@"; } | md5sum)
+if [ -O /run/answers ]; then who=root; else who=other; fi
+sum=$(printf '%s\0' "$who" "$` + standIn + `" "$@" | md5sum)
 answer=/run/answers/${sum%% *}
 if [ ! -d "$answer" ]; then
 	new=$(mktemp -d /run/answers/new.XXXXXXXX)
 	` + shortLived + ` /run/programs/pvelens.test "$@" >"$new/out" 2>"$new/err"
 	echo $? >"$new/status"
+	chmod -R a+rX "$new"
 	mv -T "$new" "$answer" 2>/dev/null
 fi
 [ ! -s "$answer/out" ] || cat "$answer/out"
