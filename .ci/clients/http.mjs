@@ -96,17 +96,16 @@ try {
     authorization: { credentials: ${metrics} }
     static_configs: [{ targets: ["${new URL(address).host}"] }]
 `);
-  const scraper = await listen(() => {}); // only for a port that is free
-  const at = new URL(scraper).port - 1;
-  start("prometheus", `--config.file=${home}/prometheus.yml`, `--storage.tsdb.path=${home}/data`, `--web.listen-address=127.0.0.1:${at}`);
+  const prometheus = start("prometheus", `--config.file=${home}/prometheus.yml`, `--storage.tsdb.path=${home}/data`, "--web.listen-address=127.0.0.1:0");
   // Prometheus answers 503 until it is ready.
   const resultOf = async (r) => (r.status === 503 ? [] : (await r.json()).data?.result ?? []);
   let found = [];
   for (let i = 0; i < 60 && found.length === 0; i++) {
     await pause(500);
-    found = await fetch(`http://127.0.0.1:${at}/api/v1/query?query=pvelens_findings`).then(resultOf, () => []);
+    const at = prometheus.said.match(/"Listening on".* address=(127\.0\.0\.1:\d+)\s/)?.[1];
+    if (at) found = await fetch(`http://${at}/api/v1/query?query=pvelens_findings`).then(resultOf, () => []);
   }
-  assert.equal(found.length, 3, "pvelens_findings in Prometheus");
+  assert.equal(found.length, 3, `pvelens_findings in Prometheus:\n${prometheus.said}`);
   console.log("Prometheus: ok");
 } finally {
   for (const program of running) program.kill();
