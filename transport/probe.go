@@ -68,6 +68,8 @@ type ProbeResult struct {
 	Loops bool
 	// RedirectsWithinSite is set if it redirects to another page of the same site, and not to a login server there.
 	RedirectsWithinSite bool
+	// FailedLogin is set if the response shows a server that has counted the request towards a lockout.
+	FailedLogin bool
 	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.
 	RetryAfter time.Duration
 	Elapsed    time.Duration
@@ -256,7 +258,7 @@ func (p *Pool) visit(ctx context.Context, r ProbeRequest, connectTimeout time.Du
 	}
 	result.Status, result.Loops, result.RetryAfter = response.StatusCode, r.loops(response), retryAfter(response)
 	result.IsPage = strings.HasPrefix(strings.ToLower(response.Header.Get("Content-Type")), "text/html") && response.ContentLength != 0
-	result.RedirectsWithinSite = r.redirectsWithinSite(response)
+	result.RedirectsWithinSite, result.FailedLogin = r.redirectsWithinSite(response), isFailedLogin(response)
 	result = finish()
 	if _, err := io.Copy(io.Discard, response.Body); err == nil {
 		awaitClose(stream)

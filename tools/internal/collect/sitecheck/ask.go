@@ -201,22 +201,28 @@ func (r round) send(endpoints []*uptime.Endpoint) {
 	}
 }
 
-// pace sends the probes of each address within its budget of refusals.
+// pace sends the probes of each address within its budget of refusals. Every HTTP request passes through it.
 func (r round) pace(endpoints []*uptime.Endpoint) {
 	byAddress := map[netip.Addr][]*uptime.Endpoint{}
 	for _, e := range endpoints {
+		if e.Limit == "" && r.risksLockout(e, r.s.Now()) {
+			e.Limit = uptime.CountsLogins
+		}
 		address := e.Request.Address.Addr()
 		byAddress[address] = append(byAddress[address], e)
 	}
 	addresses := slices.Collect(maps.Keys(byAddress))
-	refusals := ask.Each(addresses, func(address netip.Addr) int {
+	spent := ask.Each(addresses, func(address netip.Addr) *budget {
 		b := newBudget(r.s.Ctx, byAddress[address][0].IsCautious, len(r.Refusals[address]))
 		p := pacer{budget: b, send: r.probe, now: r.s.Now(), pause: r.pause(), isRepeated: r.occasion.isPatrol()}
 		p.run(byAddress[address])
-		return p.refusals
+		return b
 	})
 	for i, address := range addresses {
-		for len(r.Refusals[address]) < refusals[i] {
+		for _, key := range spent[i].failedLogins {
+			r.FailedLogins[key]++
+		}
+		for len(r.Refusals[address]) < spent[i].refusals {
 			r.Refusals[address] = append(r.Refusals[address], r.s.Now())
 		}
 	}
@@ -228,7 +234,6 @@ func (r round) recall(e *uptime.Endpoint) {
 	e.Request.Path = r.firstPath(past)
 	e.Past = past.Expecting(e.Request.Path)
 	e.IsCautious = e.Skip == "" && r.s.ProbesCautiously(e.Request.Address.Addr())
-	wait := r.waitForTransmission(e, r.s.Now())
 	switch {
 	case e.Closed && !e.Past.Worked():
 		e.Skip = cmp.Or(e.Skip, whyClosed(e))
@@ -237,8 +242,8 @@ func (r round) recall(e *uptime.Endpoint) {
 	case e.Skip == "" && r.isFiltered(e):
 		e.Skip = "the Proxmox firewall limits who may connect, so it is tried once a day"
 	case e.Limit != "":
-	case wait == forever, r.s.Now().Sub(past.AskedAt).Abs() < wait:
-		e.Limit = countsLogins
+	case r.risksLockout(e, r.s.Now()):
+		e.Limit = uptime.CountsLogins
 	case r.unsaved:
 		e.Limit, e.Postponed = "refusals cannot be counted, so no request is sent", true
 	case e.Request.Path == "", past.Health.Counts(): // a new path may need no login

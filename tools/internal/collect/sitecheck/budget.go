@@ -46,6 +46,8 @@ type budget struct {
 	changed  sync.Cond
 	refusals int
 	open     []*turn // the oldest first
+	// failedLogins holds the key of an endpoint for each one that it has caused.
+	failedLogins []string
 	// Slow requests keep their turns until the address has served one or evidently hangs, and again
 	// after a slow refusal.
 	relaxed, refusesSlowly bool

@@ -33,6 +33,8 @@ type memory struct {
 	Endpoints map[string]uptime.Record   `json:"endpoints"`
 	Names     map[string]nameRecord      `json:"names"`
 	Refusals  map[netip.Addr][]time.Time `json:"refusals"`
+	// FailedLogins counts, by endpoint, the requests that a server has held towards a lockout.
+	FailedLogins map[string]int `json:"failed_logins,omitempty"`
 	// OtherDevices says when an address last led to another device than its guest.
 	OtherDevices map[netip.Addr]time.Time `json:"other_devices,omitempty"`
 	Origin       origin                   `json:"origin,omitzero"`
@@ -69,7 +71,7 @@ func storedMemory(s *ask.Session) (m *memory, ok bool) {
 func newMemory() *memory {
 	return &memory{
 		Version: memoryVersion, Endpoints: map[string]uptime.Record{}, Names: map[string]nameRecord{},
-		Refusals: map[netip.Addr][]time.Time{}, OtherDevices: map[netip.Addr]time.Time{},
+		Refusals: map[netip.Addr][]time.Time{}, OtherDevices: map[netip.Addr]time.Time{}, FailedLogins: map[string]int{},
 		Watchlist: map[string]knownSite{}, RetiredAt: map[string]time.Time{}, HealthyAt: map[string]time.Time{},
 	}
 }
@@ -108,6 +110,7 @@ func (m *memory) read(path string) error {
 	maps.Copy(m.Endpoints, stored.Endpoints)
 	maps.Copy(m.Names, stored.Names)
 	maps.Copy(m.Refusals, stored.Refusals)
+	maps.Copy(m.FailedLogins, stored.FailedLogins)
 	maps.Copy(m.OtherDevices, stored.OtherDevices)
 	maps.Copy(m.Watchlist, stored.Watchlist)
 	maps.Copy(m.RetiredAt, stored.RetiredAt)
@@ -125,6 +128,7 @@ func (m *memory) expire(now time.Time) {
 		}
 	}
 	maps.DeleteFunc(m.Endpoints, func(key string, r uptime.Record) bool { return !inUse[key] && now.Sub(r.SeenAt) > forgetAfter })
+	maps.DeleteFunc(m.FailedLogins, func(key string, _ int) bool { return m.Endpoints[key].SeenAt.IsZero() })
 	maps.DeleteFunc(m.Names, func(url string, r nameRecord) bool {
 		return !m.Watchlist[url].Watched && now.Sub(r.ResolvedAt) > forgetAfter
 	})

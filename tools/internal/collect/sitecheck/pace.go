@@ -70,11 +70,14 @@ func (p pacer) run(endpoints []*uptime.Endpoint) {
 }
 
 // attempt sends a request, or a handshake if t is nil.
-func (p pacer) attempt(r probe.Request, t *turn) probe.Result {
+func (p pacer) attempt(e *uptime.Endpoint, t *turn) probe.Result {
 	if t == nil {
-		return p.send(p.ctx, r)
+		return p.send(p.ctx, e.Request)
 	}
-	result := p.send(t.ctx, r)
+	result := p.send(t.ctx, e.Request)
+	if result.FailedLogin {
+		p.update(func() { p.failedLogins = append(p.failedLogins, e.Key()) })
+	}
 	p.end(t, result)
 	return result
 }
@@ -90,9 +93,9 @@ func (p pacer) ask(e *uptime.Endpoint, t *turn) {
 	switch {
 	case past.Waiting && p.isRepeated:
 	case isKnownToFail, isNewPath, !past.Worked():
-		e.Result = p.attempt(e.Request, t)
+		e.Result = p.attempt(e, t)
 	case t != nil && past.Usual == 0: // only its handshake used to work
-		if e.Result = p.attempt(e.Request, t); e.Fails() && e.FailsEarly() {
+		if e.Result = p.attempt(e, t); e.Fails() && e.FailsEarly() {
 			time.Sleep(p.pause)
 			p.ask(e, nil)
 		}
@@ -104,7 +107,7 @@ func (p pacer) ask(e *uptime.Endpoint, t *turn) {
 // askTwice repeats a probe that fails or hangs, and keeps the better result.
 func (p pacer) askTwice(e *uptime.Endpoint, t *turn) {
 	request, pending := e.Request, make(chan probe.Result, 1)
-	go func() { pending <- p.attempt(request, t) }()
+	go func() { pending <- p.attempt(e, t) }()
 	var second probe.Result
 	select {
 	case e.Result = <-pending:
@@ -132,10 +135,10 @@ func (p pacer) askTwice(e *uptime.Endpoint, t *turn) {
 // repeat sends nothing if a request gets no turn.
 func (p pacer) repeat(e *uptime.Endpoint) probe.Result {
 	if e.Request.HandshakeOnly {
-		return p.attempt(e.Request, nil)
+		return p.attempt(e, nil)
 	}
 	if t, _ := p.take(e.Past, time.Now().Add(turnWait)); t != nil {
-		return p.attempt(e.Request, t)
+		return p.attempt(e, t)
 	}
 	return probe.Result{}
 }

@@ -1,44 +1,13 @@
 package sitecheck
 
 import (
-	"math"
-	"net/http"
-	"strings"
 	"time"
 
 	"pvelens/tools/internal/model/uptime"
 )
 
-const (
-	transmissionPort = 9091
-	countsLogins     = "Transmission counts requests as failed logins"
-	// confirmRefusalAfter is just under the time after which a monitor confirms a failure.
-	confirmRefusalAfter = 25 * time.Second
-	forever             = time.Duration(math.MaxInt64)
-)
-
-// isTransmission errs towards yes.
-func isTransmission(e *uptime.Endpoint) bool {
-	hasPort := e.Request.Address.Port() == transmissionPort || e.Upstream.Port == transmissionPort
-	hasName := strings.Contains(e.Request.Name, "transmission") || strings.Contains(e.Upstream.Host, "transmission")
-	return hasName || e.Service.IsOneOf("*transmission*") || hasPort && !e.Service.IsOneOf("authelia")
-}
-
-// waitForTransmission returns the time between a 401 that may be Transmission's and the next request. After 100
-// of those, it locks everybody out until it is restarted.
-func (m *memory) waitForTransmission(e *uptime.Endpoint, now time.Time) time.Duration {
-	past, direct := m.Endpoints[e.Key()], m.Endpoints[e.Transmission]
-	isRefused := past.Status == http.StatusUnauthorized && !past.Unconfirmed || past.Health.MissStatus == http.StatusUnauthorized
-	hasNoPassword := e.Transmission != e.Key() && direct.Succeeded() && !direct.LastFailed() && !direct.AskedAt.Before(past.AskedAt)
-	switch {
-	case !isRefused, e.Transmission == "" && !isTransmission(e), hasNoPassword:
-		return 0
-	case e.Forwards && past.IsNewlyRefused() && now.Sub(past.WorkedAt) < retryAfter:
-		// A login in front may have failed. Growing intervals see its repair, with about twenty requests in all.
-		return max(confirmRefusalAfter, past.AskedAt.Sub(past.WorkedAt)/2)
-	}
-	return forever
-}
+// confirmRefusalAfter is just under the time after which a monitor confirms a failure.
+const confirmRefusalAfter = 25 * time.Second
 
 // limitAfterRefusal leaves an endpoint with a handshake while its next request has to wait.
 func limitAfterRefusal(e *uptime.Endpoint, now time.Time) {

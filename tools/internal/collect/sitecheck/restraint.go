@@ -40,8 +40,8 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 					e.Limit = mayBeExcluded
 				}
 			}
-			if p.known.waitForTransmission(e, p.s.Now()) == forever {
-				e.Limit = countsLogins
+			if now := p.s.Now(); p.known.risksLockout(e, now) && p.known.waitForTransmission(e, now) >= recheckAfter {
+				e.Limit = uptime.CountsLogins
 			}
 			if limit := shielded[socketOf(e)]; e == site.Front && e.Request.Name == "" && limit != "" {
 				e.Skip, e.Limit = cmp.Or(show.If(limit == isExcluded, limit), e.Skip), limit

@@ -32,7 +32,9 @@ func (c *sharedMemory) use(s *ask.Session, change func(*memory)) {
 	for key, record := range c.Endpoints {
 		records[key] = standingOf(record)
 	}
+	failedLogins := maps.Clone(c.FailedLogins)
 	change(c.memory)
+	c.isOverdue = c.isOverdue || !maps.Equal(failedLogins, c.FailedLogins)
 	for address, times := range c.Refusals {
 		c.isOverdue = c.isOverdue || !slices.Contains(refusals[address], times[len(times)-1])
 	}

@@ -64,6 +64,8 @@ type Result struct {
 	IsPage bool
 	// RedirectsWithinSite is set for a redirect to another page of the site, unless that is a known login server's.
 	RedirectsWithinSite bool
+	// FailedLogin is set if the response shows a server that has counted the request towards a lockout.
+	FailedLogin bool
 	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.
 	RetryAfter time.Duration
 	// Certificate is nil unless a TLS handshake was completed.

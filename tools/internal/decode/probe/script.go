@@ -57,6 +57,8 @@ func (s Script) Answer(r Request, earlier int, now time.Time) Result {
 	if r.HandshakeOnly {
 		result.Outcome, result.Status, result.RetryAfter = Connected, 0, 0
 	}
+	const unauthorized = 401
+	result.FailedLogin = result.Status == unauthorized && slices.Contains(words, "counted")
 	if r.TLS {
 		from, until, _ := strings.Cut(option(words, "cert", "-720h..1440h"), "..")
 		result.Certificate = &Certificate{

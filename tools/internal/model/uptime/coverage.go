@@ -16,6 +16,9 @@ const (
 	MayKeepDiskAwake = "frequent requests could keep a disk awake"
 )
 
+// CountsLogins is the limit that prevents a lockout.
+const CountsLogins = "Transmission counts requests as failed logins"
+
 // A Method is the most that shows whether a site works.
 type Method string
 
@@ -84,6 +87,8 @@ func (s *Site) Coverage() Coverage {
 	case !best.Request.IsWeb():
 	case best.Limit == MayWakeDisk, best.Limit == MayKeepDiskAwake:
 		c.Advice = asSentence(best.Limit) + " If that is acceptable, add its guest to probe_wake in the profile."
+	case best.Limit == CountsLogins:
+		c.Advice = CountsLogins + ", so pvelens only connects, and misses error pages."
 	case best.Past.Login && best.Forwards:
 		c.Advice = "A login answers in its place. Exempt " + cmp.Or(best.Past.Health.Path, "a health path") + " from the login" +
 			show.If(best.Past.Health.Path == "", ", and add it to probe_paths in the profile") + "."
