@@ -106,7 +106,8 @@ func afterRoot(root, health uptime.Endpoint, now time.Time) uptime.Endpoint {
 		passed := root.Past.With(health.Request, health.Result, now)
 		root.Past.Health, root.Past.Speed = passed.Health, passed.Speed
 	default:
-		health.Past.Health = root.Past.With(root.Request, root.Result, now).Health
+		seen := root.Past.With(root.Request, root.Result, now)
+		health.Past.Health, health.Past.Former, health.Past.UsualSince = seen.Health, seen.Former, seen.UsualSince
 		return health
 	}
 	return root

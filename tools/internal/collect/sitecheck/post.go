@@ -151,7 +151,7 @@ func (at *post) verdictOn(site *uptime.Site, now time.Time) sitealert.Verdict {
 		return sitealert.Hidden
 	case at.lacksSockets() && at.pattern.Watched:
 		return sitealert.Unwatched
-	case !isDown && state != uptime.Off && site.Responds() && (!front.Postponed || !front.Past.Succeeded()):
+	case !isDown && state != uptime.Off && site.Responds() && !front.MissesRequest():
 		return sitealert.Works
 	case at.pattern.Watched && state != uptime.Off:
 		return sitealert.Unwatched

@@ -204,7 +204,7 @@ func (r round) updateWatchlist(chosen []*uptime.Site) {
 // one more scan.
 func (r round) whyUnwatched(site *uptime.Site, missedBefore bool) (reason string, missed bool) {
 	front, state := site.Front, site.State()
-	isOverdue := front.Postponed && front.Past.Succeeded() && r.s.Now().Sub(front.Past.AskedAt) > 2*refusalWindow
+	isOverdue := front.MissesRequest() && r.s.Now().Sub(front.Past.AskedAt) > 2*refusalWindow
 	if !site.Watched || r.unsaved || state != uptime.Unknown && (state != uptime.Reachable || !isOverdue) {
 		return "", false
 	}

@@ -56,6 +56,9 @@ type Record struct {
 	WorkedAt time.Time `json:"worked_at,omitzero"`
 	// Usual is the status that it then returned.
 	Usual int `json:"usual,omitempty"`
+	// UsualSince is when / began to return such a status. Reverted is set if it has come back after a passing one.
+	UsualSince time.Time `json:"usual_since,omitzero"`
+	Reverted   bool      `json:"reverted,omitempty"`
 	// Login is set if that response was a refusal, or a redirect to another site.
 	Login bool `json:"login,omitempty"`
 	// Former is how it answered before Usual changed its class, as from a page to a redirect.
@@ -82,13 +85,6 @@ type Record struct {
 	Speed  Speed  `json:"speed,omitzero"`
 }
 
-// A FormerReply is a status that was last seen at Until, and had been replaced by ReplacedAt.
-type FormerReply struct {
-	Status     int       `json:"status"`
-	Until      time.Time `json:"until"`
-	ReplacedAt time.Time `json:"replaced_at"`
-}
-
 // HTTP statuses.
 const (
 	firstRedirect    = 300
@@ -108,6 +104,11 @@ func IsRefusal(status int) bool {
 
 // IsThrottled reports whether the last request was refused for its rate, and not because a login is missing.
 func (r Record) IsThrottled() bool { return r.Status == tooManyRequests }
+
+// isNewlyThrottled reports whether that is unusual. It hides whether the endpoint works, even where it is no failure.
+func (r Record) isNewlyThrottled() bool {
+	return r.IsThrottled() && r.Usual != 0 && r.Usual != tooManyRequests
+}
 
 // IsNewlyRefused reports whether the last request was refused, although the endpoint usually succeeds.
 func (r Record) IsNewlyRefused() bool { return IsRefusal(r.Status) && r.LastFailed() }
@@ -130,7 +131,7 @@ func (r Record) Rejects(result probe.Result) bool {
 		return result.Outcome != probe.NotSent && result.Outcome != probe.Connected
 	case status >= firstServerError:
 		return true
-	case status < firstClientError, status == unauthorized && r.SeenAt.Sub(r.WorkedAt) >= 24*time.Hour:
+	case status < firstClientError, r.revertsTo(status), status == unauthorized && r.SeenAt.Sub(r.WorkedAt) >= 24*time.Hour:
 		return false
 	case r.Usual == unauthorized, r.Usual == forbidden: // a proxy that loses a route loses its login too
 		return !IsRefusal(status)
@@ -162,9 +163,11 @@ func (r Record) With(request probe.Request, result probe.Result, now time.Time) 
 		r.RetryAfterS = int(result.RetryAfter.Seconds())
 		r.Health = r.Health.with(request, result, r.Rejects(result), now)
 	}
-	if !r.Rejects(result) && !r.LastFailed() {
+	if !r.Rejects(result) && !r.LastFailed() && !r.isNewlyThrottled() {
 		if result.Outcome == probe.Answered {
-			r.Login, r.Former = resemblesLogin(result), show.Either(request.Path == "", r.formerBefore(result.Status, now), r.Former)
+			if r.Login = resemblesLogin(result); request.Path == "" {
+				r = r.withRootStatus(result.Status, now)
+			}
 			if r.Health.Counts() == (request.Path != "") {
 				r.Speed = r.Speed.with(request.Path, result.Elapsed, now)
 			}
@@ -175,18 +178,6 @@ func (r Record) With(request probe.Request, result probe.Result, now time.Time) 
 		r.Fitted, r.Trusted = r.Fitted || c.FitsName, r.Trusted || c.Trusted
 	}
 	return r
-}
-
-// formerBefore returns Former for the time when a status has become the usual one.
-func (r Record) formerBefore(status int, now time.Time) FormerReply {
-	const class = 100
-	switch status / class {
-	case r.Usual / class:
-		return r.Former
-	case r.Former.Status / class:
-		return FormerReply{}
-	}
-	return show.Either(r.Usual == 0, FormerReply{}, FormerReply{r.Usual, r.WorkedAt, now})
 }
 
 // Lost reports whether a result fails at a stage that the endpoint used to pass.
@@ -258,7 +249,14 @@ func (e *Endpoint) TimesOut() bool {
 
 // Works reports whether it was asked, and nothing speaks against it.
 func (e *Endpoint) Works() bool {
-	return e.WasAsked() && !e.Fails() && !e.Past.LastFailed()
+	return e.WasAsked() && !e.Fails() && !e.Past.LastFailed() && !e.Past.isNewlyThrottled()
+}
+
+// MissesRequest reports whether it is usually watched by a request, which was postponed.
+func (e *Endpoint) MissesRequest() bool {
+	usual := e.Past.Usual
+	isRarelyAsked := usual == 0 || usual == tooManyRequests || e.IsCautious && IsRefusal(usual)
+	return e.Postponed && !isRarelyAsked
 }
 
 // Serves reports whether it answered with content, which no login does in the place of an application.

@@ -85,6 +85,9 @@ func (s *Site) note() string {
 		if s.admitsOnlyTunnel() {
 			return "its upstream " + s.Predicate() + ", and may admit only the tunnel"
 		}
+		if s.Front.Past.IsThrottled() {
+			return cmp.Or(s.Unwatched, s.Front.Skip, s.Front.Limit, "it has asked for fewer requests")
+		}
 		return cmp.Or(s.Unwatched, s.Front.Skip, show.Join("; ", "its last request failed", s.Front.Limit))
 	case Reachable:
 		return show.Join("; ", s.Predicate(), show.If(s.Front.Request.IsWeb(), s.Front.Limit), cmp.Or(s.Delivery.Clause, s.UpstreamNote(), s.unaskedUpstream()))

@@ -51,8 +51,8 @@ func (s *Site) Signs(now time.Time) []string {
 	wasRequested := front.Result.Outcome == probe.Answered || !front.Postponed
 	signs := s.signsOf(map[sign]bool{
 		listed:    true,
-		answers:   s.Answers() && !front.Doubted && (wasRequested || front.Past.Usual == 0 || IsRefusal(front.Past.Usual)),
-		succeeds:  wasRequested && front.Works() && front.Past.Succeeded() || s.Delivery.OnlyListens,
+		answers:   s.Answers() && !front.Doubted && !front.MissesRequest(),
+		succeeds:  wasRequested && front.Works() && (front.Past.Succeeded() || front.Past.Reverted) || s.Delivery.OnlyListens,
 		prompt:    s.Answers() && s.timed().Past.Speed.Run.Count == 0,
 		resolves:  s.Lookup == OtherMachine || s.Lookup == OwnOrPublic,
 		leads:     s.Lookup == OwnOrPublic,
