@@ -19,7 +19,26 @@ func init() {
 			"the site's usual time. That is known after ten responses.",
 		Notes:  "Routine work does not count, nor does a backup, copy, scrub or rebuild on its node. The warning ends after three faster responses in a row.",
 		Remedy: &Remedy{Advice: "Check the load of its guest, its database and their disks.", Commands: []Command{pvelens("why", "{key}")}},
+	}, Rule{
+		Code:     "SITE_INTERMITTENT",
+		Severity: Warning,
+		Priority: priorityContainer,
+		Keyed:    true,
+		Why:      "A site answers some requests and fails others, so its pages load only in part or after a reload.",
+		Detection: "With probing on, a request has failed and a retry has succeeded at least three times, and in at least a third of the probes. " +
+			"watch sends the warning once that has lasted seven minutes.",
+		Notes: "A 429 does not count, and timeouts during routine work or a backup send nothing. " +
+			"The alert ends after ten minutes and four probes without such a failure.",
+		Remedy: &Remedy{Advice: "Check each upstream of its route, and whether its service keeps restarting.", Commands: []Command{pvelens("why", "{key}")}},
 	})
+}
+
+func siteIntermittent(t *Target, s *uptime.Site) *Finding {
+	predicate := s.Intermittence()
+	if predicate == "" {
+		return nil
+	}
+	return t.Judge.Find("SITE_INTERMITTENT", "", s.Front.Host.Subject, s.Label()+" "+predicate).ofSite(s).awaiting(s.AwaitedSteadiness())
 }
 
 func siteSlow(t *Target, s *uptime.Site) *Finding {

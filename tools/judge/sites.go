@@ -90,7 +90,7 @@ type SiteFacts struct {
 // behind them.
 func Sites(t *Target, sites []*uptime.Site, v SiteFacts) (findings []*Finding) {
 	for _, s := range sites {
-		findings = append(findings, siteDown(t, s, v).joinResolving(s, v.Findings), siteUnwatched(t, s, v), siteCertificate(t, s, v), siteSlow(t, s))
+		findings = append(findings, siteDown(t, s, v).joinResolving(s, v.Findings), siteUnwatched(t, s, v), siteCertificate(t, s, v), siteSlow(t, s), siteIntermittent(t, s))
 	}
 	return findings
 }

@@ -16,7 +16,7 @@ func init() {
 		ID:    "sites",
 		Title: "Responses and certificates of sites",
 		Scope: judge.ScopeProfile,
-		Codes: []string{"SITES_UNREACHABLE", "SITE_CERTIFICATE", "SITE_DOWN", "SITE_SLOW", "SITE_UNWATCHED"},
+		Codes: []string{"SITES_UNREACHABLE", "SITE_CERTIFICATE", "SITE_DOWN", "SITE_INTERMITTENT", "SITE_SLOW", "SITE_UNWATCHED"},
 		Last:  true,
 	}, checkSites)
 }
@@ -41,7 +41,7 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 			t.Session.Note("", ask.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
 		}
 		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Excuse: result.Work.On})
-		tolerateCertificates(t, sites, judge.Findings(findings...))
+		markTolerated(t, sites, judge.Findings(findings...))
 	}
 	for subject, surplus := range plan.Surplus {
 		findings = append(findings, t.Judge.SurplusSites(subject, sitecheck.MostSites, surplus))

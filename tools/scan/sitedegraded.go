@@ -105,12 +105,13 @@ func inOwnProject(e *uptime.Endpoint) []deps.Dependency {
 	})
 }
 
-// tolerateCertificates marks the sites whose rejected certificate the owner has accepted or ignored.
-func tolerateCertificates(t *Target, sites []*uptime.Site, found []judge.Finding) {
+// markTolerated marks the sites whose rejected certificate or intermittent failures the owner has accepted or ignored.
+func markTolerated(t *Target, sites []*uptime.Site, found []judge.Finding) {
 	for _, site := range sites {
-		isReported := func(f judge.Finding) bool {
-			return f.Code == uptime.CertificateCode && f.Key == site.URL() && f.Severity != judge.Info
+		isReported := func(code string) bool {
+			return slices.ContainsFunc(found, func(f judge.Finding) bool { return f.Code == code && f.Key == site.URL() && f.Severity != judge.Info })
 		}
-		site.ToleratesCertificate = site.HasBadCertificate(t.Now) && site.State() != uptime.Off && !slices.ContainsFunc(found, isReported)
+		site.ToleratesCertificate = site.HasBadCertificate(t.Now) && site.State() != uptime.Off && !isReported(uptime.CertificateCode)
+		site.ToleratesLapses = site.Intermittence() != "" && !isReported(uptime.IntermittentCode)
 	}
 }

@@ -128,7 +128,7 @@ func idOf(f judge.Finding) uptime.FindingID {
 func (s *scanned) holdBack(paused pauses, isHeld func(judge.Finding) bool) *history.Look {
 	withheld := map[judge.FindingRef]bool{}
 	s.look.Findings = slices.DeleteFunc(s.look.Findings, func(f history.Finding) bool {
-		if !isHeld(f.Finding) && !paused.cover(f.Subject) && !s.concernsOnlyPausedSites(f.Finding, paused) {
+		if !isHeld(f.Finding) && !paused.cover(f.Subject) && !s.concernsOnlyPausedSites(f.Finding, paused) && !s.hasJustBegun(f.Finding) {
 			return false
 		}
 		withheld[judge.FindingRef{Code: f.Code, Subject: f.Subject}] = true
@@ -145,10 +145,16 @@ func (s *scanned) holdBack(paused pauses, isHeld func(judge.Finding) bool) *hist
 	return s.look
 }
 
+// hasJustBegun reports whether a finding is about intermittent failures that have not lasted long enough for an alert.
+func (s *scanned) hasJustBegun(f judge.Finding) bool {
+	return f.Code == uptime.IntermittentCode &&
+		!slices.ContainsFunc(s.sites, func(site *uptime.Site) bool { return site.URL() == f.Key && site.Lapses().Lasting })
+}
+
 // concernsOnlyPausedSites reports whether a finding is about sites that are slow or degraded, and all are paused.
 func (s *scanned) concernsOnlyPausedSites(f judge.Finding, paused pauses) bool {
 	concerned := show.Only(s.sites, func(site *uptime.Site) bool {
-		return f.Code == uptime.SlowCode && f.Key == site.URL() || slices.Contains(f.Degrades, site.URL())
+		return (f.Code == uptime.SlowCode || f.Code == uptime.IntermittentCode) && f.Key == site.URL() || slices.Contains(f.Degrades, site.URL())
 	})
 	return len(concerned) > 0 && len(show.Only(concerned, paused.coverSite)) == len(concerned)
 }

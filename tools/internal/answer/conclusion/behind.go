@@ -1,10 +1,10 @@
 package conclusion
 
 import (
+	"cmp"
+
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/phrase"
-	"pvelens/tools/internal/model/uptime"
-	"pvelens/tools/show"
 )
 
 // behindFrontPage answers for a site that loads, while others log errors about it.
@@ -20,11 +20,12 @@ func (f Facts) behindFrontPage() Answer {
 	}
 }
 
-// slowness is a clause about the first site that stays far slower than usual, or "".
+// slowness is a clause about the first site that fails intermittently or stays far slower than usual, or "".
 func (f Facts) slowness() string {
-	slow := show.Only(f.Sites, func(s *uptime.Site) bool { return s.Slowness() != "" })
-	if len(slow) == 0 {
-		return ""
+	for _, s := range f.Sites {
+		if predicate := cmp.Or(s.Intermittence(), s.Slowness()); predicate != "" {
+			return s.Label() + " " + predicate
+		}
 	}
-	return slow[0].Label() + " " + slow[0].Slowness()
+	return ""
 }

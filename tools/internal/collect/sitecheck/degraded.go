@@ -33,15 +33,15 @@ func (p *Plan) TurnedUnhealthy(h *services.Host, s services.Service) bool {
 	return s.Container != nil && s.Container.Health == parse.HealthUnhealthy && !p.known.HealthyAt[containerKey(h, s)].IsZero()
 }
 
-// ExcuseSlowness makes the slow responses of a site count from zero if routine work slows one of its machines.
+// ExcuseSlowness makes the slow responses and timeouts of a site count from zero if routine work slows one of its machines.
 func (p *Plan) ExcuseSlowness(slows func(subject string) bool) error {
 	var keys []string
 	for _, site := range p.Sites {
-		if site.Slowness() == "" || !slices.ContainsFunc(site.Endpoints(), func(e *uptime.Endpoint) bool { return slows(e.Host.Subject) }) {
+		if site.Slowness() == "" && !site.Lapses().AreTimeouts() || !slices.ContainsFunc(site.Endpoints(), func(e *uptime.Endpoint) bool { return slows(e.Host.Subject) }) {
 			continue
 		}
 		for _, e := range site.Endpoints() {
-			e.Past.Speed, keys = e.Past.Speed.Excused(), append(keys, e.Key())
+			e.Past.Speed, e.Past.Lapses, keys = e.Past.Speed.Excused(), e.Past.Lapses.Excused(), append(keys, e.Key())
 		}
 	}
 	if len(keys) == 0 {
@@ -50,7 +50,7 @@ func (p *Plan) ExcuseSlowness(slows func(subject string) bool) error {
 	return changeMemory(p.s.History, func(m *memory) error {
 		for _, key := range keys {
 			if record, ok := m.Endpoints[key]; ok {
-				record.Speed = record.Speed.Excused()
+				record.Speed, record.Lapses = record.Speed.Excused(), record.Lapses.Excused()
 				m.Endpoints[key] = record
 			}
 		}

@@ -104,7 +104,7 @@ func afterRoot(root, health uptime.Endpoint, now time.Time) uptime.Endpoint {
 	case !health.WasAsked(), health.Request.HandshakeOnly, !h.Counts() && !isServed && !health.FailsLate():
 	case isServed && root.ShowsApplication():
 		passed := root.Past.With(health.Request, health.Result, now)
-		root.Past.Health, root.Past.Speed = passed.Health, passed.Speed
+		root.Past.Health, root.Past.Speed, root.Past.Lapses = passed.Health, passed.Speed, health.Past.Lapses
 	default:
 		seen := root.Past.With(root.Request, root.Result, now)
 		health.Past.Health, health.Past.Former, health.Past.UsualSince = seen.Health, seen.Former, seen.UsualSince

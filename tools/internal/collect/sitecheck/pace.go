@@ -92,53 +92,17 @@ func (p pacer) ask(e *uptime.Endpoint, t *turn) {
 	isNewPath := e.Request.Path != "" && !past.Health.Counts()
 	switch {
 	case past.Waiting && p.isRepeated:
-	case isKnownToFail, isNewPath, !past.Worked():
+	case isNewPath, !past.Worked():
 		e.Result = p.attempt(e, t)
+	case isKnownToFail && !p.expectsLapse(e):
+		e.Result = p.attempt(e, t)
+		p.noteLapse(e, e.Result)
 	case t != nil && past.Usual == 0: // only its handshake used to work
 		if e.Result = p.attempt(e, t); e.Fails() && e.FailsEarly() {
 			time.Sleep(p.pause)
 			p.ask(e, nil)
 		}
 	default:
-		p.askTwice(e, t)
+		p.sample(e, t)
 	}
-}
-
-// askTwice repeats a probe that fails or hangs, and keeps the better result.
-func (p pacer) askTwice(e *uptime.Endpoint, t *turn) {
-	request, pending := e.Request, make(chan probe.Result, 1)
-	go func() { pending <- p.attempt(e, t) }()
-	var second probe.Result
-	select {
-	case e.Result = <-pending:
-		isCostly := p.isCautious && p.isRepeated && uptime.IsRefusal(e.Result.Status)
-		if e.Past.Rejects(e.Result) && !isMiss(e) && !isCostly && e.Result.RetryAfter <= confirmAfter {
-			time.Sleep(p.pause)
-			second = p.repeat(e)
-		}
-	case <-time.After(hangsAfter):
-		if !p.isRepeated {
-			second = p.repeat(e)
-		}
-		e.Result = <-pending
-	}
-	first := e.Result
-	if !e.Past.Rejects(first) || isMiss(e) || p.isRepeated && second.Outcome == probe.NotSent {
-		return
-	}
-	e.Result = second
-	if uptime.IsRefusal(first.Status) { // it is remembered, so that the next request waits, and confirms it
-		e.Past = e.Past.With(request, first, p.now)
-	}
-}
-
-// repeat sends nothing if a request gets no turn.
-func (p pacer) repeat(e *uptime.Endpoint) probe.Result {
-	if e.Request.HandshakeOnly {
-		return p.attempt(e, nil)
-	}
-	if t, _ := p.take(e.Past, time.Now().Add(turnWait)); t != nil {
-		return p.attempt(e, t)
-	}
-	return probe.Result{}
 }

@@ -27,8 +27,8 @@ type post struct {
 	// hasResponded and frontFailed cover the scan and all probes since.
 	hasResponded, frontFailed bool
 	// isUnread is set if a later scan could not read its machine.
-	isUnread, isRetired bool
-	isSlow              bool
+	isUnread, isRetired    bool
+	isSlow, isIntermittent bool
 	// lookup is used again while isWaiting is set.
 	isWaiting bool
 	lookup    *probe.Lookup
@@ -36,7 +36,7 @@ type post struct {
 
 func (p *Plan) postOf(site *uptime.Site) *post {
 	at := &post{pattern: p.patternOf(site), scanned: site.Row(p.s.Judged), hasResponded: site.Responds(), frontFailed: site.Front.Fails()}
-	at.isSlow = at.scanned.Slow
+	at.isSlow, at.isIntermittent = at.scanned.Slow, site.Lapses().Lasting
 	if plain := site.Undiagnosed(); plain.State() == uptime.Down {
 		at.outage = plain
 	}
@@ -129,7 +129,9 @@ func (at *post) sighting(site *uptime.Site, now, began time.Time) sitealert.Sigh
 		}
 		seen.State, seen.Note = uptime.Unknown, site.Unwatched
 	case sitealert.Works:
-		seen.OutdatesScan, at.isSlow = seen.OutdatesScan || seen.Slow != at.isSlow, seen.Slow
+		isIntermittent := site.Lapses().Lasting
+		seen.OutdatesScan = seen.OutdatesScan || seen.Slow != at.isSlow || isIntermittent != at.isIntermittent
+		at.isSlow, at.isIntermittent = seen.Slow, isIntermittent
 		if seen.State == uptime.Reachable && at.scanned.State == uptime.Up { // the scan may send more than a handshake
 			seen.State, seen.Note = uptime.Up, show.If(seen.Degraded, seen.Note)
 		}

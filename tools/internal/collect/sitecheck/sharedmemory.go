@@ -50,12 +50,14 @@ func (c *sharedMemory) use(s *ask.Session, change func(*memory)) {
 type standing struct {
 	fails, isRefused, isUnconfirmed, isSlowing bool
 	throttledAt                                time.Time
+	lapses                                     uptime.Lapses
 }
 
 func standingOf(r uptime.Record) standing {
 	s := standing{
 		fails: !r.FailingSince.IsZero(), isRefused: uptime.IsRefusal(r.Status), isUnconfirmed: r.Unconfirmed,
 		isSlowing: r.Speed.HasJustSlowed(), // or each scan of another process would restart the count
+		lapses:    r.Lapses,
 	}
 	if r.RetryAfterS > 0 {
 		s.throttledAt = r.AskedAt

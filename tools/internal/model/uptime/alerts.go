@@ -12,8 +12,9 @@ const (
 	DownCode        = "SITE_DOWN"
 	UnwatchedCode   = "SITE_UNWATCHED"
 	CertificateCode = "SITE_CERTIFICATE"
-	// SlowCode is left to scans, like a finding about a machine.
-	SlowCode = "SITE_SLOW"
+	// SlowCode and IntermittentCode are left to scans, like a finding about a machine.
+	SlowCode         = "SITE_SLOW"
+	IntermittentCode = "SITE_INTERMITTENT"
 )
 
 // RetirableEvidence names the evidence of an outage that the owner may have intended.

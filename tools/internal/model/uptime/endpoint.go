@@ -83,6 +83,7 @@ type Record struct {
 
 	Health Health `json:"health,omitzero"`
 	Speed  Speed  `json:"speed,omitzero"`
+	Lapses Lapses `json:"lapses,omitzero"`
 }
 
 // HTTP statuses.

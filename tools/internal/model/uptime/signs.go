@@ -21,6 +21,7 @@ const (
 	answers  sign = "answers"
 	succeeds sign = "succeeds" // with a page or a redirect
 	prompt   sign = "prompt"   // it is not slow
+	steady   sign = "steady"   // it does not fail intermittently
 	resolves sign = "resolves"
 	leads    sign = "leads" // its name resolves to its own machine, or to a public address
 
@@ -54,6 +55,7 @@ func (s *Site) Signs(now time.Time) []string {
 		answers:   s.Answers() && !front.Doubted && !front.MissesRequest(),
 		succeeds:  wasRequested && front.Works() && (front.Past.Succeeded() || front.Past.Reverted) || s.Delivery.OnlyListens,
 		prompt:    s.Answers() && s.timed().Past.Speed.Run.Count == 0,
+		steady:    s.Answers() && s.Front.Past.Lapses.Count+s.timed().Past.Lapses.Count == 0,
 		resolves:  s.Lookup == OtherMachine || s.Lookup == OwnOrPublic,
 		leads:     s.Lookup == OwnOrPublic,
 		certified: state == Valid,

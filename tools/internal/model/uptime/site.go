@@ -63,6 +63,8 @@ type Site struct {
 	Degraded string
 	// ToleratesCertificate is set if its rejected certificate is no news to its owner.
 	ToleratesCertificate bool
+	// ToleratesLapses says the same of its intermittent failures.
+	ToleratesLapses bool
 	// Cause is a clause that says why it is down, if that is known.
 	Cause       string
 	Explanation Explanation

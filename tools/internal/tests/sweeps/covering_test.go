@@ -50,6 +50,7 @@ func featuresOf(t *testing.T, env *ask.Env, answers []harness.Exchange) features
 // beyondScenarios holds the finding codes and commands that no scenario can reach, with the reason.
 var beyondScenarios = map[string]string{
 	"SMART_CABLE":           "it needs an earlier scan's readings; TestRepeatedScansLeaveAnIdleDiskAlone has them",
+	"SITE_INTERMITTENT":     "it needs earlier probes; TestASiteThatFailsEveryOtherRequestIsOneWarning has them",
 	"SITE_SLOW":             "it needs earlier probes; TestASiteThatStaysSlowIsAWarning has them",
 	"qemu-docker-logs-tail": "scenarios answer no bundle; TestPerlStartsOfAVMHomelab does",
 	"lxc-logs":              "scenarios answer no bundle; TestPerlStartsOfAVMHomelab does",
