@@ -40,6 +40,11 @@ func (o Occasion) isPatrol() bool { return o == onPatrol }
 // Ask probes some of the plan's sites. If no probe connects, they stay unknown, and cutOff says
 // whether one used to. It notes in s if their state cannot be stored, and then sends no HTTP request.
 func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cutOff bool) {
+	return p.inRound(s, chosen, occasion, round.run)
+}
+
+// inRound calls run with the stored memory, which it locks and then saves.
+func (p *Plan) inRound(s *ask.Session, chosen []*uptime.Site, occasion Occasion, run func(round, []*uptime.Site) bool) (cutOff bool) {
 	defer s.InheritReads(p.s) // an alert about a site that cannot be asked rests on them
 	if len(chosen) == 0 && (occasion != Scan || len(p.known.Watchlist) == 0) {
 		return false
@@ -49,7 +54,7 @@ func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cu
 	r.probe = func(ctx context.Context, request probe.Request) probe.Result { return p.s.Probe(ctx, p.inv, request) }
 	if s.Source != "" {
 		r.memory = p.known
-		return r.run(chosen)
+		return run(r, chosen)
 	}
 	err := errors.New("the profile has no history directory")
 	dir := s.History
@@ -65,7 +70,7 @@ func (p *Plan) Ask(s *ask.Session, chosen []*uptime.Site, occasion Occasion) (cu
 		}
 	}
 	r.unsaved, p.wasUnsaved = err != nil, err != nil
-	if cutOff = r.run(chosen); err == nil {
+	if cutOff = run(r, chosen); err == nil {
 		err = r.saveWithSpare(dir)
 	}
 	for _, site := range chosen {
