@@ -146,8 +146,22 @@ func (j Judge) twice(code, what string, claims map[string][]estate.Holder) []*Fi
 			severity := show.Either(live > 1 && unless == "", Critical, Warning)
 			message := fmt.Sprintf("%s %s on %s is also used by %s", what, show.ID(value), g[0].Segment, show.Few(others[1:]))
 			f := j.Find(code, severity, g[0].Subject, message, fact(what, value), fact("live", fmt.Sprint(live)))
-			out = append(out, f.keyed(value).detail(unless))
+			out = append(out, f.keyed(value).detail(cmp.Or(unless, whyNoConflict(g))).latentIf(severity != Critical))
 		}
 	}
 	return out
+}
+
+// whyNoConflict is a sentence about the holders that are stopped, if at most one is not. Otherwise it is "".
+func whyNoConflict(holders []estate.Holder) string {
+	var stopped []string
+	for _, h := range holders {
+		if h.State == estate.Stopped {
+			stopped = append(stopped, h.Detail)
+		}
+	}
+	if len(holders)-len(stopped) > 1 {
+		return ""
+	}
+	return "There is no conflict while " + show.Few(stopped) + show.Either(len(stopped) == 1, " is", " are") + " stopped."
 }

@@ -39,6 +39,7 @@ type findingFacts struct {
 	silent       bool    // a VM has stopped all activity
 	crash        bool    // a service or VM did not stop in an orderly way
 	localReason  bool    // a service would have failed even with its dependencies working
+	latent       bool    // it keeps nothing from working yet, although its rule is on the path
 }
 
 const (
@@ -147,6 +148,18 @@ func (f Finding) IsCrash() bool { return f.facts.crash }
 // HasLocalReason reports whether the exit status or log of a failed service shows a fault that no
 // dependency causes. It is false for a stored finding.
 func (f Finding) HasLocalReason() bool { return f.facts.localReason }
+
+// latentIf records whether the fault has no effect until something else changes.
+func (f *Finding) latentIf(latent bool) *Finding {
+	if f != nil {
+		f.facts.latent = latent
+	}
+	return f
+}
+
+// IsLatent reports whether the fault has no effect yet, like the address of a stopped guest. It is false for a
+// stored finding.
+func (f Finding) IsLatent() bool { return f.facts.latent }
 
 // DetachedDevices returns the keys of a guest's network devices that the finding says have lost their bridge.
 func (f Finding) DetachedDevices(vmid int) []string { return f.facts.detached[vmid] }

@@ -1,6 +1,7 @@
 package scan
 
 import (
+	"cmp"
 	"slices"
 
 	"pvelens/tools/ask"
@@ -37,7 +38,7 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 	} else {
 		explainSites(t.Session, result, sites, result.Work.On)
 		markDegraded(t.Session, result, plan)
-		if err := plan.ExcuseSlowness(result.Work.Slows); err != nil {
+		if err := cmp.Or(plan.ExcuseSlowness(result.Work.Slows), plan.NoteStanding(sites, result.Findings)); err != nil {
 			t.Session.Note("", ask.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
 		}
 		findings = judge.Sites(&t.Target, sites, judge.SiteFacts{Findings: result.Findings, Excuse: result.Work.On})

@@ -45,6 +45,8 @@ type memory struct {
 	DisksBusySince map[string]time.Time `json:"disks_busy_since,omitempty"`
 	// HealthyAt says, by place and name, when a scan last saw a container pass its health check.
 	HealthyAt map[string]time.Time `json:"healthy_at,omitempty"`
+	// WorkedWith says which findings each site has worked with.
+	WorkedWith []workingScan `json:"worked_with,omitempty"`
 
 	loss loss
 }
@@ -116,6 +118,7 @@ func (m *memory) read(path string) error {
 	maps.Copy(m.RetiredAt, stored.RetiredAt)
 	maps.Copy(m.HealthyAt, stored.HealthyAt)
 	m.Origin, m.DisksBusySince = stored.Origin, stored.DisksBusySince
+	m.WorkedWith = stored.WorkedWith
 	return nil
 }
 
