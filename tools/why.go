@@ -101,6 +101,7 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	report.addSites(asked, s.Judged)
 	known.Evidence = report.addEvidence(source, target, outcome, asked)
 	source.reportFailedReads(outcome)
+	known.LostSSH = lostSSHOnPath(outcome, report.facts.Findings)
 	reportUnverifiedSites(s, inv, asked)
 	known.Proven = s.IsComplete() && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
 	if start, ok := monitoredStart(s, outcome.Outage); ok {

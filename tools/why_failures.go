@@ -5,11 +5,13 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 )
 
@@ -50,6 +52,15 @@ func reportUnverifiedSites(s *ask.Session, inv *ask.Inventory, asked []*uptime.S
 			s.Miss(guest.Node, err)
 		}
 	}
+}
+
+// lostSSHOnPath returns the finding about a node on the path that is online and cannot be read, or nil.
+func lostSSHOnPath(outcome trace.Outcome, findings []judge.Finding) *judge.Finding {
+	return estate.Find(findings, func(f judge.Finding) bool {
+		return f.Code == "NODE_SILENT" && slices.ContainsFunc(outcome.Stops, func(stop trace.Stop) bool {
+			return f.Subject == estate.Subject(stop.Target.Machine.Cluster, "node", stop.Target.Machine.Node)
+		})
+	})
 }
 
 // reportFailedReads reports what could not be read of the machines on the path. Other machines were only

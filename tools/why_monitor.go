@@ -67,3 +67,17 @@ func answerFromMonitor(s *ask.Session, name string, failure error) (*DiagnosisRe
 	r.Conclusion.Evidence, r.InShort = []conclusion.Row{{Label: "monitor", Text: seen}}, r.Conclusion.Sentence
 	return r, nil
 }
+
+// addMonitoredState says what a running monitor sees of the sites that this call could not ask. The monitor
+// verified their addresses earlier, so it does not need SSH.
+func (r *DiagnosisReport) addMonitoredState(view timeline.View) {
+	var states []string
+	for _, row := range r.Sites {
+		if site := monitoredSite(view, row.URL); row.State == uptime.Unknown && site != nil && site.State != uptime.Unknown {
+			states = append(states, site.Label()+" is "+site.Shown().Text())
+		}
+	}
+	if len(states) > 0 {
+		r.Conclusion.Evidence = append(r.Conclusion.Evidence, conclusion.Row{Label: "monitor", Text: show.Few(states)})
+	}
+}

@@ -24,6 +24,7 @@ func diagnoseWithPast(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	view := timelineOf(s)
 	urls := show.Each(r.Sites, func(site uptime.Row) string { return site.URL })
 	r.Past = []conclusion.Row{{Label: "uptime", Text: uptimeText(view, urls)}}
+	r.addMonitoredState(view)
 	if text := latestOutagesText(view, urls); text != "" {
 		r.Past = append(r.Past, conclusion.Row{Label: "outages", Text: text})
 	}

@@ -203,7 +203,7 @@ func (r *Result) dropIrrelevantFaults() {
 // failure of its own service.
 func (r Result) isLead(s Fault) bool {
 	switch {
-	case r.Outage == nil, r.Certainty == Established:
+	case r.Outage == nil, r.Certainty == Established, s.Standing:
 		return false
 	case s.Produces == symptom.None:
 		return s.AboutDNS && r.Certainty == Unexplained && slices.ContainsFunc(r.Lines, Line.isFatalLookup)

@@ -79,6 +79,8 @@ type Fault struct {
 	AboutDNS bool
 	// Marginal is set if it need not stop the subject, and Outgoing if it is on the way to a dependency.
 	Marginal, Outgoing bool
+	// Standing is set if a scan has found it while the site worked.
+	Standing bool
 	// Follows is set if another fault is nearer to its reason.
 	Follows bool
 	// IsAbsence is set if the site shows that its route, container or guest is gone.
@@ -198,7 +200,7 @@ func (b Fault) precedence() precedence {
 	switch isOwn := b.Relation == Itself; {
 	case b.Follows:
 		return consequence
-	case b.Marginal:
+	case b.Marginal, b.Standing:
 		return possiblyHarmless
 	case isOwn && b.Outgoing:
 		return ownReason
@@ -273,6 +275,9 @@ func PathOf(code string) impact.Path {
 
 // RoleOf says whether a problem may be called a cause.
 func RoleOf(c judge.RootCause) Role {
+	if len(c.Findings) > 0 && c.Findings[0].IsLatent() {
+		return Problem
+	}
 	switch PathOf(c.Code).Effect {
 	case impact.Symptom:
 		return Symptom

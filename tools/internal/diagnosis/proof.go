@@ -44,7 +44,7 @@ func (f failure) isCorroborated(b Fault) bool {
 	switch {
 	case b.Error != nil:
 		return !b.Marginal && f.cameWith(*b.Error, b.Confirmed)
-	case b.mayBeHarmless(), f.outage != nil && f.outage.workedInSpiteOf(b):
+	case b.Standing, b.mayBeHarmless(), f.outage != nil && f.outage.workedInSpiteOf(b):
 		return b.isWitnessedIn(f.lines)
 	}
 	return true

@@ -33,6 +33,8 @@ type Facts struct {
 	Path []trace.Step
 	// Proven is set if everything was read that could show a fault.
 	Proven bool
+	// LostSSH is the finding about a node on the path that is online and cannot be read, or nil.
+	LostSSH *judge.Finding
 	// Off is set if the first break is only that the machine which was asked for is switched off.
 	Off bool
 	// Server names the machine behind a subject that is known only through its clients.
@@ -154,6 +156,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a.add("under way", show.If(a.Kind != Explained, f.Diagnosis.InProgress))
 		a.Fine, a.Unchecked = t.fine(a.Kind), f.unchecked(a.Kind)
 	}
+	f.addLostSSH(&a)
 	if len(f.Namesakes) > 0 {
 		a.add("same name", show.Join(" ", f.Namesakes[0], show.More(len(f.Namesakes)-1, "")))
 	}

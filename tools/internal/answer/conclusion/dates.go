@@ -46,6 +46,8 @@ func (t trouble) failure() failure {
 		return failing(t.Reason.Target.Name())
 	}
 	switch m := t.Target.Machine; {
+	case b != nil && b.Relation == diagnosis.InFront && b.Target.Machine.State == services.Unknown:
+		return failure{who, "may be unreachable", ""}
 	case b != nil && b.Relation == diagnosis.InFront, b != nil && b.Relation == diagnosis.Itself && b.Stage == impact.Port:
 		return failure{who, "is unreachable", "has been unreachable"}
 	case m == nil, m.State == services.Running:

@@ -78,7 +78,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 		}
 		a = Answer{Kind: OK, Sentence: introduction + found + show.If(isPartial, ", but not everything was checked") + "."}
 	}
-	if others := a.unmentioned(f.Diagnosis.Causes); len(others) > 0 && a.Kind != Problem && !f.isHost() {
+	if others := slices.DeleteFunc(a.unmentioned(f.Diagnosis.Causes), f.isLostSSH); len(others) > 0 && a.Kind != Problem && !f.isHost() {
 		// It decides the verdict, so it is named.
 		a.add("also", show.Begin(f.describe(others[0]), lineWidth))
 		a.mention(&others[0])

@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
@@ -26,6 +27,8 @@ type tracer struct {
 	subject locate.Target
 	visited map[visit]*walk
 	order   []*walk
+	// standing is what the subject's failing site has worked with.
+	standing sitecheck.StandingFindings
 }
 
 type visit struct {

@@ -29,7 +29,24 @@ func (w *walk) bearingOf(f judge.Finding) impact.Path {
 	if w.isFailedStart(f) {
 		return impact.Path{At: impact.Guest, Effect: impact.Breaks}
 	}
+	if f.IsLatent() || w.onlyHidesTarget(f) || w.isMoot(f) {
+		return impact.Path{}
+	}
 	return diagnosis.PathOf(f.Code)
+}
+
+// onlyHidesTarget reports whether a finding says no more than that SSH is lost, which keeps pvelens from seeing
+// the target. That is a sign of a failure only if nothing vouches for the host, and no site shows that it runs.
+func (w *walk) onlyHidesTarget(f judge.Finding) bool {
+	isAskedFor := w.target.Machine == w.subject.Machine && w.subject.IsMachine() && w.isOwn(f)
+	isOnlineMember := estate.ThingOf(f.Subject).Kind == "node" && w.target.Machine.Docker == nil
+	return f.Code == "NODE_SILENT" && !isAskedFor && (isOnlineMember || w.subject.Answers)
+}
+
+// isMoot reports whether a finding is about the connections of a guest whose node is offline.
+func (w *walk) isMoot(f judge.Finding) bool {
+	m, stage := w.target.Machine, diagnosis.PathOf(f.Code).At
+	return m.Guest != nil && (stage == impact.Network || stage == impact.Firewall) && estate.Offline(m.Site.Cluster.State, m.Node)
 }
 
 // isAboutService reports whether a finding is about one service, container or project.
@@ -96,6 +113,7 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		}
 		before := len(w.seen)
 		w.placeFault(cause)
+		w.markStanding(w.seen[before:], cause.Findings...)
 		if !slices.ContainsFunc(w.seen[before:], func(o observation) bool { return o.state == Broken }) {
 			cause.Role = string(diagnosis.Problem) // whatever else it explains
 		}
@@ -109,6 +127,7 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 		onNode := thing.Kind == "node" && thing.Name == m.Node && thing.Cluster == m.Cluster && m.Guest != nil
 		if onNode && f.Severity != judge.Info && !placed[f.Code] && diagnosis.PathOf(f.Code).Scope == impact.Guests {
 			w.placeOfNode(f, facts)
+			w.markStanding(w.seen[len(w.seen)-1:], f)
 		}
 	}
 }
@@ -161,7 +180,8 @@ func (w *walk) placeFault(cause judge.RootCause) {
 		b := w.bearingOf(f)
 		return isAboutService(f) || b.At == impact.Service || b.Effect != impact.MayBreak && w.blocksAll(f, b.At)
 	})
-	if role == diagnosis.Problem || !w.target.IsMachine() && !ownFailure {
+	isReachedAnyway := o.stage == impact.Network && w.subject.Answers && !slices.ContainsFunc(own, isAboutService)
+	if role == diagnosis.Problem || !w.target.IsMachine() && (!ownFailure || isReachedAnyway) {
 		o.state = Suspect
 	}
 	if o.state == Broken {
@@ -220,6 +240,7 @@ func (w *walk) placeInformation(findings []judge.Finding) {
 			o.accepted, o.detail = &f, show.Join(" ", f.Detail, "It was accepted: "+show.Sentence(f.Accepted))
 		}
 		w.add(o)
+		w.markStanding(w.seen[len(w.seen)-1:], f)
 	}
 }
 

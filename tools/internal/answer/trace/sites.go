@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
@@ -89,7 +90,7 @@ func (world *World) explain(t *SiteTrace, work func(subject string) string) {
 			facts.Break = &down
 		}
 	} else if target, ok := world.Directory.Behind(site, t.outage.Server); ok {
-		t.walk = world.trace(WithProbes(target, []*uptime.Site{site}))
+		t.walk = world.trace(WithProbes(target, []*uptime.Site{site}), sitecheck.StandingFor(world.Session, site))
 		if front.CannotResolve() {
 			t.walk.blameResolvers()
 		}

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/internal/collect/hop"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/phrase"
@@ -44,7 +45,7 @@ type Outcome struct {
 
 // Follow traces the path to a target. If one of its sites fails, the break of that site comes first.
 func (world *World) Follow(t locate.Target, site *SiteTrace) Outcome {
-	w := world.trace(t)
+	w := world.trace(t, site.standingFindings())
 	var out Outcome
 	first := w.firstBreak()
 	if site != nil {
@@ -70,8 +71,8 @@ func (world *World) Follow(t locate.Target, site *SiteTrace) Outcome {
 	return out
 }
 
-func (world *World) trace(t locate.Target) *walk {
-	w := (&tracer{world: world, subject: t, visited: map[visit]*walk{}}).start(t)
+func (world *World) trace(t locate.Target, standing sitecheck.StandingFindings) *walk {
+	w := (&tracer{world: world, subject: t, standing: standing, visited: map[visit]*walk{}}).start(t)
 	if t.Machine.State == services.Running {
 		w.checkClients()
 		w.checkOutbound()
@@ -99,6 +100,7 @@ type observation struct {
 	rows                                                      []diagnosis.Row
 	began, lastWorked                                         time.Time
 	symptom, follows, marginal, onlySlows, outgoing, aboutDNS bool
+	standing                                                  bool
 	// working names the services that were found to be in order.
 	working []string
 	// limit marks an unknown step that is so on healthy systems too.
