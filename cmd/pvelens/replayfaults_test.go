@@ -49,6 +49,7 @@ func TestReplayedFaults(t *testing.T) {
 				t.Parallel()
 				if *withDecoys {
 					l.round.addDecoys(homelab.peer)
+					l.round.loseNode()
 				}
 				own := l.score(t, truth)
 				mu.Lock()
@@ -85,6 +86,12 @@ func (l *replayedLab) answers(t *testing.T, truth groundTruth) (alert string, sc
 			l.advance(beforeFaults, earlier)
 			if out := l.pvelens(t, state, "watch") + l.phone.take(); out != "" && (earlier == 0 || !l.hasProblems) {
 				t.Errorf("the healthy lab is not quiet %s before the faults:\n%s", earlier, out)
+			}
+		}
+		if *withDecoys {
+			l.round.addStandingFindings()
+			if out := l.pvelens(t, state, "watch") + l.phone.take(); !strings.Contains(out, sharedMAC) {
+				t.Errorf("the standing findings were not reported:\n%s", out)
 			}
 		}
 		l.advance(duringFaults, 0)

@@ -94,8 +94,8 @@ var (
 	lineWraps   = regexp.MustCompile(`[\s│]+`)
 	// asideRows assert nothing about this outage.
 	asideRows = regexp.MustCompile(`(?m)^  (fine|maybe|unchecked|uptime|outages) .*(\n   .*)*`)
-	// decoyItem reports the spare interfaces as a problem of their own, which they are.
-	decoyItem = regexp.MustCompile(`^(Warning|Critical): [^.]*vmbr9`)
+	// decoyItem reports a decoy as a problem of its own, which it is.
+	decoyItem = regexp.MustCompile(`^(Warning|Critical): [^.]*(vmbr9|` + lostNode + `)`)
 	// alertItem is a line with those that continue it.
 	alertItem = regexp.MustCompile(`.+(\n([ │>"]|Next:|Log\b|Error\b|Its? ).*)*`)
 
@@ -192,6 +192,7 @@ func (g groundTruth) wronglyBlamed(f faultTruth, a gradedAnswer) []string {
 		blamed = append(blamed, undoAdvice.FindAllString(a.advice, -1)...)
 	}
 	blamed = slices.Concat(blamed, decoyWords.FindAllString(claims, -1), f.Misleads.all(a.advice))
+	blamed = append(blamed, standingWords.FindAllString(possiblyRelated.ReplaceAllString(claims, ""), -1)...)
 	if !f.PassesProbes {
 		blamed = slices.Concat(blamed, repairedWords.FindAllString(claims+a.evidence, -1), f.Repaired.all(a.evidence))
 	}
