@@ -92,7 +92,7 @@ func mcpTool(t tools.Tool) *mcp.Tool {
 	}
 	return &mcp.Tool{
 		Name: t.Name, Title: t.Title, Description: t.Description,
-		InputSchema: t.Schema(), OutputSchema: output,
+		InputSchema: inputSchema(t), OutputSchema: output,
 		Annotations: &mcp.ToolAnnotations{Title: t.Title, ReadOnlyHint: true, IdempotentHint: true, DestructiveHint: new(false), OpenWorldHint: new(false)},
 	}
 }
