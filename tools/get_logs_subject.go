@@ -3,6 +3,7 @@ package tools
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,6 +38,9 @@ func readSubjectLogs(s *ask.Session, text string, since, until time.Time) (logs 
 		return readTaskLog(s, text)
 	}
 	subject, err := resolveSubject(s, text, forLogs)
+	if err == nil && !namesOneService(text, subject.target) && s.StartOver() {
+		subject, err = resolveSubject(s, text, forLogs)
+	}
 	if err != nil {
 		return logs, err
 	}
@@ -58,6 +62,16 @@ func readSubjectLogs(s *ask.Session, text string, since, until time.Time) (logs 
 		return logs, logs.Gaps[0].Err
 	}
 	return logs, nil
+}
+
+// namesOneService reports whether an earlier listing suffices for a target. Reading a container shows
+// that it was replaced, but not that a project or machine has another, or that a port or site has moved.
+func namesOneService(text string, t locate.Target) bool {
+	if len(t.Services) != 1 || t.Project != "" || t.Port.Number != 0 || len(t.Via) > 0 {
+		return false
+	}
+	name := path.Base(text)
+	return strings.EqualFold(name, t.Services[0].Name) || name == t.Services[0].Unit
 }
 
 func readTargetLogs(s *ask.Session, directory *locate.Directory, t locate.Target, request logread.Request) subjectLogs {

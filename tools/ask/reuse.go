@@ -78,14 +78,15 @@ func (s *Session) FollowUp() {
 	state.isFollowUp = true
 }
 
-// StartOver undoes [Session.FollowUp] and forgets what the call has read. It returns false, and does
-// nothing, if the call has reused no reply.
+// StartOver undoes [Session.FollowUp] and forgets what the call has read. It returns false, and
+// forgets nothing, if the call has reused no reply.
 func (s *Session) StartOver() bool {
 	root := s.root()
 	state := &root.reuse
 	state.mu.Lock()
 	defer state.mu.Unlock()
 	if !state.isFollowUp || state.oldest.IsZero() {
+		state.isFollowUp = false
 		return false
 	}
 	state.isFollowUp, state.oldest, state.fromVMs = false, time.Time{}, nil

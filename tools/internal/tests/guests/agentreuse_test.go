@@ -113,6 +113,22 @@ func TestTheLogOfAContainerThatWasCreatedSinceTheList(t *testing.T) {
 	}
 }
 
+func TestTheLogsOfAGroupIncludeItsNewContainer(t *testing.T) {
+	for _, subject := range []string{"stack/102/wiki", "102"} {
+		withServedVM(t, harness.NewVMHomelab(1), func(vm *servedVM) {
+			vm.list()
+			vm.logs(subject)
+			vm.Add(harness.Container{Name: "cache", Project: "wiki", Network: "edge"})
+			vm.Entries[harness.ContainerLog("cache")] = "2026-11-29T15:59:00Z FATAL cannot start\n"
+			vm.apply()
+			r := vm.logs(subject)
+			if !slices.Contains(harness.LogTexts(r), "FATAL cannot start") || r.ReusedAgeS != nil {
+				t.Errorf("%s: %+v", subject, r)
+			}
+		})
+	}
+}
+
 // A query would start Docker through its socket unit.
 func TestAFollowUpDoesNotQueryADockerThatHasStopped(t *testing.T) {
 	for _, subject := range []string{"102", "102/wiki"} {
