@@ -40,6 +40,8 @@ type LogMessage struct {
 	Count    int    `json:"count,omitempty"`
 	FirstAt  string `json:"first_at,omitempty"`
 	LastAt   string `json:"last_at,omitempty"`
+	// DistinctAddresses is set if the lines differ in too many IP addresses to give each a row.
+	DistinctAddresses int `json:"distinct_addresses,omitempty"`
 	// Approximate is set if the log has no times, so that those of its last write are given.
 	Approximate   bool `json:"approximate_time,omitempty"`
 	NotSeenBefore bool `json:"not_seen_before,omitempty"`
@@ -86,6 +88,7 @@ type logPages struct {
 }
 
 func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, logs subjectLogs) {
+	log = log.WithoutCopies(filter)
 	entries := log.Entries(filter)
 	if q.Lines > 0 && len(entries) > q.Lines {
 		p.beyondLines = len(entries) - q.Lines
@@ -115,7 +118,7 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 	if q.Raw {
 		return
 	}
-	for _, g := range log.SplitByHostName(log.Digest(filter, logs.Memory), filter) {
+	for _, g := range log.SplitByHost(log.Digest(filter, logs.Memory), filter) {
 		m := groupMessage(g)
 		m.Host = logs.hosts[g.Source.Host]
 		p.rows = append(p.rows, m)
@@ -125,7 +128,7 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 func groupMessage(g logtext.Group) LogMessage {
 	g.Example = g.Example.MessageFirst()
 	return LogMessage{
-		Severity: g.Severity.String(), Count: g.Count, FirstAt: show.At(g.First.Unix()), LastAt: show.At(g.Last.Unix()),
+		Severity: g.Severity.String(), Count: g.Count, FirstAt: show.At(g.First.Unix()), LastAt: show.At(g.Last.Unix()), DistinctAddresses: g.Addresses,
 		Approximate: g.Approximate, NotSeenBefore: g.New, Kind: g.Source.Kind, Source: g.Source.String(), Text: g.Example.String(), whole: g.Example,
 	}
 }

@@ -56,6 +56,9 @@ func (s *page) logGroup(m tools.LogMessage) {
 		when += " to " + strings.TrimPrefix(last, day)
 	}
 	times := show.If(m.Count > 1, fmt.Sprint(m.Count, " times"))
+	if m.DistinctAddresses > 0 {
+		times += fmt.Sprintf(" with %d addresses", m.DistinctAddresses)
+	}
 	heading := show.Join(", ", logSource(m), times, show.If(m.Approximate, "by ")+when, show.If(m.NotSeenBefore, "not seen before"))
 	s.Hang(&s.Builder, severityColours[m.Severity], m.Severity, severityWidth, heading)
 	s.logText("  ", m.Text)

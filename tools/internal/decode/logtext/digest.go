@@ -18,6 +18,8 @@ type Group struct {
 	Example Text
 	// New means not seen before: an earlier period of the source was read and had no such message.
 	New bool
+	// Addresses counts the IP addresses in its messages, if [Log.SplitByHost] found too many to keep apart.
+	Addresses int
 
 	// Only an [Excerpt] sets Latest, which is the last message, Rank, AnswersProbe and EndsRun.
 	Latest       Text
@@ -49,7 +51,7 @@ func (g *Group) add(e *Entry) {
 func (l Log) Digest(f Filter, memory *Memory) []Group {
 	var groups []Group
 	index := map[groupKey]int{}
-	for _, s := range l.streams {
+	for _, s := range l.WithoutCopies(f).streams {
 		for i := range s.entries {
 			e := &s.entries[i]
 			if !f.admits(e) {
@@ -68,20 +70,7 @@ func (l Log) Digest(f Filter, memory *Memory) []Group {
 	for i := range groups {
 		history.markForDisplay(&groups[i], window)
 	}
-	return rank(withoutCopies(groups))
-}
-
-// withoutCopies drops the groups of a syslog file that the journal has too.
-func withoutCopies(groups []Group) []Group {
-	inJournal := map[groupKey]int{}
-	for _, g := range groups {
-		if g.Source.Kind == Journal {
-			inJournal[groupKey{Source{Host: g.Source.Host}, g.template}] += g.Count
-		}
-	}
-	return slices.DeleteFunc(groups, func(g Group) bool {
-		return g.Source.Program != "" && inJournal[groupKey{Source{Host: g.Source.Host}, g.template}] >= g.Count
-	})
+	return rank(groups)
 }
 
 // class is how much attention a group deserves, from most to least.

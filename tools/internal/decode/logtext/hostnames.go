@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"pvelens/tools/show"
 )
 
 var (
@@ -13,11 +15,11 @@ var (
 	privateEndings = setOf("local test example localhost box")
 )
 
-// SplitByHostName divides the groups of a digest, which f selected, by the host names in their lines.
+// SplitByHost divides the groups of a digest, which f selected, by the host names and addresses in their lines.
 // The most frequent names of a group keep its place. The others follow the groups of like importance,
 // so that the queries of a DNS server cannot crowd out other messages.
-func (l Log) SplitByHostName(groups []Group, f Filter) []Group {
-	variants := l.groupsByHostName(f)
+func (l Log) SplitByHost(groups []Group, f Filter) []Group {
+	variants := l.groupsByHost(f)
 	var notable, moreNotable, ordinary, moreOrdinary []Group
 	for _, g := range groups {
 		parts := variants[groupKey{g.Source, g.template}]
@@ -35,28 +37,17 @@ func (l Log) SplitByHostName(groups []Group, f Filter) []Group {
 	return slices.Concat(notable, moreNotable, ordinary, moreOrdinary)
 }
 
-// groupsByHostName returns, for each template, one group for each list of host names.
-func (l Log) groupsByHostName(f Filter) map[groupKey][]Group {
+// groupsByHost returns, for each template, the groups of each list of host names.
+func (l Log) groupsByHost(f Filter) map[groupKey][]Group {
 	type variant struct {
 		groupKey
 		names string
 	}
 	var c classifier
-	groups, index := map[groupKey][]Group{}, map[variant]int{}
-	for _, s := range l.streams {
-		for i := range s.entries {
-			e := &s.entries[i]
-			if !f.admits(e) {
-				continue
-			}
-			key := groupKey{e.Source, e.template}
-			v := variant{key, c.hostNames(e.Text.String())}
-			if _, known := index[v]; !known {
-				index[v] = len(groups[key])
-				groups[key] = append(groups[key], Group{})
-			}
-			groups[key][index[v]].add(e)
-		}
+	variantOf := func(e *Entry) variant { return variant{groupKey{e.Source, e.template}, c.hostNames(e.Text.String())} }
+	groups := map[groupKey][]Group{}
+	for v, entries := range show.Groups(l.inOrder(f), variantOf) {
+		groups[v.groupKey] = append(groups[v.groupKey], c.groupsByAddress(entries)...)
 	}
 	return groups
 }
