@@ -229,8 +229,23 @@ func (l *TaskList) setRows(s *ask.Session, rows []estate.Task, in recentTasksIn)
 		rows = slices.DeleteFunc(rows, func(r estate.Task) bool { return r.Result != parse.TaskFailed })
 	}
 	l.Items, l.Page = show.Cut(rows, in.Offset, in.Limit)
+	l.referToTaskLogs(s)
 	if inBrief(s) {
 		l.Brief()
+	}
+}
+
+// referToTaskLogs says where the reason for a failed backup is, if the logs of its guests lack it.
+// No command filters the log of a backup task, so only get_logs reads that.
+func (l *TaskList) referToTaskLogs(s *ask.Session) {
+	where := "in Proxmox"
+	if l.namesLogs {
+		where = show.Either(s.Env.Uncut, "with pvelens logs", "with get_logs")
+	}
+	for i, r := range l.Items {
+		if r.ReasonsUnknown != "" {
+			l.Items[i].ReasonsUnknown = fmt.Sprintf("see the task's own log %s (%s)", where, r.ReasonsUnknown)
+		}
 	}
 }
 

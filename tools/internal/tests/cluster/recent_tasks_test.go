@@ -105,3 +105,15 @@ func TestEachRowOfTasksHasATask(t *testing.T) {
 		t.Errorf("got the rows %q, want two with their reasons", table.Rows)
 	}
 }
+
+func TestABackupWithoutAReasonLeadsToTheLogOfItsTask(t *testing.T) {
+	const args = `{"type":"vzdump","since":"14d","failed":true}`
+	task := harness.MustCall[*tools.TaskList](t, harness.WithLogs(t, fixtures.Homelab(), nil), "recent_tasks", args).Items[0]
+	if !strings.HasPrefix(task.ReasonsUnknown, "see the task's own log with get_logs") || task.UPID == "" {
+		t.Errorf("with log access: %+v", task)
+	}
+	task = harness.MustCall[*tools.TaskList](t, asktest.Replay(t, fixtures.Homelab(), fixtures.Options{}), "recent_tasks", args).Items[0]
+	if !strings.HasPrefix(task.ReasonsUnknown, "see the task's own log in Proxmox") {
+		t.Errorf("without log access: %+v", task)
+	}
+}
