@@ -35,16 +35,17 @@ func rebootPlanOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Reboot
 	var plan judge.Reboot
 	var risks []judge.Finding
 	var impact *judge.RebootImpact
+	var containers []judge.GuestStart
 	ask.Together(
 		func() { plan = judgeOf(s).Reboot(rebootViewOf(s, inv, at)) },
 		func() { risks = bootRisksOf(s, inv, at) },
 		func() {
 			if !estate.Offline(at.Cluster.State, at.Node) {
-				impact = rebootImpactOf(s, inv, at)
+				impact, containers = rebootImpactOf(s, inv, at)
 			}
 		},
 	)
-	plan.Services = impact
+	plan.Services, plan.ContainersDown = impact, containers
 	plan.AddBootRisks(risks)
 	return &plan
 }

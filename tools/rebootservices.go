@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -14,11 +15,11 @@ import (
 
 // rebootImpactOf names the services that go down with a node, and those elsewhere that need them.
 // They add to the plan, so a host that cannot be read leaves it complete.
-func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.RebootImpact {
+func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (impact *judge.RebootImpact, containersDown []judge.GuestStart) {
 	quiet := s.Isolated()
 	quiet.Whole = true
 	hosts := survey.All(quiet, inv, survey.Runtimes(quiet, inv))
-	impact := &judge.RebootImpact{Stop: []string{}, Elsewhere: []string{}, Note: deps.Caveat}
+	impact = &judge.RebootImpact{Stop: []string{}, Elsewhere: []string{}, Note: deps.Caveat}
 	var down []string
 	for _, h := range hosts {
 		if h.Node != at.Node || h.Cluster != inv.Label(at.Cluster) || h.State == services.Stopped {
@@ -28,6 +29,11 @@ func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Rebo
 		running := show.Only(h.Services, func(s services.Service) bool { return !s.Plumbing && s.State == services.Running })
 		if names := show.Each(running, func(s services.Service) string { return s.Name }); len(names) > 0 {
 			impact.Stop = append(impact.Stop, h.Who+": "+strings.Join(show.IDs(names), ", "))
+		}
+		for _, service := range running {
+			if c := service.Container; service.Kind == services.Docker && c != nil && !c.StartsWithDocker() {
+				containersDown = append(containersDown, judge.GuestStart{Guest: h.Who, Container: c.Name, Reason: restartPolicyText(c.RestartPolicy)})
+			}
 		}
 		if !h.Has(services.ProcessesPart) || !h.Has(services.ContainersPart) {
 			impact.NotRead = append(impact.NotRead, h.Who)
@@ -44,5 +50,12 @@ func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Rebo
 	for _, client := range clients {
 		impact.Elsewhere = append(impact.Elsewhere, client+" uses "+strings.Join(needs[client], ", "))
 	}
-	return impact
+	return impact, containersDown
+}
+
+func restartPolicyText(policy string) string {
+	if policy == "no" {
+		return "no restart policy"
+	}
+	return "restart policy " + show.ID(cmp.Or(policy, "unknown"))
 }

@@ -31,6 +31,12 @@ func (c Container) stoppedManually(firstStart *time.Time) bool {
 	return c.exitedOnSignal() || c.failedOnlyOnStop()
 }
 
+// StartsWithDocker reports whether a running container comes back after a reboot, through its restart
+// policy, Swarm or Home Assistant's Supervisor. With on-failure, it does only if it stops with an error.
+func (c Container) StartsWithDocker() bool {
+	return c.alwaysRestarts() || c.Supervised || swarmTask.MatchString(c.Name)
+}
+
 func (c Container) alwaysRestarts() bool {
 	return c.RestartPolicy == "always" || c.RestartPolicy == "unless-stopped"
 }

@@ -38,6 +38,8 @@ type Reboot struct {
 	Guests []RebootGuest `json:"guests,omitempty"`
 	// Services is absent for a node that is offline.
 	Services *RebootImpact `json:"services,omitempty"`
+	// ContainersDown are the running containers that Docker does not start again.
+	ContainersDown []GuestStart `json:"containers_down,omitempty"`
 }
 
 // A RebootImpact names the services that a reboot affects.
@@ -338,6 +340,8 @@ func (r *Reboot) Tables() []show.Table {
 		}
 	}
 	after = after.Noted(guests("May not start", true, startsUnknown)...)
+	containers := show.Each(r.ContainersDown, func(c GuestStart) string { return c.label() + ": " + c.Reason })
+	after = after.Noted(show.Beside("  May stay down", containers...)...)
 	after = after.Noted(guests("Stopped, will start", false, startsOnBoot)...)
 	after = after.Noted(guests("Stay stopped", false, staysStopped)...)
 	parts := show.Only([]show.Table{before, during, after}, func(t show.Table) bool { return len(t.Notes) > 0 })

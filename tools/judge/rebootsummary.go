@@ -10,19 +10,28 @@ type RebootSummary struct {
 	// May is yes, no or unknown.
 	May     string `json:"may"`
 	Verdict string `json:"verdict"`
-	// StaysDown lists the running guests that do not start again by themselves. A guest has no
-	// command if something keeps it from starting.
+	// StaysDown lists the running guests, and then the Docker containers, that do not start again by
+	// themselves. A guest has no command if something keeps it from starting.
 	StaysDown       []GuestStart  `json:"stays_down"`
 	MoreStaysDown   int           `json:"more_stays_down,omitempty"`
 	WaitsForQuorum  bool          `json:"waits_for_quorum,omitempty"`
 	HangingStorages []string      `json:"hanging_storages,omitempty"`
 	Services        *RebootImpact `json:"services,omitempty"`
+	// NotChecked says what else may stay down.
+	NotChecked string `json:"not_checked,omitempty"`
 }
 
-// A GuestStart is a guest with the command that starts it.
+// A GuestStart is a guest with the command that starts it, or a container in a guest.
 type GuestStart struct {
 	Guest   string `json:"guest"`
 	Command string `json:"command,omitempty" verbatim:"true"`
+	// Container is set if the entry is about that, and not its guest. A script or unit may still start it.
+	Container string `json:"container,omitempty"`
+	Reason    string `json:"reason,omitempty"`
+}
+
+func (g GuestStart) label() string {
+	return show.If(g.Container != "", show.ID(g.Container)+" in ") + g.Guest
 }
 
 func (r *Reboot) summary() *RebootSummary {
@@ -44,15 +53,23 @@ func (r *Reboot) summary() *RebootSummary {
 		}
 		s.StaysDown = append(s.StaysDown, start)
 	}
+	s.StaysDown = append(s.StaysDown, r.ContainersDown...)
+	if r.Services != nil {
+		s.NotChecked = "whether services and Podman containers start at boot" + show.If(r.Services.NotRead != nil, "; Docker in services.not_read")
+	}
 	return s
 }
 
-// sentence names the guests that stay down, or is empty.
-func (s *RebootSummary) sentence() string {
-	if s == nil || len(s.StaysDown) == 0 {
+// sentence names what stays down, or is empty.
+func (s *RebootSummary) sentence() (text string) {
+	if s == nil {
 		return ""
 	}
-	return "Not started after a reboot: " + show.Few(show.Each(s.StaysDown, func(g GuestStart) string { return g.Guest })) + "."
+	for isGuest, down := range show.Groups(s.StaysDown, func(g GuestStart) bool { return g.Container == "" }) {
+		opening := show.Either(isGuest, "Not started after a reboot:", "Containers that may stay down:")
+		text = show.Join(" ", text, opening, show.Few(show.Each(down, GuestStart.label))+".")
+	}
+	return text
 }
 
 // AddReboot adds the alternative to migrating. To keep the plan short, it lists few guests.
@@ -60,6 +77,7 @@ func (p *EvacuationPlan) AddReboot(r *Reboot) {
 	const listed = 5
 	p.Reboot = r.summary()
 	p.Reboot.Verdict = r.Sentence // the hazards have the detail
+	p.Reboot.NotChecked = show.If(len(r.Down) > 0, "Docker containers; use migrate=false")
 	if n := len(p.Reboot.StaysDown); n > listed {
 		p.Reboot.StaysDown = p.Reboot.StaysDown[:listed]
 		p.Reboot.MoreStaysDown = n - listed

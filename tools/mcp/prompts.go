@@ -47,7 +47,7 @@ var prompts = []prompt{
 		args:        []promptArg{{name: "node", description: "name of the node", required: true}},
 		text: "Call recent_tasks for node %[node]s, and plan_node_evacuation for the same node with migrate=false%[profile]s. " +
 			"First say whether it is safe to reboot now. It is not if the cluster would lose quorum, or while a backup " +
-			"or migration is running there. Then list the services that stop, and the guests that stay down (reboot.stays_down). " +
+			"or migration is running there. Then list the services that stop, and the guests and containers that stay down (reboot.stays_down). " +
 			"Do not migrate or reboot anything; give the user the commands.",
 	},
 	{
