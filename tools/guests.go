@@ -84,14 +84,33 @@ var TopTool = Define("top", "Show the busiest guests",
 			return topOfDockerHost(s, in.guestsIn, err)
 		}
 		out.busiest = true
+		out.Sentence = cmp.Or(busiestNow(out.Items, in.By, in.comparison(s)), out.Sentence)
 		out.Items = slices.DeleteFunc(out.Items, func(g GuestInUse) bool { return g.State != estate.Running })
-		out.Sentence = cmp.Or(busiestNow(out.Items, in.By), out.Sentence)
 		out.lookInside(s, in.guestsIn)
 		return out, nil
 	})
 
+// A comparison says which guests a ranking leaves out.
+type comparison struct{ isFiltered, isPartial bool }
+
+func (in guestsIn) comparison(s *ask.Session) comparison {
+	return comparison{isFiltered: in.Text != "" || in.Node != "", isPartial: !s.IsComplete()}
+}
+
+// sentence limits a superlative to the guests that were compared.
+func (c comparison) sentence(first GuestInUse, superlative string) string {
+	text := fmt.Sprintf("%s on %s %s.", first.label(), first.Node, superlative)
+	if c == (comparison{}) {
+		return text
+	}
+	return fmt.Sprintf("Of the %sguests%s, %s", show.If(c.isFiltered, "matching "), show.If(c.isPartial, " that were measured"), text)
+}
+
 // busiestNow names the first of the ranked running guests. It is empty if there are none.
-func busiestNow(ranked []GuestInUse, by string) string {
+func busiestNow(all []GuestInUse, by string, compared comparison) string {
+	mayBeInUse := show.Only(all, func(g GuestInUse) bool { return g.State != estate.Stopped })
+	ranked := show.Only(all, func(g GuestInUse) bool { return g.State == estate.Running })
+	compared.isPartial = compared.isPartial || len(ranked) < len(mayBeInUse)
 	if len(ranked) == 0 {
 		return ""
 	}
@@ -99,7 +118,7 @@ func busiestNow(ranked []GuestInUse, by string) string {
 		return "The busiest guest is not known, because some guests have no usage data."
 	}
 	most := map[string]string{"cpu": "uses the most CPU", "memory": "uses the most memory", "wait": "waits longest for CPU, I/O or memory"}
-	return fmt.Sprintf("%s on %s %s.", ranked[0].label(), ranked[0].Node, most[by])
+	return compared.sentence(ranked[0], most[by])
 }
 
 func peoplesGuests(s *ask.Session, in guestsIn) (*Guests, error) {

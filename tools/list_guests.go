@@ -116,7 +116,8 @@ var listGuests = Define("list_guests", "List VMs and containers",
 		}
 		out := &GuestList{by: in.By}
 		if in.By != "" {
-			out.InShort = rankGuests(rows, places, in.By)
+			isFiltered := cmp.Or(in.Node, in.Type, in.Status, in.Tag, in.Pool, in.Name) != ""
+			out.InShort = rankGuests(rows, places, in.By, comparison{isFiltered: isFiltered, isPartial: !s.IsComplete()})
 		}
 		for _, g := range rows {
 			out.Running += estate.BoolInt(g.Status == estate.Running)

@@ -41,7 +41,7 @@ func (l *GuestList) addSetup(s *ask.Session, places map[string]*ask.Place) {
 
 // rankGuests orders the rows by what they take of their nodes now, as top does, and names the
 // busiest.
-func rankGuests(rows []estate.Guest, places map[string]*ask.Place, by string) (sentence string) {
+func rankGuests(rows []estate.Guest, places map[string]*ask.Place, by string, compared comparison) (sentence string) {
 	for i, g := range rows {
 		if g.Status == estate.Running {
 			rows[i].WaitsRatio = longestWait(places[g.Subject()].In.State.RRD.Guests[g.VMID])
@@ -49,13 +49,12 @@ func rankGuests(rows []estate.Guest, places map[string]*ask.Place, by string) (s
 	}
 	inUse := func(g estate.Guest) GuestInUse {
 		return GuestInUse{
-			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node,
+			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status,
 			Used: g.MemoryUsedBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount, Waits: g.WaitsRatio,
 		}
 	}
 	show.Sort(rows, func(a, b estate.Guest) int {
 		return cmp.Or(cmp.Compare(inUse(b).amount(by), inUse(a).amount(by)), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Name, b.Name))
 	})
-	running := show.Only(rows, func(g estate.Guest) bool { return g.Status == estate.Running })
-	return busiestNow(show.Each(running, inUse), by)
+	return busiestNow(show.Each(rows, inUse), by, compared)
 }

@@ -2,7 +2,6 @@ package tools
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"pvelens/tools/ask"
@@ -50,9 +49,12 @@ func topSince(s *ask.Session, in guestsIn, since, until string) (*Guests, *BusyG
 	}
 	busy := &BusyGuests{FromAt: show.At(period.From), ToAt: show.At(period.To), Guests: []BusyGuest{}}
 	loads := s.GuestLoads(places, period)
+	compared := in.comparison(s)
 	for i, load := range loads {
 		if g, ok := busyGuest(places[i], load, in.By); ok {
 			busy.Guests = append(busy.Guests, g)
+		} else if load != nil && load.CPU != nil { // it ran, but its node does not record this metric
+			compared.isPartial = true
 		}
 	}
 	show.Sort(busy.Guests, func(a, b BusyGuest) int { return cmp.Compare(b.consumed, a.consumed) })
@@ -64,7 +66,7 @@ func topSince(s *ask.Session, in guestsIn, since, until string) (*Guests, *BusyG
 		out.Sentence = "No " + in.By + " figures were recorded in this period."
 	default:
 		most := map[string]string{"cpu": "used the most CPU", "memory": "used the most memory", "wait": "waited longest for CPU, I/O or memory"}
-		out.Sentence = fmt.Sprintf("%s on %s %s.", out.Items[0].label(), out.Items[0].Node, most[in.By])
+		out.Sentence = compared.sentence(out.Items[0], most[in.By])
 	}
 	return out, busy, nil
 }
