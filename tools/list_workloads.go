@@ -72,6 +72,7 @@ func readWorkloads(s *ask.Session, place *ask.DockerPlace, in listWorkloadsIn) (
 	default:
 		r, err = query.Usage(workloads.ByCPU)
 	}
+	r.Omits.OtherNames, r.Omits.Unread = in.Name != "", !s.IsComplete()
 	return r.Cleaned(), err
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"pvelens/allowlist"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/workload"
@@ -36,7 +37,7 @@ func (q Query) snapshot(sample string) (snapshot workload.Snapshot, stderr []byt
 }
 
 func workloadNames(w workloads.Workload) []string {
-	if w.IsContainer() {
+	if w.IsContainer() || w.Kind == services.Program {
 		return []string{w.Name, w.Project}
 	}
 	return []string{w.Name, w.Name + ".service"}
@@ -53,10 +54,8 @@ func (q Query) Usage(order func(a, b workloads.Workload) int) (r workloads.Repor
 		containers, err = q.containers()
 		q.miss(err)
 	}
-	running := show.Only(workloads.List(snapshot, containers), func(w workloads.Workload) bool {
-		// The processes of a unit such as pve-container@101 have moved to another cgroup.
-		return w.IsRunning && (w.MemoryBytes != nil || w.Kind != services.Systemd)
-	})
+	r.Omits.Guests = workloads.HasGuests(snapshot) || q.Place.Guest == nil && q.Place.Entry.Role != allowlist.Docker
+	running := workloads.Running(snapshot, containers)
 	if r.Running, err = selected(q, "running service or container", running, workloadNames); err != nil {
 		return r, err
 	}
@@ -131,8 +130,22 @@ func (q Query) Schedules() (r workloads.Report, err error) {
 	if slices.ContainsFunc(jobs, func(j workloads.Job) bool { return j.Kind == workloads.Cron && j.Runs == "" }) {
 		r.Notes = append(r.Notes, "A job's program is left out if it cannot be told from an argument or a variable.")
 	}
-	r.Schedules, err = selected(q, "timer or cron job", jobs, func(j workloads.Job) []string {
+	r.Schedules, err = selected(q, "name or known program among the jobs", jobs, func(j workloads.Job) []string {
 		return []string{j.Name, j.Name + "." + string(j.Kind), j.Runs}
 	})
-	return r, err
+	if slices.ContainsFunc(r.Schedules, func(j workloads.Job) bool { return j.DefersTo != "" }) {
+		r.Notes = append(r.Notes, "Under systemd, a package's cron job usually does nothing, even if its timer is stopped.")
+	}
+	unsearched := show.Only(jobs, func(j workloads.Job) bool { return j.HidesProgram() && !slices.Contains(r.Schedules, j) })
+	if unsearched == nil {
+		return r, err
+	}
+	slices.Reverse(unsearched) // the crontabs of users first
+	caveat := "the program is unknown for " + show.Few(show.Each(unsearched, func(j workloads.Job) string { return show.ID(j.Name) }))
+	if err != nil {
+		unknown := ask.AsError(err)
+		return r, unknown.WithHint("%s; %s", caveat, unknown.Hint)
+	}
+	r.Notes = append(r.Notes, "Other jobs may match: "+caveat+".")
+	return r, nil
 }

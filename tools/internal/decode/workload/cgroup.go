@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"math"
 	"regexp"
 	"strings"
@@ -27,10 +28,10 @@ var cgroupLine = regexp.MustCompile(`^` + cgroupRoot + `(?:/(?:unified|memory|cp
 
 func (s *Snapshot) addCgroup(line string) {
 	match := cgroupLine.FindStringSubmatch(line)
-	if match == nil || match[1] == "" {
+	if match == nil {
 		return
 	}
-	group := entry(s.Cgroups, match[1])
+	group := entry(s.Cgroups, cmp.Or(match[1], "/"))
 	first, second, _ := strings.Cut(match[3], " ")
 	reading := min(len(s.uptimes)/2, 1)
 	switch match[2] {
@@ -68,11 +69,11 @@ func limit(text string) *int64 {
 }
 
 // Memory returns the bytes in use without the inactive file cache, as docker stats does.
-func (g *Cgroup) Memory() *int64 {
+func (g *Cgroup) Memory() (int64, bool) {
 	if g.charged == nil || g.inactiveFiles == nil {
-		return nil
+		return 0, false
 	}
-	return new(max(*g.charged-*g.inactiveFiles, 0))
+	return max(*g.charged-*g.inactiveFiles, 0), true
 }
 
 // CPUSeconds returns the CPU time between the readings. It fails if the group is newer than the first.

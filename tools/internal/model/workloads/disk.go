@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/workload"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // A DiskKind is a kind of data that Docker keeps.
@@ -26,7 +27,7 @@ const (
 
 var diskKinds = map[string]DiskKind{"Images": Image, "Containers": Layer, "Local Volumes": Volume, "Build Cache": BuildCache}
 
-// A DiskTotal sums up one kind. UnusedBytes is what Docker calls reclaimable.
+// A DiskTotal sums up one kind. UnusedBytes is absent if Docker gives no reliable figure.
 type DiskTotal struct {
 	Kind        DiskKind `json:"kind"`
 	Count       int      `json:"count"`
@@ -45,9 +46,11 @@ type DiskItem struct {
 
 // DiskTotals has no row for logs if no log file was found.
 func DiskTotals(disk workload.Disk) (totals []DiskTotal) {
+	items := DiskItems(disk)
 	for _, t := range disk.Totals {
 		if kind, ok := diskKinds[t.Type]; ok {
-			totals = append(totals, DiskTotal{kind, t.Count, &t.Active, t.Size.Bytes(), t.Unused.Bytes()})
+			unused := unusedBytes(kind, t, show.Only(items, func(item DiskItem) bool { return item.Kind == kind }))
+			totals = append(totals, DiskTotal{kind, t.Count, &t.Active, t.Size.Bytes(), unused})
 		}
 	}
 	if len(disk.LogBytes) == 0 {
@@ -58,6 +61,40 @@ func DiskTotals(disk workload.Disk) (totals []DiskTotal) {
 		sum += size
 	}
 	return append(totals, DiskTotal{Kind: Log, Count: len(disk.LogBytes), SizeBytes: &sum})
+}
+
+// unusedBytes checks what Docker calls reclaimable against the items. Docker includes the layers that
+// images in use share, some versions include those images whole, and others give a negative figure.
+func unusedBytes(kind DiskKind, total workload.DiskTotal, items []DiskItem) *int64 {
+	size, reported := total.Size.Bytes(), total.Unused.Bytes()
+	isUnknown := func(item DiskItem) bool { return item.InUse == nil || item.SizeBytes == nil }
+	if len(items) == 0 || size == nil || slices.ContainsFunc(items, isUnknown) {
+		switch {
+		case total.Active == total.Count:
+			return new(int64(0))
+		case kind == Image && total.Active > 0:
+			return nil
+		}
+		return reported
+	}
+	var used, largestUsed, unused int64
+	for _, item := range items {
+		if *item.InUse {
+			used, largestUsed = used+*item.SizeBytes, max(largestUsed, *item.SizeBytes)
+		} else {
+			unused += *item.SizeBytes
+		}
+	}
+	const rounding = 100 // an item's size has three digits
+	most := min(unused+unused/rounding, *size-largestUsed+largestUsed/rounding)
+	least := min(unused-unused/rounding, *size-used-*size/rounding)
+	switch {
+	case reported != nil && least <= *reported && *reported <= most:
+		return reported
+	case kind != Image || unused == 0: // only images share data
+		return &unused
+	}
+	return nil
 }
 
 // DiskItems returns the largest first.

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/workload"
 	"pvelens/tools/show"
 )
@@ -36,6 +38,17 @@ type Job struct {
 	LastAt     string `json:"last_at,omitempty"`
 	LastResult string `json:"last_result,omitempty"`
 	Note       string `json:"note,omitempty"`
+	// DefersTo is the timer that probably replaces a package's cron job.
+	DefersTo string `json:"defers_to,omitempty"`
+}
+
+// launcher matches the programs whose arguments name what they run.
+var launcher = regexp.MustCompile(`^((ba|da|z)?sh|(python|perl|php|ruby|node)[0-9.]*` +
+	`|chronic|docker|env|flock|(io)?nice|nohup|podman|runuser|su|sudo|systemctl|timeout)$`)
+
+// HidesProgram reports whether a cron job runs something that its row does not name.
+func (j Job) HidesProgram() bool {
+	return j.Kind == Cron && j.DefersTo == "" && (j.Runs == "" || launcher.MatchString(path.Base(j.Runs)))
 }
 
 // Jobs returns the timers by name, and then the cron jobs by file.
@@ -100,14 +113,43 @@ func cronJobs(s workload.Snapshot) []Job {
 		if c.Line > 0 {
 			job.Name = fmt.Sprintf("%s:%d", c.File, c.Line)
 		}
-		switch {
+		switch timer, state := replacingTimer(s, c); {
 		case c.Schedule == "":
 			job.Note = "not a regular file, so it was not read"
 		case strings.HasPrefix(c.File, "/etc/cron.") && strings.Contains(path.Base(c.File), "."):
 			job.Note = "Debian's cron skips names with a dot"
+		case timer != "":
+			job.DefersTo, job.Note = timer, show.Join(" ", "defers to", state, timer)
 		}
 		return job
 	})
+}
+
+// timerNames has Debian's cron files whose timer has another name.
+var timerNames = map[string]string{
+	"/etc/cron.d/php":            "phpsessionclean",
+	"/etc/cron.d/sysstat":        "sysstat-collect",
+	"/etc/cron.daily/apt-compat": "apt-daily",
+	"/etc/cron.daily/dpkg":       "dpkg-db-backup",
+	"/etc/cron.daily/sysstat":    "sysstat-summary",
+}
+
+// replacingTimer finds the timer that a package installs beside its cron job, and its state if that
+// is known to be inactive. Such a job tests for systemd, in a script or condition that is not read.
+func replacingTimer(s workload.Snapshot, c workload.CronJob) (timer, state string) {
+	timer = cmp.Or(timerNames[c.File], path.Base(c.File)) + ".timer"
+	isUnconditional := c.Line > 0 && c.Program != ""
+	isPackaged := slices.Contains(s.UnitFiles, workload.UnitFile{Name: timer})
+	isOwners := !isPackaged && slices.Contains(s.UnitFiles, workload.UnitFile{Name: timer, IsLocal: true})
+	unit := estate.Find(s.Units, func(u workload.Unit) bool { return u.ID == timer })
+	switch {
+	case !s.HasSystemd, !strings.HasPrefix(c.File, "/etc/cron."), isUnconditional, isOwners:
+	case unit != nil:
+		return timer, show.If(unit.ActiveState != "active", stateOf(*unit))
+	case isPackaged:
+		return timer, show.If(len(s.Units) > 0, "stopped")
+	}
+	return "", ""
 }
 
 // CronIsMissing reports whether there are cron jobs, but no running service is named like cron.

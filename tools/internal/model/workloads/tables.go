@@ -20,7 +20,7 @@ func (r Report) Screen() (tables []show.Table) {
 		show.TableOf("", r.Services, "service=name state user() at_boot() setting=boot_setting", usersText, bootText),
 		show.TableOf("", r.jobsOf(Timer), "timer=name schedule next() last() user", nextText, lastText),
 		show.TableOf("", r.jobsOf(Cron), "cron_job() schedule user program() note", cronPlaceText, programText),
-		show.TableOf("", r.DiskTotals, "kind count in_use size_bytes unused_bytes"),
+		show.TableOf("", r.DiskTotals, "kind count in_use size_bytes >unused()", unusedText),
 		show.TableOf("", r.DiskItems, "name kind size_bytes in_use()", func(i DiskItem) string { return show.YesNo(i.InUse) }).
 			Noted(show.More(r.MoreDiskItems, "")),
 		show.TableOf("", r.Mounts, "container path() uid:gid() mode() on_node=owner_on_node", sourceText, ownerText, modeText),
@@ -75,6 +75,10 @@ func cronPlaceText(j Job) string {
 }
 
 func programText(j Job) string { return path.Base(cmp.Or(j.Runs, unknown)) }
+
+func unusedText(t DiskTotal) string {
+	return cmp.Or(show.Bytes(t.UnusedBytes), show.If(t.Kind != Log, unknown))
+}
 
 func sourceText(m Mount) string {
 	if volume, ok := strings.CutPrefix(m.Source, "/var/lib/docker/volumes/"); ok {

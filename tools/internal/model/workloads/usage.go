@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"math"
 	"path"
 
@@ -30,11 +31,15 @@ type Usage struct {
 }
 
 func (g *group) usage(s workload.Snapshot) (u Usage) {
-	if own := s.Cgroups[g.cgroup]; own != nil {
-		if seconds, ok := own.CPUSeconds(); ok && s.Interval > 0 {
-			u.CPUCores = new(math.Round(seconds/s.Interval*1000) / 1000)
+	includesGuests := g.cgroup == rootCgroup && HasGuests(s)
+	if seconds, ok := ownShare(s, g, (*workload.Cgroup).CPUSeconds); ok && s.Interval > 0 && !includesGuests {
+		u.CPUCores = new(math.Round(seconds/s.Interval*1000) / 1000)
+	}
+	// The memory of the root cgroup is missing in v2, and holds the cache of every past process in v1.
+	if own := s.Cgroups[g.cgroup]; own != nil && g.cgroup != rootCgroup {
+		if bytes, ok := ownShare(s, g, (*workload.Cgroup).Memory); ok {
+			u.MemoryBytes = &bytes
 		}
-		u.MemoryBytes = own.Memory()
 		bytes, cores := tightestLimits(s, g.cgroup)
 		if own.MemoryLimit != nil || bytes != nil {
 			u.setMemoryLimit(bytes)
@@ -55,6 +60,17 @@ func (g *group) usage(s workload.Snapshot) (u Usage) {
 		}
 	}
 	return u
+}
+
+// ownShare subtracts the nested groups from a counter. It fails if any of them lacks that counter.
+func ownShare[T int64 | float64](s workload.Snapshot, g *group, counter func(*workload.Cgroup) (T, bool)) (T, bool) {
+	read := func(g *group) (T, bool) { return counter(cmp.Or(s.Cgroups[g.cgroup], &workload.Cgroup{})) }
+	share, ok := read(g)
+	for _, nested := range g.nested {
+		part, isKnown := read(nested)
+		share, ok = share-part, ok && isKnown
+	}
+	return max(share, 0), ok
 }
 
 // tightestLimits includes the limits of the slices above a cgroup.

@@ -16,7 +16,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// A Workload is a service or a container.
+// A Workload is a service, a container, or the processes of a cgroup outside both.
 type Workload struct {
 	Name    string        `json:"name"`
 	Kind    services.Kind `json:"kind"`
@@ -44,30 +44,6 @@ func (id identity) isContainer() bool {
 	return id.kind == services.Docker || id.kind == services.Podman
 }
 
-// A group holds the processes of one workload.
-type group struct {
-	identity
-	cgroup    string
-	processes []*workload.Process
-}
-
-func groupsOf(s workload.Snapshot) (groups []*group) {
-	byCgroup := map[string]*group{}
-	for _, pid := range slices.Sorted(maps.Keys(s.Processes)) {
-		cgroup := s.Processes[pid].Cgroup
-		kind, unit, top := services.CgroupOwner(cgroup)
-		if unit == "" || strings.HasPrefix(cgroup, "/qemu.slice/") {
-			continue
-		}
-		if byCgroup[top] == nil {
-			byCgroup[top] = &group{identity: identity{kind, unit}, cgroup: top}
-			groups = append(groups, byCgroup[top])
-		}
-		byCgroup[top].processes = append(byCgroup[top].processes, s.Processes[pid])
-	}
-	return groups
-}
-
 // HasContainers reports whether a process belongs to a Docker or Podman container.
 func HasContainers(s workload.Snapshot) bool {
 	return slices.ContainsFunc(groupsOf(s), (*group).isContainer)
@@ -80,7 +56,7 @@ func (w Workload) IsContainer() bool { return identity{kind: w.Kind}.isContainer
 // known of those.
 func List(s workload.Snapshot, containers []estate.Container) (all []Workload) {
 	declared := declaredServices(s)
-	for _, g := range groupsOf(s) {
+	for _, g := range show.Only(groupsOf(s), func(g *group) bool { return g.kind != services.Program }) {
 		w := Workload{Name: serviceName(g.unit), Kind: g.kind, State: parse.StateRunning}
 		// A user's own unit can have the name of one of the system.
 		if service, ok := declared[g.identity]; ok && strings.Count(g.cgroup, ".service") <= 1 {
@@ -97,6 +73,24 @@ func List(s workload.Snapshot, containers []estate.Container) (all []Workload) {
 	all = slices.AppendSeq(all, maps.Values(declared))
 	slices.SortStableFunc(all, func(a, b Workload) int { return cmp.Compare(a.Name, b.Name) })
 	return all
+}
+
+// Running returns what has processes, including those outside any service, but not a node's guests.
+func Running(s workload.Snapshot, containers []estate.Container) []Workload {
+	running := show.Only(List(s, containers), func(w Workload) bool {
+		// The processes of a unit such as pve-container@101 have moved to another cgroup.
+		return w.IsRunning && (w.MemoryBytes != nil || w.Kind != services.Systemd)
+	})
+	// The counters are not read at one instant, so a small remainder proves nothing.
+	const noiseCores = 0.05
+	for _, g := range show.Only(groupsOf(s), func(g *group) bool { return g.kind == services.Program }) {
+		if u := g.usage(s); u.MemoryBytes != nil || estate.ValueOr(u.CPUCores, 0) >= noiseCores {
+			running = append(running, Workload{
+				Name: g.unit, Kind: g.kind, State: parse.StateRunning, Users: g.users(s.UserNames), Usage: u, IsRunning: true,
+			})
+		}
+	}
+	return running
 }
 
 func serviceName(unit string) string { return strings.TrimSuffix(unit, ".service") }

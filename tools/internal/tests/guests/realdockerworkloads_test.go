@@ -137,7 +137,12 @@ func (l dockerLab) comparesDisk(t *testing.T) {
 	}
 	for i, line := range strings.Split(l.native(t, "docker system df | tr -s ' '"), "\n")[1:] {
 		total := list.DiskTotals[i]
-		got := fmt.Sprintf(" %d %d %s %s", total.Count, *total.InUse, dockerSize(total.SizeBytes), dockerSize(total.UnusedBytes))
+		got := fmt.Sprintf(" %d %d %s ", total.Count, *total.InUse, dockerSize(total.SizeBytes))
+		if total.Kind != workloads.Image {
+			got += dockerSize(total.UnusedBytes)
+		} else if estate.ValueOr(total.UnusedBytes, 0) > *total.SizeBytes/10 {
+			t.Errorf("%s is called unused, but the unused image only adds a small file to the one in use", dockerSize(total.UnusedBytes))
+		}
 		if !strings.Contains(line, got) {
 			t.Errorf("%s:%s; Docker says %s", total.Kind, got, line)
 		}
