@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
@@ -303,7 +304,7 @@ func sameFault(loss, other *Finding, guest *estate.Guest) bool {
 		return false
 	}
 	device := strings.ReplaceAll(strings.ToLower(other.Key), "0x", "")
-	byUSBPath := strings.HasPrefix(device, "/dev/bus/usb") || serialPort.MatchString(other.Key)
+	byUSBPath := strings.HasPrefix(device, "/dev/bus/usb") || machine.SerialPort.MatchString(other.Key)
 	byDiskPath := strings.HasPrefix(device, "/dev/disk/") || strings.HasPrefix(device, "/dev/sd") || strings.HasPrefix(device, "/dev/nvme")
 	return guest != nil && guest.Node == host.Name && show.Either(isDisk, byDiskPath, byUSBPath || strings.Contains(loss.Key, device))
 }

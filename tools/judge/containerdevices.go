@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -64,12 +65,12 @@ func containerDevicesOf(settings parse.GuestSettings) []containerDevice {
 		}
 	}
 	for _, m := range settings.Mounts {
-		if isListedDevice(m.Source) {
+		if machine.IsListedDevice(m.Source) {
 			devices = append(devices, containerDevice{passthrough{rawMountKey, path.Clean(m.Source)}, path.Join("/", m.Target)})
 		}
 	}
 	return slices.DeleteFunc(devices, func(d containerDevice) bool {
-		return d.device != amdComputeDevice && dispensableDevice.MatchString(d.device)
+		return d.device != amdComputeDevice && machine.DispensableDevice.MatchString(d.device)
 	})
 }
 
@@ -174,15 +175,15 @@ func (d containerDevice) alternatives() string {
 	switch {
 	case estate.Below(d.device, "/dev/bus/usb"):
 		return "/dev/bus/usb"
-	case serialPort.MatchString(d.device) && d.key != rawMountKey:
+	case machine.SerialPort.MatchString(d.device) && d.key != rawMountKey:
 		return d.device
 	}
-	return deviceFamily(d.device)
+	return machine.DeviceFamily(d.device)
 }
 
 func (in deviceInspection) unlessOptional(f *Finding, d containerDevice) *Finding {
-	ports := show.Only(in.passed, func(o containerDevice) bool { return o.key == rawMountKey && serialPort.MatchString(o.device) })
-	speculative := len(ports) > 2 && d.key == rawMountKey && serialPort.MatchString(d.device)
+	ports := show.Only(in.passed, func(o containerDevice) bool { return o.key == rawMountKey && machine.SerialPort.MatchString(o.device) })
+	speculative := len(ports) > 2 && d.key == rawMountKey && machine.SerialPort.MatchString(d.device)
 	switch {
 	case speculative && !parse.NamesSerialApplication(in.t.Guest.Row.Name):
 		return f.asInformation("The configuration lists several alternatives, so it may not be needed.")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -55,17 +56,17 @@ func checkGuestDevices(t *Target) []*Finding {
 		f := missingDevice(t, p, consequence).detail(similarDevices(p.device, present)).explains(downCause(t.Subject))
 		out = append(out, withGPUDriver(t, f, p.device, present))
 	}
+	bound := show.Each(optional, func(p passthrough) string { return p.device })
 	for _, p := range optional {
-		// Setup scripts list every name that a device could have, whether or not one is attached.
-		family := show.Only(optional, func(o passthrough) bool { return deviceFamily(o.device) == deviceFamily(p.device) })
-		if p != family[0] || slices.ContainsFunc(family, exists) {
+		family := machine.MissingFamily(p.device, bound, present)
+		if family == nil || p.device != family[0] {
 			continue
 		}
 		f := missingDevice(t, p, "a device is missing").detail(similarDevices(p.device, present))
 		if strings.HasPrefix(p.device, "/dev/nvidia") {
 			f.causedBy(nvidiaDevicesCause(t))
 		}
-		if speculative := len(family) > 2 && serialPort.MatchString(p.device); speculative {
+		if machine.IsSpeculative(family) {
 			f.asInformation("The configuration lists several alternatives, so it may not be needed.")
 		}
 		out = append(out, withGPUDriver(t, f, p.device, present))
@@ -81,18 +82,18 @@ func passthroughsOf(t *Target) (required, optional, usb []passthrough) {
 			switch {
 			case d.Kind == "usb" && device != "spice":
 				usb = append(usb, passthrough{d.Key, device})
-			case d.Kind == "pci", isListedDevice(device):
+			case d.Kind == "pci", machine.IsListedDevice(device):
 				required = append(required, passthrough{d.Key, device})
 			}
 		}
 	}
 	for _, d := range settings.Disks {
-		if d.Kind == parse.DiskDevice && isListedDevice(d.Source) {
+		if d.Kind == parse.DiskDevice && machine.IsListedDevice(d.Source) {
 			required = append(required, passthrough{d.Key, d.Source})
 		}
 	}
 	for _, m := range settings.Mounts {
-		if isListedDevice(m.Source) && !dispensableDevice.MatchString(m.Source) {
+		if machine.IsListedDevice(m.Source) && !machine.DispensableDevice.MatchString(m.Source) {
 			optional = append(optional, passthrough{rawMountKey, path.Clean(m.Source)})
 		}
 	}
@@ -109,7 +110,7 @@ func deviceExists(device string, present []string) bool {
 
 // similarDevices points out devices that differ only in their number.
 func similarDevices(device string, present []string) string {
-	similar := show.Only(present, func(p string) bool { return unnumbered(p) == unnumbered(device) })
+	similar := show.Only(present, func(p string) bool { return machine.Unnumbered(p) == machine.Unnumbered(device) })
 	if len(similar) == 0 {
 		return ""
 	}
@@ -129,7 +130,7 @@ func missingUSBDevices(t *Target, wanted []passthrough) []*Finding {
 	desktop := settings.VGA == "none" || strings.HasPrefix(settings.OSType, "w") || t.Guest.Wanted() == ""
 	var out []*Finding
 	for _, p := range wanted {
-		otherID := changingUSBIDs[p.usbID()]
+		otherID := machine.ChangingUSBIDs[p.usbID()]
 		changed := slices.Contains(connected, otherID)
 		bothPassed := slices.ContainsFunc(wanted, func(o passthrough) bool { return o.usbID() == otherID })
 		if slices.Contains(connected, p.usbID()) || changed && bothPassed {

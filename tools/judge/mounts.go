@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -80,7 +81,7 @@ func unmountedEntry(t *Target, entry parse.NodeFstabEntry) *Finding {
 func likelyMergerfsBranch(t *Target, target string) bool {
 	mounts := MountsSource.Get(t)
 	hasPool := slices.ContainsFunc(mounts, func(m parse.Mount) bool { return m.Type == "fuse.mergerfs" })
-	hasSibling := slices.ContainsFunc(mounts, func(m parse.Mount) bool { return unnumbered(m.Target) == unnumbered(target) })
+	hasSibling := slices.ContainsFunc(mounts, func(m parse.Mount) bool { return machine.Unnumbered(m.Target) == machine.Unnumbered(target) })
 	return hasPool && hasSibling
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -34,7 +35,7 @@ func usbResets(t *Target) []*Finding {
 			id = hardware.USBID(port)
 		}
 		what := show.Join(" ", "the device", id, "on USB port", show.ID(port))
-		isCoral := changingUSBIDs[id] != ""
+		isCoral := machine.ChangingUSBIDs[id] != ""
 		essential := isCoral
 		if vm := vmWithUSBDevice(t, port, id); vm != nil {
 			uptime := time.Duration(estate.ValueOr(vm.Row.UptimeS, 0)) * time.Second

@@ -81,32 +81,6 @@ func mappedDevices(t *Target, d parse.PassedDevice) []string {
 	return nil
 }
 
-// isListedDevice reports whether node-devices would list the path: it descends four levels
-// and stays on the /dev filesystem.
-func isListedDevice(device string) bool {
-	otherFilesystems := []string{"/dev/shm", "/dev/pts", "/dev/mqueue", "/dev/hugepages", "/dev/binderfs", "/dev/fd"}
-	return strings.HasPrefix(device, "/dev/") && strings.Count(device, "/") <= 5 && !estate.BelowAny(device, otherFilesystems)
-}
-
-var (
-	serialPort = regexp.MustCompile(`^/dev/(tty(USB|ACM)|serial)`)
-	// Passthrough guides list these for completeness; a GPU works without them.
-	dispensableDevice = regexp.MustCompile(`^/dev/(fb\d|kfd|nvram|nvidia-(modeset|caps|uvm-tools))`)
-	deviceFamilies    = []*regexp.Regexp{serialPort, regexp.MustCompile(`^/dev/dri`), regexp.MustCompile(`^/dev/nvidia(\d|ctl)`)}
-)
-
-// deviceFamily returns the same value for devices that are alternatives to each other.
-func deviceFamily(device string) string {
-	for _, family := range deviceFamilies {
-		if family.MatchString(device) {
-			return family.String()
-		}
-	}
-	return unnumbered(device)
-}
-
-func unnumbered(device string) string { return strings.TrimRight(device, "0123456789") }
-
 var (
 	renderNode = regexp.MustCompile(`^/dev/dri/renderD\d+$`)
 	vfioGroup  = regexp.MustCompile(`^/dev/vfio/\d+$`)
@@ -124,6 +98,3 @@ func withVFIOLead(f *Finding, device string, present []string) *Finding {
 		Commands: []Command{onNode("lspci", "-nnk")},
 	})
 }
-
-// changingUSBIDs pairs the IDs that a Coral accelerator has before and after it loads its firmware.
-var changingUSBIDs = map[string]string{"1a6e:089a": "18d1:9302", "18d1:9302": "1a6e:089a"}
