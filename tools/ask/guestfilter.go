@@ -29,6 +29,7 @@ func (s *Session) GuestFilterRules(e *Entry, p *Place, init procfs.PID, runsDock
 		return rules, Unread(out.Form.ID, err)
 	}
 	rules.ForwardingOff = state.ForwardingOff
+	rules.HasLegacyTables = netfilter.WarnsOfLegacyTables(out.Stderr)
 	return rules, nil
 }
 

@@ -19,12 +19,17 @@ func (r *reader) firewall() {
 	var rules netfilter.Rules
 	var err error
 	ask.Together(r.proxmoxFirewall, func() { rules, err = r.guestRules() })
-	r.out.Chains = rules.Chains()
+	r.out.Chains, r.out.EmptyChains = rules.Chains()
+	r.out.ChainsRead = err == nil && !rules.IsPartial()
 	switch {
 	case ask.CauseOf(err) == show.CauseNotInspectable:
 		r.out.ChainsNote = show.Sentence("No rules were read inside the guest: " + ask.AsError(err).Message)
 	case err != nil:
 		r.miss(err)
+	case rules.HasLegacyTables:
+		r.out.ChainsNote = "The guest has legacy iptables tables, which were not read. To list them, run iptables-legacy-save in it."
+	case rules.HasNativeTables:
+		r.out.ChainsNote = "The guest has rules that only nft can list. To see them, run nft list ruleset in it."
 	case len(r.out.Chains) == 0:
 		r.out.ChainsNote = "Inside the guest, iptables has no rules."
 	}
@@ -77,6 +82,7 @@ func (r *reader) guestRules() (netfilter.Rules, error) {
 	if err != nil {
 		return rules, ask.Unread(out.Form.ID, err)
 	}
+	rules.HasLegacyTables = netfilter.WarnsOfLegacyTables(out.Stderr)
 	return rules, nil
 }
 

@@ -4,6 +4,7 @@ package inspect
 
 import (
 	"cmp"
+	"sync"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -61,8 +62,9 @@ type reader struct {
 	s   *ask.Session
 	inv *ask.Inventory
 	// entry is nil if the node cannot be reached. The cluster's files can be read even then.
-	entry *ask.Entry
-	out   facts.Machine
+	entry   *ask.Entry
+	out     facts.Machine
+	lacking sync.Once
 }
 
 func readEach(s *ask.Session, inv *ask.Inventory, targets []Target, read func(*reader)) []facts.Machine {
@@ -72,6 +74,7 @@ func readEach(s *ask.Session, inv *ask.Inventory, targets []Target, read func(*r
 		r.out.Subject, r.out.Name = estate.Subject(cluster, "node", t.Node), show.Join("/", cluster, show.ID(t.Node))
 		if t.Guest != nil {
 			r.out.Subject, r.out.Name = t.Guest.Subject(), t.Guest.Who()
+			r.out.IsGuest = true
 		}
 		var err error
 		r.entry, err = t.Cluster.At(t.Node)
@@ -91,6 +94,11 @@ func readEach(s *ask.Session, inv *ask.Inventory, targets []Target, read func(*r
 
 func (r *reader) miss(err error) { r.s.Miss(r.Node, err) }
 
+// lacks marks the machine as partly read because of a gap that the inventory has reported.
+func (r *reader) lacks(what string) {
+	r.lacking.Do(func() { r.out.Unread = what + " could not be read" })
+}
+
 // guests returns the target if it is a guest, or else the guests on it.
 func (r *reader) guests() (guests []facts.Guest) {
 	places := []*ask.Place{r.Guest}
@@ -99,7 +107,11 @@ func (r *reader) guests() (guests []facts.Guest) {
 		places, _ = ask.Once(r.s, key{r.Cluster}, func() ([]*ask.Place, error) { return r.inv.Places(r.Cluster), nil })
 	}
 	for _, p := range places {
-		if p.Node == r.Node && p.Config != nil {
+		switch {
+		case p.Node != r.Node:
+		case p.Config == nil:
+			r.lacks("the configuration of a guest")
+		default:
 			guests = append(guests, facts.Guest{Who: p.Who(), Stopped: p.Status == estate.Stopped, GuestSettings: p.Config.Current})
 		}
 	}

@@ -84,3 +84,28 @@ func TestAPublishedPortMayBeTranslatedOutOfSight(t *testing.T) {
 		}
 	}
 }
+
+func TestATargetKeepsItsOptionsOrMarksThem(t *testing.T) {
+	for target, want := range map[string]string{
+		"SNAT --to-source 10.0.0.1":                                   "SNAT --to-source 10.0.0.1",
+		"NETMAP --to 10.1.0.0/24":                                     "NETMAP --to 10.1.0.0/24",
+		"MASQUERADE --to-ports 1024-2048 --random":                    "MASQUERADE --to-ports 1024-2048 ?",
+		"TPROXY --on-port 3129 --on-ip 0.0.0.0 --tproxy-mark 0x1/0x1": "TPROXY --on-port 3129 --on-ip 0.0.0.0 ?",
+		"MARK --set-xmark 0x1/0xffffffff":                             "MARK ?",
+		"LOG --log-prefix --to --log-level 6":                         "LOG ?",
+	} {
+		rules, err := Parse(Reduce([]byte("*nat\n:own - [0:0]\n-A own -j " + target + "\nCOMMIT\n")))
+		if chains, _ := rules.Chains(); err != nil || chains[0].Rules[0] != "-j "+want {
+			t.Errorf("%s: got %v, %v", target, chains, err)
+		}
+	}
+}
+
+func TestUnlistedTablesLeaveAPacketUndecided(t *testing.T) {
+	native, err := Parse(Reduce([]byte("# Table `filter' is incompatible, use 'nft' tool.\n")))
+	for _, rules := range []Rules{native, {HasLegacyTables: true}} {
+		if got := rules.Receives(Packet{}, nil); err != nil || !got.Undecided {
+			t.Errorf("%+v: got %+v, %v", rules, got, err)
+		}
+	}
+}

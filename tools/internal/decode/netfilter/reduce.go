@@ -17,12 +17,16 @@ var (
 	keptOptions = []string{
 		"-s", "-d", "-p", "-i", "-o", "--dport", "--dports", "--state", "--ctstate", "--ctorigdst", "--ctorigdstport", "--ctdir", "--dst-type",
 	}
+	keptTargetOptions = []string{"--to-destination", "--to-source", "--to-ports", "--to", "--on-port", "--on-ip", "--reject-with"}
 	// plainModules match every packet unless they have options.
 	plainModules = []string{"tcp", "udp", "multiport", "state", "conntrack", "addrtype", "comment"}
 )
 
-// unknown replaces a condition or a line that is not evaluated.
+// unknown replaces a condition, an option or a line that is not evaluated.
 const unknown = "?"
+
+// unlistedTable replaces the comment that iptables-save prints for a table which only nft can list.
+const unlistedTable = "# incompatible\n"
 
 // Reduce cuts the output of iptables-save (iptables 1.8) down to what [Parse] reads. It drops comments
 // and all other free text.
@@ -35,6 +39,8 @@ func Reduce(out []byte) (reduced []byte) {
 		}
 		if len(words) > 0 && words[0] != "#" {
 			reduced = append(reduced, reduceLine(words)+"\n"...)
+		} else if slices.Contains(words, "incompatible") || slices.Contains(words, "incompatible,") {
+			reduced = append(reduced, unlistedTable...)
 		}
 		words = nil
 	}
@@ -67,10 +73,8 @@ func reduceRule(words []string) (kept []string) {
 			return append(kept, unknown)
 		}
 		switch option, value := words[0], words[1]; {
-		case option == "-j" && value == "DNAT" && len(words) > 3 && words[2] == "--to-destination":
-			return append(kept, words[:4]...)
 		case option == "-j", option == "-g":
-			return append(kept, option, value)
+			return slices.Concat(kept, words[:2], reduceTargetOptions(words[2:]))
 		case option == "--comment", option == "-m" && slices.Contains(plainModules, value):
 		case slices.Contains(keptOptions, option) && negated:
 			kept = append(kept, "!", option, value)
@@ -86,6 +90,17 @@ func reduceRule(words []string) (kept []string) {
 			}
 		}
 		words = words[2:]
+	}
+	return kept
+}
+
+// reduceTargetOptions stops at the first option that it does not know, since free text may follow.
+func reduceTargetOptions(words []string) (kept []string) {
+	for pair := range slices.Chunk(words, 2) {
+		if len(pair) < 2 || !slices.Contains(keptTargetOptions, pair[0]) || !plainValue.MatchString(pair[1]) {
+			return append(kept, unknown)
+		}
+		kept = append(kept, pair...)
 	}
 	return kept
 }

@@ -9,8 +9,18 @@ import (
 type Rules struct {
 	// ForwardingOff is set if net.ipv4.ip_forward is known to be 0.
 	ForwardingOff bool
+	// HasLegacyTables and HasNativeTables are set if iptables-save says that it has left such tables out.
+	HasLegacyTables, HasNativeTables bool
 
 	chains map[chainID]*chain
+}
+
+// IsPartial reports whether further rules may apply.
+func (r Rules) IsPartial() bool { return r.HasLegacyTables || r.HasNativeTables }
+
+// WarnsOfLegacyTables reads the standard error of iptables-save.
+func WarnsOfLegacyTables(stderr []byte) bool {
+	return strings.Contains(string(stderr), "iptables-legacy")
 }
 
 type chainID struct{ table, name string }
@@ -21,11 +31,19 @@ type chain struct {
 }
 
 type rule struct {
-	text        string
-	conditions  []condition
-	target      string
-	isGoto      bool
-	destination string // of DNAT
+	text          string // up to its target
+	conditions    []condition
+	target        string
+	isGoto        bool
+	targetOptions []string
+}
+
+// destination is that of DNAT, or "".
+func (r rule) destination() string {
+	if len(r.targetOptions) < 2 || r.targetOptions[0] != "--to-destination" {
+		return ""
+	}
+	return r.targetOptions[1]
 }
 
 type condition struct {
@@ -42,6 +60,8 @@ func Parse(out []byte) (Rules, error) {
 	table := ""
 	for line := range strings.Lines(string(Reduce(out))) {
 		switch words := strings.Fields(line); {
+		case line == unlistedTable:
+			r.HasNativeTables = true
 		case line[0] == '*':
 			table = words[0][1:]
 		case words[0] == "COMMIT":
@@ -72,8 +92,8 @@ func parseRule(words []string) rule {
 			continue
 		case option == "-j", option == "-g":
 			r.target, r.isGoto = words[i+1], option == "-g"
-		case option == "--to-destination":
-			r.destination = words[i+1]
+			r.text, r.targetOptions = strings.Join(words[:i+2], " "), words[i+2:]
+			return r
 		default:
 			r.conditions = append(r.conditions, condition{option, words[i+1], words[i-1] == "!"})
 		}

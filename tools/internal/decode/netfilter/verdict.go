@@ -81,7 +81,7 @@ func (r Rules) filter(name string, p Packet) Verdict {
 	if allEndIn(ends, "DROP", "REJECT") {
 		return Verdict{Blocker: ends[len(ends)-1].text, Forwarded: name == "FORWARD"}
 	}
-	return Verdict{Undecided: !allEndIn(ends, "ACCEPT"), Forwarded: name == "FORWARD"}
+	return Verdict{Undecided: r.IsPartial() || !allEndIn(ends, "ACCEPT"), Forwarded: name == "FORWARD"}
 }
 
 // Sends tests a packet of the machine's own programs.
@@ -98,7 +98,7 @@ func (r Rules) Forwards(p Packet) Verdict { return r.filter("FORWARD", p) }
 // KeepsSource reports whether a packet leaves with its own source address. It is false without a
 // nat table, because the rules may then be where iptables-save does not show them.
 func (r Rules) KeepsSource(p Packet) bool {
-	return r.chains[chainID{"nat", "POSTROUTING"}] != nil && allEndIn(r.ends("nat", "POSTROUTING", p), "ACCEPT")
+	return !r.IsPartial() && r.chains[chainID{"nat", "POSTROUTING"}] != nil && allEndIn(r.ends("nat", "POSTROUTING", p), "ACCEPT")
 }
 
 // Receives tests a packet for one of the machine's addresses. interfaceTo names the interface that
@@ -109,7 +109,7 @@ func (r Rules) Receives(p Packet, interfaceTo func(netip.Addr) string) Verdict {
 	if allEndIn(ends, "ACCEPT") {
 		return r.filter("INPUT", p)
 	}
-	to, err := netip.ParseAddrPort(ends[0].destination)
+	to, err := netip.ParseAddrPort(ends[0].destination())
 	if len(ends) > 1 || err != nil || to.Addr() == p.Destination.Addr() || to.Addr().IsLoopback() {
 		return Verdict{Undecided: true}
 	}

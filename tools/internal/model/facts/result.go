@@ -39,17 +39,19 @@ type Machine struct {
 	Subject string `json:"subject"`
 	Name    string `json:"name"`
 	// Unread says why a source could not be read. A missing row then proves nothing.
-	Unread string `json:"unread,omitempty"`
+	Unread  string `json:"unread,omitempty"`
+	IsGuest bool   `json:"-"`
 	Network
 	Firewall
-	Mounts       []Mount   `json:"mounts,omitempty"`
-	MoreMounts   int       `json:"more_mounts,omitempty"`
-	Datasets     []Dataset `json:"datasets,omitempty"`
-	MoreDatasets int       `json:"more_datasets,omitempty"`
-	Devices      []Device  `json:"devices,omitempty"`
-	MoreDevices  int       `json:"more_devices,omitempty"`
-	Packages     []Package `json:"packages,omitempty"`
-	MorePackages int       `json:"more_packages,omitempty"`
+	UntracedDisks []string  `json:"untraced_disks,omitempty"`
+	Mounts        []Mount   `json:"mounts,omitempty"`
+	MoreMounts    int       `json:"more_mounts,omitempty"`
+	Datasets      []Dataset `json:"datasets,omitempty"`
+	MoreDatasets  int       `json:"more_datasets,omitempty"`
+	Devices       []Device  `json:"devices,omitempty"`
+	MoreDevices   int       `json:"more_devices,omitempty"`
+	Packages      []Package `json:"packages,omitempty"`
+	MorePackages  int       `json:"more_packages,omitempty"`
 }
 
 // A view is how one topic is filtered and shown.

@@ -93,11 +93,18 @@ func (ch *chain) addDHCP() {
 	ch.addBuiltIn(outbound, macro{udp: "67"}, s)
 }
 
+// hasIPFilter reports whether a guest's device may use only some addresses. With iptables, its IP set
+// alone turns that on.
+func (sc scope) hasIPFilter(device string) bool {
+	_, hasSet := sc.entries(sc.guest, "ipfilter-"+device)
+	return sc.guest.ipFilter || hasSet && sc.backend == iptables
+}
+
 func (ch *chain) addIPFilter() {
-	entries, hasSet := ch.entries(ch.guest, "ipfilter-"+ch.target.Interface)
-	if !ch.guest.ipFilter && (!hasSet || ch.backend == nftables) {
+	if !ch.hasIPFilter(ch.target.Interface) {
 		return
 	}
+	entries, hasSet := ch.entries(ch.guest, "ipfilter-"+ch.target.Interface)
 	permitted := ch.members(entries)
 	if !hasSet || ch.backend == iptables {
 		permitted = union(permitted, host(ch.target.Configured))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 // A Summary says whether a machine's rules apply, and what happens to traffic that none matches.
@@ -61,8 +62,9 @@ func (f Filter) Summary() Summary {
 }
 
 // Rules returns the machine's rules in the order in which they are tried, with the rules of each
-// security group in its place. If the firewall is off, they are only the configured ones.
-func (f Filter) Rules() []ListedRule {
+// security group in its place. If the firewall is off, they are only the configured ones and
+// a guest's blacklist. devices are those of a guest that have firewall=1.
+func (f Filter) Rules(devices []string) []ListedRule {
 	var rules []ListedRule
 	if f.VMID == 0 {
 		rules = f.rulesOf("host.fw", f.hostFile())
@@ -70,15 +72,16 @@ func (f Filter) Rules() []ListedRule {
 	if name, own := f.policyFile(); own != nil {
 		rules = append(rules, f.rulesOf(name, own)...)
 	}
-	if !f.isOn() {
-		return rules
-	}
-	before, after := f.builtInRules()
+	before, after := f.builtInRules(devices)
 	return slices.Concat(before, rules, after)
 }
 
+func (f Filter) listingScope() scope {
+	return scope{backend: f.backends()[0], cluster: &f.Config.cluster, guest: f.Config.guests[f.VMID]}
+}
+
 func (f Filter) rulesOf(fileName string, own *file) (rules []ListedRule) {
-	sc := scope{backend: f.backends()[0], cluster: &f.Config.cluster, guest: f.Config.guests[f.VMID]}
+	sc := f.listingScope()
 	for _, line := range own.written[""] {
 		r, _ := parseRule(line, 0)
 		members := sc.cluster.written[strings.ToLower(r.group)]
@@ -86,11 +89,13 @@ func (f Filter) rulesOf(fileName string, own *file) (rules []ListedRule) {
 		case r.group == "":
 			rules = append(rules, ListedRule{Rule: line, From: fileName, Note: sc.undefinedName(line)})
 		case members == nil:
-			rules = append(rules, ListedRule{Rule: line, From: fileName, Note: "the group is undefined or has no enabled rule"})
+			rules = append(rules, ListedRule{Rule: line, From: fileName, Note: "the group is undefined or has no enabled IN or OUT rule"})
 		default:
 			for _, member := range members {
 				listed := ListedRule{Rule: member, From: fileName, Group: r.group, Note: sc.datacenter().undefinedName(member)}
-				if r.iface != "" {
+				if parsed, _ := parseRule(member, 0); parsed.iface != "" && sc.backend == iptables {
+					listed.Note = "ignored, because a rule in a group cannot name an interface"
+				} else if r.iface != "" {
 					listed.Rule += " -i " + r.iface
 				}
 				rules = append(rules, listed)
@@ -114,20 +119,23 @@ func (sc scope) undefinedName(line string) string {
 
 // builtInRules returns those that decide who may connect. They surround the configured rules as in
 // [Filter.chain].
-func (f Filter) builtInRules() (before, after []ListedRule) {
+func (f Filter) builtInRules(devices []string) (before, after []ListedRule) {
 	builtIn := func(rule, note string) ListedRule { return ListedRule{Rule: rule, From: "built-in", Note: note} }
 	const management, local = "IN ACCEPT -source +management -p tcp -dport " + managementPorts, "the set includes the local network"
 	usesIptables := f.backends()[0] == iptables
-	if usesIptables && len(f.Config.blacklist) > 0 {
-		before = append(before, builtIn("IN DROP -source +dc/blacklist", ""))
+	if usesIptables && len(f.Config.blacklist) > 0 && f.Config.cluster.isOn() && (f.isOn() || len(devices) > 0) {
+		before = append(before, builtIn("IN DROP -source +dc/blacklist", show.If(!f.isOn(), "this one is in effect, on every device with firewall=1")))
 	}
 	switch {
+	case !f.isOn():
 	case f.VMID == 0 && usesIptables:
 		after = append(after, builtIn(management+",60000:60050", local))
 	case f.VMID == 0:
-		before = append(before, builtIn(management, local))
-	case f.Config.guests[f.VMID].ipFilter:
-		before = append(before, builtIn("OUT DROP -source !+ipfilter-netN", "the IP filter permits only the addresses of each device"))
+		before = append(before, builtIn(management, local), builtIn("IN SMB(REJECT)", ""), builtIn("IN DROP -p udp -dport 1900", ""))
+	default:
+		for _, device := range show.Only(devices, f.listingScope().hasIPFilter) {
+			before = append(before, builtIn("OUT DROP -source !+guest/ipfilter-"+device+" -i "+device, "the IP filter, which can also permit the device's configured addresses"))
+		}
 	}
 	return before, after
 }
