@@ -20,8 +20,9 @@ func (r *reader) devices() {
 		hardware.Mappings = configs.Mappings
 	} else {
 		hardware.Read = nil // a mapped device would look missing
+		r.lacks("the resource mappings")
 	}
-	r.out.Devices = show.Only(hardware.Devices(r.guests()), func(d facts.Device) bool { return r.Guest == nil || len(d.Guests) > 0 })
+	r.out.Devices = show.Only(hardware.Devices(r.guests()), func(d facts.Device) bool { return r.Guest == nil || d.IsClaimed() })
 }
 
 func (r *reader) readHardware(h *facts.Hardware) {
@@ -29,15 +30,22 @@ func (r *reader) readHardware(h *facts.Hardware) {
 	var usb ask.Heard[parse.NodeHardware]
 	var paths ask.Heard[[]string]
 	ask.Together(
-		func() { pci = ask.Tell(r.s, r.entry, "node-pci", parse.PCIDevices) },
+		func() {
+			if pci = ask.Tell(r.s, r.entry, "node-pci", parse.PCIDevices); pci.Ok {
+				h.USBDrivers = ask.Tell(r.s, r.entry, "node-pci", machine.USBDrivers).Value
+			}
+		},
 		func() { usb = ask.Tell(r.s, r.entry, "node-hardware", parse.ReadNodeHardware) },
 		func() {
 			paths = ask.Tell(r.s, r.entry, "node-devices", parse.DevicePaths)
 			if slices.Contains(paths.Value, "/dev/dri/by-path") {
 				h.GPUFiles = ask.Told(r.s, r.entry, "node-device-modes", machine.GPUFiles, r.s.Tolerate).Value
 			}
+			if slices.Contains(paths.Value, "/dev/serial/by-id") {
+				h.Links = ask.Told(r.s, r.entry, "node-device-modes", parse.NodeDeviceModes, r.s.Tolerate).Value
+			}
 		},
 	)
 	h.PCI, h.USB, h.Paths = pci.Value, usb.Value, paths.Value
-	h.Read = map[facts.Bus]bool{facts.PCI: pci.Ok, facts.USB: usb.Ok, facts.DeviceFile: paths.Ok}
+	h.Read = map[facts.Bus]bool{facts.PCI: pci.Ok, facts.USB: len(usb.Value.USB) > 0, facts.DeviceFile: paths.Ok}
 }
