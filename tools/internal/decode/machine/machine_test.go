@@ -3,8 +3,6 @@ package machine
 import (
 	"fmt"
 	"testing"
-
-	"pvelens/tools/parse"
 )
 
 const sampleTables = `2: eth0.20@eth0: <BROADCAST,UP,LOWER_UP> mtu 1500 qdisc noqueue
@@ -44,7 +42,7 @@ func TestParseTables(t *testing.T) {
 	vlan, tunnel := tables.Links[0], tables.Links[1]
 	expect(t, fmt.Sprintln(vlan.Kind, vlan.VLAN, vlan.Parent, tunnel.Kind, tunnel.Addresses), "vlan 20 eth0 tunnel [10.9.0.2/32]\n")
 	expect(t, fmt.Sprint(tables.Routes[0].Gateways, tables.Routes[0].Devs), "[10.0.0.3 fe80::1] [eth0 tun0]")
-	expect(t, fmt.Sprint(tables.Mounts), "[{/ /dev/sda1 false /sub ext4 true [noatime emergency_ro]} {/mnt  true  fuse true []}]")
+	expect(t, fmt.Sprint(tables.Mounts), "[{/ /dev/sda1 false /sub ext4 true [noatime emergency_ro] false false} {/mnt  true  fuse true [] false false}]")
 	for _, bad := range []string{sampleTables[:90], "Usage: find\n"} {
 		if _, err := ParseTables([]byte(bad), nil); err == nil {
 			t.Errorf("accepted %q", bad)
@@ -60,8 +58,8 @@ func TestPackages(t *testing.T) {
 }
 
 func TestNodeMountWithholdsSettingsAndURLs(t *testing.T) {
-	for _, source := range []string{":s3,key=secret:bucket", "https://cloud.example.com/dav/secret"} {
-		if m := NodeMount(parse.Mount{Source: source}); m.Source != "" || !m.SourceWithheld {
+	for _, source := range []string{":s3,key=secret:bucket", "https://cloud.example.com/dav/secret", "@cloud.example.com/secret", "//bob%secret@nas/share"} {
+		if m, _, err := NodeMounts([]byte(source + " /mnt fuse rw\n")); err != nil || m[0].Source != "" || !m[0].SourceWithheld {
 			t.Errorf("%s: %+v", source, m)
 		}
 	}

@@ -2,6 +2,7 @@ package machine
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 
 	"pvelens/tools/parse"
@@ -18,20 +19,43 @@ type Mount struct {
 	Type     string   `json:"type"`
 	ReadOnly bool     `json:"read_only"`
 	Options  []string `json:"options,omitempty"`
+	// Covered is set if another mount has taken its place.
+	Covered bool `json:"covered,omitempty"`
+	// NotMounted is set for an automount that is idle or has failed.
+	NotMounted bool `json:"not_mounted,omitempty"`
 }
 
-// NodeMount converts a line of a node's mount table.
-func NodeMount(m parse.Mount) Mount {
-	mount := Mount{Target: m.Target, Type: m.Type, ReadOnly: m.ReadOnly}
-	mount.setSource(m.Source)
-	return mount
+// NodeMounts parses mounts. Unlike [parse.Mounts], it keeps an @ that is part of a path or a dataset.
+func NodeMounts(out []byte) ([]Mount, []parse.Note, error) {
+	_, notes, err := parse.Mounts(out)
+	if err != nil {
+		return nil, nil, err
+	}
+	var mounts []Mount
+	for line := range strings.Lines(string(out)) {
+		words := strings.Fields(line)
+		if len(words) != 4 || words[3] != "ro" && words[3] != "rw" {
+			continue // it is a server's address, or among the notes
+		}
+		mount := Mount{Target: mountEscapes.Replace(words[1]), Type: words[2], ReadOnly: words[3] == "ro"}
+		mount.setSource(mountEscapes.Replace(words[0]))
+		mounts = append(mounts, mount)
+	}
+	return mounts, notes, nil
 }
 
-// setSource applies the rule of the guests' filter to every source, and drops a user name.
+var userName = regexp.MustCompile(`^(//)?[^/]*@`)
+
+// setSource applies the rule of the guests' filter to every source, and drops a user name. A source
+// begins with @ if the node has held back what could be a password.
 func (m *Mount) setSource(source string) {
-	m.SourceWithheld = strings.ContainsAny(source, "=,;?&%#") || strings.Contains(source, "://")
-	if !m.SourceWithheld {
-		m.Source = source[strings.LastIndexByte(source, '@')+1:]
+	m.SourceWithheld = strings.ContainsAny(source, "=,;?&%#") || strings.Contains(source, "://") || strings.HasPrefix(source, "@")
+	switch {
+	case m.SourceWithheld:
+	case m.Type == "zfs":
+		m.Source = source
+	default:
+		m.Source = userName.ReplaceAllString(source, "$1")
 	}
 }
 

@@ -19,7 +19,16 @@ func keepDatasets(m *Machine, name string) bool {
 	return len(m.Datasets) > 0
 }
 
-func datasetSummary(m Machine) string { return count(len(m.Datasets), "ZFS dataset") }
+func unsearchedDatasets(m Machine, _ string) string {
+	if m.IsGuest {
+		return show.Join(", ", "pools inside the guest", show.Few(m.UntracedDisks))
+	}
+	return "pools that are not imported"
+}
+
+func datasetSummary(m Machine) string {
+	return show.Join("; ", count(len(m.Datasets), "ZFS dataset"), labelled("could not be traced to a dataset:", show.Few(m.UntracedDisks)))
+}
 
 func datasetTables(m Machine) []show.Table {
 	limit := func(d Dataset) string { return show.Bytes(cmp.Or(d.VolumeBytes, d.RefquotaBytes, d.QuotaBytes)) }
