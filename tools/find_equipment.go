@@ -24,7 +24,7 @@ func (f *finder) readEquipment() equipment {
 		return equipment{}
 	}
 	view := f.s.Isolated()
-	nodes := inspect.Searchable(view, f.inv)
+	nodes := inspect.Searchable(view, f.inv, facts.VLANOf(text) != 0)
 	return equipment{nodes, view.Gaps()}
 }
 
@@ -34,15 +34,12 @@ func (f *finder) searchEquipment(all equipment) {
 	vlan := facts.VLANOf(text)
 	for _, node := range all.nodes {
 		for _, i := range node.Interfaces {
-			if i.Matches(text) {
+			if i.Matches(text) || i.IsUplinkOf(vlan) {
 				f.add(interfaceMatch(node, i))
 			}
 		}
-		for _, segment := range node.Segments {
-			if segment.Carries(vlan) {
-				why := "on " + show.ID(segment.Bridge) + ": " + show.Few(segment.Guests)
-				f.add(Find{What: "VLAN", Name: fmt.Sprint(vlan), Where: node.Name, Why: why})
-			}
+		if why := guestsOfVLAN(node, vlan); why != "" {
+			f.add(Find{What: "VLAN", Name: fmt.Sprint(vlan), Where: node.Name, Why: why})
 		}
 		for _, d := range node.Devices {
 			if d.Matches(text) {
@@ -55,6 +52,20 @@ func (f *finder) searchEquipment(all equipment) {
 			f.s.Tolerate(gap.Node, (*ask.Error)(&gap))
 		}
 	}
+}
+
+// guestsOfVLAN names those that are configured for it first.
+func guestsOfVLAN(node facts.Machine, vlan int) string {
+	var members, others []string
+	for _, segment := range node.Segments {
+		guests := "on " + show.ID(segment.Bridge) + ": " + show.Few(segment.Guests)
+		if segment.Carries(vlan) {
+			members = append(members, guests)
+		} else if segment.CanTag(vlan) {
+			others = append(others, "can join by tagging their own traffic "+guests)
+		}
+	}
+	return strings.Join(append(members, others...), "; ")
 }
 
 func interfaceMatch(node facts.Machine, i facts.Interface) Find {
@@ -71,15 +82,15 @@ func interfaceMatch(node facts.Machine, i facts.Interface) Find {
 }
 
 func deviceMatch(node facts.Machine, d facts.Device) Find {
-	match := Find{What: "device", Name: d.Address, Where: node.Name, Why: show.Join(" ", d.Description(), d.ID)}
+	match := Find{What: "device", Name: d.Address, Where: node.Name, State: d.StateText(), Why: show.Join(" ", d.Description(), d.ID)}
 	if d.Bus != facts.DeviceFile {
 		match.What = strings.ToUpper(string(d.Bus)) + " device"
 	}
-	if d.Missing {
-		match.State = "missing"
-	}
 	if len(d.Guests) > 0 {
 		match.Why = show.Join("; ", match.Why, "given to "+show.Few(d.Guests))
+	}
+	if len(d.CandidateFor) > 0 {
+		match.Why = show.Join("; ", match.Why, "candidate for "+show.Few(d.CandidateFor))
 	}
 	return match
 }

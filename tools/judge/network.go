@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -78,14 +79,7 @@ func uplinksOf(links []parse.Link, master string) []parse.Link {
 // withOVSTopology presents Open vSwitch bridges and bonds like Linux ones. The kernel lists all
 // their ports under ovs-system, so only the configuration says where each belongs.
 func withOVSTopology(links []parse.Link, config parse.NodeConfig) []parse.Link {
-	masters := map[string]string{}
-	for _, groups := range []map[string][]string{config.OVSPorts, config.OVSBonds} {
-		for master, ports := range groups {
-			for _, port := range ports {
-				masters[port] = master
-			}
-		}
-	}
+	masters := facts.OVSMasters(config)
 	links = slices.Clone(links)
 	for i := range links {
 		link := &links[i]

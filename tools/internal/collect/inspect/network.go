@@ -11,8 +11,13 @@ import (
 )
 
 // Searchable returns the interfaces and devices of all nodes, with their guests.
-func Searchable(s *ask.Session, inv *ask.Inventory) []facts.Machine {
-	result := facts.Result{Machines: readEach(s, inv, Nodes(inv), func(r *reader) { ask.Together(r.nodeInterfaces, r.devices) })}
+func Searchable(s *ask.Session, inv *ask.Inventory, withPortVLANs bool) []facts.Machine {
+	result := facts.Result{Machines: readEach(s, inv, Nodes(inv), func(r *reader) {
+		ask.Together(r.nodeInterfaces, r.devices)
+		if withPortVLANs {
+			r.addPortVLANs()
+		}
+	})}
 	result.HidePlumbing()
 	return result.Machines
 }
@@ -20,7 +25,7 @@ func Searchable(s *ask.Session, inv *ask.Inventory) []facts.Machine {
 func (r *reader) network() {
 	switch {
 	case r.Guest != nil:
-		r.guestNetwork()
+		ask.Together(r.guestNetwork, func() { r.readWiring() })
 	case r.entry == nil:
 		r.nodeInterfaces()
 	default:
@@ -28,13 +33,22 @@ func (r *reader) network() {
 	}
 }
 
-func (r *reader) nodeInterfaces() {
+// readWiring returns the node's interfaces, and sets the segments of the target's guests.
+func (r *reader) readWiring() []facts.Interface {
 	var links []machine.Link
 	if r.entry != nil {
 		links = ask.Tell(r.s, r.entry, "addresses", machine.NodeLinks).Value
 	}
-	r.out.Interfaces, r.out.Segments = facts.Interfaces(links), facts.Segments(r.guests(), links)
+	interfaces := facts.Interfaces(links)
+	if slices.ContainsFunc(links, facts.InOVS) {
+		interfaces = facts.OVSInterfaces(links, ask.Told(r.s, r.entry, "node-config", parse.ParseNodeConfig, r.s.Tolerate).Value)
+	}
+	readSDN := func() *parse.SDN { return ask.Told(r.s, r.Cluster.Server, "sdn", parse.ParseSDN, r.s.Tolerate).Value }
+	r.out.Segments = facts.Segments(r.guests(), interfaces, readSDN)
+	return interfaces
 }
+
+func (r *reader) nodeInterfaces() { r.out.Interfaces = r.readWiring() }
 
 func (r *reader) nodeNetwork() {
 	var cards map[string]parse.CardState
@@ -65,7 +79,7 @@ func (r *reader) nodeNetwork() {
 func (r *reader) addPortVLANs() {
 	var ports []string
 	for _, link := range r.out.Interfaces {
-		if link.VLANAware != nil && *link.VLANAware {
+		if link.IsVLANAware() {
 			ports = append(ports, link.Ports...)
 		}
 	}

@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"cmp"
 	"net/netip"
 	"regexp"
 	"slices"
@@ -17,13 +16,15 @@ import (
 type Network struct {
 	Interfaces     []Interface `json:"interfaces,omitempty"`
 	MoreInterfaces int         `json:"more_interfaces,omitempty"`
-	// Segments are those of a node, and NICs the configured devices of a guest.
+	// Segments are those of a node or of one guest, and NICs the configured devices of a guest.
 	Segments     []Segment        `json:"guests_by_bridge,omitempty"`
 	MoreSegments int              `json:"more_guests_by_bridge,omitempty"`
 	NICs         []parse.GuestNIC `json:"nics,omitempty"`
 	Routes       []Route          `json:"routes,omitempty"`
 	MoreRoutes   int              `json:"more_routes,omitempty"`
 	DNS          *machine.DNS     `json:"dns,omitempty"`
+
+	selectedVLAN int
 }
 
 // An Interface is a link with its place among the others.
@@ -31,17 +32,13 @@ type Interface struct {
 	machine.Link
 	Ports []string `json:"ports,omitempty"`
 	// VLANs are those that a port of a VLAN-aware bridge carries.
-	VLANs     []string `json:"vlans,omitempty"`
-	SpeedMbit *int64   `json:"speed_mbit_s,omitempty"`
+	VLANs       []string `json:"vlans,omitempty"`
+	SpeedMbit   *int64   `json:"speed_mbit_s,omitempty"`
+	OpenVSwitch bool     `json:"open_vswitch,omitempty"`
 }
 
-// A Segment lists the guests that are configured for one VLAN of a bridge, or for none.
-type Segment struct {
-	Bridge string   `json:"bridge"`
-	VLAN   int      `json:"vlan,omitempty"`
-	Trunks []string `json:"trunks,omitempty"`
-	Guests []string `json:"guests"`
-}
+// IsVLANAware reports whether the interface is a Linux bridge that filters VLANs.
+func (i Interface) IsVLANAware() bool { return i.VLANAware != nil && *i.VLANAware }
 
 // A Route is a line of a routing table. Type is absent for unicast, and Table for the main one.
 type Route struct {
@@ -95,40 +92,8 @@ func Routes(all []parse.Route) (routes []Route) {
 	return routes
 }
 
-// Segments groups a node's guests by bridge and VLAN. A device without a tag is in the VLAN of its
-// bridge's uplink, if that is a VLAN interface.
-func Segments(guests []Guest, links []machine.Link) (segments []Segment) {
-	uplinkVLAN := map[string]int{}
-	for _, link := range links {
-		if link.VLAN != 0 {
-			uplinkVLAN[link.PortOf] = link.VLAN
-		}
-	}
-	for _, guest := range guests {
-		for _, nic := range guest.AllNICs() {
-			if nic.Bridge == "" {
-				continue
-			}
-			own := Segment{Bridge: nic.Bridge, VLAN: uplinkVLAN[nic.Bridge], Trunks: nic.Trunks}
-			if nic.VLAN != nil {
-				own.VLAN = int(*nic.VLAN)
-			}
-			i, found := slices.BinarySearchFunc(segments, own, Segment.compare)
-			if !found {
-				segments = slices.Insert(segments, i, own)
-			}
-			segments[i].Guests = show.AppendOnce(segments[i].Guests, guest.label())
-		}
-	}
-	return segments
-}
-
-func (s Segment) compare(other Segment) int {
-	return cmp.Or(cmp.Compare(s.Bridge, other.Bridge), cmp.Compare(s.VLAN, other.VLAN), slices.Compare(s.Trunks, other.Trunks))
-}
-
 // guestPort matches the interfaces that Proxmox VE and Docker create for each guest or container.
-var guestPort = regexp.MustCompile(`^((tap|veth|fwbr|fwln|fwpr)\d+[ip]\d+|veth[0-9a-f]{7,8})$`)
+var guestPort = regexp.MustCompile(`^((tap|veth|fwbr|fwln|fwpr)\d+[ipo]\d+|veth[0-9a-f]{7,8})$`)
 
 func isLinkLocal6(p netip.Prefix) bool { return p.Addr().Is6() && p.Addr().IsLinkLocalUnicast() }
 
@@ -159,35 +124,50 @@ func VLANOf(text string) int {
 
 // Matches reports whether a text is the interface's name, kind or VLAN.
 func (i Interface) Matches(text string) bool {
-	return isAmong(text, i.Name, string(i.Kind)) || i.VLAN != 0 && i.VLAN == VLANOf(text)
+	return isAmong(text, i.Name, string(i.Kind)) || i.OpenVSwitch && isAmong(text, parse.OVSLinkKind) || i.VLAN != 0 && i.VLAN == VLANOf(text)
 }
 
-// Carries reports whether the segment's guests are in a VLAN, by their tag or through a trunk.
-func (s Segment) Carries(vlan int) bool {
-	return vlan != 0 && (s.VLAN == vlan || parse.ParseVLANSet(s.Trunks).Contains(int64(vlan)))
-}
-
-func segmentOf(nic parse.GuestNIC) Segment {
-	return Segment{Bridge: nic.Bridge, Trunks: nic.Trunks, VLAN: int(*cmp.Or(nic.VLAN, new(int64(0))))}
+// IsUplinkOf reports whether the interface takes a VLAN out of a VLAN-aware bridge.
+func (i Interface) IsUplinkOf(vlan int) bool {
+	return !guestPort.MatchString(i.Name) && parse.ParseVLANSet(strings.Fields(strings.Join(i.VLANs, " "))).Contains(int64(vlan))
 }
 
 func keepNetwork(m *Machine, name string) bool {
-	chosen := map[string]bool{strings.ToLower(name): true}
+	vlan := VLANOf(name)
+	chosen, carriers := map[string]bool{name: true, strings.ToLower(name): true}, map[string]bool{}
 	for _, i := range m.Interfaces {
 		chosen[i.Name] = i.Matches(name)
+		if vlan != 0 && i.VLAN == vlan {
+			carriers[i.Parent], carriers[i.PortOf] = true, true
+		}
+	}
+	for _, nic := range m.NICs {
+		chosen[nic.Key] = chosen[nic.Key] || chosen[nic.Name]
 	}
 	isChosen := func(name string) bool { return chosen[name] }
-	isOnChosen := func(s Segment) bool { return chosen[s.Bridge] || s.Carries(VLANOf(name)) }
 	m.Interfaces = show.Only(m.Interfaces, func(i Interface) bool {
-		return chosen[i.Name] || (chosen[i.PortOf] || chosen[i.Parent]) && !guestPort.MatchString(i.Name)
+		return chosen[i.Name] || carriers[i.Name] || i.IsUplinkOf(vlan) || (chosen[i.PortOf] || chosen[i.Parent]) && !guestPort.MatchString(i.Name)
 	})
-	m.Segments = show.Only(m.Segments, isOnChosen)
+	isSelected := func(s Segment) bool { return chosen[s.Bridge] || s.Carries(vlan) || s.CanTag(vlan) }
 	m.NICs = show.Only(m.NICs, func(nic parse.GuestNIC) bool {
-		return chosen[nic.Key] || chosen[nic.Name] || isOnChosen(segmentOf(nic))
+		return chosen[nic.Key] || slices.ContainsFunc(m.Segments, func(s Segment) bool { return isSelected(s) && slices.Contains(s.devices, nic.Key) })
 	})
+	m.Segments = show.Only(m.Segments, func(s Segment) bool { return isSelected(s) || m.IsGuest && slices.ContainsFunc(s.devices, isChosen) })
 	m.Routes = show.Only(m.Routes, func(r Route) bool { return slices.ContainsFunc(r.Interfaces, isChosen) })
-	m.DNS = nil
+	m.DNS, m.selectedVLAN = nil, vlan
 	return len(m.Interfaces)+len(m.Segments)+len(m.NICs) > 0
+}
+
+func unsearchedNetwork(m Machine, name string) string {
+	switch {
+	case VLANOf(name) == 0:
+		return ""
+	case m.IsGuest:
+		return "VLANs that a switch assigns"
+	case m.UsesOpenVSwitch():
+		return "VLANs inside guests, and those of the node's Open vSwitch ports"
+	}
+	return "VLANs inside guests"
 }
 
 func networkNames(m Machine) (names []string) {
@@ -202,7 +182,7 @@ func networkNames(m Machine) (names []string) {
 	for _, i := range m.Interfaces {
 		add(i.Name, i.VLAN)
 	}
-	for _, s := range append(show.Each(m.NICs, segmentOf), m.Segments...) {
+	for _, s := range m.Segments {
 		add(s.Bridge, s.VLAN)
 	}
 	return names

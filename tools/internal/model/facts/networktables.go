@@ -34,7 +34,7 @@ func networkSummary(m Machine) string {
 	if m.Unread == "" { // a name can select only these
 		rows = cmp.Or(rows, count(len(m.NICs), "configured device"), labelled("guests on", count(len(m.Segments), "network")))
 	}
-	return show.Join("; ", rows, labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()))
+	return show.Join("; ", rows, m.vlanSummary(), labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()))
 }
 
 // StateText is the state as people read it.
@@ -45,7 +45,9 @@ func (i Interface) Details() string {
 	const usualMTU = 1500
 	var role string
 	switch {
-	case i.VLANAware != nil && *i.VLANAware:
+	case i.OpenVSwitch:
+		role = "Open vSwitch"
+	case i.IsVLANAware():
 		role = "VLAN-aware"
 	case i.VLANAware != nil:
 		role = "not VLAN-aware"
@@ -64,27 +66,14 @@ func (i Interface) Details() string {
 	return show.Join("; ", role, labelled("ports", show.IDs(i.Ports)...), labelled("in", show.ID(i.PortOf)), labelled("VLANs", i.VLANs...), speed, mtu)
 }
 
-// Tagging names the segment's VLANs.
-func (s Segment) Tagging() string {
-	tag := "untagged"
-	if s.VLAN != 0 {
-		tag = fmt.Sprint("VLAN ", s.VLAN)
-	}
-	return show.Join(", ", tag, labelled("trunks", show.IDs(s.Trunks)...))
-}
-
 func networkTables(m Machine) []show.Table {
 	interfaces := show.TableOf("", m.Interfaces, "interface=name kind state() addresses notes()", Interface.StateText, Interface.Details)
-	segments := show.Table{Title: "Guests on " + m.Name}
-	for _, s := range m.Segments {
-		segments = segments.Noted(show.ID(s.Bridge) + ", " + s.Tagging() + "\t" + strings.Join(s.Guests, ", "))
-	}
 	nics := show.TableOf("Devices in Proxmox VE", m.NICs, "device=key name bridge vlan trunks mac firewall link_down ipv4()", configuredIPv4)
 	routes := show.TableOf("Routes of "+m.Name, m.Routes, "destination via interface=interfaces type table metric link_down")
 	if m.DNS != nil {
 		interfaces = interfaces.Noted(labelled("DNS search domains:", show.IDs(m.DNS.Search)...))
 	}
-	return []show.Table{interfaces, segments, nics, routes}
+	return []show.Table{interfaces, nics, segmentTable(m), routes}
 }
 
 func configuredIPv4(nic parse.GuestNIC) string {
