@@ -35,11 +35,7 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		result := inspect.Read(s, inv, targets, in.Topic)
 		if name := strings.TrimSpace(string(in.Name)); name != "" {
 			if valid := result.Names(); !result.Keep(name) && s.IsComplete() {
-				where := show.Few(show.Each(result.Machines, func(m facts.Machine) string { return m.Name }))
-				if in.Subject == "" {
-					where += " (no guest was searched)"
-				}
-				return nil, locate.UnknownName(in.Topic.Noun()+" of "+where, name, valid)
+				return nil, nothingSelected(result, in, valid)
 			}
 		} else if !s.Detailed {
 			result.HidePlumbing()
@@ -47,6 +43,27 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		result.Notes = topicLimits(result, targets)
 		return result, nil
 	})
+
+// nothingSelected is the error for a name that selects no row.
+func nothingSelected(result *facts.Result, in inspectMachineIn, valid []string) error {
+	var machines, unsearched []string
+	for _, m := range result.Machines {
+		machines = append(machines, m.Name)
+		if m.NotSearched != "" {
+			unsearched = show.AppendOnce(unsearched, m.NotSearched)
+		}
+	}
+	where := show.Few(machines)
+	if in.Subject == "" {
+		where += " (no guest was searched)"
+	}
+	err := ask.AsError(locate.UnknownName(in.Topic.Noun()+" of "+where, result.Only, valid))
+	err.Message = facts.WithUnsearched(err.Message, unsearched...)
+	if len(valid) == 0 && len(unsearched) > 0 {
+		err.Hint = "" // it would say that there is none
+	}
+	return err
+}
 
 // inspectionTargets returns the node or guest with a name, or all nodes for "".
 func inspectionTargets(s *ask.Session, inv *ask.Inventory, name ask.Text) ([]inspect.Target, error) {
@@ -85,7 +102,10 @@ func machineNamed(inv *ask.Inventory, name ask.Text, otherNames ...string) (insp
 func topicLimits(result *facts.Result, targets []inspect.Target) (notes []string) {
 	if slices.ContainsFunc(result.Machines, func(m facts.Machine) bool { return m.Proxmox != nil && m.Proxmox.Enabled }) {
 		notes = append(notes, "The first matching rule decides. Not listed: disabled and FORWARD rules, "+
-			"and built-in rules for replies, DHCP, ICMP, broadcasts and the cluster.")
+			"and built-in rules for replies, MAC addresses, DHCP, ICMP, broadcasts and the cluster.")
+	}
+	if slices.ContainsFunc(result.Machines, facts.Machine.UsesOpenVSwitch) {
+		notes = append(notes, "The ports of Open vSwitch are shown as /etc/network/interfaces lists them, without their VLANs and bond modes.")
 	}
 	if len(targets) != 1 || targets[0].Guest == nil {
 		return notes
@@ -96,7 +116,7 @@ func topicLimits(result *facts.Result, targets []inspect.Target) (notes []string
 	case result.Topic == facts.FirewallTopic:
 		notes = append(notes, "Inside a guest, IPv6 and native nftables rules are not read.")
 		if len(result.Machines[0].Chains) > 0 {
-			notes = append(notes, "A ? stands for further conditions.")
+			notes = append(notes, "A ? stands for further conditions or options.")
 		}
 	case result.Topic == facts.DatasetsTopic && targets[0].Guest.Type == "qemu":
 		notes = append(notes, "These are the node's datasets for this VM. Those inside it are among its mounts.")

@@ -34,3 +34,5 @@ func packageSummary(m Machine) string {
 func packageTables(m Machine) []show.Table {
 	return []show.Table{show.TableOf("", m.Packages, "package=name version held unfinished")}
 }
+
+func unsearchedPackages(Machine, string) string { return "software that dpkg or apk did not install" }

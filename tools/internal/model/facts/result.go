@@ -39,10 +39,13 @@ type Machine struct {
 	Subject string `json:"subject"`
 	Name    string `json:"name"`
 	// Unread says why a source could not be read. A missing row then proves nothing.
-	Unread  string `json:"unread,omitempty"`
-	IsGuest bool   `json:"-"`
+	Unread string `json:"unread,omitempty"`
+	// NotSearched says what the name that selects rows could not be compared with.
+	NotSearched string `json:"not_searched,omitempty"`
+	IsGuest     bool   `json:"-"`
 	Network
 	Firewall
+	// UntracedDisks holds the keys of a guest's disks that may be on a dataset which is not listed.
 	UntracedDisks []string  `json:"untraced_disks,omitempty"`
 	Mounts        []Mount   `json:"mounts,omitempty"`
 	MoreMounts    int       `json:"more_mounts,omitempty"`
@@ -64,15 +67,17 @@ type view struct {
 	// summary is a clause, or "" without rows.
 	summary func(Machine) string
 	tables  func(Machine) []show.Table
+	// unsearched says what a name cannot be compared with, or is "". The name "" stands for all rows.
+	unsearched func(m Machine, name string) string
 }
 
 var views = map[Topic]view{
-	NetworkTopic:  {"interface or VLAN", networkNames, keepNetwork, networkSummary, networkTables},
-	FirewallTopic: {"security group, IP set, alias or chain", firewallNames, keepFirewall, firewallSummary, firewallTables},
-	MountsTopic:   {"mount", mountNames, keepMounts, mountSummary, mountTables},
-	DatasetsTopic: {"ZFS dataset", datasetNames, keepDatasets, datasetSummary, datasetTables},
-	DevicesTopic:  {"device", deviceNames, keepDevices, deviceSummary, deviceTables},
-	PackagesTopic: {"installed package", packageNames, keepPackages, packageSummary, packageTables},
+	NetworkTopic:  {"interface or VLAN", networkNames, keepNetwork, networkSummary, networkTables, unsearchedNetwork},
+	FirewallTopic: {"security group, IP set, alias or chain", firewallNames, keepFirewall, firewallSummary, firewallTables, unsearchedFirewall},
+	MountsTopic:   {"mount", mountNames, keepMounts, mountSummary, mountTables, unsearchedMounts},
+	DatasetsTopic: {"ZFS dataset", datasetNames, keepDatasets, datasetSummary, datasetTables, unsearchedDatasets},
+	DevicesTopic:  {"device", deviceNames, keepDevices, deviceSummary, deviceTables, unsearchedDevices},
+	PackagesTopic: {"installed package", packageNames, keepPackages, packageSummary, packageTables, unsearchedPackages},
 }
 
 // Noun is what a name selects.
@@ -89,7 +94,9 @@ func (r *Result) Names() []string {
 func (r *Result) Keep(name string) (found bool) {
 	r.Only = show.Clean(name)
 	for i := range r.Machines {
-		found = views[r.Topic].keep(&r.Machines[i], name) || found
+		m := &r.Machines[i]
+		m.NotSearched = views[r.Topic].unsearched(*m, name)
+		found = views[r.Topic].keep(m, name) || found
 	}
 	return found
 }
@@ -99,7 +106,10 @@ func (r *Result) HidePlumbing() {
 	for i := range r.Machines {
 		m := &r.Machines[i]
 		m.Network.hidePlumbing()
-		m.Mounts = slices.DeleteFunc(m.Mounts, isSystemMount)
+		m.Mounts = slices.DeleteFunc(m.Mounts, func(mount Mount) bool { return mount.Covered || isSystemMount(mount) })
+		if m.IsGuest {
+			m.Groups = nil
+		}
 		m.Devices = slices.DeleteFunc(m.Devices, Device.isPlumbing)
 	}
 }
@@ -115,9 +125,9 @@ func (r *Result) sentenceOf(m Machine) string {
 	case summary == "" && m.Unread != "":
 		summary = "unknown; " + m.Unread
 	case summary == "" && r.Only != "":
-		summary = "no " + r.Topic.Noun() + " matches " + show.Quote(r.Only)
+		summary = WithUnsearched("no "+r.Topic.Noun()+" matches "+show.Quote(r.Only), m.NotSearched)
 	case summary == "":
-		summary = "no " + r.Topic.Noun() + " found"
+		summary = WithUnsearched("no "+r.Topic.Noun()+" found", views[r.Topic].unsearched(m, ""))
 	case m.Unread != "":
 		summary += ". Only partly read: " + m.Unread
 	}
@@ -125,6 +135,11 @@ func (r *Result) sentenceOf(m Machine) string {
 		summary += ". Rules that do not mention " + show.Quote(r.Only) + " are left out"
 	}
 	return m.Name + ": " + summary + "."
+}
+
+// WithUnsearched qualifies a clause which says that nothing was found.
+func WithUnsearched(clause string, unsearched ...string) string {
+	return show.Join("; ", clause, labelled("not searched:", show.Join("; ", unsearched...)))
 }
 
 // Tables shows each machine below its summary.

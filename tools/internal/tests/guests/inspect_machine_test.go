@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/show"
 )
 
 // inspected returns all rows of a topic, which must be complete.
@@ -46,7 +48,7 @@ func TestInspectionOfTheDemo(t *testing.T) {
 	env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
 	for question, want := range map[string]string{
 		`inspect_machine {"node":"pve3","name":"bond"}`:                       `"bond_mode":"active-backup","active_port":"eno1","ports":["eno1","eno2"],"vlans":["1 untagged","2-4094"]`,
-		`inspect_machine {"name":"VLAN 20"}`:                                  `"guests_by_bridge":[{"bridge":"vmbr0","vlan":20,"guests":["CT 117 (pihole-2)"]}]`,
+		`inspect_machine {"name":"VLAN 20"}`:                                  `"can_tag_any_vlan":true,"guests":["CT 117 (pihole-2)","CT 118 (syncthing)","CT 119 (wireguard)"]},{"bridge":"vmbr0","vlan":20,"guests":["CT 117 (pihole-2)"]}]`,
 		`inspect_machine {"subject":"pve1","topic":"firewall","name":"nas"}`:  `Rules that do not mention`,
 		`inspect_machine {"topic":"datasets","name":"tank"}`:                  `pve2: no ZFS dataset matches`,
 		`inspect_machine {"subject":"jelyfin"}`:                               `did you mean jellyfin?`,
@@ -61,7 +63,7 @@ func TestInspectionOfTheDemo(t *testing.T) {
 		`list_sites {"name":"forgejo"}`: `"url":"https://git.example.com","state":"unknown","note":"probes are off"`,
 		`list_sites {"name":"wiki"}`:    `valid names: cloud.example.com, git.example.com,`,
 		`find {"text":"vmbr0"}`:         `{"what":"bridge","name":"vmbr0","where":"pve3","state":"up","why":"VLAN-aware; ports bond0;`,
-		`find {"text":"vlan 20"}`:       `"why":"on vmbr0: CT 117 (pihole-2)"`,
+		`find {"text":"vlan 20"}`:       `"why":"on vmbr0: CT 117 (pihole-2); can join`,
 		`find {"text":"10c4:ea60"}`:     `given to VM 102 (homeassistant) as usb0`,
 	} {
 		tool, args, _ := strings.Cut(question, " ")
@@ -72,6 +74,31 @@ func TestInspectionOfTheDemo(t *testing.T) {
 		}
 		if !strings.Contains(fmt.Sprint(string(got), err), want) {
 			t.Errorf("%s: got %s, %v\nwant %s", question, got, err, want)
+		}
+	}
+}
+
+func TestInspectionAdmitsEveryFailedSource(t *testing.T) {
+	for scenario, args := range map[string]string{
+		"network-sdn-zones-on-ovs":            `{"name":"vlan40"}`,
+		"network-untagged-router-is-a-trunk":  `{"name":"vlan30"}`,
+		"datasets-directory-storage":          `{"subject":102,"topic":"datasets"}`,
+		"devices-mapping-offers-alternatives": `{"topic":"devices","name":"igpu"}`,
+		"firewall-group-of-guests-not-found":  `{"topic":"firewall","name":"websites"}`,
+	} {
+		cluster := scenarios.Cluster(t, scenario)
+		env := asktest.Replay(t, cluster, fixtures.Options{})
+		whole := harness.MustCall[*facts.Result](t, env, "inspect_machine", args)
+		for command := range harness.CommandCounts(t, env) {
+			env := asktest.Replay(t, cluster, harness.WithFault(harness.TimedOut, "", command))
+			answer, err := harness.Call(t, env, "inspect_machine", args)
+			if err != nil {
+				if ask.AsError(err).Code == show.NotFound {
+					t.Errorf("%s without %s: %v", scenario, command, err)
+				}
+			} else if r := answer.(*facts.Result); r.InShort != whole.InShort && (r.Complete || r.Machines[0].Unread == "") {
+				t.Errorf("%s without %s: %s", scenario, command, r.InShort)
+			}
 		}
 	}
 }
