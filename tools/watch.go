@@ -167,9 +167,13 @@ func rulesOf(s *ask.Session) string {
 	return hex.EncodeToString(sum[:8])
 }
 
+// factsSchema must be raised when a subject gains or loses a field.
+const factsSchema = "1"
+
 // noteIn makes a function that writes down the facts of one thing of a cluster.
 func noteIn(cluster string, into map[string]map[string]string) func(kind, id string, facts map[string]string) map[string]string {
 	return func(kind, id string, facts map[string]string) map[string]string {
+		facts[history.Schema] = factsSchema
 		into[estate.Subject(cluster, kind, id)] = facts
 		return facts
 	}

@@ -107,6 +107,7 @@ func News(before, now *Look, least judge.Severity) []Piece {
 	}
 	for i := range out {
 		out[i].Basis = nil // only the stored alert needs it
+		out[i].Nodes = now.nodesIn(out[i])
 	}
 	show.Sort(out, func(a, b Piece) int {
 		order := []string{New, Worse, Better, Resolved, Reminder}
@@ -161,8 +162,9 @@ func Changes(before, now *Look) []Change {
 // keysOf are the changes of one subject. Where its settings could not be read, or another
 // version looked, a key that is missing was not read either.
 func keysOf(subject string, was, is map[string]string, partly bool) (out []Change) {
-	keys, partly := maps.Clone(was), partly || was[Settings] == Unknown || is[Settings] == Unknown
+	keys, partly := maps.Clone(was), partly || was[Settings] == Unknown || is[Settings] == Unknown || was[Schema] != is[Schema]
 	maps.Copy(keys, is)
+	delete(keys, Schema)
 	if is[Settings] == Unknown { // the name is then pvestatd's, which may have none
 		delete(keys, name)
 	}
@@ -223,6 +225,9 @@ func (l *Look) Filled(before *Look) *Look {
 			continue
 		}
 		settingsUnread := is[Settings] == Unknown
+		if settingsUnread {
+			delete(is, Schema) // it gets that of the settings
+		}
 		for key, value := range was {
 			if is[key] == Unknown || settingsUnread && (is[key] == "" || key == name) {
 				is[key] = value

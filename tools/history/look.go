@@ -101,6 +101,8 @@ type Finding struct {
 	Legacy bool `json:"legacy,omitempty"`
 	// Outage is set for an alert about a site, and for a finding that was in the same item.
 	Outage *uptime.Outage `json:"outage,omitempty"`
+	// Nodes are those that the finding reports as lost, with their guests and sites.
+	Nodes []uptime.LostNode `json:"nodes,omitempty"`
 
 	doubted bool // it is new, and a source of its checks has just stopped answering
 }
@@ -242,3 +244,6 @@ const (
 	Containers = "containers"
 	Settings   = "settings"
 )
+
+// Schema is the fact that differs between two scans if one may have fields that the other lacks.
+const Schema = "schema"

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -23,11 +24,12 @@ func (l *Look) afterProbes(before *Look) *Look {
 	next.Findings, next.Endings = probes.storeSites(known, before)
 	sites := next.byKey()
 	held := heldByOutages(known, next.Findings, next.Endings)
+	probes.addLostNodes(known)
 	probes.addCauses(known, sites)
 	for _, key := range slices.Sorted(maps.Keys(known)) {
 		f := *known[key]
 		switch {
-		case f.isAboutSite():
+		case f.isAboutSite(), l.seesNodeAgain(&f, sites):
 			continue
 		case held[key] == withdrawnNow:
 			f.Missing, f.Outdated = true, true
@@ -61,19 +63,26 @@ func (l *Look) addCauses(known, sites map[string]*Finding) {
 		if !slices.ContainsFunc(outages, isSent) {
 			continue
 		}
-		for key, f := range found {
+		for _, f := range found {
 			isMember := func(m judge.Finding) bool { return m.Code == f.Code && m.Subject == f.Subject && m.Key == f.Key }
 			if f.isAboutSite() || !slices.ContainsFunc(item, isMember) {
 				continue
 			}
-			was := known[key]
-			if !was.wasAnnounced() {
-				known[key] = new(l.firing(*f))
-				known[key].Basis, known[key].Looks = l.basisOf(f, false), 0
-			}
-			known[key].Outage = partOfOutage(outages, was)
+			l.addCause(known, f, outages)
 		}
 	}
+}
+
+// addCause keeps the date of a finding that an earlier scan has seen.
+func (l *Look) addCause(known map[string]*Finding, f *Finding, outages []judge.Finding) {
+	key := l.key(f)
+	was := known[key]
+	if !was.wasAnnounced() {
+		known[key] = new(l.firing(*f))
+		known[key].Basis, known[key].Looks = l.basisOf(f, false), 0
+		known[key].Since = cmp.Or(was, known[key]).Since
+	}
+	known[key].Outage = partOfOutage(outages, was)
 }
 
 // awaitsFirstScan reports whether only the diagnosis of an outage has seen the finding, which does not
@@ -81,9 +90,13 @@ func (l *Look) addCauses(known, sites map[string]*Finding) {
 func (f *Finding) awaitsFirstScan() bool { return f.Looks == 0 && f.Basis != nil }
 
 // endsWithOutage reports whether the recovery of a site disproves a finding of its item. It says nothing
-// about SSH, a measurement or a machine other than that of the cause; a scan resolves those. site may be nil.
+// about SSH, the membership, a measurement, a machine other than that of the cause, or a fault in spite of which
+// a site can work or did; a scan resolves those. site may be nil.
 func (f *Finding) endsWithOutage(site *Finding) bool {
-	if site == nil || site.Outage == nil || site.Outage.Told == nil || f.Code == UnreachableCode {
+	if site == nil || site.Outage == nil || site.Outage.Told == nil || f.Code == UnreachableCode || f.isAboutMembership() {
+		return false
+	}
+	if path := f.rule().Path; f.Since < site.Since || path.At == impact.Network || path.Effect == impact.MayBreak && path.Scope != impact.Unit {
 		return false
 	}
 	isMeasured := f.Threshold != "" && !f.isFailedPartOfOutage()
