@@ -48,7 +48,7 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 		findings = append(findings, t.Judge.SurplusSites(subject, sitecheck.MostSites, surplus))
 	}
 	t.listed = judge.SiteSigns(sites, t.Now)
-	result.Sites, result.Plan = uptime.Rows(sites, t.Now), plan
+	result.Sites, result.Plan = siteRows(t.Session, result.Inv, sites, t.Now), plan
 	if estate.Find(sites, func(s *uptime.Site) bool { return s.Front.WasAsked() || s.Watched }) == nil && len(plan.Retired()) == 0 {
 		t.NotApplicable("no site could be asked")
 	}

@@ -1,0 +1,36 @@
+package scan
+
+import (
+	"slices"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/show"
+)
+
+// siteRows lists the sites. A scan cannot probe those on an offline node, but two kinds are known to be down: one
+// that a monitor has seen fail, and the node's own if SSH gets no answer either.
+func siteRows(s *ask.Session, inv *ask.Inventory, sites []*uptime.Site, now time.Time) []uptime.Row {
+	return uptime.Rows(show.Each(sites, func(site *uptime.Site) *uptime.Site {
+		h := site.Front.Host
+		isDown := func(c *ask.Cluster) bool {
+			if inv.Label(c) != h.Cluster || !estate.Offline(c.State, h.Node) || c.Isolated(h.Node) != nil {
+				return false
+			}
+			isSilent := func(e *ask.Entry) bool {
+				_, answers := s.WithoutClusterFS()[e]
+				return e.Dest == c.Destination(h.Node) && !answers && !s.RefusesRoot(e)
+			}
+			return !site.Front.Past.FailingSince.IsZero() || h.Kind == services.Node && slices.ContainsFunc(s.Nodes, isSilent)
+		}
+		if !site.Watched || site.State() != uptime.Unknown || !slices.ContainsFunc(inv.Clusters, isDown) {
+			return site
+		}
+		down := site.Undiagnosed()
+		down.Stranded, down.Cause = true, show.ID(h.Node)+" is offline"
+		return down
+	}), now)
+}
