@@ -136,7 +136,7 @@ func (a *alerter) showNews(before, now *history.Look, news []history.Piece) erro
 	s.Width = min(cmp.Or(s.Width, screenWidth), widest)
 	switch {
 	case len(news) > 0:
-		s.say(0, notify.Compose(news, notify.Codes).Title+show.If(since != "", " since "+s.Local(since))+".")
+		s.say(0, notify.Count(news)+show.If(since != "", " since "+s.Local(since))+".")
 		s.needs(history.Needs(show.Only(news, func(p history.Piece) bool { return !p.IsNotice() }), history.New, history.Worse))
 		labels := map[string]string{history.Resolved: "Resolved", history.Better: "Improved"}
 		for _, p := range news {

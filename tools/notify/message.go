@@ -22,9 +22,8 @@ const (
 	Names = "names"
 )
 
-// A Message is all the news of one look, as a phone shows it: Title is one line and holds
-// nothing that a node said, apart from the plain name of a site or a machine, Body the sentences, the worst
-// first. As JSON it is what Apprise takes.
+// A Message is all the news of one look, as a phone shows it: Title is one line and quotes
+// nothing that a node said, Body the sentences, the worst first. As JSON it is what Apprise takes.
 type Message struct {
 	Title string `json:"title"`
 	Body  string `json:"body"`
@@ -56,30 +55,54 @@ func Compose(news []history.Piece, share string) Message {
 		}
 		m.News = append(m.News, item)
 	}
-	var lines, counts []string
+	var lines []string
 	headline := ""
-	for _, s := range sections(withoutCausesOfRecoveries(news)) {
-		if len(s.needs) == 0 {
-			continue
+	for i, p := range partsOf(news, share) {
+		if lines = append(lines, p.lines...); i == 0 {
+			headline, m.Type = p.title, p.messageType
 		}
-		if len(counts) == 0 && share == Names {
-			headline = s.headline()
-		}
-		m.Type = cmp.Or(m.Type, s.messageType)
-		counts = append(counts, s.count)
-		lines = append(lines, s.lines(share)...)
 	}
-	m.Title = strings.Join(counts, ", ")
-	if headline != "" {
-		m.Title = headline + show.If(len(lines) > 1, fmt.Sprintf(" (+%d more)", len(lines)-1))
+	m.Title = cmp.Or(headline, Count(news))
+	if headline != "" && len(lines) > 1 {
+		m.Title += fmt.Sprintf(" (+%d more)", len(lines)-1)
 	}
 	if more := len(lines) - mostLines; more > 1 {
 		lines = append(lines[:mostLines], fmt.Sprintf("and %d more; run pvelens status", more))
 	}
 	m.Type = cmp.Or(m.Type, "success")
 	hasParagraphs := slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, "\n") })
-	m.Body = show.Terminal{Zone: time.Local}.LocalOn(time.Now(), strings.Join(lines, show.Either(hasParagraphs, "\n\n", "\n")))
+	local := show.Terminal{Zone: time.Local}
+	m.Title = local.LocalOn(time.Now(), m.Title)
+	m.Body = local.LocalOn(time.Now(), strings.Join(lines, show.Either(hasParagraphs, "\n\n", "\n")))
 	return m
+}
+
+// A part is a section or a [nodeEvent] in words. The first gives a message its title and type.
+type part struct {
+	title, messageType string
+	lines              []string
+}
+
+// partsOf puts a lost node before all news, and one that is back before the good news.
+func partsOf(news []history.Piece, share string) (parts []part) {
+	lost, news := takeNodeEvent(news, history.New, history.Worse)
+	back, news := takeNodeEvent(news, history.Resolved)
+	if len(lost.alerts) > 0 {
+		parts = append(parts, part{lost.lossTitle(share), "failure", []string{show.Either(share == Names, lost.lossText(), lost.withoutNames())}})
+	}
+	all := sections(withoutCausesOfRecoveries(news))
+	for _, s := range all {
+		lines := s.lines(share)
+		if len(s.needs) == 1 && share != Names { // one problem with several codes
+			lines = []string{strings.Join(lines, "\n")}
+		}
+		parts = append(parts, part{s.title(share, len(all) == 1), s.messageType, lines})
+	}
+	if len(back.alerts) > 0 {
+		bad := show.Only(parts, func(p part) bool { return p.messageType != "success" })
+		parts = slices.Insert(parts, len(bad), part{back.returnTitle(share), "success", []string{show.Either(share == Names, back.returnText(), back.withoutNames())}})
+	}
+	return parts
 }
 
 // A section holds the lines of a message that have the same label.
@@ -103,14 +126,14 @@ func sections(news []history.Piece) []section {
 	resolved, gone := of(history.Resolved)
 	improved, better := of(history.Better)
 	lasting, reminders := of(history.Reminder)
-	return []section{
+	return show.Only([]section{
 		{label: "Critical", count: show.Many(len(critical), "critical problem"), messageType: "failure", needs: critical, news: bad},
 		{label: "Warning", count: show.Many(len(warnings), "warning"), messageType: "warning", needs: warnings, news: bad},
 		{label: "Reminder", count: show.Many(len(reminders), "site") + " still down", messageType: "warning", needs: lasting, news: reminders, reminds: true},
 		{label: "Notice", count: show.Many(len(announced), "node") + " rebooting or shutting down", messageType: "warning", needs: history.Needs(announced, history.New), news: announced},
 		{label: "Resolved", count: fmt.Sprint(len(resolved), " resolved"), messageType: "success", needs: resolved, news: gone, resolved: true},
 		{label: "Improved", count: fmt.Sprint(len(improved), " improved"), messageType: "success", needs: improved, news: better},
-	}
+	}, func(s section) bool { return len(s.needs) > 0 })
 }
 
 // lines has one entry per item or, without names, per code.
@@ -147,7 +170,9 @@ func (s section) withNames(n judge.Need) string {
 	if len(n.Also) > 0 {
 		text += " Also: " + show.Few(n.Also) + "."
 	}
-	if (uptime.IsSiteAlert(n.Code, n.Key) || isTunnel(n)) && s.messageType != "success" && n.Remedy != nil {
+	isOnlyCritical := s.messageType == "failure" && len(s.needs) == 1
+	hasNextStep := uptime.IsSiteAlert(n.Code, n.Key) || isTunnel(n) || n.Code == uptime.NoQuorumCode || isOnlyCritical
+	if hasNextStep && s.messageType != "success" && n.Remedy != nil {
 		text += "\nNext: " + n.Remedy.Advice
 	}
 	return text
@@ -185,7 +210,11 @@ func (s section) withoutNames(code string, subjects []string) string {
 	}
 	mayBeIntended := slices.ContainsFunc(s.news, func(p history.Piece) bool { return p.Code == code && isRetirable(p) })
 	flaps := slices.ContainsFunc(s.news, func(p history.Piece) bool { return p.Code == code && p.Outage.Flaps() })
-	return show.Join(" ", text+".", judge.RuleOf(code).Why, show.If(mayBeIntended, retireWithoutNames), show.If(flaps, uptime.Flapping))
+	why := judge.RuleOf(code).Why
+	if code == uptime.NoQuorumCode || code == uptime.OfflineCode { // whose advice has no placeholder
+		why += " " + judge.RuleOf(code).Remedy.Advice
+	}
+	return show.Join(" ", text+".", why, show.If(mayBeIntended, retireWithoutNames), show.If(flaps, uptime.Flapping))
 }
 
 // measurement renders a finding's first number with a unit, such as "used 96%", or "".

@@ -218,25 +218,25 @@ func TestAMessageIsReadAtAGlance(t *testing.T) {
 	const full = "new critical STORAGE_FULL storage/pve1/nas 96% full"
 	why := func(code string) string { return judge.RuleOf(code).Why }
 	for _, tt := range []struct {
-		news                []string
-		codes, names, title string
+		news                            []string
+		codes, names, title, namedTitle string
 	}{
-		{[]string{full}, "Critical: STORAGE_FULL (used 96%). " + why("STORAGE_FULL"), "Critical: nas on pve1: 96% full.", "1 critical problem"},
+		{[]string{full}, "Critical: STORAGE_FULL (used 96%). " + why("STORAGE_FULL"), "Critical: nas on pve1: 96% full.", "Critical: STORAGE_FULL", "nas on pve1: 96% full"},
 		{
 			[]string{full, "worse warning BACKUP_STALE guest/101 no backup for 2 days", "new warning BACKUP_STALE guest/102 no backup for 3 days", "resolved warning GUEST_OOM guest/101 OOM-killed"},
 			"Critical: STORAGE_FULL (used 96%). " + why("STORAGE_FULL") + "\nWarning: BACKUP_STALE on CT 101, CT 102. " + why("BACKUP_STALE") + "\nResolved: GUEST_OOM on CT 101",
 			"Critical: nas on pve1: 96% full.\nWarning: jellyfin: no backup for 2 days.\nWarning: photos: no backup for 3 days.\nResolved: jellyfin, was: OOM-killed.",
-			"1 critical problem, 2 warnings, 1 resolved",
+			"Critical: STORAGE_FULL (+2 more)", "nas on pve1: 96% full (+3 more)",
 		},
-		{[]string{"resolved critical STORAGE_FULL storage/pve1/nas 96% full"}, "Resolved: STORAGE_FULL (was: used 96%)", "Resolved: nas on pve1, was: 96% full.", "1 resolved"},
-		{[]string{"better warning STORAGE_FULL storage/pve1/nas 86% full"}, "Improved: STORAGE_FULL (used 86%). " + why("STORAGE_FULL"), "Improved: nas on pve1: 86% full.", "1 improved"},
+		{[]string{"resolved critical STORAGE_FULL storage/pve1/nas 96% full"}, "Resolved: STORAGE_FULL (was: used 96%)", "Resolved: nas on pve1, was: 96% full.", "Resolved: STORAGE_FULL", "Resolved: nas on pve1, was: 96% full"},
+		{[]string{"better warning STORAGE_FULL storage/pve1/nas 86% full"}, "Improved: STORAGE_FULL (used 86%). " + why("STORAGE_FULL"), "Improved: nas on pve1: 86% full.", "Improved: STORAGE_FULL", "Improved: nas on pve1: 86% full"},
 	} {
 		var news []history.Piece
 		for _, line := range tt.news {
 			news = append(news, piece(line))
 		}
 		codes, names := Compose(news, Codes), Compose(news, Names)
-		if codes.Body != tt.codes || names.Body != tt.names || codes.Title != tt.title || names.Title != tt.title {
+		if codes.Body != tt.codes || names.Body != tt.names || codes.Title != tt.title || names.Title != tt.namedTitle {
 			t.Errorf("%s\n%s\n\n%s\n%s", codes.Title, codes.Body, names.Title, names.Body)
 		}
 		text, _ := json.Marshal(codes)
@@ -255,7 +255,7 @@ func TestMessageWithoutNamesSaysWhatIsDown(t *testing.T) {
 	cause := piece("new warning TASK_FAILED guest/101 start failed")
 	cause.Key = "vzstart"
 	m := Compose([]history.Piece{cause, piece("new warning GUEST_STOPPED_ONBOOT guest/101 stopped")}, Codes)
-	if m.Title != "1 warning" || !strings.Contains(m.Body, "TASK_FAILED on CT 101") || !strings.Contains(m.Body, "GUEST_STOPPED_ONBOOT on CT 101") {
+	if m.Title != "Warning: TASK_FAILED" || !strings.Contains(m.Body, "TASK_FAILED on CT 101") || !strings.Contains(m.Body, "GUEST_STOPPED_ONBOOT on CT 101") {
 		t.Errorf("%+v", m)
 	}
 }

@@ -64,9 +64,42 @@ func TestATitleSaysWhatWasLost(t *testing.T) {
 		if got := Compose(news, Names).Title; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-		if m := Compose(news, Codes); m.Title != "1 critical problem" || strings.Contains(m.Body, "Jellyfin") {
+		if m := Compose(news, Codes); m.Title != "Critical: "+f.Code || strings.Contains(m.Body, "Jellyfin") {
 			t.Errorf("without names: %+v", m)
 		}
+	}
+}
+
+func TestLostQuorumHasATitleAndAdvice(t *testing.T) {
+	lost := piece("new critical CLUSTER_NO_QUORUM cluster no quorum")
+	lost.Remedy = judge.RuleOf(lost.Code).Remedy
+	for _, nodes := range [][]uptime.LostNode{nil, {{Name: "pve2", Place: "lab/node/pve2"}, {Name: "pve3", Place: "lab/node/pve3"}}} {
+		lost.Nodes = nodes
+		for _, share := range []string{Names, Codes} {
+			if m := Compose([]history.Piece{lost}, share); m.Title != "The cluster has lost quorum" || !strings.Contains(m.Body, lost.Remedy.Advice) {
+				t.Errorf("%s, %v: %+v", share, nodes, m)
+			}
+		}
+	}
+}
+
+func TestALostNodeWithoutNamesHasOnlyItsVMIDs(t *testing.T) {
+	lost := piece("new critical NODE_OFFLINE node/secret offline")
+	lost.Nodes = []uptime.LostNode{{
+		Name: "secret", Guests: []string{"CT 105 (secret)"}, GuestPlaces: []string{"secret/guest/105"}, Sites: []string{"https://secret.example.org"},
+	}}
+	for what, title := range map[string]string{history.New: "1 node is offline", history.Resolved: "1 node is back"} {
+		lost.What = what
+		if m := Compose([]history.Piece{lost}, Codes); m.Title != title || strings.Contains(m.Body, "secret") || !strings.Contains(m.Body, "Guests: 105.") {
+			t.Errorf("%+v", m)
+		}
+	}
+}
+
+func TestATitleQuotesNoNode(t *testing.T) {
+	failed := piece(`new warning TASK_FAILED guest/101 start failed: "call this number"`)
+	if got := Compose([]history.Piece{failed}, Names).Title; got != "Warning: TASK_FAILED on jellyfin" {
+		t.Error(got)
 	}
 }
 

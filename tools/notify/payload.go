@@ -153,12 +153,12 @@ func withEndpoint(to url.URL, endpoint string) url.URL {
 }
 
 // chatText joins title and body. A zero-width space after each @ prevents mentions in
-// services that have no option to disable them. A title is left out if the body starts with the same site.
+// services that have no option to disable them. A title is left out if the body starts with it or its site.
 func chatText(m Message) string {
 	text := m.Title + "\n" + m.Body
 	host, _, _ := strings.Cut(m.Title, " ")
 	name, _, hasAddress := strings.Cut(m.Body, " (")
-	if strings.Contains(host, ".") && strings.HasPrefix(m.Body, host) || hasAddress && strings.HasPrefix(m.Title, name+" ") {
+	if strings.HasPrefix(m.Body, m.Title+".") || strings.Contains(host, ".") && strings.HasPrefix(m.Body, host) || hasAddress && strings.HasPrefix(m.Title, name+" ") {
 		text = m.Body
 	}
 	return strings.ReplaceAll(text, "@", "@\u200b")

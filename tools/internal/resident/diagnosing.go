@@ -218,7 +218,9 @@ func (m *monitor) takeTraced(due []inquiry, found *traced) {
 			if t.failedAtBoot = t.Excuse.IsBoot && slices.Contains(found.atWork, r.report.Blame.Place.Subject); t.failedAtBoot {
 				t.EndExcuseBy(m.now.Add(sitealert.ShortestGrace)) // which leaves time to read its log
 			}
-			t.compare(r.picture)
+			if t.compare(r.picture); t.scanned != nil && t.scanned.picture.at.After(r.picture.at) && t.scanned.site.Cause != r.site.Cause {
+				t.diagnosedAt = time.Time{} // a later scan disagrees
+			}
 		}
 	}
 }

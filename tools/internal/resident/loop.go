@@ -37,6 +37,7 @@ type monitor struct {
 	probing
 	scanning
 	diagnosing
+	nodeChecks
 	sending
 
 	// now is when this turn of the loop began, and wakeAt when the next is due.
@@ -69,6 +70,7 @@ func (w Watcher) Follow(ctx context.Context, probeEvery, scanEvery time.Duration
 	now := time.Now()
 	m.probeEvery, m.scanEvery = probeEvery, scanEvery
 	m.scanAt, m.roundAt, m.glanceAt, m.beatAt = now, now.Add(probeEvery), now.Add(glanceEvery), now.Add(beatEvery)
+	m.transitions = transitions{}
 	m.setState(history.Folder(f.History).Last())
 	for ctx.Err() == nil {
 		m.runUntilSleep(transport.Repeated(ctx))
@@ -99,6 +101,8 @@ func (m *monitor) runUntilSleep(ctx context.Context) {
 			return
 		}
 		if m.wakeAt = m.now.Add(pulse); m.isDue(m.holdUntil) {
+			m.followLostNodes()
+			m.startNodeCheck()
 			m.startDelivery()
 			m.startProbes()
 			m.startDiagnoses()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"path/filepath"
 	"slices"
 	"time"
@@ -35,9 +36,10 @@ func (w Watcher) Once(ctx context.Context) error {
 	defer endTurn()
 	before := history.Folder(f.History).Last()
 	var readings map[string]*reading
+	var known []*uptime.Site
 	found, err := w.scanWithRetry(ctx, f, scanRequest{before, true, true, func(s *ask.Session, result *scan.Result, out *scanned) {
-		if result.Plan == nil && !out.isCutOff {
-			out.sites = w.askDevices(s, result)
+		if known = out.sites; result.Plan == nil && !out.isCutOff {
+			out.sites, known = w.askDevices(s, result)
 		}
 		readings = readingsOf(out.sites, pictureOf(out.hosts, out.began))
 		w.explainNews(s, result.Findings, readings, openOutages(before))
@@ -45,25 +47,29 @@ func (w Watcher) Once(ctx context.Context) error {
 	if err != nil {
 		return w.Alerts.Fail(ctx, f, err)
 	}
-	paused := w.pausesOf(f, found.hosts, found.siteAt)
-	look := found.asOnlyObserver(f, readings, paused)
-	unrecorded := w.recordOnce(f, found, look.After(before), paused)
 	unlock, err := lockHistory(f)
 	if err != nil {
 		return w.Alerts.Fail(ctx, f, err)
 	}
 	defer unlock()
+	found.members.describe(found.look.Findings, known)
+	found.yieldToSaved(before, history.Folder(f.History))
+	maps.Copy(found.undecided, effectsOfLostNodes(found.look.Findings, before))
+	paused := w.pausesOf(f, found.hosts, found.siteAt)
+	look := found.asOnlyObserver(f, readings, paused)
+	unrecorded := w.recordOnce(f, found, look.After(before), paused)
 	if err := w.Alerts.Report(ctx, f, look); err != nil || unrecorded == nil {
 		return err
 	}
 	return w.Alerts.Fail(ctx, f, unrecorded)
 }
 
-// askDevices probes the listed devices for a scan that has read no node, and adds their outages to it.
-func (w Watcher) askDevices(s *ask.Session, result *scan.Result) (devices []*uptime.Site) {
+// askDevices probes the listed devices for a scan that has read no node, and adds their outages to it. It also
+// returns all sites that earlier scans have found.
+func (w Watcher) askDevices(s *ask.Session, result *scan.Result) (devices, known []*uptime.Site) {
 	w.withSession(s.Caller, func(probing *ask.Session) { // the scan may have used up its time
 		patrol := sitecheck.NewPatrol()
-		patrol.Recall(probing)
+		known = show.Each(patrol.Recall(probing), func(seen sitealert.Sighting) *uptime.Site { return seen.Site })
 		for _, seen := range patrol.Round(probing, nil) {
 			if seen.Site.Front.WasAsked() {
 				devices = append(devices, cmp.Or(withSilentMachine(s.Fleet, seen.Site, result.Findings, []*uptime.Site{seen.Site}), seen.Site))
@@ -72,7 +78,7 @@ func (w Watcher) askDevices(s *ask.Session, result *scan.Result) (devices []*upt
 		patrol.Save(probing)
 	})
 	result.Findings = withSiteFindings(w.Tools.Judge(s), devices, result.Findings)
-	return devices
+	return devices, known
 }
 
 // explainNews asks why about the outages that are new, or whose cause has changed.
@@ -109,6 +115,12 @@ func (s *scanned) asOnlyObserver(f *ask.Fleet, readings map[string]*reading, pau
 		}
 	}
 	sites := sitealert.Scanned(s.sites, s.retired, s.look.At())
+	for id := range s.undecided {
+		if c, isSite := sites[id.Key]; isSite {
+			c.MayBeBack = false
+			sites[id.Key] = c
+		}
+	}
 	s.observed.Site = func(url string) sitealert.Circumstances {
 		c, isExpected := sites[url], s.isPartial && len(paused) == 0
 		if site := s.siteAt(url); site != nil {

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/answer/conclusion"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -59,10 +60,20 @@ func readingsOf(sites []*uptime.Site, p picture) map[string]*reading {
 		if e := site.Explanation; site.Cause != "" {
 			blame.Depth, blame.Place = uptime.CauseKnown, uptime.Place{Subject: e.Subject, Unit: e.Unit}
 			blame.IsAbsent = site.Stranded && site.Absence() != ""
+			blame.Fault = show.If(isRootCause(e.Finding.Code), e.Finding.Code)
 		}
 		readings[site.URL()] = &reading{site: site, picture: p, report: uptime.Report{Cause: site.Cause, Blame: blame}}
 	}
 	return readings
+}
+
+// isRootCause reports whether a code, which may be "", says more than that a service or a machine is down.
+func isRootCause(code string) bool {
+	if code == "" || code == uptime.NoQuorumCode {
+		return false
+	}
+	path := judge.RuleOf(code).Path
+	return path.Effect != impact.Symptom && path.Scope != impact.Unit
 }
 
 // addCauses gives each reading the findings that share an item with its site.

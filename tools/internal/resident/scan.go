@@ -2,6 +2,7 @@ package resident
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -31,6 +32,9 @@ type scanned struct {
 	hosts    []services.Host
 	sites    []*uptime.Site
 	retired  []string
+	members  membership
+	// undecided holds the alerts that it neither opens nor ends.
+	undecided map[uptime.FindingID]bool
 	// isPartial is set if it could not ask the sites as usual, and isCutOff if this computer reaches none.
 	isPartial, isCutOff bool
 }
@@ -80,7 +84,7 @@ func mayPassAtOnce(p history.Piece) bool {
 }
 
 func (w Watcher) scan(ctx context.Context, deep bool, r scanRequest) (*scanned, error) {
-	out := &scanned{began: time.Now()}
+	out := &scanned{began: time.Now(), undecided: map[uptime.FindingID]bool{}}
 	look, observed, err := w.Tools.Scan(ctx, w.Env, w.Profile, deep, func(s *ask.Session, result *scan.Result) {
 		out.hosts, out.isPartial = result.Hosts, result.Plan.IsPartial() && s.Probing()
 		out.isCutOff = slices.ContainsFunc(result.Findings, func(f judge.Finding) bool { return f.Code == sitesUnreachableCode })
@@ -88,6 +92,7 @@ func (w Watcher) scan(ctx context.Context, deep bool, r scanRequest) (*scanned, 
 			out.sites, out.retired = result.Plan.Distinct(), result.Plan.Retired()
 			result.Findings = append(result.Findings, lostRecords(w.Tools.Judge(s), result.Plan)...)
 		}
+		out.members = membershipOf(s, result.Inv, out.began, func() *history.Look { return r.before })
 		r.use(s, result, out)
 	})
 	if err != nil {
@@ -123,15 +128,24 @@ func idOf(f judge.Finding) uptime.FindingID {
 	return uptime.FindingID{Code: f.Code, Subject: f.Subject, Key: f.Key}
 }
 
-// holdBack returns the look without some findings, and without those that are paused. They are neither
+func refOf(f judge.Finding) judge.FindingRef {
+	return judge.FindingRef{Code: f.Code, Subject: f.Subject}
+}
+
+// holdBack returns the look without some findings, and without those that are paused or undecided. They are neither
 // announced nor resolved, so a later scan decides.
 func (s *scanned) holdBack(paused pauses, isHeld func(judge.Finding) bool) *history.Look {
 	withheld := map[judge.FindingRef]bool{}
+	for id := range s.undecided {
+		withheld[judge.FindingRef{Code: id.Code, Subject: id.Subject}] = true
+	}
+	undecided := maps.Clone(withheld)
 	s.look.Findings = slices.DeleteFunc(s.look.Findings, func(f history.Finding) bool {
-		if !isHeld(f.Finding) && !paused.cover(f.Subject) && !s.concernsOnlyPausedSites(f.Finding, paused) && !s.hasJustBegun(f.Finding) {
+		isPaused := paused.cover(f.Subject) || s.concernsOnlyPausedSites(f.Finding, paused)
+		if !isHeld(f.Finding) && !isPaused && !s.undecided[idOf(f.Finding)] && !s.hasJustBegun(f.Finding) {
 			return false
 		}
-		withheld[judge.FindingRef{Code: f.Code, Subject: f.Subject}] = true
+		withheld[refOf(f.Finding)] = true
 		return true
 	})
 	observed, coverage := s.observed, s.observed.Coverage
@@ -139,7 +153,18 @@ func (s *scanned) holdBack(paused pauses, isHeld func(judge.Finding) bool) *hist
 		if paused.cover(subject) || withheld[judge.FindingRef{Code: code, Subject: subject}] {
 			return false, nil
 		}
+		if isAboutMembers(code) && s.members.disproves(code, s.look.Place(subject)) { // even if some are not in the profile
+			return true, nil
+		}
 		return coverage(code, subject)
+	}
+	support := observed.Support
+	observed.Support = func(code, subject string) history.Support {
+		seen := support(code, subject)
+		if undecided[judge.FindingRef{Code: code, Subject: subject}] {
+			seen.Present = nil
+		}
+		return seen
 	}
 	s.look.Observe(observed)
 	return s.look
@@ -186,8 +211,13 @@ func withSilentMachine(f *ask.Fleet, site *uptime.Site, findings []judge.Finding
 		site.Excuse = show.Either(silent.During != "", silent.During, "its machine is meant to be off")
 		return site
 	}
-	site.Cause = show.ID(show.Either(h.Node != "", h.Node, h.Name)) + " does not answer"
-	site.Explanation = uptime.Explanation{Subject: silent.Subject, Finding: idOf(*silent), IsEstablished: true}
-	site.Explanation.Path = diagnosis.PathFailingAt(site, diagnosis.NetworkHop, "")
+	return blameMachine(site, silent.Subject, show.ID(show.Either(h.Node != "", h.Node, h.Name))+" does not answer", *silent, true)
+}
+
+// blameMachine gives a site the cause that a machine is gone: that of its front, or else of its upstreams.
+func blameMachine(site *uptime.Site, subject, cause string, finding judge.Finding, isFront bool) *uptime.Site {
+	site.Cause = cause
+	site.Explanation = uptime.Explanation{Subject: subject, Finding: idOf(finding), IsEstablished: true}
+	site.Explanation.Path = diagnosis.PathFailingAt(site, show.Either(isFront, diagnosis.NetworkHop, diagnosis.UpstreamHop), "")
 	return site
 }

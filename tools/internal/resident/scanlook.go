@@ -2,6 +2,7 @@ package resident
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -22,11 +23,23 @@ const loadLasts = 30 * time.Minute
 func (m *monitor) withoutSites(found *scanned) (look *history.Look, isUnsettled bool) {
 	held, unsettled := m.partsOfOutages(found)
 	known := estate.Index(cmp.Or(m.state, &history.Look{}).Findings, func(f *history.Finding) uptime.FindingID { return idOf(f.Finding) })
+	found.yieldTo(m.transitions)
+	if m.isNodeReturning() {
+		for _, f := range slices.Concat(m.nodeAlerts(), m.members.findings) {
+			found.undecided[idOf(f.Finding)] = true
+		}
+	}
+	maps.DeleteFunc(found.undecided, func(id uptime.FindingID, _ bool) bool { return uptime.IsSiteAlert(id.Code, id.Key) })
+	maps.Copy(held, effectsOfLostNodes(found.look.Findings, m.state))
+	isUnsettled = len(found.undecided) > 0
 	found.observed.LeavesSites = true
 	found.look.Findings = slices.DeleteFunc(found.look.Findings, func(f history.Finding) bool { return uptime.IsSiteAlert(f.Code, f.Key) })
 	look = found.holdBack(m.paused, func(f judge.Finding) bool {
 		was := known[idOf(f)]
 		if was != nil && was.State != history.StatePending && was.Severity != judge.Info || f.Severity == judge.Info {
+			return false
+		}
+		if f.Code == uptime.NoQuorumCode { // no message about a site stands for it
 			return false
 		}
 		if unsettled[idOf(f)] || m.mayBeRepaired(f, found.began) {

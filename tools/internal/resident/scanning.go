@@ -102,6 +102,9 @@ func (m *monitor) scanNow(mayBeDeep bool) {
 			}
 		}
 		found, err := j.scanWithRetry(j.ctx, j.fleet, request)
+		if err == nil {
+			found.yieldToSaved(request.before, history.Folder(j.fleet.History))
+		}
 		j.apply(func() {
 			if m.scannedAt, m.hasNews, m.scanFailure = m.now, true, err; err == nil {
 				m.takeScan(found, own)
@@ -179,11 +182,12 @@ func (m *monitor) takeScan(found *scanned, own sitesOfScan) {
 			w.search.compare(current)
 		}
 		switch {
-		case found.isCutOff, r == nil, w.Verdict == sitealert.Works && w.At.After(seen.At):
+		case found.isCutOff, r == nil, w.Verdict == sitealert.Works && w.At.After(seen.At), w.BackAt.After(found.began) && w.BackAt.After(seen.At):
 		case !w.takeExcuse(r, m.now):
 			w.search.takeScanned(r)
 		}
 	}
+	m.takeMembership(found.members, found.look.Findings)
 	m.afterScan(m.now, slices.ContainsFunc(m.sites, func(w *watched) bool { return w.search != nil && w.Verdict == sitealert.Hidden }))
 	if slices.ContainsFunc(m.sites, func(w *watched) bool { return !w.degradedSince.IsZero() && m.now.Sub(w.degradedSince) < time.Hour }) {
 		m.scanAt = earlier(m.scanAt, m.now.Add(longestFollowUp)) // no probe or glance sees a health check pass again
@@ -197,11 +201,11 @@ func (m *monitor) readUnseen(w *watched, found *scanned) *reading {
 	if w.Verdict == sitealert.Works {
 		return nil
 	}
-	site := withSilentMachine(m.fleet, w.Site, plainFindings(found.look.Findings), show.Each(m.sites, func(w *watched) *uptime.Site { return w.Site }))
+	site := withSilentMachine(m.fleet, w.Site, plainFindings(found.look.Findings), m.probedSites())
 	if site == nil {
 		return nil
 	}
-	r := readingsOf([]*uptime.Site{site}, picture{})[w.URL]
+	r := readingsOf([]*uptime.Site{site}, picture{at: found.began})[w.URL]
 	if silent := estate.Find(found.look.Findings, func(f history.Finding) bool { return idOf(f.Finding) == site.Explanation.Finding }); r != nil && silent != nil {
 		r.causes = []history.Finding{*silent}
 	}

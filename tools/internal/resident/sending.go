@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"slices"
 	"time"
 
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/sitealert"
+	"pvelens/tools/internal/model/uptime"
 )
 
 const (
@@ -25,8 +27,12 @@ type sending struct {
 	state  *history.Look
 	ledger sitealert.Ledger
 	open   map[string]*sitealert.Entry
-	// hasNews is set if the sites may differ from state.
+	// alerts holds all that are open, and transitions the recent changes of that.
+	alerts      map[uptime.FindingID]bool
+	transitions transitions
+	// hasNews is set if the sites may differ from state. newsAt is when news that is held back is due, or zero.
 	hasNews bool
+	newsAt  time.Time
 	// undelivered and scanFailure are the result of a scan, until the alerter has it.
 	undelivered *scanned
 	scanFailure error
@@ -41,12 +47,14 @@ type sending struct {
 // setState keeps only what the alerts need. state may be nil.
 func (m *monitor) setState(state *history.Look) {
 	if state != nil {
+		maps.DeleteFunc(m.transitions, func(_ uptime.FindingID, t transition) bool { return m.now.Sub(t.at) > time.Hour })
+		maps.Copy(m.transitions, transitionsBetween(m.state, state, m.now))
 		m.state = &history.Look{Answer: state.Answer, Rules: state.Rules, Clusters: slices.Clone(state.Clusters), Findings: state.Findings, Endings: state.Endings}
 		for i := range m.state.Clusters {
 			m.state.Clusters[i].Whole = false // its facts are left out
 		}
 	}
-	m.ledger, m.open = m.state.SiteAlerts(), openOutages(m.state)
+	m.ledger, m.open, m.alerts = m.state.SiteAlerts(), openOutages(m.state), openAlerts(m.state)
 	for _, w := range m.sites {
 		w.Alert = alertOf(m.open[w.URL])
 	}
@@ -55,13 +63,22 @@ func (m *monitor) setState(state *history.Look) {
 // alertOf is zero without an entry.
 func alertOf(e *sitealert.Entry) sitealert.Alert { return cmp.Or(e, &sitealert.Entry{}).Alert }
 
+// holdsNewsUntil reports whether a time is still to come, and has the sites looked at again then.
+func (m *monitor) holdsNewsUntil(end time.Time) bool {
+	if m.isDue(end) {
+		return false
+	}
+	m.newsAt = earlier(cmp.Or(m.newsAt, end), end)
+	return true
+}
+
 // startDelivery puts the sites first.
 func (m *monitor) startDelivery() {
 	if m.isSending {
 		return
 	}
-	if m.hasNews {
-		m.hasNews = false
+	if m.hasNews || !m.newsAt.IsZero() && m.isDue(m.newsAt) {
+		m.hasNews, m.newsAt = false, time.Time{}
 		if look := m.changedSites(); look != nil {
 			m.beatAt = earlier(m.beatAt, m.now.Add(grace)) // which repeats a delivery that has failed
 			m.report(look)
@@ -70,7 +87,9 @@ func (m *monitor) startDelivery() {
 		}
 	}
 	switch found, failure := m.undelivered, m.scanFailure; {
-	case found != nil:
+	case found != nil && m.isOvertaken(found):
+		m.undelivered, m.scanAt = nil, m.now
+	case found != nil && !m.awaitsProbes():
 		look, isUnsettled := m.withoutSites(found)
 		m.undelivered, m.pausedInScan, m.isWatching, m.hasNews, m.beatAt = nil, m.paused, look.Watches(), true, m.now
 		m.report(look)

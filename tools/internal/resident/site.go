@@ -16,6 +16,8 @@ type watched struct {
 	sitealert.Tracker
 	// search is nil unless the tracker has a trouble.
 	search *search
+	// onLostNode is nil unless it fails because its node is dead, which outranks what the search has found.
+	onLostNode *reading
 	// degradedSince is zero unless the last scan found its container or its database failing.
 	degradedSince    time.Time
 	scans, diagnoses budget
@@ -113,12 +115,17 @@ func (t *search) believed(isOpen bool) *reading {
 	return t.reading
 }
 
+// explanation is the reading for a message, or nil.
+func (w *watched) explanation(isOpen bool) *reading {
+	return cmp.Or(w.onLostNode, w.search.believed(isOpen))
+}
+
 // diagnosed returns the site with its cause, if that is known.
 func (w *watched) diagnosed() *uptime.Site {
-	if w.search != nil && w.search.reading != nil {
-		return w.search.reading.site
+	if w.search == nil {
+		return w.Site
 	}
-	return w.Site
+	return cmp.Or(w.onLostNode, w.search.reading, &reading{site: w.Site}).site
 }
 
 // asShown returns the site and its row with what excuses or explains a failure.
@@ -133,7 +140,7 @@ func (w *watched) asShown() (*uptime.Site, uptime.Row) {
 		site = new(*site)
 		site.Starting = t.Excuse.Start
 		row.State, row.Note = uptime.Off, t.Excuse.Work+t.Excuse.Start
-	case w.IsDown() && t.believed(false) != nil && site.Cause != "":
+	case w.IsDown() && w.explanation(false) != nil && site.Cause != "":
 		row.Note = site.Predicate() + ", because " + site.Cause
 	}
 	return site, row

@@ -19,6 +19,7 @@ import (
 // form that an [Alerter] stores, and otherwise nil.
 func (m *monitor) changedSites() (record *history.Look) {
 	m.readPauses()
+	m.forgetResolvedCauses()
 	m.withSession(m.awake, func(s *ask.Session) {
 		s.Recall(cmp.Or(m.inv, &ask.Inventory{})) // which says whom the owner has ignored or accepted
 		j := m.Tools.Judge(s)
@@ -30,13 +31,22 @@ func (m *monitor) changedSites() (record *history.Look) {
 			Reports:       reports,
 			Circumstances: func(f judge.Finding) sitealert.Circumstances { return sites[f.Key] },
 		}
-		if !m.ledger.IsChangedBy(news) {
+		isChanged, ended := m.ledger.IsChangedBy(news), m.endedNodeAlerts()
+		if !isChanged && len(ended) == 0 {
 			return
 		}
 		record = &history.Look{SitesOnly: true, Findings: append(forStorage(j, news), causes...)}
 		s.Finish(&record.Answer)
 		record.Complete = m.isWatching
-		record.Observe(history.Observation{Site: func(url string) sitealert.Circumstances { return sites[url] }})
+		record.Observe(history.Observation{
+			Site: func(url string) sitealert.Circumstances { return sites[url] },
+			Coverage: func(code, place string) (bool, []string) {
+				return ended[uptime.FindingID{Code: code, Subject: place}], nil
+			},
+		})
+		if !isChanged && maps.Equal(m.alerts, openAlerts(record.After(m.state))) {
+			record = nil
+		}
 	})
 	return record
 }
@@ -67,9 +77,10 @@ func withCode(code string, findings []judge.Finding) []judge.Finding {
 func (m *monitor) outages(j judge.Judge) ([]judge.Finding, map[string]uptime.Report, []history.Finding) {
 	var sites []*uptime.Site
 	reports, causes := map[string]uptime.Report{}, map[uptime.FindingID]history.Finding{}
-	for _, w := range show.Only(m.sites, (*watched).IsDown) {
-		r := w.search.believed(w.HasAlert())
-		if r == nil {
+	returning := m.returningSites()
+	for _, w := range show.Only(m.sites, func(w *watched) bool { return w.IsDown() && !m.awaitsMembers(w) }) {
+		r := w.explanation(w.HasAlert())
+		if r == nil || slices.Contains(returning, w.URL) {
 			r = &reading{site: w.undiagnosed(), report: uptime.Report{Early: true, Blame: uptime.Blame{Symptom: w.search.Symptom}}}
 		}
 		for _, f := range r.causes {
@@ -79,6 +90,11 @@ func (m *monitor) outages(j judge.Judge) ([]judge.Finding, map[string]uptime.Rep
 		report.Began = w.Trouble.Since
 		show.Scrub(&report)
 		sites, reports[w.URL] = append(sites, r.site), report
+	}
+	for _, lost := range m.members.findings { // a diagnosis does not list the guests and sites
+		if _, isCause := causes[idOf(lost.Finding)]; isCause {
+			causes[idOf(lost.Finding)] = lost
+		}
 	}
 	linked := withSiteFindings(j, sites, plainFindings(slices.Collect(maps.Values(causes))))
 	var explaining []history.Finding
@@ -99,7 +115,7 @@ func (m *monitor) expectsToWork(w *watched) bool {
 func (m *monitor) unwatchedSites(j judge.Judge) []judge.Finding {
 	var sites []*uptime.Site
 	for _, w := range m.sites {
-		if w.Unwatched.IsConfirmed() && m.expectsToWork(w) && !m.scannedAt.Before(w.Unwatched.First) {
+		if w.Unwatched.IsConfirmed() && m.expectsToWork(w) && !m.scannedAt.Before(w.Unwatched.First) && !m.isLostWithNode(w) {
 			site := w.Site.AsProbed()
 			site.Unwatched, site.NameFault = w.Site.Unwatched, ""
 			sites = append(sites, site)
@@ -130,12 +146,13 @@ func (m *monitor) certificates(j judge.Judge) []judge.Finding {
 
 // circumstances returns those of the sites that have an alert, by URL.
 func (m *monitor) circumstances(j judge.Judge) map[string]sitealert.Circumstances {
-	all := map[string]sitealert.Circumstances{}
+	all, returning := map[string]sitealert.Circumstances{}, m.returningSites()
 	for _, alert := range m.ledger.Open {
 		f := alert.Finding
 		c, w := sitealert.Circumstances{KnowsAllSites: !m.scannedAt.IsZero() && !m.isPartial}, m.byURL[f.Key]
 		if w != nil {
 			c = w.Circumstances(j.Now)
+			c.MayBeBack = c.MayBeBack && !slices.Contains(returning, f.Key)
 			c.Reminds = c.Reminds && reminds(m.fleet) && m.expectsToWork(w)
 		}
 		if w == nil || w.Verdict == sitealert.Idle {

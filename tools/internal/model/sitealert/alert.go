@@ -144,7 +144,8 @@ func (a Alert) revised(o Observation) Alert {
 func improves(told uptime.Blame, report uptime.Report) bool {
 	now := report.Blame
 	quotesFirstError := told.Depth != uptime.CauseKnown && !told.HasError && report.Error != ""
-	isSameCause := told.Depth == uptime.CauseKnown && now.Place == told.Place
+	isOtherFault := told.Fault != "" && now.Fault != told.Fault
+	isSameCause := told.Depth == uptime.CauseKnown && now.Place == told.Place && !isOtherFault
 	switch {
 	case told.Symptom != "" && now.Symptom != told.Symptom && now.Symptom == uptime.NoConnection:
 		return false // a second fault in front of the first, which it only hides
@@ -153,7 +154,7 @@ func improves(told uptime.Blame, report uptime.Report) bool {
 	case now.Symptom != told.Symptom && !isSameCause:
 		return told.Depth == uptime.CauseKnown || told.Symptom == uptime.BadName
 	}
-	return told.IsAbsent && !now.IsAbsent || now.Depth == uptime.CauseKnown && now.Place != told.Place
+	return told.IsAbsent && !now.IsAbsent || now.Depth == uptime.CauseKnown && !isSameCause
 }
 
 // recovering closes the alert, unless its site flaps and has not been steady for long enough.

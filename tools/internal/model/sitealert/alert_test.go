@@ -20,11 +20,19 @@ func withError(o Observation, line string) Observation {
 	return o
 }
 
+func withFault(code string) Observation {
+	o := because("wiki", uptime.BadResponse, false)
+	o.Report.Cause, o.Report.Blame.Fault = code, code
+	return o
+}
+
 var unexplained = Observation{Verdict: Fails, Report: uptime.Report{Blame: uptime.Blame{Symptom: uptime.BadResponse}}}
 
 var observations = map[string]Observation{
 	"works":       {Verdict: Works},
 	"unknown":     {},
+	"duplicate":   withFault("IP_DUPLICATE"),
+	"full":        withFault("GUEST_FS_FULL"),
 	"retired":     {Verdict: Withdrawn},
 	"probed":      {Verdict: Fails, Report: uptime.Report{Early: true, Blame: uptime.Blame{Symptom: uptime.BadResponse}}},
 	"unexplained": unexplained,
@@ -58,6 +66,7 @@ func TestMessages(t *testing.T) {
 		{time.Minute, "works unknown crashed unknown crashed works works", "- - alert - - back -"},
 		{time.Minute, "probed unexplained crashed probed crashed", "alert - revision - -"},
 		{time.Minute, "crashed unexplained crashed removed", "alert - - -"},
+		{time.Minute, "duplicate duplicate full crashed crashed", "alert - revision revision -"},
 		{time.Minute, "closed crashed detailed", "alert - -"},
 		{time.Minute, "unexplained logged quoted quoted", "alert - revision -"},
 		{time.Minute, "removed unexplained", "alert revision"},

@@ -6,6 +6,9 @@ type Blame struct {
 	Depth   Depth   `json:"depth,omitempty"`
 	// Place is zero unless the cause is known.
 	Place Place `json:"place,omitzero"`
+	// Fault tells the causes at one place apart. It is the code of their finding, or "" if there is none or
+	// if that only says how a service fails.
+	Fault string `json:"fault,omitempty"`
 	// IsAbsent is set if something was removed or stopped, which is also how an update begins.
 	IsAbsent bool `json:"absent,omitempty"`
 	// HasError is set if a program has logged why it fails.

@@ -195,7 +195,7 @@ func TestASiteThatAnswersWithoutItsBackendIsDegraded(t *testing.T) {
 	} {
 		withApplication(t, "wiki:1", "* * 200\n", func(a application) {
 			fail(a.lab, true)
-			a.expectAfter(time.Hour, "^[^\n]*wiki.example.org is degraded: container [^\n]*$")
+			a.expectAfter(time.Hour, "^[^\n]*wiki.example.org is degraded: container [^\n]*(\nNext: [^\n]*)?$")
 			if row := a.expectRow(uptime.ShownDegraded, uptime.ByFrontPage); row.State != uptime.Up {
 				t.Errorf("its state is %s", row.State)
 			}

@@ -96,14 +96,14 @@ func TestAnAlertThatLaterExplainsAnOutageKeepsItsOwnEnd(t *testing.T) {
 			m.expectAfter(5*time.Minute, " back", "^Resolved: .*birch")
 		})
 	})
-	t.Run("with the recovery", func(t *testing.T) {
+	t.Run("once a scan has seen the repair", func(t *testing.T) {
 		withMonitor(t, func(m *monitored) {
 			m.containers["shop"], m.edit = partCrashed, scripted("* buy.example.org 200")
 			m.expectAfter(12*time.Minute, "shop")
 			m.edit = nil
 			m.expectAfter(3*time.Minute, "^buy.example.org .*because .*shop")
 			clear(m.containers)
-			m.expectAfter(5*time.Minute, "^buy.example.org is back.*Resolved: .*shop")
+			m.expectAfter(5*time.Minute, "^buy.example.org is back[^\n]*$", "^Resolved: .*shop")
 		})
 	})
 }

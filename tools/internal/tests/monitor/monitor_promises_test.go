@@ -46,6 +46,16 @@ type promiseRun struct {
 	lackedSSHAt                            time.Time
 	// replacing has the temporary name of Compose.
 	replacing string
+	// checkNews, which may be nil, checks further promises at each tick.
+	checkNews func(sent []history.Piece)
+}
+
+func newPromiseRun(m *monitored, seed uint64) *promiseRun {
+	r := &promiseRun{monitored: m, random: rand.New(rand.NewPCG(seed, 0)), truth: map[modelSite]*siteTruth{}}
+	for _, s := range modelSites {
+		r.truth[s] = &siteTruth{workedAt: time.Now()}
+	}
+	return r
 }
 
 func (r *promiseRun) note(format string, args ...any) {
@@ -86,6 +96,9 @@ func (r *promiseRun) pass(length time.Duration) {
 		for _, p := range sent {
 			r.checkMessage(p)
 		}
+		if r.checkNews != nil {
+			r.checkNews(sent)
+		}
 		for _, s := range modelSites {
 			r.checkSilence(s, r.truth[s])
 		}
@@ -120,6 +133,8 @@ func (r *promiseRun) checkMessage(p history.Piece) {
 	switch isBad := p.What != history.Resolved; {
 	case strings.Contains(p.Sentence(), "b7a4382129d9"):
 		r.fail("a temporary container was taken for real")
+	case p.Code == standingCode:
+		r.fail("a finding that never changes is news")
 	case truth == nil:
 	case !isBad && time.Since(truth.workedAt) > inFlight:
 		r.fail("%s is said to work, and does not", s)
@@ -269,10 +284,8 @@ func TestTheMonitorKeepsItsPromises(t *testing.T) {
 				}
 				return m.variant("probes-healthy", entries)
 			}, func(m *monitored) {
-				r := &promiseRun{monitored: m, isCautious: isCautious, random: rand.New(rand.NewPCG(seed, 0)), truth: map[modelSite]*siteTruth{}}
-				for _, s := range modelSites {
-					r.truth[s] = &siteTruth{workedAt: time.Now()}
-				}
+				r := newPromiseRun(m, seed)
+				r.isCautious = isCautious
 				m.edit, m.spoil = r.render, atNodeSpeed
 				for range steps {
 					r.disturb()

@@ -34,7 +34,7 @@ func TestAGuestThatItsOwnerShutsDownIsNoOutage(t *testing.T) {
 		m.spoil, m.guest = atNodeSpeed, partStoppedByOwner
 		m.expectAfter(20 * time.Minute)
 		m.spoil = withoutSSH
-		m.expectAfter(20*time.Minute, "^Critical: birch: unreachable over SSH.$")
+		m.expectAfter(20*time.Minute, "^Critical: birch: unreachable over SSH.\nNext: [^\n]*$")
 		m.expectPast(notesSite, "up .*\noff .* its guest was shut down")
 	})
 }

@@ -54,6 +54,8 @@ type monitored struct {
 	inbox  []string
 	pieces []history.Piece
 	beats  int
+	// hearsOfNodes adds the titles, and the news of a [clusterModel].
+	hearsOfNodes bool
 	// slept is added to the time of day, and stuckUntil blocks the reading of the profile.
 	slept      time.Duration
 	stuckUntil chan struct{}
@@ -182,11 +184,13 @@ func (m *monitored) Report(_ context.Context, f *ask.Fleet, look *history.Look) 
 	return errors.Join(folder.Tell("owner", look, judge.Warning, func(news []history.Piece) error {
 		// The recorded node does not age with the clock, so the findings about its own state are left out.
 		news = show.Only(news, func(p history.Piece) bool {
-			return p.Outage != nil || strings.HasPrefix(p.Code, "SITE") || p.Code == history.UnreachableCode || len(p.Degrades) > 0 ||
+			isOfCluster := p.Code == "NODE_OFFLINE" || p.Code == standingCode || strings.HasPrefix(p.Code, "CLUSTER")
+			return m.hearsOfNodes && isOfCluster || p.Outage != nil || strings.HasPrefix(p.Code, "SITE") || p.Code == history.UnreachableCode || len(p.Degrades) > 0 ||
 				strings.Contains(p.Subject, "103") && !strings.HasPrefix(p.Code, "BACKUP")
 		})
 		if m.pieces = append(m.pieces, news...); len(news) > 0 {
-			m.inbox, m.sentAt = append(m.inbox, notify.Compose(news, notify.Names).Body), time.Now()
+			message := notify.Compose(news, notify.Names)
+			m.inbox, m.sentAt = append(m.inbox, show.If(m.hearsOfNodes, "["+message.Title+"] ")+message.Body), time.Now()
 		}
 		return nil
 	}), folder.Add(look))

@@ -45,7 +45,7 @@ func TestTheMonitorFollowsATunnel(t *testing.T) {
 }
 
 func TestTheTitleOfAnAlertNamesALostTunnel(t *testing.T) {
-	for scenario, want := range map[string]string{"tunnel-token": "A Cloudflare tunnel is down", "tunnel-replica-lost": "1 warning"} {
+	for scenario, want := range map[string]string{"tunnel-token": "A Cloudflare tunnel is down", "tunnel-replica-lost": "Warning: the Cloudflare tunnel in CT 101 (proxy) has no connection"} {
 		scan, _ := deepWatch(t, rememberedCluster(t, scenario), nil)
 		if m := notify.Compose(history.News(nil, firing(scan), judge.Warning), notify.Names); m.Title != want {
 			t.Errorf("%s: the title is %q, want %q", scenario, m.Title, want)

@@ -71,6 +71,7 @@ type homelabModel struct {
 	guest       partState
 	tasksForgot bool // the node no longer lists the task that stopped the guest
 	proxyIsDown bool
+	deadNodes   map[string]bool // those of a [clusterModel]
 	blindness   blindness
 	clock       time.Duration
 	// protected lists the sites whose applications want a password.
@@ -78,11 +79,11 @@ type homelabModel struct {
 }
 
 func newHomelabModel() *homelabModel {
-	return &homelabModel{responses: map[modelSite]string{}, unresolved: map[modelSite]bool{}, unrouted: map[modelSite]bool{}, containers: map[string]partState{}}
+	return &homelabModel{responses: map[modelSite]string{}, unresolved: map[modelSite]bool{}, unrouted: map[modelSite]bool{}, containers: map[string]partState{}, deadNodes: map[string]bool{}}
 }
 
 func (m *homelabModel) applicationRuns(s modelSite) bool {
-	return m.containers[modelContainers[s]] == partRuns && (s != notesSite || m.guest == partRuns)
+	return m.containers[modelContainers[s]] == partRuns && (s != notesSite || m.guest == partRuns && !m.deadNodes["cedar"])
 }
 
 func (m *homelabModel) proxyRuns(s modelSite) bool {
