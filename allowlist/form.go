@@ -166,7 +166,9 @@ func (f Form) MemoryLimit() []string {
 	switch program := f.Argv[0]; {
 	case f.Effect.Has(Activates):
 		return slices.Clone(storageMemoryWords)
-	case f.Perl(), program == prlimit, slices.Contains(streamingPrograms, program):
+	case f.Perl(), program == prlimit:
+		return nil
+	case slices.Contains(streamingPrograms, program) && !slices.Contains(f.Argv, grepPath):
 		return nil
 	case slices.ContainsFunc(f.Argv[1:], untrustedPath):
 		return slices.Clone(fileMemoryWords)

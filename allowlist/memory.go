@@ -5,10 +5,15 @@ package allowlist
 // or a file server may choose the length of a line there, and grep holds a whole line in memory.
 var trustedDirectories = argv{"/etc", "/usr", "/dev", "/sys", "/proc"}
 
-// streamingPrograms need the same memory for any input.
-var streamingPrograms = argv{"/usr/bin/find", "/usr/bin/head", "/usr/bin/stat"}
+// streamingPrograms need the same memory for any input. A command that begins with one is limited
+// only if it starts grep, since the limit applies to all that it starts, and Docker dies under it.
+// The tests in memory_test.go check both for each program, at any depth.
+var streamingPrograms = argv{"/usr/bin/env", "/usr/bin/find", "/usr/bin/head", "/usr/bin/stat"}
 
-const prlimit = "/usr/bin/prlimit"
+const (
+	grepPath = "/bin/grep"
+	prlimit  = "/usr/bin/prlimit"
+)
 
 // Prefixes of the command line; see [Form.MemoryLimit].
 var (

@@ -1,7 +1,6 @@
 package allowlist
 
 import (
-	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -26,15 +25,50 @@ func untrustedOperands(f Form) (paths []string) {
 	return paths
 }
 
+// bufferedOperands returns the untrusted paths that reach a program, at any depth, which is not
+// known to stream. The table permits tail only a number of bytes, or the whole file.
+func bufferedOperands(t *testing.T, f Form) (paths []string) {
+	arguments, err := f.Arguments()
+	if err != nil {
+		t.Fatal(err)
+	}
+	untrusted := untrustedOperands(f)
+	for _, a := range arguments {
+		streams := slices.Contains([]string{"find", "head", "stat", "tail"}, a.Program)
+		if a.Kind == PathArgument && !streams && slices.Contains(untrusted, a.Text) {
+			paths = append(paths, a.Text)
+		}
+	}
+	return paths
+}
+
+// Docker and Podman reserve more address space than the limit allows, and journalctl maps its files.
+func TestOnlySmallProgramsInheritALimitOfAddressSpace(t *testing.T) {
+	small := strings.Fields("prlimit env find grep tail du sleep systemctl")
+	for _, f := range forms {
+		arguments, err := unwrap(slices.Concat(f.MemoryLimit(), f.Argv))
+		if err != nil {
+			t.Fatal(err)
+		}
+		isLimited := false
+		for _, a := range arguments {
+			isLimited = isLimited || a.Option == "--as"
+			if isLimited && a.Kind == ProgramArgument && !slices.Contains(small, a.Text) {
+				t.Errorf("%s runs %s under prlimit --as", f.ID, a.Text)
+			}
+		}
+	}
+}
+
 // Every command counts, because all of them run as root after a root login.
 func TestReadersOfUntrustedFilesHaveAMemoryLimit(t *testing.T) {
 	readers := 0
 	for _, f := range forms {
-		paths := untrustedOperands(f)
+		paths := bufferedOperands(t, f)
 		if f.Effect.Has(Activates) {
 			paths = append(paths, "a storage")
 		}
-		if paths == nil || slices.Contains([]string{"find", "head", "stat"}, path.Base(f.Argv[0])) {
+		if paths == nil {
 			continue
 		}
 		readers++

@@ -1,6 +1,7 @@
 package workloadread
 
 import (
+	"pvelens/allowlist"
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/decode/workload"
 	"pvelens/tools/internal/model/workloads"
@@ -56,8 +57,11 @@ func (q Query) readDisk() (disk workload.Disk, err error) {
 	if disk.Objects != nil && len(disk.Totals) > 0 {
 		return disk, nil
 	}
-	err = q.errorf(show.HostUnreachable, "docker system df failed or exceeded its time limit").
-		WithHint("it needs access to Docker's socket, and is slow if volumes hold very many files")
+	hint := "it needs access to Docker's socket, and is slow if volumes hold very many files"
+	if q.Place.Guest == nil && out.Become == allowlist.ViaGate {
+		hint += "; it also fails behind a gate that `pvelens doctor` reports as outdated"
+	}
+	err = q.errorf(show.HostUnreachable, "docker system df failed or exceeded its time limit").WithHint("%s", hint)
 	if len(workloads.DiskTotals(disk)) == 0 {
 		return disk, err
 	}
