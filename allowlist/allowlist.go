@@ -17,7 +17,7 @@ package allowlist
 //
 //	COMMAND  a program of this table, with its arguments
 //	PATH     an absolute path, which the program does not open for reading
-//	FILE     a path below /etc, /usr, /var, /mnt, /proc or parts of /lib and /sys; never a device
+//	FILE     a path below /etc, /usr, /var, /mnt, /proc or parts of /lib and /sys
 //	NUMBER   a decimal number
 //	AGE      a time in the past, such as -7d
 //	GLOB, NAME, PATTERN, FORMAT  text that does not start with "-"
@@ -303,6 +303,11 @@ var slots = []slot{
 		rule: "1000..209000, in whole thousands",
 	},
 	{name: "{sample}", shape: `proc|none`, most: 1, rule: "proc, to measure CPU usage, or none"},
+	{
+		name: "{tree}", most: 15,
+		shape: `etc|opt|srv|home|root|mnt|data|docker|compose|stacks|apps?|usr|lib|var`,
+		rule:  "one of 15 top-level directories, such as etc or opt; its argument may repeat",
+	},
 }
 
 // GuestPath is the entire environment of a command that enters a guest, so that
@@ -358,6 +363,7 @@ var topics = [][]Form{
 	busyBoxCommands,
 	tunnelCommands,
 	changeCommands,
+	treeCommands,
 	guestUpdateCommands,
 	guestFactCommands,
 	guestLogCommands,

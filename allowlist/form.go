@@ -275,8 +275,14 @@ func (f Form) Words(values ...string) (words []string) {
 	if i < 0 {
 		return append(words, values...)
 	}
+	pattern, repeating := f.Argv[i], repeatingSlot(f.Argv[i]).name
+	for name, value := range given {
+		if name != repeating {
+			pattern = strings.Replace(pattern, name, value, 1)
+		}
+	}
 	for n, value := range values {
-		words = slices.Insert(words, i+1+n, strings.Replace(f.Argv[i], repeatingSlot(f.Argv[i]).name, value, 1))
+		words = slices.Insert(words, i+1+n, strings.Replace(pattern, repeating, value, 1))
 	}
 	return words
 }

@@ -102,6 +102,9 @@ func (h watchedHomes) run(t *testing.T, c call) string {
 			words[i] = "." + words[i]
 		}
 	}
+	if strings.HasSuffix(c.words[0], "/{tree}") {
+		words = slices.Replace(words, 0, 1, "."+plantedRoot+"/home", "."+plantedRoot+"/root")
+	}
 	cmd := exec.CommandContext(t.Context(), c.program, words...)
 	cmd.Dir, cmd.Env = h.dir, []string{GuestPath}
 	var complaints strings.Builder
@@ -118,7 +121,7 @@ func (h watchedHomes) run(t *testing.T, c call) string {
 	return string(out)
 }
 
-var rootDirectory = regexp.MustCompile(`^(/proc/[^/]+/root)?/?$`)
+var rootDirectory = regexp.MustCompile(`^(/proc/[^/]+/root)?(/|/\{tree\})?$`)
 
 // TestFilesOfForms covers the paths that a command spells out. This test runs each command that
 // starts at a root directory instead, where only its patterns keep it out of the homes.

@@ -61,6 +61,11 @@ var homeReads = []homeRead{
 		does:     "They open no file. They print the path, owner and mode of the directories and configuration files directly in `/root` and `/home/USER`.",
 	},
 	{
+		commands: []string{"host-trees", "qemu-trees", "qemu-busybox-trees"},
+		enters:   bothHomes,
+		does:     "They open no file. They print what the searches for changed files and for the owners of mounts do.",
+	},
+	{
 		commands: []string{"root-usage", "root-inodes"},
 		enters:   bothHomes,
 		does:     "They open no file. They print the paths and sizes of very large files and directories on the node.",

@@ -2,7 +2,7 @@ package allowlist
 
 import "testing"
 
-func TestFileOperandIsNeverADevice(t *testing.T) {
+func TestFileOperandStaysInItsDirectories(t *testing.T) {
 	for file, want := range map[string]bool{
 		"/etc/fstab":                      true,
 		"/proc/{pid}/root/etc/fstab":      true,

@@ -21,6 +21,7 @@ var samples = map[string][]string{
 	"{lines}":     {"100", "1000"},
 	"{bytes}":     {"1000", "24000", "209000"},
 	"{sample}":    {"none", "proc"},
+	"{tree}":      {"etc", "home", "apps"},
 	"{since}":     {"@1795953400"},
 	"{until}":     {"@1795953550"},
 	"{ip}":        {"10.0.0.9", "192.168.254.255", "fd00::1", "2001:db8::a:b"},
@@ -38,7 +39,9 @@ func sampled(f Form) (out [][]string) {
 		for _, times := range []int{2, repeats(f.Argv[i])} {
 			words := fill(f.Argv, 0)
 			for len(words) < len(f.Argv)-1+times {
-				words = slices.Insert(words, i+1, fill(f.Argv[i:i+1], len(words))...)
+				name := repeatingSlot(f.Argv[i]).name
+				word := strings.Replace(f.Argv[i], name, fill(argv{name}, len(words))[0], 1)
+				words = slices.Insert(words, i+1, fill(argv{word}, 0)...)
 			}
 			out = append(out, words)
 		}

@@ -49,6 +49,8 @@ var composed = map[string][]string{
 	`"workloads", sample`:    {"lxc-workloads", "qemu-workloads", "host-workloads"},
 	`"docker-disk"`:          {"lxc-docker-disk", "qemu-docker-disk", "host-docker-disk"},
 	`"mount-owners"`:         {"qemu-mount-owners", "host-mount-owners"},
+	`"trees"`:                {"host-trees", "qemu-trees"},
+	`"busybox-trees"`:        {"qemu-busybox-trees"},
 	`"-config"`:              {"lxc-config", "qemu-config"},
 	`"-status"`:              {"lxc-status", "qemu-status"},
 	`"-cgroup"`:              {"lxc-cgroup", "qemu-cgroup"},

@@ -9,22 +9,11 @@ import (
 	"testing"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // fill returns permitted words of a form on the node pve1.
-func fill(f allowlist.Form) []string {
-	values := strings.NewReplacer("{vmid}", "101", "{pid}", "4180", "{init}", "4180", "{node}", "pve1", "{storage}", "local", "{container}", strings.Repeat("a", 64), "{ip}", "10.0.0.9", "{disk}", "sda", "{pool}", "tank",
-		"{cid}", strings.Repeat("a", 64), "{unit}", "nginx.service", "{task}", "UPID:pve1:000A1B2C:01F4A3B7:692B0E10:vzdump",
-		"{pbstask}", "UPID:pbs:000003A1:00000C2F:0000001B:6B0B8E29:backup", "{logs}", "none", "{since}", "@1795953400", "{until}", "@1795953550",
-		"{lines}", "1000", "{bytes}", "24000", "{sample}", "none")
-	words := make([]string, len(f.Argv))
-	for i, w := range f.Argv {
-		if words[i] = w; !strings.HasPrefix(w, "^") && !strings.HasPrefix(w, `{"`) {
-			words[i] = values.Replace(w)
-		}
-	}
-	return words
-}
+func fill(f allowlist.Form) []string { return testbed.SampleCommand(f).Argv() }
 
 func formLine(t testing.TB, id string) string {
 	t.Helper()

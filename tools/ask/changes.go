@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"pvelens/tools/internal/decode/busybox"
+	"pvelens/tools/show"
 )
 
 // SearchGuest returns what the command lxc-NOUN-VERB, which reads a container's files from its
@@ -36,6 +37,9 @@ func (s *Session) SearchGuest(e *Entry, p *Place, noun, verb string) ([]byte, er
 	out, err := s.runInGuest(e, p, noun, verb)
 	if busybox.Rejected(out.Stdout, out.Stderr) {
 		return nil, needsGNU(p.Subject(), "the search", "find")
+	}
+	if err == nil && (out.Exit == exitTimedOut || out.Exit == 143) { // the timeout of GNU and of BusyBox
+		return nil, Errorf(show.Timeout, "%s: %s exceeded its time limit", p.Who(), out.Form.ID).About(p.Subject())
 	}
 	if err == nil && out.Exit > 2 { // find and grep exit with 1 or 2 if a file is missing
 		return nil, Wrapf(failureOf(out), "%s", p.Who()).About(p.Subject())

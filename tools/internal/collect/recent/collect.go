@@ -5,26 +5,33 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/treesearch"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
-// Read returns what changed on a running host within [Window]. It sends two commands, which
-// start Perl only for a VM. What it cannot read is a gap of the result, not of the session.
+// Read returns what changed on a running host within [Window]. It usually sends two commands,
+// which start Perl only for a VM. What it cannot read is a gap of the result, not of the session.
 func Read(s *ask.Session, inv *ask.Inventory, host services.Host) History {
 	if host.State != services.Running {
 		return History{gaps: []string{"changes inside " + host.Who + " can be seen only while it runs"}}
 	}
 	h := History{host: host, now: s.Judged}
 	var files, log []byte
-	search, filesErr := searcher(s, inv, host)
+	var omitted error
+	search, place, filesErr := searcher(s, inv, host)
 	logErr := filesErr
 	if filesErr == nil {
 		ask.Together(
 			func() { files, filesErr = search("changed", "files") },
 			func() { log, logErr = search("package", "log") },
 		)
+		if filesErr != nil {
+			var rest treesearch.Result
+			rest, filesErr = treesearch.Retry(s, place, filesErr)
+			files, omitted = rest.Output, rest.Err()
+		}
 	}
 	if filesErr == nil {
 		h.listing, filesErr = parseListing(files, host.Kind == services.LXC)
@@ -33,7 +40,10 @@ func Read(s *ask.Session, inv *ask.Inventory, host services.Host) History {
 		h.packages, _, logErr = parse.PackageChanges(log)
 	}
 	h.gaps = gaps(filesErr, logErr)
-	h.Errors = show.Only([]error{filesErr, logErr}, func(err error) bool { return err != nil })
+	if omitted != nil {
+		h.gaps = append(h.gaps, "some changed files were not read: "+ask.AsError(omitted).Message)
+	}
+	h.Errors = show.Only([]error{filesErr, logErr, omitted}, func(err error) bool { return err != nil })
 	return h
 }
 
@@ -54,13 +64,13 @@ func gaps(filesErr, logErr error) (clauses []string) {
 // A search runs the host's variant of changed-files or package-log.
 type search func(noun, verb string) ([]byte, error)
 
-func searcher(s *ask.Session, inv *ask.Inventory, host services.Host) (search, error) {
+func searcher(s *ask.Session, inv *ask.Inventory, host services.Host) (search, *ask.DockerPlace, error) {
 	for _, e := range s.Dockers {
 		if place := ask.NewDockerHost(e); place.Place.Subject("") == host.Subject {
 			if _, err := s.Runtimes(place); err != nil { // shows its automounts
-				return nil, err
+				return nil, nil, err
 			}
-			return func(noun, verb string) ([]byte, error) { return ask.Hear(s, e, "host-"+noun+"-"+verb, raw) }, nil
+			return func(noun, verb string) ([]byte, error) { return ask.Hear(s, e, "host-"+noun+"-"+verb, raw) }, place, nil
 		}
 	}
 	for _, c := range cmp.Or(inv, &ask.Inventory{}).Clusters {
@@ -69,21 +79,21 @@ func searcher(s *ask.Session, inv *ask.Inventory, host services.Host) (search, e
 		}
 		e, err := c.At(host.Node)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if host.Kind == services.Node {
 			return func(noun, _ string) ([]byte, error) {
 				return ask.Hear(s, e, show.Either(noun == "package", "package-log", "host-changed-files"), raw)
-			}, nil
+			}, ask.NewDockerHost(e), nil
 		}
 		for _, p := range inv.Places(c) {
 			if p.VMID == host.VMID {
 				_, err := s.ConfigOf(p)
-				return func(noun, verb string) ([]byte, error) { return s.SearchGuest(e, p, noun, verb) }, err
+				return func(noun, verb string) ([]byte, error) { return s.SearchGuest(e, p, noun, verb) }, ask.NewDockerPlace(p), err
 			}
 		}
 	}
-	return nil, ask.Errorf(show.NotFound, "%s was not found", host.Who)
+	return nil, nil, ask.Errorf(show.NotFound, "%s was not found", host.Who)
 }
 
 func raw(out []byte) ([]byte, []parse.Note, error) { return out, nil, nil }

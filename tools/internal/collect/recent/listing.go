@@ -29,7 +29,7 @@ type entry struct {
 }
 
 var (
-	entryLine = regexp.MustCompile(`^(\d{1,11}) ([+-]\d{4}) (-?\d{1,11}) ([a-zA-Z]) ([0-7]{1,4}) (\d{1,10}) (.+?) (/.*)$`)
+	entryLine = regexp.MustCompile(`^(\d{1,11}) ([+-]\d{4}) (-?\d{1,11}) ([a-zA-Z]) ([0-7]{1,4}) (\d{1,10}) (.+?) (?:/proc/\d+/root)?(/.*)$`)
 	zoneLine  = regexp.MustCompile(`^zone .*/zoneinfo/([\w/+-]+)$`)
 	fileTypes = map[string]fs.FileMode{"f": 0, "d": fs.ModeDir, "l": fs.ModeSymlink}
 )
@@ -65,8 +65,9 @@ func parseListing(out []byte, fromNode bool) (l listing, err error) {
 			}
 		}
 	}
-	root := slices.IndexFunc(l.entries, func(e entry) bool { return e.path == "/" })
-	if root < 0 {
+	// A search of single directories lacks the root directory.
+	root := slices.IndexFunc(l.entries, func(e entry) bool { return e.path == "/" || e.path == "/etc/passwd" })
+	if root < 0 && (fromNode || l.entries == nil) {
 		return listing{}, errors.New("the search needs GNU find")
 	}
 	if fromNode {

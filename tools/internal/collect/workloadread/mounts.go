@@ -7,10 +7,12 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/treesearch"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/decode/workload"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -42,10 +44,10 @@ func (q Query) MountOwners() (r workloads.Report, err error) {
 	if err != nil {
 		return r, err
 	}
-	var files map[workload.Location]workload.FileStatus
+	var files owners
 	roots, err := q.roots(containers)
 	if err == nil {
-		files, err = q.readOwners(roots)
+		files, err = q.readOwners(roots, containers)
 	}
 	q.miss(err)
 	r.Mounts = append([]workloads.Mount{}, workloads.Mounts(containers, roots, files, q.Place.Config)...)
@@ -78,23 +80,57 @@ func (q Query) roots(containers []estate.Container) (roots workloads.Roots, err 
 	return workloads.RootsOf(init, services.ByContainer(snapshot.Processes)[vmid], containers), err
 }
 
-func (q Query) readOwners(roots workloads.Roots) (map[workload.Location]workload.FileStatus, error) {
-	place := q.Place
-	if q.isLXC() {
-		place = ask.NewDockerHost(place.Entry) // its node
-	}
-	const pidsPerCommand = 100
-	files := map[workload.Location]workload.FileStatus{}
-	pids := append([]int{roots.Machine}, slices.Sorted(maps.Values(roots.Containers))...)
-	for batch := range slices.Chunk(pids, pidsPerCommand) {
-		out, err := q.run(place, "mount-owners", show.Each(batch, strconv.Itoa)...)
-		maps.Copy(files, workload.ParseOwners(out.Stdout))
-		if err != nil {
-			return files, err
-		}
+type owners = map[workload.Location]workload.FileStatus
+
+func (q Query) readOwners(roots workloads.Roots, containers []estate.Container) (owners, error) {
+	files := owners{}
+	if err := q.searchRoots(files, append([]int{roots.Machine}, slices.Sorted(maps.Values(roots.Containers))...)); err != nil {
+		return files, q.searchBesideShares(files, roots, containers, err)
 	}
 	if _, ok := files[workload.Location{PID: roots.Machine, Path: "/"}]; !ok {
 		return files, q.unsupported("the owners of mounts were not read; that needs root and GNU find, which BusyBox systems lack")
 	}
 	return files, nil
+}
+
+// searchRoots adds what processes see below their root directories to files.
+func (q Query) searchRoots(files owners, pids []int) error {
+	place := q.Place
+	if q.isLXC() {
+		place = ask.NewDockerHost(place.Entry) // its node
+	}
+	const pidsPerCommand = 100
+	for batch := range slices.Chunk(pids, pidsPerCommand) {
+		out, err := q.run(place, "mount-owners", show.Each(batch, strconv.Itoa)...)
+		maps.Copy(files, workload.ParseOwners(out.Stdout))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// searchBesideShares repeats a failed search, on the machine and in the containers that use no share.
+func (q Query) searchBesideShares(files owners, roots workloads.Roots, containers []estate.Container, cause error) error {
+	rest, err := treesearch.Retry(q.Session, q.Place, cause)
+	if err != nil {
+		return err
+	}
+	maps.Copy(files, workload.ParseOwners(rest.Output))
+	var pids []int
+	for _, c := range containers {
+		pid, isRunning := roots.Containers[c.Name]
+		switch {
+		case !isRunning:
+		case slices.ContainsFunc(c.Mounts, func(m parse.ContainerMount) bool { return rest.IsOnShare(m.Source) }):
+			rest.Omitted = append(rest.Omitted, "container "+show.ID(c.Name))
+		default:
+			pids = append(pids, pid)
+		}
+	}
+	q.miss(q.searchRoots(files, pids))
+	if rest.Omitted == nil {
+		return nil
+	}
+	return ask.Wrapf(rest.Err(), "%s", q.Place.Name())
 }
