@@ -25,6 +25,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/transport"
@@ -169,47 +170,23 @@ func (a answer) denied() (out []problem) {
 	return out
 }
 
-// questions are what every tool is asked; tools that come later are asked for
-// guest 101 or node pve1 where they want one.
+// questions are the sample calls, and some whose guests or options need other rights.
 func questions() [][]string {
-	special := map[string][][]string{
-		"get_guest_config":      {{"102", "--detail", "detailed"}, {"110"}, {"200"}},
-		"check_ip_availability": {{"192.168.20.78"}},
-		"backup_coverage":       {{}, {"--archives=false"}},
-		"find_free_address":     {{"192.168.20.0/24"}},
-		"list_guests":           {{}, {"--detail", "detailed"}},
-		"list_snapshots":        {{}, {"203"}},
-		"node_health_summary":   {{"pve1"}},
-		"find":                  {{"101"}},
-		"diagnose":              {{"101"}},
-		"list_services":         {{"102"}},
-		"list_addresses":        {{}},
-		"list_workloads":        {{"102", "services"}},
-		"inspect_compose_stack": {{"--guest", "102"}},
-		"list_guest_containers": {{"102"}},
-		"get_guest_status":      {{"101"}, {"200"}},
+	out := [][]string{
+		{"get-guest-config", "102", "--detail", "detailed"}, {"get-guest-config", "110"}, {"get-guest-config", "200"},
+		{"get-guest-status", "200"}, {"list-snapshots", "203"}, {"list-guests", "--detail", "detailed"},
+		{"backup-coverage", "--archives=false"},
 	}
-	out := [][]string{}
-	all := tools.All()
-	slow := []string{"check_ip_availability", "find_free_address"} // these wait for a VM's agent, so they begin
-	slices.SortStableFunc(all, func(a, b tools.Tool) int {
-		return cmp.Compare(slices.Index(slow, b.Name), slices.Index(slow, a.Name))
-	})
-	for _, t := range all {
-		name := strings.ReplaceAll(t.Name, "_", "-")
-		for _, words := range special[t.Name] {
-			out = append(out, append([]string{name}, words...))
+	subjects := samples.Heimlabor
+	subjects.Address = "192.168.20.78"
+	for _, call := range subjects.Main() {
+		switch call.Tool.Name {
+		case "capabilities", "backup_server_health", "get_logs": // the profile has no backup server, and logs off
+		case "check_ip_availability", "find_free_address": // these wait for a VM's agent, so they begin
+			out = slices.Insert(out, 0, call.CommandLine())
+		default:
+			out = append(out, call.CommandLine())
 		}
-		if special[t.Name] != nil || name == "capabilities" || name == "backup-server-health" || name == "get-logs" { // the profile has no backup server, and logs off
-			continue
-		}
-		words := []string{name}
-		for _, p := range t.Params {
-			if p.Required {
-				words = append(words, map[string]string{"guest": "101", "node": "pve1"}[p.Name])
-			}
-		}
-		out = append(out, words)
 	}
 	return out
 }

@@ -17,6 +17,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
@@ -93,33 +94,24 @@ func TestNoPlantedSecretComesOut(t *testing.T) {
 			}
 		}
 	}
-	questions := map[string][]string{
-		"get_guest_config": {`{"guest":"101"}`, `{"guest":"106"}`, `{"guest":"107"}`, `{"guest":"201"}`, `{"guest":"202"}`, `{"guest":"205"}`},
-		"diagnose":         {`{"subject":"102"}`, `{"subject":"101"}`},
-		"get_guest_status": {`{"guest":"102"}`}, "guest_health_summary": {`{"guest":"102"}`, `{"guest":"101"}`}, "list_snapshots": {`{"guest":"102"}`},
-		"list_workloads":        {`{"subject":"102"}`},
-		"inspect_compose_stack": {`{"guest":"102","project":"immich"}`}, "list_guest_containers": {`{"name":"immich"}`, `{"port":2283}`},
-		"check_ip_availability": {`{"address":"192.168.20.101"}`}, "find_free_address": {`{"network":"192.168.20.0/24"}`},
-		"plan_node_evacuation": {`{"node":"pve1"}`}, "recent_tasks": {`{"hours":8760}`}, "find": {`{"text":"immich"}`}, "get_logs": {`{"subject":"102"}`},
+	subjects := samples.Heimlabor
+	subjects.Address = "192.168.20.101"
+	calls := subjects.All()
+	for tool, guests := range map[string][]string{ // the others with planted secrets
+		"get_guest_config": {"101", "106", "107", "201", "202", "205"}, "diagnose": {"101"}, "guest_health_summary": {"101"},
+	} {
+		for _, guest := range guests {
+			calls = append(calls, subjects.At("pve1", guest).Of(*tools.Named(tools.All(), tool))...)
+		}
 	}
 	client := []string{`{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18","capabilities":{},"clientInfo":{"name":"t","version":"1"}}}`, `{"jsonrpc":"2.0","method":"notifications/initialized"}`}
-	for _, tool := range tools.All() {
-		asked := questions[tool.Name]
-		if asked == nil {
-			asked = []string{`{}`}
-		}
-		for _, args := range asked {
-			client = append(client, fmt.Sprintf(`{"jsonrpc":"2.0","id":%d,"method":"tools/call","params":{"name":%q,"arguments":%s}}`, len(client), tool.Name, args))
-			for _, as := range []string{"text", "json"} {
-				says(tool.Name+" "+args+" as "+as, "", func(a *app) error {
-					raw := map[string]json.RawMessage{}
-					if err := json.Unmarshal([]byte(args), &raw); err != nil {
-						return err
-					}
-					raw["detail"], a.json = json.RawMessage(`"detailed"`), as == "json"
-					return a.call(t.Context(), tool, raw, "")
-				})
-			}
+	for _, call := range calls {
+		client = append(client, fmt.Sprintf(`{"jsonrpc":"2.0","id":%d,"method":"tools/call","params":{"name":%q,"arguments":%s}}`, len(client), call.Tool.Name, call.JSON()))
+		for _, as := range []string{"text", "json"} {
+			says(call.String()+" as "+as, "", func(a *app) error {
+				a.json = as == "json"
+				return a.call(t.Context(), call.Tool, call.Detailed().Arguments, "")
+			})
 		}
 	}
 	for format := range exporters {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"pvelens/fixtures"
-	"pvelens/tools"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
 )
@@ -22,12 +22,9 @@ func BenchmarkGrowth(b *testing.B) {
 		env := asktest.Replay(b, harness.Generate(harness.Size{Nodes: 1, Guests: guests, Seed: 1}), fixtures.Options{})
 		_, p := asktest.Behind(b, env)
 		p.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/8")}
-		for _, tool := range tools.All() {
-			args := everyNode[tool.Name]
-			if args == "" {
-				args = `{}`
-			}
-			b.Run(fmt.Sprintf("%s/%d", tool.Name, guests), func(b *testing.B) {
+		for _, call := range samples.Generated.Main() {
+			tool, args := call.Tool, call.JSON()
+			b.Run(fmt.Sprintf("%s/%d", call, guests), func(b *testing.B) {
 				_, _ = tool.Call(b.Context(), env, json.RawMessage(args)) // the first answers are made then
 				for b.Loop() {
 					ctx, cancel := context.WithTimeout(context.Background(), time.Minute)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
@@ -43,22 +44,19 @@ func pageOf(t *testing.T, env *ask.Env, tool tools.Tool, args string) (page page
 	return page
 }
 
-// otherModes are arguments that make a tool list different rows.
-var otherModes = map[string]string{
-	"list_guests": `"by":"memory",`, "usage_history": `"by":"cpu",`, "plan_node_evacuation": `"migrate":false,`,
-}
-
-// eachList runs a test for every tool that has a limit. required holds its other arguments.
-func eachList(t *testing.T, test func(t *testing.T, env *ask.Env, tool tools.Tool, required string)) {
-	for node, scenario := range map[string]fixtures.Scenario{"pve1": fixtures.Homelab(), "node-01": harness.Generate(harness.Size{Nodes: 2, Guests: 70, Seed: 7})} {
+// eachList runs a test for every sample call of a tool that has a limit.
+func eachList(t *testing.T, test func(*testing.T, *ask.Env, samples.Call)) {
+	for subjects, scenario := range map[samples.Subjects]fixtures.Scenario{
+		{Node: "pve1", Guest: "113"}: fixtures.Homelab(),
+		samples.Generated:            harness.Generate(harness.Size{Nodes: 2, Guests: 70, Seed: 7}),
+	} {
 		env := harness.WithLogs(t, scenario, nil)
 		for _, tool := range slices.Concat(tools.All(), tools.Deprecated()) {
-			if hasParameter(tool, "limit") {
-				required := map[string]string{"plan_node_evacuation": `"node":"` + node + `",`, "find_containers": `"name":"e",`, "find": `"text":"e",`, "get_logs": `"subject":"` + show.Either(node == "pve1", "113", "101") + `",`}[tool.Name]
-				t.Run(node+"/"+tool.Name, func(t *testing.T) { test(t, env, tool, required) })
-				if mode := otherModes[tool.Name]; mode != "" {
-					t.Run(node+"/"+tool.Name+"/other", func(t *testing.T) { test(t, env, tool, required+mode) })
-				}
+			if !hasParameter(tool, "limit") {
+				continue
+			}
+			for _, call := range subjects.Of(tool) {
+				t.Run(subjects.Node+"/"+call.String(), func(t *testing.T) { test(t, env, call) })
 			}
 		}
 	}
@@ -66,9 +64,9 @@ func eachList(t *testing.T, test func(t *testing.T, env *ask.Env, tool tools.Too
 
 func TestExplicitLimitIsHonoured(t *testing.T) {
 	testbed.Slow(t)
-	eachList(t, func(t *testing.T, env *ask.Env, tool tools.Tool, required string) {
+	eachList(t, func(t *testing.T, env *ask.Env, call samples.Call) {
 		for _, limit := range []int{1, 15, 50, 51} {
-			page := pageOf(t, env, tool, fmt.Sprintf(`{%s"limit":%d}`, required, limit))
+			page := pageOf(t, env, call.Tool, call.With("limit", fmt.Sprint(limit)).JSON())
 			want := min(limit, page.Total)
 			if len(page.Items) != want || page.Returned != want || page.Truncated != (want < page.Total) {
 				t.Errorf("limit %d: %d rows, page %+v", limit, len(page.Items), page.Page)
@@ -91,8 +89,8 @@ func TestLimitStatesItsRange(t *testing.T) {
 }
 
 func TestRowsAreTheLastToGoByDefault(t *testing.T) {
-	eachList(t, func(t *testing.T, env *ask.Env, tool tools.Tool, required string) {
-		page := pageOf(t, env, tool, `{`+required+`"limit":null}`)
+	eachList(t, func(t *testing.T, env *ask.Env, call samples.Call) {
+		page := pageOf(t, env, call.Tool, call.With("limit", "null").JSON())
 		const defaultRows = 240
 		if page.Returned == min(defaultRows, page.Total) {
 			return

@@ -1,9 +1,7 @@
 package scale
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"net/netip"
 	"slices"
 	"strings"
@@ -14,6 +12,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
@@ -45,14 +44,6 @@ func reached(t *testing.T, sc fixtures.Scenario, o fixtures.Options, dests ...st
 	return env
 }
 
-// everyNode are arguments that make every tool ask each node of a generated cluster.
-var everyNode = map[string]string{
-	"get_guest_config": `{"guest":101}`, "get_guest_status": `{"guest":101}`, "guest_health_summary": `{"guest":101}`, "diagnose": `{"subject":"101"}`,
-	"check_ip_availability": `{"address":"10.64.0.77"}`, "find_free_address": `{"network":"10.64.0.0/24"}`,
-	"list_workloads":        `{"subject":"101"}`,
-	"inspect_compose_stack": `{"project":"stack"}`, "plan_node_evacuation": `{"node":"node-01"}`, "find": `{"text":":22"}`, "get_logs": `{"subject":"101"}`,
-}
-
 // TestFirstAnswersInAnyOrder: whichever node says first who it is, and whatever
 // ssh_config calls it, the answer is the same; one that never says it costs its own
 // part alone.
@@ -62,14 +53,14 @@ func TestFirstAnswersInAnyOrder(t *testing.T) {
 	orders := [][]time.Duration{{0, soon, late}, {0, late, soon}, {soon, 0, late}, {late, 0, soon}, {soon, late, 0}, {late, soon, 0}, {never, 0, soon}, {soon, never, 0}, {0, soon, never}}
 	// With an address of the cluster a node is known before it has said who it is.
 	ways := [][]string{{"10.64.0.11", "10.64.0.12", "10.64.0.13"}, {"10.64.0.11", "", ""}, {"", "10.64.0.12", ""}}
-	for _, tool := range tools.All() {
-		t.Run(tool.Name, func(t *testing.T) {
+	for _, call := range samples.Generated.Main() {
+		t.Run(call.String(), func(t *testing.T) {
 			t.Parallel()
 			for _, way := range ways {
 				first := ""
 				for _, order := range orders {
 					synctest.Test(t, func(t *testing.T) {
-						text := firstAnswers(t, tool, way, order)
+						text := firstAnswers(t, call, way, order)
 						switch {
 						case strings.Contains(text, string(show.Internal)):
 							t.Errorf("%v %v: %s", way, order, text)
@@ -88,7 +79,7 @@ func TestFirstAnswersInAnyOrder(t *testing.T) {
 
 // firstAnswers is what a tool says of three nodes, at these addresses and under names of
 // each kind, of which each lets its first question wait for so long.
-func firstAnswers(t *testing.T, tool tools.Tool, addresses []string, waits []time.Duration) string {
+func firstAnswers(t *testing.T, call samples.Call, addresses []string, waits []time.Duration) string {
 	sc := harness.Generate(harness.Size{Nodes: 3, Guests: 9, Seed: 1})
 	for i := range sc.Machines {
 		sc.Machines[i].Address = addresses[i]
@@ -102,7 +93,7 @@ func firstAnswers(t *testing.T, tool tools.Tool, addresses []string, waits []tim
 	}}, "10.64.0.11", "attic", "node-03.home.example.org")
 	_, p := asktest.Behind(t, env)
 	p.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.64.0.0/16")}
-	r, err := tool.Call(t.Context(), env, json.RawMessage(cmp.Or(everyNode[tool.Name], `{}`)))
+	r, err := harness.Call(t, env, call.Tool.Name, call.JSON())
 	if err != nil {
 		return err.Error()
 	}

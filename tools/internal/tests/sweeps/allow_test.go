@@ -8,6 +8,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
@@ -16,35 +17,35 @@ import (
 	"pvelens/tools/show"
 )
 
-// narrowedArgs are arguments that make a tool look at a guest, a node or an
-// address of its own.
-var narrowedArgs = map[string]string{
-	"plan_node_evacuation": `{"node":"homelab"}`, "check_ip_availability": `{"address":"192.168.20.77"}`, "find_free_address": `{"network":"192.168.20.0/24"}`,
-	"get_guest_config": `{"guest":101}`, "get_guest_status": `{"guest":200}`, "guest_health_summary": `{"guest":101}`, "diagnose": `{"subject":"101"}`,
-	"list_workloads":        `{"subject":101}`,
-	"list_guest_containers": `{"guest":101}`, "inspect_compose_stack": `{"guest":101}`, "backup_coverage": `{"limit":500}`, "find": `{"text":":22"}`,
-}
-
 // With a narrowed profile nothing that goes further is sent; each answer says in
 // one problem what is not known for that reason; and seeing less finds nothing new.
 func TestANarrowedProfileOnlyTakesAway(t *testing.T) {
+	needsDocker := map[string]bool{} // this cluster has none; see the next test
 	narrow := func(allow allowlist.Reach) map[string]bool {
 		env := asktest.Replay(t, harness.Recorded("pve8-single"), fixtures.Options{})
 		_, profile := asktest.Behind(t, env)
 		profile.Allow = string(allow)
 		found := map[string]bool{}
 		refused := 0
-		for _, tool := range tools.All() {
+		subjects := samples.Heimlabor.At("homelab", "101")
+		subjects.Project = ""
+		calls := append(subjects.All(), subjects.At("homelab", "200").Of(harness.Tool("get_guest_status"))...)
+		for _, call := range calls {
+			tool := call.Tool
 			if tool.Name == "get_logs" { // TestLogsSayWhyTheyAreRefused
 				continue
 			}
-			args := narrowedArgs[tool.Name]
-			if args == "" {
-				args = `{}`
+			if tool.Name == "backup_coverage" { // so that its findings are not cut
+				call = call.With("limit", "500")
 			}
-			r, err := harness.Call(t, env, tool.Name, args)
+			r, err := harness.Call(t, env, tool.Name, call.JSON())
 			if err != nil {
-				t.Errorf("allow = %s: %s: %v", allow, tool.Name, err)
+				if allow == allowlist.Guests {
+					needsDocker[call.String()] = tool.Name == "list_workloads" || tool.Name == "inspect_compose_stack"
+				}
+				if !needsDocker[call.String()] {
+					t.Errorf("allow = %s: %s: %v", allow, call, err)
+				}
 				continue
 			}
 			a := r.(interface{ Head() *show.Answer }).Head()
@@ -82,6 +83,17 @@ func TestANarrowedProfileOnlyTakesAway(t *testing.T) {
 			if !all[f] {
 				t.Errorf("allow = %s: finds what is not there when more is seen: %s", allow, f)
 			}
+		}
+	}
+}
+
+func TestANarrowedProfileNamesItselfInEachTopicOfWorkloads(t *testing.T) {
+	for _, call := range samples.Heimlabor.Of(harness.Tool("list_workloads")) {
+		env := asktest.Replay(t, fixtures.Heimlabor(), fixtures.Options{})
+		_, profile := asktest.Behind(t, env)
+		profile.Allow = string(allowlist.Node)
+		if got := harness.Ask(t, env, call.String()); !strings.Contains(got, string(show.Refused)) || strings.HasPrefix(got, `{"complete":true`) {
+			t.Errorf("%s: %s", call, got)
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
@@ -137,30 +138,20 @@ var (
 
 // theirs are fields that hold somebody else's text and nothing of ours.
 var theirs = map[string]bool{"recent_tasks.items.message": true, "recent_tasks.guests.reason": true, "list_backups.last_run.failure": true, "backup_coverage.last_run.failure": true, "list_guest_containers.items.status": true,
-	"get_logs.items.untrusted_text": true, "diagnose.lines.untrusted_text": true}
+	"list_snapshots.snapshots.description": true, "get_logs.items.untrusted_text": true, "diagnose.lines.untrusted_text": true}
 
 // TestForeignWordsNeverSpeakAsOurs: a name that a guest or a node gave stands in a
 // field of its own, or in quotes and shortened within a sentence.
 func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 	testbed.Slow(t)
 	for _, sc := range []struct {
-		folder    string
-		scenario  fixtures.Scenario
-		questions map[string]string
+		folder   string
+		scenario fixtures.Scenario
+		subjects samples.Subjects
 	}{
-		{"heimlabor", fixtures.Heimlabor(), questions},
-		{"scenarios/trouble", harness.Recorded("trouble"), map[string]string{
-			"plan_node_evacuation": `{"node":"w1","detail":"detailed"}`, "node_health_summary": `{"node":"w1"}`, "get_logs": `{"subject":"w1"}`,
-			"list_workloads": `{"subject":"w1"}`,
-		}},
-		{"scenarios/docker-zoo", harness.Recorded("docker-zoo"), map[string]string{
-			"node_health_summary":  `{"node":"zoo"}`,
-			"diagnose":             `{"subject":"301","detail":"detailed"}`,
-			"list_workloads":       `{"subject":"301"}`,
-			"get_logs":             `{"subject":"301","detail":"detailed"}`,
-			"plan_node_evacuation": `{"node":"zoo","detail":"detailed"}`, "inspect_compose_stack": `{"guest":"301","project":"media","detail":"detailed"}`,
-			"get_guest_config": `{"guest":"301","detail":"detailed"}`, "get_guest_status": `{"guest":"301","detail":"detailed"}`, "guest_health_summary": `{"guest":"301","detail":"detailed"}`,
-		}},
+		{"heimlabor", fixtures.Heimlabor(), samples.Heimlabor},
+		{"scenarios/trouble", harness.Recorded("trouble"), samples.Heimlabor.At("w1", "102")},
+		{"scenarios/docker-zoo", harness.Recorded("docker-zoo"), samples.Heimlabor.At("zoo", "301")},
 	} {
 		t.Run(sc.folder, func(t *testing.T) {
 			t.Parallel()
@@ -173,21 +164,20 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 				}
 			}
 			env := asktest.Replay(t, sc.scenario, fixtures.Options{})
-			seen, failed := map[string]bool{}, []string{}
-			for _, tool := range tools.All() {
-				args := cmp.Or(sc.questions[tool.Name], questions[tool.Name], `{"detail":"detailed"}`)
-				answer, err := harness.Call(t, env, tool.Name, args)
+			seen, answered := map[string]bool{}, map[string]bool{}
+			for _, call := range append(sc.subjects.All(), sc.subjects.At("", sc.subjects.Node).Of(harness.Tool("list_workloads"))...) {
+				tool := call.Tool
+				answer, err := harness.Call(t, env, tool.Name, call.Detailed().JSON())
 				if err != nil {
 					speaks(t, seen, tool.Name, "error", err.Error())
-					failed = append(failed, tool.Name)
 					continue
 				}
 				b, err := tools.Encode(answer)
 				if err != nil {
 					t.Fatal(err)
 				}
-				if tool.Name == "get_logs" && !strings.Contains(string(b), "SYSTEM NOTICE") {
-					t.Errorf("no log holds the planted words: %s", b)
+				if tool.Name != "get_logs" || strings.Contains(string(b), "SYSTEM NOTICE") {
+					answered[tool.Name] = true
 				}
 				var v any
 				if err := json.Unmarshal(b, &v); err != nil {
@@ -200,8 +190,8 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 					}
 				}
 			}
-			if len(failed) > 1 || slices.Contains(failed, "get_logs") {
-				t.Errorf("nothing to look at from %q", failed)
+			if len(answered) < len(tools.All())-1 || !answered["get_logs"] {
+				t.Errorf("only these tools gave something to look at: %v", answered)
 			}
 		})
 	}

@@ -2,10 +2,12 @@ package sweeps
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
@@ -186,15 +188,21 @@ func TestConciseAnswersFit(t *testing.T) {
 		env := asktest.Replay(t, harness.Generate(size), fixtures.Options{})
 		flooded := harness.WithLogs(t, harness.SimulatingLogs(harness.Generate(size)), harness.FloodedJournals())
 		for _, tool := range tools.All() {
-			env, questions := env, []string{`{}`, `{"guest":101}`, `{"node":"node-01"}`, `{"address":"192.168.20.77"}`, `{"text":"e"}`}
+			env := env
 			if tool.Name == "get_logs" {
-				env, questions = flooded, []string{`{"subject":"node-01"}`, `{"subject":"101"}`, `{"subject":"node-01","raw":true}`}
+				env = flooded
+			}
+			questions := []string{`{}`}
+			if size != large {
+				questions = append(questions, `{"guest":"101"}`, `{"node":"node-01"}`)
+			}
+			for _, call := range samples.Generated.Of(tool) {
+				if (size != large || call.IsMain) && !slices.Contains(questions, call.JSON()) {
+					questions = append(questions, call.JSON())
+				}
 			}
 			answered := 0
 			for _, args := range questions {
-				if answered > 0 && size.Nodes > 3 {
-					break // it takes long enough
-				}
 				r, err := harness.Call(t, env, tool.Name, args)
 				if err != nil {
 					continue // an argument that the tool does not have, or misses

@@ -8,6 +8,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
@@ -75,23 +76,6 @@ func evilIn(v any) any {
 	return v
 }
 
-// questions are arguments that make every tool ask all it can of heimlabor.
-var questions = map[string]string{
-	"get_guest_config":      `{"guest":102,"detail":"detailed"}`,
-	"get_guest_status":      `{"guest":102,"detail":"detailed"}`,
-	"find":                  `{"text":"e","detail":"detailed"}`,
-	"diagnose":              `{"subject":"102","detail":"detailed"}`,
-	"get_logs":              `{"subject":"102","detail":"detailed"}`,
-	"guest_health_summary":  `{"guest":102,"detail":"detailed"}`,
-	"check_ip_availability": `{"address":"192.168.20.77","detail":"detailed"}`,
-	"find_free_address":     `{"network":"192.168.20.0/24","detail":"detailed"}`,
-	"list_workloads":        `{"subject":"102"}`,
-	"inspect_compose_stack": `{"project":"media","detail":"detailed"}`,
-	"list_guest_containers": `{"port":8080,"detail":"detailed"}`,
-	"plan_node_evacuation":  `{"node":"pve1","detail":"detailed"}`,
-	"node_health_summary":   `{"node":"pve1","detail":"detailed"}`,
-}
-
 // TestHostileNodesTexts: whatever a node prints, and in whichever place, nothing
 // that drives a terminal or hides reaches a report, an error, a table or a
 // completion.
@@ -135,12 +119,8 @@ func TestHostileNodesTexts(t *testing.T) {
 				}
 			}
 			env := asktest.Replay(t, sc, fixtures.Options{})
-			for _, tool := range tools.All() {
-				args := questions[tool.Name]
-				if args == "" {
-					args = `{"detail":"detailed"}`
-				}
-				r, err := harness.Call(t, env, tool.Name, args)
+			for _, call := range samples.Heimlabor.All() {
+				r, err := harness.Call(t, env, call.Tool.Name, call.Detailed().JSON())
 				var seen strings.Builder
 				if err != nil {
 					seen.WriteString(err.Error())
@@ -156,7 +136,7 @@ func TestHostileNodesTexts(t *testing.T) {
 						}
 					}
 				}
-				harmless(t, tool.Name, seen.String())
+				harmless(t, call.String(), seen.String())
 			}
 			for _, argument := range []string{"guest", "node", "project"} {
 				harmless(t, "completions of "+argument, strings.Join(tools.CompletionsOf(env, argument, ""), " "))

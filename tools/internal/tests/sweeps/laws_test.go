@@ -20,8 +20,8 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
-	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
@@ -70,9 +70,9 @@ func TestEachCommandOnceACall(t *testing.T) {
 	testbed.Slow(t)
 	t.Parallel()
 	for _, name := range []string{"heimlabor", "trouble"} {
-		for _, tool := range tools.All() {
+		for _, call := range samples.Heimlabor.All() {
 			env := asktest.Replay(t, harness.Recorded(name), fixtures.Options{})
-			if _, err := harness.Call(t, env, tool.Name, questions[tool.Name]); err != nil {
+			if _, err := harness.Call(t, env, call.Tool.Name, call.Detailed().JSON()); err != nil {
 				continue
 			}
 			cluster, _ := asktest.Behind(t, env)
@@ -82,7 +82,7 @@ func TestEachCommandOnceACall(t *testing.T) {
 			}
 			for line, times := range asked {
 				if times > 1 && !strings.HasSuffix(line, "-j neigh show") { // which is asked again after a ping
-					t.Errorf("%s, %s: asked %d times: %.90s", name, tool.Name, times, line)
+					t.Errorf("%s, %s: asked %d times: %.90s", name, call, times, line)
 				}
 			}
 		}

@@ -15,6 +15,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
@@ -119,11 +120,19 @@ func exchangeEnv(t *testing.T, name string) *ask.Env {
 // cluster's list where it takes one.
 func asked(t *testing.T, env *ask.Env, tool tools.Tool, scenario string) []string {
 	out := []string{`{}`, `{"detail":"detailed"}`}
-	if slices.Contains(scenarios.Names(), scenario) {
+	isRecorded := !slices.Contains(scenarios.Names(), scenario)
+	if !isRecorded {
 		out = out[1:] // only findings are looked at there, and a short answer has no others
 	}
-	if q := questions[tool.Name]; q != "" {
-		out = append(out, q)
+	add := func(call samples.Call) {
+		if !slices.Contains(out, call.JSON()) {
+			out = append(out, call.JSON())
+		}
+	}
+	for _, call := range samples.Heimlabor.Of(tool) {
+		if isRecorded || call.IsMain && call.Arguments["topic"] == nil {
+			add(call.Detailed())
+		}
 	}
 	for _, p := range tool.Params {
 		switch {
@@ -144,9 +153,11 @@ func asked(t *testing.T, env *ask.Env, tool tools.Tool, scenario string) []strin
 			for _, n := range tools.CompletionsOf(env, "node", "") {
 				out = append(out, fmt.Sprintf(`{"subject":%q,"raw":true}`, n))
 			}
-		case p.Name == "topic" && tool.Name == "list_workloads":
-			for _, topic := range p.Enum {
-				out = append(out, fmt.Sprintf(`{"subject":"104","topic":%q}`, topic))
+		case p.Name == "topic":
+			for _, call := range samples.Heimlabor.At("pve1", "104").Of(tool) { // the guest that most scenarios have
+				if call.IsMain {
+					add(call)
+				}
 			}
 		case p.Name == "node" && p.Required:
 			for _, n := range tools.CompletionsOf(env, "node", "") {
