@@ -11,6 +11,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/recording"
 )
@@ -46,7 +47,7 @@ func TestRealIptablesCommentsAreDropped(t *testing.T) {
 	}
 	chains := map[string][]byte{}
 	for _, id := range []string{"forward-rules", "docker-user-rules"} {
-		cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-ec", plantedRules, "sh"}, allowlist.ByID(id).Words()...)...)
+		cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-ec", plantedRules, "sh"}, testbed.Direct.Argv(fixtures.Command(id))...)...)
 		cmd.Env = []string{allowlist.GuestPath}
 		cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 		out, err := cmd.Output()

@@ -20,6 +20,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // labNodes are the members of the cluster. All guests are on the first.
@@ -75,9 +76,9 @@ func (l *realLab) output(ctx context.Context, node string, c allowlist.Command) 
 		inner := argv[slices.Index(argv, "--")+1:]
 		cmd = l.shell(ctx, `enter "$@"`, append([]string{argv[3]}, inner...)...)
 	case argv[0] == "/bin/ip", argv[0] == "/bin/ping":
-		cmd = l.onNode(ctx, append([]string{"nsenter", "--net=/run/netns/" + node}, argv...)...)
+		cmd = l.onNode(ctx, append([]string{"nsenter", "--net=/run/netns/" + node}, testbed.Direct.Argv(c)...)...)
 	case node == labNodes[0] && slices.ContainsFunc(argv, readsGuests.MatchString):
-		cmd = l.onNode(ctx, argv...)
+		cmd = l.onNode(ctx, testbed.Direct.Argv(c)...)
 	default:
 		a, _ := cluster.nodes[node].Answer(c)
 		if a.NotRecorded {

@@ -3,10 +3,11 @@ package parse
 import (
 	"bytes"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestRealGrepReadsOnlyTheContainersOSRelease(t *testing.T) {
@@ -30,7 +31,7 @@ func TestRealGrepReadsOnlyTheContainersOSRelease(t *testing.T) {
 
 	argv := slices.Clone(allowedArgv("lxc-os-release"))
 	argv[len(argv)-1] = root + "/"
-	out, err := exec.Command(argv[0], argv[1:]...).Output()
+	out, err := testbed.Command(t, "lxc-os-release", argv).Output()
 	if err != nil || bytes.Contains(out, []byte("PLANTED")) {
 		t.Fatalf("%v: %s", err, out)
 	}

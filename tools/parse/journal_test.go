@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 type journalSample struct {
@@ -119,7 +120,7 @@ func realJournal(t *testing.T, start time.Time, samples []journalSample) func(id
 	return func(id string) []byte {
 		argv := allowedArgv(id)
 		var stderr bytes.Buffer
-		read := exec.Command(argv[0], append([]string{"--file=" + file}, argv[1:]...)...)
+		read := testbed.Command(t, id, slices.Insert(argv, 1, "--file="+file))
 		read.Stderr = &stderr
 		out, err := read.Output()
 		if err != nil && (stderr.Len() > 0 || read.ProcessState.ExitCode() != 1) {

@@ -4,10 +4,11 @@ import (
 	"crypto/md5"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestRealDpkgReportsDamagedFiles(t *testing.T) {
@@ -34,7 +35,7 @@ func TestRealDpkgReportsDamagedFiles(t *testing.T) {
 		}
 	}
 	argv := allowedArgv("package-files")
-	verify := exec.Command(argv[0], append([]string{"--root=" + root}, argv[1:]...)...)
+	verify := testbed.Command(t, "package-files", slices.Insert(argv, 1, "--root="+root))
 	out, err := verify.Output()
 	if verify.ProcessState.ExitCode() != 1 { // the other packages are not installed
 		t.Fatalf("got %v, want exit status 1", err)

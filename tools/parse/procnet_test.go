@@ -5,13 +5,13 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"os/exec"
 	"runtime"
 	"slices"
 	"strconv"
 	"testing"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 const listenersSample = `/proc/7/net/tcp:local_address
@@ -54,7 +54,7 @@ func TestListenersOfTheRunningKernel(t *testing.T) {
 	defer socket.Close()
 	pid := strconv.Itoa(os.Getpid())
 	argv := allowlist.ByID("listeners").Words(pid)
-	out, err := exec.Command(argv[0], argv[1:]...).Output()
+	out, err := testbed.Command(t, "listeners", argv).Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // runIsolated runs a script in its own mount, PID, network and cgroup namespaces, with an
@@ -98,7 +100,7 @@ func TestRealSystemctl(t *testing.T) {
 		systemctl --user start pveproxy || true
 		systemctl --user start nut-server || true
 		"$@" --user
-	`, allowedArgv("node-units")...)
+	`, testbed.WithPrefixes("node-units", allowedArgv("node-units"))...)
 
 	units, _, err := NodeUnits(out)
 	if err != nil {
@@ -130,8 +132,8 @@ func TestRealChronyc(t *testing.T) {
 			ip link set lo up
 			chronyd -x -u root "$1"
 			shift
-			chronyc "$@" || test $? = 1
-		`, append([]string{directive}, allowedArgv("time-sync")[1:]...)...)
+			"$@" || test $? = 1
+		`, append([]string{directive}, testbed.WithPrefixes("time-sync", slices.Replace(allowedArgv("time-sync"), 0, 1, "chronyc"))...)...)
 		sync, _, err := ChronyTracking(out)
 		if err != nil {
 			t.Fatalf("%s: %v: %s", directive, err, out)

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // A deviceTree is a directory that stands for a node's root, with real device nodes and owners.
@@ -91,7 +92,7 @@ func (d deviceTree) run(mounts, id string, values ...string) []byte {
 	`
 	form := allowlist.ByID(id)
 	script := programs + mounts + "\n" + `exec chroot . "$@"`
-	cmd := exec.CommandContext(d.t.Context(), "sh", append([]string{"-ec", script, "sh", d.root}, form.Words(values...)...)...)
+	cmd := exec.CommandContext(d.t.Context(), "sh", append([]string{"-ec", script, "sh", d.root}, testbed.WithPrefixes(id, form.Words(values...))...)...)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LC_ALL=C"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
 	var stdout, stderr bytes.Buffer

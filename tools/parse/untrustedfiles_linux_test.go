@@ -2,32 +2,25 @@ package parse
 
 import (
 	"bytes"
-	"context"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // runBelow runs a command on a tree below root, and checks that it ends within its memory limit.
 func runBelow(t *testing.T, root, id string, values ...string) (stdout []byte, stderr string) {
 	t.Helper()
 	form := allowlist.ByID(id)
-	argv := append(form.MemoryLimit(), form.Words(values...)...)
-	if _, err := exec.LookPath(argv[0]); err != nil {
-		t.Skip(err)
-	}
+	argv := form.Words(values...)
 	argv[len(argv)-1] = root + argv[len(argv)-1]
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
 	var errs strings.Builder
-	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	cmd := testbed.Command(t, id, argv)
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
 	if cmd.ProcessState == nil || !form.Good(cmd.ProcessState.ExitCode(), nil) {

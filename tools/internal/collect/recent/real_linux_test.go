@@ -2,13 +2,13 @@ package recent
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // plant makes a container's root directory. A content that starts with "->" is a link's target.
@@ -39,7 +39,7 @@ func runOn(t *testing.T, id, root string) []byte {
 			argv = append(argv, strings.NewReplacer("/proc/1/root", ".", "/proc/[0-9]+/root", `\.`).Replace(word))
 		}
 	}
-	cmd := exec.Command(argv[0], argv[1:]...)
+	cmd := testbed.Command(t, id, argv)
 	cmd.Dir = root
 	out, err := cmd.Output()
 	if err != nil {

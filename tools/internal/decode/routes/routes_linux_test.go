@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"pvelens/allowlist"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 // The commands for an LXC container, and the one that does the same inside a machine.
@@ -92,7 +92,7 @@ func (in installation) send(t testing.TB, commands []string) (out []byte) {
 		})
 		argv[slices.Index(argv, "/proc/{init}/root/")] = in.root() + "/"
 		var stderr bytes.Buffer
-		cmd := exec.Command(argv[0], argv[1:]...)
+		cmd := testbed.Command(t, id, argv)
 		cmd.Stderr = &stderr
 		stdout, err := cmd.Output()
 		if cmd.ProcessState == nil || stderr.Len() > 0 {

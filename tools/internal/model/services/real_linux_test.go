@@ -37,7 +37,7 @@ func TestRealProcShowsWhoListens(t *testing.T) {
 	defer client.Close()
 	port := netip.MustParseAddrPort(listener.Addr().String()).Port()
 
-	out, _ := exec.Command(words[0], words[1:]...).Output() // processes that end give exit status 2
+	out, _ := testbed.Command(t, "host-processes", words).Output() // processes that end give exit status 2
 	snapshot, _, err := procfs.Parse(out)
 	network := snapshot.Networks[procfs.OwnNamespace]
 	if len(out) == 0 {
@@ -96,7 +96,7 @@ func TestRealProcKeepsItsSecrets(t *testing.T) {
 		"qemu-survey":      allowlist.ByID("qemu-survey").Words("100"),
 	} {
 		words = words[slices.Index(words, "--")+1:]
-		out, _ := exec.Command(words[0], words[1:]...).Output()
+		out, _ := testbed.Command(t, id, words).Output()
 		if len(out) == 0 {
 			t.Skip("this is not GNU grep")
 		}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -12,6 +11,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/show"
@@ -37,7 +37,7 @@ func TestLogsOfAwkwardFiles(t *testing.T) {
 		return strings.NewReplacer("/var/log", dir, "/var/lib/docker", filepath.Join(root, "docker")).Replace(word)
 	})
 	var stdout, stderr bytes.Buffer
-	find := exec.Command(argv[0], argv[1:]...)
+	find := testbed.Command(t, "host-log-files", argv)
 	find.Env, find.Stdout, find.Stderr = []string{"LC_ALL=C"}, &stdout, &stderr
 	if err := find.Run(); find.ProcessState == nil {
 		show.Either(os.Getenv("CI") == "true", t.Fatal, t.Skip)(err)

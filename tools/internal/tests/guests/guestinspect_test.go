@@ -16,6 +16,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/judge"
@@ -23,7 +24,7 @@ import (
 )
 
 // runOnFakeRoot runs argv with its /proc, /sys and /etc operands below root.
-func runOnFakeRoot(t *testing.T, root string, argv []string) string {
+func runOnFakeRoot(t *testing.T, root, id string, argv []string) string {
 	t.Helper()
 	if _, err := exec.LookPath(argv[0]); err != nil {
 		if os.Getenv("CI") == "true" {
@@ -36,7 +37,7 @@ func runOnFakeRoot(t *testing.T, root string, argv []string) string {
 			argv[i] = root + arg
 		}
 	}
-	out, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).Output()
+	out, err := testbed.Command(t, id, argv).Output()
 	if err != nil {
 		t.Fatalf("%s: %v", argv[0], err)
 	}
@@ -77,7 +78,7 @@ func TestContainerSymlinksAreNotFollowed(t *testing.T) {
 		"proc/12/root/etc":       "-> etc",
 		"proc/13/root/etc/fstab": "-> etc/fstab",
 	})
-	got := runOnFakeRoot(t, root, fixtures.Command("lxc-system-files", "11", "12", "13").Argv())
+	got := runOnFakeRoot(t, root, "lxc-system-files", fixtures.Command("lxc-system-files", "11", "12", "13").Argv())
 	if want := "/proc/11/root/etc/fstab:1: /of-the-container nfs \n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -96,7 +97,7 @@ func TestUnitLinksStayInTheContainer(t *testing.T) {
 		"proc/13/root/" + wants[:len(wants)-1]:            "-> " + wants,
 	})
 	argv := fixtures.Command("lxc-unit-links", "11", "12", "13").Argv()
-	links, notes, err := parse.ContainerUnitLinks([]byte(runOnFakeRoot(t, root, argv)))
+	links, notes, err := parse.ContainerUnitLinks([]byte(runOnFakeRoot(t, root, "lxc-unit-links", argv)))
 	if err != nil || notes != nil {
 		t.Fatal(err, notes)
 	}
@@ -136,7 +137,7 @@ func TestVMOverviewWithRealGrep(t *testing.T) {
 		for i, arg := range grep {
 			grep[i] = strings.TrimPrefix(arg, "/")
 		}
-		out := "/" + strings.ReplaceAll(strings.TrimSpace(runOnFakeRoot(t, root, grep)), "\n", "\n/")
+		out := "/" + strings.ReplaceAll(strings.TrimSpace(runOnFakeRoot(t, root, id, grep)), "\n", "\n/")
 		got, notes, err := parse.ParseVMOverview([]byte(out))
 		if err != nil || notes != nil || strings.Contains(out, "PLANTED") {
 			t.Fatal(err, notes, out)
@@ -156,7 +157,7 @@ func TestUSBListingStaysAmongDevices(t *testing.T) {
 		"sys/devices/1-4/subsystem":      "-> sys/bus/usb",
 		"sys/devices/1-4/driver":         "-> sys/devices",
 	})
-	got := runOnFakeRoot(t, root, fixtures.Command("node-hardware").Argv())
+	got := runOnFakeRoot(t, root, "node-hardware", fixtures.Command("node-hardware").Argv())
 	if want := "/proc/sys/kernel/arch:x86_64\n/sys/bus/usb/devices/1-4/uevent:PRODUCT=658/200\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -174,7 +175,7 @@ func TestVMSystemFilesWithGNUAndBusyBox(t *testing.T) {
 	inside := argv[slices.Index(argv, "--")+1:]
 	for _, launcher := range []string{"env", "busybox"} {
 		t.Run(launcher, func(t *testing.T) {
-			if got := runOnFakeRoot(t, root, append([]string{launcher}, inside...)); got != want {
+			if got := runOnFakeRoot(t, root, "qemu-system-files", append([]string{launcher}, inside...)); got != want {
 				t.Errorf("got %q, want %q", got, want)
 			}
 		})

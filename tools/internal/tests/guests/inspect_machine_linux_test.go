@@ -90,15 +90,15 @@ func nativeJSON[T any](t *testing.T, script string) (value T) {
 
 // realFactsEnv is the demo cluster, whose facts come from the real programs on a search path. It
 // fails the test if one of them prints a secret.
-func realFactsEnv(t *testing.T, path string) *ask.Env {
+func realFactsEnv(t *testing.T, path string, asGuest bool) *ask.Env {
 	commands := strings.Fields("addresses routes mounts node-network node-logs firewall-config package-states " +
 		"lxc-kernel-tables qemu-kernel-tables lxc-package-versions qemu-package-versions")
 	run := func(ctx context.Context, _ string, c allowlist.Command, recorded fixtures.Answer) fixtures.Answer {
-		if !slices.Contains(commands, c.ID()) {
+		if !slices.Contains(commands, c.ID()) || asGuest && c.Values()["vmid"] == nil {
 			return recorded
 		}
 		argv := c.Argv()
-		answer := local{ctx: ctx}.run(append([]string{"env", "-i", path}, argv[slices.Index(argv, "--")+1:]...))
+		answer := local{ctx: ctx}.run(testbed.WithPrefixes(c.ID(), append([]string{"env", "-i", path}, argv[slices.Index(argv, "--")+1:]...)))
 		if sent := string(answer.Stdout) + string(answer.Stderr); strings.Contains(sent, "PLANTED") {
 			t.Errorf("%s sends a secret:\n%s", c.ID(), sent)
 		}
@@ -123,7 +123,7 @@ func TestFactsMatchTheNativeCommands(t *testing.T) {
 	testbed.Await(t, "the bridge's carrier", func() bool { return !strings.Contains(string(nativeOutput(t, "ip link show br0")), "NO-CARRIER") })
 	compare := func(name, subject, path, dns string) {
 		t.Run(name, func(t *testing.T) {
-			env := realFactsEnv(t, path)
+			env := realFactsEnv(t, path, subject != "pve1")
 			network := inspected(t, env, subject, facts.NetworkTopic)
 			compareInterfaces(t, network.Interfaces)
 			compareRoutes(t, network.Routes)
@@ -139,7 +139,7 @@ func TestFactsMatchTheNativeCommands(t *testing.T) {
 		})
 	}
 	compare("node", "pve1", allowlist.GuestPath, "127.0.0.53")
-	firewall := inspected(t, realFactsEnv(t, allowlist.GuestPath), "pve1", facts.FirewallTopic)
+	firewall := inspected(t, realFactsEnv(t, allowlist.GuestPath, false), "pve1", facts.FirewallTopic)
 	if got := fmt.Sprint(firewall.Rules[0].Rule, firewall.Definitions); got != "IN SSH(ACCEPT) -source +admins[{+dc/admins [10.20.0.7]}]" {
 		t.Errorf("firewall: %s", got)
 	}

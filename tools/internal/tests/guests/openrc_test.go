@@ -32,7 +32,7 @@ func TestOpenRCStateStaysInTheContainer(t *testing.T) {
 		"proc/13/root/etc/init.d":               "-> etc/init.d",
 	})
 	argv := fixtures.Command("lxc-unit-links", "11", "12", "13").Argv()
-	got, notes, err := parse.ContainerUnitLinks([]byte(runOnFakeRoot(t, root, argv)))
+	got, notes, err := parse.ContainerUnitLinks([]byte(runOnFakeRoot(t, root, "lxc-unit-links", argv)))
 	if err != nil || notes != nil {
 		t.Fatal(err, notes)
 	}

@@ -46,6 +46,7 @@ const bootBusyBox = `
 type realAgent struct {
 	t       *testing.T
 	root    string
+	routes  []testbed.Route
 	mu      sync.Mutex
 	conn    net.Conn
 	replies *json.Decoder
@@ -53,7 +54,8 @@ type realAgent struct {
 
 // startBusyBoxVM must run in [testbed.Isolated], with which its processes and mounts end.
 func startBusyBoxVM(t *testing.T, setup string) *realAgent {
-	agent := &realAgent{t: t, root: "/run/vm"}
+	agent := &realAgent{t: t, root: "/run/vm", routes: testbed.Routes(t, allowlist.MaxTimeFactor)}
+	testbed.StandInForQM(t, `printf "%s\n" "$@"`)
 	if out, err := exec.Command("mount", "--mkdir", "-t", "tmpfs", "tmpfs", agent.root).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -122,6 +124,19 @@ func (a *realAgent) exec(argv []string) (_ recording.Answer, refusal string) {
 	return recording.Answer{Stdout: end.Stdout, Stderr: end.Stderr, Exit: end.ExitCode}, refusal
 }
 
+// delivered returns what qm would hand to the agent, which must be the same on each route.
+func (a *realAgent) delivered(c allowlist.Command) (argv []string) {
+	for _, route := range a.routes {
+		out := local{ctx: context.Background()}.run(route.Argv(c))
+		got := strings.Split(strings.TrimSuffix(string(out.Stdout), "\n"), "\n")
+		if out.Exit != 0 || argv != nil && !slices.Equal(got, argv) {
+			a.t.Errorf("%s, %s: qm got %q: %s", c.ID(), route, got, out.Stderr)
+		}
+		argv = got
+	}
+	return argv
+}
+
 // answer replaces the simulated replies of a scenario's one VM.
 func (a *realAgent) answer(_ context.Context, _ string, c allowlist.Command, simulated fixtures.Answer) fixtures.Answer {
 	argv := c.Argv()
@@ -132,7 +147,7 @@ func (a *realAgent) answer(_ context.Context, _ string, c allowlist.Command, sim
 	if !strings.HasPrefix(strings.Join(argv, " "), "/usr/sbin/qm guest exec ") {
 		return simulated
 	}
-	out, refusal := a.exec(argv[slices.Index(argv, "--")+1:])
+	out, refusal := a.exec(a.delivered(c))
 	if refusal != "" {
 		return fixtures.Answer{Exit: 255, Stderr: []byte("Agent error: " + refusal + "\n")}
 	}

@@ -50,7 +50,7 @@ func TestBusyBoxBehindTheRealAgent(t *testing.T) {
 	}
 	vm := startBusyBoxVM(t, alpineSetup)
 	run := func(id string) []byte {
-		out, _ := vm.exec(inGuestArgv(allowlist.ByID(id))) // a refusal has no output
+		out, _ := vm.exec(vm.delivered(testbed.SampleCommand(allowlist.ByID(id)))) // a refusal has no output
 		return out.Stdout
 	}
 
@@ -99,7 +99,8 @@ func checkEveryRejectionIsRecognised(t *testing.T, vm *realAgent) {
 		if !form.EntersGuest() || !slices.ContainsFunc(form.Argv, isApplet) {
 			continue
 		}
-		out, _ := vm.exec(inGuestArgv(form)) // the VM has all of these applets
+		argv := testbed.SampleCommand(form).Argv()
+		out, _ := vm.exec(argv[slices.Index(argv, "--")+1:]) // the VM has all of these applets
 		if bytes.Contains(out.Stdout, []byte("PLANTED")) {
 			t.Errorf("%s sends a secret", form.ID)
 		}
@@ -116,12 +117,4 @@ func checkEveryRejectionIsRecognised(t *testing.T, vm *realAgent) {
 	if rejected == 0 {
 		t.Error("no command was rejected, so the tools are not BusyBox's")
 	}
-}
-
-// inGuestArgv returns what a command starts in its guest, for the root of the first process.
-func inGuestArgv(form allowlist.Form) (argv []string) {
-	for _, word := range form.Argv[slices.Index(form.Argv, "--")+1:] {
-		argv = append(argv, strings.ReplaceAll(word, "{init}", "1"))
-	}
-	return argv
 }

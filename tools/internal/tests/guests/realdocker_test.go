@@ -19,6 +19,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/samples"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
@@ -28,22 +29,32 @@ import (
 	"pvelens/tools/show"
 )
 
-// A local runs permitted commands on this machine, with an environment that
-// points docker and podman at the test's own stores.
+// A local runs commands on this machine, as they are sent.
 type local struct {
 	ctx    context.Context
 	env    []string
-	socket string // in the place of Docker's
+	socket string // of the test's own dockerd
+	route  testbed.Route
 }
 
-func (l local) Answer(c allowlist.Command) (fixtures.Answer, bool) { return l.run(c.Argv()), true }
+// dockerHost returns the machine of an isolated test, whose Docker has its socket in dir.
+func dockerHost(ctx context.Context, dir string) local {
+	socket := "unix://" + dir + "/docker.sock"
+	return local{ctx, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "DOCKER_HOST=" + socket}, socket, testbed.Direct}
+}
+
+func (l local) Answer(c allowlist.Command) (fixtures.Answer, bool) {
+	return l.run(l.route.Argv(c)), true
+}
+
+// onEachRoute runs a check without a gate, and through the real one.
+func (l local) onEachRoute(t *testing.T, check func(*testing.T, local)) {
+	for _, l.route = range testbed.Routes(t, allowlist.MaxTimeFactor) {
+		t.Run(l.route.String(), func(t *testing.T) { check(t, l) })
+	}
+}
 
 func (l local) run(argv []string) fixtures.Answer {
-	for i, word := range argv {
-		if word == "unix:///var/run/docker.sock" {
-			argv[i] = l.socket
-		}
-	}
 	cmd := exec.CommandContext(l.ctx, argv[0], argv[1:]...)
 	var out, errs bytes.Buffer
 	cmd.Env, cmd.Stdout, cmd.Stderr = l.env, &out, &errs
@@ -89,7 +100,8 @@ func realEnv(t *testing.T, programs ...string) (ctx context.Context, dir string,
 		mount --rbind /sys/fs/cgroup /run/cgroup
 		mount -t sysfs sysfs /sys
 		mount --move /run/cgroup /sys/fs/cgroup
-		mount -t tmpfs tmpfs /run/test`
+		mount -t tmpfs tmpfs /run/test
+		ln -s test/docker.sock /run/`
 	if out, err := exec.Command("sh", "-ec", hideMachine).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
@@ -166,13 +178,12 @@ func daemonArgs(dir, host string) []string {
 // dockerd starts a daemon of its own, or skips in one line where it cannot.
 func dockerd(t *testing.T, ctx context.Context, dir string) (l local, stop func()) {
 	t.Helper()
-	socket := "unix://" + dir + "/docker.sock"
-	l = local{ctx, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "DOCKER_HOST=" + socket}, socket}
+	l = dockerHost(ctx, dir)
 	log, err := os.Create(filepath.Join(dir, "log"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(ctx, "dockerd", daemonArgs(dir, socket)...)
+	cmd := exec.CommandContext(ctx, "dockerd", daemonArgs(dir, l.socket)...)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = testbed.Patience
@@ -251,7 +262,21 @@ func TestRealDocker(t *testing.T) {
 	l.until(t, "unhealthy", "docker", "inspect", "--format", "{{.State.Health.Status}}", "shop-web-1")
 	l.until(t, "exited", "docker", "inspect", "--format", "{{.State.Status}}", "loose")
 	l.until(t, "exited", "docker", "inspect", "--format", "{{.State.Status}}", "shop-migrate-1")
+	l.onEachRoute(t, readsShop)
 
+	run("talker", talkerCheck("1s"), talker)
+	l.until(t, "unhealthy", "docker", "inspect", "--format", "{{.State.Health.Status}}", "talker")
+	l.onEachRoute(t, func(t *testing.T, l local) { readsTalker(t, l, "docker") })
+
+	env := asktest.Replay(t, realHost(l), fixtures.Options{})
+	harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{}`) // the next call must not rely on this one
+	stop()
+	if p := harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{}`).Places[0]; p.Status != estate.PlaceDaemonStopped {
+		t.Errorf("stopped: %+v", p)
+	}
+}
+
+func readsShop(t *testing.T, l local) {
 	env := asktest.Replay(t, realHost(l), fixtures.Options{})
 	list := harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{"detail":"detailed"}`)
 	got := map[string]string{}
@@ -283,30 +308,29 @@ func TestRealDocker(t *testing.T) {
 			t.Errorf("a secret: %s", text[max(0, i-80):min(len(text), i+40)])
 		}
 	}
-
-	run("talker", talkerCheck("1s"), talker)
-	l.until(t, "unhealthy", "docker", "inspect", "--format", "{{.State.Health.Status}}", "talker")
-	readsTalker(t, l, "docker")
-
-	stop()
-	list = harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{}`)
-	if p := list.Places[0]; p.Status != estate.PlaceDaemonStopped {
-		t.Errorf("stopped: %+v", p)
+	for _, topic := range []string{"usage", "docker_disk", "mount_owners"} { // the others need an init system
+		got := harness.Ask(t, env, `list_workloads {"subject":"box","detail":"detailed","topic":"`+topic+`"}`)
+		if !strings.HasPrefix(got, `{"complete":true`) || !strings.Contains(got, "shop-web-1") && !strings.Contains(got, "webdata") {
+			t.Errorf("%s: %s", topic, got)
+		}
 	}
 }
 
-// askEverything puts each tool's questions, in every detail, and the doctor's.
+// askEverything makes each sample call about a host, a container and a VM, and runs the doctor.
 func askEverything(t *testing.T, sc fixtures.Scenario) {
 	t.Helper()
-	for _, tool := range tools.All() {
-		for _, args := range []string{`{}`, `{"detail":"detailed"}`, `{"host":"box","detail":"detailed"}`, `{"guest":"101","detail":"detailed"}`, `{"guest":"200","detail":"detailed"}`, `{"text":"web"}`, `{"address":"192.168.20.99"}`} {
-			_, _ = harness.Call(t, asktest.Replay(t, sc, fixtures.Options{}), tool.Name, args) // an error is an answer too
+	questions := map[string]bool{}
+	for _, subject := range []string{"box", "101", "200"} {
+		for _, call := range samples.Heimlabor.At("pve1", subject).All() {
+			questions[call.Detailed().String()] = true
+			for _, args := range []string{`{}`, `{"detail":"detailed"}`, `{"host":"box","detail":"detailed"}`, `{"guest":"` + subject + `","detail":"detailed"}`} {
+				questions[call.Tool.Name+" "+args] = true
+			}
 		}
 	}
-	for _, subject := range []string{"box", "101", "200"} {
-		for _, topic := range []string{"docker_disk", "mount_owners"} {
-			_, _ = harness.Call(t, asktest.Replay(t, sc, fixtures.Options{}), "list_workloads", fmt.Sprintf(`{"subject":%q,"topic":%q}`, subject, topic))
-		}
+	for question := range questions {
+		tool, args, _ := strings.Cut(question, " ")
+		_, _ = harness.Call(t, asktest.Replay(t, sc, fixtures.Options{}), tool, args) // an error is an answer too
 	}
 	if _, err := tools.Diagnose(t.Context(), asktest.Replay(t, sc, fixtures.Options{}), "", false); err != nil {
 		t.Fatal(err)
@@ -329,7 +353,7 @@ func (g guests) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 		}
 		return a, ok
 	}
-	a := g.here.run(words[inner:])
+	a := g.here.run(testbed.WithPrefixes(c.ID(), words[inner:]))
 	if strings.HasPrefix(c.ID(), "qemu-") {
 		a.Stdout, _ = json.Marshal(map[string]any{"exited": 1, "exitcode": a.Exit, "out-data": string(a.Stdout), "err-data": string(a.Stderr)})
 		a.Stderr, a.Exit = nil, 0
@@ -346,7 +370,7 @@ func TestNobodyStartsDocker(t *testing.T) {
 		return
 	}
 	socket := dir + "/docker.sock"
-	l := local{ctx, []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "DOCKER_HOST=unix://" + socket}, "unix://" + socket}
+	l := dockerHost(ctx, dir)
 	held := exec.CommandContext(ctx, "systemd-socket-activate", append([]string{"--listen", socket, "dockerd"}, daemonArgs(dir, "fd://")...)...)
 	held.Cancel = func() error { return held.Process.Signal(os.Interrupt) }
 	held.WaitDelay = 10 * time.Second
@@ -395,7 +419,7 @@ func TestNobodyConnectsForAStoppedDocker(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer held.Close()
-	l := local{t.Context(), []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "DOCKER_HOST=unix://" + dir + "/docker.sock"}, "unix://" + dir + "/docker.sock"}
+	l := dockerHost(t.Context(), dir)
 	// first returns what the first one who connects says.
 	first := func() string {
 		conn, err := held.Accept()
@@ -439,11 +463,10 @@ func TestRealPodman(t *testing.T) {
 		}
 		return file
 	}
-	l := local{ctx, []string{
-		"PATH=" + os.Getenv("PATH"), "HOME=" + dir,
-		"CONTAINERS_STORAGE_CONF=" + write("storage.conf", "[storage]\ndriver = \"vfs\"\ngraphroot = \""+dir+"/root\"\nrunroot = \""+dir+"/run\"\n"),
-		"CONTAINERS_CONF=" + write("containers.conf", "[containers]\ndefault_ulimits = [\"nofile=1024:1024\", \"nproc=1024:1024\"]\n"),
-	}, ""}
+	testbed.SetUp(t, `mkdir -p /etc/containers; cp "$@" /etc/containers/`, // a gate passes on no variable
+		write("storage.conf", "[storage]\ndriver = \"vfs\"\ngraphroot = \""+dir+"/root\"\nrunroot = \""+dir+"/run\"\n"),
+		write("containers.conf", "[containers]\ndefault_ulimits = [\"nofile=1024:1024\", \"nproc=1024:1024\"]\n"))
+	l := local{ctx: ctx, env: []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir}, route: testbed.Direct}
 	l.image(t, "podman")
 	t.Cleanup(func() {
 		_, _ = l.here(nil, "podman", "rm", "--all", "--force", "--time", "0")
@@ -464,35 +487,37 @@ services:
 			t.Fatal(err)
 		}
 	}
-	env := asktest.Replay(t, realHost(l), fixtures.Options{})
-	list := harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{"detail":"detailed"}`)
-	got := map[string]string{}
-	for _, c := range list.Items {
-		name, _, _ := strings.Cut(c.Name, "_tmp")
-		got[name] += c.State
-	}
-	if d := cmp.Diff(map[string]string{"alone": "running", "pvelensreal_web_1": "running", "pvelensreal_web": "exited"}, got); d != "" {
-		t.Errorf("containers (-want +got), %+v:\n%s", list.Places, d)
-	}
-	stack := harness.MustCall[*judge.Stack](t, env, "inspect_compose_stack", `{"project":"pvelensreal"}`)
-	if stack.State != estate.StackRunning || len(stack.OneOff) != 1 || len(stack.Services) != 1 || stack.Services[0].ExpectedMin != 1 {
-		t.Errorf("%+v", stack.ComposeStack)
-	}
-	for _, r := range []show.Tabler{list, stack} {
-		text, err := tools.Encode(r)
-		if err != nil {
-			t.Fatal(err)
+	l.onEachRoute(t, func(t *testing.T, l local) {
+		env := asktest.Replay(t, realHost(l), fixtures.Options{})
+		list := harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{"detail":"detailed"}`)
+		got := map[string]string{}
+		for _, c := range list.Items {
+			name, _, _ := strings.Cut(c.Name, "_tmp")
+			got[name] += c.State
 		}
-		if bytes.Contains(text, []byte("SECRET")) {
-			t.Errorf("a secret: %s", text)
+		if d := cmp.Diff(map[string]string{"alone": "running", "pvelensreal_web_1": "running", "pvelensreal_web": "exited"}, got); d != "" {
+			t.Errorf("containers (-want +got), %+v:\n%s", list.Places, d)
 		}
-	}
+		stack := harness.MustCall[*judge.Stack](t, env, "inspect_compose_stack", `{"project":"pvelensreal"}`)
+		if stack.State != estate.StackRunning || len(stack.OneOff) != 1 || len(stack.Services) != 1 || stack.Services[0].ExpectedMin != 1 {
+			t.Errorf("%+v", stack.ComposeStack)
+		}
+		for _, r := range []show.Tabler{list, stack} {
+			text, err := tools.Encode(r)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if bytes.Contains(text, []byte("SECRET")) {
+				t.Errorf("a secret: %s", text)
+			}
+		}
+	})
 
 	if _, err := l.here(nil, slices.Concat([]string{"podman", "run", "-d", "--name", "talker"}, talkerCheck("disable"), []string{"lab/busybox:1", "/bin/busybox"}, talker)...); err != nil {
 		t.Fatal(err)
 	}
 	_, _ = l.here(nil, "podman", "healthcheck", "run", "talker") // its timer needs systemd; it exits with 1
-	readsTalker(t, l, "podman")
+	l.onEachRoute(t, func(t *testing.T, l local) { readsTalker(t, l, "podman") })
 }
 
 // The rules for stopped containers and shared networks rest on how dockerd records them.

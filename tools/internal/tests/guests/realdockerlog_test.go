@@ -10,6 +10,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/parse"
 )
@@ -33,18 +34,19 @@ func TestRealDockerLogYieldsOnlyKnownPhrases(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	argv := fixtures.Command("host-docker-log-errors", id).Argv()
-	argv[len(argv)-1] = dir + "/root/containers/" + id
-	out := bytes.ReplaceAll(l.run(argv).Stdout, []byte(dir+"/root"), []byte("/var/lib/docker"))
-	logged, notes, err := parse.DockerLogErrors(out)
-	if err != nil || notes != nil || len(logged) != 1 || bytes.Contains(out, []byte("SECRET")) {
-		t.Fatalf("%v %v: %s", err, notes, out)
-	}
-	// A time in another zone would be off by at least half an hour.
-	lead := finished.Sub(time.Unix(logged[0].Time, 0)).Abs()
-	if logged[0].Class != allowlist.LogFile || logged[0].Source != id || lead > 10*time.Minute {
-		t.Errorf("got %+v for a container that exited at %s", logged[0], stamp)
-	}
+	testbed.SetUp(t, `ln -s "$1" /var/lib/docker`, dir+"/root")
+	l.onEachRoute(t, func(t *testing.T, l local) {
+		out := fixtures.Ask(l, "host-docker-log-errors", id).Stdout
+		logged, notes, err := parse.DockerLogErrors(out)
+		if err != nil || notes != nil || len(logged) != 1 || bytes.Contains(out, []byte("SECRET")) {
+			t.Fatalf("%v %v: %s", err, notes, out)
+		}
+		// A time in another zone would be off by at least half an hour.
+		lead := finished.Sub(time.Unix(logged[0].Time, 0)).Abs()
+		if logged[0].Class != allowlist.LogFile || logged[0].Source != id || lead > 10*time.Minute {
+			t.Errorf("got %+v for a container that exited at %s", logged[0], stamp)
+		}
+	})
 }
 
 // talker is a container that prints to both streams, and talkerCheck its failing health check.

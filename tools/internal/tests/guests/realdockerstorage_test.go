@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"pvelens/allowlist"
+	"pvelens/fixtures"
 	"pvelens/tools/parse"
 )
 
@@ -27,7 +27,7 @@ func TestRealVFSRoot(t *testing.T) {
 	if err != nil {
 		t.Fatal(device, err)
 	}
-	answer := l.run(allowlist.ByID("lxc-docker-roots").Words(pid, "1"))
+	answer := fixtures.Ask(l, "lxc-docker-roots", pid, "1")
 	roots, notes, err := parse.DockerRoots(answer.Stdout)
 	if notes != nil || err != nil || len(roots) != 2 || roots[0].VFSDevice != strings.TrimSpace(device) || roots[1].VFSDevice != "" {
 		t.Errorf("got %v, %v, %v; want device %s", roots, notes, err, device)

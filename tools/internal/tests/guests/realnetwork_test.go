@@ -34,11 +34,10 @@ type namespace struct {
 }
 
 func (n namespace) Answer(c allowlist.Command) (fixtures.Answer, bool) {
-	argv := c.Argv()
-	if program := argv[0]; program != "/bin/ip" && program != "/bin/ping" && program != "/sbin/bridge" {
+	if program := c.Argv()[0]; program != "/bin/ip" && program != "/bin/ping" && program != "/sbin/bridge" {
 		return fixtures.Answer{}, false
 	}
-	return local{ctx: n.ctx, env: []string{"LC_ALL=C"}}.run(append([]string{"ip", "netns", "exec", n.name}, argv...)), true
+	return local{ctx: n.ctx, env: []string{"LC_ALL=C"}}.run(append([]string{"ip", "netns", "exec", n.name}, testbed.Direct.Argv(c)...)), true
 }
 
 // realNetwork makes two namespaces with a cable between them: a node, whose end is
@@ -124,8 +123,9 @@ func TestARealNetwork(t *testing.T) {
 }
 
 // readIn runs an allowlisted command in a namespace and parses its output.
-func readIn[T any](t *testing.T, n namespace, parser func([]byte) (T, []parse.Note, error), argv []string) T {
+func readIn[T any](t *testing.T, n namespace, parser func([]byte) (T, []parse.Note, error), id string, values ...string) T {
 	t.Helper()
+	argv := testbed.Direct.Argv(fixtures.Command(id, values...))
 	answer := local{ctx: n.ctx, env: []string{"LC_ALL=C"}}.run(append([]string{"ip", "netns", "exec", n.name}, argv...))
 	value, notes, err := parser(answer.Stdout)
 	if notes != nil || err != nil || len(answer.Stderr) > 0 {
@@ -160,7 +160,7 @@ func TestRealNetworkTables(t *testing.T) {
 		t.Fatal(err)
 	}
 	pid := strconv.Itoa(process.Process.Pid)
-	own := readIn(t, node, parse.NetworkNamespaces, allowlist.ByID("lxc-routes").Words(pid))[pid]
+	own := readIn(t, node, parse.NetworkNamespaces, "lxc-routes", pid)[pid]
 	const routes = "[{vmbr0 0.0.0.0 10.20.0.1} {vmbr0 10.20.0.0 0.0.0.0}]"
 	if got := fmt.Sprint(own.Routes, own.Addresses, own.Answered); got != routes+" [10.20.0.10] map[10.20.0.1:false 10.20.0.53:true]" {
 		t.Errorf("lxc-routes: %s", got)
@@ -169,7 +169,7 @@ func TestRealNetworkTables(t *testing.T) {
 	// A bridge and its port link to each other in sysfs, which must not be followed.
 	on(node.name, "link add name br0 type bridge")
 	on(node.name, "link add name port0 master br0 type veth peer name port1")
-	network := readIn(t, node, parse.ParseNodeNetwork, allowlist.ByID("node-network").Words())
+	network := readIn(t, node, parse.ParseNodeNetwork, "node-network")
 	_, hasForwarding := network.Forwarding["vmbr0"]
 	card := network.Cards["vmbr0"]
 	if fmt.Sprint(network.Routes) != routes || !hasForwarding || estate.ValueOr(card.SpeedMbit, 0) != 10000 || card.DamagedFrames == nil {
@@ -209,13 +209,13 @@ func TestRealForwardPolicy(t *testing.T) {
 	iptables("-A FORWARD -j DOCKER-USER")
 	iptables("-P FORWARD DROP")
 	answered := pingFrom(guest, "10.20.0.20")
-	forward := readIn(t, node, parse.ParseFilterChain, allowlist.ByID("forward-rules").Words())
+	forward := readIn(t, node, parse.ParseFilterChain, "forward-rules")
 	if answered || forward.Dropped == 0 || forward.Accepts != nil {
 		t.Errorf("with the DROP policy: answered %v, chain %+v", answered, forward)
 	}
 	iptables("-I DOCKER-USER -i vmbr0 -o vmbr0 -j ACCEPT")
 	answered = pingFrom(guest, "10.20.0.20")
-	user := readIn(t, node, parse.ParseFilterChain, allowlist.ByID("docker-user-rules").Words())
+	user := readIn(t, node, parse.ParseFilterChain, "docker-user-rules")
 	if !answered || len(user.Accepts) != 1 || !user.Accepts[0].Covers("vmbr0") {
 		t.Errorf("with the rule: answered %v, chain %+v", answered, user)
 	}
@@ -239,7 +239,7 @@ func TestResolversFollowNoSymlink(t *testing.T) {
 	}
 	argv := allowlist.ByID("lxc-resolvers").Words("1")
 	argv[len(argv)-1] = dir + "/root/"
-	out, err := exec.Command(argv[0], argv[1:]...).Output()
+	out, err := testbed.Command(t, "lxc-resolvers", argv).Output()
 	if want := dir + "/root/run/systemd/resolve/resolv.conf:nameserver 10.20.0.1\n"; string(out) != want || err != nil {
 		t.Errorf("got %q, %v; want %q", out, err, want)
 	}
