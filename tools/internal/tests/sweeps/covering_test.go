@@ -62,7 +62,14 @@ var beyondScenarios = map[string]string{
 	"processes-by-pid":    needsFlood,
 	"lxc-services-by-pid": needsFlood,
 	"node-access-by-pid":  needsFlood,
+
+	"host-mount-points":  needsDeadShare,
+	"host-trees":         needsDeadShare,
+	"qemu-trees":         needsDeadShare,
+	"qemu-busybox-trees": needsDeadShare,
 }
+
+const needsDeadShare = "it needs a share that blocks; TestADeadShareHidesOnlyItsDirectory has one"
 
 const needsOlderGate = "it needs an older gate; TestAnOlderGateStillGivesTheLogsOfAVM has one"
 
