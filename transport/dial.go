@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 	"syscall"
 	"time"
 
@@ -14,19 +15,27 @@ import (
 
 var errSlow = errors.New("connect timeout")
 
+// ErrConnectionRefused is the cause of an Error when a host's SSH port is closed.
+var ErrConnectionRefused = errors.New("connection refused")
+
+const wsaConnectionRefused = syscall.Errno(10061) // on Windows
+
 // dial connects and logs in. It never holds one of the pool's dial tokens while
 // it waits for a bastion, which may need one itself.
-func (n *node) dial(ctx context.Context) (*conn, error) {
+func (n *node) dial(ctx context.Context, try *attempt) (*conn, error) {
 	if n.via == nil || n.target.ControlPath != "" {
-		return n.enter(ctx, n.address(), nil)
+		return n.enter(ctx, try, n.address(), nil)
 	}
 	bastion, err := n.via.connect(ctx)
 	if err != nil {
 		e := *asError("", err)
 		e.Message, e.pause = n.through()+e.Message, noPause // the bastion has its own pause
+		if errors.Is(e.Err, ErrConnectionRefused) {         // by the bastion, not by the node
+			e.Err = nil
+		}
 		return nil, &e
 	}
-	cn, err := n.enter(ctx, n.via.key, bastion)
+	cn, err := n.enter(ctx, try, n.via.key, bastion)
 	if err == nil {
 		return cn, nil
 	}
@@ -41,7 +50,7 @@ func (n *node) dial(ctx context.Context) (*conn, error) {
 }
 
 // enter dials when its turn comes at a door.
-func (n *node) enter(ctx context.Context, door string, bastion *conn) (*conn, error) {
+func (n *node) enter(ctx context.Context, try *attempt, door string, bastion *conn) (*conn, error) {
 	for _, tokens := range []chan struct{}{n.pool.door(door), n.pool.dials} {
 		if err := take(ctx, tokens, nil, "waiting to connect to "+n.address()); err != nil {
 			return nil, err
@@ -55,11 +64,17 @@ func (n *node) enter(ctx context.Context, door string, bastion *conn) (*conn, er
 	if n.target.ControlPath != "" {
 		return n.dialMaster(ctx)
 	}
+	silence := time.AfterFunc(try.patience, func() {
+		if !try.answered.Load() {
+			cancel(errSlow)
+		}
+	})
+	defer silence.Stop()
 	nc, err := n.open(ctx, bastion)
 	if err != nil {
 		return nil, n.openFailure(ctx, err)
 	}
-	client, hostKey, err := n.login(ctx, nc, func() { // gives a person time to touch a key
+	client, hostKey, err := n.login(ctx, try, nc, func() { // gives a person time to touch a key
 		if timer.Stop() {
 			timer.Reset(n.pool.time.touch)
 		}
@@ -134,9 +149,15 @@ func (n *node) openFailure(ctx context.Context, err error) error {
 	case errors.As(err, &refused) && refused.Reason == ssh.Prohibited:
 		reason = "the bastion forbids forwarding: " + said(refused.Message)
 		e.Hint = "AllowTcpForwarding and PermitOpen on the bastion must allow it"
+	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, wsaConnectionRefused):
+		e.Err = errors.Join(ErrConnectionRefused, err)
+		e.Hint = "check that sshd runs and listens on this port, and that no firewall or fail2ban rejects this computer"
 	case errors.As(err, &refused):
+		if strings.EqualFold(refused.Message, ErrConnectionRefused.Error()) { // OpenSSH sends strerror
+			e.Err = errors.Join(ErrConnectionRefused, err)
+		}
 		reason = "the bastion reported " + said(refused.Message)
-		e.Hint = "check that the host is up and that the bastion can resolve its name; " +
+		e.Hint = "check that the host and its sshd are up, and that the bastion can resolve its name; " +
 			fmt.Sprintf("try it from there: %s nc -vz %s %d", sshCommand(n.via.target, n.via.profile), t.HostName, t.Port)
 	case errors.As(err, &dns) && dns.IsNotFound:
 		e.Hint = "use the name you pass to ssh, or an address such as root@192.168.1.11"

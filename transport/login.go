@@ -17,8 +17,8 @@ import (
 
 // login runs the SSH handshake on nc, and returns the client with the host key's
 // SHA-256. It owns nc and closes it on failure.
-func (n *node) login(ctx context.Context, nc net.Conn, extend func()) (*ssh.Client, string, error) {
-	stream := &preamble{Conn: nc, start: limited{most: 256}}
+func (n *node) login(ctx context.Context, try *attempt, nc net.Conn, extend func()) (*ssh.Client, string, error) {
+	stream := &preamble{Conn: nc, try: try, start: limited{most: 256}}
 	who := &credentials{node: n, home: n.pool.opt.Getenv("HOME"), ctx: ctx, extend: extend}
 	var cfg *ssh.ClientConfig
 	keys, err := n.readKnownHosts(ctx)
@@ -148,12 +148,16 @@ func (n *node) noSSH(before []byte, slow bool) *Error {
 // sshd, or something that is no sshd, closes.
 type preamble struct {
 	net.Conn
+	try   *attempt
 	start limited
 }
 
 func (c *preamble) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	c.start.Write(b[:n])
+	if n > 0 {
+		c.try.answered.Store(true)
+	}
 	return n, err
 }
 

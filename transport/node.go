@@ -6,8 +6,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"math/rand/v2"
 	"net"
 	"slices"
 	"strconv"
@@ -128,13 +126,13 @@ func (n *node) connect(ctx context.Context) (*conn, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	defer context.AfterFunc(n.pool.ctx, func() { cancel(errClosed) })()
-	c, err := n.dial(ctx)
+	try := n.nextAttempt()
+	c, err := n.dial(ctx, try)
 	if err != nil && ctx.Err() != nil { // then the error says nothing of the node
 		return nil, ended(ctx, "connecting to "+n.address())
 	}
 	if err != nil {
-		n.last.note(n.pool, asError("", err))
-		return nil, err
+		return nil, n.noteFailure(try, asError("", err))
 	}
 	n.conn, n.last = c, failure{}
 	return c, nil
@@ -147,45 +145,4 @@ func (n *node) close() {
 	if n.conn != nil {
 		n.conn.close()
 	}
-}
-
-// A failure is how the last dial ended. It counts for those who waited for it, and for
-// all during a pause: a dead node costs nothing then, and an sshd that counts failures
-// is not provoked.
-type failure struct {
-	err       *Error
-	at, until time.Time
-	pauses    int
-}
-
-// Who comes this soon after a failed dial asks in the same moment as who met it.
-const sameMoment = time.Second
-
-// again returns the error where it counts for somebody who came at a time.
-func (f *failure) again(came, now time.Time) error {
-	paused := now.Before(f.until)
-	if f.err == nil || !paused && !came.Before(f.at) {
-		return nil
-	}
-	e := *f.err
-	if paused && now.Sub(f.at) > sameMoment {
-		e.Message += fmt.Sprintf(" (next attempt in %s)", seconds(f.until.Sub(now)))
-	}
-	return &e
-}
-
-// note keeps an error, and starts or lengthens the pause that it asks for.
-func (f *failure) note(p *Pool, e *Error) {
-	f.err, f.at = e, p.opt.Now()
-	pause := e.pause
-	if pause == 0 && (e.Code == Unreachable || e.Code == Timeout || e.Code == AuthFailed) {
-		pause = p.time.rest
-	}
-	if pause <= 0 {
-		return
-	}
-	pause = min(pause<<min(f.pauses, 8), p.time.restMost)
-	pause += rand.N(pause/10 + 1) // many nodes do not come back in one instant
-	f.pauses++
-	f.until = f.at.Add(pause)
 }

@@ -12,15 +12,13 @@ import (
 	"golang.org/x/crypto/ssh"
 )
 
-func TestDeadNodeCostsNothing(t *testing.T) {
+func TestRejectedLoginsBackOff(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
 		fault string
 		first time.Duration
 		code  Code
 	}{
-		{"silent", "silent after accept", 30 * time.Second, Timeout},
-		{"closed", "closes at once", 30 * time.Second, Unreachable},
 		{"penalty", "source penalty", time.Minute, Unreachable},
 		{"auth", "", 30 * time.Second, AuthFailed},
 	} {
@@ -76,6 +74,44 @@ func TestDeadNodeCostsNothing(t *testing.T) {
 			if _, err := p.Run(t.Context(), h, clock(t)); err != nil {
 				t.Fatal(err)
 			}
+		})
+	}
+}
+
+func TestDeadNodeCostsLittleAndIsSeenToReturn(t *testing.T) {
+	for name, code := range map[string]Code{"silent after accept": Timeout, "closes at once": Unreachable} {
+		runSimulated(t, name, func(t *testing.T) {
+			s := newServer(t)
+			for _, f := range faults {
+				if f.name == name {
+					f.set(s)
+				}
+			}
+			var back atomic.Bool
+			fault := s.accept
+			s.accept = func(c net.Conn) bool { return back.Load() || fault(c) }
+			s.start()
+			h, p := s.hostOf("pve1"), newPool(t)
+			var lastWait time.Time
+			for range 200 {
+				began := time.Now()
+				if _, err := p.Run(t.Context(), h, clock(t)); codeOf(err) != code {
+					t.Fatalf("got %v, want %s", err, code)
+				}
+				if time.Since(began) > 500*time.Millisecond {
+					if began.Sub(lastWait) < 30*time.Second {
+						t.Fatalf("a second long wait after %s", began.Sub(lastWait))
+					}
+					lastWait = time.Now()
+				}
+				time.Sleep(time.Second)
+			}
+			if n := s.conns.total.Load(); n > 70 {
+				t.Errorf("%d dials for 200 calls", n)
+			}
+			back.Store(true)
+			time.Sleep(3 * time.Second)
+			mustRun(t, p, h, clock(t))
 		})
 	}
 }

@@ -269,6 +269,7 @@ const defaultConnectTimeout = 5 * time.Second
 // timing holds every duration that is no user's choice.
 type timing struct {
 	alive, busy, check, idle, orphan, settle, shrunk time.Duration
+	retry, brief                                     time.Duration
 	rest, restMost, penalty, touch, grace            time.Duration
 	misses                                           int
 }
@@ -283,7 +284,10 @@ var defaultTiming = timing{
 	settle: 20 * time.Millisecond, // sshd counts a session that has ended for this long
 	shrunk: time.Minute,           // a session that the server refused is tried again
 
-	rest:     30 * time.Second, // first pause after a failed dial; doubles
+	retry: 3 * time.Second,        // pause after a dial that reached no sshd
+	brief: 300 * time.Millisecond, // wait for a host that was silent a moment ago
+
+	rest:     30 * time.Second, // first pause after a failed login, which doubles; and between full waits for a silent host
 	restMost: 5 * time.Minute,
 	penalty:  time.Minute,      // pause when sshd says that it penalises this address
 	touch:    20 * time.Second, // how long the agent may wait for a person
