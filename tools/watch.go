@@ -76,7 +76,7 @@ func runChecksForAlerts(s *ask.Session, deep bool) (*checkRun, error) {
 			result.Findings = judge.Findings(notice)
 		} else {
 			result.Findings = append(result.Findings, outageFindings(s, j, result.Findings)...)
-			result.Findings = append(result.Findings, judge.Findings(j.Silent(hosts.probeOthers(s))...)...)
+			result.Findings = append(result.Findings, judge.Findings(hosts.probeOthers(s, j)...)...)
 		}
 		result.Work = routine.Find(s, result.Inv, nil, nil)
 		result.Findings = result.Work.Explain(j, result.Findings)
@@ -150,10 +150,8 @@ func outageFindings(s *ask.Session, j judge.Judge, found []judge.Finding) []judg
 		case slices.ContainsFunc(found, func(f judge.Finding) bool { return f.Subject == subject && f.Severity == judge.Critical }):
 		case answers:
 			findings = append(findings, j.ClusterFSDown(subject))
-		case s.RefusesRoot(e):
-			findings = append(findings, j.Silent([]string{e.Dest})[0].RefusingRoot())
 		default:
-			findings = append(findings, j.Silent([]string{e.Dest})...)
+			findings = append(findings, scan.SilentHost(s, j, e, e.Dest))
 		}
 	}
 	return judge.Findings(findings...)

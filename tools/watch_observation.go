@@ -76,12 +76,14 @@ func destinationsOf(s *ask.Session, inv *ask.Inventory) destinations {
 	return d
 }
 
-// probeOthers returns the backup servers and Docker hosts that cannot be reached.
-func (d destinations) probeOthers(s *ask.Session) (silent []string) {
+// probeOthers reports the backup servers and Docker hosts that cannot be reached.
+func (d destinations) probeOthers(s *ask.Session, j judge.Judge) (silent []*judge.Finding) {
+	hosts := slices.Concat(s.BackupServers, s.Dockers)
 	for destination, answers := range scan.ProbeOtherHosts(s) {
 		d.probed[estate.HostSubject(destination)] = answers
 		if !answers {
-			silent = append(silent, destination)
+			e := hosts[slices.IndexFunc(hosts, func(e *ask.Entry) bool { return e.Dest == destination })]
+			silent = append(silent, scan.SilentHost(s, j, e, destination))
 		}
 	}
 	return silent

@@ -54,6 +54,8 @@ func AsError(err error) *Error {
 			e.Cause = show.CauseNoSuchHost
 		} else if errors.Is(err, transport.ErrShuttingDown) {
 			e.Cause = show.CauseShuttingDown
+		} else if errors.Is(err, transport.ErrConnectionRefused) {
+			e.Cause = show.CauseSSHRefused
 		}
 		return e
 	case errors.As(err, &refusal):

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -193,7 +194,7 @@ func (s *Session) others(inv *Inventory, silent []*member) {
 	for _, m := range silent {
 		if c, node := inv.expect(m); c != nil {
 			c.members[node] = append(c.members[node], m)
-			s.Note(node, m.failure())
+			s.Note(node, m.failureAs(c, node))
 		} else {
 			strange = append(strange, m)
 		}
@@ -201,7 +202,7 @@ func (s *Session) others(inv *Inventory, silent []*member) {
 	for _, m := range strange {
 		if c, node := inv.namesake(m.Dest); c != nil {
 			c.members[node] = append(c.members[node], m)
-			s.Note(node, m.failure())
+			s.Note(node, m.failureAs(c, node))
 		} else {
 			s.Miss(m.Dest, m.failure())
 			inv.Unplaced = append(inv.Unplaced, m.Entry)
@@ -274,6 +275,21 @@ func (m *member) failure() error {
 	}
 }
 
+// failureAs is [member.failure] under the name of its node, with advice that fits what the cluster knows.
+func (m *member) failureAs(c *Cluster, node string) error {
+	err := m.failure()
+	if err == nil || c.Lone {
+		return err
+	}
+	named := *AsError(err)
+	named.Node = node
+	dial, isNetwork := errors.AsType[*net.OpError](err)
+	if isNetwork && dial.Op == "dial" && named.Cause == "" && named.Code != show.Config && !estate.Offline(c.State, node) {
+		named.Hint = "the cluster reports it online, so check its sshd, and the address and firewall for SSH"
+	}
+	return &named
+}
+
 // At returns the entry of a node, once it has said that it is that node, or why
 // its node forms cannot be asked.
 func (c *Cluster) At(node string) (*Entry, error) {
@@ -293,7 +309,7 @@ func (c *Cluster) At(node string) (*Entry, error) {
 	}
 	return nil, &Error{
 		Code: show.Unsupported, Cause: show.CauseNotInProfile, Node: node, Message: "node " + node + " is not in the profile, so it cannot be queried",
-		Hint: "add " + node + " to `nodes` in the profile",
+		Hint: "run `pvelens init " + show.ID(node) + "`, or add it to `nodes` in the profile",
 	}
 }
 
@@ -304,7 +320,7 @@ func (m *member) confirm(c *Cluster, node string) error {
 	case <-m.said:
 	case <-m.ctx.Done():
 	}
-	if err := m.failure(); err != nil {
+	if err := m.failureAs(c, node); err != nil {
 		return err
 	}
 	if m.who.Node != node || !slices.ContainsFunc(c.answered, m.fellow) {
@@ -399,34 +415,31 @@ func (c *Cluster) NodeName(nameOrDestination string) string {
 	return ""
 }
 
+// NodeFailure returns why a node of the last inventory has not answered, or nil.
+func (s *Session) NodeFailure(e *Entry) error {
+	for _, m := range estate.ValueOr(s.root().met.Load(), nil) {
+		if m.Entry == e {
+			return m.failure()
+		}
+	}
+	return nil
+}
+
 // IsDown reports whether a node of the last inventory refused the connection or timed out, as
 // opposed to answering or rejecting the login.
 func (s *Session) IsDown(e *Entry) bool {
-	met := s.root().met.Load()
-	return met != nil && slices.ContainsFunc(*met, func(m *member) bool {
-		err := m.failure()
-		if m.Entry != e || err == nil {
-			return false
-		}
-		code := AsError(err).Code
-		return code == show.HostUnreachable || code == show.Timeout
-	})
+	err := s.NodeFailure(e)
+	return err != nil && (AsError(err).Code == show.HostUnreachable || AsError(err).Code == show.Timeout)
 }
 
 // IsShuttingDown reports whether a node of the last inventory refused the login for that reason.
 func (s *Session) IsShuttingDown(e *Entry) bool {
-	met := s.root().met.Load()
-	return met != nil && slices.ContainsFunc(*met, func(m *member) bool {
-		return m.Entry == e && CauseOf(m.failure()) == show.CauseShuttingDown
-	})
+	return CauseOf(s.NodeFailure(e)) == show.CauseShuttingDown
 }
 
 // RefusesRoot reports whether a node of the last inventory rejected a login as root, whose
 // authorized_keys is in /etc/pve.
 func (s *Session) RefusesRoot(e *Entry) bool {
-	met, host := s.root().met.Load(), e.Host.Load()
-	return met != nil && host != nil && host.Target.User == "root" && slices.ContainsFunc(*met, func(m *member) bool {
-		err := m.failure()
-		return m.Entry == e && err != nil && AsError(err).Code == show.AuthFailed
-	})
+	err, host := s.NodeFailure(e), e.Host.Load()
+	return err != nil && host != nil && host.Target.User == "root" && AsError(err).Code == show.AuthFailed
 }

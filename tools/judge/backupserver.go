@@ -64,7 +64,7 @@ func init() {
 			"The server is matched to its storages by name or address, or assumed to be the " +
 			"same if the profile and storage.cfg each name only one. If such a storage is " +
 			"active, the finding is NODE_SILENT.",
-		Remedy: &Remedy{Advice: "If the server should be on, check its power, its network and whatever wakes it."},
+		Remedy: &Remedy{Advice: "If the server should be on, check its sshd, its power, its network and whatever wakes it."},
 	})
 }
 

@@ -31,7 +31,7 @@ func init() {
 		Why:       "A host in the profile cannot be queried over SSH, so its problems go unnoticed.",
 		Detection: "SSH failed for a host that is not known to be offline. A backup server counts if it refuses the login, or if a node can still reach its storage.",
 		Remedy: &Remedy{
-			Advice:   "Check its power and network, then test the connection.",
+			Advice:   "Check its power, network and sshd, then test the connection.",
 			Commands: []Command{pvelens("doctor")},
 		},
 	})
@@ -63,7 +63,24 @@ func (j Judge) sshFailure(subject, summary string) *Finding {
 // SilentMember reports a node that its cluster sees but that pvelens cannot reach over SSH.
 func (j Judge) SilentMember(subject, sshError string) *Finding {
 	return j.sshFailure(subject, "cannot be queried over SSH, although the cluster reports it online").ofSubject("").
-		detail("Error: " + sshError + ".")
+		detail("Error: " + sshError + ".").advise(checkSSHD)
+}
+
+const checkSSHD = "Check at its console that sshd runs, and that no firewall or fail2ban blocks this computer."
+
+// AfterSSHError fits the advice about a silent host to the way in which SSH failed.
+func (f *Finding) AfterSSHError(failure show.Problem) *Finding {
+	switch {
+	case failure.Cause == show.CauseSSHRefused:
+		return f.advise(checkSSHD)
+	case failure.Cause == show.CauseNoSuchHost:
+		return f.advise("Its name does not resolve. Check the name in the profile, and this computer's DNS.")
+	case failure.Code == show.AuthFailed:
+		return f.advise("Its sshd answers, but rejects the login. Check the user and the key.")
+	case failure.Code == show.HostKey:
+		return f.advise("Its sshd answers with an unknown or changed host key. Verify that key at its console.")
+	}
+	return f
 }
 
 // RefusingRoot rewords a finding about a node whose sshd answers, but rejects root's key.

@@ -6,7 +6,6 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -21,25 +20,20 @@ func init() {
 
 func checkSSH(t *Target) []*judge.Finding {
 	inv := t.Result.Inv
-	var silent []string
 	var findings []*judge.Finding
 	answering := t.Session.WithoutClusterFS()
 	explained := offlineMembersExplainUnplaced(t)
 	for _, e := range inv.Unplaced {
 		if _, answers := answering[e]; answers || explained {
 			t.Settle(estate.HostSubject(e.Dest), answers, "NODE_SILENT")
-		} else if t.Session.RefusesRoot(e) {
-			findings = append(findings, t.Judge.Silent([]string{e.Name()})[0].RefusingRoot())
 		} else {
-			silent = append(silent, e.Name())
+			findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Name()))
 		}
 	}
-	for _, host := range t.Session.Dockers {
-		if _, err := t.Session.Runtimes(ask.NewDockerHost(host)); isUnusable(err) {
-			silent = append(silent, host.Dest)
-		}
+	silent := show.Only(t.Session.Dockers, func(e *ask.Entry) bool { return isUnusable(sshFailure(t.Session, e)) })
+	for _, e := range append(silent, silentBackupServers(t)...) {
+		findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Dest))
 	}
-	findings = append(findings, t.Judge.Silent(append(silent, silentBackupServers(t)...))...)
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
 			subject := estate.Subject(inv.Label(c), "node", node)
@@ -47,7 +41,8 @@ func checkSSH(t *Target) []*judge.Finding {
 			case ask.CauseOf(err) == show.CauseNodeOffline:
 				t.Settle(subject, false, "NODE_SILENT")
 			case isUnusable(err):
-				findings = append(findings, t.Judge.SilentMember(subject, ask.AsError(err).Message))
+				failure := show.Problem(*ask.AsError(err))
+				findings = append(findings, t.Judge.SilentMember(subject, failure.Message).AfterSSHError(failure))
 			}
 		}
 	}
@@ -55,11 +50,11 @@ func checkSSH(t *Target) []*judge.Finding {
 }
 
 // silentBackupServers returns the backup servers that are up but cannot be queried.
-func silentBackupServers(t *Target) []string {
+func silentBackupServers(t *Target) []*ask.Entry {
 	quiet := t.Session.Isolated() // the backup-servers check records what could not be read
-	var silent []string
+	var silent []*ask.Entry
 	for _, e := range quiet.BackupServers {
-		if _, err := ask.Hear(quiet, e, "pbs-version", parse.PBSVersion); !isUnreachable(err) {
+		if !isUnreachable(sshFailure(quiet, e)) {
 			continue
 		}
 		server := quiet.BackupServer(t.Result.Inv, e)
@@ -68,7 +63,7 @@ func silentBackupServers(t *Target) []string {
 		case server.Offline:
 			t.Settle(server.Subject(), false, "NODE_SILENT")
 		default:
-			silent = append(silent, e.Dest)
+			silent = append(silent, e)
 		}
 	}
 	return silent

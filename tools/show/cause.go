@@ -13,6 +13,7 @@ const (
 	CauseClusterFSDown Cause = "cluster_fs_down" // SSH works, but /etc/pve is not mounted
 	CauseStaleStatus   Cause = "stale_status"    // pvestatd is dead or lagging
 	CauseNoSuchHost    Cause = "no_such_host"    // the host name does not resolve
+	CauseSSHRefused    Cause = "ssh_refused"     // the host's SSH port is closed
 	CauseShuttingDown  Cause = "shutting_down"   // the host admits only root during its shutdown
 	CauseNotInstalled  Cause = "not_installed"   // the command's program is missing on the host
 

@@ -94,6 +94,8 @@ func lost(text string) *transport.Error {
 	e := &transport.Error{Code: transport.Code(show.Internal), Message: why[1], Hint: why[2]}
 	if strings.Contains(strings.ToLower(e.Message), transport.ErrShuttingDown.Error()) { // a recording keeps no cause
 		e.Err = transport.ErrShuttingDown
+	} else if strings.HasSuffix(e.Message, transport.ErrConnectionRefused.Error()) {
+		e.Err = transport.ErrConnectionRefused
 	}
 	for _, known := range show.Codes {
 		if why[0] == string(known.Code) {
