@@ -122,6 +122,10 @@ func (a *app) writeHead(w io.Writer, h *show.Answer) error {
 // silent names the hosts that problems are about, each with the worst that is known of it.
 func silent(ps []show.Problem) string {
 	var named, clauses []string
+	lacksQuorum := func(p show.Problem) bool { return p.Cause == show.CauseNoQuorum }
+	if slices.ContainsFunc(ps, lacksQuorum) {
+		clauses, ps = []string{"the cluster has no quorum"}, slices.DeleteFunc(slices.Clone(ps), lacksQuorum)
+	}
 	describe := func(singular, plural string, applies func(show.Problem) bool) {
 		before := len(named)
 		for _, p := range ps {
@@ -138,7 +142,11 @@ func silent(ps []show.Problem) string {
 	}
 	describe("is offline", "are offline", func(p show.Problem) bool { return p.Cause == show.CauseNodeOffline })
 	describe("has an inactive storage", "have an inactive storage", func(p show.Problem) bool { return p.Cause == show.CauseStorageInactive })
-	describe("is unreachable", "are unreachable", func(p show.Problem) bool { return p.Code == show.HostUnreachable })
+	describe("is not in the profile", "are not in the profile", func(p show.Problem) bool { return p.Cause == show.CauseNotInProfile })
+	describe("is unreachable", "are unreachable", func(p show.Problem) bool {
+		isOfPart := p.Subject != "" || p.Cause == show.CauseAgentSilent || p.Cause == show.CauseStaleStatus
+		return p.Code == show.HostUnreachable && !isOfPart
+	})
 	describe("was only partly read", "were only partly read", func(show.Problem) bool { return true })
 	if len(clauses) == 0 {
 		return ""

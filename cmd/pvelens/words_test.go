@@ -72,3 +72,12 @@ func TestLowScreen(t *testing.T) {
 		t.Errorf("on a narrow screen: got %q, want %q", got, want)
 	}
 }
+
+func TestANodeThatAnswersIsNotCalledUnreachable(t *testing.T) {
+	for _, p := range []show.Problem{{Cause: show.CauseNoQuorum}, {Cause: show.CauseStaleStatus}, {Cause: show.CauseAgentSilent}, {Subject: "guest/101"}} {
+		p.Node, p.Code = "pve1", show.HostUnreachable
+		if got := silent([]show.Problem{p}); got == "" || strings.Contains(got, "unreachable") {
+			t.Errorf("%+v: %q", p, got)
+		}
+	}
+}

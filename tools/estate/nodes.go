@@ -51,7 +51,7 @@ func Nodes(v ClusterView) []Node {
 	return show.Each(NodeNames(v.State), func(name string) Node {
 		n := Node{NodeUse: NodeUse{Node: name, Cluster: v.Name}, Guests: guests[name]}
 		n.Online, n.Address = Membership(v.State, name)
-		if n.Online == nil || *n.Online {
+		if !Offline(v.State, name) {
 			n.Reported(v.State.RRD.Nodes[name])
 			n.ZFSCacheBytes = Positive(v.State.RRD.Nodes[name].ARCSize)
 		}

@@ -105,6 +105,12 @@ func (w *weighing) network() {
 
 // holders weighs who has the address by configuration, or was seen with it.
 func (w *weighing) holders() {
+	best := 0
+	use := func(state, reason string) {
+		if rank := useRank(state); rank >= best {
+			best, w.used = rank, reason
+		}
+	}
 	for _, h := range w.v.Holders {
 		other, unsure := w.placeOf(h)
 		switch {
@@ -122,11 +128,23 @@ func (w *weighing) holders() {
 		case slices.Contains([]string{"sdn", "storage", "network", "file", "profile"}, h.Source):
 			w.reserved = w.add(h.Source, true, estate.Configured, "%s", h.Detail)
 		case h.Source == "config" || h.Source == "cloudinit":
-			w.used = w.add(h.Source, true, estate.Configured, "%s (%s)", h.Detail, cmp.Or(h.State, estate.Stopped))
+			state := cmp.Or(h.State, estate.Stopped)
+			use(state, w.add(h.Source, true, estate.Configured, "%s (%s)", h.Detail, state))
 		default: // it tells itself, or its container's runtime does
-			w.used = w.add(h.Source, true, show.Either(h.Source == "container", estate.Strong, estate.Proof), "%s", h.Detail)
+			use(h.State, w.add(h.Source, true, show.Either(h.Source == "container", estate.Strong, estate.Proof), "%s", h.Detail))
 		}
 	}
+}
+
+// useRank orders the holders of one address by how likely they are to use it.
+func useRank(state string) int {
+	switch state {
+	case estate.Stopped:
+		return 0
+	case estate.Unknown:
+		return 1
+	}
+	return 2
 }
 
 // placeOf names a holder's network where it is another one than that of the address, and

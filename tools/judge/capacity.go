@@ -80,17 +80,13 @@ func NodeCapacity(v estate.NodeView, j Judge) Capacity {
 	v.Cluster.State, v.Cluster.Configs = &own, nil
 	c := Capacity{NodeUse: estate.NodeUse{Node: v.Node, Cluster: v.Cluster.Name, SSHDestination: v.Destination}}
 	c.Online, _ = estate.Membership(v.Cluster.State, v.Node)
-	if c.Online == nil || *c.Online {
+	if !estate.Offline(v.Cluster.State, v.Node) {
 		c.reported(v.Cluster.State.RRD.Nodes[v.Node])
 		c.measured(v)
 		c.guests(v.Cluster)
 	}
 	c.GuestsTotal, c.Maintenance = len(own.Guests), estate.Maintenance(v.Cluster.HAState, v.Node)
 	c.Findings = Findings(c.judge(j, v.BackingUp, estate.Away(v.Cluster.HAState, v.Node))...)
-	// Without quorum, the figures of a node outside this partition are stale.
-	if c.Online == nil && estate.Offline(v.Cluster.State, v.Node) {
-		c.Findings = []Finding{}
-	}
 	return c
 }
 

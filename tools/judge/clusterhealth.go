@@ -217,7 +217,7 @@ func (h *ClusterHealth) sums(v estate.ClusterFacts) {
 	add := func(sum **int64, n *int64) { *sum = show.Ptr(estate.ValueOr(*sum, 0) + estate.ValueOr(n, 0)) }
 	busy, busyOf, lean := 0.0, int64(0), 0
 	for _, n := range h.Nodes {
-		if n.Online != nil && !*n.Online {
+		if estate.Offline(v.Cluster.State, n.Node) { // its last sample stays for minutes
 			continue
 		}
 		var c Capacity
