@@ -16,7 +16,7 @@ type Update struct {
 	IdentityFile, Notify, Share string
 	Probe                       bool
 	Networks, ProbeDomains      []string
-	ProbeExclude                []string
+	Nodes, ProbeExclude         []string
 	// Devices replaces the list unless it is nil.
 	Devices      []string
 	ProbeResolve string
@@ -38,6 +38,7 @@ func (u Update) assignments() (all []assignment) {
 			all = append(all, assignment{key, text, entries})
 		}
 	}
+	add(len(u.Nodes) > 0, "nodes", u.Nodes)
 	add(u.IdentityFile != "", "identity_file", u.IdentityFile)
 	add(len(u.Networks) > 0, "permitted_networks", u.Networks)
 	add(u.Probe, "probe", u.Probe)

@@ -118,6 +118,7 @@ func Diagnose(ctx context.Context, env *ask.Env, profile string, resolveOnly boo
 		}
 	}
 	if !resolveOnly {
+		out.checkMembers(s.Isolated())
 		out.listTargets(s.Isolated())
 		out.checkIgnores(s)
 		out.checkPauses(s.Fleet)

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
 	"pvelens/tools/scan"
+	"pvelens/tools/show"
 )
 
 // checkIgnores reports ignore entries whose guest, tag or subject does not exist.
@@ -82,5 +83,26 @@ func (d *Doctor) addUnchecked(setting string, err error) {
 		Name:    setting,
 		Status:  estate.Warn,
 		Message: "the entries could not be checked: " + ask.AsError(err).Message,
+	})
+}
+
+// checkMembers reports the cluster members that the profile lacks.
+func (d *Doctor) checkMembers(s *ask.Session) {
+	inv, err := s.InventoryIfAny(0)
+	if err != nil {
+		return // each node has its own error
+	}
+	var unlisted []string
+	for _, c := range inv.Clusters {
+		unlisted = append(unlisted, show.IDs(show.Only(c.Nodes(), func(node string) bool { return c.Destination(node) == "" }))...)
+	}
+	if len(unlisted) <= len(inv.Unplaced) { // a destination that does not answer may be any member
+		return
+	}
+	d.AddSetting(estate.Step{
+		Name:    "nodes",
+		Status:  estate.Warn,
+		Message: "the cluster also has " + show.Few(unlisted) + ", which no entry of the profile reaches",
+		Hint:    "run `pvelens init " + unlisted[0] + "` to add every missing member, or edit `nodes` in the profile",
 	})
 }

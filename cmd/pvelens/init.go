@@ -21,6 +21,9 @@ import (
 // etcDir contains this machine's public SSH host keys. Tests replace it.
 var etcDir = "/etc"
 
+// localKnownHosts is the file beside the profiles to which init copies those keys.
+const localKnownHosts = "known_hosts.localhost"
+
 // initOptions are the arguments of init.
 type initOptions struct {
 	first     profiles.First
@@ -41,7 +44,8 @@ func (a *app) initCommand() *cobra.Command {
 			"With --assistant, it asks only about logs and probes, starts nothing, and prints how to connect an MCP client. " +
 			"With --probe, --device, --notify, --share, --http or --service, it does what they say, and asks only about a new profile's logs and probes. " +
 			"Targets in variables such as PVELENS_NTFY are saved too.\n\n" +
-			"For an existing profile, omit NODE. Only the settings that you choose are changed, and -i sets its key."}
+			"For an existing profile, NODE is any member of its cluster, and init adds the members that the profile lacks. " +
+			"Without NODE, only the settings that you choose are changed, and -i sets its key."}
 	flags := c.Flags()
 	flags.StringArrayVar(&o.first.Nodes, "node", nil, "another way to give a `NODE`")
 	flags.StringArrayVar(&o.first.DockerHosts, "docker-host", nil, "add a Docker `HOST` that is not a guest")
@@ -122,11 +126,7 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return monitor.run(c.Context())
 	}
 	if pathExists(path) {
-		if monitor != nil && (monitor.asks || monitor.assistant) && a.isSetUpAs(setup.Result()) { // the same command again
-			return monitor.run(c.Context())
-		}
-		return usage("%s already exists; nothing was changed", path).
-			WithHint("to set up its monitor, run init without hosts; to add hosts, edit it and run pvelens doctor")
+		return a.extendProfile(c.Context(), o.first, setup, monitor, path)
 	}
 	discovery, err := a.findCluster(c.Context(), setup, path)
 	if err != nil {
@@ -151,14 +151,6 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	_, err = fmt.Fprintln(a.out, "\nTo connect an AI assistant, run `pvelens init --assistant`.\n"+
 		"To get alerts, run `pvelens init` in a terminal, or see `pvelens init --help`.")
 	return err
-}
-
-// isSetUpAs reports whether the selected profile has all the hosts and SSH settings of a new one.
-func (a *app) isSetUpAs(first profiles.First) bool {
-	p := a.selectedProfile()
-	has := func(saved, given string) bool { return given == "" || given == saved }
-	return p != nil && has(p.SSHUser, first.User) && has(p.SSHConfig, first.SSHConfig) && has(p.IdentityFile, first.IdentityFile) && has(p.Become, first.Become) &&
-		extended(p.Nodes, first.Nodes) == nil && extended(p.DockerHosts, first.DockerHosts) == nil && extended(p.BackupServers, first.BackupServers) == nil
 }
 
 // continueSetup sets up the monitor of an existing profile. monitor may be nil.
@@ -258,7 +250,7 @@ func (a *app) discover(ctx context.Context, first *profiles.First, path string) 
 
 // findCluster connects to the nodes and adds their peers and networks to the setup.
 func (a *app) findCluster(ctx context.Context, setup *profiles.Setup, path string) (*tools.Discovery, error) {
-	knownHosts, err := filepath.Abs(filepath.Join(filepath.Dir(path), "known_hosts.localhost"))
+	knownHosts, err := filepath.Abs(filepath.Join(filepath.Dir(path), localKnownHosts))
 	if err != nil {
 		return nil, err
 	}
@@ -299,20 +291,25 @@ func adviseWithoutProfile(err error) error {
 		"run `pvelens init --offline NODE`, then raise connect_timeout and deadline in the profile that it creates")
 }
 
-// showDiscovery prints what init found and what else could be set up.
-func (a *app) showDiscovery(d *tools.Discovery, first profiles.First, path string) error {
-	what := show.Many(len(d.Nodes), "node")
-	if d.Cluster != "" {
-		what = "cluster " + d.Cluster
-	}
-	found := show.Table{Title: "Found " + what + " with " + show.Many(d.Guests, "guest") + "."}
-	for _, node := range d.Nodes {
+func foundNodes(title string, nodes []tools.FoundNode) show.Table {
+	found := show.Table{Title: title}
+	for _, node := range nodes {
 		state := "connected via " + node.Destination
 		if node.Trouble != "" {
 			state = "not connected: " + node.Trouble
 		}
 		found = found.Noted(show.Beside("  "+node.Name, state)...)
 	}
+	return found
+}
+
+// showDiscovery prints what init found and what else could be set up.
+func (a *app) showDiscovery(d *tools.Discovery, first profiles.First, path string) error {
+	what := show.Many(len(d.Nodes), "node")
+	if d.Cluster != "" {
+		what = "cluster " + d.Cluster
+	}
+	found := foundNodes("Found "+what+" with "+show.Many(d.Guests, "guest")+".", d.Nodes)
 	tables := []show.Table{found.Noted("Created " + path)}
 	if len(d.BackupServers) > 0 && len(first.BackupServers) == 0 {
 		servers := show.Each(d.BackupServers, func(host string) string {

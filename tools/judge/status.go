@@ -191,9 +191,18 @@ func (v StatusFacts) notKnown() []string {
 			lines = append(lines, offlineSentence(n.Node, n.Maintenance, len(guests)))
 		}
 	}
+	var unlisted []string
+	for _, p := range v.Problems {
+		if p.Cause == show.CauseNotInProfile && p.Node != "" {
+			unlisted = show.AppendOnce(unlisted, p.Node)
+		}
+	}
+	if len(unlisted) > 0 {
+		lines = append(lines, unlistedSentence(show.IDs(unlisted)))
+	}
 	for _, p := range v.Problems {
 		switch {
-		case p.Cause.IsLimit(), slices.Contains(offline, p.Node):
+		case p.Cause.IsLimit(), slices.Contains(offline, p.Node), p.Cause == show.CauseNotInProfile && len(unlisted) > 0:
 		case p.Cause == show.CauseStaleStatus && v.Complete: // a slow round of pvestatd cost nothing
 		case p.Cause == show.CauseStaleStatus && p.Node != "":
 			lines = show.AppendOnce(lines, p.Node+": pvestatd's data is out of date, so guests and storages were not fully checked.")
@@ -202,6 +211,13 @@ func (v StatusFacts) notKnown() []string {
 		}
 	}
 	return lines
+}
+
+func unlistedSentence(nodes []string) string {
+	if len(nodes) == 1 {
+		return fmt.Sprintf("%s is in the cluster but not in the profile, so it was not checked. To add it, run `pvelens init %[1]s`.", nodes[0])
+	}
+	return fmt.Sprintf("%s are in the cluster but not in the profile, so they were not checked. To add them all, run `pvelens init %s`.", show.Few(nodes), nodes[0])
 }
 
 func offlineSentence(node string, maintenance bool, guests int) string {

@@ -1,0 +1,146 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"pvelens/profiles"
+	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+)
+
+// extendProfile is init with nodes for a profile that exists. It adds the missing members of the profile's
+// own clusters. typed holds the arguments, and given their completed form. monitor may be nil.
+func (a *app) extendProfile(ctx context.Context, typed profiles.First, given *profiles.Setup, monitor *monitorSetup, path string) error {
+	refusal := usage("%s already exists; nothing was changed", path).
+		WithHint("init adds only members of the profile's cluster; for other hosts or SSH settings, edit the file and run pvelens doctor")
+	p := a.selectedProfile()
+	if p == nil || len(p.Nodes) == 0 || !hasSettings(p, typed) {
+		return refusal
+	}
+	missing, strangers, err := a.findMembers(ctx, p, given.First.Nodes)
+	switch {
+	case err != nil:
+		return err
+	case len(strangers) > 0:
+		return refusal
+	case len(missing) == 0:
+		_, err = fmt.Fprintf(a.out, "Profile %s already has every node of its cluster.\n", p.Name)
+	default:
+		err = a.offerMembers(ctx, p, missing, path)
+	}
+	if err != nil || monitor == nil || monitor.asks && len(missing) > 0 {
+		return err
+	}
+	return monitor.run(ctx)
+}
+
+// hasSettings reports whether a profile has the typed SSH settings, and the typed hosts other than nodes.
+func hasSettings(p *profiles.Profile, typed profiles.First) bool {
+	has := func(saved, given string) bool { return given == "" || given == saved }
+	hasAll := func(saved, given []string) bool {
+		return extended(show.Each(saved, hostPart), show.Each(given, hostPart)) == nil
+	}
+	return has(p.SSHUser, typed.User) && has(p.SSHConfig, typed.SSHConfig) && has(p.IdentityFile, typed.IdentityFile) && has(p.Become, typed.Become) &&
+		hasAll(p.DockerHosts, typed.DockerHosts) && hasAll(p.BackupServers, typed.BackupServers)
+}
+
+// hostPart returns an SSH destination without its user and port.
+func hostPart(destination string) string {
+	u, err := url.Parse("ssh://" + strings.TrimPrefix(destination, "ssh://"))
+	if err != nil {
+		return destination
+	}
+	return strings.ToLower(u.Hostname())
+}
+
+// findMembers connects with the profile's own settings. It returns the members that the profile lacks,
+// and the given destinations that name no member, which it does not contact.
+func (a *app) findMembers(ctx context.Context, p *profiles.Profile, given []string) (missing []tools.FoundNode, strangers []string, err error) {
+	setup, err := newSetup(ctx, profiles.First{Nodes: p.Nodes, User: p.SSHUser, SSHConfig: p.SSHConfig, Become: p.Become}, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	if filepath.Base(p.KnownHosts) == localKnownHosts {
+		if err := trustNewMembers(ctx, setup, p.KnownHosts); err != nil {
+			return nil, nil, err
+		}
+	}
+	hosts := show.Each(p.Nodes, hostPart)
+	peers := func(seed, host string) []string {
+		hosts = append(hosts, strings.ToLower(host))
+		typed := show.Only(given, func(d string) bool { return strings.EqualFold(hostPart(d), host) })
+		return show.Each(append(setup.Peers(ctx, seed, host), typed...), func(d string) string { return strings.TrimPrefix(d, p.SSHUser+"@") })
+	}
+	found, err := tools.DiscoverWith(ctx, p.Nodes, peers, func(nodes []string) (*ask.Backend, error) {
+		candidate := *p
+		candidate.Nodes = nodes
+		return openForSetup(a, &candidate)
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, node := range found.Nodes {
+		hosts = append(hosts, strings.ToLower(node.Name))
+		if !slices.Contains(p.Nodes, cmp.Or(node.Destination, node.Name)) {
+			missing = append(missing, node)
+		}
+	}
+	return missing, show.Only(given, func(d string) bool { return !slices.Contains(hosts, hostPart(d)) }), nil
+}
+
+// trustNewMembers appends the host keys that Proxmox has pinned on this node since the file was written.
+func trustNewMembers(ctx context.Context, setup *profiles.Setup, knownHosts string) error {
+	scratch := knownHosts + ".new"
+	defer os.Remove(scratch)
+	if err := setup.TrustLocalHost(ctx, etcDir, scratch); err != nil || setup.First.KnownHosts == "" {
+		return err
+	}
+	pinned, pinnedErr := os.ReadFile(scratch)
+	known, knownErr := os.ReadFile(knownHosts)
+	lines := func(text []byte) []string { return strings.Split(strings.TrimSpace(string(text)), "\n") }
+	all := extended(lines(known), lines(pinned))
+	if err := errors.Join(pinnedErr, knownErr); err != nil || all == nil {
+		return err
+	}
+	return profiles.ReplaceFile(knownHosts, "", func(file *os.File) error {
+		_, err := fmt.Fprintln(file, strings.Join(all, "\n"))
+		return errors.Join(err, file.Sync())
+	})
+}
+
+// offerMembers adds only those that have answered, because a monitor would raise an alert for any other.
+func (a *app) offerMembers(ctx context.Context, p *profiles.Profile, missing []tools.FoundNode, path string) error {
+	title := "Profile " + p.Name + " lacks " + show.Many(len(missing), "node") + " of its cluster."
+	if err := a.screen().Print(a.out, foundNodes(title, missing)); err != nil {
+		return err
+	}
+	var names, destinations []string
+	for _, node := range show.Only(missing, func(n tools.FoundNode) bool { return n.Trouble == "" }) {
+		names, destinations = append(names, node.Name), append(destinations, node.Destination)
+	}
+	if len(names) > 0 {
+		if a.canAsk() {
+			if answer, err := a.choose(ctx, "Add "+show.Few(names)+"?", replyYes); answer != replyYes {
+				return err
+			}
+		}
+		if err := (profiles.Update{Nodes: slices.Concat(p.Nodes, destinations)}).Apply(path, p.Name); err != nil {
+			return err
+		}
+		fmt.Fprintf(a.out, "Added %s to %s\n", show.Few(names), path)
+	}
+	if left := len(missing) - len(names); left > 0 {
+		return ask.Errorf(show.HostUnreachable, "%s could not be added", show.Many(left, "node")).
+			WithHint("make `ssh NODE true` work without a prompt and run init again, or edit `nodes` in %s", path)
+	}
+	return nil
+}

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures"
+	"pvelens/profiles"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/show"
+)
+
+func TestInitAddsNewMembersAndKeepsEdits(t *testing.T) {
+	const edited = "# mine\n[profiles.lab]\nssh_user = \"root\"\nnodes = [\n  'pve1', # in the cellar\n]\nlogs = true # please\n"
+	original := openForSetup
+	t.Cleanup(func() { openForSetup = original })
+	for _, tt := range []struct {
+		cluster     fixtures.Scenario
+		node, added string
+		fails       bool
+	}{
+		{fixtures.HomelabOnline(), "pve1", "  \"pve2\",\n  \"pve3\",\n", false},
+		{fixtures.HomelabOnline(), "root@pve3", "  \"pve2\",\n  \"pve3\",\n", false},
+		{fixtures.Homelab(), "pve1", "  \"pve2\",\n", true},
+		{fixtures.HomelabOnline(), "elsewhere", "", true},
+	} {
+		openForSetup = func(_ *app, p *profiles.Profile) (*ask.Backend, error) {
+			sc := tt.cluster
+			sc.Machines = show.Only(sc.Machines, func(m fixtures.Machine) bool { return slices.Contains(p.Nodes, m.Name) })
+			return asktest.Replay(t, sc, fixtures.Options{}).Open("")
+		}
+		in := newInstallation(t, edited)
+		for range 2 {
+			out, err := in.try("init", tt.node)
+			saved, _ := os.ReadFile(filepath.Join(in.dir, "profiles.toml"))
+			if (err != nil) != tt.fails || string(saved) != strings.Replace(edited, "cellar\n", "cellar\n"+tt.added, 1) {
+				t.Errorf("init %s: %v\n%s\n%s", tt.node, err, out, saved)
+			}
+		}
+	}
+}
+
+func TestNewMembersAreTrustedByTheKeysThatProxmoxPins(t *testing.T) {
+	original := etcDir
+	etcDir = t.TempDir()
+	t.Cleanup(func() { etcDir = original })
+	const own = "# mine\nlocalhost ssh-ed25519 AAAA\n"
+	for name, text := range map[string]string{
+		localKnownHosts: own, "ssh_config": "",
+		"ssh/ssh_host_ed25519_key.pub":   "ssh-ed25519 AAAA",
+		"pve/.members":                   `{"nodelist":{"pve2":{}}}`,
+		"pve/nodes/pve2/ssh_known_hosts": "pve2 ssh-rsa BBBB",
+	} {
+		path := filepath.Join(etcDir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	setup, err := newSetup(t.Context(), profiles.First{Nodes: []string{"localhost"}, SSHConfig: filepath.Join(etcDir, "ssh_config")}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(etcDir, localKnownHosts)
+	err = trustNewMembers(t.Context(), setup, path)
+	if got, _ := os.ReadFile(path); err != nil || string(got) != own+"pve2 ssh-rsa BBBB\n" {
+		t.Errorf("%v\n%s", err, got)
+	}
+}
+
+func TestInitAgainUsesTheProfilesLoginAndSkipsMembersThatRejectIt(t *testing.T) {
+	takesLong(t)
+	l := initLab(t, "")
+	profile := fmt.Sprintf("[profiles.lab]\nnodes = [\"%s@pve1:%d\"]\nidentity_file = %q\nssh_config = %q\n", l.user, l.ports["node"], l.path("id"), l.path("ssh_config"))
+	l.put("conf/profiles.toml", profile)
+	code, out := l.runInit("pve1")
+	assertContainsAll(t, out, "lacks 2 nodes", "pve2  not connected: ", "could not be added")
+	if code == exitOK || l.get("conf/profiles.toml") != profile {
+		t.Errorf("exit status %d with\n%s", code, l.get("conf/profiles.toml"))
+	}
+}
