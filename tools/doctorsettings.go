@@ -62,7 +62,10 @@ func (d *Doctor) checkAcceptances(s *ask.Session) {
 		if clusters := result.Inv.Clusters; len(clusters) == 1 {
 			place = history.Place(clusters[0].Name, place)
 		}
-		accepted = slices.DeleteFunc(accepted, func(a history.Acceptance) bool { return a.Of(&f, place) })
+		accepted = slices.DeleteFunc(accepted, func(a history.Acceptance) bool {
+			a.Place = result.Inv.FormerNames().Current(a.Place)
+			return a.Of(&f, place)
+		})
 	}
 	for _, a := range accepted {
 		message := a.Code + ":" + a.Place + " matches no current finding"

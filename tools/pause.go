@@ -33,6 +33,21 @@ func pausesInForce(f *ask.Fleet) []history.Pause {
 	return all
 }
 
+// renamePauses gives the stored pauses their current places, because their readers have no inventory.
+func renamePauses(s *ask.Session) {
+	folder, renames := history.Folder(s.History), s.Last().FormerNames()
+	stored, _ := folder.Pauses(s.Now()) // pause reports a damaged file
+	if !slices.ContainsFunc(stored, func(p history.Pause) bool { return renames.Current(p.Place) != p.Place }) {
+		return
+	}
+	s.Note("", folder.ChangePauses(s.Now(), func(all []history.Pause) []history.Pause {
+		for i, p := range all {
+			all[i].Place = renames.Current(p.Place)
+		}
+		return all
+	}))
+}
+
 // pauseWindows outlasts a monitor's fleet, which an edit of the profile replaces.
 var pauseWindows = windowCache{latest: map[windowKey]pauseWindow{}}
 

@@ -120,6 +120,7 @@ func acceptedOf(s *ask.Session) func(*judge.Finding) string {
 			place = history.Place(inv.Clusters[0].Name, place)
 		}
 		for _, a := range known {
+			a.Place = inv.FormerNames().Current(a.Place)
 			if a.Of(f, place) && a.Holds(f, judge.Who(f.Subject, namesIn(inv)), s.Judged) {
 				return a.String()
 			}

@@ -70,6 +70,7 @@ func runChecksForAlerts(s *ask.Session, deep bool) (*checkRun, error) {
 		s.Miss("", err)
 		result = &scan.Result{Inv: &ask.Inventory{}}
 	}
+	renamePauses(s)
 	hosts := destinationsOf(s, result.Inv)
 	if len(result.Record.Clusters) == 0 {
 		if notice := leftNetwork(s, j, err); notice != nil {
@@ -90,7 +91,7 @@ func (result *checkRun) look(s *ask.Session) (*history.Look, history.Observation
 	interrupted, shutdowns := result.Work.Interrupted(), result.Work.Shutdowns()
 	s.DropCache() // makes room for the facts
 	out := &history.Look{Rules: rulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
-	out.Shutdowns = shutdowns
+	out.Shutdowns, out.FormerNames = shutdowns, result.Inv.FormerNames()
 	if s.Deep && len(result.Record.Clusters) > 0 {
 		out.Deep = true
 		out.DeepAt = s.Judged.UTC()

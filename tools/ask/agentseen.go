@@ -5,16 +5,17 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 )
 
 // agentMarker returns the path of an empty file in the profile's history directory which
 // records that a VM's guest agent has responded, or "" if no history is kept. The MAC address
 // distinguishes a new VM that reuses the VMID.
-func (s *Session) agentMarker(p *Place) string {
+func (s *Session) agentMarker(cluster string, p *Place) string {
 	if s.History == "" || s.Source == "demo" || p.Config == nil {
 		return ""
 	}
-	identity := p.In.Name
+	identity := cluster
 	if nics := p.Config.Current.NICs; len(nics) > 0 {
 		identity += " " + nics[0].MAC
 	}
@@ -23,14 +24,16 @@ func (s *Session) agentMarker(p *Place) string {
 }
 
 func (s *Session) agentSeenBefore(p *Place) bool {
-	_, err := os.Stat(s.agentMarker(p))
-	return err == nil
+	return slices.ContainsFunc([]string{p.In.Name, p.In.Destination(p.Node)}, func(cluster string) bool { // see [Inventory.FormerNames]
+		_, err := os.Stat(s.agentMarker(cluster, p))
+		return err == nil
+	})
 }
 
 // rememberAgent ignores errors: without the marker, the VM's backup log is the evidence.
 func (s *Session) rememberAgent(p *Place) {
-	marker := s.agentMarker(p)
-	if marker != "" && !s.agentSeenBefore(p) && os.MkdirAll(s.History, 0o700) == nil {
+	marker := s.agentMarker(p.In.Name, p)
+	if _, err := os.Stat(marker); marker != "" && err != nil && os.MkdirAll(s.History, 0o700) == nil {
 		_ = os.WriteFile(marker, nil, 0o600)
 	}
 }

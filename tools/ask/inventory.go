@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -53,6 +54,8 @@ type Cluster struct {
 type Inventory struct {
 	Clusters []*Cluster
 	Unplaced []*Entry // that did not answer, and of which nobody knows what they are a part of
+
+	formerNames places.Renames
 }
 
 // Inventory asks every destination who it is, and one member of each cluster for
@@ -85,6 +88,7 @@ func (s *Session) Inventory(n Need) (*Inventory, error) {
 	}
 	s.others(inv, silent)
 	inv.name()
+	inv.findFormerNames()
 	Parallel(inv.Clusters, func(_ int, c *Cluster) { s.fillIn(c, n) })
 	s.remember(inv)
 	s.root().last.Store(inv)
@@ -307,6 +311,29 @@ func (inv *Inventory) name() {
 		}
 	}
 	show.Sort(inv.Clusters, func(a, b *Cluster) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// FormerNames has the names under which the members of each cluster were stored while they stood
+// alone, which are their SSH destinations. inv may be nil.
+func (inv *Inventory) FormerNames() places.Renames {
+	if inv == nil {
+		return nil
+	}
+	return inv.formerNames
+}
+
+func (inv *Inventory) findFormerNames() {
+	inv.formerNames = places.Renames{}
+	for _, c := range inv.Clusters {
+		for _, members := range c.members {
+			for _, m := range members {
+				inv.formerNames[m.Dest] = c.Name
+			}
+		}
+	}
+	for _, c := range inv.Clusters {
+		delete(inv.formerNames, c.Name)
+	}
 }
 
 // Nodes are the names of the cluster's nodes, sorted.

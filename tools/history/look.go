@@ -22,6 +22,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/reply"
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -55,6 +56,8 @@ type Look struct {
 	Shutdowns []Shutdown `json:"shutdowns,omitempty"`
 	// Endings says how the recent alerts about sites have ended.
 	Endings []uptime.Ending `json:"endings,omitempty"`
+	// FormerNames leads from the places of earlier looks to those of this one.
+	FormerNames places.Renames `json:"former_names,omitempty"`
 
 	observed *Observation
 }
@@ -174,6 +177,7 @@ func (l *Look) known(before *Look) map[string]*Finding {
 	if before == nil {
 		return nil
 	}
+	before = l.withCurrentPlaces(before)
 	naming := before
 	if len(before.Clusters) == 0 { // version 1 lost the cluster's name during an outage
 		naming = l
@@ -181,7 +185,7 @@ func (l *Look) known(before *Look) map[string]*Finding {
 	earlier := &Look{Findings: slices.Clone(before.Findings)}
 	for i := range earlier.Findings {
 		f := &earlier.Findings[i]
-		f.Place = naming.placeOf(f)
+		f.Place = l.FormerNames.Current(naming.placeOf(f))
 		if f.Legacy && f.Place == f.Subject {
 			f.Place = naming.Place(f.Subject)
 		}

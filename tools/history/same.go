@@ -1,9 +1,11 @@
 package history
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/show"
 )
 
@@ -44,11 +46,23 @@ func another(was, is map[string]string) bool {
 	return differ(name) && had > 0 && common == 0
 }
 
+// withCurrentPlaces returns an earlier look with its clusters and facts named as in this one.
+func (l *Look) withCurrentPlaces(before *Look) *Look {
+	renamed := *before
+	renamed.Facts, _ = places.Rekey(l.FormerNames, before.Facts)
+	renamed.Clusters = show.Each(before.Clusters, func(c Cluster) Cluster {
+		c.Name = cmp.Or(l.FormerNames[c.Name], c.Name)
+		return c
+	})
+	return &renamed
+}
+
 // date notes of each guest that is newer than the first look when it was not there yet.
 func (l *Look) date(before *Look) {
 	if before == nil {
 		return
 	}
+	before = l.withCurrentPlaces(before)
 	for subject, is := range l.Facts {
 		was := before.Facts[subject]
 		switch {

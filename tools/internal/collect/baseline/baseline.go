@@ -45,7 +45,10 @@ func Load(s *ask.Session) *normal.Baseline {
 	case loaded.err != nil:
 		s.Note("", ask.Errorf(show.Config, "cannot read the baseline: %s", loaded.err).WithCause(show.CauseStateUnsaved))
 	}
-	return loaded.baseline
+	type renamedKey struct{ inv *ask.Inventory }
+	inv := s.Last()
+	renamed, _ := ask.Once(s, renamedKey{inv}, func() (*normal.Baseline, error) { return loaded.baseline.Renamed(inv.FormerNames()), nil })
+	return renamed
 }
 
 // RebuiltAt returns when a scan last replaced a damaged file, which may be this one, or zero.
@@ -82,7 +85,7 @@ func Learn(s *ask.Session, hosts []services.Host) {
 		return
 	}
 	err := storeIn(s.History).update(loaded, s.Begun, func(b *normal.Baseline) (*normal.Baseline, error) {
-		return b.Learn(hosts, s.Begun), nil
+		return b.Renamed(s.Last().FormerNames()).Learn(hosts, s.Begun), nil
 	})
 	if err != nil {
 		s.Note("", ask.Errorf(show.Config, "cannot save the baseline: %s", err).WithCause(show.CauseStateUnsaved))

@@ -174,7 +174,7 @@ func (p *Plan) missingSite(k knownSite) *uptime.Site {
 		return nil
 	case h == nil && len(r.Upstreams) == 0 && p.isDeleted(k.Machine):
 		return nil
-	case h == nil && p.byURL[r.URL()] != nil && p.inv != nil && len(p.inv.Unplaced) == 0: // as when its node has joined a cluster
+	case h == nil && p.byURL[r.URL()] != nil && p.inv != nil && len(p.inv.Unplaced) == 0: // as when its node's destination was edited
 		return nil
 	case h == nil:
 		return &uptime.Site{Site: r.Site, Front: p.frontOnMissingMachine(k), Upstreams: p.upstreamsOf(k)}

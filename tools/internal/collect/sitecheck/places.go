@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/model/places"
 )
 
 // A subject names its cluster only while several answer. The watch list therefore stores places, which
@@ -21,6 +22,21 @@ func (k knownSite) withMachines(rename func(string) string) knownSite {
 		}
 	}
 	return k
+}
+
+// followRenames gives the records their current places. Those of endpoints are copied, because a
+// running monitor uses the former keys until its next scan.
+func (p *Plan) followRenames(m *memory) {
+	renames := p.inv.FormerNames()
+	for _, known := range m.Watchlist {
+		for _, key := range known.Endpoints {
+			if record, ok := m.Endpoints[key]; ok && !m.Endpoints[renames.Current(key)].Worked() {
+				m.Endpoints[renames.Current(key)] = record
+			}
+		}
+	}
+	m.HealthyAt, _ = places.Rekey(renames, m.HealthyAt)
+	m.DisksBusySince, _ = places.Rekey(renames, m.DisksBusySince)
 }
 
 // soleCluster returns "" unless exactly one cluster has answered.
@@ -39,6 +55,7 @@ func (p *Plan) placeOf(subject string) string {
 }
 
 func (p *Plan) subjectOf(place string) string {
+	place = p.inv.FormerNames().Current(place)
 	if p.soleCluster() == "" || estate.ThingOf(place).Cluster != p.soleCluster() {
 		return place
 	}

@@ -97,6 +97,7 @@ func keysOf(site *uptime.Site) []string { return show.Each(site.Endpoints(), (*u
 // markWatched also gives a watched site its record if it has moved to another machine. Earlier releases
 // kept no list of sites, so their records decide.
 func (p *Plan) markWatched(m *memory) {
+	p.followRenames(m)
 	for _, site := range p.Sites {
 		known, key := m.Watchlist[site.URL()], site.Front.Key()
 		if site.Watched = known.Watched; len(m.Watchlist) == 0 {

@@ -3,6 +3,7 @@ package normal
 import (
 	"slices"
 
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/internal/model/services"
 )
 
@@ -21,4 +22,25 @@ func (r Record) describes(h services.Host) bool {
 	return (was.Name == is.Name || was.MAC == is.MAC) && slices.ContainsFunc(r.Services, func(s service) bool {
 		return s.Steady && slices.ContainsFunc(h.Services, func(now services.Service) bool { return idOf(now) == s.serviceID })
 	})
+}
+
+// Renamed returns the baseline with current places. b may be nil.
+func (b *Baseline) Renamed(renames places.Renames) *Baseline {
+	if b == nil {
+		return nil
+	}
+	hosts, moved := places.Rekey(renames, b.Hosts)
+	if !moved {
+		return b
+	}
+	for place, r := range hosts {
+		r.Connections = slices.Clone(r.Connections)
+		for i, c := range r.Connections {
+			r.Connections[i].PeerPlace = renames.Current(c.PeerPlace)
+		}
+		hosts[place] = r
+	}
+	next := *b
+	next.Hosts = hosts
+	return &next
 }
