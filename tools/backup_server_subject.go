@@ -36,11 +36,12 @@ func backupServerNamed(s *ask.Session, text string) *ask.Entry {
 	return nil
 }
 
-// resolveDatastore returns the backup server that has a datastore. If none does, it returns notFound.
+// resolveDatastore returns the backup server that has a datastore or a job. If none does, it returns notFound.
 func resolveDatastore(s *ask.Session, name string, notFound error) (resolvedSubject, error) {
 	servers := slices.Concat(ask.Each(s.BackupServers, func(e *ask.Entry) []*ask.Entry {
 		config, _ := ask.Hear(s.Isolated(), e, "pbs-config", parse.ParsePBSConfig)
-		has := slices.ContainsFunc(config.Datastores, func(store parse.PBSDatastore) bool { return store.Name == name })
+		has := slices.ContainsFunc(config.Datastores, func(store parse.PBSDatastore) bool { return store.Name == name }) ||
+			slices.ContainsFunc(config.Jobs, func(job parse.PBSJob) bool { return job.ID == name })
 		return show.Either(has, []*ask.Entry{e}, nil)
 	})...)
 	switch len(servers) {
@@ -49,7 +50,7 @@ func resolveDatastore(s *ask.Session, name string, notFound error) (resolvedSubj
 	case 1:
 		return backupServerSubject(servers[0]), nil
 	}
-	return resolvedSubject{}, ask.Errorf(show.Ambiguous, "%d backup servers have a datastore named %s", len(servers), show.ID(name)).
+	return resolvedSubject{}, ask.Errorf(show.Ambiguous, "%d backup servers have a datastore or job named %s", len(servers), show.ID(name)).
 		WithHint("give one of them: %s", fewHosts(servers))
 }
 

@@ -3,6 +3,7 @@ package tools
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -16,8 +17,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// A resolvedSubject is what the subject of why or logs means. One of target and remote is set,
-// or both for a backup server with clients.
+// A resolvedSubject is what the subject of why or logs means. One of target, remote and diagnose is set,
+// or the first two for a backup server with clients.
 type resolvedSubject struct {
 	// target's machine has been entered only if finding it needed that.
 	target locate.Target
@@ -27,6 +28,8 @@ type resolvedSubject struct {
 	source           *traceSource
 	// backupServer is set if target is one. source is then nil unless remote is set.
 	backupServer *ask.Entry
+	// diagnose is set for a local storage or a job, which have no path, and only [forDiagnosis].
+	diagnose func() *DiagnosisReport
 }
 
 // A subjectUse says what a subject is resolved for.
@@ -56,6 +59,14 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
 	if use == forDiagnosis {
 		source.Directory.ExpectDiagnosis(text, s.WantsFresh)
+	}
+	if !source.Directory.Knows(text) && backupServerNamed(s, text) == nil {
+		if subject, found, err := source.resolveConfigured(text, use); found {
+			return subject, err
+		}
+	}
+	if use == forDiagnosis && invErr == nil && scheduleName.MatchString(text) {
+		return source.resolveSchedule(text, nil)
 	}
 	target, err := source.Directory.Identify(text)
 	if e := backupServerNamed(s, text); e != nil && (err != nil || strings.HasPrefix(text, hostPrefix)) {
@@ -94,10 +105,44 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 		return site, nil
 	}
 	target, err = source.Directory.Resembling(text, err)
-	if err != nil && ask.AsError(err).Code == show.NotFound {
-		return resolveDatastore(s, text, err)
+	if err == nil || ask.AsError(err).Code != show.NotFound {
+		return resolvedSubject{target: target, source: source}, err
 	}
-	return resolvedSubject{target: target, source: source}, err
+	server, err := resolveDatastore(s, text, err)
+	if err != nil && ask.AsError(err).Code == show.NotFound && use == forDiagnosis {
+		return source.resolveSchedule(text, err)
+	}
+	return server, err
+}
+
+// resolveConfigured handles the storages and jobs in a cluster's files, for which no guest is searched.
+func (w *traceSource) resolveConfigured(text string, use subjectUse) (subject resolvedSubject, found bool, err error) {
+	var matches []configured
+	for _, c := range w.Inv.Clusters {
+		if c.Cluster != nil {
+			name := strings.TrimPrefix(text, c.Name+"/")
+			matches = slices.Concat(matches, w.storagesNamed(c, text, name), w.jobsNamed(c, name))
+		}
+	}
+	if len(matches) == 0 {
+		return subject, false, nil
+	}
+	first := matches[0]
+	switch {
+	case first.networkStorage != "":
+		r, found := w.findRemote(first.networkStorage)
+		return resolvedSubject{remote: &r, source: w}, found, nil
+	case use == forLogs:
+		return subject, false, nil
+	case len(matches) > 1:
+		return subject, true, ambiguousSubject(text, show.Each(matches, func(m configured) string { return m.subject }))
+	}
+	return resolvedSubject{diagnose: func() *DiagnosisReport { return w.diagnoseConfigured(first) }}, true, nil
+}
+
+func ambiguousSubject(text string, selectors []string) error {
+	return ask.Errorf(show.Ambiguous, "%s has %d matches: %s", show.ID(text), len(selectors), show.Few(selectors)).
+		WithHint("use one of them, such as %s", selectors[0])
 }
 
 // resolveSiteName handles the name under which a site with only an address is shown. Otherwise it returns err.

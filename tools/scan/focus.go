@@ -6,6 +6,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -69,6 +70,27 @@ func Examine(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) jud
 	return facts
 }
 
+// ExamineNodes runs the checks of a cluster and of some of its nodes that can report a code with one of
+// the prefixes. It enters no guest. Only gaps that concern those nodes reach the session.
+func ExamineNodes(s *ask.Session, j judge.Judge, inv *ask.Inventory, cluster *ask.Cluster, nodes []string, prefixes ...string) *Result {
+	isWanted := func(code string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(code, prefix) })
+	}
+	r := newRunner(s.Isolated(), j, show.Only(registry, func(c registered) bool { return slices.ContainsFunc(c.Codes, isWanted) }), inv)
+	c := r.result.Clusters[slices.Index(inv.Clusters, cluster)]
+	parts := []func(){func() { r.runAll(r.inScope(judge.ScopeCluster), r.clusterTarget(c)) }}
+	for _, node := range nodes {
+		parts = append(parts, func() { r.runAll(r.inScope(judge.ScopeNode), r.nodeTarget(c, node)) })
+	}
+	ask.Limited(partWorkers, parts, func(_ int, part func()) { part() })
+	result := r.finish()
+	for _, node := range nodes {
+		s.OfflineNodes(cluster, node)
+		result.reportGaps(s, c.Facts.Subject("node", node), node)
+	}
+	return result
+}
+
 // storagesOf returns the subjects of the storages, pools and volume groups that hold a guest's disks.
 func storagesOf(p *ask.Place) (subjects []string) {
 	if p == nil || p.Config == nil || p.In.Cluster == nil {
@@ -80,11 +102,8 @@ func storagesOf(p *ask.Place) (subjects []string) {
 		if config == nil {
 			continue
 		}
-		zpool, _, _ := strings.Cut(show.If(config.Type == "zfspool", config.Pool), "/")
-		for _, below := range []string{zpool, config.VGName, show.Join("/", config.VGName, config.ThinPool)} {
-			if below != "" {
-				subjects = append(subjects, estate.Subject(p.Cluster, "storage", p.Node, below))
-			}
+		for _, pool := range deps.PoolsOf(*config) {
+			subjects = append(subjects, estate.Subject(p.Cluster, "storage", p.Node, pool))
 		}
 	}
 	return subjects
@@ -115,11 +134,17 @@ func DiagnoseWithoutClusterFS(s *ask.Session, j judge.Judge, name string) (d jud
 	return d, false
 }
 
-func (r *Result) facts(s *ask.Session, subject, node string) judge.DiagnosisFacts {
+// reportGaps passes on what could not be read about a subject, and returns its part of the record.
+func (r *Result) reportGaps(s *ask.Session, subject, node string) judge.ScanRecord {
 	record := r.Record.Only(subject, node)
 	for _, gap := range record.Failures() {
 		s.Miss("", (*ask.Error)(&gap))
 	}
+	return record
+}
+
+func (r *Result) facts(s *ask.Session, subject, node string) judge.DiagnosisFacts {
+	record := r.reportGaps(s, subject, node)
 	return judge.DiagnosisFacts{
 		Subject:     subject,
 		Node:        node,
