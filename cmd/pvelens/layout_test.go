@@ -99,9 +99,10 @@ var mayImportInternal = map[string]string{
 	"model/facts":       "parse show firewall machine netfilter",
 	"model/firewall":    "show parse procfs services",
 	"model/phrase":      "",
+	"model/places":      "estate",
 	"model/symptom":     "",
 	"model/impact":      "symptom",
-	"model/normal":      "routes estate parse show procfs services",
+	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs",
 	"model/sitealert":   "judge show uptime",
@@ -121,7 +122,7 @@ var mayImportInternal = map[string]string{
 	"collect/overtime":     "../profiles ask show",
 	"collect/recent":       "supervisor ask parse show services treesearch",
 	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
-	"collect/sitecheck":    "../profiles ask estate history parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert",
+	"collect/sitecheck":    "../profiles ask estate history parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert places",
 	"collect/sitelog":      "history show timeline statefile",
 	"collect/statefile":    "../profiles",
 	"collect/sites":        "baseline cloudflared tunnels ask estate parse show procfs routes services",
@@ -151,10 +152,10 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox machine statefile",
+	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
 	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase",
 	"tools/estate":  "supervisor",
-	"tools/history": "impact reply sitealert uptime statefile",
+	"tools/history": "impact reply sitealert uptime statefile places",
 	"tools/notify":  "uptime statefile",
 	"tools/judge":   "facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":    "deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
@@ -180,7 +181,7 @@ func init() {
 
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
-	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/symptom",
+	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",
 	"pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
 	"pvelens/tools/internal/decode/reply", "pvelens/tools/internal/model/servicelist", "pvelens/tools/internal/model/services",
