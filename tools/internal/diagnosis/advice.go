@@ -17,7 +17,7 @@ func (r Result) next(f Facts) *judge.Remedy {
 		return b.Remedy()
 	case hinted != nil:
 		return Advice(hinted.Hint)
-	case r.Lead != nil:
+	case r.Lead != nil && r.Lead.Error == nil: // a lost peer may need no repair
 		return r.Lead.Remedy()
 	}
 	next := r.whereToLook()

@@ -19,6 +19,8 @@ type Clues struct {
 	Matches []Match
 	// FailingRun is when the broken service began the first run of its present failures, or zero.
 	FailingRun time.Time
+	// Survived is just after the last incidental error with which that service went on running, or zero.
+	Survived time.Time
 }
 
 // A Start says when the trouble began. It is the zero value if that is unknown.
@@ -120,6 +122,8 @@ type Match struct {
 	Error  *Line
 	// Fault is set if the fact would produce that error. It becomes the cause only with a proof.
 	Fault *Fault
+	// MayBeNeeded is set if the fault is in a database or the like, and so a possible cause even without a proof.
+	MayBeNeeded bool
 	// Hint is advice that holds without a proof, or "".
 	Hint string
 	// IsChange is set if the fact is also a recent change, and InFault if the fault's clause states all of it.

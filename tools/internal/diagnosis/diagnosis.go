@@ -80,7 +80,7 @@ type Result struct {
 // Explain makes the diagnosis.
 func Explain(f Facts) Result {
 	r := Result{Outage: f.Outage, Fault: f.Outage.orAbsence(f.Break, f.Subject), Others: f.OtherBreaks, Suspects: f.Suspects}
-	r.Fault = r.Fault.withoutErrorBefore(f.FailingRun)
+	r.Fault = r.Fault.withoutErrorBefore(f.FailingRun).withoutErrorBefore(f.Survived)
 	r.findCause(f)
 	r.dropIrrelevantFaults()
 	r.Start = r.start(f.Start)
@@ -146,6 +146,20 @@ func (r *Result) findLeads(f Facts) {
 			return c.Tie >= OwnJustBefore && r.concerns(locate.Target{Machine: c.Machine})
 		})
 	}
+	if r.Outage != nil && r.Fault == nil && r.Lead == nil && r.Change == nil {
+		r.Lead = r.lostPeer()
+	}
+}
+
+// lostPeer returns the fault of a database or the like that the failing program may need, if that program
+// gives no other reason. It can be nil.
+func (r Result) lostPeer() *Fault {
+	for _, m := range r.Matches {
+		if m.MayBeNeeded && r.Outage.hopWith(*m.Fault) != nil && (r.Error == nil || r.Error.Gist == m.Error.Gist) {
+			return m.Fault
+		}
+	}
+	return nil
 }
 
 // isWorthShowing is false for a fact whose error is not shown, or that the answer states elsewhere.

@@ -20,6 +20,8 @@ type candidate struct {
 	quote *logquote.Quote
 	// place is 0 for the best line of its writer.
 	place int
+	// hasUnknownPeer is the result of [selection.isAboutUnknownPeer].
+	hasUnknownPeer bool
 }
 
 func (c candidate) isChronic() bool { return c.quote.Errors != nil && c.quote.Errors.Chronic }
@@ -41,7 +43,7 @@ func (c candidate) wasStopped() bool {
 func (s *selection) candidateOf(q *logquote.Quote, g logtext.Group) candidate {
 	c := candidate{Mentions: g.Latest.Mentions(), quote: q}
 	c.Line = diagnosis.Line{Writer: q.Target, Relation: q.Relation, Group: g, Gist: g.Latest.Gist(), WriterIsDown: q.Down, OfRuntime: q.OfRuntime}
-	c.IsIncidental = s.isAboutOptionalPeer(c)
+	c.IsIncidental, c.hasUnknownPeer = s.isAboutOptionalPeer(c), s.isAboutUnknownPeer(c)
 	switch {
 	case c.IsIncidental:
 		c.GivesReason = g.EndsRun
@@ -74,6 +76,8 @@ func (s *selection) linesOf(q *logquote.Quote) (lines []candidate) {
 			trueFirst(a.Rank <= logtext.Consequence, b.Rank <= logtext.Consequence),
 			trueFirst(!a.IsIncidental, !b.IsIncidental),
 			trueFirst(a.EndsRun, b.EndsRun),
+			trueFirst(a.AnswersProbe, b.AnswersProbe),
+			trueFirst(a.GivesReason && !a.hasUnknownPeer, b.GivesReason && !b.hasUnknownPeer),
 			a.Compare(b.Group),
 			trueFirst(!a.isOvertaken(), !b.isOvertaken()),
 		)

@@ -59,6 +59,7 @@ func (s *selection) recognise(c candidate) *diagnosis.Match {
 		if m.Fault != nil && c.isAboutConnection() {
 			worksWithout := s.siteAnswers() && !c.failsRequests()
 			m.Fault.Marginal = m.Fault.Marginal || c.IsIncidental || worksWithout
+			m.MayBeNeeded = c.namesBackendPort() || slices.ContainsFunc(s.peersOf(c), c.asksForBackend)
 		}
 		return m
 	}

@@ -49,6 +49,11 @@ func factsWith(unit, message string) Facts {
 		container("web", services.Running, parse.ContainerMount{Source: "/srv/media", Destination: "/data"}, parse.ContainerMount{Source: "/opt/c", Destination: "/config", ReadOnly: true}),
 		container("cache", services.Running, parse.ContainerMount{Type: "tmpfs", Destination: "/scratch"}))
 	home.Mounts = []services.Mount{{Target: "/srv/media", Type: "ext4"}, {Target: "/mnt/nas", Type: "nfs4"}, {Target: "/mnt/disk", Type: "ext4", ReadOnly: true}}
+	for _, used := range []string{"10.0.0.2:5432", "10.0.0.2:6379", "10.0.0.3:1883", "10.0.0.22:9091"} {
+		peer := netip.MustParseAddrPort(used)
+		home.Remembered.Connections = append(home.Remembered.Connections, services.Connection{Unit: "app", Peer: peer.Addr(), Port: peer.Port()})
+	}
+	home.Remembered.Connections = append(home.Remembered.Connections, services.Connection{Unit: "web", PeerUnit: "queue", Port: 6379})
 	db := machine("db", "10.0.0.2", services.Running, listening("postgres", "0.0.0.0:5433"), listening("redis", "127.0.0.1:6379"))
 	db.Former = []normal.FormerAddress{{Address: netip.MustParseAddr("10.0.0.22")}}
 	off := machine("mqtt", "10.0.0.3", services.Stopped)
@@ -112,6 +117,9 @@ func TestRecognisers(t *testing.T) {
 		{"web", "connect ECONNREFUSED 127.0.0.1:5432", "", ""},
 		{"web", "getaddrinfo ENOTFOUND queue", "", "container queue on home, which is not running"},
 		{"web", "getaddrinfo ENOTFOUND queue:6379", "container queue, which is not running", ""},
+		{"cache", "getaddrinfo ENOTFOUND queue:6379", "", "container queue on home, which is not running"},
+		{"app", "connect ECONNREFUSED 10.0.0.2:3306", "", "nothing on db listens"},
+		{"caddy", "connect EHOSTUNREACH 10.0.0.3:1883", "", "mqtt, which is stopped"},
 		{"web", "the queue timed out", "", ""},
 		{"app", "lookup db.home.arpa: no such host", "", ""},
 	} {

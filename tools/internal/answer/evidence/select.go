@@ -74,11 +74,21 @@ func Select(facts Facts) Evidence {
 	e := Evidence{Clues: diagnosis.Clues{Start: s.start(), Matches: s.matches(chosen)}, Leads: s.changes(chosen)}
 	e.Lines = show.Each(chosen, func(c candidate) diagnosis.Line { return c.Line })
 	if q := estate.Find(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak && q.Down }); q != nil {
-		e.FailingRun = q.FailingRun
+		e.FailingRun, e.Survived = q.FailingRun, s.survived(q)
 	}
 	e.Changes = s.telling(e)
 	e.Quotes = show.Only(s.Quotes, func(q logquote.Quote) bool { return !s.isOver(q) })
 	return e
+}
+
+// survived returns [diagnosis.Clues.Survived] for the quote of the broken service.
+func (s *selection) survived(q *logquote.Quote) (until time.Time) {
+	for _, g := range q.Groups {
+		if after := g.Last.Add(time.Second); s.candidateOf(q, g).IsIncidental && !g.EndsRun && after.After(until) {
+			until = after
+		}
+	}
+	return until
 }
 
 // setAsideUnproven takes a break off the path unless it is proven to cause the outage, so that its

@@ -97,6 +97,11 @@ func sweepHarmless[Lab interface {
 	}
 }
 
+const (
+	lostCache         = "cache: connect to 10.20.0.103:6379: connection refused, continuing without it"
+	failedUpdateCheck = `update check failed: Get "https://api.github.com/repos/a/b": dial tcp: lookup api.github.com on 127.0.0.11:53: no such host`
+)
+
 func TestWhatIsHarmlessNeverChangesTheCauseInAGuest(t *testing.T) {
 	sweepHarmless(t, newPlainLab, map[string]outageCase[plainLab]{
 		"unexplained":          {func(l plainLab) { l.responds("500", "500") }, "Check the log of nginx in CT 104"},
@@ -137,12 +142,22 @@ func TestWhatIsHarmlessNeverChangesTheCauseInAGuest(t *testing.T) {
 		"a lost metrics server": func(l plainLab) {
 			l.logErrors("php8.4-fpm", "metrics push: connect to 10.20.0.103:9091: connection refused")
 		},
+		"a lost cache":            func(l plainLab) { l.logErrors("php8.4-fpm", lostCache) },
+		"a failed update check":   func(l plainLab) { l.logErrors("php8.4-fpm", failedUpdateCheck) },
 		"an edit of another site": func(l plainLab) { l[proxyChanges] += "6m /etc/nginx/sites-available/buy\n" },
 	})
 }
 
 func unhealthy() map[string]any {
 	return map[string]any{"health": map[string]any{"status": "unhealthy", "streak": 900}}
+}
+
+func logWhileRunning(g *harness.DockerGuest, message string) {
+	if g.Wiki().Crashed {
+		g.Entries[harness.ContainerLog("wiki")] += "2026-11-29T15:38:00.000000000Z ERROR " + message + "\n2026-11-29T15:38:01.000000000Z INFO ready\n"
+	} else {
+		g.LogErrors("wiki", message)
+	}
 }
 
 func TestWhatIsHarmlessNeverChangesTheCauseInDocker(t *testing.T) {
@@ -178,6 +193,8 @@ func TestWhatIsHarmlessNeverChangesTheCauseInDocker(t *testing.T) {
 			g.Add(harness.Container{Name: "cache", Image: "redis:7", Network: "edge", Exposed: 6379, Crashed: true, Project: "wiki", Inspected: ended})
 		},
 		"a proxy's errors about something else": func(g *harness.DockerGuest) { g.LogErrors("proxy", "could not renew a certificate") },
+		"a lost cache":                          func(g *harness.DockerGuest) { logWhileRunning(g, lostCache) },
+		"a failed update check":                 func(g *harness.DockerGuest) { logWhileRunning(g, failedUpdateCheck) },
 		"edits that were not applied": func(g *harness.DockerGuest) {
 			g.Entries[harness.GuestChanges] += "25m /opt/wiki/README.md\n6m /opt/wiki/compose.yaml\n"
 		},
@@ -282,5 +299,38 @@ func TestAnEditWithWhichTheSiteHasWorkedIsNotListed(t *testing.T) {
 	})
 	if a.IsHealthy() || strings.Contains(fmt.Sprint(a), "compose.yaml") {
 		t.Errorf("%+v", a)
+	}
+}
+
+func TestAPeerThatIsNotKnownToBeNeededHidesNoError(t *testing.T) {
+	for _, harmless := range []string{
+		lostCache, failedUpdateCheck,
+		"cache: connect to 10.20.0.77:6379: connection refused",
+		"cache: getaddrinfo ENOTFOUND redis:6379",
+		"update check: dial tcp 203.0.113.9:443: i/o timeout",
+		`update check: Get "https://updates.vendor.io/latest": context deadline exceeded`,
+	} {
+		l := newPlainLab(t)
+		l.responds("500", "500")
+		l.logErrors("php8.4-fpm", harmless)
+		l.logErrors("php8.4-fpm", "template not compiled")
+		if a := l.Why(t).Conclusion; !strings.Contains(a.DecisiveError, "template not compiled") || strings.Contains(a.Sentence, "cause") {
+			t.Errorf("%s: %s %q", harmless, a.Sentence, a.DecisiveError)
+		}
+	}
+}
+
+func TestADatabasePortIsAPossibleCauseUntilItsClientExits(t *testing.T) {
+	const refused = "connect to 10.20.0.104:5432: connection refused"
+	g := harness.WithEvidence(harness.BehindNginx(), "")
+	g.Response, g.Entries[notesServices] = "500", "address 10.20.0.104\nnginx.service nginx boot *:80\n"
+	g.LogErrors("wiki", refused)
+	if a := g.Why(t).Conclusion; !strings.Contains(a.Sentence, "a possible cause: container wiki in CT 103 (apps) connects to a port") || len(a.Quotes) != 1 {
+		t.Errorf("while it runs: %s %v", a.Sentence, a.Quotes)
+	}
+	g.Response, g.Wiki().Crashed = "502", true
+	g.Entries[harness.ContainerLog("wiki")] = "2026-11-29T15:39:59.000000000Z ERROR " + refused + "\n"
+	if a := g.Why(t).Conclusion; !strings.Contains(a.Sentence, "because container wiki in CT 103 (apps) connects to a port") {
+		t.Errorf("after its exit: %s", a.Sentence)
 	}
 }
