@@ -74,6 +74,8 @@ type Verdict struct {
 	services.Passage
 	// Obstacle is nil if none was found.
 	Obstacle *Obstacle
+	// Route is a clause about the entry of the client's routing table that applies, or "" if that is not known.
+	Route string
 	// Neighbours says for each address in the client's ARP table whether it has answered.
 	Neighbours map[netip.Addr]bool
 	// ServerRulesPass is set if the iptables rules inside the server were read, and admit the client.
@@ -110,7 +112,7 @@ func Judge(s *ask.Session, inv *ask.Inventory, c Connection) Verdict {
 	}
 	passage := survey.Passage(in.s, inv, c.Client, show.Either(c.Server.Subject != "", &c.Server, nil), c.Address, c.Port)
 	in.verdict.Passage, in.client.address, in.server.address = passage, passage.Source, passage.Destination
-	in.verdict.Neighbours = in.client.network.Answered
+	in.verdict.Route, in.verdict.Neighbours = in.describeRoute(), in.client.network.Answered
 	for _, test := range []func() *Obstacle{in.routeThere, in.routeBack, in.outbound, in.inbound, in.link, in.serverRules, in.clientRules} {
 		if o := test(); o != nil && (in.verdict.Obstacle == nil || !o.Doubtful) {
 			o.Client, o.Destination = c.Client.Subject, netip.AddrPortFrom(in.server.address, c.Port.Number)
@@ -153,7 +155,9 @@ func (e end) publishes(port services.Port) bool {
 }
 
 // String names the end with its address.
-func (e end) String() string { return e.Who + show.If(e.address.Is4(), " at "+e.address.String()) }
+func (e end) String() string {
+	return e.Who + show.If(e.address.Is4() && e.Who != e.address.String(), " at "+e.address.String())
+}
 
 // Moved describes a change of address. The host must have an address.
 func Moved(h services.Host, from netip.Addr) string {

@@ -1,6 +1,7 @@
 package hop
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -22,8 +23,44 @@ func (in *inspection) mayBeTranslated() bool {
 	return route.Gateway.IsGlobalUnicast()
 }
 
+// bypassesRoutes reports whether the client is a container with its own address on the LAN.
+func (in *inspection) bypassesRoutes() bool {
+	return slices.ContainsFunc(in.client.Services, func(s services.Service) bool { return s.Unit == in.Unit && in.client.OwnAddress(s).IsValid() })
+}
+
+func (in *inspection) describeRoute() string {
+	route, known := lookUp(in.client.network, in.server.address)
+	switch {
+	case !known, in.bypassesRoutes():
+		return ""
+	case route.Interface == "":
+		return fmt.Sprintf("%s has no route to %s", in.client.Who, in.server.address)
+	}
+	text := fmt.Sprintf("%s routes %s by %s", in.client.Who, in.server.address, route.network)
+	if route.Gateway.IsGlobalUnicast() {
+		text += " via " + route.Gateway.String()
+	}
+	text += " on " + show.ID(show.Clean(route.Interface))
+	if name := in.client.bridgeNetwork(route.network); name != "" || containerBridge.MatchString(route.Interface) {
+		text += " (" + show.Join(" ", "container network", show.ID(name)) + ")"
+	}
+	return text
+}
+
+// isOnLAN reports whether an address is in the subnet of the end's main one, and none of its containers has it.
+func (e end) isOnLAN(address netip.Addr) bool {
+	mayHaveIt := func(s services.Service) bool {
+		return s.Container != nil && s.State == services.Running && (s.Container.Told == nil || services.NetworkWith(*s.Container, address) != "")
+	}
+	hasBoth := func(r parse.TableRoute) bool {
+		return r.Destination.Bits() > 0 && r.Destination.Contains(address) && r.Destination.Contains(cmp.Or(e.Addresses...))
+	}
+	return e.Has(services.ContainersPart) && !slices.ContainsFunc(e.Services, mayHaveIt) && slices.ContainsFunc(e.network.Tables, hasBoth)
+}
+
 func (in *inspection) routeThere() *Obstacle {
-	if in.server.Subject == "" { // it may be one of the client's containers
+	mayBeOwnContainer := in.server.Subject == "" && !in.client.isOnLAN(in.server.address)
+	if mayBeOwnContainer || in.bypassesRoutes() {
 		return nil
 	}
 	return in.misrouted(in.client, in.server, "connections")
