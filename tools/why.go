@@ -81,7 +81,7 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 			}
 		},
 	)
-	asked := source.askSites(target, text)
+	asked, sent := source.askSites(target, text)
 	worst, ofSites := source.explainSites(asked, report.facts.Findings)
 	target = trace.WithProbes(target, asked)
 	outcome := source.Follow(target, worst)
@@ -91,7 +91,7 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 		outcome = source.Follow(target, worst)
 	}
 	report.describe(target, outcome)
-	known := conclusion.Facts{Now: s.Judged, Target: target, Outcome: outcome, Sites: asked, OfSites: ofSites}
+	known := conclusion.Facts{Now: s.Judged, Target: target, Outcome: outcome, Sites: asked, Sent: sent, OfSites: ofSites}
 	if known.Off = report.isMerelyOff() && target.WebName == "" && len(target.Via) == 0 && !target.Failing; known.Off {
 		report.MarkOff()
 	}
@@ -135,6 +135,7 @@ func (r *DiagnosisReport) describe(t locate.Target, outcome trace.Outcome) {
 	others := show.Only(d.Causes, func(c judge.RootCause) bool {
 		return !slices.ContainsFunc(outcome.Causes, func(onPath judge.RootCause) bool { return diagnosis.SameProblem(c, onPath) })
 	})
+	d.NotInspected = limitsOf(t, r.facts)
 	r.Diagnosis, r.Result = d, outcome.Result
 	r.Causes = append([]judge.RootCause{}, outcome.Causes...)
 	if t.IsMachine() {

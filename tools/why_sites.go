@@ -20,9 +20,10 @@ import (
 )
 
 // askSites probes the known sites that lead to a target. The text only selects among them.
-func (w *traceSource) askSites(t locate.Target, text string) []*uptime.Site {
+// It also returns what was sent, unless the diagnosis is for an alert.
+func (w *traceSource) askSites(t locate.Target, text string) ([]*uptime.Site, uptime.Exchanges) {
 	if !w.Session.Probing() {
-		return nil
+		return nil, nil
 	}
 	var meant routes.Site
 	if listed, ok := sites.FindListed(w.Session, text); ok {
@@ -41,8 +42,11 @@ func (w *traceSource) askSites(t locate.Target, text string) []*uptime.Site {
 	if len(chosen) > 0 {
 		w.Session.Reading("the replies of " + show.Many(len(chosen), "site"))
 	}
-	plan.Ask(w.Session, chosen, occasionOf(w.Session))
-	return chosen
+	if occasionOf(w.Session) == sitecheck.ForAlert {
+		plan.Ask(w.Session, chosen, sitecheck.ForAlert)
+		return chosen, nil
+	}
+	return chosen, plan.Inquire(w.Session, chosen)
 }
 
 // planSites reads every machine that a request for the chosen sites may reach, because that decides
@@ -114,7 +118,9 @@ func (r *DiagnosisReport) addSites(asked []*uptime.Site, now time.Time) {
 		switch row.State {
 		case uptime.Down, uptime.NeverUp: // an outage
 		case uptime.Up:
-			if len(steps) < mostSteps {
+			if (row.Degraded || row.Slow) && !site.HasBadCertificate(now) {
+				add(site, trace.Suspect, row.Note, "")
+			} else if len(steps) < mostSteps {
 				add(site, trace.OK, show.Join("; ", show.Join(" in ", site.Predicate(), row.ResponseTime()), site.UpstreamNote()), "")
 			}
 		case uptime.Reachable:

@@ -21,7 +21,7 @@ const (
 type answerLayout struct {
 	evidence, quotes, past int
 	commands               bool
-	// compact leaves out blank lines, and clipped cuts each row to one line.
+	// compact leaves out blank lines, and clipped cuts each row of evidence to one line.
 	compact, clipped bool
 }
 
@@ -90,7 +90,7 @@ func (s *page) conclusion(r *tools.DiagnosisReport, layout answerLayout) {
 	const indent = "  "
 	c := r.Conclusion
 	s.sentence(s.clockTimes(r, c.Sentence))
-	if !layout.compact && (layout.quotes+layout.evidence+layout.past > 0 || c.Fine+c.Unchecked != "") {
+	if !layout.compact && (layout.quotes+layout.evidence+layout.past > 0 || c.Asked+c.Fine+c.Unchecked != "") {
 		s.WriteString("\n")
 	}
 	column := len(indent + "dependency ")
@@ -102,16 +102,17 @@ func (s *page) conclusion(r *tools.DiagnosisReport, layout answerLayout) {
 		s.logText(label+strings.Repeat(" ", column-show.Columns(label)), quote.Text)
 	}
 	row := func(colour show.Colour, label, text string) {
-		if text = s.clockTimes(r, text); layout.clipped {
-			text = show.Begin(text, answerColumns-column)
-		}
 		if text != "" {
-			s.Hang(&s.Builder, colour, indent+label, column, text)
+			s.Hang(&s.Builder, colour, indent+label, column, s.clockTimes(r, text))
 		}
 	}
 	for _, e := range c.Evidence[:layout.evidence] {
+		if layout.clipped {
+			e.Text = show.Begin(s.clockTimes(r, e.Text), answerColumns-column)
+		}
 		row(show.Bold, e.Label, e.Text)
 	}
+	row(show.Bold, "asked", c.Asked)
 	for _, e := range r.Past[:layout.past] {
 		row(show.Bold, e.Label, e.Text)
 	}

@@ -27,6 +27,7 @@ type Facts struct {
 	Outcome   trace.Outcome
 	Evidence  evidence.Evidence
 	Sites     []*uptime.Site
+	Sent      uptime.Exchanges
 	// OfSites holds the warnings and critical findings that a scan would have about Sites.
 	OfSites []judge.Finding
 	// Path has the steps of Outcome, of the sites and of the logs.
@@ -75,6 +76,9 @@ type Answer struct {
 	OtherBreaks []Break `json:"other_breaks,omitempty"`
 	Fine        string  `json:"fine,omitempty"`
 	Unchecked   string  `json:"unchecked,omitempty"`
+	// Asked summarises Probes.
+	Asked  string  `json:"asked,omitempty"`
+	Probes []Probe `json:"probes,omitempty"`
 	// OtherProblems counts those that the answer does not mention.
 	OtherProblems int `json:"other_problems,omitempty"`
 	// HasLead is set if the sentence about a failure names its cause, or what may be that.
@@ -130,7 +134,7 @@ func (a *Answer) IsHealthy() bool { return a.Kind == OK || a.Kind == Suspect }
 
 // Brief drops what the path, the logs and the findings of a diagnosis repeat.
 func (a *Answer) Brief() {
-	a.Quotes, a.Fine = nil, ""
+	a.Quotes, a.Probes, a.Fine = nil, nil, ""
 	if a.Next != nil {
 		a.Next = diagnosis.Advice(show.Join(" ", a.Next.Advice, a.Next.Precondition))
 	}
@@ -147,7 +151,9 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a = f.switchedOff()
 	case t.exists():
 		a = t.answer()
-	case t.errors != nil && (len(f.problems()) == 0 || !t.lastSeriousError().IsZero()):
+	case f.keepsFailing(), f.unreliableSite() != nil && len(f.problems())+len(f.Evidence.Behind) == 0:
+		a = t.aboutUnreliableSite()
+	case t.errors != nil && f.suspectUpstream() == nil && (len(f.problems()) == 0 || !t.lastSeriousError().IsZero()):
 		a = t.despiteErrors()
 	default:
 		a = f.withoutTrouble()
@@ -157,6 +163,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a.Fine, a.Unchecked = t.fine(a.Kind), f.unchecked(a.Kind)
 	}
 	f.addLostSSH(&a)
+	a.Asked, a.Probes = f.asked(), f.probes()
 	if len(f.Namesakes) > 0 {
 		a.add("same name", show.Join(" ", f.Namesakes[0], show.More(len(f.Namesakes)-1, "")))
 	}
@@ -170,7 +177,7 @@ func (f Facts) verdict(t trouble) string {
 	switch {
 	case slices.ContainsFunc(f.Diagnosis.Causes, isUrgent), slices.ContainsFunc(f.OfSites, isCritical):
 		return string(judge.Critical)
-	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off:
+	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off, f.keepsFailing():
 		return string(judge.Warning)
 	case !f.Proven:
 		return estate.Unknown

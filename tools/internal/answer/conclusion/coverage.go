@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 
@@ -40,22 +41,54 @@ func (t trouble) fine(kind Kind) string {
 	return ""
 }
 
-// isInDoubt reports whether a log contradicts the checks, which found a part in order.
+// isInDoubt reports whether a probe or a log casts doubt on a part that the checks found in order.
 func (t trouble) isInDoubt(part trace.Part) bool {
 	switch part.Stage {
 	case impact.Mounts:
 		return slices.ContainsFunc(t.Evidence.Matches, func(m diagnosis.Match) bool { return m.Label == diagnosis.MountRow }) ||
-			slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool {
-				kind := line.Latest.Mentions().Fault
-				return kind == logtext.ReadOnly || kind == logtext.NoSpace
-			})
+			t.logs(logtext.ReadOnly) || t.logs(logtext.NoSpace)
 	case impact.Proxy:
-		return t.Error != nil && t.Error.Relation == diagnosis.InFront
+		return t.Error != nil && t.Error.Relation == diagnosis.InFront || t.mayFailAtProxy()
+	case impact.Network, impact.Firewall:
+		return t.Fault == nil && t.Reason == nil && t.logs(logtext.Unreachable) || t.Reason != nil && t.Reason.Obstacle != nil
+	case impact.Service:
+		return t.isUnconfirmed(part.Name) || t.errors != nil && t.exists()
 	case impact.Dependency:
-		return slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool {
+		if part.Name == trace.NameServer {
+			return t.logs(logtext.Unresolved) || t.Outage != nil && t.Outage.Site.FailsByName()
+		}
+		return t.isUnconfirmed(part.Name) || slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool {
 			writers := line.Writer.Services
 			return line.GivesReason && line.Relation == diagnosis.Needed && len(writers) == 1 && writers[0].Name == part.Name
 		})
+	}
+	return false
+}
+
+func (t trouble) logs(fault logtext.Fault) bool {
+	return slices.ContainsFunc(t.Lines, func(line diagnosis.Line) bool { return line.Latest.Mentions().Fault == fault })
+}
+
+// mayFailAtProxy reports whether requests fail, and nothing puts that behind the proxy.
+func (t trouble) mayFailAtProxy() bool {
+	if t.Outage == nil {
+		return t.unreliableSite() != nil
+	}
+	hop := t.Outage.FailingHop().Kind
+	return t.Fault == nil && t.Reason == nil && hop != diagnosis.NameHop && hop < diagnosis.ServerHop
+}
+
+// isUnconfirmed reports whether a service serves one of the sites, and no response is known to have come from it.
+// A proxy's response speaks for its upstream only if it has no other.
+func (f Facts) isUnconfirmed(service string) bool {
+	for _, site := range f.Sites {
+		for _, e := range show.Only(site.Own(), func(e *uptime.Endpoint) bool { return show.ID(e.Service.Name) == service }) {
+			answers := e.Works() && e.Result.Status != 0 && len(f.Sent.SporadicFailures(e)) == 0
+			siteWorks := site.State() == uptime.Up && site != f.unreliableSite() || site.PassesHealthCheck()
+			if !answers && (!siteWorks || len(site.Upstreams) > 1) {
+				return true
+			}
+		}
 	}
 	return false
 }
@@ -80,11 +113,11 @@ func (f Facts) unchecked(kind Kind) string {
 		if reason == "" && (kind == Unknown || isUnaskedSite) {
 			reason = step.Text
 		} else if step.Stage != impact.Site || kind != Explained {
-			parts = show.AppendOnce(parts, cmp.Or(uncheckedParts[step.Stage], string(step.Stage)))
+			parts = show.AppendOnce(parts, cmp.Or(step.Part, uncheckedParts[step.Stage], string(step.Stage)))
 		}
 	}
 	if left := f.Diagnosis.NotInspected; len(left) > 0 {
-		reason = cmp.Or(reason, show.If(left[0].Who != f.Diagnosis.Who, left[0].Who+": ")+show.Begin(strings.TrimSuffix(left[0].Reason, "."), lineWidth))
+		reason = cmp.Or(reason, show.If(left[0].Who != f.Diagnosis.Who, left[0].Who+": ")+strings.TrimSuffix(left[0].Reason, "."))
 	}
 	if f.Server != "" {
 		parts = append(parts, show.Either(len(f.Sites) > 0, "the inside of "+f.Server, f.Server+" itself"))

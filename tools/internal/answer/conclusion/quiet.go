@@ -80,7 +80,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 	}
 	if others := slices.DeleteFunc(a.unmentioned(f.Diagnosis.Causes), f.isLostSSH); len(others) > 0 && a.Kind != Problem && !f.isHost() {
 		// It decides the verdict, so it is named.
-		a.add("also", show.Begin(f.describe(others[0]), lineWidth))
+		a.add("also", f.describe(others[0]))
 		a.mention(&others[0])
 	}
 	a.add("note", show.If(len(f.problems())+len(f.Outcome.Suspects)+len(f.Evidence.Behind) > 0, f.slowness()))
@@ -195,6 +195,8 @@ func (f Facts) standingSubject() phrase.Name {
 func (f Facts) standing() string {
 	m, site := f.Target.Machine, f.respondent()
 	switch {
+	case site != nil && site.Front.Request.Path != "":
+		return fmt.Sprint(site.Label(), " answers with status ", site.Front.Result.Status, " at ", site.Front.Request.Path)
 	case site != nil:
 		return site.Label() + " answers" + show.If(site.Front.Result.Status != 0, fmt.Sprint(" with status ", site.Front.Result.Status))
 	case m == nil:

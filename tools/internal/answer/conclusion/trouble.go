@@ -148,6 +148,9 @@ func (t trouble) answer() Answer {
 	if t.Lead != nil && t.Lead.Obstacle != nil {
 		a.addFault(*t.Lead)
 	}
+	for _, route := range firstFew(t.Outcome.Routes, mostPerKind) {
+		a.add(string(diagnosis.RouteRow), show.If(!t.isExplained(), route))
+	}
 	a.add("state", t.state())
 	t.addChanges(&a)
 	t.addProbes(&a)
@@ -257,7 +260,7 @@ func (t trouble) addProbes(a *Answer) {
 		if front := o.Site.Front; front.HasStandingRefusal() {
 			response = "the site was last asked at " + at(front.Past.AskedAt) + "; after a refusal, the next request waits so that this computer is not banned"
 		}
-		a.add("probe", show.Join("; ", response, o.Site.UpstreamNote(), show.If(o.Site.State() == uptime.NeverUp, "no probe has seen the site work")))
+		a.add("probe", show.Join("; ", response, show.If(o.Site.State() == uptime.NeverUp, "no probe has seen the site work")))
 	}
 	var down []string
 	for _, site := range t.Sites {

@@ -52,7 +52,7 @@ func (w *walk) checkCompanions() {
 		}
 	}
 	if len(running) > 0 {
-		w.add(observation{stage: impact.Dependency, state: OK, text: "running in its project or network: " + some(running), working: running})
+		w.add(observation{stage: impact.Dependency, state: OK, text: "running in its project or network: " + some(running)})
 	}
 }
 

@@ -79,6 +79,9 @@ type Part struct {
 	Name string
 }
 
+// NameServer is the name of the part for a DNS server that listens. No lookup has been made there.
+const NameServer = "DNS server"
+
 // shortName is that of a guest without its host name.
 func shortName(m *locate.Machine) string {
 	if m.Guest == nil {
@@ -92,7 +95,7 @@ func (w *walk) fine() (parts []Part) {
 	m := w.target.Machine
 	for _, part := range []Part{
 		{impact.Proxy, "proxy"}, {impact.Node, cmp.Or(m.Node, m.Name)}, {impact.Guest, shortName(m)},
-		{impact.Network, "network"}, {impact.Firewall, "firewall"}, {impact.Mounts, "mounts"},
+		{impact.Network, "network"}, {impact.Mounts, "mounts"}, {impact.Firewall, show.Either(w.ownRulesPass, "firewall", "Proxmox firewall")},
 	} {
 		isOwnMachine := part.Stage == impact.Node || part.Stage == impact.Guest
 		isBrokenBeyond := !isOwnMachine && slices.ContainsFunc(w.seen, func(o observation) bool {
@@ -105,9 +108,18 @@ func (w *walk) fine() (parts []Part) {
 	for _, o := range w.inOrder() {
 		if o.stage != impact.Service || !w.has(impact.Port, Broken) {
 			for _, name := range o.working {
-				parts = append(parts, Part{o.stage, name})
+				if !w.hasFaultAsUpstream(name) {
+					parts = append(parts, Part{o.stage, name})
+				}
 			}
 		}
 	}
 	return parts
+}
+
+func (w *walk) hasFaultAsUpstream(service string) bool {
+	return slices.ContainsFunc(w.seen, func(o observation) bool {
+		isNamed := func(s services.Service) bool { return show.ID(s.Name) == service }
+		return o.stage == impact.Proxy && o.hop == diagnosis.UpstreamHop && o.beyond == nil && slices.ContainsFunc(o.target.Services, isNamed)
+	})
 }

@@ -77,7 +77,7 @@ func (w *walk) addInFront(v hop.Verdict, client, server locate.Target) {
 	case o.target.Machine != w.target.Machine:
 		w.addBeyond(impact.Proxy, o, o.state == Suspect)
 	case !slices.ContainsFunc(w.seen, func(seen observation) bool { return seen.stage == o.stage && seen.stopsClients() }):
-		w.seen = slices.DeleteFunc(w.seen, func(seen observation) bool { return seen.stage == o.stage && seen.state == OK })
+		w.withdraw(o.stage)
 		w.add(o)
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -184,41 +183,4 @@ func some(texts []string) string {
 		return strings.Join(texts, ", ")
 	}
 	return strings.Join(texts[:most], ", ") + " " + show.More(len(texts)-most, "")
-}
-
-func (w *walk) checkMounts() {
-	m := w.target.Machine
-	w.checkReadOnlySources()
-	switch {
-	case w.has(impact.Mounts, Broken, Suspect), m.Kind == services.DockerHost:
-	case slices.ContainsFunc(w.target.Services, mayHaveFailedToMount):
-		w.addLimit(impact.Mounts, "the sources of a container's mounts are not checked")
-	case w.unreadMounts && w.subject.Failing && w.subject.LastResolved.IsZero() && w.firstBreak() == nil:
-		w.addLimit(impact.Mounts, "a mount whose source was deleted would not be seen")
-	case m.Guest == nil && w.covers("MOUNT_STALE"), m.Guest != nil && m.Has(services.ProcessesPart) && w.covers("GUEST_FS_READONLY", "CT_BIND_MOUNT_DENIED"):
-		w.addf(impact.Mounts, OK, "the mount checks found nothing")
-	default:
-		w.addf(impact.Mounts, Unknown, "not all mounts could be checked")
-	}
-}
-
-func mayHaveFailedToMount(s services.Service) bool {
-	return s.Container != nil && s.Container.StartError != "" && len(s.Container.Mounts) > 0
-}
-
-// checkReadOnlySources observes a read-only filesystem that a failing container mounts as writable.
-func (w *walk) checkReadOnlySources() {
-	if !w.isFailing() || w.has(impact.Mounts, Broken, Suspect) {
-		return
-	}
-	for _, disk := range w.target.Machine.Mounts {
-		writesThere := func(s services.Service) bool {
-			return s.Container != nil && slices.ContainsFunc(s.Container.Mounts, func(m parse.ContainerMount) bool {
-				return !m.ReadOnly && estate.Below(m.Source, disk.Target)
-			})
-		}
-		if disk.ReadOnly && slices.ContainsFunc(w.target.Services, writesThere) {
-			w.addf(impact.Mounts, Suspect, "%s is mounted read-only", show.ID(disk.Target))
-		}
-	}
 }

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -44,7 +45,7 @@ func (w *walk) checkNeeds(needs []deps.Dependency) {
 				}
 				names = append(names, cmp.Or(d.Server.Service, host))
 			} else if !w.has(impact.Network, Broken, Suspect) {
-				names = append(names, "DNS")
+				names = append(names, NameServer)
 			}
 		case Unknown:
 			unknown = show.AppendOnce(unknown, d.Server.String())
@@ -134,10 +135,14 @@ func (w *walk) checkNeed(d deps.Dependency, all []deps.Dependency) (State, diagn
 		w.addBeyond(impact.Dependency, *beyond, doubtful)
 	case obstacle != nil:
 	case d.Unanswered:
+		w.failedConnections = append(w.failedConnections, failedConnection{d.Server.Host, v.Route})
 		w.add(observation{stage: impact.Dependency, state: Suspect, text: "a " + d.Reason() + " of " + d.Server.Host + " is not being answered"})
 	case next != nil && next.doubt() != nil:
 		w.addBeyond(impact.Dependency, *next.doubt(), true)
 		w.seen[len(w.seen)-1].detail = next.doubt().detail
+	case d.Internal && lacksInnerPort(far, d.Port):
+		clause := far.Name().Does(fmt.Sprint("does not listen on port ", d.Port))
+		w.add(observation{stage: impact.Dependency, state: Suspect, text: clause.String(), clause: clause})
 	case isListedAndUp:
 		return OK, grade
 	case next == nil || !next.isProven():
@@ -148,6 +153,15 @@ func (w *walk) checkNeed(d deps.Dependency, all []deps.Dependency) (State, diagn
 		return OK, grade
 	}
 	return "", grade
+}
+
+// lacksInnerPort reports whether the sockets of a container were read, and do not have a port.
+func lacksInnerPort(t locate.Target, port uint16) bool {
+	if len(t.Services) != 1 || port == 0 {
+		return false
+	}
+	sockets := t.Machine.SocketsAt(t.Services[0])
+	return sockets != nil && sockets.Listener(port) == nil
 }
 
 // link gathers what is known of one of the target's dependencies.

@@ -29,6 +29,8 @@ type Step struct {
 	Text  string       `json:"text"`
 	// Clause has the parts of Text, for a step about errors.
 	Clause phrase.Clause `json:"-"`
+	// Part names what an unknown step leaves unchecked, if its stage would say too little.
+	Part string `json:"-"`
 	// First marks the step that holds or leads to the first break.
 	First bool `json:"first_break,omitempty"`
 }

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -81,10 +82,14 @@ func (tr *tracer) followRoute(t locate.Target) *walk {
 
 func connectionOf(hop locate.Hop) *deps.Dependency {
 	m, s := hop.Proxy.Machine, hop.Proxy.Services[0]
+	server := deps.End{Host: hop.Upstream.Host}
+	if hop.Next != nil {
+		server = deps.End{Subject: hop.Next.Subject, Host: hop.Next.Who}
+	}
 	return &deps.Dependency{
 		Basis: deps.Connection, Address: hop.Upstream.Address(), Port: hop.Upstream.Port,
 		Client: deps.End{Subject: m.Subject, Host: m.Who, Unit: s.Unit, Service: s.Name},
-		Server: deps.End{Subject: hop.Next.Subject, Host: hop.Next.Who},
+		Server: server,
 	}
 }
 
@@ -133,7 +138,9 @@ func (w *walk) checkPassage(proxy, upstream locate.Target, d deps.Dependency) {
 	}
 	// The rules inside a guest cost Perl starts, and cannot be why a server that does not run fails.
 	isDown := upstream.Machine == w.target.Machine && w.has(impact.Service, Broken) && !d.Unanswered && !slices.ContainsFunc(upstream.Services, runs)
-	w.addInFront(w.world.Hop(d, show.Either(isDown, hop.Works, w.stateOf(d))), proxy, upstream)
+	v := w.world.Hop(d, show.Either(isDown, hop.Works, w.stateOf(d)))
+	w.upstreamRoute = cmp.Or(w.upstreamRoute, v.Route)
+	w.addInFront(v, proxy, upstream)
 }
 
 func (w *walk) checkRoute(hop locate.Hop, upstream locate.Target) {
@@ -151,28 +158,28 @@ func (w *walk) checkRoute(hop locate.Hop, upstream locate.Target) {
 		clause := phrase.Whole(fmt.Sprintf("%s used to send %s to %s", hop.Proxy, r.URL(), u))
 		w.add(observation{stage: impact.Proxy, state: Suspect, clause: clause})
 	case r.Action == routes.Serve:
-	case w.checkUpstream(hop, upstream):
+	case len(r.Upstreams) > 1:
+		w.checkEachUpstream(hop)
+	case w.checkWayOut(hop), w.checkUpstream(hop, upstream):
 	case r.Action == routes.Unknown:
 		w.addf(impact.Proxy, Unknown, "%s has a rule for %s, but its upstream was not understood", hop.Proxy, r.URL())
 	case hop.Next == nil:
 		row := diagnosis.Row{Label: diagnosis.RouteRow, Text: fmt.Sprintf("%s → %s", hop.Proxy, u)}
-		switch w.checkDevice(deviceUse{u.Address(), u.Host, u.Port, impact.Proxy, row, len(r.Upstreams) > 1}) {
+		switch w.checkDevice(deviceUse{u.Address(), u.Host, u.Port, impact.Proxy, row, false}) {
 		case OK:
 			w.addf(impact.Proxy, OK, "%s, which answers", sends)
 		case Unknown:
-			w.addf(impact.Proxy, Unknown, "%s, which is no known guest or container", sends)
+			w.add(observation{stage: impact.Proxy, state: Unknown, text: sends + ", which is no known guest or container", part: "upstream " + u.String()})
 		}
 	case hop.Next.HasLeft(u):
 		o := usesOldAddress(hop.Proxy, "still sends requests to", hop.Next, u.Address())
-		o.stage, o.state = impact.Proxy, show.Either(len(r.Upstreams) > 1 || r.Remembered, Suspect, Broken)
+		o.stage, o.state = impact.Proxy, show.Either(r.Remembered, Suspect, Broken)
 		o.text, o.detail = fmt.Sprintf("%s, but %s has moved to %s", sends, hop.Next.Who, hop.Next.Addresses[0]), ""
 		uses := " proxy uses an address that " + hop.Next.Who + " no longer has"
 		o.brief, o.route = phrase.Clause{Predicate: "its" + uses, OfSeveral: "their" + uses}, u.Host
 		o.rows = slices.Insert(o.rows, 0, diagnosis.Row{Label: diagnosis.RouteRow, Text: fmt.Sprintf("%s → %s", hop.Proxy, u)})
 		o.next = "Correct the upstream in the proxy, or give " + hop.Next.Who + " its old address."
 		w.add(o)
-	case len(r.Upstreams) > 1:
-		w.addf(impact.Proxy, Unknown, "%s; its other upstreams were not followed", sends)
 	default:
 		w.addf(impact.Proxy, show.Either(r.Remembered, Unknown, OK), "%s%s", sends, show.If(r.Exceptions, "; other rules take some requests"))
 	}

@@ -34,6 +34,7 @@ func WithProbes(t locate.Target, asked []*uptime.Site) locate.Target {
 		}
 	}
 	for _, s := range asked {
+		t.Upstreams = append(t.Upstreams, s.Upstreams...)
 		if s.IsCutOff() {
 			t.CutOff = s.Host
 		}

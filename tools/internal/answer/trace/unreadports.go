@@ -62,7 +62,7 @@ func (w *walk) addNoPort() {
 		inside := show.Each(w.scope()[0].Sockets.Listening, endpoint)
 		w.addf(impact.Port, OK, "no published port; inside, it listens on %s", cmp.Or(some(inside), "none"))
 	case slices.ContainsFunc(w.scope(), locate.IsContainer):
-		w.addf(impact.Port, OK, "no published port; ports inside containers are not read")
+		w.addLimit(impact.Port, "no published port; ports inside containers were not checked")
 	case w.target.IsMachine():
 		w.addf(impact.Port, OK, "no listening port; those of system services are not checked")
 	case hasUnowned:

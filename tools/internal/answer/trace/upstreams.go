@@ -38,7 +38,7 @@ type mismatch struct {
 // checkUpstream compares a route with the server behind it, and reports whether they disagree. A site
 // that answers disproves that, and only one that fails makes it a break.
 func (w *walk) checkUpstream(h locate.Hop, server locate.Target) bool {
-	if w.subject.Answers || h.Route.Remembered || len(h.Route.Upstreams) > 1 {
+	if w.subject.Answers || h.Route.Remembered {
 		return false
 	}
 	found := cmp.Or(discardedRouter(h), w.containerHop(h).mismatch(), loopbackOfHost(h, server), wrongScheme(h, server), w.rejectedDelivery(h))

@@ -37,6 +37,8 @@ type Outcome struct {
 	diagnosis.Faults
 	// Fine lists what is in order.
 	Fine []Part
+	// Routes says which route each connection takes that fails for no known reason.
+	Routes []string
 	// Stops lists what was walked, the target first.
 	Stops []Stop
 	// Unproven is set if the target's firewall, or the state of a service or port that was asked for, is unknown.
@@ -46,7 +48,13 @@ type Outcome struct {
 // Follow traces the path to a target. If one of its sites fails, the break of that site comes first.
 func (world *World) Follow(t locate.Target, site *SiteTrace) Outcome {
 	w := world.trace(t, site.standingFindings())
+	w.doubtNetwork(site)
 	var out Outcome
+	for _, c := range w.failedConnections {
+		if c.route != "" {
+			out.Routes = append(out.Routes, c.route)
+		}
+	}
 	first := w.firstBreak()
 	if site != nil {
 		out.Outage, first = &site.outage, w.adopt(site)
@@ -103,6 +111,8 @@ type observation struct {
 	standing                                                  bool
 	// working names the services that were found to be in order.
 	working []string
+	// part is [Step.Part].
+	part string
 	// limit marks an unknown step that is so on healthy systems too.
 	limit    bool
 	cause    *judge.RootCause
@@ -199,6 +209,9 @@ type walk struct {
 	doubtsTunnel bool
 	// onlyProxy is the proxy through which the target is evidently reached, or nil.
 	onlyProxy *walk
+	// upstreamRoute says how its proxy's connections leave their machine, or is "".
+	upstreamRoute     string
+	failedConnections []failedConnection
 
 	seen     []observation
 	causes   []judge.RootCause
@@ -252,6 +265,7 @@ func (w *walk) check(withFindings bool) {
 		w.checkPorts()
 		if withFindings {
 			w.checkDeletedMounts()
+			w.checkUnmountedSources()
 		}
 		w.checkMounts()
 		w.checkWrites()
@@ -305,7 +319,7 @@ func (w *walk) steps(first *observation) (steps []Step) {
 				steps = append(steps, Step{Stage: stage, State: o.state, Text: show.More(len(own)-i, "")})
 				break
 			}
-			steps = append(steps, Step{Stage: stage, State: o.state, Text: o.text, First: o == first})
+			steps = append(steps, Step{Stage: stage, State: o.state, Text: o.text, Part: o.part, First: o == first})
 		}
 	}
 	return steps

@@ -141,7 +141,7 @@ func (d *Directory) Behind(site *uptime.Site, server *uptime.Endpoint) (t Target
 func (d *Directory) follow(m *Machine, r routes.Route, request routes.Site, via []Hop) Target {
 	var u routes.Upstream
 	if len(r.Upstreams) > 0 {
-		u = d.upstreamOf(m, r)
+		u = d.upstreamOf(m, r, max(0, slices.IndexFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject != "" })))
 	}
 	return d.followTo(u, m, r, request, via)
 }
@@ -170,9 +170,16 @@ func (d *Directory) followTo(u routes.Upstream, m *Machine, r routes.Route, requ
 	return t
 }
 
-// upstreamOf returns the first upstream that leads to a machine, after entering those that it may mean.
-func (d *Directory) upstreamOf(proxy *Machine, r routes.Route) routes.Upstream {
-	i := max(0, slices.IndexFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject != "" }))
+// Branch returns a hop as it leads to the i-th upstream of its route, and what is there unless Next is nil.
+func (d *Directory) Branch(h Hop, i int) (Hop, Target) {
+	h.Upstream = d.upstreamOf(h.Proxy.Machine, h.Route, i)
+	server, _ := d.behind(h.Upstream)
+	h.Next = server.Machine
+	return h, server
+}
+
+// upstreamOf returns the i-th upstream of a route, after entering the machines that it may mean.
+func (d *Directory) upstreamOf(proxy *Machine, r routes.Route, i int) routes.Upstream {
 	u := r.Upstreams[i]
 	var owners []*Machine
 	if m := d.Machine(u.Subject); m != nil {

@@ -45,7 +45,9 @@ type Target struct {
 	CutOff string
 	// Past is what is remembered of the front of its site, if only one was asked.
 	Past uptime.Record
-	// Delivery is that of the same site.
+	// Upstreams holds those of the sites that were asked.
+	Upstreams []*uptime.Endpoint
+	// Delivery is that of the site that has Past.
 	Delivery uptime.Delivery
 	// LastResolved is when its name last led to its proxy. It is zero unless the name now leads nowhere.
 	LastResolved time.Time
