@@ -53,6 +53,8 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case subject.diagnose != nil:
+		return subject.diagnose(), nil
 	case subject.backupServer != nil:
 		return diagnoseBackupServer(s, subject)
 	case subject.withoutClusterFS:
