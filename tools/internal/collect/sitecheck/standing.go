@@ -62,7 +62,7 @@ func (p *Plan) NoteStanding(sites []*uptime.Site, findings []judge.Finding) erro
 	}
 	var latest workingScan
 	for _, site := range sites {
-		if (site.State() == uptime.Up || site.PassesHealthCheck()) && site.Degraded == "" {
+		if (site.State() == uptime.Up || site.PassesHealthCheck()) && site.Degraded == "" && site.Intermittence() == "" {
 			latest.URLs = append(latest.URLs, site.URL())
 		}
 	}
