@@ -122,7 +122,7 @@ var mayImportInternal = map[string]string{
 	"collect/overtime":     "../profiles ask show",
 	"collect/recent":       "supervisor ask parse show services treesearch",
 	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
-	"collect/sitecheck":    "../profiles ask estate history parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert places",
+	"collect/sitecheck":    "../profiles ask estate history judge parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert places",
 	"collect/sitelog":      "history show timeline statefile",
 	"collect/statefile":    "../profiles",
 	"collect/sites":        "baseline cloudflared tunnels ask estate parse show procfs routes services",
@@ -135,7 +135,7 @@ var mayImportInternal = map[string]string{
 	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
-	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sites survey tunnels uptime phrase symptom",
+	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom",
 
 	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
 
