@@ -132,7 +132,7 @@ var mayImportInternal = map[string]string{
 
 	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
 
-	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase",
+	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
 	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom",
