@@ -82,7 +82,8 @@ func TestWatchTellsNewsOnce(t *testing.T) {
 	if pings != 1 {
 		t.Errorf("%d pings after a complete look, want 1", pings)
 	}
-	if len(told) != 1 || json.Unmarshal([]byte(strings.TrimPrefix(told[0], "/hiddenhook ")), &m) != nil || len(m.News) == 0 || !strings.HasPrefix(first, m.Title) {
+	if len(told) != 1 || json.Unmarshal([]byte(strings.TrimPrefix(told[0], "/hiddenhook ")), &m) != nil || len(m.News) == 0 ||
+		!strings.HasPrefix(first, "1 critical problem, 4 warnings.") || m.Title != "Critical: BACKUP_NONE (+4 more)" {
 		t.Fatalf("told %q, and printed\n%s", told, first)
 	}
 	says("watch") // what comes and goes with the load is told when two looks found it

@@ -20,8 +20,10 @@ import (
 // long before a scan or a diagnosis has given up on a dead node.
 type membership struct {
 	at time.Time
-	// present holds the places of the online nodes, the clusters with quorum and their SSH destinations.
+	// present holds the places of the online nodes and of the clusters with quorum.
 	present map[string]bool
+	// reached holds those of the SSH destinations that are known to have answered.
+	reached map[string]bool
 	// absent holds the other nodes, by the finding that would report them.
 	absent map[uptime.FindingID][]uptime.LostNode
 	// findings are those that do, and those about the votes that are left.
@@ -55,13 +57,24 @@ func membershipOf(s *ask.Session, inv *ask.Inventory, at time.Time, lastState fu
 		if len(inv.Clusters) > 0 {
 			name = e.Name()
 		}
-		if len(inv.Clusters) > 0 && !slices.Contains(inv.Unplaced, e) {
-			now.present[estate.HostSubject(e.Dest)] = true
-		} else if s.IsDown(e) {
+		if (len(inv.Clusters) == 0 || slices.Contains(inv.Unplaced, e)) && s.IsDown(e) {
 			now.absent[uptime.FindingID{Code: history.UnreachableCode, Subject: estate.HostSubject(name)}] = recallNode(lastState(), e)
 		}
 	}
 	return now
+}
+
+// reachedIn waits for the destinations of all online nodes.
+func reachedIn(inv *ask.Inventory) map[string]bool {
+	reached := map[string]bool{}
+	for _, c := range inv.Clusters {
+		for _, name := range c.Nodes() {
+			if e, err := c.At(name); err == nil {
+				reached[estate.HostSubject(e.Dest)] = true
+			}
+		}
+	}
+	return reached
 }
 
 // recallNode returns the node behind a destination as a state, which may be nil, remembers it.
@@ -138,7 +151,7 @@ func (ms *membership) disproves(code, place string) bool {
 	if code == judge.VoteMarginZero && len(ms.absent) > 0 {
 		return false
 	}
-	return ms.present[place]
+	return ms.present[place] || ms.reached[place]
 }
 
 // effectsOfLostNodes returns the findings of a scan that add nothing to the alerts about lost nodes in a state,

@@ -77,6 +77,7 @@ func (m *monitor) startNodeCheck() {
 // checkNodes starts a scan if the membership has changed. It judges that itself if it reads any details.
 func (m *monitor) checkNodes(details ask.Need) {
 	began := m.now
+	awaitsSSH := slices.ContainsFunc(m.nodeAlerts(), func(f history.Finding) bool { return f.Code == history.UnreachableCode })
 	m.nodesCheckedAt, m.isCheckingNodes = began, true
 	m.start(m.awake, func(j job) {
 		if details != 0 {
@@ -86,6 +87,9 @@ func (m *monitor) checkNodes(details ask.Need) {
 			inv, _ := s.InventoryIfAny(details) // without one, all destinations are absent
 			inv = cmp.Or(inv, &ask.Inventory{})
 			now := membershipOf(s, inv, began, sync.OnceValue(history.Folder(j.fleet.History).Last))
+			if awaitsSSH {
+				now.reached = reachedIn(inv)
+			}
 			var findings []history.Finding
 			if details != 0 {
 				findings = now.judgeAbsent(s, j.Tools.Judge(s), inv)

@@ -115,6 +115,9 @@ func (m *monitor) nodeAlerts() []history.Finding {
 }
 
 func (m *monitor) beginsToReturn(alert history.Finding) bool {
+	if alert.Code == history.UnreachableCode && alert.Outage == nil { // it took no site down
+		return false
+	}
 	isBack := func(w *watched) bool { return w.HasAlert() && w.Verdict == sitealert.Works }
 	return m.members.disproves(alert.Code, alert.Place) || slices.ContainsFunc(alert.Nodes, m.answersProbes) ||
 		slices.ContainsFunc(m.sitesOn(alert.Nodes...), isBack)
@@ -126,9 +129,14 @@ func (m *monitor) isNodeReturning() bool {
 		return false
 	}
 	var wait time.Duration
-	isDown := func(w *watched) bool { return w.HasAlert() && w.Off == "" && !w.Circumstances(m.fleet.Now()).MayBeBack }
+	mayFollow := func(w *watched) bool {
+		if w.onLostNode != nil && w.IsDown() { // it needs another node, which is still dead
+			return false
+		}
+		return w.HasAlert() && w.Off == "" && !w.Circumstances(m.fleet.Now()).MayBeBack
+	}
 	for _, alert := range show.Only(m.nodeAlerts(), m.beginsToReturn) {
-		if slices.ContainsFunc(m.sitesOn(alert.Nodes...), func(w *watched) bool { return isDown(w) && w.onLostNode == nil }) {
+		if slices.ContainsFunc(m.sitesOn(alert.Nodes...), mayFollow) {
 			wait = waitForGuests
 		} else if !m.members.disproves(alert.Code, alert.Place) {
 			wait = max(wait, grace)

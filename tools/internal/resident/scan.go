@@ -93,6 +93,7 @@ func (w Watcher) scan(ctx context.Context, deep bool, r scanRequest) (*scanned, 
 			result.Findings = append(result.Findings, lostRecords(w.Tools.Judge(s), result.Plan)...)
 		}
 		out.members = membershipOf(s, result.Inv, out.began, func() *history.Look { return r.before })
+		out.members.reached = reachedIn(result.Inv)
 		r.use(s, result, out)
 	})
 	if err != nil {

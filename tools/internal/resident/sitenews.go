@@ -101,6 +101,9 @@ func (m *monitor) outages(j judge.Judge) ([]judge.Finding, map[string]uptime.Rep
 	for _, f := range linked {
 		if cause, ok := causes[idOf(f)]; ok {
 			cause.Finding = f
+			if m.inv != nil && len(m.inv.Clusters) == 1 { // a state that was saved without SSH lacks its name
+				cause.Place = cmp.Or(cause.Place, history.Place(m.inv.Clusters[0].Name, f.Subject))
+			}
 			explaining = append(explaining, cause)
 		}
 	}

@@ -109,6 +109,11 @@ func (deadMachine) Answer(allowlist.Command) (fixtures.Answer, bool) {
 	return fixtures.Answer{Lost: noAnswer}, true
 }
 
+// withoutAnswers makes SSH to every node time out.
+func withoutAnswers(ctx context.Context, c allowlist.Command, _ fixtures.Answer) fixtures.Answer {
+	return withTimeouts(ctx, c, fixtures.Answer{Lost: noAnswer})
+}
+
 // withTimeouts is [atNodeSpeed], and makes a command for a dead node wait.
 func withTimeouts(ctx context.Context, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 	if a.Lost == noAnswer {

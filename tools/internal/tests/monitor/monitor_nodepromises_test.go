@@ -55,7 +55,7 @@ func (r *clusterRun) change() {
 	case kind == 3, r.lacksSSH:
 		r.lacksSSH = !r.lacksSSH
 		r.note("SSH is down: %t", r.lacksSSH)
-		r.spoil = show.Either(r.lacksSSH, withoutSSH, withTimeouts)
+		r.spoil = show.Either(r.lacksSSH, withoutAnswers, withTimeouts)
 	case kind == 4:
 		r.restart()
 	default:

@@ -71,6 +71,17 @@ func TestAnOutageInAClusterWaitsLittleForSSH(t *testing.T) {
 	})
 }
 
+func TestANodeThatStaysOffAfterAPowerCutIsNotBack(t *testing.T) {
+	withCluster(t, clusterNodes[:2], func(m *monitored, _ *clusterModel) {
+		m.deadNodes["birch"], m.deadNodes["cedar"] = true, true
+		m.expectAfter(3*time.Minute, `^\[birch and cedar do not answer\] `)
+		delete(m.deadNodes, "birch")
+		m.expectAfter(4*time.Minute, `^\[cedar is offline \(\+1 more\)\] .*\nbirch is back`)
+		clear(m.deadNodes)
+		m.expectAfter(3*time.Minute, cedarIsBack)
+	})
+}
+
 func TestLostNodesOutsideTheProfile(t *testing.T) {
 	withCluster(t, []string{"birch"}, func(m *monitored, _ *clusterModel) {
 		m.deadNodes["cedar"] = true
@@ -157,15 +168,12 @@ func TestASingleWatchSendsALostNodeOnce(t *testing.T) {
 func TestALoneNodeThatDiesIsNamedWithItsGuestsAndSites(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.with(func() { m.hearsOfNodes = true })
-		dead := func(ctx context.Context, c allowlist.Command, _ fixtures.Answer) fixtures.Answer {
-			return withTimeouts(ctx, c, fixtures.Answer{Lost: noAnswer})
-		}
-		m.spoil, m.edit = dead, answering("* * unreachable")
+		m.spoil, m.edit = withoutAnswers, answering("* * unreachable")
 		m.expectAfter(4*time.Minute, `^\[birch does not answer\] .*Down since .*buy.example.org.*Guests on birch: CT 101 \(proxy\), VM 102`)
 		m.spoil, m.edit = nil, nil
 		m.expectAfter(3*time.Minute, `^\[birch is back\] .*are back after`)
 		m.stop()
-		m.spoil = dead
+		m.spoil = withoutAnswers
 		m.watchOnce(`^\[No SSH connection to birch\] .*Guests on birch: CT 101.*Sites that need birch: .*buy.example.org`)
 	})
 }
