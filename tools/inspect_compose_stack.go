@@ -81,6 +81,10 @@ func chooseStack(places []*ask.DockerPlace, project string, named bool) (*ask.Do
 		what := show.Either(project == "", "several stacks", "project "+project+" exists in several guests or hosts")
 		return nil, "", ask.Errorf(show.Ambiguous, "%s: %s", what, names(hits)).WithHint("name the project and its guest or host")
 	}
+	isDenied := func(p *ask.DockerPlace) bool { return p.Place.Status == estate.PlaceNoRights && p.Err != nil }
+	if denied := slices.IndexFunc(places, isDenied); denied >= 0 && all == nil {
+		return nil, "", ask.Wrapf(places[denied].Err, "Compose projects could not be listed")
+	}
 	e := ask.Errorf(show.NotFound, "%s", show.Join("; ", "no Compose project "+cmp.Or(project, "found"), unasked))
 	if hint := show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })); hint != "" {
 		return nil, "", e.WithHint("%s", hint)

@@ -175,7 +175,7 @@ func questions() [][]string {
 	out := [][]string{
 		{"get-guest-config", "102", "--detail", "detailed"}, {"get-guest-config", "110"}, {"get-guest-config", "200"},
 		{"get-guest-status", "200"}, {"list-snapshots", "203"}, {"list-guests", "--detail", "detailed"},
-		{"backup-coverage", "--archives=false"},
+		{"backup-coverage", "--archives=false"}, {"inspect-compose-stack", "--guest", "102"}, {"list-guest-containers", "102"},
 	}
 	subjects := samples.Heimlabor
 	subjects.Address = "192.168.20.78"
