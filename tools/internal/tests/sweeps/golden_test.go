@@ -196,7 +196,7 @@ func TestConciseAnswersFit(t *testing.T) {
 			if size != large {
 				questions = append(questions, `{"guest":"101"}`, `{"node":"node-01"}`)
 			}
-			for _, call := range samples.Generated.Of(tool) {
+			for _, call := range samples.Heimlabor.At("node-01", "101").Of(tool) { // the profile permits only its network
 				if (size != large || call.IsMain) && !slices.Contains(questions, call.JSON()) {
 					questions = append(questions, call.JSON())
 				}
