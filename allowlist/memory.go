@@ -10,6 +10,10 @@ var trustedDirectories = argv{"/etc", "/usr", "/dev", "/sys", "/proc"}
 // The tests in memory_test.go check both for each program, at any depth.
 var streamingPrograms = argv{"/usr/bin/env", "/usr/bin/find", "/usr/bin/head", "/usr/bin/stat"}
 
+// unlimitedSearch also runs on Docker hosts that have only BusyBox, which lacks prlimit. Below /var,
+// its grep reads only the host's own crontabs, which no guest or file server writes.
+const unlimitedSearch = "host-workloads"
+
 const (
 	grepPath = "/bin/grep"
 	prlimit  = "/usr/bin/prlimit"

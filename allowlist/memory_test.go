@@ -68,6 +68,12 @@ func TestReadersOfUntrustedFilesHaveAMemoryLimit(t *testing.T) {
 		if f.Effect.Has(Activates) {
 			paths = append(paths, "a storage")
 		}
+		if f.ID == "host-workloads" { // the one exception, which docs/guarantees.md states
+			if f.MemoryLimit() != nil {
+				t.Errorf("%s must work on a host without prlimit", f.ID)
+			}
+			continue
+		}
 		if paths == nil {
 			continue
 		}

@@ -24,16 +24,13 @@ type Query struct {
 // run runs a search. find exits with 1 if a path is missing, so its output must show that it worked.
 func (q Query) run(place *ask.DockerPlace, command string, values ...string) (ask.Output, error) {
 	out, err := q.Session.RunOn(place, command, values...)
-	if strings.Contains(string(out.Stderr), "grep: memory exhausted") { // find's status does not tell
-		q.miss(q.errorf(show.Internal, "a file exceeded the memory limit of %s, so some files were not read", out.Form.ID))
-	}
 	switch {
 	case err != nil, out.Exit == 0, out.Exit == 1:
 		return out, err
 	case out.Exit == 124, out.Exit == 143: // the timeout of GNU and of BusyBox
 		return out, q.errorf(show.Timeout, "%s exceeded its time limit", out.Form.ID)
 	case out.Exit == 127:
-		return out, q.unsupported("it lacks the program find, timeout or prlimit")
+		return out, q.unsupported("it lacks the program find or timeout")
 	}
 	return out, cmp.Or(ask.Failure(out), q.errorf(show.Internal, "%s exited with status %d", out.Form.ID, out.Exit))
 }

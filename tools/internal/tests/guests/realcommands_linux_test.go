@@ -74,12 +74,11 @@ func TestHostCommandsAsTheyAreSent(t *testing.T) {
 	})
 
 	t.Run("a nested grep is limited", func(t *testing.T) {
-		testbed.SetUp(t, `truncate -s 300M /var/spool/cron/crontabs/root /var/lib/proxmox-backup/pkg-state.json`)
-		for _, id := range []string{"host-workloads", "pbs-updates"} {
-			for _, route := range routes {
-				if a := host.run(route.Argv(testbed.SampleCommand(allowlist.ByID(id)))); !bytes.Contains(a.Stderr, []byte("memory exhausted")) {
-					t.Errorf("%s, %s: read a line of 300 MiB: %s", id, route, a.Stderr)
-				}
+		testbed.SetUp(t, `truncate -s 300M /var/lib/proxmox-backup/pkg-state.json`)
+		const id = "pbs-updates"
+		for _, route := range routes {
+			if a := host.run(route.Argv(testbed.SampleCommand(allowlist.ByID(id)))); !bytes.Contains(a.Stderr, []byte("memory exhausted")) {
+				t.Errorf("%s, %s: read a line of 300 MiB: %s", id, route, a.Stderr)
 			}
 		}
 	})

@@ -14,31 +14,25 @@ import (
 func TestASearchThatMeetsItsLimitIsIncomplete(t *testing.T) {
 	const owners, timedOut = `{"subject":"104","topic":"mount_owners"}`, "host-mount-owners did not finish"
 	refused := fixtures.Answer{Exit: 126, Stderr: []byte("pvelens-gate: refused (no-form)\n")}
-	for name, c := range map[string]struct {
-		arguments, want string
-		mountPoints     fixtures.Answer
-	}{
-		"an older gate":  {owners, timedOut, refused},
-		"no share":       {owners, timedOut, harness.Stdout("/proc/PID/mounts:1: / ext4 \n/proc/PID/mounts:2: /var/lib/lxcfs fuse.lxcfs \n")},
-		"a huge crontab": {arguments: `{"subject":"pve1","topic":"schedules"}`, want: "a file exceeded the memory limit"},
+	for name, mountPoints := range map[string]fixtures.Answer{
+		"an older gate": refused,
+		"no share":      harness.Stdout("/proc/PID/mounts:1: / ext4 \n/proc/PID/mounts:2: /var/lib/lxcfs fuse.lxcfs \n"),
 	} {
 		spoil := func(_ context.Context, _ string, command allowlist.Command, a fixtures.Answer) fixtures.Answer {
 			switch command.ID() {
 			case "host-mount-owners":
 				return fixtures.Answer{Exit: 124}
 			case "host-mount-points":
-				a = c.mountPoints
+				a = mountPoints
 				a.Stdout = []byte(strings.ReplaceAll(string(a.Stdout), "PID", command.Values()["pid"][0]))
 			case "host-trees":
 				t.Errorf("%s: the search was repeated", name)
-			case "host-workloads":
-				a.Exit, a.Stderr = 1, []byte("/bin/grep: memory exhausted\n")
 			}
 			return a
 		}
-		got := harness.Ask(t, asktest.Replay(t, fixtures.Homelab(), fixtures.Options{Spoil: spoil}), "list_workloads "+c.arguments)
-		if !strings.HasPrefix(got, `{"complete":false`) || !strings.Contains(got, c.want) {
-			t.Errorf("%s: want %q in %s", name, c.want, got)
+		got := harness.Ask(t, asktest.Replay(t, fixtures.Homelab(), fixtures.Options{Spoil: spoil}), "list_workloads "+owners)
+		if !strings.HasPrefix(got, `{"complete":false`) || !strings.Contains(got, timedOut) {
+			t.Errorf("%s: want %q in %s", name, timedOut, got)
 		}
 	}
 }
