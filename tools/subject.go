@@ -140,6 +140,23 @@ func (w *traceSource) resolveConfigured(text string, use subjectUse) (subject re
 	return resolvedSubject{diagnose: func() *DiagnosisReport { return w.diagnoseConfigured(first) }}, true, nil
 }
 
+// storagesNamed reads NAME, NODE/NAME and "NAME on NODE", each also after storage/. NAME is a storage, or
+// else a pool below some. The first spelling that matches counts.
+func (w *traceSource) storagesNamed(c *ask.Cluster, spellings ...string) []configured {
+	for _, text := range spellings {
+		name, node, _ := strings.Cut(strings.TrimPrefix(text, "storage/"), " on ")
+		if found := w.storagesOn(c, name, node); found != nil {
+			return found
+		}
+		if node, name, ok := strings.Cut(name, "/"); ok && node != "" {
+			if found := w.storagesOn(c, name, node); found != nil {
+				return found
+			}
+		}
+	}
+	return nil
+}
+
 func ambiguousSubject(text string, selectors []string) error {
 	return ask.Errorf(show.Ambiguous, "%s has %d matches: %s", show.ID(text), len(selectors), show.Few(selectors)).
 		WithHint("use one of them, such as %s", selectors[0])

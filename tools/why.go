@@ -19,7 +19,7 @@ import (
 
 type whyIn struct {
 	Common
-	Subject ask.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
+	Subject ask.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
 }
 
 // A diagnosis waits for probes and runs the deep checks before it reads any log.
@@ -27,7 +27,7 @@ func (whyIn) mayScanDeep() bool { return true }
 
 // WhyTool is diagnose on the command line.
 var WhyTool = Define("why", "Find out why something does not work",
-	"Follows the path to a guest, node, backup server, service, container, Compose project, network storage, port, address or URL, and says what fails, since when and why. "+
+	"Follows the path to a guest, node, backup server, service, container, Compose project, storage, job, port, address or URL, and says what fails, since when and why. "+
 		"It runs every check of that machine, including the slow ones. With log access, it quotes the lines that matter. Add --why for every step, dependency and recent change.",
 	diagnoseWithPast)
 

@@ -16,23 +16,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// storagesNamed reads NAME, NODE/NAME and "NAME on NODE", each also after storage/. NAME is a storage, or
-// else a pool below some. The first spelling that matches counts.
-func (w *traceSource) storagesNamed(c *ask.Cluster, spellings ...string) []configured {
-	for _, text := range spellings {
-		name, node, _ := strings.Cut(strings.TrimPrefix(text, "storage/"), " on ")
-		if found := w.storagesOn(c, name, node); found != nil {
-			return found
-		}
-		if node, name, ok := strings.Cut(name, "/"); ok && node != "" {
-			if found := w.storagesOn(c, name, node); found != nil {
-				return found
-			}
-		}
-	}
-	return nil
-}
-
 // storagesOn takes "" for every node.
 func (w *traceSource) storagesOn(c *ask.Cluster, name, node string) []configured {
 	id, _ := w.Inv.StorageID(name)
