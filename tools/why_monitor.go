@@ -68,16 +68,20 @@ func answerFromMonitor(s *ask.Session, name string, failure error) (*DiagnosisRe
 	return r, nil
 }
 
-// addMonitoredState says what a running monitor sees of the sites that this call could not ask. The monitor
-// verified their addresses earlier, so it does not need SSH.
+// addMonitoredState says what a running monitor sees of the sites that this call could not ask, unless
+// it has found a break. The monitor verified their addresses earlier, so it does not need SSH.
 func (r *DiagnosisReport) addMonitoredState(view timeline.View) {
+	if r.FirstBreak != nil {
+		return
+	}
 	var states []string
 	for _, row := range r.Sites {
 		if site := monitoredSite(view, row.URL); row.State == uptime.Unknown && site != nil && site.State != uptime.Unknown {
-			states = append(states, site.Label()+" is "+site.Shown().Text())
+			states = append(states, site.Label()+" as "+site.Shown().Text())
 		}
 	}
 	if len(states) > 0 {
-		r.Conclusion.Evidence = append(r.Conclusion.Evidence, conclusion.Row{Label: "monitor", Text: show.Few(states)})
+		r.Conclusion.Sentence = "The monitor shows " + show.Few(states) + ". " + r.Conclusion.Sentence
+		r.InShort = r.Conclusion.Sentence
 	}
 }

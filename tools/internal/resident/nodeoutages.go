@@ -62,15 +62,17 @@ func (m *monitor) readLostNodes() map[string]*reading {
 // and notes when a node begins to return.
 func (m *monitor) followLostNodes() {
 	readings := m.readLostNodes()
-	var troubles []*sitealert.Trouble
+	var unannounced []*watched
 	due := m.now.Add(grace)
 	for _, w := range m.sites {
 		if w.onLostNode = readings[w.URL]; w.onLostNode != nil && !w.HasAlert() {
-			troubles, due = append(troubles, w.Trouble), earlier(due, w.Trouble.First.Add(w.Trouble.Patience))
+			unannounced, due = append(unannounced, w), earlier(due, w.Trouble.First.Add(w.Trouble.Patience))
 		}
 	}
-	for _, t := range troubles {
-		if t.Patience = max(0, due.Sub(t.First)); t.Excuse.Work == "" {
+	for _, w := range unannounced {
+		t := w.Trouble
+		// A cluster shows whether a node is only rebooting, and any work on its guests has ended with it.
+		if t.Patience = max(0, due.Sub(t.First)); t.Excuse.Work == "" || w.onLostNode.site.Explanation.Finding.Code != history.UnreachableCode {
 			t.EndExcuseBy(due)
 		}
 	}

@@ -219,6 +219,7 @@ func withSilentMachine(f *ask.Fleet, site *uptime.Site, findings []judge.Finding
 func blameMachine(site *uptime.Site, subject, cause string, finding judge.Finding, isFront bool) *uptime.Site {
 	site.Cause = cause
 	site.Explanation = uptime.Explanation{Subject: subject, Finding: idOf(finding), IsEstablished: true}
+	site.Explanation.Next = estate.ValueOr(finding.Remedy, judge.Remedy{}).Advice
 	site.Explanation.Path = diagnosis.PathFailingAt(site, show.Either(isFront, diagnosis.NetworkHop, diagnosis.UpstreamHop), "")
 	return site
 }

@@ -13,6 +13,7 @@ import (
 	"pvelens/tools"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/judge"
 )
 
@@ -57,6 +58,34 @@ func TestALostNodeIsOneMessageAndSoIsItsReturn(t *testing.T) {
 		m.expectAfter(80 * time.Second)
 		clear(m.responses)
 		m.expectAfter(5*time.Minute, cedarIsBack)
+	})
+}
+
+func TestAGuestThatHadJustStartedIsLostWithItsNode(t *testing.T) {
+	withCluster(t, clusterNodes, func(m *monitored, _ *clusterModel) {
+		m.began, m.responses[notesSite] = time.Now(), "502"
+		m.edit = func(entries map[string]string) {
+			entries[harness.EvidenceDir+"guest-104-services.txt"] = "address 10.20.0.104\nbooted 1s\n"
+		}
+		m.expectAfter(88 * time.Second) // its start excuses it
+		m.deadNodes["cedar"] = true
+		m.expectAfter(5*time.Minute, strings.Replace(cedarIsOffline, "org", "org.*Proxmox UI on cedar", 1))
+	})
+}
+
+func TestWhyRepeatsTheMonitorForASiteThatItCannotAsk(t *testing.T) {
+	withCluster(t, clusterNodes, func(m *monitored, c *clusterModel) {
+		m.scenario = func(m *monitored) fixtures.Scenario {
+			sc := c.scenario(m)
+			sc.Machines[0].Source = deadMachine{} // only its SSH
+			return sc
+		}
+		m.await(10 * time.Second)
+		otherProcess := harness.WithHistoryAt(m.t, m.scenario(m), m.dir, -time.Since(m.began))
+		r := harness.MustCall[*tools.DiagnosisReport](m.t, otherProcess, "why", harness.SubjectArgs(harness.NotesURL))
+		if !strings.HasPrefix(r.Conclusion.Sentence, "The monitor shows notes.example.org as up.") {
+			t.Error(r.Conclusion.Sentence)
+		}
 	})
 }
 
