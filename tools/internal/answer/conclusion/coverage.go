@@ -123,7 +123,7 @@ func (f Facts) unchecked(kind Kind) string {
 		parts = append(parts, show.Either(len(f.Sites) > 0, "the inside of "+f.Server, f.Server+" itself"))
 	}
 	servesRequests := !f.isHost() && f.Target.Machine.State == services.Running
-	if servesRequests && !f.Target.Probed && (kind == OK || kind == Suspect) {
+	if servesRequests && !f.Target.Probed && len(f.Sent) == 0 && (kind == OK || kind == Suspect) {
 		parts = append(parts, "requests (no probe sent)")
 	}
 	if m := f.Target.Machine; m != nil && m.Kind == services.DockerHost && !f.Target.Answers && f.Outcome.Break == nil {

@@ -1,8 +1,6 @@
 package conclusion
 
 import (
-	"cmp"
-
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 )
@@ -17,7 +15,11 @@ func (f Facts) addLostSSH(a *Answer) {
 	if f.LostSSH == nil || f.isHost() {
 		return
 	}
-	a.add("not read", estate.ThingOf(f.LostSSH.Subject).Name+" "+f.LostSSH.Summary)
+	node := estate.ThingOf(f.LostSSH.Subject).Name
+	a.add("not read", node+" "+f.LostSSH.Summary)
 	a.mention(estate.Find(f.Diagnosis.Causes, f.isLostSSH))
-	a.Next = cmp.Or(a.Next, f.LostSSH.Remedy)
+	if a.Next == nil && f.LostSSH.Remedy != nil {
+		a.Next = new(*f.LostSSH.Remedy)
+		a.Next.Advice = "Restore SSH to " + node + ". " + a.Next.Advice
+	}
 }

@@ -3,6 +3,7 @@ package why
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -37,7 +38,7 @@ func TestLosingSSHDoesNotMakeASiteFail(t *testing.T) {
 	for silent, guest := range map[string]string{"birch": "101", "cedar": "104"} {
 		for _, subject := range []string{harness.NotesURL, guest} {
 			r := harness.MustCall[*tools.DiagnosisReport](t, withoutSSHTo(t, silent, "200"), "why", harness.SubjectArgs(subject))
-			if !hasRow(r.Conclusion, "not read", silent+" cannot be queried over SSH") || r.Conclusion.Next == nil {
+			if !hasRow(r.Conclusion, "not read", silent+" cannot be queried over SSH") || !strings.Contains(fmt.Sprint(r.Conclusion.Next), silent) {
 				t.Errorf("%s: the answer must name %s, and say what to do: %+v", subject, silent, r.Conclusion)
 			}
 			if claimsFailure.MatchString(r.Conclusion.Sentence) || r.FirstBreak != nil || r.Complete {
