@@ -35,6 +35,7 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 	c.destinations("nodes", p.Nodes)
 	c.destinations("docker_hosts", p.DockerHosts)
 	c.destinations("backup_servers", p.BackupServers)
+	c.vms(raw.VMs, p)
 	c.text("ssh_user", p.SSHUser, userShape.MatchString, "is not a valid user name")
 	c.text("ssh_config", p.SSHConfig, isConfigPath, "must be an absolute path or start with ~/")
 	c.text("identity_file", p.IdentityFile, isConfigPath, "must be an absolute path or start with ~/")

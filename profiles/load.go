@@ -110,6 +110,8 @@ type rawProfile struct {
 	ConnectTimeout    string   `toml:"connect_timeout"`
 	Deadline          string   `toml:"deadline"`
 	Logs              any      `toml:"logs"` // a boolean or a list
+
+	VMs map[string]looseTable `toml:"vms"`
 }
 
 // forms is the right form of each key, for the errors.
@@ -119,6 +121,8 @@ var forms = map[string]string{
 	"nodes":                `a list of SSH destinations, such as ["pve1", "root@pve2"]`,
 	"docker_hosts":         `a list of SSH destinations, such as ["nas"]`,
 	"backup_servers":       `a list of SSH destinations, such as ["pbs"]`,
+	"vms":                  `a table for each VM, such as vms.110 = { destination = "anna@apps" }, which may also set ssh_user, identity_file and become`,
+	"destination":          `an SSH destination, such as "anna@apps"`,
 	"ssh_user":             `a user name, such as "root"`,
 	"ssh_config":           `a path that is absolute or begins with ~/, such as "~/.ssh/config"`,
 	"identity_file":        `a path that is absolute or begins with ~/, such as "~/.ssh/id_ed25519"`,
@@ -193,7 +197,7 @@ func parseAt(path string, data []byte, positions []toml.DecodeError) (*Config, e
 		return nil, decodeError(path, data, err)
 	}
 	for _, e := range keysOf(data) { // go-toml takes NODES for nodes
-		if key := e.Key(); forms[key[len(key)-1]] == "" && len(key) != 4 || len(key) > 1 && key[0] != "profiles" {
+		if key := e.Key(); forms[key[len(key)-1]] == "" && len(key) != 4 && !isInVMs(key) || len(key) > 1 && key[0] != "profiles" {
 			return nil, doc.fail(key, "unknown key; keys are lower case: %s", knownKeys(key))
 		}
 	}
@@ -254,11 +258,15 @@ func formOf(key []string) string {
 	switch {
 	case len(key) == 2:
 		return "a table: [profiles.homelab]"
+	case isInVMs(key):
+		return forms["vms"]
 	case len(key) == 4:
 		return "{ warning = NUMBER, critical = NUMBER }"
 	}
 	return cmp.Or(forms[key[len(key)-1]], "another type")
 }
+
+func isInVMs(key []string) bool { return len(key) > 2 && key[2] == "vms" }
 
 func dotted(key []string) string {
 	parts := slices.Clone(key)

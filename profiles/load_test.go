@@ -1,7 +1,6 @@
 package profiles
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -304,12 +303,12 @@ func TestFirstFileShowsEverySetting(t *testing.T) {
 	if err := (First{User: "root", Nodes: []string{"pve1"}}).Write(path); err != nil {
 		t.Fatal(err)
 	}
-	all := regexp.MustCompile(`(?m)^# (\w+ = )`).ReplaceAll(contents(t, path), []byte("$1"))
+	all := regexp.MustCompile(`(?m)^# ([\w.]+ = )`).ReplaceAll(contents(t, path), []byte("$1"))
 	if _, err := parse(path, all); err != nil {
 		t.Error(err)
 	}
 	for _, key := range strings.Split(knownKeys([]string{"profiles", "homelab", ""}), ", ") {
-		if key != "thresholds" && !bytes.Contains(all, []byte("\n"+key+" = ")) {
+		if key != "thresholds" && !regexp.MustCompile(`\n`+key+`(\.\d+)? = `).Match(all) {
 			t.Errorf("%s is not shown", key)
 		}
 	}

@@ -27,6 +27,7 @@ type Profile struct {
 	Nodes              []string          `toml:"nodes"`                // SSH destinations: host, user@host or ssh://user@host:port
 	DockerHosts        []string          `toml:"docker_hosts"`         // the same
 	BackupServers      []string          `toml:"backup_servers"`       // SSH destinations of Proxmox Backup Servers; one may also be in Nodes
+	VMs                []VM              `toml:"vms"`                  // the VMs that are read over their own SSH
 	SSHUser            string            `toml:"ssh_user"`             // wins over ssh_config, as ssh -l does; "" leaves it to OpenSSH
 	SSHConfig          string            `toml:"ssh_config"`           // replaces OpenSSH's user and system files, as ssh -F does; "" uses them
 	IdentityFile       string            `toml:"identity_file"`        // a key to try first, as with ssh -i

@@ -56,9 +56,11 @@ type Resolver struct {
 	cache sync.Map      // of settings by question
 }
 
+// A question holds all that the answer depends on, so copies of a profile share their answers.
 type question struct {
-	profile *Profile
-	stamp   string
+	config, resolver, transport string
+	localCommands               bool
+	stamp                       string
 	destination
 }
 
@@ -148,7 +150,7 @@ func (r *resolution) way(d destination, name string, behind bool, depth int) ([]
 // ask gives what applies to one destination: it asks ssh, or, where there is none or the profile wants no program, the
 // built-in resolver.
 func (r *resolution) ask(d destination) (s settings, err error) {
-	q := question{r.profile, r.files.stamp, d}
+	q := question{r.profile.SSHConfig, r.profile.Resolver, r.profile.Transport, r.profile.AllowLocalCommands, r.files.stamp, d}
 	if known, ok := r.cache.Load(q); ok {
 		return maps.Clone(known.(settings)), nil
 	}

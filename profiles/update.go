@@ -23,6 +23,8 @@ type Update struct {
 	// Logs lists all machines whose logs may be read. AllLogs allows those of any machine instead.
 	Logs    []string
 	AllLogs bool
+	// VMs are added, or change the entries that have their keys.
+	VMs []VM
 }
 
 // An assignment is a key with its value in TOML.
@@ -64,9 +66,16 @@ func (u Update) Apply(path, profile string) error {
 	text := before
 	for _, a := range u.assignments() {
 		var ok bool
-		if text, ok = assign(text, profile, a); !ok {
+		if text, ok = assign(text, []string{"profiles", profile}, a); !ok {
 			return configError("Write it as [profiles."+profile+"], or add "+a.key+" = "+a.value+" yourself.",
 				"%s: profile %s is not a table that can be updated; nothing was changed", path, quoteName(profile))
+		}
+	}
+	for _, vm := range u.VMs {
+		var ok bool
+		if text, ok = assignVM(text, profile, vm); !ok {
+			return configError("Add "+dotted([]string{vm.Key()})+" = "+vm.inlineTable()+" to its vms yourself.",
+				"%s: the vms of profile %s cannot be updated as they are written; nothing was changed", path, quoteName(profile))
 		}
 	}
 	if text == before {
@@ -84,12 +93,12 @@ func (u Update) Apply(path, profile string) error {
 	return nil
 }
 
-// assign replaces the key's value, or adds the key after the profile's last one. It fails for an inline table.
-func assign(text, profile string, a assignment) (string, bool) {
+// assign replaces the key's value, or adds the key after the last one of the table at path. It fails for an inline table.
+func assign(text string, path []string, a assignment) (string, bool) {
 	var (
 		parser unstable.Parser
 		table  []string
-		end    int    // of the profile's last key
+		end    int    // of the last key at path
 		prefix string // of that key, if it is dotted
 	)
 	parser.Reset([]byte(text))
@@ -105,14 +114,15 @@ func assign(text, profile string, a assignment) (string, bool) {
 			continue
 		}
 		key = slices.Concat(table, key)
-		if len(key) != 3 || key[0] != "profiles" || key[1] != profile {
+		if !slices.Equal(key[:len(key)-1], path) {
 			continue
 		}
 		end, prefix = int(e.Raw.Offset+e.Raw.Length), text[e.Raw.Offset:last.Offset]
-		if key[2] == a.key && a.entries != nil && e.Value().Kind == unstable.Array {
+		isAssigned := dotted(key[len(path):]) == a.key
+		if isAssigned && a.entries != nil && e.Value().Kind == unstable.Array {
 			return editList(text[:end], e.Value(), a.entries) + text[end:], true
 		}
-		if key[2] == a.key {
+		if isAssigned {
 			return text[:last.Offset+last.Length] + " = " + a.value + text[end:], true
 		}
 	}
@@ -130,9 +140,10 @@ func assign(text, profile string, a assignment) (string, bool) {
 func insertionPoint(text, key string) int {
 	first := strings.IndexByte(text, '\n') + 1
 	end := first
+	key, _, _ = strings.Cut(key, ".")
 	for line := range strings.Lines(text[first:]) {
 		end += len(line)
-		if strings.HasPrefix(line, "# "+key+" =") {
+		if strings.HasPrefix(line, "# "+key+" =") || strings.HasPrefix(line, "# "+key+".") {
 			return end
 		}
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
