@@ -25,8 +25,11 @@ var programs = []program{
 	// Wrappers. None of them starts a shell.
 	{
 		name: "env", options: "-i -u=NAME",
-		operands: lines{"COMMAND", GuestPath + " COMMAND", memoryTempDir + " COMMAND", "TZ=UTC COMMAND"},
-		why:      "Only removes variables and sets PATH, TMPDIR or TZ.",
+		operands: lines{
+			"COMMAND", GuestPath + " COMMAND", memoryTempDir + " COMMAND", "TZ=UTC COMMAND",
+			vmPath + " " + vmLocale + " COMMAND",
+		},
+		why: "Only removes variables and sets PATH, TMPDIR, TZ or LC_ALL.",
 	},
 	{
 		name: "timeout", options: "-k=NUMBER -v", operands: lines{"NUMBER COMMAND"},
@@ -314,11 +317,23 @@ var slots = []slot{
 // variables of the node's login shell, such as a PBS password, do not reach it.
 const GuestPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
+// Over a VM's own SSH, these replace what the guest agent inherits from the init system:
+// a PATH that includes Ubuntu's snaps, such as Docker, and a UTF-8 locale.
+const (
+	vmPath   = GuestPath + ":/snap/bin"
+	vmLocale = "LC_ALL=C.UTF-8"
+)
+
+// vmLoginCommands test a login and identify its machine. Besides them, a VM's own SSH
+// server is sent only what qm guest exec would start in that VM.
+var vmLoginCommands = argv{"probe", ClientOnly, "gate-version", "host-macs"}
+
 // Prefixes of the command line. Closing an SSH session does not end a root process on
 // the node; timeout does. Docker hosts keep their environment, which rootless Podman
 // needs, except for variables that select another daemon.
 var (
 	guestWords   = argv{"/usr/bin/env", "-i", GuestPath}
+	vmWords      = argv{"/usr/bin/env", "-i", vmPath, vmLocale}
 	runtimeWords = argv{
 		"/usr/bin/env", "-u", "DOCKER_HOST", "-u", "DOCKER_CONTEXT", "-u", "DOCKER_TLS",
 		"-u", "DOCKER_TLS_VERIFY", "-u", "CONTAINER_HOST", "-u", "CONTAINER_CONNECTION",

@@ -5,7 +5,8 @@ const (
 	PVE    Role = "pve"    // a Proxmox VE node
 	Docker Role = "docker" // a Docker or Podman host, reached directly
 	PBS    Role = "pbs"    // a Proxmox Backup Server
-	Both   Role = "both"   // any host
+	VM     Role = "vm"     // one VM of a node, reached directly; see vmLoginCommands
+	Both   Role = "both"   // any host but a VM
 )
 
 // The privileges a command needs on the host.

@@ -137,16 +137,8 @@ const maxWord = 8 * kib
 // *Refusal. [Both] stands for a host whose role is not known: a form of either
 // role fits it. Check never changes a word.
 func Check(role Role, words ...string) (Command, error) {
-	if len(words) == 0 {
-		return Command{}, &Refusal{Class: Empty, Rule: "the command is empty"}
-	}
-	for _, w := range words {
-		if b := firstByte(w, unprintable); b != "" {
-			return Command{}, &Refusal{Class: BadByte, Rule: "arguments must be printable ASCII", Len: len(w), Byte: b}
-		}
-		if len(w) > maxWord {
-			return Command{}, &Refusal{Class: BadByte, Rule: fmt.Sprintf("an argument may have at most %d bytes", maxWord), Len: len(w)}
-		}
+	if refusal := malformed(words); refusal != nil {
+		return Command{}, refusal
 	}
 	refusal := noForm()
 	for i := range forms {
@@ -168,6 +160,22 @@ func Check(role Role, words ...string) (Command, error) {
 	return Command{}, refusal
 }
 
+// malformed refuses words that no form could match, with a more exact reason.
+func malformed(words []string) *Refusal {
+	if len(words) == 0 {
+		return &Refusal{Class: Empty, Rule: "the command is empty"}
+	}
+	for _, w := range words {
+		if b := firstByte(w, unprintable); b != "" {
+			return &Refusal{Class: BadByte, Rule: "arguments must be printable ASCII", Len: len(w), Byte: b}
+		}
+		if len(w) > maxWord {
+			return &Refusal{Class: BadByte, Rule: fmt.Sprintf("an argument may have at most %d bytes", maxWord), Len: len(w)}
+		}
+	}
+	return nil
+}
+
 // SentTo reports whether the form may be sent to a host of the role.
 func (f Form) SentTo(role Role) bool {
 	switch role {
@@ -175,6 +183,8 @@ func (f Form) SentTo(role Role) bool {
 		return f.Role == role || f.Role == Both
 	case PBS:
 		return f.Role == PBS || f.Role == Both || f.OnPBS
+	case VM:
+		return f.isGuestExec() || slices.Contains(vmLoginCommands, f.ID)
 	}
 	return role == Both
 }

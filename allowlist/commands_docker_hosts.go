@@ -3,6 +3,21 @@ package allowlist
 // Docker hosts, reached directly.
 var dockerHostCommands = []Form{
 	{
+		// /sys/class/net holds only symlinks, and ip has no fixed path.
+		ID:      "host-macs",
+		Why:     "Which guest an SSH destination is",
+		Reveals: "Names, device paths and MACs of network interfaces",
+		Argv: argv{
+			"/usr/bin/find", "/sys/devices", "-path", "/sys/devices/system", "-prune", "-o",
+			"-path", "*/net/*/*", "-prune", "-name", "address",
+			"-exec", "/usr/bin/head", "-v", "-c", "64", "{}", "+",
+		},
+
+		Role: Docker, Rights: Any, Effect: None, Since: 8,
+		Limit: 5, Cap: mib, exits: search,
+		output: wholeFiles,
+	},
+	{
 		ID:      "host-services",
 		Why:     "Running container runtimes, without starting one",
 		Reveals: "Cgroups of processes, which of them is dockerd, and automount points",

@@ -316,7 +316,7 @@ func Slots() [][2]string {
 // permit the same commands.
 func Hash() string {
 	h := sha256.New()
-	for _, prefix := range []argv{guestWords, runtimeWords, timeoutWords, sudoWords, fileMemoryWords, storageMemoryWords} {
+	for _, prefix := range []argv{guestWords, vmWords, runtimeWords, timeoutWords, sudoWords, fileMemoryWords, storageMemoryWords} {
 		fmt.Fprintf(h, "%q ", []string(prefix))
 	}
 	fmt.Fprintf(h, "%q %q %d %d %d\n", GatePath, ClientOnly, maxWord, maxWords, MaxLine)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // MaxLine is the most bytes a line may have. Longer ones end in "Argument list
@@ -36,9 +37,11 @@ func (f Form) Raised(b Become) bool {
 
 // Line renders the words as one string that every login shell splits into the
 // same words again. This exact string is what a gate accepts.
-func (c Command) Line() string {
-	out := make([]string, len(c.words))
-	for i, w := range c.words {
+func (c Command) Line() string { return quoteAll(c.words) }
+
+func quoteAll(words []string) string {
+	out := make([]string, len(words))
+	for i, w := range words {
 		out[i] = quote(w)
 	}
 	return strings.Join(out, " ")
@@ -65,12 +68,16 @@ func (c Command) WireWith(b Become, x TimeFactor) string {
 	case f.Argv[0][0] != '/': // docker or podman, wherever it is
 		words = runtimeWords
 	}
-	words = append(slices.Concat(words, timeoutWords), strconv.Itoa(int(x.Of(f.Timeout()).Seconds())))
+	words = slices.Concat(words, timeoutPrefix(x.Of(f.Timeout())))
 	if f.Raised(b) {
 		words = append(words, sudoWords...)
 	}
 	words = append(words, f.MemoryLimit()...) // after sudo, which resets resource limits
 	return strings.Join(words, " ") + " " + c.Line()
+}
+
+func timeoutPrefix(limit time.Duration) argv {
+	return slices.Concat(timeoutWords, argv{strconv.Itoa(int(limit.Seconds()))})
 }
 
 const alnum = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"

@@ -13,6 +13,7 @@ func wrapped(f Form) []argv {
 		f.Argv,
 		slices.Concat(guestWords, limited, sudoWords, f.MemoryLimit(), f.Argv),
 		slices.Concat(runtimeWords, limited, f.Argv),
+		slices.Concat(f.vmPrefix(Sudo, 1), f.commands()[len(f.commands())-1]),
 	}
 }
 

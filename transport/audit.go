@@ -63,6 +63,9 @@ func AskedBy(ctx context.Context, a Asker) context.Context {
 // auditLine begins a line about a host.
 func auditLine(ctx context.Context, event string, h *Host, form string) AuditLine {
 	a, _ := ctx.Value(askerKey{}).(Asker)
+	if h.Role == allowlist.VM {
+		a.PVENode = "" // the VM's node takes no part
+	}
 	return AuditLine{Event: event, Asker: a, Node: h.Target.Name, Role: string(h.Role), Form: form}
 }
 

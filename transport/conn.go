@@ -21,6 +21,7 @@ type conn struct {
 	perl    chan struct{} // and one for each that starts Perl
 	closed  chan struct{} // closed when the connection has ended
 	hostKey string        // SHA-256, "" for a master
+	number  uint64        // see Result.Connection
 	shell   shell
 	every   time.Duration // a silence after which the node is asked
 	misses  int           // how often that may pass without an answer
@@ -38,7 +39,7 @@ type conn struct {
 func newConn(n *node, client *ssh.Client, parent *conn) *conn {
 	t, p, now := n.target, n.pool, time.Now()
 	cn := &conn{
-		pool: p, client: client, parent: parent, master: t.ControlPath != "",
+		pool: p, number: p.connections.Add(1), client: client, parent: parent, master: t.ControlPath != "",
 		slots: make(chan struct{}, maxSessions), perl: make(chan struct{}, maxPerl), closed: make(chan struct{}),
 		every: cmp.Or(t.ServerAliveInterval, p.time.alive), misses: cmp.Or(t.ServerAliveCountMax, p.time.misses),
 		users: 1, heard: now, used: now,

@@ -89,7 +89,7 @@ func (n *node) run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 
 // answer asks who stands in for a host, within the limits that hold over SSH.
 func (n *node) answer(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, h.TimeFactor().Of(c.Form().Timeout())+2*time.Second+n.pool.time.grace)
+	ctx, cancel := context.WithTimeout(ctx, h.timeLimit(c.Form())+2*time.Second+n.pool.time.grace)
 	defer cancel()
 	defer context.AfterFunc(n.pool.ctx, cancel)()
 	res, err := n.pool.opt.Answer(ctx, h, c)

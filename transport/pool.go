@@ -19,6 +19,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pvelens/allowlist"
@@ -48,6 +49,10 @@ type Result struct {
 	Elapsed   time.Duration // with the time to connect
 	Noise     bool          // the login shell printed text first; it was removed
 	HostKey   string        // SHA-256 of the key that the server showed; "" behind a master
+
+	// Connection differs for each SSH connection of a Pool, and is 0 without one. Unlike
+	// HostKey, which clones share, it shows that two results come from the same machine.
+	Connection uint64
 }
 
 // A Pool holds at most one connection a destination. Its methods may be called
@@ -58,6 +63,8 @@ type Pool struct {
 	dials  chan struct{} // a token for each dial in flight
 	ctx    context.Context
 	cancel context.CancelCauseFunc
+
+	connections atomic.Uint64 // how many were made
 
 	dialAgent func(path string) (io.ReadWriteCloser, error)
 	writers   sync.WaitGroup // calls that may still write to the audit log
@@ -99,11 +106,11 @@ func New(o Options) *Pool {
 // without an error; the caller asks the form whether it is good. An error is
 // always an *Error, and means that there is no exit status.
 func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
-	line := auditLine(ctx, "allowed", h, c.ID())
 	if f := c.Form(); c.IsZero() || h.Role == allowlist.Both || !f.SentTo(h.Role) { // a host has one role
-		line.Event, line.Class = "refused", "internal"
-		err := &Error{Code: Internal, Message: fmt.Sprintf("command %q is for role %q, but this host has role %q", f.ID, f.Role, h.Role)}
-		return Result{}, asError(h.Target.Name, cmp.Or(p.record(ctx, line), error(err)))
+		return Result{}, p.misdirected(ctx, h, c, fmt.Sprintf("is for role %q, but this host has role %q", f.Role, h.Role))
+	}
+	if h.Role == allowlist.VM && c.Form().EntersGuest() && c.InVM(h.VMID) == nil {
+		return Result{}, p.misdirected(ctx, h, c, fmt.Sprintf("is not for VM %d", h.VMID))
 	}
 	if err := c.Form().Within(h.Allow); err != nil {
 		return Result{}, &Error{Code: Refused, Node: h.Target.Name, Message: err.Error(), Err: err}
@@ -112,12 +119,21 @@ func (p *Pool) Run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 		err := &allowlist.Refusal{Class: allowlist.NoLogs, Form: c.ID(), Rule: "log access is off"}
 		return Result{}, &Error{Code: Refused, Node: h.Target.Name, Message: err.Error(), Err: err}
 	}
+	line := auditLine(ctx, "allowed", h, c.ID())
 	line.Values = valuesOf(c)
 	res, err := p.audited(ctx, line, func() (Result, error) { return p.run(ctx, h, c) })
 	if err != nil {
 		return Result{}, asError(h.Target.Name, err)
 	}
 	return res, nil
+}
+
+// misdirected logs the refusal of a command that is meant for another host, and returns its error.
+func (p *Pool) misdirected(ctx context.Context, h *Host, c allowlist.Command, why string) error {
+	line := auditLine(ctx, "refused", h, c.ID())
+	line.Class = "internal"
+	err := &Error{Code: Internal, Message: fmt.Sprintf("command %q %s", c.ID(), why)}
+	return asError(h.Target.Name, cmp.Or(p.record(ctx, line), error(err)))
 }
 
 // beginWriting makes Close wait until done is called, and fails once Close has begun. The
@@ -181,7 +197,7 @@ func (p *Pool) run(ctx context.Context, h *Host, c allowlist.Command) (Result, e
 		switch {
 		case err != nil && p.ctx.Err() != nil:
 			return Result{}, errClosed
-		case lost > len(h.Target.ProxyJump), !repeatable(err, c), ctx.Err() != nil:
+		case lost > len(h.Target.ProxyJump), !repeatable(err, h, c), ctx.Err() != nil:
 			return res, err
 		}
 	}
@@ -237,6 +253,9 @@ type Host struct {
 	Target *profiles.Target
 	// Role must fit the forms that are run here.
 	Role allowlist.Role
+	// VMID is the VM that a host of the role [allowlist.VM] stands for. The Result of
+	// qm guest exec is then that of the program itself, without the agent's JSON.
+	VMID int
 	// Become says how commands get their rights.
 	Become allowlist.Become
 	// Allow is how far the forms may reach; "" sets no limit.
@@ -262,6 +281,22 @@ func (h *Host) TimeFactor() allowlist.TimeFactor {
 		return 1
 	}
 	return allowlist.TimeFactor(h.Profile.Slowness())
+}
+
+// timeLimit is how long the host lets a command run.
+func (h *Host) timeLimit(f allowlist.Form) time.Duration {
+	if h.Role == allowlist.VM {
+		return h.TimeFactor().Of(f.TimeoutInVM())
+	}
+	return h.TimeFactor().Of(f.Timeout())
+}
+
+// wire renders the line that the host is sent.
+func (h *Host) wire(c allowlist.Command) string {
+	if h.Role == allowlist.VM {
+		return c.WireToVM(h.VMID, h.Become, h.TimeFactor())
+	}
+	return c.WireWith(h.Become, h.TimeFactor())
 }
 
 const defaultConnectTimeout = 5 * time.Second

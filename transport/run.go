@@ -20,7 +20,7 @@ func (cn *conn) run(ctx context.Context, h *Host, c allowlist.Command) (Result, 
 	}
 	cn.shell.once.Do(func() { go cn.probe(ctx, h) })
 	res, err := cn.exec(ctx, h, c)
-	res.HostKey = cn.hostKey
+	res.HostKey, res.Connection = cn.hostKey, cn.number
 	if err != nil {
 		select {
 		case <-cn.shell.known:
@@ -46,10 +46,13 @@ func (cn *conn) run(ctx context.Context, h *Host, c allowlist.Command) (Result, 
 }
 
 // repeatable reports whether a command whose connection was lost may be sent
-// again: those that reach into a guest or out to the network are not.
-func repeatable(err error, c allowlist.Command) bool {
+// again: those that reach from a node into a guest or out to the network are not.
+func repeatable(err error, h *Host, c allowlist.Command) bool {
 	if !errors.Is(err, errLost) {
 		return false
+	}
+	if h.Role == allowlist.VM {
+		return true
 	}
 	for _, e := range []allowlist.Effect{allowlist.Probe, allowlist.Activates, allowlist.Enters, allowlist.Agent} {
 		if c.Form().Effect.Has(e) {
@@ -70,7 +73,7 @@ const (
 // limit, which the node keeps too.
 func (cn *conn) exec(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
 	f := c.Form()
-	limit := h.TimeFactor().Of(f.Timeout())
+	limit := h.timeLimit(f)
 	ctx, cancel := context.WithTimeout(ctx, limit+2*time.Second+cn.pool.time.grace)
 	defer cancel()
 	out, errs := &limited{most: f.Cap, full: make(chan struct{})}, &limited{most: maxStderr}
@@ -141,7 +144,7 @@ func (cn *conn) ended() bool {
 // session runs c in its turn. It keeps that until the server has ended the command,
 // however early the caller, and with him ctx, left.
 func (cn *conn) session(ctx context.Context, h *Host, c allowlist.Command, out, errs *limited) error {
-	if c.Form().Perl() {
+	if c.Form().Perl() && h.Role != allowlist.VM {
 		if err := take(ctx, cn.perl, cn.closed, "waiting for a free session"); err != nil {
 			return err
 		}
@@ -162,7 +165,7 @@ func (cn *conn) session(ctx context.Context, h *Host, c allowlist.Command, out, 
 		return ctx.Err() // nobody waits for it
 	}
 	ss.Stdout, ss.Stderr = out, errs
-	return cn.send(ctx, ss, c.WireWith(h.Become, h.TimeFactor()), h.Become == allowlist.ViaGate)
+	return cn.send(ctx, ss, h.wire(c), h.Become == allowlist.ViaGate)
 }
 
 // send runs line and waits for its end.
