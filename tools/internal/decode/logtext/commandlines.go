@@ -1,6 +1,9 @@
 package logtext
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // recordsCommand recognises the messages in which sudo and cron note a command line. The words of a
 // command, such as the patterns that the gate passes to grep, say nothing about how it went.
@@ -24,21 +27,23 @@ func commandSeverity(priority priority) Severity {
 	return Info
 }
 
-// isGateRoutine recognises what an inspection through the gate logs: its permitted commands, and
-// the one refusal by which doctor detects a gate.
-func isGateRoutine(program, text string, priority priority) bool {
+// isInspection recognises what pvelens causes the gate, or sudo in a VM, to log: its permitted
+// commands, and the one refusal by which doctor detects a gate.
+func isInspection(program, text string, priority priority) bool {
 	switch program {
 	case "pvelens-gate":
 		return strings.HasPrefix(text, "runs ") || strings.HasPrefix(text, "refused (no-form): command lock-probe: ")
 	case "sudo":
-		return commandSeverity(priority) == Info && hasAnyPrefix(strings.TrimSpace(text), gateSudoRecords)
+		isInText := func(record string) bool { return strings.Contains(text, record) }
+		return commandSeverity(priority) == Info && slices.ContainsFunc(ownSudoRecords, isInText)
 	}
 	return false
 }
 
-var gateSudoRecords = []string{
+var ownSudoRecords = []string{
 	"pvelens : PWD=/ ; USER=root ; COMMAND=/usr/local/libexec/pvelens-gate ",
-	"pvelens : (command continued) ",
+	":/snap/bin LC_ALL=C.UTF-8 /usr/bin/timeout -k 2 ",
+	" : (command continued) ", // of any user: the first part of another command keeps its severity
 }
 
 // isAgentRequest recognises the messages in which the QEMU guest agent notes a request to run a

@@ -4,10 +4,17 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"pvelens/allowlist"
 )
 
 // The first four messages are from a Proxmox VE 9 node with a gate.
 func TestRecordedCommandsAreNotErrors(t *testing.T) {
+	c, err := allowlist.Check(allowlist.VM, allowlist.ByID("qemu-route-rules").Words("110")...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	inVM := c.WireToVM(110, allowlist.AsIs, 1)
 	messages := []struct {
 		program  string
 		priority priority
@@ -25,6 +32,10 @@ func TestRecordedCommandsAreNotErrors(t *testing.T) {
 		{"sudo", 6, "pam_unix(sudo:session): session opened for user root(uid=0) by pvelens(uid=988)", Info},
 		{"sudo", 1, "   guest : user NOT in sudoers ; PWD=/ ; USER=root ; COMMAND=/usr/bin/id", Warning},
 		{"sudo", 3, "pam_unix(sudo:auth): conversation failed", Error},
+		{"sudo", 5, "    anna : PWD=/home/anna ; USER=root ; COMMAND=" + inVM, Debug},
+		{"sudo", 5, "    anna : (command continued) No space left on device", Debug},
+		{"sudo", 1, "    anna : a password is required ; PWD=/home/anna ; USER=root ; COMMAND=" + inVM, Warning},
+		{"sudo", 5, "    anna : PWD=/home/anna ; USER=root ; COMMAND=/usr/bin/env -i reboot", Info},
 		{"CRON", 6, "(root) CMD (backup || echo backup failed)", Info},
 		{"crond", 6, "USER root pid 412 cmd backup || echo backup failed", Info},
 		{"app", 6, "job failed ; COMMAND=backup", Error},

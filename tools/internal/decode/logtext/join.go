@@ -193,7 +193,7 @@ func (m *message) entry(source Source) Entry {
 	e.understated = m.classifier.understated
 	if e.Program == "systemd" {
 		e.role, e.Severity = systemdRole(m.lines[0], e.Severity)
-	} else if isGateRoutine(e.Program, m.lines[0], m.first.priority) {
+	} else if isInspection(e.Program, m.lines[0], m.first.priority) {
 		e.Severity = Debug
 	} else if recordsCommand(e.Program, m.lines[0]) {
 		e.Severity = commandSeverity(m.first.priority)
