@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pvelens/allowlist"
@@ -35,9 +36,12 @@ func (a logAccess) covers(c allowlist.Command) bool {
 }
 
 // offers reports whether a form can run for at least one host or guest.
-func (a logAccess) offers(f allowlist.Form) bool {
+func (a logAccess) offers(f allowlist.Form, ownVMID int) bool {
 	if !f.ReadsLogs() {
 		return true
+	}
+	if f.EntersGuest() && ownVMID != 0 {
+		return a.has(strconv.Itoa(ownVMID))
 	}
 	if f.EntersGuest() {
 		return slices.ContainsFunc(a, func(owner string) bool { return owner != "host" })

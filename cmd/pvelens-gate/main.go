@@ -8,8 +8,9 @@
 // As a forced command it reads SSH_ORIGINAL_COMMAND, which must be exactly the line that
 // the client renders for a permitted command. Called with arguments, as through sudo, it
 // compares those. It expands nothing, starts no shell and reads no other variable. Its only
-// settings are in root-owned files (see allowed, allowedLogs and timeFactor). It checks
+// settings are in root-owned files (see thisHost and timeFactor). It checks
 // preconditions itself (see seen), and logs every command and refusal to syslog.
+// Installed for a VM, it also accepts qm guest exec for that VMID, and runs what follows "--".
 //
 // Exit status: the command's own (128+N after signal N); 124 timeout; 126 refused;
 // 127 not started; 129 client disconnected; 153 output limit exceeded.
@@ -25,6 +26,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -54,8 +56,6 @@ var (
 
 func main() {
 	runtime.LockOSThread() // Pdeathsig watches the thread that starts the command
-	// Where programs named without a path are looked for.
-	_ = os.Setenv("PATH", strings.TrimPrefix(allowlist.GuestPath, "PATH="))
 	os.Exit(gate(os.Args[1:], os.Getenv("SSH_ORIGINAL_COMMAND")))
 }
 
@@ -81,12 +81,12 @@ func gate(words []string, line string) int {
 		err := syscall.Exec(sudo, argv, environment) // the gate that it starts does the rest
 		return fail(exitNoStart, "command %s needs root: %s: %v", c.ID(), sudo, err)
 	}
-	if !seen(c, h.name) {
+	if !seen(c, h) {
 		_, what := c.Form().After()
 		log(warning, "command %s: skipped because it could start, wake or mount something (precondition: %s) (uid %d)", c.ID(), what, os.Getuid())
 		return fail(exitRefused, "command %s: skipped because it could start, wake or mount something (precondition: %s)", c.ID(), what)
 	}
-	return supervise(c)
+	return supervise(c, h)
 }
 
 // A host is what a command is compared with beside the table.
@@ -96,11 +96,12 @@ type host struct {
 	allow allowlist.Reach
 	logs  logAccess
 	pbs   bool // Proxmox Backup Server is installed, which adds its role
+	vmid  int  // of the VM that the gate was installed for, or 0; always 0 on a node
 }
 
 // serves reports whether a command is meant for one of the host's roles.
 func (h host) serves(f allowlist.Form) bool {
-	return f.SentTo(h.role) || h.pbs && f.SentTo(allowlist.PBS)
+	return f.SentTo(h.role) || h.pbs && f.SentTo(allowlist.PBS) || h.vmid != 0 && f.SentTo(allowlist.VM)
 }
 
 // thisHost takes the role from what is installed: where pvesh is, the host is a
@@ -110,6 +111,11 @@ func thisHost() host {
 	h := host{role: allowlist.Docker, allow: allowed(), logs: allowedLogs()}
 	if _, err := os.Lstat("/usr/bin/pvesh"); err == nil {
 		h.role = allowlist.PVE
+	} else {
+		h.vmid, _ = strconv.Atoi(strings.TrimSpace(read("etc/pvelens-gate.vm")))
+	}
+	if vmid := strconv.Itoa(h.vmid); h.vmid != 0 && h.logs.has("host") && !h.logs.has(vmid) {
+		h.logs = append(h.logs, vmid) // the host is that VM
 	}
 	if _, err := os.Lstat("/usr/sbin/proxmox-backup-manager"); err == nil {
 		h.pbs = true
@@ -145,6 +151,9 @@ func judge(h host, words []string, line string) (allowlist.Command, error) {
 	}
 	if !h.serves(c.Form()) {
 		return allowlist.Command{}, &allowlist.Refusal{Class: allowlist.WrongRole, Form: c.ID(), Rule: "it requires host role " + string(c.Form().Role)}
+	}
+	if h.vmid != 0 && c.Form().EntersGuest() && c.InVM(h.vmid) == nil {
+		return allowlist.Command{}, &allowlist.Refusal{Class: allowlist.BadSlot, Form: c.ID(), Slot: "{vmid}", Rule: fmt.Sprintf("this gate was installed for VM %d", h.vmid)}
 	}
 	if c.ID() == allowlist.ClientOnly {
 		return allowlist.Command{}, &allowlist.Refusal{Class: allowlist.NoForm, Form: c.ID(), Rule: "a gate always refuses this command"}
@@ -203,16 +212,19 @@ func describe(c allowlist.Command) string {
 // could.
 func printList(w io.Writer, h host) int {
 	fmt.Fprintf(w, "On %s, the gate permits only these commands (allow = %q, logs: %s):\n\n", h.name, h.allow, h.logs)
+	if h.vmid != 0 {
+		fmt.Fprintf(w, "This is VM %d. Of qm guest exec %[1]d, the gate runs the part after --.\n\n", h.vmid)
+	}
 	effects := map[string][]string{}
 	for _, f := range allowlist.Forms() {
-		if !h.serves(f) || f.ID == allowlist.ClientOnly || f.Within(h.allow) != nil || !h.logs.offers(f) {
+		if !h.serves(f) || f.ID == allowlist.ClientOnly || f.Within(h.allow) != nil || !h.logs.offers(f, h.vmid) {
 			continue
 		}
 		fmt.Fprintf(w, "%s: %s\n    %s\n", f.ID, f.Reveals, f)
 		for _, e := range strings.Split(string(f.Effect), ", ") {
 			effects[e] = append(effects[e], f.ID)
 		}
-		if looks, _ := f.After(); looks != nil && f.Effect.Has(allowlist.Agent) {
+		if looks, _ := f.After(); looks != nil && f.Effect.Has(allowlist.Agent) && h.vmid == 0 {
 			effects["starts"] = append(effects["starts"], f.ID)
 		}
 	}
@@ -234,6 +246,9 @@ func printVersion(h host) int {
 		version = info.Main.Version
 	}
 	answer := map[string]any{"version": version, "allowlist_sha256": allowlist.Hash(), "allow": h.allow, "logs": h.logs.String(), "forms": allowlist.Hashes()}
+	if h.vmid != 0 {
+		answer["vm"] = h.vmid
+	}
 	if err := json.NewEncoder(os.Stdout).Encode(answer); err != nil {
 		return fail(exitNoStart, "version: %v", err)
 	}

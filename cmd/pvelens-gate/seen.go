@@ -18,14 +18,17 @@ import (
 var root = "/" // where the files lie that are looked at
 
 // seen reports whether what a command could start, mount or wake runs already: the
-// look that the table wants before it, made here from files alone. Nobody can look
-// into a VM from here.
-func seen(c allowlist.Command, node string) bool {
+// look that the table wants before it, made here from files alone. A node cannot
+// look into a VM.
+func seen(c allowlist.Command, h host) bool {
 	_, what := c.Form().After()
 	values := c.Values()
 	vmid := strings.Join(values["vmid"], "")
+	if h.vmid != 0 {
+		vmid = "" // the guest is this host
+	}
 	switch {
-	case c.Form().Effect.Has(allowlist.Agent):
+	case c.Form().Effect.Has(allowlist.Agent) && h.vmid == 0:
 		return true
 	case what == "docker":
 		return runs("dockerd", vmid, "")
@@ -49,9 +52,9 @@ func seen(c allowlist.Command, node string) bool {
 			return len(f) > 2 && f[2] == "autofs" && !strings.HasPrefix(f[1], "/proc/") && c.Reads(at+f[1])
 		})
 	case what == "storage":
-		return active(node + "/" + values["storage"][0])
+		return active(h.name + "/" + values["storage"][0])
 	case what == "lvm": // for LVM, pvestatd reads the labels of disks every ten seconds
-		return active(node) && strings.Contains("\n"+read("etc/pve/storage.cfg"), "\nlvm")
+		return active(h.name) && strings.Contains("\n"+read("etc/pve/storage.cfg"), "\nlvm")
 	case what == "gpu":
 		return regexp.MustCompile(allowlist.PassiveGPUKernels).MatchString(read("proc/sys/kernel/osrelease"))
 	case what == "zfs": // zpool would load the kernel's module, or hang

@@ -80,7 +80,7 @@ func TestNothingIsStartedThroughTheGate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := seen(c, "pve1"); got != tc.want {
+			if got := seen(c, pve1); got != tc.want {
 				t.Errorf("%s: seen %v, want %v", tc.form, got, tc.want)
 			}
 		})
@@ -103,7 +103,7 @@ func TestZFSIsNotLoadedThroughTheGate(t *testing.T) {
 		if err := os.WriteFile(root+"proc/spl/kstat/zfs/tank/state", []byte(state), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if seen(c, "pve1") != want {
+		if seen(c, pve1) != want {
 			t.Errorf("state %q: asked %v", state, !want)
 		}
 	}
@@ -126,7 +126,7 @@ func TestNoGPUIsWokenThroughTheGate(t *testing.T) {
 		if err := os.WriteFile(root+"proc/sys/kernel/osrelease", []byte(release+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if seen(c, "pve1") != want {
+		if seen(c, pve1) != want {
 			t.Errorf("kernel %q: read = %v, want %v", release, !want, want)
 		}
 	}
@@ -147,7 +147,7 @@ func TestNothingIsMountedThroughTheGate(t *testing.T) {
 		if err := os.WriteFile(root+"proc/self/mounts", []byte("/dev/sda1 / ext4 rw 0 0\n"+mounts+",relatime 0 0\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if seen(c, "pve1") != want {
+		if seen(c, pve1) != want {
 			t.Errorf("%q: read %v", mounts, !want)
 		}
 	}
@@ -182,7 +182,7 @@ func TestAContainersMountsAreLookedAtThroughTheGate(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if seen(c, "pve1") != tc.want {
+		if seen(c, pve1) != tc.want {
 			t.Errorf("%s, %q: asked %v", tc.form, tc.mounts, !tc.want)
 		}
 	}

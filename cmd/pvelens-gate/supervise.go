@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -21,17 +22,20 @@ const stderrCap = 64 << 10
 // supervise runs a permitted command and returns the exit status. The command
 // ends when its limit is reached, when it writes more than its cap, and when the
 // client goes away: ending an SSH session alone would leave it running.
-func supervise(c allowlist.Command) int {
+func supervise(c allowlist.Command, h host) int {
 	form := c.Form()
-	limit := timeFactor().Of(form.Timeout())
 	stop := make(chan int, 4) // one place for each who can ask
 	log(info, "runs %s (uid %d)", describe(c), os.Getuid())
-	argv := append(form.MemoryLimit(), c.Argv()...)
-	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.Env, cmd.Dir = environment, "/"
-	if form.EntersGuest() {
-		cmd.Env = environment[:1]
+	argv, env, limit := append(form.MemoryLimit(), c.Argv()...), environment, form.Timeout()
+	if inner := c.InVM(h.vmid); inner != nil {
+		argv, env, limit = inner, allowlist.VMEnvironment(), form.TimeoutInVM()
+	} else if form.EntersGuest() {
+		env = environment[:1]
 	}
+	limit = timeFactor().Of(limit)
+	_ = os.Setenv("PATH", strings.TrimPrefix(env[0], "PATH=")) // exec.Command searches the gate's own PATH
+	cmd := exec.Command(argv[0], argv[1:]...)
+	cmd.Env, cmd.Dir = env, "/"
 	cmd.Stdout = &capped{to: os.Stdout, left: form.Cap + 1, stop: stop} // one more, so that the client sees the cut too
 	cmd.Stderr = &capped{to: os.Stderr, left: stderrCap}
 	if form.ReadsLogs() {
@@ -56,13 +60,10 @@ func supervise(c allowlist.Command) int {
 	case exit = <-stop:
 		end(cmd.Process.Pid, done)
 	case <-time.After(limit):
-		exit = exitLimit
 		end(cmd.Process.Pid, done)
+		return fail(exitLimit, "command %s: timed out after %.0f s", c.ID(), limit.Seconds())
 	}
-	switch exit {
-	case exitLimit:
-		fail(exit, "command %s: timed out after %.0f s", c.ID(), limit.Seconds())
-	case exitCap:
+	if exit == exitCap {
 		fail(exit, "command %s: output truncated after %d bytes", c.ID(), form.Cap+1)
 	}
 	return exit

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the pvelens gate on a Proxmox VE node, Proxmox Backup Server or Docker host.
+# Installs the pvelens gate on a Proxmox VE node, Proxmox Backup Server, VM or Docker host.
 # Review this script, copy it and the gate to the host, and run it as root:
 #
 #   sh gate-install.sh --gate ./pvelens-gate --key 'ssh-ed25519 AAAA... you@desk'
@@ -16,6 +16,8 @@
 #                  and VMIDs, as in host,103,104 (default: the current list, or none)
 #   --time-factor N  on a slow host, multiply the commands' time limits by N, from 1
 #                  to 10 (default: the current factor, or 1)
+#   --vm VMID      in a VM, also permit what its node would run through the guest
+#                  agent; none turns that off (default: the current VMID, or none)
 #   --update       replace the gate and keep the installed keys
 #   --remove       remove everything listed below
 #
@@ -31,6 +33,7 @@
 #   /etc/pvelens-gate.allow              the access level
 #   /etc/pvelens-gate.logs               whose logs may be read, if any
 #   /etc/pvelens-gate.time-factor        the time factor, if it is above 1
+#   /etc/pvelens-gate.vm                 the VMID, with --vm
 #
 # The files are validated with sshd and visudo. If a step fails, all changes are rolled
 # back. It is safe to run the script again.
@@ -51,6 +54,7 @@ sudoers=/etc/sudoers.d/pvelens
 setting=/etc/pvelens-gate.allow
 logging=/etc/pvelens-gate.logs
 timing=/etc/pvelens-gate.time-factor
+identity=/etc/pvelens-gate.vm
 
 say() { printf '%s\n' "$*"; }
 die() { printf 'gate-install: %s\n' "$*" >&2; exit 1; }
@@ -121,7 +125,7 @@ sshd_check() {
 }
 
 remove() {
-	for f in "$sshd" "$sudoers" "$keys" "$setting" "$logging" "$timing" "$gate"; do
+	for f in "$sshd" "$sudoers" "$keys" "$setting" "$logging" "$timing" "$identity" "$gate"; do
 		if [ -e "$f" ]; then rm -f "$f" && say "removed  $f"; fi
 		rm -f "$f.pvelens-new"
 		if [ "$f" = "$sshd" ] && has sshd; then reload; fi
@@ -144,6 +148,7 @@ main() {
 	allow=''
 	logs=''
 	factor=''
+	vm=''
 	newline='
 '
 	action=install
@@ -151,7 +156,7 @@ main() {
 		case $1 in
 		--remove) action=remove ;;
 		--update) action=update ;;
-		--gate | --key | --from | --allow | --logs | --time-factor)
+		--gate | --key | --from | --allow | --logs | --time-factor | --vm)
 			[ $# -ge 2 ] || die "$1 needs a value"
 			case $1 in
 			--gate) source=$2 ;;
@@ -159,6 +164,7 @@ main() {
 			--allow) allow=$2 ;;
 			--logs) logs=${2:-empty} ;;
 			--time-factor) factor=$2 ;;
+			--vm) vm=${2:-empty} ;;
 			--key)
 				case $2 in *"$newline"*) die "--key needs one line" ;; esac
 				list="$list$2$newline"
@@ -197,6 +203,11 @@ main() {
 	*) printf '%s,\n' "$logs" | grep -Eqx '((host|[1-9][0-9]{2,8}),)+' || die "--logs needs all, none, or host and VMIDs separated by commas" ;;
 	esac
 	case $factor in '' | [1-9] | 10) ;; *) die "--time-factor needs a whole number from 1 to 10" ;; esac
+	case $vm in
+	'' | none) ;;
+	*[!0-9]* | 0* | ? | ?? | ??????????*) die "--vm needs this VM's VMID, such as 110, or none" ;;
+	*) [ ! -e /usr/bin/pvesh ] || die "this host is a Proxmox VE node; use --vm inside the VM" ;;
+	esac
 	if getent passwd "$user" >/dev/null && ! ours; then
 		die "a user $user exists that this script did not create"
 	fi
@@ -291,6 +302,12 @@ main() {
 		printf '%s\n' "$factor" >"$work/factor"
 		put "$timing" 644 "$work/factor"
 	fi
+	if [ "$vm" = none ]; then
+		drop "$identity"
+	elif [ -n "$vm" ]; then
+		printf '%s\n' "$vm" >"$work/vm"
+		put "$identity" 644 "$work/vm"
+	fi
 	put "$gate" 755 "$work/gate"
 	put "$keys" 644 "$work/keys"
 	if [ "$sudo" = yes ]; then
@@ -317,6 +334,9 @@ main() {
 	if [ "$allow" = files ] && [ -e /usr/sbin/proxmox-backup-manager ]; then
 		say "note: checking a backup server needs --allow node"
 	fi
+	if [ -s "$identity" ] && [ "$allow" != guests ]; then
+		say "note: reading this VM as a guest needs --allow guests"
+	fi
 	if grep -Eqi '^(allow|deny)(users|groups) ' "$work/effective"; then
 		say "note: sshd_config limits who may log in (AllowUsers, AllowGroups); $user must be among them"
 	fi
@@ -328,7 +348,11 @@ main() {
 	done
 	[ ! -s "$logging" ] || say "note: these keys can read raw logs, secrets included, of: $(cat "$logging"); the profile needs logs = true"
 	say "done: $(sha256sum "$gate" | cut -d' ' -f1)  $gate"
-	say "In the profile: ssh_user = \"$user\", become = \"gate\", allow = \"$allow\""
+	if [ -s "$identity" ]; then
+		say "In the profile, under vms.$(cat "$identity"): ssh_user = \"$user\", become = \"gate\""
+	else
+		say "In the profile: ssh_user = \"$user\", become = \"gate\", allow = \"$allow\""
+	fi
 	[ "${factor:-1}" = 1 ] || say "To use the longer time limits, also set: deadline = \"$((factor * 20))s\""
 	[ "$action" = update ] || say "Set identity_file to the private key, unless SSH already offers it"
 }
