@@ -121,7 +121,7 @@ var (
 
 // Preconditions. A command that could start, mount or wake something runs only after a
 // passive command (one of ids) has shown that this is safe for the same host, guest or
-// storage. The gate repeats the check itself, except inside VMs.
+// storage. The gate repeats the check itself, except through a guest agent.
 var (
 	vmProcesses = argv{
 		"qemu-services", "qemu-overview", "qemu-processes", "qemu-survey", "qemu-busybox-survey",

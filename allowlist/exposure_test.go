@@ -72,7 +72,7 @@ func outputOfProgram(t *testing.T, f Form) output {
 			return logText
 		}
 	case "tail", "head":
-		if slices.Contains(f.Argv, "-exec") {
+		if slices.Contains(f.Argv, "-exec") && !slices.Equal(filesOf(f), []string{"`/sys/devices` (only `address`)"}) { // MACs
 			return logText
 		}
 		return wholeFiles
@@ -190,9 +190,9 @@ func filesOf(f Form) (files []string) {
 	var names []string
 	for _, a := range arguments {
 		switch {
-		case a.Option == "--include":
+		case a.Option == "--include", a.Option == "-name":
 			names = append(names, "`"+a.Text+"`")
-		case a.Kind == PathArgument && a.Option == "":
+		case a.Kind == PathArgument && a.Option == "" && a.Program != "find":
 			files = append(files, "`"+a.Text+"`")
 		}
 	}

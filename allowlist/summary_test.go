@@ -98,6 +98,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return "the kernel's routing tables", "all routes"
 	case c.program == "tail" && c.has("-c"):
 		return inputs(c), "its last " + c.value("-c") + " bytes, **unfiltered**"
+	case c.program == "head" && c.has("-c"):
+		return inputs(c), "its first " + c.value("-c") + " bytes, **unfiltered**"
 	case c.program == "stat":
 		return "the metadata of " + inputs(c), s.format("stat", c.value("-c"))
 	case c.program == "df" && c.has("-t"):

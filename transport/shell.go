@@ -82,6 +82,9 @@ func mute(h *Host, res Result) *Error {
 		e.Code = Config
 		e.Message = "this key is restricted by a gate, but the profile does not use it: it printed " + said(string(text))
 		e.Hint = "set become = \"gate\" in the profile"
+		if h.Role == allowlist.VM {
+			e.Hint += fmt.Sprintf(", under vms.%d", h.VMID)
+		}
 	case res.Exit == 126 && h.Become == allowlist.ViaGate:
 		e.Message = "the gate refused the probe: it printed " + said(string(text))
 		e.Hint = "the gate does not match this version of pvelens; reinstall it: pvelens gate install-script"

@@ -229,6 +229,9 @@ func TestControlMaster(t *testing.T) {
 	defer master.Process.Kill()
 	testbed.Await(t, "the master's socket", func() bool { _, err := os.Stat(sock); return err == nil })
 	runAll(t, p, repeat(h, 20))
+	if res, err := p.Run(t.Context(), asVM110(h), commandOf(t, "qemu-programs", "110")); !strings.HasSuffix(string(res.Stdout), ":/etc\n") {
+		t.Errorf("as a VM: got %q, %q, %v", res.Stdout, res.Stderr, err)
+	}
 	master.Process.Kill()
 	master.Wait()
 	if _, err := p.Run(t.Context(), h, clock(t)); codeOf(err) != Unreachable {
