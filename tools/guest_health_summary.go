@@ -101,7 +101,7 @@ func nodeJobsOf(s *ask.Session, e *ask.Entry, p *ask.Place, v *judge.HealthView)
 		// If df fails, pvestatd's figure still stands.
 		jobs = append(jobs, func() { v.Filesystems, _ = s.ContainerFilesystems(e, p) })
 	}
-	if _, reason := ask.AgentAllowed(p.Config); p.Type == "qemu" && reason != "" {
+	if _, reason := p.Unreadable(); p.Type == "qemu" && reason != "" {
 		v.ContainersNotAsked = reason
 		return jobs
 	}

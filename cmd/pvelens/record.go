@@ -231,8 +231,9 @@ type settings struct {
 	PermittedNetworks []netip.Prefix             `json:"permitted_networks,omitempty"`
 	Allow             string                     `json:"allow,omitempty"`
 	Become            string                     `json:"become,omitempty"`
-	Order             []string                   `json:"order,omitempty"` // of the hosts; cluster-wide files are read from the first
-	Root              map[string]bool            `json:"root"`            // by machine: who asked it was
+	Order             []string                   `json:"order,omitempty"`   // of the hosts; cluster-wide files are read from the first
+	Root              map[string]bool            `json:"root"`              // by machine: who asked it was
+	SSHVMs            []int                      `json:"ssh_vms,omitempty"` // they were read even if they have no agent
 }
 
 var notLabel = regexp.MustCompile(`[^A-Za-z0-9.-]+`)
@@ -242,6 +243,7 @@ var notLabel = regexp.MustCompile(`[^A-Za-z0-9.-]+`)
 func (r *recorder) text(f *ask.Fleet, filter recording.Filter, names bool) ([]byte, int) {
 	change := filter.Text
 	s := settings{Thresholds: f.Profile.Thresholds, Allow: f.Profile.Allow, Become: f.Profile.Become, Root: map[string]bool{}}
+	s.SSHVMs = f.VMsReadOverSSH()
 	for _, rule := range f.Profile.Ignore {
 		code, subject, of := strings.Cut(rule, ":")
 		s.Ignore = append(s.Ignore, code+show.If(of, ":"+change(subject)))
@@ -313,6 +315,7 @@ func (a *app) replayBackend() (*ask.Backend, error) {
 		Name: "replay", Resolver: "builtin", Transport: "ssh", Become: s.Become, Allow: s.Allow, Thresholds: s.Thresholds, Ignore: s.Ignore, PermittedNetworks: s.PermittedNetworks,
 		ConnectTimeout: demoTimeout, Deadline: demoTimeout,
 	}
+	p.VMs = show.Each(s.SSHVMs, func(vmid int) profiles.VM { return profiles.VM{VMID: vmid} })
 	if alwaysRoot := !slices.Contains(slices.Collect(maps.Values(s.Root)), false); alwaysRoot {
 		p.SSHUser = "root"
 	}

@@ -23,6 +23,7 @@ import (
 func (a *app) show(r show.Tabler) error {
 	status, glance := r.(*judge.Status)
 	a.code = a.exitStatus(r)
+	defer a.noteVMRoutes(r.Head())
 	switch {
 	case a.format == formatCSV:
 		if err := writeCSV(a.out, r); err != nil {
@@ -92,6 +93,17 @@ func (a *app) needsAttention(r show.Tabler) bool {
 		return false
 	}
 	return slices.ContainsFunc(found.Judged(), func(f judge.Finding) bool { return f.Severity != judge.Info })
+}
+
+// noteVMRoutes says on standard error why a VM was not read over its SSH, even if the result is complete.
+func (a *app) noteVMRoutes(h *show.Answer) {
+	b := page{Terminal: a.screen()}
+	for _, p := range h.Problems {
+		if p.Cause == show.CauseVMSSH && !a.json {
+			b.say(0, "Note: "+p.Message+". See pvelens doctor.")
+		}
+	}
+	fmt.Fprint(a.err, b.String())
 }
 
 func (a *app) showHead(h *show.Answer) error { return a.writeHead(a.out, h) }

@@ -125,7 +125,8 @@ func (b *Book) undetermined(p *ask.Place) {
 	cfg := p.Config.Current
 	written := slices.ContainsFunc(cfg.Disks, func(d parse.GuestDisk) bool { return d.Kind == parse.DiskCloudInit }) &&
 		!slices.ContainsFunc(cfg.CICustom, func(o parse.Option) bool { return o.Key == "network" })
-	agent := cfg.Agent != nil && cfg.Agent.Enabled
+	_, unreadable := p.Unreadable()
+	canTell := unreadable == "" || cfg.Agent != nil && cfg.Agent.Enabled
 	starts := p.Type == "qemu" && p.UptimeS != nil && *p.UptimeS < ask.StartsWithin
 	for _, n := range cfg.AllNICs() {
 		set := n // what sets its address
@@ -143,7 +144,7 @@ func (b *Book) undetermined(p *ask.Place) {
 		if inside && (off || starts) || leased && off && p.Asleep() {
 			b.closed = append(b.closed, d)
 		}
-		if !off && (inside || leased || agent) {
+		if !off && (inside || leased || canTell) {
 			b.dynamic = append(b.dynamic, d)
 		}
 	}

@@ -170,7 +170,7 @@ func (b *Book) guestsOf(nics []*ask.DynamicNIC) []*ask.DynamicNIC {
 
 // hasAgent reports whether the guest is a VM whose agent can be asked.
 func hasAgent(d *ask.DynamicNIC) bool {
-	_, not := ask.AgentAllowed(d.Place.Config)
+	_, not := d.Place.Unreadable()
 	return d.Place.Type == "qemu" && not == ""
 }
 

@@ -154,10 +154,10 @@ func (s *Session) Observed(p *Place) ([]parse.GuestInterface, error) {
 			return nil, err
 		}
 	} else {
-		if _, reason := AgentAllowed(p.Config); reason != "" {
+		if _, reason := p.Unreadable(); reason != "" {
 			return nil, Errorf(show.Unsupported, "%s", reason)
 		}
-		said, trouble, err := s.askAgent(e, p, form, p.Node, fmt.Sprint(p.VMID))
+		said, trouble, err := s.askVM(e, p, form, p.Node, fmt.Sprint(p.VMID))
 		if err != nil {
 			return nil, err
 		}

@@ -45,15 +45,18 @@ func (e *Entry) agent(vmid int) *agent {
 	return a
 }
 
-// askAgent sends a command to the agent of a VM that may be asked, and says what trouble it had.
-func (s *Session) askAgent(e *Entry, p *Place, id string, values ...string) (Output, parse.Trouble, error) {
+// askVM sends a command to a VM that may be asked, and says what trouble its agent had.
+func (s *Session) askVM(e *Entry, p *Place, id string, values ...string) (Output, parse.Trouble, error) {
 	q, form := questionOf(e, id, values), allowlist.ByID(id)
 	out, err := s.reuseOrSend(q, form, func() (Output, error) {
 		if err := s.confirmRuntime(e, p, form); err != nil {
 			return Output{}, err
 		}
-		return s.sendToAgent(e, p, form, values)
+		return s.sendToVM(e, p, form, values)
 	})
+	if out.routeNote != nil {
+		s.root().Note("", out.routeNote)
+	}
 	s.gradeOutput(q, out, err)
 	return out, troubleOfReply(out, err), err
 }
@@ -62,7 +65,7 @@ func troubleOfReply(out Output, err error) parse.Trouble {
 	switch {
 	case err == nil:
 		return parse.GuestAgentError(out.Exit, out.Stderr)
-	case AsError(err).Code == show.Timeout:
+	case AsError(err).Code == show.Timeout && !errors.As(err, new(sshError)):
 		return parse.AgentTimedOut
 	}
 	return parse.OtherTrouble

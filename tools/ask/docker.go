@@ -134,7 +134,7 @@ func (p *DockerPlace) mayAsk() error {
 	if p.Entry, err = g.In.At(g.Node); err != nil {
 		return nodeUnreachable{err}
 	}
-	if status, reason := AgentAllowed(g.Config); g.Type != "lxc" && status != "" {
+	if status, reason := g.Unreadable(); g.Type != "lxc" && status != "" {
 		return verdict{status, show.Unsupported, reason, ""}
 	}
 	if runsWindows(g) {

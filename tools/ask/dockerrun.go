@@ -69,7 +69,7 @@ func (s *Session) runInVM(p *DockerPlace, form string, values []string) (Output,
 }
 
 func (s *Session) unwrapAgentReply(p *DockerPlace, form string, values []string) (Output, error) {
-	out, trouble, err := s.askAgent(p.Entry, p.Guest, form, values...)
+	out, trouble, err := s.askVM(p.Entry, p.Guest, form, values...)
 	if err == nil {
 		err = slowCommandError(out)
 	}
@@ -116,7 +116,7 @@ var agentVerdicts = map[parse.Trouble]verdict{
 	parse.GuestStopped:  {estate.PlaceGuestStopped, show.NotFound, agentMessages[parse.GuestStopped], ""},
 	parse.GuestMissing:  {estate.PlaceUnknown, show.NotFound, agentMessages[parse.GuestMissing], ""},
 	parse.AgentBlocked: {estate.PlaceUnknown, show.Unsupported, "guest-exec is disabled in the guest agent",
-		"enable guest-exec in the guest's qemu-ga configuration, or add the VM to docker_hosts"},
+		"enable guest-exec in the guest's qemu-ga configuration, or give the VM an SSH destination with `pvelens init`"},
 	parse.AgentUnsupported: {estate.PlaceUnknown, show.Unsupported, "the guest agent does not support guest-exec", ""},
 	parse.AgentFrozen:      {estate.PlaceLocked, show.Unsupported, agentMessages[parse.AgentFrozen], ""},
 }

@@ -24,6 +24,8 @@ type Backend struct {
 	Pool    *transport.Pool
 	// Host resolves an SSH destination of the profile.
 	Host func(ctx context.Context, destination string, role allowlist.Role) (*transport.Host, error)
+	// VMHost resolves the SSH destination of a VM. It is nil for a recording.
+	VMHost func(ctx context.Context, vm profiles.VM) (*transport.Host, error)
 	// Via answers a command, with what send brings from the host or without it: there
 	// recordings are made. nil is none.
 	Via func(h *transport.Host, c allowlist.Command, send Send) (transport.Result, error)
@@ -81,12 +83,16 @@ type Fleet struct {
 	BackupServers  []*Entry
 	Sightings      Sightings
 	Known          atomic.Pointer[map[string][]string] // each "guest" and "node" of the last inventory, for completions
+
+	routeStates sync.Map // see routeStateOf
 }
 
 // An entry is one SSH destination of a profile and what was learned of it.
 type Entry struct {
 	Dest string
 	Role allowlist.Role
+	// VM is set if the entry tests the login of an entry of vms. Tools read that VM through its node's entry.
+	VM *profiles.VM
 
 	known   atomic.Pointer[parse.Members] // what it last said of itself, or nil
 	served  atomic.Bool                   // it told its cluster's state last time

@@ -30,6 +30,9 @@ func (s *Session) agentLimit(e *Entry, p *Place, err error) error {
 	case parse.AgentOff, parse.AgentBlocked, parse.AgentUnsupported, parse.AgentFrozen:
 		return NotInspectable(p.Subject(), AsError(err).Message)
 	}
+	if errors.As(err, new(sshError)) && CauseOf(err).IsLimit() { // which is shown with its subject
+		return err
+	}
 	return Wrapf(err, "%s", p.Who()).About(p.Subject())
 }
 
@@ -52,10 +55,10 @@ func runsWindows(p *Place) bool {
 	return p.Type == "qemu" && p.Config != nil && strings.HasPrefix(p.Config.Current.OSType, "w")
 }
 
-// VMFilesystems measures a VM's filesystems through its agent, once per call. The trouble is
-// the agent's own; the error says whether that is a limit or a failure.
+// VMFilesystems measures a VM's filesystems once per call. The trouble is that of its agent;
+// the error says whether that is a limit or a failure.
 func (s *Session) VMFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble, error) {
-	if _, reason := AgentAllowed(p.Config); reason != "" {
+	if _, reason := p.Unreadable(); reason != "" {
 		return nil, parse.NoTrouble, NotInspectable(p.Subject(), reason)
 	}
 	filesystems, err := Once(s, question{e: e, form: "agent filesystems", values: p.Subject()}, func() (*parse.AgentFilesystems, error) {
@@ -67,13 +70,16 @@ func (s *Session) VMFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, pa
 	if err != nil {
 		return nil, AgentTroubleOf(err), s.agentLimit(e, p, err)
 	}
-	s.rememberAgent(p)
-	return filesystems, parse.NoTrouble, nil
+	trouble := s.agentBesideSSH(e, p, s.Whole)
+	if trouble == parse.NoTrouble && p.hasAgent() {
+		s.rememberAgent(p)
+	}
+	return filesystems, trouble, nil
 }
 
 func (s *Session) agentFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, error) {
 	const command = agentFilesystemsCommand
-	out, trouble, err := s.askAgent(e, p, command, p.Node, fmt.Sprint(p.VMID))
+	out, trouble, err := s.askVM(e, p, command, p.Node, fmt.Sprint(p.VMID))
 	switch {
 	case err != nil:
 		return nil, agentFailure{err, trouble}
@@ -278,13 +284,13 @@ const (
 // runInGuest runs the command lxc-NOUN-VERB or qemu-NOUN-VERB, unless the guest cannot run it.
 func (s *Session) runInGuest(e *Entry, p *Place, noun, verb string, values ...string) (Output, error) {
 	place := placeAt(e, p)
-	switch _, noAgent := AgentAllowed(p.Config); {
+	switch _, reason := p.Unreadable(); {
 	case p.Type == "lxc" && s.ContainerFrozen(e, p.VMID):
 		return Output{}, NotInspectable(p.Subject(), containerFrozen)
 	case p.Type == "lxc":
 		return s.run(place, noun, verb, values...)
-	case noAgent != "":
-		return Output{}, NotInspectable(p.Subject(), noAgent)
+	case reason != "":
+		return Output{}, NotInspectable(p.Subject(), reason)
 	case runsWindows(p):
 		return Output{}, NotInspectable(p.Subject(), windowsOS)
 	}

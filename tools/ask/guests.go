@@ -192,10 +192,13 @@ func (s *Session) tasksElsewhere(p *Place) (tasks []parse.Task, silent []string)
 
 // agentDisks asks a VM's agent for its filesystems, unless it must not be asked.
 func (s *Session) agentDisks(e *Entry, p *Place) (*parse.AgentFilesystems, parse.Trouble) {
-	if _, reason := AgentAllowed(p.Config); reason != "" {
+	if _, reason := p.Unreadable(); reason != "" {
 		return nil, parse.NoTrouble
 	}
 	filesystems, trouble, err := s.VMFilesystems(e, p)
+	if err == nil { // the status says that the agent responds only if it has
+		return filesystems, s.agentBesideSSH(e, p, false)
+	}
 	if trouble == parse.AgentBlocked || trouble == parse.AgentUnsupported {
 		s.Note(p.Node, err) // the guest refuses, so there is nothing to read
 	} else {

@@ -47,6 +47,7 @@ type Cluster struct {
 	live     map[int]string       // states read from the nodes themselves
 	poolOf   map[int]string       // by VMID
 	haOf     map[string]string    // by service, such as ct:101
+	routes   map[int]*vmRoute     // by VMID
 	filled   bool                 // what .rrd lacks was asked for
 }
 
@@ -89,6 +90,7 @@ func (s *Session) Inventory(n Need) (*Inventory, error) {
 	s.others(inv, silent)
 	inv.name()
 	inv.findFormerNames()
+	s.findRoutes(inv)
 	Parallel(inv.Clusters, func(_ int, c *Cluster) { s.fillIn(c, n) })
 	s.remember(inv)
 	s.root().last.Store(inv)

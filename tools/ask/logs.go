@@ -118,7 +118,7 @@ func (s *Session) LogRuntimes(e *Entry, guest *Place) (parse.Runtimes, error) {
 	case runsWindows(guest):
 		return parse.Runtimes{}, NotInspectable(guest.Subject(), windowsOS)
 	}
-	if _, reason := AgentAllowed(guest.Config); reason != "" {
+	if _, reason := guest.Unreadable(); reason != "" {
 		return parse.Runtimes{}, NotInspectable(guest.Subject(), reason)
 	}
 	runtimes, err := s.Runtimes(placeAt(e, guest))

@@ -98,7 +98,7 @@ func (s *Session) Runtimes(p *DockerPlace) (parse.Runtimes, error) {
 	if p.Place.Type != "lxc" {
 		return Once(s, question{e: p.Entry, form: "services", values: p.Vmid()}, func() (parse.Runtimes, error) {
 			if p.Place.Type == "qemu" {
-				return s.runtimesFromOverview(p)
+				return s.vmRuntimes(p)
 			}
 			return s.look(p)
 		})
@@ -109,6 +109,16 @@ func (s *Session) Runtimes(p *DockerPlace) (parse.Runtimes, error) {
 		err = s.Omitted(p.Entry, "lxc-services", p.Guest.VMID)
 	}
 	return all[p.Guest.VMID], err
+}
+
+// vmRuntimes makes the survey of a VM only if the call needs it anyway, or if it saves a Perl start.
+func (s *Session) vmRuntimes(p *DockerPlace) (parse.Runtimes, error) {
+	if !s.Whole && s.Via == nil && s.readsOverSSH(p.Guest) {
+		if runtimes, err := s.look(p); err == nil && runtimes.Docker != parse.CannotTell {
+			return runtimes, nil
+		}
+	}
+	return s.runtimesFromOverview(p)
 }
 
 // look is Runtimes for what may have changed in this call.

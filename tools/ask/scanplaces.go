@@ -2,14 +2,14 @@ package ask
 
 import "slices"
 
-// ScannedDockerPlaces returns where a scan looks for containers. It leaves out VMs whose agent
-// must not be queried.
+// ScannedDockerPlaces returns where a scan looks for containers. It leaves out VMs that
+// cannot be read.
 func (s *Session) ScannedDockerPlaces(inv *Inventory) []*DockerPlace {
 	places := slices.DeleteFunc(s.AllDockerPlaces(inv), func(p *DockerPlace) bool {
 		if p.Guest == nil || p.Guest.Type != "qemu" {
 			return false
 		}
-		_, reason := AgentAllowed(p.Guest.Config)
+		_, reason := p.Guest.Unreadable()
 		return reason != ""
 	})
 	for _, p := range places {

@@ -120,6 +120,8 @@ type Output struct {
 	Form   allowlist.Form
 	Become allowlist.Become
 	Root   bool // it ran as root, or should have
+
+	routeNote *Error // why a VM's SSH destination did not give all of it
 }
 
 // Exec runs one form on an entry, with the values of its slots, and returns what
@@ -139,6 +141,23 @@ func (s *Session) exec(ctx context.Context, e *Entry, id string, values []string
 
 func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form, values []string) (Output, error) {
 	ctx = s.asked(ctx, e)
+	c, err := s.admit(ctx, e, form, values)
+	if err != nil {
+		return Output{}, err
+	}
+	host, err := s.rights(ctx, e, c.Form())
+	if err != nil {
+		return Output{}, err
+	}
+	if node := c.Node(); node != "" && node != e.Node() {
+		return Output{}, Errorf(show.Internal, "command %s is for node %s, not %s", c.ID(), node, e.Name())
+	}
+	s.announce(e, c)
+	return s.deliver(ctx, e, host, c, func() (transport.Result, error) { return s.Pool.Run(ctx, host, c) })
+}
+
+// admit checks a command against the allowlist, the log switch and its precondition, for every route.
+func (s *Session) admit(ctx context.Context, e *Entry, form allowlist.Form, values []string) (allowlist.Command, error) {
 	c, err := allowlist.Check(e.Role, form.Words(values...)...)
 	if err != nil {
 		if r := (*allowlist.Refusal)(nil); errors.As(err, &r) {
@@ -146,29 +165,27 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 				_ = s.Pool.Refused(ctx, host, r)
 			}
 		}
-		return Output{}, err
+		return allowlist.Command{}, err
 	}
 	if err := s.mayReadLogs(e, c); err != nil {
-		return Output{}, err
+		return allowlist.Command{}, err
 	}
 	if err := s.awake(ctx, e, c); err != nil {
-		return Output{}, err
-	}
-	checked := c.Form()
-	host, err := s.rights(ctx, e, checked)
-	if err != nil {
-		return Output{}, err
-	}
-	if node := c.Node(); node != "" && node != e.Node() {
-		return Output{}, Errorf(show.Internal, "command %s is for node %s, not %s", c.ID(), node, e.Name())
+		return allowlist.Command{}, err
 	}
 	if s.held(e).Load() > mostHeld {
-		return Output{}, Errorf(show.Unsupported, "%s was skipped: the node has already sent more than %d MiB in this call", c.ID(), mostHeld>>20)
+		return allowlist.Command{}, Errorf(show.Unsupported, "%s was skipped: the node has already sent more than %d MiB in this call", c.ID(), mostHeld>>20)
 	}
+	return c, nil
+}
+
+// deliver filters, records and classifies the result of a command.
+func (s *Session) deliver(ctx context.Context, e *Entry, host *transport.Host, c allowlist.Command, run Send) (Output, error) {
+	checked := c.Form()
 	send := func() (transport.Result, error) {
-		result, err := s.Pool.Run(ctx, host, c)
+		result, err := run()
 		result.Stdout = reducedOutput(c, result.Stdout)
-		if s.Via != nil && (form.ID == surveyCommand || form.ID == busyBoxSurveyCommand) {
+		if s.Via != nil && (c.ID() == surveyCommand || c.ID() == busyBoxSurveyCommand) {
 			result.Stdout = withoutParts(result.Stdout)
 		}
 		return result, err
@@ -177,7 +194,6 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 		sent := send
 		send = func() (transport.Result, error) { return s.Via(host, c, sent) }
 	}
-	s.announce(e, c)
 	r, err := send()
 	if checked.ReadsLogs() {
 		s.held(e).Add(int64(len(r.Stdout) + len(r.Stderr)))
@@ -196,7 +212,7 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 		e.hostKey.Store(r.HostKey)
 	}
 	raised := checked.Raised(host.Become)
-	out := Output{r, checked, host.Become, raised || host.Target.User == "root"}
+	out := Output{Result: r, Form: checked, Become: host.Become, Root: raised || host.Target.User == "root"}
 	if missing := unavailable(e.Name(), checked, r, err); missing != nil {
 		return out, missing
 	}
@@ -377,7 +393,16 @@ func partOf(out Output) *Error {
 // HostOf tells how an entry is reached. It looks once a call, so that a corrected
 // ssh_config counts from the next one on.
 func (s *Session) HostOf(ctx context.Context, e *Entry) (*transport.Host, error) {
-	look, _ := s.root().once.LoadOrStore(e, OnceValues(func() (*transport.Host, error) { return s.Host(ctx, e.Dest, e.Role) }))
+	look, _ := s.root().once.LoadOrStore(e, OnceValues(func() (*transport.Host, error) {
+		if e.VM == nil {
+			return s.Host(ctx, e.Dest, e.Role)
+		}
+		h, err := s.VMHost(ctx, *e.VM)
+		if err == nil {
+			h.Role = e.Role
+		}
+		return h, err
+	}))
 	h, err := look.(func() (*transport.Host, error))()
 	if err != nil {
 		return nil, err

@@ -154,7 +154,7 @@ func (s *Session) PreviewLogFiles(e *Entry, guest *Place) (_ LogReply, ok bool) 
 
 // readLogInVM is runInVM for output that is of use even if it is cut.
 func (s *Session) readLogInVM(p *DockerPlace, id string, values []string) (Output, error) {
-	out, trouble, err := s.askAgent(p.Entry, p.Guest, id, values...)
+	out, trouble, err := s.askVM(p.Entry, p.Guest, id, values...)
 	inner := Output{Form: out.Form, Root: true}
 	if err == nil {
 		err = slowCommandError(out)

@@ -20,7 +20,7 @@ const (
 // VMOverview returns what a scan learns about a VM while it looks for container runtimes, so it
 // costs no further Perl start. It is the zero value if the VM could not be searched.
 func (s *Session) VMOverview(e *Entry, p *Place) parse.VMOverview {
-	if _, noAgent := AgentAllowed(p.Config); noAgent != "" || runsWindows(p) || !s.Whole {
+	if _, reason := p.Unreadable(); reason != "" || runsWindows(p) || !s.Whole {
 		return parse.VMOverview{}
 	}
 	search, _ := s.searchVM(placeAt(e, p)) // the container checks report the failure
@@ -127,8 +127,8 @@ func surveyFailure(out Output, err error) error {
 // VMProcesses returns the processes and sockets of a running VM, from the same request as
 // [Session.VMOverview].
 func (s *Session) VMProcesses(e *Entry, p *Place) (procfs.Snapshot, error) {
-	if _, noAgent := AgentAllowed(p.Config); noAgent != "" {
-		return procfs.Snapshot{}, NotInspectable(p.Subject(), noAgent)
+	if _, reason := p.Unreadable(); reason != "" {
+		return procfs.Snapshot{}, NotInspectable(p.Subject(), reason)
 	}
 	if runsWindows(p) {
 		return procfs.Snapshot{}, NotInspectable(p.Subject(), windowsOS)

@@ -323,12 +323,12 @@ func runningTask(tasks []parse.Task, vmid int, boot int64, types []string) *pars
 
 func (l GuestLook) AgentWord() string {
 	switch {
-	case l.Agent != nil:
-		return answers
-	case l.AgentState != parse.NoTrouble:
-		return string(l.AgentState)
 	case l.Config != nil && (l.Config.Current.Agent == nil || !l.Config.Current.Agent.Enabled):
 		return NotConfigured
+	case l.AgentState != parse.NoTrouble:
+		return string(l.AgentState)
+	case l.Agent != nil:
+		return answers
 	}
 	return AgentNotAsked
 }

@@ -42,7 +42,7 @@ var guestSystem = &Fact[parse.GuestSystem]{Scope: judge.ScopeGuest, Collect: fun
 	if system := vmOverview(t).System; system.Mounts != nil {
 		return system
 	}
-	if _, noAgent := ask.AgentAllowed(t.Place.Config); t.Place.Type == "qemu" && noAgent == "" && !t.Deep {
+	if _, reason := t.Place.Unreadable(); t.Place.Type == "qemu" && reason == "" && !t.Deep {
 		t.LeftToDeepScan()
 		return parse.GuestSystem{}
 	}

@@ -30,13 +30,17 @@ const (
 	CauseNotRecorded    Cause = "not_recorded"    // the recording lacks the command
 	CauseNotInspectable Cause = "not_inspectable" // for example a Windows VM, or guest-exec is disabled
 	CauseDeepOnly       Cause = "deep_only"       // read only in a deep scan
+
+	// CauseVMSSH notes that a VM's SSH destination failed or lacks rights. If nothing else could
+	// answer, that is a problem of its own.
+	CauseVMSSH Cause = "vm_ssh"
 )
 
 // IsLimit reports whether the cause is a known limit rather than a failure.
 // A limit leaves a scan complete.
 func (c Cause) IsLimit() bool {
 	switch c {
-	case CauseNotAllowed, CauseGateOutdated, CauseNotRecorded, CauseNotInspectable, CauseDeepOnly:
+	case CauseNotAllowed, CauseGateOutdated, CauseNotRecorded, CauseNotInspectable, CauseDeepOnly, CauseVMSSH:
 		return true
 	}
 	return false

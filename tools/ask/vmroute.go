@@ -1,0 +1,216 @@
+package ask
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"pvelens/allowlist"
+	"pvelens/profiles"
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+	"pvelens/transport"
+)
+
+// This file decides whether a VM is read over its own SSH or through its guest agent. The reply
+// has the agent's format either way, so that no parser, check or recording knows the route.
+
+// A vmRoute is the SSH destination that the owner has given for a VM.
+type vmRoute struct {
+	profiles.VM
+	dockerHost  *Entry // set if the destination is an entry of docker_hosts
+	withoutLogs bool
+	isReplayed  bool // a recording holds its replies as those of the node
+}
+
+func (s *Session) findRoutes(inv *Inventory) {
+	for _, c := range inv.Clusters {
+		c.routes = map[int]*vmRoute{}
+		name := c.Name
+		if c.Lone {
+			name = c.Server.Node()
+		}
+		for _, listed := range s.Profile.VMs {
+			if vm, ok := s.Profile.VM(name, listed.VMID); ok {
+				c.routes[vm.VMID] = &vmRoute{VM: vm, isReplayed: s.VMHost == nil}
+			}
+		}
+	}
+}
+
+// routeThrough makes a Docker host the route of a VM, unless the profile gives it another.
+func (c *Cluster) routeThrough(vmid int, dockerHost *Entry, allowsLogs bool) {
+	if c.routes[vmid] == nil {
+		c.routes[vmid] = &vmRoute{VM: profiles.VM{VMID: vmid, Destination: dockerHost.Dest}, dockerHost: dockerHost, withoutLogs: !allowsLogs}
+	}
+}
+
+func (p *Place) route() *vmRoute {
+	if p.Type != "qemu" || p.In == nil {
+		return nil
+	}
+	return p.In.routes[p.VMID]
+}
+
+// Unreadable says why no command may be run in a running VM by any route, or returns "".
+func (p *Place) Unreadable() (status, reason string) {
+	status, reason = AgentAllowed(p.Config)
+	switch {
+	case p.route() == nil, runsWindows(p):
+	case status == estate.PlaceAgentOff:
+		return "", ""
+	case status == estate.PlaceLocked: // its filesystems may be frozen, which blocks a login
+		reason = "the VM is locked (" + show.ID(p.Config.Current.Lock) + "), and is not inspected meanwhile"
+	}
+	return status, reason
+}
+
+func (p *Place) hasAgent() bool {
+	status, _ := AgentAllowed(p.Config)
+	return status == ""
+}
+
+// triesSSH is false if the profile's allow level excludes guests, so that nothing connects to them.
+func (s *Session) triesSSH(p *Place) bool {
+	route := p.route()
+	return route != nil && !route.isReplayed && !runsWindows(p) &&
+		allowlist.ByID(surveyCommand).Within(allowlist.Reach(s.Profile.Allow)) == nil
+}
+
+// readsOverSSH reports whether a VM's destination has proved to be that VM, and has not failed since.
+func (s *Session) readsOverSSH(p *Place) bool {
+	if !s.triesSSH(p) {
+		return false
+	}
+	_, err := s.logIn(p)
+	return err == nil
+}
+
+// sendToVM sends a command that is written for the guest agent by the best route.
+func (s *Session) sendToVM(e *Entry, p *Place, form allowlist.Form, values []string) (Output, error) {
+	if !s.triesSSH(p) {
+		return s.sendToAgent(e, p, form, values)
+	}
+	c, err := s.admit(s.asked(s.Ctx, e), e, form, values)
+	if err != nil {
+		return Output{}, err
+	}
+	s.announce(e, c)
+	login, err := s.logIn(p)
+	var result transport.Result
+	if err == nil {
+		result, err = login.answer(c)
+	}
+	switch {
+	case err == nil:
+		return s.deliverFromVM(e, c, result)
+	case s.Ctx.Err() != nil:
+		return Output{Form: form}, sshFailure(p, context.Cause(s.Ctx))
+	case CauseOf(err) == show.CauseNotAllowed:
+		return Output{Form: form}, err
+	case c.NeedsLogAccess() && s.hasGate(p): // which decides about the VM's logs, even if it cannot be asked
+		return Output{Form: form}, sshFailure(p, err)
+	}
+	return s.fallBack(e, p, c, values, err)
+}
+
+func (s *Session) hasGate(p *Place) bool {
+	host, err := s.hostOfVM(p)
+	return err == nil && host.Become == allowlist.ViaGate
+}
+
+// fallBack asks the guest agent for what SSH could not read.
+func (s *Session) fallBack(e *Entry, p *Place, c allowlist.Command, values []string, sshErr error) (Output, error) {
+	route, needsRoot := p.route(), errors.Is(sshErr, errNeedsRoot)
+	if p.hasAgent() {
+		out, err := s.sendToAgent(e, p, c.Form(), values)
+		switch trouble := troubleOfReply(out, err); {
+		case s.isUselessAgent(e, p, trouble):
+		case route.dockerHost != nil && (needsRoot || errors.Is(sshErr, errWithoutLogs)): // the owner expects no more of it
+			return out, err
+		case err == nil && (trouble == parse.NoTrouble || trouble == parse.NoProgram):
+			out.routeNote = routeNote(p, "was read through its guest agent instead of", sshErr)
+			return out, nil
+		default:
+			out.routeNote = routeNote(p, "could not be read over", sshErr)
+			return out, err
+		}
+	}
+	if needsRoot && slices.Contains(partialWithoutRoot, c.ID()) {
+		return s.readPartially(e, p, c)
+	}
+	return Output{Form: c.Form()}, sshFailure(p, sshErr)
+}
+
+// isUselessAgent reports whether an agent's trouble is permanent, so that SSH is the only route.
+func (s *Session) isUselessAgent(e *Entry, p *Place, trouble parse.Trouble) bool {
+	return trouble == parse.AgentOff || trouble == parse.AgentBlocked || trouble == parse.AgentUnsupported ||
+		trouble == parse.AgentSilent && !s.AgentWorked(e, p)
+}
+
+// readPartially lists as much of a VM's processes as a login without root can see.
+func (s *Session) readPartially(e *Entry, p *Place, c allowlist.Command) (Output, error) {
+	login, err := s.logIn(p)
+	var result transport.Result
+	if err == nil {
+		result, err = login.run(c)
+	}
+	if err != nil {
+		return Output{Form: c.Form()}, sshFailure(p, err)
+	}
+	out, err := s.deliverFromVM(e, c, asGuestExec(c, p.VMID, result))
+	out.routeNote = routeNote(p, "does not show which service owns a port over", errNeedsRoot)
+	return out, err
+}
+
+// deliverFromVM treats a result as one that the node has sent.
+func (s *Session) deliverFromVM(e *Entry, c allowlist.Command, result transport.Result) (Output, error) {
+	node, err := s.HostOf(s.Ctx, e)
+	if err != nil {
+		return Output{}, err
+	}
+	return s.deliver(s.Ctx, e, node, c, func() (transport.Result, error) { return result, nil })
+}
+
+func routeNote(p *Place, what string, sshErr error) *Error {
+	note := Wrapf(sshErr, "%s %s SSH (%s)", p.Who(), what, p.route().Destination).About(p.Subject()).WithCause(show.CauseVMSSH)
+	note.Node = ""
+	return note
+}
+
+// An sshError is the failure of a command that had no route but SSH. It says nothing about the
+// VM's agent or node.
+type sshError struct{ error }
+
+func (e sshError) Unwrap() error { return e.error }
+
+func sshFailure(p *Place, sshErr error) error {
+	failure := Wrapf(sshErr, "SSH to %s", p.route().Destination).About(p.Subject())
+	failure.Node, failure.Cause = "", ""
+	if isBooting := p.UptimeS != nil && *p.UptimeS < StartsWithin; isBooting || CauseOf(sshErr).IsLimit() {
+		failure.Cause = show.CauseNotInspectable
+	}
+	return sshError{failure}
+}
+
+// agentBesideSSH returns the trouble of the agent of a VM that is read without it, since backups and
+// shutdowns still need it. With trustsProcess, an agent whose process runs is not asked.
+func (s *Session) agentBesideSSH(e *Entry, p *Place, trustsProcess bool) parse.Trouble {
+	if !p.hasAgent() || !s.readsOverSSH(p) {
+		return parse.NoTrouble
+	}
+	if trustsProcess {
+		search, _ := s.searchVM(placeAt(e, p)) // after a failure, the agent is asked
+		for _, process := range search.proc.Processes {
+			if process.Name == "qemu-ga" {
+				return parse.NoTrouble
+			}
+		}
+	}
+	trouble, _ := cached(s, question{e: e, form: "agent state", values: p.Subject()}, func() (parse.Trouble, error) {
+		values := []string{p.Node, placeAt(e, p).Vmid()}
+		return troubleOfReply(s.sendToAgent(e, p, allowlist.ByID(agentFilesystemsCommand), values)), nil
+	})
+	return trouble
+}
