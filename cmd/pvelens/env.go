@@ -146,26 +146,37 @@ func (a *app) backend(p *profiles.Profile, audit *transport.Audit) (*ask.Backend
 	return &ask.Backend{
 		Profile: p, Pool: pool, Now: time.Now, History: a.historyPath(p.Name),
 		Host: func(ctx context.Context, destination string, role allowlist.Role) (*transport.Host, error) {
-			t, err := resolver.Resolve(ctx, p, destination)
-			if err != nil {
-				return nil, err
-			}
-			if p.Transport == "controlmaster" && t.ControlPath == "" {
-				return nil, &profiles.Error{
-					Code: "CONFIG", Message: destination + `: transport = "controlmaster", but ssh_config sets no ControlPath for it`,
-					Hint: `set ControlPath and ControlMaster auto for it in ssh_config, or transport = "ssh"`,
-				}
-			}
-			return &transport.Host{
-				Target:         t,
-				Role:           role,
-				Become:         allowlist.Become(p.Become),
-				Allow:          allowlist.Reach(p.Allow),
-				Logs:           p.Logs.Any(),
-				ConnectTimeout: p.ConnectTimeout,
-				Profile:        p,
-			}, nil
+			return resolveHost(ctx, resolver, p, destination, role)
 		},
+		VMHost: func(ctx context.Context, vm profiles.VM) (*transport.Host, error) {
+			host, err := resolveHost(ctx, resolver, p.ForVM(vm), vm.Destination, allowlist.VM)
+			if err == nil {
+				host.VMID = vm.VMID
+			}
+			return host, err
+		},
+	}, nil
+}
+
+func resolveHost(ctx context.Context, resolver *profiles.Resolver, p *profiles.Profile, destination string, role allowlist.Role) (*transport.Host, error) {
+	t, err := resolver.Resolve(ctx, p, destination)
+	if err != nil {
+		return nil, err
+	}
+	if p.Transport == "controlmaster" && t.ControlPath == "" {
+		return nil, &profiles.Error{
+			Code: "CONFIG", Message: destination + `: transport = "controlmaster", but ssh_config sets no ControlPath for it`,
+			Hint: `set ControlPath and ControlMaster auto for it in ssh_config, or transport = "ssh"`,
+		}
+	}
+	return &transport.Host{
+		Target:         t,
+		Role:           role,
+		Become:         allowlist.Become(p.Become),
+		Allow:          allowlist.Reach(p.Allow),
+		Logs:           p.Logs.Any(),
+		ConnectTimeout: p.ConnectTimeout,
+		Profile:        p,
 	}, nil
 }
 

@@ -123,7 +123,7 @@ func (j job) editedProfile() (*profiles.Profile, error) {
 func probesAlike(a, b profiles.Profile) bool {
 	a.Ignore, a.Thresholds, a.Notify, a.Share, a.Tools, a.Without = b.Ignore, b.Thresholds, b.Notify, b.Share, b.Tools, b.Without
 	a.Logs, a.Devices, a.Deadline, a.ConnectTimeout = b.Logs, b.Devices, b.Deadline, b.ConnectTimeout
-	a.Pauses, a.NoReminders, a.AlertErrors = b.Pauses, b.NoReminders, b.AlertErrors
+	a.Pauses, a.NoReminders, a.AlertErrors, a.VMs = b.Pauses, b.NoReminders, b.AlertErrors, b.VMs
 	return reflect.DeepEqual(a, b)
 }
 
