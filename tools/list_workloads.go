@@ -57,7 +57,7 @@ func (l *WorkloadList) Tables() []show.Table {
 
 func readWorkloads(s *ask.Session, place *ask.DockerPlace, in listWorkloadsIn) (r workloads.Report, err error) {
 	s.Whole = true
-	query := workloadread.Query{Session: s, Place: place, Name: in.Name}
+	query := workloadread.Query{Session: s, Place: s.WithFallback(place), Name: in.Name}
 	switch {
 	case in.Topic == "services":
 		r, err = query.Services()

@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -19,7 +20,7 @@ import (
 // lookEventsOf adds to the events what differs between earlier looks, and between the last
 // one and now where toNow is set.
 func lookEventsOf(s *ask.Session, inv *ask.Inventory, since, until time.Time, toNow, alone bool, events []estate.Event, sites outages) (all []estate.Event, unseen []string) {
-	t := lookTeller{alone: alone, names: namesIn(inv), events: events, renamed: map[string]int64{}, outages: sites}
+	t := lookTeller{alone: alone, names: namesIn(inv), events: events, renamed: map[string]int64{}, outages: sites, formerNames: inv.FormerNames()}
 	if len(inv.Clusters) == 1 {
 		t.only = inv.Clusters[0].Name + "/"
 	}
@@ -52,6 +53,7 @@ func (t *lookTeller) compareSaved(folder history.Folder, since, until time.Time)
 		if err != nil {
 			continue
 		}
+		t.mergeHosts(now)
 		if last == nil {
 			first = now
 			known = now
@@ -88,8 +90,29 @@ type lookTeller struct {
 	from, to *history.Look
 	down     map[string]bool // subjects of which a finding came or went that says that they do not run
 
+	formerNames places.Renames
+
 	outages   outages              // which are told by events of their own
 	recurring map[recurrence][]int // places in events
+}
+
+// mergeHosts gives what a saved scan holds about Docker hosts to the guests that they are.
+func (t *lookTeller) mergeHosts(l *history.Look) {
+	hosts := maps.Clone(t.formerNames)
+	maps.DeleteFunc(hosts, func(former, current string) bool {
+		return !places.OnHost(former) || l.Facts[estate.ThingOf(current).Guest()] == nil
+	})
+	for former, current := range hosts {
+		if host, guest := l.Facts[former], l.Facts[current]; host != nil && orUnknown(guest[history.Containers]) == history.Unknown {
+			guest[history.Containers] = host[history.Containers]
+		}
+	}
+	l.Facts, _ = places.Rekey(hosts, l.Facts)
+	for i, f := range l.Findings {
+		if place := hosts.Current(f.Subject); place != f.Subject {
+			l.Findings[i].Place, l.Findings[i].Subject = place, strings.TrimPrefix(place, t.only)
+		}
+	}
 }
 
 // tell adds what differs between two looks, and the news.

@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/history"
 	"pvelens/tools/internal/collect/sitelog"
 	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -135,9 +136,10 @@ func PausesFor(f *ask.Fleet, name string) ([]history.Pause, error) {
 // machinesNamed searches the last scan that read any. It also returns the names of all.
 func machinesNamed(folder history.Folder, name string) (found []history.Pause, names []string) {
 	var facts map[string]map[string]string
+	var renames places.Renames
 	for _, entry := range slices.Backward(folder.List()) {
 		if look, err := folder.Read(entry); err == nil && len(look.Facts) > 0 {
-			facts = look.Facts
+			facts, renames = look.Facts, look.FormerNames
 			break
 		}
 	}
@@ -152,7 +154,11 @@ func machinesNamed(folder history.Folder, name string) (found []history.Pause, n
 			continue
 		}
 		names = append(names, own)
-		if strings.EqualFold(name, own) || name == place || thing.Kind == "guest" && strconv.Itoa(guest.VMID) == thing.Name {
+		isHost := slices.ContainsFunc(renames.AsHost(place), func(subject string) bool {
+			host := ask.Entry{Dest: estate.ThingOf(subject).Name}
+			return host.IsNamed(strings.TrimPrefix(name, hostPrefix))
+		})
+		if isHost || strings.EqualFold(name, own) || name == place || thing.Kind == "guest" && strconv.Itoa(guest.VMID) == thing.Name {
 			found = append(found, history.Pause{Place: place, Label: label})
 		}
 	}

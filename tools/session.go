@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/decode/logscope"
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -73,7 +74,9 @@ func judgeOf(s *ask.Session) judge.Judge {
 	j := judge.Judge{Limits: map[string]judge.Limit{}, Ignore: s.Profile.Ignore, Home: s.Home, Accepted: acceptedOf(s), New: newOf(s)}
 	j.GuestLabel = guestLabelOf(s)
 	j.Login = loginOf(s)
-	j.IgnoresForGuest = s.IgnoresForGuest
+	j.IgnoresForGuest = func(code, subject string) bool {
+		return s.IgnoresForGuest(code, subject) || ignoresAsHost(s, code, subject)
+	}
 	j.Now = s.Judged
 	j.AnyNode = s.AnyNode
 	j.Flags = profileFlags(s)
@@ -85,6 +88,14 @@ func judgeOf(s *ask.Session) judge.Judge {
 		j.Limits[code] = judge.Limit{Warning: l.Warning, Critical: l.Critical}
 	}
 	return j
+}
+
+// ignoresAsHost reports whether the profile ignores a finding under its guest's name in docker_hosts.
+func ignoresAsHost(s *ask.Session, code, subject string) bool {
+	return slices.ContainsFunc(s.Profile.Ignore, func(entry string) bool {
+		name, isOfCode := strings.CutPrefix(entry, code+":")
+		return isOfCode && slices.ContainsFunc(s.Last().FormerNames().AsHost(subject), func(former string) bool { return judge.IgnoreCovers(name, former) })
+	})
 }
 
 // newOf tells what earlier looks know of a guest's age.
@@ -120,8 +131,9 @@ func acceptedOf(s *ask.Session) func(*judge.Finding) string {
 			place = history.Place(inv.Clusters[0].Name, place)
 		}
 		for _, a := range known {
+			isOfHost := places.OnHost(a.Place) // whose name says nothing about a reused VMID
 			a.Place = inv.FormerNames().Current(a.Place)
-			if a.Of(f, place) && a.Holds(f, judge.Who(f.Subject, namesIn(inv)), s.Judged) {
+			if a.Of(f, place) && a.Holds(f, show.Either(isOfHost, a.Name, judge.Who(f.Subject, namesIn(inv))), s.Judged) {
 				return a.String()
 			}
 		}

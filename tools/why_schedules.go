@@ -86,7 +86,7 @@ func schedulesOf(s *ask.Session, m *locate.Machine) (workloads.Report, error) {
 	query := workloadread.Query{Session: s}
 	switch {
 	case m.Guest != nil:
-		query.Place = ask.NewDockerPlace(m.Guest)
+		query.Place = s.WithFallback(ask.NewDockerPlace(m.Guest))
 	case m.Docker != nil:
 		query.Place = ask.NewDockerHost(m.Docker)
 	default:

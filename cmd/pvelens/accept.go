@@ -193,6 +193,15 @@ func (s acceptSelector) isNameOfSite(f history.Finding) bool {
 	return s.Code == f.Code && name != "" && strings.EqualFold(s.Subject, name)
 }
 
+// matchesIn is matches under every name that a scan knows for the place.
+func (s acceptSelector) matchesIn(l *history.Look, one history.Acceptance) bool {
+	current := l.FormerNames.Current(one.Place)
+	return slices.ContainsFunc(append(l.FormerNames.AsHost(current), one.Place, current), func(place string) bool {
+		one.Place = place
+		return s.matches(one, l.Facts[estate.ThingOf(current).Guest()])
+	})
+}
+
 // namesSite reports whether a text is a site's URL, perhaps without its scheme or with a final slash.
 func namesSite(text, url string) bool {
 	_, label, isURL := strings.Cut(strings.TrimSuffix(url, "/"), "://")
@@ -205,7 +214,7 @@ func namesSite(text, url string) bool {
 // findings returns the selected alerts or, if there are none, the selected information.
 func (s acceptSelector) findings(l *history.Look) []history.Finding {
 	selected := show.Only(l.Findings, func(f history.Finding) bool {
-		return s.isNameOfSite(f) || s.matches(history.Accept(&f.Finding, l.Place(f.Subject), l.PlainName(&f), time.Time{}, ""), l.GuestFacts(&f))
+		return s.isNameOfSite(f) || s.matchesIn(l, history.Accept(&f.Finding, l.Place(f.Subject), l.PlainName(&f), time.Time{}, ""))
 	})
 	alerts := show.Only(selected, func(f history.Finding) bool { return f.Severity != judge.Info || f.Accepted != "" })
 	if len(alerts) > 0 {
@@ -221,6 +230,7 @@ func (s acceptSelector) accept(existing []history.Acceptance, l *history.Look, u
 	for _, f := range s.findings(l) {
 		one := history.Accept(&f.Finding, l.Place(f.Subject), l.PlainName(&f), until, why)
 		for _, old := range existing {
+			old.Place = l.FormerNames.Current(old.Place)
 			if f.Accepted != "" && old.Of(&f.Finding, one.Place) {
 				one.Severity = old.Severity
 				one.Errors = old.Errors
@@ -285,7 +295,7 @@ func (s acceptSelector) end(existing []history.Acceptance, last *history.Look, n
 		isNamed := slices.ContainsFunc(last.Findings, func(f history.Finding) bool {
 			return s.isNameOfSite(f) && f.Code == one.Code && f.Key == one.Item
 		})
-		if isNamed || s.matches(one, last.Facts[estate.ThingOf(one.Place).Guest()]) {
+		if isNamed || s.matchesIn(last, one) {
 			one.Until = now
 			ended = append(ended, one)
 		}

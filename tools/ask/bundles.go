@@ -164,7 +164,7 @@ func (s *Session) awaitCheckup(p *DockerPlace, command string) {
 // calls of [Session.ReadLog] that follow. Those report any error.
 func (s *Session) ExpectLogs(e *Entry, guest *Place, since, until string) {
 	place := placeAt(e, guest)
-	if s.Via != nil || s.LogsAllowed(e, guest) != nil || s.prepareLogRead(place, LogFiles) != nil {
+	if s.Via != nil || s.LogsAllowed(e, guest) != nil || s.logHost(guest) != nil || s.prepareLogRead(place, LogFiles) != nil {
 		return
 	}
 	values := []string{place.Vmid(), since, until}

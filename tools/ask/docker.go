@@ -23,6 +23,8 @@ type DockerPlace struct {
 	part   bool              // there may be more than those
 	Brief  bool              // only what runs is wanted: neither versions nor what is installed
 	Err    error             // why there is no whole answer, for problems
+
+	fallback *DockerPlace // the Docker host as which the guest was read, or nil
 }
 
 const noteNotQueried = "not queried, because a query could start it"
@@ -75,7 +77,7 @@ func Answers(places []*DockerPlace) []estate.RuntimeAnswer {
 
 func (p *DockerPlace) Name() string {
 	if p.Guest == nil {
-		return p.Place.Host
+		return p.Place.Text()
 	}
 	return p.Guest.Who()
 }
@@ -86,6 +88,9 @@ func (p *DockerPlace) ProblemNode() string { return cmp.Or(p.Place.Node, p.Place
 // askPlace finds out which runtimes run, without starting one, and asks them; second is the
 // podman that runs beside Docker.
 func (s *Session) askPlace(p *DockerPlace) (second []*DockerPlace) {
+	if host := s.WithFallback(p); host != p {
+		return s.askAsHost(p, host)
+	}
 	err := p.mayAsk()
 	if err == nil {
 		p.seen, err = s.Runtimes(p)

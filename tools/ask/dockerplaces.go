@@ -16,10 +16,19 @@ func (s *Session) DockerPlaces(guest Text, host string) (places []*DockerPlace, 
 		return nil, nil, Errorf(show.InvalidArgument, "specify either guest or host, not both")
 	case host != "":
 		p, err := s.dockerHost(host)
-		return []*DockerPlace{p}, nil, err
+		if err != nil {
+			return nil, nil, err
+		}
+		if id := s.knownIdentity(p.Entry); len(s.Nodes) > 0 && (id == nil || id.isGuest()) {
+			inv, _ = s.Isolated().Inventory(needContainers) // without one, it is read as a host
+			if g := inv.guestAt(p.Entry); g != nil {
+				return []*DockerPlace{NewDockerPlace(g)}, inv, nil
+			}
+		}
+		return []*DockerPlace{p}, nil, nil
 	}
 	if len(s.Nodes) > 0 {
-		if inv, err = s.Inventory(NeedConfigs | NeedPools | NeedCluster | NeedLive); err != nil && (guest != "" || len(s.Dockers) == 0) {
+		if inv, err = s.Inventory(needContainers); err != nil && (guest != "" || len(s.Dockers) == 0) {
 			return nil, nil, err
 		}
 		s.Miss("", err)
@@ -50,7 +59,7 @@ func (s *Session) AllDockerPlaces(inv *Inventory) (places []*DockerPlace) {
 			}
 		}
 	}
-	return append(places, show.Each(s.Dockers, NewDockerHost)...)
+	return append(places, show.Each(s.DockerHosts(), NewDockerHost)...)
 }
 
 func (s *Session) dockerHost(name string) (*DockerPlace, error) {
@@ -61,6 +70,9 @@ func (s *Session) dockerHost(name string) (*DockerPlace, error) {
 		}
 		names = append(names, e.Dest)
 	}
+	if named := show.Only(s.Dockers, func(e *Entry) bool { return e.IsNamed(name) }); len(named) == 1 {
+		return NewDockerHost(named[0]), nil
+	}
 	if names == nil {
 		return nil, Errorf(show.NotFound, "profile %s has no docker_hosts", s.Profile.Name).
 			WithHint("add docker_hosts = [%q] to the profile; for a VM or LXC container, use guest instead", name)
@@ -70,7 +82,7 @@ func (s *Session) dockerHost(name string) (*DockerPlace, error) {
 
 // IsDockerHost reports whether a node is one of the docker hosts too, by its host key.
 func (s *Session) IsDockerHost(e *Entry) bool {
-	return slices.ContainsFunc(s.Dockers, func(d *Entry) bool {
+	return slices.ContainsFunc(s.DockerHosts(), func(d *Entry) bool {
 		_, err := s.Runtimes(NewDockerHost(d)) // shows the key
 		return err == nil && e.sameKey(d)
 	})

@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 // qemu-podman-inspect, host-docker-client. An error means that there is no exit
 // status of the program itself.
 func (s *Session) run(p *DockerPlace, program, verb string, ids ...string) (Output, error) {
+	p = cmp.Or(p.fallback, p)
 	form, values := p.Place.Type+"-"+program+"-"+verb, ids
 	if p.Guest != nil {
 		values = append([]string{p.Vmid()}, ids...)

@@ -12,6 +12,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
+	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -100,6 +101,8 @@ type Entry struct {
 	sudoAll atomic.Bool                   // files of www-data need sudo there too
 	Host    atomic.Pointer[transport.Host]
 
+	identity atomic.Pointer[hostIdentity] // of a Docker host
+
 	mu      sync.Mutex
 	agents  map[int]*agent // by VMID
 	replies map[question]*sharedReply
@@ -133,7 +136,7 @@ func (e *Entry) SameHost(other *Entry) bool { return e.Dest == other.Dest || e.s
 
 // IsNamed reports whether name is the entry's destination, its host name or its Proxmox name.
 func (e *Entry) IsNamed(name string) bool {
-	return name != "" && slices.ContainsFunc([]string{e.Dest, shortName(e.Dest), e.place().address, e.Node()}, func(own string) bool {
+	return name != "" && slices.ContainsFunc([]string{e.Dest, estate.HostName(e.Dest), hostPart(e.Dest), shortName(e.Dest), e.place().address, e.Node()}, func(own string) bool {
 		return strings.EqualFold(own, name)
 	})
 }

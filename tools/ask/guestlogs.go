@@ -100,6 +100,7 @@ func (s *Session) DockerLogErrors(p *DockerPlace, ids []string) (found []parse.L
 }
 
 func (s *Session) dockerLogErrors(p *DockerPlace, ids []string) (found []parse.LoggedError, err error) {
+	p = cmp.Or(p.fallback, p)
 	withoutGNU := needsGNU(p.Place.Subject(""), "the search of its containers' logs for known errors", "grep")
 	withoutGNU.Command = p.Place.Type + "-docker-errors" // so that the limit holds no alert open
 	if usesBusyBox(p.Entry, p.Guest) {

@@ -14,6 +14,9 @@ func (s *Session) GuestMounts(p *DockerPlace) []parse.GuestMount {
 }
 
 func (s *Session) guestMounts(p *DockerPlace, fallbackFailed func(string, error)) []parse.GuestMount {
+	if p.Entry == nil { // its node does not answer
+		return nil
+	}
 	var mounts Heard[[]parse.GuestMount]
 	if seen, err := s.Runtimes(p); err == nil && seen.First != "" {
 		failed := func(node string, err error) {

@@ -48,7 +48,8 @@ type Cluster struct {
 	poolOf   map[int]string       // by VMID
 	haOf     map[string]string    // by service, such as ct:101
 	routes   map[int]*vmRoute     // by VMID
-	filled   bool                 // what .rrd lacks was asked for
+	hosts    []mergedHost
+	filled   bool // what .rrd lacks was asked for
 }
 
 // An inventory is every cluster of a profile, in the order of their names.
@@ -94,6 +95,7 @@ func (s *Session) Inventory(n Need) (*Inventory, error) {
 	Parallel(inv.Clusters, func(_ int, c *Cluster) { s.fillIn(c, n) })
 	s.remember(inv)
 	s.root().last.Store(inv)
+	s.mergeHosts(inv, n)
 	return inv, nil
 }
 
@@ -316,7 +318,7 @@ func (inv *Inventory) name() {
 }
 
 // FormerNames has the names under which the members of each cluster were stored while they stood
-// alone, which are their SSH destinations. inv may be nil.
+// alone, which are their SSH destinations, and those of guests as Docker hosts. inv may be nil.
 func (inv *Inventory) FormerNames() places.Renames {
 	if inv == nil {
 		return nil

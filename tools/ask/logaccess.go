@@ -43,7 +43,35 @@ func (s *Session) LogsAllowed(e *Entry, guest *Place) error {
 	if guest == nil {
 		return s.logsAllowed(e.Name(), e.Dest, shortName(e.Dest), e.Node())
 	}
+	if s.hostWithLogs(guest) != nil {
+		return nil
+	}
 	return s.guestLogsAllowed(strconv.Itoa(guest.VMID), guest.Name)
+}
+
+// hostWithLogs returns an entry of docker_hosts that is the guest and whose logs may be read, or nil.
+func (s *Session) hostWithLogs(guest *Place) *Entry {
+	for _, host := range guest.mergedHosts() {
+		if s.LogsAllowed(host.Entry, nil) == nil {
+			return host.Entry
+		}
+	}
+	return nil
+}
+
+// logHost returns the entry of docker_hosts to ask for a guest's logs, or nil to ask the guest. Each name
+// in the setting logs opens only its own way into the machine, so that a merge grants nothing.
+func (s *Session) logHost(guest *Place) *Entry {
+	if len(guest.mergedHosts()) == 0 {
+		return nil
+	}
+	if s.guestLogsAllowed(strconv.Itoa(guest.VMID), guest.Name) != nil {
+		return s.hostWithLogs(guest)
+	}
+	if route := guest.route(); route != nil && route.withoutLogs && !guest.hasAgent() {
+		return route.dockerHost // whose refusal says what to allow
+	}
+	return s.FallbackHost(guest)
 }
 
 // guestLogsAllowed ignores a name that the profile would use for something else: a number, which

@@ -53,6 +53,17 @@ func (s *Session) AnyLogsAllowed() error { return s.logsAllowed(s.LogAccess().On
 // ReadLog runs a log command on a host, or in its guest if that is not nil. No error quotes what
 // the command printed.
 func (s *Session) ReadLog(e *Entry, guest *Place, command LogCommand, values ...string) (LogReply, error) {
+	if host := s.logHost(guest); host != nil {
+		return s.readLog(host, nil, command, values)
+	}
+	reply, err := s.readLog(e, guest, command, values)
+	if host := s.hostWithLogs(guest); host != nil && CauseOf(err) == show.CauseNotAllowed { // by the node's gate
+		return s.readLog(host, nil, command, values)
+	}
+	return reply, err
+}
+
+func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []string) (LogReply, error) {
 	if err := s.LogsAllowed(e, guest); err != nil {
 		return LogReply{}, err
 	}
@@ -108,6 +119,9 @@ func (s *Session) prepareLogRead(p *DockerPlace, command LogCommand) error {
 // LogRuntimes returns the container runtimes whose logs can be read on a host or in its guest.
 // A node has none.
 func (s *Session) LogRuntimes(e *Entry, guest *Place) (parse.Runtimes, error) {
+	if host := s.FallbackHost(guest); host != nil {
+		e, guest = host, nil
+	}
 	switch {
 	case guest == nil && e.Role != allowlist.Docker:
 		return parse.Runtimes{}, nil

@@ -248,16 +248,22 @@ func (inv *Inventory) namesake(dest string) (found *Cluster, node string) {
 // splitName parts a destination into its first label and its domain, without user
 // and port; an address has neither.
 func splitName(dest string) (name, domain string) {
-	dest = strings.TrimPrefix(dest, "ssh://")
-	dest = dest[strings.LastIndexByte(dest, '@')+1:]
-	if host, _, err := net.SplitHostPort(dest); err == nil {
-		dest = host
-	}
-	if _, err := netip.ParseAddr(strings.Trim(dest, "[]")); err == nil {
+	dest = hostPart(dest)
+	if _, err := netip.ParseAddr(dest); err == nil {
 		return "", ""
 	}
 	name, domain, _ = strings.Cut(dest, ".")
 	return name, domain
+}
+
+// hostPart returns a destination without its user and port.
+func hostPart(dest string) string {
+	dest = strings.TrimPrefix(dest, "ssh://")
+	dest = dest[strings.LastIndexByte(dest, '@')+1:]
+	if host, _, err := net.SplitHostPort(dest); err == nil {
+		return host
+	}
+	return strings.Trim(dest, "[]")
 }
 
 func shortName(dest string) string {

@@ -45,7 +45,11 @@ func (s *Session) machinesBySubject(inv *Inventory) map[string]probedMachine {
 		}
 		for _, g := range inv.Places(c) {
 			vmid := strconv.Itoa(g.VMID)
-			add(probedMachine{cluster: c, node: g.Node, guest: g}, g.Subject(), c.Name+"/guest/"+vmid, "guest/"+vmid, vmid, g.Name)
+			names := []string{g.Subject(), c.Name + "/guest/" + vmid, "guest/" + vmid, vmid, g.Name}
+			for _, host := range g.mergedHosts() {
+				names = append(names, machines["host/"+host.Dest].names...)
+			}
+			add(probedMachine{cluster: c, node: g.Node, guest: g}, names...)
 		}
 	}
 	return machines
@@ -80,6 +84,31 @@ func (m probedMachine) addresses() []netip.Addr {
 		}
 	}
 	return found
+}
+
+// isKnownAt reports whether a guest's configuration or its node's neighbour table gives it an address.
+func (m probedMachine) isKnownAt(a netip.Addr) bool {
+	if slices.Contains(configuredAddresses(m.nics()), a) {
+		return true
+	}
+	e, err := m.entry()
+	if err != nil {
+		return false
+	}
+	table, _ := Hear(m.s, e, "neighbours", parse.Neighbours) // an unread table confirms nothing
+	return slices.ContainsFunc(table, func(n parse.Neighbour) bool { return n.Addr == a && hasMAC(m.nics(), n.MAC) })
+}
+
+// peerOf returns the address of the SSH connection to a Docker host, or the zero address.
+func (s *Session) peerOf(e *Entry) netip.Addr {
+	host, err := s.HostOf(s.Ctx, e)
+	if err != nil {
+		return netip.Addr{}
+	}
+	if !s.Pool.Peer(s.Ctx, host).IsValid() {
+		_, _ = s.Runtimes(NewDockerHost(e)) // connects
+	}
+	return s.Pool.Peer(s.Ctx, host)
 }
 
 // configs returns none if they cannot be read, so that nothing is verified.

@@ -19,6 +19,15 @@ const mostLeases = 4
 
 // verify fails unless the machine has the address. It reads nothing from inside a guest.
 func (m probedMachine) verify(a netip.Addr) error {
+	err := m.verifyAtEntry(a)
+	isPeer := func(host mergedHost) bool { return m.guest.Status == estate.Running && m.s.peerOf(host.Entry) == a }
+	if err != nil && slices.ContainsFunc(m.guest.mergedHosts(), isPeer) { // as for any Docker host
+		return nil
+	}
+	return err
+}
+
+func (m probedMachine) verifyAtEntry(a netip.Addr) error {
 	e, err := m.entry()
 	if err != nil {
 		return err

@@ -61,8 +61,19 @@ func (inv *Inventory) Places(c *Cluster) []*Place {
 	return show.Each(estate.Guests(c.View(inv), true), func(g estate.Guest) *Place { return &Place{Guest: g, In: c, Config: c.Config(g.VMID)} })
 }
 
-// Find returns the one guest that an argument names, in any spelling of [userinput.Guest].
+// Find returns the one guest that an argument names, in any spelling of [userinput.Guest], or
+// else by its entry in docker_hosts.
 func (inv *Inventory) Find(arg Text) (*Place, error) {
+	guest, err := inv.findByOwnName(arg)
+	if err != nil {
+		if merged := inv.guestOfHost(string(arg)); merged != nil {
+			return merged, nil
+		}
+	}
+	return guest, err
+}
+
+func (inv *Inventory) findByOwnName(arg Text) (*Place, error) {
 	ref, err := userinput.Guest(string(arg))
 	if err != nil {
 		return nil, Errorf(show.InvalidArgument, "%v", err)

@@ -10,7 +10,7 @@ func (s *Session) ScannedDockerPlaces(inv *Inventory) []*DockerPlace {
 			return false
 		}
 		_, reason := p.Guest.Unreadable()
-		return reason != ""
+		return reason != "" && !s.mayFallBackToHost(p.Guest)
 	})
 	for _, p := range places {
 		p.Brief = true

@@ -15,6 +15,9 @@ import (
 // of some of the machine's own processes. withLogs applies as far as logs may and can be read. Each call
 // reads again.
 func (s *Session) Tunnels(e *Entry, p *Place, roots []procfs.PID, withLogs bool) (cloudflared.Search, error) {
+	if host := s.logHost(p); withLogs && host != nil {
+		e, p = host, nil
+	}
 	if withLogs && s.LogsAllowed(e, p) == nil {
 		// The gate may refuse them, and a large log may use up the time.
 		if found, err := s.Isolated().searchTunnels(e, p, roots, "lib"); err == nil || Unavailable(err) {

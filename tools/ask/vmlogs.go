@@ -143,7 +143,7 @@ func splitContainerOutput(out logOutput) logOutput {
 // which logs it needs. A later ReadLog reads them again. ok is false after any failure.
 func (s *Session) PreviewLogFiles(e *Entry, guest *Place) (_ LogReply, ok bool) {
 	place := placeAt(e, guest)
-	if guest.Type != "qemu" || s.LogsAllowed(e, guest) != nil || s.prepareLogRead(place, LogFiles) != nil {
+	if guest.Type != "qemu" || s.LogsAllowed(e, guest) != nil || s.logHost(guest) != nil || s.prepareLogRead(place, LogFiles) != nil {
 		return LogReply{}, false
 	}
 	out, err := Once(s, question{e: e, form: "preview of log files", values: place.Vmid()}, func() (logOutput, error) {

@@ -30,7 +30,7 @@ func checkSSH(t *Target) []*judge.Finding {
 			findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Name()))
 		}
 	}
-	silent := show.Only(t.Session.Dockers, func(e *ask.Entry) bool { return isUnusable(sshFailure(t.Session, e)) })
+	silent := show.Only(t.Session.DockerHosts(), func(e *ask.Entry) bool { return isUnusable(sshFailure(t.Session, e)) })
 	for _, e := range append(silent, silentBackupServers(t)...) {
 		findings = append(findings, SilentHost(t.Session, t.Judge, e, e.Dest))
 	}

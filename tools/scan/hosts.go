@@ -51,7 +51,7 @@ func (r *runner) checkAllHosts() {
 			}
 		}
 	}
-	for _, e := range s.Dockers {
+	for _, e := range s.DockerHosts() {
 		targets = append(targets, func() Target { return r.hostTarget(e, estate.HostName(e.Dest), estate.Where{Host: e.Dest}.Subject("")) })
 	}
 	r.result.Hosts = make([]services.Host, len(targets))

@@ -34,6 +34,7 @@ func UnmatchedIgnores(s *ask.Session) ([]string, error) {
 		return show.Texts(selectors), nil
 	}
 	subjects := newRunner(s, judge.Judge{}, registry, inv).checkEverything().Subjects()
+	subjects = slices.Concat(subjects, slices.Concat(show.Each(subjects, inv.FormerNames().AsHost)...))
 	return show.Texts(slices.DeleteFunc(selectors, func(selector userinput.FindingSelector) bool {
 		return slices.ContainsFunc(subjects, func(subject string) bool { return judge.IgnoreCovers(selector.Subject, subject) })
 	})), nil

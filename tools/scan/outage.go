@@ -12,7 +12,7 @@ import (
 // ProbeOtherHosts reports, by destination, whether each backup server and Docker host answers
 // over SSH. It replaces the SSH check when no cluster can be read.
 func ProbeOtherHosts(s *ask.Session) map[string]bool {
-	hosts := slices.DeleteFunc(slices.Concat(s.BackupServers, s.Dockers), func(e *ask.Entry) bool {
+	hosts := slices.DeleteFunc(slices.Concat(s.BackupServers, s.DockerHosts()), func(e *ask.Entry) bool {
 		return slices.ContainsFunc(s.Nodes, e.SameHost)
 	})
 	errs := ask.Each(hosts, func(e *ask.Entry) error { return sshFailure(s, e) })

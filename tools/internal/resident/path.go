@@ -53,7 +53,7 @@ type paths struct {
 func openPaths(s *ask.Session) *paths {
 	s.Whole = true
 	inv, err := s.InventoryIfAny(scan.Needs)
-	if err != nil && len(s.Dockers) == 0 {
+	if err != nil && len(s.DockerHosts()) == 0 {
 		return nil
 	}
 	inv = cmp.Or(inv, &ask.Inventory{})

@@ -123,7 +123,7 @@ func (j job) hasLostNodes(sites []*uptime.Site) (isLost bool) {
 	if slices.ContainsFunc(sites, func(site *uptime.Site) bool { return site.Watched && site.Front.Skip != "" && !site.IsHalted() }) {
 		j.withSession(j.ctx, func(s *ask.Session) {
 			_, err := s.InventoryIfAny(0)
-			isLost = err != nil && len(s.Nodes) > 0 && len(s.Dockers) == 0
+			isLost = err != nil && len(s.Nodes) > 0 && len(s.DockerHosts()) == 0
 		})
 	}
 	return isLost

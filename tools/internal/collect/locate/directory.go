@@ -96,7 +96,7 @@ func Open(s *ask.Session, inv *ask.Inventory, remembered []services.Host) *Direc
 			d.machines = append(d.machines, &Machine{Site: ask.Site{Cluster: c, Node: p.Node}, Guest: p})
 		}
 	}
-	for _, e := range s.Dockers {
+	for _, e := range s.DockerHosts() {
 		d.machines = append(d.machines, &Machine{Docker: e})
 	}
 	earlier := estate.Index(remembered, func(h *services.Host) string { return h.Subject })

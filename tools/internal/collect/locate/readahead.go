@@ -25,7 +25,7 @@ func (d *Directory) readAhead(m Machine, withRoutes bool) {
 	}
 	s := d.s.Isolated()
 	e, err := m.Site.Cluster.At(m.Site.Node)
-	if err != nil {
+	if err != nil || s.FallbackHost(m.Guest) != nil {
 		return
 	}
 	m.Host = survey.Guest(s, m.Guest, s.ListContainers(m.Guest))

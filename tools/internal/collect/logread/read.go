@@ -99,6 +99,9 @@ func entryOf(s *ask.Session, m *locate.Machine) (*ask.Entry, error) {
 	if m.Docker != nil {
 		return m.Docker, nil
 	}
+	if e := s.FallbackHost(m.Guest); e != nil {
+		return e, nil
+	}
 	if e := WithoutClusterFS(s, m); e != nil {
 		return e, nil
 	}

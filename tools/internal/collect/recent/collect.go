@@ -34,7 +34,7 @@ func Read(s *ask.Session, inv *ask.Inventory, host services.Host) History {
 		}
 	}
 	if filesErr == nil {
-		h.listing, filesErr = parseListing(files, host.Kind == services.LXC)
+		h.listing, filesErr = parseListing(files, host.Kind == services.LXC && place.Guest != nil)
 	}
 	if logErr == nil {
 		h.packages, _, logErr = parse.PackageChanges(log)
@@ -67,10 +67,7 @@ type search func(noun, verb string) ([]byte, error)
 func searcher(s *ask.Session, inv *ask.Inventory, host services.Host) (search, *ask.DockerPlace, error) {
 	for _, e := range s.Dockers {
 		if place := ask.NewDockerHost(e); place.Place.Subject("") == host.Subject {
-			if _, err := s.Runtimes(place); err != nil { // shows its automounts
-				return nil, nil, err
-			}
-			return func(noun, verb string) ([]byte, error) { return ask.Hear(s, e, "host-"+noun+"-"+verb, raw) }, place, nil
+			return hostSearcher(s, place)
 		}
 	}
 	for _, c := range cmp.Or(inv, &ask.Inventory{}).Clusters {
@@ -88,12 +85,22 @@ func searcher(s *ask.Session, inv *ask.Inventory, host services.Host) (search, *
 		}
 		for _, p := range inv.Places(c) {
 			if p.VMID == host.VMID {
+				if fallback := s.FallbackHost(p); fallback != nil {
+					return hostSearcher(s, ask.NewDockerHost(fallback))
+				}
 				_, err := s.ConfigOf(p)
 				return func(noun, verb string) ([]byte, error) { return s.SearchGuest(e, p, noun, verb) }, ask.NewDockerPlace(p), err
 			}
 		}
 	}
 	return nil, nil, ask.Errorf(show.NotFound, "%s was not found", host.Who)
+}
+
+func hostSearcher(s *ask.Session, place *ask.DockerPlace) (search, *ask.DockerPlace, error) {
+	if _, err := s.Runtimes(place); err != nil { // shows its automounts
+		return nil, nil, err
+	}
+	return func(noun, verb string) ([]byte, error) { return ask.Hear(s, place.Entry, "host-"+noun+"-"+verb, raw) }, place, nil
 }
 
 func raw(out []byte) ([]byte, []parse.Note, error) { return out, nil, nil }

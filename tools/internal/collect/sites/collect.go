@@ -174,22 +174,26 @@ func readRoots(s *ask.Session, guest *ask.Place, h services.Host, proxies []serv
 			wanted[h.InitPID] = append(wanted[h.InitPID], routes.ContainerFilter)
 		}
 	}
-	e, err := entryOf(s, guest, h)
+	e, guest, err := entryOf(s, guest, h)
 	if err != nil {
 		return nil, err
 	}
 	return s.ProxyFiles(e, guest, wanted)
 }
 
-// entryOf returns the node of a guest, or the Docker host itself.
-func entryOf(s *ask.Session, guest *ask.Place, h services.Host) (*ask.Entry, error) {
+// entryOf returns the node of a guest and that guest, or a Docker host and nil.
+func entryOf(s *ask.Session, guest *ask.Place, h services.Host) (*ask.Entry, *ask.Place, error) {
+	if e := s.FallbackHost(guest); e != nil {
+		return e, nil, nil
+	}
 	if guest != nil {
-		return guest.In.At(guest.Node)
+		e, err := guest.In.At(guest.Node)
+		return e, guest, err
 	}
 	for _, e := range s.Dockers {
 		if (estate.Where{Host: e.Dest}).Subject("") == h.Subject {
-			return e, nil
+			return e, nil, nil
 		}
 	}
-	return nil, ask.Errorf(show.NotFound, "%s was not found", h.Who)
+	return nil, nil, ask.Errorf(show.NotFound, "%s was not found", h.Who)
 }

@@ -82,7 +82,7 @@ func readTunnels(s *ask.Session, guest *ask.Place, h services.Host) ([]tunnelRea
 	if h.Kind == services.Node {
 		return nil, ask.NotInspectable(h.Subject, "a tunnel on a node is not read")
 	}
-	e, err := entryOf(s, guest, h)
+	e, guest, err := entryOf(s, guest, h)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func readTunnels(s *ask.Session, guest *ask.Place, h services.Host) ([]tunnelRea
 	r := tunnelReader{s, e, guest, h, record.Recall(services.Host{})}
 	roots := []procfs.PID{1}
 	for _, service := range show.Only(h.Services, mayBeTunnel) {
-		if service.Container != nil && h.Kind != services.LXC && len(roots) < mostProxies { // a node has other PIDs
+		if service.Container != nil && (guest == nil || h.Kind != services.LXC) && len(roots) < mostProxies { // a node has other PIDs
 			roots = append(roots, service.PID)
 		}
 	}

@@ -26,7 +26,7 @@ func Hosts(s *ask.Session, inv *ask.Inventory) (hosts []services.Host) {
 			}
 		}
 	}
-	return append(hosts, show.Each(s.Dockers, dockerHost)...)
+	return append(hosts, show.Each(s.DockerHosts(), dockerHost)...)
 }
 
 func nodeHost(inv *ask.Inventory, site ask.Site) services.Host {

@@ -30,16 +30,21 @@ func Processes(s *ask.Session, inv *ask.Inventory, isEntered func(*ask.Place) bo
 			jobs = append(jobs, func(c *collector) {
 				c.host = guestHost(p)
 				read(c, p.Node, func(e *ask.Entry) {
-					if c.host.Kind == services.LXC && isEntered(p) {
+					if !isEntered(p) {
+						return
+					}
+					if fallback := s.FallbackHost(p); fallback != nil {
+						c.readDockerHost(fallback)
+					} else if c.host.Kind == services.LXC {
 						c.readFromNode(e, p.VMID)
-					} else if isEntered(p) {
+					} else {
 						c.useSearch(s.VMProcesses(e, p))
 					}
 				})
 			})
 		}
 	}
-	for _, e := range s.Dockers {
+	for _, e := range s.DockerHosts() {
 		jobs = append(jobs, func(c *collector) {
 			c.host = dockerHost(e)
 			c.readDockerHost(e)

@@ -41,7 +41,7 @@ func All(s *ask.Session, inv *ask.Inventory, runtimes []estate.RuntimeAnswer) []
 			}
 		}
 	}
-	for _, e := range s.Dockers {
+	for _, e := range s.DockerHosts() {
 		jobs = append(jobs, func() services.Host { return DockerHost(s, e, bySubject[dockerHostSubject(e)]) })
 	}
 	return ask.Each(jobs, func(job func() services.Host) services.Host { return job() })
@@ -68,8 +68,12 @@ func Node(s *ask.Session, inv *ask.Inventory, site ask.Site) services.Host {
 func Guest(s *ask.Session, p *ask.Place, runtimes []estate.RuntimeAnswer) services.Host {
 	c := collector{s: s, host: guestHost(p)}
 	e, err := p.In.At(p.Node)
-	switch {
+	switch fallback := s.FallbackHost(p); {
 	case c.host.State == services.Stopped:
+	case fallback != nil:
+		c.host.State = services.Running
+		c.readDockerHost(fallback)
+		c.unread(services.MountsPart, unreadHostMounts)
 	case err != nil:
 		c.unreachable(err)
 	case c.host.State != services.Running:
@@ -98,11 +102,13 @@ func Guest(s *ask.Session, p *ask.Place, runtimes []estate.RuntimeAnswer) servic
 	return host
 }
 
+const unreadHostMounts = "the mounts of a Docker host are not read"
+
 // DockerHost returns the services of a host that is reached directly.
 func DockerHost(s *ask.Session, e *ask.Entry, runtimes []estate.RuntimeAnswer) services.Host {
 	c := collector{s: s, host: dockerHost(e)}
 	c.readDockerHost(e)
-	c.unread(services.MountsPart, "the mounts of a Docker host are not read")
+	c.unread(services.MountsPart, unreadHostMounts)
 	return c.finish(runtimes)
 }
 

@@ -33,6 +33,11 @@ func (b *Baseline) Renamed(renames places.Renames) *Baseline {
 	if !moved {
 		return b
 	}
+	for place, r := range b.Hosts { // a guest that was read only as a Docker host has an empty record
+		if current := renames.Current(place); places.OnHost(place) && len(hosts[current].Services) == 0 {
+			hosts[current] = r
+		}
+	}
 	for place, r := range hosts {
 		r.Connections = slices.Clone(r.Connections)
 		for i, c := range r.Connections {

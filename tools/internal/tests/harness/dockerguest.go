@@ -29,6 +29,8 @@ type DockerGuest struct {
 	// Programs and Baseline are further lines of those entries, and Entries further entries.
 	Programs, Baseline string
 	Entries            map[string]string
+	// AlsoHost is the name of a Docker host that shows the same as the guest, or "".
+	AlsoHost string
 }
 
 // Container is a simulated Docker container.
@@ -174,9 +176,28 @@ func (g *DockerGuest) Scenario(t *testing.T) fixtures.Scenario {
 				ContainerID(c.Name), cmp.Or(c.Program, "node"), show.If(c.Sockets != "", "@"+address+" "+c.Sockets))
 		}
 	}
+	g.addHost(entries, "103", "birch/lxc-docker-%s+103.out")
 	maps.Copy(entries, g.Entries)
 	return scenarios.Variant(t, "why-route-uses-published-port", entries)
 }
+
+// addHost copies the entries of a guest for AlsoHost. output is the pattern of those from Docker.
+func (g *DockerGuest) addHost(entries map[string]string, vmid, output string) {
+	if g.AlsoHost == "" {
+		return
+	}
+	for entry, text := range maps.Clone(entries) {
+		if name, isOfGuest := strings.CutPrefix(entry, EvidenceDir+"guest-"+vmid+"-"); isOfGuest {
+			entries[g.AlsoHost+"/root/evidence/"+name] = text
+		}
+	}
+	for _, verb := range []string{"ps", "inspect"} {
+		entries[g.AlsoHost+"/host-docker-"+verb+".out"] = entries[fmt.Sprintf(output, verb)]
+	}
+	entries[g.AlsoHost+"/host-services.out"] = runningDocker + "/proc/900/cgroup:0::/system.slice/docker-" + ContainerID("proxy") + ".scope\n"
+}
+
+const runningDocker = "/proc/1/cgroup:0::/init.scope\n/proc/812/comm:dockerd\n/proc/812/cgroup:0::/system.slice/docker.service\n/etc/mtab: / ext4\n"
 
 // Why diagnoses [WikiURL].
 func (g *DockerGuest) Why(t *testing.T) *tools.DiagnosisReport {

@@ -73,7 +73,7 @@ func (h *VMHomelab) Scenario(t testing.TB) fixtures.Scenario {
 		EvidenceDir + "guest-104-services.txt": "address 10.20.0.104\nnotes.service node 2h *:3000\n" + JournaldService,
 		EvidenceDir + "guest-101-files/var/lib/caddy/.config/caddy/autosave.json": `{"apps":{"http":{"servers":{"srv0":{"listen":[":443"],"routes":[` +
 			`{"match":[{"host":["notes.example.org"]}],"handle":[{"handler":"reverse_proxy","upstreams":[{"dial":"10.20.0.104:3000"}]}],"terminal":true}]}}}}}`,
-		search:    "/proc/1/cgroup:0::/init.scope\n/proc/812/comm:dockerd\n/proc/812/cgroup:0::/system.slice/docker.service\n/etc/mtab: / ext4\n",
+		search:    runningDocker,
 		processes: "address 10.20.0.102 172.20.0.1\n",
 	}
 	for i, c := range h.Containers {
@@ -97,6 +97,7 @@ func (h *VMHomelab) Scenario(t testing.TB) fixtures.Scenario {
 			entries[processes] += fmt.Sprintf("system.slice/docker-%s.scope %s %s @%s %s\n", ContainerID(c.Name), cmp.Or(c.Program, "node"), inspected["started"], containerAddress(i), c.Sockets)
 		}
 	}
+	h.addHost(entries, "102", "birch/qemu-docker-%s+102.inner.out")
 	maps.Copy(entries, h.Entries)
 	return scenarios.Variant(t, "cost-vm-and-docker", entries)
 }
