@@ -18,6 +18,8 @@ import (
 type Doctor struct {
 	show.Answer
 	Nodes []estate.Checkup `json:"nodes"`
+	// VMs says how each VM is read.
+	VMs []vmCheckup `json:"vms,omitempty"`
 	// Settings are problems in the profile, the notify file and the accepted findings.
 	Settings []estate.Step `json:"settings,omitempty"`
 	// ProbeTargets is empty unless probing is on.
@@ -36,6 +38,9 @@ func (d *Doctor) Tables() []show.Table {
 		}
 		if c.Role == string(allowlist.PBS) {
 			title += " (backup server)"
+		}
+		if c.Role == string(allowlist.VM) {
+			title += " (VM)"
 		}
 		t := show.Table{Notes: stepNotes(c.Steps)}
 		lost := c.Lost()
@@ -63,7 +68,7 @@ func (d *Doctor) Tables() []show.Table {
 		}
 		out = append(out, t)
 	}
-	out = slices.Concat(out, d.targetTables(), d.proposalTables())
+	out = slices.Concat(out, d.vmTables(), d.targetTables(), d.proposalTables())
 	if len(d.Settings) > 0 {
 		out = append(out, show.Table{Title: "Configuration:", Notes: stepNotes(d.Settings)})
 	}
@@ -105,6 +110,9 @@ func Diagnose(ctx context.Context, env *ask.Env, profile string, resolveOnly boo
 	defer s.Close()
 	s.Tool = "doctor"
 	hosts := slices.Concat(s.Nodes, s.Dockers, s.BackupServers)
+	if resolveOnly {
+		hosts = append(hosts, vmLogins(s)...)
+	}
 	out := &Doctor{Nodes: make([]estate.Checkup, len(hosts))}
 	ask.Parallel(hosts, func(i int, e *ask.Entry) {
 		out.Nodes[i] = checkupOf(s, e, resolveOnly)
@@ -119,6 +127,7 @@ func Diagnose(ctx context.Context, env *ask.Env, profile string, resolveOnly boo
 	}
 	if !resolveOnly {
 		out.checkMembers(s.Isolated())
+		out.checkVMs(s.Isolated())
 		out.listTargets(s.Isolated())
 		out.checkIgnores(s)
 		out.checkPauses(s.Fleet)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"pvelens/allowlist"
 	"pvelens/tools/ask"
 )
 
@@ -25,7 +26,8 @@ func InstalledGates(ctx context.Context, env *ask.Env, profile string) ([]Instal
 	}
 	defer s.Close()
 	s.Tool = "allowlist diff"
-	return ask.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *ask.Entry) InstalledGate {
+	gatedVMs := slices.DeleteFunc(vmLogins(s), func(e *ask.Entry) bool { return e.VM.Become != string(allowlist.ViaGate) })
+	return ask.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers, gatedVMs), func(e *ask.Entry) InstalledGate {
 		gate, err := gateOf(s, e)
 		return InstalledGate{Host: e.Dest, SHA256: gate.SHA256, Commands: gate.Forms, Err: err}
 	}), nil

@@ -17,6 +17,7 @@ func (a *app) doctorCommand() *cobra.Command {
 	resolveOnly := false
 	c := &cobra.Command{Use: "doctor", Short: "Diagnose connection and configuration problems", GroupID: "start",
 		Long: "Tests each host of the profile: SSH settings, host key, login, shell, privileges, gate version and available commands. " +
+			"It says how each VM is read, and tests those with an SSH destination. " +
 			"It also checks the notify file, and reports ignore, accept and pauses entries that match nothing.\n\n" +
 			"Exits with status 4 if a test fails."}
 	c.Flags().BoolVar(&resolveOnly, "resolve-only", false, "only show how ssh_config resolves each host, without connecting")

@@ -1,0 +1,87 @@
+package tools
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/allowlist"
+	"pvelens/profiles"
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
+)
+
+// This file holds what init and doctor both need to know about the SSH logins of VMs.
+
+func allowsGuests(s *ask.Session) bool {
+	return cmp.Or(allowlist.Reach(s.Profile.Allow), allowlist.Guests) == allowlist.Guests
+}
+
+func mayConnectToVMs(s *ask.Session) bool { return s.VMHost != nil && allowsGuests(s) }
+
+func loginEntry(vm profiles.VM, role allowlist.Role) *ask.Entry {
+	return &ask.Entry{Dest: vm.Destination, Role: role, VM: &vm}
+}
+
+// vmLogins returns an entry for each destination of vms that is in use.
+func vmLogins(s *ask.Session) []*ask.Entry {
+	if !mayConnectToVMs(s) {
+		return nil
+	}
+	return show.Each(s.Profile.VMs, func(vm profiles.VM) *ask.Entry { return loginEntry(vm, allowlist.VM) })
+}
+
+func vmsOf(inv *ask.Inventory) []*ask.Place {
+	return show.Only(slices.Concat(show.Each(inv.Clusters, inv.Places)...), func(p *ask.Place) bool { return p.Type == "qemu" && !p.Template })
+}
+
+// clusterKey is how a key of vms names a VM's cluster.
+func clusterKey(p *ask.Place) string {
+	if p.In.Lone {
+		return p.Node
+	}
+	return p.In.Name
+}
+
+func listedVM(s *ask.Session, p *ask.Place) (profiles.VM, bool) {
+	return s.Profile.VM(clusterKey(p), p.VMID)
+}
+
+// newVMEntry names the cluster only if the profile has several.
+func newVMEntry(p *ask.Place) profiles.VM {
+	return profiles.VM{Cluster: show.If(p.Cluster != "", clusterKey(p)), VMID: p.VMID}
+}
+
+// mayRunLinux includes a VM without an OS type, which is how qm create leaves it.
+func mayRunLinux(p *ask.Place) bool {
+	return p.Config != nil && slices.Contains([]string{"", "l24", "l26"}, p.Config.Current.OSType)
+}
+
+func hasAgent(p *ask.Place) bool {
+	status, _ := ask.AgentAllowed(p.Config)
+	return status == ""
+}
+
+// whyNotNow says why a VM's login cannot be tried at the moment, or returns "".
+func whyNotNow(p *ask.Place) string {
+	switch {
+	case p.Status != estate.Running:
+		return "its state is " + p.Status
+	case p.Config == nil:
+		return "its configuration could not be read"
+	case p.Config.Current.Lock != "":
+		return "it is locked (" + show.ID(p.Config.Current.Lock) + ")"
+	}
+	return ""
+}
+
+const rootAdvice = "give the user passwordless sudo, install the gate in the VM, or log in as root"
+
+// withoutRoot says what is lost by a login without root's rights, and how to get them.
+func withoutRoot(p *ask.Place) string {
+	loss := "much of the VM cannot be read"
+	if hasAgent(p) {
+		loss = "scans and diagnoses still wait for the guest agent"
+	}
+	return "The login lacks root's rights, so " + loss + ". To change that, " + rootAdvice + "."
+}
