@@ -39,10 +39,10 @@ func (a *app) initCommand() *cobra.Command {
 		Long: "Connects to a node, finds the other members of its cluster and creates profiles.toml. " +
 			"NODE is an SSH destination: host, user@host or user@host:port. On a node itself, use localhost. " +
 			"Without NODE, it offers the hosts in your ssh_config.\n\n" +
-			"In a terminal, it then asks whether it may read logs, which of the sites, domains and devices that it found to watch, " +
+			"In a terminal, it then asks whether to read VMs over their own SSH, whether it may read logs, which of the sites, domains and devices that it found to watch, " +
 			"where to send alerts, and whether to start the monitor and its page. " +
-			"With --assistant, it asks only about logs and probes, starts nothing, and prints how to connect an MCP client. " +
-			"With --probe, --device, --notify, --share, --http or --service, it does what they say, and asks only about a new profile's logs and probes. " +
+			"With --assistant, it asks only about VMs, logs and probes, starts nothing, and prints how to connect an MCP client. " +
+			"With --vm, --probe, --device, --notify, --share, --http or --service, it does what they say, and asks only about a new profile's VMs, logs and probes. " +
 			"Targets in variables such as PVELENS_NTFY are saved too.\n\n" +
 			"For an existing profile, NODE is any member of its cluster, and init adds the members that the profile lacks. " +
 			"Without NODE, only the settings that you choose are changed, and -i sets its key."}

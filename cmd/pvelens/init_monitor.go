@@ -19,9 +19,9 @@ import (
 
 // monitorOptions are the flags of init that set up the monitor, or an assistant instead.
 type monitorOptions struct {
-	notify, devices []string
-	share, address  string
-	probe, start    bool
+	notify, devices, vms []string
+	share, address       string
+	probe, start         bool
 	// assistant is also set by that answer to the question about alerts.
 	assistant bool
 }
@@ -29,6 +29,7 @@ type monitorOptions struct {
 func (o *monitorOptions) addFlags(c *cobra.Command) {
 	flags := c.Flags()
 	flags.BoolVar(&o.assistant, "assistant", false, "set up for an AI assistant, without alerts")
+	flags.StringArrayVar(&o.vms, "vm", nil, "read a VM over its own SSH, given as `VMID=USER@HOST`")
 	flags.BoolVar(&o.probe, "probe", false, "allow requests to your sites")
 	flags.StringArrayVar(&o.devices, "device", nil, "also watch `ENTRY`, such as 'nas -> tcp://192.168.1.20:2049'")
 	flags.StringArrayVar(&o.notify, "notify", nil, "send alerts to `TARGET`: URL, KIND=URL, ntfy for a random topic, or - for standard input")
@@ -38,7 +39,7 @@ func (o *monitorOptions) addFlags(c *cobra.Command) {
 }
 
 func hasMonitorFlags(c *cobra.Command) bool {
-	return slices.ContainsFunc([]string{"probe", "device", "notify", "share", "http", "service"}, c.Flags().Changed)
+	return slices.ContainsFunc([]string{"vm", "probe", "device", "notify", "share", "http", "service"}, c.Flags().Changed)
 }
 
 // A monitorSetup is the part of init that leads from a profile to a running monitor or a connected assistant.
@@ -47,12 +48,16 @@ type monitorSetup struct {
 	monitorOptions
 	// given holds the targets of --notify.
 	given []newTarget
+	// givenVMs holds the entries of --vm.
+	givenVMs []profiles.VM
 	// hasNewTarget is set once this run has saved one that receives alerts.
 	hasNewTarget bool
 	// asks is set in a terminal, unless flags say what to do.
 	asks bool
 	// asksAccess is set if it asks about logs and probes, which for a new profile it does despite flags.
 	asksAccess bool
+	// asksVMs is set if it offers to read VMs over SSH even without asksAccess.
+	asksVMs bool
 	// isNew is set if this run has created the profile.
 	isNew   bool
 	offline bool
@@ -76,12 +81,13 @@ func (a *app) newMonitorSetup(c *cobra.Command, o initOptions, path string) (*mo
 			return nil, usage("--assistant sets up no alerts, page or service").WithHint("to have both, run init once for each")
 		}
 		p := a.selectedProfile()
-		m.asksAccess = a.canAsk() && !o.offline && !hasMonitorFlags(c) && p != nil && !p.Probe
+		m.asksVMs = a.canAsk() && !o.offline && !hasMonitorFlags(c)
+		m.asksAccess = m.asksVMs && p != nil && !p.Probe
 	}
 	if !slices.Contains([]string{"", shareCodes, shareNames}, m.share) {
 		return nil, usage("--share must be names or codes")
 	}
-	if err := cmp.Or(checkPageAddress(m.address), m.readGivenDevices()); err != nil {
+	if err := cmp.Or(checkPageAddress(m.address), m.readGivenDevices(), m.readGivenVMs()); err != nil {
 		return nil, err
 	}
 	return m, m.readGivenTargets(c.Context())
@@ -93,6 +99,9 @@ func (m *monitorSetup) run(ctx context.Context) error {
 		return err
 	}
 	if len(m.current.Nodes) == 0 {
+		if len(m.vms) > 0 {
+			return usage("--vm needs the VM's node, and profile %s has none", m.current.Name)
+		}
 		if m.assistant && !m.probe && len(m.devices) == 0 {
 			return m.showClients(ctx)
 		}
@@ -113,7 +122,7 @@ func (m *monitorSetup) run(ctx context.Context) error {
 
 func (m *monitorSetup) takeSteps(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{
-		m.findNetworks, m.findWatchable, m.setUpLogs, m.setUpProbing, m.addGivenDevices, m.scanOnce, m.setUpAlerts, m.setUpService,
+		m.setUpVMs, m.findNetworks, m.findWatchable, m.setUpLogs, m.setUpProbing, m.addGivenDevices, m.scanOnce, m.setUpAlerts, m.setUpService,
 	} {
 		err := step(ctx)
 		switch isUnanswered := errors.Is(err, errUnanswered); {

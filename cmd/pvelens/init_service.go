@@ -13,6 +13,7 @@ import (
 	"pvelens/profiles"
 	"pvelens/tools/ask"
 	"pvelens/tools/show"
+	"pvelens/transport"
 )
 
 // setUpService prepares the page and starts the monitor.
@@ -153,22 +154,35 @@ func (m *monitorSetup) checkUnattendedLogin(ctx context.Context) error {
 	}
 	const key = "~/.ssh/pvelens"
 	commands := []string{"ssh-keygen -t ed25519 -N '' -f " + key}
-	for _, t := range refusing {
-		host := t.Name
-		if strings.ContainsAny(host, "@:") {
-			host = t.HostName
+	for _, host := range refusing {
+		commands = show.AppendOnce(commands, authorizeCommand(host, key))
+		if host.Role == allowlist.VM && host.Profile.IdentityFile != m.current.IdentityFile {
+			m.warn(fmt.Sprintf("VM %d has an identity_file of its own. Change that to %s in the profile.", host.VMID, key))
 		}
-		commands = show.AppendOnce(commands, "ssh-copy-id -f -i "+key+show.If(t.Port != 22, " -p "+strconv.Itoa(t.Port))+" "+shellWord(t.User+"@"+host))
-	}
-	if m.current.Become == string(allowlist.ViaGate) {
-		commands = append(commands[:1], `sh gate-install.sh --key "$(cat pvelens.pub)"    # as root on each host`)
 	}
 	m.tell("A service has no SSH agent. Give it a key without a passphrase:", append(commands, m.again("-i "+key))...)
 	return ask.Errorf(show.AuthFailed, "the monitor was not started, because the login to %s fails without the SSH agent",
-		show.Few(show.Each(refusing, func(t *profiles.Target) string { return t.Name })))
+		show.Few(show.Each(refusing, func(h *transport.Host) string { return h.Target.Name })))
 }
 
-func (m *monitorSetup) hostsThatNeedTheAgent(ctx context.Context) ([]*profiles.Target, error) {
+// authorizeCommand returns the command that makes a host accept a new key.
+func authorizeCommand(h *transport.Host, key string) string {
+	const installGate = `sh gate-install.sh --key "$(cat pvelens.pub)"`
+	switch {
+	case h.Become == allowlist.ViaGate && h.Role == allowlist.VM:
+		return fmt.Sprintf("%s --vm %d    # as root in that VM", installGate, h.VMID)
+	case h.Become == allowlist.ViaGate:
+		return installGate + "    # as root on each host"
+	}
+	t := h.Target
+	host := t.Name
+	if strings.ContainsAny(host, "@:") {
+		host = t.HostName
+	}
+	return "ssh-copy-id -f -i " + key + show.If(t.Port != 22, " -p "+strconv.Itoa(t.Port)) + " " + shellWord(t.User+"@"+host)
+}
+
+func (m *monitorSetup) hostsThatNeedTheAgent(ctx context.Context) ([]*transport.Host, error) {
 	if m.offline || m.getenv(agentVariable) == "" {
 		return nil, nil
 	}
@@ -178,7 +192,7 @@ func (m *monitorSetup) hostsThatNeedTheAgent(ctx context.Context) ([]*profiles.T
 }
 
 // refusingHosts logs in to each host of a profile, and returns those that accept no key.
-func (a *app) refusingHosts(ctx context.Context, p *profiles.Profile) ([]*profiles.Target, error) {
+func (a *app) refusingHosts(ctx context.Context, p *profiles.Profile) ([]*transport.Host, error) {
 	backend, err := openForSetup(a, p)
 	if err != nil {
 		return nil, err
@@ -191,7 +205,13 @@ func (a *app) refusingHosts(ctx context.Context, p *profiles.Profile) ([]*profil
 	s := &ask.Session{Fleet: fleet, Env: env, Tool: "init", Caller: ctx}
 	s.Ctx, s.Cancel = context.WithTimeout(ctx, p.Deadline)
 	defer s.Close()
-	refusing := ask.Each(slices.Concat(fleet.Nodes, fleet.Dockers, fleet.BackupServers), func(e *ask.Entry) *profiles.Target {
+	entries := slices.Concat(fleet.Nodes, fleet.Dockers, fleet.BackupServers)
+	if p.Allow == string(allowlist.Guests) {
+		for _, vm := range p.VMs {
+			entries = append(entries, &ask.Entry{Dest: vm.Destination, Role: allowlist.VM, VM: &vm})
+		}
+	}
+	refusing := ask.Each(entries, func(e *ask.Entry) *transport.Host {
 		host, err := s.HostOf(s.Ctx, e)
 		if err != nil {
 			return nil // the monitor reports such failures, which no key would change
@@ -199,7 +219,7 @@ func (a *app) refusingHosts(ctx context.Context, p *profiles.Profile) ([]*profil
 		if _, err := s.Exec(s.Ctx, e, "probe"); err == nil || ask.AsError(err).Code != show.AuthFailed {
 			return nil
 		}
-		return host.Target
+		return host
 	})
-	return show.Only(refusing, func(t *profiles.Target) bool { return t != nil }), nil
+	return show.Only(refusing, func(h *transport.Host) bool { return h != nil }), nil
 }
