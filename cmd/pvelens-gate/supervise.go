@@ -33,6 +33,7 @@ func supervise(c allowlist.Command, h host) int {
 		env = environment[:1]
 	}
 	limit = timeFactor().Of(limit)
+	defer os.Setenv("PATH", os.Getenv("PATH"))
 	_ = os.Setenv("PATH", strings.TrimPrefix(env[0], "PATH=")) // exec.Command searches the gate's own PATH
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Env, cmd.Dir = env, "/"
