@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"slices"
 
 	"pvelens/allowlist"
@@ -33,6 +34,21 @@ func loginOf(s *ask.Session) func(cluster, host string) judge.Login {
 			return judge.Login{SSH: args}
 		}
 		return judge.Login{}
+	}
+}
+
+// vmLoginOf is loginOf for the VMs in which qm guest exec cannot run a command.
+func vmLoginOf(s *ask.Session) func(subject string) (string, judge.Login) {
+	return func(subject string) (string, judge.Login) {
+		host := s.AgentlessHost(subject)
+		if host == nil {
+			return "", judge.Login{}
+		}
+		args, err := cmp.Or(host.Profile, s.Profile).SSHArgs(host.Target)
+		if err != nil || host.Become == allowlist.ViaGate {
+			return host.Target.Name, judge.Login{}
+		}
+		return host.Target.Name, judge.Login{SSH: args, Sudo: host.Target.User != "root" && host.Become == allowlist.Sudo}
 	}
 }
 

@@ -73,7 +73,7 @@ func CheckProfile(p *profiles.Profile) error {
 func judgeOf(s *ask.Session) judge.Judge {
 	j := judge.Judge{Limits: map[string]judge.Limit{}, Ignore: s.Profile.Ignore, Home: s.Home, Accepted: acceptedOf(s), New: newOf(s)}
 	j.GuestLabel = guestLabelOf(s)
-	j.Login = loginOf(s)
+	j.Login, j.VMLogin = loginOf(s), vmLoginOf(s)
 	j.IgnoresForGuest = func(code, subject string) bool {
 		return s.IgnoresForGuest(code, subject) || ignoresAsHost(s, code, subject)
 	}

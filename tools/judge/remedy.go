@@ -176,6 +176,7 @@ func (j Judge) build(at location, c Command) (built Command, ok bool) {
 		return c, true
 	}
 	built = Command{Host: at.host, Argv: slices.Clone(c.Argv)}
+	vm, vmLogin := j.vmLogin(at, c)
 	switch c.kind {
 	case pvelensCommand:
 		argv := slices.Concat([]string{"pvelens"}, c.Argv, j.Flags)
@@ -185,14 +186,20 @@ func (j Judge) build(at location, c Command) (built Command, ok bool) {
 	case guestToolCommand:
 		built.Argv = slices.Concat([]string{at.guestProgram(), c.Argv[0], at.vmid}, c.Argv[1:])
 	case guestCommand:
-		built.Argv = slices.Concat(at.guestExec(), c.Argv)
+		if vm != "" {
+			built.Host = vm
+		} else {
+			built.Argv = slices.Concat(at.guestExec(), c.Argv)
+		}
 	}
 	// The host's name is also shown unquoted, in the instruction.
 	if !printable(built.Argv) || !printable([]string{operand(built.Host)}) || hasShellSyntax(built.Host) {
 		return Command{}, false
 	}
 	login := Login{SSH: []string{built.Host}}
-	if j.Login != nil {
+	if vm != "" {
+		login = vmLogin
+	} else if j.Login != nil {
 		login = j.Login(at.Cluster, built.Host)
 	}
 	if !printable(login.SSH) {
@@ -204,6 +211,14 @@ func (j Judge) build(at location, c Command) (built Command, ok bool) {
 	built.Line = login.line(built.Argv, c.tty)
 	built.OnHost = len(login.SSH) == 0
 	return built, true
+}
+
+// vmLogin returns "" unless a command must be run over a VM's own SSH.
+func (j Judge) vmLogin(at location, c Command) (string, Login) {
+	if j.VMLogin == nil || c.kind != guestCommand || at.guestType != "qemu" {
+		return "", Login{}
+	}
+	return j.VMLogin(at.Guest())
 }
 
 func (at location) guestProgram() string {

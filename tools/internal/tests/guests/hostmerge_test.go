@@ -65,7 +65,6 @@ func (g listedGuest) scenario(t *testing.T) fixtures.Scenario {
 	lab := harness.NewVMHomelab(2)
 	if g.hasCrashed {
 		lab.Containers[3].Crashed, lab.Failing = true, "https://app1.example.org"
-		lab.Containers[3].Inspected = map[string]any{"finished": "2026-11-29T14:10:00Z"}
 	}
 	lab.AlsoHost = "box"
 	if g.mac == "" {
@@ -261,7 +260,7 @@ func TestStoredStateFollowsAMerge(t *testing.T) {
 		scan := func(before *history.Look, subject string) (*history.Look, *history.Finding) {
 			_, look := harness.ScanForLosses(t, g.env(t))
 			look = look.After(before)
-			if i := slices.IndexFunc(look.Findings, func(f history.Finding) bool { return f.Subject == subject }); i >= 0 {
+			if i := slices.IndexFunc(look.Findings, func(f history.Finding) bool { return f.Subject == subject && f.Code == "DOCKER_EXITED_NONZERO" }); i >= 0 {
 				return look, &look.Findings[i]
 			}
 			return look, nil
@@ -281,7 +280,10 @@ func TestStoredStateFollowsAMerge(t *testing.T) {
 		g.isUnknown, g.ago = false, 0
 		after, merged := scan(before, "stack/102/app1")
 		if merged == nil || merged.Since != crash.Since {
-			t.Errorf("the alert did not continue: %+v", merged)
+			t.Fatalf("the alert did not continue: %+v", merged)
+		}
+		if strings.Contains(merged.Fix, "ssh "+listedHost+" docker logs") != noAgent {
+			t.Errorf("no agent: %t; fix: %s", noAgent, merged.Fix)
 		}
 		for _, news := range history.News(before, after, judge.Warning) {
 			t.Errorf("news: %s %s", news.What, news.Sentence())
@@ -302,7 +304,7 @@ func TestStoredStateFollowsAMerge(t *testing.T) {
 			t.Errorf("the acceptance was lost: %+v", f)
 		}
 		g.ignore = []string{crash.Code + ":" + listedHost + "/app1"}
-		if _, f := scan(nil, "stack/102/app1"); f != nil && f.Code == crash.Code {
+		if _, f := scan(nil, "stack/102/app1"); f != nil {
 			t.Errorf("ignore was lost: %s", f.Message)
 		}
 	}
