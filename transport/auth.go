@@ -181,13 +181,13 @@ func (c *credentials) failure(err error) *Error {
 	switch {
 	case strings.Contains(err.Error(), "Too many authentication failures"):
 		e.Message = fmt.Sprintf("%s ended the login after %s: too many authentication failures", account, plural(len(c.offers), "key"))
-		e.Hint = "select the right key with IdentityFile and IdentitiesOnly yes in ssh_config, or raise MaxAuthTries on the node"
+		e.Hint = "select the right key with IdentityFile and IdentitiesOnly yes in ssh_config, or raise MaxAuthTries on the host"
 	case slices.Contains(ctx.PartialSuccessMethods, "publickey"):
 		e.Message = fmt.Sprintf("key accepted, server also requires %s (2FA)", strings.Join(others, " or "))
-		e.Hint = "exempt this key on the node (Match User with AuthenticationMethods publickey), or set transport = \"controlmaster\" and log in once with ssh -M"
+		e.Hint = "exempt this key on the host (Match User with AuthenticationMethods publickey), or set transport = \"controlmaster\" and log in once with ssh -M"
 	case len(others) == 0 && len(c.offers) == 0:
 		e.Message = account + " offers no authentication method"
-		e.Hint = "check AuthenticationMethods and PubkeyAuthentication in sshd_config, and sshd's log on the node"
+		e.Hint = "check AuthenticationMethods and PubkeyAuthentication in sshd_config, and sshd's log on the host"
 	case !slices.Contains(ctx.AllowedMethods, "publickey") && !slices.Contains(ctx.TriedMethods, "publickey"):
 		e.Message = fmt.Sprintf("%s allows only %s, and pvelens uses keys only", account, listed(others))
 		e.Hint = "set PubkeyAuthentication yes in sshd_config for this user, or transport = \"controlmaster\" and log in once with ssh -M"
@@ -205,7 +205,7 @@ func (c *credentials) failure(err error) *Error {
 		e.Hint = "use an ed25519 key; pvelens never signs with SHA-1"
 	case strings.Contains(err.Error(), "unable to authenticate"):
 		e.Message = fmt.Sprintf("%s refused %s (%s); server allows: %s", account, plural(len(c.offers), "key"), c.offered(), listed(others))
-		e.Hint = "add one of these keys to ~" + c.node.target.User + "/.ssh/authorized_keys on the node, or correct ssh_user, User or IdentityFile; " +
+		e.Hint = "add one of these keys to ~" + c.node.target.User + "/.ssh/authorized_keys on the host, or correct ssh_user, User or IdentityFile; " +
 			"sshd may also forbid this user (PermitRootLogin, AllowUsers)"
 		if c.node.target.User == "pvelens" { // the gate's user, whose keys are not in its home directory
 			e.Hint = "set identity_file in the profile to a key that was given to the gate's installer; " +
@@ -216,7 +216,7 @@ func (c *credentials) failure(err error) *Error {
 				"run systemctl status pve-cluster on the console: root's authorized_keys is stored in /etc/pve"
 		}
 	default:
-		e.Code, e.Message, e.Hint = Unreachable, "the server dropped the connection during the login", "check sshd's log on the node: "+said(err.Error())
+		e.Code, e.Message, e.Hint = Unreachable, "the server dropped the connection during the login", "check sshd's log on the host: "+said(err.Error())
 	}
 	if c.left > 0 {
 		e.Hint = "select the right key with IdentityFile and IdentitiesOnly yes in ssh_config; its .pub file is enough when the agent holds it"

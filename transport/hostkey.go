@@ -90,7 +90,7 @@ func (k *hostKeys) checkRevoked(key ssh.PublicKey) error {
 			if equalKeys(l.key, part) {
 				return &Error{
 					Code: HostKey, Message: fmt.Sprintf("HOST KEY REVOKED: %s is marked as revoked (%s); not connecting", shownKey(part), l.where()),
-					Hint: "do not trust this key; generate a new host key on the node",
+					Hint: "do not trust this key; generate a new host key on the host",
 				}
 			}
 		}
@@ -101,7 +101,7 @@ func (k *hostKeys) checkRevoked(key ssh.PublicKey) error {
 func (k *hostKeys) changed(old knownKey, got ssh.PublicKey) error {
 	return &Error{
 		Code: HostKey, Message: fmt.Sprintf("HOST KEY CHANGED: known %s (%s), got %s; not connecting", shownKey(old.key), old.where(), ssh.FingerprintSHA256(got)),
-		Hint: fmt.Sprintf("if the node was reinstalled, verify the new fingerprint on its console (%s), then: ssh-keygen -R '%s' -f %s",
+		Hint: fmt.Sprintf("if the host was reinstalled, verify the new fingerprint on its console (%s), then: ssh-keygen -R '%s' -f %s",
 			showCommand(got), k.names[0], hintArgument(old.file)),
 	}
 }
@@ -118,7 +118,7 @@ func (k *hostKeys) unknown(got ssh.PublicKey) error {
 	looked := cmp.Or(strings.Join(k.looked, ", "), "no file")
 	return &Error{
 		Code: HostKey, Message: fmt.Sprintf("host key unknown: %s for %s (looked in %s%s)", shownKey(got), strings.Join(k.names, ","), looked, also),
-		Hint: fmt.Sprintf("compare it with `%s` on the node, then %s: %s", showCommand(got), add, knownhosts.Line(k.names[:1], got)),
+		Hint: fmt.Sprintf("compare it with `%s` on the host, then %s: %s", showCommand(got), add, knownhosts.Line(k.names[:1], got)),
 	}
 }
 
