@@ -19,6 +19,7 @@ type Discovery struct {
 	Networks []string
 	// BackupServers are the servers of the enabled PBS storages. They are not contacted.
 	BackupServers []string
+	GuestNames    []string
 }
 
 // A FoundNode is one node of the cluster: the SSH destination for it, "" when none is
@@ -98,6 +99,9 @@ func DiscoverWith(ctx context.Context, destinations []string, peers func(seed, h
 			out.BackupServers = show.AppendOnce(out.BackupServers, server)
 		}
 		out.Guests += len(c.State.Guests)
+		for _, p := range inv.Places(c) {
+			out.GuestNames = append(out.GuestNames, p.Name)
+		}
 		for _, node := range c.Nodes() {
 			n := FoundNode{Name: node}
 			switch e, err := c.At(node); {

@@ -21,8 +21,6 @@ type FoundVM struct {
 	Note string
 }
 
-const vmNeeds = ask.NeedConfigs | ask.NeedLive
-
 // DiscoverVMs returns the running Linux VMs that have no SSH destination, with those that known_hosts
 // and the aliases of ssh_config suggest. It connects to none of these.
 func DiscoverVMs(ctx context.Context, backend *ask.Backend, aliases []string) ([]FoundVM, error) {
@@ -127,7 +125,8 @@ func (f *FoundVM) findRights(s *ask.Session, p *ask.Place) error {
 	var docker reach
 	_ = dockerReach(s, loginEntry(f.VM, allowlist.Docker), &docker) // a failure leaves its access unproven
 	if !docker.root && hasAgent(p) {
-		return ask.Errorf(show.PermissionDenied, "this login can read neither as root nor from Docker, so it would be no faster").WithHint(rootAdvice)
+		return ask.Errorf(show.PermissionDenied, "this login can read neither as root nor from Docker, so it would be no faster").
+			WithHint("give the user passwordless sudo, install the gate in the VM, or log in as root")
 	}
 	f.Note = withoutRoot(p)
 	return nil

@@ -103,7 +103,7 @@ func checkVM(s *ask.Session, p *ask.Place, entersGuests bool) vmCheckup {
 		c.Route, c.Reason = routeSSH, ""
 	default:
 		c.Route, c.Reason = show.Either(c.Route == routeAgent, routeBoth, routeSSH), ""
-		c.Advice, c.Command = withoutRoot(p)+" Then run:", vmCommand(s, show.ID(newVMEntry(p).Key())+"="+c.Destination)
+		c.Advice, c.Command = withoutRoot(p), vmCommand(s, show.ID(newVMEntry(p).Key())+"="+c.Destination)
 	}
 	return c
 }

@@ -13,6 +13,9 @@ import (
 
 // This file holds what init and doctor both need to know about the SSH logins of VMs.
 
+// vmNeeds is enough for an inventory to recognise the entries of docker_hosts that are VMs.
+const vmNeeds = ask.NeedConfigs | ask.NeedPools | ask.NeedCluster | ask.NeedLive
+
 func allowsGuests(s *ask.Session) bool {
 	return cmp.Or(allowlist.Reach(s.Profile.Allow), allowlist.Guests) == allowlist.Guests
 }
@@ -75,13 +78,11 @@ func whyNotNow(p *ask.Place) string {
 	return ""
 }
 
-const rootAdvice = "give the user passwordless sudo, install the gate in the VM, or log in as root"
-
-// withoutRoot says what is lost by a login without root's rights, and how to get them.
+// withoutRoot says what is lost by a login without root's rights, and leads to the command that gets them.
 func withoutRoot(p *ask.Place) string {
 	loss := "much of the VM cannot be read"
 	if hasAgent(p) {
 		loss = "scans and diagnoses still wait for the guest agent"
 	}
-	return "The login lacks root's rights, so " + loss + ". To change that, " + rootAdvice + "."
+	return "This login does not read as root, so " + loss + ". If the user has passwordless sudo or a gate, this command turns that on:"
 }

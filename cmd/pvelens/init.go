@@ -323,7 +323,7 @@ func (a *app) showDiscovery(d *tools.Discovery, first profiles.First, path strin
 			NotedCommand("", "backup_servers = ["+strings.Join(servers, ", ")+"]"))
 	}
 	others := slices.DeleteFunc(show.Each(profiles.SSHHosts(home(a.getenv)), show.Clean), func(host string) bool {
-		return slices.ContainsFunc(d.Nodes, func(n tools.FoundNode) bool {
+		return slices.Contains(d.GuestNames, host) || slices.ContainsFunc(d.Nodes, func(n tools.FoundNode) bool {
 			return host == n.Name || strings.HasSuffix("@"+n.Destination, "@"+host)
 		})
 	})

@@ -134,7 +134,7 @@ func (m *monitorSetup) addVM(ctx context.Context, backend *ask.Backend, vm profi
 	means := map[allowlist.Become]string{allowlist.Sudo: ", with sudo", allowlist.ViaGate: ", through its gate"}
 	m.tell(verified.Label + " is read over SSH to " + vm.Destination + means[allowlist.Become(verified.Become)] + ".")
 	if verified.Note != "" {
-		m.tell(verified.Note+" Then run:", m.again("--vm "+shellWord(verified.Key()+"="+vm.Destination)))
+		m.tell(verified.Note, m.again("--vm "+shellWord(verified.Key()+"="+vm.Destination)))
 	}
 	return nil
 }

@@ -182,6 +182,13 @@ func TestInitSavesAVMOnlyIfItsLoginWorks(t *testing.T) {
 	}
 }
 
+func TestInitDoesNotProposeAGuestAsADockerHost(t *testing.T) {
+	c := newComputerWithoutProfile(t)
+	c.connectTo(fixtures.HomelabOnline())
+	c.put(".ssh/config", "Host media nas\n")
+	assertContainsAll(t, c.converse(firstInit, ctrlD), `docker_hosts = ["nas"]`)
+}
+
 func TestDoctorSaysHowEachVMIsRead(t *testing.T) {
 	for _, tt := range []struct {
 		settings string
