@@ -3,6 +3,7 @@ package ask
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"regexp"
 	"slices"
 	"strconv"
@@ -165,11 +166,30 @@ func (l *vmLogin) run(c allowlist.Command) (transport.Result, error) {
 
 func (l *vmLogin) send(c allowlist.Command) (transport.Result, error) {
 	began := time.Now()
-	result, err := l.s.Pool.Run(l.s.asked(l.s.Ctx, &Entry{}), l.host, c)
+	ctx, giveUp := context.WithCancelCause(l.s.asked(l.s.Ctx, &Entry{}))
+	defer giveUp(nil)
+	if l.vm.hasAgent() && c.ID() != identityCommand {
+		const usualReply = 2 * time.Second
+		defer time.AfterFunc(usualReply, func() { l.giveUpIfDead(ctx, giveUp) }).Stop()
+	}
+	result, err := l.s.Pool.Run(ctx, l.host, c)
 	if err != nil {
-		return result, l.fail(err, time.Since(began))
+		return result, l.fail(cmp.Or(context.Cause(ctx), err), time.Since(began))
 	}
 	return result, l.refusal(c, result)
+}
+
+// giveUpIfDead tells a dead connection from a slow command. The pool's keepalives would leave the
+// agent too little of the call's deadline.
+func (l *vmLogin) giveUpIfDead(command context.Context, giveUp context.CancelCauseFunc) {
+	const leastPatience = 3 * time.Second
+	silence := Errorf(show.Timeout, "the connection has stopped responding").WithHint("check the VM's network and its load")
+	// It outlives the command, since the pool distrusts a connection after a cancelled session.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(command), max(l.host.ConnectTimeout, leastPatience))
+	defer cancel()
+	if _, err := l.s.Pool.Run(ctx, l.host, l.command("probe")); err != nil && ctx.Err() != nil {
+		giveUp(silence)
+	}
 }
 
 // refusal returns why the VM's shell, sudo or gate did not start a command, or nil.
