@@ -28,7 +28,7 @@ var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose sta
 		if err != nil {
 			return nil, err
 		}
-		p, project, err := chooseStack(s.AskDocker(places), in.Project, in.Guest != "" || in.Host != "")
+		p, project, err := chooseStack(askBesideBackups(s, inv, places), in.Project, in.Guest != "" || in.Host != "")
 		if err != nil {
 			return nil, err
 		}
@@ -38,6 +38,18 @@ var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose sta
 		}
 		return out, nil
 	})
+
+// askBesideBackups also fills the session's cache with the backups of a VM that is read over SSH.
+func askBesideBackups(s *ask.Session, inv *ask.Inventory, places []*ask.DockerPlace) (answered []*ask.DockerPlace) {
+	reads := []func(){func() { answered = s.AskDocker(places) }}
+	if len(places) == 1 && places[0].Guest != nil && s.ReadsOverSSH(places[0].Guest) {
+		cluster := places[0].Guest.In
+		s.OtherNumbers(cluster) // which changes the inventory
+		reads = append(reads, func() { s.Isolated().Backups(inv, cluster, true) })
+	}
+	ask.Together(reads...)
+	return answered
+}
 
 // chooseStack finds the one place and project that are meant. Of a place that was
 // named and could not be asked the answer says why; others are only named.

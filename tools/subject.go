@@ -55,8 +55,13 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 		return resolveUnlisted(s, text, invErr)
 	}
 	inv = cmp.Or(inv, &ask.Inventory{})
+	if use == forLogs {
+		if container, ok := locate.ContainerInVM(lookup, inv, text); ok {
+			return resolvedSubject{target: container, source: newTraceSource(s, inv, &locate.Directory{})}, nil
+		}
+	}
 	remembered, _ := baseline.Known(s)
-	source := newTraceSource(s, inv, locate.Open(lookup, inv, remembered))
+	source := newTraceSource(s, inv, locate.OpenFor(lookup, inv, remembered, text))
 	if use == forDiagnosis {
 		source.Directory.ExpectDiagnosis(text, s.WantsFresh)
 	}

@@ -46,6 +46,16 @@ func (c *Cluster) routeThrough(vmid int, dockerHost *Entry, allowsLogs bool) {
 	}
 }
 
+// VMsWithSSH returns the VMs that have an SSH destination.
+func (inv *Inventory) VMsWithSSH() (vms []*Place) {
+	for _, c := range inv.Clusters {
+		if len(c.routes) > 0 {
+			vms = append(vms, show.Only(inv.Places(c), func(p *Place) bool { return p.route() != nil })...)
+		}
+	}
+	return vms
+}
+
 func (p *Place) route() *vmRoute {
 	if p.Type != "qemu" || p.In == nil {
 		return nil
@@ -78,9 +88,10 @@ func (s *Session) triesSSH(p *Place) bool {
 		allowlist.ByID(surveyCommand).Within(allowlist.Reach(s.Profile.Allow)) == nil
 }
 
-// readsOverSSH reports whether a VM's destination has proved to be that VM, and has not failed since.
-func (s *Session) readsOverSSH(p *Place) bool {
-	if !s.triesSSH(p) {
+// ReadsOverSSH reports whether a VM's destination has proved to be that VM, and has not failed since.
+// Callers may use it to order their reads, but never to decide a fact.
+func (s *Session) ReadsOverSSH(p *Place) bool {
+	if status, _ := p.Unreadable(); !s.triesSSH(p) || status != "" || p.Status != estate.Running && p.Status != estate.Unknown {
 		return false
 	}
 	_, err := s.logIn(p)
@@ -197,7 +208,7 @@ func sshFailure(p *Place, sshErr error) error {
 // agentBesideSSH returns the trouble of the agent of a VM that is read without it, since backups and
 // shutdowns still need it. With trustsProcess, an agent whose process runs is not asked.
 func (s *Session) agentBesideSSH(e *Entry, p *Place, trustsProcess bool) parse.Trouble {
-	if !p.hasAgent() || !s.readsOverSSH(p) {
+	if !p.hasAgent() || !s.ReadsOverSSH(p) {
 		return parse.NoTrouble
 	}
 	if trustsProcess {

@@ -5,9 +5,11 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +22,7 @@ import (
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/parse"
+	"pvelens/tools/recording"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -78,11 +81,20 @@ func (vm *routedVM) inVM(c allowlist.Command) transport.Result {
 		return transport.Result{Stdout: []byte("==> /sys/devices/pci0000:00/0000:00:12.0/virtio1/net/ens18/address <==\n" + vm.mac + "\n")}
 	}
 	a, _ := vm.scenario.Machines[0].Source.Answer(c)
+	if !c.Form().EntersGuest() {
+		return transport.Result{Stdout: a.Stdout}
+	}
 	inner, err := parse.QemuGuestExec(a.Stdout)
 	if err != nil {
 		vm.t.Errorf("the scenario lacks %s: %s%s", c.ID(), a.Lost, a.Stderr)
 	}
 	return transport.Result{Stdout: inner.Stdout, Stderr: inner.Stderr, Exit: inner.Exit}
+}
+
+func (vm *routedVM) forget() {
+	vm.mu.Lock()
+	defer vm.mu.Unlock()
+	vm.overSSH, vm.toAgent = nil, nil
 }
 
 func (vm *routedVM) note(list *[]string, c allowlist.Command) {
@@ -138,7 +150,7 @@ func (vm *routedVM) start() *ask.Env {
 // expect asks a question, and looks for each text in the JSON result. "!" precedes one that must be absent.
 func (vm *routedVM) expect(env *ask.Env, question string, texts ...string) {
 	vm.t.Helper()
-	vm.overSSH, vm.toAgent = nil, nil
+	vm.forget()
 	result := harness.Ask(vm.t, env, question)
 	for _, text := range texts {
 		if text, isAbsent := strings.CutPrefix(text, "!"); strings.Contains(result, text) == isAbsent {
@@ -182,6 +194,18 @@ func TestAVMWithoutAnAgentIsReadOverSSH(t *testing.T) {
 		vm.expect(vm.start(), question, isComplete, fact, "!"+hasNote)
 		if vm.toAgent != nil {
 			t.Errorf("%s sent %v to the agent", question, vm.toAgent)
+		}
+	}
+}
+
+func TestQuestionsAboutContainersNeedNeitherRootNorAProcessList(t *testing.T) {
+	vm := newRoutedVM(t)
+	vm.host.Target.User = "anna"
+	for _, question := range []string{askContainers, askLog, `inspect_compose_stack {"guest":"102","project":"wiki"}`} {
+		env := vm.start()
+		vm.expect(env, question, isComplete, "wiki", "!"+hasNote)
+		if vm.toAgent != nil || len(vm.overSSH) > 4 || harness.CommandCounts(t, env)["processes"] > 0 {
+			t.Errorf("%s sent %v over SSH, and %v to the node", question, vm.overSSH, harness.CommandCounts(t, env))
 		}
 	}
 }
@@ -250,7 +274,6 @@ func TestTheAgentAnswersWhenALoginFails(t *testing.T) {
 func TestALoginInTheDockerGroupLosesNoFactInSilence(t *testing.T) {
 	vm := newRoutedVM(t)
 	vm.host.Target.User = "anna"
-	vm.expect(vm.start(), askContainers, isComplete, hasWiki, "!"+hasNote)
 	vm.expect(vm.start(), askServices, isComplete, hasWiki, "through its guest agent")
 	if slices.Contains(vm.overSSH, "qemu-survey") {
 		t.Error("the survey ran without root")
@@ -314,6 +337,27 @@ func TestADeadConnectionIsAwaitedOnce(t *testing.T) {
 	})
 }
 
+func TestAConnectionThatDiesLeavesTimeForTheAgent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		vm := newRoutedVM(t)
+		env := vm.start()
+		_, profile := asktest.Behind(t, env)
+		profile.Deadline = 20 * time.Second
+		var isCut atomic.Bool
+		vm.ssh = func(ctx context.Context, c allowlist.Command, r transport.Result) (transport.Result, error) {
+			if isCut.Load() {
+				<-ctx.Done()
+			} else if c.ID() == "qemu-docker-ps" {
+				time.Sleep(9 * time.Second)
+			}
+			return r, nil
+		}
+		vm.expect(env, askContainers, isComplete, hasWiki, "!"+hasNote)
+		isCut.Store(true)
+		vm.expect(env, askContainers, isComplete, hasWiki, "stopped responding")
+	})
+}
+
 func TestChangingTheRouteChangesNothing(t *testing.T) {
 	vm := newRoutedVM(t)
 	vm.history = t.TempDir()
@@ -327,5 +371,55 @@ func TestChangingTheRouteChangesNothing(t *testing.T) {
 			t.Errorf("scan %d: %v, lost %v, problems %v\n%s\nbefore: %s", i, err, losses, look.Problems, findings, before)
 		}
 		before = string(findings)
+	}
+}
+
+func TestARecordingOfAVMWithoutAnAgentReplays(t *testing.T) {
+	vm := newRoutedVM(t)
+	vm.agentIsOff = true
+	env := vm.start()
+	fleet, _ := env.Fleet("")
+	var r recording.Recording
+	fleet.Via = func(h *transport.Host, c allowlist.Command, send ask.Send) (transport.Result, error) {
+		result, err := send()
+		r.Keep(h.Target.Name, c, recording.Answer{Stdout: result.Stdout, Stderr: result.Stderr, Exit: result.Exit})
+		return result, err
+	}
+	want := harness.Ask(t, env, askContainers)
+	text := r.Format("", vm.scenario.Clock, nil, map[string]string{"birch": "birch"}, recording.MaskSecrets{})
+	recorded, err := fixtures.Open(text)
+	if err != nil || !strings.Contains(string(text), "qemu-docker-ps+102.inner.out") { // the form that can be anonymised
+		t.Fatalf("%v in %s", err, text)
+	}
+	replay := asktest.Replay(t, recorded, fixtures.Options{})
+	_, profile := asktest.Behind(t, replay)
+	profile.VMs = show.Each(fleet.VMsReadOverSSH(), func(vmid int) profiles.VM { return profiles.VM{VMID: vmid} })
+	suggestedLogin := regexp.MustCompile(`Run: ssh [^"]*`) // a recording does not name the destination
+	vm.expect(replay, askContainers, append(suggestedLogin.Split(want, -1), hasWiki)...)
+}
+
+func TestTheLoginLeavesNoTraceInAReply(t *testing.T) {
+	vm := newRoutedVM(t)
+	vm.ssh = func(_ context.Context, c allowlist.Command, r transport.Result) (transport.Result, error) {
+		r.Stderr = append([]byte("sudo: unable to resolve host apps: Name or service not known\n"), r.Stderr...)
+		if c.ID() == "qemu-services" {
+			const user = "/cgroup:0::/user.slice/user-1000.slice/"
+			r.Stdout = append(r.Stdout, "/proc/self"+user+"session-3.scope\n"+
+				"/proc/77"+user+"user@1000.service/user.slice/libpod-"+harness.ContainerID("own")+".scope/container\n"...)
+		}
+		return r, nil
+	}
+	vm.expect(vm.start(), askContainers, isComplete, "other users run rootless podman")
+	vm.expect(vm.start(), askLog, harness.Ask(t, vm.withoutRoute(), askLog))
+}
+
+func TestACommandThatHangsInAVMIsNotRepeated(t *testing.T) {
+	vm := newRoutedVM(t)
+	vm.failWith("docker-ps", 124, "")
+	env := vm.start()
+	vm.expect(env, askContainers, "timed out in the guest")
+	vm.expect(env, askContainers, "timed out in the guest")
+	if slices.Contains(slices.Concat(vm.overSSH, vm.toAgent), "qemu-docker-ps") {
+		t.Errorf("sent %v over SSH and %v to the agent", vm.overSSH, vm.toAgent)
 	}
 }
