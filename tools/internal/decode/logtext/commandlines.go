@@ -31,6 +31,8 @@ func commandSeverity(priority priority) Severity {
 // commands, and the one refusal by which doctor detects a gate.
 func isInspection(program, text string, priority priority) bool {
 	switch program {
+	case "sshd", "sshd-session": // a minimal Debian complains of its locale at every login
+		return strings.HasPrefix(text, "pam_env(sshd:session): ")
 	case "pvelens-gate":
 		return strings.HasPrefix(text, "runs ") || strings.HasPrefix(text, "refused (no-form): command lock-probe: ")
 	case "sudo":

@@ -36,6 +36,8 @@ func TestRecordedCommandsAreNotErrors(t *testing.T) {
 		{"sudo", 5, "    anna : (command continued) No space left on device", Debug},
 		{"sudo", 1, "    anna : a password is required ; PWD=/home/anna ; USER=root ; COMMAND=" + inVM, Warning},
 		{"sudo", 5, "    anna : PWD=/home/anna ; USER=root ; COMMAND=/usr/bin/env -i reboot", Info},
+		{"sshd-session", 3, "pam_env(sshd:session): Unable to open env file: /etc/default/locale", Debug},
+		{"sshd-session", 3, "pam_systemd(sshd:session): Failed to create session: No space left on device", Error},
 		{"CRON", 6, "(root) CMD (backup || echo backup failed)", Info},
 		{"crond", 6, "USER root pid 412 cmd backup || echo backup failed", Info},
 		{"app", 6, "job failed ; COMMAND=backup", Error},
