@@ -129,6 +129,7 @@ var mayImportInternal = map[string]string{
 	"collect/workloadread": "../allowlist ask estate parse show locate procfs services treesearch workload workloads",
 	"collect/treesearch":   "ask parse show busybox",
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
+	"collect/vmssh":        "../profiles ../transport ask parse show",
 
 	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
 
@@ -153,7 +154,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":     "cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
-	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase",
+	"tools":         "tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh",
 	"tools/estate":  "supervisor",
 	"tools/history": "impact reply sitealert uptime statefile places",
 	"tools/notify":  "uptime statefile",
