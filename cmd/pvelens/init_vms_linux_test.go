@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
@@ -16,7 +17,6 @@ import (
 	"pvelens/fixtures"
 	"pvelens/profiles"
 	"pvelens/tools/ask"
-	"pvelens/tools/ask/asktest"
 	"pvelens/transport"
 )
 
@@ -50,21 +50,21 @@ func newVMOwner(t *testing.T, settings, sshConfig string, knownHosts ...string) 
 }
 
 func (o *vmOwner) open(a *app, p *profiles.Profile) (*ask.Backend, error) {
-	cluster, err := asktest.Replay(o.t, fixtures.HomelabOnline(), fixtures.Options{}).Open("")
-	if err != nil {
-		return nil, err
+	cluster, nodes := fixtures.HomelabOnline(), map[string]fixtures.Source{}
+	for _, m := range cluster.Machines {
+		nodes[m.Name] = fixtures.Living(m)
 	}
 	b, err := a.backend(p, transport.MemoryAudit())
 	if err != nil {
 		return nil, err
 	}
-	b.Now, b.History, p.Probe = cluster.Now, "", false
-	b.Pool = transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(ctx context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
+	b.Now, b.History, p.Probe = func() time.Time { return cluster.Clock }, "", false
+	b.Pool = transport.New(transport.Options{Audit: transport.MemoryAudit(), Answer: func(_ context.Context, h *transport.Host, c allowlist.Command) (transport.Result, error) {
 		if h.VMID != 0 {
 			return o.answer(h, c)
 		}
-		node, _ := cluster.Host(ctx, h.Target.Name, h.Role)
-		return cluster.Pool.Run(ctx, node, c)
+		reply, _ := nodes[h.Target.Name].Answer(c)
+		return transport.Result{Stdout: reply.Stdout, Stderr: reply.Stderr, Exit: reply.Exit, HostKey: h.Target.Name}, nil
 	}})
 	return b, nil
 }

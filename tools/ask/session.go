@@ -156,6 +156,21 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 	return s.deliver(ctx, e, host, c, func() (transport.Result, error) { return s.Pool.Run(ctx, host, c) })
 }
 
+// sendToLogin sends a command to a VM's own SSH server. It checks the precondition itself, because a
+// login also sends commands that no collector has asked for.
+func (s *Session) sendToLogin(ctx context.Context, l *vmLogin, c allowlist.Command) (transport.Result, error) {
+	if _, precondition := c.Form().After(); precondition != "" {
+		node, err := l.vm.In.At(l.vm.Node)
+		if err == nil {
+			err = s.awake(ctx, node, c)
+		}
+		if err != nil {
+			return transport.Result{}, err
+		}
+	}
+	return s.Pool.Run(ctx, l.host, c)
+}
+
 // admit checks a command against the allowlist, the log switch and its precondition, for every route.
 func (s *Session) admit(ctx context.Context, e *Entry, form allowlist.Form, values []string) (allowlist.Command, error) {
 	c, err := allowlist.Check(e.Role, form.Words(values...)...)

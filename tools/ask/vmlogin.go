@@ -172,7 +172,7 @@ func (l *vmLogin) send(c allowlist.Command) (transport.Result, error) {
 		const usualReply = 2 * time.Second
 		defer time.AfterFunc(usualReply, func() { l.giveUpIfDead(ctx, giveUp) }).Stop()
 	}
-	result, err := l.s.Pool.Run(ctx, l.host, c)
+	result, err := l.s.sendToLogin(ctx, l, c)
 	if err != nil {
 		return result, l.fail(cmp.Or(context.Cause(ctx), err), time.Since(began))
 	}
@@ -187,7 +187,7 @@ func (l *vmLogin) giveUpIfDead(command context.Context, giveUp context.CancelCau
 	// It outlives the command, since the pool distrusts a connection after a cancelled session.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(command), max(l.host.ConnectTimeout, leastPatience))
 	defer cancel()
-	if _, err := l.s.Pool.Run(ctx, l.host, l.command("probe")); err != nil && ctx.Err() != nil {
+	if _, err := l.s.sendToLogin(ctx, l, l.command("probe")); err != nil && ctx.Err() != nil {
 		giveUp(silence)
 	}
 }
