@@ -13,7 +13,7 @@ func TestMistakesPointToTheRightCommand(t *testing.T) {
 	in := newInstallation(t, oneProfile).simulate(fixtures.Homelab())
 	for line, want := range map[string]string{
 		"backup-server-health main": "backup servers: pbs",
-		"why tank":                  "pvelens disks",
+		"logs tank":                 "pvelens disks",
 		"history host/pbs":          "pvelens backup-server-health",
 		"explain auth_failed":       "The host rejected every SSH key",
 		"quorum":                    "did you mean cluster",

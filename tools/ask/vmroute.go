@@ -117,7 +117,7 @@ func (s *Session) sendToVM(e *Entry, p *Place, form allowlist.Form, values []str
 	case err == nil:
 		return s.deliverFromVM(e, c, result)
 	case s.Ctx.Err() != nil:
-		return Output{Form: form}, sshFailure(p, context.Cause(s.Ctx))
+		return Output{Form: form}, sshError{context.Cause(s.Ctx)} // the agent may have used up the time
 	case CauseOf(err) == show.CauseNotAllowed:
 		return Output{Form: form}, err
 	case c.NeedsLogAccess() && s.hasGate(p): // which decides about the VM's logs, even if it cannot be asked

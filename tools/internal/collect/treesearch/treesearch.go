@@ -61,7 +61,7 @@ func (r Result) Err() error {
 		WithHint("check whether these mounts respond: %s", show.Few(show.IDs(r.shares)))
 }
 
-// IsOnShare reports whether a path lies on one of the shares.
+// IsOnShare reports whether a path is on one of the shares.
 func (r Result) IsOnShare(path string) bool {
 	return slices.ContainsFunc(r.shares, func(share string) bool { return isWithin(path, share) })
 }
