@@ -22,7 +22,7 @@ type answerLayout struct {
 	evidence, quotes, past int
 	commands               bool
 	// compact leaves out blank lines, and clipped cuts each row of evidence to one line.
-	compact, clipped bool
+	compact, clipped, withoutFine bool
 }
 
 // answer writes the first screen of a diagnosis.
@@ -60,6 +60,8 @@ func (layout answerLayout) fitted(r *tools.DiagnosisReport, zone *time.Location)
 			layout.compact = true
 		case layout.evidence > 1:
 			layout.evidence--
+		case !layout.withoutFine && layout.evidence > 0:
+			layout.withoutFine = true
 		case !layout.clipped:
 			layout.clipped = true
 		default:
@@ -116,7 +118,7 @@ func (s *page) conclusion(r *tools.DiagnosisReport, layout answerLayout) {
 	for _, e := range r.Past[:layout.past] {
 		row(show.Bold, e.Label, e.Text)
 	}
-	row(show.Green, "fine", c.Fine)
+	row(show.Green, "fine", show.If(!layout.withoutFine, c.Fine))
 	row(show.Dim, "unchecked", c.Unchecked)
 	if c.Next == nil {
 		return
