@@ -95,7 +95,7 @@ var (
 	// asideRows assert nothing about this outage.
 	asideRows = regexp.MustCompile(`(?m)^  (fine|maybe|unchecked|uptime|outages) .*(\n   .*)*`)
 	// decoyItem reports a decoy as a problem of its own, which it is.
-	decoyItem = regexp.MustCompile(`^(Warning|Critical): [^.]*(vmbr9|` + lostNode + `)`)
+	decoyItem = regexp.MustCompile(`^(Warning|Critical): [^.]*vmbr9|^` + lostNode + ` is offline\.`)
 	// alertItem is a line with those that continue it.
 	alertItem = regexp.MustCompile(`.+(\n([ │>"]|Next:|Log\b|Error\b|Its? ).*)*`)
 

@@ -83,13 +83,11 @@ type part struct {
 	lines              []string
 }
 
-// partsOf puts a lost node before all news, and one that is back before the good news.
+// partsOf puts a lost node before all news, or after the outages if no site needs it. One that is back comes
+// before the good news.
 func partsOf(news []history.Piece, share string) (parts []part) {
 	lost, news := takeNodeEvent(news, history.New, history.Worse)
 	back, news := takeNodeEvent(news, history.Resolved)
-	if len(lost.alerts) > 0 {
-		parts = append(parts, part{lost.lossTitle(share), "failure", []string{show.Either(share == Names, lost.lossText(), lost.withoutNames())}})
-	}
 	all := sections(withoutCausesOfRecoveries(news))
 	for _, s := range all {
 		lines := s.lines(share)
@@ -97,6 +95,15 @@ func partsOf(news []history.Piece, share string) (parts []part) {
 			lines = []string{strings.Join(lines, "\n")}
 		}
 		parts = append(parts, part{s.title(share, len(all) == 1), s.messageType, lines})
+	}
+	if len(lost.alerts) > 0 {
+		text := show.Either(share == Names, lost.lossText(), lost.withoutNames())
+		if !lost.affectsSites() && len(all) > 0 && all[0].messageType == "failure" && slices.ContainsFunc(all[0].needs, isOutage) {
+			outages := min(len(all[0].outageLines()), len(parts[0].lines))
+			parts[0].lines = slices.Insert(parts[0].lines, outages, text)
+		} else {
+			parts = slices.Insert(parts, 0, part{lost.lossTitle(share), "failure", []string{text}})
+		}
 	}
 	if len(back.alerts) > 0 {
 		bad := show.Only(parts, func(p part) bool { return p.messageType != "success" })

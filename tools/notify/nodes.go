@@ -70,6 +70,10 @@ func (e nodeEvent) has(code string) bool {
 	return slices.ContainsFunc(e.alerts, func(p history.Piece) bool { return p.Code == code })
 }
 
+func (e nodeEvent) affectsSites() bool {
+	return len(e.sites) > 0 || slices.ContainsFunc(e.nodes, func(n uptime.LostNode) bool { return len(n.Sites) > 0 })
+}
+
 // lacksOnlySSH reports whether neither a cluster nor a probe has missed the nodes.
 func (e nodeEvent) lacksOnlySSH() bool {
 	return !e.has(uptime.OfflineCode) && !e.has(uptime.NoQuorumCode) && !slices.ContainsFunc(e.sites, isDownPiece)
