@@ -10,7 +10,9 @@ import (
 )
 
 func TestMistakesPointToTheRightCommand(t *testing.T) {
-	in := newInstallation(t, oneProfile).simulate(fixtures.Homelab())
+	homelab := fixtures.Homelab()
+	homelab.Logs = true
+	in := newInstallation(t, oneProfile).simulate(homelab)
 	for line, want := range map[string]string{
 		"backup-server-health main": "backup servers: pbs",
 		"logs tank":                 "pvelens disks",
