@@ -3,11 +3,11 @@ package native
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"pvelens/tools"
+	"pvelens/tools/show"
 )
 
 func init() {
@@ -37,9 +37,8 @@ func compareHistory(t *testing.T, a *answer) {
 			}
 		}
 	}
-	at := func(epoch int64) string { return time.Unix(epoch, 0).UTC().Format(time.RFC3339) }
 	step := samples[1].Time - samples[0].Time
-	period := arguments{"subject": a.args[0], "since": at(samples[0].Time - step), "until": at(samples[len(samples)-1].Time)}
+	period := arguments{"subject": a.args[0], "since": show.At(samples[0].Time - step), "until": show.At(samples[len(samples)-1].Time)}
 	for _, row := range call[*tools.UsageHistory](t, a, "usage_history", period).Items {
 		if _, isCompared := want[row.Metric]; isCompared && isPeak {
 			got[row.Metric] = row.Peak

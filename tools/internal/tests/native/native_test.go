@@ -2,6 +2,7 @@ package native
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,6 +16,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/show"
 )
@@ -134,10 +136,13 @@ func (n node) compare(t *testing.T, entry txtar.File) {
 func same[K comparable, V any](t *testing.T, a *answer, tool, native map[K]V, options ...cmp.Option) {
 	t.Helper()
 	a.compared = true
-	if len(native) == 0 {
+	options = append(options, cmpopts.EquateEmpty())
+	var empty V
+	isFact := func(v V) bool { return !cmp.Equal(v, empty, options...) }
+	if !slices.ContainsFunc(slices.Collect(maps.Values(native)), isFact) {
 		t.Error("the native answer holds nothing to compare")
 	}
-	if diff := cmp.Diff(native, tool, append(options, cmpopts.EquateEmpty())...); diff != "" {
+	if diff := cmp.Diff(native, tool, options...); diff != "" {
 		t.Errorf("-native +pvelens\n%s", diff)
 	}
 }
@@ -166,11 +171,9 @@ func decoded[T any](t *testing.T, a *answer) (v T) {
 }
 
 // orZero returns a measured value, or the zero that native commands print for an unmeasured one.
-func orZero[T any](measured *T) (v T) {
-	if measured != nil {
-		v = *measured
-	}
-	return v
+func orZero[T any](measured *T) T {
+	var zero T
+	return estate.ValueOr(measured, zero)
 }
 
 // sortedList splits a list at commas, semicolons and spaces.
