@@ -39,7 +39,7 @@ func (h *Host) Fill(facts Facts) {
 	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
 	h.NoGateway = len(h.Addresses) > 0 && !facts.Network.Gateway.IsGlobalUnicast()
 	h.Services = b.sorted()
-	h.Addresses = bridgesLast(h.Addresses, h.Services)
+	h.moveBridgesLast()
 	h.Daemons = b.daemons(h.InitPID)
 	h.Connections = b.connections(h.Services)
 }
@@ -126,18 +126,20 @@ func (b *builder) sorted() (all []Service) {
 	return all
 }
 
-// bridgesLast moves the gateways of container networks to the end, since one may overlap the LAN.
-func bridgesLast(addresses []netip.Addr, all []Service) []netip.Addr {
+// moveBridgesLast moves the gateways of container networks to the end, since one may overlap the LAN.
+func (h *Host) moveBridgesLast() {
 	rank := map[netip.Addr]int{}
-	for _, s := range all {
+	if h.NoGateway { // nothing else tells the LAN from a default bridge that no container uses
+		rank[dockerBridge.Addr().Next()] = 1
+	}
+	for _, s := range h.Services {
 		if s.Container != nil {
 			for _, n := range s.Container.Networks {
 				rank[n.Gateway] = 1
 			}
 		}
 	}
-	slices.SortStableFunc(addresses, func(a, b netip.Addr) int { return cmp.Compare(rank[a], rank[b]) })
-	return addresses
+	slices.SortStableFunc(h.Addresses, func(a, b netip.Addr) int { return cmp.Compare(rank[a], rank[b]) })
 }
 
 // lanFirst sorts addresses by how long a prefix they share with the gateway.

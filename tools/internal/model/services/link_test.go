@@ -60,6 +60,24 @@ func TestOnlyReachableWebPortsGetLinks(t *testing.T) {
 	}
 }
 
+// Compose stacks have networks of their own, so no container names the default bridge as its gateway.
+func TestTheDefaultBridgeIsNotTakenForTheLAN(t *testing.T) {
+	port := Port{Protocol: procfs.TCP, Number: 8080, Addresses: []netip.Addr{netip.IPv4Unspecified()}}
+	for _, tt := range []struct{ addresses, gateway, want string }{
+		{"172.17.0.1 192.168.1.5", "", "http://192.168.1.5:8080"},
+		{"172.17.0.1 192.168.1.5", "192.168.1.1", "http://192.168.1.5:8080"},
+		{"10.8.0.2 172.17.0.1", "172.17.0.254", "http://172.17.0.1:8080"},
+		{"172.17.4.5", "", "http://172.17.4.5:8080"},
+	} {
+		gateway, _ := netip.ParseAddr(tt.gateway) // zero for none
+		var host Host
+		host.Fill(Facts{Network: procfs.Network{Addresses: show.Each(strings.Fields(tt.addresses), netip.MustParseAddr), Gateway: gateway}})
+		if got := host.Link(Service{State: Running}, port); got != tt.want {
+			t.Errorf("%s with the gateway %q: link %q, want %q", tt.addresses, tt.gateway, got, tt.want)
+		}
+	}
+}
+
 func TestADockerHostIsLinkedByItsSSHAddress(t *testing.T) {
 	port := Port{Protocol: procfs.TCP, Number: 8080, Addresses: []netip.Addr{netip.IPv4Unspecified()}}
 	for name, want := range map[string]string{
