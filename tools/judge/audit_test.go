@@ -79,6 +79,17 @@ func TestAuditGuest(t *testing.T) {
 	}
 }
 
+// The expected types are those of Proxmox's get_default_cpu_type.
+func TestTheDefaultCPUTypeDependsOnKVM(t *testing.T) {
+	for setting, want := range map[string]string{"": "kvm64", "kvm: 1\n": "kvm64", "kvm: 0\n": "qemu64", "kvm: 0\ncpu: kvm64\n": "kvm64"} {
+		guest := aGuest(t, "qemu", 100, estate.Running, strings.Replace(good, "cpu: host\n", setting, 1))
+		findings := judge.Findings(judge.Judge{}.Audit(estate.AuditFacts{Guests: []estate.AuditGuest{guest}, Now: healthNow})...)
+		if len(findings) != 1 || findings[0].Summary != "the CPU type is "+want {
+			t.Errorf("%q: got %+v, want %s", setting, findings, want)
+		}
+	}
+}
+
 func TestTwice(t *testing.T) {
 	nic := func(mac, bridge, vlan, ip string) string {
 		s := "onboot: 1\nunprivileged: 1\nnet0: name=eth0,hwaddr=" + mac + ",bridge=" + bridge

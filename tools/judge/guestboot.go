@@ -182,7 +182,7 @@ func stuckAfterLoader(t *Target, use parse.GuestStatus) *Finding {
 	f := notBooting(t, summary, fact("net_out", "0")).
 		remedy(Remedy{Advice: "Check its console for a kernel panic, a rescue shell or a passphrase prompt."})
 	windows := strings.HasPrefix(settings.OSType, "w")
-	switch cpu := cmp.Or(settings.CPUType, "kvm64"); {
+	switch cpu := x86CPUType(t.Guest.Config); {
 	case windows && slices.ContainsFunc(media, func(d parse.GuestDisk) bool { return d.Bus == "scsi" || d.Bus == "virtio" }):
 		f.detail("Without the controller's driver, Windows boots only from a SATA or IDE disk.")
 	case cpu == "kvm64", cpu == "qemu64":

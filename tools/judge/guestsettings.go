@@ -247,10 +247,11 @@ func holdsGuestData(d parse.GuestDisk) bool {
 
 func (j Judge) cpuType(subject string, l estate.GuestLook) *Finding {
 	s := l.Config.Current
-	if cmp.Or(s.CPUType, "kvm64") != "kvm64" || cmp.Or(s.Arch, l.NodeArch) == "aarch64" {
+	if s.CPUType != "" && s.CPUType != "kvm64" || cmp.Or(s.Arch, l.NodeArch) == "aarch64" {
 		return nil
 	}
-	return j.Find("GUEST_CPU_TYPE_KVM64", "", subject, "the CPU type is kvm64", fact("cpu", cmp.Or(s.CPUType, "not set, so kvm64"))).
+	cpu := x86CPUType(l.Config)
+	return j.Find("GUEST_CPU_TYPE_KVM64", "", subject, "the CPU type is "+cpu, fact("cpu", cmp.Or(s.CPUType, "not set, so "+cpu))).
 		remedy(Remedy{
 			Advice:       "Switch to x86-64-v2-AES. The change takes effect at the next start.",
 			Precondition: "Make sure the node has an x86 CPU with AES-NI.",

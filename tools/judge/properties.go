@@ -14,6 +14,17 @@ var leadingOptions = []string{"enabled", "cputype", "path", "name", "type", "fla
 // unnamedOptions are conventionally written without their name.
 var unnamedOptions = []string{"enabled", "cputype", "path"}
 
+// x86CPUType returns the CPU type that an x86 VM sets, or else the one that Proxmox gives it.
+func x86CPUType(config *parse.GuestConfig) string {
+	if config.Current.CPUType != "" {
+		return config.Current.CPUType
+	}
+	if kvm, _ := config.OptionsOf("kvm"); len(kvm) > 0 && !parse.IsOn(kvm, "enabled") {
+		return "qemu64"
+	}
+	return "kvm64"
+}
+
 // setOptions suggests changing options of a guest's setting, such as the gid of dev0. pct set
 // and qm set replace the whole property string, so the command repeats every other option. If
 // those are not all known, the remedy's commands are withheld.

@@ -10,7 +10,7 @@ type Property struct {
 
 // defaultOptions lists the settings that are kept as a [Property], each with the option whose
 // name Proxmox lets one omit.
-var defaultOptions = map[string]string{"agent": "enabled", "cpu": "cputype", "dev": "path", "net": "", "startup": "order"}
+var defaultOptions = map[string]string{"agent": "enabled", "cpu": "cputype", "dev": "path", "kvm": "enabled", "net": "", "startup": "order"}
 
 func defaultOption(key string) (name string, kept bool) {
 	name, kept = defaultOptions[strings.TrimRight(key, "0123456789")]
