@@ -42,7 +42,7 @@ func (b *Book) Gaps() []string {
 	gaps := slices.Concat(b.missing, b.unheard, ask.StoppedText(b.closed))
 	if !b.observed {
 		for _, d := range b.dynamic {
-			gaps = append(gaps, fmt.Sprintf("%s has no address in its configuration (%s)", d.Place.Who(), ask.ModeText(d.Nic)))
+			gaps = append(gaps, fmt.Sprintf("%s may have an address that is not in its configuration (%s)", d.Place.Who(), ask.ModeText(d.Nic)))
 		}
 	}
 	return show.Each(gaps, show.Clean)

@@ -132,6 +132,24 @@ func TestFindFreeAddress(t *testing.T) {
 	}
 }
 
+// Proxmox does not apply the address of an unmanaged container, but its configuration still has it.
+func TestAConfiguredAddressIsNotDenied(t *testing.T) {
+	sc := harness.OneNode(`[]`)
+	const file = "/etc/pve/nodes/solo/lxc/101.conf:"
+	harness.SetAnswer(sc, 0, "guest-configs", harness.Stdout(file+"hostname: dns\n"+
+		file+"net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:01,ip=10.20.0.101/24\n"+file+"ostype: unmanaged\n"))
+	env := asktest.Replay(t, sc, fixtures.Options{})
+	_, p := asktest.Behind(t, env)
+	p.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
+	l := harness.MustCall[*tools.AddressList](t, env, "list_addresses", `{"detail":"detailed"}`)
+	if !slices.ContainsFunc(l.Items, func(r estate.AddressRow) bool { return r.Address == "10.20.0.101" && r.How == "config" }) {
+		t.Errorf("the configured address is not in %+v", l.Items)
+	}
+	if want := "CT 101 (dns) may have an address that is not in its configuration (net0, configured in the guest)"; !slices.Contains(l.Open, want) {
+		t.Errorf("got %q, want %q", l.Open, want)
+	}
+}
+
 func TestListAddresses(t *testing.T) {
 	env := addressEnv(t, `[{"dst":"10.20.0.101","dev":"vmbr0","lladdr":"bc:24:11:00:00:01","state":["REACHABLE"]},{"dst":"10.20.0.77","dev":"vmbr0","lladdr":"02:00:00:00:00:77","state":["STALE"]}]`)
 	l := harness.MustCall[*tools.AddressList](t, env, "list_addresses", `{"limit":100}`)
