@@ -81,6 +81,17 @@ func TestWordsThatChecksNeedSurvive(t *testing.T) {
 	}
 }
 
+// The start of a storage's key is compared with the full fingerprint that its archives have.
+func TestAKeyStillMatchesItsArchives(t *testing.T) {
+	filter := new(Recording).Anonymiser("a key")
+	const setting, start = "/etc/pve/storage.cfg:\tencryption-key ", "a1:b2:c3"
+	key, isKept := strings.CutPrefix(filter.Output("cluster-configs", setting+start), setting)
+	archive := filter.Output("content", `[{"encrypted":"`+start+`:d4:e5:f6:07:18:29"}]`)
+	if !isKept || key == start || !strings.Contains(archive, `"`+key+":") {
+		t.Errorf("the key became %q, and the archive %s", key, archive)
+	}
+}
+
 func FuzzRenamer(f *testing.F) {
 	f.Add("Müller \\u738b 81-2-69-142 2001:db8::1 ata-X_12345-part1 jo@ng.io\n\xff")
 	f.Fuzz(func(t *testing.T, text string) {
