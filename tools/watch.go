@@ -195,10 +195,12 @@ func clusterFacts(inv *ask.Inventory, c *scan.Cluster, into map[string]map[strin
 func settingsOf(inv *ask.Inventory, c *ask.Cluster, into map[string]map[string]string) history.Cluster {
 	note := noteIn(c.Name, into)
 	configs := estate.Index(c.Configs, func(c *parse.GuestConfig) int { return c.VMID })
+	// The search for pools and firewalls also prints nothing if it cannot read their files.
+	knowsPools := c.Has(ask.NeedPools) && len(c.Pools)+len(c.Firewalls) > 0
 	for _, g := range estate.Guests(c.View(inv), false) {
 		facts := note("guest", fmt.Sprint(g.VMID), map[string]string{
 			"name": g.Name, "type": g.Type, "node": g.Node, "status": g.Status,
-			history.Settings: estate.Unknown, "pool": show.Either(c.Has(ask.NeedPools), g.Pool, estate.Unknown),
+			history.Settings: estate.Unknown, "pool": show.Either(knowsPools, g.Pool, estate.Unknown),
 		})
 		if g.Type == "qemu" && g.Status == estate.Running && c.State.RRD.Guests[g.VMID].Uptime == nil {
 			facts["status"] = estate.Unknown // without a current sample, a paused or failed VM is listed as running

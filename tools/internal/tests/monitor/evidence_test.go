@@ -110,6 +110,18 @@ func gradedCodes(scan *history.Look) map[string]bool {
 	return all
 }
 
+func TestUnreadablePoolsAreNoChange(t *testing.T) {
+	sc := rememberedCluster(t, "settings-real-node")
+	intact, _ := deepWatch(t, sc, nil)
+	if pool := intact.Facts["pve1/guest/200"]["pool"]; pool != "lab" {
+		t.Fatalf("the guest's pool is %q", pool)
+	}
+	damaged, _ := deepWatch(t, sc, harness.UnreadableReply.To("pools"))
+	if said := slices.Concat(falseChanges(intact, damaged), falseChanges(damaged, intact)); len(said) > 0 {
+		t.Error(said)
+	}
+}
+
 // Each source of each kind of finding is made unreadable, empty, late and stale in turn. Nothing
 // may resolve, improve, fire or be listed as changed.
 //
