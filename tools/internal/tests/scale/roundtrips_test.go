@@ -36,9 +36,9 @@ func TestRoundTrips(t *testing.T) {
 	} {
 		t.Run(v.what+"/"+v.tool, func(t *testing.T) {
 			// Which command gets a free session first is chance, and now and then the last
-			// one is on the longest way.
+			// one is on the longest way: in about a fifth of the attempts under the race detector.
 			var trips [2]int
-			for range 3 {
+			for range 6 {
 				synctest.Test(t, func(t *testing.T) {
 					env, _ := overSSH(t, v.scenario, trip, nil)
 					for i := range trips {
