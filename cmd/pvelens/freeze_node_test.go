@@ -98,7 +98,7 @@ func (n *simulatedNode) answer(session ssh.Channel, requests <-chan *ssh.Request
 			continue
 		}
 		a := fixtures.Answer{Exit: 127, Stderr: []byte("not in the allowlist\n")}
-		if c, err := allowlist.CheckLine(allowlist.PVE, commandPrefix.ReplaceAllString(exec.Line, "")); err == nil {
+		if c, err := allowlist.CheckLine(allowlist.Both, commandPrefix.ReplaceAllString(exec.Line, "")); err == nil {
 			a, _ = (*n.source.Load()).Answer(c) // a living machine always answers
 		}
 		_, _ = session.Write(a.Stdout)

@@ -66,6 +66,13 @@ probe_domains = ["example.org"]
 devices = ["printer -> tcp://10.20.0.50:631"]
 share = "names"
 
+[profiles.` + mergedProfile + `]
+nodes = ["birch"]` + nodeAccess + `docker_hosts = ["` + mergedHost + `"]
+allow = "node"
+
+[profiles.` + vmsProfile + `]
+nodes = ["birch"]` + nodeAccess + `vms.102 = { destination = "` + silentVM + `", ssh_user = "anna", identity_file = "/proc/self/cwd/id", become = "sudo" }
+
 [profiles.` + tunnelProfile + `]
 nodes = ["birch"]` + nodeAccess
 
@@ -165,6 +172,7 @@ func TestFreezeStoredData(t *testing.T) {
 	f.freezeRecording()
 	f.freezeOpenAlerts()
 	f.freezeTunnel()
+	f.freezeVMRoutes()
 	f.freezeUnits()
 	f.alone(freezer.freezeMonitor)
 	f.remove("lock", "pvelens/*.lock", "pvelens/history/*/lock", "pvelens/history/*/*/lock")

@@ -72,6 +72,8 @@ const (
 	monitorRelease release = "1f26cc44"
 	// deliveryRelease added what lets an alert be sent despite a broken profile or a full disk.
 	deliveryRelease release = "feea66e7"
+	// routesRelease added the SSH destinations of VMs, and Docker hosts that are guests.
+	routesRelease release = "3fbcf246"
 )
 
 // releases returns every release, the oldest first.

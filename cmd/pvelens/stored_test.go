@@ -66,6 +66,8 @@ var storedKinds = []storedKind{
 	{"tunnel", monitorRelease, []string{storedTunnelBaseline}, checkStoredTunnel},
 	{"units", monitorRelease, storedUnits, checkStoredUnits},
 	{"delivery", deliveryRelease, []string{storedNotifyNote, monitorHistory + "/unsaved-alerts"}, checkStoredDelivery},
+	{"host identity", routesRelease, []string{storedHostIdentity}, checkStoredHostIdentity},
+	{"route failure", routesRelease, []string{storedRouteFailure}, checkStoredRouteFailure},
 }
 
 // TestStoredDataOfReleasesOpensWhole reads the files that each release's own binary wrote.
@@ -168,6 +170,13 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 			tables := map[string]map[string]float64{}
 			for code, limits := range thresholds {
 				tables[code] = map[string]float64{"warning": estate.ValueOr(limits.Warning, 0), "critical": estate.ValueOr(limits.Critical, 0)}
+			}
+			text = fmt.Sprint(tables)
+		}
+		if vms, ok := reflect.TypeAssert[[]profiles.VM](value); ok {
+			tables := map[string]map[string]string{}
+			for _, vm := range vms {
+				tables[vm.Key()] = map[string]string{"destination": vm.Destination, "ssh_user": vm.SSHUser, "identity_file": vm.IdentityFile, "become": vm.Become}
 			}
 			text = fmt.Sprint(tables)
 		}
