@@ -317,7 +317,7 @@ func formsOf(s *ask.Session, c *estate.Checkup, e *ask.Entry, r reach) {
 	within, missing := r.forms(e.Role)
 	c.FormsTotal, c.Missing = len(within)+len(missing), append(c.Missing, missing...)
 	errs := ask.Each(within, func(f allowlist.Form) error {
-		if !slices.Contains([]allowlist.Effect{allowlist.None, allowlist.Reads, allowlist.Sizes, allowlist.Peeks}, f.Effect) || !plain(f) || f.ReadsLogs() {
+		if !slices.Contains([]allowlist.Effect{allowlist.None, allowlist.Reads, allowlist.Sizes, allowlist.Peeks}, f.Effect) || !plain(f) || searchesDisks(f) || f.ReadsLogs() {
 			return nil
 		}
 		if slices.ContainsFunc(within, func(newer allowlist.Form) bool { return newer.ID == f.ReplacedBy }) {
@@ -343,6 +343,13 @@ func formsOf(s *ask.Session, c *estate.Checkup, e *ask.Entry, r reach) {
 			c.Missing = append(c.Missing, estate.MissingForm{Form: f.ID, Needs: bad.Message, Gives: f.Why})
 		}
 	}
+}
+
+// searchesDisks reports whether a command may read files for so long that it can only be walking
+// through data. That wakes disks and names directories, so it needs a question that asks for it.
+func searchesDisks(f allowlist.Form) bool {
+	const longSeconds = 30
+	return f.Effect == allowlist.Reads && f.Limit >= longSeconds
 }
 
 // tryCommand runs a command to see whether it works on the host.
