@@ -44,7 +44,7 @@ var getLogs = Define("get_logs", "Read the logs of a guest, service or task",
 		if err := s.AnyLogsAllowed(); err != nil {
 			return nil, err
 		}
-		key := logPagesKey{s.Fleet, in.logQuery, strings.Join(s.LogAccess().Only, " ")}
+		key := logPagesKey{pageOwnerOf(s), in.logQuery}
 		pages, found := recentLogPages.get(key)
 		isReused := found && in.Offset > 0
 		if !isReused {

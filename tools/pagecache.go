@@ -2,14 +2,39 @@ package tools
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/decode/logscope"
 )
 
 const (
 	pageCacheSize     = 8
 	pageCacheLifetime = 10 * time.Minute
 )
+
+// A pageOwner is the part of a cache key that says whose read it was. It includes the caller's log
+// access, so that no quoted line reaches a token without that scope, or outlasts a change to the profile.
+type pageOwner struct {
+	fleet            *ask.Fleet
+	client           string
+	hasLogScope      bool
+	allowsAllLogs    bool
+	machinesWithLogs string
+}
+
+func pageOwnerOf(s *ask.Session) pageOwner {
+	logs := s.LogAccess()
+	return pageOwner{
+		fleet:            s.Fleet,
+		client:           ask.Client(s.Caller),
+		hasLogScope:      !logscope.Denied(s.Caller),
+		allowsAllLogs:    logs.All,
+		machinesWithLogs: strings.Join(logs.Only, " "),
+	}
+}
 
 // A pageCache holds, for some minutes, what the newest few calls have yet to return. Its zero value is empty.
 type pageCache[K comparable, V any] struct {

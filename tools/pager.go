@@ -26,10 +26,8 @@ type Pager struct {
 
 // A pagerKey identifies the calls that continue one another.
 type pagerKey struct {
-	fleet           *ask.Fleet
+	owner           pageOwner
 	tool, arguments string
-	// logs is the profile's log access, so that no quoted line outlasts a change to it.
-	logs string
 }
 
 // A keptList is a result with the rows from offset on, before anything was shortened.
@@ -82,8 +80,7 @@ func (p *Pager) Call(ctx context.Context, env *ask.Env, t Tool, raw json.RawMess
 
 func pagerKeyOf[In common](s *ask.Session, in In) pagerKey {
 	arguments, _ := json.Marshal(in) // they were decoded from JSON
-	logs := s.LogAccess()
-	return pagerKey{s.Fleet, s.Tool, string(arguments), show.If(logs.All, "*") + strings.Join(logs.Only, " ")}
+	return pagerKey{pageOwnerOf(s), s.Tool, string(arguments)}
 }
 
 // answerInParts returns the part that a call asks for. read runs the tool.
