@@ -83,6 +83,9 @@ func namesAGap(name string) bool {
 		slices.Contains([]string{"problems", "left_out", "skipped", "unseen", "unknown", "missing", "withheld", "logs_off", "files_not_listed"}, name)
 }
 
+// manyDigits stands for a count or an offset whose room must be reserved before it is known.
+const manyDigits = 10_000_000
+
 // encode returns the parts of a page.
 func (p *Pager) encode(page *resultPage, isDetailed bool) ([][]byte, error) {
 	text, err := Encode(page.report)
@@ -97,38 +100,48 @@ func (p *Pager) encode(page *resultPage, isDetailed bool) ([][]byte, error) {
 		roundRatios(result)
 	}
 	splitter := jsonSplitter{p.sizeOf}
-	const manyDigits = 10_000_000
 	room := p.MaxBytes - splitter.measure(newMember("next", manyDigits)) -
 		splitter.measure(restOf(contentOf(result), manyDigits, manyDigits, newMember("next", manyDigits)))
-	splitter.measure(result)
+	if splitter.measure(result) > room {
+		room -= splitter.roomForCounts(page.report, result)
+	}
 	page.fitRows(result, room)
 	page.hasMore = result.member("next") != nil
 	for _, member := range result.children {
 		switch {
-		case page.isRows(member):
-			member.urgency = 3
+		case member.name() == page.rows:
+			member.urgency = 5
 		case member.size <= room/16:
+			member.urgency = 4
+		case member.name() == "findings":
+			member.urgency = 3
+		case page.isRows(member):
 			member.urgency = 2
 		case namesAGap(member.name()):
 			member.urgency = 1
 		}
 	}
-	slices.SortStableFunc(result.children, func(a, b *jsonNode) int { return page.placeOf(a) - page.placeOf(b) })
+	page.order(result)
 	parts, err := splitter.split(result, room)
 	if err != nil {
 		return nil, err
 	}
+	countLaterParts(page.report, parts[0], parts[1:])
+	page.order(parts[0])
 	return encodeParts(parts), nil
 }
 
-// fitRows moves to the next page the rows that do not fit. However much else there is, they get
-// half of the room.
+// fitRows moves to the next page the rows that do not fit. They give way to the lists beside them,
+// which following next does not reach. To the sources, they give up only half of the room.
 func (page *resultPage) fitRows(result *jsonNode, room int) {
 	rows := result.member(page.rows)
 	if rows == nil {
 		return
 	}
-	excess := min(result.size-room, rows.size-room/2)
+	excess := result.size - room
+	if sources := result.member("sources"); sources != nil {
+		excess = max(excess-sources.size, min(excess, rows.size-room/2))
+	}
 	kept := len(rows.children)
 	for ; excess > 0 && kept > 1; kept-- {
 		excess -= rows.children[kept-1].size
@@ -143,6 +156,10 @@ func (page *resultPage) fitRows(result *jsonNode, room int) {
 
 func (page *resultPage) isRows(member *jsonNode) bool {
 	return member.name() == cmp.Or(page.rows, "items")
+}
+
+func (page *resultPage) order(result *jsonNode) {
+	slices.SortStableFunc(result.children, func(a, b *jsonNode) int { return page.placeOf(a) - page.placeOf(b) })
 }
 
 // placeOf orders the fields of a result, so that its reader knows what is missing before the rows.
