@@ -3,6 +3,7 @@ package estate
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,6 +35,7 @@ type Event struct {
 	Unix    int64   `json:"-"`
 
 	action  string // of a task, whether or not HA ran it
+	result  string // of a task
 	viaHA   bool
 	unnamed string // the guest's label without its name
 }
@@ -93,6 +95,7 @@ func taskEvent(t Task, guestTypes map[int]string) Event {
 	e := Event{Unix: t.start, Node: t.Node, VMID: ValueOr(t.VMID, 0), What: cmp.Or(word.text, "task "+t.Type), Effect: word.effect, By: t.User, Source: FromTasks}
 	e.action = e.What
 	e.viaHA = viaHA
+	e.result = show.If(!IsConsole(t.Type), t.Result)
 	if viaHA {
 		e.What += byHA
 	}
@@ -142,12 +145,15 @@ func TaskEvents(tasks []Task) []Event { return TypedTaskEvents(tasks, nil) }
 
 // TypedTaskEvents is TaskEvents with the type of each guest, which some tasks do not reveal.
 func TypedTaskEvents(tasks []Task, guestTypes map[int]string) (out []Event) {
-	removed := map[string]int64{}
-	for _, t := range tasks {
-		if t.Type == "aptupdate" && t.Result == parse.TaskOK { // which changes nothing
+	removed, recovered := map[string]int64{}, successesAfterFailures(tasks)
+	for i, t := range tasks {
+		if t.Type == "aptupdate" && t.Result == parse.TaskOK && !recovered[i] { // which changes nothing
 			continue
 		}
 		e := taskEvent(t, guestTypes)
+		if recovered[i] {
+			e.Details = append(e.Details, "succeeded")
+		}
 		if e.Effect == Removes && t.Result == parse.TaskOK {
 			removed[e.Subject] = max(removed[e.Subject], e.Unix)
 		}
@@ -165,6 +171,27 @@ func TypedTaskEvents(tasks []Task, guestTypes map[int]string) (out []Event) {
 		}
 	}
 	return out
+}
+
+// successesAfterFailures returns the indexes of the tasks that worked where the previous attempt had failed.
+func successesAfterFailures(tasks []Task) map[int]bool {
+	type work struct {
+		kind, id, node string
+		vmid           int
+	}
+	oldestFirst := make([]int, len(tasks))
+	for i := range tasks {
+		oldestFirst[i] = i
+	}
+	show.Sort(oldestFirst, func(a, b int) int { return cmp.Compare(tasks[a].start, tasks[b].start) })
+	successes, failed := map[int]bool{}, map[work]bool{}
+	for _, i := range oldestFirst {
+		t := tasks[i]
+		w := work{t.Type, t.ID, show.If(t.VMID == nil, t.Node), ValueOr(t.VMID, 0)}
+		successes[i] = failed[w] && t.Result == parse.TaskOK
+		failed[w] = t.Result == parse.TaskFailed && !IsConsole(t.Type)
+	}
+	return successes
 }
 
 var guestPath = regexp.MustCompile(`^nodes/([^/]+)/(qemu|lxc)/(\d+)/?(.*)$`)
@@ -289,6 +316,7 @@ func Timeline(all []Event) []Event {
 	})
 	// What is told of each alone first, and then of all together.
 	out := joined(all, func(a, b Event) bool { return slices.Equal(a.About, b.About) })
+	show.Sort(out, func(a, b Event) int { return cmp.Compare(b.Unix, a.Unix) })
 	out = joined(out, func(a, b Event) bool { return slices.Equal(a.Details, b.Details) && a.Source != FromAPI })
 	for i := range out {
 		out[i].At = show.At(out[i].Unix)
@@ -303,14 +331,14 @@ func (e Event) stage() int {
 }
 
 // joined merges alike events, newest first, into one with the time of the oldest. A merge never
-// moves an event past another one that changed the same subject.
+// moves an event past another one that changed the same subject, or past an attempt with another result.
 func joined(all []Event, alike func(a, b Event) bool) (out []Event) {
-	type doing struct{ what, by, source, after string }
+	type doing struct{ what, by, source, after, result string }
 	groups := map[doing][]int{}
-	latest := map[string]int{} // the group that last took an event of a subject
+	members := map[string][]int{} // the open groups that have an event of a subject
 	closed := map[int]bool{}
 	for _, e := range all {
-		of := doing{e.What, e.By, e.Source, e.AfterAt} // results of different scans stay apart
+		of := doing{e.What, e.By, e.Source, e.AfterAt, e.result} // results of different scans stay apart
 		at := len(out)
 		if i := slices.IndexFunc(groups[of], func(i int) bool { return !closed[i] && out[i].Unix-e.Unix <= OneDoing && alike(out[i], e) }); i >= 0 {
 			at = groups[of][i]
@@ -321,15 +349,27 @@ func joined(all []Event, alike func(a, b Event) bool) (out []Event) {
 			groups[of] = append(groups[of], at)
 			out = append(out, e)
 		}
-		if e.Subject == "" || e.Effect == 0 {
-			continue
+		own := cmp.Or(e.Subject, e.Node)
+		subjects := []string{own}
+		if e.Effect&Makes != 0 && strings.HasSuffix(own, "/") { // any of that kind may be the new one
+			subjects = show.Only(slices.Collect(maps.Keys(members)), func(s string) bool { return strings.HasPrefix(s, own) })
 		}
-		if newer, ok := latest[e.Subject]; ok && newer != at {
-			closed[newer] = true
+		for _, subject := range subjects {
+			members[subject] = slices.DeleteFunc(members[subject], func(i int) bool {
+				closed[i] = closed[i] || i != at && e.mustPrecede(out[i])
+				return closed[i] || out[i].Unix-e.Unix > OneDoing
+			})
 		}
-		latest[e.Subject] = at
+		if !slices.Contains(members[own], at) {
+			members[own] = append(members[own], at)
+		}
 	}
 	return out
+}
+
+// mustPrecede reports whether a later event of the same subject would mislead if it were dated before this one.
+func (e Event) mustPrecede(later Event) bool {
+	return e.Subject != "" && e.Effect != 0 || e.action == later.action && e.result != later.result
 }
 
 // daily tells once what happens every day at the same time, where it happened last.

@@ -90,3 +90,44 @@ func TestRecurrenceIsNotMergedAcrossItsResolution(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestMergingKeepsOutcomesAndTheirOrder(t *testing.T) {
+	task := func(kind string, vmid int, result string) Task {
+		t := Task{Node: "pve1", Type: kind, Result: result}
+		if vmid != 0 {
+			t.VMID = &vmid
+		}
+		return t
+	}
+	const ok, failed = parse.TaskOK, parse.TaskFailed
+	for name, c := range map[string]struct {
+		tasks []Task // one a minute
+		want  []string
+	}{
+		"a second try": {[]Task{task("vzstart", 101, failed), task("vzstart", 101, failed), task("vzstart", 101, ok)},
+			[]string{"2 start [CT 101] [succeeded]", "0 start [CT 101] [failed]"}},
+		"a job that fails again": {[]Task{task("vzdump", 0, failed), task("vzdump", 0, ok), task("vzdump", 0, failed)},
+			[]string{"2 backup [pve1] [failed]", "1 backup [pve1] [succeeded]", "0 backup [pve1] [failed]"}},
+		"a task that is usually left out": {[]Task{task("aptupdate", 0, failed), task("aptupdate", 0, ok), task("aptupdate", 0, ok)},
+			[]string{"1 package list update [pve1] [succeeded]", "0 package list update [pve1] [failed]"}},
+		"another guest's success": {[]Task{task("vzstart", 101, failed), task("vzstart", 102, ok)},
+			[]string{"1 start [CT 102] []", "0 start [CT 101] [failed]"}},
+		"a snapshot of a new guest": {[]Task{task("qmsnapshot", 101, ok), task("qmcreate", 102, ok), task("qmsnapshot", 102, ok), task("qmsnapshot", 103, ok)},
+			[]string{"2 snapshot [VM 103 VM 102] []", "1 creation [VM 102] []", "0 snapshot [VM 101] []"}},
+		"a snapshot of a clone": {[]Task{task("qmsnapshot", 101, ok), task("qmclone", 900, ok), task("qmsnapshot", 102, ok)},
+			[]string{"2 snapshot [VM 102] []", "1 clone [VM 900] []", "0 snapshot [VM 101] []"}},
+		"a row that has moved already": {[]Task{task("qmsnapshot", 101, ok), task("qmcreate", 102, ok), task("qmsnapshot", 102, ok), task("qmsnapshot", 101, ok)},
+			[]string{"2 snapshot [VM 102] []", "1 creation [VM 102] []", "0 snapshot [VM 101] []"}},
+	} {
+		const first = 1795939200
+		for i := range c.tasks {
+			c.tasks[i].start = first + 60*int64(i)
+		}
+		got := show.Each(Timeline(TaskEvents(c.tasks)), func(e Event) string {
+			return fmt.Sprintf("%d %s %v %v", (e.Unix-first)/60, e.What, e.About, e.Details)
+		})
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}
