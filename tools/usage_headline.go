@@ -55,6 +55,9 @@ func (h *UsageHistory) fullestDisk() string {
 	return fmt.Sprintf("At its last reading, %s was %s full.", disk, show.Percent(&level))
 }
 
+// shortestForGrowth is a day in seconds, even one on which the clocks change.
+const shortestForGrowth = 23 * 60 * 60
+
 func (h *UsageHistory) trend() string {
 	if growing := show.Only(h.Items, func(r estate.MetricUsage) bool { return r.FullInS != nil }); growing != nil {
 		first := slices.MinFunc(growing, func(a, b estate.MetricUsage) int { return cmp.Compare(*a.FullInS, *b.FullInS) })
@@ -70,6 +73,9 @@ func (h *UsageHistory) trend() string {
 	}
 	if slices.ContainsFunc(storages, func(r estate.MetricUsage) bool { return diskLevel(r) >= nearlyFull }) {
 		return "" // a full disk cannot grow
+	}
+	if h.period.To-h.period.From < shortestForGrowth {
+		return "The period is too short to rule out growth."
 	}
 	return "The available history shows no sustained storage growth."
 }

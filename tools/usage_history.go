@@ -29,6 +29,7 @@ type UsageHistory struct {
 	Space     []estate.SpaceUser `json:"space,omitempty"`
 	MoreSpace int                `json:"more_space,omitempty"`
 
+	period  estate.Period
 	ranking *BusyGuests // the same rows as Items, if they rank guests
 }
 
@@ -60,7 +61,7 @@ var usageHistory = Define("usage_history", "Show usage over time",
 		if err != nil {
 			return nil, explainBackupServerUsage(s, string(in.Subject), err)
 		}
-		out := &UsageHistory{FromAt: show.At(period.From), ToAt: show.At(period.To)}
+		out := &UsageHistory{FromAt: show.At(period.From), ToAt: show.At(period.To), period: period}
 		var parts []usagePart
 		switch {
 		case subject.guest != nil:

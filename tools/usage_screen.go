@@ -66,6 +66,7 @@ func storageUsageTable(rows []estate.MetricUsage) show.Table {
 		}
 		t.Rows = append(t.Rows, []string{judge.Who(r.Subject, nil), r.Sparkline, r.Unit.Format(r.Latest), size, change, fullIn})
 	}
+	t = t.Noted(readingDates(rows))
 	id := path.Base(rows[0].Subject)
 	if slices.ContainsFunc(rows, func(r estate.MetricUsage) bool { return path.Base(r.Subject) != id }) {
 		return t
@@ -74,6 +75,16 @@ func storageUsageTable(rows []estate.MetricUsage) show.Table {
 		t = t.Noted(fmt.Sprintf("%s: average %s, peak %s at %s.", judge.Who(r.Subject, nil), r.Unit.Format(r.Average), r.Unit.Format(r.Peak), r.PeakAt))
 	}
 	return t
+}
+
+// readingDates says how old the latest values are.
+func readingDates(rows []estate.MetricUsage) string {
+	dates := show.Each(rows, func(r estate.MetricUsage) string { return r.LatestAt })
+	oldest, newest := slices.Min(dates), slices.Max(dates)
+	if oldest == newest {
+		return "Last recorded at " + newest + "."
+	}
+	return "Last recorded between " + oldest + " and " + newest + "."
 }
 
 func metricTable(rows []estate.MetricUsage, withSubject bool) show.Table {

@@ -76,3 +76,16 @@ func TestSeriesContinuesInTheFileFromBeforeAnUpgrade(t *testing.T) {
 		t.Errorf("the samples cover %d seconds, want a week in order", series.Seconds())
 	}
 }
+
+func TestATrendNeedsEnoughData(t *testing.T) {
+	for _, c := range []struct {
+		minutes           int64
+		hasTrend, hasRate bool
+	}{{10, false, false}, {180, true, false}, {24*60 - 6, true, true}} {
+		period := Period{From: rampEnd.Unix() - 7*secondsPerDay, To: rampEnd.Unix() + 360, NotBefore: rampEnd.Unix() - 60*c.minutes}
+		row := UsageOf("", parse.RRDHistory{rampFile(t, "pve9-storage")}, StorageMetrics, period)[0]
+		if (row.Trend != "") != c.hasTrend || (row.ChangePerDay != nil) != c.hasRate || row.LatestAt != rampEnd.UTC().Format(time.RFC3339) {
+			t.Errorf("%d minutes: got %+v", c.minutes, row)
+		}
+	}
+}

@@ -91,9 +91,10 @@ type MetricUsage struct {
 	PeakAt        string    `json:"peak_at"`
 	PeakWithinS   int64     `json:"peak_within_s"`
 	Latest        float64   `json:"latest"`
+	LatestAt      string    `json:"latest_at"`
 	Limit         *float64  `json:"limit,omitempty"`
 	Trend         Direction `json:"trend,omitempty"`
-	ChangePerDay  *float64  `json:"change_per_day,omitempty"` // absent if steady
+	ChangePerDay  *float64  `json:"change_per_day,omitempty"` // absent if steady, or with too little data
 	CoverageRatio float64   `json:"coverage_ratio"`
 	// FullInS is the forecast for a storage with sustained growth.
 	FullInS *int64 `json:"full_in_s,omitempty"`
@@ -142,19 +143,29 @@ func (m Metric) usage(history parse.RRDHistory, period Period) *MetricUsage {
 		PeakAt:        show.At(peak.Start),
 		PeakWithinS:   peak.End - peak.Start,
 		Latest:        m.unit.round(last.Value),
+		LatestAt:      show.At(last.End),
 		CoverageRatio: unitRatio.round(float64(series.Seconds()) / float64(period.To-period.From)),
 		Sparkline:     sparkline(series.Buckets(period, sparklineWidth), m.unit),
 	}
 	if limit := SeriesOf(history, m.limit, Period{From: last.Start, To: last.End}).Last().Value; limit > 0 {
 		row.Limit = new(math.Round(limit))
 	}
+	if series.Seconds() < leastForTrend {
+		return row
+	}
 	trend, perDay := series.Trend()
 	row.Trend = trend
-	if trend == trendRising || trend == trendFalling {
+	if (trend == trendRising || trend == trendFalling) && series.Seconds() >= leastForDailyRate {
 		row.ChangePerDay = new(m.unit.round(perDay))
 	}
 	return row
 }
+
+// The seconds of data that a claim needs. They leave room for the minutes by which the files lag.
+const (
+	leastForTrend     = 50 * 60
+	leastForDailyRate = 23 * 60 * 60
+)
 
 const sparklineWidth = 14
 
