@@ -23,7 +23,7 @@ func diagnoseWithPast(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	}
 	view := timelineOf(s)
 	urls := show.Each(r.Sites, func(site uptime.Row) string { return site.URL })
-	r.Past = []conclusion.Row{{Label: "uptime", Text: uptimeText(view, urls)}}
+	r.Past = []conclusion.Row{{Label: "uptime", Text: uptimeText(view, urls) + uncountedOutage(view, r.Sites)}}
 	r.addMonitoredState(view)
 	if text := latestOutagesText(view, urls); text != "" {
 		r.Past = append(r.Past, conclusion.Row{Label: "outages", Text: text})
@@ -52,6 +52,15 @@ func uptimeText(view timeline.View, urls []string) string {
 		text += "; not watched for " + timeline.Lasted(last.End.Sub(last.Start)) + " from " + momentText(last.Start)
 	}
 	return text
+}
+
+// uncountedOutage qualifies an uptime while the monitor still excuses an outage, or has yet to see it.
+func uncountedOutage(view timeline.View, rows []uptime.Row) string {
+	isUncounted := func(row uptime.Row) bool {
+		site := monitoredSite(view, row.URL)
+		return row.IsOutage() && site != nil && site.Open.State != uptime.Down && view.Recent(timeline.Month, row.URL).Uptime() != nil
+	}
+	return show.If(slices.ContainsFunc(rows, isUncounted), ", not counting this outage")
 }
 
 // latestOutagesText has the cause of the latest outage. One that continues is the answer's own subject.

@@ -137,8 +137,6 @@ func (w *watched) asShown() (*uptime.Site, uptime.Row) {
 	case w.Verdict == sitealert.Withdrawn:
 		row.State = uptime.Off
 	case w.IsExcused() && !w.HasAlert() && t.Excuse.Work+t.Excuse.Start != "":
-		site = new(*site)
-		site.Starting = t.Excuse.Start
 		row.State, row.Note = uptime.Off, t.Excuse.Work+t.Excuse.Start
 	case w.IsDown() && w.explanation(false) != nil && site.Cause != "":
 		row.Note = site.Predicate() + ", because " + site.Cause

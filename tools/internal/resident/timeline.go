@@ -27,7 +27,7 @@ func observe(site *uptime.Site, row uptime.Row, alert *sitealert.Entry, paused p
 	isOnlyCutOff := site.IsCutOff() && site.State() != uptime.Down
 	switch {
 	case !row.IsOutage():
-		o.IsStarting = row.State == uptime.Off && site.Starting != "" && site.Excuse == "" && !paused.coverSite(site)
+		o.IsExcused = row.State == uptime.Off && !paused.coverSite(site)
 	case paused.coverSite(site), isOnlyCutOff && paused.cover(site.Tunnel.Host.Subject):
 		o.State, o.Note = uptime.Off, "alerts are paused; it "+row.Note
 	case row.State != uptime.Down:
@@ -76,7 +76,7 @@ func (m *monitor) record() {
 			site, row := w.asShown()
 			o := observe(site, row, m.open[w.URL], m.paused)
 			if w.IsFailing() {
-				o.DownSince = w.Trouble.Since.UTC().Truncate(time.Second)
+				o.DownSince, o.IsUnconfirmed = w.Trouble.Since.UTC().Truncate(time.Second), !w.IsDown()
 			}
 			observations = append(observations, o)
 		}

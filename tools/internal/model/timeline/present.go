@@ -43,8 +43,11 @@ type Observation struct {
 	Path []uptime.Step `json:"path,omitempty"`
 	// Advice is the WatchAdvice of the row, which results leave out.
 	Advice string `json:"watch_advice,omitempty"`
-	// IsStarting is set while only a start excuses a failure. If that start fails, it was part of the outage.
-	IsStarting bool `json:"-"`
+	// IsExcused is set while a site is off for another reason than a pause. If it does not come back, that time
+	// was part of the outage.
+	IsExcused bool `json:"-"`
+	// IsUnconfirmed is set while a failure awaits its second probe.
+	IsUnconfirmed bool `json:"-"`
 }
 
 const (
@@ -52,6 +55,8 @@ const (
 	leastGap = 2 * time.Minute
 	// outageGap lets hourly scans see one outage, and not one each.
 	outageGap = 2 * time.Hour
+	// longestRestart is the most excused time that an outage takes over. A site that was off for longer was meant to be.
+	longestRestart = time.Hour
 )
 
 func (p *Present) longestGap() time.Duration {
@@ -67,19 +72,26 @@ func (p *Present) IsLive(now time.Time) bool {
 // replaces an earlier one with the same URL and start.
 func (p *Present) Observe(now time.Time, observations []Observation) (changed []Period) {
 	now = now.UTC().Truncate(time.Second)
-	open, wasStarting := make(map[string]Period, len(p.Sites)), map[string]bool{}
+	open, wasExcused := make(map[string]Period, len(p.Sites)), map[string]bool{}
 	for _, site := range p.Sites {
-		open[site.URL], wasStarting[site.URL] = site.Open, site.IsStarting
+		open[site.URL], wasExcused[site.URL] = site.Open, site.IsExcused
 	}
 	sites := make([]Site, 0, len(observations))
 	for _, o := range observations {
-		last := open[o.URL]
-		if wasStarting[o.URL] && o.State == uptime.Down {
-			last.State = uptime.Down
+		last, counted := open[o.URL], o
+		switch start := later(last.Start, o.DownSince); {
+		case !wasExcused[o.URL], o.State != uptime.Down, start.After(last.End), now.Sub(start) > longestRestart:
+		case o.IsUnconfirmed: // the next probe decides about all of that time
+			counted.State, counted.Note, o.IsExcused = uptime.Off, last.Cause, true
+		default:
+			before := last
+			before.End = start
+			last.State, last.Start, last.Cause = uptime.Down, start, ""
+			changed = append(changed, worthKeeping(before, last)...)
 		}
-		next, differences := p.extend(last, o, now)
+		next, differences := p.extend(last, counted, now)
 		delete(open, o.URL)
-		o.IsStarting = o.IsStarting && (last.State != uptime.Off || wasStarting[o.URL]) // or its period holds a shutdown too
+		o.IsExcused = o.IsExcused && (last.State != uptime.Off || wasExcused[o.URL]) // or its period holds a pause too
 		sites, changed = append(sites, Site{o, next}), append(changed, differences...)
 	}
 	for _, site := range p.Sites {

@@ -2,10 +2,12 @@ package monitor
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/show"
 )
 
 // duringTask makes a task of CT 104 begin now, and not end.
@@ -23,7 +25,7 @@ func TestWorkOnAGuestIsQuietUnlessItsSiteStaysDown(t *testing.T) {
 				m.guest, m.edit, m.responses[notesSite] = partRuns, nil, response
 				m.expectAfter(90*time.Second, want...)
 				m.expectAfter(10 * time.Minute)
-				m.expectPast(notesSite, "up .*\noff 10m.* CT 104 .*\n.*")
+				m.expectPast(notesSite, show.Either(want == nil, "up .*\noff 10m.* CT 104 .*\nup .*", "up 5m30s \ndown 2[12]m.*502.*"))
 			})
 		}
 	}
@@ -101,4 +103,26 @@ func TestAGuestThatABulkStartLeavesBehindIsAnOutage(t *testing.T) {
 		m.edit = func(entries map[string]string) { entries[tasks] = scenarioEntry(t, "broker-left-behind", tasks) }
 		m.expectAfter(time.Hour, "^notes.example.org .*because CT 104 .* is stopped")
 	})
+}
+
+func TestOnlyAShortShutdownIsAPartOfTheOutageAfterIt(t *testing.T) {
+	for off, want := range map[time.Duration]string{
+		3 * time.Minute:  "up 5m30s \ndown [45]m.*",
+		70 * time.Minute: "up 5m30s \noff 1h.*\ndown [12]m.*",
+	} {
+		withMonitor(t, func(m *monitored) {
+			m.guest = partStoppedByOwner
+			m.expectAfter(off)
+			m.guest, m.responses[notesSite] = partRuns, "502"
+			m.apply()
+			if got := m.why(notesSite).Past[0].Text; !strings.HasSuffix(got, "not counting this outage") {
+				m.t.Errorf("before the monitor has seen the outage, the uptime is %s", got)
+			}
+			m.await(2*time.Minute, "^notes.example.org .*502")
+			m.expectPast(notesSite, want)
+			if got := m.why(notesSite).Past[0].Text; strings.Contains(got, "not counting") {
+				m.t.Errorf("the uptime is %s", got)
+			}
+		})
+	}
 }
