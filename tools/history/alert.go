@@ -103,11 +103,13 @@ func (l *Look) After(before *Look) *Look {
 	}
 	fireCorroborated(next.Findings)
 	l.joinOutages(next.Findings, known, held)
+	l.noteParts(next.Findings, known)
 	if before == nil {
 		return &next
 	}
 	next.DeepAt = cmp.Or(l.DeepAt, before.DeepAt)
 	found := l.byKey()
+	var missing []Finding
 	for _, key := range slices.Sorted(maps.Keys(known)) {
 		was := *known[key]
 		switch {
@@ -120,10 +122,10 @@ func (l *Look) After(before *Look) *Look {
 		case held[key] == backNow, l.isOfRestoredTunnel(&was, known):
 			was.HeldSince = cmp.Or(was.HeldSince, l.At()) // the site or the connection is the second witness
 		}
-		if f := l.notFound(was); f.State != StateResolved {
-			next.Findings = append(next.Findings, f)
-		}
+		missing = append(missing, l.notFound(was))
 	}
+	l.endTogether(missing)
+	next.Findings = append(next.Findings, show.Only(missing, func(f Finding) bool { return f.State != StateResolved })...)
 	return &next
 }
 

@@ -104,6 +104,8 @@ type Finding struct {
 	Legacy bool `json:"legacy,omitempty"`
 	// Outage is set for an alert about a site, and for a finding that was in the same item.
 	Outage *uptime.Outage `json:"outage,omitempty"`
+	// PartOf is the finding under which it was announced, if it got no line of its own.
+	PartOf heading `json:"part_of,omitzero"`
 	// Nodes are those that the finding reports as lost, with their guests and sites.
 	Nodes []uptime.LostNode `json:"nodes,omitempty"`
 

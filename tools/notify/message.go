@@ -88,7 +88,7 @@ type part struct {
 func partsOf(news []history.Piece, share string) (parts []part) {
 	lost, news := takeNodeEvent(news, history.New, history.Worse)
 	back, news := takeNodeEvent(news, history.Resolved)
-	all := sections(withoutCausesOfRecoveries(news))
+	all := sections(withoutResolvedParts(withoutCausesOfRecoveries(news)))
 	for _, s := range all {
 		lines := s.lines(share)
 		if len(s.needs) == 1 && share != Names { // one problem with several codes
@@ -110,6 +110,15 @@ func partsOf(news []history.Piece, share string) (parts []part) {
 		parts = slices.Insert(parts, len(bad), part{back.returnTitle(share), "success", []string{show.Either(share == Names, back.returnText(), back.withoutNames())}})
 	}
 	return parts
+}
+
+// withoutResolvedParts leaves out what has ended together with the finding under which it was announced.
+func withoutResolvedParts(news []history.Piece) []history.Piece {
+	return show.Only(news, func(p history.Piece) bool {
+		return p.What != history.Resolved || !slices.ContainsFunc(news, func(cause history.Piece) bool {
+			return cause.What == history.Resolved && cause.Code == p.PartOf.Code && cause.Place == p.PartOf.Place && cause.Key == p.PartOf.Key
+		})
+	})
 }
 
 // A section holds the lines of a message that have the same label.
