@@ -36,13 +36,16 @@ func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows [
 		})
 	}
 	var plan *sitecheck.Plan
+	var source *traceSource
 	if isWhole {
 		plan = sitecheck.New(s, scope.inv, hosts)
 	} else {
-		plan = scope.withProxies(s, hosts).planSites(choose)
+		source = scope.withProxies(s, hosts)
+		plan = source.planSites(choose)
 	}
 	chosen := choose(plan)
 	plan.Ask(s, chosen, sitecheck.Scan)
+	askRedirectTargets(s, plan, chosen, source)
 	reportUnverifiedSites(s, scope.inv, chosen)
 	return uptime.Rows(chosen, s.Judged)
 }

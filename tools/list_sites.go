@@ -49,7 +49,9 @@ var listSites = Define("list_sites", "List web sites with their routes and certi
 		chosen, out.Page = show.Cut(chosen, in.Offset, in.Limit)
 		out.InShort = show.Many(out.Total, "site") + show.If(len(out.NotInspected) > 0 || !s.IsComplete(), " in what could be read") + "."
 		if s.Probing() {
-			plan.Ask(s, show.Only(chosen, func(site *uptime.Site) bool { return slices.Contains(probed, site) }), sitecheck.Diagnosis)
+			asked := show.Only(chosen, func(site *uptime.Site) bool { return slices.Contains(probed, site) })
+			plan.Ask(s, asked, sitecheck.Diagnosis)
+			askRedirectTargets(s, plan, asked, nil)
 		} else {
 			out.InShort += " States, addresses and certificates need probe = true in the profile."
 			for _, site := range chosen {

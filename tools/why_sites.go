@@ -46,7 +46,10 @@ func (w *traceSource) askSites(t locate.Target, text string) ([]*uptime.Site, up
 		plan.Ask(w.Session, chosen, sitecheck.ForAlert)
 		return chosen, nil
 	}
-	return chosen, plan.Inquire(w.Session, chosen)
+	sent := plan.Inquire(w.Session, chosen)
+	plan.RecallReferrers(chosen)
+	askRedirectTargets(w.Session, plan, chosen, w)
+	return chosen, sent
 }
 
 // planSites reads every machine that a request for the chosen sites may reach, because that decides
@@ -95,6 +98,7 @@ func (w *traceSource) explainSites(asked []*uptime.Site, known []judge.Finding) 
 	}
 	guests := slices.Collect(maps.Values(sites.Guests(w.Session, w.Inv)))
 	work := routine.Find(w.Session, w.Inv, guests, w.Directory.Hosts())
+	w.Explain(otherDeadEnds(asked), work.On)
 	worst := w.Explain(asked, work.On)
 	found := judge.Sites(&judge.Target{Judge: judgeOf(w.Session), Now: w.Session.Judged}, asked, judge.SiteFacts{Findings: slices.Clone(known), Excuse: work.On})
 	return worst, show.Only(judge.Findings(found...), func(f judge.Finding) bool { return f.Severity != judge.Info })

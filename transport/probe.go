@@ -48,7 +48,7 @@ func probeTimeout(profile *profiles.Profile) time.Duration {
 	return max(networkTimeout(profile), 10*time.Second)
 }
 
-// A ProbeResult says how far a probe came. It holds no text of a header or body.
+// A ProbeResult says how far a probe came. It holds no text of a header or body, apart from RedirectHost.
 type ProbeResult struct {
 	Refused, Connected, TimedOut bool
 	// Chain is the unverified chain, leaf first, of a handshake that was completed or that got as far as
@@ -68,6 +68,8 @@ type ProbeResult struct {
 	Loops bool
 	// RedirectsWithinSite is set if it redirects to another page of the same site, and not to a login server there.
 	RedirectsWithinSite bool
+	// RedirectHost is the untrusted host and port to which it redirects, if they are not those of the request.
+	RedirectHost string
 	// FailedLogin is set if the response shows a server that has counted the request towards a lockout.
 	FailedLogin bool
 	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.
@@ -258,6 +260,7 @@ func (p *Pool) visit(ctx context.Context, r ProbeRequest, connectTimeout time.Du
 	result.Status, result.Loops, result.RetryAfter = response.StatusCode, r.loops(response), retryAfter(response)
 	result.IsPage = strings.HasPrefix(strings.ToLower(response.Header.Get("Content-Type")), "text/html") && response.ContentLength != 0
 	result.RedirectsWithinSite, result.FailedLogin = r.redirectsWithinSite(response), isFailedLogin(response)
+	result.RedirectHost = r.redirectHost(response)
 	result = finish()
 	if _, err := io.Copy(io.Discard, response.Body); err == nil {
 		awaitClose(stream)

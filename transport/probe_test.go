@@ -197,6 +197,23 @@ func TestARedirectIsJudgedByWhereItLeads(t *testing.T) {
 	}
 }
 
+func TestOnlyTheHostOfARedirectIsReturned(t *testing.T) {
+	for response, want := range map[string]string{
+		"302 Found\r\nLocation: https://me:secret@git.example.com/login?state=secret": "git.example.com",
+		"303 Other\r\nLocation: //wiki.example.com:9091/":                             "wiki.example.com:9091",
+		"302 Found\r\nLocation: /login":                                               "",
+		"302 Found\r\nLocation: app://git.example.com":                                "",
+		"302 Found\r\nLocation: %zz":                                                  "",
+		"200 OK\r\nLocation: https://git.example.com":                                 "",
+	} {
+		rig := newProbeRig(t, respondWith("HTTP/1.1 "+response+"\r\n\r\n"))
+		got, err := rig.send(t.Context(), siteRequest(probedSite, "wiki.example.com"))
+		if err != nil || got.Status == 0 || got.RedirectHost != want || rig.dials.Load() != 1 {
+			t.Errorf("%q: %+v, %v, %d dials", response, got, err, rig.dials.Load())
+		}
+	}
+}
+
 func TestNoProbeWithoutAuditOrFromARecording(t *testing.T) {
 	for name, change := range map[string]func(*Options){
 		"unwritable log": func(o *Options) { o.Audit = nil },

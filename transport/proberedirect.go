@@ -31,3 +31,12 @@ func (r ProbeRequest) redirectsWithinSite(response *http.Response) bool {
 		slices.ContainsFunc(loginPaths, func(prefix string) bool { return strings.HasPrefix(next.Path, prefix) })
 	return sameSite && !toLogin
 }
+
+// redirectHost leaves out the user, the path and the query, which can hold secrets.
+func (r ProbeRequest) redirectHost(response *http.Response) string {
+	next, err := url.Parse(response.Header.Get("Location"))
+	if response.StatusCode/100 != 3 || err != nil || !slices.Contains([]string{"", "http", "https"}, next.Scheme) || strings.EqualFold(next.Host, r.host()) {
+		return ""
+	}
+	return next.Host
+}

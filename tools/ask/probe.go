@@ -132,7 +132,7 @@ func (s *Session) send(ctx context.Context, r probe.Request, proposed transport.
 		return probe.Result{
 			Outcome: probeOutcome(r, sent), Status: sent.Status, Elapsed: sent.Elapsed, From: sent.From, RetryAfter: sent.RetryAfter,
 			Certificate: certificateFacts(r, sent.Chain, trustedRoots(), s.Now()), RedirectsWithinSite: sent.RedirectsWithinSite, IsPage: sent.IsPage,
-			FailedLogin: sent.FailedLogin,
+			FailedLogin: sent.FailedLogin, RedirectsTo: probe.DigestOf(sent.RedirectHost),
 		}
 	}
 }

@@ -37,7 +37,8 @@ type Finding struct {
 	During string `json:"during,omitempty"`
 	// NeededBy names the sites and clients that need what has failed. Only a whole scan sets it.
 	NeededBy string `json:"needed_by,omitempty"`
-	// Degrades holds the URLs of the sites that still answer, although this is their container or database.
+	// Degrades holds the URLs of the sites that still answer, although this is their container or database,
+	// or the site to which they redirect.
 	Degrades []string `json:"degrades,omitempty"`
 	// SiteNames has the names of the sites in Key and Degrades that have only an address, by URL.
 	SiteNames uptime.Names `json:"site_names,omitempty"`

@@ -53,6 +53,11 @@ func siteSlow(t *Target, s *uptime.Site) *Finding {
 func (n *Need) nameDegradedSites(fault fault) {
 	var labels []string
 	for _, f := range fault.findings() {
+		if f.isAboutSite() && len(f.Degrades) > 0 {
+			n.Detail = show.Join(" ", n.Detail, f.SiteNames.Redirecting(f.Degrades, f.Key))
+			n.What = show.Join(". ", n.Summary, n.Detail)
+			continue
+		}
 		for _, url := range f.Degrades {
 			labels = show.AppendOnce(labels, f.SiteNames.Label(url))
 		}

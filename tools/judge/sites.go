@@ -105,6 +105,9 @@ func siteDown(t *Target, s *uptime.Site, v SiteFacts) *Finding {
 	if f == nil {
 		return nil
 	}
+	for _, r := range s.Referrers {
+		f.Degrades, f.SiteNames = append(f.Degrades, r.URL), f.SiteNames.With(r.URL, r.Name)
+	}
 	e := s.Explanation
 	f.facts.siteCause, f.facts.inRuleWords = cmp.Or(e.Cause, phrase.Whole(s.Cause)), e.IsInRuleWords
 	f.facts.siteSymptom = s.Label() + " " + s.Predicate()

@@ -117,7 +117,7 @@ func (e nodeEvent) lossText() string {
 	lines, down := []string{opening}, show.Only(e.sites, isDownPiece)
 	if len(down) > 0 {
 		since := slices.Min(show.Each(down, func(p history.Piece) string { return p.Since }))
-		lines = append(lines, "Down since "+since+": "+namesOf(down).List(urlsOf(down))+".")
+		lines = append(lines, show.Join(" ", "Down since "+since+": "+namesOf(down).List(urlsOf(down))+".", redirectingTo(down)))
 	}
 	for _, node := range e.nodes {
 		if len(node.Guests) > 0 {

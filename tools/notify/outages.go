@@ -199,7 +199,7 @@ func alertLine(n judge.Need, sites []history.Piece, effects string) string {
 	text, report, explained := withCauseFirst(n), uptime.Report{}, ""
 	if i := slices.IndexFunc(sites, func(p history.Piece) bool { return p.Outage.Diagnosis().Sentence != "" }); i >= 0 {
 		report, explained = sites[i].Outage.Diagnosis(), sites[i].Key
-		text = show.Join(" ", report.Summary(), alsoDown(namesOf(sites), n.Sites, explained))
+		text = show.Join(" ", report.Summary(), alsoDown(namesOf(sites), n.Sites, explained), redirectingTo(sites))
 	} else if len(sites) > 0 {
 		text = show.Join(" ", text, beginning(sites[0]))
 	}
@@ -228,6 +228,11 @@ func alsoDown(names uptime.Names, urls []string, except string) string {
 	return show.If(len(others) > 0, "Also down: "+show.Few(show.Each(others, names.Label))+".")
 }
 
+// redirectingTo has a sentence for each of the sites to which others redirect.
+func redirectingTo(sites []history.Piece) string {
+	return show.Join(" ", show.Each(sites, func(p history.Piece) string { return p.SiteNames.Redirecting(p.Degrades, p.Key) })...)
+}
+
 // beginning is empty unless a probe before the scan has seen the outage.
 func beginning(p history.Piece) string {
 	began := p.Outage.Diagnosis().Began
@@ -237,10 +242,10 @@ func beginning(p history.Piece) string {
 // outageWithoutNames is the entry of one outage: its sites, and then the code of its cause.
 func (s section) outageWithoutNames(n judge.Need) string {
 	var code string
-	var subjects []string
+	var subjects, referrers []string
 	for _, p := range s.news {
 		if slices.Contains(n.Sites, p.Key) && isOutagePiece(p) && cmp.Or(code, p.Code) == p.Code {
-			code, subjects = p.Code, append(subjects, p.Subject)
+			code, subjects, referrers = p.Code, append(subjects, p.Subject), append(referrers, p.Degrades...)
 		}
 	}
 	own := s
@@ -248,6 +253,9 @@ func (s section) outageWithoutNames(n judge.Need) string {
 		return slices.Contains(n.Sites, p.Key) || p.Code == n.Code && p.Key == n.Key
 	})
 	text := own.withoutNames(code, subjects) + show.If(len(subjects) > 1, show.Either(s.resolved, ".", "")+" This concerns "+show.Many(len(subjects), "site")+".")
+	if len(referrers) > 0 && !s.resolved {
+		text += " Through redirects, it affects " + show.Many(len(referrers), "more site") + "."
+	}
 	if !uptime.IsOutage(n.Code, n.Key) {
 		text += " Cause: " + own.withoutNames(n.Code, []string{n.Subject})
 	}

@@ -38,6 +38,7 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 	} else {
 		explainSites(t.Session, result, sites, result.Work.On)
 		markDegraded(t.Session, result, plan)
+		uptime.LinkRedirects(sites)
 		if err := cmp.Or(plan.ExcuseSlowness(result.Work.Slows), plan.NoteStanding(sites, result.Findings)); err != nil {
 			t.Session.Note("", ask.Errorf(show.Config, "cannot save the state of the probes: %s", err).WithCause(show.CauseStateUnsaved))
 		}

@@ -14,7 +14,7 @@ import (
 // siteRows lists the sites. A scan cannot probe those on an offline node, but two kinds are known to be down: one
 // that a monitor has seen fail, and the node's own if SSH gets no answer either.
 func siteRows(s *ask.Session, inv *ask.Inventory, sites []*uptime.Site, now time.Time) []uptime.Row {
-	return uptime.Rows(show.Each(sites, func(site *uptime.Site) *uptime.Site {
+	shown := show.Each(sites, func(site *uptime.Site) *uptime.Site {
 		h := site.Front.Host
 		isDown := func(c *ask.Cluster) bool {
 			if inv.Label(c) != h.Cluster || !estate.Offline(c.State, h.Node) || c.Isolated(h.Node) != nil {
@@ -32,5 +32,7 @@ func siteRows(s *ask.Session, inv *ask.Inventory, sites []*uptime.Site, now time
 		down := site.Undiagnosed()
 		down.Stranded, down.Cause = true, show.ID(h.Node)+" is offline"
 		return down
-	}), now)
+	})
+	uptime.LinkRedirects(shown)
+	return uptime.Rows(shown, now)
 }

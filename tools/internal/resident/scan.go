@@ -182,7 +182,7 @@ func (s *scanned) concernsOnlyPausedSites(f judge.Finding, paused pauses) bool {
 	concerned := show.Only(s.sites, func(site *uptime.Site) bool {
 		return (f.Code == uptime.SlowCode || f.Code == uptime.IntermittentCode) && f.Key == site.URL() || slices.Contains(f.Degrades, site.URL())
 	})
-	return len(concerned) > 0 && len(show.Only(concerned, paused.coverSite)) == len(concerned)
+	return f.Code != uptime.DownCode && len(concerned) > 0 && len(show.Only(concerned, paused.coverSite)) == len(concerned)
 }
 
 // openOutages returns the alerts about sites that are down, by URL. state may be nil.

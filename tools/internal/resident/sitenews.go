@@ -77,7 +77,7 @@ func withCode(code string, findings []judge.Finding) []judge.Finding {
 func (m *monitor) outages(j judge.Judge) ([]judge.Finding, map[string]uptime.Report, []history.Finding) {
 	var sites []*uptime.Site
 	reports, causes := map[string]uptime.Report{}, map[uptime.FindingID]history.Finding{}
-	returning := m.returningSites()
+	returning, withRedirects := m.returningSites(), m.linkedSites()
 	for _, w := range show.Only(m.sites, func(w *watched) bool { return w.IsDown() && !m.awaitsMembers(w) }) {
 		r := w.explanation(w.HasAlert())
 		if r == nil || slices.Contains(returning, w.URL) {
@@ -89,7 +89,9 @@ func (m *monitor) outages(j judge.Judge) ([]judge.Finding, map[string]uptime.Rep
 		report := r.report
 		report.Began = w.Trouble.Since
 		show.Scrub(&report)
-		sites, reports[w.URL] = append(sites, r.site), report
+		site := *r.site
+		site.Referrers = withRedirects[w.URL].Referrers
+		sites, reports[w.URL] = append(sites, &site), report
 	}
 	for _, lost := range m.members.findings { // a diagnosis does not list the guests and sites
 		if _, isCause := causes[idOf(lost.Finding)]; isCause {

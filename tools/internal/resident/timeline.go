@@ -30,6 +30,8 @@ func observe(site *uptime.Site, row uptime.Row, alert *sitealert.Entry, paused p
 		o.IsExcused = row.State == uptime.Off && !paused.coverSite(site)
 	case paused.coverSite(site), isOnlyCutOff && paused.cover(site.Tunnel.Host.Subject):
 		o.State, o.Note = uptime.Off, "alerts are paused; it "+row.Note
+	case row.State != uptime.Down && site.DeadEnd != nil && (site.DeadEnd.State() != uptime.Down || paused.coverSite(site.DeadEnd)):
+		o.State = uptime.Off // no more of an outage than that of its dead end
 	case row.State != uptime.Down:
 		o.Sentence = show.Sentence(site.Label() + " " + row.Note)
 	case isOnlyCutOff:
@@ -71,9 +73,13 @@ func (m *monitor) record() {
 		return
 	}
 	var observations []timeline.Observation
+	withRedirects := m.linkedSites()
 	for _, w := range m.sites {
 		if m.inv != nil || w.Site.Front.WasAsked() || w.Off != "" {
 			site, row := w.asShown()
+			if linked := withRedirects[w.URL]; linked.DeadEnd != nil && !row.Degraded {
+				site, row.Degraded, row.Note = linked, true, linked.DeadEndNote()
+			}
 			o := observe(site, row, m.open[w.URL], m.paused)
 			if w.IsFailing() {
 				o.DownSince, o.IsUnconfirmed = w.Trouble.Since.UTC().Truncate(time.Second), !w.IsDown()

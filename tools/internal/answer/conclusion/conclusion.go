@@ -151,6 +151,8 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a = f.switchedOff()
 	case t.exists():
 		a = t.answer()
+	case f.siteWithDeadEnd() != nil && !f.isMachine():
+		a = aboutDeadEnd(f.siteWithDeadEnd())
 	case f.keepsFailing(), f.unreliableSite() != nil && len(f.problems())+len(f.Evidence.Behind) == 0:
 		a = t.aboutUnreliableSite()
 	case t.errors != nil && f.suspectUpstream() == nil && (len(f.problems()) == 0 || !t.lastSeriousError().IsZero()):
@@ -162,6 +164,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a.add("under way", show.If(a.Kind != Explained, f.Diagnosis.InProgress))
 		a.Fine, a.Unchecked = t.fine(a.Kind), f.unchecked(a.Kind)
 	}
+	f.addReferrers(&a)
 	f.addLostSSH(&a)
 	a.Asked, a.Probes = f.asked(), f.probes()
 	if len(f.Namesakes) > 0 {
@@ -177,7 +180,7 @@ func (f Facts) verdict(t trouble) string {
 	switch {
 	case slices.ContainsFunc(f.Diagnosis.Causes, isUrgent), slices.ContainsFunc(f.OfSites, isCritical):
 		return string(judge.Critical)
-	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off, f.keepsFailing():
+	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off, f.keepsFailing(), f.siteWithDeadEnd() != nil && !f.isMachine():
 		return string(judge.Warning)
 	case !f.Proven:
 		return estate.Unknown

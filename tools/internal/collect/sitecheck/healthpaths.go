@@ -108,6 +108,7 @@ func afterRoot(root, health uptime.Endpoint, now time.Time) uptime.Endpoint {
 	default:
 		seen := root.Past.With(root.Request, root.Result, now)
 		health.Past.Health, health.Past.Former, health.Past.UsualSince = seen.Health, seen.Former, seen.UsualSince
+		health.Past.RedirectsTo = seen.RedirectsTo
 		return health
 	}
 	return root

@@ -64,6 +64,8 @@ type Result struct {
 	IsPage bool
 	// RedirectsWithinSite is set for a redirect to another page of the site, unless that is a known login server's.
 	RedirectsWithinSite bool
+	// RedirectsTo is set for a redirect to another host or port.
+	RedirectsTo HostDigest
 	// FailedLogin is set if the response shows a server that has counted the request towards a lockout.
 	FailedLogin bool
 	// RetryAfter is how long a response with status 429 asks its client to wait, or 0.

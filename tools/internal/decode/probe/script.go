@@ -53,6 +53,7 @@ func (s Script) Answer(r Request, earlier int, now time.Time) Result {
 	result := Result{Outcome: Answered, From: s.From(), Status: status, Elapsed: duration(option(words, "ms", "20") + "ms")}
 	result.RetryAfter = duration(option(words, "retry", "0s"))
 	result.RedirectsWithinSite = slices.Contains(words, "within") && !r.HandshakeOnly
+	result.RedirectsTo = DigestOf(option(words, "to", ""))
 	result.IsPage = slices.Contains(words, "page")
 	if r.HandshakeOnly {
 		result.Outcome, result.Status, result.RetryAfter = Connected, 0, 0

@@ -28,6 +28,8 @@ func (r *Row) qualify(s *Site, now time.Time) {
 	case r.State != Up && r.State != Reachable:
 	case clause != "":
 		r.Degraded, r.Note = true, "answers, but "+clause
+	case s.DeadEnd != nil:
+		r.Degraded, r.Note = true, s.DeadEndNote()
 	case s.Intermittence() != "" && !s.ToleratesLapses:
 		r.Degraded, r.Note = true, s.Intermittence()
 	case slowness != "":

@@ -61,6 +61,8 @@ type Record struct {
 	Reverted   bool      `json:"reverted,omitempty"`
 	// Login is set if that response was a refusal, or a redirect to another site.
 	Login bool `json:"login,omitempty"`
+	// RedirectsTo is where / led when it last worked.
+	RedirectsTo probe.HostDigest `json:"redirects_to,omitempty"`
 	// Former is how it answered before Usual changed its class, as from a page to a redirect.
 	Former FormerReply `json:"former,omitzero"`
 	// AskedAt, Outcome and Status are those of the last HTTP request. A DNS server has its usual Outcome.
@@ -168,6 +170,7 @@ func (r Record) With(request probe.Request, result probe.Result, now time.Time) 
 		if result.Outcome == probe.Answered {
 			if r.Login = resemblesLogin(result); request.Path == "" {
 				r = r.withRootStatus(result.Status, now)
+				r.RedirectsTo = result.RedirectsTo
 			}
 			if r.Health.Counts() == (request.Path != "") {
 				r.Speed = r.Speed.with(request.Path, result.Elapsed, now)

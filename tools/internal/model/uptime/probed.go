@@ -37,6 +37,7 @@ func (s *Site) Undiagnosed() *Site {
 	site := s.Copy()
 	site.Excuse, site.AwaitsWork, site.Starting, site.Unwatched = "", false, "", ""
 	site.Cause, site.Explanation = "", Explanation{}
+	site.DeadEnd, site.Referrers = nil, nil
 	return &site
 }
 

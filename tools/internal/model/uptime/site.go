@@ -61,6 +61,9 @@ type Site struct {
 	FailingSince time.Time
 	// Degraded is a clause about the container or database that has failed, although the site answers.
 	Degraded string
+	// DeadEnd is the site that it redirects to, if that does not work. Referrers are the sites whose dead end it is.
+	DeadEnd   *Site
+	Referrers []Referrer
 	// ToleratesCertificate is set if its rejected certificate is no news to its owner.
 	ToleratesCertificate bool
 	// ToleratesLapses says the same of its intermittent failures.
