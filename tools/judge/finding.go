@@ -37,7 +37,8 @@ type Finding struct {
 	During string `json:"during,omitempty"`
 	// NeededBy names the sites and clients that need what has failed. Only a whole scan sets it.
 	NeededBy string `json:"needed_by,omitempty"`
-	// Degrades holds the URLs of the sites that still answer, although this is their container or database.
+	// Degrades holds the URLs of the sites that still answer, although this is their container or database,
+	// or the site to which they redirect.
 	Degrades []string `json:"degrades,omitempty"`
 	// SiteNames has the names of the sites in Key and Degrades that have only an address, by URL.
 	SiteNames uptime.Names `json:"site_names,omitempty"`
@@ -182,7 +183,7 @@ func asSentence(clause string) string {
 }
 
 // SaysDown reports whether the finding says only that its subject is not running.
-func (f Finding) SaysDown() bool { return ruleOrZero(f.Code).Down }
+func (f Finding) SaysDown() bool { return ruleOrZero(f.Code).Down && !f.IsLatent() }
 
 // Notable reports whether it counts as a change when the finding appears or disappears.
 func (f Finding) Notable() bool { return f.Severity != Info || ruleOrZero(f.Code).Notable }
