@@ -20,13 +20,15 @@ func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Hos
 	survey.Reach(s, inv, hosts)
 	known := baseline.Load(s)
 	detailed := survey.WithInactive(s, inv, hosts)
-	survey.MarkFailed(s, inv, detailed)
+	seenBefore := map[string][]services.Service{}
 	for i, h := range hosts {
 		if record, ok := known.For(h); ok {
 			_, report := normal.Compare(record, h, s.Judged)
 			detailed[i].Services = withLosses(detailed[i].Services, report.Losses)
+			seenBefore[h.Subject] = slices.Concat(record.PortOwners(), record.Recall(services.Host{}).Services)
 		}
 	}
+	survey.MarkFailed(s, inv, detailed, seenBefore)
 	return withSites(s, inv, detailed)
 }
 

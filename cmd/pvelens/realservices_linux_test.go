@@ -83,6 +83,10 @@ func (l *realLab) play(t *testing.T, state string, faults []string, grace time.D
 	if len(faults) == 1 {
 		right = append(right, files("alone")...)
 	}
+	for _, script := range files("unlearned") {
+		state = t.TempDir()
+		l.run(t, script)
+	}
 	l.run(t, "noise/earlier.sh")
 	l.scan(t, state)
 	l.cause(t, faults)

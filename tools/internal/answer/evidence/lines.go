@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
@@ -176,7 +177,7 @@ func (c candidate) mayStillMatter() bool { return c.Count > 1 || c.CameWithFailu
 // isCentral reports whether a line is the trouble's own: one of the break, the subject or its site.
 func (s *selection) isCentral(c candidate) bool {
 	switch {
-	case c.wasStopped(), !c.quote.Down && c.Severity < logtext.Warning, s.isBesideNodeFault(c):
+	case c.wasStopped(), !c.quote.Down && c.Severity < logtext.Warning, s.isBesideNodeFault(c), s.isBesideDependency(c):
 		return false
 	case !c.quote.Down && c.Severity < logtext.Error && c.service().StartedAt.Sub(c.Last) > rounding: // an earlier run
 		return false
@@ -198,6 +199,13 @@ func (s *selection) isBesideNodeFault(c candidate) bool {
 	return isNode && s.firstBreak().Role == diagnosis.Cause && !c.quote.AtBreak && !s.confirmsFinding(c)
 }
 
+// isBesideDependency reports whether a line only shares its machine with a broken service or port that the subject needs.
+func (s *selection) isBesideDependency(c candidate) bool {
+	b := s.firstBreak()
+	isThere := b.Relation == diagnosis.Needed && c.Writer.Machine == b.Target.Machine && b.Target.Machine != s.Subject.Machine
+	return isThere && c.Relation == diagnosis.Beside && (b.Stage == impact.Service || b.Stage == impact.Port)
+}
+
 // isOlder reports whether a line began or ended before the trouble.
 func (s *selection) isOlder(c candidate) bool {
 	return c.isChronic() || s.predates(c) || s.endedBefore(c.Last)
@@ -206,7 +214,7 @@ func (s *selection) isOlder(c candidate) bool {
 // accompanies reports whether an error of a dependency, or in a log of unknown origin, began with the trouble.
 func (s *selection) accompanies(c candidate, central []candidate) bool {
 	isNear := c.Relation == diagnosis.Needed || len(c.Writer.Services) == 0
-	if !isNear || c.Rank >= logtext.Consequence || c.wasStopped() || s.isOlder(c) {
+	if !isNear || c.Rank >= logtext.Consequence || c.wasStopped() || s.isOlder(c) || s.isBesideDependency(c) {
 		return false
 	}
 	if slices.ContainsFunc(central, func(client candidate) bool { return c.Echoes(client.Line) }) {

@@ -130,7 +130,9 @@ func (v visit) writers(broken locate.Target) (all []writer) {
 	rest := diagnosis.Beside
 	for _, stop := range v.stops {
 		add(stop.Target.Services, stop.Relation, true)
-		if len(stop.Target.Services) == 0 && rest != diagnosis.Itself {
+		// Nothing ties the services of a dependency's machine to a port without a known owner.
+		standsForAll := stop.Target.IsMachine() || len(stop.Target.Services) == 0 && stop.Relation != diagnosis.Needed
+		if standsForAll && rest != diagnosis.Itself {
 			rest = stop.Relation
 		}
 	}

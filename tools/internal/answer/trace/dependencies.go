@@ -39,7 +39,7 @@ type visit struct {
 // walk follows a target and its dependencies. The checks of a dependency on another machine run
 // only if it looks broken.
 func (tr *tracer) walk(t locate.Target, client *deps.Dependency, depth int) *walk {
-	t = withIdleNameServer(t)
+	t = tr.world.withPortOwner(t)
 	key := visit{t.Selector(), client != nil && client.Client.Subject == t.Machine.Subject}
 	if earlier := tr.visited[key]; earlier != nil {
 		return earlier

@@ -80,7 +80,7 @@ func (w *walk) checkNeed(d deps.Dependency, all []deps.Dependency) (State, diagn
 	var beyond *observation
 	var isListedAndUp bool
 	if other != nil {
-		far = server(other, d)
+		far = w.world.withPortOwner(server(other, d))
 	}
 	grade := w.link(d, far, all).Grade()
 	isCasual, doubtful := grade == diagnosis.Casual, grade <= diagnosis.Optional

@@ -136,8 +136,13 @@ func (w *walk) addClosedPort() {
 	case w.client != nil && w.client.Basis != deps.Connection: // the kernel or a forwarding rule may serve it
 		o.state = Suspect
 	}
+	possible := w.possibleOwners()
+	if len(possible) > 0 && w.client != nil { // a client's answer has none of the suspects below
+		o.detail = show.Join(" ", o.detail, "Not running there, and not known to have that port: "+show.Few(show.Each(possible, locate.Label))+".")
+		o.next += " `pvelens why " + locate.Target{Machine: w.target.Machine}.Selector() + "` shows what has failed there."
+	}
 	w.add(o)
-	for _, s := range w.target.Machine.Idle {
+	for _, s := range possible {
 		w.addf(impact.Service, Suspect, "%s, which may serve that port, is not running", locate.Label(s))
 	}
 }

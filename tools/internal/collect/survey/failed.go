@@ -4,38 +4,88 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/judge"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
-// MarkFailed asks systemd which of the units that [WithInactive] added have failed. That costs a
-// Perl start for each container that has any. Where it cannot be asked, they stay inactive.
-func MarkFailed(s *ask.Session, inv *ask.Inventory, hosts []services.Host) {
-	inDoubt := map[string][]*services.Service{}
-	for _, h := range hosts {
-		for i, unit := range h.Services {
-			if unit.Kind == services.Systemd && unit.State == enabledButInactive {
-				inDoubt[h.Subject] = append(inDoubt[h.Subject], &h.Services[i])
-			}
-		}
-	}
-	if len(inDoubt) == 0 {
+// MarkFailed asks systemd which of the units that [WithInactive] added have failed. It also adds the failed ones
+// among the units that a host does not list, although they are enabled or were seen before. seenBefore is keyed by
+// subject. That costs a Perl start for each guest that has any. Where systemd cannot be asked, nothing changes.
+func MarkFailed(s *ask.Session, inv *ask.Inventory, hosts []services.Host, seenBefore map[string][]services.Service) {
+	if inv == nil {
 		return
+	}
+	bySubject := map[string]*services.Host{}
+	for i, h := range hosts {
+		bySubject[h.Subject] = &hosts[i]
 	}
 	for _, c := range inv.Clusters {
 		ask.Parallel(inv.Places(c), func(_ int, p *ask.Place) {
-			inactive := inDoubt[p.Subject()]
-			e, err := c.At(p.Node)
-			if inactive == nil || err != nil {
+			h := bySubject[p.Subject()]
+			if h == nil || !h.Has(services.ProcessesPart) {
 				return
 			}
-			units, err := s.Isolated().GuestUnits(e, p)
-			s.Note(p.Node, err)
-			for _, service := range inactive {
-				if slices.ContainsFunc(units, func(u parse.GuestUnit) bool { return u.Name == service.Unit && u.SubState == "failed" }) {
-					service.State = services.Failed
-				}
+			e, err := c.At(p.Node)
+			if err != nil {
+				return
+			}
+			missing := show.Only(slices.Concat(seenBefore[h.Subject], enabledWithoutProcess(s, e, p, *h)), func(unit services.Service) bool {
+				return unit.Kind == services.Systemd && !runs(*h, unit.Kind, unit.Unit)
+			})
+			if len(missing) > 0 || slices.ContainsFunc(h.Services, isInDoubt) {
+				units, err := s.Isolated().GuestUnits(e, p)
+				s.Note(p.Node, err)
+				markFailed(h, missing, units)
 			}
 		})
 	}
 }
+
+func isInDoubt(s services.Service) bool {
+	return s.Kind == services.Systemd && s.State == enabledButInactive
+}
+
+func markFailed(h *services.Host, missing []services.Service, units []parse.GuestUnit) {
+	for _, unit := range units {
+		down := inactiveUnit(services.Systemd, unit.Name, services.Failed)
+		if unit.SubState == "auto-restart" && unit.Result != "success" {
+			down.State = services.Restarting
+		} else if unit.SubState != "failed" {
+			continue
+		}
+		isMissing := slices.ContainsFunc(missing, func(s services.Service) bool { return s.Unit == down.Unit || s.Name == down.Template() })
+		switch listed := estate.Find(h.Services, func(s services.Service) bool { return s.Unit == down.Unit }); {
+		case listed == nil && isMissing:
+			h.Services = append(slices.Clip(h.Services), down)
+		case listed != nil && isInDoubt(*listed):
+			listed.State = down.State
+		}
+	}
+}
+
+// enabledWithoutProcess returns the enabled units of an LXC guest that should run, even if it is still booting.
+// A server's unit can stay active although the instances that it starts have failed.
+func enabledWithoutProcess(s *ask.Session, e *ask.Entry, p *ask.Place, h services.Host) (units []services.Service) {
+	if h.Kind != services.LXC {
+		return nil
+	}
+	links, _ := s.ContainerUnitLinks(e, p.VMID) // WithInactive reports a failure
+	booted := estate.GuestLook{Row: p.Guest, Now: s.Judged}
+	booted.Row.UptimeS = new(int64(longAfterBootS))
+	for _, name := range links.Enabled {
+		unit := inactiveUnit(services.Systemd, name, enabledButInactive)
+		hasInstance := slices.ContainsFunc(h.Services, func(other services.Service) bool { return other.Template() == unit.Name })
+		_, active := links.Started[name]
+		isInactive := !active && judge.ServiceMayHaveFailed(booted, parse.UnitLinks{Enabled: []string{name}, Started: links.Started})
+		if isInactive || unit.IsKnownServer() && !hasInstance {
+			units = append(units, unit)
+		}
+	}
+	return units
+}
+
+// longAfterBootS is an uptime at which the checks expect every enabled service to have started.
+const longAfterBootS = 3600

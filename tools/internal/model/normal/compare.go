@@ -101,6 +101,7 @@ func Compare(before Record, h services.Host, now time.Time) (Record, Report) {
 		after.Addresses, after.Former = capped(h.Addresses), before.FormerAddresses(h, c.now)
 	}
 	after.Services = c.compareServices(before.Services)
+	after.ClosedPorts = before.closedPorts(after.Services, c.now)
 	after.Mounts = c.compareMounts(before.Mounts)
 	after.Devices, after.Passthrough = c.compareDevices(before.Devices, before.Passthrough)
 	after.Replaced = c.stillReplaced()

@@ -56,6 +56,8 @@ type Record struct {
 	Tunnels     []services.Tunnel `json:"tunnels,omitempty"`
 	// Reachable lists the steady ports to which the firewall has admitted someone.
 	Reachable []portID `json:"reachable,omitempty"`
+	// ClosedPorts lists the ports that Services no longer has, with their last owners.
+	ClosedPorts []portOwner `json:"closed_ports,omitempty"`
 	// Replaced holds the signs of what has got a successor, and since when.
 	Replaced map[string]time.Time `json:"replaced,omitempty"`
 }
