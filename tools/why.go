@@ -109,7 +109,10 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	if start, ok := monitoredStart(s, outcome.Outage); ok {
 		known.Evidence.Start = start
 	}
-	report.OtherMatches = show.Each(source.Directory.Namesakes(target, text), describeMatch)
+	report.OtherMatches = slices.Concat(
+		show.Each(source.Directory.Namesakes(target, text), describeMatch),
+		show.Each(source.Directory.OtherSites(target, text), func(name string) string { return "the site " + show.ID(name) }),
+	)
 	if others := source.Directory.Unentered(); len(others) > 0 {
 		report.DependencyNote += " Not searched now: " + show.Few(show.Each(others, func(m *locate.Machine) string { return m.Who })) + "."
 	}

@@ -51,8 +51,14 @@ func (d *Directory) Resembling(text string, notFound error) (Target, error) {
 }
 
 // Namesakes returns the services and projects that have the name by which a guest was found,
-// unless they are all that it runs. It knows only what has been read; see [Directory.EnterAll].
+// unless they are all that it runs. For a site or a service, it returns the partial matches that it took
+// precedence over. It knows only what has been read; see [Directory.EnterAll].
 func (d *Directory) Namesakes(t Target, text string) []Target {
+	if !t.IsMachine() && plainName.MatchString(text) {
+		return show.Only(partly(d.machines, text), func(other Target) bool {
+			return !t.Overlaps(other) && !other.Services[0].Plumbing && !t.HasInProject(other.Services[0])
+		})
+	}
 	if !IsName(t, text) {
 		return nil
 	}
@@ -272,7 +278,7 @@ func (d *Directory) qualified(text string) (found []Target, ok bool, err error) 
 	return found, true, err
 }
 
-// search looks for the first of the names that anything has. Failed units are the last resort.
+// search looks for the first of the names that anything has. Failed units are read only without an exact match.
 func (d *Directory) search(machines []*Machine, names ...string) []Target {
 	d.Enter(machines...)
 	first := func() []Target {
@@ -283,10 +289,19 @@ func (d *Directory) search(machines []*Machine, names ...string) []Target {
 		}
 		return nil
 	}
-	if found := first(); found != nil {
+	switch found := first(); {
+	case found == nil:
+		d.readFailedUnits(machines)
+	case !slices.ContainsFunc(names, func(name string) bool { return len(named(machines, name)) > 0 }):
+		// A failed unit beside a partial match may have the exact name.
+		d.readFailedUnits(slices.Compact(show.Each(found, func(t Target) *Machine { return t.Machine })))
+		for _, name := range names {
+			if exact := named(machines, name); len(exact) > 0 {
+				return exact
+			}
+		}
 		return found
 	}
-	d.readFailedUnits(machines)
 	return first()
 }
 
@@ -297,6 +312,11 @@ func (d *Directory) withHostName(name string, port userinput.PortRef, isURL bool
 	found, err := d.machinesCalled(name, label)
 	if len(found) == 0 && err == nil {
 		found = d.search(d.machines, name, label)
+		if !hasDomain && !isURL && port.Number == 0 {
+			if sites := d.sitesBefore(found, name); len(sites) > 0 {
+				return sites, nil
+			}
+		}
 	}
 	for i, t := range found {
 		d.Enter(t.Machine)

@@ -204,8 +204,7 @@ func isNamed(s services.Service, name string) bool {
 	if addOn := supervisor.AddOn(s.Name); addOn != "" && alike(addOn, name) {
 		return true
 	}
-	template, _, _ := strings.Cut(s.Name, "@")
-	return alike(s.Name, name) || alike(s.Unit, name) || alike(template, name) || s.Container != nil && alike(s.Container.Service, name)
+	return alike(s.Name, name) || alike(s.Unit, name) || alike(s.Template(), name) || s.Container != nil && alike(s.Container.Service, name)
 }
 
 // runsProgram is the weaker match: postgres for postgresql.service, and pihole for pihole-FTL.
@@ -270,6 +269,11 @@ func loosely(machines []*Machine, name string) (found []Target) {
 	if found = named(machines, name); len(found) > 0 {
 		return found
 	}
+	return partly(machines, name)
+}
+
+// partly returns the services whose names begin with a word, or that run a program of that name.
+func partly(machines []*Machine, name string) (found []Target) {
 	for _, m := range machines {
 		found = append(found, asFamily(m, name, servicesMatching(m, func(s services.Service) bool { return runsProgram(s, name) }))...)
 	}
