@@ -113,6 +113,10 @@ func startBlocked(t *Target, summary string) *Finding {
 		failingSince(failedAt).explains(downCause(t.Subject))
 }
 
+func probablyBlocked(t *Target, reason string) *Finding {
+	return startBlocked(t, "cannot start, probably because "+reason).ofSubject("").givingReason()
+}
+
 // startLead proves nothing, so it is listed under the failed task or a better explanation.
 func startLead(t *Target, summary string) *Finding {
 	return t.Judge.Find("CT_START_BLOCKED", startSeverity(t), t.Subject, summary).causedBy(downCause(t.Subject))
@@ -161,7 +165,7 @@ func outdatedToolkit(t *Target) *Finding {
 	for _, r := range rejectedReleases {
 		affected := parse.CompareReleases(version, r.since) >= 0 && parse.CompareReleases(version, r.fixed) < 0
 		if affected && r.osType == t.Guest.Config.Current.OSType {
-			return startBlocked(t, "cannot start, probably because pve-container "+show.ID(version)+" rejects "+r.release+" and later").ofSubject("").givingReason().
+			return probablyBlocked(t, "pve-container "+show.ID(version)+" rejects "+r.release+" and later").
 				remedy(Remedy{Advice: "Update the node, so that it has pve-container " + r.fixed + " or later, then start the container."})
 		}
 	}

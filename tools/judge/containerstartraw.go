@@ -25,7 +25,7 @@ func customLXCLines(t *Target, start parse.Task, causes []parse.TaskCause) *Find
 	if usesCgroup2 && (len(causes) == 0 || causes[0].Kind == allowlist.FailureCgroup) {
 		version, _ := containerToolkitSource.Try(t)
 		if version != "" && parse.CompareReleases(version, ignoresCgroup2Since) < 0 {
-			return startBlocked(t, "cannot start, probably because its lxc.cgroup2 lines need cgroup v2, which Proxmox VE uses only from version 7").
+			return probablyBlocked(t, "its lxc.cgroup2 lines need cgroup v2, which Proxmox VE uses only from version 7").
 				remedy(Remedy{Advice: "Change lxc.cgroup2.devices to lxc.cgroup.devices in " + file + " and remove other lxc.cgroup2 lines, or upgrade the node."})
 		}
 	}
@@ -42,7 +42,7 @@ func customHook(t *Target, causes []parse.TaskCause) *Finding {
 	if !slices.Contains(customLXCKeys(t.Guest.Config.Current), key) {
 		return nil
 	}
-	return startBlocked(t, "cannot start, probably because its custom "+show.ID(key)+" command fails").
+	return probablyBlocked(t, "its custom "+show.ID(key)+" command fails").
 		advise("Correct or remove that line in /etc/pve/lxc/{vmid}.conf. A debug start shows the command's error.")
 }
 

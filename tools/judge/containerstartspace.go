@@ -48,7 +48,7 @@ func nearlyFullRootVolume(t *Target, readLVM func() parse.LVM) *Finding {
 
 func probablyFull(t *Target, figure string) *Finding {
 	resize := "pct resize " + strconv.Itoa(t.Guest.Row.VMID) + " rootfs +2G"
-	return startBlocked(t, "cannot start, probably because its root volume is full ("+figure+")").
+	return probablyBlocked(t, "its root volume is full ("+figure+")").
 		remedy(Remedy{
 			Advice: "Check the volume's usage first, because it cannot be shrunk again. " +
 				"If it is full, enlarge it with " + resize + " and start the container.",

@@ -23,7 +23,7 @@ func lostRingAddresses(t *Target) *Finding {
 	}
 	summary := "cannot join its cluster, because corosync.conf expects it at " + show.Few(show.Texts(configured)) +
 		" but it has " + show.Few(show.Texts(own))
-	return isolated(t, summary).remedy(Remedy{
+	return isolated(t, summary).ofSubject("").givingReason().remedy(Remedy{
 		Advice: "Restore the old address. To keep the new one, change the node's ring address and raise config_version in " +
 			"/etc/pve/corosync.conf on a node with quorum, copy that file to /etc/corosync/corosync.conf on this node, and restart corosync on all nodes.",
 		Precondition: "Restarting corosync can fence nodes with HA guests, so stop pve-ha-lrm and then pve-ha-crm everywhere first.",

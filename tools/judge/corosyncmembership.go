@@ -53,10 +53,10 @@ func checkMembership(t *Target) []*Finding {
 	switch {
 	case f != nil || !offline:
 	case running:
-		f = explainSilentPeers(t, isolated(t, "answers over SSH, but its corosync cannot reach "+show.ID(t.View.State.Members.Node)))
+		f = explainSilentPeers(t, isolated(t, "answers over SSH, but its corosync cannot reach "+show.ID(t.View.State.Members.Node)).ofSubject(""))
 		f.mayFollowFrom(rejectionCause(t))
 	default:
-		f = isolated(t, "answers over SSH, but is offline in the cluster because corosync is not running")
+		f = isolated(t, "answers over SSH, but is offline in the cluster because corosync is not running").ofSubject("").givingReason()
 	}
 	return []*Finding{f}
 }
@@ -91,7 +91,7 @@ func corosyncExit(t *Target) *Finding {
 			return nil // the node has been made standalone since
 		}
 	}
-	return isolated(t, "corosync exited, because "+reason).remedy(remedy)
+	return isolated(t, "corosync exited, because "+reason).givingReason().remedy(remedy)
 }
 
 // rejectedPackets reports a key mismatch. Both sides log it, and neither names the other.

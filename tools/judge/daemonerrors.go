@@ -59,7 +59,7 @@ func proxyError(t *Target) *Finding {
 		remedy = regenerateCertificate(last.Name)
 	}
 	summary := "the web interface is down, because pveproxy cannot " + reason
-	f := daemonError(t, "", summary, fact("last_at", show.At(last.Time)))
+	f := daemonError(t, "", summary, fact("last_at", show.At(last.Time))).givingReason()
 	if units, _ := nodeUnitsSource.Try(t); units.Service("pveproxy").Failed() {
 		f.explains(servicesCause(t.Subject))
 	}

@@ -53,7 +53,7 @@ func checkGuestBoot(t *Target) []*Finding {
 		if !hasOldSystemd(t) {
 			return nil
 		}
-		f := notBooting(t, "not booted, because its systemd is older than version 232 and cannot use cgroup v2", fact("cgroup", "v2"))
+		f := notBooting(t, "not booted, because its systemd is older than version 232 and cannot use cgroup v2", fact("cgroup", "v2")).givingReason()
 		return []*Finding{f.remedy(Remedy{Advice: failureAdvice[allowlist.FailureOldSystemd]})}
 	}
 	settings := t.Guest.Config.Current
@@ -123,10 +123,10 @@ func stuckInFirmware(t *Target, use parse.GuestStatus) *Finding {
 	if noMedium {
 		order := strings.Join(show.IDs(settings.Boot), ", ")
 		if !slices.ContainsFunc(settings.Disks, holdsGuestData) {
-			return notBooting(t, "not booted, because its disk is not attached", fact("boot", order)).
+			return notBooting(t, "not booted, because its disk is not attached", fact("boot", order)).givingReason().
 				remedy(Remedy{Advice: "Attach the unused disk on the Hardware tab, enable it under Options → Boot Order, then stop and start the VM."})
 		}
-		return notBooting(t, "not booted, because its boot order ("+order+") includes none of its disks", fact("boot", order))
+		return notBooting(t, "not booted, because its boot order ("+order+") includes none of its disks", fact("boot", order)).givingReason()
 	}
 	const sector = 512
 	signOfFirmware := untouched || quiet && *use.DiskRead >= sector

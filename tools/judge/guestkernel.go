@@ -42,7 +42,7 @@ func UndatedOOMKills(t *Target, kills int64) *Finding {
 		severity = Warning
 	}
 	summary := "ran out of memory " + show.Many(int(kills), "time") + " since it booted"
-	return t.Judge.Find("GUEST_KERNEL_ERROR", severity, t.Subject, summary, measured("count", &kills, "events")...).keyed("oom").
+	return t.Judge.Find("GUEST_KERNEL_ERROR", severity, t.Subject, summary, measured("count", &kills, "events")...).ofSubject("").keyed("oom").
 		detail("That includes containers that reached their own limits. Without a journal, the times and processes are unknown.").
 		remedy(Remedy{Advice: vmMemoryAdvice, Commands: []Command{inGuest("dmesg")}})
 }
@@ -53,7 +53,7 @@ func GuestKernelErrors(t *Target, journal parse.Journal) []*Finding {
 		return eventSeries{events: journal.Of(kinds...), truncated: journal.Truncated}
 	}
 	report := func(series eventSeries, key, what, advice string) *Finding {
-		return series.report(t, "GUEST_KERNEL_ERROR", "", t.Subject, what).keyed(key).advise(advice)
+		return series.report(t, "GUEST_KERNEL_ERROR", "", t.Subject, what).ofSubject("").keyed(key).advise(advice)
 	}
 
 	kills := events(allowlist.EventOOMKill)

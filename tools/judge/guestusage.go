@@ -173,7 +173,7 @@ func (j Judge) guestMemory(subject string, l estate.GuestLook, st *GuestStatus) 
 		balloon = j.balloon(subject, l, st, *used)
 	}
 	if m := st.Memory; m != nil && estate.ValueOr(m.OOMKills, 0) > 0 {
-		oom = j.Find("GUEST_OOM", "", subject, show.Many(int(*m.OOMKills), "OOM kill")+" since the guest started", fact("oom_kill", fmt.Sprint(*m.OOMKills)))
+		oom = j.Find("GUEST_OOM", "", subject, show.Many(int(*m.OOMKills), "OOM kill")+" since the guest started", fact("oom_kill", fmt.Sprint(*m.OOMKills))).ofSubject("has had")
 	}
 	// OOM kills alone may come from a limit inside the guest, which more memory does not lift.
 	if isContainer && high == nil {
@@ -207,7 +207,7 @@ func (j Judge) balloon(subject string, l estate.GuestLook, st *GuestStatus, used
 	}
 	summary := fmt.Sprintf("ballooned down to %s of %s, and %s of that is in use", show.Bytes(m.BalloonBytes), show.Bytes(l.Numbers().MemMax), show.Percent(&used))
 	f := j.Find("GUEST_BALLOON_PRESSURE", "", subject, summary,
-		Evidence{"balloon_bytes", fmt.Sprint(*m.BalloonBytes), "bytes"}, Evidence{"guest_free_bytes", fmt.Sprint(*m.GuestFreeBytes), "bytes"})
+		Evidence{"balloon_bytes", fmt.Sprint(*m.BalloonBytes), "bytes"}, Evidence{"guest_free_bytes", fmt.Sprint(*m.GuestFreeBytes), "bytes"}).ofSubject("is")
 	if hardlyPages(l.Numbers()) {
 		f.asInformation("It hardly pages, so much of that is probably cache.")
 	}
@@ -236,7 +236,7 @@ func (j Judge) throttled(subject string, st *GuestStatus) *Finding {
 	}
 	// The kernel counts no period while the guest is idle.
 	summary := "throttled by its CPU limit in " + show.Percent(share) + " of the periods in which it has run"
-	return j.Measure("GUEST_CPU_THROTTLED", subject, summary, "throttled", *share*100)
+	return j.Measure("GUEST_CPU_THROTTLED", subject, summary, "throttled", *share*100).ofSubject("was")
 }
 
 // guestPressure reports pressure stalls that have lasted for minutes and have not ended. A

@@ -158,7 +158,7 @@ func (j Judge) service(subject, state, node string) *Finding {
 	switch {
 	case estate.Fenced(state):
 		nodeDown := downCause(estate.Subject(estate.ThingOf(subject).Cluster, "node", node))
-		return j.Find("HA_FENCE", "", subject, "waiting for HA to fence its node and recover it on another", evidence...).causedBy(nodeDown)
+		return j.Find("HA_FENCE", "", subject, "waiting for HA to fence its node and recover it on another", evidence...).ofSubject("is").causedBy(nodeDown)
 	case state == "error":
 		return j.Find("HA_RESOURCE_ERROR", "", subject, "in the HA error state", evidence...).ofSubject("is").explains(downCause(subject))
 	}

@@ -274,7 +274,7 @@ func failedProbes(t *Target) []*Finding {
 func lidSuspends(t *Target) *Finding {
 	closed := journalEvents(t, allowlist.EventLidClosed)
 	suspends := journalEvents(t, allowlist.EventSuspend).where(func(e parse.JournalEvent) bool { return closed.between(e.Time-60, e.Time) })
-	return explainCrash(t, suspends.report(t, "NODE_SUSPENDED", "", t.Subject, "suspended because its lid was closed"), suspends)
+	return explainCrash(t, suspends.report(t, "NODE_SUSPENDED", "", t.Subject, "suspended because its lid was closed").ofSubject("was").givingReason(), suspends)
 }
 
 // passedToGuest reports whether a VM is configured with a PCI device, so that the node needs no

@@ -109,7 +109,7 @@ func machineChecks(t *Target) *Finding {
 
 func overheatingEvents(t *Target) *Finding {
 	if shutdowns := journalEvents(t, allowlist.EventOverheat); shutdowns.count() > 0 {
-		f := shutdowns.report(t, "NODE_HOT", "", t.Subject, "shut down because it reached a critical temperature")
+		f := shutdowns.report(t, "NODE_HOT", "", t.Subject, "shut down because it reached a critical temperature").ofSubject("").givingReason()
 		return explainCrash(t, f, shutdowns)
 	}
 	throttling := journalEvents(t, allowlist.EventThrottled).episodes()

@@ -27,7 +27,7 @@ func init() {
 }
 
 func checkKernelLimits(t *Target) []*Finding {
-	files := journalEvents(t, allowlist.EventFileLimit).report(t, "NODE_LIMIT_REACHED", "", t.Subject, "reached the limit of open files")
+	files := journalEvents(t, allowlist.EventFileLimit).report(t, "NODE_LIMIT_REACHED", "", t.Subject, "reached the limit of open files").ofSubject("")
 	findings := []*Finding{files.keyed("files")}
 	for _, q := range nodeLogsSource.Get(t).FullKeyrings {
 		sysctl := "kernel.keys."

@@ -58,6 +58,9 @@ func checkNodeOOM(t *Target) []*Finding {
 			what = "node " + show.ID(t.Node) + " " + what
 		}
 		f := series.report(t, "NODE_OOM", "", subject, what).detail(memoryClaims(t)).detail(onDemandGuests(t, subject))
+		if subject == t.Subject {
+			f.ofSubject("")
+		}
 		if wholeVM && !startedSince(t, parse.GuestOfCgroup(series.last().Info), series.last().Time) {
 			f.explains(downCause(subject))
 			if f != nil && shouldBeRunning(t, subject) {

@@ -42,7 +42,7 @@ func checkPCIPassthrough(t *Target) []*Finding {
 	stopped := t.Guest.Row.Status == estate.Stopped
 	groups, iommuOff := parse.IOMMUGroups(devicesSource.Get(t))
 	if iommuOff && stopped {
-		f := pciConflict(t, passed[0], startSeverity(t), "cannot start: it uses PCI passthrough, but the IOMMU of "+t.Node+" is off")
+		f := pciConflict(t, passed[0], startSeverity(t), "cannot start: it uses PCI passthrough, but the IOMMU of "+t.Node+" is off").ofSubject("")
 		return []*Finding{f.remedy(Remedy{Advice: failureAdvice[allowlist.FailureIOMMU]})}
 	}
 	var out []*Finding
@@ -78,7 +78,7 @@ func lostVirtualFunction(t *Target, p passthrough) *Finding {
 		return nil
 	}
 	summary := "cannot start, probably because " + p.label() + " is passed with All Functions, which removes its SR-IOV function " + show.ID(lost)
-	return pciConflict(t, p, startSeverity(t), summary).remedy(Remedy{
+	return pciConflict(t, p, startSeverity(t), summary).ofSubject("").givingReason().remedy(Remedy{
 		Advice: "Clear All Functions on the VM's Hardware tab and choose one virtual function. Then reboot the node to get the functions back.",
 	})
 }
@@ -114,7 +114,7 @@ func pciConflict(t *Target, p passthrough, severity Severity, summary string) *F
 func pciStartConflict(t *Target, p passthrough, own, neighbours []parse.PCIDevice) *Finding {
 	for _, d := range own {
 		if d.Class == parse.PCIBridge {
-			return pciConflict(t, p, startSeverity(t), "cannot start: "+p.label()+" is a PCI bridge, so the device has probably moved to another address")
+			return pciConflict(t, p, startSeverity(t), "cannot start: "+p.label()+" is a PCI bridge, so the device has probably moved to another address").ofSubject("")
 		}
 		if use := useByNode(t, d); use != "" {
 			return pciConflict(t, p, Warning, "starting it would disconnect "+use+", whose controller is passed through as "+p.label())

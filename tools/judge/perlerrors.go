@@ -42,7 +42,7 @@ func perlLoadError(t *Target) *Finding {
 	default:
 		return nil // modules can be missing for a moment during an upgrade
 	}
-	f := daemonError(t, severity, summary, fact("first_at", show.At(began)), fact("last_at", show.At(latest.Time))).failingSince(began)
+	f := daemonError(t, severity, summary, fact("first_at", show.At(began)), fact("last_at", show.At(latest.Time))).givingReason().failingSince(began)
 	if len(failed) > 0 {
 		f.explains(servicesCause(t.Subject))
 	}

@@ -48,6 +48,9 @@ func (t trouble) isAboutSite() bool {
 // ofSite is such a sentence without the site's name.
 func (t trouble) ofSite() string {
 	o, dated := t.Outage, t.failure().dated(t.Start).Predicate
+	if t.Start.Precision == diagnosis.Monitored && !o.OfCertificate && !o.Site.Front.Fails() { // the predicate has no response to set against "down"
+		dated = o.Predicate + " (since " + at(t.Start.At) + ")"
+	}
 	switch {
 	case t.Reason != nil:
 		return dated + t.Reason.Clause.AsReason() + "."
