@@ -156,7 +156,7 @@ func describeErrors(q logquote.Quote, now time.Time, isOver bool) phrase.Clause 
 	switch silence := now.Sub(q.Errors.Last); {
 	case q.Errors.Count == 1:
 		return who.Does("logged an error at " + last)
-	case silence > time.Hour, q.Errors.HaveEnded(now), isOver && q.Errors.Last.Sub(q.Errors.Since) < silence:
+	case silence > time.Hour, !q.Errors.Continue(now), isOver && q.Errors.Last.Sub(q.Errors.Since) < silence:
 		return who.Does("logged errors, most recently at " + last)
 	case q.Errors.Earlier, q.Errors.Approximate:
 		return who.Does(since + " or earlier")

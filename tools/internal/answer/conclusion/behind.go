@@ -3,6 +3,7 @@ package conclusion
 import (
 	"cmp"
 
+	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/phrase"
 )
@@ -10,12 +11,16 @@ import (
 // behindFrontPage answers for a site that loads, while others log errors about it.
 func (f Facts) behindFrontPage() Answer {
 	first := f.Evidence.Behind[0]
-	clause, next := first.Writer.String()+", which it needs, has been logging errors", "Start with the error in the log of "+first.Writer.String()+"."
+	logs, when := "has been logging", " since "+at(first.First)
+	if errors := (logtext.Errors{Since: first.First, Last: first.Last, Count: first.Count}); !errors.Continue(f.Now) {
+		logs, when = "has logged", ", most recently at "+at(first.Last)
+	}
+	clause, next := first.Writer.String()+", which it needs, "+logs+" errors", "Start with the error in the log of "+first.Writer.String()+"."
 	if first.Relation == diagnosis.InFront {
-		clause, next = "its proxy has been logging other requests that fail", "Repeat such a request, and check the log of "+f.subject()+"."
+		clause, next = "its proxy "+logs+" other requests that fail", "Repeat such a request, and check the log of "+f.subject()+"."
 	}
 	return Answer{
-		Kind: Suspect, Sentence: phrase.Capitalise(f.standing()) + ", but " + clause + " since " + at(first.First) + ".",
+		Kind: Suspect, Sentence: phrase.Capitalise(f.standing()) + ", but " + clause + when + ".",
 		Quotes: quotes(f.Evidence.Behind, mostPerKind), Next: diagnosis.Advice(next),
 	}
 }

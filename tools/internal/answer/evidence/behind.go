@@ -20,9 +20,14 @@ func (s *selection) behindFrontPage() []diagnosis.Line {
 	const lately = 15 * time.Minute
 	tied := show.Only(s.candidates(), func(c candidate) bool {
 		isCurrent := c.quote.IsFresh() && c.quote.Errors.Count > 1 && s.Now.Sub(c.Last) < lately && !s.endedWithOutage(*c.quote)
-		return s.siteAnswers() && isCurrent && c.Severity >= logtext.Error && s.isAboutSubject(c)
+		return s.siteAnswers() && isCurrent && c.Severity >= logtext.Error && s.isAboutSubject(c) && !s.isPastIncident(c)
 	})
 	return show.Each(tied, func(c candidate) diagnosis.Line { return c.Line })
+}
+
+// isPastIncident reports whether a server has stopped logging errors, and the subject has lost no connection to it.
+func (s *selection) isPastIncident(c candidate) bool {
+	return c.Relation == diagnosis.Needed && c.quote.Errors.HaveEnded(s.Now) && !s.hasLostConnectionTo(c.Writer)
 }
 
 func (s *selection) isAboutSubject(c candidate) bool {

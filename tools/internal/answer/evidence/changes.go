@@ -71,7 +71,7 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 			case s.touches(c, failing):
 				c.Related = true
 				c.Tie = s.tieOf(c.Lead, h.Target)
-				if s.isBesideLabels(c) {
+				if s.isBesideLabels(c) || s.isUnprovenRuntimeEdit(c, failing) {
 					c.Tie = min(c.Tie, diagnosis.JustBefore)
 				}
 			case s.touches(c, needed), isSystemWide(lead, failing) && (i == 0 || len(failing) > 0):

@@ -92,6 +92,19 @@ func (s *selection) isBesideLabels(c diagnosis.Change) bool {
 	})
 }
 
+// isUnprovenRuntimeEdit reports whether a change is to Docker's settings, which all containers share, and only its
+// time speaks for it. It counts if Docker has started with it, and what fails has worked before or cannot start.
+func (s *selection) isUnprovenRuntimeEdit(c diagnosis.Change, failing []services.Service) bool {
+	daemon := estate.Find(c.Machine.Services, func(d services.Service) bool {
+		return !locate.IsContainer(d) && slices.Contains(d.Programs, "dockerd")
+	})
+	if c.Path != "/etc/docker/daemon.json" || daemon == nil || locate.Find(failing, daemon.Unit) != nil {
+		return false
+	}
+	cannotStart := slices.ContainsFunc(failing, func(own services.Service) bool { return own.Container != nil && own.Container.StartError != "" })
+	return c.At.Sub(daemon.StartedAt) > rounding || s.worked.IsZero() && !cannotStart
+}
+
 // isOfOtherSite reports whether a file of a running proxy is named after another of its sites.
 func (s *selection) isOfOtherSite(c diagnosis.Change) bool {
 	isOwn := func(site *uptime.Site) bool { return isNamedAfter(c.Lead, site.Host) }
@@ -108,6 +121,11 @@ func (s *selection) failingIn(h History, lines []candidate) (failing, needed []s
 	isSubject := b == nil && s.Subject.Machine == m && s.Subject.IsMachine()
 	if hasBreak || isSubject {
 		failing = h.Target.Services
+	}
+	if isSubject && s.Outcome.Outage == nil && len(lines) > 0 { // errors are all that is wrong
+		needed, failing = failing, show.Only(failing, func(own services.Service) bool {
+			return slices.ContainsFunc(lines, func(line candidate) bool { return line.mayBeFor(own) })
+		})
 	}
 	for _, stop := range show.Only(s.Outcome.Stops, func(stop trace.Stop) bool { return stop.Target.Machine == m }) {
 		logsErrors := slices.ContainsFunc(lines, func(line candidate) bool { return line.Writer.Overlaps(stop.Target) })
@@ -126,6 +144,12 @@ func (s *selection) failingIn(h History, lines []candidate) (failing, needed []s
 		}
 	}
 	return failing, needed
+}
+
+// mayBeFor reports whether a line may be a service's own. A web server also logs for the programs behind it.
+func (c candidate) mayBeFor(s services.Service) bool {
+	writer := c.service()
+	return writer.Unit == s.Unit || !locate.IsContainer(writer) && writer.IsWebServer() && s.IsApplicationServer()
 }
 
 // clearsDNS reports whether the subject has logged why it fails, and nothing points to a name or a connection.

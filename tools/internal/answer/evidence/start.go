@@ -38,7 +38,9 @@ func (s *selection) marksStart(c candidate) bool {
 	switch first := s.firstBreak(); {
 	case c.Severity < logtext.Error && !c.EndsRun, c.wasStopped(), s.predates(c), s.isBesideNodeFault(c):
 		return false
-	case c.IsIncidental && !c.CameWithFailure():
+	case c.IsIncidental && !c.CameWithFailure(), s.isBesideDependency(c):
+		return false
+	case !first.Ended.IsZero() && !c.EndsRun && first.Ended.Sub(c.First) > together: // the container ran on in spite of it
 		return false
 	case c.isChronic() && !c.quote.Down && !c.AnswersProbe:
 		return false

@@ -31,8 +31,8 @@ func commandSeverity(priority priority) Severity {
 // commands, and the one refusal by which doctor detects a gate.
 func isInspection(program, text string, priority priority) bool {
 	switch program {
-	case "sshd", "sshd-session": // a minimal Debian complains of its locale at every login
-		return strings.HasPrefix(text, "pam_env(sshd:session): ")
+	case "sshd", "sshd-session":
+		return hasAnyPrefix(text, ownSSHComplaints)
 	case "pvelens-gate":
 		return strings.HasPrefix(text, "runs ") || strings.HasPrefix(text, "refused (no-form): command lock-probe: ")
 	case "sudo":
@@ -40,6 +40,13 @@ func isInspection(program, text string, priority priority) bool {
 		return commandSeverity(priority) == Info && slices.ContainsFunc(ownSudoRecords, isInText)
 	}
 	return false
+}
+
+// ownSSHComplaints concern one client, and say nothing about the server's health.
+var ownSSHComplaints = []string{
+	"pam_env(sshd:",               // a minimal Debian complains of its locale at every login
+	"error: session_signal_req: ", // a command of root, or of the gate, was cancelled
+	"error: no more sessions",     // the client then waits for a free one
 }
 
 var ownSudoRecords = []string{

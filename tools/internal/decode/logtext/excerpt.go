@@ -69,14 +69,16 @@ type Errors struct {
 // ErrorsEndAfter is the shortest silence after which errors may be over.
 const ErrorsEndAfter = 3 * time.Minute
 
-// HaveEnded reports whether errors used to repeat, and are now long overdue.
+// HaveEnded reports whether another error is long overdue.
 func (e Errors) HaveEnded(now time.Time) bool {
 	const missed = 5
-	if e.Count < repeated {
-		return false
-	}
-	interval := e.Last.Sub(e.Since) / time.Duration(e.Count-1)
+	interval := e.Last.Sub(e.Since) / time.Duration(max(e.Count-1, 1))
 	return now.Sub(e.Last) > max(ErrorsEndAfter, missed*interval)
+}
+
+// Continue reports whether errors have come at more than one moment, and have not ended.
+func (e Errors) Continue(now time.Time) bool {
+	return e.Last.Sub(e.Since) > sameMoment && !e.HaveEnded(now)
 }
 
 const (
@@ -125,7 +127,7 @@ type inquiry struct {
 
 // Excerpt selects the few groups that matter. Choose the service's sources with Only first.
 func (l Log) Excerpt(q Question) Excerpt {
-	in := inquiry{Question: q, timeline: newTimeline(l), history: newHistory(l, q.Memory), byKey: map[groupKey]*suspect{}}
+	in := inquiry{Question: q, timeline: newTimeline(l.weighRefusedProbes(q)), history: newHistory(l, q.Memory), byKey: map[groupKey]*suspect{}}
 	if len(in.entries) == 0 {
 		return Excerpt{}
 	}
@@ -381,6 +383,7 @@ func (in *inquiry) summarise(chosen []*suspect) *Errors {
 		counts[s.role.tier()] += s.Count
 		if errors.Since.IsZero() || s.First.Before(errors.Since) {
 			errors.Since, errors.Earlier = s.First, in.history.sources[s.Source.lineage()].incomplete && in.reachesStartOfRead(s)
+			errors.Earlier = errors.Earlier || in.entries[s.first].ofRefusedProbe // nobody had asked before
 		}
 		errors.Last = later(errors.Last, s.Last)
 		errors.New, errors.Chronic = errors.New || s.New, errors.Chronic && s.chronic

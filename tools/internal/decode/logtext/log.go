@@ -66,6 +66,8 @@ type Entry struct {
 	role     role
 	// failedProbe marks a request of pvelens that got a server error.
 	failedProbe bool
+	// ofRefusedProbe marks a request of pvelens that got a client error, and the server's error about it.
+	ofRefusedProbe bool
 	// understated marks an error of the system whose level field makes it a warning.
 	understated bool
 }

@@ -15,7 +15,7 @@ func (l Log) DemoteProbes(isLocal func(netip.Addr) bool) Log {
 	isProbe := func(e Entry) bool {
 		return e.role == request && strings.Contains(e.Text.redacted, probeAgent) && isLocal(firstAddress(e.Text.redacted))
 	}
-	l.streams = slices.Clone(l.streams)
+	l = l.markRefusedProbes()
 	for i, s := range l.streams {
 		if !slices.ContainsFunc(s.entries, isProbe) {
 			continue
