@@ -49,6 +49,17 @@ func TestEveryScreenGivesAnOutageTheSameDate(t *testing.T) {
 	})
 }
 
+func TestADatedOutageSaysDownOnce(t *testing.T) {
+	var changes []func(*harness.DockerGuest)
+	withMonitorOf(t, func(m *monitored) fixtures.Scenario { return unpublishedWiki(m.t, "login", changes...) }, func(m *monitored) {
+		changes = append(changes, moveWiki)
+		m.expectAfter(65*time.Minute, "^wiki.example.org ")
+		if got := m.why(harness.WikiURL).Headline(); !strings.Contains(got, " is down (since ") {
+			m.t.Error(got)
+		}
+	})
+}
+
 func TestWithoutAMonitorStatusDatesAnOutageByAnEarlierProbe(t *testing.T) {
 	w := newSiteWatch(t, "probes-healthy")
 	w.expect("", "")
