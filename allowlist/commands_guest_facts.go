@@ -1,6 +1,6 @@
 package allowlist
 
-// Facts about one guest, read only on request. BusyBox accepts these commands too.
+// Facts about one machine, read only on request. BusyBox accepts these commands too.
 var guestFactCommands = []Form{
 	{
 		// find saves Perl starts: it runs one program at each of its starting points. Its
@@ -74,7 +74,58 @@ var guestFactCommands = []Form{
 		Limit: 25, Cap: 2 * mib, exits: zero,
 		output: filteredFiles, variantOf: "lxc-package-versions",
 	},
+	{
+		ID:      "node-fstab",
+		Why:     "The disks and shares that a node should have mounted",
+		Reveals: "Mount points, types and a few flags in fstab; no sources or free-form options",
+		Argv:    argv{"/bin/grep", "-HnsoE", fstabPattern, "/etc/fstab"},
+
+		Role: PVE, Rights: Any, Effect: None, Since: 9,
+		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
+	},
+	{
+		// As in lxc-system-files, grep follows no symlink and enters only directories named etc.
+		ID:      "lxc-fstab",
+		Why:     "The disks and shares that a container should have mounted",
+		Reveals: "Same as node-fstab",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456",
+			"/bin/grep", "-rasnoE", "-m500", "--include=fstab",
+			"--exclude-dir=*[!c/]", "--exclude-dir=*[!t]c", "--exclude-dir=*[!e]tc",
+			"--exclude-dir=?*etc", "--exclude-dir=c", "--exclude-dir=tc",
+			fstabPattern, "/proc/{init}/root/",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 9,
+		Limit: 10, Cap: 4 * mib, exits: files,
+		output: filteredFiles, variantOf: "node-fstab",
+	},
+	{
+		ID:      "qemu-fstab",
+		Why:     "The disks and shares that a VM should have mounted",
+		Reveals: "Same as node-fstab",
+		Argv: argv{
+			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
+			"grep", "-HnsoE", fstabPattern, "/etc/fstab",
+		},
+
+		Role: PVE, Rights: Root, Effect: Agent, Since: 9,
+		Limit: 25, Cap: mib, exits: zero,
+		output: filteredFiles, variantOf: "node-fstab",
+	},
 }
+
+// fstabPattern matches a mount point with its type. It lists the types, because any other word
+// after a path could be part of a comment.
+const fstabPattern = `^[[:space:]]*#` + // marks the line as a comment
+	`|[[:space:]]/[^[:space:]]*[[:space:]]+((` + fstabTypes + `)([[:space:]]|$)` +
+	`|none[[:space:]]+((defaults|nofail|_netdev|r[ow]),)*r?bind)` +
+	`|noauto|x-systemd\.automount`
+
+const fstabTypes = `auto|ext[234]|(x|z|j|btr|f2|bcache|reiser)fs|(v|ex)fat|ntfs(3|-3g)?|hfsplus|` +
+	`nfs4?|cifs|smb3|ceph|9p|(virtio|gluster|dav|ssh|s3|merger|auto)fs|rclone|bind|` +
+	`fuse(blk|3|\.[a-z0-9-]{1,20})?`
 
 // mountSourcePattern matches fragments of a line of mountinfo. It matches a source whole or not
 // at all.

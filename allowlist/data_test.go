@@ -331,7 +331,7 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		byID[f.ID] = f
 		runtime := slices.Contains(f.Argv, "docker") || slices.Contains(f.Argv, "podman")
 		mounts := f.Effect.Has(Reads) || f.Effect.Has(Peeks) || slices.Contains(f.Argv, "df") && !slices.Contains(f.Argv, "--type=ext4") || f.EntersGuest() && slices.ContainsFunc(f.commands()[1], mayMount)
-		if f.ID == "lxc-system-files" || f.ID == "lxc-unit-links" || f.ID == "lxc-resolvers" {
+		if f.ID == "lxc-system-files" || f.ID == "lxc-fstab" || f.ID == "lxc-unit-links" || f.ID == "lxc-resolvers" {
 			mounts = false // they open only /, /etc, /run and /sys, which a running system has mounted
 		}
 		if f.ID == "lxc-os-release" || f.ID == "lxc-devices" || f.ID == "lxc-foreign-directories" {

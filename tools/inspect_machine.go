@@ -112,11 +112,15 @@ func topicLimits(s *ask.Session, result *facts.Result, targets []inspect.Target)
 		notes = append(notes, "The ports of Open vSwitch are shown as /etc/network/interfaces lists them, without their VLANs and bond modes.")
 	}
 	if result.Topic == facts.MountsTopic && len(s.Gaps()) == 0 {
-		notes = append(notes, "Shares and disks that are in fstab but not mounted are listed too.")
+		notes = append(notes, "Common types of shares and disks are also listed if they are only in fstab.")
 	}
 	if result.Topic == facts.DirectoriesTopic {
 		notes = append(notes, "This search wakes disks that are in standby. It names no file, and nothing inside a home directory "+
-			"or over four levels deep. Sizes leave out snapshots and deleted files that are still open.")
+			"or over four levels deep. Sizes leave out snapshots. A file counts in each directory that has a hard link to it.")
+	}
+	if slices.ContainsFunc(result.Machines, facts.Machine.DiffersFromDF) {
+		notes = append(notes, "df also counts files beneath a mount point, deleted files that are still open, metadata, and the rest of a "+
+			"filesystem of which only a part is mounted. It counts cloned files and bind mounts once.")
 	}
 	if len(targets) != 1 || targets[0].Guest == nil {
 		return notes

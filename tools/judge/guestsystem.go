@@ -72,10 +72,7 @@ func (j Judge) unmountedShares(l estate.GuestLook, system parse.GuestSystem, log
 	}
 	var out []*Finding
 	for _, share := range system.Fstab {
-		mounted := slices.ContainsFunc(system.Mounts, func(m parse.SystemMount) bool {
-			// The mount table has symlinks resolved, such as /mnt to /var/mnt.
-			return m.Target == share.Target || m.IsShare() && strings.HasSuffix(m.Target, share.Target)
-		})
+		mounted := slices.ContainsFunc(system.Mounts, func(m parse.SystemMount) bool { return share.IsAt(m.Target) })
 		if mounted || share.OnDemand || !share.IsShare() {
 			continue
 		}

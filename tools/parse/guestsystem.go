@@ -22,6 +22,14 @@ type SystemMount struct {
 // IsShare reports whether the filesystem is served by another machine.
 func (m SystemMount) IsShare() bool { return slices.Contains(remoteTypes, m.Type) }
 
+// IsAt reports whether an entry of fstab appears at a mount point once it is mounted. The kernel
+// resolves symlinks, with which image-based systems move /mnt to /var/mnt and /media to /run/media.
+func (m SystemMount) IsAt(mountPoint string) bool {
+	return mountPoint == m.Target || movedDirectory.ReplaceAllString(mountPoint, "$1$2$3") == m.Target
+}
+
+var movedDirectory = regexp.MustCompile(`^(?:/var(/mnt|/home|/srv|/opt)|/run(/media))(/|$)`)
+
 // An OSRelease identifies a Linux distribution the way os-release does: debian, 12.
 type OSRelease struct{ ID, Version string }
 
@@ -32,8 +40,8 @@ type GuestSystem struct {
 	OS     OSRelease
 }
 
-// GuestSystems is the output of one of lxc-mount-tables, lxc-system-files, lxc-os-release and
-// qemu-system-files.
+// GuestSystems is the output of one of lxc-mount-tables, lxc-system-files, lxc-os-release,
+// qemu-system-files, and node-fstab with its variants.
 type GuestSystems struct {
 	ByInit map[string]GuestSystem // by the host PID of a container's init; "" for a VM
 	Frozen map[int]bool           // containers whose cgroup is frozen, by VMID

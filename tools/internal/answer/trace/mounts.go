@@ -2,7 +2,6 @@ package trace
 
 import (
 	"slices"
-	"strings"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
@@ -64,8 +63,7 @@ func (w *walk) mayUseMount(mountPoint string) bool {
 func (w *walk) checkUnmountedSources() {
 	system := w.world.systemOf(w.target.Machine)
 	for _, entry := range system.Fstab {
-		// The mount table has symlinks resolved, such as /mnt to /var/mnt.
-		mounts := show.Only(system.Mounts, func(m parse.SystemMount) bool { return strings.HasSuffix(m.Target, entry.Target) })
+		mounts := show.Only(system.Mounts, func(m parse.SystemMount) bool { return entry.IsAt(m.Target) })
 		isMounted := slices.ContainsFunc(mounts, func(m parse.SystemMount) bool { return m.Type != "autofs" })
 		isReported := slices.ContainsFunc(w.seen, func(o observation) bool { return o.finding != nil && o.finding.Key == entry.Target })
 		if system.Mounts != nil && !isMounted && !isReported && w.mayUseMount(entry.Target) {

@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/decode/busybox"
 	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -15,7 +16,61 @@ func (r *reader) directories() {
 	}
 	tree, err := r.tree()
 	r.miss(err)
-	r.out.SetTree(tree)
+	var used map[string]int64
+	if tree.Directories != nil && tree.Unfinished == "" {
+		used, err = r.usedSpace()
+		r.tolerate(err, "the sizes were not compared with df")
+	}
+	r.out.SetTree(tree, used)
+}
+
+func (r *reader) tolerate(err error, consequence string) {
+	if err != nil {
+		r.s.Tolerate(r.Node, ask.Wrapf(err, "%s", consequence))
+	}
+}
+
+// usedSpace returns the bytes that df counts, by mount point.
+func (r *reader) usedSpace() (map[string]int64, error) {
+	used := map[string]int64{}
+	add := func(mountPoint string, bytes *int64) {
+		if bytes != nil {
+			used[mountPoint] = *bytes
+		}
+	}
+	switch {
+	case r.Guest == nil:
+		filesystems, err := ask.Hear(r.s, r.entry, "node-df", parse.DF)
+		for _, f := range filesystems {
+			add(f.Target, f.Used)
+		}
+		return used, err
+	case r.Guest.Type == "lxc":
+		filesystems, err := r.s.ContainerFilesystems(r.entry, r.Guest)
+		for _, f := range filesystems {
+			add(f.Mountpoint, &f.Used)
+		}
+		return used, err
+	}
+	measured, _, err := r.s.VMFilesystems(r.entry, r.Guest)
+	if measured != nil {
+		for _, f := range measured.Filesystems {
+			add(f.Mountpoint, f.Used)
+		}
+	}
+	return used, err
+}
+
+func (r *reader) mountPoints() ([]string, error) {
+	if r.Guest == nil {
+		mounts, err := ask.Hear(r.s, r.entry, "mounts", machine.NodeMounts)
+		return show.Each(mounts, func(m machine.Mount) string { return m.Target }), err
+	}
+	system, err := guestSystem(r.s, r.Guest)
+	if system.Mounts == nil {
+		return nil, err
+	}
+	return show.Each(system.Mounts, func(m parse.SystemMount) string { return m.Target }), nil
 }
 
 // tree can return a part of the directories together with an error. No error quotes one of find's,
@@ -44,7 +99,9 @@ func (r *reader) tree() (machine.Tree, error) {
 	case len(out.Stdout) == 0 || out.Exit > 1:
 		return machine.Tree{}, ask.Errorf(show.Internal, "%s gave no result (exit status %d)", out.Form.ID, out.Exit)
 	}
-	tree, err := machine.ParseTree(out.Stdout, isCutOff)
+	mountPoints, err := r.mountPoints()
+	r.tolerate(err, "bind mounts may count twice")
+	tree, err := machine.ParseTree(out.Stdout, isCutOff, mountPoints...)
 	switch {
 	case err != nil:
 		return tree, ask.Unread(out.Form.ID, err)

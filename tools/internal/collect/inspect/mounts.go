@@ -29,7 +29,9 @@ func (r *reader) mounts() {
 	r.miss(err)
 	var system parse.GuestSystem
 	if err == nil {
-		system, err = guestSystem(r.s, r.Guest)
+		if system.Fstab, err = r.s.GuestFstab(r.entry, r.Guest); ask.Unavailable(err) {
+			system, err = guestSystem(r.s, r.Guest)
+		}
 		r.missFstab(err)
 	} else if r.mayFallBack(err) {
 		system, _ = r.s.Isolated().GuestSystem(r.entry, r.Guest) // the result is incomplete already
@@ -41,6 +43,10 @@ func (r *reader) mounts() {
 }
 
 func (r *reader) nodeFstab() []parse.SystemMount {
+	if all, err := ask.Hear(r.s, r.entry, "node-fstab", parse.ReadGuestSystems); !ask.Unavailable(err) {
+		r.missFstab(err)
+		return all.ByInit[""].Fstab
+	}
 	config, err := ask.Hear(r.s, r.entry, "node-config", parse.ParseNodeConfig)
 	r.missFstab(err)
 	return show.Each(config.Fstab, func(e parse.NodeFstabEntry) parse.SystemMount {
@@ -48,8 +54,4 @@ func (r *reader) nodeFstab() []parse.SystemMount {
 	})
 }
 
-func (r *reader) missFstab(err error) {
-	if err != nil {
-		r.s.Tolerate(r.Node, ask.Wrapf(err, "fstab was not read"))
-	}
-}
+func (r *reader) missFstab(err error) { r.tolerate(err, "fstab was not read") }

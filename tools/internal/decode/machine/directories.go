@@ -20,6 +20,13 @@ type Directory struct {
 	Owner   string `json:"owner"`
 	Group   string `json:"group"`
 	Mode    string `json:"mode"`
+	// SameAs is set for a mount of files that are also listed at that path.
+	SameAs string `json:"same_as,omitempty"`
+	// DFUsedBytes is what df counts on the filesystem that begins here, if that is far from SizeBytes.
+	DFUsedBytes *int64 `json:"df_used_bytes,omitempty"`
+	// MountedBytes is what other filesystems hold below a directory that was asked for by name.
+	MountedBytes int64  `json:"mounted_below_bytes,omitempty"`
+	Device       string `json:"-"`
 }
 
 // A Tree is the result of that search.
@@ -35,13 +42,28 @@ type Tree struct {
 // An openDirectory is one whose entries may still follow.
 type openDirectory struct {
 	Directory
-	device string
+	// linksSeen counts the names of files with several, which are not yet in SizeBytes.
+	linksSeen map[linkedFile]int64
+}
+
+// A linkedFile is all that the search tells about a file with several hard links.
+type linkedFile struct{ size, links int64 }
+
+// linkedBytes is the size of the fewest files that explain the links. That equals du's figure,
+// unless several files of the same size have links outside the directory.
+func (d openDirectory) linkedBytes() (sum int64) {
+	for file, seen := range d.linksSeen {
+		sum += (seen + file.links - 1) / file.links * file.size
+	}
+	return sum
 }
 
 // A treeReader adds each size to the innermost open directory. open is indexed by depth.
 type treeReader struct {
 	Tree
 	open []openDirectory
+	// originals maps each mount that repeats a directory to that directory.
+	originals map[string]string
 }
 
 // ParseTree parses the output of host-directories and its variants (findutils 4.9). Sizes are in KiB.
@@ -52,8 +74,18 @@ type treeReader struct {
 //	DEPTH SIZE                                 anything else
 //	DEPTH SIZE LINKS                           a file with several hard links
 //	SIZE                                       anything in the same directory as the line before
-func ParseTree(out []byte, isCutOff bool) (Tree, error) {
-	var r treeReader
+//
+// Given the machine's mount points in order, it keeps a bind mount out of the directories above it.
+func ParseTree(out []byte, isCutOff bool, mountPoints ...string) (Tree, error) {
+	tree, err := readTree(out, isCutOff, nil)
+	if originals := tree.originals(mountPoints); len(originals) > 0 {
+		return readTree(out, isCutOff, originals)
+	}
+	return tree, err
+}
+
+func readTree(out []byte, isCutOff bool, originals map[string]string) (Tree, error) {
+	r := treeReader{originals: originals}
 	for line := range bytes.Lines(out) {
 		text, isWhole := strings.CutSuffix(string(line), "\n")
 		if !isWhole && isCutOff {
@@ -114,45 +146,54 @@ func (r *treeReader) enter(fields []string) error {
 		return errTreeLine
 	}
 	n, err := numbers(fields[:2])
-	if err != nil || n[0] > int64(len(r.open)) {
+	const deepest = 8 // twice what the command names
+	if err != nil || n[0] > int64(min(len(r.open), deepest)) {
 		return errTreeLine
 	}
 	r.leave(n[0])
-	d := openDirectory{device: fields[2], Directory: Directory{
+	d := openDirectory{linksSeen: map[linkedFile]int64{}, Directory: Directory{
 		Path: fields[6], Filesystem: fields[6], SizeBytes: n[1] << 10, Mode: fmt.Sprintf("%04s", fields[3]), Owner: fields[4], Group: fields[5],
+		Device: fields[2], SameAs: r.originals[fields[6]],
 	}}
-	if parent := len(r.open) - 1; parent >= 0 && r.open[parent].device == d.device {
+	if parent := len(r.open) - 1; parent >= 0 && r.open[parent].Device == d.Device && d.SameAs == "" {
 		d.Filesystem = r.open[parent].Filesystem
 	}
 	r.open = append(r.open, d)
 	return nil
 }
 
-// add gives each hard link of a file an equal share of its size.
 func (r *treeReader) add(entry string) error {
 	words := strings.Split(entry, " ")
 	n, err := numbers(words)
 	size := n[0] << 10
 	if len(words) > 1 {
 		r.leave(n[0])
-		size = n[1] << 10 / max(n[2], 1)
+		size = n[1] << 10
 	}
 	if err != nil || len(r.open) == 0 {
 		return errTreeLine
 	}
-	r.open[len(r.open)-1].SizeBytes += size
+	if d, links := &r.open[len(r.open)-1], n[2]; links > 1 {
+		d.linksSeen[linkedFile{size, links}]++
+	} else {
+		d.SizeBytes += size
+	}
 	return nil
 }
 
 // leave closes the directories at a depth and below it.
 func (r *treeReader) leave(depth int64) {
 	for last := len(r.open) - 1; int64(last) >= depth; last-- {
-		d := r.open[last].Directory
-		r.open, r.Directories = r.open[:last], append(r.Directories, d)
+		d := r.open[last]
 		if last > 0 && d.Filesystem != d.Path {
 			parent := &r.open[last-1]
 			parent.SizeBytes += d.SizeBytes
 			parent.Partial = parent.Partial || d.Partial
+			for file, seen := range d.linksSeen {
+				parent.linksSeen[file] += seen
+			}
 		}
+		d.SizeBytes += d.linkedBytes()
+		r.open, r.Directories = r.open[:last], append(r.Directories, d.Directory)
 	}
 }

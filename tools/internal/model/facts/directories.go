@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"path"
 	"slices"
-	"strings"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -15,12 +15,18 @@ import (
 type Directory = machine.Directory
 
 // SetTree lists the root filesystem first, and then the others by size. In each, the largest
-// directories come first.
-func (m *Machine) SetTree(tree machine.Tree) {
+// directories come first. used holds the bytes that df counts, by mount point.
+func (m *Machine) SetTree(tree machine.Tree, used map[string]int64) {
 	m.Directories = slices.Clone(tree.Directories)
 	total := map[string]int64{}
-	for _, d := range m.Directories {
-		total[d.Filesystem] = max(total[d.Filesystem], d.SizeBytes)
+	for i, d := range m.Directories {
+		if d.Path != d.Filesystem || d.SameAs != "" {
+			continue
+		}
+		total[d.Path] = max(d.SizeBytes, used[d.Path])
+		if bytes, isKnown := used[d.Path]; isKnown && areFarApart(bytes, d.SizeBytes) {
+			m.Directories[i].DFUsedBytes = &bytes
+		}
 	}
 	total["/"] = 1 << 62
 	show.Sort(m.Directories, func(a, b Directory) int {
@@ -34,6 +40,17 @@ func (m *Machine) SetTree(tree machine.Tree) {
 	}
 }
 
+// areFarApart allows for a filesystem's metadata, and for what was written during the search.
+func areFarApart(a, b int64) bool {
+	const least, smallestShare = 50 << 20, 20
+	return max(a-b, b-a) > max(least, max(a, b)/smallestShare)
+}
+
+// DiffersFromDF reports whether the directories of a filesystem do not add up to its used space.
+func (m Machine) DiffersFromDF() bool {
+	return slices.ContainsFunc(m.Directories, func(d Directory) bool { return d.DFUsedBytes != nil })
+}
+
 // largest keeps the first directory of each filesystem that is not nearly empty, and a few more that
 // explain its size. It passes over a directory whose size is nearly all that of one subdirectory.
 func largest(directories []Directory) (kept []Directory) {
@@ -45,11 +62,11 @@ func largest(directories []Directory) (kept []Directory) {
 		}
 	}
 	for _, group := range byFilesystem(directories) {
-		if top := group[0]; top.SizeBytes < 1<<20 && !top.Partial && top.Path != "/" {
+		if top := group[0]; top.SizeBytes < 1<<20 && !top.Partial && top.DFUsedBytes == nil && top.Path != "/" {
 			continue
 		}
 		explaining := show.Only(group[1:], func(d Directory) bool {
-			return d.SizeBytes > group[0].SizeBytes/smallestShare && largestChild[d.Path] < d.SizeBytes/10*9
+			return group[0].SameAs == "" && d.SizeBytes > group[0].SizeBytes/smallestShare && largestChild[d.Path] < d.SizeBytes/10*9
 		})
 		kept = append(append(kept, group[0]), explaining[:min(len(explaining), mostPerFilesystem)]...)
 	}
@@ -67,20 +84,37 @@ func directoryNames(m Machine) []string {
 	return show.Each(m.Directories, func(d Directory) string { return d.Path })
 }
 
-// keepDirectories keeps a directory with those directly in it, or else all whose last name has the text.
+// keepDirectories keeps a directory with those directly in it and the filesystems below it, or else
+// all whose last name has the text.
 func keepDirectories(m *Machine, name string) bool {
 	const most = 40
 	name = path.Clean(name)
-	m.Directories = show.Only(m.Directories, func(d Directory) bool {
-		if path.IsAbs(name) {
-			return d.Path == name || path.Dir(d.Path) == name
-		}
-		return contains(name, path.Base(d.Path))
-	})
+	isNamed := func(d Directory) bool {
+		return d.Path == name || !path.IsAbs(name) && contains(name, path.Base(d.Path))
+	}
+	filesystems := show.Only(m.Directories, func(d Directory) bool { return d.Path == d.Filesystem })
+	m.Directories = append(show.Only(m.Directories, isNamed), show.Only(m.Directories, func(d Directory) bool {
+		return d.Path != name && (path.Dir(d.Path) == name || d.Path == d.Filesystem && estate.Below(d.Path, name))
+	})...)
 	if more := len(m.Directories) - most; more > 0 {
 		m.Directories, m.MoreDirectories = m.Directories[:most], more
 	}
+	m.Directories = slices.Concat(byFilesystem(m.Directories)...)
+	for i, d := range m.Directories {
+		if isNamed(d) {
+			m.Directories[i].MountedBytes = mountedBelow(d.Path, filesystems)
+		}
+	}
 	return len(m.Directories) > 0
+}
+
+func mountedBelow(directory string, filesystems []Directory) (bytes int64) {
+	for _, f := range filesystems {
+		if f.Path != directory && estate.Below(f.Path, directory) && !estate.Below(f.SameAs, directory) {
+			bytes += f.SizeBytes
+		}
+	}
+	return bytes
 }
 
 func unsearchedDirectories(m Machine, _ string) string {
@@ -96,18 +130,48 @@ func directorySummary(m Machine) string {
 	var clauses []string
 	groups := byFilesystem(m.Directories)
 	for _, group := range groups[:min(len(groups), mostNamed)] {
-		clause := show.ID(group[0].Path) + " holds " + directorySize(group[0])
-		if len(group) > 1 && strings.HasPrefix(group[1].Path, strings.TrimSuffix(group[0].Path, "/")+"/") {
-			clause += ", with " + directorySize(group[1]) + " in " + show.ID(group[1].Path)
-		}
-		clauses = append(clauses, clause)
+		clauses = append(clauses, filesystemSummary(group))
 	}
-	return show.Join("; ", append(clauses, count(len(groups)-mostNamed, "more filesystem"))...)
+	more := count(len(groups)-mostNamed, "more filesystem")
+	if rest := (Machine{Directories: slices.Concat(groups[len(clauses):]...)}); rest.DiffersFromDF() {
+		more += ", not all of which agree with df"
+	}
+	return show.Join("; ", append(clauses, more)...)
+}
+
+// filesystemSummary describes the first of some directories of one filesystem.
+func filesystemSummary(group []Directory) string {
+	top := group[0]
+	clause := show.ID(top.Path) + " holds " + directorySize(top)
+	switch {
+	case top.SameAs != "":
+		clause = show.ID(top.Path) + " has the same " + directorySize(top) + " as " + show.ID(top.SameAs)
+	case top.DFUsedBytes != nil:
+		clause = differenceFromDF(top)
+	}
+	if len(group) > 1 && estate.Below(group[1].Path, top.Path) {
+		clause += ", with " + directorySize(group[1]) + " in " + show.ID(group[1].Path)
+	}
+	if top.MountedBytes > 0 {
+		clause += ", and " + show.Bytes(&top.MountedBytes) + " more in the filesystems below " + show.ID(top.Path)
+	}
+	return clause
+}
+
+func differenceFromDF(d Directory) string {
+	return "df counts " + show.Bytes(d.DFUsedBytes) + " on the filesystem of " + show.ID(d.Path) + ", but its files add up to " + directorySize(d)
 }
 
 func directoryTables(m Machine) []show.Table {
 	indented := func(d Directory) string { return show.If(d.Path != d.Filesystem, "  ") + d.Path }
 	owner := func(d Directory) string { return d.Owner + ":" + d.Group }
 	table := show.TableOf("", m.Directories, "directory() size=size_bytes partial owner() mode", indented, owner)
+	for _, d := range m.Directories {
+		if d.SameAs != "" {
+			table = table.Noted(show.ID(d.Path) + " repeats " + show.ID(d.SameAs) + ", and takes no space of its own.")
+		} else if d.DFUsedBytes != nil {
+			table = table.Noted(differenceFromDF(d) + ".")
+		}
+	}
 	return []show.Table{table.Noted(show.More(m.MoreDirectories, ""), labelled("Not measured:", m.NotMeasured...))}
 }

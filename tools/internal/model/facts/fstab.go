@@ -2,7 +2,6 @@ package facts
 
 import (
 	"slices"
-	"strings"
 
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -10,14 +9,8 @@ import (
 
 // Unmounted returns a row for each entry of fstab that a mount table lacks, if that table was read.
 func Unmounted(fstab []parse.SystemMount, table []Mount) (rows []Mount) {
-	isInFstab := func(m Mount) bool {
-		return slices.ContainsFunc(fstab, func(entry parse.SystemMount) bool { return entry.Target == m.Target })
-	}
 	for _, entry := range fstab {
-		isMounted := slices.ContainsFunc(table, func(m Mount) bool {
-			// The mount table has symlinks resolved, such as /mnt to /var/mnt, and nfs4 for nfs.
-			return m.Target == entry.Target || strings.HasSuffix(m.Target, entry.Target) && strings.HasPrefix(m.Type, entry.Type) && !isInFstab(m)
-		})
+		isMounted := slices.ContainsFunc(table, func(m Mount) bool { return entry.IsAt(m.Target) })
 		if isMounted || table == nil {
 			continue
 		}

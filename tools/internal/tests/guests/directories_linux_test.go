@@ -22,7 +22,7 @@ import (
 // on it has the word PLANTED.
 const machineWithDisks = `
 	for disk in root data; do
-		truncate -s 32M /run/$disk.img
+		truncate -s 128M /run/$disk.img
 		mkfs.ext4 -q /run/$disk.img
 	done
 	mount --mkdir -o loop /run/root.img /run/root
@@ -38,6 +38,7 @@ const machineWithDisks = `
 	cp -a /etc/ld.so.cache /etc/pvelens-gate.* etc/
 	printf 'root:x:0:0::/:\nalice:x:1000:1000::/home/alice:\n' >etc/passwd
 	echo root:x:0: >etc/group
+	ln -s /proc/self/mounts etc/mtab
 	mknod dev/null c 1 3
 	touch usr/bin/pvesh
 	printf '#!/bin/sh\nshift 3; exec "$@"\n' >usr/sbin/pct
@@ -70,11 +71,14 @@ const machineWithDisks = `
 func measuringHere(t *testing.T, route testbed.Route, subject string, change func(*fixtures.Answer)) facts.Machine {
 	t.Helper()
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{Spoil: func(ctx context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
-		if !strings.HasSuffix(c.ID(), "-directories") {
+		isSearch := strings.HasSuffix(c.ID(), "-directories")
+		if !isSearch && c.ID() != "node-df" && c.ID() != "mounts" {
 			return a
 		}
 		a, _ = secretless{t, local{ctx: ctx, env: []string{allowlist.GuestPath, "LC_ALL=C.UTF-8"}, route: route}}.Answer(c)
-		change(&a)
+		if isSearch {
+			change(&a)
+		}
 		if c.Form().Effect.Has(allowlist.Agent) {
 			return fixtures.Answer(recording.GuestExec(recording.Answer(a)))
 		}
@@ -110,6 +114,29 @@ func TestDirectoriesMatchDu(t *testing.T) {
 		t.Errorf("with BusyBox: %q", m.Unread)
 	}
 
+	t.Run("bind mounts and covered files", func(t *testing.T) {
+		testbed.SetUp(t, `
+			mount --mkdir --bind /var/lib/app /export/nfs/app
+			mount --mkdir --bind /mnt/data /export/data
+			mkdir /mnt/data/away
+			fallocate -l 60M /mnt/data/away/PLANTED-backup
+			mount -t tmpfs tmpfs /mnt/data/away
+			mount -t tmpfs tmpfs /export/data/away`)
+		found := map[string]facts.Directory{}
+		for _, d := range measuringHere(t, testbed.Direct, "pve1", unchanged).Directories {
+			found[d.Path] = d
+		}
+		if found["/export/nfs/app"].SameAs != "/var/lib/app" || found["/export/data"].SameAs != "/mnt/data" {
+			t.Errorf("%+v, %+v", found["/export/nfs/app"], found["/export/data"])
+		}
+		if root, used := found["/"], usedByDF(t, "/"); root.DFUsedBytes != nil || root.SizeBytes > used || root.SizeBytes < used-100<<10 {
+			t.Errorf("df counts %d: %+v", used, root)
+		}
+		if data, used := found["/mnt/data"], usedByDF(t, "/mnt/data"); data.DFUsedBytes == nil || *data.DFUsedBytes != used {
+			t.Errorf("df counts %d: %+v", used, data)
+		}
+	})
+
 	t.Run("a directory that root may not read", func(t *testing.T) { // as in an unprivileged container
 		testbed.SetUp(t, `
 			install -d -o 7 -m 700 /home/alice/PLANTED-closed
@@ -142,20 +169,28 @@ func TestDirectoriesMatchDu(t *testing.T) {
 	})
 }
 
+func usedByDF(t *testing.T, mountPoint string) (bytes int64) {
+	t.Helper()
+	if _, err := fmt.Sscan(string(nativeOutput(t, "df -B1 --output=used "+mountPoint)), new(string), &bytes); err != nil {
+		t.Fatal(err)
+	}
+	return bytes
+}
+
 func compareWithDu(t *testing.T, directories []facts.Directory) {
 	t.Helper()
 	found := map[string]facts.Directory{}
 	for _, d := range directories {
 		found[d.Path] = d
 	}
-	for _, path := range []string{"/", "/var", "/var/lib/app", "/var/lib/app/db", "/home/alice", "/root", "/srv", "/mnt/data", "/mnt/data/homes/bob"} {
+	for _, path := range []string{"/", "/var", "/var/lib/app", "/var/lib/app/db", "/home/alice", "/root", "/srv", "/mnt/data", "/mnt/data/homes/bob", "/mnt/data/seeds"} {
 		size, _, _ := strings.Cut(string(nativeOutput(t, "du -sxk "+path)), "\t")
 		if got := strconv.FormatInt(found[path].SizeBytes>>10, 10); got != size {
 			t.Errorf("%s has %s KiB, but du says %s", path, got, size)
 		}
 	}
 	films, home := found["/mnt/data/my films"], found["/home/alice"]
-	if films.Filesystem != "/mnt/data" || films.SizeBytes>>10 > 1010 || fmt.Sprint(home.Owner, " ", home.Group, " ", home.Mode) != "alice 1000 2750" {
+	if films.Filesystem != "/mnt/data" || films.SizeBytes>>10 < 2000 || fmt.Sprint(home.Owner, " ", home.Group, " ", home.Mode) != "alice 1000 2750" {
 		t.Errorf("%+v, %+v", films, home)
 	}
 }

@@ -34,7 +34,8 @@ func TestInspectionStartsLittlePerl(t *testing.T) {
 		facts.DevicesTopic:  {0, 0, 0},
 		facts.PackagesTopic: {0, 1, 1},
 
-		facts.DirectoriesTopic: {0, 1, 1},
+		// The search, df, and a VM's mount table. The demo's VM has no df, so its agent is asked next.
+		facts.DirectoriesTopic: {0, 2, 4},
 	} {
 		for i, subject := range []string{"pve1", "jellyfin", "110"} {
 			env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})

@@ -38,9 +38,9 @@ func printing(outputs map[string]string) fixtures.Spoil {
 
 func TestSettingsAndDirectoriesOfTheDemo(t *testing.T) {
 	fstabs := printing(map[string]string{
-		"node-config":       "/etc/fstab:1:/mnt/nas nfs\n/etc/fstab:2:/rpool/data ext4\n",
-		"lxc-system-files":  "/proc/PID/root/etc/fstab:1: /media zfs \n/proc/PID/root/etc/fstab:2: /mnt/nas cifs \n/proc/PID/root/etc/fstab:2:noauto\n",
-		"qemu-system-files": "/proc/mounts:1: / ext4 rw\n/etc/fstab:1: /mnt/nas nfs \n/etc/fstab:2:#\n/etc/fstab:2: /mnt/old nfs \n",
+		"node-config":      "/etc/fstab:1:/mnt/nas nfs\n/etc/fstab:2:/rpool/data ext4\n",
+		"lxc-system-files": "/proc/PID/root/etc/fstab:1: /media zfs \n/proc/PID/root/etc/fstab:2: /mnt/nas cifs \n/proc/PID/root/etc/fstab:2:noauto\n",
+		"qemu-fstab":       "/etc/fstab:1: /mnt/nas nfs \n/etc/fstab:2:#\n/etc/fstab:2: /mnt/old nfs \n",
 	})
 	for _, tt := range []struct {
 		call          string
@@ -104,7 +104,7 @@ func TestAnonymisationKeepsSettingsAndSizesButNoName(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	got, err := machine.ParseTree([]byte(sizes), false)
-	if want := int64(4+4+7654321+55)<<10 + 1234567<<9; err != nil || got.Directories[1].SizeBytes != want || got.Skipped[0].Type != "nfs4" {
+	if want := int64(4+4+7654321+55)<<10 + 1234567<<10; err != nil || got.Directories[1].SizeBytes != want || got.Skipped[0].Type != "nfs4" {
 		t.Errorf("%v: %+v from\n%s", err, got, sizes)
 	}
 }
