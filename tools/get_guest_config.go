@@ -4,6 +4,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/pvesettings"
+	"pvelens/tools/internal/model/pveconfig"
 	"pvelens/tools/internal/model/settings"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -53,6 +54,7 @@ var getGuestConfig = Define("get_guest_config", "Show a guest's configuration",
 		}
 		result := judge.Configuration(p.Guest, *cfg)
 		if whole != nil {
+			pveconfig.AddEmptyLines(whole, cfg.Current)
 			addAllSettings(result, show.Cleaned(*whole))
 		}
 		return result, nil

@@ -2,11 +2,11 @@ package tools
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/pvesettings"
 	"pvelens/tools/internal/model/settings"
 	"pvelens/tools/show"
 )
@@ -55,8 +55,7 @@ func settingsHints() string {
 	return strings.Join(hints, " ")
 }
 
-// bySubject makes a reader of a function that reads a whole topic. The subject then selects
-// sections by their ID, name, host, cluster or kind.
+// bySubject makes a reader of a function that reads a whole topic, from which the subject selects.
 func bySubject(need ask.Need, read func(*ask.Session, *ask.Inventory) settings.Listing) settingsReader {
 	return func(s *ask.Session, subject ask.Text) (settings.Listing, error) {
 		inv, err := s.Inventory(need)
@@ -67,16 +66,6 @@ func bySubject(need ask.Need, read func(*ask.Session, *ask.Inventory) settings.L
 		if subject == "" {
 			return listing, nil
 		}
-		valid := listing.Subjects()
-		isValid := slices.ContainsFunc(valid, func(name string) bool { return strings.EqualFold(name, string(subject)) })
-		if guest, err := inv.Find(subject); err == nil && !isValid {
-			listing.KeepSubject(show.Join("/", inv.Label(guest.In), strconv.Itoa(guest.VMID)))
-		} else {
-			listing.KeepSubject(string(subject))
-		}
-		if len(listing.Sections) == 0 && s.IsComplete() {
-			return listing, locate.UnknownName("entry of this topic", string(subject), show.Each(valid, show.Clean))
-		}
-		return listing, nil
+		return pvesettings.Select(s, inv, listing, subject)
 	}
 }

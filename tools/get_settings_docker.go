@@ -40,9 +40,7 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 		listing.Sections = slices.Concat(ask.Each(places, func(p *ask.DockerPlace) []settings.Section { return dockerSections(s, p, read) })...)
 		if name != "" {
 			valid := show.Each(listing.Sections, func(section settings.Section) string { return show.Clean(section.ID) })
-			listing.Sections = show.Only(listing.Sections, func(section settings.Section) bool {
-				return strings.EqualFold(section.ID, name) || strings.EqualFold(section.Get("project"), name)
-			})
+			listing.Sections = dockerSectionsNamed(listing.Sections, name)
 			if listing.Sections == nil && s.IsComplete() {
 				return listing, locate.UnknownName("machine, or entry of a running Docker daemon,", name, valid)
 			}
@@ -58,6 +56,19 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 		}
 		return listing, nil
 	}
+}
+
+// dockerSectionsNamed selects by ID or project, or else the containers in a network and the networks of a container.
+func dockerSectionsNamed(all []settings.Section, name string) []settings.Section {
+	isNamed := func(s settings.Section) bool {
+		return strings.EqualFold(s.ID, name) || strings.EqualFold(s.Get("project"), name)
+	}
+	if named := show.Only(all, isNamed); named != nil {
+		return named
+	}
+	return show.Only(all, func(s settings.Section) bool {
+		return s.Get("network_mode") == name || !s.WithPrefix("networks."+name+".").IsEmpty() || slices.Contains(strings.Split(s.Get("containers"), ", "), name)
+	})
 }
 
 // placesNamed returns a Docker host, a guest or the guests of a node, or nil.

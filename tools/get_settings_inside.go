@@ -32,6 +32,7 @@ func readInsideGuests(s *ask.Session, subject ask.Text, read func(*ask.Session, 
 	}
 	listing.Sections = ask.Each(listing.Sections, func(section settings.Section) settings.Section {
 		section.Values = read(s, guests[[2]string{section.Cluster, section.ID}])
+		section.RestIn = show.If(section.Has("unknown"), "unknown")
 		return section
 	})
 	return listing, nil

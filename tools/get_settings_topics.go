@@ -20,14 +20,14 @@ type settingsTopic struct {
 type settingsReader func(s *ask.Session, subject ask.Text) (settings.Listing, error)
 
 var settingsTopics = []settingsTopic{
-	{"guests", "any key of all guests", bySubject(0, pvesettings.Guests)},
+	{"guests", "any key of all guests", bySubject(ask.NeedConfigs, pvesettings.Guests)},
 	{"storages", "also what uses one, and its disks", readStorages},
-	{"backup_jobs", "also vzdump.conf", bySubject(0, pvesettings.BackupJobs)},
+	{"backup_jobs", "also vzdump.conf", readBackupJobs},
 	{"datacenter", "also the next free VMID", bySubject(0, pvesettings.Datacenter)},
 	{"nodes", "", bySubject(0, pvesettings.Nodes)},
 	{"access", "users, API tokens, permissions", pvesettings.Access},
 	{"realms", "", bySubject(0, pvesettings.Realms)},
-	{"repositories", "", bySubject(0, pvesettings.Repositories)},
+	{"repositories", "", readRepositories},
 	{"notifications", "", bySubject(0, pvesettings.Notifications)},
 	{"replication", "", bySubject(0, pvesettings.Replication)},
 	{"ha", "", bySubject(0, pvesettings.HA)},
@@ -47,4 +47,17 @@ var settingsTopics = []settingsTopic{
 func readStorages(s *ask.Session, subject ask.Text) (settings.Listing, error) {
 	need := show.Either(subject == "", 0, pvesettings.StorageNeed)
 	return bySubject(need, pvesettings.Storages(string(subject)))(s, subject)
+}
+
+// readBackupJobs reads the pools only for a subject, which a job may select by its pool.
+func readBackupJobs(s *ask.Session, subject ask.Text) (settings.Listing, error) {
+	return bySubject(show.Either(subject == "", 0, ask.NeedPools), pvesettings.BackupJobs)(s, subject)
+}
+
+func readRepositories(s *ask.Session, subject ask.Text) (settings.Listing, error) {
+	listing, err := bySubject(0, pvesettings.Repositories)(s, subject)
+	if len(listing.Sections) > 0 {
+		listing.Summary = pvesettings.RejectedRepositories(listing.Sections)
+	}
+	return listing, err
 }

@@ -161,6 +161,10 @@ func (o Option) between() string {
 
 // CleanWith cleans it as one text: by its key a value is known as a secret.
 func (o *Option) CleanWith(clean func(string) string) {
+	if o.Value == "" { // cleaning would trim the separator
+		o.Key = clean(o.Key)
+		return
+	}
 	o.Key, o.Value, _ = strings.Cut(clean(o.String()), o.between())
 }
 

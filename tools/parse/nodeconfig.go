@@ -97,8 +97,7 @@ func (r *nodeConfigReader) read(file, lineNumber, text string) {
 	case path.Base(file) == "modules.dep":
 		kernel := path.Base(path.Dir(file))
 		r.DKMSBuilt[kernel] = append(r.DKMSBuilt[kernel], strings.ReplaceAll(path.Base(text), "-", "_"))
-	case strings.HasPrefix(path.Dir(file), "/etc/apt/sources.list.d/"):
-		// APT ignores subdirectories.
+	case !AptReads(file):
 	case path.Ext(file) == ".list":
 		r.Sources = append(r.Sources, AptSource{File: file, Releases: words, Official: true})
 	case path.Ext(file) == ".sources":

@@ -215,6 +215,12 @@ type AptRepository struct {
 	Enabled    bool     `key:"Enabled"`
 }
 
+var aptSourceFile = regexp.MustCompile(`^/etc/apt/sources\.list(\.d/[\w:-][\w.:-]*\.(list|sources))?$`)
+
+// AptReads reports whether APT takes sources from a file. It skips subdirectories, hidden files, and
+// names with other characters.
+func AptReads(path string) bool { return aptSourceFile.MatchString(path) }
+
 // AptRepositories reads the form apt-repos, by file.
 //
 // Of a line in a .list its first word and Proxmox's components arrive, each on a line of
@@ -233,6 +239,9 @@ func AptRepositories(out []byte) ([]AptRepository, []Note, error) {
 		path, text, ok := strings.Cut(line, ":")
 		if !ok || !strings.HasPrefix(path, "/etc/apt/") {
 			return false
+		}
+		if !AptReads(path) {
+			return true
 		}
 		key, value, isField := strings.Cut(text, ":")
 		if path != file {

@@ -11,7 +11,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// Access reads who can log in. A subject is an account, group, role or pool, or else a guest or an
+// Access reads who can log in. A subject is an account, group, role or pool, or else a guest, node or
 // ACL path, for which the result lists who has privileges there.
 func Access(s *ask.Session, subject ask.Text) (settings.Listing, error) {
 	inv, err := s.Inventory(0)
@@ -19,6 +19,7 @@ func Access(s *ask.Session, subject ask.Text) (settings.Listing, error) {
 		return settings.Listing{}, err
 	}
 	guest, _ := inv.Find(subject)
+	node, _ := inv.Node(string(subject))
 	path, isPath := access.CleanPath(string(subject))
 	isPath = isPath && strings.HasPrefix(string(subject), "/")
 	listing := ofClusters(s, inv, func(c *ask.Cluster) []settings.Section {
@@ -31,12 +32,14 @@ func Access(s *ask.Session, subject ask.Text) (settings.Listing, error) {
 			return config.On(path, s.Judged)
 		case guest != nil && guest.In == c:
 			return append(config.About(string(subject), s.Judged), config.On(access.GuestPath(guest.VMID), s.Judged)...)
+		case node != nil && node.Cluster == c:
+			return append(config.About(string(subject), s.Judged), config.On("/nodes/"+node.Node, s.Judged)...)
 		default:
 			return config.About(string(subject), s.Judged)
 		}
 	})
 	if len(listing.Sections) == 0 && s.IsComplete() {
-		return listing, locate.UnknownName("user, token, group, role, pool or guest", string(subject), accessNames(s, inv))
+		return listing, locate.UnknownName("user, token, group, role, pool, node or guest", string(subject), accessNames(s, inv))
 	}
 	listing.KnownKeys = access.Keys
 	listing.Notes = []string{"Second factors are unknown, because /etc/pve/priv is not read. Logins by SSH are not covered."}

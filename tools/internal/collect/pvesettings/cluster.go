@@ -15,16 +15,16 @@ import (
 // The topics that are no more than their files.
 var (
 	HA = clusterFiles.topic("",
-		sectionFile{name: "ha/resources.cfg", kind: "HA resource"},
-		sectionFile{name: "ha/groups.cfg", kind: "HA group"},
-		sectionFile{name: "ha/rules.cfg", kind: "HA rule"},
+		sectionFile{name: "ha/resources.cfg", kind: kindHAResource},
+		sectionFile{name: "ha/groups.cfg", kind: kindHAGroup},
+		sectionFile{name: "ha/rules.cfg", kind: kindHARule},
 	)
 	Mappings = clusterFiles.topic("",
-		sectionFile{name: "mapping/pci.cfg", kind: "PCI mapping"},
-		sectionFile{name: "mapping/usb.cfg", kind: "USB mapping"},
-		sectionFile{name: "mapping/directory.cfg", kind: "directory mapping"},
+		sectionFile{name: "mapping/pci.cfg", kind: kindPCIMapping},
+		sectionFile{name: "mapping/usb.cfg", kind: kindUSBMapping},
+		directoryMappings,
 	)
-	CPUModels     = clusterFiles.topic("", sectionFile{name: "virtual-guest/cpu-models.conf", kind: "CPU model"})
+	CPUModels     = clusterFiles.topic("", sectionFile{name: "virtual-guest/cpu-models.conf", kind: kindCPUModel})
 	MetricServers = serviceFiles.topic(privateFiles, sectionFile{name: "status.cfg", kind: "metric server"})
 	Realms        = serviceFiles.topic(privateFiles, sectionFile{
 		name: "domains.cfg", kind: "realm",
@@ -38,13 +38,13 @@ var (
 		},
 	})
 	SDN = serviceFiles.topic("These are the saved settings, which may not have been applied yet. Route maps and prefix lists are not read.",
-		sectionFile{name: "sdn/zones.cfg", kind: "zone"},
-		sectionFile{name: "sdn/vnets.cfg", kind: "VNet"},
-		sectionFile{name: "sdn/subnets.cfg", kind: "subnet"},
-		sectionFile{name: "sdn/controllers.cfg", kind: "controller"},
-		sectionFile{name: "sdn/fabrics.cfg", kind: "fabric section"},
-		sectionFile{name: "sdn/ipams.cfg", kind: "IPAM"},
-		sectionFile{name: "sdn/dns.cfg", kind: "DNS server"},
+		sectionFile{name: "sdn/zones.cfg", kind: kindZone},
+		sectionFile{name: "sdn/vnets.cfg", kind: kindVNet},
+		sectionFile{name: "sdn/subnets.cfg", kind: kindSubnet},
+		sectionFile{name: "sdn/controllers.cfg", kind: kindController},
+		sectionFile{name: "sdn/fabrics.cfg", kind: kindFabric},
+		sectionFile{name: "sdn/ipams.cfg", kind: kindIPAM},
+		sectionFile{name: "sdn/dns.cfg", kind: kindDNSServer},
 	)
 )
 
@@ -62,7 +62,7 @@ func Datacenter(s *ask.Session, inv *ask.Inventory) settings.Listing {
 		if !ok {
 			return nil
 		}
-		section := settings.Section{Kind: "datacenter", Values: files[datacenterFile].Top().WithNotes()}
+		section := settings.Section{Kind: kindDatacenter, Values: files[datacenterFile].Top().WithNotes()}
 		vmid := pveconfig.NextVMID(section.Values, c.State.Guests)
 		section.Add("next-free-vmid", show.Either(vmid == 0, "none in the range of next-id", strconv.Itoa(vmid)))
 		return []settings.Section{section}
@@ -72,25 +72,30 @@ func Datacenter(s *ask.Session, inv *ask.Inventory) settings.Listing {
 }
 
 var (
-	jobsFile        = sectionFile{name: "jobs.cfg", kind: "job", kinds: map[string]settings.Kind{"vzdump": "backup job"}}
-	replicationFile = sectionFile{name: "replication.cfg", kind: "replication job"}
+	jobsFile          = sectionFile{name: "jobs.cfg", kind: "job", kinds: map[string]settings.Kind{"vzdump": kindBackupJob}}
+	directoryMappings = sectionFile{name: "mapping/directory.cfg", kind: kindDirectoryMapping}
+	replicationFile   = sectionFile{name: "replication.cfg", kind: kindReplicationJob}
 )
 
 // BackupJobs reads the scheduled jobs, and each node's defaults for them.
 func BackupJobs(s *ask.Session, inv *ask.Inventory) settings.Listing {
 	listing := ofClusters(s, inv, func(c *ask.Cluster) []settings.Section {
-		defaults := ofNodes(s, c, func(e *ask.Entry, node string) []settings.Section {
-			files, ok := optionFiles.read(s, e)
-			if !ok {
-				return nil
-			}
-			return []settings.Section{{Kind: "vzdump.conf file", Host: node, Values: files[vzdumpFile].Top().Clone()}}
-		})
-		return slices.Concat(clusterFiles.sections(s, c, jobsFile), cronJobs(s, c), defaults)
+		return slices.Concat(clusterFiles.sections(s, c, jobsFile), cronJobs(s, c), backupDefaults(s, c))
 	})
 	listing.KnownKeys = knownKeys(jobsFile.path(), vzdumpFile)
 	listing.Notes = []string{"A key that a job does not set comes from the vzdump.conf of the node that runs it."}
 	return listing
+}
+
+// backupDefaults reads the vzdump.conf of each node.
+func backupDefaults(s *ask.Session, c *ask.Cluster) []settings.Section {
+	return ofNodes(s, c, func(e *ask.Entry, node string) []settings.Section {
+		files, ok := optionFiles.read(s, e)
+		if !ok {
+			return nil
+		}
+		return []settings.Section{{Kind: kindBackupDefaults, Host: node, Values: files[vzdumpFile].Top().Clone()}}
+	})
 }
 
 // cronJobs names the jobs from before Proxmox VE 7.1, which are command lines.
@@ -100,12 +105,43 @@ func cronJobs(s *ask.Session, c *ask.Cluster) []settings.Section {
 		return nil
 	}
 	return show.Each(extras.Value.CronJobs, func(job parse.BackupJob) settings.Section {
-		section := settings.Section{Kind: "legacy backup job", ID: job.ID}
+		section := settings.Section{Kind: kindLegacyJob, ID: job.ID}
 		section.Add("schedule", job.Schedule)
+		section.Add("enabled", flag(&job.Enabled))
+		section.Add("all", show.If(job.All, "1"))
+		section.Add("vmid", strings.Join(show.Each(job.VMIDs, strconv.Itoa), ","))
+		section.Add("exclude", strings.Join(show.Each(job.Exclude, strconv.Itoa), ","))
+		section.Add("pool", job.Pool)
+		section.Add("node", job.Node)
 		section.Add("storage", job.Storage)
+		section.Add("dumpdir", job.DumpDir)
+		section.Add("mode", job.Mode)
+		section.Add("remove", flag(job.Remove))
+		section.Add("stdexcludes", flag(job.StdExcludes))
+		if job.MaxFiles != nil {
+			section.Add("maxfiles", strconv.FormatInt(*job.MaxFiles, 10))
+		}
+		for _, option := range job.Prune {
+			section.Add("prune-backups."+option.Key, option.Value)
+		}
+		for _, path := range job.ExcludePath {
+			section.Add("exclude-path", path)
+		}
+		if job.HasHook {
+			section.Withhold("script")
+		}
 		section.Withhold("command-line")
+		section.RestIn = "command-line"
 		return section
 	})
+}
+
+// flag spells a boolean as Proxmox VE does, and is "" for nil.
+func flag(on *bool) string {
+	if on == nil {
+		return ""
+	}
+	return show.Either(*on, "1", "0")
 }
 
 // Replication reads the jobs, and the state that each one's source node keeps.

@@ -11,11 +11,17 @@ import (
 // Guests reads the configuration of every guest, also on nodes that are offline.
 func Guests(s *ask.Session, inv *ask.Inventory) settings.Listing {
 	listing := ofClusters(s, inv, func(c *ask.Cluster) (sections []settings.Section) {
-		eachGuest(s, c, func(g parse.GuestRef, file pveconfig.File) { sections = append(sections, file.Guest(g)) })
+		eachGuest(s, c, func(g parse.GuestRef, file pveconfig.File) {
+			section := file.Guest(g)
+			if config := c.Config(g.VMID); config != nil {
+				pveconfig.AddEmptyLines(&section, config.Current)
+			}
+			sections = append(sections, section)
+		})
 		return sections
 	})
 	listing.KnownKeys = append(knownKeys("nodes/N/lxc/N.conf", "nodes/N/qemu-server/N.conf"), "snapshots")
-	listing.Synonyms = [][]string{{"mac", "macaddr", "hwaddr"}, {"dns", "nameserver"}, {"vlan", "tag"}, {"notes", "description"}}
+	listing.Synonyms = pveconfig.GuestSynonyms
 	listing.KeyNotes = map[string]string{
 		"nameserver": "A CT without nameserver gets the DNS servers of its node when it starts. In a VM, only cloud-init applies it. The topic dns has the servers in use.",
 	}

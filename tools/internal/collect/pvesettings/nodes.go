@@ -17,7 +17,7 @@ func Nodes(s *ask.Session, inv *ask.Inventory) settings.Listing {
 			return nil
 		}
 		return show.Each(c.Nodes(), func(node string) settings.Section {
-			return settings.Section{Kind: "node", ID: node, Values: files[nodeFile(node)].Top().WithNotes()}
+			return settings.Section{Kind: kindNode, ID: node, Values: files[nodeFile(node)].Top().WithNotes()}
 		})
 	})
 	listing.KnownKeys = knownKeys(nodeFile("N"))
@@ -45,13 +45,32 @@ func Repositories(s *ask.Session, inv *ask.Inventory) settings.Listing {
 	return listing
 }
 
+// RejectedRepositories has a sentence for each node whose APT cannot use the listed sources.
+func RejectedRepositories(repositories []settings.Section) string {
+	var sentences []string
+	for node, own := range show.Groups(repositories, func(r settings.Section) string { return show.Join("/", r.Cluster, r.Host) }) {
+		if rejection := pveconfig.Rejection(node, own); rejection != "" {
+			sentences = append(sentences, rejection+".")
+		}
+	}
+	const most = 3
+	if more := len(sentences) - most; more > 0 {
+		sentences = append(sentences[:most], "So does APT on "+show.Many(more, "more node")+".")
+	}
+	return show.Join(" ", sentences...)
+}
+
 // EnabledRepositories returns the URLs of a node's enabled APT sources, or nil if they were not read.
 func EnabledRepositories(s *ask.Session, at ask.Site) (urls []string) {
 	e, err := at.Cluster.At(at.Node)
 	if err != nil {
 		return nil
 	}
-	for _, r := range ask.Told(s, e, "apt-sources", pveconfig.ParseRepositories, s.Tolerate).Value {
+	repositories := ask.Told(s, e, "apt-sources", pveconfig.ParseRepositories, s.Tolerate).Value
+	if rejection := pveconfig.Rejection(at.Node, repositories); rejection != "" {
+		s.Miss(at.Node, ask.Errorf(show.Config, "%s, so newer updates are unknown", rejection).WithHint("`pvelens settings repositories` shows the entry"))
+	}
+	for _, r := range repositories {
 		for _, setting := range r.Settings {
 			if setting.Key == "uris" && r.Get("enabled") == "yes" {
 				urls = show.AppendOnce(urls, show.Clean(setting.Value))

@@ -14,12 +14,7 @@ import (
 	"pvelens/tools/show"
 )
 
-var storageFile = sectionFile{
-	name: "storage.cfg", kind: "storage",
-	builtIn: []pveconfig.Part{
-		builtIn("dir", "local", "path", "/var/lib/vz", "content", "backup,images,iso,rootdir,snippets,vztmpl", "prune-backups", "keep-all=1"),
-	},
-}
+var storageFile = sectionFile{name: "storage.cfg", kind: kindStorage}
 
 // StorageNeed is what [Storages] needs of the inventory.
 const StorageNeed = ask.NeedCluster | ask.NeedConfigs
@@ -35,48 +30,35 @@ func Storages(listed string) Reader {
 				return nil
 			}
 			references := referencesOf(s, c, files)
-			for _, storage := range storageFile.parts(files) {
+			storages := pveconfig.Storages(files[storageFile.path()])
+			for _, storage := range storages {
 				section := storageFile.section(storage)
 				own := show.Only(references, func(r pveconfig.Reference) bool { return r.IsOn(storage) })
 				isListed := strings.EqualFold(storage.ID, listed)
 				addUsers(&section, pveconfig.Users(own), isListed)
 				if isListed {
-					addContent(s, c, &section, slices.Concat(own, referencesByPath(c, references)))
+					addContent(s, c, &section, slices.Concat(own, referencesByPath(c, references, storages)))
 				}
 				sections = append(sections, section)
 			}
 			return sections
 		})
 		listing.KnownKeys = append(knownKeys(storageFile.path()), "used-by", "disk", "backups")
+		isAnyListed := slices.ContainsFunc(listing.Sections, func(x settings.Section) bool { return strings.EqualFold(x.ID, listed) })
 		listing.Notes = []string{
-			"used-by covers the settings of guests, jobs and vzdump.conf, except withheld ones such as args. A job that names no storage writes to local.",
-			show.Either(listed == "", "Name a storage for its disks and backups, which can wake it.", "ISO images and templates are not listed here."),
+			"used-by covers the settings of guests, jobs and vzdump.conf, except withheld ones such as args.",
+			show.Either(!isAnyListed, "Name a storage for its disks and backups, which can wake it.", "ISO images and templates are not listed here."),
 		}
 		return listing
 	}
 }
 
-func referencesOf(s *ask.Session, c *ask.Cluster, files pveconfig.Files) (found []pveconfig.Reference) {
-	for _, job := range jobsFile.parts(files) {
-		found = append(found, pveconfig.References("backup job "+show.ID(job.ID), job.Get("node"), job)...)
-	}
-	for _, job := range cronJobs(s, c) {
-		found = append(found, pveconfig.References("legacy backup job "+job.ID, "", pveconfig.Part{Values: job.Values})...)
-	}
-	found = append(found, ofNodes(s, c, func(e *ask.Entry, node string) []pveconfig.Reference {
-		options, _ := optionFiles.read(s, e)
-		return pveconfig.References("vzdump.conf of "+node, node, options[vzdumpFile].Top())
-	})...)
-	eachGuest(s, c, func(g parse.GuestRef, file pveconfig.File) {
-		found = append(found, pveconfig.References(show.Guest(g.Type, g.VMID, file.Guest(g).Name), g.Node, file...)...)
-	})
-	return found
-}
-
 // referencesByPath returns the references that can reach a volume without naming its storage: paths
-// such as /dev/pve/VOLUME, and the names of volumes in withheld keys such as args.
-func referencesByPath(c *ask.Cluster, all []pveconfig.Reference) []pveconfig.Reference {
-	found := show.Only(all, func(r pveconfig.Reference) bool { return strings.HasPrefix(r.Target, "/") })
+// that belong to no storage, and the names of volumes in withheld keys such as args.
+func referencesByPath(c *ask.Cluster, all []pveconfig.Reference, storages []pveconfig.Part) []pveconfig.Reference {
+	found := show.Only(all, func(r pveconfig.Reference) bool {
+		return strings.HasPrefix(r.Target, "/") && !slices.ContainsFunc(storages, r.IsOn)
+	})
 	for _, config := range c.Configs {
 		user := show.Guest(config.Kind, config.VMID, config.Current.Name)
 		for _, volume := range config.Volumes {
@@ -105,6 +87,7 @@ func addContent(s *ask.Session, c *ask.Cluster, section *settings.Section, refer
 	if storage == nil || storage.Disabled || !estate.HoldsDisks(*storage) && !estate.HoldsBackups(*storage) {
 		return
 	}
+	slices.SortStableFunc(references, func(a, b pveconfig.Reference) int { return cmp.Compare(a.Use, b.Use) })
 	areAllUsersKnown := s.IsComplete()
 	for _, source := range s.Listed(c, *storage, nil) {
 		if !source.Whole() {
@@ -119,7 +102,7 @@ func addContent(s *ask.Session, c *ask.Cluster, section *settings.Section, refer
 			users := volumeUsers(volume, show.If(!source.Shared, source.Node), references)
 			use := show.If(areAllUsersKnown, "no guest of this cluster refers to it")
 			if len(users) > 0 {
-				use = "used by " + show.Few(users)
+				use = show.Few(users)
 			}
 			section.Add("disk", show.Join(", ", show.ID(volume.Name)+where, show.Bytes(volume.Size), use))
 		}
@@ -129,14 +112,20 @@ func addContent(s *ask.Session, c *ask.Cluster, section *settings.Section, refer
 	}
 }
 
-// volumeUsers includes the linked clones of a base image, whose volumes begin with its name.
+// volumeUsers includes the linked clones of a base image, whose volumes begin with its name. It
+// describes each user by its first reference.
 func volumeUsers(volume parse.Volume, node string, references []pveconfig.Reference) (users []string) {
+	seen := map[string]bool{}
 	for _, r := range references {
+		if strings.HasPrefix(r.Target, "/dev/mapper/") { // GROUP-VOLUME, with their own hyphens doubled
+			r.Target = strings.NewReplacer("--", "-", "-", "/").Replace(r.Target)
+		}
 		segments := strings.FieldsFunc(r.Target, func(c rune) bool { return c == ':' || c == '/' })
 		// In a withheld key, a volume's name is found without its extension.
-		if stem, _, _ := strings.Cut(volume.Name, "."); slices.Contains(segments, volume.Name) || r.Target == stem {
+		if stem, _, _ := strings.Cut(volume.Name, "."); !seen[r.User] && (slices.Contains(segments, volume.Name) || r.Target == stem) {
+			seen[r.User] = true
 			// A replica has the name of its guest's disk, but is on another node.
-			users = show.AppendOnce(users, r.User+show.If(node != "" && r.Node != node, ", which is on "+r.Node))
+			users = append(users, r.Use.By(r.User)+show.If(node != "" && r.Node != node, ", which is on "+r.Node))
 		}
 	}
 	return users

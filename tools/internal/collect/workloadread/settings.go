@@ -28,8 +28,9 @@ func (q Query) ContainerSettings() ([]settings.Section, error) {
 	if len(notes) > 0 {
 		q.miss(q.errorf(show.Internal, "docker ps: %s", notes[0]))
 	}
-	projects := map[string]string{}
+	projects, runsUnchecked := map[string]string{}, map[string]bool{}
 	for _, c := range listed {
+		runsUnchecked[c.ID] = c.State == parse.StateRunning && c.Health == parse.HealthNone
 		if c.Compose != nil {
 			projects[c.ID] = c.Compose.Project
 		}
@@ -38,6 +39,9 @@ func (q Query) ContainerSettings() ([]settings.Section, error) {
 	return show.Each(objects, func(o dockersettings.Object) settings.Section {
 		section := o.Container()
 		section.Add("project", projects[o.ID])
+		if runsUnchecked[o.ID] {
+			dockersettings.MarkUnchecked(&section)
+		}
 		return section
 	}), err
 }

@@ -57,7 +57,45 @@ func (o Object) Container() settings.Section {
 		addFields(&s.Values, "networks."+name, o.Networks[name].object)
 	}
 	s.Add("log_rotation", logRotation(s.Values))
+	for i, setting := range s.Settings {
+		s.Settings[i].Aliases = aliasesOf(setting)
+	}
 	return s
+}
+
+// aliasesOf returns the keys for which a setting is another way.
+func aliasesOf(s settings.Setting) []string {
+	has := func(key, value string) bool {
+		return slices.Contains(s.Options, settings.Option{Key: key, Value: value})
+	}
+	switch {
+	case s.Key == "mounts" && has("type", "tmpfs") && has("target", "/dev/shm"):
+		return []string{"tmpfs", "shm_size"}
+	case s.Key == "mounts" && has("type", "tmpfs"):
+		return []string{"tmpfs"}
+	case s.Key == "tmpfs" && strings.HasPrefix(s.Value+" ", "/dev/shm "):
+		return []string{"shm_size"}
+	case s.Key == "cpu_quota", s.Key == "cpu_period":
+		return []string{"cpus"}
+	case s.Key == "publish_all_ports":
+		return []string{"ports"}
+	case s.Key == "volumes_from":
+		return []string{"volumes"}
+	case s.Key == "cgroupns_mode":
+		return []string{"cgroup"}
+	case s.Key == "runtime" && s.Value == "nvidia":
+		return []string{"gpus"}
+	}
+	return nil
+}
+
+// MarkUnchecked takes a container that runs without a health status. If it has a health check, the
+// withheld test must be the one that disables it.
+func MarkUnchecked(container *settings.Section) {
+	if container.Has("healthcheck") {
+		container.Ignore("healthcheck")
+		container.Add("healthcheck", "disabled")
+	}
 }
 
 // logRotation is "" if the log grows without limit. A container has the options that were the
@@ -112,7 +150,8 @@ func NewDaemonListing() settings.Listing {
 // NewListing returns a listing that knows the keys of containers and networks, and Compose's names for them.
 func NewListing() settings.Listing {
 	keys := slices.Concat(templateKeys("host-docker-settings-inspect"), show.Each(WithheldFields, keyOf), []string{"log_rotation", "bridge", "project"})
-	return settings.Listing{KnownKeys: keys, Synonyms: [][]string{
+	notes := map[string]string{"healthcheck.test": "Whether a health check is turned off is known only while its container runs."}
+	return settings.Listing{KnownKeys: keys, KeyNotes: notes, Synonyms: [][]string{
 		{"gpus", "device-requests"}, {"environment", "env"}, {"command", "cmd"}, {"logging", "log-config"},
 		{"read-only", "readonly-rootfs"}, {"restart", "restart-policy"}, {"mem-limit", "memory"}, {"cpus", "nano-cpus"},
 		{"pid", "pid-mode"}, {"ipc", "ipc-mode"}, {"ports", "port-bindings"}, {"expose", "exposed-ports"},

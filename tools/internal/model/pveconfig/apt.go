@@ -13,7 +13,7 @@ import (
 )
 
 // RepositoryKeys are those that a repository can have.
-var RepositoryKeys = strings.Fields("enabled types uris suites components architectures signed-by trusted")
+var RepositoryKeys = strings.Fields("enabled types uris suites components architectures signed-by trusted malformed")
 
 // An aptLine holds the fragments that the node sent of one line.
 type aptLine struct {
@@ -22,11 +22,9 @@ type aptLine struct {
 }
 
 var (
-	aptFragment = regexp.MustCompile(`^(/etc/apt/[^:]+):(\d+):(.+)$`)
+	aptFragment = regexp.MustCompile(`^(/etc/apt/.+?):(\d+):(.+)$`)
 	aptField    = regexp.MustCompile(`^([\s#]*)([A-Za-z][\w-]*):\s*(.*)$`)
 	aptEntry    = regexp.MustCompile(`^([\s#]*)(deb|deb-src)\s+(?:\[(.*)\]\s*)?(\S+)$`)
-	// APT skips files with any other character in their names.
-	aptFileName = regexp.MustCompile(`/[\w.-]+$`)
 )
 
 // ParseRepositories reads the command apt-sources, with one section for each line of a .list file
@@ -35,7 +33,7 @@ var (
 //	/etc/apt/sources.list:1:deb https:
 //	/etc/apt/sources.list:1:@packages.example.org/
 //	/etc/apt/sources.list:1: stable main
-func ParseRepositories(out []byte) (repositories []settings.Section, _ []parse.Note, _ error) {
+func ParseRepositories(out []byte) ([]settings.Section, []parse.Note, error) {
 	lines := map[string][]aptLine{}
 	var paths []string
 	for text := range strings.Lines(string(out)) {
@@ -56,20 +54,24 @@ func ParseRepositories(out []byte) (repositories []settings.Section, _ []parse.N
 		return nil, nil, errors.New("no file of /etc/apt could be read")
 	}
 	slices.Sort(paths)
+	var sources []aptSource
 	for _, path := range paths {
-		for _, entry := range aptEntries(path, lines[path]) {
-			if r, ok := repositoryOf(path, entry); ok {
-				repositories = append(repositories, r)
+		for _, entry := range aptEntries(lines[path]) {
+			if strings.HasSuffix(path, ".list") {
+				sources = append(sources, listSources(path, entry)...)
+			} else {
+				sources = append(sources, stanzaSources(path, entry)...)
 			}
 		}
 	}
-	return repositories, nil, nil
+	isRejected := slices.ContainsFunc(sources, aptSource.breaksAPT)
+	return show.Each(sources, func(s aptSource) settings.Section { return s.section(isRejected) }), nil, nil
 }
 
-// aptEntries divides a .sources file at its blank lines, which are gaps in the numbers.
-func aptEntries(path string, lines []aptLine) (entries [][]aptLine) {
+// aptEntries divides a file at its blank lines, which are gaps in the numbers.
+func aptEntries(lines []aptLine) (entries [][]aptLine) {
 	for i, line := range lines {
-		if i == 0 || strings.HasSuffix(path, ".list") || line.number > lines[i-1].number+1 {
+		if i == 0 || line.number > lines[i-1].number+1 {
 			entries = append(entries, nil)
 		}
 		entries[len(entries)-1] = append(entries[len(entries)-1], line)
@@ -77,42 +79,58 @@ func aptEntries(path string, lines []aptLine) (entries [][]aptLine) {
 	return entries
 }
 
-func repositoryOf(path string, lines []aptLine) (r settings.Section, ok bool) {
-	var live, commented settings.Values
-	valuesOf := func(indent string) *settings.Values {
-		return show.Either(strings.Contains(indent, "#"), &commented, &live)
+// listSources reads consecutive lines of a .list file.
+func listSources(path string, lines []aptLine) (sources []aptSource) {
+	var others []aptLine
+	for _, line := range lines {
+		if source, ok := oneLineSource(path, line); ok {
+			sources = append(sources, source)
+		} else {
+			others = append(others, line)
+		}
 	}
-	if strings.HasSuffix(path, ".list") {
-		addOneLineEntry(valuesOf, lines[0].fragments)
-	} else {
-		addStanza(valuesOf, lines)
+	if stanza, ok := stanzaSource(path, others); ok {
+		stanza.fault = "a .list file needs the one-line format"
+		sources = append(sources, stanza)
 	}
-	state, values := "yes", live
-	switch switchedOff := []string{"no", "false", "0", "off", "disable", "without"}; {
-	case live.Get("types") == "" && live.Get("uris") == "":
-		state, values = "no (commented out)", commented
-	case slices.Contains(switchedOff, strings.ToLower(live.Get("enabled"))):
-		state = "no"
-	case !aptFileName.MatchString(path):
-		state = "no (APT skips a file with this name)"
-	}
-	values.Settings = show.Only(values.Settings, func(s settings.Setting) bool { return s.Key != "enabled" })
-	r = settings.Section{Kind: "APT source", ID: path + ":" + strconv.Itoa(lines[0].number)}
-	r.Add("enabled", state)
-	r.Append("", values)
-	return r, values.Get("types") != "" || values.Get("uris") != ""
+	return sources
 }
 
-func addOneLineEntry(valuesOf func(indent string) *settings.Values, fragments []string) {
+// stanzaSources reads a paragraph of a .sources file. APT takes an entry in the one-line format for
+// an unknown field, which is harmless only beside a stanza.
+func stanzaSources(path string, lines []aptLine) (sources []aptSource) {
+	stanza, hasStanza := stanzaSource(path, lines)
+	if hasStanza {
+		sources = append(sources, stanza)
+	}
+	for _, line := range lines {
+		source, ok := oneLineSource(path, line)
+		if !ok {
+			continue
+		}
+		source.fault = "a .sources file needs stanzas, not the one-line format"
+		if source.skipped == "" && (hasStanza && stanza.skipped == "" || !strings.HasPrefix(line.fragments[0], "deb")) {
+			source.skipped = "wrong format for this file"
+		}
+		sources = append(sources, source)
+	}
+	return sources
+}
+
+const commentedOut = "commented out"
+
+func oneLineSource(path string, line aptLine) (source aptSource, ok bool) {
+	fragments := line.fragments
 	hasOtherOptions := len(fragments) > 1 && strings.HasPrefix(fragments[1], "]")
 	if hasOtherOptions {
 		fragments = append([]string{fragments[0] + fragments[1]}, fragments[2:]...)
 	}
 	match := aptEntry.FindStringSubmatch(fragments[0])
 	if match == nil {
-		return
+		return source, false
 	}
-	values := valuesOf(match[1])
+	source = aptSource{path: path, line: line.number, skipped: show.If(strings.Contains(match[1], "#"), commentedOut)}
+	values := &source.Values
 	values.Add("types", match[2])
 	rest := addURIs(values, match[4], fragments[1:])
 	if words := strings.Fields(rest); len(words) > 0 {
@@ -124,32 +142,63 @@ func addOneLineEntry(valuesOf func(indent string) *settings.Values, fragments []
 	}
 	for option := range strings.FieldsSeq(match[3]) {
 		name, value, _ := strings.Cut(option, "=")
-		values.Add(show.Either(name == "arch", "architectures", name), value)
+		key := show.Either(name == "arch", "architectures", name)
+		values.Ignore(key)
+		values.Add(key, value)
 	}
 	if hasOtherOptions {
 		values.Withhold("options")
 	}
+	source.fault = source.findFault()
+	return source, true
 }
 
-func addStanza(valuesOf func(indent string) *settings.Values, lines []aptLine) {
-	key := ""
+// stanzaSource reads the fields among some lines. If APT sees none, it returns those that APT skips.
+func stanzaSource(path string, lines []aptLine) (source aptSource, ok bool) {
+	var live, commented, indented settings.Values
+	liveKey := ""
 	for _, line := range lines {
-		match := aptField.FindStringSubmatch(line.fragments[0])
-		if match == nil {
-			if key != "" && line.fragments[0] != "#" { // the field continues
-				valuesOf("").Withhold(key)
-			}
-			continue
-		}
-		values, value := valuesOf(match[1]), strings.TrimSpace(match[3])
-		switch key = strings.ToLower(match[2]); {
-		case value == "":
-			values.Withhold(key)
-		case key == "uris":
-			addURIs(values, value, line.fragments[1:])
+		text := line.fragments[0]
+		match := aptField.FindStringSubmatch(text)
+		switch {
+		case liveKey != "" && strings.TrimLeft(text, " \t") != text: // the field continues
+			live.Withhold(liveKey)
+		case match == nil:
+		case match[1] == "":
+			liveKey = strings.ToLower(match[2])
+			addField(&live, match, line)
+		case strings.Contains(match[1], "#"):
+			addField(&commented, match, line)
 		default:
-			values.Add(key, value)
+			addField(&indented, match, line)
 		}
+	}
+	switch {
+	case !live.IsEmpty():
+		source.Values = live
+		source.fault = source.findFault()
+	case !indented.IsEmpty():
+		source = aptSource{Values: indented, skipped: "indented"}
+	case commented.Has("types") || commented.Has("uris"):
+		source = aptSource{Values: commented, skipped: commentedOut}
+	default:
+		return source, false
+	}
+	source.path, source.line = path, lines[0].number
+	return source, true
+}
+
+// addField takes a match of aptField. APT keeps the last of a repeated field.
+func addField(values *settings.Values, match []string, line aptLine) {
+	key, value := strings.ToLower(match[2]), strings.TrimSpace(match[3])
+	values.Ignore(key)
+	switch {
+	case value == "":
+		values.Withhold(key)
+	case key == "uris":
+		addURIs(values, value, line.fragments[1:])
+	default:
+		values.Add(key, value)
 	}
 }
 

@@ -1,10 +1,14 @@
 package pveconfig
 
 import (
+	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func repositoriesIn(t *testing.T, name, text string) (described []string) {
@@ -51,6 +55,7 @@ Types: deb deb-src
 URIs: https://a.example.org/PLANTED http://b.example.org/debian/
 # Suites: old
 Suites: trixie
+Components: main
 Signed-By: -----PLANTED
  PLANTED
 X-Token: PLANTED
@@ -63,7 +68,7 @@ URIs: https://enterprise.proxmox.com/debian/pve
 # URIs: https://enterprise.proxmox.com/debian/ceph-squid
 `)
 	want := []string{
-		"enabled: yes; types: deb deb-src; uris: https://a.example.org/…; uris: http://b.example.org/debian/; suites: trixie; " +
+		"enabled: yes; types: deb deb-src; uris: https://a.example.org/…; uris: http://b.example.org/debian/; suites: trixie; components: main; " +
 			"uris.path: (withheld); signed-by: (withheld); x-token: (withheld)",
 		"enabled: no; types: deb; uris: https://enterprise.proxmox.com/debian/pve",
 		"enabled: no (commented out); types: deb; uris: https://enterprise.proxmox.com/debian/ceph-squid",
@@ -71,4 +76,55 @@ URIs: https://enterprise.proxmox.com/debian/pve
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
+}
+
+func TestSourcesAgreeWithAPT(t *testing.T) {
+	testbed.Needs(t, testbed.Programs("apt-get"))
+	const (
+		types, uris, suites, components = "Types: deb\n", "URIs: http://a.example/debian\n", "Suites: s\n", "Components: m\n"
+
+		rest   = uris + suites + components
+		stanza = types + rest
+		entry  = "deb http://a.example/debian line m\n"
+		off    = "Enabled: no\n"
+	)
+	for name, texts := range map[string][]string{
+		"a.sources": {
+			stanza, "#" + stanza, " " + stanza, off + rest, off + types, "Types: rpm\n" + rest,
+			types + suites + components, types + uris + components, types + uris + suites, types + " " + rest, types + "\n" + rest,
+			types + uris + "Suites: ./\n", types + uris + "Suites: ./\n" + components,
+			" " + types + " " + uris + " " + suites + " " + components,
+			entry, "#" + entry, stanza + entry, stanza + "\n" + entry, stanza + "\n" + off,
+			stanza + off + "Enabled: yes\n", stanza + "Enabled: yes\n" + off, stanza + "Suites: t\n", "# Note: x\n\n" + stanza,
+		},
+		"a.list":     {entry, "  " + entry, stanza, "#" + types + entry, "deb http://a.example/debian s\n", "deb http://a.example/debian ./ m\n"},
+		"old/a.list": {entry, stanza}, ".a.list": {entry}, "a+b.list": {entry}, "a:b.list": {entry},
+	} {
+		for _, text := range texts {
+			files := node{"/etc/apt/sources.list": "deb http://b.example/debian other m\n", "/etc/apt/sources.list.d/" + name: text}
+			repositories, _, err := ParseRepositories(files.send(t, "apt-sources"))
+			if err != nil || len(repositories) < 2 {
+				t.Fatalf("%s %q: %v, %v", name, text, repositories, err)
+			}
+			var got []string
+			for _, r := range repositories {
+				if r.Get("enabled") == "yes" {
+					got = append(got, r.Get("suites"))
+				}
+			}
+			want, isRejected := suitesOfAPT(t, files)
+			if slices.Sort(got); !slices.Equal(got, want) || isRejected != (Rejection("pve", repositories) != "") {
+				t.Errorf("%s %q: APT uses %q, got %v", name, text, want, repositories)
+			}
+		}
+	}
+}
+
+// suitesOfAPT asks what APT would download, which needs no network.
+func suitesOfAPT(t *testing.T, files node) (suites []string, isRejected bool) {
+	root := t.TempDir()
+	files.write(t, root)
+	out, err := exec.Command("apt-get", "-o", "Dir="+root, "-o", "Dir::State::status=/dev/null", "-o", "Dir::Cache=/dev/null",
+		"indextargets", "--no-release-info", "--format", "$(RELEASE)").Output()
+	return slices.Compact(slices.Sorted(strings.FieldsSeq(string(out)))), err != nil
 }

@@ -60,10 +60,16 @@ func ParseOptions(out []byte) (Files, []parse.Note, error) {
 //	/etc/pve/storage.cfg:cifs: nas
 //	/etc/pve/storage.cfg:	server 192.168.1.10
 func ParseSections(out []byte) (Files, []parse.Note, error) {
-	return readMarked(out, (*File).addSectionLine)
+	files, notes, err := readMarked(out, (*File).addSectionLine)
+	for path, file := range files {
+		if isReadByPerl(path) {
+			files[path] = file.withoutRepeatedSections()
+		}
+	}
+	return files, notes, err
 }
 
-type lineReader func(f *File, line string) (understood bool)
+type lineReader func(f *File, path, line string) (understood bool)
 
 func readMarked(out []byte, addLine lineReader) (Files, []parse.Note, error) {
 	text, isWhole := strings.CutSuffix(string(out), clusterFSMark)
@@ -94,7 +100,7 @@ func read(out string, addLine lineReader) (Files, []parse.Note, error) {
 		if file == nil {
 			file = File{{}}
 		}
-		if !addLine(&file, l.text) && notes == nil {
+		if !addLine(&file, l.path, l.text) && notes == nil {
 			notes = append(notes, parse.Note(l.path+" has a line of an unknown format"))
 		}
 		files[l.path] = file
@@ -111,10 +117,10 @@ var (
 
 func (f *File) last() *Part { return &(*f)[len(*f)-1] }
 
-func (f *File) addColonLine(line string) bool {
+func (f *File) addColonLine(path, line string) bool {
 	switch match := colonLine.FindStringSubmatch(line); {
 	case match != nil:
-		f.last().add(match[1], match[2])
+		f.last().addOverriding(path, line, match[1], match[2])
 	case line == "#":
 		f.last().HasComments = true
 	case strings.HasPrefix(line, "["):
@@ -125,7 +131,7 @@ func (f *File) addColonLine(line string) bool {
 	return true
 }
 
-func (f *File) addSectionLine(line string) bool {
+func (f *File) addSectionLine(path, line string) bool {
 	if match := heading.FindStringSubmatch(line); match != nil {
 		*f = append(*f, Part{Type: match[1], ID: match[2] + match[3]})
 		return true
@@ -134,9 +140,9 @@ func (f *File) addSectionLine(line string) bool {
 	case match == nil || len(*f) == 1:
 		return false
 	case match[2] == "": // a flag
-		f.last().add(match[1], "1")
+		f.last().addUnlessSet(path, match[1], "1")
 	default:
-		f.last().add(match[1], match[3])
+		f.last().addUnlessSet(path, match[1], match[3])
 	}
 	return true
 }
@@ -157,12 +163,16 @@ func (p *Part) add(key, value string) {
 			p.Withhold(key + "." + name)
 		case isOption:
 			setting.Options = append(setting.Options, optionsOf(key, name, text)...)
-			fallthrough
+			shown = append(shown, item)
 		default:
+			if name := defaultOption(key); name != "" {
+				setting.Options = append(setting.Options, settings.Option{Key: name, Value: item})
+			}
 			shown = append(shown, item)
 		}
 	}
 	if setting.Value = strings.Join(shown, ","); setting.Value != "" {
+		setting.Aliases = aliasesOf(setting)
 		p.Settings = append(p.Settings, setting)
 	}
 }

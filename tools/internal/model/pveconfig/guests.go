@@ -2,6 +2,7 @@ package pveconfig
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,6 +44,34 @@ func (f File) Guest(g parse.GuestRef) settings.Section {
 	}
 	s.Add("snapshots", strings.Join(snapshots, ","))
 	return s
+}
+
+// AddEmptyLines adds the raw keys of LXC that have no value, and so clear what was set before. The
+// command guest-settings does not send those, but the typed configuration has the usual ones.
+func AddEmptyLines(guest *settings.Section, config parse.GuestSettings) {
+	const empty = "(empty)"
+	next := map[string]int{} // the index after each key's previous line
+	for _, line := range config.Lines {
+		from := next[line.Key]
+		at := len(guest.Settings)
+		if i := slices.IndexFunc(guest.Settings[from:], func(s settings.Setting) bool { return s.Key == line.Key }); i >= 0 {
+			at = from + i
+		}
+		if line.Value == "" {
+			guest.Settings = slices.Insert(guest.Settings, at, settings.Setting{Key: line.Key, Value: empty})
+			for key, index := range next {
+				if index > at {
+					next[key]++
+				}
+			}
+		}
+		next[line.Key] = min(at+1, len(guest.Settings))
+	}
+	for _, key := range config.SetKeys {
+		if isRaw(key) && !guest.Has(key) {
+			guest.Add(key, empty)
+		}
+	}
 }
 
 func pendingOf(part Part) *settings.Pending {

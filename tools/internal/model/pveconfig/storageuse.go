@@ -1,6 +1,7 @@
 package pveconfig
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -15,6 +16,23 @@ type Reference struct {
 	// Target is STORAGE, STORAGE:VOLUME or an absolute path.
 	Target string
 	Node   string // where a path is valid; "" for all nodes
+	Use    Use
+}
+
+// A Use says whether a reference is in effect. A lower one matters more.
+type Use int
+
+// The uses.
+const (
+	InUse Use = iota
+	AfterRestart
+	Detached
+	InSnapshot
+)
+
+// By describes a volume that a user refers to in this way.
+func (u Use) By(user string) string {
+	return [...]string{InUse: "used by ", AfterRestart: "pending for ", Detached: "detached from ", InSnapshot: "kept by a snapshot of "}[u] + user
 }
 
 // storageKeys are the keys and sub-options whose value is a storage's ID.
@@ -24,24 +42,54 @@ var storageKeys = []string{"storage", "vmstatestorage"}
 // of a volume, such as MAC addresses, name no storage and do no harm.
 func References(user, node string, parts ...Part) (found []Reference) {
 	for _, part := range parts {
-		where := ""
+		where, use := "", InUse
 		if part.isPending() {
-			where = ", pending"
+			where, use = ", pending", AfterRestart
 		} else if part.Type == "" && part.isSnapshot() {
-			where = " in snapshot " + show.ID(part.ID)
+			where, use = " in snapshot "+show.ID(part.ID), InSnapshot
 		}
 		for _, setting := range part.Settings {
+			own := Reference{User: user, Key: setting.Key + where, Node: node, Use: use}
+			if withoutNumber(setting.Key) == "unused" && use == InUse {
+				own.Key, own.Use = setting.Key+" (detached)", Detached
+			}
 			first, _, _ := strings.Cut(setting.Value, ",")
 			first, _, _ = strings.Cut(first, " ")
 			for _, o := range append([]settings.Option{{Key: setting.Key, Value: first}}, setting.Options...) {
 				isPath := strings.HasPrefix(o.Value, "/") && o.Key != "mp" && o.Key != "exclude-path" // those are inside the guest
 				if isPath || strings.Contains(o.Value, ":") || slices.Contains(storageKeys, o.Key) {
-					found = append(found, Reference{User: user, Key: setting.Key + where, Target: o.Value, Node: node})
+					own.Target = o.Value
+					found = append(found, own)
 				}
 			}
 		}
 	}
 	return found
+}
+
+// WithSharedPaths returns a guest's file in which each virtiofs share has the path that its directory
+// mapping has on a node.
+func (f File) WithSharedPaths(mappings File, node string) File {
+	return show.Each(f, func(part Part) Part {
+		part.Settings = show.Each(part.Settings, func(s settings.Setting) settings.Setting {
+			if withoutNumber(s.Key) != "virtiofs" {
+				return s
+			}
+			return settings.Setting{Key: s.Key, Options: mappings.entryOn(node, part.Option(s.Key, "dirid"))}
+		})
+		return part
+	})
+}
+
+func (f File) entryOn(node, id string) []settings.Option {
+	for _, mapping := range show.Only(f.Headed(), func(p Part) bool { return p.ID == id }) {
+		for _, entry := range mapping.Settings {
+			if slices.Contains(entry.Options, settings.Option{Key: "node", Value: node}) {
+				return entry.Options
+			}
+		}
+	}
+	return nil
 }
 
 // IsOn reports whether the reference is to a storage, to one of its volumes, or to a path in its directory.
@@ -54,8 +102,7 @@ func (r Reference) IsOn(storage Part) bool {
 	if r.Node != "" && nodes != "" && !slices.Contains(strings.Split(nodes, ","), r.Node) {
 		return false
 	}
-	directory := strings.TrimSuffix(storage.Get("path")+storage.Get("mountpoint"), "/")
-	return directory != "" && strings.HasPrefix(r.Target+"/", directory+"/")
+	return storage.holdsPath(path.Clean(r.Target))
 }
 
 // Users describes references, with one text for each user.

@@ -27,6 +27,10 @@ func parts(key string) []string {
 
 func withoutNumber(name string) string { return strings.TrimRight(name, "0123456789") }
 
+func withoutNumbers(key string) string {
+	return strings.Join(show.Each(strings.Split(key, "."), withoutNumber), ".")
+}
+
 // matches reports whether the selector equals consecutive parts of a key, with or without their
 // numbers. So net, net0, tag and net.tag all match net0.tag.
 func (s selector) matches(key string) bool {
@@ -39,6 +43,11 @@ func (s selector) matches(key string) bool {
 		}
 	}
 	return false
+}
+
+// mayBeIn reports whether the selector names a withheld key, or one of its sub-options.
+func (s selector) mayBeIn(withheld string) bool {
+	return s.matches(withheld) || len(s) > 1 && s.matches(withheld+"."+s[len(s)-1][0])
 }
 
 // Knows reports whether a key is set somewhere, or could be.
@@ -57,11 +66,19 @@ func (l *Listing) KeepKeys(keys []string) {
 	}
 	for i := range l.Sections {
 		section := &l.Sections[i]
-		section.Values = section.only(isWanted)
+		all := section.Values
+		section.Values = all.only(isWanted)
+		section.Withheld = show.Only(all.Withheld, func(key string) bool {
+			return slices.ContainsFunc(selectors, func(s selector) bool { return s.mayBeIn(key) })
+		})
 		kept := section.keys()
 		for j, key := range keys {
-			if !slices.ContainsFunc(kept, selectors[j].matches) {
+			switch {
+			case slices.ContainsFunc(kept, selectors[j].matches), slices.ContainsFunc(section.Withheld, selectors[j].mayBeIn):
+			case section.RestIn == "":
 				section.Unset = append(section.Unset, key)
+			case !section.Has(section.RestIn):
+				section.Append("", all.WithPrefix(section.RestIn))
 			}
 		}
 		if section.Pending != nil {
@@ -71,15 +88,18 @@ func (l *Listing) KeepKeys(keys []string) {
 }
 
 func (v Values) only(isWanted func(key string) bool) Values {
-	kept := Values{Withheld: show.Only(v.Withheld, isWanted)}
-	for _, s := range v.Settings {
-		if isWanted(s.Key) {
-			kept.Settings = append(kept.Settings, s)
+	return Values{Settings: wanted(v.Settings, isWanted), Withheld: show.Only(v.Withheld, isWanted), Ignored: wanted(v.Ignored, isWanted)}
+}
+
+func wanted(settings []Setting, isWanted func(key string) bool) (kept []Setting) {
+	for _, s := range settings {
+		if isWanted(s.Key) || slices.ContainsFunc(s.Aliases, isWanted) {
+			kept = append(kept, s)
 			continue
 		}
 		for _, o := range s.Options {
 			if key := s.Key + "." + o.Key; isWanted(key) {
-				kept.Add(key, o.Value)
+				kept = append(kept, Setting{Key: key, Value: o.Value})
 			}
 		}
 	}

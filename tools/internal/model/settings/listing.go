@@ -26,16 +26,14 @@ func (s Section) names() []string {
 	return []string{s.ID, s.Name, s.Host, s.Cluster, string(s.Kind), show.Join("/", s.Cluster, s.ID)}
 }
 
-// Subjects returns the names that [Listing.KeepSubject] accepts.
+// Subjects returns the names that [Section.IsNamed] accepts.
 func (l *Listing) Subjects() []string {
 	return distinct(slices.Concat(show.Each(l.Sections, Section.names)...))
 }
 
-// KeepSubject keeps the sections with an ID, name, host, cluster or kind.
-func (l *Listing) KeepSubject(subject string) {
-	l.Sections = show.Only(l.Sections, func(s Section) bool {
-		return slices.ContainsFunc(s.names(), func(name string) bool { return strings.EqualFold(name, subject) })
-	})
+// IsNamed reports whether the subject is the section's ID, name, host, cluster or kind.
+func (s Section) IsNamed(subject string) bool {
+	return slices.ContainsFunc(s.names(), func(name string) bool { return strings.EqualFold(name, subject) })
 }
 
 // Keys returns the keys and sub-options that are known or set.
@@ -53,7 +51,7 @@ func (l *Listing) Keys() []string {
 func (v Values) keys() []string {
 	keys := slices.Clone(v.Withheld)
 	for _, s := range v.Settings {
-		keys = append(keys, s.Key)
+		keys = append(append(keys, s.Key), s.Aliases...)
 		for _, o := range s.Options {
 			keys = append(keys, s.Key+"."+o.Key)
 		}

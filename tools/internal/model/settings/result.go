@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -33,8 +32,7 @@ func (l *Listing) Result(topic Topic, keys []string, offset, limit int) *Result 
 	if r.byKey && len(l.Sections) > 0 {
 		l.KeepKeys(keys)
 		for _, key := range keys {
-			having := show.Only(l.Sections, func(s Section) bool { return !slices.Contains(s.Unset, key) })
-			r.summary += fmt.Sprintf(" %s is set in %d of %d.", show.Quote(key), len(having), len(l.Sections))
+			r.summary += " " + l.summarise(key)
 			for _, noted := range slices.Sorted(maps.Keys(l.KeyNotes)) {
 				if l.selector(key).matches(noted) {
 					r.Notes = show.AppendOnce(r.Notes, l.KeyNotes[noted])
@@ -145,7 +143,10 @@ func (v Values) rows(prefix string) (rows [][]string) {
 		rows = append(rows, []string{prefix + s.Key, s.Value})
 	}
 	for _, key := range v.Withheld {
-		rows = append(rows, []string{prefix + key, "(withheld)"})
+		rows = append(rows, []string{prefix + key, withheldValue})
+	}
+	for _, s := range v.Ignored {
+		rows = append(rows, []string{prefix + s.Key, "(has no effect) " + s.Value})
 	}
 	return rows
 }

@@ -25,6 +25,8 @@ type Section struct {
 	// Unset lists the requested keys that the section lacks.
 	Unset   []string `json:"unset,omitempty"`
 	Pending *Pending `json:"pending,omitempty"`
+	// RestIn is the key that stands for all that was not read of the section. No other key can then be called unset.
+	RestIn string `json:"-"`
 }
 
 // Values account for every key that is set.
@@ -32,6 +34,8 @@ type Values struct {
 	Settings []Setting `json:"settings,omitempty"`
 	// Withheld names what is set, but whose value stayed on the host: KEY or KEY.SUBOPTION.
 	Withheld []string `json:"withheld,omitempty"`
+	// Ignored holds what is written but has no effect, such as a line that another one overrides.
+	Ignored []Setting `json:"ignored,omitempty"`
 }
 
 // Pending holds the changes that wait for a guest's next start.
@@ -56,6 +60,8 @@ type Setting struct {
 	Key, Value string
 	// Options are the sub-options within Value, by which it can be selected.
 	Options []Option
+	// Aliases are the keys that configure the same in another way. They select it too.
+	Aliases []string
 }
 
 // An Option is a sub-option, such as the bridge of a network device.
@@ -80,6 +86,44 @@ func (v *Values) Add(key, value string) {
 
 // Withhold names a key whose value is not shown.
 func (v *Values) Withhold(key string) { v.Withheld = show.AppendOnce(v.Withheld, key) }
+
+// Has reports whether a key is set, whether or not its value is shown.
+func (v Values) Has(key string) bool {
+	return v.Get(key) != "" || slices.ContainsFunc(v.Withheld, func(name string) bool { return belongsTo(name, key) })
+}
+
+func belongsTo(name, key string) bool { return name == key || strings.HasPrefix(name, key+".") }
+
+// Ignore records that what is set so far for a key has no effect.
+func (v *Values) Ignore(key string) {
+	var lost Values
+	lost.Settings, v.Settings = split(v.Settings, func(s Setting) bool { return belongsTo(s.Key, key) })
+	lost.Withheld, v.Withheld = split(v.Withheld, func(name string) bool { return belongsTo(name, key) })
+	v.AddIgnored(lost)
+}
+
+func split[T any](all []T, isChosen func(T) bool) (chosen, rest []T) {
+	if !slices.ContainsFunc(all, isChosen) {
+		return nil, all
+	}
+	return show.Only(all, isChosen), slices.DeleteFunc(slices.Clone(all), isChosen)
+}
+
+// AddIgnored adds values that have no effect.
+func (v *Values) AddIgnored(other Values) {
+	v.Ignored = append(append(v.Ignored, other.Ignored...), other.Settings...)
+	for _, key := range other.Withheld {
+		v.Ignored = append(v.Ignored, Setting{Key: key, Value: withheldValue})
+	}
+}
+
+const withheldValue = "(withheld)"
+
+// All returns the values of a key or sub-option with any number, such as net.bridge.
+func (v Values) All(key string) []string {
+	found := v.only(func(name string) bool { return withoutNumbers(name) == key })
+	return show.Each(found.Settings, func(s Setting) string { return s.Value })
+}
 
 // Get returns the first value of a key, or "".
 func (v Values) Get(key string) string {
@@ -108,11 +152,15 @@ func (v *Values) Append(prefix string, other Values) {
 	for _, key := range other.Withheld {
 		v.Withhold(prefix + key)
 	}
+	for _, s := range other.Ignored {
+		s.Key = prefix + s.Key
+		v.Ignored = append(v.Ignored, s)
+	}
 }
 
 // Clone returns values that can be changed.
 func (v Values) Clone() Values {
-	return Values{Settings: slices.Clone(v.Settings), Withheld: slices.Clone(v.Withheld)}
+	return Values{Settings: slices.Clone(v.Settings), Withheld: slices.Clone(v.Withheld), Ignored: slices.Clone(v.Ignored)}
 }
 
 // IsEmpty reports whether no key is set.

@@ -35,7 +35,7 @@ const objectsWithSecrets = `
 		-o com.docker.network.bridge.name=br-shop -o com.docker.network.driver.mtu=1400 -o Name=PLANTED-network-option \
 		--ipam-opt key=PLANTED-ipam shop
 	docker network create unused
-	docker run -d --name plain --network shop lab/busybox:1 /bin/busybox sleep 600
+	docker run -d --name plain --no-healthcheck --network shop lab/busybox:1 /bin/busybox sleep 600
 	docker create --name local --log-driver local lab/busybox:1 /bin/sh
 	docker create --name remote --log-driver syslog --log-opt syslog-address=udp://PLANTED-log.invalid:514 lab/busybox:1 /bin/sh
 	docker create --name full --hostname box --user 1000 --read-only --init --restart on-failure:3 --stop-timeout 0 \
@@ -54,6 +54,7 @@ const wantedSettings = `docker_containers full devices cgroup_permissions=r, pat
 	docker_containers full device_requests capabilities=gpu, count=2
 	docker_containers full device_requests.options.key (withheld)
 	docker_containers full group_add video
+	docker_containers plain healthcheck disabled
 	docker_containers full cpuset_cpus 0
 	docker_containers full security_opt no-new-privileges, label=disable
 	docker_containers full security_opt.seccomp (withheld)

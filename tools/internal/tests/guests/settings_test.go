@@ -66,6 +66,8 @@ func TestSettingsAndDirectoriesOfTheDemo(t *testing.T) {
 		{`get_settings {"topic":"docker_containers","keys":"gpus"}`, nil, "is set in 0 of", ""},
 		{`get_settings {"topic":"docker_containers","keys":"gpu_count"}`, nil, "NOT_FOUND", ""},
 		{`get_settings {"topic":"docker_containers","subject":"immich-redis"}`, nil, "log_rotation: at 10m, keeps 3", "immich-server"},
+		{`get_settings {"topic":"docker_networks","subject":"immich-redis"}`, nil, "1 network.", ""},
+		{`get_settings {"topic":"dns","subject":"116","keys":"servers"}`, nil, "is unknown in 1", "unset"},
 		{`get_settings {"topic":"docker_networks","subject":"104"}`, nil, `"id":"none"`, "VM 110"},
 		{`get_settings {"topic":"docker_daemon","subject":"103"}`, nil, "Nothing was found", ""},
 		{`get_settings {"topic":"docker_networks","subject":"104"}`, fixtures.OldGate, "gate_outdated", "Nothing was found"},

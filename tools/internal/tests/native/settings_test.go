@@ -22,7 +22,7 @@ type settingsList struct {
 }
 
 var settingsLists = []settingsList{
-	{"/storage", "storages", "storage", "storage", "used-by shared"},
+	{"/storage", "storages", "storage", "storage", "used-by"},
 	{"/cluster/backup", "backup_jobs", "backup job", "id", "next-run"},
 	{"/cluster/ha/groups", "ha", "HA group", "group", ""},
 	{"/cluster/replication", "replication", "replication job", "id", "guest jobnum"},
@@ -107,10 +107,10 @@ func sections(t *testing.T, a *answer, topic settings.Topic, subject string) []s
 	return call[*settings.Result](t, a, "get_settings", arguments{"topic": string(topic), "subject": subject}).Items
 }
 
-// onlySection returns the one section that a subject selects.
+// onlySection returns the one section that has a name.
 func onlySection(t *testing.T, a *answer, topic settings.Topic, subject string) settings.Section {
 	t.Helper()
-	all := sections(t, a, topic, subject)
+	all := slices.DeleteFunc(sections(t, a, topic, subject), func(s settings.Section) bool { return !s.IsNamed(subject) })
 	if len(all) != 1 {
 		t.Fatalf("%s %s: %d sections", topic, subject, len(all))
 	}
