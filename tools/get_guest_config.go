@@ -4,7 +4,6 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/pvesettings"
-	"pvelens/tools/internal/model/pveconfig"
 	"pvelens/tools/internal/model/settings"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -39,9 +38,7 @@ var getGuestConfig = Define("get_guest_config", "Show a guest's configuration",
 			return nil, err
 		}
 		s.OfflineNodes(p.In, p.Node)
-		var cfg *parse.GuestConfig
-		var whole *settings.Section
-		ask.Together(func() { cfg, err = s.ConfigOf(p) }, func() { whole = pvesettings.Guest(s, p) })
+		cfg, whole, err := pvesettings.Guest(s, p)
 		if err != nil {
 			return nil, err
 		}
@@ -54,7 +51,6 @@ var getGuestConfig = Define("get_guest_config", "Show a guest's configuration",
 		}
 		result := judge.Configuration(p.Guest, *cfg)
 		if whole != nil {
-			pveconfig.AddEmptyLines(whole, cfg.Current)
 			addAllSettings(result, show.Cleaned(*whole))
 		}
 		return result, nil

@@ -47,9 +47,17 @@ func eachGuest(s *ask.Session, c *ask.Cluster, use func(parse.GuestRef, pveconfi
 	}
 }
 
-// Guest reads the configuration of one guest, or returns nil. A gate that is too old for that
-// leaves the result complete.
-func Guest(s *ask.Session, p *ask.Place) *settings.Section {
+// Guest reads the typed configuration of one guest, and all its settings, which may be nil. A gate
+// that is too old for those leaves the result complete.
+func Guest(s *ask.Session, p *ask.Place) (config *parse.GuestConfig, whole *settings.Section, err error) {
+	ask.Together(func() { config, err = s.ConfigOf(p) }, func() { whole = guestSection(s, p) })
+	if err == nil && whole != nil {
+		pveconfig.AddEmptyLines(whole, config.Current)
+	}
+	return config, whole, err
+}
+
+func guestSection(s *ask.Session, p *ask.Place) *settings.Section {
 	files := ask.Told(s, p.In.Server, guestFiles.command, guestFiles.parser, s.Tolerate)
 	g := parse.GuestRef{VMID: p.VMID, Node: p.Node, Type: p.Type}
 	if file := files.Value[pveconfig.GuestPath(g)]; file != nil {
