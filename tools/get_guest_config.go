@@ -38,9 +38,7 @@ var getGuestConfig = Define("get_guest_config", "Show a guest's configuration",
 			return nil, err
 		}
 		s.OfflineNodes(p.In, p.Node)
-		var cfg *parse.GuestConfig
-		var whole *settings.Section
-		ask.Together(func() { cfg, err = s.ConfigOf(p) }, func() { whole = pvesettings.Guest(s, p) })
+		cfg, whole, err := pvesettings.Guest(s, p)
 		if err != nil {
 			return nil, err
 		}

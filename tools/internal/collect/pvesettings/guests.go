@@ -11,11 +11,17 @@ import (
 // Guests reads the configuration of every guest, also on nodes that are offline.
 func Guests(s *ask.Session, inv *ask.Inventory) settings.Listing {
 	listing := ofClusters(s, inv, func(c *ask.Cluster) (sections []settings.Section) {
-		eachGuest(s, c, func(g parse.GuestRef, file pveconfig.File) { sections = append(sections, file.Guest(g)) })
+		eachGuest(s, c, func(g parse.GuestRef, file pveconfig.File) {
+			section := file.Guest(g)
+			if config := c.Config(g.VMID); config != nil {
+				pveconfig.AddEmptyLines(&section, config.Current)
+			}
+			sections = append(sections, section)
+		})
 		return sections
 	})
 	listing.KnownKeys = append(knownKeys("nodes/N/lxc/N.conf", "nodes/N/qemu-server/N.conf"), "snapshots")
-	listing.Synonyms = [][]string{{"mac", "macaddr", "hwaddr"}, {"dns", "nameserver"}, {"vlan", "tag"}, {"notes", "description"}}
+	listing.Synonyms = pveconfig.GuestSynonyms
 	listing.KeyNotes = map[string]string{
 		"nameserver": "A CT without nameserver gets the DNS servers of its node when it starts. In a VM, only cloud-init applies it. The topic dns has the servers in use.",
 	}
@@ -41,9 +47,17 @@ func eachGuest(s *ask.Session, c *ask.Cluster, use func(parse.GuestRef, pveconfi
 	}
 }
 
-// Guest reads the configuration of one guest, or returns nil. A gate that is too old for that
-// leaves the result complete.
-func Guest(s *ask.Session, p *ask.Place) *settings.Section {
+// Guest reads the typed configuration of one guest, and all its settings, which may be nil. A gate
+// that is too old for those leaves the result complete.
+func Guest(s *ask.Session, p *ask.Place) (config *parse.GuestConfig, whole *settings.Section, err error) {
+	ask.Together(func() { config, err = s.ConfigOf(p) }, func() { whole = guestSection(s, p) })
+	if err == nil && whole != nil {
+		pveconfig.AddEmptyLines(whole, config.Current)
+	}
+	return config, whole, err
+}
+
+func guestSection(s *ask.Session, p *ask.Place) *settings.Section {
 	files := ask.Told(s, p.In.Server, guestFiles.command, guestFiles.parser, s.Tolerate)
 	g := parse.GuestRef{VMID: p.VMID, Node: p.Node, Type: p.Type}
 	if file := files.Value[pveconfig.GuestPath(g)]; file != nil {
