@@ -387,6 +387,7 @@ var topics = [][]Form{
 	proxyConfigCommands,
 	busyBoxCommands,
 	tunnelCommands,
+	dhcpCommands,
 	changeCommands,
 	treeCommands,
 	guestUpdateCommands,

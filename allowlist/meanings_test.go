@@ -40,6 +40,14 @@ var pathMeanings = map[string]string{
 	tunnelFiles: "any YAML file directly in `/`, `/config`, `/etc/cloudflared`, `/usr/local/etc/cloudflared`, " +
 		"`/.cloudflared`, `/root/.cloudflared` or `/home/USER/.cloudflared`",
 
+	dhcpEntries: "among the files that [qemu-dhcp-config](#qemu-dhcp-config) filters, the directories that lead to them, " +
+		"AdGuard Home's `leases.db` and the entries of `/etc/dnsmasq.d` and `/etc/pihole/hosts`",
+	dhcpFiles: "one of the files that [qemu-dhcp-config](#qemu-dhcp-config) filters",
+	dnsmasqFiles: "the `cmdline` of the process; `dnsmasq.conf`, `dnsmasq*hosts`, `ethers` or `hosts` in `/etc`; or `*.conf`, `*hosts`, `*leases`, " +
+		"`custom.list`, `local.list` or `README` in `/etc/dnsmasq.d`, `/etc/pihole`, `/etc/pihole/hosts`, `/var/lib/misc` or `/var/lib/dnsmasq`",
+	keaFiles:     "`*.conf`, `*.json`, `*.csv*` or `*.leases*` in `/etc/kea` or `/var/lib/kea`",
+	adGuardFiles: "`AdGuardHome.yaml` or `leases.json` in AdGuard Home's directory in `/etc`, `/opt` or `/var/lib`",
+
 	unsearchedPattern: "`/etc/pve`, or a large or busy tree such as `/etc/ssl/certs`, `node_modules`, `cache` or `logs`",
 	timeZonePattern:   "`/etc/localtime`",
 	landmarkPattern:   "`/`, `/etc/passwd`, or a Compose file up to four visible directories below " + composePlaces,
@@ -62,6 +70,8 @@ const (
 		"of entry points and upstreams; the path of the file provider; and switches such as `tls` and `priority`"
 	containerMeaning = "host names and aliases of containers; Traefik's routes, entry points and providers from labels, arguments and variables; " +
 		"the domain of SWAG; and the variables of Caddy and Traefik that have both the name and the shape of a domain or IPv4 address"
+	dhcpMeaning = "the addresses, MACs, host names and expiry times of ranges, reservations and leases; the names of the settings " +
+		"and arguments that choose files, with their paths only if those are in the searched directories; "
 	jobMeaning = "the states and times of jobs, the start of task IDs, the first character of other lines, " +
 		"and error messages up to the first word that suggests a secret"
 )
@@ -71,6 +81,10 @@ var filterMeanings = map[string]string{
 	mountSourcePattern: "a mount's IDs, paths, flags and type, a source that is a plain path or `[USER@]HOST:PATH`, " +
 		"and the options for its protocol version, owner IDs and modes",
 	networkSettingsPattern: "DNS servers, search domains, the kinds and VLAN IDs of interfaces, and the module `nf_tables`",
+
+	dnsmasqFilter: dhcpMeaning + "host records; and an address or MAC that begins a line or is a field of a list",
+	keaFilter:     dhcpMeaning + "braces; and whether Kea keeps its data in files",
+	adGuardFilter: dhcpMeaning + "and whether DHCP is on",
 
 	taskFailurePattern: "the error phrases in [taskfailures.go](taskfailures.go), some of which name a node, storage, volume, " +
 		"dataset, interface, directory or device",

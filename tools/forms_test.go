@@ -31,6 +31,8 @@ var composed = map[string][]string{
 		"lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes", "lxc-traefik-routes", "lxc-container-routes",
 	},
 	`ByID(id).ReplacedBy`:       {"lxc-traefik-config", "lxc-container-config"},
+	`"lxc-dhcp-"`:               {"lxc-dhcp-dnsmasq", "lxc-dhcp-kea", "lxc-dhcp-adguard"},
+	`"dhcp", "config"`:          {"qemu-dhcp-config"},
 	`"proxy", "config"`:         {"qemu-proxy-config"},
 	`"-cloudflared-origins"`:    {"lxc-cloudflared-origins", "qemu-cloudflared-origins"},
 	`"-cloudflared-state"`:      {"lxc-cloudflared-state", "qemu-cloudflared-state", "host-cloudflared-state"},
