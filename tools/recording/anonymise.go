@@ -31,7 +31,7 @@ func (MaskSecrets) Text(s string) string { return show.Mask(s) }
 
 // Output implements [Filter].
 func (MaskSecrets) Output(id, stdout string) string {
-	if encodedOutput[id] != nil || wordOutput[id] != nil || routeCommand.MatchString(id) {
+	if encodedOutput[id] != nil || wordOutput[id] != nil || routeCommand.MatchString(id) || dhcpCommand.MatchString(id) {
 		return stdout
 	}
 	return maskOutput(id, stdout)
@@ -144,6 +144,8 @@ var (
 type anonymiser struct {
 	*renamer
 	ids map[string]bool // VMIDs, node names and backup job IDs
+
+	hasDHCP bool
 }
 
 // Anonymiser returns a Filter that replaces names, addresses and serial numbers as
@@ -153,6 +155,9 @@ func (r *Recording) Anonymiser(key string) Filter {
 	defer r.mu.Unlock()
 	a := &anonymiser{renamer: newRenamer(key), ids: map[string]bool{}}
 	for _, answers := range r.answers {
+		for key := range answers {
+			a.hasDHCP = a.hasDHCP || dhcpCommand.MatchString(key)
+		}
 		for _, id := range []string{"state", "guest-configs", "cluster-configs"} {
 			for _, match := range nodeOrJobIn.FindAllStringSubmatch(string(answers[id].Stdout), -1) {
 				a.ids[match[1]] = true
@@ -181,11 +186,14 @@ func (a *anonymiser) Output(id, stdout string) string {
 	if routeCommand.MatchString(id) {
 		return a.routes(stdout)
 	}
+	if dhcpCommand.MatchString(id) {
+		return a.dhcp(stdout)
+	}
 	f, ok := fields[id]
 	if !ok {
 		return a.text(maskOutput(id, stdout))
 	}
-	return claim(stdout, f.pattern, func(value string) string { return f.replace(a, value) }, a.Text)
+	return claim(stdout, f.pattern, func(value string) string { return f.replace(a, value) }, a.betweenFields)
 }
 
 var notInSerial = regexp.MustCompile(`[^\w .-]`)
