@@ -42,7 +42,7 @@ const (
 		`)(?:/[\w.-]*+)?)(?:,\*?\.[\w.-]++)*+`
 
 	// dhcpArguments sees one argument at a time. It prints the options that name a file or a range.
-	dhcpArguments = `\A(?:-[bdDEfhkKnNqRz]*+[7CFGlZcw]|--?(?:config|work-dir)(?==|\z))(?:=?` + dhcpPath + `\z)?` +
+	dhcpArguments = `\A(?:-[bdDEfhkKnNqRz]*+[7CFGlZcw](?!,)|--?(?:config|work-dir)(?==|\z))(?:=?` + dhcpPath + `\z)?` +
 		`|\A` + dhcpPath + `\z`
 )
 
@@ -59,9 +59,9 @@ const (
 // secret. Of a line in the format of /etc/hosts, it therefore prints only the address.
 const dnsmasqFilter = `(?m)` + oversized + `|` + dhcpArguments +
 	`|^[ \t]*+dhcp-range[^#\n]*(?:::|(?::[[:xdigit:]]++){7}).*+` + discard + // IPv6
-	`|` + dnsmasqStart + `(?:conf-(?:file|dir)|dhcp-(?:leasefile|hostsfile|hostsdir)|addn-hosts|hostsdir)\b` +
+	`|` + dnsmasqStart + `(?:conf-(?:file|dir)|dhcp-(?:leasefile|hostsfile|hostsdir)|addn-hosts|hostsdir)(?![^\s=])` +
 	`(?:[ \t]*+=` + dnsmasqOpen + dhcpPath + `(?="?` + dnsmasqEnd + `))?` +
-	`|` + dnsmasqStart + `(?:dhcp-(?:range|host|relay)|host-record|conf-script|read-ethers|leasefile-ro)\b` +
+	`|` + dnsmasqStart + `(?:dhcp-(?:range|host|relay)|host-record|conf-script|read-ethers|leasefile-ro)(?![^\s=])` +
 	`|\G(?<=dhcp-range)[ \t]*+` + dnsmasqFields + `\K[=,]` + dnsmasqOpen + dhcpAddress + dnsmasqClose +
 	`,` + dnsmasqOpen + `(?:` + dhcpAddress + `|static|proxy)` + dnsmasqClose + `,?` +
 	`|\G(?:(?<=dhcp-host|host-record)[ \t]*+|(?!^)(?=,))` + dnsmasqFields + `\K[=,]` + dnsmasqOpen +
