@@ -51,6 +51,7 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 		p.PermittedNetworks = append(p.PermittedNetworks, network)
 		return err
 	})
+	p.ReservedAddresses = c.reservedAddresses(raw.ReservedAddresses, p.PermittedNetworks)
 	c.probe(p)
 	c.sites(p.Sites)
 	p.Devices = c.devices(raw.Devices, p.PermittedNetworks)

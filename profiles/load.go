@@ -109,7 +109,8 @@ type rawProfile struct {
 	Reminders         *bool    `toml:"reminders"`
 	ConnectTimeout    string   `toml:"connect_timeout"`
 	Deadline          string   `toml:"deadline"`
-	Logs              any      `toml:"logs"` // a boolean or a list
+	Logs              any      `toml:"logs"`               // a boolean or a list
+	ReservedAddresses any      `toml:"reserved_addresses"` // a string or a list
 
 	VMs map[string]looseTable `toml:"vms"`
 }
@@ -134,6 +135,7 @@ var forms = map[string]string{
 	"allow":                `"files", "node" or "guests"`,
 	"logs":                 `true, false, or a list of guests and hosts, such as [103, "wiki", "pve1"]`,
 	"permitted_networks":   `a list of networks, at most /16 and /64, such as ["10.0.0.0/24"]`,
+	"reserved_addresses":   `ranges, networks or addresses, such as ["10.0.0.100-199", "10.0.0.240/28", "10.0.0.5"]`,
 	"probe":                `true or false`,
 	"probe_cautious":       `true or false`,
 	"probe_domains":        `a list of domains without a wildcard, such as ["example.com", "lan"]`,

@@ -39,6 +39,7 @@ type Profile struct {
 	Allow              string            `toml:"allow"`                // files, node or guests: how far the permitted commands may reach
 	Logs               LogAccess         `toml:"logs"`                 // whose log text may be read; nobody's by default
 	PermittedNetworks  []netip.Prefix    `toml:"permitted_networks"`   // whose addresses may be checked, masked; none means no address may
+	ReservedAddresses  []AddressRange    `toml:"reserved_addresses"`   // never called free, such as the router's DHCP range
 	Probe              bool              `toml:"probe"`                // permits requests to the sites of its machines
 	ProbeDomains       []string          `toml:"probe_domains"`        // whose names may be looked up
 	ProbeResolve       string            `toml:"probe_resolve"`        // the outside domain that listed DNS servers must resolve, or ""

@@ -1,0 +1,119 @@
+package profiles
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/userinput"
+)
+
+// An AddressRange is an entry of reserved_addresses. It includes both ends, which may be equal.
+type AddressRange struct{ First, Last netip.Addr }
+
+// String returns the entry in its canonical spelling.
+func (r AddressRange) String() string {
+	if r.First == r.Last {
+		return r.First.String()
+	}
+	return r.First.String() + "-" + r.Last.String()
+}
+
+var (
+	rangeMark   = regexp.MustCompile(` ?(\p{Pd}+|[−~…]|\.{2,}|\b(to|through)\b) ?`)
+	rangeEntry  = regexp.MustCompile(`[^ ,;]+`)
+	leadingZero = regexp.MustCompile(`(^|\.)0\d`)
+)
+
+// reservedAddresses checks a key whose value TOML decodes as a string or a list.
+func (c *checker) reservedAddresses(value any, permitted []netip.Prefix) (ranges []AddressRange) {
+	const key, most = "reserved_addresses", 1024
+	list, isList := value.([]any)
+	if !isList && value != nil {
+		list = append(list, value)
+	}
+	for i, element := range list {
+		text, _ := element.(string)
+		text = strings.ReplaceAll(strings.Join(strings.Fields(strings.ToLower(text)), " "), " / ", "/")
+		entries := rangeEntry.FindAllString(rangeMark.ReplaceAllString(text, "-"), most+1)
+		if entries == nil {
+			c.fail(key, "entry %d is not an address or a range in quotes", i+1)
+		}
+		if len(ranges)+len(entries) > most {
+			c.fail(key, "more than %d entries", most)
+			return nil
+		}
+		for _, entry := range entries {
+			r, err := parseRange(entry)
+			if err == nil && permitted != nil && !slices.ContainsFunc(permitted, r.overlaps) {
+				err = errors.New("is outside permitted_networks")
+			}
+			if err != nil {
+				c.fail(key, "%s %v", quoteName(entry), err)
+			}
+			ranges = append(ranges, r)
+		}
+	}
+	return ranges
+}
+
+func (r AddressRange) overlaps(network netip.Prefix) bool {
+	return network.Contains(r.First) || r.First.Less(network.Addr()) && !r.Last.Less(network.Addr())
+}
+
+// parseRange returns an error that continues a sentence about the entry.
+func parseRange(entry string) (r AddressRange, err error) {
+	first, last, isRange := strings.Cut(entry, "-")
+	if network, err := userinput.Network(entry); err == nil {
+		if written, err := userinput.Address(entry); err == nil && written != network.Addr() {
+			return r, fmt.Errorf("is ambiguous: write %s for the address, or %s for the network", written, network)
+		}
+		return AddressRange{network.Addr(), lastAddress(network)}, nil
+	}
+	switch {
+	case !isRange:
+		last = first
+	case first == "", last == "", strings.Contains(last, "-"):
+		return r, errors.New("needs one address on each side of the dash")
+	case !strings.ContainsAny(last[1:], ".:"): // only the last number
+		last = first[:strings.LastIndexAny(first, ".:")+1] + strings.TrimLeft(last, ".:")
+	}
+	if r.First, err = parseRangeEnd(first); err != nil {
+		return r, err
+	}
+	switch r.Last, err = parseRangeEnd(last); {
+	case err != nil:
+	case r.First.Is4() != r.Last.Is4():
+		err = errors.New("mixes IPv4 and IPv6")
+	case r.Last.Less(r.First):
+		err = errors.New("ends before it begins")
+	}
+	return r, err
+}
+
+func parseRangeEnd(text string) (netip.Addr, error) {
+	address, err := netip.ParseAddr(text)
+	switch {
+	case err == nil && address.Zone() == "":
+		return address.Unmap(), nil
+	case strings.Contains(text, "/"):
+		return address, errors.New("has a prefix length, but is not a valid network")
+	case strings.Trim(text, "0123456789.") != "":
+		return address, errors.New("is not an IP address, a range or a network")
+	case leadingZero.MatchString(text):
+		return address, errors.New("has a number with a leading zero")
+	}
+	return address, errors.New("needs four numbers from 0 to 255 in each address")
+}
+
+func lastAddress(network netip.Prefix) netip.Addr {
+	raw := network.Addr().AsSlice()
+	for bit := network.Bits(); bit < 8*len(raw); bit++ {
+		raw[bit/8] |= 0x80 >> (bit % 8)
+	}
+	last, _ := netip.AddrFromSlice(raw)
+	return last
+}
