@@ -5,7 +5,6 @@ import (
 
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
-	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -14,7 +13,11 @@ import (
 type AddressReport struct {
 	show.Answer
 	judge.AddressCheck
+	AddressAdvice
 }
+
+// Tables shows the verdict to people.
+func (r AddressReport) Tables() []show.Table { return append(r.AddressCheck.Tables(), r.tables()...) }
 
 type checkIPIn struct {
 	Common
@@ -38,13 +41,13 @@ var checkIP = Define("check_ip_availability", "Check whether an IP address is fr
 		}
 		c := b.Check(a)
 		switch {
-		case c.Verdict != estate.Unknown:
-			s.Proven()
+		case isFullyRead(c):
+			provenAddress(s)
 		case len(c.Missing) > 0:
 			s.Incomplete()
 		}
 		if !uncut(s, 0) {
 			c.Brief()
 		}
-		return &AddressReport{AddressCheck: c}, nil
+		return &AddressReport{AddressCheck: c, AddressAdvice: adviceFor(s, b, c)}, nil
 	})

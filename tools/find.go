@@ -74,6 +74,9 @@ var FindTool = Define("find", "Find a guest, container, image, address, port or 
 			}
 		}
 		containers := estate.Containers(answers...)
+		if inv != nil && query.address.IsValid() && len(f.owners) == 0 {
+			f.searchKnownAddresses(answers)
+		}
 		f.searchDocker(containers)
 		mayBeName := !query.address.IsValid() && query.port.Number == 0
 		if mayBeName {

@@ -1,8 +1,8 @@
 package tools
 
 import (
-	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -23,20 +23,45 @@ type FreeList struct {
 	MoreItems int                  `json:"more_items,omitempty"`
 	Skipped   int                  `json:"skipped"`
 	Reason    string               `json:"reason,omitempty"`
+	AddressAdvice
+
+	isShort bool // fewer addresses look unused than were requested
+}
+
+// headline is the best candidate, with any doubt about it.
+func (l *FreeList) headline() string {
+	switch {
+	case len(l.Items) == 0:
+		return "No unused address was found in " + l.Network + "."
+	case len(l.Free) > 1:
+		return fmt.Sprintf("%d addresses are free: %s.", len(l.Free), strings.Join(l.Free, ", "))
+	}
+	return l.Items[0].Tables()[0].Title
 }
 
 // Tables shows the candidates to people.
 func (l *FreeList) Tables() []show.Table {
-	var missing []string
-	for _, c := range l.Items {
-		missing = append(missing, c.Missing...)
+	var unused, unsure, missing []string
+	for i, c := range l.Items {
+		if c.Doubt == "" && (len(c.Missing) > 1 || !l.Items[0].NoSignOfUse) {
+			missing = append(missing, c.Missing...)
+		}
+		switch {
+		case i == 0, c.Verdict == estate.Free:
+		case c.NoSignOfUse:
+			unused = append(unused, c.Address)
+		default:
+			unsure = append(unsure, c.Address+": "+c.Reason)
+		}
 	}
 	slices.Sort(missing)
-	t := show.TableOf("Candidates in "+l.Network, l.Items, "address verdict() reason", func(c judge.AddressCheck) string {
-		return cmp.Or(show.If(c.NoSignOfUse, "no sign of use"), c.Verdict)
-	})
-	return []show.Table{t.Noted(fmt.Sprintf("%d free, %d skipped because they are in use or reserved", len(l.Free), l.Skipped), l.Reason).
-		Noted(estate.Prefixed("not checked: ", slices.Compact(missing))...)}
+	t := show.Table{Title: l.headline()}.
+		Noted(show.If(unused != nil, "Alternatives\t"+strings.Join(unused, ", "))).
+		Noted(show.Beside("Uncertain", unsure...)...).
+		Noted(show.Beside("Not checked", slices.Compact(missing)...)...).
+		Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
+		Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
+	return append([]show.Table{t}, l.tables()...)
 }
 
 type findFreeIn struct {
@@ -48,7 +73,7 @@ type findFreeIn struct {
 }
 
 var findFree = Define("find_free_address", "Find an unused IP address",
-	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It cannot see a router's DHCP range. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
+	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It avoids known DHCP ranges. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
 	func(s *ask.Session, in findFreeIn) (*FreeList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {
@@ -59,10 +84,7 @@ var findFree = Define("find_free_address", "Find an unused IP address",
 				WithHint("permitted networks: %s", strings.Join(show.Texts(networks), ", "))
 		}
 		network := networks[0]
-		first := network.Addr()
-		if !network.IsSingleIP() {
-			first = first.Next() // the first one is the network's own name
-		}
+		var first netip.Addr
 		if in.After != "" {
 			if first, err = ask.ParseAddress(in.After); err != nil {
 				return nil, err
@@ -78,8 +100,13 @@ var findFree = Define("find_free_address", "Find an unused IP address",
 		}
 		found := b.Search(network, first, in.Count)
 		out := &FreeList{Network: network.String(), Free: found.Free, Items: found.Items, Skipped: found.Skipped, Reason: found.Reason}
-		if len(out.Free) >= in.Count {
-			s.Proven()
+		out.isShort = len(show.Only(out.Items, looksUnused)) < in.Count
+		if len(out.Items) > 0 {
+			out.AddressAdvice = adviceFor(s, b, out.Items[0])
+		}
+		out.InShort = out.headline()
+		if len(show.Only(out.Items, isFullyRead)) >= in.Count {
+			provenAddress(s)
 		} else if slices.ContainsFunc(out.Items, func(c judge.AddressCheck) bool { return len(c.Missing) > 0 }) {
 			s.Incomplete()
 		}

@@ -9,6 +9,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -150,6 +152,26 @@ func (f *finder) searchGuest(g *ask.Place, neighbours []parse.Neighbour) {
 		f.addGuest(g, "")
 	} else if i := slices.IndexFunc(tags, q.text.in); i >= 0 {
 		f.addGuest(g, tags[i])
+	}
+}
+
+// searchKnownAddresses finds the guest of an address that no configuration or neighbour table gives to one.
+// Listing the containers has already searched the VMs.
+func (f *finder) searchKnownAddresses(runtimes []estate.RuntimeAnswer) {
+	quiet, known, guests := f.s.Isolated(), guestaddresses.Open(f.s, f.inv), guestaddresses.Guests(f.inv)
+	known.ReadFromNodes(guests)
+	guestaddresses.Remember(f.s, f.inv, survey.All(quiet, f.inv, runtimes), runtimes)
+	for _, g := range guests {
+		for _, seen := range known.Of(g) {
+			switch {
+			case !f.query.isAddress(seen.Address) || seen.Last.IsValid():
+			case !seen.IsLive:
+				f.addGuest(g, known.Describe(g, seen))
+			case seen.Source.IsOwn():
+				f.owners[g.Subject()] = true
+				f.addGuest(g, seen.Address.String())
+			}
+		}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/model/workloads"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -39,6 +40,8 @@ type Guests struct {
 	Period *BusyGuests `json:"period,omitempty"`
 	// Inside is set by top for one guest or Docker host.
 	Inside *workloads.Report `json:"inside,omitempty"`
+	// Hint says how to get the addresses that are unknown.
+	Hint string `json:"note,omitempty"`
 
 	busiest bool // they are compared by what they take of their nodes
 }
@@ -57,11 +60,13 @@ type GuestInUse struct {
 	CPUCount  *float64 `json:"cpu_count,omitempty"`
 	Waits     *float64 `json:"waits_ratio,omitempty"`
 	Addresses []string `json:"addresses"`
+	// AddressAgeS is set if an address is remembered from an earlier call.
+	AddressAgeS *int64 `json:"address_age_s,omitempty"`
 }
 
 // GuestsTool is the list of guests for people. Models have list_guests.
 var GuestsTool = Define("guests", "List guests with their state, usage and address",
-	"Lists VMs and containers with their state, memory and CPU usage. The address is the configured one, or the one the node last saw on the network.", peoplesGuests)
+	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age.", peoplesGuests)
 
 // TopTool is the same list, the busiest first: why is a node slow?
 var TopTool = Define("top", "Show the busiest guests",
@@ -83,7 +88,7 @@ var TopTool = Define("top", "Show the busiest guests",
 		if err != nil {
 			return topOfDockerHost(s, in.guestsIn, err)
 		}
-		out.busiest = true
+		out.busiest, out.Hint = true, ""
 		out.Sentence = cmp.Or(busiestNow(out.Items, in.By, in.comparison(s)), out.Sentence)
 		out.Items = slices.DeleteFunc(out.Items, func(g GuestInUse) bool { return g.State != estate.Running })
 		out.lookInside(s, in.guestsIn)
@@ -130,10 +135,14 @@ func peoplesGuests(s *ask.Session, in guestsIn) (*Guests, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &Guests{}
+	known := guestaddresses.Open(s, inv)
+	known.ReadFromNodes(places)
+	known.Save()
+	out := &Guests{Hint: unknownAddressHint(s, known, places)}
 	out.Items = ask.Each(places, func(g *ask.Place) GuestInUse {
+		listed := known.Listed(g)
 		row := GuestInUse{
-			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status, Addresses: listedAddresses(s, g),
+			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status, Addresses: listed.Addresses, AddressAgeS: listed.AgeS,
 			Used: g.MemoryUsedBytes, Total: g.MemoryTotalBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount,
 		}
 		if g.Status == estate.Running && in.By != "node" {
@@ -191,48 +200,36 @@ func matchingGuests(s *ask.Session, inv *ask.Inventory, in guestsIn) ([]*ask.Pla
 	return places, nil
 }
 
-// listedAddresses returns a guest's configured addresses, completed from its node's
-// neighbour table. Querying the guest itself would cost a Perl start.
-func listedAddresses(s *ask.Session, g *ask.Place) []string {
-	configured := setAddresses(g.Config)
-	if isStatic(configured) || g.Status != estate.Running {
-		return configured
+// unknownAddressHint says how to get the addresses that no source has, or is empty.
+func unknownAddressHint(s *ask.Session, known guestaddresses.Directory, guests []*ask.Place) string {
+	var readable, agentless []string
+	for _, p := range show.Only(guests, func(p *ask.Place) bool { return known.Listed(p).IsUnknown }) {
+		if status, _ := p.Unreadable(); p.Type == "qemu" && status == estate.PlaceAgentOff {
+			agentless = append(agentless, show.ID(p.Name))
+		} else {
+			readable = append(readable, show.ID(p.Name))
+		}
 	}
-	seen := s.NeighbourAddresses(g)
-	if len(seen) == 0 {
-		return configured
+	if readable == nil && agentless == nil {
+		return ""
 	}
-	addresses := slices.DeleteFunc(configured, func(a string) bool { return a == viaDHCP })
-	for _, a := range seen {
-		addresses = show.AppendOnce(addresses, a.String())
+	command := show.Either(len(s.Profile.PermittedNetworks) > 0, observeCommand(s), suggestion(s, "services"))
+	hint := "To learn the missing addresses, run " + command + "."
+	if agentless != nil {
+		hint += " That needs the QEMU guest agent, which is not enabled for " + show.Few(agentless) + "."
 	}
-	return addresses
+	return hint
 }
 
-// isStatic reports whether the configured addresses are all that a guest has.
-func isStatic(configured []string) bool {
-	return len(configured) > 0 && !slices.Contains(configured, viaDHCP)
+// withAge marks an address that is remembered.
+func withAge(address string, ageS *int64) string {
+	if ageS == nil {
+		return address
+	}
+	return address + " (" + show.Seconds(ageS) + " ago)"
 }
 
 func (g GuestInUse) label() string { return show.Guest(g.Type, g.VMID, g.Name) }
-
-// setAddresses are the addresses that a guest's configuration gives it; one that it
-// gets elsewhere is called by the way.
-func setAddresses(c *parse.GuestConfig) []string {
-	out := []string{}
-	if c == nil {
-		return out
-	}
-	for _, n := range slices.Concat(c.Current.AllNICs(), c.Current.CloudInit) {
-		for _, p := range n.Prefixes() {
-			out = append(out, p.Addr().String())
-		}
-		if n.IPv4Mode == "dhcp" {
-			out = append(out, viaDHCP)
-		}
-	}
-	return out
-}
 
 // amount is what a guest takes of its node, -1 where it was not measured: a small guest
 // that uses all it has slows nobody down.
@@ -285,9 +282,6 @@ func sumUp(all []GuestInUse) string {
 	return show.Many(len(all), "guest") + ": " + strings.Join(parts, ", ") + "."
 }
 
-// viaDHCP stands for an address that is assigned by DHCP and was not observed.
-const viaDHCP = "by DHCP"
-
 const noGuests = "No guests found."
 
 // Tables shows the guests to people.
@@ -300,7 +294,7 @@ func (l *Guests) Tables() []show.Table {
 		func(g GuestInUse) string { return show.Guest(g.Type, g.VMID, "") },
 		func(g GuestInUse) string { return show.If(g.Used != nil, show.Memory(g.Used, g.Total)) },
 		func(g GuestInUse) string { return show.Share(g.CPURatio) },
-		func(g GuestInUse) string { return strings.Join(g.Addresses, " ") })}
+		func(g GuestInUse) string { return withAge(strings.Join(g.Addresses, " "), g.AddressAgeS) }).Noted(l.Hint)}
 	if l.Inside != nil {
 		tables = append(tables, l.Inside.Screen()...)
 	}

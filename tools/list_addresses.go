@@ -18,12 +18,15 @@ type AddressList struct {
 	judge.Found
 	Open     []string `json:"open"`
 	MoreOpen int      `json:"more_open,omitempty"`
+	// Ranges are reserved by DHCP servers, Docker or the profile.
+	Ranges []string `json:"ranges,omitempty"`
+	Hint   string   `json:"note,omitempty"`
 }
 
 // Tables shows the addresses to people.
 func (l *AddressList) Tables() []show.Table {
 	return []show.Table{show.TableOf("", l.Items, "address owner() mac live", ownerWithNote).Noted(l.Page.Note("addresses")).
-		Noted(estate.Prefixed("unknown: ", l.Open)...).Noted(judge.FindingLines(l.Findings)...)}
+		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.Beside("Unknown", l.Open...)...).Noted(l.Hint).Noted(judge.FindingLines(l.Findings)...)}
 }
 
 // ownerWithNote adds a row's caveat, but not the kernel's state of a neighbour entry.
@@ -74,6 +77,12 @@ var listAddresses = Define("list_addresses", "List known IP addresses",
 		}
 		rows := show.Only(b.Rows(networks...), only)
 		out := &AddressList{Open: b.Gaps()}
+		if in.Guest == "" {
+			out.Ranges = b.ReservedRanges(networks...)
+		}
+		if !in.Observe {
+			out.Hint = "To ask running VMs and Docker too, run " + observeCommand(s) + "."
+		}
 		out.Findings = judge.Findings(judgeOf(s).Addresses(b.Facts()...)...)
 		if in.Guest != "" || len(out.Findings) > 0 { // which would otherwise stand in for the answer
 			out.InShort = addressesInShort(rows)

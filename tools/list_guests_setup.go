@@ -6,6 +6,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/show"
 )
 
@@ -13,22 +14,25 @@ import (
 // a round trip to each node, so they are read only on request.
 func (l *GuestList) addSetup(s *ask.Session, places map[string]*ask.Place) {
 	observe := s.Detailed || slices.Contains(s.Fields, "addresses")
-	l.Items = ask.Each(l.Items, func(g estate.Guest) estate.Guest {
-		p := places[g.Subject()]
-		g.GuestSetup = estate.SetupOf(p.Config)
-		if observe {
-			g.Addresses = listedAddresses(s, p)
-		} else {
-			g.Addresses = setAddresses(p.Config)
-		}
-		return g
-	})
+	guests := show.Each(l.Items, func(g estate.Guest) *ask.Place { return places[g.Subject()] })
+	known := guestaddresses.Open(s, s.Last())
+	if observe {
+		known.ReadFromNodes(guests)
+		known.Save()
+		l.Hint = unknownAddressHint(s, known, guests)
+	}
+	lacksAddress := false
+	for i, p := range guests {
+		row, listed := &l.Items[i], known.Listed(p)
+		row.GuestSetup = estate.SetupOf(p.Config)
+		row.Addresses, row.AddressAgeS = listed.Addresses, listed.AgeS
+		lacksAddress = lacksAddress || listed.IsUnknown
+	}
 	if !inBrief(s) {
 		return
 	}
 	show.Without(l.Items, "onboot")
-	unobserved := func(g estate.Guest) bool { return g.Status == estate.Running && !isStatic(g.Addresses) }
-	if slices.ContainsFunc(l.Items, unobserved) {
+	if lacksAddress {
 		l.Hint = "for addresses assigned by DHCP, use fields=vmid,name,addresses"
 	}
 	if sizeOf(l.Items) > maxList*3/4 { // rows matter more than columns

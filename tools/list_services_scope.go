@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/model/servicelist"
@@ -139,7 +140,10 @@ func (scope serviceScope) guests() []*ask.Place {
 
 func (scope serviceScope) hosts(s *ask.Session) []services.Host {
 	if scope.guest == nil && scope.site.Node == "" {
-		return survey.All(s, scope.inv, survey.Runtimes(s, scope.inv))
+		runtimes := survey.Runtimes(s, scope.inv)
+		hosts := survey.All(s, scope.inv, runtimes)
+		guestaddresses.Remember(s, scope.inv, hosts, runtimes)
+		return hosts
 	}
 	var jobs []func() services.Host
 	if scope.guest == nil {

@@ -1,9 +1,12 @@
 package tools
 
 import (
+	"slices"
+
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
@@ -84,6 +87,17 @@ func addServices(s *ask.Session, result *scan.Result, r *judge.Report) {
 	for _, h := range hosts {
 		if len(h.Addresses) > 0 {
 			r.Addresses[h.Subject] = h.Addresses[0].String()
+		}
+	}
+	if result.Inv == nil {
+		return
+	}
+	known, guests := guestaddresses.Open(s, result.Inv), guestaddresses.Guests(result.Inv)
+	known.ReadFromNodes(guests)
+	known.Save()
+	for _, p := range guests {
+		if listed := known.Listed(p); len(listed.Addresses) > 0 && !slices.Contains(listed.Addresses, r.Addresses[p.Subject()]) {
+			r.Addresses[p.Subject()] = withAge(listed.Addresses[0], listed.AgeS)
 		}
 	}
 }

@@ -12,6 +12,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -30,6 +32,14 @@ type Book struct {
 	closed   []*ask.DynamicNIC // of guests that do not run, with addresses that may be set inside
 	probed   atomic.Int32      // addresses asked for in this call
 	observed bool              // guests and containers were asked
+
+	places    []*ask.Place // the guests that have a configuration, without templates
+	dockerOff []*ask.Place // LXC guests that do not run, and may have Docker
+	directory guestaddresses.Directory
+	recalled  map[netip.Addr][]estate.Holder // from the directory
+	fromNodes sync.Once
+	leased    []netip.Addr
+	unread    []unreadServer
 
 	mu      sync.Mutex // guests and containers are asked side by side
 	holders map[netip.Addr][]estate.Holder
@@ -61,6 +71,7 @@ func FromInventory(s *ask.Session, inv *ask.Inventory, segment *estate.Segment) 
 		AddressPlan: estate.AddressPlan{On: segment, Owners: map[string]string{}}, machines: map[string]machineName{}, s: s, inv: inv,
 		holders: map[netip.Addr][]estate.Holder{}, seen: map[netip.Addr][]estate.NeighbourSeen{}, told: map[*parse.GuestConfig][]parse.GuestInterface{},
 	}
+	b.directory = guestaddresses.Open(s, inv)
 	var nodes []*nodeNet
 	sites, _ := s.SitesOf(inv, "")
 	ask.Together(
@@ -82,6 +93,7 @@ func FromInventory(s *ask.Session, inv *ask.Inventory, segment *estate.Segment) 
 	b.storages(nodes)
 	b.files()
 	b.devices()
+	b.declared()
 	s.Sightings.Remember(s.Begun, b.sightings())
 	return b
 }
@@ -131,17 +143,18 @@ func (b *Book) reserved(source string, a netip.Addr) bool {
 // known are the addresses of some networks of which anything is known, in their order.
 func (b *Book) known(networks ...netip.Prefix) []netip.Addr {
 	all := slices.AppendSeq(slices.Collect(maps.Keys(b.holders)), maps.Keys(b.seen))
+	all = slices.AppendSeq(all, maps.Keys(b.recalled))
 	show.Sort(all, netip.Addr.Compare)
 	return slices.DeleteFunc(slices.Compact(all), func(a netip.Addr) bool {
 		return !slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(a) })
 	})
 }
 
-// view is what the book knows of one address; unasked adds who could not tell.
+// view is what the book knows of one address; conclude adds who could not tell.
 func (b *Book) view(a netip.Addr) estate.AddressView {
 	return estate.AddressView{
 		AddressPlan: b.AddressPlan, Address: a, At: b.s.Begun.Unix(), Uplinks: b.uplinks(a), Seen: b.seen[a],
-		Holders: slices.Concat(b.holders[a], b.s.Sightings.Of(a, b.s.Begun)),
+		Holders: slices.Concat(b.holders[a], b.recalled[a], b.s.Sightings.Of(a, b.s.Begun)),
 	}
 }
 
@@ -162,15 +175,36 @@ func (b *Book) uplinks(a netip.Addr) []estate.Uplink {
 	return out
 }
 
-// unasked adds who may have the address and could not be asked.
-func (b *Book) unasked(v estate.AddressView) estate.AddressView {
-	v.Missing, v.Unheard = slices.Concat(b.missing, ask.StoppedText(b.onSegment(v, b.closed))), b.unheard
+// conclude judges a probed address by all that is known by now, including who could not be asked.
+func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
+	v.AddressPlan, v.Holders = b.AddressPlan, b.view(v.Address).Holders
+	if check := judge.JudgeAddress(v); check.Settled {
+		return check
+	}
+	servers, isExcused := b.unreadServers(v.Address)
+	if !isExcused {
+		v.Missing = servers
+	}
+	guests, reasons := b.unchecked(v)
+	v.Missing, v.Unheard = slices.Concat(v.Missing, b.missing, reasons), b.unheard
 	for _, n := range b.unlisted {
 		if n.Contains(v.Address) {
 			v.Missing = append(v.Missing, fmt.Sprintf("SDN allocations in %s are unknown: they are kept by an external IPAM or an older Proxmox VE version", n))
 		}
 	}
-	return v
+	check := judge.JudgeAddress(v)
+	if check.NoSignOfUse && len(v.Missing) == len(reasons) {
+		check.Doubt = doubtAbout(guests)
+	}
+	if check.Doubt != "" {
+		check.Reason = "no sign of use. " + check.Doubt
+	}
+	if isExcused {
+		for _, reason := range servers {
+			check.Evidence = append(check.Evidence, estate.AddressEvidence{Source: sourceDHCP, Strength: estate.Weak, Detail: reason + "; reserved_addresses is used instead"})
+		}
+	}
+	return check
 }
 
 // onSegment are those of nics that are on the network of an address; without an

@@ -36,6 +36,7 @@ func (b *Book) guests(c *ask.Cluster) {
 			b.settings(p, snap.Settings, "snapshot "+show.ID(snap.Name))
 		}
 		if !p.Template {
+			b.places = append(b.places, p)
 			b.tagged(p)
 			b.undetermined(p)
 		}
@@ -143,7 +144,7 @@ func (b *Book) undetermined(p *ask.Place) {
 		switch {
 		case p.Type == "qemu" && written:
 			set = parse.Numbered(cfg.CloudInit, n)
-		case p.Type == "qemu", cfg.OSType == "unmanaged": // Proxmox sets nothing inside
+		case p.Type == "qemu", cfg.OSType == "unmanaged" && !n.HostManaged: // Proxmox sets nothing inside
 			set = parse.GuestNIC{}
 		}
 		modes := []string{set.IPv4Mode, set.IPv6Mode}
@@ -167,6 +168,6 @@ func (b *Book) undetermined(p *ask.Place) {
 		}
 	}
 	if p.Type == "lxc" && estate.MayRunDocker(cfg) {
-		b.miss("%s is %s; the addresses of its Docker containers are unknown", p.Who(), p.Status)
+		b.dockerOff = append(b.dockerOff, p)
 	}
 }

@@ -22,39 +22,53 @@ const answersWithin = 300 * time.Millisecond
 
 // ask asks the network for addresses and, at the same time, guests and containers,
 // which are asked once a call. Where one address is meant, an answer at once is enough.
-func (b *Book) ask(addresses ...netip.Addr) []judge.AddressCheck {
+func (b *Book) ask(addresses ...netip.Addr) []estate.AddressView {
 	if len(addresses) == 0 {
 		return nil
 	}
 	views := show.Each(addresses, b.view)
 	var found []estate.AddressView
-	var heard []*ask.DynamicNIC
 	answered := make(chan struct{})
 	ask.Together(func() {
 		defer close(answered)
 		found = ask.Each(views, b.probe)
 	}, func() {
+		patience := time.After(answersWithin)
+		b.readFromNodes()
 		select {
 		case <-answered:
-			if len(found) == 1 && judge.JudgeAddress(found[0]).Settled {
+		case <-patience:
+		}
+		select {
+		case <-answered:
+			if len(found) == 1 && isCertain(found[0]) {
 				return
 			}
-		case <-time.After(answersWithin):
+		default:
 		}
-		if !b.observed {
-			b.observed = true
-			var others []*ask.DynamicNIC
-			heard, others = b.heardThere(views[0])
-			b.askGuests(others)
-		}
+		b.askOnce(views[0])
 	})
 	if found[0].Unprobed != "" {
-		b.observe(b.guestsOf(heard))
+		heard, _ := b.heardThere(views[0])
+		b.observe(show.Only(b.guestsOf(heard), func(d *ask.DynamicNIC) bool { return b.told[d.Place.Config] == nil }))
+		b.recall()
 	}
-	return show.Each(found, func(v estate.AddressView) judge.AddressCheck {
-		v.Holders = b.view(v.Address).Holders // others may have told meanwhile
-		return judge.JudgeAddress(b.unasked(v))
-	})
+	return found
+}
+
+// isCertain reports whether an address is taken, and not just by a range, a lease or a memory.
+func isCertain(v estate.AddressView) bool {
+	v.Ranges = show.Only(v.Ranges, func(r estate.NamedRange) bool { return r.Source == "sdn" || r.Source == "file" })
+	v.Holders = show.Only(v.Holders, func(h estate.Holder) bool { return h.Source != sourceRemembered && h.Source != sourceDHCP })
+	return judge.JudgeAddress(v).Settled
+}
+
+// askOnce asks the guests that may have an address and would not be heard, unless this call has done so.
+func (b *Book) askOnce(v estate.AddressView) {
+	if !b.observed {
+		_, others := b.heardThere(v)
+		b.askGuests(others)
+	}
 }
 
 // heardThere are the containers that are heard when their network is asked, for their kernel
@@ -140,7 +154,17 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 // what addresses they have, all at once.
 func (b *Book) askGuests(nics []*ask.DynamicNIC) {
 	guests := b.guestsOf(nics)
-	ask.Together(b.nodesThemselves, func() { b.containers(b.mayHaveContainers(guests)) }, func() { b.observe(guests) })
+	places := b.mayHaveContainers(guests)
+	unsearched := copyPlaces(show.Only(places, func(p *ask.DockerPlace) bool { return p.Place.Type != "lxc" }))
+	ask.Together(
+		b.nodesThemselves,
+		func() { b.containers(places) },
+		func() { b.observe(guests) },
+		func() { b.readDHCP(unsearched) },
+		func() { b.unchecked(estate.AddressView{}) }, // reads the task logs meanwhile
+	)
+	b.observed = true
+	b.recall()
 }
 
 // guestsOf are the guests of nics, of which as many are asked as a call may. VMs come
@@ -188,6 +212,9 @@ func (b *Book) observe(guests []*ask.DynamicNIC) {
 		for _, h := range holders {
 			b.hold(h)
 		}
+		if err == nil {
+			b.learnInterfaces(d.Place, holders)
+		}
 		b.s.Sightings.Remember(b.s.Begun, holders)
 	})
 }
@@ -215,102 +242,4 @@ func holdersIn(p *ask.Place, found []parse.GuestInterface) (out []estate.Holder)
 		}
 	}
 	return out
-}
-
-// mayHaveContainers are the docker hosts, the containers of Proxmox that run, and the VMs
-// among guests whose agent can be asked.
-func (b *Book) mayHaveContainers(guests []*ask.DynamicNIC) []*ask.DockerPlace {
-	places := slices.DeleteFunc(b.s.AllDockerPlaces(b.inv), func(p *ask.DockerPlace) bool {
-		return p.Guest != nil && (p.Guest.Type != "lxc" || p.Off())
-	})
-	for _, d := range show.Only(guests, hasAgent) {
-		places = append(places, ask.NewDockerPlace(d.Place))
-	}
-	return places
-}
-
-// nodesThemselves names the nodes that have a container runtime of their own, which is
-// asked only as one of docker_hosts.
-func (b *Book) nodesThemselves() {
-	ask.Parallel(b.nodes, func(_ int, n *nodeNet) {
-		there, err := ask.Hear(b.s, n.entry, "host-programs", parse.RuntimePrograms)
-		found := slices.Concat(there.Installed, there.Left)
-		switch {
-		case err != nil:
-			b.miss("containers running directly on node %s: %s", n.Node, ask.AsError(err).Message)
-		case len(found) > 0 && !b.s.IsDockerHost(n.entry):
-			b.miss("%s containers running directly on node %s; add the node to docker_hosts", strings.Join(found, " and "), n.Node)
-		}
-	})
-}
-
-// containers takes the addresses of containers on networks of their own (macvlan
-// and ipvlan), also those that stopped ones will have again. Addresses inside a
-// bridge network of Docker are the guest's own business.
-func (b *Book) containers(places []*ask.DockerPlace) {
-	for _, p := range b.s.AskDocker(places) {
-		why := p.Place.Reason
-		where := p.Place.Text()
-		if p.Guest != nil {
-			where = p.Guest.Who()
-		}
-		switch {
-		case p.Place.Status == estate.PlaceOK:
-			if p.Err != nil {
-				b.miss("containers in %s: %s", where, ask.AsError(p.Err).Message)
-			}
-		case p.Place.Status == estate.PlaceNoDocker && p.Guest == nil:
-			b.miss("containers on Docker host %s: %s", where, why)
-		case p.Place.Status == estate.PlaceNoDocker, p.Place.Status == estate.PlaceGuestStopped:
-		case p.Place.Type == "qemu" && !p.HasRuntime():
-			b.notHeard("containers in %s: %s", where, why)
-		default:
-			b.miss("containers in %s: %s", where, why)
-		}
-		b.containersOf(p, where)
-	}
-}
-
-// containersOf takes the addresses of the containers that one runtime told.
-func (b *Book) containersOf(p *ask.DockerPlace, where string) {
-	outside := map[string]bool{} // whether a network leads out of the guest, where its gateway is told
-	for _, c := range p.Containers {
-		for _, n := range c.Networks {
-			if n.Gateway.IsValid() {
-				outside[n.Name] = outside[n.Name] || b.outside(n.Gateway)
-			}
-		}
-	}
-	for _, c := range p.Containers {
-		for _, n := range c.Networks {
-			if slices.Contains([]string{"bridge", "host", "none", "podman"}, n.Name) { // the runtime's own
-				continue
-			}
-			leads, told := outside[n.Name]
-			if !n.Assigned && len(n.Fixed) == 0 && (leads || !told && p.Place.Runtime == "podman") {
-				b.miss("container %s in %s is stopped; its address on network %s is unknown", show.ID(c.Name), where, show.ID(n.Name))
-			}
-			h := estate.Holder{Source: "container", MAC: n.MAC}
-			h.Detail = fmt.Sprintf("container %s in %s, network %s%s", show.ID(c.Name), where, show.ID(n.Name), show.If(!n.Assigned, " (stopped)"))
-			if !leads {
-				h.Maybe = "network " + show.ID(n.Name) + " may be internal to the guest"
-				if g := p.Guest; g != nil && g.Config != nil && len(g.Config.Current.AllNICs()) > 0 {
-					h.Cluster, h.Segment = g.In.Name, new(estate.SegmentOf(g.Config.Current.AllNICs()[0])) // it may share the guest's network
-				}
-			}
-			addresses := append([]netip.Addr{n.IPv4.Addr(), n.IPv6.Addr()}, n.Fixed...)
-			show.Sort(addresses, netip.Addr.Compare)
-			for _, h.Address = range slices.Compact(addresses) {
-				if h.Address.IsValid() {
-					b.hold(h)
-				}
-			}
-		}
-	}
-}
-
-// outside reports whether the gateway of a container's network is none of its guest's own:
-// others need it, or a node is in its network with an interface that leads out.
-func (b *Book) outside(gateway netip.Addr) bool {
-	return b.reserved("network", gateway) || slices.ContainsFunc(b.uplinks(gateway), func(u estate.Uplink) bool { return !u.Local })
 }

@@ -15,33 +15,44 @@ import (
 
 // Check judges one address, and probes for it unless what was read settles the question.
 func (b *Book) Check(a netip.Addr) judge.AddressCheck {
-	check := judge.JudgeAddress(b.view(a))
-	if check.Settled {
-		return check
+	v := b.view(a)
+	if !isCertain(v) {
+		v = b.ask(a)[0]
+	} else if b.holders[a] == nil {
+		b.readFromNodes() // a lease may name the device
 	}
-	return b.ask(a)[0]
+	b.nameContainer(v)
+	return b.conclude(v)
 }
 
 // Observe queries running guests and their containers for their current addresses.
 func (b *Book) Observe() {
-	b.observed = true
+	b.readFromNodes()
 	b.askGuests(b.dynamic)
 }
 
 // Rows lists the known addresses in the networks, with one row per owner.
 func (b *Book) Rows(networks ...netip.Prefix) []estate.AddressRow {
+	b.readFromNodes()
 	var rows []estate.AddressRow
 	for _, a := range b.known(networks...) {
-		rows = append(rows, b.view(a).Rows()...)
+		own := b.view(a).Rows()
+		rows = append(rows, show.Only(own, func(r estate.AddressRow) bool { // a guest's lease needs no second row
+			return r.How != sourceDHCP || !slices.ContainsFunc(own, func(o estate.AddressRow) bool { return o.How != sourceDHCP && o.Of != "" && o.Of == r.Of })
+		})...)
 	}
 	return rows
 }
 
 // Gaps lists what may hold more addresses and what could not be read.
 func (b *Book) Gaps() []string {
-	gaps := slices.Concat(b.missing, b.unheard, ask.StoppedText(b.closed))
+	_, stopped := b.unchecked(estate.AddressView{})
+	gaps := slices.Concat(show.Each(b.unread, func(s unreadServer) string { return s.reason }), b.missing, b.unheard, stopped)
 	if !b.observed {
 		for _, d := range b.dynamic {
+			if b.directory.IsRead(d.Place) {
+				continue
+			}
 			gaps = append(gaps, fmt.Sprintf("%s may have an address that is not in its configuration (%s)", d.Place.Who(), ask.ModeText(d.Nic)))
 		}
 	}
@@ -75,9 +86,12 @@ type machineName struct{ kind, name string }
 
 // Usage lists the addresses of a network that are taken, without sending a probe.
 func (b *Book) Usage(network netip.Prefix) judge.AddressUse {
-	usage := judge.AddressUse{Network: network.String(), Taken: []judge.Address{}, Missing: b.missing}
+	b.readFromNodes()
+	_, stopped := b.unchecked(estate.AddressView{})
+	usage := judge.AddressUse{Network: network.String(), Taken: []judge.Address{}, Missing: slices.Concat(b.missing, stopped)}
 	for _, a := range b.known(network) {
 		v := b.view(a)
+		v.Ranges = nil // a failed probe makes an address known, but not taken
 		if judge.JudgeAddress(v).Verdict != estate.Unknown {
 			usage.Taken = append(usage.Taken, b.owner(v))
 		}

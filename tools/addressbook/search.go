@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
+	"pvelens/tools/show"
 )
 
 // maxSteps bounds the walk through a large network.
@@ -21,29 +22,30 @@ type SearchResult struct {
 	Reason  string // why fewer free addresses were found than requested
 }
 
-// Search walks through a network. What is known to be taken costs nothing; as many
-// candidates as are still wanted are asked for at once. What a snapshot or template
-// has is passed over: a rollback or a clone would bring it back.
+// mostGuesses is how many candidates are probed while the guests, which may rule them out, are being asked.
+const mostGuesses = 4
+
+// Search walks through a network from its address first. If that is the zero value, it starts at the
+// beginning or, while no DHCP range is known, near the guests with static addresses.
+//
+// What is known to be taken costs nothing; as many candidates as are still wanted are probed at once.
 func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchResult {
+	b.readFromNodes()
+	if count > mostGuesses {
+		b.askOnce(b.view(network.Addr()))
+	}
+	queue, isRanked := b.searchOrder(network, first)
 	out := SearchResult{Free: []string{}, Items: []judge.AddressCheck{}}
-	var candidates []netip.Addr
-	found := 0 // free, or without a sign of use
-	for a, step := first, 0; found < count; a, step = a.Next(), step+1 {
-		end := !network.Contains(a) || step >= maxSteps
-		switch {
-		case b.s.Ctx.Err() != nil:
-			out.Reason = "the deadline passed; continue with after=" + a.Prev().String()
-			return out
-		case end:
-		case judge.JudgeAddress(b.view(a)).Verdict == estate.Unknown && !slices.ContainsFunc(b.holders[a], func(h estate.Holder) bool { return h.Aside != "" }):
-			candidates = append(candidates, a)
-		default:
-			out.Skipped++
+	for found := 0; found < count; { // free, or without a sign of use
+		var candidates []netip.Addr
+		for ; len(queue) > 0 && len(candidates) < min(count-found, ask.MaxProbes-len(out.Items)) && b.s.Ctx.Err() == nil; queue = queue[1:] {
+			if b.isCandidate(queue[0]) {
+				candidates = append(candidates, queue[0])
+			} else {
+				out.Skipped++
+			}
 		}
-		if len(candidates) < min(count-found, ask.MaxProbes-len(out.Items)) && !end {
-			continue
-		}
-		for _, c := range b.ask(candidates...) {
+		for _, c := range show.Each(b.ask(candidates...), b.conclude) {
 			switch {
 			case c.Settled || len(c.Networks) > 0:
 				out.Skipped++
@@ -56,23 +58,59 @@ func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchR
 			}
 			out.Items = append(out.Items, c)
 		}
-		candidates = nil
-		b.s.Progress(len(out.Items), ask.MaxProbes, "%s", a)
-		switch last := len(out.Items) - 1; {
-		case found >= count:
-		case end:
-			out.Reason = "the network has no further candidates"
-			return out
-		case last >= 0 && len(b.view(a).Uplinks) == 0:
-			out.Reason = "no address here can be proven free: " + out.Items[last].Reason
-			return out
-		case b.probed.Load() >= ask.MaxProbes:
-			out.Reason = fmt.Sprintf("reached the limit of %d probes per call; continue with after=%s", ask.MaxProbes, a)
-			return out
+		b.s.Progress(len(out.Items), ask.MaxProbes, "%s", network)
+		if found < count {
+			if out.Reason = b.reasonToStop(queue, isRanked, out.Items); out.Reason != "" {
+				break
+			}
 		}
 	}
-	if len(out.Free) < count {
+	if len(out.Free) < count && out.Reason == "" {
 		out.Reason = "some guests or nodes could not be checked"
 	}
+	promise := func(c judge.AddressCheck) int {
+		return 2*estate.BoolInt(c.Verdict == estate.Free) + estate.BoolInt(c.NoSignOfUse)
+	}
+	slices.SortStableFunc(out.Items, func(x, y judge.AddressCheck) int { return promise(y) - promise(x) })
 	return out
+}
+
+func (b *Book) searchOrder(network netip.Prefix, first netip.Addr) (order []netip.Addr, isRanked bool) {
+	if !first.IsValid() {
+		if first = network.Addr(); !network.IsSingleIP() {
+			first = first.Next() // the first one is the network's own name
+		}
+		if b.lacksRange(first) {
+			order = b.likelyStatic(network)
+		}
+	}
+	ranked := estate.Index(order, func(a *netip.Addr) netip.Addr { return *a })
+	for a := first; network.Contains(a) && len(order) < maxSteps; a = a.Next() {
+		if ranked[a] == nil {
+			order = append(order, a)
+		}
+	}
+	return order, len(ranked) > 0
+}
+
+// isCandidate passes over what a snapshot or template has: a rollback or a clone would bring it back.
+func (b *Book) isCandidate(a netip.Addr) bool {
+	return judge.JudgeAddress(b.view(a)).Verdict == estate.Unknown && !slices.ContainsFunc(b.holders[a], func(h estate.Holder) bool { return h.Aside != "" })
+}
+
+// reasonToStop returns "" if the search can go on.
+func (b *Book) reasonToStop(queue []netip.Addr, isRanked bool, items []judge.AddressCheck) string {
+	if len(queue) == 0 {
+		return "the network has no further candidates"
+	}
+	next := show.Either(isRanked, "choose where to start with after=ADDRESS", "continue with after="+queue[0].Prev().String())
+	switch {
+	case b.s.Ctx.Err() != nil:
+		return "the deadline passed; " + next
+	case len(items) > 0 && len(b.uplinks(queue[0])) == 0:
+		return "no address here can be proven free: " + items[len(items)-1].Reason
+	case b.probed.Load() >= ask.MaxProbes, len(items) >= ask.MaxProbes:
+		return fmt.Sprintf("reached the limit of %d probes per call; %s", ask.MaxProbes, next)
+	}
+	return ""
 }

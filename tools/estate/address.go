@@ -78,7 +78,8 @@ type Holder struct {
 	Detail  string // who, where and why, in words
 	Role    string // "gateway" or "DNS server", for an address that a configuration depends on
 	// Source is config, cloudinit, agent, lxc, container, node, sdn, storage, network,
-	// file or profile; memory is who had it lately, while this process ran.
+	// file, profile, dhcp or docker; memory is who had it lately, while this process ran, and
+	// remembered is what an earlier call has stored about a guest.
 	Source  string
 	Address netip.Addr
 	MAC     string
@@ -134,8 +135,7 @@ type AddressProbe struct {
 	After     []NeighbourSeen // the node's entries for it afterwards
 }
 
-// A NamedRange is given out by a DHCP server that is known, SDN's or one in a file, or
-// stands in a firewall.
+// A NamedRange is assigned by a DHCP server or by Docker, or is named in a firewall or the profile.
 type NamedRange struct {
 	parse.AddressRange
 	Leased     bool   // by DHCP
@@ -204,8 +204,8 @@ func VirtualRouter(mac string) bool {
 }
 
 // An AddressRow is one known address and one who has it. How is config,
-// cloudinit, agent, lxc, container, node, sdn, storage, network, file or neighbour; Live is set where it
-// was seen, not only configured.
+// cloudinit, agent, lxc, container, node, sdn, storage, network, file, profile, dhcp, docker, remembered or
+// neighbour; Live is set where it was seen, not only configured.
 type AddressRow struct {
 	Address string `json:"address"`
 	Who     string `json:"who"`
@@ -239,20 +239,20 @@ const holdersSeen = 100
 // that is a known guest's or node's device is part of that one's row.
 func (v AddressView) Rows() []AddressRow {
 	var rows []AddressRow
-	have := map[AddressRow]bool{}
+	have, stopped := map[AddressRow]bool{}, map[int]bool{}
 	for _, h := range v.Holders {
 		if h.Source == "memory" {
 			continue
 		}
 		r := AddressRow{
 			Address: v.Address.String(), Who: show.Clean(h.Detail), How: h.Source, MAC: strings.ToLower(show.Clean(h.MAC)), Of: h.Who,
-			Note: show.Clean(cmp.Or(h.Aside, h.Maybe)), Live: slices.Contains([]string{"agent", "lxc", "node", "container"}, h.Source) && h.State != Unknown,
+			Note: show.Clean(cmp.Or(h.Aside, h.Maybe)), Live: slices.Contains([]string{"agent", "lxc", "node", "container"}, h.Source) && h.State != Unknown && h.State != Stopped,
 		}
 		if h.Segment != nil {
 			r.Where = show.Clean(h.Segment.String())
 		}
 		if !have[r] {
-			have[r] = true
+			have[r], stopped[len(rows)] = true, h.State == Stopped
 			rows = append(rows, r)
 		}
 	}
@@ -264,7 +264,7 @@ func (v AddressView) Rows() []AddressRow {
 		for i, r := range rows[:min(len(rows), holdersSeen)] {
 			bare := r.MAC == "" && (r.How == "node" || r.How == "profile") && owner == ""
 			if r.MAC == n.MAC || bare || owner != "" && r.Of == owner {
-				rows[i].Live, known = true, true
+				rows[i].Live, known = r.Live || !stopped[i] || n.Grade() == parse.GradeAnswered, true
 				if r.How == "profile" {
 					rows[i].MAC = n.MAC
 				}

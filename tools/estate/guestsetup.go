@@ -11,6 +11,8 @@ import (
 // GuestSetup summarises a guest's configuration for a list. Only list_guests fills it in.
 type GuestSetup struct {
 	Addresses []string `json:"addresses,omitempty"`
+	// AddressAgeS is set if an address is remembered from an earlier call.
+	AddressAgeS *int64 `json:"address_age_s,omitempty"`
 	// OSType is the configured kind of system, such as debian, l26 or win11.
 	OSType string `json:"os_type,omitempty"`
 	// Privileged is true only for a privileged container.

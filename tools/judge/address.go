@@ -31,6 +31,8 @@ type AddressCheck struct {
 
 	// Settled is set when no further witness can change the verdict.
 	Settled bool `json:"-"`
+	// Doubt is a sentence that names the stopped guests, if they are all that was not checked.
+	Doubt string `json:"-"`
 }
 
 // Brief names but the first few of those who were not asked, and counts the others.
@@ -68,6 +70,7 @@ type weighing struct {
 	v        estate.AddressView
 	c        *AddressCheck
 	used     string // the best reason for in_use
+	running  string // a guest or container reports that it has the address
 	seen     string // somebody answered before
 	memory   string // somebody had it lately
 	reserved string
@@ -96,7 +99,8 @@ func (w *weighing) network() {
 	}
 	for _, r := range w.v.Ranges {
 		// Half a network and more only says where machines are; a part of it is for some of them.
-		most := !r.Leased && slices.ContainsFunc(prefixes, func(p netip.Prefix) bool { return p.Contains(w.v.Address) && r.Share(p) >= 0.5 })
+		isExact := r.Leased || slices.Contains([]string{"profile", "docker", "remembered"}, r.Source)
+		most := !isExact && slices.ContainsFunc(prefixes, func(p netip.Prefix) bool { return p.Contains(w.v.Address) && r.Share(p) >= 0.5 })
 		if r.First.Compare(w.v.Address) <= 0 && w.v.Address.Compare(r.Last) <= 0 && !most {
 			w.reserved = w.add(r.Source, true, estate.Configured, "in the %srange %s to %s of %s", show.If(r.Leased, "DHCP "), r.First, r.Last, r.Of)
 		}
@@ -125,13 +129,17 @@ func (w *weighing) holders() {
 			w.elsewhere(other, show.ID(h.Detail)+" uses it")
 		case unsure != "":
 			w.unsure = w.add(h.Source, true, estate.Weak, "%s; %s", h.Detail, unsure)
-		case slices.Contains([]string{"sdn", "storage", "network", "file", "profile"}, h.Source):
+		case slices.Contains([]string{"sdn", "storage", "network", "file", "profile", "dhcp", "docker", "remembered"}, h.Source):
 			w.reserved = w.add(h.Source, true, estate.Configured, "%s", h.Detail)
 		case h.Source == "config" || h.Source == "cloudinit":
 			state := cmp.Or(h.State, estate.Stopped)
 			use(state, w.add(h.Source, true, estate.Configured, "%s (%s)", h.Detail, state))
 		default: // it tells itself, or its container's runtime does
-			use(h.State, w.add(h.Source, true, show.Either(h.Source == "container", estate.Strong, estate.Proof), "%s", h.Detail))
+			reason := w.add(h.Source, true, show.Either(h.Source == "container", estate.Strong, estate.Proof), "%s", h.Detail)
+			use(h.State, reason)
+			if h.State == estate.Running {
+				w.running = reason
+			}
 		}
 	}
 }
@@ -237,7 +245,7 @@ func (w *weighing) decide() {
 	c.Settled = w.used != "" || w.reserved != ""
 	switch {
 	case w.used != "":
-		c.Verdict, c.Reason = estate.InUse, w.used
+		c.Verdict, c.Reason = estate.InUse, cmp.Or(w.running, w.used)
 	case w.reserved != "":
 		c.Verdict, c.Reason = estate.Reserved, w.reserved
 	case w.seen != "" && len(w.v.Probes) == 0:
@@ -293,11 +301,14 @@ func (w *weighing) missing() {
 		return
 	}
 	c.NoSignOfUse = len(w.others) == 0
-	c.Reason = "no sign of use, but some hosts could not be checked: " + c.Missing[0]
-	if more := len(c.Missing) - 1; more > 0 {
-		c.Reason += fmt.Sprintf(" (and %d more)", more)
+	c.Reason = "no sign of use; not checked: " + c.firstMissing()
+}
+
+func (c AddressCheck) firstMissing() string {
+	if len(c.Missing) < 2 {
+		return strings.Join(c.Missing, "")
 	}
-	c.Reason += ". Try again when they are available"
+	return fmt.Sprintf("%s (and %d more)", c.Missing[0], len(c.Missing)-1)
 }
 
 // perNetwork takes in that others have the address on other networks: which of
@@ -320,7 +331,7 @@ func (w *weighing) perNetwork() {
 func (c AddressCheck) sentence() string {
 	switch {
 	case c.NoSignOfUse:
-		return c.Address + " appears to be unused, but some hosts could not be checked."
+		return c.Address + " shows no sign of use. " + cmp.Or(c.Doubt, "Not checked: "+c.firstMissing()+".")
 	case c.Verdict == estate.Unknown:
 		return "Cannot determine whether " + c.Address + " is free: " + c.Reason + "."
 	}
@@ -335,11 +346,13 @@ func (c AddressCheck) Tables() []show.Table {
 			evidence = append(evidence, e.Detail)
 		}
 	}
-	t := show.Table{Title: c.sentence()}.Noted(show.Beside("Evidence", evidence...)...).Noted(show.Beside("Not checked", c.Missing...)...)
+	t := show.Table{Title: c.sentence()}.Noted(show.Beside("Evidence", evidence...)...)
+	if isInTitle := c.Doubt != "" || c.NoSignOfUse && len(c.Missing) == 1; !isInTitle {
+		t = t.Noted(show.Beside("Not checked", c.Missing...)...)
+	}
 	for _, n := range c.Networks {
 		t = t.Noted(fmt.Sprintf("on %s: %s (%s)", n.Network, n.Verdict, n.Reason))
 	}
 	return []show.Table{t.Noted(show.If(len(c.Networks) > 0, "Select a network with --bridge vmbr0, or --bridge vmbr0.20 for VLAN 20.")).
-		Noted(show.If(c.NoSignOfUse, "To be certain, try again when they are available.")).
-		Noted(show.If(c.Verdict == estate.Free, "Checked at "+c.ObservedAt+". This does not reserve the address; a DHCP server may still assign it."))}
+		Noted(show.If(c.Verdict == estate.Free, "Checked at "+c.ObservedAt+". This does not reserve the address."))}
 }

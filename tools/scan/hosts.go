@@ -4,6 +4,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/overtime"
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/collect/survey"
@@ -60,6 +61,7 @@ func (r *runner) checkAllHosts() {
 		t.Session = s
 		r.result.Hosts[i] = r.checkHost(t)
 	})
+	guestaddresses.Remember(s.Isolated(), r.result.Inv, r.result.Hosts, r.result.Runtimes)
 	if baseline.Kept(s) {
 		survey.Reach(s.Isolated(), r.result.Inv, r.result.Hosts)
 		remembered, _ := baseline.Known(s)

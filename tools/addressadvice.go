@@ -1,0 +1,57 @@
+package tools
+
+import (
+	"net/netip"
+
+	"pvelens/tools/addressbook"
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// AddressAdvice says what would make an unused address certain.
+type AddressAdvice struct {
+	Hint string `json:"note,omitempty"`
+	// DHCPNote is set while the network's DHCP range is unknown, and ProfileExample shows how to declare it.
+	DHCPNote       string `json:"dhcp_note,omitempty"`
+	ProfileExample string `json:"profile_example,omitempty" verbatim:"true"`
+}
+
+func looksUnused(c judge.AddressCheck) bool { return c.Verdict == estate.Free || c.NoSignOfUse }
+
+// isFullyRead takes a stopped guest for a known limit, and not for a failure.
+func isFullyRead(c judge.AddressCheck) bool { return c.Verdict != estate.Unknown || c.Doubt != "" }
+
+func adviceFor(s *ask.Session, b *addressbook.Book, c judge.AddressCheck) (advice AddressAdvice) {
+	if address, err := netip.ParseAddr(c.Address); err == nil && looksUnused(c) {
+		advice.DHCPNote, advice.ProfileExample = b.RangeAdvice(address)
+	}
+	if c.Doubt != "" {
+		advice.Hint = "A stopped guest counts as checked once " + observeCommand(s) + " has read it while it ran. A VM needs its guest agent for that."
+	}
+	return advice
+}
+
+func observeCommand(s *ask.Session) string { return suggestion(s, "addresses", "--observe") }
+
+func (a AddressAdvice) tables() (tables []show.Table) {
+	if a.Hint != "" {
+		tables = append(tables, show.Table{}.Noted(a.Hint))
+	}
+	if a.DHCPNote != "" {
+		tables = append(tables, show.Table{}.Noted(a.DHCPNote).NotedCommand("Example", a.ProfileExample))
+	}
+	return tables
+}
+
+// provenAddress is [ask.Session.Proven], but keeps the problems of this computer's own files.
+func provenAddress(s *ask.Session) {
+	problems := s.Gaps()
+	s.Proven()
+	for _, p := range problems {
+		if p.Cause == show.CauseStateUnsaved {
+			s.Note("", new(ask.Error(p)))
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package addressbook
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/collect/workloadread"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// mayHaveContainers are the docker hosts, the containers of Proxmox that run, and the VMs
+// among guests whose agent can be asked.
+func (b *Book) mayHaveContainers(guests []*ask.DynamicNIC) []*ask.DockerPlace {
+	places := slices.DeleteFunc(b.s.AllDockerPlaces(b.inv), func(p *ask.DockerPlace) bool {
+		return p.Guest != nil && (p.Guest.Type != "lxc" || p.Off())
+	})
+	for _, d := range show.Only(guests, hasAgent) {
+		places = append(places, ask.NewDockerPlace(d.Place))
+	}
+	return places
+}
+
+// nodesThemselves names the nodes that have a container runtime of their own, which is
+// asked only as one of docker_hosts.
+func (b *Book) nodesThemselves() {
+	ask.Parallel(b.nodes, func(_ int, n *nodeNet) {
+		there, err := ask.Hear(b.s, n.entry, "host-programs", parse.RuntimePrograms)
+		found := slices.Concat(there.Installed, there.Left)
+		switch {
+		case err != nil:
+			b.miss("containers running directly on node %s: %s", n.Node, ask.AsError(err).Message)
+		case len(found) > 0 && !b.s.IsDockerHost(n.entry):
+			b.miss("%s containers running directly on node %s; add the node to docker_hosts", strings.Join(found, " and "), n.Node)
+		}
+	})
+}
+
+// containers takes the addresses of containers on networks of their own (macvlan
+// and ipvlan), also those that stopped ones will have again. Addresses inside a
+// bridge network of Docker are the guest's own business.
+func (b *Book) containers(places []*ask.DockerPlace) {
+	var runtimes []*ask.DockerPlace
+	var surveys []runtimeSurvey
+	copies := copyPlaces(places)
+	ask.Together(func() { runtimes = b.s.AskDocker(places) }, func() { surveys = ask.Each(copies, b.surveyRuntimes) })
+	byMachine := maps.Collect(show.Groups(runtimes, func(p *ask.DockerPlace) estate.Where { return p.Place.Where }))
+	for i, place := range places {
+		own, isListed := byMachine[place.Place.Where], true
+		for _, p := range own {
+			isListed = b.checkRuntime(p, surveys[i]) && isListed
+			b.containersOf(p, surveys[i].reserved)
+		}
+		if isListed {
+			b.directory.LearnContainers(place.Guest, ask.Answers(own), b.outside)
+		}
+		for _, e := range surveys[i].reserved {
+			if what := e.What + " in " + place.Name(); e.Last.IsValid() {
+				b.addRange(sourceDocker, e.Address, e.Last, false, what)
+			} else {
+				b.reserve(sourceDocker, e.Address, "%s", what)
+			}
+		}
+	}
+}
+
+// copyPlaces lets several collectors, which each write to a place, run at once.
+func copyPlaces(places []*ask.DockerPlace) []*ask.DockerPlace {
+	return show.Each(places, func(p *ask.DockerPlace) *ask.DockerPlace { return new(*p) })
+}
+
+type runtimeSurvey struct {
+	// isRootless is set if only other users' runtimes run, which cannot put a container on the LAN.
+	isRootless bool
+	// isForeign is set for a system that is never searched for containers, such as Windows.
+	isForeign bool
+	reserved  []guestaddresses.Entry // by Docker's networks
+}
+
+func (b *Book) surveyRuntimes(place *ask.DockerPlace) (found runtimeSurvey) {
+	query := workloadread.Query{Session: b.s.Isolated(), Place: b.s.WithFallback(place)}
+	running, err := query.Runtimes() // AskDocker reports a failure
+	if err == nil && running.Docker == parse.Present {
+		if found.reserved, err = b.directory.ReadNetworks(place, query); err != nil && !ask.Unavailable(err) {
+			b.miss("Docker's networks in %s: %s", place.Name(), ask.AsError(err).Message)
+		}
+		return found
+	}
+	// On a Docker host, the other user of Podman may be root.
+	hasOthers := slices.Contains(running.Elsewhose, "docker") || len(running.Elsewhose) > 0 && query.Place.Guest != nil
+	found.isRootless = hasOthers && running.Docker == parse.Absent && running.Podman == parse.Absent && len(running.Running) == 0
+	found.isForeign = ask.CauseOf(err) == show.CauseNotInspectable || err == nil && running.Docker == parse.CannotTell
+	return found
+}
+
+// checkRuntime notes what a runtime did not list, and reports whether there is no more to read.
+func (b *Book) checkRuntime(p *ask.DockerPlace, survey runtimeSurvey) bool {
+	switch status := p.Place.Status; {
+	case survey.isRootless, status == estate.PlaceOK && p.Err == nil, status == estate.PlaceNoDocker && p.Guest != nil:
+		return true
+	case status == estate.PlaceOK:
+		b.miss("containers in %s: %s", p.Name(), ask.AsError(p.Err).Message)
+	case status == estate.PlaceNoDocker:
+		b.miss("containers on Docker host %s: %s", p.Name(), p.Place.Reason)
+	case status == estate.PlaceGuestStopped:
+	case p.Place.Type == "qemu" && !p.HasRuntime():
+		b.notHeard("containers in %s: %s", p.Name(), p.Place.Reason)
+		return survey.isForeign
+	default:
+		b.miss("containers in %s: %s", p.Name(), p.Place.Reason)
+	}
+	return false
+}
+
+// nameContainer asks the runtimes if an address has replied as a container would: with a generated MAC
+// address on macvlan, or on ipvlan with that of a guest which has another address.
+func (b *Book) nameContainer(v estate.AddressView) {
+	isNamed := func(h estate.Holder) bool {
+		return h.State == estate.Running && h.Source != sourceRemembered || h.Role == "gateway" || h.Source == "node"
+	}
+	if b.observed || slices.ContainsFunc(slices.Concat(b.holders[v.Address], b.recalled[v.Address]), isNamed) {
+		return
+	}
+	replies := slices.Clone(v.Seen)
+	for _, probe := range v.Probes {
+		replies = append(replies, probe.After...)
+	}
+	mayHaveIt := func(place *ask.DockerPlace) bool {
+		return slices.ContainsFunc(replies, func(n estate.NeighbourSeen) bool {
+			if owner := b.Owners[n.MAC]; owner != "" {
+				return place.Guest != nil && owner == place.Name() &&
+					slices.ContainsFunc(b.directory.Listed(place.Guest).Addresses, func(a string) bool { return a != v.Address.String() })
+			}
+			isLocallyAdministered := len(n.MAC) > 1 && strings.Contains("26ae", n.MAC[1:2])
+			return isLocallyAdministered
+		})
+	}
+	for _, p := range b.s.AskDocker(show.Only(b.mayHaveContainers(b.guestsOf(b.onSegment(v, b.dynamic))), mayHaveIt)) {
+		b.containersOf(p, nil)
+	}
+}
+
+// containersOf takes the addresses of the containers that one runtime told.
+func (b *Book) containersOf(p *ask.DockerPlace, reserved []guestaddresses.Entry) {
+	where := p.Name()
+	outside := map[string]bool{} // whether a network leads out of the guest, where its gateway is told
+	for _, c := range p.Containers {
+		for _, n := range c.Networks {
+			if n.Gateway.IsValid() {
+				outside[n.Name] = outside[n.Name] || b.outside(n.Gateway)
+			}
+		}
+	}
+	for _, c := range p.Containers {
+		for _, n := range c.Networks {
+			if slices.Contains([]string{"bridge", "host", "none", "podman"}, n.Name) { // the runtime's own
+				continue
+			}
+			leads, told := outside[n.Name]
+			hasRange := slices.ContainsFunc(reserved, func(e guestaddresses.Entry) bool { return e.Network == n.Name })
+			leads = leads || hasRange
+			if !n.Assigned && len(n.Fixed) == 0 && !hasRange && (leads || !told && p.Place.Runtime == "podman") {
+				b.miss("container %s in %s is stopped; its address on network %s is unknown", show.ID(c.Name), where, show.ID(n.Name))
+			}
+			h := estate.Holder{Source: "container", MAC: n.MAC, State: show.Either(n.Assigned, estate.Running, estate.Stopped)}
+			h.Detail = fmt.Sprintf("container %s in %s, network %s%s", show.ID(c.Name), where, show.ID(n.Name), show.If(!n.Assigned, " (stopped)"))
+			if !leads {
+				h.Maybe = "network " + show.ID(n.Name) + " may be internal to the guest"
+				if g := p.Guest; g != nil && g.Config != nil && len(g.Config.Current.AllNICs()) > 0 {
+					h.Cluster, h.Segment = g.In.Name, new(estate.SegmentOf(g.Config.Current.AllNICs()[0])) // it may share the guest's network
+				}
+			}
+			for _, h.Address = range guestaddresses.ContainerAddresses(n) {
+				b.hold(h)
+			}
+		}
+	}
+}
+
+// outside reports whether the gateway of a container's network is none of its guest's own:
+// others need it, or a node is in its network with an interface that leads out.
+func (b *Book) outside(gateway netip.Addr) bool {
+	return b.reserved("network", gateway) || slices.ContainsFunc(b.uplinks(gateway), func(u estate.Uplink) bool { return !u.Local })
+}

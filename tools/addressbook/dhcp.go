@@ -1,0 +1,149 @@
+package addressbook
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/dhcp"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// An unreadServer is a DHCP server that runs, or a machine that could not be searched for one.
+type unreadServer struct {
+	reason    string
+	addresses []netip.Addr
+}
+
+// declared takes the profile's reserved_addresses.
+func (b *Book) declared() {
+	const key = "the profile's reserved_addresses"
+	for _, r := range b.s.Profile.ReservedAddresses {
+		if r.First == r.Last {
+			b.reserve(sourceProfile, r.First, "listed in "+key)
+		} else {
+			b.addRange(sourceProfile, r.First, r.Last, false, key)
+		}
+	}
+}
+
+func (b *Book) addRange(source string, first, last netip.Addr, isLeased bool, of string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	r := estate.NamedRange{AddressRange: parse.AddressRange{First: first, Last: last}, Leased: isLeased, Source: source, Of: of}
+	b.Ranges = append(slices.Clip(b.Ranges), r)
+}
+
+// readDHCP reserves the ranges, reservations and leases of the servers in some places.
+func (b *Book) readDHCP(places []*ask.DockerPlace) {
+	servers, unsearched := b.directory.ReadDHCP(places)
+	for _, server := range servers {
+		for _, r := range server.Ranges {
+			b.addRange(sourceDHCP, r.First, r.Last, true, server.Who)
+		}
+		for _, reservation := range server.Reservations {
+			if reservation.MAC == "" && reservation.Name == "" {
+				b.reserve(sourceDHCP, reservation.Address, "listed in the settings of %s", server.Who)
+			} else {
+				b.bind(reservation, "DHCP reservation", server.Who)
+			}
+		}
+		for _, lease := range server.Leases {
+			b.bind(lease, "DHCP lease", server.Who)
+			b.leased = append(b.leased, lease.Address)
+		}
+		if server.Unread != "" {
+			b.unread = append(b.unread, unreadServer{server.Who + " serves DHCP, but " + server.Unread, server.Addresses})
+		}
+	}
+	for _, u := range unsearched {
+		// Like one without an agent, a VM whose agent is silent is as unknown as the router.
+		if u.Failed && u.Place.Place.Type != "qemu" {
+			b.unread = append(b.unread, unreadServer{reason: "DHCP servers in " + u.Place.Name() + ": " + u.Reason})
+		}
+	}
+}
+
+func (b *Book) bind(binding dhcp.Binding, kind, server string) {
+	if b.reserved(sourceDHCP, binding.Address) {
+		return // a reservation says more than its lease
+	}
+	owner := b.Owners[binding.MAC]
+	detail := show.Join(" for ", kind, cmp.Or(owner, show.ID(binding.Name), binding.MAC))
+	if !binding.Expires.IsZero() {
+		detail += " until " + show.At(binding.Expires.Unix())
+	}
+	b.hold(estate.Holder{Source: sourceDHCP, Address: binding.Address, MAC: binding.MAC, Who: owner, Detail: detail + ", from " + server})
+}
+
+// subnetOf returns an address's network as a node, a guest or else the profile has it.
+func (b *Book) subnetOf(a netip.Addr) netip.Prefix {
+	onLink := show.Each(b.uplinks(a), func(u estate.Uplink) netip.Prefix { return u.Prefix })
+	network := estate.Find(slices.Concat(onLink, b.Networks, b.s.Profile.PermittedNetworks), func(n netip.Prefix) bool { return n.Contains(a) })
+	return estate.ValueOr(network, netip.Prefix{}).Masked()
+}
+
+func (b *Book) rangesIn(network netip.Prefix) []estate.NamedRange {
+	return show.Only(b.Ranges, func(r estate.NamedRange) bool {
+		return network.Contains(r.First) || r.First.Less(network.Addr()) && !r.Last.Less(network.Addr())
+	})
+}
+
+func isDeclared(r estate.NamedRange) bool { return r.Source == sourceProfile }
+
+// lacksRange reports whether nothing says which addresses of an IPv4 subnet are assigned by DHCP.
+func (b *Book) lacksRange(a netip.Addr) bool {
+	return a.Is4() && !slices.ContainsFunc(b.rangesIn(b.subnetOf(a)), func(r estate.NamedRange) bool { return r.Leased || isDeclared(r) })
+}
+
+// unreadServers returns those that may assign an address. One on another network can do so through a
+// relay, unless this one has a known range. isExcused is set if the owner has declared that.
+func (b *Book) unreadServers(a netip.Addr) (reasons []string, isExcused bool) {
+	subnet := b.subnetOf(a)
+	for _, server := range b.unread {
+		if a.Is4() && (server.addresses == nil || slices.ContainsFunc(server.addresses, subnet.Contains) || b.lacksRange(a)) {
+			reasons = append(reasons, server.reason)
+		}
+	}
+	return reasons, slices.ContainsFunc(b.rangesIn(subnet), isDeclared)
+}
+
+// RangeAdvice says that the DHCP range around an address is unknown, with an example of the profile's line
+// that declares it. Both are empty if it is known.
+func (b *Book) RangeAdvice(a netip.Addr) (advice, line string) {
+	subnet := b.subnetOf(a)
+	if unread, isExcused := b.unreadServers(a); b.lacksRange(a) {
+		advice = fmt.Sprintf("No DHCP range is known in %s, so a DHCP server may assign any address there.", subnet)
+	} else if unread != nil && !isExcused {
+		advice = fmt.Sprintf("There may be another DHCP range in %s.", subnet)
+	} else {
+		return "", ""
+	}
+	example := a.As4()
+	first, last := 100, 199
+	if size := 1 << (32 - subnet.Bits()); size < 256 {
+		start := int(subnet.Addr().As4()[3])
+		first, last = start+size/2, start+size-1
+	}
+	example[3] = byte(first)
+	entries := append(show.Texts(b.s.Profile.ReservedAddresses), fmt.Sprint(netip.AddrFrom4(example), "-", last))
+	return fmt.Sprintf("%s Look up the range in your router or server, and add it below [profiles.%s].", advice, b.s.Profile.Name),
+		`reserved_addresses = ["` + strings.Join(entries, `", "`) + `"]`
+}
+
+// ReservedRanges describes the ranges of DHCP servers, Docker and the profile in some networks.
+func (b *Book) ReservedRanges(networks ...netip.Prefix) (texts []string) {
+	ranges := slices.Concat(show.Each(networks, b.rangesIn)...)
+	show.Sort(ranges, func(x, y estate.NamedRange) int { return cmp.Or(x.First.Compare(y.First), cmp.Compare(x.Of, y.Of)) })
+	for _, r := range ranges {
+		if r.Leased || r.Source != "file" {
+			texts = append(texts, fmt.Sprintf("%s to %s: %s%s", r.First, r.Last, show.If(r.Leased, "DHCP range of "), r.Of))
+		}
+	}
+	return slices.Compact(texts)
+}

@@ -1,0 +1,132 @@
+package addressbook
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// The values of Holder.Source and NamedRange.Source that leave open who has an address now.
+const (
+	sourceRemembered = "remembered"
+	sourceDHCP       = "dhcp"
+	sourceDocker     = "docker"
+	sourceProfile    = "profile"
+)
+
+// readFromNodes reads what needs no Perl, once.
+func (b *Book) readFromNodes() {
+	b.fromNodes.Do(func() {
+		ask.Together(func() { b.directory.ReadFromNodes(b.places) }, func() { b.readDHCP(guestaddresses.RunningLXC(b.inv)) })
+		b.recall()
+	})
+}
+
+// recall saves what was read, and takes from the directory what the book has from no other source.
+func (b *Book) recall() {
+	b.directory.Save()
+	b.recalled = map[netip.Addr][]estate.Holder{}
+	b.Ranges = show.Only(b.Ranges, func(r estate.NamedRange) bool { return r.Source != sourceRemembered })
+	for _, p := range b.places {
+		for _, seen := range b.directory.Of(p) {
+			h := holderOf(p, sourceRemembered, nicOf(p, seen))
+			if h.Address = seen.Address; h.Segment.VLAN == 0 { // the guest may have VLANs of its own
+				h.Segment = nil
+			}
+			switch {
+			case seen.IsLive && seen.Source == guestaddresses.IPv4 && b.told[p.Config] == nil:
+				h.Source = show.Either(p.Type == "qemu", "agent", "lxc")
+			case seen.IsLive && (seen.Source != guestaddresses.Containers || b.observed):
+				continue
+			case seen.Last.IsValid():
+				b.addRange(sourceRemembered, seen.Address, seen.Last, seen.Source == guestaddresses.DHCP, b.directory.Describe(p, seen))
+				continue
+			default:
+				h.Detail = b.directory.Describe(p, seen)
+			}
+			if !seen.Source.IsOwn() {
+				h.Who, h.MAC = "", seen.MAC
+			}
+			b.recalled[h.Address] = append(b.recalled[h.Address], h)
+		}
+	}
+}
+
+// nicOf returns the device that has an address, or an empty one.
+func nicOf(p *ask.Place, seen guestaddresses.Sighting) parse.GuestNIC {
+	nics := p.Config.Current.AllNICs()
+	for _, nic := range nics {
+		if seen.Source.IsOwn() && (len(nics) == 1 || strings.EqualFold(nic.MAC, seen.MAC)) {
+			return nic
+		}
+	}
+	return parse.GuestNIC{}
+}
+
+// learnInterfaces takes a guest without any address for one that is still starting.
+func (b *Book) learnInterfaces(p *ask.Place, holders []estate.Holder) {
+	entries := map[guestaddresses.Source][]guestaddresses.Entry{}
+	for _, h := range holders {
+		if source := familyOf(h.Address); h.Address.IsGlobalUnicast() {
+			entries[source] = append(entries[source], guestaddresses.Entry{Address: h.Address, MAC: h.MAC})
+		}
+	}
+	if entries[guestaddresses.IPv4] != nil {
+		b.directory.Learn(p, guestaddresses.IPv4, entries[guestaddresses.IPv4])
+	}
+	if len(entries) > 0 {
+		b.directory.Learn(p, guestaddresses.IPv6, entries[guestaddresses.IPv6])
+	}
+}
+
+func familyOf(a netip.Addr) guestaddresses.Source {
+	return show.Either(a.Is6(), guestaddresses.IPv6, guestaddresses.IPv4)
+}
+
+// unchecked returns the guests that cannot answer a probe, and were not read during their last run.
+func (b *Book) unchecked(v estate.AddressView) (guests []*ask.Place, reasons []string) {
+	lacksContainers := func(p *ask.Place) bool {
+		return !b.directory.ReadInLastRun(p, guestaddresses.Containers, parse.GuestNIC{})
+	}
+	nics := show.Only(b.onSegment(v, b.closed), func(d *ask.DynamicNIC) bool {
+		return !b.directory.ReadInLastRun(d.Place, familyOf(v.Address), d.Nic) || d.Place.Type == "qemu" && lacksContainers(d.Place)
+	})
+	guests = slices.Compact(show.Each(nics, func(d *ask.DynamicNIC) *ask.Place { return d.Place }))
+	reasons = ask.StoppedText(nics)
+	for _, p := range show.Only(b.dockerOff, lacksContainers) {
+		if !slices.Contains(guests, p) {
+			guests = append(guests, p)
+			reasons = append(reasons, p.Who()+" is "+p.Status+"; the addresses of its Docker containers are unknown")
+		}
+	}
+	return guests, reasons
+}
+
+// doubtAbout names guests in one sentence. It returns "" unless they are all stopped.
+func doubtAbout(guests []*ask.Place) string {
+	kind := show.Either(guests[0].Type == "qemu", "VM", "container")
+	var names []string
+	for _, p := range guests {
+		if p.Status != estate.Stopped {
+			return ""
+		}
+		if p.Type != guests[0].Type {
+			kind = "guest"
+		}
+		names = append(names, show.ID(p.Name))
+	}
+	counts := strings.Fields("One Two Three Four Five Six Seven Eight")
+	switch last := len(names) - 1; {
+	case last == 0:
+		return "One stopped " + kind + " could have it: " + names[0] + "."
+	case last < len(counts):
+		return counts[last] + " stopped " + kind + "s could have it: " + strings.Join(names[:last], ", ") + " and " + names[last] + "."
+	}
+	return show.Many(len(names), "stopped "+kind) + " could have it: " + show.Few(names) + "."
+}

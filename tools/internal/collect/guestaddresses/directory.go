@@ -1,0 +1,198 @@
+// Package guestaddresses knows the addresses of guests: those in their configurations, those that this
+// call has read, and those that earlier calls have stored.
+package guestaddresses
+
+import (
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// A Directory is safe for concurrent use. All those of one call share what they learn.
+type Directory struct {
+	s   *ask.Session
+	inv *ask.Inventory
+	*memory
+}
+
+type memory struct {
+	mu      sync.Mutex
+	records map[string]record
+	unsaved []update
+}
+
+// Open sends no command.
+func Open(s *ask.Session, inv *ask.Inventory) Directory {
+	type key struct{}
+	d := Directory{s: s, inv: inv}
+	d.memory, _ = ask.Once(s, key{}, func() (*memory, error) {
+		records, _ := d.load()
+		return &memory{records: records}, nil
+	})
+	return d
+}
+
+// Guests returns all guests but templates.
+func Guests(inv *ask.Inventory) []*ask.Place {
+	return show.Only(slices.Concat(show.Each(inv.Clusters, inv.Places)...), func(p *ask.Place) bool { return !p.Template })
+}
+
+func (d Directory) recordOf(p *ask.Place) record {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.records[keyOf(p)].of(p)
+}
+
+// Learn takes all that a source has for a guest. It ignores a nil guest, which is a Docker host.
+func (d Directory) Learn(p *ask.Place, source Source, entries []Entry) {
+	d.learn(update{guest: p, source: source, entries: entries})
+}
+
+func (d Directory) learn(u update) {
+	if u.guest == nil || u.guest.Config == nil {
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.apply(d.records, u)
+	d.unsaved = append(d.unsaved, u)
+}
+
+// A Sighting is an entry with its source.
+type Sighting struct {
+	Entry
+	Source Source
+	// IsLive is set if this call saw it in use.
+	IsLive bool
+}
+
+// Of returns what a guest has or had beyond its configuration, with the latest sighting of each of its
+// own addresses.
+func (d Directory) Of(p *ask.Place) (all []Sighting) {
+	r := d.recordOf(p)
+	if _, isRead := r[IPv4]; !isRead && !IsStatic(p) {
+		r[IPv4] = reading{Entries: d.inBaseline(p)}
+	}
+	configured := configuredAddresses(p)
+	for _, source := range []Source{Containers, IPv4, IPv6, Neighbour, Lease, Networks, DHCP} {
+		for _, e := range r[source].Entries {
+			seen := Sighting{e, source, r[source].isLive && !e.Former && p.Status == estate.Running}
+			earlier := estate.Find(all, func(s Sighting) bool { return s.Address == e.Address })
+			switch {
+			case !source.IsOwn():
+				all = append(all, seen)
+			case e.Configured, slices.Contains(configured, e.Address):
+			case earlier == nil:
+				all = append(all, seen)
+			case earlier.Source.IsOwn() && e.SeenAt.After(earlier.SeenAt): // an ipvlan container has its guest's MAC
+				*earlier = seen
+			}
+		}
+	}
+	return all
+}
+
+// Describe says who has or had an address, and when.
+func (d Directory) Describe(p *ask.Place, seen Sighting) string {
+	who := show.Join(" in ", seen.What, p.Who())
+	isUse := seen.Source.IsOwn() || seen.Source == Containers
+	switch date := seen.SeenAt.In(d.s.Begun.Location()); {
+	case seen.IsLive:
+		return who
+	case date.IsZero():
+		return "last used by " + who
+	case !isUse, p.Status == estate.Running && !seen.Former:
+		return who + ", seen " + show.Ago(*show.AgeS(d.s.Begun, date.Unix()))
+	case date.Year() != d.s.Begun.Year():
+		return "last used by " + who + date.Format(" on 2 January 2006")
+	default:
+		return "last used by " + who + date.Format(" on 2 January")
+	}
+}
+
+// inBaseline returns what the scans of releases without this package have seen.
+func (d Directory) inBaseline(p *ask.Place) (entries []Entry) {
+	type key struct{ inv *ask.Inventory }
+	hosts, _ := ask.Once(d.s, key{d.inv}, func() (map[string]*services.Host, error) {
+		return estate.Index(survey.Hosts(d.s, d.inv), func(h *services.Host) string { return h.Place }), nil
+	})
+	known, _ := baseline.Load(d.s.Isolated()).For(estate.ValueOr(hosts[keyOf(p)], services.Host{}))
+	var seenAt time.Time
+	for _, service := range known.Services {
+		if service.LastSeen.After(seenAt) {
+			seenAt = service.LastSeen
+		}
+	}
+	return show.Each(known.Addresses, func(a netip.Addr) Entry { return Entry{Address: a, SeenAt: seenAt} })
+}
+
+// ByDHCP stands for an address that is assigned by DHCP and was not observed.
+const ByDHCP = "by DHCP"
+
+// A Listing is what a list of guests shows for one.
+type Listing struct {
+	Addresses []string
+	// AgeS is that of the oldest remembered address, or nil.
+	AgeS *int64
+	// IsUnknown is set for a running guest that should have an address which no source has.
+	IsUnknown bool
+}
+
+// Listed returns a guest's configured addresses, followed by its other IPv4 addresses.
+func (d Directory) Listed(p *ask.Place) Listing {
+	l := Listing{Addresses: append([]string{}, show.Texts(configuredAddresses(p))...)}
+	own := show.Only(d.Of(p), func(s Sighting) bool { return s.Source.IsOwn() && s.Address.Is4() && !s.Former })
+	if p.UptimeS != nil {
+		startedAt := d.s.Begun.Add(-time.Duration(*p.UptimeS) * time.Second)
+		if current := show.Only(own, func(s Sighting) bool { return !s.SeenAt.Before(startedAt) }); current != nil {
+			own = current
+		}
+	}
+	// An address of no known device may be that of a bridge inside the guest, unless it is the main one.
+	shown := show.Only(own, func(s Sighting) bool { return s.MAC != "" || d.networkOf(s.Address).IsValid() })
+	if shown == nil && !IsStatic(p) {
+		shown = own[:min(len(own), 1)]
+	}
+	for _, s := range shown {
+		l.Addresses = append(l.Addresses, s.Address.String())
+		if !s.IsLive && !s.SeenAt.IsZero() {
+			l.AgeS = new(max(estate.ValueOr(l.AgeS, 0), *show.AgeS(d.s.Begun, s.SeenAt.Unix())))
+		}
+	}
+	if len(shown) == 0 && UsesDHCP(p) {
+		l.Addresses = append(l.Addresses, ByDHCP)
+	}
+	l.IsUnknown = len(shown) == 0 && !IsStatic(p) && p.Status == estate.Running && len(nicsOf(p)) > 0
+	return l
+}
+
+func nicsOf(p *ask.Place) []parse.GuestNIC {
+	if p.Config == nil {
+		return nil
+	}
+	return slices.Concat(p.Config.Current.AllNICs(), p.Config.Current.CloudInit)
+}
+
+func configuredAddresses(p *ask.Place) (addresses []netip.Addr) {
+	for _, nic := range nicsOf(p) {
+		addresses = append(addresses, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
+	}
+	return addresses
+}
+
+// UsesDHCP reports whether a guest's configuration asks for a lease.
+func UsesDHCP(p *ask.Place) bool {
+	return slices.ContainsFunc(nicsOf(p), func(n parse.GuestNIC) bool { return n.IPv4Mode == "dhcp" })
+}
+
+// IsStatic reports whether a guest's configuration has addresses, and asks for no others.
+func IsStatic(p *ask.Place) bool { return configuredAddresses(p) != nil && !UsesDHCP(p) }

@@ -1,0 +1,167 @@
+package guestaddresses
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/dhcpservers"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// ReadFromNodes learns what can be had without Perl about the guests whose addresses are not configured.
+func (d Directory) ReadFromNodes(guests []*ask.Place) {
+	guests = show.Only(guests, func(p *ask.Place) bool { return !IsStatic(p) && !p.Template })
+	ask.Parallel(guests, func(_ int, p *ask.Place) {
+		var seen []Entry
+		ask.Together(func() { seen = d.neighbours(p) }, func() { d.readNamespace(p) })
+		d.attribute(p, Neighbour, seen)
+	})
+	if slices.ContainsFunc(guests, func(p *ask.Place) bool { return d.Listed(p).IsUnknown }) {
+		d.ReadDHCP(RunningLXC(d.inv))
+	}
+}
+
+// RunningLXC returns the guests that can be searched without Perl.
+func RunningLXC(inv *ask.Inventory) []*ask.DockerPlace {
+	return show.Each(show.Only(Guests(inv), func(p *ask.Place) bool { return p.Type == "lxc" && p.Status == estate.Running }), ask.NewDockerPlace)
+}
+
+func (d Directory) neighbours(p *ask.Place) (seen []Entry) {
+	node, err := p.In.At(p.Node)
+	if err != nil {
+		return nil
+	}
+	for _, n := range ask.Told(d.s, node, "neighbours", parse.Neighbours, d.s.Note).Value {
+		if n.Addr.Is4() && n.Addr.IsGlobalUnicast() {
+			seen = append(seen, Entry{Address: n.Addr, MAC: n.MAC})
+		}
+	}
+	return seen
+}
+
+// attribute gives a guest the entries with its MAC addresses, unless this call has read its interfaces.
+func (d Directory) attribute(p *ask.Place, source Source, entries []Entry) {
+	nics := nicsOf(p)
+	entries = show.Only(entries, func(e Entry) bool {
+		return e.MAC != "" && slices.ContainsFunc(nics, func(n parse.GuestNIC) bool { return strings.EqualFold(n.MAC, e.MAC) })
+	})
+	if entries != nil && !d.IsRead(p) {
+		d.Learn(p, source, entries)
+	}
+}
+
+// IsRead reports whether this call has read the IPv4 addresses of a guest's interfaces.
+func (d Directory) IsRead(p *ask.Place) bool { return d.recordOf(p)[IPv4].isLive }
+
+func (d Directory) readNamespace(p *ask.Place) {
+	node, err := p.In.At(p.Node)
+	if err != nil || p.Type != "lxc" || p.Status != estate.Running || d.IsRead(p) {
+		return
+	}
+	networks, _ := d.s.Isolated().Sockets(node) // the other sources remain
+	if network := networks[p.VMID]; network != nil {
+		isMain := func(a netip.Addr) int { return estate.BoolInt(netip.PrefixFrom(a, 16).Contains(network.Gateway)) }
+		d.learnOwn(p, slices.SortedStableFunc(slices.Values(network.Addresses), func(a, b netip.Addr) int { return isMain(b) - isMain(a) }))
+	}
+}
+
+// learnOwn takes a guest without any address for one that is still starting.
+func (d Directory) learnOwn(p *ask.Place, addresses []netip.Addr) {
+	if len(addresses) > 0 {
+		d.Learn(p, IPv4, show.Each(addresses, func(a netip.Addr) Entry { return Entry{Address: a} }))
+	}
+}
+
+// Remember learns and saves the addresses of the guests among hosts, and of their containers. inv may be nil.
+func Remember(s *ask.Session, inv *ask.Inventory, hosts []services.Host, runtimes []estate.RuntimeAnswer) {
+	if inv == nil {
+		return
+	}
+	d := Open(s, inv)
+	defer d.Save()
+	byPlace := estate.Index(hosts, func(h *services.Host) string { return h.Place })
+	answers := map[string][]estate.RuntimeAnswer{}
+	for _, r := range runtimes {
+		answers[r.Place.Subject("")] = append(answers[r.Place.Subject("")], r)
+	}
+	for _, p := range Guests(d.inv) {
+		h := byPlace[keyOf(p)]
+		if h == nil || !h.Has(services.PortsPart) {
+			continue
+		}
+		d.learnOwn(p, show.Only(h.Addresses, netip.Addr.Is4))
+		mayBeStopped := len(h.Runtimes) == 0 && d.recordOf(p)[Containers].Entries != nil
+		if h.Has(services.ContainersPart) && !mayBeStopped {
+			d.LearnContainers(p, answers[p.Subject()], func(gateway netip.Addr) bool { return !slices.Contains(h.Addresses, gateway) })
+		}
+	}
+}
+
+// LearnContainers takes the addresses of containers, except on networks whose gateway is inside the guest.
+func (d Directory) LearnContainers(p *ask.Place, runtimes []estate.RuntimeAnswer, isOutside func(gateway netip.Addr) bool) {
+	var entries []Entry
+	for _, c := range estate.Containers(runtimes...) {
+		if c.Told == nil {
+			return // it could not be inspected
+		}
+		for _, n := range c.Networks {
+			for _, a := range ContainerAddresses(n) {
+				if !n.Gateway.IsValid() || isOutside(n.Gateway) {
+					entries = append(entries, Entry{Address: a, MAC: n.MAC, What: "container " + show.ID(c.Name)})
+				}
+			}
+		}
+	}
+	d.Learn(p, Containers, entries)
+}
+
+// ContainerAddresses returns what a container has on a network, or will have when it starts.
+func ContainerAddresses(n parse.ContainerNetwork) []netip.Addr {
+	addresses := show.Only(append([]netip.Addr{n.IPv4.Addr(), n.IPv6.Addr()}, n.Fixed...), netip.Addr.IsValid)
+	show.Sort(addresses, netip.Addr.Compare)
+	return slices.Compact(addresses)
+}
+
+// ReadDHCP is [dhcpservers.Find]. It learns the guests' leases, and what each server assigns.
+func (d Directory) ReadDHCP(places []*ask.DockerPlace) ([]dhcpservers.Server, []dhcpservers.Unsearched) {
+	servers, unsearched := dhcpservers.Find(d.s.Isolated(), places)
+	assigned, isUnread := map[*ask.Place][]Entry{}, map[*ask.Place]bool{}
+	for _, u := range unsearched {
+		isUnread[u.Place.Guest] = true
+	}
+	var leases []Entry
+	for _, server := range servers {
+		p := server.Place.Guest
+		isUnread[p] = isUnread[p] || server.Unread != ""
+		for _, r := range server.Ranges {
+			assigned[p] = append(assigned[p], Entry{Address: r.First, Last: r.Last, What: server.Program})
+		}
+		for _, r := range server.Reservations {
+			assigned[p] = append(assigned[p], Entry{Address: r.Address, What: "DHCP reservation of " + server.Program})
+		}
+		for _, lease := range server.Leases {
+			leases = append(leases, Entry{Address: lease.Address, MAC: lease.MAC})
+		}
+	}
+	for _, place := range places {
+		p := place.Guest
+		if p == nil || isUnread[p] {
+			continue
+		}
+		// The clients of a server that has just stopped still have their leases.
+		if old := d.recordOf(p)[DHCP]; assigned[p] != nil || old.Entries != nil && d.s.Begun.Sub(old.At) > keepRangesFor {
+			d.Learn(p, DHCP, assigned[p])
+		}
+	}
+	for _, p := range Guests(d.inv) {
+		if !IsStatic(p) {
+			d.attribute(p, Lease, leases)
+		}
+	}
+	return servers, unsearched
+}

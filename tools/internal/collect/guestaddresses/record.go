@@ -1,0 +1,182 @@
+package guestaddresses
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strconv"
+	"time"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+const (
+	// keepFormerFor is how long a guest keeps an address that it lost without getting another, as
+	// when keepalived stops.
+	keepFormerFor = 30 * 24 * time.Hour
+	// keepRangesFor applies when a running guest no longer has a DHCP server.
+	keepRangesFor = 7 * 24 * time.Hour
+	mostEntries   = 512
+)
+
+// A Source is one way to learn a guest's addresses. Each is read, and replaced, as a whole.
+type Source string
+
+// The sources.
+const (
+	IPv4       Source = "ipv4" // its interfaces
+	IPv6       Source = "ipv6"
+	Neighbour  Source = "neighbour" // its node's neighbour table
+	Lease      Source = "lease"
+	Containers Source = "containers"
+	Networks   Source = "networks" // Docker's macvlan and ipvlan networks
+	DHCP       Source = "dhcp"     // the ranges and reservations of its DHCP servers
+)
+
+// IsOwn reports whether the source has addresses of the guest itself.
+func (s Source) IsOwn() bool { return s == IPv4 || s == IPv6 || s.IsIndirect() }
+
+// IsIndirect reports whether the source knows the guest only by a MAC address.
+func (s Source) IsIndirect() bool { return s == Neighbour || s == Lease }
+
+// An Entry is an address, or with Last a range.
+type Entry struct {
+	Address netip.Addr `json:"address"`
+	Last    netip.Addr `json:"last,omitzero"`
+	MAC     string     `json:"mac,omitempty"`
+	// What names the container, network or server that has it.
+	What string `json:"what,omitempty"`
+	// Network is the name of the Docker network whose range this is.
+	Network string `json:"network,omitempty"`
+	// SeenAt is zero if the guest had already stopped.
+	SeenAt time.Time `json:"seen_at,omitzero"`
+	// Configured is set if the guest's configuration had the address, and so says whether it still counts.
+	Configured bool `json:"configured,omitempty"`
+	Former     bool `json:"former,omitempty"`
+}
+
+// A record holds the latest readings of one guest. It is never modified.
+type record map[Source]reading
+
+type reading struct {
+	At time.Time `json:"at"`
+	// NodeTime is by the clock of Node, like the tasks that it is compared with.
+	Node     string `json:"node"`
+	NodeTime int64  `json:"node_time"`
+	// Origin and MACs tell the guest from another that has had its VMID. MACs are of its connected devices.
+	Origin string   `json:"origin"`
+	MACs   []string `json:"macs,omitempty"`
+	// Version identifies what was read, if there is a cheaper way to see that it is unchanged.
+	Version string  `json:"version,omitempty"`
+	Entries []Entry `json:"entries,omitempty"`
+
+	isLive bool
+}
+
+type update struct {
+	guest   *ask.Place
+	source  Source
+	version string
+	entries []Entry
+}
+
+func keyOf(p *ask.Place) string { return estate.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)) }
+
+func originOf(p *ask.Place) string {
+	return fmt.Sprint(p.Type, " ", estate.ValueOr(p.Config.Current.CreatedAt, 0))
+}
+
+// of drops the readings of an earlier guest with the same VMID.
+func (r record) of(p *ask.Place) record {
+	kept := record{}
+	if p.Config != nil {
+		maps.Copy(kept, r)
+	}
+	maps.DeleteFunc(kept, func(_ Source, old reading) bool {
+		sharesMAC := slices.ContainsFunc(p.Config.Current.AllNICs(), func(n parse.GuestNIC) bool { return slices.Contains(old.MACs, n.MAC) })
+		return old.Origin != originOf(p) || old.MACs != nil && !sharesMAC
+	})
+	return kept
+}
+
+func (d Directory) apply(records map[string]record, u update) {
+	p, now := u.guest, d.s.Begun.UTC()
+	r := records[keyOf(p)].of(p)
+	old := r[u.source]
+	if ahead := old.At.Sub(now); ahead > 0 && ahead < time.Hour { // any more, and the clock was set back
+		return
+	}
+	next := reading{
+		At: now, Node: p.Node, NodeTime: estate.ValueOr(p.In.State.RRD.Guests[p.VMID].Time, 0),
+		Origin: originOf(p), Version: u.version, isLive: true,
+	}
+	for _, nic := range p.Config.Current.AllNICs() {
+		if !nic.LinkDown {
+			next.MACs = append(next.MACs, nic.MAC)
+		}
+	}
+	configured := configuredAddresses(p)
+	for _, e := range u.entries[:min(len(u.entries), mostEntries)] {
+		before := cmp.Or(estate.Find(old.Entries, e.sameAddress), &Entry{})
+		e.SeenAt = show.Either(p.Status == estate.Running, now, before.SeenAt)
+		e.Configured = u.source.IsOwn() && slices.Contains(configured, e.Address)
+		next.Entries = append(next.Entries, e)
+	}
+	if u.source.IsOwn() {
+		next.Entries = append(next.Entries, d.former(old.Entries, next.Entries)...)
+	}
+	if u.source == IPv4 {
+		maps.DeleteFunc(r, func(source Source, other reading) bool { return source.IsIndirect() && !other.At.After(now) })
+	}
+	r[u.source] = next
+	records[keyOf(p)] = r
+}
+
+func (e Entry) sameAddress(other Entry) bool { return e.Address == other.Address }
+
+// former returns the addresses that a guest has lost without getting a new one in their network.
+func (d Directory) former(before, now []Entry) (lost []Entry) {
+	gained := show.Only(now, func(e Entry) bool { return !slices.ContainsFunc(before, e.sameAddress) })
+	for _, e := range before {
+		network := d.networkOf(e.Address)
+		isReplaced := slices.ContainsFunc(gained, func(g Entry) bool { return network.Contains(g.Address) })
+		if network.IsValid() && !isReplaced && !slices.ContainsFunc(now, e.sameAddress) && d.s.Begun.Sub(e.SeenAt) < keepFormerFor {
+			e.Former = true
+			lost = append(lost, e)
+		}
+	}
+	return lost[:min(len(lost), mostEntries)]
+}
+
+// networkOf returns the permitted network that has an address, or an invalid one.
+func (d Directory) networkOf(a netip.Addr) netip.Prefix {
+	return estate.ValueOr(estate.Find(d.s.Profile.PermittedNetworks, func(n netip.Prefix) bool { return n.Contains(a) }), netip.Prefix{})
+}
+
+// changingTasks begin a run of a guest, replace its disks, or let it run on another node.
+var changingTasks = []string{"start", "reboot", "reset", "create", "restore", "rollback", "destroy", "migrate"}
+
+// ReadInLastRun reports whether a source was read with this network device connected, and the task log
+// shows that the guest has not been started or replaced since. nic may be empty.
+func (d Directory) ReadInLastRun(p *ask.Place, source Source, nic parse.GuestNIC) bool {
+	r := d.recordOf(p)[source]
+	node, err := p.In.At(p.Node)
+	if err != nil || r.Node != p.Node || p.Status == estate.Unknown || len(r.Entries) >= mostEntries || nic.MAC != "" && !slices.Contains(r.MACs, nic.MAC) {
+		return false
+	}
+	log := d.s.Isolated().Tasks(node)
+	reachesBack := false
+	for _, task := range log.Value.Tasks {
+		if task.Start <= r.NodeTime {
+			reachesBack = true
+		} else if estate.ValueOr(task.VMID, 0) == p.VMID && slices.Contains(changingTasks, estate.TaskAction(task.Type)) {
+			return false
+		}
+	}
+	return reachesBack && !log.Lost
+}
