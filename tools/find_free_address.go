@@ -41,25 +41,21 @@ func (l *FreeList) headline() string {
 
 // Tables shows the candidates to people.
 func (l *FreeList) Tables() []show.Table {
-	var unused, unsure, missing []string
-	for i, c := range l.Items {
-		if c.Doubt == "" && (len(c.Missing) > 1 || !l.Items[0].NoSignOfUse) {
-			missing = append(missing, c.Missing...)
-		}
-		switch {
-		case i == 0, c.Verdict == estate.Free:
-		case c.NoSignOfUse:
-			unused = append(unused, c.Address)
-		default:
-			unsure = append(unsure, c.Address+": "+c.Reason)
+	t := show.Table{Title: l.headline()}
+	address := func(c judge.AddressCheck) string { return c.Address }
+	others := show.Only(l.Items[min(len(l.Items), 1):], func(c judge.AddressCheck) bool { return c.Verdict != estate.Free })
+	for reason, group := range show.Groups(others, func(c judge.AddressCheck) string { return c.Reason }) {
+		if addresses := strings.Join(show.Each(group, address), ", "); reason == l.Items[0].Reason {
+			t = t.Noted("Likewise\t" + addresses)
+		} else {
+			t = t.Noted("Uncertain\t" + addresses + ": " + reason)
 		}
 	}
-	slices.Sort(missing)
-	t := show.Table{Title: l.headline()}.
-		Noted(show.If(unused != nil, "Alternatives\t"+strings.Join(unused, ", "))).
-		Noted(show.Beside("Uncertain", unsure...)...).
-		Noted(show.Beside("Not checked", slices.Compact(missing)...)...).
-		Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
+	if len(l.Items) > 0 && l.Items[0].Doubt == "" {
+		inTitle := min(estate.BoolInt(l.Items[0].NoSignOfUse), len(l.Items[0].Missing))
+		t = t.Noted(show.Beside("Also unchecked", l.Items[0].Missing[inTitle:]...)...)
+	}
+	t = t.Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
 		Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
 	return append([]show.Table{t}, l.tables()...)
 }

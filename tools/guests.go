@@ -221,12 +221,14 @@ func unknownAddressHint(s *ask.Session, known guestaddresses.Directory, guests [
 	return hint
 }
 
-// withAge marks an address that is remembered.
-func withAge(address string, ageS *int64) string {
-	if ageS == nil {
-		return address
+// addressAges says whose addresses are remembered, the most recent first.
+func (l *Guests) addressAges() (lines []string) {
+	remembered := show.Only(l.Items, func(g GuestInUse) bool { return g.AddressAgeS != nil && !l.busiest })
+	slices.SortStableFunc(remembered, func(a, b GuestInUse) int { return cmp.Compare(*a.AddressAgeS, *b.AddressAgeS) })
+	for age, guests := range show.Groups(remembered, func(g GuestInUse) string { return show.Ago(*g.AddressAgeS) }) {
+		lines = append(lines, age+": "+strings.Join(show.Each(guests, func(g GuestInUse) string { return show.ID(g.Name) }), ", "))
 	}
-	return address + " (" + show.Seconds(ageS) + " ago)"
+	return show.Beside("Address last seen", lines...)
 }
 
 func (g GuestInUse) label() string { return show.Guest(g.Type, g.VMID, g.Name) }
@@ -294,7 +296,7 @@ func (l *Guests) Tables() []show.Table {
 		func(g GuestInUse) string { return show.Guest(g.Type, g.VMID, "") },
 		func(g GuestInUse) string { return show.If(g.Used != nil, show.Memory(g.Used, g.Total)) },
 		func(g GuestInUse) string { return show.Share(g.CPURatio) },
-		func(g GuestInUse) string { return withAge(strings.Join(g.Addresses, " "), g.AddressAgeS) }).Noted(l.Hint)}
+		func(g GuestInUse) string { return strings.Join(g.Addresses, " ") }).Noted(l.addressAges()...).Noted(l.Hint)}
 	if l.Inside != nil {
 		tables = append(tables, l.Inside.Screen()...)
 	}

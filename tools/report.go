@@ -97,7 +97,10 @@ func addServices(s *ask.Session, result *scan.Result, r *judge.Report) {
 	known.Save()
 	for _, p := range guests {
 		if listed := known.Listed(p); len(listed.Addresses) > 0 && !slices.Contains(listed.Addresses, r.Addresses[p.Subject()]) {
-			r.Addresses[p.Subject()] = withAge(listed.Addresses[0], listed.AgeS)
+			r.Addresses[p.Subject()] = listed.Addresses[0]
+			if listed.AgeS != nil {
+				r.Addresses[p.Subject()] += " (seen " + show.Ago(*listed.AgeS) + ")"
+			}
 		}
 	}
 }

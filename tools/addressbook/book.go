@@ -22,16 +22,17 @@ import (
 // then asked for any number of them.
 type Book struct {
 	estate.AddressPlan
-	s        *ask.Session
-	inv      *ask.Inventory
-	machines map[string]machineName // guests and nodes, by their label in Holder.Who
-	nodes    []*nodeNet             // that could be asked
-	seen     map[netip.Addr][]estate.NeighbourSeen
-	unlisted []netip.Prefix    // SDN's subnets of which its own list of addresses says nothing
-	dynamic  []*ask.DynamicNIC // of running guests whose addresses are not in the configuration
-	closed   []*ask.DynamicNIC // of guests that do not run, with addresses that may be set inside
-	probed   atomic.Int32      // addresses asked for in this call
-	observed bool              // guests and containers were asked
+	s            *ask.Session
+	inv          *ask.Inventory
+	machines     map[string]machineName // guests and nodes, by their label in Holder.Who
+	nodes        []*nodeNet             // that could be asked
+	seen         map[netip.Addr][]estate.NeighbourSeen
+	unlisted     []netip.Prefix    // SDN's subnets of which its own list of addresses says nothing
+	dynamic      []*ask.DynamicNIC // of running guests whose addresses are not in the configuration
+	closed       []*ask.DynamicNIC // of guests that do not run, with addresses that may be set inside
+	probed       atomic.Int32      // addresses asked for in this call
+	isUnrecorded atomic.Bool       // a replay lacks a probe
+	observed     bool              // guests and containers were asked
 
 	places    []*ask.Place // the guests that have a configuration, without templates
 	dockerOff []*ask.Place // LXC guests that do not run, and may have Docker

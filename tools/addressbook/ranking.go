@@ -56,7 +56,7 @@ func rank(static, leased []netip.Addr) []netip.Addr {
 	}
 	delete(scores, netip.Addr{})
 	number := func(a netip.Addr) int64 { return int64(binary.BigEndian.Uint32(a.AsSlice())) }
-	if leased != nil {
+	if len(leased) > 0 {
 		lowest, highest := number(slices.MinFunc(leased, netip.Addr.Compare)), number(slices.MaxFunc(leased, netip.Addr.Compare))
 		for a, s := range scores {
 			s.risk = nearby - int(min(max(lowest-number(a), number(a)-highest, 0), nearby))

@@ -58,6 +58,10 @@ func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchR
 			}
 			out.Items = append(out.Items, c)
 		}
+		if isRanked && found == 0 && b.isUnrecorded.Load() { // older recordings have the first addresses
+			b.probed.Store(0)
+			return b.Search(network, network.Addr().Next(), count)
+		}
 		b.s.Progress(len(out.Items), ask.MaxProbes, "%s", network)
 		if found < count {
 			if out.Reason = b.reasonToStop(queue, isRanked, out.Items); out.Reason != "" {

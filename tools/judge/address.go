@@ -347,8 +347,10 @@ func (c AddressCheck) Tables() []show.Table {
 		}
 	}
 	t := show.Table{Title: c.sentence()}.Noted(show.Beside("Evidence", evidence...)...)
-	if isInTitle := c.Doubt != "" || c.NoSignOfUse && len(c.Missing) == 1; !isInTitle {
+	if !c.NoSignOfUse {
 		t = t.Noted(show.Beside("Not checked", c.Missing...)...)
+	} else if c.Doubt == "" && len(c.Missing) > 1 { // the title has the first
+		t = t.Noted(show.Beside("Also unchecked", c.Missing[1:]...)...)
 	}
 	for _, n := range c.Networks {
 		t = t.Noted(fmt.Sprintf("on %s: %s (%s)", n.Network, n.Verdict, n.Reason))

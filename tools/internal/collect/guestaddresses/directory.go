@@ -157,8 +157,10 @@ func (d Directory) Listed(p *ask.Place) Listing {
 			own = current
 		}
 	}
-	// An address of no known device may be that of a bridge inside the guest, unless it is the main one.
-	shown := show.Only(own, func(s Sighting) bool { return s.MAC != "" || d.networkOf(s.Address).IsValid() })
+	// An address of no known device may be that of a bridge inside the guest, which ends in 1.
+	shown := show.Only(own, func(s Sighting) bool {
+		return s.MAC != "" || d.networkOf(s.Address).IsValid() && s.Address.As4()[3] != 1
+	})
 	if shown == nil && !IsStatic(p) {
 		shown = own[:min(len(own), 1)]
 	}

@@ -13,9 +13,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// ReadFromNodes learns what can be had without Perl about the guests whose addresses are not configured.
+// ReadFromNodes learns what can be had without Perl about the guests whose addresses are not all configured.
 func (d Directory) ReadFromNodes(guests []*ask.Place) {
-	guests = show.Only(guests, func(p *ask.Place) bool { return !IsStatic(p) && !p.Template })
+	guests = show.Only(guests, func(p *ask.Place) bool {
+		return !p.Template && (!IsStatic(p) || d.Listed(p).AgeS != nil)
+	})
 	ask.Parallel(guests, func(_ int, p *ask.Place) {
 		var seen []Entry
 		ask.Together(func() { seen = d.neighbours(p) }, func() { d.readNamespace(p) })
@@ -150,7 +152,11 @@ func (d Directory) ReadDHCP(places []*ask.DockerPlace) ([]dhcpservers.Server, []
 	}
 	for _, place := range places {
 		p := place.Guest
-		if p == nil || isUnread[p] {
+		if p == nil {
+			continue
+		}
+		d.readNamespace(p) // the search has read it
+		if isUnread[p] {
 			continue
 		}
 		// The clients of a server that has just stopped still have their leases.
