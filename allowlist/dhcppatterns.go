@@ -6,8 +6,8 @@ package allowlist
 // What is searched, for find. The names of files equal the --include options of the commands for
 // LXC containers, since the client takes each file that is listed as "read" for complete.
 const (
-	dhcpRoot    = `/proc/[0-9]+/root/`
-	dhcpCmdline = `/proc/[0-9]+/cmdline`
+	dhcpRoot    = `.*/proc/[0-9]+/root/`
+	dhcpCmdline = `.*/proc/[0-9]+/cmdline`
 
 	dnsmasqHomes = `(etc/(dnsmasq\.d|pihole|pihole/hosts)|var/lib/(misc|dnsmasq))`
 	dnsmasqInEtc = `etc/(dnsmasq\.conf|dnsmasq[a-z._-]*hosts|ethers|hosts)`
