@@ -87,6 +87,7 @@ var mayImportInternal = map[string]string{
 	"decode/logscope":    "",
 	"decode/logtext":     "show redact",
 	"decode/cloudflared": "procfs routes",
+	"decode/dhcp":        "",
 	"decode/machine":     "parse",
 	"decode/netfilter":   "procfs",
 	"decode/pbsgroups":   "parse",
@@ -138,6 +139,9 @@ var mayImportInternal = map[string]string{
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
 	"collect/vmssh":        "../profiles ../transport ask parse show",
 
+	"collect/guestaddresses": "ask estate history parse show baseline dhcpservers places services statefile survey workloadread",
+	"collect/dhcpservers":    "ask parse show dhcp procfs services",
+
 	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
 
 	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe",
@@ -161,15 +165,17 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools/ask":       "cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
-	"tools":           "pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings",
+	"tools/ask":       "dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
+	"tools":           "guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings",
 	"tools/estate":    "supervisor",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
 	"tools/judge":     "settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
-	"tools/scan":      "deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
+	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
 	"tools/recording": "access",
 	"tools/web":       "uptime logscope servicelist timeline",
+
+	"tools/addressbook": "dhcp guestaddresses workloadread",
 }
 
 func init() {
