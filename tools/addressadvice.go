@@ -28,7 +28,7 @@ func adviceFor(s *ask.Session, b *addressbook.Book, c judge.AddressCheck) (advic
 		advice.DHCPNote, advice.ProfileExample = b.RangeAdvice(address)
 	}
 	if c.Doubt != "" {
-		advice.Hint = "A stopped guest counts as checked once " + observeCommand(s) + " has read it while it ran. A VM needs its guest agent for that."
+		advice.Hint = "To rule a guest out, run " + observeCommand(s) + " the next time that it is on. A VM needs its guest agent for that."
 	}
 	return advice
 }

@@ -62,6 +62,8 @@ type GuestInUse struct {
 	Addresses []string `json:"addresses"`
 	// AddressAgeS is set if an address is remembered from an earlier call.
 	AddressAgeS *int64 `json:"address_age_s,omitempty"`
+	// CurrentAddresses lacks the remembered ones, which may lead to another machine by now.
+	CurrentAddresses []string `json:"-"`
 }
 
 // GuestsTool is the list of guests for people. Models have list_guests.
@@ -142,7 +144,8 @@ func peoplesGuests(s *ask.Session, in guestsIn) (*Guests, error) {
 	out.Items = ask.Each(places, func(g *ask.Place) GuestInUse {
 		listed := known.Listed(g)
 		row := GuestInUse{
-			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status, Addresses: listed.Addresses, AddressAgeS: listed.AgeS,
+			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status,
+			Addresses: listed.Addresses, CurrentAddresses: listed.Current, AddressAgeS: listed.AgeS,
 			Used: g.MemoryUsedBytes, Total: g.MemoryTotalBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount,
 		}
 		if g.Status == estate.Running && in.By != "node" {

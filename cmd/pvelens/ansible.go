@@ -51,7 +51,7 @@ func (a *app) printAnsible(ctx context.Context, env *ask.Env, list *tools.GuestL
 			addresses[key] = netip.Addr{} // better no address than another cluster's
 			continue
 		}
-		addresses[key] = firstAddress(guest.Addresses)
+		addresses[key] = firstAddress(guest.CurrentAddresses)
 	}
 	encoder := json.NewEncoder(a.out)
 	encoder.SetIndent("", "  ")

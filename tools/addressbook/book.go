@@ -72,7 +72,7 @@ func FromInventory(s *ask.Session, inv *ask.Inventory, segment *estate.Segment) 
 		AddressPlan: estate.AddressPlan{On: segment, Owners: map[string]string{}}, machines: map[string]machineName{}, s: s, inv: inv,
 		holders: map[netip.Addr][]estate.Holder{}, seen: map[netip.Addr][]estate.NeighbourSeen{}, told: map[*parse.GuestConfig][]parse.GuestInterface{},
 	}
-	b.directory = guestaddresses.Open(s, inv)
+	b.directory, b.recalled = guestaddresses.Open(s, inv), map[netip.Addr][]estate.Holder{}
 	var nodes []*nodeNet
 	sites, _ := s.SitesOf(inv, "")
 	ask.Together(

@@ -144,6 +144,9 @@ func (b *Book) nameContainer(v estate.AddressView) {
 	for _, p := range b.s.AskDocker(show.Only(b.mayHaveContainers(b.guestsOf(b.onSegment(v, b.dynamic))), mayHaveIt)) {
 		b.containersOf(p, nil)
 	}
+	if slices.ContainsFunc(b.holders[v.Address], isNamed) { // what is remembered of running guests is outdated
+		b.recalled[v.Address] = show.Only(b.recalled[v.Address], func(h estate.Holder) bool { return h.State != estate.Running })
+	}
 }
 
 // containersOf takes the addresses of the containers that one runtime told.

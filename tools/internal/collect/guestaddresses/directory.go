@@ -135,12 +135,14 @@ func (d Directory) inBaseline(p *ask.Place) (entries []Entry) {
 	return show.Each(known.Addresses, func(a netip.Addr) Entry { return Entry{Address: a, SeenAt: seenAt} })
 }
 
-// ByDHCP stands for an address that is assigned by DHCP and was not observed.
-const ByDHCP = "by DHCP"
+// byDHCP stands for an address that is assigned by DHCP and was not observed.
+const byDHCP = "by DHCP"
 
 // A Listing is what a list of guests shows for one.
 type Listing struct {
 	Addresses []string
+	// Current are those that are configured, or that this call has seen.
+	Current []string
 	// AgeS is that of the oldest remembered address, or nil.
 	AgeS *int64
 	// IsUnknown is set for a running guest that should have an address which no source has.
@@ -149,7 +151,7 @@ type Listing struct {
 
 // Listed returns a guest's configured addresses, followed by its other IPv4 addresses.
 func (d Directory) Listed(p *ask.Place) Listing {
-	l := Listing{Addresses: append([]string{}, show.Texts(configuredAddresses(p))...)}
+	l := Listing{Addresses: []string{}, Current: show.Texts(configuredAddresses(p))}
 	own := show.Only(d.Of(p), func(s Sighting) bool { return s.Source.IsOwn() && s.Address.Is4() && !s.Former })
 	if p.UptimeS != nil {
 		startedAt := d.s.Begun.Add(-time.Duration(*p.UptimeS) * time.Second)
@@ -164,14 +166,19 @@ func (d Directory) Listed(p *ask.Place) Listing {
 	if shown == nil && !IsStatic(p) {
 		shown = own[:min(len(own), 1)]
 	}
-	for _, s := range shown {
-		l.Addresses = append(l.Addresses, s.Address.String())
-		if !s.IsLive && !s.SeenAt.IsZero() {
-			l.AgeS = new(max(estate.ValueOr(l.AgeS, 0), *show.AgeS(d.s.Begun, s.SeenAt.Unix())))
+	for _, nic := range nicsOf(p) {
+		l.Addresses = append(l.Addresses, show.Texts(show.Each(nic.Prefixes(), netip.Prefix.Addr))...)
+		if nic.IPv4Mode == "dhcp" && len(shown) == 0 {
+			l.Addresses = append(l.Addresses, byDHCP)
 		}
 	}
-	if len(shown) == 0 && UsesDHCP(p) {
-		l.Addresses = append(l.Addresses, ByDHCP)
+	for _, s := range shown {
+		l.Addresses = append(l.Addresses, s.Address.String())
+		if s.IsLive {
+			l.Current = append(l.Current, s.Address.String())
+		} else if !s.SeenAt.IsZero() {
+			l.AgeS = new(max(estate.ValueOr(l.AgeS, 0), *show.AgeS(d.s.Begun, s.SeenAt.Unix())))
+		}
 	}
 	l.IsUnknown = len(shown) == 0 && !IsStatic(p) && p.Status == estate.Running && len(nicsOf(p)) > 0
 	return l

@@ -135,7 +135,11 @@ func TestAllToolsAgreeOnAddresses(t *testing.T) {
 	l.entries["pve1/neighbours.out"] = `[{"dst":"10.0.0.72","dev":"vmbr0","lladdr":"bc:24:11:00:02:02","state":["REACHABLE"]}]` + "\n"
 	l.serveDHCP("bc:24:11:00:02:03 10.0.0.73 nas")
 
-	l.expect(tools.GuestsTool, `{}`, "Address last seen 3 hours ago: apps", "!--observe")
+	for _, row := range l.expect(tools.GuestsTool, `{}`, "Address last seen 3 hours ago: apps", "!--observe").(*tools.Guests).Items {
+		if isRemembered := len(row.CurrentAddresses) == 0; isRemembered != (row.Name == "apps") {
+			t.Errorf("%+v", row)
+		}
+	}
 	report := l.expect(tools.ReportTool, `{}`).(*judge.Report)
 	for vmid, g := range l.guests {
 		who := fmt.Sprintf("%d (%s)", vmid, g.name)
