@@ -1,0 +1,134 @@
+package network
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"maps"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/tests/harness"
+)
+
+const programsVariable = "PVELENS_TEST_DHCP"
+
+func TestMain(m *testing.M) { harness.Main(m) }
+
+func TestNothingTakenIsCalledFree(t *testing.T) {
+	testbed.Slow(t)
+	testbed.Needs(t, testbed.GNU, testbed.Unpacked(programsVariable), testbed.Programs("busybox", "dockerd", "ping"))
+	if !testbed.Isolated(t) {
+		return
+	}
+	seeds := 1
+	if os.Getenv("PVELENS_TEST_ALL") == "true" {
+		seeds = 8
+	}
+	for seed := range seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkHomelab(t, seed) })
+	}
+}
+
+func checkHomelab(t *testing.T, seed int) {
+	l, history := newLab(t), t.TempDir()
+	vlans := l.generate(seed)
+	now := time.Now()
+	l.publish(now)
+	if _, err := harness.Call(t, l.env(t, history, now), "list_addresses", `{"observe":true}`); err != nil {
+		t.Fatal(err)
+	}
+	for _, v := range vlans {
+		for _, g := range v.toStop {
+			l.stop(g)
+		}
+	}
+	l.run("ip neighbour flush all")
+	now = time.Now()
+	l.publish(now)
+
+	onEachVLAN := func(name string, check func(*testing.T, *vlan)) {
+		ask.Parallel(vlans, func(_ int, v *vlan) { t.Run(name+" on "+v.bridge(), func(t *testing.T) { check(t, v) }) })
+	}
+	onEachVLAN("search", func(t *testing.T, v *vlan) { v.checkSearch(t, func() *ask.Env { return l.env(t, history, now) }) })
+	onEachVLAN("first use", func(t *testing.T, v *vlan) { v.checkFirstUse(t, l.env(t, t.TempDir(), now)) })
+	vlans[(seed+2)%len(vlans)].checkTaken(t, l.env(t, history, now))
+}
+
+// env is a new process, which knows only what is in the directory of its history.
+func (l *lab) env(t *testing.T, history string, now time.Time) *ask.Env {
+	sc := fixtures.Scenario{Name: "lab", Clock: now, Machines: []fixtures.Machine{{Name: "pve1", Role: allowlist.PVE, Source: harness.Override{}}}}
+	env := asktest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, _ fixtures.Answer) fixtures.Answer {
+		a, ok := l.Answer(c)
+		if !ok {
+			t.Errorf("the lab cannot run %s", c.ID())
+		}
+		if bytes.Contains(a.Stdout, []byte("SECRET")) {
+			t.Errorf("%s printed a secret", c.ID())
+		}
+		return a
+	}})
+	backend, err := env.Open("")
+	must(t, err)
+	backend.Source, backend.History = "", history
+	backend.Profile.Deadline = 5 * time.Minute
+	backend.Profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.77.0.0/16")}
+	return env
+}
+
+// checkSearch requires exactly the free addresses. A second call continues where the probes ran out.
+func (v *vlan) checkSearch(t *testing.T, env func() *ask.Env) {
+	var got []string
+	var found *tools.FreeList
+	for after, more := v.address(0), true; more; _, after, more = strings.Cut(found.Reason, "continue with after=") {
+		found = harness.MustCall[*tools.FreeList](t, env(), "find_free_address", fmt.Sprintf(`{"network":%q,"count":16,"detail":"detailed","after":%q}`, v.subnet, after))
+		got = append(got, found.Free...)
+		for _, item := range found.Items[len(found.Free):] {
+			t.Logf("%s is %s: %s", item.Address, item.Verdict, item.Reason)
+		}
+	}
+	if !slices.Equal(got, v.free()) {
+		t.Errorf("got %v, want %v\ntaken: %v", got, v.free(), v.taken)
+	}
+	t.Logf("%d free, %d taken", len(got), len(v.taken))
+}
+
+// checkFirstUse has no history, so nothing tells the address of the stopped VM.
+func (v *vlan) checkFirstUse(t *testing.T, env *ask.Env) {
+	found := harness.MustCall[*tools.FreeList](t, env, "find_free_address", fmt.Sprintf(`{"network":%q,"count":16,"detail":"detailed"}`, v.subnet))
+	if len(found.Free) > 0 || len(found.Items) == 0 || !found.Items[0].NoSignOfUse {
+		t.Errorf("want a candidate with a doubt, got %s", found.InShort)
+	}
+	for _, item := range found.Items {
+		if why := v.taken[item.Address]; item.NoSignOfUse && why != "" && why != "a stopped VM" {
+			t.Errorf("%s is suggested, but is %s", item.Address, why)
+		}
+	}
+}
+
+// checkTaken asks about one address of each kind.
+func (v *vlan) checkTaken(t *testing.T, env *ask.Env) {
+	byKind := map[string]string{}
+	for address, why := range v.taken {
+		byKind[why] = max(byKind[why], address)
+	}
+	ask.Parallel(slices.Sorted(maps.Keys(byKind)), func(_ int, why string) {
+		t.Run(why, func(t *testing.T) {
+			got := harness.MustCall[*tools.AddressReport](t, env, "check_ip_availability", fmt.Sprintf(`{"address":%q}`, byKind[why]))
+			if got.Verdict == estate.Free || got.Verdict == estate.Unknown {
+				t.Errorf("%s is %s: %s", got.Address, got.Verdict, got.Reason)
+			}
+		})
+	})
+}
