@@ -158,6 +158,7 @@ var mayImportInternal = map[string]string{
 	"tests/guests":  "",
 	"tests/monitor": "",
 	"tests/native":  "",
+	"tests/network": "",
 	"tests/scale":   "",
 	"tests/sweeps":  "",
 	"tests/why":     "",

@@ -64,6 +64,7 @@ func (b *Book) readDHCP(places []*ask.DockerPlace) {
 	for _, u := range unsearched {
 		// Like one without an agent, a VM whose agent is silent is as unknown as the router.
 		if u.Failed && u.Place.Place.Type != "qemu" {
+			b.s.Miss(u.Place.ProblemNode(), ask.Errorf(show.Unsupported, "could not look for DHCP servers: %s", u.Reason))
 			b.unread = append(b.unread, unreadServer{reason: "DHCP servers in " + u.Place.Name() + ": " + u.Reason})
 		}
 	}

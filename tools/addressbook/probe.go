@@ -124,7 +124,7 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 		err = ask.Errorf(show.Internal, "ping: %s", ask.FirstLine(out.Stderr))
 	}
 	if err != nil {
-		b.isUnrecorded.Store(ask.CauseOf(err) == show.CauseNotRecorded)
+		b.isUnrecorded.Store(b.s.Env.Recording != "")
 		b.s.Miss(u.Node, err)
 		return nil, "ping could not be run: " + ask.AsError(err).Message
 	}

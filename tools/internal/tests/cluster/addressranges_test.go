@@ -126,3 +126,13 @@ func TestDockerNetworksOnTheLAN(t *testing.T) {
 	l.runDocker("bridge")
 	l.ip("10.0.0.200", "is free")
 }
+
+func TestAnOlderRecordingHasProbesOfTheFirstAddresses(t *testing.T) {
+	l := newAddressLab(t)
+	l.entries["pve1/ping+10.0.0.112.absent"] = ""
+	env := l.env()
+	env.Recording = "old.txt"
+	if r := harness.MustCall[*tools.FreeList](t, env, "find_free_address", `{}`); fmt.Sprint(r.Free) != "[10.0.0.1]" || !r.Complete {
+		t.Errorf("%+v", r)
+	}
+}

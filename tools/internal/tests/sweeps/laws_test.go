@@ -233,6 +233,8 @@ var unpromised = map[string]string{
 
 	"storage-reasons": "while all storages are active, it only adds a metric server's refusals to the errors that another search finds",
 
+	"lxc-mount-tables for check_ip_availability": "it only keeps commands out of a frozen container, where they would fail",
+
 	"processes":     comparesWithBaseline,
 	"sockets":       comparesWithBaseline,
 	"node-hardware": comparesWithBaseline,
