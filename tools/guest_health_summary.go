@@ -73,12 +73,19 @@ func healthOf(s *ask.Session, inv *ask.Inventory, p *ask.Place) judge.HealthView
 	}
 	here := func(node string) bool { return node == p.Node }
 	if c.Has(ask.NeedCluster) && c.Cluster != nil {
-		jobs = append(jobs, func() { v.Backups = s.Backups(inv, c, true) }, func() {
+		jobs = append(jobs, func() { v.Backups = backupsOfGuest(s, inv, p) }, func() {
 			v.Storage = show.Ptr(storageViewOf(s, inv, c, here, storageSpace...))
 		})
 	}
 	ask.Together(jobs...)
 	return v
+}
+
+// backupsOfGuest reads the backups of a guest's cluster for a question about that guest.
+func backupsOfGuest(s *ask.Session, inv *ask.Inventory, guest *ask.Place) *estate.Backups {
+	view := s.FocusedOn(guest)
+	defer s.Inherit(view)
+	return view.Backups(inv, guest.In, true)
 }
 
 // nodeJobsOf read what only the guest's own node tells.

@@ -39,13 +39,19 @@ var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose sta
 		return out, nil
 	})
 
-// askBesideBackups also fills the session's cache with the backups of a VM that is read over SSH.
+// askBesideBackups also fills the session's cache with the backups of VMs that are read over SSH. It
+// lists storages only if the stack can be nowhere else.
 func askBesideBackups(s *ask.Session, inv *ask.Inventory, places []*ask.DockerPlace) (answered []*ask.DockerPlace) {
 	reads := []func(){func() { answered = s.AskDocker(places) }}
-	if len(places) == 1 && places[0].Guest != nil && s.ReadsOverSSH(places[0].Guest) {
-		cluster := places[0].Guest.In
-		s.OtherNumbers(cluster) // which changes the inventory
-		reads = append(reads, func() { s.Isolated().Backups(inv, cluster, true) })
+	for _, p := range places {
+		if guest := p.Guest; guest != nil && guest.Type == "qemu" && !p.Off() {
+			s.OtherNumbers(guest.In) // which changes the inventory
+			reads = append(reads, func() {
+				if s.ReadsOverSSH(guest) {
+					s.FocusedOn(guest).Backups(inv, guest.In, len(places) == 1)
+				}
+			})
+		}
 	}
 	ask.Together(reads...)
 	return answered
@@ -124,7 +130,7 @@ func guestFilesOf(s *ask.Session, inv *ask.Inventory, p *ask.DockerPlace) judge.
 				f.Mounts = s.GuestMounts(p)
 			}
 		},
-		func() { f.Judge(judgeOf(s).Backups(s.Backups(inv, p.Guest.In, true)), p.Guest.Guest) },
+		func() { f.Judge(judgeOf(s).Backups(backupsOfGuest(s, inv, p.Guest)), p.Guest.Guest) },
 	)
 	return f
 }

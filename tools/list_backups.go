@@ -125,7 +125,12 @@ var listBackups = Define("list_backups", "List backup archives",
 		var findings []*judge.Finding
 		known := in.Storage == ""
 		var names []string
-		for _, r := range backupsOf(s, inv, clusters, true) {
+		reader := s
+		if in.Storage != "" {
+			reader = s.FocusedOn(nil, in.Storage)
+			defer s.Inherit(reader)
+		}
+		for _, r := range backupsOf(reader, inv, clusters, true) {
 			// Everything is read and judged whole; what is chosen decides what is shown.
 			shown := func(storage, node string) bool {
 				st := r.Kept.Storage(storage)

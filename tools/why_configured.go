@@ -21,6 +21,8 @@ type configured struct {
 	networkStorage string
 	cluster        *ask.Cluster
 	nodes          []string
+	// backupTarget is the storage that a backup job names, or "".
+	backupTarget string
 	// codes holds the prefixes of the codes that can concern it.
 	codes      []string
 	isDisabled bool
@@ -33,7 +35,12 @@ type configured struct {
 
 func (w *traceSource) diagnoseConfigured(c configured) *DiagnosisReport {
 	s := w.Session
-	result := scan.ExamineNodes(s, judgeOf(s), w.Inv, c.cluster, c.nodes, c.codes...)
+	view := s.Isolated()
+	if c.backupTarget != "" {
+		view = s.FocusedOn(nil, c.backupTarget)
+	}
+	result := scan.ExamineNodes(view, judgeOf(s), w.Inv, c.cluster, c.nodes, c.codes...)
+	s.Inherit(view)
 	scanned := result.Clusters[slices.Index(w.Inv.Clusters, c.cluster)]
 	concerns := func(f judge.Finding) bool { return c.concerns(scanned, f) }
 	own := show.Only(result.Findings, concerns)

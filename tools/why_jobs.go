@@ -35,6 +35,7 @@ func configuredBackup(job parse.BackupJob) configured {
 	}
 	return configured{
 		who: "Backup job " + show.ID(job.ID), codes: []string{"BACKUP_", "STORAGE_INACTIVE"}, isDisabled: !job.Enabled,
+		backupTarget: job.Storage,
 		concerns: func(c *scan.Cluster, f judge.Finding) bool {
 			thing := estate.ThingOf(f.Subject)
 			switch thing.Kind {

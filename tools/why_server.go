@@ -121,7 +121,8 @@ func (r *remote) concerns(f judge.Finding) bool {
 
 // diagnoseRemote reports what a scan finds about a remote.
 func (w *traceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
-	result, err := scan.Run(w.Session.Isolated(), judgeOf(w.Session))
+	served := show.Each(r.storages, func(st clusterStorage) string { return st.ID })
+	result, err := scan.Run(w.Session.FocusedOn(nil, served...), judgeOf(w.Session))
 	if err != nil {
 		return nil, err
 	}

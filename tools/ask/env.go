@@ -106,6 +106,8 @@ type Entry struct {
 	mu      sync.Mutex
 	agents  map[int]*agent // by VMID
 	replies map[question]*sharedReply
+
+	storages sync.Map // a *storageMemory for each ID
 }
 
 // A place is where an entry is reached: behind two jump hosts one address is two

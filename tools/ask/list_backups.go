@@ -34,7 +34,7 @@ func (s *Session) Backups(inv *Inventory, c *Cluster, archives bool) *estate.Bac
 			sources = Each(stores, func(st parse.StorageConfig) []estate.BackupSource {
 				defer done("backups")
 				return s.Listed(c, st, func(why *Error) {
-					if s.RestingStorages(inv, c)[st.ID] {
+					if why.Cause == show.CauseNotInspectable || s.RestingStorages(inv, c)[st.ID] { // both are reported below
 						return
 					}
 					why.Message = "backup storage " + show.ID(st.ID) + " was not read: " + why.Message
@@ -47,6 +47,7 @@ func (s *Session) Backups(inv *Inventory, c *Cluster, archives bool) *estate.Bac
 	v.Asked = archives
 	v.Others = others
 	v.Sources = slices.Concat(sources...)
+	s.reportSkipped(&v)
 	v.Resting = s.RestingStorages(inv, c)
 	for _, st := range v.Storages {
 		if !archives || !v.Resting[st.ID] {
@@ -197,7 +198,7 @@ func (s *Session) readOn(c *Cluster, st parse.StorageConfig, nodes []string, mis
 		if err != nil {
 			continue
 		}
-		content, err := s.contentOf(c, e, node, st)
+		content, err := s.focusedContent(listing{c, e, node, st})
 		// pvesh fails on an unmounted is_mountpoint storage, and lists nothing on any other.
 		suspect := err != nil && st.MustBeMounted != "" || err == nil && missed != nil && len(content.Archives) == 0
 		if suspect && estate.LacksMount(st, s.Mounts(c, node)) {
@@ -225,6 +226,6 @@ func (s *Session) readOn(c *Cluster, st parse.StorageConfig, nodes []string, mis
 
 // Content reads what a storage holds: its archives, or with Whole everything.
 func (s *Session) Content(e *Entry, node string, st parse.StorageConfig) (parse.StorageContent, error) {
-	form := show.Either(s.Whole && estate.HoldsDisks(st), "content", "backups")
-	return Hear(s, e, form, parse.Content, node, st.ID)
+	listed, err := s.pveshContent(e, node, st)
+	return listed.Value, err
 }

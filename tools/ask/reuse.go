@@ -16,7 +16,7 @@ import (
 
 // This file shares the replies of commands that start Perl among the calls of one process. A call
 // uses only what was requested after it began, so that it sees every earlier repair. The exceptions
-// are a follow-up, which says how old its data is, and the monitor.
+// are a follow-up, which says how old its data is, and the monitor. storagereuse.go has the rules for storages.
 
 const (
 	followUpWithin = time.Minute
@@ -76,6 +76,13 @@ func (s *Session) FollowUp() {
 	state.mu.Lock()
 	defer state.mu.Unlock()
 	state.isFollowUp = true
+}
+
+func (s *Session) isFollowUp() bool {
+	state := &s.root().reuse
+	state.mu.Lock()
+	defer state.mu.Unlock()
+	return state.isFollowUp
 }
 
 // StartOver undoes [Session.FollowUp] and forgets what the call has read. It returns false, and

@@ -16,8 +16,12 @@ import (
 const maxNotesBytes = 4 << 20
 
 // contentOf lists a storage without starting Perl where that gives the same answer, and
-// otherwise through pvesh.
+// otherwise through pvesh. It keeps a costly listing for later calls.
 func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageConfig) (parse.StorageContent, error) {
+	var kept *keptListing
+	l, begun := listing{c, e, node, st}, time.Now()
+	before, isListed := s.stateBefore(l), false
+	defer func() { l.memory().record(s.callNumber(), kept, isListed) }()
 	if err := s.cephBlocks(c, st); err != nil {
 		return parse.StorageContent{}, err
 	}
@@ -34,14 +38,30 @@ func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageC
 		}
 		s.Note(e.Name(), skipped)
 	}
-	if ok {
-		return content, nil
+	isWorthKeeping := time.Since(begun) >= s.storagePatience()
+	if !ok {
+		listed, err := s.pveshContent(e, node, st)
+		if err != nil {
+			return parse.StorageContent{}, err
+		}
+		content, isWorthKeeping = listed.Value, !listed.Lost
 	}
-	return s.Content(e, node, st)
+	isListed = true
+	if isWorthKeeping && before != nil {
+		kept = before
+		kept.content = content
+	}
+	return content, nil
 }
 
+func (s *Session) pveshContent(e *Entry, node string, st parse.StorageConfig) (Heard[parse.StorageContent], error) {
+	return hear(s.Ctx, s, e, show.Either(s.wantsDisks(st), "content", "backups"), parse.Content, []string{node, st.ID})
+}
+
+func (s *Session) wantsDisks(st parse.StorageConfig) bool { return s.Whole && estate.HoldsDisks(st) }
+
 func (s *Session) directContent(c *Cluster, e *Entry, node string, st parse.StorageConfig, directory storageDirectory) (content parse.StorageContent, ok bool) {
-	wantDisks := s.Whole && estate.HoldsDisks(st)
+	wantDisks := s.wantsDisks(st)
 	switch {
 	case directory.files.Ok:
 		content, ok = s.directoryContent(e, st, directory, wantDisks)

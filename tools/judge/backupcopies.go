@@ -71,6 +71,11 @@ func (k *keeping) samePool() *Finding {
 			f.detail("Backup server " + show.ID(server.Name) + " could not be searched for copies.")
 		}
 	}
+	for _, src := range k.Sources {
+		if src.Problem.Cause == show.CauseNotInspectable {
+			f.detail("Storage " + show.ID(src.Storage) + " could not be searched for copies.")
+		}
+	}
 	if slices.ContainsFunc(k.jobs, func(job plan) bool { return k.Resting[job.Storage] }) {
 		return f.expected("Another job last succeeded on a storage that is offline now.")
 	}

@@ -102,6 +102,8 @@ func listVolumes(t *Target) []estate.VolumeSource {
 			case listed.Content != nil:
 				place := s.PlaceOf(c, st, listed.Node)
 				volumes = append(volumes, estate.VolumeSource{Storage: st, Node: listed.Node, Place: place, Content: *listed.Content})
+			case listed.Problem.Cause == show.CauseNotInspectable: // too slow, and without a disk of the subject
+				s.Miss(listed.Node, (*ask.Error)(&listed.Problem).About(estate.StorageSubject(t.Cluster.Facts.Name, listed.Node, show.Clean(st.ID), listed.Shared)))
 			case !estate.Offline(c.State, listed.Node):
 				s.Miss(listed.Node, ask.Wrapf((*ask.Error)(&listed.Problem), "the disks on storage %s were not listed", show.ID(st.ID)))
 			}

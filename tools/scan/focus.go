@@ -30,7 +30,11 @@ func Diagnose(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) ju
 
 // Examine returns what [Diagnose] makes its diagnosis from.
 func Examine(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) judge.DiagnosisFacts {
-	r := newRunner(s.Isolated(), j, registry, inv)
+	view := s.Isolated()
+	if focus.Guest != nil {
+		view = s.FocusedOn(focus.Guest)
+	}
+	r := newRunner(view, j, registry, inv)
 	r.base.readsLogs, r.base.focused = focus.Logs, true
 	r.base.focusedGuest = focus.Guest
 	if focus.Docker != nil {
