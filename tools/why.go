@@ -76,7 +76,7 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	source, target, inv := subject.source, subject.target, subject.source.Inv
 	report := &DiagnosisReport{Recent: []estate.Event{}}
 	ask.Together(
-		func() { report.facts = source.examineTarget(target.Machine) },
+		func() { report.facts = source.examineTarget(target) },
 		func() {
 			if target.Machine.Docker == nil {
 				report.Recent, report.MoreRecent = recentEvents(s.Isolated(), inv, focusOn(target.Machine))

@@ -36,7 +36,8 @@ func focusOn(m *locate.Machine) scan.Focus {
 }
 
 // examineTarget runs the checks of the machine whose gaps make the result incomplete.
-func (w *traceSource) examineTarget(m *locate.Machine) judge.DiagnosisFacts {
+func (w *traceSource) examineTarget(target locate.Target) judge.DiagnosisFacts {
+	m := target.Machine
 	var facts judge.DiagnosisFacts
 	outline := *m // Enter rewrites m while the checks run
 	// A runtime that hangs must leave time for the checks.
