@@ -16,7 +16,7 @@ func newTraceSource(s *ask.Session, inv *ask.Inventory, directory *locate.Direct
 	w := &traceSource{trace.World{
 		Session: s, Inv: inv, Directory: directory, Effort: hop.MayFail, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
 		RunChecks: func(m *locate.Machine) judge.DiagnosisFacts {
-			return examine(s.Isolated(), inv, m)
+			return examine(s.ForService(), inv, m)
 		},
 	}}
 	w.Listed = w.deviceAsker()
@@ -40,11 +40,16 @@ func (w *traceSource) examineTarget(target locate.Target) judge.DiagnosisFacts {
 	m := target.Machine
 	var facts judge.DiagnosisFacts
 	outline := *m // Enter rewrites m while the checks run
+	view := w.Session.Isolated()
+	if !target.IsMachine() {
+		view = view.ForService()
+	}
 	// A runtime that hangs must leave time for the checks.
 	ask.Together(
 		func() { w.Directory.Enter(m) },
-		func() { facts = examine(w.Session, w.Inv, &outline) },
+		func() { facts = examine(view, w.Inv, &outline) },
 	)
+	w.Session.Inherit(view)
 	for _, gap := range m.Gaps {
 		if !gap.Cause.IsLimit() {
 			w.Session.Miss("", (*ask.Error)(&gap))

@@ -207,6 +207,11 @@ func TestStorageListingThatIsSlowIsNotAwaited(t *testing.T) {
 			l.ask(question, 2, 2, "reused_age_s", "!"+slowNote)
 		})
 	}
+	withOldDisk(t, "a site needs no backup", func(l *oldDiskLab) {
+		l.backUpToIt()
+		l.respondAfter(30*time.Second, timedOut)
+		l.ask(siteQuestion, 1, 0, `"complete":true`, slowNote, "!BACKUP_")
+	})
 	withOldDisk(t, "it may have the only backup", func(l *oldDiskLab) {
 		l.replace("vzdump-qemu-102", "vzdump-qemu-901")
 		l.replace("enabled 1", "enabled 0")
