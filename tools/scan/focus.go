@@ -32,6 +32,7 @@ func Diagnose(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) ju
 func Examine(s *ask.Session, j judge.Judge, inv *ask.Inventory, focus Focus) judge.DiagnosisFacts {
 	r := newRunner(s.Isolated(), j, registry, inv)
 	r.base.readsLogs, r.base.focused = focus.Logs, true
+	r.base.focusedGuest = focus.Guest
 	if focus.Docker != nil {
 		host := r.runtimeTarget(ask.NewDockerHost(focus.Docker))
 		r.checkContainersOf(host)

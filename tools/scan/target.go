@@ -31,6 +31,8 @@ type Target struct {
 	settled        map[judge.FindingRef]bool
 	listed         []string      // see judge.CheckTrace.Listed
 	surveyed       *surveyedHost // set in host scope
+
+	focusedGuest *ask.Place // see Focus.Guest
 }
 
 // fork returns a copy of the target with an empty record of gaps.
