@@ -213,7 +213,10 @@ func (l *Look) Watches() bool {
 	failures := show.Only(l.observation().Gaps, func(gap show.Problem) bool { return !gap.Cause.IsLimit() })
 	unexpected := func(gap show.Problem) bool {
 		consequence := gap.Node == "" && gap.Cause == show.CauseNodeOffline // the node has a gap of its own
-		return !consequence && !l.knownOff(gap.Node)
+		isAccepted := slices.ContainsFunc(l.Findings, func(f Finding) bool {
+			return f.Code == UnreachableCode && f.Severity == judge.Info && (f.Subject == gap.Subject || l.FormerNames[estate.HostSubject(gap.Node)] == l.Place(f.Subject))
+		})
+		return !consequence && !isAccepted && !l.knownOff(gap.Node)
 	}
 	return len(failures) > 0 && l.MoreProblems == 0 && !slices.ContainsFunc(failures, unexpected)
 }

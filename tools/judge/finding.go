@@ -182,7 +182,7 @@ func asSentence(clause string) string {
 }
 
 // SaysDown reports whether the finding says only that its subject is not running.
-func (f Finding) SaysDown() bool { return ruleOrZero(f.Code).Down }
+func (f Finding) SaysDown() bool { return ruleOrZero(f.Code).Down && !f.IsLatent() }
 
 // Notable reports whether it counts as a change when the finding appears or disappears.
 func (f Finding) Notable() bool { return f.Severity != Info || ruleOrZero(f.Code).Notable }
