@@ -2,6 +2,7 @@ package transport
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"sync/atomic"
@@ -30,6 +31,9 @@ type attempt struct {
 // Who comes this soon after a failed dial asks in the same moment as who met it.
 const sameMoment = time.Second
 
+// ErrNotRetried is a cause of an Error that repeats how an earlier connection failed.
+var ErrNotRetried = errors.New("not tried again")
+
 // again returns the error where it counts for somebody who came at a time.
 func (f *failure) again(came, now time.Time) error {
 	paused := now.Before(f.until)
@@ -37,6 +41,7 @@ func (f *failure) again(came, now time.Time) error {
 		return nil
 	}
 	e := *f.err
+	e.Err = errors.Join(e.Err, ErrNotRetried)
 	if paused && now.Sub(f.at) > sameMoment {
 		e.Message += fmt.Sprintf(" (next attempt in %s)", seconds(f.until.Sub(now)))
 	}

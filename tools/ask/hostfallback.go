@@ -1,6 +1,8 @@
 package ask
 
 import (
+	"errors"
+
 	"pvelens/allowlist"
 	"pvelens/tools/estate"
 )
@@ -46,6 +48,10 @@ func (s *Session) hasRootRoute(guest *Place) bool {
 		return true // the owner has chosen its login in vms
 	}
 	host, err := s.HostOf(s.Ctx, guest.route().dockerHost)
+	if err == nil && host.Become == allowlist.Sudo && s.triesSSH(guest) {
+		_, err = s.logIn(guest)
+		return !errors.Is(err, errOnlyHostCommands)
+	}
 	return err == nil && (host.Target.User == "root" || host.Become == allowlist.Sudo)
 }
 

@@ -153,7 +153,20 @@ func (s *Session) sendCommand(ctx context.Context, e *Entry, form allowlist.Form
 		return Output{}, Errorf(show.Internal, "command %s is for node %s, not %s", c.ID(), node, e.Name())
 	}
 	s.announce(e, c)
-	return s.deliver(ctx, e, host, c, func() (transport.Result, error) { return s.Pool.Run(ctx, host, c) })
+	return s.deliver(ctx, e, host, c, func() (transport.Result, error) {
+		if err := s.rejectionsOf(host).holdsBack(host, c); err != nil {
+			return transport.Result{}, err
+		}
+		return s.runAndRemember(ctx, host, c)
+	})
+}
+
+// runAndRemember notes whether the host accepted the login and sudo.
+func (s *Session) runAndRemember(ctx context.Context, host *transport.Host, c allowlist.Command) (transport.Result, error) {
+	log := s.rejectionsOf(host)
+	result, err := s.Pool.Run(ctx, host, c)
+	log.note(host, c, result, err)
+	return result, err
 }
 
 // sendToLogin sends a command to a VM's own SSH server. It checks the precondition itself, because a
@@ -168,7 +181,7 @@ func (s *Session) sendToLogin(ctx context.Context, l *vmLogin, c allowlist.Comma
 			return transport.Result{}, err
 		}
 	}
-	return s.Pool.Run(ctx, l.host, c)
+	return s.runAndRemember(ctx, l.host, c)
 }
 
 // admit checks a command against the allowlist, the log switch and its precondition, for every route.

@@ -37,6 +37,9 @@ var (
 	errNeedsRoot error = Errorf(show.PermissionDenied, "the login lacks root's rights").WithCause(show.CauseNotInspectable).
 			WithHint(`set become = "sudo" or "gate" for this VM in the profile's vms, or log in as root`)
 	errWithoutLogs error = NotInspectable("", "log access is off for that destination")
+	// errOnlyHostCommands is no fault, because a Docker host's rule in sudoers may list programs.
+	errOnlyHostCommands error = NotInspectable("", "sudo does not run the commands of a VM there").
+				WithHint("allow /usr/bin/env in its sudoers rule, and run `pvelens doctor`")
 )
 
 func (s *Session) hostOfVM(p *Place) (*transport.Host, error) {
@@ -64,16 +67,21 @@ func (s *Session) logIn(p *Place) (*vmLogin, error) {
 	return login, login.identify(anyConnection)
 }
 
-const anyConnection = 0
+const (
+	anyConnection = 0
+	// rootTestCommand is the cheapest one that needs root.
+	rootTestCommand = "qemu-sockets"
+)
 
-// identify verifies once for each connection that it ends in the VM.
+// identify verifies once for each connection that it ends in the VM. It also tries sudo, which would
+// otherwise refuse many commands at once.
 func (l *vmLogin) identify(connection uint64) error {
 	l.state.identifying.Lock()
 	defer l.state.identifying.Unlock()
 	if l.state.hasVerified(connection) {
 		return nil
 	}
-	if err := l.state.recentFailure(l.s.callNumber(), l.vm.HasAgent()); err != nil {
+	if err := l.recentFailure(); err != nil {
 		return err
 	}
 	result, err := l.send(l.command(identityCommand))
@@ -87,11 +95,42 @@ func (l *vmLogin) identify(connection uint64) error {
 	if err := id.mismatch(cmp.Or(l.s.Last(), &Inventory{}), l.vm); err != nil {
 		return l.fail(err, 0)
 	}
+	if l.host.Become == allowlist.Sudo {
+		if _, err := l.send(l.command(rootTestCommand)); err != nil {
+			return err
+		}
+	}
 	l.state.noteVerified(result.Connection)
 	if !l.state.hasVerified(connection) {
 		return Errorf(show.HostUnreachable, "the connection ended before the destination was identified")
 	}
 	return nil
+}
+
+// recentFailure returns the failure that keeps the call from trying the login, or nil.
+func (l *vmLogin) recentFailure() error {
+	isSpare := l.vm.HasAgent() && !l.s.agentFailure(l.vm).Load()
+	if err := l.state.recentFailure(l.s.callNumber(), isSpare); err != nil {
+		return err
+	}
+	log, login, sudo := l.s.rejectionsOf(l.host), loginRetries, sudoRetries
+	if isSpare {
+		login, sudo = spareLoginRetries, spareSudoRetries
+	}
+	err := log.inForce(loginPermission(l.host), login)
+	switch {
+	case !allowlist.ByID(rootTestCommand).Raised(l.host.Become):
+		return err
+	case l.isDockerHost() && log.inForce(sudoInVM, noRetries) != nil:
+		return errOnlyHostCommands
+	}
+	return cmp.Or(err, log.inForce(sudoInVM, sudo))
+}
+
+// isDockerHost reports whether the login is that of an entry of docker_hosts.
+func (l *vmLogin) isDockerHost() bool {
+	route := l.vm.route()
+	return route != nil && route.dockerHost != nil && route.Destination == l.host.Target.Name
 }
 
 // command returns a command whose only parameter, if any, is the VMID.
@@ -200,17 +239,22 @@ func (l *vmLogin) refusal(c allowlist.Command, result transport.Result) error {
 	out := withoutLogText(Output{Result: result, Form: c.Form(), Become: l.host.Become})
 	name, said := l.host.Target.Name, FirstLine(out.Stderr)
 	class, _ := allowlist.GateRefusal(out.Exit, out.Stderr)
+	bySudo := sudoRefusal(l.host, c, result)
+	isNewerThanRoute := out.Form.Since > allowlist.ByID(identityCommand).Since
 	switch {
 	case class == allowlist.NoLogs:
 		return logsRefusedByGate(&Entry{Dest: name}, c)
 	case class == allowlist.Narrowed:
 		return notAllowed(name, out.Form, result, nil)
+	case isNewerThanRoute && out.Form.UnknownToGate(out.Exit, out.Stderr):
+		return unavailable(name, out.Form, out.Result, nil)
 	case class != "":
 		return l.fail(Errorf(show.Unsupported, "its gate is outdated, or was not installed for this VM").
 			WithHint("as root in the VM: sh gate-install.sh --update --vm %d", l.vm.VMID), 0)
-	case out.Form.Raised(out.Become) && SudoTrouble(out) != nil:
-		return l.fail(Errorf(show.PermissionDenied, "sudo failed: %s", said).
-			WithHint("give the user passwordless sudo in the VM, or install the gate there"), 0)
+	case bySudo != nil && l.isDockerHost():
+		return l.fail(errOnlyHostCommands, 0)
+	case bySudo != nil:
+		return l.fail(bySudo, 0)
 	case out.Exit == 126 && bytes.Contains(out.Stderr, []byte("pvelens-gate")):
 		return Errorf(show.Unsupported, "its gate did not run %s: %s", c.ID(), said)
 	case out.Exit == exitNotInstalled && missingWrapper.Match(out.Stderr):
@@ -259,7 +303,7 @@ func (s *Session) TryVM(p *Place, host *transport.Host) VMAccess {
 	login.state.forgetFailure()
 	err := login.identify(anyConnection)
 	if err == nil {
-		_, err = login.run(login.command("qemu-sockets")) // the cheapest one that needs sudo
+		_, err = login.run(login.command(rootTestCommand))
 	}
 	return VMAccess{Destination: host.Target.Name, Root: login.isRoot(), Err: err}
 }

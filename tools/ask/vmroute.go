@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync/atomic"
 
 	"pvelens/allowlist"
 	"pvelens/profiles"
@@ -113,11 +114,7 @@ func (s *Session) sendToVM(e *Entry, p *Place, form allowlist.Form, values []str
 		return Output{}, err
 	}
 	s.announce(e, c)
-	login, err := s.logIn(p)
-	var result transport.Result
-	if err == nil {
-		result, err = login.answer(c)
-	}
+	result, err := s.askLogin(p, c)
 	switch {
 	case err == nil:
 		return s.deliverFromVM(e, c, result)
@@ -131,6 +128,21 @@ func (s *Session) sendToVM(e *Entry, p *Place, form allowlist.Form, values []str
 	return s.fallBack(e, p, c, values, err)
 }
 
+func (s *Session) askLogin(p *Place, c allowlist.Command) (transport.Result, error) {
+	login, err := s.logIn(p)
+	if err != nil {
+		return transport.Result{}, err
+	}
+	return login.answer(c)
+}
+
+// agentFailure is set once a VM's agent has failed in this call, which makes SSH its only route.
+func (s *Session) agentFailure(p *Place) *atomic.Bool {
+	type key struct{ subject string }
+	flag, _ := s.root().once.LoadOrStore(key{p.Subject()}, new(atomic.Bool))
+	return flag.(*atomic.Bool)
+}
+
 func (s *Session) hasGate(p *Place) bool {
 	host, err := s.hostOfVM(p)
 	return err == nil && host.Become == allowlist.ViaGate
@@ -141,11 +153,19 @@ func (s *Session) fallBack(e *Entry, p *Place, c allowlist.Command, values []str
 	route, needsRoot := p.route(), errors.Is(sshErr, errNeedsRoot)
 	if p.HasAgent() {
 		out, err := s.sendToAgent(e, p, c.Form(), values)
-		switch trouble := troubleOfReply(out, err); {
+		trouble := troubleOfReply(out, err)
+		hasAnswered := err == nil && (trouble == parse.NoTrouble || trouble == parse.NoProgram)
+		if !hasAnswered && !CauseOf(sshErr).IsLimit() && !Unavailable(err) {
+			s.agentFailure(p).Store(true) // SSH may have been skipped in favour of the agent
+			if result, err := s.askLogin(p, c); err == nil {
+				return s.deliverFromVM(e, c, result)
+			}
+		}
+		switch {
 		case s.isUselessAgent(e, p, trouble):
-		case route.dockerHost != nil && (needsRoot || errors.Is(sshErr, errWithoutLogs)): // the owner expects no more of it
+		case route.dockerHost != nil && CauseOf(sshErr).IsLimit(): // the owner expects no more of it
 			return out, err
-		case err == nil && (trouble == parse.NoTrouble || trouble == parse.NoProgram):
+		case hasAnswered:
 			out.routeNote = routeNote(p, "was read through its guest agent instead of", sshErr)
 			return out, nil
 		default:
@@ -202,6 +222,9 @@ type sshError struct{ error }
 func (e sshError) Unwrap() error { return e.error }
 
 func sshFailure(p *Place, sshErr error) error {
+	if Unavailable(sshErr) { // the caller may have an older command
+		return sshErr
+	}
 	failure := Wrapf(sshErr, "SSH to %s", p.route().Destination).About(p.Subject())
 	failure.Node, failure.Cause = "", ""
 	if isBooting := p.UptimeS != nil && *p.UptimeS < StartsWithin; isBooting || CauseOf(sshErr).IsLimit() {

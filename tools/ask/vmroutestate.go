@@ -86,11 +86,11 @@ func (r *routeState) noteVerified(connection uint64) {
 }
 
 // recentFailure holds back later calls only if they have another route.
-func (r *routeState) recentFailure(call sequence, hasAgent bool) error {
+func (r *routeState) recentFailure(call sequence, isSpare bool) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	left := time.Until(r.failure.Until)
-	if r.failure.Err != nil && (r.failure.call == call || hasAgent && left > 0 && left <= deadRouteBackoff) {
+	if r.failure.Err != nil && (r.failure.call == call || isSpare && left > 0 && left <= deadRouteBackoff) {
 		return r.failure.Err
 	}
 	return nil

@@ -47,7 +47,8 @@ func routedHomelab(t *testing.T, h *harness.VMHomelab) fixtures.Scenario {
 			"    link/ether " + routedMAC + " brd ff:ff:ff:ff:ff:ff\n    inet 10.20.0.102/24 brd 10.20.0.255 scope global ens18\n",
 		"birch/qemu-filesystems+birch+102.out": `{"result":[{"disk":[{"dev":"/dev/sda1"}],"mountpoint":"/","name":"sda1","type":"ext4",` +
 			`"total-bytes":30000000000,"used-bytes":10000000000}]}`,
-		"birch/qemu-df+102.inner.out": "Filesystem Type Used Avail Mounted on\n/dev/sda1 ext4 10000000000 20000000000 /\n",
+		"birch/qemu-df+102.inner.out":      "Filesystem Type Used Avail Mounted on\n/dev/sda1 ext4 10000000000 20000000000 /\n",
+		"birch/qemu-sockets+102.inner.out": "/etc/mtab: / ext4\n",
 	}
 	return harness.WithBundles(h.Scenario(t))
 }
