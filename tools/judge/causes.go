@@ -127,7 +127,7 @@ func (f Finding) allLinks() causeLinks {
 	links := f.links
 	rule := ruleOrZero(f.Code)
 	failedStart := f.IsFailedStart()
-	if rule.Down || failedStart {
+	if f.SaysDown() || failedStart {
 		links.symptomOf = append(slices.Clip(links.symptomOf), downCause(f.Subject))
 	}
 	if f.isAboutSite() && f.facts.ofSites == "" {

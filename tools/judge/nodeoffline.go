@@ -29,7 +29,10 @@ func init() {
 		Priority:  priorityOutage,
 		Down:      true,
 		Why:       "A host in the profile cannot be queried over SSH, so its problems go unnoticed.",
-		Detection: "SSH failed for a host that is not known to be offline. A backup server counts if it refuses the login, or if a node can still reach its storage.",
+		Detection: "SSH failed for a host that is not known to be offline. A backup server counts if it refuses the login or its commands, or if a node can still reach its storage.",
+		Notes: "A running VM in vms counts if its SSH, sudo or gate fails and no guest agent answers instead. A guest in docker_hosts " +
+			"also counts if it is stopped, or can still be read through its node; that is a warning. A guest that is locked, or " +
+			"started in the last five minutes, does not count.",
 		Remedy: &Remedy{
 			Advice:   "Check its power, network and sshd, then test the connection.",
 			Commands: []Command{pvelens("doctor")},
@@ -66,6 +69,32 @@ func (j Judge) SilentMember(subject, sshError string) *Finding {
 		detail("Error: " + sshError + ".").advise(checkSSHD)
 }
 
+// SilentGuest reports a running guest whose own SSH fails. That does not show that anything in it is down.
+func (j Judge) SilentGuest(subject string, failure show.Problem, isOnlyRoute bool) *Finding {
+	severity, summary := Warning, "cannot be queried over SSH, and is read through its node instead"
+	if isOnlyRoute {
+		severity, summary = Critical, "cannot be queried over SSH, so problems inside it go unnoticed"
+	}
+	f := j.Find("NODE_SILENT", severity, subject, summary).ofSubject("").latentIf(true).detail(failure.Message + ".")
+	switch failure.Code {
+	case show.HostUnreachable, show.Timeout:
+		f.advise("Check its network and sshd at its console, then test the connection.").mayFollowFrom(hangCause(subject))
+	case show.PermissionDenied:
+		if isOnlyRoute {
+			f.explains(runtimeCause(subject))
+		}
+	default:
+		f.advise("Test the connection to see what to repair.")
+	}
+	return f.AfterSSHError(failure)
+}
+
+// StoppedDockerHost reports a stopped guest that only its entry in docker_hosts expects to run.
+func (j Judge) StoppedDockerHost(subject string) *Finding {
+	return j.Find("NODE_SILENT", Warning, subject, "stopped, although the profile lists it as a Docker host").ofSubject("is").latentIf(true).
+		causedBy(downCause(subject)).remedy(Remedy{Advice: "Start the guest, or remove it from docker_hosts if it may stay off."})
+}
+
 const checkSSHD = "Check at its console that sshd runs, and that no firewall or fail2ban blocks this computer."
 
 // AfterSSHError fits the advice about a silent host to the way in which SSH failed.
@@ -79,6 +108,8 @@ func (f *Finding) AfterSSHError(failure show.Problem) *Finding {
 		return f.advise("Its sshd answers, but rejects the login. Check the user and the key.")
 	case failure.Code == show.HostKey:
 		return f.advise("Its sshd answers with an unknown or changed host key. Verify that key at its console.")
+	case failure.Code == show.PermissionDenied:
+		return f.advise("Its sshd accepts the login, but the commands are refused. Check the user's shell and sudoers rule.")
 	}
 	return f
 }

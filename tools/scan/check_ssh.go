@@ -20,7 +20,7 @@ func init() {
 
 func checkSSH(t *Target) []*judge.Finding {
 	inv := t.Result.Inv
-	var findings []*judge.Finding
+	findings := silentGuests(t)
 	answering := t.Session.WithoutClusterFS()
 	explained := offlineMembersExplainUnplaced(t)
 	for _, e := range inv.Unplaced {
@@ -54,7 +54,7 @@ func silentBackupServers(t *Target) []*ask.Entry {
 	quiet := t.Session.Isolated() // the backup-servers check records what could not be read
 	var silent []*ask.Entry
 	for _, e := range quiet.BackupServers {
-		if !isUnreachable(sshFailure(quiet, e)) {
+		if err := sshFailure(quiet, e); !isUnreachable(err) && !runsNoCommand(err) {
 			continue
 		}
 		server := quiet.BackupServer(t.Result.Inv, e)

@@ -1,0 +1,68 @@
+package scan
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// silentGuests is the part of the SSH check for the guests in vms and docker_hosts.
+func silentGuests(t *Target) []*judge.Finding {
+	var guests []*ask.Place
+	for _, c := range t.Result.Clusters {
+		guests = append(guests, show.Only(c.Places, func(p *ask.Place) bool {
+			_, isInVMs := t.Session.Profile.VM(p.In.NameInProfile(), p.VMID)
+			isExamined := !t.focused || t.focusedGuest != nil && t.focusedGuest.Subject() == p.Subject()
+			return isExamined && (isInVMs || p.IsDockerHost())
+		})...)
+	}
+	findings, decided := make([]*judge.Finding, len(guests)), make([]bool, len(guests))
+	ask.Parallel(guests, func(i int, p *ask.Place) { findings[i], decided[i] = silentGuest(t, p) })
+	for i, p := range guests {
+		t.Settle(p.Subject(), decided[i], "NODE_SILENT")
+	}
+	for _, c := range t.Result.Clusters {
+		if len(c.Places) < len(c.Of.State.Guests) {
+			for _, p := range show.Only(t.Result.Inv.Places(c.Of), func(p *ask.Place) bool { return p.Config == nil }) {
+				t.Settle(p.Subject(), false, "NODE_SILENT")
+			}
+		}
+	}
+	return findings
+}
+
+// silentGuest decides nothing while the guest's state or its node can explain a failure.
+func silentGuest(t *Target, p *ask.Place) (_ *judge.Finding, isDecided bool) {
+	if _, err := p.In.At(p.Node); err != nil || p.Lock != "" {
+		return nil, false
+	}
+	if p.Status == estate.Stopped && p.IsDockerHost() && !isSetToRun(t, p) {
+		return t.Judge.StoppedDockerHost(p.Subject()), true
+	}
+	if p.Status != estate.Running {
+		return nil, false
+	}
+	quiet := t.Session.ForCheck().Isolated() // the alerts about other hosts must not depend on these reads
+	err := quiet.LostRoute(p)
+	isOnlyRoute := err != nil
+	if err == nil && !t.focused { // a diagnosis does not wait for a login that it can do without
+		err = quiet.DockerHostFailure(p)
+	}
+	isBooting := p.UptimeS != nil && *p.UptimeS < ask.StartsWithin
+	if quiet.Ctx.Err() != nil || err != nil && isBooting {
+		return nil, false
+	}
+	if err == nil {
+		return nil, true
+	}
+	return t.Judge.SilentGuest(p.Subject(), show.Problem(*ask.AsError(err)), isOnlyRoute), true
+}
+
+// isSetToRun reports whether a stopped guest has a finding of its own.
+func isSetToRun(t *Target, p *ask.Place) bool {
+	guest := t.Result.Clusters[slices.Index(t.Result.Inv.Clusters, p.In)].guestsByVMID[p.VMID]
+	return guest != nil && guest.Wanted() != ""
+}
