@@ -6,8 +6,10 @@ import (
 	"crypto/ed25519"
 	"encoding/pem"
 	"fmt"
+	"io"
 	"net"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"regexp"
 	"sync"
@@ -26,6 +28,11 @@ type simulatedNode struct {
 	config  ssh.ServerConfig
 	source  atomic.Pointer[fixtures.Source]
 	running sync.WaitGroup
+	port    uint16
+
+	// shell, if set, answers instead of source.
+	shell                  atomic.Pointer[func(line string) fixtures.Answer]
+	isSilent, rejectsLogin atomic.Bool
 }
 
 // startSimulatedNode serves until the test ends. It writes an ssh_config into dir, by which
@@ -49,6 +56,13 @@ func startSimulatedNode(t *testing.T, dir string) *simulatedNode {
 		t.Fatal(err)
 	}
 	n := &simulatedNode{config: ssh.ServerConfig{NoClientAuth: true}}
+	n.config.NoClientAuthCallback = func(ssh.ConnMetadata) (*ssh.Permissions, error) {
+		if n.rejectsLogin.Load() {
+			return nil, os.ErrPermission
+		}
+		return nil, nil
+	}
+	n.config.PublicKeyCallback = func(ssh.ConnMetadata, ssh.PublicKey) (*ssh.Permissions, error) { return nil, os.ErrPermission }
 	n.config.AddHostKey(signer)
 	n.running.Go(func() {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
@@ -58,6 +72,7 @@ func startSimulatedNode(t *testing.T, dir string) *simulatedNode {
 	t.Cleanup(func() { listener.Close(); n.running.Wait() })
 
 	address := netip.MustParseAddrPort(listener.Addr().String())
+	n.port = address.Port()
 	files := installation{t: t, dir: dir}
 	files.write("id", string(pem.EncodeToMemory(identity)))
 	files.write("known_hosts", knownhosts.Line([]string{address.String()}, signer.PublicKey())+"\n")
@@ -73,6 +88,10 @@ func (n *simulatedNode) become(s fixtures.Scenario) {
 
 func (n *simulatedNode) serve(conn net.Conn) {
 	defer conn.Close()
+	if n.isSilent.Load() {
+		_, _ = io.Copy(io.Discard, conn) // until the client gives up
+		return
+	}
 	_, channels, requests, err := ssh.NewServerConn(conn, &n.config)
 	if err != nil {
 		return // the client reports it
@@ -98,7 +117,9 @@ func (n *simulatedNode) answer(session ssh.Channel, requests <-chan *ssh.Request
 			continue
 		}
 		a := fixtures.Answer{Exit: 127, Stderr: []byte("not in the allowlist\n")}
-		if c, err := allowlist.CheckLine(allowlist.Both, commandPrefix.ReplaceAllString(exec.Line, "")); err == nil {
+		if shell := n.shell.Load(); shell != nil {
+			a = (*shell)(exec.Line)
+		} else if c, err := allowlist.CheckLine(allowlist.Both, commandPrefix.ReplaceAllString(exec.Line, "")); err == nil {
 			a, _ = (*n.source.Load()).Answer(c) // a living machine always answers
 		}
 		_, _ = session.Write(a.Stdout)
