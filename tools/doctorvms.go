@@ -100,6 +100,10 @@ func checkVM(s *ask.Session, p *ask.Place, entersGuests bool) vmCheckup {
 	case access.Err != nil: // an entry of docker_hosts promises no more than Docker
 		bad := ask.AsError(access.Err)
 		c.Advice = show.CleanError("It would be faster over " + c.Destination + ", but " + show.Join("; ", bad.Message, bad.Hint))
+		if bad.Cause.IsLimit() && c.Route == routeNone {
+			c.Route, c.Reason = routeSSH, ""
+			c.Advice = show.CleanError("It is read only as a Docker host, because " + show.Join("; ", bad.Message, bad.Hint))
+		}
 	case access.Root:
 		c.Route, c.Reason = routeSSH, ""
 	default:

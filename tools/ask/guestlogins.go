@@ -3,8 +3,6 @@ package ask
 import (
 	"errors"
 
-	"pvelens/allowlist"
-	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -17,7 +15,7 @@ func (p *Place) IsDockerHost() bool { return len(p.mergedHosts()) > 0 }
 // LostRoute returns the failure of a running guest's own SSH if nothing else can read the guest, or else nil.
 func (s *Session) LostRoute(p *Place) error {
 	if host := s.FallbackHost(p); host != nil {
-		if err := s.hostFailure(host, true); err != nil {
+		if err := s.hostFailure(host); err != nil {
 			return err
 		}
 	}
@@ -29,10 +27,12 @@ func (s *Session) LostRoute(p *Place) error {
 		return nil
 	}
 	if s.triesSSH(p) {
-		if _, err := s.logIn(p); err != nil && !CauseOf(err).IsLimit() {
+		switch _, err := s.logIn(p); {
+		case errors.Is(err, errOnlyHostCommands) && p.IsDockerHost():
+			return s.hostSudoFailure(p.mergedHosts()[0].Entry)
+		case err != nil && !CauseOf(err).IsLimit():
 			return Wrapf(err, "SSH to %s", p.route().Destination)
-		}
-		if errors.As(readErr, new(sshError)) && !CauseOf(readErr).IsLimit() {
+		case errors.As(readErr, new(sshError)) && !CauseOf(readErr).IsLimit():
 			return readErr
 		}
 	}
@@ -44,20 +44,23 @@ func (s *Session) DockerHostFailure(p *Place) error {
 	if !p.IsDockerHost() {
 		return nil
 	}
-	return s.hostFailure(p.mergedHosts()[0].Entry, false)
+	return s.hostFailure(p.mergedHosts()[0].Entry)
 }
 
-// hostFailure leaves a refusal of sudo to the query of Docker, if that runs.
-func (s *Session) hostFailure(e *Entry, needsSudo bool) error {
-	seen, err := s.Runtimes(NewDockerHost(e))
-	const search = "host-processes"
-	if err == nil && needsSudo && seen.Docker != parse.Present && allowlist.ByID(search).Raised(allowlist.Become(s.Profile.Become)) {
-		if _, failure := Hear(s, e, search, procfs.Parse); failure != nil && AsError(failure).Code == show.PermissionDenied {
-			err = failure
-		}
+func (s *Session) hostFailure(e *Entry) error {
+	if _, err := s.Runtimes(NewDockerHost(e)); err != nil && !CauseOf(err).IsLimit() {
+		return Wrapf(err, "SSH to %s", e.Dest)
 	}
-	if err == nil || CauseOf(err).IsLimit() {
-		return nil
+	return nil
+}
+
+// hostSudoFailure tells a broken sudo from a rule that lists programs. If Docker runs, its query shows that.
+func (s *Session) hostSudoFailure(e *Entry) error {
+	if seen, err := s.Runtimes(NewDockerHost(e)); err != nil || seen.Docker == parse.Present {
+		return s.hostFailure(e)
 	}
-	return Wrapf(err, "SSH to %s", e.Dest)
+	if _, err := s.Exec(s.Ctx, e, "host-mount-points", "1"); err != nil && AsError(err).Code == show.PermissionDenied {
+		return Wrapf(err, "SSH to %s", e.Dest)
+	}
+	return nil
 }

@@ -109,7 +109,7 @@ func (f *Finding) AfterSSHError(failure show.Problem) *Finding {
 	case failure.Code == show.HostKey:
 		return f.advise("Its sshd answers with an unknown or changed host key. Verify that key at its console.")
 	case failure.Code == show.PermissionDenied:
-		return f.advise("Its sshd accepts the login, but the commands are refused. Check the user's shell and sudoers rule.")
+		return f.advise("Its sshd accepts the login, but the commands are refused. Check the user's shell and sudoers rule, then run pvelens doctor.")
 	}
 	return f
 }

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/history"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -14,9 +15,8 @@ func silentGuests(t *Target) []*judge.Finding {
 	var guests []*ask.Place
 	for _, c := range t.Result.Clusters {
 		guests = append(guests, show.Only(c.Places, func(p *ask.Place) bool {
-			_, isInVMs := t.Session.Profile.VM(p.In.NameInProfile(), p.VMID)
 			isExamined := !t.focused || t.focusedGuest != nil && t.focusedGuest.Subject() == p.Subject()
-			return isExamined && (isInVMs || p.IsDockerHost())
+			return isExamined && hasOwnLogin(t, p)
 		})...)
 	}
 	findings, decided := make([]*judge.Finding, len(guests)), make([]bool, len(guests))
@@ -59,6 +59,34 @@ func silentGuest(t *Target, p *ask.Place) (_ *judge.Finding, isDecided bool) {
 		return nil, true
 	}
 	return t.Judge.SilentGuest(p.Subject(), show.Problem(*ask.AsError(err)), isOnlyRoute), true
+}
+
+// settleUnlistedContainers is for a machine without a running runtime. It ends the alert about its containers
+// if that began with the loss of its login. Any other may be about a daemon that has since stopped.
+func settleUnlistedContainers(t *Target) {
+	const code = "DOCKER_UNREACHABLE"
+	if t.Place == nil || t.focused || !hasOwnLogin(t, t.Place) {
+		return
+	}
+	type key struct{}
+	last, _ := ask.Once(t.Session, key{}, func() (*history.Look, error) { return history.Folder(t.Session.History).Last(), nil })
+	if last == nil {
+		return
+	}
+	since := map[string]string{}
+	for _, f := range last.Findings {
+		if f.Place == history.Place(t.Place.In.Name, t.Subject) {
+			since[f.Code] = f.Since
+		}
+	}
+	if lost := since[history.UnreachableCode]; lost != "" && since[code] >= lost {
+		t.Settle(t.Subject, true, code)
+	}
+}
+
+func hasOwnLogin(t *Target, p *ask.Place) bool {
+	_, isInVMs := t.Session.Profile.VM(p.In.NameInProfile(), p.VMID)
+	return isInVMs || p.IsDockerHost()
 }
 
 // isSetToRun reports whether a stopped guest has a finding of its own.

@@ -133,6 +133,7 @@ func (r *runner) checkRuntimes(target Target, queried queriedRuntimes) {
 				continue
 			}
 			t.NotApplicable("no container runtime is running")
+			settleUnlistedContainers(t)
 			r.record(check, t.outcome(false, nil))
 		}
 	}

@@ -199,6 +199,38 @@ func TestAMergedHostKeepsTheCommandsThatItsSudoersRuleLists(t *testing.T) {
 	}
 }
 
+func TestBrokenSudoInAVMWithoutDockerAlertsAndResolves(t *testing.T) {
+	for _, inVMs := range []bool{false, true} {
+		g := listedGuest{user: "anna", noAgent: true, inVMs: inVMs, history: t.TempDir()}
+		folder := history.Folder(g.history)
+		for i, isBroken := range []bool{false, true, false} {
+			env := g.envWith(t, allowlist.Sudo, func(machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+				if machine == listedHost && isBroken && c.Form().Raised(allowlist.Sudo) {
+					return fixtures.Answer{Exit: 1, Stderr: []byte("sudo: a password is required\n")}
+				}
+				if machine == listedHost {
+					a.Stdout = []byte(strings.NewReplacer("dockerd", "other", "/docker", "/other").Replace(string(a.Stdout)))
+				}
+				if a.NotRecorded && c.ID() == "host-mount-points" {
+					return fixtures.Answer{Stdout: []byte("/proc/1/mounts:1: / ext4 \n")}
+				}
+				return a
+			})
+			if b, _ := env.Open(""); inVMs {
+				b.Profile.DockerHosts = nil
+			}
+			_, look := harness.ScanForLosses(t, env)
+			look = look.After(folder.Last())
+			if err := folder.Add(look); err != nil {
+				t.Fatal(err)
+			}
+			if slices.ContainsFunc(look.Findings, func(f history.Finding) bool { return isLostSSH(f) || f.Code == "DOCKER_UNREACHABLE" }) != isBroken {
+				t.Errorf("in vms: %t; scan %d: %+v", inVMs, i, look.Findings)
+			}
+		}
+	}
+}
+
 func TestADockerHostsRefusalOfSudoIsRemembered(t *testing.T) {
 	g := listedGuest{user: "anna", isUnknown: true, history: t.TempDir()}
 	var refusals atomic.Int64
