@@ -54,7 +54,7 @@ func silentBackupServers(t *Target) []*ask.Entry {
 	quiet := t.Session.Isolated() // the backup-servers check records what could not be read
 	var silent []*ask.Entry
 	for _, e := range quiet.BackupServers {
-		if err := sshFailure(quiet, e); !isUnreachable(err) && !runsNoCommand(err) {
+		if !isUnreachable(sshFailure(quiet, e)) && quiet.BackupServerRefusal(e) == nil {
 			continue
 		}
 		server := quiet.BackupServer(t.Result.Inv, e)

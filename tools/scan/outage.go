@@ -1,15 +1,12 @@
 package scan
 
 import (
-	"errors"
 	"slices"
 
-	"pvelens/allowlist"
 	"pvelens/tools/ask"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
-	"pvelens/transport"
 )
 
 // ProbeOtherHosts reports, by destination, whether each backup server and Docker host answers
@@ -39,30 +36,10 @@ func sshFailure(s *ask.Session, e *ask.Entry) (err error) {
 	default:
 		_, err = ask.Hear(s.Isolated(), e, "pbs-version", parse.PBSVersion)
 		if err == nil {
-			err = backupServerSudoFailure(s, e)
+			err = s.Isolated().BackupServerRefusal(e)
 		}
 	}
 	return err
-}
-
-// backupServerSudoFailure returns the refusal of the command without which nothing is checked, or nil.
-func backupServerSudoFailure(s *ask.Session, e *ask.Entry) error {
-	const command = "pbs-config"
-	if !allowlist.ByID(command).Raised(allowlist.Become(s.Profile.Become)) {
-		return nil
-	}
-	if _, err := ask.Hear(s.Isolated(), e, command, parse.ParsePBSConfig); runsNoCommand(err) {
-		return err
-	}
-	return nil
-}
-
-// runsNoCommand reports whether a host accepts the login, but its shell, gate or sudo then fails.
-func runsNoCommand(err error) bool {
-	if failure, ok := errors.AsType[*transport.Error](err); ok && (failure.Code == transport.Unsupported || failure.Code == transport.Config) {
-		return isUnusable(err)
-	}
-	return isUnusable(err) && ask.AsError(err).Code == show.PermissionDenied
 }
 
 // SilentHost returns the finding about a host that cannot be queried and that no cluster vouches for.
