@@ -35,6 +35,9 @@ func sshFailure(s *ask.Session, e *ask.Entry) (err error) {
 		_, err = s.Isolated().Runtimes(ask.NewDockerHost(e))
 	default:
 		_, err = ask.Hear(s.Isolated(), e, "pbs-version", parse.PBSVersion)
+		if err == nil {
+			err = s.Isolated().BackupServerRefusal(e)
+		}
 	}
 	return err
 }
