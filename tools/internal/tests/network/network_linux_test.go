@@ -32,11 +32,11 @@ func TestNothingTakenIsCalledFree(t *testing.T) {
 	if !testbed.Isolated(t) {
 		return
 	}
-	seeds := 1
+	seeds := []int{4} // one of its searches runs out of probes at the node's own address
 	if os.Getenv("PVELENS_TEST_ALL") == "true" {
-		seeds = 8
+		seeds = []int{0, 1, 2, 3, 4, 5, 6, 7}
 	}
-	for seed := range seeds {
+	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { checkHomelab(t, seed) })
 	}
 }
