@@ -45,6 +45,9 @@ func (l *ChangeList) Tables() []show.Table {
 			limitDetails(&e)
 		}
 		text := show.Join(" by ", e.What, e.By)
+		if e.LastAt != "" {
+			text += " (the last at " + e.LastAt + ")"
+		}
 		if e.Times > 0 {
 			text += fmt.Sprintf(", on %d days in a row since %s", e.Times, e.FirstAt)
 		}

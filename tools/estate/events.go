@@ -18,7 +18,8 @@ import (
 type Event struct {
 	At      string   `json:"at"`
 	AfterAt string   `json:"after_at,omitempty"`
-	EndAt   string   `json:"end_at,omitempty"` // of an outage that was seen to end
+	EndAt   string   `json:"end_at,omitempty"`  // of an outage that was seen to end
+	LastAt  string   `json:"last_at,omitempty"` // of merged events that were minutes apart
 	About   []string `json:"about"`
 	What    string   `json:"what"`
 	Details []string `json:"details,omitempty"`
@@ -36,6 +37,7 @@ type Event struct {
 
 	action  string // of a task, whether or not HA ran it
 	result  string // of a task
+	last    int64  // the time of the latest event that was merged into it
 	viaHA   bool
 	unnamed string // the guest's label without its name
 }
@@ -308,6 +310,9 @@ func ContainerEvents(rows []Container, node func(Where) string) (out []Event) {
 // OneDoing is how many seconds after each other events are told as one.
 const OneDoing = 10 * 60
 
+// notableSpan is how many seconds merged events must span for the time of the first to mislead.
+const notableSpan = 2 * 60
+
 // Timeline sorts events, the latest first, and tells those as one that one source has of
 // the same doing: a boot that starts twelve guests, an upgrade of thirty packages.
 func Timeline(all []Event) []Event {
@@ -320,6 +325,9 @@ func Timeline(all []Event) []Event {
 	out = joined(out, func(a, b Event) bool { return slices.Equal(a.Details, b.Details) && a.Source != FromAPI })
 	for i := range out {
 		out[i].At = show.At(out[i].Unix)
+		if out[i].last-out[i].Unix >= notableSpan {
+			out[i].LastAt = show.At(out[i].last)
+		}
 	}
 	show.Sort(out, func(a, b Event) int { return cmp.Compare(b.Unix, a.Unix) })
 	return daily(out)
@@ -342,7 +350,7 @@ func joined(all []Event, alike func(a, b Event) bool) (out []Event) {
 		at := len(out)
 		if i := slices.IndexFunc(groups[of], func(i int) bool { return !closed[i] && out[i].Unix-e.Unix <= OneDoing && alike(out[i], e) }); i >= 0 {
 			at = groups[of][i]
-			out[at].Unix = e.Unix
+			out[at].Unix, out[at].last = e.Unix, max(out[at].last, out[at].Unix, e.last)
 			out[at].About = union(out[at].About, e.About)
 			out[at].Details = union(out[at].Details, e.Details)
 		} else {

@@ -131,3 +131,18 @@ func TestMergingKeepsOutcomesAndTheirOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestAMergedRowSaysWhenItsLastEventWas(t *testing.T) {
+	const first = 1795939200
+	start := func(guest string, after int64) Event {
+		return Event{What: "containers started", About: []string{guest}, Source: FromContainers, Unix: first + after}
+	}
+	for want, events := range map[string][]Event{
+		"":                   {start("VM 110", 0), start("VM 110", 30)},
+		show.At(first + 540): {start("VM 110", 0), start("VM 110", 540), start("VM 111", 60)},
+	} {
+		if got := Timeline(events); len(got) != 1 || got[0].At != show.At(first) || got[0].LastAt != want {
+			t.Errorf("want the last at %q, got %+v", want, got)
+		}
+	}
+}
