@@ -24,8 +24,8 @@ import (
 
 const (
 	frozenAlertsFile = "alerts.txt"
-	// firstFrozenAlerts is the first release that has that file.
-	firstFrozenAlerts release = "0ba4e7f8"
+	// behaviourRelease is the first release whose behaviour is frozen.
+	behaviourRelease release = "0ba4e7f8"
 )
 
 // profileKinds may gain kinds and outages. Frozen data refers to them by name.
@@ -169,7 +169,7 @@ func TestFreezeBehaviourOfAlerts(t *testing.T) {
 // releasedReactions unites those of all releases, so that a regression in one of them lowers no bar.
 func releasedReactions(t *testing.T) reactions {
 	all := reactions{}
-	for _, r := range releasesSince(t, firstFrozenAlerts) {
+	for _, r := range releasesSince(t, behaviourRelease) {
 		text, err := os.ReadFile(filepath.Join("testdata/released/behaviour", string(r), frozenAlertsFile))
 		if len(text) == 0 {
 			t.Fatalf("%s has no frozen alerts (%v); run just freeze %[1]s", r, err)

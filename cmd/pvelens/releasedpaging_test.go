@@ -101,7 +101,7 @@ func TestFreezeBehaviourOfPaging(t *testing.T) {
 func releasedFindings(t *testing.T) map[listCall][]string {
 	t.Helper()
 	released := map[listCall][]string{}
-	for _, r := range releasesSince(t, "0ba4e7f8") {
+	for _, r := range releasesSince(t, behaviourRelease) {
 		for line := range strings.Lines(fileText(t, filepath.Join("testdata/released/behaviour", string(r), pagingFile))) {
 			words := strings.Fields(line)
 			call := listCall{Tool: words[0], Detail: words[1]}
