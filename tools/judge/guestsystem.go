@@ -67,13 +67,12 @@ func (j Judge) GuestSystem(l estate.GuestLook, system parse.GuestSystem, journal
 
 func (j Judge) unmountedShares(l estate.GuestLook, system parse.GuestSystem, log *unitLog) []*Finding {
 	const mountTimeout = 120 // seconds; systemd gives up after 90
-	if booting := estate.ValueOr(l.Row.UptimeS, mountTimeout) < mountTimeout; booting || system.Mounts == nil {
+	if booting := estate.ValueOr(l.Row.UptimeS, mountTimeout) < mountTimeout; booting {
 		return nil
 	}
 	var out []*Finding
-	for _, share := range system.Fstab {
-		mounted := slices.ContainsFunc(system.Mounts, func(m parse.SystemMount) bool { return share.IsAt(m.Target) })
-		if mounted || share.OnDemand || !share.IsShare() {
+	for _, share := range system.Unmounted() {
+		if share.OnDemand || !share.IsShare() {
 			continue
 		}
 		summary := "the " + share.Type + " share at " + show.ID(share.Target) + " is not mounted"

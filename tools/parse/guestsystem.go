@@ -22,14 +22,6 @@ type SystemMount struct {
 // IsShare reports whether the filesystem is served by another machine.
 func (m SystemMount) IsShare() bool { return slices.Contains(remoteTypes, m.Type) }
 
-// IsAt reports whether an entry of fstab appears at a mount point once it is mounted. The kernel
-// resolves symlinks, with which image-based systems move /mnt to /var/mnt and /media to /run/media.
-func (m SystemMount) IsAt(mountPoint string) bool {
-	return mountPoint == m.Target || movedDirectory.ReplaceAllString(mountPoint, "$1$2$3") == m.Target
-}
-
-var movedDirectory = regexp.MustCompile(`^(?:/var(/mnt|/home|/srv|/opt)|/run(/media))(/|$)`)
-
 // An OSRelease identifies a Linux distribution the way os-release does: debian, 12.
 type OSRelease struct{ ID, Version string }
 

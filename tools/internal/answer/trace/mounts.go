@@ -62,12 +62,12 @@ func (w *walk) mayUseMount(mountPoint string) bool {
 // disks, and shares with noauto or an automount. Those are no fault unless something uses them.
 func (w *walk) checkUnmountedSources() {
 	system := w.world.systemOf(w.target.Machine)
-	for _, entry := range system.Fstab {
-		mounts := show.Only(system.Mounts, func(m parse.SystemMount) bool { return entry.IsAt(m.Target) })
-		isMounted := slices.ContainsFunc(mounts, func(m parse.SystemMount) bool { return m.Type != "autofs" })
+	withoutAutomount := system.Unmounted()
+	system.Mounts = slices.DeleteFunc(slices.Clone(system.Mounts), func(m parse.SystemMount) bool { return m.Type == "autofs" })
+	for _, entry := range system.Unmounted() {
 		isReported := slices.ContainsFunc(w.seen, func(o observation) bool { return o.finding != nil && o.finding.Key == entry.Target })
-		if system.Mounts != nil && !isMounted && !isReported && w.mayUseMount(entry.Target) {
-			w.addUnmounted(entry.Target, len(mounts) > 0)
+		if !isReported && w.mayUseMount(entry.Target) {
+			w.addUnmounted(entry.Target, !slices.Contains(withoutAutomount, entry))
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (r *reader) mounts() {
 			func() { table = ask.Tell(r.s, r.entry, "mounts", machine.NodeMounts).Value },
 			func() { fstab = r.nodeFstab() },
 		)
-		r.out.Mounts = append(facts.Mounts(table), facts.Unmounted(fstab, table)...)
+		r.out.Mounts = append(facts.Mounts(table), facts.UnmountedOnNode(fstab, table)...)
 		return
 	}
 	tables, err := r.kernelTables()

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"path"
 	"slices"
 
 	"pvelens/tools/parse"
@@ -9,11 +10,11 @@ import (
 
 // Unmounted returns a row for each entry of fstab that a mount table lacks, if that table was read.
 func Unmounted(fstab []parse.SystemMount, table []Mount) (rows []Mount) {
-	for _, entry := range fstab {
-		isMounted := slices.ContainsFunc(table, func(m Mount) bool { return entry.IsAt(m.Target) })
-		if isMounted || table == nil {
-			continue
-		}
+	system := parse.GuestSystem{Fstab: fstab}
+	for _, m := range table {
+		system.Mounts = append(system.Mounts, parse.SystemMount{Target: m.Target, Type: m.Type})
+	}
+	for _, entry := range system.Unmounted() {
 		row := Mount{Target: entry.Target, Type: entry.Type, NotMounted: true, OnlyInFstab: true}
 		if entry.OnDemand {
 			row.Options = []string{"noauto or automount"}
@@ -21,6 +22,17 @@ func Unmounted(fstab []parse.SystemMount, table []Mount) (rows []Mount) {
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// UnmountedOnNode is [Unmounted] for a node, whose storages account for the mounts in /mnt/pve.
+func UnmountedOnNode(fstab []parse.SystemMount, table []Mount) []Mount {
+	var storages []parse.SystemMount
+	for _, m := range table {
+		if path.Dir(m.Target) == "/mnt/pve" {
+			storages = append(storages, parse.SystemMount{Target: m.Target, Type: m.Type})
+		}
+	}
+	return Unmounted(slices.Concat(fstab, storages), table)
 }
 
 func mountAndFstabSummary(m Machine) string {
