@@ -232,6 +232,7 @@ type settings struct {
 	Thresholds        map[string]profiles.Limits `json:"thresholds,omitempty"`
 	Ignore            []string                   `json:"ignore,omitempty"`
 	PermittedNetworks []netip.Prefix             `json:"permitted_networks,omitempty"`
+	ReservedAddresses []recordedRange            `json:"reserved_addresses,omitempty"`
 	Allow             string                     `json:"allow,omitempty"`
 	Become            string                     `json:"become,omitempty"`
 	Order             []string                   `json:"order,omitempty"`   // of the hosts; cluster-wide files are read from the first
@@ -255,6 +256,9 @@ func (r *recorder) text(f *ask.Fleet, filter recording.Filter, names bool) ([]by
 		if p, err := netip.ParsePrefix(change(n.String())); err == nil {
 			s.PermittedNetworks = append(s.PermittedNetworks, p.Masked())
 		}
+	}
+	for _, reserved := range f.Profile.ReservedAddresses {
+		s.ReservedAddresses = append(s.ReservedAddresses, recordRange(reserved, change)...)
 	}
 	called := map[string]string{}
 	for _, e := range slices.Concat(f.Nodes, f.Dockers, f.BackupServers) {
@@ -318,6 +322,10 @@ func (a *app) replayBackend() (*ask.Backend, error) {
 		Name: "replay", Resolver: "builtin", Transport: "ssh", Become: s.Become, Allow: s.Allow, Thresholds: s.Thresholds, Ignore: s.Ignore, PermittedNetworks: s.PermittedNetworks,
 		ConnectTimeout: demoTimeout, Deadline: demoTimeout,
 	}
+	if len(s.ReservedAddresses) > mostRecordedRanges || slices.ContainsFunc(s.ReservedAddresses, recordedRange.isInvalid) {
+		return nil, bad(errors.New("its reserved_addresses are invalid or too many"))
+	}
+	p.ReservedAddresses = show.Each(s.ReservedAddresses, func(r recordedRange) profiles.AddressRange { return profiles.AddressRange(r) })
 	p.VMs = show.Each(s.SSHVMs, func(vmid int) profiles.VM { return profiles.VM{VMID: vmid} })
 	if alwaysRoot := !slices.Contains(slices.Collect(maps.Values(s.Root)), false); alwaysRoot {
 		p.SSHUser = "root"

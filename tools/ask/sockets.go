@@ -1,7 +1,6 @@
 package ask
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 
@@ -37,7 +36,11 @@ func (s *Session) ContainerSockets(e *Entry, pids []procfs.PID) (map[procfs.PID]
 		if err != nil {
 			return networks, err
 		}
-		maps.Copy(networks, snapshot.Networks)
+		for _, pid := range batch { // a recording answers with all of its processes
+			if network := snapshot.Networks[pid]; network != nil {
+				networks[pid] = network
+			}
+		}
 	}
 	return networks, nil
 }

@@ -1,0 +1,44 @@
+package recording
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+
+	"pvelens/allowlist"
+)
+
+var processDirectory = regexp.MustCompile(`^/proc/\d+/`)
+
+// searchesProcesses reports whether a command searches the files of any batch of processes. All
+// batches have the same [Key].
+func searchesProcesses(c allowlist.Command) bool {
+	f := c.Form()
+	return slices.Contains(f.Argv, "/bin/grep") && !slices.Contains(f.Argv, "/usr/bin/find") &&
+		hasParameter(f, "{init}") && !hasParameter(f, "{vmid}")
+}
+
+// mergedByProcess returns the longer answer, with the processes that only the other one has.
+func mergedByProcess(a, b Answer) Answer {
+	if len(a.Stdout) <= len(b.Stdout) {
+		a, b = b, a
+	}
+	if wasInterrupted := a.Exit > 2 || b.Exit > 2; wasInterrupted {
+		return a
+	}
+	end := []byte{'\n'}
+	if bytes.HasSuffix(a.Stdout, []byte{0}) { // grep -z
+		end = []byte{0}
+	}
+	known := map[string]bool{}
+	for line := range bytes.SplitAfterSeq(a.Stdout, end) {
+		known[string(processDirectory.Find(line))] = true
+	}
+	a.Stdout = slices.Clip(a.Stdout)
+	for line := range bytes.SplitAfterSeq(b.Stdout, end) {
+		if process := processDirectory.Find(line); process != nil && !known[string(process)] {
+			a.Stdout = append(a.Stdout, line...)
+		}
+	}
+	return a
+}
