@@ -72,6 +72,9 @@ type UpdateFacts struct {
 	// BackupServer is set if Node is one. Repos then holds only those that APT has fetched.
 	BackupServer bool
 	PBSVersion   string
+
+	// MalformedSource is the FILE:LINE of an entry for which APT rejects all sources.
+	MalformedSource string
 }
 
 const (

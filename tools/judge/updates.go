@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -35,10 +36,11 @@ func init() {
 				"→ Repositories.",
 		},
 	}, Rule{
-		Code:      "REPO_NONE",
-		Severity:  Warning,
-		Why:       "Without a Proxmox VE repository, the node gets no Proxmox or kernel updates.",
-		Detection: "Reads the components of the enabled APT sources. Their URLs stay on the node. On a backup server, APT must have fetched the index.",
+		Code:     "REPO_NONE",
+		Severity: Warning,
+		Why:      "Without a usable Proxmox VE repository, the node gets no Proxmox or kernel updates.",
+		Detection: "Reads the components of the enabled APT sources, and looks for a malformed entry, which makes APT reject them all. " +
+			"On a backup server, APT must have fetched the index.",
 		Remedy: &Remedy{
 			Advice: "Add the enterprise or no-subscription repository under {node} → Updates → Repositories.",
 		},
@@ -142,7 +144,7 @@ func (j Judge) UpdateListIsStale(age time.Duration) bool {
 func (j Judge) waiting(subject string, r *estate.NodeUpdates, v estate.UpdateFacts, old bool) *Finding {
 	tells := func(kind string) bool { return kind != repoEnterprise || v.Subscribed() }
 	told := v.Repos == nil || slices.ContainsFunc(r.Repositories, tells)
-	if len(v.Updates) == 0 && (v.Updates == nil || old || r.ListAgeS == nil || !told) {
+	if len(v.Updates) == 0 && (v.Updates == nil || old || r.ListAgeS == nil || !told || v.MalformedSource != "") {
 		return nil
 	}
 	r.Packages = show.Cleaned(v.Updates)
@@ -213,6 +215,13 @@ func (j Judge) repositories(subject string, r *estate.NodeUpdates, v estate.Upda
 		}
 	}
 	slices.Sort(r.Repositories)
+	if v.MalformedSource != "" {
+		summary := "APT rejects all sources, because " + show.ID(path.Base(v.MalformedSource)) + " is malformed"
+		return []*Finding{j.Find("REPO_NONE", "", subject, summary, fact("entry", v.MalformedSource)).remedy(Remedy{
+			Advice:   "Correct or remove that entry. Until then, the node gets no updates.",
+			Commands: []Command{pvelens("settings", "repositories")},
+		}).causedBy(groupCause(groupUpdates, subject))}
+	}
 	var out []*Finding
 	if slices.Contains(r.Repositories, repoEnterprise) && !v.Subscribed() {
 		severity, message := Severity(""), "the enterprise repository is enabled but has never been accessible, so every package list refresh fails"

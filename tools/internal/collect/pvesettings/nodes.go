@@ -1,6 +1,7 @@
 package pvesettings
 
 import (
+	"cmp"
 	"slices"
 
 	"pvelens/tools/ask"
@@ -45,17 +46,17 @@ func Repositories(s *ask.Session, inv *ask.Inventory) settings.Listing {
 	return listing
 }
 
-// RejectedRepositories has a sentence for each node whose APT cannot use the listed sources.
+// RejectedRepositories has a sentence for each node whose APT rejects the listed sources, or may do so.
 func RejectedRepositories(repositories []settings.Section) string {
 	var sentences []string
 	for node, own := range show.Groups(repositories, func(r settings.Section) string { return show.Join("/", r.Cluster, r.Host) }) {
-		if rejection := pveconfig.Rejection(node, own); rejection != "" {
+		if rejection := cmp.Or(pveconfig.Rejection(node, own), pveconfig.PossibleRejection(node, own)); rejection != "" {
 			sentences = append(sentences, rejection+".")
 		}
 	}
 	const most = 3
 	if more := len(sentences) - most; more > 0 {
-		sentences = append(sentences[:most], "So does APT on "+show.Many(more, "more node")+".")
+		sentences = append(sentences[:most], "Also check the sources of "+show.Many(more, "more node")+".")
 	}
 	return show.Join(" ", sentences...)
 }
@@ -69,6 +70,8 @@ func EnabledRepositories(s *ask.Session, at ask.Site) (urls []string) {
 	repositories := ask.Told(s, e, "apt-sources", pveconfig.ParseRepositories, s.Tolerate).Value
 	if rejection := pveconfig.Rejection(at.Node, repositories); rejection != "" {
 		s.Miss(at.Node, ask.Errorf(show.Config, "%s, so newer updates are unknown", rejection).WithHint("`pvelens settings repositories` shows the entry"))
+	} else if doubt := pveconfig.PossibleRejection(at.Node, repositories); doubt != "" {
+		s.Tolerate(at.Node, ask.Errorf(show.Unsupported, "%s", doubt).WithCause(show.CauseNotInspectable))
 	}
 	for _, r := range repositories {
 		for _, setting := range r.Settings {

@@ -56,19 +56,35 @@ func ParseRepositories(out []byte) ([]settings.Section, []parse.Note, error) {
 	slices.Sort(paths)
 	var sources []aptSource
 	for _, path := range paths {
-		for _, entry := range aptEntries(lines[path]) {
-			if strings.HasSuffix(path, ".list") {
-				sources = append(sources, listSources(path, entry)...)
-			} else {
-				sources = append(sources, stanzaSources(path, entry)...)
-			}
-		}
+		sources = append(sources, fileSources(path, lines[path])...)
 	}
 	isRejected := slices.ContainsFunc(sources, aptSource.breaksAPT)
 	return show.Each(sources, func(s aptSource) settings.Section { return s.section(isRejected) }), nil, nil
 }
 
-// aptEntries divides a file at its blank lines, which are gaps in the numbers.
+// fileSources reads one file. A gap in its numbers is usually an empty line, which ends a stanza.
+// The filter also omits a line of spaces and a field with a space before its colon, which do not.
+// A fault is therefore uncertain if another stanza or an omitted line could repair it.
+func fileSources(path string, lines []aptLine) (sources []aptSource) {
+	if strings.HasSuffix(path, ".list") {
+		return slices.Concat(show.Each(aptEntries(lines), func(entry []aptLine) []aptSource { return listSources(path, entry) })...)
+	}
+	for _, entry := range aptEntries(lines) {
+		sources = append(sources, stanzaSources(path, entry)...)
+	}
+	stanzas := len(show.Only(sources, func(s aptSource) bool { return s.isStanza }))
+	hasGap := lines[len(lines)-1].number > len(lines)
+	for i, s := range sources {
+		if s.isStanza {
+			sources[i].isUncertain = stanzas > 1 || hasGap && !s.hasCommentedField
+		} else {
+			sources[i].isUncertain = stanzas > 0
+		}
+	}
+	return sources
+}
+
+// aptEntries divides a file at the gaps in its numbers.
 func aptEntries(lines []aptLine) (entries [][]aptLine) {
 	for i, line := range lines {
 		if i == 0 || line.number > lines[i-1].number+1 {
@@ -118,6 +134,8 @@ func stanzaSources(path string, lines []aptLine) (sources []aptSource) {
 }
 
 const commentedOut = "commented out"
+
+var requiredFields = []string{"types", "uris", "suites", "components"}
 
 func oneLineSource(path string, line aptLine) (source aptSource, ok bool) {
 	fragments := line.fragments
@@ -175,7 +193,7 @@ func stanzaSource(path string, lines []aptLine) (source aptSource, ok bool) {
 	}
 	switch {
 	case !live.IsEmpty():
-		source.Values = live
+		source = aptSource{Values: live, isStanza: true, hasCommentedField: slices.ContainsFunc(requiredFields, commented.Has)}
 		source.fault = source.findFault()
 	case !indented.IsEmpty():
 		source = aptSource{Values: indented, skipped: "indented"}

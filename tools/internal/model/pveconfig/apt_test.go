@@ -91,10 +91,10 @@ func TestSourcesAgreeWithAPT(t *testing.T) {
 	for name, texts := range map[string][]string{
 		"a.sources": {
 			stanza, "#" + stanza, " " + stanza, off + rest, off + types, "Types: rpm\n" + rest,
-			types + suites + components, types + uris + components, types + uris + suites, types + " " + rest, types + "\n" + rest,
+			types + suites + components, types + uris + components, types + uris + suites, types + " " + rest,
 			types + uris + "Suites: ./\n", types + uris + "Suites: ./\n" + components,
 			" " + types + " " + uris + " " + suites + " " + components,
-			entry, "#" + entry, stanza + entry, stanza + "\n" + entry, stanza + "\n" + off,
+			entry, "#" + entry, stanza + entry, entry + "\n" + entry, "# Note\n\n#" + stanza,
 			stanza + off + "Enabled: yes\n", stanza + "Enabled: yes\n" + off, stanza + "Suites: t\n", "# Note: x\n\n" + stanza,
 		},
 		"a.list":     {entry, "  " + entry, stanza, "#" + types + entry, "deb http://a.example/debian s\n", "deb http://a.example/debian ./ m\n"},
@@ -116,6 +116,34 @@ func TestSourcesAgreeWithAPT(t *testing.T) {
 			if slices.Sort(got); !slices.Equal(got, want) || isRejected != (Rejection("pve", repositories) != "") {
 				t.Errorf("%s %q: APT uses %q, got %v", name, text, want, repositories)
 			}
+		}
+	}
+}
+
+func TestAnOmittedLineProvesNoFault(t *testing.T) {
+	testbed.Needs(t, testbed.Programs("apt-get"))
+	const types, rest = "Types: deb\n", "URIs: http://a.example/debian\nSuites: s\nComponents: m\n"
+	for _, c := range []struct{ before, omitted, after string }{
+		{types, "  ", rest},
+		{types + rest, "\t", "Enabled: no\n"},
+		{types + rest, " ", "#" + types + rest},
+		{types + rest, " ", "deb http://a.example/debian line m\n"},
+		{"", "Types : deb", rest},
+	} {
+		var outputs []string
+		for _, line := range []string{"", c.omitted} {
+			files := node{"/etc/apt/sources.list.d/a.sources": c.before + line + "\n" + c.after}
+			if _, isRejected := suitesOfAPT(t, files); isRejected != (line == "") {
+				t.Errorf("%q: rejected by APT: %t", files, isRejected)
+			}
+			outputs = append(outputs, string(files.send(t, "apt-sources")))
+		}
+		if outputs[0] != outputs[1] {
+			t.Errorf("%q: the filter shows a difference: %q", c, outputs)
+		}
+		repositories, _, err := ParseRepositories([]byte(outputs[0]))
+		if err != nil || Rejection("pve", repositories) != "" || PossibleRejection("pve", repositories) == "" {
+			t.Errorf("%q: got %v, %v", c, repositories, err)
 		}
 	}
 }

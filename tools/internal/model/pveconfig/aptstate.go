@@ -17,10 +17,14 @@ type aptSource struct {
 	line int
 	// skipped says why APT passes over its text, and fault why APT would otherwise reject it.
 	skipped, fault string
+	// isUncertain is set if the fault depends on a line that the node did not send.
+	isUncertain bool
+	// isStanza is set for fields that APT sees, and hasCommentedField if a required one beside them is commented out.
+	isStanza, hasCommentedField bool
 }
 
 func (s aptSource) breaksAPT() bool {
-	return s.fault != "" && s.skipped == "" && parse.AptReads(s.path)
+	return s.fault != "" && !s.isUncertain && s.skipped == "" && parse.AptReads(s.path)
 }
 
 func (s aptSource) isSwitchedOff() bool {
@@ -35,7 +39,7 @@ func (s aptSource) findFault() string {
 		return "it lacks Types"
 	case slices.ContainsFunc(strings.Fields(s.Get("types")), isUnknownType):
 		return "its type is neither deb nor deb-src"
-	case s.isSwitchedOff():
+	case s.isSwitchedOff(), slices.Contains(s.Withheld, "enabled"):
 		return ""
 	case !s.Has("uris"):
 		return "it lacks URIs"
@@ -53,6 +57,8 @@ func (s aptSource) findFault() string {
 	return ""
 }
 
+const mayBeMalformed = "unknown (malformed if the lines around it are empty)"
+
 func (s aptSource) section(areAllRejected bool) settings.Section {
 	r := settings.Section{Kind: "APT source", ID: s.path + ":" + strconv.Itoa(s.line)}
 	switch {
@@ -63,6 +69,8 @@ func (s aptSource) section(areAllRejected bool) settings.Section {
 	case s.breaksAPT():
 		r.Add("enabled", "no (malformed)")
 		r.Add("malformed", s.fault)
+	case s.fault != "":
+		r.Add("enabled", mayBeMalformed)
 	case s.isSwitchedOff():
 		r.Add("enabled", "no")
 	case areAllRejected:
@@ -75,11 +83,31 @@ func (s aptSource) section(areAllRejected bool) settings.Section {
 	return r
 }
 
+// MalformedSource returns the FILE:LINE of an entry for which APT rejects all sources, or "".
+func MalformedSource(repositories []settings.Section) string {
+	for _, r := range repositories {
+		if r.Get("malformed") != "" {
+			return r.ID
+		}
+	}
+	return ""
+}
+
+// PossibleRejection names an entry of one node that may be malformed, or is "".
+func PossibleRejection(node string, repositories []settings.Section) string {
+	for _, r := range repositories {
+		if r.Get("enabled") == mayBeMalformed {
+			return show.ID(r.ID) + " on " + show.ID(node) + " may be malformed; `apt-cache policy` fails there if it is"
+		}
+	}
+	return ""
+}
+
 // Rejection says that APT rejects the repositories of one node and why, or is "".
 func Rejection(node string, repositories []settings.Section) string {
-	i := slices.IndexFunc(repositories, func(r settings.Section) bool { return r.Get("malformed") != "" })
-	if i < 0 {
+	source := MalformedSource(repositories)
+	if source == "" {
 		return ""
 	}
-	return "APT on " + show.ID(node) + " rejects all sources, because " + show.ID(repositories[i].ID) + " is malformed"
+	return "APT on " + show.ID(node) + " rejects all sources, because " + show.ID(source) + " is malformed"
 }
