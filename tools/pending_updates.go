@@ -201,7 +201,7 @@ func updatesOfHosts(s *ask.Session, hosts hostChoice) ([]estate.NodeUpdates, []j
 			sources = ask.Each(sites, func(at ask.Site) []string { return pvesettings.EnabledRepositories(s, at) })
 		},
 		func() {
-			nodes = ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return s.UpdateFacts(hosts.inv, at) })
+			nodes = ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return pvesettings.UpdateFacts(s, hosts.inv, at) })
 		},
 		func() { servers = fromBackupServers(s, hosts, (*ask.Session).BackupServerUpdates) },
 	)

@@ -172,7 +172,7 @@ var internalImports = map[string]string{
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
 	"tools/judge":     "settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
-	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups reply routine services survey",
+	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
 	"tools/web":       "uptime logscope servicelist timeline",
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/model/pveconfig"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -79,7 +78,6 @@ func (s *Session) UpdateFacts(inv *Inventory, at Site) estate.UpdateFacts {
 		v.Reason = why
 		return v
 	}
-	var sourcesErr error
 	Together(
 		func() {
 			u := Tell(s, e, "updates", parse.Updates)
@@ -89,14 +87,7 @@ func (s *Session) UpdateFacts(inv *Inventory, at Site) estate.UpdateFacts {
 		func() { v.Packages = Tell(s, e, "node-packages", parse.ParsePackages).Value },
 		func() { v.Proc = Tell(s, e, "node-proc", parse.ParseNodeProc).Value },
 		func() { v.Repos = Tell(s, e, "apt-repos", parse.AptRepositories).Value },
-		func() {
-			sources, err := Hear(s, e, "apt-sources", pveconfig.ParseRepositories)
-			v.MalformedSource, sourcesErr = pveconfig.MalformedSource(sources), err
-		},
 	)
-	if sourcesErr != nil && !Unavailable(sourcesErr) && len(v.Repos) > 0 {
-		s.Tolerate(at.Node, sourcesErr)
-	}
 	if v.ListOutdated() && len(v.Updates) > 0 {
 		v.WithoutInstalled(Tell(s, e, "package-log", parse.PackageChanges).Value)
 	}

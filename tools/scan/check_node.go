@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/pvesettings"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -101,7 +102,7 @@ func checkUpdates(t *Target) []*judge.Finding {
 	if t.Cluster == nil {
 		return checkBackupServerUpdates(t)
 	}
-	updates, findings := t.Judge.NodeUpdatesOf(t.Session.UpdateFacts(t.Result.Inv, t.Site()))
+	updates, findings := t.Judge.NodeUpdatesOf(pvesettings.UpdateFacts(t.Session, t.Result.Inv, t.Site()))
 	t.Cluster.Node(t.Node).Updates = updates
 	return findings
 }
