@@ -220,13 +220,22 @@ func parseAt(path string, data []byte, positions []toml.DecodeError) (*Config, e
 
 var windowsPathInDoubleQuotes = regexp.MustCompile(`= *"(~|[A-Za-z]:)\\[^\\]`)
 
+var (
+	unquotedAddress    = regexp.MustCompile(`^([^"'#]|"[^"]*"|'[^']*')*\d\.\d+\.\d+\.[\d*]`)
+	keyForReservations = regexp.MustCompile(`(?i)dhcp|reserv`)
+)
+
 // decodeError turns what go-toml says into file, line, column, key and right form.
 func decodeError(path string, data []byte, err error) error {
 	var strict *toml.StrictMissingError
 	if errors.As(err, &strict) {
 		first := strict.Errors[0]
 		row, col := first.Position()
-		return configError("Valid keys: "+knownKeys(first.Key())+".", "%s:%d:%d: %s: unknown key", path, row, col, dotted(first.Key())).at(row, first.Key())
+		hint := "Valid keys: " + knownKeys(first.Key()) + "."
+		if key := first.Key(); len(key) == 3 && keyForReservations.MatchString(key[2]) {
+			hint = "Did you mean reserved_addresses? It takes " + forms["reserved_addresses"] + "."
+		}
+		return configError(hint, "%s:%d:%d: %s: unknown key", path, row, col, dotted(first.Key())).at(row, first.Key())
 	}
 	reason := strings.TrimPrefix(err.Error(), "toml: ")
 	var bad *toml.DecodeError
@@ -237,7 +246,11 @@ func decodeError(path string, data []byte, err error) error {
 	if name := userinput.PastedCharacterAt(string(data), row, col); name != "" {
 		return configError("Remove it, or replace it with a plain space or quote.", "%s:%d:%d: invalid TOML: %s", path, row, col, name).at(row, bad.Key())
 	}
-	if lines := strings.Split(string(data), "\n"); row <= len(lines) && windowsPathInDoubleQuotes.MatchString(lines[row-1]) {
+	lines := strings.Split(string(data), "\n")
+	if row <= len(lines) && unquotedAddress.MatchString(lines[row-1]) {
+		return configError("Put each address, range or network in quotes.", "%s:%d:%d: invalid TOML: an address without quotes", path, row, col).at(row, bad.Key())
+	}
+	if row <= len(lines) && windowsPathInDoubleQuotes.MatchString(lines[row-1]) {
 		return configError("Put a path with backslashes in single quotes, or write it with slashes.",
 			"%s:%d:%d: invalid TOML: in double quotes, a backslash begins an escape sequence", path, row, col).at(row, bad.Key())
 	}

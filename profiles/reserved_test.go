@@ -1,6 +1,7 @@
 package profiles
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -54,6 +55,22 @@ func TestReservedAddressesNameTheMistake(t *testing.T) {
 		_, err := withReserved(c[0])
 		if got := fmt.Sprint(err); !strings.Contains(got, c[1]) || !strings.HasPrefix(got, "profiles.toml:4:") {
 			t.Errorf("%.40s: got %s, want %s", c[0], got, c[1])
+		}
+	}
+}
+
+func TestHintsLeadToReservedAddresses(t *testing.T) {
+	for line, want := range map[string]string{
+		`reserved_addresses = 10.0.0.100-10.0.0.199`:        "in quotes",
+		`reserved_addresses = 10.0.0.100 - 199`:             "in quotes",
+		`reserved_addresses = ["10.0.0.5", 10.0.0.100-199]`: "in quotes",
+		`permitted_networks = [10.0.0.0/24]`:                "in quotes",
+		`dhcp_range = "10.0.0.100-199"`:                     "mean reserved_addresses?",
+		`reserved_address = "10.0.0.5"`:                     "mean reserved_addresses?",
+	} {
+		_, err := parse("profiles.toml", []byte("[profiles.lab]\n"+line))
+		if e, ok := errors.AsType[*Error](err); !ok || !strings.Contains(e.Hint, want) {
+			t.Errorf("%s: got %#v, want %s", line, err, want)
 		}
 	}
 }
