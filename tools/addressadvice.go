@@ -28,7 +28,8 @@ func adviceFor(s *ask.Session, b *addressbook.Book, c judge.AddressCheck) (advic
 		advice.DHCPNote, advice.ProfileExample = b.RangeAdvice(address)
 	}
 	if c.Doubt != "" {
-		advice.Hint = "To rule a guest out, run " + observeCommand(s) + " the next time that it is on. A VM needs its guest agent for that."
+		advice.Hint = "Addresses that are set inside a guest, or for its containers, are not in its Proxmox configuration. To read them, run " +
+			observeCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
 	}
 	return advice
 }

@@ -31,7 +31,7 @@ type Finds struct {
 	enter *judge.Remedy // the command that opens a shell in the first guest
 }
 
-// A Find is one guest, container, node, storage, site, interface, VLAN or device.
+// A Find is one guest, container, node, storage, site, interface, VLAN, device or reservation.
 type Find struct {
 	What  string `json:"what"`
 	Name  string `json:"name"`
@@ -41,6 +41,9 @@ type Find struct {
 	VMID  int    `json:"vmid,omitempty"`
 	Type  string `json:"type,omitempty"` // of a guest: lxc or qemu
 }
+
+// reservedAddress is the Find.What of an address that a DHCP server or Docker sets aside.
+const reservedAddress = "reservation"
 
 // FindTool searches everything for one text.
 var FindTool = Define("find", "Find a guest, container, image, address, port or tag",
@@ -108,8 +111,15 @@ func (f Find) shortLabel() string {
 	return show.Either(f.What == "site", uptime.LabelOf(f.Name), f.label())
 }
 
+func (l *Finds) isOnlyReserved() bool {
+	return len(l.Items) == 1 && l.Total <= 1 && l.Items[0].What == reservedAddress
+}
+
 func (f *finder) sentence() string {
 	items := f.out.Items
+	if f.out.isOnlyReserved() {
+		return items[0].Name + " is reserved: " + items[0].Why + "."
+	}
 	portUnused := f.query.hasHost() && f.query.port.Number != 0 && !f.listens && len(f.published) == 0
 	if len(items) == 1 && portUnused {
 		return fmt.Sprintf("Found %s. No listener on port %d was seen.", items[0].label(), f.query.port.Number)
@@ -153,6 +163,9 @@ func (f *finder) portCaveat() string {
 // Tables shows the matches.
 func (l *Finds) Tables() []show.Table {
 	t := show.TableOf(l.Sentence, l.Items, "name() where state match=why", Find.shortLabel)
+	if l.isOnlyReserved() { // the row would repeat the sentence
+		t = show.Table{Title: l.Sentence}
+	}
 	if l.Returned < l.Total {
 		t = t.Noted(l.Page.Note("matches"))
 	}

@@ -23,6 +23,8 @@ type FreeList struct {
 	MoreItems int                  `json:"more_items,omitempty"`
 	Skipped   int                  `json:"skipped"`
 	Reason    string               `json:"reason,omitempty"`
+	// Ranges are the reserved ones, if too few addresses were found.
+	Ranges []string `json:"ranges,omitempty"`
 	AddressAdvice
 
 	isShort bool // fewer addresses look unused than were requested
@@ -46,7 +48,7 @@ func (l *FreeList) Tables() []show.Table {
 	others := show.Only(l.Items[min(len(l.Items), 1):], func(c judge.AddressCheck) bool { return c.Verdict != estate.Free })
 	for reason, group := range show.Groups(others, func(c judge.AddressCheck) string { return c.Reason }) {
 		if addresses := strings.Join(show.Each(group, address), ", "); reason == l.Items[0].Reason {
-			t = t.Noted("Likewise\t" + addresses)
+			t = t.Noted("Same result\t" + addresses)
 		} else {
 			t = t.Noted("Uncertain\t" + addresses + ": " + reason)
 		}
@@ -56,7 +58,7 @@ func (l *FreeList) Tables() []show.Table {
 		t = t.Noted(show.Beside("Also unchecked", l.Items[0].Missing[inTitle:]...)...)
 	}
 	t = t.Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
-		Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
+		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
 	return append([]show.Table{t}, l.tables()...)
 }
 
@@ -97,6 +99,9 @@ var findFree = Define("find_free_address", "Find an unused IP address",
 		found := b.Search(network, first, in.Count)
 		out := &FreeList{Network: network.String(), Free: found.Free, Items: found.Items, Skipped: found.Skipped, Reason: found.Reason}
 		out.isShort = len(show.Only(out.Items, looksUnused)) < in.Count
+		if out.isShort {
+			out.Ranges = b.ReservedRanges(network)
+		}
 		if len(out.Items) > 0 {
 			out.AddressAdvice = adviceFor(s, b, out.Items[0])
 		}

@@ -155,16 +155,19 @@ func (f *finder) searchGuest(g *ask.Place, neighbours []parse.Neighbour) {
 	}
 }
 
-// searchKnownAddresses finds the guest of an address that no configuration or neighbour table gives to one.
-// Listing the containers has already searched the VMs.
+// searchKnownAddresses finds the guest of an address that no configuration or neighbour table gives to one,
+// or else its reservation. Listing the containers has already searched the VMs.
 func (f *finder) searchKnownAddresses(runtimes []estate.RuntimeAnswer) {
 	quiet, known, guests := f.s.Isolated(), guestaddresses.Open(f.s, f.inv), guestaddresses.Guests(f.inv)
-	known.ReadFromNodes(guests)
+	ask.Together(func() { known.ReadFromNodes(guests) }, func() { known.ReadDHCP(guestaddresses.RunningLXC(f.inv)) })
 	guestaddresses.Remember(f.s, f.inv, survey.All(quiet, f.inv, runtimes), runtimes)
+	var reservations []Find
 	for _, g := range guests {
 		for _, seen := range known.Of(g) {
 			switch {
 			case !f.query.isAddress(seen.Address) || seen.Last.IsValid():
+			case seen.Source.IsSetting():
+				reservations = append(reservations, Find{What: reservedAddress, Name: seen.Address.String(), Where: g.Who(), Why: known.Describe(g, seen)})
 			case !seen.IsLive:
 				f.addGuest(g, known.Describe(g, seen))
 			case seen.Source.IsOwn():
@@ -172,6 +175,9 @@ func (f *finder) searchKnownAddresses(runtimes []estate.RuntimeAnswer) {
 				f.addGuest(g, seen.Address.String())
 			}
 		}
+	}
+	if len(f.owners) == 0 && len(reservations) > 0 {
+		f.add(reservations[0])
 	}
 }
 
@@ -210,6 +216,7 @@ func (f *finder) searchDocker(containers []estate.Container) {
 		case q.text.in(c.Name):
 		case network != "":
 			match.Why = fmt.Sprintf("%s on network %s", q.address, show.ID(network))
+			f.dropDeviceOf(c)
 		case portApplies && byPort.chooses(c):
 			match.Why = fmt.Sprintf("publishes port %d", q.port.Number)
 			f.published[subject] = true
@@ -221,6 +228,13 @@ func (f *finder) searchDocker(containers []estate.Container) {
 			continue
 		}
 		f.add(match)
+	}
+}
+
+// dropDeviceOf removes the neighbour that has turned out to be a container.
+func (f *finder) dropDeviceOf(c estate.Container) {
+	for _, n := range c.Networks {
+		f.out.Items = slices.DeleteFunc(f.out.Items, func(match Find) bool { return match.What == "device" && strings.EqualFold(match.Name, n.MAC) })
 	}
 }
 

@@ -25,8 +25,20 @@ type AddressList struct {
 
 // Tables shows the addresses to people.
 func (l *AddressList) Tables() []show.Table {
-	return []show.Table{show.TableOf("", l.Items, "address owner() mac live", ownerWithNote).Noted(l.Page.Note("addresses")).
+	return []show.Table{show.TableOf("", l.Items, "address owner() mac live", ownerWithNote).Noted(l.count()).
 		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.Beside("Unknown", l.Open...)...).Noted(l.Hint).Noted(judge.FindingLines(l.Findings)...)}
+}
+
+// count takes an address with several rows for one.
+func (l *AddressList) count() string {
+	if l.Returned < l.Total {
+		return l.Page.Note("rows")
+	}
+	return show.Count(new(len(distinctAddresses(l.Items))), "addresses")
+}
+
+func distinctAddresses(rows []estate.AddressRow) []string {
+	return slices.Compact(show.Each(rows, func(r estate.AddressRow) string { return r.Address }))
 }
 
 // ownerWithNote adds a row's caveat, but not the kernel's state of a neighbour entry.
@@ -41,8 +53,7 @@ func addressesInShort(rows []estate.AddressRow) string {
 	if len(rows) == 0 {
 		return "No address is known."
 	}
-	addresses := slices.Compact(show.Each(rows, func(r estate.AddressRow) string { return r.Address }))
-	return "Known addresses: " + show.Few(addresses) + "."
+	return "Known addresses: " + show.Few(distinctAddresses(rows)) + "."
 }
 
 type listAddressesIn struct {

@@ -50,7 +50,7 @@ func (b *Book) readDHCP(places []*ask.DockerPlace) {
 			if reservation.MAC == "" && reservation.Name == "" {
 				b.reserve(sourceDHCP, reservation.Address, "listed in the settings of %s", server.Who)
 			} else {
-				b.bind(reservation, "DHCP reservation", server.Who)
+				b.bind(reservation, reservation.ReservationKind(), server.Who)
 			}
 		}
 		for _, lease := range server.Leases {
@@ -137,12 +137,14 @@ func (b *Book) RangeAdvice(a netip.Addr) (advice, line string) {
 		`reserved_addresses = ["` + strings.Join(entries, `", "`) + `"]`
 }
 
+func isSetAside(r estate.NamedRange) bool { return r.Leased || r.Source != "file" }
+
 // ReservedRanges describes the ranges of DHCP servers, Docker and the profile in some networks.
 func (b *Book) ReservedRanges(networks ...netip.Prefix) (texts []string) {
 	ranges := slices.Concat(show.Each(networks, b.rangesIn)...)
 	show.Sort(ranges, func(x, y estate.NamedRange) int { return cmp.Or(x.First.Compare(y.First), cmp.Compare(x.Of, y.Of)) })
 	for _, r := range ranges {
-		if r.Leased || r.Source != "file" {
+		if isSetAside(r) {
 			texts = append(texts, fmt.Sprintf("%s to %s: %s%s", r.First, r.Last, show.If(r.Leased, "DHCP range of "), r.Of))
 		}
 	}

@@ -37,8 +37,10 @@ func (b *Book) Rows(networks ...netip.Prefix) []estate.AddressRow {
 	var rows []estate.AddressRow
 	for _, a := range b.known(networks...) {
 		own := b.view(a).Rows()
-		rows = append(rows, show.Only(own, func(r estate.AddressRow) bool { // a guest's lease needs no second row
-			return r.How != sourceDHCP || !slices.ContainsFunc(own, func(o estate.AddressRow) bool { return o.How != sourceDHCP && o.Of != "" && o.Of == r.Of })
+		rows = append(rows, show.Only(own, func(r estate.AddressRow) bool { // a guest's lease or DNS record needs no second row
+			return r.How != sourceDHCP || !slices.ContainsFunc(own, func(o estate.AddressRow) bool {
+				return o.How != sourceDHCP && o.Of != "" && (o.Of == r.Of || r.MAC == "")
+			})
 		})...)
 	}
 	return rows
@@ -89,6 +91,7 @@ func (b *Book) Usage(network netip.Prefix) judge.AddressUse {
 	b.readFromNodes()
 	_, stopped := b.unchecked(estate.AddressView{})
 	usage := judge.AddressUse{Network: network.String(), Taken: []judge.Address{}, Missing: slices.Concat(b.missing, stopped)}
+	usage.Ranges, usage.RangeBounds = b.ReservedRanges(network), show.Only(b.rangesIn(network), isSetAside)
 	for _, a := range b.known(network) {
 		v := b.view(a)
 		v.Ranges = nil // a failed probe makes an address known, but not taken

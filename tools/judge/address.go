@@ -192,12 +192,16 @@ func (w *weighing) neighbours() {
 	for _, n := range seen { // they were read side by side
 		w.neighbour(n)
 	}
-	if len(w.v.Seen) == 0 && len(w.v.Uplinks) > 0 {
+	// A probe's entries replace those in Seen.
+	hasEntry := slices.ContainsFunc(w.v.Probes, func(p *estate.AddressProbe) bool {
+		return slices.ContainsFunc(p.After, estate.NeighbourSeen.Answered)
+	})
+	if len(w.v.Seen) == 0 && !hasEntry && w.memory == "" && len(w.v.Uplinks) > 0 {
 		w.add("neighbour", false, estate.Weak, "not in any node's neighbour table")
 	}
 	for _, p := range w.v.Probes {
 		if p.Answered {
-			w.used = w.add("probe", true, estate.Proof, "replied to a ping from %s", p.Node)
+			w.used = w.add("probe", true, estate.Proof, "%s to a ping from %s", show.Join(" ", w.responder(p), "replied"), p.Node)
 		} else {
 			w.add("probe", false, estate.Weak, "no reply to a ping from %s", p.Node)
 		}
@@ -205,6 +209,16 @@ func (w *weighing) neighbours() {
 			w.neighbour(n)
 		}
 	}
+}
+
+// responder names the guest or node to whose MAC address a ping went, or returns "".
+func (w *weighing) responder(p *estate.AddressProbe) string {
+	for _, n := range p.After {
+		if owner := w.v.Owners[strings.ToLower(n.MAC)]; !n.MayBeProxy(owner) {
+			return owner
+		}
+	}
+	return ""
 }
 
 func (w *weighing) neighbour(n estate.NeighbourSeen) {

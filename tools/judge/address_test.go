@@ -285,3 +285,17 @@ func TestTwoAnswerForOneAddress(t *testing.T) {
 		}
 	}
 }
+
+func TestAReplyThroughAStaleEntryNamesItsOwner(t *testing.T) {
+	entry := neighbour("10.20.0.9", "aa:bb:cc:00:00:01", "STALE")
+	c := judge.JudgeAddress(estate.AddressView{
+		AddressPlan: estate.AddressPlan{Owners: map[string]string{entry.MAC: "VM 110 (apps)"}},
+		Address:     entry.Addr,
+		Uplinks:     []estate.Uplink{{Cluster: entry.Cluster, Node: entry.Node, Dev: entry.Dev, Prefix: netip.PrefixFrom(entry.Addr, 24)}},
+		Probes:      []*estate.AddressProbe{{Node: entry.Node, Dev: entry.Dev, Answered: true, After: []estate.NeighbourSeen{entry}}},
+	})
+	denial := estate.Find(c.Evidence, func(e estate.AddressEvidence) bool { return !e.Found })
+	if c.Reason != "VM 110 (apps) replied to a ping from pve1" || denial != nil {
+		t.Errorf("%+v", c)
+	}
+}

@@ -91,6 +91,9 @@ type AddressUse struct {
 	Network string    `json:"network"`
 	Taken   []Address `json:"taken"`
 	Missing []string  `json:"missing"`
+	// Ranges are reserved by DHCP servers, Docker or the profile. RangeBounds holds them for the page's grid.
+	Ranges      []string            `json:"ranges,omitempty"`
+	RangeBounds []estate.NamedRange `json:"-"`
 }
 
 // An Address is one that somebody has, or needs. Kind is guest, node, device or, where
@@ -261,5 +264,5 @@ func (n AddressUse) table() show.Table {
 	if others := show.Only(n.Taken, func(a Address) bool { return a.Who == "" }); len(others) > 0 {
 		t = t.Noted("Taken, but the owner is unknown: " + strings.Join(show.Each(others, func(a Address) string { return a.Address }), ", "))
 	}
-	return t.Noted(estate.Prefixed("Not checked: ", n.Missing)...)
+	return t.Noted(estate.Prefixed("Reserved from ", n.Ranges)...).Noted(estate.Prefixed("Not checked: ", n.Missing)...)
 }

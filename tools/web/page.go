@@ -331,7 +331,7 @@ type block struct {
 	Known []cell
 }
 
-// A cell is one address. Kind is that of judge.Address, or somebody, free (no sign of
+// A cell is one address. Kind is that of judge.Address, or somebody, reserved, free (no sign of
 // use) or none (outside the network).
 type cell struct {
 	N         int
@@ -360,6 +360,11 @@ func blocks(use judge.AddressUse) []block {
 			b := block{Name: part.String()}
 			for at := part.Addr(); part.Contains(at); at = at.Next() {
 				c := cell{N: int(at.As4()[3]), Kind: "free"}
+				for _, r := range use.RangeBounds {
+					if !at.Less(r.First) && !r.Last.Less(at) {
+						c.Kind = "reserved"
+					}
+				}
 				if !network.Contains(at) || estate.Edge(network, at) != "" {
 					c.Kind = "none"
 				}

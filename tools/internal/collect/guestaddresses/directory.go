@@ -104,13 +104,14 @@ func (d Directory) Of(p *ask.Place) (all []Sighting) {
 // Describe says who has or had an address, and when.
 func (d Directory) Describe(p *ask.Place, seen Sighting) string {
 	who := show.Join(" in ", seen.What, p.Who())
-	isUse := seen.Source.IsOwn() || seen.Source == Containers
 	switch date := seen.SeenAt.In(d.s.Begun.Location()); {
 	case seen.IsLive:
 		return who
 	case date.IsZero():
 		return "last used by " + who
-	case !isUse, p.Status == estate.Running && !seen.Former:
+	case seen.Source.IsSetting():
+		return who + ", whose settings were read " + show.Ago(*show.AgeS(d.s.Begun, date.Unix()))
+	case p.Status == estate.Running && !seen.Former:
 		return who + ", seen " + show.Ago(*show.AgeS(d.s.Begun, date.Unix()))
 	case date.Year() != d.s.Begun.Year():
 		return "last used by " + who + date.Format(" on 2 January 2006")

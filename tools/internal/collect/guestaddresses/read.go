@@ -1,6 +1,7 @@
 package guestaddresses
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -144,7 +145,11 @@ func (d Directory) ReadDHCP(places []*ask.DockerPlace) ([]dhcpservers.Server, []
 			assigned[p] = append(assigned[p], Entry{Address: r.First, Last: r.Last, What: server.Program})
 		}
 		for _, r := range server.Reservations {
-			assigned[p] = append(assigned[p], Entry{Address: r.Address, What: "DHCP reservation of " + server.Program})
+			what := "listed in the settings of "
+			if client := cmp.Or(show.ID(r.Name), r.MAC); client != "" {
+				what = r.ReservationKind() + " for " + client + ", from "
+			}
+			assigned[p] = append(assigned[p], Entry{Address: r.Address, MAC: r.MAC, What: what + server.Program})
 		}
 		for _, lease := range server.Leases {
 			leases = append(leases, Entry{Address: lease.Address, MAC: lease.MAC})

@@ -41,6 +41,9 @@ const (
 // IsOwn reports whether the source has addresses of the guest itself.
 func (s Source) IsOwn() bool { return s == IPv4 || s == IPv6 || s.IsIndirect() }
 
+// IsSetting reports whether the source has addresses that the guest sets aside for others.
+func (s Source) IsSetting() bool { return s == Networks || s == DHCP }
+
 // IsIndirect reports whether the source knows the guest only by a MAC address.
 func (s Source) IsIndirect() bool { return s == Neighbour || s == Lease }
 

@@ -52,6 +52,16 @@ type Binding struct {
 	MAC, Name string
 	// Expires is zero if it never does.
 	Expires time.Time
+	// IsDNSRecord is set for a reservation that only gives the address a name.
+	IsDNSRecord bool
+}
+
+// ReservationKind says in words which kind of setting a reservation comes from.
+func (b Binding) ReservationKind() string {
+	if b.IsDNSRecord {
+		return "DNS record"
+	}
+	return "DHCP reservation"
 }
 
 // Read parses the output of the DHCP commands for one process. unread is a clause that says why the

@@ -15,7 +15,8 @@ type dnsmasq struct {
 	explained bool
 	// byName is set if a reservation lacks an address, which then comes from hostSources.
 	byName      bool
-	hostSources []option
+	hostSources []string
+	hostRecords []Binding
 }
 
 var dnsmasqLetters = map[string]string{
@@ -47,6 +48,7 @@ func followDnsmasq(r *reader, mainFile string) {
 	if d.byName {
 		d.reserveNamedHosts()
 	}
+	d.Reservations = append(d.Reservations, d.hostRecords...)
 	for _, line := range d.open(d.leaseFile, leases) {
 		if fields := strings.Split(line+" ", " "); len(fields) > 3 {
 			d.addLease(Binding{Expires: expiry(fields[0]), MAC: mac(fields[1]), Address: address(fields[2]), Name: fields[3]})
@@ -82,8 +84,13 @@ func (d *dnsmasq) apply(o option) {
 		if d.entries["/etc/ethers"] != absent {
 			d.readReservations("/etc/ethers")
 		}
-	case "addn-hosts", "hostsdir", "host-record":
-		d.hostSources = append(d.hostSources, o)
+	case "addn-hosts", "hostsdir":
+		d.hostSources = append(d.hostSources, o.value)
+	case "host-record":
+		if b := parseBinding(o.value); b.Address.IsValid() {
+			b.IsDNSRecord = true
+			d.hostRecords = append(d.hostRecords, b)
+		}
 	case "dhcp-leasefile":
 		d.leaseFile = o.value
 	case "leasefile-ro":
@@ -127,9 +134,8 @@ func (d *dnsmasq) readReservations(value string) {
 	}
 }
 
-// reserve takes fields in any order.
-func (d *dnsmasq) reserve(fields string) {
-	var b Binding
+// parseBinding takes fields in any order.
+func parseBinding(fields string) (b Binding) {
 	for field := range strings.FieldsFuncSeq(fields, func(r rune) bool { return strings.ContainsRune("=, \t\"", r) }) {
 		switch {
 		case address(field).IsValid():
@@ -140,7 +146,11 @@ func (d *dnsmasq) reserve(fields string) {
 			b.Name = field
 		}
 	}
-	if b.Address.IsValid() {
+	return b
+}
+
+func (d *dnsmasq) reserve(fields string) {
+	if b := parseBinding(fields); b.Address.IsValid() {
 		d.Reservations = append(d.Reservations, b)
 	} else if b.Name != "" {
 		d.byName = true
@@ -152,11 +162,7 @@ func (d *dnsmasq) reserveNamedHosts() {
 	if d.entries["/etc/hosts"] != absent {
 		d.readReservations("/etc/hosts")
 	}
-	for _, o := range d.hostSources {
-		if o.name == "host-record" {
-			d.reserve(o.value)
-		} else {
-			d.readReservations(o.value)
-		}
+	for _, source := range d.hostSources {
+		d.readReservations(source)
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/judge"
+	"pvelens/tools/web"
 )
 
 // serveDHCP starts dnsmasq in CT 101, with one lease.
@@ -51,7 +53,7 @@ func TestTheDeclaredRange(t *testing.T) {
 	l.suggest(`{}`, "10.0.0.202 is free", "!DHCP")
 	l.ip("10.0.0.200", "is reserved: in the range 10.0.0.1 to 10.0.0.200 of the profile's reserved_addresses")
 	l.declare("10.0.0.202", "10.0.0.254")
-	l.suggest(`{}`, "No unused address was found in 10.0.0.0/24")
+	l.suggest(`{}`, "No unused address was found in 10.0.0.0/24", "10.0.0.202 to 10.0.0.254: the profile's reserved_addresses")
 }
 
 func TestStoppedVMsLeaveAUsableAnswer(t *testing.T) {
@@ -62,6 +64,7 @@ func TestStoppedVMsLeaveAUsableAnswer(t *testing.T) {
 		l.guests[210+i] = &addressGuest{kind: "qemu", name: name, status: "stopped", config: fmt.Sprintf("net0: virtio=BC:24:11:00:02:1%d,bridge=vmbr0", i)}
 	}
 	const want = "10.0.0.112 shows no sign of use. Three stopped VMs could have it: win11, haos and sandbox."
+	l.suggest(`{"count":2}`, "Same result 10.0.0.", "set inside a guest, or for its containers", "an SSH destination or its guest agent")
 	if r := l.suggest(`{}`, want).(*tools.FreeList); r.InShort != want || !r.Complete || len(r.Free) > 0 {
 		t.Errorf("%+v", r)
 	}
@@ -106,6 +109,7 @@ func TestDockerNetworksOnTheLAN(t *testing.T) {
 		l.runDocker(driver)
 		l.entries["pve1/neighbours.out"] = `[{"dst":"10.0.0.54","dev":"vmbr0","lladdr":"` + mac + `","state":["REACHABLE"]}]` + "\n"
 		l.ip("10.0.0.54", "is in use: container unifi in VM 201 (apps)")
+		l.expect(tools.FindTool, `{"text":"10.0.0.54"}`, "container unifi", "!device")
 		l.ip("10.0.0.254", "is reserved: in the range 10.0.0.128 to 10.0.0.255 of Docker network lan in VM 201")
 		l.ip("10.0.0.127", `is reserved: auxiliary address "host"`)
 		l.expect(tools.GuestsTool, `{}`, "10.0.0.61", "!10.0.0.54")
@@ -134,5 +138,38 @@ func TestAnOlderRecordingHasProbesOfTheFirstAddresses(t *testing.T) {
 	env.Recording = "old.txt"
 	if r := harness.MustCall[*tools.FreeList](t, env, "find_free_address", `{}`); fmt.Sprint(r.Free) != "[10.0.0.1]" || !r.Complete {
 		t.Errorf("%+v", r)
+	}
+}
+
+func TestAReservationIsNotTheServersAddress(t *testing.T) {
+	l := newAddressLab(t)
+	l.serveDHCP("00:11:22:33:44:66 10.0.0.30 phone")
+	const want = "10.0.0.100 is reserved: DHCP reservation for printer, from dnsmasq in CT 101 (dns)"
+	l.expect(tools.FindTool, `{"text":"10.0.0.100"}`, want+".", "!pct enter", "!MATCH")
+	l.stop(101)
+	l.expect(tools.FindTool, `{"text":"10.0.0.100"}`, want)
+	l.ip("10.0.0.100", want+", whose settings were read 3 days ago.")
+}
+
+func TestAHostRecordReserves(t *testing.T) {
+	l := newAddressLab(t)
+	l.serveDHCP("00:11:22:33:44:66 10.0.0.30 phone")
+	l.entries["pve1/root/evidence/guest-101-files/etc/dnsmasq.conf"] += "host-record=nas,10.0.0.101,fd00::1,300\nhost-record=resolver,10.0.0.111\n"
+	l.suggest(`{}`, "10.0.0.102 is free")
+	l.expect(harness.Tool("list_addresses"), `{}`, "DNS record for nas, from dnsmasq", "!resolver")
+}
+
+func TestReportsShowReservedRanges(t *testing.T) {
+	l := newAddressLab(t)
+	l.serveDHCP("00:11:22:33:44:66 10.0.0.30 phone")
+	const note = "Reserved from 10.0.0.1 to 10.0.0.99: DHCP range of dnsmasq in CT 101 (dns)"
+	var page strings.Builder
+	if err := web.Write(&page, l.expect(tools.ReportTool, `{}`, note).(*judge.Report), time.UTC); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{note, `"reserved">99<`, `"free">101<`, `title="media">40<`} {
+		if !strings.Contains(page.String(), want) {
+			t.Errorf("the page lacks %s", want)
+		}
 	}
 }
