@@ -123,9 +123,9 @@ const fstabPattern = `^[[:space:]]*#` + // marks the line as a comment
 	`|none[[:space:]]+((defaults|nofail|_netdev|r[ow]),)*r?bind)` +
 	`|noauto|x-systemd\.automount`
 
-const fstabTypes = `auto|ext[234]|xfs|zfs|jfs|btrfs|f2fs|bcachefs|vfat|exfat|ntfs3?|ntfs-3g|hfsplus|` +
-	`nfs4?|cifs|smb3|ceph|9p|virtiofs|glusterfs|davfs|sshfs|s3fs|rclone|mergerfs|autofs|bind|` +
-	`fuse(blk|3|\.[a-z0-9-]{1,20})?`
+const fstabTypes = `auto|ext[234]|xfs|zfs|jfs|btrfs|f2fs|bcachefs|vfat|exfat|ntfs3?|ntfs-3g|` +
+	`hfsplus|nfs4?|cifs|smb3|ceph|9p|virtiofs|glusterfs|davfs|sshfs|s3fs|rclone|mergerfs|` +
+	`autofs|bind|fuse(blk|3|\.[a-z0-9-]{1,20})?`
 
 // mountSourcePattern matches fragments of a line of mountinfo. It matches a source whole or not
 // at all.
