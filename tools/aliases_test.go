@@ -46,11 +46,15 @@ func TestOtherSpellingsGiveTheSameResult(t *testing.T) {
 				spelling{tool.Name, `{"guest":104}`, `{"guest":"` + show.Guest("lxc", 104, "immich") + `"}`})
 		}
 	}
-	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
-	env.Uncut = true
+	lab := fixtures.Homelab()
+	newProcess := func() *ask.Env { // a second call may reuse a reply, and would state its age
+		env := asktest.Replay(t, lab, fixtures.Options{})
+		env.Uncut = true
+		return env
+	}
 	for _, c := range cases {
-		want, ok := resultText(t, env, c.tool, c.canonical)
-		if got, _ := resultText(t, env, c.tool, c.other); !ok || got != want {
+		want, ok := resultText(t, newProcess(), c.tool, c.canonical)
+		if got, _ := resultText(t, newProcess(), c.tool, c.other); !ok || got != want {
 			t.Errorf("%s %s:\n got %.300s\nwant %.300s", c.tool, c.other, got, want)
 		}
 	}

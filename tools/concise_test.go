@@ -54,6 +54,11 @@ func TestUsageSummaryStatesLevelAndCoverage(t *testing.T) {
 		{"node/pve1", "memory", 99.5, 0.205, "only 20.5% of the period", false},
 	} {
 		h := UsageHistory{Items: []estate.MetricUsage{{Subject: tt.subject, Metric: tt.metric, Latest: tt.used, Limit: new(100.0), CoverageRatio: tt.coverage}}}
+		h.period.To = 60 * 60
+		if got := h.headline(); strings.Contains(got, "no sustained") {
+			t.Errorf("%+v, for an hour: %s", tt, got)
+		}
+		h.period.To *= 7 * 24
 		if got := h.headline(); !strings.Contains(got, tt.want) || strings.Contains(got, "no sustained") != tt.rulesOutGrowth {
 			t.Errorf("%+v: %s", tt, got)
 		}

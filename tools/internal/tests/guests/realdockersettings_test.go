@@ -185,7 +185,7 @@ func TestUnknownDockerKeysStayOnTheHost(t *testing.T) {
 				t.Fatalf("%v: %s%s", err, a.Stdout, a.Stderr)
 			}
 			const want = "{[mounts: target=/data user: app] " +
-				"[annotations future mounts.future on_build security_opt.credentialspec shell networks.lan.future]}"
+				"[annotations future mounts.future on_build security_opt.credentialspec shell networks.lan.future] []}"
 			if got := fmt.Sprint(objects[0].Container().Values); got != want {
 				t.Errorf("got %s", got)
 			}
