@@ -123,7 +123,7 @@ func (in *installation) serveDemo() *mcp.ClientSession {
 	go func() {
 		defer close(done)
 		defer a.shutdown()
-		replies.CloseWithError(root.ExecuteContext(in.t.Context()))
+		replies.CloseWithError(root.Execute()) // closing its input ends it, while a cancellation would end the process
 	}()
 	in.t.Cleanup(func() { <-done })
 	return connectMCP(in.t, &mcp.IOTransport{Reader: fromServer, Writer: toServer})
