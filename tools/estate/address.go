@@ -262,10 +262,10 @@ func (v AddressView) Rows() []AddressRow {
 		}
 		owner, known := v.Owners[n.MAC], false
 		for i, r := range rows[:min(len(rows), holdersSeen)] {
-			bare := r.MAC == "" && owner == "" && slices.Contains([]string{"node", "profile", "network", "storage", "file", "dhcp"}, r.How)
+			bare := r.MAC == "" && (r.How == "node" || r.How == "profile") && owner == ""
 			if r.MAC == n.MAC || bare || owner != "" && r.Of == owner {
 				rows[i].Live, known = r.Live || !stopped[i] || n.Grade() == parse.GradeAnswered, true
-				if bare && r.How != "node" {
+				if r.How == "profile" {
 					rows[i].MAC = n.MAC
 				}
 			}

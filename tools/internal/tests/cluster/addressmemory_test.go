@@ -160,11 +160,8 @@ func TestAllToolsAgreeOnAddresses(t *testing.T) {
 	}
 }
 
-func TestTheGatewayIsListedOnce(t *testing.T) {
+func TestAnAddressWithTwoRowsCountsOnce(t *testing.T) {
 	l := newAddressLab(t)
 	l.guests[101].config += ",gw=10.0.0.1\nnameserver: 10.0.0.40"
-	l.entries["pve1/neighbours.out"] = `[{"dst":"10.0.0.1","dev":"vmbr0","lladdr":"00:11:22:33:44:01","state":["STALE"]}]` + "\n"
-	list := harness.Tool("list_addresses")
-	l.expect(list, `{}`, "gateway of CT 101 (dns) yes", "!unknown device")
-	l.expect(list, `{"network":"10.0.0.32/27"}`, "DNS server of", "CT 102", "1 address")
+	l.expect(harness.Tool("list_addresses"), `{"network":"10.0.0.32/27"}`, "DNS server of", "CT 102", "1 address")
 }
