@@ -163,10 +163,7 @@ func (s *Session) awaitListing(l listing, relevance storageRelevance) bool {
 	arrived, _ := cached(s, key{memory, relevance, s.wantsDisks(l.storage)}, func() (bool, error) {
 		pace, isBusy := memory.status()
 		if pace == timedOut || pace == overdue && relevance == unrelatedStorage {
-			if !isBusy {
-				s.listInBackground(l)
-			}
-			return false, nil
+			return !isBusy && s.retryListing(l), nil
 		}
 		var limit <-chan time.Time
 		if relevance == unrelatedStorage {
@@ -181,6 +178,18 @@ func (s *Session) awaitListing(l listing, relevance storageRelevance) bool {
 		}
 	})
 	return arrived
+}
+
+// retryListing tries a slow storage again, and reports whether it answered at once. It waits briefly,
+// because a call that has been answered sends no further command.
+func (s *Session) retryListing(l listing) bool {
+	const headStart = 100 * time.Millisecond
+	select {
+	case <-s.listInBackground(l):
+		return true
+	case <-time.After(headStart):
+		return false
+	}
 }
 
 // listInBackground starts a listing that may outlast the answer, for the benefit of later calls. The
