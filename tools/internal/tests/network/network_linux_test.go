@@ -20,6 +20,7 @@ import (
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/judge"
 )
 
 const programsVariable = "PVELENS_TEST_DHCP"
@@ -96,12 +97,25 @@ func (v *vlan) checkSearch(t *testing.T, env func() *ask.Env) {
 		got = append(got, found.Free...)
 		for _, item := range found.Items[len(found.Free):] {
 			t.Logf("%s is %s: %s", item.Address, item.Verdict, item.Reason)
+			if afterPendingProbe(t, env, item).Verdict == estate.Free {
+				got = append(got, item.Address)
+			}
 		}
 	}
+	slices.SortFunc(got, func(a, b string) int { return netip.MustParseAddr(a).Compare(netip.MustParseAddr(b)) })
 	if !slices.Equal(got, v.free()) {
 		t.Errorf("got %v, want %v\ntaken: %v", got, v.free(), v.taken)
 	}
 	t.Logf("%d free, %d taken", len(got), len(v.taken))
+}
+
+// afterPendingProbe asks again if the answer says so. On a busy machine, the kernel can still be
+// waiting for an ARP reply when its table is read.
+func afterPendingProbe(t *testing.T, env func() *ask.Env, check judge.AddressCheck) judge.AddressCheck {
+	for attempt := 0; attempt < 5 && strings.Contains(check.Reason, "the probe is still pending"); attempt++ {
+		check = harness.MustCall[*tools.AddressReport](t, env(), "check_ip_availability", fmt.Sprintf(`{"address":%q}`, check.Address)).AddressCheck
+	}
+	return check
 }
 
 // checkFirstUse has no history, so nothing tells the address of the stopped VM.
