@@ -114,9 +114,7 @@ func StackOf(rows []Container, project string) ComposeStack {
 		if c.WorkingDir != "" {
 			r.WorkingDirs = show.AppendOnce(r.WorkingDirs, CleanPath(c.WorkingDir))
 		}
-		for _, f := range c.ConfigFiles {
-			r.ConfigFiles = show.AppendOnce(r.ConfigFiles, f)
-		}
+		r.ConfigFiles = mergeInOrder(r.ConfigFiles, c.ConfigFiles)
 		if c.OneOff {
 			r.OneOff = append(r.OneOff, c)
 			continue
@@ -137,7 +135,6 @@ func StackOf(rows []Container, project string) ComposeStack {
 		}
 	}
 	slices.Sort(r.WorkingDirs)
-	slices.Sort(r.ConfigFiles)
 	sortContainers(r.OneOff)
 	for _, name := range slices.Sorted(maps.Keys(at)) {
 		s := at[name]
@@ -154,6 +151,19 @@ func StackOf(rows []Container, project string) ComposeStack {
 	}
 	r.State = r.state()
 	return r
+}
+
+// mergeInOrder adds each new file before those that follow it, because the later file overrides.
+func mergeInOrder(known, files []string) []string {
+	at := len(known)
+	for _, file := range slices.Backward(files) {
+		if i := slices.Index(known, file); i >= 0 {
+			at = i
+		} else {
+			known = slices.Insert(known, at, file)
+		}
+	}
+	return known
 }
 
 // replicaGaps returns the unused replica numbers below the highest one.
