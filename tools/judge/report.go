@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/timeline"
+	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
@@ -32,6 +33,8 @@ type Report struct {
 	Services             []servicelist.Row `json:"services"`
 	ServicesNotInspected []servicelist.Gap `json:"services_not_inspected"`
 	Sites                []uptime.Row      `json:"sites,omitempty"`
+	// Topology is what the map draws.
+	Topology topology.Model `json:"-"`
 	// Timeline holds the past of the sites, for the page.
 	Timeline timeline.View `json:"-"`
 	// Addresses holds the main IP address of each node and guest, by subject.

@@ -1,0 +1,110 @@
+package topology
+
+import "slices"
+
+// A Graph is a model with its indexes.
+type Graph struct {
+	items              map[ID]*Item
+	children           map[ID][]*Item
+	byClient, byServer map[ID][]Dependency
+}
+
+// Graph indexes the model.
+func (m Model) Graph() Graph {
+	g := Graph{map[ID]*Item{}, map[ID][]*Item{}, map[ID][]Dependency{}, map[ID][]Dependency{}}
+	for i := range m.Items {
+		item := &m.Items[i]
+		g.items[item.ID] = item
+		g.children[item.Parent] = append(g.children[item.Parent], item)
+	}
+	for _, d := range m.Dependencies {
+		g.byClient[d.Client] = append(g.byClient[d.Client], d)
+		g.byServer[d.Server] = append(g.byServer[d.Server], d)
+	}
+	return g
+}
+
+// Item returns an item, or nil.
+func (g Graph) Item(id ID) *Item { return g.items[id] }
+
+// Children returns what is directly in an item, or for "" the top level.
+func (g Graph) Children(id ID) []*Item { return g.children[id] }
+
+// Subtree returns an item and everything in it.
+func (g Graph) Subtree(id ID) []ID {
+	ids := []ID{id}
+	for _, child := range g.children[id] {
+		ids = append(ids, g.Subtree(child.ID)...)
+	}
+	return ids
+}
+
+// ancestry returns an item and those around it whose needs are also its own. A node's are not.
+func (g Graph) ancestry(id ID) []ID {
+	ids := []ID{id}
+	for item := g.items[id]; item != nil; {
+		if item = g.items[item.Parent]; item != nil && item.Kind != Node {
+			ids = append(ids, item.ID)
+		}
+	}
+	return ids
+}
+
+// A Step is a dependency on the way from an item.
+type Step struct {
+	Dependency
+	Indirect bool
+}
+
+// Needs returns what an item and its contents need from outside, and then what that requires in turn.
+func (g Graph) Needs(id ID) (steps []Step) {
+	inside, seen := idSet{}, idSet{}
+	clients := seen.add(slices.Concat(inside.add(g.Subtree(id)), g.ancestry(id)))
+	for indirect := false; len(clients) > 0; indirect = true {
+		var next []ID
+		for _, client := range clients {
+			for _, d := range g.byClient[client] {
+				if !inside[d.Server] && (d.Required || !indirect) {
+					steps = append(steps, Step{d, indirect})
+					next = append(next, seen.add(g.ancestry(d.Server))...)
+				}
+			}
+		}
+		clients = next
+	}
+	return steps
+}
+
+// NeededBy returns what needs an item or its contents from outside, and then what needs those that require it.
+func (g Graph) NeededBy(id ID) (steps []Step) {
+	inside, seen := idSet{}, idSet{}
+	servers := seen.add(inside.add(g.Subtree(id)))
+	for indirect := false; len(servers) > 0; indirect = true {
+		var next []ID
+		for _, server := range servers {
+			for _, d := range g.byServer[server] {
+				if !inside[d.Client] {
+					steps = append(steps, Step{d, indirect})
+				}
+				if d.Required && !seen[d.Client] {
+					next = append(next, seen.add(g.Subtree(d.Client))...)
+				}
+			}
+		}
+		servers = next
+	}
+	return steps
+}
+
+type idSet map[ID]bool
+
+// add returns those that were new.
+func (s idSet) add(ids []ID) (added []ID) {
+	for _, id := range ids {
+		if !s[id] {
+			s[id] = true
+			added = append(added, id)
+		}
+	}
+	return added
+}
