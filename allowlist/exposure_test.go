@@ -12,7 +12,7 @@ var outputs = []struct {
 	output  output
 	meaning string
 }{
-	{logText, "These commands are refused until you [allow log access](logs.md). They send whatever a program logged, and secrets are redacted only afterwards, on the client.\n\n" +
+	{logText, "These commands are refused until you [allow log access](../logs.md). They send whatever a program logged, and secrets are redacted only afterwards, on the client.\n\n" +
 		"The commands with the parameter `{logs}` are different: they filter the log on the host, and only that part of their work needs log access. " +
 		"They search `/var/{logs}`. The value `lib` makes them read cloudflared's journal and Docker logs, and is refused without log access. With the value `none`, they read no log."},
 	{wholeFiles, "These commands send whatever the files hold, so check that you keep no secret in them."},
@@ -116,9 +116,9 @@ func TestCommandsNameCommandsThatExist(t *testing.T) {
 	}
 }
 
-// TestDocsExposure keeps the tables of docs/exposure.md current, or writes them with -update.
+// TestDocsExposure keeps the tables of docs/reference/exposure.md current, or writes them with -update.
 func TestDocsExposure(t *testing.T) {
-	keepCurrent(t, "../docs/exposure.md", "exposure", exposureTables(longSummaries(t)))
+	keepCurrent(t, "../docs/reference/exposure.md", "exposure", exposureTables(longSummaries(t)))
 }
 
 // searchesLogs reports whether a parameter decides if the command needs log access.
@@ -156,7 +156,7 @@ func exposureTables(summaries []summary) string {
 	}
 	var links []string
 	for _, s := range summaries {
-		fmt.Fprintf(&b, "[%[1]s]: ../allowlist/long-commands.md#%[1]s\n", s.commands[0].ID)
+		fmt.Fprintf(&b, "[%[1]s]: ../../allowlist/long-commands.md#%[1]s\n", s.commands[0].ID)
 		for _, f := range s.commands {
 			links = append(links, "`"+f.ID+"`", fmt.Sprintf("[`%s`][%s]", f.ID, s.commands[0].ID))
 		}

@@ -82,5 +82,5 @@ func TestDocsHomeReads(t *testing.T) {
 	for _, r := range homeReads {
 		table += fmt.Sprintf("| %s | %s | %s |\n", codeList("and", r.commands...), codeList("and", r.enters...), r.does)
 	}
-	keepCurrent(t, "../docs/exposure.md", "home-reads", table)
+	keepCurrent(t, "../docs/reference/exposure.md", "home-reads", table)
 }

@@ -31,7 +31,7 @@ func TestDocs(t *testing.T) {
 		"checks": scan.Checks, "lower": strings.ToLower,
 		"notes": notes, "everyTool": everyTool, "everyList": everyList, "isPaged": isPaged, "ownParams": ownParams,
 	}).ParseFiles("testdata/docs.tmpl"))
-	for _, name := range []string{"SECURITY.md", "docs/guarantees.md", "docs/checks.md", "docs/tools.md", "tools/mcp/SKILL.md"} {
+	for _, name := range []string{"SECURITY.md", "docs/guarantees.md", "docs/reference/checks.md", "docs/reference/tools.md", "tools/mcp/SKILL.md"} {
 		path := filepath.Join(root(t), filepath.FromSlash(name))
 		old, err := os.ReadFile(path)
 		if err != nil || !generated.Match(old) {

@@ -17,7 +17,7 @@ import (
 func manualPages(t *testing.T) map[string]string {
 	t.Helper()
 	pages := map[string]string{}
-	for _, pattern := range []string{"*.md", "docs/*.md", ".github/*.md", "fixtures/*.md", "allowlist/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", ".github/*.md", "fixtures/*.md", "allowlist/*.md"} {
 		paths, _ := filepath.Glob(filepath.Join(root(t), filepath.FromSlash(pattern)))
 		for _, path := range paths {
 			text, err := os.ReadFile(path)
@@ -126,7 +126,7 @@ func TestDocsLinks(t *testing.T) {
 
 // Hints and comments in the program name pages of the manual.
 func TestDocsNamedInCodeExist(t *testing.T) {
-	page := regexp.MustCompile(`\bdocs/[a-z-]+\.md`)
+	page := regexp.MustCompile(`\bdocs/[a-z/-]+\.md`)
 	named := 0
 	err := filepath.WalkDir(root(t), func(path string, _ os.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".go" {

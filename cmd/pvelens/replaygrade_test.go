@@ -13,7 +13,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// A faultGrade says how much an answer helps; docs/testing.md defines each.
+// A faultGrade says how much an answer helps; docs/development/testing.md defines each.
 type faultGrade string
 
 const (
