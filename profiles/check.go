@@ -53,6 +53,7 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 	})
 	p.ReservedAddresses = c.reservedAddresses(raw.ReservedAddresses, p.PermittedNetworks)
 	c.probe(p)
+	c.list("registries_exclude", p.RegistriesExclude, checkImagePattern)
 	c.sites(p.Sites)
 	p.Devices = c.devices(raw.Devices, p.PermittedNetworks)
 	p.ConnectTimeout = c.duration("connect_timeout", raw.ConnectTimeout, 5*time.Second, 100*time.Millisecond, 5*time.Minute)

@@ -145,6 +145,8 @@ var forms = map[string]string{
 	"probe_wake":           `a list of guests in quotes, such as ["104", "films"]`,
 	"devices":              `a list such as ["nas -> tcp://192.168.1.20:2049", "router -> http://192.168.1.1", "dns://192.168.1.2"]`,
 	"sites":                `a list such as ["https://wiki.example.com -> http://103:8080"]`,
+	"registries":           `true or false`,
+	"registries_exclude":   `a list of images without tags, such as ["myapp", "ghcr.io/anna/*"]`,
 	"connect_timeout":      `a duration from "100ms" to "5m", such as "5s"`,
 	"deadline":             `a duration from "1s" to "1h" and not below connect_timeout, such as "20s"`,
 	"ignore":               `a list of CODE, CODE:SUBJECT or CODE:tag:TAG, such as ["SNAPSHOT_OLD:immich"]`,

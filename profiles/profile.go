@@ -49,6 +49,8 @@ type Profile struct {
 	ProbePaths         []string          `toml:"probe_paths"`          // "SITE -> PATH" or "SITE -> off", instead of a known health path
 	Sites              []string          `toml:"sites"`                // "URL -> SERVICE" for sites whose routes cannot be read
 	Devices            []Device          `toml:"devices"`              // other machines that may be probed
+	Registries         bool              `toml:"registries"`           // permits asking public registries for newer images
+	RegistriesExclude  []string          `toml:"registries_exclude"`   // images whose names are never sent; * matches any text
 	ConnectTimeout     time.Duration     `toml:"connect_timeout"`      // for one connection
 	Deadline           time.Duration     `toml:"deadline"`             // for one tool call
 	Ignore             []string          `toml:"ignore"`               // CODE, CODE:SUBJECT or CODE:tag:TAG
