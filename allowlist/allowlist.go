@@ -76,15 +76,17 @@ var programs = []program{
 			"--timestamps --tail=NUMBER --tail={lines} -v",
 		operands: lines{
 			"ps", "version", "container inspect {container}", "container inspect {cid}",
-			"container logs {cid}", "system df",
+			"container logs {cid}", "system df", "image inspect {object}",
 			"{container,network} inspect {object}", "{system,network} {info,ls}",
 		},
 		why: "These verbs send only GET and HEAD requests to the local daemon.",
 	},
 	{
 		name: "podman", options: "-a --no-trunc --format=FORMAT --timestamps --tail=NUMBER",
-		operands: lines{"ps", "container inspect {container}", "container logs {cid}"},
-		why:      "These verbs change no container, although Podman opens its database for writing.",
+		operands: lines{
+			"ps", "container inspect {container}", "container logs {cid}", "image inspect {object}",
+		},
+		why: "These verbs change no container, although Podman opens its database for writing.",
 	},
 	{
 		name: "find", operands: lines{"PATH..."},
@@ -381,6 +383,7 @@ var topics = [][]Form{
 	containerSocketCommands,
 	workloadCommands,
 	dockerSettingsCommands,
+	imageCommands,
 	directoryCommands,
 	floodCommands,
 	routeCommands,

@@ -192,6 +192,12 @@ var evidence = []Proof{
 			"the argument docker-cli-plugin-metadata",
 	},
 	{
+		Words:  argv{"docker", "image", "inspect"},
+		Effect: None,
+		Source: "docker 28.2: requests recorded",
+		Does:   "sends one GET for each image",
+	},
+	{
 		Words:  argv{"docker", "version"},
 		Effect: None,
 		Source: "docker 28.2: requests recorded",
@@ -203,6 +209,12 @@ var evidence = []Proof{
 		Source: "podman 4.3.1: files traced",
 		Does: "opens its database and locks for writing; the first call on a host also " +
 			"makes directories in /etc, /run and /var/lib or the user's home",
+	},
+	{
+		Words:  argv{"podman", "image", "inspect"},
+		Effect: Podman,
+		Source: "podman 4.3.1: files traced",
+		Does:   "as podman ps",
 	},
 	{
 		Words:  argv{"podman", "container", "logs"},

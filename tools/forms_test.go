@@ -63,6 +63,10 @@ var composed = map[string][]string{
 	`"-history"`:                {"lxc-history", "qemu-history"},
 	`"host-"+form`:              {"host-services", "host-sockets"},
 	`"qemu-"+form`:              {"qemu-services", "qemu-sockets", "qemu-programs"},
+	`"image-inspect"`: {
+		"lxc-docker-image-inspect", "qemu-docker-image-inspect", "host-docker-image-inspect",
+		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
+	},
 	`p.Place.Type+"-"+program+"-"+verb`: {
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-podman-ps", "qemu-podman-inspect",

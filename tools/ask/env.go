@@ -40,6 +40,8 @@ type Backend struct {
 	Baseline string
 	// Probes describes how the sites of the demo or a scenario respond.
 	Probes string
+	// Registries describes what the registries of the demo or a test hold.
+	Registries string
 	// Timeline returns the recorded past of the demo's sites as JSON. It is nil for others.
 	Timeline func() []byte
 	// Reload reads the profile again, so that log access and probing can be withdrawn from a running
