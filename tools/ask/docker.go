@@ -24,7 +24,8 @@ type DockerPlace struct {
 	Brief  bool              // only what runs is wanted: neither versions nor what is installed
 	Err    error             // why there is no whole answer, for problems
 
-	fallback *DockerPlace // the Docker host as which the guest was read, or nil
+	isInspected bool         // Containers is complete
+	fallback    *DockerPlace // the Docker host as which the guest was read, or nil
 }
 
 const noteNotQueried = "not queried, because a query could start it"
@@ -33,14 +34,14 @@ const noteNotQueried = "not queried, because a query could start it"
 const maxIDs = 100
 
 // AskDocker asks every place at once for its containers and their details: what ps says
-// alone is not enough to judge a container. It records what could not be read. A place
-// whose podman runs beside Docker stands once more at the end.
+// alone is not enough to judge a container. It records what could not be read. A machine
+// with several runtimes has a further place for each at the end.
 func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
 	done := s.Counter(len(show.Only(places, func(p *DockerPlace) bool { return !p.Off() })))
 	out := slices.Concat(places, slices.Concat(Each(places, func(p *DockerPlace) []*DockerPlace {
 		second := s.askPlace(p)
 		for _, q := range append([]*DockerPlace{p}, second...) {
-			if q.Place.Status == estate.PlaceOK {
+			if q.Place.Status == estate.PlaceOK && !q.isInspected {
 				s.inspect(q)
 			}
 		}
@@ -65,7 +66,9 @@ func (s *Session) ListContainers(guest *Place) []estate.RuntimeAnswer {
 	p.Brief = true
 	places := append([]*DockerPlace{p}, s.askPlace(p)...)
 	for _, p := range places {
-		p.Containers = estate.ContainersOf(p.Place, p.listed, nil)
+		if !p.isInspected {
+			p.Containers = estate.ContainersOf(p.Place, p.listed, nil)
+		}
 	}
 	return Answers(places)
 }
@@ -85,9 +88,12 @@ func (p *DockerPlace) Name() string {
 // ProblemNode is whom a problem with the place is about.
 func (p *DockerPlace) ProblemNode() string { return cmp.Or(p.Place.Node, p.Place.Host) }
 
-// askPlace finds out which runtimes run, without starting one, and asks them; second is the
-// podman that runs beside Docker.
+// askPlace finds out which runtimes run, without starting one, and asks them; second has the
+// places of all but the first.
 func (s *Session) askPlace(p *DockerPlace) (second []*DockerPlace) {
+	if p.isInspected || p.Place.UID != "" { // it is asked again
+		*p = *p.blank()
+	}
 	if host := s.WithFallback(p); host != p {
 		return s.askAsHost(p, host)
 	}
@@ -111,10 +117,7 @@ func (s *Session) askPlace(p *DockerPlace) (second []*DockerPlace) {
 	}
 	p.failed(err)
 	s.classifyVM(p, err)
-	if len(p.seen.Elsewhose) > 0 && p.Place.Note == "" {
-		p.Place.Note = "other users run rootless " + strings.Join(p.seen.Elsewhose, " and ") + "; their containers are not listed"
-	}
-	return second
+	return s.addFurther(p, second)
 }
 
 // HasRuntime reports whether a container runtime was seen in the place, running or not.
@@ -175,8 +178,7 @@ func (s *Session) notRunning(p *DockerPlace) error {
 	case slices.Contains(there.Installed, "docker"):
 		p.Place.Runtime, p.Place.Note = "docker", noteNotQueried
 		p.Place.Idle = true
-		return verdict{status: estate.PlaceDaemonStopped, text: "the Docker daemon is not running" + show.If(slices.Contains(p.seen.Elsewhose, "docker"),
-			" for root; another user runs rootless Docker, which is not inspected")}
+		return verdict{status: estate.PlaceDaemonStopped, text: "the Docker daemon is not running"}
 	case len(there.Installed) > 0 && p.seen.Podman == parse.CannotTell:
 		return unsure("cannot determine which user, if any, runs Podman containers; "+noteNotQueried, "")
 	case len(there.Installed) > 0:
@@ -360,9 +362,5 @@ func (s *Session) inspect(p *DockerPlace) {
 			p.Err = Errorf(show.Internal, "%s: container inspect: %d containers are missing from the output", p.Name(), len(lost))
 		}
 	}
-	p.Containers = estate.ContainersOf(p.Place, p.listed, told)
-	if !p.part {
-		running := show.Only(p.Containers, func(c estate.Container) bool { return c.State == parse.StateRunning })
-		p.Place.Containers, p.Place.Running = show.Ptr(len(p.Containers)), show.Ptr(len(running))
-	}
+	p.setContainers(estate.ContainersOf(p.Place, p.listed, told))
 }

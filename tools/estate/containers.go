@@ -70,12 +70,17 @@ type ContainerPlace struct {
 	Type       string `json:"type,omitempty"`
 	Node       string `json:"node,omitempty"`
 	Runtime    string `json:"runtime,omitempty"`
+	User       string `json:"user,omitempty"` // of a rootless runtime: the name, or else the UID
+	UID        string `json:"-"`
 	Version    string `json:"version,omitempty"`
 	Status     string `json:"status"`
 	Reason     string `json:"reason,omitempty"`
 	Note       string `json:"note,omitempty"`
 	Containers *int   `json:"containers,omitempty"`
 	Running    *int   `json:"running,omitempty"`
+
+	// Unread lists the machine's other runtimes that gave no answer because of a known limit.
+	Unread []UnreadRuntime `json:"unread_runtimes,omitempty"`
 
 	// Idle is set when the daemon is stopped and none of its containers is running, which
 	// is normal with socket activation.
@@ -114,6 +119,15 @@ type Container struct {
 	parse.Compose
 	Ports       []ContainerPort `json:"ports"`
 	HostNetwork bool            `json:"host_network,omitempty"`
+
+	// Runtime is empty for Docker. A rootless container has a User, and a pod's a Namespace. Name and
+	// Project then end in @USER or @NAMESPACE, which makes them unique on their machine.
+	Runtime   string `json:"runtime,omitempty"`
+	User      string `json:"user,omitempty"`
+	UID       string `json:"-"`
+	Namespace string `json:"namespace,omitempty"`
+	Pod       string `json:"pod,omitempty"`
+	Unit      string `json:"-"` // the user's service that runs a quadlet
 
 	ImageID    string `json:"image_id,omitempty"`
 	ImageStale bool   `json:"image_stale,omitempty"`
@@ -167,7 +181,7 @@ func SumPlaces(answers []RuntimeAnswer) HealthContainers {
 	for _, a := range answers {
 		p := a.Place
 		if p.Runtime != "" {
-			runtimes = append(runtimes, p.Runtime)
+			runtimes = show.AppendOnce(runtimes, p.Runtime)
 		}
 		if p.Status != PlaceOK {
 			sum.Status, sum.Reason = p.Status, show.Clean(p.Reason)
@@ -256,6 +270,9 @@ func ContainersOf(at ContainerPlace, listed []parse.Container, told map[string]*
 	markSupervised(rows)
 	followTasks(rows, awake)
 	markJobs(rows)
+	for i := range rows {
+		rows[i].setOwner(at)
+	}
 	return rows
 }
 

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"pvelens/tools/internal/decode/runtimes"
 )
 
 // A Presence is a question's answer from what was seen. Its zero value is "cannot tell".
@@ -29,6 +31,9 @@ type Runtimes struct {
 	Elsewhose []string // docker or podman of other users, whom that user cannot ask; sorted
 	OnDemand  []string // where something is mounted on demand; nil where that was not seen
 	First     string   // in a container of Proxmox: the number of its first process on the node; "" where it was not seen
+
+	// Further lists the running runtimes that Docker and Podman above do not stand for.
+	Further []runtimes.Instance
 }
 
 // LXCServices reads the form lxc-services: what runs in each container of a Proxmox
@@ -201,9 +206,11 @@ func runtimesOf(list []process, user string) Runtimes {
 		r.First = cmp.Or(r.First, p.first)
 		m := container.FindStringSubmatch(p.group)
 		owner, daemon := userOf(m[1]), p.dockerd && m[1] == p.group
+		further := runtimes.KindOf(m[1], p.group[len(m[1]):])
 		switch {
 		case daemon && owner != "":
 			r.Elsewhose = appendOnce(r.Elsewhose, "docker")
+			further = runtimes.Docker
 		case daemon && !ownsSocket(p.group):
 			second = true
 		case daemon:
@@ -212,8 +219,16 @@ func runtimesOf(list []process, user string) Runtimes {
 			r.Podman = Present
 		case m[2] != "":
 			r.Elsewhose = appendOnce(r.Elsewhose, "podman")
+			further = runtimes.Podman
 		case m[3] != "" && owner == "":
 			r.Running = appendOnce(r.Running, m[3])
+		case owner != user && owner != "" && strings.Contains(m[1], "/podman-pause-"): // all that runs between two restarts
+			further = runtimes.Podman
+		case m[3] != "":
+			further = runtimes.Docker
+		}
+		if further != "" {
+			r.Further = runtimes.Add(r.Further, further, runtimes.UIDOf(m[1]), p.group)
 		}
 	}
 	if second && r.Docker == Absent {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"pvelens/tools/internal/decode/runtimes"
 )
 
 var containerID = strings.Repeat("1a2b3c4d", 8)
@@ -30,25 +32,29 @@ func TestLXCServices(t *testing.T) {
 		groups []string
 		want   Runtimes
 	}{
-		{"no service manager, no daemon", []string{""}, Runtimes{Absent, Absent, nil, none, nil, ""}},
-		{"systemd without docker", []string{"/init.scope", "/system.slice/cron.service"}, Runtimes{Absent, Absent, nil, none, nil, ""}},
-		{"the daemon", []string{"/init.scope", "!/system.slice/docker.service"}, Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"a snap's", []string{"!/system.slice/snap.docker.dockerd.service"}, Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"a second daemon with a socket of its own", []string{"!/system.slice/docker-ci.service"}, Runtimes{CannotTell, Absent, nil, none, nil, ""}},
-		{"the same beside the first", []string{"!/system.slice/docker.service", "!/system.slice/docker-ci.service"}, Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"OpenRC's", []string{"!/openrc.docker"}, Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"started by hand", []string{"!"}, Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"only containerd", []string{"/system.slice/containerd.service"}, Runtimes{Absent, Absent, nil, none, nil, ""}},
-		{"what the daemon left in its group", []string{"/system.slice/docker.service"}, Runtimes{Absent, Absent, nil, none, nil, ""}},
-		{"live-restore: containers without their daemon", []string{"/system.slice/docker-" + containerID + ".scope"}, Runtimes{Absent, Absent, []string{containerID}, none, nil, ""}},
-		{"the same, with the cgroupfs driver", []string{"/docker/" + containerID}, Runtimes{Absent, Absent, []string{containerID}, none, nil, ""}},
-		{"containers with their daemon", []string{"!/system.slice/docker.service", "/system.slice/docker-" + containerID + ".scope"}, Runtimes{Present, Absent, []string{containerID}, none, nil, ""}},
-		{"a daemon inside a container of Docker", []string{"!/system.slice/docker-" + containerID + ".scope/init"}, Runtimes{Absent, Absent, []string{containerID}, none, nil, ""}},
-		{"a daemon inside a pod", []string{"!/kubepods.slice/kubepods-pod1.slice/cri-containerd-" + containerID + ".scope"}, Runtimes{Absent, Absent, nil, none, nil, ""}},
-		{"podman", []string{"/machine.slice/libpod-" + containerID + ".scope/container"}, Runtimes{Absent, Present, nil, none, nil, ""}},
-		{"a daemon inside podman is podman's", []string{"!/machine.slice/libpod-" + containerID + ".scope/system.slice/docker.service"}, Runtimes{Absent, Present, nil, none, nil, ""}},
-		{"a user's", []string{"!" + user + "/app.slice/docker.service", user + "/user.slice/libpod-" + containerID + ".scope"}, Runtimes{Absent, Absent, nil, []string{"docker", "podman"}, nil, ""}},
-		{"root's own session", []string{"/user.slice/user-0.slice/user@0.service/user.slice/libpod-" + containerID + ".scope"}, Runtimes{Absent, Present, nil, none, nil, ""}},
+		{"no service manager, no daemon", []string{""}, Runtimes{Absent, Absent, nil, none, nil, "", nil}},
+		{"systemd without docker", []string{"/init.scope", "/system.slice/cron.service"}, Runtimes{Absent, Absent, nil, none, nil, "", nil}},
+		{"the daemon", []string{"/init.scope", "!/system.slice/docker.service"}, Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"a snap's", []string{"!/system.slice/snap.docker.dockerd.service"}, Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"a second daemon with a socket of its own", []string{"!/system.slice/docker-ci.service"}, Runtimes{CannotTell, Absent, nil, none, nil, "", nil}},
+		{"the same beside the first", []string{"!/system.slice/docker.service", "!/system.slice/docker-ci.service"}, Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"OpenRC's", []string{"!/openrc.docker"}, Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"started by hand", []string{"!"}, Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"only containerd", []string{"/system.slice/containerd.service"}, Runtimes{Absent, Absent, nil, none, nil, "", nil}},
+		{"what the daemon left in its group", []string{"/system.slice/docker.service"}, Runtimes{Absent, Absent, nil, none, nil, "", nil}},
+		{"live-restore: containers without their daemon", []string{"/system.slice/docker-" + containerID + ".scope"}, Runtimes{Absent, Absent, []string{containerID}, none, nil, "", nil}},
+		{"the same, with the cgroupfs driver", []string{"/docker/" + containerID}, Runtimes{Absent, Absent, []string{containerID}, none, nil, "", nil}},
+		{"containers with their daemon", []string{"!/system.slice/docker.service", "/system.slice/docker-" + containerID + ".scope"}, Runtimes{Present, Absent, []string{containerID}, none, nil, "", nil}},
+		{"a daemon inside a container of Docker", []string{"!/system.slice/docker-" + containerID + ".scope/init"}, Runtimes{Absent, Absent, []string{containerID}, none, nil, "", nil}},
+		{"a daemon inside a pod", []string{"!/kubepods.slice/kubepods-pod1.slice/cri-containerd-" + containerID + ".scope"}, Runtimes{Absent, Absent, nil, none, nil, "", []runtimes.Instance{
+			{Kind: runtimes.Kubernetes, Cgroups: []string{"/kubepods.slice/kubepods-pod1.slice/cri-containerd-" + containerID + ".scope"}},
+		}}},
+		{"podman", []string{"/machine.slice/libpod-" + containerID + ".scope/container"}, Runtimes{Absent, Present, nil, none, nil, "", nil}},
+		{"a daemon inside podman is podman's", []string{"!/machine.slice/libpod-" + containerID + ".scope/system.slice/docker.service"}, Runtimes{Absent, Present, nil, none, nil, "", nil}},
+		{"a user's", []string{"!" + user + "/app.slice/docker.service", user + "/user.slice/libpod-" + containerID + ".scope"}, Runtimes{Absent, Absent, nil, []string{"docker", "podman"}, nil, "", []runtimes.Instance{
+			{Kind: runtimes.Docker, UID: "1000", Cgroups: []string{user + "/app.slice/docker.service"}}, {Kind: runtimes.Podman, UID: "1000", Cgroups: []string{"/user.slice/user-1000.slice/user@1000.service/user.slice/libpod-" + containerID + ".scope"}},
+		}}},
+		{"root's own session", []string{"/user.slice/user-0.slice/user@0.service/user.slice/libpod-" + containerID + ".scope"}, Runtimes{Absent, Present, nil, none, nil, "", nil}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			out := append(procs("/lxc/105/ns", tc.groups...), procs("", "!/system.slice/docker.service", "/lxc/1050/ns/init.scope")...)
@@ -71,18 +77,24 @@ func TestHostServices(t *testing.T) {
 		name, in string
 		want     Runtimes
 	}{
-		{"nothing could be seen", "", Runtimes{CannotTell, CannotTell, nil, none, nil, ""}},
-		{"others' processes are hidden", me("/user.slice/user-1000.slice/session-3.scope"), Runtimes{CannotTell, CannotTell, nil, none, nil, ""}},
-		{"neither runs nor is there", first, Runtimes{Absent, Absent, nil, none, nil, ""}},
-		{"cgroup version 1", "/proc/1/cgroup:1:name=systemd:/init.scope\n/proc/8/comm:dockerd\n/proc/8/cgroup:1:name=systemd:/system.slice/docker.service\n", Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"nothing is mounted on demand", first + "/etc/mtab: / ext4\n/etc/mtab: /proc/sys/fs/binfmt_misc autofs\n", Runtimes{Absent, Absent, nil, none, none, ""}},
-		{"a folder is", first + "/etc/mtab: / ext4\n/etc/mtab: /var/lib/docker autofs\n", Runtimes{Absent, Absent, nil, none, []string{"/var/lib/docker"}, ""}},
-		{"both versions of control groups", "/proc/1/cgroup:1:name=systemd:/init.scope\n/proc/8/comm:dockerd\n/proc/8/cgroup:1:name=systemd:/docker/" + containerID + "\n/proc/8/cgroup:0::/system.slice/docker.service\n", Runtimes{Absent, Absent, []string{containerID}, none, nil, ""}},
-		{"a NAS's own name for the service", first + string(procs("", "!/system.slice/pkg-ContainerManager-dockerd.service")), Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"the user's own podman", first + mine + me("/user.slice/user-1000.slice/session-3.scope"), Runtimes{Absent, Present, nil, none, nil, ""}},
-		{"another user's podman", first + mine + me("/user.slice/user-1001.slice/session-3.scope"), Runtimes{Absent, Absent, nil, []string{"podman"}, nil, ""}},
-		{"a user's podman, seen by root", first + mine + me("/user.slice/user-0.slice/session-3.scope"), Runtimes{Absent, Absent, nil, []string{"podman"}, nil, ""}},
-		{"LXC on the host", first + string(procs("/lxc/web", "!/system.slice/docker.service")), Runtimes{Absent, Absent, nil, none, nil, ""}},
+		{"nothing could be seen", "", Runtimes{CannotTell, CannotTell, nil, none, nil, "", nil}},
+		{"others' processes are hidden", me("/user.slice/user-1000.slice/session-3.scope"), Runtimes{CannotTell, CannotTell, nil, none, nil, "", nil}},
+		{"neither runs nor is there", first, Runtimes{Absent, Absent, nil, none, nil, "", nil}},
+		{"cgroup version 1", "/proc/1/cgroup:1:name=systemd:/init.scope\n/proc/8/comm:dockerd\n/proc/8/cgroup:1:name=systemd:/system.slice/docker.service\n", Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"nothing is mounted on demand", first + "/etc/mtab: / ext4\n/etc/mtab: /proc/sys/fs/binfmt_misc autofs\n", Runtimes{Absent, Absent, nil, none, none, "", nil}},
+		{"a folder is", first + "/etc/mtab: / ext4\n/etc/mtab: /var/lib/docker autofs\n", Runtimes{Absent, Absent, nil, none, []string{"/var/lib/docker"}, "", nil}},
+		{"both versions of control groups", "/proc/1/cgroup:1:name=systemd:/init.scope\n/proc/8/comm:dockerd\n/proc/8/cgroup:1:name=systemd:/docker/" + containerID + "\n/proc/8/cgroup:0::/system.slice/docker.service\n", Runtimes{Absent, Absent, []string{containerID}, none, nil, "", nil}},
+		{"a NAS's own name for the service", first + string(procs("", "!/system.slice/pkg-ContainerManager-dockerd.service")), Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"the user's own podman", first + mine + me("/user.slice/user-1000.slice/session-3.scope"), Runtimes{Absent, Present, nil, none, nil, "", nil}},
+		{"another user's podman", first + mine + me("/user.slice/user-1001.slice/session-3.scope"), Runtimes{Absent, Absent, nil, []string{"podman"}, nil, "", []runtimes.Instance{
+			{Kind: runtimes.Podman, UID: "1000", Cgroups: []string{"/user.slice/user-1000.slice/user@1000.service/user.slice/libpod-" + containerID + ".scope"}},
+		}}},
+		{"a user's podman, seen by root", first + mine + me("/user.slice/user-0.slice/session-3.scope"), Runtimes{Absent, Absent, nil, []string{"podman"}, nil, "", []runtimes.Instance{
+			{Kind: runtimes.Podman, UID: "1000", Cgroups: []string{"/user.slice/user-1000.slice/user@1000.service/user.slice/libpod-" + containerID + ".scope"}},
+		}}},
+		{"LXC on the host", first + string(procs("/lxc/web", "!/system.slice/docker.service")), Runtimes{Absent, Absent, nil, none, nil, "", []runtimes.Instance{
+			{Kind: runtimes.LXC, Cgroups: []string{"/lxc/web/system.slice/docker.service"}},
+		}}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			got, err := HostServices([]byte(tc.in), !strings.Contains(tc.in, "/self/cgroup:0::/user.slice/user-100"))
@@ -104,13 +116,13 @@ func TestSockets(t *testing.T) {
 		name, in string
 		want     Runtimes
 	}{
-		{"nothing could be seen", "", Runtimes{CannotTell, CannotTell, nil, none, nil, ""}},
-		{"no socket", alpine + list, Runtimes{Absent, Absent, nil, none, nil, ""}},
-		{"nothing is mounted on demand", alpine + list + "/etc/mtab: / ext4\n", Runtimes{Absent, Absent, nil, none, none, ""}},
-		{"the daemon", alpine + open, Runtimes{Present, Absent, nil, none, nil, ""}},
-		{"systemd may hold the socket", "/proc/1/stat:1 (systemd)\n" + open, Runtimes{CannotTell, Absent, nil, none, nil, ""}},
-		{"the first process is hidden", open, Runtimes{CannotTell, Absent, nil, none, nil, ""}},
-		{"somebody's podman", alpine + list + "/proc/net/unix:/attach\n", Runtimes{Absent, CannotTell, nil, none, nil, ""}},
+		{"nothing could be seen", "", Runtimes{CannotTell, CannotTell, nil, none, nil, "", nil}},
+		{"no socket", alpine + list, Runtimes{Absent, Absent, nil, none, nil, "", nil}},
+		{"nothing is mounted on demand", alpine + list + "/etc/mtab: / ext4\n", Runtimes{Absent, Absent, nil, none, none, "", nil}},
+		{"the daemon", alpine + open, Runtimes{Present, Absent, nil, none, nil, "", nil}},
+		{"systemd may hold the socket", "/proc/1/stat:1 (systemd)\n" + open, Runtimes{CannotTell, Absent, nil, none, nil, "", nil}},
+		{"the first process is hidden", open, Runtimes{CannotTell, Absent, nil, none, nil, "", nil}},
+		{"somebody's podman", alpine + list + "/proc/net/unix:/attach\n", Runtimes{Absent, CannotTell, nil, none, nil, "", nil}},
 	} {
 		t.Run(tc.name, func(t *testing.T) { diff(t, tc.want, Sockets([]byte(tc.in))) })
 	}

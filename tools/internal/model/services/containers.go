@@ -1,6 +1,7 @@
 package services
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -19,10 +20,7 @@ var proxies = []string{"dockerd", "docker-proxy", "conmon", "rootlessport"}
 
 func (b *builder) addContainers() {
 	for _, runtime := range b.Runtimes {
-		kind := Docker
-		if runtime.Place.Runtime == string(Podman) {
-			kind = Podman
-		}
+		kind := cmp.Or(Kind(runtime.Place.Runtime), Docker)
 		for i, c := range runtime.Containers {
 			service := &Service{
 				Name: c.Name, Kind: kind, Unit: c.Name, State: containerState(c),

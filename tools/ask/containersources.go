@@ -1,0 +1,87 @@
+package ask
+
+import (
+	"cmp"
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// readSource reads a runtime other than root's Docker and Podman into p, which is that runtime's own
+// place. If the error is a known limit, the runtime counts as seen but not read.
+func (s *Session) readSource(p *DockerPlace, instance runtimes.Instance) error {
+	switch instance.Kind {
+	}
+	return NotInspectable(p.Place.Subject(""), "pvelens cannot read this runtime")
+}
+
+// setContainers completes a place whose source needs no inspect command.
+func (p *DockerPlace) setContainers(containers []estate.Container) {
+	p.Containers, p.Place.Status, p.isInspected = containers, estate.PlaceOK, true
+	if !p.part {
+		running := show.Only(containers, func(c estate.Container) bool { return c.State == parse.StateRunning })
+		p.Place.Containers, p.Place.Running = new(len(containers)), new(len(running))
+	}
+}
+
+// askFurther returns a place for each further runtime of a machine, except those that a known limit hides.
+func (s *Session) askFurther(machine *DockerPlace) (places []*DockerPlace, unread []estate.UnreadRuntime) {
+	const mostRuntimes = 16
+	for i, instance := range machine.seen.Further {
+		p := machine.blank()
+		p.Place.Runtime, p.Place.User, p.Place.UID = string(instance.Kind), instance.UID, instance.UID
+		var err error = NotInspectable("", "the machine has too many runtimes")
+		if i < mostRuntimes {
+			err = s.readSource(p, instance)
+		}
+		if CauseOf(err).IsLimit() {
+			limit := AsError(err)
+			unread = append(unread, estate.UnreadRuntime{Runtime: p.Place.Runtime, User: p.Place.User, Reason: limit.Message, Hint: limit.Hint})
+			continue
+		}
+		p.failed(err)
+		places = append(places, p)
+	}
+	return places, unread
+}
+
+// blank returns the same machine without the answer of any runtime.
+func (p *DockerPlace) blank() *DockerPlace {
+	other := &DockerPlace{Guest: p.Guest, Entry: p.Entry, Brief: p.Brief, seen: p.seen}
+	other.Place = estate.ContainerPlace{Where: p.Place.Where, Type: p.Place.Type, Node: p.Place.Node}
+	other.Config = p.Config
+	return other
+}
+
+// addFurther appends the places of further runtimes to others. If root runs no container, the
+// first of them takes the place of p, so that the machine does not count as unsearched.
+func (s *Session) addFurther(p *DockerPlace, others []*DockerPlace) []*DockerPlace {
+	further, unread := s.askFurther(p)
+	if len(further) > 0 && p.seen.Docker == parse.Absent && p.seen.Podman != parse.Present && len(p.seen.Running) == 0 {
+		if p.Place.Runtime != "" {
+			note := "root's " + runtimes.Kind(p.Place.Runtime).Title("") + " is not running, so any containers of its own are not listed"
+			further[0].Place.Note = show.Join("; ", further[0].Place.Note, note)
+		}
+		*p, further = *further[0], further[1:]
+	}
+	p.Place.Unread = unread
+	var rootless []string
+	for _, runtime := range unread {
+		if runtime.User != "" {
+			rootless = show.AppendOnce(rootless, runtime.Runtime)
+		}
+		if p.Place.Status == estate.PlaceNoDocker {
+			p.Place.Status, p.Place.Reason = estate.PlaceUnknown, runtime.String()+" is running, but was not read"
+		}
+	}
+	if p.Place.Idle && slices.Contains(rootless, string(runtimes.Docker)) {
+		p.Place.Reason += " for root; another user runs rootless Docker, which is not inspected"
+	}
+	if rootless != nil {
+		p.Place.Note = cmp.Or(p.Place.Note, "other users run rootless "+show.Join(" and ", rootless...)+"; their containers are not listed")
+	}
+	return append(others, further...)
+}
