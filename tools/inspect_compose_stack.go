@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -22,7 +23,7 @@ type inspectComposeStackIn struct {
 }
 
 var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose stack",
-	"Shows one Docker Compose project: the state of its services, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. To list containers across guests, use list_guest_containers; for the owners of mounts, list_workloads.",
+	"Shows one Docker Compose project: the state of its services, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
 	func(s *ask.Session, in inspectComposeStackIn) (*judge.Stack, error) {
 		places, inv, err := s.DockerPlaces(in.Guest, in.Host)
 		if err != nil {
@@ -81,7 +82,9 @@ func chooseStack(places []*ask.DockerPlace, project string, named bool) (*ask.Do
 	}
 	hits := show.Only(all, func(x stack) bool { return project == "" || x.project == project })
 	if hits == nil {
-		hits = show.Only(all, func(x stack) bool { return strings.EqualFold(x.project, project) })
+		hits = show.Only(all, func(x stack) bool {
+			return strings.EqualFold(x.project, project) || strings.EqualFold(runtimes.NativeName(x.project), project)
+		})
 	}
 	names := func(of []stack) string {
 		return strings.Join(show.Each(of, func(x stack) string { return fmt.Sprintf("%s on %s", show.ID(x.project), x.at.Name()) }), ", ")
@@ -104,14 +107,14 @@ func chooseStack(places []*ask.DockerPlace, project string, named bool) (*ask.Do
 		return nil, "", ask.Wrapf(places[denied].Err, "Compose projects could not be listed")
 	}
 	e := ask.Errorf(show.NotFound, "%s", show.Join("; ", "no Compose project "+cmp.Or(project, "found"), unasked))
-	if hint := show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })); hint != "" {
-		return nil, "", e.WithHint("%s", hint)
-	}
+	hint := "list_guest_containers shows what runs where"
 	if all != nil {
-		return nil, "", e.WithHint("available projects: %s", names(all))
+		hint = cmp.Or(show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })), "available projects: "+names(all))
 	}
-	return nil, "", e.WithHint("list_guest_containers shows what runs where; a project without containers cannot be found")
+	return nil, "", e.WithHint("%s; %s", stackNeedsContainers, hint)
 }
+
+const stackNeedsContainers = "a stack is visible only while it has containers, so not after `docker compose down`"
 
 // guestFiles reads what decides whether a mount of the stack is in a backup: the
 // guest's own mount table, and its backups. A stack without mounts needs none.

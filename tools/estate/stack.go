@@ -37,6 +37,7 @@ type StackService struct {
 	ExpectedMin    int         `json:"expected_min"`
 	MissingNumbers []int       `json:"missing_numbers,omitempty"` // gaps in the replica numbers of a service that is not fully running
 	DependsOn      []string    `json:"depends_on,omitempty"`
+	NetworkMode    string      `json:"network_mode,omitempty"` // host, none, service:NAME or container:NAME
 	MixedImages    bool        `json:"mixed_images,omitempty"`
 	Containers     []Container `json:"containers"`
 	WaitsFor       string      `json:"-"` // a service that must end, or be healthy, before this one starts; it was started a moment ago

@@ -72,6 +72,11 @@ func StackOf(a estate.RuntimeAnswer, project string, files GuestFiles, j Judge) 
 		ComposeStack: estate.StackOf(own, project), Networks: []estate.StackNetwork{}, Mounts: mountsOf(own, files), Backup: files.Backup,
 	}
 	r.networks()
+	for i, s := range r.Services {
+		if len(s.Containers) > 0 {
+			r.Services[i].NetworkMode = composeNetworkMode(s.Containers[0], a.Containers)
+		}
+	}
 	if b := r.Backup; b != nil {
 		b.Archive = b.NewestVolume
 		b.ArchiveAt = b.NewestAt
@@ -83,6 +88,21 @@ func StackOf(a estate.RuntimeAnswer, project string, files GuestFiles, j Judge) 
 	found := j.ContainerFindings([]estate.RuntimeAnswer{a}, func(c estate.Container) bool { return c.Project == project }, files)
 	r.Findings = Findings(append(found, files.Findings...)...)
 	return r
+}
+
+// composeNetworkMode returns "" for a container that is on networks of its own.
+func composeNetworkMode(c estate.Container, all []estate.Container) string {
+	id, isShared := strings.CutPrefix(c.NetworkMode, "container:")
+	owner := estate.Find(all, func(other estate.Container) bool { return other.ID == id || other.Name == id })
+	switch {
+	case !isShared && c.NetworkMode != "host" && c.NetworkMode != "none":
+		return ""
+	case !isShared, owner == nil:
+		return c.NetworkMode
+	case owner.Project == c.Project && owner.Service != "":
+		return "service:" + owner.Service
+	}
+	return "container:" + owner.Name
 }
 
 func (r *Stack) networks() {

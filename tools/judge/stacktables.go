@@ -61,6 +61,9 @@ func (r *Stack) serviceTable() show.Table {
 		if len(s.Containers) == 0 {
 			t.Rows = append(t.Rows, []string{s.Service, s.State})
 		}
+		if s.NetworkMode != "" {
+			t = t.Noted(show.ID(s.Service) + " has network_mode: " + show.ID(s.NetworkMode))
+		}
 		for _, c := range s.Containers {
 			name := s.Service
 			if len(s.Containers) > 1 {
