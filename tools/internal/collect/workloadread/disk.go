@@ -23,7 +23,7 @@ func (q Query) DockerDisk() (r workloads.Report, err error) {
 		return []string{item.Name, string(item.Kind)}
 	})
 	if q.Name == "" && !q.Session.Detailed && len(r.DiskItems) > largestItems {
-		r.DiskItems, r.MoreDiskItems = r.DiskItems[:largestItems], len(r.DiskItems)-largestItems
+		r.DiskItems, r.MoreDiskItems = workloads.LargestOfEachKind(r.DiskItems, largestItems), len(r.DiskItems)-largestItems
 		r.Notes = append(r.Notes, "The detailed result has the smaller items too.")
 	}
 	if names := workloads.WithoutLogFiles(disk); len(names) > 0 {

@@ -124,6 +124,29 @@ func DiskItems(disk workload.Disk) (items []DiskItem) {
 	return items
 }
 
+// LargestOfEachKind keeps count of the items, which have the largest first. Each kind has a share of
+// the places, so that images cannot crowd out volumes and logs.
+func LargestOfEachKind(items []DiskItem, count int) (kept []DiskItem) {
+	const kinds = 4
+	isReserved, reserved, free := make([]bool, len(items)), map[DiskKind]int{}, count
+	for i, item := range items {
+		if reserved[item.Kind] < count/kinds && estate.ValueOr(item.SizeBytes, 0) > 0 {
+			isReserved[i] = true
+			reserved[item.Kind]++
+			free--
+		}
+	}
+	for i, item := range items {
+		if !isReserved[i] {
+			free--
+		}
+		if isReserved[i] || free >= 0 {
+			kept = append(kept, item)
+		}
+	}
+	return kept
+}
+
 // WithoutLogFiles returns the names of the containers that have run, and whose log was not found.
 func WithoutLogFiles(disk workload.Disk) (names []string) {
 	for _, c := range estate.ValueOr(disk.Objects, workload.DiskObjects{}).Containers {
