@@ -1,0 +1,105 @@
+package imagetags
+
+import (
+	"slices"
+
+	"pvelens/tools/show"
+)
+
+// Choose finds the tags that succeed the running one. Names alone cannot tell a release from a preview or from
+// an old, misnamed build, so the version to which latest points is the limit, unless there is further evidence.
+func Choose(tag string, l Listing) Verdict {
+	running, ok := parseVersion(tag)
+	if !ok {
+		return Verdict{Floating: true}
+	}
+	c := newCatalogue(running, l)
+	current, found := c.currentRelease()
+	switch {
+	case l.Cut:
+		return c.suggest(show.Only(c.newer, func(v version) bool { return found && v.tag == current.tag }), ListCut)
+	case !found:
+		return c.byNames()
+	case running.isDate && !current.isDate:
+		return Verdict{Reason: FamilyEnded, Successor: current.tag}
+	case !running.exceeds(current):
+		return c.upTo(current)
+	case running.major()-current.major() > 1 && !c.isEstablished(running):
+		return Verdict{Reason: Ambiguous} // the running tag may itself be a misnamed build
+	}
+	return c.byNames()
+}
+
+// upTo chooses with the knowledge of the current release.
+func (c *catalogue) upTo(current version) Verdict {
+	believed := show.Only(c.newer, func(v version) bool {
+		if v.compare(current) == 0 && v.family == current.family {
+			return v.tag == current.tag
+		}
+		return !v.exceeds(current) || v.major() > current.major() && v.major()-current.major() <= 2 && c.isEstablished(v)
+	})
+	best := c.best(believed)
+	// A release such as 1.2 that is followed by 1.2.1 looks like a rolling tag, but stays behind.
+	staysBehind := best.prefix == current.prefix && best.suffix == current.suffix && len(best.parts) < len(current.parts) &&
+		!best.exceeds(current) && !c.pointsTo(best, current.tag)
+	if (current.exceeds(best) || staysBehind) && !best.hasWord("lts") && !c.pointsTo(best, "lts", "stable") {
+		verdict := c.suggest(believed, FamilyEnded)
+		verdict.NewMajor, verdict.Successor = "", current.tag
+		if current.major() == c.running.major() {
+			verdict.SameMajor = ""
+		}
+		return verdict
+	}
+	// A release or two may await promotion. More suggest that latest is no longer maintained.
+	ahead := plausible(best, show.Only(c.newer, func(v version) bool { return v.exceeds(best) }))
+	if len(ahead) > 0 && (len(ahead) > 2 || ahead[0].major() != best.major()) && !c.isPreview(ahead[0]) {
+		if minors := len(newestOfEachMinor(ahead)); minors > 2 && ahead[0].major() == best.major() {
+			return c.byNames()
+		}
+		return c.suggest(believed, Ambiguous)
+	}
+	return c.suggest(believed, "")
+}
+
+// byNames chooses without a current release as the limit.
+func (c *catalogue) byNames() Verdict {
+	believed := plausible(c.running, c.newer)
+	best := c.best(believed)
+	if len(believed) > 0 {
+		onlyHashesDiffer := best.compare(c.best(believed[1:])) == 0
+		if onlyHashesDiffer || !best.inPreview && c.isPreview(best) && !c.pointsTo(best, rollingTags(best)...) {
+			return Verdict{Reason: Ambiguous}
+		}
+	}
+	mayBeLater := func(v version) bool {
+		return v.exceeds(best) && (len(believed) == 0 || len(v.parts) == len(best.parts))
+	}
+	if best.tag != c.best(c.newer).tag || slices.ContainsFunc(c.releases, mayBeLater) {
+		return c.suggest(believed, Ambiguous)
+	}
+	return c.suggest(believed, "")
+}
+
+func (c *catalogue) best(newer []version) version {
+	if len(newer) == 0 {
+		return c.running
+	}
+	return newer[0]
+}
+
+func (c *catalogue) suggest(believed []version, reason Reason) Verdict {
+	verdict := Verdict{Reason: reason}
+	for _, v := range slices.Backward(believed) {
+		if v.major() == c.running.major() {
+			verdict.SameMajor = v.tag
+		} else {
+			verdict.NewMajor = v.tag
+		}
+	}
+	isLater := func(v version) bool { return v.family == c.running.family && v.compare(c.running) > 0 }
+	isOldPreview := c.running.prerelease != "" && (len(c.newer) > 0 || slices.ContainsFunc(c.previews, isLater))
+	if verdict.Current() && (isOldPreview || c.wasReissued()) {
+		verdict.Reason = Ambiguous
+	}
+	return verdict
+}
