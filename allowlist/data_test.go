@@ -15,7 +15,7 @@ import (
 
 // dataFiles are all files of the package except the few that hold its logic.
 var dataFiles = func() []string {
-	logic := []string{"arguments.go", "check.go", "form.go", "journal.go", "line.go", "logsearch.go", "settings.go", "slot.go", "timelimit.go", "upgrade.go", "vm.go", "words.go"}
+	logic := []string{"arguments.go", "check.go", "form.go", "journal.go", "line.go", "logsearch.go", "registry.go", "settings.go", "slot.go", "timelimit.go", "upgrade.go", "vm.go", "words.go"}
 	all, _ := filepath.Glob("*.go") // the pattern is valid
 	return slices.DeleteFunc(all, func(name string) bool {
 		return strings.HasSuffix(name, "_test.go") || slices.Contains(logic, name)

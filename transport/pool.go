@@ -6,7 +6,7 @@
 // checked; there is no switch. The promise would break if anything here took a
 // string to run, or returned a connection.
 //
-// Apart from SSH, it connects only to a [ProbeTarget].
+// Apart from SSH, it connects only to a [ProbeTarget] or an [allowlist.Registry].
 package transport
 
 import (

@@ -252,6 +252,8 @@ func (r *auditRow) cells() []string {
 	target, exit := r.of(), show.Count(r.Exit, "")
 	if isProbe(&r.AuditLine) {
 		target, exit, note = show.Join(" at ", r.Values["name"], r.Values["address"]), "", cmp.Or(note, r.probeResult())
+	} else if strings.HasPrefix(r.Form, "registry-") {
+		target, exit, note = show.Join(":", r.Values["image"], r.Values["tag"]), "", cmp.Or(note, r.probeResult())
 	}
 	return []string{local(r.At), strings.ReplaceAll(r.Tool, "_", "-"), who, r.Profile, r.Node, r.Form, target, exit, show.Count(r.MS, ""), note}
 }

@@ -100,6 +100,7 @@ var mayImportInternal = map[string]string{
 
 	"model/facts":       "estate parse show firewall machine netfilter",
 	"model/firewall":    "show parse procfs services",
+	"model/imagetags":   "show",
 	"model/phrase":      "",
 	"model/places":      "estate",
 	"model/symptom":     "",
@@ -129,6 +130,7 @@ var mayImportInternal = map[string]string{
 	"collect/overtime":     "../profiles ask show",
 	"collect/pvesettings":  "../allowlist ask estate parse show access locate pveconfig settings",
 	"collect/recent":       "supervisor ask parse show services treesearch",
+	"collect/registry":     "../allowlist ../transport history imagetags statefile",
 	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
 	"collect/sitecheck":    "../profiles ask estate history judge parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert places",
 	"collect/sitelog":      "history show timeline statefile",
@@ -199,7 +201,7 @@ func init() {
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
 	"pvelens/tools/internal/model/settings", "pvelens/tools/internal/model/access", "pvelens/tools/internal/model/pveconfig",
-	"pvelens/tools/internal/model/dockersettings",
+	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/imagetags",
 	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",
 	"pvelens/tools/desktop", "pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
@@ -283,6 +285,7 @@ var oneFile = map[string][]string{
 	`"os/exec"`:      {"profiles/openssh.go", "cmd/pvelens/service_start.go", "transport/proxycommand.go", "cmd/pvelens-gate/supervise.go", "fixtures/scenarios/tree.go", "fixtures/scenarios/programs.go", "tools/internal/shelltest/shelltest.go"},
 	"syscall.Exec":   {"cmd/pvelens-gate/main.go"},                                                            // the gate starts itself as root
 	"os.Rename(":     {"profiles/replacefile.go", "transport/auditrotate.go", "cmd/pvelens/service_start.go"}, // the last two move a file aside
+	`"oras.land/`:    {"tools/internal/collect/registry/remote.go"},                                           // which gives it no other way to the network than transport
 	"ForkExec(":      nil,
 	"StartProcess(":  nil,
 	`"plugin"`:       nil,
