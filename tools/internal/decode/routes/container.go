@@ -37,13 +37,17 @@ var ubuntuRelease = regexp.MustCompile(`^\d\d\.(04|10)$`)
 // dataRoots are where Docker keeps its data by default, on TrueNAS and as a snap.
 var dataRoots = []string{"/var/lib/docker", "/mnt/.ix-apps/docker", "/var/snap/docker/common/var-lib-docker"}
 
-// Container reads the record of a container from the root of its Docker daemon.
-func (r Root) Container(id string) (c Container) {
-	var e *entry
+func (r Root) recordOf(id string) (e *entry) {
 	for _, dir := range dataRoots {
 		name := path.Join(dir, "containers", id, containerRecord)
 		e = cmp.Or(e, r.file(name), r.entries[name]) // the listing can lack the directories above it
 	}
+	return e
+}
+
+// Container reads the record of a container from the root of its Docker daemon.
+func (r Root) Container(id string) (c Container) {
+	e := r.recordOf(id)
 	if e == nil {
 		return c
 	}

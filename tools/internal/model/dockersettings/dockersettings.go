@@ -41,10 +41,7 @@ func Parse(out []byte) (objects []Object, err error) {
 
 func (o Object) section(kind settings.Kind) settings.Section {
 	s := settings.Section{Kind: kind, ID: strings.TrimPrefix(o.Name, "/")}
-	fields := map[string]node{}
-	for _, keys := range o.Keys {
-		maps.Copy(fields, keys.object)
-	}
+	fields := o.Value().n.object
 	delete(fields, "Name")
 	addFields(&s.Values, "", fields)
 	return s

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -20,6 +21,22 @@ type Listing struct {
 	KeyNotes map[string]string
 	// Synonyms are groups of names that select each other.
 	Synonyms [][]string
+}
+
+// Append adds another topic, whose summary becomes a note.
+func (l *Listing) Append(other Listing) {
+	l.Sections = append(l.Sections, other.Sections...)
+	l.KnownKeys = append(l.KnownKeys, other.KnownKeys...)
+	l.Synonyms = append(l.Synonyms, other.Synonyms...)
+	if l.KeyNotes == nil {
+		l.KeyNotes = map[string]string{}
+	}
+	maps.Copy(l.KeyNotes, other.KeyNotes)
+	for _, note := range append([]string{other.Summary}, other.Notes...) {
+		if note != "" {
+			l.Notes = show.AppendOnce(l.Notes, note)
+		}
+	}
 }
 
 func (s Section) names() []string {

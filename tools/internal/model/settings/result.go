@@ -48,7 +48,8 @@ func (l *Listing) Result(topic Topic, keys []string, offset, limit int) *Result 
 func countKinds(sections []Section) string {
 	var counts []string
 	for kind, group := range show.Groups(sections, func(s Section) Kind { return s.Kind }) {
-		counts = append(counts, show.Many(len(group), string(kind)))
+		isSameStack := func(a, b Section) bool { return a.YAML != "" && a.ID == b.ID && a.Host == b.Host }
+		counts = append(counts, show.Many(len(slices.CompactFunc(group, isSameStack)), string(kind)))
 	}
 	return strings.Join(counts, ", ") + "."
 }
@@ -74,14 +75,18 @@ func (r *Result) Tables() []show.Table {
 			tables = append(tables, s.Table(s.label()))
 		}
 	}
+	if footer := r.footer(); len(footer.Notes) > 0 {
+		tables = append(tables, footer)
+	}
+	return tables
+}
+
+func (r *Result) footer() show.Table {
 	footer := show.Table{}.Noted(r.Notes...)
 	if r.Returned < r.Total {
 		footer = footer.Noted(r.Page.Note("entries"))
 	}
-	if len(footer.Notes) > 0 {
-		tables = append(tables, footer)
-	}
-	return tables
+	return footer
 }
 
 // keyTable leaves out the kind and the host if all rows have the same.
@@ -117,6 +122,9 @@ func (s Section) label() string {
 
 // Table shows the section as one block.
 func (s Section) Table(title string) show.Table {
+	if s.YAML != "" {
+		return s.YAML.table()
+	}
 	return show.Table{Title: title, Pairs: true, Columns: []string{"key", "value"}, Rows: s.Rows()}
 }
 

@@ -22,6 +22,8 @@ type Section struct {
 	// Cluster is set only if the profile has several.
 	Cluster string `json:"cluster,omitempty"`
 	Values
+	// YAML takes the place of Values for a stack.
+	YAML YAML `json:"yaml,omitempty" redacted:"true"`
 	// Unset lists the requested keys that the section lacks.
 	Unset   []string `json:"unset,omitempty"`
 	Pending *Pending `json:"pending,omitempty"`
