@@ -44,6 +44,7 @@ var Commands = []Command{
 	{Name: "services", Tool: "list_services"},
 	{Name: "ports", Tool: "list_services", Positional: "port"},
 	{Name: "settings", Tool: "get_settings"},
+	{Name: "compose", Tool: "get_settings", Preset: map[string]string{"topic": "compose"}, Positional: "subject"},
 	{Name: "sites", Tool: "list_sites"},
 	{Name: "snapshots", Tool: "list_snapshots"},
 	{Name: "storage", Tool: "list_storage", Positional: "storage"},

@@ -1,6 +1,8 @@
 package tools
 
 import (
+	"context"
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -16,19 +18,31 @@ type getSettingsIn struct {
 	Paged
 	Topic   settings.Topic `json:"topic" help:"what to show" required:"true" pos:"true"`
 	Subject ask.Text       `json:"subject,omitempty" help:"one ID, name or node; default: all" pos:"true"`
+	Also    string         `json:"also,omitempty" help:"more topics, such as ha,sdn" max:"300"`
 	Keys    string         `json:"keys,omitempty" help:"only these keys or sub-options, such as mac,nameserver"`
 }
 
 var getSettings = withSettingsTopics(Define("get_settings", "Show settings",
-	"Shows one topic's settings; secrets and notes are only named. "+settingsHints(),
+	"Shows settings; secrets and notes are only named. proxmox: all of its topics. "+settingsHints(),
 	func(s *ask.Session, in getSettingsIn) (*settings.Result, error) {
-		topic := settingsTopics[slices.IndexFunc(settingsTopics, func(t settingsTopic) bool { return t.name == in.Topic })]
-		listing, err := topic.read(s, in.Subject)
+		names := append([]string{string(in.Topic)}, commaSeparated(strings.ToLower(in.Also))...)
+		topics, err := topicsNamed(names)
 		if err != nil {
 			return nil, err
 		}
+		if in.Keys != "" && slices.Contains(names, string(composeTopic)) {
+			return nil, ask.Errorf(show.InvalidArgument, "keys cannot select from YAML").WithHint("use the topic docker_containers")
+		}
+		in.Topic = settings.Topic(strings.Join(names, ","))
+		listing, err := readTopics(s, topics, in.Subject)
+		if err != nil {
+			return nil, err
+		}
+		if slices.Contains(names, string(allOfProxmox)) {
+			listing.Notes = append(listing.Notes, "For interfaces and firewall rules, see "+suggestion(s, "network")+" and "+suggestion(s, "firewall")+".")
+		}
 		var keys []string
-		for _, key := range strings.Fields(strings.ReplaceAll(in.Keys, ",", " ")) {
+		for _, key := range commaSeparated(in.Keys) {
 			if len(listing.Sections) > 0 && !listing.Knows(key) {
 				return nil, locate.UnknownName("key of "+string(in.Topic), key, show.Each(listing.Keys(), show.Clean))
 			}
@@ -37,11 +51,15 @@ var getSettings = withSettingsTopics(Define("get_settings", "Show settings",
 		return listing.Result(in.Topic, keys, in.Offset, in.Limit), nil
 	}))
 
-// withSettingsTopics restricts the tool's topic to the names in settingsTopics.
+// withSettingsTopics restricts the tool's topic to the known names, or a list of them.
 func withSettingsTopics(tool Tool) Tool {
 	topic := &tool.Params[slices.IndexFunc(tool.Params, func(p Param) bool { return p.Name == "topic" })]
-	topic.Enum = show.Each(settingsTopics, func(t settingsTopic) string { return string(t.name) })
+	topic.Enum = settingsTopicNames()
 	topic.Max = nil
+	run := tool.run
+	tool.run = func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error) {
+		return run(ctx, env, splitTopicList(raw))
+	}
 	return tool
 }
 

@@ -1,6 +1,8 @@
 package tools
 
 import (
+	"slices"
+
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/pvesettings"
 	"pvelens/tools/internal/model/settings"
@@ -19,7 +21,7 @@ type settingsTopic struct {
 // could not read.
 type settingsReader func(s *ask.Session, subject ask.Text) (settings.Listing, error)
 
-var settingsTopics = []settingsTopic{
+var proxmoxTopics = []settingsTopic{
 	{"guests", "any key of all guests", bySubject(ask.NeedConfigs, pvesettings.Guests)},
 	{"storages", "also what uses one, and its disks", readStorages},
 	{"backup_jobs", "also vzdump.conf", readBackupJobs},
@@ -36,12 +38,16 @@ var settingsTopics = []settingsTopic{
 	{"sdn", "", bySubject(0, pvesettings.SDN)},
 	{"metric_servers", "", bySubject(0, pvesettings.MetricServers)},
 	{"cpu_models", "", bySubject(0, pvesettings.CPUModels)},
+}
+
+var settingsTopics = slices.Concat(proxmoxTopics, []settingsTopic{
 	{"os", "guests' releases", readOSReleases},
 	{"dns", "servers in use in guests", readDNSServers},
-	{"docker_containers", "devices, gpus, cap_add, dns, aliases, tmpfs, log_rotation", readDockerContainers},
+	{composeTopic, "stacks as YAML", readCompose},
+	{"docker_containers", "keys such as gpus, cap_add, log_rotation", readDockerContainers},
 	{"docker_networks", "", readDockerNetworks},
 	{"docker_daemon", "", readDockerDaemons},
-}
+})
 
 // readStorages reads the guests' disks for the inventory only if a storage is to be listed.
 func readStorages(s *ask.Session, subject ask.Text) (settings.Listing, error) {

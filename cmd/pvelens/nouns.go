@@ -21,6 +21,7 @@ type noun struct {
 var nouns = []noun{
 	{name: "nodes", title: "List nodes with their version and usage", aliases: []string{"node", "hosts"}},
 	{name: "containers", title: "List Docker and Podman containers", aliases: []string{"docker", "podman"}, fallback: "text"},
+	{name: "compose", title: "Show stacks and containers as Compose YAML"},
 	{name: "storage", title: "List storages and their free space", aliases: []string{"storages", "df"}, fallback: "node"},
 	{name: "snapshots", title: "List the snapshots of each guest", aliases: []string{"snapshot"}, fallback: "node"},
 	{name: "tasks", title: "List recent Proxmox tasks and why they failed", fallback: "node"},
@@ -61,6 +62,11 @@ func (a *app) nounCommand(n noun) *cobra.Command {
 		c.Long = n.title + ". SUBJECT is a node or guest; without it, all nodes are shown. NAME selects rows."
 		_ = c.Flags().Set("topic", topic)
 		_ = c.Flags().MarkHidden("topic")
+	}
+	if n.name == "compose" {
+		c.Long = n.title + ", without their environments and commands. SUBJECT is a stack, container, guest or GUEST/STACK."
+		_ = c.Flags().MarkHidden("keys")
+		_ = c.Flags().MarkHidden("also")
 	}
 	if n.name == "timers" {
 		c.Long = n.title + ", with their schedules but never their arguments."

@@ -45,6 +45,12 @@ func (a *app) show(r show.Tabler) error {
 	if diagnosis, ok := r.(*tools.DiagnosisReport); ok {
 		return a.showDiagnosis(diagnosis)
 	}
+	if documents, ok := r.(interface{ YAMLStream() string }); ok && documents.YAMLStream() != "" {
+		if _, err := io.WriteString(a.out, documents.YAMLStream()); err != nil {
+			return err
+		}
+		return a.writeHead(a.err, r.Head())
+	}
 	var err error
 	if isList(r) {
 		err = a.printList(a.listOf(r))

@@ -74,7 +74,7 @@ var meant = map[string][]string{
 	"accept":     {"ignore", "mute", "silence", "ack", "snooze"},
 	"doctor":     {"test", "debug"},
 	"init":       {"setup", "install", "config", "configure", "add", "login"},
-	"containers": {"compose", "stacks", "images"},
+	"containers": {"stacks", "images"},
 	"tasks":      {"events", "jobs"},
 	"cluster":    {"quorum", "ha", "replication"},
 }

@@ -1,0 +1,126 @@
+package tools
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/workloadread"
+	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/show"
+)
+
+const composeTopic settings.Topic = "compose"
+
+// readCompose describes stacks as YAML. The subject is a machine, a stack, a container or MACHINE/NAME.
+func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, err error) {
+	places, name, err := composePlaces(s, subject)
+	if err != nil {
+		return listing, err
+	}
+	all := estate.Containers(ask.Answers(places)...)
+	isChosen := containersNamed(all, name)
+	if name != "" && !slices.ContainsFunc(all, isChosen) && s.IsComplete() {
+		return listing, unknownStack(all, name)
+	}
+	listing.Sections = slices.Concat(ask.Each(places, func(p *ask.DockerPlace) []settings.Section {
+		chosen := show.Only(estate.Containers(p.RuntimeAnswer), isChosen)
+		if chosen == nil || p.Place.Runtime != string(runtimes.Docker) {
+			return nil
+		}
+		query := workloadread.Query{Session: s, Place: s.WithFallback(p)}
+		sections, err := query.ComposeSources(p.Containers, chosen).Sections(chosen, documentBytes(s))
+		s.Miss(p.ProblemNode(), err)
+		return sections
+	})...)
+	if listing.Sections != nil {
+		listing.Notes = []string{"Values include those of the image, such as user, expose and healthcheck."}
+	} else if s.IsComplete() {
+		listing.Summary = "No Docker container was found to describe."
+	}
+	listing.Notes = append(listing.Notes, undescribed(places, isChosen, name == "" || listing.Sections == nil)...)
+	return listing, nil
+}
+
+// composePlaces asks the machines that a subject names, and returns the rest of it.
+func composePlaces(s *ask.Session, subject ask.Text) (places []*ask.DockerPlace, name string, err error) {
+	places, inv, err := s.DockerPlaces("", "")
+	if err != nil {
+		return nil, "", err
+	}
+	name = string(subject)
+	if named := placesNamed(s, inv, places, subject); named != nil {
+		places, name = named, ""
+	} else if slash := strings.LastIndex(name, "/"); slash > 0 {
+		if named := placesNamed(s, inv, places, subject[:slash]); named != nil {
+			places, name = named, name[slash+1:]
+		}
+	}
+	for _, p := range places {
+		p.Brief = len(places) > 1
+	}
+	return s.AskDocker(places), name, nil
+}
+
+// containersNamed prefers a stack to a container, and that to a service. One-off containers and
+// replaced tasks are chosen only by their own names.
+func containersNamed(all []estate.Container, name string) func(estate.Container) bool {
+	is := func(own string) bool {
+		return strings.EqualFold(own, name) || strings.EqualFold(runtimes.NativeName(own), name)
+	}
+	byStack := func(c estate.Container) bool { return (name == "" || is(c.Project)) && !c.OneOff && !c.Replaced }
+	byName := func(c estate.Container) bool { return is(c.Name) }
+	switch {
+	case name == "", slices.ContainsFunc(all, byStack):
+		return byStack
+	case slices.ContainsFunc(all, byName):
+		return byName
+	}
+	return func(c estate.Container) bool { return is(c.Service) && !c.OneOff }
+}
+
+func unknownStack(all []estate.Container, name string) error {
+	var known []string
+	for _, c := range all {
+		known = show.AppendOnce(known, show.Either(c.Project == "", c.Name, c.Project))
+	}
+	e := ask.AsError(locate.UnknownName("machine, stack or container", name, known))
+	return e.WithHint("%s", show.Join("; ", stackNeedsContainers, e.Hint))
+}
+
+// undescribed names the chosen containers of other runtimes and, if asked, the places that were not searched.
+func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool, withUnsearched bool) (notes []string) {
+	var unsearched []string
+	for _, p := range places {
+		if chosen := show.Only(p.Containers, isChosen); chosen != nil && p.Place.Runtime != string(runtimes.Docker) {
+			names := show.Each(chosen, func(c estate.Container) string { return show.ID(c.Name) })
+			notes = append(notes, "In "+p.Name()+", "+runtimes.Kind(p.Place.Runtime).Title(p.Place.User)+" runs "+show.Few(names)+
+				". Only Docker's containers can be shown as Compose.")
+		}
+		if p.Place.Status != estate.PlaceOK && (p.Off() || p.HasRuntime() || len(places) == 1) {
+			unsearched = append(unsearched, p.Name()+", because "+p.Place.Reason)
+		}
+		for _, runtime := range p.Place.Unread {
+			unsearched = append(unsearched, runtime.String()+" in "+p.Name())
+		}
+	}
+	if withUnsearched && unsearched != nil {
+		notes = append(notes, "Not searched: "+show.Few(unsearched)+".")
+	}
+	return notes
+}
+
+// documentBytes is the size up to which a document fits one page, beside the rest of the result.
+func documentBytes(s *ask.Session) int {
+	if call := pagedCallOf(s); call != nil {
+		return call.pager.textBytes() * 2 / 3
+	}
+	if s.Env.Uncut {
+		return math.MaxInt
+	}
+	return maxList / 2
+}

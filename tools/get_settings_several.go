@@ -1,0 +1,83 @@
+package tools
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/show"
+)
+
+// allOfProxmox stands for each of proxmoxTopics.
+const allOfProxmox settings.Topic = "proxmox"
+
+func settingsTopicNames() []string {
+	return append(show.Each(settingsTopics, func(t settingsTopic) string { return string(t.name) }), string(allOfProxmox))
+}
+
+func commaSeparated(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
+
+// splitTopicList accepts a list in topic, whose schema allows only one, by moving the others to also.
+func splitTopicList(raw json.RawMessage) json.RawMessage {
+	var args arguments
+	_ = json.Unmarshal(raw, &args) // decode reports what is no object
+	topic, _ := args.text("topic")
+	first, rest, isList := strings.Cut(topic, ",")
+	if !isList {
+		return raw
+	}
+	also, _ := args.text("also")
+	args.setText("topic", first)
+	args.setText("also", show.Join(",", rest, also))
+	raw, _ = json.Marshal(args) // it was decoded from JSON
+	return raw
+}
+
+// topicsNamed returns each topic once, in the order of settingsTopics.
+func topicsNamed(names []string) ([]settingsTopic, error) {
+	for _, name := range names {
+		if !slices.Contains(settingsTopicNames(), name) {
+			e := ask.AsError(locate.UnknownName("topic", name, settingsTopicNames()))
+			e.Code = show.InvalidArgument
+			return nil, e
+		}
+	}
+	var topics []settingsTopic
+	for i, topic := range settingsTopics {
+		if slices.Contains(names, string(topic.name)) || i < len(proxmoxTopics) && slices.Contains(names, string(allOfProxmox)) {
+			topics = append(topics, topic)
+		}
+	}
+	return topics, nil
+}
+
+// readTopics joins the listings of topics. The subject needs to be known in only one of them.
+func readTopics(s *ask.Session, topics []settingsTopic, subject ask.Text) (all settings.Listing, err error) {
+	if len(topics) == 1 {
+		return topics[0].read(s, subject)
+	}
+	var empty []string
+	unknownIn := 0
+	for _, topic := range topics {
+		listing, err := topic.read(s, subject)
+		if err != nil {
+			if unknownIn++; ask.AsError(err).Code != show.NotFound || unknownIn == len(topics) {
+				return all, err
+			}
+		}
+		if len(listing.Sections) == 0 {
+			empty = append(empty, string(topic.name))
+		}
+		if len(listing.Sections) > 0 || subject == "" {
+			all.Append(listing)
+		}
+	}
+	if empty != nil {
+		verdict := show.Either(s.IsComplete(), "No entries", "No entries, or not read")
+		all.Notes = append(all.Notes, verdict+": "+strings.Join(empty, ", ")+".")
+	}
+	return all, nil
+}
