@@ -6,10 +6,12 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/overview"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -61,13 +63,15 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
 		addNetwork(s, l, r)
-		addServices(s, l, r)
+		hosts := withServiceDetails(s.ForCheck(), l.Inv, l.Hosts) // as a check reads, so that an older gate leaves the report complete
+		addServices(s, l, hosts, r)
 		if r.Sites = l.Sites; len(r.Sites) > 0 {
 			r.Timeline = timelineOf(s)
 		}
 		r.Usage = usageChartsOf(s, l)
 		addBackupServers(s, l, r)
 		r.Status = *statusOfScan(s, l)
+		r.Topology = overview.Build(s, l, hosts, &r.Status)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})
@@ -79,9 +83,7 @@ func addNetwork(s *ask.Session, result *scan.Result, r *judge.Report) {
 	r.NodeNetworks = show.Only(network.Machines, func(m facts.Machine) bool { return len(m.Interfaces) > 0 })
 }
 
-// addServices reads as a check does, so that an older gate leaves the report complete.
-func addServices(s *ask.Session, result *scan.Result, r *judge.Report) {
-	hosts := withServiceDetails(s.ForCheck(), result.Inv, result.Hosts)
+func addServices(s *ask.Session, result *scan.Result, hosts []services.Host, r *judge.Report) {
 	r.Services, r.ServicesNotInspected = servicelist.Rows(hosts, servicelist.Query{}), servicelist.Gaps(hosts)
 	r.Addresses = map[string]string{}
 	for _, h := range hosts {

@@ -232,7 +232,7 @@ func budget(tool string) int {
 		return 2 * maxList
 	case "get_node_capacity", "find_free_address", "capabilities":
 		return maxConcise / 2
-	case "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation", "inspect_machine", "get_settings", "get_guest_config":
+	case "overview", "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation", "inspect_machine", "get_settings", "get_guest_config":
 		return maxList
 	}
 	if strings.HasPrefix(tool, "list_") {
@@ -256,6 +256,7 @@ var firstToGo = map[string]string{
 	"list_guest_containers": "Places:2 NotSearched:5 Findings:20 Items:1",
 	"list_services":         "NotInspected:3 Sites:60 Items:1",
 	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",
+	"overview":              "NotInspected:5 Storages:8 Dependencies:8",
 	"plan_node_evacuation":  "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
 }
 

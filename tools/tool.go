@@ -287,7 +287,7 @@ func compact(v any) ([]byte, error) {
 // them.
 func All() []Tool {
 	return []Tool{
-		listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
+		overviewTool, listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
 		inspectMachine, getSettings, listSites,
 		FindTool, listServices, listGuestContainers, listWorkloads, inspectComposeStack, diagnoseTool, getLogs, guestHealthSummary, checkIP, listAddresses, findFree,
 		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,

@@ -21,7 +21,7 @@ var helpGroups = []struct {
 	commands []string
 }{
 	{"Find a problem", []string{"status", "why", "logs", "changes", "top", "history"}},
-	{"Look something up", []string{"nodes", "guests", "containers", "services", "disks", "backups", "updates", "find", "ip"}},
+	{"Look something up", []string{"overview", "nodes", "guests", "containers", "services", "disks", "backups", "updates", "find", "ip"}},
 	{"Plan and monitor", []string{"reboot", "report", "watch", "pause"}},
 	{"Set up", []string{"demo", "init", "serve"}},
 }

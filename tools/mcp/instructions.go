@@ -8,8 +8,9 @@ import (
 
 // toolGuide tells a model where to start for the questions that a tool's name does not cover.
 var toolGuide = []struct{ topic, tool string }{
+	{"Start here for broad tasks (review, document, plan), or what stops if X is off", "overview"},
 	{"Overall health", "config_audit"},
-	{"Anything that does not work, and what depends on it", "diagnose"},
+	{"Anything that does not work", "diagnose"},
 	{"What runs where", "list_services"},
 	{"Search by name, address or port", "find"},
 	{"Guests' address, privilege, devices", "list_guests"},

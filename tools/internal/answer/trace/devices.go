@@ -103,5 +103,5 @@ func isClient(e *uptime.Endpoint, d deps.Dependency) bool {
 	if e.Host.Subject != d.Client.Subject || e.Host.Kind == services.Node {
 		return false
 	}
-	return d.Basis == deps.Mount && (d.MountPoint == "" || mayUse(e.Service, d.MountPoint)) || d.Client.Unit != "" && d.Client.Unit == e.Service.Unit
+	return d.Basis == deps.Mount && (d.MountPoint == "" || e.Service.MayUse(d.MountPoint)) || d.Client.Unit != "" && d.Client.Unit == e.Service.Unit
 }

@@ -72,7 +72,7 @@ func (w *walk) concerns(f judge.Finding) bool {
 	case w.target.IsMachine():
 		return true
 	case f.Code == "GUEST_FS_READONLY" && len(w.target.Services) == 1:
-		return mayUse(w.target.Services[0], f.Key)
+		return w.target.Services[0].MayUse(f.Key)
 	case diagnosis.PathOf(f.Code).Scope == impact.Containers:
 		return slices.ContainsFunc(w.target.Services, locate.IsContainer)
 	}

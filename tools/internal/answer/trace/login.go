@@ -1,11 +1,8 @@
 package trace
 
 import (
-	"strings"
-
 	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/internal/collect/locate"
-	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
@@ -16,18 +13,9 @@ import (
 // loginOf returns the container that a route probably asks whether a visitor may pass, or nil, and the
 // evidence for that. Only the names of middlewares leave a host, and not their addresses.
 func (w *walk) loginOf(h locate.Hop) (login *services.Service, evidence string) {
-	servers := show.Only(h.Proxy.Machine.Services, func(s services.Service) bool {
-		return s.Container != nil && !s.Plumbing && !s.Container.LongStopped() && s.IsLoginServer()
-	})
-	for _, middleware := range h.Route.Middlewares {
-		name, _, _ := strings.Cut(strings.ToLower(middleware), "@")
-		meant := show.Only(servers, func(s services.Service) bool { return strings.Contains(name, strings.ToLower(s.Name)) })
-		if len(meant) == 0 && !strings.Contains(name, "basic") && routes.SuggestsLogin(name) {
-			meant = servers
-		}
-		if len(meant) == 1 {
-			return &meant[0], "the middleware " + show.ID(middleware)
-		}
+	servers := h.Proxy.Machine.LoginServers()
+	if login, middleware := services.LoginOf(h.Route, servers); login != nil {
+		return login, "the middleware " + show.ID(middleware)
 	}
 	// A break behind the proxy would explain the response as well.
 	if len(servers) == 1 && w.subject.Past.Login && w.subject.Failing && w.firstBreak() == nil {

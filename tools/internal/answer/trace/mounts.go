@@ -55,7 +55,7 @@ func (w *walk) checkReadOnlySources() {
 
 // mayUseMount is false if the target has only containers, and none with anything from a mount point.
 func (w *walk) mayUseMount(mountPoint string) bool {
-	return slices.ContainsFunc(w.scope(), func(s services.Service) bool { return mayUse(s, mountPoint) })
+	return slices.ContainsFunc(w.scope(), func(s services.Service) bool { return s.MayUse(mountPoint) })
 }
 
 // checkUnmountedSources observes the entries of a guest's fstab that are not mounted, and that no check reports:

@@ -3,12 +3,10 @@ package trace
 import (
 	"slices"
 
-	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/model/services"
-	"pvelens/tools/parse"
 )
 
 // defaultNetworks resolve no names.
@@ -32,19 +30,12 @@ func shareNetwork(a, b services.Service, public []string) bool {
 	})
 }
 
-// mayUse is false for a container that has nothing from a mount point of its machine.
-func mayUse(s services.Service, mountPoint string) bool {
-	return s.Container == nil || estate.Below("/var/lib/docker", mountPoint) || slices.ContainsFunc(s.Container.Mounts, func(m parse.ContainerMount) bool {
-		return estate.Below(m.Source, mountPoint) || m.Source != "/" && m.Source != "" && estate.Below(mountPoint, m.Source)
-	})
-}
-
 // isOfNeighbour reports whether a share or a connection probably serves another application than the target.
 func (w *walk) isOfNeighbour(d deps.Dependency) bool {
 	m, own := w.target.Machine, w.target.Services
 	if d.MountPoint != "" {
 		return len(own) > 0 && !slices.ContainsFunc(m.Known(), func(s services.Service) bool {
-			return (locate.Find(own, s.Unit) != nil || w.target.HasInProject(s)) && mayUse(s, d.MountPoint)
+			return (locate.Find(own, s.Unit) != nil || w.target.HasInProject(s)) && s.MayUse(d.MountPoint)
 		})
 	}
 	if d.Basis != deps.Connection || len(own) == 0 {

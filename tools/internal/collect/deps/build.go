@@ -133,15 +133,20 @@ func (b *builder) device(address netip.Addr) *profiles.Device {
 	return estate.Find(b.Devices, func(d profiles.Device) bool { return d.Address.Addr() == address })
 }
 
+// serverAt returns what a client reaches at an address and port.
+func (b *builder) serverAt(client *services.Host, address netip.Addr, port uint16) End {
+	if server := b.owner(client, address); server != nil {
+		return endOf(server, listener(server, port).Unit)
+	}
+	if device := b.device(address); device != nil && device.Name != "" {
+		return End{Host: device.Name}
+	}
+	return End{Host: address.String()}
+}
+
 // addTo completes a dependency on d.Address and d.Port, and adds it.
 func (b *builder) addTo(client *services.Host, d Dependency) {
-	d.Server = End{Host: d.Address.String()}
-	if device := b.device(d.Address); device != nil {
-		d.Server.Host = cmp.Or(device.Name, d.Server.Host)
-	}
-	if server := b.owner(client, d.Address); server != nil {
-		d.Server = endOf(server, listener(server, d.Port).Unit)
-	}
+	d.Server = b.serverAt(client, d.Address, d.Port)
 	if d.Client != d.Server {
 		b.found = append(b.found, d)
 	}
@@ -163,7 +168,7 @@ func (b *builder) graph() Graph {
 		)
 	})
 	type pair struct{ client, server End }
-	g := Graph{byClient: map[string][]Dependency{}, byServer: map[string][]Dependency{}, resolvers: b.resolvers}
+	g := Graph{byClient: map[string][]Dependency{}, byServer: map[string][]Dependency{}, resolvers: b.resolvers, storageServers: b.storageServers()}
 	regular := map[pair]bool{}
 	for _, d := range b.found {
 		if d.Basis == Connection && !d.Once {

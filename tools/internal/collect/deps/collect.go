@@ -12,6 +12,15 @@ import (
 // Collect builds the graph of the hosts, which should be all of the profile's. It starts no Perl.
 // What it cannot read only makes the graph smaller.
 func Collect(s *ask.Session, inv *ask.Inventory, hosts []services.Host) Graph {
+	return collect(s, inv, hosts, true)
+}
+
+// CollectWithoutResolvers sends no command, and so knows only the DNS servers in the guests' configurations.
+func CollectWithoutResolvers(s *ask.Session, inv *ask.Inventory, hosts []services.Host) Graph {
+	return collect(s, inv, hosts, false)
+}
+
+func collect(s *ask.Session, inv *ask.Inventory, hosts []services.Host, readsResolvers bool) Graph {
 	facts := Facts{
 		Hosts:     hosts,
 		Devices:   s.Profile.Devices,
@@ -37,7 +46,7 @@ func Collect(s *ask.Session, inv *ask.Inventory, hosts []services.Host) Graph {
 			facts.Storages[inv.Label(c)] = c.Cluster.Storages
 		}
 		resolvers := ask.By(c.Nodes(), func(node string) (byVMID map[int]parse.Resolvers) {
-			if e, err := c.At(node); err == nil {
+			if e, err := c.At(node); err == nil && readsResolvers {
 				byVMID, _ = quiet.ContainerResolvers(e)
 			}
 			return byVMID

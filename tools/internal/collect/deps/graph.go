@@ -8,11 +8,12 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/show"
 )
 
 // Caveat belongs under every list of dependencies.
-const Caveat = "Only configured dependencies and connections that a scan has seen are listed; there may be others."
+const Caveat = topology.Caveat
 
 // A Basis says how a dependency is known.
 type Basis string
@@ -90,7 +91,11 @@ func (d Dependency) Reason() string {
 type Graph struct {
 	byClient, byServer map[string][]Dependency // by subject
 	resolvers          map[string][]netip.Addr
+	storageServers     map[storageKey][]End
 }
+
+// From returns all dependencies of a host and its services, including those within it.
+func (g Graph) From(subject string) []Dependency { return g.byClient[subject] }
 
 // Needs returns what a service depends on, including what its whole host does. With an empty unit,
 // it returns what anything in the host needs from other machines.

@@ -27,3 +27,29 @@ func UsesStorage(h *services.Host, config *parse.GuestSettings, storage parse.St
 	}
 	return uses(h, config, storage) || config != nil && slices.ContainsFunc(config.Disks, isOnIt)
 }
+
+type storageKey struct{ cluster, id string }
+
+// ServersOf returns the machines that provide a storage over the network.
+func (g Graph) ServersOf(cluster, storage string) []End {
+	return g.storageServers[storageKey{cluster, storage}]
+}
+
+func (b *builder) storageServers() map[storageKey][]End {
+	servers := map[storageKey][]End{}
+	for _, h := range b.hosts {
+		for _, storage := range b.Storages[h.Cluster] {
+			key := storageKey{h.Cluster, storage.ID}
+			if !uses(h, nil, storage) || servers[key] != nil {
+				continue
+			}
+			servers[key] = show.Each(storage.Servers(), func(name string) End {
+				if address := b.addressOf(name); address.IsValid() {
+					return b.serverAt(h, address, sharePorts[storage.Type])
+				}
+				return End{Host: show.Clean(name)}
+			})
+		}
+	}
+	return servers
+}

@@ -56,7 +56,7 @@ type Step struct {
 	Indirect bool
 }
 
-// Needs returns what an item and its contents need from outside, and then what that requires in turn.
+// Needs returns what an item and its contents need from outside, and then what that needs in turn.
 func (g Graph) Needs(id ID) (steps []Step) {
 	inside, seen := idSet{}, idSet{}
 	clients := seen.add(slices.Concat(inside.add(g.Subtree(id)), g.ancestry(id)))
@@ -64,7 +64,7 @@ func (g Graph) Needs(id ID) (steps []Step) {
 		var next []ID
 		for _, client := range clients {
 			for _, d := range g.byClient[client] {
-				if !inside[d.Server] && (d.Required || !indirect) {
+				if !inside[d.Server] && (!indirect || g.spreads(d)) {
 					steps = append(steps, Step{d, indirect})
 					next = append(next, seen.add(g.ancestry(d.Server))...)
 				}
@@ -75,25 +75,46 @@ func (g Graph) Needs(id ID) (steps []Step) {
 	return steps
 }
 
-// NeededBy returns what needs an item or its contents from outside, and then what needs those that require it.
+// NeededBy returns what needs an item or its contents from outside, and then what needs those. A step is
+// required only if all before it are.
 func (g Graph) NeededBy(id ID) (steps []Step) {
-	inside, seen := idSet{}, idSet{}
-	servers := seen.add(inside.add(g.Subtree(id)))
-	for indirect := false; len(servers) > 0; indirect = true {
-		var next []ID
-		for _, server := range servers {
-			for _, d := range g.byServer[server] {
-				if !inside[d.Client] {
-					steps = append(steps, Step{d, indirect})
-				}
-				if d.Required && !seen[d.Client] {
-					next = append(next, seen.add(g.Subtree(d.Client))...)
-				}
+	inside, stopped := idSet{}, idSet{}
+	inside.add(g.Subtree(id))
+	stopped.add(g.StopsWith(id))
+	for _, server := range g.reach(id, g.spreads) {
+		for _, d := range g.byServer[server] {
+			if !inside[d.Client] {
+				d.Required = d.Required && stopped[server]
+				steps = append(steps, Step{d, !inside[server]})
 			}
 		}
-		servers = next
 	}
 	return steps
+}
+
+// StopsWith returns an item, its contents, and all that cannot work without them.
+func (g Graph) StopsWith(id ID) []ID {
+	return g.reach(id, func(d Dependency) bool { return d.Required })
+}
+
+// spreads reports whether the client's own clients may notice the loss of the server. Without its DNS
+// server, or one peer of many, a machine may well keep serving others.
+func (g Graph) spreads(d Dependency) bool {
+	client := g.items[d.Client]
+	return d.Required || client != nil && (client.Kind == Service || client.Kind == Storage)
+}
+
+func (g Graph) reach(id ID, follows func(Dependency) bool) []ID {
+	seen := idSet{}
+	ids := seen.add(g.Subtree(id))
+	for i := 0; i < len(ids); i++ {
+		for _, d := range g.byServer[ids[i]] {
+			if follows(d) && !seen[d.Client] {
+				ids = append(ids, seen.add(g.Subtree(d.Client))...)
+			}
+		}
+	}
+	return ids
 }
 
 type idSet map[ID]bool

@@ -1,0 +1,129 @@
+package overview
+
+import (
+	"net/netip"
+	"slices"
+
+	"pvelens/profiles"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+func (b *builder) addDependencies() {
+	for _, device := range b.session.Profile.Devices {
+		b.deviceAt(device.Address.Addr())
+	}
+	graph := show.Either(b.mayHaveDNSServer(), deps.Collect, deps.CollectWithoutResolvers)(b.session, b.scan.Inv, b.hosts)
+	for _, h := range b.hosts {
+		listed := show.Only(h.Services, func(s services.Service) bool { return b.services[serviceID(h.Subject, s.Unit)] != nil })
+		for _, d := range graph.From(h.Subject) {
+			isRemoved := d.Client.Unit != "" && h.Has(services.ProcessesPart) &&
+				!slices.ContainsFunc(h.Services, func(s services.Service) bool { return s.Unit == d.Client.Unit })
+			switch {
+			case d.MountPoint != "":
+				b.needShare(h, listed, d)
+			case d.Basis != deps.Mount && d.Basis != deps.StartOrder && !isRemoved: // a storage is an item of its own
+				b.needServer(diagnosis.Link{
+					Dependency: d, Among: graph.Needs(h.Subject, d.Client.Unit), Of: diagnosis.Itself, OnNode: h.Kind == services.Node,
+					Shared: b.services[serviceID(h.Subject, d.Client.Unit)] == nil && len(listed) != 1,
+				})
+			}
+		}
+	}
+	b.needDatabasesOfStacks()
+	for _, c := range b.scan.Clusters {
+		b.needStorageServers(c, graph)
+	}
+	for _, server := range b.scan.BackupServers() {
+		b.addDevice(server.Server)
+	}
+}
+
+// mayHaveDNSServer reports whether the guests' resolvers, which a scan does not read, can name an item.
+func (b *builder) mayHaveDNSServer() bool {
+	remembered, _ := baseline.Known(b.session)
+	isClosed := func(h services.Host) bool {
+		return h.State == services.Running && len(h.Addresses) > 0 && !h.Has(services.PortsPart)
+	}
+	return len(b.session.Profile.Devices) > 0 || slices.ContainsFunc(b.hosts, isClosed) ||
+		slices.ContainsFunc(b.hosts, services.Host.OffersDNS) || slices.ContainsFunc(remembered, services.Host.OffersDNS)
+}
+
+func (b *builder) deviceAt(address netip.Addr) *topology.Item {
+	listed := estate.Find(b.session.Profile.Devices, func(d profiles.Device) bool { return d.Address.Addr() == address })
+	if listed == nil || listed.Name == "" {
+		return b.addDevice(address.String())
+	}
+	device := b.addDevice(listed.Name)
+	device.Address = address.String()
+	return device
+}
+
+func (b *builder) serverID(end deps.End) topology.ID {
+	if end.Subject == "" {
+		return b.addDevice(end.Host).ID
+	}
+	return b.serviceOrMachine(end.Subject, end.Unit)
+}
+
+func (b *builder) needServer(l diagnosis.Link) {
+	d := topology.Dependency{
+		Client: b.serviceOrMachine(l.Client.Subject, l.Client.Unit), Server: b.serverID(l.Server), Role: topology.Peer,
+		Source: show.Either(l.Basis == deps.Connection, topology.Observed, topology.Configured), Detail: l.Reason(),
+	}
+	server := estate.ValueOr(b.services[d.Server], services.Service{})
+	l.StoresData = server.IsBackend(services.Port{Number: l.Port})
+	d.Required = l.Grade() == diagnosis.Required && (l.Client.Unit == "" || b.services[d.Client] != nil)
+	const dnsPort = 53
+	switch {
+	case l.Port == dnsPort:
+		d.Role, d.Required, d.Detail = topology.DNS, false, show.If(l.HasAlternative, "one of several")
+	case l.Basis == deps.Namespace:
+		d.Role = topology.Namespace
+	case l.StoresData:
+		d.Role = topology.Database
+	case server.IsLoginServer():
+		d.Role, d.Required = topology.Login, false // not all of a proxy's sites need it
+	}
+	if !b.routed[link{d.Client, d.Server, d.Role}] {
+		b.need(d)
+	}
+}
+
+// needShare names the containers that use a share. In a machine without any, all services may.
+func (b *builder) needShare(h services.Host, listed []services.Service, mount deps.Dependency) {
+	d := topology.Dependency{Server: b.serverID(mount.Server), Role: topology.Share, Source: topology.Configured, Detail: mount.Reason()}
+	hasContainers := slices.ContainsFunc(listed, func(s services.Service) bool { return s.Container != nil })
+	users := show.Only(listed, func(s services.Service) bool { return hasContainers && s.MayUse(mount.MountPoint) })
+	for _, s := range users {
+		d.Client, d.Required = serviceID(h.Subject, s.Unit), s.Container != nil
+		b.need(d)
+	}
+	if users == nil {
+		d.Client, d.Required = topology.ID(h.Subject), !hasContainers && h.Kind != services.Node
+		b.need(d)
+	}
+}
+
+// needDatabasesOfStacks takes a database without known clients for that of its stack.
+func (b *builder) needDatabasesOfStacks() {
+	hasClient := estate.Index(b.dependencies, func(d *topology.Dependency) topology.ID { return d.Server })
+	isDatabase := func(item *topology.Item) bool { return b.services[item.ID].IsBackend(services.Port{}) }
+	members := show.Only(b.items, func(item *topology.Item) bool {
+		return item.Kind == topology.Service && b.byID[item.Parent].Kind == topology.Stack
+	})
+	for _, stack := range show.Groups(members, func(item *topology.Item) topology.ID { return item.Parent }) {
+		for _, database := range show.Only(stack, isDatabase) {
+			for _, client := range stack {
+				if hasClient[database.ID] == nil && !isDatabase(client) {
+					b.need(topology.Dependency{Client: client.ID, Server: database.ID, Role: topology.Database, Source: topology.Configured, Detail: "same Compose project"})
+				}
+			}
+		}
+	}
+}

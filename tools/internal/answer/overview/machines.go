@@ -1,0 +1,175 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/parse"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+func nodeID(cluster, node string) topology.ID {
+	return topology.ID(estate.Subject(cluster, "node", node))
+}
+
+func stateOf(state services.State) topology.State {
+	switch state {
+	case services.Running:
+		return topology.Up
+	case services.Failed, services.Restarting:
+		return topology.Down
+	case services.Unknown:
+		return topology.Unknown
+	}
+	return topology.Stopped
+}
+
+func (b *builder) addMachine(h services.Host) {
+	machine := b.add(topology.Item{
+		ID: topology.ID(h.Subject), Kind: topology.Kind(h.Kind), Name: cmp.Or(h.Name, h.Who), Label: h.Who, VMID: h.VMID, State: stateOf(h.State),
+	})
+	if machine.Kind.IsGuest() {
+		machine.Parent = nodeID(h.Cluster, h.Node)
+	}
+	if len(h.Addresses) > 0 {
+		machine.Address = h.Addresses[0].String()
+	}
+	for _, gap := range servicelist.Gaps([]services.Host{h}) {
+		machine.NotInspected = gap.Reason
+	}
+	if h.Kind == services.DockerHost && machine.NotInspected != "" && len(h.Services) == 0 {
+		machine.State = topology.Unknown
+	}
+	for i := range h.Services {
+		alone := h
+		alone.Services = h.Services[i : i+1]
+		if rows := servicelist.Rows([]services.Host{alone}, servicelist.Query{}); len(rows) > 0 {
+			b.addService(machine, &h.Services[i], rows)
+		}
+	}
+}
+
+func (b *builder) addService(machine *topology.Item, s *services.Service, rows []servicelist.Row) {
+	item := topology.Item{
+		ID: serviceID(string(machine.ID), s.Unit), Parent: machine.ID, Kind: topology.Service,
+		Name: s.Name, Label: show.ID(s.Name) + " in " + machine.Label, State: stateOf(s.State),
+	}
+	for _, row := range rows {
+		if item.Link == "" || len(row.URLs) > 0 {
+			item.Link = row.Link
+		}
+		if row.Unhealthy {
+			item.State = topology.Degraded
+		}
+	}
+	for _, port := range s.Ports {
+		if (port.IsExposed() || port.Published && !port.OnlyLoopback()) && !slices.Contains(item.Ports, port.Number) {
+			item.Ports = append(item.Ports, port.Number)
+		}
+	}
+	if c := s.Container; c != nil {
+		item.Detail = c.ShortImage()
+		if at := estate.ThingOf(string(machine.ID)); c.Project != "" {
+			item.Parent = b.add(topology.Item{
+				ID: topology.ID(estate.Subject(at.Cluster, "stack", at.Name, c.Project)), Parent: machine.ID, Kind: topology.Stack,
+				Name: c.Project, Label: "stack " + show.ID(c.Project) + " in " + machine.Label, State: topology.Unknown,
+			}).ID
+		}
+	}
+	b.services[b.add(item).ID] = s
+}
+
+func (b *builder) describeNodes(c *scan.Cluster) {
+	for _, n := range estate.Nodes(c.Of.View(b.scan.Inv)) {
+		node := b.byID[nodeID(n.Cluster, n.Node)]
+		node.Cluster, node.Label, node.Address = n.Cluster, estate.Subject(n.Cluster, n.Node), cmp.Or(node.Address, n.Address)
+		node.CPUs, node.MemoryBytes = float64(estate.ValueOr(n.CPUCount, 0)), estate.ValueOr(n.MemoryTotalBytes, 0)
+		node.UsedRatio = estate.Ratio(n.MemoryUsedBytes, n.MemoryTotalBytes)
+		if estate.Offline(c.Of.State, n.Node) {
+			node.State = show.Either(estate.Quorate(c.Of.State), topology.Down, topology.Unknown)
+		} else if entry, err := c.Of.At(n.Node); err == nil {
+			links, _ := ask.Hear(b.session, entry, "addresses", parse.Links) // a check has read it, or said why not
+			b.addNetworks(node, links)
+		}
+	}
+}
+
+func (b *builder) addNetworks(node *topology.Item, links []parse.Link) {
+	for _, l := range links {
+		address := estate.Find(l.Addresses, func(a parse.LinkAddress) bool { return a.Prefix.Addr().IsGlobalUnicast() })
+		if address == nil && l.Kind != "bridge" || strings.HasPrefix(l.Name, "fwbr") {
+			continue
+		}
+		name := show.Clean(l.Name)
+		network := b.add(topology.Item{
+			ID: node.ID + topology.ID("/network/"+name), Parent: node.ID, Kind: topology.Network, Name: name, Label: show.ID(name) + " on " + node.Label,
+		})
+		if address != nil {
+			network.Address = address.Prefix.String()
+		}
+		for _, port := range links {
+			if port.Master == l.Name && port.Kind != "veth" && port.Kind != "tun" {
+				network.Detail = show.Join(", ", network.Detail, show.Clean(port.Name))
+			}
+		}
+	}
+}
+
+func (b *builder) describeGuests(c *scan.Cluster) {
+	addresses := guestaddresses.Open(b.session, b.scan.Inv)
+	backups := estate.Index(c.Backups.Guests, func(g *estate.GuestBackup) int { return g.VMID })
+	for _, p := range b.scan.Inv.Places(c.Of) {
+		guest := b.byID[topology.ID(p.Subject())]
+		if guest == nil {
+			continue // a template
+		}
+		guest.CPUs, guest.MemoryBytes, guest.Backup = estate.ValueOr(p.CPUCount, 0), estate.ValueOr(p.MemoryTotalBytes, 0), estate.Unknown
+		if listed := addresses.Listed(p); len(listed.Addresses) > 0 && !slices.Contains(listed.Addresses, guest.Address) {
+			if guest.Address = listed.Addresses[0]; listed.AgeS != nil {
+				guest.Address += " (seen " + show.Ago(*listed.AgeS) + ")"
+			}
+		}
+		if p.Config != nil {
+			describeHardware(guest, &p.Config.Current)
+			b.needDisks(c, p)
+		}
+		if backup := backups[p.VMID]; backup != nil {
+			guest.Backup = backupText(backup)
+			b.needBackups(p, backup)
+		}
+	}
+}
+
+func describeHardware(guest *topology.Item, config *parse.GuestSettings) {
+	for _, disk := range config.Disks {
+		if disk.Kind != parse.DiskUnused && disk.Kind != parse.DiskCDROM {
+			guest.DiskBytes += estate.ValueOr(disk.SizeBytes, 0)
+		}
+	}
+	for _, nic := range config.AllNICs() {
+		name := show.Clean(nic.Bridge)
+		if nic.VLAN != nil {
+			name += fmt.Sprint(" VLAN ", *nic.VLAN)
+		}
+		if nic.Bridge != "" {
+			guest.Networks = show.AppendOnce(guest.Networks, name)
+		}
+	}
+}
+
+func backupText(backup *estate.GuestBackup) string {
+	text := backup.Verdict
+	if backup.NewestAgeS != nil {
+		text += ", " + show.Ago(*backup.NewestAgeS)
+	}
+	return show.Join(", ", text, show.If(backup.Failed(), "last run failed"), show.If(backup.Covered == estate.NotCovered, "no job"))
+}

@@ -1,0 +1,151 @@
+package overview
+
+import (
+	"fmt"
+	"strings"
+
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+// A Report describes a homelab, or one subject in it.
+type Report struct {
+	show.Answer
+	// Subject is the ID of the item that was asked about.
+	Subject      topology.ID `json:"subject,omitempty"`
+	OpenProblems int         `json:"open_problems"`
+
+	SitesThatStop     []string     `json:"sites_that_stop,omitempty"`
+	MoreSitesThatStop int          `json:"more_sites_that_stop,omitempty"`
+	NeededBy          []dependency `json:"needed_by,omitzero"`
+	MoreNeededBy      int          `json:"more_needed_by,omitempty"`
+	Needs             []dependency `json:"needs,omitzero"`
+	MoreNeeds         int          `json:"more_needs,omitempty"`
+
+	Machines     []machine `json:"machines,omitempty"`
+	MoreMachines int       `json:"more_machines,omitempty"`
+	Storages     []storage `json:"storages,omitempty"`
+	MoreStorages int       `json:"more_storages,omitempty"`
+	// Dependencies are those among the things listed, apart from those within a stack.
+	Dependencies     []dependency `json:"dependencies,omitempty"`
+	MoreDependencies int          `json:"more_dependencies,omitempty"`
+
+	NotInspected     []string              `json:"not_inspected,omitempty"`
+	MoreNotInspected int                   `json:"more_not_inspected,omitempty"`
+	Skipped          []judge.SkippedChecks `json:"skipped,omitempty"`
+	Notes            []string              `json:"notes"`
+}
+
+type machine struct {
+	Name string `json:"name"`
+	// Node is left out if there is only one.
+	Node     string         `json:"node,omitempty"`
+	State    topology.State `json:"state,omitempty"`
+	Address  string         `json:"address,omitempty"`
+	Size     string         `json:"size,omitempty"`
+	Networks []string       `json:"networks,omitempty"`
+	Backup   string         `json:"backup,omitempty"`
+	Problems int            `json:"open_problems,omitempty"`
+	// Contains counts what a summary does not list.
+	Contains string    `json:"contains,omitempty"`
+	Sites    []string  `json:"sites,omitempty"`
+	Services []service `json:"services,omitempty"`
+	Stacks   []stack   `json:"stacks,omitempty"`
+}
+
+type stack struct {
+	Name     string    `json:"name"`
+	Services []service `json:"services"`
+}
+
+// A service is one line: its name, its state unless it is up, its ports, its sites and its needs in its stack.
+type service string
+
+type storage struct {
+	Name     string         `json:"name"`
+	Node     string         `json:"node,omitempty"`
+	Type     string         `json:"type"`
+	State    topology.State `json:"state"`
+	Size     string         `json:"size,omitempty"`
+	Problems int            `json:"open_problems,omitempty"`
+}
+
+type dependency struct {
+	Server      string          `json:"server"`
+	Role        topology.Role   `json:"role"`
+	Source      topology.Source `json:"source"`
+	Clients     []string        `json:"clients"`
+	MoreClients int             `json:"more_clients,omitempty"`
+	Detail      string          `json:"detail,omitempty"`
+	Effect      effect          `json:"effect,omitempty"`
+	Indirect    bool            `json:"indirect,omitempty"`
+}
+
+// An effect is what the loss of the subject does to a client.
+type effect string
+
+const (
+	stops        effect = "stops"
+	mayFail      effect = "may fail"
+	losesBackups effect = "loses backups"
+)
+
+// Tables implements [show.Tabler].
+func (r *Report) Tables() []show.Table {
+	tables := []show.Table{{Notes: []string{r.InShort}}}
+	section := func(title string, notes []string, more int) {
+		if more > 0 {
+			notes = append(notes, "  "+show.More(more, ""))
+		}
+		if len(notes) > 0 {
+			tables = append(tables, show.Table{Title: title, Notes: notes})
+		}
+	}
+	section("Sites that stop", show.Beside("", r.SitesThatStop...), r.MoreSitesThatStop)
+	section("What needs it", dependencyNotes(r.NeededBy), r.MoreNeededBy)
+	section("What it needs", dependencyNotes(r.Needs), r.MoreNeeds)
+	tables = append(tables, show.Each(r.Machines, machine.table)...)
+	section("", nil, r.MoreMachines)
+	section("Storages", show.Each(r.Storages, func(s storage) string {
+		return "  " + show.Join(" on ", s.Name, s.Node) + "\t" + show.Join(", ", s.Type, unusual(s.State), s.Size, count(s.Problems, "problem"))
+	}), r.MoreStorages)
+	section("Dependencies", dependencyNotes(r.Dependencies), r.MoreDependencies)
+	section("Not inspected", show.Beside("", append(show.Texts(r.Skipped), r.NotInspected...)...), r.MoreNotInspected)
+	section("", r.Notes, 0)
+	return tables
+}
+
+func (m machine) table() show.Table {
+	t := show.Table{Title: show.Join(": ", show.Join(" on ", m.Name, m.Node), show.Join(", ", string(m.State), m.Address, count(m.Problems, "problem")))}
+	add := func(label string, lines ...string) {
+		if len(lines) > 0 && lines[0] != "" {
+			t.Notes = append(t.Notes, show.Beside(fmt.Sprintf("  %-8s", label), lines...)...)
+		}
+	}
+	text := func(s service) string { return string(s) }
+	add("size", m.Size)
+	add("network", m.Networks...)
+	add("backup", m.Backup)
+	add("contains", m.Contains)
+	add("sites", m.Sites...)
+	add("services", show.Each(m.Services, text)...)
+	for _, s := range m.Stacks {
+		add("stack "+show.Clip(s.Name, 20), show.Each(s.Services, text)...)
+	}
+	return t
+}
+
+func dependencyNotes(list []dependency) (notes []string) {
+	for _, d := range list {
+		how := show.Join(", ", show.If(d.Indirect, "indirect"), string(d.Source), d.Detail)
+		clients := show.Join(" ", strings.Join(d.Clients, ", "), show.More(d.MoreClients, ""))
+		label := show.Either(d.Effect == "", "for", string(d.Effect))
+		notes = append(notes, "  "+string(d.Role)+"\t"+d.Server+"; "+how, "    "+label+"\t"+clients)
+	}
+	return notes
+}
+
+func unusual(state topology.State) string { return show.If(state != topology.Up, string(state)) }
+
+func count(n int, what string) string { return show.If(n > 0, show.Many(n, what)) }

@@ -1,0 +1,86 @@
+package overview
+
+import (
+	"cmp"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+var storageStates = map[string]topology.State{
+	estate.StorageActive: topology.Up, estate.StorageInactive: topology.Down, estate.StorageDisabled: topology.Stopped,
+}
+
+// addStorages makes one item of a shared storage, which has a row for each node.
+func (b *builder) addStorages(c *scan.Cluster) {
+	for _, row := range c.Storages {
+		if row.State == estate.StorageElsewhere {
+			continue
+		}
+		storage := b.add(topology.Item{
+			ID: topology.ID(row.Subject()), Kind: topology.Storage, Cluster: row.Cluster, State: topology.Unknown,
+			Name: row.Storage, Label: "storage " + show.ID(row.Storage), Detail: row.Type,
+		})
+		if node := b.byID[nodeID(row.Cluster, row.Node)]; node != nil && !row.Shared {
+			storage.Parent, storage.Label = node.ID, storage.Label+" on "+node.Label
+		}
+		storage.DiskBytes, storage.UsedRatio = cmp.Or(storage.DiskBytes, estate.ValueOr(row.TotalBytes, 0)), cmp.Or(storage.UsedRatio, row.UsedRatio)
+		if state, isKnown := storageStates[row.State]; isKnown && state != storage.State {
+			storage.State = show.Either(storage.State == topology.Unknown, state, topology.Degraded)
+		}
+	}
+}
+
+func (b *builder) storageID(cluster, node, name string) topology.ID {
+	if shared := topology.ID(estate.StorageSubject(cluster, node, name, true)); b.byID[shared] != nil {
+		return shared
+	}
+	return topology.ID(estate.StorageSubject(cluster, node, name, false))
+}
+
+func (b *builder) needDisks(c *scan.Cluster, p *ask.Place) {
+	if c.Of.Cluster == nil {
+		return
+	}
+	for _, storage := range c.Of.Cluster.Storages {
+		if deps.UsesStorage(&services.Host{}, &p.Config.Current, storage) {
+			b.need(topology.Dependency{
+				Client: topology.ID(p.Subject()), Server: b.storageID(p.Cluster, p.Node, storage.ID), Role: topology.Disks, Source: topology.Configured, Required: true,
+			})
+		}
+	}
+}
+
+func (b *builder) needBackups(p *ask.Place, backup *estate.GuestBackup) {
+	d := topology.Dependency{Client: topology.ID(p.Subject()), Role: topology.Backups}
+	for _, job := range backup.Promises {
+		d.Server, d.Source, d.Detail = b.storageID(p.Cluster, p.Node, job.Storage), topology.Configured, "job "+show.ID(job.Job)
+		b.need(d)
+	}
+	for _, location := range backup.Locations {
+		d.Server, d.Source, d.Detail = b.storageID(p.Cluster, cmp.Or(location.Node, p.Node), location.Storage), topology.Observed, "holds archives"
+		b.need(d)
+	}
+}
+
+// needStorageServers also covers a directory on a share that its node has mounted.
+func (b *builder) needStorageServers(c *scan.Cluster, graph deps.Graph) {
+	for _, row := range c.Storages {
+		servers := graph.ServersOf(row.Cluster, row.Storage)
+		for _, d := range graph.From(string(nodeID(row.Cluster, row.Node))) {
+			if len(servers) == 0 && d.MountPoint != "" && row.Config != nil && estate.Below(row.Config.Path, d.MountPoint) {
+				servers = []deps.End{d.Server}
+			}
+		}
+		for _, server := range servers {
+			b.need(topology.Dependency{
+				Client: topology.ID(row.Subject()), Server: b.serverID(server), Role: topology.Share, Source: topology.Configured, Required: len(servers) == 1,
+			})
+		}
+	}
+}

@@ -1,0 +1,97 @@
+package overview
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+// rank decides between items of one name. The profile's own machines come first.
+func rank(item *topology.Item) int {
+	return slices.Index([]topology.Kind{topology.Storage, topology.Stack, topology.Service, topology.Site, topology.Device}, item.Kind)
+}
+
+// find returns the items that a text names, the one that is meant first.
+func (v *view) find(text string) (matches []*topology.Item, _ error) {
+	var names []string
+	for _, item := range show.Each(v.Subtree("")[1:], v.Item) {
+		if item.Kind == topology.Network {
+			continue
+		}
+		names = append(names, item.Name)
+		if string(item.ID) == text {
+			return []*topology.Item{item}, nil
+		}
+		if v.isNamed(item, strings.TrimSuffix(text, "/")) {
+			matches = append(matches, item)
+		}
+	}
+	show.Sort(matches, func(a, b *topology.Item) int { return rank(a) - rank(b) })
+	switch {
+	case len(matches) == 0:
+		return nil, locate.UnknownName("known machine, storage, stack, service or site", text, names)
+	case len(matches) > 1 && rank(matches[0]) == rank(matches[1]):
+		return nil, ask.Errorf(show.Ambiguous, "%s has several matches", show.Quote(text)).WithHint("choose one of %s", show.Few(idsOf(matches)))
+	}
+	return matches, nil
+}
+
+// isNamed also accepts a name after that of something around the item, as in apps/wiki.
+func (v *view) isNamed(item *topology.Item, text string) bool {
+	names := []string{
+		item.Name, item.Label, item.Address, string(item.Kind) + "/" + item.Name, string(item.Kind) + " " + item.Name,
+		show.If(item.VMID != 0, strconv.Itoa(item.VMID)), show.If(item.Kind == topology.Site, item.Link),
+	}
+	isOwn := func(text string) bool {
+		return text != "" && slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, text) })
+	}
+	if i := strings.LastIndexByte(text, '/'); i > 0 && isOwn(text[i+1:]) {
+		for outer := item; outer != nil; outer = v.Item(outer.Parent) {
+			if outer.Cluster == text[:i] || outer != item && v.isNamed(outer, text[:i]) {
+				return true
+			}
+		}
+	}
+	return isOwn(text)
+}
+
+func idsOf(items []*topology.Item) []string {
+	return show.Each(items, func(item *topology.Item) string { return string(item.ID) })
+}
+
+func effectOf(step topology.Step) effect {
+	if step.Role == topology.Backups {
+		return losesBackups
+	}
+	return show.Either(step.Required, stops, mayFail)
+}
+
+// addImpact says what the subject needs, and what happens without it.
+func (v *view) addImpact(r *Report) {
+	id := v.subject.ID
+	r.Subject, r.OpenProblems = id, v.problemsIn(id)
+	stopped, isCounted := v.StopsWith(id)[1:], map[topology.ID]bool{}
+	for _, item := range show.Each(stopped, v.Item) {
+		isCounted[item.ID] = true
+		if item.Kind == topology.Site {
+			r.SitesThatStop = append(r.SitesThatStop, item.Link)
+		}
+	}
+	steps := show.Only(v.NeededBy(id), func(s topology.Step) bool { return effectOf(s) != mayFail || !isCounted[s.Client] })
+	r.Needs, r.NeededBy = v.group(v.Needs(id), false), v.group(steps, true)
+	var affected []topology.ID
+	for _, step := range steps {
+		if !isCounted[step.Client] {
+			isCounted[step.Client], affected = true, append(affected, step.Client)
+		}
+	}
+	r.InShort = show.Join(" ", "Without "+withState(v.label(v.subject), v.subject.State)+", "+
+		show.Either(len(stopped) > 0, v.tally(stopped)+" would stop.", "nothing else is known to stop."),
+		show.If(len(affected) > 0, v.tally(affected)+" may be affected."),
+		show.If(len(steps) == 0, "No client outside it was found, but there may be some."))
+}

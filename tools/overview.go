@@ -1,0 +1,47 @@
+package tools
+
+import (
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/answer/overview"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/normal"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+type overviewIn struct {
+	Common
+	Subject ask.Text `json:"subject,omitempty" help:"guest, node, storage, stack, service or site" pos:"true"`
+}
+
+var overviewTool = Define("overview", "Show the whole homelab, and what needs what",
+	"Describes nodes, networks, storages, guests, backups, stacks, services, sites and their dependencies, and counts open problems. "+
+		"With a subject, shows what it needs and what stops without it.",
+	func(s *ask.Session, in overviewIn) (*overview.Report, error) {
+		result, err := scan.Run(s, judgeOf(s))
+		if err != nil {
+			return nil, err
+		}
+		status := result.Status(s)
+		return overview.Describe(overview.Build(s, result, scannedHosts(s, result), status), overview.Query{
+			Subject: strings.TrimSpace(string(in.Subject)), Detailed: s.Detailed, Skipped: status.Skipped,
+			Fits: func(r show.Tabler) bool { return s.Detailed || sizeOf(r) <= maxList/2 }, // MCP sends it twice
+		})
+	})
+
+// scannedHosts is [withServiceDetails] without the commands that a scan does not send.
+func scannedHosts(s *ask.Session, result *scan.Result) []services.Host {
+	quiet := s.ForCheck().Isolated() // the checks have reported what cannot be read
+	hosts := survey.WithInactive(quiet, result.Inv, result.Hosts)
+	for i, h := range result.Hosts {
+		if record, ok := baseline.Load(quiet).For(h); ok {
+			_, report := normal.Compare(record, h, s.Judged)
+			hosts[i].Services = withLosses(hosts[i].Services, report.Losses)
+		}
+	}
+	return withSites(quiet, result.Inv, hosts)
+}
