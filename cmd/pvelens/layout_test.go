@@ -108,6 +108,7 @@ var mayImportInternal = map[string]string{
 	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs",
+	"model/topology":    "",
 	"model/settings":    "show",
 	"model/access":      "parse show settings",
 	"model/pveconfig":   "parse show settings",
@@ -120,7 +121,7 @@ var mayImportInternal = map[string]string{
 	"model/dockersettings": "../allowlist show settings",
 
 	"collect/baseline":     "ask history show normal services survey statefile",
-	"collect/deps":         "../profiles ask estate parse show baseline services",
+	"collect/deps":         "../profiles ask estate parse show baseline services topology",
 	"collect/glance":       "ask procfs services survey",
 	"collect/guestupdates": "ask estate judge parse show",
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
@@ -149,6 +150,7 @@ var mayImportInternal = map[string]string{
 	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
+	"answer/overview":   "../profiles ask estate judge parse scan show baseline deps diagnosis guestaddresses locate routes servicelist services sites topology uptime",
 	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom",
 
 	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
@@ -169,11 +171,11 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":       "dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
-	"tools":           "guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings",
+	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings",
 	"tools/estate":    "supervisor",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
-	"tools/judge":     "settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
+	"tools/judge":     "topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
 	"tools/web":       "uptime logscope servicelist timeline",
@@ -201,7 +203,7 @@ func init() {
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
 	"pvelens/tools/internal/model/settings", "pvelens/tools/internal/model/access", "pvelens/tools/internal/model/pveconfig",
-	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/imagetags",
+	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/imagetags",
 	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",
 	"pvelens/tools/desktop", "pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",

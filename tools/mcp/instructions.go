@@ -22,7 +22,7 @@ var toolGuide = []struct{ topic, tool string }{
 	{"Free space", "list_storage"},
 	{"Busiest guests over time (by=cpu)", "usage_history"},
 	{"Bridges, VLANs, routes, DNS, firewall, mounts, PCI/USB, package versions, what fills a disk", "inspect_machine"},
-	{"Any setting of Proxmox or Docker; all guests' MACs, DNS or OS release; who can log in", "get_settings"},
+	{"Stacks as Compose YAML; any setting of Proxmox or Docker; all guests' MACs, DNS or OS release; who can log in", "get_settings"},
 	{"A site's route, login, certificate", "list_sites"},
 	{"Quorum, HA", "cluster_health"},
 	{"Reboot, what stays down (migrate=false)", "plan_node_evacuation"},

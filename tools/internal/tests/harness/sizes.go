@@ -23,7 +23,7 @@ func SizeLimit(tool string) int {
 		return 2 * MaxListBytes
 	case "get_node_capacity", "find_free_address", "capabilities":
 		return MaxConciseBytes / 2
-	case "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation", "inspect_machine", "get_settings":
+	case "overview", "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation", "inspect_machine", "get_settings":
 		return MaxListBytes
 	}
 	if strings.HasPrefix(tool, "list_") {

@@ -58,7 +58,7 @@ func TestANarrowedProfileOnlyTakesAway(t *testing.T) {
 					t.Errorf("allow = %s: %s: problem %q", allow, tool.Name, p.Message)
 				}
 			}
-			isScan := tool.Name == "config_audit" || tool.Name == "node_health_summary" // a limit leaves a scan complete
+			isScan := tool.Name == "overview" || tool.Name == "config_audit" || tool.Name == "node_health_summary" // a limit leaves a scan complete
 			if said > 1 || said == 1 && a.Complete && !isScan {
 				t.Errorf("allow = %s: %s: complete %v, %d problems of the same reason: %v", allow, tool.Name, a.Complete, said, a.Problems)
 			}
