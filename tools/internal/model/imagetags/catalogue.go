@@ -25,30 +25,26 @@ type catalogue struct {
 	Listing
 	listed   map[string]bool
 	running  version
+	all      []version
 	newer    []version // the later releases of its family
 	releases []version // of all families: the shortest tag of each full version
-	siblings []version // with its prefix and number
 	previews []version
 }
 
 func newCatalogue(running version, l Listing) *catalogue {
 	c := &catalogue{Listing: l, running: running, listed: map[string]bool{}}
-	var all []version
 	for _, tag := range l.Tags {
 		if v, ok := parseVersion(tag); ok && !c.listed[tag] {
-			all = append(all, v)
+			c.all = append(c.all, v)
 		}
 		c.listed[tag] = true
 	}
-	slices.SortFunc(all, func(a, b version) int {
+	slices.SortFunc(c.all, func(a, b version) int {
 		return cmp.Or(slices.Compare(b.parts, a.parts), len(a.tag)-len(b.tag), cmp.Compare(b.tag, a.tag))
 	})
-	for _, v := range all {
+	for _, v := range c.all {
 		if v.family == running.family && v.prerelease == "" && v.tag != running.tag && v.compare(running) >= 0 {
 			c.newer = append(c.newer, v)
-		}
-		if v.prefix == running.prefix && slices.Equal(v.parts, running.parts) && v.prerelease == "" && !v.inPreview {
-			c.siblings = append(c.siblings, v)
 		}
 		if v.prerelease != "" || v.inPreview {
 			c.previews = append(c.previews, v)
@@ -73,8 +69,11 @@ func (c *catalogue) currentRelease() (version, bool) {
 		return version{}, false
 	}
 	candidates := []version{c.running}
-	// An image can have both a number and a date, and only the kind that is running can be compared.
-	own, others := likeliest(c.newer), likeliest(show.Only(c.releases, func(v version) bool { return v.isDate == c.running.isDate }))
+	// An image can also be tagged with a date or the version of its runtime, so tags like the running one go first.
+	isAlike := func(v version) bool {
+		return v.isDate == c.running.isDate && slices.Contains([]string{"", "v", c.running.prefix}, v.prefix)
+	}
+	own, others := likeliest(c.newer), likeliest(show.Only(c.releases, isAlike))
 	for i := range max(len(own), len(others)) {
 		if i < len(own) {
 			candidates = append(candidates, own[i])
@@ -112,9 +111,26 @@ func newestOfEachMinor(versions []version) []version {
 // hotfix. A running tag with a variant differs from the current release anyway.
 func (c *catalogue) wasReissued() bool {
 	const most = 6
+	siblings := show.Only(c.all, func(v version) bool {
+		return v.prefix == c.running.prefix && slices.Equal(v.parts, c.running.parts) && v.prerelease == "" && !v.inPreview
+	})
 	hasVariant := len(c.running.suffix) > 1
 	return !hasVariant && !c.pointsTo(c.running, releaseChannels...) &&
-		slices.ContainsFunc(c.siblings[:min(most, len(c.siblings))], func(v version) bool { return c.pointsTo(v, releaseChannels...) })
+		slices.ContainsFunc(siblings[:min(most, len(siblings))], func(v version) bool { return c.pointsTo(v, releaseChannels...) })
+}
+
+// staysBehind reports whether v is older than the current release. A tag such as 1.2 can be older than 1.2.1, if it
+// is a release of its own or its variant is no longer built.
+func (c *catalogue) staysBehind(v, current version) bool {
+	if current.exceeds(v) || v.exceeds(current) || len(v.parts) >= len(current.parts) {
+		return current.exceeds(v)
+	}
+	isOfVariant := func(w version) bool { return w.prefix == v.prefix && w.suffix == v.suffix && w.prerelease == "" }
+	if isOfVariant(current) {
+		return !c.pointsTo(v, current.tag)
+	}
+	last := slices.IndexFunc(c.all, func(w version) bool { return isOfVariant(w) && !w.exceeds(v) })
+	return last >= 0 && current.exceeds(c.all[last]) && c.pointsTo(v, c.all[last].tag)
 }
 
 // rollingTags would follow the releases of v's major.

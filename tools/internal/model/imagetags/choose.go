@@ -39,10 +39,7 @@ func (c *catalogue) upTo(current version) Verdict {
 		return !v.exceeds(current) || v.major() > current.major() && v.major()-current.major() <= 2 && c.isEstablished(v)
 	})
 	best := c.best(believed)
-	// A release such as 1.2 that is followed by 1.2.1 looks like a rolling tag, but stays behind.
-	staysBehind := best.prefix == current.prefix && best.suffix == current.suffix && len(best.parts) < len(current.parts) &&
-		!best.exceeds(current) && !c.pointsTo(best, current.tag)
-	if (current.exceeds(best) || staysBehind) && !best.hasWord("lts") && !c.pointsTo(best, "lts", "stable") {
+	if c.staysBehind(best, current) && !best.hasWord("lts") && !c.pointsTo(best, "lts", "stable") {
 		verdict := c.suggest(believed, FamilyEnded)
 		verdict.NewMajor, verdict.Successor = "", current.tag
 		if current.major() == c.running.major() {

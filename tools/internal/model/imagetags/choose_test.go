@@ -3,6 +3,7 @@ package imagetags
 import (
 	"cmp"
 	"encoding/json"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -85,5 +86,36 @@ func TestFurtherFamilies(t *testing.T) {
 		if verdict := Choose(running, parseListing(tags)); labels(running, verdict) != [2]string(fields[2:]) {
 			t.Errorf("%s: got %q (%s)", head, labels(running, verdict), verdict.Reason)
 		}
+	}
+}
+
+func TestAnyListGivesListedTagsInAnyOrder(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	pick := func(choices string) string {
+		all := strings.Split(choices, " ")
+		return all[random.IntN(len(all))]
+	}
+	suggestions := 0
+	for range 300 {
+		tags := []string{"latest"}
+		for range 40 {
+			tags = append(tags, pick("   v a-")+pick("0 1 2 3 20 2025 250101 20250101 2025010112 2025-01-01 99999999999999999999_")+
+				pick(" .1 .2 .1.0 .2.300")+pick("    -alpine -rc1 -r2 -ls9 -abcdef1 \x1b[2J"))
+		}
+		running, listing := tags[1], listingOf(tags, [][]string{{"latest", tags[2]}})
+		verdict := Choose(running, listing)
+		for _, tag := range strings.Fields(verdict.SameMajor + " " + verdict.NewMajor) {
+			suggestions++
+			if tag == running || !slices.Contains(tags, tag) || strings.Contains(tag, "-rc") || strings.Contains(tag, "\x1b") ||
+				strings.HasSuffix(tag, "-alpine") != strings.HasSuffix(running, "-alpine") {
+				t.Errorf("%q is suggested for %q among %q", tag, running, tags)
+			}
+		}
+		if slices.Reverse(tags); Choose(running, listing) != verdict {
+			t.Errorf("the verdict on %q depends on the order of %q", running, tags)
+		}
+	}
+	if suggestions == 0 {
+		t.Error("nothing was suggested")
 	}
 }
