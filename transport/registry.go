@@ -137,8 +137,11 @@ func (c *RegistryConn) exchange(ctx context.Context, form string, request *http.
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(response.Body, int64(limit)+1))
-	if err != nil || len(body) > limit {
-		return nil, nil, &Error{Code: Unsupported, Message: "the registry's response is too long or incomplete", Err: err}
+	if err != nil {
+		return nil, nil, &Error{Code: Unreachable, Message: "the registry's response is incomplete", Err: err}
+	}
+	if len(body) > limit {
+		return nil, nil, &Error{Code: Unsupported, Message: "the registry's response is too long"}
 	}
 	response.Body = io.NopCloser(bytes.NewReader(body))
 	return response, body, nil

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"net"
 	"os"
 	"testing"
 	"time"
@@ -25,7 +26,8 @@ func TestPublicRegistries(t *testing.T) {
 	} {
 		t.Run(outdated, func(t *testing.T) {
 			audit := transport.MemoryAudit()
-			pool := transport.New(transport.Options{Audit: audit})
+			dialer := net.Dialer{Resolver: &net.Resolver{}} // testbed disables the default one
+			pool := transport.New(transport.Options{Audit: audit, Dial: dialer.DialContext})
 			defer pool.Close()
 			got := Client{Pool: pool, Now: time.Now}.Check(t.Context(), []Image{pulled(outdated, digestOf("another image"))})[0]
 			t.Logf("%+v after %d requests", got, len(audit.Lines())/2)

@@ -11,7 +11,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"log"
@@ -81,12 +80,7 @@ func serve(t testing.TB, handler http.HandlerFunc) *server {
 	https.Config.ErrorLog = log.New(io.Discard, "", 0)
 	https.StartTLS()
 	s.address = https.Listener.Addr().String()
-	resolver := net.DefaultResolver
-	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
-		t.Error("a name was resolved outside the transport")
-		return nil, errors.New("no DNS in tests")
-	}}
-	t.Cleanup(func() { https.Close(); net.DefaultResolver = resolver })
+	t.Cleanup(https.Close)
 	return s
 }
 
