@@ -67,6 +67,9 @@ func (s *stopwatch) sinceFailure(m milestone) (times []time.Duration) {
 
 // TestAlertsBesideGatus is a benchmark in the lab. Both monitors start together, ask every 30 seconds and
 // alert after two failures. The faults are spread evenly over that interval.
+//
+// Each Perl start is made to take two seconds. Run it as root, with CI=true, -timeout 30m and Gatus's program
+// in PVELENS_TEST_GATUS.
 func TestAlertsBesideGatus(t *testing.T) {
 	program, gatus := monitorsToCompare(t)
 	if !testbed.Isolated(t, "PVELENS_TEST_MONITOR="+program, "SSL_CERT_FILE="+labDir+"/ca/ca.pem") {

@@ -19,6 +19,15 @@ func TestRealServices(t *testing.T) { testLab(t, 0, "guests", "faults", "service
 func TestRealStacks(t *testing.T) { testLab(t, 10*time.Minute, "stacks", "stackfaults") }
 
 // testLab asks about each round when grace seems to have passed.
+//
+// /proc/sys is read-only, except for the settings of a Docker guest's own network namespace. No site is named
+// after its guest or container. why must state the cause in at most 24 lines and omit what is unrelated, and
+// each outage must be one item. The expected results are model-labelled, and the faults were known while why
+// was written.
+//
+// A script writes /etc/pve, the quorum and the tasks. unshare starts the guests, and nsenter replaces pct exec
+// and the guest agent. Fixed iptables rules do what the .fw files say. dpkg runs no maintainer scripts, and
+// BusyBox replaces the applications in Docker.
 func testLab(t *testing.T, grace time.Duration, homelab ...string) {
 	testbed.Slow(t)
 	t.Parallel()

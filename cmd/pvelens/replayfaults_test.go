@@ -32,6 +32,20 @@ type faultScore struct {
 
 // TestReplayedFaults grades the alert and the answer of why for each fault that was recorded.
 // A subtest is a round, and has the names of its faults.
+//
+// The data has the logs, changes and deep checks of every guest and container, whether or not the diagnosis
+// asks for them. A command that the data lacks fails, a probe is refused, and both are listed as not recorded.
+// Each read has one result for a whole phase, so nothing changes during a scan. The three healthy scans see
+// the same data. pvelens cannot recognise its own probes in a replayed access log, so it can be less certain
+// that an error belongs to the outage.
+//
+// The real node's rounds were recorded by running the commands directly in the node and its guests. The data
+// holds only text, so the node's binary usage history is unreadable, and replayed answers say that they are
+// incomplete. The tests cannot record these rounds again.
+//
+// In the lab, Nginx Proxy Manager is a real nginx in a container with its file layout, on port 8443. The VPN
+// container has no tunnel. The image that Docker rejects is the usual Traefik, set to an old version of the
+// API.
 func TestReplayedFaults(t *testing.T) {
 	t.Parallel()
 	stored := loadScores(t)

@@ -13,6 +13,11 @@ import (
 
 // A recogniser compares what an error names with what is known, and returns nil if nothing matches. If the
 // fact would produce that error, the match has a fault. Only package diagnosis can make that the cause.
+//
+// It returns c.match for a row of evidence, and sets that match's Fault to c.fault if the fact would produce
+// the error. Neither may hold log text. Package logtext classifies the errors that the system reports to any
+// program; for another, search c.Latest.String() in lower case, since C and Go capitalise errors differently.
+// Keep a recogniser only if it improves a whole answer.
 type recogniser func(*selection, candidate) *diagnosis.Match
 
 // recognisers are tried in order, and a line gets the first match.

@@ -91,6 +91,11 @@ func (world *World) trace(t locate.Target, standing sitecheck.StandingFindings) 
 }
 
 // An observation is what a [Step] is made from.
+//
+// An observation needs a stage, a clause, advice in next, and the state Broken, or Suspect if healthy systems
+// have it too. Broken claims a root cause, unless symptom is set. Add it before the check that calls its stage
+// fine. Hop.uses derives the hop from the stage, and symptomsOfStage the symptoms. Those defaults are broad,
+// so set produces, and also test an outage that your fault must not explain.
 type observation struct {
 	stage  impact.Stage
 	state  State

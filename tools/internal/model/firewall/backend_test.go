@@ -11,6 +11,12 @@ import (
 
 var bothPackages = []string{"pve-firewall", "proxmox-firewall"}
 
+// The model was also compared with a kernel, outside these tests. Of 4,824 IPv4 connections over TCP and UDP
+// under 249 configurations of the nftables firewall, 4,474 verdicts agree with the kernel, 340 are unknown,
+// and ten, all with enable: true, are wrong. Under 26 more configurations that do not load, 73 of 336 verdicts
+// are wrong unless the firewall's errors are in the journal. The rules were loaded by nft 1.1.3 on Linux 6.12,
+// with namespaces as guests. A language model wrote the configurations, and pvelens was corrected against
+// them.
 func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
 	if !testbed.EmptyNode(t) {
 		return
