@@ -24,12 +24,12 @@ package allowlist
 var programs = []program{
 	// Wrappers. None of them starts a shell.
 	{
-		name: "env", options: "-i -u=NAME",
+		name: "env", options: "-i -u=NAME -C=/",
 		operands: lines{
 			"COMMAND", GuestPath + " COMMAND", memoryTempDir + " COMMAND", "TZ=UTC COMMAND",
-			vmPath + " " + vmLocale + " COMMAND",
+			vmPath + " " + vmLocale + " COMMAND", GuestPath + " HOME=/ COMMAND",
 		},
-		why: "Only removes variables and sets PATH, TMPDIR, TZ or LC_ALL.",
+		why: "Only removes variables and sets the directory, PATH, HOME, TMPDIR, TZ or LC_ALL.",
 	},
 	{
 		name: "timeout", options: "-k=NUMBER -v", operands: lines{"NUMBER COMMAND"},
@@ -38,6 +38,10 @@ var programs = []program{
 	{
 		name: "sudo", options: "-n", operands: lines{"-- COMMAND"},
 		why: "Only changes the user.",
+	},
+	{
+		name: "setpriv", options: "--reuid={uid} --regid=65534 --clear-groups --no-new-privs",
+		operands: lines{"COMMAND"}, why: "Only gives up root's rights.",
 	},
 	{
 		name: "prlimit", options: "--as=NUMBER --data=NUMBER", operands: lines{"COMMAND", "-- COMMAND"},
@@ -73,7 +77,7 @@ var programs = []program{
 	{
 		name: "docker",
 		options: "--host=unix:///var/run/docker.sock -a --no-trunc --format=FORMAT " +
-			"--timestamps --tail=NUMBER --tail={lines} -v",
+			"--timestamps --tail=NUMBER --tail={lines} -v --host=unix://" + userSocket,
 		operands: lines{
 			"ps", "version", "container inspect {container}", "container inspect {cid}",
 			"container logs {cid}", "system df", "image inspect {object}",
@@ -93,7 +97,7 @@ var programs = []program{
 		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
 			"-path=GLOB -type=NAME -uid=NUMBER -ctime=NUMBER -mtime=NUMBER -links=NUMBER -perm=NUMBER " +
 			"-lname=GLOB -size=NAME -prune -o -not -false -printf=FORMAT -print -ls -exec=COMMAND " +
-			"-fstype=NAME -readable -executable -ignore_readdir_race",
+			"-fstype=NAME -readable -executable -ignore_readdir_race -uid={uid}",
 		why: "Prints, or starts a program of this table: no -delete or -fprint.",
 	},
 	{
@@ -302,6 +306,7 @@ var slots = []slot{
 		name: "{logs}", shape: logsRoot + `|none`, most: 1,
 		rule: "lib, which needs log access, or none",
 	},
+	{name: "{uid}", shape: `[1-9][0-9]{0,8}|[1-3][0-9]{9}`, most: 1, rule: "1..3999999999"},
 	{name: "{lines}", shape: `1000?`, most: 1, rule: "100 or 1000"},
 	{
 		name: "{bytes}", shape: `([1-9][0-9]?|1[0-9]{2}|20[0-9])000`, most: 1,
@@ -383,6 +388,7 @@ var topics = [][]Form{
 	containerSocketCommands,
 	workloadCommands,
 	dockerSettingsCommands,
+	rootlessCommands,
 	imageCommands,
 	directoryCommands,
 	floodCommands,

@@ -64,12 +64,14 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 	}
 }
 
-// readsNoMoreThan reports whether a part is a listed program, possibly for fewer containers or lines.
+// readsNoMoreThan reports whether a part is a listed program, possibly for fewer containers or lines,
+// or for a user's daemon.
 func readsNoMoreThan(part, listed argv) bool {
 	if listed[0] == "timeout" { // the bundle has its own
 		listed = listed[2:]
 	}
 	return slices.EqualFunc(part, listed, func(own, other string) bool {
+		own = strings.NewReplacer(userSocket, "/var/run/docker.sock", bundledSettingsTemplate, dockerSettingsTemplate).Replace(own)
 		return own == other || own == "{cid}" && other == "{container}" || own == "{lines}" && other == "1000"
 	})
 }

@@ -107,7 +107,7 @@ func TestDockerOnlyGets(t *testing.T) {
 		if end := slices.Index(words, ";"); end >= 0 { // find starts it
 			words = words[:end]
 		}
-		socket := slices.Index(words, "unix:///var/run/docker.sock")
+		socket := max(slices.Index(words, "unix:///var/run/docker.sock"), slices.Index(words, "unix:///run/user/1000/docker.sock"))
 		if socket < 0 {
 			t.Errorf("%s: names no socket, so the environment chooses the daemon", f.ID)
 			continue

@@ -91,6 +91,9 @@ func (f Form) String() string {
 // have none.
 func (f Form) Evidence() (proofs []Proof) {
 	for _, words := range f.commands() {
+		if slices.Contains(words, userSocket) { // wrappers precede Docker
+			words = words[slices.Index(words, "docker"):]
+		}
 		if i := slices.IndexFunc(evidence, func(p Proof) bool { return p.proves(words) }); i >= 0 {
 			proofs = append(proofs, evidence[i])
 		}

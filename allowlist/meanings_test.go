@@ -154,6 +154,7 @@ func init() {
 	filterMeanings[journalGrep["journal-events"]] = "messages that begin like any signature in [signatures.go](signatures.go)"
 	filterMeanings[journalGrep["qemu-kernel-log"]] = "messages that begin like the signature of an OOM kill, a lockup, " +
 		"a disk or filesystem error or a stalled share in [signatures.go](signatures.go)"
+	filterMeanings[bundledSettingsTemplate] = filterMeanings[dockerSettingsTemplate]
 	for _, option := range logErrorGrep {
 		filterMeanings[option] = "messages with some of the error phrases in [servicefailures.go](servicefailures.go)"
 	}
@@ -176,5 +177,6 @@ var conditionMeanings = map[string]string{
 	"-links 1": "it has one hard link", "-ctime -7": "it changed in the last 7 days",
 	"-mtime -7": "it was written in the last 7 days", "-mtime -90": "it was written in the last 90 days",
 	"-not -links 1": "it has several hard links", "-not -readable ": "it cannot be listed", "-not -executable ": "it cannot be entered",
+	"-not -type s": "it is not a socket", "-not -uid {uid}": "it does not belong to the given user",
 	"-not -mtime -8": "it was not written in the last 8 days",
 }

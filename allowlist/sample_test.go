@@ -19,6 +19,7 @@ var samples = map[string][]string{
 	"{pbstask}":   {"UPID:pbs:000003A1:00000C2F:0000001B:6B0B8E29:backup", "UPID:a:00000001:100000000:00000000:6B0B8E29:garbage_collection"},
 	"{task}":      {"UPID:pve1:000A1B2C:01F4A3B7:692B0E10:vzdump", "UPID:a:00000001:100000000:692B0E10:move_volume"},
 	"{logs}":      {"none", "lib"},
+	"{uid}":       {"1000", "1", "3999999999"},
 	"{lines}":     {"100", "1000"},
 	"{bytes}":     {"1000", "24000", "209000"},
 	"{sample}":    {"none", "proc"},

@@ -22,6 +22,8 @@ var (
 	dockerSettingsTemplate = strings.NewReplacer(
 		"KEYS", quoted(dockerShownKeys), "OPTIONS", quoted(dockerShownOptions),
 	).Replace(strings.Join(dockerSettings, ""))
+	// find would replace {} with a path.
+	bundledSettingsTemplate = strings.ReplaceAll(dockerSettingsTemplate, "{}", "{ }")
 )
 
 // quoted turns the words of a list into the string constants of a template.

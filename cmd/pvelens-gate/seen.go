@@ -32,6 +32,10 @@ func seen(c allowlist.Command, h host) bool {
 		return true
 	case what == "docker":
 		return runs("dockerd", vmid, "")
+	case what == "rootless-docker":
+		_, all := processes(vmid)
+		unit := regexp.MustCompile(`/user-` + values["uid"][0] + `\.slice/user@\d+\.service/([^/]+\.slice/)*docker\.service/`)
+		return slices.ContainsFunc(all, func(p process) bool { return p.name == "dockerd" && unit.MatchString(p.group) })
 	case what == "podman" && vmid != "":
 		return runs("conmon", vmid, "") // one conmon watches each container
 	case what == "podman":

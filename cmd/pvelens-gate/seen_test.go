@@ -23,6 +23,7 @@ func TestNothingIsStartedThroughTheGate(t *testing.T) {
 	}
 	host, guest := process("systemd", 0, "1", "/init.scope"), process("systemd", 100000, "300\t1", "/lxc/101/ns/init.scope")
 	nested := "/lxc/101/ns/system.slice/docker-" + strings.Repeat("a", 64) + ".scope"
+	const manager = "/user.slice/user-1000.slice/user@1000.service"
 	rrd := func(ago time.Duration) string {
 		return fmt.Sprintf("pve-storage-9.0/pve1/local:%d:9:1\npve2-storage/pve2/tank:%d:9:1\n", time.Now().Add(-ago).Unix(), time.Now().Unix())
 	}
@@ -45,6 +46,11 @@ func TestNothingIsStartedThroughTheGate(t *testing.T) {
 		{"another container's", "lxc-docker-ps", []string{host, guest, process("dockerd", 100000, "9\t4", "/lxc/1010/ns/system.slice")}, "", "", false},
 		{"a user's own there", "lxc-docker-ps", []string{host, guest, process("dockerd", 101000, "9\t4", "/lxc/101/ns/user.slice")}, "", "", false},
 		{"one in its containers", "lxc-docker-ps", []string{host, guest, process("dockerd", 100000, "9\t4\t1", nested)}, "", "", false},
+		{"a rootless daemon", "host-rootless-docker-containers", []string{host, process("dockerd", 1000, "9", manager+"/app.slice/docker.service")}, "", "", true},
+		{"a stopped one beside root's", "host-rootless-docker-containers", []string{host, process("dockerd", 0, "9", "/system.slice/docker.service")}, "", "", false},
+		{"another user's daemon", "host-rootless-docker-logs", []string{host, process("dockerd", 10001, "9", "/user.slice/user-10001.slice/user@10001.service/docker.service")}, "", "", false},
+		{"the user's second daemon", "host-rootless-docker-settings", []string{host, process("dockerd", 1000, "9", manager+"/app.slice/ci.service")}, "", "", false},
+		{"a rootless daemon in a container", "lxc-rootless-docker-containers", []string{host, guest, process("dockerd", 101000, "9\t4", "/lxc/101/ns"+manager+"/docker.service")}, "", "", true},
 		{"podman without containers", "host-podman-ps", []string{host}, "", "", false},
 		{"podman with one", "host-podman-ps", []string{host, process("conmon", me, "9", "/machine.slice")}, "", "", true},
 		{"another user's", "host-podman-ps", []string{host, process("conmon", me+1, "9", "/user.slice")}, "", "", false},

@@ -63,6 +63,15 @@ var beyondScenarios = map[string]string{
 	"lxc-services-by-pid": needsFlood,
 	"node-access-by-pid":  needsFlood,
 
+	"qemu-rootless-docker-containers": needsRootless,
+	"lxc-rootless-docker-containers":  needsRootless,
+	"host-rootless-docker-containers": needsRootless,
+	"qemu-rootless-docker-settings":   needsRootless,
+	"lxc-rootless-docker-settings":    needsRootless,
+	"host-rootless-docker-settings":   needsRootless,
+	"qemu-rootless-docker-logs":       needsRootless,
+	"host-rootless-docker-logs":       needsRootless,
+
 	"host-mount-points":  needsDeadShare,
 	"host-trees":         needsDeadShare,
 	"qemu-trees":         needsDeadShare,
@@ -70,6 +79,8 @@ var beyondScenarios = map[string]string{
 }
 
 const needsDeadShare = "it needs a share that blocks; TestADeadShareHidesOnlyItsDirectory has one"
+
+const needsRootless = "scenarios answer no bundle; TestRootlessDockerOnEveryRoute does"
 
 const needsOlderGate = "it needs an older gate; TestAnOlderGateStillGivesTheLogsOfAVM has one"
 
