@@ -26,7 +26,9 @@ type GuestList struct {
 // Tables shows the guests to people.
 func (l *GuestList) Tables() []show.Table {
 	columns := "vmid name type node status tags pool lock cluster notes()"
-	if detailed := len(l.Sources) > 0; detailed {
+	if l.by == byTraffic {
+		columns += " received=net_in_bytes sent=net_out_bytes up=uptime_s"
+	} else if detailed := len(l.Sources) > 0; detailed {
 		columns += " cpu=cpu_ratio memory=memory_used_bytes max_memory=memory_total_bytes " +
 			"disk=disk_used_bytes max_disk=disk_total_bytes up=uptime_s"
 	} else if l.by != "" {
@@ -47,7 +49,7 @@ type listGuestsIn struct {
 	Pool     string `json:"pool,omitempty" help:"only in this pool"`
 	Name     string `json:"name,omitempty" help:"only names containing this text"`
 	Template *bool  `json:"template,omitempty" help:"true: only templates; false: no templates"`
-	By       string `json:"by,omitempty" help:"busiest now first" enum:"cpu,memory,wait"`
+	By       string `json:"by,omitempty" help:"busiest first" enum:"cpu,memory,wait,traffic"`
 }
 
 // chooses compares tags and names without regard to case.
@@ -115,16 +117,24 @@ var listGuests = Define("list_guests", "List VMs and containers",
 			}
 		}
 		out := &GuestList{by: in.By}
-		if in.By != "" {
-			isFiltered := cmp.Or(in.Node, in.Type, in.Status, in.Tag, in.Pool, in.Name) != ""
-			out.InShort = rankGuests(rows, places, in.By, comparison{isFiltered: isFiltered, isPartial: !s.IsComplete()})
+		if !inBrief(s) || in.By == byTraffic {
+			addTraffic(rows, places)
+		}
+		isFiltered := cmp.Or(in.Node, in.Type, in.Status, in.Tag, in.Pool, in.Name) != ""
+		compared := comparison{isFiltered: isFiltered, isPartial: !s.IsComplete()}
+		if in.By == byTraffic {
+			out.InShort = rankByTraffic(rows, compared)
+		} else if in.By != "" {
+			out.InShort = rankGuests(rows, places, in.By, compared)
 		}
 		for _, g := range rows {
 			out.Running += estate.BoolInt(g.Status == estate.Running)
 			out.Unknown += estate.BoolInt(g.Status == estate.Unknown)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
-		if in.By != "" && inBrief(s) {
+		if in.By == byTraffic && inBrief(s) {
+			show.Without(out.Items, "cpu_count", "cpu_ratio", "memory_used_bytes", "memory_total_bytes", "disk_used_bytes", "disk_total_bytes")
+		} else if in.By != "" && inBrief(s) {
 			show.Without(out.Items, "disk_used_bytes", "disk_total_bytes", "uptime_s")
 		} else {
 			out.addSetup(s, places)

@@ -38,6 +38,7 @@ type listServicesIn struct {
 	Protocol string   `json:"protocol,omitempty" help:"only this protocol" enum:"tcp,udp"`
 	Reach    string   `json:"reach,omitempty" help:"only with this reach" enum:"lan,restricted,loopback,blocked,unknown"`
 	All      bool     `json:"all,omitempty" help:"include system services, such as SSH"`
+	Failed   bool     `json:"failed,omitempty" help:"only failed services and jobs"`
 }
 
 var listServices = Define("list_services", "List services with their ports and links",
@@ -55,14 +56,14 @@ var listServices = Define("list_services", "List services with their ports and l
 		query := scope.query.Among(hosts)
 		rows := servicelist.Rows(hosts, query)
 		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged}
-		out.summary = countServices(rows, hosts, out.NotInspected, query.Port)
+		out.summary = countServices(rows, hosts, out.NotInspected, query)
 		if len(rows) == 0 && query.Text != "" {
 			out.summary = show.Join(" ", out.summary, suggestService(query.Text, hosts))
 		}
 		out.InShort = show.Join(" ", out.summary, countNotInspected(out.NotInspected), servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.LinkNote = servicelist.LinkNote(out.Items)
-		sites := scope.askSites(s, hosts, rows, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "")
+		sites := scope.askSites(s, hosts, rows, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "" && !in.Failed)
 		out.Sites, _ = show.Cut(sites, in.Offset, in.Limit)
 		out.MoreSites = max(len(sites)-in.Offset-len(out.Sites), 0)
 		if inBrief(s) {
@@ -77,18 +78,22 @@ var listServices = Define("list_services", "List services with their ports and l
 
 const mostHostsPerGap = 8
 
-func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap, port int) string {
+func countServices(rows []servicelist.Row, hosts []services.Host, gaps []servicelist.Gap, query servicelist.Query) string {
+	noun := "service"
+	if query.Failed {
+		noun = "failed service"
+	}
 	where := map[string]bool{}
 	for _, r := range rows {
 		where[r.Subject] = true
 	}
 	switch {
 	case len(rows) > 0:
-		return fmt.Sprintf("%s on %s.", show.Many(servicelist.Count(rows), "service"), show.Many(len(where), "host"))
+		return fmt.Sprintf("%s on %s.", show.Many(servicelist.Count(rows), noun), show.Many(len(where), "host"))
 	case len(hosts) == 1 && hosts[0].State == services.Stopped:
 		return hosts[0].Who + " is stopped."
 	}
-	return "No service was found" + show.If(port != 0, fmt.Sprintf(" on port %d", port)) +
+	return "No " + noun + " was found" + show.If(query.Port != 0, fmt.Sprintf(" on port %d", query.Port)) +
 		show.If(len(gaps) > 0, ", but not everything could be inspected") + "."
 }
 

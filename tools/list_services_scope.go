@@ -26,7 +26,7 @@ type serviceScope struct {
 
 func newServiceScope(s *ask.Session, in listServicesIn) (scope serviceScope, err error) {
 	s.Whole = true
-	scope.query = servicelist.Query{Port: in.Port, Protocol: procfs.Protocol(in.Protocol), Reach: services.Reach(in.Reach), All: in.All}
+	scope.query = servicelist.Query{Port: in.Port, Protocol: procfs.Protocol(in.Protocol), Reach: services.Reach(in.Reach), All: in.All, Failed: in.Failed}
 	needsCluster := len(s.Dockers) == 0 || in.Guest != "" || in.Node != ""
 	if needsCluster || len(s.Nodes) > 0 {
 		s.Ahead("lxc-services", "processes", "node-units")
@@ -113,6 +113,9 @@ func (scope serviceScope) survey(s *ask.Session) []services.Host {
 		func() { survey.Prefetch(view, scope.guests()) },
 	)
 	hosts = withServiceDetails(view, scope.inv, hosts)
+	if scope.query.Failed {
+		survey.AddAllFailed(view, scope.guests(), hosts)
+	}
 	for _, problem := range view.Gaps() {
 		switch {
 		case problem.Cause == show.CauseNodeOffline:

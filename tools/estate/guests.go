@@ -56,6 +56,9 @@ type GuestUse struct {
 	UptimeS          *int64   `json:"uptime_s,omitempty"`
 	// WaitsRatio is the share of the last ten seconds spent waiting for the CPU, a disk or memory.
 	WaitsRatio *float64 `json:"waits_ratio,omitempty"`
+	// NetInBytes and NetOutBytes count from the guest's start. Only list_guests sets them.
+	NetInBytes  *int64 `json:"net_in_bytes,omitempty"`
+	NetOutBytes *int64 `json:"net_out_bytes,omitempty"`
 }
 
 // A ClusterView is what the guests' rows of one cluster are made from: the

@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"maps"
 	"slices"
 
 	"pvelens/tools/ask"
@@ -44,6 +45,47 @@ func MarkFailed(s *ask.Session, inv *ask.Inventory, hosts []services.Host, seenB
 	}
 }
 
+// AddAllFailed asks systemd in every running guest, at a Perl start each. Unlike [MarkFailed], it also
+// finds the units that were never seen to run, such as the jobs of timers.
+func AddAllFailed(s *ask.Session, guests []*ask.Place, hosts []services.Host) {
+	places := map[string]*ask.Place{}
+	for _, p := range guests {
+		places[p.Subject()] = p
+	}
+	ask.Parallel(hosts, func(i int, h services.Host) {
+		if !h.Has(services.ProcessesPart) || h.Kind == services.Node {
+			return
+		}
+		p := places[h.Subject]
+		if p == nil {
+			hosts[i] = withUnreadUnits(h, "systemd is asked for failed units only on nodes and in guests")
+			return
+		}
+		var units []parse.GuestUnit
+		e, err := p.In.At(p.Node)
+		if err == nil {
+			units, err = s.GuestUnits(e, p)
+		}
+		if err != nil {
+			s.Miss(p.Node, err)
+			hosts[i] = withUnreadUnits(h, "systemd could not be asked for failed units")
+			return
+		}
+		all := show.Each(units, func(u parse.GuestUnit) services.Service {
+			return inactiveUnit(services.Systemd, u.Name, services.Failed)
+		})
+		markFailed(&hosts[i], all, units)
+	})
+}
+
+func withUnreadUnits(h services.Host, reason string) services.Host {
+	unread := map[services.Part]string{}
+	maps.Copy(unread, h.Unread)
+	unread[services.ProcessesPart] = reason
+	h.Unread = unread
+	return h
+}
+
 func isInDoubt(s services.Service) bool {
 	return s.Kind == services.Systemd && s.State == enabledButInactive
 }
@@ -60,7 +102,7 @@ func markFailed(h *services.Host, missing []services.Service, units []parse.Gues
 		switch listed := estate.Find(h.Services, func(s services.Service) bool { return s.Unit == down.Unit }); {
 		case listed == nil && isMissing:
 			h.Services = append(slices.Clip(h.Services), down)
-		case listed != nil && isInDoubt(*listed):
+		case listed != nil && listed.Kind == services.Systemd && listed.State != services.Running:
 			listed.State = down.State
 		}
 	}

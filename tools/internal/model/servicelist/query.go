@@ -21,6 +21,8 @@ type Query struct {
 	Reach    services.Reach
 	// All includes plumbing. So does asking for it by name or port.
 	All bool
+	// Failed selects only what has failed, keeps restarting or is unhealthy.
+	Failed bool
 }
 
 // LimitTo sets the port and protocol, unless the query has them.
@@ -56,7 +58,9 @@ func (q Query) Among(hosts []services.Host) Query {
 func (q Query) selects(h services.Host, s services.Service, row Row) bool {
 	named := q.Text != "" && (q.inName(s.Name) || strings.EqualFold(s.Unit, q.Text) || s.Container != nil && q.inName(s.Container.Project))
 	hidden := s.Plumbing && !row.Down() && row.Link == "" && !q.All && !named && q.Port == 0
+	hasFailed := row.State == services.Failed || row.State == services.Restarting || row.Unhealthy
 	return !hidden &&
+		(!q.Failed || hasFailed) &&
 		(named || q.inName(h.Name) || row.hasSite(q.Text)) &&
 		(!q.Address.IsValid() || slices.Contains(h.Addresses, q.Address)) &&
 		(q.Port == 0 || q.Port == row.Port) &&
