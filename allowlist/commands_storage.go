@@ -18,6 +18,21 @@ var storageCommands = []Form{
 		output: wholeFiles,
 	},
 	{
+		ID:      "qemu-pool-state",
+		Why:     "Degraded pools and arrays in a VM",
+		Reveals: "Same as zpool-state",
+		Argv: argv{
+			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
+			"grep", "-rs", "--include=state", "--include=mdstat",
+			"--include=missing", "--include=error_stats", ".",
+			"/proc/spl/kstat/zfs", "/proc/mdstat", "/sys/fs/btrfs",
+		},
+
+		Role: PVE, Rights: Root, Effect: Agent, Since: 9,
+		Limit: 25, Cap: mib, exits: zero,
+		output: wholeFiles, variantOf: "zpool-state",
+	},
+	{
 		ID:      "lvs",
 		Why:     "LVM thin pool usage",
 		Reveals: "Logical volumes and their sizes",

@@ -159,6 +159,8 @@ func (r *ScanRecord) concerns(scope Scope, targetSubject string, thing estate.Th
 		return true
 	case target.VMID() != 0 && thing.VMID() != 0:
 		return target.VMID() == thing.VMID()
+	case target.VMID() != 0 && thing.Kind == "storage": // a VM's pools have the same codes as its node's
+		return false
 	}
 	node := r.nodeOf(thing)
 	return node == "" || node == r.nodeOf(target)

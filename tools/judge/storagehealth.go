@@ -17,6 +17,7 @@ import (
 func init() {
 	registerRules(Rule{
 		Code:      "BTRFS_ERRORS",
+		Keyed:     true,
 		Severity:  Warning,
 		Compare:   ">=",
 		Warning:   1,
@@ -39,10 +40,11 @@ func init() {
 		},
 	}, Rule{
 		Code:      "RAID_DEGRADED",
+		Keyed:     true,
 		Severity:  Critical,
 		Priority:  priorityDataLoss,
 		Why:       "An md array or Btrfs filesystem is missing a disk, so another failure can destroy its data.",
-		Detection: "Reads /proc/mdstat and /sys/fs/btrfs. A warning if the array is inactive or a spare has taken over.",
+		Detection: "Reads /proc/mdstat and /sys/fs/btrfs, on nodes and in VMs. A warning if the array is inactive or a spare has taken over.",
 		Remedy: &Remedy{
 			Advice:   "Find the missing disk and check its cable, power and bay.",
 			Commands: []Command{onNode("mdadm", "--detail", "/dev/{name}")},
@@ -153,27 +155,29 @@ func (c *StorageComponent) array(a parse.Array) {
 	c.Says = show.Either(a.Active, "active", "inactive")
 	if a.Btrfs {
 		if a.Missing {
-			c.find("RAID_DEGRADED", "", "Btrfs filesystem is missing a disk").
-				remedy(runOn(c.Node, "Find the missing disk and check its cable, power and bay.", "btrfs", "filesystem", "show"))
+			c.find("RAID_DEGRADED", "", c.called("Btrfs filesystem")+" is missing a disk").
+				remedy(c.run("Find the missing disk and check its cable, power and bay.", "btrfs", "filesystem", "show"))
 		}
 		if a.Errors > 0 {
 			errors := show.Many(int(min(a.Errors, math.MaxInt32)), "device error")
-			c.measure("BTRFS_ERRORS", "Btrfs filesystem has "+errors, "errors", float64(a.Errors))
+			c.measure("BTRFS_ERRORS", c.called("Btrfs filesystem")+" has "+errors, "errors", float64(a.Errors)).
+				remedy(c.run(RuleOf("BTRFS_ERRORS").Remedy.Advice, "btrfs", "filesystem", "show", operand(c.Name)))
 		}
 		return
 	}
 	c.failedMembers = a.Failed
 	failed := show.Few(show.IDs(a.Failed))
-	inspect := func(advice string) Remedy { return runOn(c.Node, advice, "mdadm", "--detail", "/dev/"+c.Name) }
+	inspect := func(advice string) Remedy { return c.run(advice, "mdadm", "--detail", "/dev/"+c.Name) }
+	findDisk := inspect(RuleOf("RAID_DEGRADED").Remedy.Advice)
 	switch {
 	case !a.Active:
-		c.find("RAID_DEGRADED", Warning, "RAID array is inactive")
+		c.find("RAID_DEGRADED", Warning, c.called("RAID array")+" is inactive").remedy(findDisk)
 	case a.Want != nil && *a.Have < *a.Want:
-		summary := fmt.Sprintf("RAID array has %d of %d disks", *a.Have, *a.Want)
+		summary := fmt.Sprintf("%s has %d of %d disks", c.called("RAID array"), *a.Have, *a.Want)
 		if failed != "" {
 			summary += " (" + failed + " failed)"
 		}
-		f := c.find("RAID_DEGRADED", "", summary).countingParts(int(*a.Want - *a.Have))
+		f := c.find("RAID_DEGRADED", "", summary).countingParts(int(*a.Want - *a.Have)).remedy(findDisk)
 		if a.Rebuilding {
 			f.remedy(inspect("Wait for the rebuild to finish before removing any disk."))
 		}

@@ -86,6 +86,7 @@ func init() {
 		},
 	}, Rule{
 		Code:     "ZFS_POOL_DEGRADED",
+		Keyed:    true,
 		Severity: Critical,
 		Priority: priorityDataLoss,
 		Group:    groupPoolDevices,
@@ -95,7 +96,8 @@ func init() {
 		Notes: "Several disks that have errors or dropped out may be failing together or share a " +
 			"faulty part, so the advice covers their SMART data, cables, controller and power " +
 			"supply, and the RAM. If some data has no copy on disks without errors, the " +
-			"advice is to back up first, and zpool clear is not suggested.",
+			"advice is to back up first, and zpool clear is not suggested. " +
+			"In a VM, only the pool's state is read, and this code also reports a suspended pool.",
 		Remedy: &Remedy{
 			Advice:   "Find the missing disk and check its cable, power and bay. Replace it only if it has failed.",
 			Commands: []Command{onNode("zpool", "status", "{name}")},
@@ -289,9 +291,9 @@ func (c *StorageComponent) poolState(p parse.ZPool, boots bool) {
 	if p.State == "" || p.State == "ONLINE" {
 		return
 	}
-	message := "ZFS pool is " + show.ID(p.State)
+	message := c.called("ZFS pool") + " is " + show.ID(p.State)
 	evidence := []Evidence{{Name: "state", Value: p.State}}
-	fix := runOn(c.Node, "Find the missing disk and check its cable, power and bay.", "zpool", "status", operand(c.Name))
+	fix := c.run("Find the missing disk and check its cable, power and bay.", "zpool", "status", operand(c.Name))
 	var names []string
 	onlyLogs := p.State == "DEGRADED"
 	for i, d := range p.Devices {

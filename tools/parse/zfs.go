@@ -219,6 +219,14 @@ func zfsCount(s string) *int64 {
 type PoolStates struct {
 	ZFS    map[string]string // by pool
 	Arrays []Array
+
+	btrfsIDs []string // also of the healthy filesystems
+}
+
+// Lists reports whether the kernel knows a pool, array or Btrfs filesystem, in any state.
+func (p PoolStates) Lists(name string) bool {
+	return p.ZFS[name] != "" || slices.Contains(p.btrfsIDs, name) ||
+		slices.ContainsFunc(p.Arrays, func(a Array) bool { return a.Name == name })
 }
 
 // An Array is an array of Linux's own RAID (md), or a Btrfs filesystem. Want and Have are
@@ -271,6 +279,7 @@ func ReadPoolStates(out []byte) (PoolStates, []Note, error) {
 // btrfs takes what a device of a filesystem tells: that it is missing, or its errors. A
 // filesystem that is well is no array.
 func (p *PoolStates) btrfs(name, what string, n int64) {
+	p.btrfsIDs = append(p.btrfsIDs, name)
 	if n == 0 {
 		return
 	}

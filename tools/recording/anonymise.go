@@ -125,10 +125,11 @@ var (
 		"ceph-health":    {regexp.MustCompile(`"[A-Z][A-Z_]+" ?: ?\{`), verbatim},
 		"node-packages":  {regexp.MustCompile(`(?m)^(?:pve|proxmox|qemu)-.*`), verbatim},
 		"package-states": {regexp.MustCompile(`(?m)\t[uihrp][ncHUFWti][R ]?$`), verbatim},
-		"zpool-state":    {regexp.MustCompile(`\[[U_]+\]`), verbatim},
 		"node-hardware":  {regexp.MustCompile(`PRODUCT=.*`), verbatim},
 		"node-proc":      {regexp.MustCompile(`(?s).+`), verbatim},
 
+		"zpool-state":     {regexp.MustCompile(`\[[U_]+\]`), verbatim},
+		"qemu-pool-state": {regexp.MustCompile(`\[[U_]+\]`), verbatim},
 		"firewall-rules":  {firewallSyntax, verbatim},
 		"firewall-config": {firewallSyntax, verbatim},
 	}

@@ -1,6 +1,7 @@
 package procfs
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -97,10 +98,13 @@ func (r *reader) startOfSearch() time.Time {
 	return r.BootedAt.Add(search).Truncate(time.Second)
 }
 
+var poolThread = regexp.MustCompile(`^(txg_sync|md\w+_raid\d+)$`)
+
 // finishProcesses drops kernel threads, and processes that ended while they were read.
 func (r *reader) finishProcesses() {
 	for pid, p := range r.Processes {
 		if !p.alive || p.Cgroup == "" {
+			r.HasPoolThread = r.HasPoolThread || poolThread.MatchString(p.Name)
 			delete(r.Processes, pid)
 		} else if !r.BootedAt.IsZero() {
 			p.StartedAt = r.BootedAt.Add(p.afterBoot).Truncate(time.Second)

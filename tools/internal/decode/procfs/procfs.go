@@ -28,6 +28,8 @@ type Snapshot struct {
 	// list its own process.
 	ReadAt    time.Time
 	Processes map[PID]*Process
+	// HasPoolThread is set if the kernel runs the thread of a ZFS pool or a redundant md array.
+	HasPoolThread bool
 	// Networks holds the network namespace of each process that the command named.
 	Networks map[PID]*Network
 	// ContainersErr is why the search of a VM lacks the namespaces of its containers. The caller of
