@@ -8,8 +8,9 @@ import (
 
 // toolGuide tells a model where to start for the questions that a tool's name does not cover.
 var toolGuide = []struct{ topic, tool string }{
+	{"Start here for broad tasks (review, document, plan), or what stops if X is off", "overview"},
 	{"Overall health", "config_audit"},
-	{"Anything that does not work, and what depends on it", "diagnose"},
+	{"Anything that does not work", "diagnose"},
 	{"What runs where", "list_services"},
 	{"Search by name, address or port", "find"},
 	{"Guests' address, privilege, devices", "list_guests"},
@@ -21,7 +22,7 @@ var toolGuide = []struct{ topic, tool string }{
 	{"Free space", "list_storage"},
 	{"Busiest guests over time (by=cpu)", "usage_history"},
 	{"Bridges, VLANs, routes, DNS, firewall, mounts, PCI/USB, package versions, what fills a disk", "inspect_machine"},
-	{"Any setting of Proxmox or Docker; all guests' MACs, DNS or OS release; who can log in", "get_settings"},
+	{"Stacks as Compose YAML; any setting of Proxmox or Docker; all guests' MACs, DNS or OS release; who can log in", "get_settings"},
 	{"A site's route, login, certificate", "list_sites"},
 	{"Quorum, HA", "cluster_health"},
 	{"Reboot, what stays down (migrate=false)", "plan_node_evacuation"},
