@@ -119,6 +119,7 @@ var mayImportInternal = map[string]string{
 	"model/uptime":      "tunnels parse show probe routes services phrase",
 
 	"model/dockersettings": "../allowlist show settings",
+	"model/composefile":    "estate parse show dockersettings routes runtimes settings",
 
 	"collect/baseline":     "ask history show normal services survey statefile",
 	"collect/deps":         "../profiles ask estate parse show baseline services topology",
@@ -137,7 +138,7 @@ var mayImportInternal = map[string]string{
 	"collect/sitelog":      "history show timeline statefile",
 	"collect/statefile":    "../profiles",
 	"collect/sites":        "baseline cloudflared tunnels ask estate parse show procfs routes services",
-	"collect/workloadread": "../allowlist ask estate parse show locate procfs services treesearch workload workloads dockersettings settings",
+	"collect/workloadread": "../allowlist ask estate parse show locate procfs services treesearch workload workloads dockersettings settings composefile routes",
 	"collect/treesearch":   "ask estate parse show busybox",
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
 	"collect/vmssh":        "../profiles ../transport ask parse show",
@@ -171,7 +172,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":       "dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
-	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings",
+	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
 	"tools/estate":    "supervisor",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
@@ -203,7 +204,7 @@ func init() {
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
 	"pvelens/tools/internal/model/settings", "pvelens/tools/internal/model/access", "pvelens/tools/internal/model/pveconfig",
-	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/imagetags",
+	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/composefile", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/imagetags",
 	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",
 	"pvelens/tools/desktop", "pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
