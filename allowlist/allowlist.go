@@ -387,6 +387,7 @@ var topics = [][]Form{
 	serviceCommands,
 	containerSocketCommands,
 	workloadCommands,
+	podCommands,
 	dockerSettingsCommands,
 	rootlessCommands,
 	imageCommands,

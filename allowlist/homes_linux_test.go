@@ -40,12 +40,13 @@ func plantHomes(t *testing.T) watchedHomes {
 		"autosave.json": `{"host":["site.example"],"password":"SECRET"}`,
 		"config.yml":    "token: SECRET\ningress:\n  - hostname: site.example\n    service: http://a:SECRET@b\n    originRequest:\n      httpHostHeader: site.example\n",
 	}
+	files["containers.json"] = `[{"metadata":"{\"image-name\":\"site.example/web\"}","flags":{"a":"SECRET"}}]`
 	for name := range strings.FieldsSeq("compose.yaml .env .bash_history id_ed25519 cert.pem tunnel.json nginx.conf traefik.toml config.v2.json") {
 		files[name] = "SECRET\n"
 	}
 	directories := []string{"/home"}
 	for _, home := range []string{"/root", "/home/user"} {
-		for below := range strings.FieldsSeq(". .ssh .cloudflared .cloudflared/old .config .config/caddy config etc stack") {
+		for below := range strings.FieldsSeq(". .ssh .cloudflared .cloudflared/old .config .config/caddy config etc stack .local/share/containers/storage/overlay-containers") {
 			directories = append(directories, path.Join(home, below))
 		}
 	}

@@ -40,6 +40,12 @@ var homeReads = []homeRead{
 			"and prints its routes.",
 	},
 	{
+		commands: []string{"lxc-podman-files", "qemu-podman-files"},
+		enters:   []string{"/home"},
+		opens:    []string{"/home/user/.local/share/containers/storage/overlay-containers/containers.json"},
+		does:     "They open Podman's lists of containers in `/home/USER/.local/share/containers/storage`, and print each ID, name and image.",
+	},
+	{
 		commands: []string{"lxc-proxy-files"},
 		enters:   []string{"/root"},
 		does:     "It opens no file. It prints the metadata of `/root/.config/caddy/autosave.json` and of the directories that lead to it.",

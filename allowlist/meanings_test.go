@@ -17,6 +17,10 @@ const (
 
 // pathMeanings completes "the path is …" for each value of find's -regex.
 var pathMeanings = map[string]string{
+	podmanFiles: "a list of containers or a container's `config.json` in `.local/share/containers/storage` of a directory in " +
+		"`/home`, `/var/home` or `/var/lib`, or a generated service or Podman's `alive` below `/run/user`",
+	podmanDirectories: "a directory that leads to the files of the next rule",
+
 	unitLinkPattern:        "systemd's record, below `/etc/systemd` or `/run/systemd`, that a service is enabled or active",
 	unitDirectoryPattern:   "a directory that leads to systemd's records",
 	openRCStatePattern:     "OpenRC's record of a service or runlevel in `/etc/init.d`, `/etc/runlevels`, `/run/openrc` or `/sys/fs/cgroup`",
@@ -78,6 +82,11 @@ const (
 
 // filterMeanings says what each pattern of grep or journalctl matches.
 var filterMeanings = map[string]string{
+	criStatusPattern:   "when a container started and ended, its exit code, and whether it ran out of memory",
+	criTaskPattern:     "the name of a container's image, or of a pod's log directory",
+	podmanStorePattern: "the ID, name and image of each container",
+	quadletPattern:     "the name and image of a quadlet's container",
+
 	mountSourcePattern: "a mount's IDs, paths, flags and type, a source that is a plain path or `[USER@]HOST:PATH`, " +
 		"and the options for its protocol version, owner IDs and modes",
 	networkSettingsPattern: "DNS servers, search domains, the kinds and VLAN IDs of interfaces, and the module `nf_tables`",
@@ -167,7 +176,7 @@ var directiveMeanings = map[string]string{
 	"find %Ts": "modification time", "find %Cs": "change time", "find %Cz": "time zone",
 	"find %d": "depth", "find %k": "size on disk", "find %n": "number of hard links", "find %g": "group's name",
 	"find %D": "device number", "find %F": "type of filesystem",
-	"stat %Y": "modification time", "stat %s": "size", "stat %n": "path",
+	"stat %Y": "modification time", "stat %s": "size", "stat %n": "path", "stat %N": "path with any link target",
 }
 
 // conditionMeanings has find's tests other than patterns. A negated test is an entry of its own.
@@ -177,6 +186,6 @@ var conditionMeanings = map[string]string{
 	"-links 1": "it has one hard link", "-ctime -7": "it changed in the last 7 days",
 	"-mtime -7": "it was written in the last 7 days", "-mtime -90": "it was written in the last 90 days",
 	"-not -links 1": "it has several hard links", "-not -readable ": "it cannot be listed", "-not -executable ": "it cannot be entered",
+	"-not -mtime -8": "it was not written in the last 8 days", "-mtime -1": "it was written in the last day",
 	"-not -type s": "it is not a socket", "-not -uid {uid}": "it does not belong to the given user",
-	"-not -mtime -8": "it was not written in the last 8 days",
 }

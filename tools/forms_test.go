@@ -71,6 +71,7 @@ var composed = map[string][]string{
 		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
 	},
 	`p.Place.Type+"-"+program+"-"+verb`: {
+		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files",
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-podman-ps", "qemu-podman-inspect",
 		"host-docker-ps", "host-docker-inspect", "host-docker-version", "host-podman-ps", "host-podman-inspect",

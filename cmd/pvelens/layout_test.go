@@ -85,7 +85,7 @@ var mayImportInternal = map[string]string{
 	"decode/busybox":     "",
 	"decode/supervisor":  "",
 	"decode/logscope":    "",
-	"decode/logtext":     "show redact",
+	"decode/logtext":     "show redact containerfiles",
 	"decode/cloudflared": "procfs routes",
 	"decode/dhcp":        "",
 	"decode/machine":     "parse",
@@ -120,6 +120,9 @@ var mayImportInternal = map[string]string{
 
 	"model/dockersettings": "../allowlist show settings",
 	"model/composefile":    "estate parse show dockersettings routes runtimes settings",
+
+	"decode/containerfiles": "",
+	"model/containerstates": "estate parse show containerfiles runtimes",
 
 	"collect/baseline":     "ask history show normal services survey statefile",
 	"collect/deps":         "../profiles ask estate parse show baseline services topology",
@@ -171,7 +174,7 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools/ask":       "dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
+	"tools/ask":       "containerfiles containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
 	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
 	"tools/estate":    "supervisor",
 	"tools/history":   "impact reply sitealert uptime statefile places",
@@ -203,6 +206,7 @@ func init() {
 
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
+	"pvelens/tools/internal/decode/containerfiles", "pvelens/tools/internal/model/containerstates",
 	"pvelens/tools/internal/model/settings", "pvelens/tools/internal/model/access", "pvelens/tools/internal/model/pveconfig",
 	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/composefile", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/imagetags",
 	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",

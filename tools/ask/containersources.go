@@ -14,6 +14,10 @@ import (
 // place. If the error is a known limit, the runtime counts as seen but not read.
 func (s *Session) readSource(p *DockerPlace, instance runtimes.Instance) error {
 	switch instance.Kind {
+	case runtimes.Kubernetes:
+		return s.readPods(p)
+	case runtimes.Podman:
+		return s.readRootlessPodman(p, instance)
 	}
 	return NotInspectable(p.Place.Subject(""), "pvelens cannot read this runtime")
 }

@@ -207,7 +207,7 @@ func describesContainers(out Output) bool {
 	if id == surveyCommand || id == busyBoxSurveyCommand {
 		return bytes.Contains(out.Stdout, []byte(dockerListCommand))
 	}
-	return id == checkupCommand || strings.Contains(id, "docker") || strings.Contains(id, "podman") || strings.Contains(id, "proxy")
+	return id == checkupCommand || strings.Contains(id, "docker") || strings.Contains(id, "pod") || strings.Contains(id, "proxy")
 }
 
 // confirmRuntime refuses a query of a VM's container runtime that only an earlier call has seen to

@@ -127,7 +127,9 @@ type Container struct {
 	UID       string `json:"-"`
 	Namespace string `json:"namespace,omitempty"`
 	Pod       string `json:"pod,omitempty"`
-	Unit      string `json:"-"` // the user's service that runs a quadlet
+	Unit      string `json:"-"` // the user's service that runs a quadlet, or the container's name in its pod
+	// Routine is set if files show no fault in a container that is not running, as for a finished job.
+	Routine bool `json:"-"`
 
 	ImageID    string `json:"image_id,omitempty"`
 	ImageStale bool   `json:"image_stale,omitempty"`

@@ -24,7 +24,7 @@ func init() {
 		Keyed:     true,
 		Why:       "A service container is paused or stopped.",
 		Detection: "The container is paused, or exited cleanly and belongs to no Compose project. It is informational after a " +
-			"week, or if its restart policy shows that it was stopped manually.",
+			"week, or if its restart policy shows that it was stopped manually. A pod counts if it has run nothing for 15 minutes and has not finished.",
 		Remedy: &Remedy{
 			Advice:   "If it should be running, check its log. Without a restart policy it does not start after a reboot.",
 			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
@@ -95,7 +95,7 @@ func init() {
 		Keyed:     true,
 		Why:       "The container keeps exiting, and its service is down until each restart completes.",
 		Detection: "The runtime reports it as restarting, or its restart count and uptime show a loop. More than 10 restarts " +
-			"an hour is critical.",
+			"an hour is critical. A pod or a rootless Podman container needs two restarts in the last hour.",
 		Remedy: &Remedy{
 			Advice:   "Check the container's log.",
 			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
@@ -163,7 +163,7 @@ func init() {
 // containerFinding reports a Docker or Podman container. predicate continues its name.
 func (j Judge) containerFinding(c estate.Container, code string, severity Severity, predicate string, evidence ...Evidence) *Finding {
 	return j.Find(code, severity, c.Subject(c.Project), "container "+show.Quote(c.Name)+" "+predicate, evidence...).
-		ofService(predicate).keyed(c.Name)
+		ofService(predicate).keyed(c.Name).withNativeRemedy(c)
 }
 
 func isFinishedOneOff(c estate.Container) bool {
@@ -171,7 +171,7 @@ func isFinishedOneOff(c estate.Container) bool {
 }
 
 func (j Judge) oneContainer(c estate.Container) []*Finding {
-	if c.Replaced || c.HoldsPod() || isFinishedOneOff(c) {
+	if c.Routine || c.Replaced || c.HoldsPod() || isFinishedOneOff(c) {
 		return nil
 	}
 	state := j.containerState(c).explains(containerDownCause(c)).mayFollowFrom(noWritesCause(c.Subject("")))
@@ -226,12 +226,14 @@ func (j Judge) containerState(c estate.Container) *Finding {
 		return j.containerFinding(c, "DOCKER_UNHEALTHY", "", "has not passed a health check since it started "+show.Long(int64(c.Unproven.Seconds()))+" ago")
 	case c.State == parse.StateRestarting, c.Lasted > 0:
 		return j.containerRestarts(c)
+	case c.State == parse.StateCreated && c.Pod != "":
+		return j.containerFinding(c, "DOCKER_DOWN", "", "has been waiting to start for over 15 minutes")
 	case c.State == parse.StatePaused:
 		return j.containerFinding(c, "DOCKER_DOWN", "", "is paused").remedyTemplate(&Remedy{
 			Advice:       "Unpause the container if it should be running.",
 			Precondition: "Make sure that no backup tool has paused it.",
 			Commands:     []Command{inGuest("docker", "unpause", "{key}")},
-		})
+		}).withNativeRemedy(c)
 	case c.StartError != "" && c.Abandoned(j.Now):
 		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", Info, "failed to start and has never run", fact("created", c.CreatedAt)).
 			remedy(Remedy{Advice: "Remove the container if it is not needed."})

@@ -73,7 +73,7 @@ func ContainerdWithoutDocker(out []byte) (map[int]bool, []Note, error) {
 		m := inLXC.FindStringSubmatch(p.group)
 		switch {
 		case m == nil:
-		case p.dockerd:
+		case p.dockerd, strings.HasSuffix(p.group, "/kubelet.service"): // either needs containerd
 			docker[int(*parseInt(m[1]))] = true
 		case strings.HasSuffix(p.group, "/containerd.service"):
 			containerd[int(*parseInt(m[1]))] = true
@@ -174,7 +174,7 @@ func processes(out []byte) (all map[string]process, mounts []string, err error) 
 		case name == "status" && strings.HasPrefix(what, "NSpid:"):
 			p.first = pid
 		case name == "cgroup" && strings.HasPrefix(dir, "/proc/"):
-			if _, group, _ := strings.Cut(what, ":/"); p.group == "" { // version 2's comes after systemd's of version 1
+			if _, group, _ := strings.Cut(what, ":/"); p.group == "" || p.group == "/" { // version 2's comes after systemd's of version 1
 				p.group = "/" + group
 			}
 		case file == "/etc/mtab":

@@ -116,7 +116,7 @@ func Label(s services.Service) string {
 
 // IsContainer also holds for a remembered container, which has no details.
 func IsContainer(s services.Service) bool {
-	return s.Kind == services.Docker || s.Kind == services.Podman
+	return s.Kind == services.Docker || s.Kind == services.Podman || s.Kind == services.Kubernetes
 }
 
 // Selector returns a text that [Directory.Identify] resolves to this target alone.
@@ -201,6 +201,9 @@ func alike(a, b string) bool {
 }
 
 func isNamed(s services.Service, name string) bool {
+	if s.IsQuadlet(name) {
+		return true
+	}
 	if addOn := supervisor.AddOn(s.Name); addOn != "" && alike(addOn, name) {
 		return true
 	}
@@ -209,6 +212,9 @@ func isNamed(s services.Service, name string) bool {
 
 // runsProgram is the weaker match: postgres for postgresql.service, and pihole for pihole-FTL.
 func runsProgram(s services.Service, name string) bool {
+	if s.Kind == services.Kubernetes && InFamily(s.Name, name) { // a pod's name begins with its workload's
+		return true
+	}
 	firstWord, _, _ := strings.Cut(s.Name, "-")
 	return !IsContainer(s) && alike(firstWord, name) || slices.ContainsFunc(s.Programs, func(program string) bool { return alike(program, name) })
 }

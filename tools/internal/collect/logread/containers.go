@@ -40,7 +40,7 @@ const containerLog = "the log of a container"
 
 // knownContainer returns false for a service that its runtime has not listed.
 func knownContainer(s services.Service) (container, bool) {
-	if s.Container == nil || !fullID.MatchString(s.Container.ID) {
+	if s.Container == nil || isUnqueried(s) || !fullID.MatchString(s.Container.ID) {
 		return container{}, false
 	}
 	return container{
@@ -52,6 +52,9 @@ func knownContainer(s services.Service) (container, bool) {
 
 func (r *reader) containersOf(list []services.Service) (found []container) {
 	for _, s := range show.Only(list, locate.IsContainer) {
+		if isUnqueried(r.Machine.Listed(s)) {
+			continue
+		}
 		if c, ok := knownContainer(r.Machine.Listed(s)); ok {
 			found = append(found, c)
 			continue

@@ -92,10 +92,12 @@ func (o owner) isCalled(name string) bool {
 func (o owner) owns(s logtext.Source) bool {
 	isContainer := locate.IsContainer(o.Service)
 	switch {
+	case isUnqueried(o.Service):
+		return wrote(*o.Container, s)
 	case s.Unit != "" && o.Kind == services.Systemd:
 		return s.Unit == o.Unit
 	case s.Kind == logtext.Container, s.Kind == logtext.Health, s.ID != "":
-		return isContainer && (s.Name == o.Name || o.Container != nil && s.ID == o.Container.ID)
+		return isContainer && (s.Name == o.Name && s.UID == "" || o.Container != nil && s.ID == o.Container.ID)
 	case isContainer:
 		return false
 	case s.Kind == logtext.File:

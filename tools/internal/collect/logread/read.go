@@ -141,6 +141,7 @@ func Read(s *ask.Session, request Request) Result {
 	default:
 		r.readServices()
 	}
+	r.readUnqueried()
 	return r.finish()
 }
 

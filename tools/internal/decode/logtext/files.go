@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"time"
 	"unicode/utf8"
+
+	"pvelens/tools/internal/decode/containerfiles"
 )
 
 const (
@@ -24,6 +26,8 @@ func ParseFiles(out []byte, read Read) Log {
 		source := Source{Host: read.Host, Kind: File, Name: sourceName(t.path)}
 		if id, ok := jsonFileID(t.path); ok {
 			source = containerSource(Container, id, "", read)
+		} else if name := containerfiles.LogName(t.path); name != "" {
+			source.Kind, source.Name = Container, name
 		}
 		if t.modified.IsZero() {
 			t.modified = read.At
@@ -81,7 +85,11 @@ func (l *Log) addTail(source Source, t tail, limit int, zone *time.Duration, rea
 	isLive := source.Kind == File && !t.cut && !rotatedName.MatchString(t.path)
 	first := len(l.streams)
 	if source.Kind == Container {
-		records, unreadable := jsonFileRecords(body, t.cut)
+		decode := jsonFileRecords
+		if source.ID == "" {
+			decode = criRecords
+		}
+		records, unreadable := decode(body, t.cut)
 		l.addRecords(source, records, period{}, read)
 		l.lacks(Unreadable, source, unreadable)
 	} else {

@@ -155,7 +155,11 @@ func (f *journalFields) place(source Source, known names) (Source, record) {
 	if p := f[fieldPriority]; len(p) == 1 && p[0] >= '0' && p[0] <= '7' {
 		r.priority = priority(p[0] - '0')
 	}
-	switch unit := known.of(f[fieldWritingUnit]); {
+	unit := known.of(f[fieldWritingUnit])
+	if instance, ok := strings.CutPrefix(unit, "user@"); ok && instance != "0.service" && r.program != "systemd" {
+		source.UID = strings.TrimSuffix(instance, ".service")
+	}
+	switch {
 	case len(f[fieldContainer]) > 0:
 		// The journald log driver gives everything on stderr the priority of an error.
 		source.Kind, source.Name, r.priority = Container, known.of(f[fieldContainer]), noPriority
@@ -163,7 +167,7 @@ func (f *journalFields) place(source Source, known names) (Source, record) {
 		source.Name = "kernel"
 	case len(f[fieldConcernedUnit]) > 0:
 		source.Name = known.of(f[fieldConcernedUnit])
-	case unit != "" && !strings.HasSuffix(unit, ".scope"):
+	case unit != "" && source.UID == "" && !strings.HasSuffix(unit, ".scope"):
 		source.Name = unit
 	default:
 		source.Name = cmp.Or(r.program, unit)
@@ -196,7 +200,7 @@ func adoptOrphans(bySource map[Source][]record) {
 	}
 	for source, records := range bySource {
 		units := owners[source.Name]
-		if source.Kind == Journal && len(units) == 1 && !strings.HasSuffix(source.Name, ".service") && !sharedPrograms[source.Name] {
+		if source.Kind == Journal && source.UID == "" && len(units) == 1 && !strings.HasSuffix(source.Name, ".service") && !sharedPrograms[source.Name] {
 			bySource[units[0]] = append(bySource[units[0]], records...)
 			delete(bySource, source)
 		}

@@ -35,6 +35,8 @@ type Source struct {
 	Program string
 	// Unit is the systemd unit that runs a container, if the journal shows one.
 	Unit string
+	// UID is set for what a user's own systemd runs, unless that user is root.
+	UID string
 }
 
 // String is the name, followed by the program if there is one.
@@ -48,7 +50,7 @@ func (s Source) String() string {
 func (s Source) compare(other Source) int {
 	return cmp.Or(cmp.Compare(s.Host, other.Host), cmp.Compare(s.Kind, other.Kind),
 		cmp.Compare(s.Name, other.Name), cmp.Compare(s.ID, other.ID), cmp.Compare(s.Program, other.Program),
-		cmp.Compare(s.Unit, other.Unit))
+		cmp.Compare(s.Unit, other.Unit), cmp.Compare(s.UID, other.UID))
 }
 
 // Entry is one message with its continuation lines.

@@ -85,6 +85,8 @@ func (c *comparison) learns(s services.Service) bool {
 	switch {
 	case s.State != services.Running, s.Plumbing, !c.sees(s.Kind):
 		return false
+	case s.Kind == services.Kubernetes: // pods are meant to be replaced, and to move
+		return false
 	case idOf(s).isContainer():
 		return s.Container != nil // otherwise only its ID is known
 	case c.host.Kind == services.Node:

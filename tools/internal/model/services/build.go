@@ -51,11 +51,12 @@ type builder struct {
 	// containerAt holds the containers that have an address, which are several if they share a network.
 	containerAt  map[netip.Addr][]*Service
 	ofContainers []Connection
+	quadlets     map[userUnit]owner
 }
 
 // newBuilder starts with the containers and the processes.
 func newBuilder(facts Facts) *builder {
-	b := &builder{Facts: facts, services: map[owner]*Service{}, ofSystem: map[owner]bool{}}
+	b := &builder{Facts: facts, services: map[owner]*Service{}, ofSystem: map[owner]bool{}, quadlets: map[userUnit]owner{}}
 	b.addContainers()
 	b.addProcesses()
 	return b
@@ -74,7 +75,10 @@ func initProcess(processes map[procfs.PID]procfs.Process) (first procfs.PID) {
 
 func (b *builder) addProcesses() {
 	for pid, p := range b.Processes {
-		o := ownerOf(p)
+		o := b.ownerOf(p)
+		if o.kind == Podman && ownerOf(p) != o { // conmon and the like are not its programs
+			continue
+		}
 		b.ofSystem[o] = b.ofSystem[o] || !strings.HasPrefix(p.Cgroup, "/user.slice/")
 		service := b.services[o]
 		if service == nil {

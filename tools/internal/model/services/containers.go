@@ -35,7 +35,7 @@ func (b *builder) addContainers() {
 			for _, port := range c.Ports {
 				service.publish(port)
 			}
-			b.services[owner{kind, c.ID}] = service
+			b.addContainer(service)
 		}
 	}
 }
@@ -44,7 +44,7 @@ func containerState(c estate.Container) State {
 	switch state := State(c.State); {
 	case state == Running, state == Restarting, state == Paused:
 		return state
-	case c.ExitCode != nil && *c.ExitCode != 0 && !c.ManuallyStopped:
+	case c.ExitCode != nil && *c.ExitCode != 0 && !c.ManuallyStopped && !c.Routine:
 		return Failed
 	}
 	return Stopped

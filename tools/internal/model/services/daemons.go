@@ -23,7 +23,7 @@ func (b *builder) daemons(init procfs.PID) (all []Daemon) {
 		if p.Parent != init || matchesPattern(wrappers, p.Name) {
 			continue
 		}
-		s := b.services[ownerOf(p)]
+		s := b.services[b.ownerOf(p)]
 		if s.Kind == Program && len(s.Ports) == 0 || s.Kind == OpenRC && s.Plumbing {
 			ports := show.Only(s.Ports, func(port Port) bool { return b.holds(pid, port) })
 			all = append(all, Daemon{Program: show.Clean(p.Name), StartedAt: p.StartedAt, Ports: ports})

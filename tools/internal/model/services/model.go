@@ -165,6 +165,8 @@ const (
 	Docker  Kind = "docker"
 	Podman  Kind = "podman"
 	Program Kind = "process"
+	// Kubernetes is one container of a pod.
+	Kubernetes Kind = "kubernetes"
 	// BarePort is a listener whose process is not known: one of the kernel, one that systemd holds
 	// until the first connection, or one that the user may not inspect.
 	BarePort Kind = "port"

@@ -41,7 +41,7 @@ func (b *builder) holderOf(socket procfs.Socket) (service *Service, bySystemd bo
 		case isServiceManager(p):
 			bySystemd = true
 		case service == nil || p.StartedAt.Before(oldest.StartedAt):
-			service, oldest = b.services[ownerOf(p)], p
+			service, oldest = b.services[b.ownerOf(p)], p
 		}
 	}
 	return service, bySystemd

@@ -1,0 +1,81 @@
+package ask
+
+import (
+	"cmp"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/containerfiles"
+	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/containerstates"
+	"pvelens/tools/show"
+)
+
+func (s *Session) readPods(p *DockerPlace) error {
+	out, err := s.searchContainerFiles(p, "pod")
+	if err != nil {
+		return err
+	}
+	var containers []estate.Container
+	node, err := containerfiles.ParsePods(out)
+	if err == nil {
+		containers, err = containerstates.OfPods(node)
+	}
+	if err != nil {
+		return NotInspectable(p.Place.Subject(""), err.Error())
+	}
+	p.Place.Note = "the readiness, ports and ingresses of pods are unknown"
+	p.setFromFiles(containers)
+	return nil
+}
+
+func (s *Session) readRootlessPodman(p *DockerPlace, instance runtimes.Instance) error {
+	out, err := s.searchContainerFiles(p, "podman")
+	if err != nil {
+		return err
+	}
+	user, err := containerfiles.ParsePodman(out, instance.UID)
+	if err != nil {
+		return NotInspectable(p.Place.Subject(""), err.Error())
+	}
+	p.Place.User = cmp.Or(show.Clean(user.Name), instance.UID)
+	p.Place.Note = "the health, ports and stacks of rootless Podman containers are unknown"
+	if !user.HasStore {
+		p.Place.Note += "; no list of containers was readable in the home of " + show.ID(p.Place.User) + ", so stopped ones may be missing"
+	}
+	if len(user.Events) == 0 {
+		p.Place.Note += "; the journal has no recent events of that Podman, so its own restarts are unknown"
+	}
+	p.setFromFiles(containerstates.OfPodman(user, instance.Cgroups))
+	return nil
+}
+
+func (s *Session) searchContainerFiles(p *DockerPlace, program string) ([]byte, error) {
+	if p.Guest == nil {
+		return nil, NotInspectable(p.Place.Subject(""), "it is read only in guests, not on Docker hosts")
+	}
+	if p.Place.Type == "lxc" {
+		if err := s.lookInto(p); err != nil {
+			return nil, err
+		}
+	}
+	const timedOut = 124
+	out, err := s.run(p, program, "files")
+	switch {
+	case err != nil:
+		return nil, err
+	case out.Exit == timedOut:
+		return nil, Errorf(show.Timeout, "the search of its containers' files timed out").WithHint("check for a share that does not respond")
+	case out.Exit > 1: // find exits with 1 for the paths of other distributions
+		return nil, failureOf(out)
+	}
+	return out.Stdout, nil
+}
+
+func (p *DockerPlace) setFromFiles(containers []estate.Container) {
+	for i := range containers {
+		c := &containers[i]
+		c.Where, c.Runtime, c.User, c.UID = p.Place.Where, p.Place.Runtime, p.Place.User, p.Place.UID
+		c.Name, c.Ports = runtimes.Qualify(c.Name, c.User), []estate.ContainerPort{}
+	}
+	p.setContainers(containers)
+}

@@ -1,0 +1,45 @@
+package services
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+
+	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/parse"
+)
+
+// A userUnit is a service of one user's systemd.
+type userUnit struct{ uid, name string }
+
+var podCgroup = regexp.MustCompile(`(?:kubepods|/k8s\.io).*?[-/:]([0-9a-f]{64})`)
+
+func (b *builder) addContainer(s *Service) {
+	c := s.Container
+	key := owner{s.Kind, cmp.Or(c.ID, c.Name)} // one that cannot start has no ID
+	b.services[key] = s
+	if s.Kind == Podman && c.Unit != "" {
+		b.quadlets[userUnit{c.UID, c.Unit}] = key
+	}
+	if s.Kind == Kubernetes && c.State == parse.StateExited { // a job, or an init container
+		s.Plumbing = true
+	}
+}
+
+// ownerOf also gives a listed pod its processes, and a quadlet's container all those of its unit.
+func (b *builder) ownerOf(p procfs.Process) owner {
+	o := ownerOf(p)
+	if len(b.quadlets) > 0 && o.kind == Systemd {
+		return cmp.Or(b.quadlets[userUnit{runtimes.UIDOf(p.Cgroup), o.unit}], o)
+	}
+	if m := podCgroup.FindStringSubmatch(p.Cgroup); m != nil && b.services[owner{Kubernetes, m[1]}] != nil {
+		return owner{Kubernetes, m[1]}
+	}
+	return o
+}
+
+// IsQuadlet reports whether a service is the container of a user's unit with that name.
+func (s Service) IsQuadlet(name string) bool {
+	return s.Kind == Podman && s.Container != nil && strings.EqualFold(s.Container.Unit, strings.TrimSuffix(name, ".service")+".service")
+}
