@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/workloadread"
+	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/dockersettings"
 	"pvelens/tools/internal/model/settings"
 	"pvelens/tools/parse"
@@ -61,7 +62,9 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 // dockerSectionsNamed selects by ID or project, or else the containers in a network and the networks of a container.
 func dockerSectionsNamed(all []settings.Section, name string) []settings.Section {
 	isNamed := func(s settings.Section) bool {
-		return strings.EqualFold(s.ID, name) || strings.EqualFold(s.Get("project"), name)
+		id, user, _ := strings.Cut(s.ID, "@")
+		names := []string{s.ID, id, s.Get("project"), runtimes.Qualify(s.Get("project"), user)}
+		return slices.ContainsFunc(names, func(own string) bool { return strings.EqualFold(own, name) })
 	}
 	if named := show.Only(all, isNamed); named != nil {
 		return named
@@ -95,24 +98,33 @@ func dockerSections(s *ask.Session, place *ask.DockerPlace, read dockerReader) [
 	miss := func(format string) {
 		s.Miss(place.ProblemNode(), ask.Errorf(show.Unsupported, format, place.Name()).WithCause(show.CauseNotInspectable))
 	}
-	runtimes, err := query.Runtimes()
+	seen, err := query.Runtimes()
 	if err != nil {
 		s.Miss(place.ProblemNode(), err)
 		return nil
 	}
-	if runtimes.Podman == parse.Present || len(runtimes.Elsewhose) > 0 {
-		miss("%s runs Podman or rootless Docker, whose settings are not read")
+	if seen.Podman == parse.Present || slices.Contains(seen.Elsewhose, "podman") {
+		miss("%s runs Podman, whose settings are not read")
 	}
-	if runtimes.Docker == parse.CannotTell {
+	if seen.Docker == parse.CannotTell {
 		miss("whether Docker runs in %s is unknown, and a query could start it")
 	}
-	if runtimes.Docker != parse.Present {
-		return nil
+	daemons := s.RootlessDaemons(query.Place, seen)
+	if seen.Docker == parse.Present {
+		daemons = slices.Insert(daemons, 0, query.Place)
 	}
-	sections, err := read(query)
-	s.Miss(place.ProblemNode(), err)
-	for i := range sections {
-		sections[i].Host = place.Name()
+	var sections []settings.Section
+	for _, query.Place = range daemons {
+		own, err := read(query)
+		s.Miss(place.ProblemNode(), err)
+		for _, section := range own {
+			section.Host = place.Name()
+			if section.ID == "" && query.Place.Place.User != "" {
+				section.Host = runtimePlace(query.Place.Place)
+			}
+			section.ID = runtimes.Qualify(section.ID, query.Place.Place.User)
+			sections = append(sections, section)
+		}
 	}
 	return sections
 }

@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -99,7 +100,8 @@ func (f containerFilter) fits(c estate.Container) bool {
 	if f.Health == "none" {
 		health = c.Health == "" && c.State == parse.StateRunning
 	}
-	return health && whole(c.State, f.State) && whole(c.Project, f.Project) && part(c.Name, f.Name) && part(c.Image, f.Image)
+	inProject := whole(c.Project, f.Project) || whole(runtimes.NativeName(c.Project), f.Project)
+	return health && whole(c.State, f.State) && inProject && part(c.Name, f.Name) && part(c.Image, f.Image)
 }
 
 func (f containerFilter) inText(c estate.Container) bool {
@@ -149,8 +151,12 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		out := &ContainerList{Places: estate.Places(answers), NotSearched: []string{}}
 		for _, p := range out.Places {
 			if p.Status != estate.PlaceOK && p.Status != estate.PlaceNoDocker {
-				out.NotSearched = append(out.NotSearched, p.Text()+": "+p.Status)
+				out.NotSearched = append(out.NotSearched, runtimePlace(p)+": "+p.Status)
 				out.unsearched = append(out.unsearched, p)
+			} else {
+				for _, runtime := range p.Unread {
+					out.NotSearched = append(out.NotSearched, p.Text()+": "+runtime.String())
+				}
 			}
 		}
 		if in.Guest == "" {
@@ -167,6 +173,7 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		}
 		if s.IsComplete() {
 			projects := show.Each(all, func(c estate.Container) string { return c.Project })
+			projects = append(projects, show.Each(projects, runtimes.NativeName)...)
 			if err := requireName("Compose project", in.Project, projects); err != nil {
 				return nil, err
 			}
@@ -179,6 +186,10 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 			out.InShort = show.Join(" ", "No container was found.", out.InShort)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		for i := range out.Items { // the user or namespace has its own field
+			c := &out.Items[i]
+			c.Name, c.Project = runtimes.NativeName(c.Name), runtimes.NativeName(c.Project)
+		}
 		if inBrief(s) {
 			estate.Brief(out.Items, "started_at", "restarts", "restart_policy", "restart_max", "oom_killed", "start_error", "privileged")
 		}
@@ -193,6 +204,14 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		}
 		return out, nil
 	})
+
+// runtimePlace names a machine, and the user of a rootless runtime on it.
+func runtimePlace(p estate.ContainerPlace) string {
+	if p.User == "" {
+		return p.Text()
+	}
+	return p.Text() + ", user " + show.ID(p.User)
+}
 
 // containerCondition is a container's state and health in one short cell.
 func containerCondition(c estate.Container) string {
@@ -212,7 +231,7 @@ func (l *ContainerList) Tables() []show.Table {
 		return show.Join(", ", show.If(c.State == parse.StateRestarting && c.ExitCode != nil, c.StateText()), c.Notes())
 	}
 	containers := show.TableOf("Containers", l.Items,
-		"name host() id() cluster state() health image() project service() ports() restarts policy=restart_policy notes()",
+		"name user namespace host() id() cluster state() health image() project service() ports() restarts policy=restart_policy notes()",
 		host, id, containerCondition, estate.Container.ShortImage, estate.Container.ServiceText, estate.Container.PortsText, notes)
 	var out []show.Table
 	anyListed := slices.ContainsFunc(l.Places, func(p estate.ContainerPlace) bool { return p.Status == estate.PlaceOK })
@@ -221,14 +240,20 @@ func (l *ContainerList) Tables() []show.Table {
 	}
 	noteworthy := show.Only(l.Places, func(p estate.ContainerPlace) bool {
 		searched := p.Status == estate.PlaceOK || p.Status == estate.PlaceNoDocker
-		return !anyListed || !searched || p.Note != "" || p.Version != ""
+		return !anyListed || !searched || p.Note != "" || p.Version != "" || p.Unread != nil
 	})
 	if len(noteworthy) > 0 || !anyListed {
-		reason := func(p estate.ContainerPlace) string { return show.Join("; ", p.Reason, p.Note) }
-		out = append(out, show.TableOf("Runtimes", noteworthy, "where() status version reason()", estate.ContainerPlace.Text, reason).Noted(show.More(l.MorePlaces, "")))
+		reason := func(p estate.ContainerPlace) string {
+			text := show.Join("; ", p.Reason, p.Note)
+			for _, runtime := range p.Unread {
+				text = show.Join("; ", text, runtime.String()+": "+runtime.Reason, runtime.Hint)
+			}
+			return text
+		}
+		out = append(out, show.TableOf("Runtimes", noteworthy, "where() status version reason()", runtimePlace, reason).Noted(show.More(l.MorePlaces, "")))
 	}
 	for status, places := range show.Groups(l.unsearched, func(p estate.ContainerPlace) string { return p.Status }) {
-		names := strings.Join(show.Each(places, estate.ContainerPlace.Text), ", ")
+		names := strings.Join(show.Each(places, runtimePlace), ", ")
 		out[len(out)-1] = out[len(out)-1].Noted("Not searched (" + strings.ReplaceAll(status, "_", " ") + "): " + names)
 	}
 	if len(l.CannotTell) > 0 {

@@ -49,7 +49,7 @@ func (b *Book) containers(places []*ask.DockerPlace) {
 	var runtimes []*ask.DockerPlace
 	var surveys []runtimeSurvey
 	copies := copyPlaces(places)
-	ask.Together(func() { runtimes = b.s.AskDocker(places) }, func() { surveys = ask.Each(copies, b.surveyRuntimes) })
+	ask.Together(func() { runtimes = b.s.AskDocker(onlyRoot(places)) }, func() { surveys = ask.Each(copies, b.surveyRuntimes) })
 	byMachine := maps.Collect(show.Groups(runtimes, func(p *ask.DockerPlace) estate.Where { return p.Place.Where }))
 	for i, place := range places {
 		own, isListed := byMachine[place.Place.Where], true
@@ -68,6 +68,14 @@ func (b *Book) containers(places []*ask.DockerPlace) {
 			}
 		}
 	}
+}
+
+// onlyRoot leaves out the runtimes that show no address on the LAN.
+func onlyRoot(places []*ask.DockerPlace) []*ask.DockerPlace {
+	for _, p := range places {
+		p.OnlyRoot = true
+	}
+	return places
 }
 
 // copyPlaces lets several collectors, which each write to a place, run at once.
@@ -141,7 +149,7 @@ func (b *Book) nameContainer(v estate.AddressView) {
 			return isLocallyAdministered
 		})
 	}
-	for _, p := range b.s.AskDocker(show.Only(b.mayHaveContainers(b.guestsOf(b.onSegment(v, b.dynamic))), mayHaveIt)) {
+	for _, p := range b.s.AskDocker(onlyRoot(show.Only(b.mayHaveContainers(b.guestsOf(b.onSegment(v, b.dynamic))), mayHaveIt))) {
 		b.containersOf(p, nil)
 	}
 	if slices.ContainsFunc(b.holders[v.Address], isNamed) { // what is remembered of running guests is outdated

@@ -14,6 +14,8 @@ import (
 // place. If the error is a known limit, the runtime counts as seen but not read.
 func (s *Session) readSource(p *DockerPlace, instance runtimes.Instance) error {
 	switch instance.Kind {
+	case runtimes.Docker:
+		return s.readRootlessDocker(p, instance)
 	case runtimes.Kubernetes:
 		return s.readPods(p)
 	case runtimes.Podman:
@@ -42,7 +44,10 @@ func (s *Session) askFurther(machine *DockerPlace) (places []*DockerPlace, unrea
 			err = s.readSource(p, instance)
 		}
 		if CauseOf(err).IsLimit() {
-			limit := AsError(err)
+			limit := *AsError(err)
+			if limit.Cause == show.CauseGateOutdated {
+				limit.Message = "the gate is outdated"
+			}
 			unread = append(unread, estate.UnreadRuntime{Runtime: p.Place.Runtime, User: p.Place.User, Reason: limit.Message, Hint: limit.Hint})
 			continue
 		}
@@ -54,7 +59,7 @@ func (s *Session) askFurther(machine *DockerPlace) (places []*DockerPlace, unrea
 
 // blank returns the same machine without the answer of any runtime.
 func (p *DockerPlace) blank() *DockerPlace {
-	other := &DockerPlace{Guest: p.Guest, Entry: p.Entry, Brief: p.Brief, seen: p.seen}
+	other := &DockerPlace{Guest: p.Guest, Entry: p.Entry, Brief: p.Brief, OnlyRoot: p.OnlyRoot, seen: p.seen}
 	other.Place = estate.ContainerPlace{Where: p.Place.Where, Type: p.Place.Type, Node: p.Place.Node}
 	other.Config = p.Config
 	return other

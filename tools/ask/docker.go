@@ -24,6 +24,9 @@ type DockerPlace struct {
 	Brief  bool              // only what runs is wanted: neither versions nor what is installed
 	Err    error             // why there is no whole answer, for problems
 
+	// OnlyRoot leaves out all runtimes but root's Docker and Podman.
+	OnlyRoot bool
+
 	isInspected bool         // Containers is complete
 	fallback    *DockerPlace // the Docker host as which the guest was read, or nil
 }
@@ -117,6 +120,9 @@ func (s *Session) askPlace(p *DockerPlace) (second []*DockerPlace) {
 	}
 	p.failed(err)
 	s.classifyVM(p, err)
+	if p.OnlyRoot {
+		return second
+	}
 	return s.addFurther(p, second)
 }
 
@@ -195,6 +201,9 @@ func (s *Session) notRunning(p *DockerPlace) error {
 // answer incomplete.
 func (s *Session) askRuntime(p *DockerPlace, program string) error {
 	r, err := s.run(p, program, "ps")
+	if CauseOf(err).IsLimit() { // it was seen, and so is named as unread
+		p.Place.Runtime = program
+	}
 	if err != nil {
 		return err
 	}
@@ -223,7 +232,7 @@ func (s *Session) askRuntime(p *DockerPlace, program string) error {
 		return nil
 	}
 	hidden := show.Only(p.seen.Running, func(id string) bool {
-		return program == "docker" && !slices.ContainsFunc(containers, func(c parse.Container) bool { return c.ID == id })
+		return program == "docker" && !p.isRootlessDocker() && !slices.ContainsFunc(containers, func(c parse.Container) bool { return c.ID == id })
 	})
 	if hidden != nil { // a job that leaves nothing behind may have ended since
 		if now, err := s.look(p); err == nil && now.Docker == parse.Present {
@@ -292,8 +301,10 @@ func (p *DockerPlace) failed(err error) {
 	default:
 		p.Place.Status = estate.PlaceUnknown
 	}
+	if p.Guest != nil || p.Place.User != "" {
+		e.Message = p.runtimeName() + ": " + e.Message
+	}
 	if p.Guest != nil {
-		e.Message = p.Name() + ": " + e.Message
 		e.Subject = p.Guest.Subject()
 	}
 	p.Err = &e
@@ -310,6 +321,9 @@ func (p *DockerPlace) Vmid() string {
 // runtimeVersion asks a daemon that runs for its version; where it does not
 // answer, the client's own is told. A VM's agent is not asked for that.
 func (s *Session) runtimeVersion(p *DockerPlace) {
+	if p.isRootlessDocker() {
+		return
+	}
 	if p.Place.Runtime != "docker" || p.Place.Status != estate.PlaceOK && p.Place.Status != estate.PlaceDaemonUnreachable || p.Place.Type == "qemu" {
 		return
 	}
@@ -335,7 +349,9 @@ func (s *Session) inspect(p *DockerPlace) {
 	ids := show.Each(p.listed, func(c parse.Container) string { return c.ID })
 	told := map[string]*parse.ContainerDetail{}
 	read := func(batch []string) (Output, error) { return s.run(p, p.Place.Runtime, "inspect", batch...) }
-	for _, part := range inBatches(ids, maxIDs, read, spoiledOutput) {
+	// A user's daemon could spoil every half, at the cost of a Perl start each.
+	retry := func(err error) bool { return !p.isRootlessDocker() && spoiledOutput(err) }
+	for _, part := range inBatches(ids, maxIDs, read, retry) {
 		batch, r := part.ids, part.value
 		if part.err != nil {
 			p.Err = part.err

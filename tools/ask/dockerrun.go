@@ -16,8 +16,15 @@ import (
 // qemu-podman-inspect, host-docker-client. An error means that there is no exit
 // status of the program itself.
 func (s *Session) run(p *DockerPlace, program, verb string, ids ...string) (Output, error) {
+	if p.isRootlessDocker() && program == "docker" {
+		return s.runRootless(p, program+"-"+verb, ids)
+	}
+	return s.runOnce(p, program+"-"+verb, ids)
+}
+
+func (s *Session) runOnce(p *DockerPlace, command string, ids []string) (Output, error) {
 	p = cmp.Or(p.fallback, p)
-	form, values := p.Place.Type+"-"+program+"-"+verb, ids
+	form, values := p.Place.Type+"-"+command, ids
 	if p.Guest != nil {
 		values = append([]string{p.Vmid()}, ids...)
 	}

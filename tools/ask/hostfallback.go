@@ -63,6 +63,8 @@ func (s *Session) WithFallback(p *DockerPlace) *DockerPlace {
 	}
 	host := NewDockerHost(e)
 	host.Place.Where, host.Place.Node, host.Brief = p.Place.Where, p.Place.Node, p.Brief
+	host.OnlyRoot = p.OnlyRoot
+	host.Place.Runtime, host.Place.User, host.Place.UID = p.Place.Runtime, p.Place.User, p.Place.UID
 	return host
 }
 

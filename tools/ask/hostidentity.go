@@ -246,7 +246,7 @@ type containerRun struct{ id, startedAt string }
 
 // containerRuns returns the running containers of each runtime that has any.
 func (s *Session) containerRuns(p *DockerPlace) (byRuntime [][]containerRun) {
-	p.Brief = true
+	p.Brief, p.OnlyRoot = true, true // a user's daemon could claim any container
 	for _, runtime := range s.AskDocker([]*DockerPlace{p}) {
 		var runs []containerRun
 		for _, c := range runtime.Containers {

@@ -25,6 +25,7 @@ const (
 	PodmanHealth   LogCommand = "podman-health"
 	TaskLog        LogCommand = "task-log"
 
+	RootlessDockerLog   LogCommand = "rootless-docker-logs" // takes a UID before the ID
 	BackupServerTaskLog LogCommand = "pbs-task-log"
 )
 
@@ -79,6 +80,9 @@ func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []s
 	read, err := Once(s, question{e: e, form: "log " + id, values: strings.Join(values, " ")}, func() (logOutput, error) {
 		if out, isPart := s.takePart(e, id, values); isPart {
 			return logOutput{Output: out}, nil
+		}
+		if command == RootlessDockerLog {
+			return s.readRootlessLog(place, values)
 		}
 		if place.Place.Type == "qemu" {
 			return s.readVMLog(place, command, id, values)
@@ -166,7 +170,7 @@ func logFailure(command LogCommand, out Output) error {
 			return Errorf(show.PermissionDenied, "this user may not read some of them").WithHint("log in as root, or use the gate")
 		}
 		failed = out.Exit > 1 || out.Exit == 1 && findError.Match(missingPath.ReplaceAll(own, nil))
-	case DockerLog, PodmanLog:
+	case DockerLog, PodmanLog, RootlessDockerLog:
 		if says("does not support reading") || says("'none' log driver") {
 			return ErrNoLogKept
 		}

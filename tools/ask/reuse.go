@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -205,7 +206,7 @@ func (s *Session) takesEarlier(q question, r *sharedReply) bool {
 func describesContainers(out Output) bool {
 	id := out.Form.ID
 	if id == surveyCommand || id == busyBoxSurveyCommand {
-		return bytes.Contains(out.Stdout, []byte(dockerListCommand))
+		return bytes.Contains(out.Stdout, []byte(dockerListCommand)) || bytes.Contains(out.Stdout, []byte("(rootlesskit)"))
 	}
 	return id == checkupCommand || strings.Contains(id, "docker") || strings.Contains(id, "pod") || strings.Contains(id, "proxy")
 }
@@ -214,7 +215,7 @@ func describesContainers(out Output) bool {
 // run, unless it still does. The query could start it.
 func (s *Session) confirmRuntime(e *Entry, p *Place, form allowlist.Form) error {
 	_, runtime := form.After()
-	if runtime != "docker" && runtime != "podman" {
+	if runtime != "docker" && runtime != "podman" && runtime != rootlessDocker {
 		return nil
 	}
 	place, state := placeAt(e, p), &s.root().reuse
@@ -228,6 +229,12 @@ func (s *Session) confirmRuntime(e *Entry, p *Place, form allowlist.Form) error 
 		fresh := &Session{Fleet: s.Fleet, Tool: s.Tool, Env: s.Env, Ctx: s.Ctx, Caller: s.Caller, Begun: s.Begun, Judged: s.Judged}
 		return fresh.Runtimes(place)
 	})
+	if err == nil && runtime == rootlessDocker {
+		before, _ := s.Runtimes(place) // it has met the precondition
+		if !slices.ContainsFunc(rootlessUIDs(before), func(uid string) bool { return !slices.Contains(rootlessUIDs(now), uid) }) {
+			return nil
+		}
+	}
 	if err != nil || runtime == "docker" && now.Docker == parse.Present || runtime == "podman" && now.Podman == parse.Present {
 		return err
 	}

@@ -1,10 +1,17 @@
 package ask
 
-import "pvelens/tools/show"
+import (
+	"strings"
+
+	"pvelens/tools/show"
+)
 
 // RunOn runs the command host-NAME on a host, or lxc-NAME or qemu-NAME in a guest. It sends
 // nothing to a guest's agent beforehand, so the caller must have met any precondition.
 func (s *Session) RunOn(p *DockerPlace, name string, values ...string) (Output, error) {
+	if p.isRootlessDocker() && strings.HasPrefix(name, "docker-") {
+		return s.runRootless(p, name, values)
+	}
 	if p.Guest == nil {
 		return s.runForm(p, "host-"+name, values)
 	}

@@ -39,7 +39,7 @@ func (s *Session) awake(ctx context.Context, e *Entry, c allowlist.Command) erro
 	}
 	if slices.ContainsFunc(places, func(where string) bool {
 		return !slices.ContainsFunc(looks, func(look string) bool {
-			_, ok := s.sights.Load(sight{e, look, where, shows})
+			_, ok := s.sights.Load(sight{e, look, where, shows + strings.Join(values["uid"], "")})
 			return ok
 		})
 	}) {
@@ -181,6 +181,9 @@ func (s *Session) sawRuntimes(e *Entry, look, where string, r parse.Runtimes) {
 	}
 	if r.Podman == parse.Present {
 		s.saw(e, look, where, "podman")
+	}
+	for _, uid := range rootlessUIDs(r) {
+		s.saw(e, look, where, rootlessDocker+uid)
 	}
 	if r.OnDemand != nil {
 		s.sights.Store(sight{e, look, where, "files"}, r.OnDemand)

@@ -157,7 +157,7 @@ func Lost(t *Target, loss normal.Loss) *Finding {
 }
 
 func lostServiceName(loss normal.Loss) string {
-	if loss.Container != nil || loss.Manager == services.Podman {
+	if loss.Container != nil || loss.Manager == services.Podman || loss.Manager == services.Docker && strings.Contains(loss.Key, "@") {
 		return "container " + show.Quote(loss.Name)
 	}
 	return show.ID(loss.Name)
@@ -228,6 +228,15 @@ func lostServiceRemedy(loss normal.Loss) Remedy {
 		remedy.Commands = []Command{inGuest(string(loss.Manager), "logs", "--tail", "50", unit)}
 	case services.BarePort:
 		remedy.Advice = "Start the service or socket that had the port. " + acceptAdvice
+	}
+	if _, user, isRootless := strings.Cut(loss.Key, "@"); isRootless && loss.Manager == services.Docker {
+		owner, argv := daemonOwner{name: user}, []string{"systemctl", "status", "--no-pager", "docker"}
+		if loss.Container != nil {
+			owner.uid, argv = loss.Container.UID, remedy.Commands[0].Argv
+		} else {
+			remedy.Advice = "Check the rootless Docker of user " + show.ID(user) + ". " + acceptAdvice
+		}
+		remedy.Commands = []Command{inGuest(owner.adapt(argv)...)}
 	}
 	return remedy
 }

@@ -91,12 +91,13 @@ func init() {
 		},
 	}, Rule{
 		Code:      "DOCKER_UNREACHABLE",
+		Keyed:     true,
 		Severity:  Warning,
 		Path:      impact.Path{At: impact.Service, Effect: impact.Symptom, Scope: impact.Containers},
 		During:    impact.ServicesDown,
 		Priority:  priorityContainer,
 		Why:       "Containers cannot be managed or checked while the runtime is unreachable.",
-		Detection: "The daemon does not respond, denies access, or is stopped while its containers still run.",
+		Detection: "The daemon does not respond, denies access, or is stopped while its containers still run. For rootless Docker, the key is its user.",
 		Remedy: &Remedy{
 			Advice:   "Check the state of the service, with rc-service on Alpine. If it runs, check that the user may access its socket.",
 			Commands: []Command{inGuest("systemctl", "status", "--no-pager", "docker")},
@@ -131,6 +132,9 @@ func init() {
 func (j Judge) ContainerFindings(answers []estate.RuntimeAnswer, chosen func(estate.Container) bool, around ...GuestFiles) []*Finding {
 	var out []*Finding
 	for i, a := range answers {
+		if j.daemonOwner = (daemonOwner{}); a.Place.Runtime == "docker" {
+			j.daemonOwner = daemonOwner{a.Place.User, a.Place.UID}
+		}
 		files := GuestFiles{}
 		if around != nil {
 			files = around[i]
@@ -173,6 +177,12 @@ func (j Judge) placeFindings(a estate.RuntimeAnswer) []*Finding {
 	var out []*Finding
 	p, subject := a.Place, a.Place.Subject("")
 	stopped := p.Status == estate.PlaceDaemonStopped && !p.Idle
+	if p.User != "" {
+		if p.Status == estate.PlaceDaemonUnreachable {
+			out = append(out, j.Find("DOCKER_UNREACHABLE", Warning, subject, "containers of user "+show.ID(p.User)+" cannot be listed: "+p.Reason).keyed(p.User))
+		}
+		return out
+	}
 	if stopped || p.Status == estate.PlaceDaemonUnreachable || p.Status == estate.PlaceNoRights {
 		f := j.Find("DOCKER_UNREACHABLE", Warning, subject, "containers cannot be listed: "+p.Reason)
 		f.mayFollowFrom(runtimeCause(subject))

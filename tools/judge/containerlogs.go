@@ -29,7 +29,7 @@ func (j Judge) ExplainFromLogs(findings []*Finding, runtime estate.RuntimeAnswer
 		return
 	}
 	var logged []parse.LoggedError
-	if runtime.Place.Runtime == "docker" {
+	if runtime.Place.Runtime == "docker" && runtime.Place.User == "" { // a user's logs are in no fixed directory
 		logged = readLogs(show.Each(failed, func(c estate.Container) string { return c.ID }))
 	}
 	for _, c := range failed {

@@ -35,7 +35,7 @@ func checkDockerSubnets(t *Target) []*Finding {
 	subnets := map[string]netip.Prefix{}
 	for _, c := range t.Runtime.Containers {
 		for _, network := range c.Networks {
-			if network.IPv4.IsValid() {
+			if network.IPv4.IsValid() && c.User == "" { // a user's networks add no route to the guest
 				subnets[network.Name] = network.IPv4.Masked()
 			}
 		}

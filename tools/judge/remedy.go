@@ -176,6 +176,7 @@ func (j Judge) build(at location, c Command) (built Command, ok bool) {
 	if c.Line != "" {
 		return c, true
 	}
+	c.Argv = j.daemonOwner.adapt(c.Argv)
 	built = Command{Host: at.host, Argv: slices.Clone(c.Argv)}
 	vm, vmLogin := j.vmLogin(at, c)
 	switch c.kind {

@@ -77,6 +77,8 @@ type Judge struct {
 	LogAdvice string
 	// Measured receives every value that is compared with a threshold. It may be nil.
 	Measured func(code, subject string, value float64)
+
+	daemonOwner daemonOwner
 }
 
 // Find makes a finding without a limit, with the severity given or, when it is

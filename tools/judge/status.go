@@ -49,9 +49,9 @@ const (
 )
 
 // Say sets Sentence from the needs. complete says whether everything was checked.
-func (r *Status) Say(complete bool) { r.say(complete, nil) }
+func (r *Status) Say(complete bool) { r.say(complete, nil, nil) }
 
-func (r *Status) say(complete bool, sites []uptime.Row) {
+func (r *Status) say(complete bool, sites []uptime.Row, unreadRuntimes []string) {
 	unchecked := len(show.Only(sites, func(s uptime.Row) bool { return s.State == uptime.Unknown }))
 	today := len(show.Only(r.Needs, func(n Need) bool { return n.When == Today }))
 	switch {
@@ -61,6 +61,8 @@ func (r *Status) say(complete bool, sites []uptime.Row) {
 		r.Sentence = "Nothing needs attention, but " + show.Many(r.BackupSummary.Late, "guest") + " missed a backup."
 	case len(r.Needs) == 0 && complete && unchecked > 0:
 		r.Sentence = "Nothing needs attention, but " + show.Many(unchecked, "site") + show.Either(unchecked == 1, " was", " were") + " not checked."
+	case len(r.Needs) == 0 && complete && len(unreadRuntimes) > 0:
+		r.Sentence = "All is well, but this does not cover " + show.Few(unreadRuntimes) + "."
 	case len(r.Needs) == 0 && complete:
 		r.Sentence = "All is well."
 	case len(r.Needs) == 0:
@@ -95,6 +97,7 @@ type StatusFacts struct {
 	Guests   []estate.Guest
 	Clusters []StatusCluster
 	Sites    []uptime.Row
+	Runtimes []estate.RuntimeAnswer
 	Leads    Leads
 	Record   ScanRecord
 	// Problems must name nodes by their Proxmox names.
@@ -132,7 +135,7 @@ func StatusOf(v StatusFacts) *Status {
 	if v.Complete && len(unsure) > 0 { // in an incomplete scan, the unread source is listed instead
 		status.NotKnown = append(status.NotKnown, "The backup age of "+show.Few(unsure)+" is unknown; see `pvelens backups`.")
 	}
-	status.say(v.Complete && len(unsure) == 0, v.Sites)
+	status.say(v.Complete && len(unsure) == 0, v.Sites, status.addUnreadRuntimes(v.Runtimes))
 	return status
 }
 

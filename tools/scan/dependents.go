@@ -144,7 +144,7 @@ func (s *server) interrupts(f judge.Finding, u use) bool {
 	switch {
 	case failed.Name == strings.TrimSuffix(u.unit, ".service"):
 		return !isServed || path.NeverIntended && slices.ContainsFunc(running, isUsed)
-	case used.Kind == services.Docker:
+	case used.InRootDocker():
 		return !isServed && failed.Name == string(services.Docker)
 	}
 	// A web server reaches its application through a Unix socket, which no scan sees.

@@ -30,6 +30,7 @@ func (r *Result) Status(s *ask.Session) *judge.Status {
 		Findings: r.Findings,
 		Guests:   r.Guests,
 		Sites:    r.Sites,
+		Runtimes: r.Runtimes,
 		Leads:    r.Leads,
 		Record:   r.Record,
 		Problems: s.Gaps(),

@@ -72,7 +72,7 @@ func (s *selection) matchUnknownContainer(c candidate) *diagnosis.Match {
 
 // namesContainer reports whether a host in the line is a container's name, or that of its Compose service.
 func (c candidate) namesContainer(s services.Service) bool {
-	return slices.ContainsFunc(c.Hosts, s.HasHostName)
+	return s.User() == c.service().User() && slices.ContainsFunc(c.Hosts, s.HasHostName)
 }
 
 // matchContainerAddress finds a container that asks for a port at one address of its network, while the

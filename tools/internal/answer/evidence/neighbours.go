@@ -96,7 +96,7 @@ func (s *selection) isBesideLabels(c diagnosis.Change) bool {
 // time speaks for it. It counts if Docker has started with it, and what fails has worked before or cannot start.
 func (s *selection) isUnprovenRuntimeEdit(c diagnosis.Change, failing []services.Service) bool {
 	daemon := estate.Find(c.Machine.Services, func(d services.Service) bool {
-		return !locate.IsContainer(d) && slices.Contains(d.Programs, "dockerd")
+		return !locate.IsContainer(d) && d.IsRootDockerDaemon()
 	})
 	if c.Path != "/etc/docker/daemon.json" || daemon == nil || locate.Find(failing, daemon.Unit) != nil {
 		return false

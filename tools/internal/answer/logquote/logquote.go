@@ -164,10 +164,10 @@ func (v visit) hasOnlyContainers() bool {
 func runtimesOfStopped(t locate.Target) []services.Service {
 	isStopped := func(s services.Service) bool {
 		hasRun := s.Container != nil && s.Container.FinishedAt != "" && s.Container.StartError == ""
-		return s.Kind == services.Docker && !hasRun && (s.State == services.Failed || s.State == services.Stopped)
+		return s.InRootDocker() && !hasRun && (s.State == services.Failed || s.State == services.Stopped)
 	}
 	return show.Only(t.Machine.Services, func(s services.Service) bool {
-		return !locate.IsContainer(s) && slices.Contains(s.Programs, "dockerd") && slices.ContainsFunc(t.Services, isStopped)
+		return !locate.IsContainer(s) && s.IsRootDockerDaemon() && slices.ContainsFunc(t.Services, isStopped)
 	})
 }
 

@@ -103,12 +103,12 @@ func missedRestart(m *locate.Machine, s services.Service) *restart {
 		return wasEnded && started.Before(at) && at.Sub(finished).Abs() <= margin
 	}
 	daemon := estate.Find(m.Services, func(d services.Service) bool {
-		return !locate.IsContainer(d) && slices.Contains(d.Programs, "dockerd") && endedAround(d.StartedAt, daemonTime)
+		return !locate.IsContainer(d) && d.IsRootDockerDaemon() && endedAround(d.StartedAt, daemonTime)
 	})
 	switch {
 	case endedAround(m.BootedAt, rebootTime):
 		return &restart{m.Who, m.BootedAt}
-	case daemon != nil && s.Kind == services.Docker:
+	case daemon != nil && s.InRootDocker():
 		return &restart{"Docker in " + m.Who, daemon.StartedAt}
 	}
 	return nil

@@ -37,7 +37,9 @@ func (w *walk) containerHop(h locate.Hop) containerHop {
 	m, u := h.Proxy.Machine, h.Upstream
 	c := containerHop{Hop: h, machine: m, proxy: h.Proxy.Services[0], worked: w.subject.Past.WorkedAt}
 	isIsolated := m.NetworkOwner(c.proxy).HasOwnNetwork()
-	isNamed := func(s services.Service) bool { return s.State == services.Running && s.HasHostName(u.Host) }
+	isNamed := func(s services.Service) bool {
+		return s.State == services.Running && s.HasHostName(u.Host) && s.User() == c.proxy.User()
+	}
 	switch named := show.Only(m.Services, isNamed); {
 	case isIsolated && (u.Host == "localhost" || u.Address().IsLoopback()):
 		c.server, c.isLoopback = &c.proxy, true

@@ -59,7 +59,7 @@ func (w *walk) names(f judge.Finding) bool {
 	}
 	project := estate.ThingOf(f.Subject).Part
 	return project != "" && project == w.target.Project || slices.ContainsFunc(slices.Concat(w.target.Services, w.backends()), func(s services.Service) bool {
-		isRuntime := s.Kind == services.Docker && strings.TrimSuffix(f.Key, ".service") == "docker"
+		isRuntime := s.InRootDocker() && strings.TrimSuffix(f.Key, ".service") == "docker"
 		return f.Key == s.Unit || isRuntime || s.Container != nil && project == s.Container.Project && f.Key == s.Container.Service
 	})
 }
@@ -74,7 +74,7 @@ func (w *walk) concerns(f judge.Finding) bool {
 	case f.Code == "GUEST_FS_READONLY" && len(w.target.Services) == 1:
 		return w.target.Services[0].MayUse(f.Key)
 	case diagnosis.PathOf(f.Code).Scope == impact.Containers:
-		return slices.ContainsFunc(w.target.Services, locate.IsContainer)
+		return slices.ContainsFunc(w.target.Services, func(s services.Service) bool { return locate.IsContainer(s) && s.User() == f.Key })
 	}
 	return !isAboutService(f) || w.names(f) && !w.isAboutOtherPort(f)
 }

@@ -101,6 +101,8 @@ func (w *walk) scope() []services.Service {
 // partOf returns the part of a host's data that would show a service.
 func partOf(s services.Service) services.Part {
 	switch {
+	case s.Kind == services.Docker && s.User() != "":
+		return services.RootlessDockerPart
 	case locate.IsContainer(s):
 		return services.ContainersPart
 	case s.Kind == services.BarePort:

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
@@ -22,7 +23,7 @@ import (
 func namingNetworks(m *locate.Machine, client, server services.Service) []string {
 	own := networksOf(m.NetworkOwner(client))
 	return show.Only(networksOf(server), func(name string) bool {
-		return slices.Contains(own, name) && !slices.Contains(defaultNetworks, name)
+		return slices.Contains(own, name) && !slices.Contains(defaultNetworks, runtimes.NativeName(name))
 	})
 }
 

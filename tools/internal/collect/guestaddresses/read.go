@@ -109,6 +109,9 @@ func Remember(s *ask.Session, inv *ask.Inventory, hosts []services.Host, runtime
 func (d Directory) LearnContainers(p *ask.Place, runtimes []estate.RuntimeAnswer, isOutside func(gateway netip.Addr) bool) {
 	var entries []Entry
 	for _, c := range estate.Containers(runtimes...) {
+		if c.UID != "" || c.Namespace != "" {
+			continue // its addresses are internal to the guest
+		}
 		if c.Told == nil {
 			return // it could not be inspected
 		}

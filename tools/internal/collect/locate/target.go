@@ -11,6 +11,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/decode/supervisor"
 	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
@@ -219,15 +220,24 @@ func runsProgram(s services.Service, name string) bool {
 	return !IsContainer(s) && alike(firstWord, name) || slices.ContainsFunc(s.Programs, func(program string) bool { return alike(program, name) })
 }
 
-// projectsNamed returns the machine's Compose project of that name, if it has one.
+// projectsNamed returns the machine's Compose project of that name, or else those of its users.
 func projectsNamed(m *Machine, name string) []Target {
 	members := show.Only(m.Services, func(s services.Service) bool {
 		return s.Container != nil && strings.EqualFold(s.Container.Project, name)
 	})
-	if name == "" || len(members) == 0 {
+	if len(members) == 0 {
+		members = show.Only(m.Services, func(s services.Service) bool {
+			return s.Container != nil && strings.EqualFold(runtimes.NativeName(s.Container.Project), name)
+		})
+	}
+	if name == "" {
 		return nil
 	}
-	return []Target{{Machine: m, Services: members, Project: members[0].Container.Project}}
+	var found []Target
+	for _, own := range show.Groups(members, services.Service.User) {
+		found = append(found, Target{Machine: m, Services: own, Project: own[0].Container.Project})
+	}
+	return found
 }
 
 // servicesMatching leaves out idle units if another matches: postgresql.service only starts
@@ -246,10 +256,13 @@ func servicesMatching(m *Machine, matches func(services.Service) bool) []Target 
 func named(machines []*Machine, name string) (found []Target) {
 	for _, m := range machines {
 		projects := projectsNamed(m, name)
-		found = append(found, projects...)
-		found = append(found, servicesMatching(m, func(s services.Service) bool {
-			return isNamed(s, name) && (projects == nil || Find(projects[0].Services, s.Unit) == nil)
+		own := append(projects, servicesMatching(m, func(s services.Service) bool {
+			return isNamed(s, name) && !slices.ContainsFunc(projects, func(t Target) bool { return Find(t.Services, s.Unit) != nil })
 		})...)
+		if ofRoot := show.Only(own, func(t Target) bool { return t.Services[0].User() == "" }); len(ofRoot) > 0 { // a user's are NAME@USER
+			own = ofRoot
+		}
+		found = append(found, own...)
 	}
 	return found
 }

@@ -22,13 +22,14 @@ import (
 type container struct {
 	id, name     string
 	runtime      services.Kind
+	uid          string // of rootless Docker, whose health checks come with the log
 	driver       string
 	checked      bool // it has a health check
 	failing      bool
 	passesChecks bool
 }
 
-func (c container) isDocker() bool { return c.runtime == services.Docker }
+func (c container) isDocker() bool { return c.runtime == services.Docker && c.uid == "" }
 
 const shortID = 12
 
@@ -44,7 +45,7 @@ func knownContainer(s services.Service) (container, bool) {
 		return container{}, false
 	}
 	return container{
-		id: s.Container.ID, name: s.Name, runtime: s.Kind, checked: s.Container.Checked() || s.Container.Health != "",
+		id: s.Container.ID, name: s.Name, runtime: s.Kind, uid: s.Container.UID, checked: s.Container.Checked() || s.Container.Health != "",
 		failing:      s.State == services.Failed || s.State == services.Restarting || s.Container.Health == "unhealthy",
 		passesChecks: s.Container.Health == parse.HealthHealthy && estate.ValueOr(s.Container.FailingChecks, 0) == 0,
 	}, true
@@ -85,6 +86,12 @@ func (r *reader) allContainers() (found []container) {
 		err := ask.NotInspectable(r.Machine.Subject, "only what they wrote to the journal is shown").WithHint("give a container as the subject")
 		r.gaps = append(r.gaps, Gap{What: "Podman's logs and health checks", Err: err})
 	}
+	for _, instance := range runtimes.Further {
+		if instance.HasDockerService() && !slices.ContainsFunc(found, func(c container) bool { return c.uid == instance.UID }) {
+			r.gaps = append(r.gaps, Gap{What: "the logs of rootless Docker", Err: r.overBudget()})
+			break
+		}
+	}
 	if runtimes.Docker != parse.Present {
 		return found
 	}
@@ -99,7 +106,7 @@ func (r *reader) allContainers() (found []container) {
 func (r *reader) readHealth(containers []container) {
 	const mostPerCommand = 100
 	for _, runtime := range []services.Kind{services.Docker, services.Podman} {
-		ofRuntime := show.Only(containers, func(c container) bool { return c.runtime == runtime })
+		ofRuntime := show.Only(containers, func(c container) bool { return c.uid == "" && c.runtime == runtime })
 		command := show.Either(runtime == services.Docker, ask.DockerHealth, ask.PodmanHealth)
 		for batch := range slices.Chunk(ofRuntime, mostPerCommand) {
 			if r.commandsLeft() <= 0 {
@@ -127,6 +134,20 @@ func (r *reader) keepHealth(firstID string, reply ask.LogReply) {
 			r.containers[described.ID] = container{name: name, driver: described.Driver}
 			r.lostContainer = r.lostContainer || r.containerName(described.ID) != name
 		}
+	}
+}
+
+// keepRootlessHealth replaces the ID and name, with which a user's daemon could speak for another container.
+func (r *reader) keepRootlessHealth(c container, line []byte) {
+	var described struct {
+		ID     string          `json:"id"`
+		Name   string          `json:"name"`
+		Health json.RawMessage `json:"health"`
+	}
+	if json.Unmarshal(line, &described) == nil {
+		described.ID, described.Name = c.id, c.name
+		line, _ = json.Marshal(described) // it has just been decoded
+		r.keepHealth(c.id, ask.LogReply{Stdout: append(line, '\n')})
 	}
 }
 
@@ -188,10 +209,16 @@ func (r *reader) readContainers(containers []container) {
 	described := maps.Clone(r.containers)
 	ask.Parallel(containers[:affordable], func(_ int, c container) {
 		command := show.Either(c.isDocker(), ask.DockerLog, ask.PodmanLog)
-		if reply, ok := r.run(Gap{What: containerLog, Container: c.label()}, command, c.id); ok {
+		values := []string{c.id}
+		if c.runtime == services.Docker && c.uid != "" {
+			command, values = ask.RootlessDockerLog, []string{c.uid, c.id}
+		}
+		if reply, ok := r.run(Gap{What: containerLog, Container: c.label()}, command, values...); ok {
 			log := logtext.ParseContainer(reply.Stdout, reply.Stderr, c.id, c.label(), r.describe(reply, containerLines))
 			r.keep("container "+c.id, log, true)
-			if _, isKnown := described[c.id]; !isKnown && reply.Health != nil {
+			if c.uid != "" {
+				r.keepRootlessHealth(c, reply.Health)
+			} else if _, isKnown := described[c.id]; !isKnown && reply.Health != nil {
 				r.keepHealth(c.id, ask.LogReply{Stdout: reply.Health})
 			}
 		}

@@ -409,7 +409,7 @@ func (p *Plan) service(h *services.Host, unit string) services.Service {
 	name, isUnit := strings.CutSuffix(unit, ".service")
 	kind := show.Either(isUnit || unit == "", services.Systemd, services.Docker)
 	s := estate.ValueOr(p.recalled(h, unit), services.Service{Name: name, Unit: unit, Kind: kind, State: services.Unknown})
-	if slices.Contains(h.Runtimes, s.Kind) && h.Has(services.ContainersPart) {
+	if slices.Contains(h.Runtimes, s.Runtime()) && h.Has(services.ContainersPart) {
 		s.State = services.Stopped
 	}
 	return s

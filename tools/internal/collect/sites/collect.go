@@ -60,6 +60,9 @@ func isProxy(s services.Service) bool {
 	if s.Container == nil {
 		return s.Kind != services.Docker && s.Kind != services.Podman
 	}
+	if s.User() != "" { // a user must not redirect the machine's sites, and the labels are in no fixed directory
+		return false
+	}
 	return proxyImage.MatchString(s.Container.Image+" "+s.Name) || slices.ContainsFunc(s.Ports, services.Port.IsWeb)
 }
 

@@ -32,10 +32,10 @@ func newMachine(h services.Host, daemon routes.Root) machine {
 		}
 		record := m.recordOf(s)
 		m.Services[i].ImageVersion = show.Clean(record.Version)
-		if s.Kind == services.Docker {
+		if s.InRootDocker() {
 			m.docker = append(m.docker, record)
 		}
-		names := append(record.Aliases, strings.ToLower(s.Name), strings.ToLower(s.Container.Service))
+		names := append(record.Aliases, strings.ToLower(s.Template()), strings.ToLower(s.Container.Service))
 		for _, network := range s.Container.Networks {
 			names = append(names, network.IPv4.Addr().String())
 		}

@@ -165,7 +165,7 @@ func (r tunnelReader) wait() bool {
 
 func (r tunnelReader) reading(service services.Service, look tunnels.Look, state services.TunnelState, search cloudflared.Search) tunnelReading {
 	t := tunnelReading{Tunnel: look.Before, rules: r.rulesOf(service, look, state, search)}
-	isFromOutput := len(t.rules) == 0 && service.Kind == services.Docker && cmp.Or(look.Log.RulesAt, look.Log.RegisteredAt, look.Log.EndedAt).IsZero()
+	isFromOutput := len(t.rules) == 0 && service.InRootDocker() && cmp.Or(look.Log.RulesAt, look.Log.RegisteredAt, look.Log.EndedAt).IsZero()
 	if isFromOutput { // its log driver may keep no JSON file
 		log, _ := r.s.Isolated().ReadLog(r.entry, r.guest, ask.DockerLog, service.Container.ID) // its rules are otherwise unknown
 		t.rules = cloudflared.RulesInOutput(slices.Concat(log.Stdout, log.Stderr), look.StartedAt.Truncate(time.Second))

@@ -150,7 +150,18 @@ func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
 	c.facts.Runtimes = runtimes
 	listed := false
 	for _, r := range runtimes {
-		if r.Place.Status == estate.PlaceOK {
+		for _, runtime := range r.Place.Unread {
+			if runtime.Runtime == string(services.Docker) {
+				c.unread(services.RootlessDockerPart, runtime.String()+": "+runtime.Reason)
+			}
+		}
+		if r.Place.Runtime == string(services.Docker) && r.Place.User != "" {
+			if r.Place.Status == estate.PlaceOK {
+				c.host.Runtimes = append(c.host.Runtimes, services.Docker.Of(r.Place.User))
+			} else {
+				c.unread(services.RootlessDockerPart, "rootless Docker of user "+r.Place.User+": "+show.Clean(r.Place.Reason))
+			}
+		} else if r.Place.Status == estate.PlaceOK {
 			listed = true
 			c.host.Runtimes = append(c.host.Runtimes, services.Kind(cmp.Or(r.Place.Runtime, string(services.Docker))))
 		} else if r.Place.Runtime != "" && !r.Place.Idle {
@@ -159,10 +170,11 @@ func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
 	}
 	if reason := c.host.Unread[services.ProcessesPart]; reason != "" && !listed {
 		c.unread(services.ContainersPart, reason)
+		c.unread(services.RootlessDockerPart, reason)
 	}
 	c.readContainerSockets()
 	c.host.Fill(c.facts)
-	runsDocker := slices.ContainsFunc(c.host.Services, func(s services.Service) bool { return slices.Contains(s.Programs, "dockerd") })
+	runsDocker := slices.ContainsFunc(c.host.Services, services.Service.IsRootDockerDaemon)
 	if runsDocker && !listed && len(runtimes) > 0 {
 		c.unread(services.ContainersPart, show.Clean(cmp.Or(runtimes[0].Place.Reason, runtimes[0].Place.Status)))
 	}

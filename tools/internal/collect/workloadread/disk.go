@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/internal/model/workloads"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
+	"slices"
 )
 
 // largestItems is how many items a concise report has.
@@ -39,8 +40,13 @@ func (q Query) readDisk() (disk workload.Disk, err error) {
 	case err != nil:
 		return disk, err
 	case runtimes.Docker == parse.Present:
+		if slices.Contains(runtimes.Elsewhose, "docker") {
+			q.Session.Note(q.Place.ProblemNode(), q.unsupported("the disk usage of rootless Docker is not read"))
+		}
 	case runtimes.Podman == parse.Present:
 		return disk, q.unsupported("the disk usage of Podman is not read")
+	case slices.Contains(runtimes.Elsewhose, "docker"):
+		return disk, q.unsupported("the disk usage of rootless Docker is not read")
 	default:
 		return disk, q.unsupported("no running Docker daemon was found")
 	}

@@ -67,7 +67,7 @@ func (r Record) ContainerChanges(h services.Host, name string, now time.Time) []
 	switch {
 	case past == nil:
 		return nil
-	case s == nil && c.listsContainers(past.Kind):
+	case s == nil && c.listsContainers(services.Service{Kind: past.Kind, Unit: past.Unit}.Runtime()):
 		return []ContainerChange{{Kind: Removed, From: past.Last.Image}}
 	case s == nil || !isInspected(*s):
 		return nil

@@ -169,7 +169,9 @@ func (c *comparison) stopped(s *service, container *estate.Container) {
 // containerNotRunning is notRunning for a container. Its runtime knows whether the owner stopped
 // or removed it.
 func (c *comparison) containerNotRunning(s *service, now services.Service, listed bool) (keep bool) {
-	switch {
+	switch user := (services.Service{Kind: s.Kind, Unit: s.Unit}).User(); {
+	case !listed && s.Kind == services.Docker && user != "":
+		return c.withoutRootless(s, user)
 	case !listed && s.Kind == services.Docker && !slices.Contains(c.host.Runtimes, s.Kind):
 		c.withoutRuntime(s)
 	case !listed && s.Kind == services.Podman && !slices.Contains(c.host.Runtimes, s.Kind):
@@ -216,10 +218,23 @@ func (c *comparison) withoutPodman(s *service) {
 	c.stopped(s, nil)
 }
 
+// withoutRootless handles a container that its user's Docker has not listed.
+func (c *comparison) withoutRootless(s *service, user string) (keep bool) {
+	switch {
+	case slices.Contains(c.host.Runtimes, s.Kind.Of(user)): // it was removed
+		return false
+	case c.host.Has(services.RootlessDockerPart) && c.host.Has(services.ProcessesPart):
+		c.stopped(s, nil)
+	default:
+		c.cannotTell(*s)
+	}
+	return true
+}
+
 // withoutRuntime adds a container to the one loss of its stopped daemon.
 func (c *comparison) withoutRuntime(s *service) {
 	daemonRuns := slices.ContainsFunc(c.host.Services, func(now services.Service) bool {
-		return now.Name == string(services.Docker) || slices.Contains(now.Programs, "dockerd")
+		return now.Name == string(services.Docker) || now.IsRootDockerDaemon()
 	})
 	if daemonRuns || !c.host.Has(services.ProcessesPart) {
 		c.cannotTell(*s)

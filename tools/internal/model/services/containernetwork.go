@@ -56,7 +56,7 @@ func (h Host) Holds(address netip.Addr) bool {
 func (h Host) PublishedFrom(p Port) (container netip.AddrPort, isPublished bool) {
 	for _, s := range h.Services {
 		i := slices.IndexFunc(s.Ports, func(own Port) bool { return own.Published && own.Number == p.Number && own.Protocol == p.Protocol })
-		if i < 0 || s.Container == nil {
+		if i < 0 || s.Container == nil || s.User() != "" { // a user's port is an ordinary listener
 			continue
 		}
 		var address netip.Addr

@@ -32,7 +32,13 @@ func (b *builder) addContainers() {
 			if service.State != Stopped && service.State != Failed {
 				service.StartedAt, _ = time.Parse(time.RFC3339, c.StartedAt)
 			}
-			for _, port := range c.Ports {
+			if kind == Docker && c.UID != "" {
+				service.Container = b.confined(c)
+				if b.services[owner{kind, c.ID}] != nil { // a user's daemon can claim any ID
+					continue
+				}
+			}
+			for _, port := range service.Container.Ports {
 				service.publish(port)
 			}
 			b.addContainer(service)
@@ -57,7 +63,7 @@ func (s Service) IsReady() bool {
 
 // HasHostName reports whether a service is a container with that name, or part of a Compose service with it.
 func (s Service) HasHostName(host string) bool {
-	return s.Container != nil && host != "" && (strings.EqualFold(s.Name, host) || strings.EqualFold(s.Container.Service, host))
+	return s.Container != nil && host != "" && (strings.EqualFold(s.Template(), host) || strings.EqualFold(s.Container.Service, host))
 }
 
 func (s *Service) publish(port estate.ContainerPort) {

@@ -126,6 +126,7 @@ func (b *builder) addOwnConnection(m member, sharers []*Service, socket procfs.S
 	isServer := serving(sharers, local.Port()) != nil || isEphemeral(remote.Port()) && !isEphemeral(local.Port())
 	switch holder, _ := b.holderOf(socket); {
 	case m.owner.Container.HostNetwork: // its host's tables have the same sockets
+	case m.owner.isInUserNetwork(remote.Addr()):
 	case isServer && !unanswered:
 		if serving(sharers, local.Port()) == m.Service {
 			b.addClientOf(m, socket)

@@ -112,6 +112,8 @@ const (
 	DevicesPart    Part = "devices"
 	RoutesPart     Part = "routes"
 	TunnelsPart    Part = "tunnels"
+	// RootlessDockerPart is apart from ContainersPart, so that no user can hide root's containers.
+	RootlessDockerPart Part = "rootless containers"
 	// ContainerPortsPart is marked if reading failed. Only [Service.Sockets] says that it succeeded.
 	ContainerPortsPart Part = "container ports"
 )

@@ -29,7 +29,7 @@ func (b *builder) addContainer(s *Service) {
 
 // ownerOf also gives a listed pod its processes, and a quadlet's container all those of its unit.
 func (b *builder) ownerOf(p procfs.Process) owner {
-	o := ownerOf(p)
+	o := b.daemonOrOwnerOf(p)
 	if len(b.quadlets) > 0 && o.kind == Systemd {
 		return cmp.Or(b.quadlets[userUnit{runtimes.UIDOf(p.Cgroup), o.unit}], o)
 	}
