@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/normal"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
@@ -28,8 +29,9 @@ var overviewTool = Define("overview", "Show the whole homelab, and what needs wh
 		}
 		status := result.Status(s)
 		return overview.Describe(overview.Build(s, result, scannedHosts(s, result), status), overview.Query{
-			Subject: strings.TrimSpace(string(in.Subject)), Detailed: s.Detailed, Skipped: status.Skipped,
-			Fits: func(r show.Tabler) bool { return s.Detailed || sizeOf(r) <= maxList/2 }, // MCP sends it twice
+			Subject: strings.TrimSpace(string(in.Subject)), Detailed: s.Detailed,
+			Skipped: show.Only(status.Skipped, func(c judge.SkippedChecks) bool { return c.Cause != show.CauseDeepOnly }),
+			Fits:    func(r show.Tabler) bool { return s.Detailed || sizeOf(r) <= maxList/2 }, // MCP sends it twice
 		})
 	})
 

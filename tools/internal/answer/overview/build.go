@@ -92,11 +92,12 @@ func (b *builder) serviceOrMachine(machine, unit string) topology.ID {
 	return topology.ID(machine)
 }
 
-// addStatus counts each problem at the smallest item that it names in each of its subjects.
+// addStatus counts each problem at the smallest item that has its cause, or at each that has the same.
 func (b *builder) addStatus(status *judge.Status) {
 	for _, need := range status.Needs {
 		var counted []*topology.Item
-		for _, subject := range need.About {
+		for _, member := range show.Only(need.Members, func(m judge.FindingRef) bool { return m.Code == need.Code }) {
+			subject := member.Subject
 			machine, thing := estate.MachineOf(subject), estate.ThingOf(subject)
 			whole := topology.ID(estate.Subject(thing.Cluster, thing.Kind, thing.Name))
 			item := cmp.Or(b.byID[topology.ID(subject)], b.byID[topology.ID(machine)], b.byID[whole])
@@ -126,7 +127,7 @@ func rateStacks(model topology.Model) {
 		}
 		switch {
 		case item.Kind != topology.Stack:
-		case has(topology.Degraded), has(topology.Up) && has(topology.Down):
+		case has(topology.Degraded), has(topology.Paused), has(topology.Up) && has(topology.Down):
 			model.Items[i].State = topology.Degraded
 		case has(topology.Up):
 			model.Items[i].State = topology.Up

@@ -14,6 +14,8 @@ import (
 	"pvelens/tools/show"
 )
 
+const dnsPort, dhcpPort = 53, 67
+
 func (b *builder) addDependencies() {
 	for _, device := range b.session.Profile.Devices {
 		b.deviceAt(device.Address.Addr())
@@ -35,12 +37,10 @@ func (b *builder) addDependencies() {
 			}
 		}
 	}
-	b.needDatabasesOfStacks()
+	b.inferNeeds()
+	backupServers := b.addBackupServers(graph)
 	for _, c := range b.scan.Clusters {
-		b.needStorageServers(c, graph)
-	}
-	for _, server := range b.scan.BackupServers() {
-		b.addDevice(server.Server)
+		b.needStorageServers(c, graph, backupServers)
 	}
 }
 
@@ -79,16 +79,17 @@ func (b *builder) needServer(l diagnosis.Link) {
 	server := estate.ValueOr(b.services[d.Server], services.Service{})
 	l.StoresData = server.IsBackend(services.Port{Number: l.Port})
 	d.Required = l.Grade() == diagnosis.Required && (l.Client.Unit == "" || b.services[d.Client] != nil)
-	const dnsPort = 53
 	switch {
 	case l.Port == dnsPort:
 		d.Role, d.Required, d.Detail = topology.DNS, false, show.If(l.HasAlternative, "one of several")
 	case l.Basis == deps.Namespace:
 		d.Role = topology.Namespace
-	case l.StoresData:
+	case l.StoresData && !server.IsOneOf("*mosquitto", "rabbitmq*", "emqx", "nats*", "kafka"):
 		d.Role = topology.Database
 	case server.IsLoginServer():
 		d.Role, d.Required = topology.Login, false // not all of a proxy's sites need it
+	case l.Basis == deps.Connection:
+		d.Required = false // most programs outlive a broker or a peer
 	}
 	if !b.routed[link{d.Client, d.Server, d.Role}] {
 		b.need(d)
@@ -110,18 +111,22 @@ func (b *builder) needShare(h services.Host, listed []services.Service, mount de
 	}
 }
 
-// needDatabasesOfStacks takes a database without known clients for that of its stack.
-func (b *builder) needDatabasesOfStacks() {
+// inferNeeds finds the likely clients of servers that have no known one: the rest of a database's stack, and
+// the web server beside an application server.
+func (b *builder) inferNeeds() {
 	hasClient := estate.Index(b.dependencies, func(d *topology.Dependency) topology.ID { return d.Server })
-	isDatabase := func(item *topology.Item) bool { return b.services[item.ID].IsBackend(services.Port{}) }
-	members := show.Only(b.items, func(item *topology.Item) bool {
-		return item.Kind == topology.Service && b.byID[item.Parent].Kind == topology.Stack
-	})
-	for _, stack := range show.Groups(members, func(item *topology.Item) topology.ID { return item.Parent }) {
-		for _, database := range show.Only(stack, isDatabase) {
-			for _, client := range stack {
-				if hasClient[database.ID] == nil && !isDatabase(client) {
-					b.need(topology.Dependency{Client: client.ID, Server: database.ID, Role: topology.Database, Source: topology.Configured, Detail: "same Compose project"})
+	all := show.Only(b.items, func(item *topology.Item) bool { return item.Kind == topology.Service })
+	for parent, siblings := range show.Groups(all, func(item *topology.Item) topology.ID { return item.Parent }) {
+		for _, server := range siblings {
+			isDatabase := b.byID[parent].Kind == topology.Stack && b.services[server.ID].IsBackend(services.Port{})
+			isApplication := b.services[server.ID].IsApplicationServer()
+			for _, client := range siblings {
+				switch s := b.services[client.ID]; {
+				case hasClient[server.ID] != nil:
+				case isApplication && s.IsWebServer():
+					b.need(topology.Dependency{Client: client.ID, Server: server.ID, Role: topology.Upstream, Source: topology.Inferred, Detail: "runs beside it"})
+				case isDatabase && !isApplication && !s.IsBackend(services.Port{}):
+					b.need(topology.Dependency{Client: client.ID, Server: server.ID, Role: topology.Database, Source: topology.Inferred, Detail: "same Compose project"})
 				}
 			}
 		}

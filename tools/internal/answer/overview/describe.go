@@ -2,7 +2,6 @@ package overview
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"pvelens/tools/internal/model/topology"
@@ -51,6 +50,7 @@ func Describe(model topology.Model, q Query) (*Report, error) {
 			return nil, err
 		}
 		v.subject, root, coarsest = matches[0], matches[0].ID, byGuest
+		notes = append(notes, v.blindSpots()...)
 		if len(matches) > 1 {
 			notes = append(notes, "Other subjects of that name: "+show.Few(idsOf(matches[1:]))+".")
 		}
@@ -85,6 +85,7 @@ func (v *view) report() *Report {
 		}
 		switch {
 		case !v.shown[item.ID]:
+		case item.Kind == topology.Device && item.State == "" && item.Address == "" && v.Children(item.ID) == nil: // its clients name it
 		case item.Kind == topology.Storage && (v.depth < byNode || item.Parent == "" || v.hasOneNode):
 			r.Storages = append(r.Storages, storage{item.Name, v.nodeOf(item), item.Detail, item.State, sizeOf(item), item.Problems})
 		case isMachine(item) && (v.depth < byNode || item.Parent == ""):
@@ -112,8 +113,7 @@ func (v *view) innerSteps() (steps []topology.Step) {
 		switch client, server := v.Item(d.Client), v.Item(d.Server); {
 		case !v.shown[d.Client] || !v.shown[d.Server]:
 		case client.Parent == server.Parent && client.Kind == topology.Service && v.Item(client.Parent).Kind == topology.Stack:
-			verb := show.Either(d.Required, "needs", "may need")
-			v.stackNeeds[d.Client] = append(v.stackNeeds[d.Client], fmt.Sprintf("%s %s (%s)", verb, show.ID(server.Name), d.Source))
+			v.stackNeeds[d.Client] = append(v.stackNeeds[d.Client], fmt.Sprintf("%s (%s)", show.ID(server.Name), d.Source))
 		case v.depth < byNode || server.Kind != topology.Storage || server.Parent == "":
 			d.Detail = show.If(v.Detailed, d.Detail)
 			steps = append(steps, topology.Step{Dependency: d})
@@ -213,10 +213,12 @@ func (v *view) sites(parent topology.ID) []string {
 
 func (v *view) services(parent topology.ID) []service {
 	return show.Each(v.contents(parent, topology.Service), func(s *topology.Item) service {
-		ports := show.Few(show.Each(s.Ports, func(port uint16) string { return fmt.Sprint(":", port) }))
-		image := show.If(s.Detail != "" && (v.Detailed || v.subject != nil), "image "+s.Detail)
-		head := []string{show.Join(" ", withState(show.ID(s.Name), s.State), ports), image}
-		return service(show.Join(", ", slices.Concat(head, v.sites(s.ID), v.stackNeeds[s.ID])...))
+		const mostPorts = 8
+		ports := s.Ports[:min(len(s.Ports), mostPorts)]
+		return service{
+			Name: s.Name, State: unusual(s.State), Ports: ports, MorePorts: len(s.Ports) - len(ports),
+			Image: show.If(v.Detailed || v.subject != nil, s.Detail), Sites: v.sites(s.ID), Needs: v.stackNeeds[s.ID],
+		}
 	})
 }
 

@@ -27,8 +27,8 @@ func stateOf(state services.State) topology.State {
 		return topology.Up
 	case services.Failed, services.Restarting:
 		return topology.Down
-	case services.Unknown:
-		return topology.Unknown
+	case services.Paused, services.Unknown:
+		return topology.State(state)
 	}
 	return topology.Stopped
 }
@@ -114,7 +114,7 @@ func (b *builder) addNetworks(node *topology.Item, links []parse.Link) {
 			ID: node.ID + topology.ID("/network/"+name), Parent: node.ID, Kind: topology.Network, Name: name, Label: show.ID(name) + " on " + node.Label,
 		})
 		if address != nil {
-			network.Address = address.Prefix.String()
+			network.Address, node.Address = address.Prefix.String(), cmp.Or(node.Address, address.Prefix.Addr().String())
 		}
 		for _, port := range links {
 			if port.Master == l.Name && port.Kind != "veth" && port.Kind != "tun" {

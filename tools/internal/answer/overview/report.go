@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -16,12 +17,14 @@ type Report struct {
 	Subject      topology.ID `json:"subject,omitempty"`
 	OpenProblems int         `json:"open_problems"`
 
-	SitesThatStop     []string     `json:"sites_that_stop,omitempty"`
-	MoreSitesThatStop int          `json:"more_sites_that_stop,omitempty"`
-	NeededBy          []dependency `json:"needed_by,omitzero"`
-	MoreNeededBy      int          `json:"more_needed_by,omitempty"`
-	Needs             []dependency `json:"needs,omitzero"`
-	MoreNeeds         int          `json:"more_needs,omitempty"`
+	SitesThatStop        []string     `json:"sites_that_stop,omitempty"`
+	MoreSitesThatStop    int          `json:"more_sites_that_stop,omitempty"`
+	SitesThatMayFail     []string     `json:"sites_that_may_fail,omitempty"`
+	MoreSitesThatMayFail int          `json:"more_sites_that_may_fail,omitempty"`
+	NeededBy             []dependency `json:"needed_by,omitzero"`
+	MoreNeededBy         int          `json:"more_needed_by,omitempty"`
+	Needs                []dependency `json:"needs,omitzero"`
+	MoreNeeds            int          `json:"more_needs,omitempty"`
 
 	Machines     []machine `json:"machines,omitempty"`
 	MoreMachines int       `json:"more_machines,omitempty"`
@@ -59,8 +62,17 @@ type stack struct {
 	Services []service `json:"services"`
 }
 
-// A service is one line: its name, its state unless it is up, its ports, its sites and its needs in its stack.
-type service string
+type service struct {
+	Name string `json:"name"`
+	// State is left out if it is up.
+	State     string   `json:"state,omitempty"`
+	Ports     []uint16 `json:"ports,omitempty"`
+	MorePorts int      `json:"more_ports,omitempty"`
+	Image     string   `json:"image,omitempty"`
+	Sites     []string `json:"sites,omitempty"`
+	// Needs are those within its stack.
+	Needs []string `json:"needs,omitempty"`
+}
 
 type storage struct {
 	Name     string         `json:"name"`
@@ -103,6 +115,7 @@ func (r *Report) Tables() []show.Table {
 		}
 	}
 	section("Sites that stop", show.Beside("", r.SitesThatStop...), r.MoreSitesThatStop)
+	section("Sites that may fail", show.Beside("", r.SitesThatMayFail...), r.MoreSitesThatMayFail)
 	section("What needs it", dependencyNotes(r.NeededBy), r.MoreNeededBy)
 	section("What it needs", dependencyNotes(r.Needs), r.MoreNeeds)
 	tables = append(tables, show.Each(r.Machines, machine.table)...)
@@ -123,17 +136,28 @@ func (m machine) table() show.Table {
 			t.Notes = append(t.Notes, show.Beside(fmt.Sprintf("  %-8s", label), lines...)...)
 		}
 	}
-	text := func(s service) string { return string(s) }
 	add("size", m.Size)
 	add("network", m.Networks...)
 	add("backup", m.Backup)
 	add("contains", m.Contains)
 	add("sites", m.Sites...)
-	add("services", show.Each(m.Services, text)...)
+	add("services", serviceLines(m.Services)...)
 	for _, s := range m.Stacks {
-		add("stack "+show.Clip(s.Name, 20), show.Each(s.Services, text)...)
+		add("stack "+show.ID(s.Name), serviceLines(s.Services)...)
 	}
 	return t
+}
+
+func serviceLines(list []service) (lines []string) {
+	for _, s := range list {
+		ports := strings.Join(show.Each(s.Ports, func(port uint16) string { return fmt.Sprint(":", port) }), " ")
+		lines = append(lines, show.Join(" ", withState(show.ID(s.Name), topology.State(s.State)), ports, show.More(s.MorePorts, "")))
+		if s.Image != "" {
+			lines = append(lines, "  image "+s.Image)
+		}
+		lines = append(append(lines, estate.Prefixed("  ", s.Sites)...), estate.Prefixed("  needs ", s.Needs)...)
+	}
+	return lines
 }
 
 func dependencyNotes(list []dependency) (notes []string) {

@@ -127,6 +127,8 @@ func (b *builder) addSite(hops, wildcards []hop) *topology.Item {
 		isOnlyWay := len(entrances) == 1 || !slices.Contains(entrances, h.proxy)
 		need(h.proxy, topology.Proxy, show.If(h.Tunnel, "tunnel"), isOnlyWay)
 		need(h.login, topology.Login, "going by the middleware "+show.ID(h.middleware), isOnlyWay)
+	}
+	for _, h := range hops {
 		for _, outer := range wildcards {
 			if slices.Contains(outer.upstreams, h.proxy) && routes.Match([]routes.Route{outer.Route}, routes.Site{Host: h.Host, Path: h.Path}) != nil {
 				need(outer.proxy, topology.Proxy, "forwards "+outer.Host, false)

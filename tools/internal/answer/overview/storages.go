@@ -48,6 +48,9 @@ func (b *builder) needDisks(c *scan.Cluster, p *ask.Place) {
 		return
 	}
 	for _, storage := range c.Of.Cluster.Storages {
+		if storage.Type == "zfspool" { // for bind mounts of its datasets
+			storage.Path = cmp.Or(storage.Mountpoint, "/"+storage.Pool)
+		}
 		if deps.UsesStorage(&services.Host{}, &p.Config.Current, storage) {
 			b.need(topology.Dependency{
 				Client: topology.ID(p.Subject()), Server: b.storageID(p.Cluster, p.Node, storage.ID), Role: topology.Disks, Source: topology.Configured, Required: true,
@@ -68,8 +71,27 @@ func (b *builder) needBackups(p *ask.Place, backup *estate.GuestBackup) {
 	}
 }
 
+// addBackupServers adds those that are no node or guest. It returns their names by the subjects of their storages.
+func (b *builder) addBackupServers(graph deps.Graph) map[string]string {
+	names := map[string]string{}
+	for _, entry := range b.session.BackupServers {
+		server := b.session.BackupServer(b.scan.Inv, entry) // from the scan's commands
+		name, isItem := show.Clean(server.Name), server.Node != ""
+		for _, client := range show.Only(server.Clients, func(c estate.DatastoreClient) bool { return c.Certain }) {
+			names[client.Subject] = name
+			for _, end := range graph.ServersOf(estate.ThingOf(client.Subject).Cluster, client.Storage) {
+				isItem = isItem || end.Subject != ""
+			}
+		}
+		if !isItem {
+			b.addDevice(name).State = show.Either(server.NotRead == "", topology.Up, topology.Unknown)
+		}
+	}
+	return names
+}
+
 // needStorageServers also covers a directory on a share that its node has mounted.
-func (b *builder) needStorageServers(c *scan.Cluster, graph deps.Graph) {
+func (b *builder) needStorageServers(c *scan.Cluster, graph deps.Graph, backupServers map[string]string) {
 	for _, row := range c.Storages {
 		servers := graph.ServersOf(row.Cluster, row.Storage)
 		for _, d := range graph.From(string(nodeID(row.Cluster, row.Node))) {
@@ -78,8 +100,10 @@ func (b *builder) needStorageServers(c *scan.Cluster, graph deps.Graph) {
 			}
 		}
 		for _, server := range servers {
+			server.Host = cmp.Or(backupServers[row.Subject()], server.Host)
 			b.need(topology.Dependency{
-				Client: topology.ID(row.Subject()), Server: b.serverID(server), Role: topology.Share, Source: topology.Configured, Required: len(servers) == 1,
+				Client: topology.ID(row.Subject()), Server: b.serverID(server), Role: show.Either(row.Type == "pbs", topology.BackupServer, topology.Share),
+				Source: topology.Configured, Required: len(servers) == 1,
 			})
 		}
 	}

@@ -71,11 +71,28 @@ func effectOf(step topology.Step) effect {
 	return show.Either(step.Required, stops, mayFail)
 }
 
+// blindSpots names the clients of the subject that no scan can find.
+func (v *view) blindSpots() (notes []string) {
+	for _, item := range show.Each(v.StopsWith(v.subject.ID), v.Item) {
+		if slices.Contains(item.Ports, dnsPort) || slices.Contains(item.Ports, dhcpPort) {
+			notes = append(notes, v.label(item))
+		}
+	}
+	if notes != nil {
+		notes = []string{show.Few(notes) + " may serve DNS or DHCP to any machine on the network."}
+	}
+	if v.subject.Kind == topology.Storage {
+		notes = append(notes, "Directories that VMs use through virtiofs, or that a node exports, are not followed.")
+	}
+	return notes
+}
+
 // addImpact says what the subject needs, and what happens without it.
 func (v *view) addImpact(r *Report) {
 	id := v.subject.ID
 	r.Subject, r.OpenProblems = id, v.problemsIn(id)
-	stopped, isCounted := v.StopsWith(id)[1:], map[topology.ID]bool{}
+	isRunning := func(id topology.ID) bool { return v.Item(id).State != topology.Stopped }
+	stopped, isCounted := show.Only(v.StopsWith(id)[1:], isRunning), map[topology.ID]bool{}
 	for _, item := range show.Each(stopped, v.Item) {
 		isCounted[item.ID] = true
 		if item.Kind == topology.Site {
@@ -86,8 +103,13 @@ func (v *view) addImpact(r *Report) {
 	r.Needs, r.NeededBy = v.group(v.Needs(id), false), v.group(steps, true)
 	var affected []topology.ID
 	for _, step := range steps {
-		if !isCounted[step.Client] {
+		if !isCounted[step.Client] && isRunning(step.Client) {
 			isCounted[step.Client], affected = true, append(affected, step.Client)
+		}
+		for _, item := range show.Each(v.Subtree(step.Client), v.Item) {
+			if item.Kind == topology.Site && effectOf(step) == mayFail && v.Item(step.Client).Kind != topology.Node && !slices.Contains(r.SitesThatStop, item.Link) {
+				r.SitesThatMayFail = show.AppendOnce(r.SitesThatMayFail, item.Link)
+			}
 		}
 	}
 	r.InShort = show.Join(" ", "Without "+withState(v.label(v.subject), v.subject.State)+", "+

@@ -50,6 +50,7 @@ const (
 	// Down is a failure, whereas Stopped may be intended.
 	Down    State = "down"
 	Stopped State = "stopped"
+	Paused  State = "paused"
 	Unknown State = "unknown"
 )
 
@@ -97,12 +98,14 @@ const (
 	Proxy    Role = "proxy"
 	Login    Role = "login server"
 	Upstream Role = "upstream"
-	// Database includes caches and brokers.
+	// Database includes caches.
 	Database Role = "database"
 	DNS      Role = "DNS server"
 	Share    Role = "share"
 	Disks    Role = "disks"
 	Backups  Role = "backups"
+	// BackupServer provides a storage.
+	BackupServer Role = "backup server"
 	// Namespace is the container whose network another one uses.
 	Namespace Role = "network"
 	// Peer is any other service.
@@ -116,6 +119,8 @@ type Source string
 const (
 	Configured Source = "configured"
 	Observed   Source = "observed"
+	// Inferred is only likely, from what runs beside the client.
+	Inferred Source = "inferred"
 )
 
 // A Dependency says that Client needs Server. Both are items of the model. That an item needs its
