@@ -78,6 +78,7 @@ var examples = map[string][]string{
 	"get-guest-status":      {"104"},
 	"inspect-machine":       {"pve1", "jellyfin --topic mounts"},
 	"list-sites":            {"", "--fields url,login"},
+	"overview":              {"", "proxy", "tank"},
 	"list-storage":          {"", "--content backup"},
 	"list-snapshots":        {"", "homeassistant"},
 	"list-backups":          {"immich", "--storage nas-backup --since 2d"},
