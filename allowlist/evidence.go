@@ -214,7 +214,7 @@ var evidence = []Proof{
 		Words:  argv{"podman", "image", "inspect"},
 		Effect: Podman,
 		Source: "podman 4.3.1: files traced",
-		Does:   "as podman ps",
+		Does:   "as podman ps; it also buffers each image's configuration in /var/tmp",
 	},
 	{
 		Words:  argv{"podman", "container", "logs"},
