@@ -26,17 +26,19 @@ func namesOnlyAGuest(inv *ask.Inventory, name string) bool {
 	return len(show.Near(name, guests)) > 0 && len(show.Near(name, inv.Nodes())) == 0
 }
 
-func guestsToCheck(s *ask.Session, inv *ask.Inventory, in pendingUpdatesIn) ([]*ask.Place, error) {
+func guestsToCheck(s *ask.Session, hosts hostChoice, in pendingUpdatesIn) ([]*ask.Place, error) {
 	if !in.Guests && in.Guest == "" {
 		return nil, nil
 	}
-	places, err := placesOf(s, inv, in.Guest, in.Node)
+	places, err := placesOf(s, hosts.inv, in.Guest, hosts.node)
 	return slices.DeleteFunc(places, func(p *ask.Place) bool { return p.Template && in.Guest == "" }), err
 }
 
 // updatesOfGuests names the packages only for a guest that was named, or in a detailed result.
-func updatesOfGuests(s *ask.Session, guests []*ask.Place, named bool) []estate.NodeUpdates {
-	rows := guestupdates.Rows(s, judgeOf(s), guests)
+// What cannot be read is reported to view.
+func updatesOfGuests(s, view *ask.Session, guests []*ask.Place, named bool) []estate.NodeUpdates {
+	count := s.Counter(len(guests))
+	rows := guestupdates.Rows(view, judgeOf(s), guests, func() { count("reading the package lists of guests") })
 	for i := range rows {
 		if inBrief(s) {
 			rows[i].Brief()
@@ -85,10 +87,12 @@ func oneGuestUpdatesSentence(g estate.NodeUpdates) string {
 	return fmt.Sprintf("%s available for %s, %d for security.%s", show.Many(*g.Updates, "update"), who, estate.ValueOr(g.Security, 0), reboot)
 }
 
-func guestUpdatesTable(guests []estate.NodeUpdates) show.Table {
+func guestUpdatesTable(guests []estate.NodeUpdates, onlyPending bool) show.Table {
 	t := show.Table{Title: "Guests", Columns: []string{">vmid", "name", "os", ">updates", ">security", "lists", "reboot", "notes"}}
-	refresh := false
 	for _, g := range guests {
+		if onlyPending && estate.ValueOr(g.Updates, g.AtLeast) == 0 && g.Reboot != estate.BackupYes {
+			continue
+		}
 		notes := show.Join("; ",
 			show.If(g.Updates != nil || len(guests) == 1, g.Reason),
 			show.If(g.AtLeast > 0, "at least "+show.Many(g.AtLeast, "update")),
@@ -98,23 +102,40 @@ func guestUpdatesTable(guests []estate.NodeUpdates) show.Table {
 			strconv.Itoa(g.VMID), g.Name, g.OS, cmp.Or(show.Count(g.Updates, ""), estate.Unknown), show.Count(g.Security, ""),
 			show.If(g.ListAgeS != nil, show.Seconds(g.ListAgeS)+" old"), g.Reboot, notes,
 		})
-		refresh = refresh || g.List == estate.ListStale || g.List == estate.ListMissing
+	}
+	if t.Rows == nil {
+		t.Columns = nil
 	}
 	if len(guests) > 1 {
 		t = t.Noted(unknownUpdatesNotes(guests)...)
 	}
-	if refresh {
-		t = t.Noted("To refresh a guest's package lists, run apt update in it.")
+	return t.Noted(refreshNote(guests))
+}
+
+// refreshNote is one note for all guests whose package lists are old or missing, the oldest first.
+func refreshNote(guests []estate.NodeUpdates) string {
+	const how = `run apt update, or set APT::Periodic::Update-Package-Lists "1"; in /etc/apt/apt.conf to do so daily.`
+	stale := show.Only(guests, func(g estate.NodeUpdates) bool { return g.List == estate.ListStale })
+	if len(stale) == 0 {
+		isMissing := func(g estate.NodeUpdates) bool { return g.List == estate.ListMissing }
+		return show.If(slices.ContainsFunc(guests, isMissing), "To fetch a guest's package lists, "+how)
 	}
-	return t
+	show.Sort(stale, func(a, b estate.NodeUpdates) int { return cmp.Compare(*b.ListAgeS, *a.ListAgeS) })
+	return fmt.Sprintf("The package lists of %s are %s%s old. To refresh them, %s",
+		vmidsOfUpdates(stale), show.If(len(stale) > 1, "up to "), show.Long(*stale[0].ListAgeS), how)
+}
+
+func vmidsOfUpdates(guests []estate.NodeUpdates) string {
+	return strings.Join(show.Each(guests, func(g estate.NodeUpdates) string { return strconv.Itoa(g.VMID) }), ", ")
 }
 
 // unknownUpdatesNotes gives each reason once. In a column, it would not fit on most screens.
 func unknownUpdatesNotes(guests []estate.NodeUpdates) (notes []string) {
-	unknown := show.Only(guests, func(g estate.NodeUpdates) bool { return g.Updates == nil && g.Reason != "" })
+	unknown := show.Only(guests, func(g estate.NodeUpdates) bool {
+		return g.Updates == nil && g.Reason != "" && g.List != estate.ListStale
+	})
 	for reason, group := range show.Groups(unknown, func(g estate.NodeUpdates) string { return g.Reason }) {
-		vmids := show.Each(group, func(g estate.NodeUpdates) string { return strconv.Itoa(g.VMID) })
-		notes = append(notes, show.Sentence("Unknown for "+strings.Join(vmids, ", ")+": "+reason))
+		notes = append(notes, show.Sentence("Unknown for "+vmidsOfUpdates(group)+": "+reason))
 	}
 	return notes
 }

@@ -257,6 +257,7 @@ var firstToGo = map[string]string{
 	"list_services":         "NotInspected:3 Sites:60 Items:1",
 	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",
 	"overview":              "NotInspected:5 Storages:8 Dependencies:8",
+	"pending_updates":       "OtherContainers:0 NotSearched:5 OutdatedStacks:3 Findings:6",
 	"plan_node_evacuation":  "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
 }
 
@@ -306,7 +307,11 @@ func sizeOfRows(r show.Tabler) int {
 		return 0
 	}
 	rows := reflect.ValueOf(r).Elem().FieldByName(name)
-	return min(sizeOf(rows.Interface()), rows.Len()*maxRow)
+	size := min(sizeOf(rows.Interface()), rows.Len()*maxRow)
+	if updates, ok := r.(*UpdatesList); ok { // its containers must not crowd out the findings about nodes
+		size += sizeOf(updates.Report)
+	}
+	return size
 }
 
 // pagedList names the list that limit and offset apply to, or is empty if there is none.

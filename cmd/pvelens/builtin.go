@@ -78,6 +78,7 @@ func (a *app) builtInBackend(name string) *ask.Backend {
 	}, transport.MemoryAudit(), nil)
 	a.onExit(func() { _ = b.Pool.Close() })
 	b.Source, b.History = "demo", a.historyPath(folder)
+	b.Registries, b.Profile.Registries = fixtures.DemoRegistries(), true
 	if name == demoName {
 		b.Timeline = fixtures.DemoTimeline
 	}

@@ -118,6 +118,7 @@ var mayImportInternal = map[string]string{
 	"model/tunnels":     "estate show cloudflared procfs routes services",
 	"model/uptime":      "tunnels parse show probe routes services phrase",
 
+	"model/imageupdates":   "estate show imagetags services",
 	"model/dockersettings": "../allowlist show settings",
 	"model/composefile":    "estate parse show dockersettings routes runtimes settings",
 
@@ -147,6 +148,7 @@ var mayImportInternal = map[string]string{
 	"collect/vmssh":        "../profiles ../transport ask parse show",
 
 	"collect/guestaddresses": "ask estate history parse show baseline dhcpservers places services statefile survey workloadread",
+	"collect/imagecheck":     "../profiles ../transport ask estate show imageupdates registry runtimes workloadread",
 	"collect/dhcpservers":    "ask parse show dhcp procfs services",
 
 	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
@@ -175,7 +177,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":       "containerfiles containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
-	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
+	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
 	"tools/estate":    "supervisor",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -69,6 +70,9 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 		c.Flags().Lookup(commandName(alias)).Hidden = true
 	}
 	a.addToolFormats(c, t)
+	if t.Out == reflect.TypeFor[tools.UpdatesList]() {
+		t = a.updatesTool(c)
+	}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		args = joinGuestWords(args)
 		raw := map[string]string{}

@@ -30,14 +30,13 @@ var otherOSTypes = []string{"alpine", "archlinux", "centos", "fedora", "gentoo",
 
 // Rows inspects guests, and returns a row for each in their order. A guest that cannot be inspected
 // by its nature only has a reason in its row; any other error also makes the result incomplete.
-func Rows(s *ask.Session, j judge.Judge, places []*ask.Place) []estate.NodeUpdates {
+func Rows(s *ask.Session, j judge.Judge, places []*ask.Place, progress func()) []estate.NodeUpdates {
 	byNode := map[string][]int{}
 	for i, p := range places {
 		node := estate.Subject(p.Cluster, "node", p.Node)
 		byNode[node] = append(byNode[node], i)
 	}
 	rows := make([]estate.NodeUpdates, len(places))
-	progress := s.Counter(len(places))
 	ask.Parallel(slices.Collect(maps.Values(byNode)), func(_ int, indexes []int) {
 		ask.Limited(guestsPerNode, indexes, func(_, i int) {
 			p := places[i]
@@ -51,7 +50,7 @@ func Rows(s *ask.Session, j judge.Judge, places []*ask.Place) []estate.NodeUpdat
 				}
 			}
 			rows[i] = row
-			progress("reading the package lists of guests")
+			progress()
 		})
 	})
 	return rows

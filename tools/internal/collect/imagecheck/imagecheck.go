@@ -1,0 +1,144 @@
+// Package imagecheck reads the images of containers and, with the owner's permission, asks
+// their registries for newer ones.
+package imagecheck
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"pvelens/profiles"
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/registry"
+	"pvelens/tools/internal/collect/workloadread"
+	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/imageupdates"
+	"pvelens/tools/show"
+	"pvelens/transport"
+)
+
+const howToPermit = "To find newer images, add --registries on the command line, or set registries = true in the profile. " +
+	"Public registries then learn your IP address and the images' names, except those in registries_exclude."
+
+// Report checks the containers of places. flag overrides the profile's permission, unless it is nil.
+func Report(s *ask.Session, places []*ask.DockerPlace, flag *bool, shell imageupdates.Shell) imageupdates.Report {
+	for _, p := range places {
+		p.Brief = true
+	}
+	places = s.AskDocker(places)
+	daemons := ask.Each(places, func(p *ask.DockerPlace) *imageupdates.Daemon { return readDaemon(s, p) })
+	profile := permission(s, flag)
+	containers, images := candidates(daemons, profile.RegistriesExclude)
+	askedAt := ""
+	if profile.Registries && images != nil {
+		askedAt = lookUp(s, containers, images)
+		ask.Parallel(daemons, func(i int, d *imageupdates.Daemon) {
+			d.HasMirror = slices.ContainsFunc(d.Containers, (*imageupdates.Container).MayLagInMirror) && hasMirror(s, places[i])
+		})
+	}
+	r := imageupdates.NewReport(daemons, shell)
+	r.NotSearched, r.RegistriesAskedAt = gaps(places), askedAt
+	if !profile.Registries && images != nil {
+		r.RegistriesOff = show.Either(canLookUp(s), howToPermit, "Registries are not asked for a recording, or about another time.")
+	}
+	return r
+}
+
+func canLookUp(s *ask.Session) bool {
+	return s.Via == nil && (s.Registries != "" || s.Source == "" && s.Env.At == nil)
+}
+
+// permission reads the profile again, so that a running server obeys a withdrawal or a new exclusion.
+func permission(s *ask.Session, flag *bool) profiles.Profile {
+	current := *s.Profile
+	if s.Reload != nil {
+		reloaded, err := s.Reload()
+		if err != nil {
+			return profiles.Profile{}
+		}
+		current = *reloaded
+	}
+	current.Registries = canLookUp(s) && estate.ValueOr(flag, s.Profile.Registries && current.Registries)
+	return current
+}
+
+var imageID = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
+
+func readDaemon(s *ask.Session, p *ask.DockerPlace) *imageupdates.Daemon {
+	containers, kind := estate.Containers(p.RuntimeAnswer), runtimes.Kind(p.Place.Runtime)
+	if kind != runtimes.Docker && kind != runtimes.Podman || p.Place.UID != "" {
+		return imageupdates.NewDaemon(containers, nil, "the images of "+kind.Title(p.Place.User)+" are not read", s.Judged)
+	}
+	var ids []string
+	for _, c := range containers {
+		if imageID.MatchString(c.ImageID) {
+			ids = append(ids, strings.TrimPrefix(c.ImageID, "sha256:"))
+		}
+	}
+	slices.Sort(ids)
+	out, err := s.InspectImages(p, slices.Compact(ids))
+	images, malformed := imageupdates.ParseImages(out)
+	if err == nil && malformed != nil {
+		err = ask.Unread("image inspect", malformed)
+	}
+	unread := ""
+	if err != nil {
+		s.Miss(p.ProblemNode(), err)
+		unread = show.Clean(ask.AsError(err).Message)
+	}
+	return imageupdates.NewDaemon(containers, images, unread, s.Judged)
+}
+
+// candidates returns the containers that may be looked up, and the image of each.
+func candidates(daemons []*imageupdates.Daemon, excluded []string) (containers []*imageupdates.Container, images []registry.Image) {
+	for _, d := range daemons {
+		for _, c := range d.Containers {
+			c.Exclude(excluded)
+			if id, digests := c.Identity(); digests != nil {
+				containers = append(containers, c)
+				images = append(images, registry.Image{Reference: c.Image, ID: id, Digests: digests})
+			}
+		}
+	}
+	return containers, images
+}
+
+// lookUp returns the time of the oldest answer, or "" if there was none.
+func lookUp(s *ask.Session, containers []*imageupdates.Container, images []registry.Image) (oldest string) {
+	client := registry.Client{Pool: s.Pool, Cache: registry.CacheBeside(s.History), Now: s.Now, Script: s.Registries}
+	ctx := transport.AskedBy(s.Ctx, transport.Asker{Tool: s.Tool, Client: ask.Client(s.Caller), Profile: s.Profile.Name})
+	for i, verdict := range client.Check(ctx, images) {
+		containers[i].Apply(verdict)
+		if at := show.At(verdict.CheckedAt.Unix()); !verdict.CheckedAt.IsZero() && (oldest == "" || at < oldest) {
+			oldest = at
+		}
+	}
+	return oldest
+}
+
+// hasMirror only adds a remark, so a failure is not reported.
+func hasMirror(s *ask.Session, p *ask.DockerPlace) bool {
+	sections, _ := workloadread.Query{Session: s.Isolated(), Place: s.WithFallback(p)}.DaemonSettings()
+	return len(sections) > 0 && slices.Contains(sections[0].Withheld, "registry_mirrors")
+}
+
+// gaps gives each reason once for which running containers may be missing.
+func gaps(places []*ask.DockerPlace) (lines []string) {
+	reasonOf := func(p *ask.DockerPlace) string {
+		var reasons []string
+		if p.Place.Containers == nil && (p.Err != nil || p.Place.Status == estate.PlaceNodeOffline || p.Place.Status == estate.PlaceOK) {
+			reasons = append(reasons, p.Place.Reason, p.Place.Note)
+		}
+		for _, unread := range p.Place.Unread {
+			reasons = append(reasons, unread.String()+": "+unread.Reason)
+		}
+		return show.Join("; ", reasons...)
+	}
+	for reason, group := range show.Groups(places, reasonOf) {
+		if reason != "" {
+			lines = append(lines, show.Few(show.Each(group, (*ask.DockerPlace).Name))+": "+show.Clean(reason))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,130 @@
+package guests
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
+	"pvelens/profiles"
+	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/show"
+	"pvelens/transport"
+)
+
+func withRegistries(env *ask.Env, script string) *ask.Env {
+	backend, _ := env.Open("") // a replay always opens
+	backend.Registries, backend.Profile.Registries = script, true
+	return env
+}
+
+func demoWithRegistries(t *testing.T, o fixtures.Options) *ask.Env {
+	return withRegistries(asktest.Replay(t, fixtures.HomelabOnline(), o), fixtures.DemoRegistries())
+}
+
+func imageStates(list *tools.UpdatesList) map[string]string {
+	containers, states := slices.Clone(list.OtherContainers), map[string]string{}
+	for _, stack := range list.OutdatedStacks {
+		containers = append(containers, stack.Containers...)
+	}
+	for _, c := range containers {
+		states[c.Name] = show.Join(" ", c.Version, string(c.Status), show.If(c.Pulled, "pulled"), show.If(c.TagMoved && !c.Pulled, "moved"), c.NewerTag, c.NewMajor) +
+			show.If(c.Status == "unknown", ": "+c.Reason)
+	}
+	return states
+}
+
+func TestImageUpdatesOfAHomelab(t *testing.T) {
+	t.Parallel()
+	env := demoWithRegistries(t, fixtures.Options{})
+	states := imageStates(harness.MustCall[*tools.UpdatesList](t, env, "pending_updates", `{"detail":"detailed"}`))
+	for name, want := range map[string]string{
+		"immich-server": "v2.2.3 outdated moved", "grafana": "12.2.0 outdated 12.3.0", "paperless-db": "17 new_major 18",
+		"paperless-webserver": "2.18.4 current", "sonarr": "4.0.16.2944-ls298 matches_tag", "jellyfin": "10.10.6 stopped",
+	} {
+		if states[name] != want {
+			t.Errorf("%s: got %q, want %q", name, states[name], want)
+		}
+	}
+	for args, want := range map[string]int{`{}`: 4, `{"node":"109"}`: 2, `{"node":"pbs"}`: 0, `{"offset":1}`: 0, `{"fields":"node"}`: 0} {
+		if got := imageStates(harness.MustCall[*tools.UpdatesList](t, env, "pending_updates", args)); len(got) != want {
+			t.Errorf("%s: got %v, want %d containers", args, got, want)
+		}
+	}
+}
+
+func TestRegistriesNeedTheOwnersPermission(t *testing.T) {
+	t.Parallel()
+	const asked, notAsked = "outdated", "registries were not asked"
+	off := func(b *ask.Backend) { b.Profile.Registries = false }
+	edited := func(p profiles.Profile, err error) func(*ask.Backend) {
+		return func(b *ask.Backend) { b.Reload = func() (*profiles.Profile, error) { return &p, err } }
+	}
+	for name, c := range map[string]struct {
+		flag   *bool
+		change func(*ask.Backend)
+		want   string
+	}{
+		"by default":      {nil, off, notAsked},
+		"with the flag":   {new(true), off, asked},
+		"the flag is off": {new(false), func(*ask.Backend) {}, notAsked},
+		"withdrawn":       {nil, edited(profiles.Profile{}, nil), notAsked},
+		"a broken file":   {new(true), edited(profiles.Profile{}, errors.New("bad")), notAsked},
+		"newly excluded":  {new(true), edited(profiles.Profile{RegistriesExclude: []string{"grafana/*"}}, nil), "registries_exclude"},
+		"a replay":        {new(true), func(b *ask.Backend) { b.Source, b.Registries = "replay", "" }, notAsked},
+		"while recording": {nil, func(b *ask.Backend) {
+			b.Via = func(_ *transport.Host, _ allowlist.Command, send ask.Send) (transport.Result, error) { return send() }
+		}, notAsked},
+	} {
+		env := demoWithRegistries(t, fixtures.Options{})
+		backend, _ := env.Open("")
+		c.change(backend)
+		r, err := tools.UpdatesTool(&tools.UpdatesOptions{Registries: c.flag}).Call(t.Context(), env, []byte(`{"guest":"109"}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := imageStates(r.(*tools.UpdatesList))["grafana"]; !strings.Contains(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+	if _, err := harness.Call(t, demoWithRegistries(t, fixtures.Options{}), "pending_updates", `{"registries":true}`); err == nil {
+		t.Error("registries is an argument")
+	}
+}
+
+func TestUnreadImagesAreUnknown(t *testing.T) {
+	t.Parallel()
+	const inspect = "lxc-docker-image-inspect"
+	olderGate := func(ctx context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if c.ID() == inspect {
+			return fixtures.OldGate(ctx, machine, c, a)
+		}
+		return a
+	}
+	for reason, c := range map[string]struct {
+		options   fixtures.Options
+		isFailure bool
+	}{
+		"gate is outdated": {fixtures.Options{Spoil: olderGate}, false},
+		"did not describe": {harness.WithFault(harness.NoOutput, "", inspect), false},
+		"did not finish":   {harness.WithFault(harness.TimedOut, "", inspect), true},
+		"image inspect":    {harness.WithFault(harness.JunkOutput, "", inspect), true},
+	} {
+		for args, complete := range map[string]bool{`{}`: true, `{"guest":"109"}`: !c.isFailure} {
+			list := harness.MustCall[*tools.UpdatesList](t, demoWithRegistries(t, c.options), "pending_updates", args)
+			if got := imageStates(list)["prometheus"]; !strings.HasPrefix(got, "v3.6.0 unknown") || !strings.Contains(got, reason) || list.Complete != complete {
+				t.Errorf("%s, %s: got %q, complete %v", reason, args, got, list.Complete)
+			}
+		}
+	}
+	list := harness.MustCall[*tools.UpdatesList](t, demoWithRegistries(t, harness.WithFault(harness.TimedOut, "", "lxc-docker-ps")), "pending_updates", `{}`)
+	if !strings.Contains(strings.Join(list.NotSearched, " "), "CT 109") || !strings.Contains(list.InShort, "more may exist") {
+		t.Errorf("%q, not searched: %v", list.InShort, list.NotSearched)
+	}
+}

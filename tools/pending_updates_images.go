@@ -1,0 +1,55 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/imagecheck"
+	"pvelens/tools/internal/model/imageupdates"
+	"pvelens/tools/show"
+)
+
+// onlyDockerHosts returns nil if the call is about a machine whose packages can be read.
+func onlyDockerHosts(s *ask.Session, in pendingUpdatesIn) []*ask.DockerPlace {
+	if in.Guest != "" || len(s.Dockers) == 0 || backupServerNamed(s, in.Node) != nil {
+		return nil
+	}
+	if len(s.Nodes)+len(s.BackupServers) > 0 {
+		if !slices.ContainsFunc(s.Dockers, func(e *ask.Entry) bool { return e.IsNamed(in.Node) }) {
+			return nil
+		}
+		if inv, err := s.Isolated().Inventory(ask.NeedContainers); err == nil {
+			if _, err := machineNamed(inv, ask.Text(in.Node)); err == nil {
+				return nil
+			}
+		}
+	}
+	places, _, _ := s.DockerPlaces("", in.Node) // the caller reports an unknown name
+	return places
+}
+
+// imagePlaces returns the named guest, the named host with its guests, or every machine.
+func imagePlaces(s *ask.Session, hosts hostChoice, guests []*ask.Place, in pendingUpdatesIn) []*ask.DockerPlace {
+	if in.Guest != "" {
+		return show.Each(guests, ask.NewDockerPlace)
+	}
+	at, clusters, _ := hosts.inv.Narrow(hosts.node) // updatesOfHosts reports an unknown node
+	return show.Only(s.Isolated().AllDockerPlaces(hosts.inv), func(p *ask.DockerPlace) bool {
+		if p.Guest == nil {
+			return in.Node == "" || p.Entry.IsNamed(in.Node)
+		}
+		return slices.Contains(clusters, p.Guest.In) && at.Wants(p.Guest.Node)
+	})
+}
+
+// imageUpdates reads nothing for a call that wants only rows of packages.
+func imageUpdates(s *ask.Session, places []*ask.DockerPlace, in pendingUpdatesIn, options UpdatesOptions) imageupdates.Report {
+	if in.isLaterPage() || s.Fields != nil {
+		return imageupdates.Report{}
+	}
+	report := imagecheck.Report(s, places, options.Registries, judgeOf(s).GuestCommands)
+	if s.Detailed || in.Guest != "" || in.Node != "" {
+		return report
+	}
+	return imageupdates.Brief(report)
+}
