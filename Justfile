@@ -63,16 +63,16 @@ fuzz target package time="60s":
 
 # known vulnerabilities; needs the network
 vuln:
-    go run golang.org/x/vuln/cmd/govulncheck@latest ./...
+    go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
 
 # what every change must pass; needs Debian, Node.js and micromamba
-ci:
-    sudo env "PATH=$PATH" bash .ci/run
+ci *parts:
+    sudo env "PATH=$PATH" bash .ci/run {{parts}}
 
 # init --assistant and serve, under Wine and on emulated arm64; needs Debian on amd64
 emulated:
     sudo env "PATH=$PATH" bash .ci/emulated
 
 # every test on every scenario, and every release target
-exhaustive:
-    sudo env "PATH=$PATH" bash .ci/run --exhaustive
+exhaustive *parts:
+    sudo env "PATH=$PATH" bash .ci/run --exhaustive {{parts}}

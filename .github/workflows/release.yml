@@ -22,7 +22,8 @@ jobs:
           fetch-depth: 0 # Go reads the version from the tags
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # go.mod names the oldest version, which lacks security fixes
+          check-latest: true
           cache: false # nothing that another run left may get into a release
       - run: go run .ci/release.go "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
