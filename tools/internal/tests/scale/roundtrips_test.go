@@ -1,69 +1,101 @@
 package scale
 
 import (
+	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
 )
 
-// What a question costs: round trips in a fresh process and in one that asked
-// before, and starts of Perl on the busiest node. The clock stands still while
-// anything computes, so only the ways there and back count.
+// roundTrip is simulated. The clock stands still while anything computes, so the time that a
+// call takes is a count of its round trips.
+const roundTrip = 100 * time.Millisecond
+
+func countRoundTrips(t *testing.T, env *ask.Env, tool string) int {
+	t.Helper()
+	start := time.Now()
+	if _, err := harness.Call(t, env, tool, `{}`); err != nil {
+		t.Fatal(err)
+	}
+	return int(time.Since(start) / roundTrip)
+}
+
+// These calls never wait for a free SSH session, so their counts are exact.
+func TestRoundTripsOverSSH(t *testing.T) {
+	for tool, want := range map[string]struct{ cold, warm int }{"list_guests": {11, 2}, "cluster_health": {13, 4}} {
+		scenario := harness.Recorded("pve8-single")
+		synctest.Test(t, func(t *testing.T) {
+			env, _ := overSSH(t, scenario, roundTrip, nil)
+			cold := countRoundTrips(t, env, tool)
+			warm := countRoundTrips(t, env, tool)
+			if perl := harness.PerlCommands(t, env); cold > want.cold || warm > want.warm || len(perl) > 0 {
+				t.Errorf("%s: %d round trips cold and %d warm, want at most %+v; Perl: %v", tool, cold, warm, want, perl)
+			}
+		})
+	}
+}
+
+// A scan has more commands than SSH sessions, and chance decides which of them waits. This test
+// counts what does not depend on that: the longest chain of commands that need each other's
+// output, and the number of commands. BenchmarkScanCost measures the result over SSH.
 func TestRoundTrips(t *testing.T) {
-	const trip = 100 * time.Millisecond
 	withLosses := scenarios.Cluster(t, "cost-vm-and-docker")
 	withLosses.Baseline = "guest/101 2h nginx.service *:80\nguest/102 2h nginx.service *:80\nguest/103 2h mount /mnt/media nfs4"
 	for _, v := range []struct {
-		what             string
-		scenario         fixtures.Scenario
-		tool             string
-		cold, warm, perl int
+		what                  string
+		scenario              fixtures.Scenario
+		tool                  string
+		chain, commands, perl int // perl is for each node
 	}{
-		{"a lone node", harness.Recorded("pve8-single"), "list_guests", 11, 2, 0},
-		{"a lone node", harness.Recorded("pve8-single"), "cluster_health", 13, 4, 0},
-		{"a lone node", harness.Recorded("pve8-single"), "config_audit", 24, 16, 7},
-		{"30 containers", scenarios.Cluster(t, "cost-30-containers"), "status", 24, 16, 0},
-		{"an agent VM and a Docker guest", scenarios.Cluster(t, "cost-vm-and-docker"), "status", 24, 16, 4},
-		{"the same with a baseline", withLosses, "status", 24, 16, 4},
-		{"13 containers", harness.Generate(harness.Size{Nodes: 1, Guests: 13, Plain: true}), "config_audit", 24, 16, 6},
-		{"three nodes", harness.Generate(harness.Size{Nodes: 3, Guests: 39, Plain: true}), "config_audit", 24, 16, 6},
+		{"a lone node", harness.Recorded("pve8-single"), "config_audit", 6, 63, 7},
+		{"30 containers", scenarios.Cluster(t, "cost-30-containers"), "status", 3, 57, 0},
+		{"an agent VM and a Docker guest", scenarios.Cluster(t, "cost-vm-and-docker"), "status", 3, 60, 4},
+		{"the same with a baseline", withLosses, "status", 3, 60, 4},
+		{"13 containers", harness.Generate(harness.Size{Nodes: 1, Guests: 13, Plain: true}), "config_audit", 4, 61, 6},
+		{"three nodes", harness.Generate(harness.Size{Nodes: 3, Guests: 39, Plain: true}), "config_audit", 4, 165, 6},
 	} {
 		t.Run(v.what+"/"+v.tool, func(t *testing.T) {
-			// Which command gets a free session first is chance, and now and then the last
-			// one is on the longest way: in about a fifth of the attempts under the race detector.
-			var trips [2]int
-			for range 6 {
-				synctest.Test(t, func(t *testing.T) {
-					env, _ := overSSH(t, v.scenario, trip, nil)
-					for i := range trips {
-						start := time.Now()
-						if _, err := harness.Call(t, env, v.tool, `{}`); err != nil {
-							t.Fatal(err)
-						}
-						trips[i] = int(time.Since(start) / trip)
-					}
-					starts := map[string]int{}
-					for _, line := range harness.PerlCommands(t, env) {
-						node, _, _ := strings.Cut(line, ":")
-						starts[node]++
-					}
-					for node, n := range starts {
-						if n > 2*v.perl {
-							t.Errorf("%s: %d starts of Perl in two calls, want at most %d: %v", node, n, 2*v.perl, harness.CommandCounts(t, env))
-						}
-					}
-				})
-				if trips[0] <= v.cold && trips[1] <= v.warm {
-					return
+			synctest.Test(t, func(t *testing.T) {
+				var commands atomic.Int64
+				distant := func(ctx context.Context, _ string, _ allowlist.Command, a fixtures.Answer) fixtures.Answer {
+					commands.Add(1)
+					pause(ctx, roundTrip)
+					return a
 				}
-			}
-			t.Errorf("%d round trips cold and %d warm, want at most %d and %d", trips[0], trips[1], v.cold, v.warm)
+				env := asktest.Replay(t, v.scenario, fixtures.Options{Spoil: distant})
+				for _, call := range []string{"first", "second"} {
+					chain := countRoundTrips(t, env, v.tool)
+					if sent := int(commands.Swap(0)); chain > v.chain || sent > v.commands {
+						t.Errorf("%s call: a chain of %d among %d commands, want at most %d and %d", call, chain, sent, v.chain, v.commands)
+					}
+				}
+			})
+			synctest.Test(t, func(t *testing.T) {
+				env, _ := overSSH(t, v.scenario, roundTrip, nil)
+				for range 2 {
+					countRoundTrips(t, env, v.tool)
+				}
+				starts := map[string]int{}
+				for _, line := range harness.PerlCommands(t, env) {
+					node, _, _ := strings.Cut(line, ":")
+					starts[node]++
+				}
+				for node, n := range starts {
+					if n > 2*v.perl {
+						t.Errorf("%s: %d starts of Perl in two calls, want at most %d: %v", node, n, 2*v.perl, harness.CommandCounts(t, env))
+					}
+				}
+			})
 		})
 	}
 }
