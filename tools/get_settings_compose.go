@@ -22,7 +22,7 @@ func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, er
 	if err != nil {
 		return listing, err
 	}
-	all := estate.Containers(ask.Answers(places)...)
+	all := containersIn(places)
 	isChosen := containersNamed(all, name)
 	if name != "" && !slices.ContainsFunc(all, isChosen) && s.IsComplete() {
 		return listing, unknownStack(all, name)
@@ -53,17 +53,36 @@ func composePlaces(s *ask.Session, subject ask.Text) (places []*ask.DockerPlace,
 		return nil, "", err
 	}
 	name = string(subject)
-	if named := placesNamed(s, inv, places, subject); named != nil {
-		places, name = named, ""
-	} else if slash := strings.LastIndex(name, "/"); slash > 0 {
+	machines := askRuntimes(s, placesNamed(s, inv, places, subject))
+	if machines != nil && (ask.Digits(name) || containersIn(machines) != nil) {
+		return machines, "", nil
+	}
+	if slash := strings.LastIndex(name, "/"); slash > 0 && machines == nil {
 		if named := placesNamed(s, inv, places, subject[:slash]); named != nil {
-			places, name = named, name[slash+1:]
+			return askRuntimes(s, named), name[slash+1:], nil
 		}
+	}
+	// A guest without containers may share its name with a stack elsewhere.
+	places = askRuntimes(s, places)
+	if all := containersIn(places); machines != nil && !slices.ContainsFunc(all, containersNamed(all, name)) {
+		return machines, "", nil
+	}
+	return places, name, nil
+}
+
+// askRuntimes finds out why a machine has no running runtime only if it is the only one.
+func askRuntimes(s *ask.Session, places []*ask.DockerPlace) []*ask.DockerPlace {
+	if len(places) == 0 {
+		return nil
 	}
 	for _, p := range places {
 		p.Brief = len(places) > 1
 	}
-	return s.AskDocker(places), name, nil
+	return s.AskDocker(places)
+}
+
+func containersIn(places []*ask.DockerPlace) []estate.Container {
+	return estate.Containers(ask.Answers(places)...)
 }
 
 // containersNamed prefers a stack to a container, and that to a service. One-off containers and

@@ -1,6 +1,7 @@
 package composefile
 
 import (
+	"fmt"
 	"maps"
 	"path"
 	"regexp"
@@ -73,7 +74,7 @@ func (s service) asMountOptions(v value) *yaml.Node {
 	options.copy(asText, "Propagation Subpath")
 	options.copy(asTrue, "NoCopy=nocopy")
 	options.copy(asSize, "SizeBytes=size")
-	options.copy(asInteger, "Mode")
+	options.copy(func(mode value) *yaml.Node { return literal(fmt.Sprintf("%O", mode.Int())) }, "Mode")
 	return options.finish()
 }
 

@@ -1,6 +1,7 @@
 package composefile
 
 import (
+	"maps"
 	"net/netip"
 	"path"
 	"slices"
@@ -38,13 +39,23 @@ func (s service) addNetworks() {
 }
 
 func (s service) addEndpoints(names []string, endpoints value) {
-	var keys []string
-	var long mapping
-	hasOptions := false
+	byKey := map[string]string{}
 	for _, name := range names {
-		key, endpoint := s.declareNetwork(name), s.asEndpoint(endpoints.Get(name))
-		keys, hasOptions = append(keys, key), hasOptions || len(endpoint.Content) > 0
-		long.set(key, endpoint)
+		byKey[s.declareNetwork(name)] = name
+	}
+	var long mapping
+	keys, hasOptions := slices.Sorted(maps.Keys(byKey)), false
+	for i, key := range keys {
+		name := byKey[key]
+		endpoint := s.convertEndpoint(endpoints.Get(name))
+		if i > 0 && name == s.from.Get("NetworkMode").Text() { // Compose would make the first key the primary network
+			endpoint.set("priority", integer(1))
+		}
+		hasOptions = hasOptions || len(endpoint) > 0
+		long.set(key, endpoint.nodeOrEmpty())
+		if mac := endpoints.Get(name).Get("MacAddress").Text(); mac != "" && s.Networks[name].Value().Get("Driver").Text() == "macvlan" {
+			s.remarks = append(s.remarks, "MAC address on "+show.ID(key)+", fixed or generated: "+show.ID(mac))
+		}
 	}
 	if hasOptions {
 		s.set("networks", long.node())
@@ -56,10 +67,10 @@ func (s service) addEndpoints(names []string, endpoints value) {
 	}
 }
 
-func (s service) asEndpoint(v value) *yaml.Node {
+func (s service) convertEndpoint(v value) mapping {
 	endpoint := s.convert("networks", v)
 	endpoint.skip("EndpointID NetworkID DNSNames Links MacAddress IPAddress IPPrefixLen Gateway GlobalIPv6Address GlobalIPv6PrefixLen IPv6Gateway")
-	automatic := []string{s.name, s.container.Service, s.shortID()}
+	automatic := []string{s.name, s.container.Service, s.shortID(), s.from.Get("Hostname").Text()}
 	aliases := slices.Compact(slices.Sorted(slices.Values(endpoint.take("Aliases").Texts())))
 	endpoint.set("aliases", texts(slices.DeleteFunc(aliases, func(alias string) bool { return slices.Contains(automatic, alias) })))
 	fixed := endpoint.take("IPAMConfig")
@@ -69,7 +80,7 @@ func (s service) asEndpoint(v value) *yaml.Node {
 	endpoint.copy(asInteger, "GwPriority")
 	endpoint.set("driver_opts", s.options("networks.driver_opts", endpoint.take("DriverOpts")))
 	endpoint.finish()
-	return endpoint.nodeOrEmpty()
+	return endpoint.mapping
 }
 
 // addLinks takes CONTAINER:ALIAS, or /CONTAINER:/OWN_NAME/ALIAS on the default bridge.
@@ -92,6 +103,13 @@ func endpointOf(c estate.Container, network string) *parse.ContainerNetwork {
 	return estate.Find(c.Networks, func(n parse.ContainerNetwork) bool { return n.Name == network })
 }
 
+func hasFixedAddress(containers []estate.Container, network string) bool {
+	return slices.ContainsFunc(containers, func(c estate.Container) bool {
+		endpoint := endpointOf(c, network)
+		return endpoint != nil && len(endpoint.Fixed) > 0
+	})
+}
+
 // declareNetwork returns a network's key. The label that names its project is withheld, so a labelled
 // network counts as the stack's own if it has the project's prefix, or no other user.
 func (f *file) declareNetwork(name string) string {
@@ -107,10 +125,12 @@ func (f *file) declareNetwork(name string) string {
 	case key != name && (isLabelled || !isRead):
 	case isLabelled && !isShared && f.project != "":
 		network.set("name", text(name))
-	default: // Compose allows only extensions beside external
+	default: // its settings are not the stack's, and only an extension may stand beside external
 		actual := network.node()
 		key, network.mapping = name, mapping{literal("external"), literal("true")}
-		network.set("x-settings", actual)
+		if v := network.from; v.Get("Driver").Text() != defaultBridge || v.Get("Internal").IsSet() || hasFixedAddress(f.members, name) {
+			network.set("x-settings", actual)
+		}
 	}
 	if key != "default" || len(network.mapping) > 0 || network.comment() != "" {
 		f.networks[key] = declaration{network.nodeOrEmpty(), network.comment()}
@@ -126,12 +146,8 @@ func (f *file) convertNetwork(name string, v value) *converter {
 	network.copy(asTrue, "Internal Attachable EnableIPv6=enable_ipv6")
 	ipam := network.convert("ipam", network.take("IPAM"))
 	ipam.copy(unless("default", asText), "Driver")
-	hasFixedAddress := slices.ContainsFunc(f.Containers, func(c estate.Container) bool {
-		endpoint := endpointOf(c, name)
-		return endpoint != nil && len(endpoint.Fixed) > 0
-	})
 	ipam.copy(each(func(pool value) *yaml.Node {
-		if !hasFixedAddress && v.Get("Driver").Text() == defaultBridge && isAutomatic(pool) {
+		if !hasFixedAddress(f.Containers, name) && v.Get("Driver").Text() == defaultBridge && isAutomatic(pool) {
 			return nil
 		}
 		config := network.convert("ipam.config", pool)

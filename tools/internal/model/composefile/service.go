@@ -38,11 +38,14 @@ func (f *file) service(replicas []estate.Container) *yaml.Node {
 	s.addMounts()
 	s.addNetworks()
 	s.copy(asTexts, "Dns DnsSearch DnsOptions=dns_opt ExtraHosts")
-	s.addDevices()
 	s.addPrivileges()
+	s.addDevices()
 	s.addLimits()
 	s.addLifecycle()
 	s.addLabels()
+	if c.State != parse.StateRunning {
+		s.remarks = append(s.remarks, "state: "+c.StateText())
+	}
 	if s.finish() == nil {
 		return s.nodeOrEmpty()
 	}
