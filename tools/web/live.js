@@ -36,7 +36,9 @@ function inPlace(change) {
 		.map(element => ({element, box: element.getBoundingClientRect()}))
 		.filter(({box}) => scrollY > 0 && box.bottom > 0 && box.top < innerHeight);
 	const focused = document.activeElement, top = scrollY;
+	const selected = [...document.querySelectorAll(".panel")].find(panel => panel.offsetHeight);
 	change();
+	if (selected?.isConnected) selected.togglePopover(true); // moving a popover closes it
 	focused?.focus({preventScroll: true});
 	const shifts = visible.filter(({element}) => element.isConnected)
 		.map(({element, box}) => element.getBoundingClientRect().top + scrollY - box.top - top)

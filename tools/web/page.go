@@ -33,7 +33,7 @@ var liveText string
 //go:embed live.css
 var liveCSS string
 
-var style = pageCSS + chartsCSS + liveCSS
+var style = pageCSS + chartsCSS + liveCSS + mapCSS + selectionCSS()
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"bar": newBar, "blocks": blocks, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
@@ -43,8 +43,8 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes, "siteLabel": uptime.LabelOf,
 	"no":      func(b *bool) bool { return b != nil && !*b },
 	"scale":   func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
-	"slotKey": slotKey, "prose": prose, "breakable": breakable,
-}).Parse(text + strings.TrimSpace(liveText)))
+	"slotKey": slotKey, "prose": prose, "breakable": breakable, "many": show.Many,
+}).Parse(text + strings.TrimSpace(liveText) + strings.TrimSpace(mapText)))
 
 // Write writes a report as a page, with times in zone. The page runs no script and
 // loads nothing: its Content-Security-Policy permits its own style alone, so a name
@@ -85,7 +85,8 @@ func newView(r *judge.Report, zone *time.Location) (*view, error) {
 	for _, g := range r.Guests {
 		v.Largest = max(v.Largest, estate.ValueOr(g.MemoryTotalBytes, 0))
 	}
-	v.Inventory = groupServices(r.Services)
+	v.Map = newLabMap(r.Topology)
+	v.notRunning = show.Only(r.Services, servicelist.Row.Down)
 	v.index()
 	v.sections()
 	return v, nil
@@ -101,11 +102,12 @@ type view struct {
 	Ago       string // how old it is, where that may be long
 	Urgent    []need
 	Monitored []siteView // the sites with their past, if a monitor has recorded it
-	Inventory serviceGroups
+	Map       *labMap
 	Sections  []section
 	Largest   int64 // the most memory that any guest may use: the scale for all
 
-	about map[string]*need // by the codes and the subject
+	about      map[string]*need // by the codes and the subject
+	notRunning []servicelist.Row
 }
 
 // A need has its place and colour on the page.
@@ -160,7 +162,7 @@ func (v *view) sections() {
 		}
 	}
 	add("sites", "Sites", len(v.Sites) > 0, uptime.Tally(v.Sites))
-	add("services", "Services", len(v.Services) > 0, v.Inventory.heading())
+	add("services", "Map", len(v.Topology.Items)+len(v.Services) > 0, v.Map.heading())
 	add("nodes", "Nodes and guests", len(v.Nodes) > 0, show.Memory(&used, &total)+" of memory in use")
 	fine := func(id, name string, there bool, says string) {
 		i := slices.IndexFunc(v.Fine, func(f judge.Remark) bool { return f.About == name })

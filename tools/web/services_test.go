@@ -38,7 +38,7 @@ func pageWithServices(t *testing.T, name string) string {
 func TestPageIsAnInventory(t *testing.T) {
 	page := pageWithServices(t, "photos")
 	for _, want := range []string{
-		"Services 2 running, 1 not running photos CT 101 192.168.1.2:2283", "Not running worker CT 101 stopped",
+		"All services and their ports photos CT 101 192.168.1.2:2283", "worker CT 101 stopped",
 		"postgres CT 101 192.168.1.2:5432 LAN", "3 of 4 containers running; worker stopped", "Not inspected: VM 102: photos.",
 	} {
 		if !strings.Contains(told(page), want) {

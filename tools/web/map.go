@@ -1,0 +1,136 @@
+package web
+
+import (
+	"cmp"
+	"crypto/sha256"
+	_ "embed"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+//go:embed map.html
+var mapText string
+
+//go:embed map.css
+var mapCSS string
+
+const (
+	mapColumns     = 5  // of guests, on a desktop
+	detailedGuests = 60 // with more guests, their contents move into their panels
+	wideTileLines  = 22 // a longer guest spreads over its node's width
+)
+
+// A labMap arranges a topology as nested tiles. The browser does the rest of the layout.
+type labMap struct {
+	// Areas are the nodes and Docker hosts. Shared are the storages and devices outside them.
+	Areas, Shared []*tile
+	Compact       bool
+
+	graph  topology.Graph
+	counts map[topology.Kind]int
+	tiles  []*tile
+	tileOf map[topology.ID]*tile // an item that is not drawn belongs to the tile around it
+}
+
+func newLabMap(model topology.Model) *labMap {
+	m := &labMap{graph: model.Graph(), counts: map[topology.Kind]int{}, tileOf: map[topology.ID]*tile{}}
+	for _, item := range model.Items {
+		m.counts[item.Kind]++
+	}
+	m.Compact = m.guests() > detailedGuests
+	for _, item := range m.graph.Children("") {
+		if t := m.add(item, nil); item.Kind == topology.Storage || item.Kind == topology.Device {
+			m.Shared = append(m.Shared, t)
+		} else {
+			m.Areas = append(m.Areas, t)
+		}
+	}
+	for i, t := range m.tiles {
+		m.relate(t, selectionKey(i))
+	}
+	m.shareWidth()
+	return m
+}
+
+func (m *labMap) guests() int { return m.counts[topology.LXC] + m.counts[topology.VM] }
+
+// add makes the tiles of an item and its contents.
+func (m *labMap) add(item *topology.Item, parent *tile) *tile {
+	hash := sha256.Sum256([]byte(item.ID))
+	t := &tile{Item: item, Anchor: fmt.Sprintf("m%x", hash[:6]), Problems: item.Problems, parent: parent}
+	m.tiles = append(m.tiles, t)
+	m.tileOf[item.ID] = t
+	t.addLink(item)
+	for _, child := range m.graph.Children(item.ID) {
+		switch {
+		case child.Kind == topology.Site || m.Compact && item.Kind.IsGuest():
+			m.fold(child, t)
+		case child.Kind.IsGuest():
+			t.Guests = append(t.Guests, m.add(child, t))
+		case child.Kind == topology.Storage || child.Kind == topology.Network:
+			t.Equipment = append(t.Equipment, m.add(child, t))
+		default:
+			t.Workloads = append(t.Workloads, m.add(child, t))
+		}
+	}
+	putFirst(t.Guests, (*tile).IsWide)
+	putFirst(t.Workloads, func(w *tile) bool { return !w.IsChip() })
+	return t
+}
+
+// fold lets a tile stand for an item and its contents.
+func (m *labMap) fold(item *topology.Item, into *tile) {
+	for _, id := range m.graph.Subtree(item.ID) {
+		inner := m.graph.Item(id)
+		m.tileOf[id] = into
+		into.Problems += inner.Problems
+		into.addLink(inner)
+		if inner.Kind == topology.Service {
+			into.Folded = append(into.Folded, inner)
+		}
+	}
+}
+
+func putFirst[T any](list []T, isFirst func(T) bool) {
+	copy(list, slices.Concat(show.Only(list, isFirst), show.Only(list, func(v T) bool { return !isFirst(v) })))
+}
+
+// shareWidth gives each further column to the tallest area, so that those in a row end about level.
+func (m *labMap) shareWidth() {
+	for _, area := range m.Areas {
+		area.Span = 1
+		if m.Compact || slices.ContainsFunc(area.Guests, (*tile).IsWide) {
+			area.Span = mapColumns
+		}
+	}
+	height := func(t *tile) int { return t.lines() / t.Span }
+	narrow := show.Only(m.Areas, func(t *tile) bool { return t.Span == 1 })
+	for row := range slices.Chunk(narrow, mapColumns) {
+		for range mapColumns - len(row) {
+			slices.MaxFunc(row, func(a, b *tile) int { return cmp.Compare(height(a), height(b)) }).Span++
+		}
+	}
+}
+
+// heading counts what the map shows.
+func (m *labMap) heading() string {
+	var parts []string
+	count := func(n int, what string) {
+		if n > 0 {
+			parts = append(parts, show.Many(n, what))
+		}
+	}
+	count(m.counts[topology.Node], "node")
+	count(m.counts[topology.DockerHost], "Docker host")
+	count(m.guests(), "guest")
+	count(m.counts[topology.Stack], "stack")
+	count(m.counts[topology.Service], "service")
+	return cmp.Or(strings.Join(parts, ", "), "Machines and services")
+}
+
+// Caveat says that the dependencies may be incomplete.
+func (*labMap) Caveat() string { return topology.Caveat }
