@@ -216,10 +216,11 @@ func sarifFinding(f judge.Finding, name string, rule int) object {
 	return result
 }
 
-// markdownTables writes tables as a document with a section each.
-func markdownTables(w io.Writer, tables []show.Table) error {
+// markdownReport writes a section for each table, and the map after the first, which has the problems.
+func markdownReport(w io.Writer, r *judge.Report) error {
 	var b strings.Builder
-	for i, t := range tables {
+	diagram := r.Topology.Mermaid()
+	for i, t := range r.Tables() {
 		fmt.Fprintf(&b, "%s %s\n\n", show.If(i > 0, "\n#")+"#", plain(t.Title))
 		row := func(cells []string, edit func(string) string) {
 			for _, c := range cells {
@@ -237,6 +238,9 @@ func markdownTables(w io.Writer, tables []show.Table) error {
 		for _, n := range t.Notes {
 			label, text, beside := strings.Cut(n, "\t")
 			b.WriteString("\n" + plain(label+show.If(beside && label != "", ": ")+text) + "\n")
+		}
+		if i == 0 && diagram != "" {
+			b.WriteString("\n## Map\n\n" + diagram)
 		}
 	}
 	_, err := io.WriteString(w, b.String())

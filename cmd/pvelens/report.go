@@ -58,7 +58,7 @@ func (a *app) reportCommand() *cobra.Command {
 			case *page != "":
 				return web.Write(a.out, r, time.Local)
 			case *text != "":
-				return markdownTables(a.out, r.Tables())
+				return markdownReport(a.out, r)
 			}
 			return a.show(r)
 		}
