@@ -100,6 +100,7 @@ var mayImportInternal = map[string]string{
 
 	"model/facts":       "estate parse show firewall machine netfilter",
 	"model/firewall":    "show parse procfs services",
+	"model/imagetags":   "show",
 	"model/phrase":      "",
 	"model/places":      "estate",
 	"model/symptom":     "",
@@ -107,6 +108,7 @@ var mayImportInternal = map[string]string{
 	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs",
+	"model/topology":    "",
 	"model/settings":    "show",
 	"model/access":      "parse show settings",
 	"model/pveconfig":   "parse show settings",
@@ -119,7 +121,7 @@ var mayImportInternal = map[string]string{
 	"model/dockersettings": "../allowlist show settings",
 
 	"collect/baseline":     "ask history show normal services survey statefile",
-	"collect/deps":         "../profiles ask estate parse show baseline services",
+	"collect/deps":         "../profiles ask estate parse show baseline services topology",
 	"collect/glance":       "ask procfs services survey",
 	"collect/guestupdates": "ask estate judge parse show",
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
@@ -129,6 +131,7 @@ var mayImportInternal = map[string]string{
 	"collect/overtime":     "../profiles ask show",
 	"collect/pvesettings":  "../allowlist ask estate parse show access locate pveconfig settings",
 	"collect/recent":       "supervisor ask parse show services treesearch",
+	"collect/registry":     "../allowlist ../transport history imagetags statefile",
 	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
 	"collect/sitecheck":    "../profiles ask estate history judge parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert places",
 	"collect/sitelog":      "history show timeline statefile",
@@ -147,6 +150,7 @@ var mayImportInternal = map[string]string{
 	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
+	"answer/overview":   "../profiles ask estate judge parse scan show baseline deps diagnosis guestaddresses locate routes servicelist services sites topology uptime",
 	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom",
 
 	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
@@ -167,11 +171,11 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":       "dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
-	"tools":           "guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings",
+	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings",
 	"tools/estate":    "supervisor",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
-	"tools/judge":     "settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
+	"tools/judge":     "topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
 	"tools/web":       "uptime logscope servicelist timeline",
@@ -199,7 +203,7 @@ func init() {
 // pure packages get values and give values: they read no file, network or clock.
 var pure = []string{
 	"pvelens/tools/internal/model/settings", "pvelens/tools/internal/model/access", "pvelens/tools/internal/model/pveconfig",
-	"pvelens/tools/internal/model/dockersettings",
+	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/imagetags",
 	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",
 	"pvelens/tools/desktop", "pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
@@ -283,6 +287,7 @@ var oneFile = map[string][]string{
 	`"os/exec"`:      {"profiles/openssh.go", "cmd/pvelens/service_start.go", "transport/proxycommand.go", "cmd/pvelens-gate/supervise.go", "fixtures/scenarios/tree.go", "fixtures/scenarios/programs.go", "tools/internal/shelltest/shelltest.go"},
 	"syscall.Exec":   {"cmd/pvelens-gate/main.go"},                                                            // the gate starts itself as root
 	"os.Rename(":     {"profiles/replacefile.go", "transport/auditrotate.go", "cmd/pvelens/service_start.go"}, // the last two move a file aside
+	`"oras.land/`:    {"tools/internal/collect/registry/remote.go"},                                           // which gives it no other way to the network than transport
 	"ForkExec(":      nil,
 	"StartProcess(":  nil,
 	`"plugin"`:       nil,
