@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/show"
 )
@@ -21,7 +22,7 @@ var mapCSS string
 const (
 	mapColumns     = 5  // of guests, on a desktop
 	detailedGuests = 60 // with more guests, their contents move into their panels
-	wideTileLines  = 22 // a longer guest spreads over its node's width
+	wideTileLines  = 14 // a longer guest spreads over its node's width
 )
 
 // A labMap arranges a topology as nested tiles. The browser does the rest of the layout.
@@ -36,7 +37,8 @@ type labMap struct {
 	tileOf map[topology.ID]*tile // an item that is not drawn belongs to the tile around it
 }
 
-func newLabMap(model topology.Model) *labMap {
+func newLabMap(v *view) *labMap {
+	model := v.Topology
 	m := &labMap{graph: model.Graph(), counts: map[topology.Kind]int{}, tileOf: map[topology.ID]*tile{}}
 	for _, item := range model.Items {
 		m.counts[item.Kind]++
@@ -49,7 +51,9 @@ func newLabMap(model topology.Model) *labMap {
 			m.Areas = append(m.Areas, t)
 		}
 	}
+	m.addPortLinks(v.Services)
 	for i, t := range m.tiles {
+		t.Need = v.about[" "+string(t.machine().ID)]
 		m.relate(t, selectionKey(i))
 	}
 	m.shareWidth()
@@ -64,7 +68,7 @@ func (m *labMap) add(item *topology.Item, parent *tile) *tile {
 	t := &tile{Item: item, Anchor: fmt.Sprintf("m%x", hash[:6]), Problems: item.Problems, parent: parent}
 	m.tiles = append(m.tiles, t)
 	m.tileOf[item.ID] = t
-	t.addLink(item)
+	t.addLink(item.Link, "")
 	for _, child := range m.graph.Children(item.ID) {
 		switch {
 		case child.Kind == topology.Site || m.Compact && item.Kind.IsGuest():
@@ -82,21 +86,33 @@ func (m *labMap) add(item *topology.Item, parent *tile) *tile {
 	return t
 }
 
+// addPortLinks adds the links of a service's further ports, since the topology has only the first.
+func (m *labMap) addPortLinks(rows []servicelist.Row) {
+	for _, row := range show.Only(rows, func(row servicelist.Row) bool { return row.Link != "" && !row.Down() }) {
+		for _, id := range m.graph.Subtree(topology.ID(row.Subject))[1:] {
+			item, t := m.graph.Item(id), m.tileOf[id]
+			if item.Kind == topology.Service && item.Name == row.Name && t.machine().ID == topology.ID(row.Subject) {
+				t.addLink(row.Link, "")
+			}
+		}
+	}
+}
+
 // fold lets a tile stand for an item and its contents.
 func (m *labMap) fold(item *topology.Item, into *tile) {
 	for _, id := range m.graph.Subtree(item.ID) {
 		inner := m.graph.Item(id)
 		m.tileOf[id] = into
 		into.Problems += inner.Problems
-		into.addLink(inner)
+		into.addLink(inner.Link, inner.State)
 		if inner.Kind == topology.Service {
 			into.Folded = append(into.Folded, inner)
 		}
 	}
 }
 
-func putFirst[T any](list []T, isFirst func(T) bool) {
-	copy(list, slices.Concat(show.Only(list, isFirst), show.Only(list, func(v T) bool { return !isFirst(v) })))
+func putFirst(list []*tile, isFirst func(*tile) bool) {
+	copy(list, slices.Concat(show.Only(list, isFirst), show.Only(list, func(t *tile) bool { return !isFirst(t) })))
 }
 
 // shareWidth gives each further column to the tallest area, so that those in a row end about level.

@@ -3,8 +3,10 @@ package web
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
+	"unicode"
 
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/show"
@@ -22,29 +24,62 @@ type tile struct {
 	// Equipment holds a node's networks and storages, and Workloads the stacks and services.
 	Guests, Workloads, Equipment []*tile
 	// Folded are the services that only the panel lists. Links and Problems include theirs.
-	Folded, Links []*topology.Item
-	Problems      int
+	Folded   []*topology.Item
+	Links    []tileLink
+	Problems int
+	// Need is the most urgent problem of the machine, or nil.
+	Need *need
 	// Span is an area's width in columns.
 	Span int
 
 	parent *tile
 }
 
-// addLink lists each URL once. A site replaces its service, because it has the state of the URL.
-func (t *tile) addLink(item *topology.Item) {
-	if !strings.HasPrefix(item.Link, "http://") && !strings.HasPrefix(item.Link, "https://") {
-		return
+// machine is the tile that a stack or service runs in, or else the tile itself.
+func (t *tile) machine() *tile {
+	if t.parent != nil && (t.Kind == topology.Stack || t.Kind == topology.Service) {
+		return t.parent.machine()
 	}
-	t.Links = slices.DeleteFunc(t.Links, func(other *topology.Item) bool { return other.Link == item.Link })
-	t.Links = append(t.Links, item)
+	return t
 }
 
-// FirstLinks are the links that fit on the tile, beginning with those that fail.
-func (t *tile) FirstLinks() shortList[*topology.Item] {
-	links := slices.Clone(t.Links)
-	putFirst(links, func(link *topology.Item) bool { return link.State == topology.Down })
-	return shorten(links, linksOnTile)
+// ShortName leaves out the name of the stack around a service.
+func (t *tile) ShortName() string {
+	if t.parent != nil && t.parent.Kind == topology.Stack {
+		if rest, ok := strings.CutPrefix(t.Name, t.parent.Name+"-"); ok && strings.ContainsFunc(rest, unicode.IsLetter) {
+			return rest
+		}
+	}
+	return cmp.Or(t.Name, t.Label)
 }
+
+type tileLink struct {
+	URL string
+	// Port stands for a URL with the machine's own address.
+	Port string
+	// Fault is the state of a site that fails, unless the tile's own state says so.
+	Fault topology.State
+}
+
+// addLink lists each web address once, beginning with those that fail.
+func (t *tile) addLink(address string, state topology.State) {
+	defaultPorts := map[string]string{"http": "80", "https": "443"}
+	u, err := url.Parse(address)
+	if err != nil || defaultPorts[u.Scheme] == "" {
+		return
+	}
+	link := tileLink{URL: address, Port: show.If(u.Hostname() == t.machine().Address, cmp.Or(u.Port(), defaultPorts[u.Scheme]))}
+	isSame := func(other tileLink) bool { return other.URL == address }
+	if (state == topology.Down || state == topology.Degraded) && state != t.State {
+		link.Fault = state
+		t.Links = slices.Insert(slices.DeleteFunc(t.Links, isSame), 0, link)
+	} else if !slices.ContainsFunc(t.Links, isSame) {
+		t.Links = append(t.Links, link)
+	}
+}
+
+// FirstLinks are the links that fit on the tile.
+func (t *tile) FirstLinks() shortList[tileLink] { return shorten(t.Links, linksOnTile) }
 
 // IsChip reports whether the tile is only a name, and can share a line with others.
 func (t *tile) IsChip() bool { return t.Kind == topology.Service && len(t.Links) == 0 }
@@ -71,13 +106,16 @@ func (t *tile) Caption() string {
 		return show.Join(" · ", show.Guest(string(t.Kind), t.VMID, ""), t.Address)
 	case topology.Storage:
 		return show.Join(" · ", t.Cluster, show.Join(" of ", show.Share(t.UsedRatio), sizeOf(t.DiskBytes)))
+	case topology.Device:
+		return cmp.Or(show.Join(" · ", t.Detail, t.Address), "other machine")
 	case topology.Stack, topology.Service:
 		return ""
 	}
-	return show.Join(" · ", t.Cluster, t.Address, t.size())
+	return show.Join(" · ", t.Cluster, t.Address)
 }
 
-func (t *tile) size() string {
+// Size is a machine's CPUs and memory.
+func (t *tile) Size() string {
 	return show.Join(" · ", show.If(t.CPUs > 0, fmt.Sprintf("%g\u00a0CPU", t.CPUs)), sizeOf(t.MemoryBytes))
 }
 
@@ -97,7 +135,7 @@ func (t *tile) Facts() []tileFact {
 		{cmp.Or(detailNames[t.Kind], "Details"), t.Detail},
 		{"Address", show.Join(" on ", t.Address, strings.Join(t.Networks, ", "))},
 		{"Ports", show.Few(ports)},
-		{"Size", t.size()},
+		{"Size", t.Size()},
 		{"Disk space", sizeOf(t.DiskBytes)},
 		{"Backup", t.Backup},
 		{"Not inspected", t.NotInspected},

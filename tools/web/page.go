@@ -85,9 +85,9 @@ func newView(r *judge.Report, zone *time.Location) (*view, error) {
 	for _, g := range r.Guests {
 		v.Largest = max(v.Largest, estate.ValueOr(g.MemoryTotalBytes, 0))
 	}
-	v.Map = newLabMap(r.Topology)
 	v.notRunning = show.Only(r.Services, servicelist.Row.Down)
 	v.index()
+	v.Map = newLabMap(v)
 	v.sections()
 	return v, nil
 }

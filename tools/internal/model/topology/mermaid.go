@@ -18,10 +18,9 @@ const (
 
 // Beyond these, a diagram is no longer readable.
 const (
-	diagramGuests  = 60
-	diagramColumns = 2
-	diagramLines   = 14 // of stacks and services in a box
-	diagramName    = 48 // bytes
+	diagramGuests = 60
+	diagramLines  = 14 // of stacks and services in a box
+	diagramName   = 48 // bytes
 )
 
 // Mermaid draws the model as a Markdown code block with a caption. It draws less where Mermaid would
@@ -32,7 +31,7 @@ func (m Model) Mermaid() string {
 	}
 	guests := len(show.Only(m.Items, func(item Item) bool { return item.Kind.IsGuest() }))
 	for _, byNode := range []bool{guests > diagramGuests, true} {
-		d := diagram{graph: m.Graph(), byNode: byNode, boxOf: map[ID]string{}, hasArrow: map[string]bool{}}
+		d := diagram{graph: m.Graph(), byNode: byNode, boxOf: map[ID]string{}, hubOf: map[string]string{}}
 		d.draw(m.Dependencies)
 		if d.text.Len() < mermaidMaxText && d.edges < mermaidMaxEdges {
 			return "```mermaid\n" + d.text.String() + "```\n\n" + show.If(byNode, "The guests are summarised by node. ") +
@@ -43,12 +42,12 @@ func (m Model) Mermaid() string {
 	return "There are too many machines for a diagram. The HTML report has the whole map.\n"
 }
 
-// A diagram has a box for each machine, and a frame around the guests of each node.
+// A diagram has a box for each machine, and a frame around each node and its guests.
 type diagram struct {
 	graph        Graph
 	byNode       bool
 	boxOf        map[ID]string
-	hasArrow     map[string]bool
+	hubOf        map[string]string // the box that one of a box's arrows points to
 	text         strings.Builder
 	boxes, edges int
 }
@@ -56,28 +55,24 @@ type diagram struct {
 func (d *diagram) line(parts ...string) { d.text.WriteString(strings.Join(parts, "") + "\n") }
 
 func (d *diagram) draw(dependencies []Dependency) {
-	d.line(`%%{init: {"flowchart": {"nodeSpacing": 16, "rankSpacing": 24, "padding": 10, "wrappingWidth": 280}}}%%`)
+	d.line(`%%{init: {"flowchart": {"nodeSpacing": 32, "rankSpacing": 48, "padding": 10, "wrappingWidth": 280}}}%%`)
 	d.line("flowchart LR")
-	var frames [][]*Item
 	for _, item := range d.graph.Children("") {
-		guests := show.Only(d.graph.Children(item.ID), func(child *Item) bool { return child.Kind.IsGuest() })
-		if len(guests) == 0 || d.byNode {
-			d.box(item)
-			continue
+		for _, member := range d.members(item) {
+			d.number(member)
 		}
-		frames = append(frames, guests)
-		frame := d.name(item)
-		d.line("subgraph ", frame, `["`, show.Join(" · ", boxTitle(item), mermaidText(item.Address)), `"]`)
-		d.line("  direction LR")
-		for _, guest := range guests {
-			d.box(guest)
-		}
-		d.line("end")
-		d.line("class ", frame, " frame")
 	}
-	d.arrows(dependencies)
-	for _, guests := range frames {
-		d.rows(guests)
+	arrows := d.arrows(dependencies)
+	for _, item := range d.graph.Children("") {
+		if members := d.members(item); len(members) > 1 {
+			d.frame(item, members)
+		} else {
+			d.box(item)
+		}
+	}
+	for _, arrow := range arrows {
+		d.line(arrow)
+		d.edges++
 	}
 	// The fills are translucent, to suit both light and dark pages.
 	d.line("classDef frame fill:#8899aa14,stroke:#8899aa")
@@ -86,18 +81,46 @@ func (d *diagram) draw(dependencies []Dependency) {
 	d.line("classDef failing fill:#e0453a22,stroke:#e0453a,stroke-width:3px")
 }
 
-// name numbers an item, and lets it stand for its contents.
-func (d *diagram) name(item *Item) string {
-	d.boxes++
-	name := fmt.Sprint("n", d.boxes)
-	for _, id := range d.graph.Subtree(item.ID) {
-		d.boxOf[id] = name
+// members returns an item, and the guests in it that get a box.
+func (d *diagram) members(item *Item) []*Item {
+	if d.byNode {
+		return []*Item{item}
 	}
-	return name
+	return append([]*Item{item}, d.guests(item)...)
+}
+
+// number names an item's box, and lets it stand for the item's contents.
+func (d *diagram) number(item *Item) {
+	d.boxes++
+	for _, id := range d.graph.Subtree(item.ID) {
+		d.boxOf[id] = fmt.Sprint("n", d.boxes)
+	}
+}
+
+// frame puts boxes with the same hub next to each other, so that fewer arrows cross a box. It joins
+// those without arrows by invisible edges, or Mermaid would put them all in one column.
+func (d *diagram) frame(node *Item, members []*Item) {
+	name := d.boxOf[node.ID] + "frame"
+	d.line("subgraph ", name, `["`, boxTitle(node), `"]`)
+	d.line("  direction LR")
+	hub := func(item *Item) string { return d.hubOf[d.boxOf[item.ID]] }
+	slices.SortStableFunc(members, func(a, b *Item) int { return cmp.Compare(hub(a), hub(b)) })
+	for i, member := range members {
+		d.box(member)
+		if i%2 == 1 && hub(member) == "" {
+			d.line("  ", d.boxOf[members[i-1].ID], " ~~~ ", d.boxOf[member.ID])
+			d.edges++
+		}
+	}
+	d.line("end")
+	d.line("class ", name, " frame")
 }
 
 func (d *diagram) box(item *Item) {
-	kind := show.If(item.Kind.IsGuest(), show.Guest(string(item.Kind), item.VMID, ""))
+	kind := show.If(item.Kind == Node, "node")
+	if item.Kind.IsGuest() {
+		kind = show.Guest(string(item.Kind), item.VMID, "")
+	}
 	label := show.Join("<br>", boxTitle(item), show.Join(" · ", kind, mermaidText(item.Address)), d.contents(item))
 	shape := `("` + label + `")`
 	if item.Kind == Storage {
@@ -107,31 +130,39 @@ func (d *diagram) box(item *Item) {
 	switch {
 	case item.State == Stopped || item.State == Unknown:
 		class = "idle"
-	case slices.ContainsFunc(d.graph.Subtree(item.ID), func(id ID) bool { return d.graph.Item(id).State == Down }):
+	case isFailing(item) || slices.ContainsFunc(d.workloads(item), isFailing):
 		class = "failing"
 	}
-	d.line("  ", d.name(item), shape, ":::", class)
+	d.line("  ", d.boxOf[item.ID], shape, ":::", class)
 }
 
-// contents lists the stacks and services in a box, and counts its guests.
+func isFailing(item *Item) bool { return item.State == Down || item.State == Degraded }
+
+// workloads returns the stacks and services directly in an item, beginning with those that fail.
+func (d *diagram) workloads(item *Item) []*Item {
+	all := show.Only(d.graph.Children(item.ID), func(child *Item) bool { return child.Kind == Stack || child.Kind == Service })
+	failing := show.Only(all, isFailing)
+	return append(failing, slices.DeleteFunc(all, isFailing)...)
+}
+
+func (d *diagram) guests(item *Item) []*Item {
+	return show.Only(d.graph.Children(item.ID), func(child *Item) bool { return child.Kind.IsGuest() })
+}
+
+// contents lists what is in an item and has no box of its own.
 func (d *diagram) contents(item *Item) string {
 	var lines []string
-	guests, running := 0, 0
-	for _, child := range d.graph.Children(item.ID) {
-		switch child.Kind {
-		case LXC, VM:
-			guests++
-			if child.State == Up {
-				running++
-			}
-		case Stack:
-			lines = append(lines, mermaidText(child.Name)+" stack"+stateNote(child))
-		case Service:
-			lines = append(lines, mermaidText(child.Name)+stateNote(child))
-		}
+	if guests := d.guests(item); d.byNode && len(guests) > 0 {
+		running := len(show.Only(guests, func(guest *Item) bool { return guest.State == Up }))
+		lines = append(lines, show.Many(len(guests), "guest")+show.If(running > 0, fmt.Sprintf(", %d running", running)))
 	}
-	if guests > 0 {
-		return show.Many(guests, "guest") + show.If(running > 0, fmt.Sprintf(", %d running", running))
+	for _, workload := range d.workloads(item) {
+		line := mermaidText(workload.Name) + stateNote(workload)
+		names := show.Each(d.workloads(workload), func(s *Item) string { return mermaidText(strings.TrimPrefix(s.Name, workload.Name+"-")) })
+		if services := show.Few(names); services != mermaidText(workload.Name) {
+			line = show.Join(": ", line, services)
+		}
+		lines = append(lines, line)
 	}
 	if more := len(lines) - diagramLines; more > 1 {
 		lines = append(lines[:diagramLines], fmt.Sprintf("and %d more", more))
@@ -142,8 +173,8 @@ func (d *diagram) contents(item *Item) string {
 	return strings.Join(lines, "<br>")
 }
 
-// arrows draws one arrow for all dependencies between two boxes that are known in the same way.
-func (d *diagram) arrows(dependencies []Dependency) {
+// arrows returns one arrow for all dependencies between two boxes that are known in the same way.
+func (d *diagram) arrows(dependencies []Dependency) (lines []string) {
 	type arrow struct{ from, stroke, to string }
 	var order []arrow
 	roles := map[arrow][]string{}
@@ -159,21 +190,10 @@ func (d *diagram) arrows(dependencies []Dependency) {
 		roles[a] = show.AppendOnce(roles[a], string(dep.Role))
 	}
 	for _, a := range order {
-		d.hasArrow[a.from], d.hasArrow[a.to] = true, true
-		d.line(a.from, " ", a.stroke, `|"`, strings.Join(roles[a], ", "), `"| `, a.to)
+		d.hubOf[a.from], d.hubOf[a.to] = a.to, a.to
+		lines = append(lines, fmt.Sprintf(`%s %s|"%s"| %s`, a.from, a.stroke, strings.Join(roles[a], ", "), a.to))
 	}
-	d.edges += len(order)
-}
-
-// rows joins the guests without arrows by invisible edges. Mermaid would put them all in one column.
-func (d *diagram) rows(guests []*Item) {
-	names := show.Each(guests, func(guest *Item) string { return d.boxOf[guest.ID] })
-	for row := range slices.Chunk(show.Only(names, func(name string) bool { return !d.hasArrow[name] }), diagramColumns) {
-		if len(row) > 1 {
-			d.line(strings.Join(row, " ~~~ "))
-			d.edges += len(row) - 1
-		}
-	}
+	return lines
 }
 
 func boxTitle(item *Item) string {

@@ -1,0 +1,219 @@
+package web_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/internal/model/servicelist"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/judge"
+)
+
+func TestMapSaysWhatRunsWhere(t *testing.T) {
+	for guests, wants := range map[int][]string{
+		3: {
+			"Map 1 node, 3 guests, 10 stacks, 21 services", "database CT 101 · 192.168.1.101", "windows stopped VM 102", "postgres down 1",
+			"Backup fresh Needs nas disks, configured Needed by wiki database, observed", "nas disks, configured, through database", topology.Caveat,
+		},
+		200: {"database 1 CT 101", "Services postgres down", "167 more, marked on the map"},
+	} {
+		r := labWith(1, guests)
+		page := written(t, r)
+		for _, want := range wants {
+			if !strings.Contains(told(page), want) {
+				t.Errorf("%d guests: the page does not say %q", guests, want)
+			}
+		}
+		for _, item := range r.Topology.Items {
+			if item.Link != "" && !strings.Contains(page, `href="`+item.Link+`"`) {
+				t.Errorf("%d guests: no link to %s", guests, item.Link)
+			}
+		}
+	}
+}
+
+func TestMapLinksEachPortAndSiteOnce(t *testing.T) {
+	r := home("unifi")
+	r.Topology.Items = []topology.Item{
+		{ID: "guest/101", Kind: topology.LXC, Address: "10.0.0.2"},
+		{ID: "stack", Parent: "guest/101", Kind: topology.Stack, Name: "unifi"},
+		{ID: "app", Parent: "stack", Kind: topology.Service, Name: "unifi-app", State: topology.Up, Link: "http://10.0.0.2"},
+		{ID: "site", Parent: "app", Kind: topology.Site, State: topology.Down, Link: "https://wifi"},
+	}
+	for _, link := range []string{"http://10.0.0.2", "https://10.0.0.2:8443", "https://wifi"} {
+		r.Services = append(r.Services, servicelist.Row{Subject: "guest/101", Name: "unifi-app", State: services.Running, Link: link})
+	}
+	if text := told(written(t, r)); !strings.Contains(text, " app wifi down :80 :8443 ✕") {
+		t.Error(text)
+	}
+}
+
+var hostileNames = []string{
+	`"><img src=x onerror=alert(1)>`, `</style><script>alert(1)</script>`, `")] --> x; click n1 "//example.com"`, "```", "`**a**` _b_ [c](d)",
+	`%%{init: {"theme": "forest"}}%%`, "direction TB", "end", "fa:fa-car", "$$x^2$$", "#60;b#62; &lt;", `a\nb`, "www.example.com", "1. a", "---",
+	"style a:#b;", "classDef", "ﬂ°°60¶ß", "Büro 写真",
+}
+
+func TestNamesOnTheMapStayText(t *testing.T) {
+	markup := regexp.MustCompile(`<[a-z/!][^\s>]*|(href|class|id)="[^"]*"`)
+	want := markup.FindAllString(written(t, renamed(labWith(1, 3), "plain")), -1)
+	for _, name := range hostileNames {
+		page := written(t, renamed(labWith(1, 3), name))
+		if !slices.Equal(markup.FindAllString(page, -1), want) || !strings.Contains(told(page), "CT 101 · "+name) || strings.Contains(page, "ZgotmplZ") {
+			t.Errorf("%q is not shown as text", name)
+		}
+	}
+}
+
+// mapHelpers find a tile's button, and list the tiles with a visible mark.
+const mapHelpers = `(window.button = name => [...document.querySelectorAll(".face button")].find(b => b.textContent == name),
+	window.marked = kind => [...document.querySelectorAll(".marks ." + kind)].filter(m => m.offsetWidth).map(m => m.closest(".face").querySelector("button").textContent),
+	window.selection = () => [document.querySelector(":popover-open h3")?.textContent, marked("needed"), marked("dependent")].join("|"))`
+
+func (b *tab) openMap(url string) {
+	b.eval(`document.body.remove()`)
+	b.call("Page.navigate", fmt.Sprintf(`{"url":%q}`, url))
+	b.await(`document.readyState == "complete" && document.querySelector(".map")`)
+	b.eval(mapHelpers)
+}
+
+func (b *tab) openReport(r *judge.Report) {
+	file := filepath.Join(b.t.TempDir(), "report.html")
+	if err := os.WriteFile(file, []byte(written(b.t, r)), 0o600); err != nil {
+		b.t.Fatal(err)
+	}
+	b.openMap("file://" + file)
+}
+
+func (b *tab) press(key string, code int, text string) {
+	for _, event := range []string{"keyDown", "keyUp"} {
+		b.call("Input.dispatchKeyEvent", fmt.Sprintf(`{"type":%q,"key":%q,"windowsVirtualKeyCode":%d,"text":%q}`, event, key, code, text))
+	}
+}
+
+func (b *tab) tap(element string) {
+	b.eval(`new Promise(drawn => (` + element + `.scrollIntoView(), requestAnimationFrame(() => requestAnimationFrame(drawn))))`)
+	point := b.eval(`(r => JSON.stringify({x: r.x + r.width / 2, y: r.y + r.height / 2}))(` + element + `.getBoundingClientRect())`)
+	b.call("Input.dispatchTouchEvent", `{"type":"touchStart","touchPoints":[`+point+`]}`)
+	b.call("Input.dispatchTouchEvent", `{"type":"touchEnd","touchPoints":[]}`)
+}
+
+func TestMapInABrowser(t *testing.T) {
+	b := newTab(t)
+	b.emulate(1280, "light")
+	b.openReport(labWith(1, 3))
+	b.expect(`[document.scripts.length, selection()]`, "0,||")
+	b.eval(`button("database").focus()`)
+	b.press("Enter", 13, "\r")
+	b.expect(`selection()`, "database|nas|wiki")
+	b.press("Tab", 9, "")
+	b.expect(`document.activeElement.ariaLabel`, "Close")
+	b.press("Escape", 27, "")
+	b.expect(`[selection(), document.activeElement.textContent]`, "||,database")
+
+	b.emulate(390, "dark")
+	b.tap(`button("wiki")`)
+	b.await(`selection() == "wiki|traefik,postgres,nas|"`)
+	b.tap(`button("nas")`)
+	b.await(`selection() == "nas||wiki,database"`)
+	b.tap(`document.querySelector(":popover-open .close")`)
+	b.await(`selection() == "||"`)
+
+	for _, r := range []*judge.Report{renamed(labWith(2, 4), strings.Repeat("x", 64)), labWith(6, 200)} {
+		b.openReport(r)
+		b.eval(`document.querySelector(".cards button").click()`)
+		for _, width := range []int{320, 1280} {
+			b.emulate(width, "light")
+			b.expect(`[":root", ":popover-open"].map(s => document.querySelector(s)).map(e => e.scrollWidth - e.clientWidth)`, "0,0")
+		}
+	}
+	b.expect(`marked("dependent").length`, "197")
+	b.expect(`(button("guest197").click(), selection())`, "guest197|docker,local|")
+
+	// On the live page, a selection outlasts a scan that removes a guest before it.
+	m := newMonitored(t, 1)
+	m.watch(time.Minute)
+	m.results <- labWith(1, 4)
+	b.openMap(fmt.Sprintf("http://phone:%s@%s/", m.token, m.address))
+	b.eval(`button("guest3").click()`)
+	next := labWith(1, 4)
+	next.Topology.Items = slices.DeleteFunc(next.Topology.Items, func(item topology.Item) bool { return item.Name == "windows" })
+	m.results <- next
+	m.door.Expire("")
+	b.await(`document.dispatchEvent(new Event("visibilitychange")) && !button("windows")`)
+	b.expect(`selection()`, "guest3|traefik,local|")
+}
+
+// meshed is a model in which each guest needs all earlier ones.
+func meshed(guests int) topology.Model {
+	m := topology.Model{Items: []topology.Item{{ID: "pve", Kind: topology.Node, Name: "pve"}}}
+	for i := range guests {
+		id := topology.ID(fmt.Sprint(i))
+		for _, server := range m.Items[1:] {
+			m.Dependencies = append(m.Dependencies, topology.Dependency{Client: id, Server: server.ID, Role: topology.Peer})
+		}
+		m.Items = append(m.Items, topology.Item{ID: id, Parent: "pve", Kind: topology.LXC})
+	}
+	return m
+}
+
+func TestMermaidDrawsLessOfALargeLab(t *testing.T) {
+	for want, model := range map[string]topology.Model{
+		`n2 -.->|"database"| n3`:  labWith(1, 3).Topology,
+		`n33 -->|"service"| n32`:  meshed(32), // 496 edges
+		"33 guests":               meshed(33),
+		"200 guests, 199 running": labWith(1, 200).Topology,
+		"60 guests, 59 running":   renamed(labWith(1, 60), strings.Repeat("|", 250)).Topology,
+		"too many machines":       labWith(600, 1200).Topology,
+	} {
+		if got := model.Mermaid(); !strings.Contains(got, want) {
+			t.Errorf("no %q in:\n%.2000s", want, got)
+		}
+	}
+}
+
+func TestMermaidWithTheRealRenderer(t *testing.T) {
+	const variable = "PVELENS_TEST_MERMAID"
+	testbed.Needs(t, testbed.Unpacked(variable))
+	b := newTab(t)
+	library, err := os.ReadFile(filepath.Join(os.Getenv(variable), "mermaid.min.js"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	quoted := func(text string) string {
+		out, _ := json.Marshal(text)
+		return string(out)
+	}
+	source := func(m topology.Model) string {
+		return quoted(strings.TrimPrefix(strings.Split(m.Mermaid(), "```")[1], "mermaid\n"))
+	}
+	b.call("Runtime.evaluate", `{"expression":`+quoted(string(library))+`}`)
+	for _, m := range []topology.Model{meshed(32), meshed(33), labWith(6, 200).Topology} {
+		b.expect(`mermaid.parse(`+source(m)+`).then(() => "valid", String)`, "valid")
+	}
+
+	m := labWith(1, 3).Topology
+	for i, name := range hostileNames {
+		id := topology.ID(name)
+		m.Items = append(m.Items,
+			topology.Item{ID: id, Parent: "/pve1", Kind: topology.LXC, VMID: i, Name: name},
+			topology.Item{ID: id + "/app", Parent: id, Kind: topology.Service, Name: name})
+	}
+	b.expect(`mermaid.render("lab", `+source(m)+`).then(r => (document.body.innerHTML = r.svg, "drawn"), String)`, "drawn")
+	b.expect(`document.querySelectorAll("a, img, script, math, em, strong, .fa").length`, "0")
+	text := b.eval(`[...document.querySelectorAll(".node")].map(box => box.textContent).join("\n")`)
+	for i, name := range hostileNames {
+		if !strings.Contains(text, fmt.Sprintf("%sCT %d%[1]s", name, i)) {
+			t.Errorf("%q is not shown as it is: %q", name, text)
+		}
+	}
+}
