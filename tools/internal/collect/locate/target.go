@@ -11,6 +11,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/decode/supervisor"
 	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
@@ -116,7 +117,7 @@ func Label(s services.Service) string {
 
 // IsContainer also holds for a remembered container, which has no details.
 func IsContainer(s services.Service) bool {
-	return s.Kind == services.Docker || s.Kind == services.Podman
+	return s.Kind == services.Docker || s.Kind == services.Podman || s.Kind == services.Kubernetes
 }
 
 // Selector returns a text that [Directory.Identify] resolves to this target alone.
@@ -201,6 +202,9 @@ func alike(a, b string) bool {
 }
 
 func isNamed(s services.Service, name string) bool {
+	if s.IsQuadlet(name) {
+		return true
+	}
 	if addOn := supervisor.AddOn(s.Name); addOn != "" && alike(addOn, name) {
 		return true
 	}
@@ -209,19 +213,31 @@ func isNamed(s services.Service, name string) bool {
 
 // runsProgram is the weaker match: postgres for postgresql.service, and pihole for pihole-FTL.
 func runsProgram(s services.Service, name string) bool {
+	if s.Kind == services.Kubernetes && InFamily(s.Name, name) { // a pod's name begins with its workload's
+		return true
+	}
 	firstWord, _, _ := strings.Cut(s.Name, "-")
 	return !IsContainer(s) && alike(firstWord, name) || slices.ContainsFunc(s.Programs, func(program string) bool { return alike(program, name) })
 }
 
-// projectsNamed returns the machine's Compose project of that name, if it has one.
+// projectsNamed returns the machine's Compose project of that name, or else those of its users.
 func projectsNamed(m *Machine, name string) []Target {
 	members := show.Only(m.Services, func(s services.Service) bool {
 		return s.Container != nil && strings.EqualFold(s.Container.Project, name)
 	})
-	if name == "" || len(members) == 0 {
+	if len(members) == 0 {
+		members = show.Only(m.Services, func(s services.Service) bool {
+			return s.Container != nil && strings.EqualFold(runtimes.NativeName(s.Container.Project), name)
+		})
+	}
+	if name == "" {
 		return nil
 	}
-	return []Target{{Machine: m, Services: members, Project: members[0].Container.Project}}
+	var found []Target
+	for _, own := range show.Groups(members, services.Service.User) {
+		found = append(found, Target{Machine: m, Services: own, Project: own[0].Container.Project})
+	}
+	return found
 }
 
 // servicesMatching leaves out idle units if another matches: postgresql.service only starts
@@ -240,10 +256,13 @@ func servicesMatching(m *Machine, matches func(services.Service) bool) []Target 
 func named(machines []*Machine, name string) (found []Target) {
 	for _, m := range machines {
 		projects := projectsNamed(m, name)
-		found = append(found, projects...)
-		found = append(found, servicesMatching(m, func(s services.Service) bool {
-			return isNamed(s, name) && (projects == nil || Find(projects[0].Services, s.Unit) == nil)
+		own := append(projects, servicesMatching(m, func(s services.Service) bool {
+			return isNamed(s, name) && !slices.ContainsFunc(projects, func(t Target) bool { return Find(t.Services, s.Unit) != nil })
 		})...)
+		if ofRoot := show.Only(own, func(t Target) bool { return t.Services[0].User() == "" }); len(ofRoot) > 0 { // a user's are NAME@USER
+			own = ofRoot
+		}
+		found = append(found, own...)
 	}
 	return found
 }
