@@ -63,6 +63,9 @@ func (b *builder) addService(machine *topology.Item, s *services.Service, rows [
 		ID: serviceID(string(machine.ID), s.Unit), Parent: machine.ID, Kind: topology.Service,
 		Name: s.Name, Label: show.ID(s.Name) + " in " + machine.Label, State: stateOf(s.State),
 	}
+	for n := 2; b.byID[item.ID] != nil; n++ { // two runtimes can use one name
+		item.ID = serviceID(string(machine.ID), fmt.Sprint(s.Unit, "/", n))
+	}
 	for _, row := range rows {
 		if item.Link == "" || len(row.URLs) > 0 {
 			item.Link = row.Link

@@ -23,8 +23,8 @@ type Report struct {
 	MoreSitesThatMayFail int          `json:"more_sites_that_may_fail,omitempty"`
 	NeededBy             []dependency `json:"needed_by,omitzero"`
 	MoreNeededBy         int          `json:"more_needed_by,omitempty"`
-	Needs                []dependency `json:"needs,omitzero"`
-	MoreNeeds            int          `json:"more_needs,omitempty"`
+	DependsOn            []dependency `json:"depends_on,omitzero"`
+	MoreDependsOn        int          `json:"more_depends_on,omitempty"`
 
 	Machines     []machine `json:"machines,omitempty"`
 	MoreMachines int       `json:"more_machines,omitempty"`
@@ -117,7 +117,7 @@ func (r *Report) Tables() []show.Table {
 	section("Sites that stop", show.Beside("", r.SitesThatStop...), r.MoreSitesThatStop)
 	section("Sites that may fail", show.Beside("", r.SitesThatMayFail...), r.MoreSitesThatMayFail)
 	section("What needs it", dependencyNotes(r.NeededBy), r.MoreNeededBy)
-	section("What it needs", dependencyNotes(r.Needs), r.MoreNeeds)
+	section("What it needs", dependencyNotes(r.DependsOn), r.MoreDependsOn)
 	tables = append(tables, show.Each(r.Machines, machine.table)...)
 	section("", nil, r.MoreMachines)
 	section("Storages", show.Each(r.Storages, func(s storage) string {

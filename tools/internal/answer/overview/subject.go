@@ -100,7 +100,7 @@ func (v *view) addImpact(r *Report) {
 		}
 	}
 	steps := show.Only(v.NeededBy(id), func(s topology.Step) bool { return effectOf(s) != mayFail || !isCounted[s.Client] })
-	r.Needs, r.NeededBy = v.group(v.Needs(id), false), v.group(steps, true)
+	r.DependsOn, r.NeededBy = v.group(v.Needs(id), false), v.group(steps, true)
 	var affected []topology.ID
 	for _, step := range steps {
 		if !isCounted[step.Client] && isRunning(step.Client) {

@@ -24,7 +24,7 @@ func TestScale(t *testing.T) {
 	testbed.Slow(t)
 	t.Parallel()
 	env := asktest.Replay(t, harness.Generate(harness.Size{Nodes: 12, Guests: 900}), fixtures.Options{})
-	for _, name := range clusterTools {
+	for _, name := range append([]string{"overview"}, clusterTools...) {
 		t.Run(name, func(t *testing.T) {
 			r, err := harness.Call(t, env, name, `{}`)
 			if err != nil {
