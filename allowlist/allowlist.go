@@ -266,6 +266,10 @@ var slots = []slot{
 		rule: "the name of a systemd service, without wildcards or escapes",
 	},
 	{
+		name: "{name}", shape: `[A-Za-z0-9][A-Za-z0-9._-]{0,120}`, most: 1,
+		rule: "a letter or digit, then letters, digits, dot, underscore or hyphen, at most 121",
+	},
+	{
 		name: "{task}", most: 1,
 		shape: `UPID:[A-Za-z0-9-]{1,63}:[0-9A-F]{8}:[0-9A-F]{8,9}:[0-9A-F]{8}:(acme|apt|auth|bulk|` +
 			`ceph|cluster|dir|disk|download|ha|img|lvm|migrate|move|oci|prune|pull|push|qm|reload|` +

@@ -126,4 +126,35 @@ var podCommands = []Form{
 		Limit: 25, Cap: 4 * mib, exits: zero, after: noVMAutomount, below: podmanTrees,
 		output: filteredFiles, variantOf: "lxc-podman-files",
 	},
+	{
+		// Podman logs a container's output under its name. --unit cannot select a user's service.
+		ID:      "lxc-named-journal",
+		Why:     "A rootless Podman container's output in a container",
+		Reveals: "Same as host-journal, but at most 500 messages",
+		Argv: argv{
+			"/usr/sbin/pct", "exec", "{vmid}", "--",
+			"journalctl", "--no-pager", "--quiet", "--output=json", journalFields,
+			"--reverse", "--since", "{since}", "--until", "{until}",
+			"--identifier", "{name}", "--lines=500",
+		},
+
+		Role: PVE, Rights: Root, Effect: Enters, Since: 9,
+		Limit: 20, Cap: 8 * mib, exits: search,
+		output: logText, variantOf: "host-journal",
+	},
+	{
+		ID:      "qemu-named-journal",
+		Why:     "A rootless Podman container's output in a VM",
+		Reveals: "Same as lxc-named-journal",
+		Argv: argv{
+			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--", "timeout", "8",
+			"journalctl", "--no-pager", "--quiet", "--output=json", journalFields,
+			"--reverse", "--since", "{since}", "--until", "{until}",
+			"--identifier", "{name}", "--lines=500",
+		},
+
+		Role: PVE, Rights: Root, Effect: Agent, Since: 9,
+		Limit: 25, Cap: 32 * mib, exits: zero,
+		output: logText, variantOf: "host-journal",
+	},
 }

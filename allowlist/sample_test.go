@@ -15,6 +15,7 @@ var samples = map[string][]string{
 	"{container}": {strings.Repeat("0123456789abcdef", 4), strings.Repeat("f", 64)},
 	"{cid}":       {strings.Repeat("0123456789abcdef", 4)},
 	"{object}":    {"0123456789ab", strings.Repeat("f", 64)},
+	"{name}":      {"systemd-photos", "stack_web_1"},
 	"{unit}":      {"nginx.service", "postgresql@17-main.service"},
 	"{pbstask}":   {"UPID:pbs:000003A1:00000C2F:0000001B:6B0B8E29:backup", "UPID:a:00000001:100000000:00000000:6B0B8E29:garbage_collection"},
 	"{task}":      {"UPID:pve1:000A1B2C:01F4A3B7:692B0E10:vzdump", "UPID:a:00000001:100000000:692B0E10:move_volume"},

@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/internal/decode/containerfiles"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/containerstates"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -23,9 +24,19 @@ func (s *Session) readPods(p *DockerPlace) error {
 	if err != nil {
 		return NotInspectable(p.Place.Subject(""), err.Error())
 	}
-	p.Place.Note = "the readiness, ports and ingresses of pods are unknown"
+	p.Place.Note = "readiness and ingresses are unknown"
 	p.setFromFiles(containers)
 	return nil
+}
+
+// podLogCount estimates the log files of pods. A sandbox has none, but stands for an earlier run.
+func podLogCount(seen parse.Runtimes) int {
+	for _, instance := range seen.Further {
+		if instance.Kind == runtimes.Kubernetes {
+			return len(instance.Cgroups)
+		}
+	}
+	return 0
 }
 
 func (s *Session) readRootlessPodman(p *DockerPlace, instance runtimes.Instance) error {
@@ -38,12 +49,14 @@ func (s *Session) readRootlessPodman(p *DockerPlace, instance runtimes.Instance)
 		return NotInspectable(p.Place.Subject(""), err.Error())
 	}
 	p.Place.User = cmp.Or(show.Clean(user.Name), instance.UID)
-	p.Place.Note = "the health, ports and stacks of rootless Podman containers are unknown"
+	p.Place.Note = "health, ports and stacks are unknown"
 	if !user.HasStore {
 		p.Place.Note += "; no list of containers was readable in the home of " + show.ID(p.Place.User) + ", so stopped ones may be missing"
 	}
-	if len(user.Events) == 0 {
-		p.Place.Note += "; the journal has no recent events of that Podman, so its own restarts are unknown"
+	if user.IsJournalCut {
+		p.Place.Note += "; only the latest exits and restarts were read"
+	} else if len(user.Events) == 0 {
+		p.Place.Note += "; the journal has no recent events of Podman, so its own restarts are unknown"
 	}
 	p.setFromFiles(containerstates.OfPodman(user, instance.Cgroups))
 	return nil

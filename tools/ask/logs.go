@@ -27,6 +27,7 @@ const (
 
 	RootlessDockerLog   LogCommand = "rootless-docker-logs" // takes a UID before the ID
 	BackupServerTaskLog LogCommand = "pbs-task-log"
+	NamedJournalLog     LogCommand = "named-journal"
 )
 
 // A LogReply is what a log command printed. It is not redacted yet.
@@ -159,7 +160,7 @@ func logFailure(command LogCommand, out Output) error {
 	says := func(words string) bool { return out.Exit != 0 && bytes.Contains(bytes.ToLower(own), []byte(words)) }
 	failed := out.Exit != 0
 	switch command {
-	case JournalLog, UnitJournalLog:
+	case JournalLog, UnitJournalLog, NamedJournalLog:
 		if parse.WithoutSystemd(out.Exit, own) && !says("/usr/sbin/pct") {
 			return ErrNoJournal
 		}

@@ -80,7 +80,7 @@ func (s *Session) tailCommand(p *DockerPlace, command LogCommand) (id string, li
 	case LogFiles:
 		const longestKB, usualFiles = 65, 8
 		runtimes, _ := s.Runtimes(p) // prepareLogRead has reported a failure
-		kB := min(replyKB/(usualFiles+len(runtimes.Running)), longestKB)
+		kB := min(replyKB/(usualFiles+len(runtimes.Running)+podLogCount(runtimes)), longestKB)
 		return fileTailsCommand, []int{1000 * max(kB, 1), 1000 * max(kB/10, 1)}
 	case DockerLog:
 		if _, ok := s.root().bundled.Load(dockerUnitSeen{p.Entry, p.Vmid()}); ok {

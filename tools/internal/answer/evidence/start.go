@@ -24,7 +24,7 @@ func (s *selection) date(candidates []candidate) {
 		// A unit's first failure may belong to earlier trouble, which its log shows to have ended.
 		if c := candidates[i]; s.failed.IsZero() || c.quote.AtBreak && c.quote.Down && s.failed.Before(c.quote.FailingRun) {
 			s.failed = c.First
-			s.rough = c.Approximate || c.quote.Errors != nil && c.quote.Errors.Earlier ||
+			s.rough = c.Approximate || c.quote.Errors != nil && c.quote.Errors.Earlier || c.service().IsRestartedPod() ||
 				c.AnswersProbe && c.Last.Sub(c.First) <= s.probes.ProbeTook+time.Second // nobody else has asked
 		}
 	}

@@ -132,6 +132,13 @@ func (w *walk) checkServices() {
 		case now == nil && !m.Has(partOf(s)):
 			w.addf(impact.Service, Unknown, "%s could not be checked: %s", locate.Label(s), m.Unread[partOf(s)])
 		case now == nil && (s.Kind == services.BarePort || w.startsOnDemand(s)):
+		case s.IsFinishedPod() && slices.ContainsFunc(scope, func(other services.Service) bool { return !other.IsFinishedPod() }):
+		case s.Kind == services.Kubernetes && s.State == services.Stopped && !someRun && !w.target.IsMachine():
+			down.clause, down.next = w.about(s, "has not started yet"), "Check its events with kubectl describe pod."
+			if s.IsFinishedPod() {
+				down.clause, down.next = w.about(s, "has ended"), "That is normal for a job. Otherwise, read its log."
+			}
+			w.add(down)
 		case w.target.Family != "" && someRun && s.State != services.Failed && s.LastSeen.IsZero() && (now == nil || now.State == services.Stopped):
 			w.add(observation{stage: impact.Service, state: Suspect, clause: w.about(s, "is not running")}) // it may be a job that has finished
 		case now != nil && s.Kind == services.BarePort && !w.target.IsMachine():
@@ -161,6 +168,10 @@ func (w *walk) checkServices() {
 		default:
 			running = append(running, *now)
 		}
+	}
+	if slices.ContainsFunc(running, func(s services.Service) bool { return s.Kind == services.Kubernetes }) {
+		const part = "readiness and ingresses"
+		w.add(observation{stage: impact.Service, state: Unknown, limit: true, text: "the " + part + " of pods are not read", part: part})
 	}
 	switch names := show.Each(running, func(s services.Service) string { return show.ID(s.Name) }); {
 	case len(running) == 1:

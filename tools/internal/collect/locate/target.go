@@ -275,7 +275,7 @@ func InFamily(name, word string) bool {
 
 // asFamily replaces the matches in a machine with one target, if they are parts of one application.
 func asFamily(m *Machine, word string, matches []Target) []Target {
-	members := show.Only(m.Known(), func(s services.Service) bool { return !s.Plumbing && InFamily(s.Name, word) })
+	members := show.Only(m.Known(), func(s services.Service) bool { return (!s.Plumbing || s.IsFinishedPod()) && InFamily(s.Name, word) })
 	hasStranger := slices.ContainsFunc(matches, func(t Target) bool { return Find(members, t.Services[0].Unit) == nil })
 	if len(matches) == 0 || len(members) < 2 || hasStranger {
 		return matches

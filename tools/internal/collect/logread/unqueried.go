@@ -31,49 +31,59 @@ func wrote(c estate.Container, s logtext.Source) bool {
 
 // readUnqueried reads what the requested containers of that kind still need.
 func (r *reader) readUnqueried() {
-	tried := map[string]bool{}
-	once := func(key string, read func()) {
-		if _, done := r.logs[key]; done || tried[key] {
-			return
-		}
-		if tried[key] = true; r.commandsLeft() > 0 {
-			read()
-		} else {
-			r.gaps = append(r.gaps, Gap{What: containerLog, Err: r.overBudget()})
+	wanted := show.Only(slices.Concat(r.Down, r.Services), isUnqueried)
+	ofPodman := show.Only(wanted, func(s services.Service) bool { return s.Kind == services.Podman })
+	if len(ofPodman) < len(wanted) && r.shouldRead(filesKey) {
+		r.readFiles()
+	}
+	if len(ofPodman) > 0 && r.shouldRead(journalKey) { // it also has the errors of Podman itself
+		r.readJournal("")
+	}
+	for _, s := range ofPodman {
+		if name := runtimes.NativeName(s.Name); isCutAfter(r.logs[journalKey], r.Since) && r.shouldRead(journalKey+name) {
+			r.readNamed(name)
 		}
 	}
-	for _, s := range show.Only(slices.Concat(r.Down, r.Services), isUnqueried) {
-		if s.Kind == services.Kubernetes {
-			once(filesKey, r.readFiles)
-			continue
-		}
-		once(journalKey, func() { r.readJournal("") })
-		if manager := "user@" + s.Container.UID + ".service"; isCutAfter(r.logs[journalKey], r.Since) {
-			once(journalKey+manager, func() { r.readUserJournal(manager) })
-		}
-		isOwn := func(source logtext.Source) bool { return wrote(*s.Container, source) }
-		if r.answered && len(r.Services) == 1 && !r.hasSource(isOwn) {
-			err := ask.NotInspectable(r.Machine.Subject, "the journal has none, and rootless Podman's other log drivers are not read")
-			r.gaps = append(r.gaps, Gap{What: containerLog, Container: s.Name, Err: err})
-		}
+	if len(r.Services) == 1 && len(ofPodman) > 0 && r.answered && !r.hasOutputOf(*ofPodman[0].Container) {
+		err := ask.NotInspectable(r.Machine.Subject, "the journal has none, and rootless Podman's other log drivers are not read")
+		r.gaps = append(r.gaps, Gap{What: containerLog, Container: ofPodman[0].Name, Err: err})
 	}
 }
 
-func (r *reader) hasSource(matches func(logtext.Source) bool) bool {
+// shouldRead reports whether a log is still missing, and records a gap if no command is left for it.
+func (r *reader) shouldRead(key string) bool {
+	_, isRead := r.logs[key]
+	if !isRead && r.commandsLeft() <= 0 {
+		r.gaps = append(r.gaps, Gap{What: containerLog, Err: r.overBudget()})
+		return false
+	}
+	return !isRead
+}
+
+func (r *reader) hasOutputOf(c estate.Container) bool {
 	for _, log := range r.logs {
-		if slices.ContainsFunc(log.Sources(), matches) {
+		if slices.ContainsFunc(log.Sources(), func(s logtext.Source) bool { return wrote(c, s) }) {
 			return true
 		}
 	}
 	return false
 }
 
-// readUserJournal reaches further back for one user, without choosing all of that user's services.
-func (r *reader) readUserJournal(manager string) {
-	chosen := r.chosen
-	if r.readJournal(manager) {
-		again := sourceSet(r.logs[journalKey+manager].Sources())
-		r.logs[journalKey] = r.logs[journalKey].Only(func(s logtext.Source) bool { return !again[s] })
+// readNamed reads a container whose messages are buried under those of others.
+func (r *reader) readNamed(name string) {
+	const namedLines = 500
+	since, until := r.journalPeriod()
+	reply, ok := r.run(Gap{What: "the journal"}, ask.NamedJournalLog, journalTime(since), journalTime(until), name)
+	if !ok {
+		return
 	}
-	r.chosen = chosen
+	read := r.describe(reply, namedLines)
+	read.Since, read.Until = since, r.Until
+	log := logtext.ParseJournal(reply.Stdout, read)
+	again := sourceSet(log.Sources())
+	journal := r.logs[journalKey].Only(func(s logtext.Source) bool { return !again[s] })
+	if len(r.Services) == 1 && len(again) > 0 {
+		journal.Gaps = nil
+	}
+	r.logs[journalKey], r.logs[journalKey+name] = journal, log
 }

@@ -22,7 +22,7 @@ type User struct {
 	// Events and UnitEvents begin with the oldest.
 	Events     []Event
 	UnitEvents []UnitEvent
-	// IsJournalCut is set if older Events may be missing.
+	// IsJournalCut is set if older events may be missing.
 	IsJournalCut bool
 }
 
@@ -100,7 +100,7 @@ func ParsePodman(out []byte, uid string) (user User, err error) {
 		return user, err
 	}
 	owned := user.addFiles(string(out), uid)
-	user.IsJournalCut = strings.Count(string(out), `"PODMAN_EVENT"`) >= mostEvents
+	user.IsJournalCut = max(strings.Count(string(out), `"PODMAN_EVENT"`), strings.Count(string(out), `"USER_UNIT"`)) >= mostEvents
 	var stored []string
 	for line := range strings.SplitSeq(string(out), "\n") {
 		file, text, _ := strings.Cut(line, ":")

@@ -20,6 +20,7 @@ type podmanContainer struct {
 	restartedAt        []time.Time
 	// wasStopped is set if somebody asked for that, and gaveUp if systemd has reached its start limit.
 	wasStopped, gaveUp, unitFailed bool
+	restartsOnSuccess              bool
 }
 
 // policyDelay is the longest that Podman takes to apply a restart policy.
@@ -56,7 +57,8 @@ func podmanContainers(user containerfiles.User, cgroups []string) map[string]*po
 	}
 	for _, unit := range slices.Sorted(maps.Keys(user.Quadlets)) {
 		if quadlet := user.Quadlets[unit]; quadlet.Name != "" {
-			add(quadlet.Name, quadlet.Image).Unit = show.Clean(unit)
+			c := add(quadlet.Name, quadlet.Image)
+			c.Unit, c.State = show.Clean(unit), parse.StateExited
 		}
 	}
 	// Any other unit counts once systemd has had to restart it, for the last container that it started.
@@ -151,6 +153,7 @@ func (c *podmanContainer) followUnit(user containerfiles.User) {
 		switch {
 		case e.Restarts > 0:
 			c.Restarts, c.restartedAt, c.wasStopped, c.gaveUp = &e.Restarts, append(c.restartedAt, e.At), false, false
+			c.restartsOnSuccess = previous.Failure == ""
 		case e.Job != "" && followsRestart: // before version 254, a restart includes a stop
 			continue
 		case e.Job != "":
@@ -163,6 +166,11 @@ func (c *podmanContainer) followUnit(user containerfiles.User) {
 			c.ExitCode, c.endedAt = new(e.Status()), e.At
 		}
 		previous = e
+	}
+	// systemd logs no success, so only Podman's events can show that a job has not run again since.
+	isCovered := len(user.Events) > 0 && (!user.IsJournalCut || user.Events[0].At.Before(previous.At))
+	if c.unitFailed && !c.gaveUp && !isCovered && len(c.restartedAt) == 0 {
+		c.unitFailed, c.ExitCode = false, nil
 	}
 }
 
@@ -180,8 +188,9 @@ func (c *podmanContainer) conclude(user containerfiles.User) {
 		c.ManuallyStopped, c.Routine = c.wasStopped, c.wasStopped || !crashed && !c.unitFailed
 	}
 	restarts := recent(c.restartedAt, user.ActiveSince, user.Now)
-	// Only a unit waits between runs.
-	isOver := c.State != parse.StateRunning && c.Unit == "" && user.Now.Sub(c.endedAt) > policyDelay
+	// Only a unit waits between runs, and not after a job has succeeded at last.
+	isOver := c.State != parse.StateRunning && c.Unit == "" && user.Now.Sub(c.endedAt) > policyDelay ||
+		c.Unit != "" && estate.ValueOr(c.ExitCode, 1) == 0 && !c.unitFailed && !c.restartsOnSuccess
 	if n := len(restarts); n >= loopRestarts && !c.wasStopped && !c.gaveUp && !isOver &&
 		mayRelapse(user.Now.Sub(restarts[n-1]), restarts[n-1].Sub(restarts[n-2])) {
 		markLoop(&c.Container, n)

@@ -57,7 +57,7 @@ func (q Query) Among(hosts []services.Host) Query {
 
 func (q Query) selects(h services.Host, s services.Service, row Row) bool {
 	named := q.Text != "" && (q.inName(s.Name) || strings.EqualFold(s.Unit, q.Text) || s.Container != nil && q.inName(s.Container.Project))
-	hidden := s.Plumbing && !row.Down() && row.Link == "" && !q.All && !named && q.Port == 0
+	hidden := s.Plumbing && (!row.Down() || s.IsFinishedPod()) && row.Link == "" && !q.All && !named && q.Port == 0
 	hasFailed := row.State == services.Failed || row.State == services.Restarting || row.Unhealthy
 	return !hidden &&
 		(!q.Failed || hasFailed) &&

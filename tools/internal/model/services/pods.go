@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/parse"
@@ -22,9 +23,7 @@ func (b *builder) addContainer(s *Service) {
 	if s.Kind == Podman && c.Unit != "" {
 		b.quadlets[userUnit{c.UID, c.Unit}] = key
 	}
-	if s.Kind == Kubernetes && c.State == parse.StateExited { // a job, or an init container
-		s.Plumbing = true
-	}
+	s.Plumbing = s.Plumbing || s.IsFinishedPod()
 }
 
 // ownerOf also gives a listed pod its processes, and a quadlet's container all those of its unit.
@@ -37,6 +36,16 @@ func (b *builder) ownerOf(p procfs.Process) owner {
 		return owner{Kubernetes, m[1]}
 	}
 	return o
+}
+
+// IsRestartedPod reports whether kubelet may have deleted the logs of a container's earlier runs.
+func (s Service) IsRestartedPod() bool {
+	return s.Kind == Kubernetes && s.Container != nil && estate.ValueOr(s.Container.Restarts, 0) > 0
+}
+
+// IsFinishedPod reports whether a service is a job or an init container that has ended.
+func (s Service) IsFinishedPod() bool {
+	return s.Kind == Kubernetes && s.Container != nil && s.Container.State == parse.StateExited
 }
 
 // IsQuadlet reports whether a service is the container of a user's unit with that name.
