@@ -99,6 +99,80 @@ var rootlessCommands = []Form{
 		output: report, variantOf: "qemu-rootless-docker-containers",
 	},
 	{
+		ID:      "qemu-rootless-docker-image-inspect",
+		Why:     "A user's rootless Docker images in a VM",
+		Reveals: "The user's name, and the same as qemu-docker-image-inspect",
+		Argv: argv{
+			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
+			"env", "-i", "-C", "/", GuestPath, "HOME=/",
+			"timeout", "-k", "1", "7", "prlimit", "--data=1073741824",
+			"setpriv", "--reuid", "{uid}", "--regid=65534", "--clear-groups",
+			"--no-new-privs", "find", userSocket, "-maxdepth", "0",
+			"-not", "-type", "s", "-o", "-not", "-uid", "{uid}", "-o",
+			"-printf", `%u\n`, "-false", "-o",
+
+			"-path", userSocket, "-printf", `\0qemu-docker-image-inspect\n`, "-exec",
+			"docker", "--host", "unix://" + userSocket,
+			"image", "inspect", "--format", dockerImageTemplate, "{object}",
+			";", "-printf", partSucceeded, "-false", "-o",
+
+			"-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Agent, Since: 9,
+		Limit: 25, Cap: 16 * mib, exits: zero, after: rootlessInVM,
+		output: report,
+	},
+	{
+		ID:      "lxc-rootless-docker-image-inspect",
+		Why:     "A user's rootless Docker images in a container",
+		Reveals: "The user's name, and the same as qemu-docker-image-inspect",
+		Argv: argv{
+			"/usr/sbin/pct", "exec", "{vmid}", "--",
+			"env", "-i", "-C", "/", GuestPath, "HOME=/",
+			"timeout", "-k", "1", "7", "prlimit", "--data=1073741824",
+			"setpriv", "--reuid", "{uid}", "--regid=65534", "--clear-groups",
+			"--no-new-privs", "find", userSocket, "-maxdepth", "0",
+			"-not", "-type", "s", "-o", "-not", "-uid", "{uid}", "-o",
+			"-printf", `%u\n`, "-false", "-o",
+
+			"-path", userSocket, "-printf", `\0qemu-docker-image-inspect\n`, "-exec",
+			"docker", "--host", "unix://" + userSocket,
+			"image", "inspect", "--format", dockerImageTemplate, "{object}",
+			";", "-printf", partSucceeded, "-false", "-o",
+
+			"-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Enters, Since: 9,
+		Limit: 25, Cap: 8 * mib, exits: search, after: rootlessInContainer,
+		output: report, variantOf: "qemu-rootless-docker-image-inspect",
+	},
+	{
+		ID:      "host-rootless-docker-image-inspect",
+		Why:     "A user's rootless Docker images on a host",
+		Reveals: "The user's name, and the same as qemu-docker-image-inspect",
+		Argv: argv{
+			"/usr/bin/env", "-i", "-C", "/", GuestPath, "HOME=/",
+			"/usr/bin/timeout", "-k", "1", "7", "/usr/bin/prlimit", "--data=1073741824",
+			"/usr/bin/setpriv", "--reuid", "{uid}", "--regid=65534", "--clear-groups",
+			"--no-new-privs", "/usr/bin/find", userSocket, "-maxdepth", "0",
+			"-not", "-type", "s", "-o", "-not", "-uid", "{uid}", "-o",
+			"-printf", `%u\n`, "-false", "-o",
+
+			"-path", userSocket, "-printf", `\0qemu-docker-image-inspect\n`, "-exec",
+			"docker", "--host", "unix://" + userSocket,
+			"image", "inspect", "--format", dockerImageTemplate, "{object}",
+			";", "-printf", partSucceeded, "-false", "-o",
+
+			"-prune",
+		},
+
+		Role: Docker, Rights: Root, Effect: None, Since: 9,
+		Limit: 25, Cap: 8 * mib, exits: search, after: rootlessOnHost,
+		output: report, variantOf: "qemu-rootless-docker-image-inspect",
+	},
+	{
 		ID:  "qemu-rootless-docker-settings",
 		Why: "Settings of a user's rootless Docker in a VM",
 		Reveals: "The user's name, and the same as qemu-docker-overview and " +

@@ -69,6 +69,7 @@ var composed = map[string][]string{
 	`"image-inspect"`: {
 		"lxc-docker-image-inspect", "qemu-docker-image-inspect", "host-docker-image-inspect",
 		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
+		"lxc-rootless-docker-image-inspect", "qemu-rootless-docker-image-inspect", "host-rootless-docker-image-inspect",
 	},
 	`p.Place.Type+"-"+program+"-"+verb`: {
 		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files",

@@ -78,6 +78,8 @@ func (s *Session) runRootless(p *DockerPlace, command string, values []string) (
 		values = p.rootlessIDs()
 	case "docker-inspect":
 		values = slices.Sorted(slices.Values(values))
+	case "docker-image-inspect":
+		bundle = "rootless-docker-image-inspect"
 	case "docker-overview":
 		bundle, values = "rootless-docker-settings", slices.Concat(values, []string{"network", noObject})
 	case "docker-settings-inspect":

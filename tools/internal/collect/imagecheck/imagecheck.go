@@ -67,7 +67,7 @@ var imageID = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
 func readDaemon(s *ask.Session, p *ask.DockerPlace) *imageupdates.Daemon {
 	containers, kind := estate.Containers(p.RuntimeAnswer), runtimes.Kind(p.Place.Runtime)
-	if kind != runtimes.Docker && kind != runtimes.Podman || p.Place.UID != "" {
+	if kind != runtimes.Docker && (kind != runtimes.Podman || p.Place.UID != "") {
 		return imageupdates.NewDaemon(containers, nil, "the images of "+kind.Title(p.Place.User)+" are not read", s.Judged)
 	}
 	var ids []string
@@ -85,7 +85,7 @@ func readDaemon(s *ask.Session, p *ask.DockerPlace) *imageupdates.Daemon {
 	unread := ""
 	if err != nil {
 		s.Miss(p.ProblemNode(), err)
-		unread = show.Clean(ask.AsError(err).Message)
+		unread = show.Clean(ask.AsError(err).Message) + show.If(ask.CauseOf(err) == show.CauseGateOutdated, "; see pvelens doctor")
 	}
 	return imageupdates.NewDaemon(containers, images, unread, s.Judged)
 }

@@ -72,6 +72,10 @@ var beyondScenarios = map[string]string{
 	"qemu-rootless-docker-logs":       needsRootless,
 	"host-rootless-docker-logs":       needsRootless,
 
+	"lxc-rootless-docker-image-inspect":  needsRootlessImages,
+	"qemu-rootless-docker-image-inspect": needsRootlessImages,
+	"host-rootless-docker-image-inspect": needsRootlessImages,
+
 	"host-mount-points":  needsDeadShare,
 	"host-trees":         needsDeadShare,
 	"qemu-trees":         needsDeadShare,
@@ -81,6 +85,8 @@ var beyondScenarios = map[string]string{
 const needsDeadShare = "it needs a share that blocks; TestADeadShareHidesOnlyItsDirectory has one"
 
 const needsRootless = "scenarios answer no bundle; TestRootlessDockerOnEveryRoute does"
+
+const needsRootlessImages = "scenarios answer no bundle; TestImagesOfRootlessDocker does"
 
 const needsOlderGate = "it needs an older gate; TestAnOlderGateStillGivesTheLogsOfAVM has one"
 
