@@ -85,10 +85,8 @@ func listUpdates(s *ask.Session, in pendingUpdatesIn, options UpdatesOptions) (*
 	out.isSummary = options.Summary && in.Guest == "" && in.Node == "" && !s.Detailed
 
 	// Scripts rely on the exit status of a call about nodes, so its other parts only name their gaps.
-	forGuests, forImages := s, s.ForCheck()
-	if in.Guest == "" && (options.Summary || !in.Guests) {
-		forGuests, forImages = s.Isolated(), s.Isolated()
-	}
+	isAboutGuests := in.Guest != "" || in.Guests && !options.Summary
+	forGuests, forImages := show.Either(isAboutGuests, s, s.Isolated()), s.Isolated()
 	guests, err := guestsToCheck(forGuests, hosts, in)
 	if err != nil {
 		return nil, err
@@ -105,6 +103,9 @@ func listUpdates(s *ask.Session, in pendingUpdatesIn, options UpdatesOptions) (*
 			}
 		},
 	)
+	if isAboutGuests {
+		reportFailures(s, forImages.Gaps())
+	}
 	if !out.withGuests && len(inventoryGuests(hosts.inv)) > 0 {
 		out.NotChecked = "the packages of guests; add " + argumentName(s.Env, "guests")
 	}

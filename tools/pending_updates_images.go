@@ -53,3 +53,12 @@ func imageUpdates(s *ask.Session, places []*ask.DockerPlace, in pendingUpdatesIn
 	}
 	return imageupdates.Brief(report)
 }
+
+// reportFailures leaves out known limits, such as an older gate or a VM without an agent.
+func reportFailures(s *ask.Session, gaps []show.Problem) {
+	for _, gap := range gaps {
+		if !gap.Cause.IsLimit() && gap.Code != show.Unsupported {
+			s.Miss(gap.Node, new(ask.Error(gap)))
+		}
+	}
+}

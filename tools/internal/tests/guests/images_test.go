@@ -3,6 +3,8 @@ package guests
 import (
 	"context"
 	"errors"
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -126,5 +128,23 @@ func TestUnreadImagesAreUnknown(t *testing.T) {
 	list := harness.MustCall[*tools.UpdatesList](t, demoWithRegistries(t, harness.WithFault(harness.TimedOut, "", "lxc-docker-ps")), "pending_updates", `{}`)
 	if !strings.Contains(strings.Join(list.NotSearched, " "), "CT 109") || !strings.Contains(list.InShort, "more may exist") {
 		t.Errorf("%q, not searched: %v", list.InShort, list.NotSearched)
+	}
+}
+
+func TestImagesOfAVMWithoutAnAgentAreAKnownLimit(t *testing.T) {
+	env := asktest.Replay(t, harness.Recorded("pve8-single"), fixtures.Options{})
+	list := harness.MustCall[*tools.UpdatesList](t, env, "pending_updates", `{"guest":"202"}`)
+	if !list.Complete || len(list.NotSearched) != 1 {
+		t.Errorf("%v, not searched: %v", list.Problems, list.NotSearched)
+	}
+}
+
+func TestImagesOfRootlessDocker(t *testing.T) {
+	for _, route := range []string{"qemu", "lxc", "host"} {
+		l := newRootlessLab(t, route)
+		id := regexp.MustCompile(`"image_id":("[^"]+")`).FindStringSubmatch(l.recorded["containers+2001"])[1]
+		_, succeeded, _ := strings.Cut(l.recorded["containers+2001"][strings.LastIndex(l.recorded["containers+2001"], "}"):], "\n")
+		l.recorded["image-inspect+2001"] = fmt.Sprintf("alice\n\x00qemu-docker-image-inspect\n{\"id\":%s,\"tags\":[]}\n%s", id, succeeded)
+		l.expect("pending_updates", `{}`, `"project":"wiki@alice"`, "pulled_not_in_use", "as user alice", "@bob", "!as user bob", "!docker compose")
 	}
 }

@@ -153,6 +153,12 @@ func testRealDockerImages(t *testing.T, usesContainerd bool) {
 	want["shop-pulled-1"], want["shop-moved-1"] = "1.4.0 matches_tag", "1.4.1 matches_tag"
 	wantRealImages(t, l, registries, want)
 	l.script(t, `test "$(docker inspect -f '{{.HostConfig.NetworkMode}}' shop-sidecar-1)" = "$(docker inspect -f 'container:{{.ID}}' shop-moved-1)"`)
+
+	l.script(t, `s=/run/user/2001/docker.sock; mkdir -p ${s%/*}; touch $s; mount --bind ~/docker.sock $s; chown 2001 $s`)
+	id, _ := l.here(nil, "docker", "image", "ls", "-q", "lab/app:1.4")
+	if a, _ := (secretless{t, l}).Answer(fixtures.Command("host-rootless-docker-image-inspect", "2001", id)); !strings.Contains(string(a.Stdout), fixed) {
+		t.Errorf("as the socket's owner: %s%s", a.Stdout, a.Stderr)
+	}
 }
 
 func TestRealPodmanImages(t *testing.T) {
