@@ -54,6 +54,7 @@ var composed = map[string][]string{
 	`"rootless-docker-containers"`: {"lxc-rootless-docker-containers", "qemu-rootless-docker-containers", "host-rootless-docker-containers"},
 	`"rootless-docker-settings"`:   {"lxc-rootless-docker-settings", "qemu-rootless-docker-settings", "host-rootless-docker-settings"},
 	`"rootless-docker-logs"`:       {"qemu-rootless-docker-logs", "host-rootless-docker-logs"},
+	`"named-journal"`:              {"lxc-named-journal", "qemu-named-journal"},
 	`"docker-overview"`:            {"lxc-docker-overview", "qemu-docker-overview", "host-docker-overview"},
 	`"directories", 124`:           {"lxc-directories", "qemu-directories", "host-directories"},
 	`"mount-owners"`:               {"qemu-mount-owners", "host-mount-owners"},

@@ -76,6 +76,13 @@ var beyondScenarios = map[string]string{
 	"qemu-rootless-docker-image-inspect": needsRootlessImages,
 	"host-rootless-docker-image-inspect": needsRootlessImages,
 
+	"lxc-pod-files":      needsPods,
+	"qemu-pod-files":     needsPods,
+	"lxc-podman-files":   needsPods,
+	"qemu-podman-files":  needsPods,
+	"lxc-named-journal":  needsPods,
+	"qemu-named-journal": needsPods,
+
 	"host-mount-points":  needsDeadShare,
 	"host-trees":         needsDeadShare,
 	"qemu-trees":         needsDeadShare,
@@ -87,6 +94,8 @@ const needsDeadShare = "it needs a share that blocks; TestADeadShareHidesOnlyIts
 const needsRootless = "scenarios answer no bundle; TestRootlessDockerOnEveryRoute does"
 
 const needsRootlessImages = "scenarios answer no bundle; TestImagesOfRootlessDocker does"
+
+const needsPods = "only a recording of the real programs answers it; the tests in pods_test.go have one"
 
 const needsOlderGate = "it needs an older gate; TestAnOlderGateStillGivesTheLogsOfAVM has one"
 
