@@ -1,0 +1,154 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+// linksOnTile is how many links a tile shows. Its panel has them all.
+const linksOnTile = 3
+
+// A tile is an item on the map, with the panel that opens when it is selected.
+type tile struct {
+	*topology.Item
+	selection
+	// Anchor is the same in every scan, so that the live page keeps its selection.
+	Anchor string
+	// Equipment holds a node's networks and storages, and Workloads the stacks and services.
+	Guests, Workloads, Equipment []*tile
+	// Folded are the services that only the panel lists. Links and Problems include theirs.
+	Folded   []*topology.Item
+	Links    []tileLink
+	Problems int
+	// Need is the most urgent problem of the machine, or nil.
+	Need *need
+	// Span is an area's width in columns.
+	Span int
+
+	parent *tile
+}
+
+// machine is the tile that a stack or service runs in, or else the tile itself.
+func (t *tile) machine() *tile {
+	if t.parent != nil && (t.Kind == topology.Stack || t.Kind == topology.Service) {
+		return t.parent.machine()
+	}
+	return t
+}
+
+// ShortName leaves out the name of the stack around a service.
+func (t *tile) ShortName() string {
+	if t.parent != nil && t.parent.Kind == topology.Stack {
+		if rest, ok := strings.CutPrefix(t.Name, t.parent.Name+"-"); ok && strings.ContainsFunc(rest, unicode.IsLetter) {
+			return rest
+		}
+	}
+	return cmp.Or(t.Name, t.Label)
+}
+
+type tileLink struct {
+	URL string
+	// Port stands for a URL with the machine's own address.
+	Port string
+	// Fault is the state of a site that fails, unless the tile's own state says so.
+	Fault topology.State
+}
+
+// addLink lists each web address once, beginning with those that fail.
+func (t *tile) addLink(address string, state topology.State) {
+	defaultPorts := map[string]string{"http": "80", "https": "443"}
+	u, err := url.Parse(address)
+	if err != nil || defaultPorts[u.Scheme] == "" {
+		return
+	}
+	link := tileLink{URL: address, Port: show.If(u.Hostname() == t.machine().Address, cmp.Or(u.Port(), defaultPorts[u.Scheme]))}
+	isSame := func(other tileLink) bool { return other.URL == address }
+	if (state == topology.Down || state == topology.Degraded) && state != t.State {
+		link.Fault = state
+		t.Links = slices.Insert(slices.DeleteFunc(t.Links, isSame), 0, link)
+	} else if !slices.ContainsFunc(t.Links, isSame) {
+		t.Links = append(t.Links, link)
+	}
+}
+
+// FirstLinks are the links that fit on the tile.
+func (t *tile) FirstLinks() shortList[tileLink] { return shorten(t.Links, linksOnTile) }
+
+// IsChip reports whether the tile is only a name, and can share a line with others.
+func (t *tile) IsChip() bool { return t.Kind == topology.Service && len(t.Links) == 0 }
+
+// IsWide reports whether the tile's contents need several columns.
+func (t *tile) IsWide() bool { return t.lines() > wideTileLines }
+
+// lines estimates the height of the tile in one column.
+func (t *tile) lines() int {
+	n := 1 + min(len(t.Links), linksOnTile)
+	if t.Kind.IsGuest() {
+		n += 2
+	}
+	for _, inner := range slices.Concat(t.Guests, t.Workloads, t.Equipment) {
+		n += inner.lines()
+	}
+	return n
+}
+
+// Caption is the line under the name.
+func (t *tile) Caption() string {
+	switch t.Kind {
+	case topology.LXC, topology.VM:
+		return show.Join(" · ", show.Guest(string(t.Kind), t.VMID, ""), t.Address)
+	case topology.Storage:
+		return show.Join(" · ", t.Cluster, show.Join(" of ", show.Share(t.UsedRatio), sizeOf(t.DiskBytes)))
+	case topology.Device:
+		return cmp.Or(show.Join(" · ", t.Detail, t.Address), "other machine")
+	case topology.Stack, topology.Service:
+		return ""
+	}
+	return show.Join(" · ", t.Cluster, t.Address)
+}
+
+// Size is a machine's CPUs and memory.
+func (t *tile) Size() string {
+	return show.Join(" · ", show.If(t.CPUs > 0, fmt.Sprintf("%g\u00a0CPU", t.CPUs)), sizeOf(t.MemoryBytes))
+}
+
+func sizeOf(bytes int64) string {
+	return show.If(bytes > 0, strings.ReplaceAll(show.Memory(nil, &bytes), " ", "\u00a0"))
+}
+
+type tileFact struct{ Name, Value string }
+
+var detailNames = map[topology.Kind]string{topology.Service: "Image", topology.Storage: "Type", topology.Network: "Ports"}
+
+// Facts are what the panel says about the item itself.
+func (t *tile) Facts() []tileFact {
+	ports := show.Each(t.Ports, func(port uint16) string { return fmt.Sprint(port) })
+	return show.Only([]tileFact{
+		{"State", string(t.State)},
+		{cmp.Or(detailNames[t.Kind], "Details"), t.Detail},
+		{"Address", show.Join(" on ", t.Address, strings.Join(t.Networks, ", "))},
+		{"Ports", show.Few(ports)},
+		{"Size", t.Size()},
+		{"Disk space", sizeOf(t.DiskBytes)},
+		{"Backup", t.Backup},
+		{"Not inspected", t.NotInspected},
+	}, func(f tileFact) bool { return f.Value != "" })
+}
+
+// A shortList is the start of a list, and the length of the rest.
+type shortList[T any] struct {
+	First []T
+	More  int
+}
+
+func shorten[T any](list []T, limit int) shortList[T] {
+	n := min(len(list), limit)
+	return shortList[T]{list[:n], len(list) - n}
+}
