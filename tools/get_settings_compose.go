@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -113,7 +114,7 @@ func unknownStack(all []estate.Container, name string) error {
 
 // undescribed names the chosen containers of other runtimes and, if asked, the places that were not searched.
 func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool, withUnsearched bool) (notes []string) {
-	var unsearched []string
+	unsearched := map[string][]string{} // by reason
 	for _, p := range places {
 		if chosen := show.Only(p.Containers, isChosen); chosen != nil && p.Place.Runtime != string(runtimes.Docker) {
 			names := show.Each(chosen, func(c estate.Container) string { return show.ID(c.Name) })
@@ -121,14 +122,17 @@ func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool
 				". Only Docker's containers can be shown as Compose.")
 		}
 		if p.Place.Status != estate.PlaceOK && (p.Off() || p.HasRuntime() || len(places) == 1) {
-			unsearched = append(unsearched, p.Name()+", because "+p.Place.Reason)
+			unsearched[p.Place.Reason] = append(unsearched[p.Place.Reason], p.Name())
 		}
 		for _, runtime := range p.Place.Unread {
-			unsearched = append(unsearched, runtime.String()+" in "+p.Name())
+			unsearched[runtime.Reason] = append(unsearched[runtime.Reason], runtime.String()+" in "+p.Name())
 		}
 	}
-	if withUnsearched && unsearched != nil {
-		notes = append(notes, "Not searched: "+show.Few(unsearched)+".")
+	if !withUnsearched {
+		return notes
+	}
+	for _, reason := range slices.Sorted(maps.Keys(unsearched)) {
+		notes = append(notes, "Not searched ("+reason+"): "+show.Few(unsearched[reason])+".")
 	}
 	return notes
 }
