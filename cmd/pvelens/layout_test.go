@@ -92,6 +92,7 @@ var mayImportInternal = map[string]string{
 	"decode/netfilter":   "procfs",
 	"decode/pbsgroups":   "parse",
 	"decode/probe":       "",
+	"decode/runtimes":    "",
 	"decode/procfs":      "parse",
 	"decode/redact":      "",
 	"decode/reply":       "../allowlist",
@@ -107,7 +108,7 @@ var mayImportInternal = map[string]string{
 	"model/impact":      "symptom",
 	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
-	"model/services":    "routes estate parse show procfs",
+	"model/services":    "routes estate parse show procfs runtimes",
 	"model/topology":    "",
 	"model/settings":    "show",
 	"model/access":      "parse show settings",
@@ -130,7 +131,7 @@ var mayImportInternal = map[string]string{
 	"collect/glance":       "ask procfs services survey",
 	"collect/guestupdates": "ask estate judge parse show",
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
-	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime phrase",
+	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime phrase runtimes",
 	"collect/inspect":      "ask estate parse show busybox facts firewall machine netfilter survey",
 	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext services statefile",
 	"collect/overtime":     "../profiles ask show",
@@ -157,7 +158,7 @@ var mayImportInternal = map[string]string{
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
 	"answer/overview":   "../profiles ask estate judge parse scan show baseline deps diagnosis guestaddresses locate routes servicelist services sites topology uptime",
-	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom",
+	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom runtimes",
 
 	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
 
@@ -176,12 +177,13 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools/ask":       "containerfiles containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places",
+	"tools/ask":       "containerfiles containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places runtimes",
 	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
-	"tools/estate":    "supervisor",
+	"tools/estate":    "supervisor runtimes",
+	"tools/parse":     "runtimes",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
-	"tools/judge":     "topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
+	"tools/judge":     "runtimes topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
 	"tools/web":       "uptime logscope servicelist timeline",

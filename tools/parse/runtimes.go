@@ -228,7 +228,7 @@ func runtimesOf(list []process, user string) Runtimes {
 			further = runtimes.Docker
 		}
 		if further != "" {
-			r.Further = runtimes.Add(r.Further, further, runtimes.UIDOf(m[1]), p.group)
+			r.Further = runtimes.Add(r.Further, further, runtimes.UIDOf(m[1]), strings.TrimPrefix(p.group, "/ns")) // as an LXC guest sees it
 		}
 	}
 	if second && r.Docker == Absent {

@@ -370,6 +370,7 @@ func (d *Directory) notFound(text string) error {
 	}
 	unread := show.Only(d.machines, func(m *Machine) bool {
 		return m.State == services.Unknown || m.Unread[services.ProcessesPart] != "" || m.Unread[services.ContainersPart] != "" ||
+			m.Unread[services.RootlessDockerPart] != "" ||
 			strings.Contains(name, ".") && m.Unread[services.RoutesPart] != ""
 	})
 	if len(unread) > 0 {

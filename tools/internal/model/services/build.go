@@ -115,7 +115,8 @@ func (b *builder) sorted() (all []Service) {
 			continue
 		}
 		if s.Container == nil {
-			ofDesktop := s.Kind == Systemd && !b.ofSystem[o] && len(s.Ports) == 0
+			s.OfUser = s.Kind == Systemd && !b.ofSystem[o]
+			ofDesktop := s.OfUser && len(s.Ports) == 0
 			s.Plumbing = ofDesktop || isPlumbing(*s)
 		}
 		slices.Sort(s.Programs)

@@ -146,6 +146,8 @@ type Service struct {
 	Ports    []Port
 	// Plumbing marks a part of the system that people do not ask about, such as the journal.
 	Plumbing bool
+	// OfUser marks a unit that runs only under the service managers of users.
+	OfUser bool
 	// Container is set for Docker and Podman.
 	Container *estate.Container
 	// ImageVersion is the version label of a container's image. It is read with the routes of a proxy

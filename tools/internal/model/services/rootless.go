@@ -26,7 +26,7 @@ func (s Service) InRootDocker() bool { return s.Kind == Docker && s.User() == ""
 
 // IsRootDockerDaemon reports whether a service runs dockerd for root.
 func (s Service) IsRootDockerDaemon() bool {
-	return slices.Contains(s.Programs, "dockerd") && !slices.Contains(s.Programs, "rootlesskit")
+	return slices.Contains(s.Programs, "dockerd") && !s.OfUser
 }
 
 // Of returns the entry in [Host.Runtimes] for a user's runtime. user is empty for root's.

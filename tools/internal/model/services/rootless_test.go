@@ -24,7 +24,7 @@ func TestAUsersDaemonClaimsNoPortOrAddressOfOthers(t *testing.T) {
 	for port := range facts.Holders {
 		c.Ports = append(c.Ports, estate.ContainerPort{Protocol: "tcp", HostPort: int(port), Published: true})
 		local := netip.AddrPortFrom(netip.IPv4Unspecified(), uint16(port))
-		facts.Network.Sockets = append(facts.Network.Sockets, procfs.Socket{Protocol: procfs.TCP, State: procfs.Listening, Local: local, Inode: port})
+		facts.Network.Sockets = append(facts.Network.Sockets, procfs.Socket{Protocol: procfs.TCP, State: "0A", Local: local, Inode: port})
 	}
 	facts.Runtimes = []estate.RuntimeAnswer{{Place: estate.ContainerPlace{Runtime: "docker", User: "alice", UID: "1000"}, Containers: []estate.Container{c}}}
 	var h Host

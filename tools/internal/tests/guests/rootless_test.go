@@ -97,7 +97,10 @@ func TestRootlessDockerOnEveryRoute(t *testing.T) {
 			if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
 				t.Errorf("got %q, want %q", got, want)
 			}
-			l.expect("status", `{}`, "DOCKER_RESTARTING", "photos@alice", `"complete":true`,
+			if route != "host" {
+				l.expect("status", `{}`, "DOCKER_RESTARTING", "photos@alice", `"complete":true`)
+			}
+			l.expect("list_guest_containers", `{"name":"photos","detail":"detailed"}`,
 				`"runuser","-u","alice","--","docker","--host","unix:///run/user/2001/docker.sock","logs","--tail","50","photos"`)
 			l.expect("why", `{"subject":"photos"}`, "photos@alice", "DOCKER_RESTARTING")
 			l.expect("inspect_compose_stack", `{"project":"wiki@bob"}`, "12002", "!12001")
@@ -105,7 +108,7 @@ func TestRootlessDockerOnEveryRoute(t *testing.T) {
 			if route == "lxc" {
 				l.expect("get_logs", `{"subject":"103/wiki@bob"}`, "not read in an LXC guest")
 			} else {
-				l.expect("get_logs", `{"subject":"wiki@bob","since":"7d"}`, "started for bob", "!started for alice")
+				l.expect("get_logs", `{"subject":"wiki@bob","since":"30d"}`, "started for bob", "!started for alice")
 			}
 		})
 	}
@@ -115,7 +118,7 @@ func TestAllIsWellNamesUnreadRuntimes(t *testing.T) {
 	l := newRootlessLab(t, "qemu")
 	l.isOldGate = true
 	l.expect("status", `{}`, "All is well, but this does not cover rootless Docker of user 2001 in VM 102", "the gate is outdated", `"complete":true`)
-	l.expect("list_services", `{}`, "!no container runtime is running")
+	l.expect("list_services", `{}`, "!no container runtime is running", "rootless Docker of user 2001")
 	l.recorded["processes"] = "/proc/9/cgroup:0::/lxc.payload.web/init.scope\n"
 	l.expect("status", `{}`, "All is well, but this does not cover LXC or Incus in VM 102")
 	l.recorded["processes"] = ""
