@@ -52,7 +52,7 @@ func outputOfProgram(t *testing.T, f Form) output {
 		t.Fatalf("%s: %v", f.ID, err)
 	}
 	program := arguments[len(arguments)-1].Program
-	if program == "find" && slices.Contains(f.Argv, userCronPattern) { // its last rule only prunes
+	if program == "find" && (slices.Contains(f.Argv, userCronPattern) || slices.Contains(f.Argv, criTaskPattern)) { // its last rule only prunes
 		program = "grep"
 	}
 	has := func(option string, fits func(text string) bool) bool {
@@ -87,7 +87,7 @@ func outputOfProgram(t *testing.T, f Form) output {
 			return journalMetadata
 		}
 		selects := func(pattern string) bool { return "--grep="+pattern != notAnAgentRequest }
-		if !has("--grep", selects) && !has("--identifier", func(string) bool { return true }) {
+		if !has("--grep", selects) && !has("--identifier", isLiteral) {
 			return logText
 		}
 		return journalMessages

@@ -108,6 +108,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return "the usage of local filesystems", "the columns " + fields("--output")
 	case c.program == "systemctl" && c.has("--property"):
 		return "the state of the units " + codeList("and", c.operands(ValueArgument)...), "the properties " + fields("--property")
+	case c.program == "date":
+		return "the clock", "the time"
 	case c.program == "sleep":
 		return "nothing", "nothing"
 	case c.has("{container,network}"):
@@ -186,6 +188,9 @@ func (s *summariser) journal(c call) (reads, prints string) {
 		}
 	}
 	prints = "all messages, **unfiltered**"
+	if matches := c.operands(ValueArgument); len(matches) > 0 {
+		prints = "the entries selected by " + codeList("and", matches...)
+	}
 	if c.has("--grep") {
 		prints = "the " + s.meaning(filterMeanings, "--grep="+c.value("--grep"))
 	}

@@ -180,5 +180,17 @@ func sentForLogs(t *testing.T) map[string]bool {
 			sent[id] = true
 		}
 	}
+	recorded, err := os.ReadFile("internal/tests/guests/testdata/pods.txtar")
+	pods, openErr := fixtures.Open(recorded)
+	if err != nil || openErr != nil {
+		t.Fatal(err, openErr)
+	}
+	env := harness.WithLogs(t, harness.SimulatingLogs(pods), harness.FloodedJournals())
+	for _, quadlet := range []string{"212/photos", "213/photos"} {
+		harness.LogsOf(t, env, quadlet, `"since":"90d"`)
+	}
+	for id := range harness.CommandCounts(t, env) {
+		sent[id] = true
+	}
 	return sent
 }

@@ -56,7 +56,7 @@ func (s *Session) readRootlessPodman(p *DockerPlace, instance runtimes.Instance)
 	if user.IsJournalCut {
 		p.Place.Note += "; only the latest exits and restarts were read"
 	} else if len(user.Events) == 0 {
-		p.Place.Note += "; the journal has no recent events of Podman, so its own restarts are unknown"
+		p.Place.Note += "; the journal has no recent events of Podman, so some exits and restarts are unknown"
 	}
 	p.setFromFiles(containerstates.OfPodman(user, instance.Cgroups))
 	return nil

@@ -14,7 +14,7 @@ import (
 // above 4 KiB is null, and counts as Shortened.
 func ParseJournal(out []byte, read Read) Log {
 	j := journalReader{whole: Source{Host: read.Host, Kind: Journal}, known: names{}, bySource: map[Source][]record{}, cut: read.Cut}
-	j.units = map[Source]string{}
+	j.units, j.hasWriter = map[Source]string{}, map[Source]bool{}
 	for line := range bytes.Lines(out) {
 		j.readLine(line)
 	}
@@ -22,6 +22,7 @@ func ParseJournal(out []byte, read Read) Log {
 		slices.Reverse(records)
 	}
 	adoptOrphans(j.bySource)
+	j.joinLastWords()
 
 	isLimited := j.count > 0 && (j.cut || read.Limit > 0 && j.count+j.unreadable >= read.Limit)
 	if isLimited {
@@ -48,8 +49,9 @@ type journalReader struct {
 	known    names
 	bySource map[Source][]record
 	// units has the unit that last ran each container. Its last words can lack that field.
-	units  map[Source]string
-	oldest time.Time
+	units     map[Source]string
+	hasWriter map[Source]bool
+	oldest    time.Time
 	// count includes the messages that journalctl omitted.
 	count, omitted, unreadable int
 	cut                        bool
@@ -79,6 +81,9 @@ func (j *journalReader) add(at time.Time, fields *journalFields) {
 	}
 	source, r := fields.place(j.whole, j.known)
 	r.at = at
+	if source.Kind == Container && len(fields[fieldWritingUnit]) > 0 {
+		j.hasWriter[source] = true
+	}
 	if source.Kind == Container && j.units[source] == "" {
 		if unit := j.known.of(fields[fieldWritingUnit]); strings.HasSuffix(unit, ".service") && !hasAnyPrefix(unit, runtimeUnits) {
 			j.units[source] = unit
@@ -90,6 +95,23 @@ func (j *journalReader) add(at time.Time, fields *journalFields) {
 		records = slices.Grow(records, len(records))
 	}
 	j.bySource[source] = append(records, r)
+}
+
+// joinLastWords gives a user's container the messages under its name whose writer is unknown, unless
+// it has a namesake.
+func (j *journalReader) joinLastWords() {
+	owners := map[Source][]Source{}
+	for source := range j.hasWriter {
+		anybody := source
+		anybody.UID = ""
+		owners[anybody] = append(owners[anybody], source)
+	}
+	for anybody, known := range owners {
+		if len(known) == 1 && known[0] != anybody {
+			j.bySource[known[0]] = append(j.bySource[known[0]], j.bySource[anybody]...)
+			delete(j.bySource, anybody)
+		}
+	}
 }
 
 // runtimeUnits begin the names of units that pass on the output of unrelated containers.

@@ -1,0 +1,119 @@
+package guests
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/tools/txtar"
+
+	"pvelens/fixtures"
+	"pvelens/tools"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/show"
+)
+
+// podRecording returns the recording, and the output of other commands at that time.
+func podRecording(t *testing.T) (fixtures.Scenario, map[string]string) {
+	t.Helper()
+	text, err := os.ReadFile("testdata/pods.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	scenario, err := fixtures.Open(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	archive, err := txtar.ParseFile("testdata/pods-native.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	native := map[string]string{}
+	for _, f := range archive.Files {
+		native[f.Name] = string(f.Data)
+	}
+	return scenario, native
+}
+
+func TestPodsAndRootlessPodmanAgreeWithTheNativeCommands(t *testing.T) {
+	scenario, native := podRecording(t)
+	list := harness.MustCall[*tools.ContainerList](t, harness.ScenarioEnv(t, scenario), "list_guest_containers", `{"limit":100}`)
+	states := map[string]string{
+		"Running": "running", "Completed": "exited", "Error": "exited", "CrashLoopBackOff": "restarting", "ErrImageNeverPull": "created",
+		"running": "running", "exited": "exited", "created": "created", "auto-restart": "restarting", "failed": "exited", "dead": "exited",
+	}
+	var want []string
+	for line := range strings.Lines(native["kubectl get pods"] + native["podman ps"] + native["systemctl --user show"]) {
+		f := strings.Fields(line)
+		want = append(want, fmt.Sprintln(f[0], f[1], f[2], states[f[3]], f[4]))
+	}
+	got := show.Each(list.Items, func(c estate.Container) string {
+		name := show.Join("/", c.Pod, c.Unit)
+		if name == "" {
+			name = strings.TrimSuffix(c.Name, "@"+c.User)
+		}
+		return fmt.Sprintln(c.GuestName, c.Namespace+c.User, name, c.State, estate.ValueOr(c.Restarts, 0))
+	})
+	slices.Sort(want)
+	slices.Sort(got)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestOnlyFailingPodsAndQuadletsAreReported(t *testing.T) {
+	scenario, _ := podRecording(t)
+	list := harness.MustCall[*tools.ContainerList](t, harness.ScenarioEnv(t, scenario), "list_guest_containers", `{"limit":100,"detail":"detailed"}`)
+	got := map[string][]string{}
+	for _, f := range list.Findings {
+		workload, _, _ := strings.Cut(strings.TrimPrefix(f.Key, "systemd-"), "-")
+		got[f.Code] = append(got[f.Code], workload)
+		slices.Sort(got[f.Code])
+	}
+	want := map[string][]string{
+		"DOCKER_RESTARTING":     {"badinit", "crash", "nocommand", "quits", "syncer@alice", "zigbee"},
+		"DOCKER_EXITED_NONZERO": {"gaveup@alice"},
+		"DOCKER_DOWN":           {"noimage"},
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestToolsKnowPodsAndQuadlets(t *testing.T) {
+	scenario, native := podRecording(t)
+	replies := harness.LogReplies{"lxc-journal": harness.ReplyWith(harness.JournalOf(harness.DistinctMessages(5000)...))}
+	for _, id := range []string{"lxc-log-files", "lxc-named-journal"} {
+		replies[id] = harness.ReplyWith(harness.Stdout(native[id]))
+	}
+	for _, c := range []struct{ question, want, never string }{
+		{`diagnose {"subject":"213/zigbee"}`, "keeps restarting", "docker logs"},
+		{`diagnose {"subject":"212/sync"}`, "_SYSTEMD_USER_UNIT=sync.service", "podman logs"},
+		{`diagnose {"subject":"212/wiki"}`, "readiness and ingresses", "is not running"},
+		{`get_logs {"subject":"213/zigbee"}`, `"Error: no adapter found`, "mqtt"},
+		{`get_logs {"subject":"213/photos","since":"90d"}`, "thumbnail failed", "zigbee"},
+		{`list_services {"guest":"212"}`, "systemd-photos@alice", "backup-"},
+	} {
+		got := harness.Ask(t, harness.WithLogs(t, harness.SimulatingLogs(scenario), replies), c.question)
+		if !strings.Contains(got, c.want) || strings.Contains(got, c.never) {
+			t.Errorf("%s: want %q without %q, got %s", c.question, c.want, c.never, got)
+		}
+	}
+	if _, err := harness.Call(t, harness.ScenarioEnv(t, scenario), "get_logs", harness.SubjectArgs("213/zigbee")); err == nil {
+		t.Error("a pod's log was read without log access")
+	}
+}
+
+func TestAnOlderGateLeavesPodsUnread(t *testing.T) {
+	scenario, _ := podRecording(t)
+	refused := harness.ReplyWith(fixtures.Answer{Exit: 126, Stderr: []byte("pvelens-gate: refused (no-form)\n")})
+	env := harness.WithLogs(t, scenario, harness.LogReplies{"lxc-pod-files": refused})
+	list := harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{"guest":"213"}`)
+	if unread := list.Places[0].Unread; len(unread) != 1 || unread[0].Runtime != "kubernetes" {
+		t.Errorf("got %+v", list.Places)
+	}
+}
