@@ -54,6 +54,7 @@ var composed = map[string][]string{
 	`"rootless-docker-containers"`: {"lxc-rootless-docker-containers", "qemu-rootless-docker-containers", "host-rootless-docker-containers"},
 	`"rootless-docker-settings"`:   {"lxc-rootless-docker-settings", "qemu-rootless-docker-settings", "host-rootless-docker-settings"},
 	`"rootless-docker-logs"`:       {"qemu-rootless-docker-logs", "host-rootless-docker-logs"},
+	`"named-journal"`:              {"lxc-named-journal", "qemu-named-journal"},
 	`"docker-overview"`:            {"lxc-docker-overview", "qemu-docker-overview", "host-docker-overview"},
 	`"directories", 124`:           {"lxc-directories", "qemu-directories", "host-directories"},
 	`"mount-owners"`:               {"qemu-mount-owners", "host-mount-owners"},
@@ -69,8 +70,10 @@ var composed = map[string][]string{
 	`"image-inspect"`: {
 		"lxc-docker-image-inspect", "qemu-docker-image-inspect", "host-docker-image-inspect",
 		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
+		"lxc-rootless-docker-image-inspect", "qemu-rootless-docker-image-inspect", "host-rootless-docker-image-inspect",
 	},
 	`p.Place.Type+"-"+program+"-"+verb`: {
+		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files",
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-podman-ps", "qemu-podman-inspect",
 		"host-docker-ps", "host-docker-inspect", "host-docker-version", "host-podman-ps", "host-podman-inspect",

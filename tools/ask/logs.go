@@ -25,7 +25,9 @@ const (
 	PodmanHealth   LogCommand = "podman-health"
 	TaskLog        LogCommand = "task-log"
 
+	RootlessDockerLog   LogCommand = "rootless-docker-logs" // takes a UID before the ID
 	BackupServerTaskLog LogCommand = "pbs-task-log"
+	NamedJournalLog     LogCommand = "named-journal"
 )
 
 // A LogReply is what a log command printed. It is not redacted yet.
@@ -79,6 +81,9 @@ func (s *Session) readLog(e *Entry, guest *Place, command LogCommand, values []s
 	read, err := Once(s, question{e: e, form: "log " + id, values: strings.Join(values, " ")}, func() (logOutput, error) {
 		if out, isPart := s.takePart(e, id, values); isPart {
 			return logOutput{Output: out}, nil
+		}
+		if command == RootlessDockerLog {
+			return s.readRootlessLog(place, values)
 		}
 		if place.Place.Type == "qemu" {
 			return s.readVMLog(place, command, id, values)
@@ -155,7 +160,7 @@ func logFailure(command LogCommand, out Output) error {
 	says := func(words string) bool { return out.Exit != 0 && bytes.Contains(bytes.ToLower(own), []byte(words)) }
 	failed := out.Exit != 0
 	switch command {
-	case JournalLog, UnitJournalLog:
+	case JournalLog, UnitJournalLog, NamedJournalLog:
 		if parse.WithoutSystemd(out.Exit, own) && !says("/usr/sbin/pct") {
 			return ErrNoJournal
 		}
@@ -166,7 +171,7 @@ func logFailure(command LogCommand, out Output) error {
 			return Errorf(show.PermissionDenied, "this user may not read some of them").WithHint("log in as root, or use the gate")
 		}
 		failed = out.Exit > 1 || out.Exit == 1 && findError.Match(missingPath.ReplaceAll(own, nil))
-	case DockerLog, PodmanLog:
+	case DockerLog, PodmanLog, RootlessDockerLog:
 		if says("does not support reading") || says("'none' log driver") {
 			return ErrNoLogKept
 		}

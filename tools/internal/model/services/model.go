@@ -112,6 +112,8 @@ const (
 	DevicesPart    Part = "devices"
 	RoutesPart     Part = "routes"
 	TunnelsPart    Part = "tunnels"
+	// RootlessDockerPart is apart from ContainersPart, so that no user can hide root's containers.
+	RootlessDockerPart Part = "rootless containers"
 	// ContainerPortsPart is marked if reading failed. Only [Service.Sockets] says that it succeeded.
 	ContainerPortsPart Part = "container ports"
 )
@@ -165,6 +167,8 @@ const (
 	Docker  Kind = "docker"
 	Podman  Kind = "podman"
 	Program Kind = "process"
+	// Kubernetes is one container of a pod.
+	Kubernetes Kind = "kubernetes"
 	// BarePort is a listener whose process is not known: one of the kernel, one that systemd holds
 	// until the first connection, or one that the user may not inspect.
 	BarePort Kind = "port"
