@@ -117,9 +117,19 @@ func TestDocsLinks(t *testing.T) {
 				t.Errorf("%s links to %s#%s, which is no heading", path, m[1], m[2])
 			}
 		}
-		listed := strings.Contains(pages[filepath.Join(root(t), "README.md")], "(docs/"+filepath.Base(path)+")")
-		if filepath.Base(filepath.Dir(path)) == "docs" && filepath.Dir(path) != root(t) && !listed {
-			t.Errorf("README.md does not list %s", path)
+	}
+}
+
+func TestDocsIndexListsEveryPage(t *testing.T) {
+	pages, docs := manualPages(t), filepath.Join(root(t), "docs")
+	if !strings.Contains(pages[filepath.Join(root(t), "README.md")], "(docs/README.md)") {
+		t.Error("README.md does not link to the index")
+	}
+	index := filepath.Join(docs, "README.md")
+	for path := range pages {
+		name, inDocs := strings.CutPrefix(path, docs+string(filepath.Separator))
+		if inDocs && path != index && !strings.Contains(pages[index], "("+filepath.ToSlash(name)+")") {
+			t.Errorf("docs/README.md does not list %s", name)
 		}
 	}
 }
