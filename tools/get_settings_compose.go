@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -22,7 +23,7 @@ func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, er
 	if err != nil {
 		return listing, err
 	}
-	all := estate.Containers(ask.Answers(places)...)
+	all := containersIn(places)
 	isChosen := containersNamed(all, name)
 	if name != "" && !slices.ContainsFunc(all, isChosen) && s.IsComplete() {
 		return listing, unknownStack(all, name)
@@ -53,17 +54,36 @@ func composePlaces(s *ask.Session, subject ask.Text) (places []*ask.DockerPlace,
 		return nil, "", err
 	}
 	name = string(subject)
-	if named := placesNamed(s, inv, places, subject); named != nil {
-		places, name = named, ""
-	} else if slash := strings.LastIndex(name, "/"); slash > 0 {
+	machines := askRuntimes(s, placesNamed(s, inv, places, subject))
+	if machines != nil && (ask.Digits(name) || containersIn(machines) != nil) {
+		return machines, "", nil
+	}
+	if slash := strings.LastIndex(name, "/"); slash > 0 && machines == nil {
 		if named := placesNamed(s, inv, places, subject[:slash]); named != nil {
-			places, name = named, name[slash+1:]
+			return askRuntimes(s, named), name[slash+1:], nil
 		}
+	}
+	// A guest without containers may share its name with a stack elsewhere.
+	places = askRuntimes(s, places)
+	if all := containersIn(places); machines != nil && !slices.ContainsFunc(all, containersNamed(all, name)) {
+		return machines, "", nil
+	}
+	return places, name, nil
+}
+
+// askRuntimes finds out why a machine has no running runtime only if it is the only one.
+func askRuntimes(s *ask.Session, places []*ask.DockerPlace) []*ask.DockerPlace {
+	if len(places) == 0 {
+		return nil
 	}
 	for _, p := range places {
 		p.Brief = len(places) > 1
 	}
-	return s.AskDocker(places), name, nil
+	return s.AskDocker(places)
+}
+
+func containersIn(places []*ask.DockerPlace) []estate.Container {
+	return estate.Containers(ask.Answers(places)...)
 }
 
 // containersNamed prefers a stack to a container, and that to a service. One-off containers and
@@ -94,7 +114,7 @@ func unknownStack(all []estate.Container, name string) error {
 
 // undescribed names the chosen containers of other runtimes and, if asked, the places that were not searched.
 func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool, withUnsearched bool) (notes []string) {
-	var unsearched []string
+	unsearched := map[string][]string{} // by reason
 	for _, p := range places {
 		if chosen := show.Only(p.Containers, isChosen); chosen != nil && p.Place.Runtime != string(runtimes.Docker) {
 			names := show.Each(chosen, func(c estate.Container) string { return show.ID(c.Name) })
@@ -102,14 +122,17 @@ func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool
 				". Only Docker's containers can be shown as Compose.")
 		}
 		if p.Place.Status != estate.PlaceOK && (p.Off() || p.HasRuntime() || len(places) == 1) {
-			unsearched = append(unsearched, p.Name()+", because "+p.Place.Reason)
+			unsearched[p.Place.Reason] = append(unsearched[p.Place.Reason], p.Name())
 		}
 		for _, runtime := range p.Place.Unread {
-			unsearched = append(unsearched, runtime.String()+" in "+p.Name())
+			unsearched[runtime.Reason] = append(unsearched[runtime.Reason], runtime.String()+" in "+p.Name())
 		}
 	}
-	if withUnsearched && unsearched != nil {
-		notes = append(notes, "Not searched: "+show.Few(unsearched)+".")
+	if !withUnsearched {
+		return notes
+	}
+	for _, reason := range slices.Sorted(maps.Keys(unsearched)) {
+		notes = append(notes, "Not searched ("+reason+"): "+show.Few(unsearched[reason])+".")
 	}
 	return notes
 }
