@@ -41,7 +41,7 @@ func podRecording(t *testing.T) (fixtures.Scenario, map[string]string) {
 
 func TestPodsAndRootlessPodmanAgreeWithTheNativeCommands(t *testing.T) {
 	scenario, native := podRecording(t)
-	list := harness.MustCall[*tools.ContainerList](t, harness.ScenarioEnv(t, scenario), "list_guest_containers", `{"limit":100}`)
+	list := harness.MustCall[*tools.ContainerList](t, harness.ScenarioEnv(t, scenario), "list_guest_containers", `{"limit":100,"detail":"detailed"}`)
 	states := map[string]string{
 		"Running": "running", "Completed": "exited", "Error": "exited", "CrashLoopBackOff": "restarting", "ErrImageNeverPull": "created",
 		"running": "running", "exited": "exited", "created": "created", "auto-restart": "restarting", "failed": "exited", "dead": "exited",
