@@ -210,7 +210,7 @@ func TestMermaidWithTheRealRenderer(t *testing.T) {
 	}
 	b.expect(`mermaid.render("lab", `+source(m)+`).then(r => (document.body.innerHTML = r.svg, "drawn"), String)`, "drawn")
 	b.expect(`document.querySelectorAll("a, img, script, math, em, strong, .fa").length`, "0")
-	text := b.eval(`[...document.querySelectorAll(".node")].map(box => box.textContent).join("\n")`)
+	text := b.eval(`[...document.querySelectorAll(".node")].map(box => box.textContent).join("\n").replaceAll("\u2060", "")`)
 	for i, name := range hostileNames {
 		if !strings.Contains(text, fmt.Sprintf("%sCT %d%[1]s", name, i)) {
 			t.Errorf("%q is not shown as it is: %q", name, text)

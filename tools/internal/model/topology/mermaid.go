@@ -204,11 +204,15 @@ func stateNote(item *Item) string {
 	return show.If(item.State != Up && item.State != "", " <i>("+string(item.State)+")</i>")
 }
 
+// mermaidSequences puts an invisible word joiner into what Mermaid 11 interprets even after it has
+// decoded entities: icons, formulas, line breaks and its own placeholders for entities.
+var mermaidSequences = strings.NewReplacer(":fa", ":\u2060fa", "$", "$\u2060", `\`, "\\\u2060", "ﬂ", "ﬂ\u2060", "¶", "¶\u2060")
+
 // mermaidText writes all but the plainest characters as entities, because Mermaid finds directives,
-// Markdown, HTML, icons and formulas even in a quoted label. That includes spaces, as in "direction TB".
+// Markdown and HTML even in a quoted label. That includes spaces, as in "direction TB".
 func mermaidText(text string) string {
 	var b strings.Builder
-	for _, r := range show.Clip(text, diagramName) {
+	for _, r := range mermaidSequences.Replace(show.Clip(text, diagramName)) {
 		if unicode.IsDigit(r) || r == '-' || r == '.' || r <= unicode.MaxASCII && unicode.IsLetter(r) {
 			b.WriteRune(r)
 		} else {
