@@ -23,6 +23,7 @@ const (
 	mapColumns     = 5  // of guests, on a desktop
 	detailedGuests = 60 // with more guests, their contents move into their panels
 	wideTileLines  = 14 // a longer guest spreads over its node's width
+	maxColumnLines = 36 // taller nodes go one below the other
 )
 
 // A labMap arranges a topology as nested tiles. The browser does the rest of the layout.
@@ -128,6 +129,11 @@ func (m *labMap) shareWidth() {
 	for row := range slices.Chunk(narrow, mapColumns) {
 		for range mapColumns - len(row) {
 			slices.MaxFunc(row, func(a, b *tile) int { return cmp.Compare(height(a), height(b)) }).Span++
+		}
+		if slices.ContainsFunc(row, func(t *tile) bool { return height(t) > maxColumnLines }) {
+			for _, area := range row {
+				area.Span = mapColumns
+			}
 		}
 	}
 }
