@@ -54,6 +54,7 @@ var composed = map[string][]string{
 	`"rootless-docker-containers"`: {"lxc-rootless-docker-containers", "qemu-rootless-docker-containers", "host-rootless-docker-containers"},
 	`"rootless-docker-settings"`:   {"lxc-rootless-docker-settings", "qemu-rootless-docker-settings", "host-rootless-docker-settings"},
 	`"rootless-docker-logs"`:       {"qemu-rootless-docker-logs", "host-rootless-docker-logs"},
+	`"named-journal"`:              {"lxc-named-journal", "qemu-named-journal"},
 	`"docker-overview"`:            {"lxc-docker-overview", "qemu-docker-overview", "host-docker-overview"},
 	`"directories", 124`:           {"lxc-directories", "qemu-directories", "host-directories"},
 	`"mount-owners"`:               {"qemu-mount-owners", "host-mount-owners"},
@@ -69,6 +70,7 @@ var composed = map[string][]string{
 	`"image-inspect"`: {
 		"lxc-docker-image-inspect", "qemu-docker-image-inspect", "host-docker-image-inspect",
 		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
+		"lxc-rootless-docker-image-inspect", "qemu-rootless-docker-image-inspect", "host-rootless-docker-image-inspect",
 	},
 	`p.Place.Type+"-"+program+"-"+verb`: {
 		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files",
@@ -177,6 +179,18 @@ func sentForLogs(t *testing.T) map[string]bool {
 		for id := range harness.CommandCounts(t, env) {
 			sent[id] = true
 		}
+	}
+	recorded, err := os.ReadFile("internal/tests/guests/testdata/pods.txtar")
+	pods, openErr := fixtures.Open(recorded)
+	if err != nil || openErr != nil {
+		t.Fatal(err, openErr)
+	}
+	env := harness.WithLogs(t, harness.SimulatingLogs(pods), harness.FloodedJournals())
+	for _, quadlet := range []string{"212/photos", "213/photos"} {
+		harness.LogsOf(t, env, quadlet, `"since":"90d"`)
+	}
+	for id := range harness.CommandCounts(t, env) {
+		sent[id] = true
 	}
 	return sent
 }
