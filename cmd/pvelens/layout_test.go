@@ -133,7 +133,7 @@ var mayImportInternal = map[string]string{
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
 	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime phrase runtimes",
 	"collect/inspect":      "ask estate parse show busybox facts firewall machine netfilter survey",
-	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext services statefile",
+	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext runtimes services statefile",
 	"collect/overtime":     "../profiles ask show",
 	"collect/pvesettings":  "../allowlist ask estate parse show access locate pveconfig settings",
 	"collect/recent":       "supervisor ask parse show services treesearch",

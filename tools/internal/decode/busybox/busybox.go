@@ -11,7 +11,7 @@ import (
 )
 
 // rejection matches the messages of BusyBox's find, and of getopt in glibc and musl.
-var rejection = regexp.MustCompile(`(?m)^(?:find|grep|df|stat): (?:unrecognized(?::| option)|invalid option)|^BusyBox v`)
+var rejection = regexp.MustCompile(`(?m)^(?:find|grep|df|stat|env): (?:unrecognized(?::| option)|invalid option)|^BusyBox v`)
 
 // Rejected reports whether a program printed nothing because it lacks one of GNU's options.
 func Rejected(stdout, stderr []byte) bool { return len(stdout) == 0 && rejection.Match(stderr) }
