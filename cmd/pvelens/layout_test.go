@@ -109,7 +109,7 @@ var mayImportInternal = map[string]string{
 	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs runtimes",
-	"model/topology":    "",
+	"model/topology":    "show",
 	"model/settings":    "show",
 	"model/access":      "parse show settings",
 	"model/pveconfig":   "parse show settings",
@@ -186,7 +186,7 @@ var internalImports = map[string]string{
 	"tools/judge":     "runtimes topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
-	"tools/web":       "uptime logscope servicelist timeline",
+	"tools/web":       "uptime logscope servicelist timeline topology",
 
 	"tools/addressbook": "dhcp guestaddresses workloadread",
 }
