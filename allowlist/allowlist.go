@@ -35,10 +35,7 @@ var programs = []program{
 		name: "timeout", options: "-k=NUMBER -v", operands: lines{"NUMBER COMMAND"},
 		why: "Signals only the command that it started.",
 	},
-	{
-		name: "sudo", options: "-n", operands: lines{"-- COMMAND"},
-		why: "Only changes the user.",
-	},
+	{name: "sudo", options: "-n", operands: lines{"-- COMMAND"}, why: "Only changes the user."},
 	{
 		name: "setpriv", options: "--reuid={uid} --regid=65534 --clear-groups --no-new-privs",
 		operands: lines{"COMMAND"}, why: "Only gives up root's rights.",
@@ -114,9 +111,8 @@ var programs = []program{
 		why:      "show prints properties, and starts no unit.",
 	},
 	{
-		name: "ip", options: "-j -d -4",
+		name: "ip", options: "-j -d -4", why: "show only dumps kernel tables.",
 		operands: lines{"addr show", "neigh show", "route show table all", "rule show"},
-		why:      "show only dumps kernel tables.",
 	},
 	{
 		name: "bridge", options: "-j -compressvlans", operands: lines{"vlan show"},

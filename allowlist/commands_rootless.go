@@ -296,6 +296,37 @@ var rootlessCommands = []Form{
 		output: logText,
 	},
 	{
+		ID:  "lxc-rootless-docker-logs",
+		Why: "A rootless container's output and health checks in a container",
+		Reveals: "The user's name, and the same as qemu-docker-health and " +
+			"qemu-docker-logs",
+		Argv: argv{
+			"/usr/sbin/pct", "exec", "{vmid}", "--",
+			"env", "-i", "-C", "/", GuestPath, "HOME=/",
+			"timeout", "-k", "1", "7", "prlimit", "--data=1073741824",
+			"setpriv", "--reuid", "{uid}", "--regid=65534", "--clear-groups",
+			"--no-new-privs", "find", userSocket, "-maxdepth", "0",
+			"-not", "-type", "s", "-o", "-not", "-uid", "{uid}", "-o",
+			"-printf", `%u\n`, "-false", "-o",
+
+			"-path", userSocket, "-printf", `\0qemu-docker-health\n`, "-exec",
+			"docker", "--host", "unix://" + userSocket,
+			"container", "inspect", "--format", healthTemplate, "{cid}",
+			";", "-printf", partSucceeded, "-false", "-o",
+
+			"-path", userSocket, "-printf", `\0qemu-docker-logs\n`, "-exec",
+			"docker", "--host", "unix://" + userSocket,
+			"container", "logs", "--timestamps", "--tail", "{lines}", "{cid}",
+			";", "-printf", partSucceeded, "-false", "-o",
+
+			"-prune",
+		},
+
+		Role: PVE, Rights: Root, Effect: Enters, Since: 9,
+		Limit: 25, Cap: 16 * mib, exits: search, after: rootlessInContainer,
+		output: logText, variantOf: "qemu-rootless-docker-logs",
+	},
+	{
 		ID:  "host-rootless-docker-logs",
 		Why: "A rootless container's output and health checks on a host",
 		Reveals: "The user's name, and the same as qemu-docker-health and " +

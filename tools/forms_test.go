@@ -53,7 +53,7 @@ var composed = map[string][]string{
 	`"docker-settings-inspect"`:    {"lxc-docker-settings-inspect", "qemu-docker-settings-inspect", "host-docker-settings-inspect"},
 	`"rootless-docker-containers"`: {"lxc-rootless-docker-containers", "qemu-rootless-docker-containers", "host-rootless-docker-containers"},
 	`"rootless-docker-settings"`:   {"lxc-rootless-docker-settings", "qemu-rootless-docker-settings", "host-rootless-docker-settings"},
-	`"rootless-docker-logs"`:       {"qemu-rootless-docker-logs", "host-rootless-docker-logs"},
+	`"rootless-docker-logs"`:       {"lxc-rootless-docker-logs", "qemu-rootless-docker-logs", "host-rootless-docker-logs"},
 	`"named-journal"`:              {"lxc-named-journal", "qemu-named-journal"},
 	`"docker-overview"`:            {"lxc-docker-overview", "qemu-docker-overview", "host-docker-overview"},
 	`"directories", 124`:           {"lxc-directories", "qemu-directories", "host-directories"},

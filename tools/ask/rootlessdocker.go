@@ -142,12 +142,9 @@ func withoutUserName(out Output) (Output, error) {
 
 // readRootlessLog takes a UID and a container's ID after any VMID.
 func (s *Session) readRootlessLog(p *DockerPlace, values []string) (log logOutput, err error) {
-	if p.Place.Type == "lxc" {
-		return log, NotInspectable(p.Guest.Subject(), "logs of rootless Docker are not read in an LXC guest")
-	}
 	id := p.Place.Type + "-" + string(RootlessDockerLog)
 	withLines := func(lines string) []string { return append(slices.Clone(values), lines) }
-	if p.Guest == nil {
+	if p.Place.Type != "qemu" {
 		log.Output, err = s.Exec(s.Ctx, p.Entry, id, withLines("1000")...)
 	} else if log.Output, err = s.readLogInVM(p, id, withLines("1000")); err == errReplyTooLarge {
 		log.limit = 100

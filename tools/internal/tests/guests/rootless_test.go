@@ -54,7 +54,7 @@ func (l *rootlessLab) env() *ask.Env {
 		base, key = "container-crash-loop", "box/host-rootless-docker-%s+%s.out"
 	}
 	for name, text := range l.recorded {
-		if command, values, ok := strings.Cut(name, "+"); ok && l.route+command != "lxclogs" {
+		if command, values, ok := strings.Cut(name, "+"); ok {
 			entries[fmt.Sprintf(key, command, values)] = text
 		}
 	}
@@ -105,11 +105,7 @@ func TestRootlessDockerOnEveryRoute(t *testing.T) {
 			l.expect("why", `{"subject":"photos"}`, "photos@alice", "DOCKER_RESTARTING")
 			l.expect("inspect_compose_stack", `{"project":"wiki@bob"}`, "12002", "!12001")
 			l.expect("get_settings", `{"topic":"docker_containers","subject":"wiki@alice"}`, "12001", "!12002")
-			if route == "lxc" {
-				l.expect("get_logs", `{"subject":"103/wiki@bob"}`, "not read in an LXC guest")
-			} else {
-				l.expect("get_logs", `{"subject":"wiki@bob","since":"30d"}`, "started for bob", "!started for alice")
-			}
+			l.expect("get_logs", `{"subject":"wiki@bob","since":"30d"}`, "started for bob", "!started for alice")
 		})
 	}
 }

@@ -69,6 +69,7 @@ var beyondScenarios = map[string]string{
 	"qemu-rootless-docker-settings":   needsRootless,
 	"lxc-rootless-docker-settings":    needsRootless,
 	"host-rootless-docker-settings":   needsRootless,
+	"lxc-rootless-docker-logs":        needsRootless,
 	"qemu-rootless-docker-logs":       needsRootless,
 	"host-rootless-docker-logs":       needsRootless,
 
