@@ -103,7 +103,7 @@ func listUpdates(s *ask.Session, in pendingUpdatesIn, options UpdatesOptions) (*
 			}
 		},
 	)
-	if isAboutGuests {
+	if isAboutGuests || estate.ValueOr(options.Registries, false) {
 		reportFailures(s, forImages.Gaps())
 	}
 	if !out.withGuests && len(inventoryGuests(hosts.inv)) > 0 {

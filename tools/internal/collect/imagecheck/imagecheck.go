@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/internal/collect/registry"
 	"pvelens/tools/internal/collect/workloadread"
 	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/imagetags"
 	"pvelens/tools/internal/model/imageupdates"
 	"pvelens/tools/show"
 	"pvelens/transport"
@@ -104,12 +105,20 @@ func candidates(daemons []*imageupdates.Daemon, excluded []string) (containers [
 	return containers, images
 }
 
+// failures are the reasons that do not lie in an image, so that a later call may know more.
+var failures = []imagetags.Reason{
+	imagetags.Unreachable, imagetags.Untrusted, imagetags.RateLimited, imagetags.BadReply, imagetags.TimedOut, imagetags.Postponed, imagetags.NoState,
+}
+
 // lookUp returns the time of the oldest answer, or "" if there was none.
 func lookUp(s *ask.Session, containers []*imageupdates.Container, images []registry.Image) (oldest string) {
 	client := registry.Client{Pool: s.Pool, Cache: registry.CacheBeside(s.History), Now: s.Now, Script: s.Registries}
 	ctx := transport.AskedBy(s.Ctx, transport.Asker{Tool: s.Tool, Client: ask.Client(s.Caller), Profile: s.Profile.Name})
 	for i, verdict := range client.Check(ctx, images) {
 		containers[i].Apply(verdict)
+		if slices.Contains(failures, verdict.Reason) {
+			s.Miss("", ask.Errorf(show.HostUnreachable, "some images were not checked: %s", verdict.Reason.Text()))
+		}
 		if at := show.At(verdict.CheckedAt.Unix()); !verdict.CheckedAt.IsZero() && (oldest == "" || at < oldest) {
 			oldest = at
 		}

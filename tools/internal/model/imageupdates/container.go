@@ -86,7 +86,7 @@ func (c *Container) describe(image *Image, now time.Time) {
 	if image == nil {
 		return
 	}
-	if !c.isBuiltLocally(image) { // whose label is that of its base
+	if !c.isBuiltLocally(image) && !c.seemsBuiltLocally(image) { // whose label is that of its base
 		c.Version = versionOf(c.ref.Tag, image.Version)
 	}
 	if built, known := image.builtAt(); known {
@@ -114,6 +114,8 @@ func (c *Container) judgeLocally(images map[string]*Image, unread string) {
 		c.Reason = "the image is named only by its ID"
 	case c.isBuiltLocally(image), image.digestsIn(c.ref) == nil && !c.isSuperseded():
 		c.Reason = "the image was built, loaded or named locally"
+	case c.seemsBuiltLocally(image):
+		c.Reason = "the image seems to be a local build, since it is as old as its tag"
 	case image.digestsIn(c.ref) == nil:
 		c.Reason = "the running image has no digest to look up"
 	default:
@@ -125,7 +127,13 @@ func (c *Container) judgeLocally(images map[string]*Image, unread string) {
 func (c *Container) isBuiltLocally(image *Image) bool {
 	project, name := c.project(), strings.TrimPrefix(c.ref.Repository, "library/")
 	isOfCompose := image.Project == project || name == project+"-"+c.of.Service || name == project+"_"+c.of.Service
-	return project != "" && isOfCompose || c.ref.Registry == "localhost" || image.wasTaggedAsBuilt()
+	return project != "" && isOfCompose || c.ref.Registry == "localhost"
+}
+
+// seemsBuiltLocally is limited to Docker Hub, to which any short name belongs. Elsewhere, such an
+// image is more often one that its owner has just published.
+func (c *Container) seemsBuiltLocally(image *Image) bool {
+	return c.ref.Registry == "docker.io" && image.wasTaggedAsBuilt()
 }
 
 // project is the name that Compose knows.

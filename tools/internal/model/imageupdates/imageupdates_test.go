@@ -74,6 +74,7 @@ func TestWhichImagesAreLookedUp(t *testing.T) {
 		"named by Compose 1":     {"shop_web", "", nil, false},
 		"built by Compose":       {"caddy:2", "", func(_ *shop, _ *estate.Container, i *Image) { i.Project = "shop" }, false},
 		"built with containerd":  {"caddy:2", "", func(_ *shop, _ *estate.Container, i *Image) { i.Tagged = "2026-01-01T00:00:09Z" }, false},
+		"just published":         {"ghcr.io/a/b", "", func(_ *shop, _ *estate.Container, i *Image) { i.Tagged = i.Created }, true},
 		"built by Podman":        {"localhost/app", "", nil, false},
 		"renamed":                {"secret", "", func(_ *shop, _ *estate.Container, i *Image) { i.Digests[0] = "nginx" + someDigest }, false},
 		"an add-on":              {"a/b", "", func(_ *shop, c *estate.Container, _ *Image) { c.Supervised = true }, false},

@@ -109,7 +109,7 @@ func OtherTables(r Report) []show.Table {
 	if slices.ContainsFunc(r.OutdatedStacks, func(s Stack) bool { return s.Commands != nil }) {
 		t = t.Noted("Add any --env-file or variables with which you start a stack to its commands.")
 	}
-	t = t.Noted(r.RegistriesOff, show.If(r.RegistriesAskedAt != "", "The registries' answers date from "+r.RegistriesAskedAt+"."))
+	t = t.Noted(r.RegistriesOff, show.If(r.RegistriesAskedAt != "", "Registries were asked at "+r.RegistriesAskedAt+"."))
 	if t.Rows == nil && t.Notes == nil {
 		return nil
 	}

@@ -148,3 +148,16 @@ func TestImagesOfRootlessDocker(t *testing.T) {
 		l.expect("pending_updates", `{}`, `"project":"wiki@alice"`, "pulled_not_in_use", "as user alice", "@bob", "!as user bob", "!docker compose")
 	}
 }
+
+func TestImagesOfAFailingRegistryMakeTheFlagsResultIncomplete(t *testing.T) {
+	env := withRegistries(demoWithRegistries(t, fixtures.Options{}), "grafana/grafana !rate_limited")
+	for _, flag := range []*bool{nil, new(true)} {
+		r, err := tools.UpdatesTool(&tools.UpdatesOptions{Registries: flag}).Call(t.Context(), env, []byte(`{}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := imageStates(r.(*tools.UpdatesList))["grafana"]; !strings.Contains(got, "unknown") || r.Head().Complete != (flag == nil) {
+			t.Errorf("flag %v: %q, complete %v", flag != nil, got, r.Head().Complete)
+		}
+	}
+}

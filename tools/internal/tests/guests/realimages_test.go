@@ -138,6 +138,9 @@ func testRealDockerImages(t *testing.T, usesContainerd bool) {
 		"shop-pulled-1": "1.2.0 outdated pulled", "shop-moved-1": "1.3.0 outdated moved",
 		"built": "unknown: the image was built, loaded or named locally",
 	}
+	if usesContainerd {
+		want["built"] = "unknown: the image seems to be a local build, since it is as old as its tag"
+	}
 	if out, _ := l.here(nil, "docker", "image", "inspect", oldStable); usesContainerd && strings.Contains(out, "No such image") {
 		want["shop-pulled-1"] = "outdated pulled" // the pull has deleted the image with its labels
 	}
