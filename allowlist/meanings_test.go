@@ -144,6 +144,7 @@ var filterMeanings = map[string]string{
 
 	dockerSettingsTemplate: "its ID and name, the values of the keys and options that [dockersettings.go](dockersettings.go) lists, " +
 		"security options other than a seccomp profile, the names of a network's containers, and the name alone of any other key that is set",
+	dockerImageTemplate: "its ID, tags and digests, when it was built and tagged, and its version and Compose project labels",
 	dockerOverviewTemplate: "the ID of each network, or the daemon's host name, version, data root, drivers, runtimes, address pools, security options, " +
 		"switches and insecure networks, and only whether it has proxies, mirrors, insecure registries, labels, generic resources or arguments for a runtime",
 
