@@ -109,7 +109,7 @@ var mayImportInternal = map[string]string{
 	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs runtimes",
-	"model/topology":    "",
+	"model/topology":    "show",
 	"model/settings":    "show",
 	"model/access":      "parse show settings",
 	"model/pveconfig":   "parse show settings",
@@ -133,7 +133,7 @@ var mayImportInternal = map[string]string{
 	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
 	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime phrase runtimes",
 	"collect/inspect":      "ask estate parse show busybox facts firewall machine netfilter survey",
-	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext services statefile",
+	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext runtimes services statefile",
 	"collect/overtime":     "../profiles ask show",
 	"collect/pvesettings":  "../allowlist ask estate parse show access locate pveconfig settings",
 	"collect/recent":       "supervisor ask parse show services treesearch",
@@ -186,7 +186,7 @@ var internalImports = map[string]string{
 	"tools/judge":     "runtimes topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
-	"tools/web":       "uptime logscope servicelist timeline",
+	"tools/web":       "uptime logscope servicelist timeline topology",
 
 	"tools/addressbook": "dhcp guestaddresses workloadread",
 }
