@@ -49,6 +49,8 @@ func routedHomelab(t *testing.T, h *harness.VMHomelab) fixtures.Scenario {
 			`"total-bytes":30000000000,"used-bytes":10000000000}]}`,
 		"birch/qemu-df+102.inner.out":      "Filesystem Type Used Avail Mounted on\n/dev/sda1 ext4 10000000000 20000000000 /\n",
 		"birch/qemu-sockets+102.inner.out": "/etc/mtab: / ext4\n",
+
+		"birch/qemu-podman-files+102.inner.out": "1800000000.0+0000\n",
 	}
 	return harness.WithBundles(h.Scenario(t))
 }
@@ -416,7 +418,7 @@ func TestTheLoginLeavesNoTraceInAReply(t *testing.T) {
 		}
 		return r, nil
 	}
-	vm.expect(vm.start(), askContainers, isComplete, "other users run rootless podman")
+	vm.expect(vm.start(), askContainers, isComplete, harness.ContainerID("own")[:12], `"runtime":"podman","user":"1000"`)
 	vm.expect(vm.start(), askLog, harness.Ask(t, vm.withoutRoute(), askLog))
 }
 
