@@ -114,6 +114,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return "nothing", "nothing"
 	case c.has("{container,network}"):
 		return "Docker's record of each given container or network", s.meaning(filterMeanings, c.value("--format"))
+	case c.has("image") && c.has("inspect"):
+		return "the runtime's record of each given image", s.meaning(filterMeanings, c.value("--format"))
 	case c.has("{info,ls}"):
 		return "Docker's list of networks, or its report on the daemon", s.meaning(filterMeanings, c.value("--format"))
 	case c.has("df") && c.has("--format"):

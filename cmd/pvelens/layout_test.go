@@ -149,7 +149,7 @@ var mayImportInternal = map[string]string{
 	"collect/vmssh":        "../profiles ../transport ask parse show",
 
 	"collect/guestaddresses": "ask estate history parse show baseline dhcpservers places services statefile survey workloadread",
-	"collect/imagecheck":     "../profiles ../transport ask estate show imageupdates registry runtimes workloadread",
+	"collect/imagecheck":     "../profiles ../transport ask estate show imagetags imageupdates registry runtimes workloadread",
 	"collect/dhcpservers":    "ask parse show dhcp procfs services",
 
 	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
