@@ -346,6 +346,9 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if strings.HasSuffix(f.ID, "-directories") && slices.Contains(f.Argv, "-fstype") {
 			mounts = false // find enters only the types of filesystem that it lists
 		}
+		if f.ID == "qemu-pool-state" {
+			mounts = false // it opens only the kernel's own files in /proc and /sys
+		}
 		if f.ID == "lxc-package-log" {
 			mounts = false // it opens only /var/log, which a running system has mounted
 		}

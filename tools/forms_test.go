@@ -72,7 +72,7 @@ var composed = map[string][]string{
 		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
 		"lxc-rootless-docker-image-inspect", "qemu-rootless-docker-image-inspect", "host-rootless-docker-image-inspect",
 	},
-	`p.Place.Type+"-"+program+"-"+verb`: {
+	`p.Place.Type+"-"+command`: {
 		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files",
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-podman-ps", "qemu-podman-inspect",
