@@ -192,5 +192,14 @@ func sentForLogs(t *testing.T) map[string]bool {
 	for id := range harness.CommandCounts(t, env) {
 		sent[id] = true
 	}
+	for _, route := range []string{"qemu", "lxc", "host"} {
+		env := harness.NewRootlessDocker(route).Env(t)
+		if r := harness.LogsOf(t, env, "wiki@bob", `"since":"30d"`); len(r.Items) == 0 {
+			t.Errorf("%s: %s", route, harness.EncodedLogs(t, r))
+		}
+		for id := range harness.CommandCounts(t, env) {
+			sent[id] = true
+		}
+	}
 	return sent
 }

@@ -118,6 +118,7 @@ func lookUp(s *ask.Session, containers []*imageupdates.Container, images []regis
 		containers[i].Apply(verdict)
 		if slices.Contains(failures, verdict.Reason) {
 			s.Miss("", ask.Errorf(show.HostUnreachable, "some images were not checked: %s", verdict.Reason.Text()))
+			continue
 		}
 		if at := show.At(verdict.CheckedAt.Unix()); !verdict.CheckedAt.IsZero() && (oldest == "" || at < oldest) {
 			oldest = at

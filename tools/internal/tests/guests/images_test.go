@@ -142,9 +142,9 @@ func TestImagesOfAVMWithoutAnAgentAreAKnownLimit(t *testing.T) {
 func TestImagesOfRootlessDocker(t *testing.T) {
 	for _, route := range []string{"qemu", "lxc", "host"} {
 		l := newRootlessLab(t, route)
-		id := regexp.MustCompile(`"image_id":("[^"]+")`).FindStringSubmatch(l.recorded["containers+2001"])[1]
-		_, succeeded, _ := strings.Cut(l.recorded["containers+2001"][strings.LastIndex(l.recorded["containers+2001"], "}"):], "\n")
-		l.recorded["image-inspect+2001"] = fmt.Sprintf("alice\n\x00qemu-docker-image-inspect\n{\"id\":%s,\"tags\":[]}\n%s", id, succeeded)
+		id := regexp.MustCompile(`"image_id":("[^"]+")`).FindStringSubmatch(l.Recorded["containers+2001"])[1]
+		_, succeeded, _ := strings.Cut(l.Recorded["containers+2001"][strings.LastIndex(l.Recorded["containers+2001"], "}"):], "\n")
+		l.Recorded["image-inspect+2001"] = fmt.Sprintf("alice\n\x00qemu-docker-image-inspect\n{\"id\":%s,\"tags\":[]}\n%s", id, succeeded)
 		l.expect("pending_updates", `{}`, `"project":"wiki@alice"`, "pulled_not_in_use", "as user alice", "@bob", "!as user bob", "!docker compose")
 	}
 }
@@ -158,6 +158,41 @@ func TestImagesOfAFailingRegistryMakeTheFlagsResultIncomplete(t *testing.T) {
 		}
 		if got := imageStates(r.(*tools.UpdatesList))["grafana"]; !strings.Contains(got, "unknown") || r.Head().Complete != (flag == nil) {
 			t.Errorf("flag %v: %q, complete %v", flag != nil, got, r.Head().Complete)
+		}
+	}
+}
+
+func TestImagesOfPodsAndRootlessPodmanAreUnknown(t *testing.T) {
+	scenario, _ := podRecording(t)
+	env := withRegistries(asktest.Replay(t, scenario, fixtures.Options{}), fixtures.DemoRegistries())
+	list := harness.MustCall[*tools.UpdatesList](t, env, "pending_updates", `{"guest":"213"}`)
+	for name, runtime := range map[string]string{"mqtt-bfd797fd7-dwh6r@home": "Kubernetes", "systemd-photos@alice": "rootless Podman"} {
+		if got := imageStates(list)[name]; !strings.Contains(got, "unknown: the images of "+runtime) {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+	if !strings.Contains(list.InShort, "Containers: 3 unknown, 1 stopped.") || harness.CommandCounts(t, env)["lxc-podman-image-inspect"] > 0 {
+		t.Errorf("%q after %v", list.InShort, harness.CommandCounts(t, env))
+	}
+}
+
+func TestImagesHaveNoDateOfAnswersIfEveryLookUpFailed(t *testing.T) {
+	for script, hasDate := range map[string]bool{
+		"grafana/grafana !rate_limited\nprom/prometheus !rate_limited": false, fixtures.DemoRegistries(): true,
+	} {
+		env := withRegistries(demoWithRegistries(t, fixtures.Options{}), script)
+		if list := harness.MustCall[*tools.UpdatesList](t, env, "pending_updates", `{"guest":"109"}`); (list.RegistriesAskedAt != "") != hasDate {
+			t.Errorf("%q for %v", list.RegistriesAskedAt, imageStates(list))
+		}
+	}
+}
+
+func TestUpdatesSayHowToIncludeGuests(t *testing.T) {
+	env := demoWithRegistries(t, fixtures.Options{})
+	for args, want := range map[string]string{`{}`: "^the packages of guests; add .*guests", `{"guests":true}`: "^$"} {
+		list := harness.MustCall[*tools.UpdatesList](t, env, "pending_updates", args)
+		if !harness.MatchAll([]string{list.NotChecked}, want) || imageStates(list)["grafana"] == "" {
+			t.Errorf("%s: %q, with %v", args, list.NotChecked, imageStates(list))
 		}
 	}
 }
