@@ -188,7 +188,8 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		for i := range out.Items { // the user or namespace has its own field
 			c := &out.Items[i]
-			c.Name, c.Project = runtimes.NativeName(c.Name), runtimes.NativeName(c.Project)
+			scope := c.User + c.Namespace
+			c.Name, c.Project = runtimes.Unqualify(c.Name, scope), runtimes.Unqualify(c.Project, scope)
 		}
 		if inBrief(s) {
 			estate.Brief(out.Items, "started_at", "restarts", "restart_policy", "restart_max", "oom_killed", "start_error", "privileged")

@@ -99,7 +99,10 @@ func Qualify(name, scope string) string {
 	return name + "@" + scope
 }
 
-// NativeName undoes [Qualify].
+// Unqualify undoes [Qualify]. It keeps any other @, which a project's label can have.
+func Unqualify(name, scope string) string { return strings.TrimSuffix(name, "@"+scope) }
+
+// NativeName is [Unqualify] for a name whose scope is not known.
 func NativeName(name string) string {
 	native, _, _ := strings.Cut(name, "@")
 	return native

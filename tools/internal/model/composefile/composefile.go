@@ -44,7 +44,7 @@ func (d *Daemon) Sections(chosen []estate.Container, maxBytes int) (sections []s
 	chosen = show.Only(chosen, func(c estate.Container) bool { return d.Settings[c.ID].ID != "" })
 	for _, rows := range show.Groups(chosen, stackKey) {
 		first := rows[0]
-		s := &stack{Daemon: d, first: first, project: runtimes.NativeName(first.Project)}
+		s := &stack{Daemon: d, first: first, project: runtimes.Unqualify(first.Project, first.User)}
 		s.members = show.Only(d.Containers, s.has)
 		var services [][]estate.Container
 		for _, replicas := range show.Groups(rows, serviceName) {
@@ -70,7 +70,9 @@ func stackKey(c estate.Container) string {
 	return "stack " + c.Project
 }
 
-func serviceName(c estate.Container) string { return cmp.Or(c.Service, runtimes.NativeName(c.Name)) }
+func serviceName(c estate.Container) string {
+	return cmp.Or(c.Service, runtimes.Unqualify(c.Name, c.User))
+}
 
 // A stack is a Compose project, or one container without a project.
 type stack struct {
@@ -93,7 +95,7 @@ func (s *stack) identity() (settings.Kind, string) {
 func (s *stack) find(reference string) *estate.Container {
 	const shortID = 12
 	return estate.Find(s.Containers, func(c estate.Container) bool {
-		return runtimes.NativeName(c.Name) == reference || len(reference) >= shortID && strings.HasPrefix(c.ID, reference)
+		return runtimes.Unqualify(c.Name, c.User) == reference || len(reference) >= shortID && strings.HasPrefix(c.ID, reference)
 	})
 }
 

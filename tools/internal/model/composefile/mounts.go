@@ -28,6 +28,10 @@ func (s service) addMounts() {
 		delete(byTarget, path.Clean(target))
 	}
 	for _, bind := range s.take("Binds").Texts() {
+		if strings.Contains(bind, "://") { // the pieces of a URL could not be masked
+			byTarget[bind] = text(bind)
+			continue
+		}
 		source, rest, hasSource := strings.Cut(bind, ":")
 		if !hasSource {
 			source, rest = "", bind

@@ -88,7 +88,7 @@ func (s service) addLinks(links []string) {
 	var own, external []string
 	for _, link := range links {
 		name, alias, _ := strings.Cut(strings.TrimPrefix(link, "/"), ":")
-		_, alias = path.Split(alias)
+		_, alias = path.Split(show.Mask(alias)) // half a URL would not be masked later
 		if c := s.find(name); c == nil || !s.has(*c) {
 			external = show.AppendOnce(external, show.Join(":", name, alias))
 		} else if !s.isGenerated(alias, *c) && !s.isGenerated(s.project+"-"+alias, *c) {

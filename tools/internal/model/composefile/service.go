@@ -26,7 +26,7 @@ type service struct {
 // service describes the newest of a service's containers.
 func (f *file) service(replicas []estate.Container) *yaml.Node {
 	c := slices.MaxFunc(replicas, func(a, b estate.Container) int { return strings.Compare(a.CreatedAt, b.CreatedAt) })
-	s := service{new(omissions).convert("", f.Settings[c.ID].Value()), f, c, runtimes.NativeName(c.Name)}
+	s := service{new(omissions).convert("", f.Settings[c.ID].Value()), f, c, runtimes.Unqualify(c.Name, c.User)}
 	s.skip("ArgsEscaped AttachStdin AttachStdout AttachStderr StdinOnce ConsoleSize ReadonlyPaths")
 	s.set("image", joined(strings.Split(s.take("Image").Text(), ":")...))
 	s.addNames(replicas)
@@ -120,7 +120,7 @@ func (s service) asNamespace(v value) *yaml.Node {
 	case s.has(*owner):
 		return joined("service", serviceName(*owner))
 	default:
-		return joined("container", runtimes.NativeName(owner.Name))
+		return joined("container", runtimes.Unqualify(owner.Name, owner.User))
 	}
 	return asText(v)
 }

@@ -72,12 +72,18 @@ func text(s string) *yaml.Node { return joined(s) }
 
 func texts(all []string) *yaml.Node { return sequence(show.Each(all, text)) }
 
-// joined is text for parts between colons. It masks each on its own, because a whole such as
-// /etc/passwd:/etc/passwd has the shape of a password.
+// beyondNames matches what plain names and paths lack, and a URL or a command line has.
+var beyondNames = regexp.MustCompile(`//|[^\w./:,=@-]`)
+
+// joined is text for parts between colons. It masks them as a whole, since a secret can span a colon.
+// Plain names and paths are exempt, because /etc/passwd:/etc/passwd has the shape of a password.
 func joined(parts ...string) *yaml.Node {
 	raw, clean := show.Join(":", parts...), show.Join(":", show.Each(parts, show.CleanError)...)
 	if raw == "" {
 		return nil
+	}
+	if clean != raw || beyondNames.MatchString(raw) {
+		clean = show.CleanError(raw)
 	}
 	n := stringNode(strings.ReplaceAll(clean, "$", "$$"))
 	if clean != raw {

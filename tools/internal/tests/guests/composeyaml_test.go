@@ -83,6 +83,22 @@ func TestComposeKeepsUntrustedTextAsText(t *testing.T) {
 	}
 }
 
+func TestComposeMasksSecretsThatSpanAColon(t *testing.T) {
+	for value, isSecret := range map[string]bool{
+		"https://bob:hunter2@example.org": true, "curl -u bob:hunter2": true, "password=a:hunter2": true, "token: hunter2": true,
+		"https:/\u200b/bob:hunter2@example.org": true, "example/onetimesecret:latest": false,
+	} {
+		g := harness.BehindNginx()
+		g.Add(harness.Container{Name: "app", Project: "odd", Network: "edge", Exposed: 80})
+		g.Entries["birch/lxc-docker-settings-inspect.out"] = fmt.Sprintf(`{"id":%q,"name":"app","keys":[{"Image":%[2]q,"Binds":[%[2]q],"VolumesFrom":[%[2]q],"Links":[%[2]q]}]}`+"\n",
+			harness.ContainerID("app"), value)
+		got := describe(t, harness.ScenarioEnv(t, g.Scenario(t)), "odd").YAMLStream()
+		if strings.Contains(got, "hunter2") || !strings.Contains(got, show.Either(isSecret, "[hidden]", "image: "+value)) {
+			t.Errorf("%q became:\n%s", value, got)
+		}
+	}
+}
+
 // ordinaryContainers each have a bind mount, and every third has a port and a route.
 func ordinaryContainers(t *testing.T, count, perStack int) *ask.Env {
 	g := harness.BehindTraefik()

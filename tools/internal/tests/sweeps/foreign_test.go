@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"go.yaml.in/yaml/v3"
 	"golang.org/x/tools/txtar"
 
 	"pvelens/allowlist"
@@ -189,6 +190,9 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 					}
 				})
 				for _, table := range answer.Tables() {
+					if document := strings.Join(table.Notes, "\n"); strings.HasPrefix(document, "# Describes ") {
+						table.Notes = partsOf(".yaml", document)
+					}
 					for _, text := range append(table.Notes, table.Title) {
 						speaks(t, seen, tool.Name, "table", text)
 					}
@@ -203,6 +207,10 @@ func TestForeignWordsNeverSpeakAsOurs(t *testing.T) {
 
 // partsOf divides a setting into its key and the elements of its value, each of which is a field of its own.
 func partsOf(field, text string) []string {
+	var document yaml.Node
+	if strings.HasSuffix(field, ".yaml") && yaml.Unmarshal([]byte(text), &document) == nil {
+		return partsOfYAML(&document)
+	}
 	if !strings.HasSuffix(field, ".settings") {
 		return []string{text}
 	}
@@ -213,6 +221,17 @@ func partsOf(field, text string) []string {
 		}
 		return element
 	}), key)
+}
+
+// partsOfYAML returns each key, value and comment.
+func partsOfYAML(n *yaml.Node) []string {
+	unwrap := strings.NewReplacer("\n# ", " ").Replace
+	value := n.Value
+	if strings.HasPrefix(value, "/") { // as in a setting
+		value = strings.ReplaceAll(value, " ", "/")
+	}
+	parts := []string{value, unwrap(n.HeadComment), n.LineComment, unwrap(n.FootComment)}
+	return append(parts, slices.Concat(show.Each(n.Content, partsOfYAML)...)...)
 }
 
 // eachText visits every text of a decoded answer.
