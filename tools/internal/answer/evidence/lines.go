@@ -177,7 +177,7 @@ func (c candidate) mayStillMatter() bool { return c.Count > 1 || c.CameWithFailu
 // isCentral reports whether a line is the trouble's own: one of the break, the subject or its site.
 func (s *selection) isCentral(c candidate) bool {
 	switch {
-	case c.wasStopped(), !c.quote.Down && c.Severity < logtext.Warning, s.isBesideNodeFault(c), s.isBesideDependency(c):
+	case c.wasStopped(), !c.quote.Down && c.Severity < logtext.Warning, s.isBesideNodeFault(c), s.isBesideDependency(c), s.isOfNeighbour(c):
 		return false
 	case !c.quote.Down && c.Severity < logtext.Error && c.service().StartedAt.Sub(c.Last) > rounding: // an earlier run
 		return false

@@ -34,6 +34,21 @@ func (s *selection) isOfOtherStack(c diagnosis.Change) bool {
 	return !c.Related && len(owners.Services) > 0 && !slices.ContainsFunc(s.Outcome.Stops, isOnPath)
 }
 
+// isOfNeighbour reports whether the subject is a whole machine, and a line's writer shares no more than
+// that with the broken service. A guest's own programs usually work together, and so does a stack.
+func (s *selection) isOfNeighbour(c candidate) bool {
+	writer, broken := c.service(), s.Outcome.Broken
+	if !s.Subject.IsMachine() || c.Relation != diagnosis.Itself || c.quote.AtBreak || len(c.Writer.Services) == 0 {
+		return false
+	}
+	return broken.Machine == c.Writer.Machine && len(broken.Services) > 0 && !slices.ContainsFunc(broken.Services, func(other services.Service) bool {
+		if a, b := writer.Container, other.Container; a != nil && b != nil {
+			return a.Project != "" && a.Project == b.Project
+		}
+		return !locate.IsContainer(writer) && !locate.IsContainer(other)
+	})
+}
+
 // sharedSettings matches the files of a machine that set up the network, mounts and limits of all its services.
 var sharedSettings = regexp.MustCompile(`^/etc/(fstab|hosts|resolv|net|Net|dhcp|systemd/(network|resolved|.*mount)|sysctl|iptables|nftables|ufw|firewalld|apparmor|selinux|udev|mod)`)
 

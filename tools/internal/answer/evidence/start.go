@@ -38,7 +38,7 @@ func (s *selection) marksStart(c candidate) bool {
 	switch first := s.firstBreak(); {
 	case c.Severity < logtext.Error && !c.EndsRun, c.wasStopped(), s.predates(c), s.isBesideNodeFault(c):
 		return false
-	case c.IsIncidental && !c.CameWithFailure(), s.isBesideDependency(c):
+	case c.IsIncidental && !c.CameWithFailure(), s.isBesideDependency(c), s.isOfNeighbour(c):
 		return false
 	case !first.Ended.IsZero() && !c.EndsRun && first.Ended.Sub(c.First) > together: // the container ran on in spite of it
 		return false

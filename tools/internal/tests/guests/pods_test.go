@@ -3,9 +3,11 @@ package guests
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/tools/txtar"
@@ -14,6 +16,7 @@ import (
 	"pvelens/tools"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/recording"
 	"pvelens/tools/show"
 )
 
@@ -115,5 +118,34 @@ func TestAnOlderGateLeavesPodsUnread(t *testing.T) {
 	list := harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{"guest":"213"}`)
 	if unread := list.Places[0].Unread; len(unread) != 1 || unread[0].Runtime != "kubernetes" {
 		t.Errorf("got %+v", list.Places)
+	}
+}
+
+func TestARestartLoopIsNotExplainedByItsNeighbours(t *testing.T) {
+	scenario, _ := podRecording(t)
+	recorded, err := os.ReadFile("testdata/pods.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := scenario.Clock.Add(-time.Minute)
+	for _, writers := range []string{"badinit|crash|nocommand|quits", "crash", "quits", "web"} {
+		var sizes, tails string
+		for _, m := range regexp.MustCompile(`(?m)^\d+ '(/var/log/pods/[a-z]+_(`+writers+`)-\S+\.log)'`).FindAllSubmatch(recorded, -1) {
+			line := fmt.Sprintf("%s stderr F Error: cannot open /data/%s.db: permission denied\n", at.Format(time.RFC3339Nano), m[2])
+			sizes += fmt.Sprintf("%d %d %s\n", at.Unix(), len(line), m[1])
+			tails += fmt.Sprintf("==> %s <==\n%s\n", m[1], line)
+		}
+		files := harness.ReplyWith(fixtures.Answer(recording.GuestExec(recording.Answer(harness.Stdout(sizes + tails)))))
+		env := harness.WithLogs(t, harness.SimulatingLogs(scenario), harness.LogReplies{"qemu-log-files": files, "qemu-log-files-tail": files})
+		r := harness.MustCall[*tools.DiagnosisReport](t, env, "why", harness.SubjectArgs("212"))
+		if !strings.HasPrefix(r.InShort, "Container badinit") || !strings.Contains(r.InShort, "keeps restarting") {
+			t.Errorf("with errors of %s: %s", writers, r.InShort)
+		}
+		answer := fmt.Sprintf("%+v", r.Conclusion)
+		for writer := range strings.SplitSeq(writers, "|") {
+			if strings.Contains(answer, "/data/"+writer+".db") != (writer == "badinit") {
+				t.Errorf("with an error of %s: %s", writer, answer)
+			}
+		}
 	}
 }
