@@ -248,7 +248,9 @@ func containerFacts(a estate.RuntimeAnswer, l *history.Look) {
 		l.Facts[place][history.Containers] = history.Unknown
 	}
 	for _, c := range estate.Containers(a) {
-		if c.CreatedAt == "" { // it was not inspected, and the list alone names images and states differently
+		if c.Pod != "" { // only a running one shows its image
+			c.Image = estate.Unknown
+		} else if c.CreatedAt == "" { // it was not inspected, and the list alone names images and states differently
 			c.Image, c.State = estate.Unknown, estate.Unknown
 		}
 		l.Facts[place+"/container/"+c.Name] = map[string]string{"image": c.Image, "state": c.State, "created_at": orUnknown(c.CreatedAt), "started_at": orUnknown(c.StartedAt)}

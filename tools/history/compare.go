@@ -191,7 +191,7 @@ func (l *Look) lacksContainers(f *Finding) bool {
 	machine := cmp.Or(guestOf(f.Place), "host/"+estate.ThingOf(f.Subject).Name)
 	return !slices.ContainsFunc(f.Basis.Containers, func(name string) bool {
 		container := machine + "/container/" + name
-		return l.Facts[container] != nil || !l.whole(container)
+		return l.Facts[container] != nil || !l.whole(container) || l.hasWorkingSuccessor(container)
 	})
 }
 

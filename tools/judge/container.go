@@ -95,7 +95,7 @@ func init() {
 		Keyed:     true,
 		Why:       "The container keeps exiting, and its service is down until each restart completes.",
 		Detection: "The runtime reports it as restarting, or its restart count and uptime show a loop. More than 10 restarts " +
-			"an hour is critical. A pod or a rootless Podman container needs two restarts in the last hour.",
+			"an hour is critical, or five in all for a pod. A pod or a rootless Podman container needs two restarts in the last hour.",
 		Remedy: &Remedy{
 			Advice:   "Check the container's log.",
 			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
@@ -243,6 +243,14 @@ func (j Judge) containerState(c estate.Container) *Finding {
 	return j.containerExit(c)
 }
 
+// isSevereLoop goes by a pod's total, because kubelet's back-off keeps its rate around the threshold.
+func isSevereLoop(c estate.Container) bool {
+	if c.Pod != "" {
+		return estate.ValueOr(c.Restarts, 0) >= 5
+	}
+	return c.RestartsAnHour > 10
+}
+
 func (j Judge) containerRestarts(c estate.Container) *Finding {
 	severity := Warning
 	restarts := estate.ValueOr(c.Restarts, 0)
@@ -258,7 +266,7 @@ func (j Judge) containerRestarts(c estate.Container) *Finding {
 	switch {
 	case c.Lasted > 12*time.Hour:
 		severity = Info
-	case c.State == parse.StateRestarting && c.RestartsAnHour > 10:
+	case c.State == parse.StateRestarting && isSevereLoop(c):
 		severity = Critical
 	}
 	evidence := slices.Concat(measured("exit_code", c.ExitCode, ""), measured("restarts", c.Restarts, ""))

@@ -46,14 +46,15 @@ func TestOnlyRecentRestartsOfAPodAreALoop(t *testing.T) {
 		runs []run
 		want string
 	}{
-		"old restarts":             {[]run{{day + 9, day + 8, 1}, {day + 5, day + 4, 1}, {day, 0, 0}}, "running"},
-		"one crash after a day":    {[]run{{day, 6, 1}, {5, 0, 0}}, "running"},
-		"between two crashes":      {[]run{{60, 55, 1}, {40, 35, 1}, {3, 0, 0}}, "restarting!"},
-		"a failing liveness probe": {[]run{{800, 500, 137}, {500, 200, 137}, {200, 0, 0}}, "restarting!"},
-		"recovered":                {[]run{{200, 195, 1}, {180, 175, 1}, {150, 0, 0}}, "running"},
-		"without termination logs": {[]run{{200, 199, 1}}, "restarting!"},
-		"waiting after an init":    {[]run{{200, 199, 0}}, "exited created"},
-		"waiting for over an hour": {[]run{{4000, 3999, 0}}, "exited created!"},
+		"old restarts":              {[]run{{day + 9, day + 8, 1}, {day + 5, day + 4, 1}, {day, 0, 0}}, "running"},
+		"one crash after a day":     {[]run{{day, 6, 1}, {5, 0, 0}}, "running"},
+		"between two crashes":       {[]run{{60, 55, 1}, {40, 35, 1}, {3, 0, 0}}, "restarting!"},
+		"a failing liveness probe":  {[]run{{800, 500, 137}, {500, 200, 137}, {200, 0, 0}}, "restarting!"},
+		"recovered":                 {[]run{{200, 195, 1}, {180, 175, 1}, {150, 0, 0}}, "running"},
+		"without termination logs":  {[]run{{200, 199, 1}}, "restarting!"},
+		"a job that has just ended": {[]run{{9, 2, 0}}, "exited"},
+		"waiting after an init":     {[]run{{200, 199, 0}}, "exited created"},
+		"waiting for over an hour":  {[]run{{4000, 3999, 0}}, "exited created!"},
 	} {
 		app := &containerfiles.PodContainer{Runs: map[int]*containerfiles.Run{}}
 		tasks := map[string]*containerfiles.Task{"sandbox": {LiveSince: ago(2 * day)}}
