@@ -83,7 +83,8 @@ func (t *tile) mark(key string) *tileMark {
 // relation describes the far end of a step.
 func (m *labMap) relation(step topology.Step, far, near topology.ID) relation {
 	through := show.If(step.Indirect, "through "+m.graph.Item(near).Name)
-	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", string(step.Role), string(step.Source), through)}
+	role := show.If(step.Source == topology.Inferred, "possible ") + string(step.Role)
+	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", role, string(step.Source), through)}
 }
 
 // distinct keeps the first, and so the most direct, relation to each item.

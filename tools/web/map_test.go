@@ -217,3 +217,20 @@ func TestMermaidWithTheRealRenderer(t *testing.T) {
 		}
 	}
 }
+
+func TestMapShowsFreeSpaceGuessesAndStrandedGuests(t *testing.T) {
+	r := home("unifi")
+	r.Topology.Items = []topology.Item{
+		{ID: "disk", Kind: topology.Storage, Name: "disk", DiskBytes: 252 << 30, FreeBytes: new(int64(48 << 30)), UsedRatio: new(0.47)},
+		{ID: "guest/101", Kind: topology.LXC, VMID: 101, Name: "lost", State: topology.Unknown, ManualStart: true},
+		{ID: "app", Parent: "guest/101", Kind: topology.Service, Name: "app", Address: "10.0.0.225"},
+		{ID: "db", Parent: "guest/101", Kind: topology.Service, Name: "db"},
+	}
+	r.Topology.Dependencies = []topology.Dependency{{Client: "app", Server: "db", Role: topology.Database, Source: topology.Inferred}}
+	text := strings.Join(strings.Fields(told(written(t, r))), " ")
+	for _, want := range []string{"47% · 48 GiB free", "lost unknown CT 101", "Starts at boot no", "app 10.0.0.225", "possible database, inferred"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("no %q in %s", want, text)
+		}
+	}
+}

@@ -105,11 +105,14 @@ func (t *tile) Caption() string {
 	case topology.LXC, topology.VM:
 		return show.Join(" · ", show.Guest(string(t.Kind), t.VMID, ""), t.Address)
 	case topology.Storage:
+		if t.FreeBytes != nil { // the share in use is not of the size, where space is reserved
+			return show.Join(" · ", t.Cluster, show.Share(t.UsedRatio), show.If(t.FreeIsUpperBound, "≤\u00a0")+cmp.Or(sizeOf(*t.FreeBytes), "nothing")+" free")
+		}
 		return show.Join(" · ", t.Cluster, show.Join(" of ", show.Share(t.UsedRatio), sizeOf(t.DiskBytes)))
 	case topology.Device:
 		return cmp.Or(show.Join(" · ", t.Detail, t.Address), "other machine")
 	case topology.Stack, topology.Service:
-		return ""
+		return show.Join(" · ", t.Runtime, t.Address)
 	}
 	return show.Join(" · ", t.Cluster, t.Address)
 }
@@ -134,6 +137,8 @@ func (t *tile) Facts() []tileFact {
 		{"State", string(t.State)},
 		{cmp.Or(detailNames[t.Kind], "Details"), t.Detail},
 		{"Address", show.Join(" on ", t.Address, strings.Join(t.Networks, ", "))},
+		{"Gateway", t.Gateway},
+		{"Starts at boot", show.If(t.ManualStart, "no")},
 		{"Ports", show.Few(ports)},
 		{"Size", t.Size()},
 		{"Disk space", sizeOf(t.DiskBytes)},

@@ -22,6 +22,7 @@ type builder struct {
 	items        []*topology.Item
 	byID         map[topology.ID]*topology.Item
 	services     map[topology.ID]*services.Service
+	serviceIDs   map[serviceKey]topology.ID
 	dependencies []topology.Dependency
 	linked       map[link]bool
 	// routed holds the connections of proxies that their routes account for.
@@ -38,6 +39,7 @@ func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *j
 	b := &builder{
 		session: s.ForCheck().Isolated(), scan: result, hosts: hosts,
 		byID: map[topology.ID]*topology.Item{}, services: map[topology.ID]*services.Service{}, linked: map[link]bool{}, routed: map[link]bool{},
+		serviceIDs: map[serviceKey]topology.ID{},
 	}
 	for _, h := range hosts {
 		b.addMachine(h)
@@ -49,8 +51,8 @@ func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *j
 	}
 	b.addSites()
 	b.addDependencies()
-	b.addStatus(status)
-	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs)}
+	problemsOf := b.addStatus(status)
+	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf}
 	model.Items = show.Each(b.items, func(item *topology.Item) topology.Item { return *item })
 	rateStacks(model)
 	return model
@@ -93,22 +95,22 @@ func (b *builder) serviceOrMachine(machine, unit string) topology.ID {
 }
 
 // addStatus counts each problem at the smallest item that has its cause, or at each that has the same.
-func (b *builder) addStatus(status *judge.Status) {
-	for _, need := range status.Needs {
-		var counted []*topology.Item
+func (b *builder) addStatus(status *judge.Status) map[topology.ID][]int {
+	problemsOf := map[topology.ID][]int{}
+	for number, need := range status.Needs {
 		for _, member := range show.Only(need.Members, func(m judge.FindingRef) bool { return m.Code == need.Code }) {
 			subject := member.Subject
 			machine, thing := estate.MachineOf(subject), estate.ThingOf(subject)
 			whole := topology.ID(estate.Subject(thing.Cluster, thing.Kind, thing.Name))
 			item := cmp.Or(b.byID[topology.ID(subject)], b.byID[topology.ID(machine)], b.byID[whole])
-			if service := b.byID[serviceID(machine, need.Key)]; service != nil && subject == need.Subject {
+			if service := b.byID[serviceID(machine, need.Key)]; service != nil && service.Runtime == "" && subject == need.Subject {
 				if item = service; service.State == topology.Stopped {
 					service.State = topology.Down
 				}
 			}
-			if item != nil && !slices.Contains(counted, item) {
+			if item != nil && !slices.Contains(problemsOf[item.ID], number) {
 				item.Problems++
-				counted = append(counted, item)
+				problemsOf[item.ID] = append(problemsOf[item.ID], number)
 			}
 		}
 	}
@@ -117,6 +119,7 @@ func (b *builder) addStatus(status *judge.Status) {
 			item.NotInspected = cmp.Or(item.NotInspected, gap.Reason)
 		}
 	}
+	return problemsOf
 }
 
 func rateStacks(model topology.Model) {

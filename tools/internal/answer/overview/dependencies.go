@@ -22,7 +22,7 @@ func (b *builder) addDependencies() {
 	}
 	graph := show.Either(b.mayHaveDNSServer(), deps.Collect, deps.CollectWithoutResolvers)(b.session, b.scan.Inv, b.hosts)
 	for _, h := range b.hosts {
-		listed := show.Only(h.Services, func(s services.Service) bool { return b.services[serviceID(h.Subject, s.Unit)] != nil })
+		listed := show.Only(h.Services, func(s services.Service) bool { return b.serviceIDs[keyOf(h, s)] != "" })
 		for _, d := range graph.From(h.Subject) {
 			isRemoved := d.Client.Unit != "" && h.Has(services.ProcessesPart) &&
 				!slices.ContainsFunc(h.Services, func(s services.Service) bool { return s.Unit == d.Client.Unit })
@@ -102,7 +102,7 @@ func (b *builder) needShare(h services.Host, listed []services.Service, mount de
 	hasContainers := slices.ContainsFunc(listed, func(s services.Service) bool { return s.Container != nil })
 	users := show.Only(listed, func(s services.Service) bool { return hasContainers && s.MayUse(mount.MountPoint) })
 	for _, s := range users {
-		d.Client, d.Required = serviceID(h.Subject, s.Unit), s.Container != nil
+		d.Client, d.Required = b.serviceIDs[keyOf(h, s)], s.Container != nil
 		b.need(d)
 	}
 	if users == nil {

@@ -2,7 +2,6 @@ package overview
 
 import (
 	"fmt"
-	"strings"
 
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/judge"
@@ -35,8 +34,8 @@ type view struct {
 	depth      depth
 	hasOneNode bool
 	// shown holds the subject, its contents and what it runs in.
-	shown      map[topology.ID]bool
-	stackNeeds map[topology.ID][]string
+	shown                    map[topology.ID]bool
+	stackNeeds, stackGuesses map[topology.ID][]string
 }
 
 // Describe returns the most detailed report that fits.
@@ -66,6 +65,9 @@ func Describe(model topology.Model, q Query) (*Report, error) {
 		v.depth++
 		r = v.report()
 	}
+	if v.subject == nil {
+		notes = append(notes, v.problemNotes(r)...)
+	}
 	if r.Notes = notes; v.depth > byService {
 		r.Notes = append(notes, "This is a summary. For more, give a node, guest or stack as the subject, or ask for details.")
 	}
@@ -87,7 +89,7 @@ func (v *view) report() *Report {
 		case !v.shown[item.ID]:
 		case item.Kind == topology.Device && item.State == "" && item.Address == "" && v.Children(item.ID) == nil: // its clients name it
 		case item.Kind == topology.Storage && (v.depth < byNode || item.Parent == "" || v.hasOneNode):
-			r.Storages = append(r.Storages, storage{item.Name, v.nodeOf(item), item.Detail, item.State, sizeOf(item), item.Problems})
+			r.Storages = append(r.Storages, storage{item.Name, v.nodeOf(item), item.Detail, item.State, spaceOf(item), item.Problems})
 		case isMachine(item) && (v.depth < byNode || item.Parent == ""):
 			r.Machines = append(r.Machines, v.machine(item))
 		}
@@ -108,11 +110,15 @@ func (v *view) report() *Report {
 
 // innerSteps returns the dependencies among what is shown, and sets aside those within a stack.
 func (v *view) innerSteps() (steps []topology.Step) {
-	v.stackNeeds = map[topology.ID][]string{}
+	v.stackNeeds, v.stackGuesses = map[topology.ID][]string{}, map[topology.ID][]string{}
 	for _, d := range v.model.Dependencies {
 		switch client, server := v.Item(d.Client), v.Item(d.Server); {
 		case !v.shown[d.Client] || !v.shown[d.Server]:
 		case client.Parent == server.Parent && client.Kind == topology.Service && v.Item(client.Parent).Kind == topology.Stack:
+			if d.Source == topology.Inferred {
+				v.stackGuesses[d.Client] = append(v.stackGuesses[d.Client], show.ID(server.Name))
+				continue
+			}
 			v.stackNeeds[d.Client] = append(v.stackNeeds[d.Client], fmt.Sprintf("%s (%s)", show.ID(server.Name), d.Source))
 		case v.depth < byNode || server.Kind != topology.Storage || server.Parent == "":
 			d.Detail = show.If(v.Detailed, d.Detail)
@@ -134,7 +140,9 @@ func (v *view) group(steps []topology.Step, withEffect bool) []dependency {
 		if v.depth > byService && len(same) > mostInSummary {
 			same, d.MoreClients = same[:mostInSummary], len(same)-mostInSummary
 		}
-		d.Clients = show.Each(same, func(s topology.Step) string { return v.label(v.Item(s.Client)) })
+		d.Clients = show.Each(same, func(s topology.Step) string {
+			return qualified(v.label(v.Item(s.Client)), show.If(withEffect && v.isStopped(s.Client), "stopped"))
+		})
 		if withEffect {
 			d.Effect = effectOf(step)
 		}
@@ -169,21 +177,27 @@ func (v *view) contents(id topology.ID, kind topology.Kind) []*topology.Item {
 func (v *view) machine(item *topology.Item) machine {
 	m := machine{
 		Name: item.Label, Node: v.nodeOf(item), State: item.State, Address: item.Address, Size: sizeOf(item),
-		Networks: item.Networks, Backup: item.Backup, Problems: v.problemsIn(item.ID),
+		Networks: item.Networks, Backup: item.Backup, Problems: v.problemsOf(v.Subtree(item.ID)),
+	}
+	if item.ManualStart {
+		m.OnBoot = new(false)
 	}
 	if !item.Kind.IsGuest() {
 		m.Name = string(item.Kind) + " " + item.Label
 	}
 	for _, n := range v.contents(item.ID, topology.Network) {
 		if v.depth < byNode {
-			m.Networks = append(m.Networks, show.Join(" on ", show.Join(" ", n.Name, n.Address), n.Detail))
+			m.Networks = append(m.Networks, show.Join(" on ", show.Join(" ", n.Name, n.Address), n.Detail)+show.If(n.Gateway != "", ", gateway "+n.Gateway))
 		}
 	}
 	if item.Kind == topology.Node && v.depth < byNode { // its guests and storages show their own
-		m.Problems = item.Problems
-		for _, s := range v.contents(item.ID, topology.Service) {
-			m.Problems += s.Problems
+		own := []topology.ID{item.ID}
+		for _, child := range v.Children(item.ID) {
+			if !child.Kind.IsGuest() && child.Kind != topology.Storage {
+				own = append(own, v.Subtree(child.ID)...)
+			}
 		}
+		m.Problems = v.problemsOf(own)
 	}
 	if v.depth > byService {
 		m.Contains = v.tally(v.Subtree(item.ID)[1:])
@@ -191,21 +205,18 @@ func (v *view) machine(item *topology.Item) machine {
 	}
 	m.Sites, m.Services = v.sites(item.ID), v.services(item.ID)
 	for _, s := range v.contents(item.ID, topology.Stack) {
-		m.Stacks = append(m.Stacks, stack{s.Name, v.services(s.ID)})
+		m.Stacks = append(m.Stacks, stack{s.Name, s.Runtime, v.services(s.ID)})
 	}
 	return m
 }
 
-func (v *view) problemsIn(id topology.ID) (n int) {
-	for _, id := range v.Subtree(id) {
-		n += v.Item(id).Problems
-	}
-	return min(n, v.model.Problems) // one problem can be about many items
+// qualified adds remarks in parentheses, if there are any.
+func qualified(name string, remarks ...string) string {
+	text := show.Join(", ", remarks...)
+	return name + show.If(text != "", " ("+text+")")
 }
 
-func withState(name string, state topology.State) string {
-	return name + show.If(unusual(state) != "", " ("+string(state)+")")
-}
+func withState(name string, state topology.State) string { return qualified(name, unusual(state)) }
 
 func (v *view) sites(parent topology.ID) []string {
 	return show.Each(v.contents(parent, topology.Site), func(site *topology.Item) string { return withState(site.Link, site.State) })
@@ -216,33 +227,8 @@ func (v *view) services(parent topology.ID) []service {
 		const mostPorts = 8
 		ports := s.Ports[:min(len(s.Ports), mostPorts)]
 		return service{
-			Name: s.Name, State: unusual(s.State), Ports: ports, MorePorts: len(s.Ports) - len(ports),
-			Image: show.If(v.Detailed || v.subject != nil, s.Detail), Sites: v.sites(s.ID), Needs: v.stackNeeds[s.ID],
+			Name: s.Name, Runtime: s.Runtime, Address: s.Address, State: unusual(s.State), Ports: ports, MorePorts: len(s.Ports) - len(ports),
+			Image: show.If(v.Detailed || v.subject != nil, s.Detail), Sites: v.sites(s.ID), Needs: v.stackNeeds[s.ID], MayNeed: v.stackGuesses[s.ID],
 		}
 	})
-}
-
-func sizeOf(item *topology.Item) string {
-	bytes := func(n int64, what string) string {
-		return show.If(n > 0, strings.Replace(show.Bytes(&n), ".0 ", " ", 1)+what)
-	}
-	size := show.Join(", ", show.If(item.CPUs > 0, fmt.Sprint(item.CPUs, " CPU")), bytes(item.MemoryBytes, " RAM"),
-		bytes(item.DiskBytes, show.If(item.Kind.IsGuest(), " disk")))
-	return size + show.If(item.UsedRatio != nil, " ("+show.Percent(item.UsedRatio)+" used)")
-}
-
-// tally counts items by kind.
-func (v *view) tally(ids []topology.ID) string {
-	const guest topology.Kind = "guest"
-	counts, running := map[topology.Kind]int{}, 0
-	for _, item := range show.Each(ids, v.Item) {
-		counts[show.Either(item.Kind.IsGuest(), guest, item.Kind)]++
-		if item.Kind.IsGuest() && item.State == topology.Up {
-			running++
-		}
-	}
-	kinds := []topology.Kind{topology.Node, topology.DockerHost, guest, topology.Storage, topology.Stack, topology.Service, topology.Site}
-	return show.Join(", ", show.Each(kinds, func(kind topology.Kind) string {
-		return count(counts[kind], string(kind)) + show.If(kind == guest && running < counts[guest], fmt.Sprintf(" (%d running)", running))
-	})...)
 }

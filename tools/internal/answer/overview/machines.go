@@ -49,46 +49,7 @@ func (b *builder) addMachine(h services.Host) {
 	if h.Kind == services.DockerHost && machine.NotInspected != "" && len(h.Services) == 0 {
 		machine.State = topology.Unknown
 	}
-	for i := range h.Services {
-		alone := h
-		alone.Services = h.Services[i : i+1]
-		if rows := servicelist.Rows([]services.Host{alone}, servicelist.Query{}); len(rows) > 0 {
-			b.addService(machine, &h.Services[i], rows)
-		}
-	}
-}
-
-func (b *builder) addService(machine *topology.Item, s *services.Service, rows []servicelist.Row) {
-	item := topology.Item{
-		ID: serviceID(string(machine.ID), s.Unit), Parent: machine.ID, Kind: topology.Service,
-		Name: s.Name, Label: show.ID(s.Name) + " in " + machine.Label, State: stateOf(s.State),
-	}
-	for n := 2; b.byID[item.ID] != nil; n++ { // two runtimes can use one name
-		item.ID = serviceID(string(machine.ID), fmt.Sprint(s.Unit, "/", n))
-	}
-	for _, row := range rows {
-		if item.Link == "" || len(row.URLs) > 0 {
-			item.Link = row.Link
-		}
-		if row.Unhealthy {
-			item.State = topology.Degraded
-		}
-	}
-	for _, port := range s.Ports {
-		if (port.IsExposed() || port.Published && !port.OnlyLoopback()) && !slices.Contains(item.Ports, port.Number) {
-			item.Ports = append(item.Ports, port.Number)
-		}
-	}
-	if c := s.Container; c != nil {
-		item.Detail = c.ShortImage()
-		if at := estate.ThingOf(string(machine.ID)); c.Project != "" {
-			item.Parent = b.add(topology.Item{
-				ID: topology.ID(estate.Subject(at.Cluster, "stack", at.Name, c.Project)), Parent: machine.ID, Kind: topology.Stack,
-				Name: c.Project, Label: "stack " + show.ID(c.Project) + " in " + machine.Label, State: topology.Unknown,
-			}).ID
-		}
-	}
-	b.services[b.add(item).ID] = s
+	b.addServices(machine, h)
 }
 
 func (b *builder) describeNodes(c *scan.Cluster) {
@@ -101,12 +62,13 @@ func (b *builder) describeNodes(c *scan.Cluster) {
 			node.State = show.Either(estate.Quorate(c.Of.State), topology.Down, topology.Unknown)
 		} else if entry, err := c.Of.At(n.Node); err == nil {
 			links, _ := ask.Hear(b.session, entry, "addresses", parse.Links) // a check has read it, or said why not
-			b.addNetworks(node, links)
+			network, _ := ask.Hear(b.session, entry, "node-network", parse.ParseNodeNetwork)
+			b.addNetworks(node, links, network.Routes)
 		}
 	}
 }
 
-func (b *builder) addNetworks(node *topology.Item, links []parse.Link) {
+func (b *builder) addNetworks(node *topology.Item, links []parse.Link, routes []parse.MainRoute) {
 	for _, l := range links {
 		address := estate.Find(l.Addresses, func(a parse.LinkAddress) bool { return a.Prefix.Addr().IsGlobalUnicast() })
 		if address == nil && l.Kind != "bridge" || strings.HasPrefix(l.Name, "fwbr") {
@@ -119,6 +81,11 @@ func (b *builder) addNetworks(node *topology.Item, links []parse.Link) {
 		if address != nil {
 			network.Address, node.Address = address.Prefix.String(), cmp.Or(node.Address, address.Prefix.Addr().String())
 		}
+		for _, route := range routes {
+			if route.Interface == l.Name && route.IsDefault() && !route.Gateway.IsUnspecified() {
+				network.Gateway = cmp.Or(network.Gateway, route.Gateway.String())
+			}
+		}
 		for _, port := range links {
 			if port.Master == l.Name && port.Kind != "veth" && port.Kind != "tun" {
 				network.Detail = show.Join(", ", network.Detail, show.Clean(port.Name))
@@ -130,10 +97,14 @@ func (b *builder) addNetworks(node *topology.Item, links []parse.Link) {
 func (b *builder) describeGuests(c *scan.Cluster) {
 	addresses := guestaddresses.Open(b.session, b.scan.Inv)
 	backups := estate.Index(c.Backups.Guests, func(g *estate.GuestBackup) int { return g.VMID })
+	namesStorages := hasSeveralBackupStorages(c.Backups.Guests)
 	for _, p := range b.scan.Inv.Places(c.Of) {
+		if p.Template {
+			continue
+		}
 		guest := b.byID[topology.ID(p.Subject())]
 		if guest == nil {
-			continue // a template
+			guest = b.addStrandedGuest(p)
 		}
 		guest.CPUs, guest.MemoryBytes, guest.Backup = estate.ValueOr(p.CPUCount, 0), estate.ValueOr(p.MemoryTotalBytes, 0), estate.Unknown
 		if listed := addresses.Listed(p); len(listed.Addresses) > 0 && !slices.Contains(listed.Addresses, guest.Address) {
@@ -143,13 +114,23 @@ func (b *builder) describeGuests(c *scan.Cluster) {
 		}
 		if p.Config != nil {
 			describeHardware(guest, &p.Config.Current)
+			guest.ManualStart = !p.Config.Current.OnBoot && (p.HAState == "" || p.HAState == "ignored")
 			b.needDisks(c, p)
 		}
 		if backup := backups[p.VMID]; backup != nil {
-			guest.Backup = backupText(backup)
-			b.needBackups(p, backup)
+			guest.Backup = backupText(backup, show.If(namesStorages, b.backupLocations(p, backup)))
+			b.needBackups(guest, p, backup)
 		}
 	}
+}
+
+// addStrandedGuest puts a guest at the top level, because its node was renamed or removed.
+func (b *builder) addStrandedGuest(p *ask.Place) *topology.Item {
+	label := show.Guest(p.Type, p.VMID, p.Name)
+	return b.add(topology.Item{
+		ID: topology.ID(p.Subject()), Kind: topology.Kind(p.Type), Name: cmp.Or(p.Name, label), Label: label, Cluster: p.Cluster, VMID: p.VMID,
+		State: topology.Unknown, NotInspected: "configured on " + show.ID(p.Node) + ", which is not among the current nodes",
+	})
 }
 
 func describeHardware(guest *topology.Item, config *parse.GuestSettings) {
@@ -167,12 +148,4 @@ func describeHardware(guest *topology.Item, config *parse.GuestSettings) {
 			guest.Networks = show.AppendOnce(guest.Networks, name)
 		}
 	}
-}
-
-func backupText(backup *estate.GuestBackup) string {
-	text := backup.Verdict
-	if backup.NewestAgeS != nil {
-		text += ", " + show.Ago(*backup.NewestAgeS)
-	}
-	return show.Join(", ", text, show.If(backup.Failed(), "last run failed"), show.If(backup.Covered == estate.NotCovered, "no job"))
 }

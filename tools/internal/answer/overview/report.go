@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -16,6 +17,10 @@ type Report struct {
 	// Subject is the ID of the item that was asked about.
 	Subject      topology.ID `json:"subject,omitempty"`
 	OpenProblems int         `json:"open_problems"`
+
+	// OnlyBackupsOf names the guests of which no backup was found that is available without the subject.
+	OnlyBackupsOf     []string `json:"only_backups_of,omitempty"`
+	MoreOnlyBackupsOf int      `json:"more_only_backups_of,omitempty"`
 
 	SitesThatStop        []string     `json:"sites_that_stop,omitempty"`
 	MoreSitesThatStop    int          `json:"more_sites_that_stop,omitempty"`
@@ -50,6 +55,8 @@ type machine struct {
 	Networks []string       `json:"networks,omitempty"`
 	Backup   string         `json:"backup,omitempty"`
 	Problems int            `json:"open_problems,omitempty"`
+	// OnBoot is given only if it is false, and HA does not manage the guest.
+	OnBoot *bool `json:"onboot,omitempty"`
 	// Contains counts what a summary does not list.
 	Contains string    `json:"contains,omitempty"`
 	Sites    []string  `json:"sites,omitempty"`
@@ -59,19 +66,23 @@ type machine struct {
 
 type stack struct {
 	Name     string    `json:"name"`
+	Runtime  string    `json:"runtime,omitempty"`
 	Services []service `json:"services"`
 }
 
 type service struct {
-	Name string `json:"name"`
+	Name    string `json:"name"`
+	Runtime string `json:"runtime,omitempty"`
+	Address string `json:"address,omitempty"`
 	// State is left out if it is up.
 	State     string   `json:"state,omitempty"`
 	Ports     []uint16 `json:"ports,omitempty"`
 	MorePorts int      `json:"more_ports,omitempty"`
 	Image     string   `json:"image,omitempty"`
 	Sites     []string `json:"sites,omitempty"`
-	// Needs are those within its stack.
-	Needs []string `json:"needs,omitempty"`
+	// Needs are those within its stack, and MayNeed the inferred ones.
+	Needs   []string `json:"needs,omitempty"`
+	MayNeed []string `json:"may_need,omitempty"`
 }
 
 type storage struct {
@@ -114,6 +125,7 @@ func (r *Report) Tables() []show.Table {
 			tables = append(tables, show.Table{Title: title, Notes: notes})
 		}
 	}
+	section("No other backup was found of", show.Beside("", r.OnlyBackupsOf...), r.MoreOnlyBackupsOf)
 	section("Sites that stop", show.Beside("", r.SitesThatStop...), r.MoreSitesThatStop)
 	section("Sites that may fail", show.Beside("", r.SitesThatMayFail...), r.MoreSitesThatMayFail)
 	section("What needs it", dependencyNotes(r.NeededBy), r.MoreNeededBy)
@@ -138,12 +150,13 @@ func (m machine) table() show.Table {
 	}
 	add("size", m.Size)
 	add("network", m.Networks...)
+	add("at boot", show.If(m.OnBoot != nil, "does not start"))
 	add("backup", m.Backup)
 	add("contains", m.Contains)
 	add("sites", m.Sites...)
 	add("services", serviceLines(m.Services)...)
 	for _, s := range m.Stacks {
-		add("stack "+show.ID(s.Name), serviceLines(s.Services)...)
+		add("stack "+qualified(show.ID(s.Name), s.Runtime), serviceLines(s.Services)...)
 	}
 	return t
 }
@@ -151,11 +164,12 @@ func (m machine) table() show.Table {
 func serviceLines(list []service) (lines []string) {
 	for _, s := range list {
 		ports := strings.Join(show.Each(s.Ports, func(port uint16) string { return fmt.Sprint(":", port) }), " ")
-		lines = append(lines, show.Join(" ", withState(show.ID(s.Name), topology.State(s.State)), ports, show.More(s.MorePorts, "")))
+		lines = append(lines, show.Join(" ", qualified(show.ID(s.Name), s.Runtime, s.State), s.Address, ports, show.More(s.MorePorts, "")))
 		if s.Image != "" {
 			lines = append(lines, "  image "+s.Image)
 		}
 		lines = append(append(lines, estate.Prefixed("  ", s.Sites)...), estate.Prefixed("  needs ", s.Needs)...)
+		lines = append(lines, estate.Prefixed("  may need ", s.MayNeed)...)
 	}
 	return lines
 }
@@ -164,7 +178,7 @@ func dependencyNotes(list []dependency) (notes []string) {
 	for _, d := range list {
 		how := show.Join(", ", show.If(d.Indirect, "indirect"), string(d.Source), d.Detail)
 		clients := show.Join(" ", strings.Join(d.Clients, ", "), show.More(d.MoreClients, ""))
-		label := show.Either(d.Effect == "", "for", string(d.Effect))
+		label := cmp.Or(string(d.Effect), show.If(d.Source == topology.Inferred, "perhaps ")+"for")
 		notes = append(notes, "  "+string(d.Role)+"\t"+d.Server+"; "+how, "    "+label+"\t"+clients)
 	}
 	return notes

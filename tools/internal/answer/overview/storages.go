@@ -29,7 +29,10 @@ func (b *builder) addStorages(c *scan.Cluster) {
 		if node := b.byID[nodeID(row.Cluster, row.Node)]; node != nil && !row.Shared {
 			storage.Parent, storage.Label = node.ID, storage.Label+" on "+node.Label
 		}
-		storage.DiskBytes, storage.UsedRatio = cmp.Or(storage.DiskBytes, estate.ValueOr(row.TotalBytes, 0)), cmp.Or(storage.UsedRatio, row.UsedRatio)
+		if storage.DiskBytes == 0 {
+			storage.DiskBytes, storage.UsedBytes, storage.UsedRatio = estate.ValueOr(row.TotalBytes, 0), row.UsedBytes, row.UsedRatio
+			storage.FreeBytes, storage.FreeIsUpperBound = cmp.Or(row.AvailableBytes, row.AvailableAtMostBytes), row.AvailableBytes == nil
+		}
 		if state, isKnown := storageStates[row.State]; isKnown && state != storage.State {
 			storage.State = show.Either(storage.State == topology.Unknown, state, topology.Degraded)
 		}
@@ -56,18 +59,6 @@ func (b *builder) needDisks(c *scan.Cluster, p *ask.Place) {
 				Client: topology.ID(p.Subject()), Server: b.storageID(p.Cluster, p.Node, storage.ID), Role: topology.Disks, Source: topology.Configured, Required: true,
 			})
 		}
-	}
-}
-
-func (b *builder) needBackups(p *ask.Place, backup *estate.GuestBackup) {
-	d := topology.Dependency{Client: topology.ID(p.Subject()), Role: topology.Backups}
-	for _, job := range backup.Promises {
-		d.Server, d.Source, d.Detail = b.storageID(p.Cluster, p.Node, job.Storage), topology.Configured, "job "+show.ID(job.Job)
-		b.need(d)
-	}
-	for _, location := range backup.Locations {
-		d.Server, d.Source, d.Detail = b.storageID(p.Cluster, cmp.Or(location.Node, p.Node), location.Storage), topology.Observed, "holds archives"
-		b.need(d)
 	}
 }
 

@@ -9,6 +9,8 @@ type Model struct {
 	Dependencies []Dependency
 	// Problems counts the items of status, including those about nothing in Items.
 	Problems int
+	// ProblemsOf numbers those about each item. One problem can be about several items.
+	ProblemsOf map[ID][]int
 }
 
 // An ID identifies an item. That of a machine is its subject, as in a finding.
@@ -60,12 +62,18 @@ type Item struct {
 	Kind       Kind
 	// Name is short, such as "wiki". Label stands on its own, such as "CT 103 (wiki)".
 	Name, Label string
-	// Cluster is set for nodes and storages, if the profile has several.
+	// Cluster is set for nodes, storages and guests without a node, if the profile has several.
 	Cluster string
 	VMID    int
 	State   State
-	// Address is the main one of a machine, or that of a network with its prefix length.
+	// Runtime is set for a stack or service whose name another runtime on its machine also uses.
+	Runtime string
+	// Address is the main one of a machine, a container's own on the LAN, or that of a network with its prefix length.
 	Address string
+	// Gateway is the node's default gateway, if it is on this network.
+	Gateway string
+	// ManualStart is set for a guest that neither its node's boot nor HA starts.
+	ManualStart bool
 	// Detail is a container's image, a storage's type, or a network's ports.
 	Detail string
 	// Link is the URL of a site, or of a service's web interface.
@@ -81,8 +89,13 @@ type Item struct {
 	DiskBytes int64
 	// UsedRatio is of a storage's space, or a node's memory.
 	UsedRatio *float64
+	// UsedBytes and FreeBytes are of a storage. Reserved space is in neither, unless FreeIsUpperBound is set.
+	UsedBytes, FreeBytes *int64
+	FreeIsUpperBound     bool
 	// Backup is a guest's backup state in a few words.
 	Backup string
+	// BackupStorages are where a guest's backups were found. One may be no item, such as a remote datastore.
+	BackupStorages []ID
 
 	// Problems counts the items of status that are about this item itself.
 	Problems int
@@ -119,7 +132,7 @@ type Source string
 const (
 	Configured Source = "configured"
 	Observed   Source = "observed"
-	// Inferred is only likely, from what runs beside the client.
+	// Inferred is a guess from what runs beside the client, and is never required.
 	Inferred Source = "inferred"
 )
 

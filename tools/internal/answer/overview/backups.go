@@ -1,0 +1,62 @@
+package overview
+
+import (
+	"cmp"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+func (b *builder) needBackups(guest *topology.Item, p *ask.Place, backup *estate.GuestBackup) {
+	d := topology.Dependency{Client: guest.ID, Role: topology.Backups}
+	for _, job := range backup.Promises {
+		d.Server, d.Source, d.Detail = b.storageID(p.Cluster, p.Node, job.Storage), topology.Configured, "job "+show.ID(job.Job)
+		b.need(d)
+	}
+	for _, location := range backup.Locations {
+		d.Server, d.Source, d.Detail = b.storageOf(p, location), topology.Observed, "holds archives"
+		guest.BackupStorages = append(guest.BackupStorages, d.Server)
+		b.need(d)
+	}
+}
+
+func (b *builder) storageOf(p *ask.Place, location estate.BackupCopy) topology.ID {
+	return b.storageID(p.Cluster, cmp.Or(location.Node, p.Node), location.Storage)
+}
+
+// hasSeveralBackupStorages is false if it is evident where each backup is.
+func hasSeveralBackupStorages(guests []estate.GuestBackup) bool {
+	names := map[string]bool{}
+	for _, g := range guests {
+		for _, job := range g.Promises {
+			names[job.Storage] = true
+		}
+		for _, location := range g.Locations {
+			names[location.Storage] = true
+		}
+	}
+	return len(names) > 1
+}
+
+// backupLocations begins with that of the newest backup.
+func (b *builder) backupLocations(p *ask.Place, backup *estate.GuestBackup) string {
+	var names []string
+	for _, location := range backup.Locations {
+		name := location.Name()
+		if storage := b.byID[b.storageOf(p, location)]; storage != nil && (storage.Parent == "" || storage.Parent == nodeID(p.Cluster, p.Node)) {
+			name = storage.Name
+		}
+		names = show.AppendOnce(names, "on "+qualified(show.Clean(name), show.If(location.Outdated, "outdated")))
+	}
+	return show.Join(", also ", names...)
+}
+
+func backupText(backup *estate.GuestBackup, locations string) string {
+	text := backup.Verdict
+	if backup.NewestAgeS != nil {
+		text += ", " + show.Ago(*backup.NewestAgeS)
+	}
+	return show.Join(", ", show.Join(" ", text, locations), show.If(backup.Failed(), "last run failed"), show.If(backup.Covered == estate.NotCovered, "no job"))
+}
