@@ -12,7 +12,8 @@ func TestReportsDrawTheMap(t *testing.T) {
 	in := newInstallation(t, oneProfile).simulate(fixtures.Homelab())
 	_, diagram, _ := strings.Cut(in.run("report", "--markdown"), "\n## Map\n\n```mermaid\n")
 	diagram, _, _ = strings.Cut(diagram, "```")
-	for _, want := range []string{"<b>jellyfin</b><br>CT 103 · 192.168.1.22", "monitoring: grafana, prometheus", `-->|"proxy"|`} {
+	for _, want := range []string{"<b>jellyfin</b><br>CT 103 · 192.168.1.22", "monitoring: grafana, prometheus", `-->|"proxy"|`,
+		"<b>pbs</b><br>storage", "<b>pbs</b><br>other machine"} {
 		if !strings.Contains(diagram, want) {
 			t.Errorf("the diagram lacks %q:\n%s", want, diagram)
 		}

@@ -135,6 +135,9 @@ func Spaces(rows []estate.Storage) []Space {
 		}
 		if t := estate.TotalsOf(together); t != nil {
 			s.TotalBytes, s.UsedBytes, s.UsedRatio = &t.TotalBytes, &t.UsedBytes, estate.Ratio(&t.UsedBytes, &t.TotalBytes)
+			if r.UsedRatio != nil && estate.ValueOr(r.UsedBytes, 0) == t.UsedBytes && estate.ValueOr(r.TotalBytes, 0) == t.TotalBytes {
+				s.UsedRatio = r.UsedRatio // which leaves out reserved blocks
+			}
 		}
 		alike := slices.IndexFunc(out, func(o Space) bool {
 			return s.TotalBytes == nil && s.Node != "" && s.Node == o.Node && s.Reason == o.Reason

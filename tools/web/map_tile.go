@@ -133,6 +133,7 @@ var detailNames = map[topology.Kind]string{topology.Service: "Image", topology.S
 // Facts are what the panel says about the item itself.
 func (t *tile) Facts() []tileFact {
 	ports := show.Each(t.Ports, func(port uint16) string { return fmt.Sprint(port) })
+	ports = append(ports, show.Each(t.UDPPorts, func(port uint16) string { return fmt.Sprint(port, "/udp") })...)
 	return show.Only([]tileFact{
 		{"State", string(t.State)},
 		{cmp.Or(detailNames[t.Kind], "Details"), t.Detail},

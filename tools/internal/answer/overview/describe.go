@@ -226,8 +226,10 @@ func (v *view) services(parent topology.ID) []service {
 	return show.Each(v.contents(parent, topology.Service), func(s *topology.Item) service {
 		const mostPorts = 8
 		ports := s.Ports[:min(len(s.Ports), mostPorts)]
+		udp := s.UDPPorts[:min(len(s.UDPPorts), mostPorts-len(ports))]
 		return service{
-			Name: s.Name, Runtime: s.Runtime, Address: s.Address, State: unusual(s.State), Ports: ports, MorePorts: len(s.Ports) - len(ports),
+			Name: s.Name, Runtime: s.Runtime, Address: s.Address, State: unusual(s.State),
+			Ports: ports, UDPPorts: udp, MorePorts: len(s.Ports) + len(s.UDPPorts) - len(ports) - len(udp),
 			Image: show.If(v.Detailed || v.subject != nil, s.Detail), Sites: v.sites(s.ID), Needs: v.stackNeeds[s.ID], MayNeed: v.stackGuesses[s.ID],
 		}
 	})

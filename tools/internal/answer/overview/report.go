@@ -77,6 +77,7 @@ type service struct {
 	// State is left out if it is up.
 	State     string   `json:"state,omitempty"`
 	Ports     []uint16 `json:"ports,omitempty"`
+	UDPPorts  []uint16 `json:"udp_only_ports,omitempty"`
 	MorePorts int      `json:"more_ports,omitempty"`
 	Image     string   `json:"image,omitempty"`
 	Sites     []string `json:"sites,omitempty"`
@@ -164,6 +165,9 @@ func (m machine) table() show.Table {
 func serviceLines(list []service) (lines []string) {
 	for _, s := range list {
 		ports := strings.Join(show.Each(s.Ports, func(port uint16) string { return fmt.Sprint(":", port) }), " ")
+		for _, port := range s.UDPPorts {
+			ports = show.Join(" ", ports, fmt.Sprint(":", port, "/udp"))
+		}
 		lines = append(lines, show.Join(" ", qualified(show.ID(s.Name), s.Runtime, s.State), s.Address, ports, show.More(s.MorePorts, "")))
 		if s.Image != "" {
 			lines = append(lines, "  image "+s.Image)

@@ -61,10 +61,12 @@ func (b *builder) addService(machine *topology.Item, s services.Service, others 
 		}
 	}
 	for _, port := range s.Ports {
-		if (port.IsExposed() || port.Published && !port.OnlyLoopback()) && !slices.Contains(item.Ports, port.Number) {
-			item.Ports = append(item.Ports, port.Number)
+		list := show.Either(port.Protocol == "udp", &item.UDPPorts, &item.Ports)
+		if (port.IsExposed() || port.Published && !port.OnlyLoopback()) && !slices.Contains(*list, port.Number) {
+			*list = append(*list, port.Number)
 		}
 	}
+	item.UDPPorts = slices.DeleteFunc(item.UDPPorts, func(port uint16) bool { return slices.Contains(item.Ports, port) })
 	if c := s.Container; c != nil {
 		item.Detail = c.ShortImage()
 		if c.Project != "" {

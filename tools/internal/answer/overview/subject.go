@@ -77,7 +77,7 @@ func effectOf(step topology.Step) effect {
 // blindSpots names the clients of the subject that no scan can find.
 func (v *view) blindSpots() (notes []string) {
 	for _, item := range show.Each(v.StopsWith(v.subject.ID), v.Item) {
-		if slices.Contains(item.Ports, dnsPort) || slices.Contains(item.Ports, dhcpPort) {
+		if ports := slices.Concat(item.Ports, item.UDPPorts); slices.Contains(ports, dnsPort) || slices.Contains(ports, dhcpPort) {
 			notes = append(notes, v.label(item))
 		}
 	}

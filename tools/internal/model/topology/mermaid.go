@@ -116,8 +116,10 @@ func (d *diagram) frame(node *Item, members []*Item) {
 	d.line("class ", name, " frame")
 }
 
+var kindNames = map[Kind]string{Node: "node", DockerHost: "Docker host", Storage: "storage", Device: "other machine"}
+
 func (d *diagram) box(item *Item) {
-	kind := show.If(item.Kind == Node, "node")
+	kind := kindNames[item.Kind]
 	if item.Kind.IsGuest() {
 		kind = show.Guest(string(item.Kind), item.VMID, "")
 	}

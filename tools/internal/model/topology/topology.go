@@ -78,8 +78,8 @@ type Item struct {
 	Detail string
 	// Link is the URL of a site, or of a service's web interface.
 	Link string
-	// Ports are those of a service that other machines can connect to.
-	Ports []uint16
+	// Ports are those of a service that other machines can connect to. UDPPorts are those without TCP.
+	Ports, UDPPorts []uint16
 	// Networks names the bridges of a guest, with their VLANs.
 	Networks []string
 

@@ -2,12 +2,16 @@ package sweeps
 
 import (
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
 )
 
 // edited returns the entries of a scenario, with pairs of old and new text replaced.
@@ -69,6 +73,24 @@ func TestOverviewShowsFreeSpaceAndAddresses(t *testing.T) {
 	})
 	expectOverview(t, sc, "", "96 GiB, 20 GiB used, 71.1 GiB free", "on eno1, gateway 10.20.0.1", "npm 10.20.0.60", "!172.20.0.")
 	expectOverview(t, sc, "10.20.0.60", `"subject":"guest/103/service/npm"`)
+}
+
+func TestReportLeavesOutReservedBlocks(t *testing.T) {
+	r, err := tools.ReportTool.Call(t.Context(), harness.ScenarioEnv(t, scenarios.Cluster(t, "nic-hang-healthy")), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	local := show.Only(r.(*judge.Report).Storages, func(s judge.Space) bool { return slices.Contains(s.Storages, "local") })
+	if got := show.Share(local[0].UsedRatio); got != "22%" {
+		t.Errorf("20 GiB used and 71.1 GiB free of 96 GiB give %s", got)
+	}
+}
+
+func TestOverviewMarksUDPPorts(t *testing.T) {
+	sc := scenarios.Variant(t, "why-healthy", map[string]string{
+		harness.EvidenceDir + "guest-101-services.txt": "address 10.20.0.101\ndnsmasq.service dnsmasq boot *:53 *:53/udp *:67/udp\n",
+	})
+	expectOverview(t, sc, "101", "dnsmasq :53 :67/udp", "may serve DNS or DHCP")
 }
 
 func TestOverviewKeepsStrandedGuests(t *testing.T) {
