@@ -43,6 +43,9 @@ func Report(s *ask.Session, places []*ask.DockerPlace, flag *bool, shell imageup
 	if !profile.Registries && images != nil {
 		r.RegistriesOff = show.Either(canLookUp(s), howToPermit, "Registries are not asked for a recording, or about another time.")
 	}
+	if profile.Registries && images == nil && len(r.ContainerCounts) > 0 {
+		r.NothingToAsk = "No registry was asked, because no running image can be looked up."
+	}
 	return r
 }
 

@@ -105,14 +105,18 @@ func (c *Container) judgeLocally(images map[string]*Image, unread string) {
 		hasSuccessor := slices.ContainsFunc(slices.Collect(maps.Values(images)), func(i *Image) bool { return i.hasTag(c.ref) })
 		// Docker removes the last tag of an image in use only by force.
 		c.Retagged = image != nil && len(image.Tags) > 0 && !hasSuccessor
-		c.Status, c.Pulled = Outdated, !c.Retagged
+		if !c.Retagged {
+			c.Status, c.Pulled = Outdated, true
+		}
 	}
 	switch {
+	case c.Retagged:
+		c.Reason = "the tag " + show.ID(c.ref.Tag) + " was replaced or removed; if the machine still has it, recreate the container to use that image"
 	case image == nil:
 		c.Reason = cmp.Or(unread, "the runtime did not describe the image")
 	case c.ref.Repository == "":
 		c.Reason = "the image is named only by its ID"
-	case c.isBuiltLocally(image), image.digestsIn(c.ref) == nil && !c.isSuperseded():
+	case c.isBuiltLocally(image), image.digestsIn(c.ref) == nil && !c.Pulled:
 		c.Reason = "the image was built, loaded or named locally"
 	case c.seemsBuiltLocally(image):
 		c.Reason = "the image seems to be a local build, since it is as old as its tag"
@@ -139,8 +143,6 @@ func (c *Container) seemsBuiltLocally(image *Image) bool {
 // project is the name that Compose knows.
 func (c *Container) project() string { return strings.TrimSuffix(c.of.Project, "@"+c.of.User) }
 
-func (c *Container) isSuperseded() bool { return c.Pulled || c.Retagged }
-
 // Exclude keeps the image from being looked up if one of the owner's patterns matches it.
 func (c *Container) Exclude(patterns []string) {
 	if c.digests != nil && isExcluded(c.ref, patterns) {
@@ -159,7 +161,7 @@ func (c *Container) Apply(v imagetags.Verdict) {
 		c.Reason = v.Reason.Text() + show.If(v.Successor != "", "; latest is "+v.Successor)
 	}
 	switch {
-	case c.isSuperseded(), c.TagMoved, c.NewerTag != "":
+	case c.Pulled, c.TagMoved, c.NewerTag != "":
 		c.Status = Outdated
 	case c.NewMajor != "":
 		c.Status = MajorOnly

@@ -161,6 +161,26 @@ func TestARenamedImageIsNotCalledPulled(t *testing.T) {
 	}
 }
 
+func TestATagThatMayBeGoneIsNoUpdate(t *testing.T) {
+	s := shopWith("app:1", func(_ *shop, _ *estate.Container, i *Image) { i.Tags[0] = "app:old" })
+	if r := s.report(imagetags.Verdict{}); r.ContainerCounts[Unknown] != 1 || !strings.Contains(r.OtherContainers[0].Reason, "replaced or removed") {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestAPulledImageNeedsNoPull(t *testing.T) {
+	s := shopWith("app:1", func(_ *shop, c *estate.Container, i *Image) { c.Compose, i.Tags = parse.Compose{}, nil })
+	if advice := s.report(imagetags.Verdict{}).OutdatedStacks[0].Advice; !strings.HasPrefix(advice, "Recreate with") {
+		t.Error(advice)
+	}
+}
+
+func TestUnsearchedMachinesAreInTheSentence(t *testing.T) {
+	if got := Sentence(Report{NotSearched: []string{"VM 100"}}); !strings.Contains(got, "unknown") || Sentence(Report{}) != "" {
+		t.Error(got)
+	}
+}
+
 func TestABriefReportKeepsUnknownAndOldImages(t *testing.T) {
 	for _, c := range []struct {
 		built  string

@@ -23,6 +23,8 @@ type Report struct {
 	RegistriesAskedAt string `json:"registries_asked_at,omitempty"`
 	// RegistriesOff says how to permit look-ups, if they would add something.
 	RegistriesOff string `json:"registries_off,omitempty"`
+	// NothingToAsk says why no registry was asked, although that is permitted.
+	NothingToAsk string `json:"nothing_to_ask,omitempty"`
 }
 
 // NewReport puts stacks with a routine update first.
@@ -71,7 +73,7 @@ func Sentence(r Report) string {
 		}
 	}
 	if counts == nil {
-		return ""
+		return show.If(r.NotSearched != nil, "The images of containers are unknown, because some machines could not be searched.")
 	}
 	return "Containers: " + show.Join("; ", show.Join(", ", counts...),
 		show.If(r.RegistriesOff != "", notAsked), show.If(r.NotSearched != nil, "more may exist")) + "."
@@ -109,7 +111,7 @@ func OtherTables(r Report) []show.Table {
 	if slices.ContainsFunc(r.OutdatedStacks, func(s Stack) bool { return s.Commands != nil }) {
 		t = t.Noted("Add any --env-file or variables with which you start a stack to its commands.")
 	}
-	t = t.Noted(r.RegistriesOff, show.If(r.RegistriesAskedAt != "", "Registries were asked at "+r.RegistriesAskedAt+"."))
+	t = t.Noted(r.RegistriesOff, r.NothingToAsk, show.If(r.RegistriesAskedAt != "", "Registries were asked at "+r.RegistriesAskedAt+"."))
 	if t.Rows == nil && t.Notes == nil {
 		return nil
 	}
@@ -145,5 +147,5 @@ func (c *Container) updateText() string {
 	case c.TagMoved:
 		return c.ref.Tag + " has moved"
 	}
-	return show.If(c.Retagged, "tag replaced or removed")
+	return ""
 }

@@ -45,7 +45,7 @@ func (d *Daemon) stacks(shell Shell) (stacks []Stack) {
 			if d.HasMirror && slices.ContainsFunc(routine, (*Container).MayLagInMirror) {
 				advice = append(advice, "Docker pulls through a mirror, which may still have the old image.")
 			}
-			advice = append(advice, edits(routine, stack.ManagedBy == ""), stack.lastStep(first))
+			advice = append(advice, edits(routine, stack.ManagedBy == ""), stack.lastStep(routine))
 		}
 		stack.Advice = show.Join(" ", advice...)
 		stacks = append(stacks, stack)
@@ -56,6 +56,8 @@ func (d *Daemon) stacks(shell Shell) (stacks []Stack) {
 func (c *Container) needsAction() bool { return c.Status == Outdated || c.Status == MajorOnly }
 
 func (c *Container) isRoutine() bool { return c.Status == Outdated && !c.isUnversionedDatabase() }
+
+func (c *Container) needsPull() bool { return c.TagMoved || c.NewerTag != "" }
 
 func (c *Container) isUnversioned() bool { return !imagetags.IsVersion(c.ref.Tag) }
 
@@ -103,14 +105,19 @@ func edits(routine []*Container, namesFiles bool) string {
 }
 
 // lastStep stands in for commands that cannot be given.
-func (s Stack) lastStep(c estate.Container) string {
+func (s Stack) lastStep(routine []*Container) string {
+	c := routine[0].of
+	redeploy, recreate := "redeploy", "Recreate"
+	if slices.ContainsFunc(routine, (*Container).needsPull) {
+		redeploy, recreate = "pull and redeploy", "Pull and recreate"
+	}
 	switch {
 	case s.ManagedBy != "":
-		return s.ManagedBy + " manages this stack: pull and redeploy it there."
+		return s.ManagedBy + " manages this stack: " + redeploy + " it there."
 	case s.Commands != nil:
 		return ""
 	}
-	return "Pull and recreate with the tool that created the container" + show.If(c.User != "", ", as user "+show.ID(c.User)) + "."
+	return recreate + " with the tool that created the container" + show.If(c.User != "", ", as user "+show.ID(c.User)) + "."
 }
 
 var portainerDirectory = regexp.MustCompile(`^/data/(compose|edge_stacks)/\d+(/|$)|/portainer-compose-unpacker/`)
@@ -151,12 +158,12 @@ func (d *Daemon) composeCommands(routine []*Container) (commands [][]string) {
 		if c.isUnversionedDatabase() {
 			options = []string{"--no-deps"}
 		}
-		if slices.Contains(routine, c) && (c.TagMoved || c.NewerTag != "") {
+		if slices.Contains(routine, c) && c.needsPull() {
 			pulled = show.AppendOnce(pulled, c.of.Service)
 		}
 		losesNetwork := c.Status != Stopped &&
 			slices.ContainsFunc(routine, func(owner *Container) bool { return c.of.NetworkMode == "container:"+owner.of.ID })
-		if losesNetwork && c.isUnversionedDatabase() && c.isSuperseded() {
+		if losesNetwork && c.isUnversionedDatabase() && (c.Pulled || c.Retagged) {
 			return nil
 		}
 		if slices.Contains(routine, c) || losesNetwork {

@@ -157,6 +157,16 @@ func testRealDockerImages(t *testing.T, usesContainerd bool) {
 	wantRealImages(t, l, registries, want)
 	l.script(t, `test "$(docker inspect -f '{{.HostConfig.NetworkMode}}' shop-sidecar-1)" = "$(docker inspect -f 'container:{{.ID}}' shop-moved-1)"`)
 
+	l.script(t, `for tag in taken removed; do
+			docker tag lab/app:1.4 lab/app:$tag; docker run -d --network none --name $tag lab/app:$tag
+		done; docker rmi lab/app:removed`)
+	registries += " taken=" + mirror.publish("taken", "1.5.0")
+	l.script(t, "docker pull lab/app:taken")
+	for _, tag := range []string{"taken", "removed"} {
+		want[tag] = "1.4.2 unknown: the tag " + tag + " was replaced or removed; if the machine still has it, recreate the container to use that image"
+	}
+	wantRealImages(t, l, registries, want)
+
 	l.script(t, `s=/run/user/2001/docker.sock; mkdir -p ${s%/*}; touch $s; mount --bind ~/docker.sock $s; chown 2001 $s`)
 	id, _ := l.here(nil, "docker", "image", "ls", "-q", "lab/app:1.4")
 	if a, _ := (secretless{t, l}).Answer(fixtures.Command("host-rootless-docker-image-inspect", "2001", id)); !strings.Contains(string(a.Stdout), fixed) {
