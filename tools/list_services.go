@@ -24,8 +24,9 @@ type ServiceList struct {
 	Sites            []uptime.Row      `json:"sites,omitempty"`
 	MoreSites        int               `json:"more_sites,omitempty"`
 
-	now     time.Time
-	summary string
+	now        time.Time
+	summary    string
+	onlyFailed bool
 }
 
 type listServicesIn struct {
@@ -55,7 +56,7 @@ var listServices = Define("list_services", "List services with their ports and l
 		}
 		query := scope.query.Among(hosts)
 		rows := servicelist.Rows(hosts, query)
-		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged}
+		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged, onlyFailed: in.Failed}
 		out.summary = countServices(rows, hosts, out.NotInspected, query)
 		if len(rows) == 0 && query.Text != "" {
 			out.summary = show.Join(" ", out.summary, suggestService(query.Text, hosts))

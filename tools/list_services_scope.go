@@ -115,6 +115,7 @@ func (scope serviceScope) survey(s *ask.Session) []services.Host {
 	hosts = withServiceDetails(view, scope.inv, hosts)
 	if scope.query.Failed {
 		survey.AddAllFailed(view, scope.guests(), hosts)
+		markMissed(judgeOf(s), hosts)
 	}
 	for _, problem := range view.Gaps() {
 		switch {

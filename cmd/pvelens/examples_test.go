@@ -58,10 +58,20 @@ func TestAttentionWinsOverIncomplete(t *testing.T) {
 		"updates":                 exitIncomplete, // its findings are only informational
 		"storage-health":          exitIncomplete, // not an everyday command
 		"get-guest-config CT 104": exitOK,
+		"services --failed":       exitFailed,
+		"services --failed 101":   exitOK,
+		"list-services --failed":  exitIncomplete,
 	} {
 		if code, _, errs := onDemo(t, line+" --profile demo-outage"); code != want || errs != "" {
 			t.Errorf("%s: exit status %d, want %d: %s", line, code, want, errs)
 		}
+	}
+}
+
+func TestFailedServicesIncludeTheGoneButNotTheStopped(t *testing.T) {
+	_, out, _ := onDemo(t, "services --failed --profile demo")
+	if !strings.Contains(out, "zigbee2mqtt") || !strings.Contains(out, "paperless-webserver") || strings.Contains(out, "jellyfin") {
+		t.Error(out)
 	}
 }
 

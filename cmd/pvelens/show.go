@@ -94,6 +94,9 @@ func (a *app) needsAttention(r show.Tabler) bool {
 	if verdict, ok := r.(interface{ NeedsYou() bool }); ok && verdict.NeedsYou() {
 		return true
 	}
+	if list, ok := r.(interface{ ListsFailures() bool }); ok {
+		return a.attentionFails && list.ListsFailures()
+	}
 	found, ok := r.(interface{ Judged() []judge.Finding })
 	if !ok || !a.attentionFails {
 		return false

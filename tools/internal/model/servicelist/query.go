@@ -21,7 +21,7 @@ type Query struct {
 	Reach    services.Reach
 	// All includes plumbing. So does asking for it by name or port.
 	All bool
-	// Failed selects only what has failed, keeps restarting or is unhealthy.
+	// Failed selects only what should run and does not, or is unhealthy.
 	Failed bool
 }
 
@@ -58,7 +58,7 @@ func (q Query) Among(hosts []services.Host) Query {
 func (q Query) selects(h services.Host, s services.Service, row Row) bool {
 	named := q.Text != "" && (q.inName(s.Name) || strings.EqualFold(s.Unit, q.Text) || s.Container != nil && q.inName(s.Container.Project))
 	hidden := s.Plumbing && (!row.Down() || s.IsFinishedPod()) && row.Link == "" && !q.All && !named && q.Port == 0
-	hasFailed := row.State == services.Failed || row.State == services.Restarting || row.Unhealthy
+	hasFailed := s.IsMissed || row.Unhealthy
 	return !hidden &&
 		(!q.Failed || hasFailed) &&
 		(named || q.inName(h.Name) || row.hasSite(q.Text)) &&

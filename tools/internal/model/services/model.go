@@ -157,6 +157,8 @@ type Service struct {
 	Sockets *ContainerSockets
 	// LastSeen is set only for a service that the baseline remembers.
 	LastSeen time.Time
+	// IsMissed marks a service that should run and does not. It is set only for a list of failures.
+	IsMissed bool
 }
 
 // A Kind says what manages a service.
