@@ -232,7 +232,7 @@ func (r *Report) Tables() []show.Table {
 			r.nodeAddress, func(c Capacity) string { return show.Bytes(c.InUse()) }),
 		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory_used=memory_used_bytes memory_total=memory_total_bytes cluster", r.guestAddress),
 		r.serviceTable(),
-		show.TableOf("Containers", r.Containers, "guest guest_name host node runtime containers running cluster"),
+		show.TableOf("Containers", r.Containers, "guest guest_name host node runtime user containers running cluster"),
 		show.TableOf("Storages", r.Storages, "storages node used_bytes size=total_bytes use=used_ratio reason cluster"),
 	)
 	backups := show.Each(r.Backups, func(b estate.BackupCalendar) estate.GuestBackup { return b.GuestBackup })
@@ -260,7 +260,10 @@ func (r *Report) Tables() []show.Table {
 	for _, n := range r.Networks {
 		out = append(out, n.table())
 	}
-	out = append(out, show.TableOf("Updates", r.Updates, "node pve_version pbs_version updates security reboot because=reboot_reason cluster"))
+	if len(r.Updates) > 0 {
+		out = append(out, show.TableOf("Updates", r.Updates, "node pve_version pbs_version updates security reboot because=reboot_reason cluster").
+			Noted("This does not cover guests or container images; see `pvelens updates`."))
+	}
 	return slices.DeleteFunc(out, func(t show.Table) bool { return len(t.Rows) == 0 && len(t.Notes) == 0 && t.Title != r.Sentence })
 }
 

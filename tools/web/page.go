@@ -250,7 +250,7 @@ func labelOf(guests []estate.Guest, name string) string {
 
 // ContainersIn says how many containers are in a guest, and how many of them run.
 func (v *view) ContainersIn(g estate.Guest) string {
-	for _, p := range v.Containers {
+	for _, p := range v.ContainerMachines() {
 		if p.Guest == g.VMID && p.Cluster == g.Cluster {
 			return v.ContainersAt(p)
 		}

@@ -63,3 +63,16 @@ func TestNamesNeverBecomeLinks(t *testing.T) {
 		}
 	}
 }
+
+func TestPageCountsEveryRuntimeOfAMachine(t *testing.T) {
+	r := home("immich")
+	for _, p := range r.Containers {
+		r.Containers = append(r.Containers, estate.ContainerPlace{Where: p.Where, User: "bob", Containers: new(2), Running: new(2)})
+	}
+	text := told(written(t, r))
+	for _, want := range []string{"5 of 6 containers running", "(Docker host): 3 containers", "(Docker host):", "not cover guests or container images"} {
+		if strings.Count(text, want) != 1 {
+			t.Errorf("the page does not say %q once: %s", want, text)
+		}
+	}
+}
