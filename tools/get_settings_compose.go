@@ -26,7 +26,7 @@ func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, er
 	all := containersIn(places)
 	isChosen := containersNamed(all, name)
 	if name != "" && !slices.ContainsFunc(all, isChosen) && s.IsComplete() {
-		return listing, unknownStack(all, name)
+		return listing, unknownStack(places, name)
 	}
 	listing.Sections = slices.Concat(ask.Each(places, func(p *ask.DockerPlace) []settings.Section {
 		chosen := show.Only(estate.Containers(p.RuntimeAnswer), isChosen)
@@ -103,13 +103,13 @@ func containersNamed(all []estate.Container, name string) func(estate.Container)
 	return func(c estate.Container) bool { return is(c.Service) && !c.OneOff }
 }
 
-func unknownStack(all []estate.Container, name string) error {
+func unknownStack(places []*ask.DockerPlace, name string) error {
 	var known []string
-	for _, c := range all {
+	for _, c := range containersIn(places) {
 		known = show.AppendOnce(known, show.Either(c.Project == "", c.Name, c.Project))
 	}
 	e := ask.AsError(locate.UnknownName("machine, stack or container", name, known))
-	return e.WithHint("%s", show.Join("; ", stackNeedsContainers, e.Hint))
+	return e.WithHint("%s", show.Join("; ", whyStackIsUnseen(places, name), e.Hint))
 }
 
 // undescribed names the chosen containers of other runtimes and, if asked, the places that were not searched.

@@ -60,6 +60,7 @@ func readTopics(s *ask.Session, topics []settingsTopic, subject ask.Text) (all s
 		return topics[0].read(s, subject)
 	}
 	var empty []string
+	var notes topicNotes
 	unknownIn := 0
 	for _, topic := range topics {
 		listing, err := topic.read(s, subject)
@@ -73,11 +74,40 @@ func readTopics(s *ask.Session, topics []settingsTopic, subject ask.Text) (all s
 		}
 		if len(listing.Sections) > 0 || subject == "" {
 			all.Append(listing)
+			notes.add(topic.name, listing)
 		}
 	}
+	all.Notes = notes.lines()
 	if empty != nil {
 		verdict := show.Either(s.IsComplete(), "No entries", "No entries, or not read")
 		all.Notes = append(all.Notes, verdict+": "+strings.Join(empty, ", ")+".")
 	}
 	return all, nil
+}
+
+// topicNotes holds each sentence of several topics' notes once, with the topics that have it.
+type topicNotes struct {
+	sentences []string
+	topics    map[string]string
+}
+
+func (n *topicNotes) add(topic settings.Topic, listing settings.Listing) {
+	if n.topics == nil {
+		n.topics = map[string]string{}
+	}
+	for _, note := range append([]string{listing.Summary}, listing.Notes...) {
+		for sentence := range strings.SplitAfterSeq(note, ". ") {
+			if sentence = strings.TrimSpace(sentence); sentence != "" {
+				n.sentences = show.AppendOnce(n.sentences, sentence)
+				n.topics[sentence] = show.Join(", ", n.topics[sentence], string(topic))
+			}
+		}
+	}
+}
+
+func (n *topicNotes) lines() (lines []string) {
+	for topics, sentences := range show.Groups(n.sentences, func(sentence string) string { return n.topics[sentence] }) {
+		lines = append(lines, topics+": "+strings.Join(sentences, " "))
+	}
+	return lines
 }

@@ -111,10 +111,18 @@ func chooseStack(places []*ask.DockerPlace, project string, named bool) (*ask.Do
 	if all != nil {
 		hint = cmp.Or(show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })), "available projects: "+names(all))
 	}
-	return nil, "", e.WithHint("%s; %s", stackNeedsContainers, hint)
+	return nil, "", e.WithHint("%s; %s", whyStackIsUnseen(places, project), hint)
 }
 
-const stackNeedsContainers = "a stack is visible only while it has containers, so not after `docker compose down`"
+// whyStackIsUnseen says how a stack can exist although no place lists it.
+func whyStackIsUnseen(places []*ask.DockerPlace, name string) string {
+	_, user, _ := strings.Cut(name, "@")
+	hasAnswered := func(p *ask.DockerPlace) bool { return p.Place.User == user && p.Place.Status == estate.PlaceOK }
+	if user != "" && !slices.ContainsFunc(places, hasAnswered) {
+		return "no rootless Docker of user " + show.ID(user) + " was read; its stacks are visible only while that user's docker.service runs"
+	}
+	return "a stack is visible only while it has containers, so not after `docker compose down`"
+}
 
 // guestFiles reads what decides whether a mount of the stack is in a backup: the
 // guest's own mount table, and its backups. A stack without mounts needs none.

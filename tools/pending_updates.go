@@ -1,6 +1,8 @@
 package tools
 
 import (
+	"cmp"
+
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/pvesettings"
@@ -63,7 +65,13 @@ func UpdatesTool(options *UpdatesOptions) Tool {
 	return Define("pending_updates", "List pending updates",
 		"Returns each node's package and security updates, repositories and pending reboot, and outdated container images "+
 			"with update commands. Set guests for the whole homelab. Stale package lists give no count; a detailed result names the packages.",
-		func(s *ask.Session, in pendingUpdatesIn) (*UpdatesList, error) { return listUpdates(s, in, *options) })
+		func(s *ask.Session, in pendingUpdatesIn) (*UpdatesList, error) {
+			list, err := listUpdates(s, in, *options)
+			if err != nil && in.Node != "" && in.Guest == "" && ask.AsError(err).Code == show.NotFound {
+				return nil, cmp.Or(stackIsNoMachine(s.Isolated(), in.Node), err)
+			}
+			return list, err
+		})
 }
 
 func listUpdates(s *ask.Session, in pendingUpdatesIn, options UpdatesOptions) (*UpdatesList, error) {

@@ -62,3 +62,18 @@ func reportFailures(s *ask.Session, gaps []show.Problem) {
 		}
 	}
 }
+
+// stackIsNoMachine says where the stack or container with a name runs. It returns nil if there is none.
+func stackIsNoMachine(s *ask.Session, name string) error {
+	places, _, _ := s.DockerPlaces("", "") // the caller has an error of its own
+	all := containersIn(askRuntimes(s, places))
+	var machines []string
+	for _, c := range show.Only(all, containersNamed(all, name)) {
+		machines = show.AppendOnce(machines, c.Where.Text())
+	}
+	if machines == nil {
+		return nil
+	}
+	return ask.Errorf(show.NotFound, "%s is a stack or container in %s", show.ID(name), show.Few(machines)).
+		WithHint("updates are listed by node, guest or host, so name that instead")
+}

@@ -23,7 +23,7 @@ type Listing struct {
 	Synonyms [][]string
 }
 
-// Append adds another topic, whose summary becomes a note.
+// Append adds another topic, without its summary and notes.
 func (l *Listing) Append(other Listing) {
 	l.Sections = append(l.Sections, other.Sections...)
 	l.KnownKeys = append(l.KnownKeys, other.KnownKeys...)
@@ -32,11 +32,6 @@ func (l *Listing) Append(other Listing) {
 		l.KeyNotes = map[string]string{}
 	}
 	maps.Copy(l.KeyNotes, other.KeyNotes)
-	for _, note := range append([]string{other.Summary}, other.Notes...) {
-		if note != "" {
-			l.Notes = show.AppendOnce(l.Notes, note)
-		}
-	}
 }
 
 func (s Section) names() []string {

@@ -46,3 +46,13 @@ func TestSeveralTopicsGiveWhatEachDoes(t *testing.T) {
 		}
 	}
 }
+
+func TestSeveralTopicsLabelEachNoteOnce(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	notes := strings.Join(harness.MustCall[*settings.Result](t, env, "get_settings", `{"topic":"proxmox"}`).Notes, "\n")
+	for _, want := range []string{"Passwords and tokens", "\nrealms, notifications", "\nreplication: A job without", "\nnotifications: Whether"} {
+		if strings.Count(notes, want) != 1 {
+			t.Errorf("want %q once in\n%s", want, notes)
+		}
+	}
+}
