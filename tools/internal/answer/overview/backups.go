@@ -44,11 +44,12 @@ func hasSeveralBackupStorages(guests []estate.GuestBackup) bool {
 func (b *builder) backupLocations(p *ask.Place, backup *estate.GuestBackup) string {
 	var names []string
 	for _, location := range backup.Locations {
-		name := location.Name()
+		host := cmp.Or(location.Server, location.Node)
+		name := show.Join(" on ", show.ID(cmp.Or(location.Storage, location.Datastore)), show.If(host != "", show.ID(host)))
 		if storage := b.byID[b.storageOf(p, location)]; storage != nil && (storage.Parent == "" || storage.Parent == nodeID(p.Cluster, p.Node)) {
-			name = storage.Name
+			name = show.ID(storage.Name)
 		}
-		names = show.AppendOnce(names, "on "+qualified(show.Clean(name), show.If(location.Outdated, "outdated")))
+		names = show.AppendOnce(names, "on "+qualified(name, show.If(location.Outdated, "outdated")))
 	}
 	return show.Join(", also ", names...)
 }

@@ -134,7 +134,7 @@ func (r *Report) Tables() []show.Table {
 	tables = append(tables, show.Each(r.Machines, machine.table)...)
 	section("", nil, r.MoreMachines)
 	section("Storages", show.Each(r.Storages, func(s storage) string {
-		return "  " + show.Join(" on ", s.Name, s.Node) + "\t" + show.Join(", ", s.Type, unusual(s.State), s.Size, count(s.Problems, "problem"))
+		return "  " + show.Join(" on ", show.ID(s.Name), s.Node) + "\t" + show.Join(", ", show.ID(s.Type), unusual(s.State), s.Size, count(s.Problems, "problem"))
 	}), r.MoreStorages)
 	section("Dependencies", dependencyNotes(r.Dependencies), r.MoreDependencies)
 	section("Not inspected", show.Beside("", append(show.Texts(r.Skipped), r.NotInspected...)...), r.MoreNotInspected)
