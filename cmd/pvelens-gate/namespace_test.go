@@ -96,6 +96,7 @@ func installGate(t *testing.T, signer ssh.Signer) {
 		visudo -cq
 	`, gateBinary(), allowlist.GatePath, authorized(signer))
 	stay(t, "dockerd", "root")
+	testbed.ImitateRootlessDocker(t)
 	for _, sh := range loginShells {
 		stay(t, "conmon", "gate-"+sh)
 	}

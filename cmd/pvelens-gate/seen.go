@@ -105,9 +105,8 @@ func processes(vmid string) (first process, all []process) {
 // of its own.
 func runs(program, vmid, user string) bool {
 	first, all := processes(vmid)
-	user = cmp.Or(user, first.user)
 	return slices.ContainsFunc(all, func(p process) bool {
-		return p.name == program && p.user == user && (program != "dockerd" || !strings.Contains(p.group, ".service/") || dockerService.MatchString(p.group))
+		return p.name == program && p.user == cmp.Or(user, first.user) && (program != "dockerd" || !strings.Contains(p.group, ".service/") || dockerService.MatchString(p.group))
 	})
 }
 

@@ -170,6 +170,7 @@ func TestVMCommandsAsTheyAreSent(t *testing.T) {
 	}
 	logins := vmLogins(t)
 	stay(t, "dockerd", "root")
+	testbed.ImitateRootlessDocker(t)
 	stay(t, "conmon", "root")
 	expect := func(id, what string, holds func(result) bool) {
 		var all sync.WaitGroup

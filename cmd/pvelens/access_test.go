@@ -363,6 +363,10 @@ var rootOnly = []string{"get-guest-status", "list-backups", "list-guest-containe
 // needs root says so, and in the list of storages only reasons are missing.
 func withoutRoot(t *testing.T, said, truth map[string]answer, hint string) {
 	t.Helper()
+	if images := said["pending-updates"].report; !strings.Contains(fmt.Sprint(images["not_searched"]), "CT 102") || images["container_counts"] != nil {
+		t.Errorf("pending-updates does not name the guest whose images need root: %v", images)
+	}
+	said, truth = withoutImages(said), withoutImages(truth)
 	asRoot(t, said, truth, filesOnly...)
 	faithful(t, said, truth)
 	for q, a := range said {
@@ -382,6 +386,19 @@ func withoutRoot(t *testing.T, said, truth map[string]answer, hint string) {
 	if d := gocmp.Diff(want[:n], got[:n]); d != "" || n < 5 {
 		t.Errorf("list-storage: %d rows\n%s", n, d)
 	}
+}
+
+// withoutImages keeps the part of pending-updates that is about packages. Scripts rely on its exit
+// status, so unread images are named in not_searched instead of making it incomplete.
+func withoutImages(answers map[string]answer) map[string]answer {
+	updates := answers["pending-updates"]
+	updates.report = maps.Clone(updates.report)
+	for _, field := range []string{"in_short", "container_counts", "other_containers", "more_other_containers", "not_searched", "registries_off"} {
+		delete(updates.report, field)
+	}
+	answers = maps.Clone(answers)
+	answers["pending-updates"] = updates
+	return answers
 }
 
 // rowsOf are the storages, apart from numbers and why one is inactive.

@@ -16,12 +16,14 @@ var waysOut = []struct {
 }{
 	{
 		regexp.MustCompile(`\.Dial|net\.(Resolve\w+Addr|DefaultResolver|Listen(Packet|UDP|IP))|\.(AF_INET|AF_PACKET)|\.Lookup(Host|IP|NetIP|Addr|CNAME|MX|NS|SRV|TXT)|\.SendMail`),
-		"transport/addresses.go transport/dial.go transport/probe.go transport/system_unix.go transport/system_windows.go tools/notify/addresses.go",
+		"transport/addresses.go transport/dial.go transport/probe.go transport/registry.go transport/system_unix.go transport/system_windows.go tools/notify/addresses.go",
 	},
 	{
 		regexp.MustCompile(`http\.(Client|Transport|DefaultClient|DefaultTransport|Get|Head|Post|PostForm)\b|httputil`),
-		"tools/notify/send.go tools/web/issuer.go", // the owner's notification targets and OAuth issuer
+		"tools/notify/send.go tools/web/issuer.go " + // the owner's notification targets and OAuth issuer
+			"transport/registry.go tools/internal/collect/registry/remote.go", // the second sends through the first
 	},
+	{regexp.MustCompile(`"oras\.land/`), "tools/internal/collect/registry/remote.go"},
 	{regexp.MustCompile(`ProbeTarget\{|\.request\b[\w.]* =`), "transport/probetarget.go"},
 	{regexp.MustCompile(`\.CheckProbe\(|Pool\.(Probe|LookUp)\b`), "tools/ask/probe.go"},
 }

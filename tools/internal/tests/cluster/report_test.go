@@ -18,7 +18,7 @@ import (
 )
 
 // A report asks the nodes nothing twice, and beside what an audit asks only who has
-// which address, the sites, the nodes' usage history, and their sensors, serial numbers and ISO images.
+// which address and DNS server, the sites, the nodes' usage history, and their sensors, serial numbers and ISO images.
 func TestReportCostsAnAudit(t *testing.T) {
 	asked := func(tool tools.Tool) map[string]int {
 		env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
@@ -35,7 +35,7 @@ func TestReportCostsAnAudit(t *testing.T) {
 	}
 	audit := asked(harness.Tool("config_audit"))
 	for form, times := range asked(tools.ReportTool) {
-		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history"}, func(f string) bool { return form[strings.Index(form, " "):] == f })
+		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history", " lxc-resolvers"}, func(f string) bool { return form[strings.Index(form, " "):] == f })
 		inventory := slices.Contains([]string{" board-sensors", " gpu-sensors", " disk-serials", " local-templates"}, form[strings.Index(form, " "):])
 		sites := slices.Contains([]string{" lxc-automounts", " lxc-proxy-files", " lxc-nginx-routes"}, form[len("pve1"):])
 		if times > audit[form] && !((addresses || inventory || sites) && times == 1) {

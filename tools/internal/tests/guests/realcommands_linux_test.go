@@ -44,6 +44,7 @@ func TestHostCommandsAsTheyAreSent(t *testing.T) {
 	routes := testbed.Routes(t, allowlist.MaxTimeFactor)
 	testbed.EmptyMachine(t)
 	testbed.SetUp(t, hostFiles)
+	testbed.ImitateRootlessDocker(t)
 	host := local{ctx: t.Context(), env: []string{allowlist.GuestPath, "LC_ALL=C.UTF-8", "HOME=/"}}
 
 	t.Run("prefixes change no outcome", func(t *testing.T) {
