@@ -122,8 +122,7 @@ func (in *injection) call(ctx context.Context, env *ask.Env, tool tools.Tool, ar
 }
 
 // scenario finds the values in a scenario's commands, and attacks those of each kind once for each code.
-func (in *injection) scenario(name string) {
-	sc := scenarios.Cluster(in.t, name)
+func (in *injection) scenario(sc fixtures.Scenario) {
 	var mu sync.Mutex
 	said := []byte(sc.Baseline)
 	env := asktest.Replay(in.t, sc, fixtures.Options{Spoil: func(_ context.Context, _ string, _ allowlist.Command, a fixtures.Answer) fixtures.Answer {
@@ -246,6 +245,19 @@ func (in *injection) plans(env *ask.Env, node string) {
 	}
 }
 
+func recordedPods(t *testing.T) fixtures.Scenario {
+	t.Helper()
+	recorded, err := os.ReadFile("../../tools/internal/tests/guests/testdata/pods.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pods, err := fixtures.Open(recorded)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pods
+}
+
 func TestNoGuestAltersASuggestedCommand(t *testing.T) {
 	t.Parallel()
 	in := injection{
@@ -253,12 +265,13 @@ func TestNoGuestAltersASuggestedCommand(t *testing.T) {
 		copied: copied{t: t, lines: map[outlet][]string{}},
 	}
 	for _, name := range guestScenarios {
-		in.scenario(name)
+		in.scenario(scenarios.Cluster(t, name))
 	}
 	if os.Getenv("CI") == "true" {
 		for _, name := range hostScenarios {
-			in.scenario(name)
+			in.scenario(scenarios.Cluster(t, name))
 		}
+		in.scenario(recordedPods(t))
 		if !in.planned {
 			t.Error("no hostile text reached the steps of a plan")
 		}
