@@ -220,12 +220,12 @@ type PoolStates struct {
 	ZFS    map[string]string // by pool
 	Arrays []Array
 
-	btrfsIDs []string // also of the healthy filesystems
+	BtrfsIDs []string // also of the healthy filesystems
 }
 
 // Lists reports whether the kernel knows a pool, array or Btrfs filesystem, in any state.
 func (p PoolStates) Lists(name string) bool {
-	return p.ZFS[name] != "" || slices.Contains(p.btrfsIDs, name) ||
+	return p.ZFS[name] != "" || slices.Contains(p.BtrfsIDs, name) ||
 		slices.ContainsFunc(p.Arrays, func(a Array) bool { return a.Name == name })
 }
 
@@ -279,7 +279,9 @@ func ReadPoolStates(out []byte) (PoolStates, []Note, error) {
 // btrfs takes what a device of a filesystem tells: that it is missing, or its errors. A
 // filesystem that is well is no array.
 func (p *PoolStates) btrfs(name, what string, n int64) {
-	p.btrfsIDs = append(p.btrfsIDs, name)
+	if !slices.Contains(p.BtrfsIDs, name) {
+		p.BtrfsIDs = append(p.BtrfsIDs, name)
+	}
 	if n == 0 {
 		return
 	}

@@ -133,6 +133,9 @@ func TestReadPoolStates(t *testing.T) {
 		{Name: "md3", Active: true, Want: new(int64(3)), Have: new(int64(2)), Failed: []string{"sdi1"}, Rebuilding: true},
 		{Name: "0b3f5c1e-aaaa-4bbb-8ccc-0123456789ab", Btrfs: true, Missing: true, Active: true, Errors: 5},
 	}, got.Arrays)
+	for name, want := range map[string]bool{"md1": true, "0b3f5c1e-bbbb-4bbb-8ccc-0123456789ab": true, "md2": false} {
+		diff(t, want, got.Lists(name))
+	}
 	for _, bad := range []string{"ONLINE", "/proc/spl/kstat/zfs/rpool/state:", "/proc/spl/kstat/zfs/a/b/state:ONLINE", "/etc/rpool/state:ONLINE"} {
 		got, notes, err := ReadPoolStates([]byte("/proc/spl/kstat/zfs/rpool/state:ONLINE\n" + bad + "\n"))
 		wantError(t, err, "")
