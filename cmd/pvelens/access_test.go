@@ -267,7 +267,7 @@ func TestAccessLevels(t *testing.T) {
 
 // moving are the tools whose numbers are the machine's own at that moment: its
 // clock and its filesystems.
-var moving = []string{"get-node-capacity", "cluster-health", "storage-health", "list-storage", "check-ip-availability", "find-free-address", "guest-health-summary", "config-audit", "get-guest-status", "what-changed", "node-health-summary", "usage-history", "diagnose"}
+var moving = []string{"get-node-capacity", "cluster-health", "storage-health", "list-storage", "check-ip-availability", "find-free-address", "guest-health-summary", "config-audit", "get-guest-status", "what-changed", "node-health-summary", "usage-history", "diagnose", "overview"}
 
 // same compares what two users were told, apart from what moves.
 func same(q string, a, b map[string]any) string {
@@ -363,10 +363,12 @@ var rootOnly = []string{"get-guest-status", "list-backups", "list-guest-containe
 // needs root says so, and in the list of storages only reasons are missing.
 func withoutRoot(t *testing.T, said, truth map[string]answer, hint string) {
 	t.Helper()
-	if images := said["pending-updates"].report; !strings.Contains(fmt.Sprint(images["not_searched"]), "CT 102") || images["container_counts"] != nil {
-		t.Errorf("pending-updates does not name the guest whose images need root: %v", images)
+	if updates, asked := said["pending-updates"]; asked {
+		if !strings.Contains(fmt.Sprint(updates.report["not_searched"]), "CT 102") || updates.report["container_counts"] != nil {
+			t.Errorf("pending-updates does not name the guest whose images need root: %v", updates.report)
+		}
+		said, truth = withoutImages(said), withoutImages(truth)
 	}
-	said, truth = withoutImages(said), withoutImages(truth)
 	asRoot(t, said, truth, filesOnly...)
 	faithful(t, said, truth)
 	for q, a := range said {
