@@ -76,7 +76,7 @@ func settingsHints() string {
 // bySubject makes a reader of a function that reads a whole topic, from which the subject selects.
 func bySubject(need ask.Need, read func(*ask.Session, *ask.Inventory) settings.Listing) settingsReader {
 	return func(s *ask.Session, subject ask.Text) (settings.Listing, error) {
-		inv, err := s.Inventory(need)
+		inv, err := pvesettings.Inventory(s, need)
 		if err != nil {
 			return settings.Listing{}, err
 		}

@@ -14,7 +14,7 @@ import (
 // Access reads who can log in. A subject is an account, group, role or pool, or else a guest, node or
 // ACL path, for which the result lists who has privileges there.
 func Access(s *ask.Session, subject ask.Text) (settings.Listing, error) {
-	inv, err := s.Inventory(0)
+	inv, err := Inventory(s, 0)
 	if err != nil {
 		return settings.Listing{}, err
 	}
