@@ -124,7 +124,7 @@ func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool
 		if p.Place.Status != estate.PlaceOK && (p.Off() || p.HasRuntime() || len(places) == 1) {
 			unsearched[p.Place.Reason] = append(unsearched[p.Place.Reason], p.Name())
 		}
-		for _, runtime := range p.Place.Unread {
+		for _, runtime := range p.Place.UnreadRuntimes() {
 			unsearched[runtime.Reason] = append(unsearched[runtime.Reason], runtime.String()+" in "+p.Name())
 		}
 	}

@@ -154,7 +154,7 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 				out.NotSearched = append(out.NotSearched, runtimePlace(p)+": "+p.Status)
 				out.unsearched = append(out.unsearched, p)
 			} else {
-				for _, runtime := range p.Unread {
+				for _, runtime := range p.UnreadRuntimes() {
 					out.NotSearched = append(out.NotSearched, p.Text()+": "+runtime.String())
 				}
 			}
@@ -246,7 +246,7 @@ func (l *ContainerList) Tables() []show.Table {
 	if len(noteworthy) > 0 || !anyListed {
 		reason := func(p estate.ContainerPlace) string {
 			text := show.Join("; ", p.Reason, p.Note)
-			for _, runtime := range p.Unread {
+			for _, runtime := range p.UnreadRuntimes() {
 				text = show.Join("; ", text, runtime.String()+": "+runtime.Reason, runtime.Hint)
 			}
 			return text

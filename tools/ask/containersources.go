@@ -76,7 +76,7 @@ func (s *Session) addFurther(p *DockerPlace, others []*DockerPlace) []*DockerPla
 		}
 		*p, further = *further[0], further[1:]
 	}
-	p.Place.Unread = unread
+	p.Place.Unread = show.Either(len(unread) > 0, &unread, nil)
 	var rootless []string
 	for _, runtime := range unread {
 		if runtime.User != "" {

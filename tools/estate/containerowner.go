@@ -20,3 +20,6 @@ func (c *Container) setOwner(at ContainerPlace) {
 	c.User, c.UID = at.User, at.UID
 	c.Name, c.Project = runtimes.Qualify(c.Name, at.User), runtimes.Qualify(c.Project, at.User)
 }
+
+// UnreadRuntimes returns the list in Unread, or nil.
+func (p ContainerPlace) UnreadRuntimes() []UnreadRuntime { return ValueOr(p.Unread, nil) }

@@ -80,7 +80,8 @@ type ContainerPlace struct {
 	Running    *int   `json:"running,omitempty"`
 
 	// Unread lists the machine's other runtimes that gave no answer because of a known limit.
-	Unread []UnreadRuntime `json:"unread_runtimes,omitempty"`
+	// It is a pointer, so that the type stays comparable.
+	Unread *[]UnreadRuntime `json:"unread_runtimes,omitempty"`
 
 	// Idle is set when the daemon is stopped and none of its containers is running, which
 	// is normal with socket activation.

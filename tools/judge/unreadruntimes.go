@@ -11,7 +11,7 @@ func (r *Status) addUnreadRuntimes(answers []estate.RuntimeAnswer) (names []stri
 		if p.Runtime != "" && p.Status != estate.PlaceOK && !p.Idle { // the scan has reported why
 			names = append(names, estate.UnreadRuntime{Runtime: p.Runtime, User: p.User}.String()+" in "+p.Text())
 		}
-		for _, runtime := range p.Unread {
+		for _, runtime := range p.UnreadRuntimes() {
 			names = append(names, runtime.String()+" in "+p.Text())
 			reason := runtime.String() + " (" + show.Join("; ", runtime.Reason, runtime.Hint) + ")"
 			if listed := estate.Find(r.NotInspected, func(u Uninspected) bool { return u.Subject == p.Subject("") }); listed != nil {

@@ -143,7 +143,7 @@ func gaps(places []*ask.DockerPlace) (lines []string) {
 		if p.Place.Containers == nil && (p.Err != nil || p.Place.Status == estate.PlaceNodeOffline || p.Place.Status == estate.PlaceOK) {
 			reasons = append(reasons, p.Place.Reason, p.Place.Note)
 		}
-		for _, unread := range p.Place.Unread {
+		for _, unread := range p.Place.UnreadRuntimes() {
 			reasons = append(reasons, unread.String()+": "+unread.Reason)
 		}
 		return show.Join("; ", reasons...)

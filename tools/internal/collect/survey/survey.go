@@ -150,7 +150,7 @@ func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
 	c.facts.Runtimes = runtimes
 	listed := false
 	for _, r := range runtimes {
-		for _, runtime := range r.Place.Unread {
+		for _, runtime := range r.Place.UnreadRuntimes() {
 			if runtime.Runtime == string(services.Docker) {
 				c.unread(services.RootlessDockerPart, runtime.String()+": "+runtime.Reason)
 			}

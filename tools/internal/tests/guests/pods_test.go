@@ -116,7 +116,7 @@ func TestAnOlderGateLeavesPodsUnread(t *testing.T) {
 	refused := harness.ReplyWith(fixtures.Answer{Exit: 126, Stderr: []byte("pvelens-gate: refused (no-form)\n")})
 	env := harness.WithLogs(t, scenario, harness.LogReplies{"lxc-pod-files": refused})
 	list := harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{"guest":"213"}`)
-	if unread := list.Places[0].Unread; len(unread) != 1 || unread[0].Runtime != "kubernetes" {
+	if unread := list.Places[0].UnreadRuntimes(); len(unread) != 1 || unread[0].Runtime != "kubernetes" {
 		t.Errorf("got %+v", list.Places)
 	}
 }
