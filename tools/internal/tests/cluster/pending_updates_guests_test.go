@@ -101,7 +101,7 @@ func TestUpdatesSummaryClaimsOnlyWhatIsListed(t *testing.T) {
 	for args, want := range map[string]string{
 		`{"guests":true,"offset":100}`: "",
 		`{"offset":100}`:               "",
-		`{"guest":"117"}`:              "Update status is unknown for CT 117 (pihole-2): node pve3 is offline.",
+		`{"guest":"117"}`:              "Update status is unknown for CT 117 (pihole-2): node pve3 is offline. The images of containers are unknown, because some machines could not be searched.",
 	} {
 		if got := harness.MustCall[*tools.UpdatesList](t, env, "pending_updates", args).Sentence(); got != want {
 			t.Errorf("%s: got %q, want %q", args, got, want)
