@@ -16,7 +16,7 @@ import (
 // whom it is about.
 const firstBytes = `
 homelab
-	overview {}: 3 nodes, 19 guests (14 running) | open problems | Not fully inspected
+	overview {}: 3 nodes, 19 guests (14 running, 3 in an unknown state) | open problems | Not fully inspected
 	list_nodes {}: "offline":["pve3"] | "quorate":true | "total":3
 	get_node_capacity {}: pve1 21.0 GiB, pve2 13.0 GiB | unknown on pve3
 	list_guests {}: "running":14 | "unknown":3 | "total":20
