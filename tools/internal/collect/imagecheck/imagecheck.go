@@ -108,7 +108,7 @@ func candidates(daemons []*imageupdates.Daemon, excluded []string) (containers [
 	return containers, images
 }
 
-// failures are the reasons that do not lie in an image, so that a later call may know more.
+// failures are faults of the look-up rather than of the image, so a later call may succeed.
 var failures = []imagetags.Reason{
 	imagetags.Unreachable, imagetags.Untrusted, imagetags.RateLimited, imagetags.BadReply, imagetags.TimedOut, imagetags.Postponed, imagetags.NoState,
 }

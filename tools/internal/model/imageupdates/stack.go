@@ -104,7 +104,7 @@ func edits(routine []*Container, namesFiles bool) string {
 	return "First " + show.Few(changes) + "."
 }
 
-// lastStep stands in for commands that cannot be given.
+// lastStep says how to apply the update if no command can be printed.
 func (s Stack) lastStep(routine []*Container) string {
 	c := routine[0].of
 	redeploy, recreate := "redeploy", "Recreate"

@@ -60,7 +60,7 @@ const (
 type Item struct {
 	ID, Parent ID
 	Kind       Kind
-	// Name is short, such as "wiki". Label stands on its own, such as "CT 103 (wiki)".
+	// Name is short, such as "wiki". Label is the full name, such as "CT 103 (wiki)".
 	Name, Label string
 	// Cluster is set for nodes, storages and guests without a node, if the profile has several.
 	Cluster string

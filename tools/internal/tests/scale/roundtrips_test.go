@@ -17,7 +17,7 @@ import (
 	"pvelens/tools/internal/tests/harness"
 )
 
-// roundTrip is simulated. The clock stands still while anything computes, so the time that a
+// roundTrip is simulated. Computation does not advance the fake clock, so the time that a
 // call takes is a count of its round trips.
 const roundTrip = 100 * time.Millisecond
 
