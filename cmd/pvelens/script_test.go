@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"os"
-	"runtime/debug"
 	"strconv"
 	"testing"
 	"time"
@@ -23,7 +22,7 @@ func TestMain(m *testing.M) {
 	// The golden screens are in this zone. It must be set before any goroutine starts, because
 	// every call of time.Now reads it.
 	time.Local = time.FixedZone("CET", 3600)
-	debug.SetGCPercent(400) // the tests' clusters live briefly, and collecting them took a third of the time
+	testbed.CollectGarbageRarely()
 	testscript.Main(m, map[string]func(){
 		"busy": busy,
 		"pvelens": func() {

@@ -61,10 +61,11 @@ func Replay(t testing.TB, sc fixtures.Scenario, o fixtures.Options) *ask.Env {
 	})
 	env := &ask.Env{Open: func(string) (*ask.Backend, error) { return backend, nil }, Version: "test"}
 	replays.Store(env, c)
-	t.Cleanup(func() {
+	// A finished test keeps its cleanups, but OnceFunc releases the cluster after the call.
+	t.Cleanup(sync.OnceFunc(func() {
 		replays.Delete(env)
 		_ = backend.Pool.Close()
-	})
+	}))
 	return env
 }
 

@@ -153,28 +153,34 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 				return isNew
 			})
 			ask.Limited(runtime.GOMAXPROCS(0), untried, func(_ int, command string) {
-				try := func(d harness.Damage, lists ...func(intact, damaged *history.Look) []string) *history.Look {
-					damaged, _ := deepWatch(t, sc, d.To(command))
-					for _, list := range lists {
-						if said := list(intact, damaged); len(said) > 0 {
-							t.Errorf("%s %s: %s", command, d.Name, strings.Join(said, "; "))
-						}
-					}
-					return damaged
-				}
-				if maps.Equal(gradedCodes(try(harness.UnreadableReply, falseNews, falseChanges)), found) {
-					return // no finding here depends on the command
-				}
-				try(harness.LateReply, falseNews, falseChanges)
-				if !reply.IsSearch(allowlist.ByID(command)) {
-					try(harness.EmptyReply, falseNewsOfEmptyList)
-				}
-				if command == "state" {
-					for _, d := range harness.StaleSamples {
-						try(d, falseNews, falseChanges)
-					}
-				}
+				// A replay stays in memory until its test ends, so each command has a test of its own.
+				t.Run(command, func(t *testing.T) { damageReplies(t, sc, intact, command) })
 			})
 		})
+	}
+}
+
+// damageReplies repeats a scan with each kind of damage to one command's replies.
+func damageReplies(t *testing.T, sc fixtures.Scenario, intact *history.Look, command string) {
+	try := func(d harness.Damage, lists ...func(intact, damaged *history.Look) []string) *history.Look {
+		damaged, _ := deepWatch(t, sc, d.To(command))
+		for _, list := range lists {
+			if said := list(intact, damaged); len(said) > 0 {
+				t.Errorf("%s: %s", d.Name, strings.Join(said, "; "))
+			}
+		}
+		return damaged
+	}
+	if maps.Equal(gradedCodes(try(harness.UnreadableReply, falseNews, falseChanges)), gradedCodes(intact)) {
+		return // no finding here depends on the command
+	}
+	try(harness.LateReply, falseNews, falseChanges)
+	if !reply.IsSearch(allowlist.ByID(command)) {
+		try(harness.EmptyReply, falseNewsOfEmptyList)
+	}
+	if command == "state" {
+		for _, d := range harness.StaleSamples {
+			try(d, falseNews, falseChanges)
+		}
 	}
 }
