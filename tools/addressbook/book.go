@@ -32,6 +32,7 @@ type Book struct {
 	closed       []*ask.DynamicNIC // of guests that do not run, with addresses that may be set inside
 	probed       atomic.Int32      // addresses asked for in this call
 	isUnrecorded atomic.Bool       // a replay lacks a probe
+	isPingDenied atomic.Bool       // so further probes would fail too
 	observed     bool              // guests and containers were asked
 
 	places    []*ask.Place // the guests that have a configuration, without templates

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -364,5 +365,29 @@ func TestContainersAreNotEnteredInVain(t *testing.T) {
 		if asked["lxc-docker-ps"] != 1 || asked["lxc-programs"] != 14 || asked["lxc-interfaces"] != c.interfaces {
 			t.Errorf("%s because %s: asked %v", r.Verdict, r.Reason, asked)
 		}
+	}
+}
+
+// The reply is that of Debian 13's ping to a user outside net.ipv4.ping_group_range.
+func TestASearchSaysThatTheUserMayNotPing(t *testing.T) {
+	denied := func(context.Context, fixtures.Answer) fixtures.Answer {
+		return fixtures.Answer{Exit: 2, Stderr: []byte("/bin/ping: socktype: SOCK_RAW\n/bin/ping: socket: Operation not permitted\n" +
+			"/bin/ping: => missing cap_net_raw+p capability or setuid?\n")}
+	}
+	sc := harness.OneNode(`[]`)
+	sc.Machines[0].User = "pvelens"
+	env := asktest.Replay(t, sc, harness.WithFault(denied, "", "ping"))
+	_, profile := asktest.Behind(t, env)
+	profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
+
+	r := harness.MustCall[*tools.FreeList](t, env, "find_free_address", `{"count":1}`)
+	if len(r.Free) > 0 || r.Complete || !strings.Contains(r.Reason, "does not let the SSH user ping") {
+		t.Errorf("free %v, complete %v, because %s", r.Free, r.Complete, r.Reason)
+	}
+	if problems := fmt.Sprint(r.Problems); !strings.Contains(problems, "0 2147483647") || strings.Contains(problems, "gate") {
+		t.Errorf("the hint must name the setting, since neither sudo nor the gate helps: %s", problems)
+	}
+	if sent := harness.CommandCounts(t, env)["ping"]; sent != 1 {
+		t.Errorf("ping was tried %d times", sent)
 	}
 }
