@@ -69,15 +69,12 @@ func (d *Doctor) checkAcceptances(s *ask.Session) {
 	}
 	for _, a := range accepted {
 		message := a.Code + ":" + a.Place + " matches no current finding"
+		hint := "withdraw it (see `pvelens accept --help`), or it hides a recurrence until " + a.Until.Format(time.DateOnly)
 		if !s.IsComplete() {
 			message += ", but the scan was incomplete"
+			hint = "keep it until a scan is complete; `pvelens status --deep --why` lists what cannot be read"
 		}
-		d.AddSetting(estate.Step{
-			Name:    "accept",
-			Status:  estate.Warn,
-			Message: message,
-			Hint:    "withdraw it (see `pvelens accept --help`), or it hides a recurrence until " + a.Until.Format(time.DateOnly),
-		})
+		d.AddSetting(estate.Step{Name: "accept", Status: estate.Warn, Message: message, Hint: hint})
 	}
 }
 
