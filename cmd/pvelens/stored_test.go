@@ -180,6 +180,9 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 			}
 			text = fmt.Sprint(tables)
 		}
+		if _, ok := reflect.TypeAssert[[]profiles.AddressRange](value); ok { // init writes only the last part of a range's end
+			text = regexp.MustCompile(`-(\d+\.){3}`).ReplaceAllString(text, "-")
+		}
 		if field.Name == "NoReminders" { // the opposite of its key
 			text = fmt.Sprint(!value.Bool())
 		}
