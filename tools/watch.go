@@ -184,11 +184,22 @@ func clusterFacts(inv *ask.Inventory, c *scan.Cluster, into map[string]map[strin
 	for _, n := range c.Health.Nodes {
 		note("node", n.Node, map[string]string{"online": show.YesNo(n.Online), "pve_version": orUnknown(n.PVEVersion)})
 	}
+	backups := estate.ValueOr(c.Backups.Kept, estate.Backups{})
+	lacksDefaults := slices.ContainsFunc(backups.Nodes, func(node string) bool { return backups.Sites[node].Defaults == nil })
 	for _, job := range c.Backups.Jobs {
+		if lacksDefaults || len(backups.Storages) == 0 { // a job can inherit it from either
+			job.Retention = orUnknown(job.Retention)
+		}
 		job.Cluster, job.Guests, job.Problem, job.IntervalS = "", 0, "", nil // which follow from others
 		flatten(note("job", job.Job, map[string]string{}), "", job)
 	}
-	return settingsOf(inv, c.Of, into)
+	cluster := settingsOf(inv, c.Of, into)
+	// The search for jobs also prints nothing if it cannot read their files, which all nodes share.
+	cluster.CronJobsUnread = !slices.ContainsFunc(backups.Nodes, func(node string) bool {
+		settings := backups.Sites[node].Settings
+		return len(settings.Jobs)+len(settings.CronJobs) > 0
+	})
+	return cluster
 }
 
 // settingsOf are what a cluster's files say of its guests and storages.

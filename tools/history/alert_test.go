@@ -21,7 +21,7 @@ func measuredScan(when time.Time, usage map[string]float64) *Look {
 	l := &Look{}
 	l.CollectedAt = show.At(when.Unix())
 	for subject, percent := range usage {
-		l.Clusters = []Cluster{{"lab", true}}
+		l.Clusters = []Cluster{{Name: "lab", Whole: true}}
 		if f := j.Measure("STORAGE_FULL", subject, fmt.Sprint(percent, "% full"), "used", percent); f != nil {
 			l.Findings = append(l.Findings, Finding{Finding: *f})
 		}

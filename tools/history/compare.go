@@ -207,7 +207,12 @@ func (l *Look) whole(subject string) bool {
 			return false
 		}
 	}
-	return slices.ContainsFunc(l.Clusters, func(c Cluster) bool { return c.Whole && strings.HasPrefix(subject, c.Name+"/") })
+	return slices.ContainsFunc(l.Clusters, func(c Cluster) bool {
+		if c.CronJobsUnread && strings.Contains(subject, "/job/vzdump.cron:") {
+			return false
+		}
+		return c.Whole && strings.HasPrefix(subject, c.Name+"/")
+	})
 }
 
 // Filled returns the scan with the facts that it could not read taken from an earlier one. As

@@ -22,7 +22,7 @@ func TestRepairedAlertsEndResolved(t *testing.T) {
 		var before *Look
 		var got []string
 		for hour, severity := range strings.Fields(tt.scans) {
-			l := &Look{Clusters: []Cluster{{"lab", true}}}
+			l := &Look{Clusters: []Cluster{{Name: "lab", Whole: true}}}
 			l.Complete, l.CollectedAt = true, show.At(begin.Add(time.Duration(hour)*time.Hour).Unix())
 			if severity != "gone" {
 				l.Findings = []Finding{{Finding: judge.Finding{Code: tt.code, Severity: judge.Severity(severity), Subject: "node/pve1"}}}

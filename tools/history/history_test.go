@@ -22,7 +22,7 @@ var begin = time.Date(2026, 11, 1, 10, 0, 0, 0, time.UTC)
 // at is a look of a cluster whose containers in guest 106 were read. Findings are written
 // as "warning DOCKER_OOM stack/106/web message", problems as "! pve3 HOST_UNREACHABLE message".
 func at(hours int, lines ...string) *Look {
-	l := &Look{Clusters: []Cluster{{"lab", true}}, Facts: map[string]map[string]string{"lab/guest/101": {}, "lab/guest/106": {Containers: "2"}}}
+	l := &Look{Clusters: []Cluster{{Name: "lab", Whole: true}}, Facts: map[string]map[string]string{"lab/guest/101": {}, "lab/guest/106": {Containers: "2"}}}
 	l.CollectedAt, l.Complete = begin.Add(time.Duration(hours)*time.Hour).Format(time.RFC3339), true
 	for _, line := range lines {
 		w := strings.SplitN(line, " ", 4)
@@ -78,7 +78,7 @@ func TestNewsAreToldOnceAndNeverInvented(t *testing.T) {
 	deleted := at(2)
 	delete(deleted.Facts, "lab/guest/106")
 	second := at(2, "warning BACKUP_STALE lab/guest/101 has had no backup for 3 days")
-	second.Clusters = []Cluster{{"lab", true}, {"work", true}}
+	second.Clusters = []Cluster{{Name: "lab", Whole: true}, {Name: "work", Whole: true}}
 	guest := func(hours int, facts ...string) *Look {
 		l := at(hours, stale)
 		l.Facts["lab/guest/101"] = map[string]string{"type": facts[0], "name": facts[1], "net0.mac": facts[2]}

@@ -67,6 +67,8 @@ type Look struct {
 type Cluster struct {
 	Name  string `json:"name"`
 	Whole bool   `json:"whole"`
+	// CronJobsUnread excepts the backup jobs in vzdump.cron from Whole.
+	CronJobsUnread bool `json:"cron_jobs_unread,omitempty"`
 }
 
 // A Finding is one of a look, with what is remembered of it. Since is when it was first

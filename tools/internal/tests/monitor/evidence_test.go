@@ -122,6 +122,24 @@ func TestUnreadablePoolsAreNoChange(t *testing.T) {
 	}
 }
 
+func TestUnreadBackupSettingsAreNoChange(t *testing.T) {
+	sc := rememberedCluster(t, "settings-inactive-legacy-backup-job")
+	intact, _ := deepWatch(t, sc, nil)
+	for _, command := range []string{"cluster-configs", "vzdump-defaults", "vzdump-extras"} {
+		for _, d := range []harness.Damage{harness.UnreadableReply, harness.LateReply} {
+			damaged, _ := deepWatch(t, sc, d.To(command))
+			if said := slices.Concat(falseChanges(intact, damaged), falseChanges(damaged, intact)); len(said) > 0 {
+				t.Errorf("%s %s: %s", command, d.Name, said)
+			}
+		}
+	}
+	removed, _ := deepWatch(t, rememberedCluster(t, "nic-hang-healthy"), nil)
+	want := []history.Change{{Subject: "birch/job/vzdump.cron:1", Went: true}}
+	if got := history.Changes(intact, removed); !slices.Equal(got, want) {
+		t.Errorf("after the job's removal: got %+v, want %+v", got, want)
+	}
+}
+
 // Each source of each kind of finding is made unreadable, empty, late and stale in turn. Nothing
 // may resolve, improve, fire or be listed as changed.
 //
