@@ -144,8 +144,11 @@ func (p *DockerPlace) mayAsk() error {
 	case g.Status != estate.Running && g.Status != estate.Unknown:
 		return verdict{estate.PlaceUnknown, show.Unsupported, "the guest is " + g.Status + " and cannot be inspected", ""}
 	}
-	var err error
-	if p.Entry, err = g.In.At(g.Node); err != nil {
+	entry, err := g.In.At(g.Node)
+	if p.Entry != entry { // commands can share a place that has been reached, so they must not write to it
+		p.Entry = entry
+	}
+	if err != nil {
 		return nodeUnreachable{err}
 	}
 	if status, reason := g.Unreadable(); g.Type != "lxc" && status != "" {
