@@ -180,16 +180,17 @@ func wantTOMLFields[T any](t *testing.T, table map[string]any, read *T) {
 			}
 			text = fmt.Sprint(tables)
 		}
-		if _, ok := reflect.TypeAssert[[]profiles.AddressRange](value); ok { // init writes only the last part of a range's end
-			text = regexp.MustCompile(`-(\d+\.){3}`).ReplaceAllString(text, "-")
-		}
 		if field.Name == "NoReminders" { // the opposite of its key
 			text = fmt.Sprint(!value.Bool())
 		}
 		got[field.Tag.Get("toml")] = text
 	}
-	for key, want := range table {
-		if got[key] != fmt.Sprint(want) {
+	for key, written := range table {
+		want := fmt.Sprint(written)
+		if key == "reserved_addresses" { // 10.0.0.100-199 is read as 10.0.0.100-10.0.0.199
+			want = regexp.MustCompile(`((?:\d+\.){3})(\d+)-(\d+[ \]])`).ReplaceAllString(want, "$1$2-$1$3")
+		}
+		if got[key] != want {
 			t.Errorf("%s is %s, want %v", key, got[key], want)
 		}
 	}
