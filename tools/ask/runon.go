@@ -8,6 +8,7 @@ import (
 
 // RunOn runs the command host-NAME on a host, or lxc-NAME or qemu-NAME in a guest. It sends
 // nothing to a guest's agent beforehand, so the caller must have met any precondition.
+// Call Reach before goroutines share a place.
 func (s *Session) RunOn(p *DockerPlace, name string, values ...string) (Output, error) {
 	if p.isRootlessDocker() && strings.HasPrefix(name, "docker-") {
 		return s.runRootless(p, name, values)
