@@ -49,6 +49,8 @@ func TestWhyACommandFailed(t *testing.T) {
 		{"the program is not there", "lxc-list", "root", allowlist.AsIs, 127, "", "/usr/bin/timeout: failed to run command '/usr/sbin/pct': No such file or directory\n", show.Unsupported, "lxc-list: /usr/sbin/pct is not installed on the node"},
 		{"files as a user without the group", "state", "stranger", allowlist.AsIs, 1, "", "/usr/bin/tail: cannot open '/etc/pve/.members' for reading: Permission denied\n/usr/bin/tail: cannot open '/etc/pve/.rrd' for reading: No such file or directory\n", show.PermissionDenied, "state needs root or the group www-data on the node"},
 		{"root is denied", "quorum", "root", allowlist.AsIs, 1, "", "corosync-quorumtool: Permission denied\n", show.PermissionDenied, `quorum was denied on the node although it ran as root: "corosync-quorumtool: Permission denied"`},
+		{"ping as a user", "ping", "pvelens", allowlist.ViaGate, 2, "", "/bin/ping: socket: Operation not permitted\n", show.PermissionDenied, "net.ipv4.ping_group_range does not let the SSH user ping"},
+		{"ping as root", "ping", "root", allowlist.AsIs, 2, "", "/bin/ping: socket: Operation not permitted\n", show.PermissionDenied, `ping was denied on the node although it ran as root: "/bin/ping: socket: Operation not permitted"`},
 		{"another gate", "quorum", "pvelens", allowlist.ViaGate, 126, "", "pvelens-gate: refused (no-form)\n", show.Unsupported, "the gate on the node refuses quorum"},
 	} {
 		f := allowlist.ByID(tt.form)

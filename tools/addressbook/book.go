@@ -27,13 +27,13 @@ type Book struct {
 	machines     map[string]machineName // guests and nodes, by their label in Holder.Who
 	nodes        []*nodeNet             // that could be asked
 	seen         map[netip.Addr][]estate.NeighbourSeen
-	unlisted     []netip.Prefix    // SDN's subnets of which its own list of addresses says nothing
-	dynamic      []*ask.DynamicNIC // of running guests whose addresses are not in the configuration
-	closed       []*ask.DynamicNIC // of guests that do not run, with addresses that may be set inside
-	probed       atomic.Int32      // addresses asked for in this call
-	isUnrecorded atomic.Bool       // a replay lacks a probe
-	isPingDenied atomic.Bool       // so further probes would fail too
-	observed     bool              // guests and containers were asked
+	unlisted     []netip.Prefix            // SDN's subnets of which its own list of addresses says nothing
+	dynamic      []*ask.DynamicNIC         // of running guests whose addresses are not in the configuration
+	closed       []*ask.DynamicNIC         // of guests that do not run, with addresses that may be set inside
+	probed       atomic.Int32              // addresses asked for in this call
+	isUnrecorded atomic.Bool               // a replay lacks a probe
+	pingDenied   atomic.Pointer[ask.Error] // why further probes would fail too
+	observed     bool                      // guests and containers were asked
 
 	places    []*ask.Place // the guests that have a configuration, without templates
 	dockerOff []*ask.Place // LXC guests that do not run, and may have Docker

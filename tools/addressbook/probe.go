@@ -101,10 +101,6 @@ func (b *Book) probe(v estate.AddressView) estate.AddressView {
 	return v
 }
 
-// errPingDenied needs a hint of its own, because neither sudo nor the gate runs ping as root.
-var errPingDenied = ask.Errorf(show.PermissionDenied, "net.ipv4.ping_group_range does not let the SSH user ping").
-	WithHint(`set that sysctl to "0 2147483647" on the node`)
-
 // probeOn asks on one uplink; why says why its silence is no proof.
 func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, why string) {
 	at := *estate.Find(b.nodes, func(n *nodeNet) bool { return n.Node == u.Node && n.Cluster == u.Cluster })
@@ -119,14 +115,12 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 		return nil, fmt.Sprintf("this process has sent %d probes in the last minute", ask.ProbesPerMinute)
 	}
 	out, err := b.s.Exec(b.s.Ctx, at.entry, "ping", a.String())
-	if !out.Root && bytes.Contains(out.Stderr, []byte("ping: socket: Operation not permitted")) {
-		b.isPingDenied.Store(true)
-		b.s.Miss(u.Node, errPingDenied)
-		return nil, errPingDenied.Message
-	}
 	if err == nil {
 		if bad := ask.Failure(out); bad != nil {
 			err = bad
+			if bad.Code == show.PermissionDenied {
+				b.pingDenied.Store(bad)
+			}
 		}
 	}
 	if err == nil && out.Exit != 0 && bytes.Contains(out.Stderr, []byte("ping: ")) { // a firewall of the node's own: nothing was asked

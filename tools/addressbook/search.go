@@ -111,8 +111,8 @@ func (b *Book) reasonToStop(queue []netip.Addr, isRanked bool, items []judge.Add
 	switch {
 	case b.s.Ctx.Err() != nil:
 		return "the deadline passed; " + next
-	case b.isPingDenied.Load():
-		return "no address here can be proven free: " + errPingDenied.Message
+	case b.pingDenied.Load() != nil:
+		return "no address here can be proven free: " + b.pingDenied.Load().Message
 	case len(items) > 0 && len(b.uplinks(queue[0])) == 0 && !b.reserved("node", queue[0]): // a node's own address has no uplink
 		return "no address here can be proven free: " + items[len(items)-1].Reason
 	case b.probed.Load() >= ask.MaxProbes, len(items) >= ask.MaxProbes:

@@ -122,6 +122,7 @@ func TestAProbeAfterTheEndOfItsCallIsNotSent(t *testing.T) {
 func TestAPingThatTheNodeRefusesIsTheReason(t *testing.T) {
 	sc := scenarios.Cluster(t, "nic-hang-healthy")
 	sc.Probes = "* * 200"
+	sc.Machines[0].User = "pvelens"
 	s := sessionOf(t, replay.Backend(sc, &profiles.Profile{Deadline: time.Minute, ConnectTimeout: time.Minute}, transport.MemoryAudit(),
 		func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 			switch c.ID() {

@@ -1,7 +1,6 @@
 package ask
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"net/netip"
@@ -113,9 +112,11 @@ func (m probedMachine) verifyLease(e *Entry, a netip.Addr) error {
 	table, _ := Hear(m.s, e, "neighbours", parse.Neighbours) // an unread table confirms nothing
 	isFresh := func(n parse.Neighbour) bool { return n.Addr == a && n.Grade() == parse.GradeAnswered }
 	if !m.isSeenAt(a, table) && !slices.ContainsFunc(table, isFresh) && m.s.Env.Probes.Take(time.Now()) {
-		ping, _ := m.s.Exec(m.s.Ctx, e, "ping", a.String()) // ARP is answered even if the ping is not
-		if bytes.Contains(ping.Stderr, []byte("ping: socket:")) {
-			return errors.New("its node cannot confirm the address, because net.ipv4.ping_group_range does not let the SSH user ping")
+		// ARP is answered even if the ping is not.
+		if ping, err := m.s.Exec(m.s.Ctx, e, "ping", a.String()); err == nil {
+			if bad := Failure(ping); bad != nil && bad.Code == show.PermissionDenied {
+				return errors.New("its node cannot confirm the address, because " + bad.Message)
+			}
 		}
 		after, _ := Anew(m.s.Ctx, m.s, e, "neighbours", parse.Neighbours, nil)
 		table = after.Value
