@@ -117,10 +117,13 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 	out, err := b.s.Exec(b.s.Ctx, at.entry, "ping", a.String())
 	if err == nil {
 		if bad := ask.Failure(out); bad != nil {
-			err = bad
-			if bad.Code == show.PermissionDenied {
+			// Without a socket, no ping works. A route may deny only this address.
+			if bad.Code == show.PermissionDenied && bytes.Contains(out.Stderr, []byte("ping: socket:")) {
 				b.pingDenied.Store(bad)
+				b.s.Miss(u.Node, bad)
+				return nil, bad.Message
 			}
+			err = bad
 		}
 	}
 	if err == nil && out.Exit != 0 && bytes.Contains(out.Stderr, []byte("ping: ")) { // a firewall of the node's own: nothing was asked

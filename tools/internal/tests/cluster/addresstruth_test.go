@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -389,5 +390,24 @@ func TestASearchSaysThatTheUserMayNotPing(t *testing.T) {
 	}
 	if sent := harness.CommandCounts(t, env)["ping"]; sent != 1 {
 		t.Errorf("ping was tried %d times", sent)
+	}
+}
+
+// The reply is that of ping for an IPv6 address whose route has the type prohibit.
+func TestASearchContinuesAfterOneDeniedAddress(t *testing.T) {
+	var pings atomic.Int32
+	blockFirst := func(_ context.Context, a fixtures.Answer) fixtures.Answer {
+		if pings.Add(1) > 1 {
+			return a
+		}
+		return fixtures.Answer{Exit: 2, Stderr: []byte("ping: connect: Permission denied\n")}
+	}
+	env := asktest.Replay(t, harness.OneNode(`[]`), harness.WithFault(blockFirst, "", "ping"))
+	_, profile := asktest.Behind(t, env)
+	profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
+
+	r := harness.MustCall[*tools.FreeList](t, env, "find_free_address", `{"count":1}`)
+	if len(r.Free) != 1 || pings.Load() != 2 {
+		t.Errorf("free %v after %d pings, because %s", r.Free, pings.Load(), r.Reason)
 	}
 }
