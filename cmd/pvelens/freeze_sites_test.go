@@ -53,11 +53,7 @@ func (f freezer) freezeSites() {
 // serveSites answers at [siteAddresses] and on the DNS port until the test ends, with a certificate
 // that the release trusts.
 func (f freezer) serveSites(status func(name string) int) {
-	requireSiteNetwork(f.t)
-	certificate := siteCertificate(f.t)
-	f.env["SSL_CERT_FILE"] = filepath.Join(f.nodeHome, "sites.pem")
-	putFile(f.t, f.env["SSL_CERT_FILE"], string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]})))
-
+	config := f.serveName("*.example.org")
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(status(r.Host)) })}
 	f.t.Cleanup(func() { server.Close() })
 	for _, address := range siteAddresses {
@@ -66,10 +62,19 @@ func (f freezer) serveSites(status func(name string) int) {
 			f.t.Fatal(err)
 		}
 		if strings.HasSuffix(address, ":443") {
-			listener = tls.NewListener(listener, &tls.Config{Certificates: []tls.Certificate{certificate}})
+			listener = tls.NewListener(listener, config)
 		}
 		go server.Serve(listener)
 	}
+}
+
+// serveName resolves every name to the first of [siteAddresses] until the test ends. It returns
+// a certificate for one name, which the release trusts.
+func (f freezer) serveName(name string) *tls.Config {
+	requireSiteNetwork(f.t)
+	certificate := siteCertificate(f.t, name)
+	f.env["SSL_CERT_FILE"] = filepath.Join(f.nodeHome, "sites.pem")
+	putFile(f.t, f.env["SSL_CERT_FILE"], string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Certificate[0]})))
 
 	names, err := net.ListenPacket("udp", "127.0.0.1:53")
 	if err != nil {
@@ -82,6 +87,7 @@ func (f freezer) serveSites(status func(name string) int) {
 			_, _ = names.WriteTo(answerWithProxy(query[:n]), client) // the resolver asks again
 		}
 	}()
+	return &tls.Config{Certificates: []tls.Certificate{certificate}}
 }
 
 // requireSiteNetwork ends the test if a probe could leave this computer.
@@ -93,12 +99,12 @@ func requireSiteNetwork(t *testing.T) {
 	}
 }
 
-func siteCertificate(t *testing.T) tls.Certificate {
+func siteCertificate(t *testing.T, name string) tls.Certificate {
 	public, key, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{DNSNames: []string{"*.example.org"}, NotBefore: time.Now().AddDate(0, -1, 0), NotAfter: time.Now().AddDate(0, 2, 0)}
+	template := &x509.Certificate{DNSNames: []string{name}, NotBefore: time.Now().AddDate(0, -1, 0), NotAfter: time.Now().AddDate(0, 2, 0)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, key)
 	if err != nil {
 		t.Fatal(err)

@@ -73,6 +73,17 @@ allow = "node"
 [profiles.` + vmsProfile + `]
 nodes = ["birch"]` + nodeAccess + `vms.102 = { destination = "` + silentVM + `", ssh_user = "anna", identity_file = "/proc/self/cwd/id", become = "sudo" }
 
+[profiles.` + rejectedProfile + `]
+nodes = ["birch"]` + nodeAccess + `vms.102 = { destination = "` + silentVM + `", ssh_user = "anna", identity_file = "/proc/self/cwd/id", become = "sudo" }
+
+[profiles.` + addressesProfile + `]
+nodes = ["pve1"]` + nodeAccess + `permitted_networks = ["192.168.1.0/24"]
+reserved_addresses = ["192.168.1.100-199", "192.168.1.200-192.168.1.210"]
+
+[profiles.` + imagesProfile + `]
+docker_hosts = ["box"]` + nodeAccess + `registries = true
+registries_exclude = ["` + publicRegistry + `/anna/*"]
+
 [profiles.` + tunnelProfile + `]
 nodes = ["birch"]` + nodeAccess
 
@@ -153,6 +164,9 @@ func TestFreezeStoredData(t *testing.T) {
 	home := newInstallation(t, nodeProfiles).dir
 	f := freezer{newInstallation(t, ""), startSimulatedNode(t, home), home}
 	f.freezeProfiles()
+	f.freezeRejection()
+	f.freezeAddresses()
+	f.alone(freezer.freezeRegistryCache)
 
 	// The audit log gets three files: an archive, a rotated file and the current one.
 	f.freezeBaseline()
@@ -175,7 +189,7 @@ func TestFreezeStoredData(t *testing.T) {
 	f.freezeVMRoutes()
 	f.freezeUnits()
 	f.alone(freezer.freezeMonitor)
-	f.remove("lock", "pvelens/*.lock", "pvelens/history/*/lock", "pvelens/history/*/*/lock")
+	f.remove("lock", "pvelens/*.lock", "pvelens/*/lock", "pvelens/history/*/lock", "pvelens/history/*/*/lock")
 	if err := os.CopyFS(*freezeInto, os.DirFS(f.dir)); err != nil {
 		t.Fatal(err)
 	}

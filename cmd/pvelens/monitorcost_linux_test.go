@@ -97,7 +97,7 @@ func serveCostSites(t *testing.T) {
 	const pageBytes = 2000
 	shell(t, `ip address add 10.20.0.2/32 dev lo; ip route add local 10.20.0.0/24 dev lo src 10.20.0.2
 		rm -f /etc/resolv.conf; echo nameserver 127.0.0.1 >/etc/resolv.conf; echo 'hosts: dns' >/etc/nsswitch.conf`)
-	certificate := siteCertificate(t)
+	certificate := siteCertificate(t, "*.example.org")
 	key, err := x509.MarshalPKCS8PrivateKey(certificate.PrivateKey)
 	if err != nil {
 		t.Fatal(err)

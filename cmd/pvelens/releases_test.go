@@ -74,6 +74,8 @@ const (
 	deliveryRelease release = "feea66e7"
 	// routesRelease added the SSH destinations of VMs, and Docker hosts that are guests.
 	routesRelease release = "3fbcf246"
+	// inventoryRelease added remembered addresses and rejections, and the cache of registries.
+	inventoryRelease release = "d33f4d5b"
 )
 
 // releases returns every release, the oldest first.

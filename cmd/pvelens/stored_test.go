@@ -68,6 +68,9 @@ var storedKinds = []storedKind{
 	{"delivery", deliveryRelease, []string{storedNotifyNote, monitorHistory + "/unsaved-alerts"}, checkStoredDelivery},
 	{"host identity", routesRelease, []string{storedHostIdentity}, checkStoredHostIdentity},
 	{"route failure", routesRelease, []string{storedRouteFailure}, checkStoredRouteFailure},
+	{"rejection", inventoryRelease, []string{storedRejection}, checkStoredRejection},
+	{"addresses", inventoryRelease, []string{storedAddresses}, checkStoredAddresses},
+	{"registry cache", inventoryRelease, []string{storedRegistryCache}, checkStoredRegistryCache},
 }
 
 // TestStoredDataOfReleasesOpensWhole reads the files that each release's own binary wrote.

@@ -28,6 +28,11 @@ const (
 
 	storedHostIdentity = "pvelens/history/" + mergedProfile + "/host-*.json"
 	storedRouteFailure = "pvelens/history/" + vmsProfile + "/ssh-102-*.json"
+
+	// In this profile, the same destination responds, but its sudo refuses.
+	rejectedProfile   = "rejected"
+	sudoWantsPassword = "sudo: a password is required"
+	storedRejection   = "pvelens/history/" + rejectedProfile + "/rejected-*.json"
 )
 
 // A Docker host that cannot be asked is still known as its guest.
@@ -54,15 +59,32 @@ func checkStoredRouteFailure(t *testing.T, r release) {
 	soon := time.Now().Add(2 * time.Minute).Format(time.RFC3339)
 	in.write(strings.TrimPrefix(files[0], in.dir), regexp.MustCompile(`"until":"[^"]+"`).ReplaceAllString(text, `"until":"`+soon+`"`))
 
-	backend := in.backends[vmsProfile]
-	backend.Profile.VMs = []profiles.VM{{VMID: 102, Destination: silentVM}}
-	backend.VMHost = func(context.Context, profiles.VM) (*transport.Host, error) {
-		target := &profiles.Target{Name: silentVM, User: "anna", HostName: "127.0.0.1", Port: silentVMPort}
-		return &transport.Host{Target: target, Role: allowlist.VM, Become: "sudo"}, nil
-	}
+	giveVMADestination(in.backends[vmsProfile])
 	type failure struct{ Error ask.Error }
 	want := decodeJSON[failure](t, text).Error.Message
 	if out := in.run("list-guest-containers", "--guest", "102", "--json"); want == "" || !strings.Contains(out, want) {
 		t.Errorf("want %q in %.900s", want, out)
+	}
+}
+
+// A sudo that has just refused is not asked again. This file too gets a new date.
+func checkStoredRejection(t *testing.T, r release) {
+	in := r.installWith(t, rejectedProfile, scenarios.Cluster(t, dockerInAVM))
+	text := r.storedText(t, storedRejection)
+	files, _ := filepath.Glob(filepath.Join(in.dir, storedRejection)) // the pattern is valid
+	recently := time.Now().Add(-time.Minute).Format(time.RFC3339)
+	putFile(t, files[0], regexp.MustCompile(`"at":"[^"]+"`).ReplaceAllString(text, `"at":"`+recently+`"`))
+
+	giveVMADestination(in.backends[rejectedProfile])
+	if out := in.run("list-guest-containers", "--guest", "102", "--json"); !strings.Contains(out, sudoWantsPassword+`\" (last tried at`) {
+		t.Errorf("want the remembered refusal in %.900s", out)
+	}
+}
+
+func giveVMADestination(backend *ask.Backend) {
+	backend.Profile.VMs = []profiles.VM{{VMID: 102, Destination: silentVM}}
+	backend.VMHost = func(context.Context, profiles.VM) (*transport.Host, error) {
+		target := &profiles.Target{Name: silentVM, User: "anna", HostName: "127.0.0.1", Port: silentVMPort}
+		return &transport.Host{Target: target, Role: allowlist.VM, Become: "sudo"}, nil
 	}
 }
