@@ -25,6 +25,7 @@ func init() {
 		Why:       "A service container is paused or stopped.",
 		Detection: "The container is paused, or exited cleanly and belongs to no Compose project. It is informational after a " +
 			"week, or if its restart policy shows that it was stopped manually. A pod counts if it has run nothing for 15 minutes and has not finished.",
+		Notes: "A container in a state that is not recognised, such as Podman's unknown, is reported too.",
 		Remedy: &Remedy{
 			Advice:   "If it should be running, check its log. Without a restart policy it does not start after a reboot.",
 			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
@@ -228,6 +229,11 @@ func (j Judge) containerState(c estate.Container) *Finding {
 		return j.containerRestarts(c)
 	case c.State == parse.StateCreated && c.Pod != "":
 		return j.containerFinding(c, "DOCKER_DOWN", "", "has been waiting to start for over 15 minutes")
+	case c.State == parse.StateExited && c.Pod != "":
+		return j.containerNotRestarted(c)
+	case c.State == parse.StateUnrecognized:
+		return j.containerFinding(c, "DOCKER_DOWN", "", "is in an unrecognised state").
+			remedyTemplate(&Remedy{Advice: "Check its state.", Commands: []Command{inGuest("docker", "inspect", "{key}")}})
 	case c.State == parse.StatePaused:
 		return j.containerFinding(c, "DOCKER_DOWN", "", "is paused").remedyTemplate(&Remedy{
 			Advice:       "Unpause the container if it should be running.",
@@ -241,6 +247,15 @@ func (j Judge) containerState(c estate.Container) *Finding {
 		return j.containerStartError(c)
 	}
 	return j.containerExit(c)
+}
+
+// containerNotRestarted reports a container that has ended while the rest of its pod runs.
+func (j Judge) containerNotRestarted(c estate.Container) *Finding {
+	if code := estate.ValueOr(c.ExitCode, 0); code != 0 {
+		predicate := fmt.Sprintf("exited with code %d and has not been restarted", code)
+		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", "", predicate, measured("exit_code", c.ExitCode, "")...)
+	}
+	return j.containerFinding(c, "DOCKER_DOWN", "", "has ended and has not been restarted")
 }
 
 // isSevereLoop goes by a pod's total, because kubelet's back-off keeps its rate around the threshold.

@@ -3,6 +3,7 @@ package judge
 import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/parse"
 )
 
 // withNativeRemedy replaces Docker's commands for a pod or a rootless Podman container.
@@ -11,7 +12,7 @@ func (f *Finding) withNativeRemedy(c estate.Container) *Finding {
 	case c.Pod != "":
 		namespace, pod := operand(c.Namespace), operand(c.Pod)
 		command, what := inGuest("kubectl", "describe", "pod", "-n", namespace, pod), "the pod's events"
-		if c.ID != "" && !c.OOMKilled {
+		if c.ID != "" && !c.OOMKilled && c.State == parse.StateRestarting {
 			command, what = inGuest("kubectl", "logs", "--tail", "50", "-n", namespace, pod, "-c", operand(c.Unit)), "the container's log"
 		}
 		return f.remedy(Remedy{Advice: "Check " + what + ", here or wherever kubectl is set up.", Commands: []Command{command}})

@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 )
@@ -76,7 +75,11 @@ func (c *Container) read(o jsonObject) bool {
 	if o.yes("dead") {
 		c.State = StateDead
 	}
-	c.Health = healthWord(c.State, cmp.Or(o.text("health.status"), c.Status))
+	if c.State == StateRunning {
+		var known bool
+		c.Health, known = healthWord(o.text("health.status"), c.Status)
+		o.want(known, "health", "starting, healthy or unhealthy")
+	}
 	c.ExitCode = exitCode(o, *c)
 	labels := o
 	if o.has("compose") {
@@ -145,12 +148,15 @@ var ago = regexp.MustCompile(`^(up|exited) (?:\(-?\d+\) )?(?:about |less than )?
 
 // healthWord is the verdict of a running container's check: the last word of its status,
 // where docker writes "(health: starting)" and podman "(starting)", or inspect's only one.
-func healthWord(state, text string) string {
-	word := strings.ToLower(strings.Trim(text[strings.LastIndexAny(text, " (")+1:], ")"))
-	if state != StateRunning || !slices.Contains([]string{HealthStarting, HealthHealthy, HealthUnhealthy}, word) {
-		return HealthNone
+func healthWord(inspected, status string) (health string, known bool) {
+	_, listed, _ := strings.Cut(strings.TrimSuffix(status, ")"), "(")
+	switch word := strings.ToLower(cmp.Or(inspected, strings.TrimPrefix(listed, "health: "))); word {
+	case HealthStarting, HealthHealthy, HealthUnhealthy:
+		return word, true
+	case "", "none", "reset", "stopped": // Podman has the last two until the next check
+		return HealthNone, true
 	}
-	return word
+	return HealthNone, false
 }
 
 // exitCode is the number in "Exited (137) …" and "Restarting (1) …", or inspect's: a

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -23,6 +24,8 @@ const (
 
 	// startAllowance is how long a pod may run nothing, as while it pulls an image.
 	startAllowance = 15 * time.Minute
+	// longestJob is the run time beyond which a container counts as a service.
+	longestJob = 24 * time.Hour
 )
 
 // A node knows since when pods have been running, which stands for its boot.
@@ -81,12 +84,19 @@ func (n node) containersOf(pod *containerfiles.Pod) (all []estate.Container) {
 	}
 	names := show.Only(slices.Sorted(maps.Keys(pod.Containers)), func(name string) bool { return len(pod.Containers[name].Runs) > 0 })
 	idleSince, isActive := latest(pod.ChangedAt, n.upSince), false
+	endedAt := map[string]time.Time{}
 	for _, name := range names {
 		c := waiting
 		c.Unit = name
-		idleSince = latest(idleSince, n.setState(&c, pod))
+		endedAt[name] = n.setState(&c, pod)
+		idleSince = latest(idleSince, endedAt[name])
 		isActive = isActive || c.State == parse.StateRunning || c.State == parse.StateRestarting
 		all = append(all, c)
+	}
+	if pod.Sandbox != nil && slices.ContainsFunc(all, func(c estate.Container) bool { return c.State == parse.StateRunning }) {
+		for i, c := range all {
+			all[i].Routine = c.Routine && !n.isLeftBehind(c, pod, endedAt[c.Unit])
+		}
 	}
 	// A finished pod loses its sandbox within seconds, so one that keeps it waits for a container.
 	if idle := n.Now.Sub(idleSince); all == nil || pod.Sandbox != nil && !isActive && idle > time.Minute {
@@ -137,6 +147,23 @@ func (n node) setState(c *estate.Container, pod *containerfiles.Pod) (endedAt ti
 		markLoop(c, lately)
 	}
 	return endedAt
+}
+
+// isLeftBehind reports whether a container should have been started again, given that others of its
+// pod run. The files do not say which are jobs, init containers or from kubectl debug.
+func (n node) isLeftBehind(c estate.Container, pod *containerfiles.Pod, endedAt time.Time) bool {
+	container, restarts := pod.Containers[c.Unit], *c.Restarts
+	task := n.taskOf(container.Runs[restarts])
+	wasAddedLater := strings.HasPrefix(c.Unit, "debugger-") || task.StartedAt.Sub(pod.Sandbox.LiveSince) > time.Hour
+	switch {
+	case n.Now.Sub(latest(endedAt, pod.Sandbox.LiveSince)) < startAllowance, restarts == 0 && wasAddedLater:
+		return false
+	case task.ExitCode != 0, duration(task) >= longestJob:
+		return true
+	case c.ExitCode != nil && restarts == 0: // a job that has succeeded
+		return false
+	}
+	return !n.hasMovedOn(pod, container, endedAt)
 }
 
 // hasMovedOn reports whether another container started after one had ended, as after an init container.

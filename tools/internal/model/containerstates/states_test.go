@@ -78,6 +78,44 @@ func TestOnlyRecentRestartsOfAPodAreALoop(t *testing.T) {
 	}
 }
 
+func TestAContainerThatIsDownBesideARunningOne(t *testing.T) {
+	const boot = 200000
+	ran := func(from, to, exit int) *containerfiles.Task {
+		return &containerfiles.Task{StartedAt: ago(from), FinishedAt: ago(to), ExitCode: exit}
+	}
+	for _, c := range []struct {
+		what, name string
+		restarts   int
+		task       *containerfiles.Task
+		loggedAgo  int
+		want       string
+	}{
+		{"its first crash", "app", 0, ran(boot-9, 7200, 1), 7200, "exited!"},
+		{"not back after a reboot", "app", 0, ran(2*boot, boot+60, 0), boot + 60, "exited!"},
+		{"a clean exit of a service", "app", 3, ran(9000, 7200, 0), 7200, "exited!"},
+		{"an exit that containerd missed", "app", 0, &containerfiles.Task{StartedAt: ago(boot - 9)}, 7200, "exited!"},
+		{"a start that hangs", "app", 1, &containerfiles.Task{}, 7200, "created!"},
+		{"pulling its image", "app", 0, ran(boot-9, 600, 143), 600, "exited"},
+		{"an init container after reboots", "init", 3, ran(boot-1, boot-5, 0), boot - 5, "exited"},
+		{"a pruned init container", "init", 0, &containerfiles.Task{}, boot - 5, "created"},
+		{"a finished job", "job", 0, ran(boot-9, boot-900, 0), boot - 900, "exited"},
+		{"kubectl debug", "debugger-x7k2p", 0, ran(boot-60, boot-90, 130), boot - 90, "exited"},
+		{"kubectl debug with a name", "busybox", 0, ran(9000, 7200, 127), 7200, "exited"},
+	} {
+		tasks := map[string]*containerfiles.Task{
+			"sandbox": {LiveSince: ago(boot)}, "1": c.task, "2": {StartedAt: ago(boot - 10), LiveSince: ago(boot - 10)},
+		}
+		pod := &containerfiles.Pod{Name: "web", Sandbox: tasks["sandbox"], Containers: map[string]*containerfiles.PodContainer{
+			c.name:    {Runs: map[int]*containerfiles.Run{c.restarts: {ID: "1", LoggedAt: ago(c.loggedAgo)}}},
+			"sidecar": {Runs: map[int]*containerfiles.Run{0: {ID: "2"}}},
+		}}
+		all, err := OfPods(containerfiles.Node{Now: now, Tasks: tasks, Pods: map[string]*containerfiles.Pod{"1": pod}})
+		if want := c.want + " running"; err != nil || states(all) != want {
+			t.Errorf("%s: got %q, %v; want %q", c.what, states(all), err, want)
+		}
+	}
+}
+
 func TestStatesOfAQuadlet(t *testing.T) {
 	const loop = "start:90 fail:89 restart:70 start:69 fail:68 restart:50 "
 	for history, want := range map[string]string{ // in seconds ago; the boot was at 5000

@@ -45,7 +45,7 @@ func (s Service) IsRestartedPod() bool {
 
 // IsFinishedPod reports whether a service is a job or an init container that has ended.
 func (s Service) IsFinishedPod() bool {
-	return s.Kind == Kubernetes && s.Container != nil && s.Container.State == parse.StateExited
+	return s.Kind == Kubernetes && s.Container != nil && s.Container.State == parse.StateExited && s.Container.Routine
 }
 
 // IsQuadlet reports whether a service is the container of a user's unit with that name.
