@@ -243,9 +243,12 @@ func (s *Session) GuestUnits(e *Entry, p *Place) ([]parse.GuestUnit, error) {
 	case out.Exit != 0:
 		return nil, Wrapf(failureOf(out), "%s", p.Who()).About(p.Subject())
 	}
-	units, _, err := parse.GuestUnits(out.Stdout)
+	units, notes, err := parse.GuestUnits(out.Stdout)
 	if err != nil {
 		return nil, Unread(out.Form.ID, err)
+	}
+	for _, note := range notes {
+		s.Miss(p.Node, Errorf(show.Internal, "%s: %s", p.Who(), show.Clean(string(note))).About(p.Subject()))
 	}
 	return units, nil
 }

@@ -115,7 +115,8 @@ func GuestUnits(t *Target, units []parse.GuestUnit, journal GuestJournal) []*Fin
 	log := &unitLog{journal: journal}
 	var failed []failedService
 	for _, unit := range units {
-		if harmlessUnit(t.Guest.Row, unit.Name) || unit.LoadState != "loaded" || unit.FileState == "transient" {
+		isRemoved := unit.LoadState == "not-found" || unit.LoadState == "masked"
+		if harmlessUnit(t.Guest.Row, unit.Name) || isRemoved || unit.FileState == "transient" {
 			continue
 		}
 		if service := checkGuestUnit(t, unit, log); service.finding != nil {

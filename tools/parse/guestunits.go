@@ -31,6 +31,7 @@ func GuestUnits(out []byte) ([]GuestUnit, []Note, error) {
 	if len(bytes.TrimSpace(out)) == 0 {
 		return units, nil, nil
 	}
+	var notes []Note
 	for block := range bytes.SplitSeq(bytes.TrimSpace(out), []byte("\n\n")) {
 		var unit GuestUnit
 		for line := range lines(block) {
@@ -42,9 +43,13 @@ func GuestUnits(out []byte) ([]GuestUnit, []Note, error) {
 		if unit.Name == "" || unit.SubState == "" {
 			return nil, nil, errors.New("systemctl show: expected Id and SubState for each unit")
 		}
+		unit.SubState = mergeRestartStates(unit.SubState)
+		if notes == nil { // a guest must not be able to flood the result
+			notes = unitStateNotes(unit.Name, unit.SubState, serviceStates)
+		}
 		units = append(units, unit)
 	}
-	return units, nil, nil
+	return units, notes, nil
 }
 
 var noSystemd = regexp.MustCompile(`failed to exec "|not been booted with systemd`)

@@ -28,7 +28,7 @@ func (u SystemdUnit) Crashed() bool { return u.Failed() || u.Sub == "auto-restar
 
 // Running reports whether the unit is up, or is starting or stopping normally.
 func (u SystemdUnit) Running() bool {
-	return u.Name != "" && !u.Failed() && u.Active != "inactive" && u.Sub != "auto-restart"
+	return u.Name != "" && !u.Failed() && u.Active != "inactive" && u.Active != "maintenance" && u.Sub != "auto-restart"
 }
 
 // Installed reports whether the unit exists on the node.
@@ -61,6 +61,7 @@ func (units SystemdUnits) Service(name string) SystemdUnit {
 //	ActiveState=failed
 func NodeUnits(out []byte) (SystemdUnits, []Note, error) {
 	var units SystemdUnits
+	var notes []Note
 	for block := range strings.SplitSeq(strings.TrimSpace(string(out)), "\n\n") {
 		var unit SystemdUnit
 		for line := range lines([]byte(block)) {
@@ -70,10 +71,15 @@ func NodeUnits(out []byte) (SystemdUnits, []Note, error) {
 		if unit.Name == "" || unit.Active == "" {
 			return nil, nil, errors.New("systemctl show: expected Id and ActiveState for each unit")
 		}
+		unit.Sub = mergeRestartStates(unit.Sub)
+		notes = append(notes, unitStateNotes(unit.Name, unit.Active, unitStates)...)
+		if strings.HasSuffix(unit.Name, ".service") {
+			notes = append(notes, unitStateNotes(unit.Name, unit.Sub, serviceStates)...)
+		}
 		units = append(units, unit)
 	}
 	sortRows(units, func(a, b SystemdUnit) int { return strings.Compare(a.Name, b.Name) })
-	return slices.CompactFunc(units, func(a, b SystemdUnit) bool { return a.Name == b.Name }), nil, nil
+	return slices.CompactFunc(units, func(a, b SystemdUnit) bool { return a.Name == b.Name }), notes, nil
 }
 
 // Exited reports whether the unit counts as active although its process has ended.
