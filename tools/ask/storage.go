@@ -78,6 +78,7 @@ func (s *Session) storageSite(c *Cluster, e *Entry, inactive, kinds []string) (s
 		l := Tell(s, e, "lvs", parse.LVs)
 		site.LVM = l.Value
 		noLVM = l.Why
+		s.missFlaggedVolumes(e, l.Value.Flagged)
 	})
 	when(slices.Contains(kinds, estate.ComponentDisk), func() { site.Disks, noDisks = disks() })
 	files := slices.Contains(kinds, estate.ComponentFilesystem) || slices.Contains(kinds, estate.ComponentSpace)
@@ -99,6 +100,16 @@ func (s *Session) storageSite(c *Cluster, e *Entry, inactive, kinds []string) (s
 		estate.ComponentZPool: noPools, estate.ComponentThin: noLVM, estate.ComponentDisk: noDisks, estate.ComponentFilesystem: noFS,
 	}
 	return site
+}
+
+// missFlaggedVolumes keeps a state that no rule covers, such as a failed cache, from passing as healthy.
+func (s *Session) missFlaggedVolumes(e *Entry, flagged []parse.LogicalVolume) {
+	if len(flagged) == 0 {
+		return
+	}
+	names := show.Each(flagged, func(v parse.LogicalVolume) string { return show.ID(v.Group+"/"+v.Name) + " (" + show.ID(v.Attr) + ")" })
+	err := Errorf(show.Unsupported, "LVM reports an abnormal state for %s", show.Few(names))
+	s.Miss(e.Name(), err.WithHint("on the node: lvs -a -o +lv_health_status"))
 }
 
 // disksOf reads a node's disks, or says why it cannot.

@@ -43,8 +43,10 @@ func init() {
 		Keyed:     true,
 		Severity:  Critical,
 		Priority:  priorityDataLoss,
-		Why:       "An md array or Btrfs filesystem is missing a disk, so another failure can destroy its data.",
-		Detection: "Reads /proc/mdstat and /sys/fs/btrfs, on nodes and in VMs. A warning if the array is inactive or a spare has taken over.",
+		Why:       "A RAID array or Btrfs filesystem is missing a disk, so another failure can destroy its data.",
+		Detection: "Reads /proc/mdstat and /sys/fs/btrfs, on nodes and in VMs, and lvs on nodes. A warning if the array is inactive, its state is not recognised, or a spare has taken over.",
+		Notes: "Firmware RAID and Unraid's array count too. An empty parity slot of Unraid is normal, and so are " +
+			"the empty bays in the small mirror that holds the system of a NAS.",
 		Remedy: &Remedy{
 			Advice:   "Find the missing disk and check its cable, power and bay.",
 			Commands: []Command{onNode("mdadm", "--detail", "/dev/{name}")},
@@ -137,6 +139,9 @@ func (j Judge) componentsOn(node string, v StorageView) (rows []StorageComponent
 	for _, g := range lacking(site.LVM) {
 		row(estate.ComponentThin, g.Name, func(c *StorageComponent) { c.lacksDisk(g) })
 	}
+	for _, volume := range site.LVM.Degraded {
+		row(estate.ComponentThin, volume, (*StorageComponent).degradedVolume)
+	}
 	for _, d := range site.Disks {
 		name := cmp.Or(d.Disk.Name, strings.TrimPrefix(d.Disk.Path, "/dev/"))
 		row(estate.ComponentDisk, name, func(c *StorageComponent) { c.disk(d, rebuilding(site)) })
@@ -165,19 +170,30 @@ func (c *StorageComponent) array(a parse.Array) {
 		}
 		return
 	}
-	c.failedMembers = a.Failed
-	failed := show.Few(show.IDs(a.Failed))
+	c.Says, c.failedMembers = cmp.Or(show.Clean(a.Fault), c.Says), a.Failed
+	name, failed := c.called("RAID array"), show.Few(show.IDs(a.Failed))
 	inspect := func(advice string) Remedy { return c.run(advice, "mdadm", "--detail", "/dev/"+c.Name) }
+	if a.Unraid {
+		name = "Unraid array"
+		inspect = func(advice string) Remedy { return Remedy{Advice: advice + " Unraid's Main page shows each disk."} }
+	}
 	findDisk := inspect(RuleOf("RAID_DEGRADED").Remedy.Advice)
+	missing := int(estate.ValueOr(a.Want, 0) - estate.ValueOr(a.Have, 0))
+	whichFailed := show.If(failed != "", " ("+failed+" failed)")
 	switch {
-	case !a.Active:
-		c.find("RAID_DEGRADED", Warning, c.called("RAID array")+" is inactive").remedy(findDisk)
-	case a.Want != nil && *a.Have < *a.Want:
-		summary := fmt.Sprintf("%s has %d of %d disks", c.called("RAID array"), *a.Have, *a.Want)
-		if failed != "" {
-			summary += " (" + failed + " failed)"
-		}
-		f := c.find("RAID_DEGRADED", "", summary).countingParts(int(*a.Want - *a.Have)).remedy(findDisk)
+	case a.Fault == parse.ArrayBroken, a.Active && a.Want == nil && failed != "":
+		c.find("RAID_DEGRADED", "", name+" is broken"+whichFailed).countingParts(max(missing, len(a.Failed))).
+			detail("It has lost more disks than it can do without.").
+			remedy(inspect("Check the cables, power and controller of its disks. Do not create the array again or add disks to it: that can overwrite its data."))
+	case a.Fault != "" && missing <= 0:
+		c.find("RAID_DEGRADED", Warning, name+" reports the unrecognised state "+show.Quote(a.Fault)).remedy(inspect("Check the state of the array."))
+	case a.Unraid && !a.Active && missing <= 0:
+		c.find("RAID_DEGRADED", Warning, name+" is stopped").remedy(inspect("Start the array, unless it was stopped for maintenance."))
+	case !a.Active && a.Fault == "":
+		c.find("RAID_DEGRADED", Warning, name+" is inactive"+whichFailed).remedy(findDisk)
+	case missing > 0:
+		summary := fmt.Sprintf("%s has %d of %d disks%s", name, *a.Have, *a.Want, whichFailed)
+		f := c.find("RAID_DEGRADED", "", summary).countingParts(missing).remedy(findDisk)
 		if a.Rebuilding {
 			f.remedy(inspect("Wait for the rebuild to finish before removing any disk."))
 		}
@@ -185,6 +201,13 @@ func (c *StorageComponent) array(a parse.Array) {
 		c.find("RAID_DEGRADED", Warning, "disk "+failed+" failed and a spare has taken over").countingParts(len(a.Failed)).
 			remedy(inspect("Check that disk's cable and SMART data, then add a new spare."))
 	}
+}
+
+// degradedVolume reports an LVM RAID volume from which the kernel has dropped a disk that is still present.
+func (c *StorageComponent) degradedVolume() {
+	c.Says = "refresh needed"
+	advice := "Check the cable and SMART data of the flagged disk. Then refresh the volume or replace the disk, as lvmraid(7) describes."
+	c.find("RAID_DEGRADED", "", "LVM RAID volume has a failed disk").remedy(c.run(advice, "lvs", "-a", "-o", "+devices,lv_health_status"))
 }
 
 func (c *StorageComponent) thin(v StorageView, p parse.ThinPool) {

@@ -165,6 +165,9 @@ func (c *StorageComponent) zpool(v StorageView, name string) {
 		return
 	}
 	p := show.Cleaned(*told)
+	if p.State == "ONLINE" {
+		p.State = cmp.Or(c.Says, p.State)
+	}
 	c.Says, c.DataErrors = p.State, p.DataErrors
 	c.DeviceErrors = show.Only(p.Devices, func(d parse.ZPoolDevice) bool { return lost(d) || d.Errors() > 0 })
 	c.scanned(p.Scan, v.Now)
@@ -189,8 +192,10 @@ func resilvering(p parse.ZPool) bool {
 }
 
 // lost reports whether a disk of a pool cannot be used.
-func lost(d parse.ZPoolDevice) bool {
-	return d.Leaf && !slices.Contains([]string{"", "ONLINE", "AVAIL", "INUSE"}, d.State)
+func lost(d parse.ZPoolDevice) bool { return d.Leaf && !isUsable(d) }
+
+func isUsable(d parse.ZPoolDevice) bool {
+	return slices.Contains([]string{"", "ONLINE", "AVAIL", "INUSE"}, d.State)
 }
 
 // aside reports whether a device is a cache or a spare. The pool stays ONLINE without them.
@@ -288,14 +293,15 @@ func (c *StorageComponent) scanned(s parse.ZPoolScan, now time.Time) {
 // poolState judges the pool's own word, and says which disk it is and what to do
 // about that one.
 func (c *StorageComponent) poolState(p parse.ZPool, boots bool) {
-	if p.State == "" || p.State == "ONLINE" {
+	unwell := estate.Find(p.Devices, func(d parse.ZPoolDevice) bool { return !isUsable(d) && !aside(d) })
+	if p.State == "" || p.State == "ONLINE" && unwell == nil {
 		return
 	}
 	message := c.called("ZFS pool") + " is " + show.ID(p.State)
 	evidence := []Evidence{{Name: "state", Value: p.State}}
 	fix := c.run("Find the missing disk and check its cable, power and bay.", "zpool", "status", operand(c.Name))
 	var names []string
-	onlyLogs := p.State == "DEGRADED"
+	onlyLogs := p.State == "DEGRADED" || p.State == "ONLINE"
 	for i, d := range p.Devices {
 		if !lost(d) || aside(d) {
 			continue
@@ -309,7 +315,11 @@ func (c *StorageComponent) poolState(p parse.ZPool, boots bool) {
 			evidence = append(evidence, stateOf(d))
 		}
 	}
-	message += show.If(names != nil, ": "+show.Few(names))
+	if p.State == "ONLINE" {
+		message += ", but " + cmp.Or(show.Few(names), show.ID(unwell.Name)+" is "+show.ID(unwell.State))
+	} else if names != nil {
+		message += ": " + show.Few(names)
+	}
 	detail := ""
 	if faulty := show.Only(faultyDisks(p), badlyFaulty); len(faulty) > 1 {
 		detail = sharedFaultDetail

@@ -172,8 +172,10 @@ func (s *SMART) readATA(o jsonObject) {
 				bestRank = rank
 			}
 		}
-		if a.text("when_failed") == "now" {
+		if when := a.text("when_failed"); when == "now" {
 			s.FailingNow = append(s.FailingNow, name)
+		} else {
+			a.want(when == "" || when == "past", "when_failed", "now, past or nothing")
 		}
 	}
 }

@@ -13,6 +13,10 @@ type LVM struct {
 	Volumes []LogicalVolume // without hidden ones
 	// Duplicates are the names that LVM warned belong to several volume groups.
 	Duplicates []string
+	// Degraded are the RAID volumes with a failed disk that is still present, as GROUP/NAME.
+	Degraded []string
+	// Flagged are the volumes, also hidden ones, whose lv_attr is abnormal in a way that no other field shows.
+	Flagged []LogicalVolume
 }
 
 // A LogicalVolume is one row of lvs. Pool is set for a thin volume.
@@ -88,6 +92,9 @@ func LVs(out []byte) (LVM, []Note, error) {
 	}
 	for i, p := range l.Pools {
 		l.Pools[i].VirtualBytes = thin[[2]string{p.Group, p.Name}]
+		if p.Trouble != PoolFine { // its volumes share its fate
+			l.Flagged = slices.DeleteFunc(l.Flagged, func(v LogicalVolume) bool { return v.Group == p.Group && v.Pool == p.Name })
+		}
 	}
 	return l, *o.notes, nil
 }
@@ -123,6 +130,40 @@ func (l LVM) DuplicateGroups() []string {
 	return slices.Compact(names)
 }
 
+// The letters of lv_attr that raise no doubt about a volume.
+const (
+	plainStates = "a-hI"  // active, inactive, historical, or a snapshot that has overflowed
+	plainHealth = "-wsRm" // RAID: write-mostly, reshaping, left over from that, or mismatches, which healthy mirrors have too
+)
+
+var raidPart = regexp.MustCompile(`_r(image|meta)_\d+`)
+
+func (l *LVM) checkFlags(v LogicalVolume) {
+	attr := v.Attr + "          "
+	kind, state, health := attr[0], attr[4], attr[8]
+	switch {
+	case health == 'p', raidPart.MatchString(v.Name): // its group or its RAID volume shows the fault
+	case (kind == 't' || kind == 'd') && poolTrouble(state, health) != PoolUnknown:
+	case health == 'r':
+		l.Degraded = append(l.Degraded, v.Group+"/"+v.Name)
+	case strings.IndexByte(plainStates, state) < 0, strings.IndexByte(plainHealth, health) < 0:
+		l.Flagged = append(l.Flagged, v)
+	}
+}
+
+func poolTrouble(state, health byte) PoolTrouble {
+	trouble, known := poolTroubles[health]
+	switch {
+	case trouble != PoolFine:
+		return trouble
+	case state == 'c', state == 'C':
+		return PoolNeedsCheck
+	case !known, strings.IndexByte(plainStates, state) < 0:
+		return PoolUnknown
+	}
+	return PoolFine
+}
+
 func (l *LVM) add(o jsonObject, thin map[[2]string]int64) {
 	var v ThinPool
 	o.fill(&v)
@@ -132,23 +173,19 @@ func (l *LVM) add(o jsonObject, thin map[[2]string]int64) {
 	if l.group(v.Group) == nil {
 		l.Groups = append(l.Groups, VolumeGroup{Name: v.Group})
 	}
+	volume := LogicalVolume{Group: v.Group, Name: strings.Trim(v.Name, "[]"), Pool: o.text("pool_lv"), Attr: o.text("lv_attr"), Size: v.Size, DataUsed: share(v.DataUsed)}
+	l.checkFlags(volume)
 	if strings.HasPrefix(v.Name, "[") {
 		return
 	}
-	l.Volumes = append(l.Volumes, LogicalVolume{Group: v.Group, Name: v.Name, Pool: o.text("pool_lv"), Attr: o.text("lv_attr"), Size: v.Size, DataUsed: share(v.DataUsed)})
+	l.Volumes = append(l.Volumes, volume)
 	attr := o.text("lv_attr") + "          "
 	if attr[8] == 'p' {
 		g := l.group(v.Group)
 		g.Partial = append(g.Partial, v.Name)
 	}
 	if attr[0] == 't' || attr[0] == 'd' {
-		trouble, known := poolTroubles[attr[8]]
-		if v.Trouble = trouble; !known {
-			v.Trouble = PoolUnknown
-		}
-		if v.Trouble == PoolFine && (attr[4] == 'c' || attr[4] == 'C') {
-			v.Trouble = PoolNeedsCheck
-		}
+		v.Trouble = poolTrouble(attr[4], attr[8])
 		v.DataUsed, v.MetadataUsed = share(v.DataUsed), share(v.MetadataUsed)
 		l.Pools = append(l.Pools, v)
 	} else if v.Size != nil && !strings.HasPrefix(v.Name, "snap_") { // a guest's snapshot, by Proxmox's naming

@@ -109,7 +109,9 @@ func (p *ZPool) read(key string, lines []string, location *time.Location) []Note
 			p.Repaired = zfsCount(strings.TrimSuffix(m[1], "B"))
 		}
 	case "errors":
-		p.DataErrors = dataErrors(lines)
+		if p.DataErrors = dataErrors(lines); p.DataErrors == nil && p.State == "ONLINE" {
+			return []Note{"expected the number of a pool's data errors"}
+		}
 	case "config":
 		return p.devices(lines[1:])
 	default:
@@ -240,15 +242,13 @@ type Array struct {
 	Failed     []string // disks that the kernel has thrown out
 	Rebuilding bool     // or its turn comes after another array on the same disks
 	Errors     int64    // that Btrfs counts, since they were last set to zero
+	Unraid     bool     // Failed then names slots, such as disk1
+	Fault      string   // ArrayBroken, or a state of the array or a member that is not recognised
 }
 
 var (
 	poolState   = regexp.MustCompile(`^/proc/spl/kstat/zfs/([^/]+)/state:(\S+)\s*$`)
 	btrfsDevice = regexp.MustCompile(`^/sys/fs/btrfs/([0-9a-f-]+)/devinfo/\d+/(missing|error_stats):(?:\w+ )?(\d+)$`)
-	arrayHead   = regexp.MustCompile(`^(md\S*) : (active|inactive)(.*)$`)
-	arrayDisks  = regexp.MustCompile(` \[(\d+)/(\d+)\] \[[U_]+\]`)
-	rebuilds    = regexp.MustCompile(`(recovery|reshape) =|resync=(DELAYED|PENDING)`)
-	failedDisk  = regexp.MustCompile(`(\S+)\[\d+\](?:\([WJ]\))*\(F\)`)
 )
 
 // ReadPoolStates reads what grep -rs finds in the kernel's own lists, without a lock. No
@@ -261,19 +261,25 @@ var (
 //	/sys/fs/btrfs/0b3f…/devinfo/2/error_stats:corruption_errs 3
 func ReadPoolStates(out []byte) (PoolStates, []Note, error) {
 	p := PoolStates{ZFS: map[string]string{}}
+	var mdstat []string
+	var inTransition []Note
 	notes, err := checkLines("zpool states", "/proc/spl/kstat/zfs/POOL/state:STATE", out, func(line string) bool {
 		if text, ok := strings.CutPrefix(line, "/proc/mdstat:"); ok {
-			p.mdstat(text)
+			mdstat = append(mdstat, text)
 		} else if m := btrfsDevice.FindStringSubmatch(line); m != nil {
 			p.btrfs(m[1], m[2], *cmp.Or(zfsCount(m[3]), new(int64(0))))
-		} else if m := poolState.FindStringSubmatch(line); m != nil {
+		} else if m := poolState.FindStringSubmatch(line); m != nil && m[2] == "TRANSITIONING" {
+			inTransition = []Note{"a ZFS pool is being imported or exported, so its state is unknown"}
+		} else if m != nil {
 			p.ZFS[m[1]] = m[2]
 		} else {
 			return false
 		}
 		return true
 	})
-	return p, notes, err
+	arrays, mdNotes := mdArrays(mdstat)
+	p.Arrays = append(arrays, p.Arrays...)
+	return p, slices.Concat(notes, inTransition, mdNotes), err
 }
 
 // btrfs takes what a device of a filesystem tells: that it is missing, or its errors. A
@@ -293,29 +299,6 @@ func (p *PoolStates) btrfs(name, what string, n int64) {
 		p.Arrays[i].Missing = true
 	} else {
 		p.Arrays[i].Errors += n
-	}
-}
-
-// mdstat reads a line of /proc/mdstat: the head of an array, or one that goes on with it.
-func (p *PoolStates) mdstat(line string) {
-	if m := arrayHead.FindStringSubmatch(line); m != nil {
-		a := Array{Name: m[1], Active: m[2] == "active"}
-		for _, disk := range failedDisk.FindAllStringSubmatch(m[3], -1) {
-			a.Failed = append(a.Failed, disk[1])
-		}
-		p.Arrays = append(p.Arrays, a)
-		return
-	}
-	if len(p.Arrays) == 0 || !strings.HasPrefix(line, " ") {
-		return
-	}
-	a := &p.Arrays[len(p.Arrays)-1]
-	if m := arrayDisks.FindStringSubmatch(line); m != nil {
-		a.Want, a.Have = parseInt(m[1]), parseInt(m[2])
-	}
-	a.Rebuilding = a.Rebuilding || rebuilds.MatchString(line)
-	if strings.Contains(line, "super external:") { // the firmware's list of its disks, and no array
-		p.Arrays = p.Arrays[:len(p.Arrays)-1]
 	}
 }
 

@@ -39,7 +39,7 @@ func init() {
 		ID:    "lvm",
 		Title: "LVM volume groups and thin pools",
 		Scope: judge.ScopeNode,
-		Codes: []string{"LVM_DISK_MISSING", "THIN_DATA_FULL", "THIN_METADATA_FULL", "THIN_OVERCOMMIT", "THIN_POOL_FAILED"},
+		Codes: []string{"LVM_DISK_MISSING", "RAID_DEGRADED", "THIN_DATA_FULL", "THIN_METADATA_FULL", "THIN_OVERCOMMIT", "THIN_POOL_FAILED"},
 	}, checkComponents(estate.ComponentThin))
 }
 
@@ -94,7 +94,7 @@ func checkComponents(kinds ...string) func(*Target) []*judge.Finding {
 			t.NotApplicable("the host has none")
 		}
 		for _, row := range rows {
-			// A volume group has a row only while it lacks a disk.
+			// A volume group or RAID volume has a row only while it lacks a disk.
 			if volumeGroup := row.Kind == estate.ComponentThin && row.SizeBytes == nil; !volumeGroup {
 				t.listed = append(t.listed, row.Subject())
 			}

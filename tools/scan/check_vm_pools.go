@@ -2,6 +2,7 @@ package scan
 
 import (
 	"slices"
+	"strings"
 
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -45,5 +46,10 @@ func hasPools(t *Target) bool {
 		return true
 	}
 	processes, err := t.Session.VMProcesses(t.Entry, t.Place)
-	return err == nil && processes.HasPoolThread
+	if err == nil && processes.HasPoolThread {
+		return true
+	}
+	// An array without redundancy has no thread.
+	measured, _, _ := t.Session.Isolated().VMFilesystems(t.Entry, t.Place)
+	return measured != nil && slices.ContainsFunc(measured.Filesystems, func(f parse.AgentFilesystem) bool { return strings.HasPrefix(f.Device, "md") })
 }

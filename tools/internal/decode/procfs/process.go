@@ -98,7 +98,7 @@ func (r *reader) startOfSearch() time.Time {
 	return r.BootedAt.Add(search).Truncate(time.Second)
 }
 
-var poolThread = regexp.MustCompile(`^(txg_sync|md\w+_raid\d+)$`)
+var poolThread = regexp.MustCompile(`^(txg_sync|mdrecoveryd|md\w+_raid\d+)$`)
 
 // finishProcesses drops kernel threads, and processes that ended while they were read.
 func (r *reader) finishProcesses() {

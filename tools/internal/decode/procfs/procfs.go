@@ -28,7 +28,7 @@ type Snapshot struct {
 	// list its own process.
 	ReadAt    time.Time
 	Processes map[PID]*Process
-	// HasPoolThread is set if the kernel runs the thread of a ZFS pool or a redundant md array.
+	// HasPoolThread is set if the kernel runs the thread of a ZFS pool, a redundant md array or Unraid.
 	HasPoolThread bool
 	// Networks holds the network namespace of each process that the command named.
 	Networks map[PID]*Network
