@@ -21,7 +21,7 @@ type mdArray struct {
 
 var (
 	mdHead     = regexp.MustCompile(`^(md\S*) : (\S+)`)
-	mdFrame    = regexp.MustCompile(`^(Personalities :|unused devices:|\s*$)`)
+	mdFrame    = regexp.MustCompile(`^(\w+ :( \[\S+\])*|unused devices:.*)?\s*$`) // anonymisation replaces "Personalities"
 	mdSetting  = regexp.MustCompile(`^([\w.]+)=(.*)$`)
 	mdMember   = regexp.MustCompile(`(\S+)\[\d+\]((?:\(\w+\))*)`)
 	mdFlags    = regexp.MustCompile(`^(\([WJFSR]\))*$`) // write-mostly, journal, faulty, spare, replacement
