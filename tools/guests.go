@@ -62,7 +62,7 @@ type GuestInUse struct {
 	Addresses []string `json:"addresses"`
 	// AddressAgeS is set if an address is remembered from an earlier call.
 	AddressAgeS *int64 `json:"address_age_s,omitempty"`
-	// CurrentAddresses lacks the remembered ones, which may lead to another machine by now.
+	// CurrentAddresses are configured, or were just seen with the guest's MAC. Others may lead to another machine.
 	CurrentAddresses []string `json:"-"`
 }
 

@@ -38,7 +38,7 @@ type guestKey struct {
 	node, name string
 }
 
-// printAnsible prints the guests as an inventory, with the current addresses that `guests` shows.
+// printAnsible prints the guests as an inventory, with only those addresses that are known to lead to them.
 func (a *app) printAnsible(ctx context.Context, env *ask.Env, list *tools.GuestList) error {
 	overview, err := a.answerFrom(ctx, env, tools.GuestsTool)
 	if err != nil {

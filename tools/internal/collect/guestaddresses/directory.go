@@ -28,6 +28,8 @@ type memory struct {
 	mu      sync.Mutex
 	records map[string]record
 	unsaved []update
+	// tiedToMAC holds the neighbour entries and leases of each guest that this call has read.
+	tiedToMAC map[string][]Entry
 }
 
 // Open sends no command.
@@ -36,7 +38,7 @@ func Open(s *ask.Session, inv *ask.Inventory) Directory {
 	d := Directory{s: s, inv: inv}
 	d.memory, _ = ask.Once(s, key{}, func() (*memory, error) {
 		records, _ := d.load()
-		return &memory{records: records}, nil
+		return &memory{records: records, tiedToMAC: map[string][]Entry{}}, nil
 	})
 	return d
 }
@@ -142,7 +144,7 @@ const byDHCP = "by DHCP"
 // A Listing is what a list of guests shows for one.
 type Listing struct {
 	Addresses []string
-	// Current are those that are configured, or that this call has seen.
+	// Current are those that are configured, or that this call has seen with the guest's MAC.
 	Current []string
 	// AgeS is that of the oldest remembered address, or nil.
 	AgeS *int64
@@ -152,7 +154,7 @@ type Listing struct {
 
 // Listed returns a guest's configured addresses, followed by its other IPv4 addresses.
 func (d Directory) Listed(p *ask.Place) Listing {
-	l := Listing{Addresses: []string{}, Current: show.Texts(configuredAddresses(p))}
+	l := Listing{Addresses: []string{}, Current: d.reachableAt(p)}
 	own := show.Only(d.Of(p), func(s Sighting) bool { return s.Source.IsOwn() && s.Address.Is4() && !s.Former })
 	if p.UptimeS != nil {
 		startedAt := d.s.Begun.Add(-time.Duration(*p.UptimeS) * time.Second)
@@ -175,9 +177,7 @@ func (d Directory) Listed(p *ask.Place) Listing {
 	}
 	for _, s := range shown {
 		l.Addresses = append(l.Addresses, s.Address.String())
-		if s.IsLive {
-			l.Current = append(l.Current, s.Address.String())
-		} else if !s.SeenAt.IsZero() {
+		if !s.IsLive && !s.SeenAt.IsZero() {
 			l.AgeS = new(max(estate.ValueOr(l.AgeS, 0), *show.AgeS(d.s.Begun, s.SeenAt.Unix())))
 		}
 	}

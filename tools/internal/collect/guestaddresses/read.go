@@ -53,6 +53,7 @@ func (d Directory) attribute(p *ask.Place, source Source, entries []Entry) {
 	entries = show.Only(entries, func(e Entry) bool {
 		return e.MAC != "" && slices.ContainsFunc(nics, func(n parse.GuestNIC) bool { return strings.EqualFold(n.MAC, e.MAC) })
 	})
+	d.noteTiedToMAC(p, entries)
 	if entries != nil && !d.IsRead(p) {
 		d.Learn(p, source, entries)
 	}

@@ -136,7 +136,7 @@ func TestAllToolsAgreeOnAddresses(t *testing.T) {
 	l.serveDHCP("bc:24:11:00:02:03 10.0.0.73 nas")
 
 	for _, row := range l.expect(tools.GuestsTool, `{}`, "Address last seen 3 hours ago: apps", "!--observe").(*tools.Guests).Items {
-		if isRemembered := len(row.CurrentAddresses) == 0; isRemembered != (row.Name == "apps") {
+		if isUnproven := len(row.CurrentAddresses) == 0; isUnproven != (row.Name == "apps" || row.Name == "media") {
 			t.Errorf("%+v", row)
 		}
 	}
