@@ -20,14 +20,13 @@ type AddressAdvice struct {
 
 func looksUnused(c judge.AddressCheck) bool { return c.Verdict == estate.Free || c.NoSignOfUse }
 
-// isFullyRead takes a stopped guest for a known limit, and not for a failure.
-func isFullyRead(c judge.AddressCheck) bool { return c.Verdict != estate.Unknown || c.Doubt != "" }
-
 func adviceFor(s *ask.Session, b *addressbook.Book, c judge.AddressCheck) (advice AddressAdvice) {
 	if address, err := netip.ParseAddr(c.Address); err == nil && looksUnused(c) {
 		advice.DHCPNote, advice.ProfileExample = b.RangeAdvice(address)
 	}
-	if c.Doubt != "" {
+	if c.Verdict == estate.Free {
+		advice.Hint = "This does not reserve the address."
+	} else if c.Doubt != "" {
 		advice.Hint = "Addresses that are set inside a guest, or for its containers, are not in its Proxmox configuration. To read them, run " +
 			observeCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
 	}
@@ -43,8 +42,9 @@ func observeCommand(s *ask.Session) string {
 	return "`pvelens addresses --observe`"
 }
 
-func (a AddressAdvice) tables() (tables []show.Table) {
-	if a.Hint != "" {
+// tables leaves the hint about a free address to the table of its check.
+func (a AddressAdvice) tables(isFree bool) (tables []show.Table) {
+	if a.Hint != "" && !isFree {
 		tables = append(tables, show.Table{}.Noted(a.Hint))
 	}
 	if a.DHCPNote != "" {

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -17,7 +18,9 @@ type AddressReport struct {
 }
 
 // Tables shows the verdict to people.
-func (r AddressReport) Tables() []show.Table { return append(r.AddressCheck.Tables(), r.tables()...) }
+func (r AddressReport) Tables() []show.Table {
+	return append(r.AddressCheck.Tables(), r.tables(r.Verdict == estate.Free)...)
+}
 
 type checkIPIn struct {
 	Common
@@ -41,7 +44,7 @@ var checkIP = Define("check_ip_availability", "Check whether an IP address is fr
 		}
 		c := b.Check(a)
 		switch {
-		case isFullyRead(c):
+		case c.Verdict != estate.Unknown:
 			provenAddress(s)
 		case len(c.Missing) > 0:
 			s.Incomplete()

@@ -59,7 +59,7 @@ func (l *FreeList) Tables() []show.Table {
 	}
 	t = t.Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
 		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
-	return append([]show.Table{t}, l.tables()...)
+	return append([]show.Table{t}, l.tables(len(l.Free) > 0)...)
 }
 
 type findFreeIn struct {
@@ -106,7 +106,7 @@ var findFree = Define("find_free_address", "Find an unused IP address",
 			out.AddressAdvice = adviceFor(s, b, out.Items[0])
 		}
 		out.InShort = out.headline()
-		if len(show.Only(out.Items, isFullyRead)) >= in.Count {
+		if len(out.Free) >= in.Count {
 			provenAddress(s)
 		} else if slices.ContainsFunc(out.Items, func(c judge.AddressCheck) bool { return len(c.Missing) > 0 }) {
 			s.Incomplete()

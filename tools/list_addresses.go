@@ -34,7 +34,10 @@ func (l *AddressList) count() string {
 	if l.Returned < l.Total {
 		return l.Page.Note("rows")
 	}
-	return show.Count(new(len(distinctAddresses(l.Items))), "addresses")
+	if n := len(distinctAddresses(l.Items)); n != 1 {
+		return show.Count(&n, "addresses")
+	}
+	return "1 address"
 }
 
 func distinctAddresses(rows []estate.AddressRow) []string {

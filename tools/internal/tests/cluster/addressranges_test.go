@@ -65,7 +65,7 @@ func TestStoppedVMsLeaveAUsableAnswer(t *testing.T) {
 	}
 	const want = "10.0.0.112 shows no sign of use. Three stopped VMs could have it: win11, haos and sandbox."
 	l.suggest(`{"count":2}`, "Same result 10.0.0.", "set inside a guest, or for its containers", "an SSH destination or its guest agent")
-	if r := l.suggest(`{}`, want).(*tools.FreeList); r.InShort != want || !r.Complete || len(r.Free) > 0 {
+	if r := l.suggest(`{}`, want).(*tools.FreeList); r.InShort != want || r.Complete || len(r.Free) > 0 {
 		t.Errorf("%+v", r)
 	}
 }
