@@ -57,7 +57,7 @@ func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
 		return second
 	})...))
 	for _, p := range out {
-		s.Miss(p.ProblemNode(), p.Err)
+		s.missPlace(p)
 	}
 	return out
 }

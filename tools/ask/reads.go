@@ -63,6 +63,8 @@ func (s *Session) gradeOutput(q question, out Output, err error) {
 	case !s.root().traced:
 	case CauseOf(err).IsLimit():
 		s.grade(q, reply.Excluded)
+	case daemonFault(out, err) != nil && asksRootlessDocker(allowlist.ByID(q.form)): // the machine itself has answered
+		s.grade(q, reply.Answered)
 	case err != nil || Failure(out) != nil:
 		s.grade(q, reply.Failed)
 	default:

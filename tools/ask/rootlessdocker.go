@@ -34,12 +34,12 @@ func (s *Session) readRootlessDocker(p *DockerPlace, instance runtimes.Instance)
 	if !instance.HasDockerService() {
 		return NotInspectable("", "the user's docker.service is not running, and a query could start it")
 	}
-	if out, err := s.runRootlessBundle(p, "rootless-docker-containers", p.rootlessIDs()); err == nil {
-		if name, _, _ := bytes.Cut(out.Stdout, []byte("\n")); userName.Match(name) {
-			p.Place.User = string(name)
-		}
-	}
+	out, _ := s.runRootlessBundle(p, "rootless-docker-containers", p.rootlessIDs()) // askRuntime gets the same error
+	p.Place.User = cmp.Or(socketOwner(out), p.Place.User)
 	if err := s.askRuntime(p, "docker"); err != nil {
+		if socketOwner(out) != "" && spoiledOutput(err) {
+			return errInvalidAnswer
+		}
 		return err
 	}
 	p.Place.Note = show.Join("; ", p.Place.Note, "routes and disk usage are not read")
@@ -106,15 +106,15 @@ func (s *Session) runRootless(p *DockerPlace, command string, values []string) (
 		return out, nil
 	}
 	// The daemon's own words decide nothing: they could imitate those of pct, sudo or the gate.
-	return Output{}, verdict{estate.PlaceDaemonUnreachable, show.HostUnreachable, "the daemon gave no valid answer", ""}
+	return Output{}, errInvalidAnswer
 }
 
 func (s *Session) runRootlessBundle(p *DockerPlace, bundle string, values []string) (Output, error) {
 	out, err := s.runOnce(p, bundle, slices.Concat([]string{p.Place.UID}, values))
 	if err != nil && AsError(err).Code == show.PermissionDenied && cmp.Or(p.fallback, p).Guest == nil {
-		err = NotInspectable("", "sudo does not run its command").WithHint("allow /usr/bin/env in the sudoers rule, or use the gate")
+		err = NotInspectable("", "sudo does not run its command").WithHint("allow /usr/bin/env in the sudoers rule and run `pvelens doctor`, or use the gate")
 	}
-	return out, err
+	return out, cmp.Or(daemonFault(out, err), err)
 }
 
 // withoutUserName removes the first line of a bundle's output, or says why Docker was not started.

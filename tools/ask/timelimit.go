@@ -27,6 +27,9 @@ func overTimeLimit(host *transport.Host, f allowlist.Form) *Error {
 // limitInGuest names the limit that a command sets itself inside a guest, if it has one. Its exit
 // status does not tell that limit from the host's.
 func limitInGuest(f allowlist.Form) string {
+	if asksRootlessDocker(f) {
+		return " within its fixed " + rootlessLimit + ", or"
+	}
 	inGuest := f.Argv[slices.Index(f.Argv, "--")+1:]
 	if !f.EntersGuest() || inGuest[0] != "timeout" {
 		return ""

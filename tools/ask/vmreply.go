@@ -34,7 +34,7 @@ func asGuestExec(c allowlist.Command, vmid int, inner transport.Result) transpor
 	case inner.Truncated && !c.Form().ReadsLogs():
 		outer.Exit, outer.Truncated = inner.Exit, true
 		return outer
-	case wasEnded && c.InVM(vmid)[0] != "timeout":
+	case wasEnded && c.InVM(vmid)[0] != "timeout" && !asksRootlessDocker(c.Form()):
 		outer.Stdout = []byte(`{"exited":0}`)
 		return outer
 	case c.ID() == servicesCommand, c.ID() == overviewCommand:

@@ -254,7 +254,7 @@ func (l *Look) checked(f *Finding) bool {
 	if f.Code == judge.RestartingCode {
 		return l.isBack(f)
 	}
-	if l.containersUnread(f) || l.interrupts(f) {
+	if l.containersUnread(f) || l.concernsUnreadOwner(f) || l.interrupts(f) {
 		return false
 	}
 	covered, without := l.observation().Coverage(f.Code, l.subjectOf(f))

@@ -197,7 +197,10 @@ func (l *Look) lacksContainers(f *Finding) bool {
 
 // whole reports whether a subject that the look has no facts of does not exist.
 func (l *Look) whole(subject string) bool {
-	if place, _, ok := strings.Cut(subject, "/container/"); ok {
+	if place, container, ok := strings.Cut(subject, "/container/"); ok {
+		if l.ownerUnread(place, container) {
+			return false
+		}
 		n := l.Facts[place][Containers]
 		return n != "" && n != Unknown || l.Facts[place] == nil && l.whole(place)
 	}

@@ -90,14 +90,15 @@ func init() {
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
 		},
 	}, Rule{
-		Code:      "DOCKER_UNREACHABLE",
-		Keyed:     true,
-		Severity:  Warning,
-		Path:      impact.Path{At: impact.Service, Effect: impact.Symptom, Scope: impact.Containers},
-		During:    impact.ServicesDown,
-		Priority:  priorityContainer,
-		Why:       "Containers cannot be managed or checked while the runtime is unreachable.",
-		Detection: "The daemon does not respond, denies access, or is stopped while its containers still run. For rootless Docker, the key is its user.",
+		Code:     "DOCKER_UNREACHABLE",
+		Keyed:    true,
+		Severity: Warning,
+		Path:     impact.Path{At: impact.Service, Effect: impact.Symptom, Scope: impact.Containers},
+		During:   impact.ServicesDown,
+		Priority: priorityContainer,
+		Why:      "Containers cannot be managed or checked while the runtime is unreachable.",
+		Detection: "The daemon does not respond, denies access, or is stopped while its containers still run. " +
+			"For rootless Docker, a partial answer also counts, and the key is its user.",
 		Remedy: &Remedy{
 			Advice:   "Check the state of the service, with rc-service on Alpine. If it runs, check that the user may access its socket.",
 			Commands: []Command{inGuest("systemctl", "status", "--no-pager", "docker")},
@@ -178,10 +179,7 @@ func (j Judge) placeFindings(a estate.RuntimeAnswer) []*Finding {
 	p, subject := a.Place, a.Place.Subject("")
 	stopped := p.Status == estate.PlaceDaemonStopped && !p.Idle
 	if p.User != "" {
-		if p.Status == estate.PlaceDaemonUnreachable {
-			out = append(out, j.Find("DOCKER_UNREACHABLE", Warning, subject, "containers of user "+show.ID(p.User)+" cannot be listed: "+p.Reason).keyed(p.User))
-		}
-		return out
+		return j.userDaemonFindings(p)
 	}
 	if stopped || p.Status == estate.PlaceDaemonUnreachable || p.Status == estate.PlaceNoRights {
 		f := j.Find("DOCKER_UNREACHABLE", Warning, subject, "containers cannot be listed: "+p.Reason)
@@ -201,6 +199,20 @@ func (j Judge) placeFindings(a estate.RuntimeAnswer) []*Finding {
 			explains(nestingCause(subject)))
 	}
 	return out
+}
+
+// userDaemonFindings reports a user's daemon that gave no answer, or only part of one.
+func (j Judge) userDaemonFindings(p estate.ContainerPlace) []*Finding {
+	summary := "containers of user " + show.ID(p.User)
+	switch {
+	case p.Status == estate.PlaceDaemonUnreachable:
+		summary += " cannot be listed: "
+	case p.Status == estate.PlaceOK && p.Reason != "":
+		summary += " cannot all be checked: "
+	default:
+		return nil
+	}
+	return []*Finding{j.Find("DOCKER_UNREACHABLE", Warning, p.Subject(""), summary+p.Reason).keyed(p.User)}
 }
 
 // forRuntime adapts a default remedy, which is written for Docker, to Podman.

@@ -156,7 +156,7 @@ func (c *collector) finish(runtimes []estate.RuntimeAnswer) services.Host {
 			}
 		}
 		if r.Place.Runtime == string(services.Docker) && r.Place.User != "" {
-			if r.Place.Status == estate.PlaceOK {
+			if r.Place.Status == estate.PlaceOK && r.Place.Reason == "" {
 				c.host.Runtimes = append(c.host.Runtimes, services.Docker.Of(r.Place.User))
 			} else {
 				c.unread(services.RootlessDockerPart, "rootless Docker of user "+r.Place.User+": "+show.Clean(r.Place.Reason))
