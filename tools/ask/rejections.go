@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -39,14 +40,19 @@ var (
 // A permission is what a host can reject: a login with certain keys, or sudo for certain commands.
 type permission string
 
-// sudoInVM covers all commands of a VM, since they begin with the same program.
+// sudoInVM covers all commands of a VM, and those for rootless Docker on a host, since
+// they begin with the same program.
 const sudoInVM permission = "sudo in VM"
 
 func sudoPermission(host *transport.Host, c allowlist.Command) permission {
-	if host.Role == allowlist.VM {
+	if host.Role == allowlist.VM || isRootlessOnHost(c) {
 		return sudoInVM
 	}
 	return permission("sudo " + c.ID())
+}
+
+func isRootlessOnHost(c allowlist.Command) bool {
+	return c.Form().Role == allowlist.Docker && asksRootlessDocker(c.Form())
 }
 
 // loginPermission differs with the keys, so that a process without the SSH agent holds back no other.
@@ -164,7 +170,20 @@ func (l *rejectionLog) holdsBack(host *transport.Host, c allowlist.Command) erro
 	if err := l.inForce(loginPermission(host), loginRetries); err != nil || !c.Form().Raised(host.Become) {
 		return err
 	}
+	if isRootlessOnHost(c) { // a sudoers rule that lists programs may leave it out for good
+		return cmp.Or(l.inThisCall(sudoInVM), l.inForce(sudoInVM, noRetries))
+	}
 	return l.inForce(sudoPermission(host, c), sudoRetries)
+}
+
+// inThisCall returns the rejection that this call has already had, or nil.
+func (l *rejectionLog) inThisCall(p permission) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if own := l.own[p]; own.Count > 0 {
+		return &own.Err
+	}
+	return nil
 }
 
 // note takes the outcome of a command.

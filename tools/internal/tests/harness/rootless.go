@@ -1,9 +1,11 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +27,11 @@ type RootlessDocker struct {
 	route     string
 	Recorded  map[string]string
 	IsOldGate bool
+	// Base replaces the scenario, and Entries are added to it.
+	Base    string
+	Entries map[string]string
+	// Spoil may change any answer.
+	Spoil func(allowlist.Command, fixtures.Answer) fixtures.Answer
 }
 
 // NewRootlessDocker takes the route "qemu", "lxc" or "host".
@@ -55,6 +62,7 @@ func (d *RootlessDocker) Env(t *testing.T) *ask.Env {
 			entries[fmt.Sprintf(key, command, values)] = text
 		}
 	}
+	maps.Copy(entries, d.Entries)
 	spoil := func(ctx context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if d.IsOldGate && strings.Contains(c.ID(), "rootless") {
 			return fixtures.OldGate(ctx, machine, c, a)
@@ -62,7 +70,10 @@ func (d *RootlessDocker) Env(t *testing.T) *ask.Env {
 		if d.route != "qemu" && c.ID() == d.route+"-services" {
 			a.Stdout = slices.Concat(a.Stdout, []byte(processes))
 		}
+		if d.Spoil != nil {
+			return d.Spoil(c, a)
+		}
 		return a
 	}
-	return asktest.Replay(t, scenarios.Variant(t, base, entries), fixtures.Options{Spoil: spoil})
+	return asktest.Replay(t, scenarios.Variant(t, cmp.Or(d.Base, base), entries), fixtures.Options{Spoil: spoil})
 }
