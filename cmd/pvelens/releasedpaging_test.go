@@ -113,20 +113,23 @@ func releasedFindings(t *testing.T) map[listCall][]string {
 
 // serveDemo runs the MCP server until the test ends.
 func (in *installation) serveDemo() *mcp.ClientSession {
+	return serveMCP(in.t, in.app(io.Discard), "--profile", demoName)
+}
+
+func serveMCP(t *testing.T, a *app, flags ...string) *mcp.ClientSession {
 	requests, toServer := io.Pipe()
 	fromServer, replies := io.Pipe()
-	a := in.app(replies)
-	a.in, a.err = requests, io.Discard
+	a.in, a.out = requests, replies
 	root := a.root()
-	root.SetArgs([]string{"serve", "--profile", demoName})
+	root.SetArgs(append([]string{"serve"}, flags...))
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		defer a.shutdown()
 		replies.CloseWithError(root.Execute()) // closing its input ends it, while a cancellation would end the process
 	}()
-	in.t.Cleanup(func() { <-done })
-	return connectMCP(in.t, &mcp.IOTransport{Reader: fromServer, Writer: toServer})
+	t.Cleanup(func() { <-done })
+	return connectMCP(t, &mcp.IOTransport{Reader: fromServer, Writer: toServer})
 }
 
 // A finding that the CLI no longer has either was corrected, or has left the demo.
