@@ -15,7 +15,7 @@ import (
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/routine"
 	"pvelens/tools/internal/collect/sitecheck"
-	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/places"
 	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -252,8 +252,8 @@ func containerFacts(a estate.RuntimeAnswer, l *history.Look) {
 	}
 	switch status := a.Place.Status; {
 	case a.Place.User != "" && a.Place.Reason != "": // which says nothing about the containers of others
-		owner := show.Either(a.Place.User == a.Place.UID, runtimes.AnyScope, a.Place.User)
-		l.Facts[place][runtimes.Qualify(history.Containers, owner)] = history.Unknown
+		owner := show.Either(a.Place.User == a.Place.UID, places.AnyUser, a.Place.User)
+		l.Facts[place][places.ContainersOf(owner)] = history.Unknown
 	case l.Facts[place][history.Containers] == history.Unknown: // its other runtime did not answer
 	case status == estate.PlaceOK:
 		l.Facts[place][history.Containers] = fmt.Sprint(len(a.Containers))

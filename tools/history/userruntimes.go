@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/places"
 )
 
 // ownerUnread reports whether a container belongs to a user whose runtime gave no whole answer.
 func (l *Look) ownerUnread(machine, container string) bool {
 	_, owner, hasOwner := strings.Cut(container, "@")
 	facts := l.Facts[machine]
-	return hasOwner && cmp.Or(facts[runtimes.Qualify(Containers, owner)], facts[runtimes.Qualify(Containers, runtimes.AnyScope)]) == Unknown
+	return hasOwner && cmp.Or(facts[places.ContainersOf(owner)], facts[places.ContainersOf(places.AnyUser)]) == Unknown
 }
 
 // concernsUnreadOwner is ownerUnread for the containers of a finding.

@@ -90,9 +90,6 @@ func KindOf(outside, container string) Kind {
 	return ""
 }
 
-// AnyScope stands for a user whose name is not known.
-const AnyScope = "*"
-
 // Qualify makes the name of a container, project or network unique on its machine, as NAME@SCOPE.
 // The scope is a user or a namespace, and is empty for root's. No runtime allows @ in a container's name.
 func Qualify(name, scope string) string {
