@@ -21,6 +21,9 @@ const (
 
 	cacheFile     = "verdicts-v1.json"
 	maxCacheBytes = 32 << 20
+
+	// rulesRevision rises whenever the rules find updates that they used to miss.
+	rulesRevision = 1
 )
 
 // CacheBeside returns the cache's folder, given that of a profile's history, which may be "".
@@ -36,7 +39,8 @@ type cache map[string]cacheEntry
 
 type cacheEntry struct {
 	imagetags.Verdict
-	Until time.Time `json:"until"`
+	Until    time.Time `json:"until"`
+	Revision int       `json:"revision,omitempty"`
 }
 
 // askUnlessCached holds the cache's lock while it asks, so that other processes wait for its answers. It sends
@@ -61,10 +65,10 @@ func (c Client) askUnlessCached(ctx context.Context, queries []query) {
 		return
 	}
 	for host, p := range c.ask(ctx, queries) {
-		stored[host] = cacheEntry{imagetags.Verdict{Reason: p.Reason, CheckedAt: c.Now()}, c.Now().Add(p.Length)}
+		stored[host] = cacheEntry{imagetags.Verdict{Reason: p.Reason, CheckedAt: c.Now()}, c.Now().Add(p.Length), rulesRevision}
 	}
 	for _, q := range queries {
-		stored[q.key()] = cacheEntry{*q.verdict, c.Now().Add(lifetimeOf(q.verdict.Reason))}
+		stored[q.key()] = cacheEntry{*q.verdict, c.Now().Add(lifetimeOf(q.verdict.Reason)), rulesRevision}
 	}
 	_ = c.save(stored) // the verdicts hold anyway, and the next check reports a lasting failure
 }
@@ -113,7 +117,8 @@ func (c Client) lock(ctx context.Context) (unlock func(), failure imagetags.Reas
 	return nil, imagetags.TimedOut
 }
 
-// load leaves out what has expired or is dated in the future, and takes a damaged file for an empty one.
+// load leaves out what has expired, is dated in the future, or was up to date by older rules.
+// It takes a damaged file for an empty one.
 func (c Client) load() cache {
 	path := filepath.Join(c.Cache, cacheFile)
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxCacheBytes {
@@ -124,7 +129,9 @@ func (c Client) load() cache {
 		return cache{}
 	}
 	now := c.Now()
-	maps.DeleteFunc(stored, func(_ string, e cacheEntry) bool { return !now.Before(e.Until) || e.CheckedAt.Sub(now) > time.Minute })
+	maps.DeleteFunc(stored, func(_ string, e cacheEntry) bool {
+		return !now.Before(e.Until) || e.CheckedAt.Sub(now) > time.Minute || e.Revision < rulesRevision && e.Current()
+	})
 	return stored
 }
 

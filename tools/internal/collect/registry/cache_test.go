@@ -129,3 +129,19 @@ func TestNothingIsSentWithoutACache(t *testing.T) {
 		t.Error("a connection was made")
 	}
 }
+
+func TestACacheOfOlderRulesIsUsedUnlessItSaysUpToDate(t *testing.T) {
+	q, _ := newQuery(app)
+	for verdict, want := range map[string]imagetags.Verdict{`"same_major":"1.0.5",`: {SameMajor: "1.0.5"}, "": updateOfApp} {
+		s := serve(t, hub)
+		stored := fmt.Appendf(nil, `{%q:{%s"checked_at":"2027-01-01T00:00:00Z","until":"2027-01-01T01:00:00Z"}}`, q.key(), verdict)
+		if err := os.WriteFile(filepath.Join(s.cache, cacheFile), stored, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s.expect(app, want)
+	}
+	s, current := serve(t, hub), pulled("app:1.1.0", digestOf("1.1.0"))
+	if s.expect(current, imagetags.Verdict{}); s.asksAfter(0, current) {
+		t.Error("the present rules' verdict was not kept")
+	}
+}

@@ -28,7 +28,7 @@ type tagList struct {
 func (q query) compare(s source) (verdict imagetags.Verdict) {
 	moved, reason := q.hasMoved(s)
 	isFromThere := reason == "" || reason == imagetags.PlatformPin || reason == imagetags.TagGone && q.mayBeLocal == ""
-	if isFromThere && imagetags.IsVersion(q.Tag) {
+	if isFromThere && (imagetags.IsVersion(q.Tag) || !moved) {
 		verdict = q.newerTags(s, reason != imagetags.TagGone)
 	}
 	verdict.Moved, verdict.Reason = moved, cmp.Or(reason, verdict.Reason)
@@ -59,7 +59,10 @@ func (q query) hasMoved(s source) (bool, imagetags.Reason) {
 
 // newerTags suggests nothing if any request fails, since its answer could have ruled out the suggestion.
 func (q query) newerTags(s source, tagExists bool) imagetags.Verdict {
-	list := s.tags(q.Tag)
+	var list tagList
+	if imagetags.IsVersion(q.Tag) {
+		list = s.tags(q.Tag)
+	}
 	if list.failure != "" && list.failure != imagetags.ListCut {
 		return imagetags.Verdict{Reason: list.failure}
 	}

@@ -26,7 +26,7 @@ const (
 	maxPages     = 40
 	maxTags      = 50_000
 	maxListBytes = 4 << 20
-	maxListTime  = 6 * time.Second
+	maxListTime  = 10 * time.Second
 )
 
 // A remoteSource is a repository in a real registry. It asks each question once.
@@ -41,7 +41,7 @@ type remoteSource struct {
 func newRemoteSource(ctx context.Context, h *host, q query) *remoteSource {
 	s := &remoteSource{ctx: ctx, host: h, manifests: map[string]manifest{}, lists: map[string]tagList{}}
 	s.repository = &remote.Repository{
-		Reference: oras.Reference{Registry: q.host, Repository: q.Repository}, TagListPageSize: pageSize, TagListMaxPages: maxPages,
+		Reference: oras.Reference{Registry: q.host, Repository: q.Repository}, TagListPageSize: pageSize,
 		Client: &auth.Client{
 			Client: &http.Client{Transport: s}, Cache: auth.NewSingleContextCache(),
 			// Unless this is empty, the library resolves whatever name a challenge holds, before transport can refuse it.
@@ -65,12 +65,19 @@ func (s *remoteSource) manifest(name string) manifest {
 	return s.manifests[name]
 }
 
-// tags adds the part after the running tag to a cut list, since later releases are most likely there.
+// tags continues a cut list, skipping ahead to the running tag, since later releases are most likely after it.
 func (s *remoteSource) tags(running string) tagList {
 	list := s.tagsAfter("")
-	if list.failure == imagetags.ListCut && !slices.Contains(list.tags, running) {
-		list.tags = slices.Concat(list.tags, s.tagsAfter(running).tags)
+	if list.failure != imagetags.ListCut {
+		return list
 	}
+	var tail tagList
+	if !slices.Contains(list.tags, running) {
+		tail = s.tagsAfter(running)
+	} else if tail = s.tagsAfter(list.tags[len(list.tags)-1]); tail.failure == "" {
+		list.failure = ""
+	}
+	list.tags = slices.Concat(list.tags, tail.tags)
 	return list
 }
 
@@ -79,22 +86,35 @@ func (s *remoteSource) tagsAfter(last string) tagList {
 	if known {
 		return list
 	}
-	start, size := time.Now(), 0
-	err := s.repository.Tags(s.ctx, last, func(page []string) error {
+	end, size, pages, wasFull := time.Now().Add(s.listTime()), 0, 0, false
+	add := func(page []string) error {
 		for _, tag := range page {
 			if size += len(tag); size > maxListBytes || len(list.tags) == maxTags {
 				return errdef.ErrTooManyPages
 			}
 			list.tags = append(list.tags, tag)
 		}
-		if time.Since(start) > maxListTime {
+		if pages++; pages == maxPages || time.Now().After(end) {
 			return errdef.ErrTooManyPages
 		}
+		wasFull = len(page) == pageSize
 		return nil
-	})
+	}
+	err := s.repository.Tags(s.ctx, last, add)
+	for err == nil && wasFull { // the OCI specification makes Link optional
+		err = s.repository.Tags(s.ctx, list.tags[len(list.tags)-1], add)
+	}
 	list.failure = reasonOf(s.ctx, err)
 	s.lists[last] = list
 	return list
+}
+
+// listTime leaves time for the rest of a cut list, and for digests.
+func (s *remoteSource) listTime() time.Duration {
+	if deadline, ok := s.ctx.Deadline(); ok {
+		return min(maxListTime, time.Until(deadline)/2)
+	}
+	return maxListTime
 }
 
 func reasonOf(ctx context.Context, err error) imagetags.Reason {

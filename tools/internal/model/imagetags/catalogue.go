@@ -103,7 +103,7 @@ func likeliest(versions []version) []version {
 
 func newestOfEachMinor(versions []version) []version {
 	return slices.CompactFunc(slices.Clone(versions), func(a, b version) bool {
-		return slices.Equal(a.parts[:min(2, len(a.parts))], b.parts[:min(2, len(b.parts))])
+		return slices.Equal(a.series(), b.series())
 	})
 }
 

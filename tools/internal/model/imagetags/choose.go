@@ -11,13 +11,21 @@ import (
 func Choose(tag string, l Listing) Verdict {
 	running, ok := parseVersion(tag)
 	if !ok {
-		return Verdict{Floating: true}
+		return chooseWithoutVersion(tag, l)
 	}
 	c := newCatalogue(running, l)
+	verdict := c.choose()
+	verdict.LaterSuffix = c.laterSuffix()
+	return verdict
+}
+
+func (c *catalogue) choose() Verdict {
+	if c.Cut {
+		return c.fromCutList()
+	}
+	running := c.running
 	current, found := c.currentRelease()
 	switch {
-	case l.Cut:
-		return c.suggest(show.Only(c.newer, func(v version) bool { return found && v.tag == current.tag }), ListCut)
 	case !found:
 		return c.byNames()
 	case running.isDate && !current.isDate:
@@ -30,20 +38,25 @@ func Choose(tag string, l Listing) Verdict {
 	return c.byNames()
 }
 
-// upTo chooses with the knowledge of the current release.
-func (c *catalogue) upTo(current version) Verdict {
-	believed := show.Only(c.newer, func(v version) bool {
+// releasedBy returns the later tags that are no previews, given the current release.
+func (c *catalogue) releasedBy(current version) []version {
+	return show.Only(c.newer, func(v version) bool {
 		if v.compare(current) == 0 && v.family == current.family {
 			return v.tag == current.tag
 		}
 		return !v.exceeds(current) || v.major() > current.major() && v.major()-current.major() <= 2 && c.isEstablished(v)
 	})
+}
+
+// upTo chooses with the knowledge of the current release.
+func (c *catalogue) upTo(current version) Verdict {
+	believed := c.releasedBy(current)
 	best := c.best(believed)
 	if c.staysBehind(best, current) && !best.hasWord("lts") && !c.pointsTo(best, "lts", "stable") {
 		verdict := c.suggest(believed, FamilyEnded)
 		verdict.NewMajor, verdict.Successor = "", current.tag
 		if current.major() == c.running.major() {
-			verdict.SameMajor = ""
+			verdict.SameMajor, verdict.Patch = "", ""
 		}
 		return verdict
 	}
@@ -92,6 +105,10 @@ func (c *catalogue) suggest(believed []version, reason Reason) Verdict {
 		} else {
 			verdict.NewMajor = v.tag
 		}
+	}
+	isPatch := func(v version) bool { return slices.Equal(v.series(), c.running.series()) }
+	if i := slices.IndexFunc(believed, isPatch); i >= 0 && believed[i].tag != verdict.SameMajor {
+		verdict.Patch = believed[i].tag
 	}
 	isLater := func(v version) bool { return v.family == c.running.family && v.compare(c.running) > 0 }
 	isOldPreview := c.running.prerelease != "" && (len(c.newer) > 0 || slices.ContainsFunc(c.previews, isLater))

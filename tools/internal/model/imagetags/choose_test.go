@@ -119,3 +119,39 @@ func TestAnyListGivesListedTagsInAnyOrder(t *testing.T) {
 		t.Error("nothing was suggested")
 	}
 }
+
+func TestPatchesAndFrozenTags(t *testing.T) {
+	oneBuild := Verdict{Floating: true, Reason: OneBuild}
+	for tags, want := range map[string]Verdict{ // the first is running
+		"8.0.36 8.0.40 8.0.44 8.4.7=latest":                       {SameMajor: "8.4.7", Patch: "8.0.44"},
+		"17-3.4 17-3.5 17-3.10=latest 17-3.11-alpine 17-4.0beta1": {LaterSuffix: "17-3.10"},
+		"17-3.5=latest 17-3.6":                                    {},
+		"17-3.5 17-3.5.2 16-3.6":                                  {},
+		"2-pg16 2-pg17":                                           {},
+		"sha-1a2b3c4 latest":                                      oneBuild,
+		"main-1a2b3c4-cuda":                                       oneBuild,
+		"1234567 latest":                                          oneBuild,
+		"sha-1a2b3c4=latest":                                      {Floating: true},
+		"edge latest":                                             {Floating: true},
+	} {
+		if l := parseListing(tags); Choose(l.Tags[0], l) != want {
+			t.Errorf("%s: got %+v, want %+v", tags, Choose(l.Tags[0], l), want)
+		}
+	}
+}
+
+func TestACutListNeedsEvidence(t *testing.T) {
+	for tags, want := range map[string]Verdict{ // the first is running
+		"v3-cuda=release-cuda release":    {},
+		"v3-cuda v3=release":              {Reason: ListCut},
+		"v2.3.0 v2.7.0 release":           {Reason: ListCut},
+		"v2.3.0 v2.7.0=v2 v2.8.0 release": {SameMajor: "v2.7.0", Reason: ListCut},
+		"2.0.0 1.9.0=latest":              {Reason: ListCut},
+		"1.0.0=latest 1.1.0 1.2.0 1.3.0":  {Reason: ListCut},
+	} {
+		l := parseListing(tags)
+		if l.Cut = true; Choose(l.Tags[0], l) != want {
+			t.Errorf("%s: got %+v, want %+v", tags, Choose(l.Tags[0], l), want)
+		}
+	}
+}

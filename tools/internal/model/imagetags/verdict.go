@@ -10,6 +10,10 @@ type Verdict struct {
 	// SameMajor and NewMajor are newer tags of the same variant and precision, or "". Dates have no major.
 	SameMajor string `json:"same_major,omitempty"`
 	NewMajor  string `json:"new_major,omitempty"`
+	// Patch is the newest tag of the running [Series], if SameMajor is of a later one.
+	Patch string `json:"patch,omitempty"`
+	// LaterSuffix is a tag of the same major whose suffix holds a later version, such as that of an extension.
+	LaterSuffix string `json:"later_suffix,omitempty"`
 	// Successor is the current release if the Reason is FamilyEnded. It may be of another variant or major.
 	Successor string `json:"successor,omitempty"`
 	// Floating is set if the tag is no version, so that only digests were compared.
@@ -26,7 +30,7 @@ type Verdict struct {
 func (v Verdict) Outdated() bool { return v.Moved || v.SameMajor != "" || v.NewMajor != "" }
 
 // Current reports whether an update is ruled out.
-func (v Verdict) Current() bool { return !v.Outdated() && v.Reason == "" }
+func (v Verdict) Current() bool { return !v.Outdated() && v.Reason == "" && v.LaterSuffix == "" }
 
 // A Reason says why a verdict is incomplete.
 type Reason string
@@ -49,6 +53,7 @@ const (
 	ListCut      Reason = "list_cut"
 	FamilyEnded  Reason = "family_ended"
 	Ambiguous    Reason = "ambiguous"
+	OneBuild     Reason = "one_build"
 	NotRecorded  Reason = "not_recorded"
 	NoState      Reason = "no_state"
 )
@@ -70,6 +75,7 @@ var reasonTexts = map[Reason]string{
 	ListCut:      "the image has too many tags to list",
 	FamilyEnded:  "later releases have tags of another form",
 	Ambiguous:    "the tags do not show which release is the newest",
+	OneBuild:     "the tag names one commit or build, so it never moves",
 	NotRecorded:  "a recording holds no answers of registries",
 	NoState:      "the cache or the audit log cannot be written",
 }

@@ -72,7 +72,7 @@ func parseVersion(tag string) (version, bool) {
 		v.parts[0] += 2000
 		v.shape += strconv.Itoa(len(hash))
 	}
-	v.isDate = len(v.parts) > 1 && v.parts[0] >= 2010 && v.parts[0] < 2050
+	v.isDate = len(v.parts) > 1 && isYear(v.parts[0])
 	v.readSuffix(suffix)
 	v.inPreview = v.hasWord(previewChannels...)
 	return v, true
