@@ -391,6 +391,7 @@ var topics = [][]Form{
 	dockerSettingsCommands,
 	rootlessCommands,
 	imageCommands,
+	envFileCommands,
 	directoryCommands,
 	floodCommands,
 	routeCommands,

@@ -27,7 +27,7 @@ var (
 	// show that they could not. The others skip in silence what they may not read.
 	wholeWithoutRoot = []string{
 		dockerListCommand, "qemu-docker-inspect", "qemu-docker-health", "qemu-docker-logs", "qemu-docker-logs-tail",
-		servicesCommand, tablesCommand, dfCommand, inodesCommand, "qemu-route-rules", "qemu-docker-image-inspect",
+		servicesCommand, tablesCommand, dfCommand, inodesCommand, "qemu-route-rules", "qemu-docker-image-inspect", "qemu-docker-env-files",
 	}
 	// partialWithoutRoot lists those that are still of use if the VM has no agent.
 	partialWithoutRoot = []string{surveyCommand, busyBoxSurveyCommand, processesCommand, overviewCommand}
