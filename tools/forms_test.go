@@ -49,6 +49,7 @@ var composed = map[string][]string{
 	`"proxy-config"`:               {"qemu-busybox-proxy-config"},
 	`"df", "inodes"`:               {"lxc-df-inodes", "qemu-df-inodes"},
 	`"workloads", sample`:          {"lxc-workloads", "qemu-workloads", "host-workloads"},
+	`"docker-env-files"`:           {"lxc-docker-env-files", "qemu-docker-env-files", "host-docker-env-files"},
 	`"docker-disk"`:                {"lxc-docker-disk", "qemu-docker-disk", "host-docker-disk"},
 	`"docker-settings-inspect"`:    {"lxc-docker-settings-inspect", "qemu-docker-settings-inspect", "host-docker-settings-inspect"},
 	`"rootless-docker-containers"`: {"lxc-rootless-docker-containers", "qemu-rootless-docker-containers", "host-rootless-docker-containers"},

@@ -119,7 +119,7 @@ var mayImportInternal = map[string]string{
 	"model/tunnels":     "estate show cloudflared procfs routes services",
 	"model/uptime":      "tunnels parse show probe routes services phrase",
 
-	"model/imageupdates":   "estate show imagetags services",
+	"model/imageupdates":   "../allowlist estate parse show imagetags services",
 	"model/dockersettings": "../allowlist show settings",
 	"model/composefile":    "estate parse show dockersettings routes runtimes settings",
 

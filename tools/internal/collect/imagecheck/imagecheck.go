@@ -38,6 +38,11 @@ func Report(s *ask.Session, places []*ask.DockerPlace, flag *bool, shell imageup
 			d.HasMirror = slices.ContainsFunc(d.Containers, (*imageupdates.Container).MayLagInMirror) && hasMirror(s, places[i])
 		})
 	}
+	ask.Parallel(daemons, func(i int, d *imageupdates.Daemon) {
+		if d.NeedsEnvFiles() {
+			d.ApplyEnvFiles(envFiles(s, places[i]))
+		}
+	})
 	r := imageupdates.NewReport(daemons, shell)
 	r.NotSearched, r.RegistriesAskedAt = gaps(places), askedAt
 	if !profile.Registries && images != nil {
@@ -134,6 +139,15 @@ func lookUp(s *ask.Session, containers []*imageupdates.Container, images []regis
 func hasMirror(s *ask.Session, p *ask.DockerPlace) bool {
 	sections, _ := workloadread.Query{Session: s.Isolated(), Place: s.WithFallback(p)}.DaemonSettings()
 	return len(sections) > 0 && slices.Contains(sections[0].Withheld, "registry_mirrors")
+}
+
+// envFiles reports no failure, because the advice then warns that the paths are unknown.
+func envFiles(s *ask.Session, p *ask.DockerPlace) []byte {
+	out, err := s.Isolated().RunOn(s.WithFallback(p), "docker-env-files")
+	if err != nil {
+		return nil
+	}
+	return out.Stdout
 }
 
 // gaps gives each reason once for which running containers may be missing.

@@ -43,6 +43,8 @@ type Container struct {
 	TagMoved bool   `json:"tag_moved,omitempty"`
 	NewerTag string `json:"newer_tag,omitempty"` // of the same major
 	NewMajor string `json:"new_major,omitempty"`
+	// NewSeries is of the same major, but no routine update. NewerTag is then a patch of the running series.
+	NewSeries string `json:"new_series,omitempty"`
 	// Reason says why there may be updates that are not shown.
 	Reason string `json:"reason,omitempty"`
 
@@ -51,6 +53,9 @@ type Container struct {
 	digests []string // nil if the image must not be looked up
 
 	wasLookedUp bool
+
+	envLabel  string // the arguments of --env-file, as Compose has recorded them
+	isEnvRead bool
 }
 
 // A Daemon is one runtime of one machine.
@@ -160,8 +165,14 @@ func (c *Container) Apply(v imagetags.Verdict) {
 	if v.Reason != "" {
 		c.Reason = v.Reason.Text() + show.If(v.Successor != "", "; latest is "+v.Successor)
 	}
+	if v.LaterSuffix != "" {
+		c.Reason = show.Join("; ", c.Reason, "the suffix of "+v.LaterSuffix+" has a later version, which is no routine update")
+	}
+	if c.staysInSeries() && !c.series().Includes(v.SameMajor) {
+		c.NewerTag, c.NewSeries = v.Patch, v.SameMajor
+	}
 	switch {
-	case c.Pulled, c.TagMoved, c.NewerTag != "":
+	case c.Pulled, c.TagMoved, v.SameMajor != "":
 		c.Status = Outdated
 	case c.NewMajor != "":
 		c.Status = MajorOnly

@@ -2,12 +2,15 @@ package imageupdates
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
+	"pvelens/allowlist"
 	"pvelens/tools/internal/model/imagetags"
 	"pvelens/tools/show"
 )
@@ -83,15 +86,24 @@ func versionOf(tag, label string) string {
 	return tag
 }
 
-// isExcluded matches an image's name in each of its spellings. In a pattern, * stands for any text.
+// isExcluded matches an image's name in each of its spellings, also those at the registry that would be
+// asked. In a pattern, * stands for any text. A pattern covers every name below it too.
 func isExcluded(ref imagetags.Reference, patterns []string) bool {
 	names := []string{ref.Repository, strings.TrimPrefix(ref.Repository, "library/")}
+	asked, _ := allowlist.RegistryNamed(ref.Registry)
+	usualName, _, _ := strings.Cut(asked.Names, " ")
 	for _, name := range names[:2] {
-		names = append(names, ref.Registry+"/"+name)
+		for _, registry := range []string{ref.Registry, usualName, asked.Host} {
+			names = append(names, cmp.Or(registry, ref.Registry)+"/"+name)
+		}
 	}
 	for _, pattern := range patterns {
-		pattern = strings.Replace(pattern, "index.docker.io/", "docker.io/", 1)
-		shape := regexp.MustCompile(`(?im)^` + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, `.*`) + `$`)
+		pattern = strings.Replace(strings.ToLower(pattern), "index.docker.io", "docker.io", 1)
+		// A gateway such as lscr.io serves few of its registry's images, so lscr.io/* does not mean them all.
+		if alias, rest, _ := strings.Cut(pattern, "/"); slices.Contains(strings.Fields(asked.Names), alias) && strings.Trim(rest, "*/") != "" {
+			pattern = usualName + "/" + rest
+		}
+		shape := regexp.MustCompile(`(?im)^` + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, `.*`) + `($|/)`)
 		if shape.MatchString(strings.Join(names, "\n")) {
 			return true
 		}

@@ -1,6 +1,8 @@
 package imageupdates
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +19,7 @@ var someDigest = "@sha256:" + strings.Repeat("a", 64)
 type shop struct {
 	containers []estate.Container
 	images     map[string]*Image
+	envLabels  map[string]string // as JSON
 }
 
 func (s *shop) add(service, reference string) (*estate.Container, *Image) {
@@ -38,11 +41,14 @@ func (s *shop) daemon() *Daemon {
 
 func (s *shop) report(v imagetags.Verdict) Report {
 	d := s.daemon()
+	var labels []byte
 	for _, c := range d.Containers {
+		labels = fmt.Appendf(labels, `{"id":%q,"environment_file":%s}`+"\n", c.of.ID, cmp.Or(s.envLabels[c.Name], `""`))
 		if c.digests != nil {
 			c.Apply(v)
 		}
 	}
+	d.ApplyEnvFiles(labels)
 	return NewReport([]*Daemon{d}, func(_ string, commands ...[]string) (lines []string) {
 		for _, argv := range commands {
 			lines = append(lines, strings.Join(argv, " "))
@@ -81,6 +87,12 @@ func TestWhichImagesAreLookedUp(t *testing.T) {
 		"stopped":                {"a/b", "", func(_ *shop, c *estate.Container, _ *Image) { c.State = "exited" }, false},
 		"excluded, short":        {"docker.io/library/nginx:1", "nginx", nil, false},
 		"excluded, long":         {"nginx", "index.docker.io/library/nginx", nil, false},
+		"excluded owner":         {"ghcr.io/anna/app", "ghcr.io/anna", nil, false},
+		"a longer owner":         {"ghcr.io/annabel/app", "ghcr.io/anna", nil, true},
+		"excluded registry":      {"docker.n8n.io/n8nio/n8n", "docker.io", nil, false},
+		"through a gateway":      {"lscr.io/linuxserver/app", "ghcr.io/*", nil, false},
+		"by a gateway's name":    {"ghcr.io/linuxserver/app", "lscr.io/linuxserver/*", nil, false},
+		"beside a gateway":       {"ghcr.io/anna/app", "lscr.io/*", nil, true},
 		"excluded, nested":       {"ghcr.io/anna/a/b", "ghcr.io/Anna/*", nil, false},
 	} {
 		got := shopWith(c.image, c.edit).daemon().Containers[0]
@@ -144,7 +156,7 @@ func TestHowAStackIsUpdated(t *testing.T) {
 		}, imagetags.Verdict{}, "", "docker-compose -p shop --project-directory /d -f /s/z.yml -f /s/a.yml up -d web"},
 	} {
 		got := shopWith(c.image, c.edit).report(c.verdict).OutdatedStacks[0]
-		if !strings.Contains(got.Advice, c.advice) || c.advice == "" && got.Advice != "" || show.Join("; ", got.Commands...) != c.commands {
+		if !strings.Contains(got.Advice, c.advice) || c.advice == "" && got.Advice != caveats(nil)[0] || show.Join("; ", got.Commands...) != c.commands {
 			t.Errorf("%s: %q, %q", name, got.Advice, got.Commands)
 		}
 	}

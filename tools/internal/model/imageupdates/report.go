@@ -83,9 +83,9 @@ func Sentence(r Report) string {
 func StackTables(r Report) []show.Table {
 	return show.Each(r.OutdatedStacks, func(s Stack) show.Table {
 		title := show.Either(s.Project == "", "Without a stack", "Stack "+show.ID(s.Project))
-		t := show.Table{Title: title + " in " + s.Text(), Columns: []string{"container", "version", ">built", "update", "new major"}}
+		t := show.Table{Title: title + " in " + s.Text(), Columns: []string{"container", "version", ">built", "update", "new series", "new major"}}
 		for _, c := range s.Containers {
-			t.Rows = append(t.Rows, []string{c.Name, c.versionText(), c.ageText(), c.updateText(), c.NewMajor})
+			t.Rows = append(t.Rows, []string{c.Name, c.versionText(), c.ageText(), c.updateText(), c.NewSeries, c.NewMajor})
 		}
 		t = t.Noted(reasonNotes("More updates may exist for ", s.Containers)...).Noted(s.Advice)
 		for _, line := range s.Commands {
@@ -107,9 +107,6 @@ func OtherTables(r Report) []show.Table {
 	t = t.Noted(reasonNotes("Unknown for ", r.OtherContainers)...)
 	for _, gap := range r.NotSearched {
 		t = t.Noted(show.Sentence("Containers are unknown in " + gap))
-	}
-	if slices.ContainsFunc(r.OutdatedStacks, func(s Stack) bool { return s.Commands != nil }) {
-		t = t.Noted("Add any --env-file or variables with which you start a stack to its commands.")
 	}
 	t = t.Noted(r.RegistriesOff, r.NothingToAsk, show.If(r.RegistriesAskedAt != "", "Registries were asked at "+r.RegistriesAskedAt+"."))
 	if t.Rows == nil && t.Notes == nil {

@@ -196,3 +196,23 @@ func TestUpdatesSayHowToIncludeGuests(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreadEnvironmentFilesAreWarnedOf(t *testing.T) {
+	t.Parallel()
+	const command = "lxc-docker-env-files"
+	olderGate := func(ctx context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		if c.ID() == command {
+			return fixtures.OldGate(ctx, machine, c, a)
+		}
+		return a
+	}
+	for i, options := range []fixtures.Options{
+		{}, {Spoil: olderGate}, harness.WithFault(harness.NoOutput, "", command),
+		harness.WithFault(harness.TimedOut, "", command), harness.WithFault(harness.JunkOutput, "", command),
+	} {
+		list := harness.MustCall[*tools.UpdatesList](t, demoWithRegistries(t, options), "pending_updates", `{"guest":"109"}`)
+		if advice := list.OutdatedStacks[0].Advice; strings.Contains(advice, "Add any --env-file") != (options.Spoil != nil) || !list.Complete {
+			t.Errorf("%d: %q, complete %v", i, advice, list.Complete)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools/ask"
 )
 
 // rightAnswers returns the questions to a cluster and their right answers: a question a
@@ -17,4 +18,16 @@ func rightAnswers(t testing.TB, name string) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+// useRegistries permits look-ups if a scenario has the entry registries, which then answers them.
+func useRegistries(t testing.TB, env *ask.Env, name string) {
+	t.Helper()
+	backend, err := env.Open("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if script, err := fs.ReadFile(scenarios.Open(name+".txtar"), "registries"); err == nil {
+		backend.Registries, backend.Profile.Registries = string(script), true
+	}
 }

@@ -82,6 +82,7 @@ func inquiries(t *testing.T, name string) (all []harness.Expectation) {
 func misjudged(t *testing.T, name string, questions []harness.Expectation) (wrong string, _ features) {
 	sc := scenarios.Cluster(t, name)
 	env := harness.ScenarioEnv(t, sc)
+	useRegistries(t, env, name)
 	var answers []harness.Exchange
 	for _, q := range questions {
 		answer, e := harness.AskWithResult(t, env, q.Question)
