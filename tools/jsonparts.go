@@ -171,13 +171,19 @@ func (sp jsonSplitter) takeEntries(list *jsonNode, room, mostRoom int) (*jsonNod
 // isLabel reports whether each piece of an object repeats this member, so that it can be identified.
 func (n *jsonNode) isLabel() bool { return n.open == 0 && !n.isFragment && len(n.scalar) <= 100 }
 
+// qualifiesCommands reports whether a member is a text without which the object's commands are unsafe.
+// Each piece repeats it, like a label.
+func (n *jsonNode) qualifiesCommands(object *jsonNode) bool {
+	return (n.name() == "advice" || n.name() == "precondition") && n.open == 0 && !n.isFragment && object.member("commands") != nil
+}
+
 func (sp jsonSplitter) takeMembers(object *jsonNode, room, mostRoom int) (*jsonNode, bool) {
 	piece := &jsonNode{key: object.key, open: object.open}
 	frame := sp.measure(piece)
 	taken := map[*jsonNode]*jsonNode{}
 	var content []*jsonNode
 	for _, member := range object.children {
-		if member.isLabel() && frame+member.size <= mostRoom/2 {
+		if (member.isLabel() || member.qualifiesCommands(object)) && frame+member.size <= mostRoom/2 {
 			taken[member] = member
 			frame += member.size
 		} else {

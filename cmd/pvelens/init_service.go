@@ -137,10 +137,11 @@ func (s *service) manualStart() (text string, commands []string) {
 	case s.program != imageProgram:
 		return "One step is left. This computer has no systemd, so keep this command running:", []string{command}
 	}
-	return "To start the monitor, run this in the directory of compose.yaml:", []string{
-		fmt.Sprintf("echo PVELENS_USER=%d:%d >> .env", os.Getuid(), os.Getgid()),
-		"echo " + shellWord("PVELENS_COMMAND="+strings.Join(s.arguments(), " ")) + " >> .env", "docker compose up -d",
-	}
+	return "To start the monitor, run this in the directory of compose.yaml. " +
+			"If you use -f or --env-file there, it may not give the same stack:", []string{
+			fmt.Sprintf("echo PVELENS_USER=%d:%d >> .env", os.Getuid(), os.Getgid()),
+			"echo " + shellWord("PVELENS_COMMAND="+strings.Join(s.arguments(), " ")) + " >> .env", "docker compose up -d",
+		}
 }
 
 func (m *monitorSetup) warnOfProxy(s *service) {

@@ -168,6 +168,9 @@ func (p *EvacuationPlan) addHazards(hazards []EvacHazard) {
 		}
 	}
 	p.Steps = append(steps, show.Only(p.Steps, func(s estate.EvacStep) bool { return !s.Precondition })...)
+	if n := len(steps); n > 0 && n < len(p.Steps) {
+		p.Steps[n-1].Note = show.Join(" ", p.Steps[n-1].Note, "Continue only when everything up to this step is settled.")
+	}
 	for i := range p.Steps {
 		p.Steps[i].Step = i + 1
 	}

@@ -223,10 +223,7 @@ func (p *EvacuationPlan) guestLabel(vmid int, name string) string {
 
 func (p *EvacuationPlan) stepsTable() show.Table {
 	t := show.Table{Title: "Steps (pvelens does not run them)"}
-	for i, step := range p.Steps {
-		if i > 0 && p.Steps[i-1].Precondition && !step.Precondition {
-			t = t.Noted("\tContinue only when the above is settled.")
-		}
+	for _, step := range p.Steps {
 		number := fmt.Sprintf("%d.", step.Step)
 		note := step.Note
 		if note != "" && step.VMID != 0 && (step.Command == "" || !step.Precondition) {

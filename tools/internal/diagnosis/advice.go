@@ -29,7 +29,8 @@ func (r Result) next(f Facts) *judge.Remedy {
 		next.Advice += " Also read what was changed."
 	}
 	if r.Change.isReadByCompose() {
-		next.Advice += " A change to its Compose file needs docker compose up -d."
+		next.Advice += " A change to its Compose file needs docker compose up -d, " +
+			"which may not give the same stack without your usual -f, --env-file and variables."
 	}
 	return next
 }

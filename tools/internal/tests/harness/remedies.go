@@ -19,6 +19,7 @@ var (
 	// Caution matches the words with which such advice states a condition.
 	Caution     = regexp.MustCompile(`(?i)\b(if|when|once|only|before|first|unless|after|check|make sure|review|no longer|do not)\b`)
 	placeholder = regexp.MustCompile(`\b(VMID|NODE|(NEW)?DISK|SID|JOB|PROJECT|CONTAINER|POOL|STORAGE|DEVICE|VG|NAME|ITEM)\b|\{[a-z-]+\}`)
+	composeUp   = regexp.MustCompile(`(docker|podman)[ -]compose( -\S+( \S+)?)* (up|create|run)\b`)
 	eitherTab   = regexp.MustCompile(`(Network|Resources) or Hardware`)
 )
 
@@ -54,6 +55,9 @@ func RemedyFault(r judge.Remedy) string {
 	}
 	if DestructiveAdvice.MatchString(r.Advice) && r.Precondition == "" && !Caution.MatchString(r.Advice) {
 		return "destructive advice has no condition"
+	}
+	if text := r.String(); composeUp.MatchString(text) && !strings.Contains(text, "--env-file") {
+		return "Compose may recreate containers without their environment file"
 	}
 	for _, c := range r.Commands {
 		if c.Argv[0] == "vzdump" && !strings.Contains(c.Line, "--prune-backups keep-all=1") {
