@@ -27,7 +27,7 @@ const startStacksToUpdate = `
 	echo DATA=/srv/wrong >.env
 	echo 'services:
   db: {network_mode: none, image: "lab/app:1.4", volumes: ["${DATA}/db:/db"]}
-  web: {network_mode: none, image: "lab/app:${TAG:-1.4}", volumes: ["${DATA}/web:/web", /anonymous], depends_on: [db]}
+  web: {network_mode: "service:db", image: "lab/app:${TAG:-1.4}", volumes: ["${DATA}/web:/web", /anonymous], depends_on: [db]}
   worker: {network_mode: none, image: "lab/app:stable", profiles: [work]}
   debug: {network_mode: none, image: "lab/app:stable", profiles: [debug]}' >compose.yaml
 	echo 'services: {web: {environment: ["PASSWORD=${PASSWORD}"]}}' >compose.override.yaml
