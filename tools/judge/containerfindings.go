@@ -76,7 +76,8 @@ func init() {
 		Why:       "A newer image was pulled or built, but the container still runs the previous one.",
 		Detection: "The container's image tag no longer points to the image it was created from.",
 		Remedy: &Remedy{
-			Advice:   "Recreate the container from its Compose file when convenient. Data outside its volumes is lost.",
+			Advice: "Recreate the container from its Compose file when convenient, with any --env-file that you use. " +
+				"Data outside its volumes is lost. For a database, first check that the image is no new major.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
 		},
 	}, Rule{
