@@ -108,7 +108,7 @@ func backupsOf(s *ask.Session, inv *ask.Inventory, clusters []*ask.Cluster, arch
 }
 
 var backupCoverage = Define("backup_coverage", "Check that every guest has a backup",
-	"Reports for each guest whether a backup job includes it and whether its newest backup is fresh, late, recent (no job renews it), stale, missing or unknown, with excluded volumes and faulty jobs. For single backups, use list_backups.",
+	"Reports for each guest whether a backup job includes it and whether its newest backup is fresh, late, recent (no job renews it), stale, missing or unknown, with excluded volumes and faulty jobs. Use it to find what is not backed up. To see individual backups, use list_backups.",
 	func(s *ask.Session, in backupCoverageIn) (*CoverageList, error) {
 		reports, only, err := backedUp(s, in.Guest, in.Archives)
 		if err != nil {

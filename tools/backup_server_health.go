@@ -25,7 +25,7 @@ type backupServerHealthIn struct {
 }
 
 var backupServerHealth = Define("backup_server_health", "Check Proxmox Backup Server",
-	"Reports each Proxmox Backup Server's datastores, disks, missing, failed or overdue jobs, and when each backup group, including hosts, was last backed up and verified.",
+	"Reports each Proxmox Backup Server's datastores, disks, missing, failed or overdue jobs, and when each backup group, including hosts, was last backed up and verified. For the backups of a guest, use backup_coverage.",
 	func(s *ask.Session, in backupServerHealthIn) (*BackupServerList, error) {
 		entries, err := chooseBackupServers(s, in.Server)
 		if err != nil {

@@ -39,7 +39,7 @@ type capabilitiesIn struct{ Common }
 
 var capabilities = Define("capabilities", "Show permissions and access",
 	"Lists the available tools and profiles, and the privileges pvelens has on each host (root, sudo, gate or www-data). "+
-		"Use it to learn what can be inspected, or why a result is incomplete.",
+		"Use it to learn what can be inspected, or why a result is incomplete. It does not report cluster health.",
 	func(s *ask.Session, _ capabilitiesIn) (*Capabilities, error) {
 		rows := ask.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *ask.Entry) estate.Access { return accessOf(s, e) })
 		show.Sort(rows, func(a, b estate.Access) int { return cmp.Compare(a.SSHDestination, b.SSHDestination) })

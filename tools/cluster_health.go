@@ -56,7 +56,8 @@ func (l *ClusterHealthList) Tables() []show.Table {
 
 var clusterHealth = Define("cluster_health", "Show cluster health",
 	"Returns quorum, votes, QDevice and high availability (HA) state, and version or clock "+
-		"differences between nodes. Use it to see whether the cluster survives another node failure.",
+		"differences between nodes. Use it to see whether the cluster survives another node failure. To "+
+		"plan a reboot, use plan_node_evacuation.",
 	func(s *ask.Session, _ Common) (*ClusterHealthList, error) {
 		s.Ahead("mounts") // the look before stamps
 		inv, err := s.Inventory(ask.NeedHA | ask.NeedCluster)

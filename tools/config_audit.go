@@ -24,8 +24,8 @@ type configAuditIn struct {
 func (in configAuditIn) mayScanDeep() bool { return in.Deep || in.Code != "" }
 
 var configAudit = Define("config_audit", "Run all checks and list the findings",
-	"Checks nodes, guests, containers, storage, backups, networks and certificates, and lists the findings by subject, most severe first. "+
-		"Use it to learn whether anything is wrong or needs attention.",
+	"Checks nodes, guests, containers, storage, backups, networks and certificates, and lists the findings by subject, most severe first. The deep option adds the slow checks. "+
+		"Use it to learn whether anything is wrong or needs attention. To diagnose one guest or node, use guest_health_summary or node_health_summary.",
 	func(s *ask.Session, in configAuditIn) (*judge.Audit, error) {
 		filter := judge.AuditFilter{Min: judge.Severity(in.MinSeverity)}
 		var explained *judge.Rule

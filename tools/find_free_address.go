@@ -71,7 +71,7 @@ type findFreeIn struct {
 }
 
 var findFree = Define("find_free_address", "Find an unused IP address",
-	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It avoids known DHCP ranges. Use it to pick a static address for a new guest.",
+	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It avoids known DHCP ranges. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
 	func(s *ask.Session, in findFreeIn) (*FreeList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {

@@ -85,7 +85,8 @@ type getNodeCapacityIn struct {
 
 var getNodeCapacity = Define("get_node_capacity", "Show node capacity",
 	"Returns CPU load, memory, swap, ZFS cache, mounted filesystems and sensors (temperature, fans, power, GPU load) for each node, and how much "+
-		"is assigned to guests. Use it to see whether a node is overloaded or has room for another VM.",
+		"is assigned to guests. Use it to see whether a node is overloaded or has room for another VM. "+
+		"For storage space, use list_storage.",
 	with(inventory(ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
 		sites, err := s.SitesOf(inv, in.Node)
 		if err != nil {

@@ -68,7 +68,7 @@ type listAddressesIn struct {
 }
 
 var listAddresses = Define("list_addresses", "List known IP addresses",
-	"Lists the configured and observed IP addresses in the permitted networks with their owners, and reports duplicates. open lists what may hold more addresses.",
+	"Lists the configured and observed IP addresses in the permitted networks with their owners, and reports duplicates. open lists what may hold more addresses. To test one address, use check_ip_availability.",
 	func(s *ask.Session, in listAddressesIn) (*AddressList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {

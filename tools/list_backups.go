@@ -110,7 +110,7 @@ type listBackupsIn struct {
 }
 
 var listBackups = Define("list_backups", "List backup archives",
-	"Lists restorable backups on every active storage, including Proxmox Backup Server, with date, size, protection and verification state. To find guests without a current backup, use backup_coverage.",
+	"Lists the backups on every active storage, including Proxmox Backup Server, with date, size, protection and verification state. Use it to see what can be restored and from when. To find guests without a current backup, use backup_coverage.",
 	with(inventory(ask.NeedCluster|ask.NeedConfigs|ask.NeedPools|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listBackupsIn) (*BackupList, error) {
 		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
 		if err != nil {

@@ -86,7 +86,7 @@ type listSnapshotsIn struct {
 }
 
 var listSnapshots = Define("list_snapshots", "List snapshots",
-	"Lists the snapshot tree of one guest or of all guests, and flags old, numerous or stuck snapshots. With a guest, detail=detailed adds descriptions.",
+	"Lists the snapshot tree of one guest or of all guests, and flags old, numerous or stuck snapshots. Use it to find a rollback point or forgotten snapshots; with a guest, detail=detailed adds descriptions. For backups, use list_backups.",
 	with(inventory(ask.NeedConfigs|ask.NeedCluster), snapshotList))
 
 func snapshotList(s *ask.Session, inv *ask.Inventory, in listSnapshotsIn) (*SnapshotList, error) {

@@ -20,7 +20,7 @@ func (nodeHealthIn) mayScanDeep() bool { return true }
 
 var nodeHealthSummary = Define("node_health_summary", "Diagnose one node",
 	"Diagnoses one node: services, crashes and reboots, kernel errors, hardware, network, storage and updates. "+
-		"Each problem comes with its cause, evidence and next step.",
+		"Each problem comes with its cause, evidence and next step. For a VM or container, use guest_health_summary.",
 	func(s *ask.Session, in nodeHealthIn) (*DiagnosisReport, error) {
 		report, err := diagnoseNode(s, in.Node)
 		if err != nil {

@@ -161,7 +161,7 @@ func (in recentTasksIn) start(s *ask.Session) (time.Time, error) {
 
 var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 	"Lists Proxmox tasks such as backups, starts and migrations, newest first, with user, result and "+
-		"the reason for a failure. For configuration "+
+		"the reason for a failure. Use it to see what failed or who did something. For configuration "+
 		"changes, use what_changed.",
 	func(s *ask.Session, in recentTasksIn) (*TaskList, error) {
 		since, err := in.start(s)

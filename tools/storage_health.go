@@ -116,7 +116,8 @@ type storageHealthIn struct {
 
 var storageHealth = Define("storage_health", "Check disk and pool health",
 	"Reports the health of disks (SMART, wear, temperature, serial number), ZFS pools, RAID arrays, LVM thin pools, Ceph and node filesystems, worst first. "+
-		"Without kind, node or detail, healthy ones are only counted. Disks in standby are not woken.",
+		"Without kind, node or detail, healthy ones are only counted. Disks in standby are not woken. "+
+		"For free space per storage, use list_storage.",
 	func(s *ask.Session, in storageHealthIn) (*StorageHealth, error) {
 		hosts, err := chooseHosts(s, ask.NeedCluster|ask.NeedConfigs, in.Node)
 		if err != nil {

@@ -44,7 +44,7 @@ type usageHistoryIn struct {
 
 var usageHistory = Define("usage_history", "Show usage over time",
 	"Returns the average, peak and trend of a guest's, node's or storage's usage over a period, or with by, the busiest guests. "+
-		"For a storage it also says when it will be full and what uses the space.",
+		"For a storage it also says when it will be full and what uses the space. For current usage, use list_guests or list_storage.",
 	func(s *ask.Session, in usageHistoryIn) (*UsageHistory, error) {
 		if in.By != "" {
 			return rankedUsage(s, in)

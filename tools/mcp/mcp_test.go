@@ -429,8 +429,8 @@ func TestToolList(t *testing.T) {
 			t.Errorf("%s: null in its schemas", tool.Name)
 		}
 	}
-	if whole > 33<<10 {
-		t.Errorf("tools/list: %d bytes, want at most 33 KiB", whole)
+	if whole > 36<<10 {
+		t.Errorf("tools/list: %d bytes, want at most 36 KiB", whole)
 	}
 	if len(instructions(tools.All())) > 2048 {
 		t.Errorf("instructions of %d bytes", len(instructions(tools.All())))
