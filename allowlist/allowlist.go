@@ -1,6 +1,6 @@
 // Package allowlist is the complete list of commands that pvelens can run.
 //
-// This file shows why none of them can write. Package transport accepts only a [Command],
+// This file shows why none of them asks for a change. Package transport accepts only a [Command],
 // and only [Check] creates one, from an argv that equals an entry of a commands_*.go file.
 // The only parts that vary are the typed parameters below. There are no deny rules and no
 // wildcards, and no setting adds a command.
@@ -35,10 +35,14 @@ var programs = []program{
 		name: "timeout", options: "-k=NUMBER -v", operands: lines{"NUMBER COMMAND"},
 		why: "Signals only the command that it started.",
 	},
-	{name: "sudo", options: "-n", operands: lines{"-- COMMAND"}, why: "Only changes the user."},
+	{
+		name: "sudo", options: "-n", operands: lines{"-- COMMAND"},
+		why: "Only changes the user.",
+	},
 	{
 		name: "setpriv", options: "--reuid={uid} --regid=65534 --clear-groups --no-new-privs",
-		operands: lines{"COMMAND"}, why: "Only gives up root's rights.",
+		operands: lines{"COMMAND"},
+		why:      "Only gives up root's rights.",
 	},
 	{
 		name: "prlimit", options: "--as=NUMBER --data=NUMBER", operands: lines{"COMMAND", "-- COMMAND"},
@@ -49,8 +53,9 @@ var programs = []program{
 		why: "Lists containers, or starts a program of this table in one.",
 	},
 	{
-		name: "qm", options: "--timeout=NUMBER", operands: lines{"list", "guest exec {vmid} -- COMMAND"},
-		why: "Lists VMs, or has a guest agent start a program of this table.",
+		name: "qm", options: "--timeout=NUMBER",
+		operands: lines{"list", "guest exec {vmid} -- COMMAND"},
+		why:      "Lists VMs, or has a guest agent start a program of this table.",
 	},
 
 	// Programs that can also write, with other verbs or options.
@@ -90,12 +95,13 @@ var programs = []program{
 		why: "These verbs change no container, although Podman opens its database for writing.",
 	},
 	{
-		name: "find", operands: lines{"PATH..."},
+		name: "find",
 		options: "-maxdepth=NUMBER -xdev -regextype=posix-extended -regex=PATTERN -name=GLOB " +
 			"-path=GLOB -type=NAME -uid=NUMBER -ctime=NUMBER -mtime=NUMBER -links=NUMBER -perm=NUMBER " +
 			"-lname=GLOB -size=NAME -prune -o -not -false -printf=FORMAT -print -ls -exec=COMMAND " +
 			"-fstype=NAME -readable -executable -ignore_readdir_race -uid={uid}",
-		why: "Prints, or starts a program of this table: no -delete or -fprint.",
+		operands: lines{"PATH..."},
+		why:      "Prints, or starts a program of this table: no -delete or -fprint.",
 	},
 	{
 		name: "journalctl",
@@ -111,8 +117,9 @@ var programs = []program{
 		why:      "show prints properties, and starts no unit.",
 	},
 	{
-		name: "ip", options: "-j -d -4", why: "show only dumps kernel tables.",
+		name: "ip", options: "-j -d -4",
 		operands: lines{"addr show", "neigh show", "route show table all", "rule show"},
+		why:      "show only dumps kernel tables.",
 	},
 	{
 		name: "bridge", options: "-j -compressvlans", operands: lines{"vlan show"},
@@ -133,6 +140,10 @@ var programs = []program{
 	{
 		name: "zfs", options: "-H -p -r -t=NAME -o=NAME", operands: lines{"list {pool}"},
 		why: "list only reports.",
+	},
+	{
+		name: "lvs", options: "--reportformat=json --units=b --nosuffix -a -o=NAME", operands: lines{""},
+		why: "Reports logical volumes. It caches what it scanned in /run/lvm.",
 	},
 	{
 		name: "ceph", options: "--conf=/etc/pve/ceph.conf --connect-timeout=NUMBER --format=json",
@@ -205,10 +216,6 @@ var programs = []program{
 	{
 		name: "lsblk", options: "--json --bytes --nodeps --output=NAME", operands: lines{""},
 		why: "Prints what sysfs and udev know about disks.",
-	},
-	{
-		name: "lvs", options: "--reportformat=json --units=b --nosuffix -a -o=NAME", operands: lines{""},
-		why: "Reports logical volumes. It caches what it scanned in /run/lvm.",
 	},
 	{
 		name: "dpkg-query", options: "-W -f=FORMAT", operands: lines{"", "NAME..."},

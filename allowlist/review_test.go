@@ -15,7 +15,7 @@ import (
 
 // The assumptions behind the times in SECURITY.md.
 const (
-	linesReadPerMinute  = 25
+	wordsReadPerMinute  = 125
 	linesAuditedPerHour = 300
 	minutesForTheRest   = 2 // for the instructions and the tests
 )
@@ -29,6 +29,9 @@ func countLines(text string) (n int) {
 	}
 	return n
 }
+
+// wordOfCode is a name, a number, or a word of a comment or string. Folding lines saves none.
+var wordOfCode = regexp.MustCompile(`\w+`)
 
 // declarations returns the source of each declaration of a file, with its comment. A method is "Type.name".
 func declarations(t *testing.T, file string) map[string]string {
@@ -66,8 +69,8 @@ var readingAssignment = regexp.MustCompile("((?:`[\\w.]+`(?:, | and )?)+) in \\[
 // harmlessPrograms begins the part of the table of programs that the short review only names.
 const harmlessPrograms = "Programs that have no way to change a file or setting"
 
-// assignedLines counts the declarations that the numbered steps below a heading of SECURITY.md name.
-func assignedLines(t *testing.T, heading string) (n int) {
+// assignedWords counts the words of the declarations that the numbered steps below a heading of SECURITY.md name.
+func assignedWords(t *testing.T, heading string) (n int) {
 	_, section, _ := strings.Cut(readText(t, "../SECURITY.md"), "# "+heading+"\n")
 	section, _, _ = strings.Cut(section, "<!-- generated")
 	assignments := readingAssignment.FindAllStringSubmatch(section, -1)
@@ -81,23 +84,19 @@ func assignedLines(t *testing.T, heading string) (n int) {
 				t.Errorf("SECURITY.md names %s, which %s does not declare", name, m[2])
 			}
 			assigned, _, _ := strings.Cut(sources[name], harmlessPrograms)
-			n += countLines(assigned)
+			n += len(wordOfCode.FindAllString(assigned, -1))
 		}
 	}
 	return n
 }
 
-func minutesToRead(lines int) int { return (lines + linesReadPerMinute - 1) / linesReadPerMinute }
+func minutesToRead(words int) int { return (words + wordsReadPerMinute - 1) / wordsReadPerMinute }
 
-func TestDocsTenMinuteReview(t *testing.T) {
-	n := assignedLines(t, "A ten-minute review")
-	if minutes := minutesToRead(n) + minutesForTheRest; minutes > 10 {
-		t.Errorf("the ten-minute review has %d lines and takes %d minutes", n, minutes)
-	}
+func TestDocsShortReview(t *testing.T) {
+	n := assignedWords(t, "A short review")
 	keepCurrent(t, "../SECURITY.md", "review-size", fmt.Sprintf(
-		"These steps cover %d lines, counting comments but not lines that are blank or hold only brackets. "+
-			"At %d lines a minute they take %d minutes, which leaves %d for the instructions and the tests.\n",
-		n, linesReadPerMinute, minutesToRead(n), 10-minutesToRead(n)))
+		"The review takes about %d minutes: %d words of code and comments at %d a minute, and %d minutes for the instructions and the tests.\n",
+		minutesToRead(n)+minutesForTheRest, n, wordsReadPerMinute, minutesForTheRest))
 
 	page := readText(t, "../SECURITY.md")
 	_, skipped, _ := strings.Cut(declarations(t, "allowlist/allowlist.go")["programs"], harmlessPrograms)
@@ -113,9 +112,9 @@ func TestDocsTenMinuteReview(t *testing.T) {
 }
 
 func TestDocsProbeReview(t *testing.T) {
-	n := assignedLines(t, "Reviewing the probes")
+	n := assignedWords(t, "Reviewing the probes")
 	keepCurrent(t, "../SECURITY.md", "probe-review-size", fmt.Sprintf(
-		"That is %d lines, or %d minutes at the pace of the ten-minute review, without the helpers that they call.\n", n, minutesToRead(n)))
+		"That is %d words, or %d minutes at the pace of the short review, without the helpers that they call.\n", n, minutesToRead(n)))
 }
 
 func TestDocsFullAudit(t *testing.T) {

@@ -105,8 +105,13 @@ func processes(vmid string) (first process, all []process) {
 // of its own.
 func runs(program, vmid, user string) bool {
 	first, all := processes(vmid)
+	user = cmp.Or(user, first.user)
 	return slices.ContainsFunc(all, func(p process) bool {
-		return p.name == program && p.user == cmp.Or(user, first.user) && (program != "dockerd" || !strings.Contains(p.group, ".service/") || dockerService.MatchString(p.group))
+		if p.name != program || p.user != user {
+			return false
+		}
+		isOtherService := strings.Contains(p.group, ".service/") && !dockerService.MatchString(p.group)
+		return program != "dockerd" || !isOtherService
 	})
 }
 

@@ -26,9 +26,13 @@ func supervise(c allowlist.Command, h host) int {
 	form := c.Form()
 	stop := make(chan int, 4) // one place for each who can ask
 	log(info, "runs %s (uid %d)", describe(c), os.Getuid())
-	argv, env, limit := append(form.MemoryLimit(), c.Argv()...), environment, form.Timeout()
+	argv := append(form.MemoryLimit(), c.Argv()...)
+	env := environment
+	limit := form.Timeout()
 	if inner := c.InVM(h.vmid); inner != nil {
-		argv, env, limit = inner, allowlist.VMEnvironment(), form.TimeoutInVM()
+		argv = inner
+		env = allowlist.VMEnvironment()
+		limit = form.TimeoutInVM()
 	} else if form.EntersGuest() {
 		env = environment[:1]
 	}
