@@ -45,6 +45,8 @@ type LogMessage struct {
 	// Approximate is set if the log has no times, so that those of its last write are given.
 	Approximate   bool `json:"approximate_time,omitempty"`
 	NotSeenBefore bool `json:"not_seen_before,omitempty"`
+	// MayBeOwn marks an error of a kind that pvelens causes.
+	MayBeOwn bool `json:"may_be_caused_by_pvelens,omitempty"`
 	// Host is set if it is not the subject's own.
 	Host      string       `json:"host,omitempty"`
 	Kind      logtext.Kind `json:"kind"`
@@ -111,7 +113,7 @@ func (p *logPages) setRows(q logQuery, log logtext.Log, filter logtext.Filter, l
 		if q.Raw {
 			p.rows = append(p.rows, LogMessage{
 				Severity: e.Severity.String(), At: show.At(e.Time.Unix()), Approximate: e.Approximate, Host: logs.hosts[e.Source.Host],
-				Kind: e.Source.Kind, Source: e.Source.String(), Text: e.Text.String(), whole: e.Text,
+				Kind: e.Source.Kind, Source: e.Source.String(), Text: e.Text.String(), whole: e.Text, MayBeOwn: e.MayBeOwn,
 			})
 		}
 	}
@@ -129,7 +131,8 @@ func groupMessage(g logtext.Group) LogMessage {
 	g.Example = g.Example.MessageFirst()
 	return LogMessage{
 		Severity: g.Severity.String(), Count: g.Count, FirstAt: show.At(g.First.Unix()), LastAt: show.At(g.Last.Unix()), DistinctAddresses: g.Addresses,
-		Approximate: g.Approximate, NotSeenBefore: g.New, Kind: g.Source.Kind, Source: g.Source.String(), Text: g.Example.String(), whole: g.Example,
+		Approximate: g.Approximate, NotSeenBefore: g.New && !g.MayBeOwn, MayBeOwn: g.MayBeOwn,
+		Kind: g.Source.Kind, Source: g.Source.String(), Text: g.Example.String(), whole: g.Example,
 	}
 }
 

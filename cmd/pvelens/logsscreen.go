@@ -60,6 +60,9 @@ func (s *page) logGroup(m tools.LogMessage) {
 		times += fmt.Sprintf(" with %d addresses", m.DistinctAddresses)
 	}
 	heading := show.Join(", ", logSource(m), times, show.If(m.Approximate, "by ")+when, show.If(m.NotSeenBefore, "not seen before"))
+	if m.MayBeOwn {
+		heading += ", probably caused by pvelens"
+	}
 	s.Hang(&s.Builder, severityColours[m.Severity], m.Severity, severityWidth, heading)
 	s.logText("  ", m.Text)
 }

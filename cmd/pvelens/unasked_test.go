@@ -19,27 +19,40 @@ func searchesEveryDisk(c allowlist.Command) bool {
 	return strings.Contains(strings.Join(words, " "), "find / ") && !slices.Contains(words, "-xdev") && !slices.Contains(words, "-maxdepth")
 }
 
-func TestDisksAreSearchedOnlyOnRequest(t *testing.T) {
+// mountsContainers recognises docker system df, for which the daemon mounts each container.
+func mountsContainers(c allowlist.Command) bool {
+	return strings.Contains(strings.Join(c.Form().Argv, " "), " system df ")
+}
+
+func TestDisksAreSearchedAndContainersMountedOnlyOnRequest(t *testing.T) {
 	t.Parallel()
-	for command, want := range map[string]bool{
-		"inspect-machine birch --topic directories": true,
-		"doctor":          false,
-		"record FILE 102": false,
+	type effects struct{ searches, mounts bool }
+	for command, want := range map[string]effects{
+		"inspect-machine birch --topic directories": {searches: true},
+		"list-workloads 102 docker_disk":            {mounts: true},
+		"doctor":                                    {},
+		"record FILE 102":                           {},
+		"status --deep":                             {},
+		"watch":                                     {},
+		"report --html FILE":                        {},
+		"overview":                                  {},
+		"why 102":                                   {},
 	} {
-		var searched atomic.Bool
+		var searched, mounted atomic.Bool
 		in := newInstallation(t, oneProfile).simulateWith(scenarios.Cluster(t, dockerInAVM), fixtures.Options{
 			Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 				searched.CompareAndSwap(false, searchesEveryDisk(c))
+				mounted.CompareAndSwap(false, mountsContainers(c))
 				return a
 			},
 		})
 		args := strings.Fields(command)
 		if i := slices.Index(args, "FILE"); i >= 0 {
-			args[i] = filepath.Join(in.dir, "recording.txt")
+			args[i] = filepath.Join(in.dir, "output.txt")
 		}
 		in.run(args...)
-		if searched.Load() != want {
-			t.Errorf("%s: searched every disk: %t", command, !want)
+		if got := (effects{searched.Load(), mounted.Load()}); got != want {
+			t.Errorf("%s: got %+v, want %+v", command, got, want)
 		}
 	}
 }

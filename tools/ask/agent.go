@@ -72,6 +72,10 @@ func troubleOfReply(out Output, err error) parse.Trouble {
 }
 
 func (s *Session) sendToAgent(e *Entry, p *Place, form allowlist.Form, values []string) (Output, error) {
+	if silence, isInForce := s.silenceInForce(e, p); isInForce {
+		s.noteAge(silence.AskedAt)
+		return silence.reply(form), nil
+	}
 	a := e.agent(p.VMID)
 	queues := []chan struct{}{a.turns}
 	if form.ReadsLogs() {
@@ -118,8 +122,10 @@ func (s *Session) sendToAgent(e *Entry, p *Place, form allowlist.Form, values []
 	case trouble == parse.NoTrouble:
 		a.responded.Store(true)
 		a.backoff.noteAnswer(request)
+		s.forgetSilence(p)
 	case trouble == parse.AgentSilent:
 		a.backoff.noteSilence(request, out, hasWorked)
+		s.rememberSilence(p, out)
 	case trouble == parse.AgentTimedOut && (s.Ctx.Err() == nil || time.Since(sentAt) >= agentPatience):
 		a.backoff.noteTimeout()
 	}

@@ -23,10 +23,10 @@ func (s *Session) agentLimit(e *Entry, p *Place, err error) error {
 	switch AgentTroubleOf(err) {
 	case parse.AgentSilent:
 		if s.AgentWorked(e, p) {
-			return Errorf(show.HostUnreachable, "%s: the guest agent has stopped responding", p.Who()).
+			return Errorf(show.HostUnreachable, "%s: the guest agent has stopped responding%s", p.Who(), s.lastAsked(e, p)).
 				WithCause(show.CauseAgentSilent).About(p.Subject())
 		}
-		return NotInspectable(p.Subject(), "no guest agent is running")
+		return NotInspectable(p.Subject(), "no guest agent is running"+s.lastAsked(e, p))
 	case parse.AgentOff, parse.AgentBlocked, parse.AgentUnsupported, parse.AgentFrozen:
 		return NotInspectable(p.Subject(), AsError(err).Message)
 	}

@@ -62,3 +62,9 @@ func isAgentRequest(program, text string) bool {
 }
 
 var agentRequests = []string{"info: guest-ping called", "info: guest-exec called", "info: guest-exec-status called"}
+
+// isUnansweredPing recognises the error that a node logs when pvelens asks a silent guest agent. The
+// owner's own qm and pvesh log the same, but the web interface and scheduled backups have other names.
+func isUnansweredPing(program, text string) bool {
+	return (program == "qm" || program == "pvesh") && strings.Contains(text, " command 'guest-ping' failed")
+}

@@ -18,6 +18,8 @@ type Group struct {
 	Example Text
 	// New means not seen before: an earlier period of the source was read and had no such message.
 	New bool
+	// MayBeOwn is set if it is for all of its entries.
+	MayBeOwn bool
 	// Addresses counts the IP addresses in its messages, if [Log.SplitByHost] found too many to keep apart.
 	Addresses int
 
@@ -41,6 +43,7 @@ func (g *Group) add(e *Entry) {
 	if g.Count == 0 || e.Time.Before(g.First) {
 		g.Source, g.template, g.role, g.First, g.Example = e.Source, e.template, e.role, e.Time, e.Text
 	}
+	g.MayBeOwn = e.MayBeOwn && (g.Count == 0 || g.MayBeOwn)
 	g.Count++
 	g.Last, g.Severity = later(g.Last, e.Time), max(g.Severity, e.Severity)
 	g.Approximate = g.Approximate || e.Approximate

@@ -199,6 +199,8 @@ func (m *message) entry(source Source) Entry {
 		e.Severity = commandSeverity(m.first.priority)
 	} else if isAgentRequest(e.Program, m.lines[0]) {
 		e.Severity = Debug
+	} else if isUnansweredPing(e.Program, m.lines[0]) {
+		e.Severity, e.MayBeOwn = Debug, true
 	}
 	return e
 }

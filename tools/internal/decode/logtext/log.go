@@ -63,6 +63,8 @@ type Entry struct {
 	Severity Severity
 	// Approximate means that the message has no timestamp, and Time is when its file was last written.
 	Approximate bool
+	// MayBeOwn marks an error of a kind that pvelens causes.
+	MayBeOwn bool
 
 	template uint64
 	role     role
