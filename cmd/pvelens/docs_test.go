@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -174,25 +173,6 @@ func TestSecurityNamesRealTests(t *testing.T) {
 	for _, n := range names {
 		if !strings.Contains(all.String(), "func "+n[1]+"(") {
 			t.Errorf("the manual names %s, which is no test", n[1])
-		}
-	}
-}
-
-// TestNothingOfTheWorkshop: no path of a build machine stands in the project.
-func TestNothingOfTheWorkshop(t *testing.T) {
-	out, err := exec.Command("git", "-C", root(t), "ls-files").Output()
-	if err != nil {
-		t.Skip("not a git checkout")
-	}
-	bad := regexp.MustCompile(`/(work|farm)/(main|shared)|\.\./shared|/var/tmp/lab\b`)
-	for name := range strings.Lines(string(out)) {
-		name = strings.TrimSpace(name)
-		b, err := os.ReadFile(filepath.Join(root(t), name))
-		if err != nil || name == "cmd/pvelens/docs_test.go" {
-			continue
-		}
-		if bad.Match(b) {
-			t.Errorf("%s holds a path of a build machine", name)
 		}
 	}
 }

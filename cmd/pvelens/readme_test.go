@@ -41,6 +41,7 @@ func TestREADME(t *testing.T) {
 		t.Run(strings.Join(words, " "), func(t *testing.T) {
 			ctx, end := context.WithCancel(t.Context())
 			defer end()
+			var out bytes.Buffer
 			errs := &ending{end: end}
 			if len(words) == 0 || words[0] != "--replay" {
 				words = append([]string{"--profile", "demo"}, words...)
@@ -48,11 +49,17 @@ func TestREADME(t *testing.T) {
 			for i := range words {
 				words[i] = strings.Replace(words[i], ":8765", ":0", 1) // which may be taken here
 			}
-			code := run(ctx, words, stdio{in: io.NopCloser(strings.NewReader("")), out: io.Discard, err: errs}, func(v string) string {
+			code := run(ctx, words, stdio{in: io.NopCloser(strings.NewReader("")), out: &out, err: errs}, func(v string) string {
 				return map[string]string{"PVELENS_HOME": home, "XDG_STATE_HOME": home}[v]
 			})
 			if said := errs.String(); said != "" && !strings.Contains(said, "no audit log") && !strings.Contains(said, " serving ") && code != exitIncomplete {
 				t.Errorf("exit status %d: %s", code, said)
+			}
+			if out.Len() == 0 && !strings.Contains(errs.String(), " serving ") {
+				t.Errorf("it printed nothing; exit status %d: %s", code, errs)
+			}
+			if code != exitOK {
+				t.Errorf("exit status %d: %s%s", code, &out, errs)
 			}
 		})
 		ran++

@@ -105,10 +105,9 @@ func wantRealImages(t *testing.T, l local, registries string, want map[string]st
 func TestRealDockerImagesInTheClassicStore(t *testing.T) { testRealDockerImages(t, false) }
 
 func TestRealDockerImagesInTheContainerdStore(t *testing.T) {
-	version, _ := exec.Command("dockerd", "--version").Output()
-	if string(version) < "Docker version 26" {
-		t.Skip("needs dockerd 26 or later")
-	}
+	const newerDocker = "PVELENS_TEST_DOCKER26" // Debian 12's Docker lacks that store
+	testbed.Needs(t, testbed.Unpacked(newerDocker))
+	t.Setenv("PATH", os.ExpandEnv("$"+newerDocker+"/usr/sbin:$"+newerDocker+"/usr/bin:$PATH"))
 	testRealDockerImages(t, true)
 }
 
