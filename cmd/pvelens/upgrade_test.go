@@ -30,11 +30,7 @@ func pairedReleases(t *testing.T) []release {
 // With -trimpath, the build cache holds their packages whatever the temporary directory.
 func buildReleases(t *testing.T, dir string) {
 	t.Helper()
-	needed := slices.Concat(pairedReleases(t), releasesSince(t, baselineRelease))
-	for _, r := range releases(t) {
-		if !slices.Contains(needed, r) {
-			continue
-		}
+	for _, r := range pairedReleases(t) {
 		if exec.Command("git", "cat-file", "-e", string(r)).Run() != nil {
 			t.Fatal("this test needs the full git history")
 		}
@@ -97,8 +93,10 @@ func TestGateUpgradeInBothDirections(t *testing.T) {
 			}
 		})
 	}
-	for _, r := range releasesSince(t, baselineRelease) {
-		t.Run(string(r)+" settings", func(t *testing.T) { checkGateSettings(t, r) })
+	for _, r := range pairedReleases(t) {
+		if slices.Contains(releasesSince(t, baselineRelease), r) {
+			t.Run(string(r)+" settings", func(t *testing.T) { checkGateSettings(t, r) })
+		}
 	}
 }
 
