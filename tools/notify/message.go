@@ -56,15 +56,15 @@ func Compose(news []history.Piece, share string) Message {
 		m.News = append(m.News, item)
 	}
 	var lines []string
-	headline := ""
+	headline, titled := "", 0
 	for i, p := range partsOf(news, share) {
 		if lines = append(lines, p.lines...); i == 0 {
-			headline, m.Type = p.title, p.messageType
+			headline, m.Type, titled = p.title, p.messageType, p.titled
 		}
 	}
 	m.Title = cmp.Or(headline, Count(news))
-	if headline != "" && len(lines) > 1 {
-		m.Title += fmt.Sprintf(" (+%d more)", len(lines)-1)
+	if headline != "" && len(lines) > titled {
+		m.Title += fmt.Sprintf(" (+%d more)", len(lines)-titled)
 	}
 	if more := len(lines) - mostLines; more > 1 {
 		lines = append(lines[:mostLines], fmt.Sprintf("and %d more; run pvelens status", more))
@@ -81,6 +81,8 @@ func Compose(news []history.Piece, share string) Message {
 type part struct {
 	title, messageType string
 	lines              []string
+	// titled is the number of lines for which the title stands.
+	titled int
 }
 
 // partsOf puts a lost node before all news, or after the outages if no site needs it. One that is back comes
@@ -94,7 +96,7 @@ func partsOf(news []history.Piece, share string) (parts []part) {
 		if len(s.needs) == 1 && share != Names { // one problem with several codes
 			lines = []string{strings.Join(lines, "\n")}
 		}
-		parts = append(parts, part{s.title(share, len(all) == 1), s.messageType, lines})
+		parts = append(parts, part{s.title(share, len(all) == 1), s.messageType, lines, s.titledLines(share)})
 	}
 	if len(lost.alerts) > 0 {
 		text := show.Either(share == Names, lost.lossText(), lost.withoutNames())
@@ -102,12 +104,12 @@ func partsOf(news []history.Piece, share string) (parts []part) {
 			outages := min(len(all[0].outageLines()), len(parts[0].lines))
 			parts[0].lines = slices.Insert(parts[0].lines, outages, text)
 		} else {
-			parts = slices.Insert(parts, 0, part{lost.lossTitle(share), "failure", []string{text}})
+			parts = slices.Insert(parts, 0, part{lost.lossTitle(share), "failure", []string{text}, 1})
 		}
 	}
 	if len(back.alerts) > 0 {
 		bad := show.Only(parts, func(p part) bool { return p.messageType != "success" })
-		parts = slices.Insert(parts, len(bad), part{back.returnTitle(share), "success", []string{show.Either(share == Names, back.returnText(), back.withoutNames())}})
+		parts = slices.Insert(parts, len(bad), part{back.returnTitle(share), "success", []string{show.Either(share == Names, back.returnText(), back.withoutNames())}, 1})
 	}
 	return parts
 }

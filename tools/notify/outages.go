@@ -56,6 +56,8 @@ func (s section) headline() string {
 		sites = urlsOf(s.news)
 	} else if s.resolved {
 		sites = urlsOf(s.recoveries()[0])
+	} else if s.areAllDown() {
+		sites = slices.Concat(show.Each(outages, func(n judge.Need) []string { return n.Sites })...)
 	}
 	name, isPlural := namesOf(s.news).Title(sites)
 	switch isDown := slices.ContainsFunc(outages[0].Members, func(f judge.FindingRef) bool { return f.Code == uptime.DownCode }); {
@@ -66,6 +68,23 @@ func (s section) headline() string {
 		return name + show.Either(isPlural, " are ", " is ") + show.Either(isNew, "down", "still down")
 	}
 	return name + " cannot be checked"
+}
+
+// areAllDown reports whether the section announces sites, and each of them is down rather than unwatched.
+func (s section) areAllDown() bool {
+	isUnwatched := func(n judge.Need) bool {
+		return !slices.ContainsFunc(n.Members, func(f judge.FindingRef) bool { return f.Code == uptime.DownCode })
+	}
+	outages := s.outages()
+	return !s.resolved && len(outages) > 0 && !slices.ContainsFunc(outages, isUnwatched)
+}
+
+// titledLines counts the lines for which the section's title stands.
+func (s section) titledLines(share string) int {
+	if share == Names && s.areAllDown() {
+		return len(s.outageLines())
+	}
+	return 1
 }
 
 // lossOf is the title of an item without a site that is down, or "".
@@ -109,7 +128,7 @@ func (s section) recoveries() [][]history.Piece {
 	})
 }
 
-func (s section) outageLines() (lines []string) {
+func (s section) outageLines() []string {
 	switch {
 	case s.resolved:
 		return show.Each(s.recoveries(), recoveryLine)
@@ -118,6 +137,7 @@ func (s section) outageLines() (lines []string) {
 			return fmt.Sprint(p.Outage.Days, p.Missing, p.Outage.Diagnosis().Cause)
 		}), reminderLine)
 	}
+	var alerts []siteAlert
 	for _, n := range s.outages() {
 		sites := show.Only(s.news, func(p history.Piece) bool { return slices.Contains(n.Sites, p.Key) })
 		// Stored alerts are grouped by their proxy alone, and one site's sentence must not stand for another cause.
@@ -125,16 +145,16 @@ func (s section) outageLines() (lines []string) {
 			return p.Outage.Diagnosis().Identity(p.SiteNames.Label(p.Key))
 		})
 		if len(byCause) < 2 || !slices.ContainsFunc(sites, func(p history.Piece) bool { return p.Outage.Diagnosis().Sentence != "" }) || haveOneCause(byCause) {
-			lines = append(lines, alertLine(n, sites, s.tunnelsLostWith(n, sites)))
+			alerts = append(alerts, alertOf(n, sites, s.tunnelsLostWith(n, sites)))
 			continue
 		}
 		for _, alike := range byCause {
 			own := history.Needs(alike, history.New, history.Worse, history.Better)[0]
 			own.Sites = urlsOf(alike)
-			lines = append(lines, alertLine(own, alike, s.tunnelsLostWith(n, alike)))
+			alerts = append(alerts, alertOf(own, alike, s.tunnelsLostWith(n, alike)))
 		}
 	}
-	return lines
+	return withSharedAdvice(alerts, namesOf(s.news))
 }
 
 // outages joins the items for which only logs have shown a common cause.
@@ -194,7 +214,7 @@ func (s section) tunnelsLostWith(n judge.Need, sites []history.Piece) string {
 	return show.If(slices.Contains(urlsOf(sites), n.Sites[0]), strings.Join(sentences, " "))
 }
 
-func alertLine(n judge.Need, sites []history.Piece, effects string) string {
+func alertOf(n judge.Need, sites []history.Piece, effects string) siteAlert {
 	flaps := slices.ContainsFunc(sites, func(p history.Piece) bool { return p.Outage.Flaps() })
 	text, report, explained := withCauseFirst(n), uptime.Report{}, ""
 	if i := slices.IndexFunc(sites, func(p history.Piece) bool { return p.Outage.Diagnosis().Sentence != "" }); i >= 0 {
@@ -209,7 +229,8 @@ func alertLine(n judge.Need, sites []history.Piece, effects string) string {
 	} else if report.Blame.HasError {
 		text += "\nError details: pvelens why " + uptime.LabelOf(explained)
 	}
-	return show.Join("\nNext: ", text, nextStep(report, n.Remedy, len(show.Only(sites, isRetirable))))
+	cause := cmp.Or(show.Each(sites, func(p history.Piece) string { return p.Outage.Diagnosis().Cause })...)
+	return siteAlert{sites: n.Sites, text: text, cause: cause, next: nextStep(report, n.Remedy, len(show.Only(sites, isRetirable)))}
 }
 
 // withCauseFirst is the text of an item. A long list of sites goes to its end, since a lock screen shows only

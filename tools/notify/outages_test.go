@@ -98,7 +98,7 @@ func TestALostNodeWithoutNamesHasOnlyItsVMIDs(t *testing.T) {
 
 func TestATitleQuotesNoNode(t *testing.T) {
 	failed := piece(`new warning TASK_FAILED guest/101 start failed: "call this number"`)
-	if got := Compose([]history.Piece{failed}, Names).Title; got != "Warning: TASK_FAILED on jellyfin" {
+	if got := Compose([]history.Piece{failed}, Names).Title; got != "jellyfin: start failed" {
 		t.Error(got)
 	}
 }

@@ -1,7 +1,7 @@
 package notify
 
 import (
-	"cmp"
+	"regexp"
 	"strings"
 
 	"pvelens/tools/history"
@@ -43,11 +43,24 @@ func (s section) title(share string, isAlone bool) (title string) {
 	} else if isTunnel(n) { // whose summary names its machine
 		label, summary = s.label+": ", n.Summary
 	}
-	return cmp.Or(plainTitle(label+summary), plainTitle(s.label+": "+n.Code+" on "+n.Who), s.label+": "+n.Code)
+	return plainTitle(label+summary, n.Key)
 }
 
-// plainTitle returns "" for a text that is long, or that quotes a node.
-func plainTitle(text string) string {
-	const longest = 80
-	return show.If(len(text) <= longest && !strings.ContainsAny(text, "\"`\n"), text)
+var quotation = regexp.MustCompile(`"[^"]*"`)
+
+// plainTitle shortens a sentence, and leaves out what it quotes from a node, apart from the plain name of the
+// thing that it is about.
+func plainTitle(sentence, name string) string {
+	const longest, omission = 80, "…"
+	if name != "" {
+		sentence = strings.ReplaceAll(sentence, show.Quote(name), show.ID(name))
+	}
+	sentence = strings.ReplaceAll(quotation.ReplaceAllString(sentence, omission), "`", "")
+	sentence, _, _ = strings.Cut(sentence, `"`)
+	words := strings.Fields(strings.TrimSuffix(sentence, ": "+omission))
+	title := strings.Join(words, " ")
+	for n := len(words) - 1; len(title) > longest; n-- {
+		title = strings.TrimRight(strings.Join(words[:n], " "), ",:;"+omission) + omission
+	}
+	return title
 }
