@@ -262,8 +262,11 @@ func (r *ComposeStack) state() string {
 		seen[s.State] = true
 	}
 	delete(seen, StackFinished)
-	if seen[StackRunning] || seen[StackPartial] || seen[StackRestarting] {
+	if seen[StackRunning] || seen[StackPartial] {
 		return show.Either(seen[StackRunning] && len(seen) == 1, StackRunning, StackPartial)
+	}
+	if seen[StackRestarting] {
+		return StackRestarting
 	}
 	for i := range r.Services {
 		if s := &r.Services[i]; s.seemsJob && seen[StackDown] && !seen[StackPaused] && !seen[StackUnknown] {

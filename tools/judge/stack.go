@@ -59,8 +59,11 @@ func (r *Stack) Sentence() string {
 		}
 	}
 	state := r.State
-	if state == estate.StackPartial {
+	switch state {
+	case estate.StackPartial:
 		state = "partly running"
+	case estate.StackRestarting:
+		state = "not staying up"
 	}
 	return fmt.Sprintf("%s on %s is %s%s.", show.ID(r.Project), r.Where.Text(), state, show.If(len(off) > 0, ": "+show.Few(off)))
 }

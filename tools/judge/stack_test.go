@@ -122,7 +122,7 @@ func TestStackStates(t *testing.T) {
 	}{
 		{"all run", []con{up("web", 1), up("db", 1)}, "running", "db running 1/1, web running 1/1", ""},
 		{"two run and one ended", []con{up("web", 1), up("web", 2), ended("web", 3, 1)}, "partial", "web partial 2/3", "COMPOSE_PARTIAL DOCKER_EXITED_NONZERO"},
-		{"restarting is neither up nor down", []con{again}, "partial", "web restarting 0/1", "DOCKER_RESTARTING"},
+		{"restarting is neither up nor down", []con{again}, "restarting", "web restarting 0/1", "DOCKER_RESTARTING"},
 		{"one created, three ended", []con{created, ended("a", 1, 0), ended("b", 1, 1), ended("c", 1, 137)}, "down", "a down 0/1, b down 0/1, c down 0/1, web down 0/1",
 			"COMPOSE_SERVICE_MISSING COMPOSE_SERVICE_MISSING COMPOSE_SERVICE_MISSING COMPOSE_SERVICE_MISSING DOCKER_EXITED_NONZERO DOCKER_EXITED_NONZERO"},
 		{"paused", []con{paused}, "paused", "web paused 0/1", "DOCKER_DOWN"},
@@ -150,11 +150,11 @@ func TestStackStates(t *testing.T) {
 		{"a number is no count", []con{up("web", 1), up("web", 4)}, "running", "web running 2/2", ""},
 		{"a one-off is no part", []con{up("web", 1), {project: "app", service: "web", number: 1, state: "exited", status: "Exited (1) 1 hour ago", exit: 1, oneoff: true}}, "running", "web running 1/1", ""},
 
-		{"up between two crashes", []con{since("web", "7 seconds", 4)}, "partial", "web restarting 0/1", "DOCKER_RESTARTING"},
-		{"up between two crashes, half an hour each", []con{since("web", "25 minutes (health: starting)", 48)}, "partial", "web restarting 0/1", "DOCKER_RESTARTING"},
+		{"up between two crashes", []con{since("web", "7 seconds", 4)}, "restarting", "web restarting 0/1", "DOCKER_RESTARTING"},
+		{"up between two crashes, half an hour each", []con{since("web", "25 minutes (health: starting)", 48)}, "restarting", "web restarting 0/1", "DOCKER_RESTARTING"},
 		{"up between two crashes, five hours each", []con{more(since("web", "4 hours", 3), `,"restarts":3,"created":"2026-11-28T20:00:00Z","started":"2026-11-29T11:00:00Z","health":{"status":"healthy"}`)}, "running", "web running 1/1", "DOCKER_RESTARTING"},
 		{"three crashes in a year", []con{more(since("web", "4 hours", 3), `,"restarts":3,"created":"2025-11-28T20:00:00Z","started":"2026-11-29T11:00:00Z"`)}, "running", "web running 1/1", "DOCKER_NO_HEALTHCHECK"},
-		{"started again a moment ago", []con{since("web", "Less than a second", 1)}, "partial", "web restarting 0/1", "DOCKER_RESTARTING"},
+		{"started again a moment ago", []con{since("web", "Less than a second", 1)}, "restarting", "web restarting 0/1", "DOCKER_RESTARTING"},
 		{"a crash of long ago", []con{more(since("web", "3 days", 57), `,"health":{"status":"healthy"}`)}, "running", "web running 1/1", ""},
 		{"one crash an hour ago", []con{more(since("web", "About an hour", 1), `,"health":{"status":"healthy"}`)}, "running", "web running 1/1", ""},
 	} {
