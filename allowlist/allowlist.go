@@ -386,6 +386,7 @@ var topics = [][]Form{
 	journalCommands,
 	networkCommands,
 	firewallCommands,
+	forwardingCommands,
 	storageCommands,
 	backupCommands,
 	historyCommands,

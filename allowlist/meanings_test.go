@@ -118,6 +118,7 @@ var filterMeanings = map[string]string{
 		"numbers of its open files; " + socketMeaning + "; IPv4 addresses and the default gateway; mount points with their types, " +
 		"a few flags and the addresses of file servers; the OS release; the boot time; and the number of OOM kills",
 	`^NSpid:.*[0-9][[:space:]]1$`: "the mark of a container's first process",
+	"^[0-9]+$":                    "a number",
 
 	nginxFilter: "braces, listed keywords, site names, ports, the start of paths, upstream addresses, and the names of variables " +
 		"and included files, provided that the file looks like nginx's configuration",

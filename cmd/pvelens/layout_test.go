@@ -128,11 +128,12 @@ var mayImportInternal = map[string]string{
 
 	"collect/baseline":     "ask history show normal services survey statefile",
 	"collect/deps":         "../profiles ask estate parse show baseline services topology",
+	"collect/forwarding":   "ask parse netfilter",
 	"collect/glance":       "ask procfs services survey",
 	"collect/guestupdates": "ask estate judge parse show",
-	"collect/hop":          "ask estate parse show baseline netfilter normal procfs services survey",
+	"collect/hop":          "ask estate parse show baseline forwarding netfilter normal procfs services survey",
 	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime phrase runtimes",
-	"collect/inspect":      "ask estate parse show busybox facts firewall machine netfilter survey",
+	"collect/inspect":      "ask estate parse show busybox facts firewall forwarding machine netfilter survey",
 	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext runtimes services statefile",
 	"collect/overtime":     "../profiles ask show",
 	"collect/pvesettings":  "../allowlist ask estate parse show access locate pveconfig settings",
@@ -154,7 +155,7 @@ var mayImportInternal = map[string]string{
 
 	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
 
-	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe",
+	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe routes",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
 	"answer/overview":   "../profiles ask estate judge parse scan show baseline deps diagnosis guestaddresses locate routes servicelist services sites topology uptime",

@@ -1,10 +1,12 @@
 package diagnosis
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"pvelens/tools/internal/model/impact"
+	"pvelens/tools/internal/model/symptom"
 )
 
 // CauseID is the same for two outages if one's answer can stand for both. It is "" without an outage.
@@ -12,6 +14,8 @@ func (r Result) CauseID() string {
 	switch {
 	case r.Outage == nil:
 		return ""
+	case r.unreachedMachine() != "":
+		return "way into " + r.unreachedMachine()
 	case r.Reason != nil && r.Reason.Obstacle != nil && !r.Reason.Obstacle.AtServer: // it stops all programs there
 		return "way out of " + r.Reason.Obstacle.Client
 	case r.Reason != nil && r.Reason.Obstacle != nil:
@@ -31,6 +35,21 @@ func (r Result) CauseID() string {
 		parts = append(parts, fmt.Sprint("change at ", c.At.Unix()))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// unreachedMachine returns the subject of the machine that the request does not get into, if nothing about that
+// is known to be peculiar to one of its ports. It is "" otherwise.
+func (r Result) unreachedMachine() string {
+	if b := cmp.Or(r.Reason, r.Fault, r.Possible, r.Lead); b != nil {
+		if b.Obstacle != nil && b.Obstacle.OfMachine && b.Obstacle.AtServer && !b.Outgoing {
+			return b.Target.Machine.Subject
+		}
+		return ""
+	}
+	if h := r.Outage.FailingHop(); h.Kind == NetworkHop && h.Shows == symptom.NoReply && r.Change == nil {
+		return h.To.Host.Subject
+	}
+	return ""
 }
 
 func (b Fault) id() string {

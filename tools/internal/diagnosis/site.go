@@ -68,6 +68,9 @@ func (r Result) Settle(s Surroundings) {
 			e.Suspects = show.AppendOnce(e.Suspects, clause.String())
 		}
 	}
+	if machine := r.unreachedMachine(); machine != "" {
+		e.Subject, e.Unit = machine, ""
+	}
 	e.Next = estate.ValueOr(r.Next, judge.Remedy{}).Advice
 	e.IsEstablished = r.Certainty == Established
 	site.Explanation = e

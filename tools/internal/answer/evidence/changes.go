@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"pvelens/tools/estate"
@@ -68,7 +69,7 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 		for _, lead := range h.Leads(slices.Concat(h.Target.Services, failing, needed)) {
 			c := diagnosis.Change{Machine: h.Target.Machine, Lead: lead}
 			switch {
-			case s.touches(c, failing):
+			case s.touches(c, failing), s.setsUpObstacle(c):
 				c.Related = true
 				c.Tie = s.tieOf(c.Lead, h.Target)
 				if s.isBesideLabels(c) || s.isUnprovenRuntimeEdit(c, failing) {
@@ -90,6 +91,12 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 		return cmp.Or(int(b.Tie-a.Tie), doubt(a)-doubt(b), cmp.Compare(s.distance(a), s.distance(b)))
 	})
 	return all
+}
+
+// setsUpObstacle reports whether a change is to the settings of what blocks the subject's connections.
+func (s *selection) setsUpObstacle(c diagnosis.Change) bool {
+	b := s.firstBreak()
+	return b.Obstacle != nil && b.Obstacle.Settings != "" && c.Machine == b.Target.Machine && strings.HasPrefix(c.Path, b.Obstacle.Settings)
 }
 
 // editedRoutes returns the edits of the site's own route in a failing proxy, unless they are known. The
@@ -178,7 +185,7 @@ func (s *selection) telling(e Evidence) []diagnosis.Change {
 		case s.firstBreak().Role == diagnosis.Cause:
 			stage := s.firstBreak().Stage
 			isOfProgram := stage == impact.Service || stage == impact.Port || stage == impact.Proxy
-			return isOfProgram && c.Tie >= diagnosis.OwnJustBefore && c.Machine == s.Outcome.Broken.Machine
+			return (isOfProgram || s.setsUpObstacle(c)) && c.Tie >= diagnosis.OwnJustBefore && c.Machine == s.Outcome.Broken.Machine
 		case c.Tie >= diagnosis.OwnJustBefore:
 			return true
 		case all[0].Tie >= diagnosis.OwnJustBefore:

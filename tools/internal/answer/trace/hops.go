@@ -69,8 +69,11 @@ func (w *walk) addInFront(v hop.Verdict, client, server locate.Target) {
 	}
 	v.Obstacle.Doubtful = v.Obstacle.Doubtful || w.subject.Answers
 	o := obstructed(*v.Obstacle, client, server)
+	o.hop = diagnosis.NetworkHop
 	if client.Selector() != server.Selector() {
 		o.hop = diagnosis.UpstreamHop
+	} else if v.Obstacle.OnlyDrops {
+		o.produces = symptom.NoReply
 	}
 	o.produces = o.produces.Only(symptom.NoConnection) // the request does not arrive
 	switch {
@@ -89,7 +92,8 @@ func (o observation) stopsClients() bool { return o.state == Broken && o.beyond 
 func (w *walk) checkVisitor(front *walk) {
 	t := front.target
 	wasReached := w.subject.Probed && !w.subject.Unreached
-	if t.Machine.Guest == nil || t.IsMachine() || slices.ContainsFunc(front.seen, observation.stopsClients) || wasReached {
+	isCovered := t.Machine.Guest == nil && !slices.ContainsFunc(t.Services, locate.IsContainer) // by checkFirewall
+	if isCovered || t.IsMachine() || slices.ContainsFunc(front.seen, observation.stopsClients) || wasReached {
 		return
 	}
 	var last hop.Verdict

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/hop"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
@@ -73,14 +74,23 @@ func (w *walk) checkNetwork() {
 		w.addf(impact.Network, Unknown, "its addresses were not read")
 	case w.target.Address.IsValid() && !m.Holds(w.target.Address):
 		w.addf(impact.Network, Suspect, "it has the address %s, but was not seen to have %s", m.Addresses[0], w.target.Address)
-	case m.NoGateway && len(m.Runtimes) > 0 && !w.target.Address.IsValid():
-		// The kernel's tables do not say which interface has an address.
-		w.addf(impact.Network, Unknown, "it has no default gateway, and %s may belong to a container network", m.Addresses[0])
+	case m.NoGateway && len(m.Runtimes) > 0 && !w.target.Address.IsValid() && !w.hasLANAddress():
+		w.addf(impact.Network, Unknown, "it has the address %s, but no default gateway", m.Addresses[0])
 	case m.Guest != nil && !w.covers("NET_NO_DEFAULT_ROUTE", "NET_VLAN_NOT_CARRIED"):
 		w.addf(impact.Network, Unknown, "it has the address %s, but not all network checks could run", m.Addresses[0])
 	default:
 		w.addf(impact.Network, OK, "it has the address %s", cmp.Or(w.target.Address, m.Addresses[0]))
 	}
+}
+
+// hasLANAddress reports whether a guest's routes show that its main address is not just that of a container
+// bridge. Only the deep checks of a diagnosis have read them.
+func (w *walk) hasLANAddress() bool {
+	if w.record == nil || w.world.Effort != hop.MayFail {
+		return false
+	}
+	isOnBridge, known := hop.IsOnContainerBridge(w.world.Session, w.world.Inv, w.target.Machine.Host)
+	return known && !isOnBridge
 }
 
 // scope returns the services to observe: those of the target, or all that matter in a machine.

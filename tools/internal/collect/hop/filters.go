@@ -94,9 +94,6 @@ func (in *inspection) serverRules() *Obstacle {
 	}
 	admits := func(source netip.Addr) bool { v := from(source); return v.Blocker == "" && !v.Undecided }
 	v := from(in.client.address)
-	if v.Forwarded && rules.ForwardingOff {
-		return forwardingOff(in.server, true)
-	}
 	if v.Blocker == "" {
 		in.verdict.ServerRulesPass, in.verdict.ServerRulesUndecided = !v.Undecided, v.Undecided
 		return nil
@@ -119,14 +116,6 @@ func (in *inspection) serverRules() *Obstacle {
 		o.Next = "Correct the forwarding rules in " + in.server.Who + ". If Docker's own are missing, restart Docker."
 	}
 	return in.withFormerAddress(o, "the firewall inside ", admits)
-}
-
-func forwardingOff(e end, atServer bool) *Obstacle {
-	return &Obstacle{
-		Kind: Routing, AtServer: atServer, Evidence: "net.ipv4.ip_forward is 0",
-		Clause: "IP forwarding is off in " + e.Who + ", which cuts its containers off from the network",
-		Next:   "Set it to 1 in " + e.Who + ", also in the sysctl configuration.",
-	}
 }
 
 // untranslated is doubtful, because a router may know the way back, or nftables may translate.
@@ -157,8 +146,10 @@ func (in *inspection) clientRules() *Obstacle {
 		p.In = in.client.interfaceTo(p.Source)
 		v = rules.Forwards(p)
 	}
-	if v.Forwarded && rules.ForwardingOff {
-		return forwardingOff(in.client, false)
+	if v.Forwarded {
+		if o := in.notForwarded(in.client, p.Out, p.In); o != nil {
+			return o
+		}
 	}
 	if v.Forwarded && v.Blocker == "" && in.server.Subject != in.client.Subject && rules.KeepsSource(p) {
 		return untranslated(in.client)

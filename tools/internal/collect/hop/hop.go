@@ -59,11 +59,15 @@ type Obstacle struct {
 	Doubtful bool
 	// ConfirmedByTimeout is set if no doubt remains once the connection is known to time out.
 	ConfirmedByTimeout bool
+	// OnlyDrops is set if it cannot refuse a connection, and OfMachine if it is not peculiar to one port.
+	OnlyDrops, OfMachine bool
 	// Client is the subject of the machine that connects to Destination.
 	Client      string
 	Destination netip.AddrPort
 	// Clause names both machines, and can follow "because". Evidence is the rule or route.
 	Clause, Evidence string
+	// Settings is how the paths of the files that can set it up begin, or "".
+	Settings string
 	// Change is the change of address that explains it, or "".
 	Change string
 	Next   string
@@ -113,7 +117,7 @@ func Judge(s *ask.Session, inv *ask.Inventory, c Connection) Verdict {
 	passage := survey.Passage(in.s, inv, c.Client, show.Either(c.Server.Subject != "", &c.Server, nil), c.Address, c.Port)
 	in.verdict.Passage, in.client.address, in.server.address = passage, passage.Source, passage.Destination
 	in.verdict.Route, in.verdict.Neighbours = in.describeRoute(), in.client.network.Answered
-	for _, test := range []func() *Obstacle{in.routeThere, in.routeBack, in.outbound, in.inbound, in.link, in.serverRules, in.clientRules} {
+	for _, test := range []func() *Obstacle{in.routeThere, in.routeBack, in.outbound, in.inbound, in.link, in.serverForwarding, in.serverRules, in.clientRules} {
 		if o := test(); o != nil && (in.verdict.Obstacle == nil || !o.Doubtful) {
 			o.Client, o.Destination = c.Client.Subject, netip.AddrPortFrom(in.server.address, c.Port.Number)
 			if in.verdict.Obstacle = o; !o.Doubtful {

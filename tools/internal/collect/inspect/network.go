@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/forwarding"
 	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/parse"
@@ -60,7 +61,7 @@ func (r *reader) nodeNetwork() {
 		func() { r.out.Routes = facts.Routes(ask.Tell(r.s, r.entry, "routes", parse.Routes).Value) },
 		func() {
 			if network := ask.Told(r.s, r.entry, "node-network", parse.ParseNodeNetwork, r.s.Tolerate); network.Ok {
-				cards = network.Value.Cards
+				cards, r.out.Forwarding = network.Value.Cards, facts.ForwardingOf(network.Value.Forwarding)
 			}
 		},
 		func() {
@@ -99,7 +100,12 @@ func (r *reader) guestNetwork() {
 	if r.entry == nil {
 		return
 	}
-	tables, err := r.kernelTables()
+	var tables machine.Tables
+	var err, forwardingErr error
+	ask.Together(func() { tables, err = r.kernelTables() }, func() { forwardingErr = r.guestForwarding() })
+	if err == nil && forwardingErr != nil { // the other facts stand without it
+		r.s.Note(r.Node, ask.Wrapf(forwardingErr, "IP forwarding"))
+	}
 	hasAddress := slices.ContainsFunc(tables.Links, func(l machine.Link) bool { return len(l.Addresses) > 0 })
 	switch {
 	case err != nil:
@@ -113,6 +119,21 @@ func (r *reader) guestNetwork() {
 		r.addBasicNetwork(&tables)
 	}
 	r.out.Interfaces, r.out.Routes, r.out.DNS = facts.Interfaces(tables.Links), facts.Routes(tables.Routes), tables.DNS
+}
+
+// guestForwarding falls back to the main switch of a container, which an older gate shows too.
+func (r *reader) guestForwarding() error {
+	if r.guestIsOff() {
+		return nil
+	}
+	f, err := forwarding.OfGuest(r.s.Isolated(), r.Guest)
+	if err != nil {
+		f = forwarding.MainSwitch(r.s.Isolated(), r.entry, r.Guest)
+	}
+	if r.out.Forwarding = facts.ForwardingOf(f); r.out.Forwarding != nil {
+		return nil
+	}
+	return err
 }
 
 // addBasicNetwork fills in what needs no program in the guest: its addresses, and a container's

@@ -23,6 +23,7 @@ type Network struct {
 	Routes       []Route          `json:"routes,omitempty"`
 	MoreRoutes   int              `json:"more_routes,omitempty"`
 	DNS          *machine.DNS     `json:"dns,omitempty"`
+	Forwarding   *Forwarding      `json:"ipv4_forwarding,omitempty"`
 
 	selectedVLAN int
 	// hasOVSPorts outlasts the selection of rows, which cannot find such ports by their VLAN.
@@ -157,7 +158,7 @@ func keepNetwork(m *Machine, name string) bool {
 	})
 	m.Segments = show.Only(m.Segments, func(s Segment) bool { return isSelected(s) || m.IsGuest && slices.ContainsFunc(s.devices, isChosen) })
 	m.Routes = show.Only(m.Routes, func(r Route) bool { return slices.ContainsFunc(r.Interfaces, isChosen) })
-	m.DNS, m.selectedVLAN = nil, vlan
+	m.DNS, m.Forwarding, m.selectedVLAN = nil, nil, vlan
 	return len(m.Interfaces)+len(m.Segments)+len(m.NICs) > 0
 }
 

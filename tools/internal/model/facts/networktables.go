@@ -34,7 +34,7 @@ func networkSummary(m Machine) string {
 	if m.Unread == "" { // a name can select only these
 		rows = cmp.Or(rows, count(len(m.NICs), "configured device"), labelled("guests on", count(len(m.Segments), "network")))
 	}
-	summary := show.Join("; ", rows, m.vlanSummary(), labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()))
+	summary := show.Join("; ", rows, m.vlanSummary(), labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()), m.Forwarding.text())
 	if summary != "" && m.selectedVLAN != 0 && m.hasOVSPorts {
 		return WithUnsearched(summary, m.NotSearched)
 	}
@@ -91,7 +91,7 @@ func configuredIPv4(nic parse.GuestNIC) string {
 func NetworkReport(machines []Machine) (all []show.Table) {
 	for _, m := range machines {
 		tables := networkTables(m)
-		tables[0] = tables[0].Noted(labelled("DNS servers:", m.DNSServers()))
+		tables[0] = tables[0].Noted(labelled("DNS servers:", m.DNSServers())).Noted(m.Forwarding.text())
 		tables[0].Title = "Network of " + m.Name
 		all = append(all, tables...)
 	}

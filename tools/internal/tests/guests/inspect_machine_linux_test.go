@@ -32,6 +32,8 @@ const factsLab = `
 	for link in br0 port0 port1 unplugged; do ip link set dev $link addrgenmode none; ip link set dev $link up; done
 	ip link add link port1 name port1.20 type vlan id 20 || true # not every kernel has these two
 	ip link add name bond9 type bond || true
+	for setting in /proc/sys/net/ipv4/conf/*/forwarding; do echo 1 >$setting; done
+	echo 0 >/proc/sys/net/ipv4/conf/br0/forwarding
 	ip address add 10.20.0.2/24 dev br0
 	ip address add fd00:20::2/64 dev br0 nodad
 	ip route add default via 10.20.0.1 metric 5
@@ -91,7 +93,7 @@ func nativeJSON[T any](t *testing.T, script string) (value T) {
 // fails the test if one of them prints a secret.
 func realFactsEnv(t *testing.T, path string, asGuest bool) *ask.Env {
 	commands := strings.Fields("addresses routes mounts node-network node-logs firewall-config package-states " +
-		"lxc-kernel-tables qemu-kernel-tables lxc-package-versions qemu-package-versions")
+		"lxc-kernel-tables qemu-kernel-tables lxc-package-versions qemu-package-versions lxc-ip-forwarding qemu-ip-forwarding")
 	run := func(ctx context.Context, _ string, c allowlist.Command, recorded fixtures.Answer) fixtures.Answer {
 		if !slices.Contains(commands, c.ID()) || asGuest && c.Values()["vmid"] == nil {
 			return recorded
@@ -122,6 +124,9 @@ func TestFactsMatchTheNativeCommands(t *testing.T) {
 			network := inspected(t, env, subject, facts.NetworkTopic)
 			compareInterfaces(t, network.Interfaces)
 			compareRoutes(t, network.Routes)
+			if f := network.Forwarding; f == nil || !f.Enabled || !slices.Equal(f.ExceptOn, []string{"br0"}) {
+				t.Errorf("forwarding: %+v", f)
+			}
 			if network.DNSServers() != dns {
 				t.Errorf("DNS servers: %s", network.DNSServers())
 			}
