@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/internal/answer/conclusion"
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
@@ -94,6 +95,9 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	}
 	report.describe(target, outcome)
 	known := conclusion.Facts{Now: s.Judged, Target: target, Outcome: outcome, Sites: asked, Sent: sent, OfSites: ofSites}
+	if request, ok := routes.ParseSite(text); ok {
+		known.Scheme = request.Scheme
+	}
 	if known.Off = report.isMerelyOff() && target.WebName == "" && len(target.Via) == 0 && !target.Failing; known.Off {
 		report.MarkOff()
 	}

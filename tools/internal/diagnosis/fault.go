@@ -85,12 +85,25 @@ type Fault struct {
 	Follows bool
 	// IsAbsence is set if the site shows that its route, container or guest is gone.
 	IsAbsence bool
+	// DeadPort is set for a published port without a listener, if the subject has more than that port.
+	DeadPort DeadPort
 	// OnlySlows is set for load, which can explain a timeout but no other failure.
 	OnlySlows bool
 	// Began is when it first failed, Ended when its container exited, and LastWorked when a scan last saw it
 	// work. All can be zero.
 	Began, Ended, LastWorked time.Time
 }
+
+// A DeadPort says what it means that nothing listens behind a published port.
+type DeadPort int
+
+// The kinds.
+const (
+	// UnusedPort is not known to have worked. Many Compose files publish the ports of optional features.
+	UnusedPort DeadPort = iota + 1
+	// LostPort has lost its listener, or leads past it.
+	LostPort
+)
 
 // A Row is one line of evidence for a fault.
 type Row struct {

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/answer/evidence"
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/phrase"
@@ -43,6 +44,8 @@ type Facts struct {
 	// LogsOff is set if log access was refused, and LogAdvice then says how to allow it.
 	LogsOff   bool
 	LogAdvice string
+	// Scheme is that of the URL which was asked for, or "".
+	Scheme routes.Scheme
 	// Namesakes describes what else has the subject's name.
 	Namesakes []string
 	// Unrelated counts the problems of the machine that Diagnosis.Causes leaves out.
@@ -155,7 +158,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a = aboutDeadEnd(f.siteWithDeadEnd())
 	case f.keepsFailing(), f.unreliableSite() != nil && len(f.problems())+len(f.Evidence.Behind) == 0:
 		a = t.aboutUnreliableSite()
-	case t.errors != nil && f.suspectUpstream() == nil && (len(f.problems()) == 0 || !t.lastSeriousError().IsZero()):
+	case t.errors != nil && f.suspectUpstream() == nil && f.lostPort() == nil && (len(f.problems()) == 0 || !t.lastSeriousError().IsZero()):
 		a = t.despiteErrors()
 	default:
 		a = f.withoutTrouble()
@@ -164,6 +167,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a.add("under way", show.If(a.Kind != Explained, f.Diagnosis.InProgress))
 		a.Fine, a.Unchecked = t.fine(a.Kind), f.unchecked(a.Kind)
 	}
+	a.Sentence = show.Join(" ", a.Sentence, f.otherScheme())
 	f.addReferrers(&a)
 	f.addLostSSH(&a)
 	a.Asked, a.Probes = f.asked(), f.probes()
@@ -180,7 +184,7 @@ func (f Facts) verdict(t trouble) string {
 	switch {
 	case slices.ContainsFunc(f.Diagnosis.Causes, isUrgent), slices.ContainsFunc(f.OfSites, isCritical):
 		return string(judge.Critical)
-	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off, f.keepsFailing(), f.siteWithDeadEnd() != nil && !f.isMachine():
+	case len(f.Diagnosis.Causes)+len(f.OfSites) > 0, t.exists() && !f.Off, f.keepsFailing(), f.lostPort() != nil, f.siteWithDeadEnd() != nil && !f.isMachine():
 		return string(judge.Warning)
 	case !f.Proven:
 		return estate.Unknown

@@ -52,6 +52,8 @@ func (f Facts) withoutTrouble() (a Answer) {
 	}
 	introduction := show.Either(standing == "", phrase.Capitalise(f.subject())+": ", standing+"; ")
 	switch problems := f.problems(); {
+	case f.lostPort() != nil && (len(problems) == 0 || !f.isMachine()):
+		a = f.aboutLostPort(*f.lostPort())
 	case len(f.Evidence.Behind) > 0 && !f.isHost():
 		a = f.behindFrontPage()
 	case len(problems) > 0:
@@ -76,7 +78,7 @@ func (f Facts) withoutTrouble() (a Answer) {
 	default:
 		isPartial := len(f.Diagnosis.NotChecked)+len(f.Diagnosis.Skipped)+len(f.Diagnosis.NotInspected) > 0
 		found := "no problem found"
-		if len(f.Diagnosis.Causes)+len(f.OfSites)+f.Diagnosis.Accepted+len(f.Outcome.Suspects) > 0 {
+		if len(f.Diagnosis.Causes)+len(f.OfSites)+f.Diagnosis.Accepted+len(f.Outcome.Suspects)+len(f.Evidence.Aside) > 0 {
 			found = "nothing was found that keeps it from working"
 		}
 		a = Answer{Kind: OK, Sentence: introduction + found + show.If(isPartial, ", but not everything was checked") + "."}
@@ -90,10 +92,11 @@ func (f Facts) withoutTrouble() (a Answer) {
 	if a.Kind == Suspect || !f.isHost() {
 		a.addSuspects(suspects)
 	}
-	for _, c := range firstFew(f.Evidence.Changes, 1) {
-		a.add(string(diagnosis.ChangedRow), at(c.At)+", "+c.Clause())
+	f.addOwnChanges(&a, firstFew(f.Evidence.Changes, 1)...)
+	if len(a.Quotes) == 0 {
+		a.Quotes = quotes(f.Evidence.Aside, mostPerKind)
 	}
-	for _, s := range firstFew(show.Only(f.Outcome.Suspects, isRestriction), 1) {
+	for _, s := range firstFew(show.Only(f.Outcome.Suspects, isRestriction), mostPerKind) {
 		a.add("note", show.Join(". ", s.Clause.After(f.name()).String(), s.Detail))
 	}
 	for _, step := range firstFew(f.steps(trace.Suspect, impact.Site, impact.Log), 1) {
@@ -129,9 +132,10 @@ func (f Facts) isUnrouted(asked *uptime.Site) bool {
 	return len(t.Via) == 0 && strings.Contains(t.WebName, ".") && !strings.EqualFold(asked.Host, t.WebName) && t.HasDefaultPort()
 }
 
-// isRestriction reports whether a suspect is only a firewall that refuses no known client.
+// isRestriction reports whether a suspect is only a firewall that refuses no known client, or a port that
+// is not known to have one.
 func isRestriction(s diagnosis.Fault) bool {
-	return s.Stage == impact.Firewall && s.Problem == nil && s.Next == ""
+	return s.DeadPort == diagnosis.UnusedPort || s.Stage == impact.Firewall && s.Problem == nil && s.Next == ""
 }
 
 func (f Facts) addAccepted(a *Answer) {

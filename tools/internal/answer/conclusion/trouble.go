@@ -94,6 +94,7 @@ func (t trouble) despiteErrors() Answer {
 	if t.Change != nil {
 		a.Sentence += " That began " + t.afterChange() + "."
 	}
+	t.addOwnChanges(&a)
 	return a
 }
 
@@ -246,6 +247,10 @@ func (t trouble) addChanges(a *Answer) {
 	changes := show.Only(t.Changes, func(c diagnosis.Change) bool { return c.Tie >= least })
 	if t.Outage != nil && t.Outage.Site.FailsByName() {
 		changes = show.Only(t.Evidence.Leads, func(c diagnosis.Change) bool { return c.Tie >= least && c.Machine.ServesDNS() })
+	}
+	isOwnTrouble := t.Fault == nil && t.Reason == nil || t.Fault != nil && t.Fault.Stage == impact.Port && t.Fault.Relation == diagnosis.Itself
+	if t.Outage == nil && isOwnTrouble && len(changes) == 0 {
+		t.addOwnChanges(a)
 	}
 	for _, c := range firstFew(changes, mostPerKind) {
 		a.add(string(diagnosis.ChangedRow), at(c.At)+show.If(c.Machine != t.Target.Machine, " in "+c.Machine.Who)+", "+c.Text())

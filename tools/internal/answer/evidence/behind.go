@@ -4,45 +4,61 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
-	"pvelens/tools/show"
 )
 
 // Whoever asks about a site that answers has seen something else fail. Its proxy and the servers that it
 // needs have other clients too, so their errors count only with a tie to the subject.
 
-// behindFrontPage returns the errors that others keep logging about a subject that answers.
-func (s *selection) behindFrontPage() []diagnosis.Line {
+// behindFrontPage returns the errors that others keep logging about a subject that answers: those that may lead the
+// answer, and those for which the subject shows no matching symptom.
+func (s *selection) behindFrontPage(own OwnChanges) (leading, aside []diagnosis.Line) {
 	const lately = 15 * time.Minute
-	tied := show.Only(s.candidates(), func(c candidate) bool {
+	for _, c := range s.candidates() {
 		isCurrent := c.quote.IsFresh() && c.quote.Errors.Count > 1 && s.Now.Sub(c.Last) < lately && !s.endedWithOutage(*c.quote)
-		return s.siteAnswers() && isCurrent && c.Severity >= logtext.Error && s.isAboutSubject(c) && !s.isPastIncident(c)
-	})
-	return show.Each(tied, func(c candidate) diagnosis.Line { return c.Line })
-}
-
-// isPastIncident reports whether a server has stopped logging errors, and the subject has lost no connection to it.
-func (s *selection) isPastIncident(c candidate) bool {
-	return c.Relation == diagnosis.Needed && c.quote.Errors.HaveEnded(s.Now) && !s.hasLostConnectionTo(c.Writer)
-}
-
-func (s *selection) isAboutSubject(c candidate) bool {
-	switch client := s.Subject.Machine; c.Relation {
-	case diagnosis.InFront: // the requests for its other sites were left out
-		return c.Rank > logtext.Consequence || slices.ContainsFunc(s.Sites, func(site *uptime.Site) bool { return c.Latest.Names(site.Host) })
-	case diagnosis.Needed:
-		isLocal := c.Writer.Machine == client
-		return s.hasLostConnectionTo(c.Writer) || show.Either(isLocal, s.Subject.HasInProject(c.service()), slices.ContainsFunc(c.Addresses, client.Holds))
+		switch {
+		case !s.siteAnswers(), !isCurrent, c.Severity < logtext.Error:
+		case c.Relation == diagnosis.InFront && s.isAboutOwnSite(c):
+			leading = append(leading, c.Line)
+		case c.Relation != diagnosis.Needed:
+		case s.cameWithLostConnection(c) && (own.Edit == nil || s.namesSubject(c)): // after an edit, it may no longer try to connect
+			leading = append(leading, c.Line)
+		case s.cameWithLostConnection(c), (s.namesSubject(c) || s.isInOwnProject(c)) && !c.quote.Errors.HaveEnded(s.Now):
+			aside = append(aside, c.Line)
+		}
 	}
-	return false
+	return leading, aside
 }
 
-// hasLostConnectionTo reports whether an earlier scan saw the subject hold a connection to a server, and it has none now.
-func (s *selection) hasLostConnectionTo(server locate.Target) bool {
+// isAboutOwnSite is for a proxy, whose requests for other sites were left out.
+func (s *selection) isAboutOwnSite(c candidate) bool {
+	return c.Rank > logtext.Consequence || slices.ContainsFunc(s.Sites, func(site *uptime.Site) bool { return c.Latest.Names(site.Host) })
+}
+
+func (s *selection) isInOwnProject(c candidate) bool {
+	return c.Writer.Machine == s.Subject.Machine && s.Subject.HasInProject(c.service())
+}
+
+func (s *selection) namesSubject(c candidate) bool {
+	client := s.Subject.Machine
+	hasAddress := c.Writer.Machine != client && slices.ContainsFunc(c.Addresses, client.Holds)
+	return hasAddress || slices.ContainsFunc(s.Subject.Services, func(own services.Service) bool { return c.Latest.Names(own.Name) })
+}
+
+// cameWithLostConnection reports whether a server has repeated an error since the subject lost its connection, as it
+// does when it turns a client away. What it logged while the connection stood is routine.
+func (s *selection) cameWithLostConnection(c candidate) bool {
+	lost := s.lostConnectionTo(c.Writer)
+	return lost != nil && c.Count > 1 && (lost.LastSeen.Sub(c.First) <= together || s.namesSubject(c))
+}
+
+// lostConnectionTo returns a connection to a server that an earlier scan saw the subject hold, or nil if it has one now.
+func (s *selection) lostConnectionTo(server locate.Target) *services.Connection {
 	client := s.Subject.Machine
 	isHeld := func(c services.Connection) bool {
 		listens := func(own services.Service) bool {
@@ -53,5 +69,8 @@ func (s *selection) hasLostConnectionTo(server locate.Target) bool {
 			(server.Machine.Holds(c.Peer) || isLocal && c.Peer.IsLoopback()) && slices.ContainsFunc(server.Services, listens)
 		return leadsThere && !c.Inbound && !c.Unanswered && locate.Find(s.Subject.Services, c.Unit) != nil
 	}
-	return slices.ContainsFunc(client.Remembered.Connections, isHeld) && !slices.ContainsFunc(client.Connections, isHeld)
+	if slices.ContainsFunc(client.Connections, isHeld) {
+		return nil
+	}
+	return estate.Find(client.Remembered.Connections, isHeld)
 }

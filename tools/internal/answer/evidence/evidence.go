@@ -15,7 +15,9 @@ type Evidence struct {
 	// probe has tested, and the other clues are empty.
 	Untroubled bool
 	// Behind then holds the errors that its proxy or a server that it needs logs about a subject that answers.
-	Behind []diagnosis.Line
+	// Those of a server are in Aside instead, unless the subject shows a symptom that matches them.
+	Behind, Aside []diagnosis.Line
+	Own           OwnChanges
 
 	// Renewal says that the file of an expired certificate is newer than its server, or is "".
 	Renewal string

@@ -64,14 +64,17 @@ func Select(facts Facts) Evidence {
 	if site := s.siteWithBadCertificate(); site != nil && !isBroken {
 		return s.ofCertificate(site)
 	}
+	own := s.latestOwnChanges()
 	if !isBroken && !slices.ContainsFunc(s.Quotes, isErring) {
 		leads := s.ownChanges()
-		return Evidence{Clues: diagnosis.Clues{Changes: s.untested(leads)}, Quotes: s.Quotes, Leads: leads, Untroubled: true, Behind: s.behindFrontPage()}
+		e := Evidence{Clues: diagnosis.Clues{Changes: s.untested(leads)}, Quotes: s.Quotes, Leads: leads, Untroubled: true, Own: own}
+		e.Behind, e.Aside = s.behindFrontPage(own)
+		return e
 	}
 	candidates := s.candidates()
 	s.date(candidates)
 	chosen := s.choose(candidates)
-	e := Evidence{Clues: diagnosis.Clues{Start: s.start(), Matches: s.matches(chosen)}, Leads: s.changes(chosen)}
+	e := Evidence{Clues: diagnosis.Clues{Start: s.start(), Matches: s.matches(chosen)}, Leads: s.changes(chosen), Own: own}
 	e.Lines = show.Each(chosen, func(c candidate) diagnosis.Line { return c.Line })
 	if q := estate.Find(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak && q.Down }); q != nil {
 		e.FailingRun, e.Survived = q.FailingRun, s.survived(q)

@@ -7,7 +7,6 @@ import (
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/normal"
-	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
@@ -54,29 +53,4 @@ func (p innerPort) mismatch() *mismatch {
 		stage: impact.Proxy, at: p.server, clause: fmt.Sprintf("%s %s, but %s %s requests to port %d", name, listens, p.sender, sends, p.number),
 		next: "Change the port in " + p.setting + show.If(p.past.hasNewImage(change), ", or go back to the previous image") + ".",
 	}
-}
-
-// checkPublished follows the target's published port into its container, and reports whether it leads nowhere.
-func (w *walk) checkPublished(s services.Service, p services.Port) bool {
-	m := w.target.Machine
-	if !p.Published || p.Protocol != procfs.TCP || w.target.Port.Number == 0 || w.subject.Answers || w.has(impact.Service, Broken) {
-		return false
-	}
-	inner := s.InnerPort(p.Number)
-	if behind := m.Behind(s, p); len(behind) == 1 {
-		s = behind[0]
-	}
-	found := innerPort{m, s, w.world.pastOf(m, &s), inner, "its port mapping", "that mapping"}.mismatch()
-	if found != nil {
-		var brief phrase.Clause
-		if found.symptom {
-			brief = w.about(s, "runs, but does not listen behind its published port")
-		}
-		w.add(observation{
-			stage: impact.Port, state: show.Either(w.subject.Failing, Broken, Suspect), symptom: found.symptom,
-			text: found.clause, clause: phrase.Whole(found.clause), next: found.next,
-			brief: brief,
-		})
-	}
-	return found != nil
 }

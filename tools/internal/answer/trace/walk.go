@@ -125,6 +125,7 @@ type observation struct {
 	obstacle *hop.Obstacle
 	device   *uptime.DeviceFault
 	hop      diagnosis.HopKind
+	deadPort diagnosis.DeadPort
 	produces symptom.Set
 
 	target locate.Target

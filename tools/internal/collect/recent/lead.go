@@ -67,6 +67,7 @@ const (
 	Placed     Change = "placed"     // moved or copied there, with its old time
 	Entries    Change = "entries"    // of a directory
 	Many       Change = "many"
+	Created    Change = "created" // a container, with its [Restart]
 )
 
 // Text is [Lead.Clause] with details.
@@ -85,6 +86,8 @@ func (l Lead) Clause() string {
 	switch {
 	case l.Kind == Installation:
 		return "all of /etc changed, as in an installation or a restore"
+	case l.Change == Created:
+		return "container " + show.ID(l.Service) + " was created or recreated"
 	case l.Kind == Restart:
 		return show.ID(l.Service) + " was started or restarted"
 	case l.Kind == Packages && len(l.Packages) == 0:

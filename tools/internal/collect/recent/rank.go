@@ -71,6 +71,7 @@ type subject struct {
 	// words holds all parts of its names.
 	words     []string
 	directory string // of its Compose project
+	unit      string
 	container bool
 }
 
@@ -86,6 +87,9 @@ func subjectOf(s services.Service) (sub subject) {
 	}
 	if s.Kind == services.Docker || s.Kind == services.Podman { // it is only remembered
 		sub.stems = []string{string(s.Kind)}
+	}
+	if s.Kind == services.Systemd {
+		sub.unit = s.Unit
 	}
 	for _, name := range append([]string{s.Name}, s.Programs...) {
 		sub.words = append(sub.words, wordsOf(name)...)
@@ -140,7 +144,8 @@ func (sub subject) owns(path string) bool {
 	}
 	if rest, inEtc := strings.CutPrefix(path, "/etc/"); inEtc {
 		name, _, _ := strings.Cut(serviceSettings.ReplaceAllString(rest, ""), "/")
-		return below(path, sub.directory) || sub.namesFile(name)
+		isUnitFile := sub.unit != "" && strings.TrimSuffix(name, ".d") == sub.unit
+		return isUnitFile || below(path, sub.directory) || sub.namesFile(name)
 	}
 	_, belowTop, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/") // /home is not Home Assistant's
 	return below(path, sub.directory) || slices.ContainsFunc(strings.Split(belowTop, "/"), sub.namesFile)
