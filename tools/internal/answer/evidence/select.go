@@ -71,6 +71,7 @@ func Select(facts Facts) Evidence {
 		e.Behind, e.Aside = s.behindFrontPage(own)
 		return e
 	}
+	own.Latest = nil // beside a failure, an edit alone counts only if its time fits
 	candidates := s.candidates()
 	s.date(candidates)
 	chosen := s.choose(candidates)
