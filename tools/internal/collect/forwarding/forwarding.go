@@ -41,12 +41,8 @@ func read(s *ask.Session, place *ask.DockerPlace, command string) (netfilter.For
 	})
 }
 
-// MainSwitch reads net.ipv4.ip_forward of an LXC guest from its node, without Perl. It is empty for a VM, and
-// if it cannot be read.
+// MainSwitch reads net.ipv4.ip_forward of an LXC guest from its node, without Perl. It is nil if it cannot be read.
 func MainSwitch(s *ask.Session, node *ask.Entry, guest *ask.Place) netfilter.Forwarding {
-	if guest.Type != "lxc" {
-		return nil
-	}
 	containers, err := ask.Hear(s, node, "lxc-services", parse.LXCServices)
 	init := containers[guest.VMID].First
 	if err != nil || init == "" {

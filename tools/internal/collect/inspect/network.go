@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/collect/forwarding"
 	"pvelens/tools/internal/decode/machine"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/parse"
@@ -100,12 +99,7 @@ func (r *reader) guestNetwork() {
 	if r.entry == nil {
 		return
 	}
-	var tables machine.Tables
-	var err, forwardingErr error
-	ask.Together(func() { tables, err = r.kernelTables() }, func() { forwardingErr = r.guestForwarding() })
-	if err == nil && forwardingErr != nil { // the other facts stand without it
-		r.s.Note(r.Node, ask.Wrapf(forwardingErr, "IP forwarding"))
-	}
+	tables, err := r.tablesWithForwarding()
 	hasAddress := slices.ContainsFunc(tables.Links, func(l machine.Link) bool { return len(l.Addresses) > 0 })
 	switch {
 	case err != nil:
@@ -119,21 +113,6 @@ func (r *reader) guestNetwork() {
 		r.addBasicNetwork(&tables)
 	}
 	r.out.Interfaces, r.out.Routes, r.out.DNS = facts.Interfaces(tables.Links), facts.Routes(tables.Routes), tables.DNS
-}
-
-// guestForwarding falls back to the main switch of a container, which an older gate shows too.
-func (r *reader) guestForwarding() error {
-	if r.guestIsOff() {
-		return nil
-	}
-	f, err := forwarding.OfGuest(r.s.Isolated(), r.Guest)
-	if err != nil {
-		f = forwarding.MainSwitch(r.s.Isolated(), r.entry, r.Guest)
-	}
-	if r.out.Forwarding = facts.ForwardingOf(f); r.out.Forwarding != nil {
-		return nil
-	}
-	return err
 }
 
 // addBasicNetwork fills in what needs no program in the guest: its addresses, and a container's

@@ -27,7 +27,7 @@ func inspected(t *testing.T, env *ask.Env, subject string, topic facts.Topic) fa
 
 func TestInspectionStartsLittlePerl(t *testing.T) {
 	for topic, starts := range map[facts.Topic][3]int{
-		facts.NetworkTopic:  {0, 1, 1},
+		facts.NetworkTopic:  {0, 1, 2}, // only the VM itself shows whether it forwards
 		facts.FirewallTopic: {0, 1, 2},
 		facts.MountsTopic:   {0, 1, 2},
 		facts.DatasetsTopic: {0, 0, 0},

@@ -112,7 +112,7 @@ func TestForwardingIsAmongTheNetworkFacts(t *testing.T) {
 		{"104", "birch/lxc-filter-state.out", "Ip: 2\n", "&{false []}"},
 	} {
 		h := harness.NewVMHomelab(0)
-		const tables = "2: eth0: <BROADCAST,UP,LOWER_UP> mtu 1500\n/etc/resolv.conf:nameserver 10.20.0.1\n"
+		const tables = "1: lo: <UP> mtu 1500\n2: eth0: <UP> mtu 1500\n3: docker0: <UP> mtu 1500\n/etc/resolv.conf:nameserver 10.20.0.1\n"
 		h.Entries["birch/lxc-kernel-tables+104.out"], h.Entries["birch/qemu-kernel-tables+102.inner.out"] = tables, tables
 		h.Entries[c.entry] = c.output
 		r := harness.MustCall[*facts.Result](t, harness.ScenarioEnv(t, h.Scenario(t)), "inspect_machine", harness.SubjectArgs(c.subject))
