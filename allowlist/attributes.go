@@ -36,6 +36,9 @@ const (
 	apt       Effect = "apt"
 	plugins   Effect = "plugins"
 
+	// Only the evidence has this effect: in an entry, it would change a hash that gates compare.
+	mountsContainers Effect = "mounts"
+
 	EntersPodman = Enters + ", " + Podman
 	AgentPodman  = Agent + ", " + Podman
 	entersAPT    = Enters + ", " + apt
@@ -68,8 +71,9 @@ var effects = [][2]string{
 	{"peeks", "Checks whether fixed paths exist, which blocks on an unresponsive file " +
 		"server; skipped if a path is on an automount (autofs)"},
 	{"agent", "Queries the QEMU guest agent or has it start a program, which the agent may " +
-		"log"},
-	{"podman", "Opens Podman's database for writing; the first call creates its directories"},
+		"log. If the agent is silent, the node logs an error"},
+	{"podman", "Opens Podman's database and locks for writing, and mounts its storage " +
+		"directory; the first call creates its directories"},
 	{"apt", "APT builds its index in the guest's memory, and copies each signed Release file " +
 		"into a nameless temporary file in /dev/shm (in /tmp if that is missing). The client " +
 		"skips a container with little free memory; the gate cannot check that"},
@@ -78,6 +82,8 @@ var effects = [][2]string{
 		"Docker runs; the gate cannot check that"},
 	{"plugins", "`docker system info` starts each of Docker's CLI plugins, such as Compose, to ask " +
 		"for its version"},
+	{"mounts", "`docker system df` can make dockerd briefly mount each container's filesystem, " +
+		"writable, even if the container is stopped"},
 }
 
 // The kinds of output that leave a host.

@@ -6,13 +6,20 @@ package allowlist
 // writes. A test therefore requires an entry for each such program, and another for what
 // it runs inside a guest. Proxmox sources were read as of November and December 2026
 // (Proxmox VE 9.2). This file contains only data.
+//
+// `just trace` observes the effects, and accepts only those that are declared, path by path,
+// in tools/internal/tests/effects/declared_test.go. Two kinds are not repeated below:
+//   - pct, qm and pvesh try to create ten directories that a working node has, and reach
+//     pmxcfs through files in /dev/shm.
+//   - Logins are logged. One status of two guests added 2.5 kB to the journal as root,
+//     4.5 kB through the gate and 48 kB with sudo.
 var evidence = []Proof{
 	{
 		Words:  argv{"/usr/sbin/pct", "list"},
 		Effect: None,
 		Source: "pve-container src/PVE/LXC.pm vmstatus",
 		Does: "reads configurations, /proc and control groups; asks each running " +
-			"container's root for its size",
+			"container's root for its size; LXC opens a lock file in /run/lxc",
 	},
 	{
 		Words:  argv{"/usr/sbin/qm", "list"},
@@ -25,14 +32,14 @@ var evidence = []Proof{
 		Effect: Enters,
 		Source: "pve-container src/PVE/CLI/pct.pm exec",
 		Does: "refuses a stopped container, then starts lxc-attach with the argv unchanged; " +
-			"no shell",
+			"no shell; opens or creates a lock file in /run/lxc and the control group .lxc",
 	},
 	{
 		Words:  argv{"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--"},
 		Effect: Agent,
 		Source: "qemu-server src/PVE/QemuServer/Agent.pm, src/PVE/CLI/qm.pm exec",
 		Does: "pings the agent, then lets it start the argv unchanged; no shell; on a " +
-			"timeout the program keeps running",
+			"timeout the program keeps running; logs an error if the agent is silent",
 	},
 	{
 		Words:  argv{"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "30", "--"},
@@ -102,7 +109,7 @@ var evidence = []Proof{
 		},
 		Effect: Agent,
 		Source: "qemu-server src/PVE/API2/Qemu/Agent.pm",
-		Does:   "pings the agent, then requests this list",
+		Does:   "pings the agent, then requests this list; logs an error if the agent is silent",
 	},
 	{
 		Words: argv{
@@ -111,7 +118,7 @@ var evidence = []Proof{
 		},
 		Effect: Agent,
 		Source: "qemu-server src/PVE/API2/Qemu/Agent.pm",
-		Does:   "pings the agent, then requests this list",
+		Does:   "pings the agent, then requests this list; logs an error if the agent is silent",
 	},
 	{
 		Words: argv{
@@ -175,14 +182,23 @@ var evidence = []Proof{
 	{
 		Words:  argv{"docker", "container", "logs"},
 		Effect: None,
-		Source: "docker/cli cli/command/container/logs.go",
-		Does:   "sends one GET for the container and one for its logs",
+		Source: "docker/cli cli/command/container/logs.go; dockerd 20.10 traced",
+		Does: "sends one GET for the container and one for its logs; dockerd opens a stopped " +
+			"container's log for appending, and appends nothing",
+	},
+	{
+		Words:  argv{"docker", "system", "df"},
+		Effect: mountsContainers,
+		Source: "dockerd 20.10 and 26.1 traced; moby overlay2 DiffSize",
+		Does: "dockerd walks the volumes and containers; where it cannot read a layer directly, " +
+			"as in an unprivileged LXC guest, it briefly mounts each container, writable",
 	},
 	{
 		Words:  argv{"docker", "{container,network}", "inspect"},
 		Effect: None,
 		Source: "docker 28.2: requests recorded",
-		Does:   "sends one GET for each container or network",
+		Does: "sends one GET for each container or network; dockerd 20.10 opens its database " +
+			"of networks for writing, and leaves it unchanged",
 	},
 	{
 		Words:  argv{"docker", "{system,network}", "{info,ls}"},
@@ -207,8 +223,9 @@ var evidence = []Proof{
 		Words:  argv{"podman", "ps"},
 		Effect: Podman,
 		Source: "podman 4.3.1: files traced",
-		Does: "opens its database and locks for writing; the first call on a host also " +
-			"makes directories in /etc, /run and /var/lib or the user's home",
+		Does: "opens its database and locks for writing, and mounts its storage directory; " +
+			"the first call on a host also makes directories and locks in /etc, /run, " +
+			"/dev/shm, /var/cache and /var/lib or the user's home",
 	},
 	{
 		Words:  argv{"podman", "image", "inspect"},

@@ -15,7 +15,7 @@ import (
 // and whose effect nothing proves.
 func unproven(f Form) (out []string) {
 	proofs := f.Evidence()
-	for _, words := range f.commands() {
+	for _, words := range slices.Concat(f.commands(), f.runtimeCalls()) {
 		if !slices.Contains([]string{"pvesh", "pct", "qm", "docker", "podman"}, filepath.Base(words[0])) {
 			continue
 		}
@@ -35,7 +35,9 @@ func TestEffectsAreProven(t *testing.T) {
 		var effects []string
 		for _, p := range f.Evidence() {
 			used[strings.Join(p.Words, " ")] = true
-			if p.Effect != None {
+			if p.Effect == mountsContainers && !f.EntersGuest() {
+				effects = append(effects, string(Reads)) // as it was released
+			} else if p.Effect != None && p.Effect != mountsContainers {
 				effects = append(effects, string(p.Effect))
 			}
 		}
@@ -64,6 +66,7 @@ func TestAVerbIsNoEvidence(t *testing.T) {
 		{"/usr/bin/pvesh", "--noproxy", "get", "/nodes/{node}/disks/list"}, // wakes disks without --skipsmart
 		{"/usr/sbin/pct", "df", "{vmid}"},
 		{"/usr/sbin/pct", "exec", "{vmid}", "--", "docker", "compose", "ps"},
+		{"/usr/bin/find", "/proc/uptime", "-exec", "docker", "container", "diff", "{cid}", ";"},
 	} {
 		if len(unproven(Form{Argv: words})) == 0 {
 			t.Errorf("%s: counts as proven", words)

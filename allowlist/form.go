@@ -90,15 +90,23 @@ func (f Form) String() string {
 // it runs inside a guest. Plain programs, whose manual says that they only print,
 // have none.
 func (f Form) Evidence() (proofs []Proof) {
-	for _, words := range f.commands() {
-		if slices.Contains(words, userSocket) { // wrappers precede Docker
-			words = words[slices.Index(words, "docker"):]
-		}
-		if i := slices.IndexFunc(evidence, func(p Proof) bool { return p.proves(words) }); i >= 0 {
+	for _, words := range slices.Concat(f.commands(), f.runtimeCalls()) {
+		proves := func(p Proof) bool { return p.proves(words) }
+		if i := slices.IndexFunc(evidence, proves); i >= 0 && !slices.ContainsFunc(proofs, proves) {
 			proofs = append(proofs, evidence[i])
 		}
 	}
 	return proofs
+}
+
+// runtimeCalls returns the words from each call of Docker or Podman on, also behind find -exec.
+func (f Form) runtimeCalls() (calls []argv) {
+	for i, word := range f.Argv {
+		if word == "docker" || word == "podman" {
+			calls = append(calls, f.Argv[i:])
+		}
+	}
+	return calls
 }
 
 // commands splits the words into the program and what it runs inside a guest.

@@ -224,6 +224,11 @@ func printList(w io.Writer, h host) int {
 		for _, e := range strings.Split(string(f.Effect), ", ") {
 			effects[e] = append(effects[e], f.ID)
 		}
+		for _, p := range f.Evidence() {
+			if !f.Effect.Has(p.Effect) {
+				effects[string(p.Effect)] = append(effects[string(p.Effect)], f.ID)
+			}
+		}
 		if looks, _ := f.After(); looks != nil && f.Effect.Has(allowlist.Agent) && h.vmid == 0 {
 			effects["starts"] = append(effects["starts"], f.ID)
 		}

@@ -116,7 +116,8 @@ func formsWith(effect string) string {
 	}
 	var ids []string
 	for _, f := range allowlist.Forms() {
-		if f.Effect.Has(allowlist.Effect(effect)) {
+		proves := func(p allowlist.Proof) bool { return p.Effect == allowlist.Effect(effect) }
+		if f.Effect.Has(allowlist.Effect(effect)) || slices.ContainsFunc(f.Evidence(), proves) {
 			ids = append(ids, "`"+f.ID+"`")
 		}
 	}

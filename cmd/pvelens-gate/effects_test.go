@@ -1,0 +1,19 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"pvelens/allowlist"
+)
+
+func TestListNamesTheCommandsThatMountContainers(t *testing.T) {
+	h := pve1
+	h.allow = allowlist.Guests
+	var list strings.Builder
+	printList(&list, h)
+	if !regexp.MustCompile(`\nmounts: .*\n +lxc-docker-disk qemu-docker-disk\n`).MatchString(list.String()) {
+		t.Error("the list does not say that a stolen key can make dockerd mount containers")
+	}
+}
