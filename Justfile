@@ -14,6 +14,10 @@ build:
 test:
     go test ./...
 
+# run the allowlist against real programs, in namespaces, and fail on any undeclared effect
+trace:
+    sudo env "PATH=$PATH" CI=true CGO_ENABLED=0 go test -trimpath ./tools/internal/tests/effects -count=1 -timeout=30m -v -run TestTrace
+
 # grade the alerts and why on the faults that were recorded; takes -screens and -update
 faults *flags:
     go test ./cmd/pvelens -count=1 -v -run TestReplayedFaults {{flags}}
@@ -40,6 +44,7 @@ freeze commit:
 # rewrite the parts of the documentation that are printed from code
 docs:
     go test ./allowlist ./cmd/pvelens -run Docs -update
+    go test ./tools/internal/tests/effects -run Docs -update
 
 # rewrite the golden reports and the covering set of scenarios; read the diff
 golden:
