@@ -167,6 +167,7 @@ var mayImportInternal = map[string]string{
 
 	"tests/harness": "../allowlist ../fixtures ../fixtures/scenarios ../fixtures/testdata/testbed . ask ask/asktest history conclusion resident judge parse recording show",
 	"tests/cluster": "",
+	"tests/effects": "",
 	"tests/guests":  "",
 	"tests/monitor": "",
 	"tests/native":  "",

@@ -6,8 +6,11 @@ import (
 	"io"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"pvelens/tools/show"
 )
 
 // ending stops a server that says that it listens.
@@ -22,6 +25,9 @@ func (e *ending) Write(p []byte) (int, error) {
 	}
 	return e.Buffer.Write(p)
 }
+
+// demoHasProblems lists the commands whose exit status says that the demo needs attention.
+var demoHasProblems = []string{"", "why zigbee2mqtt", "containers", "backups", "sites", "disks"}
 
 // Every command in the README and among the common questions does what it says, here on the demo
 // homelab. Those that are not pvelens' own are run by .ci/run.
@@ -58,8 +64,8 @@ func TestREADME(t *testing.T) {
 			if out.Len() == 0 && !strings.Contains(errs.String(), " serving ") {
 				t.Errorf("it printed nothing; exit status %d: %s", code, errs)
 			}
-			if code != exitOK {
-				t.Errorf("exit status %d: %s%s", code, &out, errs)
+			if want := show.Either(slices.Contains(demoHasProblems, strings.TrimSpace(m[1])), exitFailed, exitOK); code != want {
+				t.Errorf("exit status %d, want %d: %.300s%s", code, want, &out, errs)
 			}
 		})
 		ran++

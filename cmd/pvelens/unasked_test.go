@@ -26,10 +26,13 @@ func mountsContainers(c allowlist.Command) bool {
 
 func TestDisksAreSearchedAndContainersMountedOnlyOnRequest(t *testing.T) {
 	t.Parallel()
+	lab := scenarios.Cluster(t, dockerInAVM)
+	lab.Machines = slices.Concat(lab.Machines, scenarios.Cluster(t, "images-on-a-host").Machines)
 	type effects struct{ searches, mounts bool }
 	for command, want := range map[string]effects{
 		"inspect-machine birch --topic directories": {searches: true},
 		"list-workloads 102 docker_disk":            {mounts: true},
+		"list-workloads box docker_disk":            {mounts: true},
 		"doctor":                                    {},
 		"record FILE 102":                           {},
 		"status --deep":                             {},
@@ -39,7 +42,7 @@ func TestDisksAreSearchedAndContainersMountedOnlyOnRequest(t *testing.T) {
 		"why 102":                                   {},
 	} {
 		var searched, mounted atomic.Bool
-		in := newInstallation(t, oneProfile).simulateWith(scenarios.Cluster(t, dockerInAVM), fixtures.Options{
+		in := newInstallation(t, oneProfile).simulateWith(lab, fixtures.Options{
 			Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 				searched.CompareAndSwap(false, searchesEveryDisk(c))
 				mounted.CompareAndSwap(false, mountsContainers(c))
