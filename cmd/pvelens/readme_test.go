@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -27,7 +28,7 @@ func (e *ending) Write(p []byte) (int, error) {
 }
 
 // demoHasProblems lists the commands whose exit status says that the demo needs attention.
-var demoHasProblems = []string{"", "why zigbee2mqtt", "containers", "backups", "sites", "disks"}
+var demoHasProblems = []string{"", "why zigbee2mqtt", "containers", "backups", "disks"}
 
 // Every command in the README and among the common questions does what it says, here on the demo
 // homelab. Those that are not pvelens' own are run by .ci/run.
@@ -61,7 +62,8 @@ func TestREADME(t *testing.T) {
 			if said := errs.String(); said != "" && !strings.Contains(said, "no audit log") && !strings.Contains(said, " serving ") && code != exitIncomplete {
 				t.Errorf("exit status %d: %s", code, said)
 			}
-			if out.Len() == 0 && !strings.Contains(errs.String(), " serving ") {
+			saved, _ := os.ReadFile(words[len(words)-1]) // if it names a file
+			if out.Len()+len(saved) == 0 && !strings.Contains(errs.String(), " serving ") {
 				t.Errorf("it printed nothing; exit status %d: %s", code, errs)
 			}
 			if want := show.Either(slices.Contains(demoHasProblems, strings.TrimSpace(m[1])), exitFailed, exitOK); code != want {

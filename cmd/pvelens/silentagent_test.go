@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,21 +20,23 @@ type agentLab struct {
 	*installation
 	scenario fixtures.Scenario
 	isSilent bool
+	bootedAt time.Time
 }
 
 func withAgentLab(t *testing.T, story func(*testing.T, *agentLab)) {
 	t.Parallel()
 	scenario := scenarios.Cluster(t, dockerInAVM)
 	synctest.Test(t, func(t *testing.T) {
-		story(t, &agentLab{installation: newInstallation(t, oneProfile), scenario: scenario})
+		story(t, &agentLab{installation: newInstallation(t, oneProfile), scenario: scenario, bootedAt: time.Now()})
 	})
 }
 
 func (l *agentLab) command(args ...string) (out string, hasAsked bool) {
 	var asked atomic.Bool
-	isSilent := l.isSilent
+	isSilent, uptime := l.isSilent, time.Since(l.bootedAt)
 	l.simulateWith(l.scenario, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if !c.Form().Effect.Has(allowlist.Agent) {
+			a.Stdout = bytes.Replace(a.Stdout, []byte("/102:14370:"), fmt.Appendf(nil, "/102:%.0f:", uptime.Seconds()), 1)
 			return a
 		}
 		asked.Store(true)
@@ -65,10 +69,14 @@ func TestScansLeaveAnAbsentAgentAlone(t *testing.T) {
 		if out, hasAsked := l.command("status", "--json"); hasAsked || !strings.Contains(out, "last asked at") {
 			t.Errorf("status asked: %t; got %s", hasAsked, out)
 		}
+		l.bootedAt = time.Now()
+		if asking := l.hourlyScans(4); asking != 3 {
+			t.Errorf("after a new start, %d of 4 scans asked the agent, want 3", asking)
+		}
 		l.isSilent = false
-		l.command("doctor")
+		l.command("why", "102")
 		if asking := l.hourlyScans(2); asking != 2 {
-			t.Errorf("after doctor, %d of 2 scans asked the new agent", asking)
+			t.Errorf("after why, %d of 2 scans asked the new agent", asking)
 		}
 	})
 }

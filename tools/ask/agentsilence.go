@@ -2,6 +2,7 @@ package ask
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -85,7 +86,7 @@ func (s *Session) lastAsked(e *Entry, p *Place) string {
 	if !isInForce || time.Since(silence.AskedAt) < longestManualPause {
 		return ""
 	}
-	return " (last asked at " + show.At(silence.AskedAt.Unix()) + "; `pvelens doctor` asks again)"
+	return fmt.Sprintf(" (last asked at %s; `pvelens why %d` asks again)", show.At(silence.AskedAt.Unix()), p.VMID)
 }
 
 // rememberSilence ignores errors, because the file is only a cache.

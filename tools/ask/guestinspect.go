@@ -73,6 +73,7 @@ func (s *Session) VMFilesystems(e *Entry, p *Place) (*parse.AgentFilesystems, pa
 	trouble := s.agentBesideSSH(e, p, s.Whole)
 	if trouble == parse.NoTrouble && p.HasAgent() {
 		s.rememberAgent(p)
+		s.forgetSilence(p) // over SSH, its process may be the only sign of it
 	}
 	return filesystems, trouble, nil
 }
