@@ -23,8 +23,8 @@ var scanTools = []string{"watch", "report", "status", "checks", "config_audit"}
 const (
 	shortestAbsentPause = 10 * time.Minute // for an agent that has never been seen to run
 	longestAbsentPause  = 24 * time.Hour
-	longestWatchedPause = 4 * time.Hour // for one that has stopped, whose alert is open
-	longestManualPause  = time.Minute   // the same, if somebody may be waiting for a repair to show
+	longestWatchedPause = 4 * time.Hour    // for one that has stopped, whose alert is open
+	briefSilence        = 15 * time.Minute // until then, one that has stopped is always asked
 )
 
 // An agentSilence is a series of unanswered requests, with Proxmox's reply to the last one.
@@ -41,10 +41,10 @@ func (q agentSilence) pause(hasWorked, isWatched bool) time.Duration {
 	switch {
 	case !hasWorked:
 		return min(max(2*lasted, shortestAbsentPause), longestAbsentPause)
-	case isWatched:
+	case isWatched && lasted >= briefSilence:
 		return min(lasted/2, longestWatchedPause)
 	}
-	return min(lasted/2, longestManualPause)
+	return 0 // somebody may be waiting for a repair to show
 }
 
 func (q agentSilence) reply(form allowlist.Form) Output {
@@ -83,7 +83,7 @@ func (s *Session) silenceInForce(e *Entry, p *Place) (agentSilence, bool) {
 // lastAsked is an addition to the message about a silent agent, if that rests on an earlier request.
 func (s *Session) lastAsked(e *Entry, p *Place) string {
 	silence, isInForce := s.silenceInForce(e, p)
-	if !isInForce || time.Since(silence.AskedAt) < longestManualPause {
+	if !isInForce || time.Since(silence.AskedAt) < time.Minute {
 		return ""
 	}
 	return fmt.Sprintf(" (last asked at %s; `pvelens why %d` asks again)", show.At(silence.AskedAt.Unix()), p.VMID)
