@@ -29,7 +29,10 @@ func TestEveryResultCanBeSplit(t *testing.T) {
 				t.Errorf("%s: part %d of %d has %d bytes: %.200s", tool.Name, i+1, len(parts), size, part)
 			}
 		}
-		if got, want := bytes.Count(bytes.Join(parts, nil), longText), bytes.Count(whole, longText); got != want {
+		// Each part with some of a stack's commands repeats their advice. No other text may repeat.
+		joined, advice := bytes.Join(parts, nil), append([]byte(`"advice":"`), longText...)
+		repeated := max(bytes.Count(joined, advice)-bytes.Count(whole, advice), 0)
+		if got, want := bytes.Count(joined, longText)-repeated, bytes.Count(whole, longText); got != want {
 			t.Errorf("%s: the parts have %d of %d texts", tool.Name, got, want)
 		}
 	}

@@ -77,7 +77,6 @@ var beyondScenarios = map[string]string{
 	"qemu-rootless-docker-image-inspect": needsRootlessImages,
 	"host-rootless-docker-image-inspect": needsRootlessImages,
 
-	"lxc-pod-files":      needsPods,
 	"qemu-pod-files":     needsPods,
 	"lxc-podman-files":   needsPods,
 	"qemu-podman-files":  needsPods,
