@@ -37,7 +37,7 @@ const (
 	plugins   Effect = "plugins"
 
 	// Only the evidence has this effect: in an entry, it would change a hash that gates compare.
-	mountsContainers Effect = "mounts"
+	mountsContainers Effect = "layers"
 
 	EntersPodman = Enters + ", " + Podman
 	AgentPodman  = Agent + ", " + Podman
@@ -82,7 +82,7 @@ var effects = [][2]string{
 		"Docker runs; the gate cannot check that"},
 	{"plugins", "`docker system info` starts each of Docker's CLI plugins, such as Compose, to ask " +
 		"for its version"},
-	{"mounts", "`docker system df` can make dockerd briefly mount each container's filesystem, " +
+	{"layers", "`docker system df` can make dockerd briefly mount each container's filesystem, " +
 		"writable, even if the container is stopped"},
 }
 
