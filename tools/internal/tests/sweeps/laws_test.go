@@ -96,8 +96,11 @@ func TestAllAnswersKeepTheLaws(t *testing.T) {
 	var mu sync.Mutex
 	suggested := map[string]judge.Command{}
 	t.Run("scenarios", func(t *testing.T) {
-		for _, name := range allScenarios() {
+		for i, name := range allScenarios() {
 			t.Run(name, func(t *testing.T) {
+				if isRecorded := i <= len(harness.RecordedNames()); !isRecorded && i%4 != 0 {
+					testbed.Exhaustive(t)
+				}
 				t.Parallel()
 				all := exchangesOf(t, name)
 				t.Run("all tools judge alike", func(t *testing.T) { allToolsJudgeAlike(t, all) })
