@@ -14,23 +14,18 @@ import (
 // everyday are the commands that people think of first: the status, lists made for
 // reading, and plain words for some of the tools.
 func (a *app) everyday() []*cobra.Command {
-	out := a.scanCommands()
+	out := append(a.reportCommands(), a.scanCommands()...)
 	called := func(word, title string) tools.Tool {
 		t := *tools.Named(tools.All(), tools.CommandNamed(word).Tool)
 		t.Name, t.Title = word, title
 		return t
 	}
-	ip := called("ip", "Check whether an IP address is free")
-	ip.Description = "Shows whether an IP address is in use, reserved or free, with its owner and the evidence. " +
-		"To pick an unused address, use find-free-address."
 	for _, t := range []tools.Tool{
 		called("logs", "Show what a guest, service or task logged"),
-		tools.GuestsTool,
 		called("services", "List services with their ports and links"),
 		tools.BackupsTool,
 		called("disks", "Show the health of disks, pools and storages"),
 		called("updates", "Show available updates and pending reboots"),
-		ip,
 		called("changes", "Show what changed, when and by whom"),
 		called("history", "Show usage over time, and what is filling up"),
 		tools.FindTool, tools.RebootTool, tools.TopTool,
