@@ -80,7 +80,7 @@ func abbreviateName(name string, width int) string {
 
 // abbreviateImage drops the parts of an image reference that say least: the digest, the
 // registry, and an owner that the repository repeats. Any other owner stays, because
-// vaultwarden/server is not just any server.
+// vaultwarden/server is not just any server. The name is cut before the version is.
 func abbreviateImage(image string, width int) string {
 	image, _, _ = strings.Cut(image, "@")
 	path := strings.Split(image, "/")
@@ -100,7 +100,11 @@ func abbreviateImage(image string, width int) string {
 	if Columns(image) <= width {
 		return image
 	}
-	name, _, _ := strings.Cut(image, ":")
+	const shortestName = 8
+	name, tag, isTagged := strings.Cut(image, ":")
+	if room := width - Columns(":"+tag); isTagged && room >= shortestName {
+		return cutEnd(name, room) + ":" + tag
+	}
 	if Columns(name) < width { // half a version would read as another version
 		return name + ellipsis
 	}

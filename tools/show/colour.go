@@ -31,7 +31,7 @@ func (t Terminal) Paint(c Colour, s string) string {
 // well has none.
 func tone(cell string) Colour {
 	switch cell {
-	case "critical", "failed", "never", "offline":
+	case "critical", "failed", "never", "offline", "down", "unhealthy", "restarting":
 		return Red
 	case "warning", "stale", "warnings", "unknown", "incomplete":
 		return Yellow

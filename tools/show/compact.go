@@ -60,7 +60,7 @@ func (t Terminal) Compact(table Table) (compact Table, shortened bool) {
 			row[i] = t.Local(line(text))
 		}
 	}
-	columns := chooseColumns(measureColumns(table), t.Width)
+	columns := chooseColumns(measureColumns(table), table.KeyColumns, t.Width)
 	narrow(columns, t.Width)
 	shortened = len(columns) < len(table.Columns)
 	for n, row := range table.Rows {
@@ -104,15 +104,18 @@ func measureColumns(table Table) []compactColumn {
 }
 
 // chooseColumns returns the columns that have room, in their original order.
-func chooseColumns(all []compactColumn, width int) []compactColumn {
+func chooseColumns(all []compactColumn, keys []string, width int) []compactColumn {
 	rank := func(c compactColumn) int {
-		if c.identifies {
+		switch {
+		case slices.Contains(keys, c.name), len(keys) == 0 && c.identifies:
 			return -1
+		case len(keys) > 0 && !slices.Contains(minorColumns, c.name):
+			return len(minorColumns)
 		}
 		return slices.Index(minorColumns, c.name)
 	}
 	chosen := Only(all, func(c compactColumn) bool { return rank(c) < 0 })
-	for len(chosen) > 1 && rowWidth(chosen, func(c compactColumn) int { return c.tight }) > width {
+	for len(keys) == 0 && len(chosen) > 1 && rowWidth(chosen, func(c compactColumn) int { return c.tight }) > width {
 		expendable := len(chosen) - 1
 		if last := chosen[expendable]; expendable > nameColumns && slices.Contains(slices.Concat(exactColumns, proseColumns), last.name) {
 			expendable-- // an address or a message is worth more than what precedes it

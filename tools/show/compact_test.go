@@ -15,7 +15,8 @@ func TestAbbreviationsKeepTheMeaning(t *testing.T) {
 		want         string
 	}{
 		{"image", "docker.io/vaultwarden/server:1.34.3", 25, "vaultwarden/server:1.34.3"},
-		{"image", "vaultwarden/server:1.34.3", 23, "vaultwarden/server…"},
+		{"image", "vaultwarden/server:1.34.3", 23, "vaultwarden/ser…:1.34.3"},
+		{"image", "minio/minio:RELEASE.2025-09-07T16-13-09Z", 23, "minio…"},
 		{"image", "ghcr.io/immich-app/immich-server:release", 25, "immich-server:release"},
 		{"image", "registry.lan:5000/library/redis:8@sha256:0123456789abcdef", 12, "redis:8"},
 		{"subject", "node/pve1, node/pve2, node/pve3, node/pve4", 24, "node/pve1, node/pve2 +2"},
@@ -41,6 +42,19 @@ func TestCompactDropsMinorColumnsBeforeCuttingNames(t *testing.T) {
 		got, shortened := Terminal{Width: width}.Compact(table)
 		if !slices.Equal(got.Rows[0], want) || shortened != (width < 80) {
 			t.Errorf("%d columns: got %q, shortened: %v", width, got.Rows[0], shortened)
+		}
+	}
+}
+
+func TestKeyColumnsStayAtAnyWidth(t *testing.T) {
+	table := Table{
+		Columns:    []string{"name", "policy", "model", "health", "ports"},
+		KeyColumns: []string{"name", "health", "ports"},
+		Rows:       [][]string{{"immich-machine-learning", "always", "small", "healthy", "2283"}},
+	}
+	for width, want := range map[int][]string{80: table.Columns, 48: {"name", "model", "health", "ports"}, 24: table.KeyColumns} {
+		if got, _ := (Terminal{Width: width}).Compact(table); !slices.Equal(got.Columns, want) {
+			t.Errorf("%d columns: got %q, want %q", width, got.Columns, want)
 		}
 	}
 }

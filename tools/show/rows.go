@@ -107,8 +107,10 @@ func cell(name string, v reflect.Value) string {
 		switch {
 		case strings.HasSuffix(name, "_bytes"):
 			return Bytes(&n)
-		case strings.HasSuffix(name, "_s"):
+		case name == "duration_s":
 			return Seconds(&n)
+		case strings.HasSuffix(name, "_s"):
+			return Long(n)
 		}
 	case reflect.Slice:
 		var all []string
@@ -218,4 +220,9 @@ func Either[T any](yes bool, a, b T) T {
 // anew for each type of row, which is half a megabyte; this is one sort for all.
 func Sort[T any](rows []T, compare func(a, b T) int) {
 	sort.SliceStable(rows, func(i, k int) bool { return compare(rows[i], rows[k]) < 0 })
+}
+
+// ProblemsFirst returns a copy of rows that begins with the problems, and otherwise keeps their order.
+func ProblemsFirst[T any](rows []T, isProblem func(T) bool) []T {
+	return append(Only(rows, isProblem), slices.DeleteFunc(slices.Clone(rows), isProblem)...)
 }

@@ -24,6 +24,12 @@ type Table struct {
 	CommandNotes []int // indexes of the notes that are commands
 	Pairs        bool  // each row is a label and its value, printed without a header
 	AdviceNotes  []int // indexes of the notes that say what to do
+
+	// KeyColumns stay at any width, and the other columns only if there is room. If it is empty,
+	// [Terminal.Compact] decides by the columns' names.
+	KeyColumns []string
+	// WideOnly keeps the table off the default screen, whose footer offers it with these words.
+	WideOnly string
 }
 
 // A Tabler is a report that people can read.
@@ -335,12 +341,7 @@ func Bytes(n *int64) string {
 }
 
 // Memory renders used and total as "7.4 of 12 GiB", or as "12 GiB" when used is absent.
-func Memory(used, total *int64) string { return of(used, total) }
-
-// Disk renders used and total as "769 GiB of 1.8 TiB", in the same units as Memory.
-func Disk(used, total *int64) string { return of(used, total) }
-
-func of(used, total *int64) string {
+func Memory(used, total *int64) string {
 	if total == nil {
 		return ""
 	}
@@ -351,6 +352,9 @@ func of(used, total *int64) string {
 	n, own := amount(*used)
 	return n + If(own != unit && *used != 0, " "+own) + " of " + size + " " + unit
 }
+
+// Disk is another name for [Memory].
+func Disk(used, total *int64) string { return Memory(used, total) }
 
 // amount renders a size in MiB or a larger unit, with one decimal below 10.
 func amount(n int64) (number, unit string) {
@@ -385,7 +389,7 @@ func Share(r *float64) string {
 	return fmt.Sprintf("%.0f%%", *r*100)
 }
 
-// Seconds renders a duration in seconds for people; "" when it is absent.
+// Seconds renders how long something took, as "1h55m"; "" when it is absent. For an age, use [Elapsed].
 func Seconds(s *int64) string {
 	if s == nil {
 		return ""
@@ -400,6 +404,14 @@ func Seconds(s *int64) string {
 		return fmt.Sprintf("%dm", int(d.Minutes()))
 	}
 	return fmt.Sprintf("%ds", int(d.Seconds()))
+}
+
+// Elapsed is [Long] for an age that may be absent, which gives "".
+func Elapsed(seconds *int64) string {
+	if seconds == nil {
+		return ""
+	}
+	return Long(*seconds)
 }
 
 // Long renders a duration in seconds within a sentence: "19 days", "5 hours".
