@@ -36,6 +36,18 @@ type link struct {
 
 // Build returns the model of a scan. hosts are the scan's, with their routes.
 func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *judge.Status) topology.Model {
+	b := newBuilder(s, result, hosts)
+	for _, c := range result.Clusters {
+		b.describeNodes(c)
+		b.addStorages(c)
+		b.describeGuests(c)
+	}
+	b.addSites()
+	b.addDependencies()
+	return b.model(status)
+}
+
+func newBuilder(s *ask.Session, result *scan.Result, hosts []services.Host) *builder {
 	b := &builder{
 		session: s.ForCheck().Isolated(), scan: result, hosts: hosts,
 		byID: map[topology.ID]*topology.Item{}, services: map[topology.ID]*services.Service{}, linked: map[link]bool{}, routed: map[link]bool{},
@@ -44,13 +56,10 @@ func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *j
 	for _, h := range hosts {
 		b.addMachine(h)
 	}
-	for _, c := range result.Clusters {
-		b.describeNodes(c)
-		b.addStorages(c)
-		b.describeGuests(c)
-	}
-	b.addSites()
-	b.addDependencies()
+	return b
+}
+
+func (b *builder) model(status *judge.Status) topology.Model {
 	problemsOf := b.addStatus(status)
 	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf}
 	model.Items = show.Each(b.items, func(item *topology.Item) topology.Item { return *item })
