@@ -24,11 +24,12 @@ func adviceFor(s *ask.Session, b *addressbook.Book, c judge.AddressCheck) (advic
 	if address, err := netip.ParseAddr(c.Address); err == nil && looksUnused(c) {
 		advice.DHCPNote, advice.ProfileExample = b.RangeAdvice(address)
 	}
-	if c.Verdict == estate.Free {
-		advice.Hint = "This does not reserve the address."
-	} else if c.Doubt != "" {
+	if c.Doubt != "" {
 		advice.Hint = "Addresses that are set inside a guest, or for its containers, are not in its Proxmox configuration. To read them, run " +
 			observeCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
+	}
+	if looksUnused(c) {
+		advice.Hint = show.Join(" ", advice.Hint, "This does not reserve the address.")
 	}
 	return advice
 }
@@ -42,9 +43,8 @@ func observeCommand(s *ask.Session) string {
 	return "`pvelens addresses --observe`"
 }
 
-// tables leaves the hint about a free address to the table of its check.
-func (a AddressAdvice) tables(isFree bool) (tables []show.Table) {
-	if a.Hint != "" && !isFree {
+func (a AddressAdvice) tables() (tables []show.Table) {
+	if a.Hint != "" {
 		tables = append(tables, show.Table{}.Noted(a.Hint))
 	}
 	if a.DHCPNote != "" {

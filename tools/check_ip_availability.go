@@ -19,7 +19,10 @@ type AddressReport struct {
 
 // Tables shows the verdict to people.
 func (r AddressReport) Tables() []show.Table {
-	return append(r.AddressCheck.Tables(), r.tables(r.Verdict == estate.Free)...)
+	if r.Verdict == estate.Free {
+		r.Hint = "" // the table of the check has it
+	}
+	return append(r.AddressCheck.Tables(), r.tables()...)
 }
 
 type checkIPIn struct {

@@ -59,7 +59,7 @@ func (l *FreeList) Tables() []show.Table {
 	}
 	t = t.Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
 		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
-	return append([]show.Table{t}, l.tables(len(l.Free) > 0)...)
+	return append([]show.Table{t}, l.tables()...)
 }
 
 type findFreeIn struct {

@@ -118,3 +118,30 @@ func TestWarningsAboutAddressesReachJSONAndMCP(t *testing.T) {
 		})
 	}
 }
+
+func TestEveryOfferSaysThatItReservesNothing(t *testing.T) {
+	t.Parallel()
+	for _, scenario := range []string{"address-agent", "address-set-inside"} {
+		cli := newScenarioCLI(t, scenario)
+		for _, command := range []string{"ip 10.0.0.50", "find-free-address 10.0.0.0/24", "find-free-address 10.0.0.0/24 --format csv"} {
+			var stdout, stderr strings.Builder
+			a := cli.app(&stdout)
+			a.err = &stderr
+			root := a.root()
+			root.SetArgs(strings.Fields(command))
+			if err := root.ExecuteContext(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			a.shutdown()
+			with, without := stdout.String(), stderr.String()
+			if strings.HasSuffix(command, "csv") {
+				with, without = without, with
+			}
+			for _, warning := range []string{"This does not reserve the address.", "No DHCP range is known"} {
+				if strings.Count(strings.Join(strings.Fields(with), " "), warning) != 1 || strings.Contains(without, warning) {
+					t.Errorf("%s: %s: want %q once\nstdout: %s\nstderr: %s", scenario, command, warning, &stdout, &stderr)
+				}
+			}
+		}
+	}
+}

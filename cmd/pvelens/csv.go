@@ -153,6 +153,15 @@ func writeCSV(w io.Writer, result any) error {
 	return csv.NewWriter(w).WriteAll(records)
 }
 
+// csvNotes returns what the rows of a result do not say, for standard error.
+func csvNotes(r show.Tabler) []string {
+	if list, ok := r.(*tools.FreeList); ok {
+		notes := []string{list.Hint, show.Join(" Example: ", list.DHCPNote, list.ProfileExample)}
+		return show.Only(notes, func(note string) bool { return note != "" })
+	}
+	return omittedRows(r)
+}
+
 func pickColumns(columns []csvColumn, fields []string) []csvColumn {
 	var picked []csvColumn
 	for _, field := range fields {

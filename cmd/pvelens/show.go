@@ -29,7 +29,7 @@ func (a *app) show(r show.Tabler) error {
 		if err := writeCSV(a.out, r); err != nil {
 			return err
 		}
-		for _, note := range omittedRows(r) {
+		for _, note := range csvNotes(r) {
 			fmt.Fprintln(a.err, note)
 		}
 		return a.writeHead(a.err, r.Head())
