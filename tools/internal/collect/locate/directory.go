@@ -84,27 +84,12 @@ type Directory struct {
 // Open reads what the nodes show of themselves and their LXC containers. inv needs the guests'
 // configurations and state. What cannot be read leaves the session complete; see [Machine.Gaps].
 func Open(s *ask.Session, inv *ask.Inventory, remembered []services.Host) *Directory {
-	d := &Directory{s: s.Isolated(), inv: inv, remembered: remembered, runtimes: map[string]*ask.DockerPlace{}}
-	for _, place := range d.s.ScannedDockerPlaces(inv) {
-		d.runtimes[place.Place.Subject("")] = place
-	}
-	for _, c := range inv.Clusters {
-		for _, node := range c.Nodes() {
-			d.machines = append(d.machines, &Machine{Site: ask.Site{Cluster: c, Node: node}})
-		}
-		for _, p := range inv.Places(c) {
-			d.machines = append(d.machines, &Machine{Site: ask.Site{Cluster: c, Node: p.Node}, Guest: p})
-		}
-	}
-	for _, e := range s.DockerHosts() {
-		d.machines = append(d.machines, &Machine{Docker: e})
-	}
+	d := outline(s, inv)
+	d.remembered = remembered
 	earlier := estate.Index(remembered, func(h *services.Host) string { return h.Subject })
-	outlines := estate.Index(survey.Hosts(d.s, inv), func(h *services.Host) string { return h.Subject })
 	ask.Parallel(d.machines, func(_ int, m *Machine) {
 		switch {
 		case m.Docker != nil:
-			m.Host = *outlines[estate.Where{Host: m.Docker.Dest}.Subject("")]
 			m.State = services.Unknown
 		case m.Guest == nil:
 			m.Host = survey.Node(d.s, inv, m.Site)

@@ -1,0 +1,167 @@
+package locate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// A Match is what a name stands for.
+type Match struct {
+	Kind userinput.Kind
+	// Name is the thing's own name, in its own spelling.
+	Name string
+	// Target is where it is, or for a site what serves it. Its Machine holds only what was read to find
+	// it, and is nil for a storage, a backup server, and a site of the profile on another device.
+	Target
+}
+
+// Resolve returns the one thing that a text names, and reads as little as it can: nothing for a machine
+// or a storage, and the lists of containers for a stack or a container. inv needs the guests'
+// configurations, their state and the cluster's files, and is nil without nodes.
+func Resolve(s *ask.Session, inv *ask.Inventory, text string) (Match, error) {
+	text, inv = strings.TrimSpace(text), cmp.Or(inv, &ask.Inventory{})
+	d := outline(s, inv)
+	machine, err := d.machineNamed(text)
+	if machine != nil {
+		return matchOf(Target{Machine: machine}), nil
+	}
+	if err != nil && ask.AsError(err).Code == show.Ambiguous {
+		return Match{}, err
+	}
+	if id, err := inv.StorageID(text); err == nil || strings.HasPrefix(text, "storage/") {
+		return Match{Kind: userinput.KindStorage, Name: id}, err
+	}
+	for _, e := range s.BackupServers {
+		if e.IsNamed(strings.TrimPrefix(text, "host/")) {
+			return Match{Kind: userinput.KindBackupServer, Name: e.Name()}, nil
+		}
+	}
+	kind, name := cutKind(text)
+	switch found := d.containersNamed(kind, name); {
+	case len(found) == 1:
+		return matchOf(found[0]), nil
+	case len(found) > 1:
+		return Match{}, ambiguous(text, found)
+	}
+	remembered, _ := baseline.Known(s)
+	return Open(s, inv, remembered).match(name)
+}
+
+// cutKind splits stack/NAME and container/NAME. kind is "" for any other text.
+func cutKind(text string) (kind userinput.Kind, name string) {
+	for _, kind := range []userinput.Kind{userinput.KindStack, userinput.KindContainer} {
+		if name, ok := strings.CutPrefix(text, string(kind)+"/"); ok {
+			return kind, name
+		}
+	}
+	return "", text
+}
+
+// outline returns a directory that knows only the inventory.
+func outline(s *ask.Session, inv *ask.Inventory) *Directory {
+	d := &Directory{s: s.Isolated(), inv: inv, runtimes: map[string]*ask.DockerPlace{}}
+	for _, place := range d.s.ScannedDockerPlaces(inv) {
+		d.runtimes[place.Place.Subject("")] = place
+	}
+	hosts := estate.Index(survey.Hosts(d.s, inv), func(h *services.Host) string { return h.Subject })
+	for _, c := range inv.Clusters {
+		for _, node := range c.Nodes() {
+			d.machines = append(d.machines, &Machine{Host: *hosts[estate.Subject(inv.Label(c), "node", node)], Site: ask.Site{Cluster: c, Node: node}})
+		}
+		for _, p := range inv.Places(c) {
+			template := services.Host{Subject: p.Subject(), Name: p.Name, Who: p.Who(), VMID: p.VMID, Node: p.Node, Cluster: p.Cluster}
+			d.machines = append(d.machines, &Machine{Host: estate.ValueOr(hosts[p.Subject()], template), Site: ask.Site{Cluster: c, Node: p.Node}, Guest: p})
+		}
+	}
+	for _, e := range s.DockerHosts() {
+		d.machines = append(d.machines, &Machine{Host: *hosts[estate.Where{Host: e.Dest}.Subject("")], Docker: e})
+	}
+	return d
+}
+
+// containersNamed returns the stacks and containers that NAME or MACHINE/NAME means. It begins with the
+// only machine in which the last scan saw the name, if there is one.
+func (d *Directory) containersNamed(kind userinput.Kind, text string) []Target {
+	machine, name := d.CutMachine(text)
+	among := func(machines ...*Machine) []Target {
+		return slices.Concat(ask.Each(machines, func(m *Machine) []Target {
+			d.listContainers(m)
+			switch kind {
+			case userinput.KindStack:
+				return projectsNamed(m, name)
+			case userinput.KindContainer:
+				return servicesMatching(m, func(s services.Service) bool { return isNamed(s, name) })
+			}
+			if exact := withUnit(m, name); machine != nil && exact != nil { // as [Target.Selector] writes it
+				return exact
+			}
+			return named([]*Machine{m}, name)
+		})...)
+	}
+	if machine != nil {
+		return among(machine)
+	}
+	if kind == "" && !plainName.MatchString(name) {
+		return nil
+	}
+	if holder := d.Machine(onlyHolder(d.s, d.inv, name)); holder != nil {
+		if found := among(holder); len(found) > 0 {
+			return found
+		}
+	}
+	return among(d.machines...)
+}
+
+func (d *Directory) listContainers(m *Machine) {
+	switch place := d.runtimes[m.Subject]; {
+	case place == nil:
+	case m.Guest != nil:
+		m.Host = survey.ContainersOnly(d.s, m.Guest, d.s.ListContainers(m.Guest))
+	default:
+		m.Host = survey.DockerHost(d.s, m.Docker, ask.Answers(d.s.AskDocker([]*ask.DockerPlace{place})))
+	}
+}
+
+// match searches the sites, services, ports and addresses.
+func (d *Directory) match(text string) (Match, error) {
+	if listed, ok := sites.FindListed(d.s, text); ok {
+		server, _ := d.Identify(listed.Upstreams[0].String()) // it may be any device
+		return Match{Kind: userinput.KindSite, Name: listed.Host, Target: server}, nil
+	}
+	t, err := d.Identify(text)
+	if err != nil && ask.AsError(err).Code == show.NotFound {
+		t, err = d.Resembling(text, err)
+	}
+	if err != nil {
+		return Match{}, err
+	}
+	return matchOf(t), nil
+}
+
+func matchOf(t Target) Match {
+	switch {
+	case len(t.Via) > 0 && t.Via[0].Route.IsNamed():
+		return Match{userinput.KindSite, t.Via[0].Route.Host, t}
+	case t.Project != "":
+		return Match{userinput.KindStack, t.Project, t}
+	case len(t.Services) == 1 && IsContainer(t.Services[0]):
+		return Match{userinput.KindContainer, t.Services[0].Name, t}
+	case len(t.Services) > 0:
+		return Match{userinput.KindService, cmp.Or(t.Family, t.Services[0].Name), t}
+	case t.Machine.Guest != nil:
+		return Match{userinput.KindGuest, t.Machine.Name, t}
+	case t.Machine.Docker != nil:
+		return Match{userinput.KindHost, t.Machine.Name, t}
+	}
+	return Match{userinput.KindNode, t.Machine.Name, t}
+}
