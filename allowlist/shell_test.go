@@ -3,6 +3,7 @@ package allowlist
 import (
 	"math/rand/v2"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -14,7 +15,7 @@ func TestEveryShellReadsTheSameWords(t *testing.T) {
 	var lines []string
 	var want []string
 	for _, f := range forms {
-		for _, words := range sampled(f) {
+		for _, words := range slices.CompactFunc(sampled(f), slices.Equal) {
 			c, err := Check(hostRole(f), words...)
 			if err != nil {
 				t.Fatal(err)

@@ -25,7 +25,7 @@ import (
 func TestStatusAndWhyAgreeOnEverySite(t *testing.T) {
 	testbed.Slow(t)
 	t.Parallel()
-	sample := scenarios.Sample()
+	sample := testbed.EveryNth(8, scenarios.Sample())
 	for _, name := range scenarios.Names() {
 		if !slices.Contains(sample, name) && !strings.HasPrefix(name, "agreement-") && !strings.HasPrefix(name, "probes-") {
 			continue

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/show"
@@ -26,6 +27,7 @@ func resultText(t *testing.T, env *ask.Env, tool, args string) (string, bool) {
 }
 
 func TestOtherSpellingsGiveTheSameResult(t *testing.T) {
+	testbed.Slow(t)
 	type spelling struct{ tool, canonical, other string }
 	cases := []spelling{
 		{"list_guests", `{"type":"qemu","status":"running"}`, `{"guest_type":"VM","status":"Running"}`},

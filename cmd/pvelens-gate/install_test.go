@@ -251,19 +251,25 @@ func TestInstallScriptIsNeverHalfDone(t *testing.T) {
 				t.Fatalf("%v\n%s", err, out)
 			}
 		}
+		start := snapshot(t)
 		for _, tt := range tests {
 			if state == "installed" && strings.HasPrefix(tt.broken, "useradd") {
 				continue
 			}
-			start := snapshot(t)
-			shell(t, tt.broken)
-			broken := snapshot(t)
+			broken := start
+			if tt.broken != "" {
+				shell(t, tt.broken)
+				broken = snapshot(t)
+			}
 			out, err := install(t, "dash", tt.words...)
 			if err == nil || !strings.Contains(out, tt.want) || strings.Contains(out, "done:") {
 				t.Errorf("%s, %s: %v\n%s", state, tt.name, err, out)
 			}
 			if now := snapshot(t); now != broken {
 				t.Errorf("%s, %s: changed:\n%s", state, tt.name, difference(t, broken, now))
+			}
+			if tt.mended == "" {
+				continue
 			}
 			if shell(t, tt.mended); snapshot(t) != start {
 				t.Fatalf("%s, %s: the test itself left:\n%s", state, tt.name, difference(t, start, snapshot(t)))

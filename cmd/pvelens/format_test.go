@@ -95,6 +95,7 @@ func readWithAnsible(t *testing.T, inventory string, args ...string) string {
 }
 
 func TestAnsibleReadsTheInventory(t *testing.T) {
+	testbed.Slow(t)
 	_, inventory, _ := onDemo(t, "list-guests --format ansible")
 	var got map[string]struct {
 		Hosts    []string

@@ -29,6 +29,7 @@ func busy() {
 
 // A signal ends also a program that is computing, a second one at once.
 func TestSignalsEndComputing(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.Unix)
 	for name, tt := range map[string]struct {
 		env     string

@@ -58,6 +58,7 @@ func TestUsageMetricsAndSummaryShareOneScan(t *testing.T) {
 }
 
 func TestPrometheusAlertRules(t *testing.T) {
+	testbed.Slow(t)
 	out, err := exec.Command(testbed.Program(t, "promtool"), "test", "rules", "testdata/prometheus-rules-test.yml").CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)

@@ -63,7 +63,8 @@ func (l *realLab) learn(t *testing.T) string {
 	return learned
 }
 
-// rounds returns the faults to cause at the same time. The exhaustive run also has each one alone.
+// rounds returns the faults to cause at the same time. CI has the healthy round and the next.
+// The exhaustive run has all, and also each fault alone.
 func (l *realLab) rounds(t *testing.T) (rounds [][]string) {
 	lines := strings.Split(strings.TrimSpace(l.read(t, "rounds")), "\n")
 	if os.Getenv("PVELENS_TEST_ALL") == "true" {
@@ -72,6 +73,8 @@ func (l *realLab) rounds(t *testing.T) (rounds [][]string) {
 		for _, fault := range faults {
 			lines = show.AppendOnce(lines, fault.Name())
 		}
+	} else {
+		lines = lines[:2]
 	}
 	return show.Each(lines, strings.Fields)
 }

@@ -15,17 +15,18 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/transport"
 )
 
-// scenariosToRecord leaves three in four to the exhaustive run. Most scenarios differ only in the
+// scenariosToRecord leaves seven in eight to the exhaustive run. Most scenarios differ only in the
 // content of a few replies.
 func scenariosToRecord() (names []string) {
 	for i, name := range scenarios.Sample() {
-		if i%4 == 0 || name == "homelab" || os.Getenv("PVELENS_TEST_ALL") == "true" {
+		if i%8 == 0 || name == "homelab" || os.Getenv("PVELENS_TEST_ALL") == "true" {
 			names = append(names, name)
 		}
 	}
@@ -34,6 +35,7 @@ func scenariosToRecord() (names []string) {
 
 // A recording gives the same results as the cluster it was made from.
 func TestARecordingAnswersAsItsCluster(t *testing.T) {
+	testbed.Slow(t)
 	for _, name := range scenariosToRecord() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

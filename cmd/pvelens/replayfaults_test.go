@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -60,6 +61,7 @@ func TestReplayedFaults(t *testing.T) {
 			l := newReplayedLab(t, homelab, file)
 			recorded = append(recorded, l.round.Faults...)
 			t.Run(strings.Join(l.round.Faults, ","), func(t *testing.T) {
+				testbed.QuickOneIn(t, 6)
 				t.Parallel()
 				if *withDecoys {
 					l.round.addDecoys(homelab.peer)

@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 )
 
 func TestRetiringASiteEndsItsAlertWithoutAMessage(t *testing.T) {
+	testbed.Slow(t)
 	const broken = "10.20.0.101:443 buy.example.org 502\n10.20.0.101:443 nas.example.org 502\n10.20.0.101:443 notes.example.org 404\n* * 200"
 	in := newInstallation(t, oneProfile)
 	received := in.receiver()

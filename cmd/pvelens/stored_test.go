@@ -15,6 +15,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools"
 	"pvelens/tools/estate"
@@ -78,6 +79,7 @@ func TestStoredDataOfReleasesOpensWhole(t *testing.T) {
 	for _, kind := range storedKinds {
 		for _, r := range releasesSince(t, kind.since) {
 			t.Run(string(r)+"/"+kind.name, func(t *testing.T) {
+				testbed.QuickOneIn(t, 6)
 				t.Parallel()
 				kind.check(t, r)
 			})

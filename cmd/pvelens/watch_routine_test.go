@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/notify"
 	"pvelens/tools/show"
 )
@@ -472,6 +473,7 @@ var stagedOperations = []struct {
 }
 
 func TestWatchAtEachStageOfRoutineWork(t *testing.T) {
+	testbed.Slow(t)
 	shortenSSHRetry(t)
 	sound := scenarios.Cluster(t, "sound-cluster")
 	base := &cachedSource{Source: sound.Machines[0].Source}

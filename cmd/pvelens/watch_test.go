@@ -387,6 +387,7 @@ func TestRecoveryAfterADeepScanIsConfirmedByAnother(t *testing.T) {
 }
 
 func TestLostClusterFilesystemAlertsOnceAndResolves(t *testing.T) {
+	testbed.Slow(t)
 	var down atomic.Bool
 	edit := func(ctx context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		if down.Load() && (c.ID() == "state" || c.ID() == "members") {

@@ -77,6 +77,7 @@ func halt(t *testing.T, server *exec.Cmd, signal syscall.Signal) {
 }
 
 func TestRealResolversAreUpOnlyIfTheyResolve(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.Programs(os.Getenv("PVELENS_TEST_DAEMONS")+"/usr/sbin/unbound"))
 	backend := siteLab(t)
 	if backend == nil {

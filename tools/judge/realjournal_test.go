@@ -70,6 +70,7 @@ func (n *journalNode) findings(now time.Time, checks ...func(*Target) []*Finding
 }
 
 func TestRealJournalShowsACrashBehindAWrongClock(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.JournalPrograms)
 	if !testbed.EmptyNode(t) {
 		return
@@ -111,6 +112,7 @@ func TestRealJournalShowsACrashBehindAWrongClock(t *testing.T) {
 
 // Each fault is logged at the lowest priority, between more ordinary lines than a command would print.
 func TestSuggestedJournalCommandsShowTheEvent(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.JournalPrograms)
 	if !testbed.EmptyNode(t) {
 		return

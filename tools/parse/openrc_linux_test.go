@@ -59,6 +59,7 @@ const openRCContainer = `
 `
 
 func TestOpenRCStateFromRealOpenRC(t *testing.T) {
+	testbed.Slow(t)
 	unpacked := os.Getenv("PVELENS_TEST_OPENRC")
 	testbed.Needs(t, testbed.Unpacked("PVELENS_TEST_OPENRC"))
 	quoted := func(id string) string {

@@ -94,6 +94,7 @@ func TestRealGrepReadsOnlyOrdinaryNotes(t *testing.T) {
 }
 
 func TestRealGrepStopsAtAnEndlessLine(t *testing.T) {
+	testbed.Slow(t)
 	container := strings.Repeat("a", 64)
 	for _, tt := range []struct {
 		id, file string

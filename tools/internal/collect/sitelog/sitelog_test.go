@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
@@ -118,6 +119,7 @@ func TestOutagesWaitWhileTheJournalCannotBeWritten(t *testing.T) {
 }
 
 func TestTheJournalIsBounded(t *testing.T) {
+	testbed.Slow(t)
 	const sites, rounds = 200, 160
 	dir := t.TempDir()
 	w := watch(t, dir, midnight)

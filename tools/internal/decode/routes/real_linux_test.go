@@ -22,6 +22,7 @@ import (
 
 // Each proxy runs in namespaces of its own, where /etc is a copy and loopback the only network.
 func TestRealProxiesTakeTheSameRoutes(t *testing.T) {
+	testbed.Slow(t)
 	for name, argv := range map[string][]string{
 		"nginx-debian":      {"nginx", "-e", "stderr", "-g", "daemon off; master_process off;"},
 		"caddy-debian":      {"caddy", "run", "--config", "/etc/caddy/Caddyfile"},

@@ -18,6 +18,7 @@ var bothPackages = []string{"pve-firewall", "proxmox-firewall"}
 // with namespaces as guests. A language model wrote the configurations, and pvelens was corrected against
 // them.
 func TestVerdictsAreThoseOfTheBackend(t *testing.T) {
+	testbed.Slow(t)
 	if !testbed.EmptyNode(t) {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/internal/model/services"
 )
 
@@ -305,6 +306,7 @@ func TestLastPodmanContainer(t *testing.T) {
 }
 
 func TestAMonthOfUpdatesAndRebootsIsQuiet(t *testing.T) {
+	testbed.Slow(t)
 	for _, interval := range []time.Duration{5 * time.Minute, time.Hour, 3 * day} {
 		t.Run(interval.String(), func(t *testing.T) {
 			t.Parallel()

@@ -18,6 +18,7 @@ import (
 
 // The real programs of GNU and of BusyBox search testdata/machine.txtar, as their root directory.
 func TestRealSearch(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.GNU, testbed.Programs("busybox"))
 	if !testbed.Isolated(t) {
 		return

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
@@ -107,6 +108,7 @@ func TestConfigAuditFilters(t *testing.T) {
 }
 
 func TestConfigAuditResolvesItsSubject(t *testing.T) {
+	testbed.Slow(t)
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	for want, spellings := range map[string][]string{
 		"guest/107":         {"107", "vaultwarden", "VaultWarden", "CT107", "ct:107", "lxc/107", "guest/107", "CT 107 (vaultwarden)", "107 on pve2", "pve2/107"},

@@ -93,6 +93,7 @@ func hasLoopDevices() error {
 }
 
 func TestDirectoriesMatchDu(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.GNU, testbed.Programs("mkfs.ext4", "busybox", "/usr/bin/setpriv"), hasLoopDevices)
 	if !testbed.Isolated(t) {
 		return

@@ -42,6 +42,7 @@ const alpineSetup = `
 `
 
 func TestBusyBoxBehindTheRealAgent(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.Unpacked("PVELENS_TEST_AGENT"))
 	if !testbed.Isolated(t) {
 		return

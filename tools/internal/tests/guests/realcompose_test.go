@@ -39,6 +39,7 @@ volumes:
 // Compose 1 writes no depends_on label, so that in a stopped stack nobody can tell a
 // job from a service; Compose 2 does.
 func TestRealCompose(t *testing.T) {
+	t.Parallel()
 	ctx, dir, ok := realEnv(t, "docker", "dockerd", "docker-compose", "docker-compose-2")
 	if !ok {
 		return

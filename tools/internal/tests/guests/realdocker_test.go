@@ -219,6 +219,7 @@ func realHost(l fixtures.Source) fixtures.Scenario {
 }
 
 func TestRealDocker(t *testing.T) {
+	t.Parallel()
 	ctx, dir, ok := realEnv(t, "docker", "dockerd")
 	if !ok {
 		return
@@ -307,6 +308,15 @@ func readsShop(t *testing.T, l local) {
 	}
 }
 
+// sendingEachCommandOnce is for machines that do not change, where a second run would show nothing new.
+func sendingEachCommandOnce(sc fixtures.Scenario) fixtures.Scenario {
+	sc.Machines = slices.Clone(sc.Machines)
+	for i, m := range sc.Machines {
+		sc.Machines[i].Source = &storingNode{Source: m.Source}
+	}
+	return sc
+}
+
 // askEverything makes each sample call about a host, a container and a VM, and runs the doctor.
 func askEverything(t *testing.T, sc fixtures.Scenario) {
 	t.Helper()
@@ -383,7 +393,7 @@ func TestNobodyStartsDocker(t *testing.T) {
 	sc := fixtures.Heimlabor()
 	sc.Machines = append(sc.Machines[:1:1], realHost(l).Machines...)
 	sc.Machines[0].Source = guests{sc.Machines[0].Source, l}
-	askEverything(t, sc)
+	askEverything(t, sendingEachCommandOnce(sc))
 	if now := runs(); now != "systemd-socket-" {
 		t.Errorf("a question started %s", now)
 	}
@@ -395,6 +405,7 @@ func TestNobodyStartsDocker(t *testing.T) {
 // A socket that is held for a stopped daemon, as systemd holds it, notices whoever
 // connects. No tool does, in any detail, nor does doctor.
 func TestNobodyConnectsForAStoppedDocker(t *testing.T) {
+	testbed.Slow(t)
 	testbed.Needs(t, testbed.Programs("docker"))
 	if !testbed.Isolated(t) {
 		return

@@ -13,6 +13,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools"
 	"pvelens/tools/ask"
@@ -98,6 +99,7 @@ func (m *multiUserLab) expectNews(want ...string) {
 }
 
 func TestAUsersFaultyDaemonAffectsOnlyTheirContainers(t *testing.T) {
+	testbed.Slow(t)
 	healthy := harness.NewRootlessDocker("host").Recorded["containers+2001"]
 	listed, _, _ := strings.Cut(healthy, "\x00qemu-docker-inspect")
 	for _, tt := range []struct {

@@ -12,6 +12,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
@@ -31,6 +32,7 @@ func alertState(state *history.Look, code, subject string) history.State {
 }
 
 func TestAlertsBecomeUnknownWithoutTheirEvidence(t *testing.T) {
+	testbed.Slow(t)
 	t.Parallel()
 	intact, _ := deepWatch(t, fixtures.Homelab(), nil)
 	if !intact.Watches() {

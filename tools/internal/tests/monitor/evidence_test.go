@@ -170,12 +170,21 @@ func TestGoodNewsNeedsEvidence(t *testing.T) {
 				}
 				return isNew
 			})
-			ask.Limited(runtime.GOMAXPROCS(0), untried, func(_ int, command string) {
+			ask.Limited(runtime.GOMAXPROCS(0), commandsToDamage(untried), func(_ int, command string) {
 				// A replay stays in memory until its test ends, so each command has a test of its own.
 				t.Run(command, func(t *testing.T) { damageReplies(t, sc, intact, command) })
 			})
 		})
 	}
+}
+
+// commandsToDamage leaves three in four to the exhaustive run, but never the one that every check uses.
+func commandsToDamage(sent []string) []string {
+	chosen := testbed.EveryNth(4, sent)
+	if slices.Contains(sent, "state") {
+		return show.AppendOnce(chosen, "state")
+	}
+	return chosen
 }
 
 // damageReplies repeats a scan with each kind of damage to one command's replies.

@@ -10,6 +10,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
@@ -178,6 +179,7 @@ func TestStatusCountsTheSitesOfALostNodeAsItsAlertDoes(t *testing.T) {
 }
 
 func TestASingleWatchSendsALostNodeOnce(t *testing.T) {
+	testbed.Slow(t)
 	withCluster(t, clusterNodes[:2], func(m *monitored, _ *clusterModel) {
 		m.stop()
 		m.deadNodes["cedar"] = true

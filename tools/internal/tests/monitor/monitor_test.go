@@ -86,6 +86,7 @@ func (m *monitored) variant(name string, entries map[string]string) fixtures.Sce
 
 func withMonitorOf(t *testing.T, scenario func(*monitored) fixtures.Scenario, story func(m *monitored)) {
 	testbed.Needs(t, testbed.GNU) // a scenario cannot skip this test from inside the bubble
+	testbed.QuickOneIn(t, 8)
 	synctest.Test(t, func(t *testing.T) {
 		m := &monitored{homelabModel: newHomelabModel(), t: t, dir: t.TempDir(), began: time.Now(), scenario: scenario}
 		m.apply()

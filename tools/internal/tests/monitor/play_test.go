@@ -16,6 +16,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
@@ -244,6 +245,7 @@ type act struct {
 // A cluster lives for two weeks, and somebody looks every hour. What is done is told once,
 // and nothing else is. Only the first acts are played, except in the exhaustive run.
 func TestTwoWeeksAreToldOnce(t *testing.T) {
+	testbed.Slow(t)
 	t.Parallel()
 	whole := os.Getenv("PVELENS_TEST_ALL") == "true" && !testing.Short()
 	h := newHome(time.Date(2026, 11, 2, 8, 0, 0, 0, time.UTC))

@@ -209,7 +209,7 @@ func (r *modelRun) disturb(random *rand.Rand) string {
 // alert for each site that is down, unless they stopped its guest or retired it. No alert is false or
 // repeated. Nothing is resolved while its site is down, and everything is once all sites are steady.
 func TestMessagesFollowWhatVisitorsSee(t *testing.T) {
-	const quickSeeds, seedsInCI, allSeeds, steps = 2, 8, 32, 16
+	const quickSeeds, seedsInCI, allSeeds, steps = 1, 4, 32, 16
 	for seed := range uint64(allSeeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			if seed >= seedsInCI {

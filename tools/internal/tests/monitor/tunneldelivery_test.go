@@ -116,7 +116,7 @@ func wantOnlyRepairToResolve(t *testing.T, outage, repair fixtures.Scenario) {
 	if repaired, _ := deepWatch(t, repair, nil); !resolves(repaired) {
 		t.Errorf("the repair resolves no outage: %q", falseNews(broken, repaired))
 	}
-	for _, command := range sent {
+	for _, command := range commandsToDamage(sent) {
 		if damaged, _ := deepWatch(t, outage, harness.UnreadableReply.To(command)); resolves(damaged) {
 			t.Errorf("the outage resolves if %s fails", command)
 		}

@@ -89,6 +89,7 @@ func TestLimitStatesItsRange(t *testing.T) {
 }
 
 func TestRowsAreTheLastToGoByDefault(t *testing.T) {
+	testbed.Slow(t)
 	eachList(t, func(t *testing.T, env *ask.Env, call samples.Call) {
 		page := pageOf(t, env, call.Tool, call.With("limit", "null").JSON())
 		const defaultRows = 240

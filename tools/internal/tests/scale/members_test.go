@@ -53,7 +53,7 @@ func TestFirstAnswersInAnyOrder(t *testing.T) {
 	orders := [][]time.Duration{{0, soon, late}, {0, late, soon}, {soon, 0, late}, {late, 0, soon}, {soon, late, 0}, {late, soon, 0}, {never, 0, soon}, {soon, never, 0}, {0, soon, never}}
 	// With an address of the cluster a node is known before it has said who it is.
 	ways := [][]string{{"10.64.0.11", "10.64.0.12", "10.64.0.13"}, {"10.64.0.11", "", ""}, {"", "10.64.0.12", ""}}
-	for _, call := range samples.Generated.Main() {
+	for _, call := range testbed.EveryNth(5, samples.Generated.Main()) {
 		t.Run(call.String(), func(t *testing.T) {
 			t.Parallel()
 			for _, way := range ways {

@@ -182,13 +182,17 @@ func (c coverage) reachesEverything(t *testing.T) {
 	}
 }
 
-// matchesCoveringFile fails if the covering set is stale. With -update, it writes the set.
-func (c coverage) matchesCoveringFile(t *testing.T) {
+func storedCoveringSet(t *testing.T) []string {
 	text, err := os.ReadFile(coveringFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	listed := strings.Fields(string(text))
+	return strings.Fields(string(text))
+}
+
+// matchesCoveringFile fails if the covering set is stale. With -update, it writes the set.
+func (c coverage) matchesCoveringFile(t *testing.T) {
+	listed := storedCoveringSet(t)
 	if *harness.Update {
 		if err := os.WriteFile(coveringFile, []byte(strings.Join(c.coveringSet(listed), "\n")+"\n"), 0o644); err != nil {
 			t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/internal/tests/harness"
 	"pvelens/tools/show"
 )
@@ -20,13 +21,17 @@ var knownWrong = []string{}
 // TestScenariosAreJudgedRightly asks each cluster of fixtures/scenarios its own
 // questions and holds the answers against what its entry right says. No advice
 // in them destroys anything. In CI, it also audits the covering set, and checks that the set
-// has all that any answer has. The exhaustive recipe and -update audit every scenario.
+// has all that any answer has. The exhaustive recipe and -update audit every scenario. A plain
+// `go test` asks only the covering set.
 func TestScenariosAreJudgedRightly(t *testing.T) {
 	names := scenarios.Names()
 	for _, name := range knownWrong {
 		if !slices.Contains(names, name) {
 			t.Errorf("knownWrong names %s, which is no scenario", name)
 		}
+	}
+	if testbed.IsQuick() && !*harness.Update {
+		names = storedCoveringSet(t)
 	}
 	audits := os.Getenv("CI") == "true" || *harness.Update
 	audited := show.Either(*harness.Update, names, scenarios.Sample())

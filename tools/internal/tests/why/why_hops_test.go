@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/internal/answer/conclusion"
 	"pvelens/tools/internal/tests/harness"
 )
@@ -23,6 +24,7 @@ func besideDocker(g *harness.DockerGuest, socket, admitted string) {
 }
 
 func TestAMismatchBehindAProxyIsTheCauseInStatusAndWhy(t *testing.T) {
+	testbed.Slow(t)
 	for name, tt := range map[string]struct {
 		guest           func() *harness.DockerGuest
 		change          func(*harness.DockerGuest)
@@ -58,6 +60,7 @@ func TestAMismatchBehindAProxyIsTheCauseInStatusAndWhy(t *testing.T) {
 
 // A sound hop is not blamed whether the site works, fails for another reason, or is not asked.
 func TestASoundHopStaysQuiet(t *testing.T) {
+	testbed.Slow(t)
 	for name, tt := range map[string]struct {
 		guest  func() *harness.DockerGuest
 		change func(*harness.DockerGuest)

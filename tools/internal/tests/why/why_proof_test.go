@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/tests/harness"
@@ -74,6 +75,7 @@ func sweepHarmless[Lab interface {
 }](t *testing.T, newLab func(*testing.T) Lab, outages map[string]outageCase[Lab], harmless map[string]func(Lab)) {
 	for name, outage := range outages {
 		t.Run(name, func(t *testing.T) {
+			testbed.QuickOneIn(t, 6)
 			t.Parallel()
 			verdictWith := func(add func(Lab)) string {
 				lab := newLab(t)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pvelens/fixtures/scenarios"
+	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/internal/answer/conclusion"
 	"pvelens/tools/internal/tests/harness"
@@ -38,6 +39,7 @@ func afterScans(t *testing.T, states ...func(plainLab)) *tools.DiagnosisReport {
 }
 
 func TestAFindingThatASiteWorkedWithIsNoCause(t *testing.T) {
+	testbed.Slow(t)
 	for name, fault := range map[string]func(plainLab){
 		"a shared MAC address": func(l plainLab) { l[notesConfig] += sharedMAC; l[appsConfig] = appsGuest + sharedMAC },
 		"a missing bridge":     func(l plainLab) { l[notesConfig] = strings.Replace(l[notesConfig], "vmbr0", "vmbr9", 1) },
