@@ -130,6 +130,11 @@ func TestDocsExpandedArguments(t *testing.T) {
 	b.WriteString(expandedHeader)
 	for _, f := range forms {
 		fmt.Fprintf(&b, "\n%s: role %s%s, rights %s, effect %s\n", f.ID, f.Role, show.If(f.OnPBS, " and pbs"), f.Rights, f.Effect)
+		for _, p := range f.Evidence() {
+			if p.Effect != allowlist.None && !strings.Contains(string(f.Effect), string(p.Effect)) {
+				fmt.Fprintf(&b, "# Also has the effect %s: %s\n", p.Effect, p.Does)
+			}
+		}
 		for _, word := range f.Argv {
 			pieces := alternatives(word)
 			if strings.Join(pieces, "") != word {

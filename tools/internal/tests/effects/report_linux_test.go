@@ -115,15 +115,15 @@ func (r report) String() string {
 	row := func(count int, text string) {
 		fmt.Fprintf(&b, "%5d  %s\n", count, strings.Join(lineOfWords.FindAllString(text, -1), "\n       "))
 	}
-	fmt.Fprintf(&b, "\n%d of %d commands did real work.\n\nEffects (see SECURITY.md)\n", r.observed(), len(r))
+	fmt.Fprintf(&b, "\n%d of %d commands were observed doing real work.\n\nCommands by effect; one can have several (see SECURITY.md)\n", r.observed(), len(r))
 	row(len(r.ids(func(one result) bool { return one.undeclared > 0 })), "Undeclared")
-	row(len(r.ids(func(one result) bool { return one.gap == noGap && len(one.declared)+one.undeclared == 0 })), "None, among those that did real work")
+	row(len(r.ids(func(one result) bool { return one.gap == noGap && len(one.declared)+one.undeclared == 0 })), "Observed without any effect")
 	for _, d := range declarations {
 		if ids := r.ids(func(one result) bool { return slices.Contains(one.declared, d.name) }); ids != nil {
 			row(len(ids), d.name)
 		}
 	}
-	b.WriteString("\nNot counted as observed\n")
+	b.WriteString("\nNot counted as observed; whatever they did was still checked\n")
 	for _, g := range gaps[1:] {
 		if ids := r.ids(func(one result) bool { return one.gap == g }); ids != nil {
 			row(len(ids), string(g)+": "+strings.Join(ids, " "))
