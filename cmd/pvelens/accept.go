@@ -22,7 +22,7 @@ import (
 
 const acceptHelp = `Snoozes a current finding until a date. status only counts it and watch sends no alert, unless it gets worse. Without an argument, lists the accepted findings.
 
-SUBJECT is a guest's name or VMID, a node, storage, disk, mount point, container or site, or tag:TAG. pvelens status --why prints CODE:SUBJECT below each problem.
+SUBJECT is a guest's name or VMID, a node, storage, disk, mount point, container or site, or tag:TAG. pvelens status -o wide prints CODE:SUBJECT below each problem.
 
 For a service, port, mount or device that has gone, omit --until to make the new state normal.
 
@@ -41,7 +41,7 @@ func (a *app) acceptCommand() *cobra.Command {
 			return usage("accept takes one CODE:SUBJECT; unexpected argument %q", args[1])
 		}
 		if len(args) == 0 && (*end || *until != "") {
-			return usage("accept needs a CODE:SUBJECT").WithHint("pvelens status --why prints one below each problem")
+			return usage("accept needs a CODE:SUBJECT").WithHint("pvelens status -o wide prints one below each problem")
 		}
 		return nil
 	}
@@ -158,7 +158,7 @@ func parseAcceptSelector(text string) (acceptSelector, error) {
 	}
 	if !judge.Known(selector.Code) {
 		codes := show.Each(judge.Catalogue, func(r judge.Rule) string { return r.Code })
-		hint := cmp.Or(show.DidYouMean(selector.Code, codes), "pvelens status --why prints CODE:SUBJECT below each problem")
+		hint := cmp.Or(show.DidYouMean(selector.Code, codes), "pvelens status -o wide prints CODE:SUBJECT below each problem")
 		return acceptSelector{}, usage("unknown finding code %s", selector.Code).WithHint("%s", hint)
 	}
 	return acceptSelector{selector}, nil
@@ -282,7 +282,7 @@ func (s acceptSelector) suggestion(l *history.Look) string {
 		}
 	}
 	if len(subjects) == 0 {
-		return "pvelens status --why prints CODE:SUBJECT below each problem"
+		return "pvelens status -o wide prints CODE:SUBJECT below each problem"
 	}
 	return s.Code + " is reported for " + show.Few(subjects)
 }

@@ -129,7 +129,7 @@ func (s *page) attention(r *judge.Status, command string) {
 	s.WriteString("\n")
 	s.say(0, s.Paint(show.Bold, r.Sentence))
 	last := "For " + show.Either(len(r.Needs) > 0, "the full list and what to do", "details") + ", run: " + s.Paint(show.Cyan, command)
-	for i, n := range firstScreen(r.Needs) {
+	for i, n := range firstScreen(r.Needs, fewNeeds) {
 		var item strings.Builder
 		s.Hang(&item, tones[n.When], "  -", detailIndent, n.Who+": "+s.Local(show.Sentence(cmp.Or(n.Summary, n.What))))
 		if text := s.String() + item.String() + last; i > 0 && firstLines(text, s.Width, summaryRows) != text {

@@ -47,7 +47,7 @@ func TestInitFindsTheCluster(t *testing.T) {
 	}
 	node := fmt.Sprintf("ssh://%s@pve1:%d", l.user, l.ports["node"])
 	assertContainsAll(t, out, "Found cluster heimlabor with 17 guests.", "pve1  connected via "+node, "pve2  not connected: ",
-		`backup_servers = ["root@`, "pvelens status --why")
+		`backup_servers = ["root@`, "pvelens status -o wide")
 	assertContainsAll(t, l.get("conf/profiles.toml"), fmt.Sprintf(`nodes = [%q,"%s@pve2","%[2]s@pve3"]`, node, l.user),
 		"\n# ssh_user", "\nidentity_file", `permitted_networks = ["192.168.20.0/24"`)
 }
@@ -91,7 +91,7 @@ func TestInitOnANodeVerifiesItsOwnHostKey(t *testing.T) {
 
 	l.put("etc/ssh/ssh_host_ed25519_key.pub", l.get("host.pub"))
 	_, out = l.runInit(l.user + "@localhost")
-	assertContainsAll(t, out, "Found cluster heimlabor", "pvelens status --why")
+	assertContainsAll(t, out, "Found cluster heimlabor", "pvelens status -o wide")
 }
 
 func TestInitExplainsErrorsInAlertsAndLeavesThemOff(t *testing.T) {

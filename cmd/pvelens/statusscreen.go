@@ -12,9 +12,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// Limits that keep the status to about one screen. --why lifts the first two.
+// Limits that keep the status to about one screen. -o wide lifts all but the widths.
 const (
-	mostNeeds   = 5
+	mostNeeds   = 10
+	fewNeeds    = 5 // so many all get their advice
+	mostAdvised = 3 // of a longer list
 	mostLines   = 2 // of each kind of note
 	screenWidth = 80
 	widest      = 100 // longer lines are hard to read
@@ -61,7 +63,7 @@ func (s *page) lines(label string, c show.Colour, texts []string) {
 	}
 }
 
-// firstFew shortens a list of notes unless --why was given.
+// firstFew shortens a list of notes unless -o wide was given.
 func (s *page) firstFew(texts []string) []string {
 	if s.why || len(texts) <= mostLines+1 {
 		return texts
@@ -91,7 +93,7 @@ func (s *page) status(r *judge.Status) {
 	s.lines("Caution", show.Yellow, r.Careful)
 	hasCaveat := slices.ContainsFunc(r.Skipped, func(c judge.SkippedChecks) bool { return caveatReasons[c.Cause] != "" })
 	if !s.why && (hasCaveat || len(r.Needs)+len(r.NotKnown) > 0) {
-		fmt.Fprintf(s, "\nDetails: %s\n", s.Paint(show.Cyan, "pvelens status --why"))
+		fmt.Fprintf(s, "\nDetails: %s\n", s.Paint(show.Cyan, "pvelens status -o wide"))
 	}
 }
 
@@ -146,11 +148,11 @@ func (s *page) limits(uninspected []judge.Uninspected, skipped []judge.SkippedCh
 	s.lines("Skipped", show.Dim, texts)
 }
 
-// needs writes the items under their deadlines.
+// needs writes the items under their deadlines. A long list gives up advice before it gives up items.
 func (s *page) needs(all []judge.Need) {
-	shown := all
-	if !s.why {
-		shown = firstScreen(all)
+	shown, advised := all, all
+	if !s.why && len(all) > fewNeeds {
+		shown, advised = firstScreen(all, mostNeeds), firstScreen(all, mostAdvised)
 	}
 	when := ""
 	for _, n := range shown {
@@ -160,7 +162,11 @@ func (s *page) needs(all []judge.Need) {
 		} else if s.why {
 			s.WriteString("\n")
 		}
-		s.need(n)
+		if slices.ContainsFunc(advised, func(other judge.Need) bool { return other.Selector() == n.Selector() }) {
+			s.need(n)
+		} else {
+			s.opening(n)
+		}
 	}
 	if more := len(all) - len(shown); more > 0 {
 		fmt.Fprintf(s, "  and %d more\n", more)
@@ -169,9 +175,9 @@ func (s *page) needs(all []judge.Need) {
 
 // firstScreen picks the items to show, in their order. Within one deadline, repeats of a code
 // are dropped first, so that ten stale backups do not hide a failing disk.
-func firstScreen(all []judge.Need) []judge.Need {
+func firstScreen(all []judge.Need, most int) []judge.Need {
 	shown := slices.Clone(all)
-	for len(shown) > mostNeeds {
+	for len(shown) > most {
 		last := len(shown) - 1
 		drop := last
 		for i := last; i > 0 && shown[i].When == shown[last].When; i-- {
@@ -185,12 +191,16 @@ func firstScreen(all []judge.Need) []judge.Need {
 	return shown
 }
 
-func (s *page) need(n judge.Need) {
+func (s *page) opening(n judge.Need) {
 	subject, rest := n.Opening()
 	s.say(needIndent, s.Paint(show.Bold, subject)+s.Local(rest))
 	if len(n.Also) > 0 {
 		s.say(detailIndent, "Same for "+show.Few(n.Also)+".")
 	}
+}
+
+func (s *page) need(n judge.Need) {
+	s.opening(n)
 	if s.why {
 		s.notes("Related: ", n.More)
 		s.say(detailIndent, n.Why)

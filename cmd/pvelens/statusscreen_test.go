@@ -17,7 +17,7 @@ func TestFirstScreenPrefersDifferentProblems(t *testing.T) {
 			}
 			return judge.Need{Code: code, When: judge.ThisWeek}
 		})
-		if got := strings.Join(show.Each(firstScreen(needs), func(n judge.Need) string { return n.Code }), ""); got != want {
+		if got := strings.Join(show.Each(firstScreen(needs, fewNeeds), func(n judge.Need) string { return n.Code }), ""); got != want {
 			t.Errorf("%s: got %s, want %s", all, got, want)
 		}
 	}
