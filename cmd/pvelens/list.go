@@ -3,6 +3,8 @@ package main
 import (
 	"io"
 	"reflect"
+	"slices"
+	"strings"
 
 	"pvelens/tools"
 	"pvelens/tools/judge"
@@ -25,6 +27,7 @@ type list struct {
 	tables    []show.Table
 	wholeRows bool // the user chose the columns, so none is left out or shortened
 	hasAdvice bool // advice was removed before the tables were made
+	isReport  bool // its advice is the answer, and only tables with key columns are shortened
 }
 
 // listOf lays out a result. It may remove findings from it.
@@ -33,7 +36,7 @@ func (a *app) listOf(r show.Tabler) list {
 		table := show.Picked(tools.Items(r), fields).Noted(omittedRows(r)...)
 		return list{tables: []show.Table{table}, wholeRows: true}
 	}
-	var l list
+	l := list{isReport: !isList(r)}
 	if containers, ok := r.(*tools.ContainerList); ok && !a.why {
 		// Nearly every container earns a hint about health checks or published ports.
 		problems := show.Only(containers.Findings, func(f judge.Finding) bool { return f.Severity != judge.Info })
@@ -44,31 +47,68 @@ func (a *app) listOf(r show.Tabler) list {
 	return l
 }
 
-// printList prints one line for each row, and no advice. --detail detailed prints whole rows,
-// on several lines if necessary, and --why adds the advice to those.
+// printList prints one line for each row, and no advice. --detail detailed prints every table and
+// whole rows, on several lines if necessary, and -o wide adds the advice to those.
 func (a *app) printList(l list) error {
 	screen := a.screen()
 	if a.why {
 		return screen.Print(a.out, l.tables...)
 	}
-	hasAdvice, wasShortened := l.hasAdvice, false
-	compact := show.Each(l.tables, func(table show.Table) show.Table {
-		table, advice := table.WithoutAdvice()
-		hasAdvice = hasAdvice || advice
-		if l.wholeRows || a.detail == "detailed" {
-			return table
+	isDetailed := a.detail == "detailed"
+	left := omissions{advice: l.hasAdvice}
+	var shown []show.Table
+	for _, table := range l.tables {
+		if table.WideOnly != "" && !isDetailed {
+			left.tables = show.AppendOnce(left.tables, table.WideOnly)
+			continue
 		}
-		table, shortened := screen.Compact(table)
-		wasShortened = wasShortened || shortened
-		return table
-	})
-	if err := screen.Print(a.out, compact...); err != nil {
+		if plain, hadAdvice := table.WithoutAdvice(); hadAdvice && !l.isReport {
+			table, left.advice = plain, true
+		}
+		if !l.wholeRows && !isDetailed && screen.Width > 0 {
+			table = left.fit(screen, table, !l.isReport || table.KeyColumns != nil)
+		}
+		shown = append(shown, table)
+	}
+	if err := screen.Print(a.out, shown...); err != nil || left.String() == "" {
 		return err
 	}
-	omitted := show.Join(" and ", show.If(hasAdvice, "advice"), show.If(wasShortened, "what did not fit"))
-	if omitted == "" {
-		return nil
-	}
-	_, err := io.WriteString(a.out, "\n"+screen.Paint(show.Dim, "Add --why to see "+omitted+".")+"\n")
+	footer := strings.Join(show.Wrap("Add -o wide to see "+left.String()+".", screen.Width), "\n")
+	_, err := io.WriteString(a.out, "\n"+screen.Paint(show.Dim, footer)+"\n")
 	return err
+}
+
+// omissions are what -o wide adds to a screen.
+type omissions struct {
+	advice, cutText bool
+	tables, columns []string
+}
+
+// fit removes the finding codes from a table, may shorten each row to one line, and records the loss.
+func (o *omissions) fit(screen show.Terminal, table show.Table, oneLine bool) show.Table {
+	fitted := table
+	if i := slices.Index(table.Columns, "code"); i > 0 {
+		without := func(cells []string) []string { return slices.Concat(cells[:i], cells[i+1:]) }
+		fitted.Columns, fitted.Rows = without(table.Columns), show.Each(table.Rows, without)
+	}
+	if oneLine {
+		fitted, _ = screen.Compact(fitted)
+	}
+	for i, head := range table.Columns {
+		kept := slices.Index(fitted.Columns, head)
+		for n, row := range table.Rows {
+			switch {
+			case i >= len(row) || row[i] == "":
+			case kept < 0:
+				o.columns = show.AppendOnce(o.columns, strings.ToUpper(strings.TrimPrefix(head, ">")))
+			case screen.Local(fitted.Rows[n][kept]) != screen.Local(row[i]):
+				o.cutText = true
+			}
+		}
+	}
+	return fitted
+}
+
+func (o omissions) String() string {
+	return show.Join(", ", slices.Concat([]string{show.If(o.advice, "advice"), show.If(o.cutText, "full text")}, o.tables, o.columns)...)
 }

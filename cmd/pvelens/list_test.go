@@ -69,7 +69,7 @@ func TestEveryListHasOneLinePerRow(t *testing.T) {
 				if err := a.printList(list{tables: []show.Table{{Columns: table.Columns, Rows: table.Rows}}}); err != nil {
 					t.Fatal(err)
 				}
-				block, _, _ := strings.Cut(out.String(), "\nAdd --why")
+				block, _, _ := strings.Cut(out.String(), "\nAdd -o wide")
 				lines := strings.Split(strings.TrimSuffix(block, "\n"), "\n")
 				tooWide := slices.ContainsFunc(lines, func(line string) bool { return show.Columns(line) > 80 })
 				if len(lines) != 1+len(table.Rows) || tooWide || !strings.Contains(screen, block) {
@@ -95,15 +95,15 @@ func TestListsPrintAdviceOnlyWithWhy(t *testing.T) {
 		"containers": "health check", "backups": "vzdump 107", "disks": "Replace the disk", "config-audit": "pct set 106", "updates": "apt dist-upgrade",
 	} {
 		_, plain, _ := onDemo(t, command)
-		if strings.Contains(plain, advice) || strings.Contains(plain, "→") || strings.Count(plain, "Add --why to see advice") != 1 {
+		if strings.Contains(plain, advice) || strings.Contains(plain, "→") || strings.Count(plain, "Add -o wide to see advice") != 1 {
 			t.Errorf("%s:\n%s", command, plain)
 		}
 		_, why, _ := onDemo(t, command+" --why")
-		if !strings.Contains(why, advice) || strings.Contains(why, "Add --why") || strings.Contains(why, "…") {
+		if !strings.Contains(why, advice) || strings.Contains(why, "Add -o wide") || strings.Contains(why, "…") {
 			t.Errorf("%s --why:\n%s", command, why)
 		}
 	}
-	if _, out, _ := onDemo(t, "vms"); strings.Contains(out, "Add --why to see advice") {
+	if _, out, _ := onDemo(t, "vms"); strings.Contains(out, "Add -o wide to see advice") {
 		t.Errorf("advice is announced, but there is none:\n%s", out)
 	}
 }

@@ -51,13 +51,7 @@ func (a *app) show(r show.Tabler) error {
 		}
 		return a.writeHead(a.err, r.Head())
 	}
-	var err error
-	if isList(r) {
-		err = a.printList(a.listOf(r))
-	} else {
-		err = a.screen().Print(a.out, r.Tables()...)
-	}
-	if err != nil {
+	if err := a.printList(a.listOf(r)); err != nil {
 		return err
 	}
 	return a.showHead(r.Head())
@@ -117,13 +111,13 @@ func (a *app) noteVMRoutes(h *show.Answer) {
 
 func (a *app) showHead(h *show.Answer) error { return a.writeHead(a.out, h) }
 
-// writeHead says in one line that a result is incomplete. With --why it lists each source
+// writeHead says in one line that a result is incomplete. With -o wide it lists each source
 // that could not be read.
 func (a *app) writeHead(w io.Writer, h *show.Answer) error {
 	b := page{Terminal: a.screen()}
 	if !h.Complete {
 		b.WriteString("\n")
-		b.say(0, b.Paint(show.Yellow, "This answer is incomplete")+silent(h.Problems)+"."+show.If(!a.why, " See --why."))
+		b.say(0, b.Paint(show.Yellow, "This answer is incomplete")+silent(h.Problems)+"."+show.If(!a.why, " See -o wide."))
 		outdated := slices.ContainsFunc(h.Problems, func(p show.Problem) bool { return p.Cause == show.CauseGateOutdated })
 		if outdated && !a.why {
 			b.say(0, "The gate is outdated. To update it, "+allowlist.GateUpdateHint)
