@@ -17,6 +17,8 @@ type CapacityList struct {
 	show.Answer
 	show.Page
 	Items []judge.Capacity `json:"items"`
+
+	templates templateCounts
 }
 
 // Sentence says where there is most memory for a new guest.
@@ -37,9 +39,28 @@ func (l *CapacityList) Sentence() string {
 	return l.Part("nodes") + "Memory for new guests: " + show.Join("; ", show.Few(left), show.If(len(unknown) > 0, "unknown on "+show.Few(unknown))) + "."
 }
 
-// Tables shows the capacities to people, a table a node.
+// Tables compares the nodes, or shows the details of the only one.
 func (l *CapacityList) Tables() []show.Table {
-	out := []show.Table{}
+	head := show.Table{Title: l.Sentence()}
+	details := l.nodeTables()
+	if len(l.Items) > 1 {
+		rows := show.ProblemsFirst(l.Items, func(c judge.Capacity) bool { return len(c.Findings) > 0 || !estate.ValueOr(c.Online, false) })
+		head = show.TableOf(l.Sentence(), rows, "node cluster state() cpus=cpu_count cpu=cpu_ratio >memory() >rootfs() >temp() >swap()",
+			func(c judge.Capacity) string { return nodeState(c.NodeUse) },
+			func(c judge.Capacity) string { return show.Memory(c.MemoryUsedBytes, c.MemoryTotalBytes) },
+			func(c judge.Capacity) string { return show.Memory(c.RootfsUsedBytes, c.RootfsTotalBytes) },
+			func(c judge.Capacity) string { return show.Count(c.CPUTemperatureC, "°C") },
+			func(c judge.Capacity) string { return show.Memory(c.SwapUsedBytes, estate.Positive(c.SwapTotalBytes)) },
+		).Noted("Used memory includes any ZFS cache. For details, run `pvelens capacity NODE`.")
+		for i := range details {
+			details[i].WideOnly = "each node's load, sensors and filesystems"
+		}
+	}
+	found := judge.Found{Findings: slices.Concat(show.Each(l.Items, func(c judge.Capacity) []judge.Finding { return c.Findings })...)}
+	return append(found.Below(head.Noted(pageNote(l.Page, "nodes"))), details...)
+}
+
+func (l *CapacityList) nodeTables() (out []show.Table) {
 	named := func(name, value string) string { return show.If(value != "", name+" "+value) }
 	for _, c := range l.Items {
 		t := show.Table{Title: c.Node, Columns: []string{"resource", ">used", ">total", "notes"}}
@@ -63,16 +84,12 @@ func (l *CapacityList) Tables() []show.Table {
 		row("  for new guests", "", show.Bytes(c.MemoryForNewGuestsBytes), "")
 		row("swap", show.Bytes(c.SwapUsedBytes), show.Bytes(c.SwapTotalBytes), "")
 		row("rootfs", show.Bytes(c.RootfsUsedBytes), show.Bytes(c.RootfsTotalBytes), "")
-		row("guests"+show.If(c.GuestsRunning != nil, " running"), show.Count(c.GuestsRunning, ""), fmt.Sprint(c.GuestsTotal), "")
+		row("guests"+show.If(c.GuestsRunning != nil, " running"), show.Count(c.GuestsRunning, ""), fmt.Sprint(c.GuestsTotal-l.templates.on(c.NodeUse)), "")
 		row("configured cores", show.Count(c.ConfiguredCPUs, ""), cores, show.Count(c.CPUOvercommitRatio, "times"))
 		row("configured memory", show.Bytes(c.ConfiguredMemoryBytes), memory, show.Count(c.MemoryOvercommitRatio, "times"))
 		cpu, io, mem := show.Count(c.PressureCPU, ""), show.Count(c.PressureIO, ""), show.Count(c.PressureMem, "")
 		row("pressure", "", "", show.Join(" ", named("cpu", cpu), named("io", io), named("memory", mem)))
-		t.Notes = append(t.Notes, judge.FindingLines(c.Findings)...)
 		out = append(append(out, t), c.HardwareTables()...)
-	}
-	if l.Returned < l.Total {
-		out = append(out, show.Table{Notes: []string{l.Page.Note("nodes")}})
 	}
 	return out
 }
@@ -92,7 +109,7 @@ var getNodeCapacity = Define("get_node_capacity", "Show node capacity",
 		if err != nil {
 			return nil, err
 		}
-		out := &CapacityList{}
+		out := &CapacityList{templates: countTemplates(inv)}
 		sites, out.Page = show.Cut(sites, in.Offset, in.Limit)
 		out.Items = ask.Each(sites, func(at ask.Site) judge.Capacity {
 			unreportedGuestsOf(s, at)

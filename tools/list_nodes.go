@@ -1,6 +1,8 @@
 package tools
 
 import (
+	"strconv"
+
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
@@ -15,24 +17,43 @@ type NodeList struct {
 	Quorate *bool    `json:"quorate,omitempty"`
 	show.Page
 	Items []estate.Node `json:"items"`
+
+	templates templateCounts
+}
+
+// templateCounts holds the number of templates by cluster and node. JSON counts them as guests, and screens do not.
+type templateCounts map[[2]string]int
+
+func countTemplates(inv *ask.Inventory) templateCounts {
+	counts := templateCounts{}
+	for _, g := range inventoryGuests(inv) {
+		counts[[2]string{g.Cluster, g.Node}] += estate.BoolInt(g.Template)
+	}
+	return counts
+}
+
+func (c templateCounts) on(n estate.NodeUse) int { return c[[2]string{n.Cluster, n.Node}] }
+
+func nodeState(n estate.NodeUse) string {
+	if n.Online == nil {
+		return estate.Unknown
+	}
+	return show.Either(*n.Online, "online", "offline")
 }
 
 // Tables shows the nodes to people.
 func (l *NodeList) Tables() []show.Table {
 	const lost = "The cluster has no quorum. Guests cannot be started or changed, and the state of other nodes is unknown."
-	t := show.TableOf("", l.Items, "node online pve=pve_version cpus=cpu_count cpu=cpu_ratio >memory() >rootfs() up=uptime_s guests ssh() cluster",
+	state := func(n estate.Node) string { return nodeState(n.NodeUse) }
+	rows := show.ProblemsFirst(l.Items, func(n estate.Node) bool { return !estate.ValueOr(n.Online, false) })
+	headline := show.Join(" ", countByState(l.Page, "node", rows, state), show.If(!estate.ValueOr(l.Quorate, true), lost))
+	t := show.TableOf(headline, rows, "node state() pve=pve_version cpus=cpu_count cpu=cpu_ratio >memory() >rootfs() up=uptime_s >guests() ssh() cluster", state,
 		func(n estate.Node) string { return show.Memory(n.MemoryUsedBytes, n.MemoryTotalBytes) },
 		func(n estate.Node) string { return show.Disk(n.RootfsUsedBytes, n.RootfsTotalBytes) },
-		func(n estate.Node) string {
-			if n.SSHDestination == n.Node {
-				return ""
-			}
-			return n.SSHDestination
-		},
-	).Noted(l.Page.Note("nodes"), l.cacheNote())
-	if l.Quorate != nil && !*l.Quorate {
-		t = t.Noted(lost)
-	}
+		func(n estate.Node) string { return strconv.Itoa(n.Guests - l.templates.on(n.NodeUse)) },
+		func(n estate.Node) string { return show.If(n.SSHDestination != n.Node, n.SSHDestination) },
+	).Noted(pageNote(l.Page, "nodes"), l.cacheNote())
+	t.KeyColumns = []string{"node", "state", "pve", "cpus", "cpu", "memory", "up", "guests"}
 	return []show.Table{t}
 }
 
@@ -62,7 +83,7 @@ var listNodes = Define("list_nodes", "List Proxmox nodes",
 	"Lists the Proxmox nodes with their online state, version, uptime, usage and number of guests. "+
 		"Used memory includes the ZFS cache; use get_node_capacity to see what is really free.",
 	with(inventory(0), func(s *ask.Session, inv *ask.Inventory, in listNodesIn) (*NodeList, error) {
-		out := &NodeList{}
+		out := &NodeList{templates: countTemplates(inv)}
 		var rows []estate.Node
 		for _, c := range inv.Clusters {
 			s.OfflineNodes(c, "")

@@ -22,6 +22,8 @@ type siteList struct {
 	// NotInspected names the machines whose routes may be missing, each with the reason.
 	NotInspected     []string `json:"not_inspected,omitempty"`
 	MoreNotInspected int      `json:"more_not_inspected,omitempty"`
+
+	probeNote string
 }
 
 type listSitesIn struct {
@@ -53,7 +55,8 @@ var listSites = Define("list_sites", "List web sites with their routes and certi
 			plan.Ask(s, asked, sitecheck.Diagnosis)
 			askRedirectTargets(s, plan, asked, nil)
 		} else {
-			out.InShort += " States, addresses and certificates need probe = true in the profile."
+			out.probeNote = "States, addresses and certificates need probe = true in the profile."
+			out.InShort += " " + out.probeNote
 			for _, site := range chosen {
 				site.Front.Skip = "probes are off"
 			}
@@ -106,8 +109,26 @@ func sitesMatching(all []*uptime.Site, name string) []*uptime.Site {
 	})
 }
 
-// Tables shows each site as a block.
+// Tables has a row for each site, the worst first, or shows the details of the only one.
 func (l *siteList) Tables() []show.Table {
-	footer := show.Table{}.Noted(l.InShort, show.If(l.Returned < l.Total, l.Page.Note("sites"))).Noted(show.Beside("Not inspected", l.NotInspected...)...)
-	return append(show.Each(l.Items, uptime.Description.Table), footer)
+	rows := show.ProblemsFirst(l.Items, func(d uptime.Description) bool { return d.Row.Certificate != "" && d.Row.Certificate != uptime.Valid })
+	show.Sort(rows, func(a, b uptime.Description) int { return a.State.Rank() - b.State.Rank() })
+	state := func(d uptime.Description) string { return d.State.Text() }
+	head := show.Table{Title: countByState(l.Page, "site", rows, state)}
+	details := show.Each(rows, uptime.Description.Table)
+	if len(rows) > 1 {
+		head = show.TableOf(head.Title, rows, "site() state() where() certificate() notes=note",
+			func(d uptime.Description) string { return uptime.LabelOf(d.URL) }, state,
+			func(d uptime.Description) string { return d.Machine },
+			func(d uptime.Description) string { return d.Row.CertificateCell },
+		).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
+		if worst := rows[0].Row; worst.IsOutage() {
+			head.Title += " " + show.Sentence(worst.Label()+": "+worst.Note)
+		}
+		for i := range details {
+			details[i].WideOnly = "each site's details"
+		}
+	}
+	head = head.Noted(pageNote(l.Page, "sites"), l.probeNote).Noted(show.Beside("Not inspected", l.NotInspected...)...)
+	return append([]show.Table{head}, details...)
 }

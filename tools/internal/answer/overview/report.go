@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/tools/estate"
@@ -117,7 +118,7 @@ const (
 
 // Tables implements [show.Tabler].
 func (r *Report) Tables() []show.Table {
-	tables := []show.Table{{Notes: []string{r.InShort}}}
+	tables := []show.Table{{Title: r.InShort}}
 	section := func(title string, notes []string, more int) {
 		if more > 0 {
 			notes = append(notes, "  "+show.More(more, ""))
@@ -137,9 +138,34 @@ func (r *Report) Tables() []show.Table {
 		return "  " + show.Join(" on ", show.ID(s.Name), s.Node) + "\t" + show.Join(", ", show.ID(s.Type), unusual(s.State), s.Size, count(s.Problems, "problem"))
 	}), r.MoreStorages)
 	section("Dependencies", dependencyNotes(r.Dependencies), r.MoreDependencies)
+	if r.Subject == "" {
+		for i := range tables {
+			tables[i].WideOnly = "sizes, backups, ports, storages, dependencies"
+		}
+		tables[0] = r.summary()
+	}
 	section("Not inspected", show.Beside("", append(show.Texts(r.Skipped), r.NotInspected...)...), r.MoreNotInspected)
 	section("", r.Notes, 0)
 	return tables
+}
+
+// summary has a row for each machine, and for each storage that has a problem.
+func (r *Report) summary() show.Table {
+	rows := slices.Clone(r.Machines)
+	for _, s := range show.Only(r.Storages, func(s storage) bool { return s.Problems > 0 }) {
+		rows = append(rows, machine{Name: "storage " + show.ID(s.Name), Node: s.Node, State: s.State, Problems: s.Problems})
+	}
+	rows = show.ProblemsFirst(rows, func(m machine) bool { return m.Problems > 0 || m.State == topology.Unknown })
+	rows = show.ProblemsFirst(rows, func(m machine) bool { return m.State == topology.Down || m.State == topology.Degraded })
+	t := show.TableOf(r.InShort, rows, "name node state >problems() address runs()",
+		func(m machine) string { return show.If(m.Problems > 0, fmt.Sprint(m.Problems)) },
+		func(m machine) string {
+			stacks := show.Each(m.Stacks, func(s stack) string { return show.ID(s.Name) })
+			services := show.Each(m.Services, func(s service) string { return show.ID(s.Name) })
+			return cmp.Or(strings.Join(append(stacks, services...), ", "), m.Contains)
+		})
+	t.KeyColumns = []string{"name", "node", "state", "problems", "address", "runs"}
+	return t.Noted(show.More(r.MoreMachines, "machines"), "For one of them, run `pvelens show NAME`; for the problems, `pvelens status`.")
 }
 
 func (m machine) table() show.Table {

@@ -156,12 +156,18 @@ func WithUnsearched(clause string, unsearched ...string) string {
 // Tables shows each machine below its summary.
 func (r *Result) Tables() []show.Table {
 	var all []show.Table
+	if len(r.Machines) > 1 {
+		all = append(all, show.Table{Notes: show.Each(r.Machines, r.sentenceOf)})
+	}
 	for _, m := range r.Machines {
 		tables := show.Only(views[r.Topic].tables(m), func(t show.Table) bool { return len(t.Rows)+len(t.Notes) > 0 })
+		if len(tables) == 0 && len(r.Machines) > 1 {
+			continue
+		}
 		if len(tables) == 0 || tables[0].Title != "" {
 			tables = slices.Insert(tables, 0, show.Table{})
 		}
-		tables[0].Title = r.sentenceOf(m)
+		tables[0].Title = show.Either(len(r.Machines) > 1, m.Name, r.sentenceOf(m))
 		all = append(all, tables...)
 	}
 	if len(r.Notes) > 0 {

@@ -72,7 +72,13 @@ func (r *Result) Tables() []show.Table {
 		tables = append(tables, r.keyTable())
 	} else {
 		for _, s := range r.Items {
-			tables = append(tables, s.Table(s.label()))
+			block := s.Table(s.label())
+			block.WideOnly = show.If(s.expiry() != "", "each certificate's details")
+			tables = append(tables, block)
+		}
+		if certificates := show.Only(r.Items, func(s Section) bool { return s.expiry() != "" }); certificates != nil {
+			show.Sort(certificates, func(a, b Section) int { return strings.Compare(a.expiry(), b.expiry()) })
+			tables[0] = show.TableOf(r.Sentence(), certificates, "name() expires()", Section.label, Section.expiry)
 		}
 	}
 	if footer := r.footer(); len(footer.Notes) > 0 {
@@ -111,6 +117,9 @@ func (r *Result) keyTable() show.Table {
 	}
 	return table
 }
+
+// expiry is "" for all but certificates.
+func (s Section) expiry() string { return s.Get("notafter") }
 
 func (s Section) label() string {
 	label := show.Join(" ", string(s.Kind), show.ID(s.ID))

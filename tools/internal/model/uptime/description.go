@@ -29,6 +29,10 @@ type Description struct {
 	ResolvesTo  []netip.Addr       `json:"resolves_to,omitempty"`
 	DNSNote     string             `json:"dns_note,omitempty"`
 	Certificate *ServedCertificate `json:"certificate,omitempty"`
+
+	// Row and Machine, which is where requests end, are for the list of sites.
+	Row     Row    `json:"-"`
+	Machine string `json:"-"`
 }
 
 // A ServedCertificate is the leaf that a probe received. Its server chooses the issuer and the names.
@@ -46,9 +50,12 @@ type ServedCertificate struct {
 func (s *Site) Describe(route routes.Route, now time.Time) Description {
 	row := s.Row(now)
 	d := Description{URL: row.URL, State: row.Shown(), Note: row.Note, Server: s.Front.String(), Middlewares: route.Middlewares}
+	var machines []string
 	for _, u := range s.Upstreams {
+		machines = show.AppendOnce(machines, cmp.Or(u.Host.Who, u.Upstream.String()))
 		d.Upstreams = append(d.Upstreams, u.describeUpstream())
 	}
+	d.Row, d.Machine = row, cmp.Or(strings.Join(machines, ", "), s.Front.Host.Who)
 	if s.Tunnel != nil {
 		d.Tunnel = show.ID(s.Tunnel.Name) + " in " + s.Tunnel.Host.Who
 	}
