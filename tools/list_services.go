@@ -126,7 +126,7 @@ func servicesNotRunning(rows []servicelist.Row) string {
 
 // Tables shows the services to people.
 func (l *ServiceList) Tables() []show.Table {
-	footer := show.Table{}.Noted(l.summary, show.If(l.Returned < l.Total, l.Page.Note("rows")), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
+	footer := show.Table{}.Noted(pageNote(l.Page, "rows"), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
 	if l.MoreSites > 0 {
 		footer = footer.Noted("Not shown: " + show.Many(l.MoreSites, "more site") + "; raise --limit.")
 	}
@@ -134,5 +134,19 @@ func (l *ServiceList) Tables() []show.Table {
 	for _, gap := range l.NotInspected {
 		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))
 	}
-	return slices.Concat(servicelist.Tables(l.Items, l.now), uptime.Tables(l.Sites), []show.Table{footer})
+	head, sites := show.Table{Title: l.summary}, uptime.Tables(l.Sites)
+	if l.Total > 0 && l.Returned == l.Total && !l.onlyFailed {
+		down := servicelist.Count(show.Only(l.Items, servicelist.Row.Down))
+		head.Title = show.Many(servicelist.Count(l.Items), "service") + show.If(down > 0, fmt.Sprintf(", %d not running", down)) + "."
+	}
+	const fewSites = 3
+	if len(l.Sites) > fewSites {
+		head = head.Noted("Sites: " + uptime.Tally(l.Sites) + ".").Noted(sites[0].Notes...)
+		sites[0].WideOnly, sites[0].Notes = "each site", nil
+	}
+	tables := slices.Concat([]show.Table{head}, servicelist.Tables(l.Items, l.now), sites)
+	if len(footer.Notes) > 0 {
+		tables = append(tables, footer)
+	}
+	return tables
 }

@@ -13,17 +13,23 @@ import (
 
 // Tables shows the rows in groups, starting with what is not running.
 func Tables(rows []Row, now time.Time) (tables []show.Table) {
-	up := func(r Row) string { return show.Either(r.Unhealthy, r.Condition(), age(r.StartedAt, now)) }
+	up := func(r Row) string { return age(r.StartedAt, now) }
+	where := func(r Row) string { return r.Who }
+	port := func(r Row) string { return show.If(r.Port != 0, strconv.Itoa(r.Port)) }
 	lastSeen := func(r Row) string { return show.If(r.LastSeenAt != "", age(r.LastSeenAt, now)+" ago") }
 	add := func(table show.Table) {
 		if len(table.Rows) > 0 {
+			table.KeyColumns = []string{"service", "where", "state", "port", "address"}
 			tables = append(tables, table)
 		}
 	}
-	const common = "service=name host vmid() node cluster type=kind "
-	add(show.TableOf("Not running", inGroups(rows, down), common+"state last_seen() address()", vmid, lastSeen, Row.Address))
-	add(show.TableOf("Listening", inGroups(rows, linked, listening), common+"up() reach() address()", vmid, up, Row.ReachText, Row.Address))
-	add(show.TableOf("No known port", inGroups(rows, portless), common+"up()", vmid, up))
+	const common = "service=name where() node cluster type=kind "
+	const withPort = common + "up() reach() >port() address()"
+	add(show.TableOf("Not running", inGroups(rows, down), common+"state last_seen() >port() address()", where, lastSeen, port, Row.Address))
+	add(show.TableOf("Unhealthy", show.Only(rows, func(r Row) bool { return r.Unhealthy && !r.Down() }), withPort, where, up, Row.ReachText, port, Row.Address))
+	rows = show.Only(rows, func(r Row) bool { return !r.Unhealthy })
+	add(show.TableOf("Listening", inGroups(rows, linked, listening), withPort, where, up, Row.ReachText, port, Row.Address))
+	add(show.TableOf("No known port", inGroups(rows, portless), common+"up()", where, up))
 	return tables
 }
 
@@ -65,12 +71,10 @@ func inGroups(rows []Row, groups ...group) []Row {
 	return show.Only(rows, func(r Row) bool { return slices.Contains(groups, r.group()) })
 }
 
-func vmid(r Row) string { return show.If(r.VMID != 0, show.Number(float64(r.VMID))) }
-
 func age(timestamp string, now time.Time) string {
 	t, err := time.Parse(time.RFC3339, timestamp)
 	if err != nil {
 		return ""
 	}
-	return show.Seconds(show.AgeS(now, t.Unix()))
+	return show.Elapsed(show.AgeS(now, t.Unix()))
 }
