@@ -27,7 +27,8 @@ type Capabilities struct {
 }
 
 func (c *Capabilities) Tables() []show.Table {
-	return []show.Table{show.TableOf("", c.Items, "host=ssh_destination node role level >commands() missing()",
+	return []show.Table{show.TableOf("The profile has "+show.Many(len(c.Items), "SSH destination")+".", c.Items,
+		"host=ssh_destination node role level >commands() missing()",
 		func(a estate.Access) string { return fmt.Sprintf("%d/%d", a.FormsWorking, a.FormsTotal) },
 		func(a estate.Access) string {
 			missing := show.Each(a.Missing[:min(8, len(a.Missing))], func(m estate.MissingForm) string { return m.Form })

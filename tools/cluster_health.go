@@ -39,7 +39,8 @@ func (l *ClusterHealthList) Tables() []show.Table {
 	var out []show.Table
 	for _, c := range l.Clusters {
 		out = append(out, c.Table())
-		out = append(out, show.TableOf("Nodes", c.Nodes, "node online pve=pve_version >clock() lrm reported=lrm_age_s notes()",
+		nodes := show.ProblemsFirst(c.Nodes, func(n estate.HealthNode) bool { return !estate.ValueOr(n.Online, false) })
+		out = append(out, show.TableOf("Nodes", nodes, "node online pve=pve_version >clock() lrm reported=lrm_age_s notes()",
 			func(n estate.HealthNode) string {
 				if n.ClockOffsetS == nil {
 					return ""

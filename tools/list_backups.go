@@ -58,12 +58,16 @@ func (l *BackupList) shownArchives() ([]estate.Archive, string) {
 // Tables shows the backups to people.
 func (l *BackupList) Tables() []show.Table {
 	rows, note := l.shownArchives()
-	archives := show.TableOf("Archives", rows, "vmid created=created_at size=size_bytes storage format protected verified volume notes()", func(a estate.Archive) string {
+	guest := func(a estate.Archive) string {
+		return show.If(a.VMID != nil, show.Guest(a.Type, estate.ValueOr(a.VMID, 0), a.Guest))
+	}
+	archives := show.TableOf("Archives", rows, "guest() created=created_at size=size_bytes storage format protected verified volume notes()", guest, func(a estate.Archive) string {
 		owner := map[string]string{estate.OwnerGone: "guest no longer exists", estate.OwnerOther: "belongs to another guest", estate.OwnerUnknown: "owner unknown"}[a.Owner]
 		return show.Join("; ", owner, show.If(a.Encrypted && a.Useless == "", "encrypted"),
 			show.If(a.Useless != "", "cannot be restored: "+a.Useless), strings.ReplaceAll(a.Notes, "\n", " / "))
 	}).Noted(note)
 	guests := estate.BackupTable(l.Guests).Noted(show.If(l.MoreGuests > 0, show.More(l.MoreGuests, "guests; --limit 500 shows all")))
+	guests.Title = cmp.Or(l.InShort, show.Many(l.Total, "archive")+" found.")
 	return l.Below(guests, archives, estate.StorageTable(l.Storages, 0))
 }
 

@@ -25,7 +25,7 @@ type GuestList struct {
 
 // Tables shows the guests to people.
 func (l *GuestList) Tables() []show.Table {
-	columns := "vmid name type node status tags pool lock cluster notes()"
+	columns := "guest() node state=status tags pool lock cluster notes()"
 	if l.by == byTraffic {
 		columns += " received=net_in_bytes sent=net_out_bytes up=uptime_s"
 	} else if detailed := len(l.Sources) > 0; detailed {
@@ -34,9 +34,20 @@ func (l *GuestList) Tables() []show.Table {
 	} else if l.by != "" {
 		columns += " cpu=cpu_ratio memory=memory_used_bytes wait=waits_ratio"
 	}
-	return []show.Table{show.TableOf("", l.Items, columns, func(g estate.Guest) string {
+	guests, page := show.Only(l.Items, func(g estate.Guest) bool { return !g.Template }), l.Page
+	templates := len(l.Items) - len(guests)
+	if page.Returned == page.Total {
+		page.Total -= templates
+	}
+	counts := show.If(len(guests) > 0 || templates == 0, countByState(page, "guest", guests, func(g estate.Guest) string { return g.Status }))
+	headline := show.Join(" ", l.InShort, counts, show.If(templates > 0, show.Many(templates, "template")+"."))
+	rows := show.ProblemsFirst(l.Items, func(g estate.Guest) bool {
+		return l.by == "" && g.Status != estate.Running && g.Status != estate.Stopped
+	})
+	label := func(g estate.Guest) string { return show.Guest(g.Type, g.VMID, g.Name) }
+	return []show.Table{show.TableOf(headline, rows, columns, label, func(g estate.Guest) string {
 		return show.Join(", ", show.If(g.Template, "template"), show.If(g.LastStatus != "", "last seen "+g.LastStatus), show.If(g.HAState != "", "HA "+g.HAState))
-	}).Noted(l.Page.Note("guests"))}
+	}).Noted(pageNote(l.Page, "guests"))}
 }
 
 type listGuestsIn struct {

@@ -28,7 +28,7 @@ type SnapshotList struct {
 
 // Tables shows the snapshots to people.
 func (l *SnapshotList) Tables() []show.Table {
-	t := show.Table{Columns: []string{"guest", "snapshot", "created", ">age", "ram", "notes"}}
+	t := show.Table{Title: snapshotsHeadline(l.Answer, l.Snapshots, l.Guests-l.Without), Columns: []string{"guest", "snapshot", "created", ">age", "ram", "notes"}}
 	for _, g := range l.Items {
 		who := []string{show.Guest(g.Type, g.VMID, g.Guest) + show.If(g.Cluster != "", " ("+g.Cluster+")")}
 		if len(g.Snapshots) == 0 {
@@ -39,22 +39,24 @@ func (l *SnapshotList) Tables() []show.Table {
 			parentElsewhere := i > 0 && s.Depth > 0 && s.Parent != g.Snapshots[i-1].Name
 			notes := show.Join("; ", show.If(s.Current, "parent of the current state"), show.If(parentElsewhere, "child of "+s.Parent),
 				show.If(s.ParentMissing, "parent "+s.Parent+" is missing"), show.If(s.State != "", "in state "+s.State), strings.ReplaceAll(s.Description, "\n", " / "))
-			t.Rows = append(t.Rows, append(who, branches[i]+s.Name, s.CreatedAt, show.Seconds(s.AgeS), show.Yes(s.WithRAM), notes))
+			t.Rows = append(t.Rows, append(who, branches[i]+s.Name, s.CreatedAt, show.Elapsed(s.AgeS), show.Yes(s.WithRAM), notes))
 			who = []string{" "}
 		}
 		if g.MoreSnapshots > 0 {
 			t.Rows = append(t.Rows, append(who, show.More(g.MoreSnapshots, "")))
 		}
 	}
-	if l.Snapshots == 0 {
-		t.Title = "No snapshots found."
-	}
 	if l.Returned < l.Total {
 		t = t.Noted(l.Page.Note("guests"))
 	}
-	t.Notes = append(t.Notes, fmt.Sprintf("Guests checked: %d. Snapshots: %d. Guests without one: %d (%d cannot be snapshotted).",
-		l.Guests, l.Snapshots, l.Without, l.Impossible))
-	return l.Below(t)
+	return l.Below(t.Noted(show.If(l.Impossible > 0, show.Many(l.Impossible, "guest")+" cannot be snapshotted.")))
+}
+
+func snapshotsHeadline(head show.Answer, snapshots, guests int) string {
+	if snapshots == 0 {
+		return "No snapshots found."
+	}
+	return show.Join(" ", show.Many(snapshots, "snapshot")+" of "+show.Many(guests, "guest")+".", head.InShort)
 }
 
 // snapshotBranches returns the prefix of each snapshot's name. Only a fork indents, so that a

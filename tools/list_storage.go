@@ -54,19 +54,36 @@ func storagesInShort(rows []estate.Storage) string {
 	return show.Join(" ", show.If(len(out) > 0, "Inactive: "+show.SomeOf(out, "storage")+"."), use)
 }
 
+// screenRows has one row for a shared storage, unless its nodes see it differently.
+func (l *StorageList) screenRows() (rows []estate.Storage) {
+	for _, same := range show.Groups(l.Items, func(s estate.Storage) [6]string {
+		return [6]string{s.Cluster, s.Storage, show.If(!s.Shared, s.Node), s.State, s.Reason, usedSpace(s)}
+	}) {
+		if len(same) > 1 {
+			same[0].Node = show.Many(len(same), "node")
+		}
+		rows = append(rows, same[0])
+	}
+	return show.ProblemsFirst(rows, func(s estate.Storage) bool { return s.Enabled && !estate.ValueOr(s.Active, false) })
+}
+
+func usedSpace(s estate.Storage) string { return show.Memory(s.UsedBytes, s.TotalBytes) }
+
 func (l *StorageList) Tables() []show.Table {
-	t := show.TableOf("", l.Items, "storage node type state used=used_bytes size=total_bytes use=used_ratio >free() shared content notes() cluster", freeSpace, func(s estate.Storage) string {
+	const columns = "storage node type state >used() use=used_ratio >free() shared content notes() cluster"
+	t := show.TableOf(l.InShort, l.screenRows(), columns, usedSpace, freeSpace, func(s estate.Storage) string {
 		return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
-	}).Noted(l.Page.Note("rows"))
+	}).Noted(pageNote(l.Page, "rows"))
+	t.KeyColumns = []string{"storage", "node", "state", "used", "free"}
 	if c := l.Totals; c != nil {
-		sum := fmt.Sprintf("%s of %s used on %s (shared space counted once)", show.Bytes(&c.UsedBytes), show.Bytes(&c.TotalBytes), show.Many(c.Counted, "storage"))
+		sum := fmt.Sprintf("%s used on %s (shared space counted once)", show.Memory(&c.UsedBytes, &c.TotalBytes), show.Many(c.Counted, "storage"))
 		t = t.Noted(show.Join("; not counted: ", sum, strings.Join(show.IDs(c.NotCounted), ", ")))
 	}
 	if slices.ContainsFunc(l.Items, func(s estate.Storage) bool { return s.AvailableAtMostBytes != nil }) {
 		t = t.Noted("≤: Proxmox reports only size and usage, and a part of the rest may be reserved.")
 	}
-	tables := []show.Table{t, estate.StorageServerTable(estate.StorageServers(l.Items)), l.FileTable().Noted(show.More(l.MoreFiles, "files"))}
-	return l.Below(slices.DeleteFunc(tables, func(t show.Table) bool { return t.Title != "" && len(t.Rows)+len(t.Notes) == 0 })...)
+	tables := []show.Table{estate.StorageServerTable(estate.StorageServers(l.Items)), l.FileTable().Noted(show.More(l.MoreFiles, "files"))}
+	return append(l.Below(t), show.Only(tables, func(t show.Table) bool { return len(t.Rows)+len(t.Notes) > 0 })...)
 }
 
 func freeSpace(s estate.Storage) string {

@@ -88,7 +88,7 @@ func oneGuestUpdatesSentence(g estate.NodeUpdates) string {
 }
 
 func guestUpdatesTable(guests []estate.NodeUpdates, onlyPending bool) show.Table {
-	t := show.Table{Title: "Guests", Columns: []string{">vmid", "name", "os", ">updates", ">security", "lists", "reboot", "notes"}}
+	t := show.Table{Title: "Guests", Columns: []string{"guest", "os", ">updates", ">security", "checked", "reboot", "notes"}}
 	for _, g := range guests {
 		if onlyPending && estate.ValueOr(g.Updates, g.AtLeast) == 0 && g.Reboot != estate.BackupYes {
 			continue
@@ -99,8 +99,8 @@ func guestUpdatesTable(guests []estate.NodeUpdates, onlyPending bool) show.Table
 			show.If(g.Held > 0, strconv.Itoa(g.Held)+" held"),
 			g.RebootReason)
 		t.Rows = append(t.Rows, []string{
-			strconv.Itoa(g.VMID), g.Name, g.OS, cmp.Or(show.Count(g.Updates, ""), estate.Unknown), show.Count(g.Security, ""),
-			show.If(g.ListAgeS != nil, show.Seconds(g.ListAgeS)+" old"), g.Reboot, notes,
+			updatedGuest(g), g.OS, cmp.Or(show.Count(g.Updates, ""), estate.Unknown), show.Count(g.Security, ""),
+			lastUpdateCheck(g), g.Reboot, notes,
 		})
 	}
 	if t.Rows == nil {
@@ -122,11 +122,11 @@ func refreshNote(guests []estate.NodeUpdates) string {
 	}
 	show.Sort(stale, func(a, b estate.NodeUpdates) int { return cmp.Compare(*b.ListAgeS, *a.ListAgeS) })
 	return fmt.Sprintf("The package lists of %s are %s%s old. To refresh them, %s",
-		vmidsOfUpdates(stale), show.If(len(stale) > 1, "up to "), show.Long(*stale[0].ListAgeS), how)
+		guestsOfUpdates(stale), show.If(len(stale) > 1, "up to "), show.Long(*stale[0].ListAgeS), how)
 }
 
-func vmidsOfUpdates(guests []estate.NodeUpdates) string {
-	return strings.Join(show.Each(guests, func(g estate.NodeUpdates) string { return strconv.Itoa(g.VMID) }), ", ")
+func guestsOfUpdates(guests []estate.NodeUpdates) string {
+	return strings.Join(show.Each(guests, updatedGuest), ", ")
 }
 
 // unknownUpdatesNotes gives each reason once. In a column, it would not fit on most screens.
@@ -135,7 +135,9 @@ func unknownUpdatesNotes(guests []estate.NodeUpdates) (notes []string) {
 		return g.Updates == nil && g.Reason != "" && g.List != estate.ListStale
 	})
 	for reason, group := range show.Groups(unknown, func(g estate.NodeUpdates) string { return g.Reason }) {
-		notes = append(notes, show.Sentence("Unknown for "+vmidsOfUpdates(group)+": "+reason))
+		notes = append(notes, show.Sentence("Unknown for "+guestsOfUpdates(group)+": "+reason))
 	}
 	return notes
 }
+
+func updatedGuest(g estate.NodeUpdates) string { return show.Guest(g.Type, g.VMID, g.Name) }

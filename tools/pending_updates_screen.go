@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"pvelens/tools/estate"
@@ -91,7 +90,7 @@ func lastUpdateCheck(r estate.NodeUpdates) string {
 	case r.ListAgeS == nil:
 		return ""
 	}
-	return show.Seconds(r.ListAgeS) + " ago"
+	return show.Ago(*r.ListAgeS)
 }
 
 // packageTable lists each update once, with the nodes and guests that need it.
@@ -103,7 +102,7 @@ func (l *UpdatesList) packageTable() show.Table {
 			if nodes[u] == nil {
 				updates = append(updates, u)
 			}
-			nodes[u] = append(nodes[u], show.Either(r.VMID == 0, r.Node, strconv.Itoa(r.VMID)))
+			nodes[u] = append(nodes[u], show.Either(r.VMID == 0, r.Node, show.Guest(r.Type, r.VMID, r.Name)))
 		}
 	}
 	t := show.Table{Title: "Packages", Columns: []string{"package", "installed", "available", "origin", "security", show.Either(l.withGuests, "on", "nodes")}}

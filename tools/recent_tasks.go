@@ -27,8 +27,9 @@ type TaskList struct {
 	MoreWindows int                 `json:"more_windows,omitempty"`
 	judge.Found
 
-	namesLogs bool     // rows show the UPID by which get_logs finds them
-	flags     []string // select the profile in a command
+	labels    map[string]string // of the guests, by subject
+	namesLogs bool              // rows show the UPID by which get_logs finds them
+	flags     []string          // select the profile in a command
 	// sharedJobs counts the backups that a list of one guest's tasks leaves out.
 	sharedJobs estate.TaskCounts
 	unread     bool // no host's list was read, so Counts means nothing
@@ -81,15 +82,18 @@ func (l *TaskList) Brief() {
 
 // Tables shows the tasks to people.
 func (l *TaskList) Tables() []show.Table {
-	t := show.Table{Columns: []string{"started", ">duration", "node", "task", "about", "user", "result", "message"}}
+	t := show.Table{Title: l.Sentence(), Columns: []string{"started", ">duration", "node", "task", "about", "user", "result", "message"}}
 	// Guest names can crowd out the node column, so the other tasks then name their node there.
 	hasGuests := slices.ContainsFunc(l.Items, func(r estate.Task) bool { return r.Guest != "" || r.VMID != nil || len(r.Guests) > 0 })
 	for _, r := range l.Items {
-		about := cmp.Or(r.Guest, show.Count(r.VMID, ""), show.If(hasGuests, r.Node))
+		about := cmp.Or(r.Guest, show.If(hasGuests, r.Node))
+		if r.VMID != nil {
+			about = l.guestLabel(r.Cluster, *r.VMID, r.Guest)
+		}
 		message := show.Join("; ", r.Message, r.Cause, show.If(len(r.Guests) == 0, r.ReasonsUnknown))
 		t.Rows = append(t.Rows, []string{r.StartedAt, show.Seconds(r.DurationS), r.Node, r.What(), about, r.User, r.Result, message})
 		for _, g := range r.Guests {
-			t.Rows = append(t.Rows, []string{"", "", "", fmt.Sprintf("  guest %d", g.VMID), g.Guest, "", "failed", g.Reason})
+			t.Rows = append(t.Rows, []string{"", "", "", "  guest", l.guestLabel(r.Cluster, g.VMID, g.Guest), "", "failed", g.Reason})
 		}
 		if len(r.Guests) > 0 && r.ReasonsUnknown != "" {
 			t.Rows = append(t.Rows, []string{"", "", "", "  other guests", "", "", "", r.ReasonsUnknown})
@@ -97,9 +101,9 @@ func (l *TaskList) Tables() []show.Table {
 	}
 	c := l.Counts
 	sum := fmt.Sprintf("%d ok, %d with warnings, %d failed, %d unknown, %d running", c.OK, c.Warnings, c.Failed, c.Unknown, c.Running)
-	t = t.Noted(l.Page.Note("tasks"), "since "+l.Since+": "+sum, show.If(c.Backups == 0 && len(l.Items) > 0, "None of these tasks is a backup."), l.sharedJobsNote())
+	t = t.Noted(pageNote(l.Page, "tasks"), "Since "+l.Since+": "+sum, show.If(c.Backups == 0 && len(l.Items) > 0, "None of these tasks is a backup."))
 	if l.unread {
-		t.Notes = []string{tasksUnread}
+		t.Notes = nil
 	}
 	t = l.withLogCommands(t)
 	for _, w := range l.Windows {
@@ -121,7 +125,7 @@ func (l *TaskList) withLogCommands(t show.Table) show.Table {
 	if !l.namesLogs || len(l.Items) == 0 {
 		return t
 	}
-	t = t.Noted("pvelens logs takes a task's UPID, which --fields started_at,upid lists.")
+	t = t.Noted("pvelens logs takes a task's UPID, which `pvelens tasks --fields started_at,upid` lists.")
 	wanted := show.Only(l.Items, l.showsUPID)
 	for _, r := range wanted[:min(len(wanted), most)] {
 		task, err := logread.ParseTask(r.UPID)
@@ -181,6 +185,7 @@ var recentTasks = Define("recent_tasks", "List recent tasks and failures",
 		}
 		inv := hosts.inv
 		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.AnyLogsAllowed() == nil, flags: profileFlags(s)}
+		out.labels = judge.GuestLabels(inventoryGuests(s.Last()))
 		if len(inv.Clusters) == 0 { // beside those of nodes, their tasks would show each backup twice
 			return out, out.ofBackupServers(s, hosts, in, since)
 		}
@@ -325,4 +330,9 @@ func taskRowsOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster, at ask.Site,
 		rows, windows = append(rows, estate.TaskRows(v, since)...), append(windows, v.Window(since))
 	}
 	return rows, windows
+}
+
+// guestLabel gives only the VMID if a task has no name for its guest, because the VMID may have been reused.
+func (l *TaskList) guestLabel(cluster string, vmid int, name string) string {
+	return cmp.Or(show.If(name != "", l.labels[estate.Subject(cluster, "guest", fmt.Sprint(vmid))]), show.Guest("", vmid, name))
 }

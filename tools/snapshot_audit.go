@@ -48,8 +48,10 @@ type snapshotAuditRow struct {
 }
 
 func (r *snapshotAuditResult) Tables() []show.Table {
-	t := show.TableOf("", r.Items, "vmid guest node state snapshots oldest age=oldest_age_s unfinished notes=impossible")
-	return r.Below(t.Noted(r.Page.Note("guests")))
+	t := show.TableOf(snapshotsHeadline(r.Answer, r.Snapshots, r.Guests-r.Without), r.Items,
+		"guest() node state snapshots oldest age=oldest_age_s unfinished notes=impossible",
+		func(g snapshotAuditRow) string { return show.Guest(g.Type, g.VMID, g.Guest) })
+	return r.Below(t.Noted(pageNote(r.Page, "guests")))
 }
 
 var snapshotAudit = Define("snapshot_audit", "Summarise snapshots per guest",

@@ -100,9 +100,9 @@ func lastScan(r judge.StorageComponent) string {
 	case r.ScanRatio != nil:
 		return r.Scan + ", " + show.Percent(r.ScanRatio) + " done"
 	case r.Scrubbed():
-		return show.Seconds(r.ScanAgeS) + " ago"
+		return show.Elapsed(r.ScanAgeS) + " ago"
 	case r.ScanAgeS != nil:
-		return r.Scan + " " + show.Seconds(r.ScanAgeS) + " ago"
+		return r.Scan + " " + show.Elapsed(r.ScanAgeS) + " ago"
 	}
 	return r.Scan
 }

@@ -57,7 +57,8 @@ func (l *ChangeList) Tables() []show.Table {
 		text = show.Join(", ", text, strings.Join(e.Details, ", "), show.More(e.More, ""))
 		t.Rows = append(t.Rows, []string{e.At, show.Few(e.About), text, strings.ReplaceAll(e.Source, estate.FromLooks, "saved scans")})
 	}
-	t = t.Noted(l.Page.Note("changes"), show.If(l.Total == 0, fmt.Sprintf("No changes found from %s to %s.", l.Since, l.Until)))
+	t = t.Noted(pageNote(l.Page, "changes"))
+	t.Title = fmt.Sprintf("%s found from %s to %s.", show.Either(l.Total == 0, "No changes", show.Many(l.Total, "change")), l.Since, l.Until)
 	return []show.Table{t.Noted(show.Beside("Outages", causes...)...).Noted(show.Beside("Not included", l.Unseen...)...)}
 }
 

@@ -171,14 +171,14 @@ func (a *Audit) Show(offset, limit int, detailed bool) {
 
 // Tables lists the findings by severity. Identical findings share a row.
 func (a *Audit) Tables() []show.Table {
-	t := show.Table{Title: a.Summary.Text() + ".", Columns: []string{"subject", "severity", "code", "what", "limit"}}
+	t := show.Table{Title: a.Sentence(), Columns: []string{"subject", "severity", "code", "what", "limit"}}
 	if a.Summary.Subjects == 0 && a.Summary.OnGuests == 0 {
 		t.Title = "No findings."
 	}
 	for _, severity := range []Severity{Critical, Warning, Info} {
 		for _, g := range a.Items {
 			for _, f := range show.Only(g.Findings, func(f Finding) bool { return f.Severity == severity }) {
-				t.Rows = append(t.Rows, []string{cmp.Or(g.Label, g.Subject), string(f.Severity), f.Code, f.Message, f.Threshold})
+				t.Rows = append(t.Rows, []string{cmp.Or(g.Label, f.subjectLabel()), string(f.Severity), f.Code, f.Message, f.Threshold})
 				t.Fixes = append(t.Fixes, tableFix(f.Remedy, f.Fix))
 			}
 		}

@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -96,7 +97,14 @@ var groupStateOrder = []BackupGroupState{BackupGroupFailed, BackupGroupDamaged, 
 // GroupTable lists the server's backup groups.
 func (h BackupServerHealth) GroupTable(title string) show.Table {
 	return show.TableOf(title, h.Groups, "datastore group() state last_backup=last_backup_at verified()",
-		func(g BackupGroup) string { return show.Join("/", g.Namespace, g.Group) },
+		func(g BackupGroup) string {
+			name := g.Group
+			kind, id, _ := strings.Cut(g.Group, "/")
+			if vmid, err := strconv.Atoi(id); err == nil && kind != "host" {
+				name = show.Guest(show.Either(kind == "vm", "qemu", "lxc"), vmid, "")
+			}
+			return show.Join(" in ", name, g.Namespace)
+		},
 		func(g BackupGroup) string {
 			return show.Either(g.VerifyFailed, "failed", cmp.Or(g.VerifiedAt, "no record"))
 		})

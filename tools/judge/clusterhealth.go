@@ -423,14 +423,14 @@ func (c ClusterHealth) Table() show.Table {
 			states = append(states, fmt.Sprintf("%d %s", n, s))
 		}
 		slices.Sort(states)
-		said := fmt.Sprintf("master %s, %s ago; %s", h.Master, show.Seconds(h.MasterAgeS), strings.Join(states, ", "))
+		said := fmt.Sprintf("master %s, %s ago; %s", h.Master, show.Elapsed(h.MasterAgeS), strings.Join(states, ", "))
 		facts = append(facts, "HA", said, "HA disarmed", h.Disarmed, "fencing", strings.Join(h.Fencing, ", "))
 	}
 	facts = append(facts, "PVE", strings.Join(c.PVEVersions, ", "), "cpu", estate.Share(show.Percent(c.CPURatio), show.Count(c.CPUCount, "cores"), ""),
-		"memory", estate.Share(show.Bytes(c.MemoryUsedBytes), show.Bytes(c.MemoryTotalBytes), ""))
+		"memory", show.Memory(c.MemoryUsedBytes, c.MemoryTotalBytes))
 	if c.ZFSCacheBytes != nil && *c.ZFSCacheBytes > 0 {
 		facts = append(facts, "  without ZFS cache", show.Bytes(c.MemoryUsedWithoutCacheBytes)+", cache "+show.Bytes(c.ZFSCacheBytes))
 	}
-	t := show.Facts(show.ID(c.Cluster)+": "+c.Health, facts...)
+	t := show.Facts(fmt.Sprintf("%s: %s, with %d of %s online.", show.ID(c.Cluster), c.Health, c.NodesOnline, show.Many(c.NodesTotal, "node")), facts...)
 	return t.Noted(show.If(c.NodesCounted < c.NodesTotal, fmt.Sprintf("CPU and memory totals cover %d of %d nodes.", c.NodesCounted, c.NodesTotal)))
 }

@@ -237,7 +237,10 @@ func (p *EvacuationPlan) leftBehind() string {
 // openingTables is what a reader must know before the first step. It is empty if nothing is.
 func (p *EvacuationPlan) openingTables() []show.Table {
 	if len(p.Hazards) == 0 {
-		return show.Only([]show.Table{{Title: p.leftBehind()}}, func(t show.Table) bool { return t.Title != "" })
+		if left := p.leftBehind(); left != "" {
+			return []show.Table{{Title: left}}
+		}
+		return []show.Table{{Title: "Can " + p.Node + " be evacuated: " + p.Possible + "."}}
 	}
 	t := show.Table{Title: p.opening(p.Hazards[:1])}.Noted(p.Hazards[0].Detail)
 	for _, h := range p.Hazards[1:] {

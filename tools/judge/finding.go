@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
@@ -50,7 +51,12 @@ type Finding struct {
 }
 
 // subjectLabel names the subject in a table.
-func (f Finding) subjectLabel() string { return cmp.Or(f.guestLabel, f.Subject) }
+func (f Finding) subjectLabel() string {
+	if t := estate.ThingOf(f.Subject); t.Kind != "cluster" {
+		return cmp.Or(f.guestLabel, show.Join(" in ", Who(f.Subject, nil), show.ID(t.Cluster)))
+	}
+	return Who(f.Subject, nil)
+}
 
 // A draft holds what a finding needs while its check is still building it.
 type draft struct {

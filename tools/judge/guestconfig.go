@@ -48,7 +48,7 @@ func (r *GuestConfig) Tables() []show.Table {
 	if len(r.Settings) > 0 { // the last table has these
 		s.Lines, s.SetKeys, s.OtherKeys = nil, nil, nil
 	}
-	facts := show.Facts(fmt.Sprintf("%s on %s: %s", r.Who(), r.Node, r.Status), slices.Concat(
+	facts := show.Facts(fmt.Sprintf("%s on %s: %s.", r.Who(), r.Node, r.Status), slices.Concat(
 		[]string{
 			"cluster", r.Cluster, "last status", r.LastStatus, "ha state", r.HAState, "tags", strings.Join(r.Tags, ", "), "pool", r.Pool,
 			"lock", r.Lock, "template", show.Yes(r.Template), "created", r.CreatedAt,

@@ -156,20 +156,17 @@ var agentStateLabels = map[string]string{"answers": "responding", estate.AgentNo
 
 // Tables shows the status to people.
 func (r *GuestStatus) Tables() []show.Table {
-	of := func(used, total *int64, words string) string {
-		return estate.Share(show.Bytes(used), show.Bytes(total), words)
-	}
 	cpu := estate.Share(show.Percent(r.CPURatio), show.Count(r.CPUCount, "cores"), "")
-	facts := []string{"reason", r.StatusReason, "last seen", r.LastStatus, "uptime", show.Seconds(r.UptimeS), "cpu", cpu}
+	facts := []string{"reason", r.StatusReason, "last seen", r.LastStatus, "uptime", show.Elapsed(r.UptimeS), "cpu", cpu}
 	if th := r.Throttling; th != nil && th.Throttled != nil {
 		facts = append(facts, "throttled", fmt.Sprintf("%d of %d periods", *th.Throttled, *th.Periods))
 	}
-	facts = append(facts, "memory", of(r.MemoryUsedBytes, r.MemoryTotalBytes, estate.MemoryWords[r.MemorySource]))
+	facts = append(facts, "memory", usageText(r.MemoryUsedBytes, r.MemoryTotalBytes, estate.MemoryWords[r.MemorySource]))
 	if m := r.Memory; m != nil {
-		facts = append(facts, "  on the node", show.Bytes(m.HostBytes), "  cache", show.Bytes(m.CacheBytes), "  swap", of(m.SwapUsedBytes, m.SwapTotalBytes, ""),
+		facts = append(facts, "  on the node", show.Bytes(m.HostBytes), "  cache", show.Bytes(m.CacheBytes), "  swap", usageText(m.SwapUsedBytes, m.SwapTotalBytes, ""),
 			"  balloon", show.Bytes(m.BalloonBytes), "  OOM kills", show.Count(m.OOMKills, ""))
 	}
-	facts = append(facts, "disk", of(r.DiskUsedBytes, r.DiskTotalBytes, r.DiskSource))
+	facts = append(facts, "disk", usageText(r.DiskUsedBytes, r.DiskTotalBytes, r.DiskSource))
 	facts = append(facts, filesystemFacts("  ", r.Filesystems)...)
 	facts = append(facts, "  not measured", show.Few(r.Unmeasured))
 	facts = append(facts, "network", estate.InOut("in ", r.NetInBytes, ", out ", r.NetOutBytes), "disk i/o", estate.InOut("read ", r.DiskReadBytes, ", written ", r.DiskWriteBytes))
@@ -182,5 +179,10 @@ func (r *GuestStatus) Tables() []show.Table {
 	if k := r.Lock; k != nil {
 		facts = append(facts, "lock", strings.TrimSpace(k.Name+" "+cmp.Or(k.Reason, "held by "+k.Task)))
 	}
-	return []show.Table{show.Facts(fmt.Sprintf("%s on %s: %s", r.Who(), r.Node, r.Status), append(facts, "agent", cmp.Or(agentStateLabels[r.AgentState], r.AgentState))...)}
+	return []show.Table{show.Facts(fmt.Sprintf("%s on %s: %s.", r.Who(), r.Node, r.Status), append(facts, "agent", cmp.Or(agentStateLabels[r.AgentState], r.AgentState))...)}
+}
+
+// usageText adds a remark to the usage, if that is known.
+func usageText(used, total *int64, remark string) string {
+	return cmp.Or(show.Memory(used, total), show.Bytes(used)) + show.If(used != nil && remark != "", " ("+remark+")")
 }

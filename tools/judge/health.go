@@ -372,17 +372,18 @@ func (h *health) trend() outcome {
 }
 
 func (r *GuestHealth) Tables() []show.Table {
-	checks := show.TableOf(fmt.Sprintf("%s on %s: %s, verdict %s", r.Who(), r.Node, r.Status, r.Verdict), r.Checks, "check result reason")
-	facts := []string{"uptime", show.Seconds(r.UptimeS), "cpu", show.Percent(r.CPURatio)}
+	rows := show.ProblemsFirst(r.Checks, func(c estate.HealthCheck) bool { return c.Result == string(Critical) || c.Result == string(Warning) })
+	checks := show.TableOf(fmt.Sprintf("%s on %s: %s, verdict %s.", r.Who(), r.Node, r.Status, r.Verdict), rows, "check result reason")
+	facts := []string{"uptime", show.Elapsed(r.UptimeS), "cpu", show.Percent(r.CPURatio)}
 	if r.MemoryUsedBytes != nil {
-		facts = append(facts, "memory", estate.Share(show.Bytes(r.MemoryUsedBytes), show.Bytes(r.MemoryTotalBytes), estate.MemoryWords[r.MemorySource]))
+		facts = append(facts, "memory", usageText(r.MemoryUsedBytes, r.MemoryTotalBytes, estate.MemoryWords[r.MemorySource]))
 	}
 	facts = append(facts, filesystemFacts("disk ", r.Filesystems)...)
 	if s := r.Snapshots; s != nil {
 		facts = append(facts, "snapshots", fmt.Sprint(s.Count)+show.If(s.OldestAt != "", " (oldest "+s.OldestAt+")"))
 	}
 	if b := r.Backup; b != nil {
-		facts = append(facts, "newest backup", estate.Share(cmp.Or(b.NewestAt, b.Verdict), b.NewestStorage, show.Seconds(b.NewestAgeS)))
+		facts = append(facts, "newest backup", estate.Share(show.Join(" on ", cmp.Or(b.NewestAt, b.Verdict), b.NewestStorage), "", show.Elapsed(b.NewestAgeS)))
 		for _, p := range b.Promises {
 			facts = append(facts, "backup job", strings.TrimSpace(p.Job+" "+p.Schedule+" to "+p.Storage)+": "+p.Verdict)
 		}
@@ -401,7 +402,7 @@ func (r *GuestHealth) Tables() []show.Table {
 	}
 	if t := r.Trend; t != nil {
 		facts = append(facts, "last day", fmt.Sprintf("CPU average %s, peak %s, last hour %s; memory peak %s; %s of data",
-			show.Percent(t.CPUMeanRatio), show.Percent(t.CPUMaxRatio), show.Percent(t.CPULastHourRatio), show.Bytes(t.MemoryMaxBytes), show.Seconds(&t.MeasuredS)))
+			show.Percent(t.CPUMeanRatio), show.Percent(t.CPUMaxRatio), show.Percent(t.CPULastHourRatio), show.Bytes(t.MemoryMaxBytes), show.Long(t.MeasuredS)))
 	}
 	return append(r.Below(append([]show.Table{checks}, r.causeTables()...)...), show.Facts("", facts...))
 }

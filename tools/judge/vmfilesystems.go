@@ -147,7 +147,7 @@ func wholePool(dataset estate.FilesystemUse) space {
 // filesystemFacts returns a label and a value for each filesystem, and then for each pool.
 func filesystemFacts(prefix string, filesystems []estate.FilesystemUse) []string {
 	usage := func(fs estate.FilesystemUse) string {
-		return estate.Share(show.Bytes(fs.UsedBytes), show.Bytes(fs.TotalBytes), show.Percent(fs.UsedRatio))
+		return usageText(fs.UsedBytes, fs.TotalBytes, show.Percent(fs.UsedRatio))
 	}
 	var facts, pools []string
 	listed := map[string]bool{}
