@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -8,56 +9,74 @@ import (
 	"pvelens/tools/show"
 )
 
-// Tables shows whether the stack's data is backed up, then its services and networks.
+// Tables shows the stack's containers, then its problems and whether its data is backed up.
 func (r *Stack) Tables() []show.Table {
 	if r.Status != estate.PlaceOK {
 		return r.Below(show.Table{Title: r.Sentence()}.Noted(r.Note))
 	}
+	var facts show.Table
+	for _, f := range r.Findings {
+		if f.Severity != Info && f.Code != "VOLUME_NOT_IN_BACKUP" { // which the mounts show
+			facts = facts.Noted("Problem\t" + cmp.Or(f.Summary, f.Message))
+		}
+	}
+	facts = facts.Noted(r.mountLines()...).Noted(show.Beside("Files", r.ConfigFiles...)...).Noted(r.Note)
 	backup := ""
 	if r.Backup != nil {
 		backup = r.Backup.Text()
 	}
-	details := show.Facts("Details",
-		"guest backup", backup,
-		"node", r.Node,
-		"runtime", r.Runtime,
-		"compose", r.ComposeVersion,
-		"directory", strings.Join(r.WorkingDirs, ", "),
-		"files", strings.Join(r.ConfigFiles, ", "),
-		"note", r.Note)
-	tables := []show.Table{r.mountTable(), r.serviceTable()}
-	if len(r.Networks) > 0 {
-		tables = append(tables, r.networkTable())
+	details := []show.Table{show.Facts("Details", "guest backup", backup, "node", r.Node, "runtime", r.Runtime,
+		"compose", r.ComposeVersion, "directory", strings.Join(r.WorkingDirs, ", "))}
+	if len(r.Mounts) > 0 {
+		details = append(details, r.mountTable())
 	}
-	return r.Below(append(tables, details)...)
+	if len(r.Networks) > 0 {
+		details = append(details, r.networkTable())
+	}
+	details = r.Below(details...)
+	for i := range details {
+		details[i].WideOnly = strings.ToLower(details[i].Title)
+	}
+	return append([]show.Table{r.serviceTable(), facts}, details...)
 }
 
-// mountTable groups the mounts by backup state, worst first.
 func (r *Stack) mountTable() show.Table {
-	const notBackedUp, unknown, backedUp, noData = "Not backed up", "Unknown", "Backed up", "No data"
-	labels := map[string]string{estate.BackupNo: notBackedUp, estate.BackupUnknown: unknown, estate.BackupYes: backedUp}
-	lines := map[string][]string{}
+	t := show.Table{Title: "Mounts"}
 	for _, m := range r.Mounts {
-		label := labels[m.InBackup]
-		if m.NoFinding && m.GuestVolume == "" {
-			label = noData
-		}
 		users := show.Each(m.UsedBy, func(u estate.MountUse) string { return show.ID(u.Container) + ":" + show.ID(u.Destination) })
-		lines[label] = append(lines[label], m.Short()+": "+m.Reason, "  used by "+strings.Join(users, ", "))
-		if m.Assumes != "" {
-			lines[label] = append(lines[label], "  provided that "+m.Assumes)
-		}
-	}
-	t := show.Table{Title: r.Sentence()}
-	for _, label := range []string{notBackedUp, unknown, backedUp, noData} {
-		t = t.Noted(show.Beside(label, lines[label]...)...)
+		t = t.Noted(m.Short() + ": used by " + strings.Join(users, ", "))
 	}
 	return t
 }
 
+// mountLines groups the mounts by backup state, worst first.
+func (r *Stack) mountLines() (notes []string) {
+	const notBackedUp, unknown, backedUp, noData = "Not backed up", "Backup unknown", "Backed up", "No data"
+	labels := map[string]string{estate.BackupNo: notBackedUp, estate.BackupUnknown: unknown, estate.BackupYes: backedUp}
+	lines := map[string][]string{}
+	for _, same := range show.Groups(r.Mounts, func(m estate.StackMount) [3]string { return [3]string{m.InBackup, m.Reason, m.Assumes} }) {
+		m := same[0]
+		label := labels[m.InBackup]
+		if m.NoFinding && m.GuestVolume == "" {
+			label = noData
+		}
+		lines[label] = append(lines[label], strings.Join(show.Each(same, estate.StackMount.Short), ", ")+": "+m.Reason)
+		if m.Assumes != "" {
+			lines[label] = append(lines[label], "  provided that "+m.Assumes)
+		}
+	}
+	for _, label := range []string{notBackedUp, unknown, backedUp, noData} {
+		notes = append(notes, show.Beside(label, lines[label]...)...)
+	}
+	return notes
+}
+
 func (r *Stack) serviceTable() show.Table {
-	t := show.Table{Title: "Services", Columns: []string{"service", "state", "health", ">restarts", "ports", "image", "policy", "notes"}}
-	for _, s := range r.Services {
+	t := show.Table{Title: r.Sentence(), Columns: []string{"service", "state", "health", ">restarts", "ports", "image", "policy", "notes"}}
+	t.KeyColumns = []string{"service", "state", "ports", "image"}
+	for _, s := range show.ProblemsFirst(r.Services, func(s estate.StackService) bool {
+		return s.State != estate.StackRunning && s.State != estate.StackFinished || s.Health == "unhealthy"
+	}) {
 		if len(s.Containers) == 0 {
 			t.Rows = append(t.Rows, []string{s.Service, s.State})
 		}
