@@ -1,0 +1,185 @@
+package overview
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/parse"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+)
+
+type details = map[topology.ID]*description.Details
+
+// BuildDetailed returns the model that descriptions are made from. The scan may be of a single machine,
+// so it leaves out the dependencies for which others would have to be read.
+func BuildDetailed(s *ask.Session, result *scan.Result, hosts []services.Host) description.Model {
+	b := newBuilder(s, result, hosts)
+	for _, c := range result.Clusters {
+		b.describeNodes(c)
+		b.addStorages(c)
+		b.describeGuests(c)
+	}
+	b.addSites()
+	all := details{}
+	for _, item := range b.items {
+		all[item.ID] = b.detailsOf(item)
+	}
+	for _, c := range result.Clusters {
+		b.addClusterDetails(all, c)
+	}
+	b.addProblems(all)
+	gaps := &judge.Status{NotInspected: result.Record.NotInspected(nil)}
+	return description.Model{Model: b.model(gaps), Details: all}
+}
+
+func (b *builder) detailsOf(item *topology.Item) *description.Details {
+	d := &description.Details{Kind: item.Kind, Name: item.Name, State: string(cmp.Or(item.State, topology.Unknown))}
+	if item.Address != "" {
+		d.Addresses = []string{item.Address}
+	}
+	switch item.Kind {
+	case topology.Site:
+		if d.Probe = estate.Find(b.scan.Sites, func(row uptime.Row) bool { return row.URL == item.Link }); d.Probe != nil {
+			d.State = string(d.Probe.State)
+		}
+	case topology.Stack:
+		members := show.Only(b.items, func(member *topology.Item) bool { return member.Parent == item.ID })
+		d.Stack = new(description.StackOf(item.Name, show.Each(members, func(m *topology.Item) estate.Container { return *b.services[m.ID].Container })))
+		d.State = d.Stack.State
+	case topology.Service:
+		s := b.services[item.ID]
+		if d.State = string(s.State); s.State == services.Running && !s.StartedAt.IsZero() {
+			d.UptimeS = show.AgeS(b.session.Judged, s.StartedAt.Unix())
+		}
+		d.Ports = slices.Concat(show.Each(item.Ports, func(port uint16) string { return fmt.Sprint(port) }),
+			show.Each(item.UDPPorts, func(port uint16) string { return fmt.Sprint(port, "/udp") }))
+		if s.Container != nil {
+			addContainerDetails(d, s.Container)
+		}
+	}
+	return d
+}
+
+func addContainerDetails(d *description.Details, c *estate.Container) {
+	d.Kind, d.State, d.ExitCode, d.Health, d.Image = description.Container, c.State, c.ExitCode, c.Health, c.ShortImage()
+	d.Restarts, d.RestartPolicy = c.Restarts, c.RestartPolicy
+	if published := show.Only(c.Ports, func(p estate.ContainerPort) bool { return p.Published }); published != nil {
+		d.Ports = show.Each(published, estate.ContainerPort.Text)
+	}
+	for _, m := range c.Mounts {
+		d.Volumes = append(d.Volumes, show.ID(cmp.Or(m.Name, m.Source, m.Type))+" at "+show.ID(m.Destination)+show.If(m.ReadOnly, ", read-only"))
+	}
+}
+
+func (b *builder) addClusterDetails(all details, c *scan.Cluster) {
+	for _, n := range estate.Nodes(c.Of.View(b.scan.Inv)) {
+		d := all[nodeID(n.Cluster, n.Node)]
+		if d.State, d.Version = estate.Unknown, c.Node(n.Node).Updates.PVEVersion; n.Online != nil {
+			d.State = show.Either(*n.Online, "online", "offline")
+		}
+		d.GuestUse = estate.GuestUse{
+			CPURatio: n.CPURatio, MemoryUsedBytes: n.MemoryUsedBytes, MemoryTotalBytes: n.MemoryTotalBytes,
+			DiskUsedBytes: n.RootfsUsedBytes, DiskTotalBytes: n.RootfsTotalBytes, UptimeS: n.UptimeS,
+		}
+		if n.CPUCount != nil {
+			d.CPUCount = new(float64(*n.CPUCount))
+		}
+	}
+	for _, row := range c.Storages {
+		id := topology.ID(row.Subject())
+		if d := all[id]; d != nil && row.State != estate.StorageElsewhere && (d.Storage == nil || row.State == estate.StorageActive) {
+			d.Storage, d.State = &row, show.Either(b.byID[id].State == topology.Degraded, "partly active", row.State)
+		}
+	}
+	addresses := guestaddresses.Open(b.session, b.scan.Inv)
+	for _, p := range b.scan.Inv.Places(c.Of) {
+		if d := all[topology.ID(p.Subject())]; d != nil {
+			b.addGuestDetails(d, p, addresses.Listed(p))
+		}
+	}
+}
+
+func (b *builder) addGuestDetails(d *description.Details, p *ask.Place, listed guestaddresses.Listing) {
+	d.State, d.GuestUse, d.HAState, d.Lock, d.Tags = show.Either(p.Template, "template", p.Status), p.GuestUse, p.HAState, p.Lock, p.Tags
+	if p.Config != nil {
+		d.GuestSetup, d.Snapshots = estate.SetupOf(p.Config), len(estate.SnapshotRows(*p.Config, b.session.Judged))
+		config := p.Config.Current
+		d.MemoryTotalBytes = cmp.Or(d.MemoryTotalBytes, config.MemoryBytes)
+		if d.CPUCount == nil && config.Cores != nil {
+			d.CPUCount = new(float64(estate.ValueOr(config.VCPUs, *config.Cores*estate.ValueOr(config.Sockets, 1))))
+		}
+		for _, disk := range config.Disks {
+			if disk.Kind == parse.DiskVolume || disk.Kind == parse.DiskBind || disk.Kind == parse.DiskDevice {
+				d.Volumes = append(d.Volumes, show.Join(" ", show.ID(cmp.Or(disk.MountPoint, disk.Key)), show.Memory(nil, disk.SizeBytes), "on", show.ID(cmp.Or(disk.Storage, disk.Source))))
+			}
+		}
+	}
+	d.Addresses, d.AddressAgeS = listed.Addresses, listed.AgeS
+	wasScanned := slices.ContainsFunc(b.scan.Hosts, func(h services.Host) bool { return h.Subject == p.Subject() })
+	if node, err := p.In.At(p.Node); err == nil && wasScanned && p.Type == "qemu" && p.Status == estate.Running {
+		if measured, _, _ := b.session.VMFilesystems(node, p); measured != nil && measured.Counted > 0 { // a check has read them, or said why not
+			d.DiskUsedBytes, d.DiskTotalBytes = &measured.Used, &measured.Total
+		}
+	}
+}
+
+// addProblems groups the findings of each item as status does.
+func (b *builder) addProblems(all details) {
+	own, within := map[topology.ID][]judge.Finding{}, map[topology.ID][]judge.Finding{}
+	for _, f := range b.scan.Findings {
+		reached := map[topology.ID]bool{}
+		for _, item := range b.itemsOf(f) {
+			own[item.ID] = append(own[item.ID], f)
+			for ; item != nil && !reached[item.ID]; item = b.byID[item.Parent] {
+				within[item.ID], reached[item.ID] = append(within[item.ID], f), true
+				if item.Kind.IsGuest() {
+					break
+				}
+			}
+		}
+	}
+	labels := judge.GuestLabels(b.scan.Guests)
+	for id, findings := range within {
+		asProblem := func(n judge.Need) description.Problem {
+			summary := cmp.Or(n.Summary, n.What)
+			if estate.ThingOf(n.Subject).Kind == "storage" && n.Subject != string(id) {
+				summary = show.Join(", ", n.Who, show.Few(n.Also)) + ": " + summary
+			}
+			return description.Problem{Code: n.Code, Subject: n.Subject, Summary: summary, Effects: n.Effects}
+		}
+		all[id].Needs, all[id].OwnNeeds = show.Each(judge.Needs(findings, labels), asProblem), show.Each(judge.Needs(own[id], labels), asProblem)
+	}
+}
+
+// itemsOf returns the smallest item that a finding is about, or the storages on its pool.
+func (b *builder) itemsOf(f judge.Finding) (items []*topology.Item) {
+	machine, thing := estate.MachineOf(f.Subject), estate.ThingOf(f.Subject)
+	for _, c := range b.scan.Clusters {
+		for _, row := range c.Storages {
+			isOnPool := thing.Kind == "storage" && machine == string(nodeID(row.Cluster, row.Node)) && row.Config != nil && slices.Contains(deps.PoolsOf(*row.Config), thing.Part)
+			if storage := b.byID[topology.ID(row.Subject())]; storage != nil && isOnPool {
+				items = append(items, storage)
+			}
+		}
+	}
+	whole := topology.ID(estate.Subject(thing.Cluster, thing.Kind, thing.Name))
+	item := cmp.Or(b.byID[topology.ID(f.Subject)], b.byID[topology.ID(machine)], b.byID[whole])
+	if service := b.byID[serviceID(machine, f.Key)]; service != nil && item != nil && b.isIn(service.ID, item.ID) {
+		item = service
+	}
+	if item != nil && (items == nil || item.Kind == topology.Storage && !slices.Contains(items, item)) {
+		return []*topology.Item{item}
+	}
+	return items
+}

@@ -1,0 +1,150 @@
+// Package description describes one guest, stack, container, node, storage or site of the overview's
+// model, for a terminal or a page. It is pure.
+package description
+
+import (
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/show"
+)
+
+// A Model is that of the overview, with the details of each of its items.
+type Model struct {
+	topology.Model
+	Details map[topology.ID]*Details
+}
+
+// Container is a [topology.Service] that a container runtime manages.
+const Container topology.Kind = "container"
+
+// Details are the facts of one item. A field that does not apply, or was not read, is absent.
+type Details struct {
+	Kind topology.Kind `json:"kind"`
+	Name string        `json:"name"`
+	// State is in the words of the command that lists this kind of thing.
+	State string `json:"state"`
+	estate.GuestUse
+	estate.GuestSetup
+	HAState   string   `json:"ha_state,omitempty"`
+	Lock      string   `json:"lock,omitempty"`
+	Tags      []string `json:"tags,omitempty"`
+	Snapshots int      `json:"snapshots,omitempty"`
+	Version   string   `json:"pve_version,omitempty"`
+	// Volumes are a guest's disks, or a container's mounts.
+	Volumes       []string `json:"volumes,omitempty"`
+	Ports         []string `json:"ports,omitempty"`
+	Image         string   `json:"image,omitempty"`
+	Health        string   `json:"health,omitempty"`
+	ExitCode      *int     `json:"exit_code,omitempty"`
+	Restarts      *int     `json:"restarts,omitempty"`
+	RestartPolicy string   `json:"restart_policy,omitempty"`
+
+	Stack   *Stack          `json:"stack,omitempty"`
+	Storage *estate.Storage `json:"storage,omitempty"`
+	Probe   *uptime.Row     `json:"probe,omitempty"`
+
+	// Needs are the problems of the item and its contents, except for a node's guests.
+	Needs []Problem `json:"needs,omitempty"`
+	// OwnNeeds leaves out those of its contents.
+	OwnNeeds []Problem `json:"-"`
+}
+
+// A Problem is an item of status.
+type Problem struct {
+	Code    string   `json:"code"`
+	Subject string   `json:"subject"`
+	Summary string   `json:"summary"`
+	Effects []string `json:"effects,omitempty"`
+}
+
+// A Part is an item with the sites that it serves.
+type Part struct {
+	Details
+	Sites []string `json:"sites,omitempty"`
+}
+
+// A Description is an item with its contents and its surroundings.
+type Description struct {
+	Subject topology.ID `json:"subject"`
+	Label   string      `json:"label"`
+	VMID    int         `json:"vmid,omitempty"`
+	// Parent is the label of what it is in, or for a site of what serves it.
+	Parent string `json:"parent,omitempty"`
+	Part
+	Networks []string `json:"networks,omitempty"`
+	// Backup is that of the guest, also for what runs in one.
+	Backup   string `json:"guest_backup,omitempty"`
+	Contents []Part `json:"contents,omitempty"`
+	// Needed and NeededBy hold labels, by the role of the server.
+	Needed   map[topology.Role][]string `json:"depends_on,omitempty"`
+	NeededBy map[topology.Role][]string `json:"needed_by,omitempty"`
+	// Related are the problems of what it is in, or keeps its disks on.
+	Related      []string `json:"related,omitempty"`
+	NotInspected string   `json:"not_inspected,omitempty"`
+}
+
+// Of describes an item of the model.
+func Of(m Model, id topology.ID) Description {
+	graph := m.Graph()
+	item := graph.Item(id)
+	d := Description{
+		Subject: id, Label: item.Label, VMID: item.VMID, Part: m.part(graph, id),
+		Networks: item.Networks, Backup: item.Backup, NotInspected: item.NotInspected,
+		Needed: map[topology.Role][]string{}, NeededBy: map[topology.Role][]string{},
+	}
+	if parent := graph.Item(item.Parent); parent != nil {
+		d.Parent = parent.Label
+	}
+	for _, child := range graph.Children(id) {
+		if child.Kind == topology.Network {
+			d.Networks = append(d.Networks, show.Join(", ", show.Join(" ", child.Name, child.Address), prefixed("gateway ", child.Gateway)))
+		} else if child.Kind != topology.Site {
+			d.Contents = append(d.Contents, m.part(graph, child.ID))
+		}
+	}
+	for outer := item; isInMachine(outer); {
+		outer = graph.Item(outer.Parent)
+		d.relate(outer, m)
+		d.Backup, d.NotInspected = outer.Backup, outer.NotInspected
+		if around := m.Details[outer.ID]; len(d.Addresses) == 0 {
+			d.Addresses, d.AddressAgeS = around.Addresses, around.AddressAgeS
+		}
+	}
+	for _, link := range m.Dependencies {
+		client, server := graph.Item(link.Client), graph.Item(link.Server)
+		if client == item {
+			d.Needed[link.Role] = show.AppendOnce(d.Needed[link.Role], server.Label)
+		}
+		if client == item && link.Role == topology.Disks {
+			d.relate(server, m)
+		}
+		for server != item && isInMachine(server) {
+			server = graph.Item(server.Parent)
+		}
+		if server == item {
+			d.NeededBy[link.Role] = show.AppendOnce(d.NeededBy[link.Role], client.Label)
+		}
+	}
+	return d
+}
+
+func isInMachine(item *topology.Item) bool {
+	return item.Kind == topology.Stack || item.Kind == topology.Service || item.Kind == topology.Site
+}
+
+func (d *Description) relate(other *topology.Item, m Model) {
+	for _, problem := range m.Details[other.ID].OwnNeeds {
+		d.Related = append(d.Related, other.Label+": "+problem.Summary)
+	}
+}
+
+func (m Model) part(graph topology.Graph, id topology.ID) Part {
+	p := Part{Details: *m.Details[id]}
+	for _, item := range show.Each(graph.Subtree(id)[1:], graph.Item) {
+		if item.Kind == topology.Site {
+			p.Sites = append(p.Sites, item.Link)
+		}
+	}
+	return p
+}

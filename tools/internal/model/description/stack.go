@@ -1,0 +1,69 @@
+package description
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
+)
+
+// A Stack sums up a Compose stack. Containers leaves out the jobs that have finished.
+type Stack struct {
+	Name       string `json:"name"`
+	State      string `json:"state"`
+	Running    int    `json:"running"`
+	Containers int    `json:"containers"`
+	Unhealthy  int    `json:"unhealthy"`
+	// Ports are the published ones, whether or not their containers run.
+	Ports     []string `json:"ports"`
+	Directory string   `json:"directory,omitempty"`
+}
+
+// StackOf sums up the containers of one stack.
+func StackOf(name string, containers []estate.Container) Stack {
+	whole := estate.StackOf(containers, name)
+	s := Stack{Name: name, State: whole.State, Ports: []string{}, Directory: strings.Join(whole.WorkingDirs, ", ")}
+	for _, service := range whole.Services {
+		if service.State == estate.StackFinished {
+			continue
+		}
+		s.Running += service.Running
+		s.Containers += max(service.ExpectedMin, 1) // a missing service has none
+		for _, c := range service.Containers {
+			s.Unhealthy += estate.BoolInt(c.State == estate.Running && c.Health == "unhealthy")
+			for _, port := range c.Ports {
+				if port.HostPort != 0 {
+					s.Ports = show.AppendOnce(s.Ports, hostPort(port))
+				}
+			}
+			if c.HostNetwork {
+				s.Ports = show.AppendOnce(s.Ports, "host network")
+			}
+		}
+	}
+	return s
+}
+
+func hostPort(p estate.ContainerPort) string {
+	text := strconv.Itoa(p.HostPort)
+	if p.HostPortEnd > p.HostPort {
+		text += "-" + strconv.Itoa(p.HostPortEnd)
+	}
+	if !p.Everywhere() && len(p.Addresses) > 0 {
+		text = strings.Join(p.Addresses, ",") + ":" + text
+	}
+	return text + show.If(p.Protocol != "tcp", "/"+p.Protocol)
+}
+
+// Condition is its state, unless it runs with an unhealthy container.
+func (s Stack) Condition() string {
+	if s.State == estate.StackRunning && s.Unhealthy > 0 {
+		return "unhealthy"
+	}
+	return s.State
+}
+
+// Count says how many of its containers run, as in "2 of 3".
+func (s Stack) Count() string { return fmt.Sprintf("%d of %d", s.Running, s.Containers) }
