@@ -15,7 +15,7 @@ import (
 
 // forPeople reports whether a tool exists only as a command, so no model's budget applies.
 func forPeople(tool string) bool {
-	return slices.Contains([]string{"status", "report", "guests", "top", "backups", "reboot", "why", "checks"}, tool)
+	return slices.Contains([]string{"status", "report", "guests", "stacks", "show", "ip", "top", "backups", "reboot", "why", "checks"}, tool)
 }
 
 // dropStructuredText removes the summary, detail and remedy from each finding of a concise

@@ -18,9 +18,20 @@ import (
 
 type guestsIn struct {
 	Common
-	Text string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
-	Node string `json:"node,omitempty" help:"only on this node"`
-	By   string `json:"by,omitempty" help:"sort order; top treats node as cpu" enum:"node,cpu,memory,wait" default:"node"`
+	Text  string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
+	Node  string `json:"node,omitempty" help:"only on this node"`
+	By    string `json:"by,omitempty" help:"sort order; top treats node as cpu" enum:"node,cpu,memory,wait" default:"node"`
+	Limit int    `json:"limit,omitempty" help:"show at most this many" min:"1" max:"100000"`
+}
+
+type guestsInStateIn struct {
+	guestsIn
+	State string `json:"state,omitempty" help:"only in this state" enum:"running,stopped,paused,suspended,io-error,unknown"`
+}
+
+// firstRows applies a limit, of which 0 is none.
+func firstRows[T any](rows []T, limit int) []T {
+	return rows[:min(len(rows), cmp.Or(limit, len(rows)))]
 }
 
 type topIn struct {
@@ -42,6 +53,8 @@ type Guests struct {
 	Inside *workloads.Report `json:"inside,omitempty"`
 	// Hint says how to get the addresses that are unknown.
 	Hint string `json:"note,omitempty"`
+	// Named is the subject of the guest that the text means, if it means only one.
+	Named string `json:"-"`
 
 	busiest bool // they are compared by what they take of their nodes
 }
@@ -68,7 +81,15 @@ type GuestInUse struct {
 
 // GuestsTool is the list of guests for people. Models have list_guests.
 var GuestsTool = Define("guests", "List guests with their state, usage and address",
-	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age.", peoplesGuests)
+	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age. "+
+		"Given one guest, it describes it as `pvelens show` does.",
+	func(s *ask.Session, in guestsInStateIn) (*Guests, error) {
+		out, err := peoplesGuests(s, in.guestsIn, in.State)
+		if err == nil {
+			out.Items = firstRows(out.Items, in.Limit)
+		}
+		return out, err
+	})
 
 // TopTool is the same list, the busiest first: why is a node slow?
 var TopTool = Define("top", "Show the busiest guests",
@@ -83,10 +104,11 @@ var TopTool = Define("top", "Show the busiest guests",
 			if err != nil {
 				return nil, err
 			}
+			period.Guests, out.Items = firstRows(period.Guests, in.Limit), firstRows(out.Items, in.Limit)
 			out.Period = period
 			return out, nil
 		}
-		out, err := peoplesGuests(s, in.guestsIn)
+		out, err := peoplesGuests(s, in.guestsIn, "")
 		if err != nil {
 			return topOfDockerHost(s, in.guestsIn, err)
 		}
@@ -94,6 +116,7 @@ var TopTool = Define("top", "Show the busiest guests",
 		out.Sentence = cmp.Or(busiestNow(out.Items, in.By, in.comparison(s)), out.Sentence)
 		out.Items = slices.DeleteFunc(out.Items, func(g GuestInUse) bool { return g.State != estate.Running })
 		out.lookInside(s, in.guestsIn)
+		out.Items = firstRows(out.Items, in.Limit)
 		return out, nil
 	})
 
@@ -128,7 +151,7 @@ func busiestNow(all []GuestInUse, by string, compared comparison) string {
 	return compared.sentence(ranked[0], most[by])
 }
 
-func peoplesGuests(s *ask.Session, in guestsIn) (*Guests, error) {
+func peoplesGuests(s *ask.Session, in guestsIn, state string) (*Guests, error) {
 	inv, err := s.Inventory(ask.NeedConfigs | ask.NeedLive)
 	if err != nil {
 		return nil, err
@@ -137,10 +160,11 @@ func peoplesGuests(s *ask.Session, in guestsIn) (*Guests, error) {
 	if err != nil {
 		return nil, err
 	}
+	places = show.Only(places, func(p *ask.Place) bool { return state == "" || p.Status == state })
 	known := guestaddresses.Open(s, inv)
 	known.ReadFromNodes(places)
 	known.Save()
-	out := &Guests{Hint: unknownAddressHint(s, known, places)}
+	out := &Guests{Hint: unknownAddressHint(s, known, places), Named: namedGuest(inv, places, in.Text)}
 	out.Items = ask.Each(places, func(g *ask.Place) GuestInUse {
 		listed := known.Listed(g)
 		row := GuestInUse{
@@ -159,7 +183,24 @@ func peoplesGuests(s *ask.Session, in guestsIn) (*Guests, error) {
 			cmp.Compare(a.Node, b.Node), cmp.Compare(a.Name, b.Name))
 	})
 	out.Sentence = sumUp(out.Items)
+	if len(out.Items) == 0 && state != "" {
+		out.Sentence = "No " + state + " guests found."
+	}
 	return out, nil
+}
+
+// namedGuest returns the subject of the match that a text names exactly, or of the only one.
+func namedGuest(inv *ask.Inventory, matches []*ask.Place, text string) string {
+	if _, err := inv.Node(text); err == nil || text == "" {
+		return ""
+	}
+	exact, _ := inv.Find(ask.Text(text))
+	for _, p := range matches {
+		if len(matches) == 1 || exact != nil && exact.Subject() == p.Subject() {
+			return p.Subject()
+		}
+	}
+	return ""
 }
 
 // matchingGuests applies the node and text filters. Only an offline node that the filters
@@ -295,11 +336,13 @@ func (l *Guests) Tables() []show.Table {
 		return []show.Table{l.Period.table(l.Sentence)}
 	}
 	more := show.Either(l.busiest, "cores=cpu_count wait=waits_ratio", "address()")
-	tables := []show.Table{show.TableOf(l.Sentence, l.Items, "guest=name id() node state >memory() >cpu() "+more,
-		func(g GuestInUse) string { return show.Guest(g.Type, g.VMID, "") },
+	rows := show.ProblemsFirst(l.Items, func(g GuestInUse) bool { return g.State != estate.Running && g.State != estate.Stopped })
+	tables := []show.Table{show.TableOf(l.Sentence, rows, "guest() node state >memory() >cpu() "+more,
+		GuestInUse.label,
 		func(g GuestInUse) string { return show.If(g.Used != nil, show.Memory(g.Used, g.Total)) },
 		func(g GuestInUse) string { return show.Share(g.CPURatio) },
 		func(g GuestInUse) string { return strings.Join(g.Addresses, " ") }).Noted(l.addressAges()...).Noted(l.Hint)}
+	tables[0].KeyColumns = []string{"guest", "state", "memory", "cpu", "address"}
 	if l.Inside != nil {
 		tables = append(tables, l.Inside.Screen()...)
 	}

@@ -57,6 +57,7 @@ func (a *app) auditCommand() *cobra.Command {
 // An auditQuery is which lines of the log are wanted.
 type auditQuery struct {
 	guest, node, tool string
+	logged            []string // the names under which tool is recorded
 	since             time.Time
 	count             int // 0 is all
 
@@ -77,10 +78,12 @@ func (q *auditQuery) read(commands []*cobra.Command, since string) error {
 	if q.tool != "" && !slices.ContainsFunc(commands, func(c *cobra.Command) bool { return c.Name() == q.tool }) {
 		return usage("no tool named %s", q.tool).WithHint("`pvelens help all` and `pvelens help tools` list them")
 	}
+	further := furtherTools[q.tool]
 	if tool, renamed := toolOfCommand(q.tool); renamed {
 		q.tool = tool
 	}
 	q.tool = strings.ReplaceAll(q.tool, "-", "_")
+	q.logged = append([]string{q.tool}, further...)
 	switch {
 	case q.count < 0:
 		return usage("--lines must be at least 1")
@@ -103,7 +106,7 @@ func (q *auditQuery) wants(l *transport.AuditLine) bool {
 	if q.node != "" && (l.PVENode == q.node || isProbeOf(l, q.node)) {
 		q.called[l.Node] = true
 	}
-	if q.tool != "" && l.Tool != q.tool || q.node != "" && l.Node != q.node && !q.called[l.Node] && l.Values["node"] != q.node {
+	if q.tool != "" && !slices.Contains(q.logged, l.Tool) || q.node != "" && l.Node != q.node && !q.called[l.Node] && l.Values["node"] != q.node {
 		return false
 	}
 	return q.guest == "" || l.Values["vmid"] == q.guest
@@ -112,7 +115,7 @@ func (q *auditQuery) wants(l *transport.AuditLine) bool {
 // skips reports, without the cost of decoding it, that a line is of no use to the query.
 func (q *auditQuery) skips(text []byte) bool {
 	lacks := func(value string) bool { return value != "" && !bytes.Contains(text, []byte(`"`+value+`"`)) }
-	return q.node == "" && (lacks(q.guest) || lacks(q.tool))
+	return q.node == "" && (lacks(q.guest) || len(q.logged) == 1 && lacks(q.tool))
 }
 
 // reach says what a form does with the guest that it names; the form may be gone since.

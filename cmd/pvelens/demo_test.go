@@ -31,8 +31,8 @@ func TestDemoFitsTwoScreens(t *testing.T) {
 }
 
 func TestEverydayCommandsAreCompleteOnTheDemo(t *testing.T) {
-	arguments := map[string]string{"why": demoService, "logs": demoService, "find": "jellyfin", "ip": "192.168.1.50", "reboot": "pve2", "timers": "nextcloud", "settings": "guests"}
-	commands := []string{"checks"}
+	arguments := map[string]string{"why": demoService, "logs": demoService, "find": "jellyfin", "show": "immich", "ip": "192.168.1.50", "reboot": "pve2", "timers": "nextcloud", "settings": "guests"}
+	commands := []string{"checks", "services", "history", "reboot"}
 	for _, group := range helpGroups {
 		commands = append(commands, group.commands...)
 	}

@@ -1,20 +1,194 @@
 package main
 
 import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"pvelens/tools"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
+
+const (
+	stackTool        = "inspect_compose_stack"
+	checkAddressTool = "check_ip_availability"
+	freeAddressTool  = "find_free_address"
+)
+
+// furtherTools are the other names under which the audit log records a command.
+var furtherTools = map[string][]string{"stacks": {stackTool}, "ip": {freeAddressTool, tools.MachineAddressTool.Name}}
 
 // reportCommands are the commands for guests, stacks and addresses.
 func (a *app) reportCommands() []*cobra.Command {
-	ip := *tools.Named(tools.All(), tools.CommandNamed("ip").Tool)
-	ip.Name, ip.Title = "ip", "Check whether an IP address is free"
-	ip.Description = "Shows whether an IP address is in use, reserved or free, with its owner and the evidence. " +
-		"To pick an unused address, use find-free-address."
-	commands := []*cobra.Command{a.toolCommand(tools.GuestsTool), a.toolCommand(ip)}
+	commands := []*cobra.Command{a.guestsCommand(), a.stacksCommand(), a.ipCommand(), a.showCommand()}
 	for _, c := range commands {
 		c.GroupID = "words"
 	}
 	return commands
+}
+
+func (a *app) showCommand() *cobra.Command {
+	c := a.toolCommand(tools.ShowTool)
+	c.Aliases = []string{"describe", "inspect"}
+	c.RunE = func(c *cobra.Command, args []string) error { return a.runTool(c, tools.ShowTool, "name", args) }
+	return c
+}
+
+func (a *app) guestsCommand() *cobra.Command {
+	c := a.toolCommand(tools.GuestsTool)
+	c.Use = "guests [GUEST | NODE | TEXT]"
+	list := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) == 0 || a.json || c.Flags().Changed("text") {
+			return list(c, args)
+		}
+		found, err := a.resultOf(c.Context(), tools.GuestsTool, arguments(c, tools.GuestsTool, "text", args))
+		if err != nil {
+			return err
+		}
+		guests := found.(*tools.Guests)
+		if guests.Named == "" {
+			return a.show(found)
+		}
+		if err := a.showInstead(c, found, tools.ShowTool, "name", guests.Named); err != nil || len(guests.Items) < 2 {
+			return err
+		}
+		labels := show.Each(guests.Items, func(g tools.GuestInUse) string { return show.Guest(g.Type, g.VMID, g.Name) })
+		return a.screen().Print(a.out, show.Table{}.Noted("All matches\t"+show.Few(labels)))
+	}
+	return c
+}
+
+func (a *app) stacksCommand() *cobra.Command {
+	c := a.toolCommand(tools.StacksTool)
+	list := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) == 0 || a.format == formatCSV || slices.ContainsFunc([]string{"node", "state", "stack"}, c.Flags().Changed) {
+			return list(c, args)
+		}
+		return a.runTool(c, *tools.Named(tools.All(), stackTool), "project", args)
+	}
+	return c
+}
+
+func (a *app) ipCommand() *cobra.Command {
+	check, search := *tools.Named(tools.All(), checkAddressTool), *tools.Named(tools.All(), freeAddressTool)
+	c := a.toolCommand(check)
+	c.Use, c.Short = "ip [ADDRESS | NETWORK | NAME]", "Find a free IP address, check one, or show a machine's"
+	c.Long = "Suggests a free IP address, in a NETWORK if you give one. Given an ADDRESS, it shows whether that is in use, reserved or free, " +
+		"with its owner and the evidence. Given the NAME of a guest, node or container, it shows its address. " +
+		"In scripts, write `pvelens ip free NETWORK`: with --json, a NETWORK alone is checked as an address."
+	searchFlags, flags := []string{"network", "count", "after"}, a.toolCommand(search).Flags()
+	for _, name := range searchFlags {
+		c.Flags().AddFlag(flags.Lookup(name))
+	}
+	oneWord, checkAddress := c.Args, c.RunE
+	c.Args = func(c *cobra.Command, args []string) error { return oneWord(c, withoutFree(args)) }
+	c.RunE = func(c *cobra.Command, words []string) error {
+		args := withoutFree(words)
+		text := strings.Join(args, " ")
+		address, addressErr := userinput.Address(text)
+		network, networkErr := userinput.Network(text)
+		isSearch := len(args) < len(words) || slices.ContainsFunc(searchFlags, c.Flags().Changed)
+		switch {
+		case c.Flags().Changed("address"), c.Flags().Changed("ip"):
+			return checkAddress(c, args)
+		case text == "":
+			return a.searchNetworks(c, search)
+		case networkErr == nil && (isSearch || addressErr != nil):
+			return a.runTool(c, search, "network", args)
+		case networkErr == nil && namesNetwork(address, network) && !a.json:
+			checked, err := a.resultOf(c.Context(), check, arguments(c, check, "address", args))
+			if err != nil {
+				return err
+			}
+			return a.showInstead(c, checked, search, "network", text)
+		case addressErr == nil, isSearch, strings.Contains(text, ".") && strings.Trim(text, "0123456789./") == "": // or a mistyped address
+			return checkAddress(c, args)
+		}
+		return a.runTool(c, tools.MachineAddressTool, "name", args)
+	}
+	return c
+}
+
+func withoutFree(args []string) []string {
+	if len(args) > 0 && (args[0] == "free" || args[0] == "next") {
+		return args[1:]
+	}
+	return args
+}
+
+// namesNetwork tells 192.168.1.0/24 from a host's address with its prefix length.
+func namesNetwork(address netip.Addr, network netip.Prefix) bool {
+	return address == network.Addr() && network.Bits() < address.BitLen()-1
+}
+
+// searchNetworks suggests an address in each permitted network, unless the flags or the output ask for one result.
+func (a *app) searchNetworks(c *cobra.Command, search tools.Tool) error {
+	_, fleet, err := a.fleet()
+	if err != nil {
+		return err
+	}
+	networks := fleet.Profile.PermittedNetworks
+	if len(networks) < 2 || a.json || slices.ContainsFunc([]string{"network", "after", "bridge"}, c.Flags().Changed) {
+		return a.runTool(c, search, "network", nil)
+	}
+	worst := exitOK
+	for i, network := range networks {
+		if i > 0 {
+			fmt.Fprintln(a.out)
+		}
+		if err := a.runTool(c, search, "network", []string{network.String()}); err != nil {
+			return err
+		}
+		worst = max(worst, a.code)
+	}
+	a.code = worst
+	return nil
+}
+
+// showInstead prints the result of a tool that says more than an earlier one. The earlier result decides the
+// exit status, on which scripts rely, and is printed if the tool fails.
+func (a *app) showInstead(c *cobra.Command, earlier show.Tabler, t tools.Tool, name, value string) error {
+	better, err := a.resultOf(c.Context(), t, arguments(c, t, name, []string{value}))
+	if err != nil {
+		return a.show(earlier)
+	}
+	err = a.show(better)
+	a.code = a.exitStatus(earlier)
+	return err
+}
+
+func (a *app) runTool(c *cobra.Command, t tools.Tool, name string, words []string) error {
+	return a.call(c.Context(), t, arguments(c, t, name, words), string(a.format))
+}
+
+// arguments are the flags of a command that a tool takes, and its words under a name.
+func arguments(c *cobra.Command, t tools.Tool, name string, words []string) map[string]string {
+	given := map[string]string{}
+	for _, param := range append(t.Aliases(), show.Each(t.Params, func(p tools.Param) string { return p.Name })...) {
+		if f := c.Flag(commandName(param)); f != nil && f.Changed {
+			given[param] = f.Value.String()
+		}
+	}
+	if len(words) > 0 {
+		given[name] = strings.Join(words, " ")
+	}
+	return given
+}
+
+func (a *app) resultOf(ctx context.Context, t tools.Tool, arguments map[string]string) (show.Tabler, error) {
+	env, err := a.env()
+	if err != nil {
+		return nil, err
+	}
+	defer a.clearProgress()
+	raw, _ := json.Marshal(arguments) // texts always encode
+	return t.Call(ctx, env, raw)
 }

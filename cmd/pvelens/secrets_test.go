@@ -107,6 +107,8 @@ func TestNoPlantedSecretComesOut(t *testing.T) {
 	client := []string{`{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18","capabilities":{},"clientInfo":{"name":"t","version":"1"}}}`, `{"jsonrpc":"2.0","method":"notifications/initialized"}`}
 	for _, call := range calls {
 		client = append(client, fmt.Sprintf(`{"jsonrpc":"2.0","id":%d,"method":"tools/call","params":{"name":%q,"arguments":%s}}`, len(client), call.Tool.Name, call.JSON()))
+	}
+	for _, call := range append(calls, subjects.OnlyCommands()...) {
 		for _, as := range []string{"text", "json"} {
 			says(call.String()+" as "+as, "", func(a *app) error {
 				a.json = as == "json"

@@ -19,19 +19,27 @@ import (
 
 func (a *app) statusCommand() *cobra.Command {
 	c := a.toolCommand(tools.StatusTool)
-	c.GroupID = "words"
-	c.Long += " Exit status: 0 if all is well, 1 if something needs attention, 4 if the scan was incomplete."
+	c.GroupID, c.Use = "words", "status [NAME]"
+	c.Long += " With a NAME, it describes that one thing, as `pvelens show` does. Exit status: 0 if all is well, 1 if something needs attention, 4 if the scan was incomplete."
 	every := durationFlag(c, "watch", 0, "rescan at this interval and redraw the screen")
 	c.Flags().Lookup("watch").NoOptDefVal = "5m"
 	c.Args = func(c *cobra.Command, words []string) error {
 		if *every != 0 && len(words) > 0 { // which pflag does not take for its value
 			return usage("--watch needs an equals sign before its interval").WithHint("pvelens status --watch=10m")
 		}
-		return noWords(c, words)
+		if words = joinGuestWords(words); len(words) > 1 {
+			return suggest(c, nil, "status takes at most 1 argument; unexpected %q", words[1])
+		}
+		return nil
 	}
 	once := c.RunE
-	c.RunE = func(c *cobra.Command, _ []string) error {
+	c.RunE = func(c *cobra.Command, words []string) error {
 		switch {
+		case len(words) > 0 && c.Flags().Changed("deep"):
+			return usage("--deep scans everything, and takes no name").WithHint("pvelens why %s", judge.Pasted(words[len(words)-1]))
+		case len(words) > 0:
+			a.attentionFails = true
+			return a.runTool(c, tools.ShowTool, "name", words)
 		case *every == 0:
 			return once(c, nil)
 		case *every < time.Minute:

@@ -102,7 +102,7 @@ func (s surface) addResults() {
 		"webhook":      reflect.TypeFor[notify.Message](),
 	}
 	for _, tool := range append(tools.Callable(tools.All()), tools.StatusTool, tools.GuestsTool, tools.TopTool, tools.BackupsTool,
-		tools.FindTool, tools.RebootTool, tools.ReportTool, tools.WatchTool) {
+		tools.FindTool, tools.RebootTool, tools.ReportTool, tools.WatchTool, tools.ShowTool, tools.StacksTool, tools.MachineAddressTool) {
 		results[tool.Name] = tool.Out
 		for _, p := range tool.Params {
 			s.add("argument", tool.Name, p.Name, p.Type)

@@ -1,0 +1,175 @@
+package tools
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/overview"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+type nameIn struct {
+	Common
+	Name ask.Text `json:"name" help:"guest, stack, container, node, storage or site" required:"true" pos:"true"`
+}
+
+// ShowTool describes one thing for people. Models have overview.
+var ShowTool = Define("show", "Describe a guest, stack, container, node, storage or site",
+	"Describes one thing on one screen. A guest has its state, uptime, problems, address, size, usage, disks, start at boot, "+
+		"stacks, ports, sites and backup, and the commands for its whole config and a shell. "+
+		"If several things have one name, the guest is meant; stack/NAME, container/NAME and storage/NAME select the others.",
+	func(s *ask.Session, in nameIn) (*described, error) {
+		inv, match, err := findNamed(s, in.Name)
+		if err != nil {
+			return nil, err
+		}
+		result := checkNamed(s, inv, match)
+		hosts := result.Hosts
+		if match.Kind == userinput.KindSite {
+			hosts, result.Sites = probeNamed(s, inv, match)
+		}
+		hosts = withOutlines(s, inv, hosts, match)
+		model := overview.BuildDetailed(s, result, scannedHosts(s, &scan.Result{Inv: inv, Hosts: hosts}))
+		out := &described{Items: show.Each(itemsNamed(model, match), func(id topology.ID) description.Description { return description.Of(model, id) })}
+		if len(out.Items) == 0 {
+			return nil, ask.Errorf(show.NotFound, "nothing could be read about %s %s", match.Kind, show.ID(match.Name)).
+				WithHint("try %s", suggestion(s, "why", match.Name))
+		}
+		out.addLimits(s, result, match)
+		out.addCommands(s, match)
+		return out, nil
+	})
+
+// findNamed resolves a name. Trouble with other machines does not make the result incomplete.
+func findNamed(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
+	s.Whole = true
+	quiet := s.Isolated()
+	inv, invErr := quiet.InventoryIfAny(scan.Needs)
+	if invErr != nil && len(s.Dockers) == 0 {
+		return nil, locate.Match{}, invErr
+	}
+	match, err := locate.Resolve(quiet, inv, string(name))
+	if err != nil && len(s.Nodes) > 0 {
+		err = cmp.Or(invErr, err)
+	}
+	if match.Kind == userinput.KindBackupServer {
+		err = ask.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", suggestion(s, "pbs", match.Name))
+	}
+	return cmp.Or(inv, &ask.Inventory{}), match, err
+}
+
+// checkNamed runs the checks of a storage, or of the machine that holds anything else.
+func checkNamed(s *ask.Session, inv *ask.Inventory, match locate.Match) *scan.Result {
+	if m := match.Machine; m != nil && match.Kind != userinput.KindStorage {
+		result := scan.Glance(s, judgeOf(s), inv, scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker})
+		if m.Guest != nil {
+			guestaddresses.Remember(s.Isolated(), inv, result.Hosts, nil)
+			addressesOfGuest(s, inv, m.Guest)
+		}
+		return result
+	}
+	all := &scan.Result{Inv: inv}
+	for i, c := range inv.Clusters {
+		if c.Cluster == nil || match.Kind != userinput.KindStorage {
+			continue
+		}
+		for _, storage := range c.Cluster.Storages {
+			if storage.ID != match.Name {
+				continue
+			}
+			codes := []string{"STORAGE_"}
+			if storage.Type == "zfspool" {
+				codes = append(codes, "ZFS_")
+			} else if storage.VGName != "" {
+				codes = append(codes, "THIN_", "LVM_")
+			}
+			nodes := show.Only(c.Nodes(), func(node string) bool { return estate.OnNode(storage, node) })
+			result := scan.ExamineNodes(s, judgeOf(s), inv, c, nodes, codes...)
+			result.Clusters[i].Backups = judgeOf(s).Backups(s.Isolated().Backups(inv, c, false))
+			all.Clusters, all.Findings = append(all.Clusters, result.Clusters[i]), append(all.Findings, result.Findings...)
+			all.Guests, all.Record.Checks = result.Guests, append(all.Record.Checks, result.Record.Checks...)
+		}
+	}
+	return all
+}
+
+// probeNamed reads the machines on the way to a site, and probes it if the profile allows that.
+func probeNamed(s *ask.Session, inv *ask.Inventory, match locate.Match) ([]services.Host, []uptime.Row) {
+	remembered, _ := baseline.Known(s)
+	source := newTraceSource(s, inv, locate.Open(s, inv, remembered))
+	for _, hop := range match.Via {
+		source.Enter(hop.Proxy.Machine.Subject)
+	}
+	if match.Machine != nil {
+		source.Enter(match.Machine.Subject)
+	}
+	if !s.Probing() {
+		return source.Directory.Hosts(), nil
+	}
+	choose := func(plan *sitecheck.Plan) []*uptime.Site {
+		return show.Only(plan.Distinct(), func(site *uptime.Site) bool { return site.Front.Request.Name == match.Name })
+	}
+	plan := source.planSites(choose)
+	chosen := choose(plan)
+	plan.Ask(s, chosen, sitecheck.Scan)
+	askRedirectTargets(s, plan, chosen, source)
+	reportUnverifiedSites(s, inv, chosen)
+	return source.Directory.Hosts(), uptime.Rows(chosen, s.Judged)
+}
+
+// withOutlines adds the machines that were not read, whose proxies keep their remembered routes.
+func withOutlines(s *ask.Session, inv *ask.Inventory, read []services.Host, match locate.Match) []services.Host {
+	hosts := survey.Hosts(s, inv)
+	for i := range hosts {
+		hosts[i].State = show.Either(hosts[i].State == services.Stopped, services.Stopped, services.Unknown)
+	}
+	for _, h := range read {
+		h.Services = show.Each(h.Services, func(service services.Service) services.Service {
+			service.Plumbing = service.Plumbing && locate.Find(match.Services, service.Unit) == nil // the model leaves plumbing out
+			return service
+		})
+		if i := slices.IndexFunc(hosts, func(other services.Host) bool { return other.Subject == h.Subject }); i >= 0 {
+			hosts[i] = h
+		} else { // a template
+			hosts = append(hosts, h)
+		}
+	}
+	return hosts
+}
+
+// itemsNamed returns several items for a storage on several nodes, or a site with several paths. For
+// something that its machine no longer lists, it returns the machine.
+func itemsNamed(model description.Model, match locate.Match) []topology.ID {
+	graph := model.Graph()
+	var machine topology.ID
+	if match.Machine != nil {
+		machine = topology.ID(match.Machine.Subject)
+	}
+	found := show.Only(graph.Subtree("")[1:], func(id topology.ID) bool {
+		d := model.Details[id]
+		name := d.Name
+		if end := strings.IndexAny(name, ":/"); d.Kind == topology.Site && end > 0 {
+			name = name[:end]
+		}
+		isAnywhere := d.Kind == topology.Site || d.Storage != nil && d.Storage.Shared
+		return string(d.Kind) == string(match.Kind) && name == match.Name && (isAnywhere || slices.Contains(graph.Subtree(machine), id))
+	})
+	if found == nil && machine != "" {
+		return []topology.ID{machine}
+	}
+	return found
+}

@@ -1,0 +1,112 @@
+package tools
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/desktop"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/judge"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// described is the result of show.
+type described struct {
+	show.Answer
+	Items []description.Description `json:"items"`
+	// Limits says what was not checked, so that an absence of problems is not overrated.
+	Limits   []string `json:"limits"`
+	Commands []string `json:"commands" verbatim:"true"`
+}
+
+func (r *described) addLimits(s *ask.Session, result *scan.Result, match locate.Match) {
+	switch match.Kind {
+	case userinput.KindStorage:
+		r.Limits = []string{"its contents, and the disks or server behind it"}
+	case userinput.KindNode:
+		r.Limits = []string{"its guests, and the slow checks"}
+	case userinput.KindSite:
+		r.Limits = []string{"the machines on the way to its server"}
+	default:
+		r.Limits = []string{show.If(match.Machine.Guest != nil, "its node, ") + "the slow checks, and whether sites answer"}
+		if _, hasScan := baseline.Known(s); !hasScan {
+			r.Limits = append(r.Limits, "sites of other machines' proxies, which a scan finds")
+		}
+	}
+	for _, skipped := range result.Record.Skipped() {
+		if skipped.Cause != show.CauseDeepOnly {
+			r.Limits = append(r.Limits, skipped.Why+": "+show.Many(len(skipped.Checks), "check"))
+		}
+	}
+}
+
+func (r *described) addCommands(s *ask.Session, match locate.Match) {
+	add := func(argv ...string) { r.Commands = append(r.Commands, pvelensLine(s, argv...)) }
+	name := match.Name
+	if match.Machine != nil && !slices.Contains([]userinput.Kind{userinput.KindSite, userinput.KindNode, userinput.KindStorage}, match.Kind) {
+		name = match.Selector()
+	}
+	switch match.Kind {
+	case userinput.KindStorage:
+		add("storage", name)
+		add("overview", string(r.Items[0].Subject))
+		return
+	case userinput.KindGuest:
+		add("get-guest-config", name)
+	case userinput.KindNode:
+		name = show.Join("/", match.Machine.Cluster, name)
+		add("guests", name)
+		add("capacity", name)
+	case userinput.KindStack:
+		add("stacks", strings.TrimPrefix(name, "stack/"))
+		add("compose", strings.TrimPrefix(name, "stack/"))
+	case userinput.KindSite:
+		add("sites", name)
+	case userinput.KindContainer, userinput.KindService:
+		if s.Profile.Logs.Any() {
+			add("logs", name)
+		}
+	}
+	add("why", name)
+	if match.Kind == userinput.KindGuest && match.Machine.Guest.Type == "lxc" && match.Machine.Guest.Status == estate.Running {
+		for _, shell := range judgeOf(s).ContainerShell(match.Machine.Guest.Guest).Commands {
+			if !shell.OnHost {
+				r.Commands = append(r.Commands, shell.Line)
+			}
+		}
+	}
+}
+
+// pvelensLine is a command for the session's profile that can be pasted.
+func pvelensLine(s *ask.Session, argv ...string) string {
+	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(profileFlags(s)...))
+}
+
+// ListsFailures decides the exit status of `status NAME`.
+func (r *described) ListsFailures() bool {
+	return slices.ContainsFunc(r.Items, func(d description.Description) bool {
+		return len(d.Needs) > 0 || d.Probe != nil && d.Probe.State == uptime.Down
+	})
+}
+
+func (r *described) Sentence() string {
+	return strings.Join(show.Each(r.Items, description.Description.Headline), " ")
+}
+
+func (r *described) Tables() (tables []show.Table) {
+	for _, d := range show.ProblemsFirst(r.Items, func(d description.Description) bool { return len(d.Needs) > 0 }) {
+		t := show.Table{Title: d.Headline()}
+		for _, field := range d.Fields() {
+			t = t.Noted(show.Beside(field.Label, field.Lines...)...)
+		}
+		tables = append(tables, t)
+	}
+	return append(tables, show.Table{}.Noted(show.Beside("Not checked", r.Limits...)...).NotedCommand("More", r.Commands...))
+}

@@ -1,0 +1,97 @@
+package guests
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
+	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+)
+
+func showScreen(t *testing.T, env *ask.Env, name string) string {
+	t.Helper()
+	var screen strings.Builder
+	result := harness.MustCall[show.Tabler](t, env, "show", fmt.Sprintf(`{"name":%q}`, name))
+	if err := (show.Terminal{Width: 80}).Print(&screen, result.Tables()...); err != nil {
+		t.Fatal(err)
+	}
+	return screen.String()
+}
+
+func TestShowReadsOnlyItsSubject(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name, vmid     string
+		commands, perl int
+	}{
+		{"104", "104", 25, 0}, {"102", "102", 22, 3}, {"stack/102/wiki", "102", 22, 3}, {"local", "", 19, 0}, {"birch", "", 47, 0},
+	} {
+		env := harness.ScenarioEnv(t, harness.WithBundles(harness.NewVMHomelab(3).Scenario(t)))
+		showScreen(t, env, tt.name)
+		cluster, _ := asktest.Behind(t, env)
+		if perl := harness.PerlCommands(t, env); len(cluster.Seen()) > tt.commands || len(perl) > tt.perl {
+			t.Errorf("%s: %d commands, %d with Perl: %v", tt.name, len(cluster.Seen()), len(perl), harness.CommandCounts(t, env))
+		}
+		for _, line := range asktest.AuditLines(t, env) {
+			if vmid := line.Values["vmid"]; vmid != "" && vmid != tt.vmid || line.Tool != "show" {
+				t.Errorf("%s: %s asked about guest %q", tt.name, line.Tool, vmid)
+			}
+		}
+	}
+}
+
+func TestShowFitsTenStacksOnOneScreen(t *testing.T) {
+	t.Parallel()
+	screen := showScreen(t, harness.ScenarioEnv(t, harness.NewVMHomelab(10).Scenario(t)), "102")
+	if strings.Count(screen, "\n") > 24 || strings.Count(screen, "2 of 2 running, http") != 10 {
+		t.Error(screen)
+	}
+}
+
+func TestShowSaysWhatTheProfileKeepsItFromReading(t *testing.T) {
+	t.Parallel()
+	env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+	_, profile := asktest.Behind(t, env)
+	profile.Allow = "files"
+	screen := showScreen(t, env, "110")
+	if harness.PerlCommands(t, env) != nil || !strings.Contains(screen, "allow setting") || strings.Contains(screen, "Stacks") {
+		t.Error(screen, harness.PerlCommands(t, env))
+	}
+}
+
+func TestShowNamesTheProblemsThatStatusFinds(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"bind-datastore-denied", "docker-setups-clash", "guest-agent-stopped", "ha-error-log-full", "replication-never-ran", "zpool-locked"} {
+		sc := scenarios.Cluster(t, name)
+		needs := harness.MustCall[*judge.Status](t, harness.ScenarioEnv(t, sc), "status", `{}`).Needs
+		needs = show.Only(needs, func(n judge.Need) bool { return n.Subject != "cluster" })
+		if len(needs) == 0 {
+			t.Errorf("%s has no problems", name)
+		}
+		for _, need := range needs {
+			machine := estate.MachineOf(need.Subject)
+			shown, err := harness.Call(t, harness.ScenarioEnv(t, sc), "show", fmt.Sprintf(`{"name":%q}`, machine))
+			if text, _ := json.Marshal(shown); !strings.Contains(string(text), `"code":"`+need.Code) {
+				t.Errorf("%s: %s lacks %s (%v)", name, machine, need.Code, err)
+			}
+		}
+	}
+}
+
+func TestShowKnowsTheSizeOfAGuestOnAnOfflineNode(t *testing.T) {
+	t.Parallel()
+	screen := showScreen(t, asktest.Replay(t, fixtures.Homelab(), fixtures.Options{}), "117")
+	for _, want := range []string{"state unknown", "1 CPU, 512 MiB memory", "pve3 is offline"} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("%q is missing from\n%s", want, screen)
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package tools
+
+import (
+	"net/netip"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// machineAddress is the result of `ip NAME`.
+type machineAddress struct {
+	show.Answer
+	Subject   string   `json:"subject"`
+	Addresses []string `json:"addresses"`
+	// AddressAgeS is set if an address is remembered from an earlier call.
+	AddressAgeS *int64 `json:"address_age_s,omitempty"`
+}
+
+func (r *machineAddress) Tables() []show.Table { return []show.Table{{Title: r.InShort}} }
+
+// MachineAddressTool gives the address of a machine, or of the one that runs something. Models have find.
+var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
+	func(s *ask.Session, in nameIn) (*machineAddress, error) {
+		inv, match, err := findNamed(s, in.Name)
+		if err != nil {
+			return nil, err
+		}
+		m := match.Machine
+		if m == nil || match.Kind == userinput.KindStorage {
+			return nil, ask.Errorf(show.InvalidArgument, "%s is a %s", show.ID(match.Name), match.Kind).WithHint("run %s", suggestion(s, "show", match.Name))
+		}
+		out, who := &machineAddress{Subject: m.Subject, Addresses: []string{}}, m.Who
+		if !match.IsMachine() || m.Guest == nil {
+			directory := locate.Open(s, inv, nil)
+			m = directory.Machine(m.Subject)
+			directory.Enter(m)
+		}
+		if !match.IsMachine() {
+			who = show.ID(match.Name) + " runs" + m.AsPlace() + ", which"
+		}
+		switch own := ownAddresses(m, match.Services); {
+		case own != nil:
+			out.Addresses, who = own, show.ID(match.Name)+m.AsPlace()
+		case m.Guest != nil:
+			listed := addressesOfGuest(s, inv, m.Guest)
+			out.AddressAgeS = listed.AgeS
+			for _, text := range listed.Addresses {
+				if _, err := netip.ParseAddr(text); err == nil { // unlike "by DHCP"
+					out.Addresses = append(out.Addresses, text)
+				}
+			}
+			who += show.If(m.Guest.Status == estate.Stopped, " is stopped, and")
+		case len(m.Addresses) > 0:
+			out.Addresses = show.Texts(m.Addresses)
+		case m.Docker == nil:
+			if member := m.Site.Cluster.State.Members.Find(m.Site.Node); member != nil && member.IP != "" {
+				out.Addresses = []string{member.IP}
+			}
+		}
+		out.InShort = who + " has " + description.AddressText(out.Addresses, out.AddressAgeS) + "."
+		if len(out.Addresses) == 0 {
+			out.InShort = who + " has no known address."
+			s.Incomplete()
+		}
+		return out, nil
+	})
+
+// ownAddresses returns those that containers have on the LAN.
+func ownAddresses(m *locate.Machine, containers []services.Service) (addresses []string) {
+	for _, c := range m.Services {
+		if address := m.OwnAddress(c); address.IsValid() && c.User() == "" && m.Has(services.PortsPart) && locate.Find(containers, c.Unit) != nil {
+			addresses = show.AppendOnce(addresses, address.String())
+		}
+	}
+	return addresses
+}
+
+// addressesOfGuest enters the guest only if its node does not know its current address.
+func addressesOfGuest(s *ask.Session, inv *ask.Inventory, p *ask.Place) guestaddresses.Listing {
+	known := guestaddresses.Open(s, inv)
+	known.ReadFromNodes([]*ask.Place{p})
+	known.Save()
+	if listed := known.Listed(p); listed.IsUnknown || listed.AgeS != nil {
+		guestaddresses.Remember(s, inv, []services.Host{survey.Guest(s.Isolated(), p, nil)}, nil)
+	}
+	return known.Listed(p)
+}

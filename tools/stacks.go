@@ -1,0 +1,119 @@
+package tools
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/description"
+	"pvelens/tools/show"
+)
+
+type stacksIn struct {
+	Common
+	Stack string   `json:"stack,omitempty" help:"only this stack" pos:"true"`
+	Guest ask.Text `json:"guest,omitempty" help:"only in this guest"`
+	Host  string   `json:"host,omitempty" help:"only on this Docker host"`
+	Node  string   `json:"node,omitempty" help:"only on this node"`
+	State string   `json:"state,omitempty" help:"only in this state" enum:"running,unhealthy,partial,restarting,down,stopped,paused,finished,unknown"`
+	Limit int      `json:"limit,omitempty" help:"show at most this many" min:"1" max:"100000"`
+}
+
+func (in stacksIn) chooses(stack description.Stack) bool {
+	state := show.Either(in.State == estate.Stopped, estate.StackDown, in.State)
+	isNamed := strings.EqualFold(stack.Name, in.Stack) || strings.EqualFold(runtimes.NativeName(stack.Name), in.Stack)
+	return (in.Stack == "" || isNamed) && (state == "" || state == stack.State || state == stack.Condition())
+}
+
+// stackList is the result of stacks. NotSearched names the machines that may have further ones.
+type stackList struct {
+	show.Answer
+	Items       []stackRow `json:"items"`
+	NotSearched []string   `json:"not_searched"`
+}
+
+type stackRow struct {
+	description.Stack
+	estate.Where
+	Node    string `json:"node,omitempty"`
+	Runtime string `json:"runtime,omitempty"`
+}
+
+// StacksTool lists the stacks for people. Models have overview.
+var StacksTool = Define("stacks", "List Compose stacks, or show one with its containers",
+	"Lists Docker Compose stacks with their guest, state, published ports and directory. "+
+		"Given a stack, it shows its containers, and whether each volume and bind mount is backed up.",
+	func(s *ask.Session, in stacksIn) (*stackList, error) {
+		places, err := in.places(s)
+		if err != nil {
+			return nil, err
+		}
+		out, answers := &stackList{Items: []stackRow{}}, ask.Answers(s.AskDocker(places))
+		for _, a := range answers {
+			for name, containers := range estate.Projects(a.Containers) {
+				if stack := description.StackOf(name, containers); name != "" && in.chooses(stack) {
+					out.Items = append(out.Items, stackRow{stack, a.Place.Where, a.Place.Node, a.Place.Runtime})
+				}
+			}
+		}
+		show.Sort(out.Items, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
+		out.Items = show.ProblemsFirst(out.Items, func(r stackRow) bool { return r.Condition() != estate.StackRunning && r.State != estate.StackFinished })
+		out.InShort, out.NotSearched = sumUpStacks(out.Items, in.State), unsearchedMachines(estate.Places(answers))
+		out.Items = firstRows(out.Items, in.Limit)
+		return out, nil
+	})
+
+// places leaves the result complete if only another node is offline.
+func (in stacksIn) places(s *ask.Session) ([]*ask.DockerPlace, error) {
+	places, inv, err := show.Either(in.Node == "", s, s.Isolated()).DockerPlaces(in.Guest, in.Host)
+	if err != nil || in.Node == "" {
+		return places, err
+	}
+	node, err := cmp.Or(inv, &ask.Inventory{}).Node(in.Node)
+	if err != nil {
+		return nil, err
+	}
+	s.OfflineNodes(node.Cluster, node.Node)
+	return slices.DeleteFunc(places, func(p *ask.DockerPlace) bool {
+		return p.Guest == nil || p.Guest.In != node.Cluster || p.Guest.Node != node.Node
+	}), nil
+}
+
+func unsearchedMachines(places []estate.ContainerPlace) []string {
+	lines := []string{}
+	for status, same := range show.Groups(places, func(p estate.ContainerPlace) string { return p.Status }) {
+		if status != estate.PlaceOK && status != estate.PlaceNoDocker {
+			lines = append(lines, show.Few(show.Each(same, runtimePlace))+": "+strings.ReplaceAll(status, "_", " "))
+			continue
+		}
+		for _, p := range same {
+			for _, runtime := range p.UnreadRuntimes() {
+				lines = append(lines, p.Text()+": "+runtime.String())
+			}
+		}
+	}
+	return lines
+}
+
+func sumUpStacks(rows []stackRow, state string) string {
+	if len(rows) == 0 {
+		return show.Join(" ", "No", state, "stacks found.")
+	}
+	var counts []string
+	for condition, same := range show.Groups(rows, stackRow.Condition) {
+		counts = append(counts, fmt.Sprint(len(same), " ", condition))
+	}
+	return show.Many(len(rows), "stack") + ": " + strings.Join(counts, ", ") + "."
+}
+
+func (l *stackList) Tables() []show.Table {
+	t := show.TableOf(l.InShort, l.Items, "stack=name guest() state() ports() directory", stackRow.Text,
+		func(r stackRow) string { return fmt.Sprintf("%s %d/%d", r.Condition(), r.Running, r.Containers) },
+		func(r stackRow) string { return strings.ReplaceAll(strings.Join(r.Ports, " "), "host network", "host") })
+	t.KeyColumns = []string{"stack", "guest", "state", "ports", "directory"}
+	return []show.Table{t.Noted(show.Beside("Not searched", l.NotSearched...)...)}
+}
