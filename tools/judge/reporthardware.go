@@ -14,7 +14,7 @@ func Readings(s parse.Sensor) string {
 
 // HardwareTables renders a node's sensors and filesystems, if it has any.
 func (c Capacity) HardwareTables() (tables []show.Table) {
-	on := " on " + show.Join("/", c.Cluster, c.Node)
+	on := " on " + show.Node(c.Cluster, c.Node)
 	if len(c.Sensors) > 0 {
 		tables = append(tables, show.TableOf("Sensors"+on, c.Sensors, "sensor reading()", Readings).Noted(show.More(c.MoreSensors, "sensors")))
 	}

@@ -55,7 +55,7 @@ func (b *builder) addMachine(h services.Host) {
 func (b *builder) describeNodes(c *scan.Cluster) {
 	for _, n := range estate.Nodes(c.Of.View(b.scan.Inv)) {
 		node := b.byID[nodeID(n.Cluster, n.Node)]
-		node.Cluster, node.Label, node.Address = n.Cluster, estate.Subject(n.Cluster, n.Node), cmp.Or(node.Address, n.Address)
+		node.Cluster, node.Label, node.Address = n.Cluster, show.Node(n.Cluster, n.Node), cmp.Or(node.Address, n.Address)
 		node.CPUs, node.MemoryBytes = float64(estate.ValueOr(n.CPUCount, 0)), estate.ValueOr(n.MemoryTotalBytes, 0)
 		node.UsedRatio = estate.Ratio(n.MemoryUsedBytes, n.MemoryTotalBytes)
 		if estate.Offline(c.Of.State, n.Node) {

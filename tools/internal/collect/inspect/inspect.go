@@ -73,7 +73,7 @@ func readEach(s *ask.Session, inv *ask.Inventory, targets []Target, read func(*r
 	return ask.Each(targets, func(t Target) facts.Machine {
 		r := &reader{Target: t, s: s.Isolated(), inv: inv}
 		cluster := inv.Label(t.Cluster)
-		r.out.Subject, r.out.Name = estate.Subject(cluster, "node", t.Node), show.Join("/", cluster, show.ID(t.Node))
+		r.out.Subject, r.out.Name = estate.Subject(cluster, "node", t.Node), show.Node(cluster, show.ID(t.Node))
 		if t.Guest != nil {
 			r.out.Subject, r.out.Name = t.Guest.Subject(), t.Guest.Who()
 			r.out.IsGuest = true

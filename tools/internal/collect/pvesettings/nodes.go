@@ -49,7 +49,7 @@ func Repositories(s *ask.Session, inv *ask.Inventory) settings.Listing {
 // RejectedRepositories has a sentence for each node whose APT rejects the listed sources, or may do so.
 func RejectedRepositories(repositories []settings.Section) string {
 	var sentences []string
-	for node, own := range show.Groups(repositories, func(r settings.Section) string { return show.Join("/", r.Cluster, r.Host) }) {
+	for node, own := range show.Groups(repositories, func(r settings.Section) string { return show.Node(r.Cluster, r.Host) }) {
 		if rejection := cmp.Or(pveconfig.Rejection(node, own), pveconfig.PossibleRejection(node, own)); rejection != "" {
 			sentences = append(sentences, rejection+".")
 		}

@@ -126,7 +126,7 @@ func (s Section) label() string {
 	if s.Name != "" {
 		label += " (" + show.ID(s.Name) + ")"
 	}
-	return show.Join(" on ", label, show.Join("/", s.Cluster, s.Host))
+	return show.Join(" on ", label, show.Node(s.Cluster, s.Host))
 }
 
 // Table shows the section as one block.
