@@ -3,6 +3,7 @@ package tools
 import (
 	"maps"
 	"math"
+	"path"
 	"slices"
 	"strings"
 
@@ -19,12 +20,25 @@ const composeTopic settings.Topic = "compose"
 
 // readCompose describes stacks as YAML. The subject is a machine, a stack, a container or MACHINE/NAME.
 func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, err error) {
-	places, name, err := composePlaces(s, subject)
+	search := newStackSearch(s)
+	places, name, err := composePlaces(search, subject)
 	if err != nil {
 		return listing, err
 	}
 	all := containersIn(places)
 	isChosen := containersNamed(all, name)
+	holders := show.Only(places, func(p *ask.DockerPlace) bool {
+		return slices.ContainsFunc(estate.Containers(p.RuntimeAnswer), isChosen)
+	})
+	unsearched := ""
+	switch {
+	case name != "" && holders != nil:
+		unsearched = search.reportOnly(holders, places)
+	case name != string(subject): // which names the machines
+		search.reportOnly(places, places)
+	default:
+		search.reportAll()
+	}
 	if name != "" && !slices.ContainsFunc(all, isChosen) && s.IsComplete() {
 		return listing, unknownStack(places, name)
 	}
@@ -44,12 +58,16 @@ func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, er
 		listing.Summary = "No Docker container was found to describe."
 	}
 	listing.Notes = append(listing.Notes, undescribed(places, isChosen, name == "" || listing.Sections == nil)...)
+	if unsearched != "" && listing.Sections != nil {
+		listing.Notes = append(listing.Notes, unsearched)
+	}
 	return listing, nil
 }
 
 // composePlaces asks the machines that a subject names, and returns the rest of it.
-func composePlaces(s *ask.Session, subject ask.Text) (places []*ask.DockerPlace, name string, err error) {
-	places, inv, err := s.DockerPlaces("", "")
+func composePlaces(search stackSearch, subject ask.Text) (places []*ask.DockerPlace, name string, err error) {
+	s := search.runtimes
+	places, inv, err := search.cluster.DockerPlaces("", "")
 	if err != nil {
 		return nil, "", err
 	}
@@ -58,10 +76,8 @@ func composePlaces(s *ask.Session, subject ask.Text) (places []*ask.DockerPlace,
 	if machines != nil && (ask.Digits(name) || containersIn(machines) != nil) {
 		return machines, "", nil
 	}
-	if slash := strings.LastIndex(name, "/"); slash > 0 && machines == nil {
-		if named := placesNamed(s, inv, places, subject[:slash]); named != nil {
-			return askRuntimes(s, named), name[slash+1:], nil
-		}
+	if named, rest := placesBeforeSlash(s, inv, places, name); named != nil && machines == nil {
+		return askRuntimes(s, named), rest, nil
 	}
 	// A guest without containers may share its name with a stack elsewhere.
 	places = askRuntimes(s, places)
@@ -69,6 +85,12 @@ func composePlaces(s *ask.Session, subject ask.Text) (places []*ask.DockerPlace,
 		return machines, "", nil
 	}
 	return places, name, nil
+}
+
+// placesBeforeSlash splits MACHINE/NAME, or the selector stack/MACHINE/NAME. named is nil for any other text.
+func placesBeforeSlash(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, text string) (named []*ask.DockerPlace, name string) {
+	machine, name := path.Split(text)
+	return placesNamed(s, inv, all, ask.Text(strings.TrimPrefix(strings.TrimSuffix(machine, "/"), "stack/"))), name
 }
 
 // askRuntimes finds out why a machine has no running runtime only if it is the only one.

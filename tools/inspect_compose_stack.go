@@ -17,7 +17,7 @@ import (
 
 type inspectComposeStackIn struct {
 	Common
-	Project string   `json:"project,omitempty" help:"Compose project; default: the only one" pos:"true"`
+	Project string   `json:"project,omitempty" help:"project or GUEST/PROJECT; default: the only one" pos:"true"`
 	Guest   ask.Text `json:"guest,omitempty" help:"guest it runs in; default: search all guests"`
 	Host    string   `json:"host,omitempty" help:"Docker host it runs on"`
 }
@@ -25,15 +25,23 @@ type inspectComposeStackIn struct {
 var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose stack",
 	"Shows one Docker Compose project: the state of its services, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
 	func(s *ask.Session, in inspectComposeStackIn) (*judge.Stack, error) {
-		places, inv, err := s.DockerPlaces(in.Guest, in.Host)
+		search := newStackSearch(s)
+		places, inv, err := search.cluster.DockerPlaces(in.Guest, in.Host)
 		if err != nil {
 			return nil, err
 		}
-		p, project, err := chooseStack(askBesideBackups(s, inv, places), in.Project, in.Guest != "" || in.Host != "")
+		name, isNamed := in.Project, in.Guest != "" || in.Host != ""
+		if named, rest := placesBeforeSlash(search.cluster, inv, places, name); named != nil && !isNamed {
+			places, name, isNamed = named, rest, true
+		}
+		places = askBesideBackups(search.runtimes, inv, places)
+		p, project, err := chooseStack(places, name, isNamed)
 		if err != nil {
+			search.reportAll()
 			return nil, err
 		}
-		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(s, inv, p), judgeOf(s))
+		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.cluster, inv, p), judgeOf(s))
+		out.Note = show.Join(". ", out.Note, search.reportOnly([]*ask.DockerPlace{p}, places))
 		if inBrief(s) {
 			out.Brief()
 		}
@@ -95,12 +103,11 @@ func chooseStack(places []*ask.DockerPlace, project string, named bool) (*ask.Do
 	}
 	switch {
 	case len(hits) == 1:
-		at := hits[0].at
-		at.Place.Note = show.Join("; ", at.Place.Note, show.If(unasked != "", show.SomeOf(unsure, "location")+" could not be searched for another stack with this name"))
-		return at, hits[0].project, nil
+		return hits[0].at, hits[0].project, nil
 	case len(hits) > 1:
 		what := show.Either(project == "", "several stacks", "project "+project+" exists in several guests or hosts")
-		return nil, "", ask.Errorf(show.Ambiguous, "%s: %s", what, names(hits)).WithHint("name the project and its guest or host")
+		return nil, "", ask.Errorf(show.Ambiguous, "%s: %s", what, names(hits)).WithHint("name the project with its guest or host, as in %s",
+			show.Join("/", hits[0].at.Place.Cluster, cmp.Or(hits[0].at.Vmid(), hits[0].at.Place.Host), show.ID(hits[0].project)))
 	}
 	isDenied := func(p *ask.DockerPlace) bool { return p.Place.Status == estate.PlaceNoRights && p.Err != nil }
 	if denied := slices.IndexFunc(places, isDenied); denied >= 0 && all == nil {

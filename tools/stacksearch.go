@@ -1,0 +1,58 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
+)
+
+// A stackSearch keeps apart what could not be read while looking for a stack. Once the stack is found,
+// only its own machine decides whether the answer is complete.
+type stackSearch struct {
+	result *ask.Session
+	// cluster reads the inventory and the backups, and runtimes asks the machines.
+	cluster, runtimes *ask.Session
+}
+
+func newStackSearch(s *ask.Session) stackSearch { return stackSearch{s, s.Isolated(), s.Isolated()} }
+
+// reportAll is for an answer that any machine could change.
+func (q stackSearch) reportAll() {
+	q.result.Inherit(q.cluster)
+	q.result.Inherit(q.runtimes)
+}
+
+// reportOnly is for an answer about some of the places that were asked. It names what else could not be searched.
+func (q stackSearch) reportOnly(own, asked []*ask.DockerPlace) (unsearched string) {
+	var names []string
+	for _, p := range asked {
+		switch {
+		case slices.Contains(own, p):
+			q.result.Miss(p.ProblemNode(), p.Err)
+		case p.Place.Status == estate.PlaceNodeOffline:
+			names = show.AppendOnce(names, "node "+p.Place.Node)
+		case p.Err != nil, p.Off(), p.HasRuntime() && p.Place.Status != estate.PlaceOK:
+			names = show.AppendOnce(names, p.Name())
+		}
+	}
+	for _, gap := range q.cluster.Gaps() {
+		concerns := func(p *ask.DockerPlace) bool {
+			if p.Guest == nil || gap.Cause == show.CauseNoQuorum {
+				return p.Place.Status == estate.PlaceNodeOffline
+			}
+			return gap.Node == "" || gap.Node == p.Guest.Node || gap.Node == p.Guest.In.Server.Name()
+		}
+		switch {
+		case !q.cluster.IsComplete() && slices.ContainsFunc(own, concerns):
+			q.result.Miss("", (*ask.Error)(&gap))
+		case gap.Cause != show.CauseNoQuorum:
+			q.result.Note("", (*ask.Error)(&gap))
+		}
+	}
+	if inv := q.result.Last(); inv != nil {
+		names = append(names, show.Each(inv.Unplaced, func(e *ask.Entry) string { return "node " + e.Name() })...)
+	}
+	return show.If(names != nil, "Not searched for another stack of this name: "+show.Few(names)+".")
+}
