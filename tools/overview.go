@@ -43,6 +43,9 @@ func scannedHosts(s *ask.Session, result *scan.Result) []services.Host {
 		if record, ok := baseline.Load(quiet).For(h); ok {
 			_, report := normal.Compare(record, h, s.Judged)
 			hosts[i].Services = withLosses(hosts[i].Services, report.Losses)
+			if h.State == services.Unknown && len(hosts[i].Services) == 0 { // its node is off
+				hosts[i].Services = record.LastServices()
+			}
 		}
 	}
 	return withSites(quiet, result.Inv, hosts)

@@ -28,6 +28,7 @@ const (
 type container struct {
 	serviceID
 	ListedAt time.Time `json:"listed_at"`
+	Project  string    `json:"project,omitempty"`
 	// Last is how it was at WorkedAt, when a scan last saw it work.
 	Last     setup     `json:"last"`
 	WorkedAt time.Time `json:"worked_at"`
@@ -149,6 +150,7 @@ func (c *comparison) learnContainers(before []container) (after []container) {
 		switch {
 		case isInspected(s) && s.IsReady() && c.hasStarted(s):
 			past = past.working(c.setupOf(s, past.Last), c.now)
+			past.Project = s.Container.Project
 		case !isKnown:
 			continue
 		}
