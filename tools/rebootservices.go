@@ -5,10 +5,11 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/internal/collect/deps"
-	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/answer/overview"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -19,13 +20,11 @@ func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (impact *ju
 	quiet := s.Isolated()
 	quiet.Whole = true
 	hosts := survey.All(quiet, inv, survey.Runtimes(quiet, inv))
-	impact = &judge.RebootImpact{Stop: []string{}, Elsewhere: []string{}, Note: deps.Caveat}
-	var down []string
+	impact = &judge.RebootImpact{Stop: []string{}, Elsewhere: []string{}, Note: topology.Caveat}
 	for _, h := range hosts {
 		if h.Node != at.Node || h.Cluster != inv.Label(at.Cluster) || h.State == services.Stopped {
 			continue
 		}
-		down = append(down, h.Subject)
 		running := show.Only(h.Services, func(s services.Service) bool { return !s.Plumbing && s.State == services.Running })
 		if names := show.Each(running, func(s services.Service) string { return s.Name }); len(names) > 0 {
 			impact.Stop = append(impact.Stop, h.Who+": "+strings.Join(show.IDs(names), ", "))
@@ -39,16 +38,15 @@ func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (impact *ju
 			impact.NotRead = append(impact.NotRead, h.Who)
 		}
 	}
-	impact.Sites = sitesThatStop(withSites(quiet, inv, hosts), sites.Listed(s, hosts), down)
-	var clients []string
-	needs := map[string][]string{}
-	for _, d := range deps.Collect(quiet, inv, hosts).Affected(down) {
-		client := d.Client.String()
-		clients = show.AppendOnce(clients, client)
-		needs[client] = show.AppendOnce(needs[client], d.Server.String())
-	}
-	for _, client := range clients {
-		impact.Elsewhere = append(impact.Elsewhere, client+" uses "+strings.Join(needs[client], ", "))
+	graph := overview.Outline(quiet, inv, withSites(quiet, inv, hosts), overview.Reads{Resolvers: true, Votes: true})
+	lost := graph.Without(topology.ID(estate.Subject(inv.Label(at.Cluster), "node", at.Node)))
+	impact.Sites, impact.SitesThatMayFail = graph.URLs(lost.Stopped), graph.URLs(lost.Affected)
+	steps := show.Only(lost.Steps, func(step topology.Step) bool {
+		return graph.Item(step.Client).Kind != topology.Site && !graph.IsOff(step.Client)
+	})
+	for opening, same := range show.Groups(steps, func(step topology.Step) string { return graph.Item(step.Client).Label + " " + step.Predicate() }) {
+		servers := show.Each(same, func(step topology.Step) string { return graph.Item(step.Server).Label })
+		impact.Elsewhere = append(impact.Elsewhere, opening+" "+show.Few(servers))
 	}
 	return impact, containersDown
 }

@@ -29,7 +29,7 @@ func (whyIn) mayScanDeep() bool { return true }
 // WhyTool is diagnose on the command line.
 var WhyTool = Define("why", "Find out why something does not work",
 	"Follows the path to a guest, node, backup server, service, container, Compose project, storage, job, port, address or URL, and says what fails, since when and why. "+
-		"It runs every check of that machine, including the slow ones. With log access, it quotes the lines that matter. Add --why for every step, dependency and recent change.",
+		"It runs every check of that machine, including the slow ones. With log access, it quotes the lines that matter. Add -o wide for every step, dependency and recent change.",
 	diagnoseWithPast)
 
 var diagnoseTool = Define("diagnose", "Find out why something does not work",
@@ -117,6 +117,7 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 		show.Each(source.Directory.Namesakes(target, text), describeMatch),
 		show.Each(source.Directory.OtherSites(target, text), func(name string) string { return "the site " + show.ID(name) }),
 	)
+	report.conclude(known).addImpact(source, target)
 	if others := source.Directory.Unentered(); len(others) > 0 {
 		report.DependencyNote += " Not searched now: " + show.Few(show.Each(others, func(m *locate.Machine) string { return m.Who })) + "."
 	}
@@ -126,7 +127,7 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 			report.NeededBy = slices.Insert(report.NeededBy, 0, trace.Link{Who: show.Many(len(guests), "guest"), Reason: "hosted here"})
 		}
 	}
-	return report.conclude(known)
+	return report
 }
 
 func describeMatch(t locate.Target) string {

@@ -27,7 +27,7 @@ func (r *DiagnosisReport) dropUnrelated(most int) {
 	trim(background, 2, "OnNode", "Notes", "OnMachine")
 	r.dropNodeEvents(most, 0)
 	trim(most, 0, "OnNode", "Notes", "OnMachine")
-	trim(most, fewEntries, "Recent", "OtherMatches", "NeededBy")
+	trim(most, fewEntries, "Recent", "OtherMatches", "NeededBy", "SitesThatMayFail", "SitesThatStop")
 	mayBreak := func(f judge.Finding) bool { return diagnosis.PathOf(f.Code).Effect != 0 || f.IsFailedStart() }
 	for i := len(r.Causes) - 1; i >= fewEntries && sizeOf(r) > most; i-- {
 		if !slices.ContainsFunc(r.Causes[i].Findings, mayBreak) {

@@ -109,6 +109,7 @@ var mayImportInternal = map[string]string{
 	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs runtimes",
+	"model/description": "estate show topology uptime",
 	"model/topology":    "show",
 	"model/settings":    "show",
 	"model/access":      "parse show settings",
@@ -158,7 +159,7 @@ var mayImportInternal = map[string]string{
 	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe routes",
 	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
 	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
-	"answer/overview":   "../profiles ask estate judge parse scan show baseline deps diagnosis guestaddresses locate routes servicelist services sites topology uptime",
+	"answer/overview":   "../profiles ask estate judge parse scan show baseline deps description diagnosis guestaddresses inspect locate probe routes servicelist services sitecheck sites topology uptime",
 	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom runtimes",
 
 	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
@@ -180,7 +181,7 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":       "containerfiles containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places runtimes",
-	"tools":           "overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
+	"tools":           "description topology overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
 	"tools/estate":    "supervisor runtimes",
 	"tools/parse":     "runtimes",
 	"tools/history":   "impact reply sitealert uptime statefile places",
@@ -214,7 +215,7 @@ func init() {
 var pure = []string{
 	"pvelens/tools/internal/decode/containerfiles", "pvelens/tools/internal/model/containerstates",
 	"pvelens/tools/internal/model/settings", "pvelens/tools/internal/model/access", "pvelens/tools/internal/model/pveconfig",
-	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/composefile", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/imagetags",
+	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/composefile", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/description", "pvelens/tools/internal/model/imagetags",
 	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",
 	"pvelens/tools/desktop", "pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",

@@ -146,6 +146,13 @@ func (s *page) dependencies(r *tools.DiagnosisReport) {
 	for _, link := range r.NeededBy {
 		neededBy = append(neededBy, s.Local(link.Who+": "+link.Reason))
 	}
+	addSites := func(label string, urls []string, more int) {
+		if len(urls) > 0 {
+			neededBy = append(neededBy, show.Join(" ", label, strings.Join(urls, ", "), show.More(more, "")))
+		}
+	}
+	addSites("sites that stop without it:", r.SitesThatStop, r.MoreSitesThatStop)
+	addSites("sites that may fail without it:", r.SitesThatMayFail, r.MoreSitesThatMayFail)
 	s.WriteString("\n")
 	s.lines("Depends on", show.Bold, show.Either(needs == nil, []string{"nothing known"}, needs))
 	s.lines("Needed by", show.Bold, show.Either(neededBy == nil, []string{"nothing known"}, neededBy))

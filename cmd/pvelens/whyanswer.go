@@ -160,7 +160,7 @@ func (s *page) answerFooter(r *tools.DiagnosisReport, layout answerLayout) {
 		s.say(0, s.Paint(show.Yellow, "This answer is incomplete")+show.If(!isSaid, silent(r.Problems))+".")
 	}
 	if n := r.Conclusion.OtherProblems; !s.why {
-		s.say(0, s.Paint(show.Dim, "Add --why to see the details"+show.If(n > 0, " and "+show.Many(n, "other problem"))+"."))
+		s.say(0, s.Paint(show.Dim, "Add -o wide to see the details"+show.If(n > 0, " and "+show.Many(n, "other problem"))+"."))
 	}
 }
 

@@ -49,8 +49,9 @@ type RebootImpact struct {
 	// Elsewhere lists what depends on them and keeps running. Note says that there may be more.
 	Elsewhere []string `json:"elsewhere"`
 	Note      string   `json:"note"`
-	// Sites lists the URLs whose proxy or upstream is among them.
-	Sites []string `json:"sites,omitempty"`
+	// Sites lists the URLs that stop with them.
+	Sites            []string `json:"sites,omitempty"`
+	SitesThatMayFail []string `json:"sites_that_may_fail,omitempty"`
 	// NotRead lists the guests whose services are unknown.
 	NotRead []string `json:"not_read,omitempty"`
 }
@@ -311,6 +312,7 @@ func (r *Reboot) Tables() []show.Table {
 			before = withCommand(before, c)
 		}
 	}
+	caveats := show.Table{}.Noted("This is only a plan; pvelens reboots nothing.")
 	during := show.Table{Title: "DURING THE REBOOT"}
 	if len(r.Down) > 0 {
 		during = during.Noted(show.Beside("  Guests that go down", strconv.Itoa(len(r.Down)))...)
@@ -321,11 +323,15 @@ func (r *Reboot) Tables() []show.Table {
 		if len(impact.Sites) > 0 {
 			during = during.Noted(show.Beside("  Sites that stop", show.Join(", ", impact.Sites...))...)
 		}
+		if len(impact.SitesThatMayFail) > 0 {
+			during = during.Noted(show.Beside("  Sites that may fail", show.Join(", ", impact.SitesThatMayFail...))...)
+		}
 		if impact.NotRead != nil {
 			during = during.Noted(show.Beside("  Services not known", show.Few(impact.NotRead))...)
 		}
 		if len(impact.Elsewhere) > 0 {
-			during = during.Noted(show.Beside("  Affected elsewhere", impact.Elsewhere...)...).Noted("\t" + impact.Note)
+			during = during.Noted(show.Beside("  Affected elsewhere", impact.Elsewhere...)...)
+			caveats = caveats.Noted(impact.Note)
 		}
 	}
 	after := show.Table{Title: "AFTER THE REBOOT"}.Noted(guests("Autostart, in order", true, startsOnBoot)...)
@@ -344,6 +350,6 @@ func (r *Reboot) Tables() []show.Table {
 	after = after.Noted(show.Beside("  May stay down", containers...)...)
 	after = after.Noted(guests("Stopped, will start", false, startsOnBoot)...)
 	after = after.Noted(guests("Stay stopped", false, staysStopped)...)
-	parts := show.Only([]show.Table{before, during, after}, func(t show.Table) bool { return len(t.Notes) > 0 })
-	return append([]show.Table{show.Table{Title: r.Sentence}.Noted(r.Why, "This is only a plan; pvelens reboots nothing.")}, parts...)
+	parts := show.Only([]show.Table{before, during, after, caveats}, func(t show.Table) bool { return len(t.Notes) > 0 })
+	return append([]show.Table{show.Table{Title: r.Sentence}.Noted(r.Why)}, parts...)
 }

@@ -40,6 +40,8 @@ type selection struct {
 	Key             string
 	Needs, NeededBy shortList[relation]
 	Marks           []tileMark
+
+	SitesThatStop, SitesThatMayFail string
 }
 
 // A tileMark is visible while the tile with its key is selected. One that is neither needed nor
@@ -62,7 +64,9 @@ func (m *labMap) relate(t *tile, key string) {
 		m.tileOf[step.Server].mark(key).Needed = true
 		needs = append(needs, m.relation(step, step.Server, step.Client))
 	}
-	for _, step := range m.graph.NeededBy(t.ID) {
+	impact := m.graph.Without(t.ID)
+	t.SitesThatStop, t.SitesThatMayFail = show.Few(m.graph.URLs(impact.Stopped)), show.Few(m.graph.URLs(impact.Affected))
+	for _, step := range impact.Steps {
 		m.tileOf[step.Client].mark(key).Dependent = true
 		neededBy = append(neededBy, m.relation(step, step.Client, step.Server))
 	}
@@ -84,7 +88,7 @@ func (t *tile) mark(key string) *tileMark {
 func (m *labMap) relation(step topology.Step, far, near topology.ID) relation {
 	through := show.If(step.Indirect, "through "+m.graph.Item(near).Name)
 	role := show.If(step.Source == topology.Inferred, "possible ") + string(step.Role)
-	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", role, string(step.Source), through)}
+	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", role, string(step.Source), through, string(step.Effect))}
 }
 
 // distinct keeps the first, and so the most direct, relation to each item.

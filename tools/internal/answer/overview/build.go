@@ -43,7 +43,7 @@ func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *j
 		b.describeGuests(c)
 	}
 	b.addSites()
-	b.addDependencies()
+	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
 	return b.model(status)
 }
 
@@ -61,7 +61,7 @@ func newBuilder(s *ask.Session, result *scan.Result, hosts []services.Host) *bui
 
 func (b *builder) model(status *judge.Status) topology.Model {
 	problemsOf := b.addStatus(status)
-	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf}
+	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf, WatchedSites: len(b.scan.Sites)}
 	model.Items = show.Each(b.items, func(item *topology.Item) topology.Item { return *item })
 	rateStacks(model)
 	return model

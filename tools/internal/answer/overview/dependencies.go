@@ -5,9 +5,11 @@ import (
 	"slices"
 
 	"pvelens/profiles"
+	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/deps"
+	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/topology"
@@ -16,11 +18,12 @@ import (
 
 const dnsPort, dhcpPort = 53, 67
 
-func (b *builder) addDependencies() {
-	for _, device := range b.session.Profile.Devices {
-		b.deviceAt(device.Address.Addr())
-	}
+func (b *builder) addDependencies(reads Reads, backupServers []*ask.Entry) {
+	owners, visits := b.findOwners(), sitecheck.Visits(b.session, b.scan.Plan)
 	graph := show.Either(b.mayHaveDNSServer(), deps.Collect, deps.CollectWithoutResolvers)(b.session, b.scan.Inv, b.hosts)
+	b.needRedirectTargets(visits)
+	b.needGateways(owners)
+	b.needNames(b.needNameServers(owners, graph, reads), visits)
 	for _, h := range b.hosts {
 		listed := show.Only(h.Services, func(s services.Service) bool { return b.serviceIDs[keyOf(h, s)] != "" })
 		for _, d := range graph.From(h.Subject) {
@@ -29,7 +32,7 @@ func (b *builder) addDependencies() {
 			switch {
 			case d.MountPoint != "":
 				b.needShare(h, listed, d)
-			case d.Basis != deps.Mount && d.Basis != deps.StartOrder && !isRemoved: // a storage is an item of its own
+			case d.Basis != deps.Mount && d.Basis != deps.StartOrder && d.Basis != deps.Resolver && !isRemoved: // a storage is an item of its own
 				b.needServer(diagnosis.Link{
 					Dependency: d, Among: graph.Needs(h.Subject, d.Client.Unit), Of: diagnosis.Itself, OnNode: h.Kind == services.Node,
 					Shared: b.services[serviceID(h.Subject, d.Client.Unit)] == nil && len(listed) != 1,
@@ -38,9 +41,12 @@ func (b *builder) addDependencies() {
 		}
 	}
 	b.inferNeeds()
-	backupServers := b.addBackupServers(graph)
+	names := b.addBackupServers(backupServers, graph)
 	for _, c := range b.scan.Clusters {
-		b.needStorageServers(c, graph, backupServers)
+		b.needStorageServers(c, graph, names)
+		if reads.Votes {
+			b.needVotes(c.Of)
+		}
 	}
 }
 
@@ -48,7 +54,7 @@ func (b *builder) addDependencies() {
 func (b *builder) mayHaveDNSServer() bool {
 	remembered, _ := baseline.Known(b.session)
 	isClosed := func(h services.Host) bool {
-		return h.State == services.Running && len(h.Addresses) > 0 && !h.Has(services.PortsPart)
+		return h.State == services.Running && !h.Has(services.PortsPart)
 	}
 	return len(b.session.Profile.Devices) > 0 || slices.ContainsFunc(b.hosts, isClosed) ||
 		slices.ContainsFunc(b.hosts, services.Host.OffersDNS) || slices.ContainsFunc(remembered, services.Host.OffersDNS)
@@ -81,7 +87,7 @@ func (b *builder) needServer(l diagnosis.Link) {
 	d.Required = l.Grade() == diagnosis.Required && (l.Client.Unit == "" || b.services[d.Client] != nil)
 	switch {
 	case l.Port == dnsPort:
-		d.Role, d.Required, d.Detail = topology.DNS, false, show.If(l.HasAlternative, "one of several")
+		d.Role, d.Required, d.Detail = topology.DNS, false, ""
 	case l.Basis == deps.Namespace:
 		d.Role = topology.Namespace
 	case l.StoresData && !server.IsOneOf("*mosquitto", "rabbitmq*", "emqx", "nats*", "kafka"):

@@ -114,6 +114,7 @@ func (v *view) innerSteps() (steps []topology.Step) {
 	for _, d := range v.model.Dependencies {
 		switch client, server := v.Item(d.Client), v.Item(d.Server); {
 		case !v.shown[d.Client] || !v.shown[d.Server]:
+		case d.Role == topology.DNS && client.Kind == topology.Site && !v.Detailed: // every site has these
 		case client.Parent == server.Parent && client.Kind == topology.Service && v.Item(client.Parent).Kind == topology.Stack:
 			if d.Source == topology.Inferred {
 				v.stackGuesses[d.Client] = append(v.stackGuesses[d.Client], show.ID(server.Name))
@@ -141,10 +142,10 @@ func (v *view) group(steps []topology.Step, withEffect bool) []dependency {
 			same, d.MoreClients = same[:mostInSummary], len(same)-mostInSummary
 		}
 		d.Clients = show.Each(same, func(s topology.Step) string {
-			return qualified(v.label(v.Item(s.Client)), show.If(withEffect && v.isStopped(s.Client), "stopped"))
+			return qualified(v.label(v.Item(s.Client)), show.If(withEffect && v.IsOff(s.Client), "stopped"))
 		})
 		if withEffect {
-			d.Effect = effectOf(step)
+			d.Effect = step.Effect
 		}
 		list = append(list, d)
 	}

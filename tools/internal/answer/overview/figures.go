@@ -54,6 +54,9 @@ func (v *view) problemNotes(r *Report) (notes []string) {
 	if rest := r.OpenProblems - placed; rest > 0 {
 		notes = append(notes, "The total includes "+show.Many(rest, "problem")+" of no single machine or storage.")
 	}
+	if named := len(v.URLs(v.Subtree("")[1:])); v.model.WatchedSites > named {
+		notes = append(notes, "`pvelens sites` lists "+show.Many(v.model.WatchedSites, "site")+", because it includes those that have only an address.")
+	}
 	if sum > placed {
 		notes = append(notes, "A shared problem counts at each machine or storage, but once in the total.")
 	}

@@ -103,18 +103,9 @@ type dependency struct {
 	Clients     []string        `json:"clients"`
 	MoreClients int             `json:"more_clients,omitempty"`
 	Detail      string          `json:"detail,omitempty"`
-	Effect      effect          `json:"effect,omitempty"`
+	Effect      topology.Effect `json:"effect,omitempty"`
 	Indirect    bool            `json:"indirect,omitempty"`
 }
-
-// An effect is what the loss of the subject does to a client.
-type effect string
-
-const (
-	stops        effect = "stops"
-	mayFail      effect = "may fail"
-	losesBackups effect = "loses backups"
-)
 
 // Tables implements [show.Tabler].
 func (r *Report) Tables() []show.Table {
@@ -127,22 +118,19 @@ func (r *Report) Tables() []show.Table {
 			tables = append(tables, show.Table{Title: title, Notes: notes})
 		}
 	}
-	section("No other backup was found of", show.Beside("", r.OnlyBackupsOf...), r.MoreOnlyBackupsOf)
-	section("Sites that stop", show.Beside("", r.SitesThatStop...), r.MoreSitesThatStop)
-	section("Sites that may fail", show.Beside("", r.SitesThatMayFail...), r.MoreSitesThatMayFail)
-	section("What needs it", dependencyNotes(r.NeededBy), r.MoreNeededBy)
-	section("What it needs", dependencyNotes(r.DependsOn), r.MoreDependsOn)
 	tables = append(tables, show.Each(r.Machines, machine.table)...)
 	section("", nil, r.MoreMachines)
 	section("Storages", show.Each(r.Storages, func(s storage) string {
 		return "  " + show.Join(" on ", show.ID(s.Name), s.Node) + "\t" + show.Join(", ", show.ID(s.Type), unusual(s.State), s.Size, count(s.Problems, "problem"))
 	}), r.MoreStorages)
 	section("Dependencies", dependencyNotes(r.Dependencies), r.MoreDependencies)
+	for i := range tables {
+		tables[i].WideOnly = "sizes, backups, ports, storages, dependencies"
+	}
 	if r.Subject == "" {
-		for i := range tables {
-			tables[i].WideOnly = "sizes, backups, ports, storages, dependencies"
-		}
 		tables[0] = r.summary()
+	} else {
+		tables = append(r.impactTables(), tables[1:]...)
 	}
 	section("Not inspected", show.Beside("", append(show.Texts(r.Skipped), r.NotInspected...)...), r.MoreNotInspected)
 	section("", r.Notes, 0)
@@ -208,7 +196,7 @@ func dependencyNotes(list []dependency) (notes []string) {
 	for _, d := range list {
 		how := show.Join(", ", show.If(d.Indirect, "indirect"), string(d.Source), d.Detail)
 		clients := show.Join(" ", strings.Join(d.Clients, ", "), show.More(d.MoreClients, ""))
-		label := cmp.Or(string(d.Effect), show.If(d.Source == topology.Inferred, "perhaps ")+"for")
+		label := show.If(d.Source == topology.Inferred, "perhaps ") + "for"
 		notes = append(notes, "  "+string(d.Role)+"\t"+d.Server+"; "+how, "    "+label+"\t"+clients)
 	}
 	return notes

@@ -61,6 +61,10 @@ func (b *builder) addSites() {
 	}
 }
 
+func (b *builder) sites() []*topology.Item {
+	return show.Only(b.items, func(item *topology.Item) bool { return item.Kind == topology.Site })
+}
+
 func (b *builder) hopsOf(host services.Host) []hop {
 	logins := host.LoginServers()
 	return show.Each(host.Routes, func(r routes.Route) hop {
@@ -125,7 +129,9 @@ func (b *builder) addSite(hops, wildcards []hop) *topology.Item {
 	}
 	for _, h := range hops {
 		isOnlyWay := len(entrances) == 1 || !slices.Contains(entrances, h.proxy)
-		need(h.proxy, topology.Proxy, show.If(h.Tunnel, "tunnel"), isOnlyWay)
+		b.need(topology.Dependency{
+			Client: site.ID, Server: h.proxy, Role: topology.Proxy, Source: topology.Configured, Detail: show.If(h.Tunnel, "tunnel"), Required: true, Redundant: !isOnlyWay,
+		})
 		need(h.login, topology.Login, "going by the middleware "+show.ID(h.middleware), isOnlyWay)
 	}
 	for _, h := range hops {
@@ -136,7 +142,9 @@ func (b *builder) addSite(hops, wildcards []hop) *topology.Item {
 		}
 	}
 	for _, server := range servers {
-		need(server, topology.Upstream, "one of several", false)
+		b.need(topology.Dependency{
+			Client: site.ID, Server: server, Role: topology.Upstream, Source: topology.Configured, Detail: "one of several", Required: true, Redundant: true,
+		})
 	}
 	return site
 }

@@ -63,9 +63,9 @@ func (b *builder) needDisks(c *scan.Cluster, p *ask.Place) {
 }
 
 // addBackupServers adds those that are no node or guest. It returns their names by the subjects of their storages.
-func (b *builder) addBackupServers(graph deps.Graph) map[string]string {
+func (b *builder) addBackupServers(entries []*ask.Entry, graph deps.Graph) map[string]string {
 	names := map[string]string{}
-	for _, entry := range b.session.BackupServers {
+	for _, entry := range entries {
 		server := b.session.BackupServer(b.scan.Inv, entry) // from the scan's commands
 		name, isItem := show.Clean(server.Name), server.Node != ""
 		for _, client := range show.Only(server.Clients, func(c estate.DatastoreClient) bool { return c.Certain }) {

@@ -67,17 +67,10 @@ func idsOf(items []*topology.Item) []string {
 	return show.Each(items, func(item *topology.Item) string { return string(item.ID) })
 }
 
-func effectOf(step topology.Step) effect {
-	if step.Role == topology.Backups {
-		return losesBackups
-	}
-	return show.Either(step.Required, stops, mayFail)
-}
-
 // blindSpots names the clients of the subject that no scan can find.
 func (v *view) blindSpots() (notes []string) {
 	for _, item := range show.Each(v.StopsWith(v.subject.ID), v.Item) {
-		if ports := slices.Concat(item.Ports, item.UDPPorts); slices.Contains(ports, dnsPort) || slices.Contains(ports, dhcpPort) {
+		if listensOn(item, dnsPort) || listensOn(item, dhcpPort) {
 			notes = append(notes, v.label(item))
 		}
 	}
@@ -88,12 +81,6 @@ func (v *view) blindSpots() (notes []string) {
 		notes = append(notes, "Templates, backups of removed guests, and directories that VMs use through virtiofs or that a node exports are not followed.")
 	}
 	return notes
-}
-
-// isStopped is also true for what is in a stopped item, such as a site that is not probed.
-func (v *view) isStopped(id topology.ID) bool {
-	item := v.Item(id)
-	return item != nil && (item.State == topology.Stopped || item.State == "" && v.isStopped(item.Parent))
 }
 
 // onlyBackupsOn names the guests that have backups, all of them on the lost items.
@@ -112,34 +99,35 @@ func (v *view) addImpact(r *Report) {
 	id := v.subject.ID
 	r.Subject, r.OpenProblems = id, v.problemsOf(v.Subtree(id))
 	r.OnlyBackupsOf = v.onlyBackupsOn(v.StopsWith(id))
-	isRunning := func(id topology.ID) bool { return !v.isStopped(id) }
-	stopped, isCounted := show.Only(v.StopsWith(id)[1:], isRunning), map[topology.ID]bool{}
-	for _, item := range show.Each(stopped, v.Item) {
-		isCounted[item.ID] = true
-		if item.Kind == topology.Site {
-			r.SitesThatStop = append(r.SitesThatStop, item.Link)
-		}
-	}
-	steps := show.Only(v.NeededBy(id), func(s topology.Step) bool { return effectOf(s) != mayFail || !isCounted[s.Client] })
-	r.DependsOn, r.NeededBy = v.group(v.Needs(id), false), v.group(steps, true)
-	var affected []topology.ID
-	affect := func(id topology.ID) {
-		if !isCounted[id] {
-			isCounted[id], affected = true, append(affected, id)
-		}
-	}
-	for _, step := range steps {
-		affect(step.Client)
-		for _, item := range show.Each(v.Subtree(step.Client), v.Item) {
-			if item.Kind == topology.Site && effectOf(step) == mayFail && v.Item(step.Client).Kind != topology.Node && !slices.Contains(r.SitesThatStop, item.Link) {
-				r.SitesThatMayFail = show.AppendOnce(r.SitesThatMayFail, item.Link)
-				affect(item.ID)
-			}
-		}
-	}
+	impact := v.Without(id)
+	r.SitesThatStop, r.SitesThatMayFail = v.URLs(impact.Stopped), v.URLs(impact.Affected)
+	r.DependsOn, r.NeededBy = v.group(v.Needs(id), false), v.group(impact.Steps, true)
 	r.InShort = show.Join(" ", "Without "+withState(v.label(v.subject), v.subject.State)+", "+
-		show.Either(len(stopped) > 0, v.tally(stopped)+" would stop.", "nothing else is known to stop."),
-		show.If(len(affected) > 0, v.tally(affected)+" may be affected."),
+		show.Either(len(impact.Stopped) > 0, v.tally(impact.Stopped)+" would stop.", "nothing else is known to stop."),
+		show.If(len(impact.Affected) > 0, v.tally(impact.Affected)+" may be affected."), v.networkLosses(impact.Steps),
 		show.If(len(r.OnlyBackupsOf) > 0, "The only known backups of "+show.SomeOf(r.OnlyBackupsOf, "guest")+" depend on it."),
-		show.If(len(steps) == 0, "No client outside it was found, but there may be some."))
+		show.If(len(impact.Steps) == 0, "No client outside it was found, but there may be some."))
+}
+
+// networkLosses has a sentence each for quorum, gateways and DNS.
+func (v *view) networkLosses(steps []topology.Step) (text string) {
+	if slices.ContainsFunc(steps, func(s topology.Step) bool { return s.Role == topology.Quorum }) {
+		text = "The cluster would lose quorum."
+	}
+	lost := v.StopsWith(v.subject.ID)
+	ofMachines := show.Only(steps, func(s topology.Step) bool {
+		return (s.Role == topology.DNS || s.Role == topology.Gateway) && s.Source != topology.Observed &&
+			isMachine(v.Item(s.Client)) && !v.IsOff(s.Client) && slices.Contains(lost, s.Server)
+	})
+	for predicate, same := range show.Groups(ofMachines, func(s topology.Step) string {
+		if s.Effect == topology.HasAnother {
+			return " would still have another DNS server."
+		}
+		return " would " + show.If(s.Source == topology.Inferred, "probably ") + "have no " + string(s.Role) + "."
+	}) {
+		clients := show.Each(same, func(s topology.Step) topology.ID { return s.Client })
+		slices.Sort(clients)
+		text = show.Join(" ", text, v.tally(slices.Compact(clients))+predicate)
+	}
+	return text
 }

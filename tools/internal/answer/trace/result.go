@@ -75,7 +75,12 @@ type Result struct {
 	MoreDependsOn      int      `json:"more_depends_on,omitempty"`
 	NeededBy           []Link   `json:"needed_by,omitempty"`
 	MoreNeededBy       int      `json:"more_needed_by,omitempty"`
-	// DependencyNote says why both lists may be incomplete.
+	// SitesThatStop and SitesThatMayFail say what the loss of the subject would do, not what has happened.
+	SitesThatStop        []string `json:"sites_that_stop_without_it,omitempty"`
+	MoreSitesThatStop    int      `json:"more_sites_that_stop_without_it,omitempty"`
+	SitesThatMayFail     []string `json:"sites_that_may_fail_without_it,omitempty"`
+	MoreSitesThatMayFail int      `json:"more_sites_that_may_fail_without_it,omitempty"`
+	// DependencyNote says why these lists may be incomplete.
 	DependencyNote string `json:"dependency_note,omitempty"`
 	// Leads has the changes that are most likely to matter first.
 	Leads     []Change `json:"leads,omitempty"`

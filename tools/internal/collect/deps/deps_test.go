@@ -58,8 +58,6 @@ func TestConnectionsLinkServices(t *testing.T) {
 	want(t, g.NeededBy("proxy", ""))
 	want(t, g.Needs("wiki", "app"), "app in wiki -> 192.168.1.90: connection to port 389", toDB)
 	want(t, g.NeededBy("db", "postgres"), toDB)
-	want(t, g.Affected([]string{"db"}), toDB, toWiki)
-	want(t, g.Affected([]string{"db", "wiki"}), toWiki)
 }
 
 func TestAWorkingConnectionHidesNoUnansweredOne(t *testing.T) {
@@ -128,5 +126,4 @@ func TestResolversAndStartOrder(t *testing.T) {
 	const essential = "one -> pihole in dns: DNS server"
 	want(t, g.NeededBy("dns", ""), essential, "two -> pihole in dns: one of several DNS servers", "later -> dns: start order")
 	want(t, g.Needs("last", ""))
-	want(t, g.Affected([]string{"dns"}), essential)
 }

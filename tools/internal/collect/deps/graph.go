@@ -5,7 +5,6 @@ package deps
 import (
 	"fmt"
 	"net/netip"
-	"slices"
 	"time"
 
 	"pvelens/tools/internal/model/topology"
@@ -118,26 +117,4 @@ func (g Graph) NeededBy(subject, unit string) []Dependency {
 		}
 		return d.Server.Unit == unit
 	})
-}
-
-// Affected returns, for hosts that go down, the essential dependencies through which other hosts
-// would suffer, directly or by way of one another.
-func (g Graph) Affected(subjects []string) (affected []Dependency) {
-	type service struct{ subject, unit string }
-	queue := show.Each(subjects, func(subject string) service { return service{subject: subject} })
-	seen := map[Dependency]bool{}
-	for ; len(queue) > 0; queue = queue[1:] {
-		for _, d := range g.NeededBy(queue[0].subject, queue[0].unit) {
-			if seen[d] || !d.Essential() || slices.Contains(subjects, d.Client.Subject) {
-				continue
-			}
-			seen[d] = true
-			affected = append(affected, d)
-			// Without its DNS server, or one peer of many, a host may well keep serving others.
-			if d.Client.Unit != "" || d.Basis == Mount {
-				queue = append(queue, service{d.Client.Subject, d.Client.Unit})
-			}
-		}
-	}
-	return affected
 }

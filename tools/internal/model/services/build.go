@@ -37,6 +37,7 @@ func (h *Host) Fill(facts Facts) {
 		h.BootedAt, h.ReadAt = facts.Processes[h.InitPID].StartedAt, facts.ReadAt
 	}
 	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
+	h.Gateway = facts.Network.Gateway
 	h.NoGateway = len(h.Addresses) > 0 && !facts.Network.Gateway.IsGlobalUnicast()
 	h.Services = b.sorted()
 	h.moveBridgesLast()

@@ -42,6 +42,8 @@ type Host struct {
 	// Addresses starts with the one on the network of the default gateway. If none were
 	// read, it holds those of the guest's configuration.
 	Addresses []netip.Addr
+	// Gateway is that of its IPv4 default route, if that was read.
+	Gateway netip.Addr
 	// NoGateway is set if its addresses were read and it has no IPv4 default gateway.
 	NoGateway   bool
 	Services    []Service

@@ -39,6 +39,14 @@ func (g Graph) Subtree(id ID) []ID {
 	return ids
 }
 
+// MachineOf returns the guest, node or other machine that an item is in, or else the item.
+func (g Graph) MachineOf(id ID) ID {
+	if item := g.items[id]; item != nil && !item.Kind.IsGuest() && item.Parent != "" {
+		return g.MachineOf(item.Parent)
+	}
+	return id
+}
+
 // ancestry returns an item and those around it whose needs are also its own. A node's are not.
 func (g Graph) ancestry(id ID) []ID {
 	ids := []ID{id}
@@ -54,6 +62,8 @@ func (g Graph) ancestry(id ID) []ID {
 type Step struct {
 	Dependency
 	Indirect bool
+	// Effect is set on the way to clients.
+	Effect Effect
 }
 
 // Needs returns what an item and its contents need from outside, and then what that needs in turn.
@@ -65,7 +75,7 @@ func (g Graph) Needs(id ID) (steps []Step) {
 		for _, client := range clients {
 			for _, d := range g.byClient[client] {
 				if !inside[d.Server] && (!indirect || g.spreads(d)) {
-					steps = append(steps, Step{d, indirect})
+					steps = append(steps, Step{Dependency: d, Indirect: indirect})
 					next = append(next, seen.add(g.ancestry(d.Server))...)
 				}
 			}
@@ -75,46 +85,11 @@ func (g Graph) Needs(id ID) (steps []Step) {
 	return steps
 }
 
-// NeededBy returns what needs an item or its contents from outside, and then what needs those. A step is
-// required only if all before it are.
-func (g Graph) NeededBy(id ID) (steps []Step) {
-	inside, stopped := idSet{}, idSet{}
-	inside.add(g.Subtree(id))
-	stopped.add(g.StopsWith(id))
-	for _, server := range g.reach(id, g.spreads) {
-		for _, d := range g.byServer[server] {
-			if !inside[d.Client] {
-				d.Required = d.Required && stopped[server]
-				steps = append(steps, Step{d, !inside[server]})
-			}
-		}
-	}
-	return steps
-}
-
-// StopsWith returns an item, its contents, and all that cannot work without them.
-func (g Graph) StopsWith(id ID) []ID {
-	return g.reach(id, func(d Dependency) bool { return d.Required })
-}
-
 // spreads reports whether the client's own clients may notice the loss of the server. Without its DNS
 // server, or one peer of many, a machine may well keep serving others.
 func (g Graph) spreads(d Dependency) bool {
 	client := g.items[d.Client]
 	return d.Required || client != nil && (client.Kind == Service || client.Kind == Storage)
-}
-
-func (g Graph) reach(id ID, follows func(Dependency) bool) []ID {
-	seen := idSet{}
-	ids := seen.add(g.Subtree(id))
-	for i := 0; i < len(ids); i++ {
-		for _, d := range g.byServer[ids[i]] {
-			if follows(d) && !seen[d.Client] {
-				ids = append(ids, seen.add(g.Subtree(d.Client))...)
-			}
-		}
-	}
-	return ids
 }
 
 type idSet map[ID]bool

@@ -22,9 +22,9 @@ func TestIndirectDependencies(t *testing.T) {
 		steps []Step
 		want  string // = is required, and () indirect
 	}{
-		"doubt carries on, and a cycle ends":    {g.NeededBy("nas"), "vm=nas (app-db) (front-app) (app-front)"},
-		"a machine keeps serving without DNS":   {g.NeededBy("dns"), "vm-dns"},
-		"contents are no clients":               {g.NeededBy("ct"), ""},
+		"doubt carries on, and a cycle ends":    {g.Without("nas").Steps, "vm=nas (app-db) (front-app) (app-front)"},
+		"a machine keeps serving without DNS":   {g.Without("dns").Steps, "vm-dns"},
+		"contents are no clients":               {g.Without("ct").Steps, ""},
 		"a guest's needs count, a node's don't": {g.Needs("db"), "vm=nas vm-dns"},
 		"needs lead through a server's guest":   {g.Needs("front"), "front=app (app-db) (vm=nas)"},
 	} {

@@ -36,7 +36,7 @@ func (m Model) Mermaid() string {
 		if d.text.Len() < mermaidMaxText && d.edges < mermaidMaxEdges {
 			return "```mermaid\n" + d.text.String() + "```\n\n" + show.If(byNode, "The guests are summarised by node. ") +
 				"An arrow points to what a machine needs: solid if that is configured, dotted if it was only observed. " +
-				"DNS, backups and local disks are left out. " + Caveat + "\n"
+				"DNS, gateways, quorum, backups and local disks are left out. " + Caveat + "\n"
 		}
 	}
 	return "There are too many machines for a diagram. The HTML report has the whole map.\n"
@@ -183,7 +183,7 @@ func (d *diagram) arrows(dependencies []Dependency) (lines []string) {
 	for _, dep := range dependencies {
 		a := arrow{d.boxOf[dep.Client], show.Either(dep.Source == Observed, "-.->", "-->"), d.boxOf[dep.Server]}
 		isLocalDisk := dep.Role == Disks && d.graph.Item(dep.Server).Parent != ""
-		if a.from == a.to || dep.Role == DNS || dep.Role == Backups || isLocalDisk {
+		if a.from == a.to || slices.Contains([]Role{DNS, Gateway, Quorum, Backups}, dep.Role) || isLocalDisk {
 			continue
 		}
 		if roles[a] == nil {

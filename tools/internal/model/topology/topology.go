@@ -11,6 +11,8 @@ type Model struct {
 	Problems int
 	// ProblemsOf numbers those about each item. One problem can be about several items.
 	ProblemsOf map[ID][]int
+	// WatchedSites is the count of status, which includes those without a name.
+	WatchedSites int
 }
 
 // An ID identifies an item. That of a machine is its subject, as in a finding.
@@ -121,6 +123,11 @@ const (
 	BackupServer Role = "backup server"
 	// Namespace is the container whose network another one uses.
 	Namespace Role = "network"
+	Gateway   Role = "gateway"
+	// Redirect is where a site sends its visitors.
+	Redirect Role = "redirect"
+	// Quorum is a node whose vote the others need.
+	Quorum Role = "quorum"
 	// Peer is any other service.
 	Peer Role = "service"
 )
@@ -146,7 +153,10 @@ type Dependency struct {
 	Detail string
 	// Required is set if the client can be expected to stop working without the server.
 	Required bool
+	// Redundant servers of one client and role can replace each other. HasOutsideSpare is set if a
+	// server that is no item can replace this one.
+	Redundant, HasOutsideSpare bool
 }
 
 // Caveat belongs under every list of dependencies.
-const Caveat = "Only configured dependencies and connections that a scan has seen are listed; there may be others."
+const Caveat = "These dependencies are configured, observed or inferred; there may be others."

@@ -25,7 +25,7 @@ func TestARebootPlanNamesTheContainersThatDockerDoesNotStart(t *testing.T) {
 		t.Errorf("%s: %+v", plan.InShort, plan.Reboot.StaysDown)
 	}
 	tables := harness.MustCall[*judge.Reboot](t, env, "reboot", `{}`).Tables()
-	if after := strings.Join(tables[len(tables)-1].Notes, "\n"); !strings.Contains(after, "no restart policy") {
+	if after := strings.Join(tables[len(tables)-2].Notes, "\n"); !strings.Contains(after, "no restart policy") {
 		t.Errorf("after the reboot:\n%s", after)
 	}
 	migration, err := tools.Encode(harness.MustCall[*judge.EvacuationPlan](t, env, "plan_node_evacuation", `{"node":"birch"}`))

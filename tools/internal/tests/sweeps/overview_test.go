@@ -114,6 +114,7 @@ func TestOverviewSendsTheCommandsOfStatus(t *testing.T) {
 		}
 		allowed := harness.CommandCounts(t, first)
 		allowed["lxc-resolvers"] += c.resolvers
+		allowed["qemu-kernel-tables"] += c.resolvers
 		for id, n := range harness.CommandCounts(t, second) {
 			if n > allowed[id] {
 				t.Errorf("%s: %s was sent %d times, want at most %d", name, id, n, allowed[id])

@@ -1,0 +1,51 @@
+package tools
+
+import (
+	"pvelens/tools/internal/answer/overview"
+	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/baseline"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/collect/sites"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+// addImpact says what stops without a target. It goes by the baseline for the machines that the diagnosis has
+// not entered, except in a detailed one of a machine.
+// A bare port or a part of the system keeps the clients that the trace has found.
+func (r *DiagnosisReport) addImpact(w *traceSource, t locate.Target) {
+	if len(t.Services) == 0 && !t.IsMachine() {
+		return
+	}
+	own := t.Machine.Host
+	if !t.IsMachine() {
+		own.Services = t.Services
+	}
+	isThorough := t.IsMachine() && w.Session.Detailed && (w.Session.Tool == "why" || w.Session.Tool == "diagnose") // not a health summary
+	if isThorough {
+		w.Directory.ReadAllRoutes()
+	}
+	graph := w.outline(overview.Reads{Resolvers: isThorough || own.OffersDNS(), Votes: t.IsMachine() && own.Kind == services.Node})
+	ids := overview.ItemsOf(graph, own.Subject, t.Services)
+	if ids == nil {
+		return
+	}
+	impact := graph.Without(ids...)
+	r.SitesThatStop, r.SitesThatMayFail, r.NeededBy = graph.URLs(impact.Stopped), graph.URLs(impact.Affected), nil
+	for _, step := range impact.Steps {
+		if client := graph.Item(step.Client); client.Kind != topology.Site && !graph.IsOff(client.ID) {
+			reason := step.Predicate() + " " + graph.Item(step.Server).Name + show.If(step.Detail != "", " ("+step.Detail+")")
+			r.NeededBy = appendNew(r.NeededBy, trace.Link{Who: client.Label, Subject: string(graph.MachineOf(client.ID)), Reason: reason})
+		}
+	}
+}
+
+func (w *traceSource) outline(reads overview.Reads) topology.Graph {
+	remembered, _ := baseline.Known(w.Session)
+	hosts := sites.Link(w.Directory.Hosts(), remembered, w.Session.Profile.ProbeDomains)
+	for i, h := range hosts {
+		hosts[i].Services = w.Directory.Machine(h.Subject).Known()
+	}
+	return overview.Outline(w.Session, w.Inv, hosts, reads)
+}
