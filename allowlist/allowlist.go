@@ -407,6 +407,7 @@ var topics = [][]Form{
 	busyBoxCommands,
 	tunnelCommands,
 	dhcpCommands,
+	dnsRecordCommands,
 	changeCommands,
 	treeCommands,
 	guestUpdateCommands,

@@ -95,6 +95,9 @@ var filterMeanings = map[string]string{
 	keaFilter:     dhcpMeaning + "braces; and whether Kea keeps its data in files",
 	adGuardFilter: dhcpMeaning + "and whether DHCP is on",
 
+	dnsmasqRecordsFilter: dhcpMeaning + "host records; an address or MAC that begins a line or is a field of a list; " +
+		"and the address after `address=/NAME/` or after a MAC with dashes",
+
 	taskFailurePattern: "the error phrases in [taskfailures.go](taskfailures.go), some of which name a node, storage, volume, " +
 		"dataset, interface, directory or device",
 	backupLogDetailsPattern: "fixed phrases such as \"No space left on device\", a few of which include numeric IDs",

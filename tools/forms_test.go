@@ -32,6 +32,7 @@ var composed = map[string][]string{
 	},
 	`ByID(id).ReplacedBy`:          {"lxc-traefik-config", "lxc-container-config"},
 	`"lxc-dhcp-"`:                  {"lxc-dhcp-dnsmasq", "lxc-dhcp-kea", "lxc-dhcp-adguard"},
+	`"dhcp", "records"`:            {"qemu-dhcp-records"},
 	`"dhcp", "config"`:             {"qemu-dhcp-config"},
 	`"proxy", "config"`:            {"qemu-proxy-config"},
 	`"-cloudflared-origins"`:       {"lxc-cloudflared-origins", "qemu-cloudflared-origins"},

@@ -43,11 +43,12 @@ type Book struct {
 	leased    []netip.Addr
 	unread    []unreadServer
 
-	mu      sync.Mutex // guests and containers are asked side by side
-	holders map[netip.Addr][]estate.Holder
-	told    map[*parse.GuestConfig][]parse.GuestInterface // by the guests themselves
-	missing []string                                      // who could have an address and cannot be asked
-	unheard []string                                      // running guests that did not tell their addresses
+	mu            sync.Mutex // guests and containers are asked side by side
+	holders       map[netip.Addr][]estate.Holder
+	told          map[*parse.GuestConfig][]parse.GuestInterface // by the guests themselves
+	missing       []string                                      // who could have an address and cannot be asked
+	unreadRecords []string                                      // of DNS servers, which assign no address and so change no verdict
+	unheard       []string                                      // running guests that did not tell their addresses
 }
 
 // Read reads configurations, neighbour tables, node addresses and SDN.
@@ -200,6 +201,9 @@ func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
 	}
 	if check.Doubt != "" {
 		check.Reason = "no sign of use. " + check.Doubt
+	}
+	for _, reason := range b.unreadRecords {
+		check.Evidence = append(check.Evidence, estate.AddressEvidence{Source: sourceDHCP, Strength: estate.Weak, Detail: reason})
 	}
 	if isExcused {
 		for _, reason := range servers {

@@ -47,7 +47,7 @@ func (b *Book) readDHCP(places []*ask.DockerPlace) {
 			b.addRange(sourceDHCP, r.First, r.Last, true, server.Who)
 		}
 		for _, reservation := range server.Reservations {
-			if reservation.MAC == "" && reservation.Name == "" {
+			if reservation.MAC == "" && reservation.Name == "" && !reservation.IsDNSRecord {
 				b.reserve(sourceDHCP, reservation.Address, "listed in the settings of %s", server.Who)
 			} else {
 				b.bind(reservation, reservation.ReservationKind(), server.Who)
@@ -56,6 +56,9 @@ func (b *Book) readDHCP(places []*ask.DockerPlace) {
 		for _, lease := range server.Leases {
 			b.bind(lease, "DHCP lease", server.Who)
 			b.leased = append(b.leased, lease.Address)
+		}
+		if server.UnreadRecords != "" {
+			b.note(&b.unreadRecords, "%s may have more DNS records: %s", server.Who, server.UnreadRecords)
 		}
 		if server.Unread != "" {
 			b.unread = append(b.unread, unreadServer{server.Who + " serves DHCP, but " + server.Unread, server.Addresses})

@@ -49,7 +49,7 @@ func (b *Book) Rows(networks ...netip.Prefix) []estate.AddressRow {
 // Gaps lists what may hold more addresses and what could not be read.
 func (b *Book) Gaps() []string {
 	_, stopped := b.unchecked(estate.AddressView{})
-	gaps := slices.Concat(show.Each(b.unread, func(s unreadServer) string { return s.reason }), b.missing, b.unheard, stopped)
+	gaps := slices.Concat(show.Each(b.unread, func(s unreadServer) string { return s.reason }), b.unreadRecords, b.missing, b.unheard, stopped)
 	if !b.observed {
 		for _, d := range b.dynamic {
 			if b.directory.IsRead(d.Place) {

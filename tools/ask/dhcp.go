@@ -24,6 +24,10 @@ func (s *Session) DHCPFiles(e *Entry, p *Place, server procfs.PID, format dhcp.F
 			return s.containerDHCPFiles(placeAt(e, p), pid, format)
 		case usesBusyBox(e, p):
 			return nil, needsGNU("", "reading the configuration", "find")
+		case format == dhcp.Dnsmasq:
+			if out, err := filtered(s.runInGuest(e, p, "dhcp", "records", pid)); !Unavailable(err) {
+				return out, err
+			}
 		}
 		return filtered(s.runInGuest(e, p, "dhcp", "config", pid))
 	})
@@ -34,7 +38,16 @@ func (s *Session) containerDHCPFiles(p *DockerPlace, pid string, format dhcp.For
 	if err := s.lookInto(p); err != nil {
 		return nil, err
 	}
-	tokens, filterErr := filtered(s.Exec(s.Ctx, p.Entry, "lxc-dhcp-"+string(format), pid, p.Vmid()))
+	tokens, filterErr := s.containerDHCPTokens(p, pid, format)
 	listing, listErr := filtered(s.Exec(s.Ctx, p.Entry, "lxc-dhcp-files", pid, p.Vmid()))
 	return slices.Concat(listing, tokens), cmp.Or(filterErr, listErr)
+}
+
+func (s *Session) containerDHCPTokens(p *DockerPlace, pid string, format dhcp.Format) ([]byte, error) {
+	if format == dhcp.Dnsmasq {
+		if out, err := filtered(s.Exec(s.Ctx, p.Entry, "lxc-dhcp-records", pid, p.Vmid())); !Unavailable(err) {
+			return out, err
+		}
+	}
+	return filtered(s.Exec(s.Ctx, p.Entry, "lxc-dhcp-"+string(format), pid, p.Vmid()))
 }

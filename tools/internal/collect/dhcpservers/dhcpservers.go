@@ -12,7 +12,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// A Server is a program that listens on UDP port 67.
+// A Server is a program that listens on UDP port 67, or a dnsmasq or Pi-hole that serves only DNS.
 type Server struct {
 	// Program is the name of a product, such as "Pi-hole", or else that of a process.
 	Program string
@@ -23,7 +23,8 @@ type Server struct {
 	Addresses []netip.Addr
 	dhcp.Allocations
 	// Unread is a clause that says why the allocations may be incomplete, or empty.
-	Unread string
+	Unread  string
+	OnlyDNS bool
 }
 
 // Unsearched is a running machine whose ports could not all be read, so that it may have a server.
@@ -59,7 +60,14 @@ func Find(s *ask.Session, places []*ask.DockerPlace) (servers []Server, unsearch
 const maxServers = 8
 
 func (m *machine) servers() (all []Server) {
-	for i, pid := range m.listeners() {
+	pids := m.listeners(servesDHCP)
+	withDHCP := len(pids)
+	for _, pid := range m.listeners(servesDNS) {
+		if dhcp.Programs[m.processes[pid].Name].Format == dhcp.Dnsmasq && !slices.Contains(pids, pid) && len(pids) < maxServers {
+			pids = append(pids, pid)
+		}
+	}
+	for i, pid := range pids {
 		process := m.processes[pid]
 		program, isKnown := dhcp.Programs[process.Name]
 		server := Server{Program: cmp.Or(program.Name, show.Clean(process.Name), "a program"), Place: m.place, Addresses: m.addresses}
@@ -72,6 +80,14 @@ func (m *machine) servers() (all []Server) {
 			server.Unread = "its process could not be identified"
 		case !isKnown:
 			server.Unread = "only dnsmasq, Pi-hole, AdGuard Home and Kea can be read"
+		case i >= withDHCP:
+			out, err := m.s.DHCPFiles(m.entry, m.guest, pid, program.Format)
+			if ask.CauseOf(err) == show.CauseNotRecorded {
+				continue
+			}
+			if server.OnlyDNS, server.Allocations = true, program.ReadRecords(out); err != nil {
+				server.UnreadRecords = ask.AsError(err).Message
+			}
 		default:
 			out, err := m.s.DHCPFiles(m.entry, m.guest, pid, program.Format)
 			if server.Allocations, server.Unread = program.Read(out, m.s.Judged); err != nil {
@@ -93,7 +109,7 @@ func (m *machine) where() string {
 
 // sanitise does not rely on the filters, which in a VM are run by the guest's own grep.
 func (s *Server) sanitise() {
-	s.Unread = show.Clean(s.Unread)
+	s.Unread, s.UnreadRecords = show.Clean(s.Unread), show.Clean(s.UnreadRecords)
 	for _, bindings := range [][]dhcp.Binding{s.Reservations, s.Leases} {
 		for i := range bindings {
 			bindings[i].Name = show.Clean(bindings[i].Name)

@@ -50,13 +50,15 @@ func TestOnlyAServerInAVMStartsPerl(t *testing.T) {
 
 func TestWhatCountsAsAServer(t *testing.T) {
 	for process, want := range map[string][]string{
-		"dnsmasq.service dnsmasq boot *:53/udp *:67": nil,
-		"networking.service dhclient boot *:68/udp":  nil,
-		"docker.service docker-proxy boot *:67/udp":  nil,
-		"relay.service dhcrelay boot *:67/udp":       nil,
-		"libvirtd.service dnsmasq boot *:67/udp":     nil,
-		"dhcpd.service dhcpd boot *:67/udp":          {"dhcpd 0 0 0 only dnsmasq, Pi-hole, AdGuard Home and Kea can be read"},
-		"kea.service kea-dhcp4 boot *:67/udp":        {"Kea 0 0 0 its configuration in /etc/kea/kea-dhcp4.conf could not be read"},
+		"dnsmasq.service dnsmasq boot *:53/udp *:67":    {"dnsmasq 0 0 0"}, // only its DNS records count
+		"dnsmasq.service dnsmasq boot 127.0.0.1:53/udp": nil,
+		"unbound.service unbound boot *:53/udp":         nil,
+		"networking.service dhclient boot *:68/udp":     nil,
+		"docker.service docker-proxy boot *:67/udp":     nil,
+		"relay.service dhcrelay boot *:67/udp":          nil,
+		"libvirtd.service dnsmasq boot *:67/udp":        nil,
+		"dhcpd.service dhcpd boot *:67/udp":             {"dhcpd 0 0 0 only dnsmasq, Pi-hole, AdGuard Home and Kea can be read"},
+		"kea.service kea-dhcp4 boot *:67/udp":           {"Kea 0 0 0 its configuration in /etc/kea/kea-dhcp4.conf could not be read"},
 	} {
 		changed := map[string]string{"birch/root/evidence/guest-101-services.txt": "address 10.20.0.101\n" + process + "\n"}
 		servers, _, _ := find(t, scenarios.Variant(t, "dhcp-servers", changed), nil)

@@ -70,7 +70,8 @@ func (m *machine) searchLXC(p *ask.DockerPlace) error {
 		return err
 	}
 	runtimes, err := m.s.Runtimes(p)
-	if runtimes.Docker != parse.Present && runtimes.Podman != parse.Present && !slices.ContainsFunc(m.sockets, servesDHCP) {
+	hasServer := slices.ContainsFunc(m.sockets, servesDHCP) || slices.ContainsFunc(m.sockets, servesDNS)
+	if runtimes.Docker != parse.Present && runtimes.Podman != parse.Present && !hasServer {
 		return err
 	}
 	byVMID, err := ask.Once(m.s, processesKey{m.entry}, func() (map[int]map[procfs.PID]procfs.Process, error) {
@@ -127,6 +128,11 @@ func servesDHCP(s procfs.Socket) bool {
 	return s.Protocol == procfs.UDP && s.Listens() && s.Local.Port() == serverPort
 }
 
+func servesDNS(s procfs.Socket) bool {
+	const serverPort = 53
+	return s.Protocol == procfs.UDP && s.Listens() && s.Local.Port() == serverPort && !s.Local.Addr().IsLoopback()
+}
+
 var (
 	// forwarders pass requests on: to another machine, or to a container, whose own sockets show
 	// whether it serves them.
@@ -140,13 +146,13 @@ var (
 const unknownProcess procfs.PID = 0
 
 // listeners returns the oldest process that holds each socket of a server; others inherited it.
-func (m *machine) listeners() (pids []procfs.PID) {
+func (m *machine) listeners(serves func(procfs.Socket) bool) (pids []procfs.PID) {
 	snapshot := procfs.Snapshot{Processes: map[procfs.PID]*procfs.Process{}}
 	for pid, p := range m.processes {
 		snapshot.Processes[pid] = &p
 	}
 	holders := snapshot.Holders(m.sockets)
-	for _, socket := range show.Only(m.sockets, servesDHCP) {
+	for _, socket := range show.Only(m.sockets, serves) {
 		pid := unknownProcess
 		if all := holders[socket.Inode]; len(all) > 0 {
 			pid = slices.MinFunc(all, m.byAge)

@@ -85,7 +85,7 @@ func (d Directory) Of(p *ask.Place) (all []Sighting) {
 		r[IPv4] = reading{Entries: d.inBaseline(p)}
 	}
 	configured := configuredAddresses(p)
-	for _, source := range []Source{Containers, IPv4, IPv6, Neighbour, Lease, Networks, DHCP} {
+	for _, source := range []Source{Containers, IPv4, IPv6, Neighbour, Lease, Networks, DHCP, DNS} {
 		for _, e := range r[source].Entries {
 			seen := Sighting{e, source, r[source].isLive && !e.Former && p.Status == estate.Running}
 			earlier := estate.Find(all, func(s Sighting) bool { return s.Address == e.Address })

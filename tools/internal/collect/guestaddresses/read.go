@@ -137,13 +137,16 @@ func ContainerAddresses(n parse.ContainerNetwork) []netip.Addr {
 // ReadDHCP is [dhcpservers.Find]. It learns the guests' leases, and what each server assigns.
 func (d Directory) ReadDHCP(places []*ask.DockerPlace) ([]dhcpservers.Server, []dhcpservers.Unsearched) {
 	servers, unsearched := dhcpservers.Find(d.s.Isolated(), places)
-	assigned, isUnread := map[*ask.Place][]Entry{}, map[*ask.Place]bool{}
+	settings, isUnread := map[Source]map[*ask.Place][]Entry{DHCP: {}, DNS: {}}, map[*ask.Place]bool{}
 	for _, u := range unsearched {
 		isUnread[u.Place.Guest] = true
 	}
 	var leases []Entry
 	for _, server := range servers {
-		p := server.Place.Guest
+		p, assigned := server.Place.Guest, settings[DHCP]
+		if server.OnlyDNS {
+			assigned = settings[DNS]
+		}
 		isUnread[p] = isUnread[p] || server.Unread != ""
 		for _, r := range server.Ranges {
 			assigned[p] = append(assigned[p], Entry{Address: r.First, Last: r.Last, What: server.Program})
@@ -152,6 +155,8 @@ func (d Directory) ReadDHCP(places []*ask.DockerPlace) ([]dhcpservers.Server, []
 			what := "listed in the settings of "
 			if client := cmp.Or(show.ID(r.Name), r.MAC); client != "" {
 				what = r.ReservationKind() + " for " + client + ", from "
+			} else if r.IsDNSRecord {
+				what = "DNS record, from "
 			}
 			assigned[p] = append(assigned[p], Entry{Address: r.Address, MAC: r.MAC, What: what + server.Program})
 		}
@@ -169,8 +174,10 @@ func (d Directory) ReadDHCP(places []*ask.DockerPlace) ([]dhcpservers.Server, []
 			continue
 		}
 		// The clients of a server that has just stopped still have their leases.
-		if old := d.recordOf(p)[DHCP]; assigned[p] != nil || old.Entries != nil && d.s.Begun.Sub(old.At) > keepRangesFor {
-			d.Learn(p, DHCP, assigned[p])
+		for source, assigned := range settings {
+			if old := d.recordOf(p)[source]; assigned[p] != nil || old.Entries != nil && d.s.Begun.Sub(old.At) > keepRangesFor {
+				d.Learn(p, source, assigned[p])
+			}
 		}
 	}
 	for _, p := range Guests(d.inv) {

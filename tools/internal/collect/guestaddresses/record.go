@@ -36,13 +36,14 @@ const (
 	Containers Source = "containers"
 	Networks   Source = "networks" // Docker's macvlan and ipvlan networks
 	DHCP       Source = "dhcp"     // the ranges and reservations of its DHCP servers
+	DNS        Source = "dns"      // the records of its servers that have DHCP off
 )
 
 // IsOwn reports whether the source has addresses of the guest itself.
 func (s Source) IsOwn() bool { return s == IPv4 || s == IPv6 || s.IsIndirect() }
 
 // IsSetting reports whether the source has addresses that the guest sets aside for others.
-func (s Source) IsSetting() bool { return s == Networks || s == DHCP }
+func (s Source) IsSetting() bool { return s == Networks || s == DHCP || s == DNS }
 
 // IsIndirect reports whether the source knows the guest only by a MAC address.
 func (s Source) IsIndirect() bool { return s == Neighbour || s == Lease }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"net"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -41,6 +42,8 @@ type Allocations struct {
 	Reservations []Binding
 	// Leases holds only those that have not expired.
 	Leases []Binding
+	// UnreadRecords is a clause that says why local DNS records may be missing from Reservations, or empty.
+	UnreadRecords string
 }
 
 // A Range includes both of its ends.
@@ -67,7 +70,18 @@ func (b Binding) ReservationKind() string {
 // Read parses the output of the DHCP commands for one process. unread is a clause that says why the
 // allocations may be incomplete, or empty.
 func (p Program) Read(out []byte, now time.Time) (found Allocations, unread string) {
-	r := reader{files: parseFiles(out), now: now, opened: map[string]bool{}}
+	return p.readWith(reader{now: now}, out)
+}
+
+// ReadRecords is Read for a dnsmasq or Pi-hole that serves only DNS.
+func (p Program) ReadRecords(out []byte) Allocations {
+	found, unread := p.readWith(reader{onlyDNS: true}, out)
+	records := slices.DeleteFunc(found.Reservations, func(b Binding) bool { return !b.IsDNSRecord })
+	return Allocations{Reservations: records, UnreadRecords: cmp.Or(unread, found.UnreadRecords)}
+}
+
+func (p Program) readWith(r reader, out []byte) (found Allocations, unread string) {
+	r.files, r.opened = parseFiles(out), map[string]bool{}
 	if r.entries[cmdline] != filtered {
 		r.miss("its files could not be read")
 	}
@@ -78,9 +92,10 @@ func (p Program) Read(out []byte, now time.Time) (found Allocations, unread stri
 type reader struct {
 	files
 	Allocations
-	now    time.Time
-	opened map[string]bool
-	unread string
+	now     time.Time
+	opened  map[string]bool
+	unread  string
+	onlyDNS bool
 }
 
 // miss keeps the first reason, from which the others often follow.
@@ -92,6 +107,7 @@ type content string
 const (
 	configuration content = "configuration"
 	reservations  content = "reservations"
+	dnsRecords    content = "DNS records"
 	leases        content = "leases"
 )
 

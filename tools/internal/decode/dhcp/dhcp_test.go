@@ -71,16 +71,25 @@ func TestRealFiltersOnEveryRoute(t *testing.T) {
 		}
 		testbed.Plant(t, testbed.WithContainer(planted))
 		program := dhcp.Programs[argv[0]]
-		for route, out := range map[string][]byte{
+		routes := map[string][]byte{
 			"lxc":  slices.Concat(testbed.Send(t, "lxc-dhcp-files", "101", "101"), testbed.Send(t, "lxc-dhcp-"+string(program.Format), "101", "101")),
 			"qemu": testbed.Send(t, "qemu-dhcp-config", "101", "101"),
 			"host": testbed.Send(t, "host-dhcp-config", "101"),
-		} {
+		}
+		if program.Format == dhcp.Dnsmasq {
+			routes["lxc records"] = slices.Concat(testbed.Send(t, "lxc-dhcp-files", "101", "101"), testbed.Send(t, "lxc-dhcp-records", "101", "101"))
+			routes["qemu records"] = testbed.Send(t, "qemu-dhcp-records", "101", "101")
+		}
+		for route, out := range routes {
+			want := files["want"]
+			if more := files["want-records"]; more != "" && strings.HasSuffix(route, "records") {
+				want = more
+			}
 			if bytes.Contains(out, []byte("SEC")) {
 				t.Errorf("%s, %s: a secret left the host: %q", name, route, out)
 			}
-			if got := describe(program.Read(out, now)); got != files["want"] {
-				t.Errorf("%s, %s: got\n%s\nwant\n%s\nfrom %q", name, route, got, files["want"], out)
+			if got := describe(program.Read(out, now)); got != want {
+				t.Errorf("%s, %s: got\n%s\nwant\n%s\nfrom %q", name, route, got, want, out)
 			}
 			checkAnonymised(t, program, out)
 		}

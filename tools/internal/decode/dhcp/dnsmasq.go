@@ -42,13 +42,14 @@ func followDnsmasq(r *reader, mainFile string) {
 	if valueOf(options, "conf-file", mainFile) == mainFile && r.entries[mainFile] != absent {
 		d.readSettings(mainFile)
 	}
-	if !d.explained {
+	if !d.explained && !d.onlyDNS {
 		d.miss("its configuration is not in the usual files")
 	}
-	if d.byName {
-		d.reserveNamedHosts()
-	}
+	d.reserveNamedHosts()
 	d.Reservations = append(d.Reservations, d.hostRecords...)
+	if d.onlyDNS {
+		return
+	}
 	for _, line := range d.open(d.leaseFile, leases) {
 		if fields := strings.Split(line+" ", " "); len(fields) > 3 {
 			d.addLease(Binding{Expires: expiry(fields[0]), MAC: mac(fields[1]), Address: address(fields[2]), Name: fields[3]})
@@ -97,6 +98,10 @@ func (d *dnsmasq) apply(o option) {
 		d.miss("it keeps no lease file")
 	case "conf-script":
 		d.miss("a script generates its configuration")
+	case "": // of address=/NAME/ADDRESS, the filter leaves /ADDRESS
+		if a := address(strings.TrimPrefix(o.value, "/")); a.IsValid() {
+			d.hostRecords = append(d.hostRecords, Binding{Address: a, IsDNSRecord: true})
+		}
 	}
 }
 
@@ -157,12 +162,25 @@ func (d *dnsmasq) reserve(fields string) {
 	}
 }
 
-// reserveNamedHosts reserves every address that has a name, since the filter withholds which.
+// reserveNamedHosts reserves the addresses in hosts files, whose names the filter withholds. A file that
+// cannot be read, such as a blocklist, leaves DHCP incomplete only if a reservation depends on it.
 func (d *dnsmasq) reserveNamedHosts() {
-	if d.entries["/etc/hosts"] != absent {
-		d.readReservations("/etc/hosts")
+	hosts := dnsmasq{reader: &reader{files: d.files, opened: d.opened}}
+	for _, source := range append([]string{"/etc/hosts"}, d.hostSources...) {
+		if source == "/etc/hosts" && d.entries[source] == absent {
+			continue
+		}
+		for _, file := range hosts.expand(source) {
+			for _, line := range hosts.open(file, dnsRecords) {
+				if a := address(line); a.IsValid() {
+					d.Reservations = append(d.Reservations, Binding{Address: a, IsDNSRecord: true})
+				}
+			}
+		}
 	}
-	for _, source := range d.hostSources {
-		d.readReservations(source)
+	if d.byName {
+		d.miss(hosts.unread)
+	} else {
+		d.UnreadRecords = hosts.unread
 	}
 }

@@ -18,7 +18,7 @@ func IsSearch(command allowlist.Form) bool {
 // otherSearches are the searches that their program and options do not give away.
 var otherSearches = []string{
 	"lxc-nginx-routes", "lxc-nginx-sites", "lxc-traefik-routes", "lxc-traefik-config",
-	"lxc-dhcp-dnsmasq", "lxc-dhcp-kea", "lxc-dhcp-adguard",
+	"lxc-dhcp-dnsmasq", "lxc-dhcp-kea", "lxc-dhcp-adguard", "lxc-dhcp-records",
 	"api-log", "backup-log-details", "blocked-threads", "disk-activity", "firewall-options",
 	"host-docker-errors", "lxc-docker-errors", "lxc-failed-units", "lxc-foreign-directories",
 	"lxc-unit-links", "mail-queue", "node-logs", "package-files", "package-log", "pbs-gc-logs", "pools",
