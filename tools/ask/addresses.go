@@ -47,9 +47,10 @@ func (s *Session) Permitted(p netip.Prefix) error {
 }
 
 // OwnNetworks are the networks in which the nodes have addresses on bridges and VLANs,
-// as far as nodes answer: what permitted_networks would name.
+// as far as nodes answer, and the private ones in which guests are configured: what
+// permitted_networks would name.
 func (s *Session) OwnNetworks() []netip.Prefix {
-	inv, err := s.Inventory(0)
+	inv, err := s.Inventory(NeedConfigs)
 	if err != nil {
 		return nil
 	}
@@ -68,14 +69,37 @@ func (s *Session) OwnNetworks() []netip.Prefix {
 		}
 		for _, a := range l.Addresses {
 			network := a.Prefix.Masked()
-			permittable := network.Addr().Is4() && network.Bits() >= 16 || network.Addr().Is6() && network.Bits() >= 64
-			if permittable && !a.Prefix.IsSingleIP() && !network.Addr().IsLinkLocalUnicast() && !slices.Contains(out, network) {
+			if isPermittable(network) && !slices.Contains(out, network) {
 				out = append(out, network)
 			}
 		}
 	}
+	for _, p := range guestPrefixes(inv) {
+		isCovered := slices.ContainsFunc(out, func(network netip.Prefix) bool { return network.Contains(p.Addr()) })
+		if p.Addr().IsPrivate() && isPermittable(p) && !isCovered {
+			out = append(out, p.Masked())
+		}
+	}
 	show.Sort(out, func(a, b netip.Prefix) int { return a.Addr().Compare(b.Addr()) })
 	return out
+}
+
+func isPermittable(p netip.Prefix) bool {
+	isSmall := p.Addr().Is4() && p.Bits() >= 16 || p.Addr().Is6() && p.Bits() >= 64
+	return isSmall && !p.IsSingleIP() && !p.Addr().IsLinkLocalUnicast()
+}
+
+// guestPrefixes returns the static addresses of guests, those in the smallest networks first.
+func guestPrefixes(inv *Inventory) (all []netip.Prefix) {
+	for _, p := range slices.Concat(show.Each(inv.Clusters, inv.Places)...) {
+		if p.Config != nil && !p.Template {
+			for _, nic := range slices.Concat(p.Config.Current.AllNICs(), p.Config.Current.CloudInit) {
+				all = append(all, nic.Prefixes()...)
+			}
+		}
+	}
+	show.Sort(all, func(a, b netip.Prefix) int { return b.Bits() - a.Bits() })
+	return all
 }
 
 // StartsWithin is for how many seconds a VM may still be starting: its system does not
@@ -162,6 +186,9 @@ func (s *Session) Observed(p *Place) ([]parse.GuestInterface, error) {
 			return nil, err
 		}
 		if said.Exit != 0 {
+			if bad := Failure(said); trouble == parse.OtherTrouble && bad != nil {
+				return nil, bad // such as missing rights, which are no fault of the agent
+			}
 			return nil, Errorf(show.Unsupported, "the guest agent is not responding (%v)", trouble)
 		}
 		out = said.Stdout
