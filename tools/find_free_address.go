@@ -25,6 +25,8 @@ type FreeList struct {
 	Reason    string               `json:"reason,omitempty"`
 	// Ranges are the reserved ones, if too few addresses were found.
 	Ranges []string `json:"ranges,omitempty"`
+	// OtherNetworks were not searched, if the question named none.
+	OtherNetworks []string `json:"other_networks,omitempty"`
 	AddressAdvice
 
 	isShort bool // fewer addresses look unused than were requested
@@ -59,12 +61,17 @@ func (l *FreeList) Tables() []show.Table {
 	}
 	t = t.Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
 		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
-	return append([]show.Table{t}, l.tables()...)
+	tables := append([]show.Table{t}, l.tables()...)
+	if len(l.OtherNetworks) > 0 {
+		tables = append(tables, show.Table{}.Noted("Searched\t"+l.Network, "Not searched\t"+strings.Join(l.OtherNetworks, ", ")).
+			NotedCommand("Search one", "pvelens find-free-address "+l.OtherNetworks[0]))
+	}
+	return tables
 }
 
 type findFreeIn struct {
 	Common
-	Network string `json:"network,omitempty" help:"network (CIDR); default: the permitted one" pos:"true"`
+	Network string `json:"network,omitempty" help:"network (CIDR); default: the main one" pos:"true"`
 	Count   int    `json:"count,omitempty" help:"number of addresses" min:"1" max:"16" default:"1"`
 	After   string `json:"after,omitempty" help:"start after this address" max:"64"`
 	Bridge  string `json:"bridge,omitempty" help:"only on this bridge or VLAN, such as vmbr0.20" max:"32"`
@@ -77,27 +84,25 @@ var findFree = Define("find_free_address", "Find an unused IP address",
 		if err != nil {
 			return nil, err
 		}
-		if len(networks) > 1 {
-			return nil, ask.Errorf(show.InvalidArgument, "network is required because the profile permits %d networks", len(networks)).
-				WithHint("permitted networks: %s", strings.Join(show.Texts(networks), ", "))
-		}
-		network := networks[0]
 		var first netip.Addr
 		if in.After != "" {
 			if first, err = ask.ParseAddress(in.After); err != nil {
 				return nil, err
 			}
-			if !network.Contains(first) {
-				return nil, ask.Errorf(show.InvalidArgument, "after must be an address in %s", network)
+			network := estate.Find(networks, func(n netip.Prefix) bool { return n.Contains(first) })
+			if network == nil {
+				return nil, ask.Errorf(show.InvalidArgument, "after must be an address in %s", strings.Join(show.Texts(networks), " or "))
 			}
-			first = first.Next()
+			networks, first = []netip.Prefix{*network}, first.Next()
 		}
 		b, err := addressbook.Read(s, in.Bridge)
 		if err != nil {
 			return nil, err
 		}
+		network := b.MainNetwork(networks)
 		found := b.Search(network, first, in.Count)
 		out := &FreeList{Network: network.String(), Free: found.Free, Items: found.Items, Skipped: found.Skipped, Reason: found.Reason}
+		out.OtherNetworks = show.Texts(show.Only(networks, func(n netip.Prefix) bool { return n != network }))
 		out.isShort = len(show.Only(out.Items, looksUnused)) < in.Count
 		if out.isShort {
 			out.Ranges = b.ReservedRanges(network)

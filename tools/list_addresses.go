@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"fmt"
 	"slices"
 
 	"pvelens/tools/addressbook"
@@ -21,23 +22,57 @@ type AddressList struct {
 	// Ranges are reserved by DHCP servers, Docker or the profile.
 	Ranges []string `json:"ranges,omitempty"`
 	Hint   string   `json:"note,omitempty"`
+
+	addresses int // on all pages
 }
 
 // Tables shows the addresses to people.
 func (l *AddressList) Tables() []show.Table {
-	return []show.Table{show.TableOf("", l.Items, "address owner() mac live", ownerWithNote).Noted(l.count()).
-		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.Beside("Unknown", l.Open...)...).Noted(l.Hint).Noted(judge.FindingLines(l.Findings)...)}
+	t := show.TableOf(l.headline(), onePerOwner(l.Items), "address owner() mac live", ownerWithNote)
+	t.KeyColumns = []string{"address", "owner"}
+	if l.Returned < l.Total {
+		t = t.Noted(l.Page.Note("rows"))
+	}
+	t = t.Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.Beside("Unknown", l.Open...)...).Noted(l.Hint)
+	if len(l.Findings) == 0 {
+		return []show.Table{t}
+	}
+	problems := l.Below(show.Table{Title: t.Title})
+	t.Title = ""
+	return append(problems, t)
 }
 
-// count takes an address with several rows for one.
-func (l *AddressList) count() string {
-	if l.Returned < l.Total {
-		return l.Page.Note("rows")
+func (l *AddressList) headline() string {
+	switch n := max(l.addresses, len(distinctAddresses(l.Items))); n {
+	case 0:
+		return "No address is known."
+	case 1:
+		return "1 address is known."
+	default:
+		return fmt.Sprintf("%d addresses are known.", n)
 	}
-	if n := len(distinctAddresses(l.Items)); n != 1 {
-		return show.Count(&n, "addresses")
+}
+
+// onePerOwner joins the rows of a machine that several sources know, and adds its roles, such as gateway.
+func onePerOwner(rows []estate.AddressRow) (joined []estate.AddressRow) {
+	isRole := func(r estate.AddressRow) bool { return r.How == "network" || r.How == "storage" }
+	for _, group := range show.Groups(rows, func(r estate.AddressRow) string { return r.Address }) {
+		slices.SortStableFunc(group, func(x, y estate.AddressRow) int { return estate.BoolInt(isRole(x)) - estate.BoolInt(isRole(y)) })
+		var owners []estate.AddressRow
+		for _, r := range group {
+			same := slices.IndexFunc(owners, func(o estate.AddressRow) bool { return r.Of != "" && o.Of == r.Of && o.Note == r.Note })
+			switch {
+			case same >= 0:
+				owners[same].Live = owners[same].Live || r.Live
+			case isRole(r) && len(owners) == 1 && ownerWithNote(owners[0]) == owners[0].Who:
+				owners[0].Who += "; " + r.Who
+			default:
+				owners = append(owners, r)
+			}
+		}
+		joined = append(joined, owners...)
 	}
-	return "1 address"
+	return joined
 }
 
 func distinctAddresses(rows []estate.AddressRow) []string {
@@ -90,7 +125,7 @@ var listAddresses = Define("list_addresses", "List known IP addresses",
 			b.Observe()
 		}
 		rows := show.Only(b.Rows(networks...), only)
-		out := &AddressList{Open: b.Gaps()}
+		out := &AddressList{Open: b.Gaps(), addresses: len(distinctAddresses(rows))}
 		if in.Guest == "" {
 			out.Ranges = b.ReservedRanges(networks...)
 		}

@@ -43,9 +43,9 @@ var (
 	observeCall = regexp.MustCompile("`pvelens addresses --observe`|list_addresses \\S+")
 	// addressLayout matches the labels of a screen, and the words in which it gives a field that is not text.
 	addressLayout = regexp.MustCompile(`Evidence|Example|Not checked|Also unchecked|Same result|Uncertain|Reserved|Unknown|Search ended|` +
-		`Skipped \d+ in use or|Checked at [-\d]+ [\d:]+|Cannot determine whether|is free|is in use|shows|and \d+ more|\d+ address(es)?|` +
+		`Skipped \d+ in use or|Checked at [-\d]+ [\d:]+|Cannot determine whether|is free|is in use|shows|and \d+ more|(\d+|No) address(es)?( is known| are known)?|` +
 		`ADDRESS|OWNER|MAC|LIVE|(\w\w:){5}\w\w|\b(is|on|yes|no|reserved|sign of use)\b`)
-	incompleteNotice = regexp.MustCompile(`This answer is incomplete.*See --why`)
+	incompleteNotice = regexp.MustCompile(`This answer is incomplete.*See (--why|-o wide)`)
 	screenWord       = regexp.MustCompile(`\pL\S*`)
 )
 

@@ -157,6 +157,9 @@ func writeCSV(w io.Writer, result any) error {
 func csvNotes(r show.Tabler) []string {
 	if list, ok := r.(*tools.FreeList); ok {
 		notes := []string{list.Hint, show.Join(" Example: ", list.DHCPNote, list.ProfileExample)}
+		if len(list.OtherNetworks) > 0 {
+			notes = append(notes, "Not searched: "+strings.Join(list.OtherNetworks, ", "))
+		}
 		return show.Only(notes, func(note string) bool { return note != "" })
 	}
 	return omittedRows(r)

@@ -35,20 +35,22 @@ type Book struct {
 	pingDenied   atomic.Pointer[ask.Error] // why further probes would fail too
 	observed     bool                      // guests and containers were asked
 
-	places    []*ask.Place // the guests that have a configuration, without templates
-	dockerOff []*ask.Place // LXC guests that do not run, and may have Docker
-	directory guestaddresses.Directory
-	recalled  map[netip.Addr][]estate.Holder // from the directory
-	fromNodes sync.Once
-	leased    []netip.Addr
-	unread    []unreadServer
+	places     []*ask.Place    // the guests that have a configuration, without templates
+	guestLinks []estate.Uplink // the bridges and VLANs on which guests have static addresses
+	dockerOff  []*ask.Place    // LXC guests that do not run, and may have Docker
+	directory  guestaddresses.Directory
+	recalled   map[netip.Addr][]estate.Holder // from the directory
+	lastUses   map[netip.Addr]guestaddresses.Use
+	fromNodes  sync.Once
+	leased     []netip.Addr
+	unread     []unreadServer
 
 	mu            sync.Mutex // guests and containers are asked side by side
 	holders       map[netip.Addr][]estate.Holder
 	told          map[*parse.GuestConfig][]parse.GuestInterface // by the guests themselves
 	missing       []string                                      // who could have an address and cannot be asked
 	unreadRecords []string                                      // of DNS servers, which assign no address and so change no verdict
-	unheard       []string                                      // running guests that did not tell their addresses
+	unheard       []unheardGuest                                // running guests that did not tell their addresses
 }
 
 // Read reads configurations, neighbour tables, node addresses and SDN.
@@ -97,12 +99,13 @@ func FromInventory(s *ask.Session, inv *ask.Inventory, segment *estate.Segment) 
 	b.files()
 	b.devices()
 	b.declared()
-	s.Sightings.Remember(s.Begun, b.sightings())
+	b.recallUses()
+	b.directory.Save()
+	b.rememberInProcess(b.sightings())
 	return b
 }
 
-func (b *Book) miss(format string, args ...any)     { b.note(&b.missing, format, args...) }
-func (b *Book) notHeard(format string, args ...any) { b.note(&b.unheard, format, args...) }
+func (b *Book) miss(format string, args ...any) { b.note(&b.missing, format, args...) }
 
 // note keeps a list sorted: whoever answered first.
 func (b *Book) note(list *[]string, format string, args ...any) {
@@ -147,6 +150,7 @@ func (b *Book) reserved(source string, a netip.Addr) bool {
 func (b *Book) known(networks ...netip.Prefix) []netip.Addr {
 	all := slices.AppendSeq(slices.Collect(maps.Keys(b.holders)), maps.Keys(b.seen))
 	all = slices.AppendSeq(all, maps.Keys(b.recalled))
+	all = slices.AppendSeq(all, maps.Keys(b.lastUses))
 	show.Sort(all, netip.Addr.Compare)
 	return slices.DeleteFunc(slices.Compact(all), func(a netip.Addr) bool {
 		return !slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(a) })
@@ -155,10 +159,18 @@ func (b *Book) known(networks ...netip.Prefix) []netip.Addr {
 
 // view is what the book knows of one address; conclude adds who could not tell.
 func (b *Book) view(a netip.Addr) estate.AddressView {
-	return estate.AddressView{
+	v := estate.AddressView{
 		AddressPlan: b.AddressPlan, Address: a, At: b.s.Begun.Unix(), Uplinks: b.uplinks(a), Seen: b.seen[a],
-		Holders: slices.Concat(b.holders[a], b.recalled[a], b.s.Sightings.Of(a, b.s.Begun)),
+		Holders: b.holdersOf(a),
 	}
+	if !slices.ContainsFunc(v.Seen, estate.NeighbourSeen.Answered) {
+		v.Holders = b.withLastUse(v)
+	}
+	return v
+}
+
+func (b *Book) holdersOf(a netip.Addr) []estate.Holder {
+	return slices.Concat(b.holders[a], b.recalled[a], b.s.Sightings.Of(a, b.s.Begun))
 }
 
 // uplinks are the nodes that are on-link for an address, with each interface that
@@ -180,7 +192,11 @@ func (b *Book) uplinks(a netip.Addr) []estate.Uplink {
 
 // conclude judges a probed address by all that is known by now, including who could not be asked.
 func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
-	v.AddressPlan, v.Holders = b.AddressPlan, b.view(v.Address).Holders
+	v.AddressPlan, v.Holders = b.AddressPlan, b.holdersOf(v.Address)
+	if check := judge.JudgeAddress(v); check.Settled && check.Verdict == estate.InUse {
+		return check
+	}
+	v.Holders = b.withLastUse(v)
 	if check := judge.JudgeAddress(v); check.Settled {
 		return check
 	}
@@ -189,14 +205,14 @@ func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
 		v.Missing = servers
 	}
 	guests, reasons := b.unchecked(v)
-	v.Missing, v.Unheard = slices.Concat(v.Missing, b.missing, reasons), b.unheard
+	v.Missing, v.Unheard = slices.Concat(v.Missing, b.missing, reasons), describeUnheard(b.unheard)
 	for _, n := range b.unlisted {
 		if n.Contains(v.Address) {
 			v.Missing = append(v.Missing, fmt.Sprintf("SDN allocations in %s are unknown: they are kept by an external IPAM or an older Proxmox VE version", n))
 		}
 	}
 	check := judge.JudgeAddress(v)
-	if check.NoSignOfUse && len(v.Missing) == len(reasons) {
+	if check.NoSignOfUse && len(check.Missing) == len(reasons) {
 		check.Doubt = doubtAbout(guests)
 	}
 	if check.Doubt != "" {
@@ -213,11 +229,18 @@ func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
 	return check
 }
 
-// onSegment are those of nics that are on the network of an address; without an
-// uplink it is every one.
+// onSegment are those of nics that are on the network of an address. If no node or guest shows which
+// that is, it is every one.
 func (b *Book) onSegment(v estate.AddressView, nics []*ask.DynamicNIC) []*ask.DynamicNIC {
+	links, isRouted := v.Uplinks, len(v.Uplinks) == 0
+	if isRouted {
+		links = b.guestLinksOf(v.Address)
+	}
 	return show.Only(nics, func(d *ask.DynamicNIC) bool {
-		return len(v.Uplinks) == 0 || d.Anywhere || slices.ContainsFunc(v.Uplinks, func(u estate.Uplink) bool { return b.relate(d, u) != estate.Other })
+		return len(links) == 0 || d.Anywhere || slices.ContainsFunc(links, func(u estate.Uplink) bool {
+			mayBeItsRouter := isRouted && d.Place.Status == estate.Running && d.Nic.VLAN == nil && d.Nic.Bridge == u.Segment.Bridge
+			return mayBeItsRouter || b.relate(d, u) != estate.Other
+		})
 	})
 }
 

@@ -118,7 +118,7 @@ func (b *Book) checkRuntime(p *ask.DockerPlace, survey runtimeSurvey) bool {
 		b.miss("containers on Docker host %s: %s", p.Name(), p.Place.Reason)
 	case status == estate.PlaceGuestStopped:
 	case p.Place.Type == "qemu" && !p.HasRuntime():
-		b.notHeard("containers in %s: %s", p.Name(), p.Place.Reason)
+		b.notHeard(unheardGuest{who: p.Name(), reason: p.Place.Reason, onlyContainers: true})
 		return survey.isForeign
 	default:
 		b.miss("containers in %s: %s", p.Name(), p.Place.Reason)
@@ -189,6 +189,9 @@ func (b *Book) containersOf(p *ask.DockerPlace, reserved []guestaddresses.Entry)
 			}
 			for _, h.Address = range guestaddresses.ContainerAddresses(n) {
 				b.hold(h)
+				if leads {
+					b.directory.LearnUse(guestaddresses.Use{Address: h.Address, MAC: h.MAC, Who: "container " + show.ID(c.Name) + " in " + where})
+				}
 			}
 		}
 	}

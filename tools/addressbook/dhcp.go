@@ -100,9 +100,9 @@ func (b *Book) rangesIn(network netip.Prefix) []estate.NamedRange {
 
 func isDeclared(r estate.NamedRange) bool { return r.Source == sourceProfile }
 
-// lacksRange reports whether nothing says which addresses of an IPv4 subnet are assigned by DHCP.
+// lacksRange reports whether nothing says which addresses of a subnet are assigned by DHCP.
 func (b *Book) lacksRange(a netip.Addr) bool {
-	return a.Is4() && !slices.ContainsFunc(b.rangesIn(b.subnetOf(a)), func(r estate.NamedRange) bool { return r.Leased || isDeclared(r) })
+	return !slices.ContainsFunc(b.rangesIn(b.subnetOf(a)), func(r estate.NamedRange) bool { return r.Leased || isDeclared(r) })
 }
 
 // unreadServers returns those that may assign an address. One on another network can do so through a
@@ -121,12 +121,25 @@ func (b *Book) unreadServers(a netip.Addr) (reasons []string, isExcused bool) {
 // that declares it. Both are empty if it is known.
 func (b *Book) RangeAdvice(a netip.Addr) (advice, line string) {
 	subnet := b.subnetOf(a)
-	if unread, isExcused := b.unreadServers(a); b.lacksRange(a) {
+	if unread, isExcused := b.unreadServers(a); a.Is6() && b.lacksRange(a) {
+		advice = fmt.Sprintf("DHCPv6 ranges are not read, so a DHCP server may assign any address in %s.", subnet)
+	} else if b.lacksRange(a) {
 		advice = fmt.Sprintf("No DHCP range is known in %s, so a DHCP server may assign any address there.", subnet)
 	} else if unread != nil && !isExcused {
 		advice = fmt.Sprintf("There may be another DHCP range in %s.", subnet)
 	} else {
 		return "", ""
+	}
+	entries := append(show.Texts(b.s.Profile.ReservedAddresses), exampleRange(a, subnet))
+	return fmt.Sprintf("%s Look up the range in your router or server, and add it below [profiles.%s].", advice, b.s.Profile.Name),
+		`reserved_addresses = ["` + strings.Join(entries, `", "`) + `"]`
+}
+
+func exampleRange(a netip.Addr, subnet netip.Prefix) string {
+	if a.Is6() {
+		first, last := subnet.Addr().As16(), subnet.Addr().As16()
+		first[14], last[14], last[15] = 0x10, 0x1f, 0xff
+		return fmt.Sprint(netip.AddrFrom16(first), "-", netip.AddrFrom16(last))
 	}
 	example := a.As4()
 	first, last := 100, 199
@@ -135,9 +148,7 @@ func (b *Book) RangeAdvice(a netip.Addr) (advice, line string) {
 		first, last = start+size/2, start+size-1
 	}
 	example[3] = byte(first)
-	entries := append(show.Texts(b.s.Profile.ReservedAddresses), fmt.Sprint(netip.AddrFrom4(example), "-", last))
-	return fmt.Sprintf("%s Look up the range in your router or server, and add it below [profiles.%s].", advice, b.s.Profile.Name),
-		`reserved_addresses = ["` + strings.Join(entries, `", "`) + `"]`
+	return fmt.Sprint(netip.AddrFrom4(example), "-", last)
 }
 
 func isSetAside(r estate.NamedRange) bool { return r.Leased || r.Source != "file" }

@@ -26,7 +26,7 @@ func (b *Book) guests(c *ask.Cluster) {
 			VMID: cfg.VMID, Type: cfg.Kind, Node: cfg.Node, Cluster: b.inv.Label(c), Name: show.Clean(cfg.Current.Name), Status: estate.Unknown,
 		})
 		p := &ask.Place{Guest: *row, In: c, Config: cfg}
-		b.machines[p.Who()] = machineName{kind: "guest", name: cmp.Or(p.Name, p.Who())}
+		b.machines[p.Who()] = machineName{kind: "guest", name: cmp.Or(p.Name, p.Who()), guest: p}
 		aside := show.If(p.Template, "template")
 		b.settings(p, cfg.Current, aside)
 		if cfg.Pending != nil {
@@ -99,6 +99,7 @@ func (b *Book) settings(p *ask.Place, g parse.GuestSettings, aside string) {
 			b.hold(h)
 			if aside == "" {
 				b.has(prefix)
+				b.addGuestLink(h, prefix)
 			}
 		}
 		needs("gateway", n.IPv4Gateway, n.IPv6Gateway)
@@ -167,7 +168,7 @@ func (b *Book) undetermined(p *ask.Place) {
 			b.closed = append(b.closed, &ask.DynamicNIC{Place: p, Nic: parse.GuestNIC{Key: d.Key}, Anywhere: true})
 		}
 	}
-	if p.Type == "lxc" && estate.MayRunDocker(cfg) {
+	if p.Type == "lxc" && (estate.MayRunDocker(cfg) || b.directory.HadRuntime(p)) {
 		b.dockerOff = append(b.dockerOff, p)
 	}
 }

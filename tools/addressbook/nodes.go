@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -131,6 +132,8 @@ func (b *Book) node(n *nodeNet, vnets []parse.Link) {
 		return
 	}
 	b.nodes = append(b.nodes, n)
+	b.directory.LearnNode(n.Node, n.Links)
+	b.directory.LearnNeighbours(n.seen)
 	named := n.Wiring
 	named.Links = slices.Concat(vnets, n.Links)
 	b.Nodes = append(b.Nodes, named)
@@ -154,33 +157,8 @@ func (b *Book) node(n *nodeNet, vnets []parse.Link) {
 	}
 }
 
-// neighbours are the entries of a node's table, each with how many addresses its MAC
-// answers for on that interface. Where an address there got no answer, no proxy
-// answers for all of them: then a MAC with many addresses is a machine that has them.
 func (n *nodeNet) neighbours(table []parse.Neighbour) []estate.NeighbourSeen {
-	type network struct {
-		dev string
-		v6  bool
-	}
-	type machine struct {
-		network
-		mac string
-	}
-	count, silent := map[machine]int{}, map[network]bool{}
-	on := func(x parse.Neighbour) network { return network{x.Dev, x.Addr.Is6()} }
-	for _, x := range table {
-		if x.Answered() && !x.Addr.IsLinkLocalUnicast() {
-			count[machine{on(x), x.MAC}]++
-		}
-		silent[on(x)] = silent[on(x)] || x.State == parse.NeighbourFailed
-	}
-	return show.Each(table, func(x parse.Neighbour) estate.NeighbourSeen {
-		s := estate.NeighbourSeen{Cluster: n.Cluster, Node: n.Node, Neighbour: x, Shared: count[machine{on(x), x.MAC}]}
-		if silent[on(x)] {
-			s.Shared = min(s.Shared, 1)
-		}
-		return s
-	})
+	return guestaddresses.Neighbours(n.Cluster, n.Node, table)
 }
 
 // sightings are those who answered lately by the nodes' tables.

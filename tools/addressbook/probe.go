@@ -11,6 +11,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -91,6 +92,9 @@ func (b *Book) heardThere(v estate.AddressView) (heard, others []*ask.DynamicNIC
 // makes the kernel ask on layer 2, and the neighbour table then tells, even where
 // the ping is dropped. The answers replace what the tables said before.
 func (b *Book) probe(v estate.AddressView) estate.AddressView {
+	if len(v.Uplinks) == 0 {
+		return b.probeRouted(v)
+	}
 	networks := v.ToAsk()
 	probes, why := make([]*estate.AddressProbe, len(networks)), make([]string, len(networks))
 	ask.Parallel(networks, func(i int, u estate.Uplink) { probes[i], why[i] = b.probeOn(u, v.Address) })
@@ -101,14 +105,9 @@ func (b *Book) probe(v estate.AddressView) estate.AddressView {
 	return v
 }
 
-// probeOn asks on one uplink; why says why its silence is no proof.
-func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, why string) {
-	at := *estate.Find(b.nodes, func(n *nodeNet) bool { return n.Node == u.Node && n.Cluster == u.Cluster })
+// ping returns nil and the reason if nothing was sent.
+func (b *Book) ping(at *nodeNet, a netip.Addr) (_ *estate.AddressProbe, why string) {
 	switch {
-	case u.Second:
-		return nil, fmt.Sprintf("it may also be on %s of %s, which routes the probe through another interface", u.Dev, u.Node)
-	case u.Prefix.Addr().Is4() && u.Prefix.Bits() < 16, u.Prefix.Addr().Is6() && u.Prefix.Bits() < 64:
-		return nil, fmt.Sprintf("the network %s is too large", u.Prefix)
 	case b.probed.Add(1) > ask.MaxProbes:
 		return nil, fmt.Sprintf("a call sends at most %d probes", ask.MaxProbes)
 	case !b.s.Env.Probes.Take(time.Now()):
@@ -120,7 +119,7 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 			// Without a socket, no ping works. A route may deny only this address.
 			if bad.Code == show.PermissionDenied && bytes.Contains(out.Stderr, []byte("ping: socket:")) {
 				b.pingDenied.Store(bad)
-				b.s.Miss(u.Node, bad)
+				b.s.Miss(at.Node, bad)
 				return nil, bad.Message
 			}
 			err = bad
@@ -131,10 +130,26 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 	}
 	if err != nil {
 		b.isUnrecorded.Store(b.s.Env.Recording != "")
-		b.s.Miss(u.Node, err)
+		b.s.Miss(at.Node, err)
 		return nil, "ping could not be run: " + ask.AsError(err).Message
 	}
-	p := &estate.AddressProbe{Node: u.Node, Dev: u.Dev, Answered: out.Exit == 0}
+	return &estate.AddressProbe{Node: at.Node, Answered: out.Exit == 0}, ""
+}
+
+// probeOn asks on one uplink; why says why its silence is no proof.
+func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, why string) {
+	at := *estate.Find(b.nodes, func(n *nodeNet) bool { return n.Node == u.Node && n.Cluster == u.Cluster })
+	switch {
+	case u.Second:
+		return nil, fmt.Sprintf("it may also be on %s of %s, which routes the probe through another interface", u.Dev, u.Node)
+	case u.Prefix.Addr().Is4() && u.Prefix.Bits() < 16, u.Prefix.Addr().Is6() && u.Prefix.Bits() < 64:
+		return nil, fmt.Sprintf("the network %s is too large", u.Prefix)
+	}
+	p, why := b.ping(at, a)
+	if p == nil {
+		return nil, why
+	}
+	p.Dev = u.Dev
 	for try := range 2 {
 		table, err := ask.Anew(b.s.Ctx, b.s, at.entry, "neighbours", parse.Neighbours, nil)
 		if err != nil || table.Lost {
@@ -151,10 +166,25 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 		case <-b.s.Ctx.Done():
 		}
 	}
+	b.learnReply(p, a)
 	if u.Cut != "" {
 		return p, fmt.Sprintf("%s on %s is disconnected (%s), so a missing reply proves nothing", u.Dev, u.Node, u.Cut)
 	}
 	return p, ""
+}
+
+// learnReply remembers who replied to a probe, if anyone did.
+func (b *Book) learnReply(p *estate.AddressProbe, a netip.Addr) {
+	replies := show.Only(p.After, estate.NeighbourSeen.Answered)
+	if p.Answered && len(replies) == 0 {
+		b.directory.LearnUse(guestaddresses.Use{Address: a, Node: p.Node, Dev: p.Dev})
+	}
+	for i := range replies {
+		if p.Answered { // whatever the table says, the reply is fresh and no proxy's
+			replies[i].State, replies[i].Shared = "REACHABLE", 1
+		}
+	}
+	b.directory.LearnNeighbours(replies)
 }
 
 // askGuests asks running guests, the containers in all that may have some, and the nodes
@@ -188,7 +218,7 @@ func (b *Book) guestsOf(nics []*ask.DynamicNIC) []*ask.DynamicNIC {
 			case len(out) < ask.MaxObserved:
 				out = append(out, d)
 			default:
-				b.notHeard("%s was not queried for its addresses (limit: %d guests per call)", d.Place.Who(), ask.MaxObserved)
+				b.notHeard(unheardGuest{who: d.Place.Who(), reason: fmt.Sprintf("not queried (limit: %d guests per call)", ask.MaxObserved)})
 				if hasAgent(d) {
 					b.miss("%s was not queried for its containers (limit: %d guests per call)", d.Place.Who(), ask.MaxObserved)
 				}
@@ -210,7 +240,7 @@ func (b *Book) observe(guests []*ask.DynamicNIC) {
 	ask.Parallel(guests, func(_ int, d *ask.DynamicNIC) {
 		found, err := b.s.Observed(d.Place)
 		if err != nil {
-			b.notHeard("addresses of %s (%s): %s", d.Place.Who(), ask.ModeText(d.Nic), ask.AsError(err).Message)
+			b.notHeard(unheardGuest{who: d.Place.Who(), reason: ask.AsError(err).Message})
 		}
 		b.mu.Lock()
 		b.told[d.Place.Config] = found
@@ -222,7 +252,7 @@ func (b *Book) observe(guests []*ask.DynamicNIC) {
 		if err == nil {
 			b.learnInterfaces(d.Place, holders)
 		}
-		b.s.Sightings.Remember(b.s.Begun, holders)
+		b.rememberInProcess(holders)
 	})
 }
 

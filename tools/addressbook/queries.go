@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -15,6 +16,7 @@ import (
 
 // Check judges one address, and probes for it unless what was read settles the question.
 func (b *Book) Check(a netip.Addr) judge.AddressCheck {
+	defer b.directory.Save()
 	v := b.view(a)
 	if !isCertain(v) {
 		v = b.ask(a)[0]
@@ -37,6 +39,11 @@ func (b *Book) Rows(networks ...netip.Prefix) []estate.AddressRow {
 	var rows []estate.AddressRow
 	for _, a := range b.known(networks...) {
 		own := b.view(a).Rows()
+		for i, r := range own {
+			if p := b.machines[r.Of].guest; p != nil && r.Note == "" && b.directory.HasNow(p, a) {
+				own[i].Live = true
+			}
+		}
 		rows = append(rows, show.Only(own, func(r estate.AddressRow) bool { // a guest's lease or DNS record needs no second row
 			return r.How != sourceDHCP || !slices.ContainsFunc(own, func(o estate.AddressRow) bool {
 				return o.How != sourceDHCP && o.Of != "" && (o.Of == r.Of || r.MAC == "")
@@ -49,13 +56,15 @@ func (b *Book) Rows(networks ...netip.Prefix) []estate.AddressRow {
 // Gaps lists what may hold more addresses and what could not be read.
 func (b *Book) Gaps() []string {
 	_, stopped := b.unchecked(estate.AddressView{})
-	gaps := slices.Concat(show.Each(b.unread, func(s unreadServer) string { return s.reason }), b.unreadRecords, b.missing, b.unheard, stopped)
-	if !b.observed {
-		for _, d := range b.dynamic {
-			if b.directory.IsRead(d.Place) {
-				continue
-			}
-			gaps = append(gaps, fmt.Sprintf("%s may have an address that is not in its configuration (%s)", d.Place.Who(), ask.ModeText(d.Nic)))
+	gaps := slices.Concat(show.Each(b.unread, func(s unreadServer) string { return s.reason }), b.unreadRecords, b.missing, describeUnheard(b.unheard), stopped)
+	unread := show.Only(b.dynamic, func(d *ask.DynamicNIC) bool { return !b.observed && !b.directory.IsRead(d.Place) })
+	unread = slices.CompactFunc(unread, func(x, y *ask.DynamicNIC) bool { return x.Place == y.Place })
+	for some := range slices.Chunk(unread, guestsPerLine) {
+		who := strings.Join(show.Each(some, func(d *ask.DynamicNIC) string { return d.Place.Who() }), ", ")
+		if len(some) == 1 {
+			gaps = append(gaps, fmt.Sprintf("%s may have an address that is not in its configuration (%s)", who, ask.ModeText(some[0].Nic)))
+		} else {
+			gaps = append(gaps, who+" may have more addresses")
 		}
 	}
 	return show.Each(gaps, show.Clean)
@@ -84,7 +93,10 @@ func (b *Book) Facts() []estate.AuditFacts {
 }
 
 // A machineName is the kind ("guest" or "node") and plain name of an address's owner.
-type machineName struct{ kind, name string }
+type machineName struct {
+	kind, name string
+	guest      *ask.Place // nil for a node
+}
 
 // Usage lists the addresses of a network that are taken, without sending a probe.
 func (b *Book) Usage(network netip.Prefix) judge.AddressUse {

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -31,6 +32,7 @@ func (b *Book) readFromNodes() {
 // recall saves what was read, and takes from the directory what the book has from no other source.
 func (b *Book) recall() {
 	b.directory.Save()
+	b.recallUses()
 	b.recalled = map[netip.Addr][]estate.Holder{}
 	b.Ranges = show.Only(b.Ranges, func(r estate.NamedRange) bool { return r.Source != sourceRemembered })
 	for _, p := range b.places {
@@ -58,6 +60,37 @@ func (b *Book) recall() {
 	}
 }
 
+// recallUses takes the latest use of each address, unless that was on another bridge than the selected one.
+func (b *Book) recallUses() {
+	b.lastUses = map[netip.Addr]guestaddresses.Use{}
+	for _, use := range b.directory.EarlierUses() {
+		isElsewhere := b.On != nil && slices.ContainsFunc(b.nodes, func(n *nodeNet) bool {
+			u, isKnown := n.uplinks[use.Dev]
+			return n.Node == use.Node && isKnown && estate.Relate(*b.On, u.Cluster, u, b.Nodes) == estate.Other
+		})
+		if !isElsewhere {
+			b.lastUses[use.Address] = use
+		}
+	}
+}
+
+// withLastUse adds who last used an address to its holders, unless one of those accounts for it.
+func (b *Book) withLastUse(v estate.AddressView) []estate.Holder {
+	use, wasUsed := b.lastUses[v.Address]
+	v.Ranges, v.Seen, v.Probes = nil, nil, nil
+	if !wasUsed || judge.JudgeAddress(v).Settled {
+		return v.Holders
+	}
+	return append(v.Holders, estate.Holder{Source: sourceRemembered, Address: v.Address, MAC: use.MAC, Detail: use.String()})
+}
+
+// rememberInProcess stands in for the directory where that cannot be stored.
+func (b *Book) rememberInProcess(holders []estate.Holder) {
+	if !b.directory.IsKept() {
+		b.s.Sightings.Remember(b.s.Begun, holders)
+	}
+}
+
 // nicOf returns the device that has an address, or an empty one.
 func nicOf(p *ask.Place, seen guestaddresses.Sighting) parse.GuestNIC {
 	nics := p.Config.Current.AllNICs()
@@ -73,7 +106,7 @@ func nicOf(p *ask.Place, seen guestaddresses.Sighting) parse.GuestNIC {
 func (b *Book) learnInterfaces(p *ask.Place, holders []estate.Holder) {
 	entries := map[guestaddresses.Source][]guestaddresses.Entry{}
 	for _, h := range holders {
-		if source := familyOf(h.Address); h.Address.IsGlobalUnicast() {
+		if source := guestaddresses.FamilyOf(h.Address); h.Address.IsGlobalUnicast() {
 			entries[source] = append(entries[source], guestaddresses.Entry{Address: h.Address, MAC: h.MAC})
 		}
 	}
@@ -85,27 +118,34 @@ func (b *Book) learnInterfaces(p *ask.Place, holders []estate.Holder) {
 	}
 }
 
-func familyOf(a netip.Addr) guestaddresses.Source {
-	return show.Either(a.Is6(), guestaddresses.IPv6, guestaddresses.IPv4)
-}
-
 // unchecked returns the guests that cannot answer a probe, and were not read during their last run.
 func (b *Book) unchecked(v estate.AddressView) (guests []*ask.Place, reasons []string) {
 	lacksContainers := func(p *ask.Place) bool {
 		return !b.directory.ReadInLastRun(p, guestaddresses.Containers, parse.GuestNIC{})
 	}
 	nics := show.Only(b.onSegment(v, b.closed), func(d *ask.DynamicNIC) bool {
-		return !b.directory.ReadInLastRun(d.Place, familyOf(v.Address), d.Nic) || d.Place.Type == "qemu" && lacksContainers(d.Place)
+		return !b.directory.ReadInLastRun(d.Place, guestaddresses.FamilyOf(v.Address), d.Nic) || d.Place.Type == "qemu" && lacksContainers(d.Place)
 	})
 	guests = slices.Compact(show.Each(nics, func(d *ask.DynamicNIC) *ask.Place { return d.Place }))
 	reasons = ask.StoppedText(nics)
 	for _, p := range show.Only(b.dockerOff, lacksContainers) {
-		if !slices.Contains(guests, p) {
+		if !slices.Contains(guests, p) && b.isAttached(p, v) {
 			guests = append(guests, p)
 			reasons = append(reasons, p.Who()+" is "+p.Status+"; the addresses of its Docker containers are unknown")
 		}
 	}
 	return guests, reasons
+}
+
+// isAttached reports whether a guest has a device on the network of an address, or had containers
+// there, as it can through a VLAN of its own.
+func (b *Book) isAttached(p *ask.Place, v estate.AddressView) bool {
+	nics := show.Each(p.Config.Current.AllNICs(), func(n parse.GuestNIC) *ask.DynamicNIC {
+		return &ask.DynamicNIC{Place: p, Nic: n, Anywhere: len(n.Trunks) > 0 || n.Bridge == ""}
+	})
+	return len(b.onSegment(v, nics)) > 0 || slices.ContainsFunc(b.directory.Of(p), func(seen guestaddresses.Sighting) bool {
+		return (seen.Source == guestaddresses.Containers || seen.Source == guestaddresses.Networks) && b.subnetOf(v.Address).Contains(seen.Address)
+	})
 }
 
 // doubtAbout names guests in one sentence. It returns "" unless they are all stopped.

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -30,6 +31,7 @@ const mostGuesses = 4
 //
 // What is known to be taken costs nothing; as many candidates as are still wanted are probed at once.
 func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchResult {
+	defer b.directory.Save()
 	b.readFromNodes()
 	if count > mostGuesses {
 		b.askOnce(b.view(network.Addr()))
@@ -84,7 +86,7 @@ func (b *Book) searchOrder(network netip.Prefix, first netip.Addr) (order []neti
 		if first = network.Addr(); !network.IsSingleIP() {
 			first = first.Next() // the first one is the network's own name
 		}
-		if b.lacksRange(first) {
+		if first.Is4() && b.lacksRange(first) {
 			order = b.likelyStatic(network)
 		}
 	}
@@ -99,7 +101,11 @@ func (b *Book) searchOrder(network netip.Prefix, first netip.Addr) (order []neti
 
 // isCandidate passes over what a snapshot or template has: a rollback or a clone would bring it back.
 func (b *Book) isCandidate(a netip.Addr) bool {
-	return judge.JudgeAddress(b.view(a)).Verdict == estate.Unknown && !slices.ContainsFunc(b.holders[a], func(h estate.Holder) bool { return h.Aside != "" })
+	v := b.view(a)
+	if len(v.Uplinks) == 0 && estate.Edge(b.subnetOf(a), a) != "" { // only the profile may know the subnet
+		return false
+	}
+	return judge.JudgeAddress(v).Verdict == estate.Unknown && !slices.ContainsFunc(b.holders[a], func(h estate.Holder) bool { return h.Aside != "" })
 }
 
 // reasonToStop returns "" if the search can go on.
@@ -113,10 +119,39 @@ func (b *Book) reasonToStop(queue []netip.Addr, isRanked bool, items []judge.Add
 		return "the deadline passed; " + next
 	case b.pingDenied.Load() != nil:
 		return "no address here can be proven free: " + b.pingDenied.Load().Message
-	case len(items) > 0 && len(b.uplinks(queue[0])) == 0 && !b.reserved("node", queue[0]): // a node's own address has no uplink
+	case len(items) > 0 && !b.canProbe(queue[0]):
 		return "no address here can be proven free: " + items[len(items)-1].Reason
 	case b.probed.Load() >= ask.MaxProbes, len(items) >= ask.MaxProbes:
 		return fmt.Sprintf("reached the limit of %d probes per call; %s", ask.MaxProbes, next)
 	}
 	return ""
+}
+
+func (b *Book) canProbe(a netip.Addr) bool {
+	isOnLink := len(b.uplinks(a)) > 0 || b.reserved("node", a) // a node's own address has no uplink
+	return isOnLink || len(b.routingNodes(a)) > 0 && !b.isUnrecorded.Load()
+}
+
+// MainNetwork chooses where a new guest most likely belongs: the IPv4 network with the most guests, on the
+// selected bridge if there is one. Of equal networks, it takes the first.
+func (b *Book) MainNetwork(networks []netip.Prefix) netip.Prefix {
+	links := slices.Clone(b.guestLinks)
+	for _, n := range b.nodes {
+		for _, r := range show.Only(n.routes, func(r parse.Route) bool { return r.Gateways == nil && len(r.Devs) == 1 }) {
+			link := n.uplinks[r.Devs[0]]
+			link.Prefix = r.Dst
+			links = append(links, link)
+		}
+	}
+	score := func(network netip.Prefix) []int {
+		own := show.Only(links, func(u estate.Uplink) bool { return u.Prefix.Overlaps(network) })
+		isOn := func(s estate.Segment) bool {
+			return slices.ContainsFunc(own, func(u estate.Uplink) bool { return s.Same(u.Segment) })
+		}
+		guests := show.Only(b.places, func(p *ask.Place) bool {
+			return slices.ContainsFunc(show.Each(p.Config.Current.AllNICs(), estate.SegmentOf), isOn)
+		})
+		return []int{estate.BoolInt(b.On != nil && isOn(*b.On)), estate.BoolInt(network.Addr().Is4()), len(guests), len(b.known(network))}
+	}
+	return slices.MaxFunc(networks, func(x, y netip.Prefix) int { return slices.Compare(score(x), score(y)) })
 }

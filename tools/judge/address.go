@@ -285,8 +285,10 @@ func (w *weighing) unproven() string {
 		return w.unsure
 	case w.v.Unprobed != "":
 		return "it was not probed: " + w.v.Unprobed
+	case w.isRouted():
+		return ""
 	case len(w.v.Uplinks) == 0:
-		return "no reachable node is on its network, so it cannot be probed"
+		return "no reachable node is on its network or has a route to it, so it cannot be probed"
 	case len(w.v.Probes) == 0:
 		return "it has not been probed yet"
 	case !silent(w.v.Probes):
@@ -294,6 +296,9 @@ func (w *weighing) unproven() string {
 	}
 	return ""
 }
+
+// isRouted reports whether the address was pinged through a router, where silence proves less than on layer 2.
+func (w *weighing) isRouted() bool { return len(w.v.Uplinks) == 0 && len(w.v.Probes) > 0 }
 
 // silent reports whether nobody answered on any network that was asked, and no answer is
 // still awaited.
@@ -310,6 +315,10 @@ func (w *weighing) missing() {
 	if c.Missing = show.Each(w.v.Missing, show.Clean); c.Reason != "" {
 		c.Missing = append(c.Missing, show.Each(w.v.Unheard, show.Clean)...)
 		return
+	}
+	if w.isRouted() {
+		const doubt = "devices that ignore pings or are behind a firewall, because the ping had to pass a router"
+		c.Missing = slices.Concat([]string{doubt}, c.Missing, show.Each(w.v.Unheard, show.Clean))
 	}
 	if len(c.Missing) == 0 {
 		return
@@ -367,7 +376,7 @@ func (c AddressCheck) Tables() []show.Table {
 		t = t.Noted(show.Beside("Also unchecked", c.Missing[1:]...)...)
 	}
 	for _, n := range c.Networks {
-		t = t.Noted(fmt.Sprintf("on %s: %s (%s)", n.Network, n.Verdict, n.Reason))
+		t = t.Noted(fmt.Sprintf("on %s: %s (%s)", n.Network, strings.ReplaceAll(n.Verdict, "_", " "), n.Reason))
 	}
 	return []show.Table{t.Noted(show.If(len(c.Networks) > 0, "Select a network with --bridge vmbr0, or --bridge vmbr0.20 for VLAN 20.")).
 		Noted(show.If(c.Verdict == estate.Free, "Checked at "+c.ObservedAt+". This does not reserve the address."))}

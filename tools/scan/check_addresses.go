@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -29,6 +30,7 @@ func checkDuplicateAddresses(t *Target) []*judge.Finding {
 		)
 		return node
 	})
+	rememberAddresses(t, facts.Nodes)
 	if t.Deep {
 		// Each agent query starts Perl. Without an answer, the neighbour tables are used.
 		ask.Parallel(t.Cluster.Places, func(i int, p *ask.Place) {
@@ -40,6 +42,16 @@ func checkDuplicateAddresses(t *Target) []*judge.Finding {
 	facts.TakeAnswered()
 	local := t.Judge.Duplicates(facts)
 	return append(local, duplicatesInOtherClusters(t, local)...)
+}
+
+// rememberAddresses keeps those of nodes and devices from being offered while they are off.
+func rememberAddresses(t *Target, nodes map[string]estate.AuditNode) {
+	known := guestaddresses.Open(t.Session.ForCheck().Isolated(), t.Result.Inv)
+	for name, node := range nodes {
+		known.LearnNode(name, node.Links)
+		known.LearnNeighbours(guestaddresses.Neighbours(t.Cluster.Of.Name, name, node.Neighbours))
+	}
+	known.Save()
 }
 
 // duplicatesInOtherClusters compares the configured addresses of this cluster's guests with

@@ -1,11 +1,13 @@
 // Package guestaddresses knows the addresses of guests: those in their configurations, those that this
-// call has read, and those that earlier calls have stored.
+// call has read, and those that earlier calls have stored. It also remembers which addresses nodes and
+// other devices have used.
 package guestaddresses
 
 import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pvelens/tools/ask"
@@ -25,9 +27,11 @@ type Directory struct {
 }
 
 type memory struct {
-	mu      sync.Mutex
-	records map[string]record
-	unsaved []update
+	mu          sync.Mutex
+	records     map[string]record
+	unsaved     []update
+	unsavedUses []Use
+	saveFailed  atomic.Bool
 	// tiedToMAC holds the neighbour entries and leases of each guest that this call has read.
 	tiedToMAC map[string][]Entry
 }
@@ -88,7 +92,7 @@ func (d Directory) Of(p *ask.Place) (all []Sighting) {
 	for _, source := range []Source{Containers, IPv4, IPv6, Neighbour, Lease, Networks, DHCP, DNS} {
 		for _, e := range r[source].Entries {
 			seen := Sighting{e, source, r[source].isLive && !e.Former && p.Status == estate.Running}
-			earlier := estate.Find(all, func(s Sighting) bool { return s.Address == e.Address })
+			earlier := estate.Find(all, func(s Sighting) bool { return s.Address == e.Address && (s.Source.IsOwn() || !s.Former) })
 			switch {
 			case !source.IsOwn():
 				all = append(all, seen)

@@ -34,7 +34,7 @@ func (d Directory) ReadNetworks(place *ask.DockerPlace, query workloadread.Query
 			return nil, ask.Unread("docker network inspect", err)
 		}
 	}
-	d.learn(update{place.Guest, Networks, version, entries})
+	d.learn(update{guest: place.Guest, source: Networks, version: version, entries: entries})
 	return entries, nil
 }
 

@@ -62,6 +62,12 @@ func (d Directory) attribute(p *ask.Place, source Source, entries []Entry) {
 // IsRead reports whether this call has read the IPv4 addresses of a guest's interfaces.
 func (d Directory) IsRead(p *ask.Place) bool { return d.recordOf(p)[IPv4].isLive }
 
+// HasNow reports whether this call has seen an address on a guest's interfaces.
+func (d Directory) HasNow(p *ask.Place, a netip.Addr) bool {
+	r := d.recordOf(p)[FamilyOf(a)]
+	return r.isLive && slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Address == a && !e.Former })
+}
+
 func (d Directory) readNamespace(p *ask.Place) {
 	node, err := p.In.At(p.Node)
 	if err != nil || p.Type != "lxc" || p.Status != estate.Running || d.IsRead(p) {
@@ -124,7 +130,8 @@ func (d Directory) LearnContainers(p *ask.Place, runtimes []estate.RuntimeAnswer
 			}
 		}
 	}
-	d.Learn(p, Containers, entries)
+	hasRuntime := slices.ContainsFunc(runtimes, func(r estate.RuntimeAnswer) bool { return r.Place.Status == estate.PlaceOK })
+	d.learn(update{guest: p, source: Containers, entries: entries, hasRuntime: hasRuntime})
 }
 
 // ContainerAddresses returns what a container has on a network, or will have when it starts.

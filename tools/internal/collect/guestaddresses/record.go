@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -17,7 +18,7 @@ import (
 
 const (
 	// keepFormerFor is how long a guest keeps an address that it lost without getting another, as
-	// when keepalived stops.
+	// when keepalived stops. It also applies to containers that are gone, and to a [Use].
 	keepFormerFor = 30 * 24 * time.Hour
 	// keepRangesFor applies when a running guest no longer has a DHCP server.
 	keepRangesFor = 7 * 24 * time.Hour
@@ -38,6 +39,9 @@ const (
 	DHCP       Source = "dhcp"     // the ranges and reservations of its DHCP servers
 	DNS        Source = "dns"      // the records of its servers that have DHCP off
 )
+
+// FamilyOf returns the source of a guest's interfaces that would have an address.
+func FamilyOf(a netip.Addr) Source { return show.Either(a.Is6(), IPv6, IPv4) }
 
 // IsOwn reports whether the source has addresses of the guest itself.
 func (s Source) IsOwn() bool { return s == IPv4 || s == IPv6 || s.IsIndirect() }
@@ -78,15 +82,18 @@ type reading struct {
 	// Version identifies what was read, if there is a cheaper way to see that it is unchanged.
 	Version string  `json:"version,omitempty"`
 	Entries []Entry `json:"entries,omitempty"`
+	// HasRuntime is set if Docker or Podman listed the containers.
+	HasRuntime bool `json:"has_runtime,omitempty"`
 
 	isLive bool
 }
 
 type update struct {
-	guest   *ask.Place
-	source  Source
-	version string
-	entries []Entry
+	guest      *ask.Place
+	source     Source
+	version    string
+	entries    []Entry
+	hasRuntime bool
 }
 
 func keyOf(p *ask.Place) string { return estate.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)) }
@@ -117,7 +124,7 @@ func (d Directory) apply(records map[string]record, u update) {
 	}
 	next := reading{
 		At: now, Node: p.Node, NodeTime: estate.ValueOr(p.In.State.RRD.Guests[p.VMID].Time, 0),
-		Origin: originOf(p), Version: u.version, isLive: true,
+		Origin: originOf(p), Version: u.version, HasRuntime: u.hasRuntime, isLive: true,
 	}
 	for _, nic := range p.Config.Current.AllNICs() {
 		if !nic.LinkDown {
@@ -131,7 +138,7 @@ func (d Directory) apply(records map[string]record, u update) {
 		e.Configured = u.source.IsOwn() && slices.Contains(configured, e.Address)
 		next.Entries = append(next.Entries, e)
 	}
-	if u.source.IsOwn() {
+	if u.source.IsOwn() || u.source == Containers {
 		next.Entries = append(next.Entries, d.former(old.Entries, next.Entries)...)
 	}
 	if u.source == IPv4 {
@@ -143,12 +150,12 @@ func (d Directory) apply(records map[string]record, u update) {
 
 func (e Entry) sameAddress(other Entry) bool { return e.Address == other.Address }
 
-// former returns the addresses that a guest has lost without getting a new one in their network.
+// former returns the addresses that a guest or container has lost without getting a new one in their network.
 func (d Directory) former(before, now []Entry) (lost []Entry) {
 	gained := show.Only(now, func(e Entry) bool { return !slices.ContainsFunc(before, e.sameAddress) })
 	for _, e := range before {
 		network := d.networkOf(e.Address)
-		isReplaced := slices.ContainsFunc(gained, func(g Entry) bool { return network.Contains(g.Address) })
+		isReplaced := slices.ContainsFunc(gained, func(g Entry) bool { return g.What == e.What && network.Contains(g.Address) })
 		if network.IsValid() && !isReplaced && !slices.ContainsFunc(now, e.sameAddress) && d.s.Begun.Sub(e.SeenAt) < keepFormerFor {
 			e.Former = true
 			lost = append(lost, e)
@@ -165,6 +172,20 @@ func (d Directory) networkOf(a netip.Addr) netip.Prefix {
 // changingTasks begin a run of a guest, replace its disks, or let it run on another node.
 var changingTasks = []string{"start", "reboot", "reset", "create", "restore", "rollback", "destroy", "migrate"}
 
+// neverStarted matches errors of a start that come before the guest runs. After a timeout, it may run.
+var neverStarted = regexp.MustCompile(`QEMU exited with code|startup for container \S+ failed|does not exist|already in use|no quorum`)
+
+func mayHaveChanged(task parse.Task) bool {
+	action := estate.TaskAction(task.Type)
+	return slices.Contains(changingTasks, action) && (action != "start" || !neverStarted.MatchString(task.Status))
+}
+
+// HadRuntime reports whether Docker or Podman was seen in a guest.
+func (d Directory) HadRuntime(p *ask.Place) bool {
+	r := d.recordOf(p)
+	return r[Containers].HasRuntime || r[Containers].Entries != nil || !r[Networks].At.IsZero()
+}
+
 // ReadInLastRun reports whether a source was read with this network device connected, and the task log
 // shows that the guest has not been started or replaced since. nic may be empty.
 func (d Directory) ReadInLastRun(p *ask.Place, source Source, nic parse.GuestNIC) bool {
@@ -178,7 +199,7 @@ func (d Directory) ReadInLastRun(p *ask.Place, source Source, nic parse.GuestNIC
 	for _, task := range log.Value.Tasks {
 		if task.Start <= r.NodeTime {
 			reachesBack = true
-		} else if estate.ValueOr(task.VMID, 0) == p.VMID && slices.Contains(changingTasks, estate.TaskAction(task.Type)) {
+		} else if estate.ValueOr(task.VMID, 0) == p.VMID && mayHaveChanged(task) {
 			return false
 		}
 	}

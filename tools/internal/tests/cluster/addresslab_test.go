@@ -25,8 +25,10 @@ type addressLab struct {
 	now      time.Time
 	history  string
 	reserved []profiles.AddressRange
-	guests   map[int]*addressGuest
-	entries  map[string]string
+	// permitted are further networks, which come first in the profile.
+	permitted []string
+	guests    map[int]*addressGuest
+	entries   map[string]string
 }
 
 type addressGuest struct{ kind, name, status, config, address, services string }
@@ -84,7 +86,7 @@ func (l *addressLab) env() *ask.Env {
 	maps.Copy(files, l.entries)
 	env := harness.WithHistoryAt(l.t, scenarios.Variant(l.t, "address-agent", files), l.history, 0)
 	_, profile := asktest.Behind(l.t, env)
-	profile.PermittedNetworks, profile.ReservedAddresses = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/24")}, l.reserved
+	profile.PermittedNetworks, profile.ReservedAddresses = show.Each(append(l.permitted, "10.0.0.0/24"), netip.MustParsePrefix), l.reserved
 	return env
 }
 

@@ -1,0 +1,57 @@
+package addressbook
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// addGuestLink notes on which bridge or VLAN a guest's subnet is.
+func (b *Book) addGuestLink(h estate.Holder, subnet netip.Prefix) {
+	if h.Segment == nil {
+		return
+	}
+	if link := (estate.Uplink{Cluster: h.Cluster, Segment: *h.Segment, Prefix: subnet.Masked()}); !slices.Contains(b.guestLinks, link) {
+		b.guestLinks = append(b.guestLinks, link)
+	}
+}
+
+// guestLinksOf stands in for the uplinks of an address that has none.
+func (b *Book) guestLinksOf(a netip.Addr) []estate.Uplink {
+	return show.Only(b.guestLinks, func(u estate.Uplink) bool {
+		return u.Prefix.Contains(a) && (b.On == nil || estate.Relate(*b.On, u.Cluster, u, b.Nodes) == estate.Same)
+	})
+}
+
+// routingNodes returns, of each cluster, one node that reaches an address through a router.
+func (b *Book) routingNodes(a netip.Addr) []*nodeNet {
+	if b.On != nil && len(b.guestLinksOf(a)) == 0 {
+		return nil // a reply need not come from the selected bridge
+	}
+	leadsThere := func(r parse.Route) bool {
+		isDefault := !r.Dst.IsValid()
+		return r.Table == "main" && !r.Down && len(r.Gateways) > 0 && (r.Dst.Contains(a) || isDefault && r.Gateways[0].Is4() == a.Is4())
+	}
+	nodes := show.Only(b.nodes, func(n *nodeNet) bool {
+		devs, _ := parse.OnLinks(n.routes, a)
+		return devs == nil && slices.ContainsFunc(n.routes, leadsThere)
+	})
+	return slices.CompactFunc(nodes, func(x, y *nodeNet) bool { return x.Cluster == y.Cluster })
+}
+
+// probeRouted pings an address on whose network no node is. Only a reply proves anything.
+func (b *Book) probeRouted(v estate.AddressView) estate.AddressView {
+	for _, n := range b.routingNodes(v.Address) {
+		p, why := b.ping(n, v.Address)
+		if v.Unprobed = cmp.Or(v.Unprobed, why); p != nil {
+			v.Probes = append(v.Probes, p)
+			b.learnReply(p, v.Address)
+		}
+	}
+	v.At = b.s.Now().Unix()
+	return v
+}

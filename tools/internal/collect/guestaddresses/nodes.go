@@ -1,0 +1,83 @@
+package guestaddresses
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// LearnNode remembers a node's own addresses.
+func (d Directory) LearnNode(node string, links []parse.Link) {
+	for _, l := range links {
+		for _, a := range l.Addresses {
+			d.LearnUse(Use{Address: a.Prefix.Addr(), Who: "node " + node, MAC: l.MAC, Node: node, Dev: l.Name, ByNode: true})
+		}
+	}
+}
+
+// LearnNeighbours remembers who has replied to a node, unless a guest's configuration says as much.
+func (d Directory) LearnNeighbours(table []estate.NeighbourSeen) {
+	if !d.IsKept() {
+		return
+	}
+	guests := d.guestsByMAC()
+	for _, n := range show.Only(table, estate.NeighbourSeen.Answered) {
+		use := Use{Address: n.Addr, MAC: n.MAC, Node: n.Node, Dev: n.Dev, IsStale: n.Grade() != parse.GradeAnswered}
+		if p := guests[n.MAC]; p != nil {
+			if slices.Contains(configuredAddresses(p), n.Addr) {
+				continue
+			}
+			use.Who, use.ByGuest = p.Who(), true
+		}
+		if !n.MayBeProxy(use.Who) {
+			d.LearnUse(use)
+		}
+	}
+}
+
+func (d Directory) guestsByMAC() map[string]*ask.Place {
+	type key struct{ inv *ask.Inventory }
+	guests, _ := ask.Once(d.s, key{d.inv}, func() (map[string]*ask.Place, error) {
+		byMAC := map[string]*ask.Place{}
+		for _, p := range Guests(d.inv) {
+			for _, nic := range nicsOf(p) {
+				byMAC[strings.ToLower(nic.MAC)] = p
+			}
+		}
+		return byMAC, nil
+	})
+	return guests
+}
+
+// Neighbours are the entries of a node's table, each with how many addresses its MAC
+// answers for on that interface. Where an address there got no answer, no proxy
+// answers for all of them: then a MAC with many addresses is a machine that has them.
+func Neighbours(cluster, node string, table []parse.Neighbour) []estate.NeighbourSeen {
+	type network struct {
+		dev string
+		v6  bool
+	}
+	type machine struct {
+		network
+		mac string
+	}
+	count, silent := map[machine]int{}, map[network]bool{}
+	on := func(x parse.Neighbour) network { return network{x.Dev, x.Addr.Is6()} }
+	for _, x := range table {
+		if x.Answered() && !x.Addr.IsLinkLocalUnicast() {
+			count[machine{on(x), x.MAC}]++
+		}
+		silent[on(x)] = silent[on(x)] || x.State == parse.NeighbourFailed
+	}
+	return show.Each(table, func(x parse.Neighbour) estate.NeighbourSeen {
+		s := estate.NeighbourSeen{Cluster: cluster, Node: node, Neighbour: x, Shared: count[machine{on(x), x.MAC}]}
+		if silent[on(x)] {
+			s.Shared = min(s.Shared, 1)
+		}
+		return s
+	})
+}
