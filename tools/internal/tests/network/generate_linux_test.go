@@ -23,6 +23,9 @@ type vlan struct {
 	// taken says for each address why nobody else may use it.
 	taken  map[string]string
 	toStop []*guest
+	// router and sleeper are machines, and dockerHost is a VMID or empty.
+	router, sleeper, dockerHost string
+	sleeperAddress              string
 }
 
 const (
@@ -116,6 +119,7 @@ func (l *lab) addVLAN(random *rand.Rand, number int, s server) *vlan {
 	v.run("ip link add", v.bridge(), "up type bridge; ip address add", v.take("the node")+subnetMask, "dev", v.bridge())
 	v.gateway = v.take("the router")
 	router, routerMAC := v.newMachine()
+	v.router = router
 	v.run("plug", router, v.bridge(), routerMAC, v.gateway+subnetMask)
 
 	host := v.addGuest(s.kind, v.take("the server's guest"))
@@ -145,7 +149,20 @@ func (l *lab) addVLAN(random *rand.Rand, number int, s server) *vlan {
 		device, mac := v.newMachine()
 		v.run("plug", device, v.bridge(), mac, v.take("a device that only the network knows")+subnetMask)
 	}
+	v.addSleeper()
 	return v
+}
+
+// addDevice connects a machine that can reply through the router.
+func (v *vlan) addDevice(why string) (id, address string) {
+	id, mac := v.newMachine()
+	address = v.take(why)
+	v.run("plug", id, v.bridge(), mac, address+subnetMask, "; ip -n", id, "route add default via", v.gateway)
+	return id, address
+}
+
+func (v *vlan) addSleeper() {
+	v.sleeper, v.sleeperAddress = v.addDevice("a device that has gone to sleep")
 }
 
 // configure writes a server's files below a guest's directory, and returns its command.
@@ -184,6 +201,8 @@ func (v *vlan) serveFromDocker(host *guest, dockerRange, command string) {
 	v.run("start_docker", host.id, "; cd $lab/"+host.id, "; mkdir -p srv/etc srv/opt srv/var/run; cp etc/passwd etc/group srv/etc")
 	v.run(docker, "network create -d macvlan -o parent=eth0 --subnet", v.subnet.String(), "--gateway", v.gateway,
 		"--ip-range", dockerRange+"/30", "--aux-address shim="+v.take("an auxiliary address"), "lan")
+	v.dockerHost = host.id
+	v.run(docker, "run -d --name gone --network lan --ip", v.take("a removed macvlan container"), "-v /usr:/usr:ro empty sleep infinity")
 	v.run(docker, "create --name idle --network lan --ip", v.take("a stopped macvlan container"), "empty true")
 	v.run(docker, "run -d --name dhcp --network lan --ip", v.take("a macvlan container"),
 		"--cap-add NET_ADMIN -v /usr:/usr:ro -v /srv/etc:/etc -v /srv/opt:/opt -v /srv/var:/var empty", command)

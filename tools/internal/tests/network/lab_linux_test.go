@@ -28,6 +28,8 @@ type lab struct {
 	pid    string
 	guests []*guest
 	tasks  string
+	// hasPeer is set while a second node answers.
+	hasPeer bool
 }
 
 type guestKind string

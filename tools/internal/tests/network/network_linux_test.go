@@ -33,7 +33,7 @@ func TestNothingTakenIsCalledFree(t *testing.T) {
 	if !testbed.Isolated(t) {
 		return
 	}
-	seeds := []int{4} // one of its searches runs out of probes at the node's own address
+	seeds := []int{4}
 	if os.Getenv("PVELENS_TEST_ALL") == "true" {
 		seeds = []int{0, 1, 2, 3, 4, 5, 6, 7}
 	}
@@ -45,12 +45,20 @@ func TestNothingTakenIsCalledFree(t *testing.T) {
 func checkHomelab(t *testing.T, seed int) {
 	l, history := newLab(t), t.TempDir()
 	vlans := l.generate(seed)
+	routed := vlans[0].addRouted(len(vlans) + 1)
 	now := time.Now()
 	l.publish(now)
 	if _, err := harness.Call(t, l.env(t, history, now), "list_addresses", `{"observe":true}`); err != nil {
 		t.Fatal(err)
 	}
-	for _, v := range vlans {
+	for _, v := range append([]*vlan{routed}, vlans...) {
+		if got := checkAddress(t, l.env(t, history, now), v.sleeperAddress); got.Verdict != estate.InUse {
+			t.Errorf("%s is awake, but %s: %s", got.Address, got.Verdict, got.Reason)
+		}
+		l.run("unplug", v.sleeper)
+		if v.dockerHost != "" {
+			l.run("enter", v.dockerHost, "docker rm -f gone")
+		}
 		for _, g := range v.toStop {
 			l.stop(g)
 		}
@@ -65,12 +73,26 @@ func checkHomelab(t *testing.T, seed int) {
 	onEachVLAN("search", func(t *testing.T, v *vlan) { v.checkSearch(t, func() *ask.Env { return l.env(t, history, now) }) })
 	onEachVLAN("first use", func(t *testing.T, v *vlan) { v.checkFirstUse(t, l.env(t, t.TempDir(), now)) })
 	vlans[(seed+2)%len(vlans)].checkTaken(t, l.env(t, history, now))
+	t.Run("routed", func(t *testing.T) { routed.checkRouted(t, func() *ask.Env { return l.env(t, history, now) }) })
+	t.Run("a node is off", func(t *testing.T) {
+		vlans[1].checkNodeOff(t, vlans[0], func() *ask.Env { return l.env(t, history, now) })
+	})
+}
+
+func checkAddress(t *testing.T, env *ask.Env, address string) *tools.AddressReport {
+	return harness.MustCall[*tools.AddressReport](t, env, "check_ip_availability", fmt.Sprintf(`{"address":%q}`, address))
 }
 
 // env is a new process, which knows only what is in the directory of its history.
 func (l *lab) env(t *testing.T, history string, now time.Time) *ask.Env {
 	sc := fixtures.Scenario{Name: "lab", Clock: now, Machines: []fixtures.Machine{{Name: "pve1", Role: allowlist.PVE, Source: harness.Override{}}}}
-	env := asktest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, _ string, c allowlist.Command, _ fixtures.Answer) fixtures.Answer {
+	if l.hasPeer {
+		sc.Machines = append(sc.Machines, fixtures.Machine{Name: peer, Role: allowlist.PVE, Source: harness.Override{}})
+	}
+	env := asktest.Replay(t, sc, fixtures.Options{Spoil: func(_ context.Context, machine string, c allowlist.Command, _ fixtures.Answer) fixtures.Answer {
+		if machine == peer {
+			return l.answerAsPeer(c)
+		}
 		a, ok := l.Answer(c)
 		if !ok {
 			t.Errorf("the lab cannot run %s", c.ID())
@@ -106,7 +128,7 @@ func (v *vlan) checkSearch(t *testing.T, env func() *ask.Env) {
 	if !slices.Equal(got, v.free()) {
 		t.Errorf("got %v, want %v\ntaken: %v", got, v.free(), v.taken)
 	}
-	t.Logf("%d free, %d taken", len(got), len(v.taken))
+	t.Logf("free was reached for %d of %d unused addresses; %d are taken", len(got), len(v.free()), len(v.taken))
 }
 
 // afterPendingProbe asks again if the answer says so. On a busy machine, the kernel can still be
@@ -118,14 +140,16 @@ func afterPendingProbe(t *testing.T, env func() *ask.Env, check judge.AddressChe
 	return check
 }
 
-// checkFirstUse has no history, so nothing tells the address of the stopped VM.
+var onlyRemembered = []string{"a stopped VM", "a device that has gone to sleep", "a removed macvlan container"}
+
+// checkFirstUse has no history, so nothing tells the addresses of what has left without a trace.
 func (v *vlan) checkFirstUse(t *testing.T, env *ask.Env) {
 	found := harness.MustCall[*tools.FreeList](t, env, "find_free_address", fmt.Sprintf(`{"network":%q,"count":16,"detail":"detailed"}`, v.subnet))
 	if len(found.Free) > 0 || len(found.Items) == 0 || !found.Items[0].NoSignOfUse {
 		t.Errorf("want a candidate with a doubt, got %s", found.InShort)
 	}
 	for _, item := range found.Items {
-		if why := v.taken[item.Address]; item.NoSignOfUse && why != "" && why != "a stopped VM" {
+		if why := v.taken[item.Address]; item.NoSignOfUse && why != "" && !slices.Contains(onlyRemembered, why) {
 			t.Errorf("%s is suggested, but is %s", item.Address, why)
 		}
 	}

@@ -72,6 +72,15 @@ plug() {
 	fi
 }
 
+# plug_second NAME BRIDGE ADDRESS gives a machine another interface.
+plug_second() {
+	ip link add "veth$1i1" up master "$2" type veth peer name eth1 netns "$1"
+	ip -n "$1" link set eth1 up
+	ip -n "$1" address add "$3" dev eth1
+}
+
+forward() { nsenter --net="/run/netns/$1" sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'; }
+
 unplug() { ip link delete "veth$1i0"; }
 
 # boot VMID CGROUP
