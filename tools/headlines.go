@@ -8,9 +8,6 @@ import (
 
 // countByState is the headline of a list, such as "3 nodes: 1 offline, 2 online."
 func countByState[T any](page show.Page, noun string, rows []T, stateOf func(T) string) string {
-	if page.Total == 0 {
-		return "No " + noun + " was found."
-	}
 	counts := ""
 	for state, same := range show.Groups(rows, stateOf) {
 		counts = show.Join(", ", counts, fmt.Sprint(len(same), " ", state))

@@ -29,10 +29,10 @@ func containerVersion(c estate.Container) string {
 	if _, tag, isTagged := strings.Cut(path.Base(name), ":"); isTagged {
 		return tag
 	}
-	if isPinned || strings.Trim(name, "0123456789abcdef") == "" {
+	if isID := len(name) >= 12 && strings.Trim(name, "0123456789abcdef") == ""; isPinned || isID {
 		return fmt.Sprintf("%.12s", cmp.Or(digest, name))
 	}
-	return "latest"
+	return show.If(name != "", "latest")
 }
 
 // portsOnMachine lists the ports that a container publishes.
@@ -61,8 +61,8 @@ func (l *ContainerList) Tables() []show.Table {
 		estate.Container.ShortImage, estate.Container.ServiceText, estate.Container.PortsText, notes)
 	containers.KeyColumns = []string{"name", "where", "state", "version", "ports"}
 	anyListed := slices.ContainsFunc(l.Places, func(p estate.ContainerPlace) bool { return p.Status == estate.PlaceOK })
-	if !anyListed && len(l.NotSearched) > 0 {
-		containers.Title = "No containers could be listed."
+	if !anyListed {
+		containers.Title = "No container runtime was read."
 	}
 	out := []show.Table{containers.Noted(pageNote(l.Page, "containers"), show.If(anyListed, l.Note))}
 	status := func(p estate.ContainerPlace) string { return strings.ReplaceAll(p.Status, "_", " ") }

@@ -144,7 +144,13 @@ func (l *ServiceList) Tables() []show.Table {
 		head = head.Noted("Sites: " + uptime.Tally(l.Sites) + ".").Noted(sites[0].Notes...)
 		sites[0].WideOnly, sites[0].Notes = "each site", nil
 	}
-	tables := slices.Concat([]show.Table{head}, servicelist.Tables(l.Items, l.now), sites)
+	tables := servicelist.Tables(l.Items, l.now)
+	if len(tables) == 1 && head.Notes == nil {
+		tables[0].Title = head.Title
+	} else {
+		tables = slices.Insert(tables, 0, head)
+	}
+	tables = append(tables, sites...)
 	if len(footer.Notes) > 0 {
 		tables = append(tables, footer)
 	}

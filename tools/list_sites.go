@@ -116,7 +116,10 @@ func (l *siteList) Tables() []show.Table {
 	state := func(d uptime.Description) string { return d.State.Text() }
 	head := show.Table{Title: countByState(l.Page, "site", rows, state)}
 	details := show.Each(rows, uptime.Description.Table)
-	if len(rows) > 1 {
+	if l.Total == 1 && len(rows) == 1 {
+		head, details = details[0], nil
+		head.Title += " is " + state(rows[0]) + "."
+	} else if len(rows) > 0 {
 		head = show.TableOf(head.Title, rows, "site() state() where() certificate() notes=note",
 			func(d uptime.Description) string { return uptime.LabelOf(d.URL) }, state,
 			func(d uptime.Description) string { return d.Machine },

@@ -24,19 +24,19 @@ func TestEveryOutputShowsTheSameInventory(t *testing.T) {
 		json, metric        string
 	}{
 		{
-			"get-node-capacity", "get_node_capacity", `{"node":"pve1"}`, []string{"amdgpu 03:00.0", "14.0% load, 46 °C, 17 W, 920 rpm"},
+			"get-node-capacity pve1", "get_node_capacity", `{"node":"pve1"}`, []string{"amdgpu 03:00.0", "14.0% load, 46 °C, 17 W, 920 rpm"},
 			`"temperature_c":46,"fan_rpm":920,"power_w":17,"load_ratio":0.14`, `pvelens_gpu_usage_ratio{profile="lab",node="pve1",sensor="amdgpu 03:00.0"} 0.14`,
 		},
 		{
-			"get-node-capacity", "get_node_capacity", `{}`, []string{"nct6798 fan2", "1105 rpm"},
+			"get-node-capacity pve1", "get_node_capacity", `{}`, []string{"nct6798 fan2", "1105 rpm"},
 			`{"sensor":"nct6798 fan2","fan_rpm":1105}`, `pvelens_fan_speed_rpm{profile="lab",node="pve1",sensor="nct6798 fan2"} 1105`,
 		},
 		{
-			"get-node-capacity", "get_node_capacity", `{"node":"pve1"}`, []string{"/tank/photos", "1.8 TiB"},
+			"get-node-capacity pve1", "get_node_capacity", `{"node":"pve1"}`, []string{"/tank/photos", "1.8 TiB"},
 			`"mountpoint":"/tank/photos","type":"zfs","total_bytes":2027000000000`, `pvelens_filesystem_size_bytes{profile="lab",node="pve1",mountpoint="/tank/photos"} 2027000000000`,
 		},
 		{
-			"get-node-capacity", "get_node_capacity", `{"node":"pve1"}`, []string{"/etc/pve", "measuring could hang"},
+			"get-node-capacity pve1", "get_node_capacity", `{"node":"pve1"}`, []string{"/etc/pve", "measuring could hang"},
 			`{"mountpoint":"/etc/pve","type":"fuse","reason"`, `pvelens_filesystem_info{profile="lab",node="pve1",mountpoint="/etc/pve",type="fuse",source="/dev/fuse"} 1`,
 		},
 		{
@@ -52,7 +52,7 @@ func TestEveryOutputShowsTheSameInventory(t *testing.T) {
 			`"name":"virtio-win-0.1.285.iso","size_bytes":789645312`, `pvelens_storage_file_size_bytes{profile="lab",node="pve2",storage="local",content="iso",file="virtio-win-0.1.285.iso"} 789645312`,
 		},
 	} {
-		for name, output := range map[string]string{fact.command: in.run(fact.command), "the page": page, "Markdown": markdown} {
+		for name, output := range map[string]string{fact.command: in.run(strings.Fields(fact.command)...), "the page": page, "Markdown": markdown} {
 			for _, text := range fact.text {
 				if !strings.Contains(output, text) {
 					t.Errorf("%s lacks %q", name, text)

@@ -66,13 +66,13 @@ func TestEveryListHasOneLinePerRow(t *testing.T) {
 					continue
 				}
 				out.Reset()
-				if err := a.printList(list{tables: []show.Table{{Columns: table.Columns, Rows: table.Rows}}}); err != nil {
+				if err := a.printList(list{tables: []show.Table{{Columns: table.Columns, Rows: table.Rows, KeyColumns: table.KeyColumns}}}); err != nil {
 					t.Fatal(err)
 				}
 				block, _, _ := strings.Cut(out.String(), "\nAdd -o wide")
 				lines := strings.Split(strings.TrimSuffix(block, "\n"), "\n")
 				tooWide := slices.ContainsFunc(lines, func(line string) bool { return show.Columns(line) > 80 })
-				if len(lines) != 1+len(table.Rows) || tooWide || !strings.Contains(screen, block) {
+				if len(lines) != 1+len(table.Rows) || tooWide || table.WideOnly == "" && !strings.Contains(screen, block) {
 					t.Errorf("%s: want %d rows of one line each:\n%s\nin:\n%s", tool.Name, len(table.Rows), block, screen)
 				}
 			}
@@ -85,7 +85,10 @@ func TestEveryListHasOneLinePerRow(t *testing.T) {
 }
 
 func TestContainersKeepTheOwnerOfAnImage(t *testing.T) {
-	if _, out, _ := onDemo(t, "containers"); !strings.Contains(out, " vaultwarden/server:1.34.3\n") || strings.Count(out, "\n") > 35 {
+	if _, out, _ := onDemo(t, "containers 107 --why"); !strings.Contains(out, "vaultwarden/server:1.34.3") {
+		t.Error(out)
+	}
+	if _, out, _ := onDemo(t, "containers"); !strings.Contains(out, " 1.34.3 ") || strings.Count(out, "\n") > 35 {
 		t.Error(out)
 	}
 }

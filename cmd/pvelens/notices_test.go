@@ -12,7 +12,7 @@ func TestScreensExplainWhatTheyLack(t *testing.T) {
 		"logs 115":                          {"the guest's own logs: the guest is stopped"},
 		"logs --help":                       {"a length in since counts back from it"},
 		"history --help":                    {"set it too for last night"},
-		"updates --guests":                  {"Packages of the nodes", "pvelens updates 103", "Unknown for 115, 116: it is stopped.", "94 days old"},
+		"updates --guests":                  {"Packages of the nodes", "pvelens updates 103", "Unknown for CT 115 (minecraft), VM 116 (windows11): it is stopped.", "94 days old"},
 	} {
 		_, screen, _ := onDemo(t, line)
 		assertContainsAll(t, strings.Join(strings.Fields(screen), " "), want...)

@@ -8,7 +8,7 @@ import (
 func TestUpdatesCoverTheHomelabAndKeepTheirRows(t *testing.T) {
 	in := newInstallation(t, oneProfile)
 	for flags, c := range map[string]struct{ has, lacks string }{
-		"":                   {"lists of 107 are 94 days old", "pihole"},
+		"":                   {"lists of CT 107 (vaultwarden) are 94 days old", "pihole"},
 		"--guests":           {"pihole", "sonarr"},
 		"--guests=false":     {"docker compose -p immich", "jellyfin"},
 		"--json":             {"outdated_stacks", `"vmid"`},

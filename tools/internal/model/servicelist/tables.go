@@ -24,11 +24,11 @@ func Tables(rows []Row, now time.Time) (tables []show.Table) {
 		}
 	}
 	const common = "service=name where() node cluster type=kind "
-	const withPort = common + "up() reach() >port() address()"
 	add(show.TableOf("Not running", inGroups(rows, down), common+"state last_seen() >port() address()", where, lastSeen, port, Row.Address))
-	add(show.TableOf("Unhealthy", show.Only(rows, func(r Row) bool { return r.Unhealthy && !r.Down() }), withPort, where, up, Row.ReachText, port, Row.Address))
+	add(show.TableOf("Unhealthy", show.Only(rows, func(r Row) bool { return r.Unhealthy && !r.Down() }),
+		common+"state() reach() >port() address()", where, Row.Condition, Row.ReachText, port, Row.Address))
 	rows = show.Only(rows, func(r Row) bool { return !r.Unhealthy })
-	add(show.TableOf("Listening", inGroups(rows, linked, listening), withPort, where, up, Row.ReachText, port, Row.Address))
+	add(show.TableOf("Listening", inGroups(rows, linked, listening), common+"up() reach() >port() address()", where, up, Row.ReachText, port, Row.Address))
 	add(show.TableOf("No known port", inGroups(rows, portless), common+"up()", where, up))
 	return tables
 }

@@ -12,7 +12,7 @@ import (
 func TestRowsTakeOneLineEach(t *testing.T) {
 	now := time.Date(2026, 11, 29, 12, 0, 0, 0, time.UTC)
 	row := Row{
-		Name: "nextcloud-aio-mastercontainer-with-a-suffix", Host: "docker-production-01.home.arpa", VMID: 100000, Node: "pve-basement",
+		Name: "nextcloud-aio-mastercontainer-with-a-suffix", Who: "VM 100000 (docker-production-01.home.arpa)", VMID: 100000, Node: "pve-basement",
 		Kind: services.Docker, State: services.Running, StartedAt: "2026-11-29T01:00:00Z", Port: 10443, Reach: services.ReachUnknown,
 		Link: "https://192.168.178.200:10443",
 	}
@@ -33,7 +33,7 @@ func TestRowsTakeOneLineEach(t *testing.T) {
 
 func TestUnhealthyShowsWithoutRoomForUptime(t *testing.T) {
 	row := Row{
-		Name: strings.Repeat("a", 40), Host: strings.Repeat("b", 20), State: services.Running, Unhealthy: true,
+		Name: strings.Repeat("a", 40), Who: strings.Repeat("b", 20), State: services.Running, Unhealthy: true,
 		Port: 80, Reach: services.LAN, Link: "http://192.168.178.200",
 	}
 	table, _ := show.Terminal{Width: 80}.Compact(Tables([]Row{row}, time.Time{})[0])

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/show"
 )
 
 // Whoever looks for a place for a new guest must not be sent to a node that is being worked on.
@@ -23,9 +25,10 @@ func TestRoomOnANodeInMaintenance(t *testing.T) {
 func TestCapacityTable(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
 	rowsOf := func(node string) string {
-		return fmt.Sprint(harness.MustCall[*tools.CapacityList](t, env, "get_node_capacity", `{"node":"`+node+`"}`).Tables()[0].Rows)
+		tables := harness.MustCall[*tools.CapacityList](t, env, "get_node_capacity", `{"node":"`+node+`"}`).Tables()
+		return fmt.Sprint(tables[slices.IndexFunc(tables, func(t show.Table) bool { return strings.HasPrefix(t.Title, node) })].Rows)
 	}
-	if rows := rowsOf("pve1"); !strings.Contains(rows, "for new guests  21.0 GiB") || !strings.Contains(rows, "guests running 8 9") {
+	if rows := rowsOf("pve1"); !strings.Contains(rows, "for new guests  21.0 GiB") || !strings.Contains(rows, "guests running 8 8") {
 		t.Errorf("an online node has the rows %s", rows)
 	}
 	if rows := rowsOf("pve3"); rows != "[[guests  3 ]]" {

@@ -91,9 +91,9 @@ func TestTasksOfAGuestMentionSharedBackupJobs(t *testing.T) {
 		`{"since":"14d"}`: false,
 	} {
 		l := harness.MustCall[*tools.TaskList](t, env, "recent_tasks", arguments)
-		notes := strings.Join(l.Tables()[0].Notes, "\n")
-		if strings.Contains(l.InShort, note) != mentions || strings.Contains(notes, note) != mentions {
-			t.Errorf("%s: want the note: %v; got %q and %q", arguments, mentions, l.InShort, notes)
+		headline := l.Tables()[0].Title
+		if strings.Contains(l.InShort, note) != mentions || strings.Contains(headline, note) != mentions {
+			t.Errorf("%s: want the note: %v; got %q and %q", arguments, mentions, l.InShort, headline)
 		}
 	}
 }
