@@ -26,6 +26,8 @@ func (s Step) Predicate() string {
 	switch {
 	case s.Effect == HasAnother:
 		return "has another DNS server besides"
+	case s.Role == Quorum && s.Effect == Stops:
+		return "loses quorum and fences itself without"
 	case s.Effect == LosesSite:
 		return "forwards to"
 	case s.Role == DNS, s.Role == Gateway, s.Role == Database:
