@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -12,7 +10,6 @@ import (
 
 	"pvelens/tools"
 	"pvelens/tools/show"
-	"pvelens/tools/userinput"
 )
 
 const (
@@ -75,82 +72,6 @@ func (a *app) stacksCommand() *cobra.Command {
 		return a.runTool(c, *tools.Named(tools.All(), stackTool), "project", args)
 	}
 	return c
-}
-
-func (a *app) ipCommand() *cobra.Command {
-	check, search := *tools.Named(tools.All(), checkAddressTool), *tools.Named(tools.All(), freeAddressTool)
-	c := a.toolCommand(check)
-	c.Use, c.Short = "ip [ADDRESS | NETWORK | NAME]", "Find a free IP address, check one, or show a machine's"
-	c.Long = "Suggests a free IP address, in a NETWORK if you give one. Given an ADDRESS, it shows whether that is in use, reserved or free, " +
-		"with its owner and the evidence. Given the NAME of a guest, node or container, it shows its address. " +
-		"In scripts, write `pvelens ip free NETWORK`: with --json, a NETWORK alone is checked as an address."
-	searchFlags, flags := []string{"network", "count", "after"}, a.toolCommand(search).Flags()
-	for _, name := range searchFlags {
-		c.Flags().AddFlag(flags.Lookup(name))
-	}
-	oneWord, checkAddress := c.Args, c.RunE
-	c.Args = func(c *cobra.Command, args []string) error { return oneWord(c, withoutFree(args)) }
-	c.RunE = func(c *cobra.Command, words []string) error {
-		args := withoutFree(words)
-		text := strings.Join(args, " ")
-		address, addressErr := userinput.Address(text)
-		network, networkErr := userinput.Network(text)
-		isSearch := len(args) < len(words) || slices.ContainsFunc(searchFlags, c.Flags().Changed)
-		switch {
-		case c.Flags().Changed("address"), c.Flags().Changed("ip"):
-			return checkAddress(c, args)
-		case text == "":
-			return a.searchNetworks(c, search)
-		case networkErr == nil && (isSearch || addressErr != nil):
-			return a.runTool(c, search, "network", args)
-		case networkErr == nil && namesNetwork(address, network) && !a.json:
-			checked, err := a.resultOf(c.Context(), check, arguments(c, check, "address", args))
-			if err != nil {
-				return err
-			}
-			return a.showInstead(c, checked, search, "network", text)
-		case addressErr == nil, isSearch, strings.Contains(text, ".") && strings.Trim(text, "0123456789./") == "": // or a mistyped address
-			return checkAddress(c, args)
-		}
-		return a.runTool(c, tools.MachineAddressTool, "name", args)
-	}
-	return c
-}
-
-func withoutFree(args []string) []string {
-	if len(args) > 0 && (args[0] == "free" || args[0] == "next") {
-		return args[1:]
-	}
-	return args
-}
-
-// namesNetwork tells 192.168.1.0/24 from a host's address with its prefix length.
-func namesNetwork(address netip.Addr, network netip.Prefix) bool {
-	return address == network.Addr() && network.Bits() < address.BitLen()-1
-}
-
-// searchNetworks suggests an address in each permitted network, unless the flags or the output ask for one result.
-func (a *app) searchNetworks(c *cobra.Command, search tools.Tool) error {
-	_, fleet, err := a.fleet()
-	if err != nil {
-		return err
-	}
-	networks := fleet.Profile.PermittedNetworks
-	if len(networks) < 2 || a.json || slices.ContainsFunc([]string{"network", "after", "bridge"}, c.Flags().Changed) {
-		return a.runTool(c, search, "network", nil)
-	}
-	worst := exitOK
-	for i, network := range networks {
-		if i > 0 {
-			fmt.Fprintln(a.out)
-		}
-		if err := a.runTool(c, search, "network", []string{network.String()}); err != nil {
-			return err
-		}
-		worst = max(worst, a.code)
-	}
-	a.code = worst
-	return nil
 }
 
 // showInstead prints the result of a tool that says more than an earlier one. The earlier result decides the

@@ -1,6 +1,7 @@
 package guests
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
@@ -92,6 +94,32 @@ func TestShowKnowsTheSizeOfAGuestOnAnOfflineNode(t *testing.T) {
 	for _, want := range []string{"state unknown", "1 CPU, 512 MiB memory", "pve3 is offline"} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("%q is missing from\n%s", want, screen)
+		}
+	}
+}
+
+func TestShowFindsEveryListedContainerAndStack(t *testing.T) {
+	t.Parallel()
+	for _, sc := range []fixtures.Scenario{scenarios.Cluster(t, "haos-healthy"), scenarios.Cluster(t, "docker-setups-clash")} {
+		env := harness.ScenarioEnv(t, sc)
+		kinds := map[string]string{}
+		for _, c := range harness.MustCall[*tools.ContainerList](t, env, "list_guest_containers", `{}`).Items {
+			machine := cmp.Or(c.Host, fmt.Sprint(c.Guest))
+			kinds["container/"+machine+"/"+show.Join("@", c.Name, c.User+c.Namespace)] = "Container "
+			if c.Project != "" {
+				kinds["stack/"+machine+"/"+show.Join("@", c.Project, c.User+c.Namespace)] = "Stack "
+			}
+		}
+		if len(kinds) == 0 {
+			t.Errorf("%s has no containers", sc.Name)
+		}
+		for name, kind := range kinds {
+			r, err := harness.Call(t, env, "show", fmt.Sprintf(`{"name":%q}`, name))
+			if err != nil {
+				t.Errorf("%s: %s: %v", sc.Name, name, err)
+			} else if !strings.HasPrefix(r.Head().InShort, kind) {
+				t.Errorf("%s: %s: %s", sc.Name, name, r.Head().InShort)
+			}
 		}
 	}
 }
