@@ -58,7 +58,37 @@ type listGuestContainersIn struct {
 	Listed
 	Guest ask.Text `json:"guest,omitempty" help:"VMID or name; default: all guests and Docker hosts" pos:"true"`
 	Host  string   `json:"host,omitempty" help:"Docker host from the profile"`
+	Node  string   `json:"node,omitempty" help:"only on this node"`
 	containerFilter
+}
+
+// places returns the machines to search. Beside a guest, the node says where that is.
+func (in listGuestContainersIn) places(s *ask.Session) ([]*ask.DockerPlace, error) {
+	if in.Guest != "" && in.Node != "" {
+		in.Guest, in.Node = in.Guest+" on "+ask.Text(in.Node), ""
+	}
+	if in.Node == "" {
+		places, _, err := s.DockerPlaces(in.Guest, in.Host)
+		return places, err
+	}
+	if in.Host != "" {
+		return nil, ask.Errorf(show.InvalidArgument, "specify either node or host, not both")
+	}
+	inv, err := s.Inventory(ask.NeedContainers)
+	if err != nil {
+		return nil, err
+	}
+	site, err := inv.Node(in.Node)
+	if err != nil {
+		return nil, err
+	}
+	s.OfflineNodes(site.Cluster, site.Node)
+	return show.Only(s.Isolated().AllDockerPlaces(inv), func(p *ask.DockerPlace) bool {
+		if p.Guest == nil {
+			return p.Entry.IsNamed(site.Node)
+		}
+		return p.Guest.In == site.Cluster && p.Guest.Node == site.Node
+	}), nil
 }
 
 // A containerFilter chooses containers: what is set must fit. Texts compare without
@@ -143,7 +173,7 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		"Use it to find where a container runs or what publishes a port; not_searched names guests that could not be inspected. "+
 		"For a project's volumes and backups, use inspect_compose_stack; for CPU and memory, list_workloads.",
 	func(s *ask.Session, in listGuestContainersIn) (*ContainerList, error) {
-		places, _, err := s.DockerPlaces(in.Guest, in.Host)
+		places, err := in.places(s)
 		if err != nil {
 			return nil, err
 		}

@@ -59,6 +59,7 @@ func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
 	for _, p := range out {
 		s.missPlace(p)
 	}
+	s.rememberContainers(out)
 	return out
 }
 
@@ -73,6 +74,7 @@ func (s *Session) ListContainers(guest *Place) []estate.RuntimeAnswer {
 			p.Containers = estate.ContainersOf(p.Place, p.listed, nil)
 		}
 	}
+	s.rememberContainers(places)
 	return Answers(places)
 }
 

@@ -3,6 +3,7 @@ package ask
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,11 +18,42 @@ import (
 func (s *Session) remember(inv *Inventory) {
 	names := map[string][]string{"node": inv.Nodes()}
 	for _, c := range inv.Clusters {
+		if c.Cluster != nil {
+			for _, storage := range c.Cluster.Storages {
+				names["storage"] = append(names["storage"], storage.ID)
+			}
+		}
 		for _, g := range estate.Guests(c.View(inv), false) {
 			names["guest"] = append(names["guest"], strconv.Itoa(g.VMID), g.Name)
 		}
 	}
-	s.Known.Store(&names)
+	s.addKnown(names)
+}
+
+// rememberContainers keeps the names of containers and stacks for the command line, under keys such
+// as "stack 104". A Docker host has its destination in place of the VMID.
+func (s *Session) rememberContainers(places []*DockerPlace) {
+	names := map[string][]string{}
+	for _, p := range places {
+		if s.Env.Uncut && p.Place.Status == estate.PlaceOK {
+			at := cmp.Or(p.Place.Host, strconv.Itoa(p.Place.Guest))
+			names["container "+at] = append(names["container "+at], show.Each(p.Containers, func(c estate.Container) string { return c.Name })...)
+			names["stack "+at] = append(names["stack "+at], show.Each(p.Containers, func(c estate.Container) string { return c.Project })...)
+		}
+	}
+	s.addKnown(names)
+}
+
+// addKnown replaces the given lists of names, and keeps the others.
+func (s *Session) addKnown(names map[string][]string) {
+	for len(names) > 0 {
+		old, merged := s.Known.Load(), map[string][]string{}
+		maps.Copy(merged, estate.ValueOr(old, nil))
+		maps.Copy(merged, names)
+		if s.Known.CompareAndSwap(old, &merged) {
+			return
+		}
+	}
 }
 
 // Label is a cluster's name in rows and subjects: none for the only one.

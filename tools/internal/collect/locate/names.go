@@ -21,7 +21,7 @@ type Match struct {
 	// Name is the thing's own name, in its own spelling.
 	Name string
 	// Target is where it is, or for a site what serves it. Its Machine holds only what was read to find
-	// it, and is nil for a storage, a backup server, and a site of the profile on another device.
+	// it, and is nil for a storage without NODE/, a backup server, and a site of the profile on another device.
 	Target
 }
 
@@ -37,6 +37,11 @@ func Resolve(s *ask.Session, inv *ask.Inventory, text string) (Match, error) {
 	}
 	if err != nil && ask.AsError(err).Code == show.Ambiguous {
 		return Match{}, err
+	}
+	if node, name := d.CutMachine(strings.TrimPrefix(text, "storage/")); node != nil && node.Kind == services.Node {
+		if id, err := inv.StorageID(name); err == nil {
+			return Match{userinput.KindStorage, id, Target{Machine: node}}, nil
+		}
 	}
 	if id, err := inv.StorageID(text); err == nil || strings.HasPrefix(text, "storage/") {
 		return Match{Kind: userinput.KindStorage, Name: id}, err

@@ -353,7 +353,7 @@ func ambiguous(text string, found []Target) error {
 	shown := found[:min(len(found), most)]
 	matches := show.Each(shown, func(t Target) string { return t.Selector() + " (" + t.Machine.Name + ")" })
 	return ask.Errorf(show.Ambiguous, "%s has %d matches: %s", text, len(found), show.Join(" ", strings.Join(matches, ", "), show.More(len(found)-len(shown), ""))).
-		WithHint("use one of them, such as %s", found[0].Selector())
+		WithHint("use one of them, such as %s", found[0].Selector()).About(found[0].Selector())
 }
 
 func (d *Directory) notFound(text string) error {

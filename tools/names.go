@@ -1,0 +1,51 @@
+package tools
+
+import (
+	"context"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/scan"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// A Referent is something that a name stands for.
+type Referent struct {
+	Kind userinput.Kind
+	// Argument names it to a tool, and Label to a person.
+	Argument, Label string
+}
+
+// Resolve returns what a name stands for, followed by its guest or host and its node, if it has them.
+func Resolve(ctx context.Context, env *ask.Env, profile, name string) ([]Referent, error) {
+	s, err := openOf(env, ctx, Common{Profile: profile})
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	s.Tool = FindTool.Name // for the audit log
+	inv, err := s.InventoryIfAny(scan.Needs)
+	if err != nil && len(s.Dockers) == 0 {
+		return nil, err
+	}
+	match, err := locate.Resolve(s, inv, name)
+	if err != nil {
+		return nil, err
+	}
+	var chain []Referent
+	switch m := match.Machine; {
+	case m == nil:
+	case m.Docker != nil:
+		chain = []Referent{{userinput.KindHost, m.Docker.Dest, m.Who}}
+	case m.Guest != nil:
+		chain = []Referent{{userinput.KindGuest, locate.Target{Machine: m}.Selector(), m.Who}}
+		fallthrough
+	default:
+		chain = append(chain, Referent{userinput.KindNode, show.Join("/", m.Cluster, m.Site.Node), show.ID(m.Site.Node)})
+	}
+	if len(chain) == 0 || chain[0].Kind != match.Kind {
+		chain = append([]Referent{{match.Kind, match.Name, show.ID(match.Name)}}, chain...)
+	}
+	return show.Each(chain, show.Cleaned), nil
+}
