@@ -14,7 +14,7 @@ import (
 
 type inspectMachineIn struct {
 	Common
-	Subject ask.Text    `json:"subject,omitempty" help:"node or guest; default: all nodes" pos:"true"`
+	Subject ask.Text    `json:"subject,omitempty" help:"node or guest; default: all" pos:"true"`
 	Name    ask.Text    `json:"name,omitempty" help:"only this interface, VLAN, IP set, chain, mount, dataset, device, package or directory" pos:"true" max:"100"`
 	Topic   facts.Topic `json:"topic,omitempty" help:"what to show" enum:"network,firewall,mounts,datasets,devices,packages,directories" default:"network"`
 }
@@ -22,10 +22,18 @@ type inspectMachineIn struct {
 // mayScanDeep gives the search of a machine's disks its whole time limit.
 func (in inspectMachineIn) mayScanDeep() bool { return in.Topic == facts.DirectoriesTopic }
 
+// allNodes is the subject that leaves out the guests.
+const allNodes ask.Text = "node/*"
+
+// coversGuests reports whether every guest is read. Under most topics, the rows of a node name its guests.
+func (in inspectMachineIn) coversGuests() bool {
+	return in.Subject == "" && (in.Topic == facts.PackagesTopic || in.Topic == facts.MountsTopic)
+}
+
 var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts, devices or packages",
 	"Shows one topic of a node, VM or LXC container. network: interfaces, bridges, bonds, VLANs and their guests, routes, DNS servers. "+
 		"firewall: Proxmox rules in order, IP sets, a guest's iptables. mounts: sources, read-only state, unmounted shares. datasets: ZFS. "+
-		"devices: PCI and USB, and which guest has each. packages: installed versions; give name. "+
+		"devices: PCI and USB, and which guest has each. packages: versions; give name, such as libssl,curl. "+
 		"directories: what fills its disks (slow; wakes them).",
 	func(s *ask.Session, in inspectMachineIn) (*facts.Result, error) {
 		inv, err := s.Inventory(inspect.Needs(in.Topic))
@@ -36,6 +44,9 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		if err != nil {
 			return nil, err
 		}
+		if in.coversGuests() {
+			targets = append(targets, inspect.RunningGuests(inv)...)
+		}
 		result := inspect.Read(s, inv, targets, in.Topic)
 		if name := strings.TrimSpace(string(in.Name)); name != "" {
 			if valid := result.Names(); !result.Keep(name) && s.IsComplete() {
@@ -45,20 +56,30 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 			result.HidePlumbing()
 		}
 		result.Notes = topicLimits(s, result, targets)
+		if in.coversGuests() {
+			result.Notes = append(result.Notes, "Stopped guests, Docker hosts and the inside of Docker containers are not read.")
+		}
 		return result, nil
 	})
 
 // nothingSelected is the error for a name that selects no row.
 func nothingSelected(result *facts.Result, in inspectMachineIn, valid []string) error {
-	var machines, unsearched []string
+	var machines, unread, unsearched []string
 	for _, m := range result.Machines {
+		if m.Unread != "" {
+			unread = append(unread, m.Name)
+			continue
+		}
 		machines = append(machines, m.Name)
 		if m.NotSearched != "" {
 			unsearched = show.AppendOnce(unsearched, m.NotSearched)
 		}
 	}
 	where := show.Few(machines)
-	if in.Subject == "" {
+	if unread != nil {
+		unsearched = append(unsearched, show.Few(unread))
+	}
+	if in.Subject == "" && !in.coversGuests() || in.Subject == allNodes {
 		where += " (no guest was searched)"
 	}
 	err := ask.AsError(locate.UnknownName(in.Topic.Noun()+" of "+where, result.Only, valid))
@@ -71,7 +92,7 @@ func nothingSelected(result *facts.Result, in inspectMachineIn, valid []string) 
 
 // inspectionTargets returns the node or guest with a name, or all nodes for "".
 func inspectionTargets(s *ask.Session, inv *ask.Inventory, name ask.Text) ([]inspect.Target, error) {
-	if name == "" {
+	if name == "" || name == allNodes {
 		return inspect.Nodes(inv), nil
 	}
 	target, err := machineNamed(inv, name)

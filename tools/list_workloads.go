@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/collect/workloadread"
 	"pvelens/tools/internal/model/workloads"
 	"pvelens/tools/show"
@@ -19,7 +20,7 @@ type WorkloadList struct {
 
 type listWorkloadsIn struct {
 	Common
-	Subject ask.Text `json:"subject" help:"a guest, node or Docker host" pos:"true" required:"true"`
+	Subject ask.Text `json:"subject,omitempty" help:"guest, node or Docker host; default: all" pos:"true"`
 	Topic   string   `json:"topic,omitempty" help:"what to show" enum:"usage,services,schedules,docker_disk,mount_owners" default:"usage" pos:"true"`
 	Name    string   `json:"name,omitempty" help:"only this service, container, project or job"`
 	By      string   `json:"by,omitempty" help:"order of usage" enum:"cpu,memory" default:"memory"`
@@ -29,10 +30,13 @@ type listWorkloadsIn struct {
 func (in listWorkloadsIn) mayScanDeep() bool { return in.Topic == "docker_disk" }
 
 var listWorkloads = Define("list_workloads", "Show usage, timers and Docker's disk",
-	"Looks inside one machine. usage: CPU, memory and limits of each container and service; services: their user and start at boot; "+
+	"Looks inside machines. usage: CPU, memory and limits of each container and service; services: their user and start at boot; "+
 		"schedules: timers and cron jobs; docker_disk: sizes of images, volumes, logs and build cache (slow); "+
 		"mount_owners: owner and mode of what containers mount.",
 	func(s *ask.Session, in listWorkloadsIn) (*WorkloadList, error) {
+		if in.Subject == "" {
+			return allWorkloads(s, in)
+		}
 		place, err := workloadPlace(s, in.Subject)
 		if err != nil {
 			return nil, err
@@ -98,6 +102,10 @@ func workloadPlace(s *ask.Session, subject ask.Text) (*ask.DockerPlace, error) {
 	if target.Guest != nil {
 		return ask.NewDockerPlace(target.Guest), nil
 	}
+	return nodePlace(target)
+}
+
+func nodePlace(target inspect.Target) (*ask.DockerPlace, error) {
 	entry, err := target.Cluster.At(target.Node)
 	if err != nil {
 		return nil, err

@@ -17,6 +17,8 @@ import (
 type Target struct {
 	ask.Site
 	Guest *ask.Place
+	// Optional is set for a guest that nobody named. A known limit there leaves the result complete.
+	Optional bool
 }
 
 // Needs returns what the inventory must hold for a topic.
@@ -38,6 +40,18 @@ func Nodes(inv *ask.Inventory) (targets []Target) {
 	for _, c := range inv.Clusters {
 		for _, node := range c.Nodes() {
 			targets = append(targets, Target{Site: ask.Site{Cluster: c, Node: node}})
+		}
+	}
+	return targets
+}
+
+// RunningGuests returns the guests of an inventory that are not known to be off.
+func RunningGuests(inv *ask.Inventory) (targets []Target) {
+	for _, c := range inv.Clusters {
+		for _, p := range inv.Places(c) {
+			if !p.Template && p.Config != nil && !ask.NewDockerPlace(p).Off() {
+				targets = append(targets, Target{Site: ask.Site{Cluster: c, Node: p.Node}, Guest: p, Optional: true})
+			}
 		}
 	}
 	return targets
@@ -85,6 +99,8 @@ func readEach(s *ask.Session, inv *ask.Inventory, targets []Target, read func(*r
 		for _, problem := range r.s.Gaps() {
 			if !r.s.IsComplete() {
 				r.out.Unread = cmp.Or(r.out.Unread, problem.Message)
+			}
+			if isExcused := t.Optional && problem.Cause.IsLimit(); !r.s.IsComplete() && !isExcused {
 				s.Miss(t.Node, (*ask.Error)(&problem))
 			} else {
 				s.Note(t.Node, (*ask.Error)(&problem))

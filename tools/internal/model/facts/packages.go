@@ -15,11 +15,19 @@ func packageNames(m Machine) []string {
 	return show.Each(m.Packages, func(p Package) string { return p.Name })
 }
 
-// keepPackages puts the package with exactly that name first.
-func keepPackages(m *Machine, name string) bool {
+// packageTerms splits a list of names.
+func packageTerms(names string) []string {
+	return strings.FieldsFunc(names, func(r rune) bool { return r == ',' || r == ' ' })
+}
+
+// keepPackages puts the packages with exactly those names first.
+func keepPackages(m *Machine, names string) bool {
+	terms := packageTerms(names)
 	m.Packages = slices.Concat(
-		show.Only(m.Packages, func(p Package) bool { return isAmong(name, p.Name) }),
-		show.Only(m.Packages, func(p Package) bool { return !isAmong(name, p.Name) && contains(name, p.Name) }))
+		show.Only(m.Packages, func(p Package) bool { return isAmong(p.Name, terms...) }),
+		show.Only(m.Packages, func(p Package) bool {
+			return !isAmong(p.Name, terms...) && slices.ContainsFunc(terms, func(term string) bool { return contains(term, p.Name) })
+		}))
 	return len(m.Packages) > 0
 }
 

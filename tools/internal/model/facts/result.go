@@ -127,6 +127,9 @@ func (r *Result) HidePlumbing() {
 
 // Sentence sums up each machine.
 func (r *Result) Sentence() string {
+	if r.comparesPackages() {
+		return r.packagesSentence()
+	}
 	return strings.Join(show.Each(r.Machines, r.sentenceOf), " ")
 }
 
@@ -155,6 +158,9 @@ func WithUnsearched(clause string, unsearched ...string) string {
 
 // Tables shows each machine below its summary.
 func (r *Result) Tables() []show.Table {
+	if r.comparesPackages() {
+		return []show.Table{r.packagesTable()}
+	}
 	var all []show.Table
 	if len(r.Machines) > 1 {
 		all = append(all, show.Table{Notes: show.Each(r.Machines, r.sentenceOf)})

@@ -29,6 +29,8 @@ var diskKinds = map[string]DiskKind{"Images": Image, "Containers": Layer, "Local
 
 // A DiskTotal sums up one kind. UnusedBytes is absent if Docker gives no reliable figure.
 type DiskTotal struct {
+	Machine string `json:"machine,omitempty"` // only in a report of several
+
 	Kind        DiskKind `json:"kind"`
 	Count       int      `json:"count"`
 	InUse       *int     `json:"in_use,omitempty"`
@@ -38,6 +40,8 @@ type DiskTotal struct {
 
 // A DiskItem is one image, container, volume or log. An image's size includes layers that it shares.
 type DiskItem struct {
+	Machine string `json:"machine,omitempty"` // only in a report of several
+
 	Name      string   `json:"name"`
 	Kind      DiskKind `json:"kind"`
 	SizeBytes *int64   `json:"size_bytes,omitempty"`
@@ -50,7 +54,7 @@ func DiskTotals(disk workload.Disk) (totals []DiskTotal) {
 	for _, t := range disk.Totals {
 		if kind, ok := diskKinds[t.Type]; ok {
 			unused := unusedBytes(kind, t, show.Only(items, func(item DiskItem) bool { return item.Kind == kind }))
-			totals = append(totals, DiskTotal{kind, t.Count, &t.Active, t.Size.Bytes(), unused})
+			totals = append(totals, DiskTotal{Kind: kind, Count: t.Count, InUse: &t.Active, SizeBytes: t.Size.Bytes(), UnusedBytes: unused})
 		}
 	}
 	if len(disk.LogBytes) == 0 {
@@ -101,17 +105,17 @@ func unusedBytes(kind DiskKind, total workload.DiskTotal, items []DiskItem) *int
 func DiskItems(disk workload.Disk) (items []DiskItem) {
 	objects := estate.ValueOr(disk.Objects, workload.DiskObjects{})
 	for _, image := range objects.Images {
-		items = append(items, DiskItem{imageName(image), Image, image.Size.Bytes(), hasUsers(image)})
+		items = append(items, DiskItem{Name: imageName(image), Kind: Image, SizeBytes: image.Size.Bytes(), InUse: hasUsers(image)})
 	}
 	for _, volume := range objects.Volumes {
-		items = append(items, DiskItem{volume.Name, Volume, volume.Size.Bytes(), hasUsers(volume)})
+		items = append(items, DiskItem{Name: volume.Name, Kind: Volume, SizeBytes: volume.Size.Bytes(), InUse: hasUsers(volume)})
 	}
 	logs := maps.Clone(disk.LogBytes)
 	for _, c := range objects.Containers {
 		isActive := c.State == parse.StateRunning || c.State == parse.StateRestarting || c.State == "paused"
-		items = append(items, DiskItem{c.Name, Layer, c.Size.Bytes(), &isActive})
+		items = append(items, DiskItem{Name: c.Name, Kind: Layer, SizeBytes: c.Size.Bytes(), InUse: &isActive})
 		if size, ok := logs[c.ID]; ok {
-			items = append(items, DiskItem{c.Name, Log, &size, &isActive})
+			items = append(items, DiskItem{Name: c.Name, Kind: Log, SizeBytes: &size, InUse: &isActive})
 			delete(logs, c.ID)
 		}
 	}

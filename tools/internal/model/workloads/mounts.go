@@ -17,6 +17,8 @@ import (
 // A Mount is a volume or bind mount of a container. Its source's type, mode and owner are absent
 // if they are not known.
 type Mount struct {
+	Machine string `json:"machine,omitempty"` // only in a report of several
+
 	Container   string `json:"container"`
 	Source      string `json:"source"`
 	Destination string `json:"destination"`

@@ -22,6 +22,8 @@ type Report struct {
 	Notes         []string    `json:"notes,omitempty"`
 
 	Omits Omissions `json:"-"`
+
+	notesOf []machineNote // see [Merged]
 }
 
 // Omissions are the reasons why a report's rows are not all that the machine has.

@@ -25,6 +25,8 @@ const (
 
 // A Job is a systemd timer or a cron job.
 type Job struct {
+	Machine string `json:"machine,omitempty"` // only in a report of several
+
 	// Name is that of the timer, or the file and line of the cron job.
 	Name string    `json:"name"`
 	Kind Scheduler `json:"kind"`

@@ -15,15 +15,15 @@ const unknown = "?"
 // Screen lays out the report.
 func (r Report) Screen() (tables []show.Table) {
 	for _, table := range []show.Table{
-		show.TableOf("", r.Running, "name kind >cpu() >cpu_limit() >memory() >mem_limit() user()",
+		show.TableOf("", r.Running, "machine name kind >cpu() >cpu_limit() >memory() >mem_limit() user()",
 			cpuText, cpuLimitText, memoryText, memoryLimitText, usersText),
-		show.TableOf("", r.Services, "service=name state user() at_boot() setting=boot_setting", usersText, bootText),
-		show.TableOf("", r.jobsOf(Timer), "timer=name schedule next() last() user", nextText, lastText),
-		show.TableOf("", r.jobsOf(Cron), "cron_job() schedule user program() note", cronPlaceText, programText),
-		show.TableOf("", r.DiskTotals, "kind count in_use size_bytes >unused()", unusedText),
-		show.TableOf("", r.DiskItems, "name kind size_bytes in_use()", func(i DiskItem) string { return show.YesNo(i.InUse) }).
+		show.TableOf("", r.Services, "machine service=name state user() at_boot() setting=boot_setting", usersText, bootText),
+		show.TableOf("", r.jobsOf(Timer), "machine timer=name schedule next() last() user", nextText, lastText),
+		show.TableOf("", r.jobsOf(Cron), "machine cron_job() schedule user program() note", cronPlaceText, programText),
+		show.TableOf("", r.DiskTotals, "machine kind count in_use size_bytes >unused()", unusedText),
+		show.TableOf("", r.DiskItems, "machine name kind size_bytes in_use()", func(i DiskItem) string { return show.YesNo(i.InUse) }).
 			Noted(show.More(r.MoreDiskItems, "")),
-		show.TableOf("", r.Mounts, "container path() uid:gid() mode() on_node=owner_on_node", sourceText, ownerText, modeText),
+		show.TableOf("", r.Mounts, "machine container path() uid:gid() mode() on_node=owner_on_node", sourceText, ownerText, modeText),
 	} {
 		if len(table.Rows) > 0 {
 			tables = append(tables, table)

@@ -18,6 +18,8 @@ import (
 
 // A Workload is a service, a container, or the processes of a cgroup outside both.
 type Workload struct {
+	Machine string `json:"machine,omitempty"` // only in a report of several
+
 	Name    string        `json:"name"`
 	Kind    services.Kind `json:"kind"`
 	Project string        `json:"project,omitempty"`

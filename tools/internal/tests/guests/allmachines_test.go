@@ -1,0 +1,63 @@
+package guests
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures"
+	"pvelens/tools"
+	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/model/facts"
+	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/show"
+)
+
+func TestSeveralPackagesAreFoundOnAllMachines(t *testing.T) {
+	env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+	r := harness.MustCall[*facts.Result](t, env, "inspect_machine", `{"topic":"packages","name":"openssl, chrony"}`)
+	var found []string
+	for _, m := range r.Machines {
+		found = append(found, show.Each(m.Packages, func(p facts.Package) string { return m.Subject + " " + p.Name })...)
+	}
+	if want := []string{"node/pve1 chrony", "node/pve2 chrony", "node/pve3 chrony", "guest/103 openssl"}; !slices.Equal(found, want) || !r.Complete {
+		t.Errorf("got %v: %s", found, r.InShort)
+	}
+}
+
+func TestSchedulesOfAllMachinesNameTheirMachine(t *testing.T) {
+	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{}) // pve3 is offline
+	r := harness.MustCall[*tools.WorkloadList](t, env, "list_workloads", `{"topic":"schedules","name":"logrotate"}`)
+	machines := show.Each(r.Schedules, func(j workloads.Job) string { return j.Machine })
+	if !slices.Contains(machines, "pve1") || !slices.Contains(machines, "VM 110 (media)") || slices.Contains(machines, "pve3") || r.Complete {
+		t.Errorf("got %v: %s", machines, r.InShort)
+	}
+}
+
+func TestNamesAreResolvedFromTheCheapestSource(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct{ want, unread string }{
+		"immich":             {"guest 104, node pve1", "docker"},
+		"debian-13":          {"guest 900, node pve1", "docker"},
+		"PVE2":               {"node pve2", "docker"},
+		"tank":               {"storage tank", "docker"},
+		"storage/pve1/local": {"storage local, node pve1", "docker"},
+		"host/pbs":           {"backup server pbs", "docker"},
+		"stack/immich":       {"stack immich, guest 104, node pve1", "routes"},
+		"sonarr":             {"container sonarr, guest 110, node pve2", "routes"},
+		"109/monitoring":     {"stack monitoring, guest 109, node pve2", "qemu"},
+		"photos.example.com": {"site photos.example.com, guest 104, node pve1", "smart"},
+	} {
+		env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+		chain, err := tools.Resolve(t.Context(), env, "", name)
+		if got := strings.Join(show.Each(chain, func(r tools.Referent) string { return string(r.Kind) + " " + r.Argument }), ", "); got != tt.want {
+			t.Errorf("%s: got %s, %v", name, got, err)
+		}
+		for _, line := range asktest.AuditLines(t, env) {
+			if strings.Contains(line.Form, tt.unread) {
+				t.Errorf("%s: sent %s", name, line.Form)
+			}
+		}
+	}
+}

@@ -1,0 +1,54 @@
+package tools
+
+import (
+	"slices"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/internal/collect/inspect"
+	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/show"
+)
+
+// allWorkloads puts the rows of all running machines into one report.
+func allWorkloads(s *ask.Session, in listWorkloadsIn) (*WorkloadList, error) {
+	guests, inv, err := s.DockerPlaces("", "")
+	if err != nil {
+		return nil, err
+	}
+	var places []*ask.DockerPlace
+	for _, node := range inspect.Nodes(inv) {
+		place, err := nodePlace(node)
+		if s.Miss(node.Node, err); err == nil && !s.IsDockerHost(place.Entry) {
+			places = append(places, place)
+		}
+	}
+	places = append(places, slices.DeleteFunc(guests, (*ask.DockerPlace).Off)...)
+	reports, errs := make([]workloads.Report, len(places)), make([]error, len(places))
+	ask.Parallel(places, func(i int, place *ask.DockerPlace) {
+		own := s.Isolated()
+		defer s.Inherit(own)
+		reports[i], errs[i] = readWorkloads(own, place, in)
+	})
+	out := &WorkloadList{Machine: "all"}
+	var unread []string
+	for i, place := range places {
+		switch err := errs[i]; {
+		case err == nil, ask.AsError(err).Code == show.NotFound: // the name selects nothing there
+			out.Report = workloads.Merged(out.Report, place.Name(), reports[i])
+			continue
+		case ask.CauseOf(err) == show.CauseNotInspectable:
+			s.Note(place.ProblemNode(), err)
+		default:
+			s.Miss(place.ProblemNode(), err)
+		}
+		unread = append(unread, place.Name())
+	}
+	slices.SortStableFunc(out.Running, show.Either(in.By == "memory", workloads.ByMemory, workloads.ByCPU))
+	out.Omits.OtherNames, out.Omits.Unread = in.Name != "", !s.IsComplete()
+	out.InShort = "On " + show.Many(len(places)-len(unread), "running machine") + ": " + workloads.MergedSummary(out.Report) + "."
+	out.Notes = workloads.MergedNotes(out.Report, len(places)-len(unread))
+	if unread != nil {
+		out.Notes = append(out.Notes, "Not inspected: "+show.Few(unread)+".")
+	}
+	return out, nil
+}
