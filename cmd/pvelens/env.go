@@ -16,8 +16,6 @@ import (
 	"pvelens/transport"
 )
 
-const completionLimit = 3 * time.Second
-
 // home is where a shell's ~ is: HOME, else the account's home directory.
 func home(getenv func(string) string) string {
 	if dir := getenv("HOME"); filepath.IsAbs(dir) {
@@ -61,7 +59,9 @@ func (a *app) env() (*ask.Env, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &ask.Env{Open: a.open, Recording: a.replay, At: at, Progress: a.progress, Uncut: !a.serving, Version: version(), Tools: toolNames(tools.All()), Profiles: a.profileNames}, nil
+	env := &ask.Env{Open: a.open, Recording: a.replay, At: at, Progress: a.progress, Uncut: !a.serving, Version: version(), Tools: toolNames(tools.All()), Profiles: a.profileNames}
+	a.lastEnv.Store(env)
+	return env, nil
 }
 
 func (a *app) fleet() (*ask.Env, *ask.Fleet, error) {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/url"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"text/template"
@@ -46,7 +47,7 @@ var formatNames = []string{"text", "nagios", "prometheus", "sarif", "markdown"}
 // the flags were read.
 func wantsNagios(args []string) bool {
 	flags, _, _ := strings.Cut(" "+strings.Join(args, " "), " -- ")
-	return strings.Contains(flags+" ", " --format=nagios ") || strings.Contains(flags+" ", " --format nagios ")
+	return regexp.MustCompile(` (--format[ =]|--output[ =]|-o[ =]?)nagios `).MatchString(flags + " ")
 }
 
 //go:embed export.tmpl

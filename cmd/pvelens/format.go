@@ -55,5 +55,53 @@ func (a *app) addListFormats(c *cobra.Command, extra ...string) {
 		}
 		return nil
 	})
+	_ = c.Flags().MarkHidden("format")
+	_ = c.Flags().SetAnnotation("format", "names", names)
 	a.completeFlag(c, "format", cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// outputsOf lists the values of -o for a command.
+func outputsOf(c *cobra.Command) []string {
+	names := []string{"wide", string(formatJSON)}
+	if f := c.Flags().Lookup("format"); f != nil && f.Annotations != nil {
+		names = append(names, f.Annotations["names"][2:]...)
+	}
+	for _, flag := range []string{"html", "markdown"} {
+		if c.Flags().Lookup(flag) != nil {
+			names = append(names, flag)
+		}
+	}
+	return names
+}
+
+// setOutput takes a value of -o. Those that depend on the command are left to applyOutput.
+func (a *app) setOutput(name string) error {
+	switch name = strings.ToLower(name); name {
+	case "wide":
+		a.why = true
+	case string(formatJSON):
+		a.json = true
+	case string(formatText), "table":
+	default:
+		a.output = name
+	}
+	return nil
+}
+
+func (a *app) applyOutput(c *cobra.Command) error {
+	switch flag := c.Flags().Lookup(a.output); {
+	case a.output == "", a.output == "yaml" && c.Name() == "compose":
+		return nil
+	case !slices.Contains(outputsOf(c), a.output):
+		words := slices.Concat(strings.Fields(commandPath(c)), c.Flags().Args(), []string{"-o", string(formatJSON)})
+		if a.output == string(formatAnsible) {
+			words = []string{"list-guests", "-o", a.output}
+		} else if c.Name() == "report" {
+			words = []string{"report", "--html", "homelab.html"}
+		}
+		return usage("-o must be %s here", anyOf(outputsOf(c))).WithHint("try %s", a.commandLine(words...))
+	case flag != nil:
+		return c.Flags().Set(flag.Name, flag.NoOptDefVal)
+	}
+	return c.Flags().Set("format", a.output)
 }

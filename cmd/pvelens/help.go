@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"pvelens/tools"
 	"pvelens/tools/show"
@@ -20,11 +22,23 @@ var helpGroups = []struct {
 	title    string
 	commands []string
 }{
-	{"Find a problem", []string{"status", "why", "logs", "changes", "top", "history"}},
-	{"Look something up", []string{"overview", "nodes", "guests", "containers", "services", "disks", "backups", "updates", "find", "ip"}},
-	{"Plan and monitor", []string{"reboot", "report", "watch", "pause"}},
-	{"Set up", []string{"demo", "init", "serve"}},
+	{"Look something up", []string{"guests", "stacks", "ip", "show", "containers", "nodes", "storage", "sites", "backups", "updates", "overview", "find"}},
+	{"Find a problem", []string{"status", "why", "logs", "top", "disks", "changes"}},
+	{"Set up", []string{"init", "watch", "report"}},
 }
+
+const usageHelp = `
+Usage: pvelens COMMAND [NAME] [-o wide|json|csv] [--profile PROFILE]
+NAME is a guest (immich, 104), stack, container, node, storage or site.
+`
+
+const examplesHelp = `
+Examples:
+  pvelens guests --state stopped      pvelens ip 192.168.1.0/24
+  pvelens stacks immich               pvelens logs sonarr --since 1h
+  pvelens containers --node pve1      pvelens packages openssl curl
+
+`
 
 // helpTopics are the arguments of `pvelens help` that are not commands.
 var helpTopics = map[string]func(root *cobra.Command) string{"all": allHelp, "tools": toolsHelp}
@@ -37,32 +51,36 @@ const exitStatusHelp = `Exit status:
   4  the result is incomplete
 `
 
-// setHelp replaces the help of the root command. Other commands keep cobra's layout.
-func setHelp(root *cobra.Command) {
-	standard := root.HelpFunc()
-	root.SetHelpFunc(func(c *cobra.Command, args []string) {
+func (a *app) setHelp(root *cobra.Command) {
+	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
 		if c == root {
 			fmt.Fprint(c.OutOrStdout(), rootHelp(root))
 		} else {
-			standard(c, args)
+			fmt.Fprint(c.OutOrStdout(), commandHelp(c))
 		}
 	})
-	root.SetHelpCommand(helpCommand(root))
+	root.SetHelpCommand(a.helpCommand(root))
 }
 
-func helpCommand(root *cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: "help [COMMAND | all | tools]", Short: "Show help for a command", GroupID: "start", Args: cobra.ArbitraryArgs}
+func (a *app) helpCommand(root *cobra.Command) *cobra.Command {
+	c := &cobra.Command{Use: "help [COMMAND | WORD | all | tools]", Short: "Show help for a command, or look up a word", GroupID: "start", Args: cobra.ArbitraryArgs}
 	c.RunE = func(help *cobra.Command, args []string) error {
 		if len(args) == 1 && helpTopics[args[0]] != nil {
 			_, err := io.WriteString(help.OutOrStdout(), helpTopics[args[0]](root))
 			return err
 		}
-		c, rest, err := root.Find(args)
-		if err != nil || len(rest) > 0 {
-			return subcommand(c, rest)
+		c, rest, _ := root.Find(translate(root, args))
+		if len(rest) == 0 {
+			return c.Help()
 		}
-		c.InitDefaultHelpFlag()
-		return c.Help()
+		found := lookUp(root, args, loosely)
+		if len(found) == 0 {
+			return a.subcommand(c, rest)
+		}
+		for _, e := range found[:min(len(found), 8)] {
+			fmt.Fprintf(help.OutOrStdout(), "%s\n  %s\n", folded(e.title+":"), strings.Trim(a.lineOf(root, e, ""), "`"))
+		}
+		return nil
 	}
 	c.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		var names []string
@@ -93,29 +111,112 @@ func hideToolNames(root *cobra.Command, args []string) {
 
 func rootHelp(root *cobra.Command) string {
 	var b strings.Builder
-	b.WriteString(root.Long + "\nUsage: pvelens [COMMAND] [--profile NAME] [--json] [--why]\n")
+	b.WriteString(root.Long + usageHelp)
 	others := show.Only(root.Commands(), func(c *cobra.Command) bool { return isListed(c) && !isToolName(c) })
 	for _, group := range helpGroups {
 		fmt.Fprintf(&b, "\n%s:\n", group.title)
 		for _, name := range group.commands {
 			if i := slices.IndexFunc(others, func(c *cobra.Command) bool { return c.Name() == name }); i >= 0 {
-				fmt.Fprintf(&b, "  %-12s%s\n", name, others[i].Short)
+				fmt.Fprintf(&b, "  %-13s%s\n", name+show.If(needsName(others[i]), " NAME"), others[i].Short)
 				others = slices.Delete(others, i, i+1)
 			}
 		}
 	}
+	b.WriteString(examplesHelp)
 	var names []string
 	for _, group := range root.Groups() {
 		names = append(names, show.Each(inGroup(others, group), (*cobra.Command).Name)...)
 	}
-	b.WriteString("\n")
 	show.Terminal{Width: helpWidth}.Hang(&b, "", "More:", len("More: "), strings.Join(names, ", "))
 	b.WriteString(`
-  pvelens help COMMAND   Flags and examples of one command
-  pvelens help all       Every command, the common flags and the exit statuses
-  pvelens help tools     The MCP tools, which also work as commands
+  pvelens help WORD   Explain a command, or find one for a word such as dns
+  pvelens help all    Describe every command, the common flags and exit statuses
 `)
 	return b.String()
+}
+
+func commandHelp(c *cobra.Command) string {
+	text := strings.TrimSpace(cmp.Or(c.Long, c.Short)) + "\n"
+	section := func(title, body string) {
+		if body != "" {
+			text += "\n" + title + ":\n" + strings.TrimRight(body, "\n") + "\n"
+		}
+	}
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Name != "help" {
+			flags.AddFlag(f)
+		}
+	})
+	if isLookup(c) || c.Flags().Lookup("format") != nil {
+		flags.StringP("output", "o", "", "print as `FORMAT`: "+anyOf(outputsOf(c)))
+	}
+	if flags.Lookup("profile") == nil {
+		flags.AddFlag(c.Root().PersistentFlags().Lookup("profile"))
+	}
+	section("Usage", "  "+c.UseLine())
+	section("Examples", c.Example)
+	section("Commands", commandList(show.Only(c.Commands(), isListed)))
+	section("Flags", flagList(flags))
+	return text
+}
+
+func flagList(flags *pflag.FlagSet) string {
+	var b strings.Builder
+	flags.VisitAll(func(f *pflag.Flag) {
+		value, usage := pflag.UnquoteUsage(f)
+		label := "  " + show.Either(f.Shorthand == "", "    ", "-"+f.Shorthand+", ") + "--" + f.Name
+		switch value = strings.ToUpper(value); {
+		case f.Hidden:
+			return
+		case f.Value.Type() == "bool":
+		case f.NoOptDefVal != "":
+			label += "[=" + value + "]"
+		default:
+			label += " " + value
+		}
+		if !slices.Contains([]string{"", "0", "false", "[]"}, f.DefValue) {
+			usage += " (default " + f.DefValue + ")"
+		}
+		const column = 27
+		if len(label) >= column {
+			b.WriteString(label + "\n")
+			label = ""
+		}
+		show.Terminal{Width: helpWidth}.Hang(&b, "", label, column, usage)
+	})
+	return b.String()
+}
+
+func commandList(commands []*cobra.Command) (text string) {
+	width := 0
+	for _, c := range commands {
+		width = max(width, len(c.Name()))
+	}
+	for _, c := range commands {
+		text += fmt.Sprintf("  %-*s  %s\n", width, c.Name(), c.Short)
+	}
+	return text
+}
+
+// topicsHelp describes the topics among which the user of a command chooses.
+func topicsHelp(c *cobra.Command) (text string) {
+	if topic := paramOf(c, "topic"); topic != nil && !c.Flags().Changed("topic") {
+		text = "\n\nTopics:"
+		for _, name := range topic.Enum {
+			text += fmt.Sprintf("\n  %-19s%s", name, cmp.Or(topicTitles[name], "See `pvelens "+commandOfTopic(name)+"`"))
+		}
+	}
+	return text
+}
+
+func commandOfTopic(topic string) string {
+	for _, c := range tools.Commands {
+		if c.Preset["topic"] == topic {
+			return c.Name
+		}
+	}
+	return ""
 }
 
 func inGroup(commands []*cobra.Command, group *cobra.Group) []*cobra.Command {
@@ -124,18 +225,11 @@ func inGroup(commands []*cobra.Command, group *cobra.Group) []*cobra.Command {
 
 func allHelp(root *cobra.Command) string {
 	var b strings.Builder
-	commands := show.Only(root.Commands(), func(c *cobra.Command) bool { return isListed(c) && !isToolName(c) })
 	for _, group := range root.Groups() {
-		if members := inGroup(commands, group); len(members) > 0 {
-			b.WriteString(group.Title + "\n")
-			for _, c := range members {
-				fmt.Fprintf(&b, "  %-12s%s\n", c.Name(), c.Short)
-			}
-			b.WriteString("\n")
-		}
+		b.WriteString(group.Title + "\n" + commandList(inGroup(show.Only(root.Commands(), isListed), group)) + "\n")
 	}
-	fmt.Fprintf(&b, "Flags of every command:\n%s\n%s\n", root.PersistentFlags().FlagUsagesWrapped(helpWidth), exitStatusHelp)
-	b.WriteString("`pvelens help tools` lists the MCP tools, which also work as commands.\n")
+	fmt.Fprintf(&b, "Flags of every command:\n%s\n%s\n", flagList(root.PersistentFlags()), exitStatusHelp)
+	b.WriteString("`pvelens help tools` pairs the MCP tools with the everyday commands.\n")
 	return b.String()
 }
 

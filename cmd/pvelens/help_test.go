@@ -21,15 +21,17 @@ func TestFirstHelpScreenIsShortAndLeadsToEveryCommand(t *testing.T) {
 	_, first, _ := onDemo(t, "--help")
 	_, all, _ := onDemo(t, "help all")
 	_, toolNames, _ := onDemo(t, "help tools")
-	described := len(regexp.MustCompile(`(?m)^  [a-z]+  +[A-Z]`).FindAllString(first, -1))
-	if lines := strings.Count(first, "\n"); described < 18 || described > 22 || lines > 42 {
+	described := len(regexp.MustCompile(`(?m)^  [a-z]+( [A-Z]+)?  +[A-Z]`).FindAllString(first, -1))
+	if lines := strings.Count(first, "\n"); described < 18 || described > 22 || lines > 45 {
 		t.Errorf("%d commands in %d lines:\n%s", described, lines, first)
 	}
 	for _, c := range show.Only(new(app).root().Commands(), isListed) {
 		switch name := c.Name(); {
+		case !mentions(all, name):
+			t.Errorf("%s is missing from `help all`", name)
 		case name == "find-containers": // released, but its tool is deprecated
 		case isToolName(c) && (mentions(first, name) || !mentions(toolNames, name)):
-			t.Errorf("%s belongs in `help tools` only", name)
+			t.Errorf("%s belongs in `help tools`, not on the first screen", name)
 		case !isToolName(c) && (!mentions(first, name) || !mentions(all, name)):
 			t.Errorf("%s is missing from the first screen or from `help all`", name)
 		}

@@ -18,7 +18,7 @@ func TestMistakesPointToTheRightCommand(t *testing.T) {
 		"logs tank":                 "pvelens disks",
 		"history host/pbs":          "pvelens backup-server-health",
 		"explain auth_failed":       "The host rejected every SSH key",
-		"quorum":                    "did you mean cluster",
+		"quorum":                    "did you mean `pvelens cluster`",
 		"guests --format ansible":   "pvelens list-guests",
 		"history immich 24h":        "--since 24h",
 	} {

@@ -15,8 +15,8 @@ import (
 	"os/signal"
 	"runtime"
 	"runtime/debug"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -96,6 +96,12 @@ type app struct {
 	attentionFails bool // a warning or critical finding sets the exit status
 	progressLine   progressLine
 
+	args             []string // the command line, without habits
+	output           string   // see setOutput
+	preface          string   // goes to standard error before a result
+	holdsEmptySearch bool     // see emptySearch
+	lastEnv          atomic.Pointer[ask.Env]
+
 	flagCompletions []func() // see completeFlag
 
 	serving bool // tell where the audit log begins
@@ -128,7 +134,10 @@ func run(ctx context.Context, args []string, io stdio, getenv func(string) strin
 	args = show.Each(args, a.forWindows)
 	root := a.root()
 	hideToolNames(root, args)
-	root.SetArgs(args)
+	root.SetContext(ctx)
+	a.args = a.withoutHabits(root, args)
+	root.SetArgs(a.args)
+	defer a.saveNames()
 	root.SetIn(io.in)
 	root.SetOut(io.out)
 	root.SetErr(io.err)
@@ -159,8 +168,7 @@ func (a *app) onExit(f func()) {
 	a.close = append(a.close, f)
 }
 
-const about = `pvelens checks Proxmox VE and the Docker containers in its guests, over SSH.
-It only reads, and installs nothing. Without a command, it shows the status.`
+const about = "pvelens shows Proxmox VE and the Docker stacks in its guests. It only reads."
 
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
@@ -173,13 +181,17 @@ func (a *app) root() *cobra.Command {
 		Version:       version(),
 	}
 	f := root.PersistentFlags()
-	f.StringVar(&a.profile, "profile", "", "use the profile `NAME`; demo and demo-outage are built in")
-	f.StringVar(&a.detail, "detail", "", "`LEVEL` of detail: concise or detailed")
+	f.StringVar(&a.profile, "profile", "", "the profile `NAME`; demo and demo-outage are built in")
+	f.StringVar(&a.detail, "detail", "", "with the `LEVEL` detailed, read more and list the sources")
 	f.StringVar(&a.at, "at", "", "evaluate ages and thresholds as of `TIME`")
 	f.StringVar(&a.replay, "replay", "", "read from the recording `FILE` instead of connecting")
-	f.BoolVar(&a.json, "json", false, "print JSON")
+	f.BoolVar(&a.json, "json", false, "the same as -o json")
 	f.BoolVar(&a.noColor, "no-color", false, "disable colours")
-	f.BoolVar(&a.why, "why", false, "show advice, full rows and what could not be read")
+	f.BoolVar(&a.why, "why", false, "the same as -o wide and -v")
+	f.FuncP("output", "o", "`FORMAT`: wide for every column and the advice, json, or for lists csv", a.setOutput)
+	a.completeFlag(root, "output", func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+		return outputsOf(c), cobra.ShellCompDirectiveNoFileComp
+	})
 	a.completeFlag(root, "profile", a.completeProfile)
 	a.completeFlag(root, "detail", cobra.FixedCompletions([]string{"concise", "detailed"}, cobra.ShellCompDirectiveNoFileComp))
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
@@ -188,9 +200,9 @@ func (a *app) root() *cobra.Command {
 				register()
 			}
 		}
-		return a.checkReplay(c, args)
+		return cmp.Or(a.applyOutput(c), a.checkReplay(c, args))
 	}
-	root.SetFlagErrorFunc(badFlag)
+	root.SetFlagErrorFunc(a.badFlag)
 	root.AddGroup(
 		&cobra.Group{ID: "words", Title: "Everyday commands:"}, &cobra.Group{ID: "start", Title: "Setup:"},
 		&cobra.Group{ID: "tools", Title: "Detailed commands (also MCP tools):"}, &cobra.Group{ID: "trust", Title: "Security and support:"},
@@ -199,22 +211,25 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.everyday()...)
 	for _, t := range tools.All() {
 		if t.Name != tools.FindTool.Name { // already an everyday command
-			root.AddCommand(a.toolCommand(t))
+			c := a.toolCommand(t)
+			if t.Name == "overview" {
+				c.GroupID = "words"
+			}
+			root.AddCommand(c)
 		}
 		if t.Name == "list_guest_containers" {
 			root.AddCommand(a.toolCommand(finder(t)))
 		}
 	}
 	a.addDeprecatedCommands(root)
-	setHelp(root)
+	a.setHelp(root)
 	root.SetCompletionCommandGroupID("start")
 	root.InitDefaultCompletionCmd()
 	if c, _, err := root.Find([]string{"completion"}); err == nil {
 		c.Short = "Generate a shell completion script"
 	}
 	root.InitDefaultHelpCmd()
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", ".FlagUsagesWrapped 80"))
-	finish(root)
+	a.finish(root)
 	return root
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,23 +18,24 @@ import (
 	"pvelens/tools/userinput"
 )
 
+// The annotations of a command that is made of a tool.
+const (
+	positionals = "positionals" // the flags that its arguments stand for
+	searchFlag  = "search"      // the flag that takes an argument which names no machine
+)
+
 // toolCommand makes a command of a tool: its name with dashes, its arguments as
 // flags, and the ones that may stand alone as words.
 func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 	pos := show.Only(t.Params, func(p tools.Param) bool { return p.Pos })
 	c := &cobra.Command{Use: use(t), Short: t.Title, Long: t.Description, GroupID: "tools"}
+	c.Annotations = map[string]string{positionals: strings.Join(show.Each(pos, tools.Param.Flag), " ")}
 	last := len(pos) - 1
 	text := last >= 0 && pos[last].Name == "text" // which may have several words
 	c.Args = func(_ *cobra.Command, args []string) error {
 		args = joinGuestWords(args)
 		if len(args) > len(pos) && !text {
-			most := show.Either(len(pos) == 0, "no arguments", "at most "+show.Many(len(pos), "argument"))
-			extra := args[len(pos)]
-			hint := "pvelens " + c.Name() + " --help"
-			if _, err := userinput.Duration(extra); err == nil && c.Flags().Lookup("since") != nil {
-				hint = "did you mean --since " + extra + "?"
-			}
-			return usage("%s takes %s; unexpected %q", c.Name(), most, extra).WithHint("%s", hint)
+			return a.extraWord(c, args, len(pos))
 		}
 		return nil
 	}
@@ -50,10 +50,10 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 		if p.Name == "limit" {
 			p.Default = "" // the command line shows all rows
 		}
-		kind := cmp.Or(map[string]string{"integer": "number", "boolean": "bool"}[p.Type], "text")
-		c.Flags().Var(&word{p.Default, kind}, p.Flag(), help)
+		flag := c.Flags().VarPF(&word{p.Default, p}, p.Flag(), show.If(p.Name == "all", "a"), help)
+		flag.Hidden = p.Pos && !slices.Contains([]string{"guest", "node", "topic"}, p.Name) || p.Pos && p.Required || p.Name == "offset"
 		if p.Type == "boolean" {
-			c.Flags().Lookup(p.Flag()).NoOptDefVal = "true"
+			flag.NoOptDefVal = "true"
 		}
 		a.completeFlag(c, p.Flag(), a.completeParam(p))
 	}
@@ -68,6 +68,7 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 	for _, alias := range t.Aliases() {
 		c.Flags().String(commandName(alias), "", "")
 		c.Flags().Lookup(commandName(alias)).Hidden = true
+		a.completeFlag(c, commandName(alias), a.completeParam(tools.Param{Name: alias}))
 	}
 	a.addToolFormats(c, t)
 	if t.Out == reflect.TypeFor[tools.UpdatesList]() {
@@ -93,12 +94,30 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 			if _, twice := raw[pos[i].Name]; twice {
 				return usage("%s is given twice", pos[i].Name)
 			}
-			raw[pos[i].Name] = v
+			raw[pos[i].Name] = choiceFor(pos[i], v)
 		}
 		a.attentionFails = c.GroupID == "words"
+		if a.prefersNodes(c, raw) {
+			raw["subject"] = "node/*"
+			if err := a.call(c.Context(), t, raw, string(a.format)); !isNotFound(err) {
+				if terminal(a.err) {
+					fmt.Fprintln(a.err, "Only the nodes were read. Add --all for their guests.")
+				}
+				return err
+			}
+			delete(raw, "subject")
+		}
 		return a.call(c.Context(), t, raw, string(a.format))
 	}
 	return c
+}
+
+// prefersNodes reports whether a script expects the packages or mounts of the nodes alone, as released.
+func (a *app) prefersNodes(c *cobra.Command, raw map[string]string) bool {
+	topic := strings.ToLower(raw["topic"])
+	namesMachine := raw["subject"]+raw["guest"]+raw["vmid"]+raw["node"] != ""
+	return a.json && (topic == "packages" || topic == "mounts") && !namesMachine && !c.Flags().Changed("all") &&
+		(topic == "mounts" || !strings.ContainsAny(raw["name"], ", "))
 }
 
 // joinGuestWords turns an unquoted "CT 104" into one argument.
@@ -138,6 +157,9 @@ func use(t tools.Tool) string {
 	use := commandName(t.Name)
 	for _, p := range t.Params {
 		if word := strings.ToUpper(p.Name); p.Pos {
+			if word == "SUBJECT" && t.Name != "inspect_machine" || word == "GUEST" && !p.Required {
+				word = "NAME"
+			}
 			use += " " + show.Either(p.Required, word, "["+word+"]")
 		}
 	}
@@ -172,6 +194,12 @@ func (a *app) call(ctx context.Context, t tools.Tool, words any, format string) 
 	}
 	r, err := t.Call(ctx, env, args)
 	a.clearProgress()
+	if a.holdsEmptySearch && isEmpty(r) {
+		return emptySearch{r}
+	}
+	if err == nil && a.preface != "" {
+		fmt.Fprintln(a.err, strings.Join(show.Wrap(a.preface, a.width()), "\n"))
+	}
 	switch {
 	case err != nil && format == "prometheus":
 		return errors.Join(err, writeScanFailed(a.out, a.selectedName()))
@@ -183,38 +211,4 @@ func (a *app) call(ctx context.Context, t tools.Tool, words any, format string) 
 		return a.show(r)
 	}
 	return a.export(r.(*judge.Audit), format)
-}
-
-func (a *app) completeProfile(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	return a.selectableProfiles(), cobra.ShellCompDirectiveNoFileComp
-}
-
-// completeParam offers an argument's values. For a guest or node it asks the
-// profile's inventory, within the time a shell waits.
-func (a *app) completeParam(p tools.Param) func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	return func(c *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
-		if p.Enum != nil {
-			return p.Enum, cobra.ShellCompDirectiveNoFileComp
-		}
-		if p.Name != "guest" && p.Name != "node" {
-			return nil, cobra.ShellCompDirectiveNoFileComp
-		}
-		ctx, cancel := context.WithTimeout(c.Context(), completionLimit)
-		defer cancel()
-		env, err := a.env()
-		if err != nil {
-			return nil, cobra.ShellCompDirectiveNoFileComp
-		}
-		_, _ = tools.Named(tools.All(), "list_guests").Call(ctx, env, a.onlyProfile())
-		return slices.DeleteFunc(tools.CompletionsOf(env, p.Name, word), strange), cobra.ShellCompDirectiveNoFileComp
-	}
-}
-
-// strange reports whether a name holds a byte that means something to a shell. A
-// node or a guest can call itself anything; such a name is not offered, whatever a
-// shell's completion code would do with it.
-func strange(name string) bool {
-	return strings.ContainsFunc(name, func(r rune) bool {
-		return (r|0x20 < 'a' || r|0x20 > 'z') && (r < '0' || r > '9') && !strings.ContainsRune("-._ ", r)
-	})
 }

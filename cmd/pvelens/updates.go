@@ -14,10 +14,7 @@ func (a *app) updatesTool(c *cobra.Command) tools.Tool {
 	var options tools.UpdatesOptions
 	isEveryday, flags := c.Name() == "updates", c.Flags()
 	if isEveryday {
-		c.Use = "updates [NODE | GUEST | HOST]"
-		c.Long = "Shows outdated containers with the commands that update them, the package updates of nodes and of guests " +
-			"with APT, and pending reboots. It pulls and refreshes nothing. --guests=false skips the guests' packages, " +
-			"which JSON and CSV include only with --guests."
+		c.Use = "updates [NAME]"
 	}
 	registries := flags.Bool("registries", false, "ask public registries, which learn the images' names")
 	c.PreRunE = func(*cobra.Command, []string) error {

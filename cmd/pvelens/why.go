@@ -25,14 +25,9 @@ func (a *app) scanCommands() []*cobra.Command {
 
 func (a *app) whyCommand() *cobra.Command {
 	c := a.toolCommand(tools.WhyTool)
-	c.Use = "why SUBJECT"
+	c.Use = "why NAME"
 	c.GroupID = "words"
 	c.Example = "  pvelens why paperless\n  pvelens why mosquitto\n  pvelens why :1883\n  pvelens why https://nextcloud.home.arpa\n  pvelens why pve1"
-	c.ValidArgsFunction = func(c *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
-		guests, directive := a.completeParam(tools.Param{Name: "guest"})(c, args, word)
-		nodes, _ := a.completeParam(tools.Param{Name: "node"})(c, args, word)
-		return slices.Concat(guests, nodes), directive
-	}
 	return c
 }
 

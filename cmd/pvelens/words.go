@@ -1,11 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"pvelens/tools"
 	"pvelens/tools/show"
@@ -33,8 +33,6 @@ func (a *app) everyday() []*cobra.Command {
 		c := a.toolCommand(t)
 		c.GroupID = "words"
 		if t.Name == "changes" {
-			c.Use = "changes [SITE | GUEST]"
-			addFallback(c, "node")
 			preferUntil(c)
 		}
 		out = append(out, c)
@@ -46,87 +44,29 @@ func (a *app) everyday() []*cobra.Command {
 // preferUntil lists --until in the help instead of --before, as other commands do.
 func preferUntil(c *cobra.Command) {
 	until, before := c.Flags().Lookup("until"), c.Flags().Lookup("before")
-	until.Usage, until.Value = before.Usage, &word{kind: "text"}
+	until.Usage, until.Value = before.Usage, &word{param: *paramOf(c, "before")}
 	until.Hidden, before.Hidden = false, true
-}
-
-// meant are words that people try first, by the command that answers them.
-var meant = map[string][]string{
-	"status":     {"health", "all", "ok", "problems", "summary"},
-	"guests":     {"guest", "ls", "list", "ps"},
-	"services":   {"apps", "links", "listening", "inventory"},
-	"logs":       {"log", "journal", "journalctl", "syslog", "tail"},
-	"backups":    {"vzdump", "restore"},
-	"disks":      {"smart", "zfs", "pools"},
-	"updates":    {"upgrade", "apt", "patches"},
-	"ip":         {"address", "free", "ping"},
-	"changes":    {"diff", "timeline", "changelog"},
-	"find":       {"search", "grep", "where"},
-	"reboot":     {"restart", "shutdown", "maintenance"},
-	"top":        {"slow", "load", "cpu", "memory", "busy"},
-	"report":     {"page", "html", "export", "web"},
-	"watch":      {"notify", "monitor", "alert", "timer", "cron", "news"},
-	"accept":     {"ignore", "mute", "silence", "ack", "snooze"},
-	"doctor":     {"test", "debug"},
-	"init":       {"setup", "install", "config", "configure", "add", "login"},
-	"containers": {"stacks", "images"},
-	"tasks":      {"events", "jobs"},
-	"cluster":    {"quorum", "ha", "replication"},
 }
 
 func init() { cobra.EnableCommandSorting = false } // the order says where to begin
 
-// subcommand refuses words that are no command of c, and suggests one.
-func subcommand(c *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
+// finish gives all commands their help, common flags and names. One without a rule for its words takes none.
+func (a *app) finish(c *cobra.Command) {
+	c.Short = cmp.Or(titles[commandPath(c)], c.Short)
+	c.Long = folded(asCommands(cmp.Or(descriptions[commandPath(c)], c.Long))) + topicsHelp(c)
+	if c.HasParent() { // there, -v is --version
+		c.Flags().BoolVarP(&a.why, "verbose", "v", a.why, "")
+		_ = c.Flags().MarkHidden("verbose")
 	}
-	word := strings.ReplaceAll(strings.ToLower(args[0]), "_", "-")
-	return suggest(c, near(c, word), "unknown command %q for %q", args[0], c.CommandPath())
-}
-
-// suggest is a mistake on the command line of c, with what may have been meant.
-func suggest(c *cobra.Command, meant []string, format string, args ...any) error {
-	help := c.CommandPath() + " --help"
-	if len(meant) > 0 {
-		help = "did you mean " + strings.Join(meant, " or ") + "? See " + help
+	if isLookup(c) {
+		a.addCommonFlags(c)
+		a.takeNames(c)
 	}
-	return usage(format, args...).WithHint("%s", help)
-}
-
-// near are the commands of c that a word may have meant.
-func near(c *cobra.Command, word string) (names []string) {
-	of, words := map[string]string{}, []string{}
-	for _, sub := range c.Commands() {
-		if sub.Hidden {
-			continue
-		}
-		for _, w := range slices.Concat([]string{sub.Name()}, sub.Aliases, meant[sub.Name()]) {
-			of[w], words = sub.Name(), append(words, w)
-		}
-	}
-	for _, w := range show.Near(word, words) {
-		names = show.AppendOnce(names, of[w])
-	}
-	return names
-}
-
-// noWords refuses words behind a command that takes none.
-func noWords(c *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	return suggest(c, nil, "%s takes no arguments; unexpected %q", c.CommandPath(), args[0])
-}
-
-// finish folds the help of all commands, and gives them the errors above: one without a rule for its words takes none.
-func finish(c *cobra.Command) {
-	c.Long = folded(asCommands(c.Long))
 	if c.Example == "" {
 		c.Example = exampleText(c)
 	}
 	if c.HasSubCommands() {
-		c.Args = subcommand
+		c.Args = a.subcommand
 		if !c.Runnable() {
 			c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
 		}
@@ -134,7 +74,7 @@ func finish(c *cobra.Command) {
 		c.Args = noWords
 	}
 	for _, sub := range c.Commands() {
-		finish(sub)
+		a.finish(sub)
 	}
 }
 
@@ -148,33 +88,51 @@ func folded(text string) string {
 	return strings.Join(out, "\n")
 }
 
-// flagSynonyms pairs flags that mean the same in different commands.
-var flagSynonyms = map[string]string{"before": "until", "hours": "since", "days": "since", "from": "since", "tail": "lines"}
-
-// badFlag explains a flag that cannot be used, and suggests one.
-func badFlag(c *cobra.Command, err error) error {
-	var near []string
-	if word, unknown := strings.CutPrefix(err.Error(), "unknown flag: --"); unknown {
-		var flags []string
-		c.Flags().VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden {
-				flags = append(flags, f.Name)
-			}
-		})
-		if synonym := flagSynonyms[word]; slices.Contains(flags, synonym) {
-			near = append(near, "--"+synonym)
-		}
-		for _, name := range show.Near(strings.ReplaceAll(word, "_", "-"), flags) {
-			near = append(near, "--"+name)
-		}
-	}
-	return suggest(c, near, "%s", err)
+// A word is the value of a tool's argument on the command line. The tool judges it.
+type word struct {
+	text  string
+	param tools.Param
 }
 
-// A word is the value of a tool's argument on the command line. The tool judges
-// it; kind is what the help calls it.
-type word struct{ text, kind string }
-
 func (w *word) String() string     { return w.text }
-func (w *word) Set(s string) error { w.text = s; return nil }
-func (w *word) Type() string       { return w.kind }
+func (w *word) Set(s string) error { w.text = choiceFor(w.param, s); return nil }
+
+// Type is what the help calls the value.
+func (w *word) Type() string {
+	switch {
+	case w.param.Type == "boolean":
+		return "bool"
+	case w.param.Type == "integer":
+		return "N"
+	case w.param.Name == "since", w.param.Name == "until", w.param.Name == "before":
+		return "TIME"
+	case w.param.Name == "by":
+		return "ORDER"
+	case w.param.Name == "grep", w.param.Name == "also":
+		return "TEXT"
+	}
+	return strings.ToUpper(w.param.Name)
+}
+
+// choiceSynonyms holds other words for the values of flags. Docker and Proxmox VE differ in the first two.
+var choiceSynonyms = map[string]string{"stopped": "exited", "exited": "stopped", "mem": "memory", "ram": "memory", "io": "wait"}
+
+// choiceFor returns the value of an argument that a text means, or else the text.
+func choiceFor(p tools.Param, text string) string {
+	for _, value := range []string{text, choiceSynonyms[text], strings.ReplaceAll(text, "-", "_"), text + "s", strings.TrimSuffix(text, "s")} {
+		if slices.Contains(p.Enum, value) {
+			return value
+		}
+	}
+	return text
+}
+
+// paramOf returns the tool's argument behind a flag, or nil.
+func paramOf(c *cobra.Command, flag string) *tools.Param {
+	if f := c.Flags().Lookup(flag); f != nil {
+		if w, ok := f.Value.(*word); ok {
+			return &w.param
+		}
+	}
+	return nil
+}

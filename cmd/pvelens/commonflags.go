@@ -1,0 +1,96 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// flagSpellings are further names of the first of their targets that a command has. One that is
+// preferred replaces its target in the help.
+var flagSpellings = []struct {
+	name, letter string
+	targets      []string
+	preferred    bool
+}{
+	{name: "state", targets: []string{"status"}, preferred: true},
+	{name: "stack", targets: []string{"project"}, preferred: true},
+	{name: "status", targets: []string{"state"}},
+	{name: "sort", targets: []string{"by"}},
+	{name: "sort-by", targets: []string{"by"}},
+	{name: "tail", letter: "n", targets: []string{"lines", "limit", "count"}},
+}
+
+// addCommonFlags gives a lookup the flags that users know from other commands and programs.
+func (a *app) addCommonFlags(c *cobra.Command) {
+	flags := c.Flags()
+	for _, s := range flagSpellings {
+		i := slices.IndexFunc(s.targets, func(name string) bool { return paramOf(c, name) != nil })
+		if i < 0 || flags.Lookup(s.name) != nil {
+			continue
+		}
+		target, p := flags.Lookup(s.targets[i]), *paramOf(c, s.targets[i])
+		a.completeFlag(c, s.name, a.completeParam(p))
+		flags.VarPF(spelling{target, strings.ToUpper(s.name)}, s.name, s.letter, strings.Replace(target.Usage, "Compose project", "only in this stack", 1)).Hidden = !s.preferred
+		target.Hidden = target.Hidden || s.preferred
+	}
+	habit := func(name, letter string, set func(string) error) {
+		if flags.Lookup(name) == nil {
+			flags.BoolFuncP(name, letter, "", set)
+			_ = flags.MarkHidden(name)
+		}
+	}
+	if flags.Lookup("format") == nil {
+		flags.Func("format", "", a.setOutput)
+		_ = flags.MarkHidden("format")
+	}
+	habit("all", "a", func(string) error { return nil }) // what has stopped is always listed
+	habit("wide", "", func(string) error { return a.setOutput("wide") })
+	switch {
+	case flags.Lookup("watch") != nil:
+		habit("follow", "f", func(string) error { return flags.Set("watch", flags.Lookup("watch").NoOptDefVal) })
+	case flags.Lookup("since") != nil:
+		habit("follow", "f", func(string) error {
+			_, err := fmt.Fprintln(a.err, "pvelens cannot follow, so this is what there is now.")
+			return err
+		})
+	default:
+		flags.FuncP("filter", "f", "", func(filter string) error {
+			name, value, ok := strings.Cut(filter, "=")
+			if !ok || flags.Lookup(name) == nil {
+				return errors.New("a filter is FLAG=VALUE, such as state=running")
+			}
+			return flags.Set(name, value)
+		})
+		_ = flags.MarkHidden("filter")
+	}
+}
+
+// A spelling is a flag that sets another one.
+type spelling struct {
+	target      *pflag.Flag
+	placeholder string
+}
+
+func (s spelling) String() string { return "" }
+func (s spelling) Type() string   { return s.placeholder }
+
+func (s spelling) Set(value string) error {
+	s.target.Changed = true
+	return s.target.Value.Set(value)
+}
+
+// readCommonFlags selects the profile before cobra has parsed the flags, or after it has given up.
+func (a *app) readCommonFlags(args []string) {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.ParseErrorsAllowlist.UnknownFlags = true
+	flags.SetOutput(io.Discard)
+	flags.StringVar(&a.profile, "profile", a.profile, "")
+	flags.StringVar(&a.replay, "replay", a.replay, "")
+	_ = flags.Parse(args) // cobra reports mistakes
+}

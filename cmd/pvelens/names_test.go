@@ -1,0 +1,203 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
+	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools"
+	"pvelens/tools/show"
+)
+
+var (
+	printedCommand = regexp.MustCompile("`pvelens ([^`]+)`")
+	triedCommands  sync.Map
+)
+
+// runPrinted fails unless a text has commands, all of which answer.
+func runPrinted(t *testing.T, line, text string) {
+	t.Helper()
+	printed := printedCommand.FindAllStringSubmatch(text, -1)
+	if printed == nil {
+		t.Errorf("%s prints no command: %s", line, text)
+	}
+	for _, command := range printed {
+		if _, tried := triedCommands.LoadOrStore(command[1], true); tried {
+			continue
+		}
+		if _, out, errs := onDemo(t, command[1]); out == "" {
+			t.Errorf("%s prints %s, which fails: %s", line, command[0], errs)
+		}
+	}
+}
+
+func TestEveryCommandTakesEveryKindOfName(t *testing.T) {
+	testbed.Slow(t)
+	t.Parallel()
+	for _, c := range show.Only(new(app).root().Commands(), isLookup) {
+		if c.Hidden || isToolName(c) && everydayCommand(strings.ReplaceAll(c.Name(), "-", "_")) != "" {
+			continue
+		}
+		t.Run(c.Name(), func(t *testing.T) {
+			t.Parallel()
+			for _, name := range []string{"CT104", "pve2", "tank", "monitoring", "sonarr", "photos.example.com", "imich"} {
+				line := c.Name() + show.If(c.Name() == "settings", " guests") + " " + name
+				if _, out, errs := onDemo(t, line); out == "" {
+					runPrinted(t, line, errs)
+				}
+			}
+		})
+	}
+}
+
+func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
+	t.Parallel()
+	for typed, plain := range map[string]string{
+		"docker ps -a":                  "containers",
+		"ps -f status=stopped":          "containers --state exited",
+		"containers pve2":               "containers --node pve2",
+		"containers stopped":            "containers --state exited",
+		"containers --stack monitoring": "containers --project monitoring",
+		"get nodes -o wide":             "nodes --why",
+		"nodes -v":                      "nodes --why",
+		"vms --state running -o csv":    "vms --status running --format csv",
+		"-o json lxc -n 2":              "lxc --limit 2 --json",
+		"tasks failed":                  "tasks --failed",
+		"backups sonarr":                "backups 110",
+		"mounts --stack monitoring":     "mounts 109",
+		"addresses immich":              "addresses --guest 104",
+		"ports immich":                  "ports --guest 104",
+		"timers sonarr":                 "timers 110",
+		"logs --stack media":            "logs stack/110/media",
+		"logs sonarr --guest media":     "logs 110/sonarr",
+		"backups --stack monitoring":    "backups 109",
+		"packages --guest 103 curl":     "packages 103 curl",
+		"overview CT104":                "overview 104",
+		"vm 110":                        "show 110",
+		"nodes pve2":                    "show pve2",
+		"packages openssl curl":         "packages --name openssl,curl",
+		"packages openssl jellyfin":     "packages jellyfin openssl",
+	} {
+		code, got, errs := onDemo(t, typed)
+		if wantCode, want, _ := onDemo(t, plain); got != want || got == "" || code != wantCode {
+			t.Errorf("%s: exit status %d: %s%s\nwant %d: %s", typed, code, got, errs, wantCode, want)
+		}
+	}
+}
+
+func TestHabitsAreTranslated(t *testing.T) {
+	root := new(app).root()
+	for typed, want := range map[string]string{
+		"ls": "guests", "list vms": "vms", "guest list": "guests", "qm list": "vms", "docker compose ls": "stacks", "stack ls": "stacks",
+		"docker container ls": "containers", "docker logs sonarr": "logs sonarr", "docker inspect sonarr": "show container/sonarr",
+		"describe vm 110": "show 110", "show stack immich": "show stack/immich", "backup immich": "backups immich", "list_nodes": "list-nodes",
+		// These words are names or subcommands.
+		"containers vm 110": "", "show pbs": "", "find ps": "", "logs list": "", "packages ps": "", "token list": "", "why status": "",
+		"containers logs": "", "status pbs": "",
+	} {
+		if got := strings.Join(translate(root, strings.Fields(typed)), " "); got != show.Either(want == "", typed, want) {
+			t.Errorf("%s: got %s", typed, got)
+		}
+	}
+}
+
+func TestAGuestMayBeNamedLikeAHabit(t *testing.T) {
+	rename := func(_ context.Context, _ string, _ allowlist.Command, answer fixtures.Answer) fixtures.Answer {
+		answer.Stdout = bytes.ReplaceAll(answer.Stdout, []byte("paperless"), []byte("ps"))
+		return answer
+	}
+	in := newInstallation(t, oneProfile).simulateWith(fixtures.HomelabOnline(), fixtures.Options{Spoil: rename})
+	for typed, want := range map[string]string{"containers ps": "containers ps", "containers ls": "containers"} {
+		a := in.app(io.Discard)
+		root := a.root()
+		root.SetContext(t.Context())
+		if got := strings.Join(a.withoutHabits(root, strings.Fields(typed)), " "); got != want {
+			t.Errorf("%s: got %s", typed, got)
+		}
+	}
+}
+
+func TestMistakesPrintACommandThatWorks(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"immich": "show immich", "stauts": "status", "journal immich --since 1h": "logs immich", "users": "settings access",
+		"smart": "disks", "balloon": "settings guests --keys balloon", "corosync": "checks corosync-links",
+		"guests --onboot": "list-guests --fields vmid,name,onboot", "guests --type lxc": "list-guests --type lxc",
+		"vms --running": "vms --state running", "tasks --days 3": "tasks --since 3d", "nodes -o yaml": "nodes -o json",
+		"settings immich": "settings guests immich", "logs 110 sonarr": "logs 110/sonarr", "logs": "logs 101",
+		"backups imich": "backups immich", "reboot immich": "overview immich", "disks 110": "disks --node pve2",
+		"tasks --state failed": "tasks --failed", "backups --since=7d": "list-backups --since 7d", "backups --node pve1": "backups",
+		"backups redis": "backups 104/immich-redis",
+	} {
+		code, _, errs := onDemo(t, line)
+		if code == exitOK || !strings.Contains(strings.ReplaceAll(errs, " --profile demo", ""), "`pvelens "+want+"`") {
+			t.Errorf("%s: exit status %d, want %s: %s", line, code, want, errs)
+		}
+		runPrinted(t, line, errs)
+	}
+}
+
+func TestHelpLooksUpAWord(t *testing.T) {
+	if code, out, _ := onDemo(t, "help dns"); code != exitOK || !strings.Contains(out, "  pvelens settings dns ") {
+		t.Errorf("exit status %d: %s", code, out)
+	}
+}
+
+func TestSuggestedSettingKeysAreAccepted(t *testing.T) {
+	t.Parallel()
+	for topic, keys := range tools.SettingKeys() {
+		if _, out, errs := onDemo(t, "settings "+topic+" --keys "+keys[1]+","+keys[len(keys)-1]); out == "" {
+			t.Errorf("%s: %s", topic, errs)
+		}
+	}
+}
+
+func TestScriptsStillGetThePackagesOfNodesAlone(t *testing.T) {
+	for line, wantsGuests := range map[string]bool{"packages chrony": false, "mounts": false, "packages chrony --all": true, "packages curl": true} {
+		if code, out, _ := onDemo(t, line+" --json"); code != exitOK || strings.Contains(out, `"guest/103"`) != wantsGuests {
+			t.Errorf("%s: exit status %d: %.300s", line, code, out)
+		}
+	}
+}
+
+func TestCompletionUsesWhatWasLastSeen(t *testing.T) {
+	in := newInstallation(t, oneProfile).simulate(fixtures.HomelabOnline())
+	complete := func(name string) []string {
+		var out strings.Builder
+		a := in.app(&out)
+		if err := command(t, a, cobra.ShellCompNoDescRequestCmd, name, ""); err != nil || a.lastEnv.Load() != nil {
+			t.Fatalf("completion failed or opened the profile: %v", err)
+		}
+		return strings.Fields(out.String())
+	}
+	if slices.Contains(complete("logs"), "immich") {
+		t.Error("a name is known before any command")
+	}
+	for _, name := range []string{"containers", "nodes"} { // the second sees no container
+		a := in.app(io.Discard)
+		if err := command(t, a, name); err != nil {
+			t.Fatal(err)
+		}
+		a.saveNames()
+	}
+	for _, name := range []string{"logs", "compose", "guests", "show", "stacks", "status"} {
+		for _, want := range []string{"pihole", "monitoring", "sonarr", "pve2"} {
+			if !slices.Contains(complete(name), want) {
+				t.Errorf("%s does not complete %s", name, want)
+			}
+		}
+	}
+	if got := complete("reboot"); !slices.Contains(got, "pve2") || slices.Contains(got, "sonarr") {
+		t.Errorf("reboot completes %v", got)
+	}
+}
