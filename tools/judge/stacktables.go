@@ -72,7 +72,7 @@ func (r *Stack) mountLines() (notes []string) {
 }
 
 func (r *Stack) serviceTable() show.Table {
-	t := show.Table{Title: r.Sentence(), Columns: []string{"service", "state", "health", ">restarts", "ports", "image", "policy", "notes"}}
+	t := show.Table{Title: r.Sentence(), Columns: []string{"service", "state", ">restarts", "ports", "image", "policy", "notes"}}
 	t.KeyColumns = []string{"service", "state", "ports", "image"}
 	for _, s := range show.ProblemsFirst(r.Services, func(s estate.StackService) bool {
 		return s.State != estate.StackRunning && s.State != estate.StackFinished || s.Health == "unhealthy"
@@ -91,10 +91,10 @@ func (r *Stack) serviceTable() show.Table {
 			state := c.StateText()
 			if s.State == estate.StackFinished {
 				state = s.State
-			} else if c.Health == "unhealthy" { // a narrow terminal has no room for the health column
-				state += ", " + c.Health
+			} else if c.Health != "" && c.State == estate.Running { // a narrow terminal has no room for both
+				state = c.Health
 			}
-			t.Rows = append(t.Rows, []string{name, state, c.Health, show.Count(c.Restarts, ""), c.PortsText(), c.ShortImage(), c.RestartPolicy, c.Notes()})
+			t.Rows = append(t.Rows, []string{name, state, show.Count(c.Restarts, ""), c.PortsText(), c.ShortImage(), c.RestartPolicy, c.Notes()})
 		}
 	}
 	for _, c := range r.OneOff {
