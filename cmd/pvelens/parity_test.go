@@ -37,7 +37,7 @@ var pairs = []pair{
 		"items vmid name node state addresses cpu_ratio memory_used_bytes = items vmid name node status addresses cpu_ratio memory_used_bytes",
 	}, false},
 	{"show 104", "list_guests", `{"detail":"detailed"}`, []string{"items vmid name addresses onboot uptime_s memory_used_bytes"}, false},
-	{"stacks", "list_guest_containers", `{"detail":"detailed"}`, []string{"items name guest = items project guest"}, false},
+	{"stacks", "list_guest_containers", `{}`, []string{"items name guest = items project guest"}, false},
 	{"top", "list_guests", `{"by":"cpu"}`, []string{". sentence = . in_short", "items vmid cpu_ratio cpu_count memory_used_bytes waits_ratio"}, true},
 	{"top --by wait --node pve1", "list_guests", `{"by":"wait","node":"pve1"}`, []string{". sentence = . in_short", "items vmid waits_ratio"}, true},
 	{"top --since 22:00 --until 06:00", "usage_history", `{"by":"cpu","since":"22:00","until":"06:00"}`, []string{
