@@ -44,7 +44,10 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		if err != nil {
 			return nil, err
 		}
-		if in.coversGuests() {
+		guestsAreExcluded := in.coversGuests() && !allowsGuests(s)
+		if guestsAreExcluded {
+			in.Subject = allNodes
+		} else if in.coversGuests() {
 			targets = append(targets, inspect.RunningGuests(inv)...)
 		}
 		result := inspect.Read(s, inv, targets, in.Topic)
@@ -56,11 +59,25 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 			result.HidePlumbing()
 		}
 		result.Notes = topicLimits(s, result, targets)
-		if in.coversGuests() {
+		if guestsAreExcluded {
+			result.Notes = append(result.Notes, "The profile does not allow reading inside guests.")
+		} else if in.coversGuests() {
+			dropGuestsWithoutMounts(result)
 			result.Notes = append(result.Notes, "Stopped guests, Docker hosts and the inside of Docker containers are not read.")
 		}
 		return result, nil
 	})
+
+// dropGuestsWithoutMounts only counts the guests in which a whole search found no mount.
+func dropGuestsWithoutMounts(result *facts.Result) {
+	all := len(result.Machines)
+	result.Machines = slices.DeleteFunc(result.Machines, func(m facts.Machine) bool {
+		return result.Topic == facts.MountsTopic && m.IsGuest && len(m.Mounts) == 0 && m.Unread+m.NotSearched == ""
+	})
+	if dropped := all - len(result.Machines); dropped > 0 {
+		result.Notes = append(result.Notes, "Nothing was found in "+show.Many(dropped, "running guest")+".")
+	}
+}
 
 // nothingSelected is the error for a name that selects no row.
 func nothingSelected(result *facts.Result, in inspectMachineIn, valid []string) error {

@@ -408,7 +408,7 @@ func CompletionsOf(env *ask.Env, argument, prefix string) []string {
 	defer env.Mu.Unlock()
 	out := []string{}
 	for _, f := range env.Fleets {
-		if names := f.Known.Load(); names != nil {
+		if names := f.Known.Load(); names != nil && (argument == "guest" || argument == "node") { // a client may lack the tools for others
 			out = append(out, (*names)[argument]...)
 		}
 	}

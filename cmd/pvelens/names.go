@@ -233,9 +233,9 @@ func (n namedCommand) reinterpret(args []string, failure error) error {
 	return n.otherKind(chain, args, failure)
 }
 
-// wantsValue reports whether a name was refused because the command expects a check, a network or a port.
+// wantsValue reports whether a name was refused for its form, as where a network or a port is expected.
 func (n namedCommand) wantsValue(name string, err error) bool {
-	isValue := n.slot == "check" || n.slot == "network" && !strings.Contains(name, "/") || n.slot == "port" && !ask.Digits(name)
+	isValue := n.slot == "network" && !strings.Contains(name, "/") || n.slot == "port" && !ask.Digits(name)
 	isValue = isValue || strings.HasPrefix(name, "stack/") // which is no spelling of a guest
 	return isValue && err != nil && ask.AsError(err).Code == show.InvalidArgument
 }

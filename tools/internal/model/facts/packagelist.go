@@ -9,8 +9,10 @@ import (
 	"pvelens/tools/show"
 )
 
-// comparesPackages reports whether the result holds the packages of several machines.
-func (r *Result) comparesPackages() bool { return r.Topic == PackagesTopic && len(r.Machines) > 1 }
+// comparesPackages reports whether the result holds the packages of nodes and guests.
+func (r *Result) comparesPackages() bool {
+	return r.Topic == PackagesTopic && len(r.Machines) > 1 && slices.ContainsFunc(r.Machines, func(m Machine) bool { return m.IsGuest })
+}
 
 // packagesSentence says for each name how many machines have such a package.
 func (r *Result) packagesSentence() string {

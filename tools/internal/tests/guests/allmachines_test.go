@@ -26,6 +26,14 @@ func TestSeveralPackagesAreFoundOnAllMachines(t *testing.T) {
 	}
 }
 
+func TestGuestsWithoutAMatchingMountAreOnlyCounted(t *testing.T) {
+	env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+	r := harness.MustCall[*facts.Result](t, env, "inspect_machine", `{"topic":"mounts","name":"nfs"}`)
+	if len(r.Machines) != 3 || !slices.Contains(r.Notes, "Nothing was found in 17 running guests.") {
+		t.Errorf("%s %v", r.InShort, r.Notes)
+	}
+}
+
 func TestSchedulesOfAllMachinesNameTheirMachine(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{}) // pve3 is offline
 	r := harness.MustCall[*tools.WorkloadList](t, env, "list_workloads", `{"topic":"schedules","name":"logrotate"}`)
@@ -53,6 +61,9 @@ func TestNamesAreResolvedFromTheCheapestSource(t *testing.T) {
 		chain, err := tools.Resolve(t.Context(), env, "", name)
 		if got := strings.Join(show.Each(chain, func(r tools.Referent) string { return string(r.Kind) + " " + r.Argument }), ", "); got != tt.want {
 			t.Errorf("%s: got %s, %v", name, got, err)
+		}
+		if storages := tools.CompletionsOf(env, "storage", ""); len(storages) > 0 {
+			t.Errorf("any MCP client can complete %v", storages)
 		}
 		for _, line := range asktest.AuditLines(t, env) {
 			if strings.Contains(line.Form, tt.unread) {
