@@ -30,7 +30,8 @@ func onDemo(t *testing.T, line string) (code int, stdout, stderr string) {
 func TestEveryListHasAllRowsAsJSONAndCSV(t *testing.T) {
 	for _, tool := range append(tools.All(), tools.GuestsTool, tools.BackupsTool) {
 		needsArgument := slices.ContainsFunc(tool.Params, func(p tools.Param) bool { return p.Required })
-		if needsArgument || rowsField(tool.Out) != "Items" && !strings.HasPrefix(tool.Name, "list_") {
+		hasSeveralTables := tool.Name == "list_workloads"
+		if needsArgument || hasSeveralTables || rowsField(tool.Out) != "Items" && !strings.HasPrefix(tool.Name, "list_") {
 			continue
 		}
 		var result struct {

@@ -140,7 +140,10 @@ func TestNoPlantedSecretComesOut(t *testing.T) {
 		return err
 	})
 	for _, name := range []string{"get-guest-config", "get-node-capacity"} {
-		says("completion of "+name, "", func(a *app) error { return command(t, a, "__complete", name, "--profile", "test", "") })
+		says("completion of "+name, "", func(a *app) error {
+			_ = command(t, a, "containers", "--profile", "test") // which sees the names
+			return command(t, a, "__complete", name, "--profile", "test", "")
+		})
 	}
 	says("MCP", strings.Join(client, "\n")+"\n", func(a *app) error { return a.runServer(t.Context(), serveOptions{}) })
 	says("the audit log", "", func(a *app) error { return json.NewEncoder(a.out).Encode(asktest.AuditLines(t, env)) })
