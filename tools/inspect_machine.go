@@ -44,13 +44,14 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		if err != nil {
 			return nil, err
 		}
+		result := inspect.Read(s, inv, targets, in.Topic)
 		guestsAreExcluded := in.coversGuests() && !allowsGuests(s)
 		if guestsAreExcluded {
 			in.Subject = allNodes
-		} else if in.coversGuests() {
-			targets = append(targets, inspect.RunningGuests(inv)...)
+		} else if in.coversGuests() { // after the nodes, which a guest that hangs must not hold up
+			guests := inspect.Read(s, inv, inspect.RunningGuests(inv), in.Topic)
+			result.Machines = append(result.Machines, guests.Machines...)
 		}
-		result := inspect.Read(s, inv, targets, in.Topic)
 		if name := strings.TrimSpace(string(in.Name)); name != "" {
 			if valid := result.Names(); !result.Keep(name) && s.IsComplete() {
 				return nil, nothingSelected(result, in, valid)
@@ -76,6 +77,25 @@ func dropGuestsWithoutMounts(result *facts.Result) {
 	})
 	if dropped := all - len(result.Machines); dropped > 0 {
 		result.Notes = append(result.Notes, "Nothing was found in "+show.Many(dropped, "running guest")+".")
+	}
+}
+
+// fewerGuests shortens and then leaves out the guests that follow the nodes of a result, until most bytes hold it.
+func fewerGuests(r show.Tabler, most int) {
+	result, ok := r.(*facts.Result)
+	if !ok {
+		return
+	}
+	nodes := slices.IndexFunc(result.Machines, func(m facts.Machine) bool { return m.IsGuest })
+	if nodes < 1 {
+		return
+	}
+	guests := &facts.Result{Machines: result.Machines[nodes:]}
+	for _, list := range []string{"Machines.Packages", "Machines.Mounts"} {
+		for sizeOf(r) > most && show.Less(guests, list, fewEntries) {
+		}
+	}
+	for sizeOf(r) > most && show.Less(r, "Machines", nodes) {
 	}
 }
 

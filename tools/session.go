@@ -325,6 +325,7 @@ func pagedList(r show.Tabler) string {
 
 // squeeze cuts all lists and texts until most bytes hold the answer.
 func squeeze(r show.Tabler, most int) {
+	fewerGuests(r, most)
 	summary := r.Head().InShort
 	for lists := mostRowsPerPage; lists > 0 && sizeOf(r) > most; lists /= 2 {
 		show.Squeeze(r, lists, show.Either(lists > 8, show.MaxError, 25*lists))
@@ -354,6 +355,7 @@ func fewerProblems(r show.Tabler, most int) {
 // fewerRows leaves out rows, until most bytes hold the answer. The list named keep stays whole.
 func fewerRows(r show.Tabler, most int, first, keep string) {
 	fewerProblems(r, most)
+	fewerGuests(r, most)
 	for _, list := range strings.Fields(cmp.Or(first, "Findings:6")) {
 		name, least, _ := strings.Cut(list, ":")
 		if name == "Findings" && pagedList(r) != "" {

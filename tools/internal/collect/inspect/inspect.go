@@ -17,7 +17,7 @@ import (
 type Target struct {
 	ask.Site
 	Guest *ask.Place
-	// Optional is set for a guest that nobody named. A known limit there leaves the result complete.
+	// Optional is set for a guest that nobody named. A gap there is reported, but leaves the result complete.
 	Optional bool
 }
 
@@ -100,7 +100,7 @@ func readEach(s *ask.Session, inv *ask.Inventory, targets []Target, read func(*r
 			if !r.s.IsComplete() {
 				r.out.Unread = cmp.Or(r.out.Unread, problem.Message)
 			}
-			if isExcused := t.Optional && problem.Cause.IsLimit(); !r.s.IsComplete() && !isExcused {
+			if !r.s.IsComplete() && !t.Optional {
 				s.Miss(t.Node, (*ask.Error)(&problem))
 			} else {
 				s.Note(t.Node, (*ask.Error)(&problem))

@@ -1,10 +1,13 @@
 package guests
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
@@ -31,6 +34,65 @@ func TestGuestsWithoutAMatchingMountAreOnlyCounted(t *testing.T) {
 	r := harness.MustCall[*facts.Result](t, env, "inspect_machine", `{"topic":"mounts","name":"nfs"}`)
 	if len(r.Machines) != 3 || !slices.Contains(r.Notes, "Nothing was found in 17 running guests.") {
 		t.Errorf("%s %v", r.InShort, r.Notes)
+	}
+}
+
+// guestCommands returns the commands that a call sends only for the sake of guests.
+func guestCommands(t *testing.T, topic string) (ids []string) {
+	sent := func(subject string) map[string]int {
+		env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{})
+		harness.MustCall[*facts.Result](t, env, "inspect_machine", fmt.Sprintf(`{"topic":%q,"subject":%q}`, topic, subject))
+		return harness.CommandCounts(t, env)
+	}
+	forNodes := sent("node/*")
+	for id := range sent("") {
+		if forNodes[id] == 0 {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+func TestASilentGuestIsNamedButOnlyNodesDecideCompleteness(t *testing.T) {
+	t.Parallel()
+	for topic, name := range map[string]string{"packages": "chrony", "mounts": ""} {
+		args := fmt.Sprintf(`{"topic":%q,"name":%q}`, topic, name)
+		env := asktest.Replay(t, fixtures.HomelabOnline(), harness.WithFault(harness.TimedOut, "pve3", guestCommands(t, topic)...))
+		r := harness.MustCall[*facts.Result](t, env, "inspect_machine", args)
+		isNamed := slices.ContainsFunc(r.Machines, func(m facts.Machine) bool { return m.Subject == "guest/118" && m.Unread != "" })
+		if !r.Complete || !isNamed {
+			t.Errorf("%s: complete %t, named %t: %s", topic, r.Complete, isNamed, r.InShort)
+		}
+		env = asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+		if harness.MustCall[*facts.Result](t, env, "inspect_machine", args).Complete {
+			t.Errorf("%s: complete although pve3 is offline", topic)
+		}
+	}
+}
+
+func TestGuestsDoNotCrowdOutTheRowsOfNodes(t *testing.T) {
+	t.Parallel()
+	const libraries = 60
+	inGuests := guestCommands(t, "packages")
+	install := func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+		var list strings.Builder
+		for i := range libraries {
+			list.WriteString(strings.NewReplacer("chrony", fmt.Sprint("libextra", i), "curl", fmt.Sprint("libextra", i)).Replace(string(a.Stdout)))
+		}
+		if c.ID() == "package-states" || slices.Contains(inGuests, c.ID()) && strings.Contains(c.ID(), "package") {
+			a.Stdout = []byte(list.String())
+		}
+		return a
+	}
+	env := asktest.Replay(t, fixtures.HomelabOnline(), fixtures.Options{Spoil: install})
+	r := harness.MustCall[*facts.Result](t, env, "inspect_machine", `{"topic":"packages","name":"libextra"}`)
+	for _, node := range r.Machines[:3] {
+		if len(node.Packages) != libraries {
+			t.Errorf("%s has %d rows", node.Name, len(node.Packages))
+		}
+	}
+	if !slices.ContainsFunc(r.Machines, func(m facts.Machine) bool { return m.IsGuest && m.MorePackages > 0 }) {
+		t.Errorf("no guest was shortened in %d bytes: %s", harness.EncodedSize(t, r), r.InShort)
 	}
 }
 
