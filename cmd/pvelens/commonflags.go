@@ -50,6 +50,7 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 		_ = flags.MarkHidden("format")
 	}
 	habit("all", "a", func(string) error { return nil }) // what has stopped is always listed
+	habit("no-stream", "", func(string) error { return nil })
 	habit("wide", "", func(string) error { return a.setOutput("wide") })
 	switch {
 	case flags.Lookup("watch") != nil:

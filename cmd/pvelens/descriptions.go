@@ -29,12 +29,12 @@ var descriptions = map[string]string{
 		"NAME is a guest, node, stack, container, service, storage, job, :PORT, address or URL. -o wide shows every step.",
 	"logs": "Sums up the journal, syslog and container output, with errors first. --raw prints the tail as it is.\n\n" +
 		"NAME is a guest, node, stack, container, service, GUEST/SERVICE, URL or a task's UPID. Logs are off until you allow them in the profile.",
-	"overview":   "Describes the whole inventory and its dependencies. With a name, shows what that depends on, and the impact if you stop it.",
+	"overview":   "Describes the whole inventory and its dependencies (deps). With a name, shows what that depends on, and the impact if you stop it.",
 	"services":   "Lists the applications that run on nodes and in guests, with their ports and web links. Failed ones come first.",
 	"ports":      "Lists the open ports, what is listening on each, and whether it is exposed to the LAN.\n\nA number is a port; for a VMID, use --guest.",
-	"containers": "Lists Docker and Podman containers with their state, health, image and ports.\n\nNAME is a guest, node, stack or host, or text to search for.",
+	"containers": "Lists Docker and Podman containers with their state, health, restarts, uptime, image and ports.\n\nNAME is a guest, node, stack or host, or text to search for.",
 	"compose":    "Shows stacks and containers as Compose YAML, with volumes but without environments and commands.",
-	"backups": "Shows each guest's last backup by vzdump or PBS, the last two weeks, and how many copies you could restore from.\n\n" +
+	"backups": "Shows each guest's last backup by vzdump or PBS, the last two weeks, which failed or are missing, and how many copies you could restore from.\n\n" +
 		"Exits with 1 if a backup needs attention. `pvelens list-backups` lists the archives, and `pvelens settings backup_jobs` the schedules.",
 	"disks": "Shows the health of drives (SMART, SSD wear, temperature), ZFS pools and their scrubs, RAID, LVM and Ceph, worst first. It wakes no disk.",
 	"updates": "Shows outdated images with the commands that upgrade them, APT's updates and security patches, and new kernels that need a reboot.\n\n" +
@@ -51,8 +51,8 @@ var descriptions = map[string]string{
 	"capacity":  "Shows each node's resources: CPU load, free memory (RAM), swap, ZFS cache (ARC), temperatures and fans, and how much is assigned to guests.",
 	"cluster":   "Shows quorum, votes, high availability and replication, and whether the cluster survives the loss of a node.",
 	"pbs":       "Shows the datastores of each Proxmox Backup Server, and its jobs to verify, prune, sync and collect garbage.",
-	"sites":     "Lists the URLs and domains of your reverse proxies, and where each leads. If probes are allowed, adds its state and when its TLS (SSL) certificate expires.",
-	"addresses": "Lists the IP and MAC addresses in use with their owners, including DHCP leases, and points out duplicates and conflicts.",
+	"sites":     "Lists the URLs and domains of your reverse proxies, and where each leads. If probes are allowed, adds whether it is up or down, and when its TLS (SSL) certificate expires.",
+	"addresses": "Lists the used IP and MAC addresses with their owners, including DHCP leases, and points out duplicates and conflicts.",
 	"timers":    "Lists the scheduled jobs of systemd and cron, without their arguments, on one machine or on all.",
 	"packages":  "Shows which version of a package is installed with APT or apk, on one machine or on all.\n\nWith -o json and no machine, what the nodes have is not looked for in guests unless you add --all.",
 	"mounts":    "Lists filesystems, bind mounts and NFS or SMB shares, on one machine or on all.\n\nWith -o json and no machine, what the nodes have is not looked for in guests unless you add --all.",
@@ -73,13 +73,13 @@ var descriptions = map[string]string{
 var topicTitles = map[string]string{
 	"guests":            "Any option of all guests",
 	"storages":          "How storages are defined, and what uses them",
-	"backup_jobs":       "Schedules and retention of backup jobs",
-	"datacenter":        "Datacenter options, and the next VMID",
+	"backup_jobs":       "Schedules of the next backups, and retention of each job",
+	"datacenter":        "Datacenter options",
 	"nodes":             "Options of nodes, such as Wake-on-LAN",
 	"access":            "Users, groups, roles, API tokens and permissions",
 	"realms":            "Login realms, such as LDAP and OpenID",
 	"repositories":      "APT repositories",
-	"notifications":     "Where Proxmox VE sends mail and other notifications",
+	"notifications":     "Targets of mail and other notifications",
 	"replication":       "Replication jobs",
 	"ha":                "What high availability manages, and its rules",
 	"certificates":      "The nodes' TLS certificates, their expiry, and ACME",
@@ -99,4 +99,15 @@ var topicTitles = map[string]string{
 	"docker_disk":  "Sizes of Docker's images, volumes and build cache",
 	"mount_owners": "Owner and mode of what containers mount",
 	"directories":  "The largest directories, like du; slow, and wakes disks",
+}
+
+// keyTitles describe, for each topic, the settings that answer an everyday question.
+var keyTitles = map[string]map[string]string{
+	"datacenter": {"next-free-vmid": "The next free VMID (ID)"},
+	"guests": {
+		"mac":    "MAC addresses of guests",
+		"ip":     "Static addresses of guests, or DHCP",
+		"vlan":   "VLANs of guests",
+		"onboot": "Autostart of guests at boot",
+	},
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -11,25 +10,26 @@ import (
 	"pvelens/tools/show"
 )
 
-// foreignCommands translates the commands of Docker and Proxmox VE. The first match counts.
+// foreignCommands translates the commands of other programs. Each applies to the result of those before it.
 var foreignCommands = []struct{ theirs, ours string }{
 	{"docker compose", "compose"}, {"docker-compose", "compose"}, {"docker container", "docker"},
 	{"compose ls", "stacks"}, {"compose list", "stacks"}, {"compose ps", "containers"}, {"compose config", "compose"},
-	{"docker stats", "list-workloads"}, {"docker images", "containers"}, {"docker image ls", "containers"},
+	{"compose logs", "logs"}, {"compose top", "top"}, {"docker logs", "logs"}, {"docker images", "containers"}, {"docker image ls", "containers"},
+	{"docker stats", "top containers"}, {"top containers", "list-workloads --name container/* --by cpu"}, {"top guests", "top"}, {"top nodes", "nodes"},
 	{"docker system df", "list-workloads --topic docker_disk"}, {"docker volume ls", "list-workloads --topic docker_disk"},
 	{"docker network ls", "settings docker_networks"}, {"docker info", "settings docker_daemon"},
 	{"qm config", "get-guest-config"}, {"pct config", "get-guest-config"}, {"qm", "vms"}, {"pct", "lxc"}, {"ps", "containers"},
-	{"ip ls", "addresses"}, {"ip list", "addresses"}, {"services failed", "services --failed"},
+	{"ip ls", "addresses"}, {"ip list", "addresses"}, {"ip a", "addresses"}, {"systemctl", "services"}, {"services failed", "services --failed"},
+	{"cluster status", "cluster"}, {"packages list", "packages"},
 }
 
-var (
-	listVerbs = []string{"ls", "list", "ps", "get", "all"}
-	showVerbs = []string{"show", "describe", "inspect", "info", "view", "status"}
-	// namePrefixes says which thing `show NOUN NAME` means, if several have that name.
-	namePrefixes = map[string]string{
-		"guests": "", "vms": "", "lxc": "", "sites": "", "services": "", "nodes": "node/", "stacks": "stack/", "containers": "container/", "storage": "storage/",
-	}
-)
+func isListVerb(word string) bool {
+	return slices.Contains([]string{"ls", "list", "ps", "get", "all"}, word)
+}
+
+func isShowVerb(word string) bool {
+	return slices.Contains([]string{"show", "describe", "inspect", "info", "view", "status"}, word)
+}
 
 // withoutHabits rewrites what users of other programs type, such as `docker ps` and `get nodes`.
 func (a *app) withoutHabits(root *cobra.Command, args []string) []string {
@@ -42,13 +42,18 @@ func (a *app) withoutHabits(root *cobra.Command, args []string) []string {
 	if slices.Equal(words, translated) {
 		return args
 	}
+	typed := subcommandNamed(root, words[0])
 	asksForHelp := slices.Contains(rest, "--help") || slices.Contains(rest, "-h")
-	if c := subcommandNamed(root, words[0]); c != nil && len(words) > 1 && !slices.Contains(ownSearch, c.Name()) && kindsOf(c) != nil && !asksForHelp {
+	if isLookup(typed) && len(words) > 1 && !needsName(typed) && !asksForHelp {
 		a.readCommonFlags(args)
 		_, _ = a.answer(root.Context(), *tools.Named(tools.All(), "list_nodes")) // the command itself reports a failure
 		if slices.Contains(a.seen(root), words[1]) {                             // a guest may be called ps
 			return args
 		}
+		if len(rest) == 0 && slices.Equal(translated, []string{"logs"}) { // `docker logs` alone is a search
+			return args
+		}
+		a.ignoresFindings = traitsOf(typed).anyText
 	}
 	return slices.Concat(flags, translated, rest)
 }
@@ -57,15 +62,19 @@ func (a *app) withoutHabits(root *cobra.Command, args []string) []string {
 func splitCommandLine(root *cobra.Command, args []string) (flags, words, rest []string) {
 	for ; len(args) > 0; args = args[1:] {
 		name, _, hasValue := strings.Cut(args[0], "=")
-		switch flag := root.PersistentFlags().Lookup(show.Either(name == "-o", "output", strings.TrimPrefix(name, "--"))); {
+		flag := root.PersistentFlags().Lookup(show.Either(name == "-o", "output", strings.TrimPrefix(name, "--")))
+		switch {
 		case !strings.HasPrefix(name, "-"):
 			words = append(words, args[0])
-		case flag != nil && (hasValue || flag.NoOptDefVal != ""):
-			flags = append(flags, args[0])
-		case flag != nil && len(args) > 1:
-			flags, args = append(flags, args[:2]...), args[1:]
-		default:
+		case flag == nil:
 			return flags, words, args
+		case hasValue, flag.NoOptDefVal != "":
+			flags = append(flags, args[0])
+		case len(args) == 1: // its value is missing
+			return flags, words, args
+		default:
+			flags = append(flags, args[:2]...)
+			args = args[1:]
 		}
 	}
 	return flags, words, nil
@@ -73,54 +82,59 @@ func splitCommandLine(root *cobra.Command, args []string) (flags, words, rest []
 
 func translate(root *cobra.Command, words []string) []string {
 	for _, foreign := range foreignCommands {
-		if theirs := strings.Fields(foreign.theirs); len(words) >= len(theirs) && slices.Equal(words[:len(theirs)], theirs) {
+		theirs := strings.Fields(foreign.theirs)
+		if len(words) >= len(theirs) && slices.Equal(words[:len(theirs)], theirs) {
 			words = append(strings.Fields(foreign.ours), words[len(theirs):]...)
 		}
 	}
-	if len(words) == 0 {
+	switch {
+	case len(words) == 0:
 		return nil
-	}
-	first, second, rest := words[0], "", []string(nil)
-	if len(words) > 1 {
-		second, rest = words[1], words[2:]
-	}
-	c, next := inAnyNumber(root, first), inAnyNumber(root, second)
-	switch {
-	case isLookup(next) && (slices.Contains(listVerbs, first) || slices.Contains(showVerbs, first) && len(rest) > 0):
-		c, second = next, first
-	case slices.Contains(listVerbs, first) && (second == "" || slices.Contains(listVerbs, second)):
+	case len(show.Only(words, isListVerb)) == len(words):
 		return []string{"guests"}
-	case c == nil:
+	case len(words) > 1:
+		words = withoutVerb(root, words)
+	}
+	c := inAnyNumber(root, words[0])
+	if c == nil || c.HasAlias(words[0]) {
 		return words
-	case !isLookup(c) || slices.Contains(ownSearch, c.Name()):
-		return append([]string{spelled(c, first)}, words[1:]...)
 	}
-	prefix, isThing := namePrefixes[c.Name()]
-	_, isNextThing := namePrefixes[cmp.Or(next, c).Name()] // as in `containers vm 110`
+	return append([]string{c.Name()}, words[1:]...)
+}
+
+// withoutVerb rewrites VERB NOUN and NOUN VERB at the start of two or more words.
+func withoutVerb(root *cobra.Command, words []string) []string {
+	first := inAnyNumber(root, words[0])
+	second := inAnyNumber(root, words[1])
+	rest := words[2:]
 	switch {
-	case slices.Contains(showVerbs, second) && isThing && len(rest) == 1:
-		return []string{"show", show.If(!strings.Contains(rest[0], "/"), prefix) + rest[0]}
-	case slices.Contains(listVerbs, second) && (c == next || c.Name() != "packages" || second == "list"),
-		slices.Contains(showVerbs, second) && (c == next || second == "show" || second == "status" && c.Name() == "cluster"):
-		return append([]string{c.Name()}, rest...)
-	case (isThing || c.Name() == "compose") && isLookup(next) && !isNextThing && len(rest) > 0: // docker logs NAME
-		return append([]string{next.Name()}, rest...)
+	case isLookup(second) && isListVerb(words[0]):
+		return words[1:]
+	case isLookup(second) && isShowVerb(words[0]) && len(rest) > 0:
+		return showing(second, rest)
+	case !isLookup(first), needsName(first), traitsOf(first).manyTerms: // any word may be a name
+		return words
+	case isListVerb(words[1]):
+		return append([]string{first.Name()}, rest...)
+	case words[1] == "show":
+		return showing(first, rest)
+	case traitsOf(first).lists == "", len(rest) == 0:
+		return words
+	case isShowVerb(words[1]):
+		return showing(first, rest)
+	case isLookup(second) && traitsOf(second).lists == "": // `docker top NAME`, but not `containers vm 110`
+		return words[1:]
 	}
-	return append([]string{spelled(c, first)}, words[1:]...)
+	return words
 }
 
-// spelled keeps a word by which cobra finds a command.
-func spelled(c *cobra.Command, word string) string {
-	return show.Either(c.HasAlias(word), word, c.Name())
-}
-
-// isLookup reports whether a command only answers a question. c may be nil.
-func isLookup(c *cobra.Command) bool {
-	if c == nil {
-		return false
+// showing returns the command line that describes one of the things that c lists, or else that of c.
+func showing(c *cobra.Command, args []string) []string {
+	kind := traitsOf(c).lists
+	if kind != "" && len(args) == 1 {
+		return []string{"show", qualified(kind, args[0])}
 	}
-	_, ofTool := c.Annotations[positionals]
-	return ofTool
+	return append([]string{c.Name()}, args...)
 }
 
 func subcommandNamed(parent *cobra.Command, name string) *cobra.Command {
@@ -134,8 +148,10 @@ func subcommandNamed(parent *cobra.Command, name string) *cobra.Command {
 
 // inAnyNumber returns the command with a name, or else a lookup with its singular or plural, or nil.
 func inAnyNumber(root *cobra.Command, word string) *cobra.Command {
-	for i, name := range []string{word, commandName(word), word + "s", word + "es", strings.TrimSuffix(word, "s")} {
-		if c := subcommandNamed(root, name); c != nil && (i == 0 || isLookup(c)) {
+	for _, name := range []string{word, commandName(word), word + "s", word + "es", strings.TrimSuffix(word, "s")} {
+		c := subcommandNamed(root, name)
+		isExact := c != nil && name == word
+		if isExact || isLookup(c) {
 			return c
 		}
 	}

@@ -77,9 +77,9 @@ func (a *app) helpCommand(root *cobra.Command) *cobra.Command {
 		if len(found) == 0 {
 			return a.subcommand(c, rest)
 		}
-		for _, e := range found[:min(len(found), 8)] {
-			fmt.Fprintf(help.OutOrStdout(), "%s\n  %s\n", folded(e.title+":"), strings.Trim(a.lineOf(root, e, ""), "`"))
-		}
+		s := page{Terminal: a.screen()}
+		s.suggestions(show.Each(found[:min(len(found), 8)], func(e entry) suggestion { return a.lineOf(e, "") }))
+		fmt.Fprint(help.OutOrStdout(), s.String())
 		return nil
 	}
 	c.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {

@@ -2,13 +2,13 @@ package main
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"pvelens/tools"
 	"pvelens/tools/judge"
@@ -21,15 +21,17 @@ type rank int
 
 const (
 	loosely       rank = 10
+	asRareKey     rank = 24
 	inCheck       rank = 40
-	inDescription rank = 45
 	asKey         rank = 44
+	inDescription rank = 45
 	asValue       rank = 48
 	asTypo        rank = 55
 	inTitle       rank = 70
-	exactly       rank = 70 // or better
 	asChoice      rank = 75
 	asCommand     rank = 120
+
+	onSubject rank = 40 // is added for what the typed command is about
 )
 
 // An entry is a command line that an unknown word can lead to.
@@ -41,63 +43,99 @@ type entry struct {
 	names               []string
 	text                string
 	nameRank, titleRank rank
+	takesNoName         bool // although its command may
+}
+
+// isWhole reports whether an entry answers without further words.
+func (e entry) isWhole() bool {
+	at, _ := nameSlot(e.c)
+	return isLookup(e.c) && !needsName(e.c) && len(e.words) >= at
 }
 
 // entries lists the commands, their topics and other choices, the keys of settings, and the checks.
 func entries(root *cobra.Command) (all []entry) {
 	for _, c := range show.Only(root.Commands(), isListed) {
-		e := entry{c: c, title: c.Short, names: append([]string{c.Name()}, c.Aliases...), nameRank: asCommand}
-		isPlain := !isToolName(c) || descriptions[c.Name()] != ""
-		if isPlain {
-			if e.text = c.Long; isLookup(c) {
-				e.text, _, _ = strings.Cut(c.Long, "\n\n")
-			}
-			e.titleRank = show.Either(c.GroupID == "words" || isLookup(c), inTitle, asTypo)
+		at, _ := nameSlot(c)
+		names := slices.Concat([]string{c.Name()}, c.Aliases, strings.Fields(traitsOf(c).replaces))
+		e := entry{c: c, title: c.Short, names: names, nameRank: asCommand, takesNoName: at > 0}
+		switch {
+		case !isLookup(c):
+			e.nameRank = asChoice
+			e.titleRank = asTypo
+		case isToolName(c) && descriptions[c.Name()] == "": // an everyday command has its answer
+		default:
+			e.titleRank = show.Either(isToolName(c) || needsName(c), inTitle-1, inTitle)
+			e.text, _, _ = strings.Cut(c.Long, "\n\n")
 		}
 		all = append(all, e)
-		c.Flags().VisitAll(func(f *pflag.Flag) {
-			p := paramOf(c, f.Name)
-			if p == nil || !isPlain || !slices.Contains([]string{"topic", "by", "kind", "content", "health", "state"}, f.Name) || f.Changed {
-				return
-			}
-			for _, value := range p.Enum {
-				choice := entry{c: c, words: []string{"--" + f.Name, value}, title: c.Short, names: []string{value}, nameRank: asValue}
-				if at, _ := nameSlot(c); at == 1 {
-					choice.words = choice.words[1:]
-				}
-				if f.Name == "topic" {
-					choice.title, choice.nameRank, choice.titleRank = topicTitles[value], asChoice, inTitle
-				}
-				if choice.title != "" {
-					all = append(all, choice)
-				}
-			}
-		})
-	}
-	all = append(all, guestFields(subcommandNamed(root, "list-guests"))...)
-	settings, keys := subcommandNamed(root, "settings"), tools.SettingKeys()
-	for _, topic := range paramOf(settings, "topic").Enum {
-		for _, key := range slices.Compact(slices.Sorted(slices.Values(keys[topic]))) {
-			all = append(all, entry{c: settings, words: []string{topic, "--keys", key}, title: "Show this setting", names: []string{key}, nameRank: asKey})
+		if e.text != "" {
+			all = append(all, choices(c)...)
 		}
 	}
+	all = slices.Concat(all, guestFields(subcommandNamed(root, "list-guests")), settingKeys(subcommandNamed(root, "settings")))
 	for _, check := range scan.Checks() {
 		rules := show.Each(check.Codes, func(code string) string { return code + " " + judge.RuleOf(code).Detection })
 		all = append(all, entry{
-			c: subcommandNamed(root, "checks"), words: []string{check.ID}, title: check.Title,
+			c: subcommandNamed(root, "checks"), words: []string{check.ID}, title: check.Title, takesNoName: true,
 			names: append([]string{check.ID}, check.Codes...), text: strings.Join(rules, " "), nameRank: inDescription, titleRank: inCheck,
 		})
 	}
 	return all
 }
 
-// guestFields has an entry for each field of a row of list-guests.
+// machineTopics are the topics of settings that take the name of a guest.
+var machineTopics = []string{"guests", "os", "dns", "docker_containers"}
+
+// choices has an entry for each topic of a command, and for each value of its main filters.
+func choices(c *cobra.Command) (all []entry) {
+	at, _ := nameSlot(c)
+	for _, flag := range []string{"topic", "by", "kind", "content", "health", "state"} {
+		p := paramOf(c, flag)
+		if p == nil || c.Flags().Changed(flag) {
+			continue
+		}
+		for _, value := range p.Enum {
+			e := entry{c: c, words: []string{"--" + flag, value}, title: c.Short, names: []string{value}, nameRank: asValue}
+			if flag == "topic" {
+				e = entry{c: c, words: e.words[at:], title: topicTitles[value], names: e.names, nameRank: asChoice, titleRank: inTitle}
+				e.takesNoName = at > 0 && !slices.Contains(machineTopics, value)
+			}
+			all = append(all, e)
+		}
+	}
+	return show.Only(all, func(e entry) bool { return e.title != "" })
+}
+
+// settingKeys has an entry for each key of each topic.
+func settingKeys(settings *cobra.Command) (all []entry) {
+	keys := tools.SettingKeys()
+	for _, topic := range paramOf(settings, "topic").Enum {
+		for _, key := range slices.Concat(slices.Sorted(maps.Keys(keyTitles[topic])), keys[topic]) {
+			e := entry{c: settings, words: []string{topic, "--keys", key}, title: "The setting " + key, names: []string{key}, nameRank: asKey}
+			e.takesNoName = !slices.Contains(machineTopics, topic)
+			if keyTitles[topic][key] != "" {
+				e.title = keyTitles[topic][key]
+				e.nameRank = inTitle
+				e.titleRank = inTitle
+			} else if e.takesNoName {
+				e.nameRank = asRareKey
+			}
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// guestFields has an entry for each field of a row of list-guests. Those with the same first word share one.
 func guestFields(list *cobra.Command) (all []entry) {
-	for _, field := range reflect.VisibleFields(reflect.TypeOf(tools.GuestList{}.Items).Elem()) {
-		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); len(name) > 1 {
+	fields := show.Each(reflect.VisibleFields(reflect.TypeOf(tools.GuestList{}.Items).Elem()), func(f reflect.StructField) string {
+		return strings.Split(f.Tag.Get("json"), ",")[0]
+	})
+	for word, group := range show.Groups(fields, func(field string) string { return strings.Split(field, "_")[0] }) {
+		if !slices.Contains([]string{"", "-", "vmid", "name", "last", "address"}, word) {
 			all = append(all, entry{
-				c: list, words: []string{"--fields", "vmid,name," + name}, title: "Show this for every guest",
-				names: []string{name, strings.NewReplacer("uptime_s", "uptime", "onboot", "autostart").Replace(name)}, nameRank: asTypo,
+				c: list, words: []string{"--fields", "vmid,name," + strings.Join(group, ",")}, title: "List guests with the column " + word,
+				names: append(group, word), nameRank: asTypo, takesNoName: true,
 			})
 		}
 	}
@@ -115,62 +153,103 @@ func terms(text string) []string {
 	})
 }
 
-// rank is 0 unless every part of a word such as free-ip fits.
+// titleWords joins "set up", and removes a placeholder.
+var titleWords = strings.NewReplacer(" up ", "up ", "NAME", "")
+
+// rank is 0 unless every part of a word such as free-ip or nextid fits.
 func (e entry) rank(word string) rank {
 	parts := terms(word)
-	if len(parts) > 0 && slices.ContainsFunc(e.names, func(name string) bool { return strings.Join(terms(name), "") == strings.Join(parts, "") }) {
+	isName := func(name string) bool { return strings.Join(terms(name), "") == strings.Join(parts, "") }
+	switch {
+	case len(parts) == 0, len(word) == 1:
+		return 0
+	case slices.ContainsFunc(e.names, isName):
 		return e.nameRank
-	}
-	if e.titleRank == 0 || len(parts) == 0 || len(parts) > 1 && e.titleRank == inCheck {
+	case e.titleRank == 0, len(parts) > 1 && e.titleRank == inCheck:
 		return 0
 	}
-	title, text := terms(strings.ReplaceAll(e.title, " up ", "up ")+" "+e.names[0]), terms(e.text)
+	title := terms(titleWords.Replace(e.title) + " " + e.names[0])
+	text := terms(e.text)
 	return slices.Min(show.Each(parts, func(part string) rank {
-		begins := func(term string) bool {
-			return len(part) >= 4 && strings.HasPrefix(term, part) || len(term) >= 6 && strings.HasPrefix(part, term)
+		begins := func(term string) bool { return len(part) >= 4 && strings.HasPrefix(term, part) }
+		isStem := func(term string) bool {
+			return len(term) >= 5 && len(part) <= len(term+"ing") && strings.HasPrefix(part, term)
 		}
+		isFirstHalf := func(term string) bool { return len(term) > 2 && slices.Contains(title, strings.TrimPrefix(part, term)) }
 		switch {
-		case slices.Contains(title, part):
+		case slices.Contains(title, part), slices.ContainsFunc(title, isFirstHalf):
 			return e.titleRank
-		case slices.Contains(text, part), slices.ContainsFunc(title, begins):
+		case slices.Contains(text, part), slices.ContainsFunc(title, begins), slices.ContainsFunc(slices.Concat(title, text), isStem):
 			return e.titleRank * 2 / 3
 		case slices.ContainsFunc(text, begins):
-			return e.titleRank / 2
+			return e.titleRank * 3 / 5
 		}
 		return 0
 	}))
 }
 
-// lookUp returns the entries that fit some words, the best first. Those of the command c come before their equals.
-func lookUp(c *cobra.Command, words []string, least rank) []entry {
-	type hit struct {
-		entry
-		rank rank
+// bonus prefers the typed command c and its subject: most where the entry's own words name that.
+func (e entry) bonus(c *cobra.Command) rank {
+	isAbout := func(text string) bool {
+		return slices.ContainsFunc(terms(traitsOf(c).subject), func(term string) bool { return slices.Contains(terms(text), term) })
 	}
+	switch {
+	case e.c == c, e.words != nil && isAbout(e.c.Name()+" "+e.words[0]):
+		return onSubject
+	case isAbout(e.title):
+		return onSubject * 3 / 4
+	}
+	return 0
+}
+
+type hit struct {
+	entry
+	rank rank
+}
+
+// lookUp returns the entries that fit some words nearly as well as the best, which comes first. c is the typed command.
+func lookUp(c *cobra.Command, words []string, least rank) (found []entry) {
 	all := entries(c.Root())
-	var commands []string
-	hits := show.Each(all, func(e entry) hit {
-		h := hit{entry: e}
+	var hits []hit
+	if !c.HasParent() && len(words) > 0 {
+		hits = mistyped(all, words[0])
+	}
+	for _, e := range all {
+		var sum rank
 		for _, word := range words {
-			h.rank += e.rank(word)
+			sum += e.rank(word)
 		}
-		if e.nameRank >= asChoice {
-			commands = append(commands, e.names...)
+		if sum < least {
+			continue
 		}
-		if e.c == c && h.rank > 0 {
-			h.rank += loosely
-		}
-		return h
-	})
-	if len(words) > 0 && !slices.ContainsFunc(all, func(e entry) bool { return e.rank(words[0]) >= inCheck }) {
-		near := show.Near(commandName(words[0]), commands)
-		for i, h := range hits {
-			if h.nameRank >= asChoice && slices.ContainsFunc(h.names, func(name string) bool { return slices.Contains(near, name) }) {
-				hits[i].rank += asTypo
-			}
+		isFarFetched := traitsOf(c).subject != "" && sum+e.bonus(c) < inDescription
+		if !isFarFetched {
+			hits = append(hits, hit{e, sum + e.bonus(c)})
 		}
 	}
 	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(b.rank, a.rank) })
-	least = max(least, hits[0].rank*11/20)
-	return show.Each(show.Only(hits, func(h hit) bool { return h.rank >= least }), func(h hit) entry { return h.entry })
+	for _, h := range hits {
+		hasSameTopic := func(e entry) bool {
+			return e.c == h.c && slices.Equal(e.words[:min(len(e.words), 1)], h.words[:min(len(h.words), 1)])
+		}
+		if h.rank >= hits[0].rank*13/20 && !slices.ContainsFunc(found, hasSameTopic) {
+			found = append(found, h.entry)
+		}
+	}
+	return found
+}
+
+// mistyped returns the commands and topics that are spelled nearly as a word, unless that means something itself.
+func mistyped(all []entry, word string) (hits []hit) {
+	if len(word) < 4 || slices.ContainsFunc(all, func(e entry) bool { return e.rank(word) >= inCheck }) {
+		return nil
+	}
+	commands := show.Only(all, func(e entry) bool { return e.nameRank >= asChoice })
+	near := show.Near(commandName(word), slices.Concat(show.Each(commands, func(e entry) []string { return e.names })...))
+	for _, e := range commands {
+		if slices.ContainsFunc(e.names, func(name string) bool { return slices.Contains(near, name) }) {
+			hits = append(hits, hit{e, asTypo})
+		}
+	}
+	return hits
 }

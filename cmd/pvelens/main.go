@@ -9,6 +9,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -100,6 +101,7 @@ type app struct {
 	output           string   // see setOutput
 	preface          string   // goes to standard error before a result
 	holdsEmptySearch bool     // see emptySearch
+	ignoresFindings  bool     // scripts know the command line as an empty search, which does not fail
 	lastEnv          atomic.Pointer[ask.Env]
 
 	flagCompletions []func() // see completeFlag
@@ -254,9 +256,14 @@ func (a *app) fail(err error) int {
 	if a.draws(a.err) && !a.json { // a person has no use for the code
 		s := page{Terminal: a.screen()}
 		s.say(0, "pvelens: "+show.If(e.Code == show.Refused, "refused: ")+spoken.Message+".")
+		m, hasSuggestions := errors.AsType[mistake](err)
+		if hasSuggestions {
+			spoken.Hint = m.remark
+		}
 		if spoken.Hint != "" {
 			s.say(2, s.Paint(show.Cyan, "→")+" "+spoken.Hint)
 		}
+		s.suggestions(m.meant)
 		fmt.Fprint(a.err, s.String())
 	} else {
 		fmt.Fprintf(a.err, "pvelens: %s\n", spoken.Error())

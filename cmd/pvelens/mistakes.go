@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -10,114 +9,41 @@ import (
 	"github.com/spf13/pflag"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/desktop"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
-
-// commandLine quotes a command for the profile in use.
-func (a *app) commandLine(words ...string) string {
-	words = append([]string{"pvelens"}, words...)
-	has := func(flag string) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return strings.HasPrefix(word+"=", flag+"=") })
-	}
-	switch {
-	case has("--profile"), has("--replay"), words[1] == "help":
-	case a.replay != "":
-		words = append(words, "--replay", a.replay)
-	case a.profile != "":
-		words = append(words, "--profile", a.profile)
-	}
-	return "`" + desktop.Current.Line(show.Each(words, func(word string) string {
-		if word != show.Clean(word) || strings.Contains(word, "`") || !desktop.Current.CanQuote(word) {
-			return "NAME"
-		}
-		return word
-	})...) + "`"
-}
-
-// retyped is the command line with other words in place of a flag or a word.
-func (a *app) retyped(old string, words ...string) string {
-	for i, arg := range a.args {
-		if name, value, hasValue := strings.Cut(arg, "="); name == old {
-			if hasValue {
-				words = append(words, value)
-			}
-			return a.commandLine(slices.Concat(a.args[:i], words, a.args[i+1:])...)
-		}
-	}
-	return strings.Join(words, " ")
-}
-
-func anyOf(lines []string) string {
-	last := len(lines) - 1
-	return show.Join(" or ", strings.Join(lines[:last], ", "), lines[last])
-}
-
-// lineOf returns an entry's command, about a name if it takes that. It is the command's help if more is needed.
-func (a *app) lineOf(c *cobra.Command, e entry, name string) string {
-	words := append([]string{e.c.Name()}, e.words...)
-	kinds := kindsOf(e.c)
-	at, _ := nameSlot(e.c)
-	isAboutMachines := at == 0 || len(e.words) > 0 && slices.Contains([]string{"guests", "os", "dns", "docker_containers"}, e.words[0])
-	isTaken := func() bool {
-		return slices.Contains(a.seen(c, kinds...), name) || a.seen(c) == nil && slices.Contains(kinds, userinput.KindGuest)
-	}
-	switch {
-	case name != "" && kinds != nil && isAboutMachines && isTaken():
-		words = slices.Insert(words, 1+at, name)
-	case needsName(e.c), !isLookup(e.c), at > len(e.words):
-		words = []string{"help", e.c.Name()}
-	}
-	return a.commandLine(words...)
-}
-
-// suggestions returns up to three commands for words that c does not know. One of them may be a name.
-func (a *app) suggestions(c *cobra.Command, words []string, least rank) (lines []string) {
-	name, seen := "", a.seen(c)
-	i := slices.IndexFunc(words, func(word string) bool { return slices.Contains(seen, word) })
-	if last := len(words) - 1; seen == nil && last > 0 && len(lookUp(c, words[last:], inCheck)) == 0 {
-		i = last
-	}
-	if i >= 0 {
-		name, words = words[i], slices.Delete(slices.Clone(words), i, i+1)
-	}
-	found := lookUp(c, words, least)
-	if at, _ := nameSlot(c); at == 1 && len(words) == 0 && slices.Contains(a.seen(c, userinput.KindGuest), name) {
-		found = []entry{{c: c, words: []string{"guests"}}}
-	}
-	if name == "" && len(found) > 1 { // only the best may lead to its help
-		found = append(found[:1], show.Only(found[1:], func(e entry) bool { return !needsName(e.c) })...)
-	}
-	for _, e := range found[:min(len(found), show.Either(name == "", 3, 2))] {
-		lines = show.AppendOnce(lines, a.lineOf(c, e, name))
-	}
-	if name != "" && seen != nil {
-		lines = show.AppendOnce(lines, a.commandLine("show", name))
-	}
-	return lines
-}
 
 // subcommand refuses words that are no command of c, and suggests one.
 func (a *app) subcommand(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	var meant []string
+	var meant []suggestion
 	if c.HasParent() {
 		near := show.Near(args[0], show.Each(c.Commands(), (*cobra.Command).Name))
-		meant = show.Each(near, func(name string) string { return a.retyped(args[0], name) })
+		meant = show.Each(near, func(name string) suggestion { return a.retyped(args[0], name) })
 	} else {
 		a.readCommonFlags(a.args)
-		meant = a.suggestions(c, slices.DeleteFunc(slices.Clone(args), func(word string) bool { return slices.Contains(listVerbs, word) }), loosely)
+		meant = a.suggestions(c, show.Only(a.withLaterName(c, args), func(word string) bool { return !isListVerb(word) && !isShowVerb(word) }), loosely)
 	}
 	return suggest(c, meant, "unknown command %q for %q", args[0], c.CommandPath())
 }
 
+// withLaterName adds a known name that follows the flag at which cobra has stopped.
+func (a *app) withLaterName(c *cobra.Command, args []string) []string {
+	seen := a.seen(c)
+	isName := func(word string) bool { return word != c.Name() && word != a.profile && slices.Contains(seen, word) }
+	i := slices.IndexFunc(a.args, isName)
+	if i < 0 || slices.ContainsFunc(args, isName) {
+		return args
+	}
+	return append(args, a.args[i])
+}
+
 // suggest is a mistake on the command line of c, with the commands that may have been meant.
-func suggest(c *cobra.Command, meant []string, format string, args ...any) error {
+func suggest(c *cobra.Command, meant []suggestion, format string, args ...any) error {
 	if len(meant) > 0 {
-		return usage(format, args...).WithHint("did you mean %s?", anyOf(meant))
+		return propose(usage(format, args...), "", meant...)
 	}
 	return usage(format, args...).WithHint("%s --help", c.CommandPath())
 }
@@ -132,15 +58,18 @@ func noWords(c *cobra.Command, args []string) error {
 
 // extraWord is the error for more arguments than a lookup takes.
 func (a *app) extraWord(c *cobra.Command, args []string, most int) error {
-	var meant []string
 	extra := args[most]
-	if _, err := userinput.Duration(extra); err == nil && c.Flags().Lookup("since") != nil {
-		meant = []string{a.retyped(extra, "--since", extra)}
-	} else if flag, value := choiceNamed(c, extra); flag != "" {
-		meant = []string{a.retyped(extra, "--"+flag+"="+value)}
-	} else if most == 1 && slices.Contains(ownSearch, c.Name()) && len(lookUp(c, args[1:], inDescription)) == 0 {
-		meant = []string{a.commandLine(c.Name(), args[0]+"/"+extra)}
-	} else {
+	_, durationErr := userinput.Duration(extra)
+	flag, value := choiceNamed(c, extra)
+	var meant []suggestion
+	switch {
+	case durationErr == nil && c.Flags().Lookup("since") != nil:
+		meant = append(meant, a.retyped(extra, "--since", extra))
+	case flag != "":
+		meant = append(meant, a.retyped(extra, "--"+flag+"="+value))
+	case most == 1 && traitsOf(c).resolvesNames && len(lookUp(c, args[1:], inDescription)) == 0:
+		meant = append(meant, a.commandLine(c.Name(), args[0]+"/"+extra))
+	default:
 		meant = a.suggestions(c, args, inDescription)
 	}
 	return suggest(c, meant, "%s takes %s; unexpected %q", c.Name(), show.Either(most == 0, "no arguments", "at most "+show.Many(most, "argument")), extra)
@@ -148,16 +77,22 @@ func (a *app) extraWord(c *cobra.Command, args []string, most int) error {
 
 // choiceNamed returns the flag of c that a word is the name or a value of, as in `vms running` and `tasks failed`.
 func choiceNamed(c *cobra.Command, text string) (flag, value string) {
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		switch p := paramOf(c, f.Name); {
-		case p == nil, flag != "", f.Changed:
+	for _, f := range flagsOf(c) {
+		p := paramOf(c, f.Name)
+		switch {
+		case p == nil, f.Changed:
 		case p.Type == "boolean" && f.Name == text:
-			flag, value = f.Name, "true"
+			return f.Name, "true"
 		case slices.Contains(p.Enum, choiceFor(*p, text)):
-			flag, value = f.Name, choiceFor(*p, text)
+			return f.Name, choiceFor(*p, text)
 		}
-	})
-	return flag, value
+	}
+	return "", ""
+}
+
+func flagsOf(c *cobra.Command) (flags []*pflag.Flag) {
+	c.Flags().VisitAll(func(f *pflag.Flag) { flags = append(flags, f) })
+	return flags
 }
 
 // flagSynonyms pairs flags that mean the same in different commands.
@@ -174,67 +109,101 @@ func (a *app) badFlag(c *cobra.Command, err error) error {
 	case !ok:
 		return suggest(c, nil, "%s", err)
 	}
-	name := unknown.GetSpecifiedName()
-	typed, value := "--"+name, ""
-	for i, arg := range a.args {
-		if joined, ok := strings.CutPrefix(arg, typed+"="); ok {
-			value = joined
-		} else if i > 0 && a.args[i-1] == typed && !strings.HasPrefix(arg, "-") {
-			value = arg
-		}
-	}
-	var flags, meant []string
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
-			flags = append(flags, f.Name)
-		}
-	})
-	near := show.Near(cmp.Or(flagSynonyms[name], commandName(name)), flags)
-	bare := append(strings.Fields(commandPath(c)), args...)
-	switch flag, choice := choiceNamed(c, name); {
-	case flag != "":
-		meant = []string{a.retyped(typed, "--"+strings.Replace(flag, "status", "state", 1), choice)}
-	case (name == "days" || name == "hours") && ask.Digits(value) && slices.Contains(flags, "since"):
-		meant = []string{a.commandLine(append(bare, "--since", value+name[:1])...)}
-	case slices.Contains(outputsOf(c), name):
-		meant = []string{a.retyped(typed, "-o", name)}
-	case near != nil && !isFlagOfALookup(c.Root(), name) || slices.Contains(flags, flagSynonyms[name]):
-		meant = show.Each(near, func(flag string) string { return a.retyped(typed, "--"+flag) })
-	case isLookup(c) || !c.HasParent():
-		meant = a.elsewhere(c, name, value, args)
+	flag := unknown.GetSpecifiedName()
+	meant := a.respelled(c, flag, args)
+	if len(meant) == 0 && isLookup(c) {
+		meant = a.elsewhere(c, flag, args)
 	}
 	return suggest(c, meant, "%s", err)
+}
+
+// valueOf returns what follows a flag on the command line, or "".
+func (a *app) valueOf(flag string) string {
+	typed := show.Either(len(flag) == 1, "-", "--") + flag
+	for i, arg := range a.args {
+		switch {
+		case strings.HasPrefix(arg, typed+"="):
+			return arg[len(typed)+1:]
+		case i > 0 && a.args[i-1] == typed && !strings.HasPrefix(arg, "-"):
+			return arg
+		}
+	}
+	return ""
+}
+
+// respelled suggests the flag of c that an unknown one stands for.
+func (a *app) respelled(c *cobra.Command, flag string, args []string) []suggestion {
+	typed := "--" + flag
+	value := a.valueOf(flag)
+	var usable []string
+	for _, f := range flagsOf(c) {
+		lacksValue := value == "" && f.NoOptDefVal == ""
+		if !f.Hidden && !lacksValue {
+			usable = append(usable, f.Name)
+		}
+	}
+	own, choice := choiceNamed(c, flag)
+	isPeriod := flag == "days" || flag == "hours"
+	switch {
+	case own != "":
+		return []suggestion{a.retyped(typed, "--"+strings.Replace(own, "status", "state", 1), choice)}
+	case isPeriod && ask.Digits(value) && slices.Contains(usable, "since"):
+		return []suggestion{a.commandLine(slices.Concat(strings.Fields(commandPath(c)), args, []string{"--since", value + flag[:1]})...)}
+	case slices.Contains(outputsOf(c), flag):
+		return []suggestion{a.retyped(typed, "-o", flag)}
+	case slices.Contains(usable, flagSynonyms[flag]):
+		return []suggestion{a.retyped(typed, "--"+flagSynonyms[flag])}
+	case isFlagOfALookup(c.Root(), flag): // and so no typo
+		return nil
+	}
+	return show.Each(show.Near(commandName(flag), usable), func(near string) suggestion { return a.retyped(typed, "--"+near) })
 }
 
 func isFlagOfALookup(root *cobra.Command, flag string) bool {
 	return slices.ContainsFunc(root.Commands(), func(c *cobra.Command) bool { return isLookup(c) && c.Flags().Lookup(flag) != nil })
 }
 
-// elsewhere suggests what has a flag that c lacks: a detailed form of c, or whatever the flag's name or value
-// leads to. The last suggestion is c without its flags.
-func (a *app) elsewhere(c *cobra.Command, flag, value string, args []string) (meant []string) {
-	bare := append([]string{c.Name()}, args...)
-	if own, choice := choiceNamed(c, value); own != "" {
-		return []string{a.commandLine(append(bare, strings.TrimSuffix("--"+own+"="+choice, "=true"))...)}
-	}
+// detailedForm returns the command that answers the question of c and has a flag, or nil.
+func detailedForm(c *cobra.Command, flag string) *cobra.Command {
 	tool, _ := toolOfCommand(c.Name())
 	for _, name := range []string{commandName(tool), "list-" + c.Name()} {
 		detailed := subcommandNamed(c.Root(), name)
-		if detailed != nil && paramOf(detailed, flag) != nil && len(args) <= len(strings.Fields(detailed.Annotations[positionals])) {
-			return []string{a.commandLine(show.Only(slices.Concat([]string{name}, args, []string{"--" + flag, value}), func(word string) bool { return word != "" })...)}
+		if detailed != nil && paramOf(detailed, flag) != nil {
+			return detailed
 		}
 	}
+	return nil
+}
+
+// elsewhere suggests what has a flag that c lacks: a detailed form of c, whatever the flag's name or value
+// leads to, or else c without its flags.
+func (a *app) elsewhere(c *cobra.Command, flag string, args []string) (meant []suggestion) {
+	value := a.valueOf(flag)
+	own, choice := choiceNamed(c, value)
+	detailed := detailedForm(c, flag)
+	isUnit := slices.Contains([]string{"u", "unit", "service", "c"}, flag) && traitsOf(c).resolvesNames
 	switch {
-	case needsName(c) && len(args) == 0 && value != "" && isFlagOfALookup(c.Root(), flag):
-		return []string{a.commandLine(c.Name(), value)}
-	case isFlagOfALookup(c.Root(), flag):
-		meant = a.suggestions(c, append([]string{value}, args...), exactly)
-	case len(flag) > 1:
-		meant = a.suggestions(c, append([]string{flag}, args...), asKey)
+	case own != "":
+		return []suggestion{a.titled(c, c.Name(), append(args, strings.TrimSuffix("--"+own+"="+choice, "=true"))...)}
+	case detailed != nil && len(args) <= len(strings.Fields(detailed.Annotations[positionals])):
+		return []suggestion{a.titled(c, detailed.Name(), slices.Concat(args, []string{"--" + flag}, strings.Fields(value))...)}
+	case isUnit && value != "":
+		return []suggestion{a.titled(c, c.Name(), strings.Join(append(args, value), "/"))}
+	case len(args) == 0 && needsName(c) && value != "" && len(a.withLaterName(c, args)) == 0:
+		args = []string{value}
+	case len(args) == 0 && kindsOf(c) != nil:
+		args = a.withLaterName(c, args)
 	}
-	meant = meant[:min(len(meant), 2)]
-	if at, _ := nameSlot(c); c.GroupID == "words" && (len(args) > 0 || at == 0 && !needsName(c)) {
-		meant = show.AppendOnce(meant, a.commandLine(bare...))
+	word := strings.TrimPrefix(flag, "no-")
+	if slices.Contains([]string{"sort", "by", "state", "status", "type", "name", "since", "limit"}, flag) { // which say nothing of the topic
+		word = value
+	}
+	if len(lookUp(c, []string{word}, inCheck)) > 0 {
+		meant = a.suggestions(c, append([]string{word}, args...), inCheck)
+	}
+	runsWithoutFlags := len(args) > 0 || entry{c: c}.isWhole()
+	if !isToolName(c) && runsWithoutFlags {
+		meant = including(meant[:min(len(meant), 2)], a.titled(c, c.Name(), args...))
 	}
 	return meant
 }

@@ -20,13 +20,11 @@ var kindFlags = map[userinput.Kind]string{
 	userinput.KindStack: "project", userinput.KindBackupServer: "server",
 }
 
-// ownSearch lists the commands that search every kind of name themselves.
-var ownSearch = []string{"show", "status", "why", "diagnose", "logs", "get-logs", "overview", "find"}
-
 // A namedCommand makes a command take every kind of name. The command gets its arguments as typed,
 // and only a name that it does not know is resolved.
 type namedCommand struct {
 	*app
+	traits
 	c   *cobra.Command
 	run func(*cobra.Command, []string) error
 	// at is the position of the name among the arguments, and slot the tool's argument there, or "".
@@ -40,19 +38,22 @@ type namedCommand struct {
 var nameFlags = []string{"node", "guest", "stack", "container"}
 
 func (a *app) takeNames(c *cobra.Command) {
-	n := namedCommand{app: a, c: c, run: c.RunE}
+	n := namedCommand{app: a, traits: traitsOf(c), c: c, run: c.RunE}
 	n.at, n.slot = nameSlot(c)
-	checkArgs, complete := c.Args, c.ValidArgsFunction
+	checkArgs := c.Args
 	c.Args = func(c *cobra.Command, args []string) error {
-		if c.Name() == "packages" || n.slot == "" && len(args) == 1 && c.Name() != "status" {
+		isOnlyAName := n.hasNoSlot() && len(args) == 1
+		if n.manyTerms || isOnlyAName {
 			return nil
 		}
 		return checkArgs(c, args)
 	}
+	complete := c.ValidArgsFunction
 	c.ValidArgsFunction = func(c *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
-		if kinds := kindsOf(c); len(args) == n.at && kinds != nil {
-			return a.completeNames(kinds...)(c, args, word)
-		} else if complete == nil {
+		switch {
+		case len(args) == n.at && kindsOf(c) != nil:
+			return a.completeNames(kindsOf(c)...)(c, args, word)
+		case complete == nil:
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		return complete(c, args, word)
@@ -77,39 +78,89 @@ func (a *app) takeNames(c *cobra.Command) {
 	}
 }
 
+func (n namedCommand) hasNoSlot() bool { return n.slot == "" && !n.resolvesNames }
+
+// given reports whether any of some flags is on the command line.
+func (n namedCommand) given(flags ...string) bool {
+	return slices.ContainsFunc(flags, n.c.Flags().Changed)
+}
+
+// withName returns the arguments with another name, or with none.
+func (n namedCommand) withName(args []string, name ...string) []string {
+	return slices.Concat(args[:n.at], name, args[n.at+1:])
+}
+
+// standsForName reports whether one of nameFlags was given, and is not to be passed to the tool.
+func (n namedCommand) standsForName(flag string, args []string) bool {
+	hasName := len(args) > n.at
+	switch {
+	case !n.given(flag), paramOf(n.c, flag) != nil:
+		return false
+	case slices.Contains(n.addedFlags, flag):
+		return true
+	case flag == "node": // which the tool takes only beside a guest
+		return n.slot == "guest" && !hasName && !n.given("guest", "vmid")
+	case flag != "guest":
+		return false
+	case n.given("stack", "container"):
+		return true
+	}
+	takesTwoNames := n.resolvesNames || n.searchFlag != ""
+	return takesTwoNames && hasName && args[n.at] != n.c.Flag(flag).Value.String()
+}
+
 // withNameFlags moves the values of nameFlags into the arguments, as GUEST/NAME if there are two.
 func (n namedCommand) withNameFlags(args []string) ([]string, error) {
-	flags, at := n.c.Flags(), min(n.at, len(args))
-	hasName, hasInner := len(args) > n.at, flags.Changed("stack") || flags.Changed("container")
-	takesTwo := slices.Contains(ownSearch, n.c.Name()) || n.c.Annotations[searchFlag] != ""
-	var path []string
-	for _, name := range nameFlags {
-		isLoneNode := name == "node" && n.slot == "guest" && !hasName && !flags.Changed("guest") && !flags.Changed("vmid")
-		isOuter := name == "guest" && (hasInner || hasName && args[at] != flags.Lookup(name).Value.String() && takesTwo)
-		if f := flags.Lookup(name); f.Changed && paramOf(n.c, name) == nil && (slices.Contains(n.addedFlags, name) || isLoneNode || isOuter) {
-			path, f.Changed = append(path, f.Value.String()), name == "stack"
-		}
-	}
-	switch {
-	case path == nil:
+	moved := show.Only(nameFlags, func(flag string) bool { return n.standsForName(flag, args) })
+	if len(moved) == 0 {
 		return args, nil
-	case hasName && hasInner:
-		path, args = slices.Insert(path, 0, args[at]), slices.Delete(args, at, at+1)
-	case hasName && slices.Contains(ownSearch, n.c.Name()):
-		path, args = append(path, args[at]), slices.Delete(args, at, at+1)
 	}
-	name := strings.Join(path, "/")
-	isText := slices.Contains([]string{"services", "list-services", "find"}, n.c.Name())
-	if flags.Changed("stack") && !flags.Changed("container") && slices.Contains(n.addedFlags, "stack") && !isText { // a guest may have its name
+	name := strings.Join(show.Each(moved, func(flag string) string { return n.c.Flag(flag).Value.String() }), "/")
+	switch {
+	case len(args) <= n.at:
+	case n.given("stack", "container"):
+		name = args[n.at] + "/" + name
+		args = n.withName(args)
+	case n.resolvesNames:
+		name += "/" + args[n.at]
+		args = n.withName(args)
+	}
+	for _, flag := range moved {
+		n.c.Flag(flag).Changed = false
+	}
+	if moved[len(moved)-1] == "stack" && !n.anyText { // a guest may have its name
 		chain, err := n.resolve("stack/" + name)
 		if err != nil {
 			return nil, err
 		}
-		if chain[0].Kind == userinput.KindStack {
-			name = "stack/" + chain[1].Argument + "/" + chain[0].Argument
-		}
+		name = selectorOf(chain)
 	}
-	return slices.Insert(args, at, name), nil
+	return slices.Insert(args, min(n.at, len(args)), name), nil
+}
+
+// selectorOf names the first of a chain so that nothing else of its name is meant.
+func selectorOf(chain []tools.Referent) string {
+	if isInsideMachine(chain[0].Kind) {
+		return string(chain[0].Kind) + "/" + chain[1].Argument + "/" + chain[0].Argument
+	}
+	return qualified(chain[0].Kind, chain[0].Argument)
+}
+
+// qualified puts its kind before a name that a guest of the same name would win.
+func qualified(kind userinput.Kind, name string) string {
+	needsKind := isInsideMachine(kind) || kind == userinput.KindNode || kind == userinput.KindStorage
+	if needsKind && !strings.Contains(name, "/") {
+		return string(kind) + "/" + name
+	}
+	return name
+}
+
+func isInsideMachine(kind userinput.Kind) bool {
+	return kind == userinput.KindStack || kind == userinput.KindContainer
+}
+
+func isMachine(kind userinput.Kind) bool {
+	return kind == userinput.KindGuest || kind == userinput.KindHost || kind == userinput.KindNode
 }
 
 func (n namedCommand) resolve(name string) ([]tools.Referent, error) {
@@ -121,38 +172,9 @@ func (n namedCommand) resolve(name string) ([]tools.Referent, error) {
 	return tools.Resolve(n.c.Context(), env, n.profile, name)
 }
 
-// nameSlot returns the first of a command's positional arguments that is not a topic.
-func nameSlot(c *cobra.Command) (at int, flag string) {
-	for i, flag := range strings.Fields(c.Annotations[positionals]) {
-		if flag != "topic" {
-			return i, flag
-		}
-	}
-	return 0, ""
-}
+func hasCode(err error, code show.Code) bool { return err != nil && ask.AsError(err).Code == code }
 
-// kindsOf returns the kinds of name for which a command has an answer.
-func kindsOf(c *cobra.Command) (kinds []userinput.Kind) {
-	_, slot := nameSlot(c)
-	takesAny := slices.Contains([]string{"subject", "text", "name", "stack", "project"}, slot) || slices.Contains(ownSearch, c.Name())
-	if takesAny || paramOf(c, "guest") != nil || listsOwn(c, userinput.KindGuest) || c.Name() == "ip" {
-		kinds = append(kinds, userinput.KindGuest, userinput.KindStack, userinput.KindContainer)
-	}
-	if takesAny || paramOf(c, "node") != nil || listsOwn(c, userinput.KindNode) {
-		kinds = append(kinds, userinput.KindNode)
-	}
-	if paramOf(c, "storage") != nil || c.Name() == "show" || c.Name() == "history" {
-		kinds = append(kinds, userinput.KindStorage)
-	}
-	return kinds
-}
-
-// listsOwn reports whether a command lists things of a kind, so that naming one leads to show.
-func listsOwn(c *cobra.Command, kind userinput.Kind) bool {
-	return kind == userinput.KindGuest && (c.Name() == "vms" || c.Name() == "lxc") || kind == userinput.KindNode && c.Name() == "nodes"
-}
-
-func isNotFound(err error) bool { return err != nil && ask.AsError(err).Code == show.NotFound }
+func isNotFound(err error) bool { return hasCode(err, show.NotFound) }
 
 // An emptySearch is the result of a search that found nothing, which has not been printed yet.
 type emptySearch struct{ result show.Tabler }
@@ -174,25 +196,43 @@ func (n namedCommand) answer(args []string) error {
 		return err
 	}
 	if len(args) <= n.at {
-		return n.missingName(n.run(n.c, args))
+		return n.answerForAll(args)
 	}
-	if n.c.Name() == "packages" && len(args) > 2 {
+	if n.manyTerms && len(args) > 2 {
 		args = []string{args[0], strings.Join(args[1:], ",")}
 	}
-	searchesItself := slices.Contains(ownSearch, n.c.Name())
-	if n.slot == "" && !searchesItself {
+	if n.hasNoSlot() {
 		return n.reinterpret(args, noWords(n.c, args))
 	}
-	switch err := n.run(n.c, args); {
-	case isNotFound(err) && searchesItself && n.c.Name() != "overview": // which knows fewer spellings
+	err := n.run(n.c, args)
+	switch {
+	case isNotFound(err) && n.resolvesNames && !n.fewSpellings:
 		return n.unknownName(args, err)
-	case isNotFound(err), n.wantsValue(args[n.at], err):
+	case isNotFound(err), hasCode(err, show.InvalidArgument) && n.hasWrongForm(args[n.at]):
 		return n.reinterpret(args, err)
-	case err == nil && n.slot == "port" && !n.json && slices.Contains(n.seen(n.c, userinput.KindGuest), args[0]):
-		_, err := fmt.Fprintf(n.err, "For the guest with that VMID, run %s.\n", n.commandLine("ports", "--guest", args[0]))
-		return err
-	default:
-		return n.ambiguousName(args, err)
+	case err == nil && n.slot == "port" && slices.Contains(n.seen(n.c, userinput.KindGuest), args[0]):
+		n.pointTo(suggestion{n.commandLine(n.c.Name(), "--guest", args[0]).line, "For the guest with that VMID"})
+	}
+	return n.ambiguousName(args, err)
+}
+
+func (n namedCommand) answerForAll(args []string) error {
+	err := n.run(n.c, args)
+	if err == nil && n.nodesOnly && !n.given("subject", "guest", "vmid", "node") {
+		n.pointTo(suggestion{n.commandLine(n.c.Name(), "GUEST").line, "Only the nodes were read. For a guest"})
+	}
+	if hasCode(err, show.InvalidArgument) {
+		return n.invalidArgument(err)
+	}
+	return err
+}
+
+// pointTo ends a screen with the commands for more.
+func (n namedCommand) pointTo(more ...suggestion) {
+	if !n.json && len(more) > 0 {
+		s := page{Terminal: n.screen()}
+		s.suggestions(more)
+		fmt.Fprint(n.out, "\n"+s.String())
 	}
 }
 
@@ -200,44 +240,67 @@ func (n namedCommand) answer(args []string) error {
 // and last for another kind of thing.
 func (n namedCommand) reinterpret(args []string, failure error) error {
 	var empty emptySearch
-	switch err := n.search(args); {
-	case errors.As(err, &empty), errors.Is(err, errNotTaken):
+	err := n.search(args)
+	switch {
+	case errors.As(err, &empty) && n.anyText:
+		return n.afterEmptySearch(args, empty.result)
+	case empty.result != nil, errors.Is(err, errNotTaken):
 	case !isNotFound(err):
 		return err
 	case len(args) == 1:
 		second := ask.AsError(err)
 		failure = ask.Errorf(show.NotFound, "%s, and %s", ask.AsError(failure).Message, second.Message).WithHint("%s", second.Hint)
 	}
-	if flag, value := choiceNamed(n.c, args[n.at]); flag != "" && len(args) == 1 {
+	flag, value := choiceNamed(n.c, args[n.at])
+	if flag != "" && len(args) == 1 {
 		return n.with(flag, value, nil)
 	}
 	chain, err := n.resolve(args[n.at])
-	// The search would have found a stack or a container, unless a flag excludes it.
-	wasSearched := []userinput.Kind{userinput.KindStack, userinput.KindContainer, userinput.KindService}
-	_, isContainers := empty.result.(*tools.ContainerList)
-	if err == nil && !(isContainers && slices.Contains(wasSearched, chain[0].Kind)) {
-		if err := n.about(chain, args); !isNotFound(err) || !errors.Is(err, errNotTaken) && len(args) > 1 {
-			return err
-		}
-	}
-	switch {
-	case isContainers:
-		return n.show(empty.result)
-	case err != nil && ask.AsError(err).Code == show.Ambiguous:
+	if hasCode(err, show.Ambiguous) {
 		return n.ambiguousName(args, err)
-	case err != nil:
+	}
+	if err != nil {
 		return n.unknownName(args, failure)
+	}
+	err = n.about(chain, args)
+	isAboutAnotherWord := len(args) > 1 && !errors.Is(err, errNotTaken)
+	switch {
+	case !isNotFound(err), isAboutAnotherWord:
+		return err
 	case len(args) > n.at+1:
 		return failure
 	}
 	return n.otherKind(chain, args, failure)
 }
 
-// wantsValue reports whether a name was refused for its form, as where a network or a port is expected.
-func (n namedCommand) wantsValue(name string, err error) bool {
-	isValue := n.slot == "network" && !strings.Contains(name, "/") || n.slot == "port" && !ask.Digits(name)
-	isValue = isValue || strings.HasPrefix(name, "stack/") // which is no spelling of a guest
-	return isValue && err != nil && ask.AsError(err).Code == show.InvalidArgument
+// afterEmptySearch tries the other meanings of a text that matched nothing. None of them makes the command fail.
+func (n namedCommand) afterEmptySearch(args []string, empty show.Tabler) error {
+	n.ignoresFindings = true
+	flag, value := choiceNamed(n.c, args[0])
+	if n.with(flag, value, nil) == nil {
+		return nil
+	}
+	chain, err := n.resolve(args[0])
+	if err != nil {
+		defer n.pointTo(n.suggestions(n.c, args, inDescription)...)
+		return n.show(empty)
+	}
+	wasSearched := isInsideMachine(chain[0].Kind) || chain[0].Kind == userinput.KindService
+	if !wasSearched && n.about(chain, args) == nil {
+		return nil
+	}
+	return n.show(empty)
+}
+
+// hasWrongForm reports whether a name cannot be what the command's argument is.
+func (n namedCommand) hasWrongForm(name string) bool {
+	switch {
+	case strings.HasPrefix(name, "stack/"): // which is no spelling of a guest
+		return true
+	case n.slot == "network":
+		return !strings.Contains(name, "/")
+	}
+	return n.slot == "port" && !ask.Digits(name)
 }
 
 var errNotTaken error = ask.Errorf(show.NotFound, "the command does not take such a name")
@@ -254,46 +317,49 @@ func (n namedCommand) with(flag, value string, args []string) error {
 
 // search takes the arguments for what selects rows. A number is a mistyped VMID instead.
 func (n namedCommand) search(args []string) error {
-	flag := n.c.Annotations[searchFlag]
-	if flag == "" || ask.Digits(args[0]) {
+	if n.searchFlag == "" || ask.Digits(args[0]) {
 		return errNotTaken
 	}
 	if len(args) == 2 { // the machine may come second
-		if err := n.run(n.c, []string{args[1], args[0]}); !isNotFound(err) || n.c.Name() != "packages" {
+		err := n.run(n.c, []string{args[1], args[0]})
+		if !isNotFound(err) || !n.manyTerms {
 			return err
 		}
 	}
 	n.holdsEmptySearch = true
 	defer func() { n.holdsEmptySearch = false }()
-	return n.with(flag, strings.Join(args, ","), nil)
+	return n.with(n.searchFlag, strings.Join(args, ","), nil)
 }
 
 // about runs the command for a thing, or else for the machine that it runs in. A guest never stands for its node.
 func (n namedCommand) about(chain []tools.Referent, args []string) error {
-	err, rest := errNotTaken, slices.Delete(slices.Clone(args), n.at, n.at+1)
-	for i, r := range chain {
-		flag := kindFlags[r.Kind]
-		isMachine := slices.Contains([]userinput.Kind{userinput.KindGuest, userinput.KindHost, userinput.KindNode}, r.Kind)
-		if n.preface = ""; i > 0 {
-			n.preface = describe(chain) + ". This is about all of " + r.Label + "."
-		}
-		switch {
-		case listsOwn(n.c, r.Kind):
-			detail, _, _ := n.c.Root().Find([]string{"show"})
-			detail.SetContext(n.c.Context())
-			err = detail.RunE(detail, []string{show.If(r.Kind == userinput.KindNode && !strings.Contains(r.Argument, "/"), "node/") + r.Argument})
-		case n.slot == "port" && !isMachine && len(chain) > 1:
-			err = n.with("name", r.Argument, rest)
-		case flag != n.slot && paramOf(n.c, flag) != nil:
-			err = n.with(flag, r.Argument, rest)
-		case isMachine && r.Argument != args[n.at] && n.slot != "" && slices.Contains(kindsOf(n.c), r.Kind):
-			err = n.run(n.c, slices.Insert(slices.Clone(rest), n.at, r.Argument))
-		}
-		if n.preface = ""; isMachine || !isNotFound(err) {
-			break
-		}
+	err := n.aboutFirst(chain, args)
+	if !isNotFound(err) || isMachine(chain[0].Kind) || len(chain) == 1 {
+		return err
 	}
-	return err
+	n.preface = fmt.Sprintf("%s. This is about all of %s. For the %s itself, run %s.",
+		describe(chain), chain[1].Label, chain[0].Kind, n.commandLine("show", args[n.at]))
+	defer func() { n.preface = "" }()
+	return n.aboutFirst(chain[1:], args)
+}
+
+func (n namedCommand) aboutFirst(chain []tools.Referent, args []string) error {
+	thing := chain[0]
+	flag := kindFlags[thing.Kind]
+	fitsSlot := n.slot != "" && isMachine(thing.Kind) && slices.Contains(kindsOf(n.c), thing.Kind)
+	switch {
+	case thing.Kind == n.showsOne:
+		detail := subcommandNamed(n.c.Root(), "show")
+		detail.SetContext(n.c.Context())
+		return detail.RunE(detail, []string{selectorOf(chain)})
+	case n.slot == "port" && !isMachine(thing.Kind) && len(chain) > 1:
+		return n.with("name", thing.Argument, n.withName(args))
+	case flag != n.slot && paramOf(n.c, flag) != nil:
+		return n.with(flag, thing.Argument, n.withName(args))
+	case fitsSlot && thing.Argument != args[n.at]:
+		return n.run(n.c, n.withName(args, thing.Argument))
+	}
+	return errNotTaken
 }
 
 // describe says what a name stands for, and where that is.

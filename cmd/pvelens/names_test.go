@@ -63,7 +63,11 @@ func TestEveryCommandTakesEveryKindOfName(t *testing.T) {
 func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 	t.Parallel()
 	for typed, plain := range map[string]string{
-		"docker ps -a":                  "containers",
+		"status ls":                     "status",
+		"mounts qbittorrent":            "show qbittorrent",
+		"network sonarr":                "show sonarr",
+		"guests --sort memory":          "guests --by memory",
+		"docker logs -f sonarr":         "logs sonarr",
 		"ps -f status=stopped":          "containers --state exited",
 		"containers pve2":               "containers --node pve2",
 		"containers stopped":            "containers --state exited",
@@ -91,6 +95,66 @@ func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 		code, got, errs := onDemo(t, typed)
 		if wantCode, want, _ := onDemo(t, plain); got != want || got == "" || code != wantCode {
 			t.Errorf("%s: exit status %d: %s%s\nwant %d: %s", typed, code, got, errs, wantCode, want)
+		}
+	}
+}
+
+func TestWhatWasAnEmptySearchStillSucceeds(t *testing.T) {
+	t.Parallel()
+	for typed, plain := range map[string]string{
+		"docker ps": "containers", "docker ps -a": "containers", "containers ls --json": "containers --json", "services failed": "services --failed",
+		"containers pve1": "containers --node pve1", "containers restarting": "containers --state restarting",
+	} {
+		code, got, errs := onDemo(t, typed)
+		plainCode, want, _ := onDemo(t, plain)
+		if code != exitOK || plainCode != exitFailed || got != want {
+			t.Errorf("%s: exit status %d: %s%s\n%s: %d: %s", typed, code, got, errs, plain, plainCode, want)
+		}
+	}
+}
+
+func TestScreensLeadOn(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"firewall": "\n  pvelens firewall GUEST", "mounts monitoring": "show monitoring", "docker networks": "\n  pvelens settings docker_networks",
+		"help vmid": "The next free VMID (ID):\n  pvelens settings datacenter --keys next-free-vmid", "reboot": "`pvelens updates",
+	} {
+		if _, out, errs := onDemo(t, line); !strings.Contains(out+strings.ReplaceAll(errs, "\n", " "), want) {
+			t.Errorf("%s lacks %q: %s%s", line, want, out, errs)
+		}
+	}
+}
+
+func TestTopContainersLeavesOutServices(t *testing.T) {
+	t.Parallel()
+	_, out, errs := onDemo(t, "top containers --json")
+	if !strings.Contains(out, "immich-server") || strings.Contains(out, "pveproxy") {
+		t.Error(out, errs)
+	}
+}
+
+func TestTheBestSuggestionComesFirst(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"guests --mac": "settings guests --keys mac", "ip --duplicates": "checks duplicate-addresses", "backups --next": "settings backup_jobs",
+		"nextid": "settings datacenter --keys next-free-vmid", "addresses --dhcp": "settings guests --keys ip", "certs": "sites",
+		"containers --privileged": "settings docker_containers --keys privileged", "mac unifi": "settings guests unifi --keys mac",
+		"zpool status": "disks", "search postgres": "find postgres", "logs -t sonarr": "logs sonarr", "logs 113 -u mosquitto": "logs 113/mosquitto",
+		"guests --sort uptime": "list-guests --fields vmid,name,uptime_s", "status backups": "backups",
+	} {
+		_, _, errs := onDemo(t, line)
+		if printedCommand.FindString(errs) != "`pvelens "+want+" --profile demo`" || strings.Contains(errs, "realms") || strings.Contains(errs, "help") {
+			t.Errorf("%s: want %s: %s", line, want, errs)
+		}
+		runPrinted(t, line, errs)
+	}
+}
+
+func TestTraitsNameLookups(t *testing.T) {
+	root := new(app).root()
+	for name := range commandTraits {
+		if !isLookup(subcommandNamed(root, name)) {
+			t.Error(name)
 		}
 	}
 }

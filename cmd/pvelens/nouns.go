@@ -13,28 +13,27 @@ import (
 type noun struct {
 	name, title string
 	aliases     []string
-	search      string // see searchFlag
 }
 
 var nouns = []noun{
 	{name: "nodes", title: "List nodes with their version and usage", aliases: []string{"node", "hosts"}},
-	{name: "containers", title: "List Docker and Podman containers", aliases: []string{"docker", "podman"}, search: "text"},
+	{name: "containers", title: "List Docker and Podman containers", aliases: []string{"docker", "podman"}},
 	{name: "compose", title: "Show stacks and containers as Compose YAML"},
 	{name: "storage", title: "List storages and their free space", aliases: []string{"storages", "df"}},
 	{name: "snapshots", title: "List the snapshots of each guest", aliases: []string{"snapshot"}},
 	{name: "tasks", title: "List recent Proxmox tasks and why they failed"},
-	{name: "timers", title: "List timers and cron jobs", aliases: []string{"crontab", "cron"}, search: "name"},
+	{name: "timers", title: "List timers and cron jobs", aliases: []string{"crontab", "cron"}},
 	{name: "ports", title: "Show what listens on a port"},
 	{name: "vms", title: "List virtual machines", aliases: []string{"vm"}},
 	{name: "lxc", title: "List LXC containers", aliases: []string{"lxcs", "cts"}},
 	{name: "addresses", title: "List known IP addresses and their owners", aliases: []string{"ips"}},
-	{name: "network", title: "Show interfaces, bridges, VLANs, routes and DNS servers", search: "name"},
-	{name: "firewall", title: "List the firewall rules of a node or guest, in order", search: "name"},
+	{name: "network", title: "Show interfaces, bridges, VLANs, routes and DNS servers"},
+	{name: "firewall", title: "List the firewall rules of a node or guest, in order"},
 	{name: "sites", title: "List web sites with their routes and certificates"},
-	{name: "mounts", title: "List the mounts of nodes and guests", search: "name"},
-	{name: "datasets", title: "List ZFS datasets with their usage and quotas", search: "name"},
-	{name: "devices", title: "List PCI and USB devices, and which guest has each", search: "name"},
-	{name: "packages", title: "Show the installed version of a package", search: "name"},
+	{name: "mounts", title: "List the mounts of nodes and guests"},
+	{name: "datasets", title: "List ZFS datasets with their usage and quotas"},
+	{name: "devices", title: "List PCI and USB devices, and which guest has each"},
+	{name: "packages", title: "Show the installed version of a package"},
 	{name: "settings", title: "Show the settings of Proxmox VE and Docker, by topic"},
 	{name: "cluster", title: "Show quorum, HA and replication"},
 	{name: "capacity", title: "Show each node's room, filesystems and temperatures", aliases: []string{"sensors", "temperatures"}},
@@ -70,7 +69,6 @@ func (a *app) nounCommand(n noun) *cobra.Command {
 	if c.Flags().Lookup("since") != nil {
 		_ = c.Flags().MarkHidden("hours") // only some commands have this older spelling
 	}
-	c.Annotations[searchFlag] = n.search
 	switch {
 	case n.name == "packages":
 		c.Use = "packages [MACHINE] [PACKAGE...]"

@@ -18,11 +18,8 @@ import (
 	"pvelens/tools/userinput"
 )
 
-// The annotations of a command that is made of a tool.
-const (
-	positionals = "positionals" // the flags that its arguments stand for
-	searchFlag  = "search"      // the flag that takes an argument which names no machine
-)
+// positionals annotates a command that is made of a tool with the flags that its arguments stand for.
+const positionals = "positionals"
 
 // toolCommand makes a command of a tool: its name with dashes, its arguments as
 // flags, and the ones that may stand alone as words.
@@ -96,7 +93,7 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 			}
 			raw[pos[i].Name] = choiceFor(pos[i], v)
 		}
-		a.attentionFails = c.GroupID == "words"
+		a.attentionFails = c.GroupID == "words" && !a.ignoresFindings
 		if a.prefersNodes(c, raw) {
 			raw["subject"] = "node/*"
 			if err := a.call(c.Context(), t, raw, string(a.format)); !isNotFound(err) {

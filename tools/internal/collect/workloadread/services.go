@@ -56,6 +56,10 @@ func (q Query) Usage(order func(a, b workloads.Workload) int) (r workloads.Repor
 	}
 	r.Omits.Guests = workloads.HasGuests(snapshot) || q.Place.Guest == nil && q.Place.Entry.Role != allowlist.Docker
 	running := workloads.Running(snapshot, containers)
+	if q.Name == "container/*" {
+		running = show.Only(running, workloads.Workload.IsContainer)
+		q.Name = ""
+	}
 	if r.Running, err = selected(q, "running service or container", running, workloadNames); err != nil {
 		return r, err
 	}

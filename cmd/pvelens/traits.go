@@ -1,0 +1,123 @@
+package main
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pvelens/tools/userinput"
+)
+
+// traits say how a lookup treats names and mistakes, beyond what its tool's arguments declare.
+type traits struct {
+	subject  string // words for what it is about; suggestions about the same come first
+	replaces string // programs whose names lead to it
+
+	lists     userinput.Kind // `COMMAND show NAME` describes one of these
+	showsOne  userinput.Kind // naming one of these leads to show
+	alsoTakes userinput.Kind // a kind for which it has no flag
+
+	resolvesNames bool   // it searches every kind of name itself
+	fewSpellings  bool   // but does not know every spelling
+	needsName     bool   // although its tool does not require one
+	searchFlag    string // takes an argument that names no machine
+	manyTerms     bool   // searchFlag takes several arguments
+	anyText       bool   // text that matches nothing is an empty result, and no error
+
+	nodesOnly   bool   // without a name, it reads no guest
+	forOthers   string // the command for a name that it cannot take, if not show
+	withoutName string // the command that helps to choose a name
+}
+
+var commandTraits = map[string]traits{
+	"show":     {resolvesNames: true, alsoTakes: userinput.KindStorage},
+	"status":   {resolvesNames: true},
+	"why":      {resolvesNames: true, replaces: "ping"},
+	"diagnose": {resolvesNames: true},
+	"logs":     {resolvesNames: true, replaces: "journalctl dmesg"},
+	"get-logs": {resolvesNames: true},
+	"overview": {resolvesNames: true, fewSpellings: true},
+	"find":     {resolvesNames: true, anyText: true, replaces: "grep which"},
+
+	"guests":     {subject: "guest", lists: userinput.KindGuest},
+	"vms":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
+	"lxc":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
+	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, replaces: "pveversion"},
+	"stacks":     {subject: "stack docker", lists: userinput.KindStack},
+	"compose":    {subject: "stack docker"},
+	"containers": {subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true},
+	"services":   {subject: "service", lists: userinput.KindService, anyText: true, replaces: "systemctl"},
+	"sites":      {subject: "site", lists: userinput.KindSite},
+	"storage":    {subject: "storage", lists: userinput.KindStorage, replaces: "pvesm"},
+	"ip":         {subject: "address", alsoTakes: userinput.KindGuest},
+	"addresses":  {subject: "address", replaces: "arp neigh"},
+	"backups":    {subject: "backup", replaces: "vzdump"},
+	"disks":      {subject: "disk", replaces: "lsblk smartctl zpool"},
+	"cluster":    {replaces: "pvecm ha-manager"},
+	"ports":      {replaces: "ss netstat"},
+	"history":    {alsoTakes: userinput.KindStorage},
+	"reboot":     {needsName: true, forOthers: "overview", withoutName: "updates"},
+
+	"timers":   {searchFlag: "name"},
+	"packages": {searchFlag: "name", manyTerms: true, replaces: "dpkg"},
+	"mounts":   {searchFlag: "name", showsOne: userinput.KindContainer},
+	"network":  {searchFlag: "name", showsOne: userinput.KindContainer, nodesOnly: true, replaces: "ifconfig"},
+	"firewall": {searchFlag: "name", nodesOnly: true},
+	"datasets": {searchFlag: "name", nodesOnly: true, replaces: "zfs"},
+	"devices":  {searchFlag: "name", nodesOnly: true, replaces: "lspci lsusb"},
+
+	"list-services":         {anyText: true},
+	"inspect-compose-stack": {needsName: true},
+	"plan-node-evacuation":  {needsName: true, forOthers: "overview"},
+}
+
+func traitsOf(c *cobra.Command) traits { return commandTraits[c.Name()] }
+
+// isLookup reports whether a command only answers a question. c may be nil.
+func isLookup(c *cobra.Command) bool {
+	if c == nil {
+		return false
+	}
+	_, ofTool := c.Annotations[positionals]
+	return ofTool
+}
+
+// nameSlot returns the first of a command's positional arguments that is not a topic.
+func nameSlot(c *cobra.Command) (at int, flag string) {
+	for i, flag := range strings.Fields(c.Annotations[positionals]) {
+		if flag != "topic" {
+			return i, flag
+		}
+	}
+	return 0, ""
+}
+
+// needsName reports whether a command can fail without a name. Its usage has no brackets around that.
+func needsName(c *cobra.Command) bool {
+	_, slot := nameSlot(c)
+	if p := paramOf(c, slot); p != nil && p.Required {
+		return !strings.HasPrefix(c.Use, c.Name()+" [")
+	}
+	return traitsOf(c).needsName
+}
+
+// kindsOf returns the kinds of name for which a command has an answer.
+func kindsOf(c *cobra.Command) (kinds []userinput.Kind) {
+	t := traitsOf(c)
+	_, slot := nameSlot(c)
+	takesAny := t.resolvesNames || slices.Contains([]string{"subject", "text", "name", "stack", "project"}, slot)
+	takes := func(kind userinput.Kind) bool {
+		return paramOf(c, kindFlags[kind]) != nil || kind == t.showsOne || kind == t.alsoTakes
+	}
+	if takesAny || takes(userinput.KindGuest) {
+		kinds = append(kinds, userinput.KindGuest, userinput.KindStack, userinput.KindContainer)
+	}
+	if takesAny || takes(userinput.KindNode) {
+		kinds = append(kinds, userinput.KindNode)
+	}
+	if takes(userinput.KindStorage) {
+		kinds = append(kinds, userinput.KindStorage)
+	}
+	return kinds
+}
