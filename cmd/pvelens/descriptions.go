@@ -47,7 +47,7 @@ var descriptions = map[string]string{
 	"find":      "Searches for where something runs: a name, VMID, tag, image, IP or MAC address, port, bridge, VLAN or device.",
 	"reboot": "Says whether a node is safe to restart or shut down for maintenance, what goes down with it, and what starts again.\n\n" +
 		"It only plans. For a guest, use `pvelens overview NAME`.",
-	"nodes":     "Lists the Proxmox hosts with their version, uptime, usage and number of guests.",
+	"nodes":     "Lists the Proxmox hosts with their version, uptime, CPU and memory usage, and number of guests.",
 	"capacity":  "Shows each node's resources: CPU load, free memory (RAM), swap, ZFS cache (ARC), temperatures and fans, and how much is assigned to guests.",
 	"cluster":   "Shows quorum, votes, high availability and replication, and whether the cluster survives the loss of a node.",
 	"pbs":       "Shows the datastores of each Proxmox Backup Server, and its jobs to verify, prune, sync and collect garbage.",
@@ -103,7 +103,8 @@ var topicTitles = map[string]string{
 
 // keyTitles describe, for each topic, the settings that answer an everyday question.
 var keyTitles = map[string]map[string]string{
-	"datacenter": {"next-free-vmid": "The next free VMID (ID)"},
+	"datacenter":        {"next-free-vmid": "The next free VMID (ID)"},
+	"docker_containers": {"ip_address": "IP of each container inside Docker", "mounts": "Volumes and folders that containers mount"},
 	"guests": {
 		"mac":    "MAC addresses of guests",
 		"ip":     "Static addresses of guests, or DHCP",

@@ -210,6 +210,7 @@ type hit struct {
 // lookUp returns the entries that fit some words nearly as well as the best, which comes first. c is the typed command.
 func lookUp(c *cobra.Command, words []string, least rank) (found []entry) {
 	all := entries(c.Root())
+	hasSubject := traitsOf(c).subject != ""
 	var hits []hit
 	if !c.HasParent() && len(words) > 0 {
 		hits = mistyped(all, words[0])
@@ -222,7 +223,10 @@ func lookUp(c *cobra.Command, words []string, least rank) (found []entry) {
 		if sum < least {
 			continue
 		}
-		isFarFetched := traitsOf(c).subject != "" && sum+e.bonus(c) < inDescription
+		if hasSubject { // `containers --networks` does not ask for the command network
+			sum = min(sum, asChoice)
+		}
+		isFarFetched := hasSubject && sum+e.bonus(c) < inDescription
 		if !isFarFetched {
 			hits = append(hits, hit{e, sum + e.bonus(c)})
 		}

@@ -67,12 +67,16 @@ func (n namedCommand) ambiguousName(args []string, err error) error {
 	return propose(err, "name one of them", n.titled(n.c, "show", first))
 }
 
-// invalidArgument adds a command to the error for an unknown order or a missing name.
+// invalidArgument adds a command to the error for an unknown order or state, or for a missing name.
 func (n namedCommand) invalidArgument(err error) error {
-	if n.given("by") && paramOf(n.c, "by") != nil {
-		order := n.c.Flag("by").Value.String()
-		if !slices.Contains(paramOf(n.c, "by").Enum, order) {
-			return propose(err, "", including(n.suggestions(n.c, []string{order}, asTypo), n.titled(n.c, n.c.Name()))...)
+	for _, flag := range []string{"by", "state", "status"} {
+		p := paramOf(n.c, flag)
+		if p == nil || !n.given(flag) {
+			continue
+		}
+		value := n.c.Flag(flag).Value.String()
+		if !slices.Contains(p.Enum, value) {
+			return propose(err, "", including(n.suggestions(n.c, []string{value}, asValue), n.titled(n.c, n.c.Name()))...)
 		}
 	}
 	hasAdvice := ask.AsError(err).Hint != "" && n.withoutName == ""

@@ -141,6 +141,9 @@ func TestTheBestSuggestionComesFirst(t *testing.T) {
 		"containers --privileged": "settings docker_containers --keys privileged", "mac unifi": "settings guests unifi --keys mac",
 		"zpool status": "disks", "search postgres": "find postgres", "logs -t sonarr": "logs sonarr", "logs 113 -u mosquitto": "logs 113/mosquitto",
 		"guests --sort uptime": "list-guests --fields vmid,name,uptime_s", "status backups": "backups",
+		"containers --state unhealthy": "containers --health unhealthy", "whois 192.168.1.23": "ip 192.168.1.23",
+		"containers --networks": "settings docker_networks", "containers --ip": "settings docker_containers --keys ip_address",
+		"containers --mounts": "settings docker_containers --keys mounts",
 	} {
 		_, _, errs := onDemo(t, line)
 		if printedCommand.FindString(errs) != "`pvelens "+want+" --profile demo`" || strings.Contains(errs, "realms") || strings.Contains(errs, "help") {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net"
 	"slices"
 	"strings"
 
@@ -129,6 +130,11 @@ func (a *app) splitName(c *cobra.Command, words []string) (name string, rest []s
 
 // suggestions returns up to three commands for words that c does not know. One of the words may be a name.
 func (a *app) suggestions(c *cobra.Command, words []string, least rank) (meant []suggestion) {
+	for _, word := range words {
+		if net.ParseIP(word) != nil {
+			return []suggestion{a.titled(c, "ip", word)}
+		}
+	}
 	name, words := a.splitName(c, words)
 	isKnown := slices.Contains(a.seen(c), name)
 	for _, e := range lookUp(c, words, least) {

@@ -54,6 +54,7 @@ var commandTraits = map[string]traits{
 	"addresses":  {subject: "address", replaces: "arp neigh"},
 	"backups":    {subject: "backup", replaces: "vzdump"},
 	"disks":      {subject: "disk", replaces: "lsblk smartctl zpool"},
+	"top":        {subject: "usage"},
 	"cluster":    {replaces: "pvecm ha-manager"},
 	"ports":      {replaces: "ss netstat"},
 	"history":    {alsoTakes: userinput.KindStorage},
