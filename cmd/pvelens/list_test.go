@@ -119,7 +119,7 @@ func TestListsSayWhatTheyShowAndOmit(t *testing.T) {
 		{"tasks --since 30d", "aptupdate pve3", "aptupdate -"},
 		{"addresses", "CT 105 (nextcloud)", " +1"},
 		{"containers", "Not searched (guest stopped): CT 115 (minecraft), VM 116 (windows11)", "guest_stopped"},
-		{"containers pve1", `no name, image, project or service contains "pve1"`, "sonarr"},
+		{"containers zzz", `no name, image, project or service contains "zzz"`, "sonarr"},
 		{"help tools", "Find a guest, container, image, address…", " +1"},
 	} {
 		_, out, errs := onDemo(t, tt.command)
