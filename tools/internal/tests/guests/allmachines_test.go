@@ -72,7 +72,7 @@ func TestASilentGuestIsNamedButOnlyNodesDecideCompleteness(t *testing.T) {
 
 func TestGuestsDoNotCrowdOutTheRowsOfNodes(t *testing.T) {
 	t.Parallel()
-	const libraries = 100
+	const libraries = 150
 	inGuests := guestCommands(t, "packages")
 	install := func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		var list strings.Builder
