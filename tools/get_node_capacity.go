@@ -34,7 +34,7 @@ func (l *CapacityList) Sentence() string {
 		return cmp.Compare(*b.MemoryForNewGuestsBytes, *a.MemoryForNewGuestsBytes)
 	})
 	left := show.Each(room, func(c judge.Capacity) string {
-		return show.ID(c.Node) + " " + show.Bytes(c.MemoryForNewGuestsBytes) + show.If(c.Maintenance, " (in maintenance)")
+		return show.ID(c.Node) + " " + show.Size(c.MemoryForNewGuestsBytes) + show.If(c.Maintenance, " (in maintenance)")
 	})
 	return l.Part("nodes") + "Memory for new guests: " + show.Join("; ", show.Few(left), show.If(len(unknown) > 0, "unknown on "+show.Few(unknown))) + "."
 }
@@ -74,19 +74,19 @@ func (l *CapacityList) nodeTables() (out []show.Table) {
 			}
 		}
 		load := show.Join(" ", show.Count(c.Load1, ""), show.Count(c.Load5, ""), show.Count(c.Load15, ""))
-		cores, memory := show.Count(c.CPUCount, "cores"), show.Bytes(c.MemoryTotalBytes)
+		cores, memory := show.Count(c.CPUCount, "cores"), show.Size(c.MemoryTotalBytes)
 		row("cpu", show.Percent(c.CPURatio), cores, show.Join(", ", named("load", load), show.Count(c.CPUTemperatureC, "°C")))
-		row("memory", show.Bytes(c.MemoryUsedBytes), memory, c.MemoryNote)
+		row("memory", show.Size(c.MemoryUsedBytes), memory, c.MemoryNote)
 		if c.ZFSCacheBytes != nil {
-			cache := "cache " + show.Bytes(c.ZFSCacheBytes) + ", minimum " + show.Bytes(c.ZFSCacheMinBytes)
-			row("  without ZFS cache", show.Bytes(c.MemoryUsedWithoutCacheBytes), memory, cache)
+			cache := "cache " + show.Size(c.ZFSCacheBytes) + ", minimum " + show.Size(c.ZFSCacheMinBytes)
+			row("  without ZFS cache", show.Size(c.MemoryUsedWithoutCacheBytes), memory, cache)
 		}
-		row("  for new guests", "", show.Bytes(c.MemoryForNewGuestsBytes), "")
-		row("swap", show.Bytes(c.SwapUsedBytes), show.Bytes(c.SwapTotalBytes), "")
-		row("rootfs", show.Bytes(c.RootfsUsedBytes), show.Bytes(c.RootfsTotalBytes), "")
+		row("  for new guests", "", show.Size(c.MemoryForNewGuestsBytes), "")
+		row("swap", show.Size(c.SwapUsedBytes), show.Size(c.SwapTotalBytes), "")
+		row("rootfs", show.Size(c.RootfsUsedBytes), show.Size(c.RootfsTotalBytes), "")
 		row("guests"+show.If(c.GuestsRunning != nil, " running"), show.Count(c.GuestsRunning, ""), fmt.Sprint(c.GuestsTotal-l.templates.on(c.NodeUse)), "")
 		row("configured cores", show.Count(c.ConfiguredCPUs, ""), cores, show.Count(c.CPUOvercommitRatio, "times"))
-		row("configured memory", show.Bytes(c.ConfiguredMemoryBytes), memory, show.Count(c.MemoryOvercommitRatio, "times"))
+		row("configured memory", show.Size(c.ConfiguredMemoryBytes), memory, show.Count(c.MemoryOvercommitRatio, "times"))
 		cpu, io, mem := show.Count(c.PressureCPU, ""), show.Count(c.PressureIO, ""), show.Count(c.PressureMem, "")
 		row("pressure", "", "", show.Join(" ", named("cpu", cpu), named("io", io), named("memory", mem)))
 		out = append(append(out, t), c.HardwareTables()...)

@@ -63,7 +63,7 @@ func (l *NodeList) cacheNote() string {
 	unreported := false
 	for _, n := range l.Items {
 		if n.ZFSCacheBytes != nil {
-			known = append(known, show.Bytes(n.ZFSCacheBytes)+" on "+n.Node)
+			known = append(known, show.Size(n.ZFSCacheBytes)+" on "+n.Node)
 		} else if n.MemoryUsedBytes != nil {
 			unreported = true
 		}

@@ -49,7 +49,7 @@ func storagesInShort(rows []estate.Storage) string {
 	use := "Usage is unknown."
 	if full != "" {
 		use = fmt.Sprintf("Fullest: %s, %s used. ", full, show.Percent(&used))
-		use += show.Either(free == "", "None is known to have free space.", fmt.Sprintf("Most free: %s, %s%s.", free, about, show.Bytes(&most)))
+		use += show.Either(free == "", "None is known to have free space.", fmt.Sprintf("Most free: %s, %s%s.", free, about, show.Size(&most)))
 	}
 	return show.Join(" ", show.If(len(out) > 0, "Inactive: "+show.SomeOf(out, "storage")+"."), use)
 }
@@ -88,9 +88,9 @@ func (l *StorageList) Tables() []show.Table {
 
 func freeSpace(s estate.Storage) string {
 	if s.AvailableAtMostBytes != nil {
-		return "≤" + show.Bytes(s.AvailableAtMostBytes)
+		return "≤" + show.Size(s.AvailableAtMostBytes)
 	}
-	return show.Bytes(s.AvailableBytes)
+	return show.Size(s.AvailableBytes)
 }
 
 type listStorageIn struct {

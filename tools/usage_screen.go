@@ -112,9 +112,9 @@ func (h *UsageHistory) spaceTables() (tables []show.Table) {
 		case user.SizeBytes == nil:
 			return "unknown"
 		case user.Nominal:
-			return "up to " + show.Bytes(user.SizeBytes)
+			return "up to " + show.Size(user.SizeBytes)
 		}
-		return show.Bytes(user.SizeBytes)
+		return show.Size(user.SizeBytes)
 	}
 	for _, subject := range subjects {
 		users := show.Only(h.Space, func(user estate.SpaceUser) bool { return user.Subject == subject })

@@ -49,7 +49,7 @@ func uptimeText(view timeline.View, urls []string) string {
 	case last.End.Equal(view.Now):
 		text += "; not watched since " + momentText(last.Start)
 	case view.Now.Sub(last.End) < 7*timeline.Day:
-		text += "; not watched for " + timeline.Lasted(last.End.Sub(last.Start)) + " from " + momentText(last.Start)
+		text += "; not watched for " + uptime.Length(last.End.Sub(last.Start)) + " from " + momentText(last.Start)
 	}
 	return text
 }

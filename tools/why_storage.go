@@ -98,7 +98,7 @@ func (l localStorage) concerns(c *scan.Cluster, f judge.Finding) bool {
 func (l localStorage) state(c *scan.Cluster) (rows []conclusion.Row, isKnown bool) {
 	storages := l.rows(c)
 	for _, st := range storages {
-		usage := show.If(st.UsedRatio != nil, show.Percent(st.UsedRatio)+" full, with "+show.Bytes(st.UsedBytes)+" used")
+		usage := show.If(st.UsedRatio != nil, show.Percent(st.UsedRatio)+" full, with "+show.Size(st.UsedBytes)+" used")
 		rows = append(rows, conclusion.Row{Label: "state", Text: show.Join(" on ", show.ID(st.Storage), st.Node) + ": " + show.Join(", ", st.State, usage, st.Reason)})
 	}
 	return rows, len(storages) > 0 && !slices.ContainsFunc(storages, func(st estate.Storage) bool { return st.Enabled && st.State != estate.StorageActive })

@@ -104,7 +104,7 @@ func (v *EvacView) moves(g EvacGuest) (steps []plannedStep) {
 	case g.Action == EvacHA && !g.Runs && g.OnRequest != "":
 		add(v.Node, "only if it must leave the node: "+g.Reason, "ha-manager", "migrate", HAID(g.Type, g.VMID), g.OnRequest)
 	case g.Action == EvacLive && g.CopyBytes != nil:
-		add(v.Node, "copies "+show.Bytes(g.CopyBytes)+" of local disks", program, "migrate", vmid, g.Target, "--online", "--with-local-disks")
+		add(v.Node, "copies "+show.Size(g.CopyBytes)+" of local disks", program, "migrate", vmid, g.Target, "--online", "--with-local-disks")
 	case g.Action == EvacLive:
 		add(v.Node, "", program, "migrate", vmid, g.Target, "--online")
 	case g.Action == EvacRestart:

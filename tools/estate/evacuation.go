@@ -259,7 +259,7 @@ func (s *EvacSummary) Count(guests []EvacGuest) {
 func Downs(guests []EvacGuest, off bool) []EvacDown {
 	out := []EvacDown{}
 	for _, g := range guests {
-		how, copied := "", show.If(g.CopyBytes != nil, ", plus the time to copy "+show.Bytes(g.CopyBytes))
+		how, copied := "", show.If(g.CopyBytes != nil, ", plus the time to copy "+show.Size(g.CopyBytes))
 		switch {
 		case !g.Runs:
 		case off:

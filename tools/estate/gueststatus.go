@@ -363,5 +363,5 @@ func InOut(a string, in *int64, b string, out *int64) string {
 	if in == nil || out == nil {
 		return ""
 	}
-	return a + show.Bytes(in) + b + show.Bytes(out)
+	return a + show.Size(in) + b + show.Size(out)
 }

@@ -346,7 +346,7 @@ func (k *keeping) excluded() {
 		}
 		seen[v.Key] = true
 		name := v.Key
-		if about := show.Join(", ", show.ID(v.Volume), show.Bytes(v.SizeBytes)); about != "" {
+		if about := show.Join(", ", show.ID(v.Volume), show.Size(v.SizeBytes)); about != "" {
 			name += " (" + about + ")"
 		}
 		evidence := append([]Evidence{fact(v.Key, v.Volume)}, measured("size_bytes", v.SizeBytes, "bytes")...)

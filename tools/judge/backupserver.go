@@ -287,7 +287,7 @@ func (c *serverCheck) usage(store estate.Datastore, row *DatastoreHealth) {
 	row.AvailableBytes = fs.Available
 	row.UsedRatio = estate.Ratio(fs.Used, new(*fs.Used+*fs.Available))
 	ratio := estate.ValueOr(row.UsedRatio, 0)
-	summary := " is " + show.Percent(&ratio) + " full (" + show.Bytes(fs.Available) + " free)"
+	summary := " is " + show.Percent(&ratio) + " full (" + show.Size(fs.Available) + " free)"
 	if inodes := estate.Ratio(fs.InodesUsed, fs.Inodes); inodes != nil && *inodes > ratio {
 		ratio = *inodes
 		summary = " has used " + show.Percent(inodes) + " of its inodes"

@@ -197,7 +197,7 @@ func (j Judge) oneContainer(c estate.Container) []*Finding {
 			predicate = "is running, but one of its processes was OOM-killed"
 		}
 		if c.MemoryLimit != nil {
-			predicate += " (limit " + show.Bytes(c.MemoryLimit) + ")"
+			predicate += " (limit " + show.Size(c.MemoryLimit) + ")"
 		}
 		var severity Severity
 		if c.Unwanted() {

@@ -134,7 +134,7 @@ func fullRootVolume(t *Target) *Finding {
 		// A full pool also leaves nothing available, but then the volume is below its quota.
 		atQuota := estate.ValueOr(fs.Available, slack) < slack && estate.ValueOr(fs.Used, 0) > *root.SizeBytes-slack
 		if path.Base(fs.Source) == name && atQuota {
-			return startBlocked(t, "cannot start: its root volume is full ("+show.Bytes(fs.Used)+")").ofSubject("").
+			return startBlocked(t, "cannot start: its root volume is full ("+show.Size(fs.Used)+")").ofSubject("").
 				remedy(Remedy{
 					Advice:   "Enlarge the volume and start the container.",
 					Commands: []Command{guestTool("resize", "rootfs", "+2G"), guestTool("start")},

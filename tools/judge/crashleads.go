@@ -230,15 +230,15 @@ func memoryClaims(t *Target) string {
 	}
 	var claims []string
 	if assigned > 0 {
-		claims = append(claims, "guests may use "+show.Bytes(&assigned))
+		claims = append(claims, "guests may use "+show.Size(&assigned))
 	}
 	if arc := arcLimit(proc); arc > 0 {
-		claims = append(claims, "the ZFS ARC may grow to "+show.Bytes(&arc))
+		claims = append(claims, "the ZFS ARC may grow to "+show.Size(&arc))
 	}
 	if claims == nil {
 		return ""
 	}
-	return "Of the node's " + show.Bytes(proc.Total) + ", " + strings.Join(claims, " and ") + "."
+	return "Of the node's " + show.Size(proc.Total) + ", " + strings.Join(claims, " and ") + "."
 }
 
 // arcLimit returns the size to which the ZFS ARC may grow, or 0 if it is not in use.

@@ -174,7 +174,7 @@ func (j Judge) evacFindings(v estate.EvacView, p EvacuationPlan) []*Finding {
 		}
 	}
 	if short > 0 {
-		out = append(out, j.Find("EVAC_NO_ROOM", "", estate.Subject(v.Cluster.Name, "node", v.Node), "no other node has enough memory for "+show.Many(short, "guest")+" ("+show.Bytes(&needed)+")",
+		out = append(out, j.Find("EVAC_NO_ROOM", "", estate.Subject(v.Cluster.Name, "node", v.Node), "no other node has enough memory for "+show.Many(short, "guest")+" ("+show.Size(&needed)+")",
 			Evidence{Name: "memory needed", Value: fmt.Sprint(needed), Unit: "bytes"}, fact("guests", fmt.Sprint(short))))
 	}
 	return out

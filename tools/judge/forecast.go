@@ -34,7 +34,7 @@ func (j Judge) StorageFilling(r estate.Storage, forecast *estate.Forecast) *Find
 	if forecast == nil {
 		return nil
 	}
-	summary := fmt.Sprintf("will be full %s (%s used, growing by %s a day)", forecast.When(), show.Percent(r.UsedRatio), show.Bytes(&forecast.BytesPerDay))
+	summary := fmt.Sprintf("will be full %s (%s used, growing by %s a day)", forecast.When(), show.Percent(r.UsedRatio), show.Size(&forecast.BytesPerDay))
 	return j.Measure("STORAGE_FILLING", r.Subject(), summary, EvidenceDaysLeft, forecast.Days, measured("growth per day", &forecast.BytesPerDay, "bytes")...).
 		causedBy(filledCause(r.Subject())).sharingSpaceOf(r)
 }

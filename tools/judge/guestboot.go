@@ -134,7 +134,7 @@ func stuckInFirmware(t *Target, use parse.GuestStatus) *Finding {
 		return nil
 	}
 	firmware, advice := firmwareAdvice(settings)
-	summary := "probably not booted: " + firmware + " has read only " + show.Bytes(use.DiskRead) + " from its disks in " + show.Long(*use.Uptime)
+	summary := "probably not booted: " + firmware + " has read only " + show.Size(use.DiskRead) + " from its disks in " + show.Long(*use.Uptime)
 	f := notBooting(t, summary, fact("bios", firmware)).remedy(Remedy{Advice: "Check its console. " + advice})
 	switch {
 	case settings.BIOS != "ovmf":
@@ -178,7 +178,7 @@ func stuckAfterLoader(t *Target, use parse.GuestStatus) *Finding {
 	if *use.NetOut > 0 || hasWrittenData(settings, use) || !connected || runsTinyOS(settings) || hasUncountedIO(settings) {
 		return nil
 	}
-	summary := "probably stuck while booting: it read " + show.Bytes(use.DiskRead) + " and has neither written data nor sent a packet in " + show.Long(*use.Uptime)
+	summary := "probably stuck while booting: it read " + show.Size(use.DiskRead) + " and has neither written data nor sent a packet in " + show.Long(*use.Uptime)
 	f := notBooting(t, summary, fact("net_out", "0")).
 		remedy(Remedy{Advice: "Check its console for a kernel panic, a rescue shell or a passphrase prompt."})
 	windows := strings.HasPrefix(settings.OSType, "w")

@@ -88,7 +88,7 @@ func settingFacts(s parse.GuestSettings) []string {
 		"vcpus", show.Count(s.VCPUs, ""),
 		"cpu", show.Join(" ", s.CPUType, strings.Join(s.CPUFlags, " ")),
 		"cpu limit", show.Count(s.CPULimit, ""), "cpu units", show.Count(s.CPUUnits, ""), "numa", yesNoIfSet(s.NUMA),
-		"memory", show.Bytes(s.MemoryBytes), "balloon min", show.Bytes(s.BalloonBytes), "swap", show.Bytes(s.SwapBytes),
+		"memory", show.Size(s.MemoryBytes), "balloon min", show.Size(s.BalloonBytes), "swap", show.Size(s.SwapBytes),
 		"features", options(s.Features), "agent", agent,
 		"bios", s.BIOS, "machine", s.Machine, "scsi controller", s.SCSIHW, "display", s.VGA, "boot", strings.Join(s.Boot, ", "),
 		"hook script", s.HookScript, "cloud-init files", options(s.CICustom),

@@ -141,7 +141,7 @@ func (j Judge) guestFilesystems(subject string, all []estate.FilesystemUse) []*F
 		}
 		summary := fs.name() + " is " + show.Percent(fs.UsedRatio) + " full"
 		if fs.AvailableBytes != nil {
-			summary += " (" + show.Bytes(fs.AvailableBytes) + " available)"
+			summary += " (" + show.Size(fs.AvailableBytes) + " available)"
 		}
 		f := j.Measure("GUEST_FS_FULL", subject, summary, "used", *fs.UsedRatio*100,
 			Evidence{"used_bytes", fmt.Sprint(*fs.UsedBytes), "bytes"}, fact("mount_point", fs.MountPoint)).keyed(fs.MountPoint)

@@ -163,8 +163,8 @@ func (r *GuestStatus) Tables() []show.Table {
 	}
 	facts = append(facts, "memory", usageText(r.MemoryUsedBytes, r.MemoryTotalBytes, estate.MemoryWords[r.MemorySource]))
 	if m := r.Memory; m != nil {
-		facts = append(facts, "  on the node", show.Bytes(m.HostBytes), "  cache", show.Bytes(m.CacheBytes), "  swap", usageText(m.SwapUsedBytes, m.SwapTotalBytes, ""),
-			"  balloon", show.Bytes(m.BalloonBytes), "  OOM kills", show.Count(m.OOMKills, ""))
+		facts = append(facts, "  on the node", show.Size(m.HostBytes), "  cache", show.Size(m.CacheBytes), "  swap", usageText(m.SwapUsedBytes, m.SwapTotalBytes, ""),
+			"  balloon", show.Size(m.BalloonBytes), "  OOM kills", show.Count(m.OOMKills, ""))
 	}
 	facts = append(facts, "disk", usageText(r.DiskUsedBytes, r.DiskTotalBytes, r.DiskSource))
 	facts = append(facts, filesystemFacts("  ", r.Filesystems)...)
@@ -184,5 +184,5 @@ func (r *GuestStatus) Tables() []show.Table {
 
 // usageText adds a remark to the usage, if that is known.
 func usageText(used, total *int64, remark string) string {
-	return cmp.Or(show.Memory(used, total), show.Bytes(used)) + show.If(used != nil && remark != "", " ("+remark+")")
+	return cmp.Or(show.Memory(used, total), show.Size(used)) + show.If(used != nil && remark != "", " ("+remark+")")
 }

@@ -165,7 +165,7 @@ func (j Judge) guestMemory(subject string, l estate.GuestLook, st *GuestStatus) 
 	// pvestatd does not say how old a VM's own figure is.
 	reliable := isContainer || st.MemorySource == estate.MemoryGuest && l.Status != nil
 	if used := estate.Ratio(st.MemoryUsedBytes, st.MemoryTotalBytes); used != nil && reliable {
-		summary := "memory usage is " + show.Percent(used) + " of " + show.Bytes(st.MemoryTotalBytes)
+		summary := "memory usage is " + show.Memory(st.MemoryUsedBytes, st.MemoryTotalBytes) + " (" + show.Share(used) + ")"
 		high = j.Measure("GUEST_MEM_HIGH", subject, summary, "used", *used*100, fact("source", st.MemorySource))
 		if !isContainer {
 			high.asInformation("This includes the VM's cache, so it may be normal.")
@@ -184,7 +184,7 @@ func (j Judge) guestMemory(subject string, l estate.GuestLook, st *GuestStatus) 
 	if isContainer && high != nil && l.Node != nil {
 		if doubled := *st.MemoryTotalBytes * 2; estate.ValueOr(l.Node.MemAvailable, 0) > doubled {
 			more := Remedy{
-				Advice:   "Raise its memory to " + show.Bytes(&doubled) + ". No restart is needed.",
+				Advice:   "Raise its memory to " + show.Size(&doubled) + ". No restart is needed.",
 				Commands: []Command{guestTool("set", "--memory", fmt.Sprint(doubled>>20))},
 			}
 			high.remedy(more).changes(l, "memory")
@@ -205,7 +205,7 @@ func (j Judge) balloon(subject string, l estate.GuestLook, st *GuestStatus, used
 	if granted == nil || m.GuestFreeBytes == nil || *granted > 0.95 || used < 0.9 {
 		return nil
 	}
-	summary := fmt.Sprintf("ballooned down to %s of %s, and %s of that is in use", show.Bytes(m.BalloonBytes), show.Bytes(l.Numbers().MemMax), show.Percent(&used))
+	summary := fmt.Sprintf("ballooned down to %s, and %s of that is in use", show.Memory(m.BalloonBytes, l.Numbers().MemMax), show.Percent(&used))
 	f := j.Find("GUEST_BALLOON_PRESSURE", "", subject, summary,
 		Evidence{"balloon_bytes", fmt.Sprint(*m.BalloonBytes), "bytes"}, Evidence{"guest_free_bytes", fmt.Sprint(*m.GuestFreeBytes), "bytes"}).ofSubject("is")
 	if hardlyPages(l.Numbers()) {

@@ -402,7 +402,7 @@ func (r *GuestHealth) Tables() []show.Table {
 	}
 	if t := r.Trend; t != nil {
 		facts = append(facts, "last day", fmt.Sprintf("CPU average %s, peak %s, last hour %s; memory peak %s; %s of data",
-			show.Percent(t.CPUMeanRatio), show.Percent(t.CPUMaxRatio), show.Percent(t.CPULastHourRatio), show.Bytes(t.MemoryMaxBytes), show.Long(t.MeasuredS)))
+			show.Percent(t.CPUMeanRatio), show.Percent(t.CPUMaxRatio), show.Percent(t.CPULastHourRatio), show.Size(t.MemoryMaxBytes), show.Long(t.MeasuredS)))
 	}
 	return append(r.Below(append([]show.Table{checks}, r.causeTables()...)...), show.Facts("", facts...))
 }

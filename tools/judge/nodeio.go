@@ -68,7 +68,7 @@ func ExplainIOWait(t *Target, findings []*Finding, guests []GuestIO, storage est
 	advice := "Find the processes and guests that read and write the most, and check the health of the disks they use."
 	if len(busy) > 0 {
 		labels := show.Each(busy[:min(len(busy), 3)], func(g GuestIO) string {
-			return guestLabel(g.guest) + " at " + show.Bytes(new(int64(g.bytesPerSec))) + "/s"
+			return guestLabel(g.guest) + " at " + show.Size(new(int64(g.bytesPerSec))) + "/s"
 		})
 		detail = show.Join(" ", detail, "Most guest I/O in recent minutes: "+show.Few(labels)+".")
 		advice = "Reduce or limit the I/O of those guests, or move their disks to a faster storage."

@@ -147,22 +147,22 @@ func (j Judge) corroborated(harm bool, findings ...*Finding) []*Finding {
 }
 
 func (c *Capacity) memoryFindings(j Judge, subject string) []*Finding {
-	total := show.Bytes(c.MemoryTotalBytes)
+	total := show.Size(c.MemoryTotalBytes)
 	var found, signs []*Finding
 	if used := estate.Ratio(c.MemoryUsedWithoutCacheBytes, c.MemoryTotalBytes); used != nil {
-		summary := fmt.Sprintf("memory is %s full (%s of %s)", show.Share(used), show.Bytes(c.MemoryUsedWithoutCacheBytes), total)
+		summary := fmt.Sprintf("memory is %s full (%s)", show.Share(used), show.Memory(c.MemoryUsedWithoutCacheBytes, c.MemoryTotalBytes))
 		found = append(found, j.Measure("NODE_MEM_HIGH", subject, summary, "memory", *used*100))
 	}
 	if arc := estate.Ratio(c.ZFSCacheMaxBytes, c.MemoryTotalBytes); arc != nil {
-		summary := fmt.Sprintf("the ZFS ARC may grow to %s, %s of memory", show.Bytes(c.ZFSCacheMaxBytes), show.Share(arc))
+		summary := fmt.Sprintf("the ZFS ARC may grow to %s, %s of memory", show.Size(c.ZFSCacheMaxBytes), show.Share(arc))
 		found = append(found, j.Measure("NODE_ARC_LARGE", subject, summary, "cache max", *arc*100))
 	}
 	if swap := estate.Ratio(c.SwapUsedBytes, c.SwapTotalBytes); swap != nil {
-		summary := fmt.Sprintf("swap is %s full (%s of %s)", show.Share(swap), show.Bytes(c.SwapUsedBytes), show.Bytes(c.SwapTotalBytes))
+		summary := fmt.Sprintf("swap is %s full (%s)", show.Share(swap), show.Memory(c.SwapUsedBytes, c.SwapTotalBytes))
 		signs = append(signs, j.Measure("NODE_SWAP_USED", subject, summary, "swap", *swap*100))
 	}
 	if ratio := c.MemoryOvercommitRatio; ratio != nil {
-		summary := fmt.Sprintf("running guests are assigned %s of memory, and the node has %s", show.Bytes(c.ConfiguredMemoryBytes), total)
+		summary := fmt.Sprintf("running guests are assigned %s of memory, and the node has %s", show.Size(c.ConfiguredMemoryBytes), total)
 		signs = append(signs, j.Measure("NODE_MEM_OVERCOMMIT", subject, summary, "configured / memory", *ratio))
 	}
 	// A container at its own limit also raises the node's pressure figure.

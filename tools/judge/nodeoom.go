@@ -95,7 +95,7 @@ func onDemandGuests(t *Target, victim string) string {
 	var labels []string
 	for _, g := range t.Guests {
 		if g.Row.Status == estate.Running && g.Config != nil && g.Wanted() == "" && g.Row.Subject() != victim {
-			labels = append(labels, guestLabel(g.Row)+" with "+show.Bytes(g.Row.MemoryTotalBytes))
+			labels = append(labels, guestLabel(g.Row)+" with "+show.Size(g.Row.MemoryTotalBytes))
 		}
 	}
 	if len(labels) == 0 {

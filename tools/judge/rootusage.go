@@ -84,7 +84,7 @@ func explainRootSpace(t *Target, f *Finding) {
 	}
 	largest := largestPaths(sizes)
 	if hidden := hiddenRootSpace(t, sizes); hidden > 0 && (len(largest) == 0 || hidden > largest[0].Size) {
-		f.detail(show.Bytes(&hidden) + " is in files that are hidden below a mount point, or deleted but still open.")
+		f.detail(show.Size(&hidden) + " is in files that are hidden below a mount point, or deleted but still open.")
 		f.setRemedy(t.Judge.resolve(t.Subject, Remedy{
 			Advice:   "Look for files that were written while a disk or share was not mounted. This shows them without unmounting anything.",
 			Commands: []Command{onNode("unshare", "--mount", "sh", "-c", "mount --bind / /mnt && du -xhd3 -t1G /mnt")},
@@ -101,7 +101,7 @@ func explainRootSpace(t *Target, f *Finding) {
 }
 
 func describeSpace(s parse.PathSize) string {
-	return show.ID(s.Path) + " (" + show.Join(" of ", show.Bytes(&s.Size), spaceUses[s.Use()].label) + ")"
+	return show.ID(s.Path) + " (" + show.Join(" of ", show.Size(&s.Size), spaceUses[s.Use()].label) + ")"
 }
 
 // hiddenRootSpace is the space that df counts and du cannot see. Other filesystems differ

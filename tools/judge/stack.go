@@ -202,7 +202,7 @@ func (j Judge) lostMounts(subject string, mounts []estate.StackMount, node []par
 		evidence := []Evidence{fact("source", m.Source), fact("guest_volume", m.GuestVolume), fact("container", m.UsedBy[0].Container)}
 		fs := estate.Find(node, func(fs parse.NodeFilesystem) bool { return fs.Target == m.GuestSource })
 		if fs != nil && fs.Used != nil && estate.CleanPath(m.Source) == m.GuestTarget {
-			name += " (" + show.Bytes(fs.Used) + ")"
+			name += " (" + show.Size(fs.Used) + ")"
 			evidence = append(evidence, measured("used", fs.Used, "bytes")...)
 		}
 		severity := Info

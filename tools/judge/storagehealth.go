@@ -234,7 +234,7 @@ func (c *StorageComponent) thin(v StorageView, p parse.ThinPool) {
 		j.Limits = map[string]Limit{"THIN_OVERCOMMIT": {Warning: show.Ptr(math.Inf(1))}}
 	}
 	c.OvercommitRatio = show.Ptr(estate.Round(float64(p.VirtualBytes) / size))
-	c.add(j.Measure("THIN_OVERCOMMIT", c.subject, "thin volumes total "+show.Bytes(&p.VirtualBytes)+" on a pool of "+show.Bytes(p.Size),
+	c.add(j.Measure("THIN_OVERCOMMIT", c.subject, "thin volumes total "+show.Size(&p.VirtualBytes)+" on a pool of "+show.Size(p.Size),
 		"disks / pool", *c.OvercommitRatio, Evidence{"virtual_bytes", fmt.Sprint(p.VirtualBytes), "bytes"})).
 		causedBy(spaceCause(c.Cluster, c.Node, c.Name))
 }

@@ -83,7 +83,7 @@ func (f *Finding) sharingSpaceOf(r estate.Storage) *Finding {
 func fullness(used *float64, available *int64) string {
 	text := show.Percent(used) + " full"
 	if available != nil {
-		text += " (" + show.Bytes(available) + " free)"
+		text += " (" + show.Size(available) + " free)"
 	}
 	return text
 }

@@ -34,7 +34,7 @@ func UntrimmedRoot(t *Target, volume parse.LogicalVolume) *Finding {
 	if surplus := allocated - used; surplus <= max(used, leastSurplus, int64(size*metadataShare)) {
 		return nil
 	}
-	summary := "its root volume takes " + show.Bytes(&allocated) + " of the thin pool for " + show.Bytes(&used) + " of files"
+	summary := "its root volume takes " + show.Size(&allocated) + " of the thin pool for " + show.Size(&used) + " of files"
 	f := t.Judge.Find("CT_VOLUME_UNTRIMMED", "", t.Subject, summary,
 		Evidence{"allocated_bytes", strconv.FormatInt(allocated, 10), "bytes"}, Evidence{"used_bytes", strconv.FormatInt(used, 10), "bytes"})
 	if len(t.Guest.Config.Snapshots) > 0 {

@@ -157,7 +157,7 @@ func filesystemFacts(prefix string, filesystems []estate.FilesystemUse) []string
 		case fs.Type == "tmpfs":
 			value += " in memory"
 		case fs.Pool != nil && !hasQuota(fs):
-			value = show.Bytes(fs.UsedBytes) + " in " + show.ID(fs.Pool.Name)
+			value = show.Size(fs.UsedBytes) + " in " + show.ID(fs.Pool.Name)
 		}
 		facts = append(facts, prefix+fs.MountPoint, value)
 		if fs.Pool != nil && !listed[fs.Pool.Name] {

@@ -325,7 +325,7 @@ func (c *StorageComponent) poolState(p parse.ZPool, boots bool) {
 		detail = sharedFaultDetail
 		fix = c.mendSeveral(faulty, boots)
 	} else if len(faulty) == 1 && droppedAfterRepairs(p, faulty[0]) {
-		detail = "The disk is probably failing, because the last scrub also had to repair " + show.Bytes(p.Repaired) + "."
+		detail = "The disk is probably failing, because the last scrub also had to repair " + show.Size(p.Repaired) + "."
 		fix = c.replaceFailing(p, faulty[0], boots, fix)
 	}
 	if resilvering(p) {

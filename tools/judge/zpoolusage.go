@@ -32,14 +32,14 @@ func (v StorageView) explainPoolUsage(f *Finding, node, pool string) {
 	var advice []string
 	largest := slices.MaxFunc(datasets, func(a, b parse.Dataset) int { return cmp.Compare(own[a.Name], own[b.Name]) })
 	if largest.Name != pool {
-		f.detail("Its largest dataset is " + show.ID(largest.Name) + " (" + show.Bytes(new(own[largest.Name])) + ").")
+		f.detail("Its largest dataset is " + show.ID(largest.Name) + " (" + show.Size(new(own[largest.Name])) + ").")
 	}
 	if v.keepsDeletedData(node, largest.Name) {
 		f.detail("That disk has Discard turned off, so what the VM deletes still takes space.")
 		advice = append(advice, "Enable Discard on that disk, stop and start the VM, then trim inside it.")
 	}
 	if snapshots > total/20 {
-		f.detail("Snapshots hold " + show.Bytes(&snapshots) + ".")
+		f.detail("Snapshots hold " + show.Size(&snapshots) + ".")
 		advice = append(advice, "Remove snapshots that you no longer need.")
 	}
 	if len(advice) > 0 {

@@ -247,7 +247,7 @@ func measurement(f judge.Finding) string {
 		case "percent":
 			return name + " " + show.Number(value) + "%"
 		case "bytes":
-			return name + " " + show.Bytes(new(int64(value)))
+			return name + " " + show.Size(new(int64(value)))
 		case "hours":
 			return name + " " + show.Long(int64(value*3600))
 		case "seconds":

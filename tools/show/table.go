@@ -325,7 +325,8 @@ func Columns(s string) int {
 	return uniseg.StringWidth(s)
 }
 
-// Bytes renders a size for people, in units of 1024; "" when it is absent.
+// Bytes renders a size with one decimal, for figures that are compared; "" when it is absent.
+// Otherwise, use [Size].
 func Bytes(n *int64) string {
 	if n == nil {
 		return ""
@@ -338,6 +339,14 @@ func Bytes(n *int64) string {
 		return fmt.Sprintf("%d B", *n)
 	}
 	return fmt.Sprintf("%.1f %ciB", v, "KMGTP"[unit-1])
+}
+
+// Size renders a size as [Memory] rounds it: "384 GiB", "2 GiB"; "" when it is absent.
+func Size(n *int64) string {
+	if n != nil && *n < 10<<20 { // Memory has no fraction of a MiB
+		return strings.Replace(Bytes(n), ".0 ", " ", 1)
+	}
+	return Memory(nil, n)
 }
 
 // Memory renders used and total as "7.4 of 12 GiB", or as "12 GiB" when used is absent.

@@ -84,7 +84,7 @@ type monitorView struct {
 }
 
 func newMonitorView(profile string, v timeline.View, scan scanState, zone *time.Location) monitorView {
-	m := monitorView{scanState: scan, Profile: profile, CheckedAt: v.CheckedAt.In(zone), Interval: timeline.Lasted(time.Duration(v.IntervalS) * time.Second)}
+	m := monitorView{scanState: scan, Profile: profile, CheckedAt: v.CheckedAt.In(zone), Interval: uptime.Length(time.Duration(v.IntervalS) * time.Second)}
 	rows := v.Rows()
 	m.Headline = sitesHeadline(rows)
 	if !v.Live() {

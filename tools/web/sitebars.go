@@ -102,11 +102,11 @@ func kindOf(t timeline.Tally, elapsed time.Duration) slotKind {
 func (k slotKind) text(t timeline.Tally) string {
 	switch k {
 	case slotDown, slotDip:
-		return "down for " + timeline.Lasted(t.Down)
+		return "down for " + uptime.Length(t.Down)
 	case slotOff:
-		return "off for " + timeline.Lasted(t.Off)
+		return "off for " + uptime.Length(t.Off)
 	case slotPartly:
-		return "up for the " + timeline.Lasted(t.Watched()) + " that it was watched"
+		return "up for the " + uptime.Length(t.Watched()) + " that it was watched"
 	case slotUnwatched:
 		return "not watched"
 	}

@@ -8,11 +8,9 @@ import (
 	"pvelens/tools/show"
 )
 
-func bytesText(n int64) string { return strings.Replace(show.Bytes(&n), ".0 ", " ", 1) }
-
 func sizeOf(machine *topology.Item) string {
 	size := show.Join(", ", show.If(machine.CPUs > 0, fmt.Sprint(machine.CPUs, " CPU")),
-		show.If(machine.MemoryBytes > 0, bytesText(machine.MemoryBytes)+" RAM"), show.If(machine.DiskBytes > 0, bytesText(machine.DiskBytes)+" disk"))
+		show.If(machine.MemoryBytes > 0, show.Size(&machine.MemoryBytes)+" RAM"), show.If(machine.DiskBytes > 0, show.Size(&machine.DiskBytes)+" disk"))
 	return qualified(size, show.If(machine.UsedRatio != nil, show.Percent(machine.UsedRatio)+" used"))
 }
 
@@ -21,12 +19,12 @@ func spaceOf(storage *topology.Item) string {
 	if storage.DiskBytes == 0 {
 		return ""
 	}
-	text := bytesText(storage.DiskBytes)
+	text := show.Size(&storage.DiskBytes)
 	if storage.UsedBytes != nil {
-		text += ", " + bytesText(*storage.UsedBytes) + " used"
+		text += ", " + show.Size(storage.UsedBytes) + " used"
 	}
 	if storage.FreeBytes != nil {
-		text += ", " + show.If(storage.FreeIsUpperBound, "at most ") + bytesText(*storage.FreeBytes) + " free"
+		text += ", " + show.If(storage.FreeIsUpperBound, "at most ") + show.Size(storage.FreeBytes) + " free"
 	}
 	return text
 }

@@ -153,7 +153,7 @@ func (d Details) setupText() string {
 func spaceText(s *estate.Storage) string {
 	text := show.Memory(s.UsedBytes, s.TotalBytes)
 	if free := cmp.Or(s.AvailableBytes, s.AvailableAtMostBytes); free != nil {
-		text += ", " + show.If(s.AvailableBytes == nil, "at most ") + show.Bytes(free) + " free"
+		text += ", " + show.If(s.AvailableBytes == nil, "at most ") + show.Size(free) + " free"
 	}
 	return show.Join("; ", text, s.Reason)
 }

@@ -72,7 +72,7 @@ func (v View) IncidentsOf(url string, open Period, from, to time.Time) (found []
 
 // Text says how long it lasted, such as "down for 14 min".
 func (in Incident) Text() string {
-	state, length := string(in.State), Lasted(in.Total)
+	state, length := string(in.State), uptime.Length(in.Total)
 	switch {
 	case in.Times > 1:
 		return fmt.Sprintf("%s %d times, for %s in all", state, in.Times, length)

@@ -136,23 +136,3 @@ func (t Tally) Percent() string {
 	}
 	return fmt.Sprintf("%.2f%%", min(math.Round(*ratio*1e4), 9999)/100)
 }
-
-// Lasted gives a length in at most two units, such as "3 h 12 min".
-func Lasted(d time.Duration) string {
-	twoUnits := func(large int, largeUnit string, small int, smallUnit string) string {
-		if small == 0 {
-			return fmt.Sprintf("%d %s", large, largeUnit)
-		}
-		return fmt.Sprintf("%d %s %d %s", large, largeUnit, small, smallUnit)
-	}
-	switch minutes, hours := int(d.Round(time.Minute).Minutes()), int(d.Round(time.Hour).Hours()); {
-	case d < time.Minute:
-		return fmt.Sprintf("%d s", int(d.Seconds()))
-	case minutes < 60:
-		return fmt.Sprintf("%d min", minutes)
-	case hours < 48:
-		return twoUnits(minutes/60, "h", minutes%60, "min")
-	default:
-		return twoUnits(hours/24, "days", hours%24, "h")
-	}
-}

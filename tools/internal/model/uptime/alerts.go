@@ -44,15 +44,27 @@ func (n Names) Recovery(urls []string, code string, o *Outage) string {
 
 // Downtime is the length that [Names.Recovery] states, or "" if it states none. o may be nil.
 func Downtime(code string, o *Outage) string {
-	switch minutes := int(o.Lasted().Round(time.Minute).Minutes()); {
-	case code == UnwatchedCode || minutes <= 0:
-		return ""
-	case minutes >= 48*60:
-		return show.Long(int64(o.Lasted().Seconds()))
-	case minutes >= 60:
-		return fmt.Sprintf("%d h %d min", minutes/60, minutes%60)
-	default:
+	length := o.Lasted().Round(time.Minute)
+	return show.If(code != UnwatchedCode && length > 0, Length(length))
+}
+
+// Length gives the exact length of an outage in at most two units, such as "3 h 12 min".
+func Length(d time.Duration) string {
+	twoUnits := func(large int, largeUnit string, small int, smallUnit string) string {
+		if small == 0 {
+			return fmt.Sprintf("%d %s", large, largeUnit)
+		}
+		return fmt.Sprintf("%d %s %d %s", large, largeUnit, small, smallUnit)
+	}
+	switch minutes, hours := int(d.Round(time.Minute).Minutes()), int(d.Round(time.Hour).Hours()); {
+	case d < time.Minute:
+		return fmt.Sprintf("%d s", int(d.Seconds()))
+	case minutes < 60:
 		return fmt.Sprintf("%d min", minutes)
+	case hours < 48:
+		return twoUnits(minutes/60, "h", minutes%60, "min")
+	default:
+		return twoUnits(hours/24, "days", hours%24, "h")
 	}
 }
 

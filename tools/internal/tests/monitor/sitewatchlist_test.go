@@ -79,7 +79,7 @@ func TestACrashIsOneAlertAndOneRecovery(t *testing.T) {
 	r.expectMessage("")
 	r.expectMessage("")
 	r.repair(shopSite)
-	r.expectMessage("Resolved: buy.example.org\nbuy.example.org is back after 1 h 0 min.")
+	r.expectMessage("Resolved: buy.example.org\nbuy.example.org is back after 1 h.")
 	r.expectMessage("")
 }
 
