@@ -3,7 +3,6 @@ package tools
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pvelens/tools/estate"
@@ -13,13 +12,25 @@ import (
 )
 
 // Sentence says which nodes, guests and containers have something to do.
-func (l *UpdatesList) Sentence() string {
-	if len(l.Items) == 0 {
-		return imageupdates.Sentence(l.Report)
-	}
+func (l *UpdatesList) Sentence() string { return strings.Join(l.summaries(), " ") }
+
+// summaries has one text each for guests, nodes and containers, if any are listed.
+func (l *UpdatesList) summaries() []string {
 	nodes, guests := l.nodes(), l.guests()
 	aboutNodes := show.If(len(nodes) > 0, nodeUpdatesSentence(nodes, l.withGuests || len(l.ContainerCounts) > 0))
-	return l.Part(l.rowNoun()) + show.Join(" ", guestUpdatesSentence(guests), aboutNodes, imageupdates.Sentence(l.Report))
+	texts := show.Only([]string{guestUpdatesSentence(guests), aboutNodes, imageupdates.Sentence(l.Report)}, func(text string) bool { return text != "" })
+	if len(l.Items) > 0 {
+		texts[0] = l.Part(l.rowNoun()) + texts[0]
+	}
+	return texts
+}
+
+func (l *UpdatesList) headline() show.Table {
+	texts := l.summaries()
+	if len(texts) == 0 {
+		return show.Table{Title: "Nothing was listed."}
+	}
+	return show.Table{Title: texts[0], Notes: texts[1:]}.Noted(imageupdates.OutdatedSentence(l.Report))
 }
 
 func nodeUpdatesSentence(nodes []estate.NodeUpdates, besideGuests bool) string {
@@ -53,7 +64,7 @@ func (l *UpdatesList) Tables() []show.Table {
 			r.Reboot, r.RunningKernel, strings.Join(r.Repositories, ", "), cmp.Or(r.Reason, r.RebootReason),
 		})
 	}
-	tables := slices.Concat([]show.Table{{Title: cmp.Or(l.Sentence(), "Nothing was listed.")}}, imageupdates.StackTables(l.Report))
+	tables := []show.Table{l.headline()}
 	if len(nodes.Rows) > 0 {
 		tables = append(tables, nodes)
 	}
@@ -63,6 +74,7 @@ func (l *UpdatesList) Tables() []show.Table {
 	if last := len(tables) - 1; l.Returned < l.Total {
 		tables[last] = tables[last].Noted(l.Page.Note(l.rowNoun()))
 	}
+	tables = append(tables, imageupdates.StackTables(l.Report)...)
 	packages := l.packageTable()
 	hidesPackages := l.isSummary && len(packages.Rows) > 0
 	if len(packages.Rows) > 0 && !hidesPackages {

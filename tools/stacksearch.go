@@ -54,5 +54,5 @@ func (q stackSearch) reportOnly(own, asked []*ask.DockerPlace) (unsearched strin
 	if inv := q.result.Last(); inv != nil {
 		names = append(names, show.Each(inv.Unplaced, func(e *ask.Entry) string { return "node " + e.Name() })...)
 	}
-	return show.If(names != nil, "Not searched for another stack of this name: "+show.Few(names)+".")
+	return show.If(names != nil, "Not searched: "+show.Few(names)+".")
 }

@@ -100,7 +100,7 @@ func (o *omissions) fit(screen show.Terminal, table show.Table, oneLine bool) sh
 			switch {
 			case i >= len(row) || row[i] == "":
 			case kept < 0:
-				o.columns = show.AppendOnce(o.columns, strings.ToUpper(strings.TrimPrefix(head, ">")))
+				o.columns = show.AppendOnce(o.columns, strings.TrimPrefix(head, ">"))
 			case screen.Local(fitted.Rows[n][kept]) != screen.Local(row[i]):
 				o.cutText = true
 			}
@@ -109,6 +109,22 @@ func (o *omissions) fit(screen show.Terminal, table show.Table, oneLine bool) sh
 	return fitted
 }
 
+// vagueColumns have heads that say nothing away from their table.
+var vagueColumns = []string{"code", "notes", "note", "why", "what", "frag", "meta", "limit", "use", "shared", "ms"}
+
+// String names the first few, or is "" if nothing was left out.
 func (o omissions) String() string {
-	return show.Join(", ", slices.Concat([]string{show.If(o.advice, "advice"), show.If(o.cutText, "full text")}, o.tables, o.columns)...)
+	const most = 3
+	names := slices.Concat(o.tables, show.Only(o.columns, func(head string) bool { return !slices.Contains(vagueColumns, head) }))
+	if o.advice {
+		names = slices.Insert(names, 0, "advice")
+	}
+	if len(names) == 0 {
+		return show.If(o.cutText || len(o.columns) > 0, "the details")
+	}
+	if len(names) > most {
+		names = append(names[:most], "more")
+	}
+	last := len(names) - 1
+	return show.Join(" and ", strings.Join(names[:last], ", "), names[last])
 }

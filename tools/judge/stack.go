@@ -49,8 +49,9 @@ type Stack struct {
 
 // Sentence says whether the stack runs, or why that is not known.
 func (r *Stack) Sentence() string {
+	place := show.Either(r.Where.Guest == 0, "on ", "in ") + r.Where.Text()
 	if r.State == "" {
-		return fmt.Sprintf("Stacks on %s could not be inspected: %s.", r.Where.Text(), show.Join(", ", r.Status, r.Reason))
+		return fmt.Sprintf("Stacks %s could not be inspected: %s.", place, show.Join(", ", r.Status, r.Reason))
 	}
 	off := []string{}
 	for _, s := range r.Services {
@@ -65,7 +66,7 @@ func (r *Stack) Sentence() string {
 	case estate.StackRestarting:
 		state = "not staying up"
 	}
-	return fmt.Sprintf("%s on %s is %s%s.", show.ID(r.Project), r.Where.Text(), state, show.If(len(off) > 0, ": "+show.Few(off)))
+	return fmt.Sprintf("%s %s is %s%s.", show.ID(r.Project), place, state, show.If(len(off) > 0, ": "+show.Few(off)))
 }
 
 func StackOf(a estate.RuntimeAnswer, project string, files GuestFiles, j Judge) *Stack {

@@ -59,7 +59,7 @@ func abbreviateList(items []string, separator string, width int) string {
 }
 
 // abbreviateName keeps both ends of a name, because similar names differ at either. A guest
-// keeps its VMID.
+// keeps its VMID, which tells it apart, and the start of its name.
 func abbreviateName(name string, width int) string {
 	const shortestName = 5
 	if Columns(name) <= width {
@@ -67,7 +67,7 @@ func abbreviateName(name string, width int) string {
 	}
 	if parts := guestLabel.FindStringSubmatch(name); parts != nil {
 		if room := width - len(parts[1]) - len(" ()"); room >= shortestName {
-			return parts[1] + " (" + abbreviateName(parts[2], room) + ")"
+			return parts[1] + " (" + cutEnd(parts[2], room) + ")"
 		}
 		return cutEnd(parts[1], width)
 	}

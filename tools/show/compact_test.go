@@ -21,7 +21,7 @@ func TestAbbreviationsKeepTheMeaning(t *testing.T) {
 		{"image", "registry.lan:5000/library/redis:8@sha256:0123456789abcdef", 12, "redis:8"},
 		{"subject", "node/pve1, node/pve2, node/pve3, node/pve4", 24, "node/pve1, node/pve2 +2"},
 		{"address", "192.168.1.23 2001:db8::23", 15, "192.168.1.23 +1"},
-		{"guest", "CT 104 (nextcloud-production-2)", 20, "CT 104 (nextc…ion-2)"},
+		{"guest", "CT 104 (nextcloud-production-2)", 20, "CT 104 (nextcloud-…)"},
 		{"guest", "CT 104 (nextcloud)", 10, "CT 104"},
 		{"name", "写真のバックアップ", 10, "写真…ップ"},
 		{"what", "the last backup, on nas, is old", 17, "the last backup…"},

@@ -1,6 +1,9 @@
 package show
 
-import "strconv"
+import (
+	"regexp"
+	"strconv"
+)
 
 // Guest labels a guest as Proxmox does: "CT 104 (immich)" for type lxc and "VM 102 (win)" for
 // qemu. The type and the name may be unknown.
@@ -17,4 +20,21 @@ func Guest(guestType string, vmid int, name string) string {
 		return label
 	}
 	return label + " (" + ID(name) + ")"
+}
+
+// labelSoFar matches a guest's label with or without its name, and the punctuation around it.
+var labelSoFar = regexp.MustCompile(`^\(?(CT|VM) \d+( \(\S+\))?\S*$`)
+
+// wordsAndGuests is unbrokenWords that also keeps a guest's label together, if it fits into a line.
+func wordsAndGuests(text string, width int) (words []string) {
+	for _, word := range unbrokenWords(text, width) {
+		if last := len(words) - 1; last >= 0 {
+			if joined := words[last] + " " + word; labelSoFar.MatchString(joined) && Columns(joined) <= width {
+				words[last] = joined
+				continue
+			}
+		}
+		words = append(words, word)
+	}
+	return words
 }

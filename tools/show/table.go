@@ -58,7 +58,7 @@ func (t Terminal) Print(w io.Writer, tables ...Table) error {
 		if i > 0 {
 			b.WriteString("\n")
 		}
-		for _, l := range Wrap(t.Local(line(table.Title)), t.Width) {
+		for _, l := range wrap(t.Local(line(table.Title)), t.Width, wordsAndGuests) {
 			if l != "" {
 				b.WriteString(t.Paint(Bold, l) + "\n")
 			}
@@ -94,7 +94,7 @@ func (t Terminal) notes(b *strings.Builder, notes []string, commands []int) {
 
 // Hang writes text beside a label: its lines begin in one column.
 func (t Terminal) Hang(b *strings.Builder, c Colour, label string, column int, text string) {
-	for _, l := range Wrap(text, t.Width-column) {
+	for _, l := range wrap(text, t.Width-column, wordsAndGuests) {
 		b.WriteString(t.Paint(c, label) + strings.Repeat(" ", max(column-Columns(label), 0)) + l + "\n")
 		label = ""
 	}
@@ -291,14 +291,16 @@ func line(s string) string {
 
 // Wrap breaks text at its blanks into lines of at most width columns. A longer word
 // has a line of its own and stays whole, as does a command that fits. A width of 0 is no limit.
-func Wrap(s string, width int) []string {
+func Wrap(s string, width int) []string { return wrap(s, width, unbrokenWords) }
+
+func wrap(s string, width int, split func(text string, width int) []string) []string {
 	if width <= 0 || Columns(s) <= width {
 		return []string{s}
 	}
 	indent := s[:len(s)-len(strings.TrimLeft(s, " "))]
 	var out []string
 	now := ""
-	for i, word := range unbrokenWords(s, width) {
+	for i, word := range split(s, width) {
 		if i == 0 {
 			word = indent + word
 		}

@@ -77,6 +77,8 @@ func unsearchedMounts(m Machine, _ string) string {
 	return labelled("the source of", show.Few(m.mountPoints(func(mount Mount) bool { return mount.Source == "" && !isSystemMount(mount) })))
 }
 
+func isUnusualMount(m Mount) bool { return m.ReadOnly || m.NotMounted || m.Covered || m.OnlyInFstab }
+
 func mountSummary(m Machine) string {
 	readOnly := m.mountPoints(func(mount Mount) bool { return mount.ReadOnly && !mount.Covered })
 	notMounted := m.mountPoints(func(mount Mount) bool { return mount.NotMounted })

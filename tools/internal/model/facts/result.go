@@ -156,6 +156,19 @@ func WithUnsearched(clause string, unsearched ...string) string {
 	return show.Join("; ", clause, labelled("not searched:", show.Join("; ", unsearched...)))
 }
 
+// headline sums up several machines. Of mounts, a mere count does not earn a machine a line.
+func (r *Result) headline() show.Table {
+	var mounts, holders int
+	var notes []string
+	for _, m := range r.Machines {
+		mounts, holders = mounts+len(m.Mounts), holders+min(len(m.Mounts), 1)
+		if len(m.Mounts) == 0 || m.Unread != "" || slices.ContainsFunc(m.Mounts, isUnusualMount) {
+			notes = append(notes, r.sentenceOf(m))
+		}
+	}
+	return show.Table{Title: show.If(mounts > 0, count(mounts, "mount point")+" on "+count(holders, "machine")+"."), Notes: notes}
+}
+
 // Tables shows each machine below its summary.
 func (r *Result) Tables() []show.Table {
 	if r.comparesPackages() {
@@ -163,7 +176,7 @@ func (r *Result) Tables() []show.Table {
 	}
 	var all []show.Table
 	if len(r.Machines) > 1 {
-		all = append(all, show.Table{Notes: show.Each(r.Machines, r.sentenceOf)})
+		all = append(all, r.headline())
 	}
 	for _, m := range r.Machines {
 		tables := show.Only(views[r.Topic].tables(m), func(t show.Table) bool { return len(t.Rows)+len(t.Notes) > 0 })

@@ -61,7 +61,7 @@ func Brief(r Report) Report {
 
 var statusWords = map[Status]string{
 	Outdated: "out of date", MajorOnly: "with a new major", Current: "up to date",
-	MatchesTag: "matching the tag", Unknown: "unknown", Stopped: "stopped",
+	MatchesTag: "with the tag's newest image", Unknown: "unknown", Stopped: "stopped",
 }
 
 // Sentence counts the containers, or is "" if there are none.
@@ -77,6 +77,17 @@ func Sentence(r Report) string {
 	}
 	return "Containers: " + show.Join("; ", show.Join(", ", counts...),
 		show.If(r.RegistriesOff != "", notAsked), show.If(r.NotSearched != nil, "more may exist")) + "."
+}
+
+// OutdatedSentence names the containers that have an update, or is "".
+func OutdatedSentence(r Report) string {
+	var names []string
+	for _, s := range r.OutdatedStacks {
+		for _, c := range show.Only(s.Containers, func(c Container) bool { return c.Status == Outdated }) {
+			names = append(names, show.ID(c.Name))
+		}
+	}
+	return show.If(names != nil, "Out of date: "+show.Few(names)+".")
 }
 
 // StackTables shows what needs action.
@@ -142,7 +153,7 @@ func (c *Container) updateText() string {
 	case c.Pulled:
 		return "pulled, not in use"
 	case c.TagMoved:
-		return c.ref.Tag + " has moved"
+		return "newer image tagged " + c.ref.Tag
 	}
 	return ""
 }
