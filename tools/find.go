@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -31,7 +32,7 @@ type Finds struct {
 	enter *judge.Remedy // the command that opens a shell in the first guest
 }
 
-// A Find is one guest, container, node, storage, site, interface, VLAN, device or reservation.
+// A Find is one guest, container, service, node, storage, site, interface, VLAN, device or reservation.
 type Find struct {
 	What  string `json:"what"`
 	Name  string `json:"name"`
@@ -87,6 +88,9 @@ var FindTool = Define("find", "Find a guest, container, image, address, port or 
 		}
 		if len(f.out.Items) == 0 && mayBeName {
 			f.searchHostName(containers)
+		}
+		if query.isName() {
+			f.searchKnownServices()
 		}
 		f.searchEquipment(ofNodes)
 		if inv != nil && f.query.port.Number != 0 {
@@ -162,7 +166,11 @@ func (f *finder) portCaveat() string {
 
 // Tables shows the matches.
 func (l *Finds) Tables() []show.Table {
-	t := show.TableOf(l.Sentence, l.Items, "name() where state match=why", Find.shortLabel)
+	hasReasons := slices.ContainsFunc(l.Items, func(f Find) bool { return f.Why != "" })
+	match := func(f Find) string {
+		return cmp.Or(f.Why, show.If(hasReasons, show.Either(f.VMID == 0, "name", "name or ID")))
+	}
+	t := show.TableOf(l.Sentence, l.Items, "name() where state match()", Find.shortLabel, match)
 	if l.isOnlyReserved() { // the row would repeat the sentence
 		t = show.Table{Title: l.Sentence}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/services"
@@ -228,6 +229,22 @@ func (f *finder) searchDocker(containers []estate.Container) {
 			continue
 		}
 		f.add(match)
+	}
+}
+
+// searchKnownServices matches the services that scans have seen, on the machines that have no match yet.
+func (f *finder) searchKnownServices() {
+	hosts, _ := baseline.Known(f.s.Isolated())
+	for _, h := range hosts {
+		if f.query.text.in(h.Name) || slices.ContainsFunc(f.out.Items, func(match Find) bool { return match.Where == h.Who }) {
+			continue
+		}
+		for _, s := range h.Services {
+			if s.Kind != services.Docker && s.Kind != services.Podman && s.Kind != services.BarePort && f.query.text.in(s.Name) {
+				seen := "seen running " + show.Ago(*show.AgeS(f.s.Judged, s.LastSeen.Unix()))
+				f.add(Find{What: "service", Name: show.Clean(s.Name), Where: h.Who, Why: seen})
+			}
+		}
 	}
 }
 

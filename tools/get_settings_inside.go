@@ -22,6 +22,7 @@ func readInsideGuests(s *ask.Session, subject ask.Text, read func(*ask.Session, 
 			s.OfflineNodes(c, "")
 			for _, p := range inv.Places(c) {
 				section := settings.Section{Kind: "guest", ID: strconv.Itoa(p.VMID), Name: p.Name, Host: p.Node, Cluster: p.Cluster}
+				section.Guest, section.IsTemplate = show.Guest(p.Type, p.VMID, p.Name), p.Template
 				guests[[2]string{section.Cluster, section.ID}], all.Sections = p, append(all.Sections, section)
 			}
 		}
@@ -40,6 +41,10 @@ func readInsideGuests(s *ask.Session, subject ask.Text, read func(*ask.Session, 
 
 // addUnknown gives the reason why nothing was read in a guest.
 func addUnknown(s *ask.Session, guest *ask.Place, v *settings.Values, err error) {
+	if guest.Template {
+		v.Add("unknown", "a template never runs")
+		return
+	}
 	v.Add("unknown", strings.TrimPrefix(ask.AsError(err).Message, guest.Who()+" cannot be inspected: "))
 	if ask.CauseOf(err) != show.CauseNotInspectable {
 		s.Miss(guest.Node, err)
@@ -49,7 +54,11 @@ func addUnknown(s *ask.Session, guest *ask.Place, v *settings.Values, err error)
 func readDNSServers(s *ask.Session, subject ask.Text) (settings.Listing, error) {
 	listing, err := readInsideGuests(s, subject, dnsValues)
 	listing.KnownKeys = []string{"servers", "resolved_upstreams", "nameserver", "unknown"}
-	listing.Notes = []string{"servers are those of the guest's resolv.conf. nameserver is the setting in Proxmox VE."}
+	listing.Notes = []string{
+		"servers are those of the guest's resolv.conf. nameserver is the setting in Proxmox VE.",
+		"For the DNS servers of the nodes, run " + suggestion(s, "network") + ".",
+	}
+	listing.Summary = countGuestsBy("servers", listing.Sections)
 	return listing, err
 }
 
@@ -69,7 +78,7 @@ func dnsValues(s *ask.Session, guest *ask.Place) (v settings.Values) {
 func readOSReleases(s *ask.Session, subject ask.Text) (settings.Listing, error) {
 	listing, err := readInsideGuests(s, subject, osValues)
 	listing.KnownKeys = []string{"os", "support_ends", "ostype", "unknown"}
-	listing.Summary = countReleases(listing.Sections)
+	listing.Summary = countGuestsBy("os", listing.Sections)
 	return listing, err
 }
 
@@ -92,13 +101,15 @@ func osValues(s *ask.Session, guest *ask.Place) (v settings.Values) {
 	return v
 }
 
-func countReleases(sections []settings.Section) string {
+func countGuestsBy(key string, all []settings.Section) string {
+	sections := show.Only(all, func(s settings.Section) bool { return !s.IsTemplate })
+	templates := show.If(len(all) > len(sections), show.Many(len(all)-len(sections), "template")+".")
 	var counts []string
-	for name, group := range show.Groups(sections, func(s settings.Section) string { return show.Clean(s.Get("os")) }) {
+	for name, group := range show.Groups(sections, func(s settings.Section) string { return show.Clean(s.Get(key)) }) {
 		counts = append(counts, fmt.Sprintf("%d %s", len(group), show.Either(name == "", "unknown", "with "+show.ID(name))))
 	}
 	if counts == nil {
-		return ""
+		return templates
 	}
-	return show.Many(len(sections), "guest") + ": " + show.Few(counts) + "."
+	return show.Join(" ", show.Many(len(sections), "guest")+": "+show.Few(counts)+".", templates)
 }

@@ -64,7 +64,7 @@ var listServices = Define("list_services", "List services with their ports and l
 		out.InShort = show.Join(" ", out.summary, countNotInspected(out.NotInspected), servicesNotRunning(rows))
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.LinkNote = servicelist.LinkNote(out.Items)
-		sites := scope.askSites(s, hosts, rows, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "" && !in.Failed)
+		sites := scope.askSites(s, hosts, rows, query.Port, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "" && !in.Failed)
 		out.Sites, _ = show.Cut(sites, in.Offset, in.Limit)
 		out.MoreSites = max(len(sites)-in.Offset-len(out.Sites), 0)
 		if inBrief(s) {

@@ -15,13 +15,16 @@ import (
 
 // askSites probes the sites of the listed services. If the list is not filtered, it includes those of
 // its hosts that lead to no known service, and in a list of the whole profile the devices.
-func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows []servicelist.Row, unfiltered bool) []uptime.Row {
+func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows []servicelist.Row, port int, unfiltered bool) []uptime.Row {
 	if !s.Probing() {
 		return nil
 	}
 	isWhole := scope.guest == nil && scope.site.Node == ""
 	isListed := func(e *uptime.Endpoint) bool {
+		asked := e.Request.Address.Port()
 		switch {
+		case port != 0 && int(asked) != port && slices.ContainsFunc(e.Service.Ports, func(p services.Port) bool { return p.Number == asked }):
+			return false // another port of the same service
 		case unfiltered && isWhole && e.Request.Listed:
 			return true
 		case unfiltered && e.Service.Name == "":

@@ -41,9 +41,12 @@ var listSites = Define("list_sites", "List web sites with their routes and certi
 			return nil, err
 		}
 		out := &siteList{NotInspected: unreadRoutes(plan.Hosts())}
+		name := strings.TrimSpace(string(in.Name))
+		if name == "" || len(sitesMatching(plan.Distinct(), name)) == 0 { // a server that sleeps must not delay another site
+			plan.AddBackupServers()
+		}
 		probed := plan.Distinct()
 		all := slices.Concat(probed, plan.OtherRoutes())
-		name := strings.TrimSpace(string(in.Name))
 		chosen := sitesMatching(all, name)
 		if name != "" && len(chosen) == 0 && s.IsComplete() {
 			return nil, locate.UnknownName("known site", name, show.Each(all, func(site *uptime.Site) string { return uptime.LabelOf(site.URL()) }))

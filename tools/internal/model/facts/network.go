@@ -63,7 +63,12 @@ type Guest struct {
 	parse.GuestSettings
 }
 
-func (g Guest) label() string { return g.Who + show.If(g.Stopped, " [stopped]") }
+func (g Guest) label() string {
+	if g.Template {
+		return g.Who + " [template]"
+	}
+	return g.Who + show.If(g.Stopped, " [stopped]")
+}
 
 // Interfaces adds the ports of bridges and bonds to links.
 func Interfaces(links []machine.Link) []Interface {

@@ -3,6 +3,8 @@ package facts
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"pvelens/tools/internal/decode/machine"
@@ -29,12 +31,29 @@ func (n Network) DNSServers() string {
 	return cmp.Or(show.Join("; ", servers, labelled("systemd-resolved asks", show.Texts(n.DNS.Upstreams)...)), "none")
 }
 
+// vlansInUse names those of interfaces and guests, not all that a bridge would carry.
+func (n Network) vlansInUse() string {
+	tags := show.Each(n.Interfaces, func(i Interface) int { return int(i.VLAN) })
+	var trunks []string
+	for _, s := range n.Segments {
+		tags, trunks = append(tags, s.VLAN, s.OuterVLAN), append(trunks, s.Trunks...)
+	}
+	slices.Sort(tags)
+	var names []string
+	for _, name := range append(show.Each(tags, strconv.Itoa), trunks...) {
+		if name != "0" {
+			names = show.AppendOnce(names, name)
+		}
+	}
+	return labelled(show.Either(len(names) == 1, "VLAN", "VLANs"), show.Few(names))
+}
+
 func networkSummary(m Machine) string {
 	rows := count(len(m.Interfaces), "interface")
 	if m.Unread == "" { // a name can select only these
 		rows = cmp.Or(rows, count(len(m.NICs), "configured device"), labelled("guests on", count(len(m.Segments), "network")))
 	}
-	summary := show.Join("; ", rows, m.vlanSummary(), labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()), m.Forwarding.text())
+	summary := show.Join("; ", rows, cmp.Or(m.vlanSummary(), m.vlansInUse()), labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()), m.Forwarding.text())
 	if summary != "" && m.selectedVLAN != 0 && m.hasOVSPorts {
 		return WithUnsearched(summary, m.NotSearched)
 	}

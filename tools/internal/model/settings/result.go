@@ -1,6 +1,8 @@
 package settings
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -47,7 +49,8 @@ func (l *Listing) Result(topic Topic, keys []string, offset, limit int) *Result 
 
 func countKinds(sections []Section) string {
 	var counts []string
-	for kind, group := range show.Groups(sections, func(s Section) Kind { return s.Kind }) {
+	kindOf := func(s Section) Kind { return show.Either(s.Get("template") == "1", "template", s.Kind) }
+	for kind, group := range show.Groups(sections, kindOf) {
 		isSameStack := func(a, b Section) bool { return a.YAML != "" && a.ID == b.ID && a.Host == b.Host }
 		counts = append(counts, show.Many(len(slices.CompactFunc(group, isSameStack)), string(kind)))
 	}
@@ -65,11 +68,19 @@ func (r *Result) Sentence() string {
 	return "The settings for " + string(r.Topic) + " are unknown, because not everything could be read."
 }
 
-// Tables shows each section as a block, or requested keys in one table.
+// Tables shows each section as a block, or requested keys in one table. Guests with the same
+// values inside share a block.
 func (r *Result) Tables() []show.Table {
 	tables := []show.Table{{Title: r.Sentence()}}
 	if r.byKey && len(r.Items) > 0 {
 		tables = append(tables, r.keyTable())
+	} else if len(r.Items) > 1 && r.Items[0].Guest != "" {
+		for _, alike := range show.Groups(r.Items, func(s Section) string { return fmt.Sprintf("%q", s.Rows()) }) {
+			block := alike[0].Table("")
+			guests := show.Each(alike, func(s Section) string { return show.Join(" in ", s.Guest, s.Cluster) })
+			block.Rows = append(block.Rows, []string{"guests", strings.Join(guests, ", ")})
+			tables = append(tables, block)
+		}
 	} else {
 		for _, s := range r.Items {
 			block := s.Table(s.label())
@@ -126,7 +137,7 @@ func (s Section) label() string {
 	if s.Name != "" {
 		label += " (" + show.ID(s.Name) + ")"
 	}
-	return show.Join(" on ", label, show.Node(s.Cluster, s.Host))
+	return show.Join(" on ", cmp.Or(s.Guest, label), show.Node(s.Cluster, s.Host))
 }
 
 // Table shows the section as one block.

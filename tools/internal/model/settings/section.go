@@ -29,6 +29,9 @@ type Section struct {
 	Pending *Pending `json:"pending,omitempty"`
 	// RestIn is the key that stands for all that was not read of the section. No other key can then be called unset.
 	RestIn string `json:"-"`
+	// Guest is the label of the guest inside which the values were read.
+	Guest      string `json:"-"`
+	IsTemplate bool   `json:"-"`
 }
 
 // Values account for every key that is set.
