@@ -34,7 +34,8 @@ func (l *Backups) Tables() []show.Table {
 			tables = append(tables, t)
 		}
 	}
-	return judge.Found{Findings: l.JobFindings}.Below(tables...)
+	jobs := show.Table{}.Noted("For the jobs and their schedules, run `pvelens settings backup_jobs`.")
+	return append(judge.Found{Findings: l.JobFindings}.Below(tables...), jobs)
 }
 
 func copyNotes(c estate.BackupCopy) string {

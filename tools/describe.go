@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/answer/overview"
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/collect/imagecheck"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/survey"
@@ -49,10 +50,25 @@ var ShowTool = Define("show", "Describe a guest, stack, container, node, storage
 			return nil, ask.Errorf(show.NotFound, "nothing could be read about %s %s", match.Kind, show.ID(match.Name)).
 				WithHint("try %s", suggestion(s, "why", match.Name))
 		}
+		switch d := &out.Items[0]; {
+		case d.Kind == description.Container:
+			d.ImageVersion = imageVersions(s.Isolated(), inv, match.Machine)[d.Name]
+		case d.Kind.IsGuest():
+			d.NICs = description.NICsOf(match.Machine.Guest.Config)
+		}
 		out.addLimits(s, result, match)
 		out.addCommands(s, match)
 		return out, nil
 	})
+
+func imageVersions(s *ask.Session, inv *ask.Inventory, m *locate.Machine) map[string]string {
+	for _, p := range s.AllDockerPlaces(inv) {
+		if p.Place.Subject("") == m.Subject {
+			return imagecheck.Versions(s, p)
+		}
+	}
+	return nil
+}
 
 // findNamed resolves a name. Trouble with other machines does not make the result incomplete.
 func findNamed(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {

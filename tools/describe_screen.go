@@ -59,6 +59,9 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 	switch match.Kind {
 	case userinput.KindStorage:
 		add("storage", name)
+		if storage := r.Items[0].Storage; storage != nil {
+			r.Commands = append(r.Commands, contentCommands(s, *storage)...)
+		}
 		add("overview", string(r.Items[0].Subject))
 		return
 	case userinput.KindGuest:
@@ -109,7 +112,7 @@ func (r *described) Tables() (tables []show.Table) {
 		for _, field := range d.Fields() {
 			t = t.Noted(show.Beside(field.Label, field.Lines...)...)
 		}
-		tables = append(tables, t)
+		tables = append(tables, t.Noted(show.If(d.Kind == description.Container, "Withheld\tits environment and command, which can hold secrets")))
 	}
 	return append(tables, show.Table{}.Noted(show.Beside("Not checked", r.Limits...)...).NotedCommand("More", r.Commands...))
 }

@@ -34,6 +34,7 @@ type ContainerList struct {
 	judge.Found
 
 	unsearched []estate.ContainerPlace // what NotSearched names
+	nearMisses string
 }
 
 // containersInShort says where containers are, which do not run, and where nobody looked.
@@ -123,6 +124,20 @@ func (f containerFilter) chooses(c estate.Container) bool {
 	return f.fits(c) && (f.Port == 0 || listens) && (f.inText(c) || f.Port == 0 && listens)
 }
 
+// nearMisses keeps an empty list for one state or health from suggesting that all is well.
+func (f containerFilter) nearMisses(all []estate.Container) string {
+	if slices.ContainsFunc(all, f.chooses) {
+		return ""
+	}
+	f.State, f.Health = "", ""
+	others := show.Only(all, func(c estate.Container) bool {
+		return f.chooses(c) && (c.State != parse.StateRunning || c.Health == "unhealthy")
+	})
+	others = show.ProblemsFirst(others, func(c estate.Container) bool { return c.State != parse.StateExited })
+	texts := show.Each(others, func(c estate.Container) string { return show.ID(c.Name) + " is " + containerCondition(c) })
+	return show.If(len(texts) > 0, "But "+show.Few(texts)+".")
+}
+
 // fits leaves Text and the port aside.
 func (f containerFilter) fits(c estate.Container) bool {
 	whole := func(text, want string) bool { return want == "" || strings.EqualFold(text, want) }
@@ -210,10 +225,11 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		}
 		out.CannotTell = in.maybe(all)
 		out.Findings = judge.Findings(judgeOf(s).ContainerFindings(answers, in.chooses)...)
+		out.nearMisses = in.nearMisses(all)
 		rows := slices.DeleteFunc(all, func(c estate.Container) bool { return !in.chooses(c) })
 		out.InShort = containersInShort(rows, out.NotSearched)
 		if len(rows) == 0 {
-			out.InShort = show.Join(" ", "No container was found.", out.InShort)
+			out.InShort = show.Join(" ", "No container was found.", out.nearMisses, out.InShort)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		for i := range out.Items { // the user or namespace has its own field

@@ -64,7 +64,7 @@ func (l *ContainerList) Tables() []show.Table {
 	if !anyListed {
 		containers.Title = "No container runtime was read."
 	}
-	out := []show.Table{containers.Noted(pageNote(l.Page, "containers"), show.If(anyListed, l.Note))}
+	out := []show.Table{containers.Noted(l.nearMisses, pageNote(l.Page, "containers"), show.If(anyListed, l.Note))}
 	status := func(p estate.ContainerPlace) string { return strings.ReplaceAll(p.Status, "_", " ") }
 	noteworthy := show.Only(l.Places, func(p estate.ContainerPlace) bool {
 		searched := p.Status == estate.PlaceOK || p.Status == estate.PlaceNoDocker

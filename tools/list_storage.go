@@ -21,6 +21,21 @@ type StorageList struct {
 	Totals *estate.StorageTotals `json:"totals,omitempty"`
 	estate.StorageFiles
 	MoreFiles int `json:"more_files,omitempty"`
+
+	contentCommands []string // set if one storage is listed
+}
+
+// contentCommands are those that show what fills a storage.
+func contentCommands(s *ask.Session, storage estate.Storage) (lines []string) {
+	if c := storage.Config; c != nil && c.Type == "zfspool" {
+		lines = append(lines, pvelensLine(s, "datasets", c.Pool))
+	} else if slices.Contains(storage.Content, "images") || slices.Contains(storage.Content, "rootdir") {
+		lines = append(lines, pvelensLine(s, "settings", "storages", storage.Storage))
+	}
+	if slices.Contains(storage.Content, "backup") {
+		lines = append(lines, pvelensLine(s, "list-backups", "--storage", storage.Storage))
+	}
+	return lines
 }
 
 // storagesInShort says which storage is fullest, where most is free, and which cannot be
@@ -83,6 +98,7 @@ func (l *StorageList) Tables() []show.Table {
 		t = t.Noted("≤: Proxmox reports only size and usage, and a part of the rest may be reserved.")
 	}
 	tables := []show.Table{estate.StorageServerTable(estate.StorageServers(l.Items)), l.FileTable().Noted(show.More(l.MoreFiles, "files"))}
+	tables = append(tables, show.Table{}.NotedCommand("What fills it", l.contentCommands...))
 	return append(l.Below(t), show.Only(tables, func(t show.Table) bool { return len(t.Rows)+len(t.Notes) > 0 })...)
 }
 
@@ -141,6 +157,9 @@ var listStorage = Define("list_storage", "List storages and free space",
 		}
 		if in.Storage != "" && len(rows) == 0 {
 			return nil, ask.Errorf(show.NotFound, "storage %s does not match the other filters", in.Storage).WithHint("omit node and content")
+		}
+		if in.Storage != "" {
+			out.contentCommands = contentCommands(s, rows[0])
 		}
 		out.InShort = storagesInShort(rows)
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)

@@ -20,10 +20,13 @@ type machineAddress struct {
 	Subject   string   `json:"subject"`
 	Addresses []string `json:"addresses"`
 	// AddressAgeS is set if an address is remembered from an earlier call.
-	AddressAgeS *int64 `json:"address_age_s,omitempty"`
+	AddressAgeS *int64            `json:"address_age_s,omitempty"`
+	NICs        []description.NIC `json:"nics,omitempty"`
 }
 
-func (r *machineAddress) Tables() []show.Table { return []show.Table{{Title: r.InShort}} }
+func (r *machineAddress) Tables() []show.Table {
+	return []show.Table{{Title: r.InShort, Notes: show.Each(r.NICs, description.NIC.Text)}}
+}
 
 // MachineAddressTool gives the address of a machine, or of the one that runs something. Models have find.
 var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
@@ -50,7 +53,7 @@ var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows th
 			out.Addresses, who = own, show.ID(match.Name)+m.AsPlace()
 		case m.Guest != nil:
 			listed := addressesOfGuest(s, inv, m.Guest)
-			out.AddressAgeS = listed.AgeS
+			out.AddressAgeS, out.NICs = listed.AgeS, description.NICsOf(m.Guest.Config)
 			for _, text := range listed.Addresses {
 				if _, err := netip.ParseAddr(text); err == nil { // unlike "by DHCP"
 					out.Addresses = append(out.Addresses, text)

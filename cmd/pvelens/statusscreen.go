@@ -166,6 +166,7 @@ func (s *page) needs(all []judge.Need) {
 			s.need(n)
 		} else {
 			s.opening(n)
+			s.effects(n)
 		}
 	}
 	if more := len(all) - len(shown); more > 0 {
@@ -204,13 +205,20 @@ func (s *page) need(n judge.Need) {
 	if s.why {
 		s.notes("Related: ", n.More)
 		s.say(detailIndent, n.Why)
-	} else if len(n.Effects) > 0 {
-		s.notes("Related: ", []string{strings.Join(s.firstFew(n.Effects), "; ")})
+	} else {
+		s.effects(n)
 	}
 	s.notes("Possible lead: ", n.Leads)
 	s.remedy(detailIndent, cmp.Or(n.Remedy, &judge.Remedy{Advice: n.Fix}))
 	if s.why {
 		s.WriteString(strings.Repeat(" ", detailIndent) + s.Paint(show.Dim, n.Selector()) + "\n")
+	}
+}
+
+// effects can be worse than their cause, so an item keeps them when it loses its advice.
+func (s *page) effects(n judge.Need) {
+	if len(n.Effects) > 0 {
+		s.notes("Related: ", []string{strings.Join(s.firstFew(n.Effects), "; ")})
 	}
 }
 

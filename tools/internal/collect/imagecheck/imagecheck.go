@@ -54,6 +54,18 @@ func Report(s *ask.Session, places []*ask.DockerPlace, flag *bool, shell imageup
 	return r
 }
 
+// Versions returns what the images of one machine say of themselves, by container. It asks no registry.
+func Versions(s *ask.Session, place *ask.DockerPlace) map[string]string {
+	place.Brief = true
+	versions := map[string]string{}
+	for _, p := range s.AskDocker([]*ask.DockerPlace{place}) {
+		for _, c := range readDaemon(s, p).Containers {
+			versions[c.Name] = c.Version
+		}
+	}
+	return versions
+}
+
 func canLookUp(s *ask.Session) bool {
 	return s.Via == nil && (s.Registries != "" || s.Source == "" && s.Env.At == nil)
 }

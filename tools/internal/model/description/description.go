@@ -73,6 +73,9 @@ type Description struct {
 	Parent string `json:"parent,omitempty"`
 	Part
 	Networks []string `json:"networks,omitempty"`
+	NICs     []NIC    `json:"nics,omitempty"`
+	// ImageVersion is the version behind a tag such as latest.
+	ImageVersion string `json:"image_version,omitempty"`
 	// Backup is that of the guest, also for what runs in one.
 	Backup   string `json:"guest_backup,omitempty"`
 	Contents []Part `json:"contents,omitempty"`

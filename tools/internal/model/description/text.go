@@ -58,6 +58,7 @@ func (d Description) Fields() (fields []Field) {
 		add("Served by", d.Parent)
 	}
 	add("Image", d.Image)
+	add("Version", show.If(!strings.HasSuffix(d.Image, ":"+d.ImageVersion), d.ImageVersion))
 	add("Version", prefixed("Proxmox VE ", d.Version))
 	if d.Kind.IsGuest() {
 		add("Address", show.Join(" on ", cmp.Or(AddressText(d.Addresses, d.AddressAgeS), "none known"), strings.Join(d.Networks, ", ")))
@@ -65,6 +66,7 @@ func (d Description) Fields() (fields []Field) {
 		add("Address", AddressText(d.Addresses, d.AddressAgeS))
 		add("Networks", d.Networks...)
 	}
+	add("Network", show.Each(d.NICs, NIC.Text)...)
 	add("Ports", show.Few(d.Ports))
 	add(show.Either(d.MemoryUsedBytes == nil, "Size", "Usage"), d.usageText())
 	if d.Kind == Container {
@@ -146,8 +148,21 @@ func (d Details) setupText() string {
 	case d.OnBoot != nil:
 		start = show.Either(*d.OnBoot, "starts at boot", "does not start at boot")
 	}
-	return show.Join(", ", start, prefixed("restart policy ", d.RestartPolicy), counted(estate.ValueOr(d.Restarts, 0), "restart"),
-		show.If(estate.ValueOr(d.Privileged, false), "privileged"), prefixed("OS type ", d.OSType), prefixed("tagged ", strings.Join(d.Tags, ", ")))
+	return show.Join(", ", start, prefixed("restart policy ", d.RestartPolicy), show.Count(d.Restarts, "restarts"),
+		show.If(estate.ValueOr(d.Privileged, false), "privileged"), prefixed("set up for ", systemOf(d.OSType)), prefixed("tagged ", strings.Join(d.Tags, ", ")))
+}
+
+// systemOf translates a guest's ostype, which for a container is already the name of a distribution.
+func systemOf(osType string) string {
+	switch {
+	case osType == "", osType == "other", osType == "unmanaged":
+		return ""
+	case osType == "l24", osType == "l26":
+		return "Linux"
+	case strings.HasPrefix(osType, "w"): // wxp, w2k8, win11
+		return "Windows"
+	}
+	return capitalised(show.ID(osType))
 }
 
 func spaceText(s *estate.Storage) string {
