@@ -134,7 +134,9 @@ func (f containerFilter) nearMisses(all []estate.Container) string {
 		return f.chooses(c) && (c.State != parse.StateRunning || c.Health == "unhealthy")
 	})
 	others = show.ProblemsFirst(others, func(c estate.Container) bool { return c.State != parse.StateExited })
-	texts := show.Each(others, func(c estate.Container) string { return show.ID(c.Name) + " is " + containerCondition(c) })
+	texts := show.Each(others, func(c estate.Container) string {
+		return show.ID(c.Name) + show.Either(c.State == parse.StateExited, " has ", " is ") + containerCondition(c)
+	})
 	return show.If(len(texts) > 0, "But "+show.Few(texts)+".")
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 // askSites probes the sites of the listed services. If the list is not filtered, it includes those of
-// its hosts that lead to no known service, and in a list of the whole profile the devices.
+// its hosts that lead to no known service, and in a list of the whole profile the devices and backup servers.
 func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows []servicelist.Row, port int, unfiltered bool) []uptime.Row {
 	if !s.Probing() {
 		return nil
@@ -25,7 +25,7 @@ func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows [
 		switch {
 		case port != 0 && int(asked) != port && slices.ContainsFunc(e.Service.Ports, func(p services.Port) bool { return p.Number == asked }):
 			return false // another port of the same service
-		case unfiltered && isWhole && e.Request.Listed:
+		case unfiltered && isWhole && (e.Request.Listed || e.Host.Kind == uptime.BackupServer):
 			return true
 		case unfiltered && e.Service.Name == "":
 			return slices.ContainsFunc(hosts, func(h services.Host) bool { return h.Subject == e.Host.Subject })
@@ -42,6 +42,9 @@ func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows [
 	var source *traceSource
 	if isWhole {
 		plan = sitecheck.New(s, scope.inv, hosts)
+		if unfiltered {
+			plan.AddBackupServers()
+		}
 	} else {
 		source = scope.withProxies(s, hosts)
 		plan = source.planSites(choose)

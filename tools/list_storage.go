@@ -33,7 +33,7 @@ func contentCommands(s *ask.Session, storage estate.Storage) (lines []string) {
 		lines = append(lines, pvelensLine(s, "settings", "storages", storage.Storage))
 	}
 	if slices.Contains(storage.Content, "backup") {
-		lines = append(lines, pvelensLine(s, "list-backups", "--storage", storage.Storage))
+		lines = append(lines, pvelensLine(s, "list-backups")+" --storage "+judge.Pasted(storage.Storage))
 	}
 	return lines
 }

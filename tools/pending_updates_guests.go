@@ -70,7 +70,7 @@ func guestUpdatesSentence(guests []estate.NodeUpdates) string {
 	}
 	count := func(n int, what string) string { return show.If(n > 0, fmt.Sprintf("%d %s", n, what)) }
 	counts := show.Join(", ",
-		count(pending, "with updates"+show.If(security > 0, " ("+count(security, "with security updates)"))),
+		count(pending, "with updates"+show.If(security > 0, " ("+count(security, "for security)"))),
 		count(current, "up to date"), count(unknown, "unknown"), count(reboot, "to reboot"))
 	return show.If(len(guests) > 0, "Guests: "+counts+".")
 }

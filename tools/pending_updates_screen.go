@@ -12,13 +12,15 @@ import (
 )
 
 // Sentence says which nodes, guests and containers have something to do.
-func (l *UpdatesList) Sentence() string { return strings.Join(l.summaries(), " ") }
+func (l *UpdatesList) Sentence() string {
+	return strings.Join(l.summaries(imageupdates.Sentence(l.Report)), " ")
+}
 
 // summaries has one text each for guests, nodes and containers, if any are listed.
-func (l *UpdatesList) summaries() []string {
+func (l *UpdatesList) summaries(aboutContainers string) []string {
 	nodes, guests := l.nodes(), l.guests()
 	aboutNodes := show.If(len(nodes) > 0, nodeUpdatesSentence(nodes, l.withGuests || len(l.ContainerCounts) > 0))
-	texts := show.Only([]string{guestUpdatesSentence(guests), aboutNodes, imageupdates.Sentence(l.Report)}, func(text string) bool { return text != "" })
+	texts := show.Only([]string{guestUpdatesSentence(guests), aboutNodes, aboutContainers}, func(text string) bool { return text != "" })
 	if len(l.Items) > 0 {
 		texts[0] = l.Part(l.rowNoun()) + texts[0]
 	}
@@ -26,11 +28,11 @@ func (l *UpdatesList) summaries() []string {
 }
 
 func (l *UpdatesList) headline() show.Table {
-	texts := l.summaries()
+	texts := l.summaries(cmp.Or(imageupdates.OutdatedSentence(l.Report), imageupdates.Sentence(l.Report)))
 	if len(texts) == 0 {
 		return show.Table{Title: "Nothing was listed."}
 	}
-	return show.Table{Title: texts[0], Notes: texts[1:]}.Noted(imageupdates.OutdatedSentence(l.Report))
+	return show.Table{Title: texts[0], Notes: texts[1:]}
 }
 
 func nodeUpdatesSentence(nodes []estate.NodeUpdates, besideGuests bool) string {
@@ -57,7 +59,7 @@ func nodeUpdatesSentence(nodes []estate.NodeUpdates, besideGuests bool) string {
 
 // Tables shows the updates to people.
 func (l *UpdatesList) Tables() []show.Table {
-	nodes := show.Table{Title: "Nodes", Columns: []string{"node", "version", ">updates", ">security", "checked", "reboot", "kernel", "proxmox repositories", "notes"}}
+	nodes := show.Table{Title: "Nodes", Columns: []string{"node", "version", ">updates", ">security", "checked", "reboot", "kernel", "Proxmox repositories", "notes"}}
 	for _, r := range l.nodes() {
 		nodes.Rows = append(nodes.Rows, []string{
 			r.Node, r.Version(), show.Count(r.Updates, ""), securityUpdates(r), lastUpdateCheck(r),
@@ -73,6 +75,9 @@ func (l *UpdatesList) Tables() []show.Table {
 	}
 	if last := len(tables) - 1; l.Returned < l.Total {
 		tables[last] = tables[last].Noted(l.Page.Note(l.rowNoun()))
+	}
+	if imageupdates.OutdatedSentence(l.Report) != "" { // which has replaced the counts in the headline
+		tables = append(tables, show.Table{Title: imageupdates.Sentence(l.Report)})
 	}
 	tables = append(tables, imageupdates.StackTables(l.Report)...)
 	packages := l.packageTable()

@@ -28,6 +28,7 @@ var (
 		"another form of age":   regexp.MustCompile(`\s(\d+d\s|\d+(h\d\dm|[ms]) (ago|old))`),
 		"another form of usage": regexp.MustCompile(`GiB of [\d.]+ GiB|TiB of [\d.]+ TiB`),
 		"another form of guest": regexp.MustCompile(`\bVMID  |  VMID\b|  (lxc|qemu)  `),
+		"a split guest":         regexp.MustCompile(`\b(CT|VM)(\n *\d+ | \d+\n *)\(`),
 		"an older word":         regexp.MustCompile(`\bPROJECT\b|--why`),
 	}
 )

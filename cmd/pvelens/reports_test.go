@@ -29,7 +29,7 @@ func TestReportsAnswerFirstAndFitOneScreen(t *testing.T) {
 		"stacks":                  {"6 stacks: 1 partial, 5 running.", "3000 9090", "/opt/monitoring", "Not searched  CT 115"},
 		"stacks --node pve1":      {"2 stacks: 1 partial, 1 running."},
 		"stacks --state partial":  {"1 stack: 1 partial.", "2/3"},
-		"stacks immich":           {"immich on CT 104 (immich) is running.\nSERVICE", "Not backed up  /mnt/photos"},
+		"stacks immich":           {"immich in CT 104 (immich) is running.\nSERVICE", "Not backed up  /mnt/photos"},
 		"stacks --format csv":     {"name,state,running,containers,", "\npaperless,partial,2,3,"},
 		"ip":                      {"192.168.1.28 "},
 		"ip free --count 2":       {"2 addresses "},

@@ -26,6 +26,9 @@ func (f Facts) switchedOff() Answer {
 		a.Sentence += "; no fault was found that explains it"
 	}
 	a.Sentence += "."
+	if m := f.Target.Machine; m != nil && m.State == services.Stopped && m.Guest != nil && m.Guest.Config != nil && m.Guest.HAState == "" {
+		a.add("detail", "It is "+show.If(!m.Guest.Config.Current.OnBoot, "not ")+"set to start at boot.")
+	}
 	a.addSuspects(f.Outcome.Suspects)
 	f.addAccepted(&a)
 	return a

@@ -88,7 +88,7 @@ func (d Description) Fields() (fields []Field) {
 	add("Sites", show.Few(show.Only(d.Sites, func(site string) bool {
 		return !slices.ContainsFunc(d.Contents, func(p Part) bool { return slices.Contains(p.Sites, site) })
 	})))
-	add("Proxy for", show.Few(d.NeededBy[topology.Proxy]))
+	add("Proxy for", first(6, d.NeededBy[topology.Proxy]))
 	if s := d.Storage; s != nil {
 		add("Usage", spaceText(s))
 		add("Type", show.Join(", ", s.Type, show.If(s.Shared, "shared"), cmp.Or(show.Join(":", s.Server, s.Export), s.Path), prefixed("for ", strings.Join(s.Content, ", "))))

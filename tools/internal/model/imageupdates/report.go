@@ -87,7 +87,7 @@ func OutdatedSentence(r Report) string {
 			names = append(names, show.ID(c.Name))
 		}
 	}
-	return show.If(names != nil, "Out of date: "+show.Few(names)+".")
+	return show.If(names != nil, "Containers out of date: "+show.Few(names)+".")
 }
 
 // StackTables shows what needs action.

@@ -17,7 +17,7 @@ import (
 func TestRoomOnANodeInMaintenance(t *testing.T) {
 	env := asktest.Replay(t, harness.Recorded("trouble"), fixtures.Options{})
 	l := harness.MustCall[*tools.CapacityList](t, env, "get_node_capacity", `{}`)
-	if !strings.Contains(l.InShort, "w3 22.8 GiB (in maintenance)") {
+	if !strings.Contains(l.InShort, "w3 23 GiB (in maintenance)") {
 		t.Error(l.InShort)
 	}
 }
@@ -28,7 +28,7 @@ func TestCapacityTable(t *testing.T) {
 		tables := harness.MustCall[*tools.CapacityList](t, env, "get_node_capacity", `{"node":"`+node+`"}`).Tables()
 		return fmt.Sprint(tables[slices.IndexFunc(tables, func(t show.Table) bool { return strings.HasPrefix(t.Title, node) })].Rows)
 	}
-	if rows := rowsOf("pve1"); !strings.Contains(rows, "for new guests  21.0 GiB") || !strings.Contains(rows, "guests running 8 8") {
+	if rows := rowsOf("pve1"); !strings.Contains(rows, "for new guests  21 GiB") || !strings.Contains(rows, "guests running 8 8") {
 		t.Errorf("an online node has the rows %s", rows)
 	}
 	if rows := rowsOf("pve3"); rows != "[[guests  3 ]]" {

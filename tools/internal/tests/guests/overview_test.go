@@ -18,7 +18,7 @@ func TestOverviewOfPodsAndRootlessPodman(t *testing.T) {
 	for _, want := range []string{
 		`{"name":"mqtt-bfd797fd7-dwh6r@home"},{"name":"systemd-photos@alice"},{"name":"zigbee-7d7bb9b6c4-k678j@home","state":"down"}`,
 		`{"name":"systemd-gaveup@alice","state":"down"}`, `{"name":"ended@alice","state":"stopped"}`, `{"name":"wiki-bfb4b5654-9bp57_sidecar@media"}`,
-		"at most 208.7 GiB free", // df was not recorded
+		"at most 209 GiB free", // df was not recorded
 	} {
 		if !strings.Contains(string(got), want) {
 			t.Errorf("no %s in %s", want, got)

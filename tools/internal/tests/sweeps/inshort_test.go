@@ -18,7 +18,7 @@ const firstBytes = `
 homelab
 	overview {}: 3 nodes, 19 guests (14 running, 3 in an unknown state) | open problems | Not fully inspected
 	list_nodes {}: "offline":["pve3"] | "quorate":true | "total":3
-	get_node_capacity {}: pve1 21.0 GiB, pve2 13.0 GiB | unknown on pve3
+	get_node_capacity {}: pve1 21 GiB, pve2 13 GiB | unknown on pve3
 	list_guests {}: "running":14 | "unknown":3 | "total":20
 	get_guest_config {"guest":101}: "onboot":true | "cores":1 | "memory_bytes":536870912
 	get_guest_status {"guest":101}: "status":"running" | "cpu_ratio":0.01 | "memory_used_bytes": | "uptime_s":
@@ -58,7 +58,7 @@ homelab
 	capabilities {}: "node":"pve1" | "level":"root"
 noquorum
 	list_nodes {}: "quorate":false
-	get_node_capacity {}: pve1 14.9 GiB; unknown on pve2, pve3
+	get_node_capacity {}: pve1 15 GiB; unknown on pve2, pve3
 	list_storage {}: Inactive: nas-nfs on pve1, nas-smb on pve1, pbs-main on pve1.
 	inspect_compose_stack {}: worker is restarting | 42 restarts | more.
 	guest_health_summary {"guest":102}: no quorum. | keeps restarting

@@ -71,7 +71,7 @@ func TestOverviewShowsFreeSpaceAndAddresses(t *testing.T) {
 	sc := scenarios.Variant(t, "probes-proxy-on-macvlan", map[string]string{
 		"birch/node-network.out": "/proc/net/route:vmbr0\t00000000\t0100140A\n/proc/net/route:vmbr0\t0000140A\t00000000\n",
 	})
-	expectOverview(t, sc, "", "96 GiB, 20 GiB used, 71.1 GiB free", "on eno1, gateway 10.20.0.1", "npm 10.20.0.60", "!172.20.0.")
+	expectOverview(t, sc, "", "96 GiB, 20 GiB used, 71 GiB free", "on eno1, gateway 10.20.0.1", "npm 10.20.0.60", "!172.20.0.")
 	expectOverview(t, sc, "10.20.0.60", `"subject":"guest/103/service/npm"`)
 }
 
@@ -82,7 +82,7 @@ func TestReportLeavesOutReservedBlocks(t *testing.T) {
 	}
 	local := show.Only(r.(*judge.Report).Storages, func(s judge.Space) bool { return slices.Contains(s.Storages, "local") })
 	if got := show.Share(local[0].UsedRatio); got != "22%" {
-		t.Errorf("20 GiB used and 71.1 GiB free of 96 GiB give %s", got)
+		t.Errorf("20 GiB used and 71 GiB free of 96 GiB give %s", got)
 	}
 }
 

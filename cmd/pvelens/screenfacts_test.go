@@ -1,0 +1,59 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestScreensShowWhatWasRead(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ command, want, unwanted string }{
+		{"show immich-server", "Version v2.2.3", ""},
+		{"show radarr", "Withheld its environment and command", ""},
+		{"show media", "set up for Linux", "l26"},
+		{"show pihole", "MAC BC:24:11:5E:00:65, static IPv4", ""},
+		{"ip pihole", "MAC BC:24:11:5E:00:65, static IPv4", ""},
+		{"show local-zfs", "pvelens datasets rpool/data", ""},
+		{"storage nas-backup", "pvelens list-backups --profile demo --storage nas-backup", "datasets"},
+		{"backups vaultwarden", "pvelens settings backup_jobs", ""},
+		{"settings dns", "pvelens network", "20 guests"},
+		{"settings guests", "16 CTs, 3 VMs, 1 template.", ""},
+		{"why minecraft", "It is not set to start at boot.", ""},
+		{"network", "pve3: 5 interfaces; VLAN 20;", "(debian-13) [stopped]"},
+		{"find zigbee2mqtt", "service zigbee2mqtt CT 113 (mosquitto)", ""},
+		{"find postgres", "immich-postgres CT 104 (immich) running name", ""},
+		{"containers --health unhealthy", "paperless-webserver is restarting", ""},
+		{"containers immich --health unhealthy", "0 containers", "paperless"},
+		{"status", "keeps restarting (213 restarts)", ".0 GiB"},
+		{"ports 8080", "http://192.168.1.33:8080 up", "8443"},
+		{"ports 2283", "https://photos.example.com up", ""},
+		{"updates", "Containers out of date: immich-machine-learning, immich-server, grafana. Nodes", ""},
+		{"mounts", "53 mount points on 20 machines. pve1 TARGET", ""},
+	} {
+		t.Run(c.command, func(t *testing.T) {
+			t.Parallel()
+			_, out, _ := onDemo(t, c.command)
+			lines := strings.Split(out, "\n")
+			first := strings.Join(strings.Fields(strings.Join(lines[:min(len(lines), 24)], " ")), " ")
+			if !strings.Contains(first, c.want) || c.unwanted != "" && strings.Contains(first, c.unwanted) {
+				t.Errorf("want %q and not %q in the first 24 lines:\n%s", c.want, c.unwanted, out)
+			}
+		})
+	}
+}
+
+func TestScreensAgreeOnTheNumberOfSites(t *testing.T) {
+	t.Parallel()
+	_, sites, _ := onDemo(t, "sites")
+	counts := regexp.MustCompile(`^(\d+ sites): (\d+ down), (\d+ up)\.`).FindStringSubmatch(sites)
+	if counts == nil {
+		t.Fatalf("no counts in:\n%s", sites)
+	}
+tally := " " + counts[3] + ", " + counts[2]
+	for command, want := range map[string]string{"overview": "lists " + counts[1], "status": tally, "services": tally} {
+		if _, out, _ := onDemo(t, command); !strings.Contains(out, want) {
+			t.Errorf("%s lacks %q:\n%s", command, want, out)
+		}
+	}
+}
