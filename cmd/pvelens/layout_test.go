@@ -109,7 +109,7 @@ var mayImportInternal = map[string]string{
 	"model/normal":      "routes estate parse show procfs services places",
 	"model/servicelist": "show userinput procfs services",
 	"model/services":    "routes estate parse show procfs runtimes",
-	"model/description": "estate show topology uptime",
+	"model/description": "estate parse show topology uptime",
 	"model/topology":    "show",
 	"model/settings":    "show",
 	"model/access":      "parse show settings",
