@@ -69,7 +69,7 @@ func (s *Session) tasksIfQuick(c *Cluster, node string) []parse.Task {
 	tasks := make(chan []parse.Task, 1)
 	go func() {
 		defer close(tasks)
-		defer func() { _ = recover() }() // Once panics when the call is already over
+		defer logPanic()
 		if e, err := c.At(node); err == nil {
 			tasks <- quiet.Tasks(e).Value.Tasks
 		}

@@ -2,6 +2,7 @@ package ask
 
 import (
 	"fmt"
+	"log/slog"
 	"runtime"
 	"runtime/debug"
 	"sync"
@@ -28,7 +29,9 @@ func Limited[T any](workers int, items []T, f func(i int, item T)) {
 	run := func(i int) {
 		defer unfinished.Done()
 		defer func() {
-			if p := recover(); p != nil {
+			if p := recover(); p == errCallOver {
+				once.Do(func() { broken = p }) // no fault, so callers must still recognise it
+			} else if p != nil {
 				once.Do(func() { broken = fmt.Sprintf("%v\n%s", p, debug.Stack()) })
 			}
 		}()
@@ -53,6 +56,13 @@ func Limited[T any](workers int, items []T, f func(i int, item T)) {
 	unfinished.Wait()
 	if broken != nil {
 		panic(broken)
+	}
+}
+
+// logPanic is deferred by work that can outlast its call, where nobody is left to report a fault.
+func logPanic() {
+	if p := recover(); p != nil && p != errCallOver {
+		slog.Error("panic in the background", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 	}
 }
 

@@ -1,7 +1,9 @@
 package ask
 
 import (
+	"errors"
 	"fmt"
+	"log"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -46,5 +48,20 @@ func TestAPanicReachesTheCallerAfterTheOtherItems(t *testing.T) {
 				finished.Add(1)
 			})
 		})
+	}
+}
+
+func TestBackgroundWorkLogsFaultsButNotTheEndOfItsCall(t *testing.T) {
+	defer log.SetOutput(log.Writer())
+	for reason, isFault := range map[error]bool{errCallOver: false, errors.New("broken parser"): true} {
+		var logged strings.Builder
+		log.SetOutput(&logged)
+		func() {
+			defer logPanic()
+			Together(func() {}, func() { panic(reason) })
+		}()
+		if strings.Contains(logged.String(), reason.Error()) != isFault {
+			t.Errorf("%v: logged %q", reason, logged.String())
+		}
 	}
 }

@@ -211,7 +211,6 @@ func (s *Session) listInBackground(l listing) <-chan struct{} {
 		defer stop()
 		err := errCallOver
 		defer func() {
-			_ = recover() // the call is over, or else it panics again where the listing is used
 			switch {
 			case err == nil || time.Since(begun) < view.storagePatience():
 				memory.end(responsive)
@@ -221,6 +220,7 @@ func (s *Session) listInBackground(l listing) <-chan struct{} {
 				memory.end(overdue)
 			}
 		}()
+		defer logPanic()
 		_, err = view.contentOf(l.cluster, l.entry, l.node, l.storage)
 	}()
 	return done
