@@ -46,7 +46,7 @@ const (
 )
 
 var (
-	version string    // as the programs say it, without the v
+	version string    // the release's number, without a v
 	made    time.Time // of the commit: the time of every file
 )
 
@@ -140,14 +140,14 @@ func build(name, system, arch string) {
 // stamp reads from a program which commit it was made of.
 func stamp() {
 	info := must(buildinfo.ReadFile(program("pvelens", "linux", architectures[0])))
-	version = strings.TrimPrefix(info.Main.Version, "v")
+	version = strings.TrimSpace(string(must(os.ReadFile("cmd/pvelens/version.txt"))))
 	for _, s := range info.Settings {
 		if s.Key == "vcs.time" {
 			made = must(time.Parse(time.RFC3339, s.Value))
 		}
 	}
-	if tag != "" && tag != "v"+version {
-		log.Fatalf("this is %s, not %s", info.Main.Version, tag)
+	if tag != "" && (tag != "v"+version || tag != info.Main.Version) {
+		log.Fatalf("this is %s, built from %s, and not %s", version, info.Main.Version, tag)
 	}
 	log.Printf("pvelens %s of %s", version, made.Format(time.DateTime))
 	setenv("VERSION", version)

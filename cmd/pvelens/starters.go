@@ -4,7 +4,6 @@ import (
 	"cmp"
 	_ "embed"
 	"fmt"
-	"runtime/debug"
 	"strings"
 	"text/template"
 
@@ -22,40 +21,6 @@ func (a *app) starters() []*cobra.Command {
 		a.demoCommand(), a.initCommand(), a.doctorCommand(), a.serveCommand(), a.tokenCommand(), a.skillCommand(),
 		a.allowlistCommand(), a.auditCommand(), a.gateCommand(), a.recordCommand(), a.versionCommand(),
 	}
-}
-
-// built tells from which tag and commit the program was made; Go writes both into it.
-func built() (version, commit string) {
-	version = "devel"
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return version, ""
-	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
-		version = v
-	}
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			commit = s.Value
-		}
-	}
-	return version, commit
-}
-
-func version() string {
-	v, _ := built()
-	return v
-}
-
-func (a *app) versionCommand() *cobra.Command {
-	return &cobra.Command{Use: "version", Short: "Print the version, commit and allowlist hash", GroupID: "trust", RunE: func(*cobra.Command, []string) error {
-		v, commit := built()
-		if a.json {
-			return a.printJSON(map[string]string{"version": v, "commit": commit, "allowlist_sha256": allowlist.Hash()})
-		}
-		_, err := fmt.Fprintf(a.out, "pvelens %s\ncommit %s\nallowlist sha256 %s\n", v, cmp.Or(commit, "unknown (built outside a git checkout)"), allowlist.Hash())
-		return err
-	}}
 }
 
 func (a *app) skillCommand() *cobra.Command {
