@@ -59,7 +59,7 @@ func onePerOwner(rows []estate.AddressRow) (joined []estate.AddressRow) {
 	for _, group := range show.Groups(rows, func(r estate.AddressRow) string { return r.Address }) {
 		slices.SortStableFunc(group, func(x, y estate.AddressRow) int { return estate.BoolInt(isRole(x)) - estate.BoolInt(isRole(y)) })
 		var owners []estate.AddressRow
-		for _, r := range group {
+		for _, r := range withDeviceNamed(group) {
 			same := slices.IndexFunc(owners, func(o estate.AddressRow) bool { return r.Of != "" && o.Of == r.Of && o.Note == r.Note })
 			switch {
 			case same >= 0:
@@ -73,6 +73,25 @@ func onePerOwner(rows []estate.AddressRow) (joined []estate.AddressRow) {
 		joined = append(joined, owners...)
 	}
 	return joined
+}
+
+// withDeviceNamed gives the MAC of an unknown device to the rows that say what has its address, such as a gateway.
+// Beside a guest or node with that address, the device is a second user, and keeps its row.
+func withDeviceNamed(rows []estate.AddressRow) []estate.AddressRow {
+	namesDevice := func(r estate.AddressRow) bool {
+		return r.MAC == "" && slices.Contains([]string{"network", "storage", "file", "dhcp"}, r.How)
+	}
+	isMachine := func(r estate.AddressRow) bool { return r.Of != "" }
+	seen := slices.IndexFunc(rows, func(r estate.AddressRow) bool { return r.How == "neighbour" })
+	if seen < 0 || slices.ContainsFunc(rows, isMachine) || !slices.ContainsFunc(rows, namesDevice) {
+		return rows
+	}
+	for i, r := range rows {
+		if namesDevice(r) {
+			rows[i].MAC, rows[i].Live = rows[seen].MAC, rows[seen].Live
+		}
+	}
+	return slices.Delete(rows, seen, seen+1)
 }
 
 func distinctAddresses(rows []estate.AddressRow) []string {

@@ -60,6 +60,7 @@ var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows th
 				}
 			}
 			who += show.If(m.Guest.Status == estate.Stopped, " is stopped, and")
+			who += show.If(m.Guest.Status == estate.Unknown, " is in an unknown state, and")
 		case len(m.Addresses) > 0:
 			out.Addresses = show.Texts(m.Addresses)
 		case m.Docker == nil:

@@ -31,6 +31,12 @@ func (r *DiagnosisReport) addImpact(w *traceSource, t locate.Target) {
 	if ids == nil {
 		return
 	}
+	for _, step := range graph.Needs(ids[0]) {
+		if step.Role == topology.Gateway && !step.Indirect && graph.Item(step.Client).Kind != topology.Site {
+			reason := show.If(step.Source == topology.Inferred, "likely ") + "gateway " + step.Detail
+			r.DependsOn = appendNew(r.DependsOn, trace.Link{Who: graph.Item(step.Server).Label, Subject: string(step.Server), Reason: reason})
+		}
+	}
 	impact := graph.Without(ids...)
 	r.SitesThatStop, r.SitesThatMayFail, r.NeededBy = graph.URLs(impact.Stopped), graph.URLs(impact.Affected), nil
 	for _, step := range impact.Steps {

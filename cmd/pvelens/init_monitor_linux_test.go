@@ -144,7 +144,7 @@ func TestInitStartsNoServiceWhoseKeyNeedsTheAgent(t *testing.T) {
 	c.env["SSH_AUTH_SOCK"] = l.agent()
 	code, out := c.pipe("", "init", "--probe", "--service")
 	assertContainsAll(t, out, "fails without the SSH agent", fmt.Sprintf("ssh-copy-id -f -i ~/.ssh/pvelens -p %d %s@pve1\n", l.ports["node"], l.user))
-	assertContainsAll(t, c.get("profiles.toml"), `permitted_networks = ["192.168.20.0/24"`, "probe = true")
+	assertContainsAll(t, c.get("profiles.toml"), `permitted_networks = ["10.20.0.0/24","192.168.20.0/24"`, "probe = true")
 	if c.wantCalls(); code != exitFailed {
 		t.Errorf("exit status %d", code)
 	}

@@ -49,7 +49,7 @@ func TestInitFindsTheCluster(t *testing.T) {
 	assertContainsAll(t, out, "Found cluster heimlabor with 17 guests.", "pve1  connected via "+node, "pve2  not connected: ",
 		`backup_servers = ["root@`, "pvelens status -o wide")
 	assertContainsAll(t, l.get("conf/profiles.toml"), fmt.Sprintf(`nodes = [%q,"%s@pve2","%[2]s@pve3"]`, node, l.user),
-		"\n# ssh_user", "\nidentity_file", `permitted_networks = ["192.168.20.0/24"`)
+		"\n# ssh_user", "\nidentity_file", `permitted_networks = ["10.20.0.0/24","192.168.20.0/24"`)
 }
 
 // The key is valid for root, so init would succeed if it ignored the requested user.

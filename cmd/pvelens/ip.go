@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -35,7 +34,7 @@ func (a *app) ipCommand() *cobra.Command {
 		case c.Flags().Changed("address"), c.Flags().Changed("ip"):
 			return checkAddress(c, args)
 		case text == "":
-			return a.searchNetworks(c, search)
+			return a.runTool(c, search, "network", nil)
 		case networkErr == nil && (isSearch || addressErr != nil):
 			return a.runTool(c, search, "network", args)
 		case networkErr == nil && namesNetwork(address, network) && !a.json:
@@ -62,28 +61,4 @@ func withoutFree(args []string) []string {
 // namesNetwork tells 192.168.1.0/24 from a host's address with its prefix length.
 func namesNetwork(address netip.Addr, network netip.Prefix) bool {
 	return address == network.Addr() && network.Bits() < address.BitLen()-1
-}
-
-// searchNetworks suggests an address in each permitted network, unless the flags or the output ask for one result.
-func (a *app) searchNetworks(c *cobra.Command, search tools.Tool) error {
-	_, fleet, err := a.fleet()
-	if err != nil {
-		return err
-	}
-	networks := fleet.Profile.PermittedNetworks
-	if len(networks) < 2 || a.json || slices.ContainsFunc([]string{"network", "after", "bridge"}, c.Flags().Changed) {
-		return a.runTool(c, search, "network", nil)
-	}
-	worst := exitOK
-	for i, network := range networks {
-		if i > 0 {
-			fmt.Fprintln(a.out)
-		}
-		if err := a.runTool(c, search, "network", []string{network.String()}); err != nil {
-			return err
-		}
-		worst = max(worst, a.code)
-	}
-	a.code = worst
-	return nil
 }

@@ -256,19 +256,16 @@ func (v AddressView) Rows() []AddressRow {
 			rows = append(rows, r)
 		}
 	}
-	hasMachine := slices.ContainsFunc(v.Holders, func(h Holder) bool { return h.Who != "" && h.Aside == "" })
 	for _, n := range v.Seen {
 		if n.MAC == "" || n.Grade() == parse.GradeUnknown || n.Grade() == parse.GradeSilent {
 			continue
 		}
 		owner, known := v.Owners[n.MAC], false
 		for i, r := range rows[:min(len(rows), holdersSeen)] {
-			namesDevice := slices.Contains([]string{"profile", "network", "storage", "file", "dhcp"}, r.How)
-			// Beside a machine that has the address, another MAC is a second user.
-			bare := r.MAC == "" && owner == "" && (r.How == "node" || namesDevice && !hasMachine)
+			bare := r.MAC == "" && (r.How == "node" || r.How == "profile") && owner == ""
 			if r.MAC == n.MAC || bare || owner != "" && r.Of == owner {
 				rows[i].Live, known = r.Live || !stopped[i] || n.Grade() == parse.GradeAnswered, true
-				if namesDevice {
+				if r.How == "profile" {
 					rows[i].MAC = n.MAC
 				}
 			}

@@ -28,6 +28,8 @@ type findingFacts struct {
 	containers []string
 	// blockedPorts are the TCP ports to which the firewall admits nobody.
 	blockedPorts []uint16
+	// spared holds the VMIDs of the guests that a fault of their node does not reach.
+	spared []int
 	// detached holds the keys of the network devices that have lost their bridge, by VMID.
 	detached     map[int][]string
 	firstFailure time.Time
@@ -76,6 +78,16 @@ func (f *Finding) aboutContainers(containers []estate.Container) *Finding {
 
 // Containers names the Docker or Podman containers that the finding is about. It is nil for a stored finding.
 func (f Finding) Containers() []string { return f.facts.containers }
+
+func (f *Finding) sparing(vmids []int) *Finding {
+	if f != nil {
+		f.facts.spared = vmids
+	}
+	return f
+}
+
+// Spares reports whether a fault of a node is known not to reach one of its guests.
+func (f Finding) Spares(vmid int) bool { return slices.Contains(f.facts.spared, vmid) }
 
 // failingSinceTask is failingSince for the start or end of a task, in RFC 3339.
 func (f *Finding) failingSinceTask(taskTime string) *Finding {

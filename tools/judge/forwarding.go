@@ -72,11 +72,12 @@ func forwardingOff(t *Target, network parse.NodeNetwork, links []parse.Link) *Fi
 		return nil
 	}
 	own := nodeAddresses(links)
-	var routed []string
+	var routed, bridges []string
 	for _, g := range t.Guests {
 		for _, nic := range connectedDevices(g) {
 			if slices.Contains(own, nic.IPv4Gateway) {
 				routed = show.AppendOnce(routed, g.Row.Who())
+				bridges = append(bridges, nic.Bridge)
 			}
 		}
 	}
@@ -89,7 +90,19 @@ func forwardingOff(t *Target, network parse.NodeNetwork, links []parse.Link) *Fi
 	default:
 		return nil
 	}
-	return t.Judge.Find("NODE_FORWARDING_OFF", "", t.Subject, "IPv4 forwarding is off, although "+reason)
+	mayBeRouted := func(nic parse.GuestNIC) bool {
+		if nic.IPv4Gateway.IsValid() {
+			return slices.Contains(own, nic.IPv4Gateway)
+		}
+		return bridges == nil || slices.Contains(bridges, nic.Bridge)
+	}
+	var spared []int
+	for _, g := range t.Guests {
+		if g.Config != nil && !slices.ContainsFunc(connectedDevices(g), mayBeRouted) {
+			spared = append(spared, g.Row.VMID)
+		}
+	}
+	return t.Judge.Find("NODE_FORWARDING_OFF", "", t.Subject, "IPv4 forwarding is off, although "+reason).sparing(spared)
 }
 
 func bridgesBlockedByDocker(t *Target, links []parse.Link) []*Finding {

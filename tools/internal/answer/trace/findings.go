@@ -125,7 +125,7 @@ func (w *walk) placeFindings(facts judge.DiagnosisFacts) {
 	for _, f := range facts.Findings {
 		thing := estate.ThingOf(f.Subject)
 		onNode := thing.Kind == "node" && thing.Name == m.Node && thing.Cluster == m.Cluster && m.Guest != nil
-		if onNode && f.Severity != judge.Info && !placed[f.Code] && diagnosis.PathOf(f.Code).Scope == impact.Guests {
+		if onNode && !f.Spares(m.VMID) && f.Severity != judge.Info && !placed[f.Code] && diagnosis.PathOf(f.Code).Scope == impact.Guests {
 			w.placeOfNode(f, facts)
 			w.markStanding(w.seen[len(w.seen)-1:], f)
 		}

@@ -89,6 +89,18 @@ func (g Graph) IsOff(id ID) bool {
 	return item != nil && (item.State == Stopped || item.State == "" && g.IsOff(item.Parent))
 }
 
+// hasFailed reports whether an item is down, or on a node that does not answer.
+func (g Graph) hasFailed(id ID) bool {
+	item := g.items[id]
+	switch {
+	case item == nil, item.State == Up:
+		return false
+	case item.State == Down, item.Kind == Node && item.State == Unknown:
+		return true
+	}
+	return g.hasFailed(item.Parent)
+}
+
 // URLs returns those of the sites among some items, in order.
 func (g Graph) URLs(ids []ID) (urls []string) {
 	for _, id := range g.sites(ids) {
@@ -149,7 +161,7 @@ func (l loss) implies(step Step) bool {
 func (l loss) leavesAnother(d Dependency) bool {
 	return slices.ContainsFunc(l.graph.byClient[d.Client], func(other Dependency) bool {
 		isEquivalent := d.Redundant && other.Redundant && other.Role == d.Role && other.Server != d.Server
-		return isEquivalent && !l.stopped[other.Server] && !l.graph.IsOff(other.Server)
+		return isEquivalent && !l.stopped[other.Server] && !l.graph.IsOff(other.Server) && !l.graph.hasFailed(other.Server)
 	}) || d.HasOutsideSpare
 }
 

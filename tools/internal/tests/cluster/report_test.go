@@ -38,7 +38,10 @@ func TestReportCostsAnAudit(t *testing.T) {
 		addresses := slices.ContainsFunc([]string{" routes", " named-addresses", " sdn", " sdn-ipam", " bridge-vlans", " node-history", " lxc-resolvers"}, func(f string) bool { return form[strings.Index(form, " "):] == f })
 		inventory := slices.Contains([]string{" board-sensors", " gpu-sensors", " disk-serials", " local-templates"}, form[strings.Index(form, " "):])
 		sites := slices.Contains([]string{" lxc-automounts", " lxc-proxy-files", " lxc-nginx-routes"}, form[len("pve1"):])
-		if times > audit[form] && !((addresses || inventory || sites) && times == 1) {
+		// The DNS records of a guest, and the resolvers of the one VM that runs on each node.
+		names := slices.Contains([]string{" lxc-automounts", " lxc-dhcp-files", " lxc-dhcp-records", " lxc-dhcp-dnsmasq", " qemu-kernel-tables"}, form[len("pve1"):])
+		purposes := show.Only([]bool{addresses, inventory, sites, names}, func(applies bool) bool { return applies })
+		if times > max(audit[form], len(purposes)) {
 			t.Errorf("%s was asked %d times, in an audit %d times", form, times, audit[form])
 		}
 	}

@@ -52,6 +52,17 @@ func TestAllToolsAgreeOnWhatStops(t *testing.T) {
 	}
 }
 
+func TestADNSServerOnANodeThatIsOffIsNoSpare(t *testing.T) {
+	t.Parallel()
+	for hasSpare, sc := range map[bool]fixtures.Scenario{true: fixtures.HomelabOnline(), false: fixtures.Homelab()} {
+		for _, question := range []string{`overview {"subject":"pihole"}`, `diagnose {"subject":"101","detail":"detailed"}`} {
+			if answer := harness.Ask(t, harness.ScenarioEnv(t, sc), question); strings.Contains(answer, "another DNS server") != hasSpare {
+				t.Errorf("pve3 is online: %t; %s: %s", hasSpare, question, answer)
+			}
+		}
+	}
+}
+
 // compareWithMap leaves out backups, which only a whole scan reads.
 func compareWithMap(t *testing.T, env *ask.Env, graph topology.Graph, subject topology.ID) {
 	impact := graph.Without(subject)
