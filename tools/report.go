@@ -71,7 +71,7 @@ var ReportTool = Define("report", "Write a full report as HTML or Markdown",
 		r.Usage = usageChartsOf(s, l)
 		addBackupServers(s, l, r)
 		r.Status = *statusOfScan(s, l)
-		r.Topology = overview.Build(s, l, hosts, &r.Status)
+		r.Topology, r.Details = overview.BuildForPage(s, l, hosts, &r.Status)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})

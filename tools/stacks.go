@@ -61,7 +61,7 @@ var StacksTool = Define("stacks", "List Compose stacks, or show one with its con
 			}
 		}
 		show.Sort(out.Items, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
-		out.Items = show.ProblemsFirst(out.Items, func(r stackRow) bool { return r.Condition() != estate.StackRunning && r.State != estate.StackFinished })
+		out.Items = show.ProblemsFirst(out.Items, stackRow.IsAmiss)
 		out.InShort, out.NotSearched = sumUpStacks(out.Items, in.State), unsearchedMachines(estate.Places(answers))
 		out.Items = firstRows(out.Items, in.Limit)
 		return out, nil
@@ -103,11 +103,7 @@ func sumUpStacks(rows []stackRow, state string) string {
 	if len(rows) == 0 {
 		return show.Join(" ", "No", state, "stacks found.")
 	}
-	var counts []string
-	for condition, same := range show.Groups(rows, stackRow.Condition) {
-		counts = append(counts, fmt.Sprint(len(same), " ", condition))
-	}
-	return show.Many(len(rows), "stack") + ": " + strings.Join(counts, ", ") + "."
+	return description.TallyStacks(show.Each(rows, stackRow.Condition)) + "."
 }
 
 func (l *stackList) Tables() []show.Table {

@@ -186,10 +186,10 @@ var internalImports = map[string]string{
 	"tools/parse":     "runtimes",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
-	"tools/judge":     "runtimes topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
+	"tools/judge":     "description runtimes topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
 	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
-	"tools/web":       "uptime logscope servicelist timeline topology",
+	"tools/web":       "description uptime logscope servicelist timeline topology",
 
 	"tools/addressbook": "dhcp guestaddresses workloadread",
 }
@@ -296,7 +296,7 @@ func TestBinariesHoldNoTestSupport(t *testing.T) {
 
 // oneFile says where an import or a call may stand at all.
 var oneFile = map[string][]string{
-	`"os/exec"`:      {"profiles/openssh.go", "cmd/pvelens/service_start.go", "transport/proxycommand.go", "cmd/pvelens-gate/supervise.go", "fixtures/scenarios/tree.go", "fixtures/scenarios/programs.go", "tools/internal/shelltest/shelltest.go"},
+	`"os/exec"`:      {"profiles/openssh.go", "cmd/pvelens/browser.go", "cmd/pvelens/service_start.go", "transport/proxycommand.go", "cmd/pvelens-gate/supervise.go", "fixtures/scenarios/tree.go", "fixtures/scenarios/programs.go", "tools/internal/shelltest/shelltest.go"},
 	"syscall.Exec":   {"cmd/pvelens-gate/main.go"},                                                            // the gate starts itself as root
 	"os.Rename(":     {"profiles/replacefile.go", "transport/auditrotate.go", "cmd/pvelens/service_start.go"}, // the last two move a file aside
 	`"oras.land/`:    {"tools/internal/collect/registry/remote.go"},                                           // which gives it no other way to the network than transport

@@ -107,8 +107,10 @@ func (b *Book) Usage(network netip.Prefix) judge.AddressUse {
 	for _, a := range b.known(network) {
 		v := b.view(a)
 		v.Ranges = nil // a failed probe makes an address known, but not taken
-		if judge.JudgeAddress(v).Verdict != estate.Unknown {
-			usage.Taken = append(usage.Taken, b.owner(v))
+		if verdict := judge.JudgeAddress(v).Verdict; verdict != estate.Unknown {
+			taken := b.owner(v)
+			taken.Reserved = verdict == estate.Reserved
+			usage.Taken = append(usage.Taken, taken)
 		}
 	}
 	return usage

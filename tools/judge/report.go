@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/timeline"
@@ -35,6 +36,8 @@ type Report struct {
 	Sites                []uptime.Row      `json:"sites,omitempty"`
 	// Topology is what the map draws.
 	Topology topology.Model `json:"-"`
+	// Details has an entry for each item of Topology. Unlike a map's values, those of a list are sanitised.
+	Details []*description.Details `json:"-"`
 	// Timeline holds the past of the sites, for the page.
 	Timeline timeline.View `json:"-"`
 	// Addresses holds the main IP address of each node and guest, by subject.
@@ -105,6 +108,8 @@ type Address struct {
 	Address string `json:"address"`
 	Who     string `json:"who,omitempty"`
 	Kind    string `json:"kind,omitempty"`
+	// Reserved is set if it is assigned, but not known to be in use.
+	Reserved bool `json:"-"`
 }
 
 // Spaces makes of a cluster's storages the places that they are: a shared one and what

@@ -36,6 +36,13 @@ type link struct {
 
 // Build returns the model of a scan. hosts are the scan's, with their routes.
 func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *judge.Status) topology.Model {
+	b := newScanBuilder(s, result, hosts)
+	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
+	return b.model(status)
+}
+
+// newScanBuilder adds all that the scan itself has read.
+func newScanBuilder(s *ask.Session, result *scan.Result, hosts []services.Host) *builder {
 	b := newBuilder(s, result, hosts)
 	for _, c := range result.Clusters {
 		b.describeNodes(c)
@@ -43,8 +50,7 @@ func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *j
 		b.describeGuests(c)
 	}
 	b.addSites()
-	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
-	return b.model(status)
+	return b
 }
 
 func newBuilder(s *ask.Session, result *scan.Result, hosts []services.Host) *builder {

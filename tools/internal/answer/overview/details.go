@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"pvelens/tools/ask"
@@ -24,26 +25,34 @@ type details = map[topology.ID]*description.Details
 // BuildDetailed returns the model that descriptions are made from. The scan may be of a single machine,
 // so it leaves out the dependencies for which others would have to be read.
 func BuildDetailed(s *ask.Session, result *scan.Result, hosts []services.Host) description.Model {
-	b := newBuilder(s, result, hosts)
-	for _, c := range result.Clusters {
-		b.describeNodes(c)
-		b.addStorages(c)
-		b.describeGuests(c)
-	}
-	b.addSites()
-	all := details{}
-	for _, item := range b.items {
-		all[item.ID] = b.detailsOf(item)
-	}
-	for _, c := range result.Clusters {
-		b.addClusterDetails(all, c)
-	}
-	b.addProblems(all)
+	b := newScanBuilder(s, result, hosts)
+	all := b.details()
 	gaps := &judge.Status{NotInspected: result.Record.NotInspected(nil)}
 	return description.Model{Model: b.model(gaps), Details: all}
 }
 
-func (b *builder) detailsOf(item *topology.Item) *description.Details {
+// BuildForPage is [Build], with the details of each item in the same order.
+func BuildForPage(s *ask.Session, result *scan.Result, hosts []services.Host, status *judge.Status) (topology.Model, []*description.Details) {
+	b := newScanBuilder(s, result, hosts)
+	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
+	all := b.details()
+	return b.model(status), show.Each(b.items, func(item *topology.Item) *description.Details { return all[item.ID] })
+}
+
+func (b *builder) details() details {
+	all := details{}
+	children := maps.Collect(show.Groups(b.items, func(item *topology.Item) topology.ID { return item.Parent }))
+	for _, item := range b.items {
+		all[item.ID] = b.detailsOf(item, children[item.ID])
+	}
+	for _, c := range b.scan.Clusters {
+		b.addClusterDetails(all, c)
+	}
+	b.addProblems(all)
+	return all
+}
+
+func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *description.Details {
 	d := &description.Details{Kind: item.Kind, Name: item.Name, State: string(cmp.Or(item.State, topology.Unknown))}
 	if item.Address != "" {
 		d.Addresses = []string{item.Address}
@@ -54,7 +63,6 @@ func (b *builder) detailsOf(item *topology.Item) *description.Details {
 			d.State = string(d.Probe.State)
 		}
 	case topology.Stack:
-		members := show.Only(b.items, func(member *topology.Item) bool { return member.Parent == item.ID })
 		d.Stack = new(description.StackOf(item.Name, show.Each(members, func(m *topology.Item) estate.Container { return *b.services[m.ID].Container })))
 		d.State = d.Stack.State
 	case topology.Service:
@@ -102,15 +110,19 @@ func (b *builder) addClusterDetails(all details, c *scan.Cluster) {
 			d.Storage, d.State = &row, show.Either(b.byID[id].State == topology.Degraded, "partly active", row.State)
 		}
 	}
+	wasScanned := map[string]bool{}
+	for _, h := range b.scan.Hosts {
+		wasScanned[h.Subject] = true
+	}
 	addresses := guestaddresses.Open(b.session, b.scan.Inv)
 	for _, p := range b.scan.Inv.Places(c.Of) {
 		if d := all[topology.ID(p.Subject())]; d != nil {
-			b.addGuestDetails(d, p, addresses.Listed(p))
+			b.addGuestDetails(d, p, addresses.Listed(p), wasScanned[p.Subject()])
 		}
 	}
 }
 
-func (b *builder) addGuestDetails(d *description.Details, p *ask.Place, listed guestaddresses.Listing) {
+func (b *builder) addGuestDetails(d *description.Details, p *ask.Place, listed guestaddresses.Listing, wasScanned bool) {
 	d.State, d.GuestUse, d.HAState, d.Lock, d.Tags = show.Either(p.Template, "template", p.Status), p.GuestUse, p.HAState, p.Lock, p.Tags
 	if p.Config != nil {
 		d.GuestSetup, d.Snapshots = estate.SetupOf(p.Config), len(estate.SnapshotRows(*p.Config, b.session.Judged))
@@ -126,7 +138,6 @@ func (b *builder) addGuestDetails(d *description.Details, p *ask.Place, listed g
 		}
 	}
 	d.Addresses, d.AddressAgeS = listed.Addresses, listed.AgeS
-	wasScanned := slices.ContainsFunc(b.scan.Hosts, func(h services.Host) bool { return h.Subject == p.Subject() })
 	if node, err := p.In.At(p.Node); err == nil && wasScanned && p.Type == "qemu" && p.Status == estate.Running {
 		if measured, _, _ := b.session.VMFilesystems(node, p); measured != nil && measured.Counted > 0 { // a check has read them, or said why not
 			d.DiskUsedBytes, d.DiskTotalBytes = &measured.Used, &measured.Total
@@ -166,8 +177,11 @@ func (b *builder) addProblems(all details) {
 func (b *builder) itemsOf(f judge.Finding) (items []*topology.Item) {
 	machine, thing := estate.MachineOf(f.Subject), estate.ThingOf(f.Subject)
 	for _, c := range b.scan.Clusters {
+		if thing.Kind != "storage" {
+			break
+		}
 		for _, row := range c.Storages {
-			isOnPool := thing.Kind == "storage" && machine == string(nodeID(row.Cluster, row.Node)) && row.Config != nil && slices.Contains(deps.PoolsOf(*row.Config), thing.Part)
+			isOnPool := machine == string(nodeID(row.Cluster, row.Node)) && row.Config != nil && slices.Contains(deps.PoolsOf(*row.Config), thing.Part)
 			if storage := b.byID[topology.ID(row.Subject())]; storage != nil && isOnPool {
 				items = append(items, storage)
 			}

@@ -88,8 +88,35 @@ type Description struct {
 }
 
 // Of describes an item of the model.
-func Of(m Model, id topology.ID) Description {
-	graph := m.Graph()
+func Of(m Model, id topology.ID) Description { return m.Index().Of(id) }
+
+// An Index describes many items of one model, without searching it for each.
+type Index struct {
+	model Model
+	graph topology.Graph
+	// byServer also has a dependency under the stack and the machine of its server.
+	byClient, byServer map[topology.ID][]*topology.Dependency
+}
+
+// Index indexes the model.
+func (m Model) Index() Index {
+	x := Index{m, m.Graph(), map[topology.ID][]*topology.Dependency{}, map[topology.ID][]*topology.Dependency{}}
+	for i := range m.Dependencies {
+		link := &m.Dependencies[i]
+		x.byClient[link.Client] = append(x.byClient[link.Client], link)
+		for server := x.graph.Item(link.Server); server != nil; server = x.graph.Item(server.Parent) {
+			x.byServer[server.ID] = append(x.byServer[server.ID], link)
+			if !isInMachine(server) {
+				break
+			}
+		}
+	}
+	return x
+}
+
+// Of describes an item.
+func (x Index) Of(id topology.ID) Description {
+	m, graph := x.model, x.graph
 	item := graph.Item(id)
 	d := Description{
 		Subject: id, Label: item.Label, VMID: item.VMID, Part: m.part(graph, id),
@@ -114,20 +141,15 @@ func Of(m Model, id topology.ID) Description {
 			d.Addresses, d.AddressAgeS = around.Addresses, around.AddressAgeS
 		}
 	}
-	for _, link := range m.Dependencies {
-		client, server := graph.Item(link.Client), graph.Item(link.Server)
-		if client == item {
-			d.Needed[link.Role] = show.AppendOnce(d.Needed[link.Role], server.Label)
-		}
-		if client == item && link.Role == topology.Disks {
+	for _, link := range x.byClient[id] {
+		server := graph.Item(link.Server)
+		d.Needed[link.Role] = show.AppendOnce(d.Needed[link.Role], server.Label)
+		if link.Role == topology.Disks {
 			d.relate(server, m)
 		}
-		for server != item && isInMachine(server) {
-			server = graph.Item(server.Parent)
-		}
-		if server == item {
-			d.NeededBy[link.Role] = show.AppendOnce(d.NeededBy[link.Role], client.Label)
-		}
+	}
+	for _, link := range x.byServer[id] {
+		d.NeededBy[link.Role] = show.AppendOnce(d.NeededBy[link.Role], graph.Item(link.Client).Label)
 	}
 	return d
 }

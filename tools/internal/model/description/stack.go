@@ -67,3 +67,17 @@ func (s Stack) Condition() string {
 
 // Count says how many of its containers run, as in "2 of 3".
 func (s Stack) Count() string { return fmt.Sprintf("%d of %d", s.Running, s.Containers) }
+
+// IsAmiss reports whether it neither runs well nor has finished.
+func (s Stack) IsAmiss() bool {
+	return s.Condition() != estate.StackRunning && s.State != estate.StackFinished
+}
+
+// TallyStacks counts stacks by their conditions, as in "3 stacks: 1 down, 2 running".
+func TallyStacks(conditions []string) string {
+	var counts []string
+	for condition, same := range show.Groups(conditions, func(condition string) string { return condition }) {
+		counts = append(counts, fmt.Sprint(len(same), " ", condition))
+	}
+	return show.Many(len(conditions), "stack") + ": " + strings.Join(counts, ", ")
+}
