@@ -23,7 +23,7 @@ for (const page of [0, 1, 2, 3]) for (const width of [320, 390, 1280]) {
 		const d = f.contentDocument, wide = d.documentElement, out = document.createElement("p");
 		const dates = [...d.querySelectorAll(".axis text")].map(t => t.getBoundingClientRect()).sort((a, b) => a.left - b.left);
 		const overlap = dates.some((r, i) => i > 0 && r.left < dates[i-1].right + 2);
-		out.textContent = [page, width, d.querySelector("h1").textContent, d.querySelector("#need1 b").textContent, f.contentWindow.getComputedStyle(d.body).maxWidth, wide.scrollWidth - wide.clientWidth, overlap].join("|");
+		out.textContent = [page, width, d.querySelector("h1").textContent, d.querySelector(".need b").textContent, f.contentWindow.getComputedStyle(d.body).maxWidth, wide.scrollWidth - wide.clientWidth, overlap].join("|");
 		document.body.append(out);
 	};
 	document.body.append(f);

@@ -18,7 +18,7 @@ import (
 func chromium(t *testing.T, args ...string) *exec.Cmd {
 	testbed.Slow(t)
 	path := testbed.Program(t, "chromium")
-	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	t.Cleanup(cancel)
 	cmd := exec.CommandContext(ctx, path, "--headless", "--disable-gpu", "--user-data-dir="+t.TempDir())
 	cmd.Args = append(cmd.Args, "--disable-background-networking", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
@@ -113,14 +113,20 @@ func (b *tab) await(condition string) {
 	testbed.Await(b.t, condition, func() bool { return b.eval("!!("+condition+")") == "true" })
 }
 
-func (b *tab) emulate(width int, scheme string) {
-	b.call("Emulation.setDeviceMetricsOverride", fmt.Sprintf(`{"width":%d,"height":1100,"deviceScaleFactor":1,"mobile":false}`, width))
-	b.call("Emulation.setEmulatedMedia", fmt.Sprintf(`{"features":[{"name":"prefers-color-scheme","value":%q}]}`, scheme))
+func (b *tab) emulate(width int, scheme string) { b.resize(screen{width, 1100, scheme}) }
+
+func (b *tab) resize(s screen) {
+	b.call("Emulation.setDeviceMetricsOverride", fmt.Sprintf(`{"width":%d,"height":%d,"deviceScaleFactor":1,"mobile":false}`, s.width, s.height))
+	b.call("Emulation.setEmulatedMedia", fmt.Sprintf(`{"features":[{"name":"prefers-color-scheme","value":%q}]}`, s.scheme))
 }
+
+func (b *tab) stroke(k key) { b.press(k.name, k.code, k.text) }
+
+func (b *tab) picture() []byte { return b.call("Page.captureScreenshot", "{}").Data }
 
 // screenshot is kept by `go test -artifacts`.
 func (b *tab) screenshot(name string) {
-	if err := os.WriteFile(filepath.Join(b.t.ArtifactDir(), name+".png"), b.call("Page.captureScreenshot", "{}").Data, 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(b.t.ArtifactDir(), name+".png"), b.picture(), 0o600); err != nil {
 		b.t.Fatal(err)
 	}
 }

@@ -32,30 +32,34 @@ type part struct {
 	Content     template.HTML
 }
 
-// A partCache renders a part again only when what it shows has changed.
+// A partCache renders its parts again only when what they show has changed.
 type partCache[K comparable] struct {
-	mu   sync.Mutex
-	key  K
-	part part
+	mu    sync.Mutex
+	key   K
+	parts map[string]part
 }
 
-func (c *partCache[K]) get(id string, key K, data func() (any, error)) (part, error) {
+func (c *partCache[K]) get(ids []string, key K, data func() (any, error)) (map[string]part, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.part.ID != "" && c.key == key {
-		return c.part, nil
+	if c.parts != nil && c.key == key {
+		return c.parts, nil
 	}
-	var content strings.Builder
 	value, err := data()
-	if err == nil {
-		err = page.ExecuteTemplate(&content, id, value)
-	}
 	if err != nil {
-		return part{}, err
+		return nil, err
 	}
-	hash := sha256.Sum256([]byte(content.String()))
-	c.key, c.part = key, part{id, fmt.Sprintf("%x", hash[:8]), template.HTML(content.String())}
-	return c.part, nil
+	parts := map[string]part{}
+	for _, id := range ids {
+		var content strings.Builder
+		hash := sha256.New()
+		if err := page.ExecuteTemplate(io.MultiWriter(&content, hash), id, value); err != nil {
+			return nil, err
+		}
+		parts[id] = part{id, fmt.Sprintf("%x", hash.Sum(nil)[:8]), template.HTML(content.String())}
+	}
+	c.key, c.parts = key, parts
+	return parts, nil
 }
 
 // A scanState is what the page knows of the nodes without waiting.
@@ -72,19 +76,21 @@ type monitorKey struct {
 	minute int64
 }
 
-// A monitorView is the top of the live page.
+// A monitorView is what the live page says about sites.
 type monitorView struct {
-	scanState
 	Profile, Headline, Tally, Notice string
 	CheckedAt                        time.Time
 	Interval                         string
 	// Stale is set if the states are old.
 	Stale bool
 	Sites []siteView
+	// Outage is the first site that fails, if it has a diagnosis, and Down are the others.
+	Outage *siteView
+	Down   shortList[casualty]
 }
 
 func newMonitorView(profile string, v timeline.View, scan scanState, zone *time.Location) monitorView {
-	m := monitorView{scanState: scan, Profile: profile, CheckedAt: v.CheckedAt.In(zone), Interval: uptime.Length(time.Duration(v.IntervalS) * time.Second)}
+	m := monitorView{Profile: profile, CheckedAt: v.CheckedAt.In(zone), Interval: uptime.Length(time.Duration(v.IntervalS) * time.Second)}
 	rows := v.Rows()
 	m.Headline = sitesHeadline(rows)
 	if !v.Live() {
@@ -97,6 +103,11 @@ func newMonitorView(profile string, v timeline.View, scan scanState, zone *time.
 		m.Notice = "Its last check was at " + moment(v.CheckedAt, v.Now, zone) + ". " + source
 	}
 	m.Tally, m.Sites = uptime.Tally(rows), siteViews(v, rows, zone)
+	failing := show.Only(m.Sites, func(s siteView) bool { return s.IsOutage() && !m.Stale })
+	if len(failing) > 0 && failing[0].Sentence != "" {
+		m.Outage, failing = &failing[0], failing[1:]
+	}
+	m.Down = shorten(show.Each(failing, func(s siteView) casualty { return siteCasualty(s.Row, s.ID) }), mostCasualties)
 	return m
 }
 
@@ -115,21 +126,18 @@ type reportView struct {
 func (l *lookout) parts(v timeline.View) ([]part, error) {
 	scan := l.peek(l.maxAge(v))
 	key := monitorKey{scan, &v.Sites[0], show.Either(v.Live(), 0, v.Now.Unix()/60)}
-	monitor, err := l.monitorPart.get("monitor", key, func() (any, error) { return newMonitorView(l.profile, v, scan, time.Local), nil })
+	monitor, err := l.monitorPart.get([]string{"monitor", "watched"}, key, func() (any, error) { return newMonitorView(l.profile, v, scan, time.Local), nil })
 	if err != nil {
 		return nil, err
 	}
-	report, err := l.reportPart.get("report", scan, func() (any, error) {
+	report, err := l.reportPart.get([]string{"menu", "report", "inventory"}, scan, func() (any, error) {
 		if scan.Report == nil {
 			return reportView{scanState: scan}, nil
 		}
-		view, err := newView(scan.Report, time.Local)
-		if err == nil {
-			view.Sections = slices.DeleteFunc(view.Sections, func(s section) bool { return s.ID == "sites" })
-		}
+		view, err := newView(scan.Report, time.Local, true)
 		return reportView{scan, view}, err
 	})
-	return []part{monitor, report}, err
+	return []part{report["menu"], monitor["monitor"], report["report"], monitor["watched"], report["inventory"]}, err
 }
 
 // livePage shows the monitor's stored state.
@@ -150,8 +158,9 @@ func livePage(w http.ResponseWriter, r *http.Request, cache *lookout, v timeline
 
 // update answers the live page's script with the parts of which it has another version.
 func (d *Door) update(w http.ResponseWriter, r *http.Request, cache *lookout) {
-	v, _ := d.timeline(cache.profile) // the page says what is wrong
-	if !v.IsMonitored() {
+	v, _ := d.timeline(cache.profile)                                        // the page says what is wrong
+	isOlderPage := r.URL.Query().Has("report") && !r.URL.Query().Has("menu") // which has no place for some parts
+	if !v.IsMonitored() || isOlderPage {
 		w.WriteHeader(http.StatusResetContent)
 		return
 	}

@@ -199,6 +199,9 @@ func TestUpdatesHoldOnlyWhatChanged(t *testing.T) {
 	if response, text := m.get("/update" + query); response.StatusCode != http.StatusNoContent {
 		t.Errorf("without a change: %s %s", response.Status, text)
 	}
+	if response, _ := m.get("/update?monitor=1&report=2"); response.StatusCode != http.StatusResetContent {
+		t.Errorf("a page with only two parts is not reloaded: %s", response.Status)
+	}
 	m.sites[0].ResponseS = new(.77)
 	m.clock.Add(60)
 	m.record()
@@ -229,7 +232,7 @@ func TestAStoppedMonitorIsNotTakenForNow(t *testing.T) {
 	r := home("immich")
 	r.CollectedAt, r.Sites = "2026-11-29T22:15:00Z", []uptime.Row{{URL: m.sites[2].URL, State: uptime.Up}}
 	m.finishScan(t, r, "The states below are from a scan")
-	if page := m.expect("/", "The monitor is not running.", "Sites 1 up Scan"); strings.Contains(page, "Start it.") {
+	if page := m.expect("/", "The monitor is not running.", "Sites 1 up 24 hours ago"); strings.Contains(page, "Start it.") {
 		t.Error("a site that is up has the old diagnosis")
 	}
 	m.expect("/summary.json", `"sites":1,"sites_down":0,"sites_checked_at":"2026-11-29T22:15:00Z"`)

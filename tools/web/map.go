@@ -31,6 +31,9 @@ type labMap struct {
 	// Areas are the nodes and Docker hosts. Shared are the storages and devices outside them.
 	Areas, Shared []*tile
 	Compact       bool
+	Stacks        []stackRow
+	// Undrawn are the stacks of a compact map, whose panels open from their table.
+	Undrawn []*tile
 
 	graph  topology.Graph
 	counts map[topology.Kind]int
@@ -53,8 +56,12 @@ func newLabMap(v *view) *labMap {
 		}
 	}
 	m.addPortLinks(v.Services)
+	m.describe(v)
 	for i, t := range m.tiles {
 		t.Need = v.about[" "+string(t.machine().ID)]
+		if own := model.ProblemsOf[t.ID]; len(own) > 0 {
+			t.Need = &v.Urgent[own[0]]
+		}
 		m.relate(t, selectionKey(i))
 	}
 	m.shareWidth()
@@ -63,11 +70,21 @@ func newLabMap(v *view) *labMap {
 
 func (m *labMap) guests() int { return m.counts[topology.LXC] + m.counts[topology.VM] }
 
+func (m *labMap) newTile(item *topology.Item, parent *tile) *tile {
+	t := &tile{Item: item, Anchor: anchor("m", string(item.ID)), Problems: item.Problems, parent: parent}
+	m.tiles = append(m.tiles, t)
+	return t
+}
+
+// anchor makes an element's ID from untrusted text.
+func anchor(prefix, text string) string {
+	hash := sha256.Sum256([]byte(text))
+	return fmt.Sprintf("%s%x", prefix, hash[:6])
+}
+
 // add makes the tiles of an item and its contents.
 func (m *labMap) add(item *topology.Item, parent *tile) *tile {
-	hash := sha256.Sum256([]byte(item.ID))
-	t := &tile{Item: item, Anchor: fmt.Sprintf("m%x", hash[:6]), Problems: item.Problems, parent: parent}
-	m.tiles = append(m.tiles, t)
+	t := m.newTile(item, parent)
 	m.tileOf[item.ID] = t
 	t.addLink(item.Link, "")
 	for _, child := range m.graph.Children(item.ID) {
@@ -83,6 +100,7 @@ func (m *labMap) add(item *topology.Item, parent *tile) *tile {
 		}
 	}
 	putFirst(t.Guests, (*tile).IsWide)
+	putFirst(t.Workloads, func(w *tile) bool { return w.State == topology.Down || w.State == topology.Degraded })
 	putFirst(t.Workloads, func(w *tile) bool { return !w.IsChip() })
 	return t
 }
@@ -108,13 +126,13 @@ func (m *labMap) fold(item *topology.Item, into *tile) {
 		into.addLink(inner.Link, inner.State)
 		if inner.Kind == topology.Service {
 			into.Folded = append(into.Folded, inner)
+		} else if inner.Kind == topology.Stack {
+			m.Undrawn = append(m.Undrawn, m.newTile(inner, into))
 		}
 	}
 }
 
-func putFirst(list []*tile, isFirst func(*tile) bool) {
-	copy(list, slices.Concat(show.Only(list, isFirst), show.Only(list, func(t *tile) bool { return !isFirst(t) })))
-}
+func putFirst[T any](list []T, isFirst func(T) bool) { copy(list, show.ProblemsFirst(list, isFirst)) }
 
 // shareWidth gives each further column to the tallest area, so that those in a row end about level.
 func (m *labMap) shareWidth() {

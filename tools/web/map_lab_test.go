@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -15,7 +16,8 @@ func labWith(nodes, guests int) *judge.Report {
 	r := home("immich")
 	m := &r.Topology
 	add := func(parent topology.ID, kind topology.Kind, name string, item topology.Item) topology.ID {
-		item.ID, item.Parent, item.Kind, item.Name, item.Label = parent+"/"+topology.ID(name), parent, kind, name, name
+		item.ID, item.Parent, item.Kind, item.Name = parent+"/"+topology.ID(name), parent, kind, name
+		item.Label = show.If(kind == topology.Stack, "stack ") + name
 		item.State = cmp.Or(item.State, topology.Up)
 		m.Items = append(m.Items, item)
 		return item.ID
@@ -55,6 +57,21 @@ func labWith(nodes, guests int) *judge.Report {
 		publish(guest, fmt.Sprint("app", i))
 		need(guest, node+"/local", topology.Disks, topology.Configured)
 	}
+	return detailed(r)
+}
+
+// detailed adds the details that the topology itself holds.
+func detailed(r *judge.Report) *judge.Report {
+	r.Details = show.Each(r.Topology.Items, func(item topology.Item) *description.Details {
+		d := &description.Details{Kind: item.Kind, Name: item.Name, State: string(item.State), Volumes: []string{item.Detail}}
+		if item.ManualStart {
+			d.OnBoot = new(false)
+		}
+		if item.Kind == topology.Stack {
+			d.Stack = &description.Stack{Name: item.Name, State: "running", Running: 1, Containers: 1, Ports: []string{item.Address}, Directory: item.Detail}
+		}
+		return d
+	})
 	return r
 }
 
@@ -65,5 +82,5 @@ func renamed(r *judge.Report, name string) *judge.Report {
 		item.Name, item.Label, item.Address, item.Detail, item.NotInspected, item.Cluster = name, name, name, name, name, name
 		item.Link = cmp.Or(item.Link, "javascript:"+name)
 	}
-	return r
+	return detailed(r)
 }

@@ -24,7 +24,7 @@ func TestMapSaysWhatRunsWhere(t *testing.T) {
 			"Map 1 node, 3 guests, 10 stacks, 21 services", "database CT 101 · 192.168.1.101", "windows stopped VM 102", "postgres down 1",
 			"Backup fresh Needs nas disks, configured Needed by wiki database, observed", "nas disks, configured, through database", topology.Caveat,
 		},
-		200: {"database 1 CT 101", "Services postgres down", "167 more, marked on the map"},
+		200: {"database 1 CT 101", "All services postgres down", "wiki-app docker running 1/1", "167 more, marked on the map"},
 	} {
 		r := labWith(1, guests)
 		page := written(t, r)
@@ -77,7 +77,7 @@ func TestNamesOnTheMapStayText(t *testing.T) {
 // mapHelpers find a tile's button, and list the tiles with a visible mark.
 const mapHelpers = `(window.button = name => [...document.querySelectorAll(".face button")].find(b => b.textContent == name),
 	window.marked = kind => [...document.querySelectorAll(".marks ." + kind)].filter(m => m.offsetWidth).map(m => m.closest(".face").querySelector("button").textContent),
-	window.selection = () => [document.querySelector(":popover-open h3")?.textContent, marked("needed"), marked("dependent")].join("|"))`
+	window.selection = () => [document.querySelector(":popover-open")?.ariaLabel, marked("needed"), marked("dependent")].join("|"))`
 
 func (b *tab) openMap(url string) {
 	b.eval(`document.body.remove()`)
@@ -86,13 +86,7 @@ func (b *tab) openMap(url string) {
 	b.eval(mapHelpers)
 }
 
-func (b *tab) openReport(r *judge.Report) {
-	file := filepath.Join(b.t.TempDir(), "report.html")
-	if err := os.WriteFile(file, []byte(written(b.t, r)), 0o600); err != nil {
-		b.t.Fatal(err)
-	}
-	b.openMap("file://" + file)
-}
+func (b *tab) openReport(r *judge.Report) { b.openMap(saved(b.t, r)) }
 
 func (b *tab) press(key string, code int, text string) {
 	for _, event := range []string{"keyDown", "keyUp"} {
@@ -147,7 +141,7 @@ func TestMapInABrowser(t *testing.T) {
 	b.eval(`button("guest3").click()`)
 	next := labWith(1, 4)
 	next.Topology.Items = slices.DeleteFunc(next.Topology.Items, func(item topology.Item) bool { return item.Name == "windows" })
-	m.results <- next
+	m.results <- detailed(next)
 	m.door.Expire("")
 	b.await(`document.dispatchEvent(new Event("visibilitychange")) && !button("windows")`)
 	b.expect(`selection()`, "guest3|traefik,local|")
@@ -227,8 +221,8 @@ func TestMapShowsFreeSpaceGuessesAndStrandedGuests(t *testing.T) {
 		{ID: "db", Parent: "guest/101", Kind: topology.Service, Name: "db"},
 	}
 	r.Topology.Dependencies = []topology.Dependency{{Client: "app", Server: "db", Role: topology.Database, Source: topology.Inferred}}
-	text := strings.Join(strings.Fields(told(written(t, r))), " ")
-	for _, want := range []string{"47% · 48 GiB free", "lost unknown CT 101", "Starts at boot no", "app 10.0.0.225", "possible database, inferred"} {
+	text := strings.Join(strings.Fields(told(written(t, detailed(r)))), " ")
+	for _, want := range []string{"47% · 48 GiB free", "lost unknown CT 101", "does not start at boot", "app 10.0.0.225", "possible database, inferred"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in %s", want, text)
 		}

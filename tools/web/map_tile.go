@@ -32,7 +32,8 @@ type tile struct {
 	// Span is an area's width in columns.
 	Span int
 
-	parent *tile
+	parent    *tile
+	describer *describer // nil unless it is a guest or a stack
 }
 
 // machine is the tile that a stack or service runs in, or else the tile itself.
@@ -130,20 +131,18 @@ type tileFact struct{ Name, Value string }
 
 var detailNames = map[topology.Kind]string{topology.Service: "Image", topology.Storage: "Type", topology.Network: "Ports"}
 
-// Facts are what the panel says about the item itself.
+// Facts are what the panel says about an item that has no description.
 func (t *tile) Facts() []tileFact {
 	ports := show.Each(t.Ports, func(port uint16) string { return fmt.Sprint(port) })
 	ports = append(ports, show.Each(t.UDPPorts, func(port uint16) string { return fmt.Sprint(port, "/udp") })...)
 	return show.Only([]tileFact{
 		{"State", string(t.State)},
 		{cmp.Or(detailNames[t.Kind], "Details"), t.Detail},
-		{"Address", show.Join(" on ", t.Address, strings.Join(t.Networks, ", "))},
+		{"Address", t.Address},
 		{"Gateway", t.Gateway},
-		{"Starts at boot", show.If(t.ManualStart, "no")},
 		{"Ports", show.Few(ports)},
 		{"Size", t.Size()},
 		{"Disk space", sizeOf(t.DiskBytes)},
-		{"Backup", t.Backup},
 		{"Not inspected", t.NotInspected},
 	}, func(f tileFact) bool { return f.Value != "" })
 }

@@ -9,12 +9,12 @@ import (
 	"fmt"
 	"html/template"
 	"io"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
@@ -36,7 +36,7 @@ var liveCSS string
 var style = pageCSS + chartsCSS + liveCSS + mapCSS + selectionCSS()
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"bar": newBar, "blocks": blocks, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
+	"bar": newBar, "grid": newGrid, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
 	"memory": show.Memory, "percent": show.Share, "ratio": estate.Ratio, "schedule": schedule, "ticks": ticks,
 	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence, "pasted": judge.Pasted,
 	"readings": judge.Readings, "diskState": diskState, "diskReadings": diskReadings,
@@ -44,7 +44,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"no":      func(b *bool) bool { return b != nil && !*b },
 	"scale":   func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
 	"slotKey": slotKey, "prose": prose, "breakable": breakable, "many": show.Many,
-}).Parse(text + strings.TrimSpace(liveText) + strings.TrimSpace(mapText)))
+}).Parse(text + strings.TrimSpace(liveText) + strings.TrimSpace(mapText) + strings.TrimSpace(problemsText)))
 
 // Write writes a report as a page, with times in zone. The page runs no script and
 // loads nothing: its Content-Security-Policy permits its own style alone, so a name
@@ -60,7 +60,7 @@ func hashSource(text string) string {
 }
 
 func write(w io.Writer, r *judge.Report, zone *time.Location, ago string) error {
-	v, err := newView(r, zone)
+	v, err := newView(r, zone, false)
 	if err != nil {
 		return err
 	}
@@ -70,17 +70,19 @@ func write(w io.Writer, r *judge.Report, zone *time.Location, ago string) error 
 	return page.Execute(w, v)
 }
 
-func newView(r *judge.Report, zone *time.Location) (*view, error) {
+func newView(r *judge.Report, zone *time.Location, isLive bool) (*view, error) {
 	at, err := time.Parse(time.RFC3339, cmp.Or(r.JudgedAt, r.CollectedAt))
 	if err != nil {
 		return nil, err
 	}
-	v := &view{Report: r, Style: template.CSS(style), Policy: policy, At: at.In(zone)}
+	v := &view{Report: r, Style: template.CSS(style), Policy: policy, At: at.In(zone), isLive: isLive}
 	v.Backups = show.Only(r.Backups, func(g estate.BackupCalendar) bool { return !g.Template })
+	v.Networks = slices.Clone(r.Networks)
+	putFirst(v.Networks, func(n judge.AddressUse) bool { return len(n.Taken) > 0 })
 	for i, n := range r.Needs {
 		class := map[string]string{judge.Today: "red", judge.ThisWeek: "amber"}[n.When]
 		heading, rest := n.Brief().Opening()
-		v.Urgent = append(v.Urgent, need{n, fmt.Sprintf("need%d", i+1), class, heading, rest})
+		v.Urgent = append(v.Urgent, need{n, fmt.Sprintf("need%d", i+1), class, heading, rest, v})
 	}
 	for _, g := range r.Guests {
 		v.Largest = max(v.Largest, estate.ValueOr(g.MemoryTotalBytes, 0))
@@ -88,6 +90,7 @@ func newView(r *judge.Report, zone *time.Location) (*view, error) {
 	v.notRunning = show.Only(r.Services, servicelist.Row.Down)
 	v.index()
 	v.Map = newLabMap(v)
+	v.Down = v.whatIsDown()
 	v.sections()
 	return v, nil
 }
@@ -96,16 +99,19 @@ func newView(r *judge.Report, zone *time.Location) (*view, error) {
 type view struct {
 	*judge.Report
 	Backups   []estate.BackupCalendar // of the report, without templates
+	Networks  []judge.AddressUse      // of the report, the empty ones last
 	Style     template.CSS
 	Policy    string
 	At        time.Time
 	Ago       string // how old it is, where that may be long
 	Urgent    []need
+	Down      shortList[casualty]
 	Monitored []siteView // the sites with their past, if a monitor has recorded it
 	Map       *labMap
 	Sections  []section
 	Largest   int64 // the most memory that any guest may use: the scale for all
 
+	isLive     bool             // the monitor shows the sites, and knows them better than the scan
 	about      map[string]*need // by the codes and the subject
 	notRunning []servicelist.Row
 }
@@ -116,6 +122,7 @@ type need struct {
 	ID, Class string
 	// Heading and Rest are its first sentence.
 	Heading, Rest string
+	Page          *view
 }
 
 // NeedOf is the most urgent need about a guest or a node, of those with such codes:
@@ -161,8 +168,11 @@ func (v *view) sections() {
 			used, total = used+*u, total+*n.MemoryTotalBytes
 		}
 	}
-	add("sites", "Sites", len(v.Sites) > 0, uptime.Tally(v.Sites))
+	add("problems", "Problems", len(v.Urgent) > 0, "")
 	add("services", "Map", len(v.Topology.Items)+len(v.Services) > 0, v.Map.heading())
+	add("sites", "Sites", len(v.Sites) > 0 || v.isLive, uptime.Tally(v.Sites))
+	add("stacks", "Stacks", len(v.Map.Stacks) > 0, description.TallyStacks(show.Each(v.Map.Stacks, stackRow.Condition)))
+	add("addresses", "Addresses", len(v.Networks) > 0, addressesHeading(v.Networks))
 	add("nodes", "Nodes and guests", len(v.Nodes) > 0, show.Memory(&used, &total)+" of memory in use")
 	fine := func(id, name string, there bool, says string) {
 		i := slices.IndexFunc(v.Fine, func(f judge.Remark) bool { return f.About == name })
@@ -190,19 +200,33 @@ func (v *view) sections() {
 		add("lost", "If a node fails", len(v.Losses)*len(v.Guests) > 0, "What goes down, and what HA recovers")
 	}
 	add("network", "Network", len(v.NodeNetworks) > 0, "Bridges, VLANs and their guests")
-	taken := 0
-	for _, n := range v.Networks {
-		taken += len(n.Taken)
-	}
-	add("addresses", "Addresses", taken > 0, fmt.Sprintf("%d in use", taken))
-	security, known := 0, false
-	for _, u := range v.Updates {
-		if u.Updates != nil {
-			known, security = true, security+*u.Security+*u.StableFixes
+	updates := updatesHeading(v.Updates)
+	add("updates", "Updates", updates != "", updates)
+	add("unknown", "Not checked", len(v.NotKnown)+len(v.NotInspected)+len(v.Skipped) > 0, "What this report does not cover")
+}
+
+// Menu leaves out the sections that continue the one on backups.
+func (v *view) Menu() []section {
+	return show.Only(v.Sections, func(s section) bool { return s.ID != "outside" && (s.ID != "servers" || len(v.Backups) == 0) })
+}
+
+// updatesHeading names its hosts, because a scan reads the updates of no guest or image.
+func updatesHeading(hosts []estate.NodeUpdates) string {
+	var outdated, current []string
+	security := 0
+	for _, u := range hosts {
+		switch {
+		case u.Updates == nil:
+		case *u.Updates == 0:
+			current = append(current, u.Node)
+		default:
+			outdated, security = append(outdated, u.Node), security+*u.Security+*u.StableFixes
 		}
 	}
-	add("updates", "Updates", known, show.If(security == 0, "No security updates")+show.If(security > 0, show.Many(security, "update")+" may fix security issues"))
-	add("unknown", "Not checked", len(v.NotKnown)+len(v.NotInspected)+len(v.Skipped) > 0, "What this report does not cover")
+	if outdated == nil {
+		return show.If(current != nil, "No updates are listed on "+show.Few(current))
+	}
+	return "Updates available on " + show.Few(outdated) + show.If(security > 0, "; "+show.Many(security, "update")+" may fix security issues")
 }
 
 // Day returns the date of a result's timestamp in the page's time zone.
@@ -323,62 +347,4 @@ func schedule(event string) string {
 		return days[day] + " at " + at
 	}
 	return show.If(event != "", "at "+event)
-}
-
-// A block is the 256 IPv4 addresses that share all but the last number. Known are those
-// of which is known who has them.
-type block struct {
-	Name  string
-	Cells []cell
-	Known []cell
-}
-
-// A cell is one address. Kind is that of judge.Address, or somebody, reserved, free (no sign of
-// use) or none (outside the network).
-type cell struct {
-	N         int
-	Kind, Who string
-}
-
-// blocks are the parts of an IPv4 network in which somebody has an address; of a large
-// one the first few.
-func blocks(use judge.AddressUse) []block {
-	const most = 8
-	network, err := netip.ParsePrefix(use.Network)
-	if err != nil || !network.Addr().Is4() {
-		return nil
-	}
-	var out []block
-	for _, t := range use.Taken {
-		a, err := netip.ParseAddr(t.Address)
-		if err != nil {
-			continue
-		}
-		part, _ := a.Prefix(24)
-		if len(out) == 0 || out[len(out)-1].Name != part.String() {
-			if len(out) == most {
-				break
-			}
-			b := block{Name: part.String()}
-			for at := part.Addr(); part.Contains(at); at = at.Next() {
-				c := cell{N: int(at.As4()[3]), Kind: "free"}
-				for _, r := range use.RangeBounds {
-					if !at.Less(r.First) && !r.Last.Less(at) {
-						c.Kind = "reserved"
-					}
-				}
-				if !network.Contains(at) || estate.Edge(network, at) != "" {
-					c.Kind = "none"
-				}
-				b.Cells = append(b.Cells, c)
-			}
-			out = append(out, b)
-		}
-		b, n := &out[len(out)-1], int(a.As4()[3])
-		b.Cells[n] = cell{n, cmp.Or(t.Kind, "somebody"), t.Who}
-		if t.Who != "" {
-			b.Known = append(b.Known, b.Cells[n])
-		}
-	}
-	return out
 }

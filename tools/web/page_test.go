@@ -92,7 +92,7 @@ func TestPageTellsWhatIsTrue(t *testing.T) {
 	if t.Failed() {
 		t.Log(text)
 	}
-	for _, want := range []string{`aria-label="28 succeeded, 1 failed, 1 missing"`, `<li class="guest" title="immich">2</li>`, `<li class="somebody">101</li>`, `<li class="free">3</li>`, `href="#need1"`, `id="need1"`} {
+	for _, want := range []string{`aria-label="28 succeeded, 1 failed, 1 missing"`, `<li class="guest" title="immich">2</li>`, `<li class="somebody">101</li>`, `<li class="unseen">3</li>`, `href="#need1"`, `id="need1"`} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %s", want)
 		}

@@ -167,7 +167,7 @@ func TestReportsShowReservedRanges(t *testing.T) {
 	if err := web.Write(&page, l.expect(tools.ReportTool, `{}`, note).(*judge.Report), time.UTC); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{note, `"reserved">99<`, `"free">101<`, `title="media">40<`} {
+	for _, want := range []string{note, `"dhcp">99<`, `"unseen">101<`, `title="media">40<`} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("the page lacks %s", want)
 		}

@@ -1,0 +1,63 @@
+package web
+
+import (
+	"cmp"
+	"time"
+
+	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+// A describer makes each description as its panel is written, so that they are never all in memory.
+type describer struct {
+	description.Index
+	at time.Time
+}
+
+// A stackRow is a row of the table of stacks.
+type stackRow struct {
+	description.Stack
+	Machine string
+	Tile    *tile
+}
+
+// describe gives guests and stacks their descriptions, and lists the stacks as `pvelens stacks` does.
+func (m *labMap) describe(v *view) {
+	if len(v.Details) != len(v.Topology.Items) {
+		return
+	}
+	model := description.Model{Model: v.Topology, Details: map[topology.ID]*description.Details{}}
+	for i, item := range model.Items {
+		model.Details[item.ID] = v.Details[i]
+	}
+	shared := &describer{model.Index(), v.At}
+	for _, t := range m.tiles {
+		if t.Kind.IsGuest() || t.Kind == topology.Stack {
+			t.describer = shared
+		}
+		if stack := model.Details[t.ID].Stack; stack != nil {
+			m.Stacks = append(m.Stacks, stackRow{*stack, t.machine().Label, t})
+		}
+	}
+	show.Sort(m.Stacks, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
+	m.Stacks = show.ProblemsFirst(m.Stacks, stackRow.IsAmiss)
+}
+
+type panelText struct {
+	Headline string
+	Fields   []description.Field
+}
+
+// Description is what `pvelens show` says of a guest or stack, or else nil.
+func (t *tile) Description() *panelText {
+	if t.describer == nil {
+		return nil
+	}
+	d, at := t.describer.Of(t.ID), t.describer.at
+	fields := d.Fields()
+	for i, field := range fields {
+		fields[i].Lines = show.Each(field.Lines, func(line string) string { return show.Terminal{Zone: at.Location()}.LocalOn(at, line) })
+	}
+	return &panelText{d.Headline(), fields}
+}
