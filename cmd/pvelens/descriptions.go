@@ -17,7 +17,7 @@ var titles = map[string]string{
 	"disks":      "Show the health of disks and ZFS pools",
 	"init":       "Set up the connection to your homelab (or try: pvelens demo)",
 	"watch":      "Monitor the homelab, and send alerts",
-	"report":     "Write a web page with a map; serve keeps one live",
+	"report":     "Save the map and all findings as HTML or Markdown",
 }
 
 // descriptions replace the texts that tools have for assistants. Unknown words are looked up in

@@ -38,6 +38,7 @@ var examples = map[string][]string{
 	"logs":    {"zigbee2mqtt", "113 --since 6h --grep authori", "113/mosquitto --raw --lines 20"},
 	"checks":  {""},
 	"explain": {"BACKUP_STALE"},
+	"map":     {""},
 	"report":  {"--html homelab.html", "--markdown"},
 	"watch":   {"--follow", "", "--test", "--install"},
 	"pause":   {"wiki.example.com --for 30m", "--for 2h", "--end"},

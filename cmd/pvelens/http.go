@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"log/slog"
 	"maps"
 	"net"
+	"net/netip"
 	"path/filepath"
 	"slices"
 
@@ -67,6 +69,7 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []tools.To
 		},
 	}
 	door.Ready = func() {
+		fmt.Fprint(a.err, a.pageAdvice(settings, l.Addr().String()))
 		fmt.Fprintf(a.err, "pvelens listens on %s\n", l.Addr())
 		ready(door)
 	}
@@ -74,6 +77,21 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []tools.To
 		return ask.Errorf(show.Config, "%s", err).WithHint("see %s", a.httpPath())
 	}
 	return nil
+}
+
+// pageAdvice says how to open the page. It holds no token, because it may go to a log.
+func (a *app) pageAdvice(settings *web.Settings, address string) string {
+	host, port, _ := net.SplitHostPort(address) // a listener's address is valid
+	ip, _ := netip.ParseAddr(host)
+	if ip.IsUnspecified() {
+		host = lanAddress(cmp.Or(a.selectedProfile(), &profiles.Profile{}).PermittedNetworks)
+	}
+	name := "browser"
+	for n := 2; settings.Tokens[name] != nil; n++ {
+		name = fmt.Sprint("browser", n)
+	}
+	return fmt.Sprintf("Page:  %s/\nToken: enter one as the password. To create one: pvelens token %s page\n",
+		pageURL(settings, host, port, &pageAccess{isLocal: ip.IsLoopback()}), name)
 }
 
 func httpProblem(err error) *show.Problem {

@@ -60,9 +60,9 @@ var pairs = []pair{
 }
 
 // unpaired are the commands that answer no question about a cluster: they set up, run or audit
-// pvelens itself.
+// pvelens itself. map only prints the path of a report.
 var unpaired = []string{
-	"accept", "allowlist", "audit", "completion", "demo", "doctor", "gate", "help", "init", "pause", "record", "serve", "skill", "token", "version", "watch",
+	"accept", "allowlist", "audit", "completion", "demo", "doctor", "gate", "help", "init", "map", "pause", "record", "serve", "skill", "token", "version", "watch",
 }
 
 // commandsWithTools lists the commands that are paired or named after their tool.

@@ -19,7 +19,7 @@ const (
 )
 
 // furtherTools are the other names under which the audit log records a command.
-var furtherTools = map[string][]string{"stacks": {stackTool}, "ip": {freeAddressTool, tools.MachineAddressTool.Name}}
+var furtherTools = map[string][]string{"map": {tools.ReportTool.Name}, "stacks": {stackTool}, "ip": {freeAddressTool, tools.MachineAddressTool.Name}}
 
 // reportCommands are the commands for guests, stacks and addresses.
 func (a *app) reportCommands() []*cobra.Command {

@@ -27,7 +27,7 @@ const lastGrace = 3 * time.Second
 
 const serveHelp = `Runs an MCP server on standard input and output, and logs to standard error. Each call can name a profile; --profile sets the default.
 
-With --http, serves the page at /, MCP at /mcp, a JSON API at /api/TOOL (described by /openapi.json), Prometheus metrics at /metrics and a dashboard summary at /summary.json. These need a token from pvelens token; /healthz does not. Add --watch to probe the sites and send alerts from the same process.`
+With --http, serves the page with the map at /, MCP at /mcp, a JSON API at /api/TOOL (described by /openapi.json), Prometheus metrics at /metrics and a dashboard summary at /summary.json. These need a token from pvelens token; /healthz does not. Add --watch to probe the sites and send alerts from the same process.`
 
 // serveOptions are the flags of serve.
 type serveOptions struct {

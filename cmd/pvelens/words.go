@@ -38,7 +38,7 @@ func (a *app) everyday() []*cobra.Command {
 		out = append(out, c)
 	}
 	out = append(out, show.Each(nouns, a.nounCommand)...)
-	return append(out, a.reportCommand(), a.watchCommand(), a.pauseCommand(), a.acceptCommand())
+	return append(out, a.mapCommand(), a.reportCommand(), a.watchCommand(), a.pauseCommand(), a.acceptCommand())
 }
 
 // preferUntil lists --until in the help instead of --before, as other commands do.

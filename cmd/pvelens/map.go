@@ -1,0 +1,75 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pvelens/profiles"
+	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/desktop"
+	"pvelens/tools/judge"
+	"pvelens/tools/show"
+	"pvelens/tools/web"
+)
+
+const mapHelp = "Draws the homelab as a web page, and opens that in your browser. It needs no token or server.\n\n" +
+	"It saves the page as a private file, which the next run replaces, and prints its path. Without a desktop, it only prints the path. " +
+	"`pvelens report FILE.html` saves it elsewhere, and `pvelens serve --http` keeps it live."
+
+func (a *app) mapCommand() *cobra.Command {
+	c := &cobra.Command{Use: "map", Short: "Open a map of the homelab in your browser", Long: mapHelp, GroupID: "words"}
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		answer, err := a.answer(c.Context(), tools.ReportTool)
+		if err != nil {
+			return err
+		}
+		r := answer.(*judge.Report)
+		path, err := a.saveMap(r)
+		if err != nil {
+			return ask.Errorf(show.Config, "cannot save the map: %s", err).WithHint("try %s", a.commandLine("report", "homelab.html"))
+		}
+		if !r.Complete {
+			a.code = exitIncomplete
+			fmt.Fprintln(a.err, "pvelens: the map is incomplete: "+show.Few(r.NotKnown))
+		}
+		if a.json {
+			return json.NewEncoder(a.out).Encode(struct {
+				show.Answer
+				Path string `json:"path"`
+			}{r.Answer, path})
+		}
+		fmt.Fprintln(a.out, path)
+		if opener := openerOf(desktop.Current, a.getenv); opener != nil {
+			if err := openWith(opener, path); err != nil {
+				fmt.Fprintf(a.err, "pvelens: %s failed (%s); open the file in your browser\n", opener[0], err)
+			}
+		}
+		return nil
+	}
+	return c
+}
+
+// saveMap returns an absolute path, which no program takes for an option.
+func (a *app) saveMap(r *judge.Report) (string, error) {
+	folder, err := filepath.Abs(filepath.Join(filepath.Dir(a.auditPath()), "maps"))
+	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return "", err
+	}
+	path := filepath.Join(folder, url.QueryEscape(r.Profile)+".html")
+	return path, profiles.ReplaceFile(path, "", func(file *os.File) error {
+		out := bufio.NewWriter(file)
+		return cmp.Or(web.Write(out, r, time.Local), out.Flush())
+	})
+}
