@@ -88,6 +88,7 @@ func newView(r *judge.Report, zone *time.Location, isLive bool) (*view, error) {
 		v.Largest = max(v.Largest, estate.ValueOr(g.MemoryTotalBytes, 0))
 	}
 	v.notRunning = show.Only(r.Services, servicelist.Row.Down)
+	v.ContainerMachines = addUpRuntimes(r.Containers)
 	v.index()
 	v.Map = newLabMap(v)
 	v.Down = v.whatIsDown()
@@ -110,6 +111,8 @@ type view struct {
 	Map       *labMap
 	Sections  []section
 	Largest   int64 // the most memory that any guest may use: the scale for all
+
+	ContainerMachines []estate.ContainerPlace
 
 	isLive     bool             // the monitor shows the sites, and knows them better than the scan
 	about      map[string]*need // by the codes and the subject
@@ -274,7 +277,7 @@ func labelOf(guests []estate.Guest, name string) string {
 
 // ContainersIn says how many containers are in a guest, and how many of them run.
 func (v *view) ContainersIn(g estate.Guest) string {
-	for _, p := range v.ContainerMachines() {
+	for _, p := range v.ContainerMachines {
 		if p.Guest == g.VMID && p.Cluster == g.Cluster {
 			return v.ContainersAt(p)
 		}

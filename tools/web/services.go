@@ -7,11 +7,13 @@ import (
 	"pvelens/tools/show"
 )
 
-// ContainerMachines adds up the runtimes of each guest and Docker host.
-func (v *view) ContainerMachines() (machines []estate.ContainerPlace) {
-	for _, p := range v.Containers {
-		i := slices.IndexFunc(machines, func(m estate.ContainerPlace) bool { return m.Subject("") == p.Subject("") })
-		if i < 0 {
+// addUpRuntimes returns one place for each guest and Docker host.
+func addUpRuntimes(places []estate.ContainerPlace) (machines []estate.ContainerPlace) {
+	index := map[string]int{}
+	for _, p := range places {
+		i, isKnown := index[p.Subject("")]
+		if !isKnown {
+			index[p.Subject("")] = len(machines)
 			machines = append(machines, p)
 			continue
 		}
