@@ -50,11 +50,8 @@ var ShowTool = Define("show", "Describe a guest, stack, container, node, storage
 			return nil, ask.Errorf(show.NotFound, "nothing could be read about %s %s", match.Kind, show.ID(match.Name)).
 				WithHint("try %s", suggestion(s, "why", match.Name))
 		}
-		switch d := &out.Items[0]; {
-		case d.Kind == description.Container:
+		if d := &out.Items[0]; d.Kind == description.Container {
 			d.ImageVersion = imageVersions(s.Isolated(), inv, match.Machine)[d.Name]
-		case d.Kind.IsGuest():
-			d.NICs = description.NICsOf(match.Machine.Guest.Config)
 		}
 		out.addLimits(s, result, match)
 		out.addCommands(s, match)

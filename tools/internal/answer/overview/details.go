@@ -126,6 +126,7 @@ func (b *builder) addGuestDetails(d *description.Details, p *ask.Place, listed g
 	d.State, d.GuestUse, d.HAState, d.Lock, d.Tags = show.Either(p.Template, "template", p.Status), p.GuestUse, p.HAState, p.Lock, p.Tags
 	if p.Config != nil {
 		d.GuestSetup, d.Snapshots = estate.SetupOf(p.Config), len(estate.SnapshotRows(*p.Config, b.session.Judged))
+		d.NICs = description.NICsOf(p.Config)
 		config := p.Config.Current
 		d.MemoryTotalBytes = cmp.Or(d.MemoryTotalBytes, config.MemoryBytes)
 		if d.CPUCount == nil && config.Cores != nil {

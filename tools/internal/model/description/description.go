@@ -31,6 +31,7 @@ type Details struct {
 	Tags      []string `json:"tags,omitempty"`
 	Snapshots int      `json:"snapshots,omitempty"`
 	Version   string   `json:"pve_version,omitempty"`
+	NICs      []NIC    `json:"nics,omitempty"`
 	// Volumes are a guest's disks, or a container's mounts.
 	Volumes       []string `json:"volumes,omitempty"`
 	Ports         []string `json:"ports,omitempty"`
@@ -73,7 +74,6 @@ type Description struct {
 	Parent string `json:"parent,omitempty"`
 	Part
 	Networks []string `json:"networks,omitempty"`
-	NICs     []NIC    `json:"nics,omitempty"`
 	// ImageVersion is the version behind a tag such as latest.
 	ImageVersion string `json:"image_version,omitempty"`
 	// Backup is that of the guest, also for what runs in one.
