@@ -116,7 +116,7 @@ func TestMapInABrowser(t *testing.T) {
 
 	b.emulate(390, "dark")
 	b.tap(`button("wiki")`)
-	b.await(`selection() == "wiki|traefik,postgres,nas|"`)
+	b.await(`selection() == "wiki|traefik,postgres,nas|traefik"`)
 	b.tap(`button("nas")`)
 	b.await(`selection() == "nas||wiki,database"`)
 	b.tap(`document.querySelector(":popover-open .close")`)
@@ -131,7 +131,7 @@ func TestMapInABrowser(t *testing.T) {
 		}
 	}
 	b.expect(`marked("dependent").length`, "197")
-	b.expect(`(button("guest197").click(), selection())`, "guest197|docker,local|")
+	b.expect(`(button("guest197").click(), selection())`, "guest197|docker,local|docker")
 
 	// On the live page, a selection outlasts a scan that removes a guest before it.
 	m := newMonitored(t, 1)
@@ -144,7 +144,7 @@ func TestMapInABrowser(t *testing.T) {
 	m.results <- detailed(next)
 	m.door.Expire("")
 	b.await(`document.dispatchEvent(new Event("visibilitychange")) && !button("windows")`)
-	b.expect(`selection()`, "guest3|traefik,local|")
+	b.expect(`selection()`, "guest3|traefik,local|traefik")
 }
 
 // meshed is a model in which each guest needs all earlier ones.

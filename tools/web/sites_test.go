@@ -10,6 +10,16 @@ import (
 	"pvelens/tools/internal/model/uptime"
 )
 
+func monitorParts(t *testing.T, v timeline.View) string {
+	var html strings.Builder
+	for _, id := range []string{"monitor", "watched"} {
+		if err := page.ExecuteTemplate(&html, id, newMonitorView("lab", v, scanState{}, time.UTC)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return html.String()
+}
+
 func TestThePageShowsADegradedSiteAndHowEachIsWatched(t *testing.T) {
 	v := timeline.View{Now: time.Date(2026, 11, 29, 16, 0, 0, 0, time.UTC)}
 	v.IntervalS = 30
@@ -18,17 +28,14 @@ func TestThePageShowsADegradedSiteAndHowEachIsWatched(t *testing.T) {
 		{Row: uptime.Row{URL: "https://jobs.lan", State: uptime.Reachable, WatchedBy: uptime.ByProcess}, Advice: "A login answers in its place."},
 		{Row: uptime.Row{URL: "https://wiki.lan", State: uptime.Up, WatchedBy: uptime.ByFrontPage, Degraded: true, Note: "answers, but its database has failed"}},
 	})
-	var html strings.Builder
-	if err := page.ExecuteTemplate(&html, "monitor", newMonitorView("lab", v, scanState{}, time.UTC)); err != nil {
-		t.Fatal(err)
-	}
-	rest, ok := html.String(), false
+	html := monitorParts(t, v)
+	rest, ok := html, false
 	for _, want := range []string{
 		"<h1>wiki.lan is degraded.", "1 up, 1 reachable, 1 degraded", `class="site degraded"`, "since 16:00 today", "its database has failed",
 		"Watched by its front page.", "probe_paths", "Watched by its process only. A login", "Watched by its health path /api/healthz.",
 	} {
 		if _, rest, ok = strings.Cut(rest, want); !ok {
-			t.Fatalf("%q is missing or out of order in\n%s", want, &html)
+			t.Fatalf("%q is missing or out of order in\n%s", want, html)
 		}
 	}
 }
@@ -42,17 +49,17 @@ func TestAnOutageHasItsNameItsPathAndOneCause(t *testing.T) {
 	o.Note, o.DownSince = "is down", v.Now.Add(-3*time.Minute)
 	o.Path = []uptime.Step{{Role: uptime.NetworkStep, State: uptime.StepUnknown}, {Role: uptime.ApplicationStep, Name: "<i>", State: uptime.StepFails}}
 	v.Past = timeline.Assemble(v.Observe(v.Now, []timeline.Observation{o}))
-	var html strings.Builder
-	if err := page.ExecuteTemplate(&html, "monitor", newMonitorView("lab", v, scanState{}, time.UTC)); err != nil {
-		t.Fatal(err)
-	}
+	html := monitorParts(t, v)
 	for _, want := range []string{
-		"<h1>Jellyfin is down.", " open>", "<b>Jellyfin</b> <small>10.0.0.5:8096 in CT 105", "It was removed at 16:19.", "since 16:17",
+		"<h1>Jellyfin is down.", " open>", "<b>Jellyfin</b> <small>10.0.0.5:8096 in CT 105", "It was removed at 16:19.</a>", "since 16:17",
 		"<b>network</b> <em>unconfirmed", "<b>application</b> <em>fails here</em> <small>&lt;i&gt;", "<code>" + o.Retirement + "</code>",
 	} {
-		if strings.Count(html.String(), want) != 1 {
-			t.Errorf("want %q once in\n%s", want, &html)
+		if strings.Count(html, want) != 1 {
+			t.Errorf("want %q once in\n%s", want, html)
 		}
+	}
+	if _, list, _ := strings.Cut(html, "</header>"); strings.Count(list, "It was removed at 16:19.") != 1 {
+		t.Errorf("want the cause once in\n%s", list)
 	}
 	if bars := slices.Concat(dayBar(v, o.URL, time.UTC), monthBar(v, o.URL, time.UTC)); slices.ContainsFunc(bars, func(s stretch) bool { return s.Kind == slotDip }) {
 		t.Errorf("an outage that continues is drawn as brief: %v", bars)
@@ -84,13 +91,10 @@ func TestANewOutageLeadsToWhyAndHasOneFigure(t *testing.T) {
 	seen := []timeline.Observation{{Row: uptime.Row{URL: "https://wiki.lan", State: uptime.Down}, Sentence: "It logs an error."}}
 	v.Observe(v.Now.Add(-10*time.Minute), seen)
 	v.Past = timeline.Assemble(v.Observe(v.Now, seen))
-	var html strings.Builder
-	if err := page.ExecuteTemplate(&html, "monitor", newMonitorView("lab", v, scanState{}, time.UTC)); err != nil {
-		t.Fatal(err)
-	}
+	html := monitorParts(t, v)
 	for _, want := range []string{"<code>pvelens why wiki.lan</code>", "<b>wiki<wbr>.lan</b>", "<dd><b>"} {
-		if strings.Count(html.String(), want) != 1 {
-			t.Errorf("want %q once in\n%s", want, &html)
+		if strings.Count(html, want) != 1 {
+			t.Errorf("want %q once in\n%s", want, html)
 		}
 	}
 }
