@@ -22,9 +22,9 @@ var helpGroups = []struct {
 	title    string
 	commands []string
 }{
-	{"Look something up", []string{"guests", "stacks", "ip", "show", "containers", "nodes", "storage", "sites", "backups", "updates", "overview", "find"}},
+	{"Look something up", []string{"guests", "stacks", "ip", "show", "containers", "nodes", "storage", "sites", "backups", "updates", "overview", "map", "find"}},
 	{"Find a problem", []string{"status", "why", "logs", "top", "disks", "changes"}},
-	{"Set up", []string{"init", "watch", "report"}},
+	{"Set up", []string{"init", "watch"}},
 }
 
 const usageHelp = `

@@ -442,7 +442,7 @@ func TestReportsHoldNoNull(t *testing.T) {
 	for _, tool := range tools.All() {
 		for i := range tool.Out.NumField() {
 			f := tool.Out.Field(i)
-			if f.Type.Kind() == reflect.Map {
+			if f.IsExported() && f.Type.Kind() == reflect.Map { // JSON has no other fields
 				t.Errorf("%s: field %s is a map, whose nil is null", tool.Name, f.Name)
 			}
 		}
