@@ -50,6 +50,9 @@ func copyNotes(c estate.BackupCopy) string {
 
 func (l *Backups) calendarTable() show.Table {
 	t := show.Table{Title: l.Sentence, Columns: []string{"guest", "last backup", "days", "copies", "verified"}}
+	if jobless := show.Only(l.Items, func(g GuestBackup) bool { return g.Covered == estate.NotCovered }); len(jobless) > 0 && len(l.Items) > 1 {
+		t.Title += " In no enabled job: " + show.Few(show.Each(jobless, GuestBackup.name)) + "."
+	}
 	for _, g := range l.Items {
 		if until, err := time.Parse(time.DateOnly, g.Until); err == nil {
 			t.Columns[2] = until.AddDate(0, 0, 1-backupTableDays).Format("2 Jan") + until.Format("–2 Jan")

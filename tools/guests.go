@@ -57,6 +57,7 @@ type Guests struct {
 	Named string `json:"-"`
 
 	busiest bool // they are compared by what they take of their nodes
+	inCores bool // CPU usage is shown as it is sorted
 }
 
 // A GuestInUse is one guest with what it uses. State is as in list_guests.
@@ -87,6 +88,7 @@ var GuestsTool = Define("guests", "List guests with their state, usage and addre
 		out, err := peoplesGuests(s, in.guestsIn, in.State)
 		if err == nil {
 			out.Items = firstRows(out.Items, in.Limit)
+			out.inCores = in.By == "cpu" && len(out.Items) > 0
 		}
 		return out, err
 	})
@@ -330,6 +332,13 @@ func sumUp(all []GuestInUse) string {
 
 const noGuests = "No guests found."
 
+func (l *Guests) cpuCell(g GuestInUse) string {
+	if l.inCores && g.CPURatio != nil {
+		return fmt.Sprintf("%.2f", g.amount("cpu"))
+	}
+	return show.Share(g.CPURatio)
+}
+
 // Tables shows the guests to people.
 func (l *Guests) Tables() []show.Table {
 	if l.Period != nil {
@@ -337,10 +346,11 @@ func (l *Guests) Tables() []show.Table {
 	}
 	more := show.Either(l.busiest, "cores=cpu_count wait=waits_ratio", "address()")
 	rows := show.ProblemsFirst(l.Items, func(g GuestInUse) bool { return g.State != estate.Running && g.State != estate.Stopped })
-	tables := []show.Table{show.TableOf(l.Sentence, rows, "guest() node state >memory() >cpu() "+more,
+	title := l.Sentence + show.If(l.inCores, " CPU is the number of cores in use.")
+	tables := []show.Table{show.TableOf(title, rows, "guest() node state >memory() >cpu() "+more,
 		GuestInUse.label,
 		func(g GuestInUse) string { return show.If(g.Used != nil, show.Memory(g.Used, g.Total)) },
-		func(g GuestInUse) string { return show.Share(g.CPURatio) },
+		l.cpuCell,
 		func(g GuestInUse) string { return strings.Join(g.Addresses, " ") }).Noted(l.addressAges()...).Noted(l.Hint)}
 	tables[0].KeyColumns = []string{"guest", "state", "memory", "cpu", "address"}
 	if l.Inside != nil {

@@ -39,6 +39,9 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 		flags.VarPF(spelling{target, strings.ToUpper(s.name)}, s.name, s.letter, strings.Replace(target.Usage, "Compose project", "only in this stack", 1)).Hidden = !s.preferred
 		target.Hidden = target.Hidden || s.preferred
 	}
+	if c.Name() == "list-workloads" {
+		flags.UintVarP(&a.mostWorkloads, "limit", "n", 0, "show the usage of at most `N` containers and services")
+	}
 	habit := func(name, letter string, set func(string) error) {
 		if flags.Lookup(name) == nil {
 			flags.BoolFuncP(name, letter, "", set)

@@ -40,7 +40,7 @@ var descriptions = map[string]string{
 	"updates": "Shows outdated images with the commands that upgrade them, APT's updates and security patches, and new kernels that need a reboot.\n\n" +
 		"It pulls and refreshes nothing. --guests=false skips the guests' packages, which JSON and CSV include only with --guests.",
 	"storage":   "Lists the storages with their type, usage and free disk space. For one storage, it also lists ISO files and templates.",
-	"snapshots": "Lists the snapshots that each guest can roll back to, and points out old or stuck ones.",
+	"snapshots": "Lists the snapshots that each guest can roll back to, and points out old or stuck ones for cleanup.",
 	"changes":   "Shows one timeline of events: outages, tasks, upgrades, reboots, container restarts and edited settings.",
 	"history":   "Shows the average, peak and trend in the usage of a guest, node or storage. For a storage, it shows its growth, and when it will be full.",
 	"tasks":     "Lists jobs such as backups, starts and migrations, newest first, with who ran them and why they failed.",
@@ -96,10 +96,13 @@ var topicTitles = map[string]string{
 
 	"usage":        "CPU and memory stats of containers and services, as top",
 	"services":     "Which systemd units are enabled, and their accounts",
-	"docker_disk":  "Sizes of Docker's images, volumes and build cache",
+	"docker_disk":  "Sizes of Docker images, volumes and build cache for cleanup",
 	"mount_owners": "Owner and mode of what containers mount",
 	"directories":  "The largest directories, like du; slow, and wakes disks",
 }
+
+// checkTitles describe the checks that answer an everyday question.
+var checkTitles = map[string]string{"volumes": "Orphaned and unused guest disks for cleanup, and missing ones"}
 
 // keyTitles describe, for each topic, the settings that answer an everyday question.
 var keyTitles = map[string]map[string]string{

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/tools"
+	"pvelens/tools/ask"
 	"pvelens/tools/userinput"
 )
 
@@ -35,6 +36,8 @@ func (a *app) ipCommand() *cobra.Command {
 			return checkAddress(c, args)
 		case text == "":
 			return a.runTool(c, search, "network", nil)
+		case len(args) < len(words) && ask.Digits(text) && !c.Flags().Changed("count"):
+			return a.runTool(c, search, "count", args)
 		case networkErr == nil && (isSearch || addressErr != nil):
 			return a.runTool(c, search, "network", args)
 		case networkErr == nil && namesNetwork(address, network) && !a.json:

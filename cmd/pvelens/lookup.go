@@ -75,12 +75,32 @@ func entries(root *cobra.Command) (all []entry) {
 	all = slices.Concat(all, guestFields(subcommandNamed(root, "list-guests")), settingKeys(subcommandNamed(root, "settings")))
 	for _, check := range scan.Checks() {
 		rules := show.Each(check.Codes, func(code string) string { return code + " " + judge.RuleOf(code).Detection })
-		all = append(all, entry{
+		e := entry{
 			c: subcommandNamed(root, "checks"), words: []string{check.ID}, title: check.Title, takesNoName: true,
 			names: append([]string{check.ID}, check.Codes...), text: strings.Join(rules, " "), nameRank: inDescription, titleRank: inCheck,
-		})
+		}
+		if title := checkTitles[check.ID]; title != "" {
+			e.title, e.titleRank = title, inDescription
+		}
+		all = append(all, e)
 	}
 	return all
+}
+
+// checksFor has an entry for each rule whose code names the subject of c, and whose code or first sentence has a word.
+func checksFor(c *cobra.Command, word string) (found []entry) {
+	subject, _, _ := strings.Cut(traitsOf(c).subject, " ")
+	has := func(text, word string) bool { return slices.Contains(terms(text), strings.Join(terms(word), "")) }
+	for _, check := range scan.Checks() {
+		for _, code := range check.Codes {
+			meaning, _, _ := strings.Cut(judge.RuleOf(code).Why+" ", ". ")
+			fits := has(code+" "+meaning, word) || has(code, strings.TrimSuffix(word, "ed"))
+			if len(word) > len("the") && has(code, subject) && fits {
+				found = append(found, entry{c: subcommandNamed(c.Root(), "checks"), words: []string{check.ID}, title: "Check for " + code})
+			}
+		}
+	}
+	return found
 }
 
 // machineTopics are the topics of settings that take the name of a guest.

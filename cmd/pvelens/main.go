@@ -102,6 +102,8 @@ type app struct {
 	preface          string   // goes to standard error before a result
 	holdsEmptySearch bool     // see emptySearch
 	ignoresFindings  bool     // scripts know the command line as an empty search, which does not fail
+	mostWorkloads    uint     // the limit of `top containers`; 0 is none
+	foundNoService   bool     // the result was an empty list of services
 	lastEnv          atomic.Pointer[ask.Env]
 
 	flagCompletions []func() // see completeFlag

@@ -25,8 +25,23 @@ func (a *app) subcommand(c *cobra.Command, args []string) error {
 	} else {
 		a.readCommonFlags(a.args)
 		meant = a.suggestions(c, show.Only(a.withLaterName(c, args), func(word string) bool { return !isListVerb(word) && !isShowVerb(word) }), loosely)
+		if name := a.wordAfter(args[0]); len(meant) == 0 && name != "" { // the names of services are not remembered
+			meant = append(meant, a.titled(c, "find", name))
+		}
 	}
 	return suggest(c, meant, "unknown command %q for %q", args[0], c.CommandPath())
+}
+
+// wordAfter returns the first word behind a command that is probably neither a flag nor its value, or "".
+func (a *app) wordAfter(command string) string {
+	for i := max(slices.Index(a.args, command), 0) + 1; i < len(a.args); i++ {
+		word, before := a.args[i], a.args[i-1]
+		isValue := strings.HasPrefix(before, "--") || before == "-o"
+		if !isValue && !strings.HasPrefix(word, "-") && !isListVerb(word) && !isShowVerb(word) {
+			return word
+		}
+	}
+	return ""
 }
 
 // withLaterName adds a known name that follows the flag at which cobra has stopped.
@@ -49,11 +64,15 @@ func suggest(c *cobra.Command, meant []suggestion, format string, args ...any) e
 }
 
 // noWords refuses words behind a command that takes none.
-func noWords(c *cobra.Command, args []string) error {
+func (a *app) noWords(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	return suggest(c, nil, "%s takes no arguments; unexpected %q", c.CommandPath(), args[0])
+	var meant []suggestion
+	if !isLookup(c) && slices.Contains(a.seen(c), args[0]) {
+		meant = append(meant, a.titled(c, "show", args[0]))
+	}
+	return suggest(c, meant, "%s takes no arguments; unexpected %q", c.CommandPath(), args[0])
 }
 
 // extraWord is the error for more arguments than a lookup takes.
@@ -200,6 +219,12 @@ func (a *app) elsewhere(c *cobra.Command, flag string, args []string) (meant []s
 	}
 	if len(lookUp(c, []string{word}, inCheck)) > 0 {
 		meant = a.suggestions(c, append([]string{word}, args...), inCheck)
+	}
+	for _, e := range checksFor(c, word) {
+		check := a.lineOf(e, "")
+		if len(args) == 0 && !slices.ContainsFunc(meant, func(s suggestion) bool { return s.line == check.line }) {
+			meant = append(meant, check)
+		}
 	}
 	runsWithoutFlags := len(args) > 0 || entry{c: c}.isWhole()
 	if !isToolName(c) && runsWithoutFlags {

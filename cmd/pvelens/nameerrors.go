@@ -76,6 +76,11 @@ func (n namedCommand) invalidArgument(err error) error {
 		}
 		value := n.c.Flag(flag).Value.String()
 		if !slices.Contains(p.Enum, value) {
+			for _, s := range flagSpellings {
+				if slices.Contains(s.targets, flag) && n.given(s.name) {
+					err = usage("--%s must be one of %s", s.name, strings.Join(p.Enum, ", "))
+				}
+			}
 			return propose(err, "", including(n.suggestions(n.c, []string{value}, asValue), n.titled(n.c, n.c.Name()))...)
 		}
 	}

@@ -202,7 +202,7 @@ func (n namedCommand) answer(args []string) error {
 		args = []string{args[0], strings.Join(args[1:], ",")}
 	}
 	if n.hasNoSlot() {
-		return n.reinterpret(args, noWords(n.c, args))
+		return n.reinterpret(args, n.noWords(n.c, args))
 	}
 	err := n.run(n.c, args)
 	switch {
@@ -210,10 +210,32 @@ func (n namedCommand) answer(args []string) error {
 		return n.unknownName(args, err)
 	case isNotFound(err), hasCode(err, show.InvalidArgument) && n.hasWrongForm(args[n.at]):
 		return n.reinterpret(args, err)
-	case err == nil && n.slot == "port" && slices.Contains(n.seen(n.c, userinput.KindGuest), args[0]):
-		n.pointTo(suggestion{n.commandLine(n.c.Name(), "--guest", args[0]).line, "For the guest with that VMID"})
+	case err == nil && !n.json:
+		n.pointTo(n.related(args[n.at])...)
 	}
 	return n.ambiguousName(args, err)
+}
+
+// related returns the commands for what a reader may have expected on the screen about a name.
+func (n namedCommand) related(name string) []suggestion {
+	is := func(kind userinput.Kind) bool { return slices.Contains(n.seen(n.c, kind), name) }
+	offer := func(title string, words ...string) []suggestion {
+		return []suggestion{{n.commandLine(words...).line, title}}
+	}
+	switch {
+	case n.c.Name() == "overview" && is(userinput.KindNode):
+		return offer("For the guests that stop, and which start again", "reboot", name)
+	case n.c.Name() == "network" && is(userinput.KindGuest):
+		return offer("For its Docker networks, if it has any", "settings", "docker_networks", name)
+	case n.slot == "port" && is(userinput.KindGuest):
+		return offer("For the guest with that VMID", n.c.Name(), "--guest", name)
+	case n.slot == "port" && n.foundNoService && !n.given("guest", "vmid", "node", "protocol"):
+		chain, err := n.resolve(":" + name)
+		if err == nil && chain[0].Kind == userinput.KindContainer {
+			return offer(describe(chain)+" that uses this port when it runs", "show", ":"+name)
+		}
+	}
+	return nil
 }
 
 func (n namedCommand) answerForAll(args []string) error {

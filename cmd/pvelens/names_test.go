@@ -63,6 +63,7 @@ func TestEveryCommandTakesEveryKindOfName(t *testing.T) {
 func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 	t.Parallel()
 	for typed, plain := range map[string]string{
+		"ip free 5":                     "ip --count 5",
 		"status ls":                     "status",
 		"mounts qbittorrent":            "show qbittorrent",
 		"network sonarr":                "show sonarr",
@@ -118,6 +119,8 @@ func TestScreensLeadOn(t *testing.T) {
 	for line, want := range map[string]string{
 		"firewall": "\n  pvelens firewall GUEST", "mounts monitoring": "show monitoring", "docker networks": "\n  pvelens settings docker_networks",
 		"help vmid": "The next free VMID (ID):\n  pvelens settings datacenter --keys next-free-vmid", "reboot": "`pvelens updates",
+		"overview pve2": "\n  pvelens reboot pve2", "network media": "\n  pvelens settings docker_networks media",
+		"guests --sort disk": "--sort must be", "token list": "pvelens settings access", "ports 8000": "\n  pvelens show :8000",
 	} {
 		if _, out, errs := onDemo(t, line); !strings.Contains(out+strings.ReplaceAll(errs, "\n", " "), want) {
 			t.Errorf("%s lacks %q: %s%s", line, want, out, errs)
@@ -204,7 +207,8 @@ func TestMistakesPrintACommandThatWorks(t *testing.T) {
 		"settings immich": "settings guests immich", "logs 110 sonarr": "logs 110/sonarr", "logs": "logs 101",
 		"backups imich": "backups immich", "reboot immich": "overview immich", "disks 110": "disks --node pve2",
 		"tasks --state failed": "tasks --failed", "backups --since=7d": "list-backups --since 7d", "backups --node pve1": "backups",
-		"backups redis": "backups 104/immich-redis",
+		"backups redis": "backups 104/immich-redis", "version immich": "show immich", "exec -it zigbee2mqtt sh": "find zigbee2mqtt",
+		"disks --unused": "checks volumes", "backups --orphaned": "checks backups", "cleanup": "checks volumes",
 	} {
 		code, _, errs := onDemo(t, line)
 		if code == exitOK || !strings.Contains(strings.ReplaceAll(errs, " --profile demo", ""), "`pvelens "+want+"`") {

@@ -27,6 +27,10 @@ func TestScreensShowWhatWasRead(t *testing.T) {
 		{"containers immich --health unhealthy", "0 containers", "paperless"},
 		{"status", "keeps restarting (213 restarts)", ".0 GiB"},
 		{"ports 8080", "http://192.168.1.33:8080 up", "8443"},
+		{"ports 8000", "paperless-webserver is a container in CT 106", ""},
+		{"guests --sort cpu", "3.1 of 6 GiB 0.76", "%"},
+		{"top containers -n 2", "immich-postgres", "immich-redis"},
+		{"backups", "In no enabled job: CT 107 (vaultwarden).", ""},
 		{"ports 2283", "https://photos.example.com up", ""},
 		{"updates", "Containers out of date: immich-machine-learning, immich-server, grafana. Nodes", ""},
 		{"mounts", "53 mount points on 20 machines. pve1 TARGET", ""},
@@ -50,7 +54,7 @@ func TestScreensAgreeOnTheNumberOfSites(t *testing.T) {
 	if counts == nil {
 		t.Fatalf("no counts in:\n%s", sites)
 	}
-tally := " " + counts[3] + ", " + counts[2]
+	tally := " " + counts[3] + ", " + counts[2]
 	for command, want := range map[string]string{"overview": "lists " + counts[1], "status": tally, "services": tally} {
 		if _, out, _ := onDemo(t, command); !strings.Contains(out, want) {
 			t.Errorf("%s lacks %q:\n%s", command, want, out)

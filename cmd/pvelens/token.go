@@ -204,7 +204,8 @@ func (a *app) listTokens() error {
 		}{rows})
 	}
 	if len(rows) == 0 {
-		table.Notes = []string{"No tokens."}
+		table.Notes = []string{"pvelens has no tokens of its own."}
 	}
+	table = table.Noted("For the API tokens of Proxmox VE, run `pvelens settings access`.")
 	return a.printList(list{tables: []show.Table{table}})
 }

@@ -194,6 +194,15 @@ func (a *app) call(ctx context.Context, t tools.Tool, words any, format string) 
 	if a.holdsEmptySearch && isEmpty(r) {
 		return emptySearch{r}
 	}
+	switch list := r.(type) {
+	case *tools.ServiceList:
+		a.foundNoService = list.Total == 0
+	case *tools.WorkloadList:
+		if a.mostWorkloads > 0 && a.mostWorkloads < uint(len(list.Running)) {
+			list.MoreRunning += len(list.Running[a.mostWorkloads:])
+			list.Running = list.Running[:a.mostWorkloads]
+		}
+	}
 	if err == nil && a.preface != "" {
 		fmt.Fprintln(a.err, strings.Join(show.Wrap(a.preface, a.width()), "\n"))
 	}

@@ -71,7 +71,7 @@ func (a *app) finish(c *cobra.Command) {
 			c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
 		}
 	} else if c.Args == nil || c.Parent().Name() == "completion" { // which is cobra's own
-		c.Args = noWords
+		c.Args = a.noWords
 	}
 	for _, sub := range c.Commands() {
 		a.finish(sub)
