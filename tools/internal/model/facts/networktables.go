@@ -50,10 +50,14 @@ func (n Network) vlansInUse() string {
 
 func networkSummary(m Machine) string {
 	rows := count(len(m.Interfaces), "interface")
+	vlans := m.vlanSummary()
 	if m.Unread == "" { // a name can select only these
 		rows = cmp.Or(rows, count(len(m.NICs), "configured device"), labelled("guests on", count(len(m.Segments), "network")))
 	}
-	summary := show.Join("; ", rows, cmp.Or(m.vlanSummary(), m.vlansInUse()), labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()), m.Forwarding.text())
+	if rows != "" { // the tags of its guests must not hide that a node was not read
+		vlans = cmp.Or(vlans, m.vlansInUse())
+	}
+	summary := show.Join("; ", rows, vlans, labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()), m.Forwarding.text())
 	if summary != "" && m.selectedVLAN != 0 && m.hasOVSPorts {
 		return WithUnsearched(summary, m.NotSearched)
 	}

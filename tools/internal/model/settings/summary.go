@@ -23,7 +23,7 @@ func (l *Listing) summarise(key string) string {
 	case unset == total:
 		return fmt.Sprintf("%s is set in 0 of %d.", show.Quote(key), total)
 	case len(groups) >= mostNamed && len(groups[0]) == 1 && withheld+unknown == 0 && !slices.ContainsFunc(values, isOff):
-		return fmt.Sprintf("%s is set in %d of %d, each to a different value.", show.Quote(key), len(values), total)
+		return fmt.Sprintf("%s is set in %d of %d, with various values.", show.Quote(key), len(values), total)
 	}
 	var clauses []string
 	add := func(what string, sections int) {

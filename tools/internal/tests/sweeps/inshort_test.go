@@ -38,7 +38,7 @@ homelab
 	guest_health_summary {"guest":101}: "verdict":"ok"
 	guest_health_summary {"guest":107}: CT 107 (vaultwarden): the last backup on nas-backup is 19 days old | "verdict":"critical"
 	check_ip_availability {"address":"192.168.1.50"}: "verdict":"unknown","no_sign_of_use":true | node pve3 is offline
-	list_addresses {}: "total":37 | "address":"192.168.1.1","who":
+	list_addresses {}: "total":39 | "address":"192.168.1.1","who":
 	find_free_address {"network":"192.168.1.0/24"}: "free":[] | 192.168.1.28 shows no sign of use | node pve3 is offline
 	cluster_health {}: "health":"unknown","quorate":true,"one_more_node_may_fail":"no" | 1 of 3 votes would remain
 	storage_health {}: 1 critical (nvme0n1 on pve2) | has 4% of its rated life left | "health":"critical"
