@@ -243,16 +243,6 @@ func putProcesses(t *testing.T, text string) {
 	}
 }
 
-func putFile(t *testing.T, path, text string) {
-	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
-
 // replaceFile puts a new file, with the old one's owner and mode, in its place at
 // once, as the cluster filesystem does.
 func replaceFile(t *testing.T, path, text string) {
