@@ -225,7 +225,7 @@ func TestInstallScriptIsNeverHalfDone(t *testing.T) {
 	good := []string{"--gate", gateBinary(), "--key", key}
 	standIn(t, "/run/stand-in/not-a-gate", "echo hello")
 	tests := []struct {
-		name, broken, mended string
+		name, broken, repair string
 		words                []string
 		want                 string
 	}{
@@ -268,10 +268,10 @@ func TestInstallScriptIsNeverHalfDone(t *testing.T) {
 			if now := snapshot(t); now != broken {
 				t.Errorf("%s, %s: changed:\n%s", state, tt.name, difference(t, broken, now))
 			}
-			if tt.mended == "" {
+			if tt.repair == "" {
 				continue
 			}
-			if shell(t, tt.mended); snapshot(t) != start {
+			if shell(t, tt.repair); snapshot(t) != start {
 				t.Fatalf("%s, %s: the test itself left:\n%s", state, tt.name, difference(t, start, snapshot(t)))
 			}
 		}

@@ -19,18 +19,14 @@ import (
 	"pvelens/profiles"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/show"
 	"pvelens/transport"
 )
 
 // scenariosToRecord leaves seven in eight to the exhaustive run. Most scenarios differ only in the
 // content of a few replies.
-func scenariosToRecord() (names []string) {
-	for i, name := range scenarios.Sample() {
-		if i%8 == 0 || name == "homelab" || os.Getenv("PVELENS_TEST_ALL") == "true" {
-			names = append(names, name)
-		}
-	}
-	return names
+func scenariosToRecord() []string {
+	return show.AppendOnce(testbed.EveryNth(8, scenarios.Sample()), "homelab")
 }
 
 // A recording gives the same results as the cluster it was made from.

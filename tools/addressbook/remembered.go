@@ -84,7 +84,7 @@ func (b *Book) withLastUse(v estate.AddressView) []estate.Holder {
 	return append(v.Holders, estate.Holder{Source: sourceRemembered, Address: v.Address, MAC: use.MAC, Detail: use.String()})
 }
 
-// rememberInProcess stands in for the directory where that cannot be stored.
+// rememberInProcess keeps sightings in memory if the address directory is not saved to disk.
 func (b *Book) rememberInProcess(holders []estate.Holder) {
 	if !b.directory.IsKept() {
 		b.s.Sightings.Remember(b.s.Begun, holders)

@@ -20,7 +20,7 @@ func (b *Book) addGuestLink(h estate.Holder, subnet netip.Prefix) {
 	}
 }
 
-// guestLinksOf stands in for the uplinks of an address that has none.
+// guestLinksOf returns the bridges and VLANs on which guests are configured in an address's subnet.
 func (b *Book) guestLinksOf(a netip.Addr) []estate.Uplink {
 	return show.Only(b.guestLinks, func(u estate.Uplink) bool {
 		return u.Prefix.Contains(a) && (b.On == nil || estate.Relate(*b.On, u.Cluster, u, b.Nodes) == estate.Same)
