@@ -1,7 +1,6 @@
 package tools
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -34,7 +33,7 @@ var ShowTool = Define("show", "Describe a guest, stack, container, node, storage
 		"stacks, ports, sites and backup, and the commands for its whole config and a shell. "+
 		"If several things have one name, the guest is meant; stack/NAME, container/NAME and storage/NAME select the others.",
 	func(s *ask.Session, in nameIn) (*described, error) {
-		inv, match, err := findNamed(s, in.Name)
+		inv, match, err := findDescribable(s, in.Name)
 		if err != nil {
 			return nil, err
 		}
@@ -67,22 +66,13 @@ func imageVersions(s *ask.Session, inv *ask.Inventory, m *locate.Machine) map[st
 	return nil
 }
 
-// findNamed resolves a name. Trouble with other machines does not make the result incomplete.
-func findNamed(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
-	s.Whole = true
-	quiet := s.Isolated()
-	inv, invErr := quiet.InventoryIfAny(scan.Needs)
-	if invErr != nil && len(s.Dockers) == 0 {
-		return nil, locate.Match{}, invErr
-	}
-	match, err := locate.Resolve(quiet, inv, string(name))
-	if err != nil && len(s.Nodes) > 0 {
-		err = cmp.Or(invErr, err)
-	}
+// findDescribable is findNamed for the commands that have no answer for a backup server.
+func findDescribable(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
+	inv, match, err := findNamed(s, name)
 	if match.Kind == userinput.KindBackupServer {
 		err = ask.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", suggestion(s, "pbs", match.Name))
 	}
-	return cmp.Or(inv, &ask.Inventory{}), match, err
+	return inv, match, err
 }
 
 // checkNamed runs the checks of a storage, or of the machine that holds anything else.

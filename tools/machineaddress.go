@@ -31,7 +31,7 @@ func (r *machineAddress) Tables() []show.Table {
 // MachineAddressTool gives the address of a machine, or of the one that runs something. Models have find.
 var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
 	func(s *ask.Session, in nameIn) (*machineAddress, error) {
-		inv, match, err := findNamed(s, in.Name)
+		inv, match, err := findDescribable(s, in.Name)
 		if err != nil {
 			return nil, err
 		}

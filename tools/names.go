@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"context"
 
 	"pvelens/tools/ask"
@@ -25,11 +26,7 @@ func Resolve(ctx context.Context, env *ask.Env, profile, name string) ([]Referen
 	}
 	defer s.Close()
 	s.Tool = FindTool.Name // for the audit log
-	inv, err := s.InventoryIfAny(scan.Needs)
-	if err != nil && len(s.Dockers) == 0 {
-		return nil, err
-	}
-	match, err := locate.Resolve(s, inv, name)
+	_, match, err := findNamed(s, ask.Text(name))
 	if err != nil {
 		return nil, err
 	}
@@ -48,4 +45,19 @@ func Resolve(ctx context.Context, env *ask.Env, profile, name string) ([]Referen
 		chain = append([]Referent{{match.Kind, match.Name, show.ID(match.Name)}}, chain...)
 	}
 	return show.Each(chain, show.Cleaned), nil
+}
+
+// findNamed resolves a name. Trouble with other machines does not make the result incomplete.
+func findNamed(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
+	s.Whole = true
+	quiet := s.Isolated()
+	inv, invErr := quiet.InventoryIfAny(scan.Needs)
+	if invErr != nil && len(s.Dockers) == 0 {
+		return nil, locate.Match{}, invErr
+	}
+	match, err := locate.Resolve(quiet, inv, string(name))
+	if err != nil && len(s.Nodes) > 0 {
+		err = cmp.Or(invErr, err)
+	}
+	return cmp.Or(inv, &ask.Inventory{}), match, err
 }

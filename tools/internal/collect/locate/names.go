@@ -72,6 +72,32 @@ func cutKind(text string) (kind userinput.Kind, name string) {
 	return "", text
 }
 
+// ofKind returns the stacks or the containers of a machine that have a name.
+func ofKind(m *Machine, kind userinput.Kind, name string) []Target {
+	if kind == userinput.KindStack {
+		return projectsNamed(m, name)
+	}
+	return servicesMatching(m, func(s services.Service) bool { return IsContainer(s) && isNamed(s, name) })
+}
+
+// withKind reads stack/NAME, container/NAME and container/MACHINE/NAME.
+func (d *Directory) withKind(text string) (found []Target) {
+	kind, rest := cutKind(text)
+	if kind == "" {
+		return nil
+	}
+	machines := d.machines
+	machine, name := d.CutMachine(rest)
+	if machine != nil {
+		machines = []*Machine{machine}
+	}
+	d.Enter(machines...)
+	for _, m := range machines {
+		found = append(found, ofKind(m, kind, name)...)
+	}
+	return found
+}
+
 // outline returns a directory that knows only the inventory.
 func outline(s *ask.Session, inv *ask.Inventory) *Directory {
 	d := &Directory{s: s.Isolated(), inv: inv, runtimes: map[string]*ask.DockerPlace{}}
@@ -101,11 +127,8 @@ func (d *Directory) containersNamed(kind userinput.Kind, text string) []Target {
 	among := func(machines ...*Machine) []Target {
 		return slices.Concat(ask.Each(machines, func(m *Machine) []Target {
 			d.listContainers(m)
-			switch kind {
-			case userinput.KindStack:
-				return projectsNamed(m, name)
-			case userinput.KindContainer:
-				return servicesMatching(m, func(s services.Service) bool { return isNamed(s, name) })
+			if kind != "" {
+				return ofKind(m, kind, name)
 			}
 			if exact := withUnit(m, name); machine != nil && exact != nil { // as [Target.Selector] writes it
 				return exact

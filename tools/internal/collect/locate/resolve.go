@@ -105,6 +105,9 @@ func (d *Directory) candidates(text string) ([]Target, error) {
 			return found, err
 		}
 	}
+	if found := d.withKind(text); len(found) > 0 {
+		return found, nil
+	}
 	if found := d.routed(text); len(found) > 0 {
 		return oneForEachService(found), nil
 	}
