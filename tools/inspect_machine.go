@@ -25,9 +25,15 @@ func (in inspectMachineIn) mayScanDeep() bool { return in.Topic == facts.Directo
 // allNodes is the subject that leaves out the guests.
 const allNodes ask.Text = "node/*"
 
-// coversGuests reports whether every guest is read. Under most topics, the rows of a node name its guests.
+// coversGuests reports whether every running guest is entered. For networks, datasets and devices, the rows
+// of a node cover its guests.
 func (in inspectMachineIn) coversGuests() bool {
 	return in.Subject == "" && (in.Topic == facts.PackagesTopic || in.Topic == facts.MountsTopic)
+}
+
+// coversGuestFirewalls reports whether the guests' rules in the Proxmox firewall follow those of the nodes.
+func (in inspectMachineIn) coversGuestFirewalls() bool {
+	return in.Subject == "" && in.Topic == facts.FirewallTopic
 }
 
 var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts, devices or packages",
@@ -51,6 +57,9 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		} else if in.coversGuests() { // after the nodes, which a guest that hangs must not hold up
 			guests := inspect.Read(s, inv, inspect.RunningGuests(inv), in.Topic)
 			result.Machines = append(result.Machines, guests.Machines...)
+		} else if in.coversGuestFirewalls() {
+			guests := inspect.Read(s, inv, inspect.GuestsWithFirewall(s, inv), in.Topic)
+			result.Machines = append(result.Machines, guests.Machines...)
 		}
 		if name := strings.TrimSpace(string(in.Name)); name != "" {
 			if valid := result.Names(); !result.Keep(name) && s.IsComplete() {
@@ -65,6 +74,8 @@ var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts
 		} else if in.coversGuests() {
 			dropGuestsWithoutMounts(result)
 			result.Notes = append(result.Notes, "Stopped guests, Docker hosts and the inside of Docker containers are not read.")
+		} else if in.coversGuestFirewalls() {
+			result.Notes = append(result.Notes, "Guests without settings in the Proxmox firewall are left out, and nothing inside a guest is read.")
 		}
 		return result, nil
 	})
@@ -116,7 +127,7 @@ func nothingSelected(result *facts.Result, in inspectMachineIn, valid []string) 
 	if unread != nil {
 		unsearched = append(unsearched, show.Few(unread))
 	}
-	if in.Subject == "" && !in.coversGuests() || in.Subject == allNodes {
+	if in.Subject == "" && !in.coversGuests() && !in.coversGuestFirewalls() || in.Subject == allNodes {
 		where += " (no guest was searched)"
 	}
 	err := ask.AsError(locate.UnknownName(in.Topic.Noun()+" of "+where, result.Only, valid))

@@ -109,12 +109,14 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 	return c
 }
 
-// prefersNodes reports whether a script expects the packages or mounts of the nodes alone, as released.
+// prefersNodes reports whether a script expects the packages, mounts or firewall rules of the nodes alone, as released.
 func (a *app) prefersNodes(c *cobra.Command, raw map[string]string) bool {
 	topic := strings.ToLower(raw["topic"])
 	namesMachine := raw["subject"]+raw["guest"]+raw["vmid"]+raw["node"] != ""
-	return a.json && (topic == "packages" || topic == "mounts") && !namesMachine && !c.Flags().Changed("all") &&
-		(topic == "mounts" || !strings.ContainsAny(raw["name"], ", "))
+	if !a.json || namesMachine || c.Flags().Changed("all") {
+		return false
+	}
+	return topic == "mounts" || topic == "firewall" || topic == "packages" && !strings.ContainsAny(raw["name"], ", ")
 }
 
 // joinGuestWords turns an unquoted "CT 104" into one argument.

@@ -11,8 +11,24 @@ import (
 	"pvelens/tools/show"
 )
 
+// GuestsWithFirewall returns the guests that have settings in the Proxmox firewall. Nothing inside them is read.
+func GuestsWithFirewall(s *ask.Session, inv *ask.Inventory) (targets []Target) {
+	for _, c := range inv.Clusters {
+		config, err := ask.Hear(s.Isolated(), c.Server, "firewall-config", firewall.ParseForListing)
+		if err != nil {
+			continue // reading its nodes reports that
+		}
+		for _, p := range inv.Places(c) {
+			if p.Config != nil && config.HasGuest(p.VMID) {
+				targets = append(targets, Target{Site: ask.Site{Cluster: c, Node: p.Node}, Guest: p, Optional: true, fromOutside: true})
+			}
+		}
+	}
+	return targets
+}
+
 func (r *reader) firewall() {
-	if r.Guest == nil || r.entry == nil || r.guestIsOff() {
+	if r.Guest == nil || r.fromOutside || r.entry == nil || r.guestIsOff() {
 		r.proxmoxFirewall()
 		return
 	}

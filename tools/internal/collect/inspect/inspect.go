@@ -19,6 +19,8 @@ type Target struct {
 	Guest *ask.Place
 	// Optional is set for a guest that nobody named. A gap there is reported, but leaves the result complete.
 	Optional bool
+	// fromOutside is set for a guest of which only the cluster's files are read.
+	fromOutside bool
 }
 
 // Needs returns what the inventory must hold for a topic.

@@ -106,6 +106,8 @@ func unsearchedFirewall(m Machine, _ string) string {
 	switch {
 	case !m.IsGuest:
 		return "iptables chains, and what guests and SDN define"
+	case !m.ChainsRead && m.ChainsNote+m.Unread == "":
+		return "the chains inside the guest"
 	case !m.ChainsRead:
 		return "the chains inside the guest that could not be read"
 	}

@@ -48,6 +48,13 @@ func (n Network) vlansInUse() string {
 	return labelled(show.Either(len(names) == 1, "VLAN", "VLANs"), show.Few(names))
 }
 
+// bridges names those of a node. The bridges in a guest are usually Docker's.
+func (m Machine) bridges() string {
+	bridges := show.Only(m.Interfaces, func(i Interface) bool { return i.Kind == machine.Bridge && !m.IsGuest })
+	names := show.Each(bridges, func(i Interface) string { return show.ID(i.Name) })
+	return labelled(show.Either(len(names) == 1, "bridge", "bridges"), show.Few(names))
+}
+
 func networkSummary(m Machine) string {
 	rows := count(len(m.Interfaces), "interface")
 	vlans := m.vlanSummary()
@@ -57,7 +64,7 @@ func networkSummary(m Machine) string {
 	if rows != "" { // the tags of its guests must not hide that a node was not read
 		vlans = cmp.Or(vlans, m.vlansInUse())
 	}
-	summary := show.Join("; ", rows, vlans, labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()), m.Forwarding.text())
+	summary := show.Join("; ", rows, m.bridges(), vlans, labelled("gateway", m.Gateways()...), labelled("DNS", m.DNSServers()), m.Forwarding.text())
 	if summary != "" && m.selectedVLAN != 0 && m.hasOVSPorts {
 		return WithUnsearched(summary, m.NotSearched)
 	}

@@ -3,6 +3,7 @@
 package facts
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 
@@ -178,15 +179,21 @@ func (r *Result) Tables() []show.Table {
 	if len(r.Machines) > 1 {
 		all = append(all, r.headline())
 	}
-	for _, m := range r.Machines {
+	titleAt := 0
+	for i, m := range r.Machines {
 		tables := show.Only(views[r.Topic].tables(m), func(t show.Table) bool { return len(t.Rows)+len(t.Notes) > 0 })
 		if len(tables) == 0 && len(r.Machines) > 1 {
+			continue
+		}
+		if r.Topic == FirewallTopic && i > 0 && reflect.DeepEqual(m.Firewall, r.Machines[i-1].Firewall) { // a cluster's nodes share most rules
+			all[titleAt].Title += ", " + m.Name
 			continue
 		}
 		if len(tables) == 0 || tables[0].Title != "" {
 			tables = slices.Insert(tables, 0, show.Table{})
 		}
 		tables[0].Title = show.Either(len(r.Machines) > 1, m.Name, r.sentenceOf(m))
+		titleAt = len(all)
 		all = append(all, tables...)
 	}
 	if len(r.Notes) > 0 {

@@ -158,3 +158,6 @@ func (f *file) definitions(prefix string) (all []Definition) {
 	}
 	return all
 }
+
+// HasGuest reports whether a guest has a file of its own.
+func (c *Config) HasGuest(vmid int) bool { return c.guests[vmid] != nil }

@@ -9,6 +9,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/model/facts"
@@ -34,6 +35,20 @@ func TestGuestsWithoutAMatchingMountAreOnlyCounted(t *testing.T) {
 	r := harness.MustCall[*facts.Result](t, env, "inspect_machine", `{"topic":"mounts","name":"nfs"}`)
 	if len(r.Machines) != 3 || !slices.Contains(r.Notes, "Nothing was found in 17 running guests.") {
 		t.Errorf("%s %v", r.InShort, r.Notes)
+	}
+}
+
+func TestTheFirewallOfAllMachinesEntersNoGuest(t *testing.T) {
+	env := asktest.Replay(t, scenarios.Cluster(t, "firewall-groups-ranges-and-aliases"), fixtures.Options{})
+	r := harness.MustCall[*facts.Result](t, env, "inspect_machine", `{"topic":"firewall"}`)
+	subjects := show.Each(r.Machines, func(m facts.Machine) string { return m.Subject })
+	if !slices.Equal(subjects, []string{"node/birch", "guest/101"}) || len(r.Machines[1].Rules) != 5 || !r.Complete {
+		t.Errorf("got %v: %s", subjects, r.InShort)
+	}
+	for id := range harness.CommandCounts(t, env) {
+		if allowlist.ByID(id).Perl() {
+			t.Errorf("sent %s", id)
+		}
 	}
 }
 
