@@ -79,7 +79,7 @@ func (a *app) recordCommand() *cobra.Command {
 			return usage("%s", err)
 		}
 		_, err = fmt.Fprintf(a.out, "Saved %s (%s, %s).\n%s\nReview the file before you share it.\n",
-			words[0], show.Many(machines, "host"), show.Bytes(new(int64(len(text)))), holds(env, filter.Text, *names))
+			words[0], show.Many(machines, "host"), show.Size(new(int64(len(text)))), holds(env, filter.Text, *names))
 		return err
 	}
 	return c

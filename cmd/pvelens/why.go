@@ -200,7 +200,7 @@ func evidenceText(e judge.Evidence) string {
 	name := strings.ReplaceAll(strings.TrimSuffix(e.Name, "_bytes"), "_", " ") + ": "
 	switch n, err := strconv.ParseInt(e.Value, 10, 64); {
 	case e.Unit == "bytes" && err == nil:
-		return name + show.Bytes(&n)
+		return name + show.Size(&n)
 	case e.Unit == "percent":
 		return name + e.Value + "%"
 	case e.Unit == "count", e.Unit == "ratio", strings.Contains(e.Name, e.Unit):

@@ -24,9 +24,9 @@ func (u UsageUnit) Format(value float64) string {
 	case unitRatio:
 		return show.Percent(&value)
 	case unitRate:
-		return show.Bytes(new(int64(value))) + "/s"
+		return show.Size(new(int64(value))) + "/s"
 	}
-	return show.Bytes(new(int64(value)))
+	return show.Size(new(int64(value)))
 }
 
 func (u UsageUnit) round(value float64) float64 {

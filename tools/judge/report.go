@@ -234,7 +234,7 @@ func (r *Report) Tables() []show.Table {
 	out = append(out, uptime.Tables(r.Sites)...)
 	out = append(out,
 		show.TableOf("Nodes", r.Nodes, "node address() online cpus=cpu_count cpu_use=cpu_ratio >memory_used() memory_total=memory_total_bytes cluster",
-			r.nodeAddress, func(c Capacity) string { return show.Bytes(c.InUse()) }),
+			r.nodeAddress, func(c Capacity) string { return show.Size(c.InUse()) }),
 		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory_used=memory_used_bytes memory_total=memory_total_bytes cluster", r.guestAddress),
 		r.serviceTable(),
 		show.TableOf("Containers", r.Containers, "guest guest_name host node runtime user containers running cluster"),

@@ -109,6 +109,8 @@ func chooseColumns(all []compactColumn, keys []string, width int) []compactColum
 		switch {
 		case slices.Contains(keys, c.name), len(keys) == 0 && c.identifies:
 			return -1
+		case c.identifies:
+			return len(minorColumns) + 1
 		case len(keys) > 0 && !slices.Contains(minorColumns, c.name):
 			return len(minorColumns)
 		}

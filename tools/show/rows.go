@@ -98,6 +98,9 @@ func cell(name string, v reflect.Value) string {
 		return Yes(v.Bool())
 	case reflect.Float64:
 		f := v.Float()
+		if name == "cpu_ratio" {
+			return Share(&f)
+		}
 		if strings.HasSuffix(name, "_ratio") {
 			return Percent(&f)
 		}
@@ -106,7 +109,7 @@ func cell(name string, v reflect.Value) string {
 		n := v.Int()
 		switch {
 		case strings.HasSuffix(name, "_bytes"):
-			return Bytes(&n)
+			return Size(&n)
 		case name == "duration_s":
 			return Seconds(&n)
 		case strings.HasSuffix(name, "_s"):

@@ -180,6 +180,10 @@ func (g *grid) fit(width int) {
 		g.moveProseLast(sentence)
 		return
 	}
+	isMinor := func(i int) bool {
+		return g.KeyColumns != nil && !slices.Contains(g.KeyColumns, strings.TrimPrefix(g.Columns[i], ">"))
+	}
+	g.lower(width, isMinor)
 	g.lower(width, func(i int) bool { return sentence[i] })
 	g.lower(width, func(i int) bool { return i >= nameColumns && !g.right(i) && g.widths[i] > usual })
 	for _, i := range g.beside[:len(g.beside)-1] {
@@ -327,7 +331,7 @@ func Columns(s string) int {
 	return uniseg.StringWidth(s)
 }
 
-// Bytes renders a size with one decimal, for figures that are compared; "" when it is absent.
+// Bytes renders a size with one decimal, for a sentence that compares two close figures; "" when it is absent.
 // Otherwise, use [Size].
 func Bytes(n *int64) string {
 	if n == nil {

@@ -31,7 +31,7 @@ func datasetSummary(m Machine) string {
 }
 
 func datasetTables(m Machine) []show.Table {
-	limit := func(d Dataset) string { return show.Bytes(cmp.Or(d.VolumeBytes, d.RefquotaBytes, d.QuotaBytes)) }
+	limit := func(d Dataset) string { return show.Size(cmp.Or(d.VolumeBytes, d.RefquotaBytes, d.QuotaBytes)) }
 	table := show.TableOf("", m.Datasets, "dataset=name used_bytes free=available_bytes snapshots_bytes >limit()", limit)
 	for _, d := range m.Datasets {
 		table = table.Noted(labelled(d.Name+":", datasetNotes(d)))

@@ -125,14 +125,14 @@ func diskSummary(totals []DiskTotal) string {
 		}
 	}
 	if len(totals) == 1 && totals[0].Kind == Log {
-		return "Docker's logs take " + show.Bytes(&size)
+		return "Docker's logs take " + show.Size(&size)
 	}
-	text := "Docker takes " + show.If(lacksSize, "at least ") + show.Bytes(&size)
+	text := "Docker takes " + show.If(lacksSize, "at least ") + show.Size(&size)
 	switch {
 	case unreliable != nil:
 		return text + ", and gives no reliable figure for its unused " + strings.Join(unreliable, " and ")
 	case unused > 0:
-		return text + ", of which up to " + show.Bytes(&unused) + " is unused"
+		return text + ", of which up to " + show.Size(&unused) + " is unused"
 	case isAllInUse:
 		return text + ", all of it in use"
 	}

@@ -48,13 +48,13 @@ func cpuLimitText(w Workload) string {
 
 func memoryText(w Workload) string {
 	if w.MemoryEstimated {
-		return "~" + show.Bytes(w.MemoryBytes)
+		return "~" + show.Size(w.MemoryBytes)
 	}
-	return cmp.Or(show.Bytes(w.MemoryBytes), unknown)
+	return cmp.Or(show.Size(w.MemoryBytes), unknown)
 }
 
 func memoryLimitText(w Workload) string {
-	return cmp.Or(show.Bytes(w.MemoryLimitBytes), string(w.MemoryLimit), unknown)
+	return cmp.Or(show.Size(w.MemoryLimitBytes), string(w.MemoryLimit), unknown)
 }
 
 func usersText(w Workload) string { return cmp.Or(strings.Join(w.Users, ", "), unknown) }
@@ -77,7 +77,7 @@ func cronPlaceText(j Job) string {
 func programText(j Job) string { return path.Base(cmp.Or(j.Runs, unknown)) }
 
 func unusedText(t DiskTotal) string {
-	return cmp.Or(show.Bytes(t.UnusedBytes), show.If(t.Kind != Log, unknown))
+	return cmp.Or(show.Size(t.UnusedBytes), show.If(t.Kind != Log, unknown))
 }
 
 func sourceText(m Mount) string {
