@@ -24,9 +24,14 @@ type guestsIn struct {
 	Limit int    `json:"limit,omitempty" help:"show at most this many" min:"1" max:"100000"`
 }
 
-type guestsInStateIn struct {
-	guestsIn
+// guestListIn has more orders than top, which ranks only by load.
+type guestListIn struct {
+	Common
+	Text  string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
+	Node  string `json:"node,omitempty" help:"only on this node"`
 	State string `json:"state,omitempty" help:"only in this state" enum:"running,stopped,paused,suspended,io-error,unknown"`
+	By    string `json:"by,omitempty" help:"sort order" enum:"node,name,vmid,cpu,memory,disk,wait,uptime" default:"node"`
+	Limit int    `json:"limit,omitempty" help:"show at most this many" min:"1" max:"100000"`
 }
 
 // firstRows applies a limit, of which 0 is none.
@@ -56,8 +61,8 @@ type Guests struct {
 	// Named is the subject of the guest that the text means, if it means only one.
 	Named string `json:"-"`
 
-	busiest bool // they are compared by what they take of their nodes
-	inCores bool // CPU usage is shown as it is sorted
+	busiest bool   // they are compared by what they take of their nodes
+	by      string // the order of the list, whose column is always shown
 }
 
 // A GuestInUse is one guest with what it uses. State is as in list_guests.
@@ -78,17 +83,18 @@ type GuestInUse struct {
 	AddressAgeS *int64 `json:"address_age_s,omitempty"`
 	// CurrentAddresses are configured, or were just seen with the guest's MAC. Others may lead to another machine.
 	CurrentAddresses []string `json:"-"`
+
+	guest estate.Guest // for the further columns of the screen
 }
 
 // GuestsTool is the list of guests for people. Models have list_guests.
 var GuestsTool = Define("guests", "List guests with their state, usage and address",
 	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age. "+
 		"Given one guest, it describes it as `pvelens show` does.",
-	func(s *ask.Session, in guestsInStateIn) (*Guests, error) {
-		out, err := peoplesGuests(s, in.guestsIn, in.State)
+	func(s *ask.Session, in guestListIn) (*Guests, error) {
+		out, err := peoplesGuests(s, guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State)
 		if err == nil {
-			out.Items = firstRows(out.Items, in.Limit)
-			out.inCores = in.By == "cpu" && len(out.Items) > 0
+			out.Items, out.by = firstRows(out.Items, in.Limit), in.By
 		}
 		return out, err
 	})
@@ -173,7 +179,9 @@ func peoplesGuests(s *ask.Session, in guestsIn, state string) (*Guests, error) {
 			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status,
 			Addresses: listed.Addresses, CurrentAddresses: listed.Current, AddressAgeS: listed.AgeS,
 			Used: g.MemoryUsedBytes, Total: g.MemoryTotalBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount,
+			guest: g.Guest,
 		}
+		row.guest.GuestSetup = estate.SetupOf(g.Config)
 		if g.Status == estate.Running && in.By != "node" {
 			row.Waits = longestWait(g.In.State.RRD.Guests[g.VMID])
 		}
@@ -181,6 +189,12 @@ func peoplesGuests(s *ask.Session, in guestsIn, state string) (*Guests, error) {
 	})
 	states := []string{estate.Running, estate.Stopped, estate.Unknown}
 	show.Sort(out.Items, func(a, b GuestInUse) int {
+		switch in.By {
+		case "name":
+			return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
+		case "vmid":
+			return cmp.Compare(a.VMID, b.VMID)
+		}
 		return cmp.Or(slices.Index(states, a.State)-slices.Index(states, b.State), cmp.Compare(b.amount(in.By), a.amount(in.By)),
 			cmp.Compare(a.Node, b.Node), cmp.Compare(a.Name, b.Name))
 	})
@@ -267,16 +281,6 @@ func unknownAddressHint(s *ask.Session, known guestaddresses.Directory, guests [
 	return hint
 }
 
-// addressAges says whose addresses are remembered, the most recent first.
-func (l *Guests) addressAges() (lines []string) {
-	remembered := show.Only(l.Items, func(g GuestInUse) bool { return g.AddressAgeS != nil && !l.busiest })
-	slices.SortStableFunc(remembered, func(a, b GuestInUse) int { return cmp.Compare(*a.AddressAgeS, *b.AddressAgeS) })
-	for age, guests := range show.Groups(remembered, func(g GuestInUse) string { return show.Ago(*g.AddressAgeS) }) {
-		lines = append(lines, age+": "+strings.Join(show.Each(guests, func(g GuestInUse) string { return show.ID(g.Name) }), ", "))
-	}
-	return show.Beside("Address last seen", lines...)
-}
-
 func (g GuestInUse) label() string { return show.Guest(g.Type, g.VMID, g.Name) }
 
 // amount is what a guest takes of its node, -1 where it was not measured: a small guest
@@ -291,6 +295,10 @@ func (g GuestInUse) amount(by string) float64 {
 		return float64(*g.Used)
 	case by == "wait" && g.Waits != nil:
 		return *g.Waits
+	case by == "disk":
+		return estate.ValueOr(estate.Ratio(g.guest.DiskUsedBytes, g.guest.DiskTotalBytes), -1)
+	case by == "uptime":
+		return float64(estate.ValueOr(g.guest.UptimeS, -1))
 	}
 	return -1
 }
@@ -331,30 +339,3 @@ func sumUp(all []GuestInUse) string {
 }
 
 const noGuests = "No guests found."
-
-func (l *Guests) cpuCell(g GuestInUse) string {
-	if l.inCores && g.CPURatio != nil {
-		return fmt.Sprintf("%.2f", g.amount("cpu"))
-	}
-	return show.Share(g.CPURatio)
-}
-
-// Tables shows the guests to people.
-func (l *Guests) Tables() []show.Table {
-	if l.Period != nil {
-		return []show.Table{l.Period.table(l.Sentence)}
-	}
-	more := show.Either(l.busiest, "cores=cpu_count wait=waits_ratio", "address()")
-	rows := show.ProblemsFirst(l.Items, func(g GuestInUse) bool { return g.State != estate.Running && g.State != estate.Stopped })
-	title := l.Sentence + show.If(l.inCores, " CPU is the number of cores in use.")
-	tables := []show.Table{show.TableOf(title, rows, "guest() node state >memory() >cpu() "+more,
-		GuestInUse.label,
-		func(g GuestInUse) string { return show.If(g.Used != nil, show.Memory(g.Used, g.Total)) },
-		l.cpuCell,
-		func(g GuestInUse) string { return strings.Join(g.Addresses, " ") }).Noted(l.addressAges()...).Noted(l.Hint)}
-	tables[0].KeyColumns = []string{"guest", "state", "memory", "cpu", "address"}
-	if l.Inside != nil {
-		tables = append(tables, l.Inside.Screen()...)
-	}
-	return tables
-}

@@ -2,6 +2,7 @@ package tools
 
 import (
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/model/workloads"
 	"pvelens/tools/show"
 )
 
@@ -18,7 +19,18 @@ func topOfDockerHost(s *ask.Session, in guestsIn, noGuest error) (*Guests, error
 	if err != nil {
 		return nil, err
 	}
-	return &Guests{Sentence: hosts[0].Name() + ": " + report.Summary() + ".", Items: []GuestInUse{}, Inside: &report}, nil
+	out := &Guests{Items: []GuestInUse{}}
+	out.setInside(hosts[0].Name(), report, in.Limit)
+	return out, nil
+}
+
+// setInside sums up everything that runs in a machine, and lists the busiest.
+func (l *Guests) setInside(machine string, report workloads.Report, limit int) {
+	l.Sentence = machine + ": " + report.Summary() + "."
+	busiest := firstRows(report.Running, limit)
+	report.MoreRunning += len(report.Running) - len(busiest)
+	report.Running = busiest
+	l.Inside = &report
 }
 
 // lookInside adds the services and containers of the running guest that top was asked about. The
@@ -40,5 +52,5 @@ func (l *Guests) lookInside(s *ask.Session, in guestsIn) {
 		s.Tolerate(guest.Node, err)
 		return
 	}
-	l.Inside, l.Sentence = &report, guest.Who()+": "+report.Summary()+"."
+	l.setInside(guest.Who(), report, in.Limit)
 }
