@@ -127,7 +127,7 @@ func (l *siteList) Tables() []show.Table {
 			func(d uptime.Description) string { return uptime.LabelOf(d.URL) }, state,
 			func(d uptime.Description) string { return d.Machine },
 			func(d uptime.Description) string { return d.Row.CertificateCell },
-		).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
+		).Noted(proxyNotes(rows)...).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
 		if worst := rows[0].Row; worst.IsOutage() {
 			head.Title += " " + show.Sentence(worst.Label()+": "+worst.Note)
 		}
@@ -137,4 +137,14 @@ func (l *siteList) Tables() []show.Table {
 	}
 	head = head.Noted(pageNote(l.Page, "sites"), l.probeNote).Noted(show.Beside("Not inspected", l.NotInspected...)...)
 	return append([]show.Table{head}, details...)
+}
+
+// proxyNotes says how many of the sites each reverse proxy serves.
+func proxyNotes(sites []uptime.Description) (notes []string) {
+	proxied := show.Only(sites, func(d uptime.Description) bool { return len(d.Upstreams) > 0 })
+	for server, own := range show.Groups(proxied, func(d uptime.Description) string { return d.Server }) {
+		names := show.Each(own, func(d uptime.Description) string { return uptime.LabelOf(d.URL) })
+		notes = append(notes, server+" is the proxy of "+show.Many(len(own), "site")+": "+show.Few(names)+".")
+	}
+	return notes
 }

@@ -49,7 +49,8 @@ func (l *SnapshotList) Tables() []show.Table {
 	if l.Returned < l.Total {
 		t = t.Noted(l.Page.Note("guests"))
 	}
-	return l.Below(t.Noted(show.If(l.Impossible > 0, show.Many(l.Impossible, "guest")+" cannot be snapshotted.")))
+	namesImpossible := slices.ContainsFunc(l.Items, func(g estate.GuestSnapshots) bool { return len(g.Snapshots) == 0 })
+	return l.Below(t.Noted(show.If(l.Impossible > 0 && !namesImpossible, show.Many(l.Impossible, "guest")+" cannot be snapshotted; see `pvelens snapshots --impossible`.")))
 }
 
 func snapshotsHeadline(head show.Answer, snapshots, guests int) string {

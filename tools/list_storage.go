@@ -62,11 +62,21 @@ func storagesInShort(rows []estate.Storage) string {
 		}
 	}
 	use := "Usage is unknown."
-	if full != "" {
+	if full != "" && full == free && isOneStorage(rows) {
+		use = fmt.Sprintf("%s: %s used, %s%s free.", full, show.Percent(&used), about, show.Size(&most))
+	} else if full != "" {
 		use = fmt.Sprintf("Fullest: %s, %s used. ", full, show.Percent(&used))
 		use += show.Either(free == "", "None is known to have free space.", fmt.Sprintf("Most free: %s, %s%s.", free, about, show.Size(&most)))
 	}
 	return show.Join(" ", show.If(len(out) > 0, "Inactive: "+show.SomeOf(out, "storage")+"."), use)
+}
+
+// isOneStorage reports whether there is only one row, or several views of one shared storage.
+func isOneStorage(rows []estate.Storage) bool {
+	isAnother := func(r estate.Storage) bool {
+		return !r.Shared || r.Storage != rows[0].Storage || r.Cluster != rows[0].Cluster
+	}
+	return !slices.ContainsFunc(rows[1:], isAnother)
 }
 
 // screenRows has one row for a shared storage, unless its nodes see it differently.
