@@ -21,7 +21,7 @@ var flagSpellings = []struct {
 	{name: "state", targets: []string{"status"}, preferred: true},
 	{name: "stack", targets: []string{"project"}, preferred: true},
 	{name: "status", targets: []string{"state"}},
-	{name: "sort", targets: []string{"by"}},
+	{name: "sort", targets: []string{"by"}, preferred: true},
 	{name: "sort-by", targets: []string{"by"}},
 	{name: "tail", letter: "n", targets: []string{"lines", "limit", "count"}},
 }
@@ -36,7 +36,9 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 		}
 		target, p := flags.Lookup(s.targets[i]), *paramOf(c, s.targets[i])
 		a.completeFlag(c, s.name, a.completeParam(p))
-		flags.VarPF(spelling{target, strings.ToUpper(s.name)}, s.name, s.letter, strings.Replace(target.Usage, "Compose project", "only in this stack", 1)).Hidden = !s.preferred
+		placeholder := strings.Replace(strings.ToUpper(s.name), "SORT", "ORDER", 1)
+		help := strings.Replace(target.Usage, "Compose project", "only in this stack", 1)
+		flags.VarPF(spelling{target, placeholder}, s.name, s.letter, help).Hidden = !s.preferred || target.Hidden
 		target.Hidden = target.Hidden || s.preferred
 	}
 	if c.Name() == "list-workloads" {

@@ -57,8 +57,8 @@ var descriptions = map[string]string{
 	"packages":  "Shows which version of a package is installed with APT or apk, on one machine or on all.\n\nWith -o json and no machine, what the nodes have is not looked for in guests unless you add --all.",
 	"mounts":    "Lists filesystems, bind mounts and NFS or SMB shares, on one machine or on all.\n\nWith -o json and no machine, what the nodes have is not looked for in guests unless you add --all.",
 	"network":   "Shows the interfaces (NICs), bridges, bonds, VLANs, gateway and routes of a node or guest. Without one, shows all nodes and how their guests are connected.",
-	"firewall":  "Lists the firewall rules of a node or guest in order, and a guest's iptables. Without one, shows all nodes.",
-	"datasets":  "Lists the ZFS datasets of a node or guest, or of all nodes.",
+	"firewall":  "Lists the firewall rules of a node or guest in order, and a guest's iptables. Without one, shows the Proxmox firewall of all nodes and guests.\n\nWith -o json and no machine, guests are left out unless you add --all.",
+	"datasets":  "Lists the ZFS datasets of a node or guest, or all of them.",
 	"devices":   "Lists PCI and USB hardware, such as GPUs, and its passthrough to guests.",
 	"settings":  "Shows the configuration of Proxmox VE and Docker. Secrets and notes are only named.",
 

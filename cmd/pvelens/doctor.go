@@ -52,7 +52,7 @@ func (a *app) gateCommand() *cobra.Command {
 	c := &cobra.Command{Use: "gate", Short: "Enforce the allowlist on the hosts themselves", GroupID: "trust",
 		Long: "The gate is an optional SSH forced command that restricts a key to the allowlist, and removes the need for a root login. " +
 			"pvelens only prints the installer. You run it on each host, with the program pvelens-gate and a new key; " +
-			"the manual's guide has the steps under \"Restrict the key with the gate\".\n\n" +
+			"docs/gate.md in the manual has the steps.\n\n" +
 			"The gate restricts only that key, so keep your other keys and your SSH agent away from an assistant that has a shell.",
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(&cobra.Command{Use: "install-script", Short: "Print the script that installs, updates or removes the gate", RunE: func(*cobra.Command, []string) error {

@@ -116,6 +116,9 @@ func choices(c *cobra.Command) (all []entry) {
 		}
 		for _, value := range p.Enum {
 			e := entry{c: c, words: []string{"--" + flag, value}, title: c.Short, names: []string{value}, nameRank: asValue}
+			if flag == "by" {
+				e.words[0] = "--sort"
+			}
 			if flag == "topic" {
 				e = entry{c: c, words: e.words[at:], title: topicTitles[value], names: e.names, nameRank: asChoice, titleRank: inTitle}
 				e.takesNoName = at > 0 && !slices.Contains(machineTopics, value)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -201,11 +202,14 @@ func (a *app) elsewhere(c *cobra.Command, flag string, args []string) (meant []s
 	own, choice := choiceNamed(c, value)
 	detailed := detailedForm(c, flag)
 	isUnit := slices.Contains([]string{"u", "unit", "service", "c"}, flag) && traitsOf(c).resolvesNames
+	isOrder, order := slices.Contains([]string{"sort", "sort-by", "by"}, flag), cmp.Or(choiceSynonyms[value], value)
 	switch {
 	case own != "":
 		return []suggestion{a.titled(c, c.Name(), append(args, strings.TrimSuffix("--"+own+"="+choice, "=true"))...)}
 	case detailed != nil && len(args) <= len(strings.Fields(detailed.Annotations[positionals])):
 		return []suggestion{a.titled(c, detailed.Name(), slices.Concat(args, []string{"--" + flag}, strings.Fields(value))...)}
+	case isOrder && traitsOf(c).ranked != "" && len(args) == 0 && slices.Contains([]string{"cpu", "memory"}, order):
+		return []suggestion{a.titled(c, "top", traitsOf(c).ranked, "--sort", order)}
 	case isUnit && value != "":
 		return []suggestion{a.titled(c, c.Name(), strings.Join(append(args, value), "/"))}
 	case len(args) == 0 && needsName(c) && value != "" && len(a.withLaterName(c, args)) == 0:

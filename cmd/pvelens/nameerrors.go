@@ -24,7 +24,8 @@ func (n namedCommand) otherKind(chain []tools.Referent, args []string, failure e
 	case !needsName(n.c):
 		meant = append(meant, n.titled(n.c, n.c.Name(), args[:n.at]...))
 	}
-	return propose(failure, describe(chain), meant...)
+	refusal := ask.Errorf(ask.AsError(failure).Code, "%s has no answer for %s", n.c.Name(), show.Quote(args[n.at]))
+	return propose(refusal, describe(chain), meant...)
 }
 
 // unknownName adds a command that works to the error for a name that nothing has.

@@ -240,8 +240,11 @@ func (n namedCommand) related(name string) []suggestion {
 
 func (n namedCommand) answerForAll(args []string) error {
 	err := n.run(n.c, args)
-	if err == nil && n.nodesOnly && !n.given("subject", "guest", "vmid", "node") {
-		n.pointTo(suggestion{n.commandLine(n.c.Name(), "GUEST").line, "Only the nodes were read. For a guest"})
+	if err == nil && n.inGuest != "" && !n.given("subject", "guest", "vmid", "node") {
+		n.pointTo(suggestion{n.commandLine(n.c.Name(), "GUEST").line, "For the " + n.inGuest + " inside a guest"})
+	}
+	if err == nil && n.seeAlso != "" && n.why {
+		n.pointTo(n.titled(n.c, n.seeAlso))
 	}
 	if hasCode(err, show.InvalidArgument) {
 		return n.invalidArgument(err)

@@ -14,8 +14,10 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
+	"pvelens/tools/ask"
 	"pvelens/tools/show"
 )
 
@@ -60,6 +62,19 @@ func TestEveryCommandTakesEveryKindOfName(t *testing.T) {
 	}
 }
 
+// Whatever show takes, why and logs take too, although they follow sites and read remembered services.
+func TestDiagnosesTakeTheSpellingsOfShow(t *testing.T) {
+	testbed.Slow(t)
+	t.Parallel()
+	for _, name := range []string{"ct:104", "node/pve2", "stack/immich", "stack/104/immich", "container/SONARR", "104/immich-redis", "192.168.1.23"} {
+		for _, command := range []string{"show", "why", "logs"} {
+			if _, out, errs := onDemo(t, command+" "+name); out == "" {
+				t.Errorf("%s %s: %s", command, name, errs)
+			}
+		}
+	}
+}
+
 func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 	t.Parallel()
 	for typed, plain := range map[string]string{
@@ -91,6 +106,13 @@ func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 		"vm 110":                        "show 110",
 		"nodes pve2":                    "show pve2",
 		"packages openssl curl":         "packages --name openssl,curl",
+		"backups pve3":                  "backups --node pve3",
+		"guests --sort id":              "guests --by vmid",
+		"logs stack/monitoring":         "logs stack/109/monitoring",
+		"logs container/sonarr":         "logs 110/sonarr",
+		"logs container/110/sonarr":     "logs 110/sonarr",
+		"why stack/immich":              "why stack/104/immich",
+		"why container/jellyfin":        "why 110/jellyfin",
 		"packages openssl jellyfin":     "packages jellyfin openssl",
 	} {
 		code, got, errs := onDemo(t, typed)
@@ -120,7 +142,7 @@ func TestScreensLeadOn(t *testing.T) {
 		"firewall": "\n  pvelens firewall GUEST", "mounts monitoring": "show monitoring", "docker networks": "\n  pvelens settings docker_networks",
 		"help vmid": "The next free VMID (ID):\n  pvelens settings datacenter --keys next-free-vmid", "reboot": "`pvelens updates",
 		"overview pve2": "\n  pvelens reboot pve2", "network media": "\n  pvelens settings docker_networks media",
-		"guests --sort disk": "--sort must be", "token list": "pvelens settings access", "ports 8000": "\n  pvelens show :8000",
+		"guests --sort colour": "--sort must be", "backups node/pve1": "CT 104", "ports tank": "ports has no answer for", "nodes -o wide": "\n  pvelens capacity", "token list": "pvelens settings access", "ports 8000": "\n  pvelens show :8000",
 	} {
 		if _, out, errs := onDemo(t, line); !strings.Contains(out+strings.ReplaceAll(errs, "\n", " "), want) {
 			t.Errorf("%s lacks %q: %s%s", line, want, out, errs)
@@ -143,7 +165,7 @@ func TestTheBestSuggestionComesFirst(t *testing.T) {
 		"nextid": "settings datacenter --keys next-free-vmid", "addresses --dhcp": "settings guests --keys ip", "certs": "sites",
 		"containers --privileged": "settings docker_containers --keys privileged", "mac unifi": "settings guests unifi --keys mac",
 		"zpool status": "disks", "search postgres": "find postgres", "logs -t sonarr": "logs sonarr", "logs 113 -u mosquitto": "logs 113/mosquitto",
-		"guests --sort uptime": "list-guests --fields vmid,name,uptime_s", "status backups": "backups",
+		"containers --sort mem": "top containers --sort memory", "status backups": "backups",
 		"containers --state unhealthy": "containers --health unhealthy", "whois 192.168.1.23": "ip 192.168.1.23",
 		"containers --networks": "settings docker_networks", "containers --ip": "settings docker_containers --keys ip_address",
 		"containers --mounts": "settings docker_containers --keys mounts",
@@ -206,7 +228,7 @@ func TestMistakesPrintACommandThatWorks(t *testing.T) {
 		"vms --running": "vms --state running", "tasks --days 3": "tasks --since 3d", "nodes -o yaml": "nodes -o json",
 		"settings immich": "settings guests immich", "logs 110 sonarr": "logs 110/sonarr", "logs": "logs 101",
 		"backups imich": "backups immich", "reboot immich": "overview immich", "disks 110": "disks --node pve2",
-		"tasks --state failed": "tasks --failed", "backups --since=7d": "list-backups --since 7d", "backups --node pve1": "backups",
+		"tasks --state failed": "tasks --failed", "backups --since=7d": "list-backups --since 7d", "backups local-zfs": "show local-zfs",
 		"backups redis": "backups 104/immich-redis", "version immich": "show immich", "exec -it zigbee2mqtt sh": "find zigbee2mqtt",
 		"disks --unused": "checks volumes", "backups --orphaned": "checks backups", "cleanup": "checks volumes",
 	} {
@@ -238,6 +260,33 @@ func TestScriptsStillGetThePackagesOfNodesAlone(t *testing.T) {
 		if code, out, _ := onDemo(t, line+" --json"); code != exitOK || strings.Contains(out, `"guest/103"`) != wantsGuests {
 			t.Errorf("%s: exit status %d: %.300s", line, code, out)
 		}
+	}
+}
+
+func TestScriptsStillGetTheFirewallOfNodesAlone(t *testing.T) {
+	in := newInstallation(t, oneProfile).simulate(scenarios.Cluster(t, "firewall-groups-ranges-and-aliases"))
+	for line, wantsGuest := range map[string]bool{"firewall": true, "firewall --json": false, "firewall --json --all": true} {
+		if out := in.run(strings.Fields(line)...); strings.Contains(out, "IN SMB(ACCEPT)") != wantsGuest {
+			t.Errorf("%s: %s", line, out)
+		}
+	}
+}
+
+func TestPauseOffersTheGuestOfAStackOrContainer(t *testing.T) {
+	in := newInstallation(t, oneProfile).simulate(fixtures.HomelabOnline())
+	a := in.app(io.Discard)
+	if err := command(t, a, "watch"); err != nil {
+		t.Fatal(err)
+	}
+	a.saveNames()
+	for name, guest := range map[string]string{"sonarr": "110", "stack/monitoring": "109"} {
+		a := in.app(io.Discard)
+		a.args = []string{"pause", name, "--for", "1h"}
+		err := command(t, a, a.args...)
+		if want := "`pvelens pause " + guest + " --for 1h`"; !isNotFound(err) || !strings.Contains(ask.AsError(err).Hint, want) {
+			t.Errorf("%s: want %s, got %v", name, want, err)
+		}
+		assertContainsAll(t, in.run("pause", guest, "--for", "1h"), guest+" (")
 	}
 }
 

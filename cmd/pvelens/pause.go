@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -48,7 +49,7 @@ func (a *app) pauseCommand() *cobra.Command {
 		}
 		return nil
 	}
-	c.RunE = func(_ *cobra.Command, args []string) error {
+	c.RunE = func(c *cobra.Command, args []string) error {
 		_, f, err := a.fleet()
 		if err != nil {
 			return err
@@ -58,12 +59,30 @@ func (a *app) pauseCommand() *cobra.Command {
 		}
 		if *length > 0 || *end {
 			if err := changePauses(f, append(args, "")[0], *length); err != nil {
-				return err
+				return a.offerMachine(c, args, err)
 			}
 		}
 		return a.showPauses(f)
 	}
 	return c
+}
+
+// offerMachine adds the command for its machine to the error for a stack or container. Pausing that machine
+// unasked would also hold back the alerts about everything else in it.
+func (a *app) offerMachine(c *cobra.Command, args []string, failure error) error {
+	if !isNotFound(failure) || len(args) == 0 {
+		return failure
+	}
+	if !slices.Contains(a.seen(c, userinput.KindStack, userinput.KindContainer), path.Base(args[0])) {
+		return failure
+	}
+	chain, err := namedCommand{app: a, c: c}.resolve(args[0])
+	if err != nil || !isInsideMachine(chain[0].Kind) {
+		return failure
+	}
+	whole := a.retyped(args[0], chain[1].Argument)
+	whole.title = "For all of " + chain[1].Label
+	return propose(failure, describe(chain), whole)
 }
 
 // changePauses replaces the pause of a name. With a length of 0, it ends that one, or all without a name.

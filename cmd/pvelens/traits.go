@@ -25,9 +25,11 @@ type traits struct {
 	manyTerms     bool   // searchFlag takes several arguments
 	anyText       bool   // text that matches nothing is an empty result, and no error
 
-	nodesOnly   bool   // without a name, it reads no guest
+	inGuest     string // what it reads only inside a guest that is named
 	forOthers   string // the command for a name that it cannot take, if not show
 	withoutName string // the command that helps to choose a name
+	seeAlso     string // the command for what even -o wide lacks
+	ranked      string // the argument with which top ranks its rows
 }
 
 var commandTraits = map[string]traits{
@@ -43,10 +45,10 @@ var commandTraits = map[string]traits{
 	"guests":     {subject: "guest", lists: userinput.KindGuest},
 	"vms":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
 	"lxc":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
-	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, replaces: "pveversion"},
-	"stacks":     {subject: "stack docker", lists: userinput.KindStack},
+	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, replaces: "pveversion", seeAlso: "capacity"},
+	"stacks":     {subject: "stack docker", lists: userinput.KindStack, ranked: "containers"},
 	"compose":    {subject: "stack docker"},
-	"containers": {subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true},
+	"containers": {subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true, ranked: "containers"},
 	"services":   {subject: "service", lists: userinput.KindService, anyText: true, replaces: "systemctl"},
 	"sites":      {subject: "site", lists: userinput.KindSite},
 	"storage":    {subject: "storage", lists: userinput.KindStorage, replaces: "pvesm"},
@@ -63,10 +65,10 @@ var commandTraits = map[string]traits{
 	"timers":   {searchFlag: "name"},
 	"packages": {searchFlag: "name", manyTerms: true, replaces: "dpkg"},
 	"mounts":   {searchFlag: "name", showsOne: userinput.KindContainer},
-	"network":  {searchFlag: "name", showsOne: userinput.KindContainer, nodesOnly: true, replaces: "ifconfig"},
-	"firewall": {searchFlag: "name", nodesOnly: true},
-	"datasets": {searchFlag: "name", nodesOnly: true, replaces: "zfs"},
-	"devices":  {searchFlag: "name", nodesOnly: true, replaces: "lspci lsusb"},
+	"network":  {searchFlag: "name", showsOne: userinput.KindContainer, inGuest: "interfaces, routes and DNS servers", replaces: "ifconfig"},
+	"firewall": {searchFlag: "name", inGuest: "iptables rules"},
+	"datasets": {searchFlag: "name", replaces: "zfs"},
+	"devices":  {searchFlag: "name", replaces: "lspci lsusb"},
 
 	"list-services":         {anyText: true},
 	"inspect-compose-stack": {needsName: true},

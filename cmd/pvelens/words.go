@@ -115,7 +115,7 @@ func (w *word) Type() string {
 }
 
 // choiceSynonyms holds other words for the values of flags. Docker and Proxmox VE differ in the first two.
-var choiceSynonyms = map[string]string{"stopped": "exited", "exited": "stopped", "mem": "memory", "ram": "memory", "io": "wait", "degraded": "partial"}
+var choiceSynonyms = map[string]string{"stopped": "exited", "exited": "stopped", "mem": "memory", "ram": "memory", "io": "wait", "degraded": "partial", "id": "vmid"}
 
 // choiceFor returns the value of an argument that a text means, or else the text.
 func choiceFor(p tools.Param, text string) string {
