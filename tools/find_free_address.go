@@ -60,11 +60,11 @@ func (l *FreeList) Tables() []show.Table {
 		t = t.Noted(show.Beside("Also unchecked", l.Items[0].Missing[inTitle:]...)...)
 	}
 	t = t.Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
-		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.If(l.isShort, "Search ended\t"+l.Reason))
+		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.If(l.isShort, "Search ended\t"+strings.Replace(l.Reason, "after=", "--after ", 1)))
 	tables := append([]show.Table{t}, l.tables()...)
 	if len(l.OtherNetworks) > 0 {
 		tables = append(tables, show.Table{}.Noted("Searched\t"+l.Network, "Not searched\t"+strings.Join(l.OtherNetworks, ", ")).
-			NotedCommand("Search one", "pvelens find-free-address "+l.OtherNetworks[0]))
+			NotedCommand("Search one", "pvelens ip "+l.OtherNetworks[0]))
 	}
 	return tables
 }

@@ -28,7 +28,10 @@ func TestAnAddressThatAStoppedGuestMayHaveExitsWith4(t *testing.T) {
 	t.Parallel()
 	for scenario, want := range map[string]int{"address-set-inside": exitIncomplete, "address-agent": exitOK} {
 		cli := newScenarioCLI(t, scenario)
-		for _, command := range []string{"ip 10.0.0.50", "check-ip-availability 10.0.0.50 --json", "find-free-address 10.0.0.0/24", "find-free-address 10.0.0.0/24 --count 2 --json"} {
+		for _, command := range []string{
+			"ip", "ip 10.0.0.0/24", "ip 10.0.0.50", "check-ip-availability 10.0.0.50 --json",
+			"find-free-address 10.0.0.0/24", "find-free-address 10.0.0.0/24 --count 2 --json",
+		} {
 			out, status := cli.run(command)
 			if namesGuests := strings.Contains(string(out), "Three stopped guests"); status != want || namesGuests != (want == exitIncomplete) {
 				t.Errorf("%s: %s exits with %d, want %d:\n%s", scenario, command, status, want, out)

@@ -41,11 +41,11 @@ func (a *app) ipCommand() *cobra.Command {
 		case networkErr == nil && (isSearch || addressErr != nil):
 			return a.runTool(c, search, "network", args)
 		case networkErr == nil && namesNetwork(address, network) && !a.json:
-			checked, err := a.resultOf(c.Context(), check, arguments(c, check, "address", args))
-			if err != nil {
-				return err
+			found, err := a.resultOf(c.Context(), search, arguments(c, search, "network", args))
+			if err != nil { // such as for a network that is only partly permitted
+				return checkAddress(c, args)
 			}
-			return a.showInstead(c, checked, search, "network", text)
+			return a.show(found)
 		case addressErr == nil, isSearch, strings.Contains(text, ".") && strings.Trim(text, "0123456789./") == "": // or a mistyped address
 			return checkAddress(c, args)
 		}

@@ -122,7 +122,7 @@ func unsearchedDirectories(m Machine, _ string) string {
 }
 
 func directorySize(d Directory) string {
-	return show.If(d.Partial, "at least ") + show.Size(&d.SizeBytes)
+	return show.If(d.Partial, "at least ") + show.Bytes(&d.SizeBytes)
 }
 
 func directorySummary(m Machine) string {
@@ -153,13 +153,13 @@ func filesystemSummary(group []Directory) string {
 		clause += ", with " + directorySize(group[1]) + " in " + show.ID(group[1].Path)
 	}
 	if top.MountedBytes > 0 {
-		clause += ", and " + show.Size(&top.MountedBytes) + " more in the filesystems below " + show.ID(top.Path)
+		clause += ", and " + show.Bytes(&top.MountedBytes) + " more in the filesystems below " + show.ID(top.Path)
 	}
 	return clause
 }
 
 func differenceFromDF(d Directory) string {
-	return "df counts " + show.Size(d.DFUsedBytes) + " on the filesystem of " + show.ID(d.Path) + ", but its files add up to " + directorySize(d)
+	return "df counts " + show.Bytes(d.DFUsedBytes) + " on the filesystem of " + show.ID(d.Path) + ", but its files add up to " + directorySize(d)
 }
 
 func directoryTables(m Machine) []show.Table {
