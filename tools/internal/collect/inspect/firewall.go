@@ -19,7 +19,7 @@ func GuestsWithFirewall(s *ask.Session, inv *ask.Inventory) (targets []Target) {
 			continue // reading its nodes reports that
 		}
 		for _, p := range inv.Places(c) {
-			if p.Config != nil && config.HasGuest(p.VMID) {
+			if config.HasGuest(p.VMID) {
 				targets = append(targets, Target{Site: ask.Site{Cluster: c, Node: p.Node}, Guest: p, Optional: true, fromOutside: true})
 			}
 		}
@@ -28,6 +28,10 @@ func GuestsWithFirewall(s *ask.Session, inv *ask.Inventory) (targets []Target) {
 }
 
 func (r *reader) firewall() {
+	if r.Guest != nil && r.Guest.Config == nil { // which says whether its rules apply
+		r.lacks("its configuration")
+		return
+	}
 	if r.Guest == nil || r.fromOutside || r.entry == nil || r.guestIsOff() {
 		r.proxmoxFirewall()
 		return

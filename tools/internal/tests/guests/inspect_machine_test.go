@@ -2,6 +2,7 @@ package guests
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -81,6 +82,8 @@ func TestInspectionOfTheDemo(t *testing.T) {
 	}
 }
 
+func isPartlyRead(m facts.Machine) bool { return m.Unread != "" }
+
 func TestInspectionAdmitsEveryFailedSource(t *testing.T) {
 	for scenario, args := range map[string]string{
 		"network-sdn-zones-on-ovs":            `{"name":"vlan40"}`,
@@ -99,7 +102,7 @@ func TestInspectionAdmitsEveryFailedSource(t *testing.T) {
 				if ask.AsError(err).Code == show.NotFound {
 					t.Errorf("%s without %s: %v", scenario, command, err)
 				}
-			} else if r := answer.(*facts.Result); r.InShort != whole.InShort && (r.Complete || r.Machines[0].Unread == "") {
+			} else if r := answer.(*facts.Result); r.InShort != whole.InShort && (r.Complete || !slices.ContainsFunc(r.Machines, isPartlyRead)) {
 				t.Errorf("%s without %s: %s", scenario, command, r.InShort)
 			}
 		}
