@@ -109,11 +109,20 @@ func (b *Book) Usage(network netip.Prefix) judge.AddressUse {
 		v.Ranges = nil // a failed probe makes an address known, but not taken
 		if verdict := judge.JudgeAddress(v).Verdict; verdict != estate.Unknown {
 			taken := b.owner(v)
-			taken.Reserved = verdict == estate.Reserved
+			taken.Reserved = verdict == estate.Reserved && !isSeenWithItsOwner(v)
 			usage.Taken = append(usage.Taken, taken)
 		}
 	}
 	return usage
+}
+
+// isSeenWithItsOwner reports whether a node has a neighbour with the MAC of a remembered holder that runs, such
+// as a macvlan container.
+func isSeenWithItsOwner(v estate.AddressView) bool {
+	return slices.ContainsFunc(v.Holders, func(h estate.Holder) bool {
+		hasItsMAC := func(n estate.NeighbourSeen) bool { return strings.EqualFold(n.MAC, h.MAC) }
+		return h.State == estate.Running && h.MAC != "" && slices.ContainsFunc(v.Seen, hasItsMAC)
+	})
 }
 
 // owner prefers a guest or node to a device that is known only by its role.
