@@ -39,7 +39,7 @@ func (s Step) Predicate() string {
 // An Impact is the answer to "what stops without this?" for every tool.
 type Impact struct {
 	// Stopped includes the contents of the subject. Affected holds the other clients, and the sites that may
-	// fail. Neither has what is off already, unless it loses backups.
+	// fail. Neither has what is off already, unless it loses backups, and Stopped has no service that is down.
 	Stopped, Affected []ID
 	// Steps lead to what needs the subject from outside, and then to what needs those.
 	Steps []Step
@@ -48,7 +48,10 @@ type Impact struct {
 // Without works out what happens if some items are turned off together.
 func (g Graph) Without(ids ...ID) (impact Impact) {
 	l := g.lossOf(ids)
-	impact.Stopped = slices.DeleteFunc(slices.Clone(l.order), func(id ID) bool { return g.IsOff(id) || slices.Contains(ids, id) })
+	impact.Stopped = slices.DeleteFunc(slices.Clone(l.order), func(id ID) bool {
+		isDeadService := g.items[id].Kind == Service && g.items[id].State == Down
+		return g.IsOff(id) || isDeadService || slices.Contains(ids, id)
+	})
 	reached, affected, cutOff := idSet{}, idSet{}, idSet{}
 	servers := reached.add(l.order)
 	for i := 0; i < len(servers); i++ {

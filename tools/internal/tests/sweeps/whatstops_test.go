@@ -52,6 +52,19 @@ func TestAllToolsAgreeOnWhatStops(t *testing.T) {
 	}
 }
 
+func TestAServiceThatIsDownDoesNotStopAgain(t *testing.T) {
+	t.Parallel()
+	env := harness.ScenarioEnv(t, fixtures.HomelabOnline())
+	running := 0
+	for _, line := range harness.MustCall[*judge.Reboot](t, env, "reboot", `{"node":"pve1"}`).Services.Stop {
+		running += 1 + strings.Count(line, ", ")
+	}
+	described := harness.MustCall[*overview.Report](t, env, "overview", `{"subject":"pve1"}`)
+	if !strings.Contains(described.InShort, fmt.Sprintf(" %d services", running)) {
+		t.Errorf("reboot lists %d services, but overview says %q", running, described.InShort)
+	}
+}
+
 func TestADNSServerOnANodeThatIsOffIsNoSpare(t *testing.T) {
 	t.Parallel()
 	for hasSpare, sc := range map[bool]fixtures.Scenario{true: fixtures.HomelabOnline(), false: fixtures.Homelab()} {
