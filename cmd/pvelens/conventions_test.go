@@ -106,7 +106,7 @@ func TestTheFirstScreenHoldsTheAnswer(t *testing.T) {
 		"ports":                 {"immich-server CT 104 (immich) 2283 https://photos.example.com"},
 		"sites":                 {"CERTIFICATE zigbee.example.com down CT 113 (mosquitto) valid until 2027-01-28 192.168.1.11:8006 up pve1 expires on"},
 		"sites photos":          {"forwards to http://192.168.1.23:2283"},
-		"capacity":              {"pve3 online 4 4.0% 4.2 of 16 GiB", "Add -o wide to see each node's"},
+		"capacity":              {"pve3 online 4 4% 4.2 of 16 GiB", "Add -o wide to see each node's"},
 		"capacity pve1":         {"guests running 8 8", "fan1 640 rpm"},
 		"overview":              {"CT 107 (vaultwarden) pve2 1 problem 192.168.1.30"},
 		"nodes":                 {"47 days 8 pve2", "Add -o wide to see rootfs."},

@@ -32,7 +32,7 @@ func TestTableOf(t *testing.T) {
 	want := show.Table{
 		Columns: []string{">vmid", "name", "online", "loud", ">used", ">cpu", ">up", "tags"},
 		Rows: [][]string{
-			{"101", "a", "no", "A", "3.0 GiB", "50.0%", "2 hours", "x, y"},
+			{"101", "a", "no", "A", "3 GiB", "50%", "2 hours", "x, y"},
 			{"102", "b", "unknown", "B", "", "", "", ""},
 		},
 	}

@@ -130,20 +130,20 @@ func TestUsageIsCountedOnceAndComparedOnlyIfMeasured(t *testing.T) {
 	}
 	ssh := cgroup{"/ssh.service", 1, 12, 12}
 	for want, cgroups := range map[string][]cgroup{
-		"tmux.scope (outside any service) uses the most memory (900.0 MiB) and the most CPU (50.0% of a core).": {
+		"tmux.scope (outside any service) uses the most memory (900 MiB) and the most CPU (50.0% of a core).": {
 			{"/user@1.service", 51, 906, 6}, {"/user@1.service/app.slice/tmux.scope", 50, 900, 900},
 		},
-		"sync uses the most memory (~300.0 MiB) and the most CPU (50.0% of a core).": {
+		"sync uses the most memory (~300 MiB) and the most CPU (50.0% of a core).": {
 			{"/user@1.service", 51, 906, 6}, {"/user@1.service/sync.service", 50, 0, 300},
 		},
-		"lxc.payload.a (outside any service) uses the most memory (90.0 MiB) and the most CPU (9.0% of a core).": {
+		"lxc.payload.a (outside any service) uses the most memory (90 MiB) and the most CPU (9.0% of a core).": {
 			ssh, {"/lxc.payload.a", 9, 90, 0}, {"/lxc.payload.a/init.scope", 4, 40, 40}, {"/lxc.payload.a/b.service", 5, 50, 50},
 		},
-		"other (outside any service) uses the most memory (~700.0 MiB) and the most CPU (80.0% of a core).": {ssh, {"/", 81, 0, 700}},
-		"ssh uses 12.0 MiB of memory and other (outside any service) the most CPU (80.0% of a core).":       {ssh, {"/", 81, 0, 0}},
-		"ssh uses the most memory (12.0 MiB) and 1.0% of a core; not everything was measured.":              {ssh, {"/new.service", 0, 5, 5}},
-		"ssh uses 12.0 MiB of memory and 1.0% of a core; not everything was measured.":                      {ssh, {"/a.service", 1, 5, 5}, {"/openrc.b", 0, 0, 0}},
-		"apart from its guests, ssh uses 12.0 MiB of memory and 1.0% of a core.":                            {ssh, {"/", 81, 0, 0}, {"/lxc/101/ns", 0, 0, 700}},
+		"other (outside any service) uses the most memory (~700 MiB) and the most CPU (80.0% of a core).": {ssh, {"/", 81, 0, 700}},
+		"ssh uses 12 MiB of memory and other (outside any service) the most CPU (80.0% of a core).":       {ssh, {"/", 81, 0, 0}},
+		"ssh uses the most memory (12 MiB) and 1.0% of a core; not everything was measured.":              {ssh, {"/new.service", 0, 5, 5}},
+		"ssh uses 12 MiB of memory and 1.0% of a core; not everything was measured.":                      {ssh, {"/a.service", 1, 5, 5}, {"/openrc.b", 0, 0, 0}},
+		"apart from its guests, ssh uses 12 MiB of memory and 1.0% of a core.":                            {ssh, {"/", 81, 0, 0}, {"/lxc/101/ns", 0, 0, 700}},
 	} {
 		var before, after, rest string
 		for i, g := range cgroups {
@@ -175,8 +175,8 @@ func TestDockersUnusedSpaceMustFitItsItems(t *testing.T) {
 		"the base of an image in use":     {"Images", "4GB", "3.9GB", "4GB", unknown},
 		"less than the used images leave": {"Images", "1GB", "1GB", "3GB", unknown},
 		"an image without a size":         {"Images", "1GB", "N/A", "1GB", unknown},
-		"rounded items":                   {"Images", "1.074GB", "2.93GB", "1.07GB", "up to 1.0 GiB is unused"},
-		"volumes, which share nothing":    {"Local Volumes", "4GB", "2.926GB", "1.074GB", "up to 1.0 GiB is unused"},
+		"rounded items":                   {"Images", "1.074GB", "2.93GB", "1.07GB", "up to 1 GiB is unused"},
+		"volumes, which share nothing":    {"Local Volumes", "4GB", "2.926GB", "1.074GB", "up to 1 GiB is unused"},
 	} {
 		var items []string
 		for users, sizes := range []string{c.unused, c.used} {

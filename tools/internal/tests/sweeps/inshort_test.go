@@ -23,7 +23,7 @@ homelab
 	get_guest_config {"guest":101}: "onboot":true | "cores":1 | "memory_bytes":536870912
 	get_guest_status {"guest":101}: "status":"running" | "cpu_ratio":0.01 | "memory_used_bytes": | "uptime_s":
 	list_workloads {"subject":"immich"}: immich-server uses the most memory
-	inspect_machine {}: pve1: 2 interfaces; gateway 192.168.1.1 | pve3: unknown
+	inspect_machine {}: pve1: 2 interfaces; bridge vmbr0; gateway 192.168.1.1 | pve3: unknown
 	get_settings {"topic":"guests","keys":"mac"}: is set in 20 of 20
 	list_sites {}: sites in what could be read
 	list_storage {}: Fullest: tank on pve1, 79.4% | Most free: nas-backup on pve1, at most 2.5 TiB
