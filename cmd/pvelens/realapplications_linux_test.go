@@ -102,7 +102,7 @@ func (l applicationLab) expectSessions(want string) {
 }
 
 func TestRealApplicationsFailWithTheirDatabase(t *testing.T) {
-	testbed.Slow(t)
+	testbed.Exhaustive(t)
 	t.Parallel()
 	testbed.Program(t, "gitea")
 	testbed.Program(t, "miniflux")

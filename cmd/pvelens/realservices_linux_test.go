@@ -16,7 +16,10 @@ func TestRealServices(t *testing.T) { testLab(t, 0, "guests", "faults", "service
 
 // TestRealStacks causes faults among the Compose stacks of a VM, and checks why and the alerts of watch.
 // A container that has just started, or a guest that has, excuses an outage for some minutes.
-func TestRealStacks(t *testing.T) { testLab(t, 10*time.Minute, "stacks", "stackfaults") }
+func TestRealStacks(t *testing.T) {
+	testbed.Exhaustive(t) // CI replays its recorded faults
+	testLab(t, 10*time.Minute, "stacks", "stackfaults")
+}
 
 // testLab asks about each round when grace seems to have passed.
 //

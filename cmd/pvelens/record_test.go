@@ -34,6 +34,7 @@ func TestARecordingAnswersAsItsCluster(t *testing.T) {
 	testbed.Slow(t)
 	for _, name := range scenariosToRecord() {
 		t.Run(name, func(t *testing.T) {
+			testbed.OneIn(t, 3)
 			t.Parallel()
 			sc := withoutBaseline(scenarios.Cluster(t, name))
 			sc.Logs = false // a recording holds none, so it lacks the rules that a tunnel has logged

@@ -84,9 +84,21 @@ func (m *monitored) variant(name string, entries map[string]string) fixtures.Sce
 	return scenarios.Variant(m.t, name, entries)
 }
 
+// harmGuards are the simulations which show that probes cannot lock anybody out.
+var harmGuards = []string{"TestFailedLoginsAreLimitedEvenIfEachRetrySucceeds", "TestFrequentProbesLockNobodyOut"}
+
+// sampleSimulations leaves most simulations to the exhaustive run. CI runs a quarter, and all of harmGuards.
+func sampleSimulations(t *testing.T) {
+	t.Helper()
+	testbed.QuickOneIn(t, 8)
+	if test, _, _ := strings.Cut(t.Name(), "/"); !slices.Contains(harmGuards, test) {
+		testbed.OneIn(t, 4)
+	}
+}
+
 func withMonitorOf(t *testing.T, scenario func(*monitored) fixtures.Scenario, story func(m *monitored)) {
 	testbed.Needs(t, testbed.GNU) // a scenario cannot skip this test from inside the bubble
-	testbed.QuickOneIn(t, 8)
+	sampleSimulations(t)
 	synctest.Test(t, func(t *testing.T) {
 		m := &monitored{homelabModel: newHomelabModel(), t: t, dir: t.TempDir(), began: time.Now(), scenario: scenario}
 		m.apply()

@@ -26,7 +26,7 @@ func ingressTo(name, origin string) string {
 // the items in the news that are about sites or tunnels.
 func inConsecutiveScans(t *testing.T, story func(expect func(sc fixtures.Scenario, want string))) {
 	testbed.Needs(t, testbed.GNU) // a scenario cannot skip this test from inside the bubble
-	testbed.QuickOneIn(t, 8)
+	sampleSimulations(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := &siteWatch{t: t, dir: t.TempDir()}
 		story(func(sc fixtures.Scenario, want string) {

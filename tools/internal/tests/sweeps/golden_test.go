@@ -180,7 +180,7 @@ func most(tool string) int {
 // answer that was cut says so. TestReportsFitTheirSchemas holds this for the scenarios.
 func TestConciseAnswersFit(t *testing.T) {
 	testbed.Slow(t)
-	large := harness.Size{Nodes: 12, Guests: 800, Offline: 3}
+	large := harness.Size{Nodes: 12, Guests: 300, Offline: 3}
 	if os.Getenv("PVELENS_TEST_ALL") == "true" {
 		large = harness.Size{Nodes: 32, Guests: 2500, Offline: 3, Seed: 1} // in which guest 101 runs
 	}

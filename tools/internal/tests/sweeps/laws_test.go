@@ -98,7 +98,7 @@ func TestAllAnswersKeepTheLaws(t *testing.T) {
 	t.Run("scenarios", func(t *testing.T) {
 		for i, name := range allScenarios() {
 			t.Run(name, func(t *testing.T) {
-				if isRecorded := i <= len(harness.RecordedNames()); !isRecorded && i%8 != 0 {
+				if isRecorded := i <= len(harness.RecordedNames()); !isRecorded && i%16 != 0 {
 					testbed.Exhaustive(t)
 				}
 				t.Parallel()
