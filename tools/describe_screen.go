@@ -59,6 +59,7 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 	switch match.Kind {
 	case userinput.KindStorage:
 		add("storage", name)
+		add("history", name)
 		if storage := r.Items[0].Storage; storage != nil {
 			r.Commands = append(r.Commands, contentCommands(s, *storage)...)
 		}

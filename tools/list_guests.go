@@ -33,6 +33,8 @@ func (l *GuestList) Tables() []show.Table {
 			"disk=disk_used_bytes max_disk=disk_total_bytes up=uptime_s"
 	} else if l.by != "" {
 		columns += " cpu=cpu_ratio memory=memory_used_bytes wait=waits_ratio"
+	} else {
+		columns += " cpu=cpu_ratio memory=memory_used_bytes up=uptime_s"
 	}
 	guests, page := show.Only(l.Items, func(g estate.Guest) bool { return !g.Template }), l.Page
 	templates := len(l.Items) - len(guests)

@@ -62,8 +62,9 @@ func storagesInShort(rows []estate.Storage) string {
 		}
 	}
 	use := "Usage is unknown."
-	if full != "" && full == free && isOneStorage(rows) {
-		use = fmt.Sprintf("%s: %s used, %s%s free.", full, show.Percent(&used), about, show.Size(&most))
+	measured := show.Only(rows, func(r estate.Storage) bool { return r.UsedRatio != nil })
+	if full != "" && full == free && isOneStorage(measured) {
+		use = fmt.Sprintf("%s: %s used, %s%s free.", show.Either(measured[0].Shared, show.ID(measured[0].Storage), full), show.Percent(&used), about, show.Size(&most))
 	} else if full != "" {
 		use = fmt.Sprintf("Fullest: %s, %s used. ", full, show.Percent(&used))
 		use += show.Either(free == "", "None is known to have free space.", fmt.Sprintf("Most free: %s, %s%s.", free, about, show.Size(&most)))

@@ -82,7 +82,7 @@ func oneGuestUpdatesSentence(g estate.NodeUpdates) string {
 	case g.Updates == nil:
 		return "Update status is unknown for " + who + ": " + show.Sentence(g.Reason) + reboot
 	case *g.Updates == 0:
-		return "No updates available for " + who + "." + reboot
+		return "No package updates available for " + who + "." + reboot
 	}
 	return fmt.Sprintf("%s available for %s, %d for security.%s", show.Many(*g.Updates, "update"), who, estate.ValueOr(g.Security, 0), reboot)
 }

@@ -23,10 +23,13 @@ type stacksIn struct {
 	Limit int      `json:"limit,omitempty" help:"show at most this many" min:"1" max:"100000"`
 }
 
-func (in stacksIn) chooses(stack description.Stack) bool {
+func (in stacksIn) names(stack string) bool {
+	return in.Stack == "" || strings.EqualFold(stack, in.Stack) || strings.EqualFold(runtimes.NativeName(stack), in.Stack)
+}
+
+func (in stacksIn) hasState(stack stackRow) bool {
 	state := show.Either(in.State == estate.Stopped, estate.StackDown, in.State)
-	isNamed := strings.EqualFold(stack.Name, in.Stack) || strings.EqualFold(runtimes.NativeName(stack.Name), in.Stack)
-	return (in.Stack == "" || isNamed) && (state == "" || state == stack.State || state == stack.Condition())
+	return state == "" || state == stack.State || state == stack.Condition()
 }
 
 // stackList is the result of stacks. NotSearched names the machines that may have further ones.
@@ -53,16 +56,18 @@ var StacksTool = Define("stacks", "List Compose stacks, or show one with its con
 			return nil, err
 		}
 		out, answers := &stackList{Items: []stackRow{}}, ask.Answers(s.AskDocker(places))
+		var named []stackRow
 		for _, a := range answers {
 			for name, containers := range estate.Projects(a.Containers) {
-				if stack := description.StackOf(name, containers); name != "" && in.chooses(stack) {
-					out.Items = append(out.Items, stackRow{stack, a.Place.Where, a.Place.Node, a.Place.Runtime})
+				if name != "" && in.names(name) {
+					named = append(named, stackRow{description.StackOf(name, containers), a.Place.Where, a.Place.Node, a.Place.Runtime})
 				}
 			}
 		}
-		show.Sort(out.Items, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
-		out.Items = show.ProblemsFirst(out.Items, stackRow.IsAmiss)
-		out.InShort, out.NotSearched = sumUpStacks(out.Items, in.State), unsearchedMachines(estate.Places(answers))
+		show.Sort(named, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
+		named = show.ProblemsFirst(named, stackRow.IsAmiss)
+		out.Items = append(out.Items, show.Only(named, in.hasState)...)
+		out.InShort, out.NotSearched = sumUpStacks(out.Items, named, in.State), unsearchedMachines(estate.Places(answers))
 		out.Items = firstRows(out.Items, in.Limit)
 		return out, nil
 	})
@@ -99,11 +104,18 @@ func unsearchedMachines(places []estate.ContainerPlace) []string {
 	return lines
 }
 
-func sumUpStacks(rows []stackRow, state string) string {
-	if len(rows) == 0 {
-		return show.Join(" ", "No", state, "stacks found.")
+// sumUpStacks counts the stacks in any state if none has the chosen one, since another may be as bad.
+func sumUpStacks(chosen, inAnyState []stackRow, state string) string {
+	tally := func(rows []stackRow) string {
+		return description.TallyStacks(show.Each(rows, stackRow.Condition)) + "."
 	}
-	return description.TallyStacks(show.Each(rows, stackRow.Condition)) + "."
+	switch {
+	case len(chosen) > 0:
+		return tally(chosen)
+	case len(inAnyState) > 0:
+		return "No " + state + " stacks found among " + tally(inAnyState)
+	}
+	return show.Join(" ", "No", state, "stacks found.")
 }
 
 func (l *stackList) Tables() []show.Table {

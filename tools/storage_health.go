@@ -79,7 +79,7 @@ func (l *StorageHealth) Tables() []show.Table {
 			others = append(others, r)
 		}
 	}
-	tables := []show.Table{{Title: l.Sentence()}}
+	tables := []show.Table{{Title: show.If(disks != nil && others != nil, "Disks, pools and filesystems: ") + l.Sentence()}}
 	if l.Returned < l.Total {
 		tables[0] = tables[0].Noted(l.Page.Note("rows"))
 	}

@@ -42,7 +42,7 @@ var descriptions = map[string]string{
 	"storage":   "Lists the storages with their type, usage and free disk space. For one storage, it also lists ISO files and templates.",
 	"snapshots": "Lists the snapshots that each guest can roll back to, and points out old or stuck ones for cleanup.",
 	"changes":   "Shows one timeline of events: outages, tasks, upgrades, reboots, container restarts and edited settings.",
-	"history":   "Shows the average, peak and trend in the usage of a guest, node or storage. For a storage, it shows its growth, and when it will be full.",
+	"history":   "Shows the average, peak and trend in the usage of a guest, node or storage. For a storage, it shows its growth, and a forecast of when it will be full.",
 	"tasks":     "Lists jobs such as backups, starts and migrations, newest first, with who ran them and why they failed.",
 	"find":      "Searches for where something runs: a name, VMID, tag, image, IP or MAC address, port, bridge, VLAN or device.",
 	"reboot": "Says whether a node is safe to restart or shut down for maintenance, what goes down with it, and what starts again.\n\n" +
@@ -96,7 +96,7 @@ var topicTitles = map[string]string{
 
 	"usage":        "CPU and memory stats of containers and services, as top",
 	"services":     "Which systemd units are enabled, and their accounts",
-	"docker_disk":  "Sizes of Docker images, volumes and build cache for cleanup",
+	"docker_disk":  "Sizes of Docker images, volumes and build cache to prune",
 	"mount_owners": "Owner and mode of what containers mount",
 	"directories":  "The largest directories, like du; slow, and wakes disks",
 }

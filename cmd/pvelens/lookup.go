@@ -165,14 +165,14 @@ func guestFields(list *cobra.Command) (all []entry) {
 	return all
 }
 
-// terms returns the words of a text in lower case, without the endings of plurals.
+// terms returns the words of a text in lower case, without the endings of plurals and participles.
 func terms(text string) []string {
 	words := strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	return show.Each(words, func(word string) string {
 		if len(word) <= len("dns") {
 			return word
 		}
-		return word[:3] + strings.TrimRight(word[3:], "esiy")
+		return word[:3] + strings.TrimRight(strings.TrimSuffix(word[3:], "ed"), "esiy")
 	})
 }
 

@@ -243,13 +243,23 @@ func (n namedCommand) answerForAll(args []string) error {
 	if err == nil && n.inGuest != "" && !n.given("subject", "guest", "vmid", "node") {
 		n.pointTo(suggestion{n.commandLine(n.c.Name(), "GUEST").line, "For the " + n.inGuest + " inside a guest"})
 	}
-	if err == nil && n.seeAlso != "" && n.why {
-		n.pointTo(n.titled(n.c, n.seeAlso))
+	if err == nil && n.why {
+		n.pointTo(show.Each(furtherFacts[n.c.Name()], n.further)...)
 	}
 	if hasCode(err, show.InvalidArgument) {
 		return n.invalidArgument(err)
 	}
 	return err
+}
+
+// further suggests an entry of furtherFacts, under the title of its topic if it has one.
+func (n namedCommand) further(line string) suggestion {
+	words := strings.Fields(line)
+	s := n.titled(n.c, words[0], words[1:]...)
+	if len(words) > 1 {
+		s.title = topicTitles[words[len(words)-1]]
+	}
+	return s
 }
 
 // pointTo ends a screen with the commands for more.

@@ -178,6 +178,18 @@ func TestTheBestSuggestionComesFirst(t *testing.T) {
 	}
 }
 
+func TestWideListsLeadToFurtherFacts(t *testing.T) {
+	t.Parallel()
+	for list, lines := range furtherFacts {
+		_, wide, _ := onDemo(t, list+" -o wide")
+		for _, line := range lines {
+			if _, out, errs := onDemo(t, line); out == "" || !strings.Contains(wide, ":\n  pvelens "+line+" --profile demo\n") {
+				t.Errorf("%s does not lead to %s: %s%s", list, line, errs, wide)
+			}
+		}
+	}
+}
+
 func TestTraitsNameLookups(t *testing.T) {
 	root := new(app).root()
 	for name := range commandTraits {
@@ -231,6 +243,7 @@ func TestMistakesPrintACommandThatWorks(t *testing.T) {
 		"tasks --state failed": "tasks --failed", "backups --since=7d": "list-backups --since 7d", "backups local-zfs": "show local-zfs",
 		"backups redis": "backups 104/immich-redis", "version immich": "show immich", "exec -it zigbee2mqtt sh": "find zigbee2mqtt",
 		"disks --unused": "checks volumes", "backups --orphaned": "checks backups", "cleanup": "checks volumes",
+		"storage --orphans": "checks volumes", "prune": "list-workloads --topic docker_disk", "forecast": "history",
 	} {
 		code, _, errs := onDemo(t, line)
 		if code == exitOK || !strings.Contains(strings.ReplaceAll(errs, " --profile demo", ""), "`pvelens "+want+"`") {

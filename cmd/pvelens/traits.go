@@ -28,7 +28,6 @@ type traits struct {
 	inGuest     string // what it reads only inside a guest that is named
 	forOthers   string // the command for a name that it cannot take, if not show
 	withoutName string // the command that helps to choose a name
-	seeAlso     string // the command for what even -o wide lacks
 	ranked      string // the argument with which top ranks its rows
 }
 
@@ -45,7 +44,7 @@ var commandTraits = map[string]traits{
 	"guests":     {subject: "guest", lists: userinput.KindGuest},
 	"vms":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
 	"lxc":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
-	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, replaces: "pveversion", seeAlso: "capacity"},
+	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, replaces: "pveversion"},
 	"stacks":     {subject: "stack docker", lists: userinput.KindStack, ranked: "containers"},
 	"compose":    {subject: "stack docker"},
 	"containers": {subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true, ranked: "containers"},
@@ -73,6 +72,16 @@ var commandTraits = map[string]traits{
 	"list-services":         {anyText: true},
 	"inspect-compose-stack": {needsName: true},
 	"plan-node-evacuation":  {needsName: true, forOthers: "overview"},
+}
+
+// furtherFacts holds, for a list, the commands that show what even -o wide lacks.
+var furtherFacts = map[string][]string{
+	"guests":     {"settings guests", "settings os"},
+	"vms":        {"guests", "settings guests", "settings os"},
+	"lxc":        {"guests", "settings guests", "settings os"},
+	"containers": {"settings docker_containers", "list-workloads --topic docker_disk"},
+	"nodes":      {"capacity"},
+	"storage":    {"history"},
 }
 
 func traitsOf(c *cobra.Command) traits { return commandTraits[c.Name()] }

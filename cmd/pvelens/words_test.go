@@ -51,8 +51,9 @@ func TestSilentHosts(t *testing.T) {
 	got := silent([]show.Problem{
 		{Node: "pve1", Code: show.Timeout, Message: "disks: too slow"}, {Node: "pve4", Code: show.HostUnreachable, Message: "refused"}, {Node: "pve5", Code: show.HostUnreachable, Message: "refused"},
 		{Node: "pve3", Code: show.HostUnreachable, Message: "refused"}, {Node: "pve3", Cause: show.CauseNodeOffline}, {Message: "of no host"},
+		{Node: "pve1", Code: show.Unsupported, Subject: "guest/210"}, {Node: "pve2", Code: show.Unsupported, Subject: "guest/230"},
 	})
-	if want := ": pve3 is offline; pve4, pve5 are unreachable; pve1 was only partly read"; got != want {
+	if want := ": pve3 is offline; pve4, pve5 are unreachable; pve1 was only partly read; pve2 has a guest that was not fully read"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
