@@ -1,6 +1,7 @@
 package guestaddresses
 
 import (
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -31,12 +32,19 @@ func (d Directory) LearnNeighbours(table []estate.NeighbourSeen) {
 			if slices.Contains(configuredAddresses(p), n.Addr) {
 				continue
 			}
-			use.Who, use.ByGuest = p.Who(), true
+			use.Who, use.ByGuest = p.Who(), use.IsStale || !d.lacks(p, n.Addr)
 		}
 		if !n.MayBeProxy(use.Who) {
 			d.LearnUse(use)
 		}
 	}
+}
+
+// lacks reports whether a guest's interfaces were read without an address. It can still answer for that
+// address, as MetalLB and proxy ARP do.
+func (d Directory) lacks(p *ask.Place, a netip.Addr) bool {
+	interfaces, wereRead := d.recordOf(p)[FamilyOf(a)]
+	return wereRead && !slices.ContainsFunc(interfaces.Entries, func(e Entry) bool { return e.Address == a && !e.Former })
 }
 
 func (d Directory) guestsByMAC() map[string]*ask.Place {

@@ -27,7 +27,8 @@ type Use struct {
 	SeenAt time.Time `json:"seen_at"`
 	// IsStale is set if the reply came at an unknown time before SeenAt.
 	IsStale bool `json:"stale,omitempty"`
-	// ByNode is set for an address of Node itself, and ByGuest if MAC is a guest's.
+	// ByNode is set for an address of Node itself, and ByGuest if the interfaces of the guest with MAC will say
+	// when it has given the address up.
 	ByNode  bool `json:"by_node,omitempty"`
 	ByGuest bool `json:"by_guest,omitempty"`
 }
@@ -56,7 +57,9 @@ func (d Directory) LearnUse(u Use) {
 
 func (all uses) add(u Use) {
 	known := all[u.Address]
-	if i := slices.IndexFunc(known, func(old Use) bool { return old.MAC == u.MAC && old.Who != "" }); i >= 0 && u.MAC != "" && u.Who == "" {
+	isSameDevice := func(old Use) bool { return old.MAC == u.MAC && old.Who != "" && !old.ByGuest }
+	addsNothing := u.Who == "" || u.ByGuest && u.IsStale
+	if i := slices.IndexFunc(known, isSameDevice); i >= 0 && u.MAC != "" && addsNothing {
 		named := known[i]
 		named.Address, named.SeenAt, named.IsStale = u.Address, u.SeenAt, u.IsStale
 		u = named

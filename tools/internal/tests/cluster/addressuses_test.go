@@ -51,6 +51,34 @@ func TestAGuestsReplyDoesNotOutlastItsAddress(t *testing.T) {
 	l.ip("10.0.0.40", "is free")
 }
 
+func TestAnAddressThatAGuestOnlyAnswersForIsKept(t *testing.T) {
+	t.Parallel()
+	l := newAddressLab(t)
+	l.observe()
+	for _, state := range []string{"REACHABLE", "STALE"} {
+		l.now = l.now.AddDate(0, 0, 2)
+		l.neighbour("10.0.0.240", "bc:24:11:00:02:01", state)
+		l.observe()
+	}
+	l.forgetNeighbours()
+	l.observe()
+	l.stop(201)
+	l.ip("10.0.0.240", "is reserved: last used by VM 201 (apps)")
+}
+
+func TestAGuestThatHasMovedAwayKeepsItsAddress(t *testing.T) {
+	t.Parallel()
+	l := newAddressLab(t)
+	l.guests[202] = &addressGuest{"qemu", "haos", "running", "net0: virtio=BC:24:11:00:02:02,bridge=vmbr0", "10.0.0.72", ""}
+	l.neighbour("10.0.0.72", "bc:24:11:00:02:02", "REACHABLE")
+	l.observe()
+	delete(l.guests, 202)
+	l.now = l.now.Add(time.Hour)
+	l.observe()
+	l.forgetNeighbours()
+	l.ip("10.0.0.72", "is reserved: last used by a device with MAC bc:24:11:00:02:02")
+}
+
 func TestAStackThatIsDownKeepsItsAddresses(t *testing.T) {
 	for tool, args := range map[string]string{"check_ip_availability": `{"address":"10.0.0.54"}`, "list_services": `{}`} {
 		t.Run(tool, func(t *testing.T) {
