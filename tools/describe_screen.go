@@ -10,7 +10,6 @@ import (
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/description"
-	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -99,7 +98,7 @@ func pvelensLine(s *ask.Session, argv ...string) string {
 // ListsFailures decides the exit status of `status NAME`.
 func (r *described) ListsFailures() bool {
 	return slices.ContainsFunc(r.Items, func(d description.Description) bool {
-		return len(d.Needs) > 0 || d.Probe != nil && d.Probe.State == uptime.Down
+		return len(d.Needs) > 0 || d.Probe != nil && d.Probe.IsOutage()
 	})
 }
 

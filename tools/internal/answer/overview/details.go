@@ -60,7 +60,7 @@ func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *desc
 	switch item.Kind {
 	case topology.Site:
 		if d.Probe = estate.Find(b.scan.Sites, func(row uptime.Row) bool { return row.URL == item.Link }); d.Probe != nil {
-			d.State = string(d.Probe.State)
+			d.State = string(d.Probe.Shown())
 		}
 	case topology.Stack:
 		d.Stack = new(description.StackOf(item.Name, show.Each(members, func(m *topology.Item) estate.Container { return *b.services[m.ID].Container })))

@@ -28,6 +28,15 @@ func showScreen(t *testing.T, env *ask.Env, name string) string {
 	return screen.String()
 }
 
+func TestShowDoesNotCallADegradedSiteUp(t *testing.T) {
+	env := harness.WithHistoryAt(t, scenarios.Cluster(t, "probes-certificate-expired"), t.TempDir(), 0)
+	site := harness.MustCall[show.Tabler](t, env, "show", `{"name":"notes.example.org"}`)
+	fails := site.(interface{ ListsFailures() bool }).ListsFailures()
+	if headline := site.Tables()[0].Title; !strings.Contains(headline, "degraded") || !fails {
+		t.Errorf("%q needs attention: %t", headline, fails)
+	}
+}
+
 func TestShowReadsOnlyItsSubject(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
