@@ -3,7 +3,6 @@ package tools
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -51,7 +50,7 @@ var StacksTool = Define("stacks", "List Compose stacks, or show one with its con
 	"Lists Docker Compose stacks with their guest, state, published ports and directory. "+
 		"Given a stack, it shows its containers, and whether each volume and bind mount is backed up.",
 	func(s *ask.Session, in stacksIn) (*stackList, error) {
-		places, err := in.places(s)
+		places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 		if err != nil {
 			return nil, err
 		}
@@ -71,22 +70,6 @@ var StacksTool = Define("stacks", "List Compose stacks, or show one with its con
 		out.Items = firstRows(out.Items, in.Limit)
 		return out, nil
 	})
-
-// places leaves the result complete if only another node is offline.
-func (in stacksIn) places(s *ask.Session) ([]*ask.DockerPlace, error) {
-	places, inv, err := show.Either(in.Node == "", s, s.Isolated()).DockerPlaces(in.Guest, in.Host)
-	if err != nil || in.Node == "" {
-		return places, err
-	}
-	node, err := cmp.Or(inv, &ask.Inventory{}).Node(in.Node)
-	if err != nil {
-		return nil, err
-	}
-	s.OfflineNodes(node.Cluster, node.Node)
-	return slices.DeleteFunc(places, func(p *ask.DockerPlace) bool {
-		return p.Guest == nil || p.Guest.In != node.Cluster || p.Guest.Node != node.Node
-	}), nil
-}
 
 func unsearchedMachines(places []estate.ContainerPlace) []string {
 	lines := []string{}
