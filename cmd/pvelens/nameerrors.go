@@ -24,8 +24,10 @@ func (n namedCommand) otherKind(chain []tools.Referent, args []string, failure e
 	case !needsName(n.c):
 		meant = append(meant, n.titled(n.c, n.c.Name(), args[:n.at]...))
 	}
-	refusal := ask.Errorf(ask.AsError(failure).Code, "%s has no answer for %s", n.c.Name(), show.Quote(args[n.at]))
-	return propose(refusal, describe(chain), meant...)
+	if !slices.Contains(kindsOf(n.c), chain[0].Kind) { // the tool took the name for another kind
+		failure = ask.Errorf(ask.AsError(failure).Code, "%s has no answer for %s", n.c.Name(), show.Quote(args[n.at]))
+	}
+	return propose(failure, describe(chain), meant...)
 }
 
 // unknownName adds a command that works to the error for a name that nothing has.

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -210,6 +211,8 @@ func (n namedCommand) answer(args []string) error {
 		return n.unknownName(args, err)
 	case isNotFound(err), hasCode(err, show.InvalidArgument) && n.hasWrongForm(args[n.at]):
 		return n.reinterpret(args, err)
+	case hasCode(err, show.Config) && n.anyText && n.searchFlag != "": // a profile without nodes has no guests
+		return n.reinterpret(args, err)
 	case err == nil && !n.json:
 		n.pointTo(n.related(args[n.at])...)
 	}
@@ -321,7 +324,8 @@ func (n namedCommand) afterEmptySearch(args []string, empty show.Tabler) error {
 		return n.show(empty)
 	}
 	wasSearched := isInsideMachine(chain[0].Kind) || chain[0].Kind == userinput.KindService
-	if !wasSearched && n.about(chain, args) == nil {
+	wouldMisleadScript := n.json && !isMachine(chain[0].Kind) // it would get the rows of a site's whole guest
+	if !wasSearched && !wouldMisleadScript && n.about(chain, args) == nil {
 		return nil
 	}
 	return n.show(empty)
@@ -360,10 +364,20 @@ func (n namedCommand) search(args []string) error {
 		if !isNotFound(err) || !n.manyTerms {
 			return err
 		}
+		if n.namesMachine(args[0]) { // which lacks the package
+			return errNotTaken
+		}
 	}
 	n.holdsEmptySearch = true
 	defer func() { n.holdsEmptySearch = false }()
 	return n.with(n.searchFlag, strings.Join(args, ","), nil)
+}
+
+// namesMachine reports whether a word is a guest or node, without a search for other things.
+func (n namedCommand) namesMachine(word string) bool {
+	guest, _ := userinput.Guest(word) // anything else has no VMID
+	isWord := func(name string) bool { return strings.EqualFold(name, path.Base(word)) }
+	return guest.VMID != 0 || slices.ContainsFunc(n.seen(n.c, userinput.KindGuest, userinput.KindNode), isWord)
 }
 
 // about runs the command for a thing, or else for the machine that it runs in. A guest never stands for its node.

@@ -136,6 +136,27 @@ func TestWhatWasAnEmptySearchStillSucceeds(t *testing.T) {
 	}
 }
 
+func TestWhatIsAbsentIsNotFoundElsewhere(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"packages pve1 docker", "packages Jellyfin pve-manager", "packages CT103 docker", "packages --name docker pve1"} {
+		if code, out, errs := onDemo(t, line+" --json"); code != exitFailed || !strings.Contains(out+errs, "no installed package of") {
+			t.Errorf("%s: exit status %d: %.300s%s", line, code, out, errs)
+		}
+	}
+	if _, out, _ := onDemo(t, "containers photos --json"); !strings.Contains(out, `"total":0`) {
+		t.Errorf("a site's name found containers: %.300s", out)
+	}
+}
+
+func TestContainersAreSearchedInAProfileWithoutNodes(t *testing.T) {
+	t.Parallel()
+	cli := newScenarioCLI(t, "advice-mysql-series")
+	want, _ := cli.run("containers --text db")
+	if got, _ := cli.run("containers db"); !bytes.Contains(got, []byte("db")) || !bytes.Equal(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestScreensLeadOn(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
