@@ -95,5 +95,5 @@ func caveats(recreated []*Container) (sentences []string) {
 	if slices.ContainsFunc(recreated, (*Container).hasRelativeEnvFile) {
 		sentences = append(sentences, "Check the path after --env-file: Compose recorded only a relative one.")
 	}
-	return append(sentences, "The commands may not give the same stack if its files have other edits, or rely on ~, --profile or shell variables such as PWD.")
+	return append(sentences, "The commands may not give the same stack if its files have other edits, or rely on ~, --profile, --scale or shell variables such as PWD.")
 }
