@@ -157,7 +157,7 @@ func TestASearchChoosesAmongNetworks(t *testing.T) {
 	t.Parallel()
 	l := newAddressLab(t)
 	l.addRoutedVLAN("nesting=1")
-	l.suggest(`{}`, "10.0.0.112 is free", "Not searched 10.0.20.0/24", "pvelens find-free-address 10.0.20.0/24")
+	l.suggest(`{}`, "10.0.0.112 is free", "Not searched 10.0.20.0/24", "pvelens ip 10.0.20.0/24")
 	l.suggest(`{"bridge":"vmbr0.20"}`, "10.0.20.11 shows no sign")
 	l.suggest(`{"after":"10.0.20.50"}`, "10.0.20.51 shows no sign", "!Not searched")
 }
