@@ -77,6 +77,9 @@ func (f freezer) freezeUnits() {
 // keep copies a folder of another state directory into the frozen data.
 func (f freezer) keep(state, folder string) {
 	f.t.Helper()
+	if err := os.RemoveAll(filepath.Join(f.dir, folder, namesFile)); err != nil { // every command writes this cache
+		f.t.Fatal(err)
+	}
 	if err := os.CopyFS(filepath.Join(f.dir, folder), os.DirFS(filepath.Join(state, folder))); err != nil {
 		f.t.Fatal(err)
 	}
