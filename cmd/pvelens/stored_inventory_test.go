@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"net/netip"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -55,7 +56,7 @@ func checkStoredAddresses(t *testing.T, r release) {
 			return a
 		}})
 		if !isStored {
-			in.remove(storedAddresses)
+			in.remove(path.Dir(storedAddresses) + "/*.json") // later releases also keep who used each address
 		}
 		out, err := in.try("list-addresses", "--json", "--limit", "200")
 		var lost []netip.Addr
