@@ -70,14 +70,17 @@ type backupCoverageIn struct {
 	Archives  bool     `json:"archives,omitempty" help:"list the backups on each storage; false checks only the jobs" default:"true"`
 }
 
-// backedUp judges the backups of every cluster, or of that with a guest; only is the
+// backedUp judges the backups of every cluster, or of that with a guest or node; only is the
 // guest's VMID, or 0.
-func backedUp(s *ask.Session, guest ask.Text, archives bool) (reports []judge.BackupReport, only int, err error) {
+func backedUp(s *ask.Session, guest ask.Text, node string, archives bool) (reports []judge.BackupReport, only int, err error) {
 	inv, err := s.Inventory(ask.NeedCluster | ask.NeedConfigs | ask.NeedPools | ask.NeedLive)
 	if err != nil {
 		return nil, 0, err
 	}
-	clusters := inv.Clusters
+	_, clusters, err := inv.Narrow(node)
+	if err != nil {
+		return nil, 0, err
+	}
 	if guest != "" {
 		p, err := inv.Find(guest)
 		if err != nil {
@@ -110,7 +113,7 @@ func backupsOf(s *ask.Session, inv *ask.Inventory, clusters []*ask.Cluster, arch
 var backupCoverage = Define("backup_coverage", "Check that every guest has a backup",
 	"Reports for each guest whether a backup job includes it and whether its newest backup is fresh, late, recent (no job renews it), stale, missing or unknown, with excluded volumes and faulty jobs. Use it to find what is not backed up. To see individual backups, use list_backups.",
 	func(s *ask.Session, in backupCoverageIn) (*CoverageList, error) {
-		reports, only, err := backedUp(s, in.Guest, in.Archives)
+		reports, only, err := backedUp(s, in.Guest, "", in.Archives)
 		if err != nil {
 			return nil, err
 		}

@@ -94,6 +94,19 @@ func oneServerFor(t *testing.T, first, second string) {
 	if !r.Complete {
 		t.Errorf("incomplete: %v", r.Problems)
 	}
+
+	// For one node, the other cluster's archives are not listed, but its guests still cast doubt.
+	env := asktest.Replay(t, one, fixtures.Options{})
+	result, err := tools.BackupsTool.Call(t.Context(), env, []byte(`{"node":"eins"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if items := result.(*tools.Backups).Items; len(items) != 1 || items[0].Verdict != "unknown" {
+		t.Errorf("the backups on one node are %+v", items)
+	}
+	if listings := harness.CommandCounts(t, env)["backups"]; listings != 1 {
+		t.Errorf("archives were listed %d times", listings)
+	}
 }
 
 // Where the storages and jobs cannot be read, guests are unknown, and no storage is said
