@@ -37,6 +37,9 @@ func (m *labMap) describe(v *view) {
 			t.describer = shared
 		}
 		if stack := model.Details[t.ID].Stack; stack != nil {
+			if t.State == topology.Degraded && stack.IsAmiss() {
+				t.Condition = stack.Condition()
+			}
 			m.Stacks = append(m.Stacks, stackRow{*stack, t.machine().Label, t})
 		}
 	}

@@ -29,6 +29,8 @@ type tile struct {
 	Problems int
 	// Need is the most urgent problem of the machine, or nil.
 	Need *need
+	// Condition is the word of the table of stacks for a degraded stack, such as "partial".
+	Condition string
 	// Span is an area's width in columns.
 	Span int
 

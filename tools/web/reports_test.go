@@ -96,6 +96,9 @@ func TestPageAgreesWithTheCommands(t *testing.T) {
 		wantAll(t, table, strings.TrimSuffix(stacks.Title, "."))
 		for _, row := range stacks.Rows {
 			wantAll(t, table, strings.Join(row[:3], " "))
+			if name, state := row[0], strings.Fields(row[2])[0]; state == "partial" || state == "unhealthy" {
+				wantAll(t, page, name+`</button> <em class="flag is-degraded">`+state+"</em>")
+			}
 		}
 		for _, item := range testbed.EveryNth(4, show.Only(r.Topology.Items, func(item topology.Item) bool { return item.Kind.IsGuest() || item.Kind == topology.Stack })) {
 			var shown struct{ Items []description.Description }
