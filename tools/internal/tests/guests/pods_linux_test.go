@@ -23,7 +23,6 @@ func TestFilesOfPodsAndPodmanAreFilteredInTheGuest(t *testing.T) {
 		return `[{"id":"` + id + `","names":["` + name + `"],"metadata":"{\"image-name\":\"app:1\",\"a\":\"SECRET\"}"}]`
 	}
 	testbed.Plant(t, testbed.WithContainer(map[string]string{
-		"usr/local/bin/date":       "#!/bin/sh\necho 1800000000.0+0000\n", // both routes must print the same
 		"usr/local/bin/journalctl": "#!/bin/sh\n",
 
 		log: "SECRET",
