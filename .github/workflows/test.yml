@@ -37,7 +37,7 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.plan.outputs.parts) }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 100
+    timeout-minutes: 200
     permissions:
       contents: read
     container:
