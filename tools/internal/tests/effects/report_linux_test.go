@@ -108,7 +108,7 @@ func (r report) observed() int {
 	return len(r.ids(func(one result) bool { return one.gap == noGap }))
 }
 
-var lineOfWords = regexp.MustCompile(`\S.{0,84}( |$)`)
+var lineOfWords = regexp.MustCompile(`\S.{0,63}( |$)`)
 
 func (r report) String() string {
 	var b strings.Builder
@@ -116,7 +116,7 @@ func (r report) String() string {
 		fmt.Fprintf(&b, "%5d  %s\n", count, strings.Join(lineOfWords.FindAllString(text, -1), "\n       "))
 	}
 	fmt.Fprintf(&b, "\n%d of %d commands were observed doing real work.\n\nCommands by effect; one can have several (see SECURITY.md)\n", r.observed(), len(r))
-	row(len(r.ids(func(one result) bool { return one.undeclared > 0 })), "Undeclared")
+	row(len(r.ids(func(one result) bool { return one.undeclared > 0 })), "Undeclared; any would fail the trace")
 	row(len(r.ids(func(one result) bool { return one.gap == noGap && len(one.declared)+one.undeclared == 0 })), "Observed without any effect")
 	for _, d := range declarations {
 		if ids := r.ids(func(one result) bool { return slices.Contains(one.declared, d.name) }); ids != nil {
@@ -130,4 +130,17 @@ func (r report) String() string {
 		}
 	}
 	return b.String()
+}
+
+func TestTheReportFitsATerminal(t *testing.T) {
+	var all report
+	for i, f := range allowlist.Forms() {
+		all = append(all, result{id: f.ID, gap: gaps[i%len(gaps)], declared: []string{declarations[i%len(declarations)].name}})
+	}
+	const indentation = 8 // of go test -v
+	for line := range strings.SplitSeq(all.String(), "\n") {
+		if indentation+len(line) > 80 {
+			t.Errorf("too wide: %q", line)
+		}
+	}
 }
