@@ -71,13 +71,14 @@ type backupCoverageIn struct {
 }
 
 // backedUp judges the backups of every cluster, or of that with a guest or node; only is the
-// guest's VMID, or 0.
+// guest's VMID, or 0. With a node, it keeps that node's guests, and the findings about all jobs
+// of its cluster, since they can affect it.
 func backedUp(s *ask.Session, guest ask.Text, node string, archives bool) (reports []judge.BackupReport, only int, err error) {
 	inv, err := s.Inventory(ask.NeedCluster | ask.NeedConfigs | ask.NeedPools | ask.NeedLive)
 	if err != nil {
 		return nil, 0, err
 	}
-	_, clusters, err := inv.Narrow(node)
+	at, clusters, err := inv.Narrow(node)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -86,9 +87,20 @@ func backedUp(s *ask.Session, guest ask.Text, node string, archives bool) (repor
 		if err != nil {
 			return nil, 0, err
 		}
+		if err := requireOnNode(p, at); err != nil {
+			return nil, 0, err
+		}
 		clusters, only = []*ask.Cluster{p.In}, p.VMID
 	}
-	return backupsOf(s, inv, clusters, archives), only, nil
+	reports = backupsOf(s, inv, clusters, archives)
+	if node != "" {
+		s.OldFiles(clusters[0]) // without quorum, a guest may have moved
+		reports[0].Guests = show.Only(reports[0].Guests, func(g estate.GuestBackup) bool { return at.Wants(g.Node) })
+		if len(reports[0].Guests) == 0 {
+			return nil, only, nil // no job affects an empty node
+		}
+	}
+	return reports, only, nil
 }
 
 // tallyOf counts the backups of all guests, or of the one with VMID only, even a template.

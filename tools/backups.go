@@ -2,7 +2,6 @@ package tools
 
 import (
 	"slices"
-	"strconv"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -44,11 +43,6 @@ var BackupsTool = Define("backups", "Show when each guest was last backed up",
 		if err != nil {
 			return nil, err
 		}
-		if in.Node != "" {
-			if reports, err = backupsOnNode(s, reports, in); err != nil {
-				return nil, err
-			}
-		}
 		out := &Backups{Items: []GuestBackup{}}
 		for _, r := range reports {
 			for _, g := range r.Guests {
@@ -67,24 +61,6 @@ var BackupsTool = Define("backups", "Show when each guest was last backed up",
 		out.Sentence = out.sumUp(tally)
 		return out, nil
 	})
-
-// backupsOnNode keeps the guests of one node. The findings about its cluster's jobs stay, since they can affect it.
-func backupsOnNode(s *ask.Session, reports []judge.BackupReport, in backupsIn) (kept []judge.BackupReport, err error) {
-	places, err := placesOf(s, s.Last(), in.Guest, in.Node)
-	if err != nil {
-		return nil, err
-	}
-	onNode := estate.Index(places, func(p **ask.Place) string { return (*p).Subject() })
-	for _, r := range reports {
-		r.Guests = show.Only(r.Guests, func(g estate.GuestBackup) bool {
-			return onNode[estate.Subject(g.Cluster, "guest", strconv.Itoa(g.VMID))] != nil
-		})
-		if len(r.Guests) > 0 {
-			kept = append(kept, r)
-		}
-	}
-	return kept, nil
-}
 
 func needingAction(findings []*judge.Finding) []judge.Finding {
 	return show.Only(judge.Findings(findings...), func(f judge.Finding) bool { return f.Severity != judge.Info })

@@ -151,8 +151,8 @@ func placesOf(s *ask.Session, inv *ask.Inventory, guest ask.Text, node string) (
 		if err != nil {
 			return nil, err
 		}
-		if !at.Wants(p.Node) {
-			return nil, ask.Errorf(show.InvalidArgument, "%s is on node %s, not %s", show.Guest(p.Type, p.VMID, p.Name), p.Node, at.Node)
+		if err := requireOnNode(p, at); err != nil {
+			return nil, err
 		}
 		s.OldFiles(p.In)
 		if _, err := s.ConfigOf(p); err != nil {
@@ -166,4 +166,12 @@ func placesOf(s *ask.Session, inv *ask.Inventory, guest ask.Text, node string) (
 		places = append(places, s.PlacesOf(inv, c)...)
 	}
 	return slices.DeleteFunc(places, func(p *ask.Place) bool { return !at.Wants(p.Node) }), err
+}
+
+// requireOnNode refuses a guest that was named together with a node other than its own.
+func requireOnNode(p *ask.Place, at ask.Site) error {
+	if at.Wants(p.Node) {
+		return nil
+	}
+	return ask.Errorf(show.InvalidArgument, "%s is on node %s, not %s", show.Guest(p.Type, p.VMID, p.Name), p.Node, at.Node)
 }
