@@ -11,6 +11,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/show"
 )
 
 // A gap is the reason why a command does not count as observed.
@@ -108,12 +109,10 @@ func (r report) observed() int {
 	return len(r.ids(func(one result) bool { return one.gap == noGap }))
 }
 
-var lineOfWords = regexp.MustCompile(`\S.{0,63}( |$)`)
-
 func (r report) String() string {
 	var b strings.Builder
 	row := func(count int, text string) {
-		fmt.Fprintf(&b, "%5d  %s\n", count, strings.Join(lineOfWords.FindAllString(text, -1), "\n       "))
+		fmt.Fprintf(&b, "%5d  %s\n", count, strings.Join(show.Wrap(text, 64), "\n       "))
 	}
 	fmt.Fprintf(&b, "\n%d of %d commands were observed doing real work.\n\nCommands by effect; one can have several (see SECURITY.md)\n", r.observed(), len(r))
 	row(len(r.ids(func(one result) bool { return one.undeclared > 0 })), "Undeclared; any would fail the trace")
