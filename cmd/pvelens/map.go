@@ -23,7 +23,7 @@ import (
 
 const mapHelp = "Draws the homelab as a web page, and opens that in your browser. It needs no token or server.\n\n" +
 	"It saves the page as a private file, which the next run replaces, and prints its path. Without a desktop, it only prints the path. " +
-	"`pvelens report FILE.html` saves it elsewhere, and `pvelens serve --http` keeps it live."
+	"`pvelens report FILE.html` saves it elsewhere, and `pvelens serve --http 127.0.0.1:8765` keeps it live."
 
 func (a *app) mapCommand() *cobra.Command {
 	c := &cobra.Command{Use: "map", Short: "Open a map of the homelab in your browser", Long: mapHelp, GroupID: "words"}

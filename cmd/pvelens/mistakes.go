@@ -69,6 +69,9 @@ func (a *app) noWords(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
+	if f := a.flagWithoutValue(c); f != nil {
+		return a.missingValue(c, f)
+	}
 	var meant []suggestion
 	if !isLookup(c) && slices.Contains(a.seen(c), args[0]) {
 		meant = append(meant, a.titled(c, "show", args[0]))
@@ -78,6 +81,9 @@ func (a *app) noWords(c *cobra.Command, args []string) error {
 
 // extraWord is the error for more arguments than a lookup takes.
 func (a *app) extraWord(c *cobra.Command, args []string, most int) error {
+	if f := a.flagWithoutValue(c); f != nil {
+		return a.missingValue(c, f)
+	}
 	extra := args[most]
 	_, durationErr := userinput.Duration(extra)
 	flag, value := choiceNamed(c, extra)
@@ -123,9 +129,12 @@ func (a *app) badFlag(c *cobra.Command, err error) error {
 	a.readCommonFlags(a.args)
 	args := c.Flags().Args()
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
+	bare, lacksValue := errors.AsType[*pflag.ValueRequiredError](err)
 	switch {
 	case !c.HasParent() && len(args) > 0:
 		return a.subcommand(c, args)
+	case lacksValue:
+		return a.missingValue(c, bare.GetFlag())
 	case !ok:
 		return suggest(c, nil, "%s", err)
 	}
