@@ -54,7 +54,7 @@ func (a *app) versionCommand() *cobra.Command {
 		if a.json {
 			return a.printJSON(map[string]string{"version": v, "commit": commit, "allowlist_sha256": allowlist.Hash()})
 		}
-		_, err := fmt.Fprintf(a.out, "pvelens %s\ncommit %s\nallowlist sha256 %s\n", v, cmp.Or(commit, "unknown (built outside a git checkout)"), allowlist.Hash())
+		_, err := fmt.Fprintf(a.out, "pvelens %s\ncommit %s\nallowlist sha256 %s\n", v, cmp.Or(commit, "unknown (not recorded by this build)"), allowlist.Hash())
 		return err
 	}}
 }
