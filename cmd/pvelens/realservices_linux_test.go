@@ -127,7 +127,12 @@ func (l *realLab) filesOf(faults []string, name string) []string {
 
 // cause returns when the faults show, among unrelated edits and errors.
 func (l *realLab) cause(t *testing.T, faults []string) {
-	for _, script := range slices.Concat([]string{"noise/before.sh"}, l.filesOf(faults, "cause"), l.filesOf(faults, "symptom"), []string{"noise/after.sh"}) {
+	// The kernel gives its boot time in whole seconds, so a process can seem to have started a second
+	// early. A fault's processes must still seem younger than the last healthy scan.
+	earliest := time.Now().Truncate(time.Second).Add(2*time.Second + clockTick)
+	l.run(t, "noise/before.sh")
+	time.Sleep(time.Until(earliest))
+	for _, script := range slices.Concat(l.filesOf(faults, "cause"), l.filesOf(faults, "symptom"), []string{"noise/after.sh"}) {
 		l.run(t, script)
 	}
 }
