@@ -126,15 +126,29 @@ test("a known key works while the issuer is down", async () => {
   await expect(200, token);
 });
 
+// go-oidc answers the request that fetched new keys before it stores them, so the next request can
+// still meet the previous keys. expectSoon waits far less than the periodic check of the keys would take.
+async function expectSoon(status, token) {
+  for (let attempt = 0; attempt < 40; attempt++) {
+    try {
+      return await expect(status, token);
+    } catch (error) {
+      if (!(error instanceof assert.AssertionError)) throw error;
+      await pause(50);
+    }
+  }
+  return expect(status, token);
+}
+
 for (const type of [["RS256", "rsa", { modulusLength: 2048 }], ["ES256", "ec", { namedCurve: "P-256" }], ["EdDSA", "ed25519"]]) {
   test(`the key is rotated to ${type[0]}`, async () => {
     const old = await issue();
-    await expect(200, old);
+    await expectSoon(200, old);
     configure({ keys: [newKey(...type), firstKey] });
-    await expect(200, await issue());
+    await expectSoon(200, await issue());
     await expect(200, old);
     configure({ keys: [newKey(...type)] });
-    await expect(200, await issue());
-    await expect(401, old);
+    await expectSoon(200, await issue());
+    await expectSoon(401, old);
   });
 }
