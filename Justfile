@@ -16,7 +16,11 @@ test:
 
 # run the allowlist against real programs, in namespaces, and fail on any undeclared effect
 trace:
-    sudo env "PATH=$PATH" CI=true CGO_ENABLED=0 go test -trimpath ./tools/internal/tests/effects -count=1 -timeout=30m -v -run TestTrace
+    #!/usr/bin/env bash
+    set -o pipefail
+    # sed removes the progress lines and the indentation that go test puts around the report.
+    sudo env "PATH=$PATH" CI=true CGO_ENABLED=0 go test -trimpath ./tools/internal/tests/effects -count=1 -timeout=30m -v -run TestTrace |
+        sed -E '/^ *(=== RUN |--- PASS: |PASS$)|: inside the namespaces:$/d; s/^ {8}//'
 
 # grade the alerts and why on the faults that were recorded; takes -screens and -update
 faults *flags:

@@ -21,7 +21,7 @@ const (
 	noGap        gap = ""
 	ranInPart    gap = "Ran only in part"
 	foundNothing gap = "Found nothing to print"
-	failed       gap = "Failed, as for want of a daemon or file"
+	failed       gap = "Failed, as when a daemon or file is missing"
 	notInstalled gap = "Not installed"
 	needsProxmox gap = "Need Proxmox VE"
 )
@@ -109,24 +109,42 @@ func (r report) observed() int {
 	return len(r.ids(func(one result) bool { return one.gap == noGap }))
 }
 
+// effectCounts says how many commands had each effect.
+func (r report) effectCounts() (counts []string) {
+	add := func(label string, has func(result) bool) {
+		counts = append(counts, fmt.Sprintf("%5d  %s", len(r.ids(has)), label))
+	}
+	add("Undeclared; any would fail", func(one result) bool { return one.undeclared > 0 })
+	add("Observed without any effect", func(one result) bool { return one.gap == noGap && len(one.declared)+one.undeclared == 0 })
+	for _, d := range declarations {
+		if has := func(one result) bool { return slices.Contains(one.declared, d.name) }; slices.ContainsFunc(r, has) {
+			add(d.name, has)
+		}
+	}
+	return counts
+}
+
 func (r report) String() string {
 	var b strings.Builder
-	row := func(count int, text string) {
-		fmt.Fprintf(&b, "%5d  %s\n", count, strings.Join(show.Wrap(text, 64), "\n       "))
-	}
-	fmt.Fprintf(&b, "\n%d of %d commands were observed doing real work.\n\nCommands by effect; one can have several (see SECURITY.md)\n", r.observed(), len(r))
-	row(len(r.ids(func(one result) bool { return one.undeclared > 0 })), "Undeclared; any would fail the trace")
-	row(len(r.ids(func(one result) bool { return one.gap == noGap && len(one.declared)+one.undeclared == 0 })), "Observed without any effect")
-	for _, d := range declarations {
-		if ids := r.ids(func(one result) bool { return slices.Contains(one.declared, d.name) }); ids != nil {
-			row(len(ids), d.name)
+	fmt.Fprintf(&b, "%d of %d commands were observed doing real work.\n", r.observed(), len(r))
+	b.WriteString("Commands by effect; one can have several (see SECURITY.md):\n")
+	for pair := range slices.Chunk(r.effectCounts(), 2) {
+		if len(pair) == 2 {
+			fmt.Fprintf(&b, "%-38s", pair[0])
 		}
+		fmt.Fprintln(&b, pair[len(pair)-1])
 	}
-	b.WriteString("\nNot counted as observed; whatever they did was still checked\n")
+	b.WriteString("Not counted as observed; whatever they did was still checked:\n")
 	for _, g := range gaps[1:] {
-		if ids := r.ids(func(one result) bool { return one.gap == g }); ids != nil {
-			row(len(ids), string(g)+": "+strings.Join(ids, " "))
+		ids := r.ids(func(one result) bool { return one.gap == g })
+		if ids == nil {
+			continue
 		}
+		names := strings.Join(ids, " ")
+		if g == needsProxmox {
+			names = "all that pct, qm and pvesh answer themselves"
+		}
+		fmt.Fprintf(&b, "%5d  %s\n", len(ids), strings.Join(show.Wrap(string(g)+": "+names, 73), "\n       "))
 	}
 	return b.String()
 }
@@ -136,10 +154,31 @@ func TestTheReportFitsATerminal(t *testing.T) {
 	for i, f := range allowlist.Forms() {
 		all = append(all, result{id: f.ID, gap: gaps[i%len(gaps)], declared: []string{declarations[i%len(declarations)].name}})
 	}
-	const indentation = 8 // of go test -v
 	for line := range strings.SplitSeq(all.String(), "\n") {
-		if indentation+len(line) > 80 {
+		if len(line) > 80 {
 			t.Errorf("too wide: %q", line)
 		}
+	}
+}
+
+func TestTheReportCountsEffectsAndNamesWhatWasNotObserved(t *testing.T) {
+	r := report{
+		{id: "plain"},
+		{id: "pings", declared: []string{"Ping", "Ping"}},
+		{id: "deletes", undeclared: 2},
+		{id: "lvs", gap: notInstalled},
+		{id: "smart", gap: notInstalled},
+		{id: "resources", gap: needsProxmox},
+	}
+	const want = `3 of 6 commands were observed doing real work.
+Commands by effect; one can have several (see SECURITY.md):
+    1  Undeclared; any would fail         1  Observed without any effect
+    1  Ping
+Not counted as observed; whatever they did was still checked:
+    2  Not installed: lvs smart
+    1  Need Proxmox VE: all that pct, qm and pvesh answer themselves
+`
+	if got := r.String(); got != want {
+		t.Errorf("the report is\n%s\nwant\n%s", got, want)
 	}
 }

@@ -32,7 +32,7 @@ func TestTrace(t *testing.T) {
 	if n := r.observed(); n < leastObserved {
 		t.Errorf("only %d commands did real work, but SECURITY.md promises %d", n, leastObserved)
 	}
-	fmt.Printf("\nPlanted commands that were caught: %d of %d\n\n", tr.catchPlanted(t), len(planted))
+	fmt.Printf("Planted commands that were caught: %d of %d\n", tr.catchPlanted(t), len(planted))
 }
 
 // planted commands must each fail the trace with the given effect, as seen by each witness named.
