@@ -18,6 +18,7 @@ test:
 trace:
     #!/usr/bin/env bash
     set -o pipefail
+    echo "Compiling and tracing; the report follows in a few minutes." >&2
     # sed removes the progress lines and the indentation that go test puts around the report.
     sudo env "PATH=$PATH" CI=true CGO_ENABLED=0 go test -trimpath ./tools/internal/tests/effects -count=1 -timeout=30m -v -run TestTrace |
         sed -E '/^ *(=== RUN |--- PASS: |PASS$)|: inside the namespaces:$/d; s/^ {8}//'

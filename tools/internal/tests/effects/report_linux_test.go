@@ -114,7 +114,6 @@ func (r report) effectCounts() (counts []string) {
 	add := func(label string, has func(result) bool) {
 		counts = append(counts, fmt.Sprintf("%5d  %s", len(r.ids(has)), label))
 	}
-	add("Undeclared; any would fail", func(one result) bool { return one.undeclared > 0 })
 	add("Observed without any effect", func(one result) bool { return one.gap == noGap && len(one.declared)+one.undeclared == 0 })
 	for _, d := range declarations {
 		if has := func(one result) bool { return slices.Contains(one.declared, d.name) }; slices.ContainsFunc(r, has) {
@@ -126,7 +125,8 @@ func (r report) effectCounts() (counts []string) {
 
 func (r report) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d of %d commands were observed doing real work.\n", r.observed(), len(r))
+	undeclared := r.ids(func(one result) bool { return one.undeclared > 0 })
+	fmt.Fprintf(&b, "%d of %d commands were observed doing real work; %d had an undeclared effect.\n", r.observed(), len(r), len(undeclared))
 	b.WriteString("Commands by effect; one can have several (see SECURITY.md):\n")
 	for pair := range slices.Chunk(r.effectCounts(), 2) {
 		if len(pair) == 2 {
@@ -134,7 +134,7 @@ func (r report) String() string {
 		}
 		fmt.Fprintln(&b, pair[len(pair)-1])
 	}
-	b.WriteString("Not counted as observed; whatever they did was still checked:\n")
+	b.WriteString("Not counted as observed, but still checked (see allowlist/expanded.txt):\n")
 	for _, g := range gaps[1:] {
 		ids := r.ids(func(one result) bool { return one.gap == g })
 		if ids == nil {
@@ -165,16 +165,16 @@ func TestTheReportCountsEffectsAndNamesWhatWasNotObserved(t *testing.T) {
 	r := report{
 		{id: "plain"},
 		{id: "pings", declared: []string{"Ping", "Ping"}},
-		{id: "deletes", undeclared: 2},
+		{id: "deletes", declared: []string{"Query of dockerd"}, undeclared: 2},
 		{id: "lvs", gap: notInstalled},
 		{id: "smart", gap: notInstalled},
 		{id: "resources", gap: needsProxmox},
 	}
-	const want = `3 of 6 commands were observed doing real work.
+	const want = `3 of 6 commands were observed doing real work; 1 had an undeclared effect.
 Commands by effect; one can have several (see SECURITY.md):
-    1  Undeclared; any would fail         1  Observed without any effect
-    1  Ping
-Not counted as observed; whatever they did was still checked:
+    1  Observed without any effect        1  Ping
+    1  Query of dockerd
+Not counted as observed, but still checked (see allowlist/expanded.txt):
     2  Not installed: lvs smart
     1  Need Proxmox VE: all that pct, qm and pvesh answer themselves
 `
