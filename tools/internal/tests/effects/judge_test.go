@@ -23,6 +23,10 @@ func TestDeclarationsPermitNoMore(t *testing.T) {
 		{"grep", `7 openat(AT_FDCWD</>, "O_RDWR", O_RDONLY) = 3</O_RDWR>`, ""},
 		{"grep", `7 ioctl(3</dev/sda>, BLKDISCARD, [0, 512]) = 0`, "call ioctl BLKDISCARD"},
 		{"grep", `7 unlink("/etc/hosts" <unfinished ...>`, "write /etc/hosts"},
+		{"docker", `7 tgkill(8, 9, SIGURG <unfinished ...>`, ""},
+		{"docker", `7 tgkill(8, 9, SIGKILL <unfinished ...>`, "signal 8"},
+		{"docker", `7 kill(8, 0 <unfinished ...>`, ""},
+		{"grep", `7 ioctl(1</dev/null>, TCGETS <unfinished ...>`, ""},
 		{"timeout", `7 kill(7, SIGTERM) = 0`, ""},
 		{"timeout", `7 kill(8, SIGTERM) = 0`, "signal 8"},
 	} {

@@ -58,7 +58,9 @@ type call struct{ thread, name, arguments, result string }
 
 func parseCalls(log string) (all []call) {
 	for line := range strings.Lines(log) {
-		if m := callLine.FindStringSubmatch(strings.TrimSpace(line)); m != nil {
+		// strace ends a line early if another thread exits during the call.
+		line = strings.TrimSuffix(strings.TrimSpace(line), " <unfinished ...>")
+		if m := callLine.FindStringSubmatch(line); m != nil {
 			all = append(all, call{m[1], m[2], m[3], m[4]})
 		}
 	}
