@@ -84,6 +84,10 @@ reserved_addresses = ["192.168.1.100-199", "192.168.1.200-192.168.1.210"]
 docker_hosts = ["box"]` + nodeAccess + `registries = true
 registries_exclude = ["` + publicRegistry + `/anna/*"]
 
+[profiles.` + namesProfile + `]
+nodes = ["birch"]` + nodeAccess + `
+[profiles.` + silentProfile + `]
+nodes = ["birch"]` + nodeAccess + `
 [profiles.` + tunnelProfile + `]
 nodes = ["birch"]` + nodeAccess
 
@@ -166,6 +170,8 @@ func TestFreezeStoredData(t *testing.T) {
 	f.freezeProfiles()
 	f.freezeRejection()
 	f.freezeAddresses()
+	f.freezeNames()
+	f.freezeAgentSilence()
 	f.alone(freezer.freezeRegistryCache)
 
 	// The audit log gets three files: an archive, a rotated file and the current one.

@@ -76,6 +76,8 @@ const (
 	routesRelease release = "3fbcf246"
 	// inventoryRelease added remembered addresses and rejections, and the cache of registries.
 	inventoryRelease release = "d33f4d5b"
+	// namesRelease, which is 1.0.0, added remembered names, uses of addresses and silent guest agents.
+	namesRelease release = "69a850af"
 )
 
 // releases returns every release, the oldest first.

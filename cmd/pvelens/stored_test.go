@@ -72,6 +72,9 @@ var storedKinds = []storedKind{
 	{"rejection", inventoryRelease, []string{storedRejection}, checkStoredRejection},
 	{"addresses", inventoryRelease, []string{storedAddresses}, checkStoredAddresses},
 	{"registry cache", inventoryRelease, []string{storedRegistryCache}, checkStoredRegistryCache},
+	{"names", namesRelease, []string{storedNames}, checkStoredNames},
+	{"address uses", namesRelease, []string{storedAddressUses}, checkStoredAddressUses},
+	{"agent silence", namesRelease, []string{storedAgentSilence}, checkStoredAgentSilence},
 }
 
 // TestStoredDataOfReleasesOpensWhole reads the files that each release's own binary wrote.
