@@ -139,6 +139,8 @@ type Container struct {
 	StartedAt  string `json:"started_at,omitempty"`
 	FinishedAt string `json:"finished_at,omitempty"`
 	parse.ContainerFacts
+	// LAN is set if other machines reach it at an address of its own, as on a macvlan network.
+	LAN *ContainerLAN `json:"lan,omitempty"`
 
 	Told            *parse.ContainerDetail `json:"-"` // by inspect, uncleaned; nil where it told nothing
 	MaybeHost       bool                   `json:"-"` // podman names no network: it may use the guest's
@@ -387,6 +389,9 @@ func (c Container) ServiceText() string {
 
 func (c Container) PortsText() string {
 	out := show.Each(c.Ports, ContainerPort.Text)
+	if c.LAN != nil { // which has the ports that are only exposed
+		out = append(show.Each(show.Only(c.Ports, func(p ContainerPort) bool { return p.Published }), ContainerPort.Text), c.LAN.Endpoints()...)
+	}
 	if c.HostNetwork {
 		out = append(out, "host network")
 	}

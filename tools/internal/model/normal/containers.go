@@ -2,6 +2,7 @@ package normal
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +30,8 @@ type container struct {
 	serviceID
 	ListedAt time.Time `json:"listed_at"`
 	Project  string    `json:"project,omitempty"`
+	// LANAddress is the one that it had at WorkedAt, if any.
+	LANAddress netip.Addr `json:"lan_address,omitzero"`
 	// Last is how it was at WorkedAt, when a scan last saw it work.
 	Last     setup     `json:"last"`
 	WorkedAt time.Time `json:"worked_at"`
@@ -150,7 +153,7 @@ func (c *comparison) learnContainers(before []container) (after []container) {
 		switch {
 		case isInspected(s) && s.IsReady() && c.hasStarted(s):
 			past = past.working(c.setupOf(s, past.Last), c.now)
-			past.Project = s.Container.Project
+			past.Project, past.LANAddress = s.Container.Project, s.LANAddress
 		case !isKnown:
 			continue
 		}

@@ -254,6 +254,11 @@ func (r Record) Recall(h services.Host) services.Host {
 			Ports: show.Each(ports, port.model), LastSeen: s.LastSeen,
 		})
 	}
+	for _, c := range r.Containers {
+		if c.LANAddress.IsValid() {
+			h.FormerlyOnLAN = append(h.FormerlyOnLAN, services.Service{Name: c.Unit, Kind: c.Kind, Unit: c.Unit, State: services.Unknown, LANAddress: c.LANAddress})
+		}
+	}
 	for _, m := range show.Only(r.Mounts, equipment.isNormal) {
 		h.Mounts = append(h.Mounts, services.Mount{Target: m.ID, Type: m.Name, Server: m.Server})
 	}

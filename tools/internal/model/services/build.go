@@ -36,11 +36,12 @@ func (h *Host) Fill(facts Facts) {
 	if h.InitPID != 0 {
 		h.BootedAt, h.ReadAt = facts.Processes[h.InitPID].StartedAt, facts.ReadAt
 	}
-	h.Addresses = lanFirst(facts.Network.Addresses, facts.Network.Gateway)
+	h.Addresses = LANFirst(facts.Network.Addresses, facts.Network.Gateway)
 	h.Gateway = facts.Network.Gateway
 	h.NoGateway = len(h.Addresses) > 0 && !facts.Network.Gateway.IsGlobalUnicast()
 	h.Services = b.sorted()
 	h.moveBridgesLast()
+	h.findLANAddresses()
 	h.Daemons = b.daemons(h.InitPID)
 	h.Connections = b.connections(h.Services)
 }
@@ -148,8 +149,8 @@ func (h *Host) moveBridgesLast() {
 	slices.SortStableFunc(h.Addresses, func(a, b netip.Addr) int { return cmp.Compare(rank[a], rank[b]) })
 }
 
-// lanFirst sorts addresses by how long a prefix they share with the gateway.
-func lanFirst(addresses []netip.Addr, gateway netip.Addr) []netip.Addr {
+// LANFirst sorts addresses by how long a prefix they share with the gateway.
+func LANFirst(addresses []netip.Addr, gateway netip.Addr) []netip.Addr {
 	shared := func(a netip.Addr) (bits int) {
 		for bits < a.BitLen() && netip.PrefixFrom(a, bits+1).Contains(gateway) {
 			bits++

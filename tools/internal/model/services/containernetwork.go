@@ -23,23 +23,29 @@ func NetworkWith(c estate.Container, address netip.Addr) string {
 // bridgePools are where Docker and Podman take the networks of their bridges from by default.
 var bridgePools = []netip.Prefix{netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("10.88.0.0/15")}
 
+func isInBridgePool(a netip.Addr) bool {
+	return slices.ContainsFunc(bridgePools, func(pool netip.Prefix) bool { return pool.Contains(a) })
+}
+
 // MayHaveTunnel reports whether a machine has an address besides the given one, which can be that of a VPN.
 func (h Host) MayHaveTunnel(besides netip.Addr) bool {
 	return !h.Has(PortsPart) || slices.ContainsFunc(h.Addresses, func(a netip.Addr) bool {
-		inPool := slices.ContainsFunc(bridgePools, func(pool netip.Prefix) bool { return pool.Contains(a) })
-		return a != besides && a.Is4() && !(inPool && len(h.Runtimes) > 0)
+		return a != besides && a.Is4() && !(isInBridgePool(a) && len(h.Runtimes) > 0)
 	})
 }
 
 // OwnAddress returns the address at which other machines reach a container directly, as on a
-// macvlan network. It is zero if there is none.
+// macvlan network. It is zero if there is none. Unlike [Service.LANAddress], it is a guess if the host's
+// addresses were not read.
 func (h Host) OwnAddress(s Service) netip.Addr {
 	if s.Container == nil || len(h.Addresses) == 0 {
 		return netip.Addr{}
 	}
 	for _, n := range s.Container.Networks {
 		inPool := slices.ContainsFunc(bridgePools, n.IPv4.Overlaps)
-		if !slices.Contains(h.Addresses, n.Gateway) && (n.IPv4.Contains(h.Addresses[0]) || n.Gateway.IsValid() && !inPool) {
+		// In its routed modes, ipvlan has no gateway. Unlike a bridge or an overlay, it has no MAC either.
+		isRouted := n.IPv4.IsValid() && n.MAC == "" && !slices.ContainsFunc(h.Addresses, n.IPv4.Contains)
+		if !slices.Contains(h.Addresses, n.Gateway) && (n.IPv4.Contains(h.Addresses[0]) || (n.Gateway.IsValid() || isRouted) && !inPool) {
 			return n.IPv4.Addr()
 		}
 	}

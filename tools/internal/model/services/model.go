@@ -54,6 +54,9 @@ type Host struct {
 	// devices that running VMs have taken.
 	Devices     []Device
 	Passthrough []string
+	// FormerlyOnLAN is set only for a host that the baseline remembers. It holds the containers that had a
+	// LANAddress when they last worked.
+	FormerlyOnLAN []Service
 	// Runtimes are the container runtimes that listed their containers.
 	Runtimes []Kind
 	// Routes are those of its reverse proxies, and Proxies the units whose routes were read. Sites holds
@@ -157,6 +160,8 @@ type Service struct {
 	ImageVersion string
 	// Sockets is set for a running container whose network namespace was read.
 	Sockets *ContainerSockets
+	// LANAddress is set for a container that other machines reach directly, as on a macvlan network.
+	LANAddress netip.Addr
 	// LastSeen is set only for a service that the baseline remembers.
 	LastSeen time.Time
 	// IsMissed marks a service that should run and does not. It is set only for a list of failures.

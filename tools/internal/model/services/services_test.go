@@ -167,7 +167,7 @@ func TestStartTimesAndAddresses(t *testing.T) {
 		t.Errorf("it started %v hours after the boot", age)
 	}
 	all := []netip.Addr{netip.MustParseAddr("172.17.0.1"), netip.MustParseAddr("192.168.1.50")}
-	if got := lanFirst(all, netip.MustParseAddr("192.168.1.1")); got[0] != all[1] {
+	if got := LANFirst(all, netip.MustParseAddr("192.168.1.1")); got[0] != all[1] {
 		t.Errorf("got %v", got)
 	}
 }
