@@ -1,8 +1,6 @@
 package tools
 
 import (
-	"slices"
-
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -98,11 +96,8 @@ func addServices(s *ask.Session, result *scan.Result, hosts []services.Host, r *
 	known.ReadFromNodes(guests)
 	known.Save()
 	for _, p := range guests {
-		if listed := known.Listed(p); len(listed.Addresses) > 0 && !slices.Contains(listed.Addresses, r.Addresses[p.Subject()]) {
-			r.Addresses[p.Subject()] = listed.Addresses[0]
-			if listed.AgeS != nil {
-				r.Addresses[p.Subject()] += " (seen " + show.Ago(*listed.AgeS) + ")"
-			}
+		if r.Addresses[p.Subject()] = known.Listed(p).Main(r.Addresses[p.Subject()]); r.Addresses[p.Subject()] == "" {
+			delete(r.Addresses, p.Subject())
 		}
 	}
 }

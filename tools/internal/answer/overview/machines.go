@@ -3,7 +3,6 @@ package overview
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -107,11 +106,7 @@ func (b *builder) describeGuests(c *scan.Cluster) {
 			guest = b.addStrandedGuest(p)
 		}
 		guest.CPUs, guest.MemoryBytes, guest.Backup = estate.ValueOr(p.CPUCount, 0), estate.ValueOr(p.MemoryTotalBytes, 0), estate.Unknown
-		if listed := addresses.Listed(p); len(listed.Addresses) > 0 && !slices.Contains(listed.Addresses, guest.Address) {
-			if guest.Address = listed.Addresses[0]; listed.AgeS != nil {
-				guest.Address += " (seen " + show.Ago(*listed.AgeS) + ")"
-			}
-		}
+		guest.Address = addresses.Listed(p).Main(guest.Address)
 		if p.Config != nil {
 			describeHardware(guest, &p.Config.Current)
 			guest.ManualStart = !p.Config.Current.OnBoot && (p.HAState == "" || p.HAState == "ignored")

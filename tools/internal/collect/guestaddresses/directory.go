@@ -32,8 +32,7 @@ type memory struct {
 	unsaved     []update
 	unsavedUses []Use
 	saveFailed  atomic.Bool
-	// tiedToMAC holds the neighbour entries and leases of each guest that this call has read.
-	tiedToMAC map[string][]Entry
+	sightings
 }
 
 // Open sends no command.
@@ -42,7 +41,7 @@ func Open(s *ask.Session, inv *ask.Inventory) Directory {
 	d := Directory{s: s, inv: inv}
 	d.memory, _ = ask.Once(s, key{}, func() (*memory, error) {
 		records, _ := d.load()
-		return &memory{records: records, tiedToMAC: map[string][]Entry{}}, nil
+		return &memory{records: records, sightings: newSightings()}, nil
 	})
 	return d
 }
@@ -67,10 +66,10 @@ func (d Directory) learn(u update) {
 	if u.guest == nil || u.guest.Config == nil {
 		return
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.apply(d.records, u)
-	d.unsaved = append(d.unsaved, u)
+	d.change(func() {
+		d.apply(d.records, u)
+		d.unsaved = append(d.unsaved, u)
+	})
 }
 
 // A Sighting is an entry with its source.
@@ -140,53 +139,6 @@ func (d Directory) inBaseline(p *ask.Place) (entries []Entry) {
 		}
 	}
 	return show.Each(known.Addresses, func(a netip.Addr) Entry { return Entry{Address: a, SeenAt: seenAt} })
-}
-
-// byDHCP stands for an address that is assigned by DHCP and was not observed.
-const byDHCP = "by DHCP"
-
-// A Listing is what a list of guests shows for one.
-type Listing struct {
-	Addresses []string
-	// Current are those that are configured, or that this call has seen with the guest's MAC.
-	Current []string
-	// AgeS is that of the oldest remembered address, or nil.
-	AgeS *int64
-	// IsUnknown is set for a running guest that should have an address which no source has.
-	IsUnknown bool
-}
-
-// Listed returns a guest's configured addresses, followed by its other IPv4 addresses.
-func (d Directory) Listed(p *ask.Place) Listing {
-	l := Listing{Addresses: []string{}, Current: d.reachableAt(p)}
-	own := show.Only(d.Of(p), func(s Sighting) bool { return s.Source.IsOwn() && s.Address.Is4() && !s.Former })
-	if p.UptimeS != nil {
-		startedAt := d.s.Begun.Add(-time.Duration(*p.UptimeS) * time.Second)
-		if current := show.Only(own, func(s Sighting) bool { return !s.SeenAt.Before(startedAt) }); current != nil {
-			own = current
-		}
-	}
-	// An address of no known device may be that of a bridge inside the guest, which ends in 1.
-	shown := show.Only(own, func(s Sighting) bool {
-		return s.MAC != "" || d.networkOf(s.Address).IsValid() && s.Address.As4()[3] != 1
-	})
-	if shown == nil && !IsStatic(p) {
-		shown = own[:min(len(own), 1)]
-	}
-	for _, nic := range nicsOf(p) {
-		l.Addresses = append(l.Addresses, show.Texts(show.Each(nic.Prefixes(), netip.Prefix.Addr))...)
-		if nic.IPv4Mode == "dhcp" && len(shown) == 0 {
-			l.Addresses = append(l.Addresses, byDHCP)
-		}
-	}
-	for _, s := range shown {
-		l.Addresses = append(l.Addresses, s.Address.String())
-		if !s.IsLive && !s.SeenAt.IsZero() {
-			l.AgeS = new(max(estate.ValueOr(l.AgeS, 0), *show.AgeS(d.s.Begun, s.SeenAt.Unix())))
-		}
-	}
-	l.IsUnknown = len(shown) == 0 && !IsStatic(p) && p.Status == estate.Running && len(nicsOf(p)) > 0
-	return l
 }
 
 func nicsOf(p *ask.Place) []parse.GuestNIC {

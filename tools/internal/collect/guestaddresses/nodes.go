@@ -14,6 +14,7 @@ import (
 // LearnNode remembers a node's own addresses.
 func (d Directory) LearnNode(node string, links []parse.Link) {
 	for _, l := range links {
+		d.noteNode(node, show.Each(l.Addresses, func(a parse.LinkAddress) netip.Addr { return a.Prefix.Addr() }))
 		for _, a := range l.Addresses {
 			d.LearnUse(Use{Address: a.Prefix.Addr(), Who: "node " + node, MAC: l.MAC, Node: node, Dev: l.Name, ByNode: true})
 		}
@@ -22,6 +23,7 @@ func (d Directory) LearnNode(node string, links []parse.Link) {
 
 // LearnNeighbours remembers who has replied to a node, unless a guest's configuration says as much.
 func (d Directory) LearnNeighbours(table []estate.NeighbourSeen) {
+	d.noteNeighbours(table)
 	if !d.IsKept() {
 		return
 	}
@@ -44,7 +46,7 @@ func (d Directory) LearnNeighbours(table []estate.NeighbourSeen) {
 // address, as MetalLB and proxy ARP do.
 func (d Directory) lacks(p *ask.Place, a netip.Addr) bool {
 	interfaces, wereRead := d.recordOf(p)[FamilyOf(a)]
-	return wereRead && !slices.ContainsFunc(interfaces.Entries, func(e Entry) bool { return e.Address == a && !e.Former })
+	return wereRead && !interfaces.has(a)
 }
 
 func (d Directory) guestsByMAC() map[string]*ask.Place {

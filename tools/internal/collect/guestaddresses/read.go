@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
-	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -14,19 +13,42 @@ import (
 	"pvelens/tools/show"
 )
 
-// ReadFromNodes learns what can be had without Perl about the guests whose addresses are not all configured.
+// ReadFromNodes learns what can be had without Perl about the guests whose addresses are not all configured, and
+// about who may have taken the address of one that is not seen to have it.
 func (d Directory) ReadFromNodes(guests []*ask.Place) {
-	guests = show.Only(guests, func(p *ask.Place) bool {
-		return !p.Template && (!IsStatic(p) || d.Listed(p).AgeS != nil)
-	})
-	ask.Parallel(guests, func(_ int, p *ask.Place) {
-		var seen []Entry
-		ask.Together(func() { seen = d.neighbours(p) }, func() { d.readNamespace(p) })
-		d.attribute(p, Neighbour, seen)
-	})
+	guests = show.Only(guests, func(p *ask.Place) bool { return !p.Template && (!IsStatic(p) || d.isInDoubt(p)) })
+	d.readFromNodes(d.s, guests)
+	type node struct {
+		cluster *ask.Cluster
+		name    string
+	}
+	hasDoubt, isRead := map[node]bool{}, map[string]bool{}
+	for _, p := range guests {
+		isRead[keyOf(p)] = true
+		if d.isInDoubt(p) {
+			hasDoubt[node{p.In, p.Node}] = true
+		}
+	}
+	d.readFromNodes(d.s.Isolated(), show.Only(Guests(d.inv), func(p *ask.Place) bool {
+		return hasDoubt[node{p.In, p.Node}] && !isRead[keyOf(p)] && p.Status == estate.Running && !IsStatic(p)
+	}))
 	if slices.ContainsFunc(guests, func(p *ask.Place) bool { return d.Listed(p).IsUnknown }) {
 		d.ReadDHCP(RunningLXC(d.inv))
 	}
+}
+
+// isInDoubt reports whether a guest has an address that rests only on an earlier call, or on the configuration of
+// a guest that does not run.
+func (d Directory) isInDoubt(p *ask.Place) bool {
+	return slices.ContainsFunc(d.withoutSideNetworks(p, d.claimsOf(p)), func(c claim) bool { return c.standing == past })
+}
+
+func (d Directory) readFromNodes(s *ask.Session, guests []*ask.Place) {
+	ask.Parallel(guests, func(_ int, p *ask.Place) {
+		var seen []Entry
+		ask.Together(func() { seen = d.readNeighbours(s, p) }, func() { d.readNamespace(p) })
+		d.attribute(p, Neighbour, seen)
+	})
 }
 
 // RunningLXC returns the guests that can be searched without Perl.
@@ -34,12 +56,18 @@ func RunningLXC(inv *ask.Inventory) []*ask.DockerPlace {
 	return show.Each(show.Only(Guests(inv), func(p *ask.Place) bool { return p.Type == "lxc" && p.Status == estate.Running }), ask.NewDockerPlace)
 }
 
-func (d Directory) neighbours(p *ask.Place) (seen []Entry) {
+func (d Directory) readNeighbours(s *ask.Session, p *ask.Place) (seen []Entry) {
 	node, err := p.In.At(p.Node)
 	if err != nil {
 		return nil
 	}
-	for _, n := range ask.Told(d.s, node, "neighbours", parse.Neighbours, d.s.Note).Value {
+	table := ask.Told(s, node, "neighbours", parse.Neighbours, s.Note).Value
+	type key struct{ node *ask.Entry }
+	_, _ = ask.Once(d.s, key{node}, func() (struct{}, error) { // all its guests get here
+		d.noteNeighbours(Neighbours(p.In.Name, p.Node, table))
+		return struct{}{}, nil
+	})
+	for _, n := range table {
 		if n.Addr.Is4() && n.Addr.IsGlobalUnicast() {
 			seen = append(seen, Entry{Address: n.Addr, MAC: n.MAC})
 		}
@@ -49,11 +77,8 @@ func (d Directory) neighbours(p *ask.Place) (seen []Entry) {
 
 // attribute gives a guest the entries with its MAC addresses, unless this call has read its interfaces.
 func (d Directory) attribute(p *ask.Place, source Source, entries []Entry) {
-	nics := nicsOf(p)
-	entries = show.Only(entries, func(e Entry) bool {
-		return e.MAC != "" && slices.ContainsFunc(nics, func(n parse.GuestNIC) bool { return strings.EqualFold(n.MAC, e.MAC) })
-	})
-	d.noteTiedToMAC(p, entries)
+	entries = show.Only(entries, func(e Entry) bool { return hasMAC(p, e.MAC) })
+	d.change(func() { d.tiedToMAC[keyOf(p)] = append(d.tiedToMAC[keyOf(p)], entries...) })
 	if entries != nil && !d.IsRead(p) {
 		d.Learn(p, source, entries)
 	}
@@ -65,25 +90,32 @@ func (d Directory) IsRead(p *ask.Place) bool { return d.recordOf(p)[IPv4].isLive
 // HasNow reports whether this call has seen an address on a guest's interfaces.
 func (d Directory) HasNow(p *ask.Place, a netip.Addr) bool {
 	r := d.recordOf(p)[FamilyOf(a)]
-	return r.isLive && slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Address == a && !e.Former })
+	return r.isLive && r.has(a)
 }
 
 func (d Directory) readNamespace(p *ask.Place) {
 	node, err := p.In.At(p.Node)
-	if err != nil || p.Type != "lxc" || p.Status != estate.Running || d.IsRead(p) {
+	if err != nil || p.Type != "lxc" || p.Status != estate.Running {
 		return
 	}
 	networks, _ := d.s.Isolated().Sockets(node) // the other sources remain
-	if network := networks[p.VMID]; network != nil {
-		isMain := func(a netip.Addr) int { return estate.BoolInt(netip.PrefixFrom(a, 16).Contains(network.Gateway)) }
-		d.learnOwn(p, slices.SortedStableFunc(slices.Values(network.Addresses), func(a, b netip.Addr) int { return isMain(b) - isMain(a) }))
+	if own := networks[ask.NodeNamespace]; own != nil {
+		d.noteNode(p.Node, own.Addresses)
+	}
+	if network := networks[p.VMID]; network != nil && !d.IsRead(p) {
+		d.learnOwn(p, services.Host{Addresses: services.LANFirst(network.Addresses, network.Gateway), Gateway: network.Gateway})
 	}
 }
 
 // learnOwn takes a guest without any address for one that is still starting.
-func (d Directory) learnOwn(p *ask.Place, addresses []netip.Addr) {
-	if len(addresses) > 0 {
-		d.Learn(p, IPv4, show.Each(addresses, func(a netip.Addr) Entry { return Entry{Address: a} }))
+func (d Directory) learnOwn(p *ask.Place, h services.Host) {
+	var entries []Entry
+	for i, a := range show.Only(h.Addresses, netip.Addr.Is4) {
+		isNearGateway := i == 0 && h.Gateway.IsGlobalUnicast() && a != h.Gateway && netip.PrefixFrom(a, 16).Contains(h.Gateway)
+		entries = append(entries, Entry{Address: a, OfBridge: h.IsContainerGateway(a), NearGateway: isNearGateway})
+	}
+	if entries != nil {
+		d.Learn(p, IPv4, entries)
 	}
 }
 
@@ -95,6 +127,9 @@ func Remember(s *ask.Session, inv *ask.Inventory, hosts []services.Host, runtime
 	d := Open(s, inv)
 	defer d.Save()
 	byPlace := estate.Index(hosts, func(h *services.Host) string { return h.Place })
+	for _, h := range show.Only(hosts, func(h services.Host) bool { return h.Kind == services.Node }) {
+		d.noteNode(h.Name, h.Addresses)
+	}
 	answers := map[string][]estate.RuntimeAnswer{}
 	for _, r := range runtimes {
 		answers[r.Place.Subject("")] = append(answers[r.Place.Subject("")], r)
@@ -104,7 +139,7 @@ func Remember(s *ask.Session, inv *ask.Inventory, hosts []services.Host, runtime
 		if h == nil || !h.Has(services.PortsPart) {
 			continue
 		}
-		d.learnOwn(p, show.Only(h.Addresses, netip.Addr.Is4))
+		d.learnOwn(p, *h)
 		mayBeStopped := len(h.Runtimes) == 0 && d.recordOf(p)[Containers].Entries != nil
 		if h.Has(services.ContainersPart) && !mayBeStopped {
 			d.LearnContainers(p, answers[p.Subject()], func(gateway netip.Addr) bool { return !slices.Contains(h.Addresses, gateway) })

@@ -66,6 +66,10 @@ type Entry struct {
 	// Configured is set if the guest's configuration had the address, and so says whether it still counts.
 	Configured bool `json:"configured,omitempty"`
 	Former     bool `json:"former,omitempty"`
+	// OfBridge is set for the gateway of a container network, and NearGateway for the address that is closest
+	// to the guest's own default gateway.
+	OfBridge    bool `json:"bridge,omitempty"`
+	NearGateway bool `json:"near_gateway,omitempty"`
 }
 
 // A record holds the latest readings of one guest. It is never modified.
@@ -86,6 +90,10 @@ type reading struct {
 	HasRuntime bool `json:"has_runtime,omitempty"`
 
 	isLive bool
+}
+
+func (r reading) has(a netip.Addr) bool {
+	return slices.ContainsFunc(r.Entries, func(e Entry) bool { return e.Address == a && !e.Former })
 }
 
 type update struct {
@@ -136,6 +144,9 @@ func (d Directory) apply(records map[string]record, u update) {
 		before := cmp.Or(estate.Find(old.Entries, e.sameAddress), &Entry{})
 		e.SeenAt = show.Either(p.Status == estate.Running, now, before.SeenAt)
 		e.Configured = u.source.IsOwn() && slices.Contains(configured, e.Address)
+		if u.source == IPv4 { // each way to read the interfaces shows only some of this
+			e.MAC, e.OfBridge = cmp.Or(e.MAC, before.MAC), e.OfBridge || before.OfBridge && !e.NearGateway
+		}
 		next.Entries = append(next.Entries, e)
 	}
 	if u.source.IsOwn() || u.source == Containers {
