@@ -3,6 +3,7 @@ package tools
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/show"
 )
 
@@ -46,7 +47,7 @@ var findContainers = Define("find_containers", "Find Docker containers",
 		if err != nil {
 			return nil, err
 		}
-		answers := ask.Answers(s.AskDocker(places))
+		answers := ask.Answers(survey.WithLANAddresses(s, s.AskDocker(places)))
 		out := &foundContainers{NotSearched: []estate.ContainerPlace{}}
 		for _, p := range estate.Places(answers) {
 			if p.Status == estate.PlaceOK || p.Status == estate.PlaceNoDocker {

@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -40,6 +41,7 @@ var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose sta
 			search.reportAll()
 			return nil, err
 		}
+		p = survey.WithLANAddresses(s, []*ask.DockerPlace{p})[0]
 		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.cluster, inv, p), judgeOf(s))
 		out.Note = show.Join(". ", out.Note, search.reportOnly([]*ask.DockerPlace{p}, places))
 		if inBrief(s) {

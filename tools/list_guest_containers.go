@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -114,9 +115,18 @@ func (f containerFilter) listening() int {
 }
 
 func (f containerFilter) matchesPort(c estate.Container) bool {
+	if c.LAN != nil && c.State == parse.StateRunning && slices.ContainsFunc(c.LAN.Ports, f.isPort) {
+		return true
+	}
 	return f.listening() != 0 && slices.ContainsFunc(c.Ports, func(p estate.ContainerPort) bool {
 		return !p.Configured && p.Listens(f.listening()) && (f.Protocol == "" || p.Protocol == f.Protocol)
 	})
+}
+
+// isPort reads a port as [estate.ContainerLAN] writes it.
+func (f containerFilter) isPort(text string) bool {
+	number, protocol, _ := strings.Cut(text, "/")
+	return number == strconv.Itoa(f.listening()) && (f.Protocol == "" || f.Protocol == cmp.Or(protocol, "tcp"))
 }
 
 func (f containerFilter) chooses(c estate.Container) bool {
@@ -194,7 +204,7 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		if err != nil {
 			return nil, err
 		}
-		answers := ask.Answers(s.AskDocker(places))
+		answers := ask.Answers(survey.WithLANAddresses(s, s.AskDocker(places)))
 		out := &ContainerList{Places: estate.Places(answers), NotSearched: []string{}}
 		for _, p := range out.Places {
 			if p.Status != estate.PlaceOK && p.Status != estate.PlaceNoDocker {

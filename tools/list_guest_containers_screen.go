@@ -35,7 +35,7 @@ func containerVersion(c estate.Container) string {
 	return show.If(name != "", "latest")
 }
 
-// portsOnMachine lists the ports that a container publishes.
+// portsOnMachine lists the ports that a container publishes, or has at an address of its own.
 func portsOnMachine(c estate.Container) string {
 	var ports []string
 	for _, p := range c.Ports {
@@ -43,6 +43,9 @@ func portsOnMachine(c estate.Container) string {
 			last := show.If(p.HostPortEnd > p.HostPort, fmt.Sprint("-", p.HostPortEnd))
 			ports = show.AppendOnce(ports, fmt.Sprint(p.HostPort, last, show.If(p.Protocol != "tcp", "/"+p.Protocol)))
 		}
+	}
+	if c.LAN != nil {
+		ports = append(ports, c.LAN.Endpoints()...)
 	}
 	return cmp.Or(strings.Join(ports, " "), show.If(c.HostNetwork, "host"))
 }

@@ -2,9 +2,11 @@ package tools
 
 import (
 	"net/netip"
+	"slices"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/survey"
@@ -48,12 +50,15 @@ var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows th
 		if !match.IsMachine() {
 			who = show.ID(match.Name) + " runs" + m.AsPlace() + ", which"
 		}
-		switch own := ownAddresses(m, match.Services); {
+		var note string
+		switch own := onLAN(s, m, match.Services); {
 		case own != nil:
-			out.Addresses, who = own, show.ID(match.Name)+m.AsPlace()
+			out.Addresses, note = addressesOfContainers(s, inv, own)
+			isRunning := slices.ContainsFunc(own, func(c services.Service) bool { return c.State == services.Running })
+			who = show.ID(match.Name) + m.AsPlace() + show.If(!isRunning, " is not running, and")
 		case m.Guest != nil:
 			listed := addressesOfGuest(s, inv, m.Guest)
-			out.AddressAgeS, out.NICs = listed.AgeS, description.NICsOf(m.Guest.Config)
+			out.AddressAgeS, out.NICs, note = listed.AgeS, description.NICsOf(m.Guest.Config), listed.Note()
 			for _, text := range listed.Addresses {
 				if _, err := netip.ParseAddr(text); err == nil { // unlike "by DHCP"
 					out.Addresses = append(out.Addresses, text)
@@ -62,7 +67,7 @@ var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows th
 			who += show.If(m.Guest.Status == estate.Stopped, " is stopped, and")
 			who += show.If(m.Guest.Status == estate.Unknown, " is in an unknown state, and")
 		case len(m.Addresses) > 0:
-			out.Addresses = show.Texts(m.Addresses)
+			out.Addresses = show.Texts(m.OuterAddresses())
 		case m.Docker == nil:
 			if member := m.Site.Cluster.State.Members.Find(m.Site.Node); member != nil && member.IP != "" {
 				out.Addresses = []string{member.IP}
@@ -73,17 +78,36 @@ var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows th
 			out.InShort = who + " has no known address."
 			s.Incomplete()
 		}
+		out.InShort = show.Join(" ", out.InShort, note)
 		return out, nil
 	})
 
-// ownAddresses returns those that containers have on the LAN.
-func ownAddresses(m *locate.Machine, containers []services.Service) (addresses []string) {
-	for _, c := range m.Services {
-		if address := m.OwnAddress(c); address.IsValid() && c.User() == "" && m.Has(services.PortsPart) && locate.Find(containers, c.Unit) != nil {
-			addresses = show.AppendOnce(addresses, address.String())
+// onLAN returns those of some containers that have an address of their own, or had one when they last worked.
+func onLAN(s *ask.Session, m *locate.Machine, containers []services.Service) []services.Service {
+	remembered, _ := baseline.Known(s.Isolated())
+	known := services.FindLANContainers([]services.Host{m.Host}, remembered)
+	return show.Only(m.Services, func(c services.Service) bool {
+		return locate.Find(containers, c.Unit) != nil && known.Has(m.Subject, c.Unit)
+	})
+}
+
+// addressesOfContainers leaves out the address of a stopped one if a guest or node has taken it over, and says so.
+func addressesOfContainers(s *ask.Session, inv *ask.Inventory, containers []services.Service) (addresses []string, note string) {
+	listed := guestaddresses.Listing{Addresses: []string{}}
+	for _, c := range show.Only(containers, func(c services.Service) bool { return c.LANAddress.IsValid() }) {
+		var holder string
+		if c.State != services.Running && inv != nil {
+			known := guestaddresses.Open(s, inv)
+			known.ReadFromNodes(guestaddresses.Guests(inv))
+			holder = known.HolderOf(c.LANAddress)
+		}
+		if holder == "" {
+			listed.Addresses = show.AppendOnce(listed.Addresses, c.LANAddress.String())
+		} else {
+			listed.Taken = append(listed.Taken, guestaddresses.Taken{Address: c.LANAddress, By: holder})
 		}
 	}
-	return addresses
+	return listed.Addresses, listed.Note()
 }
 
 // addressesOfGuest enters the guest only if its node does not know its current address.

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/description"
 	"pvelens/tools/show"
@@ -54,7 +55,7 @@ var StacksTool = Define("stacks", "List Compose stacks, or show one with its con
 		if err != nil {
 			return nil, err
 		}
-		out, answers := &stackList{Items: []stackRow{}}, ask.Answers(s.AskDocker(places))
+		out, answers := &stackList{Items: []stackRow{}}, ask.Answers(survey.WithLANAddresses(s, s.AskDocker(places)))
 		var named []stackRow
 		for _, a := range answers {
 			for name, containers := range estate.Projects(a.Containers) {

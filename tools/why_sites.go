@@ -80,7 +80,7 @@ func sitesOf(plan *sitecheck.Plan, t locate.Target, meant routes.Site) []*uptime
 	}
 	isTarget := func(e *uptime.Endpoint) bool {
 		if t.Port.Number != 0 {
-			return e.Host.Subject == t.Machine.Subject && int(e.Request.Address.Port()) == t.Port.Number
+			return e.Addressee().Subject == t.Machine.Subject && int(e.Request.Address.Port()) == t.Port.Number
 		}
 		return e.Host.Subject == t.Machine.Subject && (t.IsMachine() || locate.Find(t.Services, e.Service.Unit) != nil)
 	}

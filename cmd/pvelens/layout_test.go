@@ -107,7 +107,7 @@ var mayImportInternal = map[string]string{
 	"model/symptom":     "",
 	"model/impact":      "symptom",
 	"model/normal":      "routes estate parse show procfs services places",
-	"model/servicelist": "show userinput procfs services",
+	"model/servicelist": "estate show userinput procfs services",
 	"model/services":    "routes estate parse show procfs runtimes",
 	"model/description": "estate parse show topology uptime",
 	"model/topology":    "show",
@@ -191,7 +191,7 @@ var internalImports = map[string]string{
 	"tools/recording": "access",
 	"tools/web":       "description uptime logscope servicelist timeline topology",
 
-	"tools/addressbook": "dhcp guestaddresses workloadread",
+	"tools/addressbook": "baseline dhcp guestaddresses services survey workloadread",
 }
 
 func init() {

@@ -45,6 +45,8 @@ type Book struct {
 	leased     []netip.Addr
 	unread     []unreadServer
 
+	recalledContainers map[netip.Addr]*estate.Holder // those of recalled that are containers
+
 	mu            sync.Mutex // guests and containers are asked side by side
 	holders       map[netip.Addr][]estate.Holder
 	told          map[*parse.GuestConfig][]parse.GuestInterface // by the guests themselves
@@ -170,7 +172,11 @@ func (b *Book) view(a netip.Addr) estate.AddressView {
 }
 
 func (b *Book) holdersOf(a netip.Addr) []estate.Holder {
-	return slices.Concat(b.holders[a], b.recalled[a], b.s.Sightings.Of(a, b.s.Begun))
+	holders := slices.Concat(b.holders[a], b.recalled[a], b.s.Sightings.Of(a, b.s.Begun))
+	if b.containerAt(a) != nil { // which the profile may list as a device
+		return show.Only(holders, func(h estate.Holder) bool { return h.Source != sourceProfile })
+	}
+	return holders
 }
 
 // uplinks are the nodes that are on-link for an address, with each interface that

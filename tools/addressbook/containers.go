@@ -126,37 +126,6 @@ func (b *Book) checkRuntime(p *ask.DockerPlace, survey runtimeSurvey) bool {
 	return false
 }
 
-// nameContainer asks the runtimes if an address has replied as a container would: with a generated MAC
-// address on macvlan, or on ipvlan with that of a guest which has another address.
-func (b *Book) nameContainer(v estate.AddressView) {
-	isNamed := func(h estate.Holder) bool {
-		return h.State == estate.Running && h.Source != sourceRemembered || h.Role == "gateway" || h.Source == "node"
-	}
-	if b.observed || slices.ContainsFunc(slices.Concat(b.holders[v.Address], b.recalled[v.Address]), isNamed) {
-		return
-	}
-	replies := slices.Clone(v.Seen)
-	for _, probe := range v.Probes {
-		replies = append(replies, probe.After...)
-	}
-	mayHaveIt := func(place *ask.DockerPlace) bool {
-		return slices.ContainsFunc(replies, func(n estate.NeighbourSeen) bool {
-			if owner := b.Owners[n.MAC]; owner != "" {
-				return place.Guest != nil && owner == place.Name() &&
-					slices.ContainsFunc(b.directory.Listed(place.Guest).Addresses, func(a string) bool { return a != v.Address.String() })
-			}
-			isLocallyAdministered := len(n.MAC) > 1 && strings.Contains("26ae", n.MAC[1:2])
-			return isLocallyAdministered
-		})
-	}
-	for _, p := range b.s.AskDocker(onlyRoot(show.Only(b.mayHaveContainers(b.guestsOf(b.onSegment(v, b.dynamic))), mayHaveIt))) {
-		b.containersOf(p, nil)
-	}
-	if slices.ContainsFunc(b.holders[v.Address], isNamed) { // what is remembered of running guests is outdated
-		b.recalled[v.Address] = show.Only(b.recalled[v.Address], func(h estate.Holder) bool { return h.State != estate.Running })
-	}
-}
-
 // containersOf takes the addresses of the containers that one runtime told.
 func (b *Book) containersOf(p *ask.DockerPlace, reserved []guestaddresses.Entry) {
 	where := p.Name()
@@ -175,11 +144,11 @@ func (b *Book) containersOf(p *ask.DockerPlace, reserved []guestaddresses.Entry)
 			}
 			leads, told := outside[n.Name]
 			hasRange := slices.ContainsFunc(reserved, func(e guestaddresses.Entry) bool { return e.Network == n.Name })
-			leads = leads || hasRange
+			leads = leads || hasRange || b.isRoutedIPVLAN(n)
 			if !n.Assigned && len(n.Fixed) == 0 && !hasRange && (leads || !told && p.Place.Runtime == "podman") {
 				b.miss("container %s in %s is stopped; its address on network %s is unknown", show.ID(c.Name), where, show.ID(n.Name))
 			}
-			h := estate.Holder{Source: "container", MAC: n.MAC, State: show.Either(n.Assigned, estate.Running, estate.Stopped)}
+			h := estate.Holder{Source: sourceContainer, MAC: n.MAC, State: show.Either(n.Assigned, estate.Running, estate.Stopped)}
 			h.Detail = fmt.Sprintf("container %s in %s, network %s%s", show.ID(c.Name), where, show.ID(n.Name), show.If(!n.Assigned, " (stopped)"))
 			if !leads {
 				h.Maybe = "network " + show.ID(n.Name) + " may be internal to the guest"
@@ -195,6 +164,13 @@ func (b *Book) containersOf(p *ask.DockerPlace, reserved []guestaddresses.Entry)
 			}
 		}
 	}
+}
+
+// isRoutedIPVLAN reports whether a container is in a permitted network without a gateway or a MAC, which a
+// bridge would give it.
+func (b *Book) isRoutedIPVLAN(n parse.ContainerNetwork) bool {
+	return !n.Gateway.IsValid() && n.MAC == "" &&
+		slices.ContainsFunc(b.s.Profile.PermittedNetworks, func(p netip.Prefix) bool { return p.Contains(n.IPv4.Addr()) })
 }
 
 // outside reports whether the gateway of a container's network is none of its guest's own:

@@ -38,7 +38,11 @@ func (b *Book) Rows(networks ...netip.Prefix) []estate.AddressRow {
 	b.readFromNodes()
 	var rows []estate.AddressRow
 	for _, a := range b.known(networks...) {
-		own := b.view(a).Rows()
+		v := b.view(a)
+		if container := b.containerAt(a); container != nil {
+			v = withContainerAsOwner(v, *container)
+		}
+		own := v.Rows()
 		for i, r := range own {
 			if p := b.machines[r.Of].guest; p != nil && r.Note == "" && b.directory.HasNow(p, a) {
 				own[i].Live = true

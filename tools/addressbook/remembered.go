@@ -33,7 +33,7 @@ func (b *Book) readFromNodes() {
 func (b *Book) recall() {
 	b.directory.Save()
 	b.recallUses()
-	b.recalled = map[netip.Addr][]estate.Holder{}
+	b.recalled, b.recalledContainers = map[netip.Addr][]estate.Holder{}, map[netip.Addr]*estate.Holder{}
 	b.Ranges = show.Only(b.Ranges, func(r estate.NamedRange) bool { return r.Source != sourceRemembered })
 	for _, p := range b.places {
 		for _, seen := range b.directory.Of(p) {
@@ -54,6 +54,9 @@ func (b *Book) recall() {
 			}
 			if !seen.Source.IsOwn() {
 				h.Who, h.MAC = "", seen.MAC
+			}
+			if seen.Source == guestaddresses.Containers && !seen.Former {
+				b.recalledContainers[h.Address] = &h
 			}
 			b.recalled[h.Address] = append(b.recalled[h.Address], h)
 		}

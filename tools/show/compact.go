@@ -91,6 +91,10 @@ func measureColumns(table Table) []compactColumn {
 			c.comfortable, c.tight = c.width, c.width
 		case slices.Contains(exactColumns, c.name):
 			c.comfortable, c.tight = firstItem+len(" +9"), firstItem+len(" +9")
+		case c.name == "ports": // the first one can have an address
+			c.tight = min(max(c.tight, firstItem+len(" +9")), len("192.168.178.100:8080 +9"))
+		case c.name == "version": // it gives way to the names that the reader must type
+			c.tight = 10
 		case c.name == "what": // the point of its row
 			c.comfortable, c.tight = 56, 40
 		case slices.Contains(proseColumns, c.name):

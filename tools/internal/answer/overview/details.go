@@ -48,8 +48,26 @@ func (b *builder) details() details {
 	for _, c := range b.scan.Clusters {
 		b.addClusterDetails(all, c)
 	}
+	b.noteVacantAddresses(all)
 	b.addProblems(all)
 	return all
+}
+
+// noteVacantAddresses keeps a stopped container that had an address on the LAN, and its stack if that has no
+// other member, from being given their machine's.
+func (b *builder) noteVacantAddresses(all details) {
+	for address, containers := range b.containersOnLAN() {
+		for _, c := range containers {
+			item := b.byID[b.serviceIDs[keyOf(*c.Host, c.Service)]]
+			if item == nil || item.Address != "" {
+				continue
+			}
+			all[item.ID].AddressNote = "None now. It had " + address.String() + " when it last worked."
+			if parent := all[item.Parent]; parent.Stack != nil && parent.Stack.Containers <= 1 {
+				parent.AddressNote = all[item.ID].AddressNote
+			}
+		}
+	}
 }
 
 func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *description.Details {
@@ -64,7 +82,7 @@ func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *desc
 		}
 	case topology.Stack:
 		d.Stack = new(description.StackOf(item.Name, show.Each(members, func(m *topology.Item) estate.Container { return *b.services[m.ID].Container })))
-		d.State = d.Stack.State
+		d.State, d.Addresses = d.Stack.State, b.addressesOfStack(item, members)
 	case topology.Service:
 		s := b.services[item.ID]
 		if d.State = string(s.State); s.State == services.Running && !s.StartedAt.IsZero() {
@@ -79,11 +97,31 @@ func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *desc
 	return d
 }
 
+// addressesOfStack returns those of its containers on the LAN, and then its machine's if it publishes a port.
+// It returns none if the machine's is the only one.
+func (b *builder) addressesOfStack(stack *topology.Item, members []*topology.Item) (addresses []string) {
+	usesMachine := false
+	for _, member := range members {
+		s := b.services[member.ID]
+		usesMachine = usesMachine || len(s.Ports) > 0
+		if member.Address != "" {
+			addresses = show.AppendOnce(addresses, member.Address)
+		}
+	}
+	if machine := b.byID[stack.Parent]; addresses != nil && usesMachine && machine.Address != "" {
+		addresses = append(addresses, machine.Address)
+	}
+	return addresses
+}
+
 func addContainerDetails(d *description.Details, c *estate.Container) {
 	d.Kind, d.State, d.ExitCode, d.Health, d.Image = description.Container, c.State, c.ExitCode, c.Health, c.ShortImage()
 	d.Restarts, d.RestartPolicy = c.Restarts, c.RestartPolicy
 	if published := show.Only(c.Ports, func(p estate.ContainerPort) bool { return p.Published }); published != nil {
 		d.Ports = show.Each(published, estate.ContainerPort.Text)
+		if c.LAN != nil {
+			d.Ports = append(d.Ports, c.LAN.Endpoints()...)
+		}
 	}
 	for _, m := range c.Mounts {
 		d.Volumes = append(d.Volumes, show.ID(cmp.Or(m.Name, m.Source, m.Type))+" at "+show.ID(m.Destination)+show.If(m.ReadOnly, ", read-only"))
@@ -138,7 +176,7 @@ func (b *builder) addGuestDetails(d *description.Details, p *ask.Place, listed g
 			}
 		}
 	}
-	d.Addresses, d.AddressAgeS = listed.Addresses, listed.AgeS
+	d.Addresses, d.AddressAgeS, d.AddressNote = listed.Addresses, listed.AgeS, listed.Note()
 	if node, err := p.In.At(p.Node); err == nil && wasScanned && p.Type == "qemu" && p.Status == estate.Running {
 		if measured, _, _ := b.session.VMFilesystems(node, p); measured != nil && measured.Counted > 0 { // a check has read them, or said why not
 			d.DiskUsedBytes, d.DiskTotalBytes = &measured.Used, &measured.Total

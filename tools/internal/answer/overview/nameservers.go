@@ -37,7 +37,7 @@ func (b *builder) needNameServers(o *owners, graph deps.Graph, reads Reads) (ofV
 		var outside []netip.Addr
 		for _, address := range resolvers[i] {
 			server, source := o.of(h, address)
-			if service := serviceIn[server]; service != nil {
+			if service := serviceIn[server]; service != nil && (*service).Address == "" {
 				server = (*service).ID
 			}
 			if server == "" {

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/model/services"
@@ -43,9 +44,6 @@ func (b *builder) findOwners() *owners {
 	for _, h := range b.hosts {
 		id, p, nics := topology.ID(h.Subject), b.guestOf(h), b.settingsOf(h).AllNICs()
 		o.give(id, h.Addresses...)
-		for _, s := range h.Services {
-			o.give(b.serviceIDs[keyOf(h, s)], h.OwnAddress(s))
-		}
 		for _, nic := range nics {
 			o.give(id, show.Each(nic.Prefixes(), netip.Prefix.Addr)...)
 			byMAC[strings.ToLower(nic.MAC)] = id
@@ -64,6 +62,12 @@ func (b *builder) findOwners() *owners {
 			}
 		}
 	}
+	containers := b.containersOnLAN()
+	for address := range containers {
+		if c := containers.At(address, dnsPort); c != nil { // only gateways and DNS servers are looked up
+			o.byAddress[address] = []topology.ID{b.serviceOrMachine(c.Host.Subject, c.Unit)}
+		}
+	}
 	for _, n := range slices.Concat(ask.Each(nodes, b.neighboursOf)...) {
 		if o.macs[n.Addr] = n.MAC; o.byAddress[n.Addr] == nil {
 			o.give(byMAC[n.MAC], n.Addr)
@@ -75,6 +79,11 @@ func (b *builder) findOwners() *owners {
 		}
 	}
 	return o
+}
+
+func (b *builder) containersOnLAN() services.LANContainers {
+	remembered, _ := baseline.Known(b.session)
+	return services.FindLANContainers(b.hosts, remembered)
 }
 
 func (b *builder) neighboursOf(node *ask.Entry) []parse.Neighbour {

@@ -30,10 +30,7 @@ func (b *builder) addServices(machine *topology.Item, h services.Host) {
 		}
 		others := show.Only(h.Services, func(other services.Service) bool { return other.Kind != s.Kind && !other.Plumbing })
 		item := b.addService(machine, s, others, rows)
-		// A bridge looks like a LAN if it is a user's, or if the machine's own addresses were not read.
-		if address := h.OwnAddress(s); address.IsValid() && s.User() == "" && h.Has(services.PortsPart) {
-			item.Address = address.String()
-		}
+		item.Address = estate.IPText(s.LANAddress)
 		b.services[item.ID], b.serviceIDs[keyOf(h, s)] = &h.Services[i], item.ID
 	}
 }
@@ -60,7 +57,7 @@ func (b *builder) addService(machine *topology.Item, s services.Service, others 
 			item.State = topology.Degraded
 		}
 	}
-	for _, port := range s.Ports {
+	for _, port := range slices.Concat(s.Ports, s.LANPorts()) {
 		list := show.Either(port.Protocol == "udp", &item.UDPPorts, &item.Ports)
 		if (port.IsExposed() || port.Published && !port.OnlyLoopback()) && !slices.Contains(*list, port.Number) {
 			*list = append(*list, port.Number)

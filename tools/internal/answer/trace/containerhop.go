@@ -18,7 +18,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// A containerHop leads from a proxy to a container of the same machine, without a published port.
+// A containerHop leads from a proxy to a container without a published port: one of the same machine, or one
+// with an address of its own.
 type containerHop struct {
 	locate.Hop
 	machine *locate.Machine
@@ -43,12 +44,14 @@ func (w *walk) containerHop(h locate.Hop) containerHop {
 	switch named := show.Only(m.Services, isNamed); {
 	case isIsolated && (u.Host == "localhost" || u.Address().IsLoopback()):
 		c.server, c.isLoopback = &c.proxy, true
+	case u.Direct && h.Next != nil:
+		c.machine, c.server = h.Next, locate.Find(h.Next.Services, u.Unit)
 	case u.Internal:
 		c.server = locate.Find(m.Services, u.Unit)
 	case isIsolated && u.Host != "" && u.Subject == "" && len(named) == 1:
 		c.server = &named[0]
 	}
-	c.past = w.world.Directory.ContainerChanges(m, cmp.Or(c.server, &services.Service{Unit: u.Unit}).Unit)
+	c.past = w.world.Directory.ContainerChanges(c.machine, cmp.Or(c.server, &services.Service{Unit: u.Unit}).Unit)
 	return c
 }
 
@@ -57,6 +60,8 @@ func (c containerHop) mismatch() *mismatch {
 	var found *mismatch
 	switch {
 	case c.proxy.State != services.Running:
+	case c.Upstream.Direct:
+		return c.closedOnLAN()
 	case c.server == nil && !c.Upstream.Internal:
 		found = cmp.Or(c.vacantAddress(), c.sharedName())
 	case c.server == nil:
@@ -212,6 +217,18 @@ func (c containerHop) closedPort() *mismatch {
 		}
 	}
 	return innerPort{c.machine, *c.server, c.past, number, c.proxyName(), c.setting()}.mismatch()
+}
+
+// closedOnLAN compares a route with the sockets of a container that has its address.
+func (c containerHop) closedOnLAN() *mismatch {
+	if c.server == nil || c.server.LANAddress != c.Upstream.Address() {
+		return nil
+	}
+	found := innerPort{c.machine, *c.server, c.past, c.Upstream.Port, c.Proxy.String(), c.setting()}.mismatch()
+	if found != nil {
+		found.machine = c.machine
+	}
+	return found
 }
 
 // oldAddress finds a proxy that may have resolved the name of a container before that last started.

@@ -129,7 +129,7 @@ func usesOldAddress(client locate.Target, verb string, server *locate.Machine, o
 // staleAddress observes a dependency whose server has moved since the client last reached it, or
 // returns nil.
 func (w *walk) staleAddress(d deps.Dependency, server *locate.Machine, v hop.Verdict) *observation {
-	if server == w.target.Machine || len(server.Former) == 0 || len(server.Addresses) == 0 {
+	if server == w.target.Machine || d.Internal || len(server.Former) == 0 || len(server.Addresses) == 0 {
 		return nil
 	}
 	client := locate.Target{Machine: w.target.Machine}

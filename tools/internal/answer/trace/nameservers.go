@@ -13,7 +13,6 @@ import (
 	"pvelens/tools/internal/model/symptom"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
-	"pvelens/tools/userinput"
 )
 
 const dnsPort = 53
@@ -39,14 +38,18 @@ func (w *walk) checkNameServers() {
 		return
 	}
 	guests, breaks := w.world.Directory.Resolvers(), map[string]*observation{}
+	containers := map[string]string{} // those with an address of their own, by guest
 	for _, listed := range w.world.Listed(func(s *uptime.Site) bool { return s.Front.Request.DNS && s.Front.Host.VMID != 0 }) {
 		if listed.State() == uptime.Down && w.subject.LastResolved.Sub(listed.Front.Past.WorkedAt) <= cached {
 			guests = show.AppendOnce(guests, listed.Front.Host.Subject) // the baseline may not have learned it yet
+			if listed.Front.ListedAs != nil {
+				containers[listed.Front.Host.Subject] = listed.Front.Service.Unit
+			}
 		}
 	}
 	for _, subject := range guests {
-		server := locate.OnPort(w.world.Enter(subject), userinput.PortRef{Number: dnsPort})
-		breaks[subject] = w.walk(server, &deps.Dependency{Basis: deps.Resolver}, deepest).firstBreak()
+		need := deps.Dependency{Port: dnsPort, Server: deps.End{Unit: containers[subject]}, Internal: containers[subject] != ""}
+		breaks[subject] = w.walk(server(w.world.Enter(subject), need), &deps.Dependency{Basis: deps.Resolver}, deepest).firstBreak()
 	}
 	silent, isListedLeft := w.silentNameServers(breaks)
 	isGuestLeft := slices.ContainsFunc(guests, func(subject string) bool {

@@ -52,7 +52,7 @@ func (w *World) Hop(d deps.Dependency, state hop.State) hop.Verdict {
 	if failing := w.failingContainers[client.Subject]; len(failing) > 1 && d.Basis == deps.Connection {
 		c.State = state // one rule may explain them all, which is worth a read even in a scan
 	}
-	if m := w.Directory.Machine(d.Server.Subject); m != nil {
+	if m := w.Directory.Machine(d.Server.Subject); m != nil && !d.Internal { // a container with its own address is not behind its host's rules
 		c.Server = m.Host
 	}
 	return hop.Judge(w.Session, w.Inv, c)

@@ -87,7 +87,7 @@ func connectionOf(hop locate.Hop) *deps.Dependency {
 		server = deps.End{Subject: hop.Next.Subject, Host: hop.Next.Who}
 	}
 	return &deps.Dependency{
-		Basis: deps.Connection, Address: hop.Upstream.Address(), Port: hop.Upstream.Port,
+		Basis: deps.Connection, Address: hop.Upstream.Address(), Port: hop.Upstream.Port, Internal: hop.Upstream.Direct,
 		Client: deps.End{Subject: m.Subject, Host: m.Who, Unit: s.Unit, Service: s.Name},
 		Server: server,
 	}

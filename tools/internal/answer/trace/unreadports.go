@@ -26,6 +26,8 @@ func (w *walk) checkUnreadPorts(s services.Service) {
 	owner := estate.Find(m.Services, s.UsesNetworkOf)
 	switch {
 	case s.State != services.Running:
+	case s.LANAddress.IsValid() && s.Sockets != nil:
+		w.leftOut = show.AppendOnce(w.leftOut, "Firewalls in front of a container's own address.")
 	case m.OwnAddress(s).IsValid():
 		w.addLimit(impact.Port, fmt.Sprintf("the ports of %s at its own address %s are not read", locate.Label(s), m.OwnAddress(s)))
 	case owner != nil && len(checked) == 0 && locate.Find(w.scope(), owner.Unit) == nil:
@@ -58,6 +60,8 @@ func (w *walk) addNoPort() {
 	switch {
 	case w.target.IsMachine() && m.Unread[services.ContainersPart] != "":
 		w.addLimit(impact.Port, "no listening port was found, but a container may publish one")
+	case len(w.scope()) == 1 && w.scope()[0].Sockets != nil && len(w.scope()[0].LANPorts()) > 0:
+		w.addf(impact.Port, OK, "%s on %s", show.ID(w.scope()[0].Name), some(show.Each(w.scope()[0].LANPorts(), endpoint)))
 	case len(w.scope()) == 1 && w.scope()[0].Sockets != nil:
 		inside := show.Each(w.scope()[0].Sockets.Listening, endpoint)
 		w.addf(impact.Port, OK, "no published port; inside, it listens on %s", cmp.Or(some(inside), "none"))

@@ -44,6 +44,7 @@ type builder struct {
 	hosts     []*services.Host // with what is remembered of them
 	bySubject map[string]*services.Host
 	byAddress map[netip.Addr][]*services.Host
+	onLAN     services.LANContainers
 	lans      map[netip.Prefix]bool
 	resolvers map[string][]netip.Addr
 	found     []Dependency
@@ -51,7 +52,7 @@ type builder struct {
 
 func newBuilder(facts Facts) *builder {
 	b := &builder{Facts: facts, bySubject: map[string]*services.Host{}, byAddress: map[netip.Addr][]*services.Host{}, lans: map[netip.Prefix]bool{}}
-	b.resolvers = map[string][]netip.Addr{}
+	b.resolvers, b.onLAN = map[string][]netip.Addr{}, services.FindLANContainers(facts.Hosts, facts.Remembered)
 	for _, h := range facts.Hosts {
 		b.hosts = append(b.hosts, &h)
 		b.bySubject[h.Subject] = &h
@@ -135,6 +136,9 @@ func (b *builder) device(address netip.Addr) *profiles.Device {
 
 // serverAt returns what a client reaches at an address and port.
 func (b *builder) serverAt(client *services.Host, address netip.Addr, port uint16) End {
+	if c := b.onLAN.At(address, port); c != nil {
+		return endOf(b.bySubject[c.Host.Subject], c.Unit)
+	}
 	if server := b.owner(client, address); server != nil {
 		return endOf(server, listener(server, port).Unit)
 	}
@@ -146,7 +150,7 @@ func (b *builder) serverAt(client *services.Host, address netip.Addr, port uint1
 
 // addTo completes a dependency on d.Address and d.Port, and adds it.
 func (b *builder) addTo(client *services.Host, d Dependency) {
-	d.Server = b.serverAt(client, d.Address, d.Port)
+	d.Server, d.Internal = b.serverAt(client, d.Address, d.Port), b.onLAN.At(d.Address, d.Port) != nil
 	if d.Client != d.Server {
 		b.found = append(b.found, d)
 	}

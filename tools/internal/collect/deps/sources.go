@@ -105,7 +105,7 @@ func (b *builder) addConnections(h *services.Host) {
 				b.found = append(b.found, d)
 			}
 		case c.Port == ssh, server != nil && listener(server, c.Port).Plumbing:
-		case !c.Inbound && (peer != nil || b.lans[lanOf(c.Peer)] || b.device(c.Peer) != nil):
+		case !c.Inbound && (peer != nil || b.lans[lanOf(c.Peer)] || b.device(c.Peer) != nil || b.onLAN[c.Peer] != nil):
 			d.Client = endOf(h, c.Unit)
 			b.addTo(h, d)
 		case c.Inbound && peer != nil && peer != h: // other clients are people's own devices
@@ -128,7 +128,7 @@ func (b *builder) addResolvers(h *services.Host) {
 	servers = show.Only(servers, func(address netip.Addr) bool { return !address.IsLoopback() })
 	for _, address := range servers {
 		b.resolvers[h.Subject] = servers
-		if server := b.owner(h, address); server != h && (server != nil || b.device(address) != nil) {
+		if server := b.owner(h, address); server != h && (server != nil || b.device(address) != nil || b.onLAN[address] != nil) {
 			b.addTo(h, Dependency{Client: endOf(h, ""), Basis: Resolver, Address: address, Port: dns, HasAlternative: len(servers) > 1})
 		}
 	}

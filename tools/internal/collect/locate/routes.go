@@ -124,6 +124,7 @@ func (d *Directory) Behind(site *uptime.Site, server *uptime.Endpoint) (t Target
 	u, address := server.Upstream, server.Request.Address
 	if u.Subject == "" && server.Host.Subject != "" { // no route leads to it
 		u = routes.Upstream{Subject: server.Host.Subject, Unit: server.Service.Unit, Host: address.Addr().String(), Port: address.Port()}
+		u.Internal, u.Direct = server.ListedAs != nil, server.ListedAs != nil
 	}
 	r := estate.Find(slices.Concat(m.Routes, m.GoneRoutes), func(r routes.Route) bool { return r.Site == site.Site && r.Proxy == front.Service.Unit })
 	switch {
@@ -159,7 +160,7 @@ func (d *Directory) followTo(u routes.Upstream, m *Machine, r routes.Route, requ
 		return t
 	}
 	request.Host, request.Port = cmp.Or(r.OriginRequest.Host, request.Host), hop.Upstream.Port
-	if s := Find(hop.Next.Services, u.Unit); s != nil && u.Internal {
+	if s := Find(hop.Next.Services, u.Unit); s != nil && u.Internal && !u.Direct {
 		request.Port = sites.PublishedPort(*s, u.Port)
 	}
 	known := slices.Concat(hop.Next.Routes, hop.Next.GoneRoutes)

@@ -33,7 +33,7 @@ func (p *Plan) judgeDelivery(site *uptime.Site) {
 		return // the tunnel leads elsewhere, or the site fails at home too
 	}
 	connects, isKnown := tunnelConnects(site.Tunnel, origin)
-	isUnpublished := front.Closed && u.Internal && u.Unit == front.Service.Unit && !p.known.Endpoints[front.Key()].Worked()
+	isUnpublished := front.Closed && u.Internal && !u.Direct && u.Unit == front.Service.Unit && !p.known.Endpoints[front.Key()].Worked()
 	if isUnpublished && isKnown {
 		front.Closed, front.Skip = false, "it is inside a Docker network"
 	}

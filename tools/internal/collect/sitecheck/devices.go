@@ -20,9 +20,9 @@ func SiteOf(d profiles.Device) routes.Site {
 	return routes.Site{Scheme: routes.Scheme(d.Protocol), Host: address[:strings.LastIndexByte(address, ':')], Port: d.Address.Port(), Path: "/", Device: d.Name}
 }
 
-// addDevices adds the entries of devices. One at the address of a guest or node belongs to that
+// addDevices adds the entries of devices. One at the address of a guest, node or container belongs to that
 // machine, so that its limits, its routine work and its diagnosis apply.
-func (p *Plan) addDevices() {
+func (p *Plan) addDevices(containers services.LANContainers) {
 	machines := map[netip.Addr]*services.Host{}
 	for _, d := range p.s.Profile.Devices {
 		address, at := d.Address.Addr(), SiteOf(d)
@@ -31,7 +31,10 @@ func (p *Plan) addDevices() {
 		}
 		h := machines[address]
 		front := &uptime.Endpoint{Host: h}
-		if h.Kind != uptime.Device {
+		if c := containers.At(address, at.Port); c != nil {
+			h = deviceHost(d)
+			front = &uptime.Endpoint{Host: c.Host, Service: p.service(c.Host, c.Unit), ListedAs: h}
+		} else if h.Kind != uptime.Device {
 			front = p.endpoint(h, "", at.Port, at.Scheme, "")
 			front.Closed, front.Skip = false, show.If(front.Skip == onDemand, onDemand) // the probe decides
 		}
@@ -43,6 +46,14 @@ func (p *Plan) addDevices() {
 			front.Forwards, front.Limit = false, "it is not listed as a web interface"
 		}
 		p.add(&uptime.Site{Site: at, Front: front}, knownSite{Source: fromProfile, Route: routes.Route{Site: at}})
+	}
+}
+
+// detachSuccessor makes an entry a device again if it answers although its container is down. Another machine has
+// then taken over the address.
+func detachSuccessor(e *uptime.Endpoint) {
+	if e.ListedAs != nil && e.IsOff() && e.Works() {
+		e.Host, e.Service, e.ListedAs = e.ListedAs, services.Service{}, nil
 	}
 }
 

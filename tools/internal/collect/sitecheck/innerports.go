@@ -16,20 +16,20 @@ func innerPortOf(proxy services.Service, u *uptime.Endpoint) (isOpen, isKnown bo
 		return false, false
 	}
 	from, to := u.Host.NetworkOwner(proxy), u.Host.NetworkOwner(u.Service)
-	if from.IsIsolatedFrom(to) {
+	if !u.Upstream.Direct && from.IsIsolatedFrom(to) {
 		return false, !u.Host.OwnAddress(to).IsValid() // the LAN may lead there
 	}
 	sockets := u.Host.SocketsAt(u.Service)
 	if sockets == nil {
 		return false, false
 	}
-	sharesLoopback := from.Unit == to.Unit
+	sharesLoopback := !u.Upstream.Direct && from.Unit == to.Unit
 	return sockets.Offers(u.Upstream.Port) || sharesLoopback && sockets.Listener(u.Upstream.Port) != nil, true
 }
 
 // failedCheck says why an upstream accepts no connection from its proxy.
 func failedCheck(proxy services.Service, u *uptime.Endpoint) uptime.HopCheck {
-	if u.Upstream.Internal && u.Host.NetworkOwner(proxy).IsIsolatedFrom(u.Host.NetworkOwner(u.Service)) {
+	if u.Upstream.Internal && !u.Upstream.Direct && u.Host.NetworkOwner(proxy).IsIsolatedFrom(u.Host.NetworkOwner(u.Service)) {
 		return uptime.NetworkCheck
 	}
 	return uptime.PortCheck

@@ -88,7 +88,7 @@ func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
 	rules := p.tunnelRules()
 	tunnelled := takeTunnelRoutes(hosts)
 	p.wereTunnelled = takeTunnelRoutes(remembered)
-	p.addDevices()
+	p.addDevices(services.FindLANContainers(hosts, remembered))
 	p.addListed(sites.Listed(s, hosts))
 	for i := range hosts {
 		p.restoreLinks(&hosts[i])
@@ -123,7 +123,7 @@ func (p *Plan) Distinct() []*uptime.Site {
 
 // add keeps one site for each URL.
 func (p *Plan) add(site *uptime.Site, found knownSite) {
-	found.Machine, found.Who = site.Front.Host.Subject, site.Front.Host.Who
+	found.Machine, found.Who = site.Front.Addressee().Subject, site.Front.Addressee().Who
 	p.found[site] = found
 	switch earlier := p.byURL[site.URL()]; {
 	case earlier == nil:
@@ -138,7 +138,9 @@ type socket struct {
 	port    uint16
 }
 
-func socketOf(e *uptime.Endpoint) socket { return socket{e.Host.Subject, e.Request.Address.Port()} }
+func socketOf(e *uptime.Endpoint) socket {
+	return socket{e.Addressee().Subject, e.Request.Address.Port()}
+}
 
 // markCovered finds the sites that are only a part of another's path.
 func (p *Plan) markCovered() {
@@ -299,7 +301,7 @@ func (p *Plan) upstream(u routes.Upstream, name string) *uptime.Endpoint {
 		return e
 	}
 	var published uint16
-	if u.Internal {
+	if u.Internal && !u.Direct {
 		published = publishedAs(p.service(h, u.Unit), u.Port)
 	}
 	e := p.endpoint(h, u.Unit, cmp.Or(published, u.Port), u.Scheme, name)
@@ -308,7 +310,9 @@ func (p *Plan) upstream(u routes.Upstream, name string) *uptime.Endpoint {
 	case published != 0 && u.Scheme != "" && !e.Closed:
 	case u.Internal:
 		e.Service, e.Skip = p.service(h, u.Unit), "it is inside a Docker network"
-		if c := e.Service.Container; c != nil && c.HostNetwork {
+		if u.Direct {
+			e.Skip = unverifiable(address)
+		} else if c := e.Service.Container; c != nil && c.HostNetwork {
 			e.Skip = "its route names a container instead of an address"
 		}
 		e.Closed = e.Service.State != services.Running && h.Has(services.ContainersPart)

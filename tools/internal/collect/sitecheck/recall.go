@@ -21,7 +21,7 @@ func (p *Patrol) Recall(s *ask.Session) []sitealert.Sighting {
 		return nil
 	}
 	plan := &Plan{s: s, known: knownMemory(s), byURL: map[string]*uptime.Site{}, found: map[*uptime.Site]knownSite{}}
-	plan.addDevices()
+	plan.addDevices(nil)
 	for _, device := range plan.Sites {
 		plan.recallDevice(device)
 	}

@@ -47,7 +47,7 @@ func (p *Plan) Restrain(chosen []*uptime.Site) {
 				e.Skip, e.Limit = cmp.Or(show.If(limit == isExcluded, limit), e.Skip), limit
 			}
 			switch {
-			case e.Skip == isExcluded:
+			case e.Skip == isExcluded, e.ListedAs != nil: // another machine may have taken over from a listed container
 			case site.Unrouted: // the proxy's default server would answer, which may be any of its sites
 				e.Skip = noRoute
 			case isOff, e.IsOff():

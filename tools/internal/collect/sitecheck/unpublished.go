@@ -30,7 +30,11 @@ func ownAddressOf(e *uptime.Endpoint) netip.Addr {
 func leaveAtOwnAddress(e *uptime.Endpoint) {
 	address := ownAddressOf(e)
 	e.Request.Address, e.Closed = netip.AddrPortFrom(address, e.Request.Address.Port()), false
-	e.Skip = "its container has the address " + address.String() + " to itself, which cannot be verified"
+	e.Skip = unverifiable(address)
+}
+
+func unverifiable(address netip.Addr) string {
+	return "its container has the address " + address.String() + " to itself, which cannot be verified"
 }
 
 // whyClosed says why the machine of an endpoint lacks its port.

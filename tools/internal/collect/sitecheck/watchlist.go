@@ -119,6 +119,7 @@ const shutDownByOwner = "its guest was shut down"
 
 // judgeAbsence decides whether a site that lacks its route, container or guest is down.
 func (r round) judgeAbsence(site *uptime.Site) {
+	detachSuccessor(site.Front)
 	judgeOriginCertificate(site, r.s.Judged)
 	if site.Watched && r.Watchlist[site.URL()].Listened {
 		closeInnerPorts(site)

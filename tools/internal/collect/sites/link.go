@@ -21,6 +21,7 @@ func Link(hosts, remembered []services.Host, domains []string) []services.Host {
 	l := linker{
 		bySubject: estate.Index(hosts, subject), earlier: estate.Index(remembered, subject), domains: domains,
 		byAddress: map[netip.Addr][]*services.Host{}, byName: map[string][]*services.Host{},
+		containers: services.FindLANContainers(hosts, remembered),
 	}
 	for i, h := range hosts {
 		hosts[i].Sites = nil
@@ -55,6 +56,7 @@ type linker struct {
 	domains            []string
 	byName             map[string][]*services.Host
 	byAddress          map[netip.Addr][]*services.Host
+	containers         services.LANContainers
 }
 
 type endpoint struct {
@@ -90,10 +92,14 @@ func (l linker) routesOf(h *services.Host, earlier services.Host) []routes.Route
 
 // link keeps the service that an upstream used to lead to, unless another may have taken its place.
 func (l linker) link(proxy *services.Host, u, before routes.Upstream) routes.Upstream {
-	if u.Internal {
+	if u.Internal && !u.Direct {
 		return u
 	}
 	address := u.Address()
+	if c := l.containers.At(address, u.Port); c != nil {
+		return directTo(*c, u)
+	}
+	u.Internal, u.Direct = false, false
 	owner := l.bySubject[u.Subject]
 	if address.IsGlobalUnicast() {
 		owner = l.owner(proxy, address)
@@ -113,6 +119,12 @@ func (l linker) link(proxy *services.Host, u, before routes.Upstream) routes.Ups
 		before.Scheme = u.Scheme
 		return before
 	}
+	return u
+}
+
+// directTo links an upstream to a container that has its address.
+func directTo(c services.LANContainer, u routes.Upstream) routes.Upstream {
+	u.Subject, u.Unit, u.Internal, u.Direct, u.Proven = c.Host.Subject, c.Unit, true, true, false
 	return u
 }
 
@@ -180,7 +192,7 @@ func (l linker) addSites(proxy *services.Host) {
 		}
 		linked := show.Only(r.Upstreams, func(u routes.Upstream) bool { return u.Unit != "" })
 		for _, u := range linked {
-			add(u.Subject, u.Unit, services.Site{Site: r.Site, ServicePort: show.Either(u.Internal, 0, u.Port)})
+			add(u.Subject, u.Unit, services.Site{Site: r.Site, ServicePort: show.Either(u.Internal && !u.Direct, 0, u.Port)})
 		}
 		for _, u := range r.Upstreams {
 			if h := l.bySubject[u.Subject]; u.Unit == "" && h != nil && isClosed(h) {

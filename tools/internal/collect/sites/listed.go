@@ -21,6 +21,7 @@ func Listed(s *ask.Session, hosts []services.Host) []routes.Route {
 		site.Port = cmp.Or(site.Port, site.Scheme.Port())
 		return site
 	}
+	containers := services.FindLANContainers(hosts, nil)
 	return show.Each(s.Profile.Sites, func(entry string) routes.Route {
 		url, service, _ := strings.Cut(entry, " -> ")
 		to := parse(service)
@@ -28,7 +29,9 @@ func Listed(s *ask.Session, hosts []services.Host) []routes.Route {
 		named := show.Only(hosts, func(h services.Host) bool {
 			return strings.EqualFold(h.Name, u.Host) || h.VMID != 0 && strconv.Itoa(h.VMID) == u.Host || slices.Contains(h.Addresses, u.Address())
 		})
-		if len(named) == 1 {
+		if c := containers.At(u.Address(), u.Port); c != nil {
+			u = directTo(*c, u)
+		} else if len(named) == 1 {
 			u.Subject = named[0].Subject
 			for _, address := range append(show.Each(named[0].Addresses, netip.Addr.String), "localhost") {
 				u.Unit = cmp.Or(u.Unit, listener(named[0], routes.Upstream{Host: address, Port: u.Port}))

@@ -158,6 +158,8 @@ type Upstream struct {
 	Unit    string `json:"unit,omitempty"`
 	// Internal is set if Port is one inside a Docker container, and not one of the machine.
 	Internal bool `json:"internal,omitempty"`
+	// Direct is set besides if the container is reached over the LAN, at an address of its own.
+	Direct bool `json:"direct,omitempty"`
 	// Proven is set once the service was seen to listen at that address, and it was its machine's only
 	// one on that network. A second address may be a floating one.
 	Proven bool `json:"proven,omitempty"`

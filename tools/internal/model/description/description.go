@@ -32,6 +32,8 @@ type Details struct {
 	Snapshots int      `json:"snapshots,omitempty"`
 	Version   string   `json:"pve_version,omitempty"`
 	NICs      []NIC    `json:"nics,omitempty"`
+	// AddressNote says what has become of an address that it no longer has.
+	AddressNote string `json:"address_note,omitempty"`
 	// Volumes are a guest's disks, or a container's mounts.
 	Volumes       []string `json:"volumes,omitempty"`
 	Ports         []string `json:"ports,omitempty"`
@@ -137,8 +139,8 @@ func (x Index) Of(id topology.ID) Description {
 		outer = graph.Item(outer.Parent)
 		d.relate(outer, m)
 		d.Backup, d.NotInspected = outer.Backup, outer.NotInspected
-		if around := m.Details[outer.ID]; len(d.Addresses) == 0 {
-			d.Addresses, d.AddressAgeS = around.Addresses, around.AddressAgeS
+		if around := m.Details[outer.ID]; len(d.Addresses) == 0 && d.AddressNote == "" && (outer.Kind != topology.Stack || d.Kind != Container) {
+			d.Addresses, d.AddressAgeS, d.AddressNote = around.Addresses, around.AddressAgeS, around.AddressNote
 		}
 	}
 	for _, link := range x.byClient[id] {

@@ -16,7 +16,7 @@ type Stack struct {
 	Running    int    `json:"running"`
 	Containers int    `json:"containers"`
 	Unhealthy  int    `json:"unhealthy"`
-	// Ports are the published ones, whether or not their containers run.
+	// Ports are the published ones and those at a container's own address, whether or not their containers run.
 	Ports     []string `json:"ports"`
 	Directory string   `json:"directory,omitempty"`
 }
@@ -36,6 +36,11 @@ func StackOf(name string, containers []estate.Container) Stack {
 			for _, port := range c.Ports {
 				if port.HostPort != 0 {
 					s.Ports = show.AppendOnce(s.Ports, hostPort(port))
+				}
+			}
+			if c.LAN != nil {
+				for _, endpoint := range c.LAN.Endpoints() {
+					s.Ports = show.AppendOnce(s.Ports, endpoint)
 				}
 			}
 			if c.HostNetwork {

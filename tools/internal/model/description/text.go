@@ -61,9 +61,9 @@ func (d Description) Fields() (fields []Field) {
 	add("Version", show.If(!strings.HasSuffix(d.Image, ":"+d.ImageVersion), d.ImageVersion))
 	add("Version", prefixed("Proxmox VE ", d.Version))
 	if d.Kind.IsGuest() {
-		add("Address", show.Join(" on ", cmp.Or(AddressText(d.Addresses, d.AddressAgeS), "none known"), strings.Join(d.Networks, ", ")))
+		add("Address", show.Join(" on ", cmp.Or(AddressText(d.Addresses, d.AddressAgeS), "none known"), strings.Join(d.Networks, ", ")), d.AddressNote)
 	} else {
-		add("Address", AddressText(d.Addresses, d.AddressAgeS))
+		add("Address", AddressText(d.Addresses, d.AddressAgeS), d.AddressNote)
 		add("Networks", d.Networks...)
 	}
 	add("Network", show.Each(d.NICs, NIC.Text)...)

@@ -62,10 +62,18 @@ func (q Query) selects(h services.Host, s services.Service, row Row) bool {
 	return !hidden &&
 		(!q.Failed || hasFailed) &&
 		(named || q.inName(h.Name) || row.hasSite(q.Text)) &&
-		(!q.Address.IsValid() || slices.Contains(h.Addresses, q.Address)) &&
+		(!q.Address.IsValid() || isAt(q.Address, h, s, row)) &&
 		(q.Port == 0 || q.Port == row.Port) &&
 		(q.Protocol == "" || q.Protocol == row.Protocol) &&
 		(q.Reach == "" || q.Reach == row.Reach)
+}
+
+// isAt tells the ports of a host from those that a container has at an address of its own.
+func isAt(address netip.Addr, h services.Host, s services.Service, row Row) bool {
+	if s.LANAddress.IsValid() && (row.Port == 0 || slices.Contains(row.Listen, s.LANAddress.String())) {
+		return address == s.LANAddress
+	}
+	return slices.Contains(h.Addresses, address)
 }
 
 func (q Query) inName(name string) bool {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
@@ -60,7 +61,7 @@ func Rows(hosts []services.Host, q Query) []Row {
 	rows := []Row{}
 	for i, h := range hosts {
 		for _, s := range h.Services {
-			ports := listedPorts(s, q)
+			ports := slices.Concat(listedPorts(s, q), s.LANPorts())
 			if len(ports) == 0 {
 				ports = []services.Port{{}}
 			}
@@ -140,6 +141,7 @@ func newRow(h services.Host, s services.Service, p services.Port) Row {
 		row.Unit = s.Unit
 	}
 	if p.Number == 0 {
+		row.Endpoint = estate.IPText(s.LANAddress)
 		return row
 	}
 	row.Port, row.Protocol, row.Link = int(p.Number), p.Protocol, h.Link(s, p)
@@ -147,6 +149,9 @@ func newRow(h services.Host, s services.Service, p services.Port) Row {
 	if !row.Down() {
 		row.Reach = cmp.Or(p.Reach, show.Either(p.OnlyLoopback(), services.Loopback, services.ReachUnknown))
 		row.ReachReason = p.ReachReason
+		if slices.Contains(p.Addresses, s.LANAddress) {
+			row.ReachReason = "firewalls are not evaluated for a container's own address"
+		}
 	}
 	return row
 }

@@ -1,6 +1,7 @@
 package uptime
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -20,6 +21,8 @@ type Endpoint struct {
 	// Service is in the state Unknown if it was not found.
 	Service services.Service
 	Request probe.Request
+	// ListedAs is the device under which the profile lists a container. Its probes and records stay that device's.
+	ListedAs *services.Host
 	// Path is set for a proxy that has the site below its root. It is never sent.
 	Path string
 	// HealthPath is that of the application which it leads to.
@@ -191,10 +194,13 @@ func (r Record) Lost(result probe.Result) bool {
 	return r.Worked() && r.Rejects(result) && (r.Usual != 0 || !passedHandshake && !r.LastFailed())
 }
 
+// Addressee returns the machine whose port it is. That of a container with its own address is not its host's.
+func (e *Endpoint) Addressee() *services.Host { return cmp.Or(e.ListedAs, e.Host) }
+
 // Key identifies the endpoint across scans and changes of address.
 func (e *Endpoint) Key() string {
 	r := e.Request
-	return fmt.Sprint(e.Host.Place, " ", r.Address.Port(), " ", r.TLS, " ", r.Name, e.Path, show.If(r.PortOnly, "tcp"), show.If(r.DNS, "dns"))
+	return fmt.Sprint(e.Addressee().Place, " ", r.Address.Port(), " ", r.TLS, " ", r.Name, e.Path, show.If(r.PortOnly, "tcp"), show.If(r.DNS, "dns"))
 }
 
 func (e *Endpoint) String() string {
