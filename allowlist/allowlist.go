@@ -400,6 +400,7 @@ var topics = [][]Form{
 	rootlessCommands,
 	imageCommands,
 	envFileCommands,
+	groupCommands,
 	directoryCommands,
 	floodCommands,
 	routeCommands,

@@ -76,6 +76,7 @@ var composed = map[string][]string{
 	},
 	`p.Place.Type+"-"+command`: {
 		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files",
+		"lxc-docker-groups", "qemu-docker-groups", "host-docker-groups",
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",
 		"qemu-docker-ps", "qemu-docker-inspect", "qemu-podman-ps", "qemu-podman-inspect",
 		"host-docker-ps", "host-docker-inspect", "host-docker-version", "host-podman-ps", "host-podman-inspect",

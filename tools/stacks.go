@@ -3,6 +3,7 @@ package tools
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -37,6 +38,7 @@ type stackList struct {
 	show.Answer
 	Items       []stackRow `json:"items"`
 	NotSearched []string   `json:"not_searched"`
+	Note        string     `json:"note,omitempty"`
 }
 
 type stackRow struct {
@@ -44,6 +46,7 @@ type stackRow struct {
 	estate.Where
 	Node    string `json:"node,omitempty"`
 	Runtime string `json:"runtime,omitempty"`
+	Swarm   bool   `json:"swarm,omitempty"`
 }
 
 // StacksTool lists the stacks for people. Models have overview.
@@ -60,7 +63,8 @@ var StacksTool = Define("stacks", "List Compose stacks, or show one with its con
 		for _, a := range answers {
 			for name, containers := range estate.Projects(a.Containers) {
 				if name != "" && in.names(name) {
-					named = append(named, stackRow{description.StackOf(name, containers), a.Place.Where, a.Place.Node, a.Place.Runtime})
+					isSwarm := slices.ContainsFunc(containers, func(c estate.Container) bool { return c.Swarm })
+					named = append(named, stackRow{description.StackOf(name, containers), a.Place.Where, a.Place.Node, a.Place.Runtime, isSwarm})
 				}
 			}
 		}
@@ -69,8 +73,23 @@ var StacksTool = Define("stacks", "List Compose stacks, or show one with its con
 		out.Items = append(out.Items, show.Only(named, in.hasState)...)
 		out.InShort, out.NotSearched = sumUpStacks(out.Items, named, in.State), unsearchedMachines(estate.Places(answers))
 		out.Items = firstRows(out.Items, in.Limit)
+		out.explainSwarm(estate.Places(answers), len(named) > 0)
 		return out, nil
 	})
+
+// explainSwarm states the limits of Swarm's stacks, and names the machines whose stacks are not known.
+func (l *stackList) explainSwarm(places []estate.ContainerPlace, hasStacks bool) {
+	var listed []string
+	for _, row := range show.Only(l.Items, func(row stackRow) bool { return row.Swarm }) {
+		listed = show.AppendOnce(listed, show.ID(row.Name))
+	}
+	if listed != nil {
+		l.Note = "Deployed with Swarm: " + show.Few(listed) + ". " + estate.SwarmLimits
+	}
+	if unread := show.Only(places, func(p estate.ContainerPlace) bool { return p.SwarmUnread }); len(unread) > 0 {
+		l.InShort = show.Join(" ", show.If(hasStacks, l.InShort), "Swarm runs in "+show.Few(show.Each(unread, runtimePlace))+", but its stacks could not be read.")
+	}
+}
 
 func unsearchedMachines(places []estate.ContainerPlace) []string {
 	lines := []string{}
@@ -80,6 +99,9 @@ func unsearchedMachines(places []estate.ContainerPlace) []string {
 			continue
 		}
 		for _, p := range same {
+			if p.SwarmUnread {
+				lines = append(lines, p.Text()+": Swarm's stacks")
+			}
 			for _, runtime := range p.UnreadRuntimes() {
 				lines = append(lines, p.Text()+": "+runtime.String())
 			}
@@ -107,5 +129,5 @@ func (l *stackList) Tables() []show.Table {
 		func(r stackRow) string { return fmt.Sprintf("%s %d/%d", r.Condition(), r.Running, r.Containers) },
 		func(r stackRow) string { return strings.ReplaceAll(strings.Join(r.Ports, " "), "host network", "host") })
 	t.KeyColumns = []string{"stack", "guest", "state", "ports", "directory"}
-	return []show.Table{t.Noted(show.Beside("Not searched", l.NotSearched...)...)}
+	return []show.Table{t.Noted(show.Beside("Not searched", l.NotSearched...)...).Noted(l.Note)}
 }

@@ -231,6 +231,9 @@ func (s *Session) askRuntime(p *DockerPlace, program string) error {
 	if len(notes) > 0 {
 		p.Err = Errorf(show.Internal, "%s: %s ps: %s (%d in total)", p.Name(), program, notes[0], len(notes))
 	}
+	if program == "docker" {
+		defer s.readGroups(p) // last, because it adds to the note
+	}
 	lines := strings.FieldsFunc(string(r.Stdout), func(c rune) bool { return c == '\n' })
 	if lost := len(lines) - len(containers); lost > 0 {
 		p.part, p.Place.Note = true, "the list is incomplete: "+show.Many(lost, "line")+" could not be parsed"

@@ -28,6 +28,7 @@ var (
 	wholeWithoutRoot = []string{
 		dockerListCommand, "qemu-docker-inspect", "qemu-docker-health", "qemu-docker-logs", "qemu-docker-logs-tail",
 		servicesCommand, tablesCommand, dfCommand, inodesCommand, "qemu-route-rules", "qemu-docker-image-inspect", "qemu-docker-env-files",
+		"qemu-docker-groups",
 	}
 	// partialWithoutRoot lists those that are still of use if the VM has no agent.
 	partialWithoutRoot = []string{surveyCommand, busyBoxSurveyCommand, processesCommand, overviewCommand}

@@ -37,8 +37,11 @@ func (c Container) isJobBeside(services []Container) bool {
 }
 
 // FailedJob reports whether a job that its manager ran unattended, such as a backup, has failed.
-// Whoever starts one with docker compose run sees its result.
+// So has a hook that keeps its service down. Whoever starts a job with docker compose run sees its result.
 func (c Container) FailedJob() bool {
+	if c.isFailedHook() {
+		return true
+	}
 	if !c.OneOff || !c.isManaged() || c.State == parse.StateRunning {
 		return false
 	}

@@ -86,6 +86,9 @@ type ContainerPlace struct {
 	// Idle is set when the daemon is stopped and none of its containers is running, which
 	// is normal with socket activation.
 	Idle bool `json:"-"`
+
+	// SwarmUnread is set if Docker Swarm has tasks here, and their stacks are not known.
+	SwarmUnread bool `json:"-"`
 }
 
 // A ContainerPort is one way into a container. HostPort is absent when it is
@@ -151,6 +154,11 @@ type Container struct {
 	Unproven        time.Duration          `json:"-"` // how long it runs without any check having succeeded
 	Ran             time.Duration          `json:"-"` // from its last start to its end; 0 while it runs
 	Lasted          time.Duration          `json:"-"` // how long it ran each time, if it runs now and is likely to end again
+
+	// Swarm is set for a task of Docker Swarm whose stack is Project.
+	Swarm bool `json:"-"`
+	// Hook is the kind of a Compose hook, such as pre_start, that Service has yet to pass.
+	Hook string `json:"-"`
 }
 
 // Checked reports whether a container has a health check, whether it runs or not.
@@ -252,6 +260,7 @@ func ContainersOf(at ContainerPlace, listed []parse.Container, told map[string]*
 		r := Container{
 			Where: at.Where, ID: c.ID, Name: show.Clean(c.Name), Image: show.Clean(c.Image), State: c.State, Health: c.Health,
 			ExitCode: c.ExitCode, Ports: containerPorts(c.Ports), HostNetwork: slices.Contains(c.On, "host"),
+			Swarm: c.Swarm, Hook: show.Clean(c.Hook),
 		}
 		if id, ok := strings.CutPrefix(c.Image, "sha256:"); ok && len(id) == 64 {
 			r.ImageID = r.Image
@@ -275,6 +284,7 @@ func ContainersOf(at ContainerPlace, listed []parse.Container, told map[string]*
 	markSupervised(rows)
 	followTasks(rows, awake)
 	markJobs(rows)
+	forgetPastHooks(rows)
 	for i := range rows {
 		rows[i].setOwner(at)
 	}
@@ -382,7 +392,7 @@ func (c Container) ServiceText() string {
 		s += fmt.Sprintf(" #%d", *c.Number)
 	}
 	if c.OneOff {
-		s += " (run)"
+		s += " (" + cmp.Or(c.Hook, "run") + ")"
 	}
 	return s
 }

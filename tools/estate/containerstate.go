@@ -34,7 +34,7 @@ func (c Container) stoppedManually(firstStart *time.Time) bool {
 // StartsWithDocker reports whether a running container comes back after a reboot, through its restart
 // policy, Swarm or Home Assistant's Supervisor. With on-failure, it does only if it stops with an error.
 func (c Container) StartsWithDocker() bool {
-	return c.alwaysRestarts() || c.Supervised || swarmTask.MatchString(c.Name)
+	return c.alwaysRestarts() || c.Supervised || c.isTask()
 }
 
 func (c Container) alwaysRestarts() bool {
@@ -54,7 +54,7 @@ func (c Container) Abandoned(now time.Time) bool {
 	if c.State != parse.StateCreated || c.Told == nil || c.Told.Created == nil {
 		return false
 	}
-	return c.Project == "" && !c.alwaysRestarts() && now.Sub(*c.Told.Created) >= longUnused
+	return !c.isInCompose() && !c.alwaysRestarts() && now.Sub(*c.Told.Created) >= longUnused
 }
 
 // exitedOnSignal reports whether the exit code is one that docker stop produces.
@@ -77,7 +77,7 @@ func (c Container) Unwanted() bool {
 		return c.ManuallyStopped || c.LongStopped()
 	}
 	shutDown := c.exitedOnSignal() && !c.OOMKilled && c.StartError == ""
-	experiment := c.Project == "" && !c.serves()
+	experiment := !c.isInCompose() && !c.serves()
 	return c.ManuallyStopped || c.LongStopped() && (shutDown || experiment) || experiment && c.endedAsCommand()
 }
 
@@ -94,7 +94,7 @@ func (c Container) endedAsCommand() bool {
 		return false
 	}
 	endedAtOnce := c.Told.Created != nil && c.Told.Finished.Sub(*c.Told.Created) < time.Minute
-	return generatedName.MatchString(c.Name) && c.Ran < time.Hour || endedAtOnce && !swarmTask.MatchString(c.Name)
+	return generatedName.MatchString(c.Name) && c.Ran < time.Hour || endedAtOnce && !c.isTask()
 }
 
 // NetworkOwner returns the container whose network c shares, or nil if it is not in all.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +58,9 @@ type ComposeStack struct {
 	ConfigFiles    []string       `json:"config_files"`
 	Services       []StackService `json:"services"`
 	OneOff         []Container    `json:"one_off"`
+
+	// Swarm is set if Docker Swarm runs it. Services then has only the current tasks of one machine.
+	Swarm bool `json:"swarm,omitempty"`
 }
 
 type MountUse struct {
@@ -111,6 +115,9 @@ func StackOf(rows []Container, project string) ComposeStack {
 		return at[name]
 	}
 	for _, c := range rows {
+		if r.Swarm = r.Swarm || c.Swarm; c.Swarm && c.Replaced {
+			continue
+		}
 		r.ComposeVersion = cmp.Or(r.ComposeVersion, c.Version)
 		if c.WorkingDir != "" {
 			r.WorkingDirs = show.AppendOnce(r.WorkingDirs, CleanPath(c.WorkingDir))
@@ -142,7 +149,7 @@ func StackOf(rows []Container, project string) ComposeStack {
 		slices.Sort(s.DependsOn)
 		sortContainers(s.Containers)
 		s.count(served)
-		if s.State != StackRunning { // scaling leaves harmless gaps
+		if s.State != StackRunning && !r.Swarm { // scaling leaves harmless gaps, and so do other machines
 			s.MissingNumbers = replicaGaps(s.Containers)
 		}
 		r.Services = append(r.Services, *s)
@@ -153,6 +160,12 @@ func StackOf(rows []Container, project string) ComposeStack {
 	r.State = r.state()
 	return r
 }
+
+// pipe matches the paths that had their content only for the original call.
+var pipe = regexp.MustCompile(`^(-$|/dev/stdin$|/dev/fd/|/proc/)`)
+
+// IsPiped reports whether a path in Compose's labels stands for standard input or another pipe.
+func IsPiped(file string) bool { return pipe.MatchString(file) }
 
 // mergeInOrder adds each new file before those that follow it, because the later file overrides.
 func mergeInOrder(known, files []string) []string {
@@ -274,6 +287,8 @@ func (r *ComposeStack) state() string {
 		}
 	}
 	switch {
+	case r.Swarm && len(r.Services) == 0: // its tasks may go on elsewhere
+		return StackUnknown
 	case len(r.Services)+len(r.OneOff) == 0:
 		return ""
 	case len(r.Services) > 0 && len(seen) == 0:

@@ -1,27 +1,36 @@
 package estate
 
 import (
-	"regexp"
 	"slices"
 	"time"
 
+	"pvelens/tools/internal/decode/groups"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
-// swarmTask is the name of a container of Docker Swarm: SERVICE.SLOT.TASK, or
-// SERVICE.NODE.TASK of a global service.
-var swarmTask = regexp.MustCompile(`^(.+\.(?:[1-9][0-9]*|[0-9a-z]{25}))\.[0-9a-z]{25}$`)
+// SwarmLimits says what the containers of a machine do not tell about a Swarm stack.
+const SwarmLimits = "Swarm is read only from each machine's own containers. Tasks that are missing or on other machines, " +
+	"and the ports of the routing mesh, are not shown. To see them, run docker service ls on a manager."
+
+// isTask is also true of a service of Docker Swarm that belongs to no stack.
+func (c Container) isTask() bool {
+	_, ok := groups.TaskOf(c.Name)
+	return ok
+}
+
+// isInCompose is false for a task, which may have ended here because it goes on at another machine.
+func (c Container) isInCompose() bool { return c.Project != "" && !c.Swarm }
 
 // followTasks tells the last try of each task of Docker Swarm from those before it.
 // Swarm starts no container again but makes a new one, and keeps some that ended: they
 // are history, and those that failed count as restarts of the last. Which one is the
 // last only inspect tells.
 func followTasks(rows []Container, awake *time.Time) {
-	tries := map[string][]*Container{}
+	tries := map[groups.Task][]*Container{}
 	for i, c := range rows {
-		if m := swarmTask.FindStringSubmatch(c.Name); m != nil && c.Told != nil && c.Told.Created != nil {
-			tries[m[1]] = append(tries[m[1]], &rows[i])
+		if task, ok := groups.TaskOf(c.Name); ok && c.Told != nil && c.Told.Created != nil {
+			tries[task] = append(tries[task], &rows[i])
 		}
 	}
 	for _, all := range tries {

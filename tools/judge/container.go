@@ -240,6 +240,9 @@ func (j Judge) containerState(c estate.Container) *Finding {
 			Precondition: "Make sure that no backup tool has paused it.",
 			Commands:     []Command{inGuest("docker", "unpause", "{key}")},
 		}).withNativeRemedy(c)
+	case c.Hook != "" && c.FailedJob():
+		predicate := fmt.Sprintf("exited with code %d as the %s hook of %s, which therefore did not start", *c.ExitCode, show.ID(c.Hook), show.Quote(c.Service))
+		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", "", predicate, measured("exit_code", c.ExitCode, "")...).remedy(hookRemedy(c))
 	case c.StartError != "" && c.Abandoned(j.Now):
 		return j.containerFinding(c, "DOCKER_EXITED_NONZERO", Info, "failed to start and has never run", fact("created", c.CreatedAt)).
 			remedy(Remedy{Advice: "Remove the container if it is not needed."})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/impact"
@@ -55,6 +56,7 @@ func init() {
 		Detection: "None of the service's containers is running, and it is not a completed job. It is informational if the " +
 			"service was stopped manually and no running service depends on it, or if it has no container and may be " +
 			"optional.",
+		Notes: "If a pre_start hook has failed or is still running, its container is named. Swarm's services are not covered.",
 		Remedy: &Remedy{
 			Advice:   "Check the service's log.",
 			Commands: []Command{inGuest("docker", "logs", "--tail", "50", "{key}")},
@@ -146,7 +148,7 @@ func (j Judge) ContainerFindings(answers []estate.RuntimeAnswer, chosen func(est
 		rows := estate.Containers(a)
 		about := func(f *Finding, of ...estate.Container) {
 			if chosen == nil || slices.ContainsFunc(of, chosen) {
-				out = append(out, f.forRuntime(a.Place.Runtime).aboutContainers(of))
+				out = append(out, f.forRuntime(a.Place.Runtime).forSwarm(of).aboutContainers(of))
 			}
 		}
 		for _, c := range rows {
@@ -159,8 +161,9 @@ func (j Judge) ContainerFindings(answers []estate.RuntimeAnswer, chosen func(est
 		projects := estate.Projects(a.Containers)
 		for _, name := range slices.Sorted(maps.Keys(projects)) {
 			own, subject := projects[name], a.Place.Subject(name)
-			if name != "" {
-				j.stack(subject, cmp.Or(a.Place.Runtime, "docker"), estate.StackOf(own, name), own, about)
+			// Swarm itself replaces a task that has ended, perhaps on another machine.
+			if ofCompose := slices.DeleteFunc(slices.Clone(own), isInSwarm); name != "" {
+				j.stack(subject, cmp.Or(a.Place.Runtime, "docker"), estate.StackOf(ofCompose, name), ofCompose, about)
 			}
 			j.summed(subject, own, about)
 			if files.Config != nil { // it alone shows some data to be in no backup; inspect_compose_stack asks for the rest
@@ -224,7 +227,7 @@ func (f *Finding) forRuntime(runtime string) *Finding {
 	remedy := *f.draft.template
 	remedy.Commands = show.Each(remedy.Commands, func(c Command) Command {
 		c.Argv = slices.Clone(c.Argv)
-		if slices.Equal(c.Argv, []string{"docker", "compose", "ls", "--all"}) {
+		if listsComposeProjects(c) {
 			c.Argv = []string{"podman", "ps", "--all"} // podman compose needs a provider and a Compose file
 		}
 		if i := slices.Index(c.Argv, "docker"); i >= 0 {
@@ -342,6 +345,9 @@ func (j Judge) stoppedService(subject, runtime string, s estate.ComposeStack, se
 	dependent := estate.Find(s.Services, func(o estate.StackService) bool {
 		return o.Running > 0 && slices.Contains(o.DependsOn, service.Service)
 	})
+	if hook := hookOf(s, service.Service); hook != nil {
+		return j.serviceBehindHook(subject, name, *hook, evidence)
+	}
 	predicate := "is not running"
 	switch {
 	case service.WaitsFor != "":
@@ -368,6 +374,34 @@ func (j Judge) stoppedService(subject, runtime string, s estate.ComposeStack, se
 	return f
 }
 
+// hookOf returns the container of the hook that keeps a service from starting, or nil.
+func hookOf(s estate.ComposeStack, service string) *estate.Container {
+	return estate.Find(s.OneOff, func(c estate.Container) bool {
+		return c.Service == service && c.Hook != "" && (c.FailedJob() || c.State == parse.StateRunning)
+	})
+}
+
+// serviceBehindHook reports a service that Compose has not started, so that its own log has no reason.
+func (j Judge) serviceBehindHook(subject, name string, hook estate.Container, evidence []Evidence) *Finding {
+	its := "its " + show.ID(hook.Hook) + " hook"
+	severity, predicate := Warning, "is not running, because "+its+" failed in container "+show.Quote(hook.Name)
+	if hook.State == parse.StateRunning {
+		predicate = "is waiting for " + its + " in container " + show.Quote(hook.Name)
+		if parse.Up(hook.Status) < time.Hour {
+			severity = Info
+		}
+	}
+	return j.Find("COMPOSE_SERVICE_MISSING", severity, subject, name+" "+predicate, evidence...).ofService(predicate).
+		remedy(hookRemedy(hook)).mayFollowFrom(containerDownCause(hook))
+}
+
+func hookRemedy(hook estate.Container) Remedy {
+	return Remedy{
+		Advice:   "Check the hook's log. After a repair, start the stack with Compose, because docker start would skip the hook.",
+		Commands: []Command{inGuest("docker", "logs", "--tail", "50", operand(hook.Name))},
+	}
+}
+
 // awaitedBy returns the containers whose failure explains why Compose has created another one, but has not
 // tried to start it.
 func awaitedBy(c estate.Container, s estate.ComposeStack) (awaited []estate.Container) {
@@ -375,6 +409,9 @@ func awaitedBy(c estate.Container, s estate.ComposeStack) (awaited []estate.Cont
 		return nil
 	}
 	for _, d := range c.DependsOn {
+		if hook := hookOf(s, d.Service); hook != nil {
+			awaited = append(awaited, *hook)
+		}
 		service := estate.Find(s.Services, func(o estate.StackService) bool { return o.Service == d.Service })
 		needsSuccess := d.Condition == "service_healthy" || d.Condition == "service_completed_successfully"
 		for _, other := range estate.ValueOr(service, estate.StackService{}).Containers {

@@ -66,6 +66,9 @@ func (r *Stack) Sentence() string {
 	case estate.StackRestarting:
 		state = "not staying up"
 	}
+	if r.Swarm && len(r.Services) == 0 {
+		return fmt.Sprintf("%s has no current task %s.", show.ID(r.Project), place)
+	}
 	return fmt.Sprintf("%s %s is %s%s.", show.ID(r.Project), place, state, show.If(len(off) > 0, ": "+show.Few(off)))
 }
 
@@ -74,6 +77,9 @@ func StackOf(a estate.RuntimeAnswer, project string, files GuestFiles, j Judge) 
 	r := &Stack{
 		Where: p.Where, Type: p.Type, Node: p.Node, Runtime: p.Runtime, Status: p.Status, Reason: p.Reason, Note: p.Note,
 		ComposeStack: estate.StackOf(own, project), Networks: []estate.StackNetwork{}, Mounts: mountsOf(own, files), Backup: files.Backup,
+	}
+	if r.Swarm {
+		r.Note = show.Join(" ", show.If(r.Note != "", show.Sentence(r.Note)), estate.SwarmLimits)
 	}
 	r.networks()
 	for i, s := range r.Services {

@@ -20,7 +20,7 @@ func (r *Stack) Tables() []show.Table {
 			facts = facts.Noted("Problem\t" + cmp.Or(f.Summary, f.Message))
 		}
 	}
-	facts = facts.Noted(r.mountLines()...).Noted(show.Beside("Files", r.ConfigFiles...)...).Noted(r.Note)
+	facts = facts.Noted(r.mountLines()...).Noted(show.Beside("Files", show.Each(r.ConfigFiles, composeFileText)...)...).Noted(r.Note)
 	backup := ""
 	if r.Backup != nil {
 		backup = r.Backup.Text()
@@ -38,6 +38,13 @@ func (r *Stack) Tables() []show.Table {
 		details[i].WideOnly = strings.ToLower(details[i].Title)
 	}
 	return append([]show.Table{r.serviceTable(), facts}, details...)
+}
+
+func composeFileText(file string) string {
+	if estate.IsPiped(file) {
+		return "one that was piped to Compose, so its path is unknown"
+	}
+	return file
 }
 
 func (r *Stack) mountTable() show.Table {
@@ -85,7 +92,9 @@ func (r *Stack) serviceTable() show.Table {
 		}
 		for _, c := range s.Containers {
 			name := s.Service
-			if len(s.Containers) > 1 {
+			if c.Swarm { // whose containers have long, random names
+				name = c.ServiceText()
+			} else if len(s.Containers) > 1 {
 				name = c.Name
 			}
 			state := c.StateText()
@@ -98,7 +107,7 @@ func (r *Stack) serviceTable() show.Table {
 		}
 	}
 	for _, c := range r.OneOff {
-		t = t.Noted(fmt.Sprintf("one-off: %s %s (%s)", c.Service, c.Name, c.StateText()))
+		t = t.Noted(fmt.Sprintf("%s: %s %s (%s)", show.Either(c.Hook == "", "one-off", c.Hook+" hook"), c.Service, c.Name, c.StateText()))
 	}
 	return t
 }

@@ -49,6 +49,10 @@ type Container struct {
 	Compose  *Compose // nil: not part of a project
 	// Inherited holds labels that come only from an image which Compose built. Compose is then nil.
 	Inherited *Compose `json:"-"`
+	// Swarm is set for a task of a Swarm stack, and Hook is the kind of a Compose hook. Both come
+	// from another command, which also sets Compose.
+	Swarm bool   `json:"-"`
+	Hook  string `json:"-"`
 }
 
 // DockerPs reads what docker ps (20.10 to 29) and podman ps (4 and 5) print for the

@@ -132,7 +132,7 @@ func (b *builder) inferNeeds() {
 				case isApplication && s.IsWebServer():
 					b.need(topology.Dependency{Client: client.ID, Server: server.ID, Role: topology.Upstream, Source: topology.Inferred, Detail: "runs beside it"})
 				case isDatabase && !isApplication && !s.IsBackend(services.Port{}):
-					b.need(topology.Dependency{Client: client.ID, Server: server.ID, Role: topology.Database, Source: topology.Inferred, Detail: "same Compose project"})
+					b.need(topology.Dependency{Client: client.ID, Server: server.ID, Role: topology.Database, Source: topology.Inferred, Detail: "same stack"})
 				}
 			}
 		}

@@ -78,7 +78,7 @@ func (w *walk) checkCompanion(next *walk, inProject bool) {
 	w.addBeyond(impact.Dependency, *first, grade <= diagnosis.Optional || !isMissed && !w.isFailing())
 	o := &w.seen[len(w.seen)-1]
 	o.marginal = grade == diagnosis.Marginal
-	o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: locate.Label(s) + show.Either(inProject, ": same Compose project", ": same network")}}
+	o.rows = []diagnosis.Row{{Label: diagnosis.NeedsRow, Text: locate.Label(s) + show.Either(inProject, ": same stack", ": same network")}}
 }
 
 // A restart ends all containers of a machine.

@@ -52,7 +52,9 @@ func (m machine) recordOf(s services.Service) (c routes.Container) {
 		return c
 	}
 	c = m.daemon.Container(s.Container.ID)
-	c.Name, c.Service, c.Project = s.Name, s.Container.Service, s.Container.Project
+	if c.Name = s.Name; !s.Container.Swarm { // Traefik takes these from Compose's labels
+		c.Service, c.Project = s.Container.Service, s.Container.Project
+	}
 	if detail := s.Container.Told; detail != nil && detail.Inherited != nil { // Traefik uses them all the same
 		c.Service, c.Project = detail.Inherited.Service, detail.Inherited.Project
 	}

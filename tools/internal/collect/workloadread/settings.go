@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/decode/groups"
 	"pvelens/tools/internal/model/dockersettings"
 	"pvelens/tools/internal/model/settings"
 	"pvelens/tools/parse"
@@ -28,6 +29,9 @@ func (q Query) ContainerSettings() ([]settings.Section, error) {
 	if len(notes) > 0 {
 		q.miss(q.errorf(show.Internal, "docker ps: %s", notes[0]))
 	}
+	if groups.HasTasks(listed) {
+		q.Session.Tolerate(q.Place.ProblemNode(), q.addSwarmStacks(listed))
+	}
 	projects, runsUnchecked := map[string]string{}, map[string]bool{}
 	for _, c := range listed {
 		runsUnchecked[c.ID] = c.State == parse.StateRunning && c.Health == parse.HealthNone
@@ -44,6 +48,17 @@ func (q Query) ContainerSettings() ([]settings.Section, error) {
 		}
 		return section
 	}), err
+}
+
+func (q Query) addSwarmStacks(listed []parse.Container) error {
+	out, err := q.docker("docker-groups")
+	if err != nil {
+		return err
+	}
+	if err := groups.Apply(listed, out); err != nil {
+		return ask.Unread("docker ps", err)
+	}
+	return nil
 }
 
 // NetworkSettings returns the settings of Docker's networks, also of unused ones.

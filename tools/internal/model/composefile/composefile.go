@@ -82,7 +82,9 @@ type stack struct {
 	members []estate.Container
 }
 
-func (s *stack) has(c estate.Container) bool { return stackKey(c) == stackKey(s.first) }
+func (s *stack) has(c estate.Container) bool {
+	return stackKey(c) == stackKey(s.first) && !(c.Swarm && c.Replaced)
+}
 
 func (s *stack) identity() (settings.Kind, string) {
 	if s.project == "" || s.first.OneOff {
@@ -143,8 +145,11 @@ func (s *stack) document(services [][]estate.Container) (string, error) {
 func (s *stack) heading(isPart bool) string {
 	kind, name := s.identity()
 	original := "its original definition"
-	if files := estate.StackOf(s.members, s.project).ConfigFiles; len(files) > 0 {
+	if files := estate.StackOf(s.members, s.project).ConfigFiles; len(files) > 0 && !slices.ContainsFunc(files, estate.IsPiped) {
 		original = strings.Join(show.IDs(files), ", ")
+	}
+	if s.first.Swarm {
+		kind, original = "the tasks of Swarm stack", original+", and lacks deploy, secrets, configs and the routing mesh's ports"
 	}
 	line := fmt.Sprintf("# Describes %s%s %s in %s. It cannot replace %s.", show.If(isPart, "part of "), kind, show.ID(name), s.Machine, original)
 	return show.CleanError(line) + "\n"

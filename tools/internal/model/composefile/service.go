@@ -55,9 +55,11 @@ func (f *file) service(replicas []estate.Container) *yaml.Node {
 
 func (s service) addNames(replicas []estate.Container) {
 	c := s.container
-	if len(replicas) > 1 {
+	switch {
+	case c.Swarm: // which names its tasks, and may have more of them elsewhere
+	case len(replicas) > 1:
 		s.set("scale", integer(int64(len(replicas))))
-	} else if !s.isGenerated(s.name, c) {
+	case !s.isGenerated(s.name, c):
 		s.set("container_name", text(s.name))
 	}
 	if slices.ContainsFunc(replicas, func(other estate.Container) bool { return other.ImageID != c.ImageID }) {

@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"pvelens/tools/estate"
 )
 
 // An origin is what Compose has recorded of the call that created a container. Commas separate files.
@@ -56,12 +57,9 @@ func (c *Container) envFiles() []string {
 	return files
 }
 
-// pipe matches the paths that had their content only for the original call.
-var pipe = regexp.MustCompile(`^/(dev/stdin$|dev/fd/|proc/)`)
-
 // canCompose reports whether root's Docker runs the container as a service, and its labels name every file.
 func (d *Daemon) canCompose(c *Container) bool {
-	isLost := func(file string) bool { return !path.IsAbs(file) || pipe.MatchString(file) }
+	isLost := func(file string) bool { return !path.IsAbs(file) || estate.IsPiped(file) }
 	isService := c.of.Service != "" && !strings.HasPrefix(c.of.Service, "-") && !c.of.OneOff
 	hasFiles := len(c.of.ConfigFiles) > 0 && path.IsAbs(c.of.WorkingDir) && !slices.ContainsFunc(slices.Concat(c.of.ConfigFiles, c.envFiles()), isLost)
 	return c.of.Runtime == "" && c.of.User == "" && isService && hasFiles && d.managerOf(c.of) == ""

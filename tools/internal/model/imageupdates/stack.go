@@ -73,14 +73,14 @@ func edits(routine []*Container, namesFiles bool) string {
 		if c.NewerTag != "" {
 			changes = append(changes, "change the tag of "+show.ID(c.Name)+" to "+c.NewerTag)
 		}
-		if c.ref.Digest != "" {
+		if c.ref.Digest != "" && !c.of.Swarm { // Swarm pins one at each deployment
 			changes = append(changes, "replace the pinned digest of "+show.ID(c.Name))
 		}
 	}
 	if changes == nil {
 		return ""
 	}
-	if files := routine[0].of.ConfigFiles; namesFiles && len(files) > 0 {
+	if files := routine[0].of.ConfigFiles; namesFiles && len(files) > 0 && !slices.ContainsFunc(files, estate.IsPiped) {
 		envFiles := cmp.Or(strings.Join(show.Quotes(routine[0].envFiles()), ", "), ".env")
 		return "In " + strings.Join(show.Quotes(files), ", ") + " or " + envFiles + ", first " + show.Few(changes) + "."
 	}
@@ -91,12 +91,17 @@ func edits(routine []*Container, namesFiles bool) string {
 func (s Stack) lastStep(routine []*Container) string {
 	c := routine[0].of
 	redeploy, recreate := "redeploy", "Recreate"
-	if slices.ContainsFunc(routine, (*Container).needsPull) {
+	needsPull := slices.ContainsFunc(routine, (*Container).needsPull)
+	if needsPull {
 		redeploy, recreate = "pull and redeploy", "Pull and recreate"
 	}
 	switch {
 	case s.ManagedBy != "":
 		return s.ManagedBy + " manages this stack: " + redeploy + " it there."
+	case c.Swarm && needsPull:
+		return "Run docker stack deploy with the stack's file on a manager."
+	case c.Swarm:
+		return "Run docker service update --force for each service on a manager."
 	case s.Commands != nil:
 		return ""
 	}

@@ -1,0 +1,37 @@
+package judge
+
+import (
+	"slices"
+
+	"pvelens/tools/estate"
+)
+
+func isInSwarm(c estate.Container) bool { return c.Swarm }
+
+// forSwarm adapts a remedy that is written for Compose to the tasks of a Swarm stack. Swarm does not
+// start a container again, and only a manager knows the stack.
+func (f *Finding) forSwarm(of []estate.Container) *Finding {
+	if f == nil || f.draft == nil || f.draft.template == nil || slices.ContainsFunc(of, func(c estate.Container) bool { return !c.Swarm }) {
+		return f
+	}
+	const deploy = "run docker stack deploy on a manager."
+	switch remedy := f.draft.template; {
+	case f.Code == "PORT_ALL_INTERFACES":
+		return f.remedy(Remedy{Advice: "Swarm cannot publish a port on one address. If only other services need it, remove it from the stack's file, then " + deploy})
+	case f.Code == "DOCKER_IMAGE_OLD":
+		return f.remedy(Remedy{Advice: "When convenient, run docker service update --force for the service on a manager. " +
+			"Data outside its volumes is lost. For a database, first check that the image is no new major."})
+	case f.Code == "DOCKER_EXITED_NONZERO" && of[0].StartError != "":
+		return f.remedyTemplate(&Remedy{
+			Advice:   "Read the full error under State.Error, and fix its cause. If Swarm has stopped trying, run docker service update --force for the service on a manager.",
+			Commands: []Command{inGuest("docker", "inspect", "{key}")},
+		})
+	case slices.ContainsFunc(remedy.Commands, listsComposeProjects):
+		return f.remedy(Remedy{Advice: remedy.Advice + " Then " + deploy})
+	}
+	return f
+}
+
+func listsComposeProjects(c Command) bool {
+	return slices.Equal(c.Argv, []string{"docker", "compose", "ls", "--all"})
+}
