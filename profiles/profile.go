@@ -85,6 +85,8 @@ type Error struct {
 	// hold no value, host or path.
 	Line    int
 	Setting string
+
+	program string // the setting of ssh_config that needs allow_local_commands, after its position
 }
 
 func (e *Error) Error() string { return e.Message }

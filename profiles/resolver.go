@@ -2,6 +2,7 @@ package profiles
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -171,8 +172,25 @@ func (r *resolution) ask(d destination) (s settings, err error) {
 
 // localCommand is the refusal of a host whose configuration wants a local program.
 func localCommand(at, what string) error {
-	return configError("If you trust these files, set allow_local_commands = true in the profile. Otherwise, set ssh_config to another file.",
+	e := configError("If you trust these files, set allow_local_commands = true in the profile. Otherwise, set ssh_config to another file.",
 		"%s: %s would start a program on this machine, and the profile does not allow it", at, what)
+	e.program = at + ": " + what
+	return e
+}
+
+// RefusedProgram returns the first setting of ssh_config, with its file and line, for which one of the
+// destinations needs allow_local_commands. It is "" if there is none, or if the profile allows them.
+func (r *Resolver) RefusedProgram(ctx context.Context, p *Profile, destinations []string) string {
+	if p.AllowLocalCommands {
+		return ""
+	}
+	for _, name := range destinations {
+		_, err := r.Resolve(ctx, p, name)
+		if e, ok := errors.AsType[*Error](err); ok && e.program != "" {
+			return e.program
+		}
+	}
+	return ""
 }
 
 func unsupported(at, what string) error {

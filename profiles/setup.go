@@ -80,7 +80,7 @@ func (f *First) hostLists() []*[]string {
 
 // resolve is nil if ssh_config cannot be used; connecting reports the reason later.
 func (s *Setup) resolve(ctx context.Context, name string) *Target {
-	target, _ := s.resolver.Resolve(ctx, &Profile{SSHConfig: s.First.SSHConfig}, name)
+	target, _ := s.resolver.Resolve(ctx, &Profile{SSHConfig: s.First.SSHConfig, AllowLocalCommands: s.First.AllowLocalCommands}, name)
 	return target
 }
 

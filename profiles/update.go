@@ -25,6 +25,9 @@ type Update struct {
 	AllLogs bool
 	// VMs are added, or change the entries that have their keys.
 	VMs []VM
+
+	ReservedAddresses  []string
+	AllowLocalCommands bool
 }
 
 // An assignment is a key with its value in TOML.
@@ -42,7 +45,9 @@ func (u Update) assignments() (all []assignment) {
 	}
 	add(len(u.Nodes) > 0, "nodes", u.Nodes)
 	add(u.IdentityFile != "", "identity_file", u.IdentityFile)
+	add(u.AllowLocalCommands, "allow_local_commands", u.AllowLocalCommands)
 	add(len(u.Networks) > 0, "permitted_networks", u.Networks)
+	add(len(u.ReservedAddresses) > 0, "reserved_addresses", u.ReservedAddresses)
 	add(u.Probe, "probe", u.Probe)
 	add(len(u.ProbeDomains) > 0, "probe_domains", u.ProbeDomains)
 	add(len(u.ProbeExclude) > 0, "probe_exclude", u.ProbeExclude)

@@ -29,6 +29,7 @@ type First struct {
 	Logs, Probe                  bool
 	ProbeDomains                 []string
 	Name                         string // of the profile; empty means homelab
+	AllowLocalCommands           bool
 }
 
 // text is the file, checked as [Load] would.

@@ -36,12 +36,12 @@ type initOptions struct {
 
 func (a *app) initCommand() *cobra.Command {
 	var o initOptions
-	c := &cobra.Command{Use: "init [NODE…]", Short: "Set up your cluster for an assistant or for alerts", GroupID: "start", Args: cobra.ArbitraryArgs,
+	c := &cobra.Command{Use: "init [NODE…]", Short: "Connect to your cluster, and set up alerts or an assistant", GroupID: "start", Args: cobra.ArbitraryArgs,
 		Long: "Connects to a node, finds the other members of its cluster and creates profiles.toml. " +
 			"NODE is an SSH destination: host, user@host or user@host:port. On a node itself, use localhost. " +
 			"Without NODE, it offers the hosts in your ssh_config.\n\n" +
-			"In a terminal, it then asks whether to read VMs over their own SSH, whether it may read logs, which of the sites, domains and devices that it found to watch, " +
-			"where to send alerts, and whether to start the monitor and its page. " +
+			"In a terminal, it then offers to read VMs over their own SSH, shows how many guests, stacks and containers it found, and asks for an unknown DHCP range. " +
+			"It asks whether it may read logs and probe your sites, and last whether you want alerts, a page or an assistant. " +
 			"With --assistant, it asks only about VMs, logs and probes, starts nothing, and prints how to connect an MCP client. " +
 			"With --vm, --probe, --device, --notify, --share, --http or --service, it does what they say, and asks only about a new profile's VMs, logs and probes. " +
 			"Targets in variables such as PVELENS_NTFY are saved too.\n\n" +
@@ -60,6 +60,7 @@ func (a *app) initCommand() *cobra.Command {
 	flags.FuncP("identity-file", "i", "log in with the private key in `FILE`", setProfilePath(&o.first.IdentityFile))
 	flags.FuncP("ssh-config", "F", "read `FILE` instead of the default ssh_config", setProfilePath(&o.first.SSHConfig))
 	flags.StringVar(&o.first.Become, "become", "", "`METHOD` by which a non-root user reads as root: sudo or gate")
+	flags.BoolVar(&o.first.AllowLocalCommands, localCommandsFlag, false, "let ssh_config start programs, as with ProxyCommand or Match exec")
 	flags.BoolVar(&o.offline, "offline", false, "write the profile without connecting")
 	flags.BoolVar(&o.importMCP, "import", false, "import the profiles of proxmox-mcp")
 	o.monitor.addFlags(c)
@@ -86,7 +87,7 @@ func setProfilePath(target *string) func(string) error {
 func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	path := profiles.Path(a.getenv, home(a.getenv))
 	hosts := len(o.first.Nodes) + len(o.first.DockerHosts) + len(o.first.BackupServers)
-	hasSSHOptions := slices.ContainsFunc([]string{"user", "port", "identity-file", "ssh-config", "become"}, c.Flags().Changed)
+	hasSSHOptions := slices.ContainsFunc([]string{"user", "port", "identity-file", "ssh-config", "become", localCommandsFlag}, c.Flags().Changed)
 	monitor, err := a.newMonitorSetup(c, o, path)
 	if err != nil {
 		return err
@@ -102,8 +103,8 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return usage("--import keeps the names of the imported profiles; omit --profile")
 	case o.importMCP, hosts == 0 && !hasSSHOptions && !hasMonitorFlags(c) && !o.monitor.assistant && a.agreesToImport(c.Context(), path):
 		return a.importProfiles(path)
-	case hosts == 0 && pathExists(path) && (monitor != nil || o.first.IdentityFile != ""):
-		return a.continueSetup(c, o.first.IdentityFile, monitor)
+	case hosts == 0 && pathExists(path) && (monitor != nil || o.first.IdentityFile != "" || o.first.AllowLocalCommands):
+		return a.continueSetup(c, o, monitor)
 	case hosts == 0:
 		node, err := a.chooseNode(c, o.first.SSHConfig, path)
 		if err != nil {
@@ -111,9 +112,25 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		}
 		o.first.Nodes = []string{node}
 	}
+	return a.setUpHosts(c, o, monitor, path)
+}
+
+// setUpHosts creates or extends a profile for the given hosts. monitor may be nil.
+func (a *app) setUpHosts(c *cobra.Command, o initOptions, monitor *monitorSetup, path string) error {
 	setup, err := newSetup(c.Context(), o.first, o.port)
 	if err != nil {
 		return err
+	}
+	// What was resolved without the owner's consent is resolved again with it.
+	gainsConsent := func() bool {
+		if o.offline || pathExists(path) || !a.canAsk() || !a.agreesToPrograms(c.Context(), programRefusedBy(c.Context(), setup.First, path)) {
+			return false
+		}
+		o.first.AllowLocalCommands = true
+		return true
+	}
+	if gainsConsent() {
+		return a.setUpHosts(c, o, monitor, path)
 	}
 	if o.offline || len(o.first.Nodes) == 0 {
 		first := setup.Result()
@@ -133,12 +150,18 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	if err != nil {
 		return err
 	}
+	if !discoveredAll(discovery) && gainsConsent() { // only another member may need a program
+		return a.setUpHosts(c, o, monitor, path)
+	}
 	first := setup.Result()
 	if err := first.Write(path); err != nil {
 		return err
 	}
 	if err := a.showDiscovery(discovery, first, path); err != nil {
 		return err
+	}
+	if !discoveredAll(discovery) {
+		a.mentionPrograms(programRefusedBy(c.Context(), first, path))
 	}
 	if monitor != nil {
 		monitor.isNew, monitor.asksAccess = true, a.canAsk()
@@ -154,10 +177,14 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	return err
 }
 
+func discoveredAll(d *tools.Discovery) bool {
+	return !slices.ContainsFunc(d.Nodes, func(n tools.FoundNode) bool { return n.Trouble != "" })
+}
+
 // continueSetup sets up the monitor of an existing profile. monitor may be nil.
-func (a *app) continueSetup(c *cobra.Command, identityFile string, monitor *monitorSetup) error {
+func (a *app) continueSetup(c *cobra.Command, o initOptions, monitor *monitorSetup) error {
 	if slices.ContainsFunc([]string{"user", "port", "ssh-config", "become"}, c.Flags().Changed) {
-		return usage("of an existing profile's SSH options, init can change only --identity-file")
+		return usage("of an existing profile's SSH options, init can change only --identity-file and --%s", localCommandsFlag)
 	}
 	cfg, err := a.config()
 	if err != nil {
@@ -167,7 +194,12 @@ func (a *app) continueSetup(c *cobra.Command, identityFile string, monitor *moni
 	if err != nil {
 		return err
 	}
-	if identityFile != "" {
+	if o.first.AllowLocalCommands || !o.offline && a.canAsk() && a.agreesToPrograms(c.Context(), refusedProgram(c.Context(), p)) {
+		if err := a.allowPrograms(cfg.Path, p); err != nil {
+			return err
+		}
+	}
+	if identityFile := o.first.IdentityFile; identityFile != "" {
 		if _, err := newSetup(c.Context(), profiles.First{IdentityFile: identityFile}, 0); err != nil { // which checks the file
 			return err
 		}
@@ -188,7 +220,7 @@ func pathExists(path string) bool {
 }
 
 func newSetup(ctx context.Context, first profiles.First, port int) (*profiles.Setup, error) {
-	env, err := profiles.HostEnv()
+	env, err := hostEnv()
 	if err != nil {
 		return nil, err
 	}
@@ -269,7 +301,7 @@ func (a *app) findCluster(ctx context.Context, setup *profiles.Setup, path strin
 		return openForSetup(a, p)
 	})
 	if err != nil {
-		return nil, adviseWithoutProfile(err)
+		return nil, adviseOnPrograms(adviseWithoutProfile(err), programRefusedBy(ctx, setup.First, path))
 	}
 	setup.First.Networks = discovery.Networks
 	setup.First.Nodes = nil

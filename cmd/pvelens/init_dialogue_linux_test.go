@@ -24,10 +24,21 @@ const (
 	ctrlD = "\x04"
 )
 
+// The answers that leave the DHCP range unknown, and that go on from the reports to the monitor.
+const (
+	noRange     = ""
+	withMonitor = "y"
+)
+
 // connectTo gives init a simulated cluster, which obeys the profile as it is at each step. The result
 // lists the probes so far.
 func (c *computer) connectTo(sc fixtures.Scenario) (probes func() string) {
 	var opened []*ask.Env
+	replace(c.t, &hostEnv, func() (profiles.Env, error) { // without the developer's ssh_config
+		env, err := profiles.HostEnv()
+		env.Home, env.SystemConfig, env.SSH = c.dir, c.path("etc/ssh/ssh_config"), ""
+		return env, err
+	})
 	replace(c.t, &openForSetup, func(_ *app, p *profiles.Profile) (*ask.Backend, error) {
 		env := asktest.Replay(c.t, sc, fixtures.Options{})
 		opened = append(opened, env)

@@ -25,16 +25,32 @@ func (a *app) extendProfile(ctx context.Context, typed profiles.First, given *pr
 	if p == nil || len(p.Nodes) == 0 || !hasSettings(p, typed) {
 		return refusal
 	}
+	wasAllowed := p.AllowLocalCommands
+	p.AllowLocalCommands = wasAllowed || typed.AllowLocalCommands
 	missing, strangers, err := a.findMembers(ctx, p, given.First.Nodes)
+	refused := ""
+	if unreached := show.Only(missing, func(n tools.FoundNode) bool { return n.Trouble != "" }); err != nil || len(unreached) > 0 {
+		refused = refusedProgram(ctx, p, show.Each(unreached, func(n tools.FoundNode) string { return n.Destination })...)
+	}
+	if a.agreesToPrograms(ctx, refused) {
+		p.AllowLocalCommands, refused = true, ""
+		missing, strangers, err = a.findMembers(ctx, p, given.First.Nodes)
+	}
 	switch {
 	case err != nil:
-		return err
+		return adviseOnPrograms(err, refused)
 	case len(strangers) > 0:
 		return refusal
-	case len(missing) == 0:
+	case p.AllowLocalCommands && !wasAllowed:
+		if err := a.allowPrograms(path, p); err != nil {
+			return err
+		}
+	}
+	if len(missing) == 0 {
 		_, err = fmt.Fprintf(a.out, "Profile %s already has every node of its cluster.\n", p.Name)
-	default:
+	} else {
 		err = a.offerMembers(ctx, p, missing, path)
+		a.mentionPrograms(refused)
 	}
 	if err != nil || monitor == nil || monitor.asks && len(missing) > 0 {
 		return err
@@ -58,7 +74,7 @@ func lowerHost(destination string) string { return strings.ToLower(profiles.Host
 // findMembers connects with the profile's own settings. It returns the members that the profile lacks,
 // and the given destinations that name no member, which it does not contact.
 func (a *app) findMembers(ctx context.Context, p *profiles.Profile, given []string) (missing []tools.FoundNode, strangers []string, err error) {
-	setup, err := newSetup(ctx, profiles.First{Nodes: p.Nodes, User: p.SSHUser, SSHConfig: p.SSHConfig, Become: p.Become}, 0)
+	setup, err := newSetup(ctx, profiles.First{Nodes: p.Nodes, User: p.SSHUser, SSHConfig: p.SSHConfig, Become: p.Become, AllowLocalCommands: p.AllowLocalCommands}, 0)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -113,6 +113,8 @@ type app struct {
 	runsNothing bool
 	// keepsWatching is set once watch has accepted its arguments. It then uses what it can of a profile with a mistake.
 	keepsWatching bool
+	// askedAboutPrograms is set once init has asked whether ssh_config may start them.
+	askedAboutPrograms bool
 
 	mu        sync.Mutex
 	close     []func()
