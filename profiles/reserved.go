@@ -30,34 +30,61 @@ var (
 
 // reservedAddresses checks a key whose value TOML decodes as a string or a list.
 func (c *checker) reservedAddresses(value any, permitted []netip.Prefix) (ranges []AddressRange) {
-	const key, most = "reserved_addresses", 1024
+	const key = "reserved_addresses"
 	list, isList := value.([]any)
 	if !isList && value != nil {
 		list = append(list, value)
 	}
 	for i, element := range list {
 		text, _ := element.(string)
-		text = strings.ReplaceAll(strings.Join(strings.Fields(strings.ToLower(text)), " "), " / ", "/")
-		entries := rangeEntry.FindAllString(rangeMark.ReplaceAllString(text, "-"), most+1)
+		entries := rangeEntries(text)
 		if entries == nil {
 			c.fail(key, "entry %d is not an address or a range in quotes", i+1)
 		}
-		if len(ranges)+len(entries) > most {
-			c.fail(key, "more than %d entries", most)
+		if len(ranges)+len(entries) > mostRanges {
+			c.fail(key, "more than %d entries", mostRanges)
 			return nil
 		}
 		for _, entry := range entries {
-			r, err := parseRange(entry)
-			if err == nil && permitted != nil && !slices.ContainsFunc(permitted, r.overlaps) {
-				err = errors.New("is outside permitted_networks")
-			}
+			r, err := permittedRange(entry, permitted)
 			if err != nil {
-				c.fail(key, "%s %v", quoteName(entry), err)
+				c.fail(key, "%v", err)
 			}
 			ranges = append(ranges, r)
 		}
 	}
 	return ranges
+}
+
+const mostRanges = 1024
+
+// rangeEntries splits a text into at most one entry more than mostRanges.
+func rangeEntries(text string) []string {
+	text = strings.ReplaceAll(strings.Join(strings.Fields(strings.ToLower(text)), " "), " / ", "/")
+	return rangeEntry.FindAllString(rangeMark.ReplaceAllString(text, "-"), mostRanges+1)
+}
+
+func permittedRange(entry string, permitted []netip.Prefix) (AddressRange, error) {
+	r, err := parseRange(entry)
+	if err == nil && permitted != nil && !slices.ContainsFunc(permitted, r.overlaps) {
+		err = errors.New("is outside permitted_networks")
+	}
+	if err != nil {
+		return r, fmt.Errorf("%s %w", quoteName(entry), err)
+	}
+	return r, nil
+}
+
+// ParseAddressRanges reads text as a profile with those permitted_networks reads reserved_addresses.
+func ParseAddressRanges(text string, permitted []netip.Prefix) (ranges []AddressRange, err error) {
+	for _, entry := range rangeEntries(text) {
+		r, err := permittedRange(entry, permitted)
+		if err != nil {
+			return nil, err
+		}
+		ranges = append(ranges, r)
+	}
+	return ranges, nil
 }
 
 func (r AddressRange) overlaps(network netip.Prefix) bool {

@@ -83,7 +83,7 @@ func (m *monitorSetup) setUpAlerts(ctx context.Context) error {
 	} else {
 		err = m.addGivenTargets(ctx, append(m.given, show.Each(unsaved, func(t notify.Target) newTarget { return newTarget{Target: t} })...))
 	}
-	if p := m.current; err == nil && (m.asks && p.AlertErrors || m.share != "") && p.Share == shareNames && p.Logs.Any() {
+	if p := m.current; err == nil && (m.asks && (p.AlertErrors || m.hasNewTarget) || m.share != "") && p.Share == shareNames && p.Logs.Any() {
 		m.tell(show.Either(p.AlertErrors, "Alerts quote the program's error line, because alert_errors is on.",
 			"To have alerts quote the program's error line, set alert_errors = true in the profile.") +
 			" Such a line can hold a secret that pvelens fails to hide, which the service that delivers it could then read.")
@@ -106,9 +106,7 @@ func (m *monitorSetup) addGivenTargets(ctx context.Context, targets []newTarget)
 const targetChoices = "For push messages to your phone, type ntfy, which uses ntfy.sh and needs no account. " +
 	"Or paste a URL for Telegram, Discord, Slack, Gotify or mail. For a server of your own, type ntfy=URL or webhook=URL. Type ? for examples."
 
-const assistantChoice = "If you want an AI assistant and no alerts, type assistant."
-
-// askForTargets goes on until a new target receives alerts, or the owner enters nothing or chooses an assistant.
+// askForTargets goes on until a new target receives alerts, or the owner enters nothing.
 func (m *monitorSetup) askForTargets(ctx context.Context, saved, inEnvironment []notify.Target) error {
 	for _, t := range inEnvironment {
 		m.introduce("A service does not see $" + notify.Variable(t.Kind) + ".")
@@ -123,7 +121,7 @@ func (m *monitorSetup) askForTargets(ctx context.Context, saved, inEnvironment [
 	if m.hasNewTarget {
 		return nil
 	}
-	introduction, question := []string{targetChoices, assistantChoice}, "Where should alerts go? (Enter to skip)"
+	introduction, question := []string{targetChoices}, "Where should alerts go? (Enter to skip)"
 	if alerted := show.Only(saved, receivesAlerts); len(alerted) > 0 {
 		introduction = []string{"Alerts go to " + strings.Join(show.Each(alerted, notify.Target.Name), ", ") + ". You can add another target" +
 			show.If(!slices.ContainsFunc(saved, isHeartbeat), ", or a heartbeat URL that tells you when this computer is down") + ". Type ? for examples."}
@@ -134,10 +132,6 @@ func (m *monitorSetup) askForTargets(ctx context.Context, saved, inEnvironment [
 		answer, err := m.readAnswer(ctx, question)
 		if answer == "" || replyNo.matches(answer) {
 			return err
-		}
-		if replyAssistant.matches(answer) {
-			m.assistant = true
-			return nil
 		}
 		if answer == "?" || replyYes.matches(answer) {
 			m.tell("Type ntfy, or paste a URL like one of these:", notify.Examples()...)

@@ -20,7 +20,7 @@ func pastedEntry(t *testing.T, screen string) clientEntry {
 }
 
 func TestInitForAnAssistantNeedsNoRefusalAndStartsNothing(t *testing.T) {
-	for flag, answers := range map[string][]string{" --assistant": {"y", "y"}, "": {"y", "y", "assistant"}} {
+	for flag, answers := range map[string][]string{" --assistant": {"y", "y"}, "": {noRange, "y", "y", "assistant"}} {
 		c := newComputerWithoutProfile(t)
 		c.connectTo(usualHomelab(t))
 		screen := c.converse(firstInit+flag, answers...)

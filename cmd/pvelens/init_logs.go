@@ -18,8 +18,8 @@ const (
 	replyTunnels reply = "tunnels"
 )
 
-func explainLogs(forAssistant bool) string {
-	if forAssistant {
+func explainLogs(withoutAlerts bool) string {
+	if withoutAlerts {
 		return aboutLogs
 	}
 	return aboutLogs + " " + aboutAlertErrors
@@ -41,7 +41,7 @@ func (m *monitorSetup) setUpLogs(ctx context.Context) error {
 	if !m.asksAccess {
 		return nil
 	}
-	tunnels, about := m.found.TunnelLogs, explainLogs(m.assistant)
+	tunnels, about := m.found.TunnelLogs, explainLogs(m.assistant || m.asks) // which speaks of alerts only if they are wanted
 	aboutTunnels := "A tunnel made in Cloudflare's dashboard lists its sites only in its log. To find them, pvelens needs the logs of " +
 		strings.Join(slices.Sorted(maps.Values(tunnels)), ", ") + "."
 	isFirst := !m.current.Probe && !m.current.Logs.Any()

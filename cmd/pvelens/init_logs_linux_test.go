@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -51,7 +52,7 @@ func TestInitAllowsTheLogsOfATunnelInTheSameQuestion(t *testing.T) {
 	} {
 		c := newComputer(t, watchedProfile+tt.settings, false)
 		c.connectTo(scenarios.Cluster(t, tt.scenario))
-		assertContainsAll(t, c.converse("init", append(tt.answers, ctrlD)...), "Watch all of these?")
+		assertContainsAll(t, c.converse("init", slices.Concat([]string{noRange}, tt.answers, []string{ctrlD})...), "Probe all of these?")
 		if logs := c.app(nil).selectedProfile().Logs; fmt.Sprint(logs.All, logs.Only) != tt.want {
 			t.Errorf("%+v: got %+v", tt, logs)
 		}

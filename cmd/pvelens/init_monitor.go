@@ -42,7 +42,8 @@ func hasMonitorFlags(c *cobra.Command) bool {
 	return slices.ContainsFunc([]string{"vm", "probe", "device", "notify", "share", "http", "service"}, c.Flags().Changed)
 }
 
-// A monitorSetup is the part of init that leads from a profile to a running monitor or a connected assistant.
+// A monitorSetup is the part of init that leads from a profile to the reports, and on to a running monitor
+// or a connected assistant.
 type monitorSetup struct {
 	*app
 	monitorOptions
@@ -58,6 +59,8 @@ type monitorSetup struct {
 	asksAccess bool
 	// asksVMs is set if it offers to read VMs over SSH even without asksAccess.
 	asksVMs bool
+	// wantsOnlyReports is set once the owner has declined a monitor and an assistant.
+	wantsOnlyReports bool
 	// isNew is set if this run has created the profile.
 	isNew   bool
 	offline bool
@@ -111,6 +114,9 @@ func (m *monitorSetup) run(ctx context.Context) error {
 	if err == nil && m.assistant {
 		return m.showClients(ctx)
 	}
+	if err == nil && m.wantsOnlyReports {
+		return m.showCompletion()
+	}
 	if err == nil && m.outcome.headline != "" {
 		return m.showSummary()
 	}
@@ -122,7 +128,9 @@ func (m *monitorSetup) run(ctx context.Context) error {
 
 func (m *monitorSetup) takeSteps(ctx context.Context) error {
 	for _, step := range []func(context.Context) error{
-		m.setUpVMs, m.findNetworks, m.findWatchable, m.setUpLogs, m.setUpProbing, m.addGivenDevices, m.scanOnce, m.setUpAlerts, m.setUpService,
+		m.setUpVMs, m.setUpReports,
+		m.findNetworks, m.findWatchable, m.setUpLogs, m.setUpProbing, m.addGivenDevices,
+		m.offerMore, m.scanOnce, m.setUpAlerts, m.setUpService,
 	} {
 		err := step(ctx)
 		switch isUnanswered := errors.Is(err, errUnanswered); {
@@ -130,6 +138,8 @@ func (m *monitorSetup) takeSteps(ctx context.Context) error {
 			return ask.Errorf(show.Cancelled, "the setup is not finished, but your choices so far are saved").WithHint("to continue, run: %s", m.again(""))
 		case err != nil && !isUnanswered: // flags take effect without any answer
 			return err
+		case m.wantsOnlyReports:
+			return nil
 		}
 	}
 	return nil

@@ -109,7 +109,7 @@ func TestInitLetsTheOwnerCorrectATarget(t *testing.T) {
 	inbox := c.inbox()
 	inbox.failing.Store(true)
 	c.connectTo(usualHomelab(t))
-	screen := c.converse("init", "n", "n", // logs and probing
+	screen := c.converse("init", noRange, "n", "n", withMonitor, // after logs and probing
 		"nonsense", inbox.url+"/flaky", "webhook", "webhook="+inbox.url+"/lost", "n", inbox.url+"/hook", "wehbook", "webhook", "ye s", "y",
 		"y") // the service and its page
 	assertContainsAll(t, screen, "Not saved: invalid URL", "403 Forbidden", "Sent to webhook", "The monitor is running", "Probing is off", "Page:      https://")
@@ -128,12 +128,12 @@ func TestInitKeepsEarlierChoices(t *testing.T) {
 	c.run("token", "prometheus", "metrics")
 	settings := c.get("http.toml")
 	c.connectTo(usualHomelab(t))
-	assertContainsAll(t, c.converse("init", "", "webhook="+c.inbox().url, "", "y"), "without names", "Page:      http://127.0.0.1:8765")
+	assertContainsAll(t, c.converse("init", noRange, "", "webhook="+c.inbox().url, "", "y"), "without names", "Page:      http://127.0.0.1:8765")
 	if c.get("profiles.toml") != profile || !strings.HasPrefix(c.get("http.toml"), settings) {
 		t.Errorf("the settings are now:\n%s%s", c.get("profiles.toml"), c.get("http.toml"))
 	}
 	os.Remove(c.path("bin/calls"))
-	assertContainsAll(t, c.converse("init", "", "", "n"), "init --service --http 127.0.0.1:8765")
+	assertContainsAll(t, c.converse("init", noRange, "", "", "n"), "init --service --http 127.0.0.1:8765")
 	c.wantCalls()
 }
 

@@ -106,9 +106,11 @@ func (m *monitorSetup) showOffer(o *offer) {
 	s := m.narrowPage()
 	if m.assistant {
 		s.say(0, "With probes, pvelens can tell an assistant whether a site answers.")
+	} else if m.asks && !m.current.Probe {
+		s.say(0, "With probes, pvelens can tell whether a site answers, and alert you if not.")
 	}
 	if m.current.Probe {
-		s.say(0, "Your sites are watched already. pvelens can watch these too.")
+		s.say(0, "Your sites are probed already. pvelens can probe these too.")
 	} else if len(m.found.Sites) == 0 {
 		s.say(0, "No site was found yet.")
 	}
@@ -122,12 +124,8 @@ func (m *monitorSetup) showOffer(o *offer) {
 
 // acceptsOffer takes only a typed yes for one. Enter is a no only if sites are watched already.
 func (m *monitorSetup) acceptsOffer(ctx context.Context, o *offer) (bool, error) {
-	verb := "Watch"
-	if m.assistant {
-		verb = "Probe"
-	}
-	aboutAll := verb + " all of these?"
-	question := show.Either(len(o.items) > 0, aboutAll, verb+" sites once they appear?")
+	const aboutAll = "Probe all of these?"
+	question := show.Either(len(o.items) > 0, aboutAll, "Probe sites once they appear?")
 	replies := " [y/" + show.Either(m.current.Probe, "N", "n") + show.If(len(o.items) > 0, "/numbers") + "]"
 	for {
 		typed, err := m.readAnswer(ctx, question+replies)
@@ -137,14 +135,14 @@ func (m *monitorSetup) acceptsOffer(ctx context.Context, o *offer) (bool, error)
 		case replyYes.matches(typed):
 			return true, nil
 		case typed == "" || len(o.items) == 0:
-			fmt.Fprintf(m.err, "Please type y to allow the probes, or n to %s no site.\n", strings.ToLower(verb))
+			fmt.Fprintln(m.err, "Please type y to allow the probes, or n to probe no site.")
 		case o.toggle(typed):
 			question = aboutAll
 			if leftOut := show.Only(o.items, func(item offerItem) bool { return item.isLeftOut }); len(leftOut) > 0 {
 				s := m.narrowPage()
 				s.offerItems(leftOut)
 				fmt.Fprint(m.err, "These are left out. To take one back, type its number again.\n"+s.String())
-				question = verb + " all the others?"
+				question = "Probe all the others?"
 			}
 		default:
 			fmt.Fprintf(m.err, "Please type y or n, or the numbers to leave out, from 1 to %d.\n", len(o.items))

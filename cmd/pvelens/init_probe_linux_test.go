@@ -28,12 +28,12 @@ func newComputerWithoutProfile(t *testing.T) *computer {
 	return c
 }
 
-func TestInitTakesFiveAnswersAndEndsWithOneScreen(t *testing.T) {
+func TestInitSetsUpTheMonitorAndEndsWithOneScreen(t *testing.T) {
 	c := newComputerWithoutProfile(t)
 	sc := usualHomelab(t)
 	sc.Probes = "* notes.example.org 500\n* buy.example.org 500\n* start.example.org 500\n" + sc.Probes
 	c.connectTo(sc)
-	screen := c.converse(firstInit, "y", "y", "webhook="+c.inbox().url, "y", "y")
+	screen := c.converse(firstInit, noRange, "y", "y", withMonitor, "webhook="+c.inbox().url, "y", "y")
 	c.wantAccess(fullAccess)
 	const unit = "pvelens-monitor-homelab.service"
 	assertContainsAll(t, c.get("profiles.toml"), "\nlogs = true", "\nshare = \"names\"", "# alert_errors")
@@ -51,7 +51,7 @@ func TestInitTakesFiveAnswersAndEndsWithOneScreen(t *testing.T) {
 	}
 	c.write("profiles.toml", c.get("profiles.toml")+"reminders = false # mine\n")
 	before := files()
-	if c.converse(firstInit, "", "", ""); files() != before {
+	if c.converse(firstInit, noRange, "", "", ""); files() != before {
 		t.Errorf("Enter has changed the files to:\n%s", files())
 	}
 }
@@ -62,8 +62,8 @@ func TestInitProbesOnlyAfterAYesInATerminal(t *testing.T) {
 	if code, out := c.pipe("y\ny\n", strings.Fields(firstInit+" --share codes")...); code != exitOK {
 		t.Fatal(out)
 	}
-	assertContainsAll(t, c.converse("init", "", "", "", "yes please", "0", "2 999", "1", "", ctrlD), "n to watch no site", "from 1 to ")
-	assertContainsAll(t, c.converse("init", "", "n", "", "", "n"), "no site is watched", "Alerts go only to", "was not started")
+	assertContainsAll(t, c.converse("init", noRange, "", "", "", "yes please", "0", "2 999", "1", "", ctrlD), "n to probe no site", "from 1 to ")
+	assertContainsAll(t, c.converse("init", noRange, "", "n", withMonitor, "", "", "a"), "no site is watched", "Alerts go only to")
 	if c.wantAccess(noAccess); probes() != "" || pathExists(c.path("http.toml")) {
 		t.Errorf("there is a page, or a probe:\n%s", probes())
 	}
@@ -72,19 +72,19 @@ func TestInitProbesOnlyAfterAYesInATerminal(t *testing.T) {
 func TestInitLeavesOutWhatItsOwnerNames(t *testing.T) {
 	c := newComputer(t, watchedProfile+"logs = true\nprobe_exclude = ['buy.example.org'] # mine\n", true)
 	probes := c.connectTo(usualHomelab(t))
-	list := c.converse("init", ctrlD)
+	list := c.converse("init", noRange, ctrlD)
 	numbers := func(labels ...string) string {
 		return strings.Join(show.Each(labels, func(label string) string {
 			return regexp.MustCompile(`(\d+)  ` + label).FindStringSubmatch(list)[1]
 		}), ", ")
 	}
-	c.converse("init", numbers("notes", "start", "example.org", "nas-2", "a random"), numbers("start"), "y", "", "a")
+	c.converse("init", noRange, numbers("notes", "start", "example.org", "nas-2", "a random"), numbers("start"), "y", withMonitor, "", "a")
 	const chosen = "true [buy.example.org notes.example.org] [] [router -> dns://10.20.0.1]"
 	c.wantAccess(chosen)
 	if strings.Contains(list, "buy.example.org") || regexp.MustCompile(`notes|:5001`).MatchString(probes()) || !strings.Contains(probes(), "start.example.org") {
 		t.Errorf("the list is:\n%s\nThe probes are:\n%s", list, probes())
 	}
-	c.converse("init", "", "", "")
+	c.converse("init", noRange, "", "", "")
 	c.wantAccess(chosen)
 	assertContainsAll(t, c.get(c.unitDir+monitorUnit), "watch --follow")
 }
@@ -107,14 +107,14 @@ func TestInitContinuesAfterAnInterruption(t *testing.T) {
 	c.connectTo(usualHomelab(t))
 	target := "webhook=" + c.inbox().url
 	assertContainsAll(t, c.converse(firstInit, ctrlC), "to continue, run: pvelens init")
-	c.converse(firstInit, "y", ctrlC)
+	c.converse(firstInit, noRange, "y", ctrlC)
 	c.wantAccess(noAccess)
-	if c.converse("init", "y", target, ctrlD); c.get("notify") != "" {
+	if c.converse("init", noRange, "y", withMonitor, target, ctrlD); c.get("notify") != "" {
 		t.Error("a target was saved without a yes")
 	}
-	c.converse("init", "", target, "c", ctrlC)
+	c.converse("init", noRange, "", withMonitor, target, "c", ctrlC)
 	c.wantCalls()
-	assertContainsAll(t, c.converse("init", "", "", "y"), "The monitor is running", "Sent to webhook, without names")
+	assertContainsAll(t, c.converse("init", noRange, "", "", "y"), "The monitor is running", "Sent to webhook, without names")
 	c.wantAccess(fullAccess)
 }
 
@@ -122,7 +122,7 @@ func TestInitWithoutSitesOrSystemd(t *testing.T) {
 	c := newComputer(t, watchedProfile, true)
 	systemdRuntime = c.path("missing")
 	c.connectTo(scenarios.Cluster(t, "three-idle-nodes"))
-	assertContainsAll(t, c.converse("init", "", "y", "", "y"), "No site was found yet", "none found yet", "no systemd", "serve --http :8765", "Token:")
+	assertContainsAll(t, c.converse("init", noRange, "", "y", withMonitor, "", "y"), "No site was found yet", "none found yet", "no systemd", "serve --http :8765", "Token:")
 	c.wantCalls()
 }
 
@@ -133,7 +133,7 @@ func TestInitWarnsOfWhatItListsAlthoughItFails(t *testing.T) {
 	c.connectTo(sc)
 	assertContainsAll(t, c.run("init", "--device", "TCP://10.20.0.5:2049"), "cannot be reached", "probe_resolve")
 	c.wantAccess("true [] [] [dns://10.20.0.2 tcp://10.20.0.5:2049]")
-	assertContainsAll(t, c.converse("init", "y", ctrlD), "resolves no outside names")
+	assertContainsAll(t, c.converse("init", noRange, "y", ctrlD), "resolves no outside names")
 }
 
 func TestInitOffersNoMoreThanItShows(t *testing.T) {

@@ -32,6 +32,10 @@ func (m *monitorSetup) setUpService(ctx context.Context) error {
 		if starts, servesPage, err = m.askForService(ctx, s, hasSystemd); err != nil {
 			return err
 		}
+		hasMonitor, err := m.hasMonitor()
+		if m.wantsOnlyReports = !starts && !servesPage && !hasMonitor; err != nil || m.wantsOnlyReports {
+			return err
+		}
 	}
 	if servesPage {
 		if m.outcome.access, err = m.setUpPage(s); err != nil {

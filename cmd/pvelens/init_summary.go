@@ -20,6 +20,7 @@ const summaryRows = 23
 
 // A setupOutcome is what the steps of init leave for its last screen.
 type setupOutcome struct {
+	reports *tools.Reportable // nil if the machines could not be read
 	// headline says whether the monitor runs, and commands follow it.
 	headline   string
 	commands   []string
@@ -75,7 +76,7 @@ func (m *monitorSetup) showSummary() error {
 	}
 	s.lines("Note:", show.Yellow, o.warnings)
 	if o.status != nil {
-		s.attention(o.status, "pvelens status"+show.If(m.profile != "", " --profile "+m.current.Name))
+		s.attention(o.status, m.command("status"))
 	}
 	return m.printLastScreen(s)
 }

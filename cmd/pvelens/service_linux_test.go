@@ -194,7 +194,7 @@ func TestLingeringWithoutPolkit(t *testing.T) {
 func TestInitSaysFirstThatTheMonitorWouldStopAtLogout(t *testing.T) {
 	c := newComputer(t, watchedProfile, false)
 	c.connectTo(usualHomelab(t))
-	before, after, _ := strings.Cut(c.converse("init", "n", "n", "", "a"), "Start the monitor and its page?")
+	before, after, _ := strings.Cut(c.converse("init", noRange, "n", "n", withMonitor, "", "a"), "Start the monitor and its page?")
 	if !strings.Contains(before, "log out") || strings.Contains(after, "log out") {
 		t.Errorf("lingering was off, and init could turn it on:\n%s%s", before, after)
 	}

@@ -1,0 +1,147 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/netip"
+	"slices"
+
+	"pvelens/profiles"
+	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+)
+
+// setUpReports settles what the reports need, and shows what they find. It goes on after a failure to
+// read, so that alerts can be set up while a node is down.
+func (m *monitorSetup) setUpReports(ctx context.Context) error {
+	if !m.asks {
+		return nil
+	}
+	fmt.Fprintln(m.err, "Looking for your stacks and containers…")
+	backend, err := openForSetup(m.app, m.current)
+	if err != nil {
+		return err
+	}
+	found, err := tools.DiscoverReportable(ctx, backend)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case err != nil:
+		m.introduce("They could not be read: " + show.Sentence(show.Clean(ask.AsError(err).Message)))
+		return nil
+	}
+	m.outcome.reports = &found
+	s := m.narrowPage()
+	m.describeReports(s)
+	if _, err := io.WriteString(m.out, "\n"+s.String()); err != nil || !found.WithoutDHCPRange.IsValid() {
+		return err
+	}
+	return m.askForDHCPRange(ctx, found.WithoutDHCPRange)
+}
+
+// command returns a command line for the profile.
+func (m *monitorSetup) command(name string) string {
+	return "pvelens " + name + show.If(m.profile != "", " --profile "+m.current.Name)
+}
+
+// describeReports counts what was found, and names the commands that list it.
+func (m *monitorSetup) describeReports(s *page) {
+	found := m.outcome.reports
+	guests := show.Join(", ", show.Many(found.Guests, "guest"), show.If(found.Templates > 0, show.Many(found.Templates, "template")))
+	counts := fmt.Sprintf("Found %s, %s and %s.", guests, show.Many(found.Stacks, "stack"), show.Many(found.Containers, "container"))
+	s.say(0, s.Paint(show.Bold, counts)+" To list them:")
+	indent := len(m.command("containers")) + 5
+	for _, report := range []struct{ name, about string }{
+		{"guests", "VMs and LXC containers, with their addresses"},
+		{"stacks", "Compose stacks, with their state and ports"},
+		{"containers", "Docker and Podman containers, with their health"},
+		{"ip", "An unused IP address"},
+	} {
+		s.Hang(&s.Builder, show.Cyan, "  "+m.command(report.name), indent, report.about)
+	}
+	const label = "Not searched:"
+	for i, machines := range s.firstFew(found.NotSearched) {
+		s.Hang(&s.Builder, show.Yellow, show.If(i == 0, label), len(label)+1, machines)
+	}
+}
+
+// askForDHCPRange asks until the profile accepts the range, or the owner enters none.
+func (m *monitorSetup) askForDHCPRange(ctx context.Context, network netip.Prefix) error {
+	example := "as FIRST-LAST"
+	if network.Bits() <= 24 {
+		first := network.Addr().As4()
+		first[3] = 100
+		example = "such as " + netip.AddrFrom4(first).String() + "-199"
+	}
+	m.introduce("`pvelens ip` must avoid the addresses that DHCP assigns in " + network.String() + ", and cannot read your router. " +
+		"Type the range from its settings, " + example + ".")
+	for {
+		typed, err := m.readAnswer(ctx, "DHCP range? (Enter to skip)")
+		if typed == "" || replyNo.matches(typed) {
+			return err
+		}
+		ranges, err := profiles.ParseAddressRanges(typed, m.current.PermittedNetworks)
+		isRange := func(r profiles.AddressRange) bool { return r.First != r.Last && network.Contains(r.First) }
+		if err == nil && !slices.ContainsFunc(ranges, isRange) {
+			err = fmt.Errorf("expected a first and a last address in %s", network)
+		}
+		if err != nil {
+			m.tell("Not saved: " + show.CleanError(err.Error()) + ".")
+			continue
+		}
+		if err := m.update(profiles.Update{ReservedAddresses: extended(show.Texts(m.current.ReservedAddresses), show.Texts(ranges))}); err != nil {
+			return err
+		}
+		m.tell("Saved as reserved_addresses: " + show.Few(show.Texts(ranges)) + ".")
+		return nil
+	}
+}
+
+// offerMore asks once whether the owner wants more than the reports, unless a monitor is set up already.
+func (m *monitorSetup) offerMore(ctx context.Context) error {
+	if !m.asks {
+		return nil
+	}
+	if hasMonitor, err := m.hasMonitor(); err != nil || hasMonitor {
+		return err
+	}
+	m.introduce("The reports need nothing more. pvelens can also keep watch, or serve an AI assistant.",
+		"  y  Set up a monitor, with alerts and a page for your phone.",
+		"  a  Connect an AI assistant.",
+		"  n  Finish here.")
+	answer, err := m.choose(ctx, "Set up alerts or a page?", replyNo, replyAssistant)
+	m.assistant, m.wantsOnlyReports = answer == replyAssistant, answer == replyNo
+	return err
+}
+
+// hasMonitor reports whether the owner has chosen a target or a service.
+func (m *monitorSetup) hasMonitor() (bool, error) {
+	saved, err := m.savedTargets()
+	if err != nil {
+		return false, err
+	}
+	s, err := m.service()
+	if err != nil {
+		return false, err
+	}
+	return len(saved) > 0 || s.installed != "" || len(s.earlier) > 0, nil
+}
+
+// showCompletion prints the last screen of a setup without a monitor or an assistant.
+func (m *monitorSetup) showCompletion() error {
+	s := m.narrowPage()
+	if m.outcome.reports == nil {
+		s.say(0, s.Paint(show.Bold, "The profile is saved, but your machines could not be read.")+" To see why, run:")
+		s.commandsToCopy([]string{m.command("doctor")})
+	} else {
+		s.say(0, s.Paint(show.Bold, "The setup is complete."))
+		m.describeReports(s)
+	}
+	s.WriteString("\n")
+	s.lines("Note:", show.Yellow, m.outcome.warnings)
+	s.say(0, "To see what needs attention, run: "+s.Paint(show.Cyan, m.command("status")))
+	s.say(0, "To add alerts, a page or an assistant later, run: "+s.Paint(show.Cyan, m.again("")))
+	return m.printLastScreen(s)
+}

@@ -1,0 +1,61 @@
+package tools
+
+import (
+	"context"
+	"net/netip"
+
+	"pvelens/tools/addressbook"
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/show"
+)
+
+// Reportable is what the reports on guests, stacks and addresses would find.
+type Reportable struct {
+	Guests, Templates, Stacks, Containers int
+	// NotSearched names the running machines that may have further containers, with the reason.
+	NotSearched []string
+	// WithoutDHCPRange is the main IPv4 network if its DHCP range is unknown, and otherwise invalid.
+	WithoutDHCPRange netip.Prefix
+}
+
+// DiscoverReportable reads the profile's machines once. It probes and pings nothing.
+func DiscoverReportable(ctx context.Context, backend *ask.Backend) (Reportable, error) {
+	s, err := openForInit(ctx, backend)
+	if err != nil {
+		return Reportable{}, err
+	}
+	defer s.Close()
+	book, err := addressbook.Read(s, "")
+	if err != nil {
+		return Reportable{}, err
+	}
+	places, inv, err := s.DockerPlaces("", "")
+	if err != nil {
+		return Reportable{}, err
+	}
+	var found Reportable
+	for _, c := range inv.Clusters {
+		for _, p := range inv.Places(c) {
+			found.Guests += estate.BoolInt(!p.Template)
+			found.Templates += estate.BoolInt(p.Template)
+		}
+	}
+	if networks := s.Profile.PermittedNetworks; len(networks) > 0 {
+		book.Observe() // a guest may serve DHCP
+		main := book.MainNetwork(networks)
+		if advice, _ := book.RangeAdvice(main.Addr()); advice != "" && main.Addr().Is4() {
+			found.WithoutDHCPRange = main
+		}
+	}
+	answers := ask.Answers(s.AskDocker(places))
+	for _, a := range answers {
+		found.Containers += len(a.Containers)
+		for name := range estate.Projects(a.Containers) {
+			found.Stacks += estate.BoolInt(name != "")
+		}
+	}
+	isOn := func(p estate.ContainerPlace) bool { return p.Status != estate.PlaceGuestStopped }
+	found.NotSearched = unsearchedMachines(show.Only(estate.Places(answers), isOn))
+	return found, nil
+}
