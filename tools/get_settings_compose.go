@@ -122,7 +122,7 @@ func containersNamed(all []estate.Container, name string) func(estate.Container)
 	case slices.ContainsFunc(all, byName):
 		return byName
 	}
-	return func(c estate.Container) bool { return is(c.Service) && !c.OneOff && !c.Replaced }
+	return func(c estate.Container) bool { return is(c.Service) && !c.OneOff }
 }
 
 func unknownStack(places []*ask.DockerPlace, name string) error {

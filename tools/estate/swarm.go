@@ -30,6 +30,7 @@ func followTasks(rows []Container, awake *time.Time) {
 	tries := map[groups.Task][]*Container{}
 	for i, c := range rows {
 		if task, ok := groups.TaskOf(c.Name); ok && c.Told != nil && c.Told.Created != nil {
+			rows[i].RestartPolicy = "" // a container's is always "no", and its service's is not read
 			tries[task] = append(tries[task], &rows[i])
 		}
 	}

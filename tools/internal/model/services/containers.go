@@ -32,6 +32,10 @@ func (b *builder) addContainers() {
 			if service.State != Stopped && service.State != Failed {
 				service.StartedAt, _ = time.Parse(time.RFC3339, c.StartedAt)
 			}
+			if c.Hook != "" { // the name of a service means its own containers
+				c.Service = ""
+				service.Container = &c
+			}
 			if kind == Docker && c.UID != "" {
 				service.Container = b.confined(c)
 				if b.services[owner{kind, c.ID}] != nil { // a user's daemon can claim any ID
