@@ -84,6 +84,7 @@ var mayImport = map[string][]string{
 var mayImportInternal = map[string]string{
 	"decode/busybox":     "",
 	"decode/supervisor":  "",
+	"decode/groups":      "parse",
 	"decode/logscope":    "",
 	"decode/logtext":     "show redact containerfiles",
 	"decode/cloudflared": "procfs routes",
@@ -145,7 +146,7 @@ var mayImportInternal = map[string]string{
 	"collect/sitelog":      "history show timeline statefile",
 	"collect/statefile":    "../profiles",
 	"collect/sites":        "baseline cloudflared tunnels ask estate parse show procfs routes services",
-	"collect/workloadread": "../allowlist ask estate parse show locate procfs services treesearch workload workloads dockersettings settings composefile routes",
+	"collect/workloadread": "../allowlist ask estate parse show groups locate procfs services treesearch workload workloads dockersettings settings composefile routes",
 	"collect/treesearch":   "ask estate parse show busybox",
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
 	"collect/vmssh":        "../profiles ../transport ask parse show",
@@ -180,9 +181,9 @@ var mayImportInternal = map[string]string{
 
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
-	"tools/ask":       "containerfiles containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places runtimes",
+	"tools/ask":       "containerfiles groups containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places runtimes",
 	"tools":           "description topology overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
-	"tools/estate":    "supervisor runtimes",
+	"tools/estate":    "groups supervisor runtimes",
 	"tools/parse":     "runtimes",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
@@ -220,7 +221,7 @@ var pure = []string{
 	"pvelens/tools/desktop", "pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
 	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
 	"pvelens/tools/internal/decode/reply", "pvelens/tools/internal/model/servicelist", "pvelens/tools/internal/model/services",
-	"pvelens/tools/internal/decode/busybox", "pvelens/tools/internal/decode/supervisor",
+	"pvelens/tools/internal/decode/busybox", "pvelens/tools/internal/decode/supervisor", "pvelens/tools/internal/decode/groups",
 	"pvelens/tools/internal/decode/workload", "pvelens/tools/internal/model/workloads",
 	"pvelens/tools/internal/decode/logtext", "pvelens/tools/internal/decode/redact", "pvelens/tools/internal/decode/pbsgroups",
 	"pvelens/tools/internal/decode/probe", "pvelens/tools/internal/decode/routes", "pvelens/tools/internal/model/uptime", "pvelens/tools/internal/model/sitealert",
