@@ -64,7 +64,9 @@ func TestRealSwarm(t *testing.T) {
 	l.onEachRoute(t, func(t *testing.T, l local) {
 		env := asktest.Replay(t, realHost(secretless{t, l}), fixtures.Options{})
 		s := harness.MustCall[*judge.Stack](t, env, "inspect_compose_stack", `{}`)
-		got := show.Each(s.Services, func(s estate.StackService) string { return fmt.Sprintf("%s %d/%d", s.Service, s.Running, s.ExpectedMin) })
+		got := show.Each(s.Services, func(s estate.StackService) string {
+			return fmt.Sprintf("%s %d/%d", s.Service, s.Running, s.ExpectedMin)
+		})
 		if s.Project != "my_shop" || !s.Swarm || !s.Complete || s.State != estate.StackRunning || fmt.Sprint(got) != "[agent 1/1 web_ui 2/2]" {
 			t.Errorf("%s is %s: %q, %+v", s.Project, s.State, got, s.Problems)
 		}
