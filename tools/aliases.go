@@ -2,6 +2,7 @@ package tools
 
 import (
 	"encoding/json"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -96,9 +97,20 @@ func (args arguments) resolveAliases(ps []Param) error {
 		if err != nil {
 			return err
 		}
+		if !a.qualifies && slices.ContainsFunc(ps, func(p Param) bool { return p.Name == a.target && p.anyKind }) {
+			merged = onlyGuest(merged)
+		}
 		args.setText(a.target, merged)
 	}
 	return nil
+}
+
+// onlyGuest puts guest/ before a bare name or VMID.
+func onlyGuest(name string) string {
+	if ref, _ := userinput.Guest(name); ask.Digits(name) || ref.VMID == 0 && ref.Name == name {
+		return "guest/" + name
+	}
+	return name
 }
 
 // merge combines the value of an alias with the current value of its target, in a spelling
@@ -110,7 +122,8 @@ func (a alias) merge(current, value string) (string, error) {
 	case !a.qualifies:
 		return value, nil
 	case current == "" && a.target == "subject":
-		return "node/" + value, nil
+		cluster, node := path.Split(value)
+		return strings.TrimSuffix(cluster, "node/") + "node/" + node, nil
 	case current == "":
 		return "", ask.Errorf(show.InvalidArgument, "%s needs guest or vmid", a.name)
 	case a.name == "node":

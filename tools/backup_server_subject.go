@@ -50,8 +50,10 @@ func resolveDatastore(s *ask.Session, name string, notFound error) (resolvedSubj
 	case 1:
 		return backupServerSubject(servers[0]), nil
 	}
-	return resolvedSubject{}, ask.Errorf(show.Ambiguous, "%d backup servers have a datastore or job named %s", len(servers), show.ID(name)).
-		WithHint("give one of them: %s", fewHosts(servers))
+	return resolvedSubject{}, ask.Ambiguous(name, show.Each(servers, func(e *ask.Entry) show.Choice {
+		host := estate.HostName(e.Dest)
+		return show.Choice{Kind: userinput.KindBackupServer, Argument: hostPrefix + host, Label: show.ID(name) + " on backup server " + show.ID(host)}
+	})...)
 }
 
 func fewHosts(entries []*ask.Entry) string {

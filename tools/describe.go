@@ -31,11 +31,14 @@ type nameIn struct {
 var ShowTool = Define("show", "Describe a guest, stack, container, node, storage or site",
 	"Describes one thing on one screen. A guest has its state, uptime, problems, address, size, usage, disks, start at boot, "+
 		"stacks, ports, sites and backup, and the commands for its whole config and a shell. "+
-		"If several things have one name, the guest is meant; stack/NAME, container/NAME and storage/NAME select the others.",
+		"If several things have one name, the guest is meant; KIND/NAME, such as stack/immich, selects another kind.",
 	func(s *ask.Session, in nameIn) (*described, error) {
 		inv, match, err := findDescribable(s, in.Name)
 		if err != nil {
 			return nil, err
+		}
+		if match.IsGuess() {
+			return nil, locate.Inexact(string(in.Name), match.Target)
 		}
 		result := checkNamed(s, inv, match)
 		hosts := result.Hosts
@@ -46,8 +49,7 @@ var ShowTool = Define("show", "Describe a guest, stack, container, node, storage
 		model := overview.BuildDetailed(s, result, scannedHosts(s, &scan.Result{Inv: inv, Hosts: hosts}))
 		out := &described{Items: show.Each(itemsNamed(model, match), func(id topology.ID) description.Description { return description.Of(model, id) })}
 		if len(out.Items) == 0 {
-			return nil, ask.Errorf(show.NotFound, "nothing could be read about %s %s", match.Kind, show.ID(match.Name)).
-				WithHint("try %s", suggestion(s, "why", match.Name))
+			return nil, notListed(s, match)
 		}
 		if d := &out.Items[0]; d.Kind == description.Container {
 			d.ImageVersion = imageVersions(s.Isolated(), inv, match.Machine)[d.Name]
@@ -56,6 +58,17 @@ var ShowTool = Define("show", "Describe a guest, stack, container, node, storage
 		out.addCommands(s, match)
 		return out, nil
 	})
+
+// notListed is the error for something that is known, such as from an earlier scan, but was not found now.
+func notListed(s *ask.Session, match locate.Match) error {
+	what := string(match.Kind) + " " + show.ID(match.Name)
+	m := match.Machine
+	if m == nil || len(match.Services) == 0 || match.Kind == userinput.KindSite {
+		return ask.Errorf(show.NotFound, "nothing could be read about %s", what).WithHint("try %s", suggestion(s, "why", match.Name))
+	}
+	return ask.Errorf(show.NotFound, "%s was not found%s%s", what, m.AsPlace(), show.If(m.State == services.Stopped, ", which is stopped")).
+		WithHint("try %s", suggestion(s, "why", match.Selector()))
+}
 
 func imageVersions(s *ask.Session, inv *ask.Inventory, m *locate.Machine) map[string]string {
 	for _, p := range s.AllDockerPlaces(inv) {
@@ -66,11 +79,14 @@ func imageVersions(s *ask.Session, inv *ask.Inventory, m *locate.Machine) map[st
 	return nil
 }
 
-// findDescribable is findNamed for the commands that have no answer for a backup server.
+// findDescribable is findNamed for the commands that have no answer for a backup server, or for a part of a name.
 func findDescribable(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
 	inv, match, err := findNamed(s, name)
 	if match.Kind == userinput.KindBackupServer {
 		err = ask.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", suggestion(s, "pbs", match.Name))
+	}
+	if match.Resembles {
+		err = locate.Inexact(string(name), match.Target)
 	}
 	return inv, match, err
 }
@@ -154,25 +170,25 @@ func withOutlines(s *ask.Session, inv *ask.Inventory, read []services.Host, matc
 	return hosts
 }
 
-// itemsNamed returns several items for a storage on several nodes, or a site with several paths. For
-// something that its machine no longer lists, it returns the machine.
+// itemsNamed returns several items for a storage on several nodes, a site with several paths, or a family of services.
 func itemsNamed(model description.Model, match locate.Match) []topology.ID {
 	graph := model.Graph()
 	var machine topology.ID
 	if match.Machine != nil {
 		machine = topology.ID(match.Machine.Subject)
 	}
-	found := show.Only(graph.Subtree("")[1:], func(id topology.ID) bool {
+	if slices.Contains([]userinput.Kind{userinput.KindGuest, userinput.KindNode, userinput.KindHost}, match.Kind) {
+		return []topology.ID{machine}
+	}
+	return show.Only(graph.Subtree("")[1:], func(id topology.ID) bool {
 		d := model.Details[id]
 		name := d.Name
 		if end := strings.IndexAny(name, ":/"); d.Kind == topology.Site && end > 0 {
 			name = name[:end]
 		}
 		isAnywhere := d.Kind == topology.Site || d.Storage != nil && d.Storage.Shared
-		return string(d.Kind) == string(match.Kind) && name == match.Name && (isAnywhere || slices.Contains(graph.Subtree(machine), id))
+		isMember := match.Family != "" && d.Kind != topology.Stack && slices.ContainsFunc(match.Services, func(s services.Service) bool { return s.Name == name })
+		isNamed := string(d.Kind) == string(match.Kind) && name == match.Name
+		return (isNamed || isMember) && (isAnywhere || slices.Contains(graph.Subtree(machine), id))
 	})
-	if found == nil && machine != "" {
-		return []topology.ID{machine}
-	}
-	return found
 }

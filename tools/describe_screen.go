@@ -39,9 +39,6 @@ func (r *described) addLimits(s *ask.Session, result *scan.Result, match locate.
 			r.Limits = append(r.Limits, "sites of other machines' proxies, which a scan finds")
 		}
 	}
-	if len(match.Services) > 0 && string(r.Items[0].Subject) == match.Machine.Subject {
-		r.Limits = append(r.Limits, show.ID(match.Name)+" itself, so its machine is shown")
-	}
 	for _, skipped := range result.Record.Skipped() {
 		if skipped.Cause != show.CauseDeepOnly {
 			r.Limits = append(r.Limits, skipped.Why+": "+show.Many(len(skipped.Checks), "check"))

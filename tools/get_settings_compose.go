@@ -81,8 +81,13 @@ func composePlaces(search stackSearch, subject ask.Text) (places []*ask.DockerPl
 	}
 	// A guest without containers may share its name with a stack elsewhere.
 	places = askRuntimes(s, places)
-	if all := containersIn(places); machines != nil && !slices.ContainsFunc(all, containersNamed(all, name)) {
-		return machines, "", nil
+	if all := containersIn(places); !slices.ContainsFunc(all, containersNamed(all, name)) {
+		if machines != nil {
+			return machines, "", nil
+		}
+		if e := sharedGuestName(inv, subject); e != nil {
+			return nil, "", e
+		}
 	}
 	return places, name, nil
 }
@@ -90,7 +95,25 @@ func composePlaces(search stackSearch, subject ask.Text) (places []*ask.DockerPl
 // placesBeforeSlash splits MACHINE/NAME, or the selector stack/MACHINE/NAME. named is nil for any other text.
 func placesBeforeSlash(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, text string) (named []*ask.DockerPlace, name string) {
 	machine, name := path.Split(text)
-	return placesNamed(s, inv, all, ask.Text(strings.TrimPrefix(strings.TrimSuffix(machine, "/"), "stack/"))), name
+	subject := ask.Text(strings.TrimPrefix(strings.TrimSuffix(machine, "/"), "stack/"))
+	named = placesNamed(s, inv, all, subject)
+	if e := sharedGuestName(inv, subject); named == nil && e != nil {
+		for _, guest := range e.Choices.Items {
+			named = append(named, placesNamed(s, inv, all, ask.Text(guest.Argument))...)
+		}
+	}
+	return named, name
+}
+
+// sharedGuestName returns the error for a name that several guests have, or nil. inv may be nil.
+func sharedGuestName(inv *ask.Inventory, name ask.Text) *ask.Error {
+	if inv == nil {
+		return nil
+	}
+	if _, err := inv.Find(name); err != nil && ask.AsError(err).Choices != nil {
+		return ask.AsError(err)
+	}
+	return nil
 }
 
 // askRuntimes finds out why a machine has no running runtime only if it is the only one.

@@ -42,6 +42,9 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 		if name != "" {
 			valid := show.Each(listing.Sections, func(section settings.Section) string { return show.Clean(section.ID) })
 			listing.Sections = dockerSectionsNamed(listing.Sections, name)
+			if e := sharedGuestName(inv, subject); listing.Sections == nil && e != nil {
+				return listing, e
+			}
 			if listing.Sections == nil && s.IsComplete() {
 				return listing, locate.UnknownName("machine, or entry of a running Docker daemon,", name, valid)
 			}

@@ -113,6 +113,7 @@ type Param struct {
 	index    []int
 	label    string   // the name in error messages, if it differs
 	unlisted []string // deprecated enum values
+	anyKind  bool     // a guest's name must be marked as that, or it could mean a service
 }
 
 // Flag is the argument's name on the command line.
@@ -148,7 +149,7 @@ func params(t reflect.Type) []Param {
 		tag := f.Tag.Get
 		p := Param{
 			Name: name, Type: argumentType(f.Type), Help: tag("help"), Min: number(tag("min")), Max: number(tag("max")), Default: tag("default"),
-			Required: tag("required") == "true", Pos: tag("pos") == "true", index: f.Index,
+			Required: tag("required") == "true", Pos: tag("pos") == "true", anyKind: tag("anyKind") == "true", index: f.Index,
 		}
 		if e := tag("enum"); e != "" {
 			p.Enum = strings.Split(e, ",")

@@ -14,6 +14,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 type inspectComposeStackIn struct {
@@ -31,12 +32,13 @@ var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose sta
 		if err != nil {
 			return nil, err
 		}
-		name, isNamed := in.Project, in.Guest != "" || in.Host != ""
+		isFiltered := in.Guest != "" || in.Host != ""
+		name, isNamed := in.Project, isFiltered
 		if named, rest := placesBeforeSlash(search.cluster, inv, places, name); named != nil && !isNamed {
 			places, name, isNamed = named, rest, true
 		}
 		places = askBesideBackups(search.runtimes, inv, places)
-		p, project, err := chooseStack(places, name, isNamed)
+		p, project, err := chooseStack(places, name, isNamed, isFiltered)
 		if err != nil {
 			search.reportAll()
 			return nil, err
@@ -70,7 +72,8 @@ func askBesideBackups(s *ask.Session, inv *ask.Inventory, places []*ask.DockerPl
 
 // chooseStack finds the one place and project that are meant. Of a place that was
 // named and could not be asked the answer says why; others are only named.
-func chooseStack(places []*ask.DockerPlace, project string, named bool) (*ask.DockerPlace, string, error) {
+// isFiltered is set if another argument than the project has named the place.
+func chooseStack(places []*ask.DockerPlace, project string, named, isFiltered bool) (*ask.DockerPlace, string, error) {
 	if named && places[0].Place.Status != estate.PlaceOK && len(places) == 1 {
 		return places[0], project, nil
 	}
@@ -107,9 +110,18 @@ func chooseStack(places []*ask.DockerPlace, project string, named bool) (*ask.Do
 	case len(hits) == 1:
 		return hits[0].at, hits[0].project, nil
 	case len(hits) > 1:
-		what := show.Either(project == "", "several stacks", "project "+project+" exists in several guests or hosts")
-		return nil, "", ask.Errorf(show.Ambiguous, "%s: %s", what, names(hits)).WithHint("name the project with its guest or host, as in %s",
-			show.Join("/", hits[0].at.Place.Cluster, cmp.Or(hits[0].at.Vmid(), hits[0].at.Place.Host), show.ID(hits[0].project)))
+		e := ask.Ambiguous(project, show.Each(hits, func(x stack) show.Choice {
+			machine := show.Join("/", x.at.Place.Cluster, cmp.Or(x.at.Vmid(), x.at.Place.Host))
+			return show.Choice{
+				Kind:     userinput.KindStack,
+				Argument: show.Join("/", show.If(!isFiltered, machine), x.project),
+				Label:    "stack " + show.ID(x.project) + show.Either(x.at.Guest == nil, " on ", " in ") + x.at.Place.Text(),
+			}
+		})...)
+		if project == "" {
+			e.Message = "several stacks: " + names(hits)
+		}
+		return nil, "", e
 	}
 	isDenied := func(p *ask.DockerPlace) bool { return p.Place.Status == estate.PlaceNoRights && p.Err != nil }
 	if denied := slices.IndexFunc(places, isDenied); denied >= 0 && all == nil {

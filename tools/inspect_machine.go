@@ -156,8 +156,7 @@ func machineNamed(inv *ask.Inventory, name ask.Text, otherNames ...string) (insp
 	site, nodeErr := inv.Node(string(name))
 	switch {
 	case guestErr == nil && nodeErr == nil:
-		return inspect.Target{}, ask.Errorf(show.Ambiguous, "%s names a guest and a node", show.Quote(string(name))).
-			WithHint("use %s or node/%s", guest.Subject(), site.Node)
+		return inspect.Target{}, ask.Ambiguous(string(name), guest.Choice(), inv.NodeChoice(*site))
 	case guestErr == nil:
 		return inspect.Target{Site: ask.Site{Cluster: guest.In, Node: guest.Node}, Guest: guest}, nil
 	case nodeErr == nil:

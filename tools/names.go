@@ -16,6 +16,8 @@ type Referent struct {
 	Kind userinput.Kind
 	// Argument names it to a tool, and Label to a person.
 	Argument, Label string
+	// IsGuess is set if the name only resembles it.
+	IsGuess bool
 }
 
 // Resolve returns what a name stands for, followed by its guest or host and its node, if it has them.
@@ -34,16 +36,17 @@ func Resolve(ctx context.Context, env *ask.Env, profile, name string) ([]Referen
 	switch m := match.Machine; {
 	case m == nil:
 	case m.Docker != nil:
-		chain = []Referent{{userinput.KindHost, m.Docker.Dest, m.Who}}
+		chain = []Referent{{Kind: userinput.KindHost, Argument: m.Docker.Dest, Label: m.Who}}
 	case m.Guest != nil:
-		chain = []Referent{{userinput.KindGuest, locate.Target{Machine: m}.Selector(), m.Who}}
+		chain = []Referent{{Kind: userinput.KindGuest, Argument: locate.Target{Machine: m}.Selector(), Label: m.Who}}
 		fallthrough
 	default:
-		chain = append(chain, Referent{userinput.KindNode, show.Join("/", m.Cluster, m.Site.Node), show.ID(m.Site.Node)})
+		chain = append(chain, Referent{Kind: userinput.KindNode, Argument: show.Join("/", m.Cluster, m.Site.Node), Label: show.ID(m.Site.Node)})
 	}
 	if len(chain) == 0 || chain[0].Kind != match.Kind {
-		chain = append([]Referent{{match.Kind, match.Name, show.ID(match.Name)}}, chain...)
+		chain = append([]Referent{{Kind: match.Kind, Argument: match.Name, Label: show.ID(match.Name)}}, chain...)
 	}
+	chain[0].IsGuess = match.IsGuess()
 	return show.Each(chain, show.Cleaned), nil
 }
 

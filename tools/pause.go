@@ -118,8 +118,9 @@ func PausesFor(f *ask.Fleet, name string) ([]history.Pause, error) {
 	case len(machines) == 1:
 		return machines, nil
 	case len(machines) > 1:
-		places := show.Each(machines, func(p history.Pause) string { return p.Place })
-		return nil, ask.Errorf(show.Ambiguous, "%s matches several machines", show.Quote(name)).WithHint("use one of %s", strings.Join(places, ", "))
+		return nil, ask.Ambiguous(name, show.Each(machines, func(p history.Pause) show.Choice {
+			return show.Choice{Kind: userinput.Kind(estate.ThingOf(p.Place).Kind), Argument: p.Place, Label: p.Label}
+		})...)
 	case len(shortened) > 0:
 		return shortened, nil
 	case len(names)+len(machineNames) == 0:

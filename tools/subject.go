@@ -42,7 +42,7 @@ const (
 
 func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubject, error) {
 	s.Whole = true
-	if listed, ok := sites.FindListed(s, text); ok {
+	if listed, ok := sites.FindListed(s, strings.TrimPrefix(text, "site/")); ok {
 		text = listed.Upstreams[0].String()
 	}
 	device := deviceNamed(s, text)
@@ -99,10 +99,14 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 	if ask.AsError(err).Code != show.NotFound {
 		return source.resolveSiteName(text, unlistedErr)
 	}
+	id, storageErr := inv.StorageID(text)
+	if storageErr != nil && source.Directory.HasKind(text) {
+		return resolvedSubject{}, err
+	}
 	if r, found := source.findRemote(text); found {
 		return resolvedSubject{remote: &r, source: source}, nil
 	}
-	if id, storageErr := inv.StorageID(text); storageErr == nil {
+	if storageErr == nil {
 		return resolvedSubject{}, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).
 			WithHint("give its node, or use %s", suggestion(s, "disks"))
 	}
@@ -140,7 +144,7 @@ func (w *traceSource) resolveConfigured(text string, use subjectUse) (subject re
 	case use == forLogs:
 		return subject, false, nil
 	case len(matches) > 1:
-		return subject, true, ambiguousSubject(text, show.Each(matches, func(m configured) string { return m.subject }))
+		return subject, true, ask.Ambiguous(text, show.Each(matches, configured.choice)...)
 	}
 	return resolvedSubject{diagnose: func() *DiagnosisReport { return w.diagnoseConfigured(first) }}, true, nil
 }
@@ -160,11 +164,6 @@ func (w *traceSource) storagesNamed(c *ask.Cluster, spellings ...string) []confi
 		}
 	}
 	return nil
-}
-
-func ambiguousSubject(text string, selectors []string) error {
-	return ask.Errorf(show.Ambiguous, "%s has %d matches: %s", show.ID(text), len(selectors), show.Few(selectors)).
-		WithHint("use one of them, such as %s", selectors[0])
 }
 
 // resolveSiteName handles the name under which a site with only an address is shown. Otherwise it returns err.

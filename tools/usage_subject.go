@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 // A usageSubject is a guest, a node, or a storage with an optional node or cluster. The zero
@@ -28,27 +29,27 @@ func resolveUsageSubject(inv *ask.Inventory, arg string) (usageSubject, error) {
 		return usageSubject{}, nil
 	}
 	var found []usageSubject
-	var spellings []string
+	var choices []show.Choice
 	guest, guestErr := inv.Find(ask.Text(arg))
 	if guestErr == nil {
 		found = append(found, usageSubject{guest: guest})
-		spellings = append(spellings, guest.Subject())
+		choices = append(choices, guest.Choice())
 	}
 	site, nodeErr := inv.Node(arg)
 	if nodeErr == nil {
 		found = append(found, usageSubject{site: *site})
-		spellings = append(spellings, "node/"+site.Node)
+		choices = append(choices, inv.NodeChoice(*site))
 	}
 	storage, storageErr := resolveUsageStorage(inv, arg)
 	if storageErr == nil {
 		found = append(found, storage)
-		spellings = append(spellings, "storage/"+storage.storage)
+		choices = append(choices, show.Choice{Kind: userinput.KindStorage, Argument: "storage/" + storage.storage, Label: "storage " + show.ID(storage.storage)})
 	}
 	if len(found) == 1 {
 		return found[0], nil
 	}
 	if len(found) > 1 {
-		return usageSubject{}, ask.Errorf(show.Ambiguous, "%s names more than one thing", show.Quote(arg)).WithHint("use %s", strings.Join(spellings, " or "))
+		return usageSubject{}, ask.Ambiguous(arg, choices...)
 	}
 	for _, err := range []error{storageErr, nodeErr, guestErr} {
 		if ask.AsError(err).Code != show.NotFound {

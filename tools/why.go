@@ -20,7 +20,7 @@ import (
 
 type whyIn struct {
 	Common
-	Subject ask.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300"`
+	Subject ask.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300" anyKind:"true"`
 }
 
 // A diagnosis waits for probes and runs the deep checks before it reads any log.
@@ -54,6 +54,8 @@ func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case subject.target.Resembles:
+		return nil, locate.Inexact(text, subject.target)
 	case subject.diagnose != nil:
 		return subject.diagnose(), nil
 	case subject.backupServer != nil:

@@ -33,6 +33,11 @@ type configured struct {
 	state func(*scan.Cluster) (rows []conclusion.Row, isKnown bool)
 }
 
+func (c configured) choice() show.Choice {
+	cluster := estate.ThingOf(c.subject).Cluster
+	return show.Choice{Argument: c.subject, Label: c.who + show.If(cluster != "", " in "+show.ID(cluster))}
+}
+
 func (w *traceSource) diagnoseConfigured(c configured) *DiagnosisReport {
 	s := w.Session
 	view := s.Isolated()

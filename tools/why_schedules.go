@@ -72,9 +72,10 @@ func (w *traceSource) resolveSchedule(text string, notFound error) (resolvedSubj
 	case len(found) == 1:
 		return resolvedSubject{diagnose: func() *DiagnosisReport { return found[0].diagnose(w.Session, unsearched) }}, nil
 	case len(found) > 1:
-		return resolvedSubject{}, ambiguousSubject(text, show.Each(found, func(j scheduledJob) string {
-			return j.selector(j.Name + show.If(j.Kind == workloads.Timer, ".timer"))
-		}))
+		return resolvedSubject{}, ask.Ambiguous(text, show.Each(found, func(j scheduledJob) show.Choice {
+			name := j.Name + show.If(j.Kind == workloads.Timer, ".timer")
+			return show.Choice{Argument: j.selector(name), Label: show.ID(name) + j.machine.AsPlace()}
+		})...)
 	case notFound != nil:
 		return resolvedSubject{}, notFound
 	}

@@ -2,7 +2,6 @@ package ask
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -120,11 +119,12 @@ func (inv *Inventory) findByOwnName(arg Text) (*Place, error) {
 		ref.Node = site.Node
 	}
 	guests := slices.Concat(show.Each(clusters, inv.Places)...)
-	matches := show.Only(guests, func(p *Place) bool { return ref.Name != "" && strings.EqualFold(p.Name, ref.Name) })
-	if len(matches) == 0 {
-		if matches, err = withVMID(guests, ref); err != nil {
-			return nil, err
-		}
+	matches, err := withName(guests, ref)
+	if len(matches) == 0 && err == nil {
+		matches, err = withVMID(guests, ref)
+	}
+	if err != nil {
+		return nil, err
 	}
 	if len(matches) == 0 {
 		return nil, guestNotFound(ref, clusters, guests)
@@ -135,9 +135,7 @@ func (inv *Inventory) findByOwnName(arg Text) (*Place, error) {
 		}
 	}
 	if len(matches) > 1 {
-		list := show.Each(matches, func(p *Place) string { return fmt.Sprintf("%s/%d on %s (%s)", p.In.Name, p.VMID, p.Node, p.Name) })
-		return nil, Errorf(show.Ambiguous, "%s matches %d guests: %s", arg, len(matches), strings.Join(list, ", ")).
-			WithHint("use VMID or CLUSTER/VMID")
+		return nil, Ambiguous(string(arg), show.Each(matches, (*Place).Choice)...)
 	}
 	return matches[0], nil
 }
@@ -150,6 +148,19 @@ func (inv *Inventory) clustersNamed(name string) ([]*Cluster, error) {
 		return nil, Errorf(show.NotFound, "no cluster named %q", name).WithHint("clusters: %s", strings.Join(names, ", "))
 	}
 	return named, nil
+}
+
+func withName(guests []*Place, ref userinput.GuestRef) ([]*Place, error) {
+	named := show.Only(guests, func(p *Place) bool { return ref.Name != "" && strings.EqualFold(p.Name, ref.Name) })
+	if ref.Type == "" || ref.VMID != 0 { // the type is then a part of the name, as in vm102
+		return named, nil
+	}
+	typed := show.Only(named, func(p *Place) bool { return p.Type == string(ref.Type) })
+	if len(named) > 0 && len(typed) == 0 {
+		return nil, Errorf(show.NotFound, "no %s is called %s; that name belongs to %s",
+			show.Either(ref.Type == userinput.LXC, "CT", "VM"), show.ID(ref.Name), named[0].Who())
+	}
+	return typed, nil
 }
 
 func withVMID(guests []*Place, ref userinput.GuestRef) ([]*Place, error) {
@@ -213,7 +224,9 @@ func (inv *Inventory) StorageID(arg string) (string, error) {
 	case len(matches) == 1:
 		return matches[0], nil
 	case len(matches) > 1:
-		return "", Errorf(show.Ambiguous, "%s matches %d storages: %s", arg, len(matches), strings.Join(matches, ", "))
+		return "", Ambiguous(arg, show.Each(matches, func(id string) show.Choice {
+			return show.Choice{Kind: userinput.KindStorage, Argument: "storage/" + id, Label: "storage " + show.ID(id)}
+		})...)
 	case unread != nil:
 		return "", Wrapf(unread, "could not read the storage configuration")
 	}
@@ -273,8 +286,7 @@ func (inv *Inventory) Node(arg string) (*Site, error) {
 			return &hits[0], nil
 		}
 		if len(hits) > 1 {
-			list := show.Each(hits, func(h Site) string { return h.Cluster.Name + "/" + h.Node })
-			return nil, Errorf(show.Ambiguous, "%s matches %d nodes: %s", name, len(hits), strings.Join(list, ", ")).WithHint("use CLUSTER/NODE")
+			return nil, Ambiguous(name, show.Each(hits, inv.NodeChoice)...)
 		}
 	}
 	return nil, Errorf(show.NotFound, "no node named %s", arg).WithHint("nodes are: %s", strings.Join(inv.Nodes(), ", "))

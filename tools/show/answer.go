@@ -61,6 +61,8 @@ type Problem struct {
 	Command string `json:"-"`
 	// ByGate is set if the allow level of a gate excluded the command, not that of the profile.
 	ByGate bool `json:"-"`
+	// Choices is set for a name that has several matches, or only an inexact one.
+	Choices *Choices `json:"-"`
 }
 
 // A Source is one command that the answer was made from: its form, exit status

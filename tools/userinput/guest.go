@@ -31,7 +31,7 @@ func Type(text string) (GuestType, bool) {
 // A GuestRef identifies a guest. Fields that the input did not give are zero.
 //
 // Input such as vm102 is also a valid guest name, so it sets both Name and VMID. A guest
-// with that name takes precedence; Type applies only to a match by VMID.
+// with that name takes precedence, whatever its type.
 type GuestRef struct {
 	Cluster string
 	Name    string
@@ -48,7 +48,7 @@ const (
 var (
 	// guestSuffixes matches the optional "(name)" and "on NODE", in either order.
 	guestSuffixes = regexp.MustCompile(`(?i)^(.+?)(?: ?\(.*\))?(?: on (\S+))?(?: \(.*\))?$`)
-	guestName     = regexp.MustCompile(`(?i)^(?:(.+?)/)??(?:(?:ct|lxc|vm|qemu|guest)[ :/])?([^/]+)$`)
+	guestName     = regexp.MustCompile(`(?i)^(?:(.+?)/)??(?:(ct|lxc|vm|qemu|guest)[ :/])?([^/]+)$`)
 	guestNumber   = regexp.MustCompile(`(?i)^(?:(.+?)/)??((?:(ct|lxc|container|vm|qemu|kvm|guest|vmid) ?[-_:/=]? ?)?#?(\d+))$`)
 )
 
@@ -87,5 +87,6 @@ func namedGuest(id, node string) (GuestRef, error) {
 	if parts == nil {
 		return GuestRef{}, fmt.Errorf("%s needs a VMID or a name after the slash", quote(id))
 	}
-	return GuestRef{Cluster: parts[1], Name: parts[2], Node: node}, nil
+	guestType, _ := Type(parts[2])
+	return GuestRef{Cluster: parts[1], Name: parts[3], Type: guestType, Node: node}, nil
 }

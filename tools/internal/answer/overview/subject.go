@@ -36,9 +36,13 @@ func (v *view) find(text string) (matches []*topology.Item, _ error) {
 	case len(matches) == 0:
 		return nil, locate.UnknownName("known machine, storage, stack, service or site", text, names)
 	case len(matches) > 1 && rank(matches[0]) == rank(matches[1]):
-		return nil, ask.Errorf(show.Ambiguous, "%s has several matches", show.Quote(text)).WithHint("choose one of %s", show.Few(idsOf(matches)))
+		return nil, ask.Ambiguous(text, show.Each(matches, v.choice)...)
 	}
 	return matches, nil
+}
+
+func (v *view) choice(item *topology.Item) show.Choice {
+	return show.Choice{Argument: string(item.ID), Label: v.label(item)}
 }
 
 // isNamed also accepts a name after that of something around the item, as in apps/wiki.

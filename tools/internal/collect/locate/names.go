@@ -25,6 +25,12 @@ type Match struct {
 	Target
 }
 
+// IsGuess reports whether the text led here without naming it: as a part of its name, as a host name that
+// no proxy is known to serve, or as a port on which nothing is known to listen.
+func (m Match) IsGuess() bool {
+	return m.Resembles || m.Kind != userinput.KindSite && (m.WebName != "" || m.Port.Number != 0 && len(m.Services) == 0)
+}
+
 // Resolve returns the one thing that a text names, and reads as little as it can: nothing for a machine
 // or a storage, and the lists of containers for a stack or a container. inv needs the guests'
 // configurations, their state and the cluster's files, and is nil without nodes.
@@ -52,50 +58,18 @@ func Resolve(s *ask.Session, inv *ask.Inventory, text string) (Match, error) {
 		}
 	}
 	kind, name := cutKind(text)
-	switch found := d.containersNamed(kind, name); {
+	var found []Target
+	if kind != userinput.KindService && kind != userinput.KindSite {
+		found = d.containersNamed(kind, name)
+	}
+	switch {
 	case len(found) == 1:
 		return matchOf(found[0]), nil
 	case len(found) > 1:
 		return Match{}, ambiguous(text, found)
 	}
 	remembered, _ := baseline.Known(s)
-	return Open(s, inv, remembered).match(name)
-}
-
-// cutKind splits stack/NAME and container/NAME. kind is "" for any other text.
-func cutKind(text string) (kind userinput.Kind, name string) {
-	for _, kind := range []userinput.Kind{userinput.KindStack, userinput.KindContainer} {
-		if name, ok := strings.CutPrefix(text, string(kind)+"/"); ok {
-			return kind, name
-		}
-	}
-	return "", text
-}
-
-// ofKind returns the stacks or the containers of a machine that have a name.
-func ofKind(m *Machine, kind userinput.Kind, name string) []Target {
-	if kind == userinput.KindStack {
-		return projectsNamed(m, name)
-	}
-	return servicesMatching(m, func(s services.Service) bool { return IsContainer(s) && isNamed(s, name) })
-}
-
-// withKind reads stack/NAME, container/NAME and container/MACHINE/NAME.
-func (d *Directory) withKind(text string) (found []Target) {
-	kind, rest := cutKind(text)
-	if kind == "" {
-		return nil
-	}
-	machines := d.machines
-	machine, name := d.CutMachine(rest)
-	if machine != nil {
-		machines = []*Machine{machine}
-	}
-	d.Enter(machines...)
-	for _, m := range machines {
-		found = append(found, ofKind(m, kind, name)...)
-	}
-	return found
+	return Open(s, inv, remembered).match(text)
 }
 
 // outline returns a directory that knows only the inventory.
@@ -162,7 +136,7 @@ func (d *Directory) listContainers(m *Machine) {
 
 // match searches the sites, services, ports and addresses.
 func (d *Directory) match(text string) (Match, error) {
-	if listed, ok := sites.FindListed(d.s, text); ok {
+	if listed, ok := sites.FindListed(d.s, strings.TrimPrefix(text, "site/")); ok {
 		server, _ := d.Identify(listed.Upstreams[0].String()) // it may be any device
 		return Match{Kind: userinput.KindSite, Name: listed.Host, Target: server}, nil
 	}

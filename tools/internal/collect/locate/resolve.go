@@ -3,6 +3,7 @@ package locate
 import (
 	"cmp"
 	"net/netip"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -101,17 +102,20 @@ func (d *Directory) candidates(text string) ([]Target, error) {
 		return d.atAddress(address, portOfAddress(text))
 	}
 	if !isURL {
-		if found, qualified, err := d.qualified(text); qualified {
+		if found, qualified, err := d.inMachine(text); qualified {
 			return found, err
 		}
+		if found := d.inNamesakes(text); len(found) > 0 {
+			return found, nil
+		}
 	}
-	if found := d.withKind(text); len(found) > 0 {
-		return found, nil
+	if d.HasKind(text) {
+		return nil, guestErr
 	}
 	if found := d.routed(text); len(found) > 0 {
 		return oneForEachService(found), nil
 	}
-	if guestErr != nil && !strings.ContainsAny(text, "/:") { // such as "VM 101" for a container
+	if isPath(text) || guestErr != nil && !strings.ContainsAny(text, "/:") { // such as "VM 101" for a container
 		return nil, guestErr
 	}
 	name, port := userinput.HostAndPort(text)
@@ -151,8 +155,7 @@ func (d *Directory) machineNamed(text string) (*Machine, error) {
 	}
 	switch {
 	case guestErr == nil && nodeErr == nil:
-		return nil, ask.Errorf(show.Ambiguous, "%s is both a guest and a node", text).
-			WithHint("use guest/%d or node/%s", guest.VMID, site.Node)
+		return nil, ask.Ambiguous(text, guest.Choice(), d.inv.NodeChoice(*site))
 	case guestErr == nil:
 		return d.Machine(guest.Subject()), nil
 	case nodeErr == nil:
@@ -351,19 +354,19 @@ func (d *Directory) machinesCalled(name, label string) ([]Target, error) {
 	return show.Each(similar, func(m *Machine) Target { return Target{Machine: m} }), nil
 }
 
-func ambiguous(text string, found []Target) error {
-	const most = 8
-	shown := found[:min(len(found), most)]
-	matches := show.Each(shown, func(t Target) string { return t.Selector() + " (" + t.Machine.Name + ")" })
-	return ask.Errorf(show.Ambiguous, "%s has %d matches: %s", text, len(found), show.Join(" ", strings.Join(matches, ", "), show.More(len(found)-len(shown), ""))).
-		WithHint("use one of them, such as %s", found[0].Selector()).About(found[0].Selector())
-}
-
 func (d *Directory) notFound(text string) error {
 	message := "no site, guest, node, service, container or project matches " + show.Quote(text)
 	name, _ := userinput.HostAndPort(text)
+	if d.HasKind(text) {
+		kind, rest, _ := strings.Cut(text, "/")
+		message, name = "no "+kind+" matches "+show.Quote(rest), path.Base(rest)
+		if inside, _ := cutKind(text); inside == "" { // so no machine had to be searched
+			return ask.Errorf(show.NotFound, "%s", message).WithHint("list_guests, list_nodes and list_storage show the names")
+		}
+	}
 	site := d.similarSite(name)
-	hint := cmp.Or(show.If(strings.Contains(name, "."), site), show.DidYouMean(firstLabel(name), namesIn(d.machines)), site, "list_services shows what runs where")
+	otherNames := show.Only(namesIn(d.machines), func(other string) bool { return !strings.EqualFold(other, name) })
+	hint := cmp.Or(show.If(strings.Contains(name, "."), site), show.DidYouMean(firstLabel(name), otherNames), site, "list_services shows what runs where")
 	if _, err := userinput.Port(text); err == nil {
 		message = "no guest has the VMID " + text + ", and nothing is known to listen on that port"
 		if strings.Trim(text, "0123456789") != "" {

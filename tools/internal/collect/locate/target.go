@@ -35,6 +35,8 @@ type Target struct {
 	Address netip.Addr
 	// WebName is the host name that led here by its first label. It may belong to a reverse proxy.
 	WebName string
+	// Resembles is set if the text that led here is only a part of its name or of its image's.
+	Resembles bool
 	// Via lists the proxies whose routes led here, the outermost first.
 	Via []Hop
 	// Probed is set once one of its sites has been asked.
@@ -310,6 +312,12 @@ func resembling(machines []*Machine, text string) (found []Target) {
 		found = append(found, asFamily(m, text, servicesMatching(m, func(s services.Service) bool {
 			return !s.Plumbing && (has(s.Name) || s.Container != nil && has(imageName(s.Container.Image)))
 		}))...)
+	}
+	isKnownAs := func(s services.Service) bool { // its image, or its name without that of its stack
+		return s.Container != nil && (alike(imageName(s.Container.Image), text) || alike(s.Name, s.Container.Project+text))
+	}
+	for i, t := range found {
+		found[i].Resembles = !slices.ContainsFunc(t.Services, isKnownAs)
 	}
 	return found
 }

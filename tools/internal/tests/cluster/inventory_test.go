@@ -51,7 +51,7 @@ func TestAnAmbiguousGuestIsNeverChosen(t *testing.T) {
 	env := asktest.Replay(t, lab(), fixtures.Options{})
 	for _, guest := range []string{`101`, `"101"`, `"web"`, `"WEB"`} {
 		_, err := harness.Call(t, env, "get_guest_config", `{"guest":`+guest+`}`)
-		if err == nil || ask.AsError(err).Code != show.Ambiguous || !strings.Contains(err.Error(), "lab/101 on pve-a (web)") {
+		if err == nil || ask.AsError(err).Code != show.Ambiguous || !strings.Contains(err.Error(), "101 (web) in lab") || !strings.Contains(ask.AsError(err).Hint, "lab/101") {
 			t.Errorf("guest %s: %v", guest, err)
 		}
 	}

@@ -27,7 +27,7 @@ func TestStoragesAndJobsAreDiagnosedByTheirShownNames(t *testing.T) {
 		{healthy, "birch/crontabs/root:3,birch//var/spool/cron/crontabs/root:3,node/birch/offsite-sync", "^unknown The cron job .*root:3 on birch", false},
 		{healthy, "101/cron.daily/dpkg,101/crontab:19", "^unknown The cron job .* in CT 101", true},
 		{healthy, "101/logrotate.timer,101/logrotate", "^unknown The timer logrotate in CT 101", true},
-		{healthy, "crontab:19,offsite-sync", "matches: node/birch/", true},
+		{healthy, "crontab:19,offsite-sync", "5 matches: .* on birch, .* one of them: node/birch/", true},
 		{healthy, "birch/cron.d/none:1", "no timer or cron job", false},
 	} {
 		sc := scenarios.Cluster(t, tt.scenario)

@@ -83,7 +83,7 @@ func TestALogByBareNameDoesNotHideANamesake(t *testing.T) {
 	const question = `get_logs {"subject":"caddy"}`
 	vm := newRoutedVMWith(t, harness.Container{Name: "caddy"})
 	harness.ScanForLosses(t, keepingState(vm.start()))
-	vm.expect(keepingState(vm.start()), question, "AMBIGUOUS: caddy has 2 matches: 101/caddy (proxy), 102/caddy (house)")
+	vm.expect(keepingState(vm.start()), question, "AMBIGUOUS: caddy has 2 matches: caddy in CT 101 (proxy), container caddy in VM 102 (house). Hint: use one of them: 101/caddy, 102/caddy")
 }
 
 func TestSuggestedCommandsUseAVMsLoginWhileItWorksAsRoot(t *testing.T) {

@@ -2,7 +2,6 @@ package why
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -67,13 +66,16 @@ func TestAmbiguousMatchesCanBePassedBack(t *testing.T) {
 		if err == nil {
 			t.Fatalf("%s is not ambiguous", subject)
 		}
-		matches := regexp.MustCompile(`(\S+) \((\S+)\)`).FindAllStringSubmatch(err.Error(), -1)
+		matches := ask.AsError(err).Choices.Items
 		if len(matches) < 2 {
 			t.Errorf("%s: %v", subject, err)
 		}
-		for _, m := range matches {
-			if about := harness.MustCall[*tools.DiagnosisReport](t, env, "why", harness.SubjectArgs(m[1])).About; !strings.Contains(about, m[2]) {
-				t.Errorf("%s leads to %q, not to something in %s", m[1], about, m[2])
+		for i, m := range matches {
+			if i < 8 && !strings.Contains(err.Error(), m.Argument) {
+				t.Errorf("%s: %v lacks %s", subject, err, m.Argument)
+			}
+			if about := harness.MustCall[*tools.DiagnosisReport](t, env, "why", harness.SubjectArgs(m.Argument)).About; about != m.Label {
+				t.Errorf("%s leads to %q, not to %s", m.Argument, about, m.Label)
 			}
 		}
 	}
@@ -186,7 +188,7 @@ func TestWhyFallsBackToPartialNamesAndImages(t *testing.T) {
 			t.Errorf("%s leads to %q", subject, about)
 		}
 	}
-	for subject, want := range map[string]string{"postgres": "104/immich-postgres (immich), 106/paperless-db", "ghcr": "NOT_FOUND"} {
+	for subject, want := range map[string]string{"postgres": "104/immich-postgres, 106/paperless-db", "ghcr": "NOT_FOUND"} {
 		if _, err := harness.Call(t, env, "why", harness.SubjectArgs(subject)); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v", subject, err)
 		}
