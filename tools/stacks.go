@@ -124,6 +124,9 @@ func sumUpStacks(chosen, inAnyState []stackRow, state string) string {
 	return show.Join(" ", "No", state, "stacks found.")
 }
 
+// IsEmpty reports whether no stack was found.
+func (l *stackList) IsEmpty() bool { return len(l.Items) == 0 }
+
 func (l *stackList) Tables() []show.Table {
 	t := show.TableOf(l.InShort, l.Items, "stack=name guest() state() ports() directory", stackRow.Text,
 		func(r stackRow) string { return fmt.Sprintf("%s %d/%d", r.Condition(), r.Running, r.Containers) },

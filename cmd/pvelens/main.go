@@ -99,7 +99,7 @@ type app struct {
 
 	args             []string // the command line, without habits
 	output           string   // see setOutput
-	preface          string   // goes to standard error before a result
+	preface          string   // says what a result is about, if that is not what was named
 	holdsEmptySearch bool     // see emptySearch
 	ignoresFindings  bool     // scripts know the command line as an empty search, which does not fail
 	mostWorkloads    uint     // the limit of `top containers`; 0 is none
@@ -124,8 +124,11 @@ type app struct {
 }
 
 // run executes the command line and returns the exit status.
-func run(ctx context.Context, args []string, io stdio, getenv func(string) string) (code int) {
-	a := &app{stdio: io, getenv: getenv}
+func run(ctx context.Context, args []string, io stdio, getenv func(string) string) int {
+	return (&app{stdio: io, getenv: getenv}).runLine(ctx, args)
+}
+
+func (a *app) runLine(ctx context.Context, args []string) (code int) {
 	defer a.shutdown()
 	fail := a.fail
 	if wantsNagios(args) {
@@ -144,9 +147,9 @@ func run(ctx context.Context, args []string, io stdio, getenv func(string) strin
 	a.args = a.withoutHabits(root, args)
 	root.SetArgs(a.args)
 	defer a.saveNames()
-	root.SetIn(io.in)
-	root.SetOut(io.out)
-	root.SetErr(io.err)
+	root.SetIn(a.in)
+	root.SetOut(a.out)
+	root.SetErr(a.err)
 	if c, err := root.ExecuteContextC(ctx); err != nil {
 		a.announceBadCommand(ctx, c, args, err)
 		return fail(err)
@@ -254,8 +257,9 @@ func usage(format string, args ...any) *ask.Error {
 
 // fail prints an error as one line, or as JSON too, and returns the exit status.
 func (a *app) fail(err error) int {
-	e := ask.AsError(err)
-	spoken := *e
+	err = a.withRetypedChoices(err)
+	e := *ask.AsError(err)
+	spoken := e
 	spoken.Hint = asCommands(e.Hint)
 	if a.draws(a.err) && !a.json { // a person has no use for the code
 		s := page{Terminal: a.screen()}

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools"
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -15,24 +16,42 @@ import (
 func (n namedCommand) otherKind(chain []tools.Referent, args []string, failure error) error {
 	meant := []suggestion{n.titled(n.c, cmp.Or(n.forOthers, "show"), args[n.at])}
 	outermost := chain[len(chain)-1]
+	around := estate.ValueOr(estate.Find(chain, func(r tools.Referent) bool { return isMachine(r.Kind) }), outermost)
+	machine := show.Choice{Kind: around.Kind, Argument: around.Argument, Label: machineLabel(around)}
 	switch {
 	case outermost.Kind == userinput.KindBackupServer:
 		meant[0] = n.titled(n.c, "backup-server-health", outermost.Argument)
 	case n.forOthers != "":
+	case n.asksAbout != "" && n.takesChoice(machine):
+		whole := n.lineOfRewording(n.reworded(args, args[n.at], machine))
+		meant = append(meant, suggestion{whole.line, "For " + machine.Label})
 	case outermost.Kind == userinput.KindNode && len(chain) > 1 && paramOf(n.c, "node") != nil:
 		meant = append(meant, n.titled(n.c, n.c.Name(), "--node", outermost.Argument))
 	case !needsName(n.c):
 		meant = append(meant, n.titled(n.c, n.c.Name(), args[:n.at]...))
 	}
-	if !slices.Contains(kindsOf(n.c), chain[0].Kind) { // the tool took the name for another kind
+	switch {
+	case n.asksAbout != "" && (n.showsOne != "" || n.hasNoSlot()):
+		failure = n.noSuchThing(args[n.at], failure)
+	case n.asksAbout != "":
+	case !slices.Contains(kindsOf(n.c), chain[0].Kind): // the tool took the name for another kind
 		failure = ask.Errorf(ask.AsError(failure).Code, "%s has no answer for %s", n.c.Name(), show.Quote(args[n.at]))
 	}
 	return propose(failure, describe(chain), meant...)
 }
 
+// noSuchThing rewords the failure of a command that asks about one kind of thing.
+func (n namedCommand) noSuchThing(name string, failure error) *ask.Error {
+	noun := cmp.Or(map[userinput.GuestType]string{userinput.LXC: "CT", userinput.QEMU: "VM"}[n.guestType()], string(n.asksAbout))
+	return ask.Errorf(ask.AsError(failure).Code, "no %s called %s was found", noun, show.Quote(name))
+}
+
 // unknownName adds a command that works to the error for a name that nothing has.
 func (n namedCommand) unknownName(args []string, failure error) error {
 	name := args[n.at]
+	if _, bare, _ := strings.Cut(name, "/"); slices.Contains(n.seen(n.c), bare) {
+		return propose(failure, "", n.titled(n.c, "find", bare)) // something else may have its name
+	}
 	near := show.Near(name, n.seen(n.c))
 	if len(near) == 1 && !strings.EqualFold(near[0], name) && !ask.Digits(name) {
 		if n.takes(entry{c: n.c}, near[0]) {
@@ -56,18 +75,6 @@ func (n namedCommand) unknownName(args []string, failure error) error {
 		list = n.titled(n.c, "guests")
 	}
 	return e.WithHint("%s", strings.Replace(show.Join("; ", e.Hint, "try "+list.String()), "?; try", "? Or try", 1))
-}
-
-// ambiguousName offers the first match of a name that has several. It returns any other error as it is.
-func (n namedCommand) ambiguousName(args []string, err error) error {
-	if !hasCode(err, show.Ambiguous) || ask.AsError(err).Subject == "" {
-		return err
-	}
-	first := ask.AsError(err).Subject
-	if slices.Contains(kindsOf(n.c), userinput.KindContainer) {
-		return propose(err, "name one of them", n.titled(n.c, n.c.Name(), n.withName(args, first)...))
-	}
-	return propose(err, "name one of them", n.titled(n.c, "show", first))
 }
 
 // invalidArgument adds a command to the error for an unknown order or state, or for a missing name.

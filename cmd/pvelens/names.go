@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
@@ -129,12 +130,19 @@ func (n namedCommand) withNameFlags(args []string) ([]string, error) {
 	for _, flag := range moved {
 		n.c.Flag(flag).Changed = false
 	}
-	if moved[len(moved)-1] == "stack" && !n.anyText { // a guest may have its name
-		chain, err := n.resolve("stack/" + name)
-		if err != nil {
+	switch kind := userinput.Kind(moved[len(moved)-1]); { // something of another kind may have its name
+	case n.anyText:
+	case kind == userinput.KindStack:
+		name = "stack/" + name
+		if chain, err := n.resolve(name); err == nil {
+			name = selectorOf(chain)
+		} else if !hasCode(err, show.Ambiguous) {
 			return nil, err
 		}
-		name = selectorOf(chain)
+	case kind == userinput.KindContainer && n.resolvesNames && !n.fewSpellings:
+		name = "container/" + name
+	case isMachine(kind) && (n.resolvesNames || n.asksAbout != ""):
+		name = qualified(kind, name)
 	}
 	return slices.Insert(args, min(n.at, len(args)), name), nil
 }
@@ -147,13 +155,19 @@ func selectorOf(chain []tools.Referent) string {
 	return qualified(chain[0].Kind, chain[0].Argument)
 }
 
-// qualified puts its kind before a name that a guest of the same name would win.
+// qualified puts its kind before a name, unless the spelling already has one.
 func qualified(kind userinput.Kind, name string) string {
-	needsKind := isInsideMachine(kind) || kind == userinput.KindNode || kind == userinput.KindStorage
-	if needsKind && !strings.Contains(name, "/") {
-		return string(kind) + "/" + name
+	if strings.Contains(name, "/") || kind == userinput.KindGuest && !ask.Digits(name) && selectsMachine(name) {
+		return name
 	}
-	return name
+	return string(kind) + "/" + name
+}
+
+// selectsMachine reports whether a name that has led to a machine could mean nothing else, as 104 and node/pve1.
+func selectsMachine(name string) bool {
+	guest, _ := userinput.Guest(name) // anything else has no VMID
+	_, notAnAddress := userinput.Address(name)
+	return guest.VMID != 0 || guest.Name != name || notAnAddress == nil
 }
 
 func isInsideMachine(kind userinput.Kind) bool {
@@ -186,13 +200,17 @@ func isEmpty(r show.Tabler) bool {
 		return list.Total == 0
 	case *tools.WorkloadList:
 		return len(list.Schedules) == 0
+	case interface{ IsEmpty() bool }:
+		return list.IsEmpty()
 	}
 	return false
 }
 
 func (emptySearch) Error() string { return "nothing was found" }
 
-func (n namedCommand) answer(args []string) error {
+func (n namedCommand) answer(args []string) error { return n.choose(args, n.answerAsTyped(args)) }
+
+func (n namedCommand) answerAsTyped(args []string) error {
 	if err := n.checkTopic(args); err != nil {
 		return err
 	}
@@ -207,6 +225,7 @@ func (n namedCommand) answer(args []string) error {
 	}
 	err := n.run(n.c, args)
 	switch {
+	case choicesOf(err) != nil:
 	case isNotFound(err) && n.resolvesNames && !n.fewSpellings:
 		return n.unknownName(args, err)
 	case isNotFound(err), hasCode(err, show.InvalidArgument) && n.hasWrongForm(args[n.at]):
@@ -216,7 +235,7 @@ func (n namedCommand) answer(args []string) error {
 	case err == nil && !n.json:
 		n.pointTo(n.related(args[n.at])...)
 	}
-	return n.ambiguousName(args, err)
+	return err
 }
 
 // related returns the commands for what a reader may have expected on the screen about a name.
@@ -294,8 +313,13 @@ func (n namedCommand) reinterpret(args []string, failure error) error {
 		return n.with(flag, value, nil)
 	}
 	chain, err := n.resolve(args[n.at])
-	if hasCode(err, show.Ambiguous) {
-		return n.ambiguousName(args, err)
+	if choices := choicesOf(err); choices != nil {
+		if n.asksAbout != "" && isNotFound(failure) && !slices.ContainsFunc(choices.Items, n.takesChoice) {
+			missing := n.noSuchThing(args[n.at], failure) // however many other things have that name
+			missing.Choices = choices
+			return missing
+		}
+		return err
 	}
 	if err != nil {
 		return n.unknownName(args, failure)
@@ -381,15 +405,73 @@ func (n namedCommand) namesMachine(word string) bool {
 }
 
 // about runs the command for a thing, or else for the machine that it runs in. A guest never stands for its node.
+// A screen that is about something else than the name says so first.
 func (n namedCommand) about(chain []tools.Referent, args []string) error {
+	thing, name := chain[0], args[n.at]
+	isGuess := thing.IsGuess || ask.Digits(name) && !isMachine(thing.Kind) // a VMID that is also a port
+	if isGuess && (n.asksAbout != "" || !n.printsScreen()) {
+		return errNotTaken
+	}
+	defer func() { n.preface = "" }()
+	if n.asksAbout != "" {
+		return n.aboutOwnKind(chain, args)
+	}
+	switch {
+	case isGuess:
+		n.preface = fmt.Sprintf("Nothing matches %s exactly. This is about %s.", show.Quote(name), thing.Label)
+	case n.anyText && isMachine(thing.Kind) && !selectsMachine(name):
+		n.preface = fmt.Sprintf("No %s matches %s. This is about all of %s.", cmp.Or(n.lists, "row"), show.Quote(name), machineLabel(thing))
+	}
 	err := n.aboutFirst(chain, args)
-	if !isNotFound(err) || isMachine(chain[0].Kind) || len(chain) == 1 {
+	if !isNotFound(err) || isMachine(thing.Kind) || len(chain) == 1 {
 		return err
 	}
-	n.preface = fmt.Sprintf("%s. This is about all of %s. For the %s itself, run %s.",
-		describe(chain), chain[1].Label, chain[0].Kind, n.commandLine("show", args[n.at]))
-	defer func() { n.preface = "" }()
+	n.preface = fmt.Sprintf("This is about all of %s, which has the %s %s. For the %[2]s itself, run %[4]s.",
+		chain[1].Label, thing.Kind, thing.Label, n.commandLine("show", name))
 	return n.aboutFirst(chain[1:], args)
+}
+
+// aboutOwnKind is about for a command that says whether something exists or works. A machine can still select
+// the rows of a list, but for a script only by a name that could not be that of a missing row.
+func (n namedCommand) aboutOwnKind(chain []tools.Referent, args []string) error {
+	thing, name := chain[0], args[n.at]
+	switch {
+	case thing.Kind == n.asksAbout && n.hasItsType(thing.Kind, thing.Argument):
+	case thing.Kind == n.asksAbout, !isMachine(thing.Kind):
+		return errNotTaken
+	case selectsMachine(name):
+	case n.printsScreen() && n.isList():
+		n.preface = fmt.Sprintf("No %s called %s was found. This is about all of %s.", n.asksAbout, show.ID(name), machineLabel(thing))
+		n.holdsEmptySearch = true
+		defer func() { n.holdsEmptySearch = false }()
+	default:
+		return errNotTaken
+	}
+	err := n.aboutFirst(chain, args)
+	if _, isEmpty := errors.AsType[emptySearch](err); isEmpty { // a stopped guest does not excuse a missing stack
+		return errNotTaken
+	}
+	return err
+}
+
+// guestType is the only one that the command lists, or "".
+func (n namedCommand) guestType() userinput.GuestType {
+	return userinput.GuestType(tools.CommandNamed(n.c.Name()).Preset["type"])
+}
+
+// hasItsType is false for a guest of the type that vms or lxc does not list.
+func (n namedCommand) hasItsType(kind userinput.Kind, argument string) bool {
+	if n.guestType() == "" || kind != userinput.KindGuest {
+		return true
+	}
+	cluster, vmid := path.Split(argument)
+	_, err := n.resolve(cluster + string(n.guestType()) + "/" + vmid)
+	return err == nil
+}
+
+// machineLabel adds the kind that the label of a node or host lacks.
+func machineLabel(machine tools.Referent) string {
+	return show.If(machine.Kind != userinput.KindGuest, string(machine.Kind)+" ") + machine.Label
 }
 
 func (n namedCommand) aboutFirst(chain []tools.Referent, args []string) error {
@@ -401,6 +483,8 @@ func (n namedCommand) aboutFirst(chain []tools.Referent, args []string) error {
 		detail := subcommandNamed(n.c.Root(), "show")
 		detail.SetContext(n.c.Context())
 		return detail.RunE(detail, []string{selectorOf(chain)})
+	case isInsideMachine(thing.Kind) && (n.takesPaths || n.asksAbout == thing.Kind):
+		return n.run(n.c, n.withName(args, chain[1].Argument+"/"+thing.Argument))
 	case n.slot == "port" && !isMachine(thing.Kind) && len(chain) > 1:
 		return n.with("name", thing.Argument, n.withName(args))
 	case flag != n.slot && paramOf(n.c, flag) != nil:

@@ -52,7 +52,7 @@ func TestEveryCommandTakesEveryKindOfName(t *testing.T) {
 		}
 		t.Run(c.Name(), func(t *testing.T) {
 			t.Parallel()
-			for _, name := range []string{"CT104", "pve2", "tank", "monitoring", "sonarr", "photos.example.com", "imich"} {
+			for _, name := range []string{"CT104", "pve2", "tank", "monitoring", "sonarr", "photos.example.com", "imich", "sonar"} {
 				line := c.Name() + show.If(c.Name() == "settings", " guests") + " " + name
 				if _, out, errs := onDemo(t, line); out == "" {
 					runPrinted(t, line, errs)
@@ -116,6 +116,7 @@ func TestHabitsAndNamesGiveTheResultOfThePlainCommand(t *testing.T) {
 		"packages openssl jellyfin":     "packages jellyfin openssl",
 	} {
 		code, got, errs := onDemo(t, typed)
+		got = withoutPreface(got)
 		if wantCode, want, _ := onDemo(t, plain); got != want || got == "" || code != wantCode {
 			t.Errorf("%s: exit status %d: %s%s\nwant %d: %s", typed, code, got, errs, wantCode, want)
 		}
@@ -129,6 +130,7 @@ func TestWhatWasAnEmptySearchStillSucceeds(t *testing.T) {
 		"containers pve1": "containers --node pve1", "containers restarting": "containers --state restarting",
 	} {
 		code, got, errs := onDemo(t, typed)
+		got = withoutPreface(got)
 		plainCode, want, _ := onDemo(t, plain)
 		if code != exitOK || plainCode != exitFailed || got != want {
 			t.Errorf("%s: exit status %d: %s%s\n%s: %d: %s", typed, code, got, errs, plain, plainCode, want)
@@ -225,7 +227,7 @@ func TestHabitsAreTranslated(t *testing.T) {
 	for typed, want := range map[string]string{
 		"ls": "guests", "list vms": "vms", "guest list": "guests", "qm list": "vms", "docker compose ls": "stacks", "stack ls": "stacks",
 		"docker container ls": "containers", "docker logs sonarr": "logs sonarr", "docker inspect sonarr": "show container/sonarr",
-		"describe vm 110": "show 110", "show stack immich": "show stack/immich", "backup immich": "backups immich", "list_nodes": "list-nodes",
+		"describe vm 110": "show guest/110", "show stack immich": "show stack/immich", "backup immich": "backups immich", "list_nodes": "list-nodes",
 		// These words are names or subcommands.
 		"containers vm 110": "", "show pbs": "", "find ps": "", "logs list": "", "packages ps": "", "token list": "", "why status": "",
 		"containers logs": "", "status pbs": "",
@@ -262,7 +264,7 @@ func TestMistakesPrintACommandThatWorks(t *testing.T) {
 		"settings immich": "settings guests immich", "logs 110 sonarr": "logs 110/sonarr", "logs": "logs 101",
 		"backups imich": "backups immich", "reboot immich": "overview immich", "disks 110": "disks --node pve2",
 		"tasks --state failed": "tasks --failed", "backups --since=7d": "list-backups --since 7d", "backups local-zfs": "show local-zfs",
-		"backups redis": "backups 104/immich-redis", "version immich": "show immich", "exec -it zigbee2mqtt sh": "find zigbee2mqtt",
+		"show redis": "show 104/immich-redis", "version immich": "show immich", "exec -it zigbee2mqtt sh": "find zigbee2mqtt",
 		"disks --unused": "checks volumes", "backups --orphaned": "checks backups", "cleanup": "checks volumes",
 		"storage --orphans": "checks volumes", "prune": "list-workloads --topic docker_disk", "forecast": "history",
 	} {
@@ -344,11 +346,16 @@ func TestCompletionUsesWhatWasLastSeen(t *testing.T) {
 		}
 		a.saveNames()
 	}
-	for _, name := range []string{"logs", "compose", "guests", "show", "stacks", "status"} {
+	for _, name := range []string{"logs", "compose", "backups", "show", "status"} {
 		for _, want := range []string{"pihole", "monitoring", "sonarr", "pve2"} {
 			if !slices.Contains(complete(name), want) {
 				t.Errorf("%s does not complete %s", name, want)
 			}
+		}
+	}
+	for name, want := range map[string]string{"guests": "pihole", "stacks": "monitoring"} {
+		if got := complete(name); !slices.Contains(got, want) || !slices.Contains(got, "pve2") || slices.Contains(got, "sonarr") {
+			t.Errorf("%s completes %v", name, got)
 		}
 	}
 	if got := complete("reboot"); !slices.Contains(got, "pve2") || slices.Contains(got, "sonarr") {

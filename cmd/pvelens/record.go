@@ -134,7 +134,7 @@ func (a *app) askEverything(ctx context.Context, env *ask.Env, guests []string) 
 			args["profile"], args["detail"] = a.profile, "detailed"
 			raw, _ := json.Marshal(args) // of texts
 			_, err := t.Call(ctx, env, raw)
-			if err != nil && t.Name == "get_guest_config" && ask.AsError(err).Code == show.NotFound {
+			if t.Name == "get_guest_config" && (isNotFound(err) || hasCode(err, show.Ambiguous)) {
 				return err // a misspelt guest would silently be missing from the recording
 			}
 			failed, answered = cmp.Or(failed, err), answered || err == nil

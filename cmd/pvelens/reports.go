@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 
 	"pvelens/tools"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 const (
@@ -53,6 +55,9 @@ func (a *app) guestsCommand() *cobra.Command {
 		if guests.Named == "" {
 			return a.show(found)
 		}
+		if only := guests.Items[0]; len(guests.Items) == 1 && isOnlyAPart(strings.Join(args, " "), only) {
+			a.preface = fmt.Sprintf("No guest is called %s. This is about %s.", show.Quote(strings.Join(args, " ")), show.Guest(only.Type, only.VMID, only.Name))
+		}
 		if err := a.showInstead(c, found, tools.ShowTool, "name", guests.Named); err != nil || len(guests.Items) < 2 {
 			return err
 		}
@@ -60,6 +65,12 @@ func (a *app) guestsCommand() *cobra.Command {
 		return a.screen().Print(a.out, show.Table{}.Noted("All matches\t"+show.Few(labels)))
 	}
 	return c
+}
+
+// isOnlyAPart reports whether a guest was found because its name contains a text.
+func isOnlyAPart(text string, g tools.GuestInUse) bool {
+	ref, _ := userinput.Guest(text) // which is zero for a part such as 10
+	return ref.VMID != g.VMID && !strings.EqualFold(ref.Name, g.Name) && strings.Contains(strings.ToLower(g.Name), strings.ToLower(text))
 }
 
 func (a *app) stacksCommand() *cobra.Command {

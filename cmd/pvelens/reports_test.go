@@ -69,7 +69,7 @@ func TestGuestsAndStatusLeadToShow(t *testing.T) {
 	t.Parallel()
 	_, want, _ := onDemo(t, "show 104")
 	for line, wantCode := range map[string]int{"guests immich": exitOK, "guests imm": exitOK, "status CT 104": exitFailed} {
-		if code, out, errs := onDemo(t, line); code != wantCode || out != want {
+		if code, out, errs := onDemo(t, line); code != wantCode || withoutPreface(out) != want {
 			t.Errorf("%s: exit status %d\n%s%s", line, code, out, errs)
 		}
 	}

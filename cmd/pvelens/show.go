@@ -25,6 +25,9 @@ func (a *app) show(r show.Tabler) error {
 	status, glance := r.(*judge.Status)
 	a.code = a.exitStatus(r)
 	defer a.noteVMRoutes(r.Head())
+	documents, isYAML := r.(interface{ YAMLStream() string })
+	isYAML = isYAML && documents.YAMLStream() != ""
+	a.printPreface(isYAML)
 	switch {
 	case a.format == formatCSV:
 		if err := writeCSV(a.out, r); err != nil {
@@ -46,7 +49,7 @@ func (a *app) show(r show.Tabler) error {
 	if diagnosis, ok := r.(*tools.DiagnosisReport); ok {
 		return a.showDiagnosis(diagnosis)
 	}
-	if documents, ok := r.(interface{ YAMLStream() string }); ok && documents.YAMLStream() != "" {
+	if isYAML {
 		if _, err := io.WriteString(a.out, documents.YAMLStream()); err != nil {
 			return err
 		}
@@ -56,6 +59,31 @@ func (a *app) show(r show.Tabler) error {
 		return err
 	}
 	return a.showHead(r.Head())
+}
+
+// printsScreen reports whether the output is for a person.
+func (a *app) printsScreen() bool { return !a.json && (a.format == "" || a.format == formatText) }
+
+// printPreface begins a screen with the preface, if there is one. Beside data, it goes to standard error.
+func (a *app) printPreface(asComment bool) {
+	switch {
+	case a.preface == "":
+	case !a.printsScreen():
+		fmt.Fprintln(a.err, a.preface)
+	case asComment:
+		fmt.Fprintln(a.out, "# "+a.preface)
+	default:
+		a.say(a.preface)
+		fmt.Fprintln(a.out)
+	}
+	a.preface = ""
+}
+
+// say prints a paragraph.
+func (a *app) say(text string) {
+	s := page{Terminal: a.screen()}
+	s.say(0, text)
+	fmt.Fprint(a.out, s.String())
 }
 
 // omittedRows says which rows a result lacks, for output that has only its rows.

@@ -7,9 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/desktop"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 // A suggestion is a command line, and what it shows. A corrected spelling has no title.
@@ -109,6 +111,10 @@ func (a *app) takes(e entry, name string) bool {
 		return false
 	case traitsOf(e.c).anyText, a.seen(e.c) == nil:
 		return true
+	case tools.CommandNamed(e.c.Name()).Preset["type"] != "": // the type of a guest is not remembered
+		kinds = []userinput.Kind{userinput.KindNode}
+	case traitsOf(e.c).asksAbout != "":
+		kinds = []userinput.Kind{traitsOf(e.c).asksAbout}
 	}
 	return slices.Contains(a.seen(e.c, kinds...), name)
 }

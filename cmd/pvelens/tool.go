@@ -205,9 +205,6 @@ func (a *app) call(ctx context.Context, t tools.Tool, words any, format string) 
 			list.Running = list.Running[:a.mostWorkloads]
 		}
 	}
-	if err == nil && a.preface != "" {
-		fmt.Fprintln(a.err, strings.Join(show.Wrap(a.preface, a.width()), "\n"))
-	}
 	switch {
 	case err != nil && format == "prometheus":
 		return errors.Join(err, writeScanFailed(a.out, a.selectedName()))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
 
@@ -17,10 +18,14 @@ type traits struct {
 	lists     userinput.Kind // `COMMAND show NAME` describes one of these
 	showsOne  userinput.Kind // naming one of these leads to show
 	alsoTakes userinput.Kind // a kind for which it has no flag
+	asksAbout userinput.Kind // it says whether one of these exists or works, so nothing else may stand in for that
 
 	resolvesNames bool   // it searches every kind of name itself
 	fewSpellings  bool   // but does not know every spelling
 	needsName     bool   // although its tool does not require one
+	describesOne  bool   // it is no list, although it needs no name
+	takesClosest  bool   // its screen may be about the closest match of a name
+	takesPaths    bool   // it takes a stack or a container as MACHINE/NAME
 	searchFlag    string // takes an argument that names no machine
 	manyTerms     bool   // searchFlag takes several arguments
 	anyText       bool   // text that matches nothing is an empty result, and no error
@@ -32,7 +37,7 @@ type traits struct {
 }
 
 var commandTraits = map[string]traits{
-	"show":     {resolvesNames: true, alsoTakes: userinput.KindStorage},
+	"show":     {resolvesNames: true, takesClosest: true, alsoTakes: userinput.KindStorage},
 	"status":   {resolvesNames: true},
 	"why":      {resolvesNames: true, replaces: "ping"},
 	"diagnose": {resolvesNames: true},
@@ -41,17 +46,17 @@ var commandTraits = map[string]traits{
 	"overview": {resolvesNames: true, fewSpellings: true},
 	"find":     {resolvesNames: true, anyText: true, replaces: "grep which"},
 
-	"guests":     {subject: "guest", lists: userinput.KindGuest},
-	"vms":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
-	"lxc":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest},
-	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, replaces: "pveversion"},
-	"stacks":     {subject: "stack docker", lists: userinput.KindStack, ranked: "containers"},
-	"compose":    {subject: "stack docker"},
+	"guests":     {subject: "guest", lists: userinput.KindGuest, asksAbout: userinput.KindGuest},
+	"vms":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
+	"lxc":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
+	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, asksAbout: userinput.KindNode, replaces: "pveversion"},
+	"stacks":     {subject: "stack docker", lists: userinput.KindStack, asksAbout: userinput.KindStack, ranked: "containers"},
+	"compose":    {subject: "stack docker", takesPaths: true, describesOne: true},
 	"containers": {subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true, ranked: "containers"},
 	"services":   {subject: "service", lists: userinput.KindService, anyText: true, replaces: "systemctl"},
-	"sites":      {subject: "site", lists: userinput.KindSite},
-	"storage":    {subject: "storage", lists: userinput.KindStorage, replaces: "pvesm"},
-	"ip":         {subject: "address", alsoTakes: userinput.KindGuest},
+	"sites":      {subject: "site", lists: userinput.KindSite, asksAbout: userinput.KindSite},
+	"storage":    {subject: "storage", lists: userinput.KindStorage, asksAbout: userinput.KindStorage, replaces: "pvesm"},
+	"ip":         {subject: "address", alsoTakes: userinput.KindGuest, describesOne: true, takesClosest: true},
 	"addresses":  {subject: "address", replaces: "arp neigh"},
 	"backups":    {subject: "backup", replaces: "vzdump"},
 	"disks":      {subject: "disk", replaces: "lsblk smartctl zpool"},
@@ -70,7 +75,14 @@ var commandTraits = map[string]traits{
 	"devices":  {searchFlag: "name", replaces: "lspci lsusb"},
 
 	"list-services":         {anyText: true},
-	"inspect-compose-stack": {needsName: true},
+	"list-sites":            {asksAbout: userinput.KindSite},
+	"list-storage":          {asksAbout: userinput.KindStorage},
+	"get-guest-config":      {asksAbout: userinput.KindGuest},
+	"get-guest-status":      {asksAbout: userinput.KindGuest},
+	"guest-health-summary":  {asksAbout: userinput.KindGuest},
+	"node-health-summary":   {asksAbout: userinput.KindNode, describesOne: true},
+	"config-audit":          {asksAbout: userinput.KindGuest},
+	"inspect-compose-stack": {asksAbout: userinput.KindStack, needsName: true},
 	"plan-node-evacuation":  {needsName: true, forOthers: "overview"},
 }
 
@@ -131,5 +143,5 @@ func kindsOf(c *cobra.Command) (kinds []userinput.Kind) {
 	if takes(userinput.KindStorage) {
 		kinds = append(kinds, userinput.KindStorage)
 	}
-	return kinds
+	return show.Only(kinds, func(kind userinput.Kind) bool { return t.asksAbout == "" || kind == t.asksAbout || isMachine(kind) })
 }
