@@ -21,27 +21,45 @@ import (
 // namesFile, in a profile's history, holds its seenNames. It is only a cache, so its errors are ignored.
 const namesFile = "names.json"
 
+// largestNamesFile holds the names of 5,000 guests with 25 containers each.
+const largestNamesFile = 4 << 20
+
 // seenNames are the names that commands last saw. A key is a kind, and for a stack or a container
 // also its machine: "guest", "stack 104".
 type seenNames map[string][]string
 
 // namesOf returns what earlier commands stored, and the same with what this one has seen.
 func namesOf(f *ask.Fleet) (stored, current seenNames) {
-	if text, err := os.ReadFile(filepath.Join(f.History, namesFile)); err == nil && f.Source == "" {
-		_ = json.Unmarshal(text, &stored)
+	if f.Source == "" {
+		stored = readNames(filepath.Join(f.History, namesFile))
 	}
 	current = seenNames{}
 	maps.Copy(current, stored)
 	maps.Copy(current, estate.ValueOr(f.Known.Load(), nil))
+	isMachine := map[string]bool{}
+	for _, name := range slices.Concat(current["guest"], f.Profile.DockerHosts) {
+		isMachine[name] = true
+	}
 	for key, names := range current {
 		current[key] = show.Only(names, func(name string) bool {
 			return name != "" && name[0] != '-' && !strange(name) && name == show.Clean(name)
 		})
-		if _, machine, ok := strings.Cut(key, " "); ok && !slices.Contains(current["guest"], machine) && !slices.Contains(f.Profile.DockerHosts, machine) {
+		if _, machine, ok := strings.Cut(key, " "); ok && !isMachine[machine] {
 			delete(current, key)
 		}
 	}
 	return stored, current
+}
+
+// readNames returns nil for anything but a valid file of a plausible size. The next command replaces that.
+func readNames(path string) (names seenNames) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > largestNamesFile {
+		return nil
+	}
+	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &names) != nil {
+		return nil
+	}
+	return names
 }
 
 // lastFleet returns the hosts that the last tool has used, or nil.

@@ -230,8 +230,17 @@ type hit struct {
 	rank rank
 }
 
+// canLookUp is false for more text than anyone types by mistake, which would take long to compare with every entry.
+func canLookUp(words ...string) bool {
+	const mostWords, longestWord = 16, 200
+	return len(words) <= mostWords && !slices.ContainsFunc(words, func(word string) bool { return len(word) > longestWord })
+}
+
 // lookUp returns the entries that fit some words nearly as well as the best, which comes first. c is the typed command.
 func lookUp(c *cobra.Command, words []string, least rank) (found []entry) {
+	if !canLookUp(words...) {
+		return nil
+	}
 	all := entries(c.Root())
 	hasSubject := traitsOf(c).subject != ""
 	var hits []hit

@@ -259,6 +259,7 @@ func usage(format string, args ...any) *ask.Error {
 func (a *app) fail(err error) int {
 	err = a.withRetypedChoices(err)
 	e := *ask.AsError(err)
+	e.Message = show.Clip(e.Message, show.MaxError) // it may repeat a word of any length
 	spoken := e
 	spoken.Hint = asCommands(e.Hint)
 	if a.draws(a.err) && !a.json { // a person has no use for the code

@@ -20,10 +20,12 @@ func (a *app) subcommand(c *cobra.Command, args []string) error {
 		return nil
 	}
 	var meant []suggestion
-	if c.HasParent() {
+	switch {
+	case !canLookUp(args...):
+	case c.HasParent():
 		near := show.Near(args[0], show.Each(c.Commands(), (*cobra.Command).Name))
 		meant = show.Each(near, func(name string) suggestion { return a.retyped(args[0], name) })
-	} else {
+	default:
 		a.readCommonFlags(a.args)
 		meant = a.suggestions(c, show.Only(a.withLaterName(c, args), func(word string) bool { return !isListVerb(word) && !isShowVerb(word) }), loosely)
 		if name := a.wordAfter(args[0]); len(meant) == 0 && name != "" { // the names of services are not remembered
@@ -89,6 +91,7 @@ func (a *app) extraWord(c *cobra.Command, args []string, most int) error {
 	flag, value := choiceNamed(c, extra)
 	var meant []suggestion
 	switch {
+	case !canLookUp(args...):
 	case durationErr == nil && c.Flags().Lookup("since") != nil:
 		meant = append(meant, a.retyped(extra, "--since", extra))
 	case flag != "":
@@ -135,7 +138,7 @@ func (a *app) badFlag(c *cobra.Command, err error) error {
 		return a.subcommand(c, args)
 	case lacksValue:
 		return a.missingValue(c, bare.GetFlag())
-	case !ok:
+	case !ok, !canLookUp(unknown.GetSpecifiedName()), !canLookUp(args...):
 		return suggest(c, nil, "%s", err)
 	}
 	flag := unknown.GetSpecifiedName()

@@ -220,8 +220,11 @@ func (n namedCommand) answerAsTyped(args []string) error {
 	if n.manyTerms && len(args) > 2 {
 		args = []string{args[0], strings.Join(args[1:], ",")}
 	}
-	if n.hasNoSlot() {
+	switch {
+	case n.hasNoSlot() && canLookUp(args...):
 		return n.reinterpret(args, n.noWords(n.c, args))
+	case n.hasNoSlot():
+		return n.noWords(n.c, args)
 	}
 	err := n.run(n.c, args)
 	switch {

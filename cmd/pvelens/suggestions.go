@@ -136,6 +136,9 @@ func (a *app) splitName(c *cobra.Command, words []string) (name string, rest []s
 
 // suggestions returns up to three commands for words that c does not know. One of the words may be a name.
 func (a *app) suggestions(c *cobra.Command, words []string, least rank) (meant []suggestion) {
+	if !canLookUp(words...) {
+		return nil
+	}
 	for _, word := range words {
 		if net.ParseIP(word) != nil {
 			return []suggestion{a.titled(c, "ip", word)}

@@ -9,7 +9,10 @@ func Near(word string, names []string) (near []string) {
 	begun := (len(word) + 1) / 3
 	most := begun
 	for _, name := range names {
-		n := typos(word, strings.ToLower(name))
+		n := max(len(word)-len(name), len(name)-len(word)) // the fewest typos there can be
+		if n <= most {
+			n = typos(word, strings.ToLower(name))
+		}
 		if len(word) > 2 && strings.HasPrefix(strings.ToLower(name), word) {
 			n = min(n, begun)
 		}
