@@ -435,7 +435,7 @@ func (n namedCommand) about(chain []tools.Referent, args []string) error {
 }
 
 // aboutOwnKind is about for a command that says whether something exists or works. A machine can still select
-// the rows of a list, but for a script only by a name that could not be that of a missing row.
+// the rows of a list. For a script, a guest's bare name cannot, because guests are often named after their stacks.
 func (n namedCommand) aboutOwnKind(chain []tools.Referent, args []string) error {
 	thing, name := chain[0], args[n.at]
 	switch {
@@ -443,7 +443,7 @@ func (n namedCommand) aboutOwnKind(chain []tools.Referent, args []string) error 
 	case thing.Kind == n.asksAbout, !isMachine(thing.Kind):
 		return errNotTaken
 	case selectsMachine(name):
-	case n.printsScreen() && n.isList():
+	case n.isList() && (n.printsScreen() || thing.Kind == userinput.KindNode):
 		n.preface = fmt.Sprintf("No %s called %s was found. This is about all of %s.", n.asksAbout, show.ID(name), machineLabel(thing))
 		n.holdsEmptySearch = true
 		defer func() { n.holdsEmptySearch = false }()

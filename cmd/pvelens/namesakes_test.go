@@ -115,6 +115,9 @@ var questionsOfExistence = map[userinput.Kind][]string{
 	},
 }
 
+// listsOfANode have taken a node in every format since earlier releases.
+var listsOfANode = []string{"stacks NAME", "storage NAME", "list-storage NAME"}
+
 // expectMissing fails unless a question is refused in every format. A screen may list something related if it says so.
 func (in *installation) expectMissing(question string) {
 	in.t.Helper()
@@ -157,6 +160,9 @@ func TestAMissingThingIsNotAnsweredWithItsNamesake(t *testing.T) {
 					continue
 				}
 				for _, question := range questions {
+					if other == userinput.KindNode && slices.Contains(listsOfANode, question) {
+						continue
+					}
 					in.expectMissing(strings.ReplaceAll(question, "NAME", name))
 				}
 			}
@@ -263,6 +269,12 @@ func TestAScreenAboutARelatedThingSaysSoFirst(t *testing.T) {
 		_, screen, _ := in.typed(line)
 		if _, out, errs := in.typed(line + " --json"); screen == "" || hasPreface(screen) || strings.HasPrefix(out, `{"error":`) {
 			t.Errorf("%s: %.200s%.200s%s", line, screen, out, errs)
+		}
+	}
+	for _, question := range listsOfANode {
+		line := strings.ReplaceAll(question, "NAME", "birch") + " --json"
+		if _, out, errs := in.typed(line); !strings.Contains(out, `"items":[{`) || !strings.Contains(errs, "This is about all of node birch") {
+			t.Errorf("%s: %.200s%s", line, out, errs)
 		}
 	}
 	if _, out, errs := in.typed("backups shop --json"); !json.Valid([]byte(out)) || !strings.HasPrefix(errs, "This is about all of CT 103") {
