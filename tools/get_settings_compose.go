@@ -150,7 +150,7 @@ func containersNamed(all []estate.Container, name string) func(estate.Container)
 
 func unknownStack(places []*ask.DockerPlace, name string) error {
 	var known []string
-	for _, c := range containersIn(places) {
+	for _, c := range show.Only(containersIn(places), func(c estate.Container) bool { return !c.Replaced }) {
 		known = show.AppendOnce(known, show.Either(c.Project == "", c.Name, c.Project))
 	}
 	e := ask.AsError(locate.UnknownName("machine, stack or container", name, known))

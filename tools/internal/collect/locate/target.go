@@ -92,6 +92,8 @@ func (t Target) Name() phrase.Name {
 	name := phrase.Name{Machine: t.Machine.Who, IsHost: t.Machine.Kind == services.Node}
 	switch {
 	case t.IsMachine():
+	case t.Project != "" && slices.ContainsFunc(t.Services, isSwarmTask):
+		name.Thing, name.IsHost = "Swarm stack "+show.ID(t.Project), false
 	case t.Project != "":
 		name.Thing, name.IsHost = "Compose project "+show.ID(t.Project), false
 	case t.Family != "":
@@ -103,6 +105,8 @@ func (t Target) Name() phrase.Name {
 	}
 	return name
 }
+
+func isSwarmTask(s services.Service) bool { return s.Container != nil && s.Container.Swarm }
 
 // NameOf names something in the machine, or for "" the machine itself.
 func (m *Machine) NameOf(thing string) phrase.Name {
