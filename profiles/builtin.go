@@ -21,6 +21,9 @@ func (r *resolution) configured(d destination) (found settings, unreadable []ssh
 		if l.key == "ignoreunknown" && ignoreUnknown == "" {
 			ignoreUnknown, _ = l.setting()
 		}
+		if l.key == "pubkeyacceptedkeytypes" { // its former name
+			l.key = "pubkeyacceptedalgorithms"
+		}
 		readable := true
 		switch {
 		case l.key == "host" || l.key == "match":
@@ -75,6 +78,11 @@ func (r *resolution) builtin(d destination) (settings, error) {
 	if r.profile.Transport != "controlmaster" {
 		delete(found, "controlpath") // unused, and it often contains %C, which only ssh can expand
 	}
+	for _, key := range algorithmLists {
+		if strings.HasPrefix(found.one(key), "+") {
+			delete(found, key) // the defaults have every secure algorithm
+		}
+	}
 	s := settings{
 		"resolver": {"builtin"}, "hostname": {d.host}, "user": {r.env.User}, "port": {"22"}, "addressfamily": {"any"}, "serveralivecountmax": {"3"},
 		"userknownhostsfile": {"~/.ssh/known_hosts ~/.ssh/known_hosts2"}, "globalknownhostsfile": {systemDir + "/ssh_known_hosts " + systemDir + "/ssh_known_hosts2"},
@@ -127,29 +135,31 @@ var numeric = regexp.MustCompile(`(^|\.)(0[xX][0-9a-fA-F]*|[0-9]+)\.?$`)
 var plain = map[string]*regexp.Regexp{}
 
 // harmless are keywords that change nothing here.
-var harmless = strings.Fields(`addkeystoagent batchmode challengeresponseauthentication checkhostip clearallforwardings compression
+var harmless = strings.Fields(`addkeystoagent batchmode challengeresponseauthentication clearallforwardings compression
 	connectionattempts controlmaster controlpersist dynamicforward enablesshkeysign exitonforwardfailure fingerprinthash forwardagent
 	forwardx11 forwardx11trusted gatewayports gssapiauthentication gssapidelegatecredentials hashknownhosts hostbasedauthentication
 	include ipqos kbdinteractiveauthentication localcommand localforward loglevel numberofpasswordprompts
 	passwordauthentication permitlocalcommand remoteforward requesttty sendenv setenv streamlocalbindunlink tcpkeepalive
 	updatehostkeys usekeychain visualhostkey escapechar enableescapecommandline forwardx11timeout gssapikeyexchange gssapitrustdns
-	logverbose obscurekeystroketiming protocol rekeylimit streamlocalbindmask syslogfacility useroaming warnweakcrypto xauthlocation`)
+	logverbose obscurekeystroketiming protocol rekeylimit streamlocalbindmask syslogfacility useroaming warnweakcrypto xauthlocation
+	canonicaldomains canonicalizefallbacklocal canonicalizemaxdots channeltimeout forkafterauthentication hostbasedacceptedalgorithms
+	hostbasedkeytypes kbdinteractivedevices permitremoteopen securitykeyprovider stdinnull tunnel tunneldevice versionaddendum`)
 
 func init() {
 	for _, form := range [][2]string{
 		{"ignoreunknown", `\S+`},
 		{"hostname user hostkeyalias bindaddress bindinterface preferredauthentications sessiontype", `[\w.:@%,\[\]-]+`},
-		{"port serveralivecountmax", `[1-9]\d{0,4}`},
+		{"port serveralivecountmax requiredrsasize", `[1-9]\d{0,4}`},
 		{"connecttimeout serveraliveinterval", `(\d{1,5}[smhSMH])*(\d{1,5})?`},
-		{"identityfile certificatefile identityagent controlpath revokedhostkeys", `.+`},
+		{"identityfile certificatefile identityagent controlpath revokedhostkeys remotecommand", `.+`},
 		{"userknownhostsfile globalknownhostsfile", `[^\s"'\\#=]+([ \t]+[^\s"'\\#=]+)*`},
-		{"identitiesonly proxyusefdpass pubkeyauthentication canonicalizehostname nohostauthenticationforlocalhost", `(?i:yes|no|true|false)`},
+		{"checkhostip identitiesonly proxyusefdpass pubkeyauthentication canonicalizehostname nohostauthenticationforlocalhost", `(?i:yes|no|true|false)`},
 		{"stricthostkeychecking verifyhostkeydns", `(?i:yes|no|true|false|ask|off|accept-new)`},
 		{"addressfamily", `(?i:any|inet|inet6)`},
 		{"proxyjump", `[\w.:@,/\[\]-]+`},
-		{"proxycommand knownhostscommand remotecommand", `[^"#][^#]*`},
-		{"pkcs11provider pubkeyacceptedkeytypes identityfile2 userknownhostsfile2 globalknownhostsfile2", `none`},
-		{strings.Join(algorithmLists, " "), `[a-z0-9][a-z0-9@.,-]*`},
+		{"proxycommand knownhostscommand", `[^"#][^#]*`},
+		{"pkcs11provider identityfile2 userknownhostsfile2 globalknownhostsfile2", `none`},
+		{strings.Join(algorithmLists, " "), `\+?[a-z0-9][a-z0-9@.,-]*`},
 	} {
 		for _, key := range strings.Fields(form[0]) {
 			plain[key] = regexp.MustCompile(`^(` + form[1] + `)$`)

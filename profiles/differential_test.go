@@ -178,7 +178,7 @@ func (o oracle) expand(key string, names []string) (out []string) {
 	return out
 }
 
-func (o oracle) target() (*Target, []string, error) {
+func (o oracle) target(resolver string) (*Target, []string, error) {
 	m, err := o.dump()
 	if err != nil {
 		return nil, nil, err
@@ -213,10 +213,16 @@ func (o oracle) target() (*Target, []string, error) {
 	}
 	seen := map[string]bool{} // what stands in both the user's and the system's file is listed twice
 	t.IdentityFiles = slices.DeleteFunc(t.IdentityFiles, func(s string) bool { was := seen[s]; seen[s] = true; return was })
+	if methods := one("preferredauthentications"); one("pubkeyauthentication") == "false" || methods != "" && !strings.Contains(methods, "publickey") {
+		t.IdentityFiles, t.CertificateFiles, t.IdentitiesOnly = nil, nil, true
+	}
+	t.BindInterface = one("bindinterface")
+	t.CheckHostIP = one("checkhostip") == "yes" && one("stricthostkeychecking") != "false"
 	plain, _ := oracle{o.t, o.ssh, o.env, "/dev/null", o.d}.dump()
 	for k, to := range map[string]*[]string{"kexalgorithms": &t.KexAlgorithms, "hostkeyalgorithms": &t.HostKeyAlgorithms,
 		"pubkeyacceptedalgorithms": &t.PubkeyAcceptedAlgorithms, "ciphers": &t.Ciphers, "macs": &t.MACs} {
-		if one(k) != plain[k][0] {
+		// What is added to the defaults is weak, so the built-in resolver leaves it out.
+		if one(k) != plain[k][0] && !(resolver == "builtin" && strings.HasPrefix(one(k), plain[k][0]+",")) {
 			*to = strings.Split(one(k), ",")
 		}
 	}
@@ -252,10 +258,16 @@ func joined(t *Target) *Target {
 	return &c
 }
 
+// comparedFields leaves out what ssh -G does not print in the same form.
+var comparedFields = cmp.Options{
+	cmpopts.EquateEmpty(),
+	cmpopts.IgnoreFields(Target{}, "Name", "Resolver", "ProxyJump", "Notes", "ProxyCommand", "KnownHostsCommand", "PreferKnownHostKeys", "commandOptions"),
+}
+
 // compare checks every field of an answer against the oracle's, and each hop against the oracle asked about that hop.
 // Without ssh, a mistake in a line that has no effect here is not seen, and Debian's own ServerAliveInterval is not known.
 func (o oracle) compare(got *Target) string {
-	want, hops, err := o.target()
+	want, hops, err := o.target(got.Resolver)
 	if err != nil && got.Resolver == "builtin" {
 		return ""
 	}
@@ -266,7 +278,7 @@ func (o oracle) compare(got *Target) string {
 		want.ServerAliveInterval = 0
 	}
 	jumps := got.ProxyJump
-	diff := cmp.Diff(joined(want), joined(got), cmpopts.EquateEmpty(), cmpopts.IgnoreFields(Target{}, "Name", "Resolver", "ProxyJump", "Notes", "ProxyCommand", "KnownHostsCommand"))
+	diff := cmp.Diff(joined(want), joined(got), comparedFields)
 	if len(want.Notes) != len(got.Notes) {
 		diff += "notes: want " + strings.Join(want.Notes, ",") + "; got " + strings.Join(got.Notes, ",") + "\n"
 	}
@@ -287,14 +299,14 @@ func (o oracle) compare(got *Target) string {
 		hop := o
 		hop.d = d
 		mine := *jumps[len(jumps)-len(hops)+i]
-		want, own, err := hop.target()
+		want, own, err := hop.target(got.Resolver)
 		if err != nil {
 			return diff + "ssh refuses the hop " + text
 		}
 		if i == 0 && len(own)+len(hops) > len(jumps) {
 			diff += "the first hop's own hops are missing\n"
 		}
-		diff += cmp.Diff(joined(want), joined(&mine), cmpopts.EquateEmpty(), cmpopts.IgnoreFields(Target{}, "Name", "Resolver", "ProxyJump", "Notes", "ProxyCommand", "KnownHostsCommand"))
+		diff += cmp.Diff(joined(want), joined(&mine), comparedFields)
 	}
 	return diff
 }

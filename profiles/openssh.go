@@ -23,7 +23,7 @@ const (
 	maxSSHAtOnce = 4
 )
 
-var algorithmLists = []string{"kexalgorithms", "hostkeyalgorithms", "pubkeyacceptedalgorithms", "ciphers", "macs"}
+var algorithmLists = []string{"kexalgorithms", "hostkeyalgorithms", "pubkeyacceptedalgorithms", "casignaturealgorithms", "ciphers", "macs"}
 
 // findSSH looks for the ssh program on PATH. On Windows nobody asks it: whether it
 // starts Match exec by SHELL, too, was never seen.

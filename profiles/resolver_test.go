@@ -65,7 +65,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"an unclosed quote", "builtin", map[string]string{".ssh/config": "User a\nHost 'pve\n"}, codeUnsupported, ".ssh/config:2: this \"host\" line cannot be read"},
 		{"in an included file", "builtin", map[string]string{".ssh/config": "Include x\n", ".ssh/x": "\nMatch tagged a\n"}, codeUnsupported, ".ssh/x:2: this \"match\" line cannot be read"},
-		{"in the system's file", "builtin", map[string]string{"etc/ssh_config": "Host *\nCiphers +aes128-cbc\n"}, codeUnsupported, "etc/ssh_config:2: this \"ciphers\" line cannot be read"},
+		{"in the system's file", "builtin", map[string]string{"etc/ssh_config": "Host *\nCiphers -aes128-cbc\n"}, codeUnsupported, "etc/ssh_config:2: this \"ciphers\" line cannot be read"},
 		{"openssh without ssh", "openssh", nil, codeUnsupported, "no ssh program found"},
 		{"exec", "auto", map[string]string{".ssh/config": "Host z\n\nMatch exec true\n"}, codeUnsupported, ".ssh/config:3: this \"match\" line cannot be read"},
 		{"proxy command", "builtin", map[string]string{".ssh/config": "Host *\n ProxyCommand nc %h\n"}, codeConfig, ".ssh/config:2: ProxyCommand would start"},

@@ -25,28 +25,78 @@ func (s settings) one(key string) string {
 
 func isNone(s string) bool { return s == "" || strings.EqualFold(s, "none") }
 
-// supported are the settings under which ssh would do what pvelens does, where others are refused.
-var supported = [][2]string{
-	{"RemoteCommand", "none"}, {"BindInterface", "none"}, {"SessionType", "default"}, {"CanonicalizeHostname", "no false"},
-	{"PubkeyAuthentication", "yes true unbound host-bound"}, {"ProxyUseFdpass", "no false"},
+// isNo reports whether a switch that is off by default is off.
+func isNo(s string) bool {
+	return s == "" || strings.EqualFold(s, "no") || strings.EqualFold(s, "false")
 }
+
+// refusal is for the settings under which ssh would reach a host in a way that pvelens cannot follow.
+func (r *resolution) refusal(s settings) error {
+	if v := s.one("canonicalizehostname"); !isNo(v) && s.one("resolver") == "builtin" { // ssh -G prints the canonical name
+		return unsupported(r.files.at("canonicalizehostname", v), "CanonicalizeHostname "+quoteName(v)+" (without the ssh program)")
+	}
+	if v := s.one("proxyusefdpass"); !isNo(v) && !isNone(s.one("proxycommand")) {
+		return &Error{Code: codeUnsupported, Message: r.files.at("proxyusefdpass", v) + ": ProxyUseFdpass is not supported",
+			Hint: "Use a ProxyCommand that relays the connection, such as nc without -F, and set ProxyUseFdpass no."}
+	}
+	return nil
+}
+
+// usesKeys reports whether ssh would offer keys.
+func (s settings) usesKeys() bool {
+	enabled, methods := s.one("pubkeyauthentication"), s.list("preferredauthentications")
+	return (enabled == "" || !isNo(enabled)) && (methods == nil || slices.Contains(methods, "publickey"))
+}
+
+// commandOptions undo the settings for interactive logins and tunnels, as scp does.
+func (s settings) commandOptions() (options []string) {
+	if !isNone(s.one("remotecommand")) {
+		options = append(options, "-o", "RemoteCommand=none")
+	}
+	if v := s.one("sessiontype"); v != "" && !strings.EqualFold(v, "default") {
+		options = append(options, "-o", "SessionType=default")
+	}
+	return options
+}
+
+// ordersHostKeys reports whether a line of the files gives the order of a list that ssh -G has printed,
+// instead of beginning with + or -.
+func (r *resolution) ordersHostKeys(list []string) bool {
+	return slices.ContainsFunc(r.files.lines, func(l sshLine) bool {
+		words, _ := splitWords(l.value)
+		if l.key != "hostkeyalgorithms" || len(words) == 0 {
+			return false
+		}
+		names, keepsDefaults := strings.CutPrefix(words[0], "^")
+		patterns := strings.Split(names, ",")
+		isOther := func(algorithm string) bool { return !matchesPatterns(algorithm, patterns) }
+		return !strings.HasPrefix(names, "+") && !strings.HasPrefix(names, "-") && !isOther(list[0]) && (keepsDefaults || !slices.ContainsFunc(list, isOther))
+	})
+}
+
+// leastRSASize is what OpenSSH and Go require in any case.
+const leastRSASize = 1024
 
 // target makes the answer of what applies, whoever read it.
 func (r *resolution) target(d destination, s settings) (*Target, error) {
-	for _, keyword := range supported {
-		key := strings.ToLower(keyword[0])
-		if v := s.one(key); v != "" && !slices.Contains(strings.Fields(keyword[1]), strings.ToLower(v)) {
-			return nil, unsupported(r.files.at(key, s.one(key)), keyword[0]+" "+quoteName(v))
-		}
-	}
-	if v := s.one("preferredauthentications"); v != "" && !slices.Contains(strings.Split(v, ","), "publickey") {
-		return nil, unsupported(r.files.at("preferredauthentications", v), "PreferredAuthentications without publickey")
+	if err := r.refusal(s); err != nil {
+		return nil, err
 	}
 	t := &Target{
 		Resolver: s.one("resolver"), HostName: s.one("hostname"), User: s.one("user"), Port: parsePort(s.one("port")), HostKeyAlias: s.one("hostkeyalias"),
 		BindAddress: s.one("bindaddress"), AddressFamily: strings.ToLower(s.one("addressfamily")), IdentitiesOnly: isYes(s.one("identitiesonly")),
 		KexAlgorithms: s.list("kexalgorithms"), HostKeyAlgorithms: s.list("hostkeyalgorithms"), Ciphers: s.list("ciphers"), MACs: s.list("macs"),
-		PubkeyAcceptedAlgorithms: s.list("pubkeyacceptedalgorithms"), Notes: notes(s),
+		PubkeyAcceptedAlgorithms: s.list("pubkeyacceptedalgorithms"), CASignatureAlgorithms: s.list("casignaturealgorithms"),
+		Notes: notes(s), commandOptions: s.commandOptions(),
+	}
+	t.PreferKnownHostKeys = t.HostKeyAlgorithms != nil && !r.ordersHostKeys(t.HostKeyAlgorithms)
+	// Without strict checking, ssh only warns about the address.
+	t.CheckHostIP = isYes(s.one("checkhostip")) && !slices.Contains([]string{"no", "off", "false"}, strings.ToLower(s.one("stricthostkeychecking")))
+	if bits, _ := strconv.Atoi(s.one("requiredrsasize")); bits > leastRSASize {
+		t.RequiredRSASize = bits
+	}
+	if v := s.one("bindinterface"); !isNone(v) {
+		t.BindInterface = v
 	}
 	var err error
 	fail := func(key string, why error) {
@@ -91,7 +141,11 @@ func (r *resolution) target(d destination, s settings) (*Target, error) {
 		}
 		return out
 	}
-	t.IdentityFiles, t.CertificateFiles = keys("identityfile"), keys("certificatefile")
+	if s.usesKeys() {
+		t.IdentityFiles, t.CertificateFiles = keys("identityfile"), keys("certificatefile")
+	} else {
+		t.IdentitiesOnly = true // which leaves the profile's identity_file
+	}
 	// Everything else is printed expanded, but for ~ by older versions.
 	known := func(key string) []string {
 		names := r.names(key, s.one(key))

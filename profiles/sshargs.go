@@ -2,6 +2,7 @@ package profiles
 
 import (
 	"os"
+	"slices"
 	"strconv"
 
 	"pvelens/tools/desktop"
@@ -14,7 +15,7 @@ func (p *Profile) SSHArgs(t *Target) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	var args []string
+	args := slices.Clone(t.commandOptions)
 	if p.SSHConfig != "" {
 		args = append(args, "-F", forSSH(p.SSHConfig))
 	}

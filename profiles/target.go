@@ -25,6 +25,10 @@ type Target struct {
 	UserKnownHosts   []string
 	GlobalKnownHosts []string
 	RevokedHostKeys  string
+	// CheckHostIP also looks up the address that a direct connection has reached. RequiredRSASize is the least size of an
+	// RSA key in bits; 0 is not set.
+	CheckHostIP     bool `json:",omitempty"`
+	RequiredRSASize int  `json:",omitempty"`
 
 	// ProxyJump is the way to the host, first hop first; empty is a direct connection.
 	ProxyJump []*Target
@@ -38,9 +42,11 @@ type Target struct {
 	ServerAliveInterval time.Duration
 	ServerAliveCountMax int
 
-	// AddressFamily is any, inet or inet6; BindAddress the local address, "" for none.
+	// AddressFamily is any, inet or inet6; BindAddress the local address, "" for none. Without one, BindInterface is the
+	// interface to take it from.
 	AddressFamily string
 	BindAddress   string
+	BindInterface string `json:",omitempty"`
 
 	// Algorithm lists in order of preference; nil is not configured: the strict defaults of the transport.
 	KexAlgorithms            []string
@@ -48,6 +54,9 @@ type Target struct {
 	PubkeyAcceptedAlgorithms []string
 	Ciphers                  []string
 	MACs                     []string
+	CASignatureAlgorithms    []string `json:",omitempty"`
+	// PreferKnownHostKeys says that HostKeyAlgorithms gives no order: ssh_config only adds to ssh's list, or removes from it.
+	PreferKnownHostKeys bool `json:",omitempty"`
 
 	// ControlPath is the multiplexing socket, for transport = "controlmaster"; "" for none.
 	ControlPath string
@@ -56,4 +65,7 @@ type Target struct {
 	Resolver string
 	// Notes are sentences for the user about what pvelens treats otherwise than ssh would.
 	Notes []string
+
+	// commandOptions undo the settings under which the ssh program would not run a command.
+	commandOptions []string
 }
