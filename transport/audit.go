@@ -52,6 +52,9 @@ type Asker struct {
 	Client  string `json:"client,omitempty"` // what an MCP client calls itself; "" is the command line
 	Profile string `json:"profile,omitempty"`
 	PVENode string `json:"pve_node,omitempty"` // the host's own name, once it is known
+
+	// Call grows with each call of a tool. A connection's login shell is probed once for each.
+	Call uint64 `json:"-"`
 }
 
 type askerKey struct{}

@@ -19,8 +19,9 @@ import (
 	"pvelens/tools/desktop"
 )
 
-// maxOffers keeps below sshd's MaxAuthTries of 6.
-const maxOffers = 5
+// maxOffers keeps below the number of attempts after which x/crypto gives up. An sshd ends the
+// login much earlier.
+const maxOffers = 60
 
 // inAgentMark follows the file of a key that the agent holds.
 const inAgentMark = " (agent)"
@@ -32,17 +33,17 @@ type offer struct {
 }
 
 // A credentials is what one login can offer, and what it learned from the
-// server. x/crypto tries only the first method of a kind, so that all keys are
-// one ordered list. Only its atomic fields may be read before the login has ended.
+// server. Only its atomic fields may be read before the login has ended.
 type credentials struct {
-	node   *node
-	home   string
-	ctx    context.Context
-	extend func()  // the time that the dial has
-	agent  []offer // the keys that the user's ssh-agent holds
+	node  *node
+	home  string
+	ctx   context.Context
+	limit *loginLimit
+	agent []offer // the keys that the user's ssh-agent holds
 
-	offers  []offer
-	left    int                    // keys that were not offered because of maxOffers
+	offers  []offer                // the keys that the server was shown
+	left    []offer                // and those that it was not
+	refused bool                   // the agent did not sign with a key that the server accepts
 	notes   []string               // why a key was not offered
 	missing []string               // key files that are not there
 	context *ssh.ClientAuthContext // what the server admits, once the login began
@@ -56,58 +57,65 @@ type credentials struct {
 // text is the start of systemd's notice, which sshd sends as a banner.
 var ErrShuttingDown = errors.New("system is going down")
 
-// signers is called when the server admits public keys.
-func (c *credentials) signers() ([]ssh.Signer, error) {
-	all := c.collect()
-	if len(all) > maxOffers {
-		c.left, all = len(all)-maxOffers, all[:maxOffers]
+// nextKey offers one key after another while the server admits public keys. Each is a method of
+// its own, since x/crypto would give up the rest after one that the agent does not sign with.
+func (c *credentials) nextKey(ctx *ssh.ClientAuthContext) (ssh.AuthMethod, error) {
+	c.context = ctx
+	if !slices.Contains(ctx.AllowedMethods, "publickey") {
+		return nil, nil
 	}
-	c.offers = all
-	out := make([]ssh.Signer, len(all))
-	for i, o := range all {
-		out[i] = o.Signer
+	if len(c.offers) == 0 {
+		c.left = c.collect()
 	}
-	return out, nil
+	if len(c.left) == 0 || len(c.offers) == maxOffers {
+		return nil, nil
+	}
+	next := c.left[0]
+	c.offers, c.left = append(c.offers, next), c.left[1:]
+	return ssh.PublicKeys(next.Signer), nil
 }
 
-// collect returns all usable keys in order, each once: certificates, the
-// configured keys that the agent holds, other key files, then the agent's rest.
+// collect returns all usable keys in order, each once. Certificates, and the configured keys that
+// the agent holds, are preferred.
 func (c *credentials) collect() []offer {
+	t, seen := c.node.target, map[string]bool{}
 	if c.node.signers != nil {
 		signer, err := ssh.ParsePrivateKey(c.node.signers)
 		if err != nil {
 			c.note("the given key cannot be used")
 			return nil
 		}
-		return c.usable([]offer{{signer, "given key"}})
+		return c.usable([]offer{{signer, "given key"}}, seen)
 	}
 	c.agent = c.askAgent()
-	var certs, held, files []offer
-	for _, path := range c.node.target.IdentityFiles {
+	var certs, held, named, defaults, others []offer
+	for i, path := range t.IdentityFiles {
 		switch o, inAgent := c.identity(path); {
 		case inAgent:
 			held = append(held, o)
-		case o.Signer != nil:
-			files = append(files, o)
+		case o.Signer == nil:
+		case i < countNamed(t.IdentityFiles):
+			named = append(named, o)
+		default:
+			defaults = append(defaults, o)
 		}
 	}
-	all := slices.Concat(held, files, c.agent)
-	for _, path := range c.node.target.IdentityFiles {
-		certs = append(certs, c.certificate(path+"-cert.pub", all, false)...)
+	all := slices.Concat(held, named, defaults, c.agent)
+	for _, path := range t.IdentityFiles {
+		certs = slices.Concat(certs, c.certificate(path, all, false), c.certificate(path+"-cert.pub", all, false))
 	}
-	for _, path := range c.node.target.CertificateFiles {
+	for _, path := range t.CertificateFiles {
 		certs = append(certs, c.certificate(path, all, true)...)
 	}
-	if c.node.target.IdentitiesOnly {
-		all = all[:len(held)+len(files)]
+	if !t.IdentitiesOnly {
+		others = c.agent
 	}
-	return c.usable(append(certs, all...))
+	return inOrder(c.usable(append(certs, held...), seen), c.usable(named, seen), c.usable(others, seen), c.usable(defaults, seen))
 }
 
-// usable drops doubles and keys that the configuration does not admit, and
+// usable drops keys that were seen before or that the configuration does not admit, and
 // restricts RSA to SHA-2.
-func (c *credentials) usable(all []offer) []offer {
-	seen := map[string]bool{}
+func (c *credentials) usable(all []offer, seen map[string]bool) []offer {
 	var out []offer
 	for _, o := range all {
 		id := string(o.PublicKey().Marshal())
@@ -115,6 +123,10 @@ func (c *credentials) usable(all []offer) []offer {
 			continue
 		}
 		seen[id] = true
+		if bits := rsaBits(o.PublicKey()); bits > 0 && bits < c.node.target.RequiredRSASize {
+			c.note("key %s is smaller than RequiredRSASize", o.source)
+			continue
+		}
 		signer, ok := restrict(o.Signer, c.node.target.PubkeyAcceptedAlgorithms)
 		if !ok {
 			c.note("key %s is not among PubkeyAcceptedAlgorithms", o.source)
@@ -125,10 +137,12 @@ func (c *credentials) usable(all []offer) []offer {
 	return out
 }
 
-// restrict returns s limited to the accepted algorithms; nil accepts all of
-// them. SHA-1 is never among them.
+// restrict returns s limited to the accepted algorithms; nil accepts all but DSA, as ssh
+// does. RSA with SHA-1 is never among them.
 func restrict(s ssh.Signer, accepted []string) (ssh.Signer, bool) {
-	accepts := func(algo string) bool { return accepted == nil || slices.Contains(accepted, algo) }
+	accepts := func(algo string) bool {
+		return accepted == nil && !strings.HasPrefix(algo, "ssh-dss") || slices.Contains(accepted, algo)
+	}
 	kind, isRSA := strings.CutPrefix(s.PublicKey().Type(), ssh.KeyAlgoRSA) // "", or what a certificate's name ends with
 	if !isRSA {
 		return s, accepts(s.PublicKey().Type())
@@ -140,12 +154,6 @@ func restrict(s ssh.Signer, accepted []string) (ssh.Signer, bool) {
 	}
 	limited, err := ssh.NewSignerWithAlgorithms(as, algos)
 	return limited, err == nil
-}
-
-// observe remembers what the server admits, for the error's text.
-func (c *credentials) observe(ctx *ssh.ClientAuthContext) (ssh.AuthMethod, error) {
-	c.context = ctx
-	return nil, nil
 }
 
 func (c *credentials) banner(text string) error {
@@ -183,10 +191,16 @@ func (c *credentials) failure(err error) *Error {
 	e := &Error{Code: AuthFailed}
 	account := c.node.target.User + "@" + c.node.target.HostName
 	others := slices.DeleteFunc(slices.Clone(ctx.AllowedMethods), func(m string) bool { return m == "none" })
+	isOverLimit := strings.Contains(strings.ToLower(err.Error()), "too many authentication failures")
 	switch {
-	case strings.Contains(err.Error(), "Too many authentication failures"):
-		e.Message = fmt.Sprintf("%s ended the login after %s: too many authentication failures", account, plural(len(c.offers), "key"))
-		e.Hint = "select the right key with IdentityFile and IdentitiesOnly yes in ssh_config, or raise MaxAuthTries on the host"
+	case c.refused:
+		e.Message = "the ssh-agent did not sign for " + account
+		e.Hint = "unlock the agent, and confirm its prompt or touch the key; a key that was added with ssh-add -h must be added without it"
+	case (isOverLimit || len(c.offers) == maxOffers) && len(c.left) > 0:
+		e.Message = fmt.Sprintf("%s refused %s (%s): too many authentication failures; %s not offered",
+			account, plural(len(c.offers), "key"), c.offered(), plural(len(c.left), "more key"))
+		e.Hint = "select the right key with IdentityFile and IdentitiesOnly yes in ssh_config; " +
+			"if only the agent has it, save its line of `ssh-add -L` as that file"
 	case slices.Contains(ctx.PartialSuccessMethods, "publickey"):
 		e.Message = fmt.Sprintf("key accepted, server also requires %s (2FA)", strings.Join(others, " or "))
 		e.Hint = "exempt this key on the host (Match User with AuthenticationMethods publickey), or set transport = \"controlmaster\" and log in once with ssh -M"
@@ -199,16 +213,17 @@ func (c *credentials) failure(err error) *Error {
 	case len(c.offers) == 0:
 		e.Message = "no key to offer to " + account + "; server allows: " + listed(others)
 		e.Hint = "load a key with ssh-add, or name one with IdentityFile in ssh_config"
+		if t := c.node.target; t.IdentitiesOnly && len(t.IdentityFiles) == 0 {
+			e.Message += "; ssh_config turns keys off for this host"
+			e.Hint = "name a key with identity_file in the profile, or with `pvelens init -i FILE`"
+		}
 		if len(c.missing) > 0 {
 			e.Message += "; no such file: " + strings.Join(c.missing, ", ")
 		}
-	case errors.Is(err, errAgent):
-		e.Message = "the ssh-agent did not sign for " + account
-		e.Hint = "was the touch or the confirmation refused, or is the agent locked? try: ssh-add -T " + desktop.Current.Line(strings.TrimSuffix(c.offers[0].source, inAgentMark))
 	case strings.Contains(err.Error(), "no common public key signature algorithm"):
 		e.Message = account + " does not support SHA-2 signatures for the RSA keys offered"
 		e.Hint = "use an ed25519 key; pvelens never signs with SHA-1"
-	case strings.Contains(err.Error(), "unable to authenticate"):
+	case isOverLimit, strings.Contains(err.Error(), "unable to authenticate"):
 		e.Message = fmt.Sprintf("%s refused %s (%s); server allows: %s", account, plural(len(c.offers), "key"), c.offered(), listed(others))
 		e.Hint = "add one of these keys to ~" + c.node.target.User + "/.ssh/authorized_keys on the host, or correct ssh_user, User or IdentityFile; " +
 			"sshd may also forbid this user (PermitRootLogin, AllowUsers)"
@@ -222,10 +237,6 @@ func (c *credentials) failure(err error) *Error {
 		}
 	default:
 		e.Code, e.Message, e.Hint = Unreachable, "the server dropped the connection during the login", "check sshd's log on the host: "+said(err.Error())
-	}
-	if c.left > 0 {
-		e.Hint = "select the right key with IdentityFile and IdentitiesOnly yes in ssh_config; its .pub file is enough when the agent holds it"
-		e.Message += fmt.Sprintf("; %s not offered (the limit is %d)", plural(c.left, "more key"), maxOffers)
 	}
 	if len(c.notes) > 0 {
 		e.Message += "; " + strings.Join(c.notes, "; ")
@@ -249,7 +260,16 @@ func listed(methods []string) string {
 	return strings.Trim(said(strings.Join(methods, ", ")), `"`)
 }
 
-var errAgent = errors.New("ssh-agent")
+// awaitAgent runs a request to the agent, which may have to ask a person first.
+func (c *credentials) awaitAgent(request func()) {
+	c.limit.extend()
+	c.asking.Store(true)
+	request()
+	if c.ctx.Err() == nil { // or else the dial is over, and what was asked stays on record
+		c.asking.Store(false)
+		c.limit.restart()
+	}
+}
 
 // askAgent lists the keys of the user's ssh-agent; none when there is no agent. One that
 // cannot be asked is a note, not an error: key files may do.
@@ -267,12 +287,8 @@ func (c *credentials) askAgent() (keys []offer) {
 		return nil
 	}
 	context.AfterFunc(c.ctx, func() { conn.Close() }) // with the dial
-	c.asking.Store(true)
-	signers, err := agent.NewClient(conn).Signers()
-	if c.ctx.Err() != nil {
-		return nil // the dial is over; what was asked stays on record
-	}
-	c.asking.Store(false)
+	var signers []ssh.Signer
+	c.awaitAgent(func() { signers, err = agent.NewClient(conn).Signers() })
 	if err != nil {
 		c.note("the agent at %s does not list its keys", tilde(path, c.home))
 	}
@@ -290,17 +306,10 @@ type agentSigner struct {
 	who *credentials
 }
 
-func (s *agentSigner) SignWithAlgorithm(rand io.Reader, data []byte, algorithm string) (*ssh.Signature, error) {
-	s.who.extend()
-	s.who.asking.Store(true)
-	sig, err := s.AlgorithmSigner.SignWithAlgorithm(rand, data, algorithm)
-	if s.who.ctx.Err() == nil {
-		s.who.asking.Store(false)
-	}
-	if err != nil {
-		return nil, errors.Join(errAgent, err)
-	}
-	return sig, nil
+func (s *agentSigner) SignWithAlgorithm(rand io.Reader, data []byte, algorithm string) (sig *ssh.Signature, err error) {
+	s.who.awaitAgent(func() { sig, err = s.AlgorithmSigner.SignWithAlgorithm(rand, data, algorithm) })
+	s.who.refused = s.who.refused || err != nil
+	return sig, err
 }
 
 // identity returns the key that an IdentityFile stands for, the agent's where that has
@@ -359,7 +368,7 @@ func (c *credentials) certificate(path string, keys []offer, named bool) []offer
 		}
 		return nil
 	}
-	i := slices.IndexFunc(keys, func(o offer) bool { return equalKeys(o.PublicKey(), cert.Key) })
+	i := slices.IndexFunc(keys, func(o offer) bool { return equalKeys(o.PublicKey(), cert.Key) || equalKeys(o.PublicKey(), cert) })
 	if i < 0 {
 		c.note("certificate %s has no matching private key file", shown)
 		return nil
@@ -370,6 +379,9 @@ func (c *credentials) certificate(path string, keys []offer, named bool) []offer
 	}
 	if uint64(c.node.pool.opt.Now().Unix()) >= cert.ValidBefore {
 		return nil // it would take the place of a key that may do
+	}
+	if equalKeys(keys[i].PublicKey(), cert) { // the agent holds the certificate itself
+		return []offer{{keys[i].Signer, shown + inAgentMark}}
 	}
 	signer, err := ssh.NewCertSigner(cert, keys[i].Signer)
 	if err != nil {

@@ -30,6 +30,24 @@ func (w *wallet) put(name, data string) string {
 	return path
 }
 
+// defaults lists the files that ssh uses unasked, and puts keys into the first of them.
+func (w *wallet) defaults(keys []testKeyPair) {
+	for i, name := range []string{"id_rsa", "id_ecdsa", "id_ecdsa_sk", "id_ed25519", "id_ed25519_sk"} {
+		path := filepath.Join(w.home, name)
+		if i < len(keys) {
+			write(w.t, path, string(keys[i].pem))
+		}
+		w.tgt.IdentityFiles = append(w.tgt.IdentityFiles, path)
+	}
+}
+
+// dismissed makes a slowAgent refuse at once.
+func dismissed() chan bool {
+	prompt := make(chan bool)
+	close(prompt)
+	return prompt
+}
+
 func (w *wallet) accept(keys ...testKeyPair) { w.d.authorize(w.t, keys...) }
 
 func encrypted(t testing.TB, k testKeyPair) string {
@@ -136,7 +154,58 @@ var authCases = []struct {
 		k := newEd25519()
 		w.accept(k)
 		w.tgt.IdentityAgent = agentWith(w.t, append(many(8), k)...)
-	}, text: "refused 5 keys (agent SHA256:", hint: "IdentitiesOnly yes"},
+	}, text: "too many authentication failures; 3 more keys not offered", hint: "IdentitiesOnly yes"},
+	{name: "six agent keys, the right one last", set: func(w *wallet) {
+		k := newEd25519()
+		w.accept(k)
+		w.defaults(nil)
+		w.tgt.IdentityAgent = agentWith(w.t, append(many(5), k)...)
+	}},
+	{name: "six agent keys, none right", set: func(w *wallet) {
+		w.tgt.IdentityAgent = agentWith(w.t, many(6)...)
+	}, text: "refused 6 keys (agent SHA256:", hint: "PermitRootLogin"},
+	{name: "ninth agent key against MaxAuthTries 10", config: "MaxAuthTries 10", set: func(w *wallet) {
+		k := newEd25519()
+		w.accept(k)
+		w.tgt.IdentityAgent = agentWith(w.t, append(many(8), k)...)
+	}},
+	{name: "fifth agent key beside two default files", set: func(w *wallet) {
+		k := newEd25519()
+		w.accept(k)
+		w.defaults(many(2))
+		w.tgt.IdentityAgent = agentWith(w.t, append(many(4), k)...)
+	}},
+	{name: "second agent key beside default files against MaxAuthTries 2", config: "MaxAuthTries 2", set: func(w *wallet) {
+		k := newEd25519()
+		w.accept(k)
+		w.defaults(many(2))
+		w.tgt.IdentityAgent = agentWith(w.t, newEd25519(), k)
+	}},
+	{name: "second default file beside a full agent", set: func(w *wallet) {
+		files := many(2)
+		w.accept(files[1])
+		w.defaults(files)
+		w.tgt.IdentityAgent = agentWith(w.t, many(8)...)
+	}},
+	{name: "named file beside an agent against MaxAuthTries 1", config: "MaxAuthTries 1", set: func(w *wallet) {
+		k := newEd25519()
+		w.accept(k)
+		w.put("id", string(k.pem))
+		w.defaults(many(1))
+		w.tgt.IdentityAgent = agentWith(w.t, many(2)...)
+	}},
+	{name: "agent that does not sign", set: func(w *wallet) {
+		k := newEd25519()
+		w.accept(k)
+		w.tgt.IdentityAgent = serveAgent(w.t, slowAgent{agent.NewKeyring(), dismissed(), k.public()})
+	}, text: "the ssh-agent did not sign for", hint: "unlock the agent"},
+	{name: "agent that does not sign, good file", set: func(w *wallet) {
+		held, file := newEd25519(), newEd25519()
+		w.accept(held, file)
+		w.defaults([]testKeyPair{file})
+		w.tgt.IdentityAgent = serveAgent(w.t, slowAgent{agent.NewKeyring(), dismissed(), held.public()})
+	}},
+	{name: "keys turned off", set: func(w *wallet) { w.tgt.IdentitiesOnly = true }, text: "ssh_config turns keys off", hint: "identity_file"},
 	{name: "five keys against MaxAuthTries 3", config: "MaxAuthTries 3", set: func(w *wallet) {
 		w.accept()
 		w.tgt.IdentityAgent = agentWith(w.t, many(5)...)
@@ -194,6 +263,11 @@ var authCases = []struct {
 		ring.Add(agent.AddedKey{PrivateKey: k.raw, Certificate: certFor(w.t, k, ssh.UserCert, time.Hour, w.tgt.User)})
 		w.tgt.IdentityAgent = serveAgent(w.t, ring)
 	}},
+	{name: "certificate named as an identity", config: trustCA, set: func(w *wallet) {
+		k := newEd25519()
+		w.tgt.IdentityFiles = []string{w.cert("signed.pub", k, time.Hour, w.tgt.User)}
+		w.put("id", string(k.pem))
+	}},
 	{name: "certificate for another user", config: trustCA, set: func(w *wallet) {
 		k := newEd25519()
 		w.put("id", string(k.pem))
@@ -209,7 +283,7 @@ var authCases = []struct {
 		w.accept(right)
 		w.put("id", string(k.pem))
 		w.cert("id-cert.pub", k, -time.Minute, w.tgt.User)
-		w.tgt.IdentityAgent = agentWith(w.t, append(many(maxOffers-2), right)...)
+		w.tgt.IdentityAgent = agentWith(w.t, append(many(usualAttempts-2), right)...)
 	}},
 	{name: "certificate file without its key", config: trustCA, set: func(w *wallet) {
 		w.tgt.CertificateFiles = []string{w.cert("my-cert.pub", newEd25519(), time.Hour, w.tgt.User)}

@@ -22,7 +22,7 @@ type conn struct {
 	closed  chan struct{} // closed when the connection has ended
 	hostKey string        // SHA-256, "" for a master
 	number  uint64        // see Result.Connection
-	shell   shell
+	began   atomic.Bool   // the server has taken a command
 	every   time.Duration // a silence after which the node is asked
 	misses  int           // how often that may pass without an answer
 
@@ -33,6 +33,7 @@ type conn struct {
 	gone  bool
 	heard time.Time // its last answer; zero when a command got none
 	used  time.Time
+	shell *shell // the latest probe
 }
 
 // newConn returns a connection that is held for the caller.
@@ -44,7 +45,6 @@ func newConn(n *node, client *ssh.Client, parent *conn) *conn {
 		every: cmp.Or(t.ServerAliveInterval, p.time.alive), misses: cmp.Or(t.ServerAliveCountMax, p.time.misses),
 		users: 1, heard: now, used: now,
 	}
-	cn.shell.known = make(chan struct{})
 	go cn.wait()
 	go cn.watch()
 	return cn

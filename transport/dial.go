@@ -67,8 +67,9 @@ func (n *node) enter(ctx context.Context, try *attempt, door string, bastion *co
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	timer := time.AfterFunc(n.timeout, func() { cancel(errSlow) })
-	defer timer.Stop()
+	limit := &loginLimit{timer: time.AfterFunc(n.timeout, func() { cancel(errSlow) }), usual: n.timeout, person: n.pool.time.touch}
+	limit.deadline, _ = ctx.Deadline()
+	defer limit.timer.Stop()
 	if n.target.ControlPath != "" {
 		return n.dialMaster(ctx)
 	}
@@ -82,17 +83,40 @@ func (n *node) enter(ctx context.Context, try *attempt, door string, bastion *co
 	if err != nil {
 		return nil, n.openFailure(ctx, err)
 	}
-	client, hostKey, err := n.login(ctx, try, nc, func() { // gives a person time to touch a key
-		if timer.Stop() {
-			timer.Reset(n.pool.time.touch)
-		}
-	})
+	client, hostKey, err := n.login(ctx, try, nc, limit)
 	if err != nil {
 		return nil, err
 	}
 	cn := newConn(n, client, bastion)
 	cn.hostKey = hostKey
 	return cn, nil
+}
+
+// A loginLimit ends a dial that takes too long.
+type loginLimit struct {
+	timer         *time.Timer
+	usual, person time.Duration
+	deadline      time.Time // the caller's; zero if there is none
+}
+
+// extend gives a person time to unlock the agent or to touch a key. That time ends just before the
+// caller's deadline, so that the error can name the agent.
+func (l *loginLimit) extend() {
+	const margin = 500 * time.Millisecond
+	wait := l.person
+	if !l.deadline.IsZero() {
+		wait = min(wait, time.Until(l.deadline)-margin)
+	}
+	l.set(max(wait, l.usual))
+}
+
+// restart gives the server its usual time again.
+func (l *loginLimit) restart() { l.set(l.usual) }
+
+func (l *loginLimit) set(wait time.Duration) {
+	if l.timer.Stop() {
+		l.timer.Reset(wait)
+	}
 }
 
 // door returns the dial tokens of one address, or of one bastion: several
@@ -122,6 +146,9 @@ func (n *node) open(ctx context.Context, bastion *conn) (net.Conn, error) {
 	network := cmp.Or(map[string]string{"inet": "tcp4", "inet6": "tcp6"}[t.AddressFamily], "tcp")
 	if n.pool.opt.Dial != nil {
 		return n.pool.opt.Dial(ctx, network, n.address())
+	}
+	if t.BindInterface != "" && t.BindAddress == "" {
+		return n.dialFromInterface(ctx, network)
 	}
 	var d net.Dialer
 	if t.BindAddress != "" {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/hmac"
+	"crypto/rsa"
 	"crypto/sha1"
 	"encoding/base64"
 	"errors"
@@ -27,11 +28,13 @@ func (k *hostKeys) authority(key ssh.PublicKey) bool {
 	return slices.ContainsFunc(k.keys, func(l knownKey) bool { return l.marker == "cert-authority" && equalKeys(l.key, key) })
 }
 
-// ofKind returns this host's plain keys of one type.
+// ofKind returns this host's plain keys of one type. Those without the port count only while
+// there is none with it: they may be those of another sshd.
 func (k *hostKeys) ofKind(keyType string) []knownKey {
+	hasExact := slices.ContainsFunc(k.keys[:k.exact], func(l knownKey) bool { return l.marker == "" })
 	var out []knownKey
 	for _, l := range k.keys {
-		if l.marker == "" && l.key.Type() == keyType {
+		if l.marker == "" && l.key.Type() == keyType && !(l.portless && hasExact) {
 			out = append(out, l)
 		}
 	}
@@ -50,6 +53,12 @@ func (k *hostKeys) check(_ string, _ net.Addr, key ssh.PublicKey) error {
 		plain = cert.Key
 	}
 	k.shown = ssh.FingerprintSHA256(plain)
+	if bits := rsaBits(plain); bits > 0 && bits < k.leastRSABits {
+		return &Error{
+			Code: HostKey, Message: fmt.Sprintf("host key %s has %d bits, and RequiredRSASize is %d", shownKey(plain), bits, k.leastRSABits),
+			Hint: "give the host a larger key or one of another kind, and add that to known_hosts",
+		}
+	}
 	if certified && k.authority(cert.SignatureKey) {
 		if invalid = k.checkCert(cert); invalid == nil {
 			return nil
@@ -58,7 +67,7 @@ func (k *hostKeys) check(_ string, _ net.Addr, key ssh.PublicKey) error {
 	same := k.ofKind(plain.Type())
 	switch {
 	case slices.ContainsFunc(same, func(l knownKey) bool { return equalKeys(l.key, plain) }):
-		return nil
+		return k.checkAddress(plain)
 	case invalid != nil:
 		return invalid
 	case len(same) > 0 && !same[0].portless:
@@ -67,8 +76,42 @@ func (k *hostKeys) check(_ string, _ net.Addr, key ssh.PublicKey) error {
 	return k.unknown(plain)
 }
 
-// checkCert checks what a trusted authority signed: type, principal, time.
+// rsaBits returns the size of an RSA key, and 0 for another kind.
+func rsaBits(key ssh.PublicKey) int {
+	parsed, _ := ssh.ParsePublicKey(key.Marshal()) // since an agent lists its keys unparsed
+	if cert, ok := parsed.(*ssh.Certificate); ok {
+		parsed = cert.Key
+	}
+	if public, ok := parsed.(ssh.CryptoPublicKey); ok {
+		if r, ok := public.CryptoPublicKey().(*rsa.PublicKey); ok {
+			return r.N.BitLen()
+		}
+	}
+	return 0
+}
+
+// checkAddress applies CheckHostIP: an address that is listed must be listed with this key.
+func (k *hostKeys) checkAddress(key ssh.PublicKey) error {
+	if k.ofAddress == nil {
+		return nil
+	}
+	listed := slices.DeleteFunc(slices.Clone(k.ofAddress.keys), func(l knownKey) bool { return l.marker != "" })
+	if len(listed) == 0 || slices.ContainsFunc(listed, func(l knownKey) bool { return equalKeys(l.key, key) }) {
+		return nil
+	}
+	return k.ofAddress.changed(listed[0], key)
+}
+
+// checkCert checks what a trusted authority signed: algorithm, type, principal, time.
 func (k *hostKeys) checkCert(cert *ssh.Certificate) error {
+	signedWith := cert.Signature.Format
+	isWeak := signedWith == ssh.KeyAlgoRSA || signedWith == "ssh-dss"
+	if k.caAlgorithms == nil && isWeak || k.caAlgorithms != nil && !slices.Contains(k.caAlgorithms, signedWith) {
+		return &Error{
+			Code: HostKey, Message: fmt.Sprintf("host certificate %s is signed with %s, which is not among CASignatureAlgorithms", said(cert.KeyId), said(signedWith)),
+			Hint: "issue a new host certificate with another algorithm, or add this one to CASignatureAlgorithms in ssh_config",
+		}
+	}
 	err := new(ssh.CertChecker).CheckCert(k.names[len(k.names)-1], cert)
 	if err == nil && cert.CertType != ssh.HostCert {
 		err = errors.New("it is a user certificate")
@@ -161,13 +204,23 @@ type hostKeys struct {
 	looked     []string   // the files, as shown to people
 	add        string     // the file that a new line belongs into
 	shown      string     // SHA-256 of the key that the server showed
+
+	ofAddress    *hostKeys // for CheckHostIP; nil if it does not apply
+	leastRSABits int
+	caAlgorithms []string // nil is all but those with SHA-1
 }
 
 // readKnownHosts reads the files anew for each dial, so that a mended file counts at
 // once. Files that do not exist are as good as empty.
-func (n *node) readKnownHosts(ctx context.Context) (*hostKeys, error) {
+func (n *node) readKnownHosts(ctx context.Context, peer net.Addr) (*hostKeys, error) {
 	t, home := n.target, n.pool.opt.Getenv("HOME")
-	h := &hostKeys{sshCommand: sshCommand(t, n.profile), names: namesOf(t.HostName, t.Port, t.HostKeyAlias)}
+	h := &hostKeys{
+		sshCommand: sshCommand(t, n.profile), names: namesOf(t.HostName, t.Port, t.HostKeyAlias),
+		leastRSABits: t.RequiredRSASize, caAlgorithms: t.CASignatureAlgorithms,
+	}
+	if tcp, ok := peer.(*net.TCPAddr); ok && t.CheckHostIP && n.via == nil && !tcp.IP.IsLoopback() && tcp.IP.String() != t.HostName {
+		h.ofAddress = &hostKeys{names: namesOf(tcp.IP.String(), t.Port, "")[:1]}
+	}
 	if n.knownHosts != nil {
 		h.parse(n.knownHosts, "known_hosts")
 		h.looked, h.add = []string{"known_hosts"}, "known_hosts"
@@ -232,7 +285,7 @@ func (k *hostKeys) revoke(file, home string) error {
 				Hint: "list the revoked keys as text, one per line: binary lists (KRL) are not read; until then no host key is trusted",
 			}
 		}
-		k.revoked = append(k.revoked, knownKey{marker: "revoked", key: key, file: shown, line: i + 1})
+		k.revoked = append(k.revoked, knownKey{key: key, file: shown, line: i + 1})
 	}
 	return nil
 }
@@ -241,6 +294,9 @@ func (k *hostKeys) revoke(file, home string) error {
 // port can make a host known, but not changed. Lines that cannot be read are skipped:
 // they can only make a host unknown.
 func (k *hostKeys) parse(b []byte, file string) {
+	if k.ofAddress != nil {
+		k.ofAddress.parse(b, file)
+	}
 	n := 0
 	for line := range bytes.Lines(b) {
 		n++
@@ -312,23 +368,36 @@ var hostKeyAlgorithms = []string{
 // so that a good key is found beside a stale one of another kind. The rest
 // follows only so that the error can show the key the server has.
 func (k *hostKeys) algorithms() []string {
-	var certs, known, portless, other []string
+	var certs, known, other []string
 	for _, algo := range hostKeyAlgorithms {
+		cert := algo + "-cert-v01@openssh.com"
 		if slices.ContainsFunc(k.keys, func(l knownKey) bool { return l.marker == "cert-authority" }) {
-			certs = append(certs, algo+"-cert-v01@openssh.com")
+			certs = append(certs, cert)
 		}
 		keyType := algo
 		if strings.HasPrefix(algo, "rsa-") {
 			keyType = ssh.KeyAlgoRSA
 		}
 		switch same := k.ofKind(keyType); {
-		case len(same) == 0:
+		case len(same) == 0, k.isMarkedRevoked(same[0].key):
 			other = append(other, algo)
-		case same[0].portless:
-			portless = append(portless, algo)
+		case certs == nil && len(k.revoked) > 0: // only the certificate shows that its authority is revoked
+			known = append(known, cert, algo)
 		default:
 			known = append(known, algo)
 		}
 	}
-	return slices.Concat(certs, known, portless, other)
+	return slices.Concat(certs, known, other)
+}
+
+// isMarkedRevoked leaves out RevokedHostKeys, which does not change what ssh asks for.
+func (k *hostKeys) isMarkedRevoked(key ssh.PublicKey) bool {
+	return slices.ContainsFunc(k.revoked, func(l knownKey) bool { return l.marker == "revoked" && equalKeys(l.key, key) })
+}
+
+// reorder returns the allowed algorithms, and no others, in the order of algorithms.
+func (k *hostKeys) reorder(allowed []string) []string {
+	first := slices.DeleteFunc(k.algorithms(), func(algo string) bool { return !slices.Contains(allowed, algo) })
+	rest := slices.DeleteFunc(slices.Clone(allowed), func(algo string) bool { return slices.Contains(first, algo) })
+	return append(first, rest...)
 }

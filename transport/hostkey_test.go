@@ -28,7 +28,7 @@ func certFor(t testing.TB, key testKeyPair, kind uint32, valid time.Duration, pr
 		ValidAfter: uint64(now.Add(-time.Hour).Unix()), ValidBefore: uint64(now.Add(valid).Unix()),
 	}
 	if kind == ssh.UserCert {
-		c.Permissions.Extensions = map[string]string{"permit-pty": ""}
+		c.Permissions.Extensions = map[string]string{"permit-pty": "", "permit-port-forwarding": ""}
 	}
 	if err := c.SignCert(rand.Reader, keyKinds()["ca"].signer); err != nil {
 		t.Fatal(err)
@@ -65,8 +65,12 @@ var hostKeyCases = []struct {
 	{name: "stale rsa beside good ed25519", lines: "[127.0.0.1]:%P @staleRSA\n[127.0.0.1]:%P @ed25519"},
 	{name: "stale ed25519 beside good ed25519", lines: "[127.0.0.1]:%P @other\n[127.0.0.1]:%P @ed25519"},
 	{name: "stale rsa with port, good one without", lines: "[127.0.0.1]:%P @staleRSA\n127.0.0.1 @ed25519", text: "HOST KEY CHANGED: known RSA"},
+	{name: "stale key with port, good one without", lines: "[127.0.0.1]:%P @other\n127.0.0.1 @ed25519", text: "HOST KEY CHANGED: known ED25519"},
+	{name: "authority revoked, key pinned", lines: "[127.0.0.1]:%P @ed25519\n@revoked * @ca", cert: []string{"127.0.0.1"}, text: "HOST KEY REVOKED"},
 	{name: "changed", lines: "[127.0.0.1]:%P @other", text: "HOST KEY CHANGED: known ED25519 SHA256:"},
 	{name: "revoked for all", lines: "[127.0.0.1]:%P @ed25519\n@revoked * @ed25519", text: "HOST KEY REVOKED: ED25519"},
+	{name: "revoked beside a good one", lines: "[127.0.0.1]:%P @ed25519\n[127.0.0.1]:%P @ecdsa\n@revoked * @ed25519"},
+	{name: "revoked by file beside a good one", lines: "[127.0.0.1]:%P @ed25519\n[127.0.0.1]:%P @ecdsa", revokedFile: "@ed25519\n", text: "HOST KEY REVOKED"},
 	{name: "revoked for another host", lines: "[127.0.0.1]:%P @ed25519\n@revoked elsewhere @ed25519", text: "HOST KEY REVOKED", differs: true},
 	{name: "revoked by file", lines: "[127.0.0.1]:%P @ed25519", revokedFile: "# stolen\n@ed25519\n", text: "HOST KEY REVOKED"},
 	{name: "revoked by file, another", lines: "[127.0.0.1]:%P @ed25519", revokedFile: "@other\n"},

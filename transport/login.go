@@ -17,11 +17,11 @@ import (
 
 // login runs the SSH handshake on nc, and returns the client with the host key's
 // SHA-256. It owns nc and closes it on failure.
-func (n *node) login(ctx context.Context, try *attempt, nc net.Conn, extend func()) (*ssh.Client, string, error) {
+func (n *node) login(ctx context.Context, try *attempt, nc net.Conn, limit *loginLimit) (*ssh.Client, string, error) {
 	stream := &preamble{Conn: nc, try: try, start: limited{most: 256}}
-	who := &credentials{node: n, home: n.pool.opt.Getenv("HOME"), ctx: ctx, extend: extend}
+	who := &credentials{node: n, home: n.pool.opt.Getenv("HOME"), ctx: ctx, limit: limit}
 	var cfg *ssh.ClientConfig
-	keys, err := n.readKnownHosts(ctx)
+	keys, err := n.readKnownHosts(ctx, nc.RemoteAddr())
 	if err == nil {
 		cfg, err = clientConfig(n.target, keys, who)
 	}
@@ -87,13 +87,14 @@ func (n *node) loginFailure(ctx context.Context, stream *preamble, who *credenti
 	case slow && who.asking.Load():
 		return &Error{
 			Code: Timeout, Message: "timed out waiting for ssh-agent" + who.words(),
-			Hint: "it may be waiting for a touch or a confirmation; retry and touch the key, or try: ssh-add -l",
+			Hint: "it may be locked, or waiting for a touch or a confirmation; run `ssh-add -l` to unlock it, and retry",
 		}
 	case errors.As(err, &algos):
 		return &Error{
 			Code: Unsupported, Message: "no common algorithm: " + algos.What + "; the server offers only " + said(strings.Join(algos.RequestedAlgorithms, ",")),
 			Hint: "the server is old, or was set to weak algorithms, which pvelens never uses: update it, or correct its sshd_config; " +
-				"or KexAlgorithms, HostKeyAlgorithms, Ciphers or MACs in ssh_config leaves out what it offers",
+				"or KexAlgorithms, HostKeyAlgorithms, Ciphers or MACs in ssh_config leaves out what it offers; " +
+				"both must allow one that pvelens has, such as " + usualAlgorithm(algos.What),
 		}
 	case !spoke:
 		return n.noSSH(before, slow)
@@ -173,8 +174,7 @@ func clientConfig(t *profiles.Target, keys *hostKeys, who *credentials) (*ssh.Cl
 	cfg := &ssh.ClientConfig{
 		User:            t.User,
 		HostKeyCallback: keys.check,
-		Auth:            []ssh.AuthMethod{ssh.PublicKeysCallback(who.signers)},
-		AuthCallback:    who.observe,
+		AuthCallback:    who.nextKey,
 		BannerCallback:  who.banner,
 		ClientVersion:   "SSH-2.0-pvelens",
 	}
@@ -199,12 +199,28 @@ func clientConfig(t *profiles.Target, keys *hostKeys, who *credentials) (*ssh.Cl
 		if len(*l.to) == 0 { // which x/crypto would take for all
 			return nil, &Error{
 				Code: Config, Message: l.keyword + ": none of the algorithms in ssh_config is both known and secure",
-				Hint: "remove " + l.keyword + " from ssh_config for this host, or add a modern algorithm",
+				Hint: "remove " + l.keyword + " from ssh_config for this host, or add a modern algorithm, such as " + usualAlgorithm(l.keyword),
 			}
 		}
 	}
 	if t.HostKeyAlgorithms == nil {
 		cfg.HostKeyAlgorithms = keys.algorithms()
+	} else if t.PreferKnownHostKeys {
+		cfg.HostKeyAlgorithms = keys.reorder(cfg.HostKeyAlgorithms)
 	}
 	return cfg, nil
+}
+
+// usualAlgorithm names an algorithm that every current sshd has, for a keyword of ssh_config or
+// for x/crypto's name of the same list.
+func usualAlgorithm(list string) string {
+	switch list = strings.ToLower(list); {
+	case strings.Contains(list, "host"):
+		return ssh.KeyAlgoED25519
+	case strings.Contains(list, "cipher"):
+		return ssh.CipherAES256GCM
+	case strings.Contains(list, "mac"):
+		return ssh.HMACSHA256ETM
+	}
+	return ssh.KeyExchangeCurve25519
 }

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -65,7 +66,7 @@ func TestKeyOrder(t *testing.T) {
 		only bool
 		want string
 	}{
-		{"all", false, "cert locked named file rest0"},
+		{"all", false, "cert locked named file rest0 rest1 rest2 rest3 rest4 rest5 rest6 rest7 rest8"},
 		{"identities only", true, "cert locked named file"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -98,7 +99,7 @@ func TestKeyOrder(t *testing.T) {
 			if got := strings.Join(shown, " "); got != tt.want {
 				t.Errorf("shown %s, want %s", got, tt.want)
 			}
-			if left := strings.Contains(err.Error(), "8 more keys not offered"); left == tt.only {
+			if !strings.Contains(err.Error(), fmt.Sprintf("refused %d keys", len(shown))) {
 				t.Errorf("got %v", err)
 			}
 		})
@@ -172,7 +173,10 @@ func TestSlowAgent(t *testing.T) {
 			go agent.ServeAgent(slowAgent{agent.NewKeyring(), hang, key}, theirs)
 			p := newPool(t)
 			p.dialAgent = func(string) (io.ReadWriteCloser, error) { return ours, nil }
-			_, err := p.Run(t.Context(), h, clock(t))
+			h.ConnectTimeout = defaultConnectTimeout
+			ctx, cancel := context.WithTimeout(t.Context(), p.time.touch) // the default deadline is no longer
+			defer cancel()
+			_, err := p.Run(ctx, h, clock(t))
 			if codeOf(err) != Timeout || !strings.Contains(err.Error(), "timed out waiting for ssh-agent") {
 				t.Errorf("got %v", err)
 			}
@@ -182,6 +186,43 @@ func TestSlowAgent(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A password manager asks for its password when the keys are listed, and for consent to a signature.
+func TestAgentMayAskAPerson(t *testing.T) {
+	for _, tt := range []struct{ connectTimeout, delay time.Duration }{{5 * time.Second, 15 * time.Second}, {time.Minute, 50 * time.Second}} {
+		runSimulated(t, tt.connectTimeout.String(), func(t *testing.T) {
+			s := newServer(t)
+			s.cfg.NoClientAuth = false
+			s.cfg.PublicKeyCallback = func(ssh.ConnMetadata, ssh.PublicKey) (*ssh.Permissions, error) { return nil, nil }
+			h := s.start().hostOf("pve1")
+			h.Signers, h.Target.IdentityAgent, h.ConnectTimeout = nil, "/agent", tt.connectTimeout
+			ring := agent.NewKeyring()
+			if err := ring.Add(agent.AddedKey{PrivateKey: newEd25519().raw}); err != nil {
+				t.Fatal(err)
+			}
+			ours, theirs := net.Pipe()
+			go agent.ServeAgent(askingAgent{ring, tt.delay}, theirs)
+			p := newPool(t)
+			p.dialAgent = func(string) (io.ReadWriteCloser, error) { return ours, nil }
+			mustRun(t, p, h, clock(t))
+		})
+	}
+}
+
+type askingAgent struct {
+	agent.Agent
+	delay time.Duration
+}
+
+func (a askingAgent) List() ([]*agent.Key, error) {
+	time.Sleep(a.delay)
+	return a.Agent.List()
+}
+
+func (a askingAgent) Sign(key ssh.PublicKey, data []byte) (*ssh.Signature, error) {
+	time.Sleep(a.delay)
+	return a.Agent.Sign(key, data)
 }
 
 type slowAgent struct {

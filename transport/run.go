@@ -12,37 +12,33 @@ import (
 	"pvelens/allowlist"
 )
 
-// run runs c on this connection. The first commands run beside the probe of the
+// run runs c on this connection. The first commands of a call run beside the probe of the
 // login shell, and wait for its answer, not for a round trip of its own.
 func (cn *conn) run(ctx context.Context, h *Host, c allowlist.Command) (Result, error) {
 	if !cn.usable() {
 		return Result{}, lost(errNotSent)
 	}
-	cn.shell.once.Do(func() { go cn.probe(ctx, h) })
+	sh := cn.probedShell(ctx, h, nil)
 	res, err := cn.exec(ctx, h, c)
 	res.HostKey, res.Connection = cn.hostKey, cn.number
 	if err != nil {
 		select {
-		case <-cn.shell.known:
-			if e := cn.shell.err; e != nil && !errors.Is(e, errLost) && ctx.Err() == nil {
+		case <-sh.known:
+			if e := sh.err; e != nil && !errors.Is(e, errLost) && ctx.Err() == nil {
 				err = e // the shell is the cause; that the probe was lost says nothing of c
 			}
 		default:
-			if cn.shell.began.Load() && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			if sh.isFirst && cn.began.Load() && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 				err = slowShell(h)
 			}
 		}
 		return res, err
 	}
-	select {
-	case <-cn.shell.known:
-	case <-ctx.Done():
-		return Result{}, ended(ctx, "probing the login shell")
+	stripped, err := sh.strip(ctx, res)
+	if errors.Is(err, errVaryingText) { // or the shell has changed since the probe
+		return cn.probedShell(ctx, h, sh).strip(ctx, res)
 	}
-	if cn.shell.err != nil {
-		return Result{}, cn.shell.err
-	}
-	return cn.shell.strip(res)
+	return stripped, err
 }
 
 // repeatable reports whether a command whose connection was lost may be sent
@@ -190,7 +186,7 @@ func (cn *conn) send(ctx context.Context, ss *ssh.Session, line string, holdStdi
 	}
 	err := ss.Start(line)
 	if err == nil {
-		cn.shell.began.Store(true)
+		cn.began.Store(true)
 		return ss.Wait()
 	}
 	if errors.Is(err, io.EOF) || cn.ended() {

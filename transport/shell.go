@@ -5,29 +5,46 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
-	"sync"
-	"sync/atomic"
+	"unicode"
 
 	"pvelens/allowlist"
 )
 
 const probeAnswer = "pvelens-probe\n"
 
-// A shell is what the probe learned about the login shell of a connection: the
+// A shell is what one probe learned about the login shell of a connection: the
 // text that it prints before a command's output, or why it runs none.
 type shell struct {
-	once   sync.Once
-	began  atomic.Bool   // the server has taken a command
-	known  chan struct{} // closed after prefix and err are set
-	prefix []byte
-	err    error
+	call    uint64 // the latest that the probe counts for
+	isFirst bool   // of its connection
+
+	known          chan struct{} // closed after the rest is set
+	stdout, stderr []byte
+	err            error
+}
+
+// probedShell returns the latest probe of the login shell. It starts one for each new call, since no
+// command's own output shows that the shell has begun to print, and if the latest is the outdated one.
+func (cn *conn) probedShell(ctx context.Context, h *Host, outdated *shell) *shell {
+	asker, _ := ctx.Value(askerKey{}).(Asker)
+	cn.mu.Lock()
+	defer cn.mu.Unlock()
+	if earlier := cn.shell; earlier == nil || earlier == outdated || earlier.call < asker.Call {
+		cn.shell = &shell{call: asker.Call, isFirst: earlier == nil, known: make(chan struct{})}
+		if earlier != nil {
+			cn.shell.call = max(asker.Call, earlier.call)
+		}
+		go cn.probe(ctx, h, cn.shell, earlier)
+	}
+	return cn.shell
 }
 
 // probe runs the probe form. A connection whose shell runs nothing is used no more, so
 // that a mended shell is seen at the next call.
-func (cn *conn) probe(ctx context.Context, h *Host) {
-	defer close(cn.shell.known)
+func (cn *conn) probe(ctx context.Context, h *Host, s, earlier *shell) {
+	defer close(s.known)
 	c, err := allowlist.Check(h.Role, "/bin/echo", strings.TrimSpace(probeAnswer))
 	var res Result
 	if err == nil {
@@ -35,11 +52,17 @@ func (cn *conn) probe(ctx context.Context, h *Host) {
 			return cn.exec(context.WithoutCancel(ctx), h, c)
 		})
 	}
+	const exitOfTimeout, exitOfKill = 124, 137
+	if earlier != nil && (err != nil || res.Exit == exitOfTimeout || res.Exit == exitOfKill) { // which says nothing of the shell
+		<-earlier.known
+		s.stdout, s.stderr, s.err = earlier.stdout, earlier.stderr, earlier.err
+		return
+	}
 	prefix, ok := bytes.CutSuffix(res.Stdout, []byte(probeAnswer))
 	if err == nil && (!ok || res.Exit != 0) {
 		err = mute(h, res)
 	}
-	if cn.shell.prefix, cn.shell.err = prefix, err; err != nil {
+	if s.stdout, s.stderr, s.err = prefix, res.Stderr, err; err != nil {
 		cn.retire()
 	}
 }
@@ -95,18 +118,45 @@ func mute(h *Host, res Result) *Error {
 	return e
 }
 
-// strip removes the text of the login shell from res.
-func (s *shell) strip(res Result) (Result, error) {
-	if len(s.prefix) == 0 {
-		return res, nil
+var errVaryingText = &Error{
+	Code: Unsupported, Message: "login shell prints varying text before command output (.bashrc?)",
+	Hint: "make it print only on a terminal: put `[ -t 1 ] || return` at the top of .bashrc (fish: `status is-interactive`, tcsh: `if (! $?prompt) exit`)",
+}
+
+// strip waits for the probe, and removes the text of the login shell from res.
+func (s *shell) strip(ctx context.Context, res Result) (Result, error) {
+	select {
+	case <-s.known:
+	case <-ctx.Done():
+		return Result{}, ended(ctx, "probing the login shell")
 	}
-	rest, ok := bytes.CutPrefix(res.Stdout, s.prefix)
+	if s.err != nil {
+		return Result{}, s.err
+	}
+	rest, ok := cutShellText(res.Stdout, s.stdout)
 	if !ok {
-		return Result{}, &Error{
-			Code: Unsupported, Message: "login shell prints varying text before command output (.bashrc?)",
-			Hint: "make it print only on a terminal: put `[ -t 1 ] || return` at the top of .bashrc (fish: `status is-interactive`, tcsh: `if (! $?prompt) exit`)",
+		return Result{}, errVaryingText
+	}
+	res.Stdout, res.Noise = rest, len(s.stdout) > 0
+	res.Stderr, _ = cutShellText(res.Stderr, s.stderr)
+	return res, nil
+}
+
+var numbers = regexp.MustCompile(` *[0-9]+`)
+
+// cutShellText removes the shell's lines from the start of a command's output, and reports whether
+// all were there. Among words, their figures may differ, as those of uptime do.
+func cutShellText(output, text []byte) (rest []byte, ok bool) {
+	shape := func(line []byte) []byte { return numbers.ReplaceAll(line, []byte("0")) }
+	ok = true
+	for want := range bytes.Lines(text) {
+		if rest, found := bytes.CutPrefix(output, want); found {
+			output = rest
+		} else if line := output[:bytes.IndexByte(output, '\n')+1]; bytes.ContainsFunc(want, unicode.IsLetter) && bytes.Equal(shape(line), shape(want)) {
+			output = output[len(line):]
+		} else {
+			ok = false
 		}
 	}
-	res.Stdout, res.Noise = rest, true
-	return res, nil
+	return output, ok
 }

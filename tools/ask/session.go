@@ -297,7 +297,9 @@ func Client(ctx context.Context) string {
 
 // asked tells the audit log on whose behalf a command runs.
 func (s *Session) asked(ctx context.Context, e *Entry) context.Context {
-	return transport.AskedBy(ctx, transport.Asker{Tool: s.Tool, Client: Client(s.Caller), Profile: s.Profile.Name, PVENode: e.Node()})
+	return transport.AskedBy(ctx, transport.Asker{
+		Tool: s.Tool, Client: Client(s.Caller), Profile: s.Profile.Name, PVENode: e.Node(), Call: uint64(s.callNumber()),
+	})
 }
 
 // SudoTrouble says why sudo did not start a command, or nil. The exit status is
