@@ -19,7 +19,8 @@ import (
 )
 
 // This file keeps all processes from repeating what a host has rejected. By default, fail2ban bans
-// a client after five failed logins in ten minutes, and sudo mails root about each refusal.
+// a client after five failed logins in ten minutes, OpenSSH 10 after four in quick succession, and
+// sudo mails root about each refusal.
 
 // A retryPolicy permits some attempts at once, and then one after each pause. Without a pause,
 // only doctor and init try again.
@@ -28,9 +29,11 @@ type retryPolicy struct {
 	pause    time.Duration
 }
 
-// A route is spare while a guest agent answers in its place.
+// A route is spare while a guest agent answers in its place. Root's pause on a node is short: a node
+// rejects root whenever pve-cluster is stopped, and fail2ban does not count that by default.
 var (
 	loginRetries      = retryPolicy{attempts: 3, pause: 10 * time.Minute}
+	rootLoginRetries  = retryPolicy{attempts: 3, pause: 15 * time.Second}
 	spareLoginRetries = retryPolicy{attempts: 1, pause: 10 * time.Minute}
 	sudoRetries       = retryPolicy{attempts: 3, pause: time.Hour}
 	spareSudoRetries  = retryPolicy{attempts: 1, pause: 24 * time.Hour}
@@ -89,9 +92,7 @@ func (s *Session) rejectionsOf(host *transport.Host) *rejectionLog {
 		return known.(*rejectionLog)
 	}
 	log := &rejectionLog{isTest: s.Tool == "doctor" || s.Tool == "init", own: rejections{}}
-	// A node rejects root whenever pve-cluster is stopped, and fail2ban does not count that by default.
-	isRootOnNode := host.Role == allowlist.PVE && t.User == "root"
-	if s.History != "" && !isRootOnNode {
+	if s.History != "" {
 		hash := sha256.Sum256([]byte(key))
 		log.file = filepath.Join(s.History, fmt.Sprintf("rejected-%x.json", hash[:8]))
 		log.earlier = log.read()
@@ -167,7 +168,11 @@ func (l *rejectionLog) holdsBack(host *transport.Host, c allowlist.Command) erro
 	if l.file == "" || c.Form().Within(host.Allow) != nil {
 		return nil
 	}
-	if err := l.inForce(loginPermission(host), loginRetries); err != nil || !c.Form().Raised(host.Become) {
+	login := loginRetries
+	if host.Role == allowlist.PVE && host.Target.User == "root" {
+		login = rootLoginRetries
+	}
+	if err := l.inForce(loginPermission(host), login); err != nil || !c.Form().Raised(host.Become) {
 		return err
 	}
 	if isRootlessOnHost(c) { // a sudoers rule that lists programs may leave it out for good
