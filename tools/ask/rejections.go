@@ -54,6 +54,10 @@ func sudoPermission(host *transport.Host, c allowlist.Command) permission {
 	return permission("sudo " + c.ID())
 }
 
+func isRootOnNode(host *transport.Host) bool {
+	return host.Role == allowlist.PVE && host.Target.User == "root"
+}
+
 func isRootlessOnHost(c allowlist.Command) bool {
 	return c.Form().Role == allowlist.Docker && asksRootlessDocker(c.Form())
 }
@@ -92,7 +96,8 @@ func (s *Session) rejectionsOf(host *transport.Host) *rejectionLog {
 		return known.(*rejectionLog)
 	}
 	log := &rejectionLog{isTest: s.Tool == "doctor" || s.Tool == "init", own: rejections{}}
-	if s.History != "" {
+	// The monitor paces itself, and would raise an alert for a node that has just been repaired.
+	if s.History != "" && !(isRootOnNode(host) && s.Tool == "watch") {
 		hash := sha256.Sum256([]byte(key))
 		log.file = filepath.Join(s.History, fmt.Sprintf("rejected-%x.json", hash[:8]))
 		log.earlier = log.read()
@@ -169,7 +174,7 @@ func (l *rejectionLog) holdsBack(host *transport.Host, c allowlist.Command) erro
 		return nil
 	}
 	login := loginRetries
-	if host.Role == allowlist.PVE && host.Target.User == "root" {
+	if isRootOnNode(host) {
 		login = rootLoginRetries
 	}
 	if err := l.inForce(loginPermission(host), login); err != nil || !c.Form().Raised(host.Become) {
