@@ -162,7 +162,7 @@ func (b *Book) known(networks ...netip.Prefix) []netip.Addr {
 // view is what the book knows of one address; conclude adds who could not tell.
 func (b *Book) view(a netip.Addr) estate.AddressView {
 	v := estate.AddressView{
-		AddressPlan: b.AddressPlan, Address: a, At: b.s.Begun.Unix(), Uplinks: b.uplinks(a), Seen: b.seen[a],
+		AddressPlan: b.planFor(a), Address: a, At: b.s.Begun.Unix(), Uplinks: b.uplinks(a), Seen: b.seen[a],
 		Holders: b.holdersOf(a),
 	}
 	if !slices.ContainsFunc(v.Seen, estate.NeighbourSeen.Answered) {
@@ -198,7 +198,7 @@ func (b *Book) uplinks(a netip.Addr) []estate.Uplink {
 
 // conclude judges a probed address by all that is known by now, including who could not be asked.
 func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
-	v.AddressPlan, v.Holders = b.AddressPlan, b.holdersOf(v.Address)
+	v.AddressPlan, v.Holders = b.planFor(v.Address), b.holdersOf(v.Address)
 	if check := judge.JudgeAddress(v); check.Settled && check.Verdict == estate.InUse {
 		return check
 	}

@@ -153,7 +153,9 @@ func (b *Book) node(n *nodeNet, vnets []parse.Link) {
 		}
 	}
 	for _, s := range n.seen {
-		b.seen[s.Addr] = append(b.seen[s.Addr], s)
+		if !b.directory.IsLeftover(s) {
+			b.seen[s.Addr] = append(b.seen[s.Addr], s)
+		}
 	}
 }
 

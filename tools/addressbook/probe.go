@@ -90,7 +90,8 @@ func (b *Book) heardThere(v estate.AddressView) (heard, others []*ask.DynamicNIC
 
 // probe asks for an address on each network that a node is on-link with: a ping
 // makes the kernel ask on layer 2, and the neighbour table then tells, even where
-// the ping is dropped. The answers replace what the tables said before.
+// the ping is dropped. The answers replace what the tables said before. Silence does
+// not replace an entry with a MAC address, for the kernel has asked only that device.
 func (b *Book) probe(v estate.AddressView) estate.AddressView {
 	if len(v.Uplinks) == 0 {
 		return b.probeRouted(v)
@@ -100,7 +101,10 @@ func (b *Book) probe(v estate.AddressView) estate.AddressView {
 	ask.Parallel(networks, func(i int, u estate.Uplink) { probes[i], why[i] = b.probeOn(u, v.Address) })
 	v.Probes, v.Unprobed, v.At = slices.DeleteFunc(probes, func(p *estate.AddressProbe) bool { return p == nil }), cmp.Or(why...), b.s.Now().Unix()
 	v.Seen = slices.DeleteFunc(slices.Clone(v.Seen), func(n estate.NeighbourSeen) bool {
-		return slices.ContainsFunc(v.Probes, func(p *estate.AddressProbe) bool { return n.Node == p.Node && n.Dev == p.Dev })
+		return slices.ContainsFunc(v.Probes, func(p *estate.AddressProbe) bool {
+			hasReply := p.Answered || slices.ContainsFunc(p.After, estate.NeighbourSeen.Answered)
+			return n.Node == p.Node && n.Dev == p.Dev && (hasReply || !n.Answered())
+		})
 	})
 	return v
 }
@@ -145,32 +149,61 @@ func (b *Book) probeOn(u estate.Uplink, a netip.Addr) (_ *estate.AddressProbe, w
 	case u.Prefix.Addr().Is4() && u.Prefix.Bits() < 16, u.Prefix.Addr().Is6() && u.Prefix.Bits() < 64:
 		return nil, fmt.Sprintf("the network %s is too large", u.Prefix)
 	}
-	p, why := b.ping(at, a)
+	p, why := b.pingOn(at, u.Dev, a)
+	hadLeftover := slices.ContainsFunc(at.seen, func(n estate.NeighbourSeen) bool {
+		return n.Addr == a && n.Dev == u.Dev && b.directory.IsLeftover(n)
+	})
+	if p != nil && hadLeftover && !p.Answered && !slices.ContainsFunc(p.After, hasNotFailed) {
+		p, why = b.pingOn(at, u.Dev, a) // the first went only to the removed guest's MAC address
+	}
 	if p == nil {
 		return nil, why
-	}
-	p.Dev = u.Dev
-	for try := range 2 {
-		table, err := ask.Anew(b.s.Ctx, b.s, at.entry, "neighbours", parse.Neighbours, nil)
-		if err != nil || table.Lost {
-			b.s.Miss(u.Node, err)
-			return nil, "the neighbour table could not be read after the probe"
-		}
-		p.After = show.Only(at.neighbours(table.Value), func(n estate.NeighbourSeen) bool { return n.Addr == a && n.Dev == u.Dev })
-		awaited := slices.ContainsFunc(p.After, func(n estate.NeighbourSeen) bool { return n.State == parse.NeighbourIncomplete })
-		if try > 0 || !awaited {
-			break
-		}
-		select {
-		case <-time.After(time.Second):
-		case <-b.s.Ctx.Done():
-		}
 	}
 	b.learnReply(p, a)
 	if u.Cut != "" {
 		return p, fmt.Sprintf("%s on %s is disconnected (%s), so a missing reply proves nothing", u.Dev, u.Node, u.Cut)
 	}
 	return p, ""
+}
+
+func hasNotFailed(n estate.NeighbourSeen) bool { return n.State != parse.NeighbourFailed }
+
+// leftoverFailsWithin is how many seconds after an unanswered ping Linux gives up a stale entry.
+const leftoverFailsWithin = 6
+
+// pingOn pings an address, and reads what the neighbour table then has for it on an interface.
+func (b *Book) pingOn(at *nodeNet, dev string, a netip.Addr) (_ *estate.AddressProbe, why string) {
+	p, why := b.ping(at, a)
+	if p == nil {
+		return nil, why
+	}
+	p.Dev = dev
+	for waited := 0; ; waited++ {
+		table, err := ask.Anew(b.s.Ctx, b.s, at.entry, "neighbours", parse.Neighbours, nil)
+		if err != nil || table.Lost {
+			b.s.Miss(at.Node, err)
+			return nil, "the neighbour table could not be read after the probe"
+		}
+		p.After = show.Only(at.neighbours(table.Value), func(n estate.NeighbourSeen) bool { return n.Addr == a && n.Dev == dev })
+		patience := 0
+		for i, n := range p.After {
+			if n.State == parse.NeighbourIncomplete {
+				patience = 1
+			} else if !p.Answered && b.directory.IsLeftover(n) {
+				p.After[i].MAC = "" // it is no reply, and no silence yet
+				if n.Grade() == parse.GradeSeen {
+					patience = leftoverFailsWithin
+				}
+			}
+		}
+		if waited >= patience {
+			return p, ""
+		}
+		select {
+		case <-time.After(time.Second):
+		case <-b.s.Ctx.Done():
+		}
+	}
 }
 
 // learnReply remembers who replied to a probe, if anyone did.
@@ -184,7 +217,7 @@ func (b *Book) learnReply(p *estate.AddressProbe, a netip.Addr) {
 			replies[i].State, replies[i].Shared = "REACHABLE", 1
 		}
 	}
-	b.directory.LearnNeighbours(replies)
+	b.directory.LearnReplies(replies)
 }
 
 // askGuests asks running guests, the containers in all that may have some, and the nodes

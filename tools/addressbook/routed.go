@@ -27,6 +27,29 @@ func (b *Book) guestLinksOf(a netip.Addr) []estate.Uplink {
 	})
 }
 
+// hasKnownSubnet reports whether a node, a guest or SDN is configured in the subnet of an address.
+func (b *Book) hasKnownSubnet(a netip.Addr) bool {
+	return slices.ContainsFunc(b.Networks, func(p netip.Prefix) bool { return p.Contains(a) }) || len(b.uplinks(a)) > 0
+}
+
+// planFor lets the profile's networks and the nodes' routes stand in for an unknown subnet, so that its
+// first and last address are not taken for a host's.
+func (b *Book) planFor(a netip.Addr) estate.AddressPlan {
+	plan := b.AddressPlan
+	if b.hasKnownSubnet(a) {
+		return plan
+	}
+	plan.Networks = slices.Concat(plan.Networks, b.s.Profile.PermittedNetworks)
+	for _, n := range b.nodes {
+		for _, r := range n.routes {
+			if len(r.Gateways) > 0 && r.Dst.Contains(a) {
+				plan.Networks = append(plan.Networks, r.Dst)
+			}
+		}
+	}
+	return plan
+}
+
 // routingNodes returns, of each cluster, one node that reaches an address through a router.
 func (b *Book) routingNodes(a netip.Addr) []*nodeNet {
 	if b.On != nil && len(b.guestLinksOf(a)) == 0 {

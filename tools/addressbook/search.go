@@ -41,7 +41,7 @@ func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchR
 	for found := 0; found < count; { // free, or without a sign of use
 		var candidates []netip.Addr
 		for ; len(queue) > 0 && len(candidates) < min(count-found, ask.MaxProbes-len(out.Items)) && b.s.Ctx.Err() == nil; queue = queue[1:] {
-			if b.isCandidate(queue[0]) {
+			if b.isCandidate(queue[0], network) {
 				candidates = append(candidates, queue[0])
 			} else {
 				out.Skipped++
@@ -100,11 +100,11 @@ func (b *Book) searchOrder(network netip.Prefix, first netip.Addr) (order []neti
 }
 
 // isCandidate passes over what a snapshot or template has: a rollback or a clone would bring it back.
-func (b *Book) isCandidate(a netip.Addr) bool {
-	v := b.view(a)
-	if len(v.Uplinks) == 0 && estate.Edge(b.subnetOf(a), a) != "" { // only the profile may know the subnet
+func (b *Book) isCandidate(a netip.Addr, searched netip.Prefix) bool {
+	if estate.Edge(searched, a) != "" && !b.hasKnownSubnet(a) { // the searched network may be its subnet
 		return false
 	}
+	v := b.view(a)
 	return judge.JudgeAddress(v).Verdict == estate.Unknown && !slices.ContainsFunc(b.holders[a], func(h estate.Holder) bool { return h.Aside != "" })
 }
 

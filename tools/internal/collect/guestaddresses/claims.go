@@ -83,10 +83,10 @@ func claimOfNode(node string, a netip.Addr) claim {
 }
 
 // noteNeighbours counts a device's stale entry as its latest sighting, since a later holder would have replaced it.
-func (d Directory) noteNeighbours(table []estate.NeighbourSeen) {
+func (d Directory) noteNeighbours(replies []estate.NeighbourSeen) {
 	guests := d.guestsByMAC()
 	d.change(func() {
-		for _, n := range show.Only(table, estate.NeighbourSeen.Answered) {
+		for _, n := range replies {
 			switch p := guests[n.MAC]; {
 			case p == nil && !n.MayBeProxy(""):
 				c := claimOfDevice(n.MAC, n.Addr, d.s.Begun)

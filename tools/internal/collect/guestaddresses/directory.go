@@ -31,6 +31,7 @@ type memory struct {
 	records     map[string]record
 	unsaved     []update
 	unsavedUses []Use
+	unsavedNICs []nicChange
 	saveFailed  atomic.Bool
 	sightings
 }

@@ -21,19 +21,33 @@ func (d Directory) LearnNode(node string, links []parse.Link) {
 	}
 }
 
-// LearnNeighbours remembers who has replied to a node, unless a guest's configuration says as much.
+// LearnNeighbours takes the whole table of one node.
 func (d Directory) LearnNeighbours(table []estate.NeighbourSeen) {
-	d.noteNeighbours(table)
+	d.learnCleared(table)
+	d.LearnReplies(d.repliesIn(table))
+}
+
+func (d Directory) repliesIn(table []estate.NeighbourSeen) []estate.NeighbourSeen {
+	return show.Only(table, func(n estate.NeighbourSeen) bool { return n.Answered() && !d.IsLeftover(n) })
+}
+
+// LearnReplies remembers who has replied to a node, unless a guest's configuration says as much.
+func (d Directory) LearnReplies(replies []estate.NeighbourSeen) {
+	d.noteNeighbours(replies)
 	if !d.IsKept() {
 		return
 	}
 	guests := d.guestsByMAC()
-	for _, n := range show.Only(table, estate.NeighbourSeen.Answered) {
+	for _, n := range show.Only(replies, func(n estate.NeighbourSeen) bool { return d.networkOf(n.Addr).IsValid() }) {
 		use := Use{Address: n.Addr, MAC: n.MAC, Node: n.Node, Dev: n.Dev, IsStale: n.Grade() != parse.GradeAnswered}
+		if _, isRemoved := d.removedNICs()[n.MAC]; isRemoved && !use.IsStale {
+			d.learnNIC(nicChange{mac: n.MAC, livesOn: true})
+		}
 		if p := guests[n.MAC]; p != nil {
 			if slices.Contains(configuredAddresses(p), n.Addr) {
 				continue
 			}
+			d.learnNIC(nicChange{mac: n.MAC, address: n.Addr})
 			use.Who, use.ByGuest = p.Who(), use.IsStale || !d.lacks(p, n.Addr)
 		}
 		if !n.MayBeProxy(use.Who) {

@@ -64,7 +64,7 @@ func (d Directory) readNeighbours(s *ask.Session, p *ask.Place) (seen []Entry) {
 	table := ask.Told(s, node, "neighbours", parse.Neighbours, s.Note).Value
 	type key struct{ node *ask.Entry }
 	_, _ = ask.Once(d.s, key{node}, func() (struct{}, error) { // all its guests get here
-		d.noteNeighbours(Neighbours(p.In.Name, p.Node, table))
+		d.noteNeighbours(d.repliesIn(Neighbours(p.In.Name, p.Node, table)))
 		return struct{}{}, nil
 	})
 	for _, n := range table {

@@ -32,6 +32,7 @@ const (
 const (
 	recordsFile = "guests-v1.json"
 	usesFile    = "uses-v1.json"
+	nicsFile    = "nics-v1.json"
 )
 
 func (d Directory) path(name string) string { return filepath.Join(d.s.History, "addresses", name) }
@@ -41,7 +42,7 @@ func (d Directory) IsKept() bool { return baseline.Kept(d.s) && !d.saveFailed.Lo
 
 // loadFile needs no lock, because a file is complete before it gets its name. It notes a file that cannot be
 // used. canReplace is false if that may still be intact.
-func loadFile[K comparable, V record | []Use](d Directory, name string) (content map[K]V, canReplace bool) {
+func loadFile[K comparable, V record | []Use | guestNIC](d Directory, name string) (content map[K]V, canReplace bool) {
 	if !baseline.Kept(d.s) {
 		return map[K]V{}, false
 	}
@@ -77,14 +78,14 @@ func (d Directory) loadUses() (all uses, canReplace bool) {
 func (d Directory) Save() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(d.unsaved)+len(d.unsavedUses) == 0 || !baseline.Kept(d.s) {
+	if len(d.unsaved)+len(d.unsavedUses)+len(d.unsavedNICs) == 0 || !baseline.Kept(d.s) {
 		return
 	}
 	if err := d.write(); err != nil {
 		d.saveFailed.Store(true)
 		d.note(fmt.Sprintf("cannot remember the addresses of guests: %s", err))
 	}
-	d.unsaved, d.unsavedUses = nil, nil
+	d.unsaved, d.unsavedUses, d.unsavedNICs = nil, nil, nil
 }
 
 // write applies the readings to the latest files, which another process may have written.
@@ -99,6 +100,9 @@ func (d Directory) write() error {
 	}
 	if d.unsavedUses != nil && err == nil {
 		err = d.writeUses()
+	}
+	if err == nil {
+		err = d.writeNICs()
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -9,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"pvelens/allowlist"
+	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/profiles"
 	"pvelens/tools"
@@ -29,6 +32,8 @@ type addressLab struct {
 	permitted []string
 	guests    map[int]*addressGuest
 	entries   map[string]string
+	// kernel, if set, is told each ping and each look at the neighbour table, and returns that table.
+	kernel func(command string) string
 }
 
 type addressGuest struct{ kind, name, status, config, address, services string }
@@ -84,10 +89,23 @@ func (l *addressLab) env() *ask.Env {
 		`"ip-addresses":[{"ip-address":%q,"ip-address-type":"ipv4","prefix":24}]}]}`+"\n", l.guests[201].address)
 	files[pve+".vmlist"] = `{"version":1,"ids":{` + strings.Join(list, ",") + "}}\n"
 	maps.Copy(files, l.entries)
-	env := harness.WithHistoryAt(l.t, scenarios.Variant(l.t, "address-agent", files), l.history, 0)
+	env := asktest.Replay(l.t, scenarios.Variant(l.t, "address-agent", files), fixtures.Options{Spoil: l.askKernel})
+	backend, _ := env.Open("") // a replay always opens
+	backend.Source, backend.History = "", l.history
 	_, profile := asktest.Behind(l.t, env)
 	profile.PermittedNetworks, profile.ReservedAddresses = show.Each(append(l.permitted, "10.0.0.0/24"), netip.MustParsePrefix), l.reserved
 	return env
+}
+
+func (l *addressLab) askKernel(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+	switch {
+	case l.kernel == nil:
+	case c.ID() == "ping":
+		l.kernel(c.ID())
+	case c.ID() == "neighbours":
+		a.Stdout = []byte(l.kernel(c.ID()))
+	}
+	return a
 }
 
 func (l *addressLab) declare(first, last string) {

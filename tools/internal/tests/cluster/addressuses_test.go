@@ -9,10 +9,15 @@ import (
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/show"
 )
 
 func (l *addressLab) neighbour(address, mac, state string) {
-	l.entries["pve1/neighbours.out"] = fmt.Sprintf(`[{"dst":%q,"dev":"vmbr0","lladdr":%q,"state":[%q]}]`+"\n", address, mac, state)
+	l.entries["pve1/neighbours.out"] = tableWith(address, mac, state)
+}
+
+func tableWith(address, mac, state string) string {
+	return fmt.Sprintf(`[{"dst":%q,"dev":"vmbr0",%s"state":[%q]}]`+"\n", address, show.If(mac != "", `"lladdr":"`+mac+`",`), state)
 }
 
 func (l *addressLab) forgetNeighbours() {
