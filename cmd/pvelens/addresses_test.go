@@ -40,6 +40,20 @@ func TestAnAddressThatAStoppedGuestMayHaveExitsWith4(t *testing.T) {
 	}
 }
 
+func TestAnEmptyArgumentIsNoRequestForAFreeAddress(t *testing.T) {
+	t.Parallel()
+	cli := newScenarioCLI(t, "address-agent")
+	for _, args := range [][]string{{""}, {" "}, {"", "--json"}, {"", "--count", "2"}, {"free", ""}, {"next", "", "--json"}} {
+		a := cli.app(io.Discard)
+		root := a.root()
+		root.SetArgs(append([]string{"ip"}, args...))
+		if err := root.ExecuteContext(t.Context()); err == nil || a.fail(err) != exitUsage || !strings.Contains(err.Error(), "empty") {
+			t.Errorf("%q: %v", args, err)
+		}
+		a.shutdown()
+	}
+}
+
 var (
 	jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*":?`)
 	// observeCall is a command on a screen, and a call of a tool over MCP.
