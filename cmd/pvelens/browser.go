@@ -1,7 +1,11 @@
 package main
 
 import (
+	"context"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"time"
 
 	"pvelens/tools/desktop"
@@ -25,6 +29,30 @@ func openerOf(system desktop.System, getenv func(string) string) []string {
 		}
 	}
 	return nil
+}
+
+// snapLauncher matches the name that snapd gives a snap's desktop file, such as firefox_firefox.desktop.
+var snapLauncher = regexp.MustCompile(`^([a-z0-9-]+)_[\w.-]+\.desktop\s*$`)
+
+// folderOfSnapBrowser returns the data folder of the program that opens HTML files, or "" unless that is a snap.
+func folderOfSnapBrowser(home string) string {
+	if _, err := os.Stat(filepath.Join(home, "snap")); err != nil || desktop.Current != desktop.Linux {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	query := exec.CommandContext(ctx, "xdg-mime", "query", "default", "text/html")
+	query.WaitDelay = time.Second
+	launcher, _ := query.Output() // without an answer, it is not known to be a snap
+	match := snapLauncher.FindSubmatch(launcher)
+	if match == nil {
+		return ""
+	}
+	folder := filepath.Join(home, "snap", string(match[1]), "common")
+	if _, err := os.Stat(folder); err != nil {
+		return ""
+	}
+	return folder
 }
 
 // openWith waits only for an early failure, because xdg-open may run as long as the browser.

@@ -23,6 +23,7 @@ import (
 
 const mapHelp = "Draws the homelab as a web page, and opens that in your browser. It needs no token or server.\n\n" +
 	"It saves the page as a private file, which the next run replaces, and prints its path. Without a desktop, it only prints the path. " +
+	"A browser that is a snap cannot read hidden folders, so it gets a copy below ~/snap. " +
 	"`pvelens report FILE.html` saves it elsewhere, and `pvelens serve --http 127.0.0.1:8765` keeps it live."
 
 func (a *app) mapCommand() *cobra.Command {
@@ -33,7 +34,7 @@ func (a *app) mapCommand() *cobra.Command {
 			return err
 		}
 		r := answer.(*judge.Report)
-		path, err := a.saveMap(r)
+		path, err := saveMap(r, filepath.Join(filepath.Dir(a.auditPath()), "maps"))
 		if err != nil {
 			return ask.Errorf(show.Config, "cannot save the map: %s", err).WithHint("try %s", a.commandLine("report", "homelab.html"))
 		}
@@ -49,18 +50,33 @@ func (a *app) mapCommand() *cobra.Command {
 		}
 		fmt.Fprintln(a.out, path)
 		if opener := openerOf(desktop.Current, a.getenv); opener != nil {
-			if err := openWith(opener, path); err != nil {
-				fmt.Fprintf(a.err, "pvelens: %s failed (%s); open the file in your browser\n", opener[0], err)
-			}
+			a.openMap(opener, r, path)
 		}
 		return nil
 	}
 	return c
 }
 
+// openMap gives a snap a copy that it may read. Another browser on Linux may be confined too, and no exit
+// status tells.
+func (a *app) openMap(opener []string, r *judge.Report, path string) {
+	mayBeUnreadable := desktop.Current == desktop.Linux
+	if folder := folderOfSnapBrowser(home(a.getenv)); folder != "" {
+		if copied, err := saveMap(r, filepath.Join(folder, "pvelens")); err == nil {
+			path, mayBeUnreadable = copied, false
+		}
+	}
+	if err := openWith(opener, path); err != nil {
+		fmt.Fprintf(a.err, "pvelens: %s failed (%s); open the file in your browser\n", opener[0], err)
+	}
+	if mayBeUnreadable {
+		fmt.Fprintf(a.err, "If your browser cannot read it, run: %s\n", a.commandLine("report", "homelab.html"))
+	}
+}
+
 // saveMap returns an absolute path, which no program takes for an option.
-func (a *app) saveMap(r *judge.Report) (string, error) {
-	folder, err := filepath.Abs(filepath.Join(filepath.Dir(a.auditPath()), "maps"))
+func saveMap(r *judge.Report, folder string) (string, error) {
+	folder, err := filepath.Abs(folder)
 	if err != nil {
 		return "", err
 	}
