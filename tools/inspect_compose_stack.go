@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/portusers"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/judge"
@@ -45,6 +46,7 @@ var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose sta
 		}
 		p = survey.WithLANAddresses(s, []*ask.DockerPlace{p})[0]
 		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.cluster, inv, p), judgeOf(s))
+		portusers.Advise(s, out.Findings, nil)
 		out.Note = show.Join(". ", out.Note, search.reportOnly([]*ask.DockerPlace{p}, places))
 		if inBrief(s) {
 			out.Brief()

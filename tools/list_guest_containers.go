@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/portusers"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/judge"
@@ -237,6 +238,7 @@ var listGuestContainers = Define("list_guest_containers", "List or find Docker c
 		}
 		out.CannotTell = in.maybe(all)
 		out.Findings = judge.Findings(judgeOf(s).ContainerFindings(answers, in.chooses)...)
+		portusers.Advise(s, out.Findings, nil)
 		out.nearMisses = in.nearMisses(all)
 		rows := slices.DeleteFunc(all, func(c estate.Container) bool { return !in.chooses(c) })
 		out.InShort = containersInShort(rows, out.NotSearched)

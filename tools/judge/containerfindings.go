@@ -111,8 +111,10 @@ func init() {
 		Severity:  Info,
 		Why:       "The port is reachable from every network that its host is connected to.",
 		Detection: "A running container publishes a port on 0.0.0.0 or ::.",
+		Notes: "The advice names a known user of the port: a proxy, a tunnel, a client or a site of the profile. It suggests " +
+			"loopback only if a scan has read the proxies and found none.",
 		Remedy: &Remedy{
-			Advice:   "If only a local reverse proxy needs the port, publish it on 127.0.0.1 in the Compose file.",
+			Advice:   "Before you restrict the port in the Compose file, check who uses it, such as a proxy in another guest.",
 			Commands: []Command{inGuest("docker", "compose", "ls", "--all")},
 		},
 	}, Rule{
@@ -251,6 +253,7 @@ func (s *sum) add(c estate.Container, more string) {
 // summed are findings that would stand once a container and say the same.
 func (j Judge) summed(subject string, rows []estate.Container, about func(*Finding, ...estate.Container)) {
 	var old, unchecked, open sum
+	var openPorts []estate.ContainerPort
 	for _, c := range rows {
 		if c.Told == nil || c.State != parse.StateRunning {
 			continue
@@ -263,17 +266,20 @@ func (j Judge) summed(subject string, rows []estate.Container, about func(*Findi
 		}
 		for _, p := range show.Only(c.OwnPorts(), estate.ContainerPort.Everywhere) {
 			open.add(c, " "+p.Text())
+			openPorts = append(openPorts, p)
 		}
 	}
-	tell := func(code string, s sum, what, one, several string) {
+	tell := func(code string, s sum, what, one, several string) (f *Finding) {
 		if slices.Sort(s.said); s.said != nil {
-			about(j.Find(code, "", subject, show.Many(len(s.said), what)+show.Either(len(s.said) == 1, one, several)+": "+show.Few(s.said)), s.of...)
+			f = j.Find(code, "", subject, show.Many(len(s.said), what)+show.Either(len(s.said) == 1, one, several)+": "+show.Few(s.said))
+			about(f, s.of...)
 		}
+		return f
 	}
 	tell("DOCKER_IMAGE_OLD", old, "running container",
 		" uses a superseded image", " use superseded images")
 	tell("DOCKER_NO_HEALTHCHECK", unchecked, "running container", " has no health check", " have no health check")
-	tell("PORT_ALL_INTERFACES", open, "port", " is published on all interfaces", " are published on all interfaces")
+	tell("PORT_ALL_INTERFACES", open, "port", " is published on all interfaces", " are published on all interfaces").aboutPorts(openPorts)
 }
 
 // portConflicts finds two containers of one guest that want the same port,

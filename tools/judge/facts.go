@@ -26,6 +26,8 @@ type findingFacts struct {
 	siteSymptom string
 	// containers names those that it is about.
 	containers []string
+	// openPorts are those that it finds published on all interfaces.
+	openPorts []estate.ContainerPort
 	// blockedPorts are the TCP ports to which the firewall admits nobody.
 	blockedPorts []uint16
 	// spared holds the VMIDs of the guests that a fault of their node does not reach.

@@ -1,11 +1,14 @@
 package scan
 
 import (
+	"slices"
+
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/overtime"
+	"pvelens/tools/internal/collect/portusers"
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/services"
@@ -70,6 +73,23 @@ func (r *runner) checkAllHosts() {
 			r.result.Hosts[i].Tunnels = h.Tunnels
 		}
 		baseline.Learn(s, linked)
+		r.linked = linked
+	}
+}
+
+// adviseOnPorts uses the routes that the scan has read for the baseline. A replay keeps none, but gets the
+// same advice, since its reads cost no node anything.
+func (r *runner) adviseOnPorts() {
+	s, result := r.base.Session.ForCheck().Isolated(), r.result
+	isAboutPorts := func(f judge.Finding) bool { return f.Code == "PORT_ALL_INTERFACES" }
+	if r.whole && r.linked == nil && s.Source != "" && slices.ContainsFunc(result.Findings, isAboutPorts) {
+		remembered, _ := baseline.Known(s)
+		r.linked = sites.Survey(s, result.Inv, result.Hosts, remembered)
+	}
+	if r.linked != nil {
+		portusers.AdviseLinked(s, result.Findings, r.linked)
+	} else {
+		portusers.Advise(s, result.Findings, result.Hosts)
 	}
 }
 

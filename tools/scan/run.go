@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -114,6 +115,8 @@ type runner struct {
 	result *Result
 	base   Target // the fields that all targets share
 	whole  bool   // everything in the profile was checked
+	// linked are the hosts with their routes, if those were read.
+	linked []services.Host
 
 	mu       sync.Mutex
 	findings []*judge.Finding
@@ -191,6 +194,7 @@ func (r *runner) finish() *Result {
 		r.checkLast()
 		r.nameDependents()
 	}
+	r.adviseOnPorts()
 	result.Leads = r.findLeads()
 	for _, check := range r.checks {
 		outcomes := r.outcomes[check.ID]

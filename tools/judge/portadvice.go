@@ -1,0 +1,45 @@
+package judge
+
+import (
+	"fmt"
+
+	"pvelens/tools/estate"
+)
+
+func (f *Finding) aboutPorts(ports []estate.ContainerPort) *Finding {
+	if f != nil {
+		f.facts.openPorts = ports
+	}
+	return f
+}
+
+// AdviseOnPorts replaces the general advice of PORT_ALL_INTERFACES where the users of its ports are known.
+// userOf names one that a port on 127.0.0.1 would lock out. Without one, isChecked says whether it has looked.
+func AdviseOnPorts(findings []Finding, userOf func(machine string, p estate.ContainerPort) (user string, isChecked bool)) {
+	for i := range findings {
+		f := &findings[i]
+		if f.Remedy == nil || len(f.facts.openPorts) == 0 {
+			continue
+		}
+		remedy := *f.Remedy
+		remedy.Advice = "If only a reverse proxy installed on this machine needs the port, publish it on 127.0.0.1 in the Compose file."
+		for _, p := range f.facts.openPorts {
+			user, isChecked := userOf(estate.MachineOf(f.Subject), p)
+			if user != "" {
+				remedy = Remedy{Advice: fmt.Sprintf("Keep port %s reachable: it is used by %s.", hostPortsOf(p), user)}
+				break
+			}
+			if !isChecked {
+				remedy = *f.Remedy
+			}
+		}
+		f.setRemedy(&remedy)
+	}
+}
+
+func hostPortsOf(p estate.ContainerPort) string {
+	if p.HostPortEnd > p.HostPort {
+		return fmt.Sprint(p.HostPort, "-", p.HostPortEnd)
+	}
+	return fmt.Sprint(p.HostPort)
+}
