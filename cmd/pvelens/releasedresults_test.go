@@ -23,6 +23,12 @@ const (
 	// correctionsFile lists the results of a release that have changed on purpose. Each paragraph has a
 	// reason in lines that begin with #, and then the differences as the test prints them.
 	correctionsFile = "corrections.txt"
+
+	// commandsFile has these sections, which stand in the place of a scenario in correctionsFile.
+	commandsFile    = "commands.txtar"
+	csvSection      = "csv"
+	defaultsSection = "defaults"
+	missingSection  = "missing"
 )
 
 func (r release) behaviourFile(name string) string {
@@ -31,7 +37,11 @@ func (r release) behaviourFile(name string) string {
 
 // frozenResults returns the results of a release by scenario.
 func (r release) frozenResults(t *testing.T) map[string]scriptResults {
-	archive, err := txtar.ParseFile(r.behaviourFile(resultsFile))
+	return r.frozen(t, resultsFile)
+}
+
+func (r release) frozen(t *testing.T, name string) map[string]scriptResults {
+	archive, err := txtar.ParseFile(r.behaviourFile(name))
 	if err != nil {
 		t.Fatalf("%v; run just freeze %s", err, r)
 	}
@@ -108,7 +118,7 @@ func TestScriptsGetTheResultsOfTheLastRelease(t *testing.T) {
 	last := all[len(all)-1]
 	frozen, corrections := last.frozenResults(t), last.corrections(t)
 	for name := range corrections {
-		if frozen[name] == nil {
+		if frozen[name] == nil && last.frozen(t, commandsFile)[name] == nil {
 			t.Errorf("%s names %s, which is not frozen", correctionsFile, name)
 		}
 	}
@@ -127,17 +137,22 @@ func TestScriptsGetTheResultsOfTheLastRelease(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := resultDifferences(name, released, newScenarioCLI(t, name).results(released.commands()...))
-			for _, line := range got {
-				if !slices.Contains(corrections[name], line) {
-					t.Errorf("restore this result, or list it with its reason in %s:\n%s", last.behaviourFile(correctionsFile), line)
-				}
-			}
-			for _, line := range corrections[name] {
-				if !slices.Contains(got, line) {
-					t.Errorf("this correction no longer holds:\n%s", line)
-				}
-			}
+			last.expectOnlyCorrections(t, got, corrections[name])
 		})
+	}
+}
+
+func (r release) expectOnlyCorrections(t *testing.T, differences, corrections []string) {
+	t.Helper()
+	for _, line := range differences {
+		if !slices.Contains(corrections, line) {
+			t.Errorf("restore this result, or list it with its reason in %s:\n%s", r.behaviourFile(correctionsFile), line)
+		}
+	}
+	for _, line := range corrections {
+		if !slices.Contains(differences, line) {
+			t.Errorf("this correction no longer holds:\n%s", line)
+		}
 	}
 }
 
