@@ -151,6 +151,7 @@ var mayImportInternal = map[string]string{
 	"collect/survey":       "ask estate judge parse show firewall procfs services",
 	"collect/vmssh":        "../profiles ../transport ask parse show",
 
+	"collect/portusers":      "ask estate judge show baseline deps routes services sites survey",
 	"collect/guestaddresses": "ask estate history parse show baseline dhcpservers places services statefile survey workloadread",
 	"collect/imagecheck":     "../profiles ../transport ask estate show imagetags imageupdates registry runtimes workloadread",
 	"collect/dhcpservers":    "ask parse show dhcp procfs services",
@@ -182,13 +183,13 @@ var mayImportInternal = map[string]string{
 // internalImports says which internal packages each of the others may import.
 var internalImports = map[string]string{
 	"tools/ask":       "containerfiles groups containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places runtimes",
-	"tools":           "description topology overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
+	"tools":           "portusers description topology overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
 	"tools/estate":    "groups supervisor runtimes",
 	"tools/parse":     "runtimes",
 	"tools/history":   "impact reply sitealert uptime statefile places",
 	"tools/notify":    "uptime statefile",
 	"tools/judge":     "description runtimes topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
-	"tools/scan":      "guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
+	"tools/scan":      "portusers guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
 	"tools/recording": "access",
 	"tools/web":       "description uptime logscope servicelist timeline topology",
 

@@ -74,6 +74,7 @@ func checkHomelab(t *testing.T, seed int) {
 	onEachVLAN("first use", func(t *testing.T, v *vlan) { v.checkFirstUse(t, l.env(t, t.TempDir(), now)) })
 	vlans[(seed+2)%len(vlans)].checkTaken(t, l.env(t, history, now))
 	t.Run("routed", func(t *testing.T) { routed.checkRouted(t, func() *ask.Env { return l.env(t, history, now) }) })
+	t.Run("guests are destroyed", func(t *testing.T) { vlans[0].checkDestroyed(t, history) })
 	t.Run("a node is off", func(t *testing.T) {
 		vlans[1].checkNodeOff(t, vlans[0], func() *ask.Env { return l.env(t, history, now) })
 	})
