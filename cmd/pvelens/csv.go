@@ -102,6 +102,16 @@ func csvColumns(row reflect.Type) []csvColumn {
 	return columns
 }
 
+// lateColumns come last, in this order. Their fields are in an embedded or nested struct, where they would move
+// released columns.
+var lateColumns = []string{"address_note"}
+
+func withLateColumnsLast(columns []csvColumn) []csvColumn {
+	rank := func(c csvColumn) int { return slices.Index(lateColumns, strings.Join(c, ".")) }
+	slices.SortStableFunc(columns, func(a, b csvColumn) int { return rank(a) - rank(b) })
+	return columns
+}
+
 type jsonObject map[string]json.RawMessage
 
 // at returns the value at a column's path, or nil if it is absent.
@@ -125,7 +135,7 @@ func writeCSV(w io.Writer, result any) error {
 	if !ok {
 		return usage("this result is not a list, so it cannot be written as CSV")
 	}
-	columns := csvColumns(list.Type().Elem())
+	columns := withLateColumnsLast(csvColumns(list.Type().Elem()))
 	if report, ok := result.(show.Tabler); ok && report.Head().Fields != nil {
 		columns = pickColumns(columns, report.Head().Fields)
 	}
