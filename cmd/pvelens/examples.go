@@ -1,11 +1,5 @@
 package main
 
-import (
-	"strings"
-
-	"github.com/spf13/cobra"
-)
-
 // examples holds the arguments of each command's examples, by the command's path.
 var examples = map[string][]string{
 	"demo":                  {""},
@@ -113,18 +107,4 @@ var examples = map[string][]string{
 	"gate install-script": {"> gate-install.sh"},
 	"record":              {"bug.txt", "bug.txt immich"},
 	"version":             {"", "-o json"},
-}
-
-// commandPath is a command's name with those of its parents, without the program's.
-func commandPath(c *cobra.Command) string {
-	return strings.TrimSpace(strings.TrimPrefix(c.CommandPath(), c.Root().Name()))
-}
-
-// exampleText renders a command's examples for its help.
-func exampleText(c *cobra.Command) string {
-	var lines []string
-	for _, arguments := range examples[commandPath(c)] {
-		lines = append(lines, "  "+strings.TrimSpace(c.CommandPath()+" "+arguments))
-	}
-	return strings.Join(lines, "\n")
 }

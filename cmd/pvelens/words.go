@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -46,46 +45,6 @@ func preferUntil(c *cobra.Command) {
 	until, before := c.Flags().Lookup("until"), c.Flags().Lookup("before")
 	until.Usage, until.Value = before.Usage, &word{param: *paramOf(c, "before")}
 	until.Hidden, before.Hidden = false, true
-}
-
-func init() { cobra.EnableCommandSorting = false } // the order says where to begin
-
-// finish gives all commands their help, common flags and names. One without a rule for its words takes none.
-func (a *app) finish(c *cobra.Command) {
-	c.Short = cmp.Or(titles[commandPath(c)], c.Short)
-	c.Long = folded(asCommands(cmp.Or(descriptions[commandPath(c)], c.Long))) + topicsHelp(c)
-	if c.HasParent() { // there, -v is --version
-		c.Flags().BoolVarP(&a.why, "verbose", "v", a.why, "")
-		_ = c.Flags().MarkHidden("verbose")
-	}
-	if isLookup(c) {
-		a.addCommonFlags(c)
-		a.takeNames(c)
-	}
-	if c.Example == "" {
-		c.Example = exampleText(c)
-	}
-	if c.HasSubCommands() {
-		c.Args = a.subcommand
-		if !c.Runnable() {
-			c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
-		}
-	} else if c.Args == nil || c.Parent().Name() == "completion" { // which is cobra's own
-		c.Args = a.noWords
-	}
-	for _, sub := range c.Commands() {
-		a.finish(sub)
-	}
-}
-
-// folded breaks a help text into lines that any terminal shows whole.
-func folded(text string) string {
-	const readable = 80
-	var out []string
-	for _, l := range strings.Split(text, "\n") {
-		out = append(out, show.Wrap(l, readable)...)
-	}
-	return strings.Join(out, "\n")
 }
 
 // A word is the value of a tool's argument on the command line. The tool judges it.
