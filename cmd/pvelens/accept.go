@@ -20,18 +20,7 @@ import (
 	"pvelens/tools/userinput"
 )
 
-const acceptHelp = `Snoozes a current finding until a date. status only counts it and watch sends no alert, unless it gets worse. Without an argument, lists the accepted findings.
-
-SUBJECT is a guest's name or VMID, a node, storage, disk, mount point, container or site, or tag:TAG. pvelens status -o wide prints CODE:SUBJECT below each problem.
-
-For a service, port, mount or device that has gone, omit --until to make the new state normal.
-
-For sites that are down or can no longer be checked, omit --until to retire them, as in: pvelens accept SITE_DOWN:wiki.example.com SITE_DOWN:git.example.com. A retired site is watched again once it answers.
-
-To silence a finding permanently, add it to ignore in the profile.`
-
-func (a *app) acceptCommand() *cobra.Command {
-	c := &cobra.Command{Use: "accept [CODE:SUBJECT]", Short: "Snooze a finding until a date", Long: acceptHelp, GroupID: "words"}
+func (a *app) acceptCommand(c *cobra.Command) {
 	until := c.Flags().String("until", "", "when alerts resume, such as 2027-01-31 or 30d")
 	why := c.Flags().String("why", "", "the reason, shown in the list")
 	end := c.Flags().Bool("end", false, "end the acceptance now")
@@ -82,7 +71,6 @@ func (a *app) acceptCommand() *cobra.Command {
 			return selector.accept(all, look, expiry, cmp.Or(show.Clean(*why), "no reason given"))
 		})
 	}
-	return c
 }
 
 // retiresSites reports whether an argument without --until stops the watching of sites.

@@ -25,28 +25,21 @@ const (
 	allowlistSources = "give the output of `pvelens allowlist --json` or of `pvelens-gate --version`"
 )
 
-func (a *app) allowlistDiffCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "diff [FILE]",
-		Short: "Show what this version adds to an earlier allowlist",
-		Long: "Lists the programs, options, paths and patterns that an earlier allowlist did not permit, then the commands that use them.\n\n" +
-			"FILE is the output of an earlier release's `pvelens allowlist --json`, or of `pvelens-gate --version`; - reads standard input. " +
-			"Without FILE, it compares with the gate on each host of the profile, and exits with status 4 if one cannot be read.",
-		Args: cobra.ArbitraryArgs,
-		RunE: func(c *cobra.Command, args []string) error {
-			earlier, err := a.earlierAllowlists(c.Context(), args)
-			if err != nil {
-				return err
-			}
-			comparisons := show.Each(earlier, func(e earlierAllowlist) allowlistChanges {
-				return compareAllowlists(e, allowlist.Forms())
-			})
-			if a.json {
-				return a.printJSON(map[string][]allowlistChanges{"comparisons": comparisons})
-			}
-			_, err = io.WriteString(a.out, strings.Join(show.Each(comparisons, a.changesText), "\n"))
+func (a *app) allowlistDiffCommand(c *cobra.Command) {
+	c.Args = cobra.ArbitraryArgs
+	c.RunE = func(c *cobra.Command, args []string) error {
+		earlier, err := a.earlierAllowlists(c.Context(), args)
+		if err != nil {
 			return err
-		},
+		}
+		comparisons := show.Each(earlier, func(e earlierAllowlist) allowlistChanges {
+			return compareAllowlists(e, allowlist.Forms())
+		})
+		if a.json {
+			return a.printJSON(map[string][]allowlistChanges{"comparisons": comparisons})
+		}
+		_, err = io.WriteString(a.out, strings.Join(show.Each(comparisons, a.changesText), "\n"))
+		return err
 	}
 }
 

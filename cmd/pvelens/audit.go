@@ -22,13 +22,9 @@ import (
 	"pvelens/transport"
 )
 
-func (a *app) auditCommand() *cobra.Command {
+func (a *app) auditCommand(c *cobra.Command) {
 	q := auditQuery{called: map[string]bool{}, ended: map[string]int{}}
 	since := ""
-	c := &cobra.Command{Use: "audit", Short: "Show the log of commands run on your hosts", GroupID: "trust",
-		Long: "Lists the most recent commands in the audit log: time, tool, caller, host, and the guest, storage or address " +
-			"involved. Command output is never logged. With --guest, --node, --tool or --since, all matches are shown.\n\n" +
-			"--json prints the raw entries, two per command: \"allowed\" before it runs and \"done\" afterwards."}
 	a.addListFormats(c)
 	f := c.Flags()
 	f.IntVar(&q.count, "lines", 0, "number of commands to show (default 20, or all when filtering)")
@@ -37,21 +33,17 @@ func (a *app) auditCommand() *cobra.Command {
 	f.StringVar(&q.tool, "tool", "", "only commands of this pvelens command or tool, such as status")
 	f.StringVar(&since, "since", "", "only commands since this time, such as 24h, yesterday or 2026-11-29")
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if err := q.read(c.Root().Commands(), since); err != nil {
+		if err := q.read(since); err != nil {
 			return err
 		}
 		return a.showAudit(&q)
 	}
+}
+
+func (a *app) auditVerifyCommand(c *cobra.Command) {
 	head := ""
-	v := &cobra.Command{Use: "verify", Short: "Check the audit log for tampering",
-		Long: "Verifies the hash chain of the audit log, and exits with status 1 if entries are missing or were modified.\n\n" +
-			"Anyone with write access to the log can rewrite the whole chain. To detect that, store the head hash on another " +
-			"machine and pass it to --head later. This command prints the head, and so does serve when it starts. " +
-			"The exit status is 4 if rotation may have removed the entry with that hash."}
-	v.Flags().StringVar(&head, "head", "", "an earlier head hash that the log must contain")
-	v.RunE = func(*cobra.Command, []string) error { return a.verifyAudit(strings.ToLower(strings.TrimSpace(head))) }
-	c.AddCommand(v)
-	return c
+	c.Flags().StringVar(&head, "head", "", "an earlier head hash that the log must contain")
+	c.RunE = func(*cobra.Command, []string) error { return a.verifyAudit(strings.ToLower(strings.TrimSpace(head))) }
 }
 
 // An auditQuery is which lines of the log are wanted.
@@ -66,7 +58,7 @@ type auditQuery struct {
 }
 
 // read checks what was asked for.
-func (q *auditQuery) read(commands []*cobra.Command, since string) error {
+func (q *auditQuery) read(since string) error {
 	if q.guest != "" {
 		guest, err := userinput.Guest(q.guest)
 		if err != nil || guest.VMID == 0 {
@@ -74,16 +66,16 @@ func (q *auditQuery) read(commands []*cobra.Command, since string) error {
 		}
 		q.guest = strconv.Itoa(guest.VMID)
 	}
-	q.tool = strings.ReplaceAll(q.tool, "_", "-")
-	if q.tool != "" && !slices.ContainsFunc(commands, func(c *cobra.Command) bool { return c.Name() == q.tool }) {
-		return usage("no tool named %s", q.tool).WithHint("`pvelens help all` and `pvelens help tools` list them")
+	if q.tool != "" {
+		r := recordNamed(commandRecords, commandName(q.tool))
+		if r.name == "" {
+			return usage("no tool named %s", commandName(q.tool)).WithHint("`pvelens help all` and `pvelens help tools` list them")
+		}
+		if q.logged = r.auditedAs; q.logged == nil {
+			q.logged = []string{cmp.Or(r.tool.Name, r.name)}
+		}
+		q.tool = q.logged[0]
 	}
-	further := furtherTools[q.tool]
-	if tool, renamed := toolOfCommand(q.tool); renamed {
-		q.tool = tool
-	}
-	q.tool = strings.ReplaceAll(q.tool, "-", "_")
-	q.logged = append([]string{q.tool}, further...)
 	switch {
 	case q.count < 0:
 		return usage("--lines must be at least 1")

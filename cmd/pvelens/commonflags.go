@@ -41,9 +41,6 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 		flags.VarPF(spelling{target, placeholder}, s.name, s.letter, help).Hidden = !s.preferred || target.Hidden
 		target.Hidden = target.Hidden || s.preferred
 	}
-	if c.Name() == "list-workloads" {
-		flags.UintVarP(&a.mostWorkloads, "limit", "n", 0, "show the usage of at most `N` containers and services")
-	}
 	habit := func(name, letter string, set func(string) error) {
 		if flags.Lookup(name) == nil {
 			flags.BoolFuncP(name, letter, "", set)
@@ -75,6 +72,10 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 		})
 		_ = flags.MarkHidden("filter")
 	}
+}
+
+func (a *app) workloadsCommand(c *cobra.Command) {
+	c.Flags().UintVarP(&a.mostWorkloads, "limit", "n", 0, "show the usage of at most `N` containers and services")
 }
 
 // A spelling is a flag that sets another one.

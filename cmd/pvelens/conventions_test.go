@@ -75,8 +75,9 @@ func TestEveryScreenFollowsTheConventions(t *testing.T) {
 		t.Run(c.Name(), func(t *testing.T) {
 			t.Parallel()
 			calls := []string{""}
-			for _, args := range examples[c.Name()] {
-				if !strings.Contains(" "+args, " -") {
+			for _, args := range recordOf(c).examples {
+				isAboutCodes := c.Name() == "checks" && args != "" // the screen of one check lists its finding codes
+				if !strings.Contains(" "+args, " -") && !isAboutCodes {
 					calls = show.AppendOnce(calls, args)
 				}
 			}

@@ -20,11 +20,8 @@ const demoService = "zigbee2mqtt"
 // demoCodes are the problems of the demo cluster that fit on its first screen.
 var demoCodes = []string{"BACKUP_STALE", "SMART_WEAR", "SERVICE_GONE"}
 
-func (a *app) demoCommand() *cobra.Command {
-	return &cobra.Command{Use: "demo", Short: "Try pvelens on a built-in example homelab", GroupID: "start",
-		Long: "Shows the status of a simulated cluster and traces a broken service to its cause. Nothing connects to the network. " +
-			"Add --profile demo to any other command to try it on the same cluster, or --profile demo-outage to see it with a node offline.",
-		RunE: func(c *cobra.Command, _ []string) error { return a.demo(c.Context()) }}
+func (a *app) demoCommand(c *cobra.Command) {
+	c.RunE = func(c *cobra.Command, _ []string) error { return a.demo(c.Context()) }
 }
 
 // demo shows the main parts of status and why, one screen each.

@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -32,15 +31,9 @@ func TestDemoFitsTwoScreens(t *testing.T) {
 
 func TestEverydayCommandsAreCompleteOnTheDemo(t *testing.T) {
 	arguments := map[string]string{"why": demoService, "logs": demoService, "find": "jellyfin", "show": "immich", "ip": "192.168.1.50", "reboot": "pve2", "timers": "nextcloud", "settings": "guests"}
-	commands := []string{"checks", "services", "history", "reboot"}
-	for _, group := range helpGroups {
-		commands = append(commands, group.commands...)
-	}
-	for _, n := range nouns {
-		commands = show.AppendOnce(commands, n.name)
-	}
-	for _, command := range commands {
-		if slices.Contains(unpaired, command) {
+	for _, r := range commandRecords {
+		command := r.name
+		if r.group != everyday || r.tool.Name == "" {
 			continue
 		}
 		var result struct{ Complete bool }

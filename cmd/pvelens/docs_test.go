@@ -23,10 +23,11 @@ var generated = regexp.MustCompile(`(?s)(<!-- generated: (\w+) -->\n).*?(<!-- en
 // TestDocs holds the parts of the documentation that say what code says against
 // testdata/docs.tmpl, or writes them with -update.
 func TestDocs(t *testing.T) {
+	cli := new(app).root()
 	parts := template.Must(template.New("docs.tmpl").Funcs(template.FuncMap{
 		"tools": tools.All, "effects": allowlist.Effects, "findings": func() []judge.Rule { return judge.Catalogue },
 		"codes":  func() any { return show.Codes },
-		"values": values, "limits": limits, "having": formsWith, "use": use,
+		"values": values, "limits": limits, "having": formsWith, "use": func(t tools.Tool) string { return subcommandNamed(cli, commandName(t.Name)).Use },
 		"checks": scan.Checks, "lower": strings.ToLower,
 		"notes": notes, "everyTool": everyTool, "everyList": everyList, "isPaged": isPaged, "ownParams": ownParams,
 	}).ParseFiles("testdata/docs.tmpl"))

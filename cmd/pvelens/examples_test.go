@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/tools"
 	"pvelens/tools/show"
 )
 
@@ -36,7 +37,7 @@ func TestHelpHasExamplesAndFits(t *testing.T) {
 // Examples of the commands that only query a cluster are run on the demo.
 func TestExamplesWork(t *testing.T) {
 	for _, c := range listedCommands(new(app).root()) {
-		if _, renamed := toolOfCommand(c.Name()); c.GroupID != "tools" && !renamed || c.Name() == "accept" {
+		if !isLookup(c) || !isToolName(c) && tools.CommandNamed(c.Name()).Tool != recordOf(c).tool.Name {
 			continue
 		}
 		for example := range strings.Lines(c.Example) {

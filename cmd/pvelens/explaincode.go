@@ -13,27 +13,19 @@ import (
 	"pvelens/tools/show"
 )
 
-func (a *app) explainCodeCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "explain [CODE]",
-		Short: "Explain a finding code",
-		Long: "Explains what a finding code means, how it is detected, and how to fix, tune or silence it. " +
-			"Without a code it lists all codes. It does not connect to any node.",
-		Example:   "  pvelens explain BACKUP_STALE\n  pvelens explain",
-		GroupID:   "words",
-		ValidArgs: show.Each(judge.Catalogue, func(r judge.Rule) string { return r.Code }),
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return usage("explain takes one code; unexpected %q", args[1]).WithHint("pvelens explain --help")
-			}
-			return nil
-		},
-		RunE: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return a.listCodes()
-			}
-			return a.explainCode(args[0])
-		},
+func (a *app) explainCodeCommand(c *cobra.Command) {
+	c.ValidArgs = show.Each(judge.Catalogue, func(r judge.Rule) string { return r.Code })
+	c.Args = func(_ *cobra.Command, args []string) error {
+		if len(args) > 1 {
+			return usage("explain takes one code; unexpected %q", args[1]).WithHint("pvelens explain --help")
+		}
+		return nil
+	}
+	c.RunE = func(_ *cobra.Command, args []string) error {
+		if len(args) == 0 {
+			return a.listCodes()
+		}
+		return a.explainCode(args[0])
 	}
 }
 

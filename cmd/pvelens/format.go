@@ -6,8 +6,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-
-	"pvelens/tools"
 )
 
 // An outputFormat is a value of --format. config-audit also has those of [exporters].
@@ -19,18 +17,6 @@ const (
 	formatCSV     outputFormat = "csv"
 	formatAnsible outputFormat = "ansible"
 )
-
-// addToolFormats adds --format to the command of a tool whose result is a list.
-func (a *app) addToolFormats(c *cobra.Command, t tools.Tool) {
-	switch {
-	case t.Name == "config_audit":
-		a.addListFormats(c, formatNames...)
-	case t.Name == "list_guests":
-		a.addListFormats(c, string(formatAnsible))
-	case rowsField(t.Out) != "":
-		a.addListFormats(c)
-	}
-}
 
 // addListFormats adds --format with text, json, csv and any extra formats. For csv, the
 // command must pass its list to printJSON.
@@ -90,14 +76,14 @@ func (a *app) setOutput(name string) error {
 
 func (a *app) applyOutput(c *cobra.Command) error {
 	switch flag := c.Flags().Lookup(a.output); {
-	case a.output == "", a.output == "yaml" && c.Name() == "compose":
+	case a.output == "", a.output == "yaml" && traitsOf(c).printsYAML:
 		return nil
 	case !slices.Contains(outputsOf(c), a.output):
 		words := slices.Concat(strings.Fields(commandPath(c)), c.Flags().Args(), []string{"-o", string(formatJSON)})
 		if a.output == string(formatAnsible) {
 			words = []string{"list-guests", "-o", a.output}
-		} else if c.Name() == "report" {
-			words = []string{"report", "--html", "homelab.html"}
+		} else if slices.Contains(outputsOf(c), "html") {
+			words = []string{c.Name(), "--html", "homelab.html"}
 		}
 		return usage("-o must be %s here", anyOf(outputsOf(c))).WithHint("try %s", a.commandLine(words...))
 	case flag != nil:

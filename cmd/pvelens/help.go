@@ -17,14 +17,34 @@ import (
 
 const helpWidth = 80
 
-// helpGroups lists the commands that `pvelens --help` describes: one for each question.
-var helpGroups = []struct {
-	title    string
-	commands []string
-}{
-	{"Look something up", []string{"guests", "stacks", "ip", "show", "containers", "nodes", "storage", "sites", "backups", "updates", "overview", "map", "find"}},
-	{"Find a problem", []string{"status", "why", "logs", "top", "disks", "changes"}},
-	{"Set up", []string{"init", "watch"}},
+// A group is a part of `pvelens help all`.
+type group string
+
+const (
+	everyday group = "words"
+	setup    group = "start"
+	detailed group = "tools"
+	security group = "trust"
+)
+
+var groups = []*cobra.Group{
+	{ID: string(everyday), Title: "Everyday commands:"}, {ID: string(setup), Title: "Setup:"},
+	{ID: string(detailed), Title: "Detailed commands (also MCP tools):"}, {ID: string(security), Title: "Security and support:"},
+}
+
+// A heading is a part of `pvelens --help`, which describes one command for each question.
+type heading string
+
+const (
+	headingLookUp   heading = "Look something up"
+	headingProblems heading = "Find a problem"
+	headingSetUp    heading = "Set up"
+)
+
+// A place is a line under a heading.
+type place struct {
+	under heading
+	line  int
 }
 
 const usageHelp = `
@@ -51,19 +71,18 @@ const exitStatusHelp = `Exit status:
   4  the result is incomplete
 `
 
-func (a *app) setHelp(root *cobra.Command) {
-	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
-		if c == root {
-			fmt.Fprint(c.OutOrStdout(), rootHelp(root))
-		} else {
-			fmt.Fprint(c.OutOrStdout(), commandHelp(c))
-		}
-	})
-	root.SetHelpCommand(a.helpCommand(root))
+func printHelp(c *cobra.Command, _ []string) {
+	if c.HasParent() {
+		fmt.Fprint(c.OutOrStdout(), commandHelp(c))
+	} else {
+		fmt.Fprint(c.OutOrStdout(), rootHelp(c))
+	}
 }
 
-func (a *app) helpCommand(root *cobra.Command) *cobra.Command {
-	c := &cobra.Command{Use: "help [COMMAND | WORD | all | tools]", Short: "Show help for a command, or look up a word", GroupID: "start", Args: cobra.ArbitraryArgs}
+func (a *app) helpCommand(c *cobra.Command) {
+	root := c.Root()
+	root.SetHelpCommand(c)
+	c.Args = cobra.ArbitraryArgs
 	c.RunE = func(help *cobra.Command, args []string) error {
 		if len(args) == 1 && helpTopics[args[0]] != nil {
 			_, err := io.WriteString(help.OutOrStdout(), helpTopics[args[0]](root))
@@ -92,12 +111,11 @@ func (a *app) helpCommand(root *cobra.Command) *cobra.Command {
 		}
 		return show.Only(names, func(name string) bool { return strings.HasPrefix(name, word) }), cobra.ShellCompDirectiveNoFileComp
 	}
-	return c
 }
 
 func isListed(c *cobra.Command) bool { return !c.Hidden }
 
-func isToolName(c *cobra.Command) bool { return c.GroupID == "tools" }
+func isToolName(c *cobra.Command) bool { return recordOf(c).group == detailed }
 
 // hideToolNames keeps tool names out of the shell's suggestions until a letter has been typed.
 func hideToolNames(root *cobra.Command, args []string) {
@@ -112,20 +130,22 @@ func hideToolNames(root *cobra.Command, args []string) {
 func rootHelp(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString(root.Long + usageHelp)
-	others := show.Only(root.Commands(), func(c *cobra.Command) bool { return isListed(c) && !isToolName(c) })
-	for _, group := range helpGroups {
-		fmt.Fprintf(&b, "\n%s:\n", group.title)
-		for _, name := range group.commands {
-			if i := slices.IndexFunc(others, func(c *cobra.Command) bool { return c.Name() == name }); i >= 0 {
-				fmt.Fprintf(&b, "  %-13s%s\n", name+show.If(needsName(others[i]), " NAME"), others[i].Short)
-				others = slices.Delete(others, i, i+1)
-			}
+	under := func(h heading) []*cobra.Command {
+		return show.Only(root.Commands(), func(c *cobra.Command) bool {
+			return isListed(c) && !isToolName(c) && recordOf(c).firstScreen.under == h
+		})
+	}
+	byLine := func(a, b *cobra.Command) int { return recordOf(a).firstScreen.line - recordOf(b).firstScreen.line }
+	for _, h := range []heading{headingLookUp, headingProblems, headingSetUp} {
+		fmt.Fprintf(&b, "\n%s:\n", h)
+		for _, c := range slices.SortedStableFunc(slices.Values(under(h)), byLine) {
+			fmt.Fprintf(&b, "  %-13s%s\n", c.Name()+show.If(needsName(c), " NAME"), c.Short)
 		}
 	}
 	b.WriteString(examplesHelp)
 	var names []string
 	for _, group := range root.Groups() {
-		names = append(names, show.Each(inGroup(others, group), (*cobra.Command).Name)...)
+		names = append(names, show.Each(inGroup(under(""), group), (*cobra.Command).Name)...)
 	}
 	show.Terminal{Width: helpWidth}.Hang(&b, "", "More:", len("More: "), strings.Join(names, ", "))
 	b.WriteString(`
@@ -211,9 +231,9 @@ func topicsHelp(c *cobra.Command) (text string) {
 }
 
 func commandOfTopic(topic string) string {
-	for _, c := range tools.Commands {
-		if c.Preset["topic"] == topic {
-			return c.Name
+	for _, r := range commandRecords {
+		if r.preset["topic"] == topic {
+			return r.name
 		}
 	}
 	return ""

@@ -114,7 +114,7 @@ func TestHintsNameEverydayCommands(t *testing.T) {
 	root := new(app).root()
 	for _, tool := range tools.All() {
 		if name := everydayCommand(tool.Name); name != "" {
-			if c, _, err := root.Find([]string{name}); err != nil || c.GroupID != "words" {
+			if c, _, err := root.Find([]string{name}); err != nil || recordOf(c).group != everyday {
 				t.Errorf("%s: %s is not an everyday command", tool.Name, name)
 			}
 		}

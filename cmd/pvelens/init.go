@@ -34,19 +34,9 @@ type initOptions struct {
 	monitor   monitorOptions
 }
 
-func (a *app) initCommand() *cobra.Command {
+func (a *app) initCommand(c *cobra.Command) {
 	var o initOptions
-	c := &cobra.Command{Use: "init [NODE…]", Short: "Connect to your cluster, and set up alerts or an assistant", GroupID: "start", Args: cobra.ArbitraryArgs,
-		Long: "Connects to a node, finds the other members of its cluster and creates profiles.toml. " +
-			"NODE is an SSH destination: host, user@host or user@host:port. On a node itself, use localhost. " +
-			"Without NODE, it offers the hosts in your ssh_config.\n\n" +
-			"In a terminal, it then offers to read VMs over their own SSH, shows how many guests, stacks and containers it found, and asks for an unknown DHCP range. " +
-			"It asks whether it may read logs and probe your sites, and last whether you want alerts, a page or an assistant. " +
-			"With --assistant, it asks only about VMs, logs and probes, starts nothing, and prints how to connect an MCP client. " +
-			"With --vm, --probe, --device, --notify, --share, --http or --service, it does what they say, and asks only about a new profile's VMs, logs and probes. " +
-			"Targets in variables such as PVELENS_NTFY are saved too.\n\n" +
-			"For an existing profile, NODE is any member of its cluster, and init adds the members that the profile lacks. " +
-			"Without NODE, only the settings that you choose are changed, and -i sets its key."}
+	c.Args = cobra.ArbitraryArgs
 	flags := c.Flags()
 	flags.StringArrayVar(&o.first.Nodes, "node", nil, "another way to give a `NODE`")
 	flags.StringArrayVar(&o.first.DockerHosts, "docker-host", nil, "add a Docker `HOST` that is not a guest")
@@ -70,7 +60,6 @@ func (a *app) initCommand() *cobra.Command {
 		o.first.Name = a.profile
 		return a.initialise(c, o)
 	}
-	return c
 }
 
 // setProfilePath returns a flag setter that makes a path independent of the working directory.

@@ -12,13 +12,8 @@ import (
 	"pvelens/tools/userinput"
 )
 
-func (a *app) ipCommand() *cobra.Command {
-	check, search := *tools.Named(tools.All(), checkAddressTool), *tools.Named(tools.All(), freeAddressTool)
-	c := a.toolCommand(check)
-	c.Use, c.Short = "ip [ADDRESS | NETWORK | NAME]", "Find a free IP address, check one, or show a machine's"
-	c.Long = "Suggests the next free IP address, in a NETWORK if you give one. Given an ADDRESS, it shows whether that is in use, reserved or free, " +
-		"with its owner and the evidence. Given the NAME of a guest, node or container, it shows its address. " +
-		"In scripts, write `pvelens ip free NETWORK`: with --json, a NETWORK alone is checked as an address."
+func (a *app) ipCommand(c *cobra.Command) {
+	search := mcpTool(freeAddressTool)
 	searchFlags, flags := []string{"network", "count", "after"}, a.toolCommand(search).Flags()
 	for _, name := range searchFlags {
 		c.Flags().AddFlag(flags.Lookup(name))
@@ -53,7 +48,6 @@ func (a *app) ipCommand() *cobra.Command {
 		}
 		return a.runTool(c, tools.MachineAddressTool, "name", args)
 	}
-	return c
 }
 
 func withoutFree(args []string) []string {

@@ -62,7 +62,7 @@ func entries(root *cobra.Command) (all []entry) {
 		case !isLookup(c):
 			e.nameRank = asChoice
 			e.titleRank = asTypo
-		case isToolName(c) && descriptions[c.Name()] == "": // an everyday command has its answer
+		case isToolName(c) && recordOf(c).help == "": // an everyday command has its answer
 		default:
 			e.titleRank = show.Either(isToolName(c) || needsName(c), inTitle-1, inTitle)
 			e.text, _, _ = strings.Cut(c.Long, "\n\n")

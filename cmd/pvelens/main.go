@@ -23,7 +23,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/desktop"
 	"pvelens/tools/notify"
@@ -212,31 +211,10 @@ func (a *app) root() *cobra.Command {
 		return cmp.Or(a.applyOutput(c), a.checkReplay(c, args))
 	}
 	root.SetFlagErrorFunc(a.badFlag)
-	root.AddGroup(
-		&cobra.Group{ID: "words", Title: "Everyday commands:"}, &cobra.Group{ID: "start", Title: "Setup:"},
-		&cobra.Group{ID: "tools", Title: "Detailed commands (also MCP tools):"}, &cobra.Group{ID: "trust", Title: "Security and support:"},
-	)
-	root.AddCommand(a.starters()...)
-	root.AddCommand(a.everyday()...)
-	for _, t := range tools.All() {
-		if t.Name != tools.FindTool.Name { // already an everyday command
-			c := a.toolCommand(t)
-			if t.Name == "overview" {
-				c.GroupID = "words"
-			}
-			root.AddCommand(c)
-		}
-		if t.Name == "list_guest_containers" {
-			root.AddCommand(a.toolCommand(finder(t)))
-		}
-	}
-	a.addDeprecatedCommands(root)
-	a.setHelp(root)
-	root.SetCompletionCommandGroupID("start")
+	root.SetHelpFunc(printHelp)
+	root.AddGroup(groups...)
+	a.addCommands(root, commandRecords)
 	root.InitDefaultCompletionCmd()
-	if c, _, err := root.Find([]string{"completion"}); err == nil {
-		c.Short = "Generate a shell completion script"
-	}
 	root.InitDefaultHelpCmd()
 	a.finish(root)
 	return root

@@ -21,13 +21,7 @@ import (
 	"pvelens/tools/web"
 )
 
-const mapHelp = "Draws the homelab as a web page, and opens that in your browser. It needs no token or server.\n\n" +
-	"It saves the page as a private file, which the next run replaces, and prints its path. Without a desktop, it only prints the path. " +
-	"A browser that is a snap cannot read hidden folders, so it gets a copy below ~/snap. " +
-	"`pvelens report FILE.html` saves it elsewhere, and `pvelens serve --http 127.0.0.1:8765` keeps it live."
-
-func (a *app) mapCommand() *cobra.Command {
-	c := &cobra.Command{Use: "map", Short: "Open a map of the homelab in your browser", Long: mapHelp, GroupID: "words"}
+func (a *app) mapCommand(c *cobra.Command) {
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		answer, err := a.answer(c.Context(), tools.ReportTool)
 		if err != nil {
@@ -54,7 +48,6 @@ func (a *app) mapCommand() *cobra.Command {
 		}
 		return nil
 	}
-	return c
 }
 
 // openMap gives a snap a copy that it may read. Another browser on Linux may be confined too, and no exit

@@ -247,11 +247,9 @@ func (n namedCommand) related(name string) []suggestion {
 	offer := func(title string, words ...string) []suggestion {
 		return []suggestion{{n.commandLine(words...).line, title}}
 	}
-	switch {
-	case n.c.Name() == "overview" && is(userinput.KindNode):
-		return offer("For the guests that stop, and which start again", "reboot", name)
-	case n.c.Name() == "network" && is(userinput.KindGuest):
-		return offer("For its Docker networks, if it has any", "settings", "docker_networks", name)
+	switch p := recordOf(n.c).related; {
+	case p.kind != "" && is(p.kind):
+		return offer(p.title, append(strings.Fields(p.line), name)...)
 	case n.slot == "port" && is(userinput.KindGuest):
 		return offer("For the guest with that VMID", n.c.Name(), "--guest", name)
 	case n.slot == "port" && n.foundNoService && !n.given("guest", "vmid", "node", "protocol"):
@@ -269,7 +267,7 @@ func (n namedCommand) answerForAll(args []string) error {
 		n.pointTo(suggestion{n.commandLine(n.c.Name(), "GUEST").line, "For the " + n.inGuest + " inside a guest"})
 	}
 	if err == nil && n.why {
-		n.pointTo(show.Each(furtherFacts[n.c.Name()], n.further)...)
+		n.pointTo(show.Each(recordOf(n.c).further, n.further)...)
 	}
 	if hasCode(err, show.InvalidArgument) {
 		return n.invalidArgument(err)
@@ -277,7 +275,7 @@ func (n namedCommand) answerForAll(args []string) error {
 	return err
 }
 
-// further suggests an entry of furtherFacts, under the title of its topic if it has one.
+// further suggests one of the further commands of a record, under the title of its topic if it has one.
 func (n namedCommand) further(line string) suggestion {
 	words := strings.Fields(line)
 	s := n.titled(n.c, words[0], words[1:]...)
@@ -459,7 +457,7 @@ func (n namedCommand) aboutOwnKind(chain []tools.Referent, args []string) error 
 
 // guestType is the only one that the command lists, or "".
 func (n namedCommand) guestType() userinput.GuestType {
-	return userinput.GuestType(tools.CommandNamed(n.c.Name()).Preset["type"])
+	return userinput.GuestType(recordOf(n.c).preset["type"])
 }
 
 // hasItsType is false for a guest of the type that vms or lxc does not list.

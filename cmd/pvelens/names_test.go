@@ -203,21 +203,13 @@ func TestTheBestSuggestionComesFirst(t *testing.T) {
 
 func TestWideListsLeadToFurtherFacts(t *testing.T) {
 	t.Parallel()
-	for list, lines := range furtherFacts {
+	for _, r := range show.Only(commandRecords, func(r *commandRecord) bool { return r.further != nil }) {
+		list, lines := r.name, r.further
 		_, wide, _ := onDemo(t, list+" -o wide")
 		for _, line := range lines {
 			if _, out, errs := onDemo(t, line); out == "" || !strings.Contains(wide, ":\n  pvelens "+line+" --profile demo\n") {
 				t.Errorf("%s does not lead to %s: %s%s", list, line, errs, wide)
 			}
-		}
-	}
-}
-
-func TestTraitsNameLookups(t *testing.T) {
-	root := new(app).root()
-	for name := range commandTraits {
-		if !isLookup(subcommandNamed(root, name)) {
-			t.Error(name)
 		}
 	}
 }

@@ -71,8 +71,10 @@ func commandsWithTools() []string {
 	for _, tool := range tools.Callable(tools.All()) {
 		names = append(names, commandName(tool.Name))
 	}
-	for _, n := range nouns { // which call their tool directly
-		names = append(names, n.name)
+	for _, r := range slices.Concat(listCommands, configurationCommands) {
+		if r.define == nil && tools.Named(tools.All(), r.tool.Name) != nil { // it calls that tool directly
+			names = append(names, r.name)
+		}
 	}
 	for _, p := range pairs {
 		names = append(names, strings.Fields(p.command)[0])

@@ -18,17 +18,10 @@ import (
 	"pvelens/tools/userinput"
 )
 
-const pauseHelp = `Holds back the alerts about a site, a guest or a node before you work on it. Without a name, --for pauses all alerts. Whatever is still wrong when the pause ends is sent then.
-
-A guest includes the sites that depend on it, and a node its guests. status and why still show every problem. Without a name and flags, lists the pauses.
-
-For work that recurs, add a line such as this to the profile, which --end does not change: pauses = ["110 -> daily 03:00-03:30"]`
-
 // longestPause keeps a slip of the unit from silencing a monitor for good.
 const longestPause = 30 * 24 * time.Hour
 
-func (a *app) pauseCommand() *cobra.Command {
-	c := &cobra.Command{Use: "pause [SITE|GUEST|NODE]", Short: "Pause alerts during planned work", Long: pauseHelp, GroupID: "words"}
+func (a *app) pauseCommand(c *cobra.Command) {
 	length := durationFlag(c, "for", 0, "how long, such as 30m or 2h")
 	end := c.Flags().Bool("end", false, "end this pause now, or all of them")
 	c.Args = func(c *cobra.Command, args []string) error {
@@ -64,7 +57,6 @@ func (a *app) pauseCommand() *cobra.Command {
 		}
 		return a.showPauses(f)
 	}
-	return c
 }
 
 // offerMachine adds the command for its machine to the error for a stack or container. Pausing that machine

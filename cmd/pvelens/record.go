@@ -38,14 +38,7 @@ var mostReplayed = 64 << 20
 // anonymisationKey returns a new secret, which is never saved.
 var anonymisationKey = rand.Text
 
-func (a *app) recordCommand() *cobra.Command {
-	c := &cobra.Command{Use: "record FILE [GUEST…]", Short: "Save an anonymised recording for a bug report", GroupID: "trust",
-		Long: "Runs every query once and saves the hosts' output to a file that others can inspect with --replay FILE. " +
-			"Name guests to include their details.\n\n" +
-			"Names, IP addresses, MACs, email addresses and serial numbers are replaced consistently, and notes are removed. " +
-			"VMIDs, times, sizes, versions and generic words such as \"backup\" or \"media\" remain. " +
-			"Review the file before you share it.\n\n" +
-			"A FILE that ends in .gz is compressed. Use - for standard output."}
+func (a *app) recordCommand(c *cobra.Command) {
 	names := c.Flags().Bool("names", false, "keep real names, addresses and notes")
 	c.Args = func(_ *cobra.Command, words []string) error {
 		if len(words) == 0 {
@@ -82,7 +75,6 @@ func (a *app) recordCommand() *cobra.Command {
 			words[0], show.Many(machines, "host"), show.Size(new(int64(len(text)))), holds(env, filter.Text, *names))
 		return err
 	}
-	return c
 }
 
 // holds says what is in a recording, and what is not.
@@ -285,12 +277,12 @@ func (r *recorder) text(f *ask.Fleet, filter recording.Filter, names bool) ([]by
 // checkReplay refuses --replay where it means nothing: only questions can be put to a
 // recording, and what is heard of it is neither remembered nor sent.
 func (a *app) checkReplay(c *cobra.Command, _ []string) error {
-	switch group := c.GroupID; {
+	switch {
 	case a.replay == "":
 		return nil
 	case a.profile != "":
 		return usage("--replay and --profile cannot be combined").WithHint("use only one of them")
-	case c.HasParent() && group != "tools" && group != "words" && c.Name() != "doctor" && c.Name() != "record", c.Name() == "watch", c.Name() == "accept":
+	case c.HasParent() && !isLookup(c) && !recordOf(c).takesReplay:
 		return usage("%s cannot be used with --replay", c.CommandPath()).WithHint("pvelens status --replay %s", a.replay)
 	}
 	return nil

@@ -15,9 +15,7 @@ import (
 	"pvelens/tools/web"
 )
 
-func (a *app) reportCommand() *cobra.Command {
-	c := &cobra.Command{Use: "report [--html | --markdown | --json] [FILE]", Short: tools.ReportTool.Title, GroupID: "words",
-		Long: tools.ReportTool.Description + " --html writes one self-contained page. Without FILE, or with -, the report goes to stdout. A new file gets mode 600; an existing one keeps its permissions."}
+func (a *app) reportCommand(c *cobra.Command) {
 	page := c.Flags().String("html", "", "write HTML to `FILE`")
 	text := c.Flags().String("markdown", "", "write Markdown to `FILE`")
 	c.Flags().Lookup("html").NoOptDefVal, c.Flags().Lookup("markdown").NoOptDefVal = "-", "-" // the next word names it
@@ -82,5 +80,4 @@ func (a *app) reportCommand() *cobra.Command {
 		}
 		return nil
 	}
-	return c
 }

@@ -20,28 +20,11 @@ const (
 	freeAddressTool  = "find_free_address"
 )
 
-// furtherTools are the other names under which the audit log records a command.
-var furtherTools = map[string][]string{"map": {tools.ReportTool.Name}, "stacks": {stackTool}, "ip": {freeAddressTool, tools.MachineAddressTool.Name}}
-
-// reportCommands are the commands for guests, stacks and addresses.
-func (a *app) reportCommands() []*cobra.Command {
-	commands := []*cobra.Command{a.guestsCommand(), a.stacksCommand(), a.ipCommand(), a.showCommand()}
-	for _, c := range commands {
-		c.GroupID = "words"
-	}
-	return commands
-}
-
-func (a *app) showCommand() *cobra.Command {
-	c := a.toolCommand(tools.ShowTool)
-	c.Aliases = []string{"describe", "inspect"}
+func (a *app) showCommand(c *cobra.Command) {
 	c.RunE = func(c *cobra.Command, args []string) error { return a.runTool(c, tools.ShowTool, "name", args) }
-	return c
 }
 
-func (a *app) guestsCommand() *cobra.Command {
-	c := a.toolCommand(tools.GuestsTool)
-	c.Use = "guests [GUEST | NODE | TEXT]"
+func (a *app) guestsCommand(c *cobra.Command) {
 	list := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) == 0 || a.json || c.Flags().Changed("text") {
@@ -64,7 +47,6 @@ func (a *app) guestsCommand() *cobra.Command {
 		labels := show.Each(guests.Items, func(g tools.GuestInUse) string { return show.Guest(g.Type, g.VMID, g.Name) })
 		return a.screen().Print(a.out, show.Table{}.Noted("All matches\t"+show.Few(labels)))
 	}
-	return c
 }
 
 // isOnlyAPart reports whether a guest was found because its name contains a text.
@@ -73,16 +55,14 @@ func isOnlyAPart(text string, g tools.GuestInUse) bool {
 	return ref.VMID != g.VMID && !strings.EqualFold(ref.Name, g.Name) && strings.Contains(strings.ToLower(g.Name), strings.ToLower(text))
 }
 
-func (a *app) stacksCommand() *cobra.Command {
-	c := a.toolCommand(tools.StacksTool)
+func (a *app) stacksCommand(c *cobra.Command) {
 	list := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) == 0 || a.format == formatCSV || slices.ContainsFunc([]string{"node", "state", "stack"}, c.Flags().Changed) {
 			return list(c, args)
 		}
-		return a.runTool(c, *tools.Named(tools.All(), stackTool), "project", args)
+		return a.runTool(c, mcpTool(stackTool), "project", args)
 	}
-	return c
 }
 
 // showInstead prints the result of a tool that says more than an earlier one. The earlier result decides the

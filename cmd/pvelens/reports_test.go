@@ -116,7 +116,7 @@ func TestReportsWorkOnARecording(t *testing.T) {
 func TestAuditFindsEveryToolOfACommand(t *testing.T) {
 	t.Parallel()
 	q := auditQuery{tool: "ip"}
-	if err := q.read((&app{}).reportCommands(), ""); err != nil {
+	if err := q.read(""); err != nil {
 		t.Fatal(err)
 	}
 	for tool, want := range map[string]bool{"ip": true, checkAddressTool: true, freeAddressTool: true, "show": false} {

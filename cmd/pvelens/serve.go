@@ -25,10 +25,6 @@ import (
 // A call that does not end by itself after a signal is left behind.
 const lastGrace = 3 * time.Second
 
-const serveHelp = `Runs an MCP server on standard input and output, and logs to standard error. Each call can name a profile; --profile sets the default.
-
-With --http, serves the page with the map at /, MCP at /mcp, a JSON API at /api/TOOL (described by /openapi.json), Prometheus metrics at /metrics and a dashboard summary at /summary.json. These need a token from pvelens token; /healthz does not. Add --watch to probe the sites and send alerts from the same process.`
-
 // serveOptions are the flags of serve.
 type serveOptions struct {
 	only, without []string
@@ -38,18 +34,8 @@ type serveOptions struct {
 	small         bool
 }
 
-func (a *app) serveCommand() *cobra.Command {
+func (a *app) serveCommand(c *cobra.Command) {
 	var o serveOptions
-	c := &cobra.Command{
-		Use:     "serve",
-		Short:   "Run the MCP or HTTP server",
-		Long:    serveHelp,
-		GroupID: "start",
-		Example: `  pvelens serve
-  pvelens serve --small
-  pvelens serve --tools config_audit,list_guests
-  pvelens serve --http 127.0.0.1:8765 --watch 1h`,
-	}
 	c.Flags().StringSliceVar(&o.only, "tools", nil, "serve only these comma-separated tools")
 	c.Flags().StringSliceVar(&o.without, "without", nil, "disable these comma-separated tools")
 	c.Flags().StringVar(&o.node, "node", "", "if no profile exists, create one from this node, as init does")
@@ -67,7 +53,6 @@ func (a *app) serveCommand() *cobra.Command {
 		o.watchInterval = *interval
 		return a.runServer(c.Context(), o)
 	}
-	return c
 }
 
 // selectedProfile is the configured profile that --profile or the default selects, or nil.

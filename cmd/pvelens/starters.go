@@ -15,19 +15,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// starters are the commands that are no tools.
-func (a *app) starters() []*cobra.Command {
-	return []*cobra.Command{
-		a.demoCommand(), a.initCommand(), a.doctorCommand(), a.serveCommand(), a.tokenCommand(), a.skillCommand(),
-		a.allowlistCommand(), a.auditCommand(), a.gateCommand(), a.recordCommand(), a.versionCommand(),
-	}
-}
-
-func (a *app) skillCommand() *cobra.Command {
-	return &cobra.Command{Use: "skill", Short: "Print SKILL.md, the guide for AI agents", GroupID: "start", RunE: func(*cobra.Command, []string) error {
+func (a *app) skillCommand(c *cobra.Command) {
+	c.RunE = func(*cobra.Command, []string) error {
 		_, err := fmt.Fprint(a.out, mcp.Skill)
 		return err
-	}}
+	}
 }
 
 // printJSON prints a result for programs: as JSON, or as CSV with --format csv.
@@ -56,24 +48,21 @@ func (a *app) printAllowlist(markdown bool) error {
 	return t.ExecuteTemplate(a.out, show.Either(markdown, "markdown", "text"), nil)
 }
 
-func (a *app) allowlistCommand() *cobra.Command {
+func (a *app) allowlistCommand(c *cobra.Command) {
 	markdown := false
-	c := &cobra.Command{Use: "allowlist", Short: "Print every command that pvelens can run", GroupID: "trust", RunE: func(*cobra.Command, []string) error {
+	c.RunE = func(*cobra.Command, []string) error {
 		if a.json {
 			return a.printJSON(map[string]any{"sha256": allowlist.Hash(), "forms": tools.AllowlistRows()})
 		}
 		return a.printAllowlist(markdown)
-	}}
+	}
 	c.Flags().BoolVar(&markdown, "markdown", false, "print Markdown")
 	a.addListFormats(c)
-	c.AddCommand(a.explainCommand(), a.allowlistDiffCommand())
-	return c
 }
 
-func (a *app) explainCommand() *cobra.Command {
+func (a *app) explainCommand(c *cobra.Command) {
 	line, role := "", ""
-	c := &cobra.Command{Use: "explain -- ARGV… | explain --line STRING", Short: "Check a command against the allowlist", Args: cobra.ArbitraryArgs,
-		Long: "Shows which allowlist entry permits a command, or why it is refused (exit status 3). Give the command after --, or as one string with --line. Nothing is run."}
+	c.Args = cobra.ArbitraryArgs
 	c.Flags().StringVar(&line, "line", "", "the command line, exactly as a gate would receive it")
 	c.Flags().StringVar(&role, "role", "", "pve, docker or pbs (default: whichever permits it)")
 	c.RunE = func(c *cobra.Command, words []string) error {
@@ -103,5 +92,4 @@ func (a *app) explainCommand() *cobra.Command {
 		_, err = fmt.Fprintf(a.out, "sent as: %s\n", cmd.Wire(allowlist.AsIs))
 		return err
 	}
-	return c
 }

@@ -17,10 +17,7 @@ import (
 	"pvelens/tools/show"
 )
 
-func (a *app) statusCommand() *cobra.Command {
-	c := a.toolCommand(tools.StatusTool)
-	c.GroupID, c.Use = "words", "status [NAME]"
-	c.Long += " With a NAME, it describes that one thing, as `pvelens show` does. Exit status: 0 if all is well, 1 if something needs attention, 4 if the scan was incomplete."
+func (a *app) statusCommand(c *cobra.Command) {
 	every := durationFlag(c, "watch", 0, "rescan at this interval and redraw the screen")
 	c.Flags().Lookup("watch").NoOptDefVal = "5m"
 	c.Args = func(c *cobra.Command, words []string) error {
@@ -53,7 +50,6 @@ func (a *app) statusCommand() *cobra.Command {
 		}
 		return a.keepLooking(c.Context(), r, *every)
 	}
-	return c
 }
 
 // keepLooking shows the status until ctx ends, anew after each look. On a terminal it

@@ -7,7 +7,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/desktop"
 	"pvelens/tools/show"
@@ -111,7 +110,7 @@ func (a *app) takes(e entry, name string) bool {
 		return false
 	case traitsOf(e.c).anyText, a.seen(e.c) == nil:
 		return true
-	case tools.CommandNamed(e.c.Name()).Preset["type"] != "": // the type of a guest is not remembered
+	case recordOf(e.c).preset["type"] != "": // the type of a guest is not remembered
 		kinds = []userinput.Kind{userinput.KindNode}
 	case traitsOf(e.c).asksAbout != "":
 		kinds = []userinput.Kind{traitsOf(e.c).asksAbout}

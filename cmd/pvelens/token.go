@@ -22,23 +22,9 @@ import (
 	"pvelens/tools/web"
 )
 
-const tokenHelp = `Creates a token for pvelens serve --http, prints it and stores it in http.toml. "token list" shows the tokens without their secrets, and "token revoke NAME" deletes one. Changes take effect without a restart.
-
-The scopes are read (the API and MCP), page (the page in a browser), metrics (Prometheus and the dashboard summary) and logs (with read: log text, where the profile allows it). With --profile, the token is limited to that profile, or to a comma-separated list of them.`
-
-func (a *app) tokenCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use:     "token {NAME SCOPE… | list | revoke NAME}",
-		Short:   "Create, list or revoke API tokens",
-		Long:    tokenHelp,
-		GroupID: "start",
-		Example: `  pvelens token phone page
-  pvelens token --profile work scripts read metrics
-  pvelens token list
-  pvelens token revoke phone`,
-		Args:      cobra.ArbitraryArgs,
-		ValidArgs: append([]string{"list", "revoke"}, web.Scopes...),
-	}
+func (a *app) tokenCommand(c *cobra.Command) {
+	c.Args = cobra.ArbitraryArgs
+	c.ValidArgs = append([]string{"list", "revoke"}, web.Scopes...)
 	only := c.Flags().StringSlice("tools", nil, "limit the token to these comma-separated tools")
 	a.addListFormats(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -53,7 +39,6 @@ func (a *app) tokenCommand() *cobra.Command {
 		}
 		return a.createToken(args[0], args[1:], *only)
 	}
-	return c
 }
 
 // readHTTPSettings reads http.toml. A missing file has no tokens.

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -21,14 +20,26 @@ import (
 // positionals annotates a command that is made of a tool with the flags that its arguments stand for.
 const positionals = "positionals"
 
-// toolCommand makes a command of a tool: its name with dashes, its arguments as
-// flags, and the ones that may stand alone as words.
+// mcpTool returns a tool that has no exported name.
+func mcpTool(name string) tools.Tool {
+	t := tools.Named(tools.Callable(tools.All()), name)
+	if t == nil {
+		panic("no tool is called " + name)
+	}
+	return *t
+}
+
+// positionalsOf returns the arguments of a tool that may stand alone, and whether the last may have several words.
+func positionalsOf(t tools.Tool) (pos []tools.Param, text bool) {
+	pos = show.Only(t.Params, func(p tools.Param) bool { return p.Pos })
+	return pos, len(pos) > 0 && pos[len(pos)-1].Name == "text"
+}
+
+// toolCommand makes a command of a tool: its arguments as flags, and the ones that may stand alone as words.
 func (a *app) toolCommand(t tools.Tool) *cobra.Command {
-	pos := show.Only(t.Params, func(p tools.Param) bool { return p.Pos })
-	c := &cobra.Command{Use: use(t), Short: t.Title, Long: t.Description, GroupID: "tools"}
+	pos, text := positionalsOf(t)
+	c := &cobra.Command{Short: t.Title, Long: t.Description, RunE: a.toolRunner(t)}
 	c.Annotations = map[string]string{positionals: strings.Join(show.Each(pos, tools.Param.Flag), " ")}
-	last := len(pos) - 1
-	text := last >= 0 && pos[last].Name == "text" // which may have several words
 	c.Args = func(_ *cobra.Command, args []string) error {
 		args = joinGuestWords(args)
 		if len(args) > len(pos) && !text {
@@ -67,11 +78,14 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 		c.Flags().Lookup(commandName(alias)).Hidden = true
 		a.completeFlag(c, commandName(alias), a.completeParam(tools.Param{Name: alias}))
 	}
-	a.addToolFormats(c, t)
-	if t.Out == reflect.TypeFor[tools.UpdatesList]() {
-		t = a.updatesTool(c)
-	}
-	c.RunE = func(c *cobra.Command, args []string) error {
+	return c
+}
+
+// toolRunner returns the function that calls a tool with the flags and words of its command.
+func (a *app) toolRunner(t tools.Tool) func(*cobra.Command, []string) error {
+	pos, text := positionalsOf(t)
+	last := len(pos) - 1
+	return func(c *cobra.Command, args []string) error {
 		args = joinGuestWords(args)
 		raw := map[string]string{}
 		for _, p := range t.Params {
@@ -93,7 +107,7 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 			}
 			raw[pos[i].Name] = choiceFor(pos[i], v)
 		}
-		a.attentionFails = c.GroupID == "words" && !a.ignoresFindings
+		a.attentionFails = recordOf(c).group == everyday && !a.ignoresFindings
 		if a.prefersNodes(c, raw) {
 			raw["subject"] = "node/*"
 			if err := a.call(c.Context(), t, raw, string(a.format)); !isNotFound(err) {
@@ -106,7 +120,6 @@ func (a *app) toolCommand(t tools.Tool) *cobra.Command {
 		}
 		return a.call(c.Context(), t, raw, string(a.format))
 	}
-	return c
 }
 
 // prefersNodes reports whether a script expects the packages, mounts or firewall rules of the nodes alone, as released.
@@ -130,50 +143,19 @@ func joinGuestWords(args []string) []string {
 	return []string{args[0] + " " + args[1]}
 }
 
-// addDeprecatedCommands adds a hidden command for each deprecated tool, unless a current
-// command has its name.
-func (a *app) addDeprecatedCommands(root *cobra.Command) {
-	for _, t := range tools.Deprecated() {
-		c := a.toolCommand(t)
-		if slices.ContainsFunc(root.Commands(), func(other *cobra.Command) bool { return other.Name() == c.Name() }) {
-			continue
-		}
-		c.Hidden = true
-		c.PreRun = func(*cobra.Command, []string) {
-			if terminal(a.err) { // cron would mail the notice after every run
-				fmt.Fprintf(a.err, "pvelens: %s is deprecated; use %s\n", c.Name(), commandName(t.Successor()))
-			}
-		}
-		root.AddCommand(c)
-	}
-}
-
 // commandName converts a tool's name to the name of its command.
 func commandName(tool string) string { return strings.ReplaceAll(tool, "_", "-") }
 
-// use is a tool's command with the words that it takes.
-func use(t tools.Tool) string {
-	use := commandName(t.Name)
-	for _, p := range t.Params {
-		if word := strings.ToUpper(p.Name); p.Pos {
-			if word == "SUBJECT" && t.Name != "inspect_machine" || word == "GUEST" && !p.Required {
-				word = "NAME"
-			}
-			use += " " + show.Either(p.Required, word, "["+word+"]")
+// usageOf returns the words that the command of a tool takes.
+func usageOf(t tools.Tool) string {
+	pos, _ := positionalsOf(t)
+	return strings.Join(show.Each(pos, func(p tools.Param) string {
+		word := strings.ToUpper(p.Name)
+		if word == "SUBJECT" || word == "GUEST" && !p.Required {
+			word = "NAME"
 		}
-	}
-	return use
-}
-
-// finder is the list of containers with its first word being what is looked for:
-// where does jellyfin run?
-func finder(list tools.Tool) tools.Tool {
-	list.Name, list.Title = "find_containers", "Find containers by name, image, project or port"
-	list.Params = slices.Clone(list.Params)
-	for i := range list.Params {
-		list.Params[i].Pos = list.Params[i].Name == "text"
-	}
-	return list
+		return show.Either(p.Required, word, "["+word+"]")
+	}), " ")
 }
 
 // onlyProfile are the arguments of a question that needs none.

@@ -26,6 +26,7 @@ type traits struct {
 	describesOne  bool   // it is no list, although it needs no name
 	takesClosest  bool   // its screen may be about the closest match of a name
 	takesPaths    bool   // it takes a stack or a container as MACHINE/NAME
+	printsYAML    bool   // so it accepts -o yaml
 	searchFlag    string // takes an argument that names no machine
 	manyTerms     bool   // searchFlag takes several arguments
 	anyText       bool   // text that matches nothing is an empty result, and no error
@@ -36,67 +37,7 @@ type traits struct {
 	ranked      string // the argument with which top ranks its rows
 }
 
-var commandTraits = map[string]traits{
-	"show":     {resolvesNames: true, takesClosest: true, alsoTakes: userinput.KindStorage},
-	"status":   {resolvesNames: true},
-	"why":      {resolvesNames: true, replaces: "ping"},
-	"diagnose": {resolvesNames: true},
-	"logs":     {resolvesNames: true, replaces: "journalctl dmesg"},
-	"get-logs": {resolvesNames: true},
-	"overview": {resolvesNames: true, fewSpellings: true},
-	"find":     {resolvesNames: true, anyText: true, replaces: "grep which"},
-
-	"guests":     {subject: "guest", lists: userinput.KindGuest, asksAbout: userinput.KindGuest},
-	"vms":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
-	"lxc":        {subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
-	"nodes":      {subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, asksAbout: userinput.KindNode, replaces: "pveversion"},
-	"stacks":     {subject: "stack docker", lists: userinput.KindStack, asksAbout: userinput.KindStack, ranked: "containers"},
-	"compose":    {subject: "stack docker", takesPaths: true, describesOne: true},
-	"containers": {subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true, ranked: "containers"},
-	"services":   {subject: "service", lists: userinput.KindService, anyText: true, replaces: "systemctl"},
-	"sites":      {subject: "site", lists: userinput.KindSite, asksAbout: userinput.KindSite},
-	"storage":    {subject: "storage", lists: userinput.KindStorage, asksAbout: userinput.KindStorage, replaces: "pvesm"},
-	"ip":         {subject: "address", alsoTakes: userinput.KindGuest, describesOne: true, takesClosest: true},
-	"addresses":  {subject: "address", replaces: "arp neigh"},
-	"backups":    {subject: "backup", replaces: "vzdump"},
-	"disks":      {subject: "disk", replaces: "lsblk smartctl zpool"},
-	"top":        {subject: "usage"},
-	"cluster":    {replaces: "pvecm ha-manager"},
-	"ports":      {replaces: "ss netstat"},
-	"history":    {alsoTakes: userinput.KindStorage},
-	"reboot":     {needsName: true, forOthers: "overview", withoutName: "updates"},
-
-	"timers":   {searchFlag: "name"},
-	"packages": {searchFlag: "name", manyTerms: true, replaces: "dpkg"},
-	"mounts":   {searchFlag: "name", showsOne: userinput.KindContainer},
-	"network":  {searchFlag: "name", showsOne: userinput.KindContainer, inGuest: "interfaces, routes and DNS servers", replaces: "ifconfig"},
-	"firewall": {searchFlag: "name", inGuest: "iptables rules"},
-	"datasets": {searchFlag: "name", replaces: "zfs"},
-	"devices":  {searchFlag: "name", replaces: "lspci lsusb"},
-
-	"list-services":         {anyText: true},
-	"list-sites":            {asksAbout: userinput.KindSite},
-	"list-storage":          {asksAbout: userinput.KindStorage},
-	"get-guest-config":      {asksAbout: userinput.KindGuest},
-	"get-guest-status":      {asksAbout: userinput.KindGuest},
-	"guest-health-summary":  {asksAbout: userinput.KindGuest},
-	"node-health-summary":   {asksAbout: userinput.KindNode, describesOne: true},
-	"config-audit":          {asksAbout: userinput.KindGuest},
-	"inspect-compose-stack": {asksAbout: userinput.KindStack, needsName: true},
-	"plan-node-evacuation":  {needsName: true, forOthers: "overview"},
-}
-
-// furtherFacts holds, for a list, the commands that show what even -o wide lacks.
-var furtherFacts = map[string][]string{
-	"guests":     {"settings guests", "settings os"},
-	"vms":        {"guests", "settings guests", "settings os"},
-	"lxc":        {"guests", "settings guests", "settings os"},
-	"containers": {"settings docker_containers", "list-workloads --topic docker_disk"},
-	"nodes":      {"capacity"},
-	"storage":    {"history"},
-}
-
-func traitsOf(c *cobra.Command) traits { return commandTraits[c.Name()] }
+func traitsOf(c *cobra.Command) traits { return recordOf(c).traits }
 
 // isLookup reports whether a command only answers a question. c may be nil.
 func isLookup(c *cobra.Command) bool {

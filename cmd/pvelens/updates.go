@@ -8,24 +8,21 @@ import (
 	"pvelens/tools"
 )
 
-// updatesTool adds --registries to a command, and returns the tool that obeys it. The everyday
+// updatesCommand adds --registries, and runs a tool that obeys it. The everyday
 // command also checks guests by default, except in output that programs read.
-func (a *app) updatesTool(c *cobra.Command) tools.Tool {
+func (a *app) updatesCommand(c *cobra.Command) {
 	var options tools.UpdatesOptions
-	isEveryday, flags := c.Name() == "updates", c.Flags()
-	if isEveryday {
-		c.Use = "updates [NAME]"
-	}
+	flags := c.Flags()
 	registries := flags.Bool("registries", false, "ask public registries, which learn the images' names")
 	c.PreRunE = func(*cobra.Command, []string) error {
 		if flags.Changed("registries") {
 			options.Registries = registries
 		}
-		if !isEveryday || a.json || slices.ContainsFunc([]string{"guests", "fields", "limit", "offset"}, flags.Changed) {
+		if isToolName(c) || a.json || slices.ContainsFunc([]string{"guests", "fields", "limit", "offset"}, flags.Changed) {
 			return nil
 		}
 		options.Summary = true
 		return flags.Set("guests", "true")
 	}
-	return tools.UpdatesTool(&options)
+	c.RunE = a.toolRunner(tools.UpdatesTool(&options))
 }

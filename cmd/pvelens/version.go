@@ -48,13 +48,13 @@ func version() string {
 	return v
 }
 
-func (a *app) versionCommand() *cobra.Command {
-	return &cobra.Command{Use: "version", Short: "Print the version, commit and allowlist hash", GroupID: "trust", RunE: func(*cobra.Command, []string) error {
+func (a *app) versionCommand(c *cobra.Command) {
+	c.RunE = func(*cobra.Command, []string) error {
 		v, commit := built()
 		if a.json {
 			return a.printJSON(map[string]string{"version": v, "commit": commit, "allowlist_sha256": allowlist.Hash()})
 		}
 		_, err := fmt.Fprintf(a.out, "pvelens %s\ncommit %s\nallowlist sha256 %s\n", v, cmp.Or(commit, "unknown (not recorded by this build)"), allowlist.Hash())
 		return err
-	}}
+	}
 }

@@ -17,21 +17,10 @@ import (
 	"pvelens/tools/show"
 )
 
-const watchHelp = `
-
-With --follow, it keeps running. It then probes the sites every 30 seconds and reports an outage with its second failed probe. --install prints a service for that.
-
-Without --follow, it scans once. When stdout is not a terminal, it prints nothing unless something changed, so cron mails only changes. The first run, and one run a day after it, is a deep scan.
-
-pvelens init sets up notifications. By hand, set notify in the profile to a file (mode 600) with one target per line, such as PVELENS_NTFY=https://ntfy.sh/TOPIC. The others are PVELENS_TELEGRAM, PVELENS_DISCORD, PVELENS_SLACK, PVELENS_GOTIFY, PVELENS_MAIL, PVELENS_WEBHOOK, and PVELENS_SWITCH for a heartbeat monitor.
-
-Exit status: 0 if the scan ran, whatever it found; 1 if no node could be reached, a setting has an error, the state could not be saved or a notification failed.`
-
 // sshRetryDelay is the pause before a host that has just become unreachable is tried again.
 var sshRetryDelay = 3 * time.Second
 
-func (a *app) watchCommand() *cobra.Command {
-	c := &cobra.Command{Use: "watch", Short: "Send alerts: keep watching with --follow, or scan once", Long: tools.WatchTool.Description + watchHelp, GroupID: "words"}
+func (a *app) watchCommand(c *cobra.Command) {
 	install := c.Flags().Bool("install", false, "print how to install the monitor as a service")
 	test := c.Flags().Bool("test", false, "test every notification target and the heartbeat, without scanning")
 	follow := c.Flags().Bool("follow", false, "keep running: probe the sites often, and scan hourly and when something changes")
@@ -59,7 +48,6 @@ func (a *app) watchCommand() *cobra.Command {
 		}
 		return a.watchOnce(c.Context(), env)
 	}
-	return c
 }
 
 // testProfileTargets tests those that can be read.

@@ -151,8 +151,8 @@ func (a *app) announceBadCommand(ctx context.Context, c *cobra.Command, args []s
 	flagAt := func(name string) int {
 		return slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg+"=", "--"+name+"=") })
 	}
-	alerts := c.Name() == "watch" && max(flagAt("test"), flagAt("install")) < 0 || c.Name() == "serve" && flagAt("watch") >= 0
-	if !alerts || flagAt("replay") >= 0 || a.keepsWatching || terminal(a.err) {
+	sendsAlerts := recordOf(c).sendsAlerts
+	if sendsAlerts == nil || !sendsAlerts(func(flag string) bool { return flagAt(flag) >= 0 }) || flagAt("replay") >= 0 || a.keepsWatching || terminal(a.err) {
 		return
 	}
 	if i := flagAt("profile"); i >= 0 { // the flags after a mistake were not parsed

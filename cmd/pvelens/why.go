@@ -7,29 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"pvelens/tools"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
-
-// scanCommands returns status and the commands that look deeper into its result.
-func (a *app) scanCommands() []*cobra.Command {
-	checks := a.toolCommand(tools.ChecksTool)
-	checks.GroupID = "words"
-	checks.Example = "  pvelens checks\n  pvelens checks guest-state\n  pvelens checks --deep"
-	return []*cobra.Command{a.statusCommand(), a.whyCommand(), checks, a.explainCodeCommand()}
-}
-
-func (a *app) whyCommand() *cobra.Command {
-	c := a.toolCommand(tools.WhyTool)
-	c.Use = "why NAME"
-	c.GroupID = "words"
-	c.Example = "  pvelens why paperless\n  pvelens why mosquitto\n  pvelens why :1883\n  pvelens why https://nextcloud.home.arpa\n  pvelens why pve1"
-	return c
-}
 
 func (a *app) showDiagnosis(r *tools.DiagnosisReport) error {
 	s := a.textPage()

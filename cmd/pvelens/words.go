@@ -7,41 +7,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"pvelens/tools"
-	"pvelens/tools/show"
 )
 
-// everyday are the commands that people think of first: the status, lists made for
-// reading, and plain words for some of the tools.
-func (a *app) everyday() []*cobra.Command {
-	out := append(a.reportCommands(), a.scanCommands()...)
-	called := func(word, title string) tools.Tool {
-		t := *tools.Named(tools.All(), tools.CommandNamed(word).Tool)
-		t.Name, t.Title = word, title
-		return t
-	}
-	for _, t := range []tools.Tool{
-		called("logs", "Show what a guest, service or task logged"),
-		called("services", "List services with their ports and links"),
-		tools.BackupsTool,
-		called("disks", "Show the health of disks, pools and storages"),
-		called("updates", "Show available updates and pending reboots"),
-		called("changes", "Show what changed, when and by whom"),
-		called("history", "Show usage over time, and what is filling up"),
-		tools.FindTool, tools.RebootTool, tools.TopTool,
-	} {
-		c := a.toolCommand(t)
-		c.GroupID = "words"
-		if t.Name == "changes" {
-			preferUntil(c)
-		}
-		out = append(out, c)
-	}
-	out = append(out, show.Each(nouns, a.nounCommand)...)
-	return append(out, a.mapCommand(), a.reportCommand(), a.watchCommand(), a.pauseCommand(), a.acceptCommand())
-}
-
-// preferUntil lists --until in the help instead of --before, as other commands do.
-func preferUntil(c *cobra.Command) {
+// changesCommand lists --until in the help instead of --before, as other commands do.
+func (*app) changesCommand(c *cobra.Command) {
 	until, before := c.Flags().Lookup("until"), c.Flags().Lookup("before")
 	until.Usage, until.Value = before.Usage, &word{param: *paramOf(c, "before")}
 	until.Hidden, before.Hidden = false, true

@@ -1,0 +1,79 @@
+package main
+
+import "pvelens/tools/userinput"
+
+// listCommands each list one kind of thing.
+var listCommands = []*commandRecord{{
+	name: "nodes", aliases: []string{"node", "hosts"}, group: everyday, firstScreen: place{headingLookUp, 6}, tool: mcpTool("list_nodes"),
+	title:    "List nodes with their version, uptime and usage",
+	help:     "Lists the Proxmox hosts with their version, uptime, CPU and memory usage, and number of guests.",
+	examples: []string{"", "-o csv"},
+	traits:   traits{subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, asksAbout: userinput.KindNode, replaces: "pveversion"},
+	further:  []string{"capacity"},
+}, {
+	name: "containers", aliases: []string{"docker", "podman"}, group: everyday, firstScreen: place{headingLookUp, 5},
+	tool:     mcpTool("list_guest_containers"),
+	title:    "List Docker containers with their version, ports and health",
+	help:     "Lists Docker and Podman containers with their state, health, restarts, uptime, image and ports.\n\nNAME is a guest, node, stack or host, or text to search for.",
+	examples: []string{"", "immich", "--stack media", "--state stopped", "--health unhealthy"},
+	traits:   traits{subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true, ranked: "containers"},
+	further:  []string{"settings docker_containers", "list-workloads --topic docker_disk"},
+}, {
+	name: "compose", group: everyday,
+	tool: mcpTool("get_settings"), preset: flagValues{"topic": "compose"}, positional: "subject", hiddenFlags: []string{"keys", "also"},
+	title:    "Show stacks and containers as Compose YAML",
+	help:     "Shows stacks and containers as Compose YAML, with volumes but without environments and commands.",
+	examples: []string{"immich", "104", "104/immich"},
+	traits:   traits{subject: "stack docker", takesPaths: true, describesOne: true, printsYAML: true},
+}, {
+	name: "storage", aliases: []string{"storages", "df"}, group: everyday, firstScreen: place{headingLookUp, 7},
+	tool: mcpTool("list_storage"), positional: "storage",
+	title:    "List storages and their free space",
+	help:     "Lists the storages with their type, usage and free disk space. For one storage, it also lists ISO files and templates.",
+	examples: []string{"", "nas-backup", "--content backup"},
+	traits:   traits{subject: "storage", lists: userinput.KindStorage, asksAbout: userinput.KindStorage, replaces: "pvesm"},
+	further:  []string{"history"},
+}, {
+	name: "snapshots", aliases: []string{"snapshot"}, group: everyday, tool: mcpTool("list_snapshots"),
+	title:    "List the snapshots of each guest",
+	help:     "Lists the snapshots that each guest can roll back to, and points out old or stuck ones for cleanup.",
+	examples: []string{"", "homeassistant"},
+}, {
+	name: "tasks", group: everyday, tool: mcpTool("recent_tasks"), hiddenFlags: []string{"hours"},
+	title:    "List recent Proxmox tasks and why they failed",
+	help:     "Lists jobs such as backups, starts and migrations, newest first, with who ran them and why they failed.",
+	examples: []string{"", "--failed --since 7d", "--type vzdump --since yesterday"},
+}, {
+	name: "timers", aliases: []string{"crontab", "cron"}, group: everyday,
+	tool: mcpTool("list_workloads"), preset: flagValues{"topic": "schedules"}, positional: "subject", hiddenFlags: []string{"by"},
+	title:    "List timers and cron jobs",
+	help:     "Lists the scheduled jobs of systemd and cron, without their arguments, on one machine or on all.",
+	examples: []string{"", "nextcloud", "pve1"},
+	traits:   traits{searchFlag: "name"},
+}, {
+	name: "ports", usage: "[PORT | NAME]", group: everyday, tool: mcpTool("list_services"), positional: "port",
+	title:    "Show what listens on a port",
+	help:     "Lists the open ports, what is listening on each, and whether it is exposed to the LAN.\n\nA number is a port; for a VMID, use --guest.",
+	examples: []string{"", "8096", "--reach loopback"},
+	traits:   traits{replaces: "ss netstat"},
+}, {
+	name: "vms", aliases: []string{"vm"}, group: everyday, tool: mcpTool("list_guests"), preset: flagValues{"type": "qemu"}, positional: "node",
+	title:    "List virtual machines",
+	help:     "List virtual machines. `pvelens guests` lists virtual machines and LXC containers together.",
+	examples: []string{"", "--state running"},
+	traits:   traits{subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
+	further:  []string{"guests", "settings guests", "settings os"},
+}, {
+	name: "lxc", aliases: []string{"lxcs", "cts"}, group: everyday, tool: mcpTool("list_guests"), preset: flagValues{"type": "lxc"}, positional: "node",
+	title:    "List LXC containers",
+	help:     "List LXC containers. `pvelens guests` lists virtual machines and LXC containers together.",
+	examples: []string{"", "--node pve1"},
+	traits:   traits{subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
+	further:  []string{"guests", "settings guests", "settings os"},
+}, {
+	name: "addresses", aliases: []string{"ips"}, usage: "[NETWORK | NAME]", group: everyday, tool: mcpTool("list_addresses"),
+	title:    "List known IP addresses and their owners",
+	help:     "Lists the used IP and MAC addresses with their owners, including DHCP leases, and points out duplicates and conflicts.",
+	examples: []string{"", "192.168.1.0/24"},
+	traits:   traits{subject: "address", replaces: "arp neigh"},
+}}
