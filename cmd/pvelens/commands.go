@@ -17,6 +17,7 @@ import (
 type commandRecord struct {
 	name        string
 	aliases     []string
+	habits      habits
 	group       group
 	firstScreen place // without one, `pvelens --help` only names the command
 

@@ -46,17 +46,20 @@ var configurationCommands = []*commandRecord{{
 	help:     "Shows which version of a package is installed with APT or apk, on one machine or on all.\n\nWith -o json and no machine, what the nodes have is not looked for in guests unless you add --all.",
 	examples: []string{"openssl curl", "jellyfin openssl", "pve-manager"},
 	traits:   traits{searchFlag: "name", manyTerms: true, replaces: "dpkg"},
+	habits:   habits{"packages list": ""},
 }, {
 	name: "settings", group: everyday, tool: mcpTool("get_settings"),
 	title:    "Show the settings of Proxmox VE and Docker, by topic",
 	help:     "Shows the configuration of Proxmox VE and Docker. Secrets and notes are only named.",
 	examples: []string{"guests --keys mac,dns", "storages tank", "access,realms", "proxmox"},
+	habits:   habits{"docker network ls": "docker_networks", "docker info": "docker_daemon"},
 }, {
 	name: "cluster", group: everyday, tool: mcpTool("cluster_health"),
 	title:    "Show quorum, HA and replication",
 	help:     "Shows quorum, votes, high availability and replication, and whether the cluster survives the loss of a node.",
 	examples: []string{""},
 	traits:   traits{replaces: "pvecm ha-manager"},
+	habits:   habits{"cluster status": ""},
 }, {
 	name: "capacity", aliases: []string{"sensors", "temperatures"}, group: everyday, tool: mcpTool("get_node_capacity"),
 	title:    "Show each node's room, filesystems and temperatures",

@@ -18,6 +18,7 @@ var coreCommands = []*commandRecord{{
 	tool: tools.StacksTool, define: (*app).stacksCommand, auditedAs: []string{tools.StacksTool.Name, stackTool},
 	examples: []string{"", "immich", "--guest media"},
 	traits:   traits{subject: "stack docker", lists: userinput.KindStack, asksAbout: userinput.KindStack, ranked: "containers"},
+	habits:   habits{"compose ls": "", "compose list": ""},
 }, {
 	name: "ip", usage: "[ADDRESS | NETWORK | NAME]", group: everyday, firstScreen: place{headingLookUp, 3},
 	tool: mcpTool(checkAddressTool), define: (*app).ipCommand, auditedAs: []string{checkAddressTool, freeAddressTool, tools.MachineAddressTool.Name},

@@ -35,12 +35,14 @@ var healthCommands = []*commandRecord{{
 		"NAME is a guest, node, stack, container, service, GUEST/SERVICE, URL or a task's UPID. Logs are off until you allow them in the profile.",
 	examples: []string{"zigbee2mqtt", "113 --since 6h --grep authori", "113/mosquitto --raw --lines 20"},
 	traits:   traits{resolvesNames: true, replaces: "journalctl dmesg"},
+	habits:   habits{"docker logs": "", "compose logs": "", "compose config logs": ""},
 }, {
 	name: "services", group: everyday, tool: mcpTool("list_services"),
 	title:    "List services with their ports and links",
 	help:     "Lists the applications that run on nodes and in guests, with their ports and web links. Failed ones come first.",
 	examples: []string{"", "jellyfin", ":8096", "--reach loopback"},
 	traits:   traits{subject: "service", lists: userinput.KindService, anyText: true, replaces: "systemctl"},
+	habits:   habits{"systemctl": "", "services failed": "--failed"},
 }, {
 	name: "backups", group: everyday, firstScreen: place{headingLookUp, 9}, tool: tools.BackupsTool,
 	help: "Shows each guest's last backup by vzdump or PBS, the last two weeks, which failed or are missing, and how many copies you could restore from.\n\n" +
@@ -87,4 +89,5 @@ var healthCommands = []*commandRecord{{
 	title:    "Show what uses the most CPU or memory",
 	examples: []string{"", "--node pve1 --sort wait", "immich --sort memory", "containers --sort memory"},
 	traits:   traits{subject: "usage"},
+	habits:   habits{"docker stats": "containers", "top guests": "", "compose top": "", "compose config top": ""},
 }}

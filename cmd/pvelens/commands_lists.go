@@ -10,6 +10,7 @@ var listCommands = []*commandRecord{{
 	examples: []string{"", "-o csv"},
 	traits:   traits{subject: "node", lists: userinput.KindNode, showsOne: userinput.KindNode, asksAbout: userinput.KindNode, replaces: "pveversion"},
 	further:  []string{"capacity"},
+	habits:   habits{"top nodes": "", "top guests nodes": ""},
 }, {
 	name: "containers", aliases: []string{"docker", "podman"}, group: everyday, firstScreen: place{headingLookUp, 5},
 	tool:     mcpTool("list_guest_containers"),
@@ -18,6 +19,7 @@ var listCommands = []*commandRecord{{
 	examples: []string{"", "immich", "--stack media", "--state stopped", "--health unhealthy"},
 	traits:   traits{subject: "container docker", lists: userinput.KindContainer, searchFlag: "text", anyText: true, ranked: "containers"},
 	further:  []string{"settings docker_containers", "list-workloads --topic docker_disk"},
+	habits:   habits{"ps": "", "compose ps": "", "docker images": "", "docker image ls": ""},
 }, {
 	name: "compose", group: everyday,
 	tool: mcpTool("get_settings"), preset: flagValues{"topic": "compose"}, positional: "subject", hiddenFlags: []string{"keys", "also"},
@@ -25,6 +27,7 @@ var listCommands = []*commandRecord{{
 	help:     "Shows stacks and containers as Compose YAML, with volumes but without environments and commands.",
 	examples: []string{"immich", "104", "104/immich"},
 	traits:   traits{subject: "stack docker", takesPaths: true, describesOne: true, printsYAML: true},
+	habits:   habits{"compose config": ""},
 }, {
 	name: "storage", aliases: []string{"storages", "df"}, group: everyday, firstScreen: place{headingLookUp, 7},
 	tool: mcpTool("list_storage"), positional: "storage",
@@ -63,6 +66,7 @@ var listCommands = []*commandRecord{{
 	examples: []string{"", "--state running"},
 	traits:   traits{subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
 	further:  []string{"guests", "settings guests", "settings os"},
+	habits:   habits{"qm": ""},
 }, {
 	name: "lxc", aliases: []string{"lxcs", "cts"}, group: everyday, tool: mcpTool("list_guests"), preset: flagValues{"type": "lxc"}, positional: "node",
 	title:    "List LXC containers",
@@ -70,10 +74,12 @@ var listCommands = []*commandRecord{{
 	examples: []string{"", "--node pve1"},
 	traits:   traits{subject: "guest", lists: userinput.KindGuest, showsOne: userinput.KindGuest, asksAbout: userinput.KindGuest},
 	further:  []string{"guests", "settings guests", "settings os"},
+	habits:   habits{"pct": ""},
 }, {
 	name: "addresses", aliases: []string{"ips"}, usage: "[NETWORK | NAME]", group: everyday, tool: mcpTool("list_addresses"),
 	title:    "List known IP addresses and their owners",
 	help:     "Lists the used IP and MAC addresses with their owners, including DHCP leases, and points out duplicates and conflicts.",
 	examples: []string{"", "192.168.1.0/24"},
 	traits:   traits{subject: "address", replaces: "arp neigh"},
+	habits:   habits{"ip ls": "", "ip list": "", "ip a": ""},
 }}

@@ -2,6 +2,8 @@ package main
 
 import (
 	"maps"
+	"slices"
+	"strings"
 	"testing"
 
 	"pvelens/tools"
@@ -14,6 +16,11 @@ func TestRecordsAreConsistent(t *testing.T) {
 		for _, name := range append([]string{r.name}, r.aliases...) {
 			if c := subcommandNamed(root, name); c == nil || recordOf(c) != r {
 				t.Errorf("%s does not lead to the record of %s", name, r.name)
+			}
+		}
+		for habit, args := range r.habits {
+			if got := withOurCommand(strings.Fields(habit)); !slices.Equal(got, withOurCommand(strings.Fields(r.name+" "+args))) {
+				t.Errorf("%s leads to %v, not to %s", habit, got, r.name)
 			}
 		}
 		if r.group == "" {

@@ -10,17 +10,35 @@ import (
 	"pvelens/tools/show"
 )
 
-// foreignCommands translates the commands of other programs. Each applies to the result of those before it.
-var foreignCommands = []struct{ theirs, ours string }{
-	{"docker compose", "compose"}, {"docker-compose", "compose"}, {"docker container", "docker"},
-	{"compose ls", "stacks"}, {"compose list", "stacks"}, {"compose ps", "containers"}, {"compose config", "compose"},
-	{"compose logs", "logs"}, {"compose top", "top"}, {"docker logs", "logs"}, {"docker images", "containers"}, {"docker image ls", "containers"},
-	{"docker stats", "top containers"}, {"top containers", "list-workloads --name container/* --by cpu"}, {"top guests", "top"}, {"top nodes", "nodes"},
-	{"docker system df", "list-workloads --topic docker_disk"}, {"docker volume ls", "list-workloads --topic docker_disk"},
-	{"docker network ls", "settings docker_networks"}, {"docker info", "settings docker_daemon"},
-	{"qm config", "get-guest-config"}, {"pct config", "get-guest-config"}, {"qm", "vms"}, {"pct", "lxc"}, {"ps", "containers"},
-	{"ip ls", "addresses"}, {"ip list", "addresses"}, {"ip a", "addresses"}, {"systemctl", "services"}, {"services failed", "services --failed"},
-	{"cluster status", "cluster"}, {"packages list", "packages"},
+// habits map what users of other programs type to the arguments of the command that they mean.
+type habits map[string]string
+
+// dockerSpellings are shortened first, so that a habit needs only one of them.
+var dockerSpellings = []struct{ long, short string }{{"docker compose", "compose"}, {"docker-compose", "compose"}, {"docker container", "docker"}}
+
+// cutWords returns what follows a phrase, if the words begin with it.
+func cutWords(words []string, phrase string) (rest []string, found bool) {
+	prefix := strings.Fields(phrase)
+	if len(words) < len(prefix) || !slices.Equal(words[:len(prefix)], prefix) {
+		return nil, false
+	}
+	return words[len(prefix):], true
+}
+
+// withOurCommand replaces the longest habit that begins the words. If that leads to another command, its habits apply too.
+func withOurCommand(words []string) []string {
+	ours, longest := words, ""
+	for _, r := range commandRecords {
+		for habit, args := range r.habits {
+			if rest, found := cutWords(words, habit); found && len(habit) > len(longest) {
+				ours, longest = slices.Concat([]string{r.name}, strings.Fields(args), rest), habit
+			}
+		}
+	}
+	if longest == "" || ours[0] == words[0] {
+		return ours
+	}
+	return withOurCommand(ours)
 }
 
 func isListVerb(word string) bool {
@@ -81,12 +99,12 @@ func splitCommandLine(root *cobra.Command, args []string) (flags, words, rest []
 }
 
 func translate(root *cobra.Command, words []string) []string {
-	for _, foreign := range foreignCommands {
-		theirs := strings.Fields(foreign.theirs)
-		if len(words) >= len(theirs) && slices.Equal(words[:len(theirs)], theirs) {
-			words = append(strings.Fields(foreign.ours), words[len(theirs):]...)
+	for _, spelling := range dockerSpellings {
+		if rest, found := cutWords(words, spelling.long); found {
+			words = append([]string{spelling.short}, rest...)
 		}
 	}
+	words = withOurCommand(words)
 	switch {
 	case len(words) == 0:
 		return nil
