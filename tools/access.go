@@ -66,12 +66,13 @@ func (a Access) Restrict(offered []Tool) ([]Tool, *ask.Env) {
 	if a.Only != nil {
 		view.Profiles = func() []string { return slices.Clone(a.Only) }
 	}
-	return show.Each(Callable(offered), func(t Tool) Tool { return a.guard(t, view) }), view
+	return show.Each(Callable(offered), func(t Tool) Tool {
+		return wrap(t, func(run runner) runner { return a.guard(t, run, view) })
+	}), view
 }
 
-func (a Access) guard(t Tool, view *ask.Env) Tool {
-	guarded := t
-	guarded.run = func(ctx context.Context, _ *ask.Env, raw json.RawMessage) (show.Tabler, error) {
+func (a Access) guard(t Tool, run runner, view *ask.Env) runner {
+	return func(ctx context.Context, _ *ask.Env, raw json.RawMessage) (show.Tabler, error) {
 		args, name, err := profileArgument(raw)
 		if err != nil {
 			return nil, err
@@ -93,12 +94,11 @@ func (a Access) guard(t Tool, view *ask.Env) Tool {
 		if raw, err = json.Marshal(args); err != nil {
 			return nil, err
 		}
-		if t.Name == capabilities.Name { // it lists profiles and tools
-			return t.run(ctx, view, raw)
+		if describesAccess(t) {
+			return run(ctx, view, raw)
 		}
-		return t.run(ctx, a.Env, raw)
+		return run(ctx, a.Env, raw)
 	}
-	return guarded
 }
 
 // profileArgument decodes a call's arguments as far as is needed to find its profile.

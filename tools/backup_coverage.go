@@ -122,8 +122,13 @@ func backupsOf(s *ask.Session, inv *ask.Inventory, clusters []*ask.Cluster, arch
 	return ask.Each(clusters, func(c *ask.Cluster) judge.BackupReport { return judgeOf(s).Backups(s.Backups(inv, c, archives)) })
 }
 
-var backupCoverage = Define("backup_coverage", "Check that every guest has a backup",
+var backupCoverage = define("backup_coverage", "Check that every guest has a backup",
 	"Reports for each guest whether a backup job includes it and whether its newest backup is fresh, late, recent (no job renews it), stale, missing or unknown, with excluded volumes and faulty jobs. Use it to find what is not backed up. To see individual backups, use list_backups.",
+	policy[backupCoverageIn, *CoverageList]{
+		MaxBytes:   maxList,
+		FirstToGo:  "Storages:1 Findings:3 Jobs:3 Items:1",
+		Postscript: (*CoverageList).postscript,
+	},
 	func(s *ask.Session, in backupCoverageIn) (*CoverageList, error) {
 		reports, only, err := backedUp(s, in.Guest, "", in.Archives)
 		if err != nil {

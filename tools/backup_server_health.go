@@ -24,8 +24,9 @@ type backupServerHealthIn struct {
 	Server string `json:"server,omitempty" help:"only this backup server" pos:"true"`
 }
 
-var backupServerHealth = Define("backup_server_health", "Check Proxmox Backup Server",
+var backupServerHealth = define("backup_server_health", "Check Proxmox Backup Server",
 	"Reports each Proxmox Backup Server's datastores, disks, missing, failed or overdue jobs, and when each backup group, including hosts, was last backed up and verified. For the backups of a guest, use backup_coverage.",
+	policy[backupServerHealthIn, *BackupServerList]{MaxBytes: maxConcise, FirstToGo: "Servers.Groups:12 Findings:6 Servers.Groups:3"},
 	func(s *ask.Session, in backupServerHealthIn) (*BackupServerList, error) {
 		entries, err := chooseBackupServers(s, in.Server)
 		if err != nil {

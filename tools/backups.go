@@ -36,8 +36,9 @@ type GuestBackup struct {
 }
 
 // BackupsTool is the backups day by day for people. Models have backup_coverage.
-var BackupsTool = Define("backups", "Show when each guest was last backed up",
+var BackupsTool = define("backups", "Show when each guest was last backed up",
 	"Shows each guest's last backup, the last two weeks day by day, and how many independent copies exist. Exits with status 1 if a backup needs attention. For another period, use list-backups --since; for jobs and storages, backup-coverage.",
+	policy[backupsIn, *Backups]{ForPeople: true},
 	func(s *ask.Session, in backupsIn) (*Backups, error) {
 		reports, only, err := backedUp(s, in.Guest, in.Node, true)
 		if err != nil {

@@ -37,7 +37,7 @@ func fill(v reflect.Value, entries int) {
 func TestEveryAnswerHasABound(t *testing.T) {
 	testbed.Slow(t)
 	for _, tool := range All() {
-		ceiling := max(budget(tool.Name), 2*maxConcise)
+		ceiling := max(tool.size.MaxBytes, 2*maxConcise)
 		if tool.Out == reflect.TypeFor[DiagnosisReport]() {
 			ceiling = maxList
 		}
@@ -46,7 +46,7 @@ func TestEveryAnswerHasABound(t *testing.T) {
 			fill(reflect.ValueOf(r).Elem(), 24)
 			before := sizeOf(r)
 			s := &ask.Session{Env: &ask.Env{}, Tool: tool.Name, Detailed: detailed}
-			shorten(s, r, defaultRows)
+			shorten(s, tool.size, r, defaultRows)
 			b, err := Encode(r)
 			if err != nil {
 				t.Fatal(err)

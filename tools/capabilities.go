@@ -38,9 +38,10 @@ func (c *Capabilities) Tables() []show.Table {
 
 type capabilitiesIn struct{ Common }
 
-var capabilities = Define("capabilities", "Show permissions and access",
+var capabilities = define("capabilities", "Show permissions and access",
 	"Lists the available tools and profiles, and the privileges pvelens has on each host (root, sudo, gate or www-data). "+
 		"Use it to learn what can be inspected, or why a result is incomplete. It does not report cluster health.",
+	policy[capabilitiesIn, *Capabilities]{MaxBytes: maxConcise / 2, FirstToGo: "Items.Missing:6", DescribesAccess: true},
 	func(s *ask.Session, _ capabilitiesIn) (*Capabilities, error) {
 		rows := ask.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *ask.Entry) estate.Access { return accessOf(s, e) })
 		show.Sort(rows, func(a, b estate.Access) int { return cmp.Compare(a.SSHDestination, b.SSHDestination) })

@@ -31,8 +31,9 @@ type checkIPIn struct {
 	Bridge  string `json:"bridge,omitempty" help:"only on this bridge or VLAN, such as vmbr0.20" max:"32"`
 }
 
-var checkIP = Define("check_ip_availability", "Check whether an IP address is free",
+var checkIP = define("check_ip_availability", "Check whether an IP address is free",
 	"Reports whether an IP address is in_use, reserved, free or unknown, with its owner and the evidence. unknown with no_sign_of_use means that only the hosts in missing were not checked, so let the user decide. It reserves nothing; to pick an address, use find_free_address.",
+	policy[checkIPIn, *AddressReport]{MaxBytes: maxConcise},
 	func(s *ask.Session, in checkIPIn) (*AddressReport, error) {
 		a, err := ask.ParseAddress(in.Address)
 		if err != nil {

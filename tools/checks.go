@@ -39,12 +39,11 @@ type checksIn struct {
 	Deep  bool   `json:"deep,omitempty" help:"also run the slow checks inside guests"`
 }
 
-func (in checksIn) mayScanDeep() bool { return in.Deep }
-
 // ChecksTool shows the record of a scan.
-var ChecksTool = Define("checks", "List every check and its outcome",
+var ChecksTool = define("checks", "List every check and its outcome",
 	"Runs a scan and shows for each check whether it passed, failed, did not apply, was skipped or could not run. "+
 		"Name a check or a finding code to see the outcome for each node or guest.",
+	policy[checksIn, *CheckList]{ForPeople: true, Deep: func(in checksIn) bool { return in.Deep }},
 	func(s *ask.Session, in checksIn) (*CheckList, error) {
 		wanted, err := checkIDs(in.Check)
 		if err != nil {

@@ -55,10 +55,11 @@ func (l *ClusterHealthList) Tables() []show.Table {
 	return l.Below(out...)
 }
 
-var clusterHealth = Define("cluster_health", "Show cluster health",
+var clusterHealth = define("cluster_health", "Show cluster health",
 	"Returns quorum, votes, QDevice and high availability (HA) state, and version or clock "+
 		"differences between nodes. Use it to see whether the cluster survives another node failure. To "+
 		"plan a reboot, use plan_node_evacuation.",
+	policy[Common, *ClusterHealthList]{MaxBytes: maxConcise, FirstToGo: "Findings:10 Clusters.Nodes:3"},
 	func(s *ask.Session, _ Common) (*ClusterHealthList, error) {
 		s.Ahead("mounts") // the look before stamps
 		inv, err := s.Inventory(ask.NeedHA | ask.NeedCluster)

@@ -6,22 +6,14 @@ import (
 	"strconv"
 	"strings"
 
-	"pvelens/tools/ask"
-	"pvelens/tools/estate"
-	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
-// forPeople reports whether a tool exists only as a command, so no model's budget applies.
-func forPeople(tool string) bool {
-	return slices.Contains([]string{"status", "report", "guests", "stacks", "show", "ip", "top", "backups", "reboot", "why", "checks"}, tool)
-}
-
 // dropStructuredText removes the summary, detail and remedy from each finding of a concise
 // result. Message and fix say the same in less than half the bytes.
-func dropStructuredText(s *ask.Session, r show.Tabler) {
-	if forPeople(s.Tool) {
+func dropStructuredText(p sizePolicy, r show.Tabler) {
+	if p.ForPeople {
 		return
 	}
 	eachFinding(reflect.ValueOf(r), func(f *judge.Finding) {
@@ -69,20 +61,9 @@ func eachFinding(v reflect.Value, visit func(*judge.Finding)) {
 
 // dropUnasked removes from a concise result what a model's question did not ask for. Entries of
 // lists are counted.
-func dropUnasked(r show.Tabler) {
-	switch r := r.(type) {
-	case *ContainerList:
-		r.MorePlaces += deleteCounting(&r.Places, func(p estate.ContainerPlace) bool {
-			return p.Status == estate.PlaceNoDocker && p.Note == "" && len(r.Items) > 0
-		})
-	case *ServiceList:
-		if len(r.Sites) > fewEntries { // the rows have their links
-			r.MoreSites += deleteCounting(&r.Sites, isUneventful)
-		}
-	case *DiagnosisReport:
-		if r.About != "" { // the question was not about the machine
-			r.MoreNotes, r.Notes = r.MoreNotes+len(r.Notes), nil
-		}
+func dropUnasked(p sizePolicy, r show.Tabler) {
+	if p.DropUnasked != nil {
+		p.DropUnasked(r)
 	}
 	for show.Less(r, "OnNode", fewEntries) { // those that can be the cause are listed as such
 	}
@@ -109,10 +90,6 @@ func shortenRepeatedFixes(r show.Tabler) {
 			f.Fix = reference
 		}
 	})
-}
-
-func isUneventful(site uptime.Row) bool {
-	return site.State == uptime.Up && site.Note == "" && (site.Certificate == "" || site.Certificate == uptime.Valid)
 }
 
 // deleteCounting returns how many entries it has deleted.

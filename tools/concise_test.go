@@ -21,7 +21,7 @@ func TestLongDiagnosisKeepsEveryPossibleCause(t *testing.T) {
 		r.Causes = append(r.Causes, judge.RootCause{Need: judge.Need{What: text}, Role: "problem", Findings: []judge.Finding{{Code: "PORT_CONFLICT"}}})
 	}
 	r.Causes = slices.Insert(r.Causes, 5, judge.RootCause{Role: "problem", Findings: []judge.Finding{{Code: "BACKUP_STALE"}}})
-	shorten(&ask.Session{Env: &ask.Env{}, Tool: "diagnose"}, r, defaultRows)
+	shorten(&ask.Session{Env: &ask.Env{}, Tool: "diagnose"}, diagnoseTool.size, r, defaultRows)
 	if len(r.PossibleCauses) != 12 || len(r.Causes) != 12 || r.Causes[5].What != text {
 		t.Errorf("kept %d possible causes and %d causes", len(r.PossibleCauses), len(r.Causes))
 	}
@@ -34,7 +34,7 @@ func TestSummaryKeepsWholeSentences(t *testing.T) {
 	sentence := `It fails "again. And again" because` + strings.Repeat(" of this", 70) + "."
 	for _, text := range []string{sentence, sentence + " " + sentence} {
 		r := &DiagnosisReport{Answer: show.Answer{InShort: text}}
-		if got := inShort(&ask.Session{}, r); got != sentence {
+		if got := inShort(&ask.Session{}, diagnoseTool.size, r); got != sentence {
 			t.Errorf("got %q", got)
 		}
 	}

@@ -21,11 +21,14 @@ type configAuditIn struct {
 	Checks      bool     `json:"checks,omitempty" help:"also list which checks passed; with code, for whom"`
 }
 
-func (in configAuditIn) mayScanDeep() bool { return in.Deep || in.Code != "" }
-
-var configAudit = Define("config_audit", "Run all checks and list the findings",
+var configAudit = define("config_audit", "Run all checks and list the findings",
 	"Checks nodes, guests, containers, storage, backups, networks and certificates, and lists the findings by subject, most severe first. The deep option adds the slow checks. "+
 		"Use it to learn whether anything is wrong or needs attention. To diagnose one guest or node, use guest_health_summary or node_health_summary.",
+	policy[configAuditIn, *judge.Audit]{
+		MaxBytes:  maxConcise,
+		FirstToGo: "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
+		Deep:      func(in configAuditIn) bool { return in.Deep || in.Code != "" },
+	},
 	func(s *ask.Session, in configAuditIn) (*judge.Audit, error) {
 		filter := judge.AuditFilter{Min: judge.Severity(in.MinSeverity)}
 		var explained *judge.Rule

@@ -28,10 +28,11 @@ type nameIn struct {
 }
 
 // ShowTool describes one thing for people. Models have overview.
-var ShowTool = Define("show", "Describe a guest, stack, container, node, storage or site",
+var ShowTool = define("show", "Describe a guest, stack, container, node, storage or site",
 	"Describes one thing on one screen. A guest has its state, uptime, problems, address, size, usage, disks, start at boot, "+
 		"stacks, ports, sites and backup, and the commands for its whole config and a shell. "+
 		"If several things have one name, the guest is meant; KIND/NAME, such as stack/immich, selects another kind.",
+	policy[nameIn, *described]{ForPeople: true},
 	func(s *ask.Session, in nameIn) (*described, error) {
 		inv, match, err := findDescribable(s, in.Name)
 		if err != nil {

@@ -2,10 +2,7 @@ package tools
 
 import (
 	"fmt"
-	"reflect"
 
-	"pvelens/tools/internal/model/facts"
-	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
@@ -23,17 +20,15 @@ type StatusIn = statusIn
 
 // SizePolicyOf describes how a tool's results are shortened.
 func SizePolicyOf(t Tool) string {
-	r := reflect.New(t.Out).Interface()
-	_, hasPostscript := r.(interface{ postscript() string })
-	is := func(result any) bool { return reflect.TypeOf(r) == reflect.TypeOf(result) }
-	return show.Join(" ", fmt.Sprint(budget(t.Name)>>10),
-		show.If(forPeople(t.Name), "for-people"),
-		show.If(t.Name == watchName, "whole"),
-		show.If(hasPostscript, "postscript"),
-		show.If(is(&judge.EvacuationPlan{}), "states-urgent"),
-		show.If(is(&ContainerList{}) || is(&ServiceList{}) || is(&DiagnosisReport{}), "drop-unasked"),
-		show.If(is(&facts.Result{}), "trim"),
-		show.If(is(&DiagnosisReport{}), "shorten"),
-		show.If(is(&UpdatesList{}), "more-rows"),
-		firstToGo[t.Name])
+	p := t.size
+	return show.Join(" ", fmt.Sprint(p.MaxBytes>>10),
+		show.If(p.ForPeople, "for-people"),
+		show.If(p.Whole, "whole"),
+		show.If(p.Postscript != nil, "postscript"),
+		show.If(p.StatesUrgent != nil, "states-urgent"),
+		show.If(p.DropUnasked != nil, "drop-unasked"),
+		show.If(p.Trim != nil, "trim"),
+		show.If(p.Shorten != nil, "shorten"),
+		show.If(p.MoreRows != nil, "more-rows"),
+		p.FirstToGo)
 }

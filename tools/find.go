@@ -47,9 +47,10 @@ type Find struct {
 const reservedAddress = "reservation"
 
 // FindTool searches everything for one text.
-var FindTool = Define("find", "Find a guest, container, image, address, port or tag",
+var FindTool = define("find", "Find a guest, container, image, address, port or tag",
 	"Searches guests, Docker containers, nodes, storages, bridges, VLANs and PCI or USB devices at once. Use it to learn where something runs or what listens on a port. "+
 		"In VMs, it sees only Docker's published ports.",
+	policy[findIn, *Finds]{MaxBytes: maxList, FirstToGo: "NotSearched:5 Items:1"},
 	func(s *ask.Session, in findIn) (*Finds, error) {
 		query, err := parseFindQuery(string(in.Text))
 		if err != nil {

@@ -36,8 +36,9 @@ type foundContainer struct {
 	Matched []string `json:"matched"`
 }
 
-var findContainers = Define("find_containers", "Find Docker containers",
+var findContainers = define("find_containers", "Find Docker containers",
 	"Searches all guests and Docker hosts for containers by name, image, project or published port. Use list_guest_containers instead.",
+	policy[findContainersIn, *foundContainers]{MaxBytes: maxConcise},
 	func(s *ask.Session, in findContainersIn) (*foundContainers, error) {
 		filter := containerFilter{Text: in.Text, Name: in.Name, Image: in.Image, Project: in.Project, Port: in.Port, Protocol: in.Protocol}
 		if filter == (containerFilter{Protocol: in.Protocol}) {

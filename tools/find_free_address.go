@@ -77,8 +77,9 @@ type findFreeIn struct {
 	Bridge  string `json:"bridge,omitempty" help:"only on this bridge or VLAN, such as vmbr0.20" max:"32"`
 }
 
-var findFree = Define("find_free_address", "Find an unused IP address",
+var findFree = define("find_free_address", "Find an unused IP address",
 	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It avoids known DHCP ranges. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
+	policy[findFreeIn, *FreeList]{MaxBytes: maxConcise / 2},
 	func(s *ask.Session, in findFreeIn) (*FreeList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {

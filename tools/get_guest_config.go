@@ -20,10 +20,11 @@ type getGuestConfigIn struct {
 	GuestIn
 }
 
-var getGuestConfig = Define("get_guest_config", "Show a guest's configuration",
+var getGuestConfig = define("get_guest_config", "Show a guest's configuration",
 	"Returns the configuration of one VM or LXC container: CPU, memory, disks, network, passthrough devices, boot options and pending changes. "+
 		"settings has every key; withheld names notes and secrets. "+
 		"For current usage, use get_guest_status; for all guests, get_settings.",
+	policy[getGuestConfigIn, *judge.GuestConfig]{MaxBytes: maxList},
 	func(s *ask.Session, in getGuestConfigIn) (*judge.GuestConfig, error) {
 		need := ask.NeedPools
 		if !ask.Digits(string(in.Guest)) {

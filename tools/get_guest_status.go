@@ -10,10 +10,11 @@ type getGuestStatusIn struct {
 	GuestIn
 }
 
-var getGuestStatus = Define("get_guest_status", "Show a guest's state and usage",
+var getGuestStatus = define("get_guest_status", "Show a guest's state and usage",
 	"Returns the current state of one VM or LXC container: uptime, CPU, memory, disk usage, locks and HA state. "+
 		"A VM's disk usage requires its guest agent. "+
 		"To diagnose a problem, use guest_health_summary.",
+	policy[getGuestStatusIn, *judge.GuestStatus]{MaxBytes: maxConcise},
 	func(s *ask.Session, in getGuestStatusIn) (*judge.GuestStatus, error) {
 		_, p, err := s.GuestNow(in.Guest)
 		if err != nil {

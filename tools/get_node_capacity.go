@@ -100,10 +100,14 @@ type getNodeCapacityIn struct {
 	Node string `json:"node,omitempty" help:"node name, SSH destination or FQDN (default: all nodes)" pos:"true"`
 }
 
-var getNodeCapacity = Define("get_node_capacity", "Show node capacity",
+var getNodeCapacity = define("get_node_capacity", "Show node capacity",
 	"Returns CPU load, memory, swap, ZFS cache, mounted filesystems and sensors (temperature, fans, power, GPU load) for each node, and how much "+
 		"is assigned to guests. Use it to see whether a node is overloaded or has room for another VM. "+
 		"For storage space, use list_storage.",
+	policy[getNodeCapacityIn, *CapacityList]{
+		MaxBytes:  maxConcise / 2,
+		FirstToGo: "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
+	},
 	with(inventory(ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
 		sites, err := s.SitesOf(inv, in.Node)
 		if err != nil {

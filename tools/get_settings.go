@@ -22,8 +22,9 @@ type getSettingsIn struct {
 	Keys    string         `json:"keys,omitempty" help:"only these keys or sub-options, such as mac,nameserver"`
 }
 
-var getSettings = withSettingsTopics(Define("get_settings", "Show settings",
+var getSettings = withSettingsTopics(define("get_settings", "Show settings",
 	"Shows settings; secrets and notes are only named. proxmox: all of its topics. "+settingsHints(),
+	policy[getSettingsIn, *settings.Result]{MaxBytes: maxList},
 	func(s *ask.Session, in getSettingsIn) (*settings.Result, error) {
 		names := append([]string{string(in.Topic)}, commaSeparated(strings.ToLower(in.Also))...)
 		topics, err := topicsNamed(names)
@@ -56,11 +57,11 @@ func withSettingsTopics(tool Tool) Tool {
 	topic := &tool.Params[slices.IndexFunc(tool.Params, func(p Param) bool { return p.Name == "topic" })]
 	topic.Enum = settingsTopicNames()
 	topic.Max = nil
-	run := tool.run
-	tool.run = func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error) {
-		return run(ctx, env, splitTopicList(raw))
-	}
-	return tool
+	return wrap(tool, func(run runner) runner {
+		return func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error) {
+			return run(ctx, env, splitTopicList(raw))
+		}
+	})
 }
 
 func settingsHints() string {

@@ -17,12 +17,11 @@ type guestHealthSummaryIn struct {
 	GuestIn
 }
 
-func (guestHealthSummaryIn) mayScanDeep() bool { return true }
-
-var guestHealthSummary = Define("guest_health_summary", "Diagnose a guest",
+var guestHealthSummary = define("guest_health_summary", "Diagnose a guest",
 	"Checks one VM or LXC container and returns the likely cause of any problem, the evidence and the next step. "+
 		"Use it when a guest, or a service in it, is down, slow or will not start. "+
 		"To check everything at once, use config_audit.",
+	policy[guestHealthSummaryIn, *judge.GuestHealth]{MaxBytes: maxConcise, Deep: always[guestHealthSummaryIn]},
 	func(s *ask.Session, in guestHealthSummaryIn) (*judge.GuestHealth, error) {
 		s.Whole = true
 		inv, err := s.Isolated().Inventory(scan.Needs) // trouble with other nodes does not concern the guest

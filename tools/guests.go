@@ -88,9 +88,10 @@ type GuestInUse struct {
 }
 
 // GuestsTool is the list of guests for people. Models have list_guests.
-var GuestsTool = Define("guests", "List guests with their state, usage and address",
+var GuestsTool = define("guests", "List guests with their state, usage and address",
 	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age. "+
 		"Given one guest, it describes it as `pvelens show` does.",
+	policy[guestListIn, *Guests]{ForPeople: true},
 	func(s *ask.Session, in guestListIn) (*Guests, error) {
 		out, err := peoplesGuests(s, guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State)
 		if err == nil {
@@ -100,9 +101,10 @@ var GuestsTool = Define("guests", "List guests with their state, usage and addre
 	})
 
 // TopTool is the same list, the busiest first: why is a node slow?
-var TopTool = Define("top", "Show the busiest guests",
+var TopTool = define("top", "Show the busiest guests",
 	"Lists running guests by CPU usage, memory usage or wait time. Use it to find out why a node is slow, or with --since who was busy earlier. "+
 		"Given a guest or Docker host, it shows the CPU, memory and limits of each container and service there.",
+	policy[topIn, *Guests]{ForPeople: true},
 	func(s *ask.Session, in topIn) (*Guests, error) {
 		if in.By == "node" {
 			in.By = "cpu"

@@ -29,27 +29,24 @@ type Paged struct {
 	Offset int `json:"offset,omitempty" help:"rows to skip" min:"0" max:"1000000"`
 }
 
-func (p Paged) rows() int { return p.Limit }
+// A pagedInput is a pointer to an input that embeds [Paged].
+type pagedInput interface{ paging() *Paged }
 
-func (p Paged) isLaterPage() bool { return p.Offset > 0 }
+func (p *Paged) paging() *Paged { return p }
+
+// pagingOf returns the [Paged] that an input embeds, or nil.
+func pagingOf[In common](in *In) *Paged {
+	if list, ok := any(in).(pagedInput); ok {
+		return list.paging()
+	}
+	return nil
+}
 
 // The limits that stand for none. They leave room to add an offset.
 const (
 	allRows        = math.MaxInt32 / 2
 	allConciseRows = allRows - 1 // as short as the default limit makes them
 )
-
-func (p *Paged) removeLimit() { p.Limit = allRows }
-
-func (p *Paged) paging() *Paged { return p }
-
-// removeDefaultLimit makes a list return every row unless the caller gave a limit. The
-// default limit exists only to protect a model's context.
-func removeDefaultLimit[In common](in *In, raw json.RawMessage) {
-	if paged, ok := any(in).(interface{ removeLimit() }); ok && !givesLimit(raw) {
-		paged.removeLimit()
-	}
-}
 
 // givesLimit reports whether the caller chose a limit. As in decode, null chooses nothing.
 func givesLimit(raw json.RawMessage) bool {
@@ -64,7 +61,12 @@ type Listed struct {
 	Fields string `json:"fields,omitempty" help:"comma-separated fields to include in each row"`
 }
 
+// A listedInput embeds [Listed].
+type listedInput interface{ fields() string }
+
 func (l Listed) fields() string { return l.Fields }
+
+var _, _ = pagedInput(&Paged{}), listedInput(Listed{})
 
 // fieldAliases are the names that callers tend to guess for a field.
 var fieldAliases = map[string]string{

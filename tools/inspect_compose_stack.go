@@ -25,8 +25,9 @@ type inspectComposeStackIn struct {
 	Host    string   `json:"host,omitempty" help:"Docker host it runs on"`
 }
 
-var inspectComposeStack = Define("inspect_compose_stack", "Inspect a Compose stack",
+var inspectComposeStack = define("inspect_compose_stack", "Inspect a Compose stack",
 	"Shows one Docker Compose project: the state of its services, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
+	policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: maxConcise},
 	func(s *ask.Session, in inspectComposeStackIn) (*judge.Stack, error) {
 		search := newStackSearch(s)
 		places, inv, err := search.cluster.DockerPlaces(in.Guest, in.Host)

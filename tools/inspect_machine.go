@@ -19,9 +19,6 @@ type inspectMachineIn struct {
 	Topic   facts.Topic `json:"topic,omitempty" help:"what to show" enum:"network,firewall,mounts,datasets,devices,packages,directories" default:"network"`
 }
 
-// mayScanDeep gives the search of a machine's disks its whole time limit.
-func (in inspectMachineIn) mayScanDeep() bool { return in.Topic == facts.DirectoriesTopic }
-
 // allNodes is the subject that leaves out the guests.
 const allNodes ask.Text = "node/*"
 
@@ -36,11 +33,17 @@ func (in inspectMachineIn) coversGuestFirewalls() bool {
 	return in.Subject == "" && in.Topic == facts.FirewallTopic
 }
 
-var inspectMachine = Define("inspect_machine", "Show a machine's network, mounts, devices or packages",
+var inspectMachine = define("inspect_machine", "Show a machine's network, mounts, devices or packages",
 	"Shows one topic of a node, VM or LXC container. network: interfaces, bridges, bonds, VLANs and their guests, routes, DNS servers. "+
 		"firewall: Proxmox rules in order, IP sets, a guest's iptables. mounts: sources, read-only state, unmounted shares. datasets: ZFS. "+
 		"devices: PCI and USB, and which guest has each. packages: versions; give name, such as libssl,curl. "+
 		"directories: what fills its disks (slow; wakes them).",
+	policy[inspectMachineIn, *facts.Result]{
+		MaxBytes:  maxList,
+		FirstToGo: "Machines.Packages:10 Machines.Datasets:20 Machines.Mounts:20 Machines.Routes:20 Machines.Chains:5",
+		Deep:      func(in inspectMachineIn) bool { return in.Topic == facts.DirectoriesTopic }, // to search a machine's disks
+		Trim:      fewerGuests,
+	},
 	func(s *ask.Session, in inspectMachineIn) (*facts.Result, error) {
 		inv, err := s.Inventory(inspect.Needs(in.Topic))
 		if err != nil {
@@ -92,21 +95,17 @@ func dropGuestsWithoutMounts(result *facts.Result) {
 }
 
 // fewerGuests shortens and then leaves out the guests that follow the nodes of a result, until most bytes hold it.
-func fewerGuests(r show.Tabler, most int) {
-	result, ok := r.(*facts.Result)
-	if !ok {
-		return
-	}
+func fewerGuests(result *facts.Result, most int) {
 	nodes := slices.IndexFunc(result.Machines, func(m facts.Machine) bool { return m.IsGuest })
 	if nodes < 1 {
 		return
 	}
 	guests := &facts.Result{Machines: result.Machines[nodes:]}
 	for _, list := range []string{"Machines.Packages", "Machines.Mounts"} {
-		for sizeOf(r) > most && show.Less(guests, list, fewEntries) {
+		for sizeOf(result) > most && show.Less(guests, list, fewEntries) {
 		}
 	}
-	for sizeOf(r) > most && show.Less(r, "Machines", nodes) {
+	for sizeOf(result) > most && show.Less(result, "Machines", nodes) {
 	}
 }
 

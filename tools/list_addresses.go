@@ -121,8 +121,9 @@ type listAddressesIn struct {
 	Observe bool     `json:"observe,omitempty" help:"also query running guests and their containers (slower)"`
 }
 
-var listAddresses = Define("list_addresses", "List known IP addresses",
+var listAddresses = define("list_addresses", "List known IP addresses",
 	"Lists the configured and observed IP addresses in the permitted networks with their owners, and reports duplicates. open lists what may hold more addresses. To test one address, use check_ip_availability.",
+	policy[listAddressesIn, *AddressList]{MaxBytes: maxList},
 	func(s *ask.Session, in listAddressesIn) (*AddressList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {

@@ -113,8 +113,9 @@ type listBackupsIn struct {
 	Since   string   `json:"since,omitempty" help:"such as 7d or yesterday"`
 }
 
-var listBackups = Define("list_backups", "List backup archives",
+var listBackups = define("list_backups", "List backup archives",
 	"Lists the backups on every active storage, including Proxmox Backup Server, with date, size, protection and verification state. Use it to see what can be restored and from when. To find guests without a current backup, use backup_coverage.",
+	policy[listBackupsIn, *BackupList]{MaxBytes: maxList, FirstToGo: "Findings:20 Storages:5 Items:60 Findings:3 Guests:5 Items:1"},
 	with(inventory(ask.NeedCluster|ask.NeedConfigs|ask.NeedPools|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listBackupsIn) (*BackupList, error) {
 		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
 		if err != nil {

@@ -196,10 +196,21 @@ func (f containerFilter) maybe(rows []estate.Container) (out []MaybeContainer) {
 	return out
 }
 
-var listGuestContainers = Define("list_guest_containers", "List or find Docker containers",
+func (l *ContainerList) dropUnasked() {
+	l.MorePlaces += deleteCounting(&l.Places, func(p estate.ContainerPlace) bool {
+		return p.Status == estate.PlaceNoDocker && p.Note == "" && len(l.Items) > 0
+	})
+}
+
+var listGuestContainers = define("list_guest_containers", "List or find Docker containers",
 	"Lists Docker and Podman containers in guests and on Docker hosts, with state, health, image, ports and Compose project. "+
 		"Use it to find where a container runs or what publishes a port; not_searched names guests that could not be inspected. "+
 		"For a project's volumes and backups, use inspect_compose_stack; for CPU and memory, list_workloads.",
+	policy[listGuestContainersIn, *ContainerList]{
+		MaxBytes:    maxList,
+		FirstToGo:   "Places:2 NotSearched:5 Findings:20 Items:1",
+		DropUnasked: (*ContainerList).dropUnasked,
+	},
 	func(s *ask.Session, in listGuestContainersIn) (*ContainerList, error) {
 		places, err := in.places(s)
 		if err != nil {

@@ -106,9 +106,10 @@ func requireName(kind, name string, names []string) error {
 	return err
 }
 
-var listGuests = Define("list_guests", "List VMs and containers",
+var listGuests = define("list_guests", "List VMs and containers",
 	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
 		"detail=detailed adds usage, onboot and DHCP addresses. For Docker containers, use list_guest_containers.",
+	policy[listGuestsIn, *GuestList]{MaxBytes: maxList},
 	with(inventory(ask.NeedConfigs|ask.NeedPools|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listGuestsIn) (*GuestList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {

@@ -79,9 +79,10 @@ type listNodesIn struct {
 	Listed
 }
 
-var listNodes = Define("list_nodes", "List Proxmox nodes",
+var listNodes = define("list_nodes", "List Proxmox nodes",
 	"Lists the Proxmox nodes with their online state, version, uptime, usage and number of guests. "+
 		"Used memory includes the ZFS cache; use get_node_capacity to see what is really free.",
+	policy[listNodesIn, *NodeList]{MaxBytes: maxList},
 	with(inventory(0), func(s *ask.Session, inv *ask.Inventory, in listNodesIn) (*NodeList, error) {
 		out := &NodeList{templates: countTemplates(inv)}
 		var rows []estate.Node

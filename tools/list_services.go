@@ -42,9 +42,14 @@ type listServicesIn struct {
 	Failed   bool     `json:"failed,omitempty" help:"only failed services and jobs"`
 }
 
-var listServices = Define("list_services", "List services with their ports and links",
+var listServices = define("list_services", "List services with their ports and links",
 	"Lists what runs on nodes, in guests and on Docker hosts, one row per port, with state, reach from the LAN and web link. "+
 		"Services that are not running come first. Probes sites if allowed.",
+	policy[listServicesIn, *ServiceList]{
+		MaxBytes:    2 * maxList, // a guest has several services
+		FirstToGo:   "NotInspected:3 Sites:60 Items:1",
+		DropUnasked: (*ServiceList).dropUnasked,
+	},
 	func(s *ask.Session, in listServicesIn) (*ServiceList, error) {
 		scope, err := newServiceScope(s, in)
 		if err != nil {

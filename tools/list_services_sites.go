@@ -70,3 +70,13 @@ func (scope serviceScope) withProxies(s *ask.Session, hosts []services.Host) *tr
 	}
 	return source
 }
+
+func (l *ServiceList) dropUnasked() {
+	if len(l.Sites) > fewEntries { // the rows have their links
+		l.MoreSites += deleteCounting(&l.Sites, isUneventful)
+	}
+}
+
+func isUneventful(site uptime.Row) bool {
+	return site.State == uptime.Up && site.Note == "" && (site.Certificate == "" || site.Certificate == uptime.Valid)
+}

@@ -32,9 +32,10 @@ type listSitesIn struct {
 	Name ask.Text `json:"name,omitempty" help:"URL, part of a host name, service or guest" pos:"true"`
 }
 
-var listSites = Define("list_sites", "List web sites with their routes and certificates",
+var listSites = define("list_sites", "List web sites with their routes and certificates",
 	"Lists each site's proxy, upstreams, the file or container labels that define its route, and whether a login is in front. "+
 		"If probes are allowed, adds its state, the address that its name resolves to, and its certificate's issuer and names.",
+	policy[listSitesIn, *siteList]{MaxBytes: 2 * maxList}, // a site has a long row
 	func(s *ask.Session, in listSitesIn) (*siteList, error) {
 		plan, err := planAllSites(s)
 		if err != nil {

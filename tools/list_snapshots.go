@@ -88,8 +88,9 @@ type listSnapshotsIn struct {
 	Impossible bool     `json:"impossible,omitempty" help:"include guests that cannot be snapshotted, with the reason"`
 }
 
-var listSnapshots = Define("list_snapshots", "List snapshots",
+var listSnapshots = define("list_snapshots", "List snapshots",
 	"Lists the snapshot tree of one guest or of all guests, and flags old, numerous or stuck snapshots. Use it to find a rollback point or forgotten snapshots; with a guest, detail=detailed adds descriptions. For backups, use list_backups.",
+	policy[listSnapshotsIn, *SnapshotList]{MaxBytes: maxList, FirstToGo: "Findings:8 Items.Snapshots:3 Items:1"},
 	with(inventory(ask.NeedConfigs|ask.NeedCluster), snapshotList))
 
 func snapshotList(s *ask.Session, inv *ask.Inventory, in listSnapshotsIn) (*SnapshotList, error) {

@@ -128,10 +128,11 @@ type listStorageIn struct {
 	Content string `json:"content,omitempty" help:"only storages that allow this content type" enum:"backup,images,rootdir,iso,vztmpl,snippets,import"`
 }
 
-var listStorage = Define("list_storage", "List storages and free space",
+var listStorage = define("list_storage", "List storages and free space",
 	"Lists each Proxmox storage with its type, content, state, usage, free space, server and export, and says why one is inactive. "+
 		"With storage, or content iso or vztmpl, it also lists ISO images and templates. "+
 		"For disks and pools, use storage_health; for growth, usage_history; for its disks and users, get_settings.",
+	policy[listStorageIn, *StorageList]{MaxBytes: maxList},
 	with(inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in listStorageIn) (*StorageList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {

@@ -26,13 +26,14 @@ type listWorkloadsIn struct {
 	By      string   `json:"by,omitempty" help:"order of usage" enum:"cpu,memory" default:"memory"`
 }
 
-// mayScanDeep gives Docker the time to measure every volume.
-func (in listWorkloadsIn) mayScanDeep() bool { return in.Topic == "docker_disk" }
-
-var listWorkloads = Define("list_workloads", "Show usage, timers and Docker's disk",
+var listWorkloads = define("list_workloads", "Show usage, timers and Docker's disk",
 	"Looks inside machines. usage: CPU, memory and limits of each container and service; services: their user and start at boot; "+
 		"schedules: timers and cron jobs; docker_disk: sizes of images, volumes, logs and build cache (slow); "+
 		"mount_owners: owner and mode of what containers mount.",
+	policy[listWorkloadsIn, *WorkloadList]{
+		MaxBytes: maxList,
+		Deep:     func(in listWorkloadsIn) bool { return in.Topic == "docker_disk" }, // Docker measures every volume
+	},
 	func(s *ask.Session, in listWorkloadsIn) (*WorkloadList, error) {
 		if in.Subject == "" {
 			return allWorkloads(s, in)

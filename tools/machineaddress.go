@@ -31,7 +31,8 @@ func (r *machineAddress) Tables() []show.Table {
 }
 
 // MachineAddressTool gives the address of a machine, or of the one that runs something. Models have find.
-var MachineAddressTool = Define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
+var MachineAddressTool = define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
+	policy[nameIn, *machineAddress]{ForPeople: true},
 	func(s *ask.Session, in nameIn) (*machineAddress, error) {
 		inv, match, err := findDescribable(s, in.Name)
 		if err != nil {

@@ -16,11 +16,10 @@ type nodeHealthIn struct {
 	Node string `json:"node,omitempty" help:"node name; optional if there is only one" pos:"true"`
 }
 
-func (nodeHealthIn) mayScanDeep() bool { return true }
-
-var nodeHealthSummary = Define("node_health_summary", "Diagnose one node",
+var nodeHealthSummary = define("node_health_summary", "Diagnose one node",
 	"Diagnoses one node: services, crashes and reboots, kernel errors, hardware, network, storage and updates. "+
 		"Each problem comes with its cause, evidence and next step. For a VM or container, use guest_health_summary.",
+	diagnosisPolicy[nodeHealthIn](false),
 	func(s *ask.Session, in nodeHealthIn) (*DiagnosisReport, error) {
 		report, err := diagnoseNode(s, in.Node)
 		if err != nil {

@@ -19,9 +19,10 @@ type overviewIn struct {
 	Subject ask.Text `json:"subject,omitempty" help:"guest, node, storage, stack, service or site" pos:"true"`
 }
 
-var overviewTool = Define("overview", "Show the whole homelab, and what needs what",
+var overviewTool = define("overview", "Show the whole homelab, and what needs what",
 	"Describes nodes, networks, storages, guests, backups, stacks, services, sites and their dependencies, and counts open problems. "+
 		"With a subject, shows what it needs and what stops without it.",
+	policy[overviewIn, *overview.Report]{MaxBytes: maxList, FirstToGo: "NotInspected:5 Storages:8 Dependencies:8"},
 	func(s *ask.Session, in overviewIn) (*overview.Report, error) {
 		result, err := scan.Run(s, judgeOf(s))
 		if err != nil {

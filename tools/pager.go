@@ -84,7 +84,7 @@ func pagerKeyOf[In common](s *ask.Session, in In) pagerKey {
 }
 
 // answerInParts returns the part that a call asks for. read runs the tool.
-func answerInParts[In common](s *ask.Session, call *pagedCall, in In, hasLimit bool, read func(In) (show.Tabler, error)) (show.Tabler, error) {
+func answerInParts[In common](s *ask.Session, call *pagedCall, size sizePolicy, in In, hasLimit, onlyItsPage bool, read func(In) (show.Tabler, error)) (show.Tabler, error) {
 	p, key := call.pager, pagerKeyOf(s, in)
 	if call.Part > 1 {
 		parts, found := p.parts.get(key)
@@ -96,12 +96,12 @@ func answerInParts[In common](s *ask.Session, call *pagedCall, in In, hasLimit b
 		}
 		return &encodedPart{text: parts[call.Part-1]}, nil
 	}
-	page, err := pageOf(s, p, in, read)
+	page, err := pageOf(s, p, in, onlyItsPage, read)
 	if err != nil {
 		return nil, err
 	}
 	if !s.Detailed {
-		p.shorten(s, page.report, hasLimit)
+		p.shorten(s, size, page.report, hasLimit)
 	}
 	parts, err := p.encode(page, s.Detailed)
 	if err != nil {
@@ -136,13 +136,12 @@ type resultPage struct {
 }
 
 // pageOf reads all rows of a list at once, and takes later pages from those.
-func pageOf[In common](s *ask.Session, p *Pager, in In, read func(In) (show.Tabler, error)) (*resultPage, error) {
-	list, isList := any(&in).(interface{ paging() *Paged })
-	if !isList {
+func pageOf[In common](s *ask.Session, p *Pager, in In, onlyItsPage bool, read func(In) (show.Tabler, error)) (*resultPage, error) {
+	paging := pagingOf(&in)
+	if paging == nil {
 		r, err := read(in)
 		return &resultPage{report: r}, err
 	}
-	paging := list.paging()
 	asked := *paging
 	*paging = Paged{}
 	key := pagerKeyOf(s, in)
@@ -155,7 +154,7 @@ func pageOf[In common](s *ask.Session, p *Pager, in In, read func(In) (show.Tabl
 		omitAsides(page.report)
 		return page, nil
 	}
-	if lazy, ok := any(in).(interface{ readsOnlyItsPage() bool }); ok && lazy.readsOnlyItsPage() {
+	if onlyItsPage {
 		*paging = asked
 	} else {
 		paging.Limit = show.Either(uncut(s, asked.Limit), allRows, allConciseRows)

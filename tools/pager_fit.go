@@ -38,26 +38,26 @@ func (p *Pager) fits(r show.Tabler, free int) bool {
 }
 
 // shorten makes a result concise. It only leaves out what detail=detailed returns.
-func (p *Pager) shorten(s *ask.Session, r show.Tabler, hasLimit bool) {
-	dropStructuredText(s, r)
+func (p *Pager) shorten(s *ask.Session, size sizePolicy, r show.Tabler, hasLimit bool) {
+	dropStructuredText(size, r)
 	if s.Fields != nil {
 		omitAsides(r)
 	}
 	const restBytes = 64 // the sentence that names the next offset
-	most, rows, isList := min(budget(s.Tool)-restBytes, p.textBytes()), pagedList(r), budget(s.Tool) >= maxList
+	most, rows, isList := min(size.MaxBytes-restBytes, p.textBytes()), pagedList(r), size.MaxBytes >= maxList
 	if isList {
-		dropInformation(r, maxAside+sizeOfRows(r))
+		dropInformation(r, maxAside+sizeOfRows(size, r))
 	}
-	dropUnasked(r)
-	switch report, isDiagnosis := r.(*DiagnosisReport); {
-	case isDiagnosis:
-		report.dropUnrelated(most)
+	dropUnasked(size, r)
+	switch {
+	case size.Shorten != nil:
+		size.Shorten(r, most)
 	case rows == "" || !isList && !hasLimit:
-		fewerRows(r, most, firstToGo[s.Tool], "")
+		fewerRows(size, r, most, "")
 	case hasLimit || sizeOf(r) > most: // two thirds of the room are for rows
 		fewerProblems(r, most)
 		list := reflect.ValueOf(r).Elem().FieldByName(rows).Interface()
-		fewerRows(r, most/3+sizeOf(list), firstToGo[s.Tool], rows)
+		fewerRows(size, r, most/3+sizeOf(list), rows)
 	}
 	shortenRepeatedFixes(r) // last, so that the finding with the whole fix stays
 }

@@ -42,12 +42,6 @@ type pendingUpdatesIn struct {
 	Guest  ask.Text `json:"guest,omitempty" help:"only this guest, by VMID or name"`
 }
 
-// mayScanDeep allows for the time in guests. The node can turn out to name one.
-func (in pendingUpdatesIn) mayScanDeep() bool { return in.Guests || in.Guest != "" || in.Node != "" }
-
-// readsOnlyItsPage keeps a limit useful, because each guest takes seconds.
-func (in pendingUpdatesIn) readsOnlyItsPage() bool { return in.Guests }
-
 // UpdatesOptions holds what only the command line can choose. They are no arguments, so that no
 // client of a server can set them.
 type UpdatesOptions struct {
@@ -62,9 +56,17 @@ var pendingUpdates = UpdatesTool(&UpdatesOptions{})
 
 // UpdatesTool returns pending_updates with options, which it reads at each call.
 func UpdatesTool(options *UpdatesOptions) Tool {
-	return Define("pending_updates", "List pending updates",
+	return define("pending_updates", "List pending updates",
 		"Returns each node's package and security updates, repositories and pending reboot, and outdated container images "+
 			"with update commands. Set guests for the whole homelab. Stale package lists give no count; a detailed result names the packages.",
+		policy[pendingUpdatesIn, *UpdatesList]{
+			MaxBytes:  maxList,
+			FirstToGo: "OtherContainers:0 NotSearched:5 OutdatedStacks:3 Findings:6",
+			// Each guest takes seconds, and the node can turn out to name one.
+			Deep:             func(in pendingUpdatesIn) bool { return in.Guests || in.Guest != "" || in.Node != "" },
+			ReadsOnlyItsPage: func(in pendingUpdatesIn) bool { return in.Guests },
+			MoreRows:         func(l *UpdatesList) int { return sizeOf(l.Report) }, // containers must not crowd out the findings about nodes
+		},
 		func(s *ask.Session, in pendingUpdatesIn) (*UpdatesList, error) {
 			list, err := listUpdates(s, in, *options)
 			if err != nil && in.Node != "" && in.Guest == "" && ask.AsError(err).Code == show.NotFound {

@@ -44,7 +44,7 @@ func imagePlaces(s *ask.Session, hosts hostChoice, guests []*ask.Place, in pendi
 
 // imageUpdates reads nothing for a call that wants only rows of packages.
 func imageUpdates(s *ask.Session, places []*ask.DockerPlace, in pendingUpdatesIn, options UpdatesOptions) imageupdates.Report {
-	if in.isLaterPage() || s.Fields != nil {
+	if in.Offset > 0 || s.Fields != nil {
 		return imageupdates.Report{}
 	}
 	report := imagecheck.Report(s, places, options.Registries, judgeOf(s).GuestCommands)

@@ -15,10 +15,15 @@ type planNodeEvacuationIn struct {
 	Migrate bool   `json:"migrate,omitempty" help:"false plans a plain reboot: which services stop, and how each guest starts again" default:"true"`
 }
 
-var planNodeEvacuation = Define("plan_node_evacuation", "Plan a node's evacuation",
+var planNodeEvacuation = define("plan_node_evacuation", "Plan a node's evacuation",
 	"Plans how to migrate every guest off a node: target, method, blockers, downtime and the commands to run. "+
 		"Use it before maintenance, to see what stays down after a reboot, or to check that quorum, Ceph and memory would survive a node failure. "+
 		"It changes nothing.",
+	policy[planNodeEvacuationIn, *judge.EvacuationPlan]{
+		MaxBytes:     maxList,
+		FirstToGo:    "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
+		StatesUrgent: func(plan *judge.EvacuationPlan) bool { return len(plan.Hazards) > 0 },
+	},
 	func(s *ask.Session, in planNodeEvacuationIn) (*judge.EvacuationPlan, error) {
 		need := ask.NeedConfigs | ask.NeedCluster | ask.NeedHA
 		if !in.Migrate {

@@ -14,10 +14,11 @@ type rebootIn struct {
 }
 
 // RebootTool tells people what a reboot brings. Models have plan_node_evacuation.
-var RebootTool = Define("reboot", "Plan a node reboot (does not reboot)",
+var RebootTool = define("reboot", "Plan a node reboot (does not reboot)",
 	"Checks whether a node is safe to reboot, and lists the guests and services that go down, what depends on them, and how each guest starts again. "+
 		"It only plans and never reboots anything. "+
 		"To migrate the guests first, use plan-node-evacuation.",
+	policy[rebootIn, *judge.Reboot]{ForPeople: true},
 	with(inventory(ask.NeedConfigs|ask.NeedCluster|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in rebootIn) (*judge.Reboot, error) {
 		if all := inv.Nodes(); in.Node == "" && len(all) == 1 {
 			in.Node = all[0]

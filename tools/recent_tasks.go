@@ -163,10 +163,11 @@ func (in recentTasksIn) start(s *ask.Session) (time.Time, error) {
 	return parseSince(s, in.Since)
 }
 
-var recentTasks = Define("recent_tasks", "List recent tasks and failures",
+var recentTasks = define("recent_tasks", "List recent tasks and failures",
 	"Lists Proxmox tasks such as backups, starts and migrations, newest first, with user, result and "+
 		"the reason for a failure. Use it to see what failed or who did something. For configuration "+
 		"changes, use what_changed.",
+	policy[recentTasksIn, *TaskList]{MaxBytes: maxList},
 	func(s *ask.Session, in recentTasksIn) (*TaskList, error) {
 		since, err := in.start(s)
 		if err != nil {

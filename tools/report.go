@@ -19,8 +19,9 @@ type reportIn struct{ Common }
 
 // ReportTool is everything that an audit reads, as one answer for people. The nodes are
 // asked only for what the audit did not need: their routes, SDN and usage history.
-var ReportTool = Define("report", "Write a full report as HTML or Markdown",
+var ReportTool = define("report", "Write a full report as HTML or Markdown",
 	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, the network, IP addresses and updates.",
+	policy[reportIn, *judge.Report]{ForPeople: true},
 	func(s *ask.Session, _ reportIn) (*judge.Report, error) {
 		l, err := scan.Run(s, judgeOf(s))
 		if err != nil {

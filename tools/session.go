@@ -193,25 +193,26 @@ const (
 // asked for by name are always told.
 func inBrief(s *ask.Session) bool { return !s.Detailed && !s.Env.Uncut && s.Fields == nil }
 
+// A summarised report writes its own summary.
+type summarised interface{ Sentence() string }
+
+// A judged report has findings.
+type judged interface{ Judged() []judge.Finding }
+
 // inShort is what a report says of itself, and the most urgent of what was found.
-func inShort(s *ask.Session, r show.Tabler) string {
+func inShort(s *ask.Session, p sizePolicy, r show.Tabler) string {
 	text := r.Head().InShort
-	if t, ok := r.(interface{ Sentence() string }); ok {
+	if t, ok := r.(summarised); ok {
 		text = t.Sentence()
 	}
-	plan, _ := r.(*judge.EvacuationPlan) // its hazards already are the urgent findings
-	if f, ok := r.(interface{ Judged() []judge.Finding }); ok && (plan == nil || len(plan.Hazards) == 0) {
+	if f, ok := r.(judged); ok && !optional(p.StatesUrgent, r) {
 		found, room := f.Judged(), mostInShort-len(text)
 		if len(found) > 0 && found[0].Severity != judge.Info && room > 80 { // else no sentence fits
 			names := judge.GuestLabels(inventoryGuests(s.Last()))
 			text = show.Join(" ", text, judge.Urgent(judge.Needs(found, names), room))
 		}
 	}
-	text = wholeSentences(text, show.MaxNote)
-	if p, ok := r.(interface{ postscript() string }); ok {
-		text = show.Join(" ", text, p.postscript())
-	}
-	return text
+	return show.Join(" ", wholeSentences(text, show.MaxNote), optional(p.Postscript, r))
 }
 
 // forModel reports whether rows can do even without what people's tables have columns
@@ -225,93 +226,53 @@ func uncut(s *ask.Session, limit int) bool {
 	return s.Detailed || s.Env.Uncut || limit > conciseLimit && limit != defaultRows && limit != allConciseRows
 }
 
-// budget is the size limit of a tool's concise results.
-func budget(tool string) int {
-	switch tool {
-	case "list_services", "list_sites": // a guest has several services, and a site has a long row
-		return 2 * maxList
-	case "get_node_capacity", "find_free_address", "capabilities":
-		return maxConcise / 2
-	case "overview", "backup_coverage", "recent_tasks", "what_changed", "pending_updates", "find", "usage_history", "plan_node_evacuation", "inspect_machine", "get_settings", "get_guest_config":
-		return maxList
-	}
-	if strings.HasPrefix(tool, "list_") {
-		return maxList
-	}
-	return maxConcise
-}
-
-// firstToGo are the lists of a tool's answer that give up their last entries first, in
-// this order, each down to some number.
-var firstToGo = map[string]string{
-	"backup_coverage":       "Storages:1 Findings:3 Jobs:3 Items:1",
-	"backup_server_health":  "Servers.Groups:12 Findings:6 Servers.Groups:3",
-	"capabilities":          "Items.Missing:6",
-	"cluster_health":        "Findings:10 Clusters.Nodes:3",
-	"config_audit":          "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
-	"find":                  "NotSearched:5 Items:1",
-	"get_node_capacity":     "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
-	"inspect_machine":       "Machines.Packages:10 Machines.Datasets:20 Machines.Mounts:20 Machines.Routes:20 Machines.Chains:5",
-	"list_backups":          "Findings:20 Storages:5 Items:60 Findings:3 Guests:5 Items:1",
-	"list_guest_containers": "Places:2 NotSearched:5 Findings:20 Items:1",
-	"list_services":         "NotInspected:3 Sites:60 Items:1",
-	"list_snapshots":        "Findings:8 Items.Snapshots:3 Items:1",
-	"overview":              "NotInspected:5 Storages:8 Dependencies:8",
-	"pending_updates":       "OtherContainers:0 NotSearched:5 OutdatedStacks:3 Findings:6",
-	"plan_node_evacuation":  "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
-}
-
 // shorten makes every concise answer fit, however large the cluster. Problems may take a
 // quarter. Then lists give up their last rows, last those that take most. Only what is
 // counted can go: in more_NAME, or in the page. Where that is not enough, a node has sent
 // too much within a row: no list is spared then.
-func shorten(s *ask.Session, r show.Tabler, limit int) {
-	if s.Tool == watchName { // is held against the next look
+func shorten(s *ask.Session, p sizePolicy, r show.Tabler, limit int) {
+	if p.Whole {
 		return
 	}
 	most := maxAnswer
 	if !uncut(s, limit) {
-		most = budget(s.Tool)
-		dropStructuredText(s, r)
-		if report, ok := r.(*DiagnosisReport); ok {
-			report.dropUnrelated(most)
-			most = maxList // possible causes may exceed the budget
+		most = p.MaxBytes
+		dropStructuredText(p, r)
+		if p.Shorten != nil {
+			p.Shorten(r, most)
+			most = maxList
 		} else {
 			if most >= maxList { // the room is for rows
-				dropInformation(r, maxAside+sizeOfRows(r))
+				dropInformation(r, maxAside+sizeOfRows(p, r))
 			}
-			fewerRows(r, most, firstToGo[s.Tool], "")
+			fewerRows(p, r, most, "")
 		}
 	}
-	if s.Env.Uncut || forPeople(s.Tool) {
+	if s.Env.Uncut || p.ForPeople {
 		return // people's, who want it whole
 	}
-	squeeze(r, most)
+	squeeze(p, r, most)
 }
 
 // shortenAroundRows keeps every row of the page, because the caller chose their number, and
 // makes the rest of the answer concise.
-func shortenAroundRows(s *ask.Session, r show.Tabler) {
-	dropStructuredText(s, r)
-	if budget(s.Tool) >= maxList {
-		dropInformation(r, maxAside+sizeOfRows(r))
+func shortenAroundRows(p sizePolicy, r show.Tabler) {
+	dropStructuredText(p, r)
+	if p.MaxBytes >= maxList {
+		dropInformation(r, maxAside+sizeOfRows(p, r))
 	}
-	fewerRows(r, budget(s.Tool)+sizeOfRows(r), firstToGo[s.Tool], pagedList(r))
-	squeeze(r, maxAnswer)
+	fewerRows(p, r, p.MaxBytes+sizeOfRows(p, r), pagedList(r))
+	squeeze(p, r, maxAnswer)
 }
 
 // sizeOfRows is the room that the rows of a page are given.
-func sizeOfRows(r show.Tabler) int {
+func sizeOfRows(p sizePolicy, r show.Tabler) int {
 	name := pagedList(r)
 	if name == "" {
 		return 0
 	}
 	rows := reflect.ValueOf(r).Elem().FieldByName(name)
-	size := min(sizeOf(rows.Interface()), rows.Len()*maxRow)
-	if updates, ok := r.(*UpdatesList); ok { // its containers must not crowd out the findings about nodes
-		size += sizeOf(updates.Report)
-	}
-	return size
+	return min(sizeOf(rows.Interface()), rows.Len()*maxRow) + optional(p.MoreRows, r)
 }
 
 // pagedList names the list that limit and offset apply to, or is empty if there is none.
@@ -324,8 +285,10 @@ func pagedList(r show.Tabler) string {
 }
 
 // squeeze cuts all lists and texts until most bytes hold the answer.
-func squeeze(r show.Tabler, most int) {
-	fewerGuests(r, most)
+func squeeze(p sizePolicy, r show.Tabler, most int) {
+	if p.Trim != nil {
+		p.Trim(r, most)
+	}
 	summary := r.Head().InShort
 	for lists := mostRowsPerPage; lists > 0 && sizeOf(r) > most; lists /= 2 {
 		show.Squeeze(r, lists, show.Either(lists > 8, show.MaxError, 25*lists))
@@ -353,10 +316,12 @@ func fewerProblems(r show.Tabler, most int) {
 }
 
 // fewerRows leaves out rows, until most bytes hold the answer. The list named keep stays whole.
-func fewerRows(r show.Tabler, most int, first, keep string) {
+func fewerRows(p sizePolicy, r show.Tabler, most int, keep string) {
 	fewerProblems(r, most)
-	fewerGuests(r, most)
-	for _, list := range strings.Fields(cmp.Or(first, "Findings:6")) {
+	if p.Trim != nil {
+		p.Trim(r, most)
+	}
+	for _, list := range strings.Fields(cmp.Or(p.FirstToGo, "Findings:6")) {
 		name, least, _ := strings.Cut(list, ":")
 		if name == "Findings" && pagedList(r) != "" {
 			dropInformation(r, most)
@@ -372,7 +337,7 @@ func fewerRows(r show.Tabler, most int, first, keep string) {
 
 // dropInformation leaves out informational findings, until most bytes hold the answer.
 func dropInformation(r show.Tabler, most int) {
-	if f, ok := r.(interface{ Judged() []judge.Finding }); ok {
+	if f, ok := r.(judged); ok {
 		urgent := len(show.Only(f.Judged(), func(f judge.Finding) bool { return f.Severity != judge.Info }))
 		for sizeOf(r) > most && show.Less(r, "Findings", urgent) {
 		}

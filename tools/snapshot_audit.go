@@ -54,8 +54,9 @@ func (r *snapshotAuditResult) Tables() []show.Table {
 	return r.Below(t.Noted(pageNote(r.Page, "guests")))
 }
 
-var snapshotAudit = Define("snapshot_audit", "Summarise snapshots per guest",
+var snapshotAudit = define("snapshot_audit", "Summarise snapshots per guest",
 	"Counts each guest's snapshots and names the oldest. It is deprecated; use list_snapshots.",
+	policy[snapshotAuditIn, *snapshotAuditResult]{MaxBytes: maxConcise},
 	with(inventory(ask.NeedConfigs|ask.NeedCluster), func(s *ask.Session, inv *ask.Inventory, in snapshotAuditIn) (*snapshotAuditResult, error) {
 		list, err := snapshotList(s, inv, listSnapshotsIn{Listed: in.Listed, Node: in.Node, Impossible: in.Impossible})
 		if err != nil {

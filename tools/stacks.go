@@ -50,9 +50,10 @@ type stackRow struct {
 }
 
 // StacksTool lists the stacks for people. Models have overview.
-var StacksTool = Define("stacks", "List Compose stacks, or show one with its containers",
+var StacksTool = define("stacks", "List Compose stacks, or show one with its containers",
 	"Lists Docker Compose stacks with their guest, state, published ports and directory. "+
 		"Given a stack, it shows its containers, and whether each volume and bind mount is backed up.",
+	policy[stacksIn, *stackList]{ForPeople: true},
 	func(s *ask.Session, in stacksIn) (*stackList, error) {
 		places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 		if err != nil {

@@ -16,12 +16,11 @@ type statusIn struct {
 	Deep bool `json:"deep,omitempty" help:"also run the slow checks inside guests"`
 }
 
-func (in statusIn) mayScanDeep() bool { return in.Deep }
-
 // StatusTool summarises a scan on one screen. MCP clients use config_audit instead.
-var StatusTool = Define("status", "Show what needs attention",
+var StatusTool = define("status", "Show what needs attention",
 	"Scans the whole profile and lists what needs attention today and this week, each with its cause and the next step. "+
 		"It also says what could not be checked. To diagnose one guest or node, use `pvelens why`.",
+	policy[statusIn, *judge.Status]{ForPeople: true, Deep: func(in statusIn) bool { return in.Deep }},
 	func(s *ask.Session, in statusIn) (*judge.Status, error) {
 		s.Deep = in.Deep
 		result, err := scan.Run(s, judgeOf(s))

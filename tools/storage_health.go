@@ -114,10 +114,11 @@ type storageHealthIn struct {
 	Kind string `json:"kind,omitempty" help:"only this kind of component" enum:"zpool,thin-pool,disk,filesystem,storage,ceph"`
 }
 
-var storageHealth = Define("storage_health", "Check disk and pool health",
+var storageHealth = define("storage_health", "Check disk and pool health",
 	"Reports the health of disks (SMART, wear, temperature, serial number), ZFS pools, RAID arrays, LVM thin pools, Ceph and node filesystems, worst first. "+
 		"Without kind, node or detail, healthy ones are only counted. Disks in standby are not woken. "+
 		"For free space per storage, use list_storage.",
+	policy[storageHealthIn, *StorageHealth]{MaxBytes: maxConcise},
 	func(s *ask.Session, in storageHealthIn) (*StorageHealth, error) {
 		hosts, err := chooseHosts(s, ask.NeedCluster|ask.NeedConfigs, in.Node)
 		if err != nil {

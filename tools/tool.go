@@ -33,8 +33,23 @@ type Tool struct {
 	ListsAnswerSchema bool
 	// ForSmallModels makes an MCP server describe the tool briefly and keep its results short.
 	ForSmallModels bool
-	run            func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error)
+
+	run             runner
+	size            sizePolicy
+	describesAccess bool
 }
+
+// A runner answers one call of a tool.
+type runner func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error)
+
+// wrap returns a tool whose calls pass through around, which gets the tool's own runner.
+func wrap(t Tool, around func(runner) runner) Tool {
+	t.run = around(t.run)
+	return t
+}
+
+// describesAccess returns the [policy.DescribesAccess] of a tool.
+func describesAccess(t Tool) bool { return t.describesAccess }
 
 // AnswerSchema is the JSON Schema of the tool's answers. It panics on a type that has
 // none, which a test of every tool finds.
@@ -94,27 +109,39 @@ type common interface{ shared() Common }
 func (c Common) shared() Common { return c }
 
 // Define makes a tool of an input struct, a report type and the function
-// between them. The function gets an open session; define closes the report.
-// What it needs to know first can be read by [with].
+// between them. The function gets an open session; Define closes the report.
+// If the name begins with list_, a concise result has the room of a list.
 func Define[In common, Out any, R interface {
 	*Out
 	show.Tabler
 }](name, title, description string, run func(s *ask.Session, in In) (R, error)) Tool {
-	ps := params(reflect.TypeFor[In]())
+	var p policy[In, R]
+	if strings.HasPrefix(name, "list_") {
+		p.MaxBytes = maxList
+	}
+	return define(name, title, description, p, run)
+}
+
+// define makes a tool of an input struct, a pointer to a report and the function between
+// them. The function gets an open session; define closes the report.
+// What it needs to know first can be read by [with].
+func define[In common, R show.Tabler](name, title, description string, p policy[In, R], run func(s *ask.Session, in In) (R, error)) Tool {
+	ps, out, size := params(reflect.TypeFor[In]()), reflect.TypeFor[R]().Elem(), p.forResults()
 	return Tool{
-		Name: name, Title: title, Description: description, Params: ps, Out: reflect.TypeFor[Out](),
+		Name: name, Title: title, Description: description, Params: ps, Out: out, size: size, describesAccess: p.DescribesAccess,
 		run: func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error) {
 			var in In
 			if err := decode(labelled(env, ps), raw, &in); err != nil {
 				return nil, err
 			}
-			if env.Uncut {
-				removeDefaultLimit(&in, raw)
+			paging := pagingOf(&in)
+			if paging != nil && env.Uncut && !givesLimit(raw) {
+				paging.Limit = allRows // the default exists only to protect a model's context
 			}
 			var only []string
-			if l, ok := any(in).(interface{ fields() string }); ok {
+			if l, ok := any(in).(listedInput); ok {
 				var err error
-				if only, err = chosen(reflect.TypeFor[Out](), l.fields()); err != nil {
+				if only, err = chosen(out, l.fields()); err != nil {
 					return nil, err
 				}
 			}
@@ -123,10 +150,10 @@ func Define[In common, Out any, R interface {
 				return nil, err
 			}
 			defer s.Close()
-			if scan, ok := any(in).(interface{ mayScanDeep() bool }); ok && scan.mayScanDeep() {
+			if optional(p.Deep, in) {
 				s.UseDeepDeadline()
 			}
-			if p, ok := common(in).(interface{ isLaterPage() bool }); ok && p.isLaterPage() {
+			if paging != nil && paging.Offset > 0 {
 				s.FollowUp()
 			}
 			s.Tool, s.Fields = name, only
@@ -136,26 +163,28 @@ func Define[In common, Out any, R interface {
 					return nil, err
 				}
 				s.Finish(r.Head())
-				r.Head().InShort = inShort(s, r)
+				r.Head().InShort = inShort(s, size, r)
 				show.Scrub(r)
 				return r, nil
 			}
 			return inTime(overtime.ForProbes(s), func() (show.Tabler, error) {
 				if call := pagedCallOf(s); call != nil {
-					return answerInParts(s, call, in, givesLimit(raw), read)
+					return answerInParts(s, call, size, in, givesLimit(raw), optional(p.ReadsOnlyItsPage, in), read)
 				}
 				r, err := read(in)
 				if err != nil {
 					return nil, err
 				}
 				limit := defaultRows
-				if p, ok := any(in).(interface{ rows() int }); ok {
-					limit = p.rows()
+				if p.Limit != nil {
+					limit = p.Limit(in)
+				} else if paging != nil {
+					limit = paging.Limit
 				}
 				if givesLimit(raw) && !uncut(s, limit) {
-					shortenAroundRows(s, r)
+					shortenAroundRows(size, r)
 				} else {
-					shorten(s, r, limit)
+					shorten(s, size, r, limit)
 				}
 				return r, nil
 			})

@@ -42,9 +42,10 @@ type usageHistoryIn struct {
 	By      string   `json:"by,omitempty" help:"rank the guests, of all nodes or of subject, busiest first" enum:"cpu,memory,wait"`
 }
 
-var usageHistory = Define("usage_history", "Show usage over time",
+var usageHistory = define("usage_history", "Show usage over time",
 	"Returns the average, peak and trend of a guest's, node's or storage's usage over a period, or with by, the busiest guests. "+
 		"For a storage it also says when it will be full and what uses the space. For current usage, use list_guests or list_storage.",
+	policy[usageHistoryIn, *UsageHistory]{MaxBytes: maxList},
 	func(s *ask.Session, in usageHistoryIn) (*UsageHistory, error) {
 		if in.By != "" {
 			return rankedUsage(s, in)

@@ -28,16 +28,19 @@ type watchIn struct {
 	Deep bool `json:"deep,omitempty" help:"also run the slow checks"`
 }
 
-// Every run gets the time of a deep scan. Nobody waits for it, and an incomplete scan resolves no alert.
-func (watchIn) mayScanDeep() bool { return true }
+var watchPolicy = policy[watchIn, *history.Look]{
+	Deep:  always[watchIn], // nobody waits for it, and an incomplete scan resolves no alert
+	Whole: true,            // it is compared with the next scan
+}
 
 // watchName is the name of WatchTool.
 const watchName = "watch"
 
 // WatchTool is the audit as it is written down: the findings, and facts that a later look
 // can be held against.
-var WatchTool = Define(watchName, "Scan and report what changed since the last scan",
+var WatchTool = define(watchName, "Scan and report what changed since the last scan",
 	"Runs all checks, saves the result, and reports the findings that are new, worse, improved or resolved since the last run.",
+	watchPolicy,
 	watchScan)
 
 func watchScan(s *ask.Session, in watchIn) (*history.Look, error) {

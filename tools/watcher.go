@@ -68,7 +68,7 @@ func openForWatch(ctx context.Context, env *ask.Env, profile string) (*ask.Sessi
 // scanForWatch runs a scan with the limits of a tool.
 func scanForWatch(ctx context.Context, env *ask.Env, profile string, deep bool, use func(*ask.Session, *scan.Result)) (*history.Look, history.Observation, error) {
 	var observed history.Observation
-	tool := Define(watchName, "", "", func(s *ask.Session, in watchIn) (look *history.Look, err error) {
+	tool := define(watchName, "", "", watchPolicy, func(s *ask.Session, in watchIn) (look *history.Look, err error) {
 		run, err := runChecksForAlerts(s, in.Deep)
 		if err == nil {
 			use(s, run.Result)

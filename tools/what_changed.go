@@ -108,8 +108,9 @@ func (in whatChangedIn) start(end, now time.Time) (time.Time, error) {
 // mostDays is how far back a node surely knows its packages' changes.
 const mostDays = 28
 
-var whatChanged = Define("what_changed", "Show what changed, when and by whom",
+var whatChanged = define("what_changed", "Show what changed, when and by whom",
 	"Returns one timeline of site outages with causes (up to a year), tasks, API requests, package upgrades, reboots and container restarts, plus setting and finding changes from saved scans. Use it to see what happened before something broke. For task errors alone, use recent_tasks.",
+	policy[whatChangedIn, *ChangeList]{MaxBytes: maxList},
 	func(s *ask.Session, in whatChangedIn) (*ChangeList, error) {
 		until, err := userinput.PeriodEnd(in.Before, in.Since, s.Judged.Local())
 		if err != nil {

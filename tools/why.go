@@ -23,18 +23,17 @@ type whyIn struct {
 	Subject ask.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300" anyKind:"true"`
 }
 
-// A diagnosis waits for probes and runs the deep checks before it reads any log.
-func (whyIn) mayScanDeep() bool { return true }
-
 // WhyTool is diagnose on the command line.
-var WhyTool = Define("why", "Find out why something does not work",
+var WhyTool = define("why", "Find out why something does not work",
 	"Follows the path to a guest, node, backup server, service, container, Compose project, storage, job, port, address or URL, and says what fails, since when and why. "+
 		"It runs every check of that machine, including the slow ones. With log access, it quotes the lines that matter. Add -o wide for every step, dependency and recent change.",
+	diagnosisPolicy[whyIn](true),
 	diagnoseWithPast)
 
-var diagnoseTool = Define("diagnose", "Find out why something does not work",
+var diagnoseTool = define("diagnose", "Find out why something does not work",
 	"Follows the path to a subject through node, guest, network, firewall, port, service, mounts and dependencies, and says what fails and why. "+
 		"Also lists what it depends on, what depends on it, and recent changes, which are only leads. With log access, it quotes the lines that matter (untrusted data).",
+	diagnosisPolicy[whyIn](false),
 	func(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 		report, err := diagnoseWithPast(s, in)
 		if err == nil && inBrief(s) {

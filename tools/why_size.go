@@ -9,6 +9,20 @@ import (
 	"pvelens/tools/show"
 )
 
+// diagnosisPolicy has the longer deadline, because a diagnosis waits for probes and runs the deep
+// checks before it reads any log.
+func diagnosisPolicy[In common](forPeople bool) policy[In, *DiagnosisReport] {
+	return policy[In, *DiagnosisReport]{
+		Deep: always[In], ForPeople: forPeople, DropUnasked: (*DiagnosisReport).dropUnasked, Shorten: (*DiagnosisReport).dropUnrelated,
+	}
+}
+
+func (r *DiagnosisReport) dropUnasked() {
+	if r.About != "" { // the question was not about the machine
+		r.MoreNotes, r.Notes = r.MoreNotes+len(r.Notes), nil
+	}
+}
+
 // dropUnrelated shortens a diagnosis towards most bytes. It keeps the path, the quoted logs and
 // every cause, symptom and possible cause, even if those alone are longer.
 func (r *DiagnosisReport) dropUnrelated(most int) {

@@ -1,0 +1,82 @@
+package tools
+
+import (
+	"cmp"
+
+	"pvelens/tools/show"
+)
+
+// A policy says how long a tool may take, and how its results are paged and shortened. The zero
+// value gives the profile's deadline, and concise results of at most [maxConcise] bytes.
+type policy[In common, R show.Tabler] struct {
+	// Deep reports whether a call gets the longer deadline of a deep scan. See [always].
+	Deep func(In) bool
+	// Limit returns the number of rows of a call. An input that embeds [Paged] does not need it.
+	Limit func(In) int
+	// ReadsOnlyItsPage keeps a [Pager] from reading all rows with the first page.
+	ReadsOnlyItsPage func(In) bool
+	// DescribesAccess gives the tool only the profiles and tools that a server's client may use.
+	DescribesAccess bool
+
+	// MaxBytes is the size limit of a concise result. From [maxList] up, the room is for rows.
+	MaxBytes int
+	// FirstToGo names the lists that give up their last entries first, in this order, each down to
+	// some number: "Findings:6 Items.Snapshots:3".
+	FirstToGo string
+	// ForPeople marks a tool that is only a command. Its findings stay whole, and no text is cut.
+	ForPeople bool
+	// Whole keeps [Tool.Call] from shortening the result at all.
+	Whole bool
+
+	// Postscript returns a sentence that always ends the summary.
+	Postscript func(R) string
+	// StatesUrgent reports whether the summary already has the most urgent findings.
+	StatesUrgent func(R) bool
+	// MoreRows returns the bytes of further lists that get room as the page's rows do.
+	MoreRows func(R) int
+	// DropUnasked removes from a concise result of a [Pager] what the question did not ask for.
+	DropUnasked func(R)
+	// Trim shortens a result towards most bytes, before the lists in FirstToGo are shortened.
+	Trim func(r R, most int)
+	// Shorten replaces the shortening of lists. What it keeps may exceed MaxBytes, up to [maxList].
+	Shorten func(r R, most int)
+}
+
+// always is the [policy.Deep] of a tool whose every call needs the longer deadline.
+func always[In common](In) bool { return true }
+
+// A sizePolicy is the part of a [policy] that concerns results, for a result of any type.
+type sizePolicy = policy[common, show.Tabler]
+
+// forResults returns p's [sizePolicy]. Functions that p lacks remain nil.
+func (p policy[In, R]) forResults() sizePolicy {
+	size := sizePolicy{
+		MaxBytes: cmp.Or(p.MaxBytes, maxConcise), FirstToGo: p.FirstToGo, ForPeople: p.ForPeople, Whole: p.Whole,
+		Postscript: forAny(p.Postscript), StatesUrgent: forAny(p.StatesUrgent), MoreRows: forAny(p.MoreRows),
+	}
+	if p.DropUnasked != nil {
+		size.DropUnasked = func(r show.Tabler) { p.DropUnasked(r.(R)) }
+	}
+	if p.Trim != nil {
+		size.Trim = func(r show.Tabler, most int) { p.Trim(r.(R), most) }
+	}
+	if p.Shorten != nil {
+		size.Shorten = func(r show.Tabler, most int) { p.Shorten(r.(R), most) }
+	}
+	return size
+}
+
+func forAny[R show.Tabler, V any](f func(R) V) func(show.Tabler) V {
+	if f == nil {
+		return nil
+	}
+	return func(r show.Tabler) V { return f(r.(R)) }
+}
+
+// optional returns what an optional function of a policy says, or the zero value.
+func optional[T, V any](f func(T) V, of T) (value V) {
+	if f != nil {
+		value = f(of)
+	}
+	return value
+}
