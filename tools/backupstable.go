@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -26,8 +27,10 @@ var dayMarks = []struct{ day, mark, meaning string }{
 func (l *Backups) Tables() []show.Table {
 	tables := []show.Table{l.calendarTable()}
 	if len(l.Items) == 1 && len(l.Items[0].Locations) > 0 {
-		tables = append(tables, show.TableOf("Copies", l.Items[0].Locations,
-			"location() newest=newest_at survives_node_loss notes()", estate.BackupCopy.Name, copyNotes))
+		tables = append(tables, column.Table("Copies", l.Items[0].Locations, column.List[estate.BackupCopy]{
+			{Name: "location", Value: estate.BackupCopy.Name}, {Name: "newest_at", Header: "newest"}, {Name: "survives_node_loss"},
+			{Name: "notes", Value: copyNotes},
+		}))
 	}
 	for _, t := range []show.Table{l.notesTable(), l.excludedTable()} {
 		if len(t.Notes) > 0 {

@@ -9,6 +9,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -27,13 +28,14 @@ type Capabilities struct {
 }
 
 func (c *Capabilities) Tables() []show.Table {
-	return []show.Table{show.TableOf("The profile has "+show.Many(len(c.Items), "SSH destination")+".", c.Items,
-		"host=ssh_destination node role level >commands() missing()",
-		func(a estate.Access) string { return fmt.Sprintf("%d/%d", a.FormsWorking, a.FormsTotal) },
-		func(a estate.Access) string {
+	return []show.Table{column.Table("The profile has "+show.Many(len(c.Items), "SSH destination")+".", c.Items, column.List[estate.Access]{
+		{Name: "ssh_destination", Header: "host"}, {Name: "node"}, {Name: "role"}, {Name: "level"},
+		{Name: "commands", Right: true, Value: func(a estate.Access) string { return fmt.Sprintf("%d/%d", a.FormsWorking, a.FormsTotal) }},
+		{Name: "missing", Value: func(a estate.Access) string {
 			missing := show.Each(a.Missing[:min(8, len(a.Missing))], func(m estate.MissingForm) string { return m.Form })
 			return strings.Join(append(missing, show.More(len(a.Missing)-8, "")), " ")
-		}).Noted(fmt.Sprintf("version %s, allowlist sha256 %s, %d read-only tools", c.Version, c.AllowlistSHA256, len(c.Tools)))}
+		}},
+	}).Noted(fmt.Sprintf("version %s, allowlist sha256 %s, %d read-only tools", c.Version, c.AllowlistSHA256, len(c.Tools)))}
 }
 
 type capabilitiesIn struct{ Common }

@@ -6,6 +6,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -40,17 +41,19 @@ func (l *ClusterHealthList) Tables() []show.Table {
 	for _, c := range l.Clusters {
 		out = append(out, c.Table())
 		nodes := show.ProblemsFirst(c.Nodes, func(n estate.HealthNode) bool { return !estate.ValueOr(n.Online, false) })
-		out = append(out, show.TableOf("Nodes", nodes, "node online pve=pve_version >clock() lrm reported=lrm_age_s notes()",
-			func(n estate.HealthNode) string {
+		out = append(out, column.Table("Nodes", nodes, column.List[estate.HealthNode]{
+			{Name: "node"}, {Name: "online"}, {Name: "pve_version", Header: "pve"},
+			{Name: "clock", Right: true, Value: func(n estate.HealthNode) string {
 				if n.ClockOffsetS == nil {
 					return ""
 				}
 				return fmt.Sprintf("%+.1f s", *n.ClockOffsetS)
-			},
-			func(n estate.HealthNode) string {
+			}},
+			{Name: "lrm"}, {Name: "lrm_age_s", Header: "reported"},
+			{Name: "notes", Value: func(n estate.HealthNode) string {
 				return show.Join("; ", show.If(n.Maintenance, "maintenance"), n.Reason)
-			},
-		).Noted(show.More(c.MoreNodes, "nodes; --detail detailed shows all")))
+			}},
+		}).Noted(show.More(c.MoreNodes, "nodes; --detail detailed shows all")))
 	}
 	return l.Below(out...)
 }

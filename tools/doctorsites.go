@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/scan"
@@ -126,7 +127,9 @@ func (d *Doctor) targetTables() []show.Table {
 func (d *Doctor) coverageTable() show.Table {
 	fronts := show.Only(d.ProbeTargets, func(t probeTarget) bool { return !t.Upstream })
 	label := func(t probeTarget) string { return uptime.LabelOf(t.Site) }
-	table := show.TableOf("How each site is watched", fronts, "site() watched_by()", label, func(t probeTarget) string { return t.WatchedBy.Text() })
+	table := column.Table("How each site is watched", fronts, column.List[probeTarget]{
+		{Name: "site", Value: label}, {Name: "watched_by", Value: func(t probeTarget) string { return t.WatchedBy.Text() }},
+	})
 	for _, t := range fronts {
 		table = table.Noted(show.If(t.Advice != "", label(t)+": "+t.Advice))
 	}

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/desktop"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -183,7 +184,9 @@ func (d *Doctor) vmTables() []show.Table {
 	if len(d.VMs) == 0 {
 		return nil
 	}
-	tables := []show.Table{show.TableOf("How each VM is read", d.VMs, "guest() route()", vmCheckup.label, vmCheckup.routeText)}
+	tables := []show.Table{column.Table("How each VM is read", d.VMs, column.List[vmCheckup]{
+		{Name: "guest", Value: vmCheckup.label}, {Name: "route", Value: vmCheckup.routeText},
+	})}
 	if i := slices.IndexFunc(d.VMs, func(c vmCheckup) bool { return c.Destination == "" && c.Command != "" }); i >= 0 {
 		tables[0] = tables[0].Noted(d.VMs[i].Advice).NotedCommand("", d.VMs[i].Command)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -171,7 +172,9 @@ func (l *Finds) Tables() []show.Table {
 	match := func(f Find) string {
 		return cmp.Or(f.Why, show.If(hasReasons, show.Either(f.VMID == 0, "name", "name or ID")))
 	}
-	t := show.TableOf(l.Sentence, l.Items, "name() where state match()", Find.shortLabel, match)
+	t := column.Table(l.Sentence, l.Items, column.List[Find]{
+		{Name: "name", Value: Find.shortLabel}, {Name: "where"}, {Name: "state"}, {Name: "match", Value: match},
+	})
 	if l.isOnlyReserved() { // the row would repeat the sentence
 		t = show.Table{Title: l.Sentence}
 	}

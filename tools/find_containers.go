@@ -4,6 +4,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -89,7 +90,10 @@ func (f containerFilter) matchedFields(c estate.Container) []string {
 }
 
 func (r *foundContainers) Tables() []show.Table {
-	found := show.TableOf("Containers", r.Items, "where() name state image project ports() matched", foundContainer.Text, foundContainer.PortsText)
+	found := column.Table("Containers", r.Items, column.List[foundContainer]{
+		{Name: "where", Value: foundContainer.Text}, {Name: "name"}, {Name: "state"}, {Name: "image"}, {Name: "project"},
+		{Name: "ports", Value: foundContainer.PortsText}, {Name: "matched"},
+	})
 	tables := []show.Table{found.Noted(r.Page.Note("containers"), r.Note)}
 	if len(r.CannotTell) > 0 {
 		tables = append(tables, show.TableOf("Possible matches", r.CannotTell, "where() name image reason", MaybeContainer.Text))

@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -45,13 +46,15 @@ func (l *CapacityList) Tables() []show.Table {
 	details := l.nodeTables()
 	if len(l.Items) > 1 {
 		rows := show.ProblemsFirst(l.Items, func(c judge.Capacity) bool { return len(c.Findings) > 0 || !estate.ValueOr(c.Online, false) })
-		head = show.TableOf(l.Sentence(), rows, "node cluster state() cpus=cpu_count cpu=cpu_ratio >memory() >rootfs() >temp() >swap()",
-			func(c judge.Capacity) string { return nodeState(c.NodeUse) },
-			func(c judge.Capacity) string { return show.Memory(c.MemoryUsedBytes, c.MemoryTotalBytes) },
-			func(c judge.Capacity) string { return show.Memory(c.RootfsUsedBytes, c.RootfsTotalBytes) },
-			func(c judge.Capacity) string { return show.Count(c.CPUTemperatureC, "°C") },
-			func(c judge.Capacity) string { return show.Memory(c.SwapUsedBytes, estate.Positive(c.SwapTotalBytes)) },
-		).Noted("Used memory includes any ZFS cache. For details, run `pvelens capacity NODE`.")
+		head = column.Table(l.Sentence(), rows, column.List[judge.Capacity]{
+			{Name: "node"}, {Name: "cluster"},
+			{Name: "state", Value: func(c judge.Capacity) string { return nodeState(c.NodeUse) }},
+			{Name: "cpu_count", Header: "cpus"}, {Name: "cpu_ratio", Header: "cpu"},
+			{Name: "memory", Right: true, Value: func(c judge.Capacity) string { return show.Memory(c.MemoryUsedBytes, c.MemoryTotalBytes) }},
+			{Name: "rootfs", Right: true, Value: func(c judge.Capacity) string { return show.Memory(c.RootfsUsedBytes, c.RootfsTotalBytes) }},
+			{Name: "temp", Right: true, Value: func(c judge.Capacity) string { return show.Count(c.CPUTemperatureC, "°C") }},
+			{Name: "swap", Right: true, Value: func(c judge.Capacity) string { return show.Memory(c.SwapUsedBytes, estate.Positive(c.SwapTotalBytes)) }},
+		}).Noted("Used memory includes any ZFS cache. For details, run `pvelens capacity NODE`.")
 		for i := range details {
 			details[i].WideOnly = "each node's load, sensors and filesystems"
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -19,7 +20,11 @@ func (l *Guests) Tables() []show.Table {
 	if !l.busiest {
 		return []show.Table{l.listTable(rows)}
 	}
-	ranking := show.TableOf(l.Sentence, rows, "guest() node state >memory() cpu=cpu_ratio cores=cpu_count wait=waits_ratio", GuestInUse.label, GuestInUse.memoryCell)
+	ranking := column.Table(l.Sentence, rows, column.List[GuestInUse]{
+		{Name: "guest", Value: GuestInUse.label}, {Name: "node"}, {Name: "state"},
+		{Name: "memory", Right: true, Value: GuestInUse.memoryCell}, {Name: "cpu_ratio", Header: "cpu"},
+		{Name: "cpu_count", Header: "cores"}, {Name: "waits_ratio", Header: "wait"},
+	})
 	ranking.KeyColumns = []string{"guest", "state", "memory", "cpu"}
 	if l.Inside != nil {
 		return append([]show.Table{ranking}, l.Inside.Screen()...)
@@ -32,13 +37,20 @@ func (l *Guests) Tables() []show.Table {
 
 // listTable keeps the column by which the guests are sorted at any width.
 func (l *Guests) listTable(rows []GuestInUse) show.Table {
-	t := show.TableOf(l.Sentence, rows, "guest() node state >memory() >cpu() address() >disk() >uptime() cores=cpu_count wait=waits_ratio autostart() tags()",
-		GuestInUse.label, GuestInUse.memoryCell, l.cpuCell,
-		func(g GuestInUse) string { return strings.Join(g.Addresses, " ") },
-		GuestInUse.diskCell,
-		func(g GuestInUse) string { return show.Elapsed(g.guest.UptimeS) },
-		func(g GuestInUse) string { return show.YesNo(g.guest.OnBoot) },
-		func(g GuestInUse) string { return strings.Join(show.IDs(g.guest.Tags), ", ") })
+	t := column.Table(l.Sentence, rows, column.List[GuestInUse]{
+		{Name: "guest", Value: GuestInUse.label},
+		{Name: "node"},
+		{Name: "state"},
+		{Name: "memory", Right: true, Value: GuestInUse.memoryCell},
+		{Name: "cpu", Right: true, Value: l.cpuCell},
+		{Name: "address", Value: func(g GuestInUse) string { return strings.Join(g.Addresses, " ") }},
+		{Name: "disk", Right: true, Value: GuestInUse.diskCell},
+		{Name: "uptime", Right: true, Value: func(g GuestInUse) string { return show.Elapsed(g.guest.UptimeS) }},
+		{Name: "cpu_count", Header: "cores"},
+		{Name: "waits_ratio", Header: "wait"},
+		{Name: "autostart", Value: func(g GuestInUse) string { return show.YesNo(g.guest.OnBoot) }},
+		{Name: "tags", Value: func(g GuestInUse) string { return strings.Join(show.IDs(g.guest.Tags), ", ") }},
+	})
 	t.KeyColumns = []string{"guest", "state", "memory", "cpu", "address"}
 	switch l.by {
 	case "cpu":

@@ -8,6 +8,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -61,10 +62,14 @@ func (l *BackupList) Tables() []show.Table {
 	guest := func(a estate.Archive) string {
 		return show.If(a.VMID != nil, show.Guest(a.Type, estate.ValueOr(a.VMID, 0), a.Guest))
 	}
-	archives := show.TableOf("Archives", rows, "guest() created=created_at size=size_bytes storage format protected verified volume notes()", guest, func(a estate.Archive) string {
-		owner := map[string]string{estate.OwnerGone: "guest no longer exists", estate.OwnerOther: "belongs to another guest", estate.OwnerUnknown: "owner unknown"}[a.Owner]
-		return show.Join("; ", owner, show.If(a.Encrypted && a.Useless == "", "encrypted"),
-			show.If(a.Useless != "", "cannot be restored: "+a.Useless), strings.ReplaceAll(a.Notes, "\n", " / "))
+	archives := column.Table("Archives", rows, column.List[estate.Archive]{
+		{Name: "guest", Value: guest}, {Name: "created_at", Header: "created"}, {Name: "size_bytes", Header: "size"},
+		{Name: "storage"}, {Name: "format"}, {Name: "protected"}, {Name: "verified"}, {Name: "volume"},
+		{Name: "notes", Value: func(a estate.Archive) string {
+			owner := map[string]string{estate.OwnerGone: "guest no longer exists", estate.OwnerOther: "belongs to another guest", estate.OwnerUnknown: "owner unknown"}[a.Owner]
+			return show.Join("; ", owner, show.If(a.Encrypted && a.Useless == "", "encrypted"),
+				show.If(a.Useless != "", "cannot be restored: "+a.Useless), strings.ReplaceAll(a.Notes, "\n", " / "))
+		}},
 	}).Noted(note)
 	guests := estate.BackupTable(l.Guests).Noted(show.If(l.MoreGuests > 0, show.More(l.MoreGuests, "guests; --limit 500 shows all")))
 	guests.Title = cmp.Or(l.InShort, show.Many(l.Total, "archive")+" found.")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -58,10 +59,14 @@ func (l *ContainerList) Tables() []show.Table {
 	notes := func(c estate.Container) string {
 		return show.Join(", ", show.If(c.State == parse.StateRestarting && c.ExitCode != nil, c.StateText()), c.Notes())
 	}
-	containers := show.TableOf(countByState(l.Page, "container", rows, state), rows,
-		"name user namespace where() state() version() ports() image() stack=project started=started_at service() mappings() restarts policy=restart_policy notes()",
-		estate.Container.Text, containerCondition, containerVersion, portsOnMachine,
-		estate.Container.ShortImage, estate.Container.ServiceText, estate.Container.PortsText, notes)
+	containers := column.Table(countByState(l.Page, "container", rows, state), rows, column.List[estate.Container]{
+		{Name: "name"}, {Name: "user"}, {Name: "namespace"}, {Name: "where", Value: estate.Container.Text},
+		{Name: "state", Value: containerCondition}, {Name: "version", Value: containerVersion},
+		{Name: "ports", Value: portsOnMachine}, {Name: "image", Value: estate.Container.ShortImage},
+		{Name: "project", Header: "stack"}, {Name: "started_at", Header: "started"},
+		{Name: "service", Value: estate.Container.ServiceText}, {Name: "mappings", Value: estate.Container.PortsText},
+		{Name: "restarts"}, {Name: "restart_policy", Header: "policy"}, {Name: "notes", Value: notes},
+	})
 	containers.KeyColumns = []string{"name", "where", "state", "version", "ports"}
 	anyListed := slices.ContainsFunc(l.Places, func(p estate.ContainerPlace) bool { return p.Status == estate.PlaceOK })
 	if !anyListed {
@@ -81,7 +86,9 @@ func (l *ContainerList) Tables() []show.Table {
 			}
 			return text
 		}
-		out = append(out, show.TableOf("Runtimes", noteworthy, "where() status() version reason()", runtimePlace, status, reason).Noted(show.More(l.MorePlaces, "")))
+		out = append(out, column.Table("Runtimes", noteworthy, column.List[estate.ContainerPlace]{
+			{Name: "where", Value: runtimePlace}, {Name: "status", Value: status}, {Name: "version"}, {Name: "reason", Value: reason},
+		}).Noted(show.More(l.MorePlaces, "")))
 	}
 	for status, places := range show.Groups(l.unsearched, status) {
 		names := strings.Join(show.Each(places, runtimePlace), ", ")

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -25,17 +26,6 @@ type GuestList struct {
 
 // Tables shows the guests to people.
 func (l *GuestList) Tables() []show.Table {
-	columns := "guest() node state=status tags pool lock cluster notes()"
-	if l.by == byTraffic {
-		columns += " received=net_in_bytes sent=net_out_bytes up=uptime_s"
-	} else if detailed := len(l.Sources) > 0; detailed {
-		columns += " cpu=cpu_ratio memory=memory_used_bytes max_memory=memory_total_bytes " +
-			"disk=disk_used_bytes max_disk=disk_total_bytes up=uptime_s"
-	} else if l.by != "" {
-		columns += " cpu=cpu_ratio memory=memory_used_bytes wait=waits_ratio"
-	} else {
-		columns += " cpu=cpu_ratio memory=memory_used_bytes up=uptime_s"
-	}
 	guests, page := show.Only(l.Items, func(g estate.Guest) bool { return !g.Template }), l.Page
 	templates := len(l.Items) - len(guests)
 	if page.Returned == page.Total {
@@ -46,10 +36,29 @@ func (l *GuestList) Tables() []show.Table {
 	rows := show.ProblemsFirst(l.Items, func(g estate.Guest) bool {
 		return l.by == "" && g.Status != estate.Running && g.Status != estate.Stopped
 	})
-	label := func(g estate.Guest) string { return show.Guest(g.Type, g.VMID, g.Name) }
-	return []show.Table{show.TableOf(headline, rows, columns, label, func(g estate.Guest) string {
-		return show.Join(", ", show.If(g.Template, "template"), show.If(g.LastStatus != "", "last seen "+g.LastStatus), show.If(g.HAState != "", "HA "+g.HAState))
-	}).Noted(pageNote(l.Page, "guests"))}
+	return []show.Table{column.Table(headline, rows, l.columns()).Noted(pageNote(l.Page, "guests"))}
+}
+
+func (l *GuestList) columns() column.List[estate.Guest] {
+	type guestColumn = column.Column[estate.Guest]
+	columns := column.List[estate.Guest]{
+		{Name: "guest", Value: func(g estate.Guest) string { return show.Guest(g.Type, g.VMID, g.Name) }},
+		{Name: "node"}, {Name: "status", Header: "state"}, {Name: "tags"}, {Name: "pool"}, {Name: "lock"}, {Name: "cluster"},
+		{Name: "notes", Value: func(g estate.Guest) string {
+			return show.Join(", ", show.If(g.Template, "template"), show.If(g.LastStatus != "", "last seen "+g.LastStatus), show.If(g.HAState != "", "HA "+g.HAState))
+		}},
+	}
+	cpu, memory, up := guestColumn{Name: "cpu_ratio"}, guestColumn{Name: "memory_used_bytes", Header: "memory"}, guestColumn{Name: "uptime_s", Header: "up"}
+	switch detailed := len(l.Sources) > 0; {
+	case l.by == byTraffic:
+		return append(columns, guestColumn{Name: "net_in_bytes", Header: "received"}, guestColumn{Name: "net_out_bytes", Header: "sent"}, up)
+	case detailed:
+		return append(columns, cpu, memory, guestColumn{Name: "memory_total_bytes", Header: "max memory"},
+			guestColumn{Name: "disk_used_bytes", Header: "disk"}, guestColumn{Name: "disk_total_bytes", Header: "max disk"}, up)
+	case l.by != "":
+		return append(columns, cpu, memory, guestColumn{Name: "waits_ratio", Header: "wait"})
+	}
+	return append(columns, cpu, memory, up)
 }
 
 type listGuestsIn struct {

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -47,12 +48,16 @@ func (l *NodeList) Tables() []show.Table {
 	state := func(n estate.Node) string { return nodeState(n.NodeUse) }
 	rows := show.ProblemsFirst(l.Items, func(n estate.Node) bool { return !estate.ValueOr(n.Online, false) })
 	headline := show.Join(" ", countByState(l.Page, "node", rows, state), show.If(!estate.ValueOr(l.Quorate, true), lost))
-	t := show.TableOf(headline, rows, "node state() pve=pve_version cpus=cpu_count cpu=cpu_ratio >memory() >rootfs() up=uptime_s >guests() ssh() cluster", state,
-		func(n estate.Node) string { return show.Memory(n.MemoryUsedBytes, n.MemoryTotalBytes) },
-		func(n estate.Node) string { return show.Disk(n.RootfsUsedBytes, n.RootfsTotalBytes) },
-		func(n estate.Node) string { return strconv.Itoa(n.Guests - l.templates.on(n.NodeUse)) },
-		func(n estate.Node) string { return show.If(n.SSHDestination != n.Node, n.SSHDestination) },
-	).Noted(pageNote(l.Page, "nodes"), l.cacheNote())
+	t := column.Table(headline, rows, column.List[estate.Node]{
+		{Name: "node"}, {Name: "state", Value: state}, {Name: "pve_version", Header: "pve"}, {Name: "cpu_count", Header: "cpus"},
+		{Name: "cpu_ratio", Header: "cpu"},
+		{Name: "memory", Right: true, Value: func(n estate.Node) string { return show.Memory(n.MemoryUsedBytes, n.MemoryTotalBytes) }},
+		{Name: "rootfs", Right: true, Value: func(n estate.Node) string { return show.Disk(n.RootfsUsedBytes, n.RootfsTotalBytes) }},
+		{Name: "uptime_s", Header: "up"},
+		{Name: "guests", Right: true, Value: func(n estate.Node) string { return strconv.Itoa(n.Guests - l.templates.on(n.NodeUse)) }},
+		{Name: "ssh", Value: func(n estate.Node) string { return show.If(n.SSHDestination != n.Node, n.SSHDestination) }},
+		{Name: "cluster"},
+	}).Noted(pageNote(l.Page, "nodes"), l.cacheNote())
 	t.KeyColumns = []string{"node", "state", "pve", "cpus", "cpu", "memory", "up", "guests"}
 	return []show.Table{t}
 }

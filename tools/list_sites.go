@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/routes"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
@@ -124,11 +125,13 @@ func (l *siteList) Tables() []show.Table {
 		head, details = details[0], nil
 		head.Title += " is " + state(rows[0]) + "."
 	} else if len(rows) > 0 {
-		head = show.TableOf(head.Title, rows, "site() state() where() certificate() notes=note",
-			func(d uptime.Description) string { return uptime.LabelOf(d.URL) }, state,
-			func(d uptime.Description) string { return d.Machine },
-			func(d uptime.Description) string { return d.Row.CertificateCell },
-		).Noted(proxyNotes(rows)...).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
+		head = column.Table(head.Title, rows, column.List[uptime.Description]{
+			{Name: "site", Value: func(d uptime.Description) string { return uptime.LabelOf(d.URL) }},
+			{Name: "state", Value: state},
+			{Name: "where", Value: func(d uptime.Description) string { return d.Machine }},
+			{Name: "certificate", Value: func(d uptime.Description) string { return d.Row.CertificateCell }},
+			{Name: "note", Header: "notes"},
+		}).Noted(proxyNotes(rows)...).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
 		if worst := rows[0].Row; worst.IsOutage() {
 			head.Title += " " + show.Sentence(worst.Label()+": "+worst.Note)
 		}

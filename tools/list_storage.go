@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -96,9 +97,13 @@ func (l *StorageList) screenRows() (rows []estate.Storage) {
 func usedSpace(s estate.Storage) string { return show.Memory(s.UsedBytes, s.TotalBytes) }
 
 func (l *StorageList) Tables() []show.Table {
-	const columns = "storage node type state >used() use=used_ratio >free() shared content notes() cluster"
-	t := show.TableOf(l.InShort, l.screenRows(), columns, usedSpace, freeSpace, func(s estate.Storage) string {
-		return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
+	t := column.Table(l.InShort, l.screenRows(), column.List[estate.Storage]{
+		{Name: "storage"}, {Name: "node"}, {Name: "type"}, {Name: "state"}, {Name: "used", Right: true, Value: usedSpace},
+		{Name: "used_ratio", Header: "use"}, {Name: "free", Right: true, Value: freeSpace}, {Name: "shared"}, {Name: "content"},
+		{Name: "notes", Value: func(s estate.Storage) string {
+			return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
+		}},
+		{Name: "cluster"},
 	}).Noted(pageNote(l.Page, "rows"))
 	t.KeyColumns = []string{"storage", "node", "state", "used", "free"}
 	if c := l.Totals; c != nil {

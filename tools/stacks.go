@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/description"
 	"pvelens/tools/show"
 )
@@ -129,9 +130,12 @@ func sumUpStacks(chosen, inAnyState []stackRow, state string) string {
 func (l *stackList) IsEmpty() bool { return len(l.Items) == 0 }
 
 func (l *stackList) Tables() []show.Table {
-	t := show.TableOf(l.InShort, l.Items, "stack=name guest() state() ports() directory", stackRow.Text,
-		func(r stackRow) string { return fmt.Sprintf("%s %d/%d", r.Condition(), r.Running, r.Containers) },
-		func(r stackRow) string { return strings.ReplaceAll(strings.Join(r.Ports, " "), "host network", "host") })
+	t := column.Table(l.InShort, l.Items, column.List[stackRow]{
+		{Name: "name", Header: "stack"}, {Name: "guest", Value: stackRow.Text},
+		{Name: "state", Value: func(r stackRow) string { return fmt.Sprintf("%s %d/%d", r.Condition(), r.Running, r.Containers) }},
+		{Name: "ports", Value: func(r stackRow) string { return strings.ReplaceAll(strings.Join(r.Ports, " "), "host network", "host") }},
+		{Name: "directory"},
+	})
 	t.KeyColumns = []string{"stack", "guest", "state", "ports", "directory"}
 	return []show.Table{t.Noted(show.Beside("Not searched", l.NotSearched...)...).Noted(l.Note)}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -542,21 +543,23 @@ func BoolInt(b bool) int {
 
 // BackupTable shows people the guests' backups.
 func BackupTable(rows []GuestBackup) show.Table {
-	return show.TableOf("Guests", rows, "guest() backup=verdict age=newest_age_s storage=newest_storage jobs() last_run() notes() excluded()",
-		GuestBackup.Label,
-		func(r GuestBackup) string { return strings.Join(r.Jobs, ",") },
-		func(r GuestBackup) string {
+	return column.Table("Guests", rows, column.List[GuestBackup]{
+		{Name: "guest", Value: GuestBackup.Label}, {Name: "verdict", Header: "backup"}, {Name: "newest_age_s", Header: "age"},
+		{Name: "newest_storage", Header: "storage"},
+		{Name: "jobs", Value: func(r GuestBackup) string { return strings.Join(r.Jobs, ",") }},
+		{Name: "last_run", Value: func(r GuestBackup) string {
 			if r.LastRun == nil || r.LastRun.Result == "ok" {
 				return ""
 			}
 			return show.Join(": ", r.LastRun.Result, r.LastRun.Failure)
-		},
-		func(r GuestBackup) string {
+		}},
+		{Name: "notes", Value: func(r GuestBackup) string {
 			return show.Join("; ", show.If(r.Template, "template"), cmp.Or(r.CoveredReason, r.Reason))
-		},
-		func(r GuestBackup) string {
+		}},
+		{Name: "excluded", Value: func(r GuestBackup) string {
 			return strings.Join(show.Each(r.ExcludedVolumes, func(x ExcludedVolume) string { return x.Key }), ", ")
-		})
+		}},
+	})
 }
 
 // StorageTable shows people which backup storages were read.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -58,19 +59,24 @@ func Cores(s Settings) string {
 }
 
 func DiskTable(disks []parse.GuestDisk) show.Table {
-	return show.TableOf("Disks", disks, "key kind where() at=mount_point size=size_bytes backup() flags()",
-		func(d parse.GuestDisk) string { return cmp.Or(d.Volume, d.Source) },
-		func(d parse.GuestDisk) string { return show.If(d.Backup != nil, show.YesNo(d.Backup)) },
-		func(d parse.GuestDisk) string {
+	return column.Table("Disks", disks, column.List[parse.GuestDisk]{
+		{Name: "key"}, {Name: "kind"},
+		{Name: "where", Value: func(d parse.GuestDisk) string { return cmp.Or(d.Volume, d.Source) }},
+		{Name: "mount_point", Header: "at"}, {Name: "size_bytes", Header: "size"},
+		{Name: "backup", Value: func(d parse.GuestDisk) string { return show.If(d.Backup != nil, show.YesNo(d.Backup)) }},
+		{Name: "flags", Value: func(d parse.GuestDisk) string {
 			flags := []string{switchText("ro", d.ReadOnly), switchText("replicate", d.Replicate), switchText("shared", d.Shared)}
 			return show.Join(", ", append(flags, show.Texts(d.Options)...)...)
-		})
+		}},
+	})
 }
 
 func NicTable(title string, nics []parse.GuestNIC) show.Table {
-	t := show.TableOf(title, nics, "key name model bridge vlan mac ipv4() ipv6()",
-		func(n parse.GuestNIC) string { return cmp.Or(IPText(n.IPv4Address), n.IPv4Mode) },
-		func(n parse.GuestNIC) string { return cmp.Or(IPText(n.IPv6Address), n.IPv6Mode) })
+	t := column.Table(title, nics, column.List[parse.GuestNIC]{
+		{Name: "key"}, {Name: "name"}, {Name: "model"}, {Name: "bridge"}, {Name: "vlan"}, {Name: "mac"},
+		{Name: "ipv4", Value: func(n parse.GuestNIC) string { return cmp.Or(IPText(n.IPv4Address), n.IPv4Mode) }},
+		{Name: "ipv6", Value: func(n parse.GuestNIC) string { return cmp.Or(IPText(n.IPv6Address), n.IPv6Mode) }},
+	})
 	for _, n := range nics {
 		if options := nicOptions(n); options != "" {
 			t = t.Noted(show.Beside(n.Key+":", options)...)

@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/pbsgroups"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -96,18 +97,21 @@ var groupStateOrder = []BackupGroupState{BackupGroupFailed, BackupGroupDamaged, 
 
 // GroupTable lists the server's backup groups.
 func (h BackupServerHealth) GroupTable(title string) show.Table {
-	return show.TableOf(title, h.Groups, "datastore group() state last_backup=last_backup_at verified()",
-		func(g BackupGroup) string {
+	return column.Table(title, h.Groups, column.List[BackupGroup]{
+		{Name: "datastore"},
+		{Name: "group", Value: func(g BackupGroup) string {
 			name := g.Group
 			kind, id, _ := strings.Cut(g.Group, "/")
 			if vmid, err := strconv.Atoi(id); err == nil && kind != "host" {
 				name = show.Guest(show.Either(kind == "vm", "qemu", "lxc"), vmid, "")
 			}
 			return show.Join(" in ", name, g.Namespace)
-		},
-		func(g BackupGroup) string {
+		}},
+		{Name: "state"}, {Name: "last_backup_at", Header: "last backup"},
+		{Name: "verified", Value: func(g BackupGroup) string {
 			return show.Either(g.VerifyFailed, "failed", cmp.Or(g.VerifiedAt, "no record"))
-		})
+		}},
+	})
 }
 
 type groupCheck struct {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
@@ -233,8 +234,12 @@ func (r *Report) Tables() []show.Table {
 	out := []show.Table{r.Status.Tables()[0].Noted(r.Careful...).Noted(estate.Prefixed("Not checked: ", r.NotKnown)...)}
 	out = append(out, uptime.Tables(r.Sites)...)
 	out = append(out,
-		show.TableOf("Nodes", r.Nodes, "node address() online cpus=cpu_count cpu_use=cpu_ratio >memory_used() memory_total=memory_total_bytes cluster",
-			r.nodeAddress, func(c Capacity) string { return show.Size(c.InUse()) }),
+		column.Table("Nodes", r.Nodes, column.List[Capacity]{
+			{Name: "node"}, {Name: "address", Value: r.nodeAddress}, {Name: "online"}, {Name: "cpu_count", Header: "cpus"},
+			{Name: "cpu_ratio", Header: "cpu use"},
+			{Name: "memory_used", Right: true, Value: func(c Capacity) string { return show.Size(c.InUse()) }},
+			{Name: "memory_total_bytes", Header: "memory total"}, {Name: "cluster"},
+		}),
 		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory_used=memory_used_bytes memory_total=memory_total_bytes cluster", r.guestAddress),
 		r.serviceTable(),
 		show.TableOf("Containers", r.Containers, "guest guest_name host node runtime user containers running cluster"),

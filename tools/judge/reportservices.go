@@ -2,15 +2,19 @@ package judge
 
 import (
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/show"
 )
 
 // serviceTable lists the services host by host, in the order of the report's nodes and guests.
 func (r *Report) serviceTable() show.Table {
-	table := show.TableOf("Services", servicelist.ByHost(r.Services), "host() service=name type=kind state() listens_on() reach() link",
-		func(row servicelist.Row) string { return row.Who }, servicelist.Row.Condition,
-		func(row servicelist.Row) string { return row.Endpoint }, servicelist.Row.ReachText)
+	table := column.Table("Services", servicelist.ByHost(r.Services), column.List[servicelist.Row]{
+		{Name: "host", Value: func(row servicelist.Row) string { return row.Who }},
+		{Name: "name", Header: "service"}, {Name: "kind", Header: "type"}, {Name: "state", Value: servicelist.Row.Condition},
+		{Name: "listens_on", Value: func(row servicelist.Row) string { return row.Endpoint }},
+		{Name: "reach", Value: servicelist.Row.ReachText}, {Name: "link"},
+	})
 	return table.Noted(servicelist.ReachNotes(r.Services)...).Noted(servicelist.SiteNotes(r.Services)...).
 		Noted(estate.Prefixed("Not inspected: ", show.Texts(r.ServicesNotInspected))...)
 }

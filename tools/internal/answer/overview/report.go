@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -145,15 +146,18 @@ func (r *Report) summary() show.Table {
 	}
 	rows = show.ProblemsFirst(rows, func(m machine) bool { return m.Problems > 0 || m.State == topology.Unknown })
 	rows = show.ProblemsFirst(rows, func(m machine) bool { return m.State == topology.Down || m.State == topology.Degraded })
-	t := show.TableOf(r.InShort, rows, "name node state() address runs()",
-		func(m machine) string {
+	t := column.Table(r.InShort, rows, column.List[machine]{
+		{Name: "name"}, {Name: "node"},
+		{Name: "state", Value: func(m machine) string {
 			return cmp.Or(show.Join(", ", unusual(m.State), count(m.Problems, "problem")), string(m.State))
-		},
-		func(m machine) string {
+		}},
+		{Name: "address"},
+		{Name: "runs", Value: func(m machine) string {
 			stacks := show.Each(m.Stacks, func(s stack) string { return show.ID(s.Name) })
 			services := show.Each(m.Services, func(s service) string { return show.ID(s.Name) })
 			return cmp.Or(strings.Join(append(stacks, services...), ", "), m.Contains)
-		})
+		}},
+	})
 	t.KeyColumns = []string{"name", "node", "state", "address", "runs"}
 	return t.Noted(show.More(r.MoreMachines, "machines"), "For one of them, run `pvelens show NAME`; for the problems, `pvelens status`.")
 }

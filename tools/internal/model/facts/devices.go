@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -155,5 +156,8 @@ func deviceTables(m Machine) []show.Table {
 		return show.Join("; ", d.StateText(), labelled("provides", provides...), labelled("mapping", d.Mappings...),
 			labelled("given to", d.Guests...), labelled("candidate for", d.CandidateFor...))
 	}
-	return []show.Table{show.TableOf("", m.Devices, "bus address id what() driver iommu=iommu_group notes()", Device.Description, notes)}
+	return []show.Table{column.Table("", m.Devices, column.List[Device]{
+		{Name: "bus"}, {Name: "address"}, {Name: "id"}, {Name: "what", Value: Device.Description}, {Name: "driver"},
+		{Name: "iommu_group", Header: "iommu"}, {Name: "notes", Value: notes},
+	})}
 }

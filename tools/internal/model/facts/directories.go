@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -165,7 +166,9 @@ func differenceFromDF(d Directory) string {
 func directoryTables(m Machine) []show.Table {
 	indented := func(d Directory) string { return show.If(d.Path != d.Filesystem, "  ") + d.Path }
 	owner := func(d Directory) string { return d.Owner + ":" + d.Group }
-	table := show.TableOf("", m.Directories, "directory() size=size_bytes partial owner() mode", indented, owner)
+	table := column.Table("", m.Directories, column.List[Directory]{
+		{Name: "directory", Value: indented}, {Name: "size_bytes", Header: "size"}, {Name: "partial"}, {Name: "owner", Value: owner}, {Name: "mode"},
+	})
 	for _, d := range m.Directories {
 		if d.SameAs != "" {
 			table = table.Noted(show.ID(d.Path) + " repeats " + show.ID(d.SameAs) + ", and takes no space of its own.")

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -106,5 +107,7 @@ func mountTables(m Machine) []show.Table {
 	options := func(mount Mount) string {
 		return strings.Join(show.Only(mount.Options, func(option string) bool { return option != "relatime" }), ",")
 	}
-	return []show.Table{show.TableOf("", m.Mounts, "target source() type mode() options()", source, access, options)}
+	return []show.Table{column.Table("", m.Mounts, column.List[Mount]{
+		{Name: "target"}, {Name: "source", Value: source}, {Name: "type"}, {Name: "mode", Value: access}, {Name: "options", Value: options},
+	})}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/internal/decode/machine"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -101,7 +102,10 @@ func (i Interface) Details() string {
 }
 
 func networkTables(m Machine) []show.Table {
-	interfaces := show.TableOf("", m.Interfaces, "interface=name kind state() addresses notes()", Interface.StateText, Interface.Details)
+	interfaces := column.Table("", m.Interfaces, column.List[Interface]{
+		{Name: "name", Header: "interface"}, {Name: "kind"}, {Name: "state", Value: Interface.StateText}, {Name: "addresses"},
+		{Name: "notes", Value: Interface.Details},
+	})
 	nics := show.TableOf("Devices in Proxmox VE", m.NICs, "device=key name bridge vlan trunks mac firewall link_down ipv4()", configuredIPv4)
 	routes := show.TableOf("Routes of "+m.Name, m.Routes, "destination via interface=interfaces type table metric link_down")
 	if m.DNS != nil {

@@ -7,29 +7,36 @@ import (
 	"time"
 
 	"pvelens/tools/internal/decode/procfs"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
 
 // Tables shows the rows in groups, starting with what is not running.
 func Tables(rows []Row, now time.Time) (tables []show.Table) {
-	up := func(r Row) string { return age(r.StartedAt, now) }
-	where := func(r Row) string { return r.Who }
-	port := func(r Row) string { return show.If(r.Port != 0, strconv.Itoa(r.Port)) }
-	lastSeen := func(r Row) string { return show.If(r.LastSeenAt != "", age(r.LastSeenAt, now)+" ago") }
-	add := func(table show.Table) {
+	type rowColumn = column.Column[Row]
+	state := rowColumn{Name: "state"}
+	up := rowColumn{Name: "up", Value: func(r Row) string { return age(r.StartedAt, now) }}
+	lastSeen := rowColumn{Name: "last_seen", Value: func(r Row) string { return show.If(r.LastSeenAt != "", age(r.LastSeenAt, now)+" ago") }}
+	reach := rowColumn{Name: "reach", Value: Row.ReachText}
+	port := rowColumn{Name: "port", Right: true, Value: func(r Row) string { return show.If(r.Port != 0, strconv.Itoa(r.Port)) }}
+	address := rowColumn{Name: "address", Value: Row.Address}
+	add := func(title string, rows []Row, more ...rowColumn) {
+		table := column.Table(title, rows, append(column.List[Row]{
+			{Name: "name", Header: "service"},
+			{Name: "where", Value: func(r Row) string { return r.Who }},
+			{Name: "node"}, {Name: "cluster"}, {Name: "kind", Header: "type"},
+		}, more...))
 		if len(table.Rows) > 0 {
 			table.KeyColumns = []string{"service", "where", "state", "port", "address"}
 			tables = append(tables, table)
 		}
 	}
-	const common = "service=name where() node cluster type=kind "
-	add(show.TableOf("Not running", inGroups(rows, down), common+"state last_seen() >port() address()", where, lastSeen, port, Row.Address))
-	add(show.TableOf("Unhealthy", show.Only(rows, func(r Row) bool { return r.Unhealthy && !r.Down() }),
-		common+"state() reach() >port() address()", where, Row.Condition, Row.ReachText, port, Row.Address))
+	add("Not running", inGroups(rows, down), state, lastSeen, port, address)
+	add("Unhealthy", show.Only(rows, func(r Row) bool { return r.Unhealthy && !r.Down() }), rowColumn{Name: "state", Value: Row.Condition}, reach, port, address)
 	rows = show.Only(rows, func(r Row) bool { return !r.Unhealthy })
-	add(show.TableOf("Listening", inGroups(rows, linked, listening), common+"up() reach() >port() address()", where, up, Row.ReachText, port, Row.Address))
-	add(show.TableOf("No known port", inGroups(rows, portless), common+"up()", where, up))
+	add("Listening", inGroups(rows, linked, listening), up, reach, port, address)
+	add("No known port", inGroups(rows, portless), up)
 	return tables
 }
 

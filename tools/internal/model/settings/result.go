@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -89,7 +90,9 @@ func (r *Result) Tables() []show.Table {
 		}
 		if certificates := show.Only(r.Items, func(s Section) bool { return s.expiry() != "" }); certificates != nil {
 			show.Sort(certificates, func(a, b Section) int { return strings.Compare(a.expiry(), b.expiry()) })
-			tables[0] = show.TableOf(r.Sentence(), certificates, "name() expires()", Section.label, Section.expiry)
+			tables[0] = column.Table(r.Sentence(), certificates, column.List[Section]{
+				{Name: "name", Value: Section.label}, {Name: "expires", Value: Section.expiry},
+			})
 		}
 	}
 	if footer := r.footer(); len(footer.Notes) > 0 {

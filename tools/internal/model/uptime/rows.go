@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pvelens/tools/internal/decode/probe"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -164,9 +165,12 @@ func Tables(rows []Row) []show.Table {
 	if len(rows) == 0 {
 		return nil
 	}
-	table := show.TableOf("Sites", rows, "site() state() time() certificate()", Row.Title,
-		func(r Row) string { return r.Shown().Text() }, Row.ResponseTime,
-		func(r Row) string { return r.CertificateCell })
+	table := column.Table("Sites", rows, column.List[Row]{
+		{Name: "site", Value: Row.Title},
+		{Name: "state", Value: func(r Row) string { return r.Shown().Text() }},
+		{Name: "time", Value: Row.ResponseTime},
+		{Name: "certificate", Value: func(r Row) string { return r.CertificateCell }},
+	})
 	for _, r := range rows {
 		table = table.Noted(show.If(r.Note != "", r.Label()+": "+r.Note+"."))
 	}

@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -15,15 +16,30 @@ const unknown = "?"
 // Screen lays out the report.
 func (r Report) Screen() (tables []show.Table) {
 	for _, table := range []show.Table{
-		show.TableOf("", r.Running, "machine name kind >cpu() >cpu_limit() >memory() >mem_limit() user()",
-			cpuText, cpuLimitText, memoryText, memoryLimitText, usersText),
-		show.TableOf("", r.Services, "machine service=name state user() at_boot() setting=boot_setting", usersText, bootText),
-		show.TableOf("", r.jobsOf(Timer), "machine timer=name schedule next() last() user", nextText, lastText),
-		show.TableOf("", r.jobsOf(Cron), "machine cron_job() schedule user program() note", cronPlaceText, programText),
+		column.Table("", r.Running, column.List[Workload]{
+			{Name: "machine"}, {Name: "name"}, {Name: "kind"}, {Name: "cpu", Right: true, Value: cpuText},
+			{Name: "cpu_limit", Right: true, Value: cpuLimitText}, {Name: "memory", Right: true, Value: memoryText},
+			{Name: "mem_limit", Right: true, Value: memoryLimitText}, {Name: "user", Value: usersText},
+		}),
+		column.Table("", r.Services, column.List[Workload]{
+			{Name: "machine"}, {Name: "name", Header: "service"}, {Name: "state"}, {Name: "user", Value: usersText},
+			{Name: "at_boot", Value: bootText}, {Name: "boot_setting", Header: "setting"},
+		}),
+		column.Table("", r.jobsOf(Timer), column.List[Job]{
+			{Name: "machine"}, {Name: "name", Header: "timer"}, {Name: "schedule"}, {Name: "next", Value: nextText},
+			{Name: "last", Value: lastText}, {Name: "user"},
+		}),
+		column.Table("", r.jobsOf(Cron), column.List[Job]{
+			{Name: "machine"}, {Name: "cron_job", Value: cronPlaceText}, {Name: "schedule"}, {Name: "user"},
+			{Name: "program", Value: programText}, {Name: "note"},
+		}),
 		show.TableOf("", r.DiskTotals, "machine kind count in_use size_bytes >unused()", unusedText),
 		show.TableOf("", r.DiskItems, "machine name kind size_bytes in_use()", func(i DiskItem) string { return show.YesNo(i.InUse) }).
 			Noted(show.More(r.MoreDiskItems, "")),
-		show.TableOf("", r.Mounts, "machine container path() uid:gid() mode() on_node=owner_on_node", sourceText, ownerText, modeText),
+		column.Table("", r.Mounts, column.List[Mount]{
+			{Name: "machine"}, {Name: "container"}, {Name: "path", Value: sourceText}, {Name: "uid:gid", Value: ownerText},
+			{Name: "mode", Value: modeText}, {Name: "owner_on_node", Header: "on node"},
+		}),
 	} {
 		if len(table.Rows) > 0 {
 			tables = append(tables, table)
