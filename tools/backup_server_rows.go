@@ -11,8 +11,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// This file gives the rows of backup servers to the tools that also list those of nodes.
-
 // backupServerTasks counts the list as rotated, because its older parts are compressed and not read.
 func backupServerTasks(s *ask.Session, e *ask.Entry) estate.TaskFacts {
 	v := estate.TaskFacts{Node: estate.HostName(e.Dest), Now: s.Judged, Rotated: true}

@@ -56,8 +56,8 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 	case userinput.KindStorage:
 		add("storage", name)
 		add("history", name)
-		if storage := r.Items[0].Storage; storage != nil {
-			r.Commands = append(r.Commands, contentCommands(s, *storage)...)
+		if row := r.Items[0].Storage; row != nil {
+			r.Commands = append(r.Commands, contentCommands(s, *row)...)
 		}
 		add("overview", string(r.Items[0].Subject))
 		return

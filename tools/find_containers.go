@@ -8,8 +8,6 @@ import (
 	"pvelens/tools/show"
 )
 
-func init() { deprecate(findContainers, "list_guest_containers") }
-
 type findContainersIn struct {
 	Common
 	Listed
@@ -39,7 +37,7 @@ type foundContainer struct {
 
 var findContainers = define("find_containers", "Find Docker containers",
 	"Searches all guests and Docker hosts for containers by name, image, project or published port. Use list_guest_containers instead.",
-	policy[findContainersIn, *foundContainers]{MaxBytes: maxConcise},
+	policy[findContainersIn, *foundContainers]{MaxBytes: maxConcise, ReplacedBy: "list_guest_containers"},
 	func(s *ask.Session, in findContainersIn) (*foundContainers, error) {
 		filter := containerFilter{Text: in.Text, Name: in.Name, Image: in.Image, Project: in.Project, Port: in.Port, Protocol: in.Protocol}
 		if filter == (containerFilter{Protocol: in.Protocol}) {

@@ -203,11 +203,11 @@ func (f *finder) searchNode(c *ask.Cluster, node string, links []parse.Link) {
 	}
 }
 
-func (f *finder) searchDocker(containers []estate.Container) {
+func (f *finder) searchDocker(all []estate.Container) {
 	q := f.query
 	byText := containerFilter{Text: string(q.text)}
 	byPort := containerFilter{Port: q.port.Number, Protocol: q.port.Protocol}
-	for _, c := range containers {
+	for _, c := range all {
 		match := Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State}
 		subject := c.Where.Subject("")
 		portApplies := q.port.Number != 0 && (!q.hasHost() || f.owners[subject] || f.isDockerHostAddress(c.Host))

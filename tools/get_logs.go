@@ -124,7 +124,7 @@ func (q logQuery) period(s *ask.Session) (since, until time.Time, err error) {
 	if q.Since == "" {
 		return since, until, nil
 	}
-	if since, err = (whatChangedIn{Since: q.Since}).start(end, now); err != nil {
+	if since, err = periodStart(q.Since, end, now); err != nil {
 		return since, until, invalid("since", err)
 	}
 	if since.After(end) {

@@ -246,9 +246,9 @@ func (p *logPages) report(s *ask.Session, in getLogsIn) *LogReport {
 			r.Less(1)
 		}
 	}
-	if call := pagedCallOf(s); call != nil { // it cannot move rows that run backwards to the next page
+	if room, isPaged := pageBytes(s); isPaged { // it cannot move rows that run backwards to the next page
 		show.Scrub(r)
-		for !call.pager.fits(r, logHeadBytes+min(sizeOf(s.Gaps()), call.pager.textBytes()/4)) && show.Less(r, "Items", 1) {
+		for !fitsPage(s, r, logHeadBytes+min(sizeOf(s.Gaps()), room/4)) && show.Less(r, "Items", 1) {
 		}
 	}
 	if in.Raw {

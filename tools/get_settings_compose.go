@@ -184,8 +184,8 @@ func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool
 
 // documentBytes is the size up to which a document fits one page, beside the rest of the result.
 func documentBytes(s *ask.Session) int {
-	if call := pagedCallOf(s); call != nil {
-		return call.pager.textBytes() * 2 / 3
+	if room, isPaged := pageBytes(s); isPaged {
+		return room * 2 / 3
 	}
 	if s.Env.Uncut {
 		return math.MaxInt

@@ -52,8 +52,8 @@ func nodeFocus(inv *ask.Inventory, name string) (scan.Focus, error) {
 func diagnoseNode(s *ask.Session, name string) (*DiagnosisReport, error) {
 	s.Whole = true
 	var focus scan.Focus
-	lookup := s.Isolated() // trouble with other nodes does not concern this diagnosis
-	inv, err := lookup.Inventory(scan.Needs)
+	quiet := s.Isolated() // trouble with other nodes does not concern this diagnosis
+	inv, err := quiet.Inventory(scan.Needs)
 	if err == nil {
 		focus, err = nodeFocus(inv, name)
 	}

@@ -31,8 +31,17 @@ func (p *Pager) textBytes() int {
 	return p.MaxBytes * len(typical) / p.sizeOf(typical)
 }
 
-// fits reports whether a result leaves some bytes of text free.
-func (p *Pager) fits(r show.Tabler, free int) bool {
+// pageBytes returns the length of a typical result that fits one page, if the call is a [Pager]'s.
+func pageBytes(s *ask.Session) (room int, isPaged bool) {
+	if call := pagedCallOf(s); call != nil {
+		return call.pager.textBytes(), true
+	}
+	return 0, false
+}
+
+// fitsPage reports whether a result leaves some bytes of its page free. The call must be a [Pager]'s.
+func fitsPage(s *ask.Session, r show.Tabler, free int) bool {
+	p := pagedCallOf(s).pager
 	text, _ := Encode(r) // encode reports an error
 	return len(text) <= p.textBytes()-free && p.sizeOf(string(text)) <= p.MaxBytes-free*p.sizeOf(" ")
 }

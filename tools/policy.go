@@ -17,6 +17,8 @@ type policy[In common, R show.Tabler] struct {
 	ReadsOnlyItsPage func(In) bool
 	// DescribesAccess gives the tool only the profiles and tools that a server's client may use.
 	DescribesAccess bool
+	// ReplacedBy names the successor of a deprecated tool.
+	ReplacedBy string
 
 	// MaxBytes is the size limit of a concise result. From [maxList] up, the room is for rows.
 	MaxBytes int

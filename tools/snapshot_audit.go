@@ -7,8 +7,6 @@ import (
 	"pvelens/tools/show"
 )
 
-func init() { deprecate(snapshotAudit, "list_snapshots") }
-
 type snapshotAuditIn struct {
 	Common
 	Listed
@@ -56,7 +54,7 @@ func (r *snapshotAuditResult) Tables() []show.Table {
 
 var snapshotAudit = define("snapshot_audit", "Summarise snapshots per guest",
 	"Counts each guest's snapshots and names the oldest. It is deprecated; use list_snapshots.",
-	policy[snapshotAuditIn, *snapshotAuditResult]{MaxBytes: maxConcise},
+	policy[snapshotAuditIn, *snapshotAuditResult]{MaxBytes: maxConcise, ReplacedBy: "list_snapshots"},
 	with(inventory(ask.NeedConfigs|ask.NeedCluster), func(s *ask.Session, inv *ask.Inventory, in snapshotAuditIn) (*snapshotAuditResult, error) {
 		list, err := snapshotList(s, inv, listSnapshotsIn{Listed: in.Listed, Node: in.Node, Impossible: in.Impossible})
 		if err != nil {

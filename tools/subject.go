@@ -49,19 +49,19 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 	if device != nil { // it may be a port of a guest
 		text = device.Address.String()
 	}
-	lookup := s.Isolated() // trouble with other machines does not concern the subject
-	inv, invErr := lookup.InventoryIfAny(scan.Needs)
+	quiet := s.Isolated() // trouble with other machines does not concern the subject
+	inv, invErr := quiet.InventoryIfAny(scan.Needs)
 	if invErr != nil && len(s.Dockers) == 0 {
 		return resolveUnlisted(s, text, invErr)
 	}
 	inv = cmp.Or(inv, &ask.Inventory{})
 	if use == forLogs {
-		if container, ok := locate.ContainerInVM(lookup, inv, text); ok {
+		if container, ok := locate.ContainerInVM(quiet, inv, text); ok {
 			return resolvedSubject{target: container, source: newTraceSource(s, inv, &locate.Directory{})}, nil
 		}
 	}
 	remembered, _ := baseline.Known(s)
-	source := newTraceSource(s, inv, locate.OpenFor(lookup, inv, remembered, text))
+	source := newTraceSource(s, inv, locate.OpenFor(quiet, inv, remembered, text))
 	if use == forDiagnosis {
 		source.Directory.ExpectDiagnosis(text, s.WantsFresh)
 	}

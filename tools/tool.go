@@ -37,6 +37,7 @@ type Tool struct {
 	run             runner
 	size            sizePolicy
 	describesAccess bool
+	successor       string
 }
 
 // A runner answers one call of a tool.
@@ -128,7 +129,8 @@ func Define[In common, Out any, R interface {
 func define[In common, R show.Tabler](name, title, description string, p policy[In, R], run func(s *ask.Session, in In) (R, error)) Tool {
 	ps, out, size := params(reflect.TypeFor[In]()), reflect.TypeFor[R]().Elem(), p.forResults()
 	return Tool{
-		Name: name, Title: title, Description: description, Params: ps, Out: out, size: size, describesAccess: p.DescribesAccess,
+		Name: name, Title: title, Description: description, Params: ps, Out: out,
+		size: size, describesAccess: p.DescribesAccess, successor: p.ReplacedBy,
 		run: func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error) {
 			var in In
 			if err := decode(labelled(env, ps), raw, &in); err != nil {
@@ -336,17 +338,17 @@ func Named(ts []Tool, name string) *Tool {
 func Offered(only, without []string) ([]Tool, error) {
 	ts := All()
 	for _, old := range Deprecated() {
-		if slices.ContainsFunc(only, old.is) {
+		if slices.ContainsFunc(only, isNameOf(old)) {
 			ts = append(ts, old)
 		}
 	}
 	named := func(names []string) (func(Tool) bool, error) {
 		for _, name := range names {
-			if !slices.ContainsFunc(ts, func(t Tool) bool { return t.is(name) }) {
+			if !slices.ContainsFunc(ts, func(t Tool) bool { return isNameOf(t)(name) }) {
 				return nil, ask.Errorf(show.InvalidArgument, "unknown tool %s", show.Quote(name)).WithHint("`pvelens --help` lists the tools")
 			}
 		}
-		return func(t Tool) bool { return slices.ContainsFunc(names, t.is) }, nil
+		return func(t Tool) bool { return slices.ContainsFunc(names, isNameOf(t)) }, nil
 	}
 	wanted, err := named(only)
 	if err != nil {
@@ -363,4 +365,6 @@ func Offered(only, without []string) ([]Tool, error) {
 	return ts, nil
 }
 
-func (t Tool) is(name string) bool { return t.Name == strings.ReplaceAll(name, "-", "_") }
+func isNameOf(t Tool) func(name string) bool {
+	return func(name string) bool { return t.Name == strings.ReplaceAll(name, "-", "_") }
+}

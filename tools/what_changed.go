@@ -97,12 +97,12 @@ type whatChangedIn struct {
 	Before string   `json:"before,omitempty" help:"end of the period; a length in since counts back from it"`
 }
 
-// start returns the start of the period. A duration is the period's length.
-func (in whatChangedIn) start(end, now time.Time) (time.Time, error) {
-	if _, err := userinput.Duration(in.Since); err == nil || in.Since == "" {
-		return show.Moment(in.Since, end)
+// periodStart returns the start of a period that ends at end. A duration in since is the period's length.
+func periodStart(since string, end, now time.Time) (time.Time, error) {
+	if _, err := userinput.Duration(since); err == nil || since == "" {
+		return show.Moment(since, end)
 	}
-	return userinput.PeriodStart(in.Since, end, now)
+	return userinput.PeriodStart(since, end, now)
 }
 
 // mostDays is how far back a node surely knows its packages' changes.
@@ -116,7 +116,7 @@ var whatChanged = define("what_changed", "Show what changed, when and by whom",
 		if err != nil {
 			return nil, ask.Errorf(show.InvalidArgument, "%s: %v", argumentName(s.Env, "before"), err)
 		}
-		since, err := in.start(until, s.Judged.Local())
+		since, err := periodStart(in.Since, until, s.Judged.Local())
 		if err != nil {
 			return nil, ask.Errorf(show.InvalidArgument, "%s: %v", argumentName(s.Env, "since"), err)
 		}
