@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -99,18 +98,4 @@ func (a Access) guard(t Tool, run runner, view *ask.Env) runner {
 		}
 		return run(ctx, a.Env, raw)
 	}
-}
-
-// profileArgument decodes a call's arguments as far as is needed to find its profile.
-func profileArgument(raw json.RawMessage) (args arguments, profile string, err error) {
-	if strings.TrimSpace(string(raw)) != "" && json.Unmarshal(raw, &args) != nil {
-		return nil, "", ask.Errorf(show.InvalidArgument, "arguments must be one JSON object")
-	}
-	if args == nil {
-		args = arguments{}
-	}
-	alone, _ := json.Marshal(arguments{"profile": args["profile"]})
-	var in Common
-	err = decode(params(reflect.TypeFor[Common]()), alone, &in)
-	return args, in.Profile, err
 }

@@ -36,15 +36,6 @@ func adviceFor(s *ask.Session, b *addressbook.Book, c judge.AddressCheck) (advic
 	return advice
 }
 
-func observeCommand(s *ask.Session) string {
-	if translate := toolCallOf(s); translate != nil {
-		if call := translate([]string{"addresses", "--observe"}); call != "" {
-			return call
-		}
-	}
-	return "`pvelens addresses --observe`"
-}
-
 func (a AddressAdvice) tables() (tables []show.Table) {
 	if a.Hint != "" {
 		tables = append(tables, show.Table{}.Noted(a.Hint))

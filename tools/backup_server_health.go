@@ -1,7 +1,6 @@
 package tools
 
 import (
-	"cmp"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -51,18 +50,6 @@ var backupServerHealth = define("backup_server_health", "Check Proxmox Backup Se
 		out.Findings = judge.Findings(findings...)
 		return out, nil
 	})
-
-func chooseBackupServers(s *ask.Session, name string) ([]*ask.Entry, error) {
-	chosen := show.Only(s.BackupServers, func(e *ask.Entry) bool { return name == "" || e == backupServerNamed(s, name) })
-	if name != "" && len(chosen) == 0 {
-		hint := "add it to backup_servers in the profile"
-		if known := s.Profile.BackupServers; len(known) > 0 {
-			hint = cmp.Or(show.DidYouMean(name, known), "the profile's backup servers: "+show.Few(known))
-		}
-		return nil, ask.Errorf(show.NotFound, "no backup server named %s", show.ID(name)).WithHint("%s", hint)
-	}
-	return chosen, nil
-}
 
 // Sentence gives the state of each server.
 func (l *BackupServerList) Sentence() string {

@@ -1,13 +1,12 @@
 package tools
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/collect/locate"
-	"pvelens/tools/internal/model/services"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -36,34 +35,8 @@ func backupServerNamed(s *ask.Session, text string) *ask.Entry {
 	return nil
 }
 
-// resolveDatastore returns the backup server that has a datastore or a job. If none does, it returns notFound.
-func resolveDatastore(s *ask.Session, name string, notFound error) (resolvedSubject, error) {
-	servers := slices.Concat(ask.Each(s.BackupServers, func(e *ask.Entry) []*ask.Entry {
-		config, _ := ask.Hear(s.Isolated(), e, "pbs-config", parse.ParsePBSConfig)
-		has := slices.ContainsFunc(config.Datastores, func(store parse.PBSDatastore) bool { return store.Name == name }) ||
-			slices.ContainsFunc(config.Jobs, func(job parse.PBSJob) bool { return job.ID == name })
-		return show.Either(has, []*ask.Entry{e}, nil)
-	})...)
-	switch len(servers) {
-	case 0:
-		return resolvedSubject{}, notFound
-	case 1:
-		return backupServerSubject(servers[0]), nil
-	}
-	return resolvedSubject{}, ask.Ambiguous(name, show.Each(servers, func(e *ask.Entry) show.Choice {
-		host := estate.HostName(e.Dest)
-		return show.Choice{Kind: userinput.KindBackupServer, Argument: hostPrefix + host, Label: show.ID(name) + " on backup server " + show.ID(host)}
-	})...)
-}
-
 func fewHosts(entries []*ask.Entry) string {
 	return show.Few(show.Each(entries, func(e *ask.Entry) string { return estate.HostName(e.Dest) }))
-}
-
-func backupServerMachine(e *ask.Entry) *locate.Machine {
-	name := estate.HostName(e.Dest)
-	host := services.Host{Name: name, Subject: hostPrefix + name, Place: hostPrefix + name, Who: show.ID(name), Kind: services.DockerHost, State: services.Running}
-	return &locate.Machine{Host: host, Docker: e} // logs are read in the same way on every host outside a cluster
 }
 
 // A hostChoice is the nodes and backup servers that a node argument selects.
@@ -117,4 +90,16 @@ func fromBackupServers[T any](s *ask.Session, hosts hostChoice, read func(*ask.S
 		}
 		return nil
 	})...)
+}
+
+func chooseBackupServers(s *ask.Session, name string) ([]*ask.Entry, error) {
+	chosen := show.Only(s.BackupServers, func(e *ask.Entry) bool { return name == "" || e == backupServerNamed(s, name) })
+	if name != "" && len(chosen) == 0 {
+		hint := "add it to backup_servers in the profile"
+		if known := s.Profile.BackupServers; len(known) > 0 {
+			hint = cmp.Or(show.DidYouMean(name, known), "the profile's backup servers: "+show.Few(known))
+		}
+		return nil, ask.Errorf(show.NotFound, "no backup server named %s", show.ID(name)).WithHint("%s", hint)
+	}
+	return chosen, nil
 }

@@ -112,3 +112,10 @@ func (l *Backups) sumUp(tally estate.BackupTally) string {
 func (l *Backups) NeedsYou() bool {
 	return len(l.JobFindings) > 0 || slices.ContainsFunc(l.Items, func(g GuestBackup) bool { return len(g.problems) > 0 })
 }
+
+// backupsOfGuest reads the backups of a guest's cluster for a question about that guest.
+func backupsOfGuest(s *ask.Session, inv *ask.Inventory, guest *ask.Place) *estate.Backups {
+	view := s.FocusedOn(guest)
+	defer s.Inherit(view)
+	return view.Backups(inv, guest.In, true)
+}

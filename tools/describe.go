@@ -22,11 +22,6 @@ import (
 	"pvelens/tools/userinput"
 )
 
-type nameIn struct {
-	Common
-	Name ask.Text `json:"name" help:"guest, stack, container, node, storage or site" required:"true" pos:"true"`
-}
-
 // ShowTool describes one thing for people. Models have overview.
 var ShowTool = define("show", "Describe a guest, stack, container, node, storage or site",
 	"Describes one thing on one screen. A guest has its state, uptime, problems, address, size, usage, disks, start at boot, "+
@@ -78,18 +73,6 @@ func imageVersions(s *ask.Session, inv *ask.Inventory, m *locate.Machine) map[st
 		}
 	}
 	return nil
-}
-
-// findDescribable is findNamed for the commands that have no answer for a backup server, or for a part of a name.
-func findDescribable(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
-	inv, match, err := findNamed(s, name)
-	if match.Kind == userinput.KindBackupServer {
-		err = ask.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", suggestion(s, "pbs", match.Name))
-	}
-	if match.Resembles {
-		err = locate.Inexact(string(name), match.Target)
-	}
-	return inv, match, err
 }
 
 // checkNamed runs the checks of a storage, or of the machine that holds anything else.

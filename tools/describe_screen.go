@@ -5,12 +5,10 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/desktop"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/description"
-	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -85,11 +83,6 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 			}
 		}
 	}
-}
-
-// pvelensLine is a command for the session's profile that can be pasted.
-func pvelensLine(s *ask.Session, argv ...string) string {
-	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(profileFlags(s)...))
 }
 
 // ListsFailures decides the exit status of `status NAME`.

@@ -85,10 +85,3 @@ func (q findQuery) isListener(l parse.Listener, ownsAddress bool) bool {
 type text string
 
 func (t text) in(s string) bool { return mentions(s, string(t)) }
-
-// mentions reports whether s has what a user looks for, in any case.
-func mentions(s, want string) bool {
-	s, want = strings.ToLower(s), strings.ToLower(want)
-	together := strings.NewReplacer(" ", "", "-", "", "_", "") // "home assistant" finds homeassistant and home-assistant
-	return strings.Contains(s, want) || strings.Contains(want, " ") && strings.Contains(together.Replace(s), together.Replace(want))
-}

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/locate"
@@ -16,12 +15,6 @@ import (
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/show"
 )
-
-// withSites adds the routes of the hosts' proxies, and the sites of their services.
-func withSites(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
-	remembered, _ := baseline.Known(s)
-	return sites.Survey(s, inv, hosts, remembered)
-}
 
 // searchSites matches the names of sites, and of the services and guests behind them. Only a host name
 // or URL is worth reading the proxies; for other texts, the baseline has to do.

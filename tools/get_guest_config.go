@@ -10,11 +10,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// GuestIn is the argument that names one guest.
-type GuestIn struct {
-	Guest ask.Text `json:"guest" help:"VMID, exact name, or CLUSTER/VMID" required:"true" pos:"true"`
-}
-
 type getGuestConfigIn struct {
 	Common
 	GuestIn

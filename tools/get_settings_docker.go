@@ -77,22 +77,6 @@ func dockerSectionsNamed(all []settings.Section, name string) []settings.Section
 	})
 }
 
-// placesNamed returns a Docker host, a guest or the guests of a node, or nil.
-func placesNamed(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, subject ask.Text) []*ask.DockerPlace {
-	if subject == "" {
-		return nil
-	}
-	if hosts, _, err := s.DockerPlaces("", strings.TrimPrefix(string(subject), "host/")); err == nil {
-		return hosts
-	}
-	if inv != nil {
-		if guest, err := inv.Find(subject); err == nil {
-			return []*ask.DockerPlace{ask.NewDockerPlace(guest)}
-		}
-	}
-	return show.Only(all, func(p *ask.DockerPlace) bool { return p.Place.Node == string(subject) })
-}
-
 func dockerSections(s *ask.Session, place *ask.DockerPlace, read dockerReader) []settings.Section {
 	if place.Off() {
 		return nil

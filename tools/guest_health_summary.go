@@ -80,13 +80,6 @@ func healthOf(s *ask.Session, inv *ask.Inventory, p *ask.Place) judge.HealthView
 	return v
 }
 
-// backupsOfGuest reads the backups of a guest's cluster for a question about that guest.
-func backupsOfGuest(s *ask.Session, inv *ask.Inventory, guest *ask.Place) *estate.Backups {
-	view := s.FocusedOn(guest)
-	defer s.Inherit(view)
-	return view.Backups(inv, guest.In, true)
-}
-
 // nodeJobsOf read what only the guest's own node tells.
 func nodeJobsOf(s *ask.Session, e *ask.Entry, p *ask.Place, v *judge.HealthView) (jobs []func()) {
 	if s.Detailed && !p.Template {

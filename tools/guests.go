@@ -34,11 +34,6 @@ type guestListIn struct {
 	Limit int    `json:"limit,omitempty" help:"show at most this many" min:"1" max:"100000"`
 }
 
-// firstRows applies a limit, of which 0 is none.
-func firstRows[T any](rows []T, limit int) []T {
-	return rows[:min(len(rows), cmp.Or(limit, len(rows)))]
-}
-
 type topIn struct {
 	guestsIn
 	Since string `json:"since,omitempty" help:"rank by usage since this time, such as 12h or 22:00"`
@@ -339,5 +334,3 @@ func sumUp(all []GuestInUse) string {
 	})
 	return show.Many(len(all), "guest") + ": " + strings.Join(parts, ", ") + "."
 }
-
-const noGuests = "No guests found."

@@ -46,26 +46,6 @@ func (h hardware) addTo(c *judge.Capacity) {
 	}
 }
 
-// addSerials adds serial numbers to the rows of a cluster's disks, and to findings about disks.
-func addSerials(s *ask.Session, c *ask.Cluster, rows []judge.StorageComponent) {
-	var nodes []string
-	for _, r := range rows {
-		if r.Kind == estate.ComponentDisk || r.BlamesDisk() {
-			nodes = show.AppendOnce(nodes, r.Node)
-		}
-	}
-	serials := ask.By(nodes, func(node string) []parse.DiskSerial {
-		e, err := c.At(node)
-		if err != nil {
-			return nil
-		}
-		return s.DiskSerials(e)
-	})
-	for i, r := range rows {
-		rows[i].AddSerials(serials[r.Node])
-	}
-}
-
 // addInventory completes a report with what its scan did not need. It reads as a check does, so
 // that an older gate leaves the report complete.
 func addInventory(s *ask.Session, result *scan.Result, r *judge.Report) {

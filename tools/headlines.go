@@ -1,6 +1,7 @@
 package tools
 
 import (
+	"cmp"
 	"fmt"
 
 	"pvelens/tools/show"
@@ -19,3 +20,10 @@ func countByState[T any](page show.Page, noun string, rows []T, stateOf func(T) 
 func pageNote(page show.Page, nouns string) string {
 	return show.If(page.Returned < page.Total, page.Note(nouns))
 }
+
+// firstRows applies a limit, of which 0 is none.
+func firstRows[T any](rows []T, limit int) []T {
+	return rows[:min(len(rows), cmp.Or(limit, len(rows)))]
+}
+
+const noGuests = "No guests found."

@@ -380,3 +380,20 @@ func (p Param) Schema() map[string]any {
 	}
 	return s
 }
+
+// profileArgument decodes a call's arguments as far as is needed to find its profile.
+func profileArgument(raw json.RawMessage) (args arguments, profile string, err error) {
+	if strings.TrimSpace(string(raw)) != "" && json.Unmarshal(raw, &args) != nil {
+		return nil, "", ask.Errorf(show.InvalidArgument, "arguments must be one JSON object")
+	}
+	if args == nil {
+		args = arguments{}
+	}
+	alone, _ := json.Marshal(arguments{"profile": args["profile"]})
+	var in Common
+	err = decode(params(reflect.TypeFor[Common]()), alone, &in)
+	return args, in.Profile, err
+}
+
+// mostRowsPerPage is the highest limit that a caller can give. A higher one means that none was given.
+const mostRowsPerPage = 500

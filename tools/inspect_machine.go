@@ -149,26 +149,6 @@ func inspectionTargets(s *ask.Session, inv *ask.Inventory, name ask.Text) ([]ins
 	return []inspect.Target{target}, err
 }
 
-// machineNamed returns a node or guest. The error for an unknown name lists theirs and otherNames.
-func machineNamed(inv *ask.Inventory, name ask.Text, otherNames ...string) (inspect.Target, error) {
-	guest, guestErr := inv.Find(name)
-	site, nodeErr := inv.Node(string(name))
-	switch {
-	case guestErr == nil && nodeErr == nil:
-		return inspect.Target{}, ask.Ambiguous(string(name), guest.Choice(), inv.NodeChoice(*site))
-	case guestErr == nil:
-		return inspect.Target{Site: ask.Site{Cluster: guest.In, Node: guest.Node}, Guest: guest}, nil
-	case nodeErr == nil:
-		return inspect.Target{Site: *site}, nil
-	case ask.AsError(nodeErr).Code == show.Ambiguous:
-		return inspect.Target{}, nodeErr
-	case ask.AsError(guestErr).Code != show.NotFound && !strings.HasPrefix(string(name), "/"): // a path is meant for name
-		return inspect.Target{}, guestErr
-	}
-	guests := show.Each(inventoryGuests(inv), func(g estate.Guest) string { return g.Name })
-	return inspect.Target{}, locate.UnknownName("node or guest", string(name), slices.Concat(inv.Nodes(), otherNames, guests))
-}
-
 // topicLimits says what a reader could wrongly take for absent.
 func topicLimits(s *ask.Session, result *facts.Result, targets []inspect.Target) (notes []string) {
 	if slices.ContainsFunc(result.Machines, func(m facts.Machine) bool { return m.Proxmox != nil && m.Proxmox.Enabled }) {

@@ -11,7 +11,6 @@ import (
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
-	"pvelens/tools/userinput"
 )
 
 // BackupList is the answer of list_backups: every guest with its newest archive,
@@ -29,9 +28,6 @@ type BackupList struct {
 
 	newestOnly bool // the table shows one archive of each guest on each storage
 }
-
-// mostRowsPerPage is the highest limit that a caller can give. A higher one means that none was given.
-const mostRowsPerPage = 500
 
 // shownArchives returns the rows of the table, and a note that says how to see the others.
 func (l *BackupList) shownArchives() ([]estate.Archive, string) {
@@ -199,21 +195,3 @@ var listBackups = define("list_backups", "List backup archives",
 		}
 		return out, nil
 	}))
-
-// chosenOf are the guest and the node that the arguments name, and the clusters where
-// they are; only is the guest's VMID, 0 without one. Of a guest that is gone archives and
-// tasks may be left, so its number will do.
-func chosenOf(inv *ask.Inventory, guest ask.Text, node string) (only int, at ask.Site, clusters []*ask.Cluster, err error) {
-	if at, clusters, err = inv.Narrow(node); err != nil || guest == "" {
-		return 0, at, clusters, err
-	}
-	p, err := inv.Find(guest)
-	if err == nil {
-		return p.VMID, at, show.Only(clusters, func(c *ask.Cluster) bool { return c == p.In }), nil
-	}
-	ref, invalid := userinput.Guest(string(guest))
-	if invalid != nil || ask.AsError(err).Code != show.NotFound || ref.VMID < 1 {
-		return 0, at, nil, err
-	}
-	return ref.VMID, at, clusters, nil
-}

@@ -166,10 +166,6 @@ func (f containerFilter) inText(c estate.Container) bool {
 	return slices.ContainsFunc([]string{c.Name, c.Image, c.Project, c.Service}, func(s string) bool { return part(s, f.Text) })
 }
 
-func part(text, want string) bool {
-	return strings.Contains(strings.ToLower(text), strings.ToLower(want))
-}
-
 // A MaybeContainer is one that may listen on the port asked for, and why that
 // cannot be told.
 type MaybeContainer struct {

@@ -100,21 +100,6 @@ func (in listGuestsIn) checkNames(inv *ask.Inventory) error {
 	return cmp.Or(requireName("pool", in.Pool, pools), requireName("tag", in.Tag, tags))
 }
 
-// requireName returns NOT_FOUND, with a suggestion, unless name is empty or one of names.
-func requireName(kind, name string, names []string) error {
-	if name == "" || slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(show.Clean(n), name) }) {
-		return nil
-	}
-	names = show.Only(estate.CleanAll(names), func(n string) bool { return n != "" })
-	slices.Sort(names)
-	names = slices.Compact(names)
-	err := ask.Errorf(show.NotFound, "no %s named %s", kind, show.Quote(name))
-	if len(names) > 0 {
-		err.Hint = cmp.Or(show.DidYouMean(name, names), "available: "+show.Few(show.IDs(names)))
-	}
-	return err
-}
-
 var listGuests = define("list_guests", "List VMs and containers",
 	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
 		"detail=detailed adds usage, onboot and DHCP addresses. For Docker containers, use list_guest_containers.",

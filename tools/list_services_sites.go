@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
@@ -79,4 +80,10 @@ func (l *ServiceList) dropUnasked() {
 
 func isUneventful(site uptime.Row) bool {
 	return site.State == uptime.Up && site.Note == "" && (site.Certificate == "" || site.Certificate == uptime.Valid)
+}
+
+// withSites adds the routes of the hosts' proxies, and the sites of their services.
+func withSites(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+	remembered, _ := baseline.Known(s)
+	return sites.Survey(s, inv, hosts, remembered)
 }

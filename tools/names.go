@@ -1,12 +1,10 @@
 package tools
 
 import (
-	"cmp"
 	"context"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/locate"
-	"pvelens/tools/scan"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -48,19 +46,4 @@ func Resolve(ctx context.Context, env *ask.Env, profile, name string) ([]Referen
 	}
 	chain[0].IsGuess = match.IsGuess()
 	return show.Each(chain, show.Cleaned), nil
-}
-
-// findNamed resolves a name. Trouble with other machines does not make the result incomplete.
-func findNamed(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
-	s.Whole = true
-	quiet := s.Isolated()
-	inv, invErr := quiet.InventoryIfAny(scan.Needs)
-	if invErr != nil && len(s.Dockers) == 0 {
-		return nil, locate.Match{}, invErr
-	}
-	match, err := locate.Resolve(quiet, inv, string(name))
-	if err != nil && len(s.Nodes) > 0 {
-		err = cmp.Or(invErr, err)
-	}
-	return cmp.Or(inv, &ask.Inventory{}), match, err
 }

@@ -13,19 +13,6 @@ import (
 	"pvelens/tools/show"
 )
 
-// namesOnlyAGuest reports whether a name that was given as a node is meant as a guest's, as in
-// `pvelens updates 101`.
-func namesOnlyAGuest(inv *ask.Inventory, name string) bool {
-	if _, _, err := inv.Narrow(name); err == nil {
-		return false
-	}
-	if _, err := inv.Find(ask.Text(name)); err == nil || ask.Digits(name) {
-		return true
-	}
-	guests := show.Each(inventoryGuests(inv), func(g estate.Guest) string { return g.Name })
-	return len(show.Near(name, guests)) > 0 && len(show.Near(name, inv.Nodes())) == 0
-}
-
 func guestsToCheck(s *ask.Session, hosts hostChoice, in pendingUpdatesIn) ([]*ask.Place, error) {
 	if !in.Guests && in.Guest == "" {
 		return nil, nil

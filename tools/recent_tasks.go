@@ -337,3 +337,20 @@ func taskRowsOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster, at ask.Site,
 func (l *TaskList) guestLabel(cluster string, vmid int, name string) string {
 	return cmp.Or(show.If(name != "", l.labels[estate.Subject(cluster, "guest", fmt.Sprint(vmid))]), show.Guest("", vmid, name))
 }
+
+// backupServerTasks counts the list as rotated, because its older parts are compressed and not read.
+func backupServerTasks(s *ask.Session, e *ask.Entry) estate.TaskFacts {
+	v := estate.TaskFacts{Node: estate.HostName(e.Dest), Now: s.Judged, Rotated: true}
+	ask.Together(
+		func() {
+			list := ask.Tell(s, e, "pbs-tasks", parse.PBSTaskList)
+			v.Tasks, v.NotRead = list.Value, list.Why
+		},
+		func() {
+			if proc, err := ask.Hear(s, e, "node-proc", parse.ParseNodeProc); err == nil && proc.Uptime != nil {
+				v.Boot = s.Begun.Add(-time.Duration(*proc.Uptime) * time.Second).Unix()
+			}
+		},
+	)
+	return v
+}

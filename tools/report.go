@@ -117,3 +117,17 @@ func temperaturesOf(c *scan.Cluster) []judge.Temperature {
 	}
 	return readings
 }
+
+func addBackupServers(s *ask.Session, result *scan.Result, r *judge.Report) {
+	r.BackupServers = result.BackupServers()
+	quiet, hosts := s.Isolated(), hostChoice{inv: result.Inv, servers: s.BackupServers} // the scan has recorded the gaps
+	for _, facts := range fromBackupServers(quiet, hosts, (*ask.Session).BackupServerUpdates) {
+		row, _ := judgeOf(s).NodeUpdatesOf(facts)
+		r.Updates = append(r.Updates, row)
+	}
+	for _, disks := range fromBackupServers(quiet, hosts, func(s *ask.Session, e *ask.Entry) []judge.StorageComponent {
+		return backupServerComponents(s, e, estate.ComponentDisk)
+	}) {
+		r.Disks = append(r.Disks, show.Only(disks, func(disk judge.StorageComponent) bool { return disk.Name != "all" })...)
+	}
+}

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 // parseSince reads the start of a period that ends now. Empty text gives the zero time.
@@ -22,3 +23,13 @@ func parseSince(s *ask.Session, text string) (time.Time, error) {
 	}
 	return since, nil
 }
+
+// periodStart returns the start of a period that ends at end. A duration in since is the period's length.
+func periodStart(since string, end, now time.Time) (time.Time, error) {
+	if _, err := userinput.Duration(since); err == nil || since == "" {
+		return show.Moment(since, end)
+	}
+	return userinput.PeriodStart(since, end, now)
+}
+
+func momentText(t time.Time) string { return show.At(t.Unix()) }

@@ -71,3 +71,26 @@ func dateOutages(s *ask.Session, status *judge.Status, result *scan.Result) {
 		}
 	}
 }
+
+// statusOfScan summarises a scan. Without nodes, the overview is about the backup servers.
+func statusOfScan(s *ask.Session, result *scan.Result) *judge.Status {
+	status := result.Status(s)
+	mentionHandshakes(status, result)
+	dateOutages(s, status, result)
+	if len(s.Nodes) > 0 {
+		return status
+	}
+	var groups, usage []string
+	for _, server := range result.BackupServers() {
+		groups = append(groups, server.GroupSummary())
+		for _, store := range server.Datastores {
+			usage = append(usage, show.If(store.UsedRatio != nil, show.ID(store.Datastore)+" on "+show.ID(server.Server)+" at "+show.Percent(store.UsedRatio)))
+		}
+	}
+	for _, remark := range []judge.Remark{{About: judge.AboutBackups, Text: show.Join("; ", groups...)}, {About: judge.AboutStorage, Text: show.Join(", ", usage...)}} {
+		if remark.Text != "" {
+			status.Fine = append(status.Fine, remark)
+		}
+	}
+	return status
+}

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/judge"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -186,4 +187,40 @@ func cephOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster) []judge.StorageC
 		return []judge.StorageComponent{{Kind: estate.ComponentCeph, Name: "ceph", Node: node, Cluster: inv.Label(c), State: estate.Unknown, Reason: h.Why}}
 	}
 	return nil
+}
+
+// backupServerComponents returns the disks, pools and filesystems, or only those of one kind.
+func backupServerComponents(s *ask.Session, e *ask.Entry, kind string) []judge.StorageComponent {
+	kinds := show.Only([]string{estate.ComponentZPool, estate.ComponentDisk, estate.ComponentFilesystem}, func(k string) bool { return kind == "" || k == kind })
+	if len(kinds) == 0 {
+		return nil
+	}
+	sites := map[string]estate.StorageSite{estate.HostName(e.Dest): s.HostStorage(e, kinds...)}
+	rows := judgeOf(s).StorageComponents(judge.StorageView{Now: s.Judged, Sites: sites})
+	for i, row := range rows {
+		if row.Kind == estate.ComponentDisk || row.BlamesDisk() {
+			rows[i].AddSerials(s.DiskSerials(e))
+		}
+	}
+	return rows
+}
+
+// addSerials adds serial numbers to the rows of a cluster's disks, and to findings about disks.
+func addSerials(s *ask.Session, c *ask.Cluster, rows []judge.StorageComponent) {
+	var nodes []string
+	for _, r := range rows {
+		if r.Kind == estate.ComponentDisk || r.BlamesDisk() {
+			nodes = show.AppendOnce(nodes, r.Node)
+		}
+	}
+	serials := ask.By(nodes, func(node string) []parse.DiskSerial {
+		e, err := c.At(node)
+		if err != nil {
+			return nil
+		}
+		return s.DiskSerials(e)
+	})
+	for i, r := range rows {
+		rows[i].AddSerials(serials[r.Node])
+	}
 }

@@ -7,14 +7,17 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/parse"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
+	"pvelens/tools/userinput"
 )
 
 // A resolvedSubject is what the subject of why or logs means. One of target, remote and diagnose is set,
@@ -210,4 +213,24 @@ func resolveUnlisted(s *ask.Session, name string, err error) (resolvedSubject, e
 
 func backupServerSubject(e *ask.Entry) resolvedSubject {
 	return resolvedSubject{target: locate.Target{Machine: backupServerMachine(e)}, backupServer: e}
+}
+
+// resolveDatastore returns the backup server that has a datastore or a job. If none does, it returns notFound.
+func resolveDatastore(s *ask.Session, name string, notFound error) (resolvedSubject, error) {
+	servers := slices.Concat(ask.Each(s.BackupServers, func(e *ask.Entry) []*ask.Entry {
+		config, _ := ask.Hear(s.Isolated(), e, "pbs-config", parse.ParsePBSConfig)
+		has := slices.ContainsFunc(config.Datastores, func(store parse.PBSDatastore) bool { return store.Name == name }) ||
+			slices.ContainsFunc(config.Jobs, func(job parse.PBSJob) bool { return job.ID == name })
+		return show.Either(has, []*ask.Entry{e}, nil)
+	})...)
+	switch len(servers) {
+	case 0:
+		return resolvedSubject{}, notFound
+	case 1:
+		return backupServerSubject(servers[0]), nil
+	}
+	return resolvedSubject{}, ask.Ambiguous(name, show.Each(servers, func(e *ask.Entry) show.Choice {
+		host := estate.HostName(e.Dest)
+		return show.Choice{Kind: userinput.KindBackupServer, Argument: hostPrefix + host, Label: show.ID(name) + " on backup server " + show.ID(host)}
+	})...)
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/sitelog"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/show"
@@ -49,4 +50,12 @@ func timelineOf(s *ask.Session) timeline.View {
 		s.Miss("", ask.Errorf(show.Config, "the outages of sites cannot be read: %v", err))
 	}
 	return view
+}
+
+// monitoredSite returns what a running monitor last saw of a site, or nil.
+func monitoredSite(view timeline.View, url string) *timeline.Site {
+	if !view.Live() {
+		return nil
+	}
+	return estate.Find(view.Sites, func(site timeline.Site) bool { return site.URL == url })
 }

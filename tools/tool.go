@@ -10,7 +10,6 @@ import (
 	"reflect"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/jsonschema-go/jsonschema"
@@ -108,20 +107,6 @@ func (t Tool) Call(ctx context.Context, env *ask.Env, raw json.RawMessage) (r sh
 type common interface{ shared() Common }
 
 func (c Common) shared() Common { return c }
-
-// Define makes a tool of an input struct, a report type and the function
-// between them. The function gets an open session; Define closes the report.
-// If the name begins with list_, a concise result has the room of a list.
-func Define[In common, Out any, R interface {
-	*Out
-	show.Tabler
-}](name, title, description string, run func(s *ask.Session, in In) (R, error)) Tool {
-	var p policy[In, R]
-	if strings.HasPrefix(name, "list_") {
-		p.MaxBytes = maxList
-	}
-	return define(name, title, description, p, run)
-}
 
 // define makes a tool of an input struct, a pointer to a report and the function between
 // them. The function gets an open session; define closes the report.
@@ -314,17 +299,6 @@ func compact(v any) ([]byte, error) {
 	return bytes.TrimRight(b.Bytes(), "\n"), nil
 }
 
-// All returns every tool, in the order in which help and documentation show
-// them.
-func All() []Tool {
-	return []Tool{
-		overviewTool, listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
-		inspectMachine, getSettings, listSites,
-		FindTool, listServices, listGuestContainers, listWorkloads, inspectComposeStack, diagnoseTool, getLogs, guestHealthSummary, checkIP, listAddresses, findFree,
-		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,
-	}
-}
-
 // Named finds a tool by its name; nil when it is not among ts.
 func Named(ts []Tool, name string) *Tool {
 	if i := slices.IndexFunc(ts, func(t Tool) bool { return t.Name == name }); i >= 0 {
@@ -333,38 +307,5 @@ func Named(ts []Tool, name string) *Tool {
 	return nil
 }
 
-// Offered are the tools that only names, or all where it names none, less those of
-// without. Names may have dashes, as commands do.
-func Offered(only, without []string) ([]Tool, error) {
-	ts := All()
-	for _, old := range Deprecated() {
-		if slices.ContainsFunc(only, isNameOf(old)) {
-			ts = append(ts, old)
-		}
-	}
-	named := func(names []string) (func(Tool) bool, error) {
-		for _, name := range names {
-			if !slices.ContainsFunc(ts, func(t Tool) bool { return isNameOf(t)(name) }) {
-				return nil, ask.Errorf(show.InvalidArgument, "unknown tool %s", show.Quote(name)).WithHint("`pvelens --help` lists the tools")
-			}
-		}
-		return func(t Tool) bool { return slices.ContainsFunc(names, isNameOf(t)) }, nil
-	}
-	wanted, err := named(only)
-	if err != nil {
-		return nil, err
-	}
-	unwanted, err := named(without)
-	if err != nil {
-		return nil, err
-	}
-	ts = slices.DeleteFunc(ts, func(t Tool) bool { return len(only) > 0 && !wanted(t) || unwanted(t) })
-	if len(ts) == 0 {
-		return nil, ask.Errorf(show.InvalidArgument, "every tool is excluded")
-	}
-	return ts, nil
-}
-
-func isNameOf(t Tool) func(name string) bool {
-	return func(name string) bool { return t.Name == strings.ReplaceAll(name, "-", "_") }
-}
+// Successor names the tool that replaces a deprecated one. It is empty for other tools.
+func (t Tool) Successor() string { return t.successor }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/desktop"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -86,4 +87,18 @@ func suggestion(s *ask.Session, argv ...string) string {
 		}
 	}
 	return "`pvelens " + strings.Join(show.Each(argv, judge.Pasted), " ") + "`"
+}
+
+func observeCommand(s *ask.Session) string {
+	if translate := toolCallOf(s); translate != nil {
+		if call := translate([]string{"addresses", "--observe"}); call != "" {
+			return call
+		}
+	}
+	return "`pvelens addresses --observe`"
+}
+
+// pvelensLine is a command for the session's profile that can be pasted.
+func pvelensLine(s *ask.Session, argv ...string) string {
+	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(profileFlags(s)...))
 }

@@ -1,7 +1,6 @@
 package tools
 
 import (
-	"cmp"
 	"slices"
 
 	"pvelens/allowlist"
@@ -10,12 +9,6 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/show"
 )
-
-// This file holds what init and doctor both need to know about the SSH logins of VMs.
-
-func allowsGuests(s *ask.Session) bool {
-	return cmp.Or(allowlist.Reach(s.Profile.Allow), allowlist.Guests) == allowlist.Guests
-}
 
 func mayConnectToVMs(s *ask.Session) bool { return s.VMHost != nil && allowsGuests(s) }
 

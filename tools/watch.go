@@ -2,6 +2,8 @@ package tools
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -315,4 +317,39 @@ func flattenPlain(into map[string]string, prefix string, v any) {
 	default:
 		into[prefix] = fmt.Sprint(v)
 	}
+}
+
+func openForWatch(ctx context.Context, env *ask.Env, profile string) (*ask.Session, error) {
+	s, err := openOf(env, ctx, Common{Profile: profile})
+	if err == nil {
+		s.Tool, s.WantsFresh = watchName, true
+	}
+	return s, err
+}
+
+// scanForWatch runs a scan with the limits of a tool.
+func scanForWatch(ctx context.Context, env *ask.Env, profile string, deep bool, use func(*ask.Session, *scan.Result)) (*history.Look, history.Observation, error) {
+	var observed history.Observation
+	tool := define(watchName, "", "", watchPolicy, func(s *ask.Session, in watchIn) (look *history.Look, err error) {
+		run, err := runChecksForAlerts(s, in.Deep)
+		if err == nil {
+			use(s, run.Result)
+			look, observed = run.look(s)
+		}
+		return look, err
+	})
+	args, _ := json.Marshal(watchIn{Common{Profile: profile}, deep}) // it is plain data
+	look, err := tool.Call(ctx, env, args)
+	if err = cmp.Or(ctx.Err(), err); err != nil { // an interrupted scan must not be saved
+		return nil, history.Observation{}, err
+	}
+	return look.(*history.Look), observed, nil
+}
+
+// occasionOf says on whose behalf why probes.
+func occasionOf(s *ask.Session) sitecheck.Occasion {
+	if s.Tool == watchName {
+		return sitecheck.ForAlert
+	}
+	return sitecheck.Diagnosis
 }

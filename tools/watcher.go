@@ -1,21 +1,14 @@
 package tools
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
-	"slices"
 	"time"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/history"
-	"pvelens/tools/internal/answer/conclusion"
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
-	"pvelens/tools/internal/collect/sitecheck"
-	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/internal/resident"
-	"pvelens/tools/scan"
 )
 
 // A Watcher scans one profile for alerts.
@@ -55,47 +48,4 @@ func (w Watcher) withTools() resident.Watcher {
 			return &newTraceSource(s, inv, d).World
 		},
 	}}
-}
-
-func openForWatch(ctx context.Context, env *ask.Env, profile string) (*ask.Session, error) {
-	s, err := openOf(env, ctx, Common{Profile: profile})
-	if err == nil {
-		s.Tool, s.WantsFresh = watchName, true
-	}
-	return s, err
-}
-
-// scanForWatch runs a scan with the limits of a tool.
-func scanForWatch(ctx context.Context, env *ask.Env, profile string, deep bool, use func(*ask.Session, *scan.Result)) (*history.Look, history.Observation, error) {
-	var observed history.Observation
-	tool := define(watchName, "", "", watchPolicy, func(s *ask.Session, in watchIn) (look *history.Look, err error) {
-		run, err := runChecksForAlerts(s, in.Deep)
-		if err == nil {
-			use(s, run.Result)
-			look, observed = run.look(s)
-		}
-		return look, err
-	})
-	args, _ := json.Marshal(watchIn{Common{Profile: profile}, deep}) // it is plain data
-	look, err := tool.Call(ctx, env, args)
-	if err = cmp.Or(ctx.Err(), err); err != nil { // an interrupted scan must not be saved
-		return nil, history.Observation{}, err
-	}
-	return look.(*history.Look), observed, nil
-}
-
-func whyForWatch(s *ask.Session, url string) (conclusion.Answer, bool) {
-	answer, err := diagnoseSubject(s, whyIn{Subject: ask.Text(url)})
-	if err != nil {
-		return conclusion.Answer{}, false
-	}
-	return answer.Conclusion, slices.ContainsFunc(answer.Sites, func(row uptime.Row) bool { return row.State == uptime.Down })
-}
-
-// occasionOf says on whose behalf why probes.
-func occasionOf(s *ask.Session) sitecheck.Occasion {
-	if s.Tool == watchName {
-		return sitecheck.ForAlert
-	}
-	return sitecheck.Diagnosis
 }

@@ -97,14 +97,6 @@ type whatChangedIn struct {
 	Before string   `json:"before,omitempty" help:"end of the period; a length in since counts back from it"`
 }
 
-// periodStart returns the start of a period that ends at end. A duration in since is the period's length.
-func periodStart(since string, end, now time.Time) (time.Time, error) {
-	if _, err := userinput.Duration(since); err == nil || since == "" {
-		return show.Moment(since, end)
-	}
-	return userinput.PeriodStart(since, end, now)
-}
-
 // mostDays is how far back a node surely knows its packages' changes.
 const mostDays = 28
 

@@ -6,7 +6,9 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -49,4 +51,10 @@ func backupServerEvents(s *ask.Session, e *ask.Entry) (events []estate.Event, om
 	upgrades := estate.PackageEvents(estate.HostName(e.Dest), ask.Tell(s, e, "package-log", parse.PackageChanges).Value, s.Zone(e))
 	events = show.Only(slices.Concat(estate.TaskEvents(failed), upgrades), func(e estate.Event) bool { return e.Unix >= since.Unix() })
 	return latestEvents(estate.Timeline(events))
+}
+
+func backupServerMachine(e *ask.Entry) *locate.Machine {
+	name := estate.HostName(e.Dest)
+	host := services.Host{Name: name, Subject: hostPrefix + name, Place: hostPrefix + name, Who: show.ID(name), Kind: services.DockerHost, State: services.Running}
+	return &locate.Machine{Host: host, Docker: e} // logs are read in the same way on every host outside a cluster
 }

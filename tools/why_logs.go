@@ -105,14 +105,6 @@ func (r *DiagnosisReport) describeReading(s *ask.Session, reading logquote.Readi
 	}
 }
 
-// logAccessAdvice follows the advice for a failure whose reason is not known. how is the hint of the refusal.
-func logAccessAdvice(how string) string {
-	if how == "" {
-		return ""
-	}
-	return "Log access would show the error: " + how + "."
-}
-
 // addLogSteps adds the last stage of the path. Errors are a symptom, so they are never the break.
 func (r *DiagnosisReport) addLogSteps(found evidence.Evidence, readings []logquote.Reading, now time.Time) {
 	const mostSteps = 3

@@ -2,6 +2,7 @@ package tools
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"pvelens/tools/ask"
@@ -13,14 +14,6 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
-
-// monitoredSite returns what a running monitor last saw of a site, or nil.
-func monitoredSite(view timeline.View, url string) *timeline.Site {
-	if !view.Live() {
-		return nil
-	}
-	return estate.Find(view.Sites, func(site timeline.Site) bool { return site.URL == url })
-}
 
 // monitoredStart returns the date that a running monitor gives for an outage, which may be nil. A date from logs
 // would move with each restart of a program.
@@ -84,4 +77,12 @@ func (r *DiagnosisReport) addMonitoredState(view timeline.View) {
 		r.Conclusion.Sentence = "The monitor shows " + show.Few(states) + ". " + r.Conclusion.Sentence
 		r.InShort = r.Conclusion.Sentence
 	}
+}
+
+func whyForWatch(s *ask.Session, url string) (conclusion.Answer, bool) {
+	answer, err := diagnoseSubject(s, whyIn{Subject: ask.Text(url)})
+	if err != nil {
+		return conclusion.Answer{}, false
+	}
+	return answer.Conclusion, slices.ContainsFunc(answer.Sites, func(row uptime.Row) bool { return row.State == uptime.Down })
 }

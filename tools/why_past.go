@@ -3,7 +3,6 @@ package tools
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/answer/conclusion"
@@ -84,5 +83,3 @@ func latestOutagesText(view timeline.View, urls []string) string {
 	}
 	return latest + " Before that: " + show.Join("; ", strings.Join(texts[1:], "; "), show.More(len(over)-most, "")) + "."
 }
-
-func momentText(t time.Time) string { return show.At(t.Unix()) }

@@ -1,0 +1,73 @@
+package tools
+
+import (
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+)
+
+// Deprecated returns the tools that are kept for existing scripts and clients. They are not
+// part of [All].
+func Deprecated() []Tool { return []Tool{findContainers, snapshotAudit} }
+
+// Callable returns the offered tools and the deprecated tools that they replace.
+// Withholding a tool therefore withholds its older name too.
+func Callable(offered []Tool) []Tool {
+	callable := slices.Clone(offered)
+	for _, old := range Deprecated() {
+		successor := Named(offered, old.Successor())
+		if successor != nil && Named(offered, old.Name) == nil {
+			callable = append(callable, old)
+		}
+	}
+	return callable
+}
+
+// All returns every tool, in the order in which help and documentation show
+// them.
+func All() []Tool {
+	return []Tool{
+		overviewTool, listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
+		inspectMachine, getSettings, listSites,
+		FindTool, listServices, listGuestContainers, listWorkloads, inspectComposeStack, diagnoseTool, getLogs, guestHealthSummary, checkIP, listAddresses, findFree,
+		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,
+	}
+}
+
+// Offered are the tools that only names, or all where it names none, less those of
+// without. Names may have dashes, as commands do.
+func Offered(only, without []string) ([]Tool, error) {
+	ts := All()
+	for _, old := range Deprecated() {
+		if slices.ContainsFunc(only, isNameOf(old)) {
+			ts = append(ts, old)
+		}
+	}
+	named := func(names []string) (func(Tool) bool, error) {
+		for _, name := range names {
+			if !slices.ContainsFunc(ts, func(t Tool) bool { return isNameOf(t)(name) }) {
+				return nil, ask.Errorf(show.InvalidArgument, "unknown tool %s", show.Quote(name)).WithHint("`pvelens --help` lists the tools")
+			}
+		}
+		return func(t Tool) bool { return slices.ContainsFunc(names, isNameOf(t)) }, nil
+	}
+	wanted, err := named(only)
+	if err != nil {
+		return nil, err
+	}
+	unwanted, err := named(without)
+	if err != nil {
+		return nil, err
+	}
+	ts = slices.DeleteFunc(ts, func(t Tool) bool { return len(only) > 0 && !wanted(t) || unwanted(t) })
+	if len(ts) == 0 {
+		return nil, ask.Errorf(show.InvalidArgument, "every tool is excluded")
+	}
+	return ts, nil
+}
+
+func isNameOf(t Tool) func(name string) bool {
+	return func(name string) bool { return t.Name == strings.ReplaceAll(name, "-", "_") }
+}

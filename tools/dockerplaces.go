@@ -1,0 +1,84 @@
+package tools
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/show"
+)
+
+// placesBeforeSlash splits MACHINE/NAME, or the selector stack/MACHINE/NAME. named is nil for any other text.
+func placesBeforeSlash(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, text string) (named []*ask.DockerPlace, name string) {
+	machine, name := path.Split(text)
+	subject := ask.Text(strings.TrimPrefix(strings.TrimSuffix(machine, "/"), "stack/"))
+	named = placesNamed(s, inv, all, subject)
+	if e := sharedGuestName(inv, subject); named == nil && e != nil {
+		for _, guest := range e.Choices.Items {
+			named = append(named, placesNamed(s, inv, all, ask.Text(guest.Argument))...)
+		}
+	}
+	return named, name
+}
+
+// sharedGuestName returns the error for a name that several guests have, or nil. inv may be nil.
+func sharedGuestName(inv *ask.Inventory, name ask.Text) *ask.Error {
+	if inv == nil {
+		return nil
+	}
+	if _, err := inv.Find(name); err != nil && ask.AsError(err).Choices != nil {
+		return ask.AsError(err)
+	}
+	return nil
+}
+
+// askRuntimes finds out why a machine has no running runtime only if it is the only one.
+func askRuntimes(s *ask.Session, places []*ask.DockerPlace) []*ask.DockerPlace {
+	if len(places) == 0 {
+		return nil
+	}
+	for _, p := range places {
+		p.Brief = len(places) > 1
+	}
+	return s.AskDocker(places)
+}
+
+func containersIn(places []*ask.DockerPlace) []estate.Container {
+	return estate.Containers(ask.Answers(places)...)
+}
+
+// containersNamed prefers a stack to a container, and that to a service. One-off containers and
+// replaced tasks are chosen only by their own names.
+func containersNamed(all []estate.Container, name string) func(estate.Container) bool {
+	is := func(own string) bool {
+		return strings.EqualFold(own, name) || strings.EqualFold(runtimes.NativeName(own), name)
+	}
+	byStack := func(c estate.Container) bool { return (name == "" || is(c.Project)) && !c.OneOff && !c.Replaced }
+	byName := func(c estate.Container) bool { return is(c.Name) }
+	switch {
+	case name == "", slices.ContainsFunc(all, byStack):
+		return byStack
+	case slices.ContainsFunc(all, byName):
+		return byName
+	}
+	return func(c estate.Container) bool { return is(c.Service) && !c.OneOff }
+}
+
+// placesNamed returns a Docker host, a guest or the guests of a node, or nil.
+func placesNamed(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, subject ask.Text) []*ask.DockerPlace {
+	if subject == "" {
+		return nil
+	}
+	if hosts, _, err := s.DockerPlaces("", strings.TrimPrefix(string(subject), "host/")); err == nil {
+		return hosts
+	}
+	if inv != nil {
+		if guest, err := inv.Find(subject); err == nil {
+			return []*ask.DockerPlace{ask.NewDockerPlace(guest)}
+		}
+	}
+	return show.Only(all, func(p *ask.DockerPlace) bool { return p.Place.Node == string(subject) })
+}
