@@ -9,6 +9,7 @@ import (
 
 	"pvelens/profiles"
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -66,13 +67,13 @@ func (a Access) Restrict(offered []Tool) ([]Tool, *ask.Env) {
 		view.Profiles = func() []string { return slices.Clone(a.Only) }
 	}
 	return show.Each(Callable(offered), func(t Tool) Tool {
-		return wrap(t, func(run runner) runner { return a.guard(t, run, view) })
+		return toolkit.Wrap(t, func(run toolkit.Runner) toolkit.Runner { return a.guard(t, run, view) })
 	}), view
 }
 
-func (a Access) guard(t Tool, run runner, view *ask.Env) runner {
+func (a Access) guard(t Tool, run toolkit.Runner, view *ask.Env) toolkit.Runner {
 	return func(ctx context.Context, _ *ask.Env, raw json.RawMessage) (show.Tabler, error) {
-		args, name, err := profileArgument(raw)
+		args, name, err := toolkit.ProfileArgument(raw)
 		if err != nil {
 			return nil, err
 		}
@@ -93,7 +94,7 @@ func (a Access) guard(t Tool, run runner, view *ask.Env) runner {
 		if raw, err = json.Marshal(args); err != nil {
 			return nil, err
 		}
-		if describesAccess(t) {
+		if toolkit.DescribesAccess(t) {
 			return run(ctx, view, raw)
 		}
 		return run(ctx, a.Env, raw)

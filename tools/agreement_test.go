@@ -15,6 +15,8 @@ import (
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/status"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -49,11 +51,11 @@ func TestStatusAndWhyAgreeOnEverySite(t *testing.T) {
 // agreeOnSites leaves out the sites in one state, which may be "".
 func agreeOnSites(t *testing.T, sc fixtures.Scenario, except uptime.State) {
 	var result *scan.Result
-	scanner := tools.Define("scan", "", "", func(s *ask.Session, _ tools.StatusIn) (_ *judge.Status, err error) {
-		if result, err = scan.Run(s, tools.JudgeOf(s)); err != nil {
+	scanner := tools.Define("scan", "", "", func(s *ask.Session, _ tools.Common) (_ *judge.Status, err error) {
+		if result, err = scan.Run(s, toolkit.JudgeOf(s)); err != nil {
 			return nil, err
 		}
-		return tools.StatusOfScan(s, result), nil
+		return status.OfScan(s, result), nil
 	})
 	if _, err := scanner.Call(t.Context(), harness.ScenarioEnv(t, sc), nil); err != nil {
 		if _, unlisted := harness.Call(t, harness.ScenarioEnv(t, sc), "list_nodes", "{}"); unlisted == nil {
@@ -142,7 +144,7 @@ func TestTheDemosPathIsThatOfItsDiagnosis(t *testing.T) {
 	sc.Probes = "192.168.1.31:443 zigbee.example.com 502\n192.168.1.27:8080 * refused\n* * 200\nlookup * 192.168.1.31\n"
 	var path []uptime.Step
 	scanner := tools.Define("scan", "", "", func(s *ask.Session, _ tools.Common) (*judge.Status, error) {
-		result, err := scan.Run(s, tools.JudgeOf(s))
+		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err == nil {
 			path = result.Plan.Site(stored.URL).Explanation.Path
 		}

@@ -5,12 +5,41 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/topics/addresses"
+	"pvelens/tools/internal/topics/backups"
+	"pvelens/tools/internal/topics/changes"
+	"pvelens/tools/internal/topics/configuration"
+	"pvelens/tools/internal/topics/containers"
+	"pvelens/tools/internal/topics/endpoints"
+	"pvelens/tools/internal/topics/guests"
+	"pvelens/tools/internal/topics/homelab"
+	"pvelens/tools/internal/topics/nodes"
+	"pvelens/tools/internal/topics/setup"
+	"pvelens/tools/internal/topics/status"
+	"pvelens/tools/internal/topics/storage"
+	"pvelens/tools/internal/topics/updates"
+	"pvelens/tools/internal/topics/why"
 	"pvelens/tools/show"
 )
 
+// All returns every tool, in the order in which help and documentation show
+// them.
+func All() []Tool {
+	return []Tool{
+		homelab.OverviewTool, nodes.ListNodesTool, nodes.GetNodeCapacityTool, guests.ListGuestsTool, guests.GetGuestConfigTool,
+		guests.GetGuestStatusTool, storage.ListStorageTool, backups.ListSnapshotsTool, backups.ListBackupsTool,
+		nodes.InspectMachineTool, configuration.GetSettingsTool, endpoints.ListSitesTool, FindTool, endpoints.ListServicesTool,
+		containers.ListGuestContainersTool, containers.ListWorkloadsTool, containers.InspectComposeStackTool, why.DiagnoseTool,
+		why.GetLogsTool, why.GuestHealthSummaryTool, addresses.CheckIPTool, addresses.ListAddressesTool, addresses.FindFreeTool,
+		why.NodeHealthSummaryTool, nodes.ClusterHealthTool, storage.StorageHealthTool, guests.UsageHistoryTool,
+		changes.RecentTasksTool, changes.WhatChangedTool, backups.BackupCoverageTool, backups.BackupServerHealthTool,
+		nodes.PlanNodeEvacuationTool, updates.PendingUpdatesTool, status.ConfigAuditTool, setup.CapabilitiesTool,
+	}
+}
+
 // Deprecated returns the tools that are kept for existing scripts and clients. They are not
 // part of [All].
-func Deprecated() []Tool { return []Tool{findContainers, snapshotAudit} }
+func Deprecated() []Tool { return []Tool{containers.FindContainersTool, backups.SnapshotAuditTool} }
 
 // Callable returns the offered tools and the deprecated tools that they replace.
 // Withholding a tool therefore withholds its older name too.
@@ -23,17 +52,6 @@ func Callable(offered []Tool) []Tool {
 		}
 	}
 	return callable
-}
-
-// All returns every tool, in the order in which help and documentation show
-// them.
-func All() []Tool {
-	return []Tool{
-		overviewTool, listNodes, getNodeCapacity, listGuests, getGuestConfig, getGuestStatus, listStorage, listSnapshots, listBackups,
-		inspectMachine, getSettings, listSites,
-		FindTool, listServices, listGuestContainers, listWorkloads, inspectComposeStack, diagnoseTool, getLogs, guestHealthSummary, checkIP, listAddresses, findFree,
-		nodeHealthSummary, clusterHealth, storageHealth, usageHistory, recentTasks, whatChanged, backupCoverage, backupServerHealth, planNodeEvacuation, pendingUpdates, configAudit, capabilities,
-	}
 }
 
 // Offered are the tools that only names, or all where it names none, less those of

@@ -11,6 +11,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/internal/topics/setup"
 )
 
 // composed are the forms whose identity the tools put together from a guest's
@@ -122,7 +123,7 @@ func TestEveryFormHasAUser(t *testing.T) {
 			}
 			continue
 		}
-		if !used[f.ID] && !strings.Contains(code.String(), `"`+f.ID+`"`) && !(f.Effect == allowlist.None && tools.Plain(f)) {
+		if !used[f.ID] && !strings.Contains(code.String(), `"`+f.ID+`"`) && !(f.Effect == allowlist.None && setup.IsPlain(f)) {
 			t.Errorf("form %s has no user", f.ID)
 		}
 	}
@@ -131,7 +132,7 @@ func TestEveryFormHasAUser(t *testing.T) {
 // One place sends commands, and there a form that could start something waits for
 // its look.
 func TestOnlyExecSends(t *testing.T) {
-	for _, pattern := range []string{"*.go", "*/*.go", "../cmd/pvelens/*.go"} {
+	for _, pattern := range []string{"*.go", "*/*.go", "internal/*/*.go", "internal/topics/*/*.go", "../cmd/pvelens/*.go"} {
 		files, _ := filepath.Glob(pattern)
 		for _, name := range files {
 			b, err := os.ReadFile(name)

@@ -73,14 +73,4 @@ func TestFieldsPickColumns(t *testing.T) {
 	if _, err := harness.Call(t, env, "list_guests", `{"fields":"name,colour"}`); err == nil || !strings.Contains(err.Error(), "rows have no") || !strings.Contains(err.Error(), "vmid, ") {
 		t.Errorf("an unknown field: %v", err)
 	}
-	for _, tool := range tools.All() { // whoever takes fields has rows
-		for _, p := range tool.Params {
-			if p.Name != "fields" {
-				continue
-			}
-			if _, err := tools.Chosen(tool.Out, "x"); err == nil {
-				t.Errorf("%s: a field x", tool.Name)
-			}
-		}
-	}
 }

@@ -17,6 +17,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/internal/tests/harness"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/recording"
@@ -29,7 +30,7 @@ func TestEveryFloodingContainerIsLeftOutOfASource(t *testing.T) {
 	spoil := func(ctx context.Context, node string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
 		return second(ctx, node, c, first(ctx, node, c, a))
 	}
-	s, err := tools.OpenOf(asktest.Replay(t, scenarios.Cluster(t, "nic-hang-healthy"), fixtures.Options{Spoil: spoil}), t.Context(), tools.Common{})
+	s, err := toolkit.OpenSession(asktest.Replay(t, scenarios.Cluster(t, "nic-hang-healthy"), fixtures.Options{Spoil: spoil}), t.Context(), tools.Common{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +58,7 @@ func TestBadInputOpensNoConnection(t *testing.T) {
 			t.Errorf("%s %s: no error", tool, args)
 		}
 	}
-	s, err := tools.OpenOf(env, t.Context(), tools.Common{})
+	s, err := toolkit.OpenSession(env, t.Context(), tools.Common{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +76,7 @@ func TestBadInputOpensNoConnection(t *testing.T) {
 
 func TestAFormIsNeverSentToAnotherNode(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Heimlabor(), fixtures.Options{})
-	s, err := tools.OpenOf(env, t.Context(), tools.Common{})
+	s, err := toolkit.OpenSession(env, t.Context(), tools.Common{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +92,7 @@ func TestAFormIsNeverSentToAnotherNode(t *testing.T) {
 func TestDetachedWorkEndsWithACancelledCall(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Heimlabor(), fixtures.Options{})
 	ctx, cancel := context.WithCancel(t.Context())
-	s, err := tools.OpenOf(env, ctx, tools.Common{})
+	s, err := toolkit.OpenSession(env, ctx, tools.Common{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +132,7 @@ func TestOneContainerDoesNotBlindItsBatch(t *testing.T) {
 
 // readContainers returns the error that each container gets from a batched command.
 func readContainers(t *testing.T, env *ask.Env, id string, vmids ...int) (errs []error) {
-	s, err := tools.OpenOf(env, t.Context(), tools.Common{})
+	s, err := toolkit.OpenSession(env, t.Context(), tools.Common{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -177,7 +178,7 @@ func TestDockerLogsOfAHostAreReadOnlyWithAMemoryLimit(t *testing.T) {
 			sent.Store(c.ID(), true)
 			return show.Either(c.ID() == bounded, tt.answer, a)
 		}
-		s, err := tools.OpenOf(asktest.Replay(t, harness.Recorded("docker-hosts"), fixtures.Options{Spoil: spoil}), t.Context(), tools.Common{})
+		s, err := toolkit.OpenSession(asktest.Replay(t, harness.Recorded("docker-hosts"), fixtures.Options{Spoil: spoil}), t.Context(), tools.Common{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,9 @@ import (
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/resident"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/monitor"
+	"pvelens/tools/internal/topics/why"
 )
 
 // A Watcher scans one profile for alerts.
@@ -43,9 +46,9 @@ func (w Watcher) Follow(ctx context.Context, probeEvery, scanEvery time.Duration
 
 func (w Watcher) withTools() resident.Watcher {
 	return resident.Watcher{Env: w.Env, Profile: w.Profile, Alerts: w.Alerts, RetryDelay: w.RetryDelay, Tools: resident.Tools{
-		Open: openForWatch, Scan: scanForWatch, Why: whyForWatch, Judge: judgeOf, Pauses: pausesInForce, CheckProfile: CheckProfile,
+		Open: monitor.OpenSession, Scan: monitor.Scan, Why: why.ForAlert, Judge: toolkit.JudgeOf, Pauses: monitor.PausesInForce, CheckProfile: CheckProfile,
 		World: func(s *ask.Session, inv *ask.Inventory, d *locate.Directory) *trace.World {
-			return &newTraceSource(s, inv, d).World
+			return &why.NewTraceSource(s, inv, d).World
 		},
 	}}
 }

@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/model/sitealert"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/scan"
 )
 
@@ -31,10 +32,10 @@ func TestFrequentRequestsKeepNoDiskAwake(t *testing.T) {
 			backend.Source, backend.History, backend.Now = "", dir, func() time.Time { return sc.Clock.Add(step.later) }
 			return env
 		}
-		if _, _, err := scanForWatch(t.Context(), newProcess(), "", true, func(_ *ask.Session, r *scan.Result) { patrol.Adopt(r.Plan) }); err != nil {
+		if _, _, err := monitor.Scan(t.Context(), newProcess(), "", true, func(_ *ask.Session, r *scan.Result) { patrol.Adopt(r.Plan) }); err != nil {
 			t.Fatal(err)
 		}
-		s, _ := openForWatch(t.Context(), newProcess(), "") // a replay always opens
+		s, _ := monitor.OpenSession(t.Context(), newProcess(), "") // a replay always opens
 		sightings := patrol.Round(s, nil)
 		s.Close()
 		notes := estate.Find(sightings, func(seen sitealert.Sighting) bool { return seen.URL == "https://notes.example.org" })

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"encoding/json"
@@ -13,11 +13,11 @@ import (
 	"pvelens/tools/userinput"
 )
 
-// arguments are the raw arguments of one call, by name.
-type arguments map[string]json.RawMessage
+// Arguments are the raw arguments of one call, by name.
+type Arguments map[string]json.RawMessage
 
-// text returns an argument that is a string or a whole number.
-func (args arguments) text(name string) (string, bool) {
+// Text returns an argument that is a string or a whole number.
+func (args Arguments) Text(name string) (string, bool) {
 	var text string
 	if json.Unmarshal(args[name], &text) == nil {
 		return strings.TrimSpace(text), true
@@ -28,7 +28,8 @@ func (args arguments) text(name string) (string, bool) {
 	return "", false
 }
 
-func (args arguments) setText(name, text string) {
+// SetText sets an argument to a string.
+func (args Arguments) SetText(name, text string) {
 	args[name], _ = json.Marshal(text) // a string always encodes
 }
 
@@ -74,9 +75,9 @@ func (t Tool) Aliases() []string {
 }
 
 // resolveAliases rewrites aliases to the tool's own arguments.
-func (args arguments) resolveAliases(ps []Param) error {
+func (args Arguments) resolveAliases(ps []Param) error {
 	active := aliasesOf(ps)
-	if vmid, _ := args.text("vmid"); vmid != "" && hasParam(ps, "guest") && hasParam(ps, "node") {
+	if vmid, _ := args.Text("vmid"); vmid != "" && hasParam(ps, "guest") && hasParam(ps, "node") {
 		// Beside vmid, node says where the guest is, even if the tool has a node filter.
 		active = append(active, alias{name: "node", target: "guest", qualifies: true})
 	}
@@ -84,7 +85,7 @@ func (args arguments) resolveAliases(ps []Param) error {
 		if _, given := args[a.name]; !given {
 			continue
 		}
-		value, ok := args.text(a.name)
+		value, ok := args.Text(a.name)
 		if !ok {
 			return ask.Errorf(show.InvalidArgument, "%s must be text or a whole number", a.name)
 		}
@@ -92,7 +93,7 @@ func (args arguments) resolveAliases(ps []Param) error {
 		if value == "" || a.name == "guest_type" && strings.EqualFold(value, "all") {
 			continue
 		}
-		current, _ := args.text(a.target)
+		current, _ := args.Text(a.target)
 		merged, err := a.merge(current, value)
 		if err != nil {
 			return err
@@ -100,7 +101,7 @@ func (args arguments) resolveAliases(ps []Param) error {
 		if !a.qualifies && slices.ContainsFunc(ps, func(p Param) bool { return p.Name == a.target && p.anyKind }) {
 			merged = onlyGuest(merged)
 		}
-		args.setText(a.target, merged)
+		args.SetText(a.target, merged)
 	}
 	return nil
 }
@@ -141,26 +142,26 @@ func (a alias) merge(current, value string) (string, error) {
 
 // normaliseSpellings converts the spellings that userinput accepts for ports, hours and
 // finding codes. A value that it cannot read is left for the parameter's own check.
-func (args arguments) normaliseSpellings(ps []Param) error {
-	if code, ok := args.text("code"); ok {
-		args.setText("code", strings.ToUpper(code))
+func (args Arguments) normaliseSpellings(ps []Param) error {
+	if code, ok := args.Text("code"); ok {
+		args.SetText("code", strings.ToUpper(code))
 	}
-	hours, _ := args.text("hours")
+	hours, _ := args.Text("hours")
 	if length, err := userinput.Duration(hours); err == nil {
-		args.setText("hours", strconv.Itoa(int((length+time.Hour-1)/time.Hour)))
+		args.SetText("hours", strconv.Itoa(int((length+time.Hour-1)/time.Hour)))
 	}
-	text, _ := args.text("port")
+	text, _ := args.Text("port")
 	port, err := userinput.Port(text)
 	if err != nil {
 		return nil
 	}
-	args.setText("port", strconv.Itoa(port.Number))
+	args.SetText("port", strconv.Itoa(port.Number))
 	if port.Protocol == "" || !hasParam(ps, "protocol") {
 		return nil
 	}
-	if protocol, _ := args.text("protocol"); protocol != "" && !strings.EqualFold(protocol, port.Protocol) {
+	if protocol, _ := args.Text("protocol"); protocol != "" && !strings.EqualFold(protocol, port.Protocol) {
 		return ask.Errorf(show.InvalidArgument, "port %s contradicts protocol %s", show.Quote(text), show.Quote(protocol))
 	}
-	args.setText("protocol", port.Protocol)
+	args.SetText("protocol", port.Protocol)
 	return nil
 }

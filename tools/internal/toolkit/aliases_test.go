@@ -1,4 +1,4 @@
-package tools
+package toolkit_test
 
 import (
 	"strings"
@@ -6,20 +6,22 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
 // resultText returns a call's JSON, or the text of its error.
 func resultText(t *testing.T, env *ask.Env, tool, args string) (string, bool) {
 	t.Helper()
-	result, err := Named(All(), tool).Call(t.Context(), env, []byte(args))
+	result, err := tools.Named(tools.All(), tool).Call(t.Context(), env, []byte(args))
 	if err != nil {
 		return err.Error(), false
 	}
 	result.Head().Problems = nil // those of the offline node depend on when it was last tried
-	text, err := Encode(result)
+	text, err := tools.Encode(result)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,8 +43,8 @@ func TestOtherSpellingsGiveTheSameResult(t *testing.T) {
 		{"what_changed", `{"since":"48h"}`, `{"since":"2 Days ago"}`},
 		{"config_audit", `{"subject":"guest/107","code":"BACKUP_STALE"}`, `{"vmid":107,"node":"pve2","code":"backup_stale"}`},
 	}
-	for _, tool := range All() {
-		if hasParam(tool.Params, "guest") {
+	for _, tool := range tools.All() {
+		if toolkit.HasParam(tool.Params, "guest") {
 			cases = append(cases,
 				spelling{tool.Name, `{"guest":104}`, `{"vmid":104,"node":"PVE1","guest_type":"lxc"}`},
 				spelling{tool.Name, `{"guest":104}`, `{"guest":"` + show.Guest("lxc", 104, "immich") + `"}`})
@@ -73,8 +75,8 @@ func TestContradictoryArgumentsAreRefused(t *testing.T) {
 		{"list_guest_containers", `{"port":"53/udp","protocol":"tcp"}`, "contradicts"},
 		{"config_audit", `{"vmid":104,"node":"pve2"}`, "pve1"},
 	}
-	for _, tool := range All() {
-		if hasParam(tool.Params, "guest") {
+	for _, tool := range tools.All() {
+		if toolkit.HasParam(tool.Params, "guest") {
 			cases = append(cases, refusal{tool.Name, `{"vmid":104,"node":"pve2"}`, "pve1"})
 		}
 	}
@@ -89,11 +91,11 @@ func TestContradictoryArgumentsAreRefused(t *testing.T) {
 
 func TestUncutListsHaveNoDefaultLimit(t *testing.T) {
 	type input struct {
-		Common
-		Listed
+		tools.Common
+		tools.Listed
 	}
-	many := Define("many", "", "", func(_ *ask.Session, in input) (*GuestList, error) {
-		list := &GuestList{}
+	many := tools.Define("many", "", "", func(_ *ask.Session, in input) (*tools.GuestList, error) {
+		list := &tools.GuestList{}
 		_, list.Page = show.Cut(make([]int, 2000), in.Offset, in.Limit)
 		return list, nil
 	})
@@ -102,10 +104,10 @@ func TestUncutListsHaveNoDefaultLimit(t *testing.T) {
 		uncut bool
 		args  string
 		want  int
-	}{{false, `{}`, defaultRows}, {true, `{}`, 2000}, {true, `{"limit":50}`, 50}, {true, `{"offset":1}`, 1999}} {
+	}{{false, `{}`, toolkit.DefaultRows}, {true, `{}`, 2000}, {true, `{"limit":50}`, 50}, {true, `{"offset":1}`, 1999}} {
 		env.Uncut = c.uncut
 		result, err := many.Call(t.Context(), env, []byte(c.args))
-		if err != nil || result.(*GuestList).Returned != c.want {
+		if err != nil || result.(*tools.GuestList).Returned != c.want {
 			t.Errorf("%+v: got %+v, %v", c, result, err)
 		}
 	}

@@ -1,4 +1,4 @@
-package tools
+package toolkit_test
 
 import (
 	"reflect"
@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools"
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -36,18 +38,18 @@ func fill(v reflect.Value, entries int) {
 // and counts what was left out.
 func TestEveryAnswerHasABound(t *testing.T) {
 	testbed.Slow(t)
-	for _, tool := range All() {
-		ceiling := max(tool.size.MaxBytes, 2*maxConcise)
-		if tool.Out == reflect.TypeFor[DiagnosisReport]() {
-			ceiling = maxList
+	for _, tool := range tools.All() {
+		ceiling := max(toolkit.MaxBytesOf(tool), 2*toolkit.MaxConcise)
+		if tool.Out == reflect.TypeFor[tools.DiagnosisReport]() {
+			ceiling = toolkit.MaxList
 		}
-		for detailed, most := range map[bool]int{false: ceiling, true: maxAnswer} {
+		for detailed, most := range map[bool]int{false: ceiling, true: toolkit.MaxAnswer} {
 			r := reflect.New(tool.Out).Interface().(show.Tabler)
 			fill(reflect.ValueOf(r).Elem(), 24)
-			before := sizeOf(r)
+			before := toolkit.SizeOf(r)
 			s := &ask.Session{Env: &ask.Env{}, Tool: tool.Name, Detailed: detailed}
-			shorten(s, tool.size, r, defaultRows)
-			b, err := Encode(r)
+			toolkit.Shorten(s, tool, r)
+			b, err := tools.Encode(r)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import "pvelens/tools/estate"
 

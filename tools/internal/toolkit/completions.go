@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"slices"
@@ -9,7 +9,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// Completions offers the values of an argument that begin with prefix, from
+// CompletionsOf offers the values of an argument that begin with prefix, from
 // what this process has seen; it dials nothing. The slice is never nil.
 func CompletionsOf(env *ask.Env, argument, prefix string) []string {
 	env.Mu.Lock()

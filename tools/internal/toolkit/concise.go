@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"reflect"
@@ -65,7 +65,7 @@ func dropUnasked(p sizePolicy, r show.Tabler) {
 	if p.DropUnasked != nil {
 		p.DropUnasked(r)
 	}
-	for show.Less(r, "OnNode", fewEntries) { // those that can be the cause are listed as such
+	for show.Less(r, "OnNode", FewEntries) { // those that can be the cause are listed as such
 	}
 	eachFinding(reflect.ValueOf(r), func(f *judge.Finding) {
 		if f.Severity == judge.Info {
@@ -92,8 +92,8 @@ func shortenRepeatedFixes(r show.Tabler) {
 	})
 }
 
-// deleteCounting returns how many entries it has deleted.
-func deleteCounting[T any](list *[]T, unwanted func(T) bool) int {
+// DeleteCounting returns how many entries it has deleted.
+func DeleteCounting[T any](list *[]T, unwanted func(T) bool) int {
 	before := len(*list)
 	*list = slices.DeleteFunc(*list, unwanted)
 	return before - len(*list)

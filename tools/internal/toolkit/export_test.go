@@ -1,22 +1,31 @@
-package tools
+package toolkit
 
 import (
 	"fmt"
 
+	"pvelens/tools/ask"
 	"pvelens/tools/show"
 )
 
-// Private names for the tests that import harness. Those are in the package tools_test, because
-// harness imports tools.
+// Private names for the tests that need the tools. Those are in the package toolkit_test, because
+// the tools import toolkit.
 var (
-	Chosen       = chosen
-	JudgeOf      = judgeOf
-	OpenOf       = openOf
-	Plain        = plain
-	StatusOfScan = statusOfScan
+	Chosen    = chosen
+	Decode    = decode
+	HasParam  = hasParam
+	EnumValue = Param.enumValue
+	SentSize  = (*Pager).sizeOf
 )
 
-type StatusIn = statusIn
+const DefaultRows, MaxAnswer = defaultRows, maxAnswer
+
+func MaxBytesOf(t Tool) int { return t.size.MaxBytes }
+
+func Shorten(s *ask.Session, t Tool, r show.Tabler) { shorten(s, t.size, r, defaultRows) }
+
+func InShort(t Tool, r show.Tabler) string { return inShort(&ask.Session{}, t.size, r) }
+
+func Parts(p *Pager, r show.Tabler) ([][]byte, error) { return p.encode(&resultPage{report: r}, true) }
 
 // SizePolicyOf describes how a tool's results are shortened.
 func SizePolicyOf(t Tool) string {

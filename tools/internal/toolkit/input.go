@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"bytes"
@@ -35,7 +35,7 @@ type pagedInput interface{ paging() *Paged }
 func (p *Paged) paging() *Paged { return p }
 
 // pagingOf returns the [Paged] that an input embeds, or nil.
-func pagingOf[In common](in *In) *Paged {
+func pagingOf[In Input](in *In) *Paged {
 	if list, ok := any(in).(pagedInput); ok {
 		return list.paging()
 	}
@@ -50,7 +50,7 @@ const (
 
 // givesLimit reports whether the caller chose a limit. As in decode, null chooses nothing.
 func givesLimit(raw json.RawMessage) bool {
-	var args arguments
+	var args Arguments
 	_ = json.Unmarshal(raw, &args) // decode has checked it
 	return args["limit"] != nil && !bytes.Equal(bytes.TrimSpace(args["limit"]), []byte("null"))
 }
@@ -121,9 +121,9 @@ type Param struct {
 // Flag is the argument's name on the command line.
 func (p Param) Flag() string { return strings.ReplaceAll(p.Name, "_", "-") }
 
-// argumentName names an argument in an error message: as a flag on the command line, which is
+// ArgumentName names an argument in an error message: as a flag on the command line, which is
 // where results are uncut, and by its JSON name elsewhere.
-func argumentName(env *ask.Env, name string) string {
+func ArgumentName(env *ask.Env, name string) string {
 	if env.Uncut {
 		return "--" + Param{Name: name}.Flag()
 	}
@@ -134,7 +134,7 @@ func argumentName(env *ask.Env, name string) string {
 func labelled(env *ask.Env, ps []Param) []Param {
 	return show.Each(ps, func(p Param) Param {
 		if !p.Pos {
-			p.label = argumentName(env, p.Name)
+			p.label = ArgumentName(env, p.Name)
 		}
 		return p
 	})
@@ -167,8 +167,8 @@ func params(t reflect.Type) []Param {
 	return out
 }
 
-// A searchText is an argument that may look like a secret, because it is never sent or shown.
-type searchText string
+// A SearchText is an argument that may look like a secret, because it is never sent or shown.
+type SearchText string
 
 // argumentType returns the [Param.Type] of a field, or "" if an argument cannot have its Go type.
 func argumentType(t reflect.Type) string {
@@ -198,7 +198,7 @@ func number(s string) *int {
 // was wanted.
 func decode(ps []Param, raw json.RawMessage, in any) error {
 	v := reflect.ValueOf(in).Elem()
-	args := arguments{}
+	args := Arguments{}
 	if s := bytes.TrimSpace(raw); len(s) > 0 && !bytes.Equal(s, []byte("null")) {
 		if err := json.Unmarshal(s, &args); err != nil {
 			return ask.Errorf(show.InvalidArgument, "arguments must be one JSON object")
@@ -275,7 +275,7 @@ func (p Param) set(f reflect.Value, arg json.RawMessage) error {
 		case s == show.Clean(s):
 		case s == show.Mask(s), strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsGraphic(r) }):
 			return bad
-		case f.Type() != reflect.TypeFor[searchText]():
+		case f.Type() != reflect.TypeFor[SearchText]():
 			return ask.Errorf(show.InvalidArgument, "%s must not contain a password or token", cmp.Or(p.label, p.Name))
 		}
 		f.SetString(s)
@@ -381,19 +381,19 @@ func (p Param) Schema() map[string]any {
 	return s
 }
 
-// profileArgument decodes a call's arguments as far as is needed to find its profile.
-func profileArgument(raw json.RawMessage) (args arguments, profile string, err error) {
+// ProfileArgument decodes a call's arguments as far as is needed to find its profile.
+func ProfileArgument(raw json.RawMessage) (args Arguments, profile string, err error) {
 	if strings.TrimSpace(string(raw)) != "" && json.Unmarshal(raw, &args) != nil {
 		return nil, "", ask.Errorf(show.InvalidArgument, "arguments must be one JSON object")
 	}
 	if args == nil {
-		args = arguments{}
+		args = Arguments{}
 	}
-	alone, _ := json.Marshal(arguments{"profile": args["profile"]})
+	alone, _ := json.Marshal(Arguments{"profile": args["profile"]})
 	var in Common
 	err = decode(params(reflect.TypeFor[Common]()), alone, &in)
 	return args, in.Profile, err
 }
 
-// mostRowsPerPage is the highest limit that a caller can give. A higher one means that none was given.
-const mostRowsPerPage = 500
+// MostRowsPerPage is the highest limit that a caller can give. A higher one means that none was given.
+const MostRowsPerPage = 500

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"bytes"
@@ -99,7 +99,7 @@ func (n *jsonNode) appendTo(text []byte) []byte {
 // A jsonSplitter divides an object into parts of the same shape, which together hold all of it. It
 // divides lists between their entries, and an entry only if no part could hold it whole.
 type jsonSplitter struct {
-	// sizeOf measures a text. The sizes of two texts must add up to that of their concatenation.
+	// SizeOf measures a text. The sizes of two texts must add up to that of their concatenation.
 	sizeOf func(string) int
 }
 

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"slices"
@@ -15,8 +15,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// judge holds the profile's thresholds and ignore rules, and what a person has accepted.
-func judgeOf(s *ask.Session) judge.Judge {
+// JudgeOf returns a judge with the profile's thresholds and ignore rules, and what a person has accepted.
+func JudgeOf(s *ask.Session) judge.Judge {
 	j := judge.Judge{Limits: map[string]judge.Limit{}, Ignore: s.Profile.Ignore, Home: s.Home, Accepted: acceptedOf(s), New: newOf(s)}
 	j.GuestLabel = guestLabelOf(s)
 	j.Login, j.VMLogin = loginOf(s), vmLoginOf(s)
@@ -25,10 +25,10 @@ func judgeOf(s *ask.Session) judge.Judge {
 	}
 	j.Now = s.Judged
 	j.AnyNode = s.AnyNode
-	j.Flags = profileFlags(s)
-	j.ToolCall = toolCallOf(s)
+	j.Flags = ProfileFlags(s)
+	j.ToolCall = ToolCallOf(s)
 	if !s.Profile.Logs.Any() {
-		j.LogAdvice = logAccessAdvice(logscope.HowToAllow)
+		j.LogAdvice = LogAccessAdvice(logscope.HowToAllow)
 	}
 	for code, l := range s.Profile.Thresholds {
 		j.Limits[code] = judge.Limit{Warning: l.Warning, Critical: l.Critical}
@@ -79,7 +79,7 @@ func acceptedOf(s *ask.Session) func(*judge.Finding) string {
 		for _, a := range known {
 			isOfHost := places.OnHost(a.Place) // whose name says nothing about a reused VMID
 			a.Place = inv.FormerNames().Current(a.Place)
-			if a.Of(f, place) && a.Holds(f, show.Either(isOfHost, a.Name, judge.Who(f.Subject, namesIn(inv))), s.Judged) {
+			if a.Of(f, place) && a.Holds(f, show.Either(isOfHost, a.Name, judge.Who(f.Subject, NamesIn(inv))), s.Judged) {
 				return a.String()
 			}
 		}
@@ -87,10 +87,10 @@ func acceptedOf(s *ask.Session) func(*judge.Finding) string {
 	}
 }
 
-// namesIn are the names of guests by subject.
-func namesIn(inv *ask.Inventory) map[string]string {
+// NamesIn are the names of guests by subject.
+func NamesIn(inv *ask.Inventory) map[string]string {
 	out := map[string]string{}
-	for _, g := range inventoryGuests(inv) {
+	for _, g := range InventoryGuests(inv) {
 		out[g.Subject()] = g.Name
 	}
 	return out
@@ -102,14 +102,14 @@ func guestLabelOf(s *ask.Session) func(subject string) string {
 	return func(subject string) string {
 		inv := s.Last()
 		labels, _ := ask.Once(s, key{inv}, func() (map[string]string, error) {
-			return judge.GuestLabels(inventoryGuests(inv)), nil
+			return judge.GuestLabels(InventoryGuests(inv)), nil
 		})
 		return labels[subject]
 	}
 }
 
-// inventoryGuests lists the guests of all clusters. inv is nil for a profile with only Docker hosts.
-func inventoryGuests(inv *ask.Inventory) []estate.Guest {
+// InventoryGuests lists the guests of all clusters. inv is nil for a profile with only Docker hosts.
+func InventoryGuests(inv *ask.Inventory) []estate.Guest {
 	if inv == nil {
 		return nil
 	}
@@ -120,8 +120,8 @@ func inventoryGuests(inv *ask.Inventory) []estate.Guest {
 	return guests
 }
 
-// logAccessAdvice follows the advice for a failure whose reason is not known. how is the hint of the refusal.
-func logAccessAdvice(how string) string {
+// LogAccessAdvice follows the advice for a failure whose reason is not known. how is the hint of the refusal.
+func LogAccessAdvice(how string) string {
 	if how == "" {
 		return ""
 	}

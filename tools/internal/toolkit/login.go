@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"cmp"
@@ -52,9 +52,9 @@ func vmLoginOf(s *ask.Session) func(subject string) (string, judge.Login) {
 	}
 }
 
-// profileFlags returns the flags that select the session's profile in a suggested pvelens
+// ProfileFlags returns the flags that select the session's profile in a suggested pvelens
 // command. The only configured profile needs none.
-func profileFlags(s *ask.Session) []string {
+func ProfileFlags(s *ask.Session) []string {
 	if s.Env.Recording != "" {
 		return []string{"--replay", s.Env.Recording}
 	}

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"slices"
@@ -15,9 +15,9 @@ const (
 	pageCacheLifetime = 10 * time.Minute
 )
 
-// A pageOwner is the part of a cache key that says whose read it was. It includes the caller's log
+// A PageOwner is the part of a cache key that says whose read it was. It includes the caller's log
 // access, so that no quoted line reaches a token without that scope, or outlasts a change to the profile.
-type pageOwner struct {
+type PageOwner struct {
 	fleet            *ask.Fleet
 	client           string
 	hasLogScope      bool
@@ -25,9 +25,10 @@ type pageOwner struct {
 	machinesWithLogs string
 }
 
-func pageOwnerOf(s *ask.Session) pageOwner {
+// PageOwnerOf identifies the caller of a session.
+func PageOwnerOf(s *ask.Session) PageOwner {
 	logs := s.LogAccess()
-	return pageOwner{
+	return PageOwner{
 		fleet:            s.Fleet,
 		client:           ask.Client(s.Caller),
 		hasLogScope:      !logscope.Denied(s.Caller),
@@ -36,8 +37,8 @@ func pageOwnerOf(s *ask.Session) pageOwner {
 	}
 }
 
-// A pageCache holds, for some minutes, what the newest few calls have yet to return. Its zero value is empty.
-type pageCache[K comparable, V any] struct {
+// A PageCache holds, for some minutes, what the newest few calls have yet to return. Its zero value is empty.
+type PageCache[K comparable, V any] struct {
 	mu      sync.Mutex
 	entries []pageCacheEntry[K, V] // oldest first
 }
@@ -48,7 +49,8 @@ type pageCacheEntry[K comparable, V any] struct {
 	expiry *time.Timer
 }
 
-func (c *pageCache[K, V]) get(key K) (value V, found bool) {
+// Get returns the value of a key, unless it has expired.
+func (c *PageCache[K, V]) Get(key K) (value V, found bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, e := range slices.Backward(c.entries) {
@@ -59,18 +61,20 @@ func (c *pageCache[K, V]) get(key K) (value V, found bool) {
 	return value, false
 }
 
-func (c *pageCache[K, V]) put(key K, value V) {
-	c.forget(key)
+// Put stores a value, in place of the oldest one if the cache is full.
+func (c *PageCache[K, V]) Put(key K, value V) {
+	c.Forget(key)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.entries) == pageCacheSize {
 		c.entries[0].expiry.Stop()
 		c.entries = slices.Delete(c.entries, 0, 1)
 	}
-	c.entries = append(c.entries, pageCacheEntry[K, V]{key, value, time.AfterFunc(pageCacheLifetime, func() { c.forget(key) })})
+	c.entries = append(c.entries, pageCacheEntry[K, V]{key, value, time.AfterFunc(pageCacheLifetime, func() { c.Forget(key) })})
 }
 
-func (c *pageCache[K, V]) forget(key K) {
+// Forget removes the value of a key.
+func (c *PageCache[K, V]) Forget(key K) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if i := slices.IndexFunc(c.entries, func(e pageCacheEntry[K, V]) bool { return e.key == key }); i >= 0 {

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"context"
@@ -20,13 +20,13 @@ type Pager struct {
 	MaxBytes    int
 	IsSentTwice bool
 
-	lists pageCache[pagerKey, *keptList]
-	parts pageCache[pagerKey, [][]byte]
+	lists PageCache[pagerKey, *keptList]
+	parts PageCache[pagerKey, [][]byte]
 }
 
 // A pagerKey identifies the calls that continue one another.
 type pagerKey struct {
-	owner           pageOwner
+	owner           PageOwner
 	tool, arguments string
 }
 
@@ -62,9 +62,9 @@ func (*encodedPart) Tables() []show.Table { return nil }
 // Call is [Tool.Call] with the further argument part. It returns JSON.
 func (p *Pager) Call(ctx context.Context, env *ask.Env, t Tool, raw json.RawMessage) ([]byte, error) {
 	call := &pagedCall{pager: p}
-	var args arguments
+	var args Arguments
 	if json.Unmarshal(raw, &args) == nil && args["part"] != nil { // the tool reports what is not an object
-		alone, _ := json.Marshal(arguments{"part": args["part"]})
+		alone, _ := json.Marshal(Arguments{"part": args["part"]})
 		if err := decode(params(reflect.TypeFor[pagedCall]()), alone, call); err != nil {
 			return nil, err
 		}
@@ -78,16 +78,16 @@ func (p *Pager) Call(ctx context.Context, env *ask.Env, t Tool, raw json.RawMess
 	return r.(*encodedPart).text, nil
 }
 
-func pagerKeyOf[In common](s *ask.Session, in In) pagerKey {
+func pagerKeyOf[In Input](s *ask.Session, in In) pagerKey {
 	arguments, _ := json.Marshal(in) // they were decoded from JSON
-	return pagerKey{pageOwnerOf(s), s.Tool, string(arguments)}
+	return pagerKey{PageOwnerOf(s), s.Tool, string(arguments)}
 }
 
 // answerInParts returns the part that a call asks for. read runs the tool.
-func answerInParts[In common](s *ask.Session, call *pagedCall, size sizePolicy, in In, hasLimit, onlyItsPage bool, read func(In) (show.Tabler, error)) (show.Tabler, error) {
+func answerInParts[In Input](s *ask.Session, call *pagedCall, size sizePolicy, in In, hasLimit, onlyItsPage bool, read func(In) (show.Tabler, error)) (show.Tabler, error) {
 	p, key := call.pager, pagerKeyOf(s, in)
 	if call.Part > 1 {
-		parts, found := p.parts.get(key)
+		parts, found := p.parts.Get(key)
 		if !found {
 			return nil, ask.Errorf(show.NotFound, "no recent result with these arguments has further parts").WithHint("call again without part")
 		}
@@ -108,16 +108,16 @@ func answerInParts[In common](s *ask.Session, call *pagedCall, size sizePolicy, 
 		return nil, ask.Errorf(show.Internal, "cannot encode the result: %s", err)
 	}
 	if len(parts) > 1 {
-		p.parts.put(key, parts)
+		p.parts.Put(key, parts)
 	} else {
-		p.parts.forget(key)
+		p.parts.Forget(key)
 	}
 	switch {
 	case page.read == nil:
 	case page.hasMore:
-		p.lists.put(page.key, page.read)
+		p.lists.Put(page.key, page.read)
 	default:
-		p.lists.forget(page.key)
+		p.lists.Forget(page.key)
 	}
 	return &encodedPart{text: parts[0]}, nil
 }
@@ -136,7 +136,7 @@ type resultPage struct {
 }
 
 // pageOf reads all rows of a list at once, and takes later pages from those.
-func pageOf[In common](s *ask.Session, p *Pager, in In, onlyItsPage bool, read func(In) (show.Tabler, error)) (*resultPage, error) {
+func pageOf[In Input](s *ask.Session, p *Pager, in In, onlyItsPage bool, read func(In) (show.Tabler, error)) (*resultPage, error) {
 	paging := pagingOf(&in)
 	if paging == nil {
 		r, err := read(in)
@@ -145,19 +145,19 @@ func pageOf[In common](s *ask.Session, p *Pager, in In, onlyItsPage bool, read f
 	asked := *paging
 	*paging = Paged{}
 	key := pagerKeyOf(s, in)
-	if kept, found := p.lists.get(key); found && asked.Offset > 0 && kept.holds(asked.Offset) {
+	if kept, found := p.lists.Get(key); found && asked.Offset > 0 && kept.holds(asked.Offset) {
 		page := kept.page(asked)
 		head := page.report.Head()
 		head.ReusedAgeS = new(int64(time.Since(kept.readAt)/time.Second) + estate.ValueOr(head.ReusedAgeS, 0))
 		head.Sources = nil // the first page has these, and all of the following
-		fewerProblems(page.report, p.textBytes())
+		FewerProblems(page.report, p.textBytes())
 		omitAsides(page.report)
 		return page, nil
 	}
 	if onlyItsPage {
 		*paging = asked
 	} else {
-		paging.Limit = show.Either(uncut(s, asked.Limit), allRows, allConciseRows)
+		paging.Limit = show.Either(Uncut(s, asked.Limit), allRows, allConciseRows)
 	}
 	r, err := read(in)
 	if err != nil {

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"cmp"
@@ -11,7 +11,7 @@ import (
 	"pvelens/tools/show"
 )
 
-// sizeOf returns the bytes that a piece of JSON adds to a message.
+// SizeOf returns the bytes that a piece of JSON adds to a message.
 func (p *Pager) sizeOf(text string) int {
 	size, escapes := len(text), 0
 	for i := range len(text) {
@@ -31,16 +31,16 @@ func (p *Pager) textBytes() int {
 	return p.MaxBytes * len(typical) / p.sizeOf(typical)
 }
 
-// pageBytes returns the length of a typical result that fits one page, if the call is a [Pager]'s.
-func pageBytes(s *ask.Session) (room int, isPaged bool) {
+// PageBytes returns the length of a typical result that fits one page, if the call is a [Pager]'s.
+func PageBytes(s *ask.Session) (room int, isPaged bool) {
 	if call := pagedCallOf(s); call != nil {
 		return call.pager.textBytes(), true
 	}
 	return 0, false
 }
 
-// fitsPage reports whether a result leaves some bytes of its page free. The call must be a [Pager]'s.
-func fitsPage(s *ask.Session, r show.Tabler, free int) bool {
+// FitsPage reports whether a result leaves some bytes of its page free. The call must be a [Pager]'s.
+func FitsPage(s *ask.Session, r show.Tabler, free int) bool {
 	p := pagedCallOf(s).pager
 	text, _ := Encode(r) // encode reports an error
 	return len(text) <= p.textBytes()-free && p.sizeOf(string(text)) <= p.MaxBytes-free*p.sizeOf(" ")
@@ -53,9 +53,9 @@ func (p *Pager) shorten(s *ask.Session, size sizePolicy, r show.Tabler, hasLimit
 		omitAsides(r)
 	}
 	const restBytes = 64 // the sentence that names the next offset
-	most, rows, isList := min(size.MaxBytes-restBytes, p.textBytes()), pagedList(r), size.MaxBytes >= maxList
+	most, rows, isList := min(size.MaxBytes-restBytes, p.textBytes()), pagedList(r), size.MaxBytes >= MaxList
 	if isList {
-		dropInformation(r, maxAside+sizeOfRows(size, r))
+		dropInformation(r, MaxAside+sizeOfRows(size, r))
 	}
 	dropUnasked(size, r)
 	switch {
@@ -63,10 +63,10 @@ func (p *Pager) shorten(s *ask.Session, size sizePolicy, r show.Tabler, hasLimit
 		size.Shorten(r, most)
 	case rows == "" || !isList && !hasLimit:
 		fewerRows(size, r, most, "")
-	case hasLimit || sizeOf(r) > most: // two thirds of the room are for rows
-		fewerProblems(r, most)
+	case hasLimit || SizeOf(r) > most: // two thirds of the room are for rows
+		FewerProblems(r, most)
 		list := reflect.ValueOf(r).Elem().FieldByName(rows).Interface()
-		fewerRows(size, r, most/3+sizeOf(list), rows)
+		fewerRows(size, r, most/3+SizeOf(list), rows)
 	}
 	shortenRepeatedFixes(r) // last, so that the finding with the whole fix stays
 }

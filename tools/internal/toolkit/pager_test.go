@@ -1,4 +1,4 @@
-package tools
+package toolkit_test
 
 import (
 	"bytes"
@@ -6,26 +6,28 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/tools"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
 // Whatever a node sends, and wherever in a result it stands.
 func TestEveryResultCanBeSplit(t *testing.T) {
-	pager := &Pager{MaxBytes: 7600}
+	pager := &tools.Pager{MaxBytes: 7600}
 	longText := []byte(strings.Repeat("x", show.MaxText))
-	for _, tool := range All() {
+	for _, tool := range tools.All() {
 		r := reflect.New(tool.Out).Interface().(show.Tabler)
 		fill(reflect.ValueOf(r).Elem(), 3)
-		whole, err := Encode(r)
+		whole, err := tools.Encode(r)
 		if err != nil {
 			t.Fatal(err)
 		}
-		parts, err := pager.encode(&resultPage{report: r}, true)
+		parts, err := toolkit.Parts(pager, r)
 		if err != nil {
 			t.Fatalf("%s: %v", tool.Name, err)
 		}
 		for i, part := range parts {
-			if size := pager.sizeOf(string(part)); size > pager.MaxBytes || i < len(parts)-1 && !bytes.Contains(part, []byte("part=")) {
+			if size := toolkit.SentSize(pager, string(part)); size > pager.MaxBytes || i < len(parts)-1 && !bytes.Contains(part, []byte("part=")) {
 				t.Errorf("%s: part %d of %d has %d bytes: %.200s", tool.Name, i+1, len(parts), size, part)
 			}
 		}

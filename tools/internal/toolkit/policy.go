@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"cmp"
@@ -6,10 +6,10 @@ import (
 	"pvelens/tools/show"
 )
 
-// A policy says how long a tool may take, and how its results are paged and shortened. The zero
-// value gives the profile's deadline, and concise results of at most [maxConcise] bytes.
-type policy[In common, R show.Tabler] struct {
-	// Deep reports whether a call gets the longer deadline of a deep scan. See [always].
+// A Policy says how long a tool may take, and how its results are paged and shortened. The zero
+// value gives the profile's deadline, and concise results of at most [MaxConcise] bytes.
+type Policy[In Input, R show.Tabler] struct {
+	// Deep reports whether a call gets the longer deadline of a deep scan. See [Always].
 	Deep func(In) bool
 	// Limit returns the number of rows of a call. An input that embeds [Paged] does not need it.
 	Limit func(In) int
@@ -20,7 +20,7 @@ type policy[In common, R show.Tabler] struct {
 	// ReplacedBy names the successor of a deprecated tool.
 	ReplacedBy string
 
-	// MaxBytes is the size limit of a concise result. From [maxList] up, the room is for rows.
+	// MaxBytes is the size limit of a concise result. From [MaxList] up, the room is for rows.
 	MaxBytes int
 	// FirstToGo names the lists that give up their last entries first, in this order, each down to
 	// some number: "Findings:6 Items.Snapshots:3".
@@ -40,20 +40,20 @@ type policy[In common, R show.Tabler] struct {
 	DropUnasked func(R)
 	// Trim shortens a result towards most bytes, before the lists in FirstToGo are shortened.
 	Trim func(r R, most int)
-	// Shorten replaces the shortening of lists. What it keeps may exceed MaxBytes, up to [maxList].
+	// Shorten replaces the shortening of lists. What it keeps may exceed MaxBytes, up to [MaxList].
 	Shorten func(r R, most int)
 }
 
-// always is the [policy.Deep] of a tool whose every call needs the longer deadline.
-func always[In common](In) bool { return true }
+// Always is the [Policy.Deep] of a tool whose every call needs the longer deadline.
+func Always[In Input](In) bool { return true }
 
-// A sizePolicy is the part of a [policy] that concerns results, for a result of any type.
-type sizePolicy = policy[common, show.Tabler]
+// A sizePolicy is the part of a [Policy] that concerns results, for a result of any type.
+type sizePolicy = Policy[Input, show.Tabler]
 
 // forResults returns p's [sizePolicy]. Functions that p lacks remain nil.
-func (p policy[In, R]) forResults() sizePolicy {
+func (p Policy[In, R]) forResults() sizePolicy {
 	size := sizePolicy{
-		MaxBytes: cmp.Or(p.MaxBytes, maxConcise), FirstToGo: p.FirstToGo, ForPeople: p.ForPeople, Whole: p.Whole,
+		MaxBytes: cmp.Or(p.MaxBytes, MaxConcise), FirstToGo: p.FirstToGo, ForPeople: p.ForPeople, Whole: p.Whole,
 		Postscript: forAny(p.Postscript), StatesUrgent: forAny(p.StatesUrgent), MoreRows: forAny(p.MoreRows),
 	}
 	if p.DropUnasked != nil {

@@ -1,4 +1,4 @@
-package tools_test
+package toolkit_test
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/transport"
 )
 
@@ -78,7 +79,7 @@ var sizePolicies = map[string]string{
 
 func TestSizePolicyOfEachTool(t *testing.T) {
 	for _, tool := range everyTool() {
-		if got, want := tools.SizePolicyOf(tool), sizePolicies[tool.Name]; got != want {
+		if got, want := toolkit.SizePolicyOf(tool), sizePolicies[tool.Name]; got != want {
 			t.Errorf("%q: %q, want %q", tool.Name, got, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// open starts a session: one call's deadline, clock and record of what it read.
-func openOf(env *ask.Env, ctx context.Context, in Common) (*ask.Session, error) {
+// OpenSession starts a session: one call's deadline, clock and record of what it read.
+func OpenSession(env *ask.Env, ctx context.Context, in Common) (*ask.Session, error) {
 	f, err := env.Fleet(in.Profile)
 	if err != nil {
 		return nil, err
@@ -25,8 +25,7 @@ func openOf(env *ask.Env, ctx context.Context, in Common) (*ask.Session, error) 
 	return s, nil
 }
 
-// This file holds what init and doctor both need to know about the SSH logins of VMs.
-
-func allowsGuests(s *ask.Session) bool {
+// AllowsGuests reports whether the profile lets commands run inside guests.
+func AllowsGuests(s *ask.Session) bool {
 	return cmp.Or(allowlist.Reach(s.Profile.Allow), allowlist.Guests) == allowlist.Guests
 }

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"cmp"
@@ -14,21 +14,21 @@ import (
 // A concise answer is at most this long as JSON, so that a model's context is
 // not filled by one call. Whoever gives a limit gets that many rows.
 const (
-	maxList    = 32 << 10  // holds 60 guests or containers
-	maxConcise = 8 << 10   // of what judges, not lists
+	MaxList    = 32 << 10  // holds 60 guests or containers
+	MaxConcise = 8 << 10   // of what judges, not lists
 	maxAnswer  = 512 << 10 // of any, whatever was asked for and whatever nodes send
 	maxRow     = 1 << 10   // what each row that was asked for may add to a concise answer
-	maxAside   = 4 << 10   // up to which a result keeps what was not asked for
+	MaxAside   = 4 << 10   // up to which a result keeps what was not asked for
 
 	defaultRows  = 240 // four ports or addresses for each of 60 guests
-	conciseLimit = 50  // a caller who sets a higher limit gets whole rows
-	fewEntries   = 3   // what other lists keep while rows are left out
+	ConciseLimit = 50  // a caller who sets a higher limit gets whole rows
+	FewEntries   = 3   // what other lists keep while rows are left out
 	mostInShort  = 240 // of an answer's first 300 bytes; no further finding is added beyond it
 )
 
-// inBrief reports whether rows need only what a concise answer tells. Fields that were
+// InBrief reports whether rows need only what a concise answer tells. Fields that were
 // asked for by name are always told.
-func inBrief(s *ask.Session) bool { return !s.Detailed && !s.Env.Uncut && s.Fields == nil }
+func InBrief(s *ask.Session) bool { return !s.Detailed && !s.Env.Uncut && s.Fields == nil }
 
 // A summarised report writes its own summary.
 type summarised interface{ Sentence() string }
@@ -45,22 +45,22 @@ func inShort(s *ask.Session, p sizePolicy, r show.Tabler) string {
 	if f, ok := r.(judged); ok && !optional(p.StatesUrgent, r) {
 		found, room := f.Judged(), mostInShort-len(text)
 		if len(found) > 0 && found[0].Severity != judge.Info && room > 80 { // else no sentence fits
-			names := judge.GuestLabels(inventoryGuests(s.Last()))
+			names := judge.GuestLabels(InventoryGuests(s.Last()))
 			text = show.Join(" ", text, judge.Urgent(judge.Needs(found, names), room))
 		}
 	}
 	return show.Join(" ", wholeSentences(text, show.MaxNote), optional(p.Postscript, r))
 }
 
-// forModel reports whether rows can do even without what people's tables have columns
+// ForModel reports whether rows can do even without what people's tables have columns
 // for. Whoever raises the limit gets whole ones.
-func forModel(s *ask.Session, limit int) bool {
-	return s.Fields == nil && !uncut(s, limit)
+func ForModel(s *ask.Session, limit int) bool {
+	return s.Fields == nil && !Uncut(s, limit)
 }
 
-// uncut reports whether somebody asked for more than a concise answer.
-func uncut(s *ask.Session, limit int) bool {
-	return s.Detailed || s.Env.Uncut || limit > conciseLimit && limit != defaultRows && limit != allConciseRows
+// Uncut reports whether somebody asked for more than a concise answer.
+func Uncut(s *ask.Session, limit int) bool {
+	return s.Detailed || s.Env.Uncut || limit > ConciseLimit && limit != defaultRows && limit != allConciseRows
 }
 
 // shorten makes every concise answer fit, however large the cluster. Problems may take a
@@ -72,15 +72,15 @@ func shorten(s *ask.Session, p sizePolicy, r show.Tabler, limit int) {
 		return
 	}
 	most := maxAnswer
-	if !uncut(s, limit) {
+	if !Uncut(s, limit) {
 		most = p.MaxBytes
 		dropStructuredText(p, r)
 		if p.Shorten != nil {
 			p.Shorten(r, most)
-			most = maxList
+			most = MaxList
 		} else {
-			if most >= maxList { // the room is for rows
-				dropInformation(r, maxAside+sizeOfRows(p, r))
+			if most >= MaxList { // the room is for rows
+				dropInformation(r, MaxAside+sizeOfRows(p, r))
 			}
 			fewerRows(p, r, most, "")
 		}
@@ -95,8 +95,8 @@ func shorten(s *ask.Session, p sizePolicy, r show.Tabler, limit int) {
 // makes the rest of the answer concise.
 func shortenAroundRows(p sizePolicy, r show.Tabler) {
 	dropStructuredText(p, r)
-	if p.MaxBytes >= maxList {
-		dropInformation(r, maxAside+sizeOfRows(p, r))
+	if p.MaxBytes >= MaxList {
+		dropInformation(r, MaxAside+sizeOfRows(p, r))
 	}
 	fewerRows(p, r, p.MaxBytes+sizeOfRows(p, r), pagedList(r))
 	squeeze(p, r, maxAnswer)
@@ -109,7 +109,7 @@ func sizeOfRows(p sizePolicy, r show.Tabler) int {
 		return 0
 	}
 	rows := reflect.ValueOf(r).Elem().FieldByName(name)
-	return min(sizeOf(rows.Interface()), rows.Len()*maxRow) + optional(p.MoreRows, r)
+	return min(SizeOf(rows.Interface()), rows.Len()*maxRow) + optional(p.MoreRows, r)
 }
 
 // pagedList names the list that limit and offset apply to, or is empty if there is none.
@@ -127,16 +127,16 @@ func squeeze(p sizePolicy, r show.Tabler, most int) {
 		p.Trim(r, most)
 	}
 	summary := r.Head().InShort
-	for lists := mostRowsPerPage; lists > 0 && sizeOf(r) > most; lists /= 2 {
+	for lists := MostRowsPerPage; lists > 0 && SizeOf(r) > most; lists /= 2 {
 		show.Squeeze(r, lists, show.Either(lists > 8, show.MaxError, 25*lists))
 		r.Head().InShort = summary
 	}
 }
 
-// fewerProblems leaves the problems a quarter of most bytes.
-func fewerProblems(r show.Tabler, most int) {
+// FewerProblems leaves the problems a quarter of most bytes.
+func FewerProblems(r show.Tabler, most int) {
 	h := r.Head()
-	if sizeOf(h.Problems) > most/4 { // one of each kind stays longest
+	if SizeOf(h.Problems) > most/4 { // one of each kind stays longest
 		seen, once, more := map[show.Code]bool{}, []show.Problem{}, []show.Problem{}
 		for _, p := range h.Problems {
 			if seen[p.Code] {
@@ -148,13 +148,13 @@ func fewerProblems(r show.Tabler, most int) {
 		}
 		h.Problems = append(once, more...)
 	}
-	for sizeOf(h.Problems) > most/4 && show.Less(r, "Problems", 1) {
+	for SizeOf(h.Problems) > most/4 && show.Less(r, "Problems", 1) {
 	}
 }
 
 // fewerRows leaves out rows, until most bytes hold the answer. The list named keep stays whole.
 func fewerRows(p sizePolicy, r show.Tabler, most int, keep string) {
-	fewerProblems(r, most)
+	FewerProblems(r, most)
 	if p.Trim != nil {
 		p.Trim(r, most)
 	}
@@ -163,12 +163,12 @@ func fewerRows(p sizePolicy, r show.Tabler, most int, keep string) {
 		if name == "Findings" && pagedList(r) != "" {
 			dropInformation(r, most)
 		}
-		for n, _ := strconv.Atoi(least); name != keep && sizeOf(r) > most && show.Less(r, name, n); {
+		for n, _ := strconv.Atoi(least); name != keep && SizeOf(r) > most && show.Less(r, name, n); {
 		}
 	}
-	for sizeOf(r) > most && show.Less(r, longest(r, pagedList(r), fewEntries), fewEntries) {
+	for SizeOf(r) > most && show.Less(r, longest(r, pagedList(r), FewEntries), FewEntries) {
 	}
-	for keep == "" && sizeOf(r) > most && show.Less(r, longest(r, "", 1), 1) {
+	for keep == "" && SizeOf(r) > most && show.Less(r, longest(r, "", 1), 1) {
 	}
 }
 
@@ -176,7 +176,7 @@ func fewerRows(p sizePolicy, r show.Tabler, most int, keep string) {
 func dropInformation(r show.Tabler, most int) {
 	if f, ok := r.(judged); ok {
 		urgent := len(show.Only(f.Judged(), func(f judge.Finding) bool { return f.Severity != judge.Info }))
-		for sizeOf(r) > most && show.Less(r, "Findings", urgent) {
+		for SizeOf(r) > most && show.Less(r, "Findings", urgent) {
 		}
 	}
 }
@@ -190,14 +190,15 @@ func longest(r show.Tabler, except string, least int) (name string) {
 		if f.Type.Kind() != reflect.Slice || f.Name == except || list.Len() <= least || !v.FieldByName("More"+f.Name).IsValid() && (f.Name != "Items" || !v.FieldByName("Page").IsValid()) {
 			continue
 		}
-		if n := sizeOf(list.Interface()); n > most {
+		if n := SizeOf(list.Interface()); n > most {
 			most, name = n, f.Name
 		}
 	}
 	return name
 }
 
-func sizeOf(v any) int {
+// SizeOf returns the length of a value as JSON.
+func SizeOf(v any) int {
 	b, err := Encode(v)
 	if err != nil {
 		return 0

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"time"
@@ -8,12 +8,12 @@ import (
 	"pvelens/tools/userinput"
 )
 
-// parseSince reads the start of a period that ends now. Empty text gives the zero time.
-func parseSince(s *ask.Session, text string) (time.Time, error) {
+// ParseSince reads the start of a period that ends now. Empty text gives the zero time.
+func ParseSince(s *ask.Session, text string) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
-	name := argumentName(s.Env, "since")
+	name := ArgumentName(s.Env, "since")
 	since, err := show.Moment(text, s.Judged)
 	if err != nil {
 		return time.Time{}, ask.Errorf(show.InvalidArgument, "%s: %v", name, err)
@@ -24,12 +24,13 @@ func parseSince(s *ask.Session, text string) (time.Time, error) {
 	return since, nil
 }
 
-// periodStart returns the start of a period that ends at end. A duration in since is the period's length.
-func periodStart(since string, end, now time.Time) (time.Time, error) {
+// PeriodStart returns the start of a period that ends at end. A duration in since is the period's length.
+func PeriodStart(since string, end, now time.Time) (time.Time, error) {
 	if _, err := userinput.Duration(since); err == nil || since == "" {
 		return show.Moment(since, end)
 	}
 	return userinput.PeriodStart(since, end, now)
 }
 
-func momentText(t time.Time) string { return show.At(t.Unix()) }
+// MomentText formats a time as results do.
+func MomentText(t time.Time) string { return show.At(t.Unix()) }

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"bytes"
@@ -33,23 +33,23 @@ type Tool struct {
 	// ForSmallModels makes an MCP server describe the tool briefly and keep its results short.
 	ForSmallModels bool
 
-	run             runner
+	run             Runner
 	size            sizePolicy
 	describesAccess bool
 	successor       string
 }
 
-// A runner answers one call of a tool.
-type runner func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error)
+// A Runner answers one call of a tool.
+type Runner func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error)
 
-// wrap returns a tool whose calls pass through around, which gets the tool's own runner.
-func wrap(t Tool, around func(runner) runner) Tool {
+// Wrap returns a tool whose calls pass through around, which gets the tool's own runner.
+func Wrap(t Tool, around func(Runner) Runner) Tool {
 	t.run = around(t.run)
 	return t
 }
 
-// describesAccess returns the [policy.DescribesAccess] of a tool.
-func describesAccess(t Tool) bool { return t.describesAccess }
+// DescribesAccess returns the [Policy.DescribesAccess] of a tool.
+func DescribesAccess(t Tool) bool { return t.describesAccess }
 
 // AnswerSchema is the JSON Schema of the tool's answers. It panics on a type that has
 // none, which a test of every tool finds.
@@ -103,15 +103,15 @@ func (t Tool) Call(ctx context.Context, env *ask.Env, raw json.RawMessage) (r sh
 	return r, nil
 }
 
-// common is what define needs to know of an input.
-type common interface{ shared() Common }
+// An Input is a tool's arguments: a struct that embeds [Common].
+type Input interface{ shared() Common }
 
 func (c Common) shared() Common { return c }
 
-// define makes a tool of an input struct, a pointer to a report and the function between
-// them. The function gets an open session; define closes the report.
-// What it needs to know first can be read by [with].
-func define[In common, R show.Tabler](name, title, description string, p policy[In, R], run func(s *ask.Session, in In) (R, error)) Tool {
+// Define makes a tool of an input struct, a pointer to a report and the function between
+// them. The function gets an open session; Define closes the report.
+// What it needs to know first can be read by [With].
+func Define[In Input, R show.Tabler](name, title, description string, p Policy[In, R], run func(s *ask.Session, in In) (R, error)) Tool {
 	ps, out, size := params(reflect.TypeFor[In]()), reflect.TypeFor[R]().Elem(), p.forResults()
 	return Tool{
 		Name: name, Title: title, Description: description, Params: ps, Out: out,
@@ -132,7 +132,7 @@ func define[In common, R show.Tabler](name, title, description string, p policy[
 					return nil, err
 				}
 			}
-			s, err := openOf(env, ctx, in.shared())
+			s, err := OpenSession(env, ctx, in.shared())
 			if err != nil {
 				return nil, err
 			}
@@ -168,7 +168,7 @@ func define[In common, R show.Tabler](name, title, description string, p policy[
 				} else if paging != nil {
 					limit = paging.Limit
 				}
-				if givesLimit(raw) && !uncut(s, limit) {
+				if givesLimit(raw) && !Uncut(s, limit) {
 					shortenAroundRows(size, r)
 				} else {
 					shorten(s, size, r, limit)
@@ -179,8 +179,8 @@ func define[In common, R show.Tabler](name, title, description string, p policy[
 	}
 }
 
-// with reads something first, such as an inventory, and gives it to a tool's function.
-func with[In, First, R any](read func(*ask.Session) (First, error), run func(s *ask.Session, first First, in In) (R, error)) func(*ask.Session, In) (R, error) {
+// With reads something first, such as an inventory, and gives it to a tool's function.
+func With[In, First, R any](read func(*ask.Session) (First, error), run func(s *ask.Session, first First, in In) (R, error)) func(*ask.Session, In) (R, error) {
 	return func(s *ask.Session, in In) (r R, err error) {
 		first, err := read(s)
 		if err != nil {
@@ -190,7 +190,8 @@ func with[In, First, R any](read func(*ask.Session) (First, error), run func(s *
 	}
 }
 
-func inventory(need ask.Need) func(*ask.Session) (*ask.Inventory, error) {
+// Inventory reads the clusters' files for [With].
+func Inventory(need ask.Need) func(*ask.Session) (*ask.Inventory, error) {
 	return func(s *ask.Session) (*ask.Inventory, error) { return s.Inventory(need) }
 }
 

@@ -1,4 +1,4 @@
-package tools
+package toolkit
 
 import (
 	"cmp"
@@ -21,21 +21,21 @@ func WithOffered(ctx context.Context, offered []Tool) context.Context {
 	return context.WithValue(ctx, offeredKey{}, offered)
 }
 
-// toolCall translates the arguments of a pvelens command into a call such as
+// ToolCall translates the arguments of a pvelens command into a call such as
 // `list_guests {"by":"cpu"}`. It returns "" if the client has no tool for it.
-func toolCall(offered []Tool, argv []string) string {
+func ToolCall(offered []Tool, argv []string) string {
 	command := CommandNamed(argv[0])
 	t := Named(offered, cmp.Or(command.Tool, strings.ReplaceAll(argv[0], "-", "_")))
 	if t == nil {
 		return ""
 	}
-	args := arguments{}
+	args := Arguments{}
 	set := func(name, value string) bool {
 		i := slices.IndexFunc(t.Params, func(p Param) bool { return p.Name == name })
 		if i >= 0 && (t.Params[i].Type == "boolean" || t.Params[i].Type == "integer") {
 			args[name] = json.RawMessage(value)
 		} else {
-			args.setText(name, value)
+			args.SetText(name, value)
 		}
 		return i >= 0
 	}
@@ -64,24 +64,24 @@ func toolCall(offered []Tool, argv []string) string {
 	return show.If(err == nil, t.Name+" "+string(text))
 }
 
-// toolCallOf returns the translation for a session's client, or nil if it uses commands.
-func toolCallOf(s *ask.Session) func(argv []string) string {
+// ToolCallOf returns the translation for a session's client, or nil if it uses commands.
+func ToolCallOf(s *ask.Session) func(argv []string) string {
 	offered, _ := s.Ctx.Value(offeredKey{}).([]Tool)
 	if offered == nil {
 		return nil
 	}
 	return func(argv []string) string {
-		if flags := profileFlags(s); s.Env.Recording == "" { // a server that replays has no other profile
+		if flags := ProfileFlags(s); s.Env.Recording == "" { // a server that replays has no other profile
 			argv = slices.Concat(argv, flags)
 		}
-		return toolCall(offered, argv)
+		return ToolCall(offered, argv)
 	}
 }
 
-// suggestion names a pvelens command in a sentence, or the tool call that replaces it. A sentence is
+// Suggestion names a pvelens command in a sentence, or the tool call that replaces it. A sentence is
 // masked and wrapped, so NAME stands for an operand that would need quotes in a shell.
-func suggestion(s *ask.Session, argv ...string) string {
-	if translate := toolCallOf(s); translate != nil {
+func Suggestion(s *ask.Session, argv ...string) string {
+	if translate := ToolCallOf(s); translate != nil {
 		if call := translate(argv); call != "" && !show.Altered(call) {
 			return call
 		}
@@ -89,8 +89,9 @@ func suggestion(s *ask.Session, argv ...string) string {
 	return "`pvelens " + strings.Join(show.Each(argv, judge.Pasted), " ") + "`"
 }
 
-func observeCommand(s *ask.Session) string {
-	if translate := toolCallOf(s); translate != nil {
+// ObserveCommand suggests the command or call that watches for addresses in use.
+func ObserveCommand(s *ask.Session) string {
+	if translate := ToolCallOf(s); translate != nil {
 		if call := translate([]string{"addresses", "--observe"}); call != "" {
 			return call
 		}
@@ -98,7 +99,7 @@ func observeCommand(s *ask.Session) string {
 	return "`pvelens addresses --observe`"
 }
 
-// pvelensLine is a command for the session's profile that can be pasted.
-func pvelensLine(s *ask.Session, argv ...string) string {
-	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(profileFlags(s)...))
+// CommandLine is a command for the session's profile that can be pasted.
+func CommandLine(s *ask.Session, argv ...string) string {
+	return show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), desktop.Current.Line(ProfileFlags(s)...))
 }

@@ -1,4 +1,4 @@
-package tools
+package toolkit_test
 
 import (
 	"encoding/json"
@@ -7,7 +7,10 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/tools"
 	"pvelens/tools/ask/asktest"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/nodes"
 	"pvelens/tools/judge"
 )
 
@@ -23,11 +26,11 @@ func TestCommandsBecomeToolCalls(t *testing.T) {
 		"top --since 1h":                       "",
 		"cluster-health pve1":                  "",
 	} {
-		if got := toolCall(All(), strings.Fields(command)); got != want {
+		if got := toolkit.ToolCall(tools.All(), strings.Fields(command)); got != want {
 			t.Errorf("%s: got %q, want %q", command, got, want)
 		}
 	}
-	if got := toolCall([]Tool{listNodes}, []string{"top"}); got != "" {
+	if got := toolkit.ToolCall([]tools.Tool{nodes.ListNodesTool}, []string{"top"}); got != "" {
 		t.Errorf("suggested %s, which is not offered", got)
 	}
 }
@@ -36,17 +39,17 @@ func TestFixesSuggestToolsToTheirClients(t *testing.T) {
 	command := regexp.MustCompile(`Run: pvelens (\S+)`)
 	calls := 0
 	translate := func(argv []string) string {
-		call := toolCall(All(), argv)
+		call := toolkit.ToolCall(tools.All(), argv)
 		if name, args, ok := strings.Cut(call, " "); ok {
 			calls++
-			params := Named(All(), name).Params
-			var given arguments
+			params := tools.Named(tools.All(), name).Params
+			var given toolkit.Arguments
 			if err := json.Unmarshal([]byte(args), &given); err != nil {
 				t.Fatal(err)
 			}
 			for _, p := range params {
-				if value, isText := given.text(p.Name); isText && p.Enum != nil {
-					if _, known := p.enumValue(value); !known {
+				if value, isText := given.Text(p.Name); isText && p.Enum != nil {
+					if _, known := toolkit.EnumValue(p, value); !known {
 						t.Errorf("%s: %s cannot be %s", call, p.Name, value)
 					}
 				}
@@ -66,15 +69,15 @@ func TestFixesSuggestToolsToTheirClients(t *testing.T) {
 
 func TestHintsFollowTheOfferedTools(t *testing.T) {
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
-	for want, offered := range map[string][]Tool{
-		`check_ip_availability {"address":"192.168.1.77"`: All(),
-		"`pvelens ip 192.168.1.77`":                       {FindTool},
+	for want, offered := range map[string][]tools.Tool{
+		`check_ip_availability {"address":"192.168.1.77"`: tools.All(),
+		"`pvelens ip 192.168.1.77`":                       {tools.FindTool},
 	} {
-		r, err := FindTool.Call(WithOffered(t.Context(), offered), env, []byte(`{"text":"192.168.1.77"}`))
+		r, err := tools.FindTool.Call(tools.WithOffered(t.Context(), offered), env, []byte(`{"text":"192.168.1.77"}`))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := r.(*Finds).Sentence; !strings.Contains(got, want) {
+		if got := r.(*tools.Finds).Sentence; !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

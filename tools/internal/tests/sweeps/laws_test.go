@@ -36,10 +36,12 @@ func TestEachCodeIsMadeInOneFile(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no files of the judge", err)
 	}
-	others, _ := filepath.Glob(moduleRoot + "tools/*.go")
-	estate, _ := filepath.Glob(moduleRoot + "tools/estate/*.go")
+	for _, pattern := range []string{"tools/*.go", "tools/internal/toolkit/*.go", "tools/internal/topics/*/*.go", "tools/estate/*.go"} {
+		others, _ := filepath.Glob(moduleRoot + pattern)
+		files = append(files, others...)
+	}
 	code := regexp.MustCompile(`\.(?:[Ff]ind|[Mm]easure)\("([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)"`)
-	for _, name := range slices.Concat(files, others, estate) {
+	for _, name := range files {
 		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}

@@ -60,7 +60,7 @@ func adviceDestroysNothing(t *testing.T, name string, all []harness.Exchange) {
 func hints(t *testing.T) (all []string) {
 	t.Helper()
 	hint := regexp.MustCompile(`(?:WithHint\(|Hint: |Hint = |\.hint\()"([^" ](?:[^"\\\n]|\\.)*)"`)
-	for _, folder := range []string{"tools/*.go", "tools/ask/*.go", "cmd/pvelens/*.go"} {
+	for _, folder := range []string{"tools/*.go", "tools/internal/toolkit/*.go", "tools/internal/topics/*/*.go", "tools/ask/*.go", "cmd/pvelens/*.go"} {
 		files, _ := filepath.Glob(moduleRoot + folder)
 		for _, name := range files {
 			text, err := os.ReadFile(name)

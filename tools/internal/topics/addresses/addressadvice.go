@@ -1,4 +1,4 @@
-package tools
+package addresses
 
 import (
 	"net/netip"
@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -26,7 +27,7 @@ func adviceFor(s *ask.Session, b *addressbook.Book, c judge.AddressCheck) (advic
 	}
 	if c.Doubt != "" {
 		advice.Hint = "Addresses that are set inside a guest, or for its containers, are not in its Proxmox configuration. To read them, run " +
-			observeCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
+			toolkit.ObserveCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
 	} else if isRouted := c.Network == ""; isRouted && c.NoSignOfUse {
 		advice.Hint = "To be sure, look at your router's list of devices, or give a node an address in this network."
 	}

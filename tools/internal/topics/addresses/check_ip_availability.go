@@ -1,4 +1,4 @@
-package tools
+package addresses
 
 import (
 	"net/netip"
@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -26,14 +27,15 @@ func (r AddressReport) Tables() []show.Table {
 }
 
 type checkIPIn struct {
-	Common
+	toolkit.Common
 	Address string `json:"address" help:"IPv4 or IPv6 address, such as 192.168.1.50" required:"true" pos:"true" max:"64"`
 	Bridge  string `json:"bridge,omitempty" help:"only on this bridge or VLAN, such as vmbr0.20" max:"32"`
 }
 
-var checkIP = define("check_ip_availability", "Check whether an IP address is free",
+// CheckIPTool is the tool check_ip_availability.
+var CheckIPTool = toolkit.Define("check_ip_availability", "Check whether an IP address is free",
 	"Reports whether an IP address is in_use, reserved, free or unknown, with its owner and the evidence. unknown with no_sign_of_use means that only the hosts in missing were not checked, so let the user decide. It reserves nothing; to pick an address, use find_free_address.",
-	policy[checkIPIn, *AddressReport]{MaxBytes: maxConcise},
+	toolkit.Policy[checkIPIn, *AddressReport]{MaxBytes: toolkit.MaxConcise},
 	func(s *ask.Session, in checkIPIn) (*AddressReport, error) {
 		a, err := ask.ParseAddress(in.Address)
 		if err != nil {
@@ -53,7 +55,7 @@ var checkIP = define("check_ip_availability", "Check whether an IP address is fr
 		case len(c.Missing) > 0:
 			s.Incomplete()
 		}
-		if !uncut(s, 0) {
+		if !toolkit.Uncut(s, 0) {
 			c.Brief()
 		}
 		return &AddressReport{AddressCheck: c, AddressAdvice: adviceFor(s, b, c)}, nil

@@ -1,4 +1,4 @@
-package tools
+package addresses
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -70,16 +71,17 @@ func (l *FreeList) Tables() []show.Table {
 }
 
 type findFreeIn struct {
-	Common
+	toolkit.Common
 	Network string `json:"network,omitempty" help:"network (CIDR); default: the main one" pos:"true"`
 	Count   int    `json:"count,omitempty" help:"number of addresses" min:"1" max:"16" default:"1"`
 	After   string `json:"after,omitempty" help:"start after this address" max:"64"`
 	Bridge  string `json:"bridge,omitempty" help:"only on this bridge or VLAN, such as vmbr0.20" max:"32"`
 }
 
-var findFree = define("find_free_address", "Find an unused IP address",
+// FindFreeTool is the tool find_free_address.
+var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP address",
 	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It avoids known DHCP ranges. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
-	policy[findFreeIn, *FreeList]{MaxBytes: maxConcise / 2},
+	toolkit.Policy[findFreeIn, *FreeList]{MaxBytes: toolkit.MaxConcise / 2},
 	func(s *ask.Session, in findFreeIn) (*FreeList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {
@@ -117,7 +119,7 @@ var findFree = define("find_free_address", "Find an unused IP address",
 		} else if slices.ContainsFunc(out.Items, func(c judge.AddressCheck) bool { return len(c.Missing) > 0 }) {
 			s.Incomplete()
 		}
-		if !uncut(s, 0) {
+		if !toolkit.Uncut(s, 0) {
 			for i := range out.Items {
 				out.Items[i].Brief()
 			}

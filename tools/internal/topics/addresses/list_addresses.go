@@ -1,4 +1,4 @@
-package tools
+package addresses
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -114,16 +115,17 @@ func addressesInShort(rows []estate.AddressRow) string {
 }
 
 type listAddressesIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Network string   `json:"network,omitempty" help:"only this network (CIDR); default: all permitted ones" pos:"true"`
 	Guest   ask.Text `json:"guest,omitempty" help:"only this guest"`
 	Observe bool     `json:"observe,omitempty" help:"also query running guests and their containers (slower)"`
 }
 
-var listAddresses = define("list_addresses", "List known IP addresses",
+// ListAddressesTool is the tool list_addresses.
+var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresses",
 	"Lists the configured and observed IP addresses in the permitted networks with their owners, and reports duplicates. open lists what may hold more addresses. To test one address, use check_ip_availability.",
-	policy[listAddressesIn, *AddressList]{MaxBytes: maxList},
+	toolkit.Policy[listAddressesIn, *AddressList]{MaxBytes: toolkit.MaxList},
 	func(s *ask.Session, in listAddressesIn) (*AddressList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {
@@ -150,14 +152,14 @@ var listAddresses = define("list_addresses", "List known IP addresses",
 			out.Ranges = b.ReservedRanges(networks...)
 		}
 		if !in.Observe {
-			out.Hint = "To ask running VMs and Docker too, run " + observeCommand(s) + "."
+			out.Hint = "To ask running VMs and Docker too, run " + toolkit.ObserveCommand(s) + "."
 		}
-		out.Findings = judge.Findings(judgeOf(s).Addresses(b.Facts()...)...)
+		out.Findings = judge.Findings(toolkit.JudgeOf(s).Addresses(b.Facts()...)...)
 		if in.Guest != "" || len(out.Findings) > 0 { // which would otherwise stand in for the answer
 			out.InShort = addressesInShort(rows)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
-		if forModel(s, in.Limit) {
+		if toolkit.ForModel(s, in.Limit) {
 			for i := range out.Items {
 				out.Items[i].Brief()
 			}

@@ -1,4 +1,4 @@
-package tools
+package addresses
 
 import (
 	"net/netip"
@@ -12,6 +12,8 @@ import (
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -31,16 +33,16 @@ func (r *machineAddress) Tables() []show.Table {
 }
 
 // MachineAddressTool gives the address of a machine, or of the one that runs something. Models have find.
-var MachineAddressTool = define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
-	policy[nameIn, *machineAddress]{ForPeople: true},
-	func(s *ask.Session, in nameIn) (*machineAddress, error) {
-		inv, match, err := findDescribable(s, in.Name)
+var MachineAddressTool = toolkit.Define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
+	toolkit.Policy[lookup.NameIn, *machineAddress]{ForPeople: true},
+	func(s *ask.Session, in lookup.NameIn) (*machineAddress, error) {
+		inv, match, err := lookup.FindDescribable(s, in.Name)
 		if err != nil {
 			return nil, err
 		}
 		m := match.Machine
 		if m == nil || match.Kind == userinput.KindStorage {
-			return nil, ask.Errorf(show.InvalidArgument, "%s is a %s", show.ID(match.Name), match.Kind).WithHint("run %s", suggestion(s, "show", match.Name))
+			return nil, ask.Errorf(show.InvalidArgument, "%s is a %s", show.ID(match.Name), match.Kind).WithHint("run %s", toolkit.Suggestion(s, "show", match.Name))
 		}
 		out, who := &machineAddress{Subject: m.Subject, Addresses: []string{}}, m.Who
 		if !match.IsMachine() || m.Guest == nil {
@@ -58,7 +60,7 @@ var MachineAddressTool = define("ip", "Show the address of a machine", "Shows th
 			isRunning := slices.ContainsFunc(own, func(c services.Service) bool { return c.State == services.Running })
 			who = show.ID(match.Name) + m.AsPlace() + show.If(!isRunning, " is not running, and")
 		case m.Guest != nil:
-			listed := addressesOfGuest(s, inv, m.Guest)
+			listed := AddressesOfGuest(s, inv, m.Guest)
 			out.AddressAgeS, out.NICs, note = listed.AgeS, description.NICsOf(m.Guest.Config), listed.Note()
 			for _, text := range listed.Addresses {
 				if _, err := netip.ParseAddr(text); err == nil { // unlike "by DHCP"
@@ -111,8 +113,8 @@ func addressesOfContainers(s *ask.Session, inv *ask.Inventory, containers []serv
 	return listed.Addresses, listed.Note()
 }
 
-// addressesOfGuest enters the guest only if its node does not know its current address.
-func addressesOfGuest(s *ask.Session, inv *ask.Inventory, p *ask.Place) guestaddresses.Listing {
+// AddressesOfGuest enters the guest only if its node does not know its current address.
+func AddressesOfGuest(s *ask.Session, inv *ask.Inventory, p *ask.Place) guestaddresses.Listing {
 	known := guestaddresses.Open(s, inv)
 	known.ReadFromNodes([]*ask.Place{p})
 	known.Save()

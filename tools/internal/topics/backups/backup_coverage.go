@@ -1,4 +1,4 @@
-package tools
+package backups
 
 import (
 	"fmt"
@@ -6,6 +6,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -62,8 +64,8 @@ func (l *CoverageList) rowCount() string {
 }
 
 type backupCoverageIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Guest     ask.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
 	Verdict   string   `json:"verdict,omitempty" help:"only guests with this verdict" enum:"fresh,late,recent,stale,never,unknown" deprecated:"uncovered"`
 	Uncovered bool     `json:"uncovered,omitempty" help:"only guests that are not in any enabled backup job"`
@@ -87,7 +89,7 @@ func backedUp(s *ask.Session, guest ask.Text, node string, archives bool) (repor
 		if err != nil {
 			return nil, 0, err
 		}
-		if err := requireOnNode(p, at); err != nil {
+		if err := lookup.RequireOnNode(p, at); err != nil {
 			return nil, 0, err
 		}
 		clusters, only = []*ask.Cluster{p.In}, p.VMID
@@ -119,13 +121,16 @@ func tallyOf(reports []judge.BackupReport, only int) estate.BackupTally {
 
 // backupsOf reads and judges the backups of clusters, side by side.
 func backupsOf(s *ask.Session, inv *ask.Inventory, clusters []*ask.Cluster, archives bool) []judge.BackupReport {
-	return ask.Each(clusters, func(c *ask.Cluster) judge.BackupReport { return judgeOf(s).Backups(s.Backups(inv, c, archives)) })
+	return ask.Each(clusters, func(c *ask.Cluster) judge.BackupReport {
+		return toolkit.JudgeOf(s).Backups(s.Backups(inv, c, archives))
+	})
 }
 
-var backupCoverage = define("backup_coverage", "Check that every guest has a backup",
+// BackupCoverageTool is the tool backup_coverage.
+var BackupCoverageTool = toolkit.Define("backup_coverage", "Check that every guest has a backup",
 	"Reports for each guest whether a backup job includes it and whether its newest backup is fresh, late, recent (no job renews it), stale, missing or unknown, with excluded volumes and faulty jobs. Use it to find what is not backed up. To see individual backups, use list_backups.",
-	policy[backupCoverageIn, *CoverageList]{
-		MaxBytes:   maxList,
+	toolkit.Policy[backupCoverageIn, *CoverageList]{
+		MaxBytes:   toolkit.MaxList,
 		FirstToGo:  "Storages:1 Findings:3 Jobs:3 Items:1",
 		Postscript: (*CoverageList).postscript,
 	},
@@ -163,12 +168,12 @@ var backupCoverage = define("backup_coverage", "Check that every guest has a bac
 		out.templates = len(show.Only(rows, func(g estate.GuestBackup) bool { return g.Template }))
 		out.Findings = judge.Findings(findings...)
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			for i := range out.Items {
 				out.Items[i].Brief()
 			}
 		}
-		if forModel(s, in.Limit) {
+		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "type", "node", "jobs", "archives", "interval_s", "copies", "survives_node_loss", "verified_at", "newest_age_s", "newest_storage")
 			show.Sort(out.Storages, func(a, b estate.ReadStorage) int { // a shortened list keeps those that could not be read
 				return estate.BoolInt(a.Read || a.Disabled) - estate.BoolInt(b.Read || b.Disabled)

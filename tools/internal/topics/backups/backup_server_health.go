@@ -1,10 +1,12 @@
-package tools
+package backups
 
 import (
 	"strings"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -19,15 +21,16 @@ type BackupServerList struct {
 }
 
 type backupServerHealthIn struct {
-	Common
+	toolkit.Common
 	Server string `json:"server,omitempty" help:"only this backup server" pos:"true"`
 }
 
-var backupServerHealth = define("backup_server_health", "Check Proxmox Backup Server",
+// BackupServerHealthTool is the tool backup_server_health.
+var BackupServerHealthTool = toolkit.Define("backup_server_health", "Check Proxmox Backup Server",
 	"Reports each Proxmox Backup Server's datastores, disks, missing, failed or overdue jobs, and when each backup group, including hosts, was last backed up and verified. For the backups of a guest, use backup_coverage.",
-	policy[backupServerHealthIn, *BackupServerList]{MaxBytes: maxConcise, FirstToGo: "Servers.Groups:12 Findings:6 Servers.Groups:3"},
+	toolkit.Policy[backupServerHealthIn, *BackupServerList]{MaxBytes: toolkit.MaxConcise, FirstToGo: "Servers.Groups:12 Findings:6 Servers.Groups:3"},
 	func(s *ask.Session, in backupServerHealthIn) (*BackupServerList, error) {
-		entries, err := chooseBackupServers(s, in.Server)
+		entries, err := lookup.ChooseBackupServers(s, in.Server)
 		if err != nil {
 			return nil, err
 		}
@@ -38,7 +41,7 @@ var backupServerHealth = define("backup_server_health", "Check Proxmox Backup Se
 			s.Note("", err)
 		}
 		out := &BackupServerList{Servers: ask.Each(entries, func(e *ask.Entry) judge.BackupServerHealth {
-			return scan.BackupServer(s, judgeOf(s), inv, e)
+			return scan.BackupServer(s, toolkit.JudgeOf(s), inv, e)
 		})}
 		var findings []*judge.Finding
 		for _, server := range out.Servers {

@@ -1,16 +1,17 @@
-package tools
+package backups
 
 import (
 	"slices"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
 type backupsIn struct {
-	Common
+	toolkit.Common
 	Guest ask.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
 	Node  string   `json:"node,omitempty" help:"only guests on this node"`
 }
@@ -36,9 +37,9 @@ type GuestBackup struct {
 }
 
 // BackupsTool is the backups day by day for people. Models have backup_coverage.
-var BackupsTool = define("backups", "Show when each guest was last backed up",
+var BackupsTool = toolkit.Define("backups", "Show when each guest was last backed up",
 	"Shows each guest's last backup, the last two weeks day by day, and how many independent copies exist. Exits with status 1 if a backup needs attention. For another period, use list-backups --since; for jobs and storages, backup-coverage.",
-	policy[backupsIn, *Backups]{ForPeople: true},
+	toolkit.Policy[backupsIn, *Backups]{ForPeople: true},
 	func(s *ask.Session, in backupsIn) (*Backups, error) {
 		reports, only, err := backedUp(s, in.Guest, in.Node, true)
 		if err != nil {
@@ -97,7 +98,7 @@ func (g GuestBackup) headline() string {
 func (l *Backups) sumUp(tally estate.BackupTally) string {
 	switch len(l.Items) {
 	case 0:
-		return noGuests
+		return toolkit.NoGuests
 	case 1:
 		return l.Items[0].headline()
 	}
@@ -113,8 +114,8 @@ func (l *Backups) NeedsYou() bool {
 	return len(l.JobFindings) > 0 || slices.ContainsFunc(l.Items, func(g GuestBackup) bool { return len(g.problems) > 0 })
 }
 
-// backupsOfGuest reads the backups of a guest's cluster for a question about that guest.
-func backupsOfGuest(s *ask.Session, inv *ask.Inventory, guest *ask.Place) *estate.Backups {
+// OfGuest reads the backups of a guest's cluster for a question about that guest.
+func OfGuest(s *ask.Session, inv *ask.Inventory, guest *ask.Place) *estate.Backups {
 	view := s.FocusedOn(guest)
 	defer s.Inherit(view)
 	return view.Backups(inv, guest.In, true)

@@ -1,4 +1,4 @@
-package tools
+package backups
 
 import (
 	"cmp"
@@ -9,6 +9,8 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -106,23 +108,24 @@ func archivesInShort(rows []estate.Archive, storages []estate.ReadStorage) strin
 }
 
 type listBackupsIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Guest   ask.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
 	Storage string   `json:"storage,omitempty" help:"only this backup storage"`
 	Node    string   `json:"node,omitempty" help:"only storages available on this node"`
 	Since   string   `json:"since,omitempty" help:"such as 7d or yesterday"`
 }
 
-var listBackups = define("list_backups", "List backup archives",
+// ListBackupsTool is the tool list_backups.
+var ListBackupsTool = toolkit.Define("list_backups", "List backup archives",
 	"Lists the backups on every active storage, including Proxmox Backup Server, with date, size, protection and verification state. Use it to see what can be restored and from when. To find guests without a current backup, use backup_coverage.",
-	policy[listBackupsIn, *BackupList]{MaxBytes: maxList, FirstToGo: "Findings:20 Storages:5 Items:60 Findings:3 Guests:5 Items:1"},
-	with(inventory(ask.NeedCluster|ask.NeedConfigs|ask.NeedPools|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listBackupsIn) (*BackupList, error) {
-		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
+	toolkit.Policy[listBackupsIn, *BackupList]{MaxBytes: toolkit.MaxList, FirstToGo: "Findings:20 Storages:5 Items:60 Findings:3 Guests:5 Items:1"},
+	toolkit.With(toolkit.Inventory(ask.NeedCluster|ask.NeedConfigs|ask.NeedPools|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listBackupsIn) (*BackupList, error) {
+		only, at, clusters, err := lookup.GuestAndNode(inv, in.Guest, in.Node)
 		if err != nil {
 			return nil, err
 		}
-		since, err := parseSince(s, in.Since)
+		since, err := toolkit.ParseSince(s, in.Since)
 		if err != nil {
 			return nil, err
 		}
@@ -174,16 +177,16 @@ var listBackups = define("list_backups", "List backup archives",
 			out.InShort = archivesInShort(rows, out.Storages)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
-		out.newestOnly = s.Env.Uncut && !s.Detailed && only == 0 && in.Since == "" && in.Offset == 0 && in.Limit > mostRowsPerPage
+		out.newestOnly = s.Env.Uncut && !s.Detailed && only == 0 && in.Since == "" && in.Offset == 0 && in.Limit > toolkit.MostRowsPerPage
 		out.Findings = judge.Findings(findings...)
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			show.Without(out.Items, "notes", "type", "age_s")
 			for i := range out.Guests {
 				out.Guests[i].Brief()
 			}
 			show.Without(out.Guests, "node", "interval_s", "copies", "survives_node_loss", "verified_at", "promises", "passed", "excluded_volumes")
 		}
-		if forModel(s, in.Limit) {
+		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "storage", "format") // the volume's name has them
 			show.Without(out.Guests, "type")
 			if only == 0 {

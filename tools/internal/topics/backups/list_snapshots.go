@@ -1,4 +1,4 @@
-package tools
+package backups
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -81,20 +83,21 @@ func snapshotBranches(snapshots []estate.Snapshot) []string {
 }
 
 type listSnapshotsIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Guest      ask.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
 	Node       string   `json:"node,omitempty" help:"only guests on this node"`
 	Impossible bool     `json:"impossible,omitempty" help:"include guests that cannot be snapshotted, with the reason"`
 }
 
-var listSnapshots = define("list_snapshots", "List snapshots",
+// ListSnapshotsTool is the tool list_snapshots.
+var ListSnapshotsTool = toolkit.Define("list_snapshots", "List snapshots",
 	"Lists the snapshot tree of one guest or of all guests, and flags old, numerous or stuck snapshots. Use it to find a rollback point or forgotten snapshots; with a guest, detail=detailed adds descriptions. For backups, use list_backups.",
-	policy[listSnapshotsIn, *SnapshotList]{MaxBytes: maxList, FirstToGo: "Findings:8 Items.Snapshots:3 Items:1"},
-	with(inventory(ask.NeedConfigs|ask.NeedCluster), snapshotList))
+	toolkit.Policy[listSnapshotsIn, *SnapshotList]{MaxBytes: toolkit.MaxList, FirstToGo: "Findings:8 Items.Snapshots:3 Items:1"},
+	toolkit.With(toolkit.Inventory(ask.NeedConfigs|ask.NeedCluster), snapshotList))
 
 func snapshotList(s *ask.Session, inv *ask.Inventory, in listSnapshotsIn) (*SnapshotList, error) {
-	places, err := placesOf(s, inv, in.Guest, in.Node)
+	places, err := lookup.Guests(s, inv, in.Guest, in.Node)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +131,7 @@ func snapshotList(s *ask.Session, inv *ask.Inventory, in listSnapshotsIn) (*Snap
 
 // snapshotsOf sums up the snapshots of guests and judges them.
 func snapshotsOf(s *ask.Session, places []*ask.Place) ([]estate.GuestSnapshots, []*judge.Finding) {
-	j := judgeOf(s)
+	j := toolkit.JudgeOf(s)
 	out, findings := make([]estate.GuestSnapshots, len(places)), make([][]*judge.Finding, len(places))
 	ask.Parallel(places, func(i int, p *ask.Place) {
 		var storages []parse.StorageConfig

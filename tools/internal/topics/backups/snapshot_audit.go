@@ -1,15 +1,16 @@
-package tools
+package backups
 
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
 type snapshotAuditIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Node       string `json:"node,omitempty" help:"only guests on this node" pos:"true"`
 	Impossible bool   `json:"impossible,omitempty" help:"include guests that cannot be snapshotted"`
 }
@@ -49,13 +50,14 @@ func (r *snapshotAuditResult) Tables() []show.Table {
 	t := show.TableOf(snapshotsHeadline(r.Answer, r.Snapshots, r.Guests-r.Without), r.Items,
 		"guest() node state snapshots oldest age=oldest_age_s unfinished notes=impossible",
 		func(g snapshotAuditRow) string { return show.Guest(g.Type, g.VMID, g.Guest) })
-	return r.Below(t.Noted(pageNote(r.Page, "guests")))
+	return r.Below(t.Noted(toolkit.PageNote(r.Page, "guests")))
 }
 
-var snapshotAudit = define("snapshot_audit", "Summarise snapshots per guest",
+// SnapshotAuditTool is the tool snapshot_audit.
+var SnapshotAuditTool = toolkit.Define("snapshot_audit", "Summarise snapshots per guest",
 	"Counts each guest's snapshots and names the oldest. It is deprecated; use list_snapshots.",
-	policy[snapshotAuditIn, *snapshotAuditResult]{MaxBytes: maxConcise, ReplacedBy: "list_snapshots"},
-	with(inventory(ask.NeedConfigs|ask.NeedCluster), func(s *ask.Session, inv *ask.Inventory, in snapshotAuditIn) (*snapshotAuditResult, error) {
+	toolkit.Policy[snapshotAuditIn, *snapshotAuditResult]{MaxBytes: toolkit.MaxConcise, ReplacedBy: "list_snapshots"},
+	toolkit.With(toolkit.Inventory(ask.NeedConfigs|ask.NeedCluster), func(s *ask.Session, inv *ask.Inventory, in snapshotAuditIn) (*snapshotAuditResult, error) {
 		list, err := snapshotList(s, inv, listSnapshotsIn{Listed: in.Listed, Node: in.Node, Impossible: in.Impossible})
 		if err != nil {
 			return nil, err

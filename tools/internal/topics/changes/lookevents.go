@@ -1,4 +1,4 @@
-package tools
+package changes
 
 import (
 	"cmp"
@@ -13,6 +13,8 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/places"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -20,16 +22,16 @@ import (
 // lookEventsOf adds to the events what differs between earlier looks, and between the last
 // one and now where toNow is set.
 func lookEventsOf(s *ask.Session, inv *ask.Inventory, since, until time.Time, toNow, alone bool, events []estate.Event, sites outages) (all []estate.Event, unseen []string) {
-	t := lookTeller{alone: alone, names: namesIn(inv), events: events, renamed: map[string]int64{}, outages: sites, formerNames: inv.FormerNames()}
+	t := lookTeller{alone: alone, names: toolkit.NamesIn(inv), events: events, renamed: map[string]int64{}, outages: sites, formerNames: inv.FormerNames()}
 	if len(inv.Clusters) == 1 {
 		t.only = inv.Clusters[0].Name + "/"
 	}
 	known, unseen := t.compareSaved(history.Folder(s.History), since, until)
 	if toNow && known != nil {
-		now := &history.Look{Facts: map[string]map[string]string{}, Rules: rulesOf(s)}
+		now := &history.Look{Facts: map[string]map[string]string{}, Rules: monitor.RulesOf(s)}
 		now.CollectedAt = show.At(s.Judged.Unix())
 		for _, c := range inv.Clusters {
-			now.Clusters = append(now.Clusters, settingsOf(inv, c, now.Facts))
+			now.Clusters = append(now.Clusters, monitor.SettingsOf(inv, c, now.Facts))
 		}
 		was := *known
 		was.Facts = maps.Clone(known.Facts)
@@ -103,7 +105,7 @@ func (t *lookTeller) mergeHosts(l *history.Look) {
 		return !places.OnHost(former) || l.Facts[estate.ThingOf(current).Guest()] == nil
 	})
 	for former, current := range hosts {
-		if host, guest := l.Facts[former], l.Facts[current]; host != nil && orUnknown(guest[history.Containers]) == history.Unknown {
+		if host, guest := l.Facts[former], l.Facts[current]; host != nil && monitor.OrUnknown(guest[history.Containers]) == history.Unknown {
 			guest[history.Containers] = host[history.Containers]
 		}
 	}

@@ -1,4 +1,4 @@
-package tools
+package changes
 
 import (
 	"cmp"
@@ -10,6 +10,8 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/logread"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -101,7 +103,7 @@ func (l *TaskList) Tables() []show.Table {
 	}
 	c := l.Counts
 	sum := fmt.Sprintf("%d ok, %d with warnings, %d failed, %d unknown, %d running", c.OK, c.Warnings, c.Failed, c.Unknown, c.Running)
-	t = t.Noted(pageNote(l.Page, "tasks"), "Since "+l.Since+": "+sum, show.If(c.Backups == 0 && len(l.Items) > 0, "None of these tasks is a backup."))
+	t = t.Noted(toolkit.PageNote(l.Page, "tasks"), "Since "+l.Since+": "+sum, show.If(c.Backups == 0 && len(l.Items) > 0, "None of these tasks is a backup."))
 	if l.unread {
 		t.Notes = nil
 	}
@@ -141,8 +143,8 @@ func (l *TaskList) withLogCommands(t show.Table) show.Table {
 }
 
 type recentTasksIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Guest  ask.Text `json:"guest,omitempty" help:"only this guest (VMID or name)" pos:"true"`
 	Node   string   `json:"node,omitempty" help:"one node or backup server"`
 	Type   string   `json:"type,omitempty" help:"only this type, such as vzdump or qmigrate" max:"40"`
@@ -158,16 +160,17 @@ func (in recentTasksIn) start(s *ask.Session) (time.Time, error) {
 	case in.Since == "":
 		return s.Judged.Add(-time.Duration(cmp.Or(in.Hours, defaultHours)) * time.Hour), nil
 	case in.Hours != 0:
-		return time.Time{}, ask.Errorf(show.InvalidArgument, "give either %s or %s, not both", argumentName(s.Env, "since"), argumentName(s.Env, "hours"))
+		return time.Time{}, ask.Errorf(show.InvalidArgument, "give either %s or %s, not both", toolkit.ArgumentName(s.Env, "since"), toolkit.ArgumentName(s.Env, "hours"))
 	}
-	return parseSince(s, in.Since)
+	return toolkit.ParseSince(s, in.Since)
 }
 
-var recentTasks = define("recent_tasks", "List recent tasks and failures",
+// RecentTasksTool is the tool recent_tasks.
+var RecentTasksTool = toolkit.Define("recent_tasks", "List recent tasks and failures",
 	"Lists Proxmox tasks such as backups, starts and migrations, newest first, with user, result and "+
 		"the reason for a failure. Use it to see what failed or who did something. For configuration "+
 		"changes, use what_changed.",
-	policy[recentTasksIn, *TaskList]{MaxBytes: maxList},
+	toolkit.Policy[recentTasksIn, *TaskList]{MaxBytes: toolkit.MaxList},
 	func(s *ask.Session, in recentTasksIn) (*TaskList, error) {
 		since, err := in.start(s)
 		if err != nil {
@@ -178,19 +181,19 @@ var recentTasks = define("recent_tasks", "List recent tasks and failures",
 			need = ask.NeedConfigs // the name may stand nowhere else
 		}
 		if in.Node == "" && namesOnlyABackupServer(s, in.Guest) {
-			in.Guest, in.Node = "", estate.HostSubject(backupServerNamed(s, string(in.Guest)).Dest)
+			in.Guest, in.Node = "", estate.HostSubject(lookup.BackupServerNamed(s, string(in.Guest)).Dest)
 		}
-		hosts, err := chooseHosts(s, need, in.Node)
+		hosts, err := lookup.ChooseHosts(s, need, in.Node)
 		if err != nil {
 			return nil, err
 		}
-		inv := hosts.inv
-		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.AnyLogsAllowed() == nil, flags: profileFlags(s)}
-		out.labels = judge.GuestLabels(inventoryGuests(s.Last()))
+		inv := hosts.Inv
+		out := &TaskList{Since: show.At(since.Unix()), namesLogs: s.AnyLogsAllowed() == nil, flags: toolkit.ProfileFlags(s)}
+		out.labels = judge.GuestLabels(toolkit.InventoryGuests(s.Last()))
 		if len(inv.Clusters) == 0 { // beside those of nodes, their tasks would show each backup twice
 			return out, out.ofBackupServers(s, hosts, in, since)
 		}
-		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
+		only, at, clusters, err := lookup.GuestAndNode(inv, in.Guest, in.Node)
 		if err != nil {
 			return nil, err
 		}
@@ -223,7 +226,7 @@ var recentTasks = define("recent_tasks", "List recent tasks and failures",
 			}
 		}
 		estate.SortTasks(rows)
-		out.Findings = judge.Findings(judgeOf(s).TaskFindings(rows)...)
+		out.Findings = judge.Findings(toolkit.JudgeOf(s).TaskFindings(rows)...)
 		out.setRows(s, rows, in)
 		return out, nil
 	})
@@ -236,7 +239,7 @@ func (l *TaskList) setRows(s *ask.Session, rows []estate.Task, in recentTasksIn)
 	}
 	l.Items, l.Page = show.Cut(rows, in.Offset, in.Limit)
 	l.referToTaskLogs(s)
-	if inBrief(s) {
+	if toolkit.InBrief(s) {
 		l.Brief()
 	}
 }
@@ -258,7 +261,7 @@ func (l *TaskList) referToTaskLogs(s *ask.Session) {
 // namesOnlyABackupServer reports whether a name that was given as a guest is meant as a backup
 // server's, as in `pvelens tasks pbs`.
 func namesOnlyABackupServer(s *ask.Session, name ask.Text) bool {
-	if backupServerNamed(s, string(name)) == nil {
+	if lookup.BackupServerNamed(s, string(name)) == nil {
 		return false
 	}
 	inv, err := s.Isolated().Inventory(ask.NeedConfigs)
@@ -270,7 +273,7 @@ func namesOnlyABackupServer(s *ask.Session, name ask.Text) bool {
 
 // ofBackupServers lists their tasks. A guest is the ID of a backup group there, and a type can be
 // its beginning, so that sync includes syncjob.
-func (l *TaskList) ofBackupServers(s *ask.Session, hosts hostChoice, in recentTasksIn, since time.Time) error {
+func (l *TaskList) ofBackupServers(s *ask.Session, hosts lookup.HostChoice, in recentTasksIn, since time.Time) error {
 	taskType := strings.NewReplacer("vzdump", "backup", "verify", "verif", "gc", "garbage").Replace(strings.ToLower(in.Type))
 	matches := func(kind, id string) bool {
 		isOfGuest := in.Guest == "" || strings.Contains(strings.ReplaceAll(id, ":", "/")+"/", "/"+string(in.Guest)+"/")
@@ -278,7 +281,7 @@ func (l *TaskList) ofBackupServers(s *ask.Session, hosts hostChoice, in recentTa
 	}
 	var rows []estate.Task
 	known := in.Guest == "" && in.Type == ""
-	for _, v := range fromBackupServers(s, hosts, backupServerTasks) {
+	for _, v := range lookup.FromBackupServers(s, hosts, BackupServerTasks) {
 		l.Windows = append(l.Windows, v.Window(since))
 		v.Tasks = show.Only(v.Tasks, func(t parse.Task) bool { return matches(t.Type, t.ID) })
 		known = known || len(v.Tasks) > 0 || v.NotRead != ""
@@ -338,8 +341,8 @@ func (l *TaskList) guestLabel(cluster string, vmid int, name string) string {
 	return cmp.Or(show.If(name != "", l.labels[estate.Subject(cluster, "guest", fmt.Sprint(vmid))]), show.Guest("", vmid, name))
 }
 
-// backupServerTasks counts the list as rotated, because its older parts are compressed and not read.
-func backupServerTasks(s *ask.Session, e *ask.Entry) estate.TaskFacts {
+// BackupServerTasks counts the list as rotated, because its older parts are compressed and not read.
+func BackupServerTasks(s *ask.Session, e *ask.Entry) estate.TaskFacts {
 	v := estate.TaskFacts{Node: estate.HostName(e.Dest), Now: s.Judged, Rotated: true}
 	ask.Together(
 		func() {

@@ -1,4 +1,4 @@
-package tools
+package changes
 
 import (
 	"compress/gzip"
@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -24,7 +25,7 @@ import (
 func TestScanFitsItsShareOfTheAuditLog(t *testing.T) {
 	const share = 160_000
 	env := asktest.Replay(t, fixtures.Homelab(), fixtures.Options{})
-	if _, err := WatchTool.Call(t.Context(), env, nil); err != nil {
+	if _, err := monitor.WatchTool.Call(t.Context(), env, nil); err != nil {
 		t.Fatal(err)
 	}
 	lines := asktest.AuditLines(t, env)
@@ -84,7 +85,7 @@ func BenchmarkChangesAfterCrashLoop(b *testing.B) {
 		b.Fatal(err)
 	}
 	backend.History = b.TempDir()
-	result, err := WatchTool.Call(b.Context(), env, nil)
+	result, err := monitor.WatchTool.Call(b.Context(), env, nil)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -113,7 +114,7 @@ func BenchmarkChangesAfterCrashLoop(b *testing.B) {
 		}
 	}
 	for b.Loop() {
-		result, err := whatChanged.Call(b.Context(), env, json.RawMessage(`{"since":"28d"}`))
+		result, err := WhatChangedTool.Call(b.Context(), env, json.RawMessage(`{"since":"28d"}`))
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -130,7 +131,7 @@ func TestUnwritableAuditLogDoesNotBlameTheNodes(t *testing.T) {
 	defer backend.Pool.Close()
 	backend.Pool = transport.New(transport.Options{Audit: transport.FileAudit(t.TempDir())}) // a folder is no log
 	defer backend.Pool.Close()
-	_, err = WatchTool.Call(t.Context(), env, nil)
+	_, err = monitor.WatchTool.Call(t.Context(), env, nil)
 	if err == nil || !strings.HasPrefix(ask.AsError(err).Message, "the audit log ") {
 		t.Errorf("got %v", err)
 	}

@@ -1,4 +1,4 @@
-package tools
+package changes
 
 import (
 	"cmp"
@@ -10,6 +10,9 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/timeline"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -57,18 +60,18 @@ func (l *ChangeList) Tables() []show.Table {
 		text = show.Join(", ", text, strings.Join(e.Details, ", "), show.More(e.More, ""))
 		t.Rows = append(t.Rows, []string{e.At, show.Few(e.About), text, strings.ReplaceAll(e.Source, estate.FromLooks, "saved scans")})
 	}
-	t = t.Noted(pageNote(l.Page, "changes"))
+	t = t.Noted(toolkit.PageNote(l.Page, "changes"))
 	t.Title = fmt.Sprintf("%s found from %s to %s.", show.Either(l.Total == 0, "No changes", show.Many(l.Total, "change")), l.Since, l.Until)
 	return []show.Table{t.Noted(show.Beside("Outages", causes...)...).Noted(show.Beside("Not included", l.Unseen...)...)}
 }
 
 // setEvents fills in the requested page of the timeline.
-func (l *ChangeList) setEvents(s *ask.Session, events []estate.Event, sites outages, page Listed) {
+func (l *ChangeList) setEvents(s *ask.Session, events []estate.Event, sites outages, page toolkit.Listed) {
 	l.detailed = s.Detailed
 	l.Unseen = append(l.Unseen, sites.unseen()...)
 	rows := append(estate.Timeline(events), sites.events(s.Detailed)...)
 	slices.SortStableFunc(rows, func(a, b estate.Event) int { return cmp.Compare(b.Unix, a.Unix) })
-	if inBrief(s) {
+	if toolkit.InBrief(s) {
 		for i := range rows {
 			r := &rows[i]
 			limitDetails(r)
@@ -89,8 +92,8 @@ func limitDetails(e *estate.Event) {
 }
 
 type whatChangedIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Guest  ask.Text `json:"guest,omitempty" help:"only this guest (VMID or name), or site" pos:"true"`
 	Node   string   `json:"node,omitempty" help:"only this node"`
 	Since  string   `json:"since,omitempty" help:"start of the period, such as yesterday or 03:12, or its length, such as 7d" default:"24h"`
@@ -100,26 +103,27 @@ type whatChangedIn struct {
 // mostDays is how far back a node surely knows its packages' changes.
 const mostDays = 28
 
-var whatChanged = define("what_changed", "Show what changed, when and by whom",
+// WhatChangedTool is the tool what_changed.
+var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when and by whom",
 	"Returns one timeline of site outages with causes (up to a year), tasks, API requests, package upgrades, reboots and container restarts, plus setting and finding changes from saved scans. Use it to see what happened before something broke. For task errors alone, use recent_tasks.",
-	policy[whatChangedIn, *ChangeList]{MaxBytes: maxList},
+	toolkit.Policy[whatChangedIn, *ChangeList]{MaxBytes: toolkit.MaxList},
 	func(s *ask.Session, in whatChangedIn) (*ChangeList, error) {
 		until, err := userinput.PeriodEnd(in.Before, in.Since, s.Judged.Local())
 		if err != nil {
-			return nil, ask.Errorf(show.InvalidArgument, "%s: %v", argumentName(s.Env, "before"), err)
+			return nil, ask.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "before"), err)
 		}
-		since, err := periodStart(in.Since, until, s.Judged.Local())
+		since, err := toolkit.PeriodStart(in.Since, until, s.Judged.Local())
 		if err != nil {
-			return nil, ask.Errorf(show.InvalidArgument, "%s: %v", argumentName(s.Env, "since"), err)
+			return nil, ask.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "since"), err)
 		}
 		if since.After(until) {
-			return nil, ask.Errorf(show.InvalidArgument, "%s (%s) is after the end of the period (%s)", argumentName(s.Env, "since"), show.At(since.Unix()), show.At(until.Unix()))
+			return nil, ask.Errorf(show.InvalidArgument, "%s (%s) is after the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(since.Unix()), show.At(until.Unix()))
 		}
-		view := timelineOf(s)
+		view := monitor.TimelineOf(s)
 		sites := outages{view, since, until, view.URLs()}
 		oldest := s.Judged.Add(-mostDays * timeline.Day)
 		if since.Before(show.Either(view.IsEmpty(), oldest, s.Judged.Add(-timeline.Kept))) {
-			return nil, ask.Errorf(show.InvalidArgument, "%s is too far back: the limit is %d days, or a year for recorded outages", argumentName(s.Env, "since"), mostDays)
+			return nil, ask.Errorf(show.InvalidArgument, "%s is too far back: the limit is %d days, or a year for recorded outages", toolkit.ArgumentName(s.Env, "since"), mostDays)
 		}
 		if one := sites.named(s, in.Guest); len(one.urls) > 0 && in.Node == "" {
 			return one.alone(s, in.Listed, "changes in the site's guest; ask for that guest"), nil
@@ -133,7 +137,7 @@ var whatChanged = define("what_changed", "Show what changed, when and by whom",
 		if err != nil {
 			return savedChanges(s, in, out, since, sites, err)
 		}
-		only, at, clusters, err := chosenOf(inv, in.Guest, in.Node)
+		only, at, clusters, err := lookup.GuestAndNode(inv, in.Guest, in.Node)
 		if err != nil {
 			return nil, err
 		}
@@ -148,7 +152,7 @@ var whatChanged = define("what_changed", "Show what changed, when and by whom",
 			func() {
 				found := make([][]estate.Event, len(clusters))
 				unseen := make([][]string, len(clusters))
-				ask.Parallel(clusters, func(i int, c *ask.Cluster) { found[i], unseen[i] = nodeEventsOf(s, inv, c, at, since) })
+				ask.Parallel(clusters, func(i int, c *ask.Cluster) { found[i], unseen[i] = NodeEventsOf(s, inv, c, at, since) })
 				events, out.Unseen = slices.Concat(found...), append(out.Unseen, slices.Concat(unseen...)...)
 			},
 			func() { containers = containerEventsOf(s, inv, only, at) },
@@ -177,9 +181,9 @@ var whatChanged = define("what_changed", "Show what changed, when and by whom",
 		return out, nil
 	})
 
-// nodeEventsOf are the events that a cluster's nodes, or one of them, know of, and what
+// NodeEventsOf are the events that a cluster's nodes, or one of them, know of, and what
 // they do not.
-func nodeEventsOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster, at ask.Site, since time.Time) (events []estate.Event, unseen []string) {
+func NodeEventsOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster, at ask.Site, since time.Time) (events []estate.Event, unseen []string) {
 	s.OfflineNodes(c, at.Node)
 	tasks, windows := taskRowsOf(s, inv, c, at, since)
 	guestTypes := map[int]string{}

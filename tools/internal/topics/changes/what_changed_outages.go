@@ -1,4 +1,4 @@
-package tools
+package changes
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/history"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -137,7 +138,7 @@ func (o outages) unseen() []string {
 }
 
 // alone answers what_changed with the outages only, which needs no node.
-func (o outages) alone(s *ask.Session, page Listed, unseen string) *ChangeList {
+func (o outages) alone(s *ask.Session, page toolkit.Listed, unseen string) *ChangeList {
 	out := &ChangeList{Since: show.At(o.since.Unix()), Until: show.At(o.until.Unix()), Unseen: []string{unseen}}
 	out.setEvents(s, nil, o, page)
 	return out

@@ -1,4 +1,4 @@
-package tools
+package changes
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -17,7 +18,7 @@ import (
 // savedChanges answers what_changed from the saved scans and the outages of sites, when no cluster
 // can be read. It returns that failure itself if neither exists.
 func savedChanges(s *ask.Session, in whatChangedIn, out *ChangeList, since time.Time, sites outages, outage error) (*ChangeList, error) {
-	if !isOutage(outage) {
+	if !monitor.IsOutage(outage) {
 		return nil, outage
 	}
 	folder := history.Folder(s.History)

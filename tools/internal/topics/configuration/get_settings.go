@@ -1,4 +1,4 @@
-package tools
+package configuration
 
 import (
 	"context"
@@ -10,21 +10,23 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/pvesettings"
 	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
 type getSettingsIn struct {
-	Common
-	Paged
+	toolkit.Common
+	toolkit.Paged
 	Topic   settings.Topic `json:"topic" help:"what to show" required:"true" pos:"true"`
 	Subject ask.Text       `json:"subject,omitempty" help:"one ID, name or node; default: all" pos:"true"`
 	Also    string         `json:"also,omitempty" help:"more topics, such as ha,sdn" max:"300"`
 	Keys    string         `json:"keys,omitempty" help:"only these keys or sub-options, such as mac,nameserver"`
 }
 
-var getSettings = withSettingsTopics(define("get_settings", "Show settings",
+// GetSettingsTool is the tool get_settings.
+var GetSettingsTool = withSettingsTopics(toolkit.Define("get_settings", "Show settings",
 	"Shows settings; secrets and notes are only named. proxmox: all of its topics. "+settingsHints(),
-	policy[getSettingsIn, *settings.Result]{MaxBytes: maxList},
+	toolkit.Policy[getSettingsIn, *settings.Result]{MaxBytes: toolkit.MaxList},
 	func(s *ask.Session, in getSettingsIn) (*settings.Result, error) {
 		names := append([]string{string(in.Topic)}, commaSeparated(strings.ToLower(in.Also))...)
 		topics, err := topicsNamed(names)
@@ -40,7 +42,7 @@ var getSettings = withSettingsTopics(define("get_settings", "Show settings",
 			return nil, err
 		}
 		if slices.Contains(names, string(allOfProxmox)) {
-			listing.Notes = append(listing.Notes, "For interfaces and firewall rules, see "+suggestion(s, "network")+" and "+suggestion(s, "firewall")+".")
+			listing.Notes = append(listing.Notes, "For interfaces and firewall rules, see "+toolkit.Suggestion(s, "network")+" and "+toolkit.Suggestion(s, "firewall")+".")
 		}
 		var keys []string
 		for _, key := range commaSeparated(in.Keys) {
@@ -53,11 +55,11 @@ var getSettings = withSettingsTopics(define("get_settings", "Show settings",
 	}))
 
 // withSettingsTopics restricts the tool's topic to the known names, or a list of them.
-func withSettingsTopics(tool Tool) Tool {
-	topic := &tool.Params[slices.IndexFunc(tool.Params, func(p Param) bool { return p.Name == "topic" })]
+func withSettingsTopics(tool toolkit.Tool) toolkit.Tool {
+	topic := &tool.Params[slices.IndexFunc(tool.Params, func(p toolkit.Param) bool { return p.Name == "topic" })]
 	topic.Enum = settingsTopicNames()
 	topic.Max = nil
-	return wrap(tool, func(run runner) runner {
+	return toolkit.Wrap(tool, func(run toolkit.Runner) toolkit.Runner {
 		return func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error) {
 			return run(ctx, env, splitTopicList(raw))
 		}

@@ -1,4 +1,4 @@
-package tools
+package configuration
 
 import (
 	"maps"
@@ -11,6 +11,8 @@ import (
 	"pvelens/tools/internal/collect/workloadread"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/containers"
 	"pvelens/tools/show"
 )
 
@@ -18,24 +20,24 @@ const composeTopic settings.Topic = "compose"
 
 // readCompose describes stacks as YAML. The subject is a machine, a stack, a container or MACHINE/NAME.
 func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, err error) {
-	search := newStackSearch(s)
+	search := containers.NewStackSearch(s)
 	places, name, err := composePlaces(search, subject)
 	if err != nil {
 		return listing, err
 	}
-	all := containersIn(places)
-	isChosen := containersNamed(all, name)
+	all := containers.ContainersIn(places)
+	isChosen := containers.ContainersNamed(all, name)
 	holders := show.Only(places, func(p *ask.DockerPlace) bool {
 		return slices.ContainsFunc(estate.Containers(p.RuntimeAnswer), isChosen)
 	})
 	unsearched := ""
 	switch {
 	case name != "" && holders != nil:
-		unsearched = search.reportOnly(holders, places)
+		unsearched = search.ReportOnly(holders, places)
 	case name != string(subject): // which names the machines
-		search.reportOnly(places, places)
+		search.ReportOnly(places, places)
 	default:
-		search.reportAll()
+		search.ReportAll()
 	}
 	if name != "" && !slices.ContainsFunc(all, isChosen) && s.IsComplete() {
 		return listing, unknownStack(places, name)
@@ -63,27 +65,27 @@ func readCompose(s *ask.Session, subject ask.Text) (listing settings.Listing, er
 }
 
 // composePlaces asks the machines that a subject names, and returns the rest of it.
-func composePlaces(search stackSearch, subject ask.Text) (places []*ask.DockerPlace, name string, err error) {
-	s := search.runtimes
-	places, inv, err := search.cluster.DockerPlaces("", "")
+func composePlaces(search containers.StackSearch, subject ask.Text) (places []*ask.DockerPlace, name string, err error) {
+	s := search.Runtimes
+	places, inv, err := search.Cluster.DockerPlaces("", "")
 	if err != nil {
 		return nil, "", err
 	}
 	name = string(subject)
-	machines := askRuntimes(s, placesNamed(s, inv, places, subject))
-	if machines != nil && (ask.Digits(name) || containersIn(machines) != nil) {
+	machines := containers.AskRuntimes(s, containers.PlacesNamed(s, inv, places, subject))
+	if machines != nil && (ask.Digits(name) || containers.ContainersIn(machines) != nil) {
 		return machines, "", nil
 	}
-	if named, rest := placesBeforeSlash(s, inv, places, name); named != nil && machines == nil {
-		return askRuntimes(s, named), rest, nil
+	if named, rest := containers.PlacesBeforeSlash(s, inv, places, name); named != nil && machines == nil {
+		return containers.AskRuntimes(s, named), rest, nil
 	}
 	// A guest without containers may share its name with a stack elsewhere.
-	places = askRuntimes(s, places)
-	if all := containersIn(places); !slices.ContainsFunc(all, containersNamed(all, name)) {
+	places = containers.AskRuntimes(s, places)
+	if all := containers.ContainersIn(places); !slices.ContainsFunc(all, containers.ContainersNamed(all, name)) {
 		if machines != nil {
 			return machines, "", nil
 		}
-		if e := sharedGuestName(inv, subject); e != nil {
+		if e := containers.SharedGuestName(inv, subject); e != nil {
 			return nil, "", e
 		}
 	}
@@ -92,11 +94,11 @@ func composePlaces(search stackSearch, subject ask.Text) (places []*ask.DockerPl
 
 func unknownStack(places []*ask.DockerPlace, name string) error {
 	var known []string
-	for _, c := range show.Only(containersIn(places), func(c estate.Container) bool { return !c.Replaced }) {
+	for _, c := range show.Only(containers.ContainersIn(places), func(c estate.Container) bool { return !c.Replaced }) {
 		known = show.AppendOnce(known, show.Either(c.Project == "", c.Name, c.Project))
 	}
 	e := ask.AsError(locate.UnknownName("machine, stack or container", name, known))
-	return e.WithHint("%s", show.Join("; ", whyStackIsUnseen(places, name), e.Hint))
+	return e.WithHint("%s", show.Join("; ", containers.WhyStackIsUnseen(places, name), e.Hint))
 }
 
 // undescribed names the chosen containers of other runtimes and, if asked, the places that were not searched.
@@ -126,11 +128,11 @@ func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool
 
 // documentBytes is the size up to which a document fits one page, beside the rest of the result.
 func documentBytes(s *ask.Session) int {
-	if room, isPaged := pageBytes(s); isPaged {
+	if room, isPaged := toolkit.PageBytes(s); isPaged {
 		return room * 2 / 3
 	}
 	if s.Env.Uncut {
 		return math.MaxInt
 	}
-	return maxList / 2
+	return toolkit.MaxList / 2
 }

@@ -1,4 +1,4 @@
-package tools
+package configuration
 
 import (
 	"slices"
@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/dockersettings"
 	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/internal/topics/containers"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -34,7 +35,7 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 			return settings.Listing{}, err
 		}
 		name := string(subject)
-		if named := placesNamed(s, inv, places, subject); named != nil {
+		if named := containers.PlacesNamed(s, inv, places, subject); named != nil {
 			places, name = named, ""
 		}
 		listing := newListing()
@@ -42,7 +43,7 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 		if name != "" {
 			valid := show.Each(listing.Sections, func(section settings.Section) string { return show.Clean(section.ID) })
 			listing.Sections = dockerSectionsNamed(listing.Sections, name)
-			if e := sharedGuestName(inv, subject); listing.Sections == nil && e != nil {
+			if e := containers.SharedGuestName(inv, subject); listing.Sections == nil && e != nil {
 				return listing, e
 			}
 			if listing.Sections == nil && s.IsComplete() {
@@ -107,7 +108,7 @@ func dockerSections(s *ask.Session, place *ask.DockerPlace, read dockerReader) [
 		for _, section := range own {
 			section.Host = place.Name()
 			if section.ID == "" && query.Place.Place.User != "" {
-				section.Host = runtimePlace(query.Place.Place)
+				section.Host = containers.RuntimePlace(query.Place.Place)
 			}
 			section.ID = runtimes.Qualify(section.ID, query.Place.Place.User)
 			sections = append(sections, section)

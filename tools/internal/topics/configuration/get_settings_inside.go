@@ -1,4 +1,4 @@
-package tools
+package configuration
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -56,7 +57,7 @@ func readDNSServers(s *ask.Session, subject ask.Text) (settings.Listing, error) 
 	listing.KnownKeys = []string{"servers", "resolved_upstreams", "nameserver", "unknown"}
 	listing.Notes = []string{
 		"servers are those of the guest's resolv.conf. nameserver is the setting in Proxmox VE.",
-		"For the DNS servers of the nodes, run " + suggestion(s, "network") + ".",
+		"For the DNS servers of the nodes, run " + toolkit.Suggestion(s, "network") + ".",
 	}
 	listing.Summary = countGuestsBy("servers", listing.Sections)
 	return listing, err

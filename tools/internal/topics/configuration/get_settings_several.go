@@ -1,4 +1,4 @@
-package tools
+package configuration
 
 import (
 	"encoding/json"
@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -22,16 +23,16 @@ func commaSeparated(list string) []string { return strings.Fields(strings.Replac
 
 // splitTopicList accepts a list in topic, whose schema allows only one, by moving the others to also.
 func splitTopicList(raw json.RawMessage) json.RawMessage {
-	var args arguments
+	var args toolkit.Arguments
 	_ = json.Unmarshal(raw, &args) // decode reports what is no object
-	topic, _ := args.text("topic")
+	topic, _ := args.Text("topic")
 	first, rest, isList := strings.Cut(topic, ",")
 	if !isList {
 		return raw
 	}
-	also, _ := args.text("also")
-	args.setText("topic", first)
-	args.setText("also", show.Join(",", rest, also))
+	also, _ := args.Text("also")
+	args.SetText("topic", first)
+	args.SetText("also", show.Join(",", rest, also))
 	raw, _ = json.Marshal(args) // it was decoded from JSON
 	return raw
 }

@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"path"
@@ -11,21 +11,21 @@ import (
 	"pvelens/tools/show"
 )
 
-// placesBeforeSlash splits MACHINE/NAME, or the selector stack/MACHINE/NAME. named is nil for any other text.
-func placesBeforeSlash(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, text string) (named []*ask.DockerPlace, name string) {
+// PlacesBeforeSlash splits MACHINE/NAME, or the selector stack/MACHINE/NAME. named is nil for any other text.
+func PlacesBeforeSlash(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, text string) (named []*ask.DockerPlace, name string) {
 	machine, name := path.Split(text)
 	subject := ask.Text(strings.TrimPrefix(strings.TrimSuffix(machine, "/"), "stack/"))
-	named = placesNamed(s, inv, all, subject)
-	if e := sharedGuestName(inv, subject); named == nil && e != nil {
+	named = PlacesNamed(s, inv, all, subject)
+	if e := SharedGuestName(inv, subject); named == nil && e != nil {
 		for _, guest := range e.Choices.Items {
-			named = append(named, placesNamed(s, inv, all, ask.Text(guest.Argument))...)
+			named = append(named, PlacesNamed(s, inv, all, ask.Text(guest.Argument))...)
 		}
 	}
 	return named, name
 }
 
-// sharedGuestName returns the error for a name that several guests have, or nil. inv may be nil.
-func sharedGuestName(inv *ask.Inventory, name ask.Text) *ask.Error {
+// SharedGuestName returns the error for a name that several guests have, or nil. inv may be nil.
+func SharedGuestName(inv *ask.Inventory, name ask.Text) *ask.Error {
 	if inv == nil {
 		return nil
 	}
@@ -35,8 +35,8 @@ func sharedGuestName(inv *ask.Inventory, name ask.Text) *ask.Error {
 	return nil
 }
 
-// askRuntimes finds out why a machine has no running runtime only if it is the only one.
-func askRuntimes(s *ask.Session, places []*ask.DockerPlace) []*ask.DockerPlace {
+// AskRuntimes finds out why a machine has no running runtime only if it is the only one.
+func AskRuntimes(s *ask.Session, places []*ask.DockerPlace) []*ask.DockerPlace {
 	if len(places) == 0 {
 		return nil
 	}
@@ -46,13 +46,14 @@ func askRuntimes(s *ask.Session, places []*ask.DockerPlace) []*ask.DockerPlace {
 	return s.AskDocker(places)
 }
 
-func containersIn(places []*ask.DockerPlace) []estate.Container {
+// ContainersIn returns the containers of places that have been asked.
+func ContainersIn(places []*ask.DockerPlace) []estate.Container {
 	return estate.Containers(ask.Answers(places)...)
 }
 
-// containersNamed prefers a stack to a container, and that to a service. One-off containers and
+// ContainersNamed prefers a stack to a container, and that to a service. One-off containers and
 // replaced tasks are chosen only by their own names.
-func containersNamed(all []estate.Container, name string) func(estate.Container) bool {
+func ContainersNamed(all []estate.Container, name string) func(estate.Container) bool {
 	is := func(own string) bool {
 		return strings.EqualFold(own, name) || strings.EqualFold(runtimes.NativeName(own), name)
 	}
@@ -67,8 +68,8 @@ func containersNamed(all []estate.Container, name string) func(estate.Container)
 	return func(c estate.Container) bool { return is(c.Service) && !c.OneOff }
 }
 
-// placesNamed returns a Docker host, a guest or the guests of a node, or nil.
-func placesNamed(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, subject ask.Text) []*ask.DockerPlace {
+// PlacesNamed returns a Docker host, a guest or the guests of a node, or nil.
+func PlacesNamed(s *ask.Session, inv *ask.Inventory, all []*ask.DockerPlace, subject ask.Text) []*ask.DockerPlace {
 	if subject == "" {
 		return nil
 	}

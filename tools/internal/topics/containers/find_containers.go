@@ -1,16 +1,18 @@
-package tools
+package containers
 
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 )
 
 type findContainersIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Text     string `json:"text,omitempty" help:"match name, image, project, service or port" pos:"true"`
 	Name     string `json:"name,omitempty" help:"text in the name"`
 	Image    string `json:"image,omitempty" help:"text in the image"`
@@ -35,12 +37,13 @@ type foundContainer struct {
 	Matched []string `json:"matched"`
 }
 
-var findContainers = define("find_containers", "Find Docker containers",
+// FindContainersTool is the tool find_containers.
+var FindContainersTool = toolkit.Define("find_containers", "Find Docker containers",
 	"Searches all guests and Docker hosts for containers by name, image, project or published port. Use list_guest_containers instead.",
-	policy[findContainersIn, *foundContainers]{MaxBytes: maxConcise, ReplacedBy: "list_guest_containers"},
+	toolkit.Policy[findContainersIn, *foundContainers]{MaxBytes: toolkit.MaxConcise, ReplacedBy: "list_guest_containers"},
 	func(s *ask.Session, in findContainersIn) (*foundContainers, error) {
-		filter := containerFilter{Text: in.Text, Name: in.Name, Image: in.Image, Project: in.Project, Port: in.Port, Protocol: in.Protocol}
-		if filter == (containerFilter{Protocol: in.Protocol}) {
+		filter := Filter{Text: in.Text, Name: in.Name, Image: in.Image, Project: in.Project, Port: in.Port, Protocol: in.Protocol}
+		if filter == (Filter{Protocol: in.Protocol}) {
 			return nil, ask.Errorf(show.InvalidArgument, "specify text, name, image, project or port")
 		}
 		places, _, err := s.DockerPlaces("", "")
@@ -57,11 +60,11 @@ var findContainers = define("find_containers", "Find Docker containers",
 			}
 		}
 		all := estate.Containers(answers...)
-		out.CannotTell = append([]MaybeContainer{}, filter.maybe(all)...)
+		out.CannotTell = append([]MaybeContainer{}, filter.Maybe(all)...)
 		if filter.listening() != 0 {
 			out.Note = publishedPortsNote(s)
 		}
-		rows := show.Each(show.Only(all, filter.chooses), func(c estate.Container) foundContainer {
+		rows := show.Each(show.Only(all, filter.Chooses), func(c estate.Container) foundContainer {
 			return foundContainer{Container: c, Matched: filter.matchedFields(c)}
 		})
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
@@ -69,7 +72,7 @@ var findContainers = define("find_containers", "Find Docker containers",
 	})
 
 // matchedFields names the fields in which the filter matched a container that it chose.
-func (f containerFilter) matchedFields(c estate.Container) []string {
+func (f Filter) matchedFields(c estate.Container) []string {
 	matched := []string{}
 	for _, field := range []struct{ name, value, filter string }{
 		{"name", c.Name, f.Name},
@@ -77,7 +80,7 @@ func (f containerFilter) matchedFields(c estate.Container) []string {
 		{"project", c.Project, f.Project},
 		{"service", c.Service, ""},
 	} {
-		if field.filter != "" || f.Text != "" && part(field.value, f.Text) {
+		if field.filter != "" || f.Text != "" && lookup.ContainsFold(field.value, f.Text) {
 			matched = append(matched, field.name)
 		}
 	}

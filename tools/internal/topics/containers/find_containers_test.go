@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"slices"
@@ -11,7 +11,7 @@ import (
 
 func TestDeprecatedFindContainersKeepsItsShape(t *testing.T) {
 	env := asktest.Replay(t, scenarios.Cluster(t, "vm-disk-full-healthy"), fixtures.Options{})
-	result, err := findContainers.Call(t.Context(), env, []byte(`{"text":"notes"}`))
+	result, err := FindContainersTool.Call(t.Context(), env, []byte(`{"text":"notes"}`))
 	if err != nil {
 		t.Fatal(err)
 	}

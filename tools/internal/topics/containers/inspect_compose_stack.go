@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"cmp"
@@ -12,6 +12,8 @@ import (
 	"pvelens/tools/internal/collect/portusers"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/backups"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -19,37 +21,38 @@ import (
 )
 
 type inspectComposeStackIn struct {
-	Common
+	toolkit.Common
 	Project string   `json:"project,omitempty" help:"project or GUEST/PROJECT; default: the only one" pos:"true"`
 	Guest   ask.Text `json:"guest,omitempty" help:"guest it runs in; default: search all guests"`
 	Host    string   `json:"host,omitempty" help:"Docker host it runs on"`
 }
 
-var inspectComposeStack = define("inspect_compose_stack", "Inspect a Compose stack",
+// InspectComposeStackTool is the tool inspect_compose_stack.
+var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a Compose stack",
 	"Shows one Docker Compose project: the state of its services, its networks, and whether each volume and bind mount is in a Proxmox backup. Treat an unknown backup state as not backed up. For its YAML, use get_settings topic=compose; for the owners of mounts, list_workloads.",
-	policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: maxConcise},
+	toolkit.Policy[inspectComposeStackIn, *judge.Stack]{MaxBytes: toolkit.MaxConcise},
 	func(s *ask.Session, in inspectComposeStackIn) (*judge.Stack, error) {
-		search := newStackSearch(s)
-		places, inv, err := search.cluster.DockerPlaces(in.Guest, in.Host)
+		search := NewStackSearch(s)
+		places, inv, err := search.Cluster.DockerPlaces(in.Guest, in.Host)
 		if err != nil {
 			return nil, err
 		}
 		isFiltered := in.Guest != "" || in.Host != ""
 		name, isNamed := in.Project, isFiltered
-		if named, rest := placesBeforeSlash(search.cluster, inv, places, name); named != nil && !isNamed {
+		if named, rest := PlacesBeforeSlash(search.Cluster, inv, places, name); named != nil && !isNamed {
 			places, name, isNamed = named, rest, true
 		}
-		places = askBesideBackups(search.runtimes, inv, places)
+		places = askBesideBackups(search.Runtimes, inv, places)
 		p, project, err := chooseStack(places, name, isNamed, isFiltered)
 		if err != nil {
-			search.reportAll()
+			search.ReportAll()
 			return nil, err
 		}
 		p = survey.WithLANAddresses(s, []*ask.DockerPlace{p})[0]
-		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.cluster, inv, p), judgeOf(s))
+		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p), toolkit.JudgeOf(s))
 		portusers.Advise(s, out.Findings, nil)
-		out.Note = show.Join(". ", out.Note, search.reportOnly([]*ask.DockerPlace{p}, places))
-		if inBrief(s) {
+		out.Note = show.Join(". ", out.Note, search.ReportOnly([]*ask.DockerPlace{p}, places))
+		if toolkit.InBrief(s) {
 			out.Brief()
 		}
 		return out, nil
@@ -135,11 +138,11 @@ func chooseStack(places []*ask.DockerPlace, project string, named, isFiltered bo
 	if all != nil {
 		hint = cmp.Or(show.DidYouMean(project, show.Each(all, func(x stack) string { return x.project })), "available projects: "+names(all))
 	}
-	return nil, "", e.WithHint("%s; %s", whyStackIsUnseen(places, project), hint)
+	return nil, "", e.WithHint("%s; %s", WhyStackIsUnseen(places, project), hint)
 }
 
-// whyStackIsUnseen says how a stack can exist although no place lists it.
-func whyStackIsUnseen(places []*ask.DockerPlace, name string) string {
+// WhyStackIsUnseen says how a stack can exist although no place lists it.
+func WhyStackIsUnseen(places []*ask.DockerPlace, name string) string {
 	_, user, _ := strings.Cut(name, "@")
 	hasAnswered := func(p *ask.DockerPlace) bool { return p.Place.User == user && p.Place.Status == estate.PlaceOK }
 	if user != "" && !slices.ContainsFunc(places, hasAnswered) {
@@ -165,7 +168,7 @@ func guestFilesOf(s *ask.Session, inv *ask.Inventory, p *ask.DockerPlace) judge.
 				f.Mounts = s.GuestMounts(p)
 			}
 		},
-		func() { f.Judge(judgeOf(s).Backups(backupsOfGuest(s, inv, p.Guest)), p.Guest.Guest) },
+		func() { f.Judge(toolkit.JudgeOf(s).Backups(backups.OfGuest(s, inv, p.Guest)), p.Guest.Guest) },
 	)
 	return f
 }

@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"cmp"
@@ -12,6 +12,8 @@ import (
 	"pvelens/tools/internal/collect/portusers"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -53,16 +55,16 @@ func containersInShort(rows []estate.Container, notSearched []string) string {
 }
 
 func publishedPortsNote(s *ask.Session) string {
-	return "only ports published by containers are searched; " + suggestion(s, "find", ":PORT") + " also finds other programs"
+	return "only ports published by containers are searched; " + toolkit.Suggestion(s, "find", ":PORT") + " also finds other programs"
 }
 
 type listGuestContainersIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Guest ask.Text `json:"guest,omitempty" help:"VMID or name; default: all guests and Docker hosts" pos:"true"`
 	Host  string   `json:"host,omitempty" help:"Docker host from the profile"`
 	Node  string   `json:"node,omitempty" help:"only on this node"`
-	containerFilter
+	Filter
 }
 
 // places returns the machines to search. Beside a guest, the node says where that is.
@@ -94,9 +96,9 @@ func (in listGuestContainersIn) places(s *ask.Session) ([]*ask.DockerPlace, erro
 	}), nil
 }
 
-// A containerFilter chooses containers: what is set must fit. Texts compare without
+// A Filter chooses containers: what is set must fit. Texts compare without
 // regard to case; Project and State as a whole, the others as a part.
-type containerFilter struct {
+type Filter struct {
 	Text     string `json:"text,omitempty" help:"match name, image, project, service or port"`
 	Port     int    `json:"port,omitempty" help:"published port" min:"1" max:"65535"` // that listens on the guest now
 	Protocol string `json:"protocol,omitempty" help:"protocol of the port" enum:"tcp,udp,sctp"`
@@ -108,14 +110,14 @@ type containerFilter struct {
 }
 
 // listening is the port that is looked for, 0 for none.
-func (f containerFilter) listening() int {
+func (f Filter) listening() int {
 	if n, err := strconv.ParseUint(f.Text, 10, 16); err == nil && f.Port == 0 {
 		return int(n)
 	}
 	return f.Port
 }
 
-func (f containerFilter) matchesPort(c estate.Container) bool {
+func (f Filter) matchesPort(c estate.Container) bool {
 	if c.LAN != nil && c.State == parse.StateRunning && slices.ContainsFunc(c.LAN.Ports, f.isPort) {
 		return true
 	}
@@ -125,24 +127,25 @@ func (f containerFilter) matchesPort(c estate.Container) bool {
 }
 
 // isPort reads a port as [estate.ContainerLAN] writes it.
-func (f containerFilter) isPort(text string) bool {
+func (f Filter) isPort(text string) bool {
 	number, protocol, _ := strings.Cut(text, "/")
 	return number == strconv.Itoa(f.listening()) && (f.Protocol == "" || f.Protocol == cmp.Or(protocol, "tcp"))
 }
 
-func (f containerFilter) chooses(c estate.Container) bool {
+// Chooses reports whether a container fits the filter.
+func (f Filter) Chooses(c estate.Container) bool {
 	listens := f.matchesPort(c)
-	return f.fits(c) && (f.Port == 0 || listens) && (f.inText(c) || f.Port == 0 && listens)
+	return f.fits(c) && (f.Port == 0 || listens) && (f.InText(c) || f.Port == 0 && listens)
 }
 
 // nearMisses keeps an empty list for one state or health from suggesting that all is well.
-func (f containerFilter) nearMisses(all []estate.Container) string {
-	if slices.ContainsFunc(all, f.chooses) {
+func (f Filter) nearMisses(all []estate.Container) string {
+	if slices.ContainsFunc(all, f.Chooses) {
 		return ""
 	}
 	f.State, f.Health = "", ""
 	others := show.Only(all, func(c estate.Container) bool {
-		return f.chooses(c) && (c.State != parse.StateRunning || c.Health == "unhealthy")
+		return f.Chooses(c) && (c.State != parse.StateRunning || c.Health == "unhealthy")
 	})
 	others = show.ProblemsFirst(others, func(c estate.Container) bool { return c.State != parse.StateExited })
 	texts := show.Each(others, func(c estate.Container) string {
@@ -152,18 +155,19 @@ func (f containerFilter) nearMisses(all []estate.Container) string {
 }
 
 // fits leaves Text and the port aside.
-func (f containerFilter) fits(c estate.Container) bool {
+func (f Filter) fits(c estate.Container) bool {
 	whole := func(text, want string) bool { return want == "" || strings.EqualFold(text, want) }
 	health := whole(c.Health, f.Health)
 	if f.Health == "none" {
 		health = c.Health == "" && c.State == parse.StateRunning
 	}
 	inProject := whole(c.Project, f.Project) || whole(runtimes.NativeName(c.Project), f.Project)
-	return health && whole(c.State, f.State) && inProject && part(c.Name, f.Name) && part(c.Image, f.Image)
+	return health && whole(c.State, f.State) && inProject && lookup.ContainsFold(c.Name, f.Name) && lookup.ContainsFold(c.Image, f.Image)
 }
 
-func (f containerFilter) inText(c estate.Container) bool {
-	return slices.ContainsFunc([]string{c.Name, c.Image, c.Project, c.Service}, func(s string) bool { return part(s, f.Text) })
+// InText reports whether a container has the filter's Text.
+func (f Filter) InText(c estate.Container) bool {
+	return slices.ContainsFunc([]string{c.Name, c.Image, c.Project, c.Service}, func(s string) bool { return lookup.ContainsFold(s, f.Text) })
 }
 
 // A MaybeContainer is one that may listen on the port asked for, and why that
@@ -175,12 +179,12 @@ type MaybeContainer struct {
 	Reason string `json:"reason"`
 }
 
-// maybe returns the running containers that may listen on the port asked for,
+// Maybe returns the running containers that may listen on the port asked for,
 // although their runtime does not know it.
-func (f containerFilter) maybe(rows []estate.Container) (out []MaybeContainer) {
+func (f Filter) Maybe(rows []estate.Container) (out []MaybeContainer) {
 	for _, c := range rows {
 		up := c.State == parse.StateRunning || c.State == parse.StateRestarting
-		if f.listening() == 0 || !up || !f.fits(c) || f.Port != 0 && !f.inText(c) || !c.HostNetwork && !c.MaybeHost {
+		if f.listening() == 0 || !up || !f.fits(c) || f.Port != 0 && !f.InText(c) || !c.HostNetwork && !c.MaybeHost {
 			continue
 		}
 		reason := "Podman reports no network; it may use host networking"
@@ -193,17 +197,18 @@ func (f containerFilter) maybe(rows []estate.Container) (out []MaybeContainer) {
 }
 
 func (l *ContainerList) dropUnasked() {
-	l.MorePlaces += deleteCounting(&l.Places, func(p estate.ContainerPlace) bool {
+	l.MorePlaces += toolkit.DeleteCounting(&l.Places, func(p estate.ContainerPlace) bool {
 		return p.Status == estate.PlaceNoDocker && p.Note == "" && len(l.Items) > 0
 	})
 }
 
-var listGuestContainers = define("list_guest_containers", "List or find Docker containers",
+// ListGuestContainersTool is the tool list_guest_containers.
+var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or find Docker containers",
 	"Lists Docker and Podman containers in guests and on Docker hosts, with state, health, image, ports and Compose project. "+
 		"Use it to find where a container runs or what publishes a port; not_searched names guests that could not be inspected. "+
 		"For a project's volumes and backups, use inspect_compose_stack; for CPU and memory, list_workloads.",
-	policy[listGuestContainersIn, *ContainerList]{
-		MaxBytes:    maxList,
+	toolkit.Policy[listGuestContainersIn, *ContainerList]{
+		MaxBytes:    toolkit.MaxList,
 		FirstToGo:   "Places:2 NotSearched:5 Findings:20 Items:1",
 		DropUnasked: (*ContainerList).dropUnasked,
 	},
@@ -216,7 +221,7 @@ var listGuestContainers = define("list_guest_containers", "List or find Docker c
 		out := &ContainerList{Places: estate.Places(answers), NotSearched: []string{}}
 		for _, p := range out.Places {
 			if p.Status != estate.PlaceOK && p.Status != estate.PlaceNoDocker {
-				out.NotSearched = append(out.NotSearched, runtimePlace(p)+": "+p.Status)
+				out.NotSearched = append(out.NotSearched, RuntimePlace(p)+": "+p.Status)
 				out.unsearched = append(out.unsearched, p)
 			} else {
 				for _, runtime := range p.UnreadRuntimes() {
@@ -233,21 +238,21 @@ var listGuestContainers = define("list_guest_containers", "List or find Docker c
 			out.Note = publishedPortsNote(s)
 		}
 		all := estate.Containers(answers...)
-		if out.Note == "" && in.Text != "" && !slices.ContainsFunc(all, in.inText) {
+		if out.Note == "" && in.Text != "" && !slices.ContainsFunc(all, in.InText) {
 			out.Note = "no name, image, project or service contains " + show.Quote(in.Text)
 		}
 		if s.IsComplete() {
 			projects := show.Each(all, func(c estate.Container) string { return c.Project })
 			projects = append(projects, show.Each(projects, runtimes.NativeName)...)
-			if err := requireName("Compose project", in.Project, projects); err != nil {
+			if err := lookup.RequireName("Compose project", in.Project, projects); err != nil {
 				return nil, err
 			}
 		}
-		out.CannotTell = in.maybe(all)
-		out.Findings = judge.Findings(judgeOf(s).ContainerFindings(answers, in.chooses)...)
+		out.CannotTell = in.Maybe(all)
+		out.Findings = judge.Findings(toolkit.JudgeOf(s).ContainerFindings(answers, in.Chooses)...)
 		portusers.Advise(s, out.Findings, nil)
 		out.nearMisses = in.nearMisses(all)
-		rows := slices.DeleteFunc(all, func(c estate.Container) bool { return !in.chooses(c) })
+		rows := slices.DeleteFunc(all, func(c estate.Container) bool { return !in.Chooses(c) })
 		out.InShort = containersInShort(rows, out.NotSearched)
 		if len(rows) == 0 {
 			out.InShort = show.Join(" ", "No container was found.", out.nearMisses, out.InShort)
@@ -258,10 +263,10 @@ var listGuestContainers = define("list_guest_containers", "List or find Docker c
 			scope := c.User + c.Namespace
 			c.Name, c.Project = runtimes.Unqualify(c.Name, scope), runtimes.Unqualify(c.Project, scope)
 		}
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			estate.Brief(out.Items, "started_at", "restarts", "restart_policy", "restart_max", "oom_killed", "start_error", "privileged")
 		}
-		if forModel(s, in.Limit) {
+		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "id", "service", "number")
 			estate.BriefPorts(out.Items)
 			rank := func(p estate.ContainerPlace) int { // where something is not known comes first
@@ -273,8 +278,8 @@ var listGuestContainers = define("list_guest_containers", "List or find Docker c
 		return out, nil
 	})
 
-// runtimePlace names a machine, and the user of a rootless runtime on it.
-func runtimePlace(p estate.ContainerPlace) string {
+// RuntimePlace names a machine, and the user of a rootless runtime on it.
+func RuntimePlace(p estate.ContainerPlace) string {
 	if p.User == "" {
 		return p.Text()
 	}

@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -59,7 +60,7 @@ func (l *ContainerList) Tables() []show.Table {
 	notes := func(c estate.Container) string {
 		return show.Join(", ", show.If(c.State == parse.StateRestarting && c.ExitCode != nil, c.StateText()), c.Notes())
 	}
-	containers := column.Table(countByState(l.Page, "container", rows, state), rows, column.List[estate.Container]{
+	containers := column.Table(toolkit.CountByState(l.Page, "container", rows, state), rows, column.List[estate.Container]{
 		{Name: "name"}, {Name: "user"}, {Name: "namespace"}, {Name: "where", Value: estate.Container.Text},
 		{Name: "state", Value: containerCondition}, {Name: "version", Value: containerVersion},
 		{Name: "ports", Value: portsOnMachine}, {Name: "image", Value: estate.Container.ShortImage},
@@ -72,7 +73,7 @@ func (l *ContainerList) Tables() []show.Table {
 	if !anyListed {
 		containers.Title = "No container runtime was read."
 	}
-	out := []show.Table{containers.Noted(l.nearMisses, pageNote(l.Page, "containers"), show.If(anyListed, l.Note))}
+	out := []show.Table{containers.Noted(l.nearMisses, toolkit.PageNote(l.Page, "containers"), show.If(anyListed, l.Note))}
 	status := func(p estate.ContainerPlace) string { return strings.ReplaceAll(p.Status, "_", " ") }
 	noteworthy := show.Only(l.Places, func(p estate.ContainerPlace) bool {
 		searched := p.Status == estate.PlaceOK || p.Status == estate.PlaceNoDocker
@@ -87,11 +88,11 @@ func (l *ContainerList) Tables() []show.Table {
 			return text
 		}
 		out = append(out, column.Table("Runtimes", noteworthy, column.List[estate.ContainerPlace]{
-			{Name: "where", Value: runtimePlace}, {Name: "status", Value: status}, {Name: "version"}, {Name: "reason", Value: reason},
+			{Name: "where", Value: RuntimePlace}, {Name: "status", Value: status}, {Name: "version"}, {Name: "reason", Value: reason},
 		}).Noted(show.More(l.MorePlaces, "")))
 	}
 	for status, places := range show.Groups(l.unsearched, status) {
-		names := strings.Join(show.Each(places, runtimePlace), ", ")
+		names := strings.Join(show.Each(places, RuntimePlace), ", ")
 		out[len(out)-1] = out[len(out)-1].Noted("Not searched (" + status + "): " + names)
 	}
 	if len(l.CannotTell) > 0 {

@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"cmp"
@@ -8,6 +8,8 @@ import (
 	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/collect/workloadread"
 	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 )
 
@@ -18,23 +20,25 @@ type WorkloadList struct {
 	workloads.Report
 }
 
-type listWorkloadsIn struct {
-	Common
+// ListWorkloadsIn is the input of list_workloads.
+type ListWorkloadsIn struct {
+	toolkit.Common
 	Subject ask.Text `json:"subject,omitempty" help:"guest, node or Docker host; default: all" pos:"true"`
 	Topic   string   `json:"topic,omitempty" help:"what to show" enum:"usage,services,schedules,docker_disk,mount_owners" default:"usage" pos:"true"`
 	Name    string   `json:"name,omitempty" help:"only this service, container, project or job"`
 	By      string   `json:"by,omitempty" help:"order of usage" enum:"cpu,memory" default:"memory"`
 }
 
-var listWorkloads = define("list_workloads", "Show usage, timers and Docker's disk",
+// ListWorkloadsTool is the tool list_workloads.
+var ListWorkloadsTool = toolkit.Define("list_workloads", "Show usage, timers and Docker's disk",
 	"Looks inside machines. usage: CPU, memory and limits of each container and service; services: their user and start at boot; "+
 		"schedules: timers and cron jobs; docker_disk: sizes of images, volumes, logs and build cache (slow); "+
 		"mount_owners: owner and mode of what containers mount.",
-	policy[listWorkloadsIn, *WorkloadList]{
-		MaxBytes: maxList,
-		Deep:     func(in listWorkloadsIn) bool { return in.Topic == "docker_disk" }, // Docker measures every volume
+	toolkit.Policy[ListWorkloadsIn, *WorkloadList]{
+		MaxBytes: toolkit.MaxList,
+		Deep:     func(in ListWorkloadsIn) bool { return in.Topic == "docker_disk" }, // Docker measures every volume
 	},
-	func(s *ask.Session, in listWorkloadsIn) (*WorkloadList, error) {
+	func(s *ask.Session, in ListWorkloadsIn) (*WorkloadList, error) {
 		if in.Subject == "" {
 			return allWorkloads(s, in)
 		}
@@ -43,7 +47,7 @@ var listWorkloads = define("list_workloads", "Show usage, timers and Docker's di
 			return nil, err
 		}
 		out := &WorkloadList{Machine: place.Name()}
-		switch report, err := readWorkloads(s, place, in); {
+		switch report, err := ReadWorkloads(s, place, in); {
 		case ask.CauseOf(err) == show.CauseNotAllowed, ask.Unavailable(err):
 			s.Miss(place.ProblemNode(), err)
 			out.InShort = out.Machine + " was not inspected."
@@ -60,7 +64,8 @@ func (l *WorkloadList) Tables() []show.Table {
 	return append([]show.Table{{Title: l.InShort}}, l.Screen()...)
 }
 
-func readWorkloads(s *ask.Session, place *ask.DockerPlace, in listWorkloadsIn) (r workloads.Report, err error) {
+// ReadWorkloads answers list_workloads.
+func ReadWorkloads(s *ask.Session, place *ask.DockerPlace, in ListWorkloadsIn) (r workloads.Report, err error) {
 	s.Whole = true
 	query := workloadread.Query{Session: s, Place: s.WithFallback(place), Name: in.Name}
 	switch {
@@ -96,7 +101,7 @@ func workloadPlace(s *ask.Session, subject ask.Text) (*ask.DockerPlace, error) {
 	if err != nil {
 		return nil, err
 	}
-	target, err := machineNamed(inv, subject, show.Each(s.Dockers, func(e *ask.Entry) string { return e.Dest })...)
+	target, err := lookup.MachineNamed(inv, subject, show.Each(s.Dockers, func(e *ask.Entry) string { return e.Dest })...)
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"slices"
@@ -10,7 +10,7 @@ import (
 )
 
 // allWorkloads puts the rows of all running machines into one report.
-func allWorkloads(s *ask.Session, in listWorkloadsIn) (*WorkloadList, error) {
+func allWorkloads(s *ask.Session, in ListWorkloadsIn) (*WorkloadList, error) {
 	guests, inv, err := s.DockerPlaces("", "")
 	if err != nil {
 		return nil, err
@@ -27,7 +27,7 @@ func allWorkloads(s *ask.Session, in listWorkloadsIn) (*WorkloadList, error) {
 	ask.Parallel(places, func(i int, place *ask.DockerPlace) {
 		own := s.Isolated()
 		defer s.Inherit(own)
-		reports[i], errs[i] = readWorkloads(own, place, in)
+		reports[i], errs[i] = ReadWorkloads(own, place, in)
 	})
 	out := &WorkloadList{Machine: "all"}
 	var unread []string

@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"cmp"
@@ -12,11 +12,12 @@ import (
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
 type stacksIn struct {
-	Common
+	toolkit.Common
 	Stack string   `json:"stack,omitempty" help:"only this stack" pos:"true"`
 	Guest ask.Text `json:"guest,omitempty" help:"only in this guest"`
 	Host  string   `json:"host,omitempty" help:"only on this Docker host"`
@@ -51,10 +52,10 @@ type stackRow struct {
 }
 
 // StacksTool lists the stacks for people. Models have overview.
-var StacksTool = define("stacks", "List Compose stacks, or show one with its containers",
+var StacksTool = toolkit.Define("stacks", "List Compose stacks, or show one with its containers",
 	"Lists Docker Compose stacks with their guest, state, published ports and directory. "+
 		"Given a stack, it shows its containers, and whether each volume and bind mount is backed up.",
-	policy[stacksIn, *stackList]{ForPeople: true},
+	toolkit.Policy[stacksIn, *stackList]{ForPeople: true},
 	func(s *ask.Session, in stacksIn) (*stackList, error) {
 		places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 		if err != nil {
@@ -73,8 +74,8 @@ var StacksTool = define("stacks", "List Compose stacks, or show one with its con
 		show.Sort(named, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
 		named = show.ProblemsFirst(named, stackRow.IsAmiss)
 		out.Items = append(out.Items, show.Only(named, in.hasState)...)
-		out.InShort, out.NotSearched = sumUpStacks(out.Items, named, in.State), unsearchedMachines(estate.Places(answers))
-		out.Items = firstRows(out.Items, in.Limit)
+		out.InShort, out.NotSearched = sumUpStacks(out.Items, named, in.State), UnsearchedMachines(estate.Places(answers))
+		out.Items = toolkit.FirstRows(out.Items, in.Limit)
 		out.explainSwarm(estate.Places(answers), len(named) > 0)
 		return out, nil
 	})
@@ -89,15 +90,16 @@ func (l *stackList) explainSwarm(places []estate.ContainerPlace, hasStacks bool)
 		l.Note = "Deployed with Swarm: " + show.Few(listed) + ". " + estate.SwarmLimits
 	}
 	if unread := show.Only(places, func(p estate.ContainerPlace) bool { return p.SwarmUnread }); len(unread) > 0 {
-		l.InShort = show.Join(" ", show.If(hasStacks, l.InShort), "Swarm runs in "+show.Few(show.Each(unread, runtimePlace))+", but its stacks could not be read.")
+		l.InShort = show.Join(" ", show.If(hasStacks, l.InShort), "Swarm runs in "+show.Few(show.Each(unread, RuntimePlace))+", but its stacks could not be read.")
 	}
 }
 
-func unsearchedMachines(places []estate.ContainerPlace) []string {
+// UnsearchedMachines says which machines and runtimes could not be searched, and why.
+func UnsearchedMachines(places []estate.ContainerPlace) []string {
 	lines := []string{}
 	for status, same := range show.Groups(places, func(p estate.ContainerPlace) string { return p.Status }) {
 		if status != estate.PlaceOK && status != estate.PlaceNoDocker {
-			lines = append(lines, show.Few(show.Each(same, runtimePlace))+": "+strings.ReplaceAll(status, "_", " "))
+			lines = append(lines, show.Few(show.Each(same, RuntimePlace))+": "+strings.ReplaceAll(status, "_", " "))
 			continue
 		}
 		for _, p := range same {

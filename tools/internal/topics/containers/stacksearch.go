@@ -1,4 +1,4 @@
-package tools
+package containers
 
 import (
 	"slices"
@@ -8,24 +8,25 @@ import (
 	"pvelens/tools/show"
 )
 
-// A stackSearch keeps apart what could not be read while looking for a stack. Once the stack is found,
+// A StackSearch keeps apart what could not be read while looking for a stack. Once the stack is found,
 // only its own machine decides whether the answer is complete.
-type stackSearch struct {
+type StackSearch struct {
 	result *ask.Session
-	// cluster reads the inventory and the backups, and runtimes asks the machines.
-	cluster, runtimes *ask.Session
+	// Cluster reads the inventory and the backups, and Runtimes asks the machines.
+	Cluster, Runtimes *ask.Session
 }
 
-func newStackSearch(s *ask.Session) stackSearch { return stackSearch{s, s.Isolated(), s.Isolated()} }
+// NewStackSearch starts a search whose gaps are reported to s.
+func NewStackSearch(s *ask.Session) StackSearch { return StackSearch{s, s.Isolated(), s.Isolated()} }
 
-// reportAll is for an answer that any machine could change.
-func (q stackSearch) reportAll() {
-	q.result.Inherit(q.cluster)
-	q.result.Inherit(q.runtimes)
+// ReportAll is for an answer that any machine could change.
+func (q StackSearch) ReportAll() {
+	q.result.Inherit(q.Cluster)
+	q.result.Inherit(q.Runtimes)
 }
 
-// reportOnly is for an answer about some of the places that were asked. It names what else could not be searched.
-func (q stackSearch) reportOnly(own, asked []*ask.DockerPlace) (unsearched string) {
+// ReportOnly is for an answer about some of the places that were asked. It names what else could not be searched.
+func (q StackSearch) ReportOnly(own, asked []*ask.DockerPlace) (unsearched string) {
 	var names []string
 	for _, p := range asked {
 		switch {
@@ -37,7 +38,7 @@ func (q stackSearch) reportOnly(own, asked []*ask.DockerPlace) (unsearched strin
 			names = show.AppendOnce(names, p.Name())
 		}
 	}
-	for _, gap := range q.cluster.Gaps() {
+	for _, gap := range q.Cluster.Gaps() {
 		concerns := func(p *ask.DockerPlace) bool {
 			if p.Guest == nil || gap.Cause == show.CauseNoQuorum {
 				return p.Place.Status == estate.PlaceNodeOffline
@@ -45,7 +46,7 @@ func (q stackSearch) reportOnly(own, asked []*ask.DockerPlace) (unsearched strin
 			return gap.Node == "" || gap.Node == p.Guest.Node || gap.Node == p.Guest.In.Server.Name()
 		}
 		switch {
-		case !q.cluster.IsComplete() && slices.ContainsFunc(own, concerns):
+		case !q.Cluster.IsComplete() && slices.ContainsFunc(own, concerns):
 			q.result.Miss("", (*ask.Error)(&gap))
 		case gap.Cause != show.CauseNoQuorum:
 			q.result.Note("", (*ask.Error)(&gap))

@@ -1,4 +1,4 @@
-package tools
+package endpoints
 
 import (
 	"fmt"
@@ -10,6 +10,9 @@ import (
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
+	"pvelens/tools/internal/topics/why"
 	"pvelens/tools/show"
 )
 
@@ -30,8 +33,8 @@ type ServiceList struct {
 }
 
 type listServicesIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Name     ask.Text `json:"name,omitempty" help:"service, project, guest, node, address or :port" pos:"true"`
 	Guest    ask.Text `json:"guest,omitempty" help:"only in this guest"`
 	Node     string   `json:"node,omitempty" help:"only on this node"`
@@ -42,11 +45,12 @@ type listServicesIn struct {
 	Failed   bool     `json:"failed,omitempty" help:"only failed services and jobs"`
 }
 
-var listServices = define("list_services", "List services with their ports and links",
+// ListServicesTool is the tool list_services.
+var ListServicesTool = toolkit.Define("list_services", "List services with their ports and links",
 	"Lists what runs on nodes, in guests and on Docker hosts, one row per port, with state, reach from the LAN and web link. "+
 		"Services that are not running come first. Probes sites if allowed.",
-	policy[listServicesIn, *ServiceList]{
-		MaxBytes:    2 * maxList, // a guest has several services
+	toolkit.Policy[listServicesIn, *ServiceList]{
+		MaxBytes:    2 * toolkit.MaxList, // a guest has several services
 		FirstToGo:   "NotInspected:3 Sites:60 Items:1",
 		DropUnasked: (*ServiceList).dropUnasked,
 	},
@@ -57,7 +61,7 @@ var listServices = define("list_services", "List services with their ports and l
 		}
 		hosts := scope.survey(s)
 		for _, h := range hosts {
-			reportUnreadRoutes(s, scope.inv, h)
+			why.ReportUnreadRoutes(s, scope.inv, h)
 		}
 		query := scope.query.Among(hosts)
 		rows := servicelist.Rows(hosts, query)
@@ -72,7 +76,7 @@ var listServices = define("list_services", "List services with their ports and l
 		sites := scope.askSites(s, hosts, rows, query.Port, query.Text == "" && query.Port == 0 && in.Protocol+in.Reach == "" && !in.Failed)
 		out.Sites, _ = show.Cut(sites, in.Offset, in.Limit)
 		out.MoreSites = max(len(sites)-in.Offset-len(out.Sites), 0)
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			show.Without(out.Items, "unit", "node")
 			for i, gap := range out.NotInspected {
 				kept := min(len(gap.Hosts), mostHostsPerGap)
@@ -117,7 +121,7 @@ func suggestService(text string, hosts []services.Host) string {
 		names = append(names, r.Name, r.Host)
 	}
 	slices.Sort(names)
-	near := show.Only(show.Near(text, slices.Compact(names)), func(name string) bool { return !part(name, text) })
+	near := show.Only(show.Near(text, slices.Compact(names)), func(name string) bool { return !lookup.ContainsFold(name, text) })
 	return show.If(len(near) > 0, "Did you mean "+strings.Join(show.IDs(near), " or ")+"?")
 }
 
@@ -131,7 +135,7 @@ func servicesNotRunning(rows []servicelist.Row) string {
 
 // Tables shows the services to people.
 func (l *ServiceList) Tables() []show.Table {
-	footer := show.Table{}.Noted(pageNote(l.Page, "rows"), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
+	footer := show.Table{}.Noted(toolkit.PageNote(l.Page, "rows"), l.LinkNote).Noted(servicelist.ReachNotes(l.Items)...)
 	if l.MoreSites > 0 {
 		footer = footer.Noted("Not shown: " + show.Many(l.MoreSites, "more site") + "; raise --limit.")
 	}

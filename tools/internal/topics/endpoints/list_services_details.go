@@ -1,4 +1,4 @@
-package tools
+package endpoints
 
 import (
 	"slices"
@@ -14,9 +14,9 @@ import (
 // serviceGone is the state of a service that only the baseline knows.
 const serviceGone services.State = "gone"
 
-// withServiceDetails adds what a survey leaves out: the reach of each port, and the services
+// WithServiceDetails adds what a survey leaves out: the reach of each port, and the services
 // that should run and do not.
-func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+func WithServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
 	survey.Reach(s, inv, hosts)
 	known := baseline.Load(s)
 	detailed := survey.WithInactive(s, inv, hosts)
@@ -24,15 +24,16 @@ func withServiceDetails(s *ask.Session, inv *ask.Inventory, hosts []services.Hos
 	for i, h := range hosts {
 		if record, ok := known.For(h); ok {
 			_, report := normal.Compare(record, h, s.Judged)
-			detailed[i].Services = withLosses(detailed[i].Services, report.Losses)
+			detailed[i].Services = WithLosses(detailed[i].Services, report.Losses)
 			seenBefore[h.Subject] = slices.Concat(record.PortOwners(), record.Recall(services.Host{}).Services)
 		}
 	}
 	survey.MarkFailed(s, inv, detailed, seenBefore)
-	return withSites(s, inv, detailed)
+	return WithSites(s, inv, detailed)
 }
 
-func withLosses(current []services.Service, losses []normal.Loss) []services.Service {
+// WithLosses adds to a machine's services those that the baseline misses.
+func WithLosses(current []services.Service, losses []normal.Loss) []services.Service {
 	all := slices.Clone(current)
 	add := func(name string, kind services.Kind, unit string, lastSeen time.Time) {
 		i := slices.IndexFunc(all, func(s services.Service) bool { return s.Kind == kind && s.Unit == unit })

@@ -1,4 +1,4 @@
-package tools
+package endpoints
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/decode/procfs"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -112,10 +113,10 @@ func (scope serviceScope) survey(s *ask.Session) []services.Host {
 		func() { hosts = scope.hosts(view) },
 		func() { survey.Prefetch(view, scope.guests()) },
 	)
-	hosts = withServiceDetails(view, scope.inv, hosts)
+	hosts = WithServiceDetails(view, scope.inv, hosts)
 	if scope.query.Failed {
 		survey.AddAllFailed(view, scope.guests(), hosts)
-		markMissed(judgeOf(s), hosts)
+		markMissed(toolkit.JudgeOf(s), hosts)
 	}
 	for _, problem := range view.Gaps() {
 		switch {

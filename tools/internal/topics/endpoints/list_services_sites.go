@@ -1,4 +1,4 @@
-package tools
+package endpoints
 
 import (
 	"slices"
@@ -11,6 +11,8 @@ import (
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/why"
 	"pvelens/tools/show"
 )
 
@@ -40,7 +42,7 @@ func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows [
 		})
 	}
 	var plan *sitecheck.Plan
-	var source *traceSource
+	var source *why.TraceSource
 	if isWhole {
 		plan = sitecheck.New(s, scope.inv, hosts)
 		if unfiltered {
@@ -48,19 +50,19 @@ func (scope serviceScope) askSites(s *ask.Session, hosts []services.Host, rows [
 		}
 	} else {
 		source = scope.withProxies(s, hosts)
-		plan = source.planSites(choose)
+		plan = source.PlanSites(choose)
 	}
 	chosen := choose(plan)
 	plan.Ask(s, chosen, sitecheck.Scan)
-	askRedirectTargets(s, plan, chosen, source)
-	reportUnverifiedSites(s, scope.inv, chosen)
+	why.AskRedirectTargets(s, plan, chosen, source)
+	why.ReportUnverifiedSites(s, scope.inv, chosen)
 	return uptime.Rows(chosen, s.Judged)
 }
 
 // withProxies reads the hosts and the proxies in front of them. Without a baseline, any machine may have one.
-func (scope serviceScope) withProxies(s *ask.Session, hosts []services.Host) *traceSource {
+func (scope serviceScope) withProxies(s *ask.Session, hosts []services.Host) *why.TraceSource {
 	remembered, _ := baseline.Known(s)
-	source := newTraceSource(s, scope.inv, locate.Open(s, scope.inv, remembered))
+	source := why.NewTraceSource(s, scope.inv, locate.Open(s, scope.inv, remembered))
 	if len(remembered) == 0 {
 		source.Directory.EnterAll()
 	}
@@ -73,8 +75,8 @@ func (scope serviceScope) withProxies(s *ask.Session, hosts []services.Host) *tr
 }
 
 func (l *ServiceList) dropUnasked() {
-	if len(l.Sites) > fewEntries { // the rows have their links
-		l.MoreSites += deleteCounting(&l.Sites, isUneventful)
+	if len(l.Sites) > toolkit.FewEntries { // the rows have their links
+		l.MoreSites += toolkit.DeleteCounting(&l.Sites, isUneventful)
 	}
 }
 
@@ -82,8 +84,8 @@ func isUneventful(site uptime.Row) bool {
 	return site.State == uptime.Up && site.Note == "" && (site.Certificate == "" || site.Certificate == uptime.Valid)
 }
 
-// withSites adds the routes of the hosts' proxies, and the sites of their services.
-func withSites(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
+// WithSites adds the routes of the hosts' proxies, and the sites of their services.
+func WithSites(s *ask.Session, inv *ask.Inventory, hosts []services.Host) []services.Host {
 	remembered, _ := baseline.Known(s)
 	return sites.Survey(s, inv, hosts, remembered)
 }

@@ -1,4 +1,4 @@
-package tools
+package endpoints
 
 import (
 	"slices"
@@ -13,6 +13,9 @@ import (
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
+	"pvelens/tools/internal/topics/why"
 	"pvelens/tools/show"
 )
 
@@ -28,15 +31,16 @@ type siteList struct {
 }
 
 type listSitesIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Name ask.Text `json:"name,omitempty" help:"URL, part of a host name, service or guest" pos:"true"`
 }
 
-var listSites = define("list_sites", "List web sites with their routes and certificates",
+// ListSitesTool is the tool list_sites.
+var ListSitesTool = toolkit.Define("list_sites", "List web sites with their routes and certificates",
 	"Lists each site's proxy, upstreams, the file or container labels that define its route, and whether a login is in front. "+
 		"If probes are allowed, adds its state, the address that its name resolves to, and its certificate's issuer and names.",
-	policy[listSitesIn, *siteList]{MaxBytes: 2 * maxList}, // a site has a long row
+	toolkit.Policy[listSitesIn, *siteList]{MaxBytes: 2 * toolkit.MaxList}, // a site has a long row
 	func(s *ask.Session, in listSitesIn) (*siteList, error) {
 		plan, err := planAllSites(s)
 		if err != nil {
@@ -58,7 +62,7 @@ var listSites = define("list_sites", "List web sites with their routes and certi
 		if s.Probing() {
 			asked := show.Only(chosen, func(site *uptime.Site) bool { return slices.Contains(probed, site) })
 			plan.Ask(s, asked, sitecheck.Diagnosis)
-			askRedirectTargets(s, plan, asked, nil)
+			why.AskRedirectTargets(s, plan, asked, nil)
 		} else {
 			out.probeNote = "States, addresses and certificates need probe = true in the profile."
 			out.InShort += " " + out.probeNote
@@ -78,7 +82,7 @@ func planAllSites(s *ask.Session) (*sitecheck.Plan, error) {
 	}
 	view := s.ForCheck()
 	hosts := survey.All(view, scope.inv, survey.Runtimes(view, scope.inv))
-	withSites(view, scope.inv, hosts) // reports what the plan would skip in silence
+	WithSites(view, scope.inv, hosts) // reports what the plan would skip in silence
 	for _, problem := range view.Gaps() {
 		if problem.Cause != show.CauseNotInspectable {
 			s.Miss(problem.Node, (*ask.Error)(&problem))
@@ -110,7 +114,7 @@ func sitesMatching(all []*uptime.Site, name string) []*uptime.Site {
 		return strings.EqualFold(e.Service.Name, name) || strings.EqualFold(e.Host.Name, name) || e.Host.VMID != 0 && strconv.Itoa(e.Host.VMID) == name
 	}
 	return show.Only(all, func(site *uptime.Site) bool {
-		return !ask.Digits(name) && mentions(site.URL(), name) || slices.ContainsFunc(site.Endpoints(), isNamed)
+		return !ask.Digits(name) && lookup.Mentions(site.URL(), name) || slices.ContainsFunc(site.Endpoints(), isNamed)
 	})
 }
 
@@ -119,7 +123,7 @@ func (l *siteList) Tables() []show.Table {
 	rows := show.ProblemsFirst(l.Items, func(d uptime.Description) bool { return d.Row.Certificate != "" && d.Row.Certificate != uptime.Valid })
 	show.Sort(rows, func(a, b uptime.Description) int { return a.State.Rank() - b.State.Rank() })
 	state := func(d uptime.Description) string { return d.State.Text() }
-	head := show.Table{Title: countByState(l.Page, "site", rows, state)}
+	head := show.Table{Title: toolkit.CountByState(l.Page, "site", rows, state)}
 	details := show.Each(rows, uptime.Description.Table)
 	if l.Total == 1 && len(rows) == 1 {
 		head, details = details[0], nil
@@ -139,7 +143,7 @@ func (l *siteList) Tables() []show.Table {
 			details[i].WideOnly = "each site's details"
 		}
 	}
-	head = head.Noted(pageNote(l.Page, "sites"), l.probeNote).Noted(show.Beside("Not inspected", l.NotInspected...)...)
+	head = head.Noted(toolkit.PageNote(l.Page, "sites"), l.probeNote).Noted(show.Beside("Not inspected", l.NotInspected...)...)
 	return append([]show.Table{head}, details...)
 }
 

@@ -1,4 +1,4 @@
-package tools
+package find
 
 import (
 	"cmp"
@@ -10,13 +10,14 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
 type findIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Text ask.Text `json:"text" help:"name, VMID, tag, image, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
 }
 
@@ -48,10 +49,10 @@ type Find struct {
 const reservedAddress = "reservation"
 
 // FindTool searches everything for one text.
-var FindTool = define("find", "Find a guest, container, image, address, port or tag",
+var FindTool = toolkit.Define("find", "Find a guest, container, image, address, port or tag",
 	"Searches guests, Docker containers, nodes, storages, bridges, VLANs and PCI or USB devices at once. Use it to learn where something runs or what listens on a port. "+
 		"In VMs, it sees only Docker's published ports.",
-	policy[findIn, *Finds]{MaxBytes: maxList, FirstToGo: "NotSearched:5 Items:1"},
+	toolkit.Policy[findIn, *Finds]{MaxBytes: toolkit.MaxList, FirstToGo: "NotSearched:5 Items:1"},
 	func(s *ask.Session, in findIn) (*Finds, error) {
 		query, err := parseFindQuery(string(in.Text))
 		if err != nil {
@@ -141,10 +142,10 @@ func (f *finder) sentence() string {
 		sentence += " in what could be searched"
 	}
 	if f.query.address.IsValid() && f.query.port.Number == 0 {
-		return sentence + ". To probe the address, run " + suggestion(f.s, "ip", f.query.address.String()) + "."
+		return sentence + ". To probe the address, run " + toolkit.Suggestion(f.s, "ip", f.query.address.String()) + "."
 	}
 	if f.query.isName() {
-		return sentence + ". To search services too, run " + suggestion(f.s, "services", string(f.query.text)) + "."
+		return sentence + ". To search services too, run " + toolkit.Suggestion(f.s, "services", string(f.query.text)) + "."
 	}
 	return sentence + "."
 }
@@ -162,7 +163,7 @@ func (f *finder) portCaveat() string {
 	if port.Number == 0 || f.isVMID || where == "" {
 		return ""
 	}
-	services := suggestion(f.s, "services", fmt.Sprintf(":%d%s", port.Number, show.If(port.Protocol != "", "/"+port.Protocol)))
+	services := toolkit.Suggestion(f.s, "services", fmt.Sprintf(":%d%s", port.Number, show.If(port.Protocol != "", "/"+port.Protocol)))
 	return where + " were searched only for published container ports; " + services + " shows the others."
 }
 

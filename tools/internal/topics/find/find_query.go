@@ -1,4 +1,4 @@
-package tools
+package find
 
 import (
 	"net/netip"
@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -84,4 +85,4 @@ func (q findQuery) isListener(l parse.Listener, ownsAddress bool) bool {
 // A text is what is looked for, in any case.
 type text string
 
-func (t text) in(s string) bool { return mentions(s, string(t)) }
+func (t text) in(s string) bool { return lookup.Mentions(s, string(t)) }

@@ -1,4 +1,4 @@
-package tools
+package find
 
 import (
 	"cmp"
@@ -13,6 +13,8 @@ import (
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/containers"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -44,7 +46,7 @@ func (f *finder) add(match Find) {
 
 func (f *finder) addGuest(g *ask.Place, why string) {
 	if len(f.out.Items) == 0 && g.Type == "lxc" && g.Status == estate.Running {
-		f.out.enter = judgeOf(f.s).ContainerShell(g.Guest)
+		f.out.enter = toolkit.JudgeOf(f.s).ContainerShell(g.Guest)
 	}
 	f.add(Find{What: fmt.Sprintf("guest %d", g.VMID), Name: g.Name, Where: g.Node, State: g.Status, Why: why, VMID: g.VMID, Type: g.Type})
 }
@@ -205,23 +207,23 @@ func (f *finder) searchNode(c *ask.Cluster, node string, links []parse.Link) {
 
 func (f *finder) searchDocker(all []estate.Container) {
 	q := f.query
-	byText := containerFilter{Text: string(q.text)}
-	byPort := containerFilter{Port: q.port.Number, Protocol: q.port.Protocol}
+	byText := containers.Filter{Text: string(q.text)}
+	byPort := containers.Filter{Port: q.port.Number, Protocol: q.port.Protocol}
 	for _, c := range all {
 		match := Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State}
 		subject := c.Where.Subject("")
 		portApplies := q.port.Number != 0 && (!q.hasHost() || f.owners[subject] || f.isDockerHostAddress(c.Host))
 		network := services.NetworkWith(c, q.address)
-		possible := byPort.maybe([]estate.Container{c})
+		possible := byPort.Maybe([]estate.Container{c})
 		switch {
 		case q.text.in(c.Name):
 		case network != "":
 			match.Why = fmt.Sprintf("%s on network %s", q.address, show.ID(network))
 			f.dropDeviceOf(c)
-		case portApplies && byPort.chooses(c):
+		case portApplies && byPort.Chooses(c):
 			match.Why = fmt.Sprintf("publishes port %d", q.port.Number)
 			f.published[subject] = true
-		case byText.inText(c):
+		case byText.InText(c):
 			match.Why = c.Image
 		case portApplies && len(possible) > 0:
 			match.Why = "possibly: " + possible[0].Reason

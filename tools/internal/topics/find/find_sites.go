@@ -1,4 +1,4 @@
-package tools
+package find
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/topics/endpoints"
 	"pvelens/tools/show"
 )
 
@@ -24,7 +25,7 @@ func (f *finder) searchSites(runtimes []estate.RuntimeAnswer) {
 	request, isSite := routes.ParseSite(string(f.query.text))
 	var hosts []services.Host
 	if isSite {
-		hosts = withSites(quiet, f.inv, survey.All(quiet, f.inv, runtimes))
+		hosts = endpoints.WithSites(quiet, f.inv, survey.All(quiet, f.inv, runtimes))
 	} else if remembered, ok := baseline.Known(quiet); ok || len(f.s.Profile.Sites) > 0 {
 		hosts = sites.Link(survey.Hosts(quiet, f.inv), remembered, f.s.Profile.ProbeDomains)
 	}

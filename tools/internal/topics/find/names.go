@@ -1,10 +1,12 @@
-package tools
+package find
 
 import (
 	"context"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -20,13 +22,13 @@ type Referent struct {
 
 // Resolve returns what a name stands for, followed by its guest or host and its node, if it has them.
 func Resolve(ctx context.Context, env *ask.Env, profile, name string) ([]Referent, error) {
-	s, err := openOf(env, ctx, Common{Profile: profile})
+	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile})
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
 	s.Tool = FindTool.Name // for the audit log
-	_, match, err := findNamed(s, ask.Text(name))
+	_, match, err := lookup.FindNamed(s, ask.Text(name))
 	if err != nil {
 		return nil, err
 	}

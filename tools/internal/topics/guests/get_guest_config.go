@@ -1,25 +1,28 @@
-package tools
+package guests
 
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/pvesettings"
 	"pvelens/tools/internal/model/settings"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
 type getGuestConfigIn struct {
-	Common
-	GuestIn
+	toolkit.Common
+	lookup.GuestIn
 }
 
-var getGuestConfig = define("get_guest_config", "Show a guest's configuration",
+// GetGuestConfigTool is the tool get_guest_config.
+var GetGuestConfigTool = toolkit.Define("get_guest_config", "Show a guest's configuration",
 	"Returns the configuration of one VM or LXC container: CPU, memory, disks, network, passthrough devices, boot options and pending changes. "+
 		"settings has every key; withheld names notes and secrets. "+
 		"For current usage, use get_guest_status; for all guests, get_settings.",
-	policy[getGuestConfigIn, *judge.GuestConfig]{MaxBytes: maxList},
+	toolkit.Policy[getGuestConfigIn, *judge.GuestConfig]{MaxBytes: toolkit.MaxList},
 	func(s *ask.Session, in getGuestConfigIn) (*judge.GuestConfig, error) {
 		need := ask.NeedPools
 		if !ask.Digits(string(in.Guest)) {

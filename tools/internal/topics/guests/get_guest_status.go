@@ -1,20 +1,23 @@
-package tools
+package guests
 
 import (
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 )
 
 type getGuestStatusIn struct {
-	Common
-	GuestIn
+	toolkit.Common
+	lookup.GuestIn
 }
 
-var getGuestStatus = define("get_guest_status", "Show a guest's state and usage",
+// GetGuestStatusTool is the tool get_guest_status.
+var GetGuestStatusTool = toolkit.Define("get_guest_status", "Show a guest's state and usage",
 	"Returns the current state of one VM or LXC container: uptime, CPU, memory, disk usage, locks and HA state. "+
 		"A VM's disk usage requires its guest agent. "+
 		"To diagnose a problem, use guest_health_summary.",
-	policy[getGuestStatusIn, *judge.GuestStatus]{MaxBytes: maxConcise},
+	toolkit.Policy[getGuestStatusIn, *judge.GuestStatus]{MaxBytes: toolkit.MaxConcise},
 	func(s *ask.Session, in getGuestStatusIn) (*judge.GuestStatus, error) {
 		_, p, err := s.GuestNow(in.Guest)
 		if err != nil {

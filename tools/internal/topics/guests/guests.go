@@ -1,4 +1,4 @@
-package tools
+package guests
 
 import (
 	"cmp"
@@ -12,12 +12,14 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
 type guestsIn struct {
-	Common
+	toolkit.Common
 	Text  string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
 	Node  string `json:"node,omitempty" help:"only on this node"`
 	By    string `json:"by,omitempty" help:"sort order; top treats node as cpu" enum:"node,cpu,memory,wait" default:"node"`
@@ -26,7 +28,7 @@ type guestsIn struct {
 
 // guestListIn has more orders than top, which ranks only by load.
 type guestListIn struct {
-	Common
+	toolkit.Common
 	Text  string `json:"text,omitempty" help:"a VMID, a node, or part of a name" pos:"true"`
 	Node  string `json:"node,omitempty" help:"only on this node"`
 	State string `json:"state,omitempty" help:"only in this state" enum:"running,stopped,paused,suspended,io-error,unknown"`
@@ -83,23 +85,23 @@ type GuestInUse struct {
 }
 
 // GuestsTool is the list of guests for people. Models have list_guests.
-var GuestsTool = define("guests", "List guests with their state, usage and address",
+var GuestsTool = toolkit.Define("guests", "List guests with their state, usage and address",
 	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age. "+
 		"Given one guest, it describes it as `pvelens show` does.",
-	policy[guestListIn, *Guests]{ForPeople: true},
+	toolkit.Policy[guestListIn, *Guests]{ForPeople: true},
 	func(s *ask.Session, in guestListIn) (*Guests, error) {
 		out, err := peoplesGuests(s, guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State)
 		if err == nil {
-			out.Items, out.by = firstRows(out.Items, in.Limit), in.By
+			out.Items, out.by = toolkit.FirstRows(out.Items, in.Limit), in.By
 		}
 		return out, err
 	})
 
 // TopTool is the same list, the busiest first: why is a node slow?
-var TopTool = define("top", "Show the busiest guests",
+var TopTool = toolkit.Define("top", "Show the busiest guests",
 	"Lists running guests by CPU usage, memory usage or wait time. Use it to find out why a node is slow, or with --since who was busy earlier. "+
 		"Given a guest or Docker host, it shows the CPU, memory and limits of each container and service there.",
-	policy[topIn, *Guests]{ForPeople: true},
+	toolkit.Policy[topIn, *Guests]{ForPeople: true},
 	func(s *ask.Session, in topIn) (*Guests, error) {
 		if in.By == "node" {
 			in.By = "cpu"
@@ -109,7 +111,7 @@ var TopTool = define("top", "Show the busiest guests",
 			if err != nil {
 				return nil, err
 			}
-			period.Guests, out.Items = firstRows(period.Guests, in.Limit), firstRows(out.Items, in.Limit)
+			period.Guests, out.Items = toolkit.FirstRows(period.Guests, in.Limit), toolkit.FirstRows(out.Items, in.Limit)
 			out.Period = period
 			return out, nil
 		}
@@ -121,7 +123,7 @@ var TopTool = define("top", "Show the busiest guests",
 		out.Sentence = cmp.Or(busiestNow(out.Items, in.By, in.comparison(s)), out.Sentence)
 		out.Items = slices.DeleteFunc(out.Items, func(g GuestInUse) bool { return g.State != estate.Running })
 		out.lookInside(s, in.guestsIn)
-		out.Items = firstRows(out.Items, in.Limit)
+		out.Items = toolkit.FirstRows(out.Items, in.Limit)
 		return out, nil
 	})
 
@@ -237,7 +239,7 @@ func matchingGuests(s *ask.Session, inv *ask.Inventory, in guestsIn) ([]*ask.Pla
 			names = append(names, g.Name)
 			isGuest := guest != nil && guest.Subject() == g.Subject() || in.Text == fmt.Sprint(g.VMID)
 			onNode := node != nil && node.Cluster == c && node.Node == g.Node
-			if isGuest || onNode || part(g.Name, in.Text) {
+			if isGuest || onNode || lookup.ContainsFold(g.Name, in.Text) {
 				places = append(places, g)
 				selected[g.Node] = true
 			}
@@ -251,7 +253,7 @@ func matchingGuests(s *ask.Session, inv *ask.Inventory, in guestsIn) ([]*ask.Pla
 		}
 	}
 	if len(places) == 0 && in.Text != "" && node == nil {
-		hint := cmp.Or(show.DidYouMean(in.Text, append(names, inv.Nodes()...)), suggestion(s, "find", "TEXT")+" also searches containers and addresses")
+		hint := cmp.Or(show.DidYouMean(in.Text, append(names, inv.Nodes()...)), toolkit.Suggestion(s, "find", "TEXT")+" also searches containers and addresses")
 		return nil, ask.Errorf(show.NotFound, "no guest or node matches %s", show.Quote(in.Text)).WithHint("%s", hint)
 	}
 	return places, nil
@@ -270,7 +272,7 @@ func unknownAddressHint(s *ask.Session, known guestaddresses.Directory, guests [
 	if readable == nil && agentless == nil {
 		return ""
 	}
-	command := show.Either(len(s.Profile.PermittedNetworks) > 0, observeCommand(s), suggestion(s, "services"))
+	command := show.Either(len(s.Profile.PermittedNetworks) > 0, toolkit.ObserveCommand(s), toolkit.Suggestion(s, "services"))
 	hint := "To learn the missing addresses, run " + command + "."
 	if agentless != nil {
 		hint += " That needs the QEMU guest agent, which is not enabled for " + show.Few(agentless) + "."
@@ -313,7 +315,7 @@ func longestWait(r parse.RRDGuest) *float64 {
 
 func sumUp(all []GuestInUse) string {
 	if len(all) == 0 {
-		return noGuests
+		return toolkit.NoGuests
 	}
 	if len(all) == 1 {
 		return fmt.Sprintf("%s on %s: %s.", all[0].label(), all[0].Node, all[0].State)

@@ -1,4 +1,4 @@
-package tools
+package guests
 
 import (
 	"cmp"
@@ -8,6 +8,8 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 )
 
@@ -31,12 +33,12 @@ func (l *GuestList) Tables() []show.Table {
 	if page.Returned == page.Total {
 		page.Total -= templates
 	}
-	counts := show.If(len(guests) > 0 || templates == 0, countByState(page, "guest", guests, func(g estate.Guest) string { return g.Status }))
+	counts := show.If(len(guests) > 0 || templates == 0, toolkit.CountByState(page, "guest", guests, func(g estate.Guest) string { return g.Status }))
 	headline := show.Join(" ", l.InShort, counts, show.If(templates > 0, show.Many(templates, "template")+"."))
 	rows := show.ProblemsFirst(l.Items, func(g estate.Guest) bool {
 		return l.by == "" && g.Status != estate.Running && g.Status != estate.Stopped
 	})
-	return []show.Table{column.Table(headline, rows, l.columns()).Noted(pageNote(l.Page, "guests"))}
+	return []show.Table{column.Table(headline, rows, l.columns()).Noted(toolkit.PageNote(l.Page, "guests"))}
 }
 
 func (l *GuestList) columns() column.List[estate.Guest] {
@@ -62,8 +64,8 @@ func (l *GuestList) columns() column.List[estate.Guest] {
 }
 
 type listGuestsIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Node     string `json:"node,omitempty" help:"only on this node"`
 	Type     string `json:"type,omitempty" help:"only containers or only VMs" enum:"lxc,qemu"`
 	Status   string `json:"status,omitempty" help:"only in this state" enum:"running,stopped,paused,suspended,io-error,unknown"`
@@ -97,14 +99,15 @@ func (in listGuestsIn) checkNames(inv *ask.Inventory) error {
 			tags = append(tags, config.Current.Tags...)
 		}
 	}
-	return cmp.Or(requireName("pool", in.Pool, pools), requireName("tag", in.Tag, tags))
+	return cmp.Or(lookup.RequireName("pool", in.Pool, pools), lookup.RequireName("tag", in.Tag, tags))
 }
 
-var listGuests = define("list_guests", "List VMs and containers",
+// ListGuestsTool is the tool list_guests.
+var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
 	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
 		"detail=detailed adds usage, onboot and DHCP addresses. For Docker containers, use list_guest_containers.",
-	policy[listGuestsIn, *GuestList]{MaxBytes: maxList},
-	with(inventory(ask.NeedConfigs|ask.NeedPools|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listGuestsIn) (*GuestList, error) {
+	toolkit.Policy[listGuestsIn, *GuestList]{MaxBytes: toolkit.MaxList},
+	toolkit.With(toolkit.Inventory(ask.NeedConfigs|ask.NeedPools|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listGuestsIn) (*GuestList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {
 			return nil, err
@@ -119,13 +122,13 @@ var listGuests = define("list_guests", "List VMs and containers",
 		places := map[string]*ask.Place{}
 		for _, c := range clusters {
 			s.OfflineNodes(c, at.Node)
-			rows = append(rows, show.Only(estate.Guests(c.View(inv), !inBrief(s) || in.By != ""), in.chooses)...)
+			rows = append(rows, show.Only(estate.Guests(c.View(inv), !toolkit.InBrief(s) || in.By != ""), in.chooses)...)
 			for _, p := range inv.Places(c) {
 				places[p.Subject()] = p
 			}
 		}
 		out := &GuestList{by: in.By}
-		if !inBrief(s) || in.By == byTraffic {
+		if !toolkit.InBrief(s) || in.By == byTraffic {
 			addTraffic(rows, places)
 		}
 		isFiltered := cmp.Or(in.Node, in.Type, in.Status, in.Tag, in.Pool, in.Name) != ""
@@ -140,9 +143,9 @@ var listGuests = define("list_guests", "List VMs and containers",
 			out.Unknown += estate.BoolInt(g.Status == estate.Unknown)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
-		if in.By == byTraffic && inBrief(s) {
+		if in.By == byTraffic && toolkit.InBrief(s) {
 			show.Without(out.Items, "cpu_count", "cpu_ratio", "memory_used_bytes", "memory_total_bytes", "disk_used_bytes", "disk_total_bytes")
-		} else if in.By != "" && inBrief(s) {
+		} else if in.By != "" && toolkit.InBrief(s) {
 			show.Without(out.Items, "disk_used_bytes", "disk_total_bytes", "uptime_s")
 		} else {
 			out.addSetup(s, places)

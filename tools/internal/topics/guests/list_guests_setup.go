@@ -1,4 +1,4 @@
-package tools
+package guests
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -28,14 +29,14 @@ func (l *GuestList) addSetup(s *ask.Session, places map[string]*ask.Place) {
 		row.Addresses, row.AddressAgeS = listed.Addresses, listed.AgeS
 		lacksAddress = lacksAddress || listed.IsUnknown
 	}
-	if !inBrief(s) {
+	if !toolkit.InBrief(s) {
 		return
 	}
 	show.Without(l.Items, "onboot")
 	if lacksAddress {
 		l.Hint = "for addresses assigned by DHCP, use fields=vmid,name,addresses"
 	}
-	if sizeOf(l.Items) > maxList*3/4 { // rows matter more than columns
+	if toolkit.SizeOf(l.Items) > toolkit.MaxList*3/4 { // rows matter more than columns
 		for i := range l.Items {
 			l.Items[i].GuestSetup = estate.GuestSetup{}
 		}

@@ -1,4 +1,4 @@
-package tools
+package guests
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -33,7 +34,7 @@ type BusyGuest struct {
 // includes guests that have stopped since.
 func topSince(s *ask.Session, in guestsIn, since, until string) (*Guests, *BusyGuests, error) {
 	if since == "" {
-		return nil, nil, ask.Errorf(show.InvalidArgument, "%s needs %s", argumentName(s.Env, "until"), argumentName(s.Env, "since"))
+		return nil, nil, ask.Errorf(show.InvalidArgument, "%s needs %s", toolkit.ArgumentName(s.Env, "until"), toolkit.ArgumentName(s.Env, "since"))
 	}
 	period, err := usagePeriod(s, since, until)
 	if err != nil {

@@ -1,8 +1,10 @@
-package tools
+package guests
 
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/containers"
 	"pvelens/tools/show"
 )
 
@@ -15,7 +17,7 @@ func topOfDockerHost(s *ask.Session, in guestsIn, noGuest error) (*Guests, error
 	if err != nil {
 		return nil, noGuest
 	}
-	report, err := readWorkloads(s, hosts[0], listWorkloadsIn{By: in.By})
+	report, err := containers.ReadWorkloads(s, hosts[0], containers.ListWorkloadsIn{By: in.By})
 	if err != nil {
 		return nil, err
 	}
@@ -27,7 +29,7 @@ func topOfDockerHost(s *ask.Session, in guestsIn, noGuest error) (*Guests, error
 // setInside sums up everything that runs in a machine, and lists the busiest.
 func (l *Guests) setInside(machine string, report workloads.Report, limit int) {
 	l.Sentence = machine + ": " + report.Summary() + "."
-	busiest := firstRows(report.Running, limit)
+	busiest := toolkit.FirstRows(report.Running, limit)
 	report.MoreRunning += len(report.Running) - len(busiest)
 	report.Running = busiest
 	l.Inside = &report
@@ -47,7 +49,7 @@ func (l *Guests) lookInside(s *ask.Session, in guestsIn) {
 	if err != nil {
 		return
 	}
-	report, err := readWorkloads(s, ask.NewDockerPlace(guest), listWorkloadsIn{By: in.By})
+	report, err := containers.ReadWorkloads(s, ask.NewDockerPlace(guest), containers.ListWorkloadsIn{By: in.By})
 	if err != nil {
 		s.Tolerate(guest.Node, err)
 		return

@@ -1,4 +1,4 @@
-package tools
+package guests
 
 import (
 	"cmp"
@@ -12,9 +12,9 @@ import (
 	"pvelens/tools/show"
 )
 
-// usageChartsOf returns a month of each storage and node of a scan, for the page. A subject
+// UsageChartsOf returns a month of each storage and node of a scan, for the page. A subject
 // without readable history gets no chart.
-func usageChartsOf(s *ask.Session, result *scan.Result) (charts []estate.UsageChart) {
+func UsageChartsOf(s *ask.Session, result *scan.Result) (charts []estate.UsageChart) {
 	period := estate.ChartPeriod(s.Judged)
 	for _, c := range result.Clusters {
 		storages := estate.DistinctStorages(c.Storages)

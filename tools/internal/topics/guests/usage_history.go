@@ -1,10 +1,12 @@
-package tools
+package guests
 
 import (
 	"slices"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/storage"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -34,18 +36,19 @@ type UsageHistory struct {
 }
 
 type usageHistoryIn struct {
-	Common
-	Paged
+	toolkit.Common
+	toolkit.Paged
 	Subject ask.Text `json:"subject,omitempty" help:"a guest, node or storage; omit for an overview" pos:"true"`
 	Since   string   `json:"since,omitempty" help:"start of the period, such as 24h or yesterday" default:"7d"`
 	Until   string   `json:"until,omitempty" help:"end of the period; default now, so set it too for last night"`
 	By      string   `json:"by,omitempty" help:"rank the guests, of all nodes or of subject, busiest first" enum:"cpu,memory,wait"`
 }
 
-var usageHistory = define("usage_history", "Show usage over time",
+// UsageHistoryTool is the tool usage_history.
+var UsageHistoryTool = toolkit.Define("usage_history", "Show usage over time",
 	"Returns the average, peak and trend of a guest's, node's or storage's usage over a period, or with by, the busiest guests. "+
 		"For a storage it also says when it will be full and what uses the space. For current usage, use list_guests or list_storage.",
-	policy[usageHistoryIn, *UsageHistory]{MaxBytes: maxList},
+	toolkit.Policy[usageHistoryIn, *UsageHistory]{MaxBytes: toolkit.MaxList},
 	func(s *ask.Session, in usageHistoryIn) (*UsageHistory, error) {
 		if in.By != "" {
 			return rankedUsage(s, in)
@@ -95,15 +98,15 @@ func usagePeriod(s *ask.Session, since, until string) (estate.Period, error) {
 	now := s.Judged.Local()
 	to, err := userinput.PeriodEnd(until, since, now)
 	if err != nil {
-		return estate.Period{}, ask.Errorf(show.InvalidArgument, "%s: %v", argumentName(s.Env, "until"), err)
+		return estate.Period{}, ask.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "until"), err)
 	}
 	from, err := userinput.PeriodStart(since, to, now)
 	if err != nil {
-		return estate.Period{}, ask.Errorf(show.InvalidArgument, "%s: %v", argumentName(s.Env, "since"), err)
+		return estate.Period{}, ask.Errorf(show.InvalidArgument, "%s: %v", toolkit.ArgumentName(s.Env, "since"), err)
 	}
 	period := estate.Period{From: max(from.Unix(), 0), To: min(to.Unix(), now.Unix())}
 	if period.From >= period.To {
-		return period, ask.Errorf(show.InvalidArgument, "%s (%s) must be before the end of the period (%s)", argumentName(s.Env, "since"), show.At(period.From), show.At(period.To))
+		return period, ask.Errorf(show.InvalidArgument, "%s (%s) must be before the end of the period (%s)", toolkit.ArgumentName(s.Env, "since"), show.At(period.From), show.At(period.To))
 	}
 	return period, nil
 }
@@ -168,7 +171,7 @@ func storageUsage(s *ask.Session, inv *ask.Inventory, only usageSubject, period 
 		wanted := func(node string) bool {
 			return only.site.Wants(node) && slices.ContainsFunc(configs, func(st parse.StorageConfig) bool { return estate.OnNode(st, node) })
 		}
-		rows := judge.StorageRows(storageViewOf(s, inv, c, wanted, estate.ComponentSpace), false, false)
+		rows := judge.StorageRows(storage.ViewOf(s, inv, c, wanted, estate.ComponentSpace), false, false)
 		rows = estate.DistinctStorages(show.Only(rows, func(r estate.Storage) bool { return matches(*r.Config) && wanted(r.Node) }))
 		byNode := ask.Each(c.Nodes(), func(node string) []usagePart {
 			own := show.Only(rows, func(r estate.Storage) bool { return r.Node == node })
@@ -193,7 +196,7 @@ func storageUsageOn(s *ask.Session, inv *ask.Inventory, at ask.Site, rows []esta
 			part := usagePartOf(r.Subject(), history.Files, estate.StorageMetrics, period)
 			if forecast := estate.StorageTrendOf(history, s.Judged).Forecast(r); forecast != nil && len(part.rows) > 0 {
 				part.rows[0].FullInS = new(int64(forecast.Days * 86400))
-				part.finding = judgeOf(s).StorageFilling(r, forecast)
+				part.finding = toolkit.JudgeOf(s).StorageFilling(r, forecast)
 			}
 			if withSpace {
 				users, err := s.SpaceUsers(at.Cluster, r)

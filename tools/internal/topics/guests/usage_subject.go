@@ -1,4 +1,4 @@
-package tools
+package guests
 
 import (
 	"cmp"
@@ -9,6 +9,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -56,7 +58,7 @@ func resolveUsageSubject(inv *ask.Inventory, arg string) (usageSubject, error) {
 			return usageSubject{}, err
 		}
 	}
-	names := slices.AppendSeq(inv.Nodes(), maps.Values(namesIn(inv)))
+	names := slices.AppendSeq(inv.Nodes(), maps.Values(toolkit.NamesIn(inv)))
 	for _, c := range inv.Clusters {
 		if c.Cluster != nil {
 			names = append(names, show.Each(c.Cluster.Storages, func(st parse.StorageConfig) string { return st.ID })...)
@@ -70,11 +72,11 @@ func resolveUsageSubject(inv *ask.Inventory, arg string) (usageSubject, error) {
 // explainBackupServerUsage replaces the error for a subject that is a backup server.
 func explainBackupServerUsage(s *ask.Session, subject string, err error) error {
 	onlyServers := len(s.Nodes) == 0 && len(s.BackupServers) > 0
-	if !onlyServers && (backupServerNamed(s, subject) == nil || ask.AsError(err).Code != show.NotFound) {
+	if !onlyServers && (lookup.BackupServerNamed(s, subject) == nil || ask.AsError(err).Code != show.NotFound) {
 		return err
 	}
 	return ask.Errorf(ask.AsError(err).Code, "the usage history of a backup server is not read").
-		WithHint("for its current usage, use %s%s", suggestion(s, "backup-server-health"), show.If(!onlyServers, "; for a datastore's trend, give its Proxmox VE storage"))
+		WithHint("for its current usage, use %s%s", toolkit.Suggestion(s, "backup-server-health"), show.If(!onlyServers, "; for a datastore's trend, give its Proxmox VE storage"))
 }
 
 // resolveUsageStorage accepts [CLUSTER/]storage/[NODE/]ID, NODE/ID, "ID on NODE" and ID.

@@ -1,4 +1,4 @@
-package tools
+package homelab
 
 import (
 	"slices"
@@ -17,19 +17,23 @@ import (
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/addresses"
+	"pvelens/tools/internal/topics/lookup"
+	"pvelens/tools/internal/topics/why"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
 
 // ShowTool describes one thing for people. Models have overview.
-var ShowTool = define("show", "Describe a guest, stack, container, node, storage or site",
+var ShowTool = toolkit.Define("show", "Describe a guest, stack, container, node, storage or site",
 	"Describes one thing on one screen. A guest has its state, uptime, problems, address, size, usage, disks, start at boot, "+
 		"stacks, ports, sites and backup, and the commands for its whole config and a shell. "+
 		"If several things have one name, the guest is meant; KIND/NAME, such as stack/immich, selects another kind.",
-	policy[nameIn, *described]{ForPeople: true},
-	func(s *ask.Session, in nameIn) (*described, error) {
-		inv, match, err := findDescribable(s, in.Name)
+	toolkit.Policy[lookup.NameIn, *described]{ForPeople: true},
+	func(s *ask.Session, in lookup.NameIn) (*described, error) {
+		inv, match, err := lookup.FindDescribable(s, in.Name)
 		if err != nil {
 			return nil, err
 		}
@@ -60,10 +64,10 @@ func notListed(s *ask.Session, match locate.Match) error {
 	what := string(match.Kind) + " " + show.ID(match.Name)
 	m := match.Machine
 	if m == nil || len(match.Services) == 0 || match.Kind == userinput.KindSite {
-		return ask.Errorf(show.NotFound, "nothing could be read about %s", what).WithHint("try %s", suggestion(s, "why", match.Name))
+		return ask.Errorf(show.NotFound, "nothing could be read about %s", what).WithHint("try %s", toolkit.Suggestion(s, "why", match.Name))
 	}
 	return ask.Errorf(show.NotFound, "%s was not found%s%s", what, m.AsPlace(), show.If(m.State == services.Stopped, ", which is stopped")).
-		WithHint("try %s", suggestion(s, "why", match.Selector()))
+		WithHint("try %s", toolkit.Suggestion(s, "why", match.Selector()))
 }
 
 func imageVersions(s *ask.Session, inv *ask.Inventory, m *locate.Machine) map[string]string {
@@ -78,10 +82,10 @@ func imageVersions(s *ask.Session, inv *ask.Inventory, m *locate.Machine) map[st
 // checkNamed runs the checks of a storage, or of the machine that holds anything else.
 func checkNamed(s *ask.Session, inv *ask.Inventory, match locate.Match) *scan.Result {
 	if m := match.Machine; m != nil && match.Kind != userinput.KindStorage {
-		result := scan.Glance(s, judgeOf(s), inv, scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker})
+		result := scan.Glance(s, toolkit.JudgeOf(s), inv, scan.Focus{Site: m.Site, Guest: m.Guest, Docker: m.Docker})
 		if m.Guest != nil {
 			guestaddresses.Remember(s.Isolated(), inv, result.Hosts, nil)
-			addressesOfGuest(s, inv, m.Guest)
+			addresses.AddressesOfGuest(s, inv, m.Guest)
 		}
 		return result
 	}
@@ -101,8 +105,8 @@ func checkNamed(s *ask.Session, inv *ask.Inventory, match locate.Match) *scan.Re
 				codes = append(codes, "THIN_", "LVM_")
 			}
 			nodes := show.Only(c.Nodes(), func(node string) bool { return estate.OnNode(storage, node) })
-			result := scan.ExamineNodes(s, judgeOf(s), inv, c, nodes, codes...)
-			result.Clusters[i].Backups = judgeOf(s).Backups(s.Isolated().Backups(inv, c, false))
+			result := scan.ExamineNodes(s, toolkit.JudgeOf(s), inv, c, nodes, codes...)
+			result.Clusters[i].Backups = toolkit.JudgeOf(s).Backups(s.Isolated().Backups(inv, c, false))
 			all.Clusters, all.Findings = append(all.Clusters, result.Clusters[i]), append(all.Findings, result.Findings...)
 			all.Guests, all.Record.Checks = result.Guests, append(all.Record.Checks, result.Record.Checks...)
 		}
@@ -113,7 +117,7 @@ func checkNamed(s *ask.Session, inv *ask.Inventory, match locate.Match) *scan.Re
 // probeNamed reads the machines on the way to a site, and probes it if the profile allows that.
 func probeNamed(s *ask.Session, inv *ask.Inventory, match locate.Match) ([]services.Host, []uptime.Row) {
 	remembered, _ := baseline.Known(s)
-	source := newTraceSource(s, inv, locate.Open(s, inv, remembered))
+	source := why.NewTraceSource(s, inv, locate.Open(s, inv, remembered))
 	for _, hop := range match.Via {
 		source.Enter(hop.Proxy.Machine.Subject)
 	}
@@ -126,11 +130,11 @@ func probeNamed(s *ask.Session, inv *ask.Inventory, match locate.Match) ([]servi
 	choose := func(plan *sitecheck.Plan) []*uptime.Site {
 		return show.Only(plan.Distinct(), func(site *uptime.Site) bool { return site.Front.Request.Name == match.Name })
 	}
-	plan := source.planSites(choose)
+	plan := source.PlanSites(choose)
 	chosen := choose(plan)
 	plan.Ask(s, chosen, sitecheck.Scan)
-	askRedirectTargets(s, plan, chosen, source)
-	reportUnverifiedSites(s, inv, chosen)
+	why.AskRedirectTargets(s, plan, chosen, source)
+	why.ReportUnverifiedSites(s, inv, chosen)
 	return source.Directory.Hosts(), uptime.Rows(chosen, s.Judged)
 }
 

@@ -1,4 +1,4 @@
-package tools
+package homelab
 
 import (
 	"slices"
@@ -9,6 +9,8 @@ import (
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/storage"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
@@ -45,7 +47,7 @@ func (r *described) addLimits(s *ask.Session, result *scan.Result, match locate.
 }
 
 func (r *described) addCommands(s *ask.Session, match locate.Match) {
-	add := func(argv ...string) { r.Commands = append(r.Commands, pvelensLine(s, argv...)) }
+	add := func(argv ...string) { r.Commands = append(r.Commands, toolkit.CommandLine(s, argv...)) }
 	name := match.Name
 	if match.Machine != nil && !slices.Contains([]userinput.Kind{userinput.KindSite, userinput.KindNode, userinput.KindStorage}, match.Kind) {
 		name = match.Selector()
@@ -55,7 +57,7 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 		add("storage", name)
 		add("history", name)
 		if row := r.Items[0].Storage; row != nil {
-			r.Commands = append(r.Commands, contentCommands(s, *row)...)
+			r.Commands = append(r.Commands, storage.ContentCommands(s, *row)...)
 		}
 		add("overview", string(r.Items[0].Subject))
 		return
@@ -77,7 +79,7 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 	}
 	add("why", name)
 	if match.Kind == userinput.KindGuest && match.Machine.Guest.Type == "lxc" && match.Machine.Guest.Status == estate.Running {
-		for _, shell := range judgeOf(s).ContainerShell(match.Machine.Guest.Guest).Commands {
+		for _, shell := range toolkit.JudgeOf(s).ContainerShell(match.Machine.Guest.Guest).Commands {
 			if !shell.OnHost {
 				r.Commands = append(r.Commands, shell.Line)
 			}

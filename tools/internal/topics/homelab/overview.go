@@ -1,4 +1,4 @@
-package tools
+package homelab
 
 import (
 	"strings"
@@ -9,22 +9,25 @@ import (
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/normal"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/endpoints"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
 type overviewIn struct {
-	Common
+	toolkit.Common
 	Subject ask.Text `json:"subject,omitempty" help:"guest, node, storage, stack, service or site" pos:"true"`
 }
 
-var overviewTool = define("overview", "Show the whole homelab, and what needs what",
+// OverviewTool is the tool overview.
+var OverviewTool = toolkit.Define("overview", "Show the whole homelab, and what needs what",
 	"Describes nodes, networks, storages, guests, backups, stacks, services, sites and their dependencies, and counts open problems. "+
 		"With a subject, shows what it needs and what stops without it.",
-	policy[overviewIn, *overview.Report]{MaxBytes: maxList, FirstToGo: "NotInspected:5 Storages:8 Dependencies:8"},
+	toolkit.Policy[overviewIn, *overview.Report]{MaxBytes: toolkit.MaxList, FirstToGo: "NotInspected:5 Storages:8 Dependencies:8"},
 	func(s *ask.Session, in overviewIn) (*overview.Report, error) {
-		result, err := scan.Run(s, judgeOf(s))
+		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
 			return nil, err
 		}
@@ -32,22 +35,22 @@ var overviewTool = define("overview", "Show the whole homelab, and what needs wh
 		return overview.Describe(overview.Build(s, result, scannedHosts(s, result), status), overview.Query{
 			Subject: strings.TrimSpace(string(in.Subject)), Detailed: s.Detailed,
 			Skipped: show.Only(status.Skipped, func(c judge.SkippedChecks) bool { return c.Cause != show.CauseDeepOnly }),
-			Fits:    func(r show.Tabler) bool { return s.Detailed || sizeOf(r) <= maxList/2 }, // MCP sends it twice
+			Fits:    func(r show.Tabler) bool { return s.Detailed || toolkit.SizeOf(r) <= toolkit.MaxList/2 }, // MCP sends it twice
 		})
 	})
 
-// scannedHosts is [withServiceDetails] without the commands that a scan does not send.
+// scannedHosts is [endpoints.WithServiceDetails] without the commands that a scan does not send.
 func scannedHosts(s *ask.Session, result *scan.Result) []services.Host {
 	quiet := s.ForCheck().Isolated() // the checks have reported what cannot be read
 	hosts := survey.WithInactive(quiet, result.Inv, result.Hosts)
 	for i, h := range result.Hosts {
 		if record, ok := baseline.Load(quiet).For(h); ok {
 			_, report := normal.Compare(record, h, s.Judged)
-			hosts[i].Services = withLosses(hosts[i].Services, report.Losses)
+			hosts[i].Services = endpoints.WithLosses(hosts[i].Services, report.Losses)
 			if h.State == services.Unknown && len(hosts[i].Services) == 0 { // its node is off
 				hosts[i].Services = record.LastServices()
 			}
 		}
 	}
-	return withSites(quiet, result.Inv, hosts)
+	return endpoints.WithSites(quiet, result.Inv, hosts)
 }

@@ -1,4 +1,4 @@
-package tools
+package homelab
 
 import (
 	"pvelens/tools/addressbook"
@@ -10,20 +10,28 @@ import (
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/endpoints"
+	"pvelens/tools/internal/topics/guests"
+	"pvelens/tools/internal/topics/lookup"
+	"pvelens/tools/internal/topics/monitor"
+	"pvelens/tools/internal/topics/nodes"
+	"pvelens/tools/internal/topics/status"
+	"pvelens/tools/internal/topics/storage"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
-type reportIn struct{ Common }
+type reportIn struct{ toolkit.Common }
 
 // ReportTool is everything that an audit reads, as one answer for people. The nodes are
 // asked only for what the audit did not need: their routes, SDN and usage history.
-var ReportTool = define("report", "Write a full report as HTML or Markdown",
+var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdown",
 	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, the network, IP addresses and updates.",
-	policy[reportIn, *judge.Report]{ForPeople: true},
+	toolkit.Policy[reportIn, *judge.Report]{ForPeople: true},
 	func(s *ask.Session, _ reportIn) (*judge.Report, error) {
-		l, err := scan.Run(s, judgeOf(s))
+		l, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
 			return nil, err
 		}
@@ -48,10 +56,10 @@ var ReportTool = define("report", "Write a full report as HTML or Markdown",
 				r.Updates = append(r.Updates, n.Updates)
 			}
 		}
-		addInventory(s, l, r)
+		nodes.AddInventory(s, l, r)
 		for _, c := range l.Clusters {
-			view := evacViewOf(s, l.Inv, ask.Site{Cluster: c.Of, Node: c.Of.State.Members.Node})
-			r.Losses = append(r.Losses, r.Lose(view.Cluster.Name, judgeOf(s).PlanEvacuation(view).NMinus1...)...)
+			view := nodes.EvacViewOf(s, l.Inv, ask.Site{Cluster: c.Of, Node: c.Of.State.Members.Node})
+			r.Losses = append(r.Losses, r.Lose(view.Cluster.Name, toolkit.JudgeOf(s).PlanEvacuation(view).NMinus1...)...)
 		}
 		switch {
 		case len(s.Nodes) == 0: // only nodes know the addresses in use
@@ -62,14 +70,14 @@ var ReportTool = define("report", "Write a full report as HTML or Markdown",
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
 		addNetwork(s, l, r)
-		hosts := withServiceDetails(s.ForCheck(), l.Inv, l.Hosts) // as a check reads, so that an older gate leaves the report complete
+		hosts := endpoints.WithServiceDetails(s.ForCheck(), l.Inv, l.Hosts) // as a check reads, so that an older gate leaves the report complete
 		addServices(s, l, hosts, r)
 		if r.Sites = l.Sites; len(r.Sites) > 0 {
-			r.Timeline = timelineOf(s)
+			r.Timeline = monitor.TimelineOf(s)
 		}
-		r.Usage = usageChartsOf(s, l)
+		r.Usage = guests.UsageChartsOf(s, l)
 		addBackupServers(s, l, r)
-		r.Status = *statusOfScan(s, l)
+		r.Status = *status.OfScan(s, l)
 		r.Topology, r.Details = overview.BuildForPage(s, l, hosts, &r.Status)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
@@ -120,13 +128,13 @@ func temperaturesOf(c *scan.Cluster) []judge.Temperature {
 
 func addBackupServers(s *ask.Session, result *scan.Result, r *judge.Report) {
 	r.BackupServers = result.BackupServers()
-	quiet, hosts := s.Isolated(), hostChoice{inv: result.Inv, servers: s.BackupServers} // the scan has recorded the gaps
-	for _, facts := range fromBackupServers(quiet, hosts, (*ask.Session).BackupServerUpdates) {
-		row, _ := judgeOf(s).NodeUpdatesOf(facts)
+	quiet, hosts := s.Isolated(), lookup.HostChoice{Inv: result.Inv, Servers: s.BackupServers} // the scan has recorded the gaps
+	for _, facts := range lookup.FromBackupServers(quiet, hosts, (*ask.Session).BackupServerUpdates) {
+		row, _ := toolkit.JudgeOf(s).NodeUpdatesOf(facts)
 		r.Updates = append(r.Updates, row)
 	}
-	for _, disks := range fromBackupServers(quiet, hosts, func(s *ask.Session, e *ask.Entry) []judge.StorageComponent {
-		return backupServerComponents(s, e, estate.ComponentDisk)
+	for _, disks := range lookup.FromBackupServers(quiet, hosts, func(s *ask.Session, e *ask.Entry) []judge.StorageComponent {
+		return storage.BackupServerComponents(s, e, estate.ComponentDisk)
 	}) {
 		r.Disks = append(r.Disks, show.Only(disks, func(disk judge.StorageComponent) bool { return disk.Name != "all" })...)
 	}

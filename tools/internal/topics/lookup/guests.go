@@ -1,4 +1,4 @@
-package tools
+package lookup
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
@@ -17,8 +18,8 @@ type GuestIn struct {
 	Guest ask.Text `json:"guest" help:"VMID, exact name, or CLUSTER/VMID" required:"true" pos:"true"`
 }
 
-// machineNamed returns a node or guest. The error for an unknown name lists theirs and otherNames.
-func machineNamed(inv *ask.Inventory, name ask.Text, otherNames ...string) (inspect.Target, error) {
+// MachineNamed returns a node or guest. The error for an unknown name lists theirs and otherNames.
+func MachineNamed(inv *ask.Inventory, name ask.Text, otherNames ...string) (inspect.Target, error) {
 	guest, guestErr := inv.Find(name)
 	site, nodeErr := inv.Node(string(name))
 	switch {
@@ -33,14 +34,14 @@ func machineNamed(inv *ask.Inventory, name ask.Text, otherNames ...string) (insp
 	case ask.AsError(guestErr).Code != show.NotFound && !strings.HasPrefix(string(name), "/"): // a path is meant for name
 		return inspect.Target{}, guestErr
 	}
-	guests := show.Each(inventoryGuests(inv), func(g estate.Guest) string { return g.Name })
+	guests := show.Each(toolkit.InventoryGuests(inv), func(g estate.Guest) string { return g.Name })
 	return inspect.Target{}, locate.UnknownName("node or guest", string(name), slices.Concat(inv.Nodes(), otherNames, guests))
 }
 
-// chosenOf are the guest and the node that the arguments name, and the clusters where
+// GuestAndNode returns the guest and the node that the arguments name, and the clusters where
 // they are; only is the guest's VMID, 0 without one. Of a guest that is gone archives and
 // tasks may be left, so its number will do.
-func chosenOf(inv *ask.Inventory, guest ask.Text, node string) (only int, at ask.Site, clusters []*ask.Cluster, err error) {
+func GuestAndNode(inv *ask.Inventory, guest ask.Text, node string) (only int, at ask.Site, clusters []*ask.Cluster, err error) {
 	if at, clusters, err = inv.Narrow(node); err != nil || guest == "" {
 		return 0, at, clusters, err
 	}
@@ -55,9 +56,9 @@ func chosenOf(inv *ask.Inventory, guest ask.Text, node string) (only int, at ask
 	return ref.VMID, at, clusters, nil
 }
 
-// placesOf are the guests that the arguments choose, each with its configuration,
+// Guests returns the guests that the arguments choose, each with its configuration,
 // by cluster and VMID.
-func placesOf(s *ask.Session, inv *ask.Inventory, guest ask.Text, node string) ([]*ask.Place, error) {
+func Guests(s *ask.Session, inv *ask.Inventory, guest ask.Text, node string) ([]*ask.Place, error) {
 	if guest != "" {
 		p, err := inv.Find(guest)
 		if err != nil {
@@ -67,7 +68,7 @@ func placesOf(s *ask.Session, inv *ask.Inventory, guest ask.Text, node string) (
 		if err != nil {
 			return nil, err
 		}
-		if err := requireOnNode(p, at); err != nil {
+		if err := RequireOnNode(p, at); err != nil {
 			return nil, err
 		}
 		s.OldFiles(p.In)
@@ -84,23 +85,23 @@ func placesOf(s *ask.Session, inv *ask.Inventory, guest ask.Text, node string) (
 	return slices.DeleteFunc(places, func(p *ask.Place) bool { return !at.Wants(p.Node) }), err
 }
 
-// requireOnNode refuses a guest that was named together with a node other than its own.
-func requireOnNode(p *ask.Place, at ask.Site) error {
+// RequireOnNode refuses a guest that was named together with a node other than its own.
+func RequireOnNode(p *ask.Place, at ask.Site) error {
 	if at.Wants(p.Node) {
 		return nil
 	}
 	return ask.Errorf(show.InvalidArgument, "%s is on node %s, not %s", show.Guest(p.Type, p.VMID, p.Name), p.Node, at.Node)
 }
 
-// namesOnlyAGuest reports whether a name that was given as a node is meant as a guest's, as in
+// NamesOnlyAGuest reports whether a name that was given as a node is meant as a guest's, as in
 // `pvelens updates 101`.
-func namesOnlyAGuest(inv *ask.Inventory, name string) bool {
+func NamesOnlyAGuest(inv *ask.Inventory, name string) bool {
 	if _, _, err := inv.Narrow(name); err == nil {
 		return false
 	}
 	if _, err := inv.Find(ask.Text(name)); err == nil || ask.Digits(name) {
 		return true
 	}
-	guests := show.Each(inventoryGuests(inv), func(g estate.Guest) string { return g.Name })
+	guests := show.Each(toolkit.InventoryGuests(inv), func(g estate.Guest) string { return g.Name })
 	return len(show.Near(name, guests)) > 0 && len(show.Near(name, inv.Nodes())) == 0
 }

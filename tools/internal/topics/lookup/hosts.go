@@ -1,4 +1,4 @@
-package tools
+package lookup
 
 import (
 	"cmp"
@@ -12,13 +12,13 @@ import (
 	"pvelens/tools/userinput"
 )
 
-// hostPrefix selects a backup server even if a guest or node has the same name.
-const hostPrefix = "host/"
+// HostPrefix selects a backup server even if a guest or node has the same name.
+const HostPrefix = "host/"
 
-// backupServerNamed returns the backup server that a name, a subject or a URL means, or nil.
-func backupServerNamed(s *ask.Session, text string) *ask.Entry {
+// BackupServerNamed returns the backup server that a name, a subject or a URL means, or nil.
+func BackupServerNamed(s *ask.Session, text string) *ask.Entry {
 	name := text
-	if strings.HasPrefix(text, hostPrefix) {
+	if strings.HasPrefix(text, HostPrefix) {
 		name = estate.ThingOf(text).Name
 	}
 	host, _ := userinput.HostAndPort(name)
@@ -39,26 +39,26 @@ func fewHosts(entries []*ask.Entry) string {
 	return show.Few(show.Each(entries, func(e *ask.Entry) string { return estate.HostName(e.Dest) }))
 }
 
-// A hostChoice is the nodes and backup servers that a node argument selects.
-type hostChoice struct {
-	inv *ask.Inventory
-	// node narrows inv, unless it is empty.
-	node    string
-	servers []*ask.Entry
+// A HostChoice is the nodes and backup servers that a node argument selects.
+type HostChoice struct {
+	Inv *ask.Inventory
+	// Node narrows Inv, unless it is empty.
+	Node    string
+	Servers []*ask.Entry
 }
 
-// chooseHosts selects every host for an empty name. A backup server can be named while no node answers.
-func chooseHosts(s *ask.Session, need ask.Need, name string) (hostChoice, error) {
+// ChooseHosts selects every host for an empty name. A backup server can be named while no node answers.
+func ChooseHosts(s *ask.Session, need ask.Need, name string) (HostChoice, error) {
 	isNode := slices.ContainsFunc(s.Nodes, func(e *ask.Entry) bool { return e.IsNamed(name) })
-	if e := backupServerNamed(s, name); e != nil && !isNode {
+	if e := BackupServerNamed(s, name); e != nil && !isNode {
 		_, _ = s.Isolated().InventoryIfAny(0) // only accepted findings need it
-		return hostChoice{inv: &ask.Inventory{}, servers: []*ask.Entry{e}}, nil
+		return HostChoice{Inv: &ask.Inventory{}, Servers: []*ask.Entry{e}}, nil
 	}
 	inv, err := s.InventoryIfAny(need)
-	choice := hostChoice{inv: inv, node: name}
+	choice := HostChoice{Inv: inv, Node: name}
 	if err == nil && (name == "" || len(s.Nodes) == 0) {
-		choice.servers, err = chooseBackupServers(s, name)
-	} else if err == nil && len(s.BackupServers) > 0 && !namesOnlyAGuest(inv, name) {
+		choice.Servers, err = ChooseBackupServers(s, name)
+	} else if err == nil && len(s.BackupServers) > 0 && !NamesOnlyAGuest(inv, name) {
 		if _, err = inv.Node(name); err != nil && ask.AsError(err).Code == show.NotFound {
 			err = ask.Errorf(show.NotFound, "no node or backup server named %s", show.ID(name)).
 				WithHint("%s; backup servers: %s", ask.AsError(err).Hint, fewHosts(s.BackupServers))
@@ -67,14 +67,14 @@ func chooseHosts(s *ask.Session, need ask.Need, name string) (hostChoice, error)
 	return choice, err
 }
 
-// fromBackupServers reads the chosen servers. Beside nodes, it leaves out those that are nodes
+// FromBackupServers reads the chosen servers. Beside nodes, it leaves out those that are nodes
 // themselves, and neither an older gate nor a server that may be asleep makes the result incomplete.
-func fromBackupServers[T any](s *ask.Session, hosts hostChoice, read func(*ask.Session, *ask.Entry) T) []T {
-	besideNodes := len(hosts.inv.Clusters) > 0
+func FromBackupServers[T any](s *ask.Session, hosts HostChoice, read func(*ask.Session, *ask.Entry) T) []T {
+	besideNodes := len(hosts.Inv.Clusters) > 0
 	if besideNodes {
 		s = s.ForCheck()
 	}
-	return slices.Concat(ask.Each(hosts.servers, func(e *ask.Entry) []T {
+	return slices.Concat(ask.Each(hosts.Servers, func(e *ask.Entry) []T {
 		if !besideNodes {
 			return []T{read(s, e)}
 		}
@@ -92,8 +92,9 @@ func fromBackupServers[T any](s *ask.Session, hosts hostChoice, read func(*ask.S
 	})...)
 }
 
-func chooseBackupServers(s *ask.Session, name string) ([]*ask.Entry, error) {
-	chosen := show.Only(s.BackupServers, func(e *ask.Entry) bool { return name == "" || e == backupServerNamed(s, name) })
+// ChooseBackupServers returns the backup server of a name, or all for an empty one.
+func ChooseBackupServers(s *ask.Session, name string) ([]*ask.Entry, error) {
+	chosen := show.Only(s.BackupServers, func(e *ask.Entry) bool { return name == "" || e == BackupServerNamed(s, name) })
 	if name != "" && len(chosen) == 0 {
 		hint := "add it to backup_servers in the profile"
 		if known := s.Profile.BackupServers; len(known) > 0 {

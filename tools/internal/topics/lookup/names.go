@@ -1,4 +1,4 @@
-package tools
+package lookup
 
 import (
 	"cmp"
@@ -8,21 +8,23 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
 
-type nameIn struct {
-	Common
+// NameIn is the input of a tool that takes the name of anything.
+type NameIn struct {
+	toolkit.Common
 	Name ask.Text `json:"name" help:"guest, stack, container, node, storage or site" required:"true" pos:"true"`
 }
 
-// findDescribable is findNamed for the commands that have no answer for a backup server, or for a part of a name.
-func findDescribable(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
-	inv, match, err := findNamed(s, name)
+// FindDescribable is FindNamed for the commands that have no answer for a backup server, or for a part of a name.
+func FindDescribable(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
+	inv, match, err := FindNamed(s, name)
 	if match.Kind == userinput.KindBackupServer {
-		err = ask.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", suggestion(s, "pbs", match.Name))
+		err = ask.Errorf(show.InvalidArgument, "%s is a backup server", show.ID(match.Name)).WithHint("run %s", toolkit.Suggestion(s, "pbs", match.Name))
 	}
 	if match.Resembles {
 		err = locate.Inexact(string(name), match.Target)
@@ -30,19 +32,20 @@ func findDescribable(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Matc
 	return inv, match, err
 }
 
-// mentions reports whether s has what a user looks for, in any case.
-func mentions(s, want string) bool {
+// Mentions reports whether s has what a user looks for, in any case.
+func Mentions(s, want string) bool {
 	s, want = strings.ToLower(s), strings.ToLower(want)
 	together := strings.NewReplacer(" ", "", "-", "", "_", "") // "home assistant" finds homeassistant and home-assistant
 	return strings.Contains(s, want) || strings.Contains(want, " ") && strings.Contains(together.Replace(s), together.Replace(want))
 }
 
-func part(text, want string) bool {
+// ContainsFold reports whether text contains want, in any case.
+func ContainsFold(text, want string) bool {
 	return strings.Contains(strings.ToLower(text), strings.ToLower(want))
 }
 
-// requireName returns NOT_FOUND, with a suggestion, unless name is empty or one of names.
-func requireName(kind, name string, names []string) error {
+// RequireName returns NOT_FOUND, with a suggestion, unless name is empty or one of names.
+func RequireName(kind, name string, names []string) error {
 	if name == "" || slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(show.Clean(n), name) }) {
 		return nil
 	}
@@ -56,8 +59,8 @@ func requireName(kind, name string, names []string) error {
 	return err
 }
 
-// findNamed resolves a name. Trouble with other machines does not make the result incomplete.
-func findNamed(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
+// FindNamed resolves a name. Trouble with other machines does not make the result incomplete.
+func FindNamed(s *ask.Session, name ask.Text) (*ask.Inventory, locate.Match, error) {
 	s.Whole = true
 	quiet := s.Isolated()
 	inv, invErr := quiet.InventoryIfAny(scan.Needs)

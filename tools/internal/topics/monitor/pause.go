@@ -1,4 +1,4 @@
-package tools
+package monitor
 
 import (
 	"cmp"
@@ -17,13 +17,14 @@ import (
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/model/places"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
 
-// pausesInForce returns the stored pauses, and the profile's recurring ones that are active now. What
+// PausesInForce returns the stored pauses, and the profile's recurring ones that are active now. What
 // cannot be read or names nothing is left out, so that alerts are sent.
-func pausesInForce(f *ask.Fleet) []history.Pause {
+func PausesInForce(f *ask.Fleet) []history.Pause {
 	now := f.Now()
 	all, _ := history.Folder(f.History).Pauses(now)
 	for _, recurring := range f.Profile.Pauses {
@@ -157,7 +158,7 @@ func machinesNamed(folder history.Folder, name string) (found []history.Pause, n
 		names = append(names, own)
 		isHost := slices.ContainsFunc(renames.AsHost(place), func(subject string) bool {
 			host := ask.Entry{Dest: estate.ThingOf(subject).Name}
-			return host.IsNamed(strings.TrimPrefix(name, hostPrefix))
+			return host.IsNamed(strings.TrimPrefix(name, lookup.HostPrefix))
 		})
 		if isHost || strings.EqualFold(name, own) || name == place || thing.Kind == "guest" && strconv.Itoa(guest.VMID) == thing.Name {
 			found = append(found, history.Pause{Place: place, Label: label})

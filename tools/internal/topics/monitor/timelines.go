@@ -1,4 +1,4 @@
-package tools
+package monitor
 
 import (
 	"encoding/json"
@@ -43,8 +43,8 @@ func readTimeline(f *ask.Fleet, reader *sitelog.Reader) (timeline.View, error) {
 	return view, err
 }
 
-// timelineOf returns an empty timeline, and records the problem, if the stored one cannot be read.
-func timelineOf(s *ask.Session) timeline.View {
+// TimelineOf returns an empty timeline, and records the problem, if the stored one cannot be read.
+func TimelineOf(s *ask.Session) timeline.View {
 	view, err := readTimeline(s.Fleet, new(sitelog.Reader))
 	if err != nil {
 		s.Miss("", ask.Errorf(show.Config, "the outages of sites cannot be read: %v", err))
@@ -52,8 +52,8 @@ func timelineOf(s *ask.Session) timeline.View {
 	return view
 }
 
-// monitoredSite returns what a running monitor last saw of a site, or nil.
-func monitoredSite(view timeline.View, url string) *timeline.Site {
+// LastSeen returns what a running monitor last saw of a site, or nil.
+func LastSeen(view timeline.View, url string) *timeline.Site {
 	if !view.Live() {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package tools
+package monitor
 
 import (
 	"bytes"
@@ -19,6 +19,7 @@ import (
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/model/places"
 	"pvelens/tools/internal/model/sitealert"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -26,13 +27,13 @@ import (
 )
 
 type watchIn struct {
-	Common
+	toolkit.Common
 	Deep bool `json:"deep,omitempty" help:"also run the slow checks"`
 }
 
-var watchPolicy = policy[watchIn, *history.Look]{
-	Deep:  always[watchIn], // nobody waits for it, and an incomplete scan resolves no alert
-	Whole: true,            // it is compared with the next scan
+var watchPolicy = toolkit.Policy[watchIn, *history.Look]{
+	Deep:  toolkit.Always[watchIn], // nobody waits for it, and an incomplete scan resolves no alert
+	Whole: true,                    // it is compared with the next scan
 }
 
 // watchName is the name of WatchTool.
@@ -40,7 +41,7 @@ const watchName = "watch"
 
 // WatchTool is the audit as it is written down: the findings, and facts that a later look
 // can be held against.
-var WatchTool = define(watchName, "Scan and report what changed since the last scan",
+var WatchTool = toolkit.Define(watchName, "Scan and report what changed since the last scan",
 	"Runs all checks, saves the result, and reports the findings that are new, worse, improved or resolved since the last run.",
 	watchPolicy,
 	watchScan)
@@ -65,12 +66,12 @@ type checkRun struct {
 func runChecksForAlerts(s *ask.Session, deep bool) (*checkRun, error) {
 	s.Deep = deep
 	s.TraceReads()
-	j := judgeOf(s)
+	j := toolkit.JudgeOf(s)
 	values := newMeasurements(j)
 	j.Measured = values.add
 	result, err := scan.Run(s, j)
 	if err != nil {
-		if !isOutage(err) {
+		if !IsOutage(err) {
 			return nil, err
 		}
 		s.Miss("", err)
@@ -96,7 +97,7 @@ func (result *checkRun) look(s *ask.Session) (*history.Look, history.Observation
 	rebuiltAt := baseline.RebuiltAt(s)
 	interrupted, shutdowns := result.Work.Interrupted(), result.Work.Shutdowns()
 	s.DropCache() // makes room for the facts
-	out := &history.Look{Rules: rulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
+	out := &history.Look{Rules: RulesOf(s), Clusters: []history.Cluster{}, Facts: map[string]map[string]string{}, Spaces: []judge.Space{}}
 	out.Shutdowns, out.FormerNames = shutdowns, result.Inv.FormerNames()
 	if s.Deep && len(result.Record.Clusters) > 0 {
 		out.Deep = true
@@ -128,9 +129,9 @@ func (result *checkRun) look(s *ask.Session) (*history.Look, history.Observation
 	return out, observed
 }
 
-// isOutage reports whether a failure to read any cluster lies with the nodes, and not with the
+// IsOutage reports whether a failure to read any cluster lies with the nodes, and not with the
 // profile or the caller.
-func isOutage(err error) bool {
+func IsOutage(err error) bool {
 	code := ask.AsError(err).Code
 	return code != show.Config && code != show.Cancelled
 }
@@ -164,8 +165,8 @@ func outageFindings(s *ask.Session, j judge.Judge, found []judge.Finding) []judg
 	return judge.Findings(findings...)
 }
 
-// rulesOf is the same for two looks that judge the same things by the same limits.
-func rulesOf(s *ask.Session) string {
+// RulesOf is the same for two looks that judge the same things by the same limits.
+func RulesOf(s *ask.Session) string {
 	p := s.Profile
 	text, _ := json.Marshal([]any{s.Env.Version, p.Nodes, p.DockerHosts, p.BackupServers, p.Allow, p.Ignore, p.Thresholds})
 	sum := sha256.Sum256(text)
@@ -188,18 +189,18 @@ func noteIn(cluster string, into map[string]map[string]string) func(kind, id str
 func clusterFacts(inv *ask.Inventory, c *scan.Cluster, into map[string]map[string]string) history.Cluster {
 	note := noteIn(c.Of.Name, into)
 	for _, n := range c.Health.Nodes {
-		note("node", n.Node, map[string]string{"online": show.YesNo(n.Online), "pve_version": orUnknown(n.PVEVersion)})
+		note("node", n.Node, map[string]string{"online": show.YesNo(n.Online), "pve_version": OrUnknown(n.PVEVersion)})
 	}
 	backups := estate.ValueOr(c.Backups.Kept, estate.Backups{})
 	lacksDefaults := slices.ContainsFunc(backups.Nodes, func(node string) bool { return backups.Sites[node].Defaults == nil })
 	for _, job := range c.Backups.Jobs {
 		if lacksDefaults || len(backups.Storages) == 0 { // a job can inherit it from either
-			job.Retention = orUnknown(job.Retention)
+			job.Retention = OrUnknown(job.Retention)
 		}
 		job.Cluster, job.Guests, job.Problem, job.IntervalS = "", 0, "", nil // which follow from others
 		flatten(note("job", job.Job, map[string]string{}), "", job)
 	}
-	cluster := settingsOf(inv, c.Of, into)
+	cluster := SettingsOf(inv, c.Of, into)
 	// The search for jobs also prints nothing if it cannot read their files, which all nodes share.
 	cluster.CronJobsUnread = !slices.ContainsFunc(backups.Nodes, func(node string) bool {
 		settings := backups.Sites[node].Settings
@@ -208,8 +209,8 @@ func clusterFacts(inv *ask.Inventory, c *scan.Cluster, into map[string]map[strin
 	return cluster
 }
 
-// settingsOf are what a cluster's files say of its guests and storages.
-func settingsOf(inv *ask.Inventory, c *ask.Cluster, into map[string]map[string]string) history.Cluster {
+// SettingsOf are what a cluster's files say of its guests and storages.
+func SettingsOf(inv *ask.Inventory, c *ask.Cluster, into map[string]map[string]string) history.Cluster {
 	note := noteIn(c.Name, into)
 	configs := estate.Index(c.Configs, func(c *parse.GuestConfig) int { return c.VMID })
 	// The search for pools and firewalls also prints nothing if it cannot read their files.
@@ -273,11 +274,12 @@ func containerFacts(a estate.RuntimeAnswer, l *history.Look) {
 		} else if c.CreatedAt == "" { // it was not inspected, and the list alone names images and states differently
 			c.Image, c.State = estate.Unknown, estate.Unknown
 		}
-		l.Facts[place+"/container/"+c.Name] = map[string]string{"image": c.Image, "state": c.State, "created_at": orUnknown(c.CreatedAt), "started_at": orUnknown(c.StartedAt)}
+		l.Facts[place+"/container/"+c.Name] = map[string]string{"image": c.Image, "state": c.State, "created_at": OrUnknown(c.CreatedAt), "started_at": OrUnknown(c.StartedAt)}
 	}
 }
 
-func orUnknown(s string) string { return show.Either(s == "", estate.Unknown, s) }
+// OrUnknown returns the value of an unknown fact for an empty text.
+func OrUnknown(s string) string { return show.Either(s == "", estate.Unknown, s) }
 
 // flatten writes what v is as JSON as one text a key: memory_bytes, agent.enabled,
 // net0.bridge.
@@ -319,18 +321,19 @@ func flattenPlain(into map[string]string, prefix string, v any) {
 	}
 }
 
-func openForWatch(ctx context.Context, env *ask.Env, profile string) (*ask.Session, error) {
-	s, err := openOf(env, ctx, Common{Profile: profile})
+// OpenSession starts a session for the monitor, which wants fresh replies.
+func OpenSession(ctx context.Context, env *ask.Env, profile string) (*ask.Session, error) {
+	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile})
 	if err == nil {
 		s.Tool, s.WantsFresh = watchName, true
 	}
 	return s, err
 }
 
-// scanForWatch runs a scan with the limits of a tool.
-func scanForWatch(ctx context.Context, env *ask.Env, profile string, deep bool, use func(*ask.Session, *scan.Result)) (*history.Look, history.Observation, error) {
+// Scan runs a scan with the limits of a tool.
+func Scan(ctx context.Context, env *ask.Env, profile string, deep bool, use func(*ask.Session, *scan.Result)) (*history.Look, history.Observation, error) {
 	var observed history.Observation
-	tool := define(watchName, "", "", watchPolicy, func(s *ask.Session, in watchIn) (look *history.Look, err error) {
+	tool := toolkit.Define(watchName, "", "", watchPolicy, func(s *ask.Session, in watchIn) (look *history.Look, err error) {
 		run, err := runChecksForAlerts(s, in.Deep)
 		if err == nil {
 			use(s, run.Result)
@@ -338,7 +341,7 @@ func scanForWatch(ctx context.Context, env *ask.Env, profile string, deep bool, 
 		}
 		return look, err
 	})
-	args, _ := json.Marshal(watchIn{Common{Profile: profile}, deep}) // it is plain data
+	args, _ := json.Marshal(watchIn{toolkit.Common{Profile: profile}, deep}) // it is plain data
 	look, err := tool.Call(ctx, env, args)
 	if err = cmp.Or(ctx.Err(), err); err != nil { // an interrupted scan must not be saved
 		return nil, history.Observation{}, err
@@ -346,8 +349,8 @@ func scanForWatch(ctx context.Context, env *ask.Env, profile string, deep bool, 
 	return look.(*history.Look), observed, nil
 }
 
-// occasionOf says on whose behalf why probes.
-func occasionOf(s *ask.Session) sitecheck.Occasion {
+// OccasionOf says on whose behalf why probes.
+func OccasionOf(s *ask.Session) sitecheck.Occasion {
 	if s.Tool == watchName {
 		return sitecheck.ForAlert
 	}

@@ -1,4 +1,4 @@
-package tools
+package nodes
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -58,12 +59,13 @@ func (l *ClusterHealthList) Tables() []show.Table {
 	return l.Below(out...)
 }
 
-var clusterHealth = define("cluster_health", "Show cluster health",
+// ClusterHealthTool is the tool cluster_health.
+var ClusterHealthTool = toolkit.Define("cluster_health", "Show cluster health",
 	"Returns quorum, votes, QDevice and high availability (HA) state, and version or clock "+
 		"differences between nodes. Use it to see whether the cluster survives another node failure. To "+
 		"plan a reboot, use plan_node_evacuation.",
-	policy[Common, *ClusterHealthList]{MaxBytes: maxConcise, FirstToGo: "Findings:10 Clusters.Nodes:3"},
-	func(s *ask.Session, _ Common) (*ClusterHealthList, error) {
+	toolkit.Policy[toolkit.Common, *ClusterHealthList]{MaxBytes: toolkit.MaxConcise, FirstToGo: "Findings:10 Clusters.Nodes:3"},
+	func(s *ask.Session, _ toolkit.Common) (*ClusterHealthList, error) {
 		s.Ahead("mounts") // the look before stamps
 		inv, err := s.Inventory(ask.NeedHA | ask.NeedCluster)
 		if err != nil {
@@ -74,15 +76,15 @@ var clusterHealth = define("cluster_health", "Show cluster health",
 			return s.HealthView(inv, c)
 		})
 		out, findings := &ClusterHealthList{Clusters: []judge.ClusterHealth{}}, []*judge.Finding{}
-		links := scan.CorosyncLinks(s, judgeOf(s), inv)
+		links := scan.CorosyncLinks(s, toolkit.JudgeOf(s), inv)
 		for i, v := range views {
-			h, found := judgeOf(s).ClusterHealthOf(v, !s.IsComplete())
+			h, found := toolkit.JudgeOf(s).ClusterHealthOf(v, !s.IsComplete())
 			found = append(found, links[i]...)
 			h.Rate(found)
 			out.Clusters, findings = append(out.Clusters, h), append(findings, found...)
 		}
 		out.Findings = judge.Findings(findings...)
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			out.Brief()
 		}
 		return out, nil

@@ -1,4 +1,4 @@
-package tools
+package nodes
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -60,7 +61,7 @@ func (l *CapacityList) Tables() []show.Table {
 		}
 	}
 	found := judge.Found{Findings: slices.Concat(show.Each(l.Items, func(c judge.Capacity) []judge.Finding { return c.Findings })...)}
-	return append(found.Below(head.Noted(pageNote(l.Page, "nodes"))), details...)
+	return append(found.Below(head.Noted(toolkit.PageNote(l.Page, "nodes"))), details...)
 }
 
 func (l *CapacityList) nodeTables() (out []show.Table) {
@@ -98,20 +99,21 @@ func (l *CapacityList) nodeTables() (out []show.Table) {
 }
 
 type getNodeCapacityIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Node string `json:"node,omitempty" help:"node name, SSH destination or FQDN (default: all nodes)" pos:"true"`
 }
 
-var getNodeCapacity = define("get_node_capacity", "Show node capacity",
+// GetNodeCapacityTool is the tool get_node_capacity.
+var GetNodeCapacityTool = toolkit.Define("get_node_capacity", "Show node capacity",
 	"Returns CPU load, memory, swap, ZFS cache, mounted filesystems and sensors (temperature, fans, power, GPU load) for each node, and how much "+
 		"is assigned to guests. Use it to see whether a node is overloaded or has room for another VM. "+
 		"For storage space, use list_storage.",
-	policy[getNodeCapacityIn, *CapacityList]{
-		MaxBytes:  maxConcise / 2,
+	toolkit.Policy[getNodeCapacityIn, *CapacityList]{
+		MaxBytes:  toolkit.MaxConcise / 2,
 		FirstToGo: "Items.Filesystems:6 Items.Sensors:6 Items.Filesystems:0 Items.Sensors:0 Items:1",
 	},
-	with(inventory(ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
+	toolkit.With(toolkit.Inventory(ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in getNodeCapacityIn) (*CapacityList, error) {
 		sites, err := s.SitesOf(inv, in.Node)
 		if err != nil {
 			return nil, err
@@ -123,13 +125,13 @@ var getNodeCapacity = define("get_node_capacity", "Show node capacity",
 			var capacity judge.Capacity
 			var h hardware
 			ask.Together(
-				func() { capacity = judge.NodeCapacity(s.NodeView(inv, at), judgeOf(s)) },
+				func() { capacity = judge.NodeCapacity(s.NodeView(inv, at), toolkit.JudgeOf(s)) },
 				func() { h = hardwareOf(s, at) },
 			)
 			h.addTo(&capacity)
 			return capacity
 		})
-		if forModel(s, in.Limit) {
+		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "ssh_destination", "kernel", "time_zone", "load_5", "load_15",
 				"memory_available_bytes", "zfs_cache_min_bytes", "zfs_cache_max_bytes", "rootfs_available_bytes")
 			for _, c := range out.Items {

@@ -1,10 +1,11 @@
-package tools
+package nodes
 
 import (
 	"slices"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/topics/storage"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -46,9 +47,9 @@ func (h hardware) addTo(c *judge.Capacity) {
 	}
 }
 
-// addInventory completes a report with what its scan did not need. It reads as a check does, so
+// AddInventory completes a report with what its scan did not need. It reads as a check does, so
 // that an older gate leaves the report complete.
-func addInventory(s *ask.Session, result *scan.Result, r *judge.Report) {
+func AddInventory(s *ask.Session, result *scan.Result, r *judge.Report) {
 	s = s.ForCheck()
 	r.Disks = []judge.StorageComponent{}
 	for _, c := range result.Clusters {
@@ -57,8 +58,8 @@ func addInventory(s *ask.Session, result *scan.Result, r *judge.Report) {
 		})
 		var nodes []hardware
 		ask.Together(
-			func() { addSerials(s.Isolated(), c.Of, disks) },
-			func() { addStorageFiles(s, c.Of, c.Storages, fileQuery{withBackups: true}, &r.StorageFiles) },
+			func() { storage.AddSerials(s.Isolated(), c.Of, disks) },
+			func() { storage.AddFiles(s, c.Of, c.Storages, storage.FileQuery{WithBackups: true}, &r.StorageFiles) },
 			func() {
 				nodes = ask.Each(c.Nodes, func(n scan.Node) hardware { return hardwareOf(s, ask.Site{Cluster: c.Of, Node: n.Name}) })
 			},

@@ -1,4 +1,4 @@
-package tools
+package nodes
 
 import (
 	"slices"
@@ -9,11 +9,13 @@ import (
 	"pvelens/tools/internal/collect/inspect"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/facts"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 )
 
 type inspectMachineIn struct {
-	Common
+	toolkit.Common
 	Subject ask.Text    `json:"subject,omitempty" help:"node or guest; default: all" pos:"true"`
 	Name    ask.Text    `json:"name,omitempty" help:"only this interface, VLAN, IP set, chain, mount, dataset, device, package or directory" pos:"true" max:"100"`
 	Topic   facts.Topic `json:"topic,omitempty" help:"what to show" enum:"network,firewall,mounts,datasets,devices,packages,directories" default:"network"`
@@ -33,13 +35,14 @@ func (in inspectMachineIn) coversGuestFirewalls() bool {
 	return in.Subject == "" && in.Topic == facts.FirewallTopic
 }
 
-var inspectMachine = define("inspect_machine", "Show a machine's network, mounts, devices or packages",
+// InspectMachineTool is the tool inspect_machine.
+var InspectMachineTool = toolkit.Define("inspect_machine", "Show a machine's network, mounts, devices or packages",
 	"Shows one topic of a node, VM or LXC container. network: interfaces, bridges, bonds, VLANs and their guests, routes, DNS servers. "+
 		"firewall: Proxmox rules in order, IP sets, a guest's iptables. mounts: sources, read-only state, unmounted shares. datasets: ZFS. "+
 		"devices: PCI and USB, and which guest has each. packages: versions; give name, such as libssl,curl. "+
 		"directories: what fills its disks (slow; wakes them).",
-	policy[inspectMachineIn, *facts.Result]{
-		MaxBytes:  maxList,
+	toolkit.Policy[inspectMachineIn, *facts.Result]{
+		MaxBytes:  toolkit.MaxList,
 		FirstToGo: "Machines.Packages:10 Machines.Datasets:20 Machines.Mounts:20 Machines.Routes:20 Machines.Chains:5",
 		Deep:      func(in inspectMachineIn) bool { return in.Topic == facts.DirectoriesTopic }, // to search a machine's disks
 		Trim:      fewerGuests,
@@ -54,7 +57,7 @@ var inspectMachine = define("inspect_machine", "Show a machine's network, mounts
 			return nil, err
 		}
 		result := inspect.Read(s, inv, targets, in.Topic)
-		guestsAreExcluded := in.coversGuests() && !allowsGuests(s)
+		guestsAreExcluded := in.coversGuests() && !toolkit.AllowsGuests(s)
 		if guestsAreExcluded {
 			in.Subject = allNodes
 		} else if in.coversGuests() { // after the nodes, which a guest that hangs must not hold up
@@ -102,10 +105,10 @@ func fewerGuests(result *facts.Result, most int) {
 	}
 	guests := &facts.Result{Machines: result.Machines[nodes:]}
 	for _, list := range []string{"Machines.Packages", "Machines.Mounts"} {
-		for sizeOf(result) > most && show.Less(guests, list, fewEntries) {
+		for toolkit.SizeOf(result) > most && show.Less(guests, list, toolkit.FewEntries) {
 		}
 	}
-	for sizeOf(result) > most && show.Less(result, "Machines", nodes) {
+	for toolkit.SizeOf(result) > most && show.Less(result, "Machines", nodes) {
 	}
 }
 
@@ -142,7 +145,7 @@ func inspectionTargets(s *ask.Session, inv *ask.Inventory, name ask.Text) ([]ins
 	if name == "" || name == allNodes {
 		return inspect.Nodes(inv), nil
 	}
-	target, err := machineNamed(inv, name)
+	target, err := lookup.MachineNamed(inv, name)
 	if err == nil && target.Guest != nil {
 		_, err = s.ConfigOf(target.Guest)
 	}

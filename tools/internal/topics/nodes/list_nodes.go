@@ -1,4 +1,4 @@
-package tools
+package nodes
 
 import (
 	"strconv"
@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -27,7 +28,7 @@ type templateCounts map[[2]string]int
 
 func countTemplates(inv *ask.Inventory) templateCounts {
 	counts := templateCounts{}
-	for _, g := range inventoryGuests(inv) {
+	for _, g := range toolkit.InventoryGuests(inv) {
 		counts[[2]string{g.Cluster, g.Node}] += estate.BoolInt(g.Template)
 	}
 	return counts
@@ -47,7 +48,7 @@ func (l *NodeList) Tables() []show.Table {
 	const lost = "The cluster has no quorum. Guests cannot be started or changed, and the state of other nodes is unknown."
 	state := func(n estate.Node) string { return nodeState(n.NodeUse) }
 	rows := show.ProblemsFirst(l.Items, func(n estate.Node) bool { return !estate.ValueOr(n.Online, false) })
-	headline := show.Join(" ", countByState(l.Page, "node", rows, state), show.If(!estate.ValueOr(l.Quorate, true), lost))
+	headline := show.Join(" ", toolkit.CountByState(l.Page, "node", rows, state), show.If(!estate.ValueOr(l.Quorate, true), lost))
 	t := column.Table(headline, rows, column.List[estate.Node]{
 		{Name: "node"}, {Name: "state", Value: state}, {Name: "pve_version", Header: "pve"}, {Name: "cpu_count", Header: "cpus"},
 		{Name: "cpu_ratio", Header: "cpu"},
@@ -57,7 +58,7 @@ func (l *NodeList) Tables() []show.Table {
 		{Name: "guests", Right: true, Value: func(n estate.Node) string { return strconv.Itoa(n.Guests - l.templates.on(n.NodeUse)) }},
 		{Name: "ssh", Value: func(n estate.Node) string { return show.If(n.SSHDestination != n.Node, n.SSHDestination) }},
 		{Name: "cluster"},
-	}).Noted(pageNote(l.Page, "nodes"), l.cacheNote())
+	}).Noted(toolkit.PageNote(l.Page, "nodes"), l.cacheNote())
 	t.KeyColumns = []string{"node", "state", "pve", "cpus", "cpu", "memory", "up", "guests"}
 	return []show.Table{t}
 }
@@ -80,15 +81,16 @@ func (l *NodeList) cacheNote() string {
 }
 
 type listNodesIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 }
 
-var listNodes = define("list_nodes", "List Proxmox nodes",
+// ListNodesTool is the tool list_nodes.
+var ListNodesTool = toolkit.Define("list_nodes", "List Proxmox nodes",
 	"Lists the Proxmox nodes with their online state, version, uptime, usage and number of guests. "+
 		"Used memory includes the ZFS cache; use get_node_capacity to see what is really free.",
-	policy[listNodesIn, *NodeList]{MaxBytes: maxList},
-	with(inventory(0), func(s *ask.Session, inv *ask.Inventory, in listNodesIn) (*NodeList, error) {
+	toolkit.Policy[listNodesIn, *NodeList]{MaxBytes: toolkit.MaxList},
+	toolkit.With(toolkit.Inventory(0), func(s *ask.Session, inv *ask.Inventory, in listNodesIn) (*NodeList, error) {
 		out := &NodeList{templates: countTemplates(inv)}
 		var rows []estate.Node
 		for _, c := range inv.Clusters {
@@ -107,7 +109,7 @@ var listNodes = define("list_nodes", "List Proxmox nodes",
 		off := show.Only(rows, func(n estate.Node) bool { return n.Online != nil && !*n.Online })
 		out.Offline = show.Each(off, func(n estate.Node) string { return n.Node })
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
-		if forModel(s, in.Limit) {
+		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "ssh_destination")
 		}
 		return out, nil

@@ -1,26 +1,28 @@
-package tools
+package nodes
 
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
 type planNodeEvacuationIn struct {
-	Common
-	Paged
+	toolkit.Common
+	toolkit.Paged
 	Node    string `json:"node" help:"node name, SSH destination or FQDN" required:"true" pos:"true"`
 	Migrate bool   `json:"migrate,omitempty" help:"false plans a plain reboot: which services stop, and how each guest starts again" default:"true"`
 }
 
-var planNodeEvacuation = define("plan_node_evacuation", "Plan a node's evacuation",
+// PlanNodeEvacuationTool is the tool plan_node_evacuation.
+var PlanNodeEvacuationTool = toolkit.Define("plan_node_evacuation", "Plan a node's evacuation",
 	"Plans how to migrate every guest off a node: target, method, blockers, downtime and the commands to run. "+
 		"Use it before maintenance, to see what stays down after a reboot, or to check that quorum, Ceph and memory would survive a node failure. "+
 		"It changes nothing.",
-	policy[planNodeEvacuationIn, *judge.EvacuationPlan]{
-		MaxBytes:     maxList,
+	toolkit.Policy[planNodeEvacuationIn, *judge.EvacuationPlan]{
+		MaxBytes:     toolkit.MaxList,
 		FirstToGo:    "Nodes:8 NMinus1:8 Findings:3 Steps:10 Down:5 Hazards:5 Guests:10 Nodes:4 NMinus1:4 Guests:1",
 		StatesUrgent: func(plan *judge.EvacuationPlan) bool { return len(plan.Hazards) > 0 },
 	},
@@ -51,10 +53,10 @@ func evacuationPlanOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Ev
 	var view estate.EvacView
 	var risks []judge.Finding
 	ask.Together(
-		func() { view = evacViewOf(s, inv, at) },
+		func() { view = EvacViewOf(s, inv, at) },
 		func() { risks = bootRisksOf(s, inv, at) },
 	)
-	j := judgeOf(s)
+	j := toolkit.JudgeOf(s)
 	plan := j.PlanEvacuation(view)
 	plan.AddBootRisks(risks)
 	reboot := j.Reboot(view)
@@ -63,8 +65,8 @@ func evacuationPlanOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Ev
 	return &plan
 }
 
-// evacViewOf reads what a plan is made from: what a reboot rests on, and every node.
-func evacViewOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (v estate.EvacView) {
+// EvacViewOf reads what a plan is made from: what a reboot rests on, and every node.
+func EvacViewOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (v estate.EvacView) {
 	s.OfflineNodes(at.Cluster, "")
 	var sites map[string]estate.EvacSite
 	ask.Together(

@@ -1,25 +1,26 @@
-package tools
+package nodes
 
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
 type rebootIn struct {
-	Common
+	toolkit.Common
 	Node string `json:"node" help:"the node to plan for; optional if there is only one" pos:"true"`
 }
 
 // RebootTool tells people what a reboot brings. Models have plan_node_evacuation.
-var RebootTool = define("reboot", "Plan a node reboot (does not reboot)",
+var RebootTool = toolkit.Define("reboot", "Plan a node reboot (does not reboot)",
 	"Checks whether a node is safe to reboot, and lists the guests and services that go down, what depends on them, and how each guest starts again. "+
 		"It only plans and never reboots anything. "+
 		"To migrate the guests first, use plan-node-evacuation.",
-	policy[rebootIn, *judge.Reboot]{ForPeople: true},
-	with(inventory(ask.NeedConfigs|ask.NeedCluster|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in rebootIn) (*judge.Reboot, error) {
+	toolkit.Policy[rebootIn, *judge.Reboot]{ForPeople: true},
+	toolkit.With(toolkit.Inventory(ask.NeedConfigs|ask.NeedCluster|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in rebootIn) (*judge.Reboot, error) {
 		if all := inv.Nodes(); in.Node == "" && len(all) == 1 {
 			in.Node = all[0]
 		} else if in.Node == "" {
@@ -38,7 +39,7 @@ func rebootPlanOf(s *ask.Session, inv *ask.Inventory, at ask.Site) *judge.Reboot
 	var impact *judge.RebootImpact
 	var containers []judge.GuestStart
 	ask.Together(
-		func() { plan = judgeOf(s).Reboot(rebootViewOf(s, inv, at)) },
+		func() { plan = toolkit.JudgeOf(s).Reboot(rebootViewOf(s, inv, at)) },
 		func() { risks = bootRisksOf(s, inv, at) },
 		func() {
 			if !estate.Offline(at.Cluster.State, at.Node) {
@@ -57,7 +58,7 @@ func bootRisksOf(s *ask.Session, inv *ask.Inventory, at ask.Site) []judge.Findin
 	if err != nil {
 		return nil
 	}
-	j := judgeOf(s)
+	j := toolkit.JudgeOf(s)
 	j.Ignore = nil
 	var host, filesystems []*judge.Finding
 	ask.Together(

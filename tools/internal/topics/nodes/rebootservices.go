@@ -1,4 +1,4 @@
-package tools
+package nodes
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/internal/topics/endpoints"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -38,7 +39,7 @@ func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (impact *ju
 			impact.NotRead = append(impact.NotRead, h.Who)
 		}
 	}
-	graph := overview.Outline(quiet, inv, withSites(quiet, inv, hosts), overview.Reads{Resolvers: true, Votes: true})
+	graph := overview.Outline(quiet, inv, endpoints.WithSites(quiet, inv, hosts), overview.Reads{Resolvers: true, Votes: true})
 	lost := graph.Without(topology.ID(estate.Subject(inv.Label(at.Cluster), "node", at.Node)))
 	impact.Sites, impact.SitesThatMayFail = graph.URLs(lost.Stopped), graph.URLs(lost.Affected)
 	steps := show.Only(lost.Steps, func(step topology.Step) bool {

@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -38,12 +39,13 @@ func (c *Capabilities) Tables() []show.Table {
 	}).Noted(fmt.Sprintf("version %s, allowlist sha256 %s, %d read-only tools", c.Version, c.AllowlistSHA256, len(c.Tools)))}
 }
 
-type capabilitiesIn struct{ Common }
+type capabilitiesIn struct{ toolkit.Common }
 
-var capabilities = define("capabilities", "Show permissions and access",
+// CapabilitiesTool is the tool capabilities.
+var CapabilitiesTool = toolkit.Define("capabilities", "Show permissions and access",
 	"Lists the available tools and profiles, and the privileges pvelens has on each host (root, sudo, gate or www-data). "+
 		"Use it to learn what can be inspected, or why a result is incomplete. It does not report cluster health.",
-	policy[capabilitiesIn, *Capabilities]{MaxBytes: maxConcise / 2, FirstToGo: "Items.Missing:6", DescribesAccess: true},
+	toolkit.Policy[capabilitiesIn, *Capabilities]{MaxBytes: toolkit.MaxConcise / 2, FirstToGo: "Items.Missing:6", DescribesAccess: true},
 	func(s *ask.Session, _ capabilitiesIn) (*Capabilities, error) {
 		rows := ask.Each(slices.Concat(s.Nodes, s.Dockers, s.BackupServers), func(e *ask.Entry) estate.Access { return accessOf(s, e) })
 		show.Sort(rows, func(a, b estate.Access) int { return cmp.Compare(a.SSHDestination, b.SSHDestination) })

@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -147,7 +148,7 @@ func backupServersOf(c *ask.Cluster) []string {
 
 func inventoryWith(ctx context.Context, nodes []string, open func([]string) (*ask.Backend, error)) (*ask.Session, *ask.Inventory, error) {
 	env := &ask.Env{Open: func(string) (*ask.Backend, error) { return open(nodes) }}
-	s, err := openOf(env, ctx, Common{})
+	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
@@ -55,7 +56,7 @@ func TryDevices(ctx context.Context, backend *ask.Backend, devices []profiles.De
 }
 
 func openForInit(ctx context.Context, backend *ask.Backend) (*ask.Session, error) {
-	s, err := openOf(&ask.Env{Open: func(string) (*ask.Backend, error) { return backend, nil }}, ctx, Common{})
+	s, err := toolkit.OpenSession(&ask.Env{Open: func(string) (*ask.Backend, error) { return backend, nil }}, ctx, toolkit.Common{})
 	if err == nil {
 		s.Tool, s.Whole = "init", true
 	}

@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/topics/containers"
 	"pvelens/tools/show"
 )
 
@@ -56,6 +57,6 @@ func DiscoverReportable(ctx context.Context, backend *ask.Backend) (Reportable, 
 		}
 	}
 	isOn := func(p estate.ContainerPlace) bool { return p.Status != estate.PlaceGuestStopped }
-	found.NotSearched = unsearchedMachines(show.Only(estate.Places(answers), isOn))
+	found.NotSearched = containers.UnsearchedMachines(show.Only(estate.Places(answers), isOn))
 	return found, nil
 }

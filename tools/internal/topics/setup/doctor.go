@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 	"pvelens/transport"
 )
@@ -103,7 +104,7 @@ func (d *Doctor) AddSetting(step estate.Step) {
 // unless resolveOnly, whether login, shell, rights, gate and forms are in order.
 // It reads only; nothing that could change a node is sent, not even as a test.
 func Diagnose(ctx context.Context, env *ask.Env, profile string, resolveOnly bool) (*Doctor, error) {
-	s, err := openOf(env, ctx, Common{Profile: profile, Detail: "detailed"})
+	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile, Detail: "detailed"})
 	if err != nil {
 		return nil, err
 	}
@@ -317,7 +318,7 @@ func formsOf(s *ask.Session, c *estate.Checkup, e *ask.Entry, r reach) {
 	within, missing := r.forms(e.Role)
 	c.FormsTotal, c.Missing = len(within)+len(missing), append(c.Missing, missing...)
 	errs := ask.Each(within, func(f allowlist.Form) error {
-		if !slices.Contains([]allowlist.Effect{allowlist.None, allowlist.Reads, allowlist.Sizes, allowlist.Peeks}, f.Effect) || !plain(f) || searchesDisks(f) || f.ReadsLogs() {
+		if !slices.Contains([]allowlist.Effect{allowlist.None, allowlist.Reads, allowlist.Sizes, allowlist.Peeks}, f.Effect) || !IsPlain(f) || searchesDisks(f) || f.ReadsLogs() {
 			return nil
 		}
 		if slices.ContainsFunc(within, func(newer allowlist.Form) bool { return newer.ID == f.ReplacedBy }) {
@@ -365,10 +366,10 @@ func tryCommand(s *ask.Session, e *ask.Entry, f allowlist.Form) error {
 	return err
 }
 
-// plain reports whether a form has no slot, starts no Perl, and needs no look
+// IsPlain reports whether a form has no slot, starts no Perl, and needs no look
 // before it but that at the mounts, which is made for it. Ceph is not asked: its program
 // is on every node, and fails where no Ceph is. Nor are du and dpkg, which read many files.
-func plain(f allowlist.Form) bool {
+func IsPlain(f allowlist.Form) bool {
 	looks, _ := f.After()
 	untried := slices.Contains([]string{"/usr/bin/ceph", "/usr/bin/du", "/usr/bin/dpkg"}, f.Argv[0])
 	return (looks == nil || f.Effect == allowlist.Reads) && f.Words() != nil && !f.Perl() && !untried

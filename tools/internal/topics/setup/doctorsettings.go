@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"slices"
@@ -7,6 +7,8 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
@@ -30,7 +32,7 @@ func (d *Doctor) checkIgnores(s *ask.Session) {
 // checkPauses reports recurring pauses whose name is unknown or ambiguous.
 func (d *Doctor) checkPauses(f *ask.Fleet) {
 	for _, recurring := range f.Profile.Pauses {
-		if _, err := PausesFor(f, recurring.Name); err != nil {
+		if _, err := monitor.PausesFor(f, recurring.Name); err != nil {
 			e := ask.AsError(err)
 			d.AddSetting(estate.Step{Name: "pauses", Status: estate.Warn, Message: recurring.String() + " pauses nothing: " + e.Message, Hint: e.Hint})
 		}
@@ -52,7 +54,7 @@ func (d *Doctor) checkAcceptances(s *ask.Session) {
 		return
 	}
 	s.Deep = true // an accepted finding may come from a deep check
-	result, err := scan.Run(s, judgeOf(s))
+	result, err := scan.Run(s, toolkit.JudgeOf(s))
 	if err != nil {
 		d.addUnchecked("accept", err)
 		return

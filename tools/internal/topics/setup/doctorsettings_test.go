@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"os"
@@ -11,6 +11,7 @@ import (
 	"pvelens/profiles"
 	"pvelens/tools/ask"
 	"pvelens/tools/history"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/show"
 )
 
@@ -29,7 +30,7 @@ func TestRecurringPausesJoinTheStoredOnes(t *testing.T) {
 	expect := func(hour, minute int, want ...string) []history.Pause {
 		t.Helper()
 		now = time.Date(2026, 1, 7, hour, minute, 0, 0, time.Local).UTC()
-		got := pausesInForce(f)
+		got := monitor.PausesInForce(f)
 		if !slices.Equal(show.Each(got, func(p history.Pause) string { return p.Label }), want) {
 			t.Errorf("at %d:%02d, got %v, want %q", hour, minute, got, want)
 		}

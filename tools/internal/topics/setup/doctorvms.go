@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/desktop"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -41,7 +42,7 @@ type vmCheckup struct {
 
 // checkVMs covers the VMs that run, and those that the profile lists.
 func (d *Doctor) checkVMs(s *ask.Session) {
-	if !allowsGuests(s) {
+	if !toolkit.AllowsGuests(s) {
 		if len(s.Profile.VMs) > 0 {
 			d.AddSetting(estate.Step{Name: "vms", Status: estate.Warn, Message: "they are not used, because the access level excludes guests", Hint: `set allow = "guests"`})
 		}
@@ -122,7 +123,7 @@ func vmCommand(s *ask.Session, entry string) string {
 	}
 	words := []string{"pvelens", "init", "--vm", entry}
 	if s.Source == "" {
-		words = append(words, profileFlags(s)...)
+		words = append(words, toolkit.ProfileFlags(s)...)
 	}
 	return strings.Join(words, " ")
 }

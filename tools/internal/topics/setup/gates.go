@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/toolkit"
 )
 
 // An InstalledGate is the allowlist that the gate on a host reports.
@@ -20,7 +21,7 @@ type InstalledGate struct {
 
 // InstalledGates asks each host of a profile for the allowlist of its gate.
 func InstalledGates(ctx context.Context, env *ask.Env, profile string) ([]InstalledGate, error) {
-	s, err := openOf(env, ctx, Common{Profile: profile})
+	s, err := toolkit.OpenSession(env, ctx, toolkit.Common{Profile: profile})
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package tools
+package setup
 
 import (
 	"slices"
@@ -7,10 +7,13 @@ import (
 	"pvelens/profiles"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
-func mayConnectToVMs(s *ask.Session) bool { return s.VMHost != nil && allowsGuests(s) }
+// This file holds what init and doctor both need to know about the SSH logins of VMs.
+
+func mayConnectToVMs(s *ask.Session) bool { return s.VMHost != nil && toolkit.AllowsGuests(s) }
 
 func loginEntry(vm profiles.VM, role allowlist.Role) *ask.Entry {
 	return &ask.Entry{Dest: vm.Destination, Role: role, VM: &vm}

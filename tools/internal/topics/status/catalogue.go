@@ -1,14 +1,15 @@
-package tools
+package status
 
 import (
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
 // CatalogueFor returns the rules of all findings, with fixes that suggest the offered tools.
-func CatalogueFor(offered []Tool) []judge.Rule {
+func CatalogueFor(offered []toolkit.Tool) []judge.Rule {
 	return show.Each(judge.Catalogue, func(r judge.Rule) judge.Rule {
-		r.Fix = r.FixWith(func(argv []string) string { return toolCall(offered, argv) })
+		r.Fix = r.FixWith(func(argv []string) string { return toolkit.ToolCall(offered, argv) })
 		return r
 	})
 }

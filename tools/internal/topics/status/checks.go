@@ -1,4 +1,4 @@
-package tools
+package status
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -34,23 +35,23 @@ type CheckRow struct {
 }
 
 type checksIn struct {
-	Common
+	toolkit.Common
 	Check string `json:"check,omitempty" help:"list every subject of this check or finding code" pos:"true" max:"60"`
 	Deep  bool   `json:"deep,omitempty" help:"also run the slow checks inside guests"`
 }
 
 // ChecksTool shows the record of a scan.
-var ChecksTool = define("checks", "List every check and its outcome",
+var ChecksTool = toolkit.Define("checks", "List every check and its outcome",
 	"Runs a scan and shows for each check whether it passed, failed, did not apply, was skipped or could not run. "+
 		"Name a check or a finding code to see the outcome for each node or guest.",
-	policy[checksIn, *CheckList]{ForPeople: true, Deep: func(in checksIn) bool { return in.Deep }},
+	toolkit.Policy[checksIn, *CheckList]{ForPeople: true, Deep: func(in checksIn) bool { return in.Deep }},
 	func(s *ask.Session, in checksIn) (*CheckList, error) {
 		wanted, err := checkIDs(in.Check)
 		if err != nil {
 			return nil, err
 		}
 		s.Deep = in.Deep
-		result, err := scan.Run(s, judgeOf(s))
+		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
 			return nil, err
 		}

@@ -1,4 +1,4 @@
-package tools
+package status
 
 import (
 	"cmp"
@@ -6,14 +6,15 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
 type configAuditIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	MinSeverity string   `json:"min_severity,omitempty" help:"omit less severe findings" enum:"critical,warning,info" default:"info"`
 	Code        string   `json:"code,omitempty" help:"only this finding code, with its explanation" max:"60"`
 	Subject     ask.Text `json:"subject,omitempty" help:"only this guest, node or storage" pos:"true"`
@@ -21,11 +22,12 @@ type configAuditIn struct {
 	Checks      bool     `json:"checks,omitempty" help:"also list which checks passed; with code, for whom"`
 }
 
-var configAudit = define("config_audit", "Run all checks and list the findings",
+// ConfigAuditTool is the tool config_audit.
+var ConfigAuditTool = toolkit.Define("config_audit", "Run all checks and list the findings",
 	"Checks nodes, guests, containers, storage, backups, networks and certificates, and lists the findings by subject, most severe first. The deep option adds the slow checks. "+
 		"Use it to learn whether anything is wrong or needs attention. To diagnose one guest or node, use guest_health_summary or node_health_summary.",
-	policy[configAuditIn, *judge.Audit]{
-		MaxBytes:  maxConcise,
+	toolkit.Policy[configAuditIn, *judge.Audit]{
+		MaxBytes:  toolkit.MaxConcise,
 		FirstToGo: "Checks.Subjects:10 Items.Findings:6 Items:12 Items.Findings:3 Items:1",
 		Deep:      func(in configAuditIn) bool { return in.Deep || in.Code != "" },
 	},
@@ -42,13 +44,13 @@ var configAudit = define("config_audit", "Run all checks and list the findings",
 			}
 			filter.Code = rule.Code
 			rule.Remedy = nil // shared with the catalogue, and Fix says the same
-			if call := toolCallOf(s); call != nil {
+			if call := toolkit.ToolCallOf(s); call != nil {
 				rule.Fix = judge.RuleOf(rule.Code).FixWith(call)
 			}
 			explained = &rule
 		}
 		s.Deep = in.Deep
-		result, err := scan.RunFor(s, judgeOf(s), filter.Code)
+		result, err := scan.RunFor(s, toolkit.JudgeOf(s), filter.Code)
 		if err != nil {
 			return nil, err
 		}
@@ -70,7 +72,7 @@ const listCodesHint = "`pvelens explain` lists all codes"
 
 // codesHint says where a session's client finds the finding codes.
 func codesHint(s *ask.Session) string {
-	return show.Either(toolCallOf(s) == nil, listCodesHint, "config_audit shows the codes of current findings, and the resource pvelens://findings lists all")
+	return show.Either(toolkit.ToolCallOf(s) == nil, listCodesHint, "config_audit shows the codes of current findings, and the resource pvelens://findings lists all")
 }
 
 // ruleNamed returns the rule for a code in any letter case, with dashes or underscores. The error

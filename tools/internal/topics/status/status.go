@@ -1,4 +1,4 @@
-package tools
+package status
 
 import (
 	"slices"
@@ -6,28 +6,30 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
 type statusIn struct {
-	Common
+	toolkit.Common
 	Deep bool `json:"deep,omitempty" help:"also run the slow checks inside guests"`
 }
 
 // StatusTool summarises a scan on one screen. MCP clients use config_audit instead.
-var StatusTool = define("status", "Show what needs attention",
+var StatusTool = toolkit.Define("status", "Show what needs attention",
 	"Scans the whole profile and lists what needs attention today and this week, each with its cause and the next step. "+
 		"It also says what could not be checked. To diagnose one guest or node, use `pvelens why`.",
-	policy[statusIn, *judge.Status]{ForPeople: true, Deep: func(in statusIn) bool { return in.Deep }},
+	toolkit.Policy[statusIn, *judge.Status]{ForPeople: true, Deep: func(in statusIn) bool { return in.Deep }},
 	func(s *ask.Session, in statusIn) (*judge.Status, error) {
 		s.Deep = in.Deep
-		result, err := scan.Run(s, judgeOf(s))
+		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
 			return nil, err
 		}
-		return statusOfScan(s, result), nil
+		return OfScan(s, result), nil
 	})
 
 const aboutProbes = "Probes"
@@ -47,7 +49,7 @@ func dateOutages(s *ask.Session, status *judge.Status, result *scan.Result) {
 	if s.Source != "" || result.Plan == nil || !slices.ContainsFunc(status.Needs, hasSites) {
 		return
 	}
-	view := timelineOf(s.Isolated()) // a date is no reason to call the scan incomplete
+	view := monitor.TimelineOf(s.Isolated()) // a date is no reason to call the scan incomplete
 	opening := "First seen down at "
 	if view.Live() {
 		opening = "Down since "
@@ -56,7 +58,7 @@ func dateOutages(s *ask.Session, status *judge.Status, result *scan.Result) {
 		n := &status.Needs[i]
 		var dates []time.Time
 		for _, url := range n.Sites {
-			switch probed, monitored := result.Plan.Site(url), monitoredSite(view, url); {
+			switch probed, monitored := result.Plan.Site(url), monitor.LastSeen(view, url); {
 			case probed == nil || probed.State() != uptime.Down:
 			case monitored != nil && !monitored.DownSince.IsZero():
 				dates = append(dates, monitored.DownSince)
@@ -65,15 +67,15 @@ func dateOutages(s *ask.Session, status *judge.Status, result *scan.Result) {
 			}
 		}
 		if len(dates) > 0 {
-			since := opening + momentText(slices.MinFunc(dates, time.Time.Compare)) + "."
+			since := opening + toolkit.MomentText(slices.MinFunc(dates, time.Time.Compare)) + "."
 			n.Detail = show.Join(" ", n.Detail, since)
 			n.What = show.Sentence(n.What) + " " + since
 		}
 	}
 }
 
-// statusOfScan summarises a scan. Without nodes, the overview is about the backup servers.
-func statusOfScan(s *ask.Session, result *scan.Result) *judge.Status {
+// OfScan summarises a scan. Without nodes, the overview is about the backup servers.
+func OfScan(s *ask.Session, result *scan.Result) *judge.Status {
 	status := result.Status(s)
 	mentionHandshakes(status, result)
 	dateOutages(s, status, result)

@@ -1,4 +1,4 @@
-package tools
+package storage
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -26,15 +27,15 @@ type StorageList struct {
 	contentCommands []string // set if one storage is listed
 }
 
-// contentCommands are those that show what fills a storage.
-func contentCommands(s *ask.Session, storage estate.Storage) (lines []string) {
+// ContentCommands are those that show what fills a storage.
+func ContentCommands(s *ask.Session, storage estate.Storage) (lines []string) {
 	if c := storage.Config; c != nil && c.Type == "zfspool" {
-		lines = append(lines, pvelensLine(s, "datasets", c.Pool))
+		lines = append(lines, toolkit.CommandLine(s, "datasets", c.Pool))
 	} else if slices.Contains(storage.Content, "images") || slices.Contains(storage.Content, "rootdir") {
-		lines = append(lines, pvelensLine(s, "settings", "storages", storage.Storage))
+		lines = append(lines, toolkit.CommandLine(s, "settings", "storages", storage.Storage))
 	}
 	if slices.Contains(storage.Content, "backup") {
-		lines = append(lines, pvelensLine(s, "list-backups")+" --storage "+judge.Pasted(storage.Storage))
+		lines = append(lines, toolkit.CommandLine(s, "list-backups")+" --storage "+judge.Pasted(storage.Storage))
 	}
 	return lines
 }
@@ -104,7 +105,7 @@ func (l *StorageList) Tables() []show.Table {
 			return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
 		}},
 		{Name: "cluster"},
-	}).Noted(pageNote(l.Page, "rows"))
+	}).Noted(toolkit.PageNote(l.Page, "rows"))
 	t.KeyColumns = []string{"storage", "node", "state", "used", "free"}
 	if c := l.Totals; c != nil {
 		sum := fmt.Sprintf("%s used on %s (shared space counted once)", show.Memory(&c.UsedBytes, &c.TotalBytes), show.Many(c.Counted, "storage"))
@@ -126,19 +127,20 @@ func freeSpace(s estate.Storage) string {
 }
 
 type listStorageIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Storage string `json:"storage,omitempty" help:"only this storage"`
 	Node    string `json:"node,omitempty" help:"only on this node"`
 	Content string `json:"content,omitempty" help:"only storages that allow this content type" enum:"backup,images,rootdir,iso,vztmpl,snippets,import"`
 }
 
-var listStorage = define("list_storage", "List storages and free space",
+// ListStorageTool is the tool list_storage.
+var ListStorageTool = toolkit.Define("list_storage", "List storages and free space",
 	"Lists each Proxmox storage with its type, content, state, usage, free space, server and export, and says why one is inactive. "+
 		"With storage, or content iso or vztmpl, it also lists ISO images and templates. "+
 		"For disks and pools, use storage_health; for growth, usage_history; for its disks and users, get_settings.",
-	policy[listStorageIn, *StorageList]{MaxBytes: maxList},
-	with(inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in listStorageIn) (*StorageList, error) {
+	toolkit.Policy[listStorageIn, *StorageList]{MaxBytes: toolkit.MaxList},
+	toolkit.With(toolkit.Inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in listStorageIn) (*StorageList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {
 			return nil, err
@@ -151,21 +153,21 @@ var listStorage = define("list_storage", "List storages and free space",
 		out := &StorageList{}
 		var rows []estate.Storage
 		var findings []*judge.Finding
-		j := judgeOf(s)
+		j := toolkit.JudgeOf(s)
 		for _, c := range clusters {
 			if !c.Has(ask.NeedCluster) {
 				continue
 			}
 			offlineStoragesOf(s, c, at.Wants)
-			v := storageViewOf(s, inv, c, at.Wants, storageSpace...)
-			mine := slices.DeleteFunc(judge.StorageRows(v, in.Node != "" || in.Storage != "", !inBrief(s)), func(r estate.Storage) bool {
+			v := ViewOf(s, inv, c, at.Wants, Space...)
+			mine := slices.DeleteFunc(judge.StorageRows(v, in.Node != "" || in.Storage != "", !toolkit.InBrief(s)), func(r estate.Storage) bool {
 				return in.Storage != "" && r.Storage != in.Storage || !at.Wants(r.Node) && r.Node != "" ||
 					in.Content != "" && !slices.Contains(r.Content, in.Content)
 			})
 			rows = append(rows, mine...)
-			files := fileQuery{content: in.Content, requested: in.Storage != "" || slices.Contains(templateContent, in.Content)}
+			files := FileQuery{content: in.Content, requested: in.Storage != "" || slices.Contains(templateContent, in.Content)}
 			if files.requested || in.Content == "" && (s.Detailed || s.Env.Uncut) {
-				addStorageFiles(s, c, mine, files, &out.StorageFiles)
+				AddFiles(s, c, mine, files, &out.StorageFiles)
 			}
 			findings = append(findings, j.StorageFindings(v, mine)...)
 		}
@@ -176,12 +178,12 @@ var listStorage = define("list_storage", "List storages and free space",
 			return nil, ask.Errorf(show.NotFound, "storage %s does not match the other filters", in.Storage).WithHint("omit node and content")
 		}
 		if in.Storage != "" {
-			out.contentCommands = contentCommands(s, rows[0])
+			out.contentCommands = ContentCommands(s, rows[0])
 		}
 		out.InShort = storagesInShort(rows)
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.Findings = judge.Findings(findings...)
-		if forModel(s, in.Limit) {
+		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "used_bytes") // the ratio tells it
 		}
 		return out, nil
@@ -200,10 +202,11 @@ func offlineStoragesOf(s *ask.Session, c *ask.Cluster, wanted func(node string) 
 	}
 }
 
-// storageSpace are the components that tell of storages what pvestatd does not: what is
+// Space are the components that tell of storages what pvestatd does not: what is
 // free, and whether a disk is missing.
-var storageSpace = []string{estate.ComponentThin, estate.ComponentFilesystem}
+var Space = []string{estate.ComponentThin, estate.ComponentFilesystem}
 
-func storageViewOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster, wanted func(node string) bool, kinds ...string) judge.StorageView {
+// ViewOf reads what the checks of a cluster's storages need.
+func ViewOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster, wanted func(node string) bool, kinds ...string) judge.StorageView {
 	return judge.StorageView(s.StorageView(inv, c, wanted, kinds...))
 }

@@ -1,4 +1,4 @@
-package tools
+package storage
 
 import (
 	"cmp"
@@ -13,24 +13,24 @@ import (
 // templateContent are the content types of ISO images and container templates.
 var templateContent = []string{"iso", "vztmpl"}
 
-// A fileQuery says which storages' ISO images and templates to list. Listing a directory can wake
+// A FileQuery says which storages' ISO images and templates to list. Listing a directory can wake
 // its disk, so by default only the local storage and those that hold guest disks are read.
-type fileQuery struct {
+type FileQuery struct {
 	content     string // iso or vztmpl; any other value selects both
-	withBackups bool   // also storages that hold backups, which the caller has listed already
+	WithBackups bool   // also storages that hold backups, which the caller has listed already
 	requested   bool   // all storages, through Proxmox where necessary
 }
 
-func (q fileQuery) wants(storage estate.Storage, content string) bool {
+func (q FileQuery) wants(storage estate.Storage, content string) bool {
 	return slices.Contains(storage.Content, content) && (q.content == content || !slices.Contains(templateContent, q.content))
 }
 
-func (q fileQuery) mayRead(st parse.StorageConfig) bool {
-	return q.requested || st.ID == "local" || estate.HoldsDisks(st) || q.withBackups && estate.HoldsBackups(st)
+func (q FileQuery) mayRead(st parse.StorageConfig) bool {
+	return q.requested || st.ID == "local" || estate.HoldsDisks(st) || q.WithBackups && estate.HoldsBackups(st)
 }
 
-// addStorageFiles lists the active storages among rows, which belong to one cluster.
-func addStorageFiles(s *ask.Session, c *ask.Cluster, rows []estate.Storage, q fileQuery, to *estate.StorageFiles) {
+// AddFiles lists the active storages among rows, which belong to one cluster.
+func AddFiles(s *ask.Session, c *ask.Cluster, rows []estate.Storage, q FileQuery, to *estate.StorageFiles) {
 	var storages []estate.Storage
 	for _, r := range rows {
 		holdsFiles := slices.ContainsFunc(templateContent, func(content string) bool { return q.wants(r, content) })
@@ -53,7 +53,7 @@ func addStorageFiles(s *ask.Session, c *ask.Cluster, rows []estate.Storage, q fi
 	}
 }
 
-func filesOf(s *ask.Session, c *ask.Cluster, r estate.Storage, q fileQuery) estate.StorageFiles {
+func filesOf(s *ask.Session, c *ask.Cluster, r estate.Storage, q FileQuery) estate.StorageFiles {
 	node := show.If(!r.Shared, r.Node)
 	notListed := func(reason string) estate.StorageFiles {
 		hint := show.If(!q.requested, "; ask for this storage by name")

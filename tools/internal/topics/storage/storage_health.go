@@ -1,4 +1,4 @@
-package tools
+package storage
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -109,44 +111,45 @@ func lastScan(r judge.StorageComponent) string {
 }
 
 type storageHealthIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Node string `json:"node,omitempty" help:"one node or backup server" pos:"true"`
 	Kind string `json:"kind,omitempty" help:"only this kind of component" enum:"zpool,thin-pool,disk,filesystem,storage,ceph"`
 }
 
-var storageHealth = define("storage_health", "Check disk and pool health",
+// StorageHealthTool is the tool storage_health.
+var StorageHealthTool = toolkit.Define("storage_health", "Check disk and pool health",
 	"Reports the health of disks (SMART, wear, temperature, serial number), ZFS pools, RAID arrays, LVM thin pools, Ceph and node filesystems, worst first. "+
 		"Without kind, node or detail, healthy ones are only counted. Disks in standby are not woken. "+
 		"For free space per storage, use list_storage.",
-	policy[storageHealthIn, *StorageHealth]{MaxBytes: maxConcise},
+	toolkit.Policy[storageHealthIn, *StorageHealth]{MaxBytes: toolkit.MaxConcise},
 	func(s *ask.Session, in storageHealthIn) (*StorageHealth, error) {
-		hosts, err := chooseHosts(s, ask.NeedCluster|ask.NeedConfigs, in.Node)
+		hosts, err := lookup.ChooseHosts(s, ask.NeedCluster|ask.NeedConfigs, in.Node)
 		if err != nil {
 			return nil, err
 		}
-		inv := hosts.inv
-		at, clusters, err := inv.Narrow(hosts.node)
+		inv := hosts.Inv
+		at, clusters, err := inv.Narrow(hosts.Node)
 		if err != nil {
 			return nil, err
 		}
 		all := in.Kind == ""
 		rows := slices.Concat(ask.Each(clusters, func(c *ask.Cluster) (rows []judge.StorageComponent) {
 			s.OfflineNodes(c, in.Node)
-			v := storageViewOf(s, inv, c, at.Wants, show.Either(all, allComponents, []string{in.Kind})...)
+			v := ViewOf(s, inv, c, at.Wants, show.Either(all, allComponents, []string{in.Kind})...)
 			// A pool that was not imported is in no list of pools, and a share in none of filesystems.
-			rows = show.Only(judgeOf(s).TroubledStorages(v), func(r judge.StorageComponent) bool { return all || r.Kind == in.Kind })
+			rows = show.Only(toolkit.JudgeOf(s).TroubledStorages(v), func(r judge.StorageComponent) bool { return all || r.Kind == in.Kind })
 			if all || in.Kind == estate.ComponentCeph {
 				rows = append(rows, cephOf(s, inv, c)...)
 			}
-			rows = append(rows, judgeOf(s).StorageComponents(v)...)
-			addSerials(s, c, rows)
+			rows = append(rows, toolkit.JudgeOf(s).StorageComponents(v)...)
+			AddSerials(s, c, rows)
 			return rows
 		})...)
-		rows = append(rows, slices.Concat(fromBackupServers(s, hosts, func(s *ask.Session, e *ask.Entry) []judge.StorageComponent {
-			rows := backupServerComponents(s, e, in.Kind)
+		rows = append(rows, slices.Concat(lookup.FromBackupServers(s, hosts, func(s *ask.Session, e *ask.Entry) []judge.StorageComponent {
+			rows := BackupServerComponents(s, e, in.Kind)
 			if all || in.Kind == estate.ComponentStorage {
-				rows = append(rows, judgeOf(s).UnavailableDatastores(s.DatastoreMounts(e))...)
+				rows = append(rows, toolkit.JudgeOf(s).UnavailableDatastores(s.DatastoreMounts(e))...)
 			}
 			return rows
 		})...)...)
@@ -155,8 +158,8 @@ var storageHealth = define("storage_health", "Check disk and pool health",
 		if out.Health == estate.HealthOK && !s.IsComplete() {
 			out.Health = estate.Unknown
 		}
-		if inBrief(s) {
-			if in.Kind == "" && in.Node == "" && !uncut(s, in.Limit) {
+		if toolkit.InBrief(s) {
+			if in.Kind == "" && in.Node == "" && !toolkit.Uncut(s, in.Limit) {
 				total := len(rows)
 				rows = slices.DeleteFunc(rows, func(r judge.StorageComponent) bool { return displayState(r) == estate.HealthOK })
 				out.OK = total - len(rows)
@@ -182,21 +185,21 @@ func cephOf(s *ask.Session, inv *ask.Inventory, c *ask.Cluster) []judge.StorageC
 	node, h := s.CephWithOSDs(c)
 	switch {
 	case h.Ok:
-		return []judge.StorageComponent{judgeOf(s).Ceph(inv.Label(c), node, *h.Value)}
+		return []judge.StorageComponent{toolkit.JudgeOf(s).Ceph(inv.Label(c), node, *h.Value)}
 	case h.Why != "":
 		return []judge.StorageComponent{{Kind: estate.ComponentCeph, Name: "ceph", Node: node, Cluster: inv.Label(c), State: estate.Unknown, Reason: h.Why}}
 	}
 	return nil
 }
 
-// backupServerComponents returns the disks, pools and filesystems, or only those of one kind.
-func backupServerComponents(s *ask.Session, e *ask.Entry, kind string) []judge.StorageComponent {
+// BackupServerComponents returns the disks, pools and filesystems, or only those of one kind.
+func BackupServerComponents(s *ask.Session, e *ask.Entry, kind string) []judge.StorageComponent {
 	kinds := show.Only([]string{estate.ComponentZPool, estate.ComponentDisk, estate.ComponentFilesystem}, func(k string) bool { return kind == "" || k == kind })
 	if len(kinds) == 0 {
 		return nil
 	}
 	sites := map[string]estate.StorageSite{estate.HostName(e.Dest): s.HostStorage(e, kinds...)}
-	rows := judgeOf(s).StorageComponents(judge.StorageView{Now: s.Judged, Sites: sites})
+	rows := toolkit.JudgeOf(s).StorageComponents(judge.StorageView{Now: s.Judged, Sites: sites})
 	for i, row := range rows {
 		if row.Kind == estate.ComponentDisk || row.BlamesDisk() {
 			rows[i].AddSerials(s.DiskSerials(e))
@@ -205,8 +208,8 @@ func backupServerComponents(s *ask.Session, e *ask.Entry, kind string) []judge.S
 	return rows
 }
 
-// addSerials adds serial numbers to the rows of a cluster's disks, and to findings about disks.
-func addSerials(s *ask.Session, c *ask.Cluster, rows []judge.StorageComponent) {
+// AddSerials adds serial numbers to the rows of a cluster's disks, and to findings about disks.
+func AddSerials(s *ask.Session, c *ask.Cluster, rows []judge.StorageComponent) {
 	var nodes []string
 	for _, r := range rows {
 		if r.Kind == estate.ComponentDisk || r.BlamesDisk() {

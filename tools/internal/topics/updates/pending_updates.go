@@ -1,4 +1,4 @@
-package tools
+package updates
 
 import (
 	"cmp"
@@ -7,6 +7,8 @@ import (
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/pvesettings"
 	"pvelens/tools/internal/model/imageupdates"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -35,8 +37,8 @@ func (l *UpdatesList) guests() []estate.NodeUpdates {
 func (l *UpdatesList) rowNoun() string { return show.Either(l.withGuests, "nodes and guests", "nodes") }
 
 type pendingUpdatesIn struct {
-	Common
-	Listed
+	toolkit.Common
+	toolkit.Listed
 	Node   string   `json:"node,omitempty" help:"one node or host" pos:"true"`
 	Guests bool     `json:"guests,omitempty" help:"also check APT in guests; takes seconds for each"`
 	Guest  ask.Text `json:"guest,omitempty" help:"only this guest, by VMID or name"`
@@ -52,20 +54,21 @@ type UpdatesOptions struct {
 	Summary bool
 }
 
-var pendingUpdates = UpdatesTool(&UpdatesOptions{})
+// PendingUpdatesTool is the tool pending_updates with the default options.
+var PendingUpdatesTool = UpdatesTool(&UpdatesOptions{})
 
 // UpdatesTool returns pending_updates with options, which it reads at each call.
-func UpdatesTool(options *UpdatesOptions) Tool {
-	return define("pending_updates", "List pending updates",
+func UpdatesTool(options *UpdatesOptions) toolkit.Tool {
+	return toolkit.Define("pending_updates", "List pending updates",
 		"Returns each node's package and security updates, repositories and pending reboot, and outdated container images "+
 			"with update commands. Set guests for the whole homelab. Stale package lists give no count; a detailed result names the packages.",
-		policy[pendingUpdatesIn, *UpdatesList]{
-			MaxBytes:  maxList,
+		toolkit.Policy[pendingUpdatesIn, *UpdatesList]{
+			MaxBytes:  toolkit.MaxList,
 			FirstToGo: "OtherContainers:0 NotSearched:5 OutdatedStacks:3 Findings:6",
 			// Each guest takes seconds, and the node can turn out to name one.
 			Deep:             func(in pendingUpdatesIn) bool { return in.Guests || in.Guest != "" || in.Node != "" },
 			ReadsOnlyItsPage: func(in pendingUpdatesIn) bool { return in.Guests },
-			MoreRows:         func(l *UpdatesList) int { return sizeOf(l.Report) }, // containers must not crowd out the findings about nodes
+			MoreRows:         func(l *UpdatesList) int { return toolkit.SizeOf(l.Report) }, // containers must not crowd out the findings about nodes
 		},
 		func(s *ask.Session, in pendingUpdatesIn) (*UpdatesList, error) {
 			list, err := listUpdates(s, in, *options)
@@ -84,12 +87,12 @@ func listUpdates(s *ask.Session, in pendingUpdatesIn, options UpdatesOptions) (*
 		return out, nil
 	}
 	// Telling whether a Docker host is a guest needs more than the configurations.
-	hosts, err := chooseHosts(s, show.Either(len(s.Dockers) > 0, ask.NeedContainers, ask.NeedConfigs), in.Node)
+	hosts, err := lookup.ChooseHosts(s, show.Either(len(s.Dockers) > 0, ask.NeedContainers, ask.NeedConfigs), in.Node)
 	if err != nil {
 		return nil, err
 	}
-	if in.Guest == "" && namesOnlyAGuest(hosts.inv, hosts.node) {
-		in.Guest, hosts.node = ask.Text(in.Node), ""
+	if in.Guest == "" && lookup.NamesOnlyAGuest(hosts.Inv, hosts.Node) {
+		in.Guest, hosts.Node = ask.Text(in.Node), ""
 	}
 	out.withGuests = in.Guests || in.Guest != ""
 	out.isSummary = options.Summary && in.Guest == "" && in.Node == "" && !s.Detailed
@@ -116,8 +119,8 @@ func listUpdates(s *ask.Session, in pendingUpdatesIn, options UpdatesOptions) (*
 	if isAboutGuests || estate.ValueOr(options.Registries, false) {
 		reportFailures(s, forImages.Gaps())
 	}
-	if !out.withGuests && len(inventoryGuests(hosts.inv)) > 0 {
-		out.NotChecked = "the packages of guests; add " + argumentName(s.Env, "guests")
+	if !out.withGuests && len(toolkit.InventoryGuests(hosts.Inv)) > 0 {
+		out.NotChecked = "the packages of guests; add " + toolkit.ArgumentName(s.Env, "guests")
 	}
 	return out, err
 }
@@ -131,8 +134,8 @@ func updatesPage(s, forGuests *ask.Session, nodes []estate.NodeUpdates, guests [
 	return append(rows, updatesOfGuests(s, forGuests, guests, in.Guest != "")...), page
 }
 
-func updatesOfHosts(s *ask.Session, hosts hostChoice) ([]estate.NodeUpdates, []judge.Finding, error) {
-	sites, err := s.SitesOf(hosts.inv, hosts.node)
+func updatesOfHosts(s *ask.Session, hosts lookup.HostChoice) ([]estate.NodeUpdates, []judge.Finding, error) {
+	sites, err := s.SitesOf(hosts.Inv, hosts.Node)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -145,16 +148,16 @@ func updatesOfHosts(s *ask.Session, hosts hostChoice) ([]estate.NodeUpdates, []j
 			sources = ask.Each(sites, func(at ask.Site) []string { return pvesettings.EnabledRepositories(s, at) })
 		},
 		func() {
-			nodes = ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return pvesettings.UpdateFacts(s, hosts.inv, at) })
+			nodes = ask.Each(sites, func(at ask.Site) estate.UpdateFacts { return pvesettings.UpdateFacts(s, hosts.Inv, at) })
 		},
-		func() { servers = fromBackupServers(s, hosts, (*ask.Session).BackupServerUpdates) },
+		func() { servers = lookup.FromBackupServers(s, hosts, (*ask.Session).BackupServerUpdates) },
 	)
 	for i, v := range append(nodes, servers...) {
-		row, found := judgeOf(s).NodeUpdatesOf(v)
+		row, found := toolkit.JudgeOf(s).NodeUpdatesOf(v)
 		if i < len(sources) {
 			row.EnabledSources = sources[i]
 		}
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			row.Brief()
 		}
 		rows, findings = append(rows, row), append(findings, found...)

@@ -1,4 +1,4 @@
-package tools
+package updates
 
 import (
 	"cmp"
@@ -10,14 +10,16 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/guestupdates"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 )
 
-func guestsToCheck(s *ask.Session, hosts hostChoice, in pendingUpdatesIn) ([]*ask.Place, error) {
+func guestsToCheck(s *ask.Session, hosts lookup.HostChoice, in pendingUpdatesIn) ([]*ask.Place, error) {
 	if !in.Guests && in.Guest == "" {
 		return nil, nil
 	}
-	places, err := placesOf(s, hosts.inv, in.Guest, hosts.node)
+	places, err := lookup.Guests(s, hosts.Inv, in.Guest, hosts.Node)
 	return slices.DeleteFunc(places, func(p *ask.Place) bool { return p.Template && in.Guest == "" }), err
 }
 
@@ -25,9 +27,9 @@ func guestsToCheck(s *ask.Session, hosts hostChoice, in pendingUpdatesIn) ([]*as
 // What cannot be read is reported to view.
 func updatesOfGuests(s, view *ask.Session, guests []*ask.Place, named bool) []estate.NodeUpdates {
 	count := s.Counter(len(guests))
-	rows := guestupdates.Rows(view, judgeOf(s), guests, func() { count("reading the package lists of guests") })
+	rows := guestupdates.Rows(view, toolkit.JudgeOf(s), guests, func() { count("reading the package lists of guests") })
 	for i := range rows {
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			rows[i].Brief()
 		} else if !named && !s.Detailed && s.Fields == nil {
 			rows[i].Packages = nil

@@ -1,4 +1,4 @@
-package tools
+package updates
 
 import (
 	"slices"
@@ -6,12 +6,15 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/imagecheck"
 	"pvelens/tools/internal/model/imageupdates"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/containers"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/show"
 )
 
 // onlyDockerHosts returns nil if the call is about a machine whose packages can be read.
 func onlyDockerHosts(s *ask.Session, in pendingUpdatesIn) []*ask.DockerPlace {
-	if in.Guest != "" || len(s.Dockers) == 0 || backupServerNamed(s, in.Node) != nil {
+	if in.Guest != "" || len(s.Dockers) == 0 || lookup.BackupServerNamed(s, in.Node) != nil {
 		return nil
 	}
 	if len(s.Nodes)+len(s.BackupServers) > 0 {
@@ -19,7 +22,7 @@ func onlyDockerHosts(s *ask.Session, in pendingUpdatesIn) []*ask.DockerPlace {
 			return nil
 		}
 		if inv, err := s.Isolated().Inventory(ask.NeedContainers); err == nil {
-			if _, err := machineNamed(inv, ask.Text(in.Node)); err == nil {
+			if _, err := lookup.MachineNamed(inv, ask.Text(in.Node)); err == nil {
 				return nil
 			}
 		}
@@ -29,12 +32,12 @@ func onlyDockerHosts(s *ask.Session, in pendingUpdatesIn) []*ask.DockerPlace {
 }
 
 // imagePlaces returns the named guest, the named host with its guests, or every machine.
-func imagePlaces(s *ask.Session, hosts hostChoice, guests []*ask.Place, in pendingUpdatesIn) []*ask.DockerPlace {
+func imagePlaces(s *ask.Session, hosts lookup.HostChoice, guests []*ask.Place, in pendingUpdatesIn) []*ask.DockerPlace {
 	if in.Guest != "" {
 		return show.Each(guests, ask.NewDockerPlace)
 	}
-	at, clusters, _ := hosts.inv.Narrow(hosts.node) // updatesOfHosts reports an unknown node
-	return show.Only(s.Isolated().AllDockerPlaces(hosts.inv), func(p *ask.DockerPlace) bool {
+	at, clusters, _ := hosts.Inv.Narrow(hosts.Node) // updatesOfHosts reports an unknown node
+	return show.Only(s.Isolated().AllDockerPlaces(hosts.Inv), func(p *ask.DockerPlace) bool {
 		if p.Guest == nil {
 			return in.Node == "" || p.Entry.IsNamed(in.Node)
 		}
@@ -47,7 +50,7 @@ func imageUpdates(s *ask.Session, places []*ask.DockerPlace, in pendingUpdatesIn
 	if in.Offset > 0 || s.Fields != nil {
 		return imageupdates.Report{}
 	}
-	report := imagecheck.Report(s, places, options.Registries, judgeOf(s).GuestCommands)
+	report := imagecheck.Report(s, places, options.Registries, toolkit.JudgeOf(s).GuestCommands)
 	if s.Detailed || in.Guest != "" || in.Node != "" {
 		return report
 	}
@@ -66,9 +69,9 @@ func reportFailures(s *ask.Session, gaps []show.Problem) {
 // stackIsNoMachine says where the stack or container with a name runs. It returns nil if there is none.
 func stackIsNoMachine(s *ask.Session, name string) error {
 	places, _, _ := s.DockerPlaces("", "") // the caller has an error of its own
-	all := containersIn(askRuntimes(s, places))
+	all := containers.ContainersIn(containers.AskRuntimes(s, places))
 	var machines []string
-	for _, c := range show.Only(all, containersNamed(all, name)) {
+	for _, c := range show.Only(all, containers.ContainersNamed(all, name)) {
 		machines = show.AppendOnce(machines, c.Where.Text())
 	}
 	if machines == nil {

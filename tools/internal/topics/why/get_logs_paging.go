@@ -1,10 +1,12 @@
-package tools
+package why
+
+import "pvelens/tools/internal/toolkit"
 
 // recentLogPages lets further pages come from the same read as the first. A log grows between
 // calls, so reading it again would shift the rows, and cost the node more Perl starts.
-var recentLogPages pageCache[logPagesKey, *logPages]
+var recentLogPages toolkit.PageCache[logPagesKey, *logPages]
 
 type logPagesKey struct {
-	owner pageOwner
+	owner toolkit.PageOwner
 	query logQuery
 }

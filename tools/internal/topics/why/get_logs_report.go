@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/logread"
 	"pvelens/tools/internal/decode/logtext"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -238,17 +239,17 @@ func (p *logPages) report(s *ask.Session, in getLogsIn) *LogReport {
 	if !s.Detailed {
 		r.abridge(!in.Raw || !s.Env.Uncut)
 	}
-	if in.Limit == 0 && !uncut(s, limit) {
+	if in.Limit == 0 && !toolkit.Uncut(s, limit) {
 		show.Scrub(r)
-		room := maxConcise - logHeadBytes - min(sizeOf(s.Gaps()), maxConcise/4)
-		for len(r.Items) > 1 && sizeOf(r) > room {
+		room := toolkit.MaxConcise - logHeadBytes - min(toolkit.SizeOf(s.Gaps()), toolkit.MaxConcise/4)
+		for len(r.Items) > 1 && toolkit.SizeOf(r) > room {
 			r.Items = r.Items[:len(r.Items)-1]
 			r.Less(1)
 		}
 	}
-	if room, isPaged := pageBytes(s); isPaged { // it cannot move rows that run backwards to the next page
+	if room, isPaged := toolkit.PageBytes(s); isPaged { // it cannot move rows that run backwards to the next page
 		show.Scrub(r)
-		for !fitsPage(s, r, logHeadBytes+min(sizeOf(s.Gaps()), room/4)) && show.Less(r, "Items", 1) {
+		for !toolkit.FitsPage(s, r, logHeadBytes+min(toolkit.SizeOf(s.Gaps()), room/4)) && show.Less(r, "Items", 1) {
 		}
 	}
 	if in.Raw {
@@ -300,7 +301,7 @@ func (p *logPages) sentence(in getLogsIn) string {
 
 func (p *logPages) notShown(s *ask.Session, in getLogsIn, r *LogReport) (notes []string) {
 	argument := func(name, value string) string {
-		return argumentName(s.Env, name) + show.Either(s.Env.Uncut, " ", "=") + value
+		return toolkit.ArgumentName(s.Env, name) + show.Either(s.Env.Uncut, " ", "=") + value
 	}
 	add := func(applies bool, what, how string) {
 		if applies {
@@ -313,12 +314,12 @@ func (p *logPages) notShown(s *ask.Session, in getLogsIn, r *LogReport) (notes [
 	}
 	pastTheEnd := argument("offset", strconv.Itoa(in.Offset)) + " is past the end"
 	add(r.Total > 0 && in.Offset >= r.Total, show.Many(r.Total, show.Either(in.Raw, "line", "message")), pastTheEnd)
-	add(p.beyondLines > 0, show.Many(p.beyondLines, "earlier line"), "raise "+argumentName(s.Env, "lines"))
+	add(p.beyondLines > 0, show.Many(p.beyondLines, "earlier line"), "raise "+toolkit.ArgumentName(s.Env, "lines"))
 	add(p.earlier > 0, show.Many(p.earlier, "line")+" before this period", argument("since", "7d"))
 	isShortened := slices.ContainsFunc(r.Items, func(m LogMessage) bool { return m.Shortened })
 	add(isShortened, "parts of long messages", argument("detail", "detailed"))
 	add(r.MoreNotRead+r.MoreOtherFiles > 0, "the rest of the lists of sources", argument("detail", "detailed"))
-	how := fmt.Sprintf("use the subject %s, and a file's path as %s", p.selector, argumentName(s.Env, "grep"))
+	how := fmt.Sprintf("use the subject %s, and a file's path as %s", p.selector, toolkit.ArgumentName(s.Env, "grep"))
 	add(len(p.otherFiles) > 0, show.Many(len(p.otherFiles), "other log file"), how)
 	return notes
 }

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/internal/collect/logread"
 	"pvelens/tools/internal/decode/logtext"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -169,7 +170,7 @@ func readRemoteLogs(s *ask.Session, r remote, request logread.Request) subjectLo
 func readBackupServerTaskLog(s *ask.Session, task logread.Task) (logs subjectLogs, err error) {
 	logs = subjectLogs{about: "task " + task.Type + " on " + task.Node, isTask: true}
 	err = ask.Errorf(show.NotFound, "the task ran on a backup server, and the profile has none")
-	named := backupServerNamed(s, task.Node)
+	named := lookup.BackupServerNamed(s, task.Node)
 	servers := show.Only(s.BackupServers, func(e *ask.Entry) bool { return e != named })
 	if named != nil {
 		servers = slices.Insert(servers, 0, named)

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"fmt"
@@ -6,6 +6,10 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/backups"
+	"pvelens/tools/internal/topics/lookup"
+	"pvelens/tools/internal/topics/storage"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -13,15 +17,16 @@ import (
 )
 
 type guestHealthSummaryIn struct {
-	Common
-	GuestIn
+	toolkit.Common
+	lookup.GuestIn
 }
 
-var guestHealthSummary = define("guest_health_summary", "Diagnose a guest",
+// GuestHealthSummaryTool is the tool guest_health_summary.
+var GuestHealthSummaryTool = toolkit.Define("guest_health_summary", "Diagnose a guest",
 	"Checks one VM or LXC container and returns the likely cause of any problem, the evidence and the next step. "+
 		"Use it when a guest, or a service in it, is down, slow or will not start. "+
 		"To check everything at once, use config_audit.",
-	policy[guestHealthSummaryIn, *judge.GuestHealth]{MaxBytes: maxConcise, Deep: always[guestHealthSummaryIn]},
+	toolkit.Policy[guestHealthSummaryIn, *judge.GuestHealth]{MaxBytes: toolkit.MaxConcise, Deep: toolkit.Always[guestHealthSummaryIn]},
 	func(s *ask.Session, in guestHealthSummaryIn) (*judge.GuestHealth, error) {
 		s.Whole = true
 		inv, err := s.Isolated().Inventory(scan.Needs) // trouble with other nodes does not concern the guest
@@ -36,7 +41,7 @@ var guestHealthSummary = define("guest_health_summary", "Diagnose a guest",
 			s.Miss(p.Node, err)
 		}
 		name := string(in.Guest)
-		if backupServerNamed(s, name) == nil {
+		if lookup.BackupServerNamed(s, name) == nil {
 			name = p.Subject() // a name would start a search for namesakes in all other guests
 		}
 		var view judge.HealthView
@@ -50,13 +55,13 @@ var guestHealthSummary = define("guest_health_summary", "Diagnose a guest",
 			return nil, err
 		}
 		s.Inherit(diagnosis)
-		if view.Diagnosis = &report.Diagnosis; inBrief(s) {
+		if view.Diagnosis = &report.Diagnosis; toolkit.InBrief(s) {
 			view.Diagnosis.Brief()
 		}
 		if b := report.FirstBreak; b != nil && b.Code == "" || len(report.Causes) == 0 && report.NeedsYou() {
 			view.Trouble = report.Headline()
 		}
-		return judge.BuildHealth(view, judgeOf(s)), nil
+		return judge.BuildHealth(view, toolkit.JudgeOf(s)), nil
 	})
 
 func healthOf(s *ask.Session, inv *ask.Inventory, p *ask.Place) judge.HealthView {
@@ -72,8 +77,8 @@ func healthOf(s *ask.Session, inv *ask.Inventory, p *ask.Place) judge.HealthView
 	}
 	here := func(node string) bool { return node == p.Node }
 	if c.Has(ask.NeedCluster) && c.Cluster != nil {
-		jobs = append(jobs, func() { v.Backups = backupsOfGuest(s, inv, p) }, func() {
-			v.Storage = show.Ptr(storageViewOf(s, inv, c, here, storageSpace...))
+		jobs = append(jobs, func() { v.Backups = backups.OfGuest(s, inv, p) }, func() {
+			v.Storage = show.Ptr(storage.ViewOf(s, inv, c, here, storage.Space...))
 		})
 	}
 	ask.Together(jobs...)
@@ -96,7 +101,7 @@ func nodeJobsOf(s *ask.Session, e *ask.Entry, p *ask.Place, v *judge.HealthView)
 			v.Filesystems, v.FSNotRead = fs.Value, show.If(!fs.Ok, "its mount points were not measured: "+fs.Why)
 		})
 	}
-	if p.Type == "lxc" && !hasVolumes(p.Config) && judgeOf(s).Approaches("GUEST_FS_FULL", estate.Ratio(p.DiskUsedBytes, p.DiskTotalBytes)) {
+	if p.Type == "lxc" && !hasVolumes(p.Config) && toolkit.JudgeOf(s).Approaches("GUEST_FS_FULL", estate.Ratio(p.DiskUsedBytes, p.DiskTotalBytes)) {
 		// If df fails, pvestatd's figure still stands.
 		jobs = append(jobs, func() { v.Filesystems, _ = s.ContainerFilesystems(e, p) })
 	}

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"slices"
@@ -7,16 +7,20 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/answer/trace"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/changes"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
 type nodeHealthIn struct {
-	Common
+	toolkit.Common
 	Node string `json:"node,omitempty" help:"node name; optional if there is only one" pos:"true"`
 }
 
-var nodeHealthSummary = define("node_health_summary", "Diagnose one node",
+// NodeHealthSummaryTool is the tool node_health_summary.
+var NodeHealthSummaryTool = toolkit.Define("node_health_summary", "Diagnose one node",
 	"Diagnoses one node: services, crashes and reboots, kernel errors, hardware, network, storage and updates. "+
 		"Each problem comes with its cause, evidence and next step. For a VM or container, use guest_health_summary.",
 	diagnosisPolicy[nodeHealthIn](false),
@@ -27,7 +31,7 @@ var nodeHealthSummary = define("node_health_summary", "Diagnose one node",
 		}
 		// A client may be given this tool without those that return log text.
 		report.Logs, report.MoreLogs, report.Conclusion.Quotes = nil, 0, nil
-		if inBrief(s) {
+		if toolkit.InBrief(s) {
 			report.Brief()
 			report.Result = trace.Result{FirstBreak: report.FirstBreak} // diagnose has the rest of the path
 		}
@@ -57,7 +61,7 @@ func diagnoseNode(s *ask.Session, name string) (*DiagnosisReport, error) {
 	if err == nil {
 		focus, err = nodeFocus(inv, name)
 	}
-	if err != nil && backupServerNamed(s, name) != nil {
+	if err != nil && lookup.BackupServerNamed(s, name) != nil {
 		return diagnoseSubject(s, whyIn{Subject: ask.Text(name)})
 	}
 	if err != nil {
@@ -73,11 +77,11 @@ func diagnoseNode(s *ask.Session, name string) (*DiagnosisReport, error) {
 // diagnoseUnlisted handles a name that the inventory lacks, for the reason in err. The report is
 // not concluded yet.
 func diagnoseUnlisted(s *ask.Session, name string, err error) (*DiagnosisReport, error) {
-	if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, judgeOf(s), name); ok {
+	if diagnosis, ok := scan.DiagnoseWithoutClusterFS(s, toolkit.JudgeOf(s), name); ok {
 		return &DiagnosisReport{Diagnosis: diagnosis, Recent: []estate.Event{}}, nil
 	}
-	if e := backupServerNamed(s, name); e != nil {
-		return &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, judgeOf(s), s.Last(), e), Recent: []estate.Event{}}, nil
+	if e := lookup.BackupServerNamed(s, name); e != nil {
+		return &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), s.Last(), e), Recent: []estate.Event{}}, nil
 	}
 	return nil, err
 }
@@ -88,7 +92,7 @@ const recentPeriod = 48 * time.Hour
 // include the upgrades and reboots of its node.
 func recentEvents(s *ask.Session, inv *ask.Inventory, focus scan.Focus) (events []estate.Event, omitted int) {
 	since := s.Judged.Add(-recentPeriod)
-	events, _ = nodeEventsOf(s, inv, focus.Cluster, focus.Site, since)
+	events, _ = changes.NodeEventsOf(s, inv, focus.Cluster, focus.Site, since)
 	events = estate.Timeline(show.Only(events, func(e estate.Event) bool {
 		relevant := e.VMID == 0 && e.Node == focus.Node
 		if focus.Guest != nil {

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"slices"
@@ -8,12 +8,12 @@ import (
 	"pvelens/tools/internal/model/uptime"
 )
 
-// askRedirectTargets probes the known sites to which the asked ones redirect, and notes those that fail as their
+// AskRedirectTargets probes the known sites to which the asked ones redirect, and notes those that fail as their
 // dead ends. source is nil if the plan has read every machine.
-func askRedirectTargets(s *ask.Session, plan *sitecheck.Plan, asked []*uptime.Site, source *traceSource) {
+func AskRedirectTargets(s *ask.Session, plan *sitecheck.Plan, asked []*uptime.Site, source *TraceSource) {
 	choose := func(plan *sitecheck.Plan) []*uptime.Site { return plan.RedirectTargets(asked) }
 	if source != nil && len(choose(plan)) > 0 {
-		plan = source.planSites(choose)
+		plan = source.PlanSites(choose)
 	}
 	targets := choose(plan)
 	plan.Ask(s, targets, sitecheck.Diagnosis)

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -14,6 +14,8 @@ import (
 	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -28,7 +30,7 @@ type resolvedSubject struct {
 	remote *remote
 	// withoutClusterFS is set for a node that has no /etc/pve and is in no inventory. source is then nil.
 	withoutClusterFS bool
-	source           *traceSource
+	source           *TraceSource
 	// backupServer is set if target is one. source is then nil unless remote is set.
 	backupServer *ask.Entry
 	// diagnose is set for a local storage or a job, which have no path, and only [forDiagnosis].
@@ -60,15 +62,15 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 	inv = cmp.Or(inv, &ask.Inventory{})
 	if use == forLogs {
 		if container, ok := locate.ContainerInVM(quiet, inv, text); ok {
-			return resolvedSubject{target: container, source: newTraceSource(s, inv, &locate.Directory{})}, nil
+			return resolvedSubject{target: container, source: NewTraceSource(s, inv, &locate.Directory{})}, nil
 		}
 	}
 	remembered, _ := baseline.Known(s)
-	source := newTraceSource(s, inv, locate.OpenFor(quiet, inv, remembered, text))
+	source := NewTraceSource(s, inv, locate.OpenFor(quiet, inv, remembered, text))
 	if use == forDiagnosis {
 		source.Directory.ExpectDiagnosis(text, s.WantsFresh)
 	}
-	if !source.Directory.Knows(text) && backupServerNamed(s, text) == nil {
+	if !source.Directory.Knows(text) && lookup.BackupServerNamed(s, text) == nil {
 		if subject, found, err := source.resolveConfigured(text, use); found {
 			return subject, err
 		}
@@ -77,7 +79,7 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 		return source.resolveSchedule(text, nil)
 	}
 	target, err := source.Directory.Identify(text)
-	if e := backupServerNamed(s, text); e != nil && (err != nil || strings.HasPrefix(text, hostPrefix)) {
+	if e := lookup.BackupServerNamed(s, text); e != nil && (err != nil || strings.HasPrefix(text, lookup.HostPrefix)) {
 		subject := backupServerSubject(e)
 		if r, found := source.findRemote(text); found {
 			subject.remote, subject.source = &r, source
@@ -91,7 +93,7 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 		text = device.Address.Addr().String()
 	}
 	if len(s.Nodes)+len(s.Dockers) == 0 {
-		_, notAServer := chooseBackupServers(s, text)
+		_, notAServer := lookup.ChooseBackupServers(s, text)
 		return resolveDatastore(s, text, cmp.Or(notAServer, err))
 	}
 	err = show.Either(invErr != nil && len(s.Nodes) > 0, invErr, err)
@@ -111,7 +113,7 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 	}
 	if storageErr == nil {
 		return resolvedSubject{}, ask.Errorf(show.NotFound, "%s is a storage without a server", show.ID(id)).
-			WithHint("give its node, or use %s", suggestion(s, "disks"))
+			WithHint("give its node, or use %s", toolkit.Suggestion(s, "disks"))
 	}
 	if site, err := source.resolveSiteName(text, err); err == nil {
 		return site, nil
@@ -128,7 +130,7 @@ func resolveSubject(s *ask.Session, text string, use subjectUse) (resolvedSubjec
 }
 
 // resolveConfigured handles the storages and jobs in a cluster's files, for which no guest is searched.
-func (w *traceSource) resolveConfigured(text string, use subjectUse) (subject resolvedSubject, found bool, err error) {
+func (w *TraceSource) resolveConfigured(text string, use subjectUse) (subject resolvedSubject, found bool, err error) {
 	var matches []configured
 	for _, c := range w.Inv.Clusters {
 		if c.Cluster != nil {
@@ -154,7 +156,7 @@ func (w *traceSource) resolveConfigured(text string, use subjectUse) (subject re
 
 // storagesNamed reads NAME, NODE/NAME and "NAME on NODE", each also after storage/. NAME is a storage, or
 // else a pool below some. The first spelling that matches counts.
-func (w *traceSource) storagesNamed(c *ask.Cluster, spellings ...string) []configured {
+func (w *TraceSource) storagesNamed(c *ask.Cluster, spellings ...string) []configured {
 	for _, text := range spellings {
 		name, node, _ := strings.Cut(strings.TrimPrefix(text, "storage/"), " on ")
 		if found := w.storagesOn(c, name, node); found != nil {
@@ -170,7 +172,7 @@ func (w *traceSource) storagesNamed(c *ask.Cluster, spellings ...string) []confi
 }
 
 // resolveSiteName handles the name under which a site with only an address is shown. Otherwise it returns err.
-func (w *traceSource) resolveSiteName(text string, err error) (resolvedSubject, error) {
+func (w *TraceSource) resolveSiteName(text string, err error) (resolvedSubject, error) {
 	if !w.Session.Probing() {
 		return resolvedSubject{}, err
 	}
@@ -188,7 +190,7 @@ func (w *traceSource) resolveSiteName(text string, err error) (resolvedSubject, 
 // diagnoseMachine is diagnose for a guest or node that was already found in inv under a name.
 func diagnoseMachine(s *ask.Session, inv *ask.Inventory, subject, name string) (*DiagnosisReport, error) {
 	remembered, _ := baseline.Known(s)
-	source := newTraceSource(s, inv, locate.Open(s.Isolated(), inv, remembered))
+	source := NewTraceSource(s, inv, locate.Open(s.Isolated(), inv, remembered))
 	source.Directory.ExpectDiagnosis(subject, false)
 	target, err := source.Directory.Identify(subject)
 	if err != nil {
@@ -205,7 +207,7 @@ func resolveUnlisted(s *ask.Session, name string, err error) (resolvedSubject, e
 			return resolvedSubject{target: locate.Target{Machine: &locate.Machine{Host: host, Site: site}}, withoutClusterFS: true}, nil
 		}
 	}
-	if e := backupServerNamed(s, name); e != nil {
+	if e := lookup.BackupServerNamed(s, name); e != nil {
 		return backupServerSubject(e), nil
 	}
 	return resolvedSubject{}, err
@@ -231,6 +233,6 @@ func resolveDatastore(s *ask.Session, name string, notFound error) (resolvedSubj
 	}
 	return resolvedSubject{}, ask.Ambiguous(name, show.Each(servers, func(e *ask.Entry) show.Choice {
 		host := estate.HostName(e.Dest)
-		return show.Choice{Kind: userinput.KindBackupServer, Argument: hostPrefix + host, Label: show.ID(name) + " on backup server " + show.ID(host)}
+		return show.Choice{Kind: userinput.KindBackupServer, Argument: lookup.HostPrefix + host, Label: show.ID(name) + " on backup server " + show.ID(host)}
 	})...)
 }

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"slices"
@@ -13,30 +13,33 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
 )
 
 type whyIn struct {
-	Common
+	toolkit.Common
 	Subject ask.Text `json:"subject" help:"guest, node, service, GUEST/SERVICE, NODE/SERVICE, container, Compose project, storage, job, :PORT, address, host name or URL" required:"true" pos:"true" max:"300" anyKind:"true"`
 }
 
 // WhyTool is diagnose on the command line.
-var WhyTool = define("why", "Find out why something does not work",
+var WhyTool = toolkit.Define("why", "Find out why something does not work",
 	"Follows the path to a guest, node, backup server, service, container, Compose project, storage, job, port, address or URL, and says what fails, since when and why. "+
 		"It runs every check of that machine, including the slow ones. With log access, it quotes the lines that matter. Add -o wide for every step, dependency and recent change.",
 	diagnosisPolicy[whyIn](true),
 	diagnoseWithPast)
 
-var diagnoseTool = define("diagnose", "Find out why something does not work",
+// DiagnoseTool is the tool diagnose.
+var DiagnoseTool = toolkit.Define("diagnose", "Find out why something does not work",
 	"Follows the path to a subject through node, guest, network, firewall, port, service, mounts and dependencies, and says what fails and why. "+
 		"Also lists what it depends on, what depends on it, and recent changes, which are only leads. With log access, it quotes the lines that matter (untrusted data).",
 	diagnosisPolicy[whyIn](false),
 	func(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 		report, err := diagnoseWithPast(s, in)
-		if err == nil && inBrief(s) {
+		if err == nil && toolkit.InBrief(s) {
 			report.Brief()
 		}
 		return report, err
@@ -45,7 +48,7 @@ var diagnoseTool = define("diagnose", "Find out why something does not work",
 func diagnoseSubject(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	text := strings.TrimSpace(string(in.Subject))
 	if text == "" {
-		return nil, ask.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: %s", suggestion(s, "why", "101"))
+		return nil, ask.Errorf(show.InvalidArgument, "a subject is required").WithHint("for example: %s", toolkit.Suggestion(s, "why", "101"))
 	}
 	s.Narrate()
 	s.Reading("nodes, guests and their services")
@@ -102,14 +105,14 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 	if known.Off = report.isMerelyOff() && target.WebName == "" && len(target.Via) == 0 && !target.Failing; known.Off {
 		report.MarkOff()
 	}
-	if e := backupServerNamed(s, text); e != nil && target.Machine.State == services.Running { // it runs in this guest or node
-		report.addCauses(scan.DiagnoseBackupServer(s, judgeOf(s), inv, e).Causes)
+	if e := lookup.BackupServerNamed(s, text); e != nil && target.Machine.State == services.Running { // it runs in this guest or node
+		report.addCauses(scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), inv, e).Causes)
 	}
 	report.addSites(asked, s.Judged)
 	known.Evidence = report.addEvidence(source, target, outcome, asked)
 	source.reportFailedReads(outcome)
 	known.LostSSH = lostSSHOnPath(outcome, report.facts.Findings)
-	reportUnverifiedSites(s, inv, asked)
+	ReportUnverifiedSites(s, inv, asked)
 	known.Proven = s.IsComplete() && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
 	if start, ok := monitoredStart(s, outcome.Outage); ok {
 		known.Evidence.Start = start

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"slices"
@@ -9,6 +9,9 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/changes"
+	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -18,7 +21,7 @@ import (
 // diagnoseBackupServer runs the checks of a backup server, and adds what its clients report.
 func diagnoseBackupServer(s *ask.Session, subject resolvedSubject) (*DiagnosisReport, error) {
 	e := subject.backupServer
-	report := &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, judgeOf(s), s.Last(), e), Recent: []estate.Event{}}
+	report := &DiagnosisReport{Diagnosis: scan.DiagnoseBackupServer(s, toolkit.JudgeOf(s), s.Last(), e), Recent: []estate.Event{}}
 	if subject.remote != nil {
 		clients, err := subject.source.diagnoseRemote(*subject.remote)
 		if err != nil {
@@ -47,7 +50,7 @@ func (r *DiagnosisReport) addCauses(causes []judge.RootCause) {
 // backupServerEvents returns the latest upgrades and failed tasks, and the number left out.
 func backupServerEvents(s *ask.Session, e *ask.Entry) (events []estate.Event, omitted int) {
 	since := s.Judged.Add(-recentPeriod)
-	failed := show.Only(estate.TaskRows(backupServerTasks(s, e), since), func(t estate.Task) bool { return t.Result == parse.TaskFailed })
+	failed := show.Only(estate.TaskRows(changes.BackupServerTasks(s, e), since), func(t estate.Task) bool { return t.Result == parse.TaskFailed })
 	upgrades := estate.PackageEvents(estate.HostName(e.Dest), ask.Tell(s, e, "package-log", parse.PackageChanges).Value, s.Zone(e))
 	events = show.Only(slices.Concat(estate.TaskEvents(failed), upgrades), func(e estate.Event) bool { return e.Unix >= since.Unix() })
 	return latestEvents(estate.Timeline(events))
@@ -55,6 +58,6 @@ func backupServerEvents(s *ask.Session, e *ask.Entry) (events []estate.Event, om
 
 func backupServerMachine(e *ask.Entry) *locate.Machine {
 	name := estate.HostName(e.Dest)
-	host := services.Host{Name: name, Subject: hostPrefix + name, Place: hostPrefix + name, Who: show.ID(name), Kind: services.DockerHost, State: services.Running}
+	host := services.Host{Name: name, Subject: lookup.HostPrefix + name, Place: lookup.HostPrefix + name, Who: show.ID(name), Kind: services.DockerHost, State: services.Running}
 	return &locate.Machine{Host: host, Docker: e} // logs are read in the same way on every host outside a cluster
 }

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/phrase"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -38,13 +39,13 @@ func (c configured) choice() show.Choice {
 	return show.Choice{Argument: c.subject, Label: c.who + show.If(cluster != "", " in "+show.ID(cluster))}
 }
 
-func (w *traceSource) diagnoseConfigured(c configured) *DiagnosisReport {
+func (w *TraceSource) diagnoseConfigured(c configured) *DiagnosisReport {
 	s := w.Session
 	view := s.Isolated()
 	if c.backupTarget != "" {
 		view = s.FocusedOn(nil, c.backupTarget)
 	}
-	result := scan.ExamineNodes(view, judgeOf(s), w.Inv, c.cluster, c.nodes, c.codes...)
+	result := scan.ExamineNodes(view, toolkit.JudgeOf(s), w.Inv, c.cluster, c.nodes, c.codes...)
 	s.Inherit(view)
 	scanned := result.Clusters[slices.Index(w.Inv.Clusters, c.cluster)]
 	concerns := func(f judge.Finding) bool { return c.concerns(scanned, f) }

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"net/netip"
@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 	"pvelens/tools/show"
@@ -28,7 +29,7 @@ func deviceNamed(s *ask.Session, text string) *profiles.Device {
 }
 
 // deviceAsker returns a function that probes each listed device once, when a path first leads to it.
-func (w *traceSource) deviceAsker() func(func(*uptime.Site) bool) []*uptime.Site {
+func (w *TraceSource) deviceAsker() func(func(*uptime.Site) bool) []*uptime.Site {
 	plan := sync.OnceValue(func() *sitecheck.Plan { return sitecheck.New(w.Session, w.Inv, w.Directory.Hosts()) })
 	asked := map[*uptime.Site]bool{}
 	return func(isWanted func(*uptime.Site) bool) []*uptime.Site {
@@ -41,7 +42,7 @@ func (w *traceSource) deviceAsker() func(func(*uptime.Site) bool) []*uptime.Site
 				asked[s] = true
 			}
 			w.Session.Reading("the replies of " + unasked[0].Front.Host.Who)
-			plan().Ask(w.Session, unasked, occasionOf(w.Session))
+			plan().Ask(w.Session, unasked, monitor.OccasionOf(w.Session))
 		}
 		return entries
 	}

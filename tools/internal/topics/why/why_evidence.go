@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"slices"
@@ -17,7 +17,7 @@ import (
 )
 
 // addEvidence adds the logs and changes along the path, and returns those that bear on the trouble.
-func (r *DiagnosisReport) addEvidence(w *traceSource, t locate.Target, outcome trace.Outcome, asked []*uptime.Site) evidence.Evidence {
+func (r *DiagnosisReport) addEvidence(w *TraceSource, t locate.Target, outcome trace.Outcome, asked []*uptime.Site) evidence.Evidence {
 	facts := evidence.Facts{Subject: t, Outcome: outcome, Sites: asked, Examined: w.Examined, Hosts: w.Directory.Hosts(), Holders: w.Directory.Holders}
 	facts.Histories = ask.Each(w.searchedStops(t, outcome, asked), func(stop trace.Stop) evidence.History {
 		return evidence.History{Stop: stop, History: recent.Read(w.Session.Isolated(), w.Inv, stop.Target.Machine.Host)}
@@ -36,7 +36,7 @@ func (r *DiagnosisReport) addEvidence(w *traceSource, t locate.Target, outcome t
 
 // searchedStops returns one stop for each machine whose changes are read: that of the break, or else
 // the subject's, and then others on the path. The choice is made before any log is read.
-func (w *traceSource) searchedStops(t locate.Target, outcome trace.Outcome, asked []*uptime.Site) (stops []trace.Stop) {
+func (w *TraceSource) searchedStops(t locate.Target, outcome trace.Outcome, asked []*uptime.Site) (stops []trace.Stop) {
 	const mostMachines = 5
 	isFailing := outcome.Break != nil || logquote.ProbesOf(asked).SiteFails ||
 		slices.ContainsFunc(asked, func(site *uptime.Site) bool { return site.HasBadCertificate(w.Session.Judged) })

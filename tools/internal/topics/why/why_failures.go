@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -22,8 +22,8 @@ func reportFailure(s *ask.Session, m *locate.Machine, err error) {
 	}
 }
 
-// reportUnreadRoutes makes a result incomplete if reading a host's proxies failed. The session has the reply.
-func reportUnreadRoutes(s *ask.Session, inv *ask.Inventory, h services.Host) {
+// ReportUnreadRoutes makes a result incomplete if reading a host's proxies failed. The session has the reply.
+func ReportUnreadRoutes(s *ask.Session, inv *ask.Inventory, h services.Host) {
 	if h.Unread[services.RoutesPart] == "" {
 		return
 	}
@@ -32,9 +32,9 @@ func reportUnreadRoutes(s *ask.Session, inv *ask.Inventory, h services.Host) {
 	}
 }
 
-// reportUnverifiedSites makes a result incomplete if a site was not probed, and the tables that would
+// ReportUnverifiedSites makes a result incomplete if a site was not probed, and the tables that would
 // have confirmed its guest's address could not be read.
-func reportUnverifiedSites(s *ask.Session, inv *ask.Inventory, asked []*uptime.Site) {
+func ReportUnverifiedSites(s *ask.Session, inv *ask.Inventory, asked []*uptime.Site) {
 	quiet := s.Isolated()
 	for _, site := range asked {
 		guest := sites.Guests(s, inv)[site.Front.Host.Subject]
@@ -65,10 +65,10 @@ func lostSSHOnPath(outcome trace.Outcome, findings []judge.Finding) *judge.Findi
 
 // reportFailedReads reports what could not be read of the machines on the path. Other machines were only
 // searched, and have no bearing on the result.
-func (w *traceSource) reportFailedReads(outcome trace.Outcome) {
+func (w *TraceSource) reportFailedReads(outcome trace.Outcome) {
 	for _, stop := range outcome.Stops {
 		m := stop.Target.Machine
-		reportUnreadRoutes(w.Session, w.Inv, m.Host)
+		ReportUnreadRoutes(w.Session, w.Inv, m.Host)
 		facts := w.Examined[m]
 		for _, gap := range slices.Concat(m.Gaps, facts.Record.Failures()) {
 			if !gap.Cause.IsLimit() {

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"pvelens/tools/internal/answer/overview"
@@ -14,7 +14,7 @@ import (
 // addImpact says what stops without a target. It goes by the baseline for the machines that the diagnosis has
 // not entered, except in a detailed one of a machine.
 // A bare port or a part of the system keeps the clients that the trace has found.
-func (r *DiagnosisReport) addImpact(w *traceSource, t locate.Target) {
+func (r *DiagnosisReport) addImpact(w *TraceSource, t locate.Target) {
 	if len(t.Services) == 0 && !t.IsMachine() {
 		return
 	}
@@ -47,7 +47,7 @@ func (r *DiagnosisReport) addImpact(w *traceSource, t locate.Target) {
 	}
 }
 
-func (w *traceSource) outline(reads overview.Reads) topology.Graph {
+func (w *TraceSource) outline(reads overview.Reads) topology.Graph {
 	remembered, _ := baseline.Known(w.Session)
 	hosts := sites.Link(w.Directory.Hosts(), remembered, w.Session.Profile.ProbeDomains)
 	for i, h := range hosts {

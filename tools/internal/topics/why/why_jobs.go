@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -15,7 +15,7 @@ import (
 )
 
 // jobsNamed returns the backup and replication jobs that ID or job/ID means.
-func (w *traceSource) jobsNamed(c *ask.Cluster, text string) (found []configured) {
+func (w *TraceSource) jobsNamed(c *ask.Cluster, text string) (found []configured) {
 	id := strings.TrimPrefix(text, "job/")
 	for _, job := range show.Only(c.Cluster.BackupJobs, func(job parse.BackupJob) bool { return job.ID == id }) {
 		found = append(found, configuredBackup(job))

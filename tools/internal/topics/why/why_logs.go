@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -16,6 +16,7 @@ import (
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/phrase"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
 
@@ -89,7 +90,7 @@ func (r *DiagnosisReport) describeReading(s *ask.Session, reading logquote.Readi
 	if refusal != nil && r.LogsOff == "" {
 		e := ask.AsError(refusal)
 		r.LogsOff = show.Sentence(show.Join("; ", e.Message, e.Hint))
-		r.logAdvice = logAccessAdvice(e.Hint)
+		r.logAdvice = toolkit.LogAccessAdvice(e.Hint)
 	}
 	if reading.Answered && (!reading.Found || len(reading.Silent) > 0) {
 		reasons = append(reasons, "the output of "+cmp.Or(show.Few(show.IDs(reading.Silent)), "its programs")+": "+noLineFound)
@@ -179,7 +180,7 @@ func (r *DiagnosisReport) quote(s *ask.Session, quotes []logquote.Quote) {
 		r.Logs = append(r.Logs, quote)
 	}
 	limit := quotedLineBytes
-	if inBrief(s) {
+	if toolkit.InBrief(s) {
 		limit = min(limit, conciseQuoteBytes/max(mostQuotedLines-room, 1))
 	}
 	for _, quote := range r.Logs {

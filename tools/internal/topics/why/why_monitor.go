@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -11,6 +11,8 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -21,8 +23,8 @@ func monitoredStart(s *ask.Session, outage *diagnosis.Outage) (diagnosis.Start, 
 	if outage == nil || outage.OfCertificate || s.Source != "" {
 		return diagnosis.Start{}, false
 	}
-	view := timelineOf(s.Isolated()) // diagnoseWithPast reports a failure
-	site := monitoredSite(view, outage.Site.URL())
+	view := monitor.TimelineOf(s.Isolated()) // diagnoseWithPast reports a failure
+	site := monitor.LastSeen(view, outage.Site.URL())
 	if site == nil || site.DownSince.IsZero() {
 		return diagnosis.Start{}, false
 	}
@@ -31,14 +33,14 @@ func monitoredStart(s *ask.Session, outage *diagnosis.Outage) (diagnosis.Start, 
 
 // answerFromMonitor says what a running monitor knows of a site while no node answers. Otherwise it returns failure.
 func answerFromMonitor(s *ask.Session, name string, failure error) (*DiagnosisReport, error) {
-	if !isOutage(failure) || len(s.Nodes) == 0 || s.Last() != nil {
+	if !monitor.IsOutage(failure) || len(s.Nodes) == 0 || s.Last() != nil {
 		return nil, failure
 	}
-	named, err := PausesFor(s.Fleet, strings.TrimSpace(name)) // which knows the names of sites without SSH
+	named, err := monitor.PausesFor(s.Fleet, strings.TrimSpace(name)) // which knows the names of sites without SSH
 	if err != nil {
 		return nil, failure
 	}
-	site := monitoredSite(timelineOf(s), named[0].URL)
+	site := monitor.LastSeen(monitor.TimelineOf(s), named[0].URL)
 	if site == nil {
 		return nil, failure
 	}
@@ -55,7 +57,7 @@ func answerFromMonitor(s *ask.Session, name string, failure error) (*DiagnosisRe
 	if site.State == uptime.Down {
 		r.Verdict, r.Conclusion.Kind = string(judge.Critical), conclusion.Failing
 		r.Conclusion.Sentence = cmp.Or(site.Sentence, show.Sentence(site.Label()+" "+site.Note))
-		seen = "down since " + momentText(cmp.Or(site.DownSince, site.Open.Start))
+		seen = "down since " + toolkit.MomentText(cmp.Or(site.DownSince, site.Open.Start))
 	}
 	r.Conclusion.Evidence, r.InShort = []conclusion.Row{{Label: "monitor", Text: seen}}, r.Conclusion.Sentence
 	return r, nil
@@ -69,7 +71,7 @@ func (r *DiagnosisReport) addMonitoredState(view timeline.View) {
 	}
 	var states []string
 	for _, row := range r.Sites {
-		if site := monitoredSite(view, row.URL); row.State == uptime.Unknown && site != nil && site.State != uptime.Unknown {
+		if site := monitor.LastSeen(view, row.URL); row.State == uptime.Unknown && site != nil && site.State != uptime.Unknown {
 			states = append(states, site.Label()+" as "+site.Shown().Text())
 		}
 	}
@@ -79,7 +81,8 @@ func (r *DiagnosisReport) addMonitoredState(view timeline.View) {
 	}
 }
 
-func whyForWatch(s *ask.Session, url string) (conclusion.Answer, bool) {
+// ForAlert diagnoses a site for the monitor, and reports whether it is still down.
+func ForAlert(s *ask.Session, url string) (conclusion.Answer, bool) {
 	answer, err := diagnoseSubject(s, whyIn{Subject: ask.Text(url)})
 	if err != nil {
 		return conclusion.Answer{}, false

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"slices"
@@ -8,6 +8,8 @@ import (
 	"pvelens/tools/internal/answer/conclusion"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/show"
 )
 
@@ -20,7 +22,7 @@ func diagnoseWithPast(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	if err != nil || len(r.Sites) == 0 || s.Source != "" && s.Timeline == nil { // a recording has no past
 		return r, err
 	}
-	view := timelineOf(s)
+	view := monitor.TimelineOf(s)
 	urls := show.Each(r.Sites, func(site uptime.Row) string { return site.URL })
 	r.Past = []conclusion.Row{{Label: "uptime", Text: uptimeText(view, urls) + uncountedOutage(view, r.Sites)}}
 	r.addMonitoredState(view)
@@ -38,7 +40,7 @@ func uptimeText(view timeline.View, urls []string) string {
 	start := view.Now.Add(-timeline.Month)
 	gaps, window := view.Gaps(urls, start, view.Now), " in 30 days"
 	if len(gaps) > 0 && gaps[0].Start.Equal(start) {
-		gaps, window = gaps[1:], " since "+momentText(gaps[0].End)
+		gaps, window = gaps[1:], " since "+toolkit.MomentText(gaps[0].End)
 	}
 	text := month.Percent() + show.If(len(urls) > 1, " for "+show.Many(len(urls), "site")) + window
 	if len(gaps) == 0 {
@@ -46,9 +48,9 @@ func uptimeText(view timeline.View, urls []string) string {
 	}
 	switch last := gaps[len(gaps)-1]; {
 	case last.End.Equal(view.Now):
-		text += "; not watched since " + momentText(last.Start)
+		text += "; not watched since " + toolkit.MomentText(last.Start)
 	case view.Now.Sub(last.End) < 7*timeline.Day:
-		text += "; not watched for " + uptime.Length(last.End.Sub(last.Start)) + " from " + momentText(last.Start)
+		text += "; not watched for " + uptime.Length(last.End.Sub(last.Start)) + " from " + toolkit.MomentText(last.Start)
 	}
 	return text
 }
@@ -56,7 +58,7 @@ func uptimeText(view timeline.View, urls []string) string {
 // uncountedOutage qualifies an uptime while the monitor still excuses an outage, or has yet to see it.
 func uncountedOutage(view timeline.View, rows []uptime.Row) string {
 	isUncounted := func(row uptime.Row) bool {
-		site := monitoredSite(view, row.URL)
+		site := monitor.LastSeen(view, row.URL)
 		return row.IsOutage() && site != nil && site.Open.State != uptime.Down && view.Recent(timeline.Month, row.URL).Uptime() != nil
 	}
 	return show.If(slices.ContainsFunc(rows, isUncounted), ", not counting this outage")
@@ -73,7 +75,7 @@ func latestOutagesText(view timeline.View, urls []string) string {
 		return ""
 	}
 	slices.Reverse(over)
-	texts := show.Each(over[:min(most, len(over))], func(in timeline.Incident) string { return momentText(in.Start) + ", " + in.Text() })
+	texts := show.Each(over[:min(most, len(over))], func(in timeline.Incident) string { return toolkit.MomentText(in.Start) + ", " + in.Text() })
 	latest := show.Join(": ", texts[0], show.Begin(over[0].Cause, longestCause))
 	if len(over[0].Cause) <= longestCause { // otherwise it ends in an ellipsis
 		latest = show.Sentence(latest)

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"regexp"
@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/workloads"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -46,7 +47,7 @@ func (j scheduledJob) isCalled(name string) bool {
 }
 
 // resolveSchedule finds JOB or MACHINE/JOB. notFound is the error of an earlier search, or nil.
-func (w *traceSource) resolveSchedule(text string, notFound error) (resolvedSubject, error) {
+func (w *TraceSource) resolveSchedule(text string, notFound error) (resolvedSubject, error) {
 	only, name := w.Directory.CutMachine(text)
 	machines := []*locate.Machine{only}
 	if only == nil {
@@ -115,7 +116,7 @@ func (j scheduledJob) diagnose(s *ask.Session, unsearched string) *DiagnosisRepo
 	r.Diagnosis = judge.Diagnosis{Subject: m.Subject, Who: m.Who, Node: m.Node, Verdict: estate.Unknown, Causes: []judge.RootCause{}, Notes: j.notes}
 	a := conclusion.Answer{
 		Kind:      conclusion.Unknown,
-		Next:      diagnosis.Advice("Look for its runs with " + suggestion(s, "logs", log) + "."),
+		Next:      diagnosis.Advice("Look for its runs with " + toolkit.Suggestion(s, "logs", log) + "."),
 		Unchecked: show.Join("; jobs in ", "its output and logs", unsearched),
 	}
 	var predicate string

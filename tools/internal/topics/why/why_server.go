@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/scan"
@@ -42,7 +43,7 @@ func (r *remote) addClient(m *locate.Machine, who, reason string) {
 }
 
 // findRemote returns the remote that a storage's name, or a server's address or host name, means.
-func (w *traceSource) findRemote(text string) (r remote, found bool) {
+func (w *TraceSource) findRemote(text string) (r remote, found bool) {
 	id, _ := w.Inv.StorageID(text)
 	server, _ := userinput.HostAndPort(text)
 	if r.address, _ = userinput.Address(text); r.address.IsValid() {
@@ -82,7 +83,7 @@ func (w *traceSource) findRemote(text string) (r remote, found bool) {
 }
 
 // addStorage adds a storage with the nodes, guests and backup jobs that use it.
-func (w *traceSource) addStorage(r *remote, c *ask.Cluster, storage parse.StorageConfig) {
+func (w *TraceSource) addStorage(r *remote, c *ask.Cluster, storage parse.StorageConfig) {
 	r.storages = append(r.storages, clusterStorage{storage, w.Inv.Label(c)})
 	name := "storage " + show.ID(storage.ID) + show.If(storage.Disabled, ", which is disabled")
 	for _, h := range w.Directory.Hosts() {
@@ -120,9 +121,9 @@ func (r *remote) concerns(f judge.Finding) bool {
 }
 
 // diagnoseRemote reports what a scan finds about a remote.
-func (w *traceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
+func (w *TraceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
 	served := show.Each(r.storages, func(st clusterStorage) string { return st.ID })
-	result, err := scan.Run(w.Session.FocusedOn(nil, served...), judgeOf(w.Session))
+	result, err := scan.Run(w.Session.FocusedOn(nil, served...), toolkit.JudgeOf(w.Session))
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +177,7 @@ func (w *traceSource) diagnoseRemote(r remote) (*DiagnosisReport, error) {
 }
 
 // linkTo names the machine of the profile that has a server's address, or else the server.
-func (w *traceSource) linkTo(server string) trace.Link {
+func (w *TraceSource) linkTo(server string) trace.Link {
 	address, _ := netip.ParseAddr(server)
 	owners := show.Only(w.Directory.Hosts(), func(h services.Host) bool { return slices.Contains(h.Addresses, address) })
 	if len(owners) == 1 {

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -15,13 +15,15 @@ import (
 	"pvelens/tools/internal/diagnosis"
 	"pvelens/tools/internal/model/impact"
 	"pvelens/tools/internal/model/uptime"
+	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
 // askSites probes the known sites that lead to a target. The text only selects among them.
 // It also returns what was sent, unless the diagnosis is for an alert.
-func (w *traceSource) askSites(t locate.Target, text string) ([]*uptime.Site, uptime.Exchanges) {
+func (w *TraceSource) askSites(t locate.Target, text string) ([]*uptime.Site, uptime.Exchanges) {
 	if !w.Session.Probing() {
 		return nil, nil
 	}
@@ -37,24 +39,24 @@ func (w *traceSource) askSites(t locate.Target, text string) ([]*uptime.Site, up
 		w.Directory.EnterProxiesOf(t.Machine)
 	}
 	choose := func(plan *sitecheck.Plan) []*uptime.Site { return sitesOf(plan, t, meant) }
-	plan := w.planSites(choose)
+	plan := w.PlanSites(choose)
 	chosen := choose(plan)
 	if len(chosen) > 0 {
 		w.Session.Reading("the replies of " + show.Many(len(chosen), "site"))
 	}
-	if occasionOf(w.Session) == sitecheck.ForAlert {
+	if monitor.OccasionOf(w.Session) == sitecheck.ForAlert {
 		plan.Ask(w.Session, chosen, sitecheck.ForAlert)
 		return chosen, nil
 	}
 	sent := plan.Inquire(w.Session, chosen)
 	plan.RecallReferrers(chosen)
-	askRedirectTargets(w.Session, plan, chosen, w)
+	AskRedirectTargets(w.Session, plan, chosen, w)
 	return chosen, sent
 }
 
-// planSites reads every machine that a request for the chosen sites may reach, because that decides
+// PlanSites reads every machine that a request for the chosen sites may reach, because that decides
 // whether it may be sent.
-func (w *traceSource) planSites(choose func(*sitecheck.Plan) []*uptime.Site) *sitecheck.Plan {
+func (w *TraceSource) PlanSites(choose func(*sitecheck.Plan) []*uptime.Site) *sitecheck.Plan {
 	for {
 		plan := sitecheck.New(w.Session, w.Inv, w.Directory.Hosts())
 		chosen, entered := choose(plan), w.Directory.Entered()
@@ -92,7 +94,7 @@ func sitesOf(plan *sitecheck.Plan, t locate.Target, meant routes.Site) []*uptime
 
 // explainSites diagnoses the sites as a scan does. It returns the worst outage, or nil, and the findings
 // that need attention.
-func (w *traceSource) explainSites(asked []*uptime.Site, known []judge.Finding) (*trace.SiteTrace, []judge.Finding) {
+func (w *TraceSource) explainSites(asked []*uptime.Site, known []judge.Finding) (*trace.SiteTrace, []judge.Finding) {
 	if len(asked) == 0 {
 		return nil, nil
 	}
@@ -100,7 +102,7 @@ func (w *traceSource) explainSites(asked []*uptime.Site, known []judge.Finding) 
 	work := routine.Find(w.Session, w.Inv, guests, w.Directory.Hosts())
 	w.Explain(otherDeadEnds(asked), work.On)
 	worst := w.Explain(asked, work.On)
-	found := judge.Sites(&judge.Target{Judge: judgeOf(w.Session), Now: w.Session.Judged}, asked, judge.SiteFacts{Findings: slices.Clone(known), Excuse: work.On})
+	found := judge.Sites(&judge.Target{Judge: toolkit.JudgeOf(w.Session), Now: w.Session.Judged}, asked, judge.SiteFacts{Findings: slices.Clone(known), Excuse: work.On})
 	return worst, show.Only(judge.Findings(found...), func(f judge.Finding) bool { return f.Severity != judge.Info })
 }
 

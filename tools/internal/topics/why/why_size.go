@@ -1,19 +1,20 @@
-package tools
+package why
 
 import (
 	"slices"
 
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/diagnosis"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
 // diagnosisPolicy has the longer deadline, because a diagnosis waits for probes and runs the deep
 // checks before it reads any log.
-func diagnosisPolicy[In common](forPeople bool) policy[In, *DiagnosisReport] {
-	return policy[In, *DiagnosisReport]{
-		Deep: always[In], ForPeople: forPeople, DropUnasked: (*DiagnosisReport).dropUnasked, Shorten: (*DiagnosisReport).dropUnrelated,
+func diagnosisPolicy[In toolkit.Input](forPeople bool) toolkit.Policy[In, *DiagnosisReport] {
+	return toolkit.Policy[In, *DiagnosisReport]{
+		Deep: toolkit.Always[In], ForPeople: forPeople, DropUnasked: (*DiagnosisReport).dropUnasked, Shorten: (*DiagnosisReport).dropUnrelated,
 	}
 }
 
@@ -28,22 +29,22 @@ func (r *DiagnosisReport) dropUnasked() {
 func (r *DiagnosisReport) dropUnrelated(most int) {
 	trim := func(size, keep int, lists ...string) {
 		for _, list := range lists {
-			for sizeOf(r) > size && show.Less(r, list, keep) {
+			for toolkit.SizeOf(r) > size && show.Less(r, list, keep) {
 			}
 		}
 	}
-	fewerProblems(r, most)
+	toolkit.FewerProblems(r, most)
 	background := most
 	if r.About != "" { // the question was not about the machine
-		background = maxAside
+		background = toolkit.MaxAside
 	}
 	r.dropNodeEvents(background, 2)
 	trim(background, 2, "OnNode", "Notes", "OnMachine")
 	r.dropNodeEvents(most, 0)
 	trim(most, 0, "OnNode", "Notes", "OnMachine")
-	trim(most, fewEntries, "Recent", "OtherMatches", "NeededBy", "SitesThatMayFail", "SitesThatStop")
+	trim(most, toolkit.FewEntries, "Recent", "OtherMatches", "NeededBy", "SitesThatMayFail", "SitesThatStop")
 	mayBreak := func(f judge.Finding) bool { return diagnosis.PathOf(f.Code).Effect != 0 || f.IsFailedStart() }
-	for i := len(r.Causes) - 1; i >= fewEntries && sizeOf(r) > most; i-- {
+	for i := len(r.Causes) - 1; i >= toolkit.FewEntries && toolkit.SizeOf(r) > most; i-- {
 		if !slices.ContainsFunc(r.Causes[i].Findings, mayBreak) {
 			r.Causes = slices.Delete(r.Causes, i, i+1)
 			r.MoreCauses++
@@ -57,7 +58,7 @@ func (r *DiagnosisReport) dropUnrelated(most int) {
 // fits into most bytes or only keep events are left.
 func (r *DiagnosisReport) dropNodeEvents(most, keep int) {
 	vmid := estate.ThingOf(r.Subject).VMID()
-	for i := len(r.Recent) - 1; i >= 0 && len(r.Recent) > keep && sizeOf(r) > most; i-- {
+	for i := len(r.Recent) - 1; i >= 0 && len(r.Recent) > keep && toolkit.SizeOf(r) > most; i-- {
 		if vmid != 0 && r.Recent[i].VMID != vmid {
 			r.Recent = slices.Delete(r.Recent, i, i+1)
 			r.MoreRecent++

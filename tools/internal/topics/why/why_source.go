@@ -1,19 +1,21 @@
-package tools
+package why
 
 import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/answer/trace"
 	"pvelens/tools/internal/collect/hop"
 	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/scan"
 )
 
-// A traceSource reads what the diagnosis of one subject needs.
-type traceSource struct{ trace.World }
+// A TraceSource reads what the diagnosis of one subject needs.
+type TraceSource struct{ trace.World }
 
-func newTraceSource(s *ask.Session, inv *ask.Inventory, directory *locate.Directory) *traceSource {
-	w := &traceSource{trace.World{
+// NewTraceSource returns a source that runs a machine's checks when a trace asks for them.
+func NewTraceSource(s *ask.Session, inv *ask.Inventory, directory *locate.Directory) *TraceSource {
+	w := &TraceSource{trace.World{
 		Session: s, Inv: inv, Directory: directory, Effort: hop.MayFail, Examined: map[*locate.Machine]judge.DiagnosisFacts{},
 		RunChecks: func(m *locate.Machine) judge.DiagnosisFacts {
 			return examine(s.ForService(), inv, m)
@@ -28,7 +30,7 @@ func examine(s *ask.Session, inv *ask.Inventory, m *locate.Machine) judge.Diagno
 		s.ExpectCheckup(m.Guest)
 	}
 	s.Reading("the checks of " + m.Who)
-	return scan.Examine(s, judgeOf(s), inv, focusOn(m))
+	return scan.Examine(s, toolkit.JudgeOf(s), inv, focusOn(m))
 }
 
 func focusOn(m *locate.Machine) scan.Focus {
@@ -36,7 +38,7 @@ func focusOn(m *locate.Machine) scan.Focus {
 }
 
 // examineTarget runs the checks of the machine whose gaps make the result incomplete.
-func (w *traceSource) examineTarget(target locate.Target) judge.DiagnosisFacts {
+func (w *TraceSource) examineTarget(target locate.Target) judge.DiagnosisFacts {
 	m := target.Machine
 	var facts judge.DiagnosisFacts
 	outline := *m // Enter rewrites m while the checks run

@@ -1,4 +1,4 @@
-package tools
+package why
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ import (
 )
 
 // storagesOn takes "" for every node.
-func (w *traceSource) storagesOn(c *ask.Cluster, name, node string) []configured {
+func (w *TraceSource) storagesOn(c *ask.Cluster, name, node string) []configured {
 	id, _ := w.Inv.StorageID(name)
 	kind, storages := "storage ", show.Only(c.Cluster.Storages, func(st parse.StorageConfig) bool { return st.ID == id })
 	if len(storages) == 0 {

@@ -1,0 +1,2 @@
+// Package backups has the tools about backup coverage, archives, backup servers and snapshots.
+package backups

@@ -1,0 +1,116 @@
+package tools
+
+import (
+	"context"
+
+	"pvelens/tools/ask"
+	"pvelens/tools/history"
+	"pvelens/tools/internal/topics/addresses"
+	"pvelens/tools/internal/topics/backups"
+	"pvelens/tools/internal/topics/changes"
+	"pvelens/tools/internal/topics/configuration"
+	"pvelens/tools/internal/topics/containers"
+	"pvelens/tools/internal/topics/endpoints"
+	"pvelens/tools/internal/topics/find"
+	"pvelens/tools/internal/topics/guests"
+	"pvelens/tools/internal/topics/homelab"
+	"pvelens/tools/internal/topics/lookup"
+	"pvelens/tools/internal/topics/monitor"
+	"pvelens/tools/internal/topics/nodes"
+	"pvelens/tools/internal/topics/status"
+	"pvelens/tools/internal/topics/storage"
+	"pvelens/tools/internal/topics/updates"
+	"pvelens/tools/internal/topics/why"
+	"pvelens/tools/judge"
+)
+
+// The tools that the command line calls by name. Only FindTool is also in [All].
+var (
+	MachineAddressTool = addresses.MachineAddressTool
+	BackupsTool        = backups.BackupsTool
+	StacksTool         = containers.StacksTool
+	FindTool           = find.FindTool
+	GuestsTool         = guests.GuestsTool
+	TopTool            = guests.TopTool
+	ReportTool         = homelab.ReportTool
+	ShowTool           = homelab.ShowTool
+	WatchTool          = monitor.WatchTool
+	RebootTool         = nodes.RebootTool
+	ChecksTool         = status.ChecksTool
+	StatusTool         = status.StatusTool
+	WhyTool            = why.WhyTool
+)
+
+// The results of the tools, and their parts. The package of each has its description.
+type (
+	AddressAdvice     = addresses.AddressAdvice
+	AddressList       = addresses.AddressList
+	AddressReport     = addresses.AddressReport
+	FreeList          = addresses.FreeList
+	BackupList        = backups.BackupList
+	BackupServerList  = backups.BackupServerList
+	Backups           = backups.Backups
+	CoverageList      = backups.CoverageList
+	GuestBackup       = backups.GuestBackup
+	SnapshotList      = backups.SnapshotList
+	ChangeList        = changes.ChangeList
+	TaskList          = changes.TaskList
+	ContainerList     = containers.ContainerList
+	MaybeContainer    = containers.MaybeContainer
+	WorkloadList      = containers.WorkloadList
+	ServiceList       = endpoints.ServiceList
+	Find              = find.Find
+	Finds             = find.Finds
+	Referent          = find.Referent
+	BusyGuest         = guests.BusyGuest
+	BusyGuests        = guests.BusyGuests
+	GuestInUse        = guests.GuestInUse
+	GuestList         = guests.GuestList
+	Guests            = guests.Guests
+	UsageHistory      = guests.UsageHistory
+	GuestIn           = lookup.GuestIn
+	Timelines         = monitor.Timelines
+	CapacityList      = nodes.CapacityList
+	ClusterHealthList = nodes.ClusterHealthList
+	NodeList          = nodes.NodeList
+	CheckList         = status.CheckList
+	CheckRow          = status.CheckRow
+	Explanation       = status.Explanation
+	StorageHealth     = storage.StorageHealth
+	StorageList       = storage.StorageList
+	UpdatesList       = updates.UpdatesList
+	UpdatesOptions    = updates.UpdatesOptions
+	DiagnosisReport   = why.DiagnosisReport
+	LogGap            = why.LogGap
+	LogMessage        = why.LogMessage
+	LogQuote          = why.LogQuote
+	LogReport         = why.LogReport
+)
+
+// SettingKeys returns the keys that get_settings accepts on any homelab, by topic.
+func SettingKeys() map[string][]string { return configuration.SettingKeys() }
+
+// Resolve returns what a name stands for, followed by its guest or host and its node, if it has them.
+func Resolve(ctx context.Context, env *ask.Env, profile, name string) ([]Referent, error) {
+	return find.Resolve(ctx, env, profile, name)
+}
+
+// AcceptAsNormal changes a profile's baseline so that it no longer expects what a finding misses.
+func AcceptAsNormal(f *ask.Fleet, place, key string) error {
+	return monitor.AcceptAsNormal(f, place, key)
+}
+
+// NewTimelines reads the profiles of env.
+func NewTimelines(env *ask.Env) *Timelines { return monitor.NewTimelines(env) }
+
+// PausesFor returns a pause, without its end, for each site or for the one machine that a name means.
+func PausesFor(f *ask.Fleet, name string) ([]history.Pause, error) { return monitor.PausesFor(f, name) }
+
+// CatalogueFor returns the rules of all findings, with fixes that suggest the offered tools.
+func CatalogueFor(offered []Tool) []judge.Rule { return status.CatalogueFor(offered) }
+
+// Explain documents a code without contacting a node.
+func Explain(code string) (Explanation, error) { return status.Explain(code) }
+
+// UpdatesTool returns pending_updates with options, which it reads at each call.
+func UpdatesTool(options *UpdatesOptions) Tool { return updates.UpdatesTool(options) }
