@@ -3,7 +3,7 @@ package dhcp
 
 import (
 	"cmp"
-	"net"
+	"fmt"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -157,7 +157,7 @@ func address(text string) netip.Addr {
 // mac returns the canonical form of an Ethernet address, whose octets may lack a leading zero, or "".
 func mac(text string) string {
 	const octets = 6
-	var parsed net.HardwareAddr
+	var parsed []byte
 	for octet := range strings.SplitSeq(text, ":") {
 		n, err := strconv.ParseUint(octet, 16, 8)
 		if err != nil {
@@ -168,7 +168,7 @@ func mac(text string) string {
 	if len(parsed) != octets {
 		return ""
 	}
-	return parsed.String()
+	return strings.ReplaceAll(fmt.Sprintf("% x", parsed), " ", ":")
 }
 
 // expiry is zero for a number too small to be a Unix time: dnsmasq writes 0 for "never", and a
