@@ -2,7 +2,12 @@ package main
 
 import (
 	"encoding/json"
+	"go/ast"
+	"go/parser"
+	gotoken "go/token"
+	"go/types"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path"
@@ -10,8 +15,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"pvelens/tools/show"
 )
 
 type goPackage struct {
@@ -52,229 +55,193 @@ func root(t *testing.T) string {
 	return dir
 }
 
-// mayImport says which of our packages each one may import.
-var mayImport = map[string][]string{
-	"pvelens/allowlist":          {},
-	"pvelens/profiles":           {"pvelens/tools/desktop", "pvelens/tools/userinput"},
-	"pvelens/transport":          {"pvelens/allowlist", "pvelens/profiles", "pvelens/tools/desktop"},
-	"pvelens/tools/parse":        {"pvelens/allowlist"},
-	"pvelens/tools/show":         {"pvelens/tools/userinput"},
-	"pvelens/tools/estate":       {"pvelens/tools/parse", "pvelens/tools/show"},
-	"pvelens/tools/desktop":      {},
-	"pvelens/tools/judge":        {"pvelens/tools/desktop", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/allowlist"},
-	"pvelens/tools/ask":          {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput"},
-	"pvelens/tools":              {"pvelens/allowlist", "pvelens/profiles", "pvelens/transport", "pvelens/tools/ask", "pvelens/tools/desktop", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/addressbook", "pvelens/tools/scan", "pvelens/tools/userinput"},
-	"pvelens/tools/history":      {"pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/show"},
-	"pvelens/tools/notify":       {"pvelens/tools/desktop", "pvelens/tools/estate", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/show", "pvelens/tools/userinput"},
-	"pvelens/tools/mcp":          {"pvelens/tools", "pvelens/tools/ask", "pvelens/tools/judge", "pvelens/tools/show"},
-	"pvelens/tools/web":          {"pvelens/tools", "pvelens/tools/judge", "pvelens/tools/estate", "pvelens/tools/show", "pvelens/tools/userinput"},
-	"pvelens/tools/ask/replay":   {"pvelens/allowlist", "pvelens/fixtures", "pvelens/profiles", "pvelens/tools/ask", "pvelens/tools/show", "pvelens/transport"},
-	"pvelens/tools/ask/asktest":  {"pvelens/allowlist", "pvelens/fixtures", "pvelens/profiles", "pvelens/tools/ask", "pvelens/tools/ask/replay", "pvelens/transport"},
-	"pvelens/fixtures":           {"pvelens/allowlist", "pvelens/tools/recording"},
-	"pvelens/fixtures/scenarios": {"pvelens/allowlist", "pvelens/fixtures"},
-	"pvelens/tools/addressbook":  {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show"},
-	"pvelens/tools/recording":    {"pvelens/allowlist", "pvelens/tools/parse", "pvelens/tools/show"},
-	"pvelens/tools/scan":         {"pvelens/tools/ask", "pvelens/tools/estate", "pvelens/tools/history", "pvelens/tools/judge", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/userinput"},
-	"pvelens/tools/userinput":    {},
-	"pvelens/cmd/pvelens-gate":   {"pvelens/allowlist"},
+// A stage is some packages that may import each other and those of earlier stages. Here and below, paths are
+// relative to the module, and one that ends in / stands for every package below it.
+type stage struct {
+	name, packages string
+	// A pure package gets values and gives values: it reads no file, network or clock.
+	isPure bool
 }
 
-// mayImportInternal is mayImport for the packages under tools/internal. Paths are relative to
-// tools, and an imported internal package is named without its stage.
-var mayImportInternal = map[string]string{
-	"decode/busybox":     "",
-	"decode/supervisor":  "",
-	"decode/groups":      "parse",
-	"decode/logscope":    "",
-	"decode/logtext":     "show redact containerfiles",
-	"decode/cloudflared": "procfs routes",
-	"decode/dhcp":        "",
-	"decode/machine":     "parse",
-	"decode/netfilter":   "procfs",
-	"decode/pbsgroups":   "parse",
-	"decode/probe":       "",
-	"decode/runtimes":    "",
-	"decode/procfs":      "parse",
-	"decode/redact":      "",
-	"decode/reply":       "../allowlist",
-	"decode/routes":      "procfs",
-	"decode/workload":    "",
-
-	"model/facts":       "estate parse show firewall machine netfilter",
-	"model/firewall":    "show parse procfs services",
-	"model/imagetags":   "show",
-	"model/phrase":      "",
-	"model/places":      "estate",
-	"model/symptom":     "",
-	"model/impact":      "symptom",
-	"model/normal":      "routes estate parse show procfs services places",
-	"model/servicelist": "estate show userinput procfs services",
-	"model/services":    "routes estate parse show procfs runtimes",
-	"model/description": "estate parse show topology uptime",
-	"model/topology":    "show",
-	"model/settings":    "show",
-	"model/access":      "parse show settings",
-	"model/pveconfig":   "parse show settings",
-	"model/sitealert":   "judge show uptime",
-	"model/timeline":    "uptime",
-	"model/workloads":   "estate parse show procfs services workload",
-	"model/tunnels":     "estate show cloudflared procfs routes services",
-	"model/uptime":      "tunnels parse show probe routes services phrase",
-
-	"model/imageupdates":   "../allowlist estate parse show imagetags services",
-	"model/dockersettings": "../allowlist show settings",
-	"model/composefile":    "estate parse show dockersettings routes runtimes settings",
-
-	"decode/containerfiles": "",
-	"model/containerstates": "estate parse show containerfiles runtimes",
-
-	"collect/baseline":     "ask history show normal services survey statefile",
-	"collect/deps":         "../profiles ask estate parse show baseline services topology",
-	"collect/forwarding":   "ask parse netfilter",
-	"collect/glance":       "ask procfs services survey",
-	"collect/guestupdates": "ask estate judge parse show",
-	"collect/hop":          "ask estate parse show baseline forwarding netfilter normal procfs services survey",
-	"collect/locate":       "supervisor baseline normal routes sites procfs ask estate parse show userinput services survey uptime phrase runtimes",
-	"collect/inspect":      "ask estate parse show busybox facts firewall forwarding machine netfilter survey",
-	"collect/logread":      "../allowlist ask estate history parse show baseline locate logtext runtimes services statefile",
-	"collect/overtime":     "../profiles ask show",
-	"collect/pvesettings":  "../allowlist ask estate parse show access locate pveconfig settings",
-	"collect/recent":       "supervisor ask parse show services treesearch",
-	"collect/registry":     "../allowlist ../transport history imagetags statefile",
-	"collect/routine":      "impact ../allowlist ask estate history judge parse show baseline services survey",
-	"collect/sitecheck":    "../profiles ask estate history judge parse show baseline deps overtime probe procfs routes routine services sites survey tunnels uptime statefile sitealert places",
-	"collect/sitelog":      "history show timeline statefile",
-	"collect/statefile":    "../profiles",
-	"collect/sites":        "baseline cloudflared tunnels ask estate parse show procfs routes services",
-	"collect/workloadread": "../allowlist ask estate parse show groups locate procfs services treesearch workload workloads dockersettings settings composefile routes",
-	"collect/treesearch":   "ask estate parse show busybox",
-	"collect/survey":       "ask estate judge parse show firewall procfs services",
-	"collect/vmssh":        "../profiles ../transport ask parse show",
-
-	"collect/portusers":      "ask estate judge show baseline deps routes services sites survey",
-	"collect/guestaddresses": "ask estate history parse show baseline dhcpservers places services statefile survey workloadread",
-	"collect/imagecheck":     "../profiles ../transport ask estate show imagetags imageupdates registry runtimes workloadread",
-	"collect/dhcpservers":    "ask parse show dhcp procfs services",
-
-	"diagnosis": "estate judge parse show deps hop impact locate logtext probe recent routes services uptime phrase symptom",
-
-	"answer/conclusion": "estate judge show diagnosis evidence impact locate logtext services trace uptime phrase probe routes",
-	"answer/evidence":   "estate judge parse show diagnosis impact locate logquote logtext procfs recent routes services trace uptime phrase symptom",
-	"answer/logquote":   "ask show diagnosis locate logread logtext routes services trace uptime estate",
-	"answer/overview":   "../profiles ask estate judge parse scan show baseline deps description diagnosis guestaddresses inspect locate probe routes servicelist services sitecheck sites topology uptime",
-	"answer/trace":      "impact probe routes ask estate judge parse show userinput deps diagnosis hop locate normal procfs services sitecheck sites survey tunnels uptime phrase symptom runtimes",
-
-	"resident": "../profiles ../transport ask estate history judge scan show baseline conclusion diagnosis glance impact locate routine services sitealert sitecheck sitelog sites timeline trace tunnels uptime",
-
-	"shelltest": "../fixtures/testdata/testbed",
-
-	"tests/harness": "../allowlist ../fixtures ../fixtures/scenarios ../fixtures/testdata/testbed . ask ask/asktest history conclusion resident judge parse recording show",
-	"tests/cluster": "",
-	"tests/effects": "",
-	"tests/guests":  "",
-	"tests/monitor": "",
-	"tests/native":  "",
-	"tests/network": "",
-	"tests/scale":   "",
-	"tests/sweeps":  "",
-	"tests/why":     "",
+// stages are in the order of the data flow.
+var stages = []stage{
+	{"base", "allowlist tools/desktop tools/userinput", true},
+	{"decode", "tools/internal/decode/ tools/parse tools/show", true},
+	{"model", "tools/internal/model/ tools/estate tools/judge", true},
+	{"collect", "tools/internal/collect/ profiles transport tools/ask tools/addressbook tools/history tools/notify", false},
+	{"diagnosis", "tools/internal/diagnosis", true},
+	{"answer", "tools/internal/answer/ tools/scan", false},
+	{"resident", "tools/internal/resident", false},
+	{"toolkit", "tools/internal/toolkit", false},
+	{"topics", topics, false},
+	{"facade", "tools", false},
+	{"servers", "tools/mcp tools/web", false},
+	{"recordings", "tools/recording tools/ask/replay fixtures", false},
+	{"programs", "cmd/", false},
+	{"tests", "tools/internal/tests/ tools/internal/shelltest tools/ask/asktest fixtures/", false},
 }
 
-// internalImports says which internal packages each of the others may import.
-var internalImports = map[string]string{
-	"tools/ask":       "containerfiles groups containerstates dhcp cloudflared routes logscope netfilter probe procfs reply busybox machine statefile places runtimes",
-	"tools":           "portusers description topology overview guestaddresses pvesettings tunnels resident sitelog timeline conclusion diagnosis evidence impact overtime sitecheck uptime routes sites baseline deps hop guestupdates imagecheck imageupdates locate logquote logread logscope logtext normal procfs recent routine servicelist services survey trace facts inspect machine workloadread workloads sitealert phrase places vmssh settings dockersettings runtimes",
-	"tools/estate":    "groups supervisor runtimes",
-	"tools/parse":     "runtimes",
-	"tools/history":   "impact reply sitealert uptime statefile places",
-	"tools/notify":    "uptime statefile",
-	"tools/judge":     "description runtimes topology settings facts machine tunnels impact probe routes uptime normal pbsgroups procfs reply servicelist services timeline phrase symptom",
-	"tools/scan":      "portusers guestaddresses deps diagnosis hop impact locate trace overtime sitecheck uptime routes sites logread baseline normal pbsgroups pvesettings reply routine services survey",
-	"tools/recording": "access",
-	"tools/web":       "description uptime logscope servicelist timeline topology",
+const (
+	topics = "tools/internal/topics/"
+	// alsoPure are the pure packages of the other stages.
+	alsoPure = "tools/internal/answer/conclusion"
+	// impure are the ways to a file or a host, which a pure package may not import even for a type.
+	impure = "net net/http os os/exec profiles transport tools/ask tools/history tools/notify tools/scan tools/internal/collect/statefile"
+)
 
-	"tools/addressbook": "baseline dhcp guestaddresses services survey workloadread",
+// importsOnly has all that the packages on the way to a node may import of ours.
+var importsOnly = map[string]string{
+	"allowlist":        "",
+	"profiles":         "tools/desktop tools/userinput",
+	"transport":        "allowlist profiles tools/desktop",
+	"cmd/pvelens-gate": "allowlist",
+	"tools/desktop":    "",
+	"tools/userinput":  "",
 }
 
-func init() {
-	importPath := func(name string) string {
-		for internal := range mayImportInternal {
-			if name == internal || name == path.Base(internal) {
-				return "pvelens/tools/internal/" + internal
-			}
-		}
-		return path.Join("pvelens/tools", name)
-	}
-	for name, imports := range mayImportInternal {
-		mayImport[importPath(name)] = show.Each(strings.Fields(imports), importPath)
-	}
-	for name, imports := range internalImports {
-		mayImport["pvelens/"+name] = append(mayImport["pvelens/"+name], show.Each(strings.Fields(imports), importPath)...)
-	}
+// importedOnlyBy has the packages that only some of their own and later stages may import.
+var importedOnlyBy = map[string]string{
+	"transport": "tools/ask tools/ask/ tools/internal/collect/imagecheck tools/internal/collect/registry tools/internal/collect/vmssh " +
+		"tools/internal/resident " + topics + "setup cmd/pvelens",
+	"tools/internal/collect/registry": "tools/internal/collect/imagecheck",
+	"tools/internal/collect/vmssh":    topics + "setup",
+	"tools/internal/toolkit":          topics + " tools tools/internal/tests/",
+	topics:                            topics + " tools tools/internal/tests/",
+	"tools/mcp":                       "cmd/pvelens",
+	"tools/web":                       "cmd/pvelens",
+	"tools/notify":                    "cmd/pvelens",
 }
 
-// pure packages get values and give values: they read no file, network or clock.
-var pure = []string{
-	"pvelens/tools/internal/decode/containerfiles", "pvelens/tools/internal/model/containerstates",
-	"pvelens/tools/internal/model/settings", "pvelens/tools/internal/model/access", "pvelens/tools/internal/model/pveconfig",
-	"pvelens/tools/internal/model/dockersettings", "pvelens/tools/internal/model/composefile", "pvelens/tools/internal/model/topology", "pvelens/tools/internal/model/description", "pvelens/tools/internal/model/imagetags",
-	"pvelens/tools/internal/model/phrase", "pvelens/tools/internal/model/places", "pvelens/tools/internal/model/symptom",
-	"pvelens/tools/desktop", "pvelens/tools/userinput", "pvelens/tools/parse", "pvelens/tools/show", "pvelens/tools/estate", "pvelens/tools/judge",
-	"pvelens/tools/internal/answer/conclusion", "pvelens/tools/internal/diagnosis", "pvelens/tools/internal/model/firewall", "pvelens/tools/internal/decode/netfilter", "pvelens/tools/internal/model/normal", "pvelens/tools/internal/decode/procfs",
-	"pvelens/tools/internal/decode/reply", "pvelens/tools/internal/model/servicelist", "pvelens/tools/internal/model/services",
-	"pvelens/tools/internal/decode/busybox", "pvelens/tools/internal/decode/supervisor", "pvelens/tools/internal/decode/groups",
-	"pvelens/tools/internal/decode/workload", "pvelens/tools/internal/model/workloads",
-	"pvelens/tools/internal/decode/logtext", "pvelens/tools/internal/decode/redact", "pvelens/tools/internal/decode/pbsgroups",
-	"pvelens/tools/internal/decode/probe", "pvelens/tools/internal/decode/routes", "pvelens/tools/internal/model/uptime", "pvelens/tools/internal/model/sitealert",
-	"pvelens/tools/internal/model/timeline", "pvelens/tools/internal/decode/cloudflared", "pvelens/tools/internal/model/tunnels",
+// neverImports keeps the packages that store, send or serve results from asking a node, and ask from judging.
+var neverImports = map[string]string{
+	"tools/history":                    "tools/ask",
+	"tools/notify":                     "tools/ask",
+	"tools/recording":                  "tools/ask",
+	"tools/web":                        "tools/ask",
+	"fixtures":                         "tools/ask",
+	"tools/internal/collect/registry":  "tools/ask",
+	"tools/internal/collect/sitelog":   "tools/ask",
+	"tools/internal/collect/statefile": "tools/ask",
+	"tools/ask":                        "tools/judge",
 }
 
-func TestImportsFollowTheLayout(t *testing.T) {
-	for _, p := range packages(t) {
-		allowed, listed := mayImport[p.ImportPath]
-		if !listed && p.ImportPath != "pvelens/cmd/pvelens" {
-			t.Errorf("%s has no line in the layout", p.ImportPath)
-		}
-		for _, i := range p.Imports {
-			ours := strings.HasPrefix(i, "pvelens/")
-			switch {
-			case i == "unsafe":
-				t.Errorf("%s imports %s", p.ImportPath, i)
-			case listed && ours && !slices.Contains(allowed, i):
-				t.Errorf("%s imports %s", p.ImportPath, i)
-			case p.ImportPath == "pvelens/allowlist" && strings.Contains(i, "."),
-				p.ImportPath == "pvelens/cmd/pvelens-gate" && strings.Contains(i, "."):
-				t.Errorf("%s imports %s: standard library only", p.ImportPath, i)
-			case slices.Contains(pure, p.ImportPath) && (i == "net" || i == "os" || i == "net/http" || i == "os/exec"):
-				t.Errorf("%s imports %s: it is pure", p.ImportPath, i)
-			case strings.HasPrefix(i, "golang.org/x/crypto/ssh") && p.ImportPath != "pvelens/transport":
-				t.Errorf("%s imports %s", p.ImportPath, i)
-			case strings.HasPrefix(i, "github.com/modelcontextprotocol/") && p.ImportPath != "pvelens/tools/mcp":
-				t.Errorf("%s imports %s", p.ImportPath, i)
-			}
-		}
-	}
+// topicImports says why one topic imports another. Every topic may import lookup, which resolves names.
+var topicImports = map[string]string{
+	"changes monitor":          "what_changed compares the stored scans and timelines",
+	"configuration containers": "the settings of a stack or container are found as the stack is",
+	"containers backups":       "a stack says whether its guest is backed up",
+	"endpoints why":            "a site is probed along the path that a diagnosis follows",
+	"find containers":          "containers are matched by the filter of their list",
+	"find endpoints":           "sites are found in the routes of the proxies",
+	"guests containers":        "top lists the workloads inside one guest",
+	"guests storage":           "usage_history says what uses a storage",
+	"homelab addresses":        "show has a guest's addresses",
+	"homelab endpoints":        "overview and report have the services and sites",
+	"homelab guests":           "report has the charts of usage",
+	"homelab monitor":          "report has the timelines of sites",
+	"homelab nodes":            "report has the hardware, and what the loss of a node stops",
+	"homelab status":           "report begins with the status",
+	"homelab storage":          "report has the disks of backup servers, and show suggests how to list a storage",
+	"homelab why":              "show probes a site along the path that a diagnosis follows",
+	"nodes endpoints":          "reboot names the sites that go down",
+	"nodes storage":            "a node's inventory has its disks and the files of its storages",
+	"setup containers":         "init names the machines whose stacks it could not read",
+	"setup monitor":            "doctor checks the profile's pauses",
+	"status monitor":           "an outage is dated by the monitor's timeline",
+	"updates containers":       "images are checked for the containers that a name means",
+	"why backups":              "a guest's health includes its backups",
+	"why changes":              "recent tasks and events are leads",
+	"why monitor":              "a diagnosis knows of pauses, and what the monitor saw",
+	"why storage":              "a guest's health includes its storages",
 }
 
-// stages are the folders of tools/internal, in the order of the data flow.
-var stages = []string{"decode", "model", "collect", "diagnosis", "answer", "resident"}
+func relative(importPath string) string { return strings.TrimPrefix(importPath, "pvelens/") }
+
+// isAmong reports whether a list of paths has a package.
+func isAmong(list, name string) bool {
+	return slices.ContainsFunc(strings.Fields(list), func(entry string) bool {
+		return name == entry || strings.HasSuffix(entry, "/") && strings.HasPrefix(name, entry)
+	})
+}
 
 // stageOf returns an index of stages, or -1.
-func stageOf(importPath string) int {
-	folder, _, _ := strings.Cut(strings.TrimPrefix(importPath, "pvelens/tools/internal/"), "/")
-	return slices.Index(stages, folder)
+func stageOf(name string) int {
+	return slices.IndexFunc(stages, func(s stage) bool { return isAmong(s.packages, name) })
 }
 
-func TestNoStageDependsOnALaterOne(t *testing.T) {
-	for _, p := range packages(t) {
-		stage := stageOf(p.ImportPath)
-		if stage < 0 && strings.Contains(p.ImportPath, "/internal/") && !onlyForTests(p.ImportPath) {
-			t.Errorf("%s belongs in one of the folders %v", p.ImportPath, stages)
+func isPure(name string) bool {
+	return stageOf(name) >= 0 && stages[stageOf(name)].isPure || isAmong(alsoPure, name)
+}
+
+// objection says why a package may not import a path, or is empty.
+func objection(name, importPath string) string {
+	imported, isOurs := strings.CutPrefix(importPath, "pvelens/")
+	exact, isExact := importsOnly[name]
+	switch {
+	case imported == "unsafe":
+		return "no package does"
+	case (name == "allowlist" || name == "cmd/pvelens-gate") && strings.Contains(imported, "."):
+		return "it uses only the standard library"
+	case isPure(name) && isAmong(impure, imported):
+		return "it is pure"
+	case strings.HasPrefix(imported, "golang.org/x/crypto/ssh") && name != "transport":
+		return "only transport speaks SSH"
+	case strings.HasPrefix(imported, "github.com/modelcontextprotocol/") && name != "tools/mcp":
+		return "only tools/mcp speaks MCP"
+	case !isOurs:
+		return ""
+	case isExact && !isAmong(exact, imported):
+		return "see importsOnly"
+	case isAmong(neverImports[name], imported):
+		return "see neverImports"
+	case stageOf(imported) > stageOf(name):
+		return "that is of the later stage " + stages[stageOf(imported)].name
+	case isAmong(topics, name) && isAmong(topics, imported) && imported != topics+"lookup" && topicImports[path.Base(name)+" "+path.Base(imported)] == "":
+		return "topicImports has no reason"
+	}
+	for restricted, importers := range importedOnlyBy {
+		if isAmong(restricted, imported) && !isAmong(importers, name) {
+			return "see importedOnlyBy"
 		}
-		for _, dependency := range p.Deps {
-			if stage >= 0 && strings.HasPrefix(dependency, "pvelens/") && stageOf(dependency) > stage {
-				t.Errorf("%s depends on %s, directly or through another package", p.ImportPath, dependency)
+	}
+	return ""
+}
+
+// Every package has a stage, so none depends on a later one through another package either.
+func TestImportsFollowTheLayout(t *testing.T) {
+	unused := maps.Clone(topicImports)
+	for _, p := range packages(t) {
+		name := relative(p.ImportPath)
+		if stageOf(name) < 0 {
+			t.Errorf("%s belongs to no stage", name)
+			continue
+		}
+		for _, i := range p.Imports {
+			if why := objection(name, i); why != "" {
+				t.Errorf("%s may not import %s: %s", name, i, why)
 			}
+			if isAmong(topics, name) && isAmong(topics, relative(i)) {
+				delete(unused, path.Base(name)+" "+path.Base(i))
+			}
+		}
+	}
+	for pair := range unused {
+		t.Errorf("topicImports has %q, which is no import", pair)
+	}
+}
+
+func TestTheLayoutRefusesImports(t *testing.T) {
+	for _, pair := range []string{
+		"allowlist pvelens/tools/desktop", "allowlist golang.org/x/text", "transport pvelens/tools/show", "cmd/pvelens-gate pvelens/profiles",
+		"tools/internal/decode/new os", "tools/internal/model/new net/http", "tools/internal/decode/new pvelens/tools/estate",
+		"tools/judge pvelens/tools/ask", "tools/internal/diagnosis pvelens/tools/ask", "tools/internal/answer/conclusion os",
+		"tools/internal/collect/new pvelens/transport", "tools/internal/collect/new pvelens/tools/scan", "tools/ask golang.org/x/crypto/ssh",
+		"tools/web github.com/modelcontextprotocol/go-sdk/mcp", "tools/web pvelens/tools/mcp", "tools/web pvelens/tools/ask",
+		"tools/internal/toolkit pvelens/tools/internal/topics/why", "tools/mcp pvelens/tools/internal/toolkit",
+		"tools/internal/topics/storage pvelens/tools/internal/topics/nodes", "tools/internal/topics/nodes pvelens/fixtures", "tools unsafe",
+	} {
+		if name, imported, _ := strings.Cut(pair, " "); stageOf(name) < 0 || objection(name, imported) == "" {
+			t.Errorf("%s may import %s, or has no stage", name, imported)
 		}
 	}
 }
@@ -329,11 +296,33 @@ func TestSomeThingsStandInOneFileOnly(t *testing.T) {
 					t.Errorf("%s holds %s", rel, word)
 				}
 			}
-			if slices.Contains(pure, p.ImportPath) && strings.Contains(string(text), "time.Now(") {
+			if isPure(relative(p.ImportPath)) && strings.Contains(string(text), "time.Now(") {
 				t.Errorf("%s reads the clock", rel)
 			}
 			if strings.HasPrefix(p.ImportPath, "pvelens/tools") && strings.Contains(string(text), "fmt.Print") {
 				t.Errorf("%s prints: standard output is the protocol", rel)
+			}
+		}
+	}
+}
+
+// show.TableOf matches its functions to a string of columns by position, which is safe only for one.
+func TestComputedColumnsAreDeclared(t *testing.T) {
+	positions := gotoken.NewFileSet()
+	for _, p := range packages(t) {
+		for _, name := range p.GoFiles {
+			path := filepath.Join(p.Dir, name)
+			if text, _ := os.ReadFile(path); !strings.Contains(string(text), "show.TableOf(") || p.ImportPath == "pvelens/tools/internal/model/column" {
+				continue
+			}
+			file, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for n := range ast.Preorder(file) {
+				if call, ok := n.(*ast.CallExpr); ok && types.ExprString(call.Fun) == "show.TableOf" && (len(call.Args) > 4 || call.Ellipsis.IsValid()) {
+					t.Errorf("%s: use column.Table for several computed columns", positions.Position(call.Pos()))
+				}
 			}
 		}
 	}
