@@ -52,20 +52,25 @@ type sizePolicy = Policy[Input, show.Tabler]
 
 // forResults returns p's [sizePolicy]. Functions that p lacks remain nil.
 func (p Policy[In, R]) forResults() sizePolicy {
-	size := sizePolicy{
+	return sizePolicy{
 		MaxBytes: cmp.Or(p.MaxBytes, MaxConcise), FirstToGo: p.FirstToGo, ForPeople: p.ForPeople, Whole: p.Whole,
 		Postscript: forAny(p.Postscript), StatesUrgent: forAny(p.StatesUrgent), MoreRows: forAny(p.MoreRows),
+		DropUnasked: dropForAny(p.DropUnasked), Trim: fitForAny(p.Trim), Shorten: fitForAny(p.Shorten),
 	}
-	if p.DropUnasked != nil {
-		size.DropUnasked = func(r show.Tabler) { p.DropUnasked(r.(R)) }
+}
+
+func dropForAny[R show.Tabler](f func(R)) func(show.Tabler) {
+	if f == nil {
+		return nil
 	}
-	if p.Trim != nil {
-		size.Trim = func(r show.Tabler, most int) { p.Trim(r.(R), most) }
+	return func(r show.Tabler) { f(r.(R)) }
+}
+
+func fitForAny[R show.Tabler](f func(R, int)) func(show.Tabler, int) {
+	if f == nil {
+		return nil
 	}
-	if p.Shorten != nil {
-		size.Shorten = func(r show.Tabler, most int) { p.Shorten(r.(R), most) }
-	}
-	return size
+	return func(r show.Tabler, most int) { f(r.(R), most) }
 }
 
 func forAny[R show.Tabler, V any](f func(R) V) func(show.Tabler) V {
