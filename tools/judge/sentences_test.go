@@ -31,17 +31,17 @@ var (
 	// prose matches a literal with words of a sentence, or the space between them.
 	prose = regexp.MustCompile(`[a-z]{2} | [a-z]{2}|^" "$`)
 	// wordsCauses matches the files that put causes into words. They have no other text to search.
-	wordsCauses = regexp.MustCompile(`^tools/(notify/outages|judge/site|why|internal/(diagnosis|resident|answer/(trace|conclusion)|model/(uptime|timeline|phrase)))`)
+	wordsCauses = regexp.MustCompile(`^tools/(notify/outages|judge/site|internal/(topics/why/why|diagnosis|resident|answer/(trace|conclusion)|model/(uptime|timeline|phrase)))`)
 )
 
 // typesetters lay out finished text, and decide nothing by its meaning.
 var typesetters = map[string]bool{
-	"judge.sortFindings":         true, // breaks ties alphabetically
-	"judge.blankRepeats":         true, // prints no line twice
-	"judge.sayMore":              true, // likewise
-	"tools.shortenRepeatedFixes": true, // likewise
-	"judge.Opening":              true, // sets the names of sites apart as a heading
-	"phrase.Capitalise":          true, // leaves a name in lower case
+	"judge.sortFindings":           true, // breaks ties alphabetically
+	"judge.blankRepeats":           true, // prints no line twice
+	"judge.sayMore":                true, // likewise
+	"toolkit.shortenRepeatedFixes": true, // likewise
+	"judge.Opening":                true, // sets the names of sites apart as a heading
+	"phrase.Capitalise":            true, // leaves a name in lower case
 }
 
 // A sentenceFinder follows sentences from their fields into the variables of a file.
