@@ -16,7 +16,7 @@ var waysOut = []struct {
 }{
 	{
 		regexp.MustCompile(`\.Dial|net\.(Resolve\w+Addr|DefaultResolver|Listen(Packet|UDP|IP))|\.(AF_INET|AF_PACKET)|\.Lookup(Host|IP|NetIP|Addr|CNAME|MX|NS|SRV|TXT)|\.SendMail`),
-		"transport/addresses.go transport/dial.go transport/probe.go transport/registry.go transport/system_unix.go transport/system_windows.go tools/notify/addresses.go",
+		"transport/addresses.go transport/bind.go transport/dial.go transport/probe.go transport/registry.go transport/system_unix.go transport/system_windows.go tools/notify/addresses.go",
 	},
 	{
 		regexp.MustCompile(`http\.(Client|Transport|DefaultClient|DefaultTransport|Get|Head|Post|PostForm)\b|httputil`),

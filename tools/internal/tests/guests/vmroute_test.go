@@ -400,6 +400,7 @@ func TestARecordingOfAVMWithoutAnAgentReplays(t *testing.T) {
 	if err != nil || !strings.Contains(string(text), "qemu-docker-ps+102.inner.out") { // the form that can be anonymised
 		t.Fatalf("%v in %s", err, text)
 	}
+	recorded.Baseline = vm.scenario.Baseline // which advice uses, and a recording lacks
 	replay := asktest.Replay(t, recorded, fixtures.Options{})
 	_, profile := asktest.Behind(t, replay)
 	profile.VMs = show.Each(fleet.VMsReadOverSSH(), func(vmid int) profiles.VM { return profiles.VM{VMID: vmid} })
