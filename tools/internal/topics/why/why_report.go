@@ -50,7 +50,7 @@ func (r *DiagnosisReport) NeedsYou() bool {
 }
 
 // Headline states the verdict in one sentence.
-func (r *DiagnosisReport) Headline() string {
+func (r DiagnosisReport) Headline() string {
 	return cmp.Or(r.Conclusion.Sentence, r.Diagnosis.Headline())
 }
 
