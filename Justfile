@@ -66,7 +66,7 @@ lint:
 
 # all benchmarks take minutes; name one to run it alone
 bench which=".":
-    go test -run '^$' -bench '{{which}}' -benchtime 3x ./transport ./tools ./tools/internal/tests/...
+    go test -run '^$' -bench '{{which}}' -benchtime 3x ./transport ./tools/internal/toolkit ./tools/internal/topics/... ./tools/internal/tests/...
 
 fuzz target package time="60s":
     go test -run '^$' -fuzz '^{{target}}$' -fuzztime {{time}} {{package}}

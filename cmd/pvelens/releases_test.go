@@ -111,7 +111,7 @@ func fileText(t *testing.T, path string) string {
 	return string(text)
 }
 
-// .ci/apidiff and TestGateUpgradeInBothDirections go through the list itself. The other guards
+// .ci/apiguard and TestGateUpgradeInBothDirections go through the list itself. The other guards
 // need data.
 func TestEveryReleaseHasEveryGuard(t *testing.T) {
 	listed := releases(t)
