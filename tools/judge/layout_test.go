@@ -329,7 +329,7 @@ func TestGuidesNameFilesThatExist(t *testing.T) {
 	}
 	isPath := regexp.MustCompile(`/.*\.(go|txtar)$|^(tools|cmd|allowlist|fixtures)/`)
 	named := 0
-	for _, guide := range []string{"docs/development/architecture.md", ".github/CONTRIBUTING.md"} {
+	for _, guide := range []string{"docs/development/architecture.md", "docs/development/checks.md", ".github/CONTRIBUTING.md"} {
 		text, err := os.ReadFile(moduleRoot + guide)
 		if err != nil {
 			t.Fatal(err)
