@@ -102,7 +102,7 @@ var questionsOfExistence = map[userinput.Kind][]string{
 	},
 	userinput.KindStack: {
 		"inspect-compose-stack NAME", "stacks NAME", "show stack NAME", "status --stack NAME", "status stack/103/NAME", "why stack/NAME", "compose stack/NAME",
-		"inspect_compose_stack project=NAME", "diagnose subject=stack/NAME", "overview subject=stack/NAME",
+		"inspect_compose_stack project=NAME", "inspect_compose_stack project=stack/NAME", "diagnose subject=stack/NAME", "overview subject=stack/NAME",
 	},
 	userinput.KindContainer: {
 		"docker inspect NAME", "status --container NAME", "why container/NAME", "why container/104/NAME", "ip container/NAME",
@@ -287,5 +287,15 @@ func TestAScreenAboutARelatedThingSaysSoFirst(t *testing.T) {
 	}
 	if code, out, _ := in.typed("guests shop -o csv"); code != exitFailed || out != "" {
 		t.Errorf("CSV: exit status %d: %s", code, out)
+	}
+}
+
+func TestAClientMayWriteAStackWithItsKind(t *testing.T) {
+	t.Parallel()
+	in := reworkedLab(t, "")
+	for _, project := range []string{"stack/shop", "stack/103/shop"} {
+		if text, failed := in.overMCP("inspect_compose_stack project=" + project); failed || !strings.Contains(text, "shop-worker-1") {
+			t.Errorf("%s: %.300s", project, text)
+		}
 	}
 }

@@ -41,6 +41,8 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		name, isNamed := in.Project, isFiltered
 		if named, rest := PlacesBeforeSlash(search.Cluster, inv, places, name); named != nil && !isNamed {
 			places, name, isNamed = named, rest, true
+		} else if name == "stack/"+rest {
+			name = rest
 		}
 		places = askBesideBackups(search.Runtimes, inv, places)
 		p, project, err := chooseStack(places, name, isNamed, isFiltered)
