@@ -15,3 +15,9 @@ func TestWrapKeepsACommandWholeIfItFits(t *testing.T) {
 		}
 	}
 }
+
+func TestWrapKeepsAnSSHCommandWhole(t *testing.T) {
+	if got, want := Wrap("Run `ssh -p 2222 pve1` once.", 20), []string{"Run", "`ssh -p 2222 pve1`", "once."}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
