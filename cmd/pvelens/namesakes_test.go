@@ -299,3 +299,11 @@ func TestAClientMayWriteAStackWithItsKind(t *testing.T) {
 		}
 	}
 }
+
+func TestAMisspeltStackSuggestsOnlyStacks(t *testing.T) {
+	t.Parallel()
+	_, _, errs := reworkedLab(t, "").typed("status stack/sho")
+	if !strings.Contains(errs, "shop") || strings.Contains(errs, "worker") {
+		t.Errorf("got %s", errs)
+	}
+}

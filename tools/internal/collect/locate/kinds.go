@@ -105,3 +105,16 @@ func isPath(text string) bool {
 	first, rest, _ := strings.Cut(text, "/")
 	return rest != "" && !strings.ContainsAny(first, ".:")
 }
+
+// stacksIn returns the names of the stacks in these machines, each once.
+func stacksIn(machines []*Machine) (names []string) {
+	for _, m := range machines {
+		for _, s := range m.Known() {
+			if s.Container != nil && s.Container.Project != "" {
+				names = append(names, s.Container.Project)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

@@ -365,7 +365,11 @@ func (d *Directory) notFound(text string) error {
 		}
 	}
 	site := d.similarSite(name)
-	otherNames := show.Only(namesIn(d.machines), func(other string) bool { return !strings.EqualFold(other, name) })
+	known := namesIn(d.machines)
+	if kind, _ := cutKind(text); kind == userinput.KindStack {
+		known = stacksIn(d.machines)
+	}
+	otherNames := show.Only(known, func(other string) bool { return !strings.EqualFold(other, name) })
 	hint := cmp.Or(show.If(strings.Contains(name, "."), site), show.DidYouMean(firstLabel(name), otherNames), site, "list_services shows what runs where")
 	if _, err := userinput.Port(text); err == nil {
 		message = "no guest has the VMID " + text + ", and nothing is known to listen on that port"
