@@ -43,7 +43,9 @@ func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
 	done := s.Counter(len(show.Only(places, func(p *DockerPlace) bool { return !p.Off() })))
 	out := slices.Concat(places, slices.Concat(Each(places, func(p *DockerPlace) []*DockerPlace {
 		second := s.askPlace(p)
-		for _, q := range append([]*DockerPlace{p}, second...) {
+		runtimes := append([]*DockerPlace{p}, second...)
+		s.startListedReads(runtimes)
+		for _, q := range runtimes {
 			if q.Place.Status == estate.PlaceOK && !q.isInspected {
 				s.inspect(q)
 			}

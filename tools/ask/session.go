@@ -60,6 +60,8 @@ type Session struct {
 	grades    sync.Map   // the reply.Grade of each question
 	reads     *reply.Log // what a check has read; nil outside one, or if reads are not traced
 
+	listedReads listedReads
+
 	Mu       sync.Mutex
 	Problems []show.Problem
 	sources  []show.Source

@@ -32,6 +32,12 @@ func (r *runner) prefetchHosts(node Target) {
 	}
 }
 
+// readsAllRoutes reports whether a whole scan will need them, for the baseline or to probe the sites.
+func (r *runner) readsAllRoutes() bool {
+	s := r.base.Session
+	return len(r.inScope(judge.ScopeHost)) > 0 && (baseline.Kept(s) || s.Probing())
+}
+
 // checkAllHosts also adds the hosts to the baseline.
 func (r *runner) checkAllHosts() {
 	if len(r.inScope(judge.ScopeHost)) == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -64,6 +65,9 @@ func (r *runner) checkEverything() *Result {
 	s := r.base.Session
 	for _, check := range r.inScope(judge.ScopeGuest) { // most outcomes, so spare capacity matters
 		r.outcomes[check.ID] = make([]judge.CheckOutcome, 0, len(r.result.Guests))
+	}
+	if r.readsAllRoutes() {
+		defer sites.ExpectAll(s)()
 	}
 	parts := []func(){r.checkProfile, r.checkContainers, r.checkBackupServers}
 	for _, c := range r.result.Clusters {

@@ -50,6 +50,11 @@ func OSRelease(s *ask.Session, guest *ask.Place) (parse.OSRelease, error) {
 // DNSServers returns the resolver settings of a running guest. It starts no Perl for a container,
 // unless its resolv.conf is a symlink or names no server.
 func DNSServers(s *ask.Session, guest *ask.Place) (machine.DNS, error) {
+	type key struct{ subject string }
+	return ask.Once(s, key{guest.Subject()}, func() (machine.DNS, error) { return readDNSServers(s, guest) })
+}
+
+func readDNSServers(s *ask.Session, guest *ask.Place) (machine.DNS, error) {
 	place := ask.NewDockerPlace(guest)
 	if err := place.Reach(); err != nil {
 		return machine.DNS{}, err

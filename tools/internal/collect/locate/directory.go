@@ -157,10 +157,9 @@ func (d *Directory) enter(machines []*Machine, routesFollow bool) {
 		s := d.s.Isolated()
 		var runtimes []estate.RuntimeAnswer
 		if place := d.runtimes[m.Subject]; place != nil {
-			ask.Together(
-				func() { runtimes = ask.Answers(d.s.AskDocker([]*ask.DockerPlace{place})) },
-				func() { d.readAhead(*m, routesFollow) },
-			)
+			wait := d.readAhead(*m, routesFollow)
+			runtimes = ask.Answers(d.s.AskDocker([]*ask.DockerPlace{place}))
+			wait()
 		}
 		switch {
 		case m.Docker != nil:

@@ -18,18 +18,23 @@ func (d *Directory) ExpectDiagnosis(subject string, isKnownToFail bool) {
 	d.expected, d.expectsOutage = subject, isKnownToFail
 }
 
-// readAhead runs while a VM's containers are inspected, and knows only their list.
-func (d *Directory) readAhead(m Machine, withRoutes bool) {
+// readAhead declares what is read while a VM's containers are inspected.
+func (d *Directory) readAhead(m Machine, withRoutes bool) (wait func()) {
 	if m.Kind != services.VM || d.expected == "" && !withRoutes {
-		return
+		return func() {}
 	}
-	s := d.s.Isolated()
+	isMachine := func(vm *ask.Place) bool { return vm.Subject() == m.Subject }
+	return survey.WhenVMListed(d.s, isMachine, func(view *ask.Session, _ *ask.Place, h services.Host) {
+		listed := m
+		listed.Host = h
+		d.readListed(view, listed, withRoutes)
+	})
+}
+
+// readListed knows only the list of the VM's containers.
+func (d *Directory) readListed(s *ask.Session, m Machine, withRoutes bool) {
 	e, err := m.Site.Cluster.At(m.Site.Node)
 	if err != nil || s.FallbackHost(m.Guest) != nil {
-		return
-	}
-	m.Host = survey.Guest(s, m.Guest, s.ListContainers(m.Guest))
-	if !m.Has(services.ProcessesPart) {
 		return
 	}
 	var reads []func()

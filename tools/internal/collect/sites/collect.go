@@ -111,13 +111,6 @@ func Read(s *ask.Session, guest *ask.Place, h services.Host) (services.Host, err
 	return h, err
 }
 
-// ReadAhead sends the commands with which [Read] reads the proxies. It needs no details of containers.
-func ReadAhead(s *ask.Session, guest *ask.Place, h services.Host) {
-	if proxies := show.Only(h.Services, isProxy); len(proxies) > 0 {
-		_, _ = readRoots(s, guest, h, proxies) // Read reports a failure
-	}
-}
-
 func readProxies(s *ask.Session, guest *ask.Place, h services.Host) (services.Host, error) {
 	h.Routes, h.Proxies = nil, nil
 	proxies := show.Only(h.Services, isProxy)

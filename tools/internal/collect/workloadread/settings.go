@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/decode/groups"
 	"pvelens/tools/internal/model/dockersettings"
 	"pvelens/tools/internal/model/settings"
@@ -109,7 +110,7 @@ var removedObjects = regexp.MustCompile(`^(Error.*: (No such (container|network)
 
 // docker returns a command's output. No error quotes Docker's own, which can hold a value.
 func (q Query) docker(command string, values ...string) ([]byte, error) {
-	out, err := q.Session.RunOn(q.Place, command, values...)
+	out, err := q.runOnce(command, values)
 	if err != nil {
 		return nil, err
 	}
@@ -123,4 +124,16 @@ func (q Query) docker(command string, values ...string) ([]byte, error) {
 	}
 	return nil, q.errorf(show.Internal, "%s exited with status %d", out.Form.ID, out.Exit).
 		WithHint("`pvelens containers` shows whether Docker responds")
+}
+
+// runOnce sends a command to a daemon at most once a call.
+func (q Query) runOnce(command string, values []string) (ask.Output, error) {
+	type key struct {
+		machine                    estate.Where
+		kind, uid, command, values string
+	}
+	at := q.Place.Place
+	return ask.Once(q.Session, key{at.Where, at.Type, at.UID, command, strings.Join(values, " ")}, func() (ask.Output, error) {
+		return q.Session.RunOn(q.Place, command, values...)
+	})
 }

@@ -72,15 +72,15 @@ func composePlaces(search containers.StackSearch, subject ask.Text) (places []*a
 		return nil, "", err
 	}
 	name = string(subject)
-	machines := containers.AskRuntimes(s, containers.PlacesNamed(s, inv, places, subject))
+	machines := askForCompose(s, containers.PlacesNamed(s, inv, places, subject), "")
 	if machines != nil && (ask.Digits(name) || containers.ContainersIn(machines) != nil) {
 		return machines, "", nil
 	}
 	if named, rest := containers.PlacesBeforeSlash(s, inv, places, name); named != nil && machines == nil {
-		return containers.AskRuntimes(s, named), rest, nil
+		return askForCompose(s, named, rest), rest, nil
 	}
 	// A guest without containers may share its name with a stack elsewhere.
-	places = containers.AskRuntimes(s, places)
+	places = askForCompose(s, places, name)
 	if all := containers.ContainersIn(places); !slices.ContainsFunc(all, containers.ContainersNamed(all, name)) {
 		if machines != nil {
 			return machines, "", nil
@@ -90,6 +90,24 @@ func composePlaces(search containers.StackSearch, subject ask.Text) (places []*a
 		}
 	}
 	return places, name, nil
+}
+
+// askForCompose reads the settings of the named containers while they are inspected, if their machine's
+// list settles the choice. A stack on any machine outranks a container, and only their details tell which
+// of Swarm's tasks have been replaced.
+func askForCompose(s *ask.Session, places []*ask.DockerPlace, name string) []*ask.DockerPlace {
+	isRootDocker := func(p *ask.DockerPlace) bool { return p.Place.Runtime == string(runtimes.Docker) && p.Place.UID == "" }
+	defer s.WhenListed(isRootDocker, func(view *ask.Session, listed []*ask.DockerPlace) {
+		isChosen, docker := containers.InStack(name), listed[0]
+		if len(places) == 1 {
+			isChosen = containers.ContainersNamed(containers.ContainersIn(listed), name)
+		}
+		chosen := show.Only(estate.Containers(docker.RuntimeAnswer), isChosen)
+		if chosen != nil && !slices.ContainsFunc(chosen, func(c estate.Container) bool { return c.Swarm }) {
+			workloadread.Query{Session: view, Place: view.WithFallback(docker)}.ComposeSources(docker.Containers, chosen)
+		}
+	})()
+	return containers.AskRuntimes(s, places)
 }
 
 func unknownStack(places []*ask.DockerPlace, name string) error {

@@ -51,21 +51,28 @@ func ContainersIn(places []*ask.DockerPlace) []estate.Container {
 	return estate.Containers(ask.Answers(places)...)
 }
 
+func isCalled(own, name string) bool {
+	return strings.EqualFold(own, name) || strings.EqualFold(runtimes.NativeName(own), name)
+}
+
+// InStack selects the containers of a stack, or of all for an empty name.
+func InStack(name string) func(estate.Container) bool {
+	return func(c estate.Container) bool {
+		return (name == "" || isCalled(c.Project, name)) && !c.OneOff && !c.Replaced
+	}
+}
+
 // ContainersNamed prefers a stack to a container, and that to a service. One-off containers and
 // replaced tasks are chosen only by their own names.
 func ContainersNamed(all []estate.Container, name string) func(estate.Container) bool {
-	is := func(own string) bool {
-		return strings.EqualFold(own, name) || strings.EqualFold(runtimes.NativeName(own), name)
-	}
-	byStack := func(c estate.Container) bool { return (name == "" || is(c.Project)) && !c.OneOff && !c.Replaced }
-	byName := func(c estate.Container) bool { return is(c.Name) }
+	byStack, byName := InStack(name), func(c estate.Container) bool { return isCalled(c.Name, name) }
 	switch {
 	case name == "", slices.ContainsFunc(all, byStack):
 		return byStack
 	case slices.ContainsFunc(all, byName):
 		return byName
 	}
-	return func(c estate.Container) bool { return is(c.Service) && !c.OneOff }
+	return func(c estate.Container) bool { return isCalled(c.Service, name) && !c.OneOff }
 }
 
 // PlacesNamed returns a Docker host, a guest or the guests of a node, or nil.

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/routes"
 	"pvelens/tools/internal/model/column"
@@ -80,6 +81,7 @@ func planAllSites(s *ask.Session) (*sitecheck.Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	defer sites.ExpectAll(s)()
 	view := s.ForCheck()
 	hosts := survey.All(view, scope.inv, survey.Runtimes(view, scope.inv))
 	WithSites(view, scope.inv, hosts) // reports what the plan would skip in silence

@@ -12,6 +12,7 @@ import (
 	"pvelens/tools/internal/collect/imagecheck"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
+	"pvelens/tools/internal/collect/sites"
 	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/services"
@@ -39,6 +40,9 @@ var ShowTool = toolkit.Define("show", "Describe a guest, stack, container, node,
 		}
 		if match.IsGuess() {
 			return nil, locate.Inexact(string(in.Name), match.Target)
+		}
+		if match.Machine != nil && match.Kind != userinput.KindStorage {
+			defer sites.ExpectIn(s, match.Machine.Subject)()
 		}
 		result := checkNamed(s, inv, match)
 		hosts := result.Hosts

@@ -27,6 +27,7 @@ var OverviewTool = toolkit.Define("overview", "Show the whole homelab, and what 
 		"With a subject, shows what it needs and what stops without it.",
 	toolkit.Policy[overviewIn, *overview.Report]{MaxBytes: toolkit.MaxList, FirstToGo: "NotInspected:5 Storages:8 Dependencies:8"},
 	func(s *ask.Session, in overviewIn) (*overview.Report, error) {
+		defer overview.Expect(s)()
 		result, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
 			return nil, err

@@ -31,6 +31,7 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 	"Runs all checks and reports open problems, services with their links, node, guest and storage usage, disks, sensors, a backup calendar, the impact of losing a node, the network, IP addresses and updates.",
 	toolkit.Policy[reportIn, *judge.Report]{ForPeople: true},
 	func(s *ask.Session, _ reportIn) (*judge.Report, error) {
+		defer overview.Expect(s)()
 		l, err := scan.Run(s, toolkit.JudgeOf(s))
 		if err != nil {
 			return nil, err

@@ -20,6 +20,7 @@ import (
 func rebootImpactOf(s *ask.Session, inv *ask.Inventory, at ask.Site) (impact *judge.RebootImpact, containersDown []judge.GuestStart) {
 	quiet := s.Isolated()
 	quiet.Whole = true
+	defer overview.Expect(quiet)()
 	hosts := survey.All(quiet, inv, survey.Runtimes(quiet, inv))
 	impact = &judge.RebootImpact{Stop: []string{}, Elsewhere: []string{}, Note: topology.Caveat}
 	for _, h := range hosts {
