@@ -52,6 +52,7 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 		return err
 	})
 	p.ReservedAddresses = c.reservedAddresses(raw.ReservedAddresses, p.PermittedNetworks)
+	p.NoOtherAddresses = c.declaredGuests(raw.NoOtherAddresses)
 	c.probe(p)
 	c.list("registries_exclude", p.RegistriesExclude, checkImagePattern)
 	c.sites(p.Sites)

@@ -106,6 +106,7 @@ type rawProfile struct {
 	PermittedNetworks []string `toml:"permitted_networks"`
 	Devices           []string `toml:"devices"`
 	Pauses            []string `toml:"pauses"`
+	NoOtherAddresses  []string `toml:"no_other_addresses"`
 	Reminders         *bool    `toml:"reminders"`
 	ConnectTimeout    string   `toml:"connect_timeout"`
 	Deadline          string   `toml:"deadline"`
@@ -136,6 +137,7 @@ var forms = map[string]string{
 	"logs":                 `true, false, or a list of guests and hosts, such as [103, "wiki", "pve1"]`,
 	"permitted_networks":   `a list of networks, at most /16 and /64, such as ["10.0.0.0/24"]`,
 	"reserved_addresses":   `ranges, networks or addresses, such as ["10.0.0.100-199", "10.0.0.240/28", "10.0.0.5"]`,
+	"no_other_addresses":   `a list as pvelens ip prints it, such as ["120 win11 bc:24:11:5e:a1:20 2027-01-31T12:00:00Z"]`,
 	"probe":                `true or false`,
 	"probe_cautious":       `true or false`,
 	"probe_domains":        `a list of domains without a wildcard, such as ["example.com", "lan"]`,

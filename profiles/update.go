@@ -27,6 +27,7 @@ type Update struct {
 	VMs []VM
 
 	ReservedAddresses  []string
+	NoOtherAddresses   []string
 	AllowLocalCommands bool
 }
 
@@ -48,6 +49,7 @@ func (u Update) assignments() (all []assignment) {
 	add(u.AllowLocalCommands, "allow_local_commands", u.AllowLocalCommands)
 	add(len(u.Networks) > 0, "permitted_networks", u.Networks)
 	add(len(u.ReservedAddresses) > 0, "reserved_addresses", u.ReservedAddresses)
+	add(len(u.NoOtherAddresses) > 0, "no_other_addresses", u.NoOtherAddresses)
 	add(u.Probe, "probe", u.Probe)
 	add(len(u.ProbeDomains) > 0, "probe_domains", u.ProbeDomains)
 	add(len(u.ProbeExclude) > 0, "probe_exclude", u.ProbeExclude)
