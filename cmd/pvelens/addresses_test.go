@@ -63,7 +63,10 @@ var (
 		`Skipped \d+ in use or|Checked at [-\d]+ [\d:]+|Cannot determine whether|is free|is in use|shows|and \d+ more|(\d+|No) address(es)?( is known| are known)?|` +
 		`ADDRESS|OWNER|MAC|LIVE|(\w\w:){5}\w\w|\b(is|on|yes|no|reserved|sign of use)\b`)
 	incompleteNotice = regexp.MustCompile(`This answer is incomplete.*See (--why|-o wide)`)
-	screenWord       = regexp.MustCompile(`\pL\S*`)
+	// summaryLayout matches the short forms of dhcp_note, and the pointers to the wide screen.
+	summaryLayout = regexp.MustCompile(`No DHCP range is known\.|Set your router's range .*|This does not reserve the address. See -o wide\.|Add -o wide to see the evidence\.|This answer is incomplete.*|If (it has|they have) no address .*`)
+	wideFooter    = regexp.MustCompile(`(?ms)^(This answer is incomplete|! |source: ).*`)
+	screenWord    = regexp.MustCompile(`\pL\S*`)
 )
 
 // onlyOnScreen returns the words of a screen that come neither from a text of the result nor from the layout.
@@ -109,6 +112,10 @@ func TestWarningsAboutAddressesReachJSONAndMCP(t *testing.T) {
 			} {
 				command := commandName(call.tool) + " " + call.flags
 				screen, _ := cli.run(command)
+				if call.tool != "list_addresses" {
+					wide, _ := cli.run(command + " -o wide")
+					screen = append(summaryLayout.ReplaceAll(screen, nil), wideFooter.ReplaceAll(wide, nil)...)
+				}
 				screens += string(screen)
 				asJSON, _ := cli.run(command + " --json")
 				overMCP := func(flags ...string) string {

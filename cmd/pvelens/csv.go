@@ -166,7 +166,7 @@ func writeCSV(w io.Writer, result any) error {
 // csvNotes returns what the rows of a result do not say, for standard error.
 func csvNotes(r show.Tabler) []string {
 	if list, ok := r.(*tools.FreeList); ok {
-		notes := []string{list.Hint, show.Join(" Example: ", list.DHCPNote, list.ProfileExample)}
+		notes := []string{list.Hint, show.Join(" Example: ", list.DHCPNote, list.ProfileExample), show.Join(" ", list.DeclarationNote, list.Declaration)}
 		if len(list.OtherNetworks) > 0 {
 			notes = append(notes, "Not searched: "+strings.Join(list.OtherNetworks, ", "))
 		}

@@ -35,10 +35,15 @@ func (m *monitorSetup) setUpReports(ctx context.Context) error {
 	m.outcome.reports = &found
 	s := m.narrowPage()
 	m.describeReports(s)
-	if _, err := io.WriteString(m.out, "\n"+s.String()); err != nil || !found.WithoutDHCPRange.IsValid() {
+	if _, err := io.WriteString(m.out, "\n"+s.String()); err != nil {
 		return err
 	}
-	return m.askForDHCPRange(ctx, found.WithoutDHCPRange)
+	if found.WithoutDHCPRange.IsValid() {
+		if err := m.askForDHCPRange(ctx, found.WithoutDHCPRange, found.Leases); err != nil {
+			return err
+		}
+	}
+	return m.askAboutStoppedGuests(ctx, found.Undeclared)
 }
 
 // command returns a command line for the profile.
@@ -68,15 +73,15 @@ func (m *monitorSetup) describeReports(s *page) {
 }
 
 // askForDHCPRange asks until the profile accepts the range, or the owner enters none.
-func (m *monitorSetup) askForDHCPRange(ctx context.Context, network netip.Prefix) error {
+func (m *monitorSetup) askForDHCPRange(ctx context.Context, network netip.Prefix, leases []netip.Addr) error {
 	example := "as FIRST-LAST"
 	if network.Bits() <= 24 {
 		first := network.Addr().As4()
 		first[3] = 100
 		example = "such as " + netip.AddrFrom4(first).String() + "-199"
 	}
-	m.introduce("`pvelens ip` must avoid the addresses that DHCP assigns in " + network.String() + ", and cannot read your router. " +
-		"Type the range from its settings, " + example + ".")
+	m.introduce("`pvelens ip` must avoid the addresses that DHCP assigns in "+network.String()+", and cannot read your router. "+
+		"Type the range from its settings, "+example+".", describeLeases(leases))
 	for {
 		typed, err := m.readAnswer(ctx, "DHCP range? (Enter to skip)")
 		if typed == "" || replyNo.matches(typed) {

@@ -18,9 +18,16 @@ func (a *app) ipCommand(c *cobra.Command) {
 	for _, name := range searchFlags {
 		c.Flags().AddFlag(flags.Lookup(name))
 	}
+	isQuiet := c.Flags().BoolP("quiet", "q", false, "print only addresses, and no unproven suggestion")
 	oneWord, checkAddress := c.Args, c.RunE
 	c.Args = func(c *cobra.Command, args []string) error { return oneWord(c, withoutFree(args)) }
 	c.RunE = func(c *cobra.Command, words []string) error {
+		if *isQuiet && (a.json || a.why) {
+			return usage("--quiet cannot be combined with another format").WithHint("use only one of them")
+		}
+		if *isQuiet {
+			a.format = formatAddresses
+		}
 		args := withoutFree(words)
 		text := strings.Join(args, " ")
 		address, addressErr := userinput.Address(text)
@@ -35,7 +42,7 @@ func (a *app) ipCommand(c *cobra.Command) {
 			return a.runTool(c, search, "network", nil)
 		case len(args) < len(words) && ask.Digits(text) && !c.Flags().Changed("count"):
 			return a.runTool(c, search, "count", args)
-		case networkErr == nil && (isSearch || addressErr != nil):
+		case networkErr == nil && (isSearch || addressErr != nil), namesRange(text):
 			return a.runTool(c, search, "network", args)
 		case networkErr == nil && namesNetwork(address, network) && !a.json:
 			found, err := a.resultOf(c.Context(), search, arguments(c, search, "network", args))
@@ -55,6 +62,13 @@ func withoutFree(args []string) []string {
 		return args[1:]
 	}
 	return args
+}
+
+// namesRange is also true for a mistyped range, so that the search says what is wrong with it.
+func namesRange(text string) bool {
+	first, _, hasDash := strings.Cut(text, "-")
+	_, err := netip.ParseAddr(strings.TrimSpace(first))
+	return hasDash && err == nil
 }
 
 // namesNetwork tells 192.168.1.0/24 from a host's address with its prefix length.

@@ -225,6 +225,7 @@ type settings struct {
 	Ignore            []string                   `json:"ignore,omitempty"`
 	PermittedNetworks []netip.Prefix             `json:"permitted_networks,omitempty"`
 	ReservedAddresses []recordedRange            `json:"reserved_addresses,omitempty"`
+	NoOtherAddresses  []string                   `json:"no_other_addresses,omitempty"`
 	Allow             string                     `json:"allow,omitempty"`
 	Become            string                     `json:"become,omitempty"`
 	Order             []string                   `json:"order,omitempty"`   // of the hosts; cluster-wide files are read from the first
@@ -251,6 +252,15 @@ func (r *recorder) text(f *ask.Fleet, filter recording.Filter, names bool) ([]by
 	}
 	for _, reserved := range f.Profile.ReservedAddresses {
 		s.ReservedAddresses = append(s.ReservedAddresses, recordRange(reserved, change)...)
+	}
+	for _, g := range f.Profile.NoOtherAddresses {
+		g.Name, g.Devices = change(g.Name), show.Each(g.Devices, func(device string) string {
+			if !strings.Contains(device, ":") { // a key of the configuration
+				return device
+			}
+			return change(device)
+		})
+		s.NoOtherAddresses = append(s.NoOtherAddresses, g.String())
 	}
 	called := map[string]string{}
 	for _, e := range slices.Concat(f.Nodes, f.Dockers, f.BackupServers) {
@@ -318,6 +328,9 @@ func (a *app) replayBackend() (*ask.Backend, error) {
 		return nil, bad(errors.New("its reserved_addresses are invalid or too many"))
 	}
 	p.ReservedAddresses = show.Each(s.ReservedAddresses, func(r recordedRange) profiles.AddressRange { return profiles.AddressRange(r) })
+	if p.NoOtherAddresses, err = profiles.ParseDeclaredGuests(s.NoOtherAddresses); err != nil {
+		return nil, bad(fmt.Errorf("no_other_addresses: %w", err))
+	}
 	p.VMs = show.Each(s.SSHVMs, func(vmid int) profiles.VM { return profiles.VM{VMID: vmid} })
 	if alwaysRoot := !slices.Contains(slices.Collect(maps.Values(s.Root)), false); alwaysRoot {
 		p.SSHUser = "root"

@@ -37,6 +37,8 @@ func (a *app) show(r show.Tabler) error {
 			fmt.Fprintln(a.err, note)
 		}
 		return a.writeHead(a.err, r.Head())
+	case a.format == formatAddresses:
+		return a.printAddresses(r.(addressAnswer), r.Head())
 	case a.json:
 		return a.printJSON(r)
 	case glance:
@@ -48,6 +50,9 @@ func (a *app) show(r show.Tabler) error {
 	}
 	if diagnosis, ok := r.(*tools.DiagnosisReport); ok {
 		return a.showDiagnosis(diagnosis)
+	}
+	if answer, ok := r.(addressAnswer); ok && !a.why && a.detail != "detailed" {
+		return a.printAddressSummary(answer, r.Head())
 	}
 	if isYAML {
 		if _, err := io.WriteString(a.out, documents.YAMLStream()); err != nil {
@@ -147,8 +152,7 @@ func (a *app) writeHead(w io.Writer, h *show.Answer) error {
 	if !h.Complete {
 		b.WriteString("\n")
 		b.say(0, b.Paint(show.Yellow, "This answer is incomplete")+silent(h.Problems)+"."+show.If(!a.why, " See -o wide."))
-		outdated := slices.ContainsFunc(h.Problems, func(p show.Problem) bool { return p.Cause == show.CauseGateOutdated })
-		if outdated && !a.why {
+		if hasOutdatedGate(h) && !a.why {
 			b.say(0, "The gate is outdated. To update it, "+allowlist.GateUpdateHint)
 		}
 	}
@@ -161,6 +165,10 @@ func (a *app) writeHead(w io.Writer, h *show.Answer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+func hasOutdatedGate(h *show.Answer) bool {
+	return slices.ContainsFunc(h.Problems, func(p show.Problem) bool { return p.Cause == show.CauseGateOutdated })
 }
 
 // silent names the hosts that problems are about, each with the worst that is known of it.

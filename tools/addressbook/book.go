@@ -211,6 +211,8 @@ func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
 		v.Missing = servers
 	}
 	guests, reasons := b.unchecked(v)
+	notices := b.notices(guests)
+	reasons = append(reasons, notices...)
 	v.Missing, v.Unheard = slices.Concat(v.Missing, b.missing, reasons), describeUnheard(b.unheard)
 	for _, n := range b.unlisted {
 		if n.Contains(v.Address) {
@@ -222,7 +224,15 @@ func (b *Book) conclude(v estate.AddressView) judge.AddressCheck {
 		check.Doubt = doubtAbout(guests)
 	}
 	if check.Doubt != "" {
+		check.Doubt += show.If(len(notices) > 0, " The profile's "+show.Few(notices)+".")
 		check.Reason = "no sign of use. " + check.Doubt
+	}
+	if declared := b.ruledOut(v); len(declared) > 0 {
+		assumption := "the profile declares no other address for " + namesOf(declared)
+		check.Evidence = append(check.Evidence, estate.AddressEvidence{Source: sourceProfile, Strength: estate.Weak, Detail: assumption})
+		if check.Verdict == estate.Free {
+			check.Assumption, check.Reason = assumption, check.Reason+"; "+assumption
+		}
 	}
 	for _, reason := range b.unreadRecords {
 		check.Evidence = append(check.Evidence, estate.AddressEvidence{Source: sourceDHCP, Strength: estate.Weak, Detail: reason})

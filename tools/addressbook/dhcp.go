@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/decode/dhcp"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -131,8 +132,34 @@ func (b *Book) RangeAdvice(a netip.Addr) (advice, line string) {
 		return "", ""
 	}
 	entries := append(show.Texts(b.s.Profile.ReservedAddresses), exampleRange(a, subnet))
-	return fmt.Sprintf("%s Look up the range in your router or server, and add it below [profiles.%s].", advice, b.s.Profile.Name),
+	return fmt.Sprintf("%s Look up the range in your router or server, and add it %s.", advice, b.ProfilePlace()),
 		`reserved_addresses = ["` + strings.Join(entries, `", "`) + `"]`
+}
+
+// HasDHCPRange reports whether any DHCP range is known in the subnet of an address.
+func (b *Book) HasDHCPRange(a netip.Addr) bool { return !b.lacksRange(a) }
+
+// ProfilePlace says where a line of the profile belongs, as in "below [profiles.home] in FILE".
+func (b *Book) ProfilePlace() string {
+	file := b.s.Env.ProfilesFile
+	if file == "" || b.s.Source != "" { // the demo and recordings are in no file
+		file = "profiles.toml"
+	}
+	return fmt.Sprintf("below [profiles.%s] in %s", b.s.Profile.Name, file)
+}
+
+// Leases returns the addresses in a network that are known to come from DHCP, in order.
+func (b *Book) Leases(network netip.Prefix) []netip.Addr {
+	leased := slices.Clone(b.leased)
+	for _, p := range show.Only(b.places, guestaddresses.UsesDHCP) {
+		for _, seen := range b.directory.Of(p) {
+			if seen.Source.IsOwn() {
+				leased = append(leased, seen.Address)
+			}
+		}
+	}
+	show.Sort(leased, netip.Addr.Compare)
+	return show.Only(slices.Compact(leased), network.Contains)
 }
 
 func exampleRange(a netip.Addr, subnet netip.Prefix) string {

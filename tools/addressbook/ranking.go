@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/show"
 )
 
@@ -28,15 +27,7 @@ func (b *Book) likelyStatic(network netip.Prefix) []netip.Addr {
 	if static == nil {
 		static = heldBy("node")
 	}
-	leased := slices.Clone(b.leased)
-	for _, p := range show.Only(b.places, guestaddresses.UsesDHCP) {
-		for _, seen := range b.directory.Of(p) {
-			if seen.Source.IsOwn() {
-				leased = append(leased, seen.Address)
-			}
-		}
-	}
-	return show.Only(rank(static, show.Only(leased, network.Contains)), network.Contains)
+	return show.Only(rank(static, b.Leases(network)), network.Contains)
 }
 
 // rank orders the surroundings of static addresses. The best continue their largest

@@ -121,17 +121,18 @@ func (b *Book) learnInterfaces(p *ask.Place, holders []estate.Holder) {
 	}
 }
 
-// unchecked returns the guests that cannot answer a probe, and were not read during their last run.
-func (b *Book) unchecked(v estate.AddressView) (guests []*ask.Place, reasons []string) {
+// unreadGuests returns those of the wanted guests that cannot answer a probe, and were not read during their last run.
+func (b *Book) unreadGuests(v estate.AddressView, isWanted func(*ask.Place) bool) (guests []*ask.Place, reasons []string) {
 	lacksContainers := func(p *ask.Place) bool {
 		return !b.directory.ReadInLastRun(p, guestaddresses.Containers, parse.GuestNIC{})
 	}
 	nics := show.Only(b.onSegment(v, b.closed), func(d *ask.DynamicNIC) bool {
-		return !b.directory.ReadInLastRun(d.Place, guestaddresses.FamilyOf(v.Address), d.Nic) || d.Place.Type == "qemu" && lacksContainers(d.Place)
+		return isWanted(d.Place) &&
+			(!b.directory.ReadInLastRun(d.Place, guestaddresses.FamilyOf(v.Address), d.Nic) || d.Place.Type == "qemu" && lacksContainers(d.Place))
 	})
 	guests = slices.Compact(show.Each(nics, func(d *ask.DynamicNIC) *ask.Place { return d.Place }))
 	reasons = ask.StoppedText(nics)
-	for _, p := range show.Only(b.dockerOff, lacksContainers) {
+	for _, p := range show.Only(show.Only(b.dockerOff, isWanted), lacksContainers) {
 		if !slices.Contains(guests, p) && b.isAttached(p, v) {
 			guests = append(guests, p)
 			reasons = append(reasons, p.Who()+" is "+p.Status+"; the addresses of its Docker containers are unknown")
@@ -154,7 +155,6 @@ func (b *Book) isAttached(p *ask.Place, v estate.AddressView) bool {
 // doubtAbout names guests in one sentence. It returns "" unless they are all stopped.
 func doubtAbout(guests []*ask.Place) string {
 	kind := show.Either(guests[0].Type == "qemu", "VM", "container")
-	var names []string
 	for _, p := range guests {
 		if p.Status != estate.Stopped {
 			return ""
@@ -162,14 +162,20 @@ func doubtAbout(guests []*ask.Place) string {
 		if p.Type != guests[0].Type {
 			kind = "guest"
 		}
-		names = append(names, show.ID(p.Name))
 	}
 	counts := strings.Fields("One Two Three Four Five Six Seven Eight")
-	switch last := len(names) - 1; {
-	case last == 0:
-		return "One stopped " + kind + " could have it: " + names[0] + "."
-	case last < len(counts):
-		return counts[last] + " stopped " + kind + "s could have it: " + strings.Join(names[:last], ", ") + " and " + names[last] + "."
+	subject := show.Many(len(guests), "stopped "+kind)
+	if len(guests) <= len(counts) {
+		subject = counts[len(guests)-1] + " stopped " + kind + show.If(len(guests) > 1, "s")
 	}
-	return show.Many(len(names), "stopped "+kind) + " could have it: " + show.Few(names) + "."
+	return subject + " could have it: " + namesOf(guests) + "."
+}
+
+func namesOf(guests []*ask.Place) string {
+	const mostNamed = 8
+	names := show.Each(guests, func(p *ask.Place) string { return show.ID(p.Name) })
+	if last := len(names) - 1; last > 0 && last < mostNamed {
+		return strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+	return show.Few(names)
 }

@@ -1,6 +1,7 @@
 package addressbook
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -31,12 +32,20 @@ const mostGuesses = 4
 //
 // What is known to be taken costs nothing; as many candidates as are still wanted are probed at once.
 func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchResult {
+	return b.SearchUpTo(network, first, netip.Addr{}, count)
+}
+
+// SearchUpTo is Search that ends with the address last, unless that is the zero value.
+func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count int) SearchResult {
 	defer b.directory.Save()
 	b.readFromNodes()
 	if count > mostGuesses {
 		b.askOnce(b.view(network.Addr()))
 	}
 	queue, isRanked := b.searchOrder(network, first)
+	if last.IsValid() {
+		queue = slices.DeleteFunc(queue, last.Less)
+	}
 	out := SearchResult{Free: []string{}, Items: []judge.AddressCheck{}}
 	for found := 0; found < count; { // free, or without a sign of use
 		var candidates []netip.Addr
@@ -62,11 +71,14 @@ func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchR
 		}
 		if isRanked && found == 0 && b.isUnrecorded.Load() { // older recordings have the first addresses
 			b.probed.Store(0)
-			return b.Search(network, network.Addr().Next(), count)
+			return b.SearchUpTo(network, network.Addr().Next(), last, count)
 		}
 		b.s.Progress(len(out.Items), ask.MaxProbes, "%s", network)
 		if found < count {
 			if out.Reason = b.reasonToStop(queue, isRanked, out.Items); out.Reason != "" {
+				if len(queue) == 0 && last.IsValid() {
+					out.Reason = "the range has no further candidates"
+				}
 				break
 			}
 		}
@@ -77,7 +89,11 @@ func (b *Book) Search(network netip.Prefix, first netip.Addr, count int) SearchR
 	promise := func(c judge.AddressCheck) int {
 		return 2*estate.BoolInt(c.Verdict == estate.Free) + estate.BoolInt(c.NoSignOfUse)
 	}
-	slices.SortStableFunc(out.Items, func(x, y judge.AddressCheck) int { return promise(y) - promise(x) })
+	byAddress := func(x, y string) int { return netip.MustParseAddr(x).Compare(netip.MustParseAddr(y)) }
+	slices.SortFunc(out.Free, byAddress)
+	slices.SortFunc(out.Items, func(x, y judge.AddressCheck) int {
+		return cmp.Or(promise(y)-promise(x), byAddress(x.Address, y.Address))
+	})
 	return out
 }
 

@@ -33,6 +33,8 @@ type AddressCheck struct {
 	Settled bool `json:"-"`
 	// Doubt is a sentence that names the stopped guests, if they are all that was not checked.
 	Doubt string `json:"-"`
+	// Assumption is the part of Reason that names the declared guests on which free relies.
+	Assumption string `json:"-"`
 }
 
 // Brief names but the first few of those who were not asked, and counts the others.

@@ -28,6 +28,7 @@ type addressLab struct {
 	now      time.Time
 	history  string
 	reserved []profiles.AddressRange
+	declared []profiles.DeclaredGuest
 	// permitted are further networks, which come first in the profile.
 	permitted []string
 	guests    map[int]*addressGuest
@@ -94,6 +95,7 @@ func (l *addressLab) env() *ask.Env {
 	backend.Source, backend.History = "", l.history
 	_, profile := asktest.Behind(l.t, env)
 	profile.PermittedNetworks, profile.ReservedAddresses = show.Each(append(l.permitted, "10.0.0.0/24"), netip.MustParsePrefix), l.reserved
+	profile.NoOtherAddresses = l.declared
 	return env
 }
 

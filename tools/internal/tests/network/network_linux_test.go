@@ -3,6 +3,7 @@ package network
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -15,6 +16,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/profiles"
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/ask/asktest"
@@ -72,6 +74,9 @@ func checkHomelab(t *testing.T, seed int) {
 	}
 	onEachVLAN("search", func(t *testing.T, v *vlan) { v.checkSearch(t, func() *ask.Env { return l.env(t, history, now) }) })
 	onEachVLAN("first use", func(t *testing.T, v *vlan) { v.checkFirstUse(t, l.env(t, t.TempDir(), now)) })
+	t.Run("declared", func(t *testing.T) {
+		vlans[0].checkDeclared(t, l.env(t, t.TempDir(), now), l.env(t, history, now))
+	})
 	vlans[(seed+2)%len(vlans)].checkTaken(t, l.env(t, history, now))
 	t.Run("routed", func(t *testing.T) { routed.checkRouted(t, func() *ask.Env { return l.env(t, history, now) }) })
 	t.Run("guests are destroyed", func(t *testing.T) { vlans[0].checkDestroyed(t, history) })
@@ -152,6 +157,34 @@ func (v *vlan) checkFirstUse(t *testing.T, env *ask.Env) {
 	for _, item := range found.Items {
 		if why := v.taken[item.Address]; item.NoSignOfUse && why != "" && !slices.Contains(onlyRemembered, why) {
 			t.Errorf("%s is suggested, but is %s", item.Address, why)
+		}
+	}
+}
+
+// checkDeclared follows the advice of a first use, although the stopped VM has an address that only the history has.
+func (v *vlan) checkDeclared(t *testing.T, first, withHistory *ask.Env) {
+	unused := v.free()[0]
+	line := checkAddress(t, first, unused)
+	for attempt := 0; attempt < 5 && line.Declaration == ""; attempt++ { // the probe may be pending
+		line = checkAddress(t, first, unused)
+	}
+	var entries []string
+	must(t, json.Unmarshal([]byte(strings.TrimPrefix(line.Declaration, "no_other_addresses = ")), &entries))
+	declared, err := profiles.ParseDeclaredGuests(entries)
+	must(t, err)
+	for _, env := range []*ask.Env{first, withHistory} {
+		_, profile := asktest.Behind(t, env)
+		profile.NoOtherAddresses = declared
+	}
+	if got := afterPendingProbe(t, func() *ask.Env { return first }, checkAddress(t, first, unused).AddressCheck); got.Verdict != estate.Free {
+		t.Errorf("%s is unused, but %s: %s", unused, got.Verdict, got.Reason)
+	}
+	for address, why := range v.taken {
+		if !strings.HasPrefix(why, "a stopped") {
+			continue
+		}
+		if got := checkAddress(t, withHistory, address); got.Verdict == estate.Free || got.Verdict == estate.Unknown {
+			t.Errorf("%s is %s, but %s: %s", address, why, got.Verdict, got.Reason)
 		}
 	}
 }

@@ -26,6 +26,20 @@ func (r AddressReport) Tables() []show.Table {
 	return append(r.AddressCheck.Tables(), r.tables()...)
 }
 
+// Summary is the verdict, how far it holds, and the next step.
+func (r AddressReport) Summary() show.Table {
+	t := show.Table{Title: r.AddressCheck.Tables()[0].Title}
+	return r.summarise(t.Noted(show.If(len(r.Networks) > 0, "Select a network with --bridge vmbr0, or --bridge vmbr0.20 for VLAN 20.")))
+}
+
+// Proven returns the address if it is free.
+func (r AddressReport) Proven() (addresses []string, isAll, hasCaveat bool) {
+	if r.Verdict != estate.Free {
+		return nil, false, true
+	}
+	return []string{r.Address}, true, r.DHCPNote != ""
+}
+
 type checkIPIn struct {
 	toolkit.Common
 	Address string `json:"address" help:"IPv4 or IPv6 address, such as 192.168.1.50" required:"true" pos:"true" max:"64"`
@@ -53,7 +67,7 @@ var CheckIPTool = toolkit.Define("check_ip_availability", "Check whether an IP a
 		case c.Verdict != estate.Unknown:
 			provenAddress(s)
 		case len(c.Missing) > 0:
-			s.Incomplete()
+			incompleteBecause(s, notChecked(s, c.Missing))
 		}
 		if !toolkit.Uncut(s, 0) {
 			c.Brief()

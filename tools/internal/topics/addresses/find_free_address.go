@@ -1,11 +1,14 @@
 package addresses
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
 
+	"pvelens/profiles"
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
@@ -29,7 +32,10 @@ type FreeList struct {
 	// OtherNetworks were not searched, if the question named none.
 	OtherNetworks []string `json:"other_networks,omitempty"`
 	AddressAdvice
+	// Range is the part of the network that was searched, if the question named one.
+	Range string `json:"range,omitempty"`
 
+	wanted  int
 	isShort bool // fewer addresses look unused than were requested
 }
 
@@ -37,9 +43,9 @@ type FreeList struct {
 func (l *FreeList) headline() string {
 	switch {
 	case len(l.Items) == 0:
-		return "No unused address was found in " + l.Network + "."
+		return "No unused address was found in " + cmp.Or(l.Range, l.Network) + "."
 	case len(l.Free) > 1:
-		return fmt.Sprintf("%d addresses are free: %s.", len(l.Free), strings.Join(l.Free, ", "))
+		return fmt.Sprintf("%d addresses are free: %s.", len(l.Free), show.Join("; ", strings.Join(l.Free, ", "), l.Items[0].Assumption))
 	}
 	return l.Items[0].Tables()[0].Title
 }
@@ -61,7 +67,7 @@ func (l *FreeList) Tables() []show.Table {
 		t = t.Noted(show.Beside("Also unchecked", l.Items[0].Missing[inTitle:]...)...)
 	}
 	t = t.Noted(show.If(l.Skipped > 0, fmt.Sprintf("Skipped\t%d in use or reserved", l.Skipped))).
-		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(show.If(l.isShort, "Search ended\t"+strings.Replace(l.Reason, "after=", "--after ", 1)))
+		Noted(show.Beside("Reserved", l.Ranges...)...).Noted(l.ending())
 	tables := append([]show.Table{t}, l.tables()...)
 	if len(l.OtherNetworks) > 0 {
 		tables = append(tables, show.Table{}.Noted("Searched\t"+l.Network, "Not searched\t"+strings.Join(l.OtherNetworks, ", ")).
@@ -70,9 +76,56 @@ func (l *FreeList) Tables() []show.Table {
 	return tables
 }
 
+// ending says why too few addresses were found, or is "".
+func (l *FreeList) ending() string {
+	return show.If(l.isShort, "Search ended\t"+strings.Replace(l.Reason, "after=", "--after ", 1))
+}
+
+// Summary is the addresses that look unused, how far that holds, and the next step.
+func (l *FreeList) Summary() show.Table {
+	var unproven []string
+	for i, c := range l.Items {
+		if i > 0 && c.NoSignOfUse {
+			unproven = append(unproven, c.Address)
+		}
+	}
+	t := show.Table{Title: l.headline()}
+	if len(unproven) > 0 {
+		t = t.Noted(show.Either(len(l.Free) == 0, "Same result\t", "Uncertain\t") + strings.Join(unproven, ", "))
+	}
+	return l.summarise(t.Noted(l.ending()))
+}
+
+// Proven returns the free addresses.
+func (l *FreeList) Proven() (addresses []string, isAll, hasCaveat bool) {
+	return l.Free, len(l.Free) >= l.wanted, l.DHCPNote != ""
+}
+
+// searchScope returns the networks of which one is searched. If text is a range, that is the one which has it.
+func searchScope(s *ask.Session, text string) (networks []netip.Prefix, within profiles.AddressRange, err error) {
+	if !strings.Contains(text, "-") {
+		networks, err = s.Networks(text)
+		return networks, within, err
+	}
+	ranges, err := profiles.ParseAddressRanges(text, nil)
+	if err != nil || len(ranges) != 1 {
+		return nil, within, ask.Errorf(show.InvalidArgument, "%v", cmp.Or(err, errors.New("only one range can be searched"))).
+			WithHint("write a network as 10.0.0.0/24, or a range as 10.0.0.20-40")
+	}
+	within = ranges[0]
+	for _, n := range s.Profile.PermittedNetworks {
+		if n.Contains(within.First) && n.Contains(within.Last) {
+			return []netip.Prefix{n}, within, nil
+		}
+	}
+	permitted := func(a netip.Addr) error { return s.Permitted(netip.PrefixFrom(a, a.BitLen())) }
+	return nil, within, cmp.Or(permitted(within.First), permitted(within.Last),
+		error(ask.Errorf(show.InvalidArgument, "%s spans several of permitted_networks", within)))
+}
+
 type findFreeIn struct {
 	toolkit.Common
-	Network string `json:"network,omitempty" help:"network (CIDR); default: the main one" pos:"true"`
+	Network string `json:"network,omitempty" help:"CIDR or FIRST-LAST; default: the main one" pos:"true"`
 	Count   int    `json:"count,omitempty" help:"number of addresses" min:"1" max:"16" default:"1"`
 	After   string `json:"after,omitempty" help:"start after this address" max:"64"`
 	Bridge  string `json:"bridge,omitempty" help:"only on this bridge or VLAN, such as vmbr0.20" max:"32"`
@@ -83,11 +136,11 @@ var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP addres
 	"Suggests unused IP addresses in a permitted network, each with a verdict and its reason. It avoids known DHCP ranges. Use it to pick a static address for a new guest; to test one address, use check_ip_availability.",
 	toolkit.Policy[findFreeIn, *FreeList]{MaxBytes: toolkit.MaxConcise / 2},
 	func(s *ask.Session, in findFreeIn) (*FreeList, error) {
-		networks, err := s.Networks(in.Network)
+		networks, within, err := searchScope(s, in.Network)
 		if err != nil {
 			return nil, err
 		}
-		var first netip.Addr
+		first := within.First
 		if in.After != "" {
 			if first, err = ask.ParseAddress(in.After); err != nil {
 				return nil, err
@@ -97,15 +150,21 @@ var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP addres
 				return nil, ask.Errorf(show.InvalidArgument, "after must be an address in %s", strings.Join(show.Texts(networks), " or "))
 			}
 			networks, first = []netip.Prefix{*network}, first.Next()
+			if first.Less(within.First) {
+				first = within.First
+			}
 		}
 		b, err := addressbook.Read(s, in.Bridge)
 		if err != nil {
 			return nil, err
 		}
 		network := b.MainNetwork(networks)
-		found := b.Search(network, first, in.Count)
+		found := b.SearchUpTo(network, first, within.Last, in.Count)
 		out := &FreeList{Network: network.String(), Free: found.Free, Items: found.Items, Skipped: found.Skipped, Reason: found.Reason}
 		out.OtherNetworks = show.Texts(show.Only(networks, func(n netip.Prefix) bool { return n != network }))
+		if out.wanted = in.Count; within.First.IsValid() {
+			out.Range = within.String()
+		}
 		out.isShort = len(show.Only(out.Items, looksUnused)) < in.Count
 		if out.isShort {
 			out.Ranges = b.ReservedRanges(network)
@@ -116,8 +175,8 @@ var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP addres
 		out.InShort = out.headline()
 		if len(out.Free) >= in.Count {
 			provenAddress(s)
-		} else if slices.ContainsFunc(out.Items, func(c judge.AddressCheck) bool { return len(c.Missing) > 0 }) {
-			s.Incomplete()
+		} else if i := slices.IndexFunc(out.Items, func(c judge.AddressCheck) bool { return len(c.Missing) > 0 }); i >= 0 {
+			incompleteBecause(s, notChecked(s, out.Items[i].Missing))
 		}
 		if !toolkit.Uncut(s, 0) {
 			for i := range out.Items {

@@ -32,6 +32,14 @@ func (r *machineAddress) Tables() []show.Table {
 	return []show.Table{{Title: r.InShort, Notes: show.Each(r.NICs, description.NIC.Text)}}
 }
 
+// Summary is the whole answer, which is short.
+func (r *machineAddress) Summary() show.Table { return r.Tables()[0] }
+
+// Proven returns the machine's addresses.
+func (r *machineAddress) Proven() (addresses []string, isAll, hasCaveat bool) {
+	return r.Addresses, len(r.Addresses) > 0, r.AddressAgeS != nil
+}
+
 // MachineAddressTool gives the address of a machine, or of the one that runs something. Models have find.
 var MachineAddressTool = toolkit.Define("ip", "Show the address of a machine", "Shows the IP addresses of a guest, node or container.",
 	toolkit.Policy[lookup.NameIn, *machineAddress]{ForPeople: true},
@@ -79,7 +87,7 @@ var MachineAddressTool = toolkit.Define("ip", "Show the address of a machine", "
 		out.InShort = who + " has " + description.AddressText(out.Addresses, out.AddressAgeS) + "."
 		if len(out.Addresses) == 0 {
 			out.InShort = who + " has no known address."
-			s.Incomplete()
+			incompleteBecause(s, out.InShort)
 		}
 		out.InShort = show.Join(" ", out.InShort, note)
 		return out, nil

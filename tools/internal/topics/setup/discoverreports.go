@@ -18,6 +18,10 @@ type Reportable struct {
 	NotSearched []string
 	// WithoutDHCPRange is the main IPv4 network if its DHCP range is unknown, and otherwise invalid.
 	WithoutDHCPRange netip.Prefix
+	// Leases are those that were seen in that network, in order.
+	Leases []netip.Addr
+	// Undeclared are the stopped guests that keep addresses from being free.
+	Undeclared []addressbook.StoppedGuest
 }
 
 // DiscoverReportable reads the profile's machines once. It probes and pings nothing.
@@ -46,8 +50,9 @@ func DiscoverReportable(ctx context.Context, backend *ask.Backend) (Reportable, 
 		book.Observe() // a guest may serve DHCP
 		main := book.MainNetwork(networks)
 		if advice, _ := book.RangeAdvice(main.Addr()); advice != "" && main.Addr().Is4() {
-			found.WithoutDHCPRange = main
+			found.WithoutDHCPRange, found.Leases = main, book.Leases(main)
 		}
+		found.Undeclared = book.Undeclared(show.Each(networks, netip.Prefix.Addr)...)
 	}
 	answers := ask.Answers(s.AskDocker(places))
 	for _, a := range answers {

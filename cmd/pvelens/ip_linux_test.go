@@ -1,0 +1,115 @@
+package main
+
+import (
+	"bytes"
+	"io"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"pvelens/fixtures/scenarios"
+	"pvelens/profiles"
+)
+
+func TestQuietPrintsOnlyProvenAddresses(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		scenario, command, want string
+		status                  int
+	}{
+		{"address-agent", "ip 10.0.0.50", "10.0.0.50\n", exitOK},
+		{"address-agent", "ip 10.0.0.50-59 --count 2", "10.0.0.50\n10.0.0.51\n", exitOK},
+		{"address-agent", "ip 10.0.0.50-51 --count 3", "10.0.0.50\n10.0.0.51\n", exitIncomplete},
+		{"address-agent", "ip 10.0.0.50 --json", "", exitUsage},
+		{"usual-homelab", "ip 10.77.0.0/24", "", exitIncomplete},
+		{"usual-homelab", "ip 10.77.0.4", "", exitIncomplete},
+		{"usual-homelab", "ip 10.77.0.53", "", exitFailed},
+		{"usual-homelab", "ip wiki", "10.77.0.105\n", exitOK},
+		{"usual-homelab", "ip wik", "", exitFailed},
+		{"usual-homelab", "ip win11", "", exitIncomplete},
+	} {
+		if out, status := newScenarioCLI(t, tt.scenario).run(tt.command + " -q"); string(out) != tt.want || status != tt.status {
+			t.Errorf("%s: %q with status %d, want %q with %d", tt.command, out, status, tt.want, tt.status)
+		}
+	}
+}
+
+func TestAnAddressTakesFourLinesAndNamesTheFile(t *testing.T) {
+	t.Parallel()
+	cli := newScenarioCLI(t, "usual-homelab")
+	var out bytes.Buffer
+	a := cli.app(&out)
+	defer a.shutdown()
+	a.backends["test"].Source = ""
+	if err := command(t, a, "ip", "10.77.0.4"); err != nil || strings.Count(out.String(), "\n") != 4 {
+		t.Errorf("%v:\n%s", err, &out)
+	}
+	assertContainsAll(t, out.String(), "win11 and plex", filepath.Join(cli.home, "profiles.toml"), "\nno_other_addresses = [\"109 plex ")
+}
+
+func TestSeveralAddressesAreInOrder(t *testing.T) {
+	t.Parallel()
+	out, _ := newScenarioCLI(t, "address-agent").run("ip 10.0.0.0/24 --count 16 -q")
+	var previous netip.Addr
+	for text := range strings.FieldsSeq(string(out)) {
+		if !previous.Less(netip.MustParseAddr(text)) {
+			t.Errorf("%s follows %s", text, previous)
+		}
+		previous = netip.MustParseAddr(text)
+	}
+	if !previous.IsValid() {
+		t.Error("no address was printed")
+	}
+}
+
+func TestInitAsksAboutStoppedGuestsUntilTheyAreDeclared(t *testing.T) {
+	c := newComputer(t, "[profiles.home]\nnodes = ['pve']\npermitted_networks = ['10.77.0.0/24']\n", true)
+	c.connectTo(scenarios.Cluster(t, "usual-homelab"))
+	before := c.get("profiles.toml")
+	screen := oneLine(c.converse("init", noRange, "", ctrlD))
+	assertContainsAll(t, screen, "these leases: 10.77.0.103, 10.77.0.104, 10.77.0.105", "CT 109 (plex) 10.77.0.20", "VM 120 (win11) none")
+	if c.get("profiles.toml") != before {
+		t.Errorf("Enter saved something:\n%s", c.get("profiles.toml"))
+	}
+	assertContainsAll(t, oneLine(c.converse("init", "10.77.0.100-199", "110", "120", ctrlD)), "110 is not the VMID", "Saved as no_other_addresses: VM 120 (win11).")
+	if screen := c.converse("init", "all", ctrlD); strings.Contains(screen, "VM 120 (win11)  none") {
+		t.Errorf("win11 is declared:\n%s", screen)
+	}
+	assertContainsAll(t, c.get("profiles.toml"), `"120 win11 bc:24:11:5e:a1:20 `, `"109 plex bc:24:11:5e:a1:09 `)
+	if screen := c.converse("init", ctrlD); strings.Contains(screen, "no other address") {
+		t.Errorf("no doubt is left:\n%s", screen)
+	}
+}
+
+func TestARecordingKeepsDeclaredAddresses(t *testing.T) {
+	cli := newScenarioCLI(t, "address-set-inside")
+	run := func(declared []profiles.DeclaredGuest, words ...string) string {
+		var out bytes.Buffer
+		a := cli.app(&out)
+		defer a.shutdown()
+		a.backends["test"].Profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.0.0.0/24")}
+		a.backends["test"].Profile.NoOtherAddresses = declared
+		if err := command(t, a, words...); err != nil {
+			t.Fatal(err)
+		}
+		return out.String()
+	}
+	line := decodeJSON[struct{ Declaration string }](t, run(nil, "ip", "--json")).Declaration
+	declared, err := profiles.ParseDeclaredGuests(decodeJSON[[]string](t, strings.TrimPrefix(line, "no_other_addresses = ")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, file := run(declared, "record", "-"), filepath.Join(cli.home, "recording")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil || strings.Contains(strings.ToLower(text), declared[0].Devices[0]) {
+		t.Fatalf("the recording has a real MAC address, or %v", err)
+	}
+	var out bytes.Buffer
+	a := &app{stdio: stdio{out: &out, err: io.Discard}, getenv: cli.app(nil).getenv}
+	defer a.shutdown()
+	if err := command(t, a, "ip", "--replay", file); err != nil {
+		t.Fatal(err)
+	}
+	assertContainsAll(t, out.String(), "is free", "declares no other address")
+}

@@ -1,0 +1,171 @@
+package addressbook
+
+import (
+	"cmp"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"pvelens/profiles"
+	"pvelens/tools/ask"
+	"pvelens/tools/estate"
+	"pvelens/tools/parse"
+	"pvelens/tools/show"
+)
+
+// A StoppedGuest keeps addresses from being free until it is read, or declared in no_other_addresses.
+type StoppedGuest struct {
+	Who string
+	// Known are the addresses that stay taken after a declaration.
+	Known []netip.Addr
+	Entry profiles.DeclaredGuest
+
+	outdated []string // the profile's entries that Entry replaces
+}
+
+// Undeclared returns the stopped guests that could have one of some addresses, by VMID.
+func (b *Book) Undeclared(addresses ...netip.Addr) []StoppedGuest {
+	var places []*ask.Place
+	for _, a := range addresses {
+		guests, _ := b.unchecked(b.view(a))
+		places = append(places, guests...)
+	}
+	places = show.Only(b.places, func(p *ask.Place) bool { return isDeclarable(p) && slices.Contains(places, p) })
+	slices.SortStableFunc(places, func(x, y *ask.Place) int { return x.VMID - y.VMID })
+	return show.Each(places, func(p *ask.Place) StoppedGuest {
+		outdated := show.Only(b.s.Profile.NoOtherAddresses, func(g profiles.DeclaredGuest) bool {
+			return g.VMID == p.VMID && !slices.ContainsFunc(b.places, func(other *ask.Place) bool { return other != p && mismatch(g, other) == "" })
+		})
+		return StoppedGuest{Who: p.Who(), Known: b.addressesOf(p), Entry: b.entryFor(p), outdated: show.Texts(outdated)}
+	})
+}
+
+// Declare returns a profile's no_other_addresses with some more guests.
+func Declare(profile *profiles.Profile, guests []StoppedGuest) []string {
+	entries := show.Texts(profile.NoOtherAddresses)
+	for _, g := range guests {
+		entries = slices.DeleteFunc(entries, func(entry string) bool { return slices.Contains(g.outdated, entry) })
+	}
+	return append(entries, show.Each(guests, func(g StoppedGuest) string { return g.Entry.String() })...)
+}
+
+func (b *Book) addressesOf(p *ask.Place) []netip.Addr {
+	subject := holderOf(p, "", parse.GuestNIC{}).Subject
+	return show.Only(b.known(b.s.Profile.PermittedNetworks...), func(a netip.Addr) bool {
+		return slices.ContainsFunc(b.holdersOf(a), func(h estate.Holder) bool {
+			return h.Subject == subject && h.Cluster == p.In.Name && h.Aside == ""
+		})
+	})
+}
+
+// isDeclarable is false for a hibernated guest, which wakes up with the lease that it had.
+func isDeclarable(p *ask.Place) bool { return p.Status == estate.Stopped && !p.Asleep() }
+
+var notInName = regexp.MustCompile(`[^\w.-]`)
+
+func entryName(p *ask.Place) string { return cmp.Or(notInName.ReplaceAllString(p.Name, "_"), "-") }
+
+// networkDevices are those that could give a guest an address.
+func networkDevices(p *ask.Place) []string {
+	devices := show.Each(p.Config.Current.AllNICs(), func(n parse.GuestNIC) string { return strings.ToLower(cmp.Or(n.MAC, n.Key)) })
+	for _, d := range p.Config.Current.Devices {
+		if strings.HasPrefix(d.Key, "hostpci") {
+			devices = append(devices, d.Key)
+		}
+	}
+	return devices
+}
+
+func (b *Book) entryFor(p *ask.Place) profiles.DeclaredGuest {
+	now := estate.ValueOr(p.In.State.RRD.Guests[p.VMID].Time, b.s.Begun.Unix())
+	at := max(now, estate.ValueOr(p.Config.Current.CreatedAt, 0))
+	return profiles.DeclaredGuest{VMID: p.VMID, Name: entryName(p), Devices: networkDevices(p), At: time.Unix(at, 0)}
+}
+
+// mismatch says why a guest's configuration is not the one that was declared, or returns "".
+func mismatch(g profiles.DeclaredGuest, p *ask.Place) string {
+	switch {
+	case g.VMID != p.VMID:
+		return "it has another VMID"
+	case !strings.EqualFold(g.Name, entryName(p)):
+		return "it has another name"
+	case slices.ContainsFunc(networkDevices(p), func(device string) bool { return !slices.Contains(g.Devices, device) }):
+		return "it has another network device"
+	case estate.ValueOr(p.Config.Current.CreatedAt, 0) > g.At.Unix():
+		return "it was created later"
+	}
+	return ""
+}
+
+// replacingTasks give a VMID other disks, and so other settings inside.
+var replacingTasks = []string{"create", "restore", "rollback", "destroy"}
+
+// replacement says why a guest may have other disks than at some time, or returns "".
+func (b *Book) replacement(p *ask.Place, since time.Time) string {
+	const unread = "its node's tasks could not be read"
+	node, err := p.In.At(p.Node)
+	if err != nil {
+		return unread
+	}
+	log := b.s.Isolated().Tasks(node)
+	if log.Lost {
+		return unread
+	}
+	for _, task := range log.Value.Tasks {
+		if task.Start > since.Unix() && estate.ValueOr(task.VMID, 0) == p.VMID && slices.Contains(replacingTasks, estate.TaskAction(task.Type)) {
+			return "it was created, restored or rolled back later"
+		}
+	}
+	return ""
+}
+
+// declarationOf reports whether the profile rules out further addresses of a guest. If an entry has its
+// VMID or name but does not apply, notice says why.
+func (b *Book) declarationOf(p *ask.Place) (applies bool, notice string) {
+	if !isDeclarable(p) {
+		return false, ""
+	}
+	for _, g := range b.s.Profile.NoOtherAddresses {
+		if g.VMID != p.VMID && (notice != "" || !strings.EqualFold(g.Name, entryName(p))) {
+			continue
+		}
+		why := mismatch(g, p)
+		if why == "" {
+			why = b.replacement(p, g.At)
+		}
+		if why == "" {
+			return true, ""
+		}
+		notice = "no_other_addresses does not apply to " + p.Who() + ": " + why
+	}
+	return false, notice
+}
+
+// unchecked returns the guests that could have an address, although nothing shows it.
+func (b *Book) unchecked(v estate.AddressView) (guests []*ask.Place, reasons []string) {
+	return b.unreadGuests(v, func(p *ask.Place) bool {
+		applies, _ := b.declarationOf(p)
+		return !applies
+	})
+}
+
+// ruledOut returns the guests that only their declaration keeps from being unchecked.
+func (b *Book) ruledOut(v estate.AddressView) []*ask.Place {
+	guests, _ := b.unreadGuests(v, func(p *ask.Place) bool {
+		applies, _ := b.declarationOf(p)
+		return applies
+	})
+	return guests
+}
+
+// notices say why the declarations for some guests do not apply.
+func (b *Book) notices(guests []*ask.Place) (all []string) {
+	for _, p := range guests {
+		if _, notice := b.declarationOf(p); notice != "" {
+			all = append(all, notice)
+		}
+	}
+	return all
+}
