@@ -60,7 +60,7 @@ func (a *app) env() (*ask.Env, error) {
 		return nil, err
 	}
 	env := &ask.Env{Open: a.open, Recording: a.replay, At: at, Progress: a.progress, Uncut: !a.serving, Version: version(), Tools: toolNames(tools.All()), Profiles: a.profileNames}
-	env.ProfilesFile = a.profilesPath()
+	env.ProfilesFile = a.profilesPath
 	a.lastEnv.Store(env)
 	return env, nil
 }

@@ -141,9 +141,9 @@ func (b *Book) HasDHCPRange(a netip.Addr) bool { return !b.lacksRange(a) }
 
 // ProfilePlace says where a line of the profile belongs, as in "below [profiles.home] in FILE".
 func (b *Book) ProfilePlace() string {
-	file := b.s.Env.ProfilesFile
-	if file == "" || b.s.Source != "" { // the demo and recordings are in no file
-		file = "profiles.toml"
+	file := "profiles.toml"
+	if b.s.Env.ProfilesFile != nil && b.s.Source == "" { // the demo and recordings are in no file
+		file = b.s.Env.ProfilesFile()
 	}
 	return fmt.Sprintf("below [profiles.%s] in %s", b.s.Profile.Name, file)
 }

@@ -65,8 +65,8 @@ type Env struct {
 	Uncut bool
 	// Recording is the file given to --replay, or "".
 	Recording string
-	// ProfilesFile is where advice tells the owner to change a profile, or "".
-	ProfilesFile string
+	// ProfilesFile returns where advice tells the owner to change a profile. It may be nil.
+	ProfilesFile func() string
 	// Version and Tools are what the program calls itself and offers.
 	Version string
 	Tools   []string
