@@ -9,6 +9,7 @@ import (
 
 	"pvelens/tools"
 	"pvelens/tools/ask"
+	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
 
@@ -50,6 +51,8 @@ func (a *app) ipCommand(c *cobra.Command) {
 				return checkAddress(c, args)
 			}
 			return a.show(found)
+		case *isQuiet && slices.ContainsFunc(searchFlags, c.Flags().Changed): // which a check would ignore
+			return usage("%s is no network or range to search", show.Quote(text)).WithHint("write a network as 10.0.0.0/24, or a range as 10.0.0.20-40")
 		case addressErr == nil, isSearch, strings.Contains(text, ".") && strings.Trim(text, "0123456789./") == "": // or a mistyped address
 			return checkAddress(c, args)
 		}

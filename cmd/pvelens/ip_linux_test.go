@@ -23,6 +23,8 @@ func TestQuietPrintsOnlyProvenAddresses(t *testing.T) {
 		{"address-agent", "ip 10.0.0.50-59 --count 2", "10.0.0.50\n10.0.0.51\n", exitOK},
 		{"address-agent", "ip 10.0.0.50-51 --count 3", "10.0.0.50\n10.0.0.51\n", exitIncomplete},
 		{"address-agent", "ip 10.0.0.50 --json", "", exitUsage},
+		{"address-agent", "ip 10.0.0.50 --count 3", "", exitUsage},
+		{"address-agent", "ip 10.0.0.50 --after 10.0.0.60", "", exitUsage},
 		{"usual-homelab", "ip 10.77.0.0/24", "", exitIncomplete},
 		{"usual-homelab", "ip 10.77.0.4", "", exitIncomplete},
 		{"usual-homelab", "ip 10.77.0.53", "", exitFailed},
