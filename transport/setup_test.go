@@ -1,10 +1,6 @@
 package transport
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/rsa"
 	"errors"
 	"fmt"
 	"net"
@@ -188,17 +184,7 @@ func (s *setup) withPvelens() outcome {
 }
 
 // otherKinds has a second key of each kind, made once.
-var otherKinds = sync.OnceValue(func() map[string]testKeyPair {
-	e, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		panic(err)
-	}
-	r, err := rsa.GenerateKey(rand.Reader, 2048)
-	if err != nil {
-		panic(err)
-	}
-	return map[string]testKeyPair{"ed25519": newEd25519(), "ecdsa": pair(e), "rsa": pair(r)}
-})
+var otherKinds = sync.OnceValue(newKeyKinds)
 
 // run runs a program that must succeed.
 func (s *setup) run(program string, args ...string) {

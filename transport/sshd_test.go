@@ -62,7 +62,9 @@ func newEd25519() testKeyPair {
 }
 
 // keyKinds has a key of each kind, made once.
-var keyKinds = sync.OnceValue(func() map[string]testKeyPair {
+var keyKinds = sync.OnceValue(newKeyKinds)
+
+func newKeyKinds() map[string]testKeyPair {
 	e, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		panic(err)
@@ -72,7 +74,7 @@ var keyKinds = sync.OnceValue(func() map[string]testKeyPair {
 		panic(err)
 	}
 	return map[string]testKeyPair{"ed25519": newEd25519(), "ecdsa": pair(e), "rsa": pair(r), "ca": newEd25519(), "other": newEd25519()}
-})
+}
 
 // write puts a file for this user only into dir.
 func write(t testing.TB, path string, data string) string {
