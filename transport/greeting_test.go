@@ -9,7 +9,7 @@ import (
 
 var clockOutput = regexp.MustCompile(`^\d+\.\d+[+-]\d{4}\n$`)
 
-// The forced command stands in for a startup file, whatever the shell of the user who runs the test.
+// The forced command simulates a startup file, whatever the shell of the user who runs the test.
 func TestGreetingMayChangeOnOneConnection(t *testing.T) {
 	s := newSetup(t).working()
 	s.sshdConfig = []string{`ForceCommand . $DIR/startup; eval "$SSH_ORIGINAL_COMMAND"`}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// No desktop runs here, so scripts stand in for xdg-open and xdg-mime.
+// No desktop runs here, so scripts replace xdg-open and xdg-mime.
 func TestMapOpensWhereTheBrowserMayRead(t *testing.T) {
 	for launcher, folder := range map[string]string{
 		"firefox_firefox.desktop":   "snap/firefox/common/pvelens",

@@ -24,7 +24,7 @@ const (
 	// reason in lines that begin with #, and then the differences as the test prints them.
 	correctionsFile = "corrections.txt"
 
-	// commandsFile has these sections, which stand in the place of a scenario in correctionsFile.
+	// commandsFile has these sections, which correctionsFile names instead of a scenario.
 	commandsFile    = "commands.txtar"
 	csvSection      = "csv"
 	defaultsSection = "defaults"

@@ -18,7 +18,7 @@ type traits struct {
 	lists     userinput.Kind // `COMMAND show NAME` describes one of these
 	showsOne  userinput.Kind // naming one of these leads to show
 	alsoTakes userinput.Kind // a kind for which it has no flag
-	asksAbout userinput.Kind // it says whether one of these exists or works, so nothing else may stand in for that
+	asksAbout userinput.Kind // it says whether one of these exists or works, so it never answers for another kind
 
 	resolvesNames bool   // it searches every kind of name itself
 	fewSpellings  bool   // but does not know every spelling

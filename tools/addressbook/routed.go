@@ -32,7 +32,7 @@ func (b *Book) hasKnownSubnet(a netip.Addr) bool {
 	return slices.ContainsFunc(b.Networks, func(p netip.Prefix) bool { return p.Contains(a) }) || len(b.uplinks(a)) > 0
 }
 
-// planFor lets the profile's networks and the nodes' routes stand in for an unknown subnet, so that its
+// planFor uses the profile's networks and the nodes' routes where the subnet is unknown, so that its
 // first and last address are not taken for a host's.
 func (b *Book) planFor(a netip.Addr) estate.AddressPlan {
 	plan := b.AddressPlan

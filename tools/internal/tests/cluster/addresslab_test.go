@@ -33,7 +33,7 @@ type addressLab struct {
 	permitted []string
 	guests    map[int]*addressGuest
 	entries   map[string]string
-	// kernel, if set, is told each ping and each look at the neighbour table, and returns that table.
+	// kernel, if set, is called for each ping and each read of the neighbour table, and returns that table.
 	kernel func(command string) string
 }
 
