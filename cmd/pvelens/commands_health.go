@@ -74,9 +74,11 @@ var healthCommands = []*commandRecord{{
 	examples: []string{"", "immich --since 7d"},
 	traits:   traits{alsoTakes: userinput.KindStorage},
 }, {
-	name: "find", group: everyday, firstScreen: place{headingLookUp, 13}, tool: tools.FindTool,
-	help:     "Searches for where something runs: a name, VMID, tag, image, IP or MAC address, port, bridge, VLAN or device.",
-	examples: []string{"jellyfin", ":8096", "192.168.1.23"},
+	name: "find", group: everyday, firstScreen: place{headingLookUp, 13}, tool: tools.FindTool, define: (*app).findCommand,
+	help: "Searches for where something runs: a name, VMID, tag, image, IP or MAC address, port, bridge, VLAN or device. " +
+		"Given a volume's name or the start of its ID, it says which containers mount it.\n\n" +
+		"Without a match, it offers the commands that `pvelens help WORD` finds.",
+	examples: []string{"jellyfin", ":8096", "192.168.1.23", "immich_pgdata"},
 	traits:   traits{resolvesNames: true, anyText: true, replaces: "grep which"},
 }, {
 	name: "reboot", group: everyday, tool: tools.RebootTool,

@@ -96,9 +96,7 @@ func (a *app) helpCommand(c *cobra.Command) {
 		if len(found) == 0 {
 			return a.subcommand(c, rest)
 		}
-		s := page{Terminal: a.screen()}
-		s.suggestions(show.Each(found[:min(len(found), 8)], func(e entry) suggestion { return a.lineOf(e, "") }))
-		fmt.Fprint(help.OutOrStdout(), s.String())
+		a.printTopics(help.OutOrStdout(), found)
 		return nil
 	}
 	c.ValidArgsFunction = func(_ *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
@@ -111,6 +109,13 @@ func (a *app) helpCommand(c *cobra.Command) {
 		}
 		return show.Only(names, func(name string) bool { return strings.HasPrefix(name, word) }), cobra.ShellCompDirectiveNoFileComp
 	}
+}
+
+// printTopics offers the first of the commands that a word leads to.
+func (a *app) printTopics(w io.Writer, found []entry) {
+	s := page{Terminal: a.screen()}
+	s.suggestions(show.Each(found[:min(len(found), 8)], func(e entry) suggestion { return a.lineOf(e, "") }))
+	fmt.Fprint(w, s.String())
 }
 
 func isListed(c *cobra.Command) bool { return !c.Hidden }

@@ -198,6 +198,8 @@ func isEmpty(r show.Tabler) bool {
 	switch list := r.(type) {
 	case *tools.ContainerList:
 		return list.Total == 0
+	case *tools.Finds:
+		return list.Total == 0
 	case *tools.WorkloadList:
 		return len(list.Schedules) == 0
 	case interface{ IsEmpty() bool }:

@@ -80,13 +80,16 @@ func ToolCallOf(s *ask.Session) func(argv []string) string {
 
 // Suggestion names a pvelens command in a sentence, or the tool call that replaces it. A sentence is
 // masked and wrapped, so NAME stands for an operand that would need quotes in a shell.
-func Suggestion(s *ask.Session, argv ...string) string {
+func Suggestion(s *ask.Session, argv ...string) string { return SuggestionWith(s, "", argv...) }
+
+// SuggestionWith is [Suggestion] with flags, which must not come from a user or a node.
+func SuggestionWith(s *ask.Session, flags string, argv ...string) string {
 	if translate := ToolCallOf(s); translate != nil {
-		if call := translate(argv); call != "" && !show.Altered(call) {
+		if call := translate(slices.Concat(argv, strings.Fields(flags))); call != "" && !show.Altered(call) {
 			return call
 		}
 	}
-	return "`pvelens " + strings.Join(show.Each(argv, judge.Pasted), " ") + "`"
+	return "`" + show.Join(" ", "pvelens", strings.Join(show.Each(argv, judge.Pasted), " "), flags) + "`"
 }
 
 // ObserveCommand suggests the command or call that watches for addresses in use.

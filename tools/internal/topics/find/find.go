@@ -18,7 +18,7 @@ import (
 type findIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Text ask.Text `json:"text" help:"name, VMID, tag, image, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
+	Text ask.Text `json:"text" help:"name, VMID, tag, image, volume, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
 }
 
 // Finds is what was found under a text. NotSearched names places whose containers
@@ -34,7 +34,7 @@ type Finds struct {
 	enter *judge.Remedy // the command that opens a shell in the first guest
 }
 
-// A Find is one guest, container, service, node, storage, site, interface, VLAN, device or reservation.
+// A Find is one guest, container, service, node, storage, volume, site, interface, VLAN, device or reservation.
 type Find struct {
 	What  string `json:"what"`
 	Name  string `json:"name"`
@@ -50,7 +50,7 @@ const reservedAddress = "reservation"
 
 // FindTool searches everything for one text.
 var FindTool = toolkit.Define("find", "Find a guest, container, image, address, port or tag",
-	"Searches guests, Docker containers, nodes, storages, bridges, VLANs and PCI or USB devices at once. Use it to learn where something runs or what listens on a port. "+
+	"Searches guests, Docker containers and volumes, nodes, storages, bridges, VLANs and PCI or USB devices at once. Use it to learn where something runs or what listens on a port. "+
 		"In VMs, it sees only Docker's published ports.",
 	toolkit.Policy[findIn, *Finds]{MaxBytes: toolkit.MaxList, FirstToGo: "NotSearched:5 Items:1"},
 	func(s *ask.Session, in findIn) (*Finds, error) {
@@ -95,6 +95,7 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 		if query.isName() {
 			f.searchKnownServices()
 		}
+		f.searchVolumes(containers)
 		f.searchEquipment(ofNodes)
 		if inv != nil && f.query.port.Number != 0 {
 			f.searchListeners()
@@ -110,7 +111,7 @@ func (f Find) label() string {
 	if f.VMID != 0 {
 		return show.Guest(f.Type, f.VMID, f.Name)
 	}
-	return f.What + " " + show.Either(f.What == "site", f.Name, show.ID(f.Name))
+	return f.What + " " + show.Either(f.What == "site", f.Name, f.shortName())
 }
 
 // shortLabel leaves room in a table for the path of a site, which tells its routes apart.
@@ -144,6 +145,9 @@ func (f *finder) sentence() string {
 	if f.query.address.IsValid() && f.query.port.Number == 0 {
 		return sentence + ". To probe the address, run " + toolkit.Suggestion(f.s, "ip", f.query.address.String()) + "."
 	}
+	if looksLikeVolume.MatchString(string(f.query.text)) {
+		return sentence + ". For volumes that no container mounts, run " + toolkit.SuggestionWith(f.s, "--topic docker_disk", "list-workloads", "GUEST") + "."
+	}
 	if f.query.isName() {
 		return sentence + ". To search services too, run " + toolkit.Suggestion(f.s, "services", string(f.query.text)) + "."
 	}
@@ -169,8 +173,11 @@ func (f *finder) portCaveat() string {
 
 // Tables shows the matches.
 func (l *Finds) Tables() []show.Table {
-	hasReasons := slices.ContainsFunc(l.Items, func(f Find) bool { return f.Why != "" })
+	hasReasons := slices.ContainsFunc(l.Items, func(f Find) bool { return f.Why != "" && f.What != containerVolume })
 	match := func(f Find) string {
+		if f.What == containerVolume { // a note has room for its mounts
+			return ""
+		}
 		return cmp.Or(f.Why, show.If(hasReasons, show.Either(f.VMID == 0, "name", "name or ID")))
 	}
 	t := column.Table(l.Sentence, l.Items, column.List[Find]{
@@ -182,6 +189,8 @@ func (l *Finds) Tables() []show.Table {
 	if l.Returned < l.Total {
 		t = t.Noted(l.Page.Note("matches"))
 	}
+	volumes := show.Only(l.Items, func(f Find) bool { return f.What == containerVolume })
+	t = t.Noted(show.Beside("Volume", show.Each(volumes, func(f Find) string { return f.shortName() + ": " + f.Why })...)...)
 	if l.enter != nil {
 		for _, c := range l.enter.Commands {
 			t = t.NotedCommand(cmp.Or(c.Instruction(), "Open a shell"), c.Line)

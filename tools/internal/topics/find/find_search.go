@@ -225,6 +225,8 @@ func (f *finder) searchDocker(all []estate.Container) {
 			f.published[subject] = true
 		case byText.InText(c):
 			match.Why = c.Image
+		case len(q.text) >= shortID && q.startsID(c.ID):
+			match.Why = "its ID"
 		case portApplies && len(possible) > 0:
 			match.Why = "possibly: " + possible[0].Reason
 		default:
