@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"pvelens/tools/ask"
@@ -73,7 +74,12 @@ func (n namedCommand) choose(args []string, err error) error {
 	})
 }
 
-func (n namedCommand) isList() bool { return !n.resolvesNames && !n.describesOne && !needsName(n.c) }
+func (n namedCommand) isList() bool { return listsMatches(n.c) }
+
+// listsMatches reports whether a command is a list, which answers for each match of a name.
+func listsMatches(c *cobra.Command) bool {
+	return !traitsOf(c).resolvesNames && !traitsOf(c).describesOne && !needsName(c)
+}
 
 // takesChoice reports whether the command has an answer for a match.
 func (n namedCommand) takesChoice(choice show.Choice) bool {

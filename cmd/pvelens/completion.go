@@ -87,8 +87,8 @@ func (a *app) saveNames() {
 	}
 }
 
-// seen returns the names of some kinds, or of all, without connecting.
-func (a *app) seen(c *cobra.Command, kinds ...userinput.Kind) (names []string) {
+// lastSeen returns the names that this command or an earlier one has seen, without connecting.
+func (a *app) lastSeen(c *cobra.Command) seenNames {
 	if a.lastFleet() == nil && (a.isBuiltIn(a.profile) || a.replay != "") { // which is in this process, and stores no names
 		_, _ = a.answer(c.Root().Context(), *tools.Named(tools.All(), "list_guest_containers"))
 	}
@@ -105,8 +105,17 @@ func (a *app) seen(c *cobra.Command, kinds ...userinput.Kind) (names []string) {
 		f = &ask.Fleet{Backend: &ask.Backend{Profile: p, History: a.historyPath(p.Name)}}
 	}
 	_, current := namesOf(f)
-	for key, list := range current {
-		if kind, _, _ := strings.Cut(key, " "); kinds == nil || slices.Contains(kinds, userinput.Kind(kind)) {
+	return current
+}
+
+// onlyCompleted are the kinds whose names are often plain words, such as cron. Those are no names in a mistyped command.
+var onlyCompleted = []userinput.Kind{userinput.KindService, userinput.KindSite}
+
+// of returns the names of some kinds, or of all but onlyCompleted.
+func (seen seenNames) of(kinds ...userinput.Kind) (names []string) {
+	for key, list := range seen {
+		word, _, _ := strings.Cut(key, " ")
+		if kind := userinput.Kind(word); slices.Contains(kinds, kind) || kinds == nil && !slices.Contains(onlyCompleted, kind) {
 			names = append(names, list...)
 		}
 	}
@@ -114,11 +123,46 @@ func (a *app) seen(c *cobra.Command, kinds ...userinput.Kind) (names []string) {
 	return slices.Compact(names)
 }
 
+// vmidsOf returns the VMIDs of the guests that have a name. In the list of guests, each name follows its VMID.
+func (seen seenNames) vmidsOf(name string) (vmids []string) {
+	guests := seen["guest"]
+	for i := 1; i < len(guests); i++ {
+		if guests[i] == name && !ask.Digits(name) && ask.Digits(guests[i-1]) {
+			vmids = show.AppendOnce(vmids, guests[i-1])
+		}
+	}
+	return vmids
+}
+
+func (a *app) seen(c *cobra.Command, kinds ...userinput.Kind) []string {
+	return a.lastSeen(c).of(kinds...)
+}
+
+// completions returns the names that begin with a word. VMIDs wait for their first digit, as they repeat the guests.
+func (seen seenNames) completions(word string, kinds ...userinput.Kind) []string {
+	return show.Only(seen.of(kinds...), func(name string) bool {
+		return strings.HasPrefix(strings.ToLower(name), strings.ToLower(word)) && (word != "" || !ask.Digits(name))
+	})
+}
+
 func (a *app) completeNames(kinds ...userinput.Kind) cobra.CompletionFunc {
 	return func(c *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
-		begins := func(name string) bool { return strings.HasPrefix(strings.ToLower(name), strings.ToLower(word)) }
-		return show.Only(a.seen(c, kinds...), begins), cobra.ShellCompDirectiveNoFileComp
+		return a.lastSeen(c).completions(word, kinds...), cobra.ShellCompDirectiveNoFileComp
 	}
+}
+
+// completeSubject offers what a command lists, and the other names that it takes only if none of those fits.
+func (a *app) completeSubject(c *cobra.Command, word string) []string {
+	seen, kinds := a.lastSeen(c), kindsOf(c)
+	if own := traitsOf(c).lists; own != "" {
+		if names := seen.completions(word, own); len(names) > 0 {
+			return names
+		}
+	}
+	if traitsOf(c).resolvesNames && word != "" {
+		kinds = append(kinds, onlyCompleted...)
+	}
+	return seen.completions(word, kinds...)
 }
 
 // completeParam offers the values of a tool's argument.

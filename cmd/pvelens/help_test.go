@@ -84,7 +84,7 @@ func TestCompletionOffersEverydayCommandsFirst(t *testing.T) {
 		{[]string{""}, "snapshots", "list-snapshots"},
 		{[]string{"list-"}, "list-snapshots", "status"},
 		{[]string{"help", "to"}, "tools", "all"},
-		{[]string{"containers", "--profile", "demo", "im"}, "immich", "pihole"},
+		{[]string{"containers", "--profile", "demo", "im"}, "immich-server", "pihole"},
 		{[]string{"tasks", "--si"}, "--since", "--hours"},
 		{[]string{"changes", "--"}, "--until", "--before"},
 	} {

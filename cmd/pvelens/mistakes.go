@@ -77,7 +77,7 @@ func (a *app) noWords(c *cobra.Command, args []string) error {
 	}
 	var meant []suggestion
 	if !isLookup(c) && slices.Contains(a.seen(c), args[0]) {
-		meant = append(meant, a.titled(c, "show", args[0]))
+		meant = a.showLines(c, args[0])
 	}
 	return suggest(c, meant, "%s takes no arguments; unexpected %q", c.CommandPath(), args[0])
 }

@@ -55,9 +55,10 @@ func (n namedCommand) unknownName(args []string, failure error) error {
 	near := show.Near(name, n.seen(n.c))
 	if len(near) == 1 && !strings.EqualFold(near[0], name) && !ask.Digits(name) {
 		if n.takes(entry{c: n.c}, near[0]) {
-			return propose(failure, "", n.titled(n.c, n.c.Name(), n.withName(args, near[0])...))
+			corrected := func(name string) suggestion { return n.titled(n.c, n.c.Name(), n.withName(args, name)...) }
+			return propose(failure, "", n.forEachGuest(n.c, near[0], corrected)...)
 		}
-		return propose(failure, "", n.titled(n.c, "show", near[0]))
+		return propose(failure, "", n.showLines(n.c, near[0])...)
 	}
 	e := ask.AsError(failure)
 	hasCommand := strings.Contains(asCommands(e.Hint), "`pvelens ")

@@ -54,7 +54,7 @@ func (a *app) takeNames(c *cobra.Command) {
 	c.ValidArgsFunction = func(c *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 		switch {
 		case len(args) == n.at && kindsOf(c) != nil:
-			return a.completeNames(kindsOf(c)...)(c, args, word)
+			return a.completeSubject(c, word), cobra.ShellCompDirectiveNoFileComp
 		case complete == nil:
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}

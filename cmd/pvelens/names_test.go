@@ -320,10 +320,11 @@ func TestPauseOffersTheGuestOfAStackOrContainer(t *testing.T) {
 
 func TestCompletionUsesWhatWasLastSeen(t *testing.T) {
 	in := newInstallation(t, oneProfile).simulate(fixtures.HomelabOnline())
-	complete := func(name string) []string {
+	complete := func(line string) []string {
 		var out strings.Builder
 		a := in.app(&out)
-		if err := command(t, a, cobra.ShellCompNoDescRequestCmd, name, ""); err != nil || a.lastEnv.Load() != nil {
+		name, begun, _ := strings.Cut(line, " ")
+		if err := command(t, a, cobra.ShellCompNoDescRequestCmd, name, begun); err != nil || a.lastEnv.Load() != nil {
 			t.Fatalf("completion failed or opened the profile: %v", err)
 		}
 		return strings.Fields(out.String())
@@ -345,12 +346,61 @@ func TestCompletionUsesWhatWasLastSeen(t *testing.T) {
 			}
 		}
 	}
-	for name, want := range map[string]string{"guests": "pihole", "stacks": "monitoring"} {
-		if got := complete(name); !slices.Contains(got, want) || !slices.Contains(got, "pve2") || slices.Contains(got, "sonarr") {
+	for name, want := range map[string]string{"guests": "pihole", "stacks": "monitoring", "guests pv": "pve2", "stacks pv": "pve2", "stacks 1": "104"} {
+		if got := complete(name); !slices.Contains(got, want) || slices.Contains(got, "sonarr") {
 			t.Errorf("%s completes %v", name, got)
 		}
 	}
 	if got := complete("reboot"); !slices.Contains(got, "pve2") || slices.Contains(got, "sonarr") {
 		t.Errorf("reboot completes %v", got)
 	}
+}
+
+func TestCompletionOffersWhatACommandIsAbout(t *testing.T) {
+	for line, want := range map[string]string{
+		"stacks ": "immich media monitoring paperless proxy vaultwarden", "stacks p": "paperless proxy", "nodes ": "pve1 pve2 pve3",
+		"why zig": "zigbee.example.com zigbee2mqtt", "sites z": "zigbee.example.com", "services z": "zigbee2mqtt", "reboot z": "",
+	} {
+		name, begun, _ := strings.Cut(line, " ")
+		in := newInstallation(t, "")
+		_, out, _ := in.typedWith("", cobra.ShellCompNoDescRequestCmd, name, "--profile", demoName, begun)
+		if got, _, _ := strings.Cut(out, ":"); unwrapped(got) != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestAScanTeachesCompletionItsServices(t *testing.T) {
+	cli := newScenarioCLI(t, "usual-homelab")
+	scan := cli.app(io.Discard)
+	scan.backends["test"].History, scan.backends["test"].Source = scan.historyPath("test"), ""
+	scan.runLine(t.Context(), []string{"status"})
+
+	var out strings.Builder
+	later := cli.app(&out)
+	later.runLine(t.Context(), []string{cobra.ShellCompNoDescRequestCmd, "why", "mosq"})
+	assertContainsAll(t, out.String(), "mosquitto\n")
+	if slices.Contains(later.seen(later.root()), "mosquitto") {
+		t.Error("a service counts as a name in a mistyped command")
+	}
+}
+
+func TestSuggestionsForANameOfTwoGuestsWork(t *testing.T) {
+	cli := newScenarioCLI(t, "usual-homelab")
+	typed := func(line string) (stderr string) {
+		var errs strings.Builder
+		a := cli.app(io.Discard)
+		a.err, a.backends["test"].History, a.backends["test"].Source = &errs, a.historyPath("test"), ""
+		a.runLine(t.Context(), strings.Fields(line))
+		return errs.String()
+	}
+	typed("guests") // which stores the names
+	for _, line := range []string{"settings docker", "frobnicate docker", "show dokcer", "version docker"} {
+		hint := typed(line)
+		assertContainsAll(t, hint, "`pvelens show 107`", "`pvelens show 110`")
+		if strings.Contains(hint, "show docker") {
+			t.Errorf("%s: %s", line, hint)
+		}
+	}
+	assertContainsAll(t, typed("guests --frobnicate docker"), "`pvelens guests docker`") // a list has both
 }

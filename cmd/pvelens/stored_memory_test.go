@@ -53,8 +53,10 @@ func checkStoredNames(t *testing.T, r release) {
 			in.remove(storedNames)
 		}
 		var out strings.Builder
-		if err := command(t, in.app(&out), "__complete", "show", ""); err != nil {
-			t.Fatal(err)
+		for _, begun := range []string{"", "1"} { // VMIDs need a digit
+			if err := command(t, in.app(&out), "__complete", "show", begun); err != nil {
+				t.Fatal(err)
+			}
 		}
 		offered := strings.Split(out.String(), "\n")
 		for key, names := range stored {

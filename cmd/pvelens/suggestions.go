@@ -148,16 +148,39 @@ func (a *app) suggestions(c *cobra.Command, words []string, least rank) (meant [
 	for _, e := range lookUp(c, words, least) {
 		switch {
 		case a.takes(e, name):
-			meant = append(meant, a.lineOf(e, name))
+			meant = append(meant, a.forEachGuest(e.c, name, func(name string) suggestion { return a.lineOf(e, name) })...)
 		case isKnown: // the entry would lose the name
 		case e.isWhole(), meant == nil && !c.HasParent():
 			meant = append(meant, a.lineOf(e, ""))
 		}
 	}
 	if isKnown {
-		return including(meant[:min(len(meant), 2)], a.titled(c, "show", name))
+		meant = meant[:min(len(meant), 2)]
+		for _, description := range a.showLines(c, name) {
+			meant = including(meant, description)
+		}
+		return meant
 	}
 	return meant[:min(len(meant), 3)]
+}
+
+// forEachGuest suggests the command c about a name. If several guests share that, and c takes only one
+// of them, it suggests c for each VMID instead.
+func (a *app) forEachGuest(c *cobra.Command, name string, about func(name string) suggestion) []suggestion {
+	vmids := a.lastSeen(c).vmidsOf(name)
+	if len(vmids) < 2 || listsMatches(c) || traitsOf(c).anyText {
+		return []suggestion{about(name)}
+	}
+	return show.Each(vmids[:min(len(vmids), mostListedMatches)], func(vmid string) suggestion {
+		s := about(vmid)
+		s.title = "For guest " + vmid + " (" + name + ")"
+		return s
+	})
+}
+
+// showLines suggests to describe what has a name.
+func (a *app) showLines(c *cobra.Command, name string) []suggestion {
+	return a.forEachGuest(subcommandNamed(c.Root(), "show"), name, func(name string) suggestion { return a.titled(c, "show", name) })
 }
 
 func including(meant []suggestion, last suggestion) []suggestion {

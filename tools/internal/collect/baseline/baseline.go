@@ -28,6 +28,7 @@ func read(s *ask.Session) snapshot {
 		case Kept(s):
 			loaded = storeIn(s.History).read()
 		}
+		rememberNames(s, loaded.baseline)
 		return loaded, nil
 	})
 	return loaded
@@ -85,7 +86,9 @@ func Learn(s *ask.Session, hosts []services.Host) {
 		return
 	}
 	err := storeIn(s.History).update(loaded, s.Begun, func(b *normal.Baseline) (*normal.Baseline, error) {
-		return b.Renamed(s.Last().FormerNames()).Learn(hosts, s.Begun), nil
+		learned := b.Renamed(s.Last().FormerNames()).Learn(hosts, s.Begun)
+		rememberNames(s, learned)
+		return learned, nil
 	})
 	if err != nil {
 		s.Note("", ask.Errorf(show.Config, "cannot save the baseline: %s", err).WithCause(show.CauseStateUnsaved))
