@@ -27,14 +27,19 @@ func (w *World) AdmitsLikelyClient(m *locate.Machine, p services.Port) bool {
 	if (services.Service{}).IsBackend(p) {
 		return slices.ContainsFunc(w.Directory.Hosts(), isAdmitted)
 	}
-	proxies := show.Only(w.Directory.Hosts(), func(h services.Host) bool { return sites.MayProxy(h) && isAdmitted(h) })
+	return w.isRouted(m, p, isAdmitted)
+}
+
+// isRouted reports whether a proxy on one of the chosen other machines has a route to a port.
+func (w *World) isRouted(m *locate.Machine, p services.Port, isChosen func(services.Host) bool) bool {
+	proxies := show.Only(w.Directory.Hosts(), func(h services.Host) bool { return sites.MayProxy(h) && isChosen(h) })
 	if len(proxies) == 0 {
 		return false
 	}
 	leadsHere := func(r routes.Route) bool {
 		return slices.ContainsFunc(r.Upstreams, func(u routes.Upstream) bool { return u.Subject == m.Subject && u.Port == p.Number })
 	}
-	return slices.ContainsFunc(sites.Survey(s, w.Inv, append(proxies, m.Host), nil), func(h services.Host) bool {
+	return slices.ContainsFunc(sites.Survey(w.Session.Isolated(), w.Inv, append(proxies, m.Host), nil), func(h services.Host) bool {
 		return h.Subject != m.Subject && slices.ContainsFunc(h.Routes, leadsHere)
 	})
 }

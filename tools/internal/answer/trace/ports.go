@@ -285,6 +285,12 @@ func (w *walk) servesItsOwnMachine(s services.Service, p services.Port, alwaysWa
 	if w.target.Port.Number == 0 && slices.ContainsFunc(s.Ports, services.Port.IsExposed) {
 		return true // a control or metrics port
 	}
+	// A runtime publishes on all addresses unless it is told otherwise. So this is the owner's choice for an
+	// inner part of a stack or machine that offers something else, unless a proxy elsewhere expects the port.
+	offersPort := func(other services.Service) bool { return slices.ContainsFunc(other.Ports, services.Port.IsExposed) }
+	if p.Published && w.target.Port.Number == 0 && slices.ContainsFunc(w.scope(), offersPort) {
+		return !w.world.isRouted(m, p, func(h services.Host) bool { return h.Subject != m.Subject })
+	}
 	hasClient := slices.ContainsFunc(slices.Concat(m.Connections, m.Remembered.Connections), func(c services.Connection) bool {
 		return c.Port == p.Number && c.Peer.IsLoopback()
 	})

@@ -49,3 +49,29 @@ func TestAPublishedPortWithoutAListener(t *testing.T) {
 		}
 	}
 }
+
+func TestAPortPublishedOnLoopbackIsSuspectedOnlyIfItIsWanted(t *testing.T) {
+	const route = "http { server { listen 80; server_name metrics.example.org; location / { proxy_pass http://10.20.0.103:9090; } } }\n"
+	for name, c := range map[string]struct {
+		subject            string
+		hasRoute, isBlamed bool
+	}{
+		"its guest":                       {"103", false, false},
+		"the container":                   {"103/metrics", false, true},
+		"the port":                        {"103:9090", false, true},
+		"its guest, with a proxy's route": {"103", true, true},
+	} {
+		g := harness.BehindNginx()
+		ports := map[string]any{"9090/tcp": []map[string]string{{"HostIp": "127.0.0.1", "HostPort": "9090"}}}
+		g.Add(harness.Container{Name: "metrics", Network: "edge", Sockets: "*:9090", Exposed: 9090, Inspected: map[string]any{"bindings": ports, "ports": ports}})
+		g.Response = ""
+		if c.hasRoute {
+			g.Entries[harness.EvidenceDir+"guest-101-services.txt"] = "address 10.20.0.101\nnginx.service nginx boot *:80\n"
+			g.Entries[harness.EvidenceDir+"guest-101-files/etc/nginx/nginx.conf"] = route
+		}
+		answer := harness.MustCall[*tools.DiagnosisReport](t, harness.ScenarioEnv(t, g.Scenario(t)), "why", harness.SubjectArgs(c.subject)).Conclusion
+		if strings.Contains(answer.Sentence, "127.0.0.1:9090") != c.isBlamed {
+			t.Errorf("%s: %s", name, answer.Sentence)
+		}
+	}
+}
