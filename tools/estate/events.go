@@ -37,9 +37,18 @@ type Event struct {
 
 	action  string // of a task, whether or not HA ran it
 	result  string // of a task
+	verdict string // see Verdict
 	last    int64  // the time of the latest event that was merged into it
 	viaHA   bool
 	unnamed string // the guest's label without its name
+}
+
+// Verdict returns the one of its details that says how a task ended, or "" for a usual success.
+func (e Event) Verdict() string { return e.verdict }
+
+// addVerdict adds a detail about the end of a task. The first one stands for all.
+func (e *Event) addVerdict(detail string) {
+	e.Details, e.verdict = append(e.Details, detail), cmp.Or(e.verdict, detail)
 }
 
 // Effects are what an event can change of its subject, as a later look shows it.
@@ -115,14 +124,14 @@ func taskEvent(t Task, guestTypes map[int]string) Event {
 		e.Details = append(e.Details, show.ID(t.ID))
 	}
 	for _, g := range t.Guests {
-		e.Details = append(e.Details, "failed for "+Where{Guest: g.VMID, GuestType: guestTypes[g.VMID], GuestName: g.Guest}.Text()+": "+show.Quote(g.Reason))
+		e.addVerdict("failed for " + Where{Guest: g.VMID, GuestType: guestTypes[g.VMID], GuestName: g.Guest}.Text() + ": " + show.Quote(g.Reason))
 	}
 	switch {
 	case t.Result == parse.TaskOK, len(t.Guests) > 0, IsConsole(t.Type):
 	case t.Result == parse.TaskUnknown:
-		e.Details = append(e.Details, show.Join(": ", "result unknown", t.Message))
+		e.addVerdict(show.Join(": ", "result unknown", t.Message))
 	default:
-		e.Details = append(e.Details, show.Join(": ", t.Result, show.If(t.Message != "", show.Quote(t.Message))))
+		e.addVerdict(show.Join(": ", t.Result, show.If(t.Message != "", show.Quote(t.Message))))
 	}
 	return e
 }
@@ -154,7 +163,7 @@ func TypedTaskEvents(tasks []Task, guestTypes map[int]string) (out []Event) {
 		}
 		e := taskEvent(t, guestTypes)
 		if recovered[i] {
-			e.Details = append(e.Details, "succeeded")
+			e.addVerdict("succeeded")
 		}
 		if e.Effect == Removes && t.Result == parse.TaskOK {
 			removed[e.Subject] = max(removed[e.Subject], e.Unix)

@@ -44,10 +44,14 @@ func (l *ChangeList) Tables() []show.Table {
 			}
 			continue
 		}
+		e.Details = show.Only(e.Details, func(detail string) bool { return detail != e.Verdict() })
 		if !l.detailed {
 			limitDetails(&e)
 		}
 		text := show.Join(" by ", e.What, e.By)
+		if e.Verdict() != "" { // it comes early, because a narrow screen cuts the end
+			text = show.Join(", by ", e.What+" "+e.Verdict(), e.By)
+		}
 		if e.LastAt != "" {
 			text += " (the last at " + e.LastAt + ")"
 		}
@@ -100,8 +104,8 @@ type whatChangedIn struct {
 	Before string   `json:"before,omitempty" help:"end of the period; a length in since counts back from it"`
 }
 
-// mostDays is how far back a node surely knows its packages' changes.
-const mostDays = 28
+// MostDays is how far back a node surely knows its packages' changes.
+const MostDays = 28
 
 // WhatChangedTool is the tool what_changed.
 var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when and by whom",
@@ -121,9 +125,9 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 		}
 		view := monitor.TimelineOf(s)
 		sites := outages{view, since, until, view.URLs()}
-		oldest := s.Judged.Add(-mostDays * timeline.Day)
+		oldest := s.Judged.Add(-MostDays * timeline.Day)
 		if since.Before(show.Either(view.IsEmpty(), oldest, s.Judged.Add(-timeline.Kept))) {
-			return nil, ask.Errorf(show.InvalidArgument, "%s is too far back: the limit is %d days, or a year for recorded outages", toolkit.ArgumentName(s.Env, "since"), mostDays)
+			return nil, ask.Errorf(show.InvalidArgument, "%s is too far back: the limit is %d days, or a year for recorded outages", toolkit.ArgumentName(s.Env, "since"), MostDays)
 		}
 		if one := sites.named(s, in.Guest); len(one.urls) > 0 && in.Node == "" {
 			return one.alone(s, in.Listed, "changes in the site's guest; ask for that guest"), nil
@@ -131,7 +135,7 @@ var WhatChangedTool = toolkit.Define("what_changed", "Show what changed, when an
 		out := &ChangeList{Since: show.At(since.Unix()), Until: show.At(until.Unix()), Unseen: []string{}}
 		if since.Before(oldest) {
 			since = oldest
-			out.Unseen = append(out.Unseen, fmt.Sprintf("changes other than outages that are older than %d days", mostDays))
+			out.Unseen = append(out.Unseen, fmt.Sprintf("changes other than outages that are older than %d days", MostDays))
 		}
 		inv, err := s.Inventory(ask.NeedConfigs | ask.NeedPools | ask.NeedCluster | ask.NeedLive)
 		if err != nil {
