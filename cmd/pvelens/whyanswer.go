@@ -114,7 +114,7 @@ func (s *page) conclusion(r *tools.DiagnosisReport, layout answerLayout) {
 		}
 		row(show.Bold, e.Label, e.Text)
 	}
-	row(show.Bold, "asked", c.Asked)
+	row(show.Bold, "probes", c.Asked)
 	for _, e := range r.Past[:layout.past] {
 		row(show.Bold, e.Label, e.Text)
 	}

@@ -56,22 +56,72 @@ func pathOf(r probe.Request) string {
 	return cmp.Or(r.Path, "/")
 }
 
-// purposeOf follows "asked for".
+// purposeOf follows "for".
 func purposeOf(x uptime.Exchange) string {
 	if x.Request.DNS {
-		return "a DNS reply"
+		return "a DNS query"
 	}
 	return cmp.Or(pathOf(x.Request), "a handshake")
 }
 
-func resultOf(x uptime.Exchange) string {
-	if x.Result.Outcome == probe.Answered {
-		return strconv.Itoa(x.Result.Status)
-	}
-	return strings.ReplaceAll(string(x.Result.Outcome), "_", " ")
+// outcomeWords follow the name of whoever was probed.
+var outcomeWords = map[probe.Outcome]string{
+	probe.Unreachable:      "was unreachable",
+	probe.Refused:          "refused the connection",
+	probe.TLSFailed:        "failed the TLS handshake",
+	probe.TimedOut:         "timed out",
+	probe.NoResponse:       "closed without a response",
+	probe.Connected:        "answered",
+	probe.Looped:           "redirected to itself",
+	probe.QueryFailed:      "returned an error",
+	probe.Unresolved:       "could not resolve an outside name",
+	probe.NeedsCertificate: "asked for a client certificate",
 }
 
-// asked says who was asked for what. Of several sites, it describes only the one that fails.
+func resultOf(x uptime.Exchange) string {
+	if x.Result.Outcome == probe.Answered {
+		return "returned " + strconv.Itoa(x.Result.Status)
+	}
+	return cmp.Or(outcomeWords[x.Result.Outcome], "was not probed")
+}
+
+// resultsOf tells the results in their order, and counts those that repeat.
+func resultsOf(sent []uptime.Exchange) string {
+	var runs []string
+	for len(sent) > 0 {
+		result, n := resultOf(sent[0]), 1
+		for n < len(sent) && resultOf(sent[n]) == result {
+			n++
+		}
+		switch {
+		case n == 2:
+			result += " twice"
+		case n > 2:
+			result += " " + show.Many(n, "time")
+		}
+		runs, sent = append(runs, result), sent[n:]
+	}
+	return strings.Join(runs, ", then ")
+}
+
+// responsesOf names what was requested, unless that is only the front page.
+func responsesOf(sent uptime.Exchanges) string {
+	type response struct{ purpose, results string }
+	var all []response
+	for purpose, alike := range show.Groups(sent, purposeOf) {
+		all = append(all, response{purpose, resultsOf(alike)})
+	}
+	if len(all) == 1 && all[0].purpose == "/" {
+		return all[0].results
+	}
+	var texts []string
+	for results, same := range show.Groups(all, func(r response) string { return r.results }) {
+		texts = append(texts, results+" for "+strings.Join(show.Each(same, func(r response) string { return r.purpose }), " and "))
+	}
+	return strings.Join(texts, ", and ")
+}
+
+// asked says how each endpoint responded to its probes. Of several sites, it describes only the one that fails.
 func (f Facts) asked() string {
 	sites := show.Only(f.Sites, func(s *uptime.Site) bool {
 		return slices.ContainsFunc(s.Endpoints(), func(e *uptime.Endpoint) bool { return len(f.sentTo(e)) > 0 })
@@ -90,7 +140,7 @@ func (f Facts) asked() string {
 			purposes = show.AppendOnce(purposes, purposeOf(x))
 		}
 	}
-	return show.Join(" for ", show.Many(len(sites), "site"), show.Few(purposes))
+	return show.Join(", for ", "sent to "+show.Many(len(sites), "site"), show.Few(purposes))
 }
 
 func (f Facts) askedOf(site *uptime.Site) string {
@@ -100,12 +150,8 @@ func (f Facts) askedOf(site *uptime.Site) string {
 		if e == site.Front && len(site.Upstreams) > 0 {
 			who = "the proxy"
 		}
-		var requests []string
-		for _, alike := range show.Groups(f.sentTo(e), purposeOf) {
-			requests = append(requests, purposeOf(alike[0])+" ("+strings.Join(show.Each(alike, resultOf), ", ")+")")
-		}
-		if len(requests) > 0 {
-			parts = append(parts, who+" for "+strings.Join(requests, " and "))
+		if sent := f.sentTo(e); len(sent) > 0 {
+			parts = append(parts, who+" "+responsesOf(sent))
 		}
 	}
 	const most = 4

@@ -62,7 +62,7 @@ func TestADeadSecondUpstreamIsNamed(t *testing.T) {
 
 func TestReplicasThatNoProbeReachesAreNeitherFineNorSuspected(t *testing.T) {
 	a := withSecondUpstream("*:3000", "200").Why(t).Conclusion
-	wantInAnswer(t, a, conclusion.OK, "the proxy for / (200, 200)", `"not_asked":"it is inside a Docker network"`)
+	wantInAnswer(t, a, conclusion.OK, "the proxy returned 200 twice", `"not_asked":"it is inside a Docker network"`)
 	wantNotFine(t, a, "indexer", "wiki")
 }
 
@@ -73,7 +73,7 @@ func TestEachUpstreamOfNginxIsAsked(t *testing.T) {
 			"server {\n  listen 443 ssl;\n  server_name wiki.example.org;\n  location / { proxy_pass http://pool; }\n}\n"
 		g.Add(harness.Container{Name: "spare", Network: "edge", Sockets: "*:3000", Exposed: 3000, Published: 8085})
 		g.Entries["probes"] = "10.20.0.103:8085 * " + response + "\n* * 200\n"
-		wantInAnswer(t, g.Why(t).Conclusion, kind, "spare in CT 103 (apps) for / ("+response)
+		wantInAnswer(t, g.Why(t).Conclusion, kind, "spare in CT 103 (apps) returned "+response)
 	}
 }
 
@@ -82,11 +82,11 @@ func TestAFailedFirstRequestIsNotHidden(t *testing.T) {
 		responses, want string
 		kind            conclusion.Kind
 	}{
-		{"200", "the proxy for / (200)", conclusion.OK},
+		{"200", `"asked":"the proxy returned 200"`, conclusion.OK},
 		{"502,200", "1 of 4 probes failed", conclusion.Suspect},
 		{"502,200,502,200", "fails intermittently (2 of 5 probes failed)", conclusion.Failing},
 		{"404,200,404,200,404,200", "fails intermittently with status 404", conclusion.Failing},
-		{"502,200,200,429,200", "the proxy for / (502, 200, 200, 429)", conclusion.Suspect},
+		{"502,200,200,429,200", "the proxy returned 502, then returned 200 twice, then returned 429", conclusion.Suspect},
 	} {
 		g := harness.BehindNginx()
 		g.Response = c.responses
@@ -107,7 +107,7 @@ func TestWhyAsksForTheFrontPageBesideAHealthPath(t *testing.T) {
 		frontPage, want string
 		kind            conclusion.Kind
 	}{
-		{"200", "for /healthcheck (200) and / (200)", conclusion.OK},
+		{"200", "returned 200 for /healthcheck and /", conclusion.OK},
 		{"404", "answers with status 200 at /healthcheck", conclusion.OK},
 		{"500,200", "probes failed", conclusion.Suspect},
 		{"500", "wiki.example.org returns 500", conclusion.Failing},
@@ -122,8 +122,8 @@ func TestAFrontPageThatRefusesIsAskedOnlyOnce(t *testing.T) {
 	why := func(ago time.Duration) conclusion.Answer {
 		return harness.MustCall[*tools.DiagnosisReport](t, g.WithHistory(t, history, ago), "why", harness.SubjectArgs(harness.WikiURL)).Conclusion
 	}
-	wantInAnswer(t, why(time.Hour), conclusion.OK, `"asked":"the proxy for /healthcheck (200) and / (401)"`)
-	wantInAnswer(t, why(time.Minute), conclusion.OK, `"asked":"the proxy for /healthcheck (200)"`)
+	wantInAnswer(t, why(time.Hour), conclusion.OK, `"asked":"the proxy returned 200 for /healthcheck, and returned 401 for /"`)
+	wantInAnswer(t, why(time.Minute), conclusion.OK, `"asked":"the proxy returned 200 for /healthcheck"`)
 	if needs := harness.MustCall[*judge.Status](t, g.WithHistory(t, history, 0), "status", "{}").Needs; len(needs) > 0 {
 		t.Errorf("%+v", needs)
 	}
@@ -132,5 +132,5 @@ func TestAFrontPageThatRefusesIsAskedOnlyOnce(t *testing.T) {
 func TestAServerThatCountsLoginsGetsNoFurtherRequest(t *testing.T) {
 	g := withHealthPathOnly("401")
 	g.Upstream, g.Wiki().Sockets, g.Wiki().Exposed = "http://wiki:9091", "*:9091", 9091
-	wantInAnswer(t, g.Why(t).Conclusion, conclusion.OK, `"asked":"the proxy for /healthcheck (200)"`)
+	wantInAnswer(t, g.Why(t).Conclusion, conclusion.OK, `"asked":"the proxy returned 200 for /healthcheck"`)
 }

@@ -98,6 +98,9 @@ func diagnoseTarget(s *ask.Session, subject resolvedSubject, text string) *Diagn
 		outcome = source.Follow(target, worst)
 	}
 	report.describe(target, outcome)
+	if report.isOfMachine = target.IsMachine() && target.WebName == "" && len(target.Via) == 0; report.isOfMachine {
+		report.addStart(s, target)
+	}
 	known := conclusion.Facts{Now: s.Judged, Target: target, Outcome: outcome, Sites: asked, Sent: sent, OfSites: ofSites}
 	if request, ok := routes.ParseSite(text); ok {
 		known.Scheme = request.Scheme

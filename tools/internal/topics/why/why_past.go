@@ -1,14 +1,20 @@
 package why
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/answer/conclusion"
+	"pvelens/tools/internal/collect/locate"
+	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/timeline"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/changes"
 	"pvelens/tools/internal/topics/monitor"
 	"pvelens/tools/show"
 )
@@ -24,7 +30,11 @@ func diagnoseWithPast(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	}
 	view := monitor.TimelineOf(s)
 	urls := show.Each(r.Sites, func(site uptime.Row) string { return site.URL })
-	r.Past = []conclusion.Row{{Label: "uptime", Text: uptimeText(view, urls) + uncountedOutage(view, r.Sites)}}
+	measured := show.Many(len(urls), "site")
+	if len(urls) == 1 { // the figure must not pass for the machine's own
+		measured = show.If(r.isOfMachine, cmp.Or(r.Sites[0].Name, uptime.LabelOf(urls[0])))
+	}
+	r.Past = append(r.Past, conclusion.Row{Label: "uptime", Text: uptimeText(view, urls, measured) + uncountedOutage(view, r.Sites)})
 	r.addMonitoredState(view)
 	if text := latestOutagesText(view, urls); text != "" {
 		r.Past = append(r.Past, conclusion.Row{Label: "outages", Text: text})
@@ -32,7 +42,25 @@ func diagnoseWithPast(s *ask.Session, in whyIn) (*DiagnosisReport, error) {
 	return r, nil
 }
 
-func uptimeText(view timeline.View, urls []string) string {
+// addStart says when a running machine booted, and while its node still knows, how to see what led to that.
+func (r *DiagnosisReport) addStart(s *ask.Session, target locate.Target) {
+	m, booted := target.Machine, target.Machine.BootedAt
+	if m.Kind == services.Node && m.Site.Cluster != nil && m.Site.Cluster.Boot(m.Node) > 0 {
+		booted = time.Unix(m.Site.Cluster.Boot(m.Node), 0)
+	}
+	if m.State != services.Running || booted.IsZero() {
+		return
+	}
+	age := max(s.Judged.Sub(booted), 0)
+	text := show.Ago(int64(age.Seconds()))
+	if days := int(age/timeline.Day) + 1; days <= changes.MostDays && m.Docker == nil {
+		text += "; see " + toolkit.SuggestionWith(s, fmt.Sprintf("--since %dd", days), "changes", target.Selector())
+	}
+	r.Past = append(r.Past, conclusion.Row{Label: "started", Text: text})
+}
+
+// uptimeText names what was measured, unless that is "".
+func uptimeText(view timeline.View, urls []string, measured string) string {
 	month := view.Recent(timeline.Month, urls...)
 	if month.Percent() == "" {
 		return "not recorded" + show.Either(view.Live(), " yet", "; `pvelens watch --follow` watches sites")
@@ -42,7 +70,10 @@ func uptimeText(view timeline.View, urls []string) string {
 	if len(gaps) > 0 && gaps[0].Start.Equal(start) {
 		gaps, window = gaps[1:], " since "+toolkit.MomentText(gaps[0].End)
 	}
-	text := month.Percent() + show.If(len(urls) > 1, " for "+show.Many(len(urls), "site")) + window
+	text := month.Percent() + show.If(measured != "", " for "+measured) + window
+	if month.Down == 0 { // or it would pass for a time without interruption
+		text += timeOff(view, urls, start)
+	}
 	if len(gaps) == 0 {
 		return text
 	}
@@ -53,6 +84,16 @@ func uptimeText(view timeline.View, urls []string) string {
 		text += "; not watched for " + uptime.Length(last.End.Sub(last.Start)) + " from " + toolkit.MomentText(last.Start)
 	}
 	return text
+}
+
+// timeOff names the interruptions that an uptime leaves out, such as a reboot.
+func timeOff(view timeline.View, urls []string, start time.Time) string {
+	off := timeline.Together(show.Only(view.Incidents(urls, start, view.Now), func(in timeline.Incident) bool { return in.State == uptime.Off }))
+	if len(off) == 0 {
+		return ""
+	}
+	last := off[len(off)-1]
+	return "; " + last.Text() + " from " + toolkit.MomentText(last.Start) + show.If(len(off) > 1, " and "+show.Many(len(off)-1, "time")+" before") + ", which does not count"
 }
 
 // uncountedOutage qualifies an uptime while the monitor still excuses an outage, or has yet to see it.

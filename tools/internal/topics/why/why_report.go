@@ -37,11 +37,12 @@ type DiagnosisReport struct {
 	MoreRecent int            `json:"more_recent,omitempty"`
 	// Sites holds the results of probes.
 	Sites []uptime.Row `json:"sites,omitempty"`
-	// Past gives their uptime and their latest outages.
+	// Past gives their uptime and their latest outages, after the start of a machine.
 	Past []conclusion.Row `json:"past,omitempty"`
 
-	facts     judge.DiagnosisFacts // of the subject's machine
-	logAdvice string               // says how to allow logs, if they were refused
+	facts       judge.DiagnosisFacts // of the subject's machine
+	logAdvice   string               // says how to allow logs, if they were refused
+	isOfMachine bool                 // a whole machine was asked for
 }
 
 // NeedsYou reports whether a problem was found.
