@@ -9,6 +9,8 @@ import (
 	"pvelens/tools/internal/collect/baseline"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/internal/topics/storage"
 	"pvelens/tools/scan"
@@ -62,7 +64,7 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 		add("overview", string(r.Items[0].Subject))
 		return
 	case userinput.KindGuest:
-		add("get-guest-config", name)
+		add("settings", "guests", name)
 	case userinput.KindNode:
 		name = show.Join("/", match.Machine.Cluster, name)
 		add("guests", name)
@@ -73,6 +75,9 @@ func (r *described) addCommands(s *ask.Session, match locate.Match) {
 	case userinput.KindSite:
 		add("sites", name)
 	case userinput.KindContainer, userinput.KindService:
+		if len(match.Services) == 1 && match.Services[0].Kind == services.Docker {
+			add("compose", name)
+		}
 		if s.Profile.Logs.Any() {
 			add("logs", name)
 		}
@@ -98,13 +103,19 @@ func (r *described) Sentence() string {
 	return strings.Join(show.Each(r.Items, description.Description.Headline), " ")
 }
 
+// withheld says what pvelens never reads, so that nobody looks for it on another screen.
+var withheld = map[topology.Kind]string{
+	description.Container: "Withheld\tits environment and command, which can hold secrets",
+	topology.Stack:        "Withheld\tenvironments, commands and files, which can hold secrets",
+}
+
 func (r *described) Tables() (tables []show.Table) {
 	for _, d := range show.ProblemsFirst(r.Items, func(d description.Description) bool { return len(d.Needs) > 0 }) {
 		t := show.Table{Title: d.Headline()}
 		for _, field := range d.Fields() {
 			t = t.Noted(show.Beside(field.Label, field.Lines...)...)
 		}
-		tables = append(tables, t.Noted(show.If(d.Kind == description.Container, "Withheld\tits environment and command, which can hold secrets")))
+		tables = append(tables, t.Noted(withheld[d.Kind]))
 	}
 	return append(tables, show.Table{}.Noted(show.Beside("Not checked", r.Limits...)...).NotedCommand("More", r.Commands...))
 }
