@@ -4,7 +4,7 @@ package main
 var setupCommands = []*commandRecord{{
 	name: "demo", group: setup, define: (*app).demoCommand,
 	title: "Try pvelens on a built-in example homelab",
-	help: "Shows the status of a simulated cluster and traces a broken service to its cause. Nothing connects to the network. " +
+	help: "Shows the guests, stacks and a free address of a simulated cluster, and traces a problem to its cause. Nothing connects to the network. " +
 		"Add --profile demo to any other command to try it on the same cluster, or --profile demo-outage to see it with a node offline.",
 	examples: []string{""},
 }, {

@@ -2,74 +2,53 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
-	"pvelens/tools"
-	"pvelens/tools/judge"
+	"pvelens/tools/ask"
 	"pvelens/tools/show"
 )
 
-// demoService is the broken service that the demo traces to its cause.
-const demoService = "zigbee2mqtt"
+// demoTour holds the three reports, and the cause of a problem that they show. One node's guests leave room for the rest.
+var demoTour = []string{"guests pve1", "stacks", "ip", "why paperless"}
 
-// demoCodes are the problems of the demo cluster that fit on its first screen.
-var demoCodes = []string{"BACKUP_STALE", "SMART_WEAR", "SERVICE_GONE"}
+// afterDemo holds the commands to try next.
+var afterDemo = []suggestion{
+	{"pvelens map --profile " + demoName, "Open a map of this homelab in your browser"},
+	{"pvelens status --profile " + demoName, "List all its problems"},
+	{"pvelens --help", "List the other commands"},
+	{"pvelens init root@NODE", "Connect to your own node, with your SSH key"},
+}
 
 func (a *app) demoCommand(c *cobra.Command) {
-	c.RunE = func(c *cobra.Command, _ []string) error { return a.demo(c.Context()) }
-}
-
-// demo shows the main parts of status and why, one screen each.
-func (a *app) demo(ctx context.Context) error {
-	a.profile = demoName
-	env, err := a.env()
-	if err != nil {
-		return err
-	}
-	status, err := a.answerFrom(ctx, env, tools.StatusTool)
-	if err != nil {
-		return err
-	}
-	args, _ := json.Marshal(map[string]string{"profile": demoName, "subject": demoService})
-	diagnosis, err := tools.WhyTool.Call(ctx, env, args)
-	a.clearProgress()
-	if err != nil {
-		return err
-	}
-
-	s := a.textPage()
-	s.prompt("status", "  "+s.Paint(show.Dim, "# shortened"))
-	s.statusExcerpt(status.(*judge.Status))
-	s.WriteString("\n")
-	s.prompt("why "+demoService, "")
-	s.answer(diagnosis.(*tools.DiagnosisReport))
-	s.WriteString("\n")
-	const commandColumn = 22
-	s.Hang(&s.Builder, "", "Explore this cluster:", commandColumn, s.Paint(show.Cyan, "pvelens backups --profile demo")+" (or any other command)")
-	s.Hang(&s.Builder, "", "With a node offline:", commandColumn, s.Paint(show.Cyan, "pvelens status --profile "+outageName))
-	s.Hang(&s.Builder, "", "Set up your own:", commandColumn, s.Paint(show.Cyan, "pvelens init pve1")+" (add --assistant for an MCP client)")
-	_, err = io.WriteString(a.out, s.String())
-	return err
-}
-
-// prompt writes the command whose output follows.
-func (s *page) prompt(command, comment string) {
-	fmt.Fprintln(s, s.Paint(show.Bold, "$ pvelens "+command+" --profile "+demoName)+comment)
-}
-
-func (s *page) statusExcerpt(r *judge.Status) {
-	shown := show.Only(r.Needs, func(n judge.Need) bool { return slices.Contains(demoCodes, n.Code) })
-	s.headline(r)
-	s.needs(shown)
-	fmt.Fprintf(s, "  and %d more\n\n", len(r.Needs)-len(shown))
-	for _, remark := range r.Fine {
-		if remark.About == judge.AboutSites || remark.About == judge.AboutBackups {
-			s.line(remark.About, show.Bold, remark.Text)
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		for _, line := range demoTour {
+			if err := a.demonstrate(c.Context(), line+" --profile "+demoName); err != nil {
+				return err
+			}
 		}
+		const titleColumn = 33
+		s := page{Terminal: a.screen()}
+		s.say(0, s.Paint(show.Bold, "Try next:"))
+		for _, next := range afterDemo {
+			s.Hang(&s.Builder, show.Cyan, "  "+next.line, titleColumn, next.title)
+		}
+		_, err := io.WriteString(a.out, s.String())
+		return err
 	}
+}
+
+// demonstrate prints a command line, and runs it as if it had been typed.
+func (a *app) demonstrate(ctx context.Context, line string) error {
+	fmt.Fprintln(a.out, a.screen().Paint(show.Bold, "$ pvelens "+line))
+	typed := &app{stdio: a.stdio, getenv: a.getenv}
+	status := typed.runLine(ctx, strings.Fields(line+show.If(a.noColor, " --no-color")))
+	if status != typed.code { // which is that of an answer, even about a problem
+		return ask.Errorf(show.Internal, "the demo stopped at `pvelens %s`", line)
+	}
+	_, err := fmt.Fprintln(a.out)
+	return err
 }

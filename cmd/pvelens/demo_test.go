@@ -18,19 +18,27 @@ func TestDemoFitsTwoScreens(t *testing.T) {
 	if code != exitOK || errs != "" {
 		t.Fatalf("exit status %d: %s", code, errs)
 	}
-	screens, next, _ := strings.Cut(out, "\nExplore this cluster")
-	rows := 0
-	for line := range strings.Lines(screens) {
-		rows += 1 + max(show.Columns(strings.TrimSuffix(line, "\n"))-1, 0)/80
+	if rows := screenRows(out); rows > 55 {
+		t.Errorf("%d rows:\n%s", rows, out)
 	}
-	if rows > 2*24 || strings.Count(next, "\n") != 3 {
-		t.Errorf("%d rows before the suggestions:\n%s", rows, out)
+	for _, line := range []string{"guests pve1", "stacks", "ip", "why paperless"} {
+		_, screen, _ := onDemo(t, line)
+		rest, isNext := strings.CutPrefix(out, "$ pvelens "+line+" --profile demo\n"+screen+"\n")
+		if !isNext {
+			t.Fatalf("want the screen of %s at the start of:\n%s", line, out)
+		}
+		out = rest
 	}
-	assertContainsAll(t, out, "CT 107 (vaultwarden)", "disk nvme0n1", "has been returning 502 since", "MQTT failed to connect", "configuration.yaml was written")
+	assertContainsAll(t, out, "pvelens map --profile demo", "pvelens init root@NODE")
+}
+
+func TestDemoHasAFreeAddressAndACause(t *testing.T) {
+	_, out, _ := onDemo(t, "demo")
+	assertContainsAll(t, unwrapped(out), "192.168.1.28 is free", "was OOM-killed, because memory usage is")
 }
 
 func TestEverydayCommandsAreCompleteOnTheDemo(t *testing.T) {
-	arguments := map[string]string{"why": demoService, "logs": demoService, "find": "jellyfin", "show": "immich", "ip": "192.168.1.50", "reboot": "pve2", "timers": "nextcloud", "settings": "guests"}
+	arguments := map[string]string{"why": "zigbee2mqtt", "logs": "zigbee2mqtt", "find": "jellyfin", "show": "immich", "ip": "192.168.1.50", "reboot": "pve2", "timers": "nextcloud", "settings": "guests"}
 	for _, r := range commandRecords {
 		command := r.name
 		if r.group != everyday || r.tool.Name == "" {
