@@ -42,3 +42,17 @@ func TestShowOffersEverydayCommandsThatWork(t *testing.T) {
 	_, out, _ := onDemo(t, "show stack/immich")
 	assertContainsAll(t, unwrapped(out), "Withheld environments")
 }
+
+func TestWhatWasNotSearchedHasOneLayout(t *testing.T) {
+	for _, line := range []string{"stacks", "containers", "find jellyfin"} {
+		_, out, _ := onDemo(t, line)
+		assertContainsAll(t, out, "Not searched  CT 115 (minecraft), VM 116 (windows11): guest stopped\n")
+	}
+	for _, line := range []string{"stacks immich", "compose immich"} {
+		if _, out, _ := onDemo(t, line); strings.Contains(out, "Not searched") {
+			t.Errorf("%s names stopped guests:\n%s", line, out)
+		}
+	}
+	_, out, _ := onDemo(t, "stacks immich --profile "+outageName)
+	assertContainsAll(t, unwrapped(out), "Not searched node pve3")
+}

@@ -48,6 +48,8 @@ func breaches(screen string) (found []string) {
 		switch {
 		case line == "" || tableHead.MatchString(line):
 			inTable, afterHealthy = line != "", false
+		case strings.HasPrefix(line, "Not searched"): // a note, whose reasons are no rows
+			inTable = false
 		case isFailing.MatchString(line) && !strings.Contains(line, "stopped  offline"): // a way to migrate
 			if inTable && afterHealthy {
 				found = append(found, "a problem below a healthy row: "+line)

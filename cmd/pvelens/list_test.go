@@ -118,7 +118,7 @@ func TestListsSayWhatTheyShowAndOmit(t *testing.T) {
 		{"history --by cpu --limit 2", "2 of 17 guests; more with --offset 2", "immich"},
 		{"tasks --since 30d", "aptupdate pve3", "aptupdate -"},
 		{"addresses", "CT 105 (nextcloud)", " +1"},
-		{"containers", "Not searched (guest stopped): CT 115 (minecraft), VM 116 (windows11)", "guest_stopped"},
+		{"containers", "Not searched CT 115 (minecraft), VM 116 (windows11): guest stopped", "guest_stopped"},
 		{"containers zzz", `no name, image, project or service contains "zzz"`, "sonarr"},
 		{"help tools", "Find a guest, container, image, address…", " +1"},
 	} {

@@ -20,7 +20,9 @@ func (r *Stack) Tables() []show.Table {
 			facts = facts.Noted("Problem\t" + cmp.Or(f.Summary, f.Message))
 		}
 	}
-	facts = facts.Noted(r.mountLines()...).Noted(show.Beside("Files", show.Each(r.ConfigFiles, composeFileText)...)...).Noted(r.Note)
+	facts = facts.Noted(r.mountLines()...).Noted(show.Beside("Files", show.Each(r.ConfigFiles, composeFileText)...)...)
+	note, unsearched, _ := strings.Cut(r.Note, "Not searched: ") // which is laid out as on the lists
+	facts = facts.Noted(show.If(unsearched != "", "Not searched\t"+strings.TrimSuffix(unsearched, ".")), strings.TrimSpace(note))
 	backup := ""
 	if r.Backup != nil {
 		backup = r.Backup.Text()

@@ -139,7 +139,7 @@ func undescribed(places []*ask.DockerPlace, isChosen func(estate.Container) bool
 		return notes
 	}
 	for _, reason := range slices.Sorted(maps.Keys(unsearched)) {
-		notes = append(notes, "Not searched ("+reason+"): "+show.Few(unsearched[reason])+".")
+		notes = append(notes, "Not searched: "+show.Join(": ", show.Few(unsearched[reason]), reason)+".")
 	}
 	return notes
 }

@@ -57,7 +57,7 @@ func dockerSettings(read dockerReader, newListing func() settings.Listing, notes
 				". Docker is asked only where its daemon is running."
 		}
 		if off := show.Only(places, (*ask.DockerPlace).Off); off != nil {
-			listing.Notes = append(listing.Notes, "Not running, and so not searched: "+show.Few(show.Each(off, (*ask.DockerPlace).Name))+".")
+			listing.Notes = append(listing.Notes, "Not searched: "+show.Few(show.Each(off, (*ask.DockerPlace).Name))+": not running.")
 		}
 		return listing, nil
 	}

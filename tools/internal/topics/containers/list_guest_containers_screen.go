@@ -91,10 +91,7 @@ func (l *ContainerList) Tables() []show.Table {
 			{Name: "where", Value: RuntimePlace}, {Name: "status", Value: status}, {Name: "version"}, {Name: "reason", Value: reason},
 		}).Noted(show.More(l.MorePlaces, "")))
 	}
-	for status, places := range show.Groups(l.unsearched, status) {
-		names := strings.Join(show.Each(places, RuntimePlace), ", ")
-		out[len(out)-1] = out[len(out)-1].Noted("Not searched (" + status + "): " + names)
-	}
+	out[len(out)-1] = out[len(out)-1].Noted(show.Beside("Not searched", UnsearchedMachines(l.unsearched)...)...)
 	if len(l.CannotTell) > 0 {
 		out = append(out, show.TableOf("Possible matches", l.CannotTell, "where() name image reason", func(c MaybeContainer) string { return c.Text() }))
 	}

@@ -34,7 +34,8 @@ func (q StackSearch) ReportOnly(own, asked []*ask.DockerPlace) (unsearched strin
 			q.result.Miss(p.ProblemNode(), p.Err)
 		case p.Place.Status == estate.PlaceNodeOffline:
 			names = show.AppendOnce(names, "node "+p.Place.Node)
-		case p.Err != nil, p.Off(), p.HasRuntime() && p.Place.Status != estate.PlaceOK:
+		case p.Off(): // what is not running cannot be mistaken for what was found
+		case p.Err != nil, p.HasRuntime() && p.Place.Status != estate.PlaceOK:
 			names = show.AppendOnce(names, p.Name())
 		}
 	}

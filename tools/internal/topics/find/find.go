@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/internal/topics/containers"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
@@ -31,7 +32,8 @@ type Finds struct {
 	NotSearched     []string `json:"not_searched"`
 	MoreNotSearched int      `json:"more_not_searched,omitempty"`
 
-	enter *judge.Remedy // the command that opens a shell in the first guest
+	enter   *judge.Remedy           // the command that opens a shell in the first guest
+	unasked []estate.ContainerPlace // what NotSearched begins with
 }
 
 // A Find is one guest, container, service, node, storage, volume, site, interface, VLAN, device or reservation.
@@ -78,6 +80,7 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 		for _, p := range estate.Places(answers) {
 			if p.Status != estate.PlaceOK && p.Status != estate.PlaceNoDocker {
 				f.out.NotSearched = append(f.out.NotSearched, p.Text())
+				f.out.unasked = append(f.out.unasked, p)
 			}
 		}
 		containers := estate.Containers(answers...)
@@ -196,8 +199,9 @@ func (l *Finds) Tables() []show.Table {
 			t = t.NotedCommand(cmp.Or(c.Instruction(), "Open a shell"), c.Line)
 		}
 	}
-	if len(l.NotSearched) > 0 {
-		t = t.Noted("Not searched\t" + show.Few(l.NotSearched))
+	unsearched := containers.UnsearchedMachines(l.unasked)
+	if ofPorts := l.NotSearched[min(len(l.unasked), len(l.NotSearched)):]; len(ofPorts) > 0 {
+		unsearched = append(unsearched, show.Few(ofPorts))
 	}
-	return []show.Table{t}
+	return []show.Table{t.Noted(show.Beside("Not searched", unsearched...)...)}
 }
