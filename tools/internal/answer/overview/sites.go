@@ -2,6 +2,7 @@ package overview
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -41,7 +42,9 @@ func (b *builder) addSites() {
 	show.Sort(hops, func(x, y hop) int { return cmp.Or(cmp.Compare(x.Path, y.Path), cmp.Compare(y.Scheme, x.Scheme)) })
 	named, wildcards := show.Only(hops, hop.IsNamed), show.Only(hops, func(h hop) bool { return !h.IsNamed() })
 	probed := estate.Index(b.scan.Sites, func(row *uptime.Row) string { return row.URL })
+	byHost := maps.Collect(show.Groups(named, func(h hop) string { return h.Host }))
 	for _, own := range show.Groups(named, func(h hop) string { return siteName(h.Site) }) {
+		own = withInnerHops(own, byHost[own[0].Host])
 		if running := show.Only(own, func(h hop) bool { return !h.isStopped }); running != nil {
 			own = running
 		}
@@ -59,6 +62,23 @@ func (b *builder) addSites() {
 			b.need(topology.Dependency{Client: h.proxy, Server: upstream, Role: topology.Upstream, Source: topology.Configured, Required: isOnly})
 		}
 	}
+}
+
+// withInnerHops adds the further proxies that have a site's name at another port, or its path as a part of theirs.
+func withInnerHops(own, ofHost []hop) []hop {
+	for i := 0; i < len(own); i++ {
+		for _, proxy := range own[i].upstreams {
+			isIts := func(h hop) bool { return h.proxy == proxy && !h.Tunnel }
+			if slices.ContainsFunc(own, isIts) {
+				continue
+			}
+			inner := show.Only(ofHost, isIts)
+			for _, r := range routes.Match(show.Each(inner, func(h hop) routes.Route { return h.Route }), routes.Site{Host: own[0].Host, Path: own[0].Path}) {
+				own = append(own, show.Only(inner, func(h hop) bool { return h.Site == r.Site })...)
+			}
+		}
+	}
+	return own
 }
 
 func (b *builder) sites() []*topology.Item {

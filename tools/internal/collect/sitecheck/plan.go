@@ -109,6 +109,7 @@ func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
 	}
 	p.markWatched(p.known)
 	p.markCovered()
+	p.findApplications()
 	slices.SortStableFunc(p.Sites, func(a, b *uptime.Site) int {
 		return cmp.Or(estate.BoolInt(a.Front.Request.Name == "")-estate.BoolInt(b.Front.Request.Name == ""), cmp.Compare(a.Label(), b.Label()))
 	})
@@ -161,6 +162,17 @@ func (p *Plan) markCovered() {
 	}
 	for _, site := range p.Sites {
 		site.Covered = !site.Front.Request.Listed && used[visit{socketOf(site.Front), site.Front.Request.Name}]
+	}
+}
+
+// findApplications follows the sites that pass several proxies to their ends.
+func (p *Plan) findApplications() {
+	for _, site := range p.Sites {
+		first := show.Each(site.Upstreams, func(e *uptime.Endpoint) routes.Upstream { return e.Upstream })
+		ends := services.Applications(routes.Route{Site: site.Site, Upstreams: first}, func(subject string) *services.Host { return p.hosts[subject] })
+		if !slices.Equal(ends, first) {
+			site.Applications = show.Each(ends, func(u routes.Upstream) *uptime.Endpoint { return p.upstream(u, site.Host) })
+		}
 	}
 }
 

@@ -190,11 +190,12 @@ func (l linker) addSites(proxy *services.Host) {
 		if !r.IsNamed() || r.Tunnel && l.isInnerSite(r) {
 			continue
 		}
-		linked := show.Only(r.Upstreams, func(u routes.Upstream) bool { return u.Unit != "" })
+		ends := services.Applications(r, func(subject string) *services.Host { return l.bySubject[subject] })
+		linked := show.Only(ends, func(u routes.Upstream) bool { return u.Unit != "" })
 		for _, u := range linked {
 			add(u.Subject, u.Unit, services.Site{Site: r.Site, ServicePort: show.Either(u.Internal && !u.Direct, 0, u.Port)})
 		}
-		for _, u := range r.Upstreams {
+		for _, u := range ends {
 			if h := l.bySubject[u.Subject]; u.Unit == "" && h != nil && isClosed(h) {
 				add(u.Subject, "", services.Site{Site: r.Site, ServicePort: u.Port})
 			}

@@ -2,6 +2,7 @@ package sites
 
 import (
 	"net/netip"
+	"slices"
 	"testing"
 
 	"pvelens/tools/estate"
@@ -113,6 +114,40 @@ func TestARouteStaysWithAVMThatCannotBeEntered(t *testing.T) {
 		before := Link([]services.Host{proxy, appliance(services.Running, "10.0.0.2")}, nil, nil)
 		if got := Link(append([]services.Host{proxy}, tt.after...), before, nil)[0].Routes[0].Upstreams[0].Subject; got != tt.want {
 			t.Errorf("%s: it leads to %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestASiteIsListedBehindItsLastProxy(t *testing.T) {
+	route := func(scheme routes.Scheme, host, to string, port uint16) routes.Route {
+		site := routes.Site{Scheme: scheme, Host: host, Port: scheme.Port(), Path: "/"}
+		return routes.Route{Site: site, Proxy: "web.service", Action: routes.Forward, Upstreams: []routes.Upstream{{Host: to, Port: port}}}
+	}
+	machine := func(number string, port uint16, own ...routes.Route) services.Host {
+		h := webServer(port, "10.0.0."+number)
+		h.Subject, h.Proxies, h.Routes = "guest/"+number, []string{"web.service"}, own
+		return h
+	}
+	for name, tt := range map[string]struct {
+		port  uint16
+		inner routes.Route
+		want  string
+	}{
+		"the same name":    {80, route(routes.HTTP, "wiki.lan", "10.0.0.3", 3000), "guest/3"},
+		"a published port": {8080, route(routes.HTTP, "wiki.lan", "10.0.0.3", 3000), "guest/3"},
+		"another name":     {80, route(routes.HTTP, "git.lan", "10.0.0.3", 3000), "guest/2"},
+		"any name":         {80, route(routes.HTTP, "*", "10.0.0.3", 3000), "guest/2"},
+		"a loop":           {80, route(routes.HTTP, "wiki.lan", "10.0.0.1", 443), "guest/2"},
+	} {
+		hosts := []services.Host{machine("1", 443, route(routes.HTTPS, "wiki.lan", "10.0.0.2", tt.port)), machine("2", tt.port, tt.inner), machine("3", 3000)}
+		got := ""
+		for _, h := range Link(hosts, nil, nil) {
+			if slices.Contains(services.URLs(h.Sites["web.service"]), "https://wiki.lan") {
+				got = show.Join(" ", got, h.Subject)
+			}
+		}
+		if got != tt.want {
+			t.Errorf("%s: it is listed under %q, want %q", name, got, tt.want)
 		}
 	}
 }

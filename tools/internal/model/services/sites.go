@@ -42,3 +42,44 @@ func (h Host) HasLeft(u routes.Upstream) bool {
 	return u.Proven && u.Subject == h.Subject && isOnline && !slices.Contains(h.Addresses, u.Address()) &&
 		(slices.ContainsFunc(h.Services, runs) || slices.ContainsFunc(h.Services, holdsPort))
 }
+
+// Applications returns where the requests of a linked route end: its upstreams, or those of a further proxy
+// that lists the same name. A web server that takes any name counts as a part of its application.
+func Applications(r routes.Route, hostOf func(subject string) *Host) []routes.Upstream {
+	const mostProxies = 4 // routes may form a loop
+	ends := r.Upstreams
+	for range mostProxies {
+		var next []routes.Upstream
+		for _, u := range ends {
+			for _, inner := range forwardedBy(hostOf(u.Subject), u, r.Site) {
+				if !slices.Contains(next, inner) {
+					next = append(next, inner)
+				}
+			}
+		}
+		if slices.Equal(next, ends) {
+			return ends
+		}
+		ends = next
+	}
+	return r.Upstreams
+}
+
+// forwardedBy returns where an upstream sends the requests for a site, or else the upstream itself.
+func forwardedBy(h *Host, u routes.Upstream, site routes.Site) []routes.Upstream {
+	var named []routes.Route
+	for i := 0; h != nil && i < len(h.Routes); i++ {
+		if r := &h.Routes[i]; r.Proxy == u.Unit && r.Host == site.Host && !r.Tunnel {
+			named = append(named, *r)
+		}
+	}
+	matches := routes.Match(named, routes.Site{Host: site.Host, Path: site.Path})
+	i := slices.IndexFunc(matches, func(r routes.Route) bool { return r.Port == u.Port })
+	if i < 0 { // a container's port may be published under another number
+		i = slices.IndexFunc(matches, func(r routes.Route) bool { return len(r.Upstreams) > 0 })
+	}
+	if i < 0 || len(matches[i].Upstreams) == 0 {
+		return []routes.Upstream{u}
+	}
+	return matches[i].Upstreams
+}

@@ -29,6 +29,8 @@ type Description struct {
 	ResolvesTo  []netip.Addr       `json:"resolves_to,omitempty"`
 	DNSNote     string             `json:"dns_note,omitempty"`
 	Certificate *ServedCertificate `json:"certificate,omitempty"`
+	// ServedBy names what is behind a further proxy among the upstreams.
+	ServedBy []string `json:"served_by,omitempty"`
 
 	// Row and Machine, which is where requests end, are for the list of sites.
 	Row     Row    `json:"-"`
@@ -50,10 +52,15 @@ type ServedCertificate struct {
 func (s *Site) Describe(route routes.Route, now time.Time) Description {
 	row := s.Row(now)
 	d := Description{URL: row.URL, State: row.Shown(), Note: row.Note, Server: s.Front.String(), Middlewares: route.Middlewares}
-	var machines []string
 	for _, u := range s.Upstreams {
-		machines = show.AppendOnce(machines, cmp.Or(u.Host.Who, u.Upstream.String()))
 		d.Upstreams = append(d.Upstreams, u.describeUpstream())
+	}
+	var machines []string
+	for _, u := range s.Ends() {
+		machines = show.AppendOnce(machines, cmp.Or(u.Host.Who, u.Upstream.String()))
+	}
+	for _, u := range s.Applications {
+		d.ServedBy = append(d.ServedBy, u.String())
 	}
 	d.Row, d.Machine = row, cmp.Or(strings.Join(machines, ", "), s.Front.Host.Who)
 	if s.Tunnel != nil {
@@ -113,6 +120,7 @@ func (d Description) Table() show.Table {
 		"tunnel", d.Tunnel,
 		"server", d.Server,
 		"forwards to", strings.Join(d.Upstreams, "; "),
+		"served by", strings.Join(d.ServedBy, "; "),
 		"defined in", d.DefinedIn,
 		"middlewares", strings.Join(show.IDs(d.Middlewares), ", "),
 		"login in front", show.Join(": ", strings.ReplaceAll(string(d.Login), "_", " "), d.LoginEvidence),

@@ -55,8 +55,8 @@ func Rows(sites []*Site, now time.Time) []Row {
 // Row describes the site.
 func (s *Site) Row(now time.Time) Row {
 	behind, result := s.Front, s.Front.Result
-	if len(s.Upstreams) > 0 && s.Upstreams[0].Host.Subject != "" {
-		behind = s.Upstreams[0]
+	if ends := s.Ends(); len(ends) > 0 && ends[0].Host.Subject != "" {
+		behind = ends[0]
 	}
 	r := Row{URL: s.URL(), Name: s.Name, State: s.State(), Service: behind.String(), Subject: behind.Host.Subject, Status: result.Status, Note: s.note()}
 	r.State, r.Note = s.FromOutside(r.State, r.Note)

@@ -25,6 +25,8 @@ type Site struct {
 	// Front is where visitors arrive.
 	Front     *Endpoint
 	Upstreams []*Endpoint
+	// Applications are where its requests end, if an upstream is a further proxy. They are not probed.
+	Applications []*Endpoint
 	// Tunnel brings its visitors from outside, or is nil. TunnelExcuse names the routine work that interrupts it.
 	Tunnel       *tunnels.Passage
 	TunnelExcuse string
@@ -103,6 +105,14 @@ const (
 	Reachable State = "reachable"
 	Up        State = "up"
 )
+
+// Ends returns what serves the site behind its last proxy.
+func (s *Site) Ends() []*Endpoint {
+	if len(s.Applications) > 0 {
+		return s.Applications
+	}
+	return s.Upstreams
+}
 
 // Label names the site in a sentence. A command needs [LabelOf] instead.
 func (s *Site) Label() string { return labelWith(s.Name, s.URL()) }

@@ -116,7 +116,7 @@ func sitesMatching(all []*uptime.Site, name string) []*uptime.Site {
 		return strings.EqualFold(e.Service.Name, name) || strings.EqualFold(e.Host.Name, name) || e.Host.VMID != 0 && strconv.Itoa(e.Host.VMID) == name
 	}
 	return show.Only(all, func(site *uptime.Site) bool {
-		return !ask.Digits(name) && lookup.Mentions(site.URL(), name) || slices.ContainsFunc(site.Endpoints(), isNamed)
+		return !ask.Digits(name) && lookup.Mentions(site.URL(), name) || slices.ContainsFunc(slices.Concat(site.Endpoints(), site.Applications), isNamed)
 	})
 }
 
