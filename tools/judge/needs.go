@@ -48,6 +48,8 @@ type Need struct {
 	Sites []string `json:"-"`
 	// Members lists the findings themselves.
 	Members []FindingRef `json:"-"`
+	// Findings is Members with their keys.
+	Findings []uptime.FindingID `json:"-"`
 
 	siteLabels string // with which its summary begins
 }
@@ -132,6 +134,7 @@ func (n *Need) include(fault fault, names map[string]string) {
 	n.About = show.AppendOnce(n.About, fault.cause.Subject)
 	n.Members = append(n.Members, FindingRef{fault.cause.Code, fault.cause.Subject})
 	for _, f := range fault.findings() {
+		n.Findings = append(n.Findings, uptime.FindingID{Code: f.Code, Subject: f.Subject, Key: f.Key})
 		if uptime.IsOutage(f.Code, f.Key) {
 			n.Sites = show.AppendOnce(n.Sites, f.Key)
 		}

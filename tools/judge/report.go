@@ -237,7 +237,7 @@ func (r *Report) Tables() []show.Table {
 		column.Table("Nodes", r.Nodes, column.List[Capacity]{
 			{Name: "node"}, {Name: "address", Value: r.nodeAddress}, {Name: "online"}, {Name: "cpu_count", Header: "cpus"},
 			{Name: "cpu_ratio", Header: "cpu use"},
-			{Name: "memory_used", Right: true, Value: func(c Capacity) string { return show.Size(c.InUse()) }},
+			{Name: "memory_used", Right: true, Value: func(c Capacity) string { return show.Size(c.MemoryUsedBytes) }},
 			{Name: "memory_total_bytes", Header: "memory total"}, {Name: "cluster"},
 		}),
 		show.TableOf("Guests", r.Guests, "vmid type name node address() status memory_used=memory_used_bytes memory_total=memory_total_bytes cluster", r.guestAddress),

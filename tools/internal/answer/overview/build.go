@@ -2,11 +2,10 @@
 package overview
 
 import (
-	"cmp"
 	"slices"
 
 	"pvelens/tools/ask"
-	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/judge"
@@ -38,7 +37,19 @@ type link struct {
 func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *judge.Status) topology.Model {
 	b := newScanBuilder(s, result, hosts)
 	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
-	return b.model(status)
+	model := b.model(status)
+	model.Sites = b.countSites()
+	return model
+}
+
+// countSites counts as status does, or would if it could probe them.
+func (b *builder) countSites() int {
+	if b.session.Probing() {
+		return len(b.scan.Sites)
+	}
+	plan := sitecheck.New(b.session, b.scan.Inv, b.scan.Hosts)
+	plan.AddBackupServers()
+	return len(plan.Distinct())
 }
 
 // newScanBuilder adds all that the scan itself has read.
@@ -67,7 +78,7 @@ func newBuilder(s *ask.Session, result *scan.Result, hosts []services.Host) *bui
 
 func (b *builder) model(status *judge.Status) topology.Model {
 	problemsOf := b.addStatus(status)
-	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf, WatchedSites: len(b.scan.Sites)}
+	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf}
 	model.Items = show.Each(b.items, func(item *topology.Item) topology.Item { return *item })
 	rateStacks(model)
 	return model
@@ -107,34 +118,6 @@ func (b *builder) serviceOrMachine(machine, unit string) topology.ID {
 		return id
 	}
 	return topology.ID(machine)
-}
-
-// addStatus counts each problem at the smallest item that has its cause, or at each that has the same.
-func (b *builder) addStatus(status *judge.Status) map[topology.ID][]int {
-	problemsOf := map[topology.ID][]int{}
-	for number, need := range status.Needs {
-		for _, member := range show.Only(need.Members, func(m judge.FindingRef) bool { return m.Code == need.Code }) {
-			subject := member.Subject
-			machine, thing := estate.MachineOf(subject), estate.ThingOf(subject)
-			whole := topology.ID(estate.Subject(thing.Cluster, thing.Kind, thing.Name))
-			item := cmp.Or(b.byID[topology.ID(subject)], b.byID[topology.ID(machine)], b.byID[whole])
-			if service := b.byID[serviceID(machine, need.Key)]; service != nil && service.Runtime == "" && subject == need.Subject {
-				if item = service; service.State == topology.Stopped {
-					service.State = topology.Down
-				}
-			}
-			if item != nil && !slices.Contains(problemsOf[item.ID], number) {
-				item.Problems++
-				problemsOf[item.ID] = append(problemsOf[item.ID], number)
-			}
-		}
-	}
-	for _, gap := range status.NotInspected {
-		if item := b.byID[topology.ID(gap.Subject)]; item != nil {
-			item.NotInspected = cmp.Or(item.NotInspected, gap.Reason)
-		}
-	}
-	return problemsOf
 }
 
 func rateStacks(model topology.Model) {

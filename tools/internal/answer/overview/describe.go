@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"cmp"
 	"fmt"
 
 	"pvelens/tools/internal/model/topology"
@@ -98,7 +99,8 @@ func (v *view) report() *Report {
 		r.NotInspected = append(r.NotInspected, show.Few(show.Each(items, v.label))+": "+reason)
 	}
 	if v.subject == nil {
-		r.InShort = show.Join(". ", v.tally(v.Subtree("")[1:]), show.Many(r.OpenProblems, "open problem")+" found.")
+		all := v.Subtree("")[1:]
+		r.InShort = show.Join(". ", v.tallyWith(all, cmp.Or(v.model.Sites, len(v.URLs(all)))), show.Many(r.OpenProblems, "open problem")+" found.")
 	} else {
 		v.addImpact(r)
 	}

@@ -8,7 +8,6 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/collect/deps"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/services"
@@ -26,8 +25,8 @@ type details = map[topology.ID]*description.Details
 // so it leaves out the dependencies for which others would have to be read.
 func BuildDetailed(s *ask.Session, result *scan.Result, hosts []services.Host) description.Model {
 	b := newScanBuilder(s, result, hosts)
-	all := b.details()
 	gaps := &judge.Status{NotInspected: result.Record.NotInspected(nil)}
+	all := b.details(gaps)
 	return description.Model{Model: b.model(gaps), Details: all}
 }
 
@@ -35,11 +34,11 @@ func BuildDetailed(s *ask.Session, result *scan.Result, hosts []services.Host) d
 func BuildForPage(s *ask.Session, result *scan.Result, hosts []services.Host, status *judge.Status) (topology.Model, []*description.Details) {
 	b := newScanBuilder(s, result, hosts)
 	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
-	all := b.details()
+	all := b.details(status)
 	return b.model(status), show.Each(b.items, func(item *topology.Item) *description.Details { return all[item.ID] })
 }
 
-func (b *builder) details() details {
+func (b *builder) details(status *judge.Status) details {
 	all := details{}
 	children := maps.Collect(show.Groups(b.items, func(item *topology.Item) topology.ID { return item.Parent }))
 	for _, item := range b.items {
@@ -49,7 +48,7 @@ func (b *builder) details() details {
 		b.addClusterDetails(all, c)
 	}
 	b.noteVacantAddresses(all)
-	b.addProblems(all)
+	b.addProblems(all, status)
 	return all
 }
 
@@ -182,57 +181,4 @@ func (b *builder) addGuestDetails(d *description.Details, p *ask.Place, listed g
 			d.DiskUsedBytes, d.DiskTotalBytes = &measured.Used, &measured.Total
 		}
 	}
-}
-
-// addProblems groups the findings of each item as status does.
-func (b *builder) addProblems(all details) {
-	own, within := map[topology.ID][]judge.Finding{}, map[topology.ID][]judge.Finding{}
-	for _, f := range b.scan.Findings {
-		reached := map[topology.ID]bool{}
-		for _, item := range b.itemsOf(f) {
-			own[item.ID] = append(own[item.ID], f)
-			for ; item != nil && !reached[item.ID]; item = b.byID[item.Parent] {
-				within[item.ID], reached[item.ID] = append(within[item.ID], f), true
-				if item.Kind.IsGuest() {
-					break
-				}
-			}
-		}
-	}
-	labels := judge.GuestLabels(b.scan.Guests)
-	for id, findings := range within {
-		asProblem := func(n judge.Need) description.Problem {
-			summary := cmp.Or(n.Summary, n.What)
-			if estate.ThingOf(n.Subject).Kind == "storage" && n.Subject != string(id) {
-				summary = show.Join(", ", n.Who, show.Few(n.Also)) + ": " + summary
-			}
-			return description.Problem{Code: n.Code, Subject: n.Subject, Summary: summary, Effects: n.Effects}
-		}
-		all[id].Needs, all[id].OwnNeeds = show.Each(judge.Needs(findings, labels), asProblem), show.Each(judge.Needs(own[id], labels), asProblem)
-	}
-}
-
-// itemsOf returns the smallest item that a finding is about, or the storages on its pool.
-func (b *builder) itemsOf(f judge.Finding) (items []*topology.Item) {
-	machine, thing := estate.MachineOf(f.Subject), estate.ThingOf(f.Subject)
-	for _, c := range b.scan.Clusters {
-		if thing.Kind != "storage" {
-			break
-		}
-		for _, row := range c.Storages {
-			isOnPool := machine == string(nodeID(row.Cluster, row.Node)) && row.Config != nil && slices.Contains(deps.PoolsOf(*row.Config), thing.Part)
-			if storage := b.byID[topology.ID(row.Subject())]; storage != nil && isOnPool {
-				items = append(items, storage)
-			}
-		}
-	}
-	whole := topology.ID(estate.Subject(thing.Cluster, thing.Kind, thing.Name))
-	item := cmp.Or(b.byID[topology.ID(f.Subject)], b.byID[topology.ID(machine)], b.byID[whole])
-	if service := b.byID[serviceID(machine, f.Key)]; service != nil && item != nil && b.isIn(service.ID, item.ID) {
-		item = service
-	}
-	if item != nil && (items == nil || item.Kind == topology.Storage && !slices.Contains(items, item)) {
-		return []*topology.Item{item}
-	}
-	return items
 }

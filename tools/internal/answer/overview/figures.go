@@ -52,8 +52,8 @@ func (v *view) problemNotes(r *Report) (notes []string) {
 	if rest := r.OpenProblems - placed; rest > 0 {
 		notes = append(notes, "The total includes "+show.Many(rest, "problem")+" of no single machine or storage.")
 	}
-	if named := len(v.URLs(v.Subtree("")[1:])); v.model.WatchedSites > named {
-		notes = append(notes, "`pvelens sites` lists "+show.Many(v.model.WatchedSites, "site")+", because it includes those that have only an address.")
+	if named := len(v.URLs(v.Subtree("")[1:])); v.model.Sites > named {
+		notes = append(notes, "`pvelens sites` also lists the sites that have only an address.")
 	}
 	if sum > placed {
 		notes = append(notes, "A shared problem counts at each machine or storage, but once in the total.")
@@ -62,7 +62,10 @@ func (v *view) problemNotes(r *Report) (notes []string) {
 }
 
 // tally counts items by kind.
-func (v *view) tally(ids []topology.ID) string {
+func (v *view) tally(ids []topology.ID) string { return v.tallyWith(ids, len(v.URLs(ids))) }
+
+// tallyWith is given the number of sites.
+func (v *view) tallyWith(ids []topology.ID, sites int) string {
 	const guest topology.Kind = "guest"
 	counts, running, unknown := map[topology.Kind]int{}, 0, 0
 	for _, item := range show.Each(ids, v.Item) {
@@ -74,6 +77,7 @@ func (v *view) tally(ids []topology.ID) string {
 			unknown++
 		}
 	}
+	counts[topology.Site] = sites
 	kinds := []topology.Kind{topology.Node, topology.DockerHost, guest, topology.Storage, topology.Stack, topology.Service, topology.Site}
 	return enumerate(show.Each(kinds, func(kind topology.Kind) string {
 		text := count(counts[kind], string(kind))
