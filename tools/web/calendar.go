@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -16,6 +17,8 @@ type taking struct {
 	Uncovered bool
 	OptedOut  bool
 	Guests    []estate.BackupCalendar
+	// Tone is set for those that are uncovered.
+	Tone tone
 }
 
 // Takings groups the calendars by their first job: a day on which all failed is a column.
@@ -35,25 +38,25 @@ func (v *view) Takings() []taking {
 		}
 		out[at].Guests = append(out[at].Guests, g)
 	}
+	out[0].Tone = v.needOfBackups(out[0].Guests...).Tone()
 	return slices.DeleteFunc(out, func(t taking) bool { return len(t.Guests) == 0 })
+}
+
+// needOfBackups is the most urgent problem with the backups of some guests, or nil.
+func (v *view) needOfBackups(guests ...estate.BackupCalendar) (first *need) {
+	for _, g := range guests {
+		first = moreUrgent(first, v.NeedOf("BACKUP", subjectOf(g.Cluster, "guest", g.VMID)))
+	}
+	return first
 }
 
 // A word has a colour.
 type word struct{ Text, Class string }
 
-// last says when the newest backup was made, and how bad that is.
-func last(g estate.BackupCalendar) word {
-	w := word{Text: g.Last()}
-	since := g.Days[max(0, len(g.Days)-1):]
-	switch {
-	case g.Verdict == estate.Unknown, g.OptedOut, g.Idle:
-		w.Class = "dim"
-	case g.Verdict == estate.BackupStale || g.Verdict == estate.BackupNever:
-		w.Class = "red"
-	case g.Verdict == estate.BackupLate || slices.Contains(since, estate.DayMissing) || slices.Contains(since, estate.DayFailed):
-		w.Class = "amber"
-	}
-	return w
+// Last says when the newest backup was made, and how bad that is.
+func (v *view) Last(g estate.BackupCalendar) word {
+	isMoot := g.Verdict == estate.Unknown || g.OptedOut || g.Idle
+	return word{g.Last(), cmp.Or(string(v.needOfBackups(g).Tone()), show.If(isMoot, "dim"))}
 }
 
 // shapes are how a day is drawn, from the left edge of its ten units, and what it is

@@ -102,12 +102,12 @@ func newMonitorView(profile string, v timeline.View, scan scanState, zone *time.
 		}
 		m.Notice = "Its last check was at " + moment(v.CheckedAt, v.Now, zone) + ". " + source
 	}
-	m.Tally, m.Sites = uptime.Tally(rows), siteViews(v, rows, zone)
+	m.Tally, m.Sites = uptime.Tally(rows), siteViews(v, rows, siteTonesOf(scan.Report), zone)
 	failing := show.Only(m.Sites, func(s siteView) bool { return s.IsOutage() && !m.Stale })
 	if len(failing) > 0 && failing[0].Sentence != "" {
 		m.Outage, failing = &failing[0], failing[1:]
 	}
-	m.Down = shorten(show.Each(failing, func(s siteView) casualty { return siteCasualty(s.Row, s.ID) }), mostCasualties)
+	m.Down = shorten(show.Each(failing, func(s siteView) casualty { return siteCasualty(s.Row, s.Tone, s.ID) }), mostCasualties)
 	return m
 }
 

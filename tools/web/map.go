@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/show"
@@ -39,13 +40,27 @@ type labMap struct {
 	counts map[topology.Kind]int
 	tiles  []*tile
 	tileOf map[topology.ID]*tile // an item that is not drawn belongs to the tile around it
+
+	standings map[topology.ID]standing
+	details   map[topology.ID]*description.Details
+	services  map[serviceName]*topology.Item
+	faults    map[string]*fault // of sites, by their links
+}
+
+// A serviceName is what a row and an item both know of a service. runtime is "" unless it tells two apart.
+type serviceName struct {
+	machine       topology.ID
+	name, runtime string
 }
 
 func newLabMap(v *view) *labMap {
 	model := v.Topology
 	m := &labMap{graph: model.Graph(), counts: map[topology.Kind]int{}, tileOf: map[topology.ID]*tile{}}
-	for _, item := range model.Items {
-		m.counts[item.Kind]++
+	m.standings, m.faults, m.services = standingsOf(v), siteFaults(v), map[serviceName]*topology.Item{}
+	for i, item := range model.Items {
+		if m.counts[item.Kind]++; item.Kind == topology.Service {
+			m.services[serviceName{m.graph.MachineOf(item.ID), item.Name, item.Runtime}] = &model.Items[i]
+		}
 	}
 	m.Compact = m.guests() > detailedGuests
 	for _, item := range m.graph.Children("") {
@@ -58,9 +73,8 @@ func newLabMap(v *view) *labMap {
 	m.addPortLinks(v.Services)
 	m.describe(v)
 	for i, t := range m.tiles {
-		t.Need = v.about[" "+string(t.machine().ID)]
-		if own := model.ProblemsOf[t.ID]; len(own) > 0 {
-			t.Need = &v.Urgent[own[0]]
+		if t.Own.Concerns = v.needsNumbered(model.ProblemsOf[t.ID]); m.Compact && t.Kind.IsGuest() {
+			t.Own = t.standing
 		}
 		m.relate(t, selectionKey(i))
 	}
@@ -71,7 +85,7 @@ func newLabMap(v *view) *labMap {
 func (m *labMap) guests() int { return m.counts[topology.LXC] + m.counts[topology.VM] }
 
 func (m *labMap) newTile(item *topology.Item, parent *tile) *tile {
-	t := &tile{Item: item, Anchor: anchor("m", string(item.ID)), Problems: item.Problems, parent: parent}
+	t := &tile{Item: item, Anchor: anchor("m", string(item.ID)), standing: m.standings[item.ID], parent: parent}
 	m.tiles = append(m.tiles, t)
 	return t
 }
@@ -86,7 +100,7 @@ func anchor(prefix, text string) string {
 func (m *labMap) add(item *topology.Item, parent *tile) *tile {
 	t := m.newTile(item, parent)
 	m.tileOf[item.ID] = t
-	t.addLink(item.Link, "")
+	t.addLink(item.Link, m.faults)
 	for _, child := range m.graph.Children(item.ID) {
 		switch {
 		case child.Kind == topology.Site || m.Compact && item.Kind.IsGuest():
@@ -108,13 +122,16 @@ func (m *labMap) add(item *topology.Item, parent *tile) *tile {
 // addPortLinks adds the links of a service's further ports, since the topology has only the first.
 func (m *labMap) addPortLinks(rows []servicelist.Row) {
 	for _, row := range show.Only(rows, func(row servicelist.Row) bool { return row.Link != "" && !row.Down() }) {
-		for _, id := range m.graph.Subtree(topology.ID(row.Subject))[1:] {
-			item, t := m.graph.Item(id), m.tileOf[id]
-			if item.Kind == topology.Service && item.Name == row.Name && t.machine().ID == topology.ID(row.Subject) {
-				t.addLink(row.Link, "")
-			}
+		if item := m.serviceOf(row); item != nil {
+			m.tileOf[item.ID].addLink(row.Link, m.faults)
 		}
 	}
+}
+
+// serviceOf returns the item of a row, or nil.
+func (m *labMap) serviceOf(row servicelist.Row) *topology.Item {
+	machine := topology.ID(row.Subject)
+	return cmp.Or(m.services[serviceName{machine, row.Name, string(row.Kind)}], m.services[serviceName{machine, row.Name, ""}])
 }
 
 // fold lets a tile stand for an item and its contents.
@@ -122,10 +139,9 @@ func (m *labMap) fold(item *topology.Item, into *tile) {
 	for _, id := range m.graph.Subtree(item.ID) {
 		inner := m.graph.Item(id)
 		m.tileOf[id] = into
-		into.Problems += inner.Problems
-		into.addLink(inner.Link, inner.State)
+		into.addLink(inner.Link, m.faults)
 		if inner.Kind == topology.Service {
-			into.Folded = append(into.Folded, inner)
+			into.Folded = append(into.Folded, foldedService{inner, m.standings[id]})
 		} else if inner.Kind == topology.Stack {
 			m.Undrawn = append(m.Undrawn, m.newTile(inner, into))
 		}

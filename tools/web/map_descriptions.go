@@ -22,7 +22,7 @@ type stackRow struct {
 	Tile    *tile
 }
 
-// describe gives guests and stacks their descriptions, and lists the stacks as `pvelens stacks` does.
+// describe gives the tiles their descriptions, and lists the stacks as `pvelens stacks` does.
 func (m *labMap) describe(v *view) {
 	if len(v.Details) != len(v.Topology.Items) {
 		return
@@ -32,14 +32,12 @@ func (m *labMap) describe(v *view) {
 		model.Details[item.ID] = v.Details[i]
 	}
 	shared := &describer{model.Index(), v.At}
+	m.details = model.Details
 	for _, t := range m.tiles {
-		if t.Kind.IsGuest() || t.Kind == topology.Stack {
+		if t.Kind != topology.Network && t.Kind != topology.Device && (t.Kind != topology.Storage || model.Details[t.ID].Storage != nil) {
 			t.describer = shared
 		}
 		if stack := model.Details[t.ID].Stack; stack != nil {
-			if t.State == topology.Degraded && stack.IsAmiss() {
-				t.Condition = stack.Condition()
-			}
 			m.Stacks = append(m.Stacks, stackRow{*stack, t.machine().Label, t})
 		}
 	}
@@ -52,7 +50,7 @@ type panelText struct {
 	Fields   []description.Field
 }
 
-// Description is what `pvelens show` says of a guest or stack, or else nil.
+// Description is what `pvelens show` says of the item, or else nil.
 func (t *tile) Description() *panelText {
 	if t.describer == nil {
 		return nil

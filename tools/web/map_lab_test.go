@@ -48,6 +48,7 @@ func labWith(nodes, guests int) *judge.Report {
 	}
 	database := add("/pve1", topology.LXC, "database", topology.Item{VMID: 101, Address: "192.168.1.101", Backup: "fresh"})
 	postgres := add(database, topology.Service, "postgres", topology.Item{State: topology.Down, Problems: 1})
+	m.ProblemsOf = map[topology.ID][]int{postgres: {0}}
 	need(vm+"/wiki-app/wiki", postgres, topology.Database, topology.Observed)
 	need(database, add("", topology.Storage, "nas", storage), topology.Disks, topology.Configured)
 	add("/pve1", topology.VM, "windows", topology.Item{VMID: 102, State: topology.Stopped})

@@ -15,14 +15,15 @@ import (
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
 	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 )
 
 func TestMapSaysWhatRunsWhere(t *testing.T) {
 	for guests, wants := range map[int][]string{
 		3: {
-			"Map 1 node, 3 guests, 10 stacks, 21 services", "database CT 101 · 192.168.1.101", "windows stopped VM 102", "postgres down 1",
-			"Backup fresh Needs nas disks, configured Needed by wiki database, observed", "nas disks, configured, through database", topology.Caveat,
+			"Map 1 node, 3 guests, 10 stacks, 21 services", "database CT 101 · 192.168.1.101", "windows stopped VM 102", "postgres down ✕",
+			"Backup fresh Advice What to do today Needs nas disks, configured Needed by wiki database, observed", "nas disks, configured, through database", topology.Caveat,
 		},
 		200: {"database 1 CT 101", "All services postgres down", "wiki-app docker running 1/1", "167 more, marked on the map"},
 	} {
@@ -49,10 +50,11 @@ func TestMapLinksEachPortAndSiteOnce(t *testing.T) {
 		{ID: "app", Parent: "stack", Kind: topology.Service, Name: "unifi-app", State: topology.Up, Link: "http://10.0.0.2"},
 		{ID: "site", Parent: "app", Kind: topology.Site, State: topology.Down, Link: "https://wifi"},
 	}
+	r.Sites = []uptime.Row{{URL: "https://wifi", State: uptime.Down}, {URL: "https://10.0.0.2:8443", State: uptime.NeverUp}}
 	for _, link := range []string{"http://10.0.0.2", "https://10.0.0.2:8443", "https://wifi"} {
 		r.Services = append(r.Services, servicelist.Row{Subject: "guest/101", Name: "unifi-app", State: services.Running, Link: link})
 	}
-	if text := told(written(t, r)); !strings.Contains(text, " app wifi down :80 :8443 ✕") {
+	if text := told(written(t, r)); !strings.Contains(text, " app :8443 never up wifi down :80 ✕") {
 		t.Error(text)
 	}
 }
@@ -95,6 +97,7 @@ func (b *tab) press(key string, code int, text string) {
 }
 
 func (b *tab) tap(element string) {
+	b.eval(`Promise.all(document.getAnimations().map(a => a.finished))`)
 	b.eval(`new Promise(drawn => (` + element + `.scrollIntoView(), requestAnimationFrame(() => requestAnimationFrame(drawn))))`)
 	point := b.eval(`(r => JSON.stringify({x: r.x + r.width / 2, y: r.y + r.height / 2}))(` + element + `.getBoundingClientRect())`)
 	b.call("Input.dispatchTouchEvent", `{"type":"touchStart","touchPoints":[`+point+`]}`)
@@ -121,6 +124,16 @@ func TestMapInABrowser(t *testing.T) {
 	b.await(`selection() == "nas||wiki,database"`)
 	b.tap(`document.querySelector(":popover-open .close")`)
 	b.await(`selection() == "||"`)
+
+	// Beside a panel, the map is narrower. A tap still selects what was under the finger.
+	for _, width := range []int{800, 1280} {
+		b.emulate(width, "light")
+		b.tap(`button("nas")`)
+		b.await(`selection().startsWith("nas|")`)
+		b.tap(`button("windows")`)
+		b.await(`selection().startsWith("windows|")`)
+		b.press("Escape", 27, "")
+	}
 
 	for _, r := range []*judge.Report{renamed(labWith(2, 4), strings.Repeat("x", 64)), labWith(6, 200)} {
 		b.openReport(r)

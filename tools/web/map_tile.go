@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/show"
 )
 
@@ -19,23 +20,26 @@ const linksOnTile = 3
 type tile struct {
 	*topology.Item
 	selection
+	standing
 	// Anchor is the same in every scan, so that the live page keeps its selection.
 	Anchor string
 	// Equipment holds a node's networks and storages, and Workloads the stacks and services.
 	Guests, Workloads, Equipment []*tile
-	// Folded are the services that only the panel lists. Links and Problems include theirs.
-	Folded   []*topology.Item
-	Links    []tileLink
-	Problems int
-	// Need is the most urgent problem of the machine, or nil.
-	Need *need
-	// Condition is the word of the table of stacks for a degraded stack, such as "partial".
-	Condition string
+	// Folded are the services that only the panel lists. Links include theirs.
+	Folded []foldedService
+	Links  []tileLink
+	// Own has the problems that its badge counts, which are those that no tile within it has.
+	Own standing
 	// Span is an area's width in columns.
 	Span int
 
 	parent    *tile
-	describer *describer // nil unless it is a guest or a stack
+	describer *describer // nil for what `pvelens show` does not describe
+}
+
+type foldedService struct {
+	*topology.Item
+	standing
 }
 
 // machine is the tile that a stack or service runs in, or else the tile itself.
@@ -60,23 +64,39 @@ type tileLink struct {
 	URL string
 	// Port stands for a URL with the machine's own address.
 	Port string
-	// Fault is the state of a site that fails, unless the tile's own state says so.
-	Fault topology.State
+	// Fault is set for a site that fails, unless the tile's own state says so.
+	Fault *fault
+}
+
+// A fault is the state of a site that does not work well.
+type fault struct {
+	Word string
+	Tone tone
+}
+
+// siteFaults includes the sites that have only an address, and so are no items.
+func siteFaults(v *view) map[string]*fault {
+	faults := map[string]*fault{}
+	for _, site := range v.Sites {
+		if tone := v.SiteTones.Of(site); tone != "" || site.State == uptime.NeverUp {
+			faults[site.Address()] = &fault{site.Shown().Text(), tone}
+		}
+	}
+	return faults
 }
 
 // addLink lists each web address once, beginning with those that fail.
-func (t *tile) addLink(address string, state topology.State) {
+func (t *tile) addLink(address string, faults map[string]*fault) {
 	defaultPorts := map[string]string{"http": "80", "https": "443"}
 	u, err := url.Parse(address)
-	if err != nil || defaultPorts[u.Scheme] == "" {
+	if err != nil || defaultPorts[u.Scheme] == "" || slices.ContainsFunc(t.Links, func(other tileLink) bool { return other.URL == address }) {
 		return
 	}
 	link := tileLink{URL: address, Port: show.If(u.Hostname() == t.machine().Address, cmp.Or(u.Port(), defaultPorts[u.Scheme]))}
-	isSame := func(other tileLink) bool { return other.URL == address }
-	if (state == topology.Down || state == topology.Degraded) && state != t.State {
-		link.Fault = state
-		t.Links = slices.Insert(slices.DeleteFunc(t.Links, isSame), 0, link)
-	} else if !slices.ContainsFunc(t.Links, isSame) {
+	if faults[address] != nil && t.State != topology.Down {
+		link.Fault = faults[address]
+		t.Links = slices.Insert(t.Links, 0, link)
+	} else {
 		t.Links = append(t.Links, link)
 	}
 }
@@ -138,7 +158,7 @@ func (t *tile) Facts() []tileFact {
 	ports := show.Each(t.Ports, func(port uint16) string { return fmt.Sprint(port) })
 	ports = append(ports, show.Each(t.UDPPorts, func(port uint16) string { return fmt.Sprint(port, "/udp") })...)
 	return show.Only([]tileFact{
-		{"State", string(t.State)},
+		{"State", t.Word},
 		{cmp.Or(detailNames[t.Kind], "Details"), t.Detail},
 		{"Address", t.Address},
 		{"Gateway", t.Gateway},

@@ -36,13 +36,13 @@ var liveCSS string
 var style = pageCSS + chartsCSS + liveCSS + mapCSS + selectionCSS()
 
 var page = template.Must(template.New("page").Funcs(template.FuncMap{
-	"bar": newBar, "grid": newGrid, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "last": last, "marks": marks,
+	"bar": newBar, "grid": newGrid, "days": days, "disk": show.Disk, "few": show.Few, "join": strings.Join, "marks": marks,
 	"memory": show.Memory, "percent": show.Share, "ratio": estate.Ratio, "schedule": schedule, "ticks": ticks,
 	"charts": usageCharts, "guest": show.Guest, "sentence": show.Sentence, "pasted": judge.Pasted,
 	"readings": judge.Readings, "diskState": diskState, "diskReadings": diskReadings,
 	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes, "siteLabel": uptime.LabelOf,
 	"no":      func(b *bool) bool { return b != nil && !*b },
-	"scale":   func(n *int64, of int64) *float64 { return estate.Ratio(n, &of) },
+	"subject": subjectOf, "named": func(name string, n *need) named { return named{name, n} },
 	"slotKey": slotKey, "prose": prose, "breakable": breakable, "many": show.Many,
 }).Parse(text + strings.TrimSpace(liveText) + strings.TrimSpace(mapText) + strings.TrimSpace(problemsText)))
 
@@ -65,7 +65,7 @@ func write(w io.Writer, r *judge.Report, zone *time.Location, ago string) error 
 		return err
 	}
 	if v.Ago = ago; r.Timeline.IsMonitored() {
-		v.Monitored = siteViews(r.Timeline, r.Sites, zone)
+		v.Monitored = siteViews(r.Timeline, r.Sites, v.SiteTones, zone)
 	}
 	return page.Execute(w, v)
 }
@@ -80,18 +80,16 @@ func newView(r *judge.Report, zone *time.Location, isLive bool) (*view, error) {
 	v.Networks = slices.Clone(r.Networks)
 	putFirst(v.Networks, func(n judge.AddressUse) bool { return len(n.Taken) > 0 })
 	for i, n := range r.Needs {
-		class := map[string]string{judge.Today: "red", judge.ThisWeek: "amber"}[n.When]
 		heading, rest := n.Brief().Opening()
-		v.Urgent = append(v.Urgent, need{n, fmt.Sprintf("need%d", i+1), class, heading, rest, v})
+		v.Urgent = append(v.Urgent, need{n, fmt.Sprintf("need%d", i+1), heading, rest, v, i})
 	}
-	for _, g := range r.Guests {
-		v.Largest = max(v.Largest, estate.ValueOr(g.MemoryTotalBytes, 0))
-	}
+	v.SiteTones = siteTonesOf(r)
 	v.notRunning = show.Only(r.Services, servicelist.Row.Down)
 	v.ContainerMachines = addUpRuntimes(r.Containers)
 	v.index()
 	v.Map = newLabMap(v)
 	v.Down = v.whatIsDown()
+	v.GuestRows = guestRowsOf(v)
 	v.sections()
 	return v, nil
 }
@@ -110,7 +108,8 @@ type view struct {
 	Monitored []siteView // the sites with their past, if a monitor has recorded it
 	Map       *labMap
 	Sections  []section
-	Largest   int64 // the most memory that any guest may use: the scale for all
+	GuestRows []guestRow
+	SiteTones siteTones
 
 	ContainerMachines []estate.ContainerPlace
 
@@ -119,29 +118,47 @@ type view struct {
 	notRunning []servicelist.Row
 }
 
-// A need has its place and colour on the page.
+// A need has its place on the page.
 type need struct {
 	judge.Need
-	ID, Class string
+	ID string
 	// Heading and Rest are its first sentence.
 	Heading, Rest string
 	Page          *view
+
+	number int
 }
 
-// NeedOf is the most urgent need about a guest or a node, of those with such codes:
-// BACKUP, VOLUME, or "" for all; nil when there is none.
-func (v *view) NeedOf(codes, cluster, kind string, id any) *need {
-	return v.about[codes+" "+estate.Subject(cluster, kind, fmt.Sprint(id))]
+// Tone is "" for nil.
+func (n *need) Tone() tone {
+	if n == nil {
+		return ""
+	}
+	return toneOf(n.Need)
 }
+
+// A named is a name that links to its problem, if it has one.
+type named struct {
+	Name string
+	Need *need
+}
+
+func subjectOf(cluster, kind string, id any) string {
+	return estate.Subject(cluster, kind, fmt.Sprint(id))
+}
+
+// NeedOf is the most urgent need with a finding about a subject or a part of it, or nil. codes is the first
+// word of the finding's code, such as BACKUP.
+func (v *view) NeedOf(codes, subject string) *need { return v.about[codes+" "+subject] }
 
 // index notes what each need is about: a stack in guest 101 is about guest 101 too.
 func (v *view) index() {
 	v.about = map[string]*need{}
 	for i, n := range slices.Backward(v.Urgent) {
-		codes, _, _ := strings.Cut(n.Code, "_")
-		for _, subject := range n.About {
-			for at := strings.Replace(subject, "stack/", "guest/", 1); at != ""; at = at[:max(0, strings.LastIndexByte(at, '/'))] {
-				v.about[" "+at], v.about[codes+" "+at] = &v.Urgent[i], &v.Urgent[i]
+		for _, f := range n.Findings {
+			codes, _, _ := strings.Cut(f.Code, "_")
+			for at := strings.Replace(f.Subject, "stack/", "guest/", 1); at != ""; at = at[:max(0, strings.LastIndexByte(at, '/'))] {
+				v.about[codes+" "+at] = &v.Urgent[i]
 			}
 		}
 	}
@@ -167,16 +184,17 @@ func (v *view) sections() {
 	}
 	var used, total int64
 	for _, n := range v.Nodes {
-		if u := n.InUse(); u != nil && n.MemoryTotalBytes != nil {
+		if u := n.MemoryUsedBytes; u != nil && n.MemoryTotalBytes != nil {
 			used, total = used+*u, total+*n.MemoryTotalBytes
 		}
 	}
 	add("problems", "Problems", len(v.Urgent) > 0, "")
 	add("services", "Map", len(v.Topology.Items)+len(v.Services) > 0, v.Map.heading())
 	add("sites", "Sites", len(v.Sites) > 0 || v.isLive, uptime.Tally(v.Sites))
+	add("guests", "Guests", len(v.GuestRows) > 0, guestsHeading(v.GuestRows))
 	add("stacks", "Stacks", len(v.Map.Stacks) > 0, description.TallyStacks(show.Each(v.Map.Stacks, stackRow.Condition)))
 	add("addresses", "Addresses", len(v.Networks) > 0, addressesHeading(v.Networks))
-	add("nodes", "Nodes and guests", len(v.Nodes) > 0, show.Memory(&used, &total)+" of memory in use")
+	add("nodes", "Nodes", len(v.Nodes) > 0, show.Memory(&used, &total)+" of memory in use")
 	fine := func(id, name string, there bool, says string) {
 		i := slices.IndexFunc(v.Fine, func(f judge.Remark) bool { return f.About == name })
 		if i >= 0 {
@@ -241,17 +259,6 @@ func (v *view) Day(at string) string {
 	return t.In(v.At.Location()).Format("2 Jan 2006")
 }
 
-// GuestsOn are a node's guests, those that use most memory first.
-func (v *view) GuestsOn(n judge.Capacity) []estate.Guest {
-	out := slices.DeleteFunc(slices.Clone(v.Guests), func(g estate.Guest) bool {
-		return g.Node != n.Node || g.Cluster != n.Cluster || g.Template
-	})
-	show.Sort(out, func(a, b estate.Guest) int {
-		return cmp.Compare(estate.ValueOr(b.MemoryUsedBytes, 0), estate.ValueOr(a.MemoryUsedBytes, 0))
-	})
-	return out
-}
-
 // Labels turns the names of a failed node's guests into labels with type and VMID.
 func (v *view) Labels(l judge.Loss, names []string) string {
 	guests := show.Only(v.Guests, func(g estate.Guest) bool { return g.Node == l.Node && g.Cluster == l.Cluster })
@@ -292,26 +299,18 @@ func containers(p estate.ContainerPlace) string {
 	return fmt.Sprintf("%d of %s", *p.Running, show.Many(*p.Containers, "container")+" running")
 }
 
-// A bar is filled up to Used, and its track is Of long, both in percent. What is not
-// known is hatched.
+// A bar is filled up to Used, in percent. What is not known is hatched.
 type bar struct {
-	Height   int
-	Used, Of string
+	Height int
+	Used   string
 }
 
-// newBar makes a bar of shares 0..1; of is 1 unless it is given.
-func newBar(height int, used *float64, of ...*float64) bar {
-	width := func(r *float64) string {
-		if r == nil {
-			return ""
-		}
-		return fmt.Sprintf("%.1f", min(*r, 1)*100)
+// newBar makes a bar of a share 0..1.
+func newBar(height int, used *float64) bar {
+	if used == nil {
+		return bar{Height: height}
 	}
-	b := bar{Height: height, Used: width(used), Of: "100"}
-	if len(of) > 0 {
-		b.Of = width(of[0])
-	}
-	return b
+	return bar{height, fmt.Sprintf("%.1f", min(*used, 1)*100)}
 }
 
 // An outside is a place with a guest's data that is in no backup of it.
@@ -330,7 +329,7 @@ func (v *view) Outside() []outside {
 		}
 	}
 	later := func(o outside) int {
-		return estate.BoolInt(o.Decided && v.NeedOf("VOLUME", o.Guest.Cluster, "guest", o.Guest.VMID) == nil)
+		return estate.BoolInt(o.Decided && v.NeedOf("VOLUME", subjectOf(o.Guest.Cluster, "guest", o.Guest.VMID)) == nil)
 	}
 	show.Sort(out, func(a, b outside) int { return later(a) - later(b) })
 	return out

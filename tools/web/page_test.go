@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/uptime"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 	"pvelens/tools/web"
@@ -27,7 +28,7 @@ func home(name string) *judge.Report {
 	r := &judge.Report{
 		Status: judge.Status{
 			Answer: show.Answer{Profile: "home " + name, CollectedAt: "2026-11-29T19:15:00Z"},
-			Needs:  []judge.Need{{When: judge.Today, Who: name, What: "the newest backup is 2 days old", Why: "A job did not run.", Remedy: &judge.Remedy{Advice: "Back it up.", Precondition: "Check the free space.", Commands: []judge.Command{{Line: "vzdump 101", Host: "pve1", OnHost: true}}}, Code: "BACKUP_STALE", Subject: "guest/101", About: []string{"guest/101"}}},
+			Needs:  []judge.Need{{When: judge.Today, Who: name, What: "the newest backup is 2 days old", Why: "A job did not run.", Remedy: &judge.Remedy{Advice: "Back it up.", Precondition: "Check the free space.", Commands: []judge.Command{{Line: "vzdump 101", Host: "pve1", OnHost: true}}}, Code: "BACKUP_STALE", Subject: "guest/101", Findings: []uptime.FindingID{{Code: "BACKUP_STALE", Subject: "guest/101"}}}},
 			Fine:   []judge.Remark{{About: "Backups", Text: "0 of 1 guest have a fresh one"}, {About: "Storage", Text: "the fullest is tank"}}, NotKnown: []string{"How pve2 is: " + name}, Careful: []string{"Reboot not " + name},
 		},
 		Nodes: []judge.Capacity{
@@ -38,6 +39,7 @@ func home(name string) *judge.Report {
 			{VMID: 101, Name: name, Type: "lxc", Node: "pve1", Status: estate.Running, GuestUse: estate.GuestUse{MemoryUsedBytes: gib(3), MemoryTotalBytes: gib(12)}},
 			{VMID: 102, Name: "asleep", Type: "qemu", Node: "pve2", Status: estate.Unknown},
 		},
+		Addresses: map[string]string{"guest/101": "192.168.1.2"},
 		Containers: []estate.ContainerPlace{
 			{Where: estate.Where{Guest: 101}, Containers: show.Ptr(4), Running: show.Ptr(3)}, {Where: estate.Where{Host: name}, Containers: show.Ptr(1), Running: show.Ptr(1)},
 		},
@@ -77,7 +79,7 @@ func TestPageTellsWhatIsTrue(t *testing.T) {
 	for _, want := range []string{
 		"Sunday 29 November, 20:15", "1 problem needs attention today.", "Reboot not immich",
 		"immich : the newest backup is 2 days old.", "Back it up. Check the free space. Run as root on pve1: vzdump 101",
-		"25 of 64 GiB of memory in use", "CPU 11%", "CT 101 (immich) 3 of 4 containers running 3 of 12 GiB", "immich (Docker host): 1 container", "VM 102 (asleep) unknown", "Offline. Its guests were not checked.",
+		"38 of 64 GiB of memory in use", "CPU 11%", "2 guests: 1 running, 1 unknown", "CT 101 (immich) 3 of 4 containers running running 192.168.1.2 pve1 3 of 12 GiB", "immich (Docker host): 1 container", "VM 102 (asleep) unknown", "Offline. Its guests were not checked.",
 		"tank, immich on pve1 79% 769 GiB of 7.2 TiB", "Storage The fullest is tank", "local on pve2 unknown: immich",
 		"nightly every day at 02:30, to immich", "CT 101 (immich) 2 days ago", "28 November : backup failed for CT 101 (immich)",
 		"Backup job unknown CT 101 (immich) unknown", "2 volumes excluded from backups", "CT 101 (immich) /tank/immich 384 GiB",
@@ -92,7 +94,7 @@ func TestPageTellsWhatIsTrue(t *testing.T) {
 	if t.Failed() {
 		t.Log(text)
 	}
-	for _, want := range []string{`aria-label="28 succeeded, 1 failed, 1 missing"`, `<li class="guest" title="immich">2</li>`, `<li class="somebody">101</li>`, `<li class="unseen">3</li>`, `href="#need1"`, `id="need1"`} {
+	for _, want := range []string{`aria-label="28 succeeded, 1 failed, 1 missing"`, `<li class="guest" title="immich">2</li>`, `<li class="somebody">101</li>`, `<li class="unseen">3</li>`, `id="need1"`, `<span class="n red">2 days ago`} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %s", want)
 		}

@@ -14,7 +14,7 @@ import (
 //go:embed problems.html
 var problemsText string
 
-// These limits leave room for the map on a phone's first screen.
+// These limits keep the map near the top.
 const (
 	mostCasualties   = 6
 	problemLines     = 6
@@ -24,13 +24,11 @@ const (
 // A problemKind is one line of the list: the problems with one code and deadline.
 type problemKind struct {
 	Anchor string
-	First  need
+	First  *need
 	// Others counts the further problems and subjects that the line stands for.
 	Others int
 	// ByAdvice groups all its problems, if there are several.
 	ByAdvice [][]need
-	// IsWhole is set for an outage whose sentence is not cut to one line.
-	IsWhole bool
 
 	problems int
 }
@@ -42,8 +40,7 @@ type problemList struct{ First, Rest []problemKind }
 func (v *view) ProblemList() problemList {
 	var kinds []problemKind
 	for key, same := range show.Groups(v.Urgent, func(n need) string { return fmt.Sprintln(n.When, n.Code, n.Sites) }) {
-		kind := problemKind{Anchor: anchor("k", key), First: same[0], Others: len(same) - 1, problems: len(same)}
-		kind.IsWhole = kinds == nil && len(kind.First.Sites) > 0 && !v.isLive
+		kind := problemKind{Anchor: anchor("k", key), First: &same[0], Others: len(same) - 1, problems: len(same)}
 		for _, n := range same {
 			kind.Others += len(n.Also)
 		}
@@ -81,16 +78,17 @@ func (l problemList) RestHeading() string {
 
 // A casualty is something that is down. Anchor is that of its tile if HasPanel is set, or else of a link.
 type casualty struct {
-	Name, Anchor string
-	HasPanel     bool
+	Name, Word, Anchor string
+	Tone               tone
+	HasPanel           bool
 }
 
-func siteCasualty(site uptime.Row, anchor string) casualty {
-	return casualty{Name: site.Heading() + show.If(site.State != uptime.Down, " (in part)"), Anchor: anchor}
+func siteCasualty(site uptime.Row, tone tone, anchor string) casualty {
+	return casualty{Name: site.Heading(), Word: site.Shown().Text(), Anchor: anchor, Tone: tone}
 }
 
-// whatIsDown lists hosts and storages, then sites, guests, and their workloads. It leaves out the
-// contents of what it lists.
+// whatIsDown lists hosts and storages, then sites, guests, and their workloads, those for today first.
+// It leaves out the contents of what it lists.
 func (v *view) whatIsDown() shortList[casualty] {
 	var hosts, sites, guests, workloads []casualty
 	isCovered := map[topology.ID]bool{}
@@ -99,20 +97,25 @@ func (v *view) whatIsDown() shortList[casualty] {
 		if !isCovered[item.ID] || isCovered[item.Parent] || item.Kind == topology.Site {
 			continue
 		}
-		if t := v.Map.tileOf[item.ID]; item.Kind == topology.Stack || item.Kind == topology.Service {
-			workloads = append(workloads, casualty{item.Name, t.Anchor, true})
+		s := v.Map.standings[item.ID]
+		c := casualty{item.Label, s.Word, v.Map.tileOf[item.ID].Anchor, s.Tone(), true}
+		if item.Kind == topology.Stack || item.Kind == topology.Service {
+			c.Name = item.Name
+			workloads = append(workloads, c)
 		} else if item.Kind.IsGuest() {
-			guests = append(guests, casualty{item.Label, t.Anchor, true})
+			guests = append(guests, c)
 		} else {
-			hosts = append(hosts, casualty{item.Label, t.Anchor, true})
+			hosts = append(hosts, c)
 		}
 	}
 	for _, site := range v.Sites {
 		if site.IsOutage() && !v.isLive {
-			sites = append(sites, siteCasualty(site, "sites"))
+			sites = append(sites, siteCasualty(site, v.SiteTones.Of(site), "sites"))
 		}
 	}
-	return shorten(slices.Concat(hosts, sites, guests, workloads), mostCasualties)
+	all := slices.Concat(hosts, sites, guests, workloads)
+	putFirst(all, func(c casualty) bool { return c.Tone == red })
+	return shorten(all, mostCasualties)
 }
 
 // isDown counts a stopped guest only if a check says that it should run, and a stopped stack if it has a problem.

@@ -97,7 +97,7 @@ func TestPageAgreesWithTheCommands(t *testing.T) {
 		for _, row := range stacks.Rows {
 			wantAll(t, table, strings.Join(row[:3], " "))
 			if name, state := row[0], strings.Fields(row[2])[0]; state == "partial" || state == "unhealthy" {
-				wantAll(t, page, name+`</button> <em class="flag is-degraded">`+state+"</em>")
+				wantAll(t, told(between(page, `id="map"`, "</figure>")), " "+name+" "+state+" ")
 			}
 		}
 		for _, item := range testbed.EveryNth(4, show.Only(r.Topology.Items, func(item topology.Item) bool { return item.Kind.IsGuest() || item.Kind == topology.Stack })) {
@@ -135,23 +135,23 @@ func TestProblemsOfOneKindShareTheirAdvice(t *testing.T) {
 
 func TestWhatIsDownComesFirst(t *testing.T) {
 	r := labWith(1, 3)
-	down := func() string { return told(between(written(t, r), `"casualties">`, "</p>")) }
-	if got := down(); got != "Down postgres" {
+	down := func() string { return told(between(written(t, r), `"Not working">`, "</p>")) }
+	if got := down(); got != "postgres down" {
 		t.Errorf("with a guest that may be stopped on purpose: %s", got)
 	}
 	r.Sites = []uptime.Row{{URL: "https://wiki.example.com", State: uptime.Down}, {URL: "https://git.example.com", State: uptime.Up}}
 	r.Needs[0].Members = []judge.FindingRef{{Code: "GUEST_STOPPED_ONBOOT", Subject: "/pve1/windows"}}
-	if got := down(); got != "Down wiki.example.com windows postgres" {
+	if got := down(); got != "wiki.example.com down postgres down windows stopped" {
 		t.Errorf("with a site, and a guest that should run: %s", got)
 	}
 	r.Topology.Items = append(r.Topology.Items,
 		topology.Item{ID: "old", Parent: "/pve1/docker", Kind: topology.Stack, Name: "old", State: topology.Stopped},
 		topology.Item{ID: "chat", Parent: "/pve1/docker", Kind: topology.Stack, Name: "chat", State: topology.Stopped, Problems: 1})
-	if got := down(); !strings.HasSuffix(got, "postgres chat") {
+	if got := down(); !strings.HasSuffix(got, "windows stopped chat stopped") {
 		t.Errorf("with stopped stacks: %s", got)
 	}
 	r.Topology.Items[0].State = topology.Down
-	if got := down(); got != "Down pve1 wiki.example.com" {
+	if got := down(); got != "wiki.example.com down pve1 down" {
 		t.Errorf("without the node: %s", got)
 	}
 }
@@ -161,7 +161,7 @@ func TestAddressGrids(t *testing.T) {
 		r := home("immich")
 		r.Networks = []judge.AddressUse{use}
 		text := between(written(t, r), `id="addresses">`, "</section>")
-		if strings.Contains(text, "free") {
+		if strings.Contains(strings.Replace(text, "For a free address, run", "", 1), "free") {
 			t.Errorf("%s: something is called free", use.Network)
 		}
 		return text

@@ -26,7 +26,7 @@ type screen struct {
 	scheme        string
 }
 
-var screens = []screen{{390, 664, "dark"}, {1280, 720, "light"}, {390, 664, "light"}, {1280, 720, "dark"}}
+var screens = []screen{{390, 664, "dark"}, {1280, 720, "light"}, {390, 664, "light"}, {1440, 900, "dark"}}
 
 type key struct {
 	name            string
@@ -46,12 +46,15 @@ type visit struct {
 	name string
 }
 
-// check evaluates a condition once the page is drawn. An element is seen if nothing covers its start.
+// check evaluates a condition once the page is drawn. An element is seen if nothing covers its start, and
+// clear if all of it is on the screen beside the panel.
 func (v visit) check(condition string) {
 	v.t.Helper()
 	got := v.eval(`new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))).then(() => {
 		const one = s => document.querySelector(s), all = s => [...document.querySelectorAll(s)], fits = e => e.scrollWidth <= e.clientWidth;
 		const seen = e => (r => e.contains(document.elementFromPoint(r.x + 8, r.y + 8)))(e.getBoundingClientRect());
+		const clear = e => ((r, p) => r.top >= 0 && r.bottom <= innerHeight && (r.bottom <= p.top || r.right <= p.left))(
+			e.getBoundingClientRect(), one(":popover-open").getBoundingClientRect());
 		return ` + condition + `}).catch(String)`)
 	if got != "true" {
 		v.t.Errorf("%s: %s is %s", v.name, condition, got)
@@ -78,7 +81,7 @@ func (v visit) tour(url string, s screen) {
 	ground := map[string]string{"light": "rgb(255, 255, 255)", "dark": "rgb(20, 23, 26)"}[s.scheme]
 	v.check(fmt.Sprintf(`innerWidth == %d && innerHeight == %d && getComputedStyle(one(":root")).backgroundColor == %q`, s.width, s.height, ground))
 	v.check(`scrollY == 0 && [one("h1"), ...all(".outage, .casualties > *"), one(".area button")].every(seen) && fits(one(":root"))`)
-	v.check(`all("#problems > .need:not(.whole)").every(line => line.offsetHeight < 40)`)
+	v.check(`all("#problems > .need > summary h3, .casualties > *").every(fits)`)
 	v.check(`performance.getEntriesByType("resource").every(r => r.name.includes(location.host || "none")) && document.scripts.length == all(".live").length`)
 	v.keep("first")
 
@@ -88,7 +91,7 @@ func (v visit) tour(url string, s screen) {
 	v.check(`seen(one(":target")) && fits(one(":root"))`)
 	v.keep("problems")
 
-	for _, section := range []string{"addresses", "stacks"} {
+	for _, section := range []string{"addresses", "guests", "stacks"} {
 		v.activate(`nav a[href="#` + section + `"]`)
 		v.check(`seen(one("#` + section + ` h2")) && seen(one("nav"))`)
 		v.keep(section)
@@ -103,6 +106,17 @@ func (v visit) tour(url string, s screen) {
 	v.activate(".cards > :first-child > .face button")
 	v.check(`one(":popover-open dl").innerText.includes("Address") && fits(one(":popover-open"))`)
 	v.keep("guest")
+	v.stroke(escapeKey)
+
+	// The panel leaves the selected tile in sight wherever that was, and each marked one can be scrolled to.
+	v.eval(`new Promise(settled => setTimeout(settled, 400)).then(() => {
+		const last = [...document.querySelectorAll(".cards > .tile > .face button")].at(-1);
+		last.focus(), scrollBy(0, last.getBoundingClientRect().bottom - innerHeight + 10)})`)
+	v.stroke(enterKey)
+	v.eval(`Promise.all(document.getAnimations().map(a => a.finished))`)
+	v.check(`one(".tile > :popover-open") && clear(one(".tile:has(> :popover-open) > .face"))`)
+	v.keep("last")
+	v.check(`all(".marks :is(.needed, .dependent)").filter(m => m.offsetWidth).every(m => (m.scrollIntoView({block: "center"}), clear(m)))`)
 }
 
 func saved(t *testing.T, r *judge.Report) (url string) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/show"
 )
 
@@ -23,13 +24,21 @@ func addUpRuntimes(places []estate.ContainerPlace) (machines []estate.ContainerP
 	return machines
 }
 
+// StandingOf is that of a row's service.
+func (v *view) StandingOf(row servicelist.Row) standing {
+	if item := v.Map.serviceOf(row); item != nil {
+		return v.Map.standings[item.ID]
+	}
+	return standing{Word: row.Condition(), IsUnusual: row.Down() || row.Unhealthy}
+}
+
 // ContainersAt counts the containers of a guest or Docker host, and names those that do not run.
 func (v *view) ContainersAt(p estate.ContainerPlace) string {
 	var names []string
 	for _, row := range v.notRunning {
 		isItsRuntime := func(at estate.ContainerPlace) bool { return at.Runtime == string(row.Kind) }
 		if row.Subject == p.Subject("") && slices.ContainsFunc(v.Containers, isItsRuntime) {
-			names = show.AppendOnce(names, row.Name+" "+row.Condition())
+			names = show.AppendOnce(names, row.Name+" "+v.StandingOf(row).Word)
 		}
 	}
 	return show.Join("; ", containers(p), show.Few(names))

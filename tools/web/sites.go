@@ -19,6 +19,7 @@ type siteView struct {
 	timeline.Site
 	ID, Since, Uptime, Certificate string
 	Day, Month                     []stretch
+	Tone, CertificateTone          tone
 	Figures                        []figure
 	Incidents                      []incidentView
 	// Earlier counts the incidents that are left out.
@@ -35,7 +36,7 @@ type figure struct{ Window, Uptime, Outages string }
 type incidentView struct{ State, Start, Length, Cause string }
 
 // siteViews lists sites, the worst first. One in the state that a live monitor has gets its diagnosis.
-func siteViews(v timeline.View, rows []uptime.Row, zone *time.Location) []siteView {
+func siteViews(v timeline.View, rows []uptime.Row, tones siteTones, zone *time.Location) []siteView {
 	// The page stays small however many sites flap.
 	const incidentsOnPage, fewest, most = 1000, 3, 20
 	stored := make(map[string]timeline.Site, len(v.Sites))
@@ -48,7 +49,9 @@ func siteViews(v timeline.View, rows []uptime.Row, zone *time.Location) []siteVi
 			site.Observation = timeline.Observation{}
 		}
 		site.Row = row
-		return newSiteView(v, site, min(max(incidentsOnPage/len(rows), fewest), most), zone)
+		view := newSiteView(v, site, min(max(incidentsOnPage/len(rows), fewest), most), zone)
+		view.Tone, view.CertificateTone = tones.Of(row), tones.OfCertificate(row)
+		return view
 	})
 	slices.SortStableFunc(views, func(a, b siteView) int {
 		return cmp.Or(a.Shown().Rank()-b.Shown().Rank(), cmp.Compare(strings.ToLower(a.Heading()), strings.ToLower(b.Heading())))

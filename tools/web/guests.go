@@ -1,0 +1,42 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+
+	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/topology"
+	"pvelens/tools/show"
+)
+
+// A guestRow is a row of the table of guests. Tile is nil if the map lacks the guest.
+type guestRow struct {
+	estate.Guest
+	standing
+	Address string
+	Tile    *tile
+}
+
+// guestRowsOf lists the guests by ID, the stopped ones last.
+func guestRowsOf(v *view) []guestRow {
+	rows := show.Each(show.Only(v.Guests, func(g estate.Guest) bool { return !g.Template }), func(g estate.Guest) guestRow {
+		id := topology.ID(g.Subject())
+		row := guestRow{g, v.Map.standings[id], v.Addresses[g.Subject()], v.Map.tileOf[id]}
+		if d := v.Map.details[id]; d != nil {
+			row.GuestUse, row.Address = d.GuestUse, cmp.Or(description.AddressText(d.Addresses, d.AddressAgeS), row.Tile.Address)
+		}
+		return row
+	})
+	show.Sort(rows, func(a, b guestRow) int { return cmp.Or(cmp.Compare(a.Cluster, b.Cluster), a.VMID-b.VMID) })
+	return show.ProblemsFirst(rows, func(g guestRow) bool { return g.Status != estate.Stopped })
+}
+
+// guestsHeading counts the guests by state.
+func guestsHeading(rows []guestRow) string {
+	counts := ""
+	for state, same := range show.Groups(rows, func(g guestRow) string { return g.Status }) {
+		counts = show.Join(", ", counts, fmt.Sprint(len(same), " ", state))
+	}
+	return show.Many(len(rows), "guest") + ": " + counts
+}
