@@ -73,7 +73,7 @@ func TestScreensAgreeOnTheNumberOfSites(t *testing.T) {
 		t.Fatalf("no counts in:\n%s", sites)
 	}
 	tally := " " + counts[3] + ", " + counts[2]
-	for command, want := range map[string]string{"overview": "lists " + counts[1], "status": tally, "services": tally} {
+	for command, want := range map[string]string{"overview": " and " + counts[1] + ".", "status": tally, "services": tally} {
 		if _, out, _ := onDemo(t, command); !strings.Contains(out, want) {
 			t.Errorf("%s lacks %q:\n%s", command, want, out)
 		}
