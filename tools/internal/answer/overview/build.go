@@ -38,15 +38,14 @@ func Build(s *ask.Session, result *scan.Result, hosts []services.Host, status *j
 	b := newScanBuilder(s, result, hosts)
 	b.addDependencies(Reads{Resolvers: true, Votes: true}, s.BackupServers)
 	model := b.model(status)
-	model.Sites = b.countSites()
+	if !s.Probing() {
+		model.WatchedSites = b.countUnprobedSites()
+	}
 	return model
 }
 
-// countSites counts as status does, or would if it could probe them.
-func (b *builder) countSites() int {
-	if b.session.Probing() {
-		return len(b.scan.Sites)
-	}
+// countUnprobedSites counts those that status would, if probes were allowed.
+func (b *builder) countUnprobedSites() int {
 	plan := sitecheck.New(b.session, b.scan.Inv, b.scan.Hosts)
 	plan.AddBackupServers()
 	return len(plan.Distinct())
@@ -78,7 +77,7 @@ func newBuilder(s *ask.Session, result *scan.Result, hosts []services.Host) *bui
 
 func (b *builder) model(status *judge.Status) topology.Model {
 	problemsOf := b.addStatus(status)
-	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf}
+	model := topology.Model{Dependencies: b.dependencies, Problems: len(status.Needs), ProblemsOf: problemsOf, WatchedSites: len(b.scan.Sites)}
 	model.Items = show.Each(b.items, func(item *topology.Item) topology.Item { return *item })
 	rateStacks(model)
 	return model

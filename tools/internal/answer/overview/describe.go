@@ -100,7 +100,7 @@ func (v *view) report() *Report {
 	}
 	if v.subject == nil {
 		all := v.Subtree("")[1:]
-		r.InShort = show.Join(". ", v.tallyWith(all, cmp.Or(v.model.Sites, len(v.URLs(all)))), show.Many(r.OpenProblems, "open problem")+" found.")
+		r.InShort = show.Join(". ", v.tallyWith(all, cmp.Or(v.model.WatchedSites, len(v.URLs(all)))), show.Many(r.OpenProblems, "open problem")+" found.")
 	} else {
 		v.addImpact(r)
 	}

@@ -52,7 +52,7 @@ func (v *view) problemNotes(r *Report) (notes []string) {
 	if rest := r.OpenProblems - placed; rest > 0 {
 		notes = append(notes, "The total includes "+show.Many(rest, "problem")+" of no single machine or storage.")
 	}
-	if named := len(v.URLs(v.Subtree("")[1:])); v.model.Sites > named {
+	if named := len(v.URLs(v.Subtree("")[1:])); v.model.WatchedSites > named {
 		notes = append(notes, "`pvelens sites` also lists the sites that have only an address.")
 	}
 	if sum > placed {

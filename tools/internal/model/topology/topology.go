@@ -11,8 +11,8 @@ type Model struct {
 	Problems int
 	// ProblemsOf numbers those about each item. One problem can be about several items.
 	ProblemsOf map[ID][]int
-	// Sites is the count of status. It includes those that have only an address, and so are no items.
-	Sites int
+	// WatchedSites is the count of status. It includes those that have only an address, and so are no items.
+	WatchedSites int
 }
 
 // An ID identifies an item. That of a machine is its subject, as in a finding.
