@@ -31,11 +31,11 @@ type block struct {
 	Cells, Known []cell
 }
 
-// A cell is one address. Owner is the kind of [judge.Address].
+// A cell is one address. Address is zero unless it is taken.
 type cell struct {
-	N          byte
-	Kind       cellKind
-	Owner, Who string
+	N       byte
+	Kind    cellKind
+	Address judge.Address
 }
 
 // A cellKind is one of these, or the kind of owner that uses the address.
@@ -72,7 +72,7 @@ func newGrid(use judge.AddressUse) *grid {
 		b := block{Name: show.If(part != network, part.String())}
 		for a := part.Addr(); part.Contains(a); a = a.Next() {
 			t, isTaken := taken[a]
-			c := cell{a.As4()[3], untakenKind(a, network, use.RangeBounds), t.Kind, t.Who}
+			c := cell{a.As4()[3], untakenKind(a, network, use.RangeBounds), t}
 			if isTaken {
 				c.Kind = show.Either(t.Reserved, reserved, cmp.Or(cellKind(t.Kind), usedByUnknown))
 				b.Known = append(b.Known, c)

@@ -254,6 +254,12 @@ func TestASiteBehindTwoProxiesBelongsToItsApplication(t *testing.T) {
 	}
 }
 
+func TestAddressesHaveTheOwnersThatIPNames(t *testing.T) {
+	t.Parallel()
+	section := told(between(written(t, scanned(t, scenarios.Cluster(t, "usual-homelab"))), `id="addresses">`, "</section>"))
+	wantAll(t, section, "53 container pihole in VM 110 (docker) 103 ", "107 CT 107 (docker) 110 VM 110 (docker)")
+}
+
 // Without a finding about its cause, an outage is counted where the site fails, and not at its proxy.
 func TestAnUnexplainedOutageIsNotItsProxysProblem(t *testing.T) {
 	t.Parallel()

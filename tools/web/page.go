@@ -265,12 +265,15 @@ func (v *view) Labels(l judge.Loss, names []string) string {
 	return show.Few(show.Each(names, func(name string) string { return labelOf(guests, name) }))
 }
 
-// Holder labels the holder of an IP address.
-func (v *view) Holder(kind, name string) string {
-	if kind != "guest" {
-		return name
+// Holder labels the holder of an IP address. Of guests with one name, it is the one that has the address.
+func (v *view) Holder(a judge.Address) string {
+	if a.Kind != "guest" {
+		return a.Who
 	}
-	return labelOf(v.Guests, name)
+	if named := show.Only(v.Guests, func(g estate.Guest) bool { return g.Name == a.Who && v.Addresses[g.Subject()] == a.Address }); len(named) == 1 {
+		return named[0].Who()
+	}
+	return labelOf(v.Guests, a.Who)
 }
 
 // labelOf returns the label of the guest with a name, or the name if it is ambiguous.

@@ -10,6 +10,7 @@ import (
 	"pvelens/tools/internal/model/facts"
 	"pvelens/tools/internal/model/servicelist"
 	"pvelens/tools/internal/model/services"
+	"pvelens/tools/internal/model/topology"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/internal/topics/endpoints"
 	"pvelens/tools/internal/topics/guests"
@@ -80,9 +81,26 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 		addBackupServers(s, l, r)
 		r.Status = *status.OfScan(s, l)
 		r.Topology, r.Details = overview.BuildForPage(s, l, hosts, &r.Status)
+		markContainerAddresses(r)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})
+
+// markContainerAddresses counts the own address of a running container as in use, as ip does. Without a
+// search, the address book only remembers it.
+func markContainerAddresses(r *judge.Report) {
+	isInUse := map[string]bool{}
+	for _, item := range r.Topology.Items {
+		if item.Kind == topology.Service && (item.State == topology.Up || item.State == topology.Degraded) {
+			isInUse[item.Address] = true
+		}
+	}
+	for _, network := range r.Networks {
+		for i, a := range network.Taken {
+			network.Taken[i].Reserved = a.Reserved && !isInUse[a.Address]
+		}
+	}
+}
 
 // addNetwork lists the nodes whose interfaces could be read.
 func addNetwork(s *ask.Session, result *scan.Result, r *judge.Report) {
