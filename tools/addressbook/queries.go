@@ -117,6 +117,7 @@ func (b *Book) Usage(network netip.Prefix) judge.AddressUse {
 			usage.Taken = append(usage.Taken, taken)
 		}
 	}
+	usage.Candidate = b.firstCandidate(network)
 	return usage
 }
 

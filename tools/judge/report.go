@@ -101,6 +101,8 @@ type AddressUse struct {
 	// Ranges are reserved by DHCP servers, Docker or the profile. RangeBounds holds them for the page's grid.
 	Ranges      []string            `json:"ranges,omitempty"`
 	RangeBounds []estate.NamedRange `json:"-"`
+	// Candidate shows no sign of use, but was not probed.
+	Candidate string `json:"-"`
 }
 
 // An Address is one that somebody has, or needs. Kind is guest, node, device or, where

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"html"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools"
 	"pvelens/tools/ask"
+	"pvelens/tools/ask/asktest"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/description"
 	"pvelens/tools/internal/model/topology"
@@ -276,5 +278,20 @@ func TestAnUnexplainedOutageIsNotItsProxysProblem(t *testing.T) {
 	graph := r.Topology.Graph()
 	if want := graph.Item(graph.Item("site/wiki.example.org").Parent).Name; number < 0 || !slices.Equal(at, []string{want}) {
 		t.Errorf("problem %d is at %v, want %s", number, at, want)
+	}
+}
+
+func TestThePageSuggestsTheAddressThatIPTriesFirst(t *testing.T) {
+	t.Parallel()
+	for network, sc := range map[string]fixtures.Scenario{"192.168.1.0/24": fixtures.HomelabOnline(), "10.77.0.0/24": scenarios.Cluster(t, "usual-homelab")} {
+		env := envOf(t, sc)
+		_, p := asktest.Behind(t, env)
+		p.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix(network)}
+		section := told(between(written(t, call(t, env, tools.ReportTool, `{}`).(*judge.Report)), `id="addresses">`, "</section>"))
+		first := decoded[struct{ Items []judge.AddressCheck }](t, env, harness.Tool("find_free_address"), `{}`).Items[0].Address
+		wantAll(t, section, first+" shows no sign of use, but was not probed. Before you use it, run pvelens ip "+first+" ")
+		if strings.Contains(section, "free") {
+			t.Errorf("something is called free: %s", section)
+		}
 	}
 }
