@@ -21,14 +21,45 @@ func abbreviate(column, cell string, width int) string {
 		return cell
 	case column == "image":
 		return abbreviateImage(cell, width)
+	case column == "version":
+		return cutEnd(cell, width)
+	case column == "ports":
+		return abbreviatePorts(cell, width)
+	case (column == "directory" || column == "volumes") && !strings.Contains(cell, ", "):
+		return abbreviatePath(cell, width)
 	case slices.Contains(proseColumns, column):
 		return abbreviateProse(cell, width)
 	case strings.Contains(cell, ", "):
 		return abbreviateList(strings.Split(cell, ", "), ", ", width)
-	case strings.Contains(cell, " ") && (column == "ports" || slices.Contains(exactColumns, column)):
+	case strings.Contains(cell, " ") && slices.Contains(exactColumns, column):
 		return abbreviateList(strings.Fields(cell), " ", width)
 	}
 	return abbreviateName(cell, width)
+}
+
+// abbreviatePorts keeps whole ports. If not even the first has room, it keeps that one's address, or the word via.
+func abbreviatePorts(cell string, width int) string {
+	if ports, _, isShared := strings.Cut(cell, " via "); isShared && Columns(ports+" via "+ellipsis) <= width {
+		return cutEnd(cell, width)
+	}
+	separator := Either(strings.Contains(cell, ", "), ", ", " ")
+	ports := strings.Split(cell, separator)
+	if colon := strings.LastIndex(ports[0], ":"); colon > 0 && colon < width && Columns(ports[0]+" +9") > width {
+		return ports[0][:colon] + ellipsis
+	}
+	if len(ports) == 1 {
+		return abbreviateName(cell, width)
+	}
+	return abbreviateList(ports, separator, width)
+}
+
+// abbreviatePath keeps the last directories whole.
+func abbreviatePath(path string, width int) string {
+	end := suffixWithin(path, width-1)
+	if slash := strings.Index(end, "/"); slash >= 0 {
+		return ellipsis + end[slash:]
+	}
+	return abbreviateName(path, width)
 }
 
 // abbreviateProse ends after a whole sentence if it can, and otherwise after a whole word, so

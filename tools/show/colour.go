@@ -30,7 +30,7 @@ func (t Terminal) Paint(c Colour, s string) string {
 // tone is the colour of a cell that says by one word how bad something is. What is
 // well has none.
 func tone(cell string) Colour {
-	switch cell {
+	switch exitCode.ReplaceAllString(cell, "") {
 	case "critical", "failed", "never", "offline", "down", "unhealthy", "restarting":
 		return Red
 	case "warning", "stale", "warnings", "unknown", "incomplete":
@@ -38,7 +38,26 @@ func tone(cell string) Colour {
 	case "-":
 		return Dim
 	}
+	if problemCount.MatchString(cell) {
+		return Yellow
+	}
 	return ""
+}
+
+var (
+	exitCode     = regexp.MustCompile(` \(\d+\)$`)
+	problemCount = regexp.MustCompile(`^[1-9]\d* problems?$`)
+)
+
+// markedTone is the colour of a cell that a table may have marked. A word that is red elsewhere stays red.
+func markedTone(cell string, mark Colour) Colour {
+	if mark == "" {
+		return tone(cell)
+	}
+	if word, _, _ := strings.Cut(cell, " "); tone(word) == Red {
+		return Red
+	}
+	return mark
 }
 
 // utc includes a separator before the time, so that a time inside a name, such as a PBS

@@ -18,7 +18,11 @@ var exactColumns = []string{"address", "ipv4", "ipv6", "mac", "serial", "code", 
 // proseColumns hold sentences, whose beginning matters most.
 var proseColumns = []string{"what", "why", "note", "notes", "message", "because", "reason", "owner"}
 
-const columnGap = 2
+const (
+	columnGap      = 2
+	widestWhole    = 44 // beyond this, even a whole column does not displace others
+	narrowestWhole = 12
+)
 
 // A compactColumn is a column with the widths that it can be given.
 type compactColumn struct {
@@ -28,6 +32,7 @@ type compactColumn struct {
 	width       int
 	comfortable int // minor columns are left out to allow this width
 	tight       int // any column is left out to allow this width
+	least       int // a whole column is shortened to allow this width
 }
 
 // WithoutAdvice returns the table without its fixes, and reports whether it had any.
@@ -60,8 +65,8 @@ func (t Terminal) Compact(table Table) (compact Table, shortened bool) {
 			row[i] = t.Local(line(text))
 		}
 	}
-	columns := chooseColumns(measureColumns(table), table.KeyColumns, t.Width)
-	narrow(columns, t.Width)
+	columns := chooseColumns(measureColumns(table), table, t.Width)
+	narrow(columns, table.WholeColumns, t.Width)
 	shortened = len(columns) < len(table.Columns)
 	for n, row := range table.Rows {
 		table.Rows[n] = Each(columns, func(c compactColumn) string {
@@ -87,14 +92,17 @@ func measureColumns(table Table) []compactColumn {
 			firstItem = max(firstItem, Columns(first))
 		}
 		switch {
+		case slices.Contains(table.WholeColumns, c.name):
+			c.comfortable, c.tight = widestWhole, widestWhole
 		case table.right(i), c.name == "time":
 			c.comfortable, c.tight = c.width, c.width
 		case slices.Contains(exactColumns, c.name):
 			c.comfortable, c.tight = firstItem+len(" +9"), firstItem+len(" +9")
 		case c.name == "ports": // the first one can have an address
+			c.least = 12
 			c.tight = min(max(c.tight, firstItem+len(" +9")), len("192.168.178.100:8080 +9"))
 		case c.name == "version": // it gives way to the names that the reader must type
-			c.tight = 10
+			c.tight = Either(table.WholeColumns == nil, 10, len(c.name))
 		case c.name == "what": // the point of its row
 			c.comfortable, c.tight = 56, 40
 		case slices.Contains(proseColumns, c.name):
@@ -102,17 +110,23 @@ func measureColumns(table Table) []compactColumn {
 		}
 		c.comfortable = min(max(c.comfortable, Columns(c.name)), c.width)
 		c.tight = min(max(c.tight, Columns(c.name)), c.width)
+		if c.least == 0 || c.least > c.tight || table.WholeColumns == nil {
+			c.least = c.tight
+		}
 		columns[i] = c
 	}
 	return columns
 }
 
 // chooseColumns returns the columns that have room, in their original order.
-func chooseColumns(all []compactColumn, keys []string, width int) []compactColumn {
+func chooseColumns(all []compactColumn, table Table, width int) []compactColumn {
+	keys, preferred := table.KeyColumns, table.PreferredColumns
 	rank := func(c compactColumn) int {
 		switch {
 		case slices.Contains(keys, c.name), len(keys) == 0 && c.identifies:
 			return -1
+		case slices.Contains(preferred, c.name):
+			return len(minorColumns) + 1 + len(preferred) - slices.Index(preferred, c.name)
 		case c.identifies:
 			return len(minorColumns) + 1
 		case len(keys) > 0 && !slices.Contains(minorColumns, c.name):
@@ -140,12 +154,16 @@ func chooseColumns(all []compactColumn, keys []string, width int) []compactColum
 }
 
 // narrow takes room from the column that has most to spare, until the row fits.
-func narrow(columns []compactColumn, width int) {
-	for _, floor := range []func(compactColumn) int{
+func narrow(columns []compactColumn, whole []string, width int) {
+	floors := []func(compactColumn) int{
 		func(c compactColumn) int { return c.comfortable },
 		func(c compactColumn) int { return c.tight },
-		func(compactColumn) int { return 1 },
-	} {
+		func(c compactColumn) int { return c.least },
+	}
+	for _, name := range slices.Backward(whole) {
+		floors = append(floors, func(c compactColumn) int { return Either(c.name == name, narrowestWhole, c.width) })
+	}
+	for _, floor := range append(floors, func(compactColumn) int { return 1 }) {
 		for excess := rowWidth(columns, func(c compactColumn) int { return c.width }) - width; excess > 0; excess-- {
 			widest, spare := 0, 0
 			for i, c := range columns {

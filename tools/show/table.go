@@ -28,6 +28,12 @@ type Table struct {
 	// KeyColumns stay at any width, and the other columns only if there is room. If it is empty,
 	// [Terminal.Compact] decides by the columns' names.
 	KeyColumns []string
+	// PreferredColumns get the remaining room first, in this order.
+	PreferredColumns []string
+	// WholeColumns are shortened only if no other can give way, and then the last of them first.
+	WholeColumns []string
+	// Colours marks the cells that are in trouble, by row and column. It may be shorter than Rows.
+	Colours []map[string]Colour
 	// WideOnly keeps the table off the default screen, whose footer offers it with these words.
 	WideOnly string
 }
@@ -128,9 +134,13 @@ func (t Terminal) rows(b *strings.Builder, table Table) {
 	for i, c := range g.Columns {
 		head[i] = strings.ToUpper(strings.TrimPrefix(c, ">"))
 	}
-	t.row(b, g, head, Dim)
+	t.row(b, g, head, Dim, nil)
 	for i, r := range g.Rows {
-		t.row(b, g, r, "")
+		var marks map[string]Colour
+		if i < len(g.Colours) {
+			marks = g.Colours[i]
+		}
+		t.row(b, g, r, "", marks)
 		t.under(b, g, r)
 		t.fix(b, g.Fixes[i])
 	}
@@ -233,7 +243,7 @@ func (g *grid) total() int {
 // right reports whether a column is aligned to the right, as numbers are.
 func (t Table) right(i int) bool { return strings.HasPrefix(t.Columns[i], ">") }
 
-func (t Terminal) row(b *strings.Builder, g grid, cells []string, c Colour) {
+func (t Terminal) row(b *strings.Builder, g grid, cells []string, c Colour, marks map[string]Colour) {
 	blanks, at := 0, 0 // blanks are written only where something follows
 	for n, i := range g.beside {
 		text := cmp.Or(cells[i], "-")
@@ -251,7 +261,8 @@ func (t Terminal) row(b *strings.Builder, g grid, cells []string, c Colour) {
 			blanks = under
 		}
 		if text != "" {
-			b.WriteString(strings.Repeat(" ", blanks) + t.Paint(cmp.Or(c, tone(text)), text))
+			colour := cmp.Or(c, markedTone(text, marks[strings.TrimPrefix(g.Columns[i], ">")]))
+			b.WriteString(strings.Repeat(" ", blanks) + t.Paint(colour, text))
 			blanks = 0
 		}
 		if at += g.widths[i] + 2; Columns(text) > g.widths[i] && n < len(g.beside)-1 {
