@@ -81,6 +81,16 @@ func (f *Finding) aboutContainers(containers []estate.Container) *Finding {
 // Containers names the Docker or Podman containers that the finding is about. It is nil for a stored finding.
 func (f Finding) Containers() []string { return f.facts.containers }
 
+// IsAboutState reports whether the finding says that containers or a stack do not run as they should.
+func (f Finding) IsAboutState() bool {
+	switch f.Code {
+	case "DOCKER_DOWN", "DOCKER_EXITED_NONZERO", "DOCKER_NETWORK_LOST", "DOCKER_OOM", "DOCKER_RESTARTING", "DOCKER_START_DENIED",
+		"DOCKER_UNHEALTHY", "COMPOSE_PARTIAL", "COMPOSE_SERVICE_MISSING":
+		return true
+	}
+	return false
+}
+
 func (f *Finding) sparing(vmids []int) *Finding {
 	if f != nil {
 		f.facts.spared = vmids

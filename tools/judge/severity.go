@@ -1,6 +1,10 @@
 package judge
 
-import "slices"
+import (
+	"slices"
+
+	"pvelens/tools/show"
+)
 
 // A Severity grades a finding.
 type Severity string
@@ -13,3 +17,8 @@ const (
 
 // Rank orders severities: critical is 0.
 func (s Severity) Rank() int { return slices.Index([]Severity{Critical, Warning, Info}, s) }
+
+// Colour marks what has a finding of this severity. Information has none.
+func (s Severity) Colour() show.Colour {
+	return map[Severity]show.Colour{Critical: show.Red, Warning: show.Yellow}[s]
+}

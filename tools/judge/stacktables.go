@@ -3,9 +3,11 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/ports"
 	"pvelens/tools/show"
 )
 
@@ -83,11 +85,12 @@ func (r *Stack) mountLines() (notes []string) {
 func (r *Stack) serviceTable() show.Table {
 	t := show.Table{Title: r.Sentence(), Columns: []string{"service", "state", ">restarts", "ports", "image", "policy", "notes"}}
 	t.KeyColumns = []string{"service", "state", "ports", "image"}
+	all := slices.Concat(show.Each(r.Services, func(s estate.StackService) []estate.Container { return s.Containers })...)
 	for _, s := range show.ProblemsFirst(r.Services, func(s estate.StackService) bool {
 		return s.State != estate.StackRunning && s.State != estate.StackFinished || s.Health == "unhealthy"
 	}) {
 		if len(s.Containers) == 0 {
-			t.Rows = append(t.Rows, []string{s.Service, s.State})
+			t.Rows, t.Colours = append(t.Rows, []string{s.Service, s.State}), append(t.Colours, map[string]show.Colour{"state": show.Yellow})
 		}
 		if s.NetworkMode != "" {
 			t = t.Noted(show.ID(s.Service) + " has network_mode: " + show.ID(s.NetworkMode))
@@ -105,13 +108,28 @@ func (r *Stack) serviceTable() show.Table {
 			} else if c.Health != "" && c.State == estate.Running { // a narrow terminal has no room for both
 				state = c.Health
 			}
-			t.Rows = append(t.Rows, []string{name, state, show.Count(c.Restarts, ""), c.PortsText(), c.ShortImage(), c.RestartPolicy, c.Notes()})
+			mappings := c.PortsText()
+			if owner, published := ports.Through(c, all); owner != nil {
+				mappings = show.Join(" ", strings.Join(show.Each(published, ports.OnHost), " "), "via", show.ID(owner.Service))
+			}
+			t.Rows = append(t.Rows, []string{name, state, show.Count(c.Restarts, ""), mappings, c.ShortImage(), c.RestartPolicy, c.Notes()})
+			t.Colours = append(t.Colours, map[string]show.Colour{"state": r.stateColour(c)})
 		}
 	}
 	for _, c := range r.OneOff {
 		t = t.Noted(fmt.Sprintf("%s: %s %s (%s)", show.Either(c.Hook == "", "one-off", c.Hook+" hook"), c.Service, c.Name, c.StateText()))
 	}
 	return t
+}
+
+// stateColour is that of the worst finding about a container's state.
+func (r *Stack) stateColour(c estate.Container) show.Colour {
+	for _, f := range r.Findings {
+		if f.IsAboutState() && slices.Contains(f.Containers(), c.Name) {
+			return f.Severity.Colour()
+		}
+	}
+	return ""
 }
 
 func (r *Stack) networkTable() show.Table {

@@ -2,10 +2,10 @@ package description
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/ports"
 	"pvelens/tools/show"
 )
 
@@ -35,7 +35,7 @@ func StackOf(name string, containers []estate.Container) Stack {
 			s.Unhealthy += estate.BoolInt(c.State == estate.Running && c.Health == "unhealthy")
 			for _, port := range c.Ports {
 				if port.HostPort != 0 {
-					s.Ports = show.AppendOnce(s.Ports, hostPort(port))
+					s.Ports = show.AppendOnce(s.Ports, ports.OnHost(port))
 				}
 			}
 			if c.LAN != nil {
@@ -49,17 +49,6 @@ func StackOf(name string, containers []estate.Container) Stack {
 		}
 	}
 	return s
-}
-
-func hostPort(p estate.ContainerPort) string {
-	text := strconv.Itoa(p.HostPort)
-	if p.HostPortEnd > p.HostPort {
-		text += "-" + strconv.Itoa(p.HostPortEnd)
-	}
-	if !p.Everywhere() && len(p.Addresses) > 0 {
-		text = strings.Join(p.Addresses, ",") + ":" + text
-	}
-	return text + show.If(p.Protocol != "tcp", "/"+p.Protocol)
 }
 
 // Condition is its state, unless it runs with an unhealthy container.
