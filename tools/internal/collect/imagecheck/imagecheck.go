@@ -87,9 +87,15 @@ func permission(s *ask.Session, flag *bool) profiles.Profile {
 var imageID = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
 func readDaemon(s *ask.Session, p *ask.DockerPlace) *imageupdates.Daemon {
+	daemon, _ := readImages(s, p)
+	return daemon
+}
+
+// readImages also remembers the versions, which are nil if the images could not be read.
+func readImages(s *ask.Session, p *ask.DockerPlace) (*imageupdates.Daemon, KnownVersions) {
 	containers, kind := estate.Containers(p.RuntimeAnswer), runtimes.Kind(p.Place.Runtime)
 	if kind != runtimes.Docker && (kind != runtimes.Podman || p.Place.UID != "") {
-		return imageupdates.NewDaemon(containers, nil, "the images of "+kind.Title(p.Place.User)+" are not read", s.Judged)
+		return imageupdates.NewDaemon(containers, nil, "the images of "+kind.Title(p.Place.User)+" are not read", s.Judged), nil
 	}
 	var ids []string
 	for _, c := range containers {
@@ -108,7 +114,13 @@ func readDaemon(s *ask.Session, p *ask.DockerPlace) *imageupdates.Daemon {
 		s.Miss(p.ProblemNode(), err)
 		unread = show.Clean(ask.AsError(err).Message) + show.If(ask.CauseOf(err) == show.CauseGateOutdated, "; see pvelens doctor")
 	}
-	return imageupdates.NewDaemon(containers, images, unread, s.Judged)
+	daemon := imageupdates.NewDaemon(containers, images, unread, s.Judged)
+	if err != nil {
+		return daemon, nil
+	}
+	versions := versionsOf(containers, daemon)
+	remember(s, versions)
+	return daemon, versions
 }
 
 // candidates returns the containers that may be looked up, and the image of each.
