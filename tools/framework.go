@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/show"
 )
@@ -18,6 +19,9 @@ type (
 	Pager   = toolkit.Pager
 	Param   = toolkit.Param
 	Tool    = toolkit.Tool
+
+	// A Selection is what a command line asks of a list. See [Tool.Select].
+	Selection = column.Selection
 )
 
 // Commands pairs the everyday commands with their tools.

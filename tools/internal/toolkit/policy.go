@@ -3,6 +3,7 @@ package toolkit
 import (
 	"cmp"
 
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/show"
 )
 
@@ -19,6 +20,8 @@ type Policy[In Input, R show.Tabler] struct {
 	DescribesAccess bool
 	// ReplacedBy names the successor of a deprecated tool.
 	ReplacedBy string
+	// Columns are those by which a command line can select rows. See [ViewOf].
+	Columns column.Set
 
 	// MaxBytes is the size limit of a concise result. From [MaxList] up, the room is for rows.
 	MaxBytes int

@@ -16,6 +16,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/collect/overtime"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/settings"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
@@ -37,6 +38,7 @@ type Tool struct {
 	size            sizePolicy
 	describesAccess bool
 	successor       string
+	columns         column.Set
 }
 
 // A Runner answers one call of a tool.
@@ -115,7 +117,7 @@ func Define[In Input, R show.Tabler](name, title, description string, p Policy[I
 	ps, out, size := params(reflect.TypeFor[In]()), reflect.TypeFor[R]().Elem(), p.forResults()
 	return Tool{
 		Name: name, Title: title, Description: description, Params: ps, Out: out,
-		size: size, describesAccess: p.DescribesAccess, successor: p.ReplacedBy,
+		size: size, describesAccess: p.DescribesAccess, successor: p.ReplacedBy, columns: p.Columns,
 		run: func(ctx context.Context, env *ask.Env, raw json.RawMessage) (show.Tabler, error) {
 			var in In
 			if err := decode(labelled(env, ps), raw, &in); err != nil {
@@ -132,7 +134,7 @@ func Define[In Input, R show.Tabler](name, title, description string, p Policy[I
 					return nil, err
 				}
 			}
-			s, err := OpenSession(env, ctx, in.shared())
+			s, err := OpenSession(env, withView(ctx, name, raw), in.shared())
 			if err != nil {
 				return nil, err
 			}
@@ -149,6 +151,7 @@ func Define[In Input, R show.Tabler](name, title, description string, p Policy[I
 				if err != nil {
 					return nil, err
 				}
+				noteUnknownRows(s)
 				s.Finish(r.Head())
 				r.Head().InShort = inShort(s, size, r)
 				show.Scrub(r)
