@@ -61,7 +61,7 @@ var (
 	// addressLayout matches the labels of a screen, and the words in which it gives a field that is not text.
 	addressLayout = regexp.MustCompile(`Evidence|Example|Not checked|Also unchecked|Same result|Uncertain|Reserved|Unknown|Search ended|` +
 		`Skipped \d+ in use or|Checked at [-\d]+ [\d:]+|Cannot determine whether|is free|is in use|shows|and \d+ more|(\d+|No) address(es)?( is known| are known)?|` +
-		`ADDRESS|OWNER|MAC|LIVE|(\w\w:){5}\w\w|\b(is|on|yes|no|reserved|sign of use)\b`)
+		`ADDRESS|OWNER|MAC|LIVE|gateway|(\w\w:){5}\w\w|\b(is|on|yes|no|reserved|sign of use)\b`)
 	incompleteNotice = regexp.MustCompile(`This answer is incomplete.*See (--why|-o wide)`)
 	// summaryLayout matches the short forms of dhcp_note, and the pointers to the wide screen.
 	summaryLayout = regexp.MustCompile(`No DHCP range is known\.|Set your router's range .*|This does not reserve the address. See -o wide\.|Add -o wide to see the evidence\.|This answer is incomplete.*|If (it has|they have) no address .*`)

@@ -136,6 +136,7 @@ func (a *app) finish(c *cobra.Command) {
 	if isLookup(c) {
 		a.addCommonFlags(c)
 		a.takeNames(c)
+		a.takeColumns(c)
 	}
 	if c.HasSubCommands() {
 		c.Args = a.subcommand

@@ -10,13 +10,13 @@ var coreCommands = []*commandRecord{{
 	name: "guests", usage: "[GUEST | NODE | TEXT]", group: everyday, firstScreen: place{headingLookUp, 1},
 	tool: tools.GuestsTool, define: (*app).guestsCommand,
 	title:    "List VMs and LXC containers with their state, usage and address",
-	examples: []string{"", "pve1", "--state stopped", "--sort disk"},
+	examples: []string{"", "pve1", "--state stopped", "--sort disk", "--no-autostart", "--memory '>4G'", "--columns name,os,vlan"},
 	traits:   traits{subject: "guest", lists: userinput.KindGuest, asksAbout: userinput.KindGuest},
 	further:  []string{"settings guests", "settings os"},
 }, {
 	name: "stacks", group: everyday, firstScreen: place{headingLookUp, 2},
 	tool: tools.StacksTool, define: (*app).stacksCommand, auditedAs: []string{tools.StacksTool.Name, stackTool},
-	examples: []string{"", "immich", "--guest media"},
+	examples: []string{"", "immich", "--guest media", "--image postgres"},
 	traits:   traits{subject: "stack docker", lists: userinput.KindStack, asksAbout: userinput.KindStack, ranked: "containers"},
 	habits:   habits{"compose ls": "", "compose list": ""},
 }, {

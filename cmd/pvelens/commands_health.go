@@ -47,7 +47,7 @@ var healthCommands = []*commandRecord{{
 	name: "backups", group: everyday, firstScreen: place{headingLookUp, 9}, tool: tools.BackupsTool,
 	help: "Shows each guest's last backup by vzdump or PBS, the last two weeks, which failed or are missing, and how many copies you could restore from.\n\n" +
 		"Exits with 1 if a backup needs attention. `pvelens list-backups` lists the archives, and `pvelens settings backup_jobs` the schedules.",
-	examples: []string{"", "immich", "--node pve1"},
+	examples: []string{"", "immich", "--node pve1", "--age '>7d'"},
 	traits:   traits{subject: "backup", replaces: "vzdump"},
 }, {
 	name: "disks", group: everyday, firstScreen: place{headingProblems, 5}, tool: mcpTool("storage_health"),

@@ -63,14 +63,18 @@ func (a *app) addCommonFlags(c *cobra.Command) {
 			return err
 		})
 	default:
-		flags.FuncP("filter", "f", "", func(filter string) error {
+		flags.FuncP("filter", "f", "only rows that meet a `CONDITION`, such as state!=running", func(filter string) error {
 			name, value, ok := strings.Cut(filter, "=")
-			if !ok || flags.Lookup(name) == nil {
+			switch {
+			case ok && flags.Lookup(name) != nil && (value != "" || !hasColumns(c)):
+				return flags.Set(name, value)
+			case !hasColumns(c):
 				return errors.New("a filter is FLAG=VALUE, such as state=running")
 			}
-			return flags.Set(name, value)
+			a.selection.Filters = append(a.selection.Filters, filter)
+			return nil
 		})
-		_ = flags.MarkHidden("filter")
+		flags.Lookup("filter").Hidden = !hasColumns(c)
 	}
 }
 

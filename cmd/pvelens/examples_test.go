@@ -41,8 +41,8 @@ func TestExamplesWork(t *testing.T) {
 			continue
 		}
 		for example := range strings.Lines(c.Example) {
-			line, _, _ := strings.Cut(strings.TrimPrefix(example, "  pvelens "), ">")
-			if _, out, errs := onDemo(t, line); out == "" {
+			line, _, _ := strings.Cut(strings.TrimPrefix(example, "  pvelens "), " > ")
+			if _, out, errs := onDemo(t, strings.ReplaceAll(line, "'", "")); out == "" {
 				t.Errorf("%s: %s", line, errs)
 			}
 		}

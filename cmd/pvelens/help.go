@@ -169,7 +169,7 @@ func commandHelp(c *cobra.Command) string {
 	}
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		if f.Name != "help" {
+		if f.Name != "help" && !isColumnFlag(f) {
 			flags.AddFlag(f)
 		}
 	})
@@ -183,6 +183,7 @@ func commandHelp(c *cobra.Command) string {
 	section("Examples", c.Example)
 	section("Commands", commandList(show.Only(c.Commands(), isListed)))
 	section("Flags", flagList(flags))
+	section("Columns", columnsHelp(c))
 	return text
 }
 

@@ -36,7 +36,7 @@ func (a *app) listOf(r show.Tabler) list {
 		table := show.Picked(tools.Items(r), fields).Noted(omittedRows(r)...)
 		return list{tables: []show.Table{table}, wholeRows: true}
 	}
-	l := list{isReport: !isList(r)}
+	l := list{isReport: !isList(r), wholeRows: a.selection.Columns != ""}
 	if containers, ok := r.(*tools.ContainerList); ok && !a.why {
 		// Nearly every container earns a hint about health checks or published ports.
 		problems := show.Only(containers.Findings, func(f judge.Finding) bool { return f.Severity != judge.Info })

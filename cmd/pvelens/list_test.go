@@ -66,7 +66,8 @@ func TestEveryListHasOneLinePerRow(t *testing.T) {
 					continue
 				}
 				out.Reset()
-				if err := a.printList(list{tables: []show.Table{{Columns: table.Columns, Rows: table.Rows, KeyColumns: table.KeyColumns}}}); err != nil {
+				bare := show.Table{Columns: table.Columns, Rows: table.Rows, KeyColumns: table.KeyColumns, PreferredColumns: table.PreferredColumns, WholeColumns: table.WholeColumns}
+				if err := a.printList(list{tables: []show.Table{bare}}); err != nil {
 					t.Fatal(err)
 				}
 				block, _, _ := strings.Cut(out.String(), "\nAdd -o wide")

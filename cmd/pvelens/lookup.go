@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 	"unicode"
@@ -69,10 +68,10 @@ func entries(root *cobra.Command) (all []entry) {
 		}
 		all = append(all, e)
 		if e.text != "" {
-			all = append(all, choices(c)...)
+			all = slices.Concat(all, choices(c), columnEntries(c))
 		}
 	}
-	all = slices.Concat(all, guestFields(subcommandNamed(root, "list-guests")), settingKeys(subcommandNamed(root, "settings")))
+	all = append(all, settingKeys(subcommandNamed(root, "settings"))...)
 	for _, check := range scan.Checks() {
 		rules := show.Each(check.Codes, func(code string) string { return code + " " + judge.RuleOf(code).Detection })
 		e := entry{
@@ -149,20 +148,16 @@ func settingKeys(settings *cobra.Command) (all []entry) {
 	return all
 }
 
-// guestFields has an entry for each field of a row of list-guests. Those with the same first word share one.
-func guestFields(list *cobra.Command) (all []entry) {
-	fields := show.Each(reflect.VisibleFields(reflect.TypeOf(tools.GuestList{}.Items).Elem()), func(f reflect.StructField) string {
-		return strings.Split(f.Tag.Get("json"), ",")[0]
-	})
-	for word, group := range show.Groups(fields, func(field string) string { return strings.Split(field, "_")[0] }) {
-		if !slices.Contains([]string{"", "-", "vmid", "name", "last", "address"}, word) {
-			all = append(all, entry{
-				c: list, words: []string{"--fields", "vmid,name," + strings.Join(group, ",")}, title: "List guests with the column " + word,
-				names: append(group, word), nameRank: asTypo, takesNoName: true,
-			})
-		}
+// columnEntries has an entry for each column of a list.
+func columnEntries(c *cobra.Command) []entry {
+	if !hasColumns(c) || recordOf(c).preset != nil {
+		return nil
 	}
-	return all
+	columns := show.Only(recordOf(c).tool.Columns(), func(p tools.Param) bool { return c.Flag(p.Name) != nil && isColumnFlag(c.Flag(p.Name)) })
+	return show.Each(columns, func(p tools.Param) entry {
+		title := "List " + c.Name() + " with the column " + p.Name
+		return entry{c: c, words: []string{"--" + p.Name}, title: title, names: []string{p.Name}, nameRank: asTypo, takesNoName: true}
+	})
 }
 
 // terms returns the words of a text in lower case, without the endings of plurals and participles.

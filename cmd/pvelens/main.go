@@ -23,6 +23,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/desktop"
 	"pvelens/tools/notify"
@@ -96,6 +97,8 @@ type app struct {
 	attentionFails bool // a warning or critical finding sets the exit status
 	progressLine   progressLine
 
+	selection        tools.Selection
+	records          *records // replace the rows of a list in JSON and CSV
 	args             []string // the command line, without habits
 	output           string   // see setOutput
 	preface          string   // says what a result is about, if that is not what was named
@@ -143,7 +146,7 @@ func (a *app) runLine(ctx context.Context, args []string) (code int) {
 	root := a.root()
 	hideToolNames(root, args)
 	root.SetContext(ctx)
-	a.args = a.withoutHabits(root, args)
+	a.args = withColumnFlags(root, a.withoutHabits(root, args))
 	root.SetArgs(a.args)
 	defer a.saveNames()
 	root.SetIn(a.in)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -170,7 +169,7 @@ func (a *app) respelled(c *cobra.Command, flag string, args []string) []suggesti
 	value := a.valueOf(flag)
 	var usable []string
 	for _, f := range flagsOf(c) {
-		lacksValue := value == "" && f.NoOptDefVal == ""
+		lacksValue := value == "" && f.NoOptDefVal == "" && !isColumnFlag(f)
 		if !f.Hidden && !lacksValue {
 			usable = append(usable, f.Name)
 		}
@@ -215,14 +214,13 @@ func (a *app) elsewhere(c *cobra.Command, flag string, args []string) (meant []s
 	own, choice := choiceNamed(c, value)
 	detailed := detailedForm(c, flag)
 	isUnit := slices.Contains([]string{"u", "unit", "service", "c"}, flag) && traitsOf(c).resolvesNames
-	isOrder, order := slices.Contains([]string{"sort", "sort-by", "by"}, flag), cmp.Or(choiceSynonyms[value], value)
 	switch {
 	case own != "":
 		return []suggestion{a.titled(c, c.Name(), append(args, strings.TrimSuffix("--"+own+"="+choice, "=true"))...)}
 	case detailed != nil && len(args) <= len(strings.Fields(detailed.Annotations[positionals])):
 		return []suggestion{a.titled(c, detailed.Name(), slices.Concat(args, []string{"--" + flag}, strings.Fields(value))...)}
-	case isOrder && traitsOf(c).ranked != "" && len(args) == 0 && slices.Contains([]string{"cpu", "memory"}, order):
-		return []suggestion{a.titled(c, "top", traitsOf(c).ranked, "--sort", order)}
+	case traitsOf(c).ranked != "" && rankingFor(flag) != "":
+		return []suggestion{a.titled(c, "top", traitsOf(c).ranked, "--sort", rankingFor(flag))}
 	case isUnit && value != "":
 		return []suggestion{a.titled(c, c.Name(), strings.Join(append(args, value), "/"))}
 	case len(args) == 0 && needsName(c) && value != "" && len(a.withLaterName(c, args)) == 0:

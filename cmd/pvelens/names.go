@@ -482,6 +482,12 @@ func (n namedCommand) aboutFirst(chain []tools.Referent, args []string) error {
 	flag := kindFlags[thing.Kind]
 	fitsSlot := n.slot != "" && isMachine(thing.Kind) && slices.Contains(kindsOf(n.c), thing.Kind)
 	switch {
+	case thing.Kind == n.showsOne && n.selects():
+		n.selection.Filters = append(n.selection.Filters, string(thing.Kind)+"="+path.Base(thing.Argument))
+		if err := n.applySelection(n.c); err != nil {
+			return err
+		}
+		return n.run(n.c, n.withName(args))
 	case thing.Kind == n.showsOne:
 		detail := subcommandNamed(n.c.Root(), "show")
 		detail.SetContext(n.c.Context())

@@ -165,7 +165,7 @@ func TestScreensLeadOn(t *testing.T) {
 		"firewall": "\n  pvelens firewall GUEST", "mounts monitoring": "show monitoring", "docker networks": "\n  pvelens settings docker_networks",
 		"help vmid": "The next free VMID (ID):\n  pvelens settings datacenter --keys next-free-vmid", "reboot": "`pvelens updates",
 		"overview pve2": "\n  pvelens reboot pve2", "network media": "\n  pvelens settings docker_networks media",
-		"guests --sort colour": "--sort must be", "backups node/pve1": "CT 104", "ports tank": "ports has no answer for", "nodes -o wide": "\n  pvelens capacity", "token list": "pvelens settings access", "ports 8000": "\n  pvelens show :8000",
+		"guests --sort colour": "The columns are guest, vmid", "backups node/pve1": "CT 104", "ports tank": "ports has no answer for", "nodes -o wide": "\n  pvelens capacity", "token list": "pvelens settings access", "ports 8000": "\n  pvelens show :8000",
 	} {
 		if _, out, errs := onDemo(t, line); !strings.Contains(out+strings.ReplaceAll(errs, "\n", " "), want) {
 			t.Errorf("%s lacks %q: %s%s", line, want, out, errs)
@@ -184,14 +184,12 @@ func TestTopContainersLeavesOutServices(t *testing.T) {
 func TestTheBestSuggestionComesFirst(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
-		"guests --mac": "settings guests --keys mac", "ip --duplicates": "checks duplicate-addresses", "backups --next": "settings backup_jobs",
+		"ip --duplicates": "checks duplicate-addresses", "backups --next": "settings backup_jobs",
 		"nextid": "settings datacenter --keys next-free-vmid", "addresses --dhcp": "settings guests --keys ip", "certs": "sites",
-		"containers --privileged": "settings docker_containers --keys privileged", "mac unifi": "settings guests unifi --keys mac",
+		"containers --memory": "top containers --sort memory", "mac unifi": "settings guests unifi --keys mac",
 		"zpool status": "disks", "search postgres": "find postgres", "logs -t sonarr": "logs sonarr", "logs 113 -u mosquitto": "logs 113/mosquitto",
 		"containers --sort mem": "top containers --sort memory", "status backups": "backups",
-		"containers --state unhealthy": "containers --health unhealthy", "whois 192.168.1.23": "ip 192.168.1.23",
-		"containers --networks": "settings docker_networks", "containers --ip": "settings docker_containers --keys ip_address",
-		"containers --mounts": "settings docker_containers --keys mounts",
+		"whois 192.168.1.23": "ip 192.168.1.23",
 	} {
 		_, _, errs := onDemo(t, line)
 		if printedCommand.FindString(errs) != "`pvelens "+want+" --profile demo`" || strings.Contains(errs, "realms") || strings.Contains(errs, "help") {
@@ -251,8 +249,8 @@ func TestMistakesPrintACommandThatWorks(t *testing.T) {
 	for line, want := range map[string]string{
 		"immich": "show immich", "stauts": "status", "journal immich --since 1h": "logs immich", "users": "settings access",
 		"smart": "disks", "balloon": "settings guests --keys balloon", "corosync": "checks corosync-links",
-		"guests --onboot": "list-guests --fields vmid,name,onboot", "guests --type lxc": "list-guests --type lxc",
-		"vms --running": "vms --state running", "tasks --days 3": "tasks --since 3d", "nodes -o yaml": "nodes -o json",
+		"guests --tgs": "guests --tags", "autostart": "guests --autostart", "guests --template": "list-guests --template",
+		"list-guests --running": "list-guests --state running", "tasks --days 3": "tasks --since 3d", "nodes -o yaml": "nodes -o json",
 		"settings immich": "settings guests immich", "logs 110 sonarr": "logs 110/sonarr", "logs": "logs 101",
 		"backups imich": "backups immich", "reboot immich": "overview immich", "disks 110": "disks --node pve2",
 		"tasks --state failed": "tasks --failed", "backups --since=7d": "list-backups --since 7d", "backups local-zfs": "show local-zfs",

@@ -27,7 +27,7 @@ func (a *app) showCommand(c *cobra.Command) {
 func (a *app) guestsCommand(c *cobra.Command) {
 	list := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if len(args) == 0 || a.json || c.Flags().Changed("text") {
+		if len(args) == 0 || a.json || c.Flags().Changed("text") || a.selects() {
 			return list(c, args)
 		}
 		found, err := a.resultOf(c.Context(), tools.GuestsTool, arguments(c, tools.GuestsTool, "text", args))
@@ -58,7 +58,7 @@ func isOnlyAPart(text string, g tools.GuestInUse) bool {
 func (a *app) stacksCommand(c *cobra.Command) {
 	list := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if len(args) == 0 || a.format == formatCSV || slices.ContainsFunc([]string{"node", "state", "stack"}, c.Flags().Changed) {
+		if len(args) == 0 || a.format == formatCSV || a.selects() || slices.ContainsFunc([]string{"node", "state", "stack"}, c.Flags().Changed) {
 			return list(c, args)
 		}
 		return a.runTool(c, mcpTool(stackTool), "project", args)

@@ -30,15 +30,22 @@ func (a *app) show(r show.Tabler) error {
 	a.printPreface(isYAML)
 	switch {
 	case a.format == formatCSV:
-		if err := writeCSV(a.out, r); err != nil {
+		if err := a.printCSV(r); err != nil {
 			return err
 		}
 		for _, note := range csvNotes(r) {
 			fmt.Fprintln(a.err, note)
 		}
+		for _, p := range r.Head().Problems {
+			if a.selects() && p.Cause == show.CauseNotInspectable { // such as the rows that a filter could not compare
+				fmt.Fprintln(a.err, p.Message)
+			}
+		}
 		return a.writeHead(a.err, r.Head())
 	case a.format == formatAddresses:
 		return a.printAddresses(r.(addressAnswer), r.Head())
+	case a.json && a.records != nil:
+		return a.printRecords(r)
 	case a.json:
 		return a.printJSON(r)
 	case glance:

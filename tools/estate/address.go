@@ -215,6 +215,7 @@ type AddressRow struct {
 	Live    bool   `json:"live,omitempty"`
 	Note    string `json:"note,omitempty"`
 	Of      string `json:"-"` // the guest or node that has it, if that is known
+	Role    string `json:"-"` // what it is to the guests or nodes that use it, such as gateway
 }
 
 const unknownDevice = "unknown device"
@@ -245,7 +246,7 @@ func (v AddressView) Rows() []AddressRow {
 			continue
 		}
 		r := AddressRow{
-			Address: v.Address.String(), Who: show.Clean(h.Detail), How: h.Source, MAC: strings.ToLower(show.Clean(h.MAC)), Of: h.Who,
+			Address: v.Address.String(), Who: show.Clean(h.Detail), How: h.Source, MAC: strings.ToLower(show.Clean(h.MAC)), Of: h.Who, Role: h.Role,
 			Note: show.Clean(cmp.Or(h.Aside, h.Maybe)), Live: slices.Contains([]string{"agent", "lxc", "node", "container"}, h.Source) && h.State != Unknown && h.State != Stopped,
 		}
 		if h.Segment != nil {

@@ -224,7 +224,7 @@ func TestTheListOfAddressesHasOneRowForEachMachine(t *testing.T) {
 		l.guests[210+i] = &addressGuest{"qemu", name, "running", fmt.Sprintf("net0: virtio=BC:24:11:00:02:1%d,bridge=vmbr0", i), "10.0.0.2", ""}
 	}
 	for _, args := range []string{`{"detail":"detailed"}`, `{"detail":"detailed","observe":true}`} {
-		l.expect(harness.Tool("list_addresses"), args, "addresses are known.", "gateway of CT 101 (dns) 00:11:22:33:44:55 yes", "!unknown device",
+		l.expect(harness.Tool("list_addresses"), args, "addresses are known.", "gateway 00:11:22:33:44:55 yes", "!unknown device",
 			"net0 bc:24:11:00:01:01 yes", "VM 210 (router), VM 211 (nas)")
 	}
 	l.entries["pve1/qemu-interfaces+pve1+201.exit"], l.entries["pve1/qemu-interfaces+pve1+201.err"] = "255\n", "please run as root\n"

@@ -33,7 +33,7 @@ func TestOnlyForksIndentSnapshots(t *testing.T) {
 		{Name: "c", Parent: "b", Depth: 2}, {Name: "d", Parent: "c", Depth: 3}, {Name: "e", Parent: "b", Depth: 2},
 	})
 	names := show.Each(rows, func(row []string) string { return row[1] })
-	if want := []string{"a", "b", "└ c", "  d", "└ e"}; !slices.Equal(names, want) || rows[4][5] != "child of b" || rows[3][5] != "" {
+	if want := []string{"a", "b", "└ c", "  d", "└ e"}; !slices.Equal(names, want) || rows[4][2] != "child of b" || rows[3][2] != "" {
 		t.Errorf("got %q, want the names %q", rows, want)
 	}
 }

@@ -1,14 +1,20 @@
 package addresses
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"net/netip"
 	"slices"
 
 	"pvelens/tools/addressbook"
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
+	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -24,13 +30,66 @@ type AddressList struct {
 	Ranges []string `json:"ranges,omitempty"`
 	Hint   string   `json:"note,omitempty"`
 
+	// Outside names the guests' addresses that are in none of the permitted networks.
+	Outside []string `json:"outside,omitempty"`
+
 	addresses int // on all pages
+	view      *column.View
+}
+
+var addressColumns = column.List[estate.AddressRow]{
+	{Name: "address", Also: "ip", Placement: column.Always},
+	{Name: "owner", Also: "who name", Placement: column.Key, Partial: true, Value: ownerWithNote},
+	{Name: "mac", Partial: true},
+	{Name: "live"},
+	{Name: "how", Header: "source", Placement: column.OnRequest},
+	{Name: "where", Header: "segment", Also: "bridge", Placement: column.OnRequest, Partial: true},
+}
+
+// selectAddresses keeps all rows of the addresses that the view selects, so that a second owner stays in sight.
+func selectAddresses(view *column.View, all []estate.AddressRow) (selected []estate.AddressRow) {
+	byAddress := maps.Collect(show.Groups(all, func(r estate.AddressRow) string { return r.Address }))
+	for _, r := range column.Select(addressColumns, view, onePerOwner(all)) {
+		selected = append(selected, byAddress[r.Address]...)
+		delete(byAddress, r.Address)
+	}
+	return selected
+}
+
+// learnContainers asks the guests whose containers have not been listed since they started. One of those
+// may have an address of its own. It returns those that are in use now.
+func learnContainers(s *ask.Session) (live []string) {
+	quiet, known := s.Isolated(), guestaddresses.Open(s, s.Last())
+	unread := show.Only(quiet.AllDockerPlaces(s.Last()), func(p *ask.DockerPlace) bool {
+		return p.Guest != nil && !p.Off() && !known.ReadInLastRun(p.Guest, guestaddresses.Containers, parse.GuestNIC{})
+	})
+	for _, c := range estate.Containers(ask.Answers(guestaddresses.WithLANAddresses(quiet, quiet.AskDocker(unread)))...) {
+		if c.LAN != nil && c.State == parse.StateRunning {
+			live = append(live, c.LAN.Address.String())
+		}
+	}
+	return live
+}
+
+// outsideOf names the addresses that the list of guests has, and that none of some networks contains.
+func outsideOf(s *ask.Session, networks []netip.Prefix, guest string) (lines []string) {
+	known := guestaddresses.Open(s, s.Last())
+	for _, p := range guestaddresses.Guests(s.Last()) {
+		for _, text := range known.Listed(p).Addresses {
+			address, err := netip.ParseAddr(text)
+			isInside := slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(address) })
+			if err == nil && !isInside && (guest == "" || guest == p.Who()) {
+				lines = append(lines, text+" of "+p.Who())
+			}
+		}
+	}
+	return lines
 }
 
 // Tables shows the addresses to people.
 func (l *AddressList) Tables() []show.Table {
-	t := show.TableOf(l.headline(), onePerOwner(l.Items), "address owner() mac live", ownerWithNote)
-	t.KeyColumns = []string{"address", "owner"}
+	t := column.Show(addressColumns, l.view, l.headline(), onePerOwner(l.Items))
+	t = t.Noted(show.If(l.Outside != nil, "Outside permitted_networks: "+show.Few(l.Outside)+"."))
 	if l.Returned < l.Total {
 		t = t.Noted(l.Page.Note("rows"))
 	}
@@ -61,6 +120,9 @@ func onePerOwner(rows []estate.AddressRow) (joined []estate.AddressRow) {
 		slices.SortStableFunc(group, func(x, y estate.AddressRow) int { return estate.BoolInt(isRole(x)) - estate.BoolInt(isRole(y)) })
 		var owners []estate.AddressRow
 		for _, r := range withDeviceNamed(group) {
+			if r.How == "network" { // it serves many, of which Who names only the first
+				r.Who = cmp.Or(r.Role, r.Who)
+			}
 			same := slices.IndexFunc(owners, func(o estate.AddressRow) bool { return r.Of != "" && o.Of == r.Of && o.Note == r.Note })
 			switch {
 			case same >= 0:
@@ -125,7 +187,7 @@ type listAddressesIn struct {
 // ListAddressesTool is the tool list_addresses.
 var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresses",
 	"Lists the configured and observed IP addresses in the permitted networks with their owners, and reports duplicates. open lists what may hold more addresses. To test one address, use check_ip_availability.",
-	toolkit.Policy[listAddressesIn, *AddressList]{MaxBytes: toolkit.MaxList},
+	toolkit.Policy[listAddressesIn, *AddressList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(addressColumns, "address")},
 	func(s *ask.Session, in listAddressesIn) (*AddressList, error) {
 		networks, err := s.Networks(in.Network)
 		if err != nil {
@@ -135,19 +197,31 @@ var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresse
 		if err != nil {
 			return nil, err
 		}
-		only := func(estate.AddressRow) bool { return true }
+		view, guest := toolkit.ViewOf(s), ""
 		if in.Guest != "" {
 			p, err := s.Last().Find(in.Guest)
 			if err != nil {
 				return nil, err
 			}
-			only = func(r estate.AddressRow) bool { return r.Of == p.Who() }
+			guest = p.Who()
 		}
+		var live []string
 		if in.Observe {
 			b.Observe()
+		} else if view != nil {
+			live = learnContainers(s)
 		}
-		rows := show.Only(b.Rows(networks...), only)
-		out := &AddressList{Open: b.Gaps(), addresses: len(distinctAddresses(rows))}
+		rows := show.Only(b.Rows(networks...), func(r estate.AddressRow) bool { return guest == "" || r.Of == guest })
+		for i, r := range rows {
+			rows[i].Live = r.Live || r.How == "remembered" && slices.Contains(live, r.Address)
+		}
+		if view.Selects() {
+			rows = selectAddresses(view, rows)
+		}
+		out := &AddressList{Open: b.Gaps(), addresses: len(distinctAddresses(rows)), view: view}
+		if view != nil && in.Network == "" {
+			out.Outside = outsideOf(s, networks, guest)
+		}
 		if in.Guest == "" {
 			out.Ranges = b.ReservedRanges(networks...)
 		}
@@ -159,6 +233,7 @@ var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresse
 			out.InShort = addressesInShort(rows)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		column.Record(addressColumns, view, onePerOwner(out.Items))
 		if toolkit.ForModel(s, in.Limit) {
 			for i := range out.Items {
 				out.Items[i].Brief()

@@ -5,6 +5,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
@@ -25,6 +26,8 @@ type Backups struct {
 	Items    []GuestBackup        `json:"items"`
 	// JobFindings are the warnings and critical findings about jobs and storages.
 	JobFindings []judge.Finding `json:"job_findings,omitempty"`
+
+	view *column.View
 }
 
 // A GuestBackup is a guest's backups with what to do first, where one is missing.
@@ -39,13 +42,13 @@ type GuestBackup struct {
 // BackupsTool is the backups day by day for people. Models have backup_coverage.
 var BackupsTool = toolkit.Define("backups", "Show when each guest was last backed up",
 	"Shows each guest's last backup, the last two weeks day by day, and how many independent copies exist. Exits with status 1 if a backup needs attention. For another period, use list-backups --since; for jobs and storages, backup-coverage.",
-	toolkit.Policy[backupsIn, *Backups]{ForPeople: true},
+	toolkit.Policy[backupsIn, *Backups]{ForPeople: true, Columns: column.Describe(backupColumns, "guest")},
 	func(s *ask.Session, in backupsIn) (*Backups, error) {
 		reports, only, err := backedUp(s, in.Guest, in.Node, true)
 		if err != nil {
 			return nil, err
 		}
-		out := &Backups{Items: []GuestBackup{}}
+		out := &Backups{Items: []GuestBackup{}, view: toolkit.ViewOf(s)}
 		for _, r := range reports {
 			for _, g := range r.Guests {
 				if g.VMID != only && (only != 0 || g.Template) {
@@ -58,7 +61,12 @@ var BackupsTool = toolkit.Define("backups", "Show when each guest was last backe
 			}
 		}
 		show.Sort(out.Items, func(a, b GuestBackup) int { return estate.CompareBackups(a.GuestBackup, b.GuestBackup) })
+		out.Items = column.Select(backupColumns, out.view, out.Items)
+		column.Record(backupColumns, out.view, out.Items)
 		tally := tallyOf(reports, only)
+		if out.view.Filters() {
+			tally = estate.TallyBackups(show.Each(out.Items, func(g GuestBackup) estate.GuestBackup { return g.GuestBackup }))
+		}
 		out.Summary = tally.BackupSummary
 		out.Sentence = out.sumUp(tally)
 		return out, nil

@@ -3,6 +3,7 @@ package backups
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -51,20 +52,77 @@ func copyNotes(c estate.BackupCopy) string {
 	return ""
 }
 
-func (l *Backups) calendarTable() show.Table {
-	t := show.Table{Title: l.Sentence, Columns: []string{"guest", "last backup", "days", "copies", "verified"}}
-	if jobless := show.Only(l.Items, func(g GuestBackup) bool { return g.Covered == estate.NotCovered }); len(jobless) > 0 && len(l.Items) > 1 {
-		t.Title += " In no enabled job: " + show.Few(show.Each(jobless, GuestBackup.name)) + "."
+var backupColumns = column.List[GuestBackup]{
+	{Name: "guest", Placement: column.Always, Value: GuestBackup.name, Words: func(g GuestBackup) []string { return []string{g.Name, strconv.Itoa(g.VMID)} }},
+	{Name: "vmid", Also: "id", Placement: column.Implied},
+	{Name: "name", Placement: column.Implied, Partial: true},
+	{Name: "node", Placement: column.OnRequest},
+	{
+		Name: "verdict", Header: "state", Also: "status", Placement: column.OnRequest,
+		Choices: []string{estate.BackupFresh, estate.BackupLate, estate.BackupRecent, estate.BackupStale, estate.BackupNever, estate.Unknown},
+	},
+	{Name: "last_backup", Also: "age last", Placement: column.Always, Value: GuestBackup.Last, Age: GuestBackup.age, Colour: GuestBackup.colour},
+	{Name: "calendar", Placement: column.Key, Value: GuestBackup.calendar},
+	{Name: "copies", Placement: column.Key, Value: GuestBackup.copies},
+	{Name: "verified", Partial: true, Value: GuestBackup.verified},
+	{Name: "failed", Placement: column.OnRequest, Flag: func(g GuestBackup) *bool { return show.Either(g.Verdict == estate.Unknown, nil, new(g.Failed())) }},
+	{Name: "covered", Also: "scheduled", Placement: column.OnRequest, Flag: func(g GuestBackup) *bool { return flagOf(g.Covered) }},
+	{Name: "jobs", Placement: column.OnRequest, Known: func(g GuestBackup) bool { return flagOf(g.Covered) != nil }},
+	{Name: "off_node", Placement: column.OnRequest, Flag: func(g GuestBackup) *bool { return flagOf(g.SurvivesNodeLoss) }},
+	{
+		Name: "storage", Placement: column.OnRequest, Known: func(g GuestBackup) bool { return g.Copies != nil },
+		Words: func(g GuestBackup) []string {
+			return show.Each(g.Locations, func(c estate.BackupCopy) string { return c.Storage })
+		},
+	},
+}
+
+// flagOf reads yes or no. Any other word is unknown.
+func flagOf(word string) *bool {
+	if word != estate.BackupYes && word != estate.BackupNo {
+		return nil
 	}
-	for _, g := range l.Items {
-		if until, err := time.Parse(time.DateOnly, g.Until); err == nil {
-			t.Columns[2] = until.AddDate(0, 0, 1-backupTableDays).Format("2 Jan") + until.Format("–2 Jan")
-		}
-		t.Rows = append(t.Rows, []string{g.name(), g.Last(), g.calendar(), g.copies(), g.verified()})
+	return new(word == estate.BackupYes)
+}
+
+func (g GuestBackup) age() *int64 {
+	switch {
+	case g.Verdict == estate.Unknown:
+		return nil
+	case g.NewestAt == "":
+		return new(column.Never)
+	}
+	return g.NewestAgeS
+}
+
+// colour is that of the first finding, which is the worst.
+func (g GuestBackup) colour() show.Colour {
+	if len(g.problems) == 0 {
+		return ""
+	}
+	return g.problems[0].Severity.Colour()
+}
+
+func (l *Backups) calendarTable() show.Table {
+	title := l.Sentence
+	if jobless := show.Only(l.Items, func(g GuestBackup) bool { return g.Covered == estate.NotCovered }); len(jobless) > 0 && len(l.Items) > 1 {
+		title += " In no enabled job: " + show.Few(show.Each(jobless, GuestBackup.name)) + "."
+	}
+	rows := l.Items
+	if !l.view.IsOrdered() { // a missing backup comes first even without a warning
+		rows = show.ProblemsFirst(rows, func(g GuestBackup) bool { return g.missing() || g.colour() != "" })
+	}
+	t := column.ShowInOrder(backupColumns, l.view, title, rows)
+	days := slices.Index(t.Columns, "calendar")
+	if days < 0 {
+		return t
+	}
+	if until, err := time.Parse(time.DateOnly, l.Items[0].Until); err == nil {
+		t = column.Renamed(t, "calendar", until.AddDate(0, 0, 1-backupTableDays).Format("2 Jan")+until.Format("–2 Jan"))
 	}
 	var legend []string
 	for _, m := range dayMarks {
-		if slices.ContainsFunc(t.Rows, func(row []string) bool { return strings.Contains(row[2], m.mark) }) {
+		if slices.ContainsFunc(t.Rows, func(row []string) bool { return strings.Contains(row[days], m.mark) }) {
 			legend = append(legend, m.mark+" "+m.meaning)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
@@ -26,26 +27,96 @@ type SnapshotList struct {
 	show.Page
 	Items []estate.GuestSnapshots `json:"items"`
 	judge.Found
+
+	view *column.View
+}
+
+// A snapshotRow is one snapshot, or a remark about its guest.
+type snapshotRow struct {
+	estate.Snapshot
+	of            estate.GuestSnapshots
+	branch, notes string
+	colour        show.Colour
+}
+
+var snapshotColumns = column.List[snapshotRow]{
+	{
+		Name: "guest", Placement: column.Always, Words: func(r snapshotRow) []string { return []string{r.of.Guest, fmt.Sprint(r.of.VMID)} },
+		Value: func(r snapshotRow) string {
+			return show.Guest(r.of.Type, r.of.VMID, r.of.Guest) + show.If(r.of.Cluster != "", " ("+r.of.Cluster+")")
+		},
+	},
+	{Name: "vmid", Also: "id", Placement: column.Implied, Number: func(r snapshotRow) *float64 { return new(float64(r.of.VMID)) }},
+	{Name: "node", Placement: column.OnRequest, Value: func(r snapshotRow) string { return r.of.Node }},
+	{Name: "snapshot", Also: "name", Placement: column.Always, Partial: true, Value: func(r snapshotRow) string { return r.branch + r.Name }},
+	{Name: "created_at", Header: "created", Partial: true},
+	{Name: "age_s", Placement: column.Key, Colour: func(r snapshotRow) show.Colour { return r.colour }},
+	{Name: "ram", Also: "with_ram vmstate", Flag: func(r snapshotRow) *bool { return &r.WithRAM }, Value: func(r snapshotRow) string { return show.Yes(r.WithRAM) }},
+	{Name: "notes", Partial: true, Value: func(r snapshotRow) string { return r.notes }},
+}
+
+// snapshotRows draws the branches only for whole trees.
+func snapshotRows(g estate.GuestSnapshots, isTree bool) (rows []snapshotRow) {
+	if len(g.Snapshots) == 0 {
+		return []snapshotRow{{of: g, notes: "cannot be snapshotted: " + g.Impossible}}
+	}
+	branches := snapshotBranches(g.Snapshots)
+	for i, s := range g.Snapshots {
+		parentElsewhere := isTree && i > 0 && s.Depth > 0 && s.Parent != g.Snapshots[i-1].Name
+		notes := show.Join("; ", show.If(s.Current, "parent of the current state"), show.If(parentElsewhere, "child of "+s.Parent),
+			show.If(s.ParentMissing, "parent "+s.Parent+" is missing"), show.If(s.State != "", "in state "+s.State), strings.ReplaceAll(s.Description, "\n", " / "))
+		rows = append(rows, snapshotRow{Snapshot: s, of: g, branch: show.If(isTree, branches[i]), notes: notes})
+	}
+	if g.MoreSnapshots > 0 {
+		rows = append(rows, snapshotRow{of: g, branch: show.More(g.MoreSnapshots, "")})
+	}
+	return rows
+}
+
+// selectedRows returns the snapshots of some guests that the view selects, in its order.
+func (l *SnapshotList) selectedRows(guests []estate.GuestSnapshots) (rows []snapshotRow) {
+	for _, g := range guests {
+		rows = append(rows, snapshotRows(g, l.view == nil || l.view.IsScreen() && !l.view.Selects())...)
+	}
+	return column.Select(snapshotColumns, l.view, rows)
+}
+
+// selectSnapshots keeps the guests that have a selected snapshot, and of those only the selected ones.
+func (l *SnapshotList) selectSnapshots(all []estate.GuestSnapshots) (selected []estate.GuestSnapshots) {
+	l.Snapshots = 0
+	for _, rows := range show.Groups(l.selectedRows(all), func(r snapshotRow) string { return subjectOf(r.of) }) {
+		g := rows[0].of
+		if g.Count > 0 {
+			g.Snapshots = show.Each(rows, func(r snapshotRow) estate.Snapshot { return r.Snapshot })
+		}
+		selected, l.Snapshots = append(selected, g), l.Snapshots+len(g.Snapshots)
+	}
+	return selected
+}
+
+func subjectOf(g estate.GuestSnapshots) string {
+	return estate.Guest{VMID: g.VMID, Cluster: g.Cluster}.Subject()
 }
 
 // Tables shows the snapshots to people.
 func (l *SnapshotList) Tables() []show.Table {
-	t := show.Table{Title: snapshotsHeadline(l.Answer, l.Snapshots, l.Guests-l.Without), Columns: []string{"guest", "snapshot", "created", ">age", "ram", "notes"}}
-	for _, g := range l.Items {
-		who := []string{show.Guest(g.Type, g.VMID, g.Guest) + show.If(g.Cluster != "", " ("+g.Cluster+")")}
-		if len(g.Snapshots) == 0 {
-			t.Rows = append(t.Rows, append(who, "-", "", "", "", "cannot be snapshotted: "+g.Impossible))
+	colours, rows := toolkit.Colours{}, l.selectedRows(l.Items)
+	for _, f := range l.Findings {
+		if f.Code == "SNAPSHOT_OLD" {
+			colours.Add(f.Subject, f)
 		}
-		branches := snapshotBranches(g.Snapshots)
-		for i, s := range g.Snapshots {
-			parentElsewhere := i > 0 && s.Depth > 0 && s.Parent != g.Snapshots[i-1].Name
-			notes := show.Join("; ", show.If(s.Current, "parent of the current state"), show.If(parentElsewhere, "child of "+s.Parent),
-				show.If(s.ParentMissing, "parent "+s.Parent+" is missing"), show.If(s.State != "", "in state "+s.State), strings.ReplaceAll(s.Description, "\n", " / "))
-			t.Rows = append(t.Rows, append(who, branches[i]+s.Name, s.CreatedAt, show.Elapsed(s.AgeS), show.Yes(s.WithRAM), notes))
-			who = []string{" "}
-		}
-		if g.MoreSnapshots > 0 {
-			t.Rows = append(t.Rows, append(who, show.More(g.MoreSnapshots, "")))
+	}
+	for i, r := range rows {
+		rows[i].colour = show.Either(r.Name == r.of.Oldest, colours[subjectOf(r.of)], "")
+	}
+	guests := l.Guests - l.Without
+	if l.view.Filters() {
+		guests = l.Total
+	}
+	t := column.ShowInOrder(snapshotColumns, l.view, snapshotsHeadline(l.Answer, l.Snapshots, guests), rows) // a tree must stay together
+	for i := len(t.Rows) - 1; i > 0 && !l.view.HasColumns(); i-- {
+		if t.Rows[i][0] == t.Rows[i-1][0] {
+			t.Rows[i][0] = " "
 		}
 	}
 	if l.Returned < l.Total {
@@ -93,7 +164,7 @@ type listSnapshotsIn struct {
 // ListSnapshotsTool is the tool list_snapshots.
 var ListSnapshotsTool = toolkit.Define("list_snapshots", "List snapshots",
 	"Lists the snapshot tree of one guest or of all guests, and flags old, numerous or stuck snapshots. Use it to find a rollback point or forgotten snapshots; with a guest, detail=detailed adds descriptions. For backups, use list_backups.",
-	toolkit.Policy[listSnapshotsIn, *SnapshotList]{MaxBytes: toolkit.MaxList, FirstToGo: "Findings:8 Items.Snapshots:3 Items:1"},
+	toolkit.Policy[listSnapshotsIn, *SnapshotList]{MaxBytes: toolkit.MaxList, FirstToGo: "Findings:8 Items.Snapshots:3 Items:1", Columns: column.Describe(snapshotColumns, "snapshot")},
 	toolkit.With(toolkit.Inventory(ask.NeedConfigs|ask.NeedCluster), snapshotList))
 
 func snapshotList(s *ask.Session, inv *ask.Inventory, in listSnapshotsIn) (*SnapshotList, error) {
@@ -102,7 +173,7 @@ func snapshotList(s *ask.Session, inv *ask.Inventory, in listSnapshotsIn) (*Snap
 		return nil, err
 	}
 	all, findings := snapshotsOf(s, places)
-	out := &SnapshotList{Guests: len(places)}
+	out := &SnapshotList{Guests: len(places), view: toolkit.ViewOf(s)}
 	rows := slices.DeleteFunc(all, func(g estate.GuestSnapshots) bool {
 		out.Snapshots += g.Count
 		if g.Impossible != "" {
@@ -120,10 +191,14 @@ func snapshotList(s *ask.Session, inv *ask.Inventory, in listSnapshotsIn) (*Snap
 		s.Note("", ask.Errorf(show.Unsupported, "snapshot descriptions are read for one guest at a time").WithHint("name a guest"))
 	}
 	estate.SortGuestSnapshots(rows)
+	if out.view.Selects() {
+		rows = out.selectSnapshots(rows)
+	}
 	out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+	column.Record(snapshotColumns, out.view, out.selectedRows(out.Items))
 	listed := map[string]bool{}
 	for _, g := range rows {
-		listed[estate.Guest{VMID: g.VMID, Cluster: g.Cluster}.Subject()] = true
+		listed[subjectOf(g)] = true
 	}
 	out.Findings = slices.DeleteFunc(judge.Findings(findings...), func(f judge.Finding) bool { return !listed[f.Subject] })
 	return out, nil

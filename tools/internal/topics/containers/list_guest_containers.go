@@ -9,9 +9,10 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/collect/portusers"
-	"pvelens/tools/internal/collect/survey"
 	"pvelens/tools/internal/decode/runtimes"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/internal/topics/lookup"
 	"pvelens/tools/judge"
@@ -39,6 +40,8 @@ type ContainerList struct {
 
 	unsearched []estate.ContainerPlace // what NotSearched names
 	nearMisses string
+	rows       []containerRow // of Items
+	view       *column.View
 }
 
 // containersInShort says where containers are, which do not run, and where nobody looked.
@@ -211,14 +214,16 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 		MaxBytes:    toolkit.MaxList,
 		FirstToGo:   "Places:2 NotSearched:5 Findings:20 Items:1",
 		DropUnasked: (*ContainerList).dropUnasked,
+		Columns:     column.Describe(containerColumns, "container"),
 	},
 	func(s *ask.Session, in listGuestContainersIn) (*ContainerList, error) {
 		places, err := in.places(s)
 		if err != nil {
 			return nil, err
 		}
-		answers := ask.Answers(survey.WithLANAddresses(s, s.AskDocker(places)))
-		out := &ContainerList{Places: estate.Places(answers), NotSearched: []string{}}
+		places = guestaddresses.WithLANAddresses(s, s.AskDocker(places))
+		answers := ask.Answers(places)
+		out := &ContainerList{Places: estate.Places(answers), NotSearched: []string{}, view: toolkit.ViewOf(s)}
 		for _, p := range out.Places {
 			if p.Status != estate.PlaceOK && p.Status != estate.PlaceNoDocker {
 				out.NotSearched = append(out.NotSearched, RuntimePlace(p)+": "+p.Status)
@@ -249,20 +254,26 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 			}
 		}
 		out.CannotTell = in.Maybe(all)
-		out.Findings = judge.Findings(toolkit.JudgeOf(s).ContainerFindings(answers, in.Chooses)...)
+		chosen := show.Only(containerRows(s, places), func(c containerRow) bool { return in.Chooses(c.Container) })
+		chosen = column.Select(containerColumns, out.view, chosen)
+		byKey := estate.Index(chosen, func(c *containerRow) containerKey { return keyOf(c.Container) })
+		out.Findings = judge.Findings(toolkit.JudgeOf(s).ContainerFindings(answers, func(c estate.Container) bool { return byKey[keyOf(c)] != nil })...)
 		portusers.Advise(s, out.Findings, nil)
+		colourStates(chosen, out.Findings)
 		out.nearMisses = in.nearMisses(all)
-		rows := slices.DeleteFunc(all, func(c estate.Container) bool { return !in.Chooses(c) })
+		rows := show.Each(chosen, func(c containerRow) estate.Container { return c.Container })
 		out.InShort = containersInShort(rows, out.NotSearched)
 		if len(rows) == 0 {
 			out.InShort = show.Join(" ", "No container was found.", out.nearMisses, out.InShort)
 		}
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		out.rows, _ = show.Cut(chosen, in.Offset, in.Limit)
 		for i := range out.Items { // the user or namespace has its own field
 			c := &out.Items[i]
 			scope := c.User + c.Namespace
 			c.Name, c.Project = runtimes.Unqualify(c.Name, scope), runtimes.Unqualify(c.Project, scope)
 		}
+		column.Record(containerColumns, out.view, out.screenRows())
 		if toolkit.InBrief(s) {
 			estate.Brief(out.Items, "started_at", "restarts", "restart_policy", "restart_max", "oom_killed", "start_error", "privileged")
 		}

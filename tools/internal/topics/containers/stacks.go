@@ -8,11 +8,13 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/collect/survey"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/decode/runtimes"
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/description"
+	"pvelens/tools/internal/model/ports"
 	"pvelens/tools/internal/toolkit"
+	"pvelens/tools/judge"
 	"pvelens/tools/show"
 )
 
@@ -41,6 +43,8 @@ type stackList struct {
 	Items       []stackRow `json:"items"`
 	NotSearched []string   `json:"not_searched"`
 	Note        string     `json:"note,omitempty"`
+
+	view *column.View
 }
 
 type stackRow struct {
@@ -49,33 +53,88 @@ type stackRow struct {
 	Node    string `json:"node,omitempty"`
 	Runtime string `json:"runtime,omitempty"`
 	Swarm   bool   `json:"swarm,omitempty"`
+
+	members []estate.Container
+	colour  show.Colour
+}
+
+var stackColumns = column.List[stackRow]{
+	{Name: "name", Header: "stack", Also: "project", Placement: column.Always, Partial: true},
+	{Name: "guest", Also: "where host", Placement: column.Always, Value: stackRow.Text, Words: func(r stackRow) []string { return machineWords(r.Where) }},
+	{Name: "node", Placement: column.OnRequest},
+	{
+		Name: "state", Also: "status", Placement: column.Always, Choices: strings.Fields("running unhealthy partial restarting down stopped paused finished unknown"),
+		Value: func(r stackRow) string { return fmt.Sprintf("%s %d/%d", r.Condition(), r.Running, r.Containers) },
+		Words: func(r stackRow) []string {
+			return []string{r.Condition(), r.State, show.If(r.State == estate.StackDown, estate.Stopped)}
+		},
+		Known:  func(r stackRow) bool { return r.State != estate.StackUnknown },
+		Colour: func(r stackRow) show.Colour { return r.colour },
+	},
+	{
+		Name: "ports", Placement: column.Key, Value: func(r stackRow) string { return strings.Join(r.portTexts(), " ") },
+		Words: func(r stackRow) []string { return ports.Words(r.portTexts()) },
+	},
+	{Name: "directory", Also: "dir path", Placement: column.Key, Whole: true, Partial: true},
+	{Name: "containers", Placement: column.Implied},
+	ofMembers("images", func(c containerRow) []string { return []string{c.ShortImage()} }),
+	ofMembers("networks", containerRow.networkNames),
+	ofMembers("volumes", containerRow.volumes),
+}
+
+// ofMembers is a column with the words of all containers of a stack.
+func ofMembers(name string, words func(containerRow) []string) column.Column[stackRow] {
+	return column.Column[stackRow]{
+		Name: name, Placement: column.OnRequest, Partial: true,
+		Known: func(r stackRow) bool {
+			return !slices.ContainsFunc(r.members, func(c estate.Container) bool { return c.Told == nil })
+		},
+		Words: func(r stackRow) (all []string) {
+			for _, c := range r.members {
+				all = append(all, words(containerRow{Container: c})...)
+			}
+			slices.Sort(all)
+			return slices.Compact(all)
+		},
+	}
+}
+
+func (r stackRow) portTexts() []string {
+	return show.Each(r.Ports, func(port string) string { return strings.TrimSuffix(port, " network") })
 }
 
 // StacksTool lists the stacks for people. Models have overview.
 var StacksTool = toolkit.Define("stacks", "List Compose stacks, or show one with its containers",
 	"Lists Docker Compose stacks with their guest, state, published ports and directory. "+
 		"Given a stack, it shows its containers, and whether each volume and bind mount is backed up.",
-	toolkit.Policy[stacksIn, *stackList]{ForPeople: true},
+	toolkit.Policy[stacksIn, *stackList]{ForPeople: true, Columns: column.Describe(stackColumns, "stack")},
 	func(s *ask.Session, in stacksIn) (*stackList, error) {
 		places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
 		if err != nil {
 			return nil, err
 		}
-		out, answers := &stackList{Items: []stackRow{}}, ask.Answers(survey.WithLANAddresses(s, s.AskDocker(places)))
+		out := &stackList{Items: []stackRow{}, view: toolkit.ViewOf(s)}
+		answers, colours := ask.Answers(guestaddresses.WithLANAddresses(s, s.AskDocker(places))), toolkit.Colours{}
+		for _, f := range show.Only(judge.Findings(toolkit.JudgeOf(s).ContainerFindings(answers, nil)...), judge.Finding.IsAboutState) {
+			colours.Add(f.Subject, f)
+		}
 		var named []stackRow
 		for _, a := range answers {
 			for name, containers := range estate.Projects(a.Containers) {
 				if name != "" && in.names(name) {
 					isSwarm := slices.ContainsFunc(containers, func(c estate.Container) bool { return c.Swarm })
-					named = append(named, stackRow{description.StackOf(name, containers), a.Place.Where, a.Place.Node, a.Place.Runtime, isSwarm})
+					named = append(named, stackRow{
+						description.StackOf(name, containers), a.Place.Where, a.Place.Node, a.Place.Runtime, isSwarm, containers, colours[a.Place.Subject(name)],
+					})
 				}
 			}
 		}
 		show.Sort(named, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
-		named = show.ProblemsFirst(named, stackRow.IsAmiss)
+		named = column.Select(stackColumns, out.view, show.ProblemsFirst(named, stackRow.IsAmiss))
 		out.Items = append(out.Items, show.Only(named, in.hasState)...)
 		out.InShort, out.NotSearched = sumUpStacks(out.Items, named, in.State), UnsearchedMachines(estate.Places(answers))
 		out.Items = toolkit.FirstRows(out.Items, in.Limit)
+		column.Record(stackColumns, out.view, out.Items)
 		out.explainSwarm(estate.Places(answers), len(named) > 0)
 		return out, nil
 	})
@@ -132,12 +191,9 @@ func sumUpStacks(chosen, inAnyState []stackRow, state string) string {
 func (l *stackList) IsEmpty() bool { return len(l.Items) == 0 }
 
 func (l *stackList) Tables() []show.Table {
-	t := column.Table(l.InShort, l.Items, column.List[stackRow]{
-		{Name: "name", Header: "stack"}, {Name: "guest", Value: stackRow.Text},
-		{Name: "state", Value: func(r stackRow) string { return fmt.Sprintf("%s %d/%d", r.Condition(), r.Running, r.Containers) }},
-		{Name: "ports", Value: func(r stackRow) string { return strings.ReplaceAll(strings.Join(r.Ports, " "), "host network", "host") }},
-		{Name: "directory"},
-	})
-	t.KeyColumns = []string{"stack", "guest", "state", "ports", "directory"}
+	t := column.Show(stackColumns, l.view, l.InShort, l.Items)
+	if !l.view.Filters() { // its own sentence also counts the stacks in other states
+		t.Title = l.InShort
+	}
 	return []show.Table{t.Noted(show.Beside("Not searched", l.NotSearched...)...).Noted(l.Note)}
 }

@@ -1,6 +1,7 @@
 package endpoints
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,6 +30,40 @@ type siteList struct {
 	MoreNotInspected int      `json:"more_not_inspected,omitempty"`
 
 	probeNote string
+	view      *column.View
+}
+
+var siteColumns = column.List[uptime.Description]{
+	{Name: "site", Also: "url", Placement: column.Always, Partial: true, Value: func(d uptime.Description) string { return uptime.LabelOf(d.URL) }},
+	{
+		Name: "state", Also: "status", Placement: column.Always, Value: func(d uptime.Description) string { return d.State.Text() },
+		Words:   func(d uptime.Description) []string { return []string{strings.ReplaceAll(string(d.State), "_", "-")} },
+		Choices: []string{"up", "down", "degraded", "slow", "never-up", "off", "reachable", "unknown"},
+		Colour: func(d uptime.Description) show.Colour {
+			return show.Either(d.State.Rank() < uptime.NeverUp.Rank(), show.Either(d.State == uptime.Down, show.Red, show.Yellow), "")
+		},
+	},
+	{Name: "where", Placement: column.Key, Partial: true, Value: func(d uptime.Description) string { return d.Machine }},
+	{
+		Name: "certificate", Also: "cert", Placement: column.Key, Value: func(d uptime.Description) string { return d.Row.CertificateCell },
+		Words: func(d uptime.Description) []string {
+			return []string{strings.ReplaceAll(string(d.Row.Certificate), "_", "-")}
+		},
+		Choices: []string{"valid", "expiring", "expired", "wrong-name", "untrusted"},
+		Known:   func(d uptime.Description) bool { return d.Row.Certificate != "" || strings.HasPrefix(d.URL, "http:") },
+		Colour: func(d uptime.Description) show.Colour {
+			return show.Either(d.Row.Certificate == uptime.Expiring || d.Row.Certificate == uptime.Expired, show.Yellow, "")
+		},
+	},
+	{Name: "note", Header: "notes", Partial: true},
+	{Name: "server", Also: "proxy", Placement: column.OnRequest, Partial: true},
+	{Name: "upstreams", Placement: column.OnRequest, Partial: true},
+	{
+		Name: "login", Placement: column.OnRequest, Choices: []string{"yes", "likely", "none-seen", "unknown"},
+		Value: func(d uptime.Description) string {
+			return strings.ReplaceAll(string(cmp.Or(d.Login, uptime.LoginUnknown)), "_", "-")
+		},
+	},
 }
 
 type listSitesIn struct {
@@ -41,13 +76,13 @@ type listSitesIn struct {
 var ListSitesTool = toolkit.Define("list_sites", "List web sites with their routes and certificates",
 	"Lists each site's proxy, upstreams, the file or container labels that define its route, and whether a login is in front. "+
 		"If probes are allowed, adds its state, the address that its name resolves to, and its certificate's issuer and names.",
-	toolkit.Policy[listSitesIn, *siteList]{MaxBytes: 2 * toolkit.MaxList}, // a site has a long row
+	toolkit.Policy[listSitesIn, *siteList]{MaxBytes: 2 * toolkit.MaxList, Columns: column.Describe(siteColumns, "site")}, // a site has a long row
 	func(s *ask.Session, in listSitesIn) (*siteList, error) {
 		plan, err := planAllSites(s)
 		if err != nil {
 			return nil, err
 		}
-		out := &siteList{NotInspected: unreadRoutes(plan.Hosts())}
+		out := &siteList{NotInspected: unreadRoutes(plan.Hosts()), view: toolkit.ViewOf(s)}
 		name := strings.TrimSpace(string(in.Name))
 		if name == "" || len(sitesMatching(plan.Distinct(), name)) == 0 { // a server that sleeps must not delay another site
 			plan.AddBackupServers()
@@ -58,20 +93,26 @@ var ListSitesTool = toolkit.Define("list_sites", "List web sites with their rout
 		if name != "" && len(chosen) == 0 && s.IsComplete() {
 			return nil, locate.UnknownName("known site", name, show.Each(all, func(site *uptime.Site) string { return uptime.LabelOf(site.URL()) }))
 		}
-		chosen, out.Page = show.Cut(chosen, in.Offset, in.Limit)
-		out.InShort = show.Many(out.Total, "site") + show.If(len(out.NotInspected) > 0 || !s.IsComplete(), " in what could be read") + "."
+		if !out.view.Selects() { // otherwise, any site may be among the first
+			chosen, out.Page = show.Cut(chosen, in.Offset, in.Limit)
+		}
+		isPartial := len(out.NotInspected) > 0 || !s.IsComplete()
 		if s.Probing() {
 			asked := show.Only(chosen, func(site *uptime.Site) bool { return slices.Contains(probed, site) })
 			plan.Ask(s, asked, sitecheck.Diagnosis)
 			why.AskRedirectTargets(s, plan, asked, nil)
 		} else {
 			out.probeNote = "States, addresses and certificates need probe = true in the profile."
-			out.InShort += " " + out.probeNote
 			for _, site := range chosen {
 				site.Front.Skip = "probes are off"
 			}
 		}
 		out.Items = show.Each(chosen, plan.Describe)
+		if out.view.Selects() {
+			out.Items, out.Page = show.Cut(column.Select(siteColumns, out.view, out.Items), in.Offset, in.Limit)
+		}
+		column.Record(siteColumns, out.view, out.Items)
+		out.InShort = show.Join(" ", show.Many(out.Total, "site")+show.If(isPartial, " in what could be read")+".", out.probeNote)
 		return out, nil
 	})
 
@@ -122,22 +163,19 @@ func sitesMatching(all []*uptime.Site, name string) []*uptime.Site {
 
 // Tables has a row for each site, the worst first, or shows the details of the only one.
 func (l *siteList) Tables() []show.Table {
-	rows := show.ProblemsFirst(l.Items, func(d uptime.Description) bool { return d.Row.Certificate != "" && d.Row.Certificate != uptime.Valid })
-	show.Sort(rows, func(a, b uptime.Description) int { return a.State.Rank() - b.State.Rank() })
+	rows := l.Items
+	if !l.view.IsOrdered() {
+		rows = show.ProblemsFirst(rows, func(d uptime.Description) bool { return d.Row.Certificate != "" && d.Row.Certificate != uptime.Valid })
+		show.Sort(rows, func(a, b uptime.Description) int { return a.State.Rank() - b.State.Rank() })
+	}
 	state := func(d uptime.Description) string { return d.State.Text() }
-	head := show.Table{Title: toolkit.CountByState(l.Page, "site", rows, state)}
+	head := column.Show(siteColumns, l.view, toolkit.CountByState(l.Page, "site", rows, state), rows)
 	details := show.Each(rows, uptime.Description.Table)
-	if l.Total == 1 && len(rows) == 1 {
+	if l.Total == 1 && len(rows) == 1 && !l.view.Filters() && !l.view.HasColumns() {
 		head, details = details[0], nil
 		head.Title += " is " + state(rows[0]) + "."
 	} else if len(rows) > 0 {
-		head = column.Table(head.Title, rows, column.List[uptime.Description]{
-			{Name: "site", Value: func(d uptime.Description) string { return uptime.LabelOf(d.URL) }},
-			{Name: "state", Value: state},
-			{Name: "where", Value: func(d uptime.Description) string { return d.Machine }},
-			{Name: "certificate", Value: func(d uptime.Description) string { return d.Row.CertificateCell }},
-			{Name: "note", Header: "notes"},
-		}).Noted(proxyNotes(rows)...).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
+		head = head.Noted(proxyNotes(rows)...).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
 		if worst := rows[0].Row; worst.IsOutage() {
 			head.Title += " " + show.Sentence(worst.Label()+": "+worst.Note)
 		}

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/model/workloads"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/internal/topics/lookup"
@@ -59,7 +60,8 @@ type Guests struct {
 	Named string `json:"-"`
 
 	busiest bool   // they are compared by what they take of their nodes
-	by      string // the order of the list, whose column is always shown
+	by      string // the order of the list
+	view    *column.View
 }
 
 // A GuestInUse is one guest with what it uses. State is as in list_guests.
@@ -81,18 +83,24 @@ type GuestInUse struct {
 	// CurrentAddresses are configured, or were just seen with the guest's MAC. Others may lead to another machine.
 	CurrentAddresses []string `json:"-"`
 
-	guest estate.Guest // for the further columns of the screen
+	// These are for the further columns.
+	guest                              estate.Guest
+	config                             *parse.GuestConfig
+	usesDHCP                           *bool
+	memoryColour                       show.Colour
+	hasPools, lacksAddress, showsCores bool
 }
 
 // GuestsTool is the list of guests for people. Models have list_guests.
 var GuestsTool = toolkit.Define("guests", "List guests with their state, usage and address",
 	"Lists VMs and containers with their state, memory and CPU usage. An address that is remembered from an earlier command has its age. "+
 		"Given one guest, it describes it as `pvelens show` does.",
-	toolkit.Policy[guestListIn, *Guests]{ForPeople: true},
+	toolkit.Policy[guestListIn, *Guests]{ForPeople: true, Columns: column.Describe(guestColumns, "guest")},
 	func(s *ask.Session, in guestListIn) (*Guests, error) {
 		out, err := peoplesGuests(s, guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State)
 		if err == nil {
 			out.Items, out.by = toolkit.FirstRows(out.Items, in.Limit), in.By
+			column.Record(guestColumns, out.view, out.Items)
 		}
 		return out, err
 	})
@@ -159,7 +167,11 @@ func busiestNow(all []GuestInUse, by string, compared comparison) string {
 }
 
 func peoplesGuests(s *ask.Session, in guestsIn, state string) (*Guests, error) {
-	inv, err := s.Inventory(ask.NeedConfigs | ask.NeedLive)
+	view, need := toolkit.ViewOf(s), ask.NeedConfigs|ask.NeedLive
+	if view.Names("pool") {
+		need |= ask.NeedPools
+	}
+	inv, err := s.Inventory(need)
 	if err != nil {
 		return nil, err
 	}
@@ -171,21 +183,7 @@ func peoplesGuests(s *ask.Session, in guestsIn, state string) (*Guests, error) {
 	known := guestaddresses.Open(s, inv)
 	known.ReadFromNodes(places)
 	known.Save()
-	out := &Guests{Hint: unknownAddressHint(s, known, places), Named: namedGuest(inv, places, in.Text)}
-	out.Items = ask.Each(places, func(g *ask.Place) GuestInUse {
-		listed := known.Listed(g)
-		row := GuestInUse{
-			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status,
-			Addresses: listed.Addresses, CurrentAddresses: listed.Current, AddressAgeS: listed.AgeS,
-			Used: g.MemoryUsedBytes, Total: g.MemoryTotalBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount,
-			guest: g.Guest,
-		}
-		row.guest.GuestSetup = estate.SetupOf(g.Config)
-		if g.Status == estate.Running && in.By != "node" {
-			row.Waits = longestWait(g.In.State.RRD.Guests[g.VMID])
-		}
-		return row
-	})
+	out := &Guests{Items: guestRows(s, known, places, in.By), view: view}
 	states := []string{estate.Running, estate.Stopped, estate.Unknown}
 	show.Sort(out.Items, func(a, b GuestInUse) int {
 		switch in.By {
@@ -197,11 +195,45 @@ func peoplesGuests(s *ask.Session, in guestsIn, state string) (*Guests, error) {
 		return cmp.Or(slices.Index(states, a.State)-slices.Index(states, b.State), cmp.Compare(b.amount(in.By), a.amount(in.By)),
 			cmp.Compare(a.Node, b.Node), cmp.Compare(a.Name, b.Name))
 	})
-	out.Sentence = sumUp(out.Items)
+	out.Items = column.Select(guestColumns, view, out.Items)
+	out.Hint, out.Sentence = unknownAddressHint(s, known, placesOf(out.Items, places)), sumUp(out.Items)
+	out.Named = namedGuest(inv, places, in.Text)
 	if len(out.Items) == 0 && state != "" {
 		out.Sentence = "No " + state + " guests found."
 	}
 	return out, nil
+}
+
+// guestRows makes a row of each guest. by is their order.
+func guestRows(s *ask.Session, known guestaddresses.Directory, places []*ask.Place, by string) []GuestInUse {
+	j, view := toolkit.JudgeOf(s), toolkit.ViewOf(s)
+	return ask.Each(places, func(g *ask.Place) GuestInUse {
+		listed := known.Listed(g)
+		row := GuestInUse{
+			Name: g.Name, VMID: g.VMID, Type: g.Type, Node: g.Node, State: g.Status,
+			Addresses: listed.Addresses, CurrentAddresses: listed.Current, AddressAgeS: listed.AgeS,
+			Used: g.MemoryUsedBytes, Total: g.MemoryTotalBytes, CPURatio: g.CPURatio, CPUCount: g.CPUCount,
+			guest: g.Guest, config: g.Config, hasPools: g.In.Has(ask.NeedPools), showsCores: by == "cpu",
+		}
+		row.guest.GuestSetup = estate.SetupOf(g.Config)
+		row.lacksAddress = listed.IsUnknown || !guestaddresses.IsStatic(g) && listed.Current == nil && listed.AgeS == nil
+		if usesDHCP := guestaddresses.UsesDHCP(g); usesDHCP || guestaddresses.IsStatic(g) { // otherwise, the guest decides
+			row.usesDHCP = &usesDHCP
+		}
+		if g.Type == "lxc" { // the figure of a VM includes its cache
+			row.memoryColour = toolkit.ColourOfUsage(j, "GUEST_MEM_HIGH", g.Subject(), estate.Ratio(row.Used, row.Total))
+		}
+		if g.Status == estate.Running && (by != "node" && by != "" || view.Names("wait")) {
+			row.Waits = longestWait(g.In.State.RRD.Guests[g.VMID])
+		}
+		return row
+	})
+}
+
+// placesOf returns those of some guests that have a row.
+func placesOf(rows []GuestInUse, all []*ask.Place) []*ask.Place {
+	bySubject := estate.Index(rows, func(g *GuestInUse) string { return g.guest.Subject() })
+	return show.Only(all, func(p *ask.Place) bool { return bySubject[p.Subject()] != nil })
 }
 
 // namedGuest returns the subject of the match that a text names exactly, or of the only one.

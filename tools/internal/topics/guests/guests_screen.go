@@ -2,7 +2,6 @@ package guests
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -16,16 +15,17 @@ func (l *Guests) Tables() []show.Table {
 	if l.Period != nil {
 		return []show.Table{l.Period.table(l.Sentence)}
 	}
-	rows := show.ProblemsFirst(l.Items, func(g GuestInUse) bool { return g.State != estate.Running && g.State != estate.Stopped })
 	if !l.busiest {
-		return []show.Table{l.listTable(rows)}
+		return []show.Table{l.listTable()}
 	}
+	rows := l.Items
 	ranking := column.Table(l.Sentence, rows, column.List[GuestInUse]{
 		{Name: "guest", Value: GuestInUse.label}, {Name: "node"}, {Name: "state"},
 		{Name: "memory", Right: true, Value: GuestInUse.memoryCell}, {Name: "cpu_ratio", Header: "cpu"},
 		{Name: "cpu_count", Header: "cores"}, {Name: "waits_ratio", Header: "wait"},
 	})
 	ranking.KeyColumns = []string{"guest", "state", "memory", "cpu"}
+	ranking.Colours = show.Each(rows, func(g GuestInUse) map[string]show.Colour { return map[string]show.Colour{"memory": g.memoryColour} })
 	if l.Inside != nil {
 		return append([]show.Table{ranking}, l.Inside.Screen()...)
 	}
@@ -35,48 +35,26 @@ func (l *Guests) Tables() []show.Table {
 	return []show.Table{ranking}
 }
 
-// listTable keeps the column by which the guests are sorted at any width.
-func (l *Guests) listTable(rows []GuestInUse) show.Table {
-	t := column.Table(l.Sentence, rows, column.List[GuestInUse]{
-		{Name: "guest", Value: GuestInUse.label},
-		{Name: "node"},
-		{Name: "state"},
-		{Name: "memory", Right: true, Value: GuestInUse.memoryCell},
-		{Name: "cpu", Right: true, Value: l.cpuCell},
-		{Name: "address", Value: func(g GuestInUse) string { return strings.Join(g.Addresses, " ") }},
-		{Name: "disk", Right: true, Value: GuestInUse.diskCell},
-		{Name: "uptime", Right: true, Value: func(g GuestInUse) string { return show.Elapsed(g.guest.UptimeS) }},
-		{Name: "cpu_count", Header: "cores"},
-		{Name: "waits_ratio", Header: "wait"},
-		{Name: "autostart", Value: func(g GuestInUse) string { return show.YesNo(g.guest.OnBoot) }},
-		{Name: "tags", Value: func(g GuestInUse) string { return strings.Join(show.IDs(g.guest.Tags), ", ") }},
-	})
-	t.KeyColumns = []string{"guest", "state", "memory", "cpu", "address"}
-	switch l.by {
-	case "cpu":
-		t.Title += show.If(len(rows) > 0, " CPU is the number of cores in use.")
-	case "disk", "uptime", "wait":
-		t.KeyColumns = []string{"guest", "state", "address", l.by}
+// listTable is in the order of the VMIDs that begin its rows, unless another was asked for.
+func (l *Guests) listTable() show.Table {
+	rows := slices.Clone(l.Items)
+	if !l.view.IsOrdered() && (l.by == "" || l.by == "node") {
+		show.Sort(rows, func(a, b GuestInUse) int { return cmp.Or(cmp.Compare(a.guest.Cluster, b.guest.Cluster), a.VMID-b.VMID) })
 	}
+	full := show.Each(show.Only(rows, func(g GuestInUse) bool { return g.memoryColour != "" }), GuestInUse.label)
+	title := show.Join(" ", l.Sentence, show.If(l.by == "cpu" && len(rows) > 0, "CPU is the number of cores in use."))
+	t := column.Show(guestColumns, l.view, title, rows).Noted(show.If(len(full) > 0, "Low on memory: "+show.Few(full)+"."))
 	lacksUsage := func(g GuestInUse) bool { return g.Type == "qemu" && g.State == estate.Running }
-	if l.by == "disk" && slices.ContainsFunc(rows, lacksUsage) {
+	if l.view.Names("disk") && slices.ContainsFunc(rows, lacksUsage) {
 		t = t.Noted("DISK is the root disk. Proxmox VE does not know how full that of a VM is; `pvelens show NAME` asks the VM.")
 	}
-	return t.Noted(l.addressAges()...).Noted(l.Hint)
-}
-
-func (g GuestInUse) memoryCell() string { return show.If(g.Used != nil, show.Memory(g.Used, g.Total)) }
-
-func (g GuestInUse) diskCell() string {
-	return show.Memory(g.guest.DiskUsedBytes, g.guest.DiskTotalBytes)
-}
-
-// cpuCell shows CPU usage as it is sorted.
-func (l *Guests) cpuCell(g GuestInUse) string {
-	if l.by == "cpu" && g.CPURatio != nil {
-		return fmt.Sprintf("%.2f", g.amount("cpu"))
+	if l.view.Names("os") {
+		t = t.Noted("OS is the configured type. For versions, and the distribution in a VM, run `pvelens settings os`.")
 	}
-	return show.Share(g.CPURatio)
+	if l.view != nil && !l.view.Needs("address") {
+		return t
+	}
+	return t.Noted(l.addressAges()...).Noted(l.Hint)
 }
 
 // addressAges says whose addresses are remembered, the most recent first.

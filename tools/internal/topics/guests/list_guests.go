@@ -7,6 +7,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/internal/topics/lookup"
@@ -24,10 +25,15 @@ type GuestList struct {
 	Hint string `json:"note,omitempty"`
 
 	by string // the measure that the rows are ranked by
+	// screen is set for lxc and vms, which look as guests does.
+	screen *Guests
 }
 
 // Tables shows the guests to people.
 func (l *GuestList) Tables() []show.Table {
+	if l.screen != nil && l.by != byTraffic {
+		return []show.Table{l.everydayTable()}
+	}
 	guests, page := show.Only(l.Items, func(g estate.Guest) bool { return !g.Template }), l.Page
 	templates := len(l.Items) - len(guests)
 	if page.Returned == page.Total {
@@ -39,6 +45,34 @@ func (l *GuestList) Tables() []show.Table {
 		return l.by == "" && g.Status != estate.Running && g.Status != estate.Stopped
 	})
 	return []show.Table{column.Table(headline, rows, l.columns()).Noted(toolkit.PageNote(l.Page, "guests"))}
+}
+
+// everydayTable names templates below the guests, unless there are only templates.
+func (l *GuestList) everydayTable() show.Table {
+	screen := *l.screen
+	templates := show.Only(screen.Items, func(g GuestInUse) bool { return g.guest.Template })
+	if len(templates) > 0 && len(templates) == len(screen.Items) {
+		screen.Sentence, templates = show.Many(len(templates), "template")+".", nil
+	} else {
+		screen.Items = show.Only(screen.Items, func(g GuestInUse) bool { return !g.guest.Template })
+		screen.Sentence = show.Join(" ", l.InShort, sumUp(screen.Items))
+	}
+	names := show.Few(show.Each(templates, GuestInUse.label))
+	return screen.listTable().Noted(show.If(names != "", "Templates: "+names+"."), toolkit.PageNote(l.Page, "guests"))
+}
+
+// selectRows applies the view of lxc or vms, and keeps the rows for their screen.
+func (l *GuestList) selectRows(s *ask.Session, rows []estate.Guest, bySubject map[string]*ask.Place) []estate.Guest {
+	view, known := toolkit.ViewOf(s), guestaddresses.Open(s, s.Last())
+	places := show.Each(rows, func(g estate.Guest) *ask.Place { return bySubject[g.Subject()] })
+	if view.Needs("address") {
+		known.ReadFromNodes(places)
+		known.Save()
+	}
+	l.screen = &Guests{Items: column.Select(guestColumns, view, guestRows(s, known, places, l.by)), by: l.by, view: view}
+	l.screen.Hint = unknownAddressHint(s, known, placesOf(l.screen.Items, places))
+	all := estate.Index(rows, (*estate.Guest).Subject)
+	return show.Each(l.screen.Items, func(g GuestInUse) estate.Guest { return *all[g.guest.Subject()] })
 }
 
 func (l *GuestList) columns() column.List[estate.Guest] {
@@ -106,7 +140,7 @@ func (in listGuestsIn) checkNames(inv *ask.Inventory) error {
 var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
 	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
 		"detail=detailed adds usage, onboot and DHCP addresses. For Docker containers, use list_guest_containers.",
-	toolkit.Policy[listGuestsIn, *GuestList]{MaxBytes: toolkit.MaxList},
+	toolkit.Policy[listGuestsIn, *GuestList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(guestColumns, "guest")},
 	toolkit.With(toolkit.Inventory(ask.NeedConfigs|ask.NeedPools|ask.NeedHA|ask.NeedLive), func(s *ask.Session, inv *ask.Inventory, in listGuestsIn) (*GuestList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {
@@ -131,12 +165,21 @@ var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
 		if !toolkit.InBrief(s) || in.By == byTraffic {
 			addTraffic(rows, places)
 		}
+		view := toolkit.ViewOf(s)
 		isFiltered := cmp.Or(in.Node, in.Type, in.Status, in.Tag, in.Pool, in.Name) != ""
+		if view.Filters() { // before the busiest is named
+			rows = out.selectRows(s, rows, places)
+		}
 		compared := comparison{isFiltered: isFiltered, isPartial: !s.IsComplete()}
 		if in.By == byTraffic {
 			out.InShort = rankByTraffic(rows, compared)
 		} else if in.By != "" {
 			out.InShort = rankGuests(rows, places, in.By, compared)
+		}
+		if view != nil {
+			rows = out.selectRows(s, rows, places)
+			out.screen.Items, _ = show.Cut(out.screen.Items, in.Offset, in.Limit)
+			column.Record(guestColumns, view, out.screen.Items)
 		}
 		for _, g := range rows {
 			out.Running += estate.BoolInt(g.Status == estate.Running)

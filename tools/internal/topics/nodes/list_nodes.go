@@ -1,8 +1,6 @@
 package nodes
 
 import (
-	"strconv"
-
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
 	"pvelens/tools/internal/model/column"
@@ -20,7 +18,61 @@ type NodeList struct {
 	show.Page
 	Items []estate.Node `json:"items"`
 
-	templates templateCounts
+	rows []nodeRow
+	view *column.View
+}
+
+// A nodeRow is a node as its columns need it.
+type nodeRow struct {
+	estate.Node
+	templates                  int
+	memoryColour, rootfsColour show.Colour
+}
+
+func (n nodeRow) state() string { return nodeState(n.NodeUse) }
+
+var nodeColumns = column.List[nodeRow]{
+	{Name: "node", Also: "name", Placement: column.Always, Value: func(n nodeRow) string { return n.Node.Node }},
+	{
+		Name: "state", Also: "status", Placement: column.Always, Value: nodeRow.state, Choices: []string{"online", "offline", estate.Unknown},
+		Colour: func(n nodeRow) show.Colour { return show.Either(estate.ValueOr(n.Online, false), "", show.Yellow) },
+	},
+	{Name: "pve_version", Header: "pve", Also: "version", Placement: column.Key, Partial: true, Known: func(n nodeRow) bool { return n.PVEVersion != "" }},
+	{Name: "cpu_count", Header: "cpus", Also: "cores", Placement: column.Key},
+	{Name: "cpu_ratio", Placement: column.Key},
+	{
+		Name: "memory", Also: "mem ram", Placement: column.Key, Right: true,
+		Value:  func(n nodeRow) string { return show.Memory(n.MemoryUsedBytes, n.MemoryTotalBytes) },
+		Size:   func(n nodeRow) *int64 { return n.MemoryUsedBytes },
+		Share:  func(n nodeRow) *float64 { return estate.Ratio(n.MemoryUsedBytes, n.MemoryTotalBytes) },
+		Colour: func(n nodeRow) show.Colour { return n.memoryColour },
+	},
+	{
+		Name: "rootfs", Also: "disk", Right: true,
+		Value:  func(n nodeRow) string { return show.Disk(n.RootfsUsedBytes, n.RootfsTotalBytes) },
+		Size:   func(n nodeRow) *int64 { return n.RootfsUsedBytes },
+		Share:  func(n nodeRow) *float64 { return estate.Ratio(n.RootfsUsedBytes, n.RootfsTotalBytes) },
+		Colour: func(n nodeRow) show.Colour { return n.rootfsColour },
+	},
+	{Name: "uptime_s", Header: "up", Also: "uptime", Placement: column.Key},
+	{Name: "guests", Placement: column.Key, Number: func(n nodeRow) *float64 { return new(float64(n.Guests - n.templates)) }},
+	{Name: "ssh", Partial: true, Value: func(n nodeRow) string { return show.If(n.SSHDestination != n.Node.Node, n.SSHDestination) }},
+	{Name: "cluster"},
+	{Name: "address", Also: "ip", Placement: column.OnRequest},
+}
+
+// nodeRows judges memory without the ZFS cache, and so only where that is known.
+func nodeRows(s *ask.Session, inv *ask.Inventory, nodes []estate.Node) []nodeRow {
+	j, templates := toolkit.JudgeOf(s), countTemplates(inv)
+	return show.Each(nodes, func(n estate.Node) nodeRow {
+		row, subject := nodeRow{Node: n, templates: templates.on(n.NodeUse)}, estate.Subject(n.Cluster, "node", n.Node)
+		row.rootfsColour = toolkit.ColourOfUsage(j, "NODE_ROOTFS_FULL", subject, estate.Ratio(n.RootfsUsedBytes, n.RootfsTotalBytes))
+		if n.MemoryUsedBytes != nil && n.ZFSCacheBytes != nil {
+			used := estate.Ratio(new(*n.MemoryUsedBytes-*n.ZFSCacheBytes), n.MemoryTotalBytes)
+			row.memoryColour = toolkit.ColourOfUsage(j, "NODE_MEM_HIGH", subject, used)
+		}
+		return row
+	})
 }
 
 // templateCounts holds the number of templates by cluster and node. JSON counts them as guests, and screens do not.
@@ -46,21 +98,14 @@ func nodeState(n estate.NodeUse) string {
 // Tables shows the nodes to people.
 func (l *NodeList) Tables() []show.Table {
 	const lost = "The cluster has no quorum. Guests cannot be started or changed, and the state of other nodes is unknown."
-	state := func(n estate.Node) string { return nodeState(n.NodeUse) }
-	rows := show.ProblemsFirst(l.Items, func(n estate.Node) bool { return !estate.ValueOr(n.Online, false) })
-	headline := show.Join(" ", toolkit.CountByState(l.Page, "node", rows, state), show.If(!estate.ValueOr(l.Quorate, true), lost))
-	t := column.Table(headline, rows, column.List[estate.Node]{
-		{Name: "node"}, {Name: "state", Value: state}, {Name: "pve_version", Header: "pve"}, {Name: "cpu_count", Header: "cpus"},
-		{Name: "cpu_ratio", Header: "cpu"},
-		{Name: "memory", Right: true, Value: func(n estate.Node) string { return show.Memory(n.MemoryUsedBytes, n.MemoryTotalBytes) }},
-		{Name: "rootfs", Right: true, Value: func(n estate.Node) string { return show.Disk(n.RootfsUsedBytes, n.RootfsTotalBytes) }},
-		{Name: "uptime_s", Header: "up"},
-		{Name: "guests", Right: true, Value: func(n estate.Node) string { return strconv.Itoa(n.Guests - l.templates.on(n.NodeUse)) }},
-		{Name: "ssh", Value: func(n estate.Node) string { return show.If(n.SSHDestination != n.Node, n.SSHDestination) }},
-		{Name: "cluster"},
-	}).Noted(toolkit.PageNote(l.Page, "nodes"), l.cacheNote())
-	t.KeyColumns = []string{"node", "state", "pve", "cpus", "cpu", "memory", "up", "guests"}
-	return []show.Table{t}
+	rows := make([]nodeRow, len(l.Items))
+	copy(rows, l.rows)
+	for i, n := range l.Items { // which have been sanitised since
+		rows[i].Node = n
+	}
+	counts := toolkit.CountByState(l.Page, "node", show.ProblemsFirst(rows, func(n nodeRow) bool { return !estate.ValueOr(n.Online, false) }), nodeRow.state)
+	t := column.Show(nodeColumns, l.view, show.Join(" ", counts, show.If(!estate.ValueOr(l.Quorate, true), lost)), rows)
+	return []show.Table{t.Noted(toolkit.PageNote(l.Page, "nodes"), show.If(l.view == nil || l.view.Needs("memory"), l.cacheNote()))}
 }
 
 // cacheNote explains why used memory is higher here than where the ZFS cache counts as free.
@@ -89,9 +134,9 @@ type listNodesIn struct {
 var ListNodesTool = toolkit.Define("list_nodes", "List Proxmox nodes",
 	"Lists the Proxmox nodes with their online state, version, uptime, usage and number of guests. "+
 		"Used memory includes the ZFS cache; use get_node_capacity to see what is really free.",
-	toolkit.Policy[listNodesIn, *NodeList]{MaxBytes: toolkit.MaxList},
+	toolkit.Policy[listNodesIn, *NodeList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(nodeColumns, "node")},
 	toolkit.With(toolkit.Inventory(0), func(s *ask.Session, inv *ask.Inventory, in listNodesIn) (*NodeList, error) {
-		out := &NodeList{templates: countTemplates(inv)}
+		out := &NodeList{view: toolkit.ViewOf(s)}
 		var rows []estate.Node
 		for _, c := range inv.Clusters {
 			s.OfflineNodes(c, "")
@@ -108,7 +153,9 @@ var ListNodesTool = toolkit.Define("list_nodes", "List Proxmox nodes",
 		}
 		off := show.Only(rows, func(n estate.Node) bool { return n.Online != nil && !*n.Online })
 		out.Offline = show.Each(off, func(n estate.Node) string { return n.Node })
-		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		out.rows, out.Page = show.Cut(column.Select(nodeColumns, out.view, nodeRows(s, inv, rows)), in.Offset, in.Limit)
+		out.Items = show.Each(out.rows, func(n nodeRow) estate.Node { return n.Node })
+		column.Record(nodeColumns, out.view, out.rows)
 		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "ssh_destination")
 		}

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,52 @@ type StorageList struct {
 	MoreFiles int `json:"more_files,omitempty"`
 
 	contentCommands []string // set if one storage is listed
+	view            *column.View
+}
+
+// A storageRow is a storage with the colour of the worst finding about its space.
+type storageRow struct {
+	estate.Storage
+	useColour show.Colour
+}
+
+var storageColumns = column.List[storageRow]{
+	{Name: "storage", Also: "name", Placement: column.Always, Value: func(s storageRow) string { return s.Storage.Storage }},
+	{Name: "node", Placement: column.Always},
+	{Name: "type"},
+	{
+		Name: "state", Also: "status", Placement: column.Always,
+		Choices: []string{estate.StorageActive, estate.StorageInactive, estate.StorageDisabled, estate.StorageElsewhere, estate.Unknown},
+		Colour: func(s storageRow) show.Colour {
+			return show.Either(s.Enabled && s.State != estate.StorageElsewhere && !estate.ValueOr(s.Active, false), show.Yellow, "")
+		},
+	},
+	{
+		Name: "used", Placement: column.Key, Right: true, Value: func(s storageRow) string { return usedSpace(s.Storage) },
+		Size: func(s storageRow) *int64 { return s.UsedBytes }, Share: func(s storageRow) *float64 { return s.UsedRatio },
+	},
+	{Name: "used_ratio", Header: "use", Also: "usage full", Colour: func(s storageRow) show.Colour { return s.useColour }},
+	{
+		Name: "free", Also: "available", Placement: column.Key, Right: true, Value: func(s storageRow) string { return freeSpace(s.Storage) },
+		Size: func(s storageRow) *int64 { return cmp.Or(s.AvailableAtMostBytes, s.AvailableBytes) },
+	},
+	{Name: "shared"},
+	{Name: "content"},
+	{Name: "notes", Partial: true, Value: func(s storageRow) string {
+		return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
+	}},
+	{Name: "cluster"},
+	{Name: "total_bytes", Header: "size", Also: "total", Placement: column.OnRequest},
+	{Name: "server", Placement: column.OnRequest},
+	{Name: "path", Placement: column.OnRequest, Partial: true},
+}
+
+func plainRows(storages []estate.Storage) []storageRow {
+	return show.Each(storages, func(s estate.Storage) storageRow { return storageRow{Storage: s} })
+}
+
+func selectStorages(view *column.View, all []estate.Storage) []estate.Storage {
+	return show.Each(column.Select(storageColumns, view, plainRows(all)), func(s storageRow) estate.Storage { return s.Storage })
 }
 
 // ContentCommands are those that show what fills a storage.
@@ -83,30 +130,29 @@ func isOneStorage(rows []estate.Storage) bool {
 }
 
 // screenRows has one row for a shared storage, unless its nodes see it differently.
-func (l *StorageList) screenRows() (rows []estate.Storage) {
+func (l *StorageList) screenRows() (rows []storageRow) {
+	colours := toolkit.Colours{}
+	for _, f := range l.Findings {
+		if f.Code == "STORAGE_FULL" {
+			colours.Add(f.Subject, f)
+		}
+	}
 	for _, same := range show.Groups(l.Items, func(s estate.Storage) [6]string {
 		return [6]string{s.Cluster, s.Storage, show.If(!s.Shared, s.Node), s.State, s.Reason, usedSpace(s)}
 	}) {
+		row := storageRow{same[0], colours[estate.StorageSubject(same[0].Cluster, same[0].Node, same[0].Storage, same[0].Shared)]}
 		if len(same) > 1 {
-			same[0].Node = show.Many(len(same), "node")
+			row.Node = show.Many(len(same), "node")
 		}
-		rows = append(rows, same[0])
+		rows = append(rows, row)
 	}
-	return show.ProblemsFirst(rows, func(s estate.Storage) bool { return s.Enabled && !estate.ValueOr(s.Active, false) })
+	return rows
 }
 
 func usedSpace(s estate.Storage) string { return show.Memory(s.UsedBytes, s.TotalBytes) }
 
 func (l *StorageList) Tables() []show.Table {
-	t := column.Table(l.InShort, l.screenRows(), column.List[estate.Storage]{
-		{Name: "storage"}, {Name: "node"}, {Name: "type"}, {Name: "state"}, {Name: "used", Right: true, Value: usedSpace},
-		{Name: "used_ratio", Header: "use"}, {Name: "free", Right: true, Value: freeSpace}, {Name: "shared"}, {Name: "content"},
-		{Name: "notes", Value: func(s estate.Storage) string {
-			return show.Join("; ", s.Reason, show.If(len(s.SharesSpaceWith) > 0, "shares space with "+strings.Join(s.SharesSpaceWith, ", ")))
-		}},
-		{Name: "cluster"},
-	}).Noted(toolkit.PageNote(l.Page, "rows"))
-	t.KeyColumns = []string{"storage", "node", "state", "used", "free"}
+	t := column.Show(storageColumns, l.view, l.InShort, l.screenRows()).Noted(toolkit.PageNote(l.Page, "rows"))
 	if c := l.Totals; c != nil {
 		sum := fmt.Sprintf("%s used on %s (shared space counted once)", show.Memory(&c.UsedBytes, &c.TotalBytes), show.Many(c.Counted, "storage"))
 		t = t.Noted(show.Join("; not counted: ", sum, strings.Join(show.IDs(c.NotCounted), ", ")))
@@ -115,6 +161,9 @@ func (l *StorageList) Tables() []show.Table {
 		t = t.Noted("≤: Proxmox reports only size and usage, and a part of the rest may be reserved.")
 	}
 	tables := []show.Table{estate.StorageServerTable(estate.StorageServers(l.Items)), l.FileTable().Noted(show.More(l.MoreFiles, "files"))}
+	if l.view.Filters() || l.view.HasColumns() { // the question is about the storages themselves
+		tables = nil
+	}
 	tables = append(tables, show.Table{}.NotedCommand("What fills it", l.contentCommands...))
 	return append(l.Below(t), show.Only(tables, func(t show.Table) bool { return len(t.Rows)+len(t.Notes) > 0 })...)
 }
@@ -139,7 +188,7 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 	"Lists each Proxmox storage with its type, content, state, usage, free space, server and export, and says why one is inactive. "+
 		"With storage, or content iso or vztmpl, it also lists ISO images and templates. "+
 		"For disks and pools, use storage_health; for growth, usage_history; for its disks and users, get_settings.",
-	toolkit.Policy[listStorageIn, *StorageList]{MaxBytes: toolkit.MaxList},
+	toolkit.Policy[listStorageIn, *StorageList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(storageColumns, "storage")},
 	toolkit.With(toolkit.Inventory(ask.NeedCluster|ask.NeedConfigs), func(s *ask.Session, inv *ask.Inventory, in listStorageIn) (*StorageList, error) {
 		at, clusters, err := inv.Narrow(in.Node)
 		if err != nil {
@@ -150,7 +199,7 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 				return nil, err
 			}
 		}
-		out := &StorageList{}
+		out := &StorageList{view: toolkit.ViewOf(s)}
 		var rows []estate.Storage
 		var findings []*judge.Finding
 		j := toolkit.JudgeOf(s)
@@ -164,6 +213,7 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 				return in.Storage != "" && r.Storage != in.Storage || !at.Wants(r.Node) && r.Node != "" ||
 					in.Content != "" && !slices.Contains(r.Content, in.Content)
 			})
+			mine = selectStorages(out.view, mine)
 			rows = append(rows, mine...)
 			files := FileQuery{content: in.Content, requested: in.Storage != "" || slices.Contains(templateContent, in.Content)}
 			if files.requested || in.Content == "" && (s.Detailed || s.Env.Uncut) {
@@ -171,17 +221,19 @@ var ListStorageTool = toolkit.Define("list_storage", "List storages and free spa
 			}
 			findings = append(findings, j.StorageFindings(v, mine)...)
 		}
+		rows = selectStorages(out.view, rows) // which orders those of several clusters
 		if len(clusters) == 1 {
 			out.Totals = estate.TotalsOf(rows)
 		}
-		if in.Storage != "" && len(rows) == 0 {
+		if in.Storage != "" && len(rows) == 0 && !out.view.Filters() {
 			return nil, ask.Errorf(show.NotFound, "storage %s does not match the other filters", in.Storage).WithHint("omit node and content")
 		}
-		if in.Storage != "" {
+		if in.Storage != "" && len(rows) > 0 {
 			out.contentCommands = ContentCommands(s, rows[0])
 		}
 		out.InShort = storagesInShort(rows)
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
+		column.Record(storageColumns, out.view, plainRows(out.Items))
 		out.Findings = judge.Findings(findings...)
 		if toolkit.ForModel(s, in.Limit) {
 			show.Without(out.Items, "used_bytes") // the ratio tells it

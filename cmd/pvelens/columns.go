@@ -1,0 +1,243 @@
+package main
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"pvelens/tools"
+	"pvelens/tools/ask"
+	"pvelens/tools/show"
+	"pvelens/tools/userinput"
+)
+
+// This file gives an everyday list a flag for each column of its tool, and --sort and --columns.
+
+// columnFlag annotates the flags that the help lists as columns.
+const columnFlag = "column"
+
+func isColumnFlag(f *pflag.Flag) bool { return f.Annotations[columnFlag] != nil }
+
+func hasColumns(c *cobra.Command) bool {
+	return recordOf(c).group == everyday && len(recordOf(c).tool.Columns()) > 0
+}
+
+// selects reports whether the command line uses columns beyond the arguments of its tool.
+func (a *app) selects() bool {
+	return a.selection.Filters != nil || a.selection.Sort+a.selection.Columns != ""
+}
+
+func (a *app) takeColumns(c *cobra.Command) {
+	if !hasColumns(c) {
+		return
+	}
+	flags, columns := c.Flags(), recordOf(c).tool.Columns()
+	for _, p := range columns {
+		if flags.Lookup(p.Name) != nil {
+			continue
+		}
+		flags.Func(p.Name, "filter by this column, or show it", func(value string) error {
+			a.selection.Filters = append(a.selection.Filters, p.Name+"="+value)
+			return nil
+		})
+		flags.Lookup(p.Name).Annotations = map[string][]string{columnFlag: {p.Name}}
+		a.completeFlag(c, p.Name, a.completeParam(p))
+	}
+	if flags.Lookup("sort") == nil {
+		flags.StringVar(&a.selection.Sort, "sort", "", "")
+	}
+	flags.Lookup("sort").Usage = "sort by `COLUMNS`; -name descends, +memory ascends"
+	flags.StringVar(&a.selection.Columns, "columns", "", "show only these `COLUMNS`, also in JSON and CSV")
+	if fields := flags.Lookup("fields"); fields != nil {
+		fields.Hidden = true
+	}
+	complete := completeColumns(show.Each(columns, func(p tools.Param) string { return p.Name }))
+	a.flagCompletions = slices.Insert(a.flagCompletions, 0, func() { // the first function for a flag stays
+		for _, flag := range []string{"sort", "columns", "fields", "filter"} {
+			_ = c.RegisterFlagCompletionFunc(flag, complete) // fails only for a flag that the command lacks
+		}
+	})
+	c.PreRunE = func(c *cobra.Command, _ []string) error {
+		a.takeOverFlags(c)
+		return a.applySelection(c)
+	}
+}
+
+// completeColumns completes the last of several names.
+func completeColumns(names []string) cobra.CompletionFunc {
+	return func(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+		typed := word[:strings.LastIndex(word, ",")+1]
+		if rest := word[len(typed):]; strings.HasPrefix(rest, "-") || strings.HasPrefix(rest, "+") {
+			typed += rest[:1]
+		}
+		all := show.Each(names, func(name string) string { return typed + name })
+		return show.Only(all, func(text string) bool { return strings.HasPrefix(text, word) }), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+	}
+}
+
+// takeOverFlags moves to the selection the values that a tool's own arguments would refuse, but its columns take.
+func (a *app) takeOverFlags(c *cobra.Command) {
+	tool := recordOf(c).tool
+	for _, f := range flagsOf(c) {
+		p, value := paramOf(c, f.Name), f.Value.String()
+		if p == nil && slices.Contains(slices.Concat(nameFlags, tool.Aliases()), f.Name) {
+			p = &tools.Param{Name: f.Name}
+		}
+		if p == nil || !f.Changed || value == "" || recordOf(c).preset[f.Name] == value {
+			continue
+		}
+		isOwnValue := takesValue(*p, value)
+		switch {
+		case f.Name == "by" && !isOwnValue:
+			a.selection.Sort = value
+		case f.Name == "fields" && !hasFields(tool, value):
+			a.selection.Columns = value
+		case tool.Column(f.Name) != nil && !isOwnValue:
+			a.selection.Filters = append(a.selection.Filters, f.Name+"="+value)
+		default:
+			continue
+		}
+		f.Changed = false
+	}
+}
+
+// takesValue is false for a word that an argument lacks, and for the syntax of a column's filter.
+func takesValue(p tools.Param, value string) bool {
+	if _, isType := userinput.Type(value); p.Enum != nil {
+		return slices.Contains(p.Enum, strings.ToLower(value)) || p.Name == "type" && isType
+	}
+	isSearch := p.Name == "name" || p.Name == "image"
+	return !strings.ContainsAny(value, "=!,*<>") && (isSearch || value != "none" && value != "unknown")
+}
+
+// hasFields is false for names of which the tool's rows lack one, and that are all columns.
+func hasFields(tool tools.Tool, names string) bool {
+	isNoColumn := func(name string) bool { return tool.Column(name) == nil }
+	return tool.HasFields(names) || slices.ContainsFunc(strings.Split(names, ","), isNoColumn)
+}
+
+// applySelection refuses a wrong column or value. Nothing has been read by then.
+func (a *app) applySelection(c *cobra.Command) error {
+	if a.selection.Columns != "" && paramOf(c, "fields") != nil && c.Flags().Changed("fields") {
+		return usage("give either --columns or --fields, not both")
+	}
+	a.selection.ForScreen, a.selection.Wide = a.printsScreen(), a.why
+	a.selection.TakeRecords = func(fields []string, rows []json.RawMessage) { a.records = &records{fields, rows} }
+	ctx, err := recordOf(c).tool.Select(c.Context(), a.selection)
+	if err != nil {
+		hint := ask.AsError(err).Hint
+		if order := rankingFor(a.selection.Sort); order != "" && traitsOf(c).ranked != "" {
+			return propose(err, hint, a.titled(c, "top", traitsOf(c).ranked, "--sort", order))
+		}
+		return ask.AsError(err).WithHint("%s", show.Join("; ", hint, "see "+a.commandLine("help", c.Name()).String()))
+	}
+	c.SetContext(ctx)
+	return nil
+}
+
+// rankingFor returns the order of top that a word means, or "".
+func rankingFor(word string) string {
+	orders := tools.Param{Enum: []string{"cpu", "memory"}}
+	order := choiceFor(orders, strings.TrimLeft(word, "+-"))
+	return show.If(slices.Contains(orders.Enum, order), order)
+}
+
+// withColumnFlags rewrites the spellings of a list's columns that cobra does not know.
+func withColumnFlags(root *cobra.Command, args []string) []string {
+	isCompletion := len(args) > 1 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd)
+	first, end := 0, len(args)
+	if isCompletion {
+		first, end = 1, len(args)-1
+	}
+	c, _, err := root.Find(args[first:end])
+	if err != nil || !hasColumns(c) {
+		return args
+	}
+	rewritten := slices.Clone(args)
+	for i := first; i < end && args[i] != "--"; i++ {
+		if name, isFlag := strings.CutPrefix(args[i], "--"); isFlag {
+			rewritten[i] = columnSpelling(c, name, args[i+1:], isCompletion && i == end-1)
+		}
+	}
+	for i := 1; i < len(rewritten); i++ {
+		if operator := map[string]string{"--older-than": ">", "--newer-than": "<"}[args[i-1]]; operator != "" && rewritten[i-1] != args[i-1] {
+			rewritten[i] = operator + args[i]
+		}
+	}
+	return rewritten
+}
+
+// columnSpelling rewrites one flag, of which rest are the following arguments. It leaves an unknown one as it is.
+func columnSpelling(c *cobra.Command, typed string, rest []string, awaitsValue bool) string {
+	tool := recordOf(c).tool
+	name, value, hasValue := strings.Cut(typed, "=")
+	value = show.If(hasValue, "="+value)
+	hasNext := len(rest) > 0 && !strings.HasPrefix(rest[0], "-")
+	own, column := c.Flag(name), tool.Column(name)
+	switch {
+	case own != nil && (column == nil || hasValue || own.NoOptDefVal != ""):
+	case column != nil:
+		if own == nil {
+			name = column.Name
+		}
+		isAnswer := hasNext && slices.Contains(strings.Fields("yes no true false on off 0 1 none unknown"), strings.ToLower(strings.TrimPrefix(rest[0], "!")))
+		switch {
+		case hasValue, awaitsValue, isAnswer, hasNext && column.Type != "boolean":
+		case column.Type == "boolean":
+			value = "=yes"
+		case slices.Contains([]string{"node", "guest", "host", "state", "status"}, typed): // the value was more likely forgotten
+		default:
+			return "--filter=" + column.Name + "="
+		}
+	case name == "fields":
+		name = "columns"
+	case name == "sort-by":
+		name = "sort"
+	case (name == "older-than" || name == "newer-than") && tool.Column("age") != nil && (hasValue || hasNext):
+		if name = tool.Column("age").Name; hasValue {
+			value = "=" + show.Either(strings.HasPrefix(typed, "older"), ">", "<") + value[1:]
+		}
+	case !hasValue:
+		return shorthandFilter(tool, name)
+	}
+	return "--" + name + value
+}
+
+// shorthandFilter rewrites flags such as --no-autostart, --unprivileged and --stopped.
+func shorthandFilter(tool tools.Tool, name string) string {
+	for _, p := range tool.Columns() {
+		if p.Type != "boolean" && (slices.Contains(p.Enum, name) || slices.Contains(p.Enum, strings.TrimSuffix(name, "s"))) {
+			return "--filter=" + p.Name + "=" + choiceFor(p, name)
+		}
+	}
+	for _, prefix := range []string{"no-", "not-", "without-", "un"} {
+		if rest, found := strings.CutPrefix(name, prefix); found && tool.Column(rest) != nil {
+			return "--filter=" + tool.Column(rest).Name + show.Either(tool.Column(rest).Type == "boolean", "=no", "=none")
+		}
+	}
+	return "--" + name
+}
+
+// columnsHelp lists the columns by the values that they take.
+func columnsHelp(c *cobra.Command) string {
+	if !hasColumns(c) {
+		return ""
+	}
+	var b strings.Builder
+	screen := show.Terminal{Width: helpWidth}
+	screen.Hang(&b, "", "", 2, "--COLUMN shows a column, and --COLUMN VALUE filters by it. A value may also be a,b or '!a' or 'a*', none or unknown.")
+	labels := map[string]string{"string": "text", "boolean": "yes or no", "integer": "'>N' or '<N'"}
+	for label, same := range show.Groups(recordOf(c).tool.Columns(), func(p tools.Param) string {
+		return show.Either(p.Type == "string" && p.Enum != nil, p.Name, labels[p.Type])
+	}) {
+		words := show.Each(same, func(p tools.Param) string { return p.Name })
+		if label == same[0].Name {
+			label, words = label+" is", same[0].Enum
+		}
+		screen.Hang(&b, "", "  "+label, 18, strings.Join(words, ", "))
+	}
+	return b.String()
+}
