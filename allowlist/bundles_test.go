@@ -29,7 +29,8 @@ func partsOf(f Form) (parts map[string]argv, own argv) {
 func TestBundlesRepeatListedCommands(t *testing.T) {
 	searches := map[string]string{"qemu-checkup": "qemu-changed-files", "lxc-logs": "lxc-log-files"}
 	checked := 0
-	for _, f := range forms {
+	unchained := slices.DeleteFunc(slices.Clone(forms), isDockerBundle)
+	for _, f := range unchained {
 		parts, own := partsOf(f)
 		if id := searches[f.ID]; id != "" && !slices.Equal(own, ByID(id).Argv) {
 			t.Errorf("the search of %s differs from %s", f.ID, id)
@@ -49,7 +50,7 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 		}
 	}
 	all := 0
-	for _, f := range forms {
+	for _, f := range unchained {
 		if strings.HasSuffix(f.ID, "-kernel-tables") || isWorkloadCommand(f) || slices.ContainsFunc(podCommands, func(p Form) bool { return p.ID == f.ID }) {
 			continue // its programs replace no listed command, and BusyBox cannot print a heading
 		}
@@ -61,6 +62,45 @@ func TestBundlesRepeatListedCommands(t *testing.T) {
 	}
 	if checked == 0 || checked != all {
 		t.Errorf("%d of %d programs that find runs once have a heading", checked, all)
+	}
+}
+
+func isDockerBundle(f Form) bool {
+	return slices.ContainsFunc(dockerBundleCommands, func(b Form) bool { return b.ID == f.ID })
+}
+
+func TestDockerBundlesRepeatListedCommands(t *testing.T) {
+	choices := map[string]argv{
+		"{system,network}": {"system", "network"}, "{info,ls}": {"info", "ls"}, "{container,network}": {"container"},
+		dockerSettingsTemplate: {bundledSettingsTemplate},
+	}
+	for _, f := range dockerBundleCommands {
+		heading, calls := "", 0
+		for i, word := range f.Argv {
+			if id, isHeading := strings.CutPrefix(word, `\0`); isHeading {
+				heading = strings.TrimSuffix(id, `\n`)
+			}
+			if word != "docker" {
+				continue
+			}
+			calls++
+			part, listed := f.Argv[i:i+slices.Index(f.Argv[i:], ";")], ByID(heading)
+			isSame := func(own, other string) bool { return own == other || slices.Contains(choices[other], own) }
+			if listed.ID == "" || !slices.EqualFunc(part, listed.commands()[1], isSame) {
+				t.Errorf("%s: its part differs from %q", f.ID, heading)
+			}
+		}
+		if calls < 2 {
+			t.Errorf("%s calls Docker %d times, so it saves nothing", f.ID, calls)
+		}
+	}
+
+	// Without its two further parts, qemu-docker-survey is qemu-survey. No -o lies between them and the
+	// test that Docker is active.
+	words := ByID("qemu-docker-survey").Argv
+	first, end := slices.Index(words, partSucceeded)+1, slices.Index(words, "-false")
+	if slices.Contains(words[:end], "-o") || !slices.Equal(slices.Concat(words[:first], words[end:]), ByID("qemu-survey").Argv) {
+		t.Error("qemu-docker-survey differs from qemu-survey in more than the parts that follow its list")
 	}
 }
 

@@ -5,7 +5,8 @@ package allowlist
 // that it has that command's arguments. A part runs once, at find's starting point, and gets
 // nothing from find. The search of find itself follows the last heading.
 //
-// qemu-survey is a bundle too. If a bundle or a part fails, the client sends the command itself.
+// qemu-survey and dockerBundleCommands are bundles too. If a bundle or a part fails, the client
+// sends the command itself.
 var bundleCommands = []Form{
 	{
 		ID:  "qemu-checkup",

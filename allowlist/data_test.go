@@ -355,7 +355,7 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if strings.HasSuffix(f.ID, "-kernel-tables") || strings.HasSuffix(f.ID, "-package-versions") {
 			mounts = false // they open only /sys, /run and the package database, which a running system has mounted
 		}
-		if f.ID == "qemu-survey" { // it opens only /proc, /etc and /run, and looks for Docker itself
+		if f.ID == "qemu-survey" || f.ID == "qemu-docker-survey" { // they open only /proc, /etc and /run, and look for Docker themselves
 			docker := slices.Index(f.Argv, "docker")
 			mounts, runtime = false, !slices.Equal(f.Argv[docker-8:docker-6], argv{"-path", dockerIsActive})
 		}

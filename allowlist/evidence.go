@@ -208,6 +208,18 @@ var evidence = []Proof{
 			"the argument docker-cli-plugin-metadata",
 	},
 	{
+		Words:  argv{"docker", "network", "ls"},
+		Effect: None,
+		Source: "docker 20.10 and 28.2: requests recorded, programs traced",
+		Does:   "sends GET networks",
+	},
+	{
+		Words:  argv{"docker", "system", "info"},
+		Effect: plugins,
+		Source: "docker 20.10 and 28.2: requests recorded, programs traced",
+		Does:   "sends GET info, and starts each CLI plugin with the argument docker-cli-plugin-metadata",
+	},
+	{
 		Words:  argv{"docker", "image", "inspect"},
 		Effect: None,
 		Source: "docker 28.2: requests recorded",

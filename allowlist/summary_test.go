@@ -112,11 +112,13 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return "the clock", "the time"
 	case c.program == "sleep":
 		return "nothing", "nothing"
-	case c.has("{container,network}"):
+	case c.has("{container,network}"), c.value("--format") == bundledSettingsTemplate:
 		return "Docker's record of each given container or network", s.meaning(filterMeanings, c.value("--format"))
 	case c.has("image") && c.has("inspect"):
 		return "the runtime's record of each given image", s.meaning(filterMeanings, c.value("--format"))
-	case c.has("{info,ls}"):
+	case c.has("network") && c.has("ls"):
+		return "Docker's list of networks", "the ID of each network"
+	case c.has("{info,ls}"), c.has("system") && c.has("info"):
 		return "Docker's list of networks, or its report on the daemon", s.meaning(filterMeanings, c.value("--format"))
 	case c.has("df") && c.has("--format"):
 		return "the disk usage of Docker's objects", s.templateFields(c.value("--format"))

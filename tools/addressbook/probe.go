@@ -226,6 +226,7 @@ func (b *Book) askGuests(nics []*ask.DynamicNIC) {
 	guests := b.guestsOf(nics)
 	places := b.mayHaveContainers(guests)
 	unsearched := copyPlaces(show.Only(places, func(p *ask.DockerPlace) bool { return p.Place.Type != "lxc" }))
+	b.s.ExpectContainers()
 	ask.Together(
 		b.nodesThemselves,
 		func() { b.containers(places) },

@@ -52,6 +52,9 @@ func (s *Session) askVM(e *Entry, p *Place, id string, values ...string) (Output
 		if err := s.confirmRuntime(e, p, form); err != nil {
 			return Output{}, err
 		}
+		if id == surveyCommand {
+			return s.sendSurvey(e, p)
+		}
 		return s.sendToVM(e, p, form, values)
 	})
 	if out.routeNote != nil {

@@ -8,10 +8,14 @@ import (
 	"slices"
 )
 
-// agentMarker returns the path of an empty file in the profile's history directory which
-// records that a VM's guest agent has responded, or "" if no history is kept. The MAC address
-// distinguishes a new VM that reuses the VMID.
+// agentMarker returns the path of an empty file which records that a VM's guest agent has responded.
 func (s *Session) agentMarker(cluster string, p *Place) string {
+	return s.guestFile("agent-%s", cluster, p)
+}
+
+// guestFile returns the path of a guest's file in the profile's history directory, or "" if no history is
+// kept. The MAC address distinguishes a new guest that reuses the VMID.
+func (s *Session) guestFile(format, cluster string, p *Place) string {
 	if s.History == "" || s.Source == "demo" || p.Config == nil {
 		return ""
 	}
@@ -20,7 +24,7 @@ func (s *Session) agentMarker(cluster string, p *Place) string {
 		identity += " " + nics[0].MAC
 	}
 	hash := sha256.Sum256([]byte(identity))
-	return filepath.Join(s.History, fmt.Sprintf("agent-%d-%x", p.VMID, hash[:6]))
+	return filepath.Join(s.History, fmt.Sprintf(format, fmt.Sprintf("%d-%x", p.VMID, hash[:6])))
 }
 
 func (s *Session) agentSeenBefore(p *Place) bool {

@@ -74,10 +74,8 @@ func (s *Session) keepSurveyParts(p *DockerPlace, parts []part, running []string
 		if part.command == dockerListCommand {
 			s.root().bundled.Store(dockerUnitSeen{p.Entry, p.Vmid()}, true)
 		}
-		if part.succeeded && (part.command != dockerListCommand || listsAll(part.stdout, running)) {
-			s.keepPart(p.Entry, part.command, []string{p.Vmid()}, transport.Result{Stdout: part.stdout})
-		}
 	}
+	s.keepDockerParts(p, slices.DeleteFunc(parts, func(one part) bool { return one.command == dockerListCommand && !listsAll(one.stdout, running) }))
 }
 
 func listsAll(ps []byte, ids []string) bool {

@@ -48,6 +48,49 @@ func TestSurveyAsksDockerOnlyWhileItIsActive(t *testing.T) {
 	}
 }
 
+func TestDockerSurveyAsksDockerOnlyWhileItIsActiveAndAnswers(t *testing.T) {
+	if !testbed.EmptyNode(t) {
+		return
+	}
+	const isActive = "run/systemd/units/invocation:docker.service"
+	files := map[string]string{"usr/local/bin/docker": script("echo stub $3"), "proc/1/stat": "1 (init) S 0 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 5 0\n"}
+	for _, step := range []struct{ file, text, want string }{
+		{"etc/unrelated", "", ""},
+		{isActive, "-> 0123456789abcdef", "qemu-docker-ps true stub ps;qemu-docker-overview true stub network;qemu-docker-inspect true stub container;"},
+		{"usr/local/bin/docker", script("echo stub $3; exit 1"), "qemu-docker-ps false stub ps;"},
+	} {
+		files[step.file] = step.text
+		got, _, own := runBundle(t, files, vmSurveyBundle, "100", strings.Repeat("a", 64))
+		if got != step.want || !bytes.Contains(own, []byte("/proc/1/stat:")) {
+			t.Errorf("the parts are %q, want %q before the processes: %.200q", got, step.want, own)
+		}
+	}
+}
+
+func TestChainedBundlesWorkWithGNUAndBusyBox(t *testing.T) {
+	if !testbed.EmptyNode(t) {
+		return
+	}
+	testbed.Plant(t, testbed.WithContainer(map[string]string{"usr/local/bin/docker": script(`echo "$3"; [ "$3" != system ]`)}))
+	for _, tools := range []string{"GNU", "BusyBox"} {
+		if tools == "BusyBox" {
+			testbed.UseBusyBox(t)
+		}
+		for id, want := range map[string]string{
+			lxcSurveyBundle: "lxc-docker-ps true ps;lxc-docker-overview true network;lxc-docker-inspect true container;",
+			settingsBundle:  "qemu-docker-settings-inspect true container;qemu-docker-overview false system;",
+		} {
+			got := ""
+			for _, p := range chainedParts(testbed.Send(t, id, "101", strings.Repeat("a", 64))) {
+				got += fmt.Sprintf("%s %v %s;", p.command, p.succeeded, bytes.TrimSpace(p.stdout))
+			}
+			if got != want {
+				t.Errorf("with %s, %s has the parts %q, want %q", tools, id, got, want)
+			}
+		}
+	}
+}
+
 func TestCheckupRunsEachPartOnce(t *testing.T) {
 	if !testbed.EmptyNode(t) {
 		return

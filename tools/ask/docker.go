@@ -40,6 +40,7 @@ const maxIDs = 100
 // alone is not enough to judge a container. It records what could not be read. A machine
 // with several runtimes has a further place for each at the end.
 func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
+	s.ExpectContainers()
 	done := s.Counter(len(show.Only(places, func(p *DockerPlace) bool { return !p.Off() })))
 	out := slices.Concat(places, slices.Concat(Each(places, func(p *DockerPlace) []*DockerPlace {
 		second := s.askPlace(p)
@@ -70,12 +71,8 @@ func (s *Session) AskDocker(places []*DockerPlace) []*DockerPlace {
 func (s *Session) ListContainers(guest *Place) []estate.RuntimeAnswer {
 	p := NewDockerPlace(guest)
 	p.Brief = true
-	places := append([]*DockerPlace{p}, s.askPlace(p)...)
-	for _, p := range places {
-		if !p.isInspected {
-			p.Containers = estate.ContainersOf(p.Place, p.listed, nil)
-		}
-	}
+	second := s.askPlace(p)
+	places := show.Each(append([]*DockerPlace{p}, second...), (*DockerPlace).asListed)
 	s.rememberContainers(places)
 	return Answers(places)
 }
@@ -356,7 +353,8 @@ func (s *Session) runtimeVersion(p *DockerPlace) {
 // inspect asks for details of the containers, in batches. One that has gone in between is
 // not missed.
 func (s *Session) inspect(p *DockerPlace) {
-	ids := show.Each(p.listed, func(c parse.Container) string { return c.ID })
+	ids := containerIDs(p.listed)
+	s.rememberIDs(p, ids)
 	told := map[string]*parse.ContainerDetail{}
 	read := func(batch []string) (Output, error) { return s.run(p, p.Place.Runtime, "inspect", batch...) }
 	// A user's daemon could spoil every half, at the cost of a Perl start each.

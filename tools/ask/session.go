@@ -60,7 +60,8 @@ type Session struct {
 	grades    sync.Map   // the reply.Grade of each question
 	reads     *reply.Log // what a check has read; nil outside one, or if reads are not traced
 
-	listedReads listedReads
+	listedReads       listedReads
+	expectsContainers atomic.Bool // see ExpectContainers
 
 	Mu       sync.Mutex
 	Problems []show.Problem
@@ -124,6 +125,7 @@ type Output struct {
 	Root   bool // it ran as root, or should have
 
 	routeNote *Error // why a VM's SSH destination did not give all of it
+	parts     []part // what a bundle has brought beside this reply
 }
 
 // Exec runs one form on an entry, with the values of its slots, and returns what

@@ -112,13 +112,13 @@ func (s *Session) parseSearch(p *DockerPlace, out Output) (vmSearch, error) {
 // surveyFailure returns why the search that includes the sockets of containers failed, if the one
 // without them may succeed.
 func surveyFailure(out Output, err error) error {
-	const timedOut = 124 // higher statuses are those of a missing or killed program
 	switch {
 	case Unavailable(err), err != nil && AsError(err).Code == show.Internal:
 		return err
 	case err != nil:
 		return nil
-	case out.Exit >= timedOut, len(out.Stdout) == 0 && bytes.Contains(out.Stderr, []byte("find: ")):
+	case out.Exit >= exitTimedOut, // higher statuses are those of a missing or killed program
+		len(out.Stdout) == 0 && bytes.Contains(out.Stderr, []byte("find: ")):
 		return failureOf(out)
 	}
 	return nil

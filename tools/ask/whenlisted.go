@@ -32,6 +32,7 @@ type listedReads struct {
 // of containers, and a view whose problems are dropped. It must send only what the call will need, and only
 // through the session's cache. wait ends the declaration, and returns when all its reads have ended.
 func (s *Session) WhenListed(isWanted func(*DockerPlace) bool, read func(view *Session, runtimes []*DockerPlace)) (wait func()) {
+	s.ExpectContainers()
 	all, own := &s.root().listedReads, &listedRead{ctx: s.Ctx, isWanted: isWanted, read: read}
 	all.mu.Lock()
 	defer all.mu.Unlock()

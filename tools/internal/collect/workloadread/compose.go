@@ -28,7 +28,9 @@ func (q Query) ComposeSources(all, chosen []estate.Container) *composefile.Daemo
 }
 
 func (q Query) readContainers(d *composefile.Daemon, chosen []estate.Container) error {
-	containers, err := q.inspectAll("container", show.Each(chosen, func(c estate.Container) string { return c.ID }))
+	ids := show.Each(chosen, func(c estate.Container) string { return c.ID })
+	q.Session.ExpectSettings(q.Place, ids)
+	containers, err := q.inspectAll("container", ids)
 	for _, c := range containers {
 		d.Settings[c.ID] = c
 	}

@@ -27,38 +27,64 @@ func WithBundles(sc fixtures.Scenario) fixtures.Scenario {
 	return sc
 }
 
-var bundleSearches = map[string]string{"qemu-survey": "qemu-survey", "qemu-checkup": "qemu-changed-files", "lxc-logs": "lxc-log-files"}
+// bundleSearches names the command that each bundle's find runs after the parts, if any.
+var bundleSearches = map[string]string{
+	"qemu-survey": "qemu-survey", "qemu-docker-survey": "qemu-survey", "qemu-checkup": "qemu-changed-files", "lxc-logs": "lxc-log-files",
+	"lxc-docker-survey": "", "qemu-docker-settings-survey": "",
+}
+
+// partValues returns the values of the command that a part of a bundle stands for.
+func partValues(bundle allowlist.Command, part string) []string {
+	v := bundle.Values()
+	switch _, kind, _ := strings.Cut(part, "-"); {
+	case kind == "docker-inspect":
+		return slices.Concat(v["vmid"], v["container"])
+	case kind == "docker-settings-inspect":
+		return slices.Concat(v["vmid"], []string{"container"}, v["object"])
+	case kind == "docker-overview" && v["object"] != nil:
+		return slices.Concat(v["vmid"], []string{"system", "info"})
+	case kind == "docker-overview":
+		return slices.Concat(v["vmid"], []string{"network", "ls"})
+	}
+	return slices.Concat(v["vmid"], v["since"], v["until"])
+}
 
 func (n bundlingNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 	if c.ID() == "qemu-docker-logs-tail" {
 		return n.containerOutput(c.Values()["vmid"][0], c.Values()["cid"][0]), true
 	}
-	search := bundleSearches[c.ID()]
-	if search == "" {
+	search, isBundle := bundleSearches[c.ID()]
+	if !isBundle {
 		return n.Source.Answer(c)
 	}
 	vmid := c.Values()["vmid"][0]
-	whole, ok := n.printed(fixtures.Command(search, vmid))
-	if !ok {
-		return n.Source.Answer(c)
+	var whole fixtures.Answer
+	if search != "" {
+		var ok bool
+		if whole, ok = n.printed(fixtures.Command(search, vmid)); !ok {
+			return n.Source.Answer(fixtures.Command(search, vmid))
+		}
 	}
 	var head []byte
+	hasDockerFailed := false // its further parts do not run then
 	for _, word := range c.Argv() {
 		id, isHeading := strings.CutPrefix(strings.TrimSuffix(word, `\n`), `\0`)
-		if !isHeading || id == "ok" || id == "rest" {
+		isDocker := strings.Contains(id, "-docker-")
+		if !isHeading || id == "ok" || id == "rest" || isDocker && hasDockerFailed {
 			continue
 		}
 		part, ok := n.df(vmid)
 		if id != "qemu-filesystems" {
-			part, ok = n.printed(fixtures.Command(id, slices.Concat([]string{vmid}, c.Values()["since"], c.Values()["until"])...))
+			part, ok = n.printed(fixtures.Command(id, partValues(c, id)...))
 		}
 		if !ok {
 			part = fixtures.Answer{Exit: 124, Stderr: []byte("timeout: sending signal TERM\n")}
 		}
+		hasDockerFailed = hasDockerFailed || isDocker && part.Exit != 0
 		head = fmt.Appendf(head, "\x00%s\n%s%s", id, part.Stdout, show.If(part.Exit == 0, "\x00ok\n"))
 		whole.Stderr = slices.Concat(whole.Stderr, part.Stderr)
 	}
-	whole.Stdout = slices.Concat(head, []byte("\x00rest\n"), whole.Stdout)
+	whole.Stdout = slices.Concat(head, []byte(show.If(search != "", "\x00rest\n")), whole.Stdout)
 	if c.Form().Effect.Has(allowlist.Agent) {
 		whole = fixtures.Answer(recording.GuestExec(recording.Answer(whole)))
 	}

@@ -3,6 +3,7 @@ package scale
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"net/netip"
 	"regexp"
 	"slices"
@@ -26,7 +27,8 @@ type cost struct{ VM, LXC, Starts int }
 // A roundCounter lets each Perl start take one step of synctest's clock, and everything else none. So the
 // commands of a round begin at the same instant.
 type roundCounter struct {
-	env *ask.Env
+	env     *ask.Env
+	history string
 
 	mu     sync.Mutex
 	starts map[string][]time.Time // by VMID
@@ -37,30 +39,39 @@ func countRounds(t *testing.T, sc fixtures.Scenario, spoil fixtures.Spoil) *roun
 	r := &roundCounter{starts: map[string][]time.Time{}}
 	r.env = asktest.Replay(t, harness.WithBundles(sc), fixtures.Options{
 		Spoil: func(ctx context.Context, machine string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
-			if vmid := c.Values()["vmid"]; c.Form().Perl() && vmid != nil {
+			if spoil != nil {
+				a = spoil(ctx, machine, c, a)
+			}
+			class, _ := allowlist.GateRefusal(a.Exit, a.Stderr)
+			if vmid := c.Values()["vmid"]; c.Form().Perl() && vmid != nil && class == "" {
 				r.mu.Lock()
 				r.starts[vmid[0]] = append(r.starts[vmid[0]], time.Now())
 				r.mu.Unlock()
 				pause(ctx, time.Second)
 			}
-			if spoil != nil {
-				return spoil(ctx, machine, c, a)
-			}
 			return a
 		},
 	})
 	backend, _ := r.env.Open("") // a replay always opens
-	backend.Source, backend.History = "", t.TempDir()
+	r.history = t.TempDir()
+	backend.Source, backend.History = "", r.history
 	backend.Profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.77.0.0/24")}
 	return r
 }
 
-func (r *roundCounter) ask(t *testing.T, tool, args string) {
+// ask returns the result as JSON.
+func (r *roundCounter) ask(t *testing.T, tool, args string) string {
 	t.Helper()
 	clear(r.starts)
-	if _, err := harness.Call(t, r.env, tool, args); err != nil {
+	result, err := harness.Call(t, r.env, tool, args)
+	if err != nil {
 		t.Fatal(err)
 	}
+	text, err := json.Marshal(result)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 func (r *roundCounter) rounds(vmid string) int {
@@ -75,22 +86,23 @@ func (r *roundCounter) cost() cost {
 	return c
 }
 
-// docs/development/performance.md has these counts, and says what each round waits for.
+// docs/development/performance.md has these counts, and says what each round waits for. The first call
+// knows no container's ID.
 var usualCosts = []struct {
 	command, tool, args string
 	first, repeated     cost
 }{
-	{"stacks", "stacks", `{}`, cost{2, 2, 4}, cost{2, 2, 4}},
-	{"containers", "list_guest_containers", `{}`, cost{2, 2, 4}, cost{2, 2, 4}},
-	{"stacks NAME", "inspect_compose_stack", `{"project":"immich"}`, cost{2, 2, 4}, cost{2, 2, 4}},
-	{"ip", "find_free_address", `{}`, cost{3, 2, 10}, cost{2, 2, 8}},
-	{"ip ADDRESS", "check_ip_availability", `{"address":"10.77.0.60"}`, cost{3, 2, 10}, cost{2, 2, 8}},
-	{"show VM", "show", `{"name":"110"}`, cost{2, 0, 3}, cost{2, 0, 3}},
-	{"status", "status", `{}`, cost{2, 2, 5}, cost{2, 2, 5}},
-	{"overview", "overview", `{}`, cost{2, 2, 6}, cost{2, 2, 6}},
-	{"compose NAME", "get_settings", `{"topic":"compose","subject":"immich"}`, cost{3, 2, 9}, cost{3, 2, 9}},
-	{"compose LXC", "get_settings", `{"topic":"compose","subject":"107"}`, cost{0, 3, 5}, cost{0, 3, 5}},
-	{"sites", "list_sites", `{}`, cost{2, 2, 5}, cost{2, 2, 5}},
+	{"stacks", "stacks", `{}`, cost{2, 2, 4}, cost{1, 1, 2}},
+	{"containers", "list_guest_containers", `{}`, cost{2, 2, 4}, cost{1, 1, 2}},
+	{"stacks NAME", "inspect_compose_stack", `{"project":"immich"}`, cost{2, 2, 4}, cost{1, 1, 2}},
+	{"ip", "find_free_address", `{}`, cost{3, 2, 10}, cost{2, 1, 4}},
+	{"ip ADDRESS", "check_ip_availability", `{"address":"10.77.0.60"}`, cost{3, 2, 10}, cost{2, 1, 4}},
+	{"show VM", "show", `{"name":"110"}`, cost{2, 0, 3}, cost{2, 0, 2}},
+	{"status", "status", `{}`, cost{2, 2, 5}, cost{2, 1, 3}},
+	{"overview", "overview", `{}`, cost{2, 2, 6}, cost{2, 1, 4}},
+	{"compose NAME", "get_settings", `{"topic":"compose","subject":"immich"}`, cost{3, 2, 8}, cost{2, 1, 5}},
+	{"compose LXC", "get_settings", `{"topic":"compose","subject":"107"}`, cost{0, 3, 5}, cost{0, 2, 3}},
+	{"sites", "list_sites", `{}`, cost{2, 2, 5}, cost{2, 1, 3}},
 }
 
 func TestRoundsInTheUsualHomelab(t *testing.T) {
