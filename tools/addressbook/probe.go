@@ -11,6 +11,7 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
+	"pvelens/tools/internal/collect/workloadread"
 	"pvelens/tools/internal/collect/guestaddresses"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
@@ -23,7 +24,8 @@ const answersWithin = 300 * time.Millisecond
 
 // ask asks the network for addresses and, at the same time, guests and containers,
 // which are asked once a call. Where one address is meant, an answer at once is enough.
-func (b *Book) ask(addresses ...netip.Addr) []estate.AddressView {
+// The guests are asked after wait at the latest.
+func (b *Book) ask(wait time.Duration, addresses ...netip.Addr) []estate.AddressView {
 	if len(addresses) == 0 {
 		return nil
 	}
@@ -34,7 +36,7 @@ func (b *Book) ask(addresses ...netip.Addr) []estate.AddressView {
 		defer close(answered)
 		found = ask.Each(views, b.probe)
 	}, func() {
-		patience := time.After(answersWithin)
+		patience := time.After(wait)
 		b.readFromNodes()
 		select {
 		case <-answered:
@@ -68,7 +70,7 @@ func isCertain(v estate.AddressView) bool {
 func (b *Book) askOnce(v estate.AddressView) {
 	if !b.observed {
 		_, others := b.heardThere(v)
-		b.askGuests(others)
+		b.askGuests(others, b.observeAfterSearch)
 	}
 }
 
@@ -222,7 +224,7 @@ func (b *Book) learnReply(p *estate.AddressProbe, a netip.Addr) {
 
 // askGuests asks running guests, the containers in all that may have some, and the nodes
 // what addresses they have, all at once.
-func (b *Book) askGuests(nics []*ask.DynamicNIC) {
+func (b *Book) askGuests(nics []*ask.DynamicNIC, observe func([]*ask.DynamicNIC)) {
 	guests := b.guestsOf(nics)
 	places := b.mayHaveContainers(guests)
 	unsearched := copyPlaces(show.Only(places, func(p *ask.DockerPlace) bool { return p.Place.Type != "lxc" }))
@@ -230,7 +232,7 @@ func (b *Book) askGuests(nics []*ask.DynamicNIC) {
 	ask.Together(
 		b.nodesThemselves,
 		func() { b.containers(places) },
-		func() { b.observe(guests) },
+		func() { observe(guests) },
 		func() { b.readDHCP(unsearched) },
 		func() { b.unchecked(estate.AddressView{}) }, // reads the task logs meanwhile
 	)
@@ -267,6 +269,18 @@ func (b *Book) guestsOf(nics []*ask.DynamicNIC) []*ask.DynamicNIC {
 func hasAgent(d *ask.DynamicNIC) bool {
 	_, not := d.Place.Unreadable()
 	return d.Place.Type == "qemu" && not == ""
+}
+
+// observeAfterSearch leaves a small node's CPU to the search of a VM, for which further reads wait. Nothing
+// waits for the VM's interfaces, and they still arrive before a silent address's ping has ended.
+func (b *Book) observeAfterSearch(guests []*ask.DynamicNIC) {
+	ask.Parallel(guests, func(i int, d *ask.DynamicNIC) {
+		if hasAgent(d) {
+			query := workloadread.Query{Session: b.s.Isolated(), Place: b.s.WithFallback(ask.NewDockerPlace(d.Place))}
+			_, _ = query.Runtimes() // AskDocker reports a failure
+		}
+		b.observe(guests[i : i+1])
+	})
 }
 
 // observe asks guests what addresses they have.

@@ -19,7 +19,7 @@ func (b *Book) Check(a netip.Addr) judge.AddressCheck {
 	defer b.directory.Save()
 	v := b.view(a)
 	if !isCertain(v) {
-		v = b.ask(a)[0]
+		v = b.ask(answersWithin, a)[0]
 	} else if b.holders[a] == nil {
 		b.readFromNodes() // a lease may name the device
 	}
@@ -30,7 +30,7 @@ func (b *Book) Check(a netip.Addr) judge.AddressCheck {
 // Observe queries running guests and their containers for their current addresses.
 func (b *Book) Observe() {
 	b.readFromNodes()
-	b.askGuests(b.dynamic)
+	b.askGuests(b.dynamic, b.observe)
 }
 
 // Rows lists the known addresses in the networks, with one row per owner.

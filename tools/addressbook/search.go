@@ -56,7 +56,7 @@ func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count in
 				out.Skipped++
 			}
 		}
-		for _, c := range show.Each(b.ask(candidates...), b.conclude) {
+		for _, c := range show.Each(b.ask(0, candidates...), b.conclude) { // a search ends with a silent address, so it needs the guests
 			switch {
 			case c.Settled || len(c.Networks) > 0:
 				out.Skipped++

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -31,9 +32,6 @@ func namedNode(b *testing.B) realNode {
 	return realNode{program, words[0], words[1], words[2], words[3], words[4]}
 }
 
-// A usage is the time that a command took, and the CPU time that the node and its guests used meanwhile.
-type usage struct{ elapsed, cpu time.Duration }
-
 // cpu needs cgroup v2, as Proxmox VE 9 has it.
 func (n realNode) cpu(b *testing.B) time.Duration {
 	b.Helper()
@@ -45,71 +43,75 @@ func (n realNode) cpu(b *testing.B) time.Duration {
 	return time.Duration(used) * time.Microsecond
 }
 
-// measure runs commands at the same time. Its CPU time includes one SSH login of its own.
-func (n realNode) measure(b *testing.B, commands ...*exec.Cmd) usage {
+// elapsed runs commands at the same time.
+func (n realNode) elapsed(b *testing.B, commands ...*exec.Cmd) time.Duration {
 	b.Helper()
-	before, start := n.cpu(b), time.Now()
-	for _, c := range commands {
-		c.Stdout = new(strings.Builder)
+	start, outputs := time.Now(), make([]strings.Builder, len(commands))
+	for i, c := range commands {
+		c.Stdout = &outputs[i]
 		if err := c.Start(); err != nil {
 			b.Fatal(err)
 		}
 	}
-	for _, c := range commands {
+	for i, c := range commands {
 		// pvelens exits with 1 for a problem that it has found, and with 4 for a doubt.
 		err := c.Wait()
 		exit, isExit := errors.AsType[*exec.ExitError](err)
 		isAnswer := err == nil || isExit && c.Path == n.program && slices.Contains([]int{1, 4}, exit.ExitCode())
-		if !isAnswer || c.Stdout.(*strings.Builder).Len() == 0 {
+		if !isAnswer || outputs[i].Len() == 0 {
 			b.Fatalf("%s gave no answer: %v", c, err)
 		}
 	}
-	return usage{time.Since(start), n.cpu(b) - before}
+	return time.Since(start)
 }
 
-func (n realNode) nativePair(b *testing.B) usage {
+func (n realNode) nativePair(b *testing.B) time.Duration {
 	b.Helper()
-	return n.measure(b,
+	return n.elapsed(b,
 		exec.Command("ssh", n.destination, "qm guest exec "+n.vm+" -- docker ps -a"),
 		exec.Command("ssh", n.destination, "pct exec "+n.lxc+" -- docker ps -a"))
 }
 
-func (n realNode) pvelens(b *testing.B, home string, args ...string) usage {
+func (n realNode) pvelens(b *testing.B, home string, args ...string) time.Duration {
 	b.Helper()
 	c := exec.Command(n.program, args...)
 	c.Env = append(os.Environ(), "PVELENS_HOME="+home, "XDG_STATE_HOME="+home)
-	return n.measure(b, c)
+	return n.elapsed(b, c)
 }
 
-func median(runs []usage, of func(usage) time.Duration) float64 {
-	sorted := slices.SortedFunc(slices.Values(runs), func(a, b usage) int { return cmp.Compare(of(a), of(b)) })
-	return of(sorted[len(sorted)/2]).Seconds()
+func medianSeconds(runs []time.Duration) float64 {
+	return slices.Sorted(slices.Values(runs))[len(runs)/2].Seconds()
 }
 
 // BenchmarkBesideDockerPs times the command line on a real node, in multiples of docker ps in both guests at
-// once. Each iteration runs init into a new directory, and then alternates between that pair and the command.
+// once. Each iteration starts with the files that init left, and runs the command before and after that pair.
+// The node's CPU time is that of the second run, and includes one SSH login of the benchmark's own.
 func BenchmarkBesideDockerPs(b *testing.B) {
-	n := namedNode(b)
-	elapsed, cpu := func(u usage) time.Duration { return u.elapsed }, func(u usage) time.Duration { return u.cpu }
+	n, afterInit := namedNode(b), b.TempDir()
+	n.pvelens(b, afterInit, "init", n.destination)
 	for _, args := range [][]string{
 		{"stacks"}, {"containers"}, {"stacks", n.stack}, {"ip"}, {"ip", n.address},
 		{"show", n.vm}, {"status"}, {"overview"}, {"compose", n.stack},
 	} {
 		b.Run(strings.Join(args, " "), func(b *testing.B) {
-			var native, first, repeated []usage
+			var native, first, repeated, cpu []time.Duration
 			for b.Loop() {
-				home := b.TempDir()
-				n.pvelens(b, home, "init", n.destination)
-				native, first = append(native, n.nativePair(b)), append(first, n.pvelens(b, home, args...))
-				native, repeated = append(native, n.nativePair(b)), append(repeated, n.pvelens(b, home, args...))
+				home := filepath.Join(b.TempDir(), "home")
+				if out, err := exec.Command("cp", "-a", afterInit, home).CombinedOutput(); err != nil { // which keeps the modes
+					b.Fatalf("%v: %s", err, out)
+				}
+				first = append(first, n.pvelens(b, home, args...))
+				native = append(native, n.nativePair(b))
+				before := n.cpu(b)
+				repeated = append(repeated, n.pvelens(b, home, args...))
+				cpu = append(cpu, n.cpu(b)-before)
 			}
-			unit := median(native, elapsed)
+			unit := medianSeconds(native)
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(unit, "native-s")
-			b.ReportMetric(median(first, elapsed)/unit, "first/native")
-			b.ReportMetric(median(repeated, elapsed)/unit, "repeated/native")
-			b.ReportMetric(median(first, cpu), "first-node-cpu-s")
-			b.ReportMetric(median(repeated, cpu), "repeated-node-cpu-s")
+			b.ReportMetric(medianSeconds(first)/unit, "first/native")
+			b.ReportMetric(medianSeconds(repeated)/unit, "repeated/native")
+			b.ReportMetric(medianSeconds(cpu), "node-cpu-s")
 		})
 	}
 }

@@ -150,6 +150,9 @@ func WhyStackIsUnseen(places []*ask.DockerPlace, name string) string {
 	if user != "" && !slices.ContainsFunc(places, hasAnswered) {
 		return "no rootless Docker of user " + show.ID(user) + " was read; its stacks are visible only while that user's docker.service runs"
 	}
+	if stopped := show.Only(places, func(p *ask.DockerPlace) bool { return p.Place.Status == estate.PlaceDaemonStopped }); stopped != nil {
+		return "Docker is not running in " + show.Few(show.Each(stopped, (*ask.DockerPlace).Name)) + ", so the stacks there are unknown"
+	}
 	return "a stack is visible only while it has containers, so not after `docker compose down`"
 }
 
