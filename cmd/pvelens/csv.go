@@ -108,7 +108,7 @@ var lateColumns = []string{"address_note"}
 
 func withLateColumnsLast(columns []csvColumn) []csvColumn {
 	rank := func(c csvColumn) int { return slices.Index(lateColumns, strings.Join(c, ".")) }
-	slices.SortStableFunc(columns, func(a, b csvColumn) int { return rank(a) - rank(b) })
+	show.Sort(columns, func(a, b csvColumn) int { return rank(a) - rank(b) })
 	return columns
 }
 

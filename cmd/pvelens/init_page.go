@@ -118,7 +118,7 @@ func lanAddress(networks []netip.Prefix) string {
 			}
 		}
 	}
-	slices.SortStableFunc(own, func(a, b netip.Addr) int { return a.BitLen() - b.BitLen() })
+	show.Sort(own, func(a, b netip.Addr) int { return a.BitLen() - b.BitLen() })
 	nearNodes := show.Only(own, func(a netip.Addr) bool {
 		return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Contains(a) })
 	})

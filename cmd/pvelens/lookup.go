@@ -258,7 +258,7 @@ func lookUp(c *cobra.Command, words []string, least rank) (found []entry) {
 			hits = append(hits, hit{e, sum + e.bonus(c)})
 		}
 	}
-	slices.SortStableFunc(hits, func(a, b hit) int { return cmp.Compare(b.rank, a.rank) })
+	show.Sort(hits, func(a, b hit) int { return cmp.Compare(b.rank, a.rank) })
 	for _, h := range hits {
 		hasSameTopic := func(e entry) bool {
 			return e.c == h.c && slices.Equal(e.words[:min(len(e.words), 1)], h.words[:min(len(h.words), 1)])

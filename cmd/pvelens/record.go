@@ -342,7 +342,7 @@ func (a *app) replayBackend() (*ask.Backend, error) {
 	for i, name := range s.Order {
 		position[name] = i
 	}
-	slices.SortStableFunc(sc.Machines, func(a, b fixtures.Machine) int { return position[a.Name] - position[b.Name] })
+	show.Sort(sc.Machines, func(a, b fixtures.Machine) int { return position[a.Name] - position[b.Name] })
 	for i, m := range sc.Machines {
 		sc.Machines[i].Address = m.Name
 		if root, known := s.Root[m.Name]; known && !root {

@@ -33,7 +33,7 @@ func (b *Book) Undeclared(addresses ...netip.Addr) []StoppedGuest {
 		places = append(places, guests...)
 	}
 	places = show.Only(b.places, func(p *ask.Place) bool { return isDeclarable(p) && slices.Contains(places, p) })
-	slices.SortStableFunc(places, func(x, y *ask.Place) int { return x.VMID - y.VMID })
+	show.Sort(places, func(x, y *ask.Place) int { return x.VMID - y.VMID })
 	return show.Each(places, func(p *ask.Place) StoppedGuest {
 		outdated := show.Only(b.s.Profile.NoOtherAddresses, func(g profiles.DeclaredGuest) bool {
 			return g.VMID == p.VMID && !slices.ContainsFunc(b.places, func(other *ask.Place) bool { return other != p && mismatch(g, other) == "" })

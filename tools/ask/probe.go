@@ -96,7 +96,7 @@ func (s *Session) ProbeAddresses(inv *Inventory, subject string, claimed ...neti
 			permitted = append(permitted, a)
 		}
 	}
-	slices.SortStableFunc(permitted, func(a, b netip.Addr) int { return a.BitLen() - b.BitLen() })
+	show.Sort(permitted, func(a, b netip.Addr) int { return a.BitLen() - b.BitLen() })
 	return permitted
 }
 

@@ -132,7 +132,7 @@ func (j Judge) BackupGroups(server estate.BackupServer, history pbsgroups.Histor
 			rows = append(rows, c.group(g))
 		}
 	}
-	slices.SortStableFunc(rows, func(a, b BackupGroup) int {
+	show.Sort(rows, func(a, b BackupGroup) int {
 		return slices.Index(groupStateOrder, a.State) - slices.Index(groupStateOrder, b.State)
 	})
 	for _, job := range server.Jobs {

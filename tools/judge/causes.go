@@ -21,7 +21,7 @@ func (t fault) findings() []Finding { return append([]Finding{t.cause}, t.sympto
 // place where findings are joined.
 func faultsOf(all []Finding) []fault {
 	findings := show.Only(all, func(f Finding) bool { return f.Severity != Info })
-	slices.SortStableFunc(findings, byUrgency)
+	show.Sort(findings, byUrgency)
 	links := show.Each(findings, Finding.allLinks)
 	tree := causeTree{}
 	tree.joinToExplanations(links)

@@ -106,7 +106,7 @@ func (c bootClock) moveCurrentBoot(logged []parse.JournalEvent) (events []parse.
 	if !unclean && c.mayBeCurrentBoot(logged[lastBoot(logged):]) {
 		return logged, false
 	}
-	slices.SortStableFunc(events, func(a, b parse.JournalEvent) int { return cmp.Compare(a.Time, b.Time) })
+	show.Sort(events, func(a, b parse.JournalEvent) int { return cmp.Compare(a.Time, b.Time) })
 	return events, true
 }
 

@@ -36,7 +36,7 @@ func IOSuspects(t *Target) []estate.Guest {
 		return estate.ValueOr(report.DiskRead, 0) + estate.ValueOr(report.DiskWrite, 0)
 	}
 	running := runningGuests(t)
-	slices.SortStableFunc(running, func(a, b estate.Guest) int { return cmp.Compare(total(b), total(a)) })
+	show.Sort(running, func(a, b estate.Guest) int { return cmp.Compare(total(b), total(a)) })
 	return running[:min(len(running), 12)]
 }
 
@@ -62,7 +62,7 @@ func ExplainIOWait(t *Target, findings []*Finding, guests []GuestIO, storage est
 	const notable = 1 << 20 // bytes per second
 	measured := show.Only(guests, func(g GuestIO) bool { return g.measured })
 	busy := show.Only(measured, func(g GuestIO) bool { return g.bytesPerSec >= notable })
-	slices.SortStableFunc(busy, func(a, b GuestIO) int { return cmp.Compare(b.bytesPerSec, a.bytesPerSec) })
+	show.Sort(busy, func(a, b GuestIO) int { return cmp.Compare(b.bytesPerSec, a.bytesPerSec) })
 
 	detail := busiestDisk(t)
 	advice := "Find the processes and guests that read and write the most, and check the health of the disks they use."

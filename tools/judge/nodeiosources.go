@@ -138,7 +138,7 @@ func describeStalledGuests(t *Target) string {
 	if len(stalled) == 0 {
 		return ""
 	}
-	slices.SortStableFunc(stalled, func(a, b estate.Guest) int { return cmp.Compare(pressure(b), pressure(a)) })
+	show.Sort(stalled, func(a, b estate.Guest) int { return cmp.Compare(pressure(b), pressure(a)) })
 	labels := show.Each(stalled[:min(len(stalled), 3)], func(g estate.Guest) string {
 		return fmt.Sprintf("%s at %.0f%%", guestLabel(g), pressure(g))
 	})

@@ -49,7 +49,7 @@ func propertyWith(config *parse.GuestConfig, key string, changes ...parse.Option
 		}
 		return 0
 	}
-	slices.SortStableFunc(options, func(a, b parse.Option) int { return precedence(b) - precedence(a) })
+	show.Sort(options, func(a, b parse.Option) int { return precedence(b) - precedence(a) })
 	return strings.Join(show.Each(options, func(o parse.Option) string {
 		if slices.Contains(unnamedOptions, o.Key) && !strings.Contains(o.Value, "=") {
 			return o.Value

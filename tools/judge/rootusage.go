@@ -133,7 +133,7 @@ func largestPaths(sizes []parse.PathSize) []parse.PathSize {
 	for _, s := range large {
 		inEntries[path.Dir(s.Path)] += s.Size
 	}
-	slices.SortStableFunc(large, func(a, b parse.PathSize) int { return cmp.Compare(b.Size, a.Size) })
+	show.Sort(large, func(a, b parse.PathSize) int { return cmp.Compare(b.Size, a.Size) })
 	var largest []parse.PathSize
 	for _, s := range large {
 		covered := slices.ContainsFunc(largest, func(outer parse.PathSize) bool { return estate.Below(s.Path, outer.Path) })

@@ -53,7 +53,7 @@ func siteViews(v timeline.View, rows []uptime.Row, tones siteTones, zone *time.L
 		view.Tone, view.CertificateTone = tones.Of(row), tones.OfCertificate(row)
 		return view
 	})
-	slices.SortStableFunc(views, func(a, b siteView) int {
+	show.Sort(views, func(a, b siteView) int {
 		return cmp.Or(a.Shown().Rank()-b.Shown().Rank(), cmp.Compare(strings.ToLower(a.Heading()), strings.ToLower(b.Heading())))
 	})
 	if len(views) > 0 {

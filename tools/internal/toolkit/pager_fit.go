@@ -168,7 +168,7 @@ func (page *resultPage) isRows(member *jsonNode) bool {
 }
 
 func (page *resultPage) order(result *jsonNode) {
-	slices.SortStableFunc(result.children, func(a, b *jsonNode) int { return page.placeOf(a) - page.placeOf(b) })
+	show.Sort(result.children, func(a, b *jsonNode) int { return page.placeOf(a) - page.placeOf(b) })
 }
 
 // placeOf orders the fields of a result, so that its reader knows what is missing before the rows.

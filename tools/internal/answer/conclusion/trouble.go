@@ -285,7 +285,7 @@ func (t trouble) addProbes(a *Answer) {
 func quotes(lines []diagnosis.Line, most int) []Quote {
 	lines = slices.Clone(firstFew(lines, most))
 	if !slices.ContainsFunc(lines, func(line diagnosis.Line) bool { return line.Severity >= logtext.Error }) {
-		slices.SortStableFunc(lines, func(a, b diagnosis.Line) int { return a.Last.Compare(b.Last) }) // in the order of the log
+		show.Sort(lines, func(a, b diagnosis.Line) int { return a.Last.Compare(b.Last) }) // in the order of the log
 	}
 	return show.Each(lines, func(line diagnosis.Line) Quote {
 		who := line.Writer.Machine.Name

@@ -87,7 +87,7 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 	doubt := func(c diagnosis.Change) int {
 		return estate.BoolInt(c.Tie == diagnosis.OwnJustBefore && mayBeOwnWrite(c))
 	}
-	slices.SortStableFunc(all, func(a, b diagnosis.Change) int {
+	show.Sort(all, func(a, b diagnosis.Change) int {
 		return cmp.Or(int(b.Tie-a.Tie), doubt(a)-doubt(b), cmp.Compare(s.distance(a), s.distance(b)))
 	})
 	return all

@@ -60,7 +60,7 @@ func (s *selection) matchUnknownContainer(c candidate) *diagnosis.Match {
 	if len(peers) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(peers, func(a, b services.Service) int { return b.StartedAt.Compare(a.StartedAt) })
+	show.Sort(peers, func(a, b services.Service) int { return b.StartedAt.Compare(a.StartedAt) })
 	names := show.Each(peers, func(peer services.Service) string {
 		if own.Container.Project != "" && peer.Container.Project == own.Container.Project {
 			return show.ID(peer.Container.Service)

@@ -72,7 +72,7 @@ func (s *selection) linesOf(q *logquote.Quote) (lines []candidate) {
 	if q.Down && !slices.ContainsFunc(all, func(c candidate) bool { return c.Rank < logtext.Consequence }) {
 		slices.Reverse(all) // without an error, its very last words are the likeliest reason
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int {
+	show.Sort(all, func(a, b candidate) int {
 		return cmp.Or(
 			trueFirst(a.Rank <= logtext.Consequence, b.Rank <= logtext.Consequence),
 			trueFirst(!a.IsIncidental, !b.IsIncidental),
@@ -118,7 +118,7 @@ func (s *selection) candidates() (all []candidate) {
 	for i := range s.Quotes {
 		all = append(all, s.linesOf(&s.Quotes[i])...)
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int {
+	show.Sort(all, func(a, b candidate) int {
 		return cmp.Or(trueFirst(!a.IsIncidental, !b.IsIncidental), cmp.Compare(a.place, b.place), cmp.Compare(a.relevance(), b.relevance()))
 	})
 	return all

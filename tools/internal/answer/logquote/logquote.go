@@ -67,7 +67,7 @@ func Collect(s *ask.Session, outcome trace.Outcome, probes logtext.Probes) (quot
 	if others := show.Only(quotes, func(q Quote) bool { return !isStray(q) }); len(others) > 0 || outcome.FirstBreak != nil {
 		quotes = others
 	}
-	slices.SortStableFunc(quotes, func(a, b Quote) int { return cmp.Compare(a.rank(), b.rank()) })
+	show.Sort(quotes, func(a, b Quote) int { return cmp.Compare(a.rank(), b.rank()) })
 	return quotes, readings
 }
 
@@ -318,6 +318,6 @@ func unowned(m *locate.Machine, log logtext.Log, question logtext.Question) (quo
 			quotes = append(quotes, q)
 		}
 	}
-	slices.SortStableFunc(quotes, func(a, b Quote) int { return b.Groups[0].First.Compare(a.Groups[0].First) })
+	show.Sort(quotes, func(a, b Quote) int { return b.Groups[0].First.Compare(a.Groups[0].First) })
 	return quotes
 }

@@ -109,7 +109,7 @@ func (w *walk) mountHolders() (holders []services.Service) {
 		}
 		return 2
 	}
-	slices.SortStableFunc(holders, func(a, b services.Service) int { return cmp.Compare(rank(a), rank(b)) })
+	show.Sort(holders, func(a, b services.Service) int { return cmp.Compare(rank(a), rank(b)) })
 	return holders
 }
 

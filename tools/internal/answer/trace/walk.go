@@ -286,7 +286,7 @@ func (w *walk) inOrder() []*observation {
 	for i := range w.seen {
 		all = append(all, &w.seen[i])
 	}
-	slices.SortStableFunc(all, func(a, b *observation) int {
+	show.Sort(all, func(a, b *observation) int {
 		return cmp.Compare(slices.Index(stages, a.stage), slices.Index(stages, b.stage))
 	})
 	return all
@@ -319,7 +319,7 @@ func (w *walk) steps(first *observation) (steps []Step) {
 	all := w.inOrder()
 	for _, stage := range stages {
 		own := show.Only(all, func(o *observation) bool { return o.stage == stage })
-		slices.SortStableFunc(own, func(a, b *observation) int { return cmp.Compare(rank(a), rank(b)) })
+		show.Sort(own, func(a, b *observation) int { return cmp.Compare(rank(a), rank(b)) })
 		for i, o := range own {
 			if i == mostPerStage-1 && len(own) > mostPerStage {
 				steps = append(steps, Step{Stage: stage, State: o.state, Text: show.More(len(own)-i, "")})

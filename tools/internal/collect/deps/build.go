@@ -162,7 +162,7 @@ var strength = []Basis{Compose, Namespace, Mount, Connection, Resolver, StartOrd
 // remembered, and a named client before its host as a whole. An unanswered connection is kept
 // beside those to other ports.
 func (b *builder) graph() Graph {
-	slices.SortStableFunc(b.found, func(x, y Dependency) int {
+	show.Sort(b.found, func(x, y Dependency) int {
 		return cmp.Or(
 			cmp.Compare(slices.Index(strength, x.Basis), slices.Index(strength, y.Basis)),
 			first(x.Client.Unit != "", y.Client.Unit != ""),

@@ -67,7 +67,7 @@ func (d Directory) Listed(p *ask.Place) Listing {
 	}
 	kept = d.withoutSideNetworks(p, kept)
 	hasLease := slices.ContainsFunc(kept, func(c claim) bool { return !c.isConfigured })
-	slices.SortStableFunc(kept, func(a, b claim) int { return a.order() - b.order() })
+	show.Sort(kept, func(a, b claim) int { return a.order() - b.order() })
 	for _, c := range kept {
 		l.Addresses = append(l.Addresses, c.address.String())
 		if c.isConfigured || c.isTiedToMAC {

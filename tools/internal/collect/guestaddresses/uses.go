@@ -106,7 +106,7 @@ func (d Directory) EarlierUses() (found []Use) {
 			}
 		}
 	}
-	slices.SortStableFunc(found, func(x, y Use) int { return cmp.Or(x.SeenAt.Compare(y.SeenAt), cmp.Compare(x.Who, y.Who)) })
+	show.Sort(found, func(x, y Use) int { return cmp.Or(x.SeenAt.Compare(y.SeenAt), cmp.Compare(x.Who, y.Who)) })
 	return found
 }
 

@@ -303,7 +303,7 @@ func (r *reader) finish() Result {
 		all = logtext.Merge(all, r.logs[key])
 	}
 	all = all.NameContainers(r.containerName).DemoteProbes(r.s.Pool.IsLocal)
-	slices.SortStableFunc(r.gaps, compareGaps)
+	show.Sort(r.gaps, compareGaps)
 	result := Result{Log: r.choose(all), Gaps: slices.CompactFunc(r.gaps, sameGap), Answered: r.answered, LostContainer: r.lostContainer}
 	if r.answered {
 		result.Memory = remember(r.s, all)

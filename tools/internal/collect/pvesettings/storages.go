@@ -87,7 +87,7 @@ func addContent(s *ask.Session, c *ask.Cluster, section *settings.Section, refer
 	if storage == nil || storage.Disabled || !estate.HoldsDisks(*storage) && !estate.HoldsBackups(*storage) {
 		return
 	}
-	slices.SortStableFunc(references, func(a, b pveconfig.Reference) int { return cmp.Compare(a.Use, b.Use) })
+	show.Sort(references, func(a, b pveconfig.Reference) int { return cmp.Compare(a.Use, b.Use) })
 	areAllUsersKnown := s.IsComplete()
 	for _, source := range s.Listed(c, *storage, nil) {
 		if !source.Whole() {

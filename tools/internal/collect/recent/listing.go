@@ -76,7 +76,7 @@ func parseListing(out []byte, fromNode bool) (l listing, err error) {
 	if l.zone == nil && (!fromNode || strings.Contains(string(out), "\nzone \n")) {
 		l.zone = offset.Location() // Proxmox VE copies or links the node's zone
 	}
-	slices.SortStableFunc(l.entries, func(a, b entry) int { return a.changed.Compare(b.changed) })
+	show.Sort(l.entries, func(a, b entry) int { return a.changed.Compare(b.changed) })
 	l.dateDirectories()
 	return l, nil
 }

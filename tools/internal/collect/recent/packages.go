@@ -34,7 +34,7 @@ func isPackageDatabase(file string) bool {
 func (h History) packageRuns(sub subjects) (runs []packageRun) {
 	const pause = 5 * time.Minute
 	changes := slices.Clone(h.packages)
-	slices.SortStableFunc(changes, func(a, b parse.PackageChange) int { return cmp.Compare(a.At, b.At) })
+	show.Sort(changes, func(a, b parse.PackageChange) int { return cmp.Compare(a.At, b.At) })
 	last := map[string]int{}
 	for i, c := range changes {
 		if c.Action != "purge" {
@@ -64,7 +64,7 @@ func (h History) packageRuns(sub subjects) (runs []packageRun) {
 		rank := func(p Package) int {
 			return show.Either(p.Related, 0, 4) + show.Either(p.Superseded, 2, 0) + show.Either(p.To == "", 0, 1)
 		}
-		slices.SortStableFunc(run.Packages, func(a, b Package) int { return rank(a) - rank(b) })
+		show.Sort(run.Packages, func(a, b Package) int { return rank(a) - rank(b) })
 		run.Related, run.At = run.Packages[0].Related, run.Packages[0].At
 	}
 	for _, f := range h.listing.entries {

@@ -33,7 +33,7 @@ func (h History) Leads(focus []services.Service) []Lead {
 	runs := h.packageRuns(sub)
 	leads := slices.Concat(show.Each(runs, func(r packageRun) Lead { return r.Lead }), h.restarts(focus), h.files(sub, runs))
 	leads = slices.DeleteFunc(h.foldInstallation(leads), func(l Lead) bool { return h.now.Sub(l.At) > Window })
-	slices.SortStableFunc(leads, func(a, b Lead) int { return b.At.Compare(a.At) })
+	show.Sort(leads, func(a, b Lead) int { return b.At.Compare(a.At) })
 	return leads
 }
 

@@ -69,7 +69,7 @@ func (w *Work) tasksAbout(p *ask.Place) []parse.Task {
 			})
 		})...)
 		end := func(t parse.Task) int64 { return estate.ValueOr(t.End, math.MaxInt64) }
-		slices.SortStableFunc(all, func(a, b parse.Task) int { return cmp.Or(cmp.Compare(end(b), end(a)), cmp.Compare(a.Start, b.Start)) })
+		show.Sort(all, func(a, b parse.Task) int { return cmp.Or(cmp.Compare(end(b), end(a)), cmp.Compare(a.Start, b.Start)) })
 		index := map[int][]parse.Task{}
 		for _, t := range all {
 			index[*t.VMID] = append(index[*t.VMID], t)

@@ -39,7 +39,7 @@ func (p *Plan) nameSites() {
 		}
 	}
 	sites := show.Only(p.Sites, hasOnlyAddress)
-	slices.SortStableFunc(sites, func(a, b *uptime.Site) int { return estate.BoolInt(a.Covered) - estate.BoolInt(b.Covered) })
+	show.Sort(sites, func(a, b *uptime.Site) int { return estate.BoolInt(a.Covered) - estate.BoolInt(b.Covered) })
 	for _, site := range sites {
 		taken[uptime.FoldName(site.Name)] = true
 	}

@@ -110,7 +110,7 @@ func New(s *ask.Session, inv *ask.Inventory, hosts []services.Host) *Plan {
 	p.markWatched(p.known)
 	p.markCovered()
 	p.findApplications()
-	slices.SortStableFunc(p.Sites, func(a, b *uptime.Site) int {
+	show.Sort(p.Sites, func(a, b *uptime.Site) int {
 		return cmp.Or(estate.BoolInt(a.Front.Request.Name == "")-estate.BoolInt(b.Front.Request.Name == ""), cmp.Compare(a.Label(), b.Label()))
 	})
 	p.nameSites()
@@ -181,7 +181,7 @@ func (p *Plan) addRoutes(h *services.Host) {
 	named := show.Only(h.Routes, routes.Route.IsNamed)
 	if len(named) > MostSites {
 		isNew := func(r routes.Route) int { return estate.BoolInt(!p.known.Watchlist[r.URL()].Watched) }
-		slices.SortStableFunc(named, func(a, b routes.Route) int { return isNew(a) - isNew(b) })
+		show.Sort(named, func(a, b routes.Route) int { return isNew(a) - isNew(b) })
 		p.Surplus[h.Subject], named = len(named)-MostSites, named[:MostSites]
 	}
 	for _, r := range named {

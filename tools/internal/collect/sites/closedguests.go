@@ -111,7 +111,7 @@ func (g closedGuest) addressesIn(table []parse.Neighbour) []netip.Addr {
 		return n.MAC != "" && slices.ContainsFunc(g.place.Config.Current.AllNICs(), func(nic parse.GuestNIC) bool { return strings.EqualFold(nic.MAC, n.MAC) })
 	})
 	isOld := func(n parse.Neighbour) int { return estate.BoolInt(n.Grade() != parse.GradeAnswered) }
-	slices.SortStableFunc(own, func(a, b parse.Neighbour) int { return isOld(a) - isOld(b) })
+	show.Sort(own, func(a, b parse.Neighbour) int { return isOld(a) - isOld(b) })
 	return show.Each(own, func(n parse.Neighbour) netip.Addr { return n.Addr })
 }
 

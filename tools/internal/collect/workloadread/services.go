@@ -63,7 +63,7 @@ func (q Query) Usage(order func(a, b workloads.Workload) int) (r workloads.Repor
 	if r.Running, err = selected(q, "running service or container", running, workloadNames); err != nil {
 		return r, err
 	}
-	slices.SortStableFunc(r.Running, order)
+	show.Sort(r.Running, order)
 	if slices.ContainsFunc(r.Running, func(w workloads.Workload) bool { return w.MemoryEstimated }) {
 		r.Notes = append(r.Notes, "Without a memory cgroup, memory is estimated (~) from processes, which counts shared pages repeatedly.")
 	}

@@ -26,7 +26,7 @@ func (l Log) SplitByHost(groups []Group, f Filter) []Group {
 		for i := range parts {
 			parts[i].New = g.New
 		}
-		slices.SortStableFunc(parts, func(a, b Group) int { return cmp.Or(b.Count-a.Count, b.Last.Compare(a.Last)) })
+		show.Sort(parts, func(a, b Group) int { return cmp.Or(b.Count-a.Count, b.Last.Compare(a.Last)) })
 		first := min(len(parts), groupsPerTurn)
 		if g.class() == routine {
 			ordinary, moreOrdinary = append(ordinary, parts[:first]...), append(moreOrdinary, parts[first:]...)

@@ -90,7 +90,7 @@ func (l *Log) addRecords(source Source, records []record, covered period, read R
 	for i := range records {
 		order[i] = &records[i]
 	}
-	slices.SortStableFunc(order, func(a, b *record) int { return cmp.Or(byWriter(a, b), a.at.Compare(b.at)) })
+	show.Sort(order, func(a, b *record) int { return cmp.Or(byWriter(a, b), a.at.Compare(b.at)) })
 	entries := make([]Entry, 0, len(records))
 	for len(order) > 0 {
 		n := 1

@@ -2,7 +2,6 @@ package logtext
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -112,7 +111,7 @@ func byImportance(lines []string) (order []int, essential int) {
 	if i := cmp.Or(lastError, firstDetail); i > 0 {
 		ranks[i], essential = cause, 2
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return ranks[a] - ranks[b] })
+	show.Sort(order, func(a, b int) int { return ranks[a] - ranks[b] })
 	return order, essential
 }
 

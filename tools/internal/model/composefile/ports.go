@@ -47,7 +47,7 @@ func (r portRange) String() string {
 }
 
 func mergeRanges(ports []portRange) (merged []portRange) {
-	slices.SortStableFunc(ports, func(a, b portRange) int {
+	show.Sort(ports, func(a, b portRange) int {
 		return cmp.Or(cmp.Compare(a.protocol, b.protocol), cmp.Compare(a.address, b.address), cmp.Compare(a.target, b.target))
 	})
 	for _, port := range slices.Compact(ports) {

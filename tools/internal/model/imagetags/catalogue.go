@@ -52,7 +52,7 @@ func newCatalogue(running version, l Listing) *catalogue {
 			c.releases = append(c.releases, v)
 		}
 	}
-	slices.SortStableFunc(c.newer, func(a, b version) int { return b.compare(a) })
+	show.Sort(c.newer, func(a, b version) int { return b.compare(a) })
 	return c
 }
 

@@ -42,8 +42,8 @@ func NewReport(daemons []*Daemon, shell Shell) Report {
 	rank := func(s Stack) int {
 		return show.Either(slices.ContainsFunc(s.Containers, func(c Container) bool { return c.isRoutine() }), 0, 1)
 	}
-	slices.SortStableFunc(r.OutdatedStacks, func(a, b Stack) int { return rank(a) - rank(b) })
-	slices.SortStableFunc(r.OtherContainers, func(a, b Container) int {
+	show.Sort(r.OutdatedStacks, func(a, b Stack) int { return rank(a) - rank(b) })
+	show.Sort(r.OtherContainers, func(a, b Container) int {
 		return cmp.Compare(estate.ValueOr(b.ImageAgeS, 0), estate.ValueOr(a.ImageAgeS, 0))
 	})
 	return r

@@ -83,7 +83,7 @@ func (r Record) ContainerChanges(h services.Host, name string, now time.Time) []
 			changes = append(changes, earlier)
 		}
 	}
-	slices.SortStableFunc(changes, func(a, b ContainerChange) int { return cmp.Compare(a.Kind, b.Kind) })
+	show.Sort(changes, func(a, b ContainerChange) int { return cmp.Compare(a.Kind, b.Kind) })
 	return changes
 }
 

@@ -146,7 +146,7 @@ func (h *Host) moveBridgesLast() {
 			}
 		}
 	}
-	slices.SortStableFunc(h.Addresses, func(a, b netip.Addr) int { return cmp.Compare(rank[a], rank[b]) })
+	show.Sort(h.Addresses, func(a, b netip.Addr) int { return cmp.Compare(rank[a], rank[b]) })
 }
 
 // LANFirst sorts addresses by how long a prefix they share with the gateway.
@@ -158,6 +158,6 @@ func LANFirst(addresses []netip.Addr, gateway netip.Addr) []netip.Addr {
 		return bits
 	}
 	sorted := slices.Clone(addresses)
-	slices.SortStableFunc(sorted, func(a, b netip.Addr) int { return cmp.Compare(shared(b), shared(a)) })
+	show.Sort(sorted, func(a, b netip.Addr) int { return cmp.Compare(shared(b), shared(a)) })
 	return sorted
 }

@@ -18,7 +18,7 @@ func (l *Listing) summarise(key string) string {
 	for _, group := range show.Groups(values, func(value string) string { return value }) {
 		groups = append(groups, group)
 	}
-	slices.SortStableFunc(groups, func(a, b []string) int { return len(b) - len(a) })
+	show.Sort(groups, func(a, b []string) int { return len(b) - len(a) })
 	switch total := len(l.Sections); {
 	case unset == total:
 		return fmt.Sprintf("%s is set in 0 of %d.", show.Quote(key), total)

@@ -104,7 +104,7 @@ func (d *diagram) frame(node *Item, members []*Item) {
 	d.line("subgraph ", name, `["`, boxTitle(node), `"]`)
 	d.line("  direction LR")
 	hub := func(item *Item) string { return d.hubOf[d.boxOf[item.ID]] }
-	slices.SortStableFunc(members, func(a, b *Item) int { return cmp.Compare(hub(a), hub(b)) })
+	show.Sort(members, func(a, b *Item) int { return cmp.Compare(hub(a), hub(b)) })
 	for i, member := range members {
 		d.box(member)
 		if i%2 == 1 && hub(member) == "" {

@@ -48,7 +48,7 @@ func (s State) Rank() int { return slices.Index(worstFirst, s) }
 // Rows lists the sites, the worst first.
 func Rows(sites []*Site, now time.Time) []Row {
 	rows := show.Each(sites, func(s *Site) Row { return s.Row(now) })
-	slices.SortStableFunc(rows, func(a, b Row) int { return a.Shown().Rank() - b.Shown().Rank() })
+	show.Sort(rows, func(a, b Row) int { return a.Shown().Rank() - b.Shown().Rank() })
 	return rows
 }
 

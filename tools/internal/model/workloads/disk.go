@@ -122,7 +122,7 @@ func DiskItems(disk workload.Disk) (items []DiskItem) {
 	for id, size := range logs {
 		items = append(items, DiskItem{Name: id[:shortIDLength], Kind: Log, SizeBytes: &size})
 	}
-	slices.SortStableFunc(items, func(a, b DiskItem) int {
+	show.Sort(items, func(a, b DiskItem) int {
 		return cmp.Or(descending(a.SizeBytes, b.SizeBytes), cmp.Compare(a.Name, b.Name))
 	})
 	return items

@@ -73,7 +73,7 @@ func List(s workload.Snapshot, containers []estate.Container) (all []Workload) {
 		all = append(all, w)
 	}
 	all = slices.AppendSeq(all, maps.Values(declared))
-	slices.SortStableFunc(all, func(a, b Workload) int { return cmp.Compare(a.Name, b.Name) })
+	show.Sort(all, func(a, b Workload) int { return cmp.Compare(a.Name, b.Name) })
 	return all
 }
 

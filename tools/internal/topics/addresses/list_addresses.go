@@ -117,7 +117,7 @@ func (l *AddressList) headline() string {
 func onePerOwner(rows []estate.AddressRow) (joined []estate.AddressRow) {
 	isRole := func(r estate.AddressRow) bool { return r.How == "network" || r.How == "storage" }
 	for _, group := range show.Groups(rows, func(r estate.AddressRow) string { return r.Address }) {
-		slices.SortStableFunc(group, func(x, y estate.AddressRow) int { return estate.BoolInt(isRole(x)) - estate.BoolInt(isRole(y)) })
+		show.Sort(group, func(x, y estate.AddressRow) int { return estate.BoolInt(isRole(x)) - estate.BoolInt(isRole(y)) })
 		var owners []estate.AddressRow
 		for _, r := range withDeviceNamed(group) {
 			if r.How == "network" { // it serves many, of which Who names only the first

@@ -74,7 +74,7 @@ func (l *ChangeList) setEvents(s *ask.Session, events []estate.Event, sites outa
 	l.detailed = s.Detailed
 	l.Unseen = append(l.Unseen, sites.unseen()...)
 	rows := append(estate.Timeline(events), sites.events(s.Detailed)...)
-	slices.SortStableFunc(rows, func(a, b estate.Event) int { return cmp.Compare(b.Unix, a.Unix) })
+	show.Sort(rows, func(a, b estate.Event) int { return cmp.Compare(b.Unix, a.Unix) })
 	if toolkit.InBrief(s) {
 		for i := range rows {
 			r := &rows[i]

@@ -43,7 +43,7 @@ func allWorkloads(s *ask.Session, in ListWorkloadsIn) (*WorkloadList, error) {
 		}
 		unread = append(unread, place.Name())
 	}
-	slices.SortStableFunc(out.Running, show.Either(in.By == "memory", workloads.ByMemory, workloads.ByCPU))
+	show.Sort(out.Running, show.Either(in.By == "memory", workloads.ByMemory, workloads.ByCPU))
 	out.Omits.OtherNames, out.Omits.Unread = in.Name != "", !s.IsComplete()
 	out.InShort = "On " + show.Many(len(places)-len(unread), "running machine") + ": " + workloads.MergedSummary(out.Report) + "."
 	out.Notes = workloads.MergedNotes(out.Report, len(places)-len(unread))

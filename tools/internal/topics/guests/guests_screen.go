@@ -60,7 +60,7 @@ func (l *Guests) listTable() show.Table {
 // addressAges says whose addresses are remembered, the most recent first.
 func (l *Guests) addressAges() (lines []string) {
 	remembered := show.Only(l.Items, func(g GuestInUse) bool { return g.AddressAgeS != nil })
-	slices.SortStableFunc(remembered, func(a, b GuestInUse) int { return cmp.Compare(*a.AddressAgeS, *b.AddressAgeS) })
+	show.Sort(remembered, func(a, b GuestInUse) int { return cmp.Compare(*a.AddressAgeS, *b.AddressAgeS) })
 	for age, guests := range show.Groups(remembered, func(g GuestInUse) string { return show.Ago(*g.AddressAgeS) }) {
 		lines = append(lines, age+": "+strings.Join(show.Each(guests, func(g GuestInUse) string { return show.ID(g.Name) }), ", "))
 	}

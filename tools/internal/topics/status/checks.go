@@ -67,7 +67,7 @@ var ChecksTool = toolkit.Define("checks", "List every check and its outcome",
 				list.Items = append(list.Items, checkRow(check, labels))
 			}
 		}
-		slices.SortStableFunc(list.Items, func(a, b CheckRow) int { return byCheckState(a.State, b.State) })
+		show.Sort(list.Items, func(a, b CheckRow) int { return byCheckState(a.State, b.State) })
 		if in.Check != "" {
 			list.labels = labels
 		}
@@ -117,7 +117,7 @@ func checkRow(check judge.CheckResult, labels map[string]string) CheckRow {
 	if len(row.Outcomes) == 0 {
 		return row
 	}
-	slices.SortStableFunc(row.Outcomes, func(a, b judge.CheckOutcome) int { return byCheckState(a.State, b.State) })
+	show.Sort(row.Outcomes, func(a, b judge.CheckOutcome) int { return byCheckState(a.State, b.State) })
 	row.State = row.Outcomes[0].State
 	if i := slices.IndexFunc(row.Outcomes, hasOwnReason); i >= 0 {
 		row.Note = row.Outcomes[i].Reason
