@@ -14,7 +14,6 @@ import (
 	"pvelens/tools/internal/model/column"
 	"pvelens/tools/internal/toolkit"
 	"pvelens/tools/judge"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -54,21 +53,6 @@ func selectAddresses(view *column.View, all []estate.AddressRow) (selected []est
 		delete(byAddress, r.Address)
 	}
 	return selected
-}
-
-// learnContainers asks the guests whose containers have not been listed since they started. One of those
-// may have an address of its own. It returns those that are in use now.
-func learnContainers(s *ask.Session) (live []string) {
-	quiet, known := s.Isolated(), guestaddresses.Open(s, s.Last())
-	unread := show.Only(quiet.AllDockerPlaces(s.Last()), func(p *ask.DockerPlace) bool {
-		return p.Guest != nil && !p.Off() && !known.ReadInLastRun(p.Guest, guestaddresses.Containers, parse.GuestNIC{})
-	})
-	for _, c := range estate.Containers(ask.Answers(guestaddresses.WithLANAddresses(quiet, quiet.AskDocker(unread)))...) {
-		if c.LAN != nil && c.State == parse.StateRunning {
-			live = append(live, c.LAN.Address.String())
-		}
-	}
-	return live
 }
 
 // outsideOf names the addresses that the list of guests has, and that none of some networks contains.
@@ -205,16 +189,10 @@ var ListAddressesTool = toolkit.Define("list_addresses", "List known IP addresse
 			}
 			guest = p.Who()
 		}
-		var live []string
 		if in.Observe {
 			b.Observe()
-		} else if view != nil {
-			live = learnContainers(s)
 		}
 		rows := show.Only(b.Rows(networks...), func(r estate.AddressRow) bool { return guest == "" || r.Of == guest })
-		for i, r := range rows {
-			rows[i].Live = r.Live || r.How == "remembered" && slices.Contains(live, r.Address)
-		}
 		if view.Selects() {
 			rows = selectAddresses(view, rows)
 		}
