@@ -11,8 +11,8 @@ import (
 
 	"pvelens/tools/ask"
 	"pvelens/tools/estate"
-	"pvelens/tools/internal/collect/workloadread"
 	"pvelens/tools/internal/collect/guestaddresses"
+	"pvelens/tools/internal/collect/workloadread"
 	"pvelens/tools/judge"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"

@@ -314,7 +314,7 @@ func (j Judge) stack(subject, runtime string, s estate.ComposeStack, all []estat
 	for _, service := range s.Services {
 		switch service.State {
 		case estate.StackMissing:
-			f := j.Find("COMPOSE_SERVICE_MISSING", Info, subject, "service "+show.Quote(service.Service)+" has no container").
+			f := j.Find("COMPOSE_SERVICE_MISSING", Info, subject, serviceOf(s, service)+" has no container").
 				keyed(service.Service).
 				detail("Another service depends on it, but the dependency may be optional.").
 				remedy(Remedy{Advice: "If the service is required, create it from the project's Compose file."})
@@ -325,6 +325,11 @@ func (j Judge) stack(subject, runtime string, s estate.ComposeStack, all []estat
 	}
 }
 
+// serviceOf names the stack too, because a finding is listed under its machine, where several stacks may have a "db".
+func serviceOf(s estate.ComposeStack, service estate.StackService) string {
+	return "service " + show.Quote(service.Service) + " of " + show.Quote(s.Project)
+}
+
 // stoppedService reports a service of which some or all containers are not running. Its
 // commands name containers, because compose start also reruns the jobs a service depends on.
 func (j Judge) stoppedService(subject, runtime string, s estate.ComposeStack, service estate.StackService) *Finding {
@@ -332,7 +337,7 @@ func (j Judge) stoppedService(subject, runtime string, s estate.ComposeStack, se
 	if len(stopped) == 0 {
 		return nil
 	}
-	name := "service " + show.Quote(service.Service)
+	name := serviceOf(s, service)
 	evidence := []Evidence{fact("running", fmt.Sprint(service.Running)), fact("containers", fmt.Sprint(len(service.Containers)))}
 	remedy := Remedy{Advice: "Check the service's log.", Commands: []Command{inGuest(runtime, "logs", "--tail", "50", operand(stopped[0].Name))}}
 	severity := Info
