@@ -90,8 +90,8 @@ func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count in
 		return 2*estate.BoolInt(c.Verdict == estate.Free) + estate.BoolInt(c.NoSignOfUse)
 	}
 	byAddress := func(x, y string) int { return netip.MustParseAddr(x).Compare(netip.MustParseAddr(y)) }
-	slices.SortFunc(out.Free, byAddress)
-	slices.SortFunc(out.Items, func(x, y judge.AddressCheck) int {
+	show.Sort(out.Free, byAddress)
+	show.Sort(out.Items, func(x, y judge.AddressCheck) int {
 		return cmp.Or(promise(y)-promise(x), byAddress(x.Address, y.Address))
 	})
 	return out

@@ -148,7 +148,7 @@ func (s *Session) LookUp(name string) probe.Lookup {
 		return probe.Script(s.Probes).LookUp(name)
 	}
 	found = show.Each(found, netip.Addr.Unmap)
-	slices.SortFunc(found, netip.Addr.Compare)
+	show.Sort(found, netip.Addr.Compare)
 	refusal, _ := errors.AsType[*transport.Error](err)
 	return probe.Lookup{Outcome: lookupOutcome(err), Addresses: slices.Compact(found), Forbidden: refusal != nil && refusal.Code == transport.Refused}
 }

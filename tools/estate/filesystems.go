@@ -2,7 +2,6 @@ package estate
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"pvelens/tools/parse"
@@ -44,7 +43,7 @@ func Filesystems(mounts []parse.Mount, df []parse.NodeFilesystem, rrd parse.RRD,
 		}
 	}
 	rank := func(m parse.Mount) int { return BoolInt(m.IsGuestVolume()) + 2*BoolInt(m.IsVirtual()) }
-	slices.SortFunc(listed, func(a, b parse.Mount) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a.Target, b.Target)) })
+	show.Sort(listed, func(a, b parse.Mount) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a.Target, b.Target)) })
 	return show.Each(listed, func(m parse.Mount) Filesystem {
 		row := Filesystem{Mountpoint: show.Clean(m.Target), Type: show.Clean(m.Type), Source: show.Clean(m.Source), ReadOnly: m.ReadOnly}
 		fs, ok := measured[m.Target]

@@ -52,7 +52,7 @@ func SeriesOf(history parse.RRDHistory, source string, period Period) (series Se
 			remaining.To = series[len(series)-1].Start
 		}
 		averages := show.Only(file.Archives, func(a parse.RRDArchive) bool { return a.Function == parse.RRDAverage })
-		slices.SortFunc(averages, func(a, b parse.RRDArchive) int { return cmp.Compare(a.Step, b.Step) })
+		show.Sort(averages, func(a, b parse.RRDArchive) int { return cmp.Compare(a.Step, b.Step) })
 		for _, archive := range averages {
 			series = appendNewestFirst(series, file, archive, column, remaining)
 			remaining.To = min(remaining.To, archive.Time(0)-archive.Step)

@@ -123,7 +123,7 @@ func GuestUnits(t *Target, units []parse.GuestUnit, journal GuestJournal) []*Fin
 			failed = append(failed, service)
 		}
 	}
-	slices.SortFunc(failed, func(a, b failedService) int {
+	show.Sort(failed, func(a, b failedService) int {
 		return cmp.Or(cmp.Compare(b.last.Time, a.last.Time), cmp.Compare(a.last.Unit, b.last.Unit))
 	})
 	for _, service := range failed {

@@ -202,7 +202,7 @@ func (r *runner) finish() *Result {
 	result.Leads = r.findLeads()
 	for _, check := range r.checks {
 		outcomes := r.outcomes[check.ID]
-		slices.SortFunc(outcomes, func(a, b judge.CheckOutcome) int {
+		show.Sort(outcomes, func(a, b judge.CheckOutcome) int {
 			return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.State, b.State), cmp.Compare(a.Reason, b.Reason))
 		})
 		result.Record.Checks = append(result.Record.Checks, judge.CheckResult{Check: check.Check, Outcomes: outcomes})

@@ -90,7 +90,7 @@ func partsToDraw(network netip.Prefix, known []netip.Addr) []netip.Prefix {
 	if len(known) == 0 {
 		known = []netip.Addr{network.Addr()}
 	}
-	slices.SortFunc(known, netip.Addr.Compare)
+	show.Sort(known, netip.Addr.Compare)
 	parts := slices.Compact(show.Each(known, func(a netip.Addr) netip.Prefix { return netip.PrefixFrom(a, max(blockBits, network.Bits())).Masked() }))
 	return parts[:min(len(parts), mostBlocks)]
 }

@@ -141,7 +141,7 @@ func (d Directory) allClaims() map[netip.Addr][]claim {
 	}
 	ofOthers, changes := slices.Collect(maps.Keys(d.ofOthers)), d.changes
 	d.mu.Unlock()
-	slices.SortFunc(ofOthers, func(a, b claim) int { return cmp.Compare(a.who, b.who) })
+	show.Sort(ofOthers, func(a, b claim) int { return cmp.Compare(a.who, b.who) })
 	all := map[netip.Addr][]claim{}
 	for _, c := range slices.Concat(d.claimsOfGuests(), d.claimsOfMembers(), ofOthers, d.claimsOfEarlierUses()) {
 		all[c.address] = append(all[c.address], c)

@@ -105,7 +105,7 @@ func (w *Work) Shutdowns() (all []history.Shutdown) {
 			all = append(all, history.Shutdown{Host: host, Node: p.name, Since: p.since})
 		}
 	}
-	slices.SortFunc(all, func(a, b history.Shutdown) int { return cmp.Compare(a.Host, b.Host) })
+	show.Sort(all, func(a, b history.Shutdown) int { return cmp.Compare(a.Host, b.Host) })
 	return all
 }
 

@@ -113,6 +113,6 @@ func addressesOf(s *ask.Session, p *ask.Place) []string {
 			add(i.MAC, show.Each(i.Addresses, netip.Prefix.Addr)...)
 		}
 	}
-	slices.SortFunc(found, netip.Addr.Compare) // IPv4 first
+	show.Sort(found, netip.Addr.Compare) // IPv4 first
 	return show.Texts(found[:min(len(found), mostAddresses)])
 }

@@ -138,7 +138,7 @@ func sortedByTime(entries []Entry) []Entry {
 	for i := range order {
 		order[i] = i
 	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Or(entries[a].Time.Compare(entries[b].Time), a-b) })
+	show.Sort(order, func(a, b int) int { return cmp.Or(entries[a].Time.Compare(entries[b].Time), a-b) })
 	if slices.IsSorted(order) {
 		return entries
 	}

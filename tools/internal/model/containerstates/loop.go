@@ -18,7 +18,7 @@ const loopRestarts = 2
 // recent returns the times of the last hour that are not before since, in order.
 func recent(times []time.Time, since, now time.Time) []time.Time {
 	times = show.Only(times, func(t time.Time) bool { return !t.Before(since) && now.Sub(t) < time.Hour })
-	slices.SortFunc(times, time.Time.Compare)
+	show.Sort(times, time.Time.Compare)
 	return times
 }
 

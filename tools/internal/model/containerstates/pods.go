@@ -71,7 +71,7 @@ func (n node) currentPods() []*containerfiles.Pod {
 		}
 		return pod.ChangedAt
 	}
-	slices.SortFunc(pods, func(a, b *containerfiles.Pod) int {
+	show.Sort(pods, func(a, b *containerfiles.Pod) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), activeAt(b).Compare(activeAt(a)))
 	})
 	return slices.CompactFunc(pods, func(a, b *containerfiles.Pod) bool { return a.Namespace == b.Namespace && a.Name == b.Name })

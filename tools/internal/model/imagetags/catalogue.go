@@ -39,7 +39,7 @@ func newCatalogue(running version, l Listing) *catalogue {
 		}
 		c.listed[tag] = true
 	}
-	slices.SortFunc(c.all, func(a, b version) int {
+	show.Sort(c.all, func(a, b version) int {
 		return cmp.Or(slices.Compare(b.parts, a.parts), len(a.tag)-len(b.tag), cmp.Compare(b.tag, a.tag))
 	})
 	for _, v := range c.all {

@@ -122,12 +122,12 @@ func (b *builder) sorted() (all []Service) {
 			s.Plumbing = ofDesktop || isPlumbing(*s)
 		}
 		slices.Sort(s.Programs)
-		slices.SortFunc(s.Ports, func(a, b Port) int {
+		show.Sort(s.Ports, func(a, b Port) int {
 			return cmp.Or(cmp.Compare(a.Number, b.Number), cmp.Compare(a.Protocol, b.Protocol))
 		})
 		all = append(all, *s)
 	}
-	slices.SortFunc(all, func(a, b Service) int {
+	show.Sort(all, func(a, b Service) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Unit, b.Unit))
 	})
 	return all

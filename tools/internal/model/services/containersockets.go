@@ -112,7 +112,7 @@ func (b *builder) addOwnListeners(m member) {
 			own.listen(Port{Protocol: socket.Protocol, Number: number, Addresses: []netip.Addr{socket.Local.Addr()}, Ephemeral: isEphemeral(number)})
 		}
 	}
-	slices.SortFunc(own.Ports, func(x, y Port) int {
+	show.Sort(own.Ports, func(x, y Port) int {
 		return cmp.Or(cmp.Compare(x.Number, y.Number), cmp.Compare(x.Protocol, y.Protocol))
 	})
 	m.Sockets = &ContainerSockets{Listening: own.Ports}

@@ -78,7 +78,7 @@ func (s Service) LANPorts() []Port {
 		}
 		ports = exposed.Ports
 	}
-	slices.SortFunc(ports, func(a, b Port) int {
+	show.Sort(ports, func(a, b Port) int {
 		return cmp.Or(cmp.Compare(a.Protocol, b.Protocol), cmp.Compare(a.Number, b.Number))
 	})
 	return show.Each(ports, func(p Port) Port {

@@ -25,7 +25,7 @@ func URLs(sites []Site) []string {
 		listed[s.Site] = true
 	}
 	sites = show.Only(sites, func(s Site) bool { return s.Site == s.Root() || !listed[s.Root()] })
-	slices.SortFunc(sites, func(a, b Site) int {
+	show.Sort(sites, func(a, b Site) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(b.Scheme, a.Scheme), cmp.Compare(a.Host, b.Host), cmp.Compare(a.Port, b.Port))
 	})
 	return slices.Compact(show.Each(sites, Site.URL))

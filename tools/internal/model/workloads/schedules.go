@@ -81,7 +81,7 @@ func timers(s workload.Snapshot) (jobs []Job) {
 			jobs = append(jobs, Job{Name: strings.TrimSuffix(file.Name, ".timer"), Kind: Timer, State: "stopped"})
 		}
 	}
-	slices.SortFunc(jobs, func(a, b Job) int { return cmp.Compare(a.Name, b.Name) })
+	show.Sort(jobs, func(a, b Job) int { return cmp.Compare(a.Name, b.Name) })
 	return jobs
 }
 
