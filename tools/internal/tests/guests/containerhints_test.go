@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
 	"pvelens/tools"
 	"pvelens/tools/ask"
 	"pvelens/tools/internal/tests/harness"
@@ -20,6 +21,14 @@ func TestAnUnseenRootlessStackHintsAtItsDaemon(t *testing.T) {
 				t.Errorf("%s %s: %#v", tool, name, err)
 			}
 		}
+	}
+}
+
+func TestAnUnseenStackHintsAtADockerThatIsStopped(t *testing.T) {
+	env := harness.ScenarioEnv(t, scenarios.Cluster(t, "address-docker-stopped"))
+	_, err := harness.Call(t, env, "get_settings", `{"topic":"compose","subject":"immich"}`)
+	if err == nil || !strings.Contains(ask.AsError(err).Hint, "Docker is not running in ") {
+		t.Errorf("%#v", err)
 	}
 }
 

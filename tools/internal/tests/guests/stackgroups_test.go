@@ -82,13 +82,13 @@ func TestAHookIsBlamedOnlyWhileItKeepsItsServiceDown(t *testing.T) {
 		return rewriting(`"exited"`, `"running"`, "Exited (1) 2 hours ago", "Up "+since)
 	}
 	for want, options := range map[string]fixtures.Options{
-		`warning: service "app" is not running, because its pre_start hook failed in container "eager_turing"`: {},
+		`warning: service "app" of "notes" is not running, because its pre_start hook failed in container "eager_turing"`: {},
 
-		`info: service "app" is waiting for its pre_start hook in container "eager_turing"`:    hookRuns("5 seconds"),
-		`warning: service "app" is waiting for its pre_start hook in container "eager_turing"`: hookRuns("2 hours"),
+		`info: service "app" of "notes" is waiting for its pre_start hook in container "eager_turing"`:    hookRuns("5 seconds"),
+		`warning: service "app" of "notes" is waiting for its pre_start hook in container "eager_turing"`: hookRuns("2 hours"),
 
 		// It was started by hand after the hook, and has then failed by itself.
-		`warning: service "app" is not running`: rewriting(`"state":"created"`, `"state":"exited"`,
+		`warning: service "app" of "notes" is not running`: rewriting(`"state":"created"`, `"state":"exited"`,
 			`"status":"created","exit_code":0,"started":"0001-01-01T00:00:00Z"`, `"status":"exited","exit_code":3,"started":"2026-11-29T15:00:00Z"`),
 	} {
 		env := asktest.Replay(t, scenarios.Cluster(t, "compose-hook-failed"), options)
