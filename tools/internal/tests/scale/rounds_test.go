@@ -102,6 +102,7 @@ var usualCosts = []struct {
 	{"overview", "overview", `{}`, cost{2, 2, 6}, cost{2, 1, 4}},
 	{"compose NAME", "get_settings", `{"topic":"compose","subject":"immich"}`, cost{3, 2, 8}, cost{2, 1, 5}},
 	{"compose LXC", "get_settings", `{"topic":"compose","subject":"107"}`, cost{0, 3, 5}, cost{0, 2, 3}},
+	{"map", "report", `{}`, cost{2, 2, 6}, cost{2, 1, 4}},
 	{"sites", "list_sites", `{}`, cost{2, 2, 5}, cost{2, 1, 3}},
 }
 
