@@ -59,5 +59,7 @@ func backupText(backup *estate.GuestBackup, locations string) string {
 	if backup.NewestAgeS != nil {
 		text += ", " + show.Ago(*backup.NewestAgeS)
 	}
-	return show.Join(", ", show.Join(" ", text, locations), show.If(backup.Failed(), "last run failed"), show.If(backup.Covered == estate.NotCovered, "no job"))
+	leftOut := show.If(backup.NewestAgeS != nil && len(backup.ExcludedVolumes) > 0, show.Many(len(backup.ExcludedVolumes), "volume")+" left out")
+	return show.Join(", ", show.Join(" ", text, locations), leftOut,
+		show.If(backup.Failed(), "last run failed"), show.If(backup.Covered == estate.NotCovered, "no job"))
 }

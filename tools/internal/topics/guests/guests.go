@@ -61,6 +61,7 @@ type Guests struct {
 
 	busiest bool   // they are compared by what they take of their nodes
 	by      string // the order of the list
+	isCut   bool   // by a limit
 	view    *column.View
 }
 
@@ -99,6 +100,7 @@ var GuestsTool = toolkit.Define("guests", "List guests with their state, usage a
 	func(s *ask.Session, in guestListIn) (*Guests, error) {
 		out, err := peoplesGuests(s, guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State)
 		if err == nil {
+			out.isCut = in.Limit > 0 && in.Limit < len(out.Items)
 			out.Items, out.by = toolkit.FirstRows(out.Items, in.Limit), in.By
 			column.Record(guestColumns, out.view, out.Items)
 		}

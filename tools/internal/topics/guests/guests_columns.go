@@ -54,6 +54,7 @@ var guestColumns = column.List[GuestInUse]{
 		Name: "devices", Also: "passthrough", Placement: column.OnRequest, Partial: true, Known: GuestInUse.hasConfig,
 		Words: func(g GuestInUse) []string { return g.guest.Devices },
 	},
+	{Name: "storage", Placement: column.OnRequest, Known: GuestInUse.hasConfig, Words: GuestInUse.storages},
 	{Name: "pool", Placement: column.OnRequest, Value: func(g GuestInUse) string { return g.guest.Pool }, Known: func(g GuestInUse) bool { return g.hasPools }},
 	{Name: "lock", Placement: column.OnRequest, Value: func(g GuestInUse) string { return g.guest.Lock }, Known: GuestInUse.hasConfig},
 }
@@ -69,6 +70,16 @@ func nicColumn(name string, value func(parse.GuestNIC) string) column.Column[Gue
 		return all
 	}
 	return column.Column[GuestInUse]{Name: name, Placement: column.OnRequest, Words: words, Known: GuestInUse.hasConfig}
+}
+
+// storages are those of the guest's volumes, also of detached ones and of images in its drives.
+func (g GuestInUse) storages() (names []string) {
+	if g.hasConfig() {
+		for _, disk := range g.config.Current.Disks {
+			names = show.AppendOnce(names, disk.Storage)
+		}
+	}
+	return names
 }
 
 func (g GuestInUse) hasConfig() bool { return g.config != nil }

@@ -2,6 +2,7 @@ package guests
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -35,6 +36,13 @@ func (l *Guests) Tables() []show.Table {
 	return []show.Table{ranking}
 }
 
+// orderNotes explain the orders that a column's cells do not make obvious.
+var orderNotes = map[string]string{
+	"cpu":    "CPU is the number of cores in use.",
+	"memory": "The order is by memory in use; `--sort max-memory` gives that by memory assigned.",
+	"disk":   "The fullest disk comes first.",
+}
+
 // listTable is in the order of the VMIDs that begin its rows, unless another was asked for.
 func (l *Guests) listTable() show.Table {
 	rows := slices.Clone(l.Items)
@@ -42,7 +50,7 @@ func (l *Guests) listTable() show.Table {
 		show.Sort(rows, func(a, b GuestInUse) int { return cmp.Or(cmp.Compare(a.guest.Cluster, b.guest.Cluster), a.VMID-b.VMID) })
 	}
 	full := show.Each(show.Only(rows, func(g GuestInUse) bool { return g.memoryColour != "" }), GuestInUse.label)
-	title := show.Join(" ", l.Sentence, show.If(l.by == "cpu" && len(rows) > 0, "CPU is the number of cores in use."))
+	title := show.Join(" ", l.Sentence, show.If(l.isCut, fmt.Sprintf("The list is cut after %d.", len(rows))), show.If(len(rows) > 0, orderNotes[l.by]))
 	t := column.Show(guestColumns, l.view, title, rows).Noted(show.If(len(full) > 0, "Low on memory: "+show.Few(full)+"."))
 	lacksUsage := func(g GuestInUse) bool { return g.Type == "qemu" && g.State == estate.Running }
 	if l.view.Names("disk") && slices.ContainsFunc(rows, lacksUsage) {
