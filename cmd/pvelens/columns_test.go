@@ -198,7 +198,9 @@ func TestListsOfTheUsualHomelab(t *testing.T) {
 		{"addresses", []string{"10.77.0.1 gateway -", "--observe"}},
 		{"containers", []string{"PORTS uptime-kuma", "immich_machine_learning", "127.0.0.1:9090", "8085 via gluetun", "gitea-init-perms-1 VM 110 (docker) finished"}},
 		{"stacks", []string{"/opt/stacks/vaultwarden", "10.77.0.53…"}},
-		{"addresses", []string{"container pihole in VM 110 (docker) 02:42:0a:4d:00:35"}}, // which the lists before it have seen
+		{"addresses", []string{"10.77.0.53 container pihole in VM 110 (docker)"}}, // which the lists before it have seen
+		{"guests --dhcp --running --address 10.77.0.0/24 --columns address --json", []string{`{"address":["10.77.0.103"]}`, "4 guests: 4 running."}},
+		{"stacks --directory arr --columns ports --json", []string{`{"ports":["8085",`}},
 		{"stacks arr", []string{"qbittorrent running 8085 via gluetun"}},
 		{"backups --older-than 30d --columns vmid -o csv", []string{"vmid 101 102"}},
 		{"guests --tag community-script --tag dns --columns name", []string{"NAME dns"}},

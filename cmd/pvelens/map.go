@@ -45,6 +45,8 @@ func (a *app) mapCommand(c *cobra.Command) {
 		fmt.Fprintln(a.out, path)
 		if opener := openerOf(desktop.Current, a.getenv); opener != nil {
 			a.openMap(opener, r, path)
+		} else if terminal(a.out) {
+			fmt.Fprintln(a.err, "The map is saved in that file. To see it, copy it to a computer with a browser.")
 		}
 		return nil
 	}

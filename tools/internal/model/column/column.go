@@ -41,8 +41,8 @@ type Column[T any] struct {
 	Choices []string
 	// Partial makes a filter match a part of a word.
 	Partial bool
-	// IsList makes JSON give the Words although there is a Value.
-	IsList bool
+	// Items is the list that JSON gives in place of the Value.
+	Items func(T) []string
 }
 
 // A Placement says when a column is on the screen. One that a command line names always is.

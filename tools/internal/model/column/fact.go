@@ -35,6 +35,7 @@ const (
 type fact struct {
 	cell      string
 	words     []string
+	items     []string // of a list; its words may have further spellings
 	amounts   map[unit]float64
 	isUnknown bool
 }
@@ -84,7 +85,7 @@ func (s Set) Index(name string) int {
 
 func (c untyped) describe() Description {
 	d := Description{Choices: c.Choices, IsFlag: c.Flag != nil, isPartial: c.Partial, isWhole: c.Whole, placement: c.Placement}
-	d.isList = c.Words != nil && (c.Value == nil || c.IsList)
+	d.isList = c.Words != nil && c.Value == nil || c.Items != nil
 	for i, has := range []bool{c.Size != nil, c.Age != nil, c.Share != nil, c.Number != nil} {
 		if has {
 			d.units = append(d.units, []unit{bytes, seconds, ratio, count}[i])
@@ -160,6 +161,9 @@ func (c untyped) read(row any) (f fact) {
 	}
 	if c.Value != nil {
 		f.cell = c.Value(row)
+	}
+	if f.items = f.words; c.Items != nil {
+		f.items = show.Each(c.Items(row), show.Clean)
 	}
 	if c.Known != nil {
 		f.isUnknown = !c.Known(row)

@@ -247,7 +247,7 @@ func (d Description) encode(f fact) (value json.RawMessage) {
 	case d.IsFlag:
 		value, _ = json.Marshal(slices.Contains(f.words, yes))
 	case d.isList:
-		value, _ = json.Marshal(append([]string{}, f.words...))
+		value, _ = json.Marshal(append([]string{}, f.items...))
 	case f.cell != "":
 		value, _ = json.Marshal(show.Clean(f.cell))
 	}

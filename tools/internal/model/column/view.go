@@ -220,7 +220,7 @@ func (v *View) noteValue(column int, value fact) {
 	if v.valuesIn[column] == nil {
 		v.valuesIn[column] = map[string]bool{}
 	}
-	for _, text := range show.Either(d.isList, value.words, []string{value.cell}) {
+	for _, text := range show.Either(d.isList, value.items, []string{value.cell}) {
 		if text != "" {
 			v.valuesIn[column][show.Clean(text)] = true
 		}

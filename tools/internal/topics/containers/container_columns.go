@@ -50,7 +50,10 @@ var containerColumns = column.List[containerRow]{
 		Name: "version", Also: "tag", Placement: column.Key, Partial: true,
 		Value: func(c containerRow) string { return cmp.Or(c.version, containerVersion(c.Container)) },
 	},
-	{Name: "ports", Placement: column.Key, Value: containerRow.portsCell, Words: func(c containerRow) []string { return ports.Words(c.ports) }},
+	{
+		Name: "ports", Placement: column.Key, Value: containerRow.portsCell,
+		Words: func(c containerRow) []string { return ports.Words(c.ports) }, Items: func(c containerRow) []string { return c.ports },
+	},
 	{Name: "image", Partial: true, Value: containerRow.ShortImage},
 	{Name: "project", Header: "stack"},
 	{Name: "started_at", Header: "started", Partial: true},

@@ -73,7 +73,7 @@ var stackColumns = column.List[stackRow]{
 	},
 	{
 		Name: "ports", Placement: column.Key, Value: func(r stackRow) string { return strings.Join(r.portTexts(), " ") },
-		Words: func(r stackRow) []string { return ports.Words(r.portTexts()) },
+		Words: func(r stackRow) []string { return ports.Words(r.portTexts()) }, Items: stackRow.portTexts,
 	},
 	{Name: "directory", Also: "dir path", Placement: column.Key, Whole: true, Partial: true},
 	{Name: "containers", Placement: column.Implied},

@@ -218,7 +218,7 @@ func guestRows(s *ask.Session, known guestaddresses.Directory, places []*ask.Pla
 			guest: g.Guest, config: g.Config, hasPools: g.In.Has(ask.NeedPools), showsCores: by == "cpu",
 		}
 		row.guest.GuestSetup = estate.SetupOf(g.Config)
-		row.lacksAddress = listed.IsUnknown || !guestaddresses.IsStatic(g) && listed.Current == nil && listed.AgeS == nil
+		row.lacksAddress = !guestaddresses.IsStatic(g) && row.knownAddresses() == nil
 		if usesDHCP := guestaddresses.UsesDHCP(g); usesDHCP || guestaddresses.IsStatic(g) { // otherwise, the guest decides
 			row.usesDHCP = &usesDHCP
 		}

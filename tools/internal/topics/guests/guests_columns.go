@@ -2,6 +2,7 @@ package guests
 
 import (
 	"fmt"
+	"net/netip"
 	"strconv"
 	"strings"
 
@@ -30,8 +31,9 @@ var guestColumns = column.List[GuestInUse]{
 	},
 	{Name: "cpu_ratio", Placement: column.Key, Right: true, Value: GuestInUse.cpuCell, Known: GuestInUse.isMeasured},
 	{
-		Name: "address", Also: "ip", Placement: column.Key, IsList: true, Known: func(g GuestInUse) bool { return !g.lacksAddress },
-		Words: func(g GuestInUse) []string { return g.Addresses }, Value: func(g GuestInUse) string { return strings.Join(g.Addresses, " ") },
+		Name: "address", Also: "ip", Placement: column.Key, Known: func(g GuestInUse) bool { return !g.lacksAddress },
+		Words: GuestInUse.knownAddresses, Items: GuestInUse.knownAddresses,
+		Value: func(g GuestInUse) string { return strings.Join(g.Addresses, " ") },
 	},
 	{
 		Name: "disk", Right: true, Value: GuestInUse.diskCell,
@@ -70,6 +72,14 @@ func nicColumn(name string, value func(parse.GuestNIC) string) column.Column[Gue
 		return all
 	}
 	return column.Column[GuestInUse]{Name: name, Placement: column.OnRequest, Words: words, Known: GuestInUse.hasConfig}
+}
+
+// knownAddresses leaves out the words that stand for a lease which has not been seen.
+func (g GuestInUse) knownAddresses() []string {
+	return show.Only(g.Addresses, func(text string) bool {
+		_, err := netip.ParseAddr(text)
+		return err == nil
+	})
 }
 
 // storages are those of the guest's volumes, also of detached ones and of images in its drives.

@@ -38,7 +38,7 @@ func (r *described) addLimits(s *ask.Session, result *scan.Result, match locate.
 	default:
 		r.Limits = []string{show.If(match.Machine.Guest != nil, "its node, ") + "the slow checks, and whether sites answer"}
 		if _, hasScan := baseline.Known(s); !hasScan {
-			r.Limits = append(r.Limits, "sites of other machines' proxies, which a scan finds")
+			r.Limits = append(r.Limits, "sites of other machines' proxies, which "+toolkit.Suggestion(s, "status")+" finds")
 		}
 	}
 	for _, skipped := range result.Record.Skipped() {
