@@ -31,7 +31,11 @@ func (s *page) answer(r *tools.DiagnosisReport) {
 	if !s.why {
 		layout = layout.fitted(r, s.Zone)
 	}
-	for layout.past = len(r.Past); !s.why && layout.past > 0 && layout.rows(r, s.Zone) > answerRows; {
+	room := answerRows
+	if r.Conclusion.IsHealthy() && len(r.Past) == 1 { // only an eventful past is worth a longer answer
+		room = healthyRows
+	}
+	for layout.past = len(r.Past); !s.why && layout.past > 0 && layout.rows(r, s.Zone) > room; {
 		layout.past--
 	}
 	s.conclusion(r, layout)

@@ -27,7 +27,7 @@ func Call(t testing.TB, env *ask.Env, tool, args string) (show.Tabler, error) {
 
 // Tool returns a tool, and panics if there is none of that name.
 func Tool(name string) tools.Tool {
-	for _, tool := range append(tools.All(), tools.StatusTool, tools.WhyTool, tools.ChecksTool, tools.RebootTool, tools.TopTool, tools.ShowTool, tools.StacksTool, tools.MachineAddressTool) {
+	for _, tool := range append(tools.All(), tools.StatusTool, tools.WhyTool, tools.ChecksTool, tools.RebootTool, tools.TopTool, tools.ShowTool, tools.StacksTool, tools.MachineAddressTool, tools.ReportTool) {
 		if tool.Name == name {
 			return tool
 		}

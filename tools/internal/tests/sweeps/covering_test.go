@@ -47,6 +47,8 @@ func featuresOf(t *testing.T, env *ask.Env, answers []harness.Exchange) features
 	return all
 }
 
+const needsRememberedIDs = "it needs the containers of an earlier call; TestRoundsInTheUsualHomelab has them"
+
 // beyondScenarios holds the finding codes and commands that no scenario can reach, with the reason.
 var beyondScenarios = map[string]string{
 	"SMART_CABLE":           "it needs an earlier scan's readings; TestRepeatedScansLeaveAnIdleDiskAlone has them",
@@ -54,6 +56,10 @@ var beyondScenarios = map[string]string{
 	"SITE_SLOW":             "it needs earlier probes; TestASiteThatStaysSlowIsAWarning has them",
 	"qemu-docker-logs-tail": "scenarios answer no bundle; TestPerlStartsOfAVMHomelab does",
 	"lxc-logs":              "scenarios answer no bundle; TestPerlStartsOfAVMHomelab does",
+
+	"qemu-docker-survey":          needsRememberedIDs,
+	"lxc-docker-survey":           needsRememberedIDs,
+	"qemu-docker-settings-survey": "scenarios answer no bundle; TestRoundsInTheUsualHomelab does",
 
 	"qemu-journal":      needsOlderGate,
 	"qemu-unit-journal": needsOlderGate,
