@@ -116,7 +116,9 @@ func (l *lab) addVLAN(random *rand.Rand, number int, s server) *vlan {
 	if s.inDocker {
 		dockerRange, _ = v.takeBlock(1+blocks[1], "the range of a macvlan network")
 	}
-	v.run("ip link add", v.bridge(), "up type bridge; ip address add", v.take("the node")+subnetMask, "dev", v.bridge())
+	// Without a fixed address, a bridge can take another when a port leaves, and forget its neighbours.
+	v.run("ip link add", v.bridge(), "up address", fmt.Sprintf("02:00:00:00:%02x:00", number), "type bridge")
+	v.run("ip address add", v.take("the node")+subnetMask, "dev", v.bridge())
 	v.gateway = v.take("the router")
 	router, routerMAC := v.newMachine()
 	v.router = router
