@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -51,18 +52,38 @@ func TestAnAddressTakesFourLinesAndNamesTheFile(t *testing.T) {
 	assertContainsAll(t, out.String(), "win11 and plex", filepath.Join(cli.home, "profiles.toml"), "\nno_other_addresses = [\"109 plex ")
 }
 
+// In this homelab, the search alternates between the neighbours of two static addresses.
 func TestSeveralAddressesAreInOrder(t *testing.T) {
 	t.Parallel()
-	out, _ := newScenarioCLI(t, "address-agent").run("ip 10.0.0.0/24 --count 16 -q")
-	var previous netip.Addr
-	for text := range strings.FieldsSeq(string(out)) {
-		if !previous.Less(netip.MustParseAddr(text)) {
-			t.Errorf("%s follows %s", text, previous)
-		}
-		previous = netip.MustParseAddr(text)
+	cli := newScenarioCLI(t, "usual-homelab")
+	type answer struct {
+		Items       []struct{ Address netip.Addr }
+		Free        []netip.Addr
+		Declaration string
 	}
-	if !previous.IsValid() {
-		t.Error("no address was printed")
+	search := func(declared []profiles.DeclaredGuest) answer {
+		var out bytes.Buffer
+		a := cli.app(&out)
+		defer a.shutdown()
+		a.backends["test"].Profile.NoOtherAddresses = declared
+		if err := command(t, a, "ip", "--count", "8", "--json"); err != nil {
+			t.Fatal(err)
+		}
+		return decodeJSON[answer](t, out.String())
+	}
+	doubtful := search(nil)
+	var suggested []netip.Addr
+	for _, item := range doubtful.Items {
+		suggested = append(suggested, item.Address)
+	}
+	declared, err := profiles.ParseDeclaredGuests(decodeJSON[[]string](t, strings.TrimPrefix(doubtful.Declaration, "no_other_addresses = ")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for kind, addresses := range map[string][]netip.Addr{"suggested": suggested, "free": search(declared).Free} {
+		if len(addresses) != 8 || !slices.IsSortedFunc(addresses, netip.Addr.Compare) {
+			t.Errorf("the %s addresses are %v, want eight in order", kind, addresses)
+		}
 	}
 }
 
