@@ -132,7 +132,11 @@ func TestMapInABrowser(t *testing.T) {
 		b.await(`selection().startsWith("nas|")`)
 		b.tap(`button("windows")`)
 		b.await(`selection().startsWith("windows|")`)
-		b.press("Escape", 27, "")
+		// A tap closes one panel before it opens the next, so nothing may move at that moment.
+		b.expect(`(() => {
+			const place = () => button("windows").getBoundingClientRect().x, before = place();
+			document.querySelector(":popover-open").hidePopover();
+			return place() - before})()`, "0")
 	}
 
 	for _, r := range []*judge.Report{renamed(labWith(2, 4), strings.Repeat("x", 64)), labWith(6, 200)} {
