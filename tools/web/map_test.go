@@ -97,7 +97,7 @@ func (b *tab) press(key string, code int, text string) {
 }
 
 func (b *tab) tap(element string) {
-	b.eval(`Promise.all(document.getAnimations().map(a => a.finished))`)
+	b.settle()
 	b.eval(`new Promise(drawn => (` + element + `.scrollIntoView(), requestAnimationFrame(() => requestAnimationFrame(drawn))))`)
 	point := b.eval(`(r => JSON.stringify({x: r.x + r.width / 2, y: r.y + r.height / 2}))(` + element + `.getBoundingClientRect())`)
 	b.call("Input.dispatchTouchEvent", `{"type":"touchStart","touchPoints":[`+point+`]}`)
