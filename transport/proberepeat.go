@@ -51,7 +51,9 @@ func (p *Pool) auditedProbe(ctx context.Context, line AuditLine, send func() (Re
 	if ctx.Value(repeatedKey{}) == nil {
 		return p.audited(ctx, line, send)
 	}
-	key, now := repetition{line.Asker, line.Node, line.Form, line.Values["address"], line.Values["name"], line.Values["path"]}, time.Now().UTC()
+	asker := line.Asker
+	asker.Call = 0 // it differs in each round, and is not logged
+	key, now := repetition{asker, line.Node, line.Form, line.Values["address"], line.Values["name"], line.Values["path"]}, time.Now().UTC()
 	if p.repetitions.covers(key, now) {
 		return send()
 	}

@@ -31,7 +31,8 @@ func TestRepeatedProbesAreLoggedOnceAWeek(t *testing.T) {
 			{repeated, "a.example.com", repeatFor - time.Hour, 8},
 		} {
 			time.Sleep(step.after)
-			result, err := rig.send(step.ctx, siteRequest(probedSite, step.name))
+			ctx := AskedBy(step.ctx, Asker{Tool: "watch", Call: uint64(i + 1)}) // each round is a call of its own
+			result, err := rig.send(ctx, siteRequest(probedSite, step.name))
 			if lines := rig.opt.Audit.Lines(); result.Status != http.StatusOK || len(lines) != step.lines || lines[0].Values["repeated_until"] == "" {
 				t.Errorf("step %d: status %d, %v, and the lines %+v", i, result.Status, err, lines)
 			}
