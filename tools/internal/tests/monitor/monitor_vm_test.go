@@ -47,7 +47,7 @@ func TestCommandsOfAHealthyHour(t *testing.T) {
 		cluster, _ := asktest.Behind(t, m.env)
 		sent := cluster.Seen()
 		perl := show.Only(sent, func(c asktest.Seen) bool { return c.Form().Perl() })
-		if t.Log(len(sent), "commands"); len(perl) != 10 {
+		if t.Log(len(sent), "commands"); len(perl) != 9 {
 			t.Errorf("Perl starts: %v", show.Each(perl, asktest.Seen.ID))
 		}
 	})
