@@ -179,19 +179,21 @@ func columnSpelling(c *cobra.Command, typed string, rest []string, awaitsValue b
 	own, column := c.Flag(name), tool.Column(name)
 	switch {
 	case own != nil && (column == nil || hasValue || own.NoOptDefVal != ""):
+		return "--" + typed
 	case column != nil:
 		if own == nil {
 			name = column.Name
 		}
-		isAnswer := hasNext && slices.Contains(strings.Fields("yes no true false on off 0 1 none unknown"), strings.ToLower(strings.TrimPrefix(rest[0], "!")))
-		switch {
-		case hasValue, awaitsValue, isAnswer, hasNext && column.Type != "boolean":
-		case column.Type == "boolean":
-			value = "=yes"
-		case slices.Contains([]string{"node", "guest", "host", "state", "status"}, typed): // the value was more likely forgotten
-		default:
-			return "--filter=" + column.Name + "="
+		if hasValue || awaitsValue || hasNext && canFollow(*column, rest[0]) {
+			return "--" + name + value
 		}
+		if column.Type == "boolean" {
+			return "--" + name + "=yes"
+		}
+		if slices.Contains([]string{"node", "guest", "host", "state", "status"}, typed) { // the value was more likely forgotten
+			return "--" + name
+		}
+		return "--filter=" + column.Name + "="
 	case name == "fields":
 		name = "columns"
 	case name == "sort-by":
@@ -204,6 +206,12 @@ func columnSpelling(c *cobra.Command, typed string, rest []string, awaitsValue b
 		return shorthandFilter(tool, name)
 	}
 	return "--" + name + value
+}
+
+// canFollow reports whether a word after a column's flag is its value. After a flag for yes or no, it may be a name.
+func canFollow(column tools.Param, word string) bool {
+	answers := strings.Fields("yes no true false on off 0 1 none unknown")
+	return column.Type != "boolean" || slices.Contains(answers, strings.ToLower(strings.TrimPrefix(word, "!")))
 }
 
 // shorthandFilter rewrites flags such as --no-autostart, --unprivileged and --stopped.
