@@ -289,6 +289,8 @@ func (w *weighing) unproven() string {
 		return "it was not probed: " + w.v.Unprobed
 	case w.isRouted():
 		return ""
+	case len(w.v.Uplinks) == 0 && w.v.On != nil:
+		return "no reachable node is on its network through " + w.v.On.String() + ", so it cannot be probed"
 	case len(w.v.Uplinks) == 0:
 		return "no reachable node is on its network or has a route to it, so it cannot be probed"
 	case len(w.v.Probes) == 0:

@@ -247,6 +247,9 @@ func TestOneNetworkIsNamed(t *testing.T) {
 		if r.Verdict != want || (len(r.Networks) > 0) != (bridge == "") {
 			t.Errorf("on %q: %s because %s; %+v", bridge, r.Verdict, r.Reason, r.Networks)
 		}
+		if named := strings.Replace(bridge, ".", " VLAN ", 1); want == estate.Unknown && !strings.Contains(r.Reason, "through "+named+",") {
+			t.Errorf("the reason does not name %s: %s", named, r.Reason)
+		}
 		if f := harness.MustCall[*tools.FreeList](t, env, "find_free_address", `{"after":"10.20.0.129","bridge":"`+bridge+`"}`); slices.Contains(f.Free, "10.20.0.130") != (want == estate.Free) {
 			t.Errorf("on %q: free are %v", bridge, f.Free)
 		}
