@@ -54,6 +54,15 @@ func TestAnEmptyArgumentIsNoRequestForAFreeAddress(t *testing.T) {
 	}
 }
 
+func TestARangeWithoutItsNetworkIsExplained(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]int{"ip 60-79": exitFailed, "ip .60-.79": exitFailed, "ip free 60-79": exitUsage, "ip 60-79 --count 2 -q": exitUsage} {
+		if status, _, errs := onDemo(t, line); status != want || !strings.Contains(inOneLine(errs), "a range as 10.0.0.20-40") {
+			t.Errorf("%s: status %d, want %d: %s", line, status, want, errs)
+		}
+	}
+}
+
 var (
 	jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*":?`)
 	// observeCall is a command on a screen, and a call of a tool over MCP.

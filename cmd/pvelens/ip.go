@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/netip"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +13,11 @@ import (
 	"pvelens/tools/show"
 	"pvelens/tools/userinput"
 )
+
+const rangeHint = "write a network as 10.0.0.0/24, or a range as 10.0.0.20-40"
+
+// lastNumbers matches a range without its network, such as 60-79.
+var lastNumbers = regexp.MustCompile(`^\.?\d{1,3}-\.?\d{1,3}$`)
 
 func (a *app) ipCommand(c *cobra.Command) {
 	search := mcpTool(freeAddressTool)
@@ -52,11 +58,17 @@ func (a *app) ipCommand(c *cobra.Command) {
 			}
 			return a.show(found)
 		case *isQuiet && slices.ContainsFunc(searchFlags, c.Flags().Changed): // which a check would ignore
-			return usage("%s is no network or range to search", show.Quote(text)).WithHint("write a network as 10.0.0.0/24, or a range as 10.0.0.20-40")
+			return usage("%s is no network or range to search", show.Quote(text)).WithHint(rangeHint)
+		case isSearch && lastNumbers.MatchString(text):
+			return usage("the range %s lacks its network", text).WithHint(rangeHint)
 		case addressErr == nil, isSearch, strings.Contains(text, ".") && strings.Trim(text, "0123456789./") == "": // or a mistyped address
 			return checkAddress(c, args)
 		}
-		return a.runTool(c, tools.MachineAddressTool, "name", args)
+		err := a.runTool(c, tools.MachineAddressTool, "name", args)
+		if isNotFound(err) && lastNumbers.MatchString(text) { // a guest could have had that name
+			return ask.AsError(err).WithHint(rangeHint)
+		}
+		return err
 	}
 }
 
