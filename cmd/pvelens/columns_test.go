@@ -176,6 +176,30 @@ func TestVersionsAreReadOnRequestAndRemembered(t *testing.T) {
 	}
 }
 
+// In this homelab, qBittorrent publishes 6881-6889 for TCP and UDP.
+func TestAPortMatchesItsRange(t *testing.T) {
+	t.Parallel()
+	in := newInstallation(t, oneProfile).simulate(fixtures.Heimlabor())
+	for port, want := range map[string]bool{
+		"6881": true, "6885": true, "6889": true, "6885/udp": true, "6881-6889": true, "6880": false, "6890": false, "6885/sctp": false,
+	} {
+		for command, name := range map[string]string{"stacks": "media", "containers": "media_qbittorrent_1"} {
+			if _, out, errs := in.typed(command + " --ports " + port + " --columns name -o csv"); slices.Contains(strings.Fields(out), name) != want {
+				t.Errorf("%s --ports %s: want %s listed: %t\n%s%s", command, port, name, want, out, errs)
+			}
+		}
+	}
+}
+
+func TestVersionsAreOfferedOnlyBesideTheirColumn(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]bool{"containers": true, "containers --state healthy": true, "containers --volumes": false, "containers --columns name": false} {
+		if _, out, _ := onDemo(t, line); strings.Contains(inOneLine(out), "`pvelens containers --version") != want {
+			t.Errorf("%s: want the offer: %t\n%s", line, want, out)
+		}
+	}
+}
+
 func TestGuestsHaveOneTable(t *testing.T) {
 	t.Parallel()
 	for command, filter := range map[string]string{"lxc": "lxc", "vms": "vm"} {
@@ -201,6 +225,10 @@ func TestListsOfTheUsualHomelab(t *testing.T) {
 		{"addresses", []string{"10.77.0.53 container pihole in VM 110 (docker)"}}, // which the lists before it have seen
 		{"guests --dhcp --running --address 10.77.0.0/24 --columns address --json", []string{`{"address":["10.77.0.103"]}`, "4 guests: 4 running."}},
 		{"stacks --directory arr --columns ports --json", []string{`{"ports":["8085",`}},
+		{"stacks --port 9100", []string{"No stack is known to match ports=9100.", "the value of ports is unknown: monitoring."}}, // node-exporter has the host's network
+		{"stacks --port 9090 --columns stack", []string{"STACK monitoring"}},
+		{"containers --stack monitoring --ports !9100 --columns name", []string{"NAME grafana prometheus Left out, because the value of ports is unknown: node-exporter."}},
+		{"containers --ports unknown --columns name", []string{"NAME node-exporter"}},
 		{"stacks arr", []string{"qbittorrent running 8085 via gluetun"}},
 		{"backups --older-than 30d --columns vmid -o csv", []string{"vmid 101 102"}},
 		{"guests --tag community-script --tag dns --columns name", []string{"NAME dns"}},

@@ -37,10 +37,15 @@ type Column[T any] struct {
 	// Known tells a value that was not read from an empty one. By default, only a nil pointer and the
 	// word unknown are unknown.
 	Known func(T) bool
+	// Incomplete says that a row may have more words than were read. A filter that matches none of them
+	// takes its value for unknown.
+	Incomplete func(T) bool
 	// Choices are all the words that the column can have.
 	Choices []string
 	// Partial makes a filter match a part of a word.
 	Partial bool
+	// Ranges makes a word such as 8000-8010 match each of its numbers.
+	Ranges bool
 	// Items is the list that JSON gives in place of the Value.
 	Items func(T) []string
 }

@@ -38,6 +38,8 @@ type fact struct {
 	items     []string // of a list; its words may have further spellings
 	amounts   map[unit]float64
 	isUnknown bool
+	// isIncomplete is set if there may be more words.
+	isIncomplete bool
 }
 
 // A Description is a column without the type of its rows.
@@ -52,6 +54,7 @@ type Description struct {
 	units     []unit // the first one decides the order
 	isList    bool   // its cell is a list of its words
 	isPartial bool
+	hasRanges bool
 	isWhole   bool
 	placement Placement
 }
@@ -84,7 +87,7 @@ func (s Set) Index(name string) int {
 }
 
 func (c untyped) describe() Description {
-	d := Description{Choices: c.Choices, IsFlag: c.Flag != nil, isPartial: c.Partial, isWhole: c.Whole, placement: c.Placement}
+	d := Description{Choices: c.Choices, IsFlag: c.Flag != nil, isPartial: c.Partial, hasRanges: c.Ranges, isWhole: c.Whole, placement: c.Placement}
 	d.isList = c.Words != nil && c.Value == nil || c.Items != nil
 	for i, has := range []bool{c.Size != nil, c.Age != nil, c.Share != nil, c.Number != nil} {
 		if has {
@@ -168,6 +171,7 @@ func (c untyped) read(row any) (f fact) {
 	if c.Known != nil {
 		f.isUnknown = !c.Known(row)
 	}
+	f.isIncomplete = c.Incomplete != nil && c.Incomplete(row)
 	if f.isUnknown && c.Value == nil && c.Words != nil {
 		f.cell = unknown
 	}

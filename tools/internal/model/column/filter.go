@@ -80,9 +80,21 @@ func (d Description) parseValue(operator, value string) (func(fact) bool, error)
 	network, _ := netip.ParsePrefix(value) // anything else contains no address
 	matches := func(word string) bool {
 		address, _ := netip.ParseAddr(word)
-		return words.MatchString(word) || network.Contains(address)
+		return words.MatchString(word) || network.Contains(address) || d.hasRanges && isInRange(value, word)
 	}
 	return func(f fact) bool { return !f.isUnknown && slices.ContainsFunc(f.words, matches) }, nil
+}
+
+// isInRange reports whether a value such as 8005/udp is in a range such as 8000-8010/udp. The part from
+// the slash is optional, and must be the same.
+func isInRange(value, word string) bool {
+	value, valueSuffix, _ := strings.Cut(value, "/")
+	word, wordSuffix, _ := strings.Cut(word, "/")
+	from, to, _ := strings.Cut(word, "-")
+	number, numberErr := strconv.Atoi(value)
+	first, firstErr := strconv.Atoi(from)
+	last, lastErr := strconv.Atoi(to)
+	return errors.Join(numberErr, firstErr, lastErr) == nil && valueSuffix == wordSuffix && first <= number && number <= last
 }
 
 var comparisonExamples = map[unit]string{bytes: "'>4G'", seconds: "'>7d'", ratio: "'>80%'", count: "2 or '>2'"}
@@ -129,8 +141,15 @@ func (u unit) parse(text string, isOnlyUnit bool) (float64, error) {
 
 // passes is never true of an unknown value, unless the filter names that word.
 func (f filter) passes(value fact) (passes, isKnown bool) {
+	if value.isIncomplete && !f.matches(value) {
+		value.isUnknown = true
+	}
 	if value.isUnknown && !f.wantsUnknown {
 		return false, false
 	}
-	return slices.ContainsFunc(f.tests, func(test func(fact) bool) bool { return test(value) }) != f.isNegated, true
+	return f.matches(value) != f.isNegated, true
+}
+
+func (f filter) matches(value fact) bool {
+	return slices.ContainsFunc(f.tests, func(test func(fact) bool) bool { return test(value) })
 }

@@ -42,13 +42,13 @@ func Through(c estate.Container, neighbours []estate.Container) (owner *estate.C
 	})
 }
 
-// Words are what a filter can match in ports as they are written: each whole, its address and its numbers.
+// Words are what a filter can match in ports as they are written: each whole, its address, and its number or range.
 func Words(texts []string) (words []string) {
 	for _, text := range texts {
 		colon := strings.LastIndex(text, ":")
 		port := text[colon+1:]
 		number, _, _ := strings.Cut(port, "/")
-		words = slices.Concat(words, strings.Split(number, "-"), []string{text, port, text[:max(colon, 0)]})
+		words = append(words, number, text, port, text[:max(colon, 0)])
 	}
 	return words
 }

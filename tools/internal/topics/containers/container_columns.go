@@ -53,6 +53,7 @@ var containerColumns = column.List[containerRow]{
 	{
 		Name: "ports", Placement: column.Key, Value: containerRow.portsCell,
 		Words: func(c containerRow) []string { return ports.Words(c.ports) }, Items: func(c containerRow) []string { return c.ports },
+		Ranges: true, Incomplete: func(c containerRow) bool { return c.HostNetwork },
 	},
 	{Name: "image", Partial: true, Value: containerRow.ShortImage},
 	{Name: "project", Header: "stack"},

@@ -24,7 +24,8 @@ func (l *ContainerList) Tables() []show.Table {
 	rows := l.screenRows()
 	troubleFirst := show.ProblemsFirst(rows, func(c containerRow) bool { return c.colour != "" })
 	containers := column.Show(containerColumns, l.view, toolkit.CountByState(l.Page, "container", troubleFirst, containerRow.summary), rows)
-	if l.view.Needs("version") && slices.ContainsFunc(rows, containerRow.mayHideVersion) && !l.view.Names("version") && !l.view.IsWide() {
+	showsTags := l.view.Needs("version") && slices.Contains(containers.KeyColumns, "version")
+	if showsTags && slices.ContainsFunc(rows, containerRow.mayHideVersion) && !l.view.Names("version") && !l.view.IsWide() {
 		containers = containers.Noted("For the versions behind tags such as latest, run `pvelens containers --version`.")
 	}
 	anyListed := slices.ContainsFunc(l.Places, func(p estate.ContainerPlace) bool { return p.Status == estate.PlaceOK })

@@ -74,6 +74,7 @@ var stackColumns = column.List[stackRow]{
 	{
 		Name: "ports", Placement: column.Key, Value: func(r stackRow) string { return strings.Join(r.portTexts(), " ") },
 		Words: func(r stackRow) []string { return ports.Words(r.portTexts()) }, Items: stackRow.portTexts,
+		Ranges: true, Incomplete: stackRow.usesHostNetwork,
 	},
 	{Name: "directory", Also: "dir path", Placement: column.Key, Whole: true, Partial: true},
 	{Name: "containers", Placement: column.Implied},
@@ -102,6 +103,9 @@ func ofMembers(name string, words func(containerRow) []string) column.Column[sta
 func (r stackRow) portTexts() []string {
 	return show.Each(r.Ports, func(port string) string { return strings.TrimSuffix(port, " network") })
 }
+
+// usesHostNetwork reports whether the stack may listen on ports that Docker does not list.
+func (r stackRow) usesHostNetwork() bool { return slices.Contains(r.portTexts(), "host") }
 
 // StacksTool lists the stacks for people. Models have overview.
 var StacksTool = toolkit.Define("stacks", "List Compose stacks, or show one with its containers",
