@@ -47,6 +47,10 @@ func TestFiltersSelectTheSameRowsInEveryFormat(t *testing.T) {
 		{"containers --network proxy", "name", "nginx-proxy-manager"},
 		{"containers --volume pgdata --stack !immich", "name", "paperless-db"},
 		{"containers --version v2.2 --no-ports", "name", "immich-machine-learning"},
+		{"containers --tag release --sort name", "name", "immich-machine-learning immich-server"},
+		{"containers --version release --sort name", "name", "immich-machine-learning immich-server"}, // as the plain list shows them
+		{"containers --tag v2.2", "name", ""},
+		{"guests --agent --sort name", "name", "homeassistant media windows11"},
 		{"addresses --owner pihole --sort -address", "address", "192.168.1.3 192.168.1.2"},
 		{"nodes --up <30d", "node", "pve2"},
 		{"storage --use >75% --free <2T", "storage", "tank"},
@@ -61,7 +65,7 @@ func TestFiltersSelectTheSameRowsInEveryFormat(t *testing.T) {
 			t.Errorf("%s: CSV has %q, want %q: %s", c.line, got, c.want, errs)
 		}
 		_, screen, _ := onDemo(t, c.line+" --columns "+c.column)
-		if want := show.Either(c.want == "", "No guest ", strings.ToUpper(c.column)+" "+c.want); !strings.Contains(inOneLine(screen), want) {
+		if want := show.Either(c.want == "", "No "+strings.TrimSuffix(strings.Fields(c.line)[0], "s")+" ", strings.ToUpper(c.column)+" "+c.want); !strings.Contains(inOneLine(screen), want) {
 			t.Errorf("%s: the screen lacks %q:\n%s", c.line, want, screen)
 		}
 		if c.line == "lxc 104" { // which without a column describes the guest
@@ -106,6 +110,7 @@ func TestListsExplainTheirFilters(t *testing.T) {
 	for line, want := range map[string]string{
 		"guests --vlan 30 --node pve3":      "No guest matches node=pve3 and vlan=30. The values of vlan are 20.",
 		"guests --type vm --dhcp no":        "No guest is known to match type=vm and dhcp=no. Left out, because the value of dhcp is unknown: VM 102 (homeassistant), VM 110 (media).",
+		"containers --state unhealthy":      "No container matches state=unhealthy. The values of state are exited, restarting, running.",
 		"guests --no-dhcp --json":           `"message":"Left out, because the value of dhcp is unknown`,
 		"guests --no-dhcp -o csv":           "Left out, because the value of dhcp is unknown",
 		"guests --sort memory --limit 5":    "The list is cut after 5. The order is by memory in use",
@@ -124,6 +129,29 @@ func TestListsExplainTheirFilters(t *testing.T) {
 		if _, out, errs := onDemo(t, line); !strings.Contains(inOneLine(out+errs), want) {
 			t.Errorf("%s lacks %q:\n%s%s", line, want, out, errs)
 		}
+	}
+}
+
+func TestANarrowedListLeavesOutWhatItDoesNotShow(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ command, flags, text string }{
+		{"storage", "--sort used", "ISO images"},
+		{"containers", "--volumes", "`pvelens containers --version"},
+		{"containers", "--columns name", "`pvelens containers --version"},
+	} {
+		_, plain, _ := onDemo(t, c.command)
+		_, narrowed, _ := onDemo(t, c.command+" "+c.flags)
+		if !strings.Contains(inOneLine(plain), c.text) || strings.Contains(inOneLine(narrowed), c.text) {
+			t.Errorf("%s: want %q only without %s:\n%s\n%s", c.command, c.text, c.flags, plain, narrowed)
+		}
+	}
+}
+
+func TestSitesAreSortedByExpiry(t *testing.T) {
+	t.Parallel()
+	_, out, errs := onDemo(t, "sites --sort expiry --filter expires!=none --columns expires -o csv")
+	if dates := strings.Fields(strings.TrimPrefix(out, "expires")); len(dates) < 2 || !slices.IsSorted(dates) || dates[0] == dates[len(dates)-1] {
+		t.Errorf("want ascending dates:\n%s%s", out, errs)
 	}
 }
 
@@ -187,15 +215,6 @@ func TestAPortMatchesItsRange(t *testing.T) {
 			if _, out, errs := in.typed(command + " --ports " + port + " --columns name -o csv"); slices.Contains(strings.Fields(out), name) != want {
 				t.Errorf("%s --ports %s: want %s listed: %t\n%s%s", command, port, name, want, out, errs)
 			}
-		}
-	}
-}
-
-func TestVersionsAreOfferedOnlyBesideTheirColumn(t *testing.T) {
-	t.Parallel()
-	for line, want := range map[string]bool{"containers": true, "containers --state healthy": true, "containers --volumes": false, "containers --columns name": false} {
-		if _, out, _ := onDemo(t, line); strings.Contains(inOneLine(out), "`pvelens containers --version") != want {
-			t.Errorf("%s: want the offer: %t\n%s", line, want, out)
 		}
 	}
 }

@@ -214,13 +214,19 @@ func (v *View) passes(g grid, row int) bool {
 
 func (v *View) noteValue(column int, value fact) {
 	d := v.set.Columns[column]
-	if d.IsAmount() || d.Choices != nil {
+	if d.IsAmount() || d.IsFlag {
 		return
 	}
 	if v.valuesIn[column] == nil {
 		v.valuesIn[column] = map[string]bool{}
 	}
-	for _, text := range show.Either(d.isList, value.items, []string{value.cell}) {
+	texts := []string{value.cell}
+	if d.isList {
+		texts = value.items
+	} else if d.Choices != nil { // the cell may add a count or an exit status
+		texts = value.words[:min(len(value.words), 1)]
+	}
+	for _, text := range texts {
 		if text != "" {
 			v.valuesIn[column][show.Clean(text)] = true
 		}

@@ -47,7 +47,8 @@ var containerColumns = column.List[containerRow]{
 		Value: func(c containerRow) string { return cmp.Or(c.Health, show.If(c.State == parse.StateRunning, "none")) },
 	},
 	{
-		Name: "version", Also: "tag", Placement: column.Key, Partial: true,
+		Name: "version", Placement: column.Key, Partial: true,
+		Words: func(c containerRow) []string { return []string{c.version, containerVersion(c.Container)} }, // a list may show either
 		Value: func(c containerRow) string { return cmp.Or(c.version, containerVersion(c.Container)) },
 	},
 	{
@@ -65,6 +66,7 @@ var containerColumns = column.List[containerRow]{
 	{Name: "notes", Partial: true, Value: func(c containerRow) string {
 		return show.Join(", ", show.If(c.State == parse.StateRestarting && c.ExitCode != nil, c.StateText()), c.Notes())
 	}},
+	{Name: "tag", Placement: column.OnRequest, Partial: true, Value: func(c containerRow) string { return containerVersion(c.Container) }},
 	{Name: "networks", Placement: column.OnRequest, Partial: true, Known: containerRow.isInspected, Words: containerRow.networkNames},
 	{Name: "address", Also: "ip", Placement: column.OnRequest, Known: containerRow.isInspected, Words: containerRow.addresses},
 	{Name: "volumes", Also: "mounts", Placement: column.OnRequest, Partial: true, Known: containerRow.isInspected, Words: containerRow.volumes},

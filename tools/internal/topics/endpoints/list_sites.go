@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"pvelens/tools/ask"
+	"pvelens/tools/estate"
 	"pvelens/tools/internal/collect/locate"
 	"pvelens/tools/internal/collect/sitecheck"
 	"pvelens/tools/internal/collect/sites"
@@ -56,6 +57,7 @@ var siteColumns = column.List[uptime.Description]{
 		},
 	},
 	{Name: "note", Header: "notes", Partial: true},
+	{Name: "expires", Also: "expiry expires_at", Placement: column.OnRequest, Partial: true, Value: expiryDate},
 	{Name: "server", Also: "proxy", Placement: column.OnRequest, Partial: true},
 	{Name: "upstreams", Placement: column.OnRequest, Partial: true},
 	{
@@ -64,6 +66,15 @@ var siteColumns = column.List[uptime.Description]{
 			return strings.ReplaceAll(string(cmp.Or(d.Login, uptime.LoginUnknown)), "_", "-")
 		},
 	},
+}
+
+// expiryDate is the last day of a site's certificate, in UTC.
+func expiryDate(d uptime.Description) string {
+	if d.Certificate == nil {
+		return show.If(!strings.HasPrefix(d.URL, "http:"), estate.Unknown)
+	}
+	date, _, _ := strings.Cut(d.Certificate.ExpiresAt, "T")
+	return date
 }
 
 type listSitesIn struct {

@@ -49,6 +49,7 @@ var guestColumns = column.List[GuestInUse]{
 	{Name: "os", Also: "ostype os_type", Placement: column.OnRequest, Partial: true, Value: GuestInUse.systemCell, Words: GuestInUse.systemWords},
 	{Name: "privileged", Also: "privilege", Placement: column.OnRequest, Flag: func(g GuestInUse) *bool { return g.guest.Privileged }},
 	{Name: "dhcp", Placement: column.OnRequest, Flag: func(g GuestInUse) *bool { return g.usesDHCP }},
+	{Name: "agent", Placement: column.OnRequest, Flag: GuestInUse.enablesAgent},
 	nicColumn("vlan", func(n parse.GuestNIC) string { return show.Count(n.VLAN, "") }),
 	nicColumn("bridge", func(n parse.GuestNIC) string { return n.Bridge }),
 	nicColumn("mac", func(n parse.GuestNIC) string { return strings.ToLower(n.MAC) }),
@@ -93,6 +94,15 @@ func (g GuestInUse) storages() (names []string) {
 }
 
 func (g GuestInUse) hasConfig() bool { return g.config != nil }
+
+// enablesAgent does not tell whether the agent is installed. Only a VM can have one.
+func (g GuestInUse) enablesAgent() *bool {
+	if !g.hasConfig() {
+		return nil
+	}
+	agent := g.config.Current.Agent
+	return new(agent != nil && agent.Enabled)
+}
 
 // isMeasured is true of a stopped guest, which is known to use nothing.
 func (g GuestInUse) isMeasured() bool { return g.State == estate.Stopped || g.Used != nil }

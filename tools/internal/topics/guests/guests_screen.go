@@ -56,6 +56,9 @@ func (l *Guests) listTable() show.Table {
 	if l.view.Names("disk") && slices.ContainsFunc(rows, lacksUsage) {
 		t = t.Noted("DISK is the root disk. Proxmox VE does not know how full that of a VM is; `pvelens show NAME` asks the VM.")
 	}
+	if l.view.Names("agent") {
+		t = t.Noted("AGENT is the setting of a VM, and does not show whether an agent is installed.")
+	}
 	if l.view.Names("os") {
 		t = t.Noted("OS is the configured type. For versions, and the distribution in a VM, run `pvelens settings os`.")
 	}

@@ -161,7 +161,7 @@ func (l *StorageList) Tables() []show.Table {
 		t = t.Noted("≤: Proxmox reports only size and usage, and a part of the rest may be reserved.")
 	}
 	tables := []show.Table{estate.StorageServerTable(estate.StorageServers(l.Items)), l.FileTable().Noted(show.More(l.MoreFiles, "files"))}
-	if l.view.Filters() || l.view.HasColumns() { // the question is about the storages themselves
+	if l.view.Selects() || l.view.HasColumns() { // the question is about the storages themselves
 		tables = nil
 	}
 	tables = append(tables, show.Table{}.NotedCommand("What fills it", l.contentCommands...))
