@@ -58,6 +58,8 @@ func (s *Session) sendSurvey(e *Entry, p *Place) (Output, error) {
 		case Unavailable(err):
 		case err != nil && spoiledOutput(err), reply.IsUndelivered(out.Stderr), inner.Exit == exitTimedOut:
 			s.pauseBundle(p) // the survey alone may fit the limits
+		case err == nil && troubleOfReply(out, err) == parse.OtherTrouble:
+			s.pauseBundle(p) // only the survey itself tells whether the VM cannot be read
 		default:
 			parts, _, _ := splitBundle(inner.Stdout)
 			s.pauseIfFruitless(p, parts, ids)

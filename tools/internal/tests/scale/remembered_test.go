@@ -193,6 +193,7 @@ func TestABundleThatFailsCostsOneStartADay(t *testing.T) {
 		starts       int
 	}{
 		{"no find", "lxc-docker-survey", func(fixtures.Answer) fixtures.Answer { return fixtures.Answer{Exit: 127} }, 4},
+		{"a failure of qm", "qemu-docker-survey", func(fixtures.Answer) fixtures.Answer { return fixtures.Answer{Exit: 255} }, 4},
 		{"a slow VM", "qemu-docker-survey", func(fixtures.Answer) fixtures.Answer {
 			return fixtures.Answer{Stdout: []byte(`{"exited":1,"exitcode":124}`)}
 		}, 4},
