@@ -72,8 +72,8 @@ func (s *Session) intactSnapshots(e *Entry, directory string, store model.Datast
 func (s *Session) withNamespaces(e *Entry, damage model.Damage, store model.Datastore, server *model.BackupServer) model.Damage {
 	return show.Each(damage, func(f model.FailedVerification) model.FailedVerification {
 		f.Namespace = server.TaskFaults[f.Task].Snapshots[f.Snapshot].Namespace
-		if f.Namespace == "" && f.Exists {
-			listed := Tell(s, e, "pbs-snapshots", parse.PBSNamespaces, datastoreDirectory(store, server.Mounts)).Value[f.Snapshot]
+		if snapshot, _ := parse.PBSSnapshotNamed(f.Snapshot); f.Namespace == "" && f.Exists {
+			listed := Tell(s, e, "pbs-snapshots", parse.PBSNamespaces, datastoreDirectory(store, server.Mounts)).Value[snapshot]
 			if len(listed) == 1 {
 				f.Namespace = listed[0]
 			}

@@ -141,7 +141,9 @@ func (s *Session) Look(p *Place, tasks bool) model.GuestLook {
 	if p.Status != model.Stopped && !p.Template {
 		jobs = append(jobs, func() { // a node with cgroup v1 has none of the files: pvestatd's figures stand
 			l.Cgroup = Tell(s, e, p.Type+"-cgroup", parse.CgroupOf(p.Type, p.VMID), fmt.Sprint(p.VMID)).Value
-			l.Sustained = Told(s, e, p.Type+"-cgroup", parse.SustainedGuestPressure, ignoreProblem, fmt.Sprint(p.VMID)).Value
+			if l.Cgroup != nil {
+				l.Sustained = l.Cgroup.Sustained
+			}
 		})
 	}
 	if p.Type == "qemu" && p.Status == model.Running {

@@ -20,12 +20,7 @@ func (s *Session) NodeView(inv *Inventory, at Site) model.NodeView {
 		return v
 	}
 	Together(
-		func() {
-			v.Proc = Tell(s, e, "node-proc", parse.ParseNodeProc).Value
-			if v.Proc != nil {
-				v.SustainedPressure = Tell(s, e, "node-proc", parse.SustainedPressure).Value
-			}
-		},
+		func() { v.Proc = Tell(s, e, "node-proc", parse.ParseNodeProc).Value },
 		func() { v.Filesystems = Tell(s, e, "node-df", parse.DF).Value },
 		func() {
 			sensors, err := Hear(s, e, "node-sensors", parse.ParseNodeSensors)

@@ -130,7 +130,9 @@ func (c *Capacity) measured(v model.NodeView) {
 		}
 	}
 	c.cache(p.ARC)
-	c.sustained = v.SustainedPressure
+	if v.Proc != nil {
+		c.sustained = v.Proc.Sustained
+	}
 	waits := p.Pressure
 	c.PressureCPU, c.PressureIO = cmp.Or(waits.CPUSome, c.PressureCPU), cmp.Or(waits.IOSome, c.PressureIO)
 	c.PressureMem = cmp.Or(waits.MemSome, c.PressureMem)

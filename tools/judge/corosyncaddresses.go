@@ -9,12 +9,20 @@ import (
 	"pvelens/tools/show"
 )
 
-var ringAddressesSource = NewSource("corosync", parse.CorosyncRings)
+// ringAddresses returns the addresses that corosync.conf gives each node, if it can be read.
+func ringAddresses(t *Target) map[string][]netip.Addr {
+	rings := map[string][]netip.Addr{}
+	if config, _ := corosyncConfigSource.Try(t); config != nil {
+		for _, node := range config.Nodes {
+			rings[node.Name] = node.Rings
+		}
+	}
+	return rings
+}
 
 // lostRingAddresses reports a node that has none of the addresses that corosync.conf gives it.
 func lostRingAddresses(t *Target) *Finding {
-	rings, _ := ringAddressesSource.Try(t)
-	configured := rings[t.Node]
+	configured := ringAddresses(t)[t.Node]
 	links, _ := LinksSource.Try(t)
 	own := nodeAddresses(links)
 	mayBeOwn := func(a netip.Addr) bool { return !a.IsGlobalUnicast() || slices.Contains(own, a) }
@@ -32,7 +40,7 @@ func lostRingAddresses(t *Target) *Finding {
 
 // explainSilentPeers says so if the node gets no ARP reply from any other member.
 func explainSilentPeers(t *Target, f *Finding) *Finding {
-	rings, _ := ringAddressesSource.Try(t)
+	rings := ringAddresses(t)
 	neighbours, _ := NeighboursSource.Try(t)
 	var peers []netip.Addr
 	for _, node := range slices.Sorted(maps.Keys(rings)) {

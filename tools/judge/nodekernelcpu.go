@@ -4,18 +4,15 @@ import (
 	"time"
 
 	"pvelens/tools/model"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
-
-var cpuTimesSource = NewSource("node-proc", parse.ReadCPUTimes)
 
 func init() {
 	registerCheck(Check{
 		ID:            "kernel-cpu",
 		Title:         "CPUs that the kernel keeps busy",
 		Scope:         ScopeNode,
-		Requires:      []Input{ProcSource, cpuTimesSource},
+		Requires:      []Input{ProcSource},
 		HostOnly:      true,
 		BackupServers: true,
 	}, checkKernelCPU, Rule{
@@ -38,7 +35,7 @@ func checkKernelCPU(t *Target) []*Finding {
 	if model.ValueOr(proc.Uptime, 0) < time.Hour.Seconds() {
 		return t.tooEarly()
 	}
-	for _, cpu := range cpuTimesSource.Get(t) {
+	for _, cpu := range proc.CPUTimes {
 		share := model.Ratio(&cpu.Kernel, &cpu.Total)
 		if model.ValueOr(share, 0) < busyShare {
 			continue

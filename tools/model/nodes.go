@@ -99,8 +99,6 @@ type NodeView struct {
 	Proc        *parse.NodeProc
 	Filesystems []parse.NodeFilesystem
 	CPUCelsius  *float64
-	// SustainedPressure holds the averages of five minutes.
-	SustainedPressure parse.Pressure
 	// BackingUp is set if a backup task is running. It is read only on a loaded node.
 	BackingUp bool
 }

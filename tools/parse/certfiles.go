@@ -17,6 +17,7 @@ import (
 // 4.1). crypto/x509 would reject certificates that pveproxy serves, such as those with a
 // negative serial number.
 type datedCertificate struct {
+	Raw  asn1.RawContent
 	Body struct {
 		Version                   int `asn1:"optional,explicit,default:0,tag:0"`
 		Serial, Algorithm, Issuer asn1.RawValue
@@ -63,7 +64,7 @@ func CertificateFiles(out []byte) ([]Certificate, []Note, error) {
 	var list []Certificate
 	for _, file := range certificatePaths {
 		if c, ok := found[file]; ok {
-			list = append(list, Certificate{File: path.Base(file), NotAfter: new(c.Body.Validity.NotAfter.UTC())})
+			list = append(list, Certificate{File: path.Base(file), NotAfter: new(c.Body.Validity.NotAfter.UTC()), DER: c.Raw})
 		}
 	}
 	return list, nil, nil
@@ -88,6 +89,7 @@ func RedactCertificates(out []byte) (redacted []byte) {
 	found, _ := firstCertificates(out)
 	for _, file := range slices.Sorted(maps.Keys(found)) {
 		c := found[file]
+		c.Raw = nil // Marshal would copy it
 		c.Body.Serial = asn1.NullRawValue
 		c.Body.Algorithm = asn1.NullRawValue
 		c.Body.Issuer = asn1.NullRawValue

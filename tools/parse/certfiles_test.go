@@ -33,7 +33,8 @@ func TestCertificateFiles(t *testing.T) {
 	for _, text := range [][]byte{out, redacted} {
 		got, _, err := CertificateFiles(text)
 		wantError(t, err, "")
-		diff(t, []Certificate{{"pve-ssl.pem", &late}, {"pveproxy-ssl.pem", &soon}}, got)
+		first, _ := pem.Decode(text[bytes.IndexByte(text, ':')+1 : bytes.IndexByte(text, 0)])
+		diff(t, []Certificate{{"pve-ssl.pem", &late, first.Bytes}, {"pveproxy-ssl.pem", &soon, got[1].DER}}, got)
 	}
 	block, _ := pem.Decode(redacted[bytes.IndexByte(redacted, ':')+1 : bytes.IndexByte(redacted, 0)])
 	diff(t, false, bytes.Contains(block.Bytes, []byte("private")))
@@ -49,6 +50,9 @@ func FuzzCertificateFiles(f *testing.F) {
 	f.Fuzz(func(t *testing.T, out []byte) {
 		want, _, _ := CertificateFiles(out)
 		got, _, _ := CertificateFiles(RedactCertificates(out))
+		for i := range min(len(want), len(got)) {
+			want[i].DER = got[i].DER // redaction keeps only its dates
+		}
 		diff(t, want, got)
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
 func TestQuorum(t *testing.T) {
@@ -82,13 +83,13 @@ func TestCorosync(t *testing.T) {
 		t.Fatal(err, notes)
 	}
 	node := func(name string, id int64, addr string) CorosyncNode {
-		return CorosyncNode{Name: name, ID: &id, Votes: new(int64(1))}
+		return CorosyncNode{Name: name, ID: &id, Votes: new(int64(1)), Rings: []netip.Addr{netip.MustParseAddr(addr)}}
 	}
 	want := &Corosync{
 		ClusterName: "heimlabor",
 		Nodes:       []CorosyncNode{node("pve1", 1, "192.168.20.11"), node("pve2", 2, "192.168.20.12"), node("pve3", 3, "192.168.20.13")},
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{})); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 }
@@ -102,11 +103,11 @@ func TestCorosyncQDevice(t *testing.T) {
 	}
 	want := &Corosync{
 		ClusterName: "lab", TwoNode: new(true), WaitForAll: new(false), AutoTieBreaker: new(true),
-		Nodes:   []CorosyncNode{{Name: "a", ID: new(int64(1))}},
+		Nodes:   []CorosyncNode{{Name: "a", ID: new(int64(1)), Rings: []netip.Addr{netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("10.1.0.1")}}},
 		QDevice: &CorosyncQDevice{Host: "10.0.0.9", Algorithm: "ffsplit", Votes: new(int64(1))},
 		Fencing: "watchdog",
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(netip.Addr{})); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 	if len(notes) != 1 {

@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"errors"
 	"regexp"
 	"strings"
 )
@@ -17,17 +16,9 @@ type CPUTimes struct {
 // guests is part of user; see proc_stat(5).
 var cpuTimesLine = regexp.MustCompile(`^(cpu\d+)((?: \d{1,15}){8})\b`)
 
-// ReadCPUTimes parses node-proc for the lines of single CPUs in /proc/stat.
+// cpuTimes reads the lines of single CPUs in /proc/stat.
 //
 //	cpu0 4705 150 1120 16250 520 0 30 0 0 0
-func ReadCPUTimes(out []byte) ([]CPUTimes, []Note, error) {
-	files, err := Files(out, nodeProcPaths)
-	if err != nil {
-		return nil, nil, errors.New("CPU times: expected the files of /proc")
-	}
-	return cpuTimes(string(files["/proc/stat"])), nil, nil
-}
-
 func cpuTimes(text string) []CPUTimes {
 	const (
 		system  = 2

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -302,23 +301,6 @@ func deviceKey(f AgentFilesystem) string {
 		return "zfs:" + pool
 	}
 	return cmp.Or(f.Device, f.Mountpoint)
-}
-
-// ThinAllocation parses lvs for the allocated share of each thin volume, by GROUP/NAME.
-func ThinAllocation(out []byte) (map[string]float64, []Note, error) {
-	o, err := jsonOne("lvs", out, "report")
-	if err != nil {
-		return nil, nil, err
-	}
-	allocated := map[string]float64{}
-	for _, report := range o.objects("report") {
-		for _, lv := range report.objects("lv") {
-			if percent, err := strconv.ParseFloat(lv.text("data_percent"), 64); err == nil && percent >= 0 && percent <= 100 {
-				allocated[lv.text("vg_name")+"/"+lv.text("lv_name")] = percent / 100
-			}
-		}
-	}
-	return allocated, nil, nil
 }
 
 // InodeUse is the inode count of one filesystem in a guest.

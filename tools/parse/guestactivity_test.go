@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -17,13 +16,5 @@ func TestContainerStarts(t *testing.T) {
 	}
 	if _, _, err := ContainerStarts([]byte("Killed\n")); err == nil {
 		t.Error("foreign output was accepted")
-	}
-}
-
-func TestSustainedGuestPressure(t *testing.T) {
-	got, _, err := SustainedGuestPressure([]byte(strings.ReplaceAll(cgroupText, "DIR", "/sys/fs/cgroup/lxc/101")))
-	want := Pressure{CPUSome: new(3.0), CPUFull: new(0.0), IOSome: new(3.0), MemSome: new(3.0)}
-	if diff := cmp.Diff(want, got); diff != "" || err != nil {
-		t.Error(diff, err)
 	}
 }

@@ -155,6 +155,7 @@ type Cgroup struct {
 	Throttled     *int64 `key:"nr_throttled"`
 	ThrottledUS   *int64 `key:"throttled_usec"`
 	Pressure      Pressure
+	Sustained     Pressure // over five minutes
 }
 
 var cgroupFiles = []string{
@@ -191,7 +192,7 @@ func CgroupOf(kind string, vmid int) func(out []byte) (*Cgroup, []Note, error) {
 func (c *Cgroup) read(path, text string) bool {
 	name := path[strings.LastIndexByte(path, '/')+1:]
 	if resource, ok := strings.CutSuffix(name, ".pressure"); ok {
-		return c.Pressure.read(resource, text)
+		return readPressure(&c.Pressure, &c.Sustained, resource, text)
 	}
 	if !strings.Contains(text, " ") { // a file with one number, or without a limit
 		text = strings.ReplaceAll(name, ".", "_") + " " + text

@@ -75,7 +75,7 @@ func TestGarbledGuestOutputIsAnError(t *testing.T) {
 		"inodes":            parseFailure(GuestInodes(garbled)),
 		"agent log":         parseFailure(AgentsUsedByBackups(garbled)),
 		"hardware":          parseFailure(ReadNodeHardware(garbled)),
-		"thin volumes":      parseFailure(ThinAllocation(garbled)),
+		"thin volumes":      parseFailure(LVs(garbled)),
 		"devices":           parseFailure(DevicePaths(garbled)),
 		"truncated devices": parseFailure(DevicePaths([]byte("/dev/null\n/dev/dri/ca"))),
 	} {
@@ -118,10 +118,10 @@ func FuzzGuestInspection(f *testing.F) {
 		if vmids, _, _ := AgentsUsedByBackups(out); len(vmids) > 0 && slices.Min(vmids) < 0 {
 			t.Errorf("negative VMID in %v", vmids)
 		}
-		allocated, _, _ := ThinAllocation(out)
-		for volume, ratio := range allocated {
-			if !(ratio >= 0 && ratio <= 1) {
-				t.Errorf("%s is allocated to %v", volume, ratio)
+		lvm, _, _ := LVs(out)
+		for _, volume := range lvm.Volumes {
+			if ratio := volume.DataUsed; ratio != nil && !(*ratio >= 0) {
+				t.Errorf("%s is allocated to %v", volume.Name, *ratio)
 			}
 		}
 	})

@@ -19,7 +19,8 @@ func TestNodeProc(t *testing.T) {
 
 			SwapTotal: new(int64(0)), SwapFree: new(int64(0)),
 		},
-		Pressure: Pressure{new(38.47), new(0.0), new(0.03), new(0.02), new(0.0), new(0.0)},
+		Pressure:  Pressure{new(38.47), new(0.0), new(0.03), new(0.02), new(0.0), new(0.0)},
+		Sustained: Pressure{new(70.58), new(0.0), new(4.25), new(2.67), new(0.0), new(0.0)},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
@@ -27,7 +28,7 @@ func TestNodeProc(t *testing.T) {
 }
 
 func TestNodeProcOtherFiles(t *testing.T) {
-	out := "==> /proc/stat <==\ncpu  10 20 30 40 50 60 70 80 90 100 110\ncpu0 1 2 3 4\ncpu1 1 2 3 4\nintr 5\nbtime 1795966914\nprocs_running 3\nprocs_blocked 1\n" +
+	out := "==> /proc/stat <==\ncpu  10 20 30 40 50 60 70 80 90 100 110\ncpu0 1 2 3 4 5 6 7 8 9 10\ncpu1 1 2 3 4\nintr 5\nbtime 1795966914\nprocs_running 3\nprocs_blocked 1\n" +
 		"\n==> /proc/sys/kernel/osrelease <==\n6.17.4-2-pve\n\n==> /proc/pressure/cpu <==\nsome avg10=1.00 avg60=2.00 avg300=3.00 total=4\n" +
 		"\n==> /proc/pressure/io <==\n\n==> /proc/spl/kstat/zfs/arcstats <==\n" + string(testdata(t, "cases/zfs-arc-is-cache.txt")) +
 		"\n==> /etc/timezone <==\nEurope/Berlin\n\n==> /etc/kernel/proxmox-boot-pin <==\n6.8.12-4-pve\n"
@@ -36,8 +37,8 @@ func TestNodeProcOtherFiles(t *testing.T) {
 		t.Fatal(err, notes)
 	}
 	want := &NodeProc{
-		CPUs:   2,
-		Kernel: "6.17.4-2-pve", Pressure: Pressure{CPUSome: new(1.0)},
+		CPUs: 2, CPUTimes: []CPUTimes{{Name: "cpu0", Kernel: 16, Total: 36}},
+		Kernel: "6.17.4-2-pve", Pressure: Pressure{CPUSome: new(1.0)}, Sustained: Pressure{CPUSome: new(3.0)},
 		ARC:      ARC{Size: new(int64(103079215104)), Min: new(int64(4294967296)), Max: new(int64(103079215104))},
 		TimeZone: "Europe/Berlin", PinnedKernel: "6.8.12-4-pve",
 	}
@@ -89,7 +90,8 @@ func TestCgroup(t *testing.T) {
 		MemoryCurrent: new(int64(430080000)), MemoryMax: new(int64(536870912)), File: new(int64(200)), Shmem: new(int64(10)),
 		SwapCurrent: new(int64(4096)), OOMKills: new(int64(1)),
 		Periods: new(int64(50)), Throttled: new(int64(5)), ThrottledUS: new(int64(99)),
-		Pressure: Pressure{CPUSome: new(1.0), CPUFull: new(0.0), IOSome: new(5.0), MemSome: new(6.0)},
+		Pressure:  Pressure{CPUSome: new(1.0), CPUFull: new(0.0), IOSome: new(5.0), MemSome: new(6.0)},
+		Sustained: Pressure{CPUSome: new(3.0), CPUFull: new(0.0), IOSome: new(3.0), MemSome: new(3.0)},
 	}
 	for kind, dir := range map[string]string{"lxc": "/sys/fs/cgroup/lxc/101", "qemu": "/sys/fs/cgroup/qemu.slice/101.scope"} {
 		got, notes, err := CgroupOf(kind, 101)([]byte(strings.ReplaceAll(cgroupText, "DIR", dir)))

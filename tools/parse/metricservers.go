@@ -3,7 +3,6 @@ package parse
 import (
 	"cmp"
 	"regexp"
-	"strings"
 
 	"pvelens/allowlist"
 )
@@ -17,15 +16,12 @@ var metricSocketError = regexp.MustCompile(`^(?:connection for plugin '([\w.-]+)
 //	connection for plugin 'graphite' failed: couldn't create carbon socket [10.0.0.4]:2003 - Connection refused
 func MetricConnectionErrors(out []byte) ([]JournalEvent, []Note, error) {
 	var events []JournalEvent
-	for line := range strings.Lines(string(out)) {
-		entry := journalLine.FindStringSubmatch(strings.TrimSpace(line))
-		if entry == nil {
-			continue
-		}
-		if m := metricSocketError.FindStringSubmatch(entry[2]); m != nil {
-			events = append(events, JournalEvent{Kind: allowlist.EventMetricServer, Time: *parseInt(entry[1]), Name: cmp.Or(m[1], m[2]+m[3]), Info: m[4]})
+	messages, notes, err := pvestatdMessages(out)
+	for _, message := range messages {
+		if m := metricSocketError.FindStringSubmatch(message.Text); m != nil {
+			events = append(events, JournalEvent{Kind: allowlist.EventMetricServer, Time: message.Time, Name: cmp.Or(m[1], m[2]+m[3]), Info: m[4]})
 		}
 	}
 	sortRows(events, func(a, b JournalEvent) int { return cmp.Compare(a.Time, b.Time) })
-	return events, nil, nil
+	return events, notes, err
 }

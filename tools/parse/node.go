@@ -23,9 +23,11 @@ type NodeProc struct {
 	Load1, Load5, Load15 *float64
 	Uptime               *float64 `key:"/proc/uptime"` // seconds
 	Meminfo
-	CPUs   int
-	Kernel string `key:"/proc/sys/kernel/osrelease"` // the running one, as 6.17.4-2-pve
+	CPUs     int
+	CPUTimes []CPUTimes
+	Kernel   string `key:"/proc/sys/kernel/osrelease"` // the running one, as 6.17.4-2-pve
 	Pressure
+	Sustained Pressure // over five minutes
 	ARC
 	TimeZone     string `key:"/etc/timezone"`
 	PinnedKernel string `key:"/etc/kernel/proxmox-boot-pin"` // that is booted whatever is installed
@@ -80,12 +82,13 @@ func (p *NodeProc) read(path, text string) bool {
 	resource, isPressure := strings.CutPrefix(path, "/proc/pressure/")
 	switch {
 	case isPressure:
-		return p.Pressure.read(resource, text)
+		return readPressure(&p.Pressure, &p.Sustained, resource, text)
 	case path == "/proc/loadavg":
 		f := append(strings.Fields(text), "", "")
 		return set(&p.Load1, parseFloat(f[0])) && set(&p.Load5, parseFloat(f[1])) && set(&p.Load15, parseFloat(f[2]))
 	case path == "/proc/stat": // "cpu  1 2 3 …" is the sum, then one line a CPU, and others
 		p.CPUs = strings.Count(text, "\ncpu")
+		p.CPUTimes = cpuTimes(text)
 		return strings.HasPrefix(text, "cpu ")
 	case path == "/proc/meminfo", strings.HasSuffix(path, "/arcstats"):
 		return fillCounters(p, text)
@@ -107,13 +110,16 @@ func fillCounters(to any, text string) bool {
 	return found
 }
 
-// read reads "some avg10=38.47 avg60=35.79 avg300=70.58 total=3388402435" of cpu, io or
-// memory.
-func (p *Pressure) read(resource, text string) bool {
+// readPressure reads "some avg10=38.47 avg60=35.79 avg300=70.58 total=3388402435" of cpu, io or
+// memory: the averages of ten seconds and of five minutes.
+func readPressure(recent, sustained *Pressure, resource, text string) bool {
 	some := false
 	for line := range strings.Lines(text) {
 		kind, rest, _ := strings.Cut(line, " avg10=")
-		ok, known := setField(p, "pressure"+resource+kind, firstWord(rest))
+		ok, known := setField(recent, "pressure"+resource+kind, firstWord(rest))
+		if _, average, found := strings.Cut(rest, " avg300="); found {
+			setField(sustained, "pressure"+resource+kind, firstWord(average))
+		}
 		some = some || ok && known && kind == "some"
 	}
 	return some
@@ -153,10 +159,11 @@ func Stamps(out []byte) ([]Stamp, []Note, error) {
 
 var stampLine = regexp.MustCompile(`^(-?\d{1,18}):\d{1,18}:(/.*)$`)
 
-// A Certificate is one of a node's certificates, without the certificate itself.
+// A Certificate is one of a node's certificates.
 type Certificate struct {
 	File     string // pve-root-ca.pem, pve-ssl.pem, pveproxy-ssl.pem
 	NotAfter *time.Time
+	DER      []byte
 }
 
 // StorageReason is something that pvestatd said while it looked at storages.
@@ -173,8 +180,23 @@ type StorageReason struct {
 //
 //	1795970990.123456 pve1 pvestatd[1234]: storage 'nas-nfs' is not online
 func StorageReasons(out []byte) ([]StorageReason, []Note, error) {
+	messages, notes, err := pvestatdMessages(out)
 	reasons := map[string]StorageReason{} // by text
-	notes, err := checkLines("storage reasons", "SECONDS HOST PROGRAM: TEXT", out, func(line string) bool {
+	for _, r := range messages {
+		if r.Time > reasons[r.Text].Time && r.Text != "" {
+			reasons[r.Text] = r
+		}
+	}
+	list := slices.AppendSeq([]StorageReason{}, maps.Values(reasons))
+	sortRows(list, func(a, b StorageReason) int {
+		return cmp.Or(cmp.Compare(b.Time, a.Time), strings.Compare(a.Text, b.Text))
+	})
+	return list, notes, err
+}
+
+// pvestatdMessages returns every message in the output of storage-reasons.
+func pvestatdMessages(out []byte) (messages []StorageReason, notes []Note, err error) {
+	notes, err = checkLines("storage reasons", "SECONDS HOST PROGRAM: TEXT", out, func(line string) bool {
 		m := journalLine.FindStringSubmatch(line)
 		if m == nil { // the journal's own remarks, and the further lines of a long message
 			return strings.HasPrefix(line, "-- ") || line[0] == ' ' || line[0] == '\t'
@@ -183,16 +205,10 @@ func StorageReasons(out []byte) ([]StorageReason, []Note, error) {
 		if named := namedStorage.FindStringSubmatch(r.Text); named != nil {
 			r.Storage = named[1] + named[2]
 		}
-		if r.Time > reasons[r.Text].Time && r.Text != "" {
-			reasons[r.Text] = r
-		}
+		messages = append(messages, r)
 		return true
 	})
-	list := slices.AppendSeq([]StorageReason{}, maps.Values(reasons))
-	sortRows(list, func(a, b StorageReason) int {
-		return cmp.Or(cmp.Compare(b.Time, a.Time), strings.Compare(a.Text, b.Text))
-	})
-	return list, notes, err
+	return messages, notes, err
 }
 
 var (

@@ -221,7 +221,7 @@ type PBSSnapshot struct {
 	Time int64 // Unix seconds
 }
 
-var pbsManifestLine = regexp.MustCompile(`(?:^|/)(vm|ct)/(\d+)/([^/]+)/index\.json\.blob$`)
+var pbsManifestLine = regexp.MustCompile(`(?:^|/)((?:ns/[\w.-]+/)*)(vm|ct)/(\d+)/([^/]+)/index\.json\.blob$`)
 
 // PBSSnapshotNamed decodes TYPE/VMID/TIME. ok is false unless that is a snapshot of a guest.
 func PBSSnapshotNamed(name string) (snapshot PBSSnapshot, ok bool) {
@@ -233,17 +233,30 @@ func PBSSnapshotNamed(name string) (snapshot PBSSnapshot, ok bool) {
 //
 //	ns/lab/vm/101/2026-11-29T02:30:01Z/index.json.blob
 func PBSSnapshots(out []byte) ([]PBSSnapshot, []Note, error) {
-	var snapshots []PBSSnapshot
-	notes, err := checkLines("snapshots", "TYPE/VMID/TIME/index.json.blob", out, func(line string) bool {
+	snapshots, _, notes, err := pbsManifests(out)
+	return snapshots, notes, err
+}
+
+// PBSNamespaces gives the prefixes of the namespaces that hold each snapshot, such as "ns/lab/".
+func PBSNamespaces(out []byte) (map[PBSSnapshot][]string, []Note, error) {
+	_, namespaces, notes, err := pbsManifests(out)
+	return namespaces, notes, err
+}
+
+func pbsManifests(out []byte) (snapshots []PBSSnapshot, namespaces map[PBSSnapshot][]string, notes []Note, err error) {
+	namespaces = map[PBSSnapshot][]string{}
+	notes, err = checkLines("snapshots", "TYPE/VMID/TIME/index.json.blob", out, func(line string) bool {
 		m := pbsManifestLine.FindStringSubmatch(line)
 		if m == nil {
 			return false
 		}
-		created := zonedTime(m[3])
-		if vmid := guestNumber(parseInt(m[2])); vmid != nil && created != nil {
-			snapshots = append(snapshots, PBSSnapshot{Type: guestKinds[m[1]], VMID: *vmid, Time: created.Unix()})
+		created := zonedTime(m[4])
+		if vmid := guestNumber(parseInt(m[3])); vmid != nil && created != nil {
+			snapshot := PBSSnapshot{Type: guestKinds[m[2]], VMID: *vmid, Time: created.Unix()}
+			snapshots = append(snapshots, snapshot)
+			namespaces[snapshot] = append(namespaces[snapshot], m[1])
 		}
 		return created != nil
 	})
-	return snapshots, notes, err
+	return snapshots, namespaces, notes, err
 }

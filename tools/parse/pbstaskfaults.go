@@ -25,7 +25,6 @@ const pbsSnapshotPath = `((?:ns/[\w.-]+/)*)` + pbsSnapshotName
 var (
 	pbsTaskFaultLine = regexp.MustCompile(`^/var/log/proxmox-backup/tasks/[0-9A-F]{2}/(` + pbsUPID + `[^:]*:):` +
 		`(?:TASK (?:ERROR|WARNINGS)|` + pbsSnapshotPath + `( - manifest update error)?|([A-Za-z/ -]+))$`)
-	pbsNamespacedManifest = regexp.MustCompile(`(?m)^` + pbsSnapshotPath + `/index\.json\.blob$`)
 )
 
 // ParsePBSTaskFaults reads the output of pbs-task-faults (Proxmox Backup Server 4.2):
@@ -62,14 +61,4 @@ func ParsePBSTaskFaults(out []byte) (map[PBSTask]PBSTaskFaults, []Note, error) {
 		return true
 	})
 	return all, notes, err
-}
-
-// PBSNamespaces reads the output of pbs-snapshots and returns, by TYPE/ID/TIME, the prefixes of
-// the namespaces that hold such a snapshot. PBSSnapshots reports malformed lines.
-func PBSNamespaces(out []byte) (map[string][]string, []Note, error) {
-	namespaces := map[string][]string{}
-	for _, m := range pbsNamespacedManifest.FindAllStringSubmatch(string(out), -1) {
-		namespaces[m[2]] = append(namespaces[m[2]], m[1])
-	}
-	return namespaces, nil, nil
 }

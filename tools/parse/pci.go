@@ -49,22 +49,40 @@ var (
 	lastPCIAddress = regexp.MustCompile(`^.*/([0-9a-f]{4,5}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7])(/.*)?$`)
 )
 
-// PCIDevices parses node-pci, and sorts the devices by address. Disks that are not behind a PCI
-// device, such as eMMC and iSCSI, are given to one device without an address.
+// A Uevent is one line of a device's uevent file.
+type Uevent struct{ Device, Key, Value string }
+
+// Uevents parses node-pci.
 //
 //	/sys/devices/pci0000:00/0000:00:1f.6/uevent:PCI_CLASS=20000
 //	/sys/devices/pci0000:00/0000:00:1f.6/net/eno1/uevent:INTERFACE=eno1
-func PCIDevices(out []byte) ([]PCIDevice, []Note, error) {
-	devices := map[string]PCIDevice{}
+func Uevents(out []byte) ([]Uevent, error) {
+	var events []Uevent
 	for line := range lines(out) {
 		m := ueventLine.FindStringSubmatch(line)
 		if m == nil {
-			return nil, nil, errors.New("PCI devices: expected PATH:KEY=VALUE")
+			return nil, errors.New("PCI devices: expected PATH:KEY=VALUE")
 		}
-		key := m[2]
-		value := m[3]
+		events = append(events, Uevent{Device: m[1], Key: m[2], Value: m[3]})
+	}
+	if !strings.HasSuffix(string(out), "\n") {
+		return nil, errors.New("PCI devices: the output is incomplete")
+	}
+	return events, nil
+}
+
+// PCIDevices returns the devices in [Uevents], sorted by address. Disks that are not behind a PCI
+// device, such as eMMC and iSCSI, are given to one device without an address.
+func PCIDevices(out []byte) ([]PCIDevice, []Note, error) {
+	events, err := Uevents(out)
+	if err != nil {
+		return nil, nil, err
+	}
+	devices := map[string]PCIDevice{}
+	for _, event := range events {
+		key, value := event.Key, event.Value
 		var address, child string
-		if at := lastPCIAddress.FindStringSubmatch(m[1]); at != nil {
+		if at := lastPCIAddress.FindStringSubmatch(event.Device); at != nil {
 			address = at[1]
 			child = at[2]
 		} else if key != "DEVNAME" {
@@ -87,9 +105,6 @@ func PCIDevices(out []byte) ([]PCIDevice, []Note, error) {
 			}
 		}
 		devices[device.Address] = device
-	}
-	if !strings.HasSuffix(string(out), "\n") {
-		return nil, nil, errors.New("PCI devices: the output is incomplete")
 	}
 	byAddress := func(a, b PCIDevice) int { return strings.Compare(a.Address, b.Address) }
 	return slices.SortedFunc(maps.Values(devices), byAddress), nil, nil

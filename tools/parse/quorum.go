@@ -2,6 +2,7 @@ package parse
 
 import (
 	"errors"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -93,7 +94,11 @@ type CorosyncNode struct {
 	Name  string `key:"name"`
 	ID    *int64 `key:"nodeid"`
 	Votes *int64 `key:"quorum_votes"`
+	// Rings are the addresses of its links. One that is given as a host name is the zero address.
+	Rings []netip.Addr
 }
+
+var ringAddressKey = regexp.MustCompile(`^ring[0-7]_addr$`)
 
 // CorosyncQDevice is the voter that is no node. Votes nil: not written.
 type CorosyncQDevice struct {
@@ -130,7 +135,12 @@ func ParseCorosync(out []byte) (*Corosync, []Note, error) {
 		key, value, ok := strings.Cut(line, ":")
 		key, to := strings.TrimSpace(key), any(&c)
 		if inNode {
-			to = &c.Nodes[len(c.Nodes)-1]
+			node := &c.Nodes[len(c.Nodes)-1]
+			if ringAddressKey.MatchString(key) {
+				address, _ := netip.ParseAddr(strings.TrimSpace(value))
+				node.Rings = append(node.Rings, address)
+			}
+			to = node
 		} else if c.QDevice != nil && slices.Contains([]string{"host", "algorithm", "votes"}, key) {
 			to = c.QDevice
 		}

@@ -66,6 +66,9 @@ func TestAnOlderEntryDoesNotHideOneForAllGuests(t *testing.T) {
 func TestListOfCertificatesBecomesTheirFiles(t *testing.T) {
 	read := func(list string) ([]parse.Certificate, error) {
 		certificates, _, err := parse.CertificateFiles(replayed(t, "-- pve1/certificates+pve1.out --\n"+list, Command("certificate-files")).Stdout)
+		for i := range certificates {
+			certificates[i].DER = nil // it holds only the date
+		}
 		return certificates, err
 	}
 	want := []parse.Certificate{

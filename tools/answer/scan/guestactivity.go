@@ -13,11 +13,6 @@ import (
 // vmStatusSource starts Perl.
 var vmStatusSource = judge.NewSource("qemu-status", parse.StatusCurrent)
 
-var guestPressureSources = map[string]*judge.Source[parse.Pressure]{
-	"lxc":  judge.NewSource("lxc-cgroup", parse.SustainedGuestPressure),
-	"qemu": judge.NewSource("qemu-cgroup", parse.SustainedGuestPressure),
-}
-
 // sustainedPressure reads a guest's five-minute pressure if it is stalling now. Like lastDay, it
 // only confirms a suspicion.
 func sustainedPressure(t *Target, guest model.GuestLook) parse.Pressure {
@@ -25,7 +20,11 @@ func sustainedPressure(t *Target, guest model.GuestLook) parse.Pressure {
 	if len(codes) == 0 {
 		return parse.Pressure{}
 	}
-	pressure, _ := guestPressureSources[guest.Row.Type].Try(t, strconv.Itoa(guest.Row.VMID))
+	var pressure parse.Pressure
+	source := judge.NewSource(guest.Row.Type+"-cgroup", parse.CgroupOf(guest.Row.Type, guest.Row.VMID))
+	if cgroup, _ := source.Try(t, strconv.Itoa(guest.Row.VMID)); cgroup != nil {
+		pressure = cgroup.Sustained
+	}
 	if pressure == (parse.Pressure{}) {
 		t.Settle(t.Subject, false, codes...)
 	}

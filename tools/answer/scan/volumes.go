@@ -74,18 +74,19 @@ func zfsSubvolume(t *Target, d parse.GuestDisk) *parse.GuestFilesystem {
 	return nil
 }
 
-var thinAllocationSource = judge.NewSource("lvs", parse.ThinAllocation)
-
 // thinVolumeHasRoom reports whether too little of an LVM-thin volume has been written for its
 // filesystem to be nearly full. Space that is only preallocated shows up in a deep scan.
 func thinVolumeHasRoom(t *Target, d parse.GuestDisk) bool {
 	storage := storageOfDisk(t, d)
-	if storage.Type != "lvmthin" || !t.Session.LVMOn(t.Cluster.Of, t.Node, t.Entry) {
+	if storage.Type != "lvmthin" {
 		return false
 	}
-	allocated, _ := thinAllocationSource.Try(t)
-	ratio, known := allocated[storage.VGName+"/"+volumeNameOf(d)]
-	return known && !t.Judge.Approaches("GUEST_FS_FULL", &ratio)
+	for _, volume := range lvmReader(t)().Volumes {
+		if volume.Group == storage.VGName && volume.Name == volumeNameOf(d) {
+			return volume.DataUsed != nil && !t.Judge.Approaches("GUEST_FS_FULL", volume.DataUsed)
+		}
+	}
+	return false
 }
 
 // lvmReader lets a check put off reading a node's logical volumes until it needs them.

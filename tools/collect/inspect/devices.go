@@ -38,11 +38,9 @@ func (r *reader) readHardware(h *facts.Hardware) {
 		func() { usb = collect.Tell(r.s, r.entry, "node-hardware", parse.ReadNodeHardware) },
 		func() {
 			paths = collect.Tell(r.s, r.entry, "node-devices", parse.DevicePaths)
-			if slices.Contains(paths.Value, "/dev/dri/by-path") {
-				h.GPUFiles = collect.Told(r.s, r.entry, "node-device-modes", machine.GPUFiles, r.s.Tolerate).Value
-			}
-			if slices.Contains(paths.Value, "/dev/serial/by-id") {
+			if slices.Contains(paths.Value, "/dev/dri/by-path") || slices.Contains(paths.Value, "/dev/serial/by-id") {
 				h.Links = collect.Told(r.s, r.entry, "node-device-modes", parse.NodeDeviceModes, r.s.Tolerate).Value
+				h.GPUFiles = machine.GPUFiles(h.Links)
 			}
 		},
 	)

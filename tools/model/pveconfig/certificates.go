@@ -3,7 +3,6 @@ package pveconfig
 import (
 	"crypto/sha256"
 	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"strings"
 
@@ -20,12 +19,8 @@ var CertificateKeys = strings.Fields("notafter notbefore subject issuer san fing
 func ParseCertificates(out []byte) ([]settings.Section, []parse.Note, error) {
 	dated, notes, err := parse.CertificateFiles(out)
 	return show.Each(dated, func(file parse.Certificate) settings.Section {
-		_, text, _ := strings.Cut(string(out), "/"+file.File+":")
-		text, _, _ = strings.Cut(text, "\x00")
-		if block, _ := pem.Decode([]byte(text)); block != nil {
-			if c, err := x509.ParseCertificate(block.Bytes); err == nil {
-				return wholeCertificate(file.File, c)
-			}
+		if c, err := x509.ParseCertificate(file.DER); err == nil {
+			return wholeCertificate(file.File, c)
 		}
 		return DatedCertificate(file) // as in an anonymised recording
 	}), notes, err

@@ -25,22 +25,26 @@ type USBDriver struct {
 	Files []string
 }
 
-var usbInterface = regexp.MustCompile(`(?m)/(\d+-[\d.]+):\d+\.\d+(/ttyUSB\d+)?/uevent:DRIVER=(\S+)$`)
+var usbInterface = regexp.MustCompile(`/(\d+-[\d.]+):\d+\.\d+(/ttyUSB\d+)?$`)
 
-// USBDrivers returns the drivers in node-pci by USB port:
+// USBDrivers returns the drivers in [parse.Uevents] by USB port:
 //
 //	/sys/devices/pci0000:00/0000:00:14.0/usb1/1-2/1-2:1.0/ttyUSB0/uevent:DRIVER=cp210x
 func USBDrivers(out []byte) (map[string]USBDriver, []parse.Note, error) {
 	drivers := map[string]USBDriver{}
-	matches := usbInterface.FindAllStringSubmatch(string(out), -1)
-	slices.SortFunc(matches, slices.Compare)
-	for _, m := range matches {
+	events, err := parse.Uevents(out)
+	slices.SortFunc(events, func(a, b parse.Uevent) int { return cmp.Compare(a.Device, b.Device) })
+	for _, event := range events {
+		m := usbInterface.FindStringSubmatch(event.Device)
+		if m == nil || event.Key != "DRIVER" {
+			continue
+		}
 		driver := drivers[m[1]]
-		driver.Name = cmp.Or(driver.Name, m[3])
+		driver.Name = cmp.Or(driver.Name, event.Value)
 		if m[2] != "" {
 			driver.Files = append(driver.Files, "/dev"+m[2])
 		}
 		drivers[m[1]] = driver
 	}
-	return drivers, nil, nil
+	return drivers, nil, err
 }
