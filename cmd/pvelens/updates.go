@@ -1,15 +1,13 @@
 package main
 
 import (
-	"slices"
-
 	"github.com/spf13/cobra"
 
 	"pvelens/tools/topics/updates"
 )
 
 // updatesCommand adds --registries, and runs a tool that obeys it. The everyday
-// command also checks guests by default, except in output that programs read.
+// command also checks guests by default.
 func (a *app) updatesCommand(c *cobra.Command) {
 	var options updates.UpdatesOptions
 	flags := c.Flags()
@@ -18,7 +16,7 @@ func (a *app) updatesCommand(c *cobra.Command) {
 		if flags.Changed("registries") {
 			options.Registries = registries
 		}
-		if isToolName(c) || a.json || slices.ContainsFunc([]string{"guests", "fields", "limit", "offset"}, flags.Changed) {
+		if isToolName(c) || flags.Changed("guests") {
 			return nil
 		}
 		options.Summary = true

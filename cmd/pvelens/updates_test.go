@@ -8,12 +8,13 @@ import (
 func TestUpdatesCoverTheHomelabAndKeepTheirRows(t *testing.T) {
 	in := newInstallation(t, oneProfile)
 	for flags, c := range map[string]struct{ has, lacks string }{
-		"":                   {"lists of CT 107 (vaultwarden) are 94 days old", "pihole"},
-		"--guests":           {"pihole", "sonarr"},
-		"--guests=false":     {"docker compose -p immich", "jellyfin"},
-		"--json":             {"outdated_stacks", `"vmid"`},
-		"--format csv":       {"pve1", "jellyfin"},
-		"--registries=false": {"the images' names", "docker compose"},
+		"":                      {"lists of CT 107 (vaultwarden) are 94 days old", "pihole"},
+		"--guests":              {"pihole", "sonarr"},
+		"--guests=false":        {"docker compose -p immich", "jellyfin"},
+		"--json":                {`"name":"jellyfin"`, "not_checked"},
+		"--format csv":          {"jellyfin", "docker compose"},
+		"--json --guests=false": {"outdated_stacks", `"vmid"`},
+		"--registries=false":    {"the images' names", "docker compose"},
 	} {
 		got := strings.Join(strings.Fields(in.run(strings.Fields("updates --profile demo "+flags)...)), " ")
 		if !strings.Contains(got, c.has) || strings.Contains(got, c.lacks) {
