@@ -13,6 +13,7 @@ import (
 
 type backupsIn struct {
 	toolkit.Common
+	toolkit.PagedForPeople
 	Guest collect.Text `json:"guest,omitempty" help:"one guest: VMID or exact name" pos:"true"`
 	Node  string       `json:"node,omitempty" help:"only guests on this node"`
 }
@@ -26,8 +27,11 @@ type Backups struct {
 	Items    []GuestBackup       `json:"items"`
 	// JobFindings are the warnings and critical findings about jobs and storages.
 	JobFindings []judge.Finding `json:"job_findings,omitempty"`
+	show.Page
 
-	view *column.View
+	matched       []GuestBackup // also those beyond the page
+	offset, limit int
+	view          *column.View
 }
 
 // A GuestBackup is a guest's backups with what to do first, where one is missing.
@@ -48,7 +52,7 @@ var BackupsTool = toolkit.Define("backups", "Show when each guest was last backe
 		if err != nil {
 			return nil, err
 		}
-		out := &Backups{Items: []GuestBackup{}, view: in.View()}
+		out := &Backups{Items: []GuestBackup{}, offset: in.Offset, limit: in.Limit, view: in.View()}
 		for _, r := range reports {
 			for _, g := range r.Guests {
 				if g.VMID != only && (only != 0 || g.Template) {
@@ -61,11 +65,12 @@ var BackupsTool = toolkit.Define("backups", "Show when each guest was last backe
 			}
 		}
 		show.Sort(out.Items, func(a, b GuestBackup) int { return model.CompareBackups(a.GuestBackup, b.GuestBackup) })
-		out.Items = column.Select(backupColumns, out.view, out.Items)
+		out.matched = column.Select(backupColumns, out.view, out.Items)
+		out.Items, out.Page = show.Cut(out.matched, in.Offset, in.Limit)
 		column.Record(backupColumns, out.view, out.Items)
 		tally := tallyOf(reports, only)
 		if out.view.Filters() {
-			tally = model.TallyBackups(show.Each(out.Items, func(g GuestBackup) model.GuestBackup { return g.GuestBackup }))
+			tally = model.TallyBackups(show.Each(out.matched, func(g GuestBackup) model.GuestBackup { return g.GuestBackup }))
 		}
 		out.Summary = tally.BackupSummary
 		out.Sentence = out.sumUp(tally)
@@ -104,14 +109,14 @@ func (g GuestBackup) headline() string {
 }
 
 func (l *Backups) sumUp(tally model.BackupTally) string {
-	switch len(l.Items) {
+	switch len(l.matched) {
 	case 0:
 		return toolkit.NoGuests
 	case 1:
-		return l.Items[0].headline()
+		return l.matched[0].headline()
 	}
 	text := "Backups: " + tally.String() + "."
-	if missing := show.Only(l.Items, GuestBackup.missing); len(missing) == 1 {
+	if missing := show.Only(l.matched, GuestBackup.missing); len(missing) == 1 {
 		text += " " + missing[0].Label() + " needs attention."
 	}
 	return text
@@ -119,7 +124,7 @@ func (l *Backups) sumUp(tally model.BackupTally) string {
 
 // NeedsYou reports whether a guest or job has a warning or critical finding.
 func (l *Backups) NeedsYou() bool {
-	return len(l.JobFindings) > 0 || slices.ContainsFunc(l.Items, func(g GuestBackup) bool { return len(g.problems) > 0 })
+	return len(l.JobFindings) > 0 || slices.ContainsFunc(l.matched, func(g GuestBackup) bool { return len(g.problems) > 0 })
 }
 
 // OfGuest reads the backups of a guest's cluster for a question about that guest.

@@ -11,6 +11,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
 	"pvelens/tools/show"
+	"pvelens/tools/toolkit"
 )
 
 const backupTableDays = 14
@@ -27,8 +28,8 @@ var dayMarks = []struct{ day, mark, meaning string }{
 // Tables shows one short row per guest, and explanations below the table.
 func (l *Backups) Tables() []show.Table {
 	tables := []show.Table{l.calendarTable()}
-	if len(l.Items) == 1 && len(l.Items[0].Locations) > 0 {
-		tables = append(tables, column.Table("Copies", l.Items[0].Locations, column.List[model.BackupCopy]{
+	if len(l.matched) == 1 && len(l.matched[0].Locations) > 0 {
+		tables = append(tables, column.Table("Copies", l.matched[0].Locations, column.List[model.BackupCopy]{
 			{Name: "location", Value: model.BackupCopy.Name}, {Name: "newest_at", Header: "newest"}, {Name: "survives_node_loss"},
 			{Name: "notes", Value: copyNotes},
 		}))
@@ -105,19 +106,20 @@ func (g GuestBackup) colour() show.Colour {
 
 func (l *Backups) calendarTable() show.Table {
 	title := l.Sentence
-	if jobless := show.Only(l.Items, func(g GuestBackup) bool { return g.Covered == model.NotCovered }); len(jobless) > 0 && len(l.Items) > 1 {
+	if jobless := show.Only(l.matched, func(g GuestBackup) bool { return g.Covered == model.NotCovered }); len(jobless) > 0 && len(l.matched) > 1 {
 		title += " In no enabled job: " + show.Few(show.Each(jobless, GuestBackup.name)) + "."
 	}
-	rows := l.Items
+	rows := l.matched
 	if !l.view.IsOrdered() { // a missing backup comes first even without a warning
 		rows = show.ProblemsFirst(rows, func(g GuestBackup) bool { return g.missing() || g.colour() != "" })
 	}
-	t := column.ShowInOrder(backupColumns, l.view, title, rows)
+	rows, _ = show.Cut(rows, l.offset, l.limit)
+	t := column.ShowInOrder(backupColumns, l.view, title, rows).Noted(toolkit.PageNote(l.Page, "guests"))
 	days := slices.Index(t.Columns, "calendar")
 	if days < 0 {
 		return t
 	}
-	if until, err := time.Parse(time.DateOnly, l.Items[0].Until); err == nil {
+	if until, err := time.Parse(time.DateOnly, l.matched[0].Until); err == nil {
 		t = column.Renamed(t, "calendar", until.AddDate(0, 0, 1-backupTableDays).Format("2 Jan")+until.Format("–2 Jan"))
 	}
 	var legend []string
@@ -127,7 +129,7 @@ func (l *Backups) calendarTable() show.Table {
 		}
 	}
 	t = t.Noted(strings.Join(legend, "   "))
-	if slices.ContainsFunc(l.Items, func(g GuestBackup) bool { return len(g.Locations) > 0 }) {
+	if slices.ContainsFunc(l.matched, func(g GuestBackup) bool { return len(g.Locations) > 0 }) {
 		t = t.Noted("off-node: a copy would survive the loss of the guest's node; on node: none would")
 	}
 	return t
@@ -191,7 +193,7 @@ func (g GuestBackup) notes() []string {
 func (l *Backups) notesTable() show.Table {
 	var groups [][]GuestBackup
 	index := map[string]int{}
-	for _, g := range l.Items {
+	for _, g := range l.matched {
 		notes := g.notes()
 		if len(notes) == 0 {
 			continue
@@ -226,7 +228,7 @@ func (l *Backups) notesTable() show.Table {
 
 func (l *Backups) excludedTable() show.Table {
 	t := show.Table{Title: "Not backed up"}
-	for _, g := range l.Items {
+	for _, g := range l.matched {
 		lines := show.Each(g.ExcludedVolumes, func(v model.ExcludedVolume) string {
 			return show.Join(" ", v.Key, v.Volume) + ": " + v.Reason
 		})
@@ -235,7 +237,7 @@ func (l *Backups) excludedTable() show.Table {
 		}
 		t = t.Noted(show.Beside(g.name(), lines...)...)
 	}
-	if slices.ContainsFunc(l.Items, func(g GuestBackup) bool { return len(g.ExcludedVolumes) > 0 }) {
+	if slices.ContainsFunc(l.matched, func(g GuestBackup) bool { return len(g.ExcludedVolumes) > 0 }) {
 		t = t.Noted("To check whether Docker containers keep data there, run `pvelens status`.").AdviceFrom(len(t.Notes))
 	}
 	return t
