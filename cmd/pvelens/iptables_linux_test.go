@@ -44,7 +44,7 @@ func TestRealIptablesCommentsAreDropped(t *testing.T) {
 	testbed.Needs(t, testbed.Root, testbed.Programs("/usr/sbin/iptables"))
 	chains := map[string][]byte{}
 	for _, id := range []string{"forward-rules", "docker-user-rules"} {
-		cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-ec", plantedRules, "sh"}, testbed.Direct.Argv(fixtures.Command(id))...)...)
+		cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-ec", plantedRules, "sh"}, testbed.Direct.Argv(recording.Command(id))...)...)
 		cmd.Env = []string{allowlist.GuestPath}
 		cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 		out, err := cmd.Output()

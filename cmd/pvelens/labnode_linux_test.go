@@ -21,6 +21,7 @@ import (
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/recording"
 )
 
 // labNodes are the members of the cluster. All guests are on the first.
@@ -42,7 +43,7 @@ func (l *realLab) updateCluster(t *testing.T) {
 	labMust(t, err)
 	cluster := &labCluster{clock: l.clock, sampled: now, nodes: map[string]fixtures.Source{}}
 	for _, node := range labNodes {
-		output := fixtures.Recorded(os.DirFS(l.path(node)), ".", fixtures.Recorded(plain, ".", nil))
+		output := recording.Recorded(os.DirFS(l.path(node)), ".", recording.Recorded(plain, ".", nil))
 		files := scenarios.Tree(t, now, output, plainRoot, os.DirFS(l.path("cluster")), os.DirFS(l.path(node+"/root")))
 		source := fixtures.WithServices(files, os.DirFS(l.path(node)))
 		cluster.nodes[node] = &cachedSource{Source: fixtures.Living(fixtures.Machine{Name: node, Role: allowlist.PVE, Source: source})}

@@ -48,7 +48,7 @@ func plantedLogs(sent *atomic.Int64) (fixtures.Scenario, fixtures.Options) {
 			a.Stderr = fmt.Appendf(nil, "2026-11-29T19:00:00Z sudo: pvelens-gate %s\n%[1]s\n", text)
 		}
 		if strings.HasPrefix(c.ID(), "qemu-") {
-			return fixtures.Answer(recording.GuestExec(recording.Answer(a)))
+			return recording.GuestExec(a)
 		}
 		return a
 	}}

@@ -14,6 +14,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/recording"
 )
 
 // forcedCommand is what sshd runs in the place of a node: it answers the line
@@ -32,7 +33,7 @@ func forcedCommand(node, line string) int {
 	case "lock-probe":
 		return 0
 	}
-	a, ok := fixtures.AnswerOf(fixtures.HeimlaborPVE1(), c)
+	a, ok := recording.AnswerOf(fixtures.HeimlaborPVE1(), c)
 	if !ok && c.Form().Optional() {
 		a, _ = fixtures.Living(fixtures.Heimlabor().Machines[0]).Answer(c)
 		ok = !a.NotRecorded

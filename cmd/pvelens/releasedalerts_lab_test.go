@@ -19,6 +19,7 @@ import (
 	"pvelens/fixtures/scenarios"
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/parse"
+	"pvelens/tools/recording"
 )
 
 // A hostOutage befalls the host that a [profileKind] is about.
@@ -164,7 +165,7 @@ func (l *outageLab) answerFrom(machine fixtures.Source, c allowlist.Command) fix
 		return failedWith(127, "not found")
 	}
 	if c.ID() == "qemu-docker-survey" { // a bundle without its parts
-		c = fixtures.Command("qemu-survey", c.Values()["vmid"][0])
+		c = recording.Command("qemu-survey", c.Values()["vmid"][0])
 	}
 	a, _ := machine.Answer(c) // a living machine always answers
 	if a.NotRecorded {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"pvelens/allowlist"
-	"pvelens/fixtures"
+	"pvelens/tools/recording"
 	"pvelens/transport"
 )
 
@@ -77,17 +77,17 @@ func TestReplayedReadsMayDifferFromRecordedOnes(t *testing.T) {
 		command allowlist.Command
 		want    string
 	}{
-		{fixtures.Command("host-journal", "@1700000010", "@1700000019"), early},
-		{fixtures.Command("host-journal", "@1700000011", "@1700000020"), late},
-		{fixtures.Command("host-unit-journal", "@1700000000", "@1700000030", "b.service"), late},
-		{fixtures.Command("sockets", "3", "2", "1"), "two\none\n"},
+		{recording.Command("host-journal", "@1700000010", "@1700000019"), early},
+		{recording.Command("host-journal", "@1700000011", "@1700000020"), late},
+		{recording.Command("host-unit-journal", "@1700000000", "@1700000030", "b.service"), late},
+		{recording.Command("sockets", "3", "2", "1"), "two\none\n"},
 	} {
 		if got, _ := node.Answer(c.command); string(got.Stdout) != c.want || got.Exit != 0 {
 			t.Errorf("%s %v: %q with status %d, want %q", c.command.ID(), c.command.Values(), got.Stdout, got.Exit, c.want)
 		}
 	}
 
-	got, _ := node.Answer(fixtures.Command("sockets", "1", "4"))
+	got, _ := node.Answer(recording.Command("sockets", "1", "4"))
 	lab.phase = duringFaults
 	lab.noteUnrecordedProbes([]transport.AuditLine{{Event: "allowed", Form: "probe-get", Values: map[string]string{"address": "10.20.0.9:80"}}})
 	want := []string{"not recorded during the faults: pve1 sockets init=4", "not recorded during the faults: probe-get 10.20.0.9:80"}

@@ -11,6 +11,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/tools/recording"
 	"pvelens/tools/show"
 )
 
@@ -94,7 +95,7 @@ func (c *stagedCluster) scenario() fixtures.Scenario {
 func (c *stagedCluster) output(node string) map[string]string {
 	now := c.now.Unix()
 	healthy := func(command string) string {
-		a, _ := c.base.Answer(fixtures.Command(command))
+		a, _ := c.base.Answer(recording.Command(command))
 		return string(a.Stdout)
 	}
 	uptime := func(node string) int64 { return show.Either(node == "pve1", now-c.booted.Unix(), 864000) }

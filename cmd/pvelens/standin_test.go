@@ -7,6 +7,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/tools/recording"
 )
 
 // standIn names the program whose place the test binary takes.
@@ -27,11 +28,11 @@ func standInProgram(program string, args []string) int {
 	if c.Form().Rights == allowlist.Root && os.Geteuid() != 0 {
 		return refuseUser(c)
 	}
-	a, ok := fixtures.AnswerOf(fixtures.HeimlaborPVE1(), c)
+	a, ok := recording.AnswerOf(fixtures.HeimlaborPVE1(), c)
 	if !ok { // the recordings are of pve1; pve3 is another one like it
 		words := strings.Split(strings.ReplaceAll(strings.Join(c.Argv(), "\x1f"), "/pve3/", "/pve1/"), "\x1f")
 		if c, err = allowlist.Check(allowlist.Both, words...); err == nil {
-			a, ok = fixtures.AnswerOf(fixtures.HeimlaborPVE1(), c)
+			a, ok = recording.AnswerOf(fixtures.HeimlaborPVE1(), c)
 		}
 	}
 	if !ok && c.Form().Optional() {

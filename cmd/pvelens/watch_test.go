@@ -25,6 +25,7 @@ import (
 	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/notify"
+	"pvelens/tools/recording"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 )
@@ -47,7 +48,7 @@ func TestWatchTellsNewsOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := fixtures.Machine{Name: "homelab", Role: allowlist.PVE, Source: fixtures.Recorded(fixtures.Archive(recorded), ".", nil)}
+	node := fixtures.Machine{Name: "homelab", Role: allowlist.PVE, Source: recording.Recorded(recording.Archive(recorded), ".", nil)}
 	env := collecttest.Replay(t, fixtures.Scenario{Clock: fixtures.HeimlaborClock, Machines: []fixtures.Machine{node}}, fixtures.Options{})
 	backend, err := env.Open("")
 	if err != nil {

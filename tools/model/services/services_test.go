@@ -14,6 +14,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/procfs"
+	"pvelens/tools/recording"
 	"pvelens/tools/show"
 )
 
@@ -23,8 +24,8 @@ var containerID = strings.Repeat("ab12", 16)
 // which ID stands for containerID.
 func search(description string) []byte {
 	text := "address 192.168.1.50\n" + strings.ReplaceAll(description, "ID", containerID)
-	source := fixtures.WithServices(fixtures.Recorded(fstest.MapFS{}, ".", nil), fstest.MapFS{"services.txt": {Data: []byte(text)}})
-	answer, _ := source.Answer(fixtures.Command("host-processes"))
+	source := fixtures.WithServices(recording.Recorded(fstest.MapFS{}, ".", nil), fstest.MapFS{"services.txt": {Data: []byte(text)}})
+	answer, _ := source.Answer(recording.Command("host-processes"))
 	return answer.Stdout
 }
 

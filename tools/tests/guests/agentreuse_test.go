@@ -138,7 +138,7 @@ func TestAFollowUpDoesNotQueryADockerThatHasStopped(t *testing.T) {
 			vm.sent = nil
 			vm.Entries["birch/qemu-services+102.inner.out"] = "/proc/1/cgroup:0::/init.scope\n/etc/mtab: / ext4\n"
 			vm.apply()
-			vm.fail("qemu-docker-logs-tail", fixtures.Answer(recording.GuestExec(recording.Answer{Exit: 1})))
+			vm.fail("qemu-docker-logs-tail", recording.GuestExec(recording.Answer{Exit: 1}))
 			_, _ = harness.Call(vm.t, vm.env, "get_logs", harness.SubjectArgs(subject)) // the container may no longer be found
 			isQuery := func(id string) bool {
 				_, needs := allowlist.ByID(id).After()

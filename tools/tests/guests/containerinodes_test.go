@@ -8,6 +8,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/tools/recording"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/toolkit"
@@ -16,7 +17,7 @@ import (
 func TestInodesAreReadFromTheNodeWherePossible(t *testing.T) {
 	printed := func(text string) fixtures.Answer { return fixtures.Answer{Stdout: []byte(text)} }
 	full, roomy := printed("1000 3\n"), printed("1000 900\n")
-	refused := fixtures.OldGate(t.Context(), "", fixtures.Command("lxc-root-inodes", "1"), full)
+	refused := fixtures.OldGate(t.Context(), "", recording.Command("lxc-root-inodes", "1"), full)
 	const fromNode, fromInside, gap = "inodes (3 free)", "inodes (7 free)", "lxc-root-inodes"
 	for name, tt := range map[string]struct {
 		mounts     string

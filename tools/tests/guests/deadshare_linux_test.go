@@ -63,7 +63,7 @@ func searchingHere(t *testing.T, sc fixtures.Scenario, route testbed.Route) *col
 		}
 		a = local{ctx: ctx}.run(route.Argv(c))
 		if c.Form().EntersGuest() {
-			return fixtures.Answer(recording.GuestExec(recording.Answer(a)))
+			return recording.GuestExec(a)
 		}
 		return a
 	}})

@@ -80,7 +80,7 @@ func measuringHere(t *testing.T, route testbed.Route, subject string, change fun
 			change(&a)
 		}
 		if c.Form().Effect.Has(allowlist.Agent) {
-			return fixtures.Answer(recording.GuestExec(recording.Answer(a)))
+			return recording.GuestExec(a)
 		}
 		return a
 	}})

@@ -15,6 +15,7 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/profiles"
 	"pvelens/tools/collect"
+	"pvelens/tools/recording"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -114,7 +115,7 @@ func TestLogsSayWhyTheyAreRefused(t *testing.T) {
 
 func TestLogsSayWhatWasNotRead(t *testing.T) {
 	oldGate := func(a fixtures.Answer) fixtures.Answer {
-		return fixtures.OldGate(t.Context(), "", fixtures.Command("lxc-log-files", "113"), a)
+		return fixtures.OldGate(t.Context(), "", recording.Command("lxc-log-files", "113"), a)
 	}
 	replace := func(old, new string) func(fixtures.Answer) fixtures.Answer {
 		return func(a fixtures.Answer) fixtures.Answer {

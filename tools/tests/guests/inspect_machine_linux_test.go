@@ -104,7 +104,7 @@ func realFactsEnv(t *testing.T, path string, asGuest bool) *collect.Env {
 			t.Errorf("%s sends a secret:\n%s", c.ID(), sent)
 		}
 		if c.Form().Effect.Has(allowlist.Agent) {
-			return fixtures.Answer(recording.GuestExec(recording.Answer(answer)))
+			return recording.GuestExec(answer)
 		}
 		return answer
 	}

@@ -137,7 +137,7 @@ func TestARestartLoopIsNotExplainedByItsNeighbours(t *testing.T) {
 			sizes += fmt.Sprintf("%d %d %s\n", at.Unix(), len(line), m[1])
 			tails += fmt.Sprintf("==> %s <==\n%s\n", m[1], line)
 		}
-		files := harness.ReplyWith(fixtures.Answer(recording.GuestExec(recording.Answer(harness.Stdout(sizes + tails)))))
+		files := harness.ReplyWith(recording.GuestExec(harness.Stdout(sizes + tails)))
 		env := harness.WithLogs(t, harness.SimulatingLogs(scenario), harness.LogReplies{"qemu-log-files-tail": files})
 		r := harness.MustCall[*why.DiagnosisReport](t, env, "why", harness.SubjectArgs("212"))
 		if !strings.HasPrefix(r.InShort, "Container badinit") || !strings.Contains(r.InShort, "keeps restarting") {

@@ -151,5 +151,5 @@ func (a *realAgent) answer(_ context.Context, _ string, c allowlist.Command, sim
 	if refusal != "" {
 		return fixtures.Answer{Exit: 255, Stderr: []byte("Agent error: " + refusal + "\n")}
 	}
-	return fixtures.Answer(recording.GuestExec(out))
+	return recording.GuestExec(out)
 }

@@ -15,6 +15,7 @@ import (
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/model/dockersettings"
 	"pvelens/tools/model/settings"
+	"pvelens/tools/recording"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 )
@@ -179,7 +180,7 @@ func TestUnknownDockerKeysStayOnTheHost(t *testing.T) {
 	l := local{ctx: t.Context(), env: []string{"PATH=" + os.Getenv("PATH"), "HOME=/run"}}
 	check := func(id string, values ...string) {
 		for _, l.route = range routes {
-			a, _ := secretless{t, l}.Answer(fixtures.Command(id, append(values, "container", strings.Repeat("a", 64))...))
+			a, _ := secretless{t, l}.Answer(recording.Command(id, append(values, "container", strings.Repeat("a", 64))...))
 			objects, err := dockersettings.Parse(a.Stdout)
 			if err != nil || len(objects) != 1 {
 				t.Fatalf("%v: %s%s", err, a.Stdout, a.Stderr)
@@ -192,7 +193,7 @@ func TestUnknownDockerKeysStayOnTheHost(t *testing.T) {
 		}
 	}
 	check("host-docker-settings-inspect")
-	if a, _ := (secretless{t, l}).Answer(fixtures.Command("host-docker-overview", "system", "info")); !strings.Contains(string(a.Stdout), "Backing Filesystem: extfs") {
+	if a, _ := (secretless{t, l}).Answer(recording.Command("host-docker-overview", "system", "info")); !strings.Contains(string(a.Stdout), "Backing Filesystem: extfs") {
 		t.Errorf("the daemon: %s%s", a.Stdout, a.Stderr)
 	}
 	testbed.StandInForQM(t, `"$@"`)

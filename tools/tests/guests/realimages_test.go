@@ -17,6 +17,7 @@ import (
 
 	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/recording"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/updates"
@@ -168,7 +169,7 @@ func testRealDockerImages(t *testing.T, usesContainerd bool) {
 
 	l.script(t, `s=/run/user/2001/docker.sock; mkdir -p ${s%/*}; touch $s; mount --bind ~/docker.sock $s; chown 2001 $s`)
 	id, _ := l.here(nil, "docker", "image", "ls", "-q", "lab/app:1.4")
-	if a, _ := (secretless{t, l}).Answer(fixtures.Command("host-rootless-docker-image-inspect", "2001", id)); !strings.Contains(string(a.Stdout), fixed) {
+	if a, _ := (secretless{t, l}).Answer(recording.Command("host-rootless-docker-image-inspect", "2001", id)); !strings.Contains(string(a.Stdout), fixed) {
 		t.Errorf("as the socket's owner: %s%s", a.Stdout, a.Stderr)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/recording"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/addresses"
@@ -126,7 +127,7 @@ func TestARealNetwork(t *testing.T) {
 // readIn runs an allowlisted command in a namespace and parses its output.
 func readIn[T any](t *testing.T, n namespace, parser func([]byte) (T, []parse.Note, error), id string, values ...string) T {
 	t.Helper()
-	argv := testbed.Direct.Argv(fixtures.Command(id, values...))
+	argv := testbed.Direct.Argv(recording.Command(id, values...))
 	answer := local{ctx: n.ctx, env: []string{"LC_ALL=C"}}.run(append([]string{"ip", "netns", "exec", n.name}, argv...))
 	value, notes, err := parser(answer.Stdout)
 	if notes != nil || err != nil || len(answer.Stderr) > 0 {

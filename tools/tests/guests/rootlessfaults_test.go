@@ -18,6 +18,7 @@ import (
 	"pvelens/tools/collect"
 	"pvelens/tools/history"
 	"pvelens/tools/judge"
+	"pvelens/tools/recording"
 	"pvelens/tools/tests/harness"
 	"pvelens/tools/topics/setup"
 	"pvelens/transport"
@@ -143,7 +144,7 @@ func TestAHungRootlessDaemonOverTheSSHOfItsVM(t *testing.T) {
 		"qemu-rootless-docker-containers+102+2001.inner.out": {Data: []byte(beforeTheHang)},
 		"qemu-rootless-docker-containers+102+2002.inner.out": {},
 	}
-	vm.scenario.Machines[0].Source = fixtures.Recorded(node, ".", vm.scenario.Machines[0].Source)
+	vm.scenario.Machines[0].Source = recording.Recorded(node, ".", vm.scenario.Machines[0].Source)
 	vm.ssh = func(_ context.Context, c allowlist.Command, result transport.Result) (transport.Result, error) {
 		switch c.ID() {
 		case "qemu-services", "qemu-overview":

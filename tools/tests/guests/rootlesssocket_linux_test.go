@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"testing"
 
-	"pvelens/fixtures"
 	"pvelens/fixtures/testdata/testbed"
+	"pvelens/tools/recording"
 )
 
 func TestAUsersSocketIsUntrusted(t *testing.T) {
@@ -61,7 +61,7 @@ func TestAUsersSocketIsUntrusted(t *testing.T) {
 			"containers": {"4321", id}, "settings": {"4321", "network", "ls", "container", id}, "logs": {"4321", id, "100"},
 		} {
 			client.Store(nil)
-			argv := testbed.Direct.Argv(fixtures.Command("host-rootless-docker-"+command, values...))
+			argv := testbed.Direct.Argv(recording.Command("host-rootless-docker-"+command, values...))
 			// Only with another exit status could the daemon's words pass for those of sudo.
 			out, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).CombinedOutput()
 			if peer := client.Load(); err != nil || (peer != nil) != tc.connects || peer != nil && (peer.Uid != 4321 || peer.Gid != 65534) {

@@ -30,7 +30,7 @@ func printing(outputs map[string]string) fixtures.Spoil {
 			}
 		}
 		if c.Form().Effect.Has(allowlist.Agent) {
-			return fixtures.Answer(recording.GuestExec(recording.Answer{Stdout: []byte(text)}))
+			return recording.GuestExec(recording.Answer{Stdout: []byte(text)})
 		}
 		return fixtures.Answer{Stdout: []byte(text)}
 	}

@@ -61,8 +61,8 @@ func (n bundlingNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 	var whole fixtures.Answer
 	if search != "" {
 		var ok bool
-		if whole, ok = n.printed(fixtures.Command(search, vmid)); !ok {
-			return n.Source.Answer(fixtures.Command(search, vmid))
+		if whole, ok = n.printed(recording.Command(search, vmid)); !ok {
+			return n.Source.Answer(recording.Command(search, vmid))
 		}
 	}
 	var head []byte
@@ -75,7 +75,7 @@ func (n bundlingNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 		}
 		part, ok := n.df(vmid)
 		if id != "qemu-filesystems" {
-			part, ok = n.printed(fixtures.Command(id, partValues(c, id)...))
+			part, ok = n.printed(recording.Command(id, partValues(c, id)...))
 		}
 		if !ok {
 			part = fixtures.Answer{Exit: 124, Stderr: []byte("timeout: sending signal TERM\n")}
@@ -86,20 +86,20 @@ func (n bundlingNode) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 	}
 	whole.Stdout = slices.Concat(head, []byte(show.If(search != "", "\x00rest\n")), whole.Stdout)
 	if c.Form().Effect.Has(allowlist.Agent) {
-		whole = fixtures.Answer(recording.GuestExec(recording.Answer(whole)))
+		whole = recording.GuestExec(whole)
 	}
 	return whole, true
 }
 
 func (n bundlingNode) containerOutput(vmid, id string) fixtures.Answer {
-	health, _ := n.printed(fixtures.Command("qemu-docker-health", vmid, id))
-	whole, _ := n.printed(fixtures.Command("qemu-docker-logs", vmid, id))
+	health, _ := n.printed(recording.Command("qemu-docker-health", vmid, id))
+	whole, _ := n.printed(recording.Command("qemu-docker-logs", vmid, id))
 	whole.Stdout = fmt.Appendf(nil, "\x00qemu-docker-health\n%s\x00ok\n\x00qemu-docker-logs\n%s\x00ok\n", health.Stdout, whole.Stdout)
 	if len(health.Stdout) == 0 {
 		whole.Stdout = []byte("\x00qemu-docker-health\n\x00qemu-docker-logs\n")
 		whole.Stderr = []byte("Error response from daemon: No such container: " + id + "\n")
 	}
-	return fixtures.Answer(recording.GuestExec(recording.Answer(whole)))
+	return recording.GuestExec(whole)
 }
 
 // printed returns what a command's program prints in its guest, if it ends there.
@@ -113,7 +113,7 @@ func (n bundlingNode) printed(c allowlist.Command) (fixtures.Answer, bool) {
 }
 
 func (n bundlingNode) df(vmid string) (fixtures.Answer, bool) {
-	a, _ := n.Source.Answer(fixtures.Command("qemu-filesystems", n.name, vmid))
+	a, _ := n.Source.Answer(recording.Command("qemu-filesystems", n.name, vmid))
 	measured, _, err := parse.FilesystemsOfAgent(a.Stdout)
 	out := []byte("Filesystem Type Used Avail Mounted on\n")
 	for _, f := range measured.Filesystems {

@@ -7,6 +7,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/tools/recording"
 )
 
 // OneNode is a lone node on 10.20.0.0/24 with one running and one stopped guest;
@@ -91,7 +92,7 @@ func HeimlaborWithState(t *testing.T, change func(state string) string, more map
 	return sc
 }
 
-// Override is a source that answers some commands by their [fixtures.Key], and asks Base for the
+// Override is a source that answers some commands by their [recording.Key], and asks Base for the
 // others.
 type Override struct {
 	Base    fixtures.Source
@@ -99,7 +100,7 @@ type Override struct {
 }
 
 func (s Override) Answer(c allowlist.Command) (fixtures.Answer, bool) {
-	if a, ok := s.Answers[fixtures.Key(c)]; ok {
+	if a, ok := s.Answers[recording.Key(c)]; ok {
 		return a, true
 	}
 	if s.Base == nil {

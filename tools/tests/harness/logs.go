@@ -93,6 +93,6 @@ func SimulatingLogs(sc fixtures.Scenario) fixtures.Scenario {
 // FloodedJournals are too long to be read whole.
 func FloodedJournals() LogReplies {
 	flood := JournalOf(DistinctMessages(5000)...)
-	inVM := fixtures.Answer(recording.GuestExec(recording.Answer(flood)))
+	inVM := recording.GuestExec(flood)
 	return LogReplies{"host-journal": ReplyWith(flood), "lxc-journal": ReplyWith(flood), "qemu-journal-tail": ReplyWith(inVM)}
 }

@@ -9,6 +9,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/fixtures"
 	"pvelens/fixtures/scenarios"
+	"pvelens/tools/recording"
 )
 
 // RecordedNames lists the scenarios that have an archive for each machine, sorted.
@@ -67,7 +68,7 @@ func Recorded(name string) fixtures.Scenario {
 // scenarioSource answers from the archive of one machine of a scenario, and from
 // fallback for what it does not hold.
 func scenarioSource(scenario, machine string, fallback fixtures.Source) fixtures.Source {
-	return fixtures.Recorded(scenarios.Open(scenario+"/"+machine+".txtar"), ".", fallback)
+	return recording.Recorded(scenarios.Open(scenario+"/"+machine+".txtar"), ".", fallback)
 }
 
 // SourceOf returns the source of a machine of a scenario.

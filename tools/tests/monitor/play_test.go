@@ -22,6 +22,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/notify"
+	"pvelens/tools/recording"
 	"pvelens/tools/show"
 	"pvelens/tools/tests/collecttest"
 	"pvelens/tools/tests/harness"
@@ -194,7 +195,7 @@ func (h *home) scenario() fixtures.Scenario {
 			logs += show.If(strings.HasPrefix(of, n.Name+" "), h.vzdump[of])
 		}
 		h.print(n.Name, "backup-logs", logs)
-		m := fixtures.Machine{Name: n.Name, Role: allowlist.PVE, Source: fixtures.Recorded(h.files[n.Name], ".", fixtures.Recorded(h.files[""], ".", harness.NodeSource{Cluster: h.Cluster, Node: n}))}
+		m := fixtures.Machine{Name: n.Name, Role: allowlist.PVE, Source: recording.Recorded(h.files[n.Name], ".", recording.Recorded(h.files[""], ".", harness.NodeSource{Cluster: h.Cluster, Node: n}))}
 		if n.Online == 0 {
 			m.Behaviour, m.Source = fixtures.Silent, nil
 		}

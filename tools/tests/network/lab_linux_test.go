@@ -120,7 +120,7 @@ func (l *lab) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 	}
 	a := l.exec(append(enter, c.Argv()[start:]...)...)
 	if c.Form().Effect.Has(allowlist.Agent) {
-		a = fixtures.Answer(recording.GuestExec(recording.Answer(a)))
+		a = recording.GuestExec(a)
 	}
 	return a, true
 }

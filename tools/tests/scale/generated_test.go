@@ -10,6 +10,7 @@ import (
 
 	"pvelens/allowlist"
 	"pvelens/fixtures"
+	"pvelens/tools/recording"
 	"pvelens/tools/tests/harness"
 )
 
@@ -40,16 +41,16 @@ func TestGeneratedClusterKnowsEveryForm(t *testing.T) {
 			continue
 		}
 		for _, slots := range combinations(f, values) {
-			c := fixtures.Command(f.ID, slots...)
+			c := recording.Command(f.ID, slots...)
 			a, ok := src.Answer(c)
 			if !ok {
 				if strings.HasSuffix(c.ID(), "-cgroup") {
 					continue // the guest is stopped
 				}
-				t.Errorf("%s: no answer", fixtures.Key(c))
+				t.Errorf("%s: no answer", recording.Key(c))
 			}
 			if a.Exit == 0 && c.Argv()[0] == "/usr/bin/pvesh" && !json.Valid(a.Stdout) {
-				t.Errorf("%s: no JSON: %.100s", fixtures.Key(c), a.Stdout)
+				t.Errorf("%s: no JSON: %.100s", recording.Key(c), a.Stdout)
 			}
 		}
 	}
@@ -90,7 +91,7 @@ func combinations(f allowlist.Form, values map[string][]string) [][]string {
 
 func TestGeneratedGuestConfigsAreWhatGrepWouldSend(t *testing.T) {
 	s := harness.Generate(harness.Size{Nodes: 4, Guests: 400})
-	f := fixtures.Command("guest-configs").Argv()
+	f := recording.Command("guest-configs").Argv()
 	keys := regexp.MustCompile(f[len(f)-2]) // the form's own pattern
 	n := 0
 	for line := range bytes.Lines(fixtures.Ask(harness.SourceOf(s, "node-02"), "guest-configs").Stdout) {
