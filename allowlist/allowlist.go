@@ -235,6 +235,38 @@ var programs = []program{
 	{name: "pvelens-gate", options: "--version", operands: lines{""}, why: "Prints its version."},
 }
 
+// reportCommands are all that the access level reports permits.
+var reportCommands = argv{
+	// The login. Only doctor sends the last two, which test the gate.
+	"probe", "lock-probe", "gate-version",
+
+	// Nodes and guests.
+	"members", "state", "guest-configs", "cluster-configs", "pools", "ha-state",
+	"guest-processes", "node-packages", "node-tasks", "clock", "mounts",
+
+	// What runs and listens, which also shows whether Docker may be asked.
+	"processes", "sockets", "host-programs",
+	"lxc-services", "lxc-automounts", "lxc-mount-tables", "lxc-programs",
+	"qemu-survey", "qemu-busybox-survey", "qemu-programs",
+
+	// Containers and stacks.
+	"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-objects",
+	"lxc-compose-files", "lxc-compose-mount",
+	"qemu-docker-ps", "qemu-docker-inspect", "qemu-compose-files",
+
+	// Addresses: networks, guests, Docker's networks and DHCP servers.
+	"addresses", "routes", "bridge-vlans", "neighbours", "ping",
+	"named-addresses", "sdn", "sdn-ipam", "lxc-interfaces", "qemu-interfaces",
+	"lxc-docker-overview", "lxc-docker-settings-inspect",
+	"qemu-docker-overview", "qemu-docker-settings-inspect",
+	"lxc-dhcp-files", "lxc-dhcp-records", "lxc-dhcp-adguard",
+	"qemu-dhcp-config", "qemu-dhcp-records",
+
+	// Free ports: those to which a reverse proxy forwards.
+	"lxc-proxy-files", "lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes",
+	"lxc-traefik-config", "lxc-container-config", "qemu-proxy-config",
+}
+
 // Parameters are the only arguments, or path segments, that vary. shape must match the
 // whole value; most is how often its argument may repeat. All four fields are part of
 // the hash of every command that uses the parameter.

@@ -97,11 +97,13 @@ const (
 	nothing         output = "Nothing about the host"
 )
 
-// Access levels. A profile or a gate can be limited to one; each includes those above it.
+// Access levels. A profile or a gate can be limited to one. Each of reaches includes those
+// before it; only Guests includes Reports.
 const (
-	Files  Reach = "files"  // only filePrograms, and not as root
-	Node   Reach = "node"   // everything that runs on the host itself
-	Guests Reach = "guests" // also commands with the effect enters or agent
+	Files   Reach = "files"   // only filePrograms, and not as root
+	Node    Reach = "node"    // everything that runs on the host itself
+	Guests  Reach = "guests"  // also commands with the effect enters or agent
+	Reports Reach = "reports" // only reportCommands
 )
 
 var reaches = []Reach{Files, Node, Guests}

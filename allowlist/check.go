@@ -111,6 +111,7 @@ type Refusal struct {
 	Class Class
 	Form  string // of wrong-role, bad-slot and narrowed
 	Slot  string // of bad-slot
+	Allow Reach  // of narrowed
 	Rule  string // what was wanted, in words
 	Len   int    // of the offending word or value, in bytes
 	Byte  string // first byte that no word, or no value, may hold, as \xNN, or ""

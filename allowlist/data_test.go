@@ -157,6 +157,9 @@ func TestReach(t *testing.T) {
 				t.Errorf("%s: allow = %s permits it: %v", f.ID, allow, got)
 			}
 		}
+		if got := f.Within(Reports) == nil; got != slices.Contains(reportCommands, f.ID) {
+			t.Errorf("%s: allow = reports permits it: %v", f.ID, got)
+		}
 		if f.Within("") != nil || f.Within("all") == nil {
 			t.Errorf("%s: no setting is no limit, an unknown one permits nothing", f.ID)
 		}

@@ -152,7 +152,7 @@ func (f Form) After() (ids []string, shows string) {
 	return slices.Clone(f.after.ids), f.after.shows
 }
 
-// Reach returns the narrowest setting that permits the form.
+// Reach returns the narrowest of files, node and guests that permits the form.
 func (f Form) Reach() Reach {
 	switch {
 	case f.Effect.Has(Enters), f.Effect.Has(Agent):
@@ -196,14 +196,30 @@ func untrustedPath(word string) bool {
 // Within returns a *Refusal when the form goes further than allow. "" sets no limit;
 // an unknown word allows nothing.
 func (f Form) Within(allow Reach) error {
-	if allow == "" || slices.Index(reaches, f.Reach()) <= slices.Index(reaches, allow) {
+	switch {
+	case allow == "",
+		allow == Reports && slices.Contains(reportCommands, f.ID),
+		slices.Contains(reaches, allow) && slices.Index(reaches, f.Reach()) <= slices.Index(reaches, allow):
 		return nil
 	}
-	return &Refusal{Class: Narrowed, Form: f.ID, Rule: fmt.Sprintf("it needs allow = %q, and %q is set", f.Reach(), allow)}
+	return &Refusal{Class: Narrowed, Form: f.ID, Allow: allow, Rule: fmt.Sprintf("it needs allow = %q, and %q is set", f.Needs(allow), allow)}
 }
 
-// Reaches returns the values of the setting allow, the narrowest first.
-func Reaches() []Reach { return slices.Clone(reaches) }
+// Needs returns the level to set in place of one that excludes the form.
+func (f Form) Needs(instead Reach) Reach {
+	if instead == Reports {
+		return Guests // any other would take reports away
+	}
+	return f.Reach()
+}
+
+// Reaches returns the values of the setting allow, the widest last.
+func Reaches() []Reach { return []Reach{Files, Node, Reports, Guests} }
+
+// FormsWithin returns the forms that a level permits, in the table's order.
+func FormsWithin(allow Reach) []Form {
+	return slices.DeleteFunc(Forms(), func(f Form) bool { return f.Within(allow) != nil })
+}
 
 // Effects returns each effect's name and what it is.
 func Effects() [][2]string { return slices.Clone(effects) }
@@ -323,8 +339,18 @@ func Slots() [][2]string {
 	return out
 }
 
+// SlotsWithin is [Slots] for those that the forms of a level use.
+func SlotsWithin(allow Reach) [][2]string {
+	var words []string
+	for _, f := range FormsWithin(allow) {
+		words = append(words, f.Argv...)
+	}
+	all := strings.Join(words, " ")
+	return slices.DeleteFunc(Slots(), func(s [2]string) bool { return !strings.Contains(all, s[0]) })
+}
+
 // Hash is the SHA-256 of everything that is enforced, in hex: the forms, the
-// slots, the prefixes and the limits of a line. Two programs with the same hash
+// slots, the prefixes, the limits of a line and the level reports. Two programs with the same hash
 // permit the same commands.
 func Hash() string {
 	h := sha256.New()
@@ -333,7 +359,7 @@ func Hash() string {
 	}
 	fmt.Fprintf(h, "%q %q %d %d %d\n", GatePath, ClientOnly, maxWord, maxWords, MaxLine)
 	for _, f := range forms {
-		fmt.Fprintln(h, f.hash(), f.OnPBS)
+		fmt.Fprintln(h, f.hash(), f.OnPBS, slices.Contains(reportCommands, f.ID))
 	}
 	return hex.EncodeToString(h.Sum(nil))
 }

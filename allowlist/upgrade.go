@@ -33,6 +33,16 @@ func GateRefusal(exit int, stderr []byte) (Class, bool) {
 	return Class(match[1]), true
 }
 
+var gateLevel = regexp.MustCompile(`, and "([a-z]+)" is set`)
+
+// GateLevel returns the access level that a gate's refusal names as its own, or "".
+func GateLevel(stderr []byte) Reach {
+	if match := gateLevel.FindSubmatch(stderr); match != nil {
+		return Reach(match[1])
+	}
+	return ""
+}
+
 // UnknownToGate reports whether a result means that the gate is of another release.
 func (f Form) UnknownToGate(exit int, stderr []byte) bool {
 	class, _ := GateRefusal(exit, stderr)

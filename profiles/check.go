@@ -44,7 +44,7 @@ func (d *document) profile(name string, raw rawProfile) (*Profile, error) {
 	c.word("resolver", &p.Resolver, "auto", "builtin", "openssh")
 	c.word("transport", &p.Transport, "ssh", "controlmaster")
 	c.word("become", &p.Become, "none", "sudo", "gate")
-	c.word("allow", &p.Allow, "guests", "files", "node")
+	c.word("allow", &p.Allow, "guests", "files", "node", "reports")
 	p.Logs = c.logs(raw.Logs)
 	c.list("permitted_networks", raw.PermittedNetworks, func(s string) error {
 		network, err := parseNetwork(s)

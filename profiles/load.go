@@ -134,7 +134,7 @@ var forms = map[string]string{
 	"allow_local_commands": `true or false`,
 	"transport":            `"ssh" or "controlmaster"`,
 	"become":               `"none", "sudo" or "gate"`,
-	"allow":                `"files", "node" or "guests"`,
+	"allow":                `"files", "node", "reports" or "guests"`,
 	"logs":                 `true, false, or a list of guests and hosts, such as [103, "wiki", "pve1"]`,
 	"permitted_networks":   `a list of networks, at most /16 and /64, such as ["10.0.0.0/24"]`,
 	"dhcp_ranges":          `ranges, or networks without one, such as ["10.0.0.100-199", "10.0.5.0/24=none"]`,

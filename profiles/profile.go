@@ -36,7 +36,7 @@ type Profile struct {
 	AllowLocalCommands bool              `toml:"allow_local_commands"` // permits ProxyCommand, KnownHostsCommand and Match exec
 	Transport          string            `toml:"transport"`            // ssh or controlmaster
 	Become             string            `toml:"become"`               // none, sudo or gate
-	Allow              string            `toml:"allow"`                // files, node or guests: how far the permitted commands may reach
+	Allow              string            `toml:"allow"`                // files, node, reports or guests: how far the permitted commands may reach
 	Logs               LogAccess         `toml:"logs"`                 // whose log text may be read; nobody's by default
 	PermittedNetworks  []netip.Prefix    `toml:"permitted_networks"`   // whose addresses may be checked, masked; none means no address may
 	DHCPRanges         []DHCPRange       `toml:"dhcp_ranges"`          // what DHCP assigns in each network
@@ -137,3 +137,6 @@ func quoteName(s string) string {
 }
 
 const initHint = "Create a profile with `pvelens init pve1`"
+
+// AllowsOnlyReports reports whether the access level is reports.
+func (p *Profile) AllowsOnlyReports() bool { return p.Allow == "reports" }

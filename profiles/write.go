@@ -23,7 +23,7 @@ type First struct {
 	Nodes, DockerHosts, Networks []string
 	BackupServers, DHCPRanges    []string
 	SSHConfig                    string
-	Become                       string
+	Become, Allow                string
 	IdentityFile                 string
 	KnownHosts                   string
 	Logs, Probe                  bool

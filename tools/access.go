@@ -40,7 +40,7 @@ func (a Access) Open(name string) (*collect.Fleet, error) {
 
 // Permits reports whether a tool may be called on a profile.
 func (a Access) Permits(p *profiles.Profile, t toolkit.Tool) bool {
-	if a.Only != nil && !slices.Contains(a.Only, p.Name) {
+	if a.Only != nil && !slices.Contains(a.Only, p.Name) || !t.WorksIn(p) {
 		return false
 	}
 	only := p.Tools
@@ -81,6 +81,9 @@ func (a Access) guard(t toolkit.Tool, run toolkit.Runner, view *collect.Env) too
 		f, err := a.Open(name)
 		if err != nil {
 			return nil, err
+		}
+		if !t.WorksIn(f.Profile) {
+			return nil, toolkit.BeyondReports(f.Profile)
 		}
 		if !a.Permits(f.Profile, t) {
 			return nil, collect.Errorf(show.Refused, "%s is disabled in profile %s", t.Name, f.Profile.Name).

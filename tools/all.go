@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"pvelens/profiles"
 	"pvelens/tools/collect"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
@@ -72,6 +73,15 @@ func Offered(only, without []string) ([]toolkit.Tool, error) {
 		return nil, collect.Errorf(show.InvalidArgument, "every tool is excluded")
 	}
 	return ts, nil
+}
+
+// WorkingIn are those of the tools that a profile's access level lets answer, described by what they do there.
+func WorkingIn(p *profiles.Profile, ts []toolkit.Tool) []toolkit.Tool {
+	working := show.Only(ts, func(t toolkit.Tool) bool { return t.WorksIn(p) })
+	if services := toolkit.Named(working, endpoints.ListServicesTool.Name); services != nil && p.AllowsOnlyReports() {
+		*services = endpoints.OnlyFreePorts(*services)
+	}
+	return working
 }
 
 func isNameOf(t toolkit.Tool) func(name string) bool {

@@ -209,7 +209,7 @@ func TestListIsWhatIsPermitted(t *testing.T) {
 				t.Errorf("allow = %s: %s: listed %v, %v", allow, f.ID, permitted, err)
 			}
 		}
-		if enters := strings.Contains(b.String(), "\nenters: "); enters != (allow == allowlist.Guests) {
+		if enters := strings.Contains(b.String(), "\nenters: "); enters != (allow == allowlist.Guests || allow == allowlist.Reports) {
 			t.Errorf("allow = %s: says that somebody could enter guests: %v", allow, enters)
 		}
 	}

@@ -125,7 +125,7 @@ func thisHost() host {
 	return h
 }
 
-// allowed reads how far forms may reach: files, node or guests. Without the file that
+// allowed reads the access level: files, node, reports or guests. Without the file that
 // is guests; a file that cannot be read, or that says something else, allows nothing.
 func allowed() allowlist.Reach {
 	b, err := os.ReadFile(setting)

@@ -29,7 +29,7 @@ func diffAgainst(t *testing.T, input string, args ...string) (code int, text str
 // earlierJSON returns what a release and its gate would print if they lacked some commands.
 func earlierJSON(t *testing.T, without ...string) (release, gate string) {
 	t.Helper()
-	rows := show.Only(setup.AllowlistRows(), func(row setup.AllowlistRow) bool { return !slices.Contains(without, row.ID) })
+	rows := show.Only(setup.AllowlistRows(allowlist.Guests), func(row setup.AllowlistRow) bool { return !slices.Contains(without, row.ID) })
 	hashes := allowlist.Hashes()
 	for _, id := range without {
 		delete(hashes, id)

@@ -4,7 +4,7 @@ package main
 var securityCommands = []*commandRecord{{
 	name: "allowlist", group: security, define: (*app).allowlistCommand,
 	title:    "Print every command that pvelens can run",
-	examples: []string{"", "--markdown"},
+	examples: []string{"", "--allow reports", "--markdown"},
 	subcommands: []*commandRecord{{
 		name: "explain", usage: "-- ARGV… | explain --line STRING", define: (*app).explainCommand,
 		title:    "Check a command against the allowlist",

@@ -11,7 +11,7 @@
 #   --gate FILE    the gate binary (default: ./pvelens-gate, or the installed one)
 #   --key KEY      a public key to authorise; repeat for several. Replaces all keys.
 #   --from LIST    accept the keys only from these addresses: 10.0.0.5,10.0.1.0/24
-#   --allow LEVEL  files, node or guests (default: the current level, or guests)
+#   --allow LEVEL  files, node, reports or guests (default: the current level, or guests)
 #   --logs LIST    whose logs the keys may read, secrets included: all, none, or host
 #                  and VMIDs, as in host,103,104 (default: the current list, or none)
 #   --time-factor N  on a slow host, multiply the commands' time limits by N, from 1
@@ -196,7 +196,7 @@ main() {
 	fi
 	case $from in *[!0-9A-Za-z.:/,*?-]*) die "--from needs addresses, networks or hostnames, separated by commas" ;; esac
 	[ -n "$allow" ] || allow=$(cat "$setting" 2>/dev/null) || allow=guests
-	case $allow in files | node | guests) ;; *) die "--allow needs files, node or guests" ;; esac
+	case $allow in files | node | reports | guests) ;; *) die "--allow needs files, node, reports or guests" ;; esac
 	case $logs in
 	'' | all | none) ;;
 	*[!0-9host,]*) die "--logs needs all, none, or host and VMIDs separated by commas" ;;
@@ -331,7 +331,7 @@ main() {
 	if [ "$action" = install ] && [ -n "$old_from" ] && [ -z "$from" ]; then
 		say "note: the old keys were limited to $old_from, and the new ones are not; to keep that, run this again with --from"
 	fi
-	if [ "$allow" = files ] && [ -e /usr/sbin/proxmox-backup-manager ]; then
+	if [ "$allow" != node ] && [ "$allow" != guests ] && [ -e /usr/sbin/proxmox-backup-manager ]; then
 		say "note: checking a backup server needs --allow node"
 	fi
 	if [ -s "$identity" ] && [ "$allow" != guests ]; then

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pvelens/allowlist"
 	"pvelens/profiles"
 	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
@@ -51,6 +52,7 @@ func (a *app) initCommand(c *cobra.Command) {
 	flags.FuncP("identity-file", "i", "log in with the private key in `FILE`", setProfilePath(&o.first.IdentityFile))
 	flags.FuncP("ssh-config", "F", "read `FILE` instead of the default ssh_config", setProfilePath(&o.first.SSHConfig))
 	flags.StringVar(&o.first.Become, "become", "", "`METHOD` by which a non-root user reads as root: sudo or gate")
+	addLevelFlag(c, "permit only the commands of an access `LEVEL`", func(level allowlist.Reach) { o.first.Allow = string(level) })
 	flags.BoolVar(&o.first.AllowLocalCommands, localCommandsFlag, false, "let ssh_config start programs, as with ProxyCommand or Match exec")
 	flags.StringArrayVar(&o.dhcpRanges, dhcpRangeFlag, nil, "the DHCP `RANGE` of a network, such as 10.0.0.100-199, or NETWORK=none")
 	flags.BoolVar(&o.offline, "offline", false, "write the profile without connecting")
@@ -79,6 +81,9 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 	path := profiles.Path(a.getenv, home(a.getenv))
 	hosts := len(o.first.Nodes) + len(o.first.DockerHosts) + len(o.first.BackupServers)
 	hasSSHOptions := slices.ContainsFunc([]string{"user", "port", "identity-file", "ssh-config", "become", localCommandsFlag}, c.Flags().Changed)
+	if err := a.checkLevel(c, o, path); err != nil {
+		return err
+	}
 	monitor, err := a.newMonitorSetup(c, o, path)
 	if err != nil {
 		return err
@@ -100,7 +105,7 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return usage("--import cannot be combined with hosts or SSH options")
 	case o.importMCP && o.first.Name != "":
 		return usage("--import keeps the names of the imported profiles; omit --profile")
-	case o.importMCP, hosts == 0 && !hasSSHOptions && !hasRanges && !hasMonitorFlags(c) && !o.monitor.assistant && a.agreesToImport(c.Context(), path):
+	case o.importMCP, hosts == 0 && !hasSSHOptions && !hasRanges && o.first.Allow == "" && !hasMonitorFlags(c) && !o.monitor.assistant && a.agreesToImport(c.Context(), path):
 		return a.importProfiles(path)
 	case hosts == 0 && pathExists(path) && (monitor != nil || hasRanges || o.first.IdentityFile != "" || o.first.AllowLocalCommands):
 		return a.continueSetup(c, o, monitor)
@@ -112,6 +117,26 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		o.first.Nodes = []string{node}
 	}
 	return a.setUpHosts(c, o, monitor, path)
+}
+
+// checkLevel refuses an --allow that would have no effect, and flags that the level reports excludes.
+func (a *app) checkLevel(c *cobra.Command, o initOptions, path string) error {
+	level := o.first.Allow
+	if p := a.selectedProfile(); p != nil && pathExists(path) {
+		if level != "" && level != p.Allow {
+			return usage("init does not change the access level of profile %s", p.Name).WithHint("set allow = %q in %s", level, path)
+		}
+		level = p.Allow
+	}
+	if o.importMCP && o.first.Allow != "" {
+		return usage("--import cannot be combined with --allow").WithHint("import first, then set allow = %q in %s", level, path)
+	}
+	for _, flag := range []string{"docker-host", "backup-server", "vm", "probe", "device", "notify", "share", "http", "service"} {
+		if level == string(allowlist.Reports) && c.Flags().Changed(flag) {
+			return usage("--%s needs the access level %s, not %s", flag, allowlist.Guests, level)
+		}
+	}
+	return nil
 }
 
 // setUpHosts creates or extends a profile for the given hosts. monitor may be nil.
@@ -136,7 +161,7 @@ func (a *app) setUpHosts(c *cobra.Command, o initOptions, monitor *monitorSetup,
 		if err != nil {
 			return err
 		}
-		first.Logs = !pathExists(path) && a.agreesToLogs(c.Context(), o.monitor.assistant)
+		first.Logs = !pathExists(path) && first.Allow != string(allowlist.Reports) && a.agreesToLogs(c.Context(), o.monitor.assistant)
 		if err := first.Write(path); err != nil {
 			return err
 		}
@@ -177,8 +202,11 @@ func (a *app) setUpHosts(c *cobra.Command, o initOptions, monitor *monitorSetup,
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(a.out, "\nTo connect an AI assistant, run `pvelens init --assistant`.\n"+
-		"To get alerts, run `pvelens init` in a terminal, or see `pvelens init --help`.")
+	next := "\nTo connect an AI assistant, run `pvelens init --assistant`."
+	if first.Allow != string(allowlist.Reports) {
+		next += "\nTo get alerts, run `pvelens init` in a terminal, or see `pvelens init --help`."
+	}
+	_, err = fmt.Fprintln(a.out, next)
 	return err
 }
 

@@ -114,7 +114,7 @@ func (m *monitorSetup) run(ctx context.Context) error {
 	if err == nil && m.assistant {
 		return m.showClients(ctx)
 	}
-	if err == nil && m.wantsOnlyReports {
+	if err == nil && (m.wantsOnlyReports || m.current.AllowsOnlyReports()) {
 		return m.showCompletion()
 	}
 	if err == nil && m.outcome.headline != "" {
@@ -127,11 +127,13 @@ func (m *monitorSetup) run(ctx context.Context) error {
 }
 
 func (m *monitorSetup) takeSteps(ctx context.Context) error {
-	for _, step := range []func(context.Context) error{
-		m.setUpVMs, m.setUpReports,
-		m.findNetworks, m.findWatchable, m.setUpLogs, m.setUpProbing, m.addGivenDevices,
-		m.offerMore, m.scanOnce, m.setUpAlerts, m.setUpService,
-	} {
+	steps := []func(context.Context) error{m.setUpVMs, m.setUpReports}
+	if !m.current.AllowsOnlyReports() {
+		steps = append(steps,
+			m.findNetworks, m.findWatchable, m.setUpLogs, m.setUpProbing, m.addGivenDevices,
+			m.offerMore, m.scanOnce, m.setUpAlerts, m.setUpService)
+	}
+	for _, step := range steps {
 		err := step(ctx)
 		switch isUnanswered := errors.Is(err, errUnanswered); {
 		case ctx.Err() != nil, isUnanswered && (m.asks || m.assistant && !m.probe):

@@ -89,6 +89,11 @@ func (a *app) runServer(ctx context.Context, o serveOptions) error {
 	if err != nil {
 		return err
 	}
+	if p := a.selectedProfile(); p != nil && o.listen == "" && len(ts) > 0 {
+		if ts = tools.WorkingIn(p, ts); len(ts) == 0 {
+			return toolkit.BeyondReports(p)
+		}
+	}
 	if o.small && !access.OverrideTools {
 		if ts = mcp.SmallPreset(ts); len(ts) == 0 {
 			return usage("every tool of --small is excluded").WithHint("name the tools with --tools")

@@ -3,7 +3,9 @@ package main
 import (
 	"cmp"
 	_ "embed"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -40,25 +42,40 @@ func (a *app) printJSON(v any) error {
 var allowlistText string
 
 // printAllowlist prints the table for people, as text or as Markdown.
-func (a *app) printAllowlist(markdown bool) error {
+func (a *app) printAllowlist(allow allowlist.Reach, markdown bool) error {
 	t := template.Must(template.New("").Funcs(template.FuncMap{
-		"forms": allowlist.Forms, "hash": allowlist.Hash, "slots": allowlist.Slots,
+		"forms": allowlist.FormsWithin, "hash": allowlist.Hash, "slots": allowlist.SlotsWithin,
 		"kib":  func(n int) int { return n >> 10 },
 		"bars": func(s string) string { return strings.ReplaceAll(s, "|", `\|`) },
 	}).Parse(allowlistText))
-	return t.ExecuteTemplate(a.out, show.Either(markdown, "markdown", "text"), nil)
+	return t.ExecuteTemplate(a.out, show.Either(markdown, "markdown", "text"), allow)
 }
 
 func (a *app) allowlistCommand(c *cobra.Command) {
-	markdown := false
+	markdown, allow := false, allowlist.Guests
 	c.RunE = func(*cobra.Command, []string) error {
 		if a.json {
-			return a.printJSON(map[string]any{"sha256": allowlist.Hash(), "forms": setup.AllowlistRows()})
+			return a.printJSON(map[string]any{"sha256": allowlist.Hash(), "forms": setup.AllowlistRows(allow)})
 		}
-		return a.printAllowlist(markdown)
+		return a.printAllowlist(allow, markdown)
 	}
 	c.Flags().BoolVar(&markdown, "markdown", false, "print Markdown")
+	addLevelFlag(c, "only the commands of the access `LEVEL`", func(level allowlist.Reach) { allow = level })
 	a.addListFormats(c)
+}
+
+// addLevelFlag adds --allow, which takes an access level.
+func addLevelFlag(c *cobra.Command, help string, set func(allowlist.Reach)) {
+	levels := show.Each(allowlist.Reaches(), func(level allowlist.Reach) string { return string(level) })
+	list := strings.Join(levels, ", ")
+	c.Flags().Func("allow", help+" ("+list+")", func(text string) error {
+		if !slices.Contains(levels, text) {
+			return errors.New("the levels are " + list)
+		}
+		set(allowlist.Reach(text))
+		return nil
+	})
+	_ = c.RegisterFlagCompletionFunc("allow", cobra.FixedCompletions(levels, cobra.ShellCompDirectiveNoFileComp)) // the flag exists
 }
 
 func (a *app) explainCommand(c *cobra.Command) {

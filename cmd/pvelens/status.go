@@ -15,6 +15,7 @@ import (
 	"pvelens/tools/judge"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
+	"pvelens/tools/topics/guests"
 	"pvelens/tools/topics/homelab"
 	"pvelens/tools/topics/status"
 )
@@ -116,7 +117,11 @@ func firstLines(text string, width, height int) string {
 // welcome is what bare `pvelens` says: the status, or how to begin.
 func (a *app) welcome(c *cobra.Command, _ []string) error {
 	if _, err := os.Lstat(profiles.Path(a.getenv, home(a.getenv))); err == nil || a.profile != "" || a.replay != "" {
-		r, err := a.answer(c.Context(), status.StatusTool)
+		first := status.StatusTool
+		if p := a.selectedProfile(); p != nil && !first.WorksIn(p) {
+			first = guests.GuestsTool
+		}
+		r, err := a.answer(c.Context(), first)
 		if err != nil {
 			return err
 		}

@@ -39,7 +39,7 @@ func (s *Session) mayBundle(p *Place) bool { return s.Via == nil && !s.triesSSH(
 // wants only the list.
 func (s *Session) expectedIDs(p *Place) []string {
 	root := s.root()
-	if !s.mayBundle(p) || root.WantsFresh || !s.Whole && !root.expectsContainers.Load() {
+	if !s.mayBundle(p) || !s.permits(vmSurveyBundle) || root.WantsFresh || !s.Whole && !root.expectsContainers.Load() {
 		return nil
 	}
 	return s.storedContainers(p).expected()
@@ -53,6 +53,8 @@ func (s *Session) sendSurvey(e *Entry, p *Place) (Output, error) {
 		inner, _ := parse.QemuGuestExec(out.Stdout) // the caller reports a reply without output
 		switch {
 		case IsUnrecorded(err):
+		case CauseOf(err) == show.CauseNotAllowed: // by the gate
+			s.pauseBundle(p)
 		case err != nil && spoiledOutput(err), reply.IsUndelivered(out.Stderr), inner.Exit == exitTimedOut:
 			s.pauseBundle(p) // the survey alone may fit the limits
 		case err == nil && troubleOfReply(out, err) == parse.OtherTrouble:

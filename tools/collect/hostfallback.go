@@ -17,7 +17,7 @@ func (s *Session) FallbackHost(guest *Place) *Entry {
 		return nil
 	}
 	host, quiet := guest.mergedHosts()[0], s.Isolated()
-	isExcluded := allowlist.ByID(surveyCommand).Within(allowlist.Reach(s.Profile.Allow)) != nil
+	isExcluded := !s.permits(surveyCommand)
 	isOnlyWay := isExcluded || guest.Type == "lxc" && host.evidence == guestUnread || host.evidence == noAgent && !s.hasRootRoute(guest)
 	if isOnlyWay && !model.Offline(guest.In.State, guest.Node) {
 		return host.Entry

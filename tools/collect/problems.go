@@ -189,6 +189,9 @@ func (s *Session) mergeLimits(problems []show.Problem) []show.Problem {
 			one.Code = show.Refused
 			one.Message = allowOwner(key.byGate, nodes) + " does not allow these commands: " + commands
 			one.Hint = "`pvelens allowlist` shows the allow level that each command needs"
+			if !key.byGate && s.Profile.AllowsOnlyReports() {
+				one.Hint = `they need allow = "guests"`
+			}
 		case show.CauseNotRecorded:
 			one.Message = "not recorded: " + commands
 			one.Hint = "make a new recording with `pvelens record`"

@@ -54,6 +54,7 @@ type Session struct {
 	ahead     sync.Map // what was asked before it was needed, see Ahead
 	sent      sync.Map // how much each entry has sent, see held
 	bundled   sync.Map // replies that a bundle has brought, see keepPart
+	excluded  sync.Map // what an access level has kept from the call, see Excluded
 	reuse     reuseState
 	narration atomic.Pointer[narration]
 	traced    bool       // see TraceReads
@@ -242,7 +243,7 @@ func (s *Session) deliver(ctx context.Context, e *Entry, host *transport.Host, c
 		return Output{Form: checked}, logsRefusedByGate(e, c)
 	}
 	if excluded := notAllowed(e.Name(), checked, r, err); excluded != nil {
-		s.Miss(e.Name(), excluded)
+		s.exclude(e.Name(), excluded)
 		return Output{Form: checked}, excluded
 	}
 	s.root().record(e, c, r)

@@ -87,11 +87,10 @@ func (p *Place) HasAgent() bool {
 	return status == ""
 }
 
-// triesSSH is false if the profile's allow level excludes guests, so that nothing connects to them.
+// triesSSH is false below the access level guests, so that nothing connects to them.
 func (s *Session) triesSSH(p *Place) bool {
 	route := p.route()
-	return route != nil && !route.isReplayed && !runsWindows(p) &&
-		allowlist.ByID(surveyCommand).Within(allowlist.Reach(s.Profile.Allow)) == nil
+	return route != nil && !route.isReplayed && !runsWindows(p) && s.permitsOwnSSH()
 }
 
 // ReadsOverSSH reports whether a VM's destination has proved to be that VM, and has not failed since.
@@ -107,7 +106,11 @@ func (s *Session) ReadsOverSSH(p *Place) bool {
 // sendToVM sends a command that is written for the guest agent by the best route.
 func (s *Session) sendToVM(e *Entry, p *Place, form allowlist.Form, values []string) (Output, error) {
 	if !s.triesSSH(p) {
-		return s.sendToAgent(e, p, form, values)
+		out, err := s.sendToAgent(e, p, form, values)
+		if hasFailed := err != nil || out.Exit != 0; hasFailed && p.route() != nil && !s.permitsOwnSSH() {
+			s.root().excluded.Store(ownSSH, true)
+		}
+		return out, err
 	}
 	c, err := s.admit(s.asked(s.Ctx, e), e, form, values)
 	if err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"pvelens/allowlist"
 	"pvelens/tools"
 	"pvelens/tools/collect"
 	"pvelens/tools/show"
@@ -328,7 +329,7 @@ func addResources(s *mcp.Server, ts []toolkit.Tool) {
 	}
 	add("skill", markdown, "Guide for AI agents", "Which tool to use, and how to read its results and errors.", func() any { return Skill })
 	add("allowlist", data, "Every command pvelens can run", "The allowlist: each command's arguments, privileges, side effects and what it reveals.",
-		func() any { return setup.AllowlistRows() })
+		func() any { return setup.AllowlistRows(allowlist.Guests) })
 	add("schemas", data, "Result schemas", "The JSON Schema of each tool's result.", func() any {
 		schemas := map[string]any{}
 		for _, t := range tools.All() {

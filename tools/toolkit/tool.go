@@ -172,6 +172,9 @@ func (t *Tool) answer(ctx context.Context, env *collect.Env, q request) (show.Ta
 		return nil, err
 	}
 	defer s.Close()
+	if !t.WorksIn(s.Profile) {
+		return nil, BeyondReports(s.Profile)
+	}
 	if q.isDeep {
 		s.UseDeepDeadline()
 	}

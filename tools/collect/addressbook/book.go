@@ -137,7 +137,11 @@ func (b *Book) missingIn(networks ...netip.Prefix) []string {
 		}
 	}
 	slices.Sort(local)
-	return slices.Concat(b.missing, slices.Compact(local))
+	missing := slices.Concat(b.missing, slices.Compact(local))
+	if excluded := b.s.Excluded(); excluded != "" {
+		missing = append(missing, excluded)
+	}
+	return missing
 }
 
 // note keeps a list sorted: whoever answered first.

@@ -60,6 +60,15 @@ var FreePortTool = toolkit.Define("free_port", "Suggest a free port in a guest, 
 		return out, nil
 	})
 
+// OnlyFreePorts describes a copy of [ListServicesTool] by what it does at the access level reports.
+func OnlyFreePorts(t toolkit.Tool) toolkit.Tool {
+	t.Title, t.Description = FreePortTool.Title, FreePortTool.Description+" Always set free=true and guest."
+	t.Params = show.Only(t.Params, func(p toolkit.Param) bool {
+		return slices.Contains([]string{"profile", "detail", "guest", "port", "free", "range"}, p.Name)
+	})
+	return t
+}
+
 func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 	within, err := portclaims.ParseRange(in.Range)
 	if err != nil {
@@ -96,6 +105,9 @@ func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 	found := portclaims.Search(claims, within, in.Count)
 	if out.Skipped = append(out.Skipped, found.Skipped...); found.Unclaimed != nil {
 		out.Missing = slices.Concat(unreadContainers(places, remembered), unreadStacks, unreadProxies)
+		if excluded := s.Excluded(); excluded != "" {
+			out.Missing = append(out.Missing, excluded)
+		}
 	}
 	if out.Missing == nil {
 		out.Free = append(out.Free, found.Unclaimed...)

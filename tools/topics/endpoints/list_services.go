@@ -65,6 +65,9 @@ var ListServicesTool = toolkit.Define("list_services", "List services with their
 		if in.Free || in.Range != "" {
 			return freePortsForModel(s, in)
 		}
+		if s.Profile.AllowsOnlyReports() {
+			return nil, toolkit.BeyondReports(s.Profile)
+		}
 		scope, err := newServiceScope(s, in)
 		if err != nil {
 			return nil, err

@@ -86,7 +86,7 @@ type reach struct {
 func (r reach) needs(f allowlist.Form) string {
 	for _, allow := range r.allow {
 		if f.Within(allow) != nil {
-			return fmt.Sprintf("allow = %q", f.Reach())
+			return fmt.Sprintf("allow = %q", f.Needs(allow))
 		}
 	}
 	if f.Rights == allowlist.WWWData && !r.files || f.Rights == allowlist.Root && !r.root {
@@ -181,6 +181,8 @@ func rightsOf(s *collect.Session, e *collect.Entry) (r reach, err error) {
 		needsRoot := "storage-reasons"
 		if e.Role == allowlist.PBS {
 			needsRoot = "pbs-config"
+		} else if slices.Contains(r.allow, allowlist.Reports) {
+			needsRoot = "processes"
 		}
 		_, err = s.Ask(s.Ctx, e, needsRoot)
 		r.root = err == nil
@@ -212,6 +214,7 @@ type AllowlistRow struct {
 	Exits string `json:"exits"`
 }
 
-func AllowlistRows() []AllowlistRow {
-	return show.Each(allowlist.Forms(), func(f allowlist.Form) AllowlistRow { return AllowlistRow{f, f.Exits()} })
+// AllowlistRows lists the forms of an access level.
+func AllowlistRows(allow allowlist.Reach) []AllowlistRow {
+	return show.Each(allowlist.FormsWithin(allow), func(f allowlist.Form) AllowlistRow { return AllowlistRow{f, f.Exits()} })
 }

@@ -44,7 +44,7 @@ type vmCheckup struct {
 func (d *Doctor) checkVMs(s *collect.Session) {
 	if !toolkit.AllowsGuests(s) {
 		if len(s.Profile.VMs) > 0 {
-			d.AddSetting(model.Step{Name: "vms", Status: model.Warn, Message: "they are not used, because the access level excludes guests", Hint: `set allow = "guests"`})
+			d.AddSetting(model.Step{Name: "vms", Status: model.Warn, Message: "they are not used, because the access level excludes them", Hint: `set allow = "guests"`})
 		}
 		return
 	}
