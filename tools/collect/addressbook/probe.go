@@ -26,6 +26,10 @@ const answersWithin = 300 * time.Millisecond
 // which are asked once a call. Where one address is meant, an answer at once is enough.
 // The guests are asked after wait at the latest.
 func (b *Book) ask(wait time.Duration, addresses ...netip.Addr) []model.AddressView {
+	return b.askWith(b.probe, wait, addresses)
+}
+
+func (b *Book) askWith(probe func(model.AddressView) model.AddressView, wait time.Duration, addresses []netip.Addr) []model.AddressView {
 	if len(addresses) == 0 {
 		return nil
 	}
@@ -34,7 +38,7 @@ func (b *Book) ask(wait time.Duration, addresses ...netip.Addr) []model.AddressV
 	answered := make(chan struct{})
 	collect.Together(func() {
 		defer close(answered)
-		found = collect.Each(views, b.probe)
+		found = collect.Each(views, probe)
 	}, func() {
 		patience := time.After(wait)
 		b.readFromNodes()

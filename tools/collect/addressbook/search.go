@@ -32,17 +32,19 @@ const mostGuesses = 4
 // It ends with the address last, unless that is the zero value.
 //
 // What is known to be taken costs nothing; as many candidates as are still wanted are probed at once.
-func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count int) SearchResult {
+func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count int) (out SearchResult) {
 	defer b.directory.Save()
+	early := b.guess(network, first, last, count)
+	collect.Together(func() { early.send(b) }, func() { out = b.search(network, first, last, count, early) })
+	return out
+}
+
+func (b *Book) search(network netip.Prefix, first, last netip.Addr, count int, early guesses) SearchResult {
 	b.readFromNodes()
 	if count > mostGuesses {
 		b.askOnce(b.view(network.Addr()))
 	}
-	queue, isRanked := b.searchOrder(network, first)
-	if last.IsValid() {
-		queue = slices.DeleteFunc(queue, last.Less)
-	}
-	queue = b.withoutLeasedGaps(queue, network)
+	queue, isRanked := b.searchQueue(network, first, last)
 	out := SearchResult{Free: []string{}, Items: []judge.AddressCheck{}}
 	for found := 0; found < count; { // free, or without a sign of use
 		var candidates []netip.Addr
@@ -53,7 +55,7 @@ func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count in
 				out.Skipped++
 			}
 		}
-		for _, c := range show.Each(b.ask(0, candidates...), b.conclude) { // a search ends with a silent address, so it needs the guests
+		for _, c := range show.Each(b.askWith(early.probe(b), 0, candidates), b.conclude) { // a search ends with a silent address, so it needs the guests
 			switch {
 			case c.Settled || len(c.Networks) > 0:
 				out.Skipped++
@@ -95,6 +97,14 @@ func (b *Book) SearchUpTo(network netip.Prefix, first, last netip.Addr, count in
 		return cmp.Or(promise(y)-promise(x), byAddress(x.Address, y.Address))
 	})
 	return out
+}
+
+func (b *Book) searchQueue(network netip.Prefix, first, last netip.Addr) (queue []netip.Addr, isRanked bool) {
+	queue, isRanked = b.searchOrder(network, first)
+	if last.IsValid() {
+		queue = slices.DeleteFunc(queue, last.Less)
+	}
+	return b.withoutLeasedGaps(queue, network), isRanked
 }
 
 func (b *Book) searchOrder(network netip.Prefix, first netip.Addr) (order []netip.Addr, isRanked bool) {

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -122,6 +123,31 @@ func TestRoundsInTheUsualHomelab(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestASearchProbesWhileItReadsTheNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var mu sync.Mutex
+		var pings []time.Duration
+		began := time.Now()
+		homelab := scenarios.Cluster(t, "usual-homelab")
+		homelab.DHCP = "10.77.0.220-250"
+		r := countRounds(t, homelab, func(ctx context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+			switch c.ID() {
+			case "ping":
+				mu.Lock()
+				defer mu.Unlock()
+				pings = append(pings, time.Since(began))
+			case "sockets":
+				pause(ctx, time.Second)
+			}
+			return a
+		})
+		answer := r.ask(t, "find_free_address", `{"after":"10.77.0.59"}`)
+		if !slices.Equal(pings, []time.Duration{0}) || !strings.Contains(answer, "10.77.0.60 shows no sign of use") {
+			t.Errorf("pings after %v: %s", pings, answer)
+		}
+	})
 }
 
 // An early read that the call does not need would be a Perl start more.
