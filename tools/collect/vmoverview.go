@@ -33,9 +33,45 @@ type vmSearch struct {
 	overview parse.VMOverview
 	proc     procfs.Snapshot
 	procErr  error // why only the overview was read
+	// isInParts is set if the sockets of containers are left to a command of their own.
+	isInParts bool
 }
 
+// searchVM makes the survey only where it saves Perl starts, because it runs a program for each process to find
+// the sockets of containers.
 func (s *Session) searchVM(p *DockerPlace) (vmSearch, error) {
+	search, _ := Once(s, question{e: p.Entry, form: "overview in parts", values: p.Vmid()}, func() (vmSearch, error) {
+		return s.searchOverSSH(p), nil
+	})
+	if search.isInParts {
+		return search, nil
+	}
+	return s.surveyVM(p)
+}
+
+// searchOverSSH returns the zero value if the survey is needed, which also deals with any failure. A recording
+// must hold the survey, and an alert is resolved by the commands that raised it, on whichever route.
+func (s *Session) searchOverSSH(p *DockerPlace) vmSearch {
+	if s.Via != nil || s.root().traced || s.root().WantsFresh || s.skipsGNUSearch(p) || !s.ReadsOverSSH(p.Guest) {
+		return vmSearch{}
+	}
+	if login, err := s.logIn(p.Guest); err != nil || !login.isRoot() { // each part would go to the agent
+		return vmSearch{}
+	}
+	out, err := s.runInVM(p, processesCommand, []string{p.Vmid()})
+	if err != nil || noteBusyBox(p, out) {
+		return vmSearch{}
+	}
+	search, err := s.parseSearch(p, out)
+	if err != nil || search.procErr != nil || len(search.proc.Processes) == 0 {
+		return vmSearch{}
+	}
+	s.root().bundled.Store(dockerUnitSeen{p.Entry, p.Vmid()}, true) // a wrong guess costs one request
+	search.isInParts = true
+	return search
+}
+
+func (s *Session) surveyVM(p *DockerPlace) (vmSearch, error) {
 	return Once(s, question{e: p.Entry, form: "overview", values: p.Vmid()}, func() (vmSearch, error) {
 		if !s.skipsGNUSearch(p) {
 			if search, err := s.searchGNUVM(p); !errors.Is(err, errRejected) {
@@ -125,15 +161,33 @@ func surveyFailure(out Output, err error) error {
 }
 
 // VMProcesses returns the processes and sockets of a running VM, from the same request as
-// [Session.VMOverview].
+// [Session.VMOverview]. For the sockets of its containers, see [Session.VMNamespaces].
 func (s *Session) VMProcesses(e *Entry, p *Place) (procfs.Snapshot, error) {
+	return s.processesFrom(s.searchVM, e, p)
+}
+
+// VMSurvey is [Session.VMProcesses] with the sockets of every container, whatever runs it.
+func (s *Session) VMSurvey(e *Entry, p *Place) (procfs.Snapshot, error) {
+	return s.processesFrom(s.surveyVM, e, p)
+}
+
+// VMNamespaces returns at least the network namespaces of those of a VM's processes that still exist.
+func (s *Session) VMNamespaces(e *Entry, p *Place, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+	search, _ := s.searchVM(placeAt(e, p)) // VMProcesses reports a failure
+	if search.isInParts {
+		return s.VMContainerSockets(e, p, pids)
+	}
+	return search.proc.Networks, search.proc.ContainersErr
+}
+
+func (s *Session) processesFrom(searchVM func(*DockerPlace) (vmSearch, error), e *Entry, p *Place) (procfs.Snapshot, error) {
 	if _, reason := p.Unreadable(); reason != "" {
 		return procfs.Snapshot{}, NotInspectable(p.Subject(), reason)
 	}
 	if runsWindows(p) {
 		return procfs.Snapshot{}, NotInspectable(p.Subject(), windowsOS)
 	}
-	search, err := s.searchVM(placeAt(e, p))
+	search, err := searchVM(placeAt(e, p))
 	if err != nil {
 		return procfs.Snapshot{}, s.agentLimit(e, p, err)
 	}

@@ -41,7 +41,7 @@ func (m *machine) search() (err error) {
 	if m.entry, m.guest = own.Entry, guest; guest.Type == "lxc" {
 		return m.searchLXC(own)
 	}
-	snapshot, err := m.s.VMProcesses(m.entry, guest)
+	snapshot, err := m.s.VMSurvey(m.entry, guest)
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"pvelens/tools/collect"
-	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/parse/procfs"
 )
@@ -18,24 +17,6 @@ func (c *collector) readsNamespacesFrom(e *collect.Entry) namespaceReader {
 	return func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 		return c.s.ForCheck().Isolated().ContainerSockets(e, pids)
 	}
-}
-
-// readVMInParts reports whether it has read a VM without its survey, which also deals with any failure.
-func (c *collector) readVMInParts(e *collect.Entry, vm *collect.Place, wantsSockets func(model.Container) bool) bool {
-	if !c.s.ReadsInParts(vm) {
-		return false
-	}
-	snapshot, err := c.s.VMOwnProcesses(e, vm)
-	if err != nil || len(snapshot.Processes) == 0 {
-		return false
-	}
-	c.useSearch(snapshot, nil)
-	c.unread(services.MountsPart, "they were not asked for")
-	c.wantsSockets = wantsSockets
-	c.namespaces = func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
-		return c.s.VMContainerSockets(e, vm, pids)
-	}
-	return true
 }
 
 // readContainerSockets needs the processes and the runtimes.

@@ -72,9 +72,6 @@ func (c *collector) useSearch(snapshot procfs.Snapshot, err error) {
 	}
 	c.useNetwork(snapshot.Networks[procfs.OwnNamespace], err)
 	c.facts.Holders = snapshot.Holders(c.facts.Network.Sockets)
-	c.namespaces = func([]procfs.PID) (map[procfs.PID]*procfs.Network, error) {
-		return snapshot.Networks, snapshot.ContainersErr
-	}
 }
 
 func (c *collector) checkProcesses(err error) {

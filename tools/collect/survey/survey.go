@@ -13,6 +13,7 @@ import (
 	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
+	"pvelens/tools/parse/procfs"
 	"pvelens/tools/show"
 )
 
@@ -69,8 +70,8 @@ func Guest(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnswer)
 	return GuestFor(s, p, runtimes, nil)
 }
 
-// GuestFor is [Guest] for a caller that needs no mounts, and the sockets of only the wanted containers.
-// With a nil isWanted, it reads everything.
+// GuestFor is [Guest] for a caller that needs the sockets of only the wanted containers of a VM.
+// With a nil isWanted, it reads all.
 func GuestFor(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnswer, isWanted func(model.Container) bool) services.Host {
 	c := collector{s: s, host: guestHost(p)}
 	e, err := p.In.At(p.Node)
@@ -85,9 +86,10 @@ func GuestFor(s *collect.Session, p *collect.Place, runtimes []model.RuntimeAnsw
 	case c.host.State != services.Running:
 	case c.host.Kind == services.LXC:
 		c.withMounts(func() { c.readFromNode(e, p.VMID) }, func() ([]services.Mount, error) { return containerMounts(s, e, p) })
-	case isWanted != nil && c.readVMInParts(e, p, isWanted):
 	default:
 		c.useSearch(s.VMProcesses(e, p))
+		c.namespaces = func(pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) { return s.VMNamespaces(e, p, pids) }
+		c.wantsSockets = isWanted
 		c.useVMMounts(s.VMOverview(e, p).System)
 	}
 	host := c.finish(runtimes)

@@ -20,3 +20,20 @@ func TestAListReadsOnlyTheSocketsThatItShows(t *testing.T) {
 		t.Errorf("the list sent %v", vm.overSSH)
 	}
 }
+
+// The survey runs a program for each process, which only the guest agent's slow rounds justify.
+func TestOnlyTheMonitorSurveysAVMOverSSH(t *testing.T) {
+	for _, question := range []string{"status {}", askServices, `show {"name":"102"}`} {
+		vm := newRoutedVM(t)
+		harness.Ask(t, vm.start(), question)
+		if slices.Contains(vm.overSSH, "qemu-survey") || !slices.Contains(vm.overSSH, "qemu-processes") {
+			t.Errorf("%s sent %v", question, vm.overSSH)
+		}
+	}
+	vm := newRoutedVM(t)
+	vm.history = t.TempDir()
+	vm.watch(vm.start(), "")
+	if !slices.Contains(vm.overSSH, "qemu-survey") || slices.Contains(vm.overSSH, "qemu-processes") {
+		t.Errorf("the monitor sent %v", vm.overSSH)
+	}
+}

@@ -105,7 +105,7 @@ func TestEveryToolGivesTheSameFactsOverBothRoutes(t *testing.T) {
 			t.Errorf("%s sent %v to the agent", question, vm.toAgent)
 		}
 	}
-	for _, id := range []string{"qemu-survey", "qemu-checkup", "qemu-docker-inspect", "qemu-kernel-tables", "qemu-journal-tail", "qemu-workloads"} {
+	for _, id := range []string{"qemu-processes", "qemu-container-sockets", "qemu-checkup", "qemu-docker-inspect", "qemu-kernel-tables", "qemu-journal-tail", "qemu-workloads"} {
 		if !slices.Contains(vm.overSSH, id) {
 			t.Errorf("no tool sent %s over SSH", id)
 		}
