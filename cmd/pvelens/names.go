@@ -242,8 +242,8 @@ func (n namedCommand) answerAsTyped(args []string) error {
 	switch {
 	case choicesOf(err) != nil:
 	case isFate(err) && (n.resolvesNames || n.describesOne || n.asksAbout != ""):
-	case isNotFound(err) && n.resolvesNames && !n.fewSpellings:
-		return n.unknownName(args, err)
+	case isNotFound(err) && n.resolvesNames && !n.fewSpellings, isNotFound(err) && n.takesClosest && collect.AsError(err).Sought.Name != "":
+		return n.unknownName(args, err) // its tool has searched every kind
 	case isNotFound(err), hasCode(err, show.InvalidArgument) && n.hasWrongForm(args[n.at]):
 		return n.reinterpret(args, err)
 	case hasCode(err, show.Config) && n.anyText && n.searchFlag != "": // a profile without nodes has no guests
