@@ -15,7 +15,6 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
-	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -23,6 +22,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	_ "pvelens/cmd/pvelens/heap" // tunes the garbage collector
 	"pvelens/tools/collect"
 	"pvelens/tools/desktop"
 	"pvelens/tools/model/column"
@@ -34,12 +34,6 @@ import (
 
 func main() {
 	desktop.Current = desktop.System(runtime.GOOS)
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(35) // keeps the heap small on large clusters
-	}
-	if os.Getenv("GOMEMLIMIT") == "" {
-		debug.SetMemoryLimit(400 << 20) // beyond it memory is collected earlier, not refused
-	}
 	os.Exit(untilSignal(func(ctx context.Context) int {
 		return run(ctx, os.Args[1:], stdio{in: os.Stdin, out: os.Stdout, err: os.Stderr}, os.Getenv)
 	}))
