@@ -4,14 +4,18 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 	"maps"
 	"net"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"pvelens/profiles"
 	"pvelens/tools"
@@ -54,18 +58,19 @@ func (a *app) answerHTTP(ctx context.Context, access tools.Access, ts []toolkit.
 		return usage("--http: %s", err).WithHint("use a local address and a free port, such as 127.0.0.1:8765")
 	}
 	timelines := watch.NewTimelines(access.Env)
+	served := httpProfiles{ctx, access, a.config, a.profilesPath(), a.isBuiltIn, timelines}
 	door := &web.Door{
 		Settings:  settings,
 		Reload:    load,
 		Tools:     ts,
 		Version:   version(),
 		For:       collect.ForClient,
-		Profiles:  httpProfiles{ctx, access, a.config, a.isBuiltIn, timelines},
+		Profiles:  served,
 		Timelines: timelines,
 		Call: func(ctx context.Context, t toolkit.Tool, args json.RawMessage) ([]byte, *show.Problem) {
 			r, err := t.Call(ctx, access.Env, args)
 			if err != nil {
-				return nil, httpProblem(err)
+				return nil, served.problem(err)
 			}
 			text, _ := toolkit.Encode(r)
 			return text, nil
@@ -97,18 +102,25 @@ func (a *app) pageAdvice(settings *web.Settings, address string) string {
 		pageURL(settings, host, port, &pageAccess{isLocal: ip.IsLoopback()}), name)
 }
 
-func httpProblem(err error) *show.Problem {
-	e := collect.AsError(err)
-	return &show.Problem{Code: e.Code, Message: e.Message, Hint: e.Hint}
-}
-
 // httpProfiles connects the HTTP server to the configured profiles.
 type httpProfiles struct {
 	server    context.Context // ends with the server
 	access    tools.Access
 	config    func() (*profiles.Config, error)
+	path      string // of the profiles file
 	isBuiltIn func(profile string) bool
 	timelines *watch.Timelines
+}
+
+// problem does not tell a client where the profiles file is. Without that file, a profile is simply unknown.
+func (h httpProfiles) problem(err error) *show.Problem {
+	e := collect.AsError(err)
+	if strings.Contains(e.Message, h.path) {
+		if _, statErr := os.Stat(h.path); errors.Is(statErr, fs.ErrNotExist) {
+			return &show.Problem{Code: show.NotFound, Message: "this server has no such profile"}
+		}
+	}
+	return &show.Problem{Code: e.Code, Message: strings.ReplaceAll(e.Message, h.path, filepath.Base(h.path)), Hint: e.Hint}
 }
 
 func (h httpProfiles) Grant(only []string, offered []toolkit.Tool) web.Grant {
@@ -126,7 +138,7 @@ func (h httpProfiles) Grant(only []string, offered []toolkit.Tool) web.Grant {
 			case name == "" && only == nil:
 				return access.Default, nil // the scan fails too, and is reported as pvelens_up 0
 			}
-			return "", httpProblem(err)
+			return "", h.problem(err)
 		},
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"io"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -87,4 +88,25 @@ func TestTheMonitorIsServedWhileNoNodeAnswers(t *testing.T) {
 func TestWhyShowsLastNightsOutage(t *testing.T) {
 	_, out, _ := onDemo(t, "why photos.example.com")
 	assertContainsAll(t, strings.Join(strings.Fields(out), " "), "no problem found", "uptime 99.80% in 30 days", "down for 38 min: photos.example.com returns 504")
+}
+
+func TestAnUnknownProfileRevealsNoPath(t *testing.T) {
+	in := newInstallation(t, oneProfile)
+	token := in.run("token", "phone", "page", "metrics", "read")
+	in.serve("--profile", demoName)
+	ask := func(status int) {
+		t.Helper()
+		for _, route := range []string{"/", "/update", "/metrics", "/summary.json", "/api/list_nodes"} {
+			if text := in.expect(token, route+"?profile=nope", "", status, "profile"); strings.Contains(text, in.dir) {
+				t.Errorf("%s: %s", route, text)
+			}
+		}
+	}
+	ask(404)
+	in.write("profiles.toml", "[")
+	ask(500)
+	if err := os.Remove(filepath.Join(in.dir, "profiles.toml")); err != nil {
+		t.Fatal(err)
+	}
+	ask(404)
 }
