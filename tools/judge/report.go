@@ -40,6 +40,8 @@ type Report struct {
 	Topology topology.Model `json:"-"`
 	// Details has an entry for each item of Topology. Unlike a map's values, those of a list are sanitised.
 	Details []*description.Details `json:"-"`
+	// ContainerStates has every container that `pvelens containers` lists.
+	ContainerStates []ContainerState `json:"-"`
 	// Timeline holds the past of the sites, for the page.
 	Timeline timeline.View `json:"-"`
 	// Addresses holds the main IP address of each node and guest, by subject.
@@ -58,6 +60,20 @@ type Report struct {
 	// These are read only for the metrics.
 	StorageRows  []model.Storage `json:"-"`
 	Temperatures []Temperature   `json:"-"`
+}
+
+// A ContainerState is a container with its [model.ContainerSummary].
+type ContainerState struct {
+	model.Where
+	Name, Runtime, Summary string
+}
+
+// ContainerStatesOf lists the containers of one runtime.
+func ContainerStatesOf(a model.RuntimeAnswer) []ContainerState {
+	finished := model.FinishedJobs(a.Containers)
+	return show.Each(a.Containers, func(c model.Container) ContainerState {
+		return ContainerState{a.Place.Where, c.Name, a.Place.Runtime, model.ContainerSummary(c.State, c.Health, finished[c.Name])}
+	})
 }
 
 // A Temperature is the reading of a disk or CPU sensor.
@@ -91,6 +107,9 @@ type Loss struct {
 	At      []string `json:"backups_at"`
 
 	OldestS int64 `json:"oldest_backup_s,omitempty"`
+
+	// DownLabels and BackLabels are for people, since guests can share a name.
+	DownLabels, BackLabels []string `json:"-"`
 }
 
 // An AddressUse is who has which address of a network. Missing names who could have
@@ -104,6 +123,8 @@ type AddressUse struct {
 	RangeBounds []model.NamedRange `json:"-"`
 	// Candidate shows no sign of use, but was not probed.
 	Candidate string `json:"-"`
+	// Doubts are what ip lists as not checked for the candidate. Without one, they are Missing.
+	Doubts []string `json:"-"`
 	// LacksRange is set if DHCP may assign the candidate, or without one, any address.
 	LacksRange bool `json:"-"`
 }
@@ -116,6 +137,8 @@ type Address struct {
 	Kind    string `json:"kind,omitempty"`
 	// Reserved is set if it is assigned, but not known to be in use.
 	Reserved bool `json:"-"`
+	// Label is Who, with the type and VMID of a guest.
+	Label string `json:"-"`
 }
 
 // Spaces makes of a cluster's storages the places that they are: a shared one and what
@@ -192,9 +215,9 @@ func (r *Report) loss(l model.NodeLoss, cluster string, backups map[int]*model.G
 			continue
 		}
 		if g.Status != model.Stopped && g.LastStatus != model.Stopped {
-			out.Down = append(out.Down, g.Name)
+			out.Down, out.DownLabels = append(out.Down, g.Name), append(out.DownLabels, g.Who())
 			if g.HAState == "started" && !slices.Contains(l.Tied, g.VMID) && (l.KeepsQuorum == nil || *l.KeepsQuorum) {
-				out.Back = append(out.Back, g.Name)
+				out.Back, out.BackLabels = append(out.Back, g.Name), append(out.BackLabels, g.Who())
 			}
 		}
 		if b := backups[g.VMID]; b != nil {
@@ -202,6 +225,11 @@ func (r *Report) loss(l model.NodeLoss, cluster string, backups map[int]*model.G
 		}
 	}
 	return out
+}
+
+func (l Loss) labelled() Loss {
+	l.Down, l.Back = l.DownLabels, l.BackLabels
+	return l
 }
 
 // lose notes what is lost of one guest with its node's disks.
@@ -270,7 +298,7 @@ func (r *Report) Tables() []show.Table {
 			server.GroupTable("Backup groups on "+name))
 	}
 	out = append(out,
-		show.TableOf("If a node fails", r.Losses, "node goes_down=down recovered_by_ha=back lost_with_its_disks=gone keeps_quorum"))
+		show.TableOf("If a node fails", show.Each(r.Losses, Loss.labelled), "node goes_down=down recovered_by_ha=back lost_with_its_disks=gone keeps_quorum"))
 	out = append(out, r.inventoryTables()...)
 	out = append(out, facts.NetworkReport(r.NodeNetworks)...)
 	for _, n := range r.Networks {
@@ -285,7 +313,7 @@ func (r *Report) Tables() []show.Table {
 
 // table lists the addresses whose owner is known, and the others in one note.
 func (n AddressUse) table() show.Table {
-	t := show.TableOf("Addresses in "+n.Network, show.Only(n.Taken, func(a Address) bool { return a.Who != "" }), "address who")
+	t := show.TableOf("Addresses in "+n.Network, show.Only(n.Taken, func(a Address) bool { return a.Who != "" }), "address who()", func(a Address) string { return a.Label })
 	if others := show.Only(n.Taken, func(a Address) bool { return a.Who == "" }); len(others) > 0 {
 		t = t.Noted("Taken, but the owner is unknown: " + strings.Join(show.Each(others, func(a Address) string { return a.Address }), ", "))
 	}

@@ -22,14 +22,47 @@ type ReportStack struct {
 	Volumes     []string                `json:"volumes"`
 	Differences []model.StackDifference `json:"differences,omitempty"`
 	LastSeenAt  string                  `json:"last_seen_at,omitempty"`
+	// Services and ServiceNotes are the table of `pvelens stacks NAME`.
+	Services     []ServiceRow `json:"-"`
+	ServiceNotes []string     `json:"-"`
+}
+
+// A ServiceRow is a row of that table. Container is "" if the service has none.
+type ServiceRow struct{ Name, State, Ports, Image, Container string }
+
+// serviceRowsOf takes its cells from the screen, so that the two cannot differ.
+func serviceRowsOf(whole model.ComposeStack, all []model.Container) (rows []ServiceRow, notes []string) {
+	cell := func(t show.Table, row []string, column string) string {
+		if i := slices.Index(t.Columns, column); i < len(row) {
+			return row[i]
+		}
+		return ""
+	}
+	containers := map[string]string{}
+	for i, service := range whole.Services {
+		alone := (&Stack{ComposeStack: model.ComposeStack{Services: whole.Services[i : i+1]}}).serviceTable()
+		for j, c := range service.Containers {
+			containers[cell(alone, alone.Rows[j], "service")] = c.Name
+		}
+		if len(service.Containers) > 0 {
+			whole.Services[i].NetworkMode = composeNetworkMode(service.Containers[0], all)
+		}
+	}
+	t := (&Stack{ComposeStack: whole}).serviceTable()
+	return show.Each(t.Rows, func(row []string) ServiceRow {
+		name := cell(t, row, "service")
+		return ServiceRow{name, cell(t, row, "state"), cell(t, row, "ports"), cell(t, row, "image"), containers[name]}
+	}), t.Notes
 }
 
 // ReportStackOf describes a stack of a place. A removed one has the images that it needs, and the volumes that it left.
-func ReportStackOf(at model.ContainerPlace, stack stackstate.Stack) ReportStack {
+func ReportStackOf(a model.RuntimeAnswer, stack stackstate.Stack) ReportStack {
+	at := a.Place
 	r := ReportStack{Stack: stack.Stack, Where: at.Where, Runtime: at.Runtime, Differences: stack.Differences, Images: []string{}, Volumes: []string{}}
 	if removal := stack.Removal; removal != nil {
 		r.Images, r.Volumes, r.LastSeenAt = append(r.Images, removal.Images...), append(r.Volumes, removal.VolumeNames()...), removal.LastSeenAt
 	}
+	r.Services, r.ServiceNotes = serviceRowsOf(model.StackOf(stack.Members, stack.Name), a.Containers)
 	anonymous := map[string]bool{}
 	for _, c := range stack.Members {
 		r.Images = show.AppendOnce(r.Images, c.ShortImage())

@@ -14,6 +14,7 @@ import (
 const (
 	blockBits  = 24
 	mostBlocks = 8
+	mostDoubts = 8
 )
 
 // A grid draws an IPv4 network. Of a large one, it has only the first blocks of which anything is known.
@@ -119,3 +120,6 @@ func addressesHeading(networks []judge.AddressUse) string {
 	}
 	return fmt.Sprint(len(used), " in use") + show.If(len(assigned) > 0, fmt.Sprint(", ", len(assigned), " reserved"))
 }
+
+// doubtsOf lists what was not checked.
+func doubtsOf(use judge.AddressUse) shortList[string] { return shorten(use.Doubts, mostDoubts) }

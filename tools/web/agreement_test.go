@@ -103,6 +103,10 @@ func shownVerdict(d description.Description, needs []judge.Need) verdict {
 		word = d.Stack.Condition()
 	} else if d.State == model.Running && d.Health == "unhealthy" {
 		word = d.Health
+	} else if d.Finished {
+		word = "finished"
+	} else if d.Maintenance {
+		word += ", in maintenance mode"
 	}
 	return verdictOf(word, toneInStatus(needs, func(f uptime.FindingID) bool {
 		return slices.ContainsFunc(d.Needs, func(p description.Problem) bool { return p.Code == f.Code && p.Subject == f.Subject })
@@ -261,7 +265,7 @@ func TestASiteBehindTwoProxiesBelongsToItsApplication(t *testing.T) {
 func TestAddressesHaveTheOwnersThatIPNames(t *testing.T) {
 	t.Parallel()
 	section := told(between(written(t, scanned(t, scenarios.Cluster(t, "usual-homelab"))), `id="addresses">`, "</section>"))
-	wantAll(t, section, "53 container pihole in VM 110 (docker) 103 ", "107 CT 107 (docker) 110 VM 110 (docker)")
+	wantAll(t, section, "53 container pihole in VM 110 (docker), network pihole_lan 103 ", "107 CT 107 (docker) 110 VM 110 (docker)")
 }
 
 // Without a finding about its cause, an outage is counted where the site fails, and not at its proxy.

@@ -118,11 +118,7 @@ func (b *tab) emulate(width int, scheme string) { b.resize(screen{width, 1100, s
 func (b *tab) resize(s screen) {
 	b.call("Emulation.setDeviceMetricsOverride", fmt.Sprintf(`{"width":%d,"height":%d,"deviceScaleFactor":1,"mobile":false}`, s.width, s.height))
 	b.call("Emulation.setEmulatedMedia", fmt.Sprintf(`{"features":[{"name":"prefers-color-scheme","value":%q}]}`, s.scheme))
-	b.settle()
 }
-
-// settle waits for transitions. The page's margins change only after a delay.
-func (b *tab) settle() { b.eval(`Promise.allSettled(document.getAnimations().map(a => a.finished))`) }
 
 func (b *tab) stroke(k key) { b.press(k.name, k.code, k.text) }
 

@@ -300,7 +300,8 @@ func (d *Door) challenge(w http.ResponseWriter, r *http.Request, scope string, p
 		}
 	}
 	w.Header().Add("WWW-Authenticate", show.Join(" ", "Bearer", strings.Join(params, ", ")))
-	if r.URL.Path != "/mcp" {
+	isPollWithToken := r.URL.Path == "/update" && r.Header.Get("Authorization") != "" // a prompt would keep the page from saying why
+	if r.URL.Path != "/mcp" && !isPollWithToken {
 		w.Header().Add("WWW-Authenticate", `Basic realm="pvelens: the password is your token", charset="UTF-8"`)
 	}
 }

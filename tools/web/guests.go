@@ -2,12 +2,13 @@ package web
 
 import (
 	"cmp"
-	"fmt"
+	"strings"
 
 	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
+	"pvelens/tools/toolkit"
 )
 
 // A guestRow is a row of the table of guests. Tile is nil if the map lacks the guest.
@@ -34,9 +35,5 @@ func guestRowsOf(v *view) []guestRow {
 
 // guestsHeading counts the guests by state.
 func guestsHeading(rows []guestRow) string {
-	counts := ""
-	for state, same := range show.Groups(rows, func(g guestRow) string { return g.Status }) {
-		counts = show.Join(", ", counts, fmt.Sprint(len(same), " ", state))
-	}
-	return show.Many(len(rows), "guest") + ": " + counts
+	return strings.TrimSuffix(toolkit.CountByState("guest", rows, func(g guestRow) string { return g.Status }), ".")
 }

@@ -46,13 +46,20 @@ function inPlace(change) {
 	if (shifts.length > 0) scrollTo(scrollX, top + shifts[shifts.length >> 1]);
 }
 
+// A reverse proxy's own error pages are HTML.
+async function refusalOf(response) {
+	const reason = response.headers.get("Content-Type")?.startsWith("text/plain") ? (await response.text()).trim().slice(0, 200) : "";
+	return "The server answers with status " + response.status + (reason && ": " + reason) + ".";
+}
+
 async function fetchParts() {
 	// The page's own address may hold a password, which fetch refuses.
 	const url = new URL("update" + location.search, location.origin + location.pathname);
 	for (const part of parts()) url.searchParams.set(part.id, part.dataset.version);
 	const response = await fetch(url, {redirect: "error", signal: AbortSignal.timeout(15000)});
 	if (response.status === 205) location.reload();
-	if (!response.ok) throw new RangeError("The server answers with status " + response.status + ".");
+	if (response.status === 401) throw new RangeError("The server no longer accepts your token. Reload to enter another.");
+	if (!response.ok) throw new RangeError(await refusalOf(response));
 	const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
 	inPlace(() => {
 		for (const part of fresh.querySelectorAll(".part")) patch(document.getElementById(part.id), part);
@@ -63,6 +70,7 @@ function showStatus(problem) {
 	const time = heardAt.toLocaleString("en-GB", {weekday: "short", hour: "2-digit", minute: "2-digit"});
 	const text = problem && problem + " This page is from " + time + ", and may be out of date.";
 	if (notice.textContent !== text) notice.textContent = text;
+	document.body.style.setProperty("--notice", (text ? notice.offsetHeight + 8 : 0) + "px"); // a panel leaves it room
 	document.body.classList.toggle("offline", problem !== "");
 	document.title = (problem || document.querySelector("h1").textContent) + " " + document.body.dataset.profile;
 }

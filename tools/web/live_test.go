@@ -39,6 +39,7 @@ type monitored struct {
 	stop           func()
 	writer         *sitelog.Writer
 	clock          atomic.Int64
+	isRevoked      atomic.Bool
 	sites          []timeline.Observation
 	// A scan waits for its result, which is nil for a failure.
 	results chan *judge.Report
@@ -70,7 +71,7 @@ func (m *monitored) serve() {
 	}
 	ready, ended := make(chan struct{}), make(chan error)
 	m.door = &web.Door{
-		Settings: settings, Ready: func() { close(ready) },
+		Settings: settings, Reload: reloader(settings, &m.isRevoked), Ready: func() { close(ready) },
 		Timelines: watch.NewTimelines(&collect.Env{Open: func(string) (*collect.Backend, error) { return m.backend, nil }}),
 		For:       func(ctx context.Context, _ string) context.Context { return ctx },
 		MCP:       func([]toolkit.Tool) http.Handler { return nil },

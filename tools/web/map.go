@@ -72,6 +72,7 @@ func newLabMap(v *view) *labMap {
 	}
 	m.addPortLinks(v.Services)
 	m.describe(v)
+	m.addStacks(v.Report.Stacks)
 	for i, t := range m.tiles {
 		if t.Own.Concerns = v.needsNumbered(model.ProblemsOf[t.ID]); m.Compact && t.Kind.IsGuest() {
 			t.Own = t.standing
@@ -85,7 +86,7 @@ func newLabMap(v *view) *labMap {
 func (m *labMap) guests() int { return m.counts[topology.LXC] + m.counts[topology.VM] }
 
 func (m *labMap) newTile(item *topology.Item, parent *tile) *tile {
-	t := &tile{Item: item, Anchor: anchor("m", string(item.ID)), standing: m.standings[item.ID], parent: parent}
+	t := &tile{Item: item, Anchor: anchor("m", string(item.ID)), standing: m.standings[item.ID], parent: parent, graph: &m.graph}
 	m.tiles = append(m.tiles, t)
 	return t
 }
@@ -122,16 +123,15 @@ func (m *labMap) add(item *topology.Item, parent *tile) *tile {
 // addPortLinks adds the links of a service's further ports, since the topology has only the first.
 func (m *labMap) addPortLinks(rows []servicelist.Row) {
 	for _, row := range show.Only(rows, func(row servicelist.Row) bool { return row.Link != "" && !row.Down() }) {
-		if item := m.serviceOf(row); item != nil {
+		if item := m.serviceOf(topology.ID(row.Subject), row.Name, string(row.Kind)); item != nil {
 			m.tileOf[item.ID].addLink(row.Link, m.faults)
 		}
 	}
 }
 
-// serviceOf returns the item of a row, or nil.
-func (m *labMap) serviceOf(row servicelist.Row) *topology.Item {
-	machine := topology.ID(row.Subject)
-	return cmp.Or(m.services[serviceName{machine, row.Name, string(row.Kind)}], m.services[serviceName{machine, row.Name, ""}])
+// serviceOf returns the item of a machine's service, or nil.
+func (m *labMap) serviceOf(machine topology.ID, name, runtime string) *topology.Item {
+	return cmp.Or(m.services[serviceName{machine, name, runtime}], m.services[serviceName{machine, name, ""}])
 }
 
 // fold lets a tile stand for an item and its contents.

@@ -2,7 +2,7 @@ package web
 
 import (
 	"cmp"
-	"maps"
+	"slices"
 	"time"
 
 	"pvelens/tools/judge"
@@ -19,18 +19,17 @@ type describer struct {
 
 // A stackRow is a row of the table of stacks.
 type stackRow struct {
-	judge.ReportStack
-	Machine string
-	// Tile is nil for a removed stack, which is not on the map.
+	*judge.ReportStack
+	// Tile is nil for a stack that is not on the map, such as a removed one.
 	Tile *tile
 }
 
 type stackName struct {
-	machine topology.ID
-	name    string
+	machine       topology.ID
+	name, runtime string
 }
 
-// describe gives the tiles their descriptions, and lists the stacks as `pvelens stacks` does.
+// describe gives the tiles their descriptions.
 func (m *labMap) describe(v *view) {
 	if len(v.Details) != len(v.Topology.Items) {
 		return
@@ -41,27 +40,32 @@ func (m *labMap) describe(v *view) {
 	}
 	shared := &describer{model.Index(), v.At}
 	m.details = model.Details
-	reported := maps.Collect(show.Groups(v.Report.Stacks, func(s judge.ReportStack) stackName { return stackName{topology.ID(s.Subject("")), s.Name} }))
 	for _, t := range m.tiles {
 		if t.Kind != topology.Network && t.Kind != topology.Device && (t.Kind != topology.Storage || model.Details[t.ID].Storage != nil) {
 			t.describer = shared
 		}
-		if stack := model.Details[t.ID].Stack; stack != nil {
-			row := stackRow{Machine: t.machine().Label, Tile: t}
-			for _, own := range reported[stackName{t.machine().ID, t.Name}] {
-				if t.Runtime == "" || t.Runtime == own.Runtime {
-					row.ReportStack = own
-				}
-			}
-			directory := cmp.Or(row.Directory, stack.Directory) // only the search for files finds that of a Portainer elsewhere
-			row.Stack, row.Directory = *stack, directory
-			m.Stacks = append(m.Stacks, row)
-		}
 	}
-	show.Sort(m.Stacks, func(a, b stackRow) int { return cmp.Compare(a.Name, b.Name) })
-	m.Stacks = show.ProblemsFirst(m.Stacks, stackRow.IsAmiss)
-	for _, removed := range show.Only(v.Report.Stacks, judge.ReportStack.IsRemoved) {
-		m.Stacks = append(m.Stacks, stackRow{ReportStack: removed, Machine: removed.Text()})
+}
+
+// addStacks joins the stacks of `pvelens stacks` with their tiles.
+func (m *labMap) addStacks(stacks []judge.ReportStack) {
+	tiles := map[stackName]*tile{}
+	for _, t := range show.Only(m.tiles, func(t *tile) bool { return t.Kind == topology.Stack }) {
+		tiles[stackName{t.machine().ID, t.Name, t.Runtime}] = t
+	}
+	for i, stack := range stacks {
+		machine := topology.ID(stack.Subject(""))
+		t := cmp.Or(tiles[stackName{machine, stack.Name, stack.Runtime}], tiles[stackName{machine, stack.Name, ""}])
+		if t == nil || stack.IsRemoved() {
+			m.Stacks = append(m.Stacks, stackRow{ReportStack: &stacks[i]})
+			continue
+		}
+		t.Stack, m.Stacks = &stacks[i], append(m.Stacks, stackRow{&stacks[i], t})
+		for _, row := range stack.Services {
+			if member := slices.IndexFunc(t.Workloads, func(w *tile) bool { return w.Name == row.Container }); member >= 0 {
+				t.Workloads[member].member = row
+			}
+		}
 	}
 }
 
@@ -70,13 +74,20 @@ type panelText struct {
 	Fields   []description.Field
 }
 
-// Description is what `pvelens show` says of the item, or else nil.
+// Description is what `pvelens show` says of the item, or else nil. The containers of a stack, and their ports,
+// are those of `pvelens stacks NAME`.
 func (t *tile) Description() *panelText {
 	if t.describer == nil {
 		return nil
 	}
 	d, at := t.describer.Of(t.ID), t.describer.at
-	fields := d.Fields()
+	if t.member.Ports != "" {
+		d.Ports = []string{t.member.Ports}
+	}
+	fields := show.Only(d.Fields(), func(f description.Field) bool { return t.Stack == nil || f.Label != description.ContainersLabel })
+	if t.member.Name != "" {
+		fields = append(fields, description.Field{Label: "Service", Lines: []string{t.member.Name + " of stack " + t.parent.Name}})
+	}
 	for i, field := range fields {
 		fields[i].Lines = show.Each(field.Lines, func(line string) string { return show.Terminal{Zone: at.Location()}.LocalOn(at, line) })
 	}

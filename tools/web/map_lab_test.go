@@ -5,10 +5,13 @@ import (
 	"fmt"
 
 	"pvelens/tools/judge"
+	"pvelens/tools/model"
 	"pvelens/tools/model/description"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
 )
+
+const dockerVM topology.ID = "guest/100"
 
 // labWith returns a report with at least three guests: a VM with ten stacks behind a proxy, the database
 // of its wiki, and a stopped guest. Any others have one site each.
@@ -17,6 +20,9 @@ func labWith(nodes, guests int) *judge.Report {
 	m := &r.Topology
 	add := func(parent topology.ID, kind topology.Kind, name string, item topology.Item) topology.ID {
 		item.ID, item.Parent, item.Kind, item.Name = parent+"/"+topology.ID(name), parent, kind, name
+		if name == "docker" { // the stacks of a report name their machine by its subject
+			item.ID = dockerVM
+		}
 		item.Label = show.If(kind == topology.Stack, "stack ") + name
 		item.State = cmp.Or(item.State, topology.Up)
 		m.Items = append(m.Items, item)
@@ -28,7 +34,7 @@ func labWith(nodes, guests int) *judge.Report {
 	publish := func(parent topology.ID, name string) topology.ID {
 		link := topology.Item{Link: "https://" + name + ".example.com"}
 		service := add(parent, topology.Service, name, link)
-		need(add(service, topology.Site, name+".example.com", link), "/pve1/docker/traefik", topology.Proxy, topology.Configured)
+		need(add(service, topology.Site, name+".example.com", link), dockerVM+"/traefik", topology.Proxy, topology.Configured)
 		return service
 	}
 	storage := topology.Item{DiskBytes: 2 << 40, UsedRatio: show.Ptr(.4)}
@@ -63,6 +69,8 @@ func labWith(nodes, guests int) *judge.Report {
 
 // detailed adds the details that the topology itself holds.
 func detailed(r *judge.Report) *judge.Report {
+	r.Stacks = nil
+	graph := r.Topology.Graph()
 	r.Details = show.Each(r.Topology.Items, func(item topology.Item) *description.Details {
 		d := &description.Details{Kind: item.Kind, Name: item.Name, State: string(item.State), Volumes: []string{item.Detail}}
 		if item.ManualStart {
@@ -70,6 +78,11 @@ func detailed(r *judge.Report) *judge.Report {
 		}
 		if item.Kind == topology.Stack {
 			d.Stack = &description.Stack{Name: item.Name, State: "running", Running: 1, Containers: 1, Ports: []string{item.Address}, Directory: item.Detail}
+			row := judge.ReportStack{Stack: *d.Stack, Where: model.Where{Guest: graph.Item(item.Parent).VMID, GuestName: graph.Item(item.Parent).Name}}
+			for _, member := range graph.Children(item.ID) {
+				row.Services = append(row.Services, judge.ServiceRow{Name: member.Name, Container: member.Name, State: string(member.State), Image: member.Detail})
+			}
+			r.Stacks = append(r.Stacks, row)
 		}
 		return d
 	})

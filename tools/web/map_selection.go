@@ -1,9 +1,11 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
+	"pvelens/tools/answer/overview"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
 )
@@ -13,8 +15,10 @@ import (
 // a mark with the same classes, and selectionCSS hides every mark that has a digit which the open panel lacks.
 const digitPlaces = "abcde"
 
-// relationsInPanel limits each list of a panel. The map still marks the rest.
-const relationsInPanel = 30
+const (
+	relationsInPanel  = 30 // in each list; the map still marks the rest
+	unfoldedRelations = 8
+)
 
 func selectionKey(number int) string {
 	var classes []string
@@ -35,20 +39,66 @@ func selectionCSS() string {
 	return strings.Join(selectors, ",\n") + " { display: none; }\n"
 }
 
-// A selection is what selecting a tile shows, and how the tile looks when others are selected.
-type selection struct {
-	Key             string
-	Needs, NeededBy shortList[relation]
-	Marks           []tileMark
+// An outcome is what becomes of a client without the selected item. It is also a class in the style.
+type outcome string
 
-	SitesThatStop, SitesThatMayFail string
+const (
+	stops    outcome = "stops"
+	mayFail  outcome = "may-fail"
+	survives outcome = "survives"
+)
+
+// outcomes begins with the worst.
+var outcomes = []outcome{stops, mayFail, survives}
+
+func outcomeOf(effect topology.Effect) outcome {
+	switch effect {
+	case topology.Stops:
+		return stops
+	case topology.HasAnother, topology.LosesSite, topology.LosesBackups:
+		return survives
+	}
+	return mayFail
 }
 
+// Heading names the outcome in a panel and in the legend.
+func (o outcome) Heading() string {
+	return map[outcome]string{stops: "Stops", mayFail: "May fail", survives: "Keeps running"}[o]
+}
+
+// Outcomes are those of the legend.
+func (*labMap) Outcomes() []outcome { return outcomes }
+
+// A selection is what selecting a tile shows, and how the tile looks when others are selected.
+type selection struct {
+	Key    string
+	Losses []loss
+	Needs  shortList[relation]
+	Marks  []tileMark
+}
+
+// A loss is the sites and other clients that have one outcome.
+type loss struct {
+	Outcome        outcome
+	Sites, Clients shortList[relation]
+}
+
+// Count includes those that the panel leaves out.
+func (l loss) Count() int {
+	return len(l.Sites.First) + l.Sites.More + len(l.Clients.First) + l.Clients.More
+}
+
+// IsFolded keeps a long list from pushing the facts out of a phone's panel.
+func (l loss) IsFolded() bool { return l.Count() > unfoldedRelations }
+
 // A tileMark is visible while the tile with its key is selected. One that is neither needed nor
-// dependent keeps the surroundings of such a tile from fading.
+// has an outcome keeps the surroundings of such a tile from fading.
 type tileMark struct {
-	Key               string
-	Needed, Dependent bool
+	Key     string
+	Needed  bool
+	Outcome outcome
+	// IsPartial is set if the outcome is that of a site or service that the tile stands for.
+	IsPartial bool
 }
 
 // A relation is a line of a panel.
@@ -56,21 +106,56 @@ type relation struct {
 	Anchor, Label, How string
 }
 
+// Impact is the sentence of `pvelens overview NAME`.
+func (t *tile) Impact() string { return overview.ImpactSentence(*t.graph, t.ID) }
+
 // relate lists a tile's dependencies in both directions, and marks their tiles.
 func (m *labMap) relate(t *tile, key string) {
 	t.Key = key
-	var needs, neededBy []relation
+	var needs []relation
 	for _, step := range m.graph.Needs(t.ID) {
 		m.tileOf[step.Server].mark(key).Needed = true
 		needs = append(needs, m.relation(step, step.Server, step.Client))
 	}
-	impact := m.graph.Without(t.ID)
-	t.SitesThatStop, t.SitesThatMayFail = show.Few(m.graph.URLs(impact.Stopped)), show.Few(m.graph.URLs(impact.Affected))
-	for _, step := range impact.Steps {
-		m.tileOf[step.Client].mark(key).Dependent = true
-		neededBy = append(neededBy, m.relation(step, step.Client, step.Server))
+	t.Needs = distinct(needs)
+
+	impact, isListed := m.graph.Without(t.ID), map[topology.ID]bool{}
+	sites := map[outcome][]topology.ID{stops: impact.Stopped, mayFail: impact.Affected}
+	for _, o := range outcomes {
+		var clients []relation
+		for _, step := range impact.Steps {
+			if outcomeOf(step.Effect) != o || isListed[step.Client] {
+				continue
+			}
+			isListed[step.Client] = true
+			m.markOutcome(step.Client, key, o)
+			if m.graph.Item(step.Client).Kind != topology.Site {
+				clients = append(clients, m.relation(step, step.Client, step.Server))
+			}
+		}
+		if l := (loss{o, m.sitesAmong(sites[o]), distinct(clients)}); l.Count() > 0 {
+			t.Losses = append(t.Losses, l)
+		}
 	}
-	t.Needs, t.NeededBy = distinct(needs), distinct(neededBy)
+}
+
+// markOutcome must be called with the worst outcomes first.
+func (m *labMap) markOutcome(client topology.ID, key string, o outcome) {
+	t := m.tileOf[client]
+	if mark := t.mark(key); mark.Outcome == "" || mark.Outcome == o && t.ID == client {
+		mark.Outcome, mark.IsPartial = o, t.ID != client
+	}
+}
+
+func (m *labMap) sitesAmong(ids []topology.ID) shortList[relation] {
+	var sites []relation
+	for _, id := range ids {
+		if item := m.graph.Item(id); item.Kind == topology.Site {
+			sites = append(sites, relation{Anchor: m.tileOf[id].Anchor, Label: item.Label})
+		}
+	}
+	show.Sort(sites, func(a, b relation) int { return cmp.Compare(a.Label, b.Label) })
+	return shorten(sites, relationsInPanel)
 }
 
 // mark returns the tile's mark for the key that is being related, and adds it if necessary.
@@ -88,7 +173,9 @@ func (t *tile) mark(key string) *tileMark {
 func (m *labMap) relation(step topology.Step, far, near topology.ID) relation {
 	through := show.If(step.Indirect, "through "+m.graph.Item(near).Name)
 	role := show.If(step.Source == topology.Inferred, "possible ") + string(step.Role)
-	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", role, string(step.Source), through, string(step.Effect))}
+	effect := show.If(step.Effect != topology.Stops && step.Effect != topology.MayFail, string(step.Effect)) // a heading says those
+	isOff := show.If(step.Effect != "" && m.graph.IsOff(far), "stopped now")
+	return relation{m.tileOf[far].Anchor, m.graph.Item(far).Label, show.Join(", ", role, string(step.Source), through, effect, isOff)}
 }
 
 // distinct keeps the first, and so the most direct, relation to each item.

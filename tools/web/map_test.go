@@ -13,6 +13,8 @@ import (
 
 	"pvelens/fixtures/testdata/testbed"
 	"pvelens/tools/judge"
+	"pvelens/tools/model"
+	"pvelens/tools/model/description"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/topology"
@@ -23,9 +25,9 @@ func TestMapSaysWhatRunsWhere(t *testing.T) {
 	for guests, wants := range map[int][]string{
 		3: {
 			"Map 1 node, 3 guests, 10 stacks, 21 services", "database CT 101 · 192.168.1.101", "windows stopped VM 102", "postgres down ✕",
-			"Backup fresh Advice What to do today Needs nas disks, configured Needed by wiki database, observed", "nas disks, configured, through database", topology.Caveat,
+			"Stops 2 wiki.example.com wiki database, observed", "Backup fresh Advice What to do today Needs nas disks, configured", "nas disks, configured, through database", topology.Caveat,
 		},
-		200: {"database 1 CT 101", "All services postgres down", "wiki-app docker running 1/1", "167 more, marked on the map"},
+		200: {"database 1 CT 101", "All services postgres down", "wiki-app guest 100 (docker) running 1/1", "167 more, marked on the map"},
 	} {
 		r := labWith(1, guests)
 		page := written(t, r)
@@ -51,6 +53,7 @@ func TestMapLinksEachPortAndSiteOnce(t *testing.T) {
 		{ID: "site", Parent: "app", Kind: topology.Site, State: topology.Down, Link: "https://wifi"},
 	}
 	r.Sites = []uptime.Row{{URL: "https://wifi", State: uptime.Down}, {URL: "https://10.0.0.2:8443", State: uptime.NeverUp}}
+	r.Stacks = []judge.ReportStack{{Stack: description.Stack{Name: "unifi"}, Where: model.Where{Guest: 101}, Services: []judge.ServiceRow{{Name: "app", Container: "unifi-app"}}}}
 	for _, link := range []string{"http://10.0.0.2", "https://10.0.0.2:8443", "https://wifi"} {
 		r.Services = append(r.Services, servicelist.Row{Subject: "guest/101", Name: "unifi-app", State: services.Running, Link: link})
 	}
@@ -78,8 +81,9 @@ func TestNamesOnTheMapStayText(t *testing.T) {
 
 // mapHelpers find a tile's button, and list the tiles with a visible mark.
 const mapHelpers = `(window.button = name => [...document.querySelectorAll(".face button")].find(b => b.textContent == name),
+	window.dependent = "stops, .marks .may-fail, .marks .survives",
 	window.marked = kind => [...document.querySelectorAll(".marks ." + kind)].filter(m => m.offsetWidth).map(m => m.closest(".face").querySelector("button").textContent),
-	window.selection = () => [document.querySelector(":popover-open")?.ariaLabel, marked("needed"), marked("dependent")].join("|"))`
+	window.selection = () => [document.querySelector(":popover-open")?.ariaLabel, marked("needed"), marked(dependent)].join("|"))`
 
 func (b *tab) openMap(url string) {
 	b.eval(`document.body.remove()`)
@@ -97,7 +101,6 @@ func (b *tab) press(key string, code int, text string) {
 }
 
 func (b *tab) tap(element string) {
-	b.settle()
 	b.eval(`new Promise(drawn => (` + element + `.scrollIntoView(), requestAnimationFrame(() => requestAnimationFrame(drawn))))`)
 	point := b.eval(`(r => JSON.stringify({x: r.x + r.width / 2, y: r.y + r.height / 2}))(` + element + `.getBoundingClientRect())`)
 	b.call("Input.dispatchTouchEvent", `{"type":"touchStart","touchPoints":[`+point+`]}`)
@@ -125,7 +128,7 @@ func TestMapInABrowser(t *testing.T) {
 	b.tap(`document.querySelector(":popover-open .close")`)
 	b.await(`selection() == "||"`)
 
-	// Beside a panel, the map is narrower. A tap still selects what was under the finger.
+	// While a panel is open, a tap still selects what was under the finger.
 	for _, width := range []int{800, 1280} {
 		b.emulate(width, "light")
 		b.tap(`button("nas")`)
@@ -147,7 +150,7 @@ func TestMapInABrowser(t *testing.T) {
 			b.expect(`[":root", ":popover-open"].map(s => document.querySelector(s)).map(e => e.scrollWidth - e.clientWidth)`, "0,0")
 		}
 	}
-	b.expect(`marked("dependent").length`, "197")
+	b.expect(`marked(dependent).length`, "197")
 	b.expect(`(button("guest197").click(), selection())`, "guest197|docker,local|docker")
 
 	// On the live page, a selection outlasts a scan that removes a guest before it.

@@ -6,8 +6,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"unicode"
 
+	"pvelens/tools/judge"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/show"
@@ -32,8 +32,12 @@ type tile struct {
 	Own standing
 	// Span is an area's width in columns.
 	Span int
+	// Stack is set for a stack, and member for a container in one.
+	Stack  *judge.ReportStack
+	member judge.ServiceRow
 
 	parent    *tile
+	graph     *topology.Graph
 	describer *describer // nil for what `pvelens show` does not describe
 }
 
@@ -50,15 +54,8 @@ func (t *tile) machine() *tile {
 	return t
 }
 
-// ShortName leaves out the name of the stack around a service.
-func (t *tile) ShortName() string {
-	if t.parent != nil && t.parent.Kind == topology.Stack {
-		if rest, ok := strings.CutPrefix(t.Name, t.parent.Name+"-"); ok && strings.ContainsFunc(rest, unicode.IsLetter) {
-			return rest
-		}
-	}
-	return cmp.Or(t.Name, t.Label)
-}
+// ShortName is that of a container's service, within a stack.
+func (t *tile) ShortName() string { return cmp.Or(t.member.Name, t.Name, t.Label) }
 
 type tileLink struct {
 	URL string

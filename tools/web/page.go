@@ -43,7 +43,7 @@ var page = template.Must(template.New("page").Funcs(template.FuncMap{
 	"byHost": servicelist.ByHost, "reachNotes": servicelist.ReachNotes, "siteNotes": servicelist.SiteNotes, "siteLabel": uptime.LabelOf,
 	"no":      func(b *bool) bool { return b != nil && !*b },
 	"subject": subjectOf, "named": func(name string, n *need) named { return named{name, n} },
-	"slotKey": slotKey, "prose": prose, "breakable": breakable, "many": show.Many,
+	"slotKey": slotKey, "doubts": doubtsOf, "prose": prose, "breakable": breakable, "many": show.Many,
 }).Parse(text + strings.TrimSpace(liveText) + strings.TrimSpace(mapText) + strings.TrimSpace(problemsText)))
 
 // Write writes a report as a page, with times in zone. The page runs no script and
@@ -84,11 +84,10 @@ func newView(r *judge.Report, zone *time.Location, isLive bool) (*view, error) {
 		v.Urgent = append(v.Urgent, need{n, fmt.Sprintf("need%d", i+1), heading, rest, v, i})
 	}
 	v.SiteTones = siteTonesOf(r)
-	v.notRunning = show.Only(r.Services, servicelist.Row.Down)
-	v.ContainerMachines = addUpRuntimes(r.Containers)
 	v.index()
 	v.Map = newLabMap(v)
 	v.Down = v.whatIsDown()
+	v.containers, v.DockerHosts = containerCountsOf(v)
 	v.GuestRows = guestRowsOf(v)
 	v.sections()
 	return v, nil
@@ -111,11 +110,11 @@ type view struct {
 	GuestRows []guestRow
 	SiteTones siteTones
 
-	ContainerMachines []model.ContainerPlace
+	DockerHosts []model.Where
 
-	isLive     bool             // the monitor shows the sites, and knows them better than the scan
-	about      map[string]*need // by the codes and the subject
-	notRunning []servicelist.Row
+	isLive     bool              // the monitor shows the sites, and knows them better than the scan
+	about      map[string]*need  // by the codes and the subject
+	containers map[string]string // by the subject of their machine
 }
 
 // A need has its place on the page.
@@ -257,49 +256,6 @@ func (v *view) Day(at string) string {
 		return "no record"
 	}
 	return t.In(v.At.Location()).Format("2 Jan 2006")
-}
-
-// Labels turns the names of a failed node's guests into labels with type and VMID.
-func (v *view) Labels(l judge.Loss, names []string) string {
-	guests := show.Only(v.Guests, func(g model.Guest) bool { return g.Node == l.Node && g.Cluster == l.Cluster })
-	return show.Few(show.Each(names, func(name string) string { return labelOf(guests, name) }))
-}
-
-// Holder labels the holder of an IP address. Of guests with one name, it is the one that has the address.
-func (v *view) Holder(a judge.Address) string {
-	if a.Kind != "guest" {
-		return a.Who
-	}
-	if named := show.Only(v.Guests, func(g model.Guest) bool { return g.Name == a.Who && v.Addresses[g.Subject()] == a.Address }); len(named) == 1 {
-		return named[0].Who()
-	}
-	return labelOf(v.Guests, a.Who)
-}
-
-// labelOf returns the label of the guest with a name, or the name if it is ambiguous.
-func labelOf(guests []model.Guest, name string) string {
-	named := show.Only(guests, func(g model.Guest) bool { return g.Name == name })
-	if len(named) != 1 {
-		return name
-	}
-	return show.Guest(named[0].Type, named[0].VMID, name)
-}
-
-// ContainersIn says how many containers are in a guest, and how many of them run.
-func (v *view) ContainersIn(g model.Guest) string {
-	for _, p := range v.ContainerMachines {
-		if p.Guest == g.VMID && p.Cluster == g.Cluster {
-			return v.ContainersAt(p)
-		}
-	}
-	return ""
-}
-
-func containers(p model.ContainerPlace) string {
-	if p.Containers == nil || p.Running == nil || *p.Containers == *p.Running {
-		return show.Count(p.Containers, "containers")
-	}
-	return fmt.Sprintf("%d of %s", *p.Running, show.Many(*p.Containers, "container")+" running")
 }
 
 // A bar is filled up to Used, in percent. What is not known is hatched.

@@ -40,13 +40,14 @@ func home(name string) *judge.Report {
 			{VMID: 102, Name: "asleep", Type: "qemu", Node: "pve2", Status: model.Unknown},
 		},
 		Addresses: map[string]string{"guest/101": "192.168.1.2"},
-		Containers: []model.ContainerPlace{
-			{Where: model.Where{Guest: 101}, Containers: show.Ptr(4), Running: show.Ptr(3)}, {Where: model.Where{Host: name}, Containers: show.Ptr(1), Running: show.Ptr(1)},
+		ContainerStates: []judge.ContainerState{
+			{Where: model.Where{Guest: 101}, Name: "web", Summary: model.Running}, {Where: model.Where{Guest: 101}, Name: "worker", Summary: "exited"},
+			{Where: model.Where{Host: name}, Name: "web", Summary: model.Running},
 		},
 		Storages: []judge.Space{{Storages: []string{"tank", name}, Node: "pve1", TotalBytes: show.Ptr(int64(7.9e12)), UsedBytes: show.Ptr(int64(826e9)), UsedRatio: show.Ptr(.79)}, {Storages: []string{"local"}, Node: "pve2", Reason: name}},
 		Jobs:     []model.BackupJob{{Job: "nightly", Schedule: "02:30", Storage: name}},
 		Backups:  []model.BackupCalendar{{GuestBackup: backup, Days: days, Until: "2026-11-29"}},
-		Networks: []judge.AddressUse{{Network: "192.168.1.0/24", Taken: []judge.Address{{Address: "192.168.1.2", Who: name, Kind: "guest"}, {Address: "192.168.1.101"}}, Missing: []string{name}}},
+		Networks: []judge.AddressUse{{Network: "192.168.1.0/24", Taken: []judge.Address{{Address: "192.168.1.2", Who: name, Label: name, Kind: "guest"}, {Address: "192.168.1.101"}}, Doubts: []string{name}}},
 		Updates:  []model.NodeUpdates{{Node: "pve1", PVEVersion: "9.2.11", Updates: show.Ptr(12), Security: show.Ptr(3), StableFixes: show.Ptr(0), Reboot: "no"}, {Node: "pve2", Reboot: model.Unknown, Reason: name}},
 	}
 	other := backup // in another cluster, whose jobs could not be read
@@ -79,7 +80,7 @@ func TestPageTellsWhatIsTrue(t *testing.T) {
 	for _, want := range []string{
 		"Sunday 29 November, 20:15", "1 problem needs attention today.", "Reboot not immich",
 		"immich : the newest backup is 2 days old.", "Back it up. Check the free space. Run as root on pve1: vzdump 101",
-		"38 of 64 GiB of memory in use", "CPU 11%", "2 guests: 1 running, 1 unknown", "CT 101 (immich) 3 of 4 containers running running 192.168.1.2 pve1 3 of 12 GiB", "immich (Docker host): 1 container", "VM 102 (asleep) unknown", "Offline. Its guests were not checked.",
+		"38 of 64 GiB of memory in use", "CPU 11%", "2 guests: 1 running, 1 unknown", "CT 101 (immich) 2 containers: 1 running, 1 exited; 2 not on the map running 192.168.1.2 pve1 3 of 12 GiB", "immich (Docker host): 1 container", "VM 102 (asleep) unknown", "Offline. Its guests were not checked.",
 		"tank, immich on pve1 79% 769 GiB of 7.2 TiB", "Storage The fullest is tank", "local on pve2 unknown: immich",
 		"nightly every day at 02:30, to immich", "CT 101 (immich) 2 days ago", "28 November : backup failed for CT 101 (immich)",
 		"Backup job unknown CT 101 (immich) unknown", "2 volumes excluded from backups", "CT 101 (immich) /tank/immich 384 GiB",

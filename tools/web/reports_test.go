@@ -111,6 +111,9 @@ func TestPageAgreesWithTheCommands(t *testing.T) {
 			panel := told(between(page, `aria-label="`+item.Label+`">`, "</dl>"))
 			wantAll(t, panel, shown.Items[0].Headline())
 			for _, field := range shown.Items[0].Fields() {
+				if item.Kind == topology.Stack && field.Label == description.ContainersLabel {
+					continue // which are those of stacks NAME
+				}
 				wantAll(t, panel, show.Terminal{Zone: time.FixedZone("CET", 3600)}.LocalOn(at, field.Label+" "+strings.Join(field.Lines, " ")))
 			}
 		}
@@ -147,8 +150,8 @@ func TestWhatIsDownComesFirst(t *testing.T) {
 		t.Errorf("with a site, and a guest that should run: %s", got)
 	}
 	r.Topology.Items = append(r.Topology.Items,
-		topology.Item{ID: "old", Parent: "/pve1/docker", Kind: topology.Stack, Name: "old", State: topology.Stopped},
-		topology.Item{ID: "chat", Parent: "/pve1/docker", Kind: topology.Stack, Name: "chat", State: topology.Stopped, Problems: 1})
+		topology.Item{ID: "old", Parent: dockerVM, Kind: topology.Stack, Name: "old", State: topology.Stopped},
+		topology.Item{ID: "chat", Parent: dockerVM, Kind: topology.Stack, Name: "chat", State: topology.Stopped, Problems: 1})
 	if got := down(); !strings.HasSuffix(got, "windows stopped chat stopped") {
 		t.Errorf("with stopped stacks: %s", got)
 	}
@@ -173,7 +176,7 @@ func TestAddressGrids(t *testing.T) {
 	}
 	small := section(judge.AddressUse{
 		Network:     "10.0.0.8/29",
-		Taken:       []judge.Address{{Address: "10.0.0.9", Kind: "guest", Who: "immich"}, {Address: "10.0.0.10", Kind: "guest", Who: "asleep", Reserved: true}, {Address: "10.0.0.11"}},
+		Taken:       []judge.Address{{Address: "10.0.0.9", Kind: "guest", Who: "immich"}, {Address: "10.0.0.10", Kind: "guest", Who: "asleep", Label: "VM 102 (asleep)", Reserved: true}, {Address: "10.0.0.11"}},
 		RangeBounds: []model.NamedRange{span("10.0.0.11", "10.0.0.12", true), span("10.0.0.12", "10.0.0.13", false)},
 	})
 	cells := show.Each(regexp.MustCompile(`<li class="(\w+)"`).FindAllStringSubmatch(small, -1), func(m []string) string { return m[1] })

@@ -53,7 +53,7 @@ func (v visit) check(condition string) {
 	got := v.eval(`new Promise(drawn => requestAnimationFrame(() => requestAnimationFrame(drawn))).then(() => {
 		const one = s => document.querySelector(s), all = s => [...document.querySelectorAll(s)], fits = e => e.scrollWidth <= e.clientWidth;
 		const seen = e => (r => e.contains(document.elementFromPoint(r.x + 8, r.y + 8)))(e.getBoundingClientRect());
-		const clear = e => ((r, p) => r.top >= 0 && r.bottom <= innerHeight && (r.bottom <= p.top || r.right <= p.left))(
+		const clear = e => ((r, p) => r.top >= 0 && r.bottom <= innerHeight && (r.bottom <= p.top || r.top >= p.bottom || r.right <= p.left))(
 			e.getBoundingClientRect(), one(":popover-open").getBoundingClientRect());
 		return ` + condition + `}).catch(String)`)
 	if got != "true" {
@@ -110,14 +110,14 @@ func (v visit) tour(url string, s screen) {
 	v.stroke(escapeKey)
 
 	// The panel leaves the selected tile in sight wherever that was, and each marked one can be scrolled to.
-	v.eval(`new Promise(settled => setTimeout(settled, 400)).then(() => {
+	// A browser without scroll timelines has it at the bottom of a narrow screen, rather than move the page.
+	v.eval(`Promise.resolve().then(() => {
 		const last = [...document.querySelectorAll(".cards > .tile > .face button")].at(-1);
 		last.focus(), scrollBy(0, last.getBoundingClientRect().bottom - innerHeight + 10)})`)
 	v.stroke(enterKey)
-	v.eval(`Promise.all(document.getAnimations().map(a => a.finished))`)
-	v.check(`one(".tile > :popover-open") && clear(one(".tile:has(> :popover-open) > .face"))`)
+	v.check(`one(".tile > :popover-open") && (clear(one(".tile:has(> :popover-open) > .face button")) || innerWidth < 1200 && !CSS.supports("timeline-scope: --a"))`)
 	v.keep("last")
-	v.check(`all(".marks :is(.needed, .dependent)").filter(m => m.offsetWidth).every(m => (m.scrollIntoView({block: "center"}), clear(m)))`)
+	v.check(`all(".marks :is(.needed, .stops, .may-fail, .survives)").filter(m => m.offsetWidth).every(m => (m.scrollIntoView({block: "center"}), clear(m)))`)
 }
 
 func saved(t *testing.T, r *judge.Report) (url string) {

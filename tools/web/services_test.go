@@ -7,9 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
+	"pvelens/tools/model/topology"
 	"pvelens/tools/parse/procfs"
 )
 
@@ -29,7 +31,10 @@ func pageWithServices(t *testing.T, name string) string {
 		{Who: "VM 102", State: services.Running, Unread: map[services.Part]string{services.ProcessesPart: name}},
 	}
 	r := home("immich")
-	r.Containers[0].Runtime = "docker"
+	r.Topology.Items = []topology.Item{
+		{ID: "guest/101", Kind: topology.LXC}, {ID: "web", Parent: "guest/101", Kind: topology.Service, Name: "web"},
+		{ID: "worker", Parent: "guest/101", Kind: topology.Service, Name: "worker", State: topology.Stopped},
+	}
 	r.Usage = []model.UsageChart{{Title: "tank"}}
 	r.Services, r.ServicesNotInspected = servicelist.Rows(hosts, servicelist.Query{}), servicelist.Gaps(hosts)
 	return written(t, r)
@@ -39,7 +44,7 @@ func TestPageIsAnInventory(t *testing.T) {
 	page := pageWithServices(t, "photos")
 	for _, want := range []string{
 		"All services and their ports photos CT 101 192.168.1.2:2283", "worker CT 101 stopped",
-		"postgres CT 101 192.168.1.2:5432 LAN", "3 of 4 containers running; worker stopped", "Not inspected: VM 102: photos.",
+		"postgres CT 101 192.168.1.2:5432 LAN", "2 containers: 1 running, 1 exited; worker exited running", "Not inspected: VM 102: photos.",
 	} {
 		if !strings.Contains(told(page), want) {
 			t.Errorf("the page does not say %q: %s", want, told(page))
@@ -66,11 +71,11 @@ func TestNamesNeverBecomeLinks(t *testing.T) {
 
 func TestPageCountsEveryRuntimeOfAMachine(t *testing.T) {
 	r := home("immich")
-	for _, p := range r.Containers {
-		r.Containers = append(r.Containers, model.ContainerPlace{Where: p.Where, User: "bob", Containers: new(2), Running: new(2)})
+	for _, c := range r.ContainerStates {
+		r.ContainerStates = append(r.ContainerStates, judge.ContainerState{Where: c.Where, Name: c.Name + "@bob", Summary: model.Running})
 	}
 	text := told(written(t, r))
-	for _, want := range []string{"5 of 6 containers running", "(Docker host): 3 containers", "(Docker host):", "not cover guests or container images"} {
+	for _, want := range []string{"4 containers: 3 running, 1 exited", "(Docker host): 2 containers", "(Docker host):", "not cover guests or container images"} {
 		if strings.Count(text, want) != 1 {
 			t.Errorf("the page does not say %q once: %s", want, text)
 		}

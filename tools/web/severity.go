@@ -2,11 +2,9 @@ package web
 
 import (
 	"slices"
-	"strings"
 
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
-	"pvelens/tools/model/description"
 	"pvelens/tools/model/topology"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/show"
@@ -59,7 +57,7 @@ func standingsOf(v *view) map[topology.ID]standing {
 	for i, item := range v.Topology.Items {
 		s := standing{Word: string(item.State), Concerns: v.needsNumbered(numbers[item.ID])}
 		if len(v.Details) == len(v.Topology.Items) && item.State != "" {
-			s.Word = stateWord(v.Details[i])
+			s.Word = v.Details[i].Condition()
 		}
 		s.IsUnusual = s.Word != "" && !slices.Contains(workingStates, s.Word)
 		all[item.ID] = s
@@ -69,16 +67,6 @@ func standingsOf(v *view) map[topology.ID]standing {
 
 func (v *view) needsNumbered(numbers []int) []*need {
 	return show.Each(slices.Compact(slices.Sorted(slices.Values(numbers))), func(number int) *need { return &v.Urgent[number] })
-}
-
-func stateWord(d *description.Details) string {
-	switch {
-	case d.Stack != nil:
-		return d.Stack.Condition()
-	case d.State == model.Running && d.Health == "unhealthy":
-		return d.Health
-	}
-	return strings.ReplaceAll(d.State, "_", " ")
 }
 
 // Standing is that of a node or guest.

@@ -44,12 +44,22 @@ func (b *builder) details(status *judge.Status) details {
 	for _, item := range b.items {
 		all[item.ID] = b.detailsOf(item, children[item.ID])
 	}
+	for _, stack := range show.Only(b.items, func(item *topology.Item) bool { return item.Kind == topology.Stack }) {
+		finished := model.FinishedJobs(b.containersOf(children[stack.ID]))
+		for _, member := range children[stack.ID] {
+			all[member.ID].Finished = finished[b.services[member.ID].Container.Name]
+		}
+	}
 	for _, c := range b.scan.Clusters {
 		b.addClusterDetails(all, c)
 	}
 	b.noteVacantAddresses(all)
 	b.addProblems(all, status)
 	return all
+}
+
+func (b *builder) containersOf(members []*topology.Item) []model.Container {
+	return show.Each(members, func(m *topology.Item) model.Container { return *b.services[m.ID].Container })
 }
 
 // noteVacantAddresses keeps a stopped container that had an address on the LAN, and its stack if that has no
@@ -80,7 +90,7 @@ func (b *builder) detailsOf(item *topology.Item, members []*topology.Item) *desc
 			d.State = string(d.Probe.Shown())
 		}
 	case topology.Stack:
-		d.Stack = new(description.StackOf(item.Name, show.Each(members, func(m *topology.Item) model.Container { return *b.services[m.ID].Container })))
+		d.Stack = new(description.StackOf(item.Name, b.containersOf(members)))
 		d.State, d.Addresses = d.Stack.State, b.addressesOfStack(item, members)
 	case topology.Service:
 		s := b.services[item.ID]
@@ -136,6 +146,7 @@ func (b *builder) addClusterDetails(all details, c *scan.Cluster) {
 		if d.State, d.Version = model.Unknown, c.Node(n.Node).Updates.PVEVersion; n.Online != nil {
 			d.State = show.Either(*n.Online, "online", "offline")
 		}
+		d.Maintenance = model.Maintenance(c.Of.Ha, n.Node)
 		d.GuestUse = model.GuestUse{
 			CPURatio: n.CPURatio, MemoryUsedBytes: n.MemoryUsedBytes, MemoryTotalBytes: n.MemoryTotalBytes,
 			DiskUsedBytes: n.RootfsUsedBytes, DiskTotalBytes: n.RootfsTotalBytes, UptimeS: n.UptimeS,
@@ -174,7 +185,8 @@ func (b *builder) addGuestDetails(d *description.Details, p *collect.Place, list
 		}
 		for _, disk := range config.Disks {
 			if disk.Kind == parse.DiskVolume || disk.Kind == parse.DiskBind || disk.Kind == parse.DiskDevice {
-				d.Volumes = append(d.Volumes, show.Join(" ", show.ID(cmp.Or(disk.MountPoint, disk.Key)), show.Memory(nil, disk.SizeBytes), "on", show.ID(cmp.Or(disk.Storage, disk.Source))))
+				size := show.If(model.ValueOr(disk.SizeBytes, 0) > 0, show.Memory(nil, disk.SizeBytes)) // size=0 sets no limit
+				d.Volumes = append(d.Volumes, show.Join(" ", show.ID(cmp.Or(disk.MountPoint, disk.Key)), size, "on", show.ID(cmp.Or(disk.Storage, disk.Source))))
 			}
 		}
 	}

@@ -75,7 +75,9 @@ func (b *builder) addBackupServers(entries []*collect.Entry, graph deps.Graph) m
 			}
 		}
 		if !isItem {
-			b.addDevice(name).State = show.Either(server.NotRead == "", topology.Up, topology.Unknown)
+			device := b.addDevice(name)
+			device.State = show.Either(server.NotRead == "", topology.Up, topology.Unknown)
+			device.Address = cmp.Or(device.Address, show.If(server.Address != server.Name, show.Clean(server.Address)))
 		}
 	}
 	return names
@@ -91,7 +93,9 @@ func (b *builder) needStorageServers(c *scan.Cluster, graph deps.Graph, backupSe
 			}
 		}
 		for _, server := range servers {
-			server.Host = cmp.Or(backupServers[row.Subject()], server.Host)
+			if name := backupServers[row.Subject()]; name != "" && server.Subject == "" && name != server.Host {
+				b.addDevice(name).Address, server.Host = server.Host, name // which is how the nodes reach it
+			}
 			b.need(topology.Dependency{
 				Client: topology.ID(row.Subject()), Server: b.serverID(server), Role: show.Either(row.Type == "pbs", topology.BackupServer, topology.Share),
 				Source: topology.Configured, Required: len(servers) == 1,

@@ -89,6 +89,9 @@ func (v *view) blindSpots() (notes []string) {
 
 // onlyBackupsOn names the guests that have backups, all of them on the lost items.
 func (v *view) onlyBackupsOn(lost []topology.ID) (guests []string) {
+	if !slices.ContainsFunc(lost, func(id topology.ID) bool { return v.Item(id).Kind == topology.Storage }) {
+		return nil
+	}
 	survives := func(storage topology.ID) bool { return !slices.Contains(lost, storage) }
 	for _, item := range show.Each(v.Subtree("")[1:], v.Item) {
 		if len(item.BackupStorages) > 0 && !slices.ContainsFunc(item.BackupStorages, survives) {
@@ -106,10 +109,20 @@ func (v *view) addImpact(r *Report) {
 	impact := v.Without(id)
 	r.SitesThatStop, r.SitesThatMayFail = v.URLs(impact.Stopped), v.URLs(impact.Affected)
 	r.DependsOn, r.NeededBy = v.group(v.Needs(id), false), v.group(impact.Steps, true)
-	r.InShort = show.Join(" ", "Without "+withState(v.label(v.subject), v.subject.State)+", "+
+	r.InShort = v.impactSentence(impact, r.OnlyBackupsOf)
+}
+
+// ImpactSentence is how overview begins its answer about an item of a graph.
+func ImpactSentence(graph topology.Graph, id topology.ID) string {
+	v := &view{Graph: graph, subject: graph.Item(id)}
+	return v.impactSentence(v.Without(id), v.onlyBackupsOn(v.StopsWith(id)))
+}
+
+func (v *view) impactSentence(impact topology.Impact, onlyBackupsOf []string) string {
+	return show.Join(" ", "Without "+withState(v.label(v.subject), v.subject.State)+", "+
 		show.Either(len(impact.Stopped) > 0, v.tally(impact.Stopped)+" would stop.", "nothing else is known to stop."),
 		show.If(len(impact.Affected) > 0, v.tally(impact.Affected)+" may be affected."), v.networkLosses(impact.Steps),
-		show.If(len(r.OnlyBackupsOf) > 0, "The only known backups of "+show.SomeOf(r.OnlyBackupsOf, "guest")+" depend on it."),
+		show.If(len(onlyBackupsOf) > 0, "The only known backups of "+show.SomeOf(onlyBackupsOf, "guest")+" depend on it."),
 		show.If(len(impact.Steps) == 0, "No client outside it was found, but there may be some."))
 }
 

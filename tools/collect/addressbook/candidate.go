@@ -1,18 +1,29 @@
 package addressbook
 
-import "net/netip"
+import (
+	"net/netip"
 
-// firstCandidate returns the address that a search of an IPv4 network would probe first, or "". Where nothing
-// is known of a network, that would be its router's.
-func (b *Book) firstCandidate(network netip.Prefix) string {
-	if !network.Addr().Is4() || len(b.known(network)) == 0 {
-		return ""
+	"pvelens/tools/collect"
+	"pvelens/tools/judge"
+)
+
+// TakeContainers adds the addresses of containers that were listed already. It sends no command.
+func (b *Book) TakeContainers(runtimes []*collect.DockerPlace) {
+	for _, p := range runtimes {
+		b.containersOf(p, nil)
 	}
-	order, _ := b.searchOrder(network, netip.Addr{})
-	for _, a := range b.withoutLeasedGaps(order, network) {
-		if b.isCandidate(a, network) {
-			return a.String()
+}
+
+// firstCandidate judges the address that a search of an IPv4 network would probe first. It finds none if nothing
+// is known of the network, since that would be its router's.
+func (b *Book) firstCandidate(network netip.Prefix) (netip.Addr, judge.AddressCheck) {
+	if network.Addr().Is4() && len(b.known(network)) > 0 {
+		order, _ := b.searchOrder(network, netip.Addr{})
+		for _, a := range b.withoutLeasedGaps(order, network) {
+			if b.isCandidate(a, network) {
+				return a, b.conclude(b.view(a))
+			}
 		}
 	}
-	return ""
+	return netip.Addr{}, judge.AddressCheck{}
 }

@@ -142,10 +142,10 @@ func (b *Book) Usage(network netip.Prefix) judge.AddressUse {
 			usage.Taken = append(usage.Taken, taken)
 		}
 	}
-	usage.Candidate = b.firstCandidate(network)
-	if candidate, err := netip.ParseAddr(usage.Candidate); err == nil {
-		usage.LacksRange = b.NeedsRange(candidate)
+	if candidate, check := b.firstCandidate(network); candidate.IsValid() {
+		usage.Candidate, usage.Doubts, usage.LacksRange = check.Address, check.Missing, b.NeedsRange(candidate)
 	} else {
+		usage.Doubts = usage.Missing
 		usage.LacksRange = len(b.pools(network)) == 0 && !b.isDeclaredWithoutRange(network.Addr())
 	}
 	return usage
@@ -175,10 +175,13 @@ func (b *Book) owner(v model.AddressView) judge.Address {
 	row := judge.Address{Address: v.Address.String()}
 	if machine, ok := b.machines[label]; ok {
 		row.Kind = machine.kind
-		row.Who = machine.name
+		row.Who, row.Label = machine.name, machine.name
+		if machine.guest != nil {
+			row.Label = label
+		}
 	} else if device != "" {
 		row.Kind = "device"
-		row.Who = show.Clean(device)
+		row.Who, row.Label = show.Clean(device), show.Clean(device)
 	}
 	return row
 }

@@ -42,6 +42,9 @@ type Details struct {
 	ExitCode      *int     `json:"exit_code,omitempty"`
 	Restarts      *int     `json:"restarts,omitempty"`
 	RestartPolicy string   `json:"restart_policy,omitempty"`
+	// Finished is set for a job of a stack that ended well, and Maintenance for a node in HA's maintenance mode.
+	Finished    bool `json:"finished,omitempty"`
+	Maintenance bool `json:"maintenance,omitempty"`
 
 	Stack   *Stack         `json:"stack,omitempty"`
 	Storage *model.Storage `json:"storage,omitempty"`

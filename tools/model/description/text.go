@@ -17,6 +17,9 @@ type Field struct {
 	Lines []string
 }
 
+// ContainersLabel is that of the field which lists containers.
+const ContainersLabel = "Containers"
+
 // Headline names the item with its state. It counts problems, but does not say that there are none.
 func (d Description) Headline() string {
 	label := d.Label
@@ -29,7 +32,7 @@ func (d Description) Headline() string {
 		label = capitalised(string(d.Kind)) + " " + label
 	}
 	state := show.Join(" for ", d.stateText(), show.Elapsed(d.UptimeS))
-	return label + ": " + show.Join(", ", state, d.Health, prefixed("locked for ", d.Lock), counted(len(d.Needs), "problem")) + "."
+	return label + ": " + show.Join(", ", state, d.maintenanceText(), d.Health, prefixed("locked for ", d.Lock), counted(len(d.Needs), "problem")) + "."
 }
 
 // Fields returns the facts below the headline, problems first.
@@ -44,7 +47,7 @@ func (d Description) Fields() (fields []Field) {
 	}
 	add("Related", d.Related...)
 	if d.Kind == topology.Stack {
-		add("Containers", d.linesOf(Container)...)
+		add(ContainersLabel, d.linesOf(Container)...)
 	}
 	if p := d.Probe; p != nil {
 		add("Response", cmp.Or(p.Note, show.If(p.Status != 0, fmt.Sprint("returns ", p.Status))))
@@ -80,7 +83,7 @@ func (d Description) Fields() (fields []Field) {
 		add("Directory", d.Stack.Directory)
 	} else {
 		add("Stacks", d.linesOf(topology.Stack)...)
-		add("Containers", d.linesOf(Container)...)
+		add(ContainersLabel, d.linesOf(Container)...)
 	}
 	add("Services", d.linesOf(topology.Service)...)
 	add("Guests", d.guestLines()...)
@@ -112,8 +115,23 @@ func AddressText(addresses []string, ageS *int64) string {
 	return show.Few(addresses)
 }
 
+// Condition is the state without counts or an exit code.
+func (d Details) Condition() string {
+	switch {
+	case d.Stack != nil:
+		return d.Stack.Condition()
+	case d.Kind == Container:
+		return model.ContainerSummary(d.State, d.Health, d.Finished)
+	}
+	return show.Join(", ", strings.ReplaceAll(d.State, "_", " "), d.maintenanceText())
+}
+
+func (d Details) maintenanceText() string { return show.If(d.Maintenance, "in maintenance mode") }
+
 func (d Details) stateText() string {
 	switch {
+	case d.Finished:
+		return model.StackFinished
 	case d.Stack != nil && d.Stack.Containers > 0:
 		return d.Stack.Count() + " running" + show.If(d.Stack.Unhealthy > 0, fmt.Sprintf(", %d unhealthy", d.Stack.Unhealthy))
 	case d.ExitCode != nil:
@@ -191,7 +209,7 @@ func (d Description) linesOf(kind topology.Kind) []string {
 	const most = 12
 	parts := show.Only(d.Contents, func(p Part) bool { return p.Kind == kind })
 	parts = show.ProblemsFirst(parts, func(p Part) bool {
-		return len(p.Needs) > 0 || p.State != model.Running && p.State != model.StorageActive
+		return len(p.Needs) > 0 || p.State != model.Running && p.State != model.StorageActive && !p.Finished
 	})
 	lines := show.Each(parts, func(p Part) string { return show.ID(p.Name) + ": " + p.Summary() })
 	if len(lines) > most {

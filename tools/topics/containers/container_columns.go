@@ -102,7 +102,7 @@ func containerRows(s *collect.Session, view *column.View, places []*collect.Dock
 	}
 	rows := map[containerKey]containerRow{}
 	for _, p := range places {
-		finished := finishedJobs(p.Containers)
+		finished := model.FinishedJobs(p.Containers)
 		for _, c := range p.Containers {
 			row := containerRow{Container: c, node: p.Place.Node, isFinished: finished[c.Name]}
 			row.version, row.hasImage = versions.Of(c)
@@ -114,19 +114,6 @@ func containerRows(s *collect.Session, view *column.View, places []*collect.Dock
 		}
 	}
 	return show.Each(model.Containers(collect.Answers(places)...), func(c model.Container) containerRow { return rows[keyOf(c)] })
-}
-
-// finishedJobs holds the names of the containers that their stacks call finished.
-func finishedJobs(containers []model.Container) map[string]bool {
-	finished := map[string]bool{}
-	for name, own := range model.Projects(containers) {
-		for _, service := range model.StackOf(own, name).Services {
-			for _, c := range service.Containers {
-				finished[c.Name] = name != "" && service.State == model.StackFinished
-			}
-		}
-	}
-	return finished
 }
 
 // colourStates gives each row the colour of the worst finding about its state.
@@ -173,10 +160,7 @@ func (c containerRow) condition() string {
 
 // summary is the word under which the headline counts a container.
 func (c containerRow) summary() string {
-	if condition := c.condition(); condition == "unhealthy" || c.isFinished {
-		return condition
-	}
-	return c.State
+	return model.ContainerSummary(c.State, c.Health, c.isFinished)
 }
 
 func (c containerRow) stateWords() []string {

@@ -12,7 +12,6 @@ import (
 	"pvelens/tools/model/facts"
 	"pvelens/tools/model/servicelist"
 	"pvelens/tools/model/services"
-	"pvelens/tools/model/topology"
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/endpoints"
@@ -44,7 +43,7 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 		}
 		for _, a := range l.Runtimes {
 			if len(a.Containers) > 0 {
-				r.Containers = append(r.Containers, a.Place)
+				r.Containers, r.ContainerStates = append(r.Containers, a.Place), append(r.ContainerStates, judge.ContainerStatesOf(a)...)
 			}
 		}
 		for _, c := range l.Clusters {
@@ -70,6 +69,7 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 			s.Note("", collect.Errorf(show.Config, "IP addresses are not listed because profile %s has no permitted_networks", s.Profile.Name).WithHint("pvelens list-addresses suggests some"))
 		default:
 			b := addressbook.FromInventory(s, l.Inv, nil)
+			b.TakeContainers(l.Places)
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
 		r.Stacks = append([]judge.ReportStack{}, stacksOf(s, l.Places)...)
@@ -83,26 +83,9 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 		addBackupServers(s, l, r)
 		r.Status = *status.OfScan(s, l)
 		r.Topology, r.Details = overview.BuildForPage(s, l, hosts, &r.Status)
-		markContainerAddresses(r)
 		r.Audit = l.Audit(l.Findings, judge.AuditFilter{})
 		return r, nil
 	})
-
-// markContainerAddresses counts the own address of a running container as in use, as ip does. Without a
-// search, the address book only remembers it.
-func markContainerAddresses(r *judge.Report) {
-	isInUse := map[string]bool{}
-	for _, item := range r.Topology.Items {
-		if item.Kind == topology.Service && (item.State == topology.Up || item.State == topology.Degraded) {
-			isInUse[item.Address] = true
-		}
-	}
-	for _, network := range r.Networks {
-		for i, a := range network.Taken {
-			network.Taken[i].Reserved = a.Reserved && !isInUse[a.Address]
-		}
-	}
-}
 
 // addNetwork lists the nodes whose interfaces could be read.
 func addNetwork(s *collect.Session, result *scan.Result, r *judge.Report) {

@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/guestaddresses"
 	"pvelens/tools/collect/stackread"
+	"pvelens/tools/collect/survey"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
@@ -14,9 +15,9 @@ import (
 // stacksOf lists the stacks in the order of `pvelens stacks`.
 func stacksOf(s *collect.Session, places []*collect.DockerPlace) []judge.ReportStack {
 	var stacks []judge.ReportStack
-	for _, r := range stackread.Of(s, guestaddresses.WithLANAddresses(s.Isolated(), places)) {
+	for _, r := range stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places))) {
 		for _, stack := range r.Stacks {
-			stacks = append(stacks, judge.ReportStackOf(r.Place, stack))
+			stacks = append(stacks, judge.ReportStackOf(r.RuntimeAnswer, stack))
 		}
 	}
 	show.Sort(stacks, func(a, b judge.ReportStack) int {
