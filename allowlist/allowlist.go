@@ -54,6 +54,16 @@ var programs = []program{
 		why: "Starts a program of this table in a running container, under the container's own " +
 			"restrictions: -e and -s, which keep the node's privileges, and -L, which writes, are absent.",
 	},
+	{
+		name: "lxc-attach", options: "-n={vmid} --clear-env -s=NETWORK",
+		operands: lines{
+			"-- /usr/bin/setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs COMMAND",
+			"-- /usr/bin/setpriv --reuid=65534 --regid=65534 --clear-groups " +
+				"--inh-caps=+net_raw --ambient-caps=+net_raw COMMAND",
+		},
+		why: "Starts the node's own program in a container's network, and enters nothing else of " +
+			"it. setpriv first gives up root's rights, except the raw socket that ping needs.",
+	},
 	{name: "pct", operands: lines{"list"}, why: "Lists containers."},
 	{
 		name: "qm", options: "--timeout=NUMBER",
@@ -251,11 +261,12 @@ var reportCommands = argv{
 
 	// Containers and stacks.
 	"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-objects",
-	"lxc-compose-files", "lxc-compose-mount",
+	"lxc-compose-files",
 	"qemu-docker-ps", "qemu-docker-inspect", "qemu-compose-files",
 
 	// Addresses: networks, guests, Docker's networks and DHCP servers.
 	"addresses", "routes", "bridge-vlans", "neighbours", "ping",
+	"lxc-routes", "lxc-neighbours", "lxc-ping",
 	"named-addresses", "sdn", "sdn-ipam", "lxc-interfaces", "qemu-interfaces",
 	"lxc-docker-overview", "lxc-docker-settings-inspect",
 	"qemu-docker-overview", "qemu-docker-settings-inspect",
@@ -430,6 +441,7 @@ var topics = [][]Form{
 	nodeCommands,
 	journalCommands,
 	networkCommands,
+	guestProbeCommands,
 	firewallCommands,
 	forwardingCommands,
 	storageCommands,

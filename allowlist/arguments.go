@@ -67,17 +67,19 @@ func unwrap(words argv) ([]Argument, error) {
 		return nil, fmt.Errorf("the command is empty")
 	}
 	dir, name := path.Split(words[0])
-	i := slices.IndexFunc(programs, func(p program) bool { return p.name == name })
-	if i < 0 || !slices.Contains(programDirectories, dir) && words[0] != GatePath {
+	rows := slices.DeleteFunc(slices.Clone(programs), func(p program) bool { return p.name != name })
+	if len(rows) == 0 || !slices.Contains(programDirectories, dir) && words[0] != GatePath {
 		return nil, fmt.Errorf("the program %s is not in the table", words[0])
 	}
 	var reasons []string
-	for _, operands := range programs[i].operands {
-		found, err := programs[i].parse(words[1:], strings.Fields(operands))
-		if err == nil {
-			return slices.Insert(found, 0, Argument{Program: name, Kind: ProgramArgument, Text: name}), nil
+	for _, row := range rows {
+		for _, operands := range row.operands {
+			found, err := row.parse(words[1:], strings.Fields(operands))
+			if err == nil {
+				return slices.Insert(found, 0, Argument{Program: name, Kind: ProgramArgument, Text: name}), nil
+			}
+			reasons = append(reasons, err.Error())
 		}
-		reasons = append(reasons, err.Error())
 	}
 	return nil, fmt.Errorf("%s: %s", name, strings.Join(slices.Compact(reasons), ", or "))
 }

@@ -41,6 +41,7 @@ const (
 
 	EntersPodman = Enters + ", " + Podman
 	AgentPodman  = Agent + ", " + Podman
+	entersProbe  = Enters + ", " + Probe
 	entersAPT    = Enters + ", " + apt
 	agentAPT     = Agent + ", " + apt
 
@@ -53,7 +54,7 @@ const (
 var effects = [][2]string{
 	{"none", "No known side effect"},
 	{"cache", "Makes rrdcached flush the values it holds"},
-	{"probe", "Sends one ping to the requested address"},
+	{"probe", "Sends one ping to the requested address, or to the gateway of its network"},
 	{"activates", "Activates a storage, which can mount it, log in to it or activate volumes; " +
 		"pvestatd does the same every 10 s"},
 	{"labels", "Scans disk labels, which can wake a disk, and caches them in /run/lvm; runs " +

@@ -349,6 +349,9 @@ func TestWhatCouldStartWaitsForALook(t *testing.T) {
 		if strings.HasSuffix(f.ID, "-directories") && slices.Contains(f.Argv, "-fstype") {
 			mounts = false // find enters only the types of filesystem that it lists
 		}
+		if slices.Contains(f.Argv, "NETWORK") {
+			mounts = false // its paths are the node's own programs
+		}
 		if f.ID == "qemu-pool-state" {
 			mounts = false // it opens only the kernel's own files in /proc and /sys
 		}

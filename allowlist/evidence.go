@@ -40,6 +40,23 @@ var evidence = []Proof{
 			"for an unprivileged container",
 	},
 	{
+		Words: argv{
+			"/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
+			"--inh-caps=+net_raw", "--ambient-caps=+net_raw", "/bin/ping",
+		},
+		Effect: Probe,
+		Source: "setpriv(1) of util-linux; ping(8) of iputils",
+		Does:   "sends one echo request as the user nobody, with only the capability CAP_NET_RAW",
+	},
+	{
+		Words:  argv{"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "-s", "NETWORK", "--"},
+		Effect: Enters,
+		Source: "LXC 5.0.2, 6.0 and 7.0: src/lxc/tools/lxc_attach.c, src/lxc/attach.c",
+		Does: "fails unless the container runs on this node; starts the node's own program as root, " +
+			"in the container's network namespace and no other, and outside its control group and " +
+			"restrictions; opens or creates a lock file in /run/lxc",
+	},
+	{
 		Words:  argv{"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--"},
 		Effect: Agent,
 		Source: "qemu-server src/PVE/QemuServer/Agent.pm, src/PVE/CLI/qm.pm exec",

@@ -9,12 +9,15 @@ import (
 // wrapped returns a command as each of the prefixes wraps it.
 func wrapped(f Form) []argv {
 	limited := slices.Concat(timeoutWords, argv{"10"})
-	return []argv{
+	all := []argv{
 		f.Argv,
 		slices.Concat(guestWords, limited, sudoWords, f.MemoryLimit(), f.Argv),
 		slices.Concat(runtimeWords, limited, f.Argv),
-		slices.Concat(f.vmPrefix(Sudo, 1), f.commands()[len(f.commands())-1]),
 	}
+	if f.Argv[0] == "/usr/bin/lxc-attach" { // no VM gets it
+		return all
+	}
+	return append(all, slices.Concat(f.vmPrefix(Sudo, 1), f.commands()[len(f.commands())-1]))
 }
 
 func TestEveryArgumentIsAccountedFor(t *testing.T) {

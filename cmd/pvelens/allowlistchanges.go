@@ -108,6 +108,7 @@ type permission struct {
 func permissionsOf(f allowlist.Form) (all []permission) {
 	arguments, _ := f.Arguments()
 	inGuest := false
+	runsOnNode := slices.Contains(f.Argv, "NETWORK") // with only the guest's network namespace
 	for _, argument := range arguments {
 		pieces := []string{argument.Text}
 		if argument.Kind == allowlist.PatternArgument {
@@ -117,7 +118,7 @@ func permissionsOf(f allowlist.Form) (all []permission) {
 			argument.Text = strings.TrimSuffix(piece, "|")
 			all = append(all, permission{argument, inGuest})
 		}
-		inGuest = inGuest || argument.Text == "--"
+		inGuest = inGuest || argument.Text == "--" && !runsOnNode
 	}
 	return all
 }

@@ -128,6 +128,8 @@ func isShareable(form allowlist.Form) bool {
 	switch form.ID {
 	case "qemu-services", "qemu-sockets", overviewCommand: // a call repeats these to see what has changed
 		return false
+	case "lxc-ping", "lxc-neighbours": // a probe must be this call's own
+		return false
 	case "qemu-cloudflared-state", "lxc-cloudflared-state": // they can search a log
 		return false
 	}

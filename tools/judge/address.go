@@ -198,8 +198,11 @@ func (w *weighing) neighbours() {
 	hasEntry := slices.ContainsFunc(w.v.Probes, func(p *model.AddressProbe) bool {
 		return slices.ContainsFunc(p.After, model.NeighbourSeen.Answered)
 	})
-	if len(w.v.Seen) == 0 && !hasEntry && w.memory == "" && len(w.v.Uplinks) > 0 {
+	if len(w.v.Seen) == 0 && !hasEntry && w.memory == "" && len(w.v.Uplinks) > 0 && w.v.Uplinks[0].Guest == "" {
 		w.add("neighbour", false, model.Weak, "not in any node's neighbour table")
+	}
+	for _, reason := range w.v.NotAsked {
+		w.add("probe", false, model.Weak, "%s", reason)
 	}
 	for _, p := range w.v.Probes {
 		if p.Answered {
@@ -224,7 +227,7 @@ func (w *weighing) responder(p *model.AddressProbe) string {
 }
 
 func (w *weighing) neighbour(n model.NeighbourSeen) {
-	if !slices.ContainsFunc(w.v.Uplinks, func(u model.Uplink) bool { return u.Cluster == n.Cluster && u.Node == n.Node && u.Dev == n.Dev }) {
+	if !slices.ContainsFunc(w.v.Uplinks, func(u model.Uplink) bool { return u.Cluster == n.Cluster && u.Asker() == n.Node && u.Dev == n.Dev }) {
 		w.add("neighbour", true, model.Weak, "%s has an entry on %s: another network", n.Node, n.Dev)
 		if n.MAC != "" {
 			w.elsewhere(show.ID(n.Dev)+" of "+n.Node, show.ID(n.MAC)+" replied for it")
@@ -289,6 +292,8 @@ func (w *weighing) unproven() string {
 		return "it was not probed: " + w.v.Unprobed
 	case w.isRouted():
 		return ""
+	case len(w.v.NotAsked) > 0:
+		return "no node is on its network, and there was " + w.v.NotAsked[0]
 	case len(w.v.Uplinks) == 0 && w.v.On != nil:
 		return "no reachable node is on its network through " + w.v.On.String() + ", so it cannot be probed"
 	case len(w.v.Uplinks) == 0:

@@ -97,9 +97,10 @@ func HolderOf(g Guest, n parse.GuestNIC) Holder {
 }
 
 // A Uplink is a node that is on-link for an address: it can ask for it on layer
-// 2.
+// 2, itself or through one of its LXC guests.
 type Uplink struct {
 	Node, Dev string
+	Guest     string // whose interface Dev is, in words; "" for the node's own
 	Prefix    netip.Prefix
 	Segment   Segment
 	Cluster   string
@@ -108,13 +109,16 @@ type Uplink struct {
 	Cut       string // why it does not lead out of the node, as it should: a cable is out
 }
 
+// Asker names the node or guest whose neighbour table has the answers.
+func (u Uplink) Asker() string { return cmp.Or(u.Guest, u.Node) }
+
 // SameNetwork reports whether asking on one uplink answers for the other: within
 // a cluster a network has one name; what ends inside a node is that node's.
 func (u Uplink) SameNetwork(o Uplink, nodes []Wiring) bool {
 	return u.Cluster == o.Cluster && (u.Node == o.Node || !u.Local && !o.Local) && Relate(u.Segment, u.Cluster, o, nodes) == Same
 }
 
-// A NeighbourSeen is one node's neighbour entry.
+// A NeighbourSeen is one neighbour entry. Node is the [Uplink.Asker] that has it.
 type NeighbourSeen struct {
 	Cluster, Node string
 	parse.Neighbour
@@ -133,6 +137,11 @@ type AddressProbe struct {
 	Node, Dev string
 	Answered  bool            // it answered the ping
 	After     []NeighbourSeen // the node's entries for it afterwards
+}
+
+// HasReply reports whether anything answered the ping, or has an entry for the address.
+func (p AddressProbe) HasReply() bool {
+	return p.Answered || slices.ContainsFunc(p.After, NeighbourSeen.Answered)
 }
 
 // A NamedRange is assigned by a DHCP server or by Docker, or is named in a firewall or the profile.
@@ -162,6 +171,7 @@ type AddressView struct {
 	Probes   []*AddressProbe // one for each network that it may be on
 	Missing  []string        // who could have the address and could not be asked
 	Unheard  []string        // running guests that did not tell: where their network was asked, it told for them
+	NotAsked []string        // why no guest could ask on a network that no node is on
 	Unprobed string          // why the address was not asked for everywhere; "" when it was
 }
 
@@ -290,15 +300,15 @@ type Wiring struct {
 	Ports         []parse.BridgePort // of VLAN-aware bridges, where they were read
 }
 
-// link is one interface; its name is empty where there is none.
-func (w Wiring) link(name string) parse.Link {
+// Link is one interface; its name is empty where there is none.
+func (w Wiring) Link(name string) parse.Link {
 	return *cmp.Or(Find(w.Links, func(l parse.Link) bool { return l.Name == name }), &parse.Link{})
 }
 
 // Segment is the network that the node itself has on an interface: a bridge, or
 // a VLAN on one. A VLAN-aware bridge may put the node into a VLAN of its own.
 func (w Wiring) Segment(dev string) Segment {
-	switch l := w.link(dev); {
+	switch l := w.Link(dev); {
 	case l.Kind == "vlan" && l.VLAN != nil:
 		return Segment{Bridge: l.Parent, VLAN: int64(*l.VLAN)}
 	case l.VLANFiltering:
@@ -315,7 +325,7 @@ func (w Wiring) Segment(dev string) Segment {
 // out, although the node has cards.
 func (w Wiring) Local(bridge string) bool {
 	cards := slices.ContainsFunc(w.Links, func(l parse.Link) bool { return l.Kind == "" && l.Name != "lo" })
-	return w.link(bridge).Kind == "bridge" && cards && len(w.outside(bridge)) == 0
+	return w.Link(bridge).Kind == "bridge" && cards && len(w.outside(bridge)) == 0
 }
 
 // outside are the ports of a bridge that may lead out of the node: all but those
@@ -341,7 +351,7 @@ func (w Wiring) Cut(dev string) string {
 }
 
 func (w Wiring) dead(dev string, depth int) []string {
-	l := w.link(dev)
+	l := w.Link(dev)
 	if l.Name == "" || depth == 0 {
 		return nil
 	}
@@ -367,7 +377,7 @@ func (w Wiring) dead(dev string, depth int) []string {
 // where the node has no such interface.
 func (w Wiring) below(s Segment) (_ Segment, ok bool) {
 	for range 8 {
-		l := w.link(s.Bridge)
+		l := w.Link(s.Bridge)
 		if l.Name == "" {
 			return s, false
 		}
@@ -395,9 +405,9 @@ func (w Wiring) same(a, b Segment) bool {
 // are on bridges, and what a card, a bond or Open vSwitch is connected to is not
 // seen.
 func (w Wiring) readable(dev string) bool {
-	l := w.link(dev)
+	l := w.Link(dev)
 	if l.Kind == "vlan" {
-		l = w.link(l.Parent)
+		l = w.Link(l.Parent)
 	}
 	return l.Name == "" || l.Kind == "bridge"
 }
@@ -429,7 +439,7 @@ func Relate(s Segment, cluster string, u Uplink, nodes []Wiring) Relation {
 		return Same
 	}
 	i := slices.IndexFunc(nodes, func(w Wiring) bool { return w.Node == u.Node && w.Cluster == u.Cluster })
-	if s.Bridge != "" && i >= 0 && !nodes[i].readable(u.Dev) {
+	if s.Bridge != "" && i >= 0 && u.Guest == "" && !nodes[i].readable(u.Dev) {
 		return Unsure
 	}
 	return Other

@@ -18,6 +18,7 @@ type Link struct {
 	Parent        string   `key:"link"`                              // vlan: the interface below
 	VLAN          *int     `key:"linkinfo.info_data.id,positive"`    // vlan: its number
 	VLANFiltering bool     `key:"linkinfo.info_data.vlan_filtering"` // bridge: VLAN-aware
+	Isolated      bool     `key:"linkinfo.info_slave_data.isolated"` // port: it reaches no other isolated port
 	Type          string   `key:"link_type"`                         // ether, loopback, none, …
 	Flags         []string `key:"flags"`                             // UP, NO-CARRIER, …
 	Bonding

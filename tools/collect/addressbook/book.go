@@ -39,15 +39,17 @@ type Book struct {
 	pingDenied   atomic.Pointer[collect.Error] // why further probes would fail too
 	observed     bool                          // guests and containers were asked
 
-	places     []*collect.Place // the guests that have a configuration, without templates
-	guestLinks []model.Uplink   // the bridges and VLANs on which guests have static addresses
-	dockerOff  []*collect.Place // LXC guests that do not run, and may have Docker
-	directory  guestaddresses.Directory
-	recalled   map[netip.Addr][]model.Holder // from the directory
-	lastUses   map[netip.Addr]guestaddresses.Use
-	fromNodes  sync.Once
-	leased     []netip.Addr
-	unread     []unreadServer
+	places       []*collect.Place // the guests that have a configuration, without templates
+	guestLinks   []model.Uplink   // the bridges and VLANs on which guests have static addresses
+	dockerOff    []*collect.Place // LXC guests that do not run, and may have Docker
+	directory    guestaddresses.Directory
+	recalled     map[netip.Addr][]model.Holder // from the directory
+	lastUses     map[netip.Addr]guestaddresses.Use
+	fromNodes    sync.Once
+	findVantages sync.Once
+	vantages     []*vantage
+	leased       []netip.Addr
+	unread       []unreadServer
 
 	ofStacks           map[netip.Addr]bool          // reserved for a stack that does not hold it now
 	recalledContainers map[netip.Addr]*model.Holder // those of recalled that are containers

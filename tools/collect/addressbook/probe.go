@@ -1,7 +1,6 @@
 package addressbook
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"net/netip"
@@ -100,7 +99,7 @@ func (b *Book) heardThere(v model.AddressView) (heard, others []*collect.Dynamic
 // not replace an entry with a MAC address, for the kernel has asked only that device.
 func (b *Book) probe(v model.AddressView) model.AddressView {
 	if len(v.Uplinks) == 0 {
-		return b.probeRouted(v)
+		return b.probeFromGuests(v)
 	}
 	networks := v.ToAsk()
 	probes, why := make([]*model.AddressProbe, len(networks)), make([]string, len(networks))
@@ -108,114 +107,31 @@ func (b *Book) probe(v model.AddressView) model.AddressView {
 	v.Probes, v.Unprobed, v.At = slices.DeleteFunc(probes, func(p *model.AddressProbe) bool { return p == nil }), cmp.Or(why...), b.s.Now().Unix()
 	v.Seen = slices.DeleteFunc(slices.Clone(v.Seen), func(n model.NeighbourSeen) bool {
 		return slices.ContainsFunc(v.Probes, func(p *model.AddressProbe) bool {
-			hasReply := p.Answered || slices.ContainsFunc(p.After, model.NeighbourSeen.Answered)
-			return n.Node == p.Node && n.Dev == p.Dev && (hasReply || !n.Answered())
+			return n.Node == p.Node && n.Dev == p.Dev && (p.HasReply() || !n.Answered())
 		})
 	})
 	return v
 }
 
-// ping returns nil and the reason if nothing was sent.
-func (b *Book) ping(at *nodeNet, a netip.Addr) (_ *model.AddressProbe, why string) {
-	switch {
-	case b.probed.Add(1) > collect.MaxProbes:
-		return nil, fmt.Sprintf("a call sends at most %d probes", collect.MaxProbes)
-	case !b.s.Env.Probes.Take(time.Now()):
-		return nil, fmt.Sprintf("this process has sent %d probes in the last minute", collect.ProbesPerMinute)
-	}
-	out, err := b.s.Exec(b.s.Ctx, at.entry, "ping", a.String())
-	if err == nil {
-		if bad := collect.Failure(out); bad != nil {
-			// Without a socket, no ping works. A route may deny only this address.
-			if bad.Code == show.PermissionDenied && bytes.Contains(out.Stderr, []byte("ping: socket:")) {
-				b.pingDenied.Store(bad)
-				b.s.Miss(at.Node, bad)
-				return nil, bad.Message
-			}
-			err = bad
-		}
-	}
-	if err == nil && out.Exit != 0 && bytes.Contains(out.Stderr, []byte("ping: ")) { // a firewall of the node's own: nothing was asked
-		err = collect.Errorf(show.Internal, "ping: %s", collect.FirstLine(out.Stderr))
-	}
-	if err != nil {
-		b.isUnrecorded.Store(b.s.Env.Recording != "")
-		b.s.Miss(at.Node, err)
-		return nil, "ping could not be run: " + collect.AsError(err).Message
-	}
-	return &model.AddressProbe{Node: at.Node, Answered: out.Exit == 0}, ""
-}
-
 // probeOn asks on one uplink; why says why its silence is no proof.
 func (b *Book) probeOn(u model.Uplink, a netip.Addr) (_ *model.AddressProbe, why string) {
 	at := *model.Find(b.nodes, func(n *nodeNet) bool { return n.Node == u.Node && n.Cluster == u.Cluster })
-	switch {
-	case u.Second:
+	if u.Second {
 		return nil, fmt.Sprintf("it may also be on %s of %s, which routes the probe through another interface", u.Dev, u.Node)
-	case u.Prefix.Addr().Is4() && u.Prefix.Bits() < 16, u.Prefix.Addr().Is6() && u.Prefix.Bits() < 64:
-		return nil, fmt.Sprintf("the network %s is too large", u.Prefix)
 	}
-	p, why := b.pingOn(at, u.Dev, a)
-	hadLeftover := slices.ContainsFunc(at.seen, func(n model.NeighbourSeen) bool {
-		return n.Addr == a && n.Dev == u.Dev && b.directory.IsLeftover(n)
-	})
-	if p != nil && hadLeftover && !p.Answered && !slices.ContainsFunc(p.After, hasNotFailed) {
-		p, why = b.pingOn(at, u.Dev, a) // the first went only to the removed guest's MAC address
-	}
-	if p == nil {
+	if why := sizeFault(u.Prefix); why != "" {
 		return nil, why
 	}
-	b.learnReply(p, a)
-	if u.Cut != "" {
+	p, why := b.probeWith(&prober{s: b.s, node: at}, u.Dev, a)
+	if p != nil && u.Cut != "" {
 		return p, fmt.Sprintf("%s on %s is disconnected (%s), so a missing reply proves nothing", u.Dev, u.Node, u.Cut)
 	}
-	return p, ""
+	return p, why
 }
 
-func hasNotFailed(n model.NeighbourSeen) bool { return n.State != parse.NeighbourFailed }
-
-// How long after an unanswered ping Linux may take to give up a new entry, and a stale one.
-const (
-	newEntryFailsWithin = time.Second
-	leftoverFailsWithin = 6 * time.Second
-)
-
-// pingOn pings an address, and reads what the neighbour table then has for it on an interface.
-func (b *Book) pingOn(at *nodeNet, dev string, a netip.Addr) (_ *model.AddressProbe, why string) {
-	p, why := b.ping(at, a)
-	if p == nil {
-		return nil, why
-	}
-	p.Dev = dev
-	for waited := time.Duration(0); ; {
-		table, err := collect.Anew(b.s.Ctx, b.s, at.entry, "neighbours", parse.Neighbours, nil)
-		if err != nil || table.Lost {
-			b.s.Miss(at.Node, err)
-			return nil, "the neighbour table could not be read after the probe"
-		}
-		p.After = show.Only(at.neighbours(table.Value), func(n model.NeighbourSeen) bool { return n.Addr == a && n.Dev == dev })
-		var patience time.Duration
-		for i, n := range p.After {
-			if n.State == parse.NeighbourIncomplete {
-				patience = newEntryFailsWithin
-			} else if !p.Answered && b.directory.IsLeftover(n) {
-				p.After[i].MAC = "" // it is no reply, and no silence yet
-				if n.Grade() == parse.GradeSeen {
-					patience = leftoverFailsWithin
-				}
-			}
-		}
-		if waited >= patience {
-			return p, ""
-		}
-		// A new entry usually fails a moment after the ping has ended.
-		pause := min(max(waited, 50*time.Millisecond), time.Second, patience-waited)
-		waited += pause
-		select {
-		case <-time.After(pause):
-		case <-b.s.Ctx.Done():
-		}
-	}
+func sizeFault(network netip.Prefix) string {
+	isTooLarge := network.Addr().Is4() && network.Bits() < 16 || network.Addr().Is6() && network.Bits() < 64
+	return show.If(isTooLarge, fmt.Sprintf("the network %s is too large", network))
 }
 
 // learnReply remembers who replied to a probe, if anyone did.

@@ -69,7 +69,7 @@ func (b *Book) routingNodes(a netip.Addr) []*nodeNet {
 // probeRouted pings an address on whose network no node is. Only a reply proves anything.
 func (b *Book) probeRouted(v model.AddressView) model.AddressView {
 	for _, n := range b.routingNodes(v.Address) {
-		p, why := b.ping(n, v.Address)
+		p, why := b.ping(&prober{s: b.s, node: n}, v.Address)
 		if v.Unprobed = cmp.Or(v.Unprobed, why); p != nil {
 			v.Probes = append(v.Probes, p)
 			b.learnReply(p, v.Address)

@@ -48,7 +48,7 @@ func (b *Book) search(network netip.Prefix, first, last netip.Addr, count int, e
 	out := SearchResult{Free: []string{}, Items: []judge.AddressCheck{}}
 	for found := 0; found < count; { // free, or without a sign of use
 		var candidates []netip.Addr
-		for ; len(queue) > 0 && len(candidates) < min(count-found, collect.MaxProbes-len(out.Items)) && b.s.Ctx.Err() == nil; queue = queue[1:] {
+		for ; len(queue) > 0 && len(candidates) < min(count-found, b.probesLeft(queue[0], len(out.Items))) && b.s.Ctx.Err() == nil; queue = queue[1:] {
 			if b.isCandidate(queue[0], network) {
 				candidates = append(candidates, queue[0])
 			} else {
@@ -147,15 +147,25 @@ func (b *Book) reasonToStop(queue []netip.Addr, isRanked bool, items []judge.Add
 		return "no address here can be proven free: " + b.pingDenied.Load().Message
 	case len(items) > 0 && !b.canProbe(queue[0]):
 		return "no address here can be proven free: " + items[len(items)-1].Reason
-	case b.probed.Load() >= collect.MaxProbes, len(items) >= collect.MaxProbes:
+	case b.probed.Load() >= collect.MaxProbes, b.probesLeft(queue[0], len(items)) <= 0:
 		return fmt.Sprintf("reached the limit of %d probes per call; %s", collect.MaxProbes, next)
 	}
 	return ""
 }
 
+// probesLeft is how many further addresses a search may probe after listing some. From a guest, one probe is
+// kept for its gateway.
+func (b *Book) probesLeft(next netip.Addr, listed int) int {
+	if len(b.uplinks(next)) == 0 && len(b.vantagesFor(next)) > 0 {
+		return collect.MaxProbes - max(listed, int(b.probed.Load()), 1)
+	}
+	return collect.MaxProbes - listed
+}
+
 func (b *Book) canProbe(a netip.Addr) bool {
 	isOnLink := len(b.uplinks(a)) > 0 || b.reserved("node", a) // a node's own address has no uplink
-	return isOnLink || len(b.routingNodes(a)) > 0 && !b.isUnrecorded.Load()
+	hasProbed := func(v *vantage) bool { return v.hasProbed.Load() }
+	return isOnLink || len(b.routingNodes(a)) > 0 && !b.isUnrecorded.Load() || slices.ContainsFunc(b.vantagesFor(a), hasProbed)
 }
 
 // MainNetwork chooses where a new guest most likely belongs: the IPv4 network with the most guests, on the

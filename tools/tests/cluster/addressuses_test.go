@@ -135,7 +135,7 @@ func TestAddressesBehindARouter(t *testing.T) {
 	l.addRoutedVLAN("nesting=1")
 	l.stop(201)
 	l.entries["pve1/ping+10.0.20.11.out"] = "64 bytes from 10.0.20.11\n"
-	r := l.suggest(`{"network":"10.0.20.0/24"}`, "10.0.20.12 shows no sign of use", "had to pass a router", "give a node an address", "!apps").(*addresses.FreeList)
+	r := l.suggest(`{"network":"10.0.20.0/24"}`, "10.0.20.12 shows no sign of use", "had to pass a router", "start an LXC guest", "!apps").(*addresses.FreeList)
 	if r.Complete || len(r.Free) > 0 {
 		t.Errorf("%+v", r)
 	}

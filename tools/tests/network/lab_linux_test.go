@@ -115,6 +115,8 @@ func (l *lab) Answer(c allowlist.Command) (fixtures.Answer, bool) {
 	switch {
 	case strings.HasSuffix(c.ID(), "-interfaces"):
 		return fixtures.Answer{Stdout: asInterfaces(l.exec(append(enter, "ip", "-j", "address")...).Stdout)}, true
+	case slices.Contains(c.Argv(), "NETWORK"):
+		return l.exec(append([]string{"nsenter", "--net=/run/netns/" + enter[1]}, c.Argv()[start:]...)...), true
 	case start == 0:
 		return fixtures.Answer{}, false
 	}

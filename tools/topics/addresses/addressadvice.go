@@ -57,7 +57,7 @@ func adviceFor(s *collect.Session, b *addressbook.Book, c judge.AddressCheck) (a
 			toolkit.ObserveCommand(s) + " the next time that the guest is on. A VM needs an SSH destination or its guest agent for that."
 		advice.offerDeclaration(s, b, b.Undeclared(address))
 	} else if isRouted := c.Network == ""; isRouted && c.NoSignOfUse {
-		advice.Hint = "To be sure, look at your router's list of devices, or give a node an address in this network."
+		advice.Hint = "To be sure, look at your router's list of devices, or start an LXC guest in this network."
 		advice.steps = []step{{text: advice.Hint}} // a range would not settle it
 	}
 	advice.Hint = show.Join(" ", advice.Hint, notReserved)
