@@ -28,7 +28,7 @@ var coreCommands = []*commandRecord{{
 	title: "Suggest a free address, check one, or give that of NAME",
 	help: "Suggests the next free IP address, in a NETWORK or a range if you give one. Given an ADDRESS, it shows whether that is in use, reserved or free, " +
 		"and by whom; -o wide adds the evidence. Given the NAME of a guest, node or container, it shows its address. " +
-		"In scripts, use --quiet, which fails unless it prints all that you asked for.",
+		"In scripts, use --quiet, which fails unless it prints all that you asked for. -o pct does the same, and adds a free VMID, the gateway and the bridge, as arguments for pct create.",
 	examples: []string{"", "free 192.168.1.0/24 --count 3", "192.168.1.50-59 --quiet", "192.168.1.50", "immich"},
 	traits:   traits{subject: "address", alsoTakes: userinput.KindGuest, describesOne: true, takesClosest: true},
 }, {

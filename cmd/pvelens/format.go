@@ -52,7 +52,7 @@ func outputsOf(c *cobra.Command) []string {
 	if f := c.Flags().Lookup("format"); f != nil && f.Annotations != nil {
 		names = append(names, f.Annotations["names"][2:]...)
 	}
-	for _, flag := range []string{"html", "markdown"} {
+	for _, flag := range []string{"html", "markdown", string(formatPct)} {
 		if c.Flags().Lookup(flag) != nil {
 			names = append(names, flag)
 		}

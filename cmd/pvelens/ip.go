@@ -27,6 +27,8 @@ func (a *app) ipCommand(c *cobra.Command) {
 		c.Flags().AddFlag(flags.Lookup(name))
 	}
 	isQuiet := c.Flags().BoolP("quiet", "q", false, "print only addresses, and no unproven suggestion")
+	isForPct := c.Flags().Bool(string(formatPct), false, "the same as -o pct")
+	_ = c.Flags().MarkHidden(string(formatPct))
 	oneWord, checkAddress := c.Args, c.RunE
 	c.Args = func(c *cobra.Command, args []string) error {
 		if args = withoutFree(args); profiles.NamesRange(strings.Join(args, " ")) { // such as FIRST to LAST
@@ -35,7 +37,7 @@ func (a *app) ipCommand(c *cobra.Command) {
 		return oneWord(c, args)
 	}
 	c.RunE = func(c *cobra.Command, words []string) error {
-		if err := a.useQuiet(*isQuiet); err != nil {
+		if err := a.useQuiet(*isQuiet || *isForPct); err != nil {
 			return err
 		}
 		args := withoutFree(words)
@@ -43,16 +45,24 @@ func (a *app) ipCommand(c *cobra.Command) {
 		address, addressErr := userinput.Address(text)
 		network, networkErr := userinput.Network(text)
 		isSearch := len(args) < len(words) || slices.ContainsFunc(searchFlags, c.Flags().Changed)
+		isCheck := c.Flags().Changed("address") || c.Flags().Changed("ip")
+		if *isForPct {
+			a.format = formatPct
+		}
 		switch {
-		case c.Flags().Changed("address"), c.Flags().Changed("ip"):
+		case isCheck && !*isForPct:
 			return checkAddress(c, args)
+		case isCheck:
+			return usage("-o pct takes the address as an argument").WithHint("try %s", a.commandLine("ip", "ADDRESS", "-o", "pct"))
 		case text == "":
 			return a.runTool(c, search, "network", nil)
 		case len(args) < len(words) && collect.Digits(text) && !c.Flags().Changed("count"):
 			return a.runTool(c, search, "count", args)
 		case networkErr == nil && (isSearch || addressErr != nil || namesNetwork(address, network)), profiles.NamesRange(text):
 			return a.runTool(c, search, "network", args)
-		case *isQuiet && slices.ContainsFunc(searchFlags, c.Flags().Changed): // which a check would ignore
+		case *isForPct && addressErr == nil:
+			return a.runTool(c, search, "network", []string{address.String() + "-" + address.String()})
+		case *isForPct, *isQuiet && slices.ContainsFunc(searchFlags, c.Flags().Changed): // which a check would ignore
 			return usage("%s is no network or range to search", show.Quote(text)).WithHint(rangeHint)
 		case isSearch && lastNumbers.MatchString(text):
 			return usage("the range %s lacks its network", text).WithHint(rangeHint)

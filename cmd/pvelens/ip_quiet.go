@@ -3,13 +3,19 @@ package main
 import (
 	"fmt"
 
+	"pvelens/tools/collect"
 	"pvelens/tools/show"
+	"pvelens/tools/topics/addresses"
 )
 
-// formatAddresses is the output of ip --quiet.
-const formatAddresses outputFormat = "addresses"
+const (
+	// formatAddresses is the output of ip --quiet.
+	formatAddresses outputFormat = "addresses"
+	// formatPct is the same, with each address as the arguments of pct create.
+	formatPct outputFormat = "pct"
+)
 
-// useQuiet selects that format, if its flag was given.
+// useQuiet selects the first, if its flag was given.
 func (a *app) useQuiet(isQuiet bool) error {
 	if isQuiet && (a.json || a.why) {
 		return usage("--quiet cannot be combined with another format").WithHint("use only one of them")
@@ -32,6 +38,12 @@ type addressAnswer interface {
 // printAddresses prints one address on each line, and the summary on standard error if there is more to know.
 func (a *app) printAddresses(r addressAnswer, head *show.Answer) error {
 	addresses, isAll, hasCaveat := r.Proven()
+	if a.format == formatPct {
+		var err error
+		if addresses, err = pctArguments(r); err != nil {
+			return err
+		}
+	}
 	for _, address := range addresses {
 		if _, err := fmt.Fprintln(a.out, address); err != nil {
 			return err
@@ -47,6 +59,22 @@ func (a *app) printAddresses(r addressAnswer, head *show.Answer) error {
 		return err
 	}
 	return a.writeHead(a.err, head)
+}
+
+// pctArguments returns a line for each free address of a search.
+func pctArguments(r addressAnswer) (lines []string, err error) {
+	for _, guest := range r.(*addresses.FreeList).NewGuests {
+		words, ok := guest.PctArguments()
+		switch {
+		case guest.VMID == 0:
+			return nil, collect.Errorf(show.NotFound, "too few VMIDs are free in the datacenter's range").WithHint("widen it under Datacenter → Options")
+		case !ok:
+			return nil, collect.Errorf(show.NotFound, "the network of %s is on no bridge that a guest could join", guest.Address).
+				WithHint("`pvelens ip --quiet` prints only the address")
+		}
+		lines = append(lines, words)
+	}
+	return lines, nil
 }
 
 // printAddressSummary leaves out the line about an incomplete answer unless that names a host or a step.

@@ -41,7 +41,7 @@ func (a *app) show(r show.Tabler) error {
 			}
 		}
 		return a.writeHead(a.err, r.Head())
-	case a.format == formatAddresses:
+	case a.format == formatAddresses, a.format == formatPct:
 		return a.printAddresses(r.(addressAnswer), r.Head())
 	case a.json && a.records != nil:
 		return a.printRecords(r)

@@ -17,9 +17,9 @@ func (s *Session) permits(command string) bool {
 }
 
 // exclude notes a command that the profile or a gate did not allow. A bundle only saves a round, and its
-// parts are sent instead.
+// parts are sent instead. The datacenter's options only choose among free VMIDs.
 func (s *Session) exclude(node string, err *Error) {
-	if err.Command != vmSurveyBundle {
+	if err.Command != vmSurveyBundle && err.Command != "option-settings" {
 		s.Miss(node, err)
 		s.root().excluded.Store(err.Command, true)
 	}

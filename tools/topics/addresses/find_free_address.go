@@ -34,6 +34,8 @@ type FreeList struct {
 	AddressAdvice
 	// Range is the part of the network that was searched, if the question named one.
 	Range string `json:"range,omitempty"`
+	// NewGuests has a VMID and the network settings for each free address.
+	NewGuests []model.NewGuest `json:"new_guests,omitempty"`
 
 	wanted  int
 	isShort bool // fewer addresses look unused than were requested
@@ -159,8 +161,16 @@ var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP addres
 			return nil, err
 		}
 		network := b.MainNetwork(networks)
-		found := b.SearchUpTo(network, first, within.Last, in.Count)
+		var found addressbook.SearchResult
+		vmids := make([]int, in.Count) // 0 where the range of VMIDs is used up
+		collect.Together(
+			func() { found = b.SearchUpTo(network, first, within.Last, in.Count) },
+			func() { copy(vmids, b.FreeVMIDs(in.Count)) },
+		)
 		out := &FreeList{Network: network.String(), Free: found.Free, Items: found.Items, Skipped: found.Skipped, Reason: found.Reason}
+		for i, address := range found.Free {
+			out.NewGuests = append(out.NewGuests, b.NewGuest(vmids[i], netip.MustParseAddr(address)))
+		}
 		out.OtherNetworks = show.Texts(show.Only(networks, func(n netip.Prefix) bool { return n != network }))
 		if out.wanted = in.Count; within.First.IsValid() {
 			out.Range = within.String()
