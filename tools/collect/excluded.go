@@ -16,16 +16,25 @@ func (s *Session) permits(command string) bool {
 	return allowlist.ByID(command).Within(allowlist.Reach(s.Profile.Allow)) == nil
 }
 
-// exclude notes a command that the profile or a gate did not allow. A bundle only saves a round, and its
-// parts are sent instead. The datacenter's options only choose among free VMIDs.
+// exclude notes a command that the profile or a gate did not allow.
 func (s *Session) exclude(node string, err *Error) {
-	if err.Command != vmSurveyBundle && err.Command != "option-settings" {
+	switch err.Command {
+	case vmSurveyBundle: // it only saves a round, and its parts are sent instead
+	case "option-settings": // it only chooses among free VMIDs
+	case "lxc-unit-links": // the search for a name asks for it in passing; it shows no address or port
 		s.Miss(node, err)
-		s.root().excluded.Store(err.Command, true)
+	default:
+		s.Miss(node, err)
+		s.root().excluded.Store(err.Command, err)
 	}
 }
 
 const ownSSH = "a VM's own SSH"
+
+// excludeOwnSSH notes that a VM's guest agent has failed where the default level has a second route.
+func (s *Session) excludeOwnSSH() {
+	s.root().excluded.Store(ownSSH, &Error{Code: show.Refused, Cause: show.CauseNotAllowed, Command: identityCommand})
+}
 
 // Excluded says what the access level has kept from the call so far, even if the reader made do without it,
 // or is "". Whatever it is could have a claim on an address or a port, so nothing may then be called free.
@@ -41,6 +50,25 @@ func (s *Session) Excluded() string {
 	}
 	slices.Sort(all)
 	return show.If(all != nil, "what the access level excludes ("+strings.Join(all, ", ")+`); allow = "guests" includes it`)
+}
+
+// NoteExcluded names all that was excluded in a result which is incomplete, since that may be the reason.
+func (s *Session) NoteExcluded() {
+	if !s.IsComplete() {
+		for _, err := range s.root().excluded.Range {
+			s.Note("", err.(*Error))
+		}
+	}
+}
+
+// WithExcluded adds the same to the error of a call that has not found something.
+func (s *Session) WithExcluded(err error) error {
+	e, excluded := *AsError(err), s.Excluded()
+	if excluded == "" || e.Code != show.NotFound {
+		return err
+	}
+	e.Message += "; not read: " + excluded
+	return &e
 }
 
 // permitsOwnSSH reports whether the profile's access level lets anything connect to a VM.

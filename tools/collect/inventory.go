@@ -295,7 +295,7 @@ func (s *Session) departures(c *Cluster) {
 	away := slices.DeleteFunc(slices.Clone(c.State.Members.Nodes), func(m parse.Member) bool {
 		return m.ID == nil || !model.Quorate(c.State) || !model.Offline(c.State, m.Name) || !model.Maintenance(c.Ha, m.Name)
 	})
-	if len(away) == 0 {
+	if len(away) == 0 || s.Profile.AllowsOnlyReports() { // no report shows it
 		return
 	}
 	known := Tell(s, c.Server, "departures", parse.Departures).Value

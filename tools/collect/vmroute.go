@@ -108,7 +108,7 @@ func (s *Session) sendToVM(e *Entry, p *Place, form allowlist.Form, values []str
 	if !s.triesSSH(p) {
 		out, err := s.sendToAgent(e, p, form, values)
 		if hasFailed := err != nil || out.Exit != 0; hasFailed && p.route() != nil && !s.permitsOwnSSH() {
-			s.root().excluded.Store(ownSSH, true)
+			s.excludeOwnSSH()
 		}
 		return out, err
 	}

@@ -203,9 +203,10 @@ func (t *Tool) answer(ctx context.Context, env *collect.Env, q request) (show.Ta
 func (q request) read(s *collect.Session, size sizePolicy) (show.Tabler, error) {
 	r, err := q.run(s)
 	if err != nil {
-		return nil, s.WithRefusals(locate.Explain(s, err))
+		return nil, s.WithExcluded(s.WithRefusals(locate.Explain(s, err)))
 	}
 	noteUnknownRows(s, q.view)
+	s.NoteExcluded()
 	s.Finish(r.Head())
 	r.Head().InShort = withStoppedDockers(inShort(s, size, r), r.Head().Problems)
 	show.Scrub(r)
