@@ -69,8 +69,13 @@ var readingAssignment = regexp.MustCompile("((?:`[\\w.]+`(?:, | and )?)+) in \\[
 // harmlessPrograms begins the part of the table of programs that the short review only names.
 const harmlessPrograms = "Programs that have no way to change a file or setting"
 
-// assignedWords counts the words of the declarations that the numbered steps below a heading of SECURITY.md name.
-func assignedWords(t *testing.T, heading string) (n int) {
+// assignedWords counts the words of [assignedCode].
+func assignedWords(t *testing.T, heading string) int {
+	return len(wordOfCode.FindAllString(assignedCode(t, heading), -1))
+}
+
+// assignedCode returns the declarations that the numbered steps below a heading of SECURITY.md name.
+func assignedCode(t *testing.T, heading string) (code string) {
 	_, section, _ := strings.Cut(readText(t, "../SECURITY.md"), "# "+heading+"\n")
 	section, _, _ = strings.Cut(section, "<!-- generated")
 	assignments := readingAssignment.FindAllStringSubmatch(section, -1)
@@ -84,16 +89,18 @@ func assignedWords(t *testing.T, heading string) (n int) {
 				t.Errorf("SECURITY.md names %s, which %s does not declare", name, m[2])
 			}
 			assigned, _, _ := strings.Cut(sources[name], harmlessPrograms)
-			n += len(wordOfCode.FindAllString(assigned, -1))
+			code += assigned + "\n"
 		}
 	}
-	return n
+	return code
 }
 
 func minutesToRead(words int) int { return (words + wordsReadPerMinute - 1) / wordsReadPerMinute }
 
+const shortReview, reportsReview = "A short review", "An afternoon: the level `reports`"
+
 func TestDocsShortReview(t *testing.T) {
-	n := assignedWords(t, "A short review")
+	n := assignedWords(t, shortReview)
 	keepCurrent(t, "../SECURITY.md", "review-size", fmt.Sprintf(
 		"The review takes about %d minutes: %d words of code and comments at %d a minute, and %d minutes for the instructions and the tests.\n",
 		minutesToRead(n)+minutesForTheRest, n, wordsReadPerMinute, minutesForTheRest))
@@ -117,7 +124,8 @@ func TestDocsProbeReview(t *testing.T) {
 		"That is %d words, or %d minutes at the pace of the short review, without the helpers that they call.\n", n, minutesToRead(n)))
 }
 
-func TestDocsFullAudit(t *testing.T) {
+// TestDocsAudits keeps the sizes of the three reviews current.
+func TestDocsAudits(t *testing.T) {
 	sources := func(dir string) []string {
 		all, _ := filepath.Glob(path.Join(dir, "*.go")) // the pattern is valid
 		return slices.DeleteFunc(all, func(name string) bool { return strings.HasSuffix(name, "_test.go") })
@@ -142,4 +150,18 @@ func TestDocsFullAudit(t *testing.T) {
 	keepCurrent(t, "../SECURITY.md", "audit-size", fmt.Sprintf(
 		"A full audit of what reaches your hosts takes about %d hours, at an assumed %d lines an hour for careful work.\n\n%s",
 		total/linesAuditedPerHour, linesAuditedPerHour, table))
+
+	commands, patterns := linesOfReports(t)
+	logic := countLines(assignedCode(t, reportsReview))
+	afternoon := commands + patterns + logic
+	hours := float64(afternoon) / linesAuditedPerHour
+	keepCurrent(t, "../SECURITY.md", "reports-size", fmt.Sprintf(
+		"That is %d lines of source for the %d commands, %d for their patterns and %d for the enforcement: about %.1f hours at the pace of [a full audit](#a-full-audit).\n",
+		commands, len(reportCommands), patterns, logic, hours))
+	keepCurrent(t, "../SECURITY.md", "choice", fmt.Sprintf(`| Time | Review | What you then know | Lines |
+|---|---|---|---|
+| An hour | [A short review](#a-short-review) | No command asks for a change, and pvelens refuses all others. | %d |
+| An afternoon more | [The level `+"`reports`"+`](#an-afternoon-the-level-reports) | All that can leave a host through the %d commands for guests, stacks and addresses. You can limit the key to those. | %d |
+| %d hours | [A full audit](#a-full-audit) | The same for all %d commands, and how they are sent. | %d |
+`, countLines(assignedCode(t, shortReview)), len(reportCommands), afternoon, total/linesAuditedPerHour, len(forms), total))
 }
