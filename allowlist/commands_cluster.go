@@ -27,6 +27,20 @@ var clusterCommands = []Form{
 		output: wholeFiles,
 	},
 	{
+		ID:      "member-keys",
+		Why:     "Host keys with which init verifies the other members of a cluster",
+		Reveals: "Node names and public SSH host keys; no comments",
+		Argv: argv{
+			"/bin/grep", "-rasoE", "-m", "8", "--include=ssh_known_hosts", "--exclude-dir=priv",
+			"^[A-Za-z0-9.-]+ (ssh-rsa|ssh-ed25519|ecdsa-sha2-nistp[0-9]+) AAAA[A-Za-z0-9+/=]+",
+			"/etc/pve/nodes",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None, Since: 12,
+		Limit: 10, Cap: mib, exits: files,
+		output: filteredFiles,
+	},
+	{
 		ID:      "cluster-configs",
 		Why:     "Storages, backup jobs, replication, HA and resource mappings",
 		Reveals: "Storages, servers, paths and jobs; no passwords, email addresses or comments",

@@ -3,9 +3,7 @@ package profiles
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -144,11 +142,8 @@ func (s *Setup) Result() First {
 
 // TrustLocalHost lets a profile connect to this machine's own sshd without a known_hosts
 // entry. If a node is a loopback address, it copies the public host keys below etc to the
-// file knownHosts, and on a node also those of its cluster. The host key is still verified,
-// against those keys.
+// file knownHosts. The host key is still verified, against those keys.
 func (s *Setup) TrustLocalHost(ctx context.Context, etc, knownHosts string) error {
-	_, err := os.Stat(filepath.Join(etc, "pve"))
-	onNode := err == nil
 	keyFiles, _ := filepath.Glob(filepath.Join(etc, "ssh", "ssh_host_*_key.pub"))
 	var lines strings.Builder
 	for _, node := range s.First.Nodes {
@@ -158,7 +153,7 @@ func (s *Setup) TrustLocalHost(ctx context.Context, etc, knownHosts string) erro
 		}
 		name := target.HostName
 		if target.Port != defaultPort {
-			if !onNode {
+			if !isNode(etc) {
 				continue // most likely a tunnel to another machine
 			}
 			name = fmt.Sprintf("[%s]:%d", name, target.Port)
@@ -173,8 +168,8 @@ func (s *Setup) TrustLocalHost(ctx context.Context, etc, knownHosts string) erro
 	if lines.Len() == 0 {
 		return nil
 	}
-	lines.WriteString(clusterHostKeys(filepath.Join(etc, "pve")))
-	if err = os.MkdirAll(filepath.Dir(knownHosts), 0o700); err == nil {
+	err := os.MkdirAll(filepath.Dir(knownHosts), 0o700)
+	if err == nil {
 		err = os.WriteFile(knownHosts, []byte(lines.String()), 0o600)
 	}
 	if err != nil {
@@ -184,30 +179,15 @@ func (s *Setup) TrustLocalHost(ctx context.Context, etc, knownHosts string) erro
 	return nil
 }
 
-// clusterHostKeys returns known_hosts lines for the members of this node's cluster. Proxmox pins
-// each one's key in a file of its own, which ssh does not read by default.
-func clusterHostKeys(pve string) string {
-	var members struct {
-		Nodes map[string]struct{ IP netip.Addr } `json:"nodelist"`
-	}
-	text, _, _ := readFile(filepath.Join(pve, ".members"), false)
-	if json.Unmarshal(text, &members) != nil {
-		return "" // discovery then reports the unknown keys
-	}
-	var lines strings.Builder
-	for _, name := range slices.Sorted(maps.Keys(members.Nodes)) {
-		hosts := name
-		if address := members.Nodes[name].IP; address.IsValid() {
-			hosts += "," + address.String()
-		}
-		pinned, _, _ := readFile(filepath.Join(pve, "nodes", name, "ssh_known_hosts"), false) // older versions have none
-		for line := range strings.Lines(string(pinned)) {
-			if fields := strings.Fields(line); len(fields) >= 3 && fields[0] == name && validHost(name) {
-				fmt.Fprintln(&lines, hosts, fields[1], fields[2])
-			}
-		}
-	}
-	return lines.String()
+// IsThisNode reports whether this machine is a Proxmox VE node, and a destination is its own loopback address.
+func (s *Setup) IsThisNode(ctx context.Context, etc, destination string) bool {
+	target := s.resolve(ctx, destination)
+	return isNode(etc) && target != nil && target.isLoopback()
+}
+
+func isNode(etc string) bool {
+	_, err := os.Stat(filepath.Join(etc, "pve"))
+	return err == nil
 }
 
 func (t *Target) isLoopback() bool {

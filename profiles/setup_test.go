@@ -55,16 +55,10 @@ func TestPeersInheritUserAndPort(t *testing.T) {
 	}
 }
 
-func TestANodeTrustsTheHostKeysThatItsClusterHasPinned(t *testing.T) {
+func TestAMachineTrustsItsOwnHostKeysOnlyAtALoopbackAddress(t *testing.T) {
 	etc := t.TempDir()
-	writeAll(t, etc, map[string]string{
-		"ssh/ssh_host_ed25519_key.pub":     "ssh-ed25519 OWN root@pve1\n",
-		"pve/.members":                     `{"nodename": "pve1", "nodelist": {"pve2": {"id": 2, "ip": "10.0.0.2"}, "pve3": {"id": 3}, "pve4": {"id": 4}}}`,
-		"pve/nodes/pve2/ssh_known_hosts":   "pve2 ssh-rsa TWO root@pve2\n* ssh-rsa ANY\n",
-		"pve/nodes/pve3/ssh_known_hosts":   "pve3 ssh-rsa THREE\n",
-		"pve/nodes/former/ssh_known_hosts": "former ssh-rsa GONE\n",
-	}, etc)
-	for node, want := range map[string]string{"localhost": "localhost ssh-ed25519 OWN\npve2,10.0.0.2 ssh-rsa TWO\npve3 ssh-rsa THREE\n", "other": ""} {
+	writeAll(t, etc, map[string]string{"ssh/ssh_host_ed25519_key.pub": "ssh-ed25519 OWN root@pve1\n"}, etc)
+	for node, want := range map[string]string{"localhost": "localhost ssh-ed25519 OWN\n", "other": ""} {
 		file := filepath.Join(t.TempDir(), "known_hosts")
 		err := setupWith(t, First{Nodes: []string{node}}, 0).TrustLocalHost(t.Context(), etc, file)
 		if got, _ := os.ReadFile(file); err != nil || string(got) != want {

@@ -14,6 +14,7 @@ import (
 // An Update holds the settings that init can change in an existing profile. What is empty is left alone.
 type Update struct {
 	IdentityFile, Notify, Share string
+	KnownHosts                  string
 	Probe                       bool
 	Networks, ProbeDomains      []string
 	Nodes, ProbeExclude         []string
@@ -46,6 +47,7 @@ func (u Update) assignments() (all []assignment) {
 	}
 	add(len(u.Nodes) > 0, "nodes", u.Nodes)
 	add(u.IdentityFile != "", "identity_file", u.IdentityFile)
+	add(u.KnownHosts != "", "known_hosts", u.KnownHosts)
 	add(u.AllowLocalCommands, "allow_local_commands", u.AllowLocalCommands)
 	add(len(u.Networks) > 0, "permitted_networks", u.Networks)
 	add(len(u.DHCPRanges) > 0, "dhcp_ranges", u.DHCPRanges)

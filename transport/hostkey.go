@@ -161,10 +161,26 @@ func (k *hostKeys) unknown(got ssh.PublicKey) error {
 		add = "set UserKnownHostsFile in ssh_config to a file instead of " + k.add + ", and add to it"
 	}
 	looked := cmp.Or(strings.Join(k.looked, ", "), "no file")
-	return &Error{
+	e := &Error{
 		Code: HostKey, Message: fmt.Sprintf("host key unknown: %s for %s (looked in %s%s)", shownKey(got), strings.Join(k.names, ","), looked, also),
 		Hint: fmt.Sprintf("compare it with `%s` on the host, then %s: %s", showCommand(got), add, knownhosts.Line(k.names[:1], got)),
 	}
+	if !k.hasPlainKey() {
+		e.Err = &UnknownKey{Destination: k.destination, shown: shownKey(got) + " for " + k.names[0]}
+	}
+	return e
+}
+
+// An UnknownKey is a cause of an Error if known_hosts has no key at all for a host, which may be a bastion.
+type UnknownKey struct {
+	Destination string
+	shown       string
+}
+
+func (u *UnknownKey) Error() string { return "host key unknown: " + u.shown }
+
+func (k *hostKeys) hasPlainKey() bool {
+	return slices.ContainsFunc(k.keys, func(l knownKey) bool { return l.marker == "" })
 }
 
 // shownKey is a key as people compare it: ED25519 SHA256:…
@@ -205,6 +221,7 @@ type hostKeys struct {
 	add        string     // the file that a new line belongs into
 	shown      string     // SHA-256 of the key that the server showed
 
+	destination  string
 	ofAddress    *hostKeys // for CheckHostIP; nil if it does not apply
 	leastRSABits int
 	caAlgorithms []string // nil is all but those with SHA-1
@@ -216,7 +233,7 @@ func (n *node) readKnownHosts(ctx context.Context, peer net.Addr) (*hostKeys, er
 	t, home := n.target, n.pool.opt.Getenv("HOME")
 	h := &hostKeys{
 		sshCommand: sshCommand(t, n.profile), names: namesOf(t.HostName, t.Port, t.HostKeyAlias),
-		leastRSABits: t.RequiredRSASize, caAlgorithms: t.CASignatureAlgorithms,
+		destination: t.Name, leastRSABits: t.RequiredRSASize, caAlgorithms: t.CASignatureAlgorithms,
 	}
 	if tcp, ok := peer.(*net.TCPAddr); ok && t.CheckHostIP && n.via == nil && !tcp.IP.IsLoopback() && tcp.IP.String() != t.HostName {
 		h.ofAddress = &hostKeys{names: namesOf(tcp.IP.String(), t.Port, "")[:1]}

@@ -3,6 +3,7 @@ package transport
 import (
 	"os"
 	"slices"
+	"strings"
 
 	"golang.org/x/crypto/ssh"
 
@@ -13,15 +14,63 @@ import (
 // name. It neither connects nor starts a program. An authority is left out, since it covers hosts that
 // need not exist.
 func KnownKeys(t *profiles.Target) (fingerprints []string) {
-	known := hostKeys{names: namesOf(t.HostName, t.Port, t.HostKeyAlias)}
-	for _, file := range slices.Concat(t.UserKnownHosts, t.GlobalKnownHosts) {
-		text, _ := os.ReadFile(file) // an unreadable file lists nothing
-		known.parse(text, file)
-	}
+	known := listedKeys(t)
 	for _, line := range known.keys {
 		if line.marker == "" && known.checkRevoked(line.key) == nil {
 			fingerprints = append(fingerprints, ssh.FingerprintSHA256(line.key))
 		}
 	}
 	return fingerprints
+}
+
+func listedKeys(t *profiles.Target) *hostKeys {
+	known := &hostKeys{names: namesOf(t.HostName, t.Port, t.HostKeyAlias)}
+	for _, file := range slices.Concat(t.UserKnownHosts, t.GlobalKnownHosts) {
+		text, _ := os.ReadFile(file) // an unreadable file lists nothing
+		known.parse(text, file)
+	}
+	return known
+}
+
+// A ReportedKey is what one host says that another's host key is.
+type ReportedKey struct{ key ssh.PublicKey }
+
+const leastReportedRSABits = 2048
+
+// ParseReportedKey reads the wire format of a plain public key that is strong enough.
+func ParseReportedKey(blob []byte) (_ ReportedKey, ok bool) {
+	key, err := ssh.ParsePublicKey(blob)
+	if err != nil {
+		return ReportedKey{}, false
+	}
+	return ReportedKey{key}, slices.Contains(hostKeyAlgorithms, key.Type()) || key.Type() == ssh.KeyAlgoRSA && rsaBits(key) >= leastReportedRSABits
+}
+
+// String is the key's kind and fingerprint.
+func (r ReportedKey) String() string { return shownKey(r.key) }
+
+// ConflictAt returns an *Error if the key is revoked, or if a target is known with another one of its kind.
+func (r ReportedKey) ConflictAt(t *profiles.Target) error {
+	known := listedKeys(t)
+	if err := known.revoke(t.RevokedHostKeys, ""); err != nil {
+		return err
+	}
+	if err := known.checkRevoked(r.key); err != nil {
+		return err
+	}
+	same := known.ofKind(r.key.Type())
+	if len(same) == 0 || same[0].portless || slices.ContainsFunc(same, func(l knownKey) bool { return equalKeys(l.key, r.key) }) {
+		return nil
+	}
+	return known.changed(same[0], r.key)
+}
+
+// LineFor returns the line of known_hosts that gives a target this key. It is "" if the target has any key
+// already, because a second one would let a changed key pass, or if its name would match other hosts.
+func (r ReportedKey) LineFor(t *profiles.Target) string {
+	known := listedKeys(t)
+	if name := known.names[0]; known.hasPlainKey() || strings.ContainsAny(name, "*?!,|@# \t") {
+		return ""
+	}
+	return known.names[0] + " " + strings.TrimSpace(string(ssh.MarshalAuthorizedKey(r.key)))
 }

@@ -68,7 +68,7 @@ var (
 	// observeCall is a command on a screen, and a call of a tool over MCP.
 	observeCall = regexp.MustCompile("`pvelens addresses --observe`|list_addresses \\S+")
 	// addressLayout matches the labels of a screen, and the words in which it gives a field that is not text.
-	addressLayout = regexp.MustCompile(`Evidence|Example|Not checked|Also unchecked|Same result|Uncertain|Reserved|Unknown|Search ended|` +
+	addressLayout = regexp.MustCompile(`Evidence|Example|Next|Not checked|Also unchecked|Same result|Uncertain|Reserved|Unknown|Search ended|` +
 		`Skipped \d+ in use or|Checked at [-\d]+ [\d:]+|Cannot determine whether|is free|is in use|shows|and \d+ more|(\d+|No) address(es)?( is known| are known)?|` +
 		`ADDRESS|OWNER|MAC|LIVE|gateway|(\w\w:){5}\w\w|\b(is|on|yes|no|reserved|sign of use)\b`)
 	incompleteNotice = regexp.MustCompile(`This answer is incomplete.*See (--why|-o wide)`)

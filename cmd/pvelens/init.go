@@ -34,6 +34,8 @@ type initOptions struct {
 	importMCP  bool
 	dhcpRanges []string
 	monitor    monitorOptions
+
+	trustCluster bool
 }
 
 func (a *app) initCommand(c *cobra.Command) {
@@ -55,6 +57,7 @@ func (a *app) initCommand(c *cobra.Command) {
 	addLevelFlag(c, "permit only the commands of an access `LEVEL`", func(level allowlist.Reach) { o.first.Allow = string(level) })
 	flags.BoolVar(&o.first.AllowLocalCommands, localCommandsFlag, false, "let ssh_config start programs, as with ProxyCommand or Match exec")
 	flags.StringArrayVar(&o.dhcpRanges, dhcpRangeFlag, nil, "the DHCP `RANGE` of a network, such as 10.0.0.100-199, or NETWORK=none")
+	flags.BoolVar(&o.trustCluster, trustClusterFlag, false, "trust the host keys that a verified node has for the other members")
 	flags.BoolVar(&o.offline, "offline", false, "write the profile without connecting")
 	flags.BoolVar(&o.importMCP, "import", false, "import the profiles of proxmox-mcp")
 	o.monitor.addFlags(c)
@@ -89,12 +92,14 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return err
 	}
 	hasRanges := len(o.dhcpRanges) > 0
-	if hasRanges && hosts == 0 && pathExists(path) && !hasMonitorFlags(c) && !o.monitor.assistant {
+	if (hasRanges || o.trustCluster) && hosts == 0 && pathExists(path) && !hasMonitorFlags(c) && !o.monitor.assistant {
 		monitor = nil // the flag says all that is to be done
 	}
 	switch {
 	case hasRanges && (slices.Contains(o.first.Nodes, "-") || slices.Contains(o.first.Nodes, "to")):
 		return usage("--%s takes one word", dhcpRangeFlag).WithHint("write the range without spaces, as 10.0.0.100-199")
+	case o.trustCluster && (o.offline || o.importMCP):
+		return usage("--%s must connect, so it cannot be combined with --offline or --import", trustClusterFlag)
 	case o.importMCP && hasRanges:
 		return usage("--import cannot be combined with --%s", dhcpRangeFlag).WithHint("import first, then run init again")
 	case o.importMCP && o.monitor.assistant:
@@ -107,7 +112,7 @@ func (a *app) initialise(c *cobra.Command, o initOptions) error {
 		return usage("--import keeps the names of the imported profiles; omit --profile")
 	case o.importMCP, hosts == 0 && !hasSSHOptions && !hasRanges && o.first.Allow == "" && !hasMonitorFlags(c) && !o.monitor.assistant && a.agreesToImport(c.Context(), path):
 		return a.importProfiles(path)
-	case hosts == 0 && pathExists(path) && (monitor != nil || hasRanges || o.first.IdentityFile != "" || o.first.AllowLocalCommands):
+	case hosts == 0 && pathExists(path) && (monitor != nil || hasRanges || o.trustCluster || o.first.IdentityFile != "" || o.first.AllowLocalCommands):
 		return a.continueSetup(c, o, monitor)
 	case hosts == 0:
 		node, err := a.chooseNode(c, o.first.SSHConfig, path)
@@ -173,7 +178,7 @@ func (a *app) setUpHosts(c *cobra.Command, o initOptions, monitor *monitorSetup,
 	if pathExists(path) {
 		return a.extendProfile(c.Context(), o, draft, monitor, path)
 	}
-	discovery, err := a.findCluster(c.Context(), draft, path)
+	discovery, err := a.findCluster(c.Context(), draft, path, keyConsentOf(o.trustCluster))
 	if err != nil {
 		return err
 	}
@@ -244,6 +249,11 @@ func (a *app) continueSetup(c *cobra.Command, o initOptions, monitor *monitorSet
 		}
 		fmt.Fprintf(a.out, "Profile %s now tries the key %s first.\n", p.Name, identityFile)
 	}
+	if o.trustCluster || monitor != nil && monitor.asks {
+		if err := a.verifyNodes(c.Context(), o.trustCluster); err != nil {
+			return err
+		}
+	}
 	if monitor == nil {
 		return nil
 	}
@@ -312,13 +322,13 @@ func (a *app) discover(ctx context.Context, first *profiles.First, path string) 
 	if err != nil {
 		return nil, err
 	}
-	discovery, err := a.findCluster(ctx, draft, path)
+	discovery, err := a.findCluster(ctx, draft, path, keysDeclined)
 	*first = draft.Result()
 	return discovery, err
 }
 
 // findCluster connects to the nodes and adds their peers and networks to the setup.
-func (a *app) findCluster(ctx context.Context, draft *profiles.Setup, path string) (*setup.Discovery, error) {
+func (a *app) findCluster(ctx context.Context, draft *profiles.Setup, path string, consent keyConsent) (*setup.Discovery, error) {
 	knownHosts, err := filepath.Abs(filepath.Join(filepath.Dir(path), localKnownHosts))
 	if err != nil {
 		return nil, err
@@ -326,20 +336,19 @@ func (a *app) findCluster(ctx context.Context, draft *profiles.Setup, path strin
 	if err := draft.TrustLocalHost(ctx, etcDir, knownHosts); err != nil {
 		return nil, err
 	}
-	peers := func(seed, host string) []string { return draft.Peers(ctx, seed, host) }
-	discovery, err := setup.Discover(ctx, draft.First.Nodes, peers, func(nodes []string) (*collect.Backend, error) {
-		candidate := draft.First
-		candidate.Nodes = nodes
-		p, err := candidate.Profile(path)
-		if err != nil {
-			return nil, err
-		}
-		return openForSetup(a, p)
-	})
+	p, err := draft.First.Profile(path)
+	if err != nil {
+		return nil, err
+	}
+	search := a.newMemberSearch(ctx, p, draft, path, consent)
+	discovery, err := search.discover(ctx)
+	if err == nil {
+		err = search.offerKeys(ctx, discovery)
+	}
 	if err != nil {
 		return nil, adviseOnPrograms(adviseWithoutProfile(err), programRefusedBy(ctx, draft.First, path))
 	}
-	draft.First.Networks = discovery.Networks
+	draft.First.Networks, draft.First.KnownHosts = discovery.Networks, p.KnownHosts
 	draft.First.Nodes = nil
 	for _, node := range discovery.Nodes {
 		if node.Destination != "" {
@@ -363,11 +372,11 @@ func adviseWithoutProfile(err error) error {
 func foundNodes(title string, nodes []setup.FoundNode) show.Table {
 	found := show.Table{Title: title}
 	for _, node := range nodes {
-		state := "connected via " + node.Destination
+		state := []string{"connected via " + node.Destination}
 		if node.Trouble != "" {
-			state = "not connected: " + node.Trouble
+			state = causeAndStep("not connected: "+node.Trouble, node.Step)
 		}
-		found = found.Noted(show.Beside("  "+node.Name, state)...)
+		found = found.Noted(show.Beside("  "+node.Name, state...)...)
 	}
 	return found
 }

@@ -3,10 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -28,14 +25,14 @@ func (a *app) extendProfile(ctx context.Context, o initOptions, given *profiles.
 	}
 	wasAllowed := p.AllowLocalCommands
 	p.AllowLocalCommands = wasAllowed || typed.AllowLocalCommands
-	missing, strangers, err := a.findMembers(ctx, p, given.First.Nodes)
+	missing, strangers, err := a.findMembers(ctx, p, given.First.Nodes, path, keyConsentOf(o.trustCluster))
 	refused := ""
 	if unreached := show.Only(missing, func(n setup.FoundNode) bool { return n.Trouble != "" }); err != nil || len(unreached) > 0 {
 		refused = refusedProgram(ctx, p, show.Each(unreached, func(n setup.FoundNode) string { return n.Destination })...)
 	}
 	if a.agreesToPrograms(ctx, refused) {
 		p.AllowLocalCommands, refused = true, ""
-		missing, strangers, err = a.findMembers(ctx, p, given.First.Nodes)
+		missing, strangers, err = a.findMembers(ctx, p, given.First.Nodes, path, keyConsentOf(o.trustCluster))
 	}
 	switch {
 	case err != nil:
@@ -77,57 +74,79 @@ func lowerHost(destination string) string { return strings.ToLower(profiles.Host
 
 // findMembers connects with the profile's own settings. It returns the members that the profile lacks,
 // and the given destinations that name no member, which it does not contact.
-func (a *app) findMembers(ctx context.Context, p *profiles.Profile, given []string) (missing []setup.FoundNode, strangers []string, err error) {
-	draft, err := newSetup(ctx, profiles.First{Nodes: p.Nodes, User: p.SSHUser, SSHConfig: p.SSHConfig, Become: p.Become, AllowLocalCommands: p.AllowLocalCommands}, 0)
+func (a *app) findMembers(ctx context.Context, p *profiles.Profile, given []string, path string, consent keyConsent) (missing []setup.FoundNode, strangers []string, err error) {
+	search, err := a.searchAmong(ctx, p, path, consent)
 	if err != nil {
 		return nil, nil, err
 	}
-	if filepath.Base(p.KnownHosts) == localKnownHosts {
-		if err := trustNewMembers(ctx, draft, p.KnownHosts); err != nil {
-			return nil, nil, err
-		}
-	}
-	hosts := show.Each(p.Nodes, lowerHost)
-	peers := func(seed, host string) []string {
+	hosts, guess := show.Each(p.Nodes, lowerHost), search.peers
+	search.peers = func(seed, host string) []string {
 		hosts = append(hosts, strings.ToLower(host))
 		typed := show.Only(given, func(d string) bool { return strings.EqualFold(profiles.HostPart(d), host) })
-		return show.Each(append(draft.Peers(ctx, seed, host), typed...), func(d string) string { return strings.TrimPrefix(d, p.SSHUser+"@") })
+		return show.Each(append(guess(seed, host), typed...), func(d string) string { return strings.TrimPrefix(d, p.SSHUser+"@") })
 	}
-	found, err := setup.Discover(ctx, p.Nodes, peers, func(nodes []string) (*collect.Backend, error) {
-		candidate := *p
-		candidate.Nodes = nodes
-		return openForSetup(a, &candidate)
-	})
+	found, err := search.discover(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	for _, node := range found.Nodes {
 		hosts = append(hosts, strings.ToLower(node.Name))
-		if !slices.Contains(p.Nodes, cmp.Or(node.Destination, node.Name)) {
-			missing = append(missing, node)
-		}
 	}
-	return missing, show.Only(given, func(d string) bool { return !slices.Contains(hosts, lowerHost(d)) }), nil
+	if strangers = show.Only(given, func(d string) bool { return !slices.Contains(hosts, lowerHost(d)) }); len(strangers) > 0 {
+		return nil, strangers, nil
+	}
+	if err := search.offerKeysToSavedProfile(ctx, found); err != nil {
+		return nil, nil, err
+	}
+	missing = show.Only(found.Nodes, func(n setup.FoundNode) bool { return !slices.Contains(p.Nodes, cmp.Or(n.Destination, n.Name)) })
+	return missing, nil, a.showUnreached(p, found.Nodes)
 }
 
-// trustNewMembers appends the host keys that Proxmox has pinned on this node since the file was written.
-func trustNewMembers(ctx context.Context, draft *profiles.Setup, knownHosts string) error {
-	scratch := knownHosts + ".new"
-	defer os.Remove(scratch)
-	if err := draft.TrustLocalHost(ctx, etcDir, scratch); err != nil || draft.First.KnownHosts == "" {
+// searchAmong returns a search with the SSH settings of a saved profile.
+func (a *app) searchAmong(ctx context.Context, p *profiles.Profile, path string, consent keyConsent) (*memberSearch, error) {
+	draft, err := newSetup(ctx, profiles.First{Nodes: p.Nodes, User: p.SSHUser, SSHConfig: p.SSHConfig, Become: p.Become, AllowLocalCommands: p.AllowLocalCommands}, 0)
+	if err != nil {
+		return nil, err
+	}
+	return a.newMemberSearch(ctx, p, draft, path, consent), nil
+}
+
+// verifyNodes is init without nodes for a profile that exists. It offers the host keys that its nodes
+// lack, and tries no other members. Without the flag, the later steps report a failure to connect.
+func (a *app) verifyNodes(ctx context.Context, hasFlag bool) error {
+	cfg, err := profiles.Load(profiles.Path(a.getenv, home(a.getenv))) // anew, since init may have changed its login
+	if err != nil {
 		return err
 	}
-	pinned, pinnedErr := os.ReadFile(scratch)
-	known, knownErr := os.ReadFile(knownHosts)
-	lines := func(text []byte) []string { return strings.Split(strings.TrimSpace(string(text)), "\n") }
-	all := extended(lines(known), lines(pinned))
-	if err := errors.Join(pinnedErr, knownErr); err != nil || all == nil {
+	p, err := cfg.Select(a.profile)
+	if err != nil || !hasFlag && len(p.Nodes) < 2 {
 		return err
 	}
-	return profiles.ReplaceFile(knownHosts, "", func(file *os.File) error {
-		_, err := fmt.Fprintln(file, strings.Join(all, "\n"))
-		return errors.Join(err, file.Sync())
-	})
+	search, err := a.searchAmong(ctx, p, cfg.Path, keyConsentOf(hasFlag))
+	var found *setup.Discovery
+	if err == nil {
+		search.peers = func(_, _ string) []string { return nil }
+		found, err = search.discover(ctx)
+	}
+	if err != nil {
+		return show.Either(hasFlag, err, nil)
+	}
+	if err := search.offerKeysToSavedProfile(ctx, found); err != nil {
+		return err
+	}
+	if !hasFlag {
+		return a.showUnreached(p, found.Nodes)
+	}
+	return a.screen().Print(a.out, foundNodes("The nodes of profile "+p.Name+":", found.Nodes))
+}
+
+// showUnreached lists those of the profile's own nodes that do not answer.
+func (a *app) showUnreached(p *profiles.Profile, nodes []setup.FoundNode) error {
+	unreached := show.Only(nodes, func(n setup.FoundNode) bool { return n.Trouble != "" && slices.Contains(p.Nodes, n.Destination) })
+	if len(unreached) == 0 {
+		return nil
+	}
+	return a.screen().Print(a.out, foundNodes("Profile "+p.Name+" cannot reach "+show.Many(len(unreached), "node")+".", unreached))
 }
 
 // offerMembers adds only those that have answered, because a monitor would raise an alert for any other.
@@ -153,7 +172,7 @@ func (a *app) offerMembers(ctx context.Context, p *profiles.Profile, missing []s
 	}
 	if left := len(missing) - len(names); left > 0 {
 		return collect.Errorf(show.HostUnreachable, "%s could not be added", show.Many(left, "node")).
-			WithHint("make `ssh NODE true` work without a prompt and run init again, or edit `nodes` in %s", path)
+			WithHint("take the step above and run init again, or edit `nodes` in %s", path)
 	}
 	return nil
 }

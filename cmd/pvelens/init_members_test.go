@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -43,33 +42,6 @@ func TestInitAddsNewMembersAndKeepsEdits(t *testing.T) {
 				t.Errorf("init %s: %v\n%s\n%s", tt.node, err, out, saved)
 			}
 		}
-	}
-}
-
-func TestNewMembersAreTrustedByTheKeysThatProxmoxPins(t *testing.T) {
-	original := etcDir
-	etcDir = t.TempDir()
-	t.Cleanup(func() { etcDir = original })
-	const own = "# mine\nlocalhost ssh-ed25519 AAAA\n"
-	for name, text := range map[string]string{
-		localKnownHosts: own, "ssh_config": "",
-		"ssh/ssh_host_ed25519_key.pub":   "ssh-ed25519 AAAA",
-		"pve/.members":                   `{"nodelist":{"pve2":{}}}`,
-		"pve/nodes/pve2/ssh_known_hosts": "pve2 ssh-rsa BBBB",
-	} {
-		path := filepath.Join(etcDir, name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	setup, err := newSetup(t.Context(), profiles.First{Nodes: []string{"localhost"}, SSHConfig: filepath.Join(etcDir, "ssh_config")}, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(etcDir, localKnownHosts)
-	err = trustNewMembers(t.Context(), setup, path)
-	if got, _ := os.ReadFile(path); err != nil || string(got) != own+"pve2 ssh-rsa BBBB\n" {
-		t.Errorf("%v\n%s", err, got)
 	}
 }
 

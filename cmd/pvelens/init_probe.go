@@ -122,19 +122,19 @@ func (m *monitorSetup) showOffer(o *offer) {
 		show.If(len(o.items) > 1, "To leave some out, type their numbers, such as 1 3-5.")))
 }
 
-// acceptsOffer takes only a typed yes for one. Enter is a no only if sites are watched already.
+// acceptsOffer takes only a typed yes for one.
 func (m *monitorSetup) acceptsOffer(ctx context.Context, o *offer) (bool, error) {
 	const aboutAll = "Probe all of these?"
 	question := show.Either(len(o.items) > 0, aboutAll, "Probe sites once they appear?")
-	replies := " [y/" + show.Either(m.current.Probe, "N", "n") + show.If(len(o.items) > 0, "/numbers") + "]"
+	replies := " [y/N" + show.If(len(o.items) > 0, "/numbers") + "]"
 	for {
 		typed, err := m.readAnswer(ctx, question+replies)
 		switch {
-		case err != nil, replyNo.matches(typed), typed == "" && m.current.Probe:
+		case err != nil, replyNo.matches(typed), typed == "":
 			return false, err
 		case replyYes.matches(typed):
 			return true, nil
-		case typed == "" || len(o.items) == 0:
+		case len(o.items) == 0:
 			fmt.Fprintln(m.err, "Please type y to allow the probes, or n to probe no site.")
 		case o.toggle(typed):
 			question = aboutAll

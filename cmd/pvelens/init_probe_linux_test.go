@@ -62,7 +62,7 @@ func TestInitProbesOnlyAfterAYesInATerminal(t *testing.T) {
 	if code, out := c.pipe("y\ny\n", strings.Fields(firstInit+" --share codes")...); code != exitOK {
 		t.Fatal(out)
 	}
-	assertContainsAll(t, c.converse("init", noRange, "", "", "", "yes please", "0", "2 999", "1", "", ctrlD), "n to probe no site", "from 1 to ")
+	assertContainsAll(t, c.converse("init", noRange, "", "yes please", "0", "2 999", "1", "", ctrlD), "Probe all the others? [y/N/numbers]", "from 1 to ", "Set up alerts")
 	assertContainsAll(t, c.converse("init", noRange, "", "n", withMonitor, "", "", "a"), "no site is watched", "Alerts go only to")
 	if c.wantAccess(noAccess); probes() != "" || pathExists(c.path("http.toml")) {
 		t.Errorf("there is a page, or a probe:\n%s", probes())

@@ -77,7 +77,8 @@ func (m *monitorSetup) offerMore(ctx context.Context) error {
 	if hasMonitor, err := m.hasMonitor(); err != nil || hasMonitor {
 		return err
 	}
-	m.introduce("The reports need nothing more. pvelens can also keep watch, or serve an AI assistant.",
+	isReady := m.outcome.reports != nil && len(m.outcome.reports.Unreached) == 0
+	m.introduce(show.If(isReady, "The reports need nothing more. ")+"pvelens can also keep watch, or serve an AI assistant.",
 		"  y  Set up a monitor, with alerts and a page for your phone.",
 		"  a  Connect an AI assistant.",
 		"  n  Finish here.")
@@ -102,16 +103,26 @@ func (m *monitorSetup) hasMonitor() (bool, error) {
 // showCompletion prints the last screen of a setup without a monitor or an assistant.
 func (m *monitorSetup) showCompletion() error {
 	s := m.narrowPage()
-	if m.outcome.reports == nil {
+	switch found := m.outcome.reports; {
+	case found == nil:
 		s.say(0, s.Paint(show.Bold, "The profile is saved, but your machines could not be read.")+" To see why, run:")
 		s.commandsToCopy([]string{m.command("doctor")})
-	} else {
+	case len(found.Unreached) > 0:
+		s.say(0, s.Paint(show.Bold, "The profile is saved, but the setup is not finished"+silent(found.Unreached)+"."))
+		s.unreached(found.Unreached)
+		s.WriteString("\n")
+		m.describeReports(s)
+	default:
 		s.say(0, s.Paint(show.Bold, "The setup is complete."))
 		m.describeReports(s)
 	}
 	s.WriteString("\n")
 	s.lines("Note:", show.Yellow, m.outcome.warnings)
-	s.say(0, "To see what needs attention, run: "+s.Paint(show.Cyan, m.command("status")))
-	s.say(0, "To add alerts, a page or an assistant later, run: "+s.Paint(show.Cyan, m.again("")))
+	if m.current.AllowsOnlyReports() {
+		s.say(0, "To connect an AI assistant, run: "+s.Paint(show.Cyan, m.again("--assistant")))
+	} else {
+		s.say(0, "To see what needs attention, run: "+s.Paint(show.Cyan, m.command("status")))
+		s.say(0, "To add alerts, a page or an assistant later, run: "+s.Paint(show.Cyan, m.again("")))
+	}
 	return m.printLastScreen(s)
 }

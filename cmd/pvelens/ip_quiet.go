@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 
 	"pvelens/tools/collect"
 	"pvelens/tools/show"
@@ -55,7 +56,7 @@ func (a *app) printAddresses(r addressAnswer, head *show.Answer) error {
 	if isAll && head.Complete && !hasCaveat {
 		return nil
 	}
-	if err := (show.Terminal{}).Print(a.err, r.Summary()); err != nil || !hasRefusal(head) {
+	if err := (show.Terminal{}).Print(a.err, r.Summary()); err != nil || !hasRefusal(head) && (head.Complete || !hasUnreached(head)) {
 		return err
 	}
 	return a.writeHead(a.err, head)
@@ -86,7 +87,11 @@ func (a *app) printAddressSummary(r addressAnswer, head *show.Answer) error {
 		return a.showHead(head)
 	}
 	if hosts := silent(head.Problems); hosts != "" {
-		a.say(a.screen().Paint(show.Yellow, "This answer is incomplete") + hosts + ".")
+		s := page{Terminal: a.screen()}
+		s.say(0, s.Paint(show.Yellow, "This answer is incomplete")+hosts+".")
+		s.unreached(head.Problems)
+		_, err := io.WriteString(a.out, s.String())
+		return err
 	}
 	return nil
 }

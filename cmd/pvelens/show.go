@@ -69,6 +69,9 @@ func (a *app) show(r show.Tabler) error {
 	if err := a.printList(a.listOf(r)); err != nil {
 		return err
 	}
+	if err := a.explainUncheckedNodes(r); err != nil {
+		return err
+	}
 	return a.showHead(r.Head())
 }
 
@@ -160,6 +163,9 @@ func (a *app) writeHead(w io.Writer, h *show.Answer) error {
 		b.WriteString("\n")
 		b.say(0, b.Paint(show.Yellow, "This answer is incomplete")+silent(others)+"."+show.If(!a.why && (len(others) > 0 || len(h.Problems) == 0), " See -o wide."))
 	}
+	if !h.Complete && !a.why {
+		b.unreached(others)
+	}
 	b.refusals(h)
 	if a.why {
 		b.problems(others)
@@ -229,10 +235,13 @@ func silent(ps []show.Problem) string {
 	describe("is offline", "are offline", func(p show.Problem) bool { return p.Cause == show.CauseNodeOffline })
 	describe("has an inactive storage", "have an inactive storage", func(p show.Problem) bool { return p.Cause == show.CauseStorageInactive })
 	describe("is not in the profile", "are not in the profile", func(p show.Problem) bool { return p.Cause == show.CauseNotInProfile })
+	describe("has an unverified host key", "have unverified host keys", func(p show.Problem) bool { return p.Unreached && p.Code == show.HostKey })
+	describe("refuses the login", "refuse the login", func(p show.Problem) bool { return p.Unreached && p.Code == show.AuthFailed })
 	describe("is unreachable", "are unreachable", func(p show.Problem) bool {
 		isOfPart := p.Subject != "" || p.Cause == show.CauseAgentSilent || p.Cause == show.CauseStaleStatus
-		return p.Code == show.HostUnreachable && !isOfPart
+		return p.Code == show.HostUnreachable && !isOfPart || p.Unreached && p.Code == show.Timeout
 	})
+	describe("could not be read", "could not be read", func(p show.Problem) bool { return p.Unreached })
 	describe("was only partly read", "were only partly read", func(p show.Problem) bool { return model.ThingOf(p.Subject).VMID() == 0 })
 	describe("has a guest that was not fully read", "have guests that were not fully read", func(show.Problem) bool { return true })
 	if len(clauses) == 0 {

@@ -57,7 +57,10 @@ func NotInspectable(subject, reason string) *Error {
 
 // NodeOffline is the error for a node that its cluster reports as offline.
 func NodeOffline(node string) *Error {
-	return &Error{Code: show.HostUnreachable, Cause: show.CauseNodeOffline, Node: node, Message: "node " + node + " is offline"}
+	return &Error{
+		Code: show.HostUnreachable, Cause: show.CauseNodeOffline, Node: node, Unreached: true, Message: "node " + node + " is offline",
+		Hint: "start it; if it is running, check its network and corosync",
+	}
 }
 
 // ClusterFSDown is the error for a host that answers over SSH but has no /etc/pve.
@@ -74,13 +77,17 @@ func notAllowed(node string, f allowlist.Form, r transport.Result, err error) *E
 	if !byProfile && class != allowlist.Narrowed {
 		return nil
 	}
+	level := allowlist.GateLevel(r.Stderr)
+	if byProfile {
+		level = refusal.Allow
+	}
 	return &Error{
 		Code:    show.Refused,
 		Cause:   show.CauseNotAllowed,
 		Node:    node,
 		Command: f.ID,
 		ByGate:  !byProfile,
-		Message: fmt.Sprintf("needs allow = %q in %s", f.Reach(), allowOwner(!byProfile, node)),
+		Message: fmt.Sprintf("needs allow = %q in %s", f.Needs(level), allowOwner(!byProfile, node)),
 	}
 }
 

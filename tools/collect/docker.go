@@ -340,7 +340,7 @@ func (p *DockerPlace) failed(err error) {
 			return
 		}
 	case errors.As(err, new(nodeUnreachable)), e.Cause.IsRefusal():
-		p.Place.Status = model.PlaceUnknown
+		p.Place.Status = show.Either(e.Unreached, model.PlaceNodeNotReached, model.PlaceUnknown)
 		p.Err = err
 		return
 	case e.Code == show.Timeout, e.Code == show.Cancelled:

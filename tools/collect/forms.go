@@ -56,6 +56,8 @@ func AsError(err error) *Error {
 			e.Cause = show.CauseShuttingDown
 		} else if errors.Is(err, transport.ErrConnectionRefused) {
 			e.Cause = show.CauseSSHRefused
+		} else if _, ok := errors.AsType[*transport.UnknownKey](err); ok {
+			e.Cause = show.CauseUnknownHostKey
 		}
 		return e
 	case errors.As(err, &refusal):

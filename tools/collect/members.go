@@ -17,6 +17,7 @@ import (
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
+	"pvelens/transport"
 )
 
 // A member is one of the profile's SSH destinations in one call. Which node of
@@ -205,7 +206,7 @@ func (s *Session) others(inv *Inventory, silent []*member) {
 			c.members[node] = append(c.members[node], m)
 			s.Note(node, m.failureAs(c, node))
 		} else {
-			s.Miss(m.Dest, m.failure())
+			s.Miss(m.Dest, unreached(m.failure()))
 			inv.Unplaced = append(inv.Unplaced, m.Entry)
 		}
 	}
@@ -276,15 +277,29 @@ func (m *member) failure() error {
 func (m *member) failureAs(c *Cluster, node string) error {
 	err := m.failure()
 	if err == nil || c.Lone {
-		return err
+		return unreached(err)
 	}
-	named := *AsError(err)
+	named := AsError(unreached(err))
 	named.Node = node
+	if unknown, ok := errors.AsType[*transport.UnknownKey](err); ok && unknown.Destination == m.Dest {
+		named.Message = unknown.Error()
+		named.Hint = "run `pvelens init --trust-cluster`, which takes the key from the cluster, or says how to verify it"
+	}
 	dial, isNetwork := errors.AsType[*net.OpError](err)
 	if isNetwork && dial.Op == "dial" && named.Cause == "" && named.Code != show.Config && !model.Offline(c.State, node) {
 		named.Hint = "the cluster reports it online, so check its sshd, and the address and firewall for SSH"
 	}
-	return &named
+	return named
+}
+
+// unreached returns a marked copy of a destination's failure, or nil.
+func unreached(err error) error {
+	if err == nil {
+		return nil
+	}
+	marked := *AsError(err)
+	marked.Unreached = true
+	return &marked
 }
 
 // At returns the entry of a node, once it has said that it is that node, or why
@@ -305,18 +320,16 @@ func (c *Cluster) At(node string) (*Entry, error) {
 		return nil, failed
 	}
 	return nil, &Error{
-		Code: show.Unsupported, Cause: show.CauseNotInProfile, Node: node, Message: "node " + node + " is not in the profile, so it cannot be queried",
-		Hint: "run `pvelens init " + show.ID(node) + "`, or add it to `nodes` in the profile",
+		Code: show.Unsupported, Cause: show.CauseNotInProfile, Node: node, Unreached: true,
+		Message: "node " + node + " is not in the profile, so it cannot be queried",
+		Hint:    "run `pvelens init " + show.ID(node) + "`, or add it to `nodes` in the profile",
 	}
 }
 
 // confirm waits until a destination has said who it is, and reports when that is
 // not the node that it was taken for.
 func (m *member) confirm(c *Cluster, node string) error {
-	select {
-	case <-m.said:
-	case <-m.ctx.Done():
-	}
+	m.await()
 	if err := m.failureAs(c, node); err != nil {
 		return err
 	}
@@ -420,6 +433,23 @@ func (s *Session) NodeFailure(e *Entry) error {
 		}
 	}
 	return nil
+}
+
+// AwaitNode is [Session.NodeFailure] for a caller that waits for the node's answer.
+func (s *Session) AwaitNode(e *Entry) error {
+	for _, m := range model.ValueOr(s.root().met.Load(), nil) {
+		if m.Entry == e {
+			m.await()
+		}
+	}
+	return s.NodeFailure(e)
+}
+
+func (m *member) await() {
+	select {
+	case <-m.said:
+	case <-m.ctx.Done():
+	}
 }
 
 // IsDown reports whether a node of the last inventory refused the connection or timed out, as

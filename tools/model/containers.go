@@ -24,8 +24,9 @@ const (
 	PlaceNoRights          = "no_rights"          // the user may not ask
 	PlaceGuestStopped      = "guest_stopped"
 	PlaceNodeOffline       = "node_offline"
-	PlaceAgentOff          = "agent_off" // a VM whose agent is off or silent
-	PlaceLocked            = "locked"    // a VM under a lock: its agent is left alone
+	PlaceNodeNotReached    = "node_not_reached" // the node is online, but SSH to it fails
+	PlaceAgentOff          = "agent_off"        // a VM whose agent is off or silent
+	PlaceLocked            = "locked"           // a VM under a lock: its agent is left alone
 	PlaceTimeout           = "timeout"
 	PlaceUnknown           = "unknown"
 )

@@ -3,7 +3,6 @@ package show
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -61,10 +60,18 @@ type Problem struct {
 	Command string `json:"-"`
 	// ByGate is set if the allow level of a gate excluded the command, not that of the profile.
 	ByGate bool `json:"-"`
+	// Unreached is set if no command could be run on the node. The hint is then the step.
+	Unreached bool `json:"-"`
 	// Choices is set for a name that has several matches, or only an inexact one.
 	Choices *Choices `json:"-"`
 	// Sought is set for a name that was not found, unless the message says what has become of it.
 	Sought Sought `json:"-"`
+}
+
+// unmarked is how a command that was sent before the node was known to be unreached reports the same problem.
+func (p Problem) unmarked() Problem {
+	p.Unreached = false
+	return p
 }
 
 // A Source is one command that the answer was made from: its form, exit status
@@ -106,7 +113,15 @@ func (a *Answer) Sort() {
 		return cmp.Or(cmp.Compare(x.Node, y.Node), cmp.Compare(x.Code, y.Code), cmp.Compare(x.Message, y.Message),
 			cmp.Compare(x.Hint, y.Hint), cmp.Compare(x.Subject, y.Subject), cmp.Compare(x.Cause, y.Cause))
 	})
-	a.Problems = slices.Compact(a.Problems)
+	var distinct []Problem
+	for _, p := range a.Problems {
+		if last := len(distinct) - 1; last >= 0 && distinct[last].unmarked() == p.unmarked() {
+			distinct[last].Unreached = distinct[last].Unreached || p.Unreached
+		} else {
+			distinct = append(distinct, p)
+		}
+	}
+	a.Problems = distinct
 	if a.Problems == nil {
 		a.Problems = []Problem{}
 	}

@@ -19,6 +19,8 @@ const (
 	CauseGateOutdated  Cause = "gate_outdated"   // the host's gate does not know the command
 	CauseSudoRefused   Cause = "sudo_refused"    // a node's sudoers rule does not list the command's program
 
+	// CauseUnknownHostKey: no known_hosts file has any key for the host.
+	CauseUnknownHostKey Cause = "unknown_host_key"
 	// CauseStorageInactive: the node answers, but a storage is inactive or not mounted.
 	CauseStorageInactive Cause = "storage_inactive"
 	// CauseDockerStopped: a machine has containers, which its stopped Docker daemon does not list.

@@ -88,7 +88,8 @@ func (c *proposer) add(name string, protocol profiles.DeviceProtocol, address ne
 		return site.Front.Host.Kind == uptime.BackupServer && site.Front.Request.Address == d.Address
 	})
 	if isWatched || slices.ContainsFunc(known, func(other profiles.Device) bool { return other.Address == d.Address }) ||
-		protocol != profiles.DeviceDNS && c.machineAt(address) != nil || profile.ExcludesProbe(d.Address, "", nil) ||
+		protocol != profiles.DeviceDNS && (c.machineAt(address) != nil || c.mayBeUnreached(address)) ||
+		profile.ExcludesProbe(d.Address, "", nil) ||
 		!slices.ContainsFunc(profile.PermittedNetworks, func(n netip.Prefix) bool { return n.Contains(address) }) {
 		return
 	}

@@ -82,6 +82,16 @@ func (l *Guests) listTable() show.Table {
 	return t.Noted(l.addressAges()...).Noted(l.Hint)
 }
 
+// UncheckedNodes names the nodes that have not confirmed the states of the listed guests.
+func (l *Guests) UncheckedNodes() (nodes []string) {
+	for _, g := range l.Items {
+		if g.guest.StatusAgeS != nil {
+			nodes = show.AppendOnce(nodes, g.guest.Node)
+		}
+	}
+	return nodes
+}
+
 // stateAgeNote names the nodes that have not confirmed the states of their guests, or is empty.
 func stateAgeNote(guests []model.Guest) string {
 	var nodes []string

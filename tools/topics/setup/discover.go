@@ -3,8 +3,10 @@ package setup
 import (
 	"cmp"
 	"context"
+	"net/netip"
 	"slices"
 
+	"pvelens/profiles"
 	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/show"
@@ -23,9 +25,18 @@ type Discovery struct {
 	GuestNames    []string
 }
 
-// A FoundNode is one node of the cluster: the SSH destination for it, "" when none is
-// known, and why it does not answer.
-type FoundNode struct{ Name, Destination, Trouble string }
+// A FoundNode is one node of the cluster.
+type FoundNode struct {
+	Name string
+	// Destination is "" when none is known.
+	Destination string
+	// Trouble says why it does not answer, and Step what to do about that.
+	Trouble, Step string
+	// RejectsKey is set if the trouble is its host key.
+	RejectsKey bool
+	// Offer is nil unless its cluster has a host key for it that this computer lacks.
+	Offer *KeyOffer
+}
 
 // Discover asks destinations who they are, and tries the other members of their clusters under their
 // names, then under their addresses. open gives the backend for a list of destinations. peers returns the
@@ -47,21 +58,22 @@ func Discover(ctx context.Context, destinations []string, peers func(seed, host 
 		return members
 	}
 	all, meant := slices.Clone(destinations), []string{}
-	likely := map[string]string{} // the best guess for each member, by cluster and name
+	guesses := map[string][]string{} // the destinations of each member, best first, by cluster and name
 	for _, c := range inv.Clusters {
 		meant = append(meant, key(c))
 		for _, m := range c.State.Members.Nodes {
 			if _, err := c.At(m.Name); err == nil {
 				continue
 			}
-			byName := peers(c.Server.Dest, m.Name)
-			if len(byName) > 0 {
-				likely[key(c)+m.Name] = byName[0]
-			}
+			byName, byAddress := peers(c.Server.Dest, m.Name), peers(c.Server.Dest, m.IP)
+			guesses[key(c)+m.Name] = slices.Concat(byName, byAddress)
 			if model.Offline(c.State, m.Name) {
+				if isAddress(c.Server.Dest) { // nothing suggests that this computer can resolve the names
+					guesses[key(c)+m.Name] = slices.Concat(byAddress, byName)
+				}
 				continue
 			}
-			for _, destination := range slices.Concat(byName, peers(c.Server.Dest, m.IP)) {
+			for _, destination := range guesses[key(c)+m.Name] {
 				all = show.AppendOnce(all, destination)
 			}
 		}
@@ -98,24 +110,25 @@ func Discover(ctx context.Context, destinations []string, peers func(seed, host 
 			out.GuestNames = append(out.GuestNames, p.Name)
 		}
 		for _, node := range c.Nodes() {
-			n := FoundNode{Name: node}
+			n, guessed := FoundNode{Name: node}, guesses[key(c)+node]
+			own := show.Only(guessed, func(d string) bool { return d != "" && !strangers[d] })
 			switch e, err := c.At(node); {
 			case err == nil:
-				n.Destination = e.Dest
-			case strangers[likely[key(c)+node]]:
+				n.Destination = cmp.Or(firstAnswering(s, c, node, own), e.Dest)
+			case len(own) == 0 && len(guessed) > 0 && strangers[guessed[0]]:
 				n.Trouble = "this host name belongs to another cluster, so it is left out"
-			default:
-				// One that is off comes back.
-				n.Destination, n.Trouble = cmp.Or(c.Destination(node), likely[key(c)+node]), collect.AsError(err).Message
+				n.Step = "add its address to `nodes` in the profile"
+			default: // one that is off comes back
+				n = unreachedMember(s, c, node, own, slices.Contains(destinations, c.Destination(node)))
 			}
 			out.Nodes = append(out.Nodes, n)
 		}
 	}
 	for _, e := range inv.Unplaced { // whoever was named belongs into the profile, silent or not, but no slip of the pen
 		if slices.Contains(destinations, e.Dest) {
-			n := FoundNode{e.Dest, e.Dest, "no response"}
+			n := FoundNode{Name: e.Dest, Destination: e.Dest, Trouble: "no response"}
 			if i := slices.IndexFunc(s.Problems, func(p show.Problem) bool { return p.Node == e.Dest }); i >= 0 {
-				n.Trouble = s.Problems[i].Message
+				n.Trouble, n.Step = s.Problems[i].Message, s.Problems[i].Hint
 				if s.Problems[i].Cause == show.CauseNoSuchHost {
 					n.Destination = ""
 					n.Trouble = "the host name does not resolve, so it is left out"
@@ -125,6 +138,11 @@ func Discover(ctx context.Context, destinations []string, peers func(seed, host 
 		}
 	}
 	return out, nil
+}
+
+func isAddress(destination string) bool {
+	_, err := netip.ParseAddr(profiles.HostPart(destination))
+	return err == nil
 }
 
 func backupServersOf(c *collect.Cluster) []string {

@@ -16,6 +16,8 @@ type Reportable struct {
 	Guests, Templates, Stacks, Containers int
 	// NotSearched names the running machines that may have further containers, with the reason.
 	NotSearched []string
+	// Unreached has the cause and the step for each node on which nothing could be read.
+	Unreached []show.Problem
 	// WithoutDHCPRange is the main IPv4 network if its DHCP range is unknown, and otherwise invalid.
 	WithoutDHCPRange netip.Prefix
 	// Leases are those that were seen in that network, in order.
@@ -40,7 +42,14 @@ func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportab
 		return Reportable{}, err
 	}
 	var found Reportable
+	for _, e := range inv.Unplaced {
+		found.addUnreached(e.Dest, s.AwaitNode(e))
+	}
 	for _, c := range inv.Clusters {
+		for _, node := range c.Nodes() {
+			_, err := c.At(node)
+			found.addUnreached(node, err)
+		}
 		for _, p := range inv.Places(c) {
 			found.Guests += model.BoolInt(!p.Template)
 			found.Templates += model.BoolInt(p.Template)
@@ -64,4 +73,13 @@ func DiscoverReportable(ctx context.Context, backend *collect.Backend) (Reportab
 	isOn := func(p model.ContainerPlace) bool { return p.Status != model.PlaceGuestStopped }
 	found.NotSearched = containers.UnsearchedMachines(show.Only(model.Places(answers), isOn))
 	return found, nil
+}
+
+func (r *Reportable) addUnreached(node string, err error) {
+	if err != nil {
+		p := show.Problem(*collect.AsError(err))
+		p.Node, p.Unreached = node, true
+		show.Scrub(&p)
+		r.Unreached = append(r.Unreached, p)
+	}
 }
