@@ -29,11 +29,15 @@ import (
 
 // sentElsewhere holds the commands of the level reports that no report sends to these scenarios, with the reason.
 var sentElsewhere = map[string]string{
-	"probe":        "the transport sends it on each real connection",
-	"lock-probe":   "doctor tests the gate with it",
-	"gate-version": "doctor tests the gate with it",
-	"node-tasks":   "it needs a guest that was replaced since the last call",
+	"probe":          "the transport sends it on each real connection",
+	"lock-probe":     "doctor tests the gate with it",
+	"gate-version":   "doctor tests the gate with it",
+	"lxc-ping":       needsNetworkWithoutNode,
+	"lxc-neighbours": needsNetworkWithoutNode,
+	"node-tasks":     "it needs a guest that was replaced since the last call",
 }
+
+const needsNetworkWithoutNode = "it needs a network in which only guests have addresses; TestGuestsProbeWhereNoNodeHasAnAddress has one"
 
 // beyondReports holds the commands by which a report can know more at the default level. docs/gate.md names
 // their subjects. Any other command that a report sends must be in the level.
@@ -69,6 +73,7 @@ type homelabAtLevel struct {
 
 func atLevel(t *testing.T, sc fixtures.Scenario, allow allowlist.Reach) homelabAtLevel {
 	env := harness.WithHistoryAt(t, harness.WithBundles(sc), t.TempDir(), 0)
+	env.Uncut = true // as on the command line, so that no size limit hides a difference
 	_, profile := collecttest.Behind(t, env)
 	profile.Allow, profile.PermittedNetworks = string(allow), append(profile.PermittedNetworks, netip.MustParsePrefix("10.0.0.0/8"))
 	return homelabAtLevel{t, env}
@@ -258,7 +263,8 @@ func TestNothingIsFreeOnceAGateHasExcludedAnything(t *testing.T) {
 			t.Fatalf("%s finds nothing free: %s", tool, answer.text)
 		}
 		for command := range harness.CommandCounts(t, whole.env) {
-			if _, answer := ask(command); len(answer.Free) > 0 {
+			onlyChoosesVMIDs := command == "option-settings"
+			if _, answer := ask(command); len(answer.Free) > 0 && !onlyChoosesVMIDs {
 				t.Errorf("%s: %s is free without %s", tool, answer.Free[0], command)
 			}
 		}
