@@ -22,26 +22,36 @@ type ansibleGroup struct {
 
 // An ansibleHost holds the variables of one host.
 type ansibleHost struct {
-	Address netip.Addr `json:"ansible_host,omitzero"`
-	VMID    int        `json:"proxmox_vmid,omitempty"`
-	Type    string     `json:"proxmox_vmtype,omitempty"`
-	Node    string     `json:"proxmox_node,omitempty"`
-	Cluster string     `json:"proxmox_cluster,omitempty"`
-	Status  string     `json:"proxmox_status,omitempty"`
-	Pool    string     `json:"proxmox_pool,omitempty"`
-	Tags    []string   `json:"proxmox_tags,omitempty"`
+	Address string   `json:"ansible_host,omitempty"`
+	Port    int      `json:"ansible_port,omitempty"`
+	VMID    int      `json:"proxmox_vmid,omitempty"`
+	Type    string   `json:"proxmox_vmtype,omitempty"`
+	Node    string   `json:"proxmox_node,omitempty"`
+	Cluster string   `json:"proxmox_cluster,omitempty"`
+	Status  string   `json:"proxmox_status,omitempty"`
+	Pool    string   `json:"proxmox_pool,omitempty"`
+	Tags    []string `json:"proxmox_tags,omitempty"`
 }
 
-// printAnsible prints the guests as an inventory, with only those addresses that are known to lead to them.
-func (a *app) printAnsible(ctx context.Context, env *collect.Env, list *guests.GuestList) error {
+// printAnsible prints a list of guests as an inventory, with only those addresses that are known to lead to them.
+// That of list-guests has no nodes, because playbooks that were written for it run on all its hosts.
+func (a *app) printAnsible(ctx context.Context, env *collect.Env, list show.Tabler) error {
 	found, err := a.answerFrom(ctx, env, guests.MainAddressesTool)
 	if err != nil {
 		return err
 	}
-	addresses := found.(*guests.MainAddresses).ByGuest
+	addresses := found.(*guests.MainAddresses)
+	var inventory ansibleGroup
+	switch list := list.(type) {
+	case *guests.GuestList:
+		inventory = ansibleInventory(list.Items, nil, addresses.ByGuest)
+	case *guests.Guests:
+		listed := addresses.GuestsOf(list.Items)
+		inventory = ansibleInventory(listed, addresses.NodesFor(listed), addresses.ByGuest)
+	}
 	encoder := json.NewEncoder(a.out)
 	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(map[string]ansibleGroup{"all": ansibleInventory(list.Items, addresses)}); err != nil {
+	if err := encoder.Encode(map[string]ansibleGroup{"all": inventory}); err != nil {
 		return err
 	}
 	a.code = a.exitStatus(list)
@@ -60,21 +70,33 @@ var (
 
 func ansibleValue(text string) string { return ansibleUnsafeValue.ReplaceAllString(text, "_") }
 
-// ansibleInventory groups the guests, except templates, by type, state, node, pool and tag.
-func ansibleInventory(guests []model.Guest, addresses map[string]netip.Addr) ansibleGroup {
-	guests = show.Only(guests, func(g model.Guest) bool { return !g.Template })
+// ansibleInventory groups the guests, except templates, by type, state, node, pool and tag. Nodes are in none
+// of those groups.
+func ansibleInventory(listed []model.Guest, nodes []guests.NodeAddress, addresses map[string]netip.Addr) ansibleGroup {
+	listed = show.Only(listed, func(g model.Guest) bool { return !g.Template })
 	namesakes := map[string]int{}
-	for _, guest := range guests {
+	for _, guest := range listed {
 		namesakes[guest.Name]++
 	}
+	for _, node := range nodes {
+		namesakes[node.Name]++
+	}
 	all := ansibleGroup{Hosts: map[string]ansibleHost{}, Children: map[string]ansibleGroup{}}
-	for _, guest := range guests {
-		name := guest.Name
+	add := func(name string, otherName []string, host ansibleHost, groups []string) {
 		if namesakes[name] > 1 || !ansibleHostName.MatchString(name) || ansibleReserved.MatchString(name) {
-			name = show.Join("_", ansibleValue(guest.Type), fmt.Sprint(guest.VMID), ansibleValue(guest.Cluster))
+			name = show.Join("_", show.Each(otherName, ansibleValue)...)
 		}
-		all.Hosts[name] = ansibleHost{
-			Address: addresses[guest.Subject()],
+		all.Hosts[name] = host
+		for _, group := range groups {
+			if _, exists := all.Children[group]; !exists {
+				all.Children[group] = ansibleGroup{Hosts: map[string]ansibleHost{}}
+			}
+			all.Children[group].Hosts[name] = ansibleHost{}
+		}
+	}
+	for _, guest := range listed {
+		host := ansibleHost{
+			Address: model.IPText(addresses[guest.Subject()]),
 			VMID:    guest.VMID,
 			Type:    ansibleValue(guest.Type),
 			Node:    ansibleValue(guest.Node),
@@ -83,12 +105,15 @@ func ansibleInventory(guests []model.Guest, addresses map[string]netip.Addr) ans
 			Pool:    ansibleValue(guest.Pool),
 			Tags:    show.Each(guest.Tags, ansibleValue),
 		}
-		for _, group := range ansibleGroups(guest) {
-			if _, exists := all.Children[group]; !exists {
-				all.Children[group] = ansibleGroup{Hosts: map[string]ansibleHost{}}
-			}
-			all.Children[group].Hosts[name] = ansibleHost{}
+		groups := ansibleGroups(guest)
+		if nodes != nil {
+			groups = append(groups, "proxmox_guests")
 		}
+		add(guest.Name, []string{guest.Type, fmt.Sprint(guest.VMID), guest.Cluster}, host, groups)
+	}
+	for _, node := range nodes {
+		host := ansibleHost{Address: node.Host, Port: node.Port, Node: ansibleValue(node.Name), Cluster: ansibleValue(node.Cluster)}
+		add(node.Name, []string{"node", node.Name, node.Cluster}, host, []string{"proxmox_nodes"})
 	}
 	return all
 }

@@ -11,9 +11,9 @@ import (
 // coreCommands are the reports on guests, stacks and addresses.
 var coreCommands = []*commandRecord{{
 	name: "guests", usage: "[GUEST | NODE | TEXT]", group: everyday, firstScreen: place{headingLookUp, 1},
-	tool: guests.GuestsTool, define: (*app).guestsCommand,
+	tool: guests.GuestsTool, define: (*app).guestsCommand, formats: []string{string(formatAnsible)},
 	title:    "List VMs and LXC containers with their state, usage and address",
-	examples: []string{"", "pve1", "--state stopped", "--sort disk", "--no-autostart", "--memory '>4G'", "--columns name,os,vlan"},
+	examples: []string{"", "pve1", "--state stopped", "--sort disk", "--no-autostart", "--memory '>4G'", "--columns name,os,vlan", "-o ansible > inventory.yml"},
 	traits:   traits{subject: "guest", lists: userinput.KindGuest, asksAbout: userinput.KindGuest},
 	further:  []string{"settings guests", "settings os"},
 }, {

@@ -7,7 +7,7 @@ var toolCommands = []*commandRecord{
 	{name: "list-nodes", group: detailed, tool: mcpTool("list_nodes"), examples: []string{"", "-o csv"}},
 	{name: "get-node-capacity", group: detailed, tool: mcpTool("get_node_capacity"), examples: []string{"", "pve1"}},
 	{name: "list-guests", group: detailed, tool: mcpTool("list_guests"), formats: []string{string(formatAnsible)},
-		examples: []string{"--state running --type lxc", "--fields vmid,name -o csv", "-o ansible > inventory.yml"}},
+		examples: []string{"--state running --type lxc", "--fields vmid,name -o csv"}},
 	{name: "get-guest-config", group: detailed, tool: mcpTool("get_guest_config"),
 		help:     "Shows the config of a VM or LXC container: cores, memory, disks, network and autostart.",
 		examples: []string{"104", "immich -o json"},

@@ -30,7 +30,7 @@ func (a *app) addListFormats(c *cobra.Command, extra ...string) {
 	c.Flags().Func("format", "output `FORMAT`: "+strings.Join(names, ", "), func(name string) error {
 		name = strings.ToLower(name)
 		if name == string(formatAnsible) && !slices.Contains(names, name) {
-			return errors.New("only `pvelens list-guests` has this format")
+			return errors.New("use `pvelens guests -o ansible`")
 		}
 		if !slices.Contains(names, name) {
 			return errors.New("must be one of " + strings.Join(names, ", "))
@@ -81,7 +81,7 @@ func (a *app) applyOutput(c *cobra.Command) error {
 	case !slices.Contains(outputsOf(c), a.output):
 		words := slices.Concat(strings.Fields(commandPath(c)), c.Flags().Args(), []string{"-o", string(formatJSON)})
 		if a.output == string(formatAnsible) {
-			words = []string{"list-guests", "-o", a.output}
+			words = []string{"guests", "-o", a.output}
 		} else if slices.Contains(outputsOf(c), "html") {
 			words = []string{c.Name(), "--html", "homelab.html"}
 		}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"encoding/json"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -112,8 +113,48 @@ func TestAnsibleReadsTheInventory(t *testing.T) {
 		t.Error(diff)
 	}
 	hosts := got["_meta"].Hostvars
-	if immich := hosts["immich"]; len(hosts) != 19 || immich.VMID != 104 || immich.Address.String() != "192.168.1.23" {
+	if immich := hosts["immich"]; len(hosts) != 19 || immich.VMID != 104 || immich.Address != "192.168.1.23" {
 		t.Errorf("%d hosts; immich is %+v", len(hosts), immich)
+	}
+}
+
+func TestAnsibleKeepsNodesApartFromGuests(t *testing.T) {
+	testbed.Slow(t)
+	type listing map[string]struct {
+		Hosts    []string
+		Hostvars map[string]ansibleHost
+	}
+	read := func(line string) (got listing) {
+		_, inventory, _ := onDemo(t, line)
+		if err := json.Unmarshal([]byte(readWithAnsible(t, inventory, "--list")), &got); err != nil {
+			t.Fatal(err)
+		}
+		return got
+	}
+	old, all, one := read("list-guests -o ansible"), read("guests -o ansible"), read("guests immich -o ansible")
+	if nodes := all["proxmox_nodes"].Hosts; !slices.Equal(nodes, []string{"pve1", "pve2", "pve3"}) || all["_meta"].Hostvars["pve2"].Address != "192.168.1.12" {
+		t.Errorf("nodes %v in %+v", nodes, all["_meta"])
+	}
+	if len(all["proxmox_guests"].Hosts) != len(old["_meta"].Hostvars) {
+		t.Errorf("guests %v", all["proxmox_guests"].Hosts)
+	}
+	for _, name := range all["proxmox_nodes"].Hosts {
+		delete(all["_meta"].Hostvars, name)
+	}
+	delete(all, "proxmox_nodes")
+	delete(all, "proxmox_guests")
+	if diff := cmp.Diff(old, all); diff != "" {
+		t.Errorf("apart from the nodes, the inventories differ: %s", diff)
+	}
+	if got := slices.Sorted(maps.Keys(one["_meta"].Hostvars)); !slices.Equal(got, []string{"immich", "pve1"}) {
+		t.Errorf("one guest with its node: %v", got)
+	}
+}
+
+func TestAGuestDoesNotStandInForItsNamesakeNode(t *testing.T) {
+	all := ansibleInventory([]model.Guest{{VMID: 100, Name: "pve", Type: "qemu", Node: "pve"}}, []guests.NodeAddress{{Name: "pve"}}, nil)
+	if got := slices.Sorted(maps.Keys(all.Hosts)); !slices.Equal(got, []string{"node_pve", "qemu_100"}) {
+		t.Error(got)
 	}
 }
 
@@ -122,7 +163,7 @@ func TestAnsibleGetsEachGuestOnceAndNoTemplateSyntax(t *testing.T) {
 	for i, name := range []string{"web", "web", "{{ 1+1 }}", "db[1:3]", "localhost", "all"} {
 		guests = append(guests, model.Guest{VMID: 100 + i, Name: name, Type: "lxc", Node: "pve-1", Status: "running", Tags: []string{"{{ x }}"}})
 	}
-	inventory, err := json.Marshal(map[string]ansibleGroup{"all": ansibleInventory(guests, nil)})
+	inventory, err := json.Marshal(map[string]ansibleGroup{"all": ansibleInventory(guests, nil, nil)})
 	if err != nil || bytes.Contains(inventory, []byte("{{")) {
 		t.Fatalf("%v: %s", err, inventory)
 	}

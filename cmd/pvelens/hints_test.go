@@ -19,7 +19,7 @@ func TestMistakesPointToTheRightCommand(t *testing.T) {
 		"history host/pbs":          "pvelens backup-server-health",
 		"explain auth_failed":       "The host rejected every SSH key",
 		"quorum":                    "did you mean `pvelens cluster`",
-		"guests --format ansible":   "pvelens list-guests",
+		"nodes --format ansible":    "pvelens guests -o ansible",
 		"history immich 24h":        "--since 24h",
 	} {
 		if _, err := in.try(strings.Fields(line)...); !strings.Contains(fmt.Sprint(err), want) {

@@ -31,7 +31,7 @@ func (a *app) showCommand(c *cobra.Command) {
 func (a *app) guestsCommand(c *cobra.Command) {
 	list := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		if len(args) == 0 || a.json || c.Flags().Changed("text") || a.selects() {
+		if len(args) == 0 || !a.printsScreen() || c.Flags().Changed("text") || a.selects() {
 			return list(c, args)
 		}
 		found, err := a.resultOf(c.Context(), guests.GuestsTool, arguments(c, guests.GuestsTool, "text", args))

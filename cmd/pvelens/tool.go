@@ -15,7 +15,6 @@ import (
 	"pvelens/tools/show"
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/containers"
-	"pvelens/tools/topics/guests"
 	"pvelens/tools/userinput"
 )
 
@@ -170,7 +169,7 @@ func (a *app) call(ctx context.Context, t toolkit.Tool, words any, format string
 	case err != nil:
 		return err
 	case outputFormat(format) == formatAnsible:
-		return a.printAnsible(ctx, env, r.(*guests.GuestList))
+		return a.printAnsible(ctx, env, r)
 	case exporters[format] == nil:
 		return a.show(r)
 	}
