@@ -39,6 +39,7 @@ type Guest struct {
 	GuestSetup
 	// StatusAgeS is set if the guest's node could not be asked, so that Status is pvestatd's last sample.
 	StatusAgeS *int64 `json:"status_age_s,omitempty"`
+	GuestOptions
 }
 
 // Who names the guest for people: CT 101 (web).

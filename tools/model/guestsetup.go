@@ -22,6 +22,20 @@ type GuestSetup struct {
 	OnBoot  *bool    `json:"onboot,omitempty"`
 }
 
+// GuestOptions are the further columns of guests, under their names. Only list_guests fills them in, and
+// not in a concise result.
+type GuestOptions struct {
+	// Autostart follows HA for a guest that it manages, and otherwise onboot.
+	Autostart *bool `json:"autostart,omitempty"`
+	// DHCP is absent if the guest's own system decides.
+	DHCP     *bool    `json:"dhcp,omitempty"`
+	Agent    *bool    `json:"agent,omitempty"`
+	VLANs    []string `json:"vlan,omitzero"`
+	Bridges  []string `json:"bridge,omitzero"`
+	MACs     []string `json:"mac,omitzero"`
+	Storages []string `json:"storage,omitzero"`
+}
+
 // SetupOf fills in everything but the addresses. A nil configuration leaves all of it unknown.
 func SetupOf(c *parse.GuestConfig) GuestSetup {
 	if c == nil {

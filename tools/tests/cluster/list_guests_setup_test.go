@@ -53,6 +53,18 @@ func TestListGuestsObservesAddressesOnRequest(t *testing.T) {
 	}
 }
 
+func TestListGuestsHasTheColumnsOfGuests(t *testing.T) {
+	env := collecttest.Replay(t, fixtures.Homelab(), fixtures.Options{})
+	got := harness.Ask(t, env, `list_guests {"name":"pihole","fields":"dhcp,agent,autostart,vlan,bridge,mac,storage,waits_ratio,cpu_count"}`)
+	const want = `{"dhcp":false,"agent":false,"autostart":true,"vlan":[],"bridge":["vmbr0"],"mac":["bc:24:11:5e:00:65"],"storage":["local-zfs"],"waits_ratio":0.0008,"cpu_count":1}`
+	if !strings.Contains(got, want) {
+		t.Errorf("got %s", got)
+	}
+	if got := harness.Ask(t, env, `list_guests {"name":"homeassistant","detail":"detailed"}`); !strings.Contains(got, `"agent":true`) {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestListGuestsDropsColumnsBeforeRows(t *testing.T) {
 	env := collecttest.Replay(t, harness.Generate(harness.Size{Nodes: 2, Guests: 200, Seed: 7}), fixtures.Options{})
 	l := harness.MustCall[*guests.GuestList](t, env, "list_guests", `{}`)

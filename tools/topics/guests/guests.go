@@ -88,7 +88,6 @@ type GuestInUse struct {
 	// These are for the further columns.
 	guest                              model.Guest
 	config                             *parse.GuestConfig
-	usesDHCP, autostart                *bool
 	memoryColour                       show.Colour
 	hasPools, lacksAddress, showsCores bool
 }
@@ -225,11 +224,8 @@ func guestRows(s *collect.Session, view *column.View, known guestaddresses.Direc
 			guest: g.Guest, config: g.Config, hasPools: g.In.Has(collect.NeedPools), showsCores: by == "cpu",
 		}
 		row.guest.GuestSetup = model.SetupOf(g.Config)
-		row.autostart = startsByItself(g)
+		row.guest.GuestOptions = optionsOf(g)
 		row.lacksAddress = (!guestaddresses.IsStatic(g) || listed.IsUnknown) && row.knownAddresses() == nil
-		if usesDHCP := guestaddresses.UsesDHCP(g); usesDHCP || guestaddresses.IsStatic(g) { // otherwise, the guest decides
-			row.usesDHCP = &usesDHCP
-		}
 		if g.Type == "lxc" { // the figure of a VM includes its cache
 			row.memoryColour = toolkit.ColourOfUsage(j, "GUEST_MEM_HIGH", g.Subject(), model.Ratio(row.Used, row.Total))
 		}
@@ -238,17 +234,6 @@ func guestRows(s *collect.Session, view *column.View, known guestaddresses.Direc
 		}
 		return row
 	})
-}
-
-// startsByItself is the setting onboot, unless HA manages the guest. Proxmox then ignores that setting.
-func startsByItself(p *collect.Place) *bool {
-	switch {
-	case p.Config == nil, !p.In.Has(collect.NeedHA):
-		return nil
-	case p.HAState == "", p.HAState == "ignored":
-		return new(p.Config.Current.OnBoot)
-	}
-	return new(!slices.Contains([]string{"stopped", "request_stop", "disabled", "error"}, p.HAState))
 }
 
 // placesOf returns those of some guests that have a row.

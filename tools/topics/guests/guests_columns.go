@@ -8,7 +8,6 @@ import (
 
 	"pvelens/tools/model"
 	"pvelens/tools/model/column"
-	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
@@ -43,36 +42,23 @@ var guestColumns = column.List[GuestInUse]{
 	{Name: "uptime", Also: "up", Age: func(g GuestInUse) *int64 { return g.guest.UptimeS }, Known: GuestInUse.isMeasured},
 	{Name: "cpu_count", Header: "cores", Also: "cpus"},
 	{Name: "waits_ratio", Header: "wait"},
-	{Name: "autostart", Also: "onboot", Flag: func(g GuestInUse) *bool { return g.autostart }},
+	{Name: "autostart", Also: "onboot", Flag: func(g GuestInUse) *bool { return g.guest.Autostart }},
 	{Name: "tags", Known: GuestInUse.hasConfig, Words: func(g GuestInUse) []string { return g.guest.Tags }},
 	{Name: "memory_total_bytes", Header: "max memory", Also: "maxmem", Placement: column.OnRequest},
 	{Name: "os", Also: "ostype os_type", Placement: column.OnRequest, Partial: true, Value: GuestInUse.systemCell, Words: GuestInUse.systemWords},
 	{Name: "privileged", Also: "privilege", Placement: column.OnRequest, Flag: func(g GuestInUse) *bool { return g.guest.Privileged }},
-	{Name: "dhcp", Placement: column.OnRequest, Flag: func(g GuestInUse) *bool { return g.usesDHCP }},
-	{Name: "agent", Placement: column.OnRequest, Flag: GuestInUse.enablesAgent},
-	nicColumn("vlan", func(n parse.GuestNIC) string { return show.Count(n.VLAN, "") }),
-	nicColumn("bridge", func(n parse.GuestNIC) string { return n.Bridge }),
-	nicColumn("mac", func(n parse.GuestNIC) string { return strings.ToLower(n.MAC) }),
+	{Name: "dhcp", Placement: column.OnRequest, Flag: func(g GuestInUse) *bool { return g.guest.DHCP }},
+	{Name: "agent", Placement: column.OnRequest, Flag: func(g GuestInUse) *bool { return g.guest.Agent }},
+	{Name: "vlan", Placement: column.OnRequest, Known: GuestInUse.hasConfig, Words: func(g GuestInUse) []string { return g.guest.VLANs }},
+	{Name: "bridge", Placement: column.OnRequest, Known: GuestInUse.hasConfig, Words: func(g GuestInUse) []string { return g.guest.Bridges }},
+	{Name: "mac", Placement: column.OnRequest, Known: GuestInUse.hasConfig, Words: func(g GuestInUse) []string { return g.guest.MACs }},
 	{
 		Name: "devices", Also: "passthrough", Placement: column.OnRequest, Partial: true, Known: GuestInUse.hasConfig,
 		Words: func(g GuestInUse) []string { return g.guest.Devices },
 	},
-	{Name: "storage", Placement: column.OnRequest, Known: GuestInUse.hasConfig, Words: GuestInUse.storages},
+	{Name: "storage", Placement: column.OnRequest, Known: GuestInUse.hasConfig, Words: func(g GuestInUse) []string { return g.guest.Storages }},
 	{Name: "pool", Placement: column.OnRequest, Value: func(g GuestInUse) string { return g.guest.Pool }, Known: func(g GuestInUse) bool { return g.hasPools }},
 	{Name: "lock", Placement: column.OnRequest, Value: func(g GuestInUse) string { return g.guest.Lock }, Known: GuestInUse.hasConfig},
-}
-
-// nicColumn has one word for each network device that has a value.
-func nicColumn(name string, value func(parse.GuestNIC) string) column.Column[GuestInUse] {
-	words := func(g GuestInUse) (all []string) {
-		if g.hasConfig() {
-			for _, nic := range g.config.Current.AllNICs() {
-				all = show.AppendOnce(all, value(nic))
-			}
-		}
-		return all
-	}
-	return column.Column[GuestInUse]{Name: name, Placement: column.OnRequest, Words: words, Known: GuestInUse.hasConfig}
 }
 
 // knownAddresses leaves out the words that stand for a lease which has not been seen.
@@ -83,25 +69,7 @@ func (g GuestInUse) knownAddresses() []string {
 	})
 }
 
-// storages are those of the guest's volumes, also of detached ones and of images in its drives.
-func (g GuestInUse) storages() (names []string) {
-	if g.hasConfig() {
-		for _, disk := range g.config.Current.Disks {
-			names = show.AppendOnce(names, disk.Storage)
-		}
-	}
-	return names
-}
-
 func (g GuestInUse) hasConfig() bool { return g.config != nil }
-
-// enablesAgent does not tell whether the agent is installed. Only a VM can have one.
-func (g GuestInUse) enablesAgent() *bool {
-	if !g.hasConfig() {
-		return nil
-	}
-	return new(g.config.Current.AgentEnabled())
-}
 
 // isMeasured is true of a stopped guest, which is known to use nothing.
 func (g GuestInUse) isMeasured() bool { return g.State == model.Stopped || g.Used != nil }

@@ -156,7 +156,7 @@ func poolsAndTags(inv *collect.Inventory) (pools, tags []string) {
 // ListGuestsTool is the tool list_guests.
 var ListGuestsTool = toolkit.Define("list_guests", "List VMs and containers",
 	"Lists VMs and LXC containers with node, state, tags, pool, addresses, OS type, privilege and passed-through devices. "+
-		"detail=detailed adds usage, onboot and DHCP addresses. For Docker containers, use list_guest_containers.",
+		"detail=detailed adds usage, autostart, dhcp, agent, vlan, bridge, mac, storage and DHCP addresses. For Docker containers, use list_guest_containers.",
 	toolkit.Policy[listGuestsIn, *GuestList]{MaxBytes: toolkit.MaxList, Columns: column.Describe(guestColumns, "guest")},
 	toolkit.With(toolkit.Inventory(collect.NeedConfigs|collect.NeedPools|collect.NeedHA|collect.NeedLive), func(s *collect.Session, inv *collect.Inventory, in listGuestsIn) (*GuestList, error) {
 		at, clusters, err := inv.Narrow(in.Node)

@@ -28,6 +28,12 @@ func (l *GuestList) addSetup(s *collect.Session, places map[string]*collect.Plac
 		row.GuestSetup = model.SetupOf(p.Config)
 		row.Addresses, row.AddressAgeS = listed.Addresses, listed.AgeS
 		lacksAddress = lacksAddress || listed.IsUnknown
+		if !toolkit.InBrief(s) {
+			row.GuestOptions = optionsOf(p)
+		}
+		if p.Status == model.Running && !toolkit.InBrief(s) {
+			row.WaitsRatio = longestWait(p.In.State.RRD.Guests[p.VMID])
+		}
 	}
 	if !toolkit.InBrief(s) {
 		return
