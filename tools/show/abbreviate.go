@@ -47,10 +47,23 @@ func abbreviatePorts(cell string, width int) string {
 	if colon := strings.LastIndex(ports[0], ":"); colon > 0 && colon < width && Columns(ports[0]+" +9") > width {
 		return ports[0][:colon] + ellipsis
 	}
+	if strings.Contains(ports[0], ":") && Columns(ports[0]+" +9") > width && Columns(fewestPorts(cell)) <= width {
+		return fewestPorts(cell)
+	}
 	if len(ports) == 1 {
 		return abbreviateName(cell, width)
 	}
 	return abbreviateList(ports, separator, width)
+}
+
+// fewestPorts keeps the number of the first port, and counts the others: "…:53 +2".
+func fewestPorts(cell string) string {
+	ports := strings.Split(cell, Either(strings.Contains(cell, ", "), ", ", " "))
+	first := ports[0]
+	if colon := strings.LastIndex(first, ":"); colon > 0 {
+		first = ellipsis + first[colon:]
+	}
+	return first + If(len(ports) > 1, fmt.Sprintf(" +%d", len(ports)-1))
 }
 
 // abbreviatePath keeps the last directories whole.
