@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pvelens/tools/model"
+	"pvelens/tools/model/description"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
@@ -74,19 +75,17 @@ func (r *Stack) Sentence() string {
 			off = append(off, show.ID(s.Service)+" is "+s.State)
 		}
 	}
-	state := r.State
-	switch state {
-	case model.StackPartial:
-		state = "partly running"
-	case model.StackRestarting:
-		state = "not staying up"
+	var members []model.Container
+	for _, s := range r.Services {
+		members = append(members, s.Containers...)
 	}
+	state := description.Stack{State: r.State, Unhealthy: description.StackOf(r.Project, members).Unhealthy}.Condition()
 	if r.Swarm && len(r.Services) == 0 {
 		return fmt.Sprintf("%s has no current task %s.", show.ID(r.Project), place)
 	}
 	sentence := show.ID(r.Project) + " " + place + " is " + state
 	if len(off) > 0 {
-		sentence += show.Either(r.State == model.StackRunning, ", but ", ": ") + show.Few(off)
+		sentence += show.Either(state == model.StackRunning, ", but ", ": ") + show.Few(off)
 	}
 	if missing := r.Missing(); missing != nil {
 		sentence += ". There is no container for " + show.Few(show.IDs(missing)) + ", which may be intended"

@@ -8,14 +8,18 @@ import (
 	"pvelens/tools/parse"
 )
 
-func TestAStackRunsPartlyOnlyIfSomethingRuns(t *testing.T) {
-	for database, want := range map[string]string{parse.StateRunning: "is partly running", parse.StateExited: "is not staying up"} {
+func TestAStacksSentenceHasTheWordOfTheList(t *testing.T) {
+	for want, states := range map[string][2]string{
+		"is partial: ":                   {parse.StateRestarting, parse.StateRunning},
+		"is restarting: ":                {parse.StateRestarting, parse.StateExited},
+		"is unhealthy: web is unhealthy": {parse.StateRunning, parse.StateRunning},
+	} {
 		var web, db model.Container
-		web.Project, web.Service, web.State = "shop", "web", parse.StateRestarting
-		db.Project, db.Service, db.State = "shop", "db", database
+		web.Project, web.Service, web.State, web.Health = "shop", "web", states[0], parse.HealthUnhealthy
+		db.Project, db.Service, db.State = "shop", "db", states[1]
 		stack := Stack{ComposeStack: model.StackOf([]model.Container{web, db}, "shop")}
 		if got := stack.Sentence(); !strings.Contains(got, want) {
-			t.Errorf("with a database that is %s: %s", database, got)
+			t.Errorf("with containers that are %s: %s", states, got)
 		}
 	}
 }

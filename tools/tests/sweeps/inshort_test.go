@@ -36,7 +36,7 @@ homelab
 	list_stacks {}: 1 partial | 5 running
 	list_guest_containers {}: 15 containers | VM 110 (media) | paperless-webserver (restarting) | jellyfin (exited) | Not searched: 5 guests
 	inspect_compose_stack {"project":"immich"}: is running | /mnt/photos | is not backed up
-	inspect_compose_stack {"project":"paperless"}: partly running: paperless-webserver is restarting | OOM-killed
+	inspect_compose_stack {"project":"paperless"}: is partial: paperless-webserver is restarting | OOM-killed
 	guest_health_summary {"guest":101}: "verdict":"ok"
 	guest_health_summary {"guest":107}: CT 107 (vaultwarden): the last backup on nas-backup is 19 days old | "verdict":"critical"
 	check_ip_availability {"address":"192.168.1.50"}: "verdict":"unknown","no_sign_of_use":true | node pve3 is offline
