@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -184,6 +185,59 @@ func TestTheAddressOfARemovedStackIsNotFree(t *testing.T) {
 	lab := newShopLab(t, "volume dns_data dns\nimage pihole:6\n", entries)
 	lab.expect("ip 10.20.0.53", exitOK, "reserved", "stack dns in CT 103 (apps), which was taken down")
 	newShopLab(t, "", entries).expect("ip 10.20.0.53", exitOK, "!reserved", "!stack dns")
+}
+
+func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
+	t.Parallel()
+	const file = "services:\n  dns:\n    image: pihole:6\n    ports:\n      - 8053:80\n    networks:\n      lan:\n        ipv4_address: 10.20.0.53\n"
+	entries := map[string]string{"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n"}
+	for name, cut := range map[string]func(id string) fixtures.Answer{
+		"by GNU's timeout":     func(string) fixtures.Answer { return fixtures.Answer{Exit: 124} },
+		"by BusyBox's timeout": func(string) fixtures.Answer { return fixtures.Answer{Exit: 143} },
+		"on a mount point": func(id string) fixtures.Answer {
+			if strings.HasSuffix(id, "-mount") {
+				return fixtures.Answer{Exit: 124}
+			}
+			return fixtures.Answer{Stdout: []byte(" / ext4 \n /opt ext4 \n")}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			lab := newShopLab(t, "volume dns_data dns\nimage pihole:6\n", entries)
+			lab.expect("ip 10.20.0.54", exitOK, "10.20.0.54 is free")
+			rootDisk := regexp.MustCompile(`(?m)^(.*)rootfs: local-lvm:vm-103-disk-0.*$`)
+			lab.change(func(id string, answer fixtures.Answer) fixtures.Answer {
+				if strings.Contains(id, "-compose-") {
+					return cut(id)
+				}
+				answer.Stdout = rootDisk.ReplaceAll(answer.Stdout, []byte("$0\n${1}mp7: local-lvm:vm-103-disk-7,mp=/opt,size=8G"))
+				return answer
+			})
+			lab.expect("ip 10.20.0.53 -q", exitIncomplete, "Compose files in CT 103")
+			lab.expect("ports free 103 8053 -q", exitIncomplete, "Compose files did not finish")
+			lab.expect("stacks", exitOK, "Files not read CT 103")
+			lab.expect("find pihole", exitOK, "Compose files in CT 103")
+			for _, line := range []string{"stacks stack/dns", "why stack/dns"} {
+				lab.expect(line, exitFailed, "removed stacks did not finish in CT 103")
+			}
+		})
+	}
+}
+
+func TestARemovedStackThatCannotBeReadFreesNothing(t *testing.T) {
+	t.Parallel()
+	const start = "services:\n  dns:\n    image: pihole:6\n"
+	withFile := func(file string) *shopLab {
+		return newShopLab(t, "volume dns_data dns\nimage pihole:6\n", map[string]string{
+			"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n",
+		})
+	}
+	withFile(start+"    networks:\n      lan:\n        ipv4_address: ${ADDRESS}\n").expect("ip 10.20.0.53 -q", exitIncomplete, "stack dns in CT 103")
+	withFile(start).expect("ip 10.20.0.53 -q", exitOK)
+	withFile(start).expect("ports free 103 8053", exitIncomplete, "lxc-proxy-files was not recorded", "!stack dns")
+
+	refused := withFile(`{"services": {"dns": {"image": "pihole:6", "ports": ["8053:80"]}}}`)
+	refused.expect("ports free 103 8053 -q", exitIncomplete, "stack dns")
+	refused.expect("stacks", exitOK, "!dns")
 }
 
 func TestOtherCommandsSearchNoDisk(t *testing.T) {

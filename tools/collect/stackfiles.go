@@ -23,7 +23,7 @@ func (s *Session) ExpectStackFilesLast() {
 // StackFiles returns the Compose files, volumes and images of a place that [Session.AskDocker] has
 // read. Only a running Docker daemon of root has any. What cannot be read is unknown, and does not
 // make the result incomplete, unless a gate or sudo refuses the command. The error is for the caller
-// to report, and says that a command got no answer.
+// to report, and says that a command got no answer, or did not finish.
 func (s *Session) StackFiles(p *DockerPlace) (stackfiles.Machine, error) {
 	if !p.hasRootDocker() {
 		return stackfiles.Machine{}, nil
@@ -33,7 +33,10 @@ func (s *Session) StackFiles(p *DockerPlace) (stackfiles.Machine, error) {
 	objects, err := s.readObjects(p)
 	m.Objects = objects
 	if err = cmp.Or(searchErr, err); IsUnrecorded(err) {
-		return m, nil
+		err = nil
+	}
+	if err == nil && m.IsCut {
+		err = Errorf(show.Timeout, "the search did not finish in time")
 	}
 	return m, err
 }

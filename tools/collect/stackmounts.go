@@ -26,7 +26,7 @@ func (s *Session) withStackMounts(p *DockerPlace, search stackfiles.Search) stac
 	found := Each(mounts, func(mount string) stackfiles.Search {
 		out, err := s.runOnce(p, "compose-mount", mountValues(mount))
 		if err != nil {
-			return stackfiles.Search{}
+			return stackfiles.Search{IsCut: !IsUnrecorded(err)}
 		}
 		return stackfiles.ParseSearch(out.Exit, out.Stdout, out.Stderr)
 	})

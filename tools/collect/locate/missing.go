@@ -36,6 +36,10 @@ func Explain(s *collect.Session, err error) error {
 			stopped = append(stopped, p.Name())
 		}
 	}
+	if unfinished := unfinishedSearches(s, missing.Sought); unfinished != nil {
+		missing.Message += "; the search for removed stacks did not finish in " + show.Few(unfinished)
+		err = &missing
+	}
 	if stopped == nil {
 		return err
 	}

@@ -31,7 +31,7 @@ func RemovedStacks(s *collect.Session, m *Machine, isWanted func(stackstate.Stac
 	if !slices.Contains(searchingTools, s.Tool) {
 		return show.Only(stackread.Remembered(s, place), isWanted)
 	}
-	return show.Only(stackread.Removed(s, place), isWanted)
+	return show.Only(stackread.Search(s, place).Removed(), isWanted)
 }
 
 // takenDown returns the error for a stack that was taken down, or for one of its containers. It may be nil.
@@ -47,7 +47,7 @@ func takenDown(s *collect.Session, sought show.Sought) *collect.Error {
 		return slices.Contains(searchingTools, s.Tool) || slices.ContainsFunc(s.SeenStacks(p), wasSeen)
 	})
 	var fates []string
-	for i, stacks := range collect.Each(places, func(p *collect.DockerPlace) []stackstate.Stack { return stackread.Removed(s, p) }) {
+	for i, stacks := range collect.Each(places, func(p *collect.DockerPlace) []stackstate.Stack { return stackread.Search(s, p).Removed() }) {
 		where := show.Either(places[i].Guest == nil, " on ", " in ") + places[i].Place.Text()
 		for _, stack := range stacks {
 			hasItsName := func(c model.Container) bool { return strings.EqualFold(c.Name, sought.Name) }
@@ -65,4 +65,17 @@ func takenDown(s *collect.Session, sought show.Sought) *collect.Error {
 	const most = 2
 	return collect.Errorf(show.NotFound, "%s", strings.Join(fates[:min(len(fates), most)], "; likewise, ")).
 		WithCause(show.CauseGone).WithHint("if that is not intended, bring the stack up again")
+}
+
+// unfinishedSearches names the machines on which this call may have missed a removed stack.
+func unfinishedSearches(s *collect.Session, sought show.Sought) (names []string) {
+	if !slices.Contains(searchingTools, s.Tool) && s.Tool != "inspect_compose_stack" {
+		return nil
+	}
+	for _, r := range collect.Each(placesToSearch(s, sought), func(p *collect.DockerPlace) stackread.Runtime { return stackread.Search(s, p) }) {
+		if r.Unanswered != nil {
+			names = append(names, r.Place.Text())
+		}
+	}
+	return names
 }

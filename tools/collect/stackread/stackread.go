@@ -19,8 +19,10 @@ type Runtime struct {
 	// IsSearched is set if the search for files was complete, and the volumes and images were read.
 	// Otherwise, a place with Docker may have further removed stacks.
 	IsSearched bool
-	// Unanswered is set if the machine did not answer the search at all.
+	// Unanswered is set if the machine did not answer the search, or did not finish it.
 	Unanswered error
+	// Unreadable names the stacks that may have been taken down, but whose files could not be read.
+	Unreadable []string
 }
 
 // Of takes places from [collect.Session.AskDocker], and returns them in the same order. It reports no problem.
@@ -36,8 +38,8 @@ func Of(s *collect.Session, places []*collect.DockerPlace) []Runtime {
 		if f.Files, err = s.StackFiles(p); f.IsWhole {
 			s.RememberStackFiles(p, f.Checked())
 		}
-		isSearched := f.Files.IsComplete && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
-		return Runtime{p, f.Stacks(), isSearched, err}
+		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
+		return Runtime{p, f.Stacks(), isSearched, err, f.Unreadable()}
 	})
 }
 
@@ -49,13 +51,13 @@ func remembered(s *collect.Session, p *collect.DockerPlace) stackstate.Facts {
 	return f
 }
 
-// Removed returns the stacks that were taken down on one machine, which need not have been asked.
-func Removed(s *collect.Session, machine *collect.DockerPlace) []stackstate.Stack {
+// Search reads the stacks of one machine, which need not have been asked.
+func Search(s *collect.Session, machine *collect.DockerPlace) Runtime {
 	s = s.Isolated()
 	s.ExpectStackFiles()
 	place := *machine
 	place.Brief = true
-	return Of(s, s.AskDocker([]*collect.DockerPlace{&place}))[0].Removed()
+	return Of(s, s.AskDocker([]*collect.DockerPlace{&place}))[0]
 }
 
 // Removed returns the stacks that were taken down.
@@ -63,7 +65,7 @@ func (r Runtime) Removed() []stackstate.Stack {
 	return show.Only(r.Stacks, func(s stackstate.Stack) bool { return s.Removal != nil })
 }
 
-// Remembered is [Removed] without a search, so it has only the stacks that calls have seen lately.
+// Remembered is [Runtime.Removed] without a search, so it has only the stacks that calls have seen lately.
 func Remembered(s *collect.Session, machine *collect.DockerPlace) []stackstate.Stack {
 	if !slices.ContainsFunc(s.SeenContainers(machine), func(c collect.SeenContainer) bool { return c.Gone && c.Stack != "" }) {
 		return nil

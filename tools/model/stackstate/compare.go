@@ -222,6 +222,9 @@ func (c *comparison) findClaims(files []string, p stackfiles.Project, same []mod
 			c.Doubt = EditNotRead
 		}
 	}
+	if c.isEditedAfter(files, slices.MaxFunc(show.Each(same, createdAt), time.Time.Compare)) {
+		c.doubtAddresses(p)
+	}
 	switch isUnread := func(file string) bool { return !c.has(file) && !c.Files.Lacks(file) }; {
 	case !same[0].HasManagerPaths && slices.ContainsFunc(files, isUnread):
 		c.Doubt = FileNotRead

@@ -55,6 +55,27 @@ func (f Facts) Removed() (stacks []Stack) {
 	return stacks
 }
 
+// Unreadable names the stacks that no call has seen, if a volume has their name, and so has the directory of a
+// Compose file that could not be read. That is too little for a row, but enough for a doubt.
+func (f Facts) Unreadable() (names []string) {
+	if !f.IsWhole {
+		return nil
+	}
+	live := model.Projects(slices.Concat(f.Containers, f.Others))
+	for _, file := range f.Files.Files {
+		directory := path.Dir(file.Path)
+		if file.IsCompose.IsKnown || !slices.Equal(f.firstIn(directory, defaultNames), []string{file.Path}) {
+			continue
+		}
+		name := projectName(stackfiles.Project{Name: stackfiles.Known("")}, directory)
+		hasVolume := slices.ContainsFunc(f.Files.Volumes.Value, func(v stackfiles.Volume) bool { return v.Project == name })
+		if name != "" && hasVolume && live[name] == nil && !slices.ContainsFunc(f.Seen, func(s Seen) bool { return s.Name == name }) {
+			names = show.AppendOnce(names, name)
+		}
+	}
+	return names
+}
+
 // Checked returns the stacks that were seen, with what the search has shown of their files.
 func (f Facts) Checked() []Seen {
 	return show.Each(f.Seen, func(seen Seen) Seen {
@@ -122,6 +143,7 @@ func (f Facts) infer(name string, isFree func(file string) bool) []Stack {
 		stack.Directory, stack.Removal.Directory, stack.Ports = "", "", []string{}
 		stack.Removal.Files = slices.Concat(stack.Removal.Files, other.Removal.Files)
 		stack.Addresses, stack.Doubt = slices.Concat(stack.Addresses, other.Addresses), cmp.Or(stack.Doubt, other.Doubt)
+		stack.MayHideAddress, stack.HidesAddress = stack.MayHideAddress || other.MayHideAddress, stack.HidesAddress || other.HidesAddress
 		stack.Claims = append(stack.Claims, show.Only(other.Claims, func(c Claim) bool { return !stack.claims(c.Port) })...)
 	}
 	return []Stack{stack}
@@ -201,6 +223,9 @@ func (f Facts) removed(seen Seen, files []string, areFound bool) Stack {
 	}
 	if !arePortsKnown && !isAsSeen {
 		s.Doubt = RemovedNotRead
+	}
+	if areFound && !isAsSeen {
+		s.doubtAddresses(p)
 	}
 	s.Removal.Images = s.Images
 	return s

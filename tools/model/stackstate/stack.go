@@ -48,6 +48,8 @@ type Stack struct {
 	Doubt Doubt
 	// Addresses are the fixed ones in its files, and those that it had before it was taken down.
 	Addresses []netip.Addr
+	// MayHideAddress is set if files that were not applied may have further ones. HidesAddress is set if they do.
+	MayHideAddress, HidesAddress bool
 	// Former are the containers that it had before it was taken down.
 	Former []Member
 
@@ -126,6 +128,15 @@ func (s *Stack) note(services []stackfiles.Service) {
 		if service.Image.Value != "" {
 			s.Images = show.AppendOnce(s.Images, service.Image.Value)
 		}
+	}
+}
+
+// doubtAddresses takes files that say more than any container has shown.
+func (s *Stack) doubtAddresses(p stackfiles.Project) {
+	s.MayHideAddress = s.MayHideAddress || !p.Services.IsKnown
+	for _, service := range p.Services.Value {
+		s.MayHideAddress = s.MayHideAddress || !service.Addresses.IsKnown
+		s.HidesAddress = s.HidesAddress || service.HasUnreadAddress
 	}
 }
 

@@ -71,6 +71,7 @@ func (s Service) overriddenBy(later Service) Service {
 		s.Addresses.IsKnown = s.Addresses.IsKnown && hadNone
 	}
 	s.MayHaveNoContainer = s.MayHaveNoContainer || later.MayHaveNoContainer
+	s.HasUnreadAddress = s.HasUnreadAddress || later.HasUnreadAddress
 	s.Inherits = s.Inherits || later.Inherits
 	return s
 }

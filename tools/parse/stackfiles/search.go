@@ -20,6 +20,8 @@ type Search struct {
 	Files []File
 	// IsComplete is false if the search did not run, failed or reached its time limit.
 	IsComplete bool
+	// IsCut is set if the search, or that of a mount, was ended early, as by its time limit.
+	IsCut bool
 	// Unsearched are the symlinks, subvolumes and mount points at which it stopped.
 	Unsearched []string
 	// LocalMounts are those of them that hold a filesystem for disks, unlike a share or an automount.
@@ -50,6 +52,7 @@ func (s Search) With(mount string, below Search) Search {
 	s.Files = slices.Concat(s.Files, below.Files)
 	slices.SortStableFunc(s.Files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	s.Files = slices.CompactFunc(s.Files, func(a, b File) bool { return a.Path == b.Path })
+	s.IsCut = s.IsCut || below.IsCut
 	if below.IsComplete {
 		further := slices.DeleteFunc(slices.Clone(below.Unsearched), func(stop string) bool { return !isWithin(stop, mount) })
 		s.Unsearched = slices.DeleteFunc(slices.Concat(s.Unsearched, further), func(stop string) bool { return stop == mount })
@@ -161,6 +164,7 @@ func complaintsIn(stderr string) (c complaints) {
 		case isGrep, program == "find" && !strings.Contains(message, "/") && strings.Contains(message, "grep"):
 			c.ofFilter = true
 		case isMissing && strings.Contains(message, "/"):
+		case strings.Contains(message, "/lost+found"): // which an unprivileged guest cannot enter
 		case program == "find", program == "stat":
 			c.ofSearch = true
 		}
@@ -171,8 +175,8 @@ func complaintsIn(stderr string) (c complaints) {
 // ParseSearch reads the output of lxc-compose-files and its variants, from GNU's programs or BusyBox.
 func ParseSearch(exit int, stdout, stderr []byte) Search {
 	out, complaints := splitOutput(string(stdout)), complaintsIn(string(stderr))
-	if exit < 0 || exit > 1 || out.mounts["/"] == "" { // its tokens may end anywhere
-		return Search{}
+	if isCut := exit < 0 || exit > 1; isCut || out.mounts["/"] == "" { // its tokens may end anywhere
+		return Search{IsCut: isCut}
 	}
 	s := Search{IsComplete: !complaints.ofSearch, Unsearched: out.stops}
 	for _, mount := range slices.Sorted(maps.Keys(out.mounts)) {

@@ -57,6 +57,8 @@ type Service struct {
 	DefaultPorts []Port
 	// Addresses are the values of ipv4_address. If they are unknown, Value has those that are certain.
 	Addresses Fact[[]netip.Addr]
+	// HasUnreadAddress says that an ipv4_address is there, but has another form, such as a variable.
+	HasUnreadAddress bool
 	// HasProfiles says that the service starts only on request.
 	HasProfiles Fact[bool]
 	// UsesHostNetwork says that the service can listen on ports which it does not declare.

@@ -153,7 +153,7 @@ func (r *tokenReader) service(d definition, mergeable anchors, hasInclude bool) 
 		s.UsesHostNetwork = Known(mode.text() == "host")
 	}
 	s.Ports, s.DefaultPorts = r.ports(get(portsKey))
-	s.Addresses = addresses(get(networksKey))
+	s.Addresses, s.HasUnreadAddress = addresses(get(networksKey))
 	if extends || mergeable.mayHaveTag { // one adds to lists, the other replaces them
 		s.Ports.IsKnown, s.Addresses.IsKnown = false, false
 	}
@@ -168,18 +168,18 @@ func (a *attribute) text() string {
 	return a.value
 }
 
-func addresses(networks *attribute) Fact[[]netip.Addr] {
+func addresses(networks *attribute) (found Fact[[]netip.Addr], hasUnread bool) {
 	if networks == nil {
-		return Known[[]netip.Addr](nil)
+		return Known[[]netip.Addr](nil), false
 	}
-	found := Fact[[]netip.Addr]{IsKnown: networks.isUnderstood}
+	found.IsKnown = networks.isUnderstood
 	for _, item := range networks.items {
 		value, isAddress := strings.CutPrefix(item, "ipv4_address:")
 		if address, err := netip.ParseAddr(unquoted(value)); isAddress && err == nil {
 			found.Value = append(found.Value, address)
 		} else if isAddress {
-			found.IsKnown = false
+			found.IsKnown, hasUnread = false, true
 		}
 	}
-	return found
+	return found, hasUnread
 }

@@ -17,6 +17,9 @@ func claimsOfStacks(s *collect.Session, h services.Host, places []*collect.Docke
 		if r.Place.Status == model.PlaceOK && r.ListsDocker() && !r.IsSearched {
 			doubts = append(doubts, "removed stacks and unapplied edits: the search for Compose files did not finish")
 		}
+		for _, name := range r.Unreadable {
+			doubts = append(doubts, "stack "+show.ID(name)+", which has left a volume, and whose file could not be read")
+		}
 		for _, stack := range r.Stacks {
 			claims = append(claims, portclaims.OfStack(h, stack)...)
 			if stack.Doubt != "" && (r.IsSearched || !r.ListsDocker()) {
