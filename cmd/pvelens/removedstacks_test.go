@@ -99,6 +99,21 @@ func TestAStackIsRemovedUntilItsFilesAreGone(t *testing.T) {
 	lab.expect("stacks shop", exitFailed, "stack shop is gone", "!taken down")
 }
 
+func TestAStackThatRanOnlyBrieflyIsTheCause(t *testing.T) {
+	t.Parallel()
+	lab := newShopLab(t, "", map[string]string{"baseline": ""})
+	started := regexp.MustCompile(`("started\w*":")\d{4}`)
+	lab.change(func(_ string, answer fixtures.Answer) fixtures.Answer {
+		answer.Stdout = started.ReplaceAll(answer.Stdout, []byte("${1}2099"))
+		return answer
+	})
+	lab.typed("status")
+	lab.takeDown()
+	for _, line := range []string{"why buy.example.org", "status"} {
+		lab.expect(line, exitFailed, "because its stack shop was taken down")
+	}
+}
+
 const cloud = "file /opt/cloud/compose.yaml 900h\nservice app cloud:30 8081:80\nvolume cloud_data cloud\n"
 
 var cloudSite = map[string]string{

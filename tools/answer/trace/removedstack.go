@@ -68,10 +68,16 @@ func (w *walk) checkRemovedMember(s services.Service) bool {
 // meant to have that port. It reports whether there is one.
 func (w *walk) checkRemovedPublisher() bool {
 	m, port := w.target.Machine, w.target.Port
-	if len(w.target.Services) > 0 || port.Protocol == "udp" || len(w.world.Directory.LastOwners(w.target))+len(w.target.Publishers()) > 0 {
+	if len(w.target.Services) > 0 || port.Protocol == "udp" || len(w.target.Publishers()) > 0 {
 		return false
 	}
-	stack := w.removedStack(m, func(stack stackstate.Stack) bool { return stack.Published(port.Number) })
+	owners := w.world.Directory.LastOwners(w.target)
+	if slices.ContainsFunc(owners, func(s services.Service) bool { return !m.HasRemoved(s) }) {
+		return false
+	}
+	stack := w.removedStack(m, func(stack stackstate.Stack) bool {
+		return stack.Published(port.Number) && !slices.ContainsFunc(owners, func(s services.Service) bool { return !stack.Had(s.Unit) })
+	})
 	if stack == nil {
 		return false
 	}
