@@ -86,9 +86,9 @@ const mapHelpers = `(window.button = name => [...document.querySelectorAll(".fac
 	window.selection = () => [document.querySelector(":popover-open")?.ariaLabel, marked("needed"), marked(dependent)].join("|"))`
 
 func (b *tab) openMap(url string) {
-	b.eval(`document.body.remove()`)
+	b.eval(`window.isLeft = true`)
 	b.call("Page.navigate", fmt.Sprintf(`{"url":%q}`, url))
-	b.await(`document.readyState == "complete" && document.querySelector(".map")`)
+	b.await(`!window.isLeft && document.readyState == "complete" && document.querySelector(".map")`)
 	b.eval(mapHelpers)
 }
 
