@@ -51,7 +51,7 @@ var pairs = []pair{
 	{"services", "list_services", `{"limit":500}`, []string{"items name host state port reach link"}, true},
 	{"backups", "backup_coverage", `{"limit":500}`, []string{"summary fresh late stale volumes_excluded", "items vmid verdict covered newest_at copies survives_node_loss"}, false},
 	{"disks", "storage_health", `{"detail":"detailed"}`, []string{". health", "items node kind name state"}, true},
-	{"updates", "pending_updates", `{}`, []string{". in_short", "findings code subject"}, false},
+	{"updates", "pending_updates", `{"guests":true}`, []string{". in_short", "findings code subject"}, false},
 	{"ip 192.168.1.22", "check_ip_availability", `{"address":"192.168.1.22"}`, []string{". address verdict"}, false},
 	{"changes", "what_changed", `{"limit":500}`, []string{"items at about what"}, true},
 	{"history", "usage_history", `{}`, []string{"items subject metric average peak full_in_s"}, true},

@@ -167,6 +167,7 @@ func TestDeadlineOfEachTool(t *testing.T) {
 // "read" again. Elsewhere, it "reuses" the replies of Perl commands, if the tool sends any on this homelab.
 var laterPages = map[string]string{
 	"backup_coverage":       "kept, reuses",
+	"backups":               "kept, reuses",
 	"config_audit":          "kept, reuses",
 	"find":                  "kept, reuses",
 	"get_logs":              "kept, reuses",
