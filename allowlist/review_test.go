@@ -158,7 +158,7 @@ func TestDocsAudits(t *testing.T) {
 	keepCurrent(t, "../SECURITY.md", "reports-size", fmt.Sprintf(
 		"That is %d lines of source for the %d commands, %d for their patterns and %d for the enforcement: about %.1f hours at the pace of [a full audit](#a-full-audit).\n",
 		commands, len(reportCommands), patterns, logic, hours))
-	keepCurrent(t, "../SECURITY.md", "choice", fmt.Sprintf(`| Time | Review | What you then know | Lines |
+	keepCurrent(t, "../SECURITY.md", "review-choice", fmt.Sprintf(`| Time | Review | What you then know | Lines |
 |---|---|---|---|
 | An hour | [A short review](#a-short-review) | No command asks for a change, and pvelens refuses all others. | %d |
 | An afternoon more | [The level `+"`reports`"+`](#an-afternoon-the-level-reports) | All that can leave a host through the %d commands for guests, stacks and addresses. You can limit the key to those. | %d |
