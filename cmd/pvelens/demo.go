@@ -12,8 +12,8 @@ import (
 	"pvelens/tools/show"
 )
 
-// demoTour holds the three reports, and the cause of a problem that they show. One node's guests leave room for the rest.
-var demoTour = []string{"guests pve1", "stacks", "ip", "why paperless"}
+// demoTour holds the three reports, a free port, and the cause of a problem that they show. One node's guests leave room for the rest.
+var demoTour = []string{"guests pve3", "stacks", "ip", "ports free media", "why paperless"}
 
 // afterDemo holds the commands to try next.
 var afterDemo = []suggestion{
@@ -21,6 +21,7 @@ var afterDemo = []suggestion{
 	{"pvelens status --profile " + demoName, "List all its problems"},
 	{"pvelens --help", "List the other commands"},
 	{"pvelens init root@NODE", "Connect to your own node, with your SSH key"},
+	{"  --allow reports", "Permit only the commands of these reports"},
 }
 
 func (a *app) demoCommand(c *cobra.Command) {

@@ -21,7 +21,7 @@ func TestDemoFitsTwoScreens(t *testing.T) {
 	if rows := screenRows(out); rows > 55 {
 		t.Errorf("%d rows:\n%s", rows, out)
 	}
-	for _, line := range []string{"guests pve1", "stacks", "ip", "why paperless"} {
+	for _, line := range []string{"guests pve3", "stacks", "ip", "ports free media", "why paperless"} {
 		_, screen, _ := onDemo(t, line)
 		rest, isNext := strings.CutPrefix(out, "$ pvelens "+line+" --profile demo\n"+screen+"\n")
 		if !isNext {
