@@ -113,7 +113,7 @@ func (s *Session) Runtimes(p *DockerPlace) (parse.Runtimes, error) {
 
 // vmRuntimes makes the survey of a VM only if the call needs it anyway, or if it saves a Perl start.
 func (s *Session) vmRuntimes(p *DockerPlace) (parse.Runtimes, error) {
-	if s.ReadsInParts(p.Guest) {
+	if s.needsOnlyRuntimes(p.Guest) {
 		if runtimes, err := s.look(p); err == nil && runtimes.Docker != parse.CannotTell {
 			s.root().bundled.Store(dockerUnitSeen{p.Entry, p.Vmid()}, true) // a wrong guess costs one request
 			return runtimes, nil

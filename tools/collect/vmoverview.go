@@ -175,7 +175,7 @@ func (s *Session) VMSurvey(e *Entry, p *Place) (procfs.Snapshot, error) {
 func (s *Session) VMNamespaces(e *Entry, p *Place, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 	search, _ := s.searchVM(placeAt(e, p)) // VMProcesses reports a failure
 	if search.isInParts {
-		return s.VMContainerSockets(e, p, pids)
+		return s.vmContainerSockets(placeAt(e, p), pids)
 	}
 	return search.proc.Networks, search.proc.ContainersErr
 }

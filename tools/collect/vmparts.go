@@ -11,33 +11,20 @@ import (
 
 const containerSocketsCommand = "qemu-container-sockets"
 
-// ReadsInParts reports whether a call should send a VM only the commands whose output it uses. A scan uses
-// the whole survey, and a recording must hold it.
-func (s *Session) ReadsInParts(p *Place) bool { return !s.Whole && s.Via == nil && s.ReadsOverSSH(p) }
-
-// VMOwnProcesses is [Session.VMProcesses] without the sockets of containers.
-func (s *Session) VMOwnProcesses(e *Entry, p *Place) (procfs.Snapshot, error) {
-	place := placeAt(e, p)
-	return Once(s, question{e: e, form: "own processes", values: place.Vmid()}, func() (procfs.Snapshot, error) {
-		if s.skipsGNUSearch(place) {
-			return procfs.Snapshot{}, errRejected
-		}
-		return s.readProcInVM(place, processesCommand)
-	})
+// needsOnlyRuntimes reports whether a call can leave out a VM's processes when it looks for containers. A scan
+// reads them anyway, and a recording must hold the survey.
+func (s *Session) needsOnlyRuntimes(p *Place) bool {
+	return !s.Whole && s.Via == nil && s.ReadsOverSSH(p)
 }
 
-// VMContainerSockets is [Session.ContainerSockets] for the containers in a VM.
-func (s *Session) VMContainerSockets(e *Entry, p *Place, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
+// vmContainerSockets is [Session.ContainerSockets] for the containers in a VM.
+func (s *Session) vmContainerSockets(p *DockerPlace, pids []procfs.PID) (map[procfs.PID]*procfs.Network, error) {
 	return networksInBatches(pids, func(values []string) (procfs.Snapshot, error) {
-		return s.readProcInVM(placeAt(e, p), containerSocketsCommand, values...)
+		out, err := s.runInVM(p, containerSocketsCommand, slices.Concat([]string{p.Vmid()}, values))
+		if err != nil {
+			return procfs.Snapshot{}, err
+		}
+		snapshot, _, err := procfs.Parse(out.Stdout)
+		return snapshot, err
 	})
-}
-
-func (s *Session) readProcInVM(p *DockerPlace, command string, pids ...string) (procfs.Snapshot, error) {
-	out, err := s.runInVM(p, command, slices.Concat([]string{p.Vmid()}, pids))
-	if err != nil {
-		return procfs.Snapshot{}, err
-	}
-	snapshot, _, err := procfs.Parse(out.Stdout)
-	return snapshot, err
 }
