@@ -97,7 +97,8 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 		for _, vmid := range slices.Sorted(maps.Keys(omitted)) {
 			failed.error, failed.byVMID[vmid] = omitted[vmid], omitted[vmid]
 		}
-		for _, part := range inBatches(slices.Sorted(maps.Keys(vmids)), maxInits, read, retry) {
+		readShare := func(pids []string) []batchPart[map[string]T] { return inBatches(pids, maxInits, read, retry) }
+		for _, part := range slices.Concat(Each(s.sharesOf(id, slices.Sorted(maps.Keys(vmids))), readShare)...) {
 			if part.err != nil {
 				vmid := vmids[part.ids[0]]
 				if len(part.ids) > 1 || vmid == NodeNamespace || !retry(part.err) {
@@ -122,6 +123,18 @@ func readProcesses[T any](s *Session, e *Entry, id string, parser func([]byte) (
 		s.consultFailed(e, id)
 	}
 	return r.byVMID, err
+}
+
+// sharesOf divides the processes of a busy node among commands that run side by side. For each namespace's TCP
+// table, the kernel walks a hash table that grows with the node's memory, and one grep uses only one core.
+// A recording holds the command once.
+func (s *Session) sharesOf(command string, pids []string) [][]string {
+	const leastShare, mostShares = 10, 4
+	shares := min(len(pids)/leastShare, mostShares)
+	if shares < 2 || command != "sockets" || s.Via != nil || s.Env.Recording != "" {
+		return [][]string{pids}
+	}
+	return slices.Collect(slices.Chunk(pids, (len(pids)+shares-1)/shares))
 }
 
 // containerErrors is a failure that concerns only some containers of a node.

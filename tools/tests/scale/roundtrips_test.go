@@ -58,7 +58,7 @@ func TestRoundTrips(t *testing.T) {
 		chain, commands, perl int // perl is for each node
 	}{
 		{"a lone node", harness.Recorded("pve8-single"), "config_audit", 6, 64, 7},
-		{"30 containers", scenarios.Cluster(t, "cost-30-containers"), "status", 3, 58, 0},
+		{"30 containers", scenarios.Cluster(t, "cost-30-containers"), "status", 3, 60, 0},
 		{"an agent VM and a Docker guest", scenarios.Cluster(t, "cost-vm-and-docker"), "status", 3, 61, 4},
 		{"the same with a baseline", withLosses, "status", 3, 61, 4},
 		{"13 containers", harness.Generate(harness.Size{Nodes: 1, Guests: 13, Plain: true}), "config_audit", 4, 62, 6},
