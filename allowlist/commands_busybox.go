@@ -60,7 +60,8 @@ var busyBoxCommands = []Form{
 		ID:  "qemu-busybox-proxy-config",
 		Why: "Routes of all proxies in a BusyBox VM",
 		Reveals: "Same as qemu-proxy-config, without domains in variables; the names of all " +
-			"sections in Traefik's files; the brackets, quotes and separators in the files " +
+			"sections in Traefik's files, and lines of a text block there that look like its " +
+			"settings; the brackets, quotes and separators in the files " +
 			"of nginx and Caddy, even within a comment or a secret",
 		Argv: argv{
 			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",

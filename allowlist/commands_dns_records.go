@@ -14,7 +14,8 @@ var dnsRecordCommands = []Form{
 		Why: "Addresses that dnsmasq or Pi-hole in a container gives out or names",
 		Reveals: "Addresses, MACs, host names and expiry times of ranges, reservations and " +
 			"leases; addresses in hosts files and address= settings; which of the searched files the " +
-			"server's settings and arguments name. No DHCP options, client IDs or comments",
+			"server's settings and arguments name; in any file that it opens, the words of a " +
+			"list that begins with a MAC and has an address. No DHCP options, client IDs or comments",
 		Argv: argv{
 			"/usr/bin/prlimit", "--as=268435456", "/usr/bin/env", "-i", "/bin/grep", "-rasnzoP",
 			"--include=cmdline", "--include=*.conf", "--include=*hosts", "--include=*leases",

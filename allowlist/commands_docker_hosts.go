@@ -77,9 +77,10 @@ var dockerHostCommands = []Form{
 		output: report,
 	},
 	{
-		ID:      "host-docker-inspect",
-		Why:     "Docker container details",
-		Reveals: "State, mounts and networks; no environment, command line or other labels",
+		ID:  "host-docker-inspect",
+		Why: "Docker container details",
+		Reveals: "State, mounts, networks and Compose labels; which fixed phrases a start error " +
+			"contains. No environment, command line, error text or other labels",
 		Argv: argv{
 			"docker", "--host", "unix:///var/run/docker.sock", "container", "inspect",
 			"--format", inspectTemplate, "{container}",

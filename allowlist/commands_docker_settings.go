@@ -6,7 +6,9 @@ var dockerSettingsCommands = []Form{
 		ID:  "lxc-docker-settings-inspect",
 		Why: "Settings of Docker's containers and networks in a container",
 		Reveals: "Devices, capabilities, limits, mounts, DNS servers, addresses, subnets and log " +
-			"rotation; only the names of other keys, such as the environment, command and labels",
+			"rotation; the user, working directory, host names, aliases, extra hosts, sysctls and " +
+			"other values of dockerShownKeys; only the names of other keys, such as the " +
+			"environment, command and labels",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
 			"docker", "--host", "unix:///var/run/docker.sock",

@@ -6,8 +6,10 @@ var guestCommands = []Form{
 	{
 		ID:  "guest-configs",
 		Why: "Configuration of all guests",
-		Reveals: "Hardware, disks, networks and tags. Of options that can hold secrets: only " +
-			"the option name, and any volume names and IPv4 addresses in the value",
+		Reveals: "Whole lines for hardware, disks, networks and tags. Of lxc.mount.entry, the " +
+			"source, target and type, unless the source is a URL or has a password or KEY=VALUE. " +
+			"Of notes and options that can hold secrets: only the option name, and any volume " +
+			"names and IPv4 addresses",
 		Argv: argv{
 			"/bin/grep", "-rasoE", "--include=[1-9]*.conf", "--exclude-dir=priv",
 			"--exclude-dir=openvz", keysPattern,

@@ -89,9 +89,10 @@ var insideGuestCommands = []Form{
 		output: report,
 	},
 	{
-		ID:      "lxc-docker-inspect",
-		Why:     "Docker container details",
-		Reveals: "State, mounts and networks; no environment, command line or other labels",
+		ID:  "lxc-docker-inspect",
+		Why: "Docker container details",
+		Reveals: "State, mounts, networks and Compose labels; which fixed phrases a start error " +
+			"contains. No environment, command line, error text or other labels",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
 			"docker", "--host", "unix:///var/run/docker.sock", "container", "inspect",

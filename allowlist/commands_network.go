@@ -110,9 +110,10 @@ var networkCommands = []Form{
 		output: report, variantOf: "forward-rules",
 	},
 	{
-		ID:      "sdn",
-		Why:     "SDN subnets",
-		Reveals: "Subnets, gateways and DHCP ranges",
+		ID:  "sdn",
+		Why: "SDN subnets",
+		Reveals: "Names of zones and VNets, their bridges and VLAN tags; subnets, gateways and " +
+			"DHCP ranges",
 		Argv: argv{
 			"/bin/grep", "-asHE", sdnPattern,
 			"/etc/pve/sdn/subnets.cfg", "/etc/pve/sdn/vnets.cfg",
@@ -179,8 +180,9 @@ var networkCommands = []Form{
 	{
 		ID:  "named-addresses",
 		Why: "Addresses and volumes referenced in configuration files",
-		Reveals: "IP addresses and guest volume names in these files, adjacent hostnames, and " +
-			"DHCP range tags; nothing else from a line",
+		Reveals: "IP addresses, guest volume names and DHCP range tags in these files, even in " +
+			"comments and logs; and if an address begins a line, as in /etc/hosts, the words " +
+			"after it that could be host names, whatever they mean in that file",
 		Argv: argv{
 			"/bin/grep", "-rasoE", "--exclude-dir=priv", namedAddressPattern,
 			"/etc/pve/corosync.conf", "/etc/pve/ceph.conf", "/etc/pve/datacenter.cfg",

@@ -19,10 +19,12 @@ var nodeCommands = []Form{
 		output: wholeFiles,
 	},
 	{
-		ID:      "mounts",
-		Why:     "Mounted filesystems",
-		Reveals: "Mount points and file server addresses; no other mount options",
-		Argv:    argv{"/bin/grep", "-oE", mountsPattern, "/proc/self/mounts"},
+		ID:  "mounts",
+		Why: "Mounted filesystems",
+		Reveals: "Mount points, types and file server addresses; sources that are a path, a name or " +
+			"[USER@]HOST:PATH; of a URL with a password, the host and path. No other URL, source " +
+			"with KEY=VALUE, or mount option",
+		Argv: argv{"/bin/grep", "-oE", mountsPattern, "/proc/self/mounts"},
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,
 		Limit: 10, Cap: mib, exits: zero,
@@ -128,8 +130,9 @@ var nodeCommands = []Form{
 	{
 		ID:  "node-tasks",
 		Why: "Task history",
-		Reveals: "Tasks, their users and filtered error messages; of a failed command, only " +
-			"the program name",
+		Reveals: "Tasks and their users. The free text of each error, up to the first option, URL, " +
+			"= or @, quoted phrase, or word such as password or token; a secret before that is " +
+			"sent. Of a quoted command, only the program",
 		Argv: argv{
 			"/bin/grep", "-raoP", "--include=active", "--include=index",
 			"--include=index.1", "--exclude-dir=[0-9A-F]", tasksPattern,

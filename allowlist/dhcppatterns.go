@@ -56,19 +56,21 @@ const (
 )
 
 // dnsmasqFilter also sees other programs' files in /etc, where the word after an address can be a
-// secret. Of a line in the format of /etc/hosts, it therefore prints only the address.
+// secret. Of a line in the format of /etc/hosts, it therefore prints only the address. Only a
+// comma continues a line, so a token that takes all its commas is the last.
 const dnsmasqFilter = `(?m)` + oversized + `|` + dhcpArguments +
 	`|^[ \t]*+dhcp-range[^#\n]*(?:::|(?::[[:xdigit:]]++){7}).*+` + discard + // IPv6
 	`|` + dnsmasqStart + `(?:conf-(?:file|dir)|dhcp-(?:leasefile|hostsfile|hostsdir)|addn-hosts|hostsdir)(?![^\s=])` +
 	`(?:[ \t]*+=` + dnsmasqOpen + dhcpPath + `(?="?` + dnsmasqEnd + `))?` +
 	`|` + dnsmasqStart + `(?:dhcp-(?:range|host|relay)|host-record|conf-script|read-ethers|leasefile-ro)(?![^\s=])` +
 	`|\G(?<=dhcp-range)[ \t]*+` + dnsmasqFields + `\K[=,]` + dnsmasqOpen + dhcpAddress + dnsmasqClose +
-	`,` + dnsmasqOpen + `(?:` + dhcpAddress + `|static|proxy)` + dnsmasqClose + `,?` +
+	`,` + dnsmasqOpen + `(?:` + dhcpAddress + `|static|proxy)` + dnsmasqClose + `,*+` +
 	`|\G(?:(?<=dhcp-host|host-record)[ \t]*+|(?!^)(?=,))` + dnsmasqFields + `\K[=,]` + dnsmasqOpen +
 	`(?:` + dhcpAddress + `|` + dhcpMAC + `|(?![0-9]++[smhdw]?\b(?!-)|infinite\b)` + dhcpName + `)` + dnsmasqClose +
 	`|^[0-9]++ [[:xdigit:]:-]*+ ` + dhcpAddress + `(?: ` + dhcpName + `)?(?= )` + // a lease
+	`|^[ \t]*+\K` + dhcpMAC + `[ \t]*+,++(?![^#\n]*?` + dhcpAddress + `)` + // a list without an address
 	`|^[ \t]*+\K` + dhcpMAC + `(?:[ \t]++` + dhcpAddress + `)?(?![\w:])[ \t]*+` + // dhcp-hostsfile, ethers
-	`|^(?:[^=#\n]*?,)?[ \t]*+\K(?!0\.|127\.)` + dhcpAddress + `(?:,|(?!\S))` +
+	`|^(?:[^=#\n]*?,)?[ \t]*+\K(?!0\.|127\.)` + dhcpAddress + `(?:,++|(?!\S))` +
 	`|.++` + discard
 
 const (

@@ -26,8 +26,12 @@ const (
 )
 
 const (
-	nginxWords = `(?:\s++|#.*+|` + doubleQuoted + `|` + singleQuoted +
-		`|(?:\$\{\w+\}|\\.|[^\s;}{])(?:\$\{|\\.|[^\s;{])*+)++`
+	nginxWord  = `(?:#.*+|` + doubleQuoted + `|` + singleQuoted + `|(?:\$\{\w+\}|\\.|[^\s;}{])(?:\$\{|\\.|[^\s;{])*+)`
+	nginxWords = `(?:\s++|` + nginxWord + `)++`
+	// nginxQuote opens only a string that is one plain word. If a token ends inside it, the rest is
+	// then stepped over like a word without quotes.
+	nginxQuote = `(?:(?="` + nginxPlain + `"|'` + nginxPlain + `').)?+`
+	nginxPlain = `(?:\$\{\w+\}|[^\s;}{"'\\])*+`
 	nginxBlock = `(?<block>\{(?:(?<!\S)#\s.*+|` + doubleQuoted + `|` + singleQuoted +
 		`|[^}{]|(?&block))*+\})`
 	luaBlock = `(?<lua>\{(?>(?:--)?\[(?<level>=*)\[[\s\S]*?\]\k<level>\]|--.*+|` + doubleQuoted + `|` + singleQuoted +
@@ -48,20 +52,20 @@ const nginxFilter = oversized +
 	`|\w+_by_lua_block\b(?:` + nginxWords + `)?` + luaBlock + discard +
 	`|(?:map|geo|split_clients)\b(?:` + nginxWords + `)?` + nginxBlock + discard +
 	`|[}{]` +
-	`|server_name(?=\s)(?:\s+` + anyQuote + siteName + anyQuote + `(?=[\s;]))*+(?:\s*;)?` +
+	`|server_name(?=\s)(?:\s+` + nginxQuote + siteName + anyQuote + `(?=[\s;]))*+(?:\s*;)?` +
 	`|listen\s+[\w.:\[\]*]++(?:\s+(?:ssl|http2|quic|default\w*|reuseport|deferred|` +
 	`proxy_protocol|\w+=(?:on|off|[0-9]+)))*+\s*;|ssl\s+on\b` +
-	`|location\s*(?:(?:=|\^~)\s*)?` + anyQuote + `(?:` + routePath + `|@[\w-]+)` + anyQuote + `(?=\s*\{)` +
-	`|try_files\s[^;@]*\K@[\w-]+` +
+	`|location\s*(?:(?:=|\^~)\s*)?` + nginxQuote + `(?:` + routePath + `|@[\w-]+)` + anyQuote + `(?=\s*\{)` +
+	`|try_files(?:\s++(?!["']?@)` + nginxWord + `)*+\s++` + nginxQuote + `\K@[\w-]+` + anyQuote +
 	`|upstream\s+[\w.-]+` +
 	`|server\s[^;{]*\sdown\b` + discard + `|server\s+` + hostAndPort + `(?=[\s;])` +
-	`|` + nginxPass + `\s+` + anyQuote + nginxUpstream +
+	`|` + nginxPass + `\s+` + nginxQuote + nginxUpstream +
 	// A variable has a value only if Nginx Proxy Manager defines it, or an upstream's address uses it.
-	`|set\s+\$(?:server|port|forward_scheme)\s+` + anyQuote + nginxNoUser + hostAndPort + anyQuote + `(?=\s*;)` +
-	`|set\s+\$(?<name>\w+)\s+` + anyQuote + nginxUpstream + `(?=(?:/[^;\s]*)?\s*;[\s\S]{0,4000}?` +
-	`_pass\s+"?` + nginxNoUser + `(?:[$}{\w]+://)?(?:[$}{\w.-]+:)?\$\{?\k<name>\b)` +
+	`|set\s+\$(?:server|port|forward_scheme)\s+` + nginxQuote + nginxNoUser + hostAndPort + anyQuote + `(?=\s*;)` +
+	`|set\s+\$(?<name>\w+)\s+` + nginxQuote + nginxUpstream + `(?=(?:/[^;\s]*)?\s*;[\s\S]{0,4000}?` +
+	`(?<=[\n;}{])[ \t]*+` + nginxPass + `\s+"?` + nginxNoUser + `(?:[$}{\w]+://)?(?:[$}{\w.-]+:)?\$\{?\k<name>\b)` +
 	`|set\s+\$\w+` +
-	`|include\s+` + anyQuote + `[\w./*?\[\]-]++` + anyQuote + `(?=\s*;)` +
+	`|include\s+` + nginxQuote + `[\w./*?\[\]-]++` + anyQuote + `(?=\s*;)` +
 	// Only a rewrite that redirects every request.
 	`|rewrite(?=\s+\^?/?(?:\(?\.\*\)?\$?)?\s+(?:https?://|\S+\s+(?:permanent|redirect)))` +
 	`|(?:http|server|listen|location|include|if|root|alias|return|internal|` + nginxPass + `)(?=[\s;({~])` +
@@ -107,6 +111,12 @@ const (
 	tableBody = `.*+(?:\n(?![ \t]*(?:\[|\{\{)).*+)*+`
 	// nested matches the rest of a YAML line, and the lines that are indented further.
 	nested = `.*+(?:\n(?:\k<indent> .*+|[ \t\r]*+(?:#.*)?$))*+`
+
+	// The YAML lines that are stepped over with all that is nested in them.
+	secretSection = anyQuote + `(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote + ` *:`
+	otherSection  = `^` + anyQuote + `(?!(?:http|tcp|udp|entryPoints|providers)\b)[\w.-]++` + anyQuote + `:` + endOfLine
+	longText      = `(?:[^#=\n]*?:|-)(?: ++[&!]\S*+)*+ *+[>|][0-9+-]*+` + endOfLine + // a block
+		`|(?!defaultRule|constraints|- )[^#:=\n]++: ++(?:"(?:[^"\\\n]|\\.)*+\\?|'[^'\n]*+)$` // an open string
 )
 
 // traefikFilter reads YAML and TOML. Only the keys of the two lists that it prints keep their colon,
@@ -117,8 +127,7 @@ const traefikFilter = `(?mi)` + oversized +
 	`|\G(?:\s++|#.*+)++\K- +` + traefikName + endOfLine +
 	`|^[ \t]*\K\{\{` +
 	`|^[ \t]*rule` + assigned + `(?:[>|]-?|["']{0,3})` + traefikRule +
-	`|^(?<indent> *+)` + anyQuote + `(?:(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote +
-	` *:|[\w-]+` + anyQuote + `: *[>|])` + nested + discard +
+	`|^(?<indent> *+)(?:` + secretSection + `|` + otherSection + `|` + longText + `)` + nested + discard +
 	`|^[ \t]*\[[^\]\n]*(?<!routers|services)\.[ "']*(?:custom\w+)?headers[ "']*\]` + tableBody + discard +
 	`|^[ \t]*\[\[?(?:http\.(?:routers|services)|entryPoints|providers)[\w."-]*\]` +
 	`|^[ \t]*\[http\.middlewares\.[\w"-]+\.redirectScheme\]` +

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 )
 
 // A call is a program with its own arguments, without the wrappers that start it.
@@ -160,19 +161,90 @@ func grepInput(c call) string {
 	}
 	switch globs := c.values("--exclude-dir"); {
 	case slices.Contains(globs, "[!/]"): // the list excludes names by their length and a few letters
-		text += ", entering only directories named " + codeList("or", admittedDirectories(globs)...) + " and their look-alikes"
+		text += ", entering only directories whose names match " + codeList("or", admittedShapes(globs)...) +
+			", such as " + codeList("and", admittedDirectories(globs)...)
 	case globs != nil:
 		text += ", skipping directories named " + codeList("or", globs...)
 	}
 	return text
 }
 
-// admittedDirectories returns the names, of a root directory's and the proxies' usual ones, that no glob excludes.
+var globPart = regexp.MustCompile(`\[![^\]]*\]|.`)
+
+// admittedShapes returns globs for all the names that the given ones do not exclude. Each of those
+// applies to one length, or with * to all greater ones too. It excludes either that length, or all
+// but some characters in one place.
+func admittedShapes(globs []string) (shapes []string) {
+	longest := 0
+	for _, glob := range globs {
+		longest = max(longest, len(globPart.FindAllString(glob, -1)))
+	}
+	for length := 1; length <= longest; length++ {
+		shape, admitted := slices.Repeat([]string{"?"}, length), true
+		for _, glob := range globs {
+			parts := globPart.FindAllString(glob, -1)
+			if star := slices.Index(parts, "*"); star >= 0 && length >= len(parts)-1 {
+				parts = slices.Replace(parts, star, star+1, slices.Repeat([]string{"?"}, length-len(parts)+1)...)
+			}
+			if len(parts) != length {
+				continue
+			}
+			place := slices.IndexFunc(parts, func(part string) bool { return part != "?" && part != "[!/]" })
+			if place < 0 {
+				admitted = false
+			} else if kept := strings.Trim(parts[place], "[!/]"); len(kept) == 1 {
+				shape[place] = kept
+			} else {
+				shape[place] = "[" + kept + "]"
+			}
+		}
+		if length == longest {
+			shape[length-1] = "*" + shape[length-1]
+		}
+		if admitted {
+			shapes = append(shapes, strings.Join(shape, ""))
+		}
+	}
+	return shapes
+}
+
+func TestAdmittedShapesAreTheNamesThatNoGlobExcludes(t *testing.T) {
+	matches := func(globs []string, name string) bool {
+		return slices.ContainsFunc(globs, func(glob string) bool {
+			ok, _ := path.Match(strings.ReplaceAll(glob, "[!", "[^"), name) // a malformed glob matches nothing
+			return ok
+		})
+	}
+	for _, f := range Forms() {
+		var globs []string
+		for _, word := range f.Argv {
+			if glob, ok := strings.CutPrefix(word, "--exclude-dir="); ok {
+				globs = append(globs, glob)
+			}
+		}
+		if !slices.Contains(globs, "[!/]") {
+			continue
+		}
+		shapes := admittedShapes(globs)
+		for _, name := range fill(admittedDirectories(globs), 0) {
+			for i := range name {
+				for _, other := range []string{name[:i+1], name + name[i:], name[:i] + "z" + name[i+1:], name[:i] + "c" + name[i+1:]} {
+					if matches(shapes, other) == matches(globs, other) {
+						t.Errorf("%s: the shapes %q are wrong about %s", f.ID, shapes, other)
+					}
+				}
+			}
+		}
+	}
+}
+
+// admittedDirectories returns the names, of a root directory's and the servers' usual ones, that no glob excludes.
 func admittedDirectories(globs []string) (admitted []string) {
 	names := strings.Fields(`bin boot dev etc home lib media mnt opt proc root run sbin srv sys tmp usr var .ssh .config
 		local data config configs configuration configurations conf conf.d dynamic rules traefik caddy openresty nginx
 		http.d default.d vhosts custom include includes snippets proxy_host site-confs proxy-confs
-		sites sites-enabled sites-available docker containers {cid}`)
+		sites sites-enabled sites-available docker containers {cid}
+		misc hosts pihole dnsmasq dnsmasq.d kea work AdGuardHome adguardhome`)
 	for i, sample := range fill(names, 0) {
 		excludes := func(glob string) bool {
 			matches, _ := path.Match(strings.ReplaceAll(glob, "[!", "[^"), sample) // a malformed glob excludes nothing
@@ -221,6 +293,9 @@ var (
 func (s *summariser) templateFields(template string) string {
 	var fields, labels []string
 	lists, keys := map[string]string{}, ""
+	if before, after, found := strings.Cut(template, startErrorPhrases); found {
+		template, keys = before+after, ", which fixed phrases `State.Error` contains"
+	}
 	for _, m := range templateLoop.FindAllStringSubmatch(template, -1) {
 		lists[m[2]] = m[3] + "[]."
 		if strings.Contains(template, "json "+m[1]+"}") {

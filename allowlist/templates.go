@@ -103,9 +103,9 @@ var guestKeys = lines{
 	`net\.[0-9]+\.(type|link|hwaddr|ipv[46]\.(address|gateway))`,
 	`seccomp\.profile`,
 	`)[[:space:]]*[:=].*`,
-	// Source, target and type; the options that follow can hold passwords. If the source looks
-	// like ftp://user:password@host, only the key is sent.
-	`lxc\.mount\.entry[[:space:]]*[:=][[:space:]]*([^[:space:]@]+|[^[:space:]@:/]+@[^[:space:]@]+)[[:space:]]+[^[:space:]]+[[:space:]]+[^[:space:]]+`,
+	// Source, target and type; the options that follow can hold passwords. With another kind of
+	// source, only the key is sent.
+	`lxc\.mount\.entry[[:space:]]*[:=][[:space:]]*` + mountSource + `[[:space:]]+[^[:space:]]+[[:space:]]+[^[:space:]]+`,
 	`lxc\.(`, // these as bare names: variables, files, command lines
 	`mount\.entry`,
 	`environment`,
@@ -257,19 +257,29 @@ const namedAddressPattern = `^(` + ipPattern + `)([[:space:]]+[A-Za-z][A-Za-z0-9
 // volumePattern is the name of a guest's disk.
 const volumePattern = `(vm|base|subvol|basevol)-[0-9]+-(disk-[0-9]+|cloudinit)`
 
-// ipPattern does not match MACs, which have neither a double colon nor eight groups.
-const ipPattern = `[0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9A-Fa-f]{1,4}(:[0-9A-Fa-f]{1,4}){7}|([0-9A-Fa-f]{1,4}:)+(:[0-9A-Fa-f]{1,4})+`
+// ipPattern does not match MACs, which have neither a double colon nor eight groups, or keys
+// that are written in pairs of digits.
+const ipPattern = `[0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9A-Fa-f]{4}(:[0-9A-Fa-f]{1,4}){7}|([0-9A-Fa-f]{1,4}:)+(:[0-9A-Fa-f]{1,4})+`
 
 // poolsFirewallPattern matches pool definitions and, in firewall files, section types, the
 // enable flag and the direction of each rule. Disabled rules start with "|".
 const poolsFirewallPattern = `^(pool:.*|\[[A-Za-z]+|enable:[[:space:]]*[0-9]+|(IN|OUT|FORWARD|GROUP)[[:space:]])`
 
-const sdnPattern = `^[a-z]+: .*$|^[[:space:]]+(vnet|zone|gateway|dhcp-range|tag|bridge|alias|type|nodes|dhcp)([[:space:]]|$)`
+const sdnPattern = `^[a-z]+: .*$|^[[:space:]]+(vnet|zone|gateway|dhcp-range|tag|bridge)([[:space:]]|$)`
+
+// mountSource matches no URL, KEY=VALUE or USER:PASSWORD@HOST.
+const (
+	mountSource = `(/([^[:space:]/][^[:space:]]*)?` + // a path
+		`|([^[:space:]:@=%]+@)?(//|:/?)?` + sourceWord + `((:+/?|/+)` + sourceWord + `)*(:+/?|/+)?` + // a name, or [USER@]HOST:PATH
+		`|[[:alnum:]._-]+@[0-9a-f-]{36}\.[[:alnum:]._-]+=/[^[:space:]]*)` // Ceph's USER@FSID.NAME=PATH
+	sourceWord = `[^[:space:]:/@=]+`
+)
 
 // mountsPattern stops before the mount options, which can hold user names; only the server
-// address is sent, on its own line. A source with a password, such as
-// curlftpfs#ftp://user:password@host/path, is sent from its last @.
-const mountsPattern = `(^([^[:space:]@:]+@)?[^[:space:]@]+|@[^[:space:]@]+) [^[:space:]]+ [^[:space:]]+ r[wo]|,addr=[0-9A-Fa-f.:]+`
+// address is sent, on its own line. Of ftp://user:password@host/path it sends @host/path, and of
+// any other source that is no mountSource, nothing.
+const mountsPattern = `(^` + mountSource + `|@[[:alnum:]._-]+(:[0-9]*)?(/[^[:space:]@=]*)?)?` +
+	` /[^[:space:]]* [^[:space:]]+ r[wo]|,addr=[0-9A-Fa-f.:]+`
 
 // mountInfoPattern matches the first five fields: two IDs, the device, its root and the
 // mount point. The options and source, which can hold user names, come later.
@@ -447,8 +457,7 @@ var (
 		`"exit_code":{{json .State.ExitCode}}`,
 		`"oom_killed":{{json .State.OOMKilled}}`,
 		`"dead":{{json .State.Dead}}`,
-		// Quoted parts of the error are omitted, because they hold command lines.
-		`"error":[{{$c := ""}}{{$in := 0}}{{range split (printf "%.300s" .State.Error) "\""}}{{if not $in}}{{$c}}{{json .}}{{$c = ","}}{{end}}{{$in = not $in}}{{end}}]`,
+		`"error":[` + startErrorPhrases + `]`,
 		`"started":{{json .State.StartedAt}}`,
 		`"finished":{{json .State.FinishedAt}}`,
 		`"restarts":{{json .RestartCount}}`,

@@ -16,15 +16,14 @@ const authSection = `^(?<margin> *+)` + anyQuote + `\w+Auth` + anyQuote +
 // the client sees a mapping that is not closed.
 const (
 	flowKey     = anyQuote + `[\w.-]++` + anyQuote
-	flowSecrets = anyQuote + `(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote + ` *:`
 	flowOptions = anyQuote + `(?:address|directory|filename|tls|asDefault|exposedByDefault|rule|defaultRule|url|servers|constraints)` + anyQuote + ` *:`
 	flowString  = doubleQuoted + `|` + singleQuoted
-	flowSkipped = flowSecrets + ` *+(?<flow>\{(?:` + flowString + `|[^}{"'\n]|(?&flow))*+\})` +
+	flowSkipped = secretSection + ` *+(?<flow>\{(?:` + flowString + `|[^}{"'\n]|(?&flow))*+\})` +
 		`|(?!` + flowOptions + `)` + flowKey + `: *+(?:` + flowString + `|\[(?:` + flowString + `|[^\]{"'\n])*+\]|[^,}{\["'#\n]*+)(?= *[,}])`
 	flowStart = `: *\{(?!\{)`
 
 	flowLexer = `^ *(?:http|providers|docker|entryPoints)(?=` + flowStart + `)|\G` + flowStart +
-		`|\G(?<=[}{,])(?:[ ,]++|` + flowSkipped + `)*+\K(?:\}|(?!` + flowSecrets + `)` + flowKey + flowStart +
+		`|\G(?<=[}{,])(?:[ ,]++|` + flowSkipped + `)*+\K(?:\}|(?!` + secretSection + `)` + flowKey + flowStart +
 		`|(?:address: *` + anyQuote + traefikAddress + `|(?:directory|filename): *` + anyQuote + `[\w./-]++` +
 		`|(?:tls|asDefault|exposedByDefault): *` + anyQuote + `(?:true|false))` + anyQuote + ` *[,}])`
 )

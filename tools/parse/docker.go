@@ -286,7 +286,7 @@ func DockerInspect(out []byte) ([]ContainerDetail, []Note, error) {
 		if !c.read(o) {
 			return false
 		}
-		code, failure := o.small("exit_code"), strings.Join(o.texts("error"), " ") // the node cuts what stands in quotation marks
+		code, failure := o.small("exit_code"), strings.Join(o.texts("error"), " ") // the host sends only fixed phrases
 		neverStarted := c.State == StateCreated && (failure != "" || code != nil && *code != 0)
 		restartFailed := c.State == StateExited && strings.TrimSpace(failure) != ""
 		if neverStarted || restartFailed {
@@ -316,7 +316,7 @@ func DockerInspect(out []byte) ([]ContainerDetail, []Note, error) {
 // StartErrorNVIDIA is the start error of a container that could not get its NVIDIA GPU.
 const StartErrorNVIDIA = "the NVIDIA driver or container toolkit failed"
 
-// The error is cut at 300 characters, often before the hook names itself.
+// In older recordings the error is cut at 300 characters, often before the hook names itself.
 var nvidiaFailure = regexp.MustCompile(`nvidia-container-|nvml error|auto-detected mode as|device driver.*gpu`)
 
 func startError(failure string) string {

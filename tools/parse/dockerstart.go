@@ -30,7 +30,7 @@ const (
 	ObstacleSysctl
 )
 
-// startObstacles follow the errors of dockerd and runc, with their quoted parts removed.
+// startObstacles follow the errors of dockerd and runc, and the phrases that a host sends of them.
 var startObstacles = []struct {
 	obstacle StartObstacle
 	pattern  *regexp.Regexp
@@ -53,7 +53,7 @@ var startObstacles = []struct {
 	{ObstacleUser, regexp.MustCompile(`no matching entries in (passwd|group) file`)},
 	{ObstacleParentInterface, regexp.MustCompile(`parent interface (\S+ )?was not found`)},
 	{ObstacleStaticAddress, regexp.MustCompile(`Address already in use`)},
-	{ObstacleStaleEndpoint, regexp.MustCompile(`endpoint with name \S+ already exists in network`)},
+	{ObstacleStaleEndpoint, regexp.MustCompile(`endpoint with name (\S+ )?already exists in network`)},
 	{ObstacleCPULimit, regexp.MustCompile(`[Rr]ange of CPUs is from`)},
 	{ObstacleSysctl, regexp.MustCompile(`open sysctl net\.ipv4\.ip_unprivileged_port_start.*permission denied`)},
 }

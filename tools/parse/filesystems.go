@@ -32,6 +32,9 @@ func Mounts(out []byte) ([]Mount, []Note, error) {
 			}
 			return true
 		}
+		if strings.HasPrefix(line, " /") { // the host has withheld the source
+			line = "@" + line
+		}
 		f := strings.Fields(line)
 		if len(f) != 4 || (f[3] != "rw" && f[3] != "ro") {
 			return false

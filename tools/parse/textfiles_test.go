@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -326,4 +327,12 @@ func FuzzLines(f *testing.F) {
 		_, _, _ = ParseVzdumpConf([]byte(line))
 		_, _ = Clock([]byte(line))
 	})
+}
+
+func TestAMountWhoseSourceIsWithheld(t *testing.T) {
+	got, notes, err := Mounts([]byte(" /mnt/s3 fuse.rclone ro\n"))
+	want := []Mount{{RawSource: "@", Target: "/mnt/s3", Type: "fuse.rclone", ReadOnly: true}}
+	if err != nil || notes != nil || !slices.Equal(got, want) {
+		t.Errorf("got %+v, %v, %v", got, notes, err)
+	}
 }

@@ -134,7 +134,7 @@ func (d *dnsmasq) readReservations(value string) {
 	for _, file := range d.expand(value) {
 		for _, line := range d.open(file, reservations) {
 			d.reserve(strings.TrimPrefix(line, "dhcp-host"))
-			d.byName = d.byName || mac(unquote(line)) != "" // the filter withholds a name in /etc/ethers
+			d.byName = d.byName || mac(unquote(strings.TrimRight(line, ","))) != "" // the filter withholds the name of such a line
 		}
 	}
 }
