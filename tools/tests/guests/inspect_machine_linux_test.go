@@ -53,6 +53,8 @@ const factsLab = `
 	mount -t overlay -o lowerdir=PLANTED-option:lower overlay layers
 	mount -t tmpfs //bob:PLANTED-password@nas/share secret0
 	mount -t tmpfs 'curlftpfs#ftp://bob:PLANTED-url@nas/' secret1
+	mount -t tmpfs :s3,secret_access_key=PLANTED-setting:bucket secret2
+	mount -t tmpfs https://cloud.example.com/dav/PLANTED-token secret3
 
 	rm -f /etc/resolv.conf
 	printf '# PLANTED-comment\nnameserver 127.0.0.53 # PLANTED-remark\nsearch home.arpa\n' >/etc/resolv.conf
@@ -67,8 +69,6 @@ const factsLab = `
 
 // guestSecrets are in places that only the commands for guests filter on the host.
 const guestSecrets = `
-	mount -t tmpfs :s3,secret_access_key=PLANTED-setting:bucket /run/lab/secret2
-	mount -t tmpfs https://cloud.example.com/dav/PLANTED-token /run/lab/secret3
 	ip link set dev br0 alias PLANTED-alias
 `
 
