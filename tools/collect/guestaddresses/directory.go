@@ -32,6 +32,7 @@ type memory struct {
 	unsaved     []update
 	unsavedUses []Use
 	unsavedNICs []nicChange
+	nodeSubnets []netip.Prefix // those in which a node has an address
 	saveFailed  atomic.Bool
 	sightings
 }

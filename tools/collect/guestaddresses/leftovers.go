@@ -181,8 +181,11 @@ func (d Directory) leavesNoTrace(nic guestNIC) bool {
 	if len(d.inv.Unplaced) > 0 {
 		return false
 	}
+	isProbedByGuests := func(a netip.Addr) bool { // whose tables are not all read
+		return !slices.ContainsFunc(d.nodeSubnets, func(subnet netip.Prefix) bool { return subnet.Contains(a) })
+	}
 	mayHaveLeftover := func(c *collect.Cluster) bool {
-		return nic.ClearedOn == nil || slices.ContainsFunc(c.Nodes(), func(node string) bool {
+		return nic.ClearedOn == nil || slices.ContainsFunc(nic.Addresses, isProbedByGuests) || slices.ContainsFunc(c.Nodes(), func(node string) bool {
 			return !slices.Contains(nic.ClearedOn, model.Subject(c.Name, "node", node))
 		})
 	}

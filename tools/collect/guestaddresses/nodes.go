@@ -16,6 +16,7 @@ func (d Directory) LearnNode(node string, links []parse.Link) {
 	for _, l := range links {
 		d.noteNode(node, show.Each(l.Addresses, func(a parse.LinkAddress) netip.Addr { return a.Prefix.Addr() }))
 		for _, a := range l.Addresses {
+			d.change(func() { d.nodeSubnets = append(d.nodeSubnets, a.Prefix) })
 			d.LearnUse(Use{Address: a.Prefix.Addr(), Who: "node " + node, MAC: l.MAC, Node: node, Dev: l.Name, ByNode: true})
 		}
 	}

@@ -78,7 +78,8 @@ func (d Directory) loadUses() (all uses, canReplace bool) {
 func (d Directory) Save() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(d.unsaved)+len(d.unsavedUses)+len(d.unsavedNICs) == 0 || !baseline.Kept(d.s) {
+	// The guests' network devices are worth saving even if no node has a permitted address.
+	if len(d.unsaved)+len(d.unsavedUses)+len(d.unsavedNICs)+len(d.nodeSubnets) == 0 || !baseline.Kept(d.s) {
 		return
 	}
 	if err := d.write(); err != nil {

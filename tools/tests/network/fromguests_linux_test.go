@@ -75,22 +75,27 @@ func TestGuestsProbeWhereNoNodeHasAnAddress(t *testing.T) {
 			alone, withSpare := l.addUnrouted(random, 1, trouble, false), l.addUnrouted(random, 2, trouble, true)
 			now := time.Now()
 			l.publish(now)
-			env := func() *collect.Env {
-				env := l.env(t, t.TempDir(), now)
-				_, profile := collecttest.Behind(t, env)
-				profile.DHCPRanges = []profiles.DHCPRange{{NoneIn: profile.PermittedNetworks[0]}}
-				profile.Allow = string(allowlist.Reports)
-				return env
-			}
+			env := func() *collect.Env { return l.envWithoutDHCP(t, t.TempDir(), now) }
 			collect.Together(func() { alone.checkUnrouted(t, env, trouble.alone) }, func() { withSpare.checkUnrouted(t, env, trouble.withSpare) })
 			switch i {
 			case 0:
 				alone.checkSearch(t, env)
 			case 1:
 				alone.checkOnlyPermitted(t, env())
+			case 3: // only the spare can probe
+				withSpare.checkDestroyed(t, t.TempDir(), l.guests[2].id)
 			}
 		})
 	})
+}
+
+// envWithoutDHCP is at the level reports, which must be enough.
+func (l *lab) envWithoutDHCP(t *testing.T, history string, now time.Time) *collect.Env {
+	env := l.env(t, history, now)
+	_, profile := collecttest.Behind(t, env)
+	profile.DHCPRanges = []profiles.DHCPRange{{NoneIn: profile.PermittedNetworks[0]}}
+	profile.Allow = string(allowlist.Reports)
+	return env
 }
 
 func (v *vlan) checkUnrouted(t *testing.T, env func() *collect.Env, want string) {

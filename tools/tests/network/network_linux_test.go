@@ -79,7 +79,7 @@ func checkHomelab(t *testing.T, seed int) {
 	})
 	vlans[(seed+2)%len(vlans)].checkTaken(t, l.env(t, history, now))
 	t.Run("routed", func(t *testing.T) { routed.checkRouted(t, func() *collect.Env { return l.env(t, history, now) }) })
-	t.Run("guests are destroyed", func(t *testing.T) { vlans[0].checkDestroyed(t, history) })
+	t.Run("guests are destroyed", func(t *testing.T) { vlans[0].checkDestroyed(t, history, "") })
 	t.Run("a node is off", func(t *testing.T) {
 		vlans[1].checkNodeOff(t, vlans[0], func() *collect.Env { return l.env(t, history, now) })
 	})
