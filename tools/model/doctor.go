@@ -68,7 +68,7 @@ func (c *Checkup) Lost() (sentences []string) {
 		if need == "root" && c.Role == "pve" { // too many commands to list
 			list = []string{"backup archives, disk health, quorum details, the journal, usage history and everything inside guests"}
 		}
-		if need == "root" || need == "www-data" {
+		if need == "root" || need == "www-data" || strings.HasPrefix(need, "allow") {
 			need = "needs " + need
 		}
 		sentences = append(sentences, fmt.Sprintf("Unavailable (%s): %s.", need, strings.Join(list, "; ")))
