@@ -8,8 +8,8 @@ demo:
     go run ./cmd/pvelens demo
 
 build:
-    CGO_ENABLED=0 go build -trimpath -ldflags "-s -w" -o pvelens ./cmd/pvelens
-    CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags "-s -w" -o pvelens-gate ./cmd/pvelens-gate
+    CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -funcalign=16" -o pvelens ./cmd/pvelens
+    CGO_ENABLED=0 GOOS=linux go build -trimpath -ldflags "-s -w -funcalign=16" -o pvelens-gate ./cmd/pvelens-gate
 
 test:
     go test ./...

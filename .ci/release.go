@@ -134,7 +134,7 @@ func build(name, system, arch string) {
 		return
 	}
 	run("env", "GOFLAGS=", "CGO_ENABLED=0", "GOOS="+system, "GOARCH="+arch, "GOAMD64=v1", "GOARM64=v8.0",
-		"go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w", "-o", program(name, system, arch), "./cmd/"+name)
+		"go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w -funcalign=16", "-o", program(name, system, arch), "./cmd/"+name)
 }
 
 // stamp reads from a program which commit it was made of.
