@@ -42,7 +42,16 @@ func (s *Session) containersFile(p *Place) string {
 	if s.Source != "" {
 		return ""
 	}
-	return s.guestFile("containers-%s.json", p.In.Name, p)
+	const pattern = "containers-%s.json"
+	file := s.guestFile(pattern, p.In.Name, p)
+	if _, err := os.Stat(file); file != "" && err != nil {
+		for former, current := range s.Last().FormerNames() { // its node may have stood alone
+			if current == p.In.Name && os.Rename(s.guestFile(pattern, former, p), file) == nil {
+				break
+			}
+		}
+	}
+	return file
 }
 
 func (s *Session) storedContainers(p *Place) storedList { return readList(s.containersFile(p)) }
