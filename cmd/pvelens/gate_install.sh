@@ -130,6 +130,7 @@ remove() {
 		rm -f "$f.pvelens-new"
 		if [ "$f" = "$sshd" ] && has sshd; then reload; fi
 	done
+	rmdir "${gate%/*}" 2>/dev/null || :
 	if ours; then
 		if has pkill; then pkill -KILL -u "$user" || :; fi
 		userdel -f "$user" >/dev/null 2>&1 && say "removed  user $user"
