@@ -28,7 +28,7 @@ func TestARecordingHasTheSourcesOfEveryCommand(t *testing.T) {
 		"find :53", "find 192.168.1.23", "find immich", "why 104", "why 110", "why 115", "why pve1", "reboot pve1", "reboot pve2",
 		"history pve1", "history 104", "history tank", "history 110 --since 30d", "changes --since 7d", "recent-tasks --hours 720",
 		"inspect-compose-stack --guest 104", "list-guest-containers 110", "list-snapshots 104", "list-snapshots --impossible",
-		"list-backups 104", "backups 104", "disks", "updates", "list-storage", "get-node-capacity",
+		"list-backups 104", "backups 104", "disks", "updates --guests=false", "updates 104", "list-storage", "get-node-capacity",
 	} {
 		answered.Clear()
 		in.run(append(strings.Fields(line), "--json")...)

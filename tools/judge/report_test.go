@@ -55,10 +55,11 @@ func TestLose(t *testing.T) {
 		loss := model.NodeLoss{Node: "a", Tied: []int{102}, KeepsQuorum: &keeps}
 		want := Loss{
 			NodeLoss: loss, Online: show.Ptr(true), Down: []string{"moves", "tied", "alone", "unsure"}, Back: []string{}, At: []string{"nas"}, OldestS: 86400,
-			Gone: []string{"19 days of changes in guest 102 (tied)", "all of guest 103 (alone), whose backups are also on a", "all of guest 104 (bare)", "possibly guest 105 (unsure), whose backup status is unknown"},
+			Gone:       []string{"19 days of changes in guest 102 (tied)", "all of guest 103 (alone), whose backups are also on a", "all of guest 104 (bare)", "possibly guest 105 (unsure), whose backup status is unknown"},
+			DownLabels: []string{"guest 101 (moves)", "guest 102 (tied)", "guest 103 (alone)", "guest 105 (unsure)"},
 		}
 		if keeps {
-			want.Back = []string{"moves"}
+			want.Back, want.BackLabels = []string{"moves"}, []string{"guest 101 (moves)"}
 		}
 		if d := cmp.Diff(want, r.Lose("", loss)[0]); d != "" {
 			t.Error(d)

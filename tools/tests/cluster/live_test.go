@@ -68,6 +68,7 @@ func TestUnknownFamilyFallsBackToResources(t *testing.T) {
 	want := harness.MustCall[*guests.GuestList](t, collecttest.Replay(t, fixtures.Heimlabor(), fixtures.Options{}), "list_guests", `{"detail":"detailed"}`)
 	for i := range want.Items {
 		want.Items[i].StatusAgeS = nil // resources does not date its samples
+		want.Items[i].WaitsRatio = nil // and has no pressure
 	}
 	if d := cmp.Diff(want.Items, got.Items); d != "" {
 		t.Errorf("resources tell something else (-.rrd +resources):\n%s", d)
