@@ -43,8 +43,8 @@ type Details struct {
 	Restarts      *int     `json:"restarts,omitempty"`
 	RestartPolicy string   `json:"restart_policy,omitempty"`
 	// Finished is set for a job of a stack that ended well, and Maintenance for a node in HA's maintenance mode.
-	Finished    bool `json:"finished,omitempty"`
-	Maintenance bool `json:"maintenance,omitempty"`
+	Finished    bool `json:"job_finished,omitempty"`
+	Maintenance bool `json:"in_maintenance,omitempty"`
 
 	Stack   *Stack         `json:"stack,omitempty"`
 	Storage *model.Storage `json:"storage,omitempty"`
