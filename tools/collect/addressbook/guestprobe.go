@@ -48,7 +48,10 @@ func (b *Book) vantagesOn(n *nodeNet) (found []*vantage) {
 	if len(guests) == 0 {
 		return nil
 	}
-	namespaces, _ := b.s.Isolated().ContainerNetworks(n.entry) // a guest that was not read is no vantage for IPv4
+	namespaces, err := b.s.Isolated().ContainerNetworks(n.entry) // a guest that was not read is no vantage for IPv4
+	if err != nil && !collect.CauseOf(err).IsLimit() {
+		b.s.Miss(n.Node, err)
+	}
 	for _, p := range guests {
 		for _, nic := range p.Config.Current.NICs {
 			for _, subnet := range connectedSubnets(nic, namespaces[p.VMID]) {

@@ -156,7 +156,7 @@ func (b *Book) reasonToStop(queue []netip.Addr, isRanked bool, items []judge.Add
 // probesLeft is how many further addresses a search may probe after listing some. From a guest, one probe is
 // kept for its gateway.
 func (b *Book) probesLeft(next netip.Addr, listed int) int {
-	if len(b.uplinks(next)) == 0 && len(b.vantagesFor(next)) > 0 {
+	if len(b.uplinks(next)) == 0 && !b.reserved("node", next) && len(b.vantagesFor(next)) > 0 {
 		return collect.MaxProbes - max(listed, int(b.probed.Load()), 1)
 	}
 	return collect.MaxProbes - listed

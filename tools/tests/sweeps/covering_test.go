@@ -59,7 +59,8 @@ var beyondScenarios = map[string]string{
 	"qemu-docker-survey":          needsRememberedIDs,
 	"qemu-docker-settings-survey": "scenarios answer no bundle; TestRoundsInTheUsualHomelab does",
 
-	"member-keys": "only init sends it; TestInitTrustsOnlyTheKeysOfMembersThatNothingContradicts does",
+	"lxc-ping":       needsNetworkWithoutNode,
+	"lxc-neighbours": needsNetworkWithoutNode,
 
 	"GATE_OUTDATED": needsRefusal,
 	"SUDO_REFUSED":  needsRefusal,
