@@ -46,7 +46,11 @@ func (s *Session) containersFile(p *Place) string {
 	file := s.guestFile(pattern, p.In.Name, p)
 	if _, err := os.Stat(file); file != "" && err != nil {
 		for former, current := range s.Last().FormerNames() { // its node may have stood alone
-			if current == p.In.Name && os.Rename(s.guestFile(pattern, former, p), file) == nil {
+			if current != p.In.Name {
+				continue
+			}
+			if list := readList(s.guestFile(pattern, former, p)); list.Seen != nil || list.Stacks != nil {
+				s.storeList(file, list)
 				break
 			}
 		}
