@@ -114,7 +114,7 @@ func (a *app) searchAmong(ctx context.Context, p *profiles.Profile, path string,
 // verifyNodes is init without nodes for a profile that exists. It offers the host keys that its nodes
 // lack, and tries no other members. Without the flag, the later steps report a failure to connect.
 func (a *app) verifyNodes(ctx context.Context, hasFlag bool) error {
-	cfg, err := profiles.Load(profiles.Path(a.getenv, home(a.getenv))) // anew, since init may have changed its login
+	cfg, err := profiles.Load(profiles.Path(a.getenv, home(a.getenv))) // reload, because init may have changed the login
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ func (b *Book) guestGateways(subnet netip.Prefix) (gateways []netip.Addr) {
 	return show.Only(gateways, subnet.Contains)
 }
 
-// mostCommon returns the first of the most frequent values, or the zero value.
+// mostCommon returns one of the most frequent values, or the zero value.
 func mostCommon[T comparable](values []T) (best T) {
 	counts := map[T]int{}
 	for _, v := range values {

@@ -78,7 +78,7 @@ func connectedSubnets(nic parse.GuestNIC, namespace parse.NetworkNamespace) (sub
 
 func (b *Book) newVantage(n *nodeNet, p *collect.Place, nic parse.GuestNIC, subnet netip.Prefix, namespace parse.NetworkNamespace) *vantage {
 	v := &vantage{
-		prober: prober{s: b.s.Isolated(), node: n, guest: p}, // another guest or the router may stand in
+		prober: prober{s: b.s.Isolated(), node: n, guest: p}, // a failure is not reported, because there is a fallback
 		link: model.Uplink{
 			Cluster: n.Cluster, Node: n.Node, Guest: p.Who(), Dev: nic.Name,
 			Prefix: subnet.Masked(), Segment: model.SegmentOf(nic), Local: n.Local(nic.Bridge),

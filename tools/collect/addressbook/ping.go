@@ -17,7 +17,7 @@ import (
 
 // A prober is a node that pings from its own network namespace, or from that of an LXC guest.
 type prober struct {
-	s     *collect.Session // which hears of failures
+	s     *collect.Session // receives the failures
 	node  *nodeNet
 	guest *collect.Place // nil for the node's own
 }
