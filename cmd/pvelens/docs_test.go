@@ -29,11 +29,11 @@ func TestDocs(t *testing.T) {
 	parts := template.Must(template.New("docs.tmpl").Funcs(template.FuncMap{
 		"tools": tools.All, "effects": allowlist.Effects, "findings": func() []judge.Rule { return judge.Catalogue },
 		"codes":  func() any { return show.Codes },
-		"values": values, "limits": limits, "having": formsWith, "use": func(t toolkit.Tool) string { return subcommandNamed(cli, commandName(t.Name)).Use },
+		"values": values, "limits": limits, "use": func(t toolkit.Tool) string { return subcommandNamed(cli, commandName(t.Name)).Use },
 		"checks": scan.Checks, "lower": strings.ToLower,
 		"notes": notes, "everyTool": everyTool, "everyList": everyList, "isPaged": isPaged, "ownParams": ownParams,
 	}).ParseFiles("testdata/docs.tmpl"))
-	for _, name := range []string{"SECURITY.md", "docs/guarantees.md", "docs/reference/checks.md", "docs/reference/tools.md", "tools/mcp/SKILL.md"} {
+	for _, name := range []string{"SECURITY.md", "docs/reference/checks.md", "docs/reference/tools.md", "tools/mcp/SKILL.md"} {
 		path := filepath.Join(root(t), filepath.FromSlash(name))
 		old, err := os.ReadFile(path)
 		if err != nil || !generated.Match(old) {
@@ -110,21 +110,6 @@ func values(p toolkit.Param) string {
 		s += "; default " + p.Default
 	}
 	return s
-}
-
-// formsWith names the forms that have an effect.
-func formsWith(effect string) string {
-	if effect == string(allowlist.None) {
-		return "all others"
-	}
-	var ids []string
-	for _, f := range allowlist.Forms() {
-		proves := func(p allowlist.Proof) bool { return p.Effect == allowlist.Effect(effect) }
-		if f.Effect.Has(allowlist.Effect(effect)) || slices.ContainsFunc(f.Evidence(), proves) {
-			ids = append(ids, "`"+f.ID+"`")
-		}
-	}
-	return strings.Join(ids, " ")
 }
 
 func limits(r judge.Rule) string {
