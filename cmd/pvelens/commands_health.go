@@ -65,8 +65,8 @@ var healthCommands = []*commandRecord{{
 	tool: mcpTool("pending_updates"), define: (*app).updatesCommand,
 	title: "Show outdated packages and images, and pending reboots",
 	help: "Shows outdated images with the commands that upgrade them, APT's updates and security patches, and new kernels that need a reboot.\n\n" +
-		"It pulls and refreshes nothing. --guests=false skips the guests' packages, which JSON and CSV include only with --guests.",
-	examples: []string{"", "--guests", "pve2 --detail detailed"},
+		"It pulls and refreshes nothing. --guests=false skips the guests' packages.",
+	examples: []string{"", "--guests=false", "pve2 --detail detailed"},
 }, {
 	name: "changes", group: everyday, firstScreen: place{headingProblems, 6}, tool: mcpTool("what_changed"), define: (*app).changesCommand,
 	title:    "Show what changed, when and by whom",
