@@ -52,7 +52,7 @@ func (q agentSilence) reply(form allowlist.Form) Output {
 
 // silenceFile is "" if no history is kept, and for a recording, which must hold every reply.
 func (s *Session) silenceFile(p *Place) string {
-	marker := s.agentMarker(p.In.Name, p)
+	marker := s.agentMarker(p)
 	if marker == "" || s.Source != "" || s.Via != nil {
 		return ""
 	}

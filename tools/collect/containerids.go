@@ -42,20 +42,7 @@ func (s *Session) containersFile(p *Place) string {
 	if s.Source != "" {
 		return ""
 	}
-	const pattern = "containers-%s.json"
-	file := s.guestFile(pattern, p.In.Name, p)
-	if _, err := os.Stat(file); file != "" && err != nil {
-		for former, current := range s.Last().FormerNames() { // its node may have stood alone
-			if current != p.In.Name {
-				continue
-			}
-			if list := readList(s.guestFile(pattern, former, p)); list.Seen != nil || list.Stacks != nil {
-				s.storeList(file, list)
-				break
-			}
-		}
-	}
-	return file
+	return s.guestFile("containers-%s.json", p)
 }
 
 func (s *Session) storedContainers(p *Place) storedList { return readList(s.containersFile(p)) }
