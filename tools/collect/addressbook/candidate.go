@@ -18,8 +18,8 @@ func (b *Book) TakeContainers(runtimes []*collect.DockerPlace) {
 // is known of the network, since that would be its router's.
 func (b *Book) firstCandidate(network netip.Prefix) (netip.Addr, judge.AddressCheck) {
 	if network.Addr().Is4() && len(b.known(network)) > 0 {
-		order, _ := b.searchOrder(network, netip.Addr{})
-		for _, a := range b.withoutLeasedGaps(order, network) {
+		queue, _ := b.searchQueue(network, netip.Addr{}, netip.Addr{})
+		for _, a := range queue {
 			if b.isCandidate(a, network) {
 				return a, b.conclude(b.view(a))
 			}

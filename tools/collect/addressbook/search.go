@@ -68,10 +68,6 @@ func (b *Book) search(network netip.Prefix, first, last netip.Addr, count int, e
 			}
 			out.Items = append(out.Items, c)
 		}
-		if isRanked && found == 0 && b.isUnrecorded.Load() { // older recordings have the first addresses
-			b.probed.Store(0)
-			return b.SearchUpTo(network, network.Addr().Next(), last, count)
-		}
 		b.s.Progress(len(out.Items), collect.MaxProbes, "%s", network)
 		if found < count {
 			if out.Reason = b.reasonToStop(queue, isRanked, out.Items); out.Reason != "" {
@@ -104,7 +100,22 @@ func (b *Book) searchQueue(network netip.Prefix, first, last netip.Addr) (queue 
 	if last.IsValid() {
 		queue = slices.DeleteFunc(queue, last.Less)
 	}
-	return b.withoutLeasedGaps(queue, network), isRanked
+	queue = b.withoutLeasedGaps(queue, network)
+	if isRanked && b.s.Env.Recording != "" && !b.hasRecordedProbe(queue, network) {
+		if plain, _ := b.searchQueue(network, network.Addr().Next(), last); b.hasRecordedProbe(plain, network) {
+			return plain, false // older releases probed the first addresses
+		}
+	}
+	return queue, isRanked
+}
+
+// hasRecordedProbe reports whether the recording that is replayed has a probe of the first candidate.
+func (b *Book) hasRecordedProbe(queue []netip.Addr, network netip.Prefix) bool {
+	first := slices.IndexFunc(queue, func(a netip.Addr) bool { return b.isCandidate(a, network) })
+	return first >= 0 && slices.ContainsFunc(b.nodes, func(n *nodeNet) bool {
+		_, err := b.s.Isolated().Exec(b.s.Ctx, n.entry, "ping", queue[first].String())
+		return err == nil
+	})
 }
 
 func (b *Book) searchOrder(network netip.Prefix, first netip.Addr) (order []netip.Addr, isRanked bool) {

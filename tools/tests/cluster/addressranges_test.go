@@ -145,6 +145,9 @@ func TestAnOlderRecordingHasProbesOfTheFirstAddresses(t *testing.T) {
 	if r := harness.MustCall[*addresses.FreeList](t, env, "find_free_address", `{}`); fmt.Sprint(r.Free) != "[10.0.0.1]" || !r.Complete {
 		t.Errorf("%+v", r)
 	}
+	if page := harness.MustCall[*judge.Report](t, env, "report", `{}`); page.Networks[0].Candidate != "10.0.0.1" {
+		t.Errorf("the page suggests %q", page.Networks[0].Candidate)
+	}
 }
 
 func TestAReservationIsNotTheServersAddress(t *testing.T) {
