@@ -37,7 +37,7 @@ func (a *app) ipCommand(c *cobra.Command) {
 		return oneWord(c, args)
 	}
 	c.RunE = func(c *cobra.Command, words []string) error {
-		if err := a.useQuiet(*isQuiet || *isForPct); err != nil {
+		if err := a.useQuiet(*isQuiet || *isForPct, show.Either(*isForPct, formatPct, formatAddresses)); err != nil {
 			return err
 		}
 		args := withoutFree(words)
@@ -46,9 +46,6 @@ func (a *app) ipCommand(c *cobra.Command) {
 		network, networkErr := userinput.Network(text)
 		isSearch := len(args) < len(words) || slices.ContainsFunc(searchFlags, c.Flags().Changed)
 		isCheck := c.Flags().Changed("address") || c.Flags().Changed("ip")
-		if *isForPct {
-			a.format = formatPct
-		}
 		switch {
 		case isCheck && !*isForPct:
 			return checkAddress(c, args)

@@ -16,13 +16,13 @@ const (
 	formatPct outputFormat = "pct"
 )
 
-// useQuiet selects the first, if its flag was given.
-func (a *app) useQuiet(isQuiet bool) error {
+// useQuiet selects one of them, if its flag was given.
+func (a *app) useQuiet(isQuiet bool, format outputFormat) error {
 	if isQuiet && (a.json || a.why) {
 		return usage("--quiet cannot be combined with another format").WithHint("use only one of them")
 	}
 	if isQuiet {
-		a.format = formatAddresses
+		a.format = format
 	}
 	return nil
 }

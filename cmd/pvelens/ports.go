@@ -24,7 +24,7 @@ func (a *app) freePortCommand(c *cobra.Command) {
 		return a.completeParam(*paramOf(c, "guest"))(c, args, word)
 	}
 	c.RunE = func(c *cobra.Command, words []string) error {
-		if err := a.useQuiet(*isQuiet); err != nil {
+		if err := a.useQuiet(*isQuiet, formatAddresses); err != nil {
 			return err
 		}
 		given := arguments(c, tool, "", nil)

@@ -34,7 +34,7 @@ func (b *Book) NewGuest(vmid int, a netip.Addr) model.NewGuest {
 
 func defaultGateway(routes []parse.Route, a netip.Addr) netip.Addr {
 	for _, r := range routes {
-		if r.Table == "main" && !r.Dst.IsValid() && len(r.Gateways) > 0 && r.Gateways[0].Is4() == a.Is4() {
+		if isDefaultRoute(r, a) {
 			return r.Gateways[0]
 		}
 	}
@@ -52,10 +52,13 @@ func (b *Book) segmentForGuests(link model.Uplink) model.Segment {
 			}
 		}
 	}
+	if len(used) > 0 {
+		return mostCommon(used)
+	}
 	for _, n := range b.nodes {
-		if n.Node == link.Node && n.Cluster == link.Cluster && len(used) == 0 && n.Link(link.Segment.Bridge).Kind == "bridge" {
+		if n.Node == link.Node && n.Cluster == link.Cluster && n.Link(link.Segment.Bridge).Kind == "bridge" {
 			return link.Segment
 		}
 	}
-	return mostCommon(used)
+	return model.Segment{}
 }

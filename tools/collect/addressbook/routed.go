@@ -56,14 +56,20 @@ func (b *Book) routingNodes(a netip.Addr) []*nodeNet {
 		return nil // a reply need not come from the selected bridge
 	}
 	leadsThere := func(r parse.Route) bool {
-		isDefault := !r.Dst.IsValid()
-		return r.Table == "main" && !r.Down && len(r.Gateways) > 0 && (r.Dst.Contains(a) || isDefault && r.Gateways[0].Is4() == a.Is4())
+		return isThroughRouter(r) && r.Dst.Contains(a) || isDefaultRoute(r, a)
 	}
 	nodes := show.Only(b.nodes, func(n *nodeNet) bool {
 		devs, _ := parse.OnLinks(n.routes, a)
 		return devs == nil && slices.ContainsFunc(n.routes, leadsThere)
 	})
 	return slices.CompactFunc(nodes, func(x, y *nodeNet) bool { return x.Cluster == y.Cluster })
+}
+
+func isThroughRouter(r parse.Route) bool { return r.Table == "main" && !r.Down && len(r.Gateways) > 0 }
+
+// isDefaultRoute reports whether a route is the default one for the family of an address.
+func isDefaultRoute(r parse.Route, a netip.Addr) bool {
+	return isThroughRouter(r) && !r.Dst.IsValid() && r.Gateways[0].Is4() == a.Is4()
 }
 
 // probeRouted pings an address on whose network no node is. Only a reply proves anything.
