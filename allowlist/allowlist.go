@@ -33,7 +33,7 @@ var programs = []program{
 		why: "Only removes variables and sets the directory, PATH, HOME, TMPDIR, TZ or LC_ALL.",
 	},
 	{
-		name: "timeout", options: "-k=NUMBER -v", operands: lines{"NUMBER COMMAND"},
+		name: "timeout", options: "-k=NUMBER -v", operands: lines{"NUMBER COMMAND", "{seconds} COMMAND"},
 		why: "Signals only the command that it started.",
 	},
 	{
@@ -360,6 +360,7 @@ var slots = []slot{
 		rule: "lib, which needs log access, or none",
 	},
 	{name: "{uid}", shape: `[1-9][0-9]{0,8}|[1-3][0-9]{9}`, most: 1, rule: "1..3999999999"},
+	{name: "{seconds}", shape: `[1-9]`, most: 1, rule: "1..9"},
 	{name: "{lines}", shape: `1000?`, most: 1, rule: "100 or 1000"},
 	{
 		name: "{bytes}", shape: `([1-9][0-9]?|1[0-9]{2}|20[0-9])000`, most: 1,

@@ -75,7 +75,7 @@ var composeCommands = []Form{
 			"published ports, fixed addresses, and whether some other keys are set",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
-			"timeout", "2", "env", "-i", GuestPath,
+			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/", DockerVolumes, SnapVolumes, "-xdev", "-maxdepth", "9",
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
@@ -95,7 +95,7 @@ var composeCommands = []Form{
 		},
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 12,
-		Limit: 10, Cap: 4 * mib, exits: search, after: dockerInContainer,
+		Limit: 15, Cap: 4 * mib, exits: search, after: dockerInContainer,
 		output: filteredFiles,
 	},
 	// This variant is sent beside qemu-survey, so it finds out for itself whether Docker runs. It
@@ -106,7 +106,7 @@ var composeCommands = []Form{
 		Reveals: "Same as lxc-compose-files and lxc-docker-objects",
 		Argv: argv{
 			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
-			"timeout", "3", "env", "-i", GuestPath,
+			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", dockerIsActive, "/", DockerVolumes, SnapVolumes, "-xdev", "-maxdepth", "9",
 			"-path", dockerIsActive,
 			"-exec", "timeout", "1", "docker", "--host", "unix:///var/run/docker.sock",
@@ -143,7 +143,7 @@ var composeCommands = []Form{
 		Why:     "Compose files on a host",
 		Reveals: "Same as lxc-compose-files",
 		Argv: argv{
-			"/usr/bin/env", "-i", GuestPath, "timeout", "2",
+			"/usr/bin/env", "-i", GuestPath, "timeout", "{seconds}",
 			"find", "/", DockerVolumes, SnapVolumes, "-xdev", "-maxdepth", "9",
 			"-path", "/", "-exec", "grep", "-qE", volumesOnDemand, "/proc/mounts", ";", "-quit",
 			"-o", "-path", "/", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
@@ -163,7 +163,7 @@ var composeCommands = []Form{
 		},
 
 		Role: Docker, Rights: Root, Effect: Reads, Since: 12,
-		Limit: 10, Cap: 4 * mib, exits: search, after: dockerOnHost,
+		Limit: 15, Cap: 4 * mib, exits: search, after: dockerOnHost,
 		output: filteredFiles, variantOf: "lxc-compose-files",
 	},
 	// The same search on one further filesystem, which is mounted at one of the two starting points.
@@ -174,7 +174,7 @@ var composeCommands = []Form{
 		Reveals: "Same as lxc-compose-files",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
-			"timeout", "2", "env", "-i", GuestPath,
+			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/proc/mounts", "/{top}", "/{parent}/{mount}", "-xdev", "-maxdepth", "9",
 			"-path", "/proc/mounts", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
 			"-o", "-type", "f", "-not", "-name", "*.y*ml", // spares most files the slower tests
@@ -193,7 +193,7 @@ var composeCommands = []Form{
 		},
 
 		Role: PVE, Rights: Root, Effect: Enters, Since: 12,
-		Limit: 10, Cap: 4 * mib, exits: search, after: dockerInContainer,
+		Limit: 15, Cap: 4 * mib, exits: search, after: dockerInContainer,
 		output: filteredFiles, variantOf: "lxc-compose-files",
 	},
 	{
@@ -202,7 +202,7 @@ var composeCommands = []Form{
 		Reveals: "Same as lxc-compose-files",
 		Argv: argv{
 			"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--",
-			"timeout", "2", "env", "-i", GuestPath,
+			"timeout", "{seconds}", "env", "-i", GuestPath,
 			"find", "/proc/mounts", "/{top}", "/{parent}/{mount}", "-xdev", "-maxdepth", "9",
 			"-path", "/proc/mounts", "-exec", "grep", "-oE", composeMounts, "/proc/mounts", ";",
 			"-o", "-type", "f", "-not", "-name", "*.y*ml", // spares most files the slower tests

@@ -23,6 +23,7 @@ var samples = map[string][]string{
 	"{uid}":       {"1000", "1", "3999999999"},
 	"{lines}":     {"100", "1000"},
 	"{bytes}":     {"1000", "24000", "209000"},
+	"{seconds}":   {"2", "1", "9"},
 	"{packaged}":  {"1", "0"},
 	"{sample}":    {"none", "proc"},
 	"{tree}":      {"etc", "home", "apps"},

@@ -20,6 +20,8 @@ type storedList struct {
 	Seen []SeenContainer `json:"seen,omitempty"`
 	// Stacks has those of the last inspection, followed by those that were taken down.
 	Stacks []stackstate.Seen `json:"stacks,omitempty"`
+	// SlowAt is set if the last search for Compose files ran out of time.
+	SlowAt time.Time `json:"slow_at,omitzero"`
 }
 
 const bundlePause = 24 * time.Hour

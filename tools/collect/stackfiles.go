@@ -24,19 +24,27 @@ func (s *Session) ExpectStackFilesLast() {
 // read. Only a running Docker daemon of root has any. What cannot be read is unknown, and does not
 // make the result incomplete, unless a gate or sudo refuses the command. The error is for the caller
 // to report, and says that a command got no answer, or did not finish.
-func (s *Session) StackFiles(p *DockerPlace) (stackfiles.Machine, error) {
+func (s *Session) StackFiles(p *DockerPlace, patience Patience) (stackfiles.Machine, error) {
 	if !p.hasRootDocker() {
 		return stackfiles.Machine{}, nil
 	}
-	m, searchErr := s.composeFiles(p)
-	m.Search = s.withStackMounts(p, m.Search)
+	if patience == WaitUnlessSlow && s.hadSlowSearch(p) && !s.searchEndsSoon(p) {
+		return cutSearch(), slowSearch()
+	}
+	m, searchErr := s.searchDisks(p, usualSearch(p))
+	if searchErr == nil {
+		s.rememberSearch(p, m.IsCut)
+	}
+	if m.IsCut && patience == WaitUntilSure {
+		m, searchErr = s.searchDisks(p, longSearch)
+	}
 	objects, err := s.readObjects(p)
 	m.Objects = objects
 	if err = cmp.Or(searchErr, err); IsUnrecorded(err) {
 		err = nil
 	}
 	if err == nil && m.IsCut {
-		err = Errorf(show.Timeout, "the search did not finish in time")
+		err = slowSearch()
 	}
 	return m, err
 }
@@ -57,10 +65,21 @@ func (p *DockerPlace) hasRootDocker() bool {
 
 func (p *DockerPlace) isReadAsVM() bool { return p.Place.Type == "qemu" && p.fallback == nil }
 
+// searchDisks is composeFiles with the further filesystems that hold a known stack.
+func (s *Session) searchDisks(p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
+	m, err := s.composeFiles(p, limit)
+	m.Search = s.withStackMounts(p, m.Search, limit)
+	return m, err
+}
+
 // composeFiles has Docker's objects only for a VM.
-func (s *Session) composeFiles(p *DockerPlace) (stackfiles.Machine, error) {
-	return cached(s, question{e: p.Entry, form: "compose files " + p.Place.Type, values: p.Vmid()}, func() (stackfiles.Machine, error) {
-		out, err := s.runOnce(p, "compose-files", nil)
+func (s *Session) composeFiles(p *DockerPlace, limit searchLimit) (stackfiles.Machine, error) {
+	key := question{e: p.Entry, form: "compose files " + p.Place.Type, values: p.Vmid() + " " + limit.String()}
+	return cached(s, key, func() (stackfiles.Machine, error) {
+		out, err := s.runOnce(p, "compose-files", []string{limit.String()})
+		if err != nil && AsError(err).Code == show.Timeout {
+			return cutSearch(), nil
+		}
 		if err != nil {
 			return stackfiles.Machine{}, err
 		}
@@ -71,7 +90,7 @@ func (s *Session) composeFiles(p *DockerPlace) (stackfiles.Machine, error) {
 
 func (s *Session) readObjects(p *DockerPlace) (stackfiles.Objects, error) {
 	if p.isReadAsVM() && s.root().expectsStackFiles.Load() {
-		if m, _ := s.composeFiles(p); m.Images.IsKnown {
+		if m, _ := s.composeFiles(p, usualSearch(p)); m.Images.IsKnown {
 			return m.Objects, nil
 		}
 	}
@@ -98,7 +117,7 @@ func (s *Session) startStackFiles(p *DockerPlace) {
 		return
 	}
 	view, own := s.ForCheck().Isolated(), *p
-	inBackground(func() { _, _ = view.composeFiles(&own) })
+	inBackground(func() { _, _ = view.composeFiles(&own, usualSearch(&own)) })
 	inBackground(func() { _, _ = view.readObjects(&own) }) // its reader meets the error again
 }
 
@@ -107,10 +126,7 @@ func (s *Session) startStackMounts(p *DockerPlace) {
 	if s.startsSearch(p) && p.hasRootDocker() && p.Guest != nil {
 		view, own := s.ForCheck().Isolated(), *p
 		own.listed = slices.Clone(p.listed)
-		inBackground(func() {
-			m, _ := view.composeFiles(&own)
-			view.withStackMounts(&own, m.Search)
-		})
+		inBackground(func() { _, _ = view.searchDisks(&own, usualSearch(&own)) })
 	}
 }
 
@@ -119,7 +135,7 @@ func (s *Session) startStackMounts(p *DockerPlace) {
 func (s *Session) startStackFilesInVM(p *DockerPlace) {
 	if s.root().expectsStackFiles.Load() && p.isReadAsVM() && s.mayBundle(p.Guest) && s.hadContainers(p) {
 		view, own := s.ForCheck().Isolated(), *p
-		inBackground(func() { _, _ = view.composeFiles(&own) })
+		inBackground(func() { _, _ = view.composeFiles(&own, usualSearch(&own)) })
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 
 // withStackMounts extends a search to the further filesystems of a guest that hold a known stack. Through
 // a guest agent, that would cost a round of its own.
-func (s *Session) withStackMounts(p *DockerPlace, search stackfiles.Search) stackfiles.Search {
+func (s *Session) withStackMounts(p *DockerPlace, search stackfiles.Search, limit searchLimit) stackfiles.Search {
 	const mostMounts = 3
 	if len(search.LocalMounts) == 0 || p.Guest == nil || p.Guest.Config == nil || p.fallback != nil || p.isReadAsVM() && p.Guest.route() == nil {
 		return search
@@ -24,7 +24,7 @@ func (s *Session) withStackMounts(p *DockerPlace, search stackfiles.Search) stac
 	})
 	mounts = mounts[:min(len(mounts), mostMounts)]
 	found := Each(mounts, func(mount string) stackfiles.Search {
-		out, err := s.runOnce(p, "compose-mount", mountValues(mount))
+		out, err := s.runOnce(p, "compose-mount", append([]string{limit.String()}, mountValues(mount)...))
 		if err != nil {
 			return stackfiles.Search{IsCut: !IsUnrecorded(err)}
 		}
@@ -56,7 +56,7 @@ func mountValues(mount string) []string {
 	}
 	const anyVMID = "100"
 	form := allowlist.ByID("lxc-compose-mount")
-	if _, err := allowlist.Check(form.Role, form.Words(append([]string{anyVMID}, values...)...)...); err != nil {
+	if _, err := allowlist.Check(form.Role, form.Words(append([]string{anyVMID, longSearch.String()}, values...)...)...); err != nil {
 		return nil
 	}
 	return values

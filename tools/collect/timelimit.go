@@ -31,7 +31,7 @@ func limitInGuest(f allowlist.Form) string {
 		return " within its fixed " + rootlessLimit + ", or"
 	}
 	inGuest := f.Argv[slices.Index(f.Argv, "--")+1:]
-	if !f.EntersGuest() || inGuest[0] != "timeout" {
+	if !f.EntersGuest() || inGuest[0] != "timeout" || !Digits(inGuest[1]) {
 		return ""
 	}
 	return " within its fixed " + inGuest[1] + " s inside the guest, or"

@@ -54,7 +54,7 @@ func (b *Book) containers(places []*collect.DockerPlace) {
 	var stacks []stackread.Runtime
 	collect.Together(func() {
 		runtimes = b.s.AskDocker(onlyRoot(places))
-		stacks = stackread.Of(b.s, runtimes)
+		stacks = stackread.Of(b.s, runtimes, collect.WaitUntilSure)
 	}, func() { surveys = collect.Each(copies, b.surveyRuntimes) })
 	byMachine := maps.Collect(show.Groups(runtimes, func(p *collect.DockerPlace) model.Where { return p.Place.Where }))
 	for i, place := range places {
@@ -139,6 +139,8 @@ func stepToList(p *collect.DockerPlace) string {
 	switch {
 	case p.Place.Status == model.PlaceDaemonStopped:
 		return "start Docker, or uninstall it if it is not used"
+	case p.Place.Status == model.PlaceNodeNotReached: // the answer gives the step once for the node
+		return ""
 	case p.Err != nil:
 		return collect.AsError(p.Err).Hint
 	case p.Place.Runtime == "docker":

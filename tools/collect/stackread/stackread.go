@@ -26,7 +26,7 @@ type Runtime struct {
 }
 
 // Of takes places from [collect.Session.AskDocker], and returns them in the same order. It reports no problem.
-func Of(s *collect.Session, places []*collect.DockerPlace) []Runtime {
+func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Patience) []Runtime {
 	return collect.Each(places, func(p *collect.DockerPlace) Runtime {
 		f := remembered(s, p)
 		for _, other := range places {
@@ -35,7 +35,7 @@ func Of(s *collect.Session, places []*collect.DockerPlace) []Runtime {
 			}
 		}
 		var err error
-		if f.Files, err = s.StackFiles(p); f.IsWhole {
+		if f.Files, err = s.StackFiles(p, patience); f.IsWhole {
 			s.RememberStackFiles(p, f.Checked())
 		}
 		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
@@ -57,7 +57,7 @@ func Search(s *collect.Session, machine *collect.DockerPlace) Runtime {
 	s.ExpectStackFiles()
 	place := *machine
 	place.Brief = true
-	return Of(s, s.AskDocker([]*collect.DockerPlace{&place}))[0]
+	return Of(s, s.AskDocker([]*collect.DockerPlace{&place}), collect.WaitBriefly)[0]
 }
 
 // Removed returns the stacks that were taken down.

@@ -98,17 +98,17 @@ func TestSearchOfAMachine(t *testing.T) {
 		return
 	}
 	plantStacks(t)
-	routes := map[string][]string{"lxc-compose-files": {"101"}, "qemu-compose-files": {"101"}, "host-compose-files": nil}
+	routes := map[string][]string{"lxc-compose-files": {"101", "9"}, "qemu-compose-files": {"101", "9"}, "host-compose-files": {"9"}}
 	for id, values := range routes {
 		checkSearch(t, id, send(t, id, values...), true)
 	}
-	if s := ParseSearch(0, testbed.Send(t, "lxc-compose-files", "101"), nil); len(s.Files) <= len(searchedFiles) {
+	if s := ParseSearch(0, testbed.Send(t, "lxc-compose-files", "101", "9"), nil); len(s.Files) <= len(searchedFiles) {
 		t.Errorf("through the gate: %+v", s)
 	}
 
 	t.Run("a further filesystem", func(t *testing.T) {
-		root := send(t, "lxc-compose-files", "101")
-		s := root.With("/mnt/disk", send(t, "lxc-compose-mount", "101", "none", "mnt", "disk"))
+		root := send(t, "lxc-compose-files", "101", "9")
+		s := root.With("/mnt/disk", send(t, "lxc-compose-mount", "101", "9", "none", "mnt", "disk"))
 		file, _ := s.File("/mnt/disk/a/compose.yaml")
 		if !slices.Equal(root.LocalMounts, []string{"/mnt/disk"}) || !file.IsCompose.Value || !s.Lacks("/mnt/disk/b/compose.yaml") {
 			t.Errorf("got %+v", s)
@@ -126,7 +126,7 @@ func TestSearchOfAMachine(t *testing.T) {
 		"an automount":      {"lxc-compose-files", `echo 'systemd-1 /var/lib/docker autofs rw 0 0' >>/proc/mounts`},
 	} {
 		testbed.SetUp(t, `cp /proc/mounts /proc/net/unix /run; `+c.script)
-		if s := send(t, c.id, "101"); s.IsComplete || s.Files != nil {
+		if s := send(t, c.id, "101", "2"); s.IsComplete || s.Files != nil {
 			t.Errorf("%s: got %+v", name, s)
 		}
 		testbed.SetUp(t, `cp /run/mounts /proc; cp /run/unix /proc/net; rm -f /usr/local/bin/stat`)

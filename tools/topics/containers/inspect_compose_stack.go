@@ -57,7 +57,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 		}
 		p = survey.WithSharedPorts(s, survey.WithLANAddresses(s, []*collect.DockerPlace{p}))[0]
 		out := judge.StackOf(p.RuntimeAnswer, project, guestFilesOf(search.Cluster, inv, p), toolkit.JudgeOf(s))
-		for _, stack := range stackread.Of(s, []*collect.DockerPlace{p})[0].Stacks {
+		for _, stack := range stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks {
 			if stack.Name == project && stack.Removal == nil {
 				out.SetFiles(stack.Members, stack.Differences, stack.IsCompared)
 				out.MissingFiles = stack.MissingFiles
@@ -75,7 +75,7 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 func removedStack(s *collect.Session, places []*collect.DockerPlace, name string, isFiltered bool, notFound error) (*judge.Stack, error) {
 	var found []*judge.Stack
 	var choices []show.Choice
-	for _, r := range stackread.Of(s, places) {
+	for _, r := range stackread.Of(s, places, collect.WaitBriefly) {
 		for _, stack := range r.Removed() {
 			if strings.EqualFold(stack.Name, name) {
 				found = append(found, judge.RemovedStack(r.Place, stack.Name, *stack.Removal, stack.Ports))

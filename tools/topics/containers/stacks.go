@@ -158,6 +158,14 @@ var StacksTool = toolkit.Define("stacks", "List Compose stacks, or show one with
 	toolkit.Policy[stacksIn, *stackList]{ForPeople: true, Columns: column.Describe(stackColumns, "stack")},
 	listStacks)
 
+// patience is greater where the files decide which rows are listed.
+func (in stacksIn) patience() collect.Patience {
+	if in.Stack != "" || in.State != "" || in.View().Filters() {
+		return collect.WaitBriefly
+	}
+	return collect.WaitUnlessSlow
+}
+
 func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 	s.ExpectStackFiles()
 	places, err := listGuestContainersIn{Guest: in.Guest, Host: in.Host, Node: in.Node}.places(s)
@@ -166,7 +174,7 @@ func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 	}
 	out := &stackList{Items: []stackRow{}, view: in.View(), isByName: in.Stack != ""}
 	places = guestaddresses.WithLANAddresses(s, s.AskDocker(places))
-	answers, colours, runtimes := collect.Answers(places), toolkit.Colours{}, stackread.Of(s, places)
+	answers, colours, runtimes := collect.Answers(places), toolkit.Colours{}, stackread.Of(s, places, in.patience())
 	for _, f := range show.Only(judge.Findings(toolkit.JudgeOf(s).ContainerFindings(answers, nil)...), judge.Finding.IsAboutState) {
 		colours.Add(f.Subject, f)
 	}

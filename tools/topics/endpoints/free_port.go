@@ -97,7 +97,7 @@ func findFreePorts(s *collect.Session, in freePortIn) (*FreePorts, error) {
 	own := survey.Listeners(s.Isolated(), inv, collect.Answers(places)) // which names the containers among them, and sends nothing
 	host = *model.Find(own, func(h services.Host) bool { return h.Subject == host.Subject })
 	containers, remembered := model.Containers(collect.Answers(places)...), lastUsers(s, host)
-	ofStacks, unreadStacks := claimsOfStacks(s, host, places)
+	ofStacks, unreadStacks := claimsOfStacks(s, host, places, collect.WaitUntilSure)
 	ofProxies := show.Only(portclaims.OfProxies(hosts, sites.Listed(s, hosts)), func(c portclaims.Claim) bool {
 		return c.Subject == "" || c.Subject == host.Subject
 	})

@@ -12,8 +12,8 @@ import (
 )
 
 // claimsOfStacks takes the runtimes of one machine. doubts are the stacks that may claim further ports.
-func claimsOfStacks(s *collect.Session, h services.Host, places []*collect.DockerPlace) (claims []portclaims.Claim, doubts []string) {
-	for _, r := range stackread.Of(s, places) {
+func claimsOfStacks(s *collect.Session, h services.Host, places []*collect.DockerPlace, patience collect.Patience) (claims []portclaims.Claim, doubts []string) {
+	for _, r := range stackread.Of(s, places, patience) {
 		if r.Place.Status == model.PlaceOK && r.ListsDocker() && !r.IsSearched {
 			doubts = append(doubts, "removed stacks and unapplied edits: the search for Compose files did not finish")
 		}
@@ -38,7 +38,7 @@ func claimsOfStacksOn(s *collect.Session, inv *collect.Inventory, hosts []servic
 		if len(h.Runtimes) == 0 || places[h.Subject] == nil {
 			return nil
 		}
-		own, _ := claimsOfStacks(quiet, h, quiet.AskDocker([]*collect.DockerPlace{*places[h.Subject]}))
+		own, _ := claimsOfStacks(quiet, h, quiet.AskDocker([]*collect.DockerPlace{*places[h.Subject]}), collect.WaitBriefly)
 		return own
 	})
 	return slices.Concat(found...)

@@ -93,7 +93,7 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 			f.searchKnownAddresses(answers)
 		}
 		f.searchDocker(containers)
-		f.searchRemoved(stackread.Of(s, places))
+		f.searchRemoved(stackread.Of(s, places, collect.WaitBriefly))
 		mayBeName := !query.address.IsValid() && query.port.Number == 0
 		if mayBeName {
 			f.searchSites(answers)

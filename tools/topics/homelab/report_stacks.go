@@ -15,7 +15,7 @@ import (
 // stacksOf lists the stacks in the order of `pvelens stacks`.
 func stacksOf(s *collect.Session, places []*collect.DockerPlace) []judge.ReportStack {
 	var stacks []judge.ReportStack
-	for _, r := range stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places))) {
+	for _, r := range stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places)), collect.WaitBriefly) {
 		for _, stack := range r.Stacks {
 			stacks = append(stacks, judge.ReportStackOf(r.RuntimeAnswer, stack))
 		}

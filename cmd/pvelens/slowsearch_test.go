@@ -1,0 +1,61 @@
+package main
+
+import (
+	"context"
+	"net/netip"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"pvelens/allowlist"
+	"pvelens/fixtures"
+	"pvelens/fixtures/scenarios"
+)
+
+// newSlowDiskLab has the removed stack dns. Each search for files passes through disk.
+func newSlowDiskLab(t *testing.T, disk func(ctx context.Context, seconds string) (endsInTime bool)) *shopLab {
+	const file = "services:\n  dns:\n    image: pihole:6\n    ports:\n      - 8053:80\n    networks:\n      lan:\n        ipv4_address: 10.20.0.53\n"
+	lab := newShopLab(t, "volume dns_data dns\nimage pihole:6\n",
+		map[string]string{"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n"})
+	spoil := func(ctx context.Context, _ string, c allowlist.Command, answer fixtures.Answer) fixtures.Answer {
+		if strings.HasSuffix(c.ID(), "-compose-files") && !disk(ctx, c.Values()["seconds"][0]) {
+			return fixtures.Answer{Exit: 124}
+		}
+		return answer
+	}
+	lab.simulateWith(scenarios.Variant(t, "probes-healthy", lab.entries), fixtures.Options{Spoil: spoil})
+	lab.backends["lab"].Profile.PermittedNetworks = []netip.Prefix{netip.MustParsePrefix("10.20.0.0/24")}
+	return lab
+}
+
+func TestFreeWaitsForASlowSearch(t *testing.T) {
+	t.Parallel()
+	lab := newSlowDiskLab(t, func(_ context.Context, seconds string) bool { return seconds == "9" })
+	lab.expect("stacks", exitOK, "!dns", "Files not read CT 103")
+	lab.expect("ip 10.20.0.54", exitOK, "10.20.0.54 is free")
+	lab.expect("ip 10.20.0.53", exitOK, "reserved", "stack dns in CT 103")
+	lab.expect("ports free 103 8053-8054 -q", exitIncomplete, "Port 8054 shows no sign of use", "!Compose files") // a proxy is not recorded
+}
+
+func TestAListDoesNotWaitForADiskThatWasSlow(t *testing.T) {
+	t.Parallel()
+	var isSlow, hangs, wasAwaited atomic.Bool
+	lab := newSlowDiskLab(t, func(ctx context.Context, _ string) bool {
+		if hangs.Load() {
+			<-ctx.Done()
+			wasAwaited.Store(ctx.Err() == context.DeadlineExceeded)
+		}
+		return !isSlow.Load()
+	})
+	isSlow.Store(true)
+	lab.expect("stacks", exitOK, "shop", "Files not read CT 103")
+	hangs.Store(true)
+	lab.expect("stacks", exitOK, "shop", "Files not read CT 103")
+	if wasAwaited.Load() {
+		t.Error("the list has waited for the search until its deadline")
+	}
+	hangs.Store(false)
+	isSlow.Store(false)
+	lab.expect("stacks --state removed", exitOK, "dns")
+	lab.expect("stacks", exitOK, "dns", "!Files not read")
+}
