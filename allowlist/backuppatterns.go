@@ -69,7 +69,7 @@ const pbsConfigPattern = `^[a-z-]+: *\S+` +
 const pbsJobsPattern = `"(created|started|finished|OK|Warning|Error|Unknown)"(?=: ?\{)` +
 	`|"(time|endtime|updated|count)": ?[0-9]+` +
 	`|"upid": ?"\K` + pbsTaskID + `|^` + pbsTaskID + `(?=\S*$)` +
-	`|"message": ?"((?!` + announcingWord + `)` + errorWord + `)?[:,.)]*` + errorWords + `?` +
+	`|"message": ?"(` + noSecret + errorWord + `)?[:,.)]*` + errorWords + `?` +
 	`|^(?!UPID:).`
 
 const pbsTaskID = `UPID:[\w.-]+(:[0-9A-F]+){4}:`

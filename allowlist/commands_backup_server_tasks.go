@@ -73,7 +73,7 @@ const pbsUpdatesPattern = `"package_status":\[|"(Package|Version|OldVersion|Orig
 
 // pbsTaskListPattern is tasksPattern, but also stops before the owner's maintenance message.
 const pbsTaskListPattern = `^UPID:\S+( [0-9A-F]{8}(((?<!maintenance mode:) +(- +)?` +
-	`(?!` + announcingWord + `)([A-Za-z]+'t|` + errorWord + `|["']` + errorWord + `["'])` +
+	noSecret + `([A-Za-z]+'t|` + errorWord + `|["']` + errorWord + `["'])` +
 	`[:,.)]*)++| .)?)?`
 
 const pbsActivityLogs = `.*/UPID:[^:]+(:[0-9A-F]+){4}:(backup|prunejob|sync(job)?|verif[a-z_]+):.*`

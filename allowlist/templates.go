@@ -314,16 +314,20 @@ const packageLogPattern = `^[0-9-]{10} [0-9:]{8} (install|upgrade|remove|purge) 
 // apiLogPattern matches modifying requests up to the end of the path, without the query.
 const apiLogPattern = `^[0-9a-f.:]+ - [^ ]+@[^ ]+ \[[^] ]+ [+-][0-9]{4}\] "(POST|PUT|DELETE) /api2/(json|extjs)/[^ ?"]*`
 
-// errorWords (PCRE) matches an error message up to the first word that could start an
-// option, URL, variable or user name, or that suggests a secret. Of a quoted command it
-// matches only the program. errorEnd matches how that command ended.
+// errorWords (PCRE) matches an error message word by word. It stops at an option, a URL, an = or @,
+// a quoted phrase, or a word that suggests a secret. lastWord then adds only a fixed word, the name
+// before an =, or the program of a quoted command. errorEnd matches how that command ended.
 const (
-	errorWord  = `[^[:space:]"'=@:-][^[:space:]"'=@:]*(:[^[:space:]"'=@:/][^[:space:]"'=@:]*)*`
-	errorWords = `(( +(- +)?(?!` + announcingWord + `)([A-Za-z]+'t|-[0-9]+|` + errorWord + `|["']` + errorWord + `["'])[:,.)]*)++(` + errorLast + `)?|` + errorLast + `)`
-	errorLast  = ` +` + announcingWord + `| +(- +)?["'](set -o pipefail && )?[a-z/][^[:space:]"'=@:]*`
+	errorWords = `((` + nextWord + `)++(` + lastWord + `)?|` + lastWord + `)`
 	errorEnd   = `' failed: (exit code|got signal) [0-9]+`
 
-	announcingWord = `["']?[^[:space:]"'=@:]*(?i:passw|passphrase|kennwort|credential|secret|token)[^[:space:]"'=@:]*`
+	nextWord = ` +(- +)?` + noSecret + `([A-Za-z]+'t|-[0-9]+|` + errorWord + `|["']` + errorWord + `["'])[:,.)]*`
+	lastWord = ` +(\(publickey,password\)|(?i:password|passphrase|credentials?|secret|token)\b|https?:|\w+(?==))` +
+		`| +(- +)?` + noSecret + `["'](set -o pipefail && )?[a-z/][^\s"'=@:]*`
+
+	// errorWord has no dash at its start, and no slash after a colon.
+	errorWord = `[^\s"'=@:-][^\s"'=@:]*(:[^\s"'=@:/][^\s"'=@:]*)*`
+	noSecret  = `(?!"?[^\s"=@]*(?i:passw|passphrase|kennwort|credential|secret|token))`
 )
 
 // tasksPattern matches a task's UPID, saved flag, end time and result. If no word of an
@@ -335,7 +339,7 @@ const backupLogPattern = `^.{19} (INFO: (Starting|Finished) Backup of VM.*|INFO:
 
 // replicationPattern extracts from JSON each guest and job, with its last sync, failure
 // count and error.
-const replicationPattern = `"[^"\\]+": ?\{|"(last_sync|fail_count)": ?"?[0-9]+|"error": ?"((?!` + announcingWord + `)` + errorWord + `)?[:,.)]*` + errorWords + `?|` + errorEnd
+const replicationPattern = `"[^"\\]+": ?\{|"(last_sync|fail_count)": ?"?[0-9]+|"error": ?"(` + noSecret + errorWord + `)?[:,.)]*` + errorWords + `?|` + errorEnd
 
 // journalPattern omits messages with a variable, user name or URL, which can hold
 // passwords.
