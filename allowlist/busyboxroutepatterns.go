@@ -92,7 +92,7 @@ const traefikFragments = `^ *(\{\{|&&|\|\||<<|- ` +
 	`|` + plainQuote + plainHost + plainQuote + `:( *(\{ *\}|[{&*])|` + yamlLineEnd + `))` +
 	`|^ {4,9}(service:|-) +` + plainItem + yamlLineEnd
 
-// containerFragments is containerFilter without the domains in variables. Only a string's opening
+// containerFragments is containerConfigLexer without the domains in variables. Only a string's opening
 // quote can follow a bracket or a comma and precede a word.
 const containerFragments = `[[{,]"(traefik\.(http\.routers\.` + plainWord + `\.rule":"` + plainRule +
 	`|(enable|http\.routers\.` + plainWord + `\.(service|entrypoints|middlewares|tls|priority)` +

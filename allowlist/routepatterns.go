@@ -30,7 +30,7 @@ const (
 	nginxWords = `(?:\s++|` + nginxWord + `)++`
 	// nginxQuote opens only a string that is one plain word. If a token ends inside it, the rest is
 	// then stepped over like a word without quotes.
-	nginxQuote = `(?:(?="` + nginxPlain + `"|'` + nginxPlain + `').)?+`
+	nginxQuote = `(?:(?="` + nginxPlain + `"|'` + nginxPlain + `')["'])?+`
 	nginxPlain = `(?:\$\{\w+\}|[^\s;}{"'\\])*+`
 	nginxBlock = `(?<block>\{(?:(?<!\S)#\s.*+|` + doubleQuoted + `|` + singleQuoted +
 		`|[^}{]|(?&block))*+\})`
@@ -87,84 +87,6 @@ const caddyFilter = `(?<="query":|"header":|"headers":|"vars":|"provider":|"prov
 	`|"(?:apps|http|servers|routes|match|handle|upstreams|transport|tls|handle_response|rewrite|` +
 	`host|remote_ip|client_ip|automatic_https|tls_connection_policies)":` +
 	`|` + doubleQuoted + discard
-
-const (
-	// traefikVariable is the only template action that is sent.
-	traefikVariable = `(?-i:\{\{ *env +"\w+" *\}\})`
-
-	ruleQuote = `(?:\x60|\\?")`
-	ruleHost  = ruleQuote + `(?:` + siteName + `|` + traefikVariable + `)++` + ruleQuote
-	rulePath  = ruleQuote + routePath + ruleQuote
-
-	// traefikRule stops before the first matcher that could hold a secret.
-	traefikRule = `(?:(?:\s|\\n)*+(?:Host\( *` + ruleHost + `(?: *, *` + ruleHost + `)* *\)` +
-		`|Path(?:Prefix)?\(` + rulePath + `(?: *, *` + rulePath + `)*\)|&&|\\u0026|\|\||[()]))*+`
-	// defaultRule matches the usual templates for the rule of a container that has none.
-	defaultRule = `Host\(\x60\{\{ *(?:normalize +)?(?:\.Name|\.ContainerName|` +
-		`index \.Labels \\?"com\.docker\.compose\.service\\?") *\}\}[\w.-]*\x60\)(?=["']|\s*$)`
-	traefikURL     = `(?![^\s"]*@)(?:https?|h2c)://(?:` + hostAndPort + `|` + traefikVariable + `)++(?=["'/\s]|$)`
-	traefikAddress = `[0-9.:\[\]]*:[0-9]+(?:/tcp|/udp)?`
-	traefikName    = anyQuote + `[\w@-]++` + anyQuote
-
-	assigned  = `[ \t]*[:=][ \t]*`
-	endOfLine = `(?=[ \t\r]*(?:#.*)?$)`
-	tableBody = `.*+(?:\n(?![ \t]*(?:\[|\{\{)).*+)*+`
-	// nested matches the rest of a YAML line, and the lines that are indented further.
-	nested = `.*+(?:\n(?:\k<indent> .*+|[ \t\r]*+(?:#.*)?$))*+`
-
-	// The YAML lines that are stepped over with all that is nested in them.
-	secretSection = anyQuote + `(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote + ` *:`
-	otherSection  = `^` + anyQuote + `(?!(?:http|tcp|udp|entryPoints|providers)\b)[\w.-]++` + anyQuote + `:` + endOfLine
-	longText      = `(?:[^#=\n]*?:|-)(?: ++[&!]\S*+)*+ *+[>|][0-9+-]*+` + endOfLine + // a block
-		`|(?!defaultRule|constraints|- )[^#:=\n]++: ++(?:"(?:[^"\\\n]|\\.)*+\\?|'[^'\n]*+)$` // an open string
-)
-
-// traefikFilter reads YAML and TOML. Only the keys of the two lists that it prints keep their colon,
-// so \G continues no other list.
-const traefikFilter = `(?mi)` + oversized +
-	`|\A(?![\s\S]*?^[ \t]*+\[*(?:http\.)?(?:routers|loadBalancer|middlewares|` +
-	`entryPoints|(?<=\.)services)[:.\]])[\s\S]++` + discard +
-	`|\G(?:\s++|#.*+)++\K- +` + traefikName + endOfLine +
-	`|^[ \t]*\K\{\{` +
-	`|^[ \t]*rule` + assigned + `(?:[>|]-?|["']{0,3})` + traefikRule +
-	`|^(?<indent> *+)(?:` + secretSection + `|` + otherSection + `|` + longText + `)` + nested + discard +
-	`|^[ \t]*\[[^\]\n]*(?<!routers|services)\.[ "']*(?:custom\w+)?headers[ "']*\]` + tableBody + discard +
-	`|^[ \t]*\[\[?(?:http\.(?:routers|services)|entryPoints|providers)[\w."-]*\]` +
-	`|^[ \t]*\[http\.middlewares\.[\w"-]+\.redirectScheme\]` +
-	`|^[ \t]*\[\[?\w[\w."-]*\.[\w"-]+\]` + tableBody + discard + // any other table
-	`|^[ \t]*\[` +
-	`|^[ \t]*(?:entryPoints|middlewares)` + assigned + `(?:\[(?:[\s,]*+` + traefikName + `)*+[\s,]*\]|` +
-	traefikName + endOfLine + `)?` +
-	`|^[ \t]*(?:- +|servers` + assigned + `\[ *\{ *(?!.*\{))?url` + assigned + anyQuote + `(?:(?![^#\n]*@)` + traefikURL + `)?` +
-	`|^[ \t]*defaultRule` + assigned + anyQuote + `(?:` + defaultRule + `)?` +
-	`|^[ \t]*service` + assigned + traefikName + endOfLine +
-	`|^[ \t]*address` + assigned + anyQuote + traefikAddress +
-	`|^[ \t]*(?:directory|filename)` + assigned + anyQuote + `[\w./-]++` + anyQuote + endOfLine +
-	`|^[ \t]*(?:tls|asDefault|exposedByDefault|priority)` + assigned + anyQuote + `(?:true|false|-?[0-9]+)` +
-	`|^[ \t]*(?:tls|constraints|<<)(?=[ \t]*[:=.])` +
-	`|^[ \t]*(?:http|providers|docker)` + assigned + `\{(?!\s*\})` + // flow style, which is not read
-	`|^ *` + anyQuote + `[\w.-]++` + anyQuote + `(?=:(?: *[{&*]|` + endOfLine + `))` +
-	`|.*?(?:"""[\s\S]*?"""|'''[\s\S]*?''')` + discard +
-	`|.++` + discard
-
-// containerFilter reads Docker's record of a container. Of its arguments and environment, it prints
-// only Traefik's entry points and providers, the domain of SWAG, and the variables of Caddy and Traefik
-// that have both the name and the shape of a domain or an address.
-const containerFilter = `(?i)"traefik\.http\.routers\.[\w-]+\.rule":"` + traefikRule +
-	`|"traefik\.(?:enable|http\.routers\.[\w-]+\.(?:service|entrypoints|middlewares|tls|priority)` +
-	`|http\.services\.[\w-]+\.loadbalancer\.server\.(?:port|scheme))":"(?:[\w@, -]*+(?="))?` +
-	`|"traefik\.http\.services\.[\w-]+\.loadbalancer\.server\.url":"(?:` + traefikURL + `)?` +
-	`|"traefik\.http\.(?:routers\.[\w-]+\.tls|services\.[\w-]+|middlewares\.[\w-]+\.redirectscheme)(?=\.)` +
-	`|"traefik\.(?:tcp|udp)(?=\.)` +
-	`|"(?:--|TRAEFIK_)(?:entrypoints[._][\w-]+?[._](?:address=` + traefikAddress +
-	`|(?:http[._](?:tls|redirections)|asDefault)(?:=false)?)` +
-	`|(?:providers[._]file[._](?:directory|filename)|configFile)=[\w./-]++(?=")` +
-	`|providers[._]docker[._]defaultRule=(?:` + defaultRule + `)?` +
-	`|providers[._](?:docker(?:[._](?:exposedByDefault|constraints))?|swarm|http)(?:=false)?)` +
-	`|"URL=[a-z0-9.-]++(?=".{0,20000}?"Image":"[\w./]*linuxserver/swag)` +
-	`|(?-i:"(?:[A-Z0-9]++_)*(?:DOMAIN(?:_?NAME)?=(?:[a-z0-9-]++\.)++[a-z]++|IP=[0-9]++(?:\.[0-9]++){3}))` +
-	`(?="(?:,` + doubleQuoted + `)*?,"CADDY_VERSION=|".{0,20000}?"Image":"(?:[\w./]*/)?traefik[:@"])` +
-	`|"Hostname":"[\w.-]*+|"Aliases":\[(?:"[\w.-]++",)*+"[\w.-]++`
 
 // The files that are searched, for find. The exclusions of each grep admit the same directories.
 const (

@@ -1,9 +1,37 @@
 package allowlist
 
-// Additions to the filters of routepatterns.go. Each alternative precedes the filter that it extends.
+// The lexers for Traefik's files and Docker's records, in the way of routepatterns.go.
 
-// negatableRule is traefikRule, in which a matcher or a group may follow an exclamation mark.
-const negatableRule = traefikRule + `(?:(?:\s|\\n)*+!` + traefikRule + `)*+`
+const (
+	// traefikVariable is the only template action that is sent.
+	traefikVariable = `(?-i:\{\{ *env +"\w+" *\}\})`
+
+	ruleQuote = `(?:\x60|\\?")`
+	ruleHost  = ruleQuote + `(?:` + siteName + `|` + traefikVariable + `)++` + ruleQuote
+	rulePath  = ruleQuote + routePath + ruleQuote
+
+	// traefikRule stops before the first matcher that could hold a secret.
+	traefikRule = `(?:(?:\s|\\n)*+(?:Host\( *` + ruleHost + `(?: *, *` + ruleHost + `)* *\)` +
+		`|Path(?:Prefix)?\(` + rulePath + `(?: *, *` + rulePath + `)*\)|&&|\\u0026|\|\||[()!]))*+`
+	// defaultRule matches the usual templates for the rule of a container that has none.
+	defaultRule = `Host\(\x60\{\{ *(?:normalize +)?(?:\.Name|\.ContainerName|` +
+		`index \.Labels \\?"com\.docker\.compose\.service\\?") *\}\}[\w.-]*\x60\)(?=["']|\s*$)`
+	traefikURL     = `(?![^\s"]*@)(?:https?|h2c)://(?:` + hostAndPort + `|` + traefikVariable + `)++(?=["'/\s]|$)`
+	traefikAddress = `[0-9.:\[\]]*:[0-9]+(?:/tcp|/udp)?`
+	traefikName    = anyQuote + `[\w@-]++` + anyQuote
+
+	assigned  = `[ \t]*[:=][ \t]*`
+	endOfLine = `(?=[ \t\r]*(?:#.*)?$)`
+	tableBody = `.*+(?:\n(?![ \t]*(?:\[|\{\{)).*+)*+`
+	// nested matches the rest of a YAML line, and the lines that are indented further.
+	nested = `.*+(?:\n(?:\k<indent> .*+|[ \t\r]*+(?:#.*)?$))*+`
+
+	// The YAML lines that are stepped over with all that is nested in them.
+	secretSection = anyQuote + `(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote + ` *:`
+	otherSection  = `^` + anyQuote + `(?!(?:http|tcp|udp|entryPoints|providers)\b)[\w.-]++` + anyQuote + `:` + endOfLine
+	longText      = `(?:[^#=\n]*?:|-)(?: ++[&!]\S*+)*+ *+[>|][0-9+-]*+` + endOfLine + // a block
+		`|(?!defaultRule|constraints|- )[^#:=\n]++: ++(?:"(?:[^"\\\n]|\\.)*+\\?|'[^'\n]*+)$` // an open string
+)
 
 // authSection matches a key that ends like the name of a login middleware, but whose section has a
 // rule or a load balancer. It is then the name of a router or a service.
@@ -28,16 +56,55 @@ const (
 		`|(?:tls|asDefault|exposedByDefault): *` + anyQuote + `(?:true|false))` + anyQuote + ` *[,}])`
 )
 
-// traefikConfigFilter leaves the start of a file to traefikFilter, which decides there whether to skip it.
-const traefikConfigFilter = `(?mi)(?!\A)(?:` +
-	`^[ \t]*rule` + assigned + `(?:[>|]-?|["']{0,3})` + negatableRule + `|` + authSection + `|` + flowLexer + `)|` + traefikFilter
+// traefikConfigFilter reads YAML and TOML. Only the keys of the two lists that it prints keep their colon,
+// so \G continues no other list.
+const traefikConfigFilter = `(?mi)` + oversized +
+	`|\A(?![\s\S]*?^[ \t]*+\[*(?:http\.)?(?:routers|loadBalancer|middlewares|` +
+	`entryPoints|(?<=\.)services)[:.\]])[\s\S]++` + discard +
+	`|(?!\A)(?:^[ \t]*rule` + assigned + `(?:[>|]-?|["']{0,3})` + traefikRule + `|` + authSection + `|` + flowLexer + `)` +
+	`|\G(?:\s++|#.*+)++\K- +` + traefikName + endOfLine +
+	`|^[ \t]*\K\{\{` +
+	`|^(?<indent> *+)(?:` + secretSection + `|` + otherSection + `|` + longText + `)` + nested + discard +
+	`|^[ \t]*\[[^\]\n]*(?<!routers|services)\.[ "']*(?:custom\w+)?headers[ "']*\]` + tableBody + discard +
+	`|^[ \t]*\[\[?(?:http\.(?:routers|services)|entryPoints|providers)[\w."-]*\]` +
+	`|^[ \t]*\[http\.middlewares\.[\w"-]+\.redirectScheme\]` +
+	`|^[ \t]*\[\[?\w[\w."-]*\.[\w"-]+\]` + tableBody + discard + // any other table
+	`|^[ \t]*\[` +
+	`|^[ \t]*(?:entryPoints|middlewares)` + assigned + `(?:\[(?:[\s,]*+` + traefikName + `)*+[\s,]*\]|` +
+	traefikName + endOfLine + `)?` +
+	`|^[ \t]*(?:- +|servers` + assigned + `\[ *\{ *(?!.*\{))?url` + assigned + anyQuote + `(?:(?![^#\n]*@)` + traefikURL + `)?` +
+	`|^[ \t]*defaultRule` + assigned + anyQuote + `(?:` + defaultRule + `)?` +
+	`|^[ \t]*service` + assigned + traefikName + endOfLine +
+	`|^[ \t]*address` + assigned + anyQuote + traefikAddress +
+	`|^[ \t]*(?:directory|filename)` + assigned + anyQuote + `[\w./-]++` + anyQuote + endOfLine +
+	`|^[ \t]*(?:tls|asDefault|exposedByDefault|priority)` + assigned + anyQuote + `(?:true|false|-?[0-9]+)` +
+	`|^[ \t]*(?:tls|constraints|<<)(?=[ \t]*[:=.])` +
+	`|^[ \t]*(?:http|providers|docker)` + assigned + `\{(?!\s*\})` + // flow style, which is not read
+	`|^ *` + anyQuote + `[\w.-]++` + anyQuote + `(?=:(?: *[{&*]|` + endOfLine + `))` +
+	`|.*?(?:"""[\s\S]*?"""|'''[\s\S]*?''')` + discard +
+	`|.++` + discard
 
-// containerConfigLexer steps over the rest of the string in which each token ends, and over all
-// other strings.
-const containerConfigLexer = `\G(?!\A)(?:[^"\\]++|\\.)*+"` + discard +
-	`|(?i)"traefik\.http\.routers\.[\w-]+\.rule":"` + negatableRule +
+// containerConfigLexer reads Docker's record of a container. Of its arguments and environment, it prints
+// only Traefik's entry points and providers, the domain of SWAG, and the variables of Caddy and Traefik
+// that have both the name and the shape of a domain or an address.
+const containerConfigLexer = `\G(?!\A)(?:[^"\\]++|\\.)*+"` + discard + // the rest of the last token's string
+	`|(?i)"traefik\.http\.routers\.[\w-]+\.rule":"` + traefikRule +
 	`|"org\.opencontainers\.image\.version":"[\w.+-]{1,40}+(?=")` +
-	`|` + containerFilter + `|` + doubleQuoted + discard
+	`|"traefik\.(?:enable|http\.routers\.[\w-]+\.(?:service|entrypoints|middlewares|tls|priority)` +
+	`|http\.services\.[\w-]+\.loadbalancer\.server\.(?:port|scheme))":"(?:[\w@, -]*+(?="))?` +
+	`|"traefik\.http\.services\.[\w-]+\.loadbalancer\.server\.url":"(?:` + traefikURL + `)?` +
+	`|"traefik\.http\.(?:routers\.[\w-]+\.tls|services\.[\w-]+|middlewares\.[\w-]+\.redirectscheme)(?=\.)` +
+	`|"traefik\.(?:tcp|udp)(?=\.)` +
+	`|"(?:--|TRAEFIK_)(?:entrypoints[._][\w-]+?[._](?:address=` + traefikAddress +
+	`|(?:http[._](?:tls|redirections)|asDefault)(?:=false)?)` +
+	`|(?:providers[._]file[._](?:directory|filename)|configFile)=[\w./-]++(?=")` +
+	`|providers[._]docker[._]defaultRule=(?:` + defaultRule + `)?` +
+	`|providers[._](?:docker(?:[._](?:exposedByDefault|constraints))?|swarm|http)(?:=false)?)` +
+	`|"URL=[a-z0-9.-]++(?=".{0,20000}?"Image":"[\w./]*linuxserver/swag)` +
+	`|(?-i:"(?:[A-Z0-9]++_)*(?:DOMAIN(?:_?NAME)?=(?:[a-z0-9-]++\.)++[a-z]++|IP=[0-9]++(?:\.[0-9]++){3}))` +
+	`(?="(?:,` + doubleQuoted + `)*?,"CADDY_VERSION=|".{0,20000}?"Image":"(?:[\w./]*/)?traefik[:@"])` +
+	`|"Hostname":"[\w.-]*+|"Aliases":\[(?:"[\w.-]++",)*+"[\w.-]++` +
+	`|` + doubleQuoted + discard
 
 // Where other packagings of Docker keep the records of containers. find starts at each, because a
 // search of /mnt would block on an unresponsive file server.
