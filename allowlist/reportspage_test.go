@@ -88,25 +88,32 @@ func (d definitions) addUsedBy(n ast.Node, used map[string]definition) {
 }
 
 // linesOfReports counts the source of the level's commands, and that of the patterns and templates which they use.
-func linesOfReports(t *testing.T) (commands, patterns int) {
+// The tokens stand in for the lexers.
+func linesOfReports(t *testing.T) (commands, patterns, tokens int) {
 	all, used := readDefinitions(t), map[string]definition{}
 	commands = countLines(all.names["reportCommands"].text)
 	for _, id := range reportCommands {
 		commands += countLines(all.commands[id].text)
-		for _, word := range all.arguments(id) {
-			all.addUsedBy(word, used)
+		for i, word := range all.arguments(id) {
+			if _, isLexer := lexerOf(ByID(id).Argv[i]); !isLexer {
+				all.addUsedBy(word, used)
+			}
 		}
 	}
 	for _, d := range used {
 		patterns += countLines(d.text)
 	}
-	return commands, patterns
+	withShapes := maps.Clone(used)
+	all.addUsedBy(all.names["tokenShapes"].node, withShapes)
+	for name, d := range withShapes {
+		if used[name].node == nil && d.file != "tokens.go" {
+			tokens += countLines(d.text)
+		}
+	}
+	return commands, patterns, tokens + countLines(readText(t, "tokens.go"))
 }
 
 const pageWidth = 100
-
-// patternToken is what a line break must not divide: an escape, a bracket expression or any other character.
-var patternToken = regexp.MustCompile(`\\.|\[\^?\]?(?:\[:\w+:\]|\\.|[^\]])*\]|.`)
 
 // foldTemplate begins a line with each branch of one of Docker's templates, and breaks it before a field or a word.
 func foldTemplate(text string) string {
@@ -192,6 +199,7 @@ type reportsPage struct {
 	strings.Builder
 	definitions
 	firstUse map[string]string // of each long argument
+	appendix strings.Builder   // with the lexers
 }
 
 func (p *reportsPage) addCommand(t *testing.T, f Form) {
@@ -214,8 +222,13 @@ func (p *reportsPage) addCommand(t *testing.T, f Form) {
 			name = identifier.Name
 		}
 		words = append(words, "‹"+name+"›")
+		l, isLexer := lexerOf(word)
+		if isLexer {
+			anchor := strings.ToLower(strings.NewReplacer(" ", "-", "'", "").Replace(l.name))
+			fmt.Fprintf(&long, "‹%s› is a lexer, which prints only the tokens under [%s](#%s).\n\n", name, l.name, anchor)
+		}
 		if first := p.firstUse[name]; first != "" {
-			if first != f.ID {
+			if first != f.ID && !isLexer {
 				fmt.Fprintf(&long, "‹%s› is under [%s](#%[2]s).\n\n", name, first)
 			}
 			continue
@@ -235,7 +248,11 @@ func (p *reportsPage) addCommand(t *testing.T, f Form) {
 		if f.Argv[i-1] == "--format" {
 			fold = foldTemplate
 		}
-		fmt.Fprintf(&long, "‹%s›%s:\n\n```text\n%s\n```\n\n", name, from, fold(word))
+		section := &long
+		if isLexer {
+			section = &p.appendix
+		}
+		fmt.Fprintf(section, "‹%s›%s:\n\n```text\n%s\n```\n\n", name, from, fold(word))
 	}
 	fmt.Fprintf(p, "```text\n%s\n```\n\n", foldWords(words))
 	if isLong(f) {
@@ -246,6 +263,26 @@ func (p *reportsPage) addCommand(t *testing.T, f Form) {
 		p.WriteString(summary + "\n")
 	}
 	p.WriteString(long.String())
+}
+
+func (p *reportsPage) addTokens() {
+	p.WriteString("## Tokens of the lexers\n\n" +
+		"Each match of a lexer is one whole token of its list. Letters match in either case. A space stands for any run of " +
+		"white space and quotes, even an empty one, and such a run can also surround a token. " +
+		"The source is [tokens.go](tokens.go). These shapes are shared:\n\n")
+	for _, shape := range tokenShapes {
+		fmt.Fprintf(p, "- `%s` is `%s`\n", shape[0], shape[1])
+	}
+	for _, l := range lexers {
+		fmt.Fprintf(p, "\n### %s\n\n", l.name)
+		for _, token := range l.tokens {
+			line := ""
+			if token.line != "" {
+				line = ", in a line that begins with `" + token.line + "`"
+			}
+			fmt.Fprintf(p, "- %s: `%s`%s\n", token.what, token.pattern, line)
+		}
+	}
 }
 
 // TestDocsReportsLevel keeps reports-level.md current, or writes it with -update.
@@ -265,6 +302,8 @@ func TestDocsReportsLevel(t *testing.T) {
 	for _, id := range reportCommands {
 		page.addCommand(t, ByID(id))
 	}
+	page.addTokens()
+	page.WriteString("\n## The lexers in full\n\nThe audit does not need these.\n\n" + page.appendix.String())
 	text := page.String()
 	keepCurrent(t, "reports-level.md", "reports-level", text)
 

@@ -79,7 +79,7 @@ func assignedCode(t *testing.T, heading string) (code string) {
 	_, section, _ := strings.Cut(readText(t, "../SECURITY.md"), "# "+heading+"\n")
 	section, _, _ = strings.Cut(section, "<!-- generated")
 	assignments := readingAssignment.FindAllStringSubmatch(section, -1)
-	if links := strings.Count(section, ".go)"); links == 0 || links != len(assignments) {
+	if links := strings.Count(section, ".go)") - strings.Count(section, "_test.go)"); links == 0 || links != len(assignments) {
 		t.Fatalf("%s: %d of %d links to code name the declarations to read", heading, len(assignments), links)
 	}
 	for _, m := range assignments {
@@ -151,13 +151,14 @@ func TestDocsAudits(t *testing.T) {
 		"A full audit of what reaches your hosts takes about %d hours, at an assumed %d lines an hour for careful work.\n\n%s",
 		total/linesAuditedPerHour, linesAuditedPerHour, table))
 
-	commands, patterns := linesOfReports(t)
+	commands, patterns, tokens := linesOfReports(t)
+	proof := countLines(readText(t, "tokenproof_test.go"))
 	logic := countLines(assignedCode(t, reportsReview))
-	afternoon := commands + patterns + logic
+	afternoon := commands + patterns + tokens + proof + logic
 	hours := float64(afternoon) / linesAuditedPerHour
 	keepCurrent(t, "../SECURITY.md", "reports-size", fmt.Sprintf(
-		"That is %d lines of source for the %d commands, %d for their patterns and %d for the enforcement: about %.1f hours at the pace of [a full audit](#a-full-audit).\n",
-		commands, len(reportCommands), patterns, logic, hours))
+		"That is %d lines of source for the %d commands, %d for their patterns, %d for the tokens, %d for the proof and %d for the enforcement: about %.1f hours at the pace of [a full audit](#a-full-audit).\n",
+		commands, len(reportCommands), patterns, tokens, proof, logic, hours))
 	keepCurrent(t, "../SECURITY.md", "review-choice", fmt.Sprintf(`| Time | Review | What you then know | Lines |
 |---|---|---|---|
 | An hour | [A short review](#a-short-review) | No command asks for a change, and pvelens refuses all others. | %d |

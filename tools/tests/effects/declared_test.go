@@ -3,7 +3,7 @@ package effects
 // leastObserved is how many commands must do real work. The exact number depends on the hardware.
 const leastObserved = 300
 
-// declarations are all the effects that the trace accepts. SECURITY.md prints them.
+// declarations are all the effects that the trace accepts. allowlist/traced-effects.md prints them.
 var declarations = []declaration{
 	{
 		name:    "User look-up",

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the table of traced effects in SECURITY.md")
+var update = flag.Bool("update", false, "rewrite the table in allowlist/traced-effects.md")
 
 func declarationTable() string {
 	var b strings.Builder
@@ -28,23 +28,27 @@ func declarationTable() string {
 }
 
 func TestDocsDeclaredEffects(t *testing.T) {
-	const page = "../../../SECURITY.md"
+	const page = "../../../allowlist/traced-effects.md"
 	const start, end = "<!-- generated: traced-effects -->\n", "<!-- end: traced-effects -->"
-	text, err := os.ReadFile(page)
+	security, err := os.ReadFile("../../../SECURITY.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if promise := fmt.Sprint("fewer than ", leastObserved); !strings.Contains(string(text), promise) {
+	if promise := fmt.Sprint("fewer than ", leastObserved); !strings.Contains(string(security), promise) {
 		t.Errorf("SECURITY.md must say that the trace fails with %s commands", promise)
+	}
+	text, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
 	}
 	before, rest, _ := strings.Cut(string(text), start)
 	committed, after, found := strings.Cut(rest, end)
 	switch table := declarationTable(); {
 	case !found:
-		t.Error("SECURITY.md has no table of traced effects")
+		t.Error(page, "has no table of traced effects")
 	case committed == table:
 	case !*update:
-		t.Error("the traced effects in SECURITY.md are out of date; run: just docs")
+		t.Error("the traced effects are out of date; run: just docs")
 	default:
 		if err := os.WriteFile(page, []byte(before+start+table+end+after), 0o644); err != nil {
 			t.Fatal(err)
