@@ -41,9 +41,10 @@ var clusterCommands = []Form{
 		output: filteredFiles,
 	},
 	{
-		ID:      "cluster-configs",
-		Why:     "Storages, backup jobs, replication, HA and resource mappings",
-		Reveals: "Storages, servers, paths and jobs; no passwords, email addresses or comments",
+		ID:  "cluster-configs",
+		Why: "Storages, backup jobs, replication, HA and resource mappings",
+		Reveals: "Storages, servers, paths and jobs, as whole values; not the keys for passwords, " +
+			"email addresses or comments",
 		Argv: argv{
 			"/bin/grep", "-asoHE", configKeysPattern,
 			"/etc/pve/storage.cfg", "/etc/pve/jobs.cfg", "/etc/pve/replication.cfg",

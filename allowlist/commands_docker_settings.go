@@ -7,7 +7,7 @@ var dockerSettingsCommands = []Form{
 		Why: "Settings of Docker's containers and networks in a container",
 		Reveals: "Devices, capabilities, limits, mounts, DNS servers, addresses, subnets and log " +
 			"rotation; the user, working directory, host names, aliases, extra hosts, sysctls and " +
-			"other values of dockerShownKeys; only the names of other keys, such as the " +
+			"other values of the keys in its template; only the names of other keys, such as the " +
 			"environment, command and labels",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",

@@ -251,7 +251,7 @@ const vzdumpPattern = `^(storage|mode|prune-backups|maxfiles|exclude-path|stdexc
 // hostnames after an address that starts a line; DHCP ranges of dnsmasq (with tags), dhcpd
 // and Kea; and names of guest volumes, which a node may mount or share itself.
 const namedAddressPattern = `^(` + ipPattern + `)([[:space:]]+[A-Za-z][A-Za-z0-9._-]*)+|(` + ipPattern + `)(/[0-9]+|-(` + ipPattern + `))?` +
-	`|(^[[:space:]]*dhcp-range[[:space:]]*=[[:space:]]*([a-z]+:[^,]*,[[:space:]]*)*|^[[:space:]]*range[[:space:]]+|"pool":[[:space:]]*")(` + ipPattern + `)[[:space:],-]+(` + ipPattern + `)` +
+	`|(^[[:space:]]*dhcp-range[[:space:]]*=[[:space:]]*([a-z]+:[^,#[:space:]]*[[:space:]]*,[[:space:]]*)*|^[[:space:]]*range[[:space:]]+|"pool":[[:space:]]*")(` + ipPattern + `)[[:space:],-]+(` + ipPattern + `)` +
 	`|` + volumePattern
 
 // volumePattern is the name of a guest's disk.

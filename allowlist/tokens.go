@@ -85,7 +85,7 @@ var lexers = []lexer{
 		{what: "A listener", pattern: `listen <host>( (ssl|http2|quic|default\w*|reuseport|deferred|proxy_protocol|\w+=(on|off|[0-9]+)))* ;`},
 		{what: "A location", pattern: `location (=|\^~)? (<route>|@<word>)|@<word>`},
 		{what: "An upstream", pattern: `(upstream|server|(proxy|grpc|fastcgi|uwsgi)_pass) (<host>|<upstream>)`},
-		{what: "A variable, with its value if it is an upstream's", pattern: `set \$<word> (<upstream>)?`},
+		{what: "A variable, with its value if an upstream uses it, or if it is $server, $port or $forward_scheme", pattern: `set \$<word> (<upstream>)?`},
 		{what: "An included file", pattern: `include <file>`},
 		{what: "Keywords", pattern: `[}{]|http|listen|location|if|root|alias|return|rewrite|internal|ssl on|set_by_lua(_block|_file)?`},
 	}},
