@@ -129,7 +129,8 @@ func diagnoseTarget(s *collect.Session, subject resolvedSubject, text string) *D
 	source.reportFailedReads(outcome)
 	known.LostSSH = lostSSHOnPath(outcome, report.facts.Findings)
 	ReportUnverifiedSites(s, inv, asked)
-	known.Proven = s.IsComplete() && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
+	isAllRead := s.IsComplete() && len(s.Refusals()) == 0 // a refusal marks only the whole call
+	known.Proven = isAllRead && !outcome.Unproven && (target.IsMachine() || !report.hasUncheckedSite())
 	if start, ok := monitoredStart(s, outcome.Outage); ok {
 		known.Evidence.Start = start
 	}
