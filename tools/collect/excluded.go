@@ -61,10 +61,10 @@ func (s *Session) NoteExcluded() {
 	}
 }
 
-// WithExcluded adds the same to the error of a call that has not found something.
+// WithExcluded adds the same to the error of a call that has not found something, or could not tell two things apart.
 func (s *Session) WithExcluded(err error) error {
 	e, excluded := *AsError(err), s.Excluded()
-	if excluded == "" || e.Code != show.NotFound {
+	if excluded == "" || e.Code != show.NotFound && e.Code != show.Ambiguous {
 		return err
 	}
 	e.Message += "; not read: " + excluded

@@ -49,7 +49,7 @@ var beyondReports = slices.Concat(
 	// Rare servers and layouts.
 	[]string{"lxc-compose-mount", "lxc-dhcp-kea", "qemu-busybox-proxy-config"},
 	// What is asked once the usual source has failed.
-	[]string{"lxc-list", "qemu-list", "resources", "corosync", "qemu-agent-log", "qemu-processes", "qemu-services", "lxc-docker-groups", "qemu-docker-groups"},
+	[]string{"lxc-list", "qemu-list", "resources", "corosync", "listeners", "qemu-agent-log", "qemu-processes", "qemu-services", "lxc-docker-groups", "qemu-docker-groups"},
 )
 
 // A reportAnswer is what the comparison needs of any report.
