@@ -97,6 +97,9 @@ var (
 		"node-device-modes": fileModes,
 		"lxc-devices":       fileModes,
 
+		// The time of a task, in hexadecimal.
+		"guest-processes": {regexp.MustCompile(`[0-9A-F]{8}:qm(?:pause|resume):`), verbatim},
+
 		// Addresses in the kernel's hexadecimal notation.
 		"listeners":           {regexp.MustCompile(`:([0-9A-F]{8,32}:[0-9A-F]{4} .*)`), (*anonymiser).kernelAddresses},
 		"lxc-routes":          {regexp.MustCompile(`(?:\s[0-9A-F]{8}){2}|:[0-9A-F]{8,32}:0035 .*`), (*anonymiser).kernelAddresses},
