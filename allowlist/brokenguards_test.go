@@ -23,7 +23,7 @@ var brokenGuards = []brokenGuard{
 	{"the anchor of patterns", "allowlist/slot.go", "`)$`", "`)`"},
 	{"quoting", "allowlist/line.go", `return "'" + unquotable.Replace(w) + "'"`, "return w"},
 	{"the use of quoting", "allowlist/line.go", "out[i] = quote(w)", "out[i] = w"},
-	{"the access level", "allowlist/form.go", `if allow == "" ||`, "if true ||"},
+	{"the access level", "allowlist/form.go", `case allow == "",`, "case true,"},
 	{"the use of the access level", "transport/pool.go", "Within(h.Allow)", `Within("")`},
 	{"log access", "transport/pool.go", "c.NeedsLogAccess() && !h.Logs", "false"},
 }
