@@ -133,7 +133,9 @@ func (k storedKind[T]) read(s *collect.Session, p *collect.DockerPlace, withSize
 	var err error
 	collect.Together(
 		func() { objects, err = s.DockerObjects(p) },
-		func() { m.Stacks, m.Seen = stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks, s.SeenStacks(p) },
+		func() {
+			m.Stacks, m.Seen = stackread.Of(s, []*collect.DockerPlace{p}, collect.WaitBriefly)[0].Stacks, s.SeenStacks(p)
+		},
 		func() {
 			if withSizes {
 				disk, err := workloadread.Query{Session: s, Place: s.WithFallback(p)}.Disk()
