@@ -131,8 +131,8 @@ func (s *Session) UpToDate(cause show.Cause) (hosts []string) {
 			return ""
 		case cause == show.CauseSudoRefused:
 			return show.If(!s.rejectionsOf(host).lacksPrograms(), e.Name())
-		case host.Become != allowlist.ViaGate:
-			return e.Name()
+		case host.Become != allowlist.ViaGate: // a gate for files needs no become, and shows only by refusing
+			return show.If(s.root().IsComplete(), e.Name())
 		}
 		gate, err := quiet.GateOf(e)
 		return show.If(err == nil && gate.IsCurrent(), e.Name())
