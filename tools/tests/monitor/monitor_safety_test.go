@@ -45,12 +45,12 @@ func TestTheAlertAndItsEndLeaveWithTheirProbesWhileSSHHangs(t *testing.T) {
 func TestEveryTransitionIsSentWithoutSSH(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.containers["shop"] = partRemoved
-		m.expectAfter(3*time.Minute, "^buy.example.org .*was removed")
+		m.expectAfter(3*time.Minute, "^buy.example.org .*its stack shop was taken down")
 		m.spoil, m.containers["shop"] = withoutSSH, partRuns
 		m.expectAfter(time.Minute, "^buy.example.org is back", "unreachable over SSH")
 		m.responses[shopSite] = "500"
 		m.expectAfter(time.Minute, `^buy.example.org returns 500\. `)
-		m.expectPast(shopSite, "up .*\ndown .*removed.\nup 1m0s \ndown .* returns 500.")
+		m.expectPast(shopSite, "up .*\ndown .*taken down.\nup 1m0s \ndown .* returns 500.")
 	})
 }
 
@@ -348,7 +348,7 @@ func TestAnUpdateThatADiagnosisCatchesHalfwayIsNotBelieved(t *testing.T) {
 			m.expectAfter(45 * time.Second)
 			m.responses[shopSite] = response
 			m.expectAfter(5*time.Minute, want...)
-			if slices.ContainsFunc(m.pieces, func(p history.Piece) bool { return strings.Contains(p.Sentence(), "removed") }) {
+			if slices.ContainsFunc(m.pieces, func(p history.Piece) bool { return saysRemoved(p.Sentence()) }) {
 				t.Errorf("sent %v", m.pieces)
 			}
 		})
@@ -358,7 +358,7 @@ func TestAnUpdateThatADiagnosisCatchesHalfwayIsNotBelieved(t *testing.T) {
 func TestACauseThatNoLongerHoldsIsCorrectedOnce(t *testing.T) {
 	withMonitor(t, func(m *monitored) {
 		m.containers["shop"] = partRemoved
-		m.expectAfter(time.Minute, "^buy.example.org .*was removed")
+		m.expectAfter(time.Minute, "^buy.example.org .*its stack shop was taken down")
 		m.containers["shop"] = partCrashed
 		m.expectAfter(2*time.Hour, "^buy.example.org [^\n]*exited with code 1[^\n]*\nNext: [^\n]*$")
 		m.expectPast(shopSite, "up .*\ndown .*exited with code 1.*")

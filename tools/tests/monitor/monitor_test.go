@@ -496,7 +496,7 @@ func TestARetiredSiteLeavesThePageAtOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.expectAfter(time.Minute)
-		m.expectPast(jobsSite, "up .*\ndown 1m0s .*removed.*\noff .* retired.*")
+		m.expectPast(jobsSite, "up .*\ndown 1m0s .*taken down.*\noff .* retired.*")
 	})
 }
 
