@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -85,11 +84,9 @@ func falseNews(intact, damaged *history.Look) []string {
 	return headlines(newsOfDamage(intact, damaged))
 }
 
-var saysRemoved = regexp.MustCompile(`removed|was taken down`).MatchString
-
 // falseNewsOfEmptyList is falseNews without the outages of sites whose containers are not listed.
 func falseNewsOfEmptyList(intact, damaged *history.Look) []string {
-	isRemoval := func(p history.Piece) bool { return p.Code == "SITE_DOWN" && saysRemoved(p.Message) }
+	isRemoval := func(p history.Piece) bool { return p.Code == "SITE_DOWN" && strings.Contains(p.Message, "was removed") }
 	return headlines(slices.DeleteFunc(newsOfDamage(intact, damaged), isRemoval))
 }
 

@@ -348,7 +348,10 @@ func TestAnUpdateThatADiagnosisCatchesHalfwayIsNotBelieved(t *testing.T) {
 			m.expectAfter(45 * time.Second)
 			m.responses[shopSite] = response
 			m.expectAfter(5*time.Minute, want...)
-			if slices.ContainsFunc(m.pieces, func(p history.Piece) bool { return saysRemoved(p.Sentence()) }) {
+			saysRemoved := func(p history.Piece) bool {
+				return strings.Contains(p.Sentence(), "removed") || strings.Contains(p.Sentence(), "taken down")
+			}
+			if slices.ContainsFunc(m.pieces, saysRemoved) {
 				t.Errorf("sent %v", m.pieces)
 			}
 		})
