@@ -202,10 +202,15 @@ func TestTheAddressOfARemovedStackIsNotFree(t *testing.T) {
 	newShopLab(t, "", entries).expect("ip 10.20.0.53", exitOK, "!reserved", "!stack dns")
 }
 
+// newRemovedDNSLab has the removed stack dns, whose file claims port 8053 and the address 10.20.0.53.
+func newRemovedDNSLab(t *testing.T) *shopLab {
+	const file = "services:\n  dns:\n    image: pihole:6\n    ports:\n      - 8053:80\n    networks:\n      lan:\n        ipv4_address: 10.20.0.53\n"
+	return newShopLab(t, "volume dns_data dns\nimage pihole:6\n",
+		map[string]string{"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n"})
+}
+
 func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 	t.Parallel()
-	const file = "services:\n  dns:\n    image: pihole:6\n    ports:\n      - 8053:80\n    networks:\n      lan:\n        ipv4_address: 10.20.0.53\n"
-	entries := map[string]string{"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n"}
 	for name, cut := range map[string]func(id string) fixtures.Answer{
 		"by GNU's timeout":     func(string) fixtures.Answer { return fixtures.Answer{Exit: 124} },
 		"by BusyBox's timeout": func(string) fixtures.Answer { return fixtures.Answer{Exit: 143} },
@@ -217,7 +222,7 @@ func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lab := newShopLab(t, "volume dns_data dns\nimage pihole:6\n", entries)
+			lab := newRemovedDNSLab(t)
 			lab.expect("ip 10.20.0.54", exitOK, "10.20.0.54 is free")
 			rootDisk := regexp.MustCompile(`(?m)^(.*)rootfs: local-lvm:vm-103-disk-0.*$`)
 			lab.change(func(id string, answer fixtures.Answer) fixtures.Answer {

@@ -12,11 +12,9 @@ import (
 	"pvelens/fixtures/scenarios"
 )
 
-// newSlowDiskLab has the removed stack dns. Each search for files passes through disk.
+// newSlowDiskLab is newRemovedDNSLab in which disk decides whether a search ends in time.
 func newSlowDiskLab(t *testing.T, disk func(ctx context.Context, seconds string) (endsInTime bool)) *shopLab {
-	const file = "services:\n  dns:\n    image: pihole:6\n    ports:\n      - 8053:80\n    networks:\n      lan:\n        ipv4_address: 10.20.0.53\n"
-	lab := newShopLab(t, "volume dns_data dns\nimage pihole:6\n",
-		map[string]string{"birch/root/evidence/guest-103-files/opt/dns/compose.yaml": file, "dhcp_ranges": "10.20.0.200-10.20.0.250\n"})
+	lab := newRemovedDNSLab(t)
 	spoil := func(ctx context.Context, _ string, c allowlist.Command, answer fixtures.Answer) fixtures.Answer {
 		if strings.HasSuffix(c.ID(), "-compose-files") && !disk(ctx, c.Values()["seconds"][0]) {
 			return fixtures.Answer{Exit: 124}
