@@ -88,7 +88,7 @@ func (d definitions) addUsedBy(n ast.Node, used map[string]definition) {
 }
 
 // linesOfReports counts the source of the level's commands, and that of the patterns and templates which they use.
-// The tokens stand in for the lexers.
+// It counts the tokens instead of the lexers.
 func linesOfReports(t *testing.T) (commands, patterns, tokens int) {
 	all, used := readDefinitions(t), map[string]definition{}
 	commands = countLines(all.names["reportCommands"].text)

@@ -71,7 +71,7 @@ func widen(t *testing.T, lexer string) (plain string) {
 				piece = noText
 			case piece == `\K`:
 				if slices.ContainsFunc(open[1:], func(g *openGroup) bool { return g.opener != "(?:" }) {
-					t.Fatal(`\K stands in a group that could be dropped or called`)
+					t.Fatal(`\K is only supported inside plain (?:...) groups`)
 				}
 				piece = printedFrom
 			case strings.HasPrefix(piece, "(?&"):

@@ -117,7 +117,7 @@ func grepAll(t *testing.T, l lexer, inputs []string) (matches []lexerMatch) {
 	return matches
 }
 
-// isToken returns a test of whether a match is the token, and stands in its kind of line.
+// isToken returns a predicate that checks a match and the start of its line against the token.
 func isToken(token lexerToken) func(lexerMatch) bool {
 	text := regexp.MustCompile(`^(?:` + anyToken([]lexerToken{token}) + `)$`)
 	line := regexp.MustCompile(`^(?:` + writtenOut(token.line) + `)`)
@@ -138,7 +138,7 @@ func mutated(r *rand.Rand, sample string) string {
 	return strings.Join(pieces, "")
 }
 
-// This checks the proof against the real grep, and what the proof leaves out: where a token stands.
+// This checks the proof against the real grep. It also checks the context of each token, which the proof omits.
 func TestLexersUnderRealGrep(t *testing.T) {
 	NeedGNU(t)
 	for _, l := range lexers {
