@@ -86,6 +86,7 @@ func demoScreen(t *testing.T, args []string) string {
 
 var (
 	fencedCode   = regexp.MustCompile("(?ms)^```.*?^```$")
+	codeSpan     = regexp.MustCompile("`[^`\n]+`")
 	relativeLink = regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)\s]+))?\)`)
 	headingLine  = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	notInAnchor  = regexp.MustCompile(`[^\pL\d_ -]`)
@@ -106,7 +107,8 @@ func TestDocsLinks(t *testing.T) {
 		headings[path] = anchors(text)
 	}
 	for path, text := range pages {
-		for _, m := range relativeLink.FindAllStringSubmatch(fencedCode.ReplaceAllString(text, ""), -1) {
+		prose := codeSpan.ReplaceAllString(fencedCode.ReplaceAllString(text, ""), "code")
+		for _, m := range relativeLink.FindAllStringSubmatch(prose, -1) {
 			target := path
 			if m[1] != "" {
 				target = filepath.Join(filepath.Dir(path), filepath.FromSlash(m[1]))
