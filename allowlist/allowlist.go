@@ -270,8 +270,7 @@ var reportCommands = argv{
 	"named-addresses", "sdn", "sdn-ipam", "lxc-interfaces", "qemu-interfaces",
 	"lxc-docker-overview", "lxc-docker-settings-inspect",
 	"qemu-docker-overview", "qemu-docker-settings-inspect",
-	"lxc-dhcp-files", "lxc-dhcp-records", "lxc-dhcp-adguard",
-	"qemu-dhcp-config", "qemu-dhcp-records",
+	"lxc-dhcp-files", "lxc-dhcp-records", "lxc-dhcp-adguard", "qemu-dhcp-config",
 
 	// Free ports: those to which a reverse proxy forwards.
 	"lxc-proxy-files", "lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes",
@@ -467,7 +466,6 @@ var topics = [][]Form{
 	busyBoxCommands,
 	tunnelCommands,
 	dhcpCommands,
-	dnsRecordCommands,
 	changeCommands,
 	treeCommands,
 	guestUpdateCommands,

@@ -20,6 +20,32 @@ var dhcpCommands = []Form{
 		output: report,
 	},
 	{
+		// Enters etc, var, lib, misc, hosts, pihole, dnsmasq, dnsmasq.d.
+		ID:  "lxc-dhcp-records",
+		Why: "Addresses that dnsmasq or Pi-hole in a container gives out or names",
+		Reveals: "Addresses, MACs, host names and expiry times of ranges, reservations and " +
+			"leases; addresses in hosts files and address= settings; which of the searched files the " +
+			"server's settings and arguments name; in any file that it opens, the words of a " +
+			"list that begins with a MAC and has an address. No DHCP options, client IDs or comments",
+		Argv: argv{
+			"/usr/bin/prlimit", "--as=268435456", "/usr/bin/env", "-i", "/bin/grep", "-rasnzoP",
+			"--include=cmdline", "--include=*.conf", "--include=*hosts", "--include=*leases",
+			"--include=ethers", "--include=custom.list", "--include=local.list", "--include=README",
+			"--exclude-dir=[!/]", "--exclude-dir=?[!/]", "--exclude-dir=[!elv]?[!/]",
+			"--exclude-dir=??[!/bcr]", "--exclude-dir=[!m]??[!/]", "--exclude-dir=???[!/c]",
+			"--exclude-dir=[!h]???[!/]", "--exclude-dir=????[!/s]", "--exclude-dir=[!p]????[!/]",
+			"--exclude-dir=?????[!/e]", "--exclude-dir=[!d]?????[!/]", "--exclude-dir=??????[!/q]",
+			"--exclude-dir=???????[!/]", "--exclude-dir=[!d]???????[!/]",
+			"--exclude-dir=????????[!/d]", "--exclude-dir=?????????*[!/]",
+			dnsmasqFilter, "/proc/{pid}/root/", "/proc/{pid}/cmdline",
+			"/sys/fs/cgroup/lxc/{vmid}/cgroup.type",
+		},
+
+		Role: PVE, Rights: Root, Effect: Reads, Since: 10,
+		Limit: 10, Cap: 16 * mib, exits: files, after: noContainerAutomount, below: dhcpTrees,
+		output: filteredFiles,
+	},
+	{
 		// Enters etc, var, lib, kea.
 		ID:      "lxc-dhcp-kea",
 		Why:     "Addresses that Kea in a container gives out",

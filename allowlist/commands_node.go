@@ -131,8 +131,8 @@ var nodeCommands = []Form{
 		ID:  "node-tasks",
 		Why: "Task history",
 		Reveals: "Tasks and their users. The free text of each error, up to the first option, URL, " +
-			"= or @, quoted phrase, or word such as password or token; a secret before that is " +
-			"sent. Of a quoted command, only the program",
+			"USER:PASSWORD@HOST, = or @, or word such as password or token; a secret before that " +
+			"is sent. Of a quoted phrase, only the first word",
 		Argv: argv{
 			"/bin/grep", "-raoP", "--include=active", "--include=index",
 			"--include=index.1", "--exclude-dir=[0-9A-F]", tasksPattern,

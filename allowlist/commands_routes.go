@@ -29,7 +29,8 @@ var routeCommands = []Form{
 		ID:  "lxc-nginx-routes",
 		Why: "Routes of nginx, Nginx Proxy Manager and SWAG",
 		Reveals: "Site names, ports, the start of paths, upstream addresses, and the names of " +
-			"variables and included files; no headers, credentials, queries or comments",
+			"variables and included files; the values of $server, $port, $forward_scheme and any " +
+			"variable in an upstream's address. No headers, credentials, queries or comments",
 		Argv: argv{
 			"/usr/bin/prlimit", "--as=268435456", "/usr/bin/env", "-i", "/bin/grep", "-raszoP",
 			"--include=*.conf",

@@ -47,31 +47,37 @@ const (
 )
 
 const (
-	dnsmasqStart = `(?:\A--|^[ \t]*+)\K`
-	dnsmasqEnd   = `[ \t\r]*(?:$|(?<=\s)#)`
-	// dnsmasqFields steps over as few fields as possible, such as tags and client IDs.
-	dnsmasqFields = `(?:[=,](?:"[^"\n]*+"|[^,"#\n]|(?<=\S)#)*+)*?`
-	dnsmasqOpen   = `[ \t]*+"?`
-	dnsmasqClose  = `"?(?:[ \t]*+(?=,)|(?=` + dnsmasqEnd + `))`
+	dnsmasqStart = `(?:\A--|^[ \t]*+)`
+	dnsmasqOpen  = `[ \t]*+"?`
+	dnsmasqClose = `"?(?:[ \t]*+(?=,)|(?=(?&end)))`
+	usedAddress  = `(?!0\.|127\.)` + dhcpAddress
+
+	// A rule steps over as few fields as possible, such as tags and client IDs.
+	dnsmasqDefinitions = `(?(DEFINE)(?<field>[=,](?:"[^"\n]*+"|[^,"#\n]|(?<=\S)#)*+)` +
+		`(?<duration>[0-9]++[smhdw]?\b(?!-)|infinite\b)` +
+		`(?<end>[ \t\r]*(?:$|(?<=\s)#)))`
 )
 
 // dnsmasqFilter also sees other programs' files in /etc, where the word after an address can be a
 // secret. Of a line in the format of /etc/hosts, it therefore prints only the address. Only a
 // comma continues a line, so a token that takes all its commas is the last.
-const dnsmasqFilter = `(?m)` + oversized + `|` + dhcpArguments +
+const dnsmasqFilter = `(?m)` + oversized +
+	`|` + dnsmasqStart + `address[ \t]*+=[ \t]*+(?:/[^\s/]*+(?=/))++\K/` + usedAddress + `(?!\S)` + // address=/NAME/10.0.0.5
+	`|^[ \t]*+[[:xdigit:]]{1,2}(?:-[[:xdigit:]]{1,2}){5}[ \t]++\K` + usedAddress + `(?!\S)` + // ethers, with dashes
+	`|` + dhcpArguments +
 	`|^[ \t]*+dhcp-range[^#\n]*(?:::|(?::[[:xdigit:]]++){7}).*+` + discard + // IPv6
-	`|` + dnsmasqStart + `(?:conf-(?:file|dir)|dhcp-(?:leasefile|hostsfile|hostsdir)|addn-hosts|hostsdir)(?![^\s=])` +
-	`(?:[ \t]*+=` + dnsmasqOpen + dhcpPath + `(?="?` + dnsmasqEnd + `))?` +
-	`|` + dnsmasqStart + `(?:dhcp-(?:range|host|relay)|host-record|conf-script|read-ethers|leasefile-ro)(?![^\s=])` +
-	`|\G(?<=dhcp-range)[ \t]*+` + dnsmasqFields + `\K[=,]` + dnsmasqOpen + dhcpAddress + dnsmasqClose +
+	`|` + dnsmasqStart + `\K(?:conf-(?:file|dir)|dhcp-(?:leasefile|hostsfile|hostsdir)|addn-hosts|hostsdir)(?![^\s=])` +
+	`(?:[ \t]*+=` + dnsmasqOpen + dhcpPath + `(?="?(?&end)))?` +
+	`|` + dnsmasqStart + `\K(?:dhcp-(?:range|host|relay)|host-record|conf-script|read-ethers|leasefile-ro)(?![^\s=])` +
+	`|\G(?<=dhcp-range)[ \t]*+(?&field)*?\K[=,]` + dnsmasqOpen + dhcpAddress + dnsmasqClose +
 	`,` + dnsmasqOpen + `(?:` + dhcpAddress + `|static|proxy)` + dnsmasqClose + `,*+` +
-	`|\G(?:(?<=dhcp-host|host-record)[ \t]*+|(?!^)(?=,))` + dnsmasqFields + `\K[=,]` + dnsmasqOpen +
-	`(?:` + dhcpAddress + `|` + dhcpMAC + `|(?![0-9]++[smhdw]?\b(?!-)|infinite\b)` + dhcpName + `)` + dnsmasqClose +
+	`|\G(?:(?<=dhcp-host|host-record)[ \t]*+|(?!^)(?=,))(?&field)*?\K[=,]` + dnsmasqOpen +
+	`(?:` + dhcpAddress + `|` + dhcpMAC + `|(?!(?&duration))` + dhcpName + `)` + dnsmasqClose +
 	`|^[0-9]++ [[:xdigit:]:-]*+ ` + dhcpAddress + `(?: ` + dhcpName + `)?(?= )` + // a lease
 	`|^[ \t]*+\K` + dhcpMAC + `[ \t]*+,++(?![^#\n]*?` + dhcpAddress + `)` + // a list without an address
 	`|^[ \t]*+\K` + dhcpMAC + `(?:[ \t]++` + dhcpAddress + `)?(?![\w:])[ \t]*+` + // dhcp-hostsfile, ethers
-	`|^(?:[^=#\n]*?,)?[ \t]*+\K(?!0\.|127\.)` + dhcpAddress + `(?:,++|(?!\S))` +
-	`|.++` + discard
+	`|^(?:[^=#\n]*?,)?[ \t]*+\K` + usedAddress + `(?:,++|(?!\S))` +
+	`|.++` + discard + dnsmasqDefinitions
 
 const (
 	keaValue = `"\s*+:\s*+"`

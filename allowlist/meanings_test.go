@@ -106,12 +106,15 @@ var filterMeanings = map[string]string{
 		"and the options for its protocol version, owner IDs and modes",
 	networkSettingsPattern: "DNS servers, search domains, the kinds and VLAN IDs of interfaces, and the module `nf_tables`",
 
-	dnsmasqFilter: dhcpMeaning + "host records; and an address or MAC that begins a line or is a field of a list",
 	keaFilter:     dhcpMeaning + "braces; and whether Kea keeps its data in files",
 	adGuardFilter: dhcpMeaning + "and whether DHCP is on",
-
-	dnsmasqRecordsFilter: dhcpMeaning + "host records; an address or MAC that begins a line or is a field of a list; " +
+	dnsmasqFilter: dhcpMeaning + "host records; an address or MAC that begins a line or is a field of a list; " +
 		"and the address after `address=/NAME/` or after a MAC with dashes",
+
+	replicationPattern: "guests and jobs, the times and failure counts of replication, and each error message " +
+		"as far as [that of a task](reports-level.md#node-tasks)",
+	backupLogPattern: "the start and end of each guest's backup, its mode and size, the names of included and excluded disks, " +
+		"and each error or warning as far as [that of a task](reports-level.md#node-tasks)",
 
 	taskFailurePattern: "the error phrases in [taskfailures.go](taskfailures.go), some of which name a node, storage, volume, " +
 		"dataset, interface, directory or device",
@@ -139,7 +142,8 @@ var filterMeanings = map[string]string{
 	"^[0-9]+$":                    "a number",
 
 	nginxFilter: "braces, listed keywords, site names, ports, the start of paths, upstream addresses, and the names of variables " +
-		"and included files, provided that the file looks like nginx's configuration",
+		"and included files; the values of `$server`, `$port`, `$forward_scheme` and any variable in an upstream's address; " +
+		"all provided that the file looks like nginx's configuration",
 	caddyFilter:          "brackets, listed keys, site names, listening and upstream addresses, the start of paths and the kinds of handler",
 	traefikConfigFilter:  traefikMeaning + ", also in negated rules and YAML's flow style, provided that the file looks like Traefik's configuration",
 	containerConfigLexer: "the version labels of images; " + containerMeaning,

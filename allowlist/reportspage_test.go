@@ -88,29 +88,20 @@ func (d definitions) addUsedBy(n ast.Node, used map[string]definition) {
 }
 
 // linesOfReports counts the source of the level's commands, and that of the patterns and templates which they use.
-// It counts the tokens instead of the lexers.
-func linesOfReports(t *testing.T) (commands, patterns, tokens int) {
+// Of a lexer, it counts the rules, but not the definitions.
+func linesOfReports(t *testing.T) (commands, patterns int) {
 	all, used := readDefinitions(t), map[string]definition{}
 	commands = countLines(all.names["reportCommands"].text)
 	for _, id := range reportCommands {
 		commands += countLines(all.commands[id].text)
-		for i, word := range all.arguments(id) {
-			if _, isLexer := lexerOf(ByID(id).Argv[i]); !isLexer {
-				all.addUsedBy(word, used)
-			}
+		for _, word := range all.arguments(id) {
+			maps.Copy(used, all.readWithRules(word))
 		}
 	}
 	for _, d := range used {
 		patterns += countLines(d.text)
 	}
-	withShapes := maps.Clone(used)
-	all.addUsedBy(all.names["tokenShapes"].node, withShapes)
-	for name, d := range withShapes {
-		if used[name].node == nil && d.file != "tokens.go" {
-			tokens += countLines(d.text)
-		}
-	}
-	return commands, patterns, tokens + countLines(readText(t, "tokens.go"))
+	return commands, patterns
 }
 
 const pageWidth = 100
@@ -198,8 +189,9 @@ func foldWords(words []string) string {
 type reportsPage struct {
 	strings.Builder
 	definitions
-	firstUse map[string]string // of each long argument
-	appendix strings.Builder   // with the lexers
+	firstUse   map[string]string // of each long argument
+	lexerNames map[string]string // by their patterns
+	appendix   strings.Builder   // with the lexers
 }
 
 func (p *reportsPage) addCommand(t *testing.T, f Form) {
@@ -225,7 +217,8 @@ func (p *reportsPage) addCommand(t *testing.T, f Form) {
 		l, isLexer := lexerOf(word)
 		if isLexer {
 			anchor := strings.ToLower(strings.NewReplacer(" ", "-", "'", "").Replace(l.name))
-			fmt.Fprintf(&long, "‹%s› is a lexer, which prints only the tokens under [%s](#%s).\n\n", name, l.name, anchor)
+			fmt.Fprintf(&long, "‹%s› is a lexer, whose rules are under [%s](#%s).\n\n", name, l.name, anchor)
+			p.lexerNames[word] = name
 		}
 		if first := p.firstUse[name]; first != "" {
 			if first != f.ID && !isLexer {
@@ -265,29 +258,31 @@ func (p *reportsPage) addCommand(t *testing.T, f Form) {
 	p.WriteString(long.String())
 }
 
-func (p *reportsPage) addTokens() {
-	p.WriteString("## Tokens of the lexers\n\n" +
-		"Each match of a lexer is one whole token of its list. Letters match in either case. A space stands for any run of " +
-		"white space and quotes, even an empty one, and such a run can also surround a token. " +
-		"The source is [tokens.go](tokens.go). These shapes are shared:\n\n")
-	for _, shape := range tokenShapes {
-		fmt.Fprintf(p, "- `%s` is `%s`\n", shape[0], shape[1])
-	}
+func (p *reportsPage) addRules(t *testing.T) {
+	p.WriteString("## Rules of the lexers\n\n" +
+		"At each position in a file, `grep` applies the first rule that matches. Only what follows **prints** can leave the host, and not the text that a rule skips or that it names after \"After\".\n\n" +
+		"- `(?=…)`, `(?!…)`, `(?<=…)` and `(?<!…)` are conditions. They print nothing, and you can pass over them.\n" +
+		"- `(?&name)` calls one of the definitions at the end of the lexer. It is never part of what is printed.\n" +
+		"- `\\A` and `\\z` are the ends of a file or of one argument of a process, and `\\G` is the end of the last match. " +
+		"`++`, `*+` and `?+` repeat like `+`, `*` and `?`. `\\x60` is a backtick.\n" +
+		"- `(?m)` makes `^` and `$` match at each line, and `(?i)` ignores case. Both also hold for the later rules.\n" +
+		"- `‹name›` is a constant of the source. Constants and definitions are explained below the first list that has them.\n\n")
+	explained := map[string]bool{}
 	for _, l := range lexers {
-		fmt.Fprintf(p, "\n### %s\n\n", l.name)
-		for _, token := range l.tokens {
-			line := ""
-			if token.line != "" {
-				line = ", in a line that begins with `" + token.line + "`"
+		fmt.Fprintf(p, "### %s\n\n", l.name)
+		for i, pattern := range l.patterns {
+			if i > 0 && slices.Equal(lexerRules(pattern), lexerRules(l.patterns[i-1])) {
+				fmt.Fprintf(p, "‹%s› has the same rules.\n\n", p.lexerNames[pattern])
+				continue
 			}
-			fmt.Fprintf(p, "- %s: `%s`%s\n", token.what, token.pattern, line)
+			fmt.Fprintf(p, "‹%s›:\n\n%s", p.lexerNames[pattern], listRules(t, pattern, p.shapesOf(ast.NewIdent(p.lexerNames[pattern])), explained))
 		}
 	}
 }
 
 // TestDocsReportsLevel keeps reports-level.md current, or writes it with -update.
 func TestDocsReportsLevel(t *testing.T) {
-	page := &reportsPage{definitions: readDefinitions(t), firstUse: map[string]string{}}
+	page := &reportsPage{definitions: readDefinitions(t), firstUse: map[string]string{}, lexerNames: map[string]string{}}
 	fmt.Fprintf(page, "The level has %d commands, with these parameters and side effects.\n\n| Parameter | Value |\n|---|---|\n", len(reportCommands))
 	for _, s := range SlotsWithin(Reports) {
 		fmt.Fprintf(page, "| `%s` | %s |\n", s[0], s[1])
@@ -302,8 +297,9 @@ func TestDocsReportsLevel(t *testing.T) {
 	for _, id := range reportCommands {
 		page.addCommand(t, ByID(id))
 	}
-	page.addTokens()
-	page.WriteString("\n## The lexers in full\n\nThe audit does not need these.\n\n" + page.appendix.String())
+	page.addRules(t)
+	page.WriteString("## The lexers in full\n\nThese are the arguments as they are sent. A rule that skips ends with `(*SKIP)(*F)`, " +
+		"one that prints after some text has `\\K` there, and the definitions begin at `(?(DEFINE)`.\n\n" + page.appendix.String())
 	text := page.String()
 	keepCurrent(t, "reports-level.md", "reports-level", text)
 

@@ -151,14 +151,13 @@ func TestDocsAudits(t *testing.T) {
 		"A full audit of what reaches your hosts takes about %d hours, at an assumed %d lines an hour for careful work.\n\n%s",
 		total/linesAuditedPerHour, linesAuditedPerHour, table))
 
-	commands, patterns, tokens := linesOfReports(t)
-	proof := countLines(readText(t, "tokenproof_test.go"))
+	commands, patterns := linesOfReports(t)
 	logic := countLines(assignedCode(t, reportsReview))
-	afternoon := commands + patterns + tokens + proof + logic
+	afternoon := commands + patterns + logic
 	hours := float64(afternoon) / linesAuditedPerHour
 	keepCurrent(t, "../SECURITY.md", "reports-size", fmt.Sprintf(
-		"That is %d lines of source for the %d commands, %d for their patterns, %d for the tokens, %d for the proof and %d for the enforcement: about %.1f hours at the pace of [a full audit](#a-full-audit).\n",
-		commands, len(reportCommands), patterns, tokens, proof, logic, hours))
+		"That is %d lines of source for the %d commands, %d for their patterns and %d for the enforcement: about %.1f hours at the pace of [a full audit](#a-full-audit).\n",
+		commands, len(reportCommands), patterns, logic, hours))
 	keepCurrent(t, "../SECURITY.md", "review-choice", fmt.Sprintf(`| Time | Review | What you then know | Lines |
 |---|---|---|---|
 | An hour | [A short review](#a-short-review) | No command asks for a change, and pvelens refuses all others. | %d |

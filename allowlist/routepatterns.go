@@ -2,10 +2,14 @@ package allowlist
 
 // Patterns for the routes of reverse proxies. Like allowlist.go, this file is data only.
 //
-// Each filter is a lexer for grep -zoP, which sees a file as one line. It prints listed tokens and
-// steps over everything else, so nothing in a comment or a string is taken for a token. A value of
-// an unexpected shape leaves only its keyword, which the client reports as unknown.
-// Sets of braces are written }{, because find would replace the reverse.
+// Each filter is a lexer for grep -zoP, which sees a file as one line. It is a list of rules, which
+// grep tries in order. Some print a token, and the others step over everything else, so nothing in a
+// comment or a string is taken for a token. A value of an unexpected shape leaves only its keyword,
+// which the client reports as unknown. Sets of braces are written }{, because find would replace the
+// reverse.
+//
+// Whatever is intricate belongs in the definitions that follow the rules. A rule may call them only
+// in a condition, before \K, or to step over text, so a reviewer need not read them.
 
 // discard ends an alternative whose match is not printed.
 const discard = `(*SKIP)(*F)`
@@ -26,50 +30,56 @@ const (
 )
 
 const (
-	nginxWord  = `(?:#.*+|` + doubleQuoted + `|` + singleQuoted + `|(?:\$\{\w+\}|\\.|[^\s;}{])(?:\$\{|\\.|[^\s;{])*+)`
-	nginxWords = `(?:\s++|` + nginxWord + `)++`
-	// nginxQuote opens only a string that is one plain word. If a token ends inside it, the rest is
-	// then stepped over like a word without quotes.
-	nginxQuote = `(?:(?="` + nginxPlain + `"|'` + nginxPlain + `')["'])?+`
-	nginxPlain = `(?:\$\{\w+\}|[^\s;}{"'\\])*+`
-	nginxBlock = `(?<block>\{(?:(?<!\S)#\s.*+|` + doubleQuoted + `|` + singleQuoted +
-		`|[^}{]|(?&block))*+\})`
-	luaBlock = `(?<lua>\{(?>(?:--)?\[(?<level>=*)\[[\s\S]*?\]\k<level>\]|--.*+|` + doubleQuoted + `|` + singleQuoted +
-		`|[^}{]|(?&lua))*+\})`
-	// nginxNoUser rejects an @ in the rest of the directive, or of the string that has just begun.
-	nginxNoUser   = `(?!(?:(?:[^;@\\]++|\\[^@]?)*+|(?<=")(?:[^"@\\]++|\\[^@]?)*+|(?<=')(?:[^'@\\]++|\\[^@]?)*+|[^\s"'@]*+)@)`
+	// If a token ends inside a string of one plain word, the rest is stepped over like a word without quotes.
+	nginxQuote    = `(?:(?=(?&one_word))["'])?+`
 	nginxPass     = `(?:proxy|grpc|fastcgi|uwsgi)_pass`
-	nginxUpstream = nginxNoUser + `(?:[$}{\w]+://)?+(?:\$\{\w+\}|[\w$.:\[\]-])++` + anyQuote
+	nginxUpstream = `(?!(?&user))(?:[$}{\w]+://)?+(?:\$\{\w+\}|[\w$.:\[\]-])++` + anyQuote
 )
 
 const nginxFilter = oversized +
-	`|\A(?![\s\S]*?(?m:^[ \t]*+(?:(?:http|server|(?:location|upstream) .*)\s*\{|` +
-	`(?:include|listen|server_name|set|return|` + nginxPass + `)\s.*;)))[\s\S]++` + discard +
-	`|\G(?<=set_by_lua_block)` + nginxWords + `(?&lua)` + discard +
-	`|\G(?<=[^}{;])` + nginxWords + discard + // the rest of a directive
+	`|\A(?!(?&nginx_file))[\s\S]++` + discard +
+	`|\G(?<=set_by_lua_block)(?&words)(?&lua)` + discard +
+	`|\G(?<=[^}{;])(?&words)` + discard + // the rest of a directive
 	`|(?:\s++|#.*+)` + discard +
 	`|set_by_lua(?:_block|_file)?(?=\s)` +
-	`|\w+_by_lua_block\b(?:` + nginxWords + `)?` + luaBlock + discard +
-	`|(?:map|geo|split_clients)\b(?:` + nginxWords + `)?` + nginxBlock + discard +
+	`|\w+_by_lua_block\b(?&words)?(?&lua)` + discard +
+	`|(?:map|geo|split_clients)\b(?&words)?(?&block)` + discard +
 	`|[}{]` +
 	`|server_name(?=\s)(?:\s+` + nginxQuote + siteName + anyQuote + `(?=[\s;]))*+(?:\s*;)?` +
 	`|listen\s+[\w.:\[\]*]++(?:\s+(?:ssl|http2|quic|default\w*|reuseport|deferred|` +
 	`proxy_protocol|\w+=(?:on|off|[0-9]+)))*+\s*;|ssl\s+on\b` +
 	`|location\s*(?:(?:=|\^~)\s*)?` + nginxQuote + `(?:` + routePath + `|@[\w-]+)` + anyQuote + `(?=\s*\{)` +
-	`|try_files(?:\s++(?!["']?@)` + nginxWord + `)*+\s++` + nginxQuote + `\K@[\w-]+` + anyQuote +
+	`|try_files(?&files)\K@[\w-]+` + anyQuote +
 	`|upstream\s+[\w.-]+` +
 	`|server\s[^;{]*\sdown\b` + discard + `|server\s+` + hostAndPort + `(?=[\s;])` +
 	`|` + nginxPass + `\s+` + nginxQuote + nginxUpstream +
 	// A variable has a value only if Nginx Proxy Manager defines it, or an upstream's address uses it.
-	`|set\s+\$(?:server|port|forward_scheme)\s+` + nginxQuote + nginxNoUser + hostAndPort + anyQuote + `(?=\s*;)` +
-	`|set\s+\$(?<name>\w+)\s+` + nginxQuote + nginxUpstream + `(?=(?:/[^;\s]*)?\s*;[\s\S]{0,4000}?` +
-	`(?<=[\n;}{])[ \t]*+` + nginxPass + `\s+"?` + nginxNoUser + `(?:[$}{\w]+://)?(?:[$}{\w.-]+:)?\$\{?\k<name>\b)` +
+	`|set\s+\$(?:server|port|forward_scheme)\s+` + nginxQuote + `(?!(?&user))` + hostAndPort + anyQuote + `(?=\s*;)` +
+	`|set\s+\$(?=(?&used_by_upstream))\w+\s+` + nginxQuote + nginxUpstream +
 	`|set\s+\$\w+` +
 	`|include\s+` + nginxQuote + `[\w./*?\[\]-]++` + anyQuote + `(?=\s*;)` +
-	// Only a rewrite that redirects every request.
-	`|rewrite(?=\s+\^?/?(?:\(?\.\*\)?\$?)?\s+(?:https?://|\S+\s+(?:permanent|redirect)))` +
+	`|rewrite(?=(?&redirects_all))` +
 	`|(?:http|server|listen|location|include|if|root|alias|return|internal|` + nginxPass + `)(?=[\s;({~])` +
-	`|` + nginxWords + discard
+	`|(?&words)` + discard + nginxDefinitions
+
+const (
+	nginxDefinitions = `(?(DEFINE)(?<nginx_file>[\s\S]*?(?m:^[ \t]*+(?:(?:http|server|(?:location|upstream) .*)\s*\{|` +
+		`(?:include|listen|server_name|set|return|` + nginxPass + `)\s.*;)))` +
+		`(?<words>(?:\s++|` + nginxWord + `)++)` +
+		`(?<one_word>"` + nginxPlain + `"|'` + nginxPlain + `')` +
+		`(?<block>\{(?:(?<!\S)#\s.*+|` + doubleQuoted + `|` + singleQuoted + `|[^}{]|(?&block))*+\})` +
+		`(?<lua>\{(?>(?:--)?\[(?<level>=*)\[[\s\S]*?\]\k<level>\]|--.*+|` + doubleQuoted + `|` + singleQuoted +
+		`|[^}{]|(?&lua))*+\})` +
+		`(?<files>(?:\s++(?!["']?@)` + nginxWord + `)*+\s++` + nginxQuote + `)` +
+		// An @ in the rest of the directive, or of the string that has just begun.
+		`(?<user>(?:(?:[^;@\\]++|\\[^@]?)*+|(?<=")(?:[^"@\\]++|\\[^@]?)*+|(?<=')(?:[^'@\\]++|\\[^@]?)*+|[^\s"'@]*+)@)` +
+		`(?<used_by_upstream>(?<name>\w+)\s+` + nginxQuote + nginxUpstream + `(?:/[^;\s]*)?\s*;[\s\S]{0,4000}?` +
+		`(?<=[\n;}{])[ \t]*+` + nginxPass + `\s+"?(?!(?&user))(?:[$}{\w]+://)?(?:[$}{\w.-]+:)?\$\{?\k<name>\b)` +
+		`(?<redirects_all>\s+\^?/?(?:\(?\.\*\)?\$?)?\s+(?:https?://|\S+\s+(?:permanent|redirect))))`
+
+	nginxWord  = `(?:#.*+|` + doubleQuoted + `|` + singleQuoted + `|(?:\$\{\w+\}|\\.|[^\s;}{])(?:\$\{|\\.|[^\s;{])*+)`
+	nginxPlain = `(?:\$\{\w+\}|[^\s;}{"'\\])*+`
+)
 
 const (
 	caddyName = `"(?:\{env\.\w+\}|[\w.*:\[\]-])++"`

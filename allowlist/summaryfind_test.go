@@ -64,7 +64,11 @@ func (s *summariser) find(c call) string {
 	}
 	text += ".\n\n**Prints** what the first rule that applies to each path says:\n\n"
 	for i, rule := range rulesOf(c) {
-		text += fmt.Sprintf("%d. %s\n", i+1, s.rule(rule))
+		sentences := s.rule(rule)
+		if i == 0 {
+			sentences = strings.TrimPrefix(sentences, "Otherwise, ")
+		}
+		text += fmt.Sprintf("%d. %s\n", i+1, sentences)
 	}
 	return text
 }

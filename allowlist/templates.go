@@ -315,8 +315,8 @@ const packageLogPattern = `^[0-9-]{10} [0-9:]{8} (install|upgrade|remove|purge) 
 const apiLogPattern = `^[0-9a-f.:]+ - [^ ]+@[^ ]+ \[[^] ]+ [+-][0-9]{4}\] "(POST|PUT|DELETE) /api2/(json|extjs)/[^ ?"]*`
 
 // errorWords (PCRE) matches an error message word by word. It stops at an option, a URL, an = or @,
-// a quoted phrase, or a word that suggests a secret. lastWord then adds only a fixed word, the name
-// before an =, or the program of a quoted command. errorEnd matches how that command ended.
+// a login, a quoted phrase, or a word that suggests a secret. lastWord then adds only a fixed word, the
+// name before an =, or the program of a quoted command. errorEnd matches how that command ended.
 const (
 	errorWords = `((` + nextWord + `)++(` + lastWord + `)?|` + lastWord + `)`
 	errorEnd   = `' failed: (exit code|got signal) [0-9]+`
@@ -327,7 +327,8 @@ const (
 
 	// errorWord has no dash at its start, and no slash after a colon.
 	errorWord = `[^\s"'=@:-][^\s"'=@:]*(:[^\s"'=@:/][^\s"'=@:]*)*`
-	noSecret  = `(?!"?[^\s"=@]*(?i:passw|passphrase|kennwort|credential|secret|token))`
+	noSecret  = `(?!"?[^\s"=@]*(?i:passw|passphrase|kennwort|credential|secret|token)|` + login + `)`
+	login     = `"?[^\s":%]*+[:%](?!//)[^\s"]*@` // USER:PASSWORD@HOST
 )
 
 // tasksPattern matches a task's UPID, saved flag, end time and result. If no word of an

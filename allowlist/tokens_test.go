@@ -16,7 +16,7 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// intricateSyntax is what a reviewer cannot be asked to follow.
+// intricateSyntax is what only a lexer may have.
 var intricateSyntax = regexp.MustCompile(`\\[KG]|\(\*|\(\?[&(]`)
 
 func lexerOf(word string) (l lexer, found bool) {
@@ -31,7 +31,7 @@ func TestLexersOfReportsAllHaveTokens(t *testing.T) {
 	for _, f := range FormsWithin(Reports) {
 		for i, word := range f.Argv {
 			if _, found := lexerOf(word); !found && intricateSyntax.MatchString(word) {
-				t.Errorf("%s: word %d is a lexer, which tokens.go must list", f.ID, i)
+				t.Errorf("%s: word %d is a lexer, which tokenlist_test.go must list", f.ID, i)
 			}
 		}
 	}

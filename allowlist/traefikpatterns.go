@@ -23,52 +23,36 @@ const (
 	assigned  = `[ \t]*[:=][ \t]*`
 	endOfLine = `(?=[ \t\r]*(?:#.*)?$)`
 	tableBody = `.*+(?:\n(?![ \t]*(?:\[|\{\{)).*+)*+`
-	// nested matches the rest of a YAML line, and the lines that are indented further.
-	nested = `.*+(?:\n(?:\k<indent> .*+|[ \t\r]*+(?:#.*)?$))*+`
-
-	// The YAML lines that are stepped over with all that is nested in them.
-	secretSection = anyQuote + `(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote + ` *:`
-	otherSection  = `^` + anyQuote + `(?!(?:http|tcp|udp|entryPoints|providers)\b)[\w.-]++` + anyQuote + `:` + endOfLine
-	longText      = `(?:[^#=\n]*?:|-)(?: ++[&!]\S*+)*+ *+[>|][0-9+-]*+` + endOfLine + // a block
-		`|(?!defaultRule|constraints|- )[^#:=\n]++: ++(?:"(?:[^"\\\n]|\\.)*+\\?|'[^'\n]*+)$` // an open string
 )
 
-// authSection matches a key that ends like the name of a login middleware, but whose section has a
-// rule or a load balancer. It is then the name of a router or a service.
-const authSection = `^(?<margin> *+)` + anyQuote + `\w+Auth` + anyQuote +
-	`(?=:` + endOfLine + `.*+(?:\n(?:\k<margin> .*+|[ \t\r]*+(?:#.*)?$))*?` +
-	`\n\k<margin> ++(?:loadBalancer *:|rule *:[\s>|"'(!-]*+(?:Host|Path)))`
-
-// flowLexer reads a YAML mapping in braces, as far as the end of its line. Each token ends in a brace or a
-// comma, at which the next one continues. It stops at an option that matters and that it cannot print, so
+// flowRules read a YAML mapping in braces, as far as the end of its line. Each token ends in a brace or a
+// comma, at which the next one continues. They stop at an option that matters and that they cannot print, so
 // the client sees a mapping that is not closed.
 const (
-	flowKey     = anyQuote + `[\w.-]++` + anyQuote
-	flowOptions = anyQuote + `(?:address|directory|filename|tls|asDefault|exposedByDefault|rule|defaultRule|url|servers|constraints)` + anyQuote + ` *:`
-	flowString  = doubleQuoted + `|` + singleQuoted
-	flowSkipped = secretSection + ` *+(?<flow>\{(?:` + flowString + `|[^}{"'\n]|(?&flow))*+\})` +
-		`|(?!` + flowOptions + `)` + flowKey + `: *+(?:` + flowString + `|\[(?:` + flowString + `|[^\]{"'\n])*+\]|[^,}{\["'#\n]*+)(?= *[,}])`
-	flowStart = `: *\{(?!\{)`
+	flowRules = `(?!\A)^ *(?:http|providers|docker|entryPoints)(?=` + flowStart + `)` +
+		`|(?!\A)\G` + flowStart +
+		`|\G(?<=[}{,])(?&other_options)\K(?:\}|(?!(?&secret_key))` + flowKey + flowStart + `|` + flowOption + ` *[,}])`
 
-	flowLexer = `^ *(?:http|providers|docker|entryPoints)(?=` + flowStart + `)|\G` + flowStart +
-		`|\G(?<=[}{,])(?:[ ,]++|` + flowSkipped + `)*+\K(?:\}|(?!` + secretSection + `)` + flowKey + flowStart +
-		`|(?:address: *` + anyQuote + traefikAddress + `|(?:directory|filename): *` + anyQuote + `[\w./-]++` +
-		`|(?:tls|asDefault|exposedByDefault): *` + anyQuote + `(?:true|false))` + anyQuote + ` *[,}])`
+	flowOption = `(?:address: *` + anyQuote + traefikAddress + `|(?:directory|filename): *` + anyQuote + `[\w./-]++` +
+		`|(?:tls|asDefault|exposedByDefault): *` + anyQuote + `(?:true|false))` + anyQuote
+	flowKey   = anyQuote + `[\w.-]++` + anyQuote
+	flowStart = `: *\{(?!\{)`
 )
 
 // traefikConfigFilter reads YAML and TOML. Only the keys of the two lists that it prints keep their colon,
 // so \G continues no other list.
 const traefikConfigFilter = `(?mi)` + oversized +
-	`|\A(?![\s\S]*?^[ \t]*+\[*(?:http\.)?(?:routers|loadBalancer|middlewares|` +
-	`entryPoints|(?<=\.)services)[:.\]])[\s\S]++` + discard +
-	`|(?!\A)(?:^[ \t]*rule` + assigned + `(?:[>|]-?|["']{0,3})` + traefikRule + `|` + authSection + `|` + flowLexer + `)` +
+	`|\A(?!(?&traefik_file))[\s\S]++` + discard +
+	`|(?!\A)^[ \t]*rule` + assigned + `(?:[>|]-?|["']{0,3})` + traefikRule +
+	`|(?!\A)^(?=(?&no_login)) *+` + anyQuote + `\w+Auth` + anyQuote +
+	`|` + flowRules +
 	`|\G(?:\s++|#.*+)++\K- +` + traefikName + endOfLine +
 	`|^[ \t]*\K\{\{` +
-	`|^(?<indent> *+)(?:` + secretSection + `|` + otherSection + `|` + longText + `)` + nested + discard +
+	`|^(?&unprinted_section)` + discard +
 	`|^[ \t]*\[[^\]\n]*(?<!routers|services)\.[ "']*(?:custom\w+)?headers[ "']*\]` + tableBody + discard +
 	`|^[ \t]*\[\[?(?:http\.(?:routers|services)|entryPoints|providers)[\w."-]*\]` +
 	`|^[ \t]*\[http\.middlewares\.[\w"-]+\.redirectScheme\]` +
-	`|^[ \t]*\[\[?\w[\w."-]*\.[\w"-]+\]` + tableBody + discard + // any other table
+	`|^(?:[ \t]*\[\[?\w[\w."-]*\.[\w"-]+|\[\[?(?!http\])[\w-]++)\]` + tableBody + discard + // any other table
 	`|^[ \t]*\[` +
 	`|^[ \t]*(?:entryPoints|middlewares)` + assigned + `(?:\[(?:[\s,]*+` + traefikName + `)*+[\s,]*\]|` +
 	traefikName + endOfLine + `)?` +
@@ -82,7 +66,34 @@ const traefikConfigFilter = `(?mi)` + oversized +
 	`|^[ \t]*(?:http|providers|docker)` + assigned + `\{(?!\s*\})` + // flow style, which is not read
 	`|^ *` + anyQuote + `[\w.-]++` + anyQuote + `(?=:(?: *[{&*]|` + endOfLine + `))` +
 	`|.*?(?:"""[\s\S]*?"""|'''[\s\S]*?''')` + discard +
-	`|.++` + discard
+	`|.++` + discard + traefikDefinitions
+
+const (
+	traefikDefinitions = `(?(DEFINE)(?<traefik_file>[\s\S]*?^[ \t]*+\[*(?:http\.)?` +
+		`(?:routers|loadBalancer|middlewares|entryPoints|(?<=\.)services)[:.\]])` +
+		`(?<secret_key>` + anyQuote + `(?:plugins?|(?:custom\w+)?headers|\w+Auth|certificatesResolvers)` + anyQuote + ` *:)` +
+		`(?<unprinted_section>(?<indent> *+)(?:(?&secret_key)|` + otherSection + `|` + longText + `)` + nested + `)` +
+		`(?<no_login>` + noLogin + `)` +
+		`(?<other_options>(?:[ ,]++|` + flowSkipped + `)*+))`
+
+	// otherSection is a key at the top of a YAML file that is not Traefik's, and has no anchor.
+	otherSection = `^` + anyQuote + `(?!(?:http|tcp|udp|entryPoints|providers)\b)[\w.-][^#:=\n]*+:(?!\S)(?! *+&)`
+	longText     = `(?:[^#=\n]*?:|-)(?: ++[&!]\S*+)*+ *+[>|][0-9+-]*+` + endOfLine + // a block
+		`|(?!defaultRule|constraints|- )[^#:=\n]++: ++(?:"(?:[^"\\\n]|\\.)*+\\?|'[^'\n]*+)$` // an open string
+	// nested matches the rest of a YAML line, and the lines that are indented further.
+	nested = `.*+(?:\n(?:\k<indent> .*+|[ \t\r]*+(?:#.*)?$))*+`
+
+	// noLogin matches a key that ends like the name of a login middleware, but whose section has a
+	// rule or a load balancer. It is then the name of a router or a service.
+	noLogin = `(?<margin> *+)` + anyQuote + `\w+Auth` + anyQuote +
+		`:` + endOfLine + `.*+(?:\n(?:\k<margin> .*+|[ \t\r]*+(?:#.*)?$))*?` +
+		`\n\k<margin> ++(?:loadBalancer *:|rule *:[\s>|"'(!-]*+(?:Host|Path))`
+
+	neededOption = anyQuote + `(?:address|directory|filename|tls|asDefault|exposedByDefault|rule|defaultRule|url|servers|constraints)` + anyQuote + ` *:`
+	flowString   = doubleQuoted + `|` + singleQuoted
+	flowSkipped  = `(?&secret_key) *+(?<flow>\{(?:` + flowString + `|[^}{"'\n]|(?&flow))*+\})` +
+		`|(?!` + neededOption + `)` + flowKey + `: *+(?:` + flowString + `|\[(?:` + flowString + `|[^\]{"'\n])*+\]|[^,}{\["'#\n]*+)(?= *[,}])`
+)
 
 // containerConfigLexer reads Docker's record of a container. Of its arguments and environment, it prints
 // only Traefik's entry points and providers, the domain of SWAG, and the variables of Caddy and Traefik
@@ -95,11 +106,11 @@ const containerConfigLexer = `\G(?!\A)(?:[^"\\]++|\\.)*+"` + discard + // the re
 	`|"traefik\.http\.services\.[\w-]+\.loadbalancer\.server\.url":"(?:` + traefikURL + `)?` +
 	`|"traefik\.http\.(?:routers\.[\w-]+\.tls|services\.[\w-]+|middlewares\.[\w-]+\.redirectscheme)(?=\.)` +
 	`|"traefik\.(?:tcp|udp)(?=\.)` +
-	`|"(?:--|TRAEFIK_)(?:entrypoints[._][\w-]+?[._](?:address=` + traefikAddress +
+	`|"(?:--|TRAEFIK_)entrypoints[._][\w-]+?[._](?:address=` + traefikAddress +
 	`|(?:http[._](?:tls|redirections)|asDefault)(?:=false)?)` +
-	`|(?:providers[._]file[._](?:directory|filename)|configFile)=[\w./-]++(?=")` +
-	`|providers[._]docker[._]defaultRule=(?:` + defaultRule + `)?` +
-	`|providers[._](?:docker(?:[._](?:exposedByDefault|constraints))?|swarm|http)(?:=false)?)` +
+	`|"(?:--|TRAEFIK_)(?:providers[._]file[._](?:directory|filename)|configFile)=[\w./-]++(?=")` +
+	`|"(?:--|TRAEFIK_)providers[._]docker[._]defaultRule=(?:` + defaultRule + `)?` +
+	`|"(?:--|TRAEFIK_)providers[._](?:docker(?:[._](?:exposedByDefault|constraints))?|swarm|http)(?:=false)?` +
 	`|"URL=[a-z0-9.-]++(?=".{0,20000}?"Image":"[\w./]*linuxserver/swag)` +
 	`|(?-i:"(?:[A-Z0-9]++_)*(?:DOMAIN(?:_?NAME)?=(?:[a-z0-9-]++\.)++[a-z]++|IP=[0-9]++(?:\.[0-9]++){3}))` +
 	`(?="(?:,` + doubleQuoted + `)*?,"CADDY_VERSION=|".{0,20000}?"Image":"(?:[\w./]*/)?traefik[:@"])` +

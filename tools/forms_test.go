@@ -33,7 +33,6 @@ var composed = map[string][]string{
 		"lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes", "lxc-traefik-config", "lxc-container-config",
 	},
 	`"lxc-dhcp-"`:                  {"lxc-dhcp-kea", "lxc-dhcp-adguard"},
-	`"dhcp", "records"`:            {"qemu-dhcp-records"},
 	`"dhcp", "config"`:             {"qemu-dhcp-config"},
 	`"proxy", "config"`:            {"qemu-proxy-config"},
 	`"-cloudflared-origins"`:       {"lxc-cloudflared-origins", "qemu-cloudflared-origins"},

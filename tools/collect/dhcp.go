@@ -25,8 +25,6 @@ func (s *Session) DHCPFiles(e *Entry, p *Place, server procfs.PID, format dhcp.F
 			return s.containerDHCPFiles(placeAt(e, p), pid, format)
 		case usesBusyBox(e, p):
 			return nil, needsGNU("", "reading the configuration", "find")
-		case format == dhcp.Dnsmasq:
-			return filtered(s.runInGuest(e, p, "dhcp", "records", pid))
 		}
 		return filtered(s.runInGuest(e, p, "dhcp", "config", pid))
 	})

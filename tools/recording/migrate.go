@@ -37,6 +37,7 @@ var successors = map[string]substitute{
 	"lxc-traefik-routes":   {id: "lxc-traefik-config"},
 	"pbs-chunks":           {id: "pbs-gc-status"},
 	"pbs-jobs":             {id: "pbs-job-results"},
+	"qemu-dhcp-records":    {id: "qemu-dhcp-config"},
 	"qemu-proxy-routes":    {id: "qemu-proxy-config"},
 	"storage-notes":        {id: "storage-dump-notes"},
 	"task-errors":          {id: "task-log-errors"},
@@ -123,10 +124,9 @@ func asCertificateFiles(list []byte) (files []byte) {
 // olderCommands has, for some commands, the one whose output gave their facts in earlier releases. Both are
 // still in the allowlist, and take the same parameters.
 var olderCommands = map[string]substitute{
-	"lxc-fstab":         {id: "lxc-system-files"},
-	"node-fstab":        {"node-config", asNodeFstab},
-	"qemu-dhcp-records": {id: "qemu-dhcp-config"},
-	"qemu-fstab":        {id: "qemu-system-files"},
+	"lxc-fstab":  {id: "lxc-system-files"},
+	"node-fstab": {"node-config", asNodeFstab},
+	"qemu-fstab": {id: "qemu-system-files"},
 }
 
 // fromOlderCommand answers a command to which a source has no answer, or only a gate's refusal.

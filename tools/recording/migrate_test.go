@@ -37,7 +37,7 @@ func TestOlderEntriesAnswerTodaysCommands(t *testing.T) {
 		"lxc-traefik-routes+101":   Command("lxc-traefik-config", "101"),
 		"pbs-chunks+tank":          Command("pbs-gc-status", "tank"),
 		"pbs-jobs":                 Command("pbs-job-results"),
-		"qemu-dhcp-config+102":     must(allowlist.Check(allowlist.PVE, allowlist.ByID("qemu-dhcp-records").Words("102", "700")...)),
+		"qemu-dhcp-records+102":    must(allowlist.Check(allowlist.PVE, allowlist.ByID("qemu-dhcp-config").Words("102", "700")...)),
 		"qemu-proxy-routes+102":    Command("qemu-proxy-config", "102"),
 		"qemu-system-files+102":    Command("qemu-fstab", "102"),
 		"storage-notes+nas":        Command("storage-dump-notes", "nas"),

@@ -71,21 +71,16 @@ func TestRealFiltersOnEveryRoute(t *testing.T) {
 		}
 		testbed.Plant(t, testbed.WithContainer(planted))
 		program := dhcp.Programs[argv[0]]
-		routes := map[string][]byte{
+		filter := "lxc-dhcp-" + string(program.Format)
+		if program.Format == dhcp.Dnsmasq {
+			filter = "lxc-dhcp-records"
+		}
+		for route, out := range map[string][]byte{
 			"qemu": testbed.Send(t, "qemu-dhcp-config", "101", "101"),
 			"host": testbed.Send(t, "host-dhcp-config", "101"),
-		}
-		if program.Format == dhcp.Dnsmasq {
-			routes["lxc records"] = slices.Concat(testbed.Send(t, "lxc-dhcp-files", "101", "101"), testbed.Send(t, "lxc-dhcp-records", "101", "101"))
-			routes["qemu records"] = testbed.Send(t, "qemu-dhcp-records", "101", "101")
-		} else {
-			routes["lxc"] = slices.Concat(testbed.Send(t, "lxc-dhcp-files", "101", "101"), testbed.Send(t, "lxc-dhcp-"+string(program.Format), "101", "101"))
-		}
-		for route, out := range routes {
+			"lxc":  slices.Concat(testbed.Send(t, "lxc-dhcp-files", "101", "101"), testbed.Send(t, filter, "101", "101")),
+		} {
 			want := files["want"]
-			if more := files["want-records"]; more != "" && strings.HasSuffix(route, "records") {
-				want = more
-			}
 			if bytes.Contains(out, []byte("SEC")) {
 				t.Errorf("%s, %s: a secret left the host: %q", name, route, out)
 			}

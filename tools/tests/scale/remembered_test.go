@@ -137,7 +137,7 @@ func TestNoProcessIDIsRemembered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var read []string
 		r := countRounds(t, homelab, func(_ context.Context, _ string, c allowlist.Command, a fixtures.Answer) fixtures.Answer {
-			if c.ID() == "qemu-dhcp-records" {
+			if c.ID() == "qemu-dhcp-config" {
 				read = append(read, c.Values()["pid"]...)
 			}
 			return a

@@ -1,7 +1,7 @@
 package allowlist
 
-// A lexer is a pattern for grep -oP that is too intricate to check by reading.
-// TestLexersPrintOnlyTheirTokens proves that, whatever a file holds, each match is one whole token.
+// A lexer is a pattern for grep -oP that is a list of rules. Its tokens say a second time what it may print, so that
+// no edit widens it by accident: TestLexersPrintOnlyTheirTokens proves that each match is one whole token.
 type lexer struct {
 	name     string
 	patterns argv
@@ -56,7 +56,7 @@ var lexers = []lexer{
 		{what: "Keywords", pattern: `name|include|services|image|ports|networks|ipv4_address|network_mode(: host)?` +
 			`|profiles|extends|provider|scale|replicas|deploy|<<|\\[xu]|[&!]`},
 	}},
-	{"dnsmasq", argv{dnsmasqFilter, dnsmasqRecordsFilter}, []lexerToken{
+	{"dnsmasq", argv{dnsmasqFilter}, []lexerToken{
 		dhcpOption,
 		{what: "A setting that names a file", pattern: `(conf-(file|dir)|dhcp-(leasefile|hostsfile|hostsdir)|addn-hosts|hostsdir)( = <dhcp-file>)?`},
 		{what: "Addresses and MACs", pattern: `[=,/]? (<ipv4>|<mac>)( ,? (<ipv4>|static|proxy))? ,*`},
