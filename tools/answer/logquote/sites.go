@@ -17,6 +17,9 @@ import (
 func ProbesOf(asked []*uptime.Site) (p logtext.Probes) {
 	const retryPause = time.Second
 	for _, site := range asked {
+		if site.AwaitsWork { // routine work may excuse the failure, but the logs are still about it
+			site = site.Undiagnosed()
+		}
 		if state := site.State(); state != uptime.Down && state != uptime.NeverUp {
 			continue
 		}
