@@ -50,8 +50,9 @@ var dockerSettingsCommands = []Form{
 	{
 		ID:  "lxc-docker-overview",
 		Why: "Docker's daemon and list of networks in a container",
-		Reveals: "IDs of networks; the daemon's drivers, data root, runtimes and address pools; " +
-			"only whether it has proxies, mirrors and labels",
+		Reveals: "IDs of networks; the daemon's host name, version, drivers, data root, " +
+			"runtimes, security options and address pools; only whether it has proxies, mirrors " +
+			"and labels",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
 			"docker", "--host", "unix:///var/run/docker.sock",

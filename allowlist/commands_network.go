@@ -140,7 +140,7 @@ var networkCommands = []Form{
 	{
 		ID:      "addresses",
 		Why:     "Node addresses and bridges",
-		Reveals: "Interfaces, IP addresses and MACs",
+		Reveals: "Interfaces with their aliases and link settings, IP addresses and MACs",
 		Argv:    argv{"/bin/ip", "-j", "-d", "addr", "show"},
 
 		Role: PVE, OnPBS: true, Rights: Any, Effect: None,

@@ -130,9 +130,10 @@ var nodeCommands = []Form{
 	{
 		ID:  "node-tasks",
 		Why: "Task history",
-		Reveals: "Tasks and their users. The free text of each error, up to the first option, URL, " +
-			"USER:PASSWORD@HOST, = or @, or word such as password or token; a secret before that " +
-			"is sent. Of a quoted phrase, only the first word",
+		Reveals: "Tasks and their users. The free text of each error, up to the first option, ://, " +
+			"USER:PASSWORD@HOST, = or @, or word with passw, passphrase, kennwort, credential, " +
+			"secret, token or bearer; a secret before that is sent. Of a quoted phrase, only the " +
+			"first word",
 		Argv: argv{
 			"/bin/grep", "-raoP", "--include=active", "--include=index",
 			"--include=index.1", "--exclude-dir=[0-9A-F]", tasksPattern,

@@ -130,14 +130,15 @@ func foldPattern(text string) string {
 	type place struct{ at, depth int }
 	var places []place
 	depth := 0
+	isBasic := strings.Contains(text, `\|`) && !slices.Contains(patternToken.FindAllString(text, -1), "|")
 	for _, span := range patternToken.FindAllStringIndex(text, -1) {
 		switch token := text[span[0]:span[1]]; {
-		case token == "|", token == `\|`:
+		case token == "|", token == `\|` && isBasic:
 			places = append(places, place{span[0], depth})
-		case token == "(", token == `\(` && strings.Contains(text, `\|`) && !strings.Contains(text, "(?"):
+		case token == "(", token == `\(` && isBasic:
 			depth++
 			places = append(places, place{span[0], depth})
-		case token == ")", token == `\)` && depth > 0 && strings.Contains(text, `\|`) && !strings.Contains(text, "(?"):
+		case token == ")", token == `\)` && depth > 0 && isBasic:
 			depth--
 		default:
 			places = append(places, place{span[0], len(text)})
@@ -265,7 +266,9 @@ func (p *reportsPage) addRules(t *testing.T) {
 		"- `(?&name)` calls one of the definitions at the end of the lexer. It is never part of what is printed.\n" +
 		"- `\\A` and `\\z` are the ends of a file or of one argument of a process, and `\\G` is the end of the last match. " +
 		"`++`, `*+` and `?+` repeat like `+`, `*` and `?`. `\\x60` is a backtick.\n" +
-		"- `(?m)` makes `^` and `$` match at each line, and `(?i)` ignores case. Both also hold for the later rules.\n" +
+		"- `(?m)` makes `^` and `$` match at each line, `(?i)` ignores case, and `(?mi)` does both. They also hold for the later rules. " +
+		"With a colon, as in `(?i:…)`, a flag holds only inside the brackets, and `(?-i:…)` turns it off.\n" +
+		"- `(?s:(?:.{32768}){32}.++)` is a file of more than 1 MiB.\n" +
 		"- `‹name›` is a constant of the source. Constants and definitions are explained below the first list that has them.\n\n")
 	explained := map[string]bool{}
 	for _, l := range lexers {

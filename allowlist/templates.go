@@ -327,7 +327,7 @@ const (
 
 	// errorWord has no dash at its start, and no slash after a colon.
 	errorWord = `[^\s"'=@:-][^\s"'=@:]*(:[^\s"'=@:/][^\s"'=@:]*)*`
-	noSecret  = `(?!"?[^\s"=@]*(?i:passw|passphrase|kennwort|credential|secret|token)|` + login + `)`
+	noSecret  = `(?!"?[^\s"=@]*(?i:passw|passphrase|kennwort|credential|secret|token|bearer)|` + login + `)`
 	login     = `"?[^\s":%]*+[:%](?!//)[^\s"]*@` // USER:PASSWORD@HOST
 )
 
