@@ -134,7 +134,10 @@ func (m *monitored) start() {
 			return now
 		})
 		err := w.Follow(ctx, 30*time.Second, time.Hour, func() (*collect.Env, error) {
-			m.backend.Profile, _ = m.backend.Reload()
+			// Unlike a real monitor, this one keeps its backend, which a probe of the same moment may be reading.
+			time.Sleep(time.Nanosecond)
+			edited, _ := m.backend.Reload()
+			m.with(func() { m.backend.Profile = edited })
 			return open()
 		})
 		if err != nil {
