@@ -5,8 +5,8 @@ package allowlist
 //
 // It prints nothing unless it understands the structure of the whole file. After each match, it steps
 // over whole YAML nodes, so text in a string, a comment or another key's value is never taken for a
-// key. No state survives a match, which is why services and their attributes must stand in fixed
-// columns: the filter runs once for each pair.
+// key. grep keeps no state between matches, so the filter relies on a fixed indentation. It runs once
+// for two spaces per level, and once for four.
 const (
 	composeFilterBy2 = composeRules + composeDefinitionsBy2
 	composeFilterBy4 = composeRules + composeDefinitionsBy4

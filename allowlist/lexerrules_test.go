@@ -17,8 +17,8 @@ const startOfDefinitions = `(?(DEFINE)`
 // A lexerRule is one outermost alternative of a lexer. One that only steps over text prints nothing.
 type lexerRule struct{ passes, prints string }
 
-// cutOutside cuts a pattern at each separator that is in no group.
-func cutOutside(pattern, separator string) []string {
+// splitTopLevel splits a pattern at each separator outside its groups.
+func splitTopLevel(pattern, separator string) []string {
 	parts, depth := []string{""}, 0
 	for _, token := range patternToken.FindAllString(pattern, -1) {
 		switch {
@@ -37,19 +37,19 @@ func cutOutside(pattern, separator string) []string {
 
 func lexerRules(lexer string) (rules []lexerRule) {
 	lexer, _, _ = strings.Cut(lexer, startOfDefinitions)
-	for _, rule := range cutOutside(lexer, "|") {
+	for _, rule := range splitTopLevel(lexer, "|") {
 		if passed, isSkipped := strings.CutSuffix(rule, discard); isSkipped {
 			rules = append(rules, lexerRule{passes: passed})
 			continue
 		}
-		parts := cutOutside(rule, `\K`)
+		parts := splitTopLevel(rule, `\K`)
 		rules = append(rules, lexerRule{strings.Join(parts[:len(parts)-1], `\K`), parts[len(parts)-1]})
 	}
 	return rules
 }
 
-// beside returns what is left of a pattern without the groups that begin as the opener does.
-func beside(pattern string, opener *regexp.Regexp) (rest string) {
+// withoutGroups removes the groups whose opening matches opener.
+func withoutGroups(pattern string, opener *regexp.Regexp) (rest string) {
 	depth := 0
 	for _, span := range patternToken.FindAllStringIndex(pattern, -1) {
 		switch token := pattern[span[0]:span[1]]; {
@@ -74,14 +74,14 @@ var (
 // unreadable says why a reviewer could not tell from the rules alone what a lexer prints.
 func unreadable(lexer string) string {
 	rules, definitions, _ := strings.Cut(lexer, startOfDefinitions)
-	if beside(lexer, definitionOpener) != rules {
+	if withoutGroups(lexer, definitionOpener) != rules {
 		return "something follows its definitions"
 	}
 	if strings.Contains(definitions, `\K`) || strings.Contains(strings.ReplaceAll(rules, discard, "")+definitions, "(*") {
 		return "it has a definition with \\K, or a verb that does not discard"
 	}
 	for _, rule := range lexerRules(lexer) {
-		if printsUnseen.MatchString(beside(rule.prints, conditionOpener)) {
+		if printsUnseen.MatchString(withoutGroups(rule.prints, conditionOpener)) {
 			return fmt.Sprintf("the rule %s prints what it does not show", rule.prints)
 		}
 	}
@@ -116,7 +116,9 @@ func TestLexersShowWhatTheyPrint(t *testing.T) {
 func (d definitions) valueOf(n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.ValueSpec:
-		return d.valueOf(n.Values[0])
+		if len(n.Values) > 0 {
+			return d.valueOf(n.Values[0])
+		}
 	case *ast.BinaryExpr:
 		return d.valueOf(n.X) + d.valueOf(n.Y)
 	case *ast.Ident:
@@ -128,25 +130,23 @@ func (d definitions) valueOf(n ast.Node) string {
 	return ""
 }
 
-// readWithRules returns the constants of which a lexer is made, without those that only its definitions use.
-func (d definitions) readWithRules(lexer ast.Node) map[string]definition {
-	used := map[string]definition{}
-	d.addUsedBy(lexer, used)
-	isRead := func(_ string, constant definition) bool {
-		return !strings.HasPrefix(d.valueOf(constant.node), startOfDefinitions)
-	}
-	maps.DeleteFunc(used, isRead)
-	d.addUsedBy(lexer, used) // does not enter those that are left
-	maps.DeleteFunc(used, func(name string, constant definition) bool { return !isRead(name, constant) })
-	return used
+// withoutDefineBlocks drops the constants that hold the (?(DEFINE)...) block of a lexer, so addUsedBy does not enter them.
+func (d definitions) withoutDefineBlocks() definitions {
+	names := maps.Clone(d.names)
+	maps.DeleteFunc(names, func(_ string, constant definition) bool {
+		return strings.HasPrefix(d.valueOf(constant.node), startOfDefinitions)
+	})
+	return definitions{d.commands, names}
 }
 
-// A shape is a constant that is long enough to stand in a rule by its name.
+// A shape is a long constant, which the page shows by name instead of repeating its text in each rule.
 type shape struct{ name, text string }
 
-// shapesOf returns those of a lexer, longest first.
+// shapesOf returns the shapes that a lexer's rules use, longest first.
 func (d definitions) shapesOf(lexer ast.Node) (shapes []shape) {
-	for name, constant := range d.readWithRules(lexer) {
+	used := map[string]definition{}
+	d.withoutDefineBlocks().addUsedBy(lexer, used)
+	for name, constant := range used {
 		if text := d.valueOf(constant.node); len(text) > 24 && !strings.Contains(text, `\K`) && !strings.Contains(text, discard) {
 			shapes = append(shapes, shape{"‹" + name + "›", text})
 		}

@@ -90,12 +90,12 @@ func (d definitions) addUsedBy(n ast.Node, used map[string]definition) {
 // linesOfReports counts the source of the level's commands, and that of the patterns and templates which they use.
 // Of a lexer, it counts the rules, but not the definitions.
 func linesOfReports(t *testing.T) (commands, patterns int) {
-	all, used := readDefinitions(t), map[string]definition{}
+	all, used := readDefinitions(t).withoutDefineBlocks(), map[string]definition{}
 	commands = countLines(all.names["reportCommands"].text)
 	for _, id := range reportCommands {
 		commands += countLines(all.commands[id].text)
 		for _, word := range all.arguments(id) {
-			maps.Copy(used, all.readWithRules(word))
+			all.addUsedBy(word, used)
 		}
 	}
 	for _, d := range used {

@@ -64,17 +64,13 @@ func (s *summariser) find(c call) string {
 	}
 	text += ".\n\n**Prints** what the first rule that applies to each path says:\n\n"
 	for i, rule := range rulesOf(c) {
-		sentences := s.rule(rule)
-		if i == 0 {
-			sentences = strings.TrimPrefix(sentences, "Otherwise, ")
-		}
-		text += fmt.Sprintf("%d. %s\n", i+1, sentences)
+		text += fmt.Sprintf("%d. %s\n", i+1, s.rule(rule, i == 0))
 	}
 	return text
 }
 
 // rule writes a sentence for each action, which begins with the tests before it.
-func (s *summariser) rule(terms []term) string {
+func (s *summariser) rule(terms []term, isFirst bool) string {
 	var sentences, conditions []string
 	act := func(action string) {
 		opening := "Otherwise, `find` "
@@ -82,6 +78,8 @@ func (s *summariser) rule(terms []term) string {
 			opening = "If " + strings.Join(conditions, ", and ") + ", `find` "
 		} else if sentences != nil {
 			opening = "Then `find` "
+		} else if isFirst {
+			opening = "`find` "
 		}
 		sentences, conditions = append(sentences, opening+action+"."), nil
 	}
