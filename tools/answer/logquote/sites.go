@@ -17,7 +17,8 @@ import (
 func ProbesOf(asked []*uptime.Site) (p logtext.Probes) {
 	const retryPause = time.Second
 	for _, site := range asked {
-		if site.AwaitsWork { // routine work may excuse the failure, but the logs are still about it
+		// The logs are about a failure even if it is excused, unless the site is meant to be off.
+		if site.AwaitsWork || !site.IsHalted() {
 			site = site.Undiagnosed()
 		}
 		if state := site.State(); state != uptime.Down && state != uptime.NeverUp {
