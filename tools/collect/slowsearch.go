@@ -67,14 +67,8 @@ func (s *Session) rememberSearch(p *DockerPlace, isSlow bool) {
 // slow only once.
 func (s *Session) searchEndsSoon(p *DockerPlace) bool {
 	const moment = 200 * time.Millisecond
-	ended := make(chan struct{})
-	view, own := s.ForCheck().Isolated(), *p
-	inBackground(func() {
-		defer close(ended)
-		_, _ = view.searchDisks(&own, usualSearch(&own)) // its reader meets the error again
-	})
 	select {
-	case <-ended:
+	case <-s.readAhead(p, cacheSearch):
 		return true
 	case <-time.After(moment):
 		return false

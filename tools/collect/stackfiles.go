@@ -116,17 +116,14 @@ func (s *Session) startStackFiles(p *DockerPlace) {
 	if !s.startsSearch(p) {
 		return
 	}
-	view, own := s.ForCheck().Isolated(), *p
-	inBackground(func() { _, _ = view.composeFiles(&own, usualSearch(&own)) })
-	inBackground(func() { _, _ = view.readObjects(&own) }) // its reader meets the error again
+	s.readAhead(p, cacheComposeFiles)
+	s.readAhead(p, cacheObjects)
 }
 
 // startStackMounts is startStackFiles for what needs the list of containers.
 func (s *Session) startStackMounts(p *DockerPlace) {
 	if s.startsSearch(p) && p.hasRootDocker() && p.Guest != nil {
-		view, own := s.ForCheck().Isolated(), *p
-		own.listed = slices.Clone(p.listed)
-		inBackground(func() { _, _ = view.searchDisks(&own, usualSearch(&own)) })
+		s.readAhead(p, cacheSearch)
 	}
 }
 
@@ -134,14 +131,23 @@ func (s *Session) startStackMounts(p *DockerPlace) {
 // reads nothing unless Docker runs.
 func (s *Session) startStackFilesInVM(p *DockerPlace) {
 	if s.root().expectsStackFiles.Load() && p.isReadAsVM() && s.mayBundle(p.Guest) && s.hadContainers(p) {
-		view, own := s.ForCheck().Isolated(), *p
-		inBackground(func() { _, _ = view.composeFiles(&own, usualSearch(&own)) })
+		s.readAhead(p, cacheComposeFiles)
 	}
 }
 
-func inBackground(read func()) {
+// readAhead runs a read in the background, on a copy of the place, and closes the channel when it ends.
+func (s *Session) readAhead(p *DockerPlace, read func(*Session, *DockerPlace)) <-chan struct{} {
+	view, own, ended := s.ForCheck().Isolated(), *p, make(chan struct{})
+	own.listed = slices.Clone(p.listed)
 	go func() {
 		defer logPanic()
-		read()
+		defer close(ended)
+		read(view, &own)
 	}()
+	return ended
 }
+
+// These only fill the session's cache, from which a later reader also gets any error.
+func cacheComposeFiles(s *Session, p *DockerPlace) { _, _ = s.composeFiles(p, usualSearch(p)) }
+func cacheSearch(s *Session, p *DockerPlace)       { _, _ = s.searchDisks(p, usualSearch(p)) }
+func cacheObjects(s *Session, p *DockerPlace)      { _, _ = s.readObjects(p) }
