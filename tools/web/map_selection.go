@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pvelens/tools/answer/overview"
@@ -120,6 +121,11 @@ func (m *labMap) relate(t *tile, key string) {
 	t.Needs = distinct(needs)
 
 	impact, isListed := m.graph.Without(t.ID), map[topology.ID]bool{}
+	for _, guest := range t.Guests {
+		if slices.Contains(impact.Stopped, guest.ID) {
+			m.markOutcome(guest.ID, key, stops)
+		}
+	}
 	sites := map[outcome][]topology.ID{stops: impact.Stopped, mayFail: impact.Affected}
 	for _, o := range outcomes {
 		var clients []relation

@@ -70,6 +70,10 @@ func TestWhatStopsLooksDifferentFromWhatSurvives(t *testing.T) {
 	b.expect(`drawn().then(() => uncovered(one(":popover-open .impact p")))`, "true")
 	b.expect(`(button("proxy").click(), [marked("stops").length, marked("partly").length, marked("survives")].join("|"))`, "6|6|")
 
+	// The guests of a node stop with it, unless they are off already.
+	b.expect(`(button("pve2").click(), ["media", "minecraft", "syncthing"].map(name => marked("stops").includes(name)))`, "true,false,false")
+	b.eval(`button("proxy").click()`)
+
 	// The legend has every mark, and they differ without their colours. No label is on a name.
 	b.eval(`window.look = e => [e.className.replace(/[a-e]\d /g, ""), getComputedStyle(e).borderTopStyle + getComputedStyle(e).borderTopWidth]`)
 	b.expect(`new Set([...document.querySelectorAll(".hint i")].map(e => look(e)[1])).size`, "5")
