@@ -135,7 +135,7 @@ func TestHowAStackIsUpdated(t *testing.T) {
 		"moved":                   {"postgres:16", nil, moved, "", routine},
 		"latest":                  {"app", nil, moved, "can bring a new major", routine},
 		"pulled":                  {"app:1", pulled, moved, "", compose + "up -d web"},
-		"newer":                   {"app:1.1", nil, imagetags.Verdict{SameMajor: "1.2", NewMajor: "2.0"}, "change the tag of web to 1.2.", routine},
+		"newer":                   {"app:1.1", nil, imagetags.Verdict{SameMajor: "1.2", NewMajor: "2.0"}, "make sure that web has the tag 1.2.", routine},
 		"major":                   {"app:1", nil, imagetags.Verdict{NewMajor: "2"}, "no routine update", ""},
 		"pinned":                  {"app:1" + someDigest, nil, moved, "replace the pinned digest", routine},
 		"a database":              {"postgres:alpine", nil, moved, "Do not recreate web", ""},

@@ -65,12 +65,12 @@ func (s *Stack) follow(p plan, shell Shell) (advice []string) {
 	return slices.Concat(advice, p.networkAdvice(p.recreated()), caveats(p.recreated()))
 }
 
-// edits says what a pull alone would not change.
+// edits says what a pull alone would not change. The files are not read, and may already have the new tag.
 func edits(routine []*Container, namesFiles bool) string {
 	var changes []string
 	for _, c := range routine {
 		if c.NewerTag != "" {
-			changes = append(changes, "change the tag of "+show.ID(c.Name)+" to "+c.NewerTag)
+			changes = append(changes, "make sure that "+show.ID(c.Name)+" has the tag "+c.NewerTag)
 		}
 		if c.ref.Digest != "" && !c.of.Swarm { // Swarm pins one at each deployment
 			changes = append(changes, "replace the pinned digest of "+show.ID(c.Name))
