@@ -147,6 +147,8 @@ func TestRealNetworkTables(t *testing.T) {
 	on(node.name, "route add default via 10.20.0.1")
 	pingFrom(node, "10.20.0.53")
 	pingFrom(node, "10.20.0.1")
+	// The kernel drops failed entries once all namespaces together have 128, unless they have this flag.
+	on(node.name, "neighbour replace 10.20.0.1 dev vmbr0 nud failed extern_learn")
 
 	// The process simulates the init of a container, and prints once it is in the namespace.
 	process := exec.CommandContext(t.Context(), "ip", "netns", "exec", node.name, "sh", "-c", "echo; exec sleep 60")
