@@ -214,9 +214,13 @@ func (c coverage) matchesCoveringFile(t *testing.T) {
 		}
 		return
 	}
+	needed := c.withoutRedundant(listed)
 	for _, name := range listed {
-		if c[name] == nil {
+		switch {
+		case c[name] == nil:
 			t.Errorf("it lists %s, which is no scenario", name)
+		case !slices.Contains(needed, name):
+			t.Errorf("it lists %s, which adds nothing to the others", name)
 		}
 	}
 	for f := range c.missedBy(listed) {
