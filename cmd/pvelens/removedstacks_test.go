@@ -193,6 +193,18 @@ func TestDifferencesAreAColumnAndAFilter(t *testing.T) {
 	same.expect("stacks --no-differs --json", exitOK, `"differs":false`)
 }
 
+func TestARemovedStackNeitherDiffersNorAgrees(t *testing.T) {
+	t.Parallel()
+	lab := newShopLab(t, "", nil)
+	lab.expect("stacks", exitOK, "shop", "running")
+	lab.takeDown()
+	for _, filter := range []string{"--differs", "--no-differs", "--differs no", "--differs unknown", "--differences image"} {
+		lab.expect("stacks "+filter, exitOK, "No stack matches", "!shop")
+	}
+	lab.expect("stacks --json", exitOK, `"state":"removed"`, `!"differs"`)
+	lab.expect("stacks --columns name,differs --json", exitOK, `"shop"`, `!"differs":false`)
+}
+
 func TestTheAddressOfARemovedStackIsNotFree(t *testing.T) {
 	t.Parallel()
 	const file = "services:\n  dns:\n    image: pihole:6\n    networks:\n      lan:\n        ipv4_address: 10.20.0.53\n"

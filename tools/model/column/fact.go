@@ -150,6 +150,7 @@ func (c untyped) read(row any) (f fact) {
 		f.takeField(c.Name, reflect.ValueOf(row).FieldByIndex(c.field.Index))
 	case c.Words != nil:
 		f.takeWords(c.Words(row)...)
+	case c.Flag != nil && c.Flag(row) == nil && c.Known != nil && c.Known(row): // it does not apply to the row
 	case c.Flag != nil:
 		f.takeWords(show.YesNo(c.Flag(row)))
 	case c.Size != nil:

@@ -112,7 +112,7 @@ func (d Description) encode(f fact) (value json.RawMessage) {
 		if amount, has := f.amounts[d.units[0]]; has && amount != float64(Never) {
 			value, _ = json.Marshal(amount)
 		}
-	case d.IsFlag:
+	case d.IsFlag && len(f.words) > 0:
 		value, _ = json.Marshal(slices.Contains(f.words, yes))
 	case d.isList:
 		value, _ = json.Marshal(append([]string{}, f.items...))

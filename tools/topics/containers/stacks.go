@@ -62,7 +62,7 @@ type stackRow struct {
 	Swarm   bool   `json:"swarm,omitempty"`
 	// Missing names the dependencies that have no container, which may be intended.
 	Missing []string `json:"missing_services,omitempty"`
-	// Differs is absent if no difference was found, but not everything could be compared.
+	// Differs is absent if no difference was found, but not everything could be compared, and for a removed stack.
 	Differs     *bool                   `json:"differs,omitempty"`
 	Differences []model.StackDifference `json:"differences,omitempty"`
 	// These are those of a [model.StackRemoval].
@@ -99,11 +99,14 @@ var stackColumns = column.List[stackRow]{
 		Ranges: true, Incomplete: stackRow.usesHostNetwork,
 	},
 	{Name: "directory", Also: "dir path", Placement: column.Key, Whole: true, Partial: true},
-	{Name: "differs", Also: "drift drifted edited", Flag: func(r stackRow) *bool { return r.Differs }, Value: stackRow.differsText},
+	{
+		Name: "differs", Also: "drift drifted edited", Flag: func(r stackRow) *bool { return r.Differs },
+		Value: stackRow.differsText, Known: stackRow.knowsDifferences,
+	},
 	{
 		Name: "differences", Placement: column.Implied, Words: stackRow.differenceWords,
 		Choices:    show.Each(differenceKinds, func(kind model.DifferenceKind) string { return string(kind) }),
-		Known:      func(r stackRow) bool { return r.Differs != nil },
+		Known:      stackRow.knowsDifferences,
 		Incomplete: func(r stackRow) bool { return !r.isCompared },
 	},
 	{

@@ -21,7 +21,7 @@ func rowOf(at model.ContainerPlace, stack stackstate.Stack, now time.Time) stack
 		Stack: stack.Stack, Where: at.Where, Node: at.Node, Runtime: at.Runtime, Swarm: whole.Swarm, Missing: whole.Missing(),
 		Differences: stack.Differences, members: stack.Members, isCompared: stack.IsCompared, removal: stack.Removal,
 	}
-	if differs := len(stack.Differences) > 0; differs || stack.IsCompared {
+	if differs := len(stack.Differences) > 0; differs || stack.IsCompared && !row.isRemoved() {
 		row.Differs = &differs
 	}
 	if r := stack.Removal; r != nil {
@@ -36,6 +36,9 @@ func rowOf(at model.ContainerPlace, stack stackstate.Stack, now time.Time) stack
 func (r stackRow) isRemoved() bool { return r.removal != nil }
 
 func (r stackRow) hasDifferences() bool { return len(r.Differences) > 0 }
+
+// knowsDifferences is also true of a removed stack, which has no container that could differ.
+func (r stackRow) knowsDifferences() bool { return r.Differs != nil || r.isRemoved() }
 
 func (r stackRow) differenceWords() (words []string) {
 	for _, d := range r.Differences {
