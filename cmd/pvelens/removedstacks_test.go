@@ -247,6 +247,13 @@ func TestASearchThatIsCutShortFreesNothing(t *testing.T) {
 			lab.expect("ip 10.20.0.53 -q", exitIncomplete, "Compose files in CT 103")
 			lab.expect("ports free 103 8053 -q", exitIncomplete, "Compose files did not finish")
 			lab.expect("stacks", exitOK, "Files not read CT 103")
+			for _, file := range []string{"lab.html", "lab.md"} {
+				path := filepath.Join(t.TempDir(), file)
+				lab.typed("report " + path)
+				if report, err := os.ReadFile(path); !strings.Contains(string(report), "Compose files were not read in CT 103") {
+					t.Errorf("%s does not say that files were not read (%v)", file, err)
+				}
+			}
 			lab.expect("find pihole", exitOK, "Compose files in CT 103")
 			for _, line := range []string{"stacks stack/dns", "why stack/dns"} {
 				lab.expect(line, exitFailed, "removed stacks did not finish in CT 103")

@@ -36,6 +36,8 @@ type Report struct {
 	ServicesNotInspected []servicelist.Gap `json:"services_not_inspected"`
 	Sites                []uptime.Row      `json:"sites,omitempty"`
 	Stacks               []ReportStack     `json:"stacks"`
+	// FilesNotSearched names the machines whose Compose files were not read.
+	FilesNotSearched []string `json:"files_not_searched,omitempty"`
 	// Topology is what the map draws.
 	Topology topology.Model `json:"-"`
 	// Details has an entry for each item of Topology. Unlike a map's values, those of a list are sanitised.

@@ -97,6 +97,14 @@ func (r ReportStack) remarks() []string {
 	return show.Texts(r.Differences)
 }
 
+// UnreadFilesNote says what the table of stacks may lack. It is empty if all files were read.
+func (r *Report) UnreadFilesNote() string {
+	if len(r.FilesNotSearched) == 0 {
+		return ""
+	}
+	return "Compose files were not read in " + show.Few(r.FilesNotSearched) + ", so removed stacks and unapplied edits may be missing."
+}
+
 func (r *Report) stackTable() show.Table {
 	list := func(texts []string) string { return strings.Join(texts, ", ") }
 	t := column.Table("Stacks", r.Stacks, column.List[ReportStack]{
@@ -112,5 +120,5 @@ func (r *Report) stackTable() show.Table {
 			t = t.Noted(show.ID(s.Name) + " in " + s.Text() + ": " + strings.Join(remarks, "; ") + ".")
 		}
 	}
-	return t
+	return t.Noted(r.UnreadFilesNote())
 }

@@ -108,8 +108,15 @@ func (c comparison) withStacks() {
 		c.Errorf("the page has %d stacks, and the list %d", rows, len(listed.Rows))
 	}
 	wantAll(c.T, told(c.section("stacks")), cells(listed, "stack", "guest", "state")...)
-	for _, stack := range decoded[struct{ Items []judge.ReportStack }](c.T, c.env, containers.StacksTool, `{}`).Items {
+	list := decoded[struct {
+		Items      []judge.ReportStack
+		Unsearched []string `json:"files_not_searched"`
+	}](c.T, c.env, containers.StacksTool, `{}`)
+	for _, stack := range list.Items {
 		wantAll(c.T, c.section("stacks"), "<td>"+html.EscapeString(strings.Join(stack.Ports, ", "))+"</td>")
+	}
+	if got := between(told(c.section("stacks")), "Compose files were not read in ", ", so"); got != show.Few(list.Unsearched) {
+		c.Errorf("the page lacks the files of %q, and the list those of %q", got, list.Unsearched)
 	}
 	for _, item := range show.Only(c.report.Topology.Items, func(item topology.Item) bool { return item.Kind == topology.Stack }) {
 		arguments := fmt.Sprintf(`{"project":%q,"guest":"%d","detail":"detailed"}`, item.Name, graph.Item(item.Parent).VMID)

@@ -60,6 +60,21 @@ func Search(s *collect.Session, machine *collect.DockerPlace) Runtime {
 	return Of(s, s.AskDocker([]*collect.DockerPlace{&place}), collect.WaitBriefly)[0]
 }
 
+// LacksFiles reports whether Docker was read, but the search for its files failed or did not finish.
+func (r Runtime) LacksFiles() bool {
+	return r.ListsDocker() && r.Place.Status == model.PlaceOK && !r.IsSearched
+}
+
+// Unsearched names the machines that may have further removed stacks and differences.
+func Unsearched(runtimes []Runtime) (names []string) {
+	for _, r := range runtimes {
+		if r.LacksFiles() {
+			names = append(names, r.Place.Text())
+		}
+	}
+	return names
+}
+
 // Removed returns the stacks that were taken down.
 func (r Runtime) Removed() []stackstate.Stack {
 	return show.Only(r.Stacks, func(s stackstate.Stack) bool { return s.Removal != nil })

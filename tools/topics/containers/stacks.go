@@ -198,7 +198,7 @@ func listStacks(s *collect.Session, in stacksIn) (*stackList, error) {
 	named = column.Select(stackColumns, out.view, show.ProblemsFirst(named, stackRow.IsAmiss))
 	out.Items = append(out.Items, show.Only(named, in.hasState)...)
 	out.InShort, out.NotSearched = sumUpStacks(out.Items, named, in.State), UnsearchedMachines(model.Places(answers))
-	out.FilesNotSearched = unsearchedForFiles(runtimes)
+	out.FilesNotSearched = stackread.Unsearched(runtimes)
 	out.Items, out.Page = show.Cut(out.Items, in.Offset, in.Limit)
 	column.Record(stackColumns, out.view, out.Items)
 	out.explainSwarm(model.Places(answers), len(named) > 0)

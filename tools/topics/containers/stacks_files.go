@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"pvelens/tools/collect/stackread"
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
 	"pvelens/tools/show"
@@ -99,14 +98,4 @@ func (r stackRow) removalText() string {
 		seen = "last seen " + show.Ago(*r.unseenS)
 	}
 	return show.Join("; ", seen, r.removal.Leftovers(), show.If(r.Directory == "", r.removal.Whereabouts()), show.If(r.FilesUnchecked, "its files could not be checked"))
-}
-
-// unsearchedForFiles names the machines with Docker that may have further removed stacks.
-func unsearchedForFiles(runtimes []stackread.Runtime) (names []string) {
-	for _, r := range runtimes {
-		if r.ListsDocker() && r.Place.Status == model.PlaceOK && !r.IsSearched {
-			names = append(names, r.Place.Text())
-		}
-	}
-	return names
 }

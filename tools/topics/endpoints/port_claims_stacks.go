@@ -14,7 +14,7 @@ import (
 // claimsOfStacks takes the runtimes of one machine. doubts are the stacks that may claim further ports.
 func claimsOfStacks(s *collect.Session, h services.Host, places []*collect.DockerPlace, patience collect.Patience) (claims []portclaims.Claim, doubts []string) {
 	for _, r := range stackread.Of(s, places, patience) {
-		if r.Place.Status == model.PlaceOK && r.ListsDocker() && !r.IsSearched {
+		if r.LacksFiles() {
 			doubts = append(doubts, "removed stacks and unapplied edits: the search for Compose files did not finish")
 		}
 		for _, name := range r.Unreadable {

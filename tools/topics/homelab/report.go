@@ -72,7 +72,7 @@ var ReportTool = toolkit.Define("report", "Write a full report as HTML or Markdo
 			b.TakeContainers(l.Places)
 			r.Networks = show.Each(s.Profile.PermittedNetworks, b.Usage)
 		}
-		r.Stacks = append([]judge.ReportStack{}, stacksOf(s, l.Places)...)
+		addStacks(s, l.Places, r)
 		addNetwork(s, l, r)
 		hosts := endpoints.WithServiceDetails(s.ForCheck(), l.Inv, l.Hosts) // as a check reads, so that a limit leaves the report complete
 		addServices(s, l, hosts, r)

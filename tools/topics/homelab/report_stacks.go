@@ -12,10 +12,11 @@ import (
 	"pvelens/tools/show"
 )
 
-// stacksOf lists the stacks in the order of `pvelens stacks`.
-func stacksOf(s *collect.Session, places []*collect.DockerPlace) []judge.ReportStack {
+// addStacks lists the stacks in the order of `pvelens stacks`.
+func addStacks(s *collect.Session, places []*collect.DockerPlace, report *judge.Report) {
+	runtimes := stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places)), collect.WaitBriefly)
 	var stacks []judge.ReportStack
-	for _, r := range stackread.Of(s, survey.WithSharedPorts(s, guestaddresses.WithLANAddresses(s.Isolated(), places)), collect.WaitBriefly) {
+	for _, r := range runtimes {
 		for _, stack := range r.Stacks {
 			stacks = append(stacks, judge.ReportStackOf(r.RuntimeAnswer, stack))
 		}
@@ -23,5 +24,6 @@ func stacksOf(s *collect.Session, places []*collect.DockerPlace) []judge.ReportS
 	show.Sort(stacks, func(a, b judge.ReportStack) int {
 		return cmp.Or(model.BoolInt(a.IsRemoved())-model.BoolInt(b.IsRemoved()), cmp.Compare(a.Name, b.Name))
 	})
-	return show.ProblemsFirst(stacks, judge.ReportStack.IsAmiss)
+	report.Stacks = append([]judge.ReportStack{}, show.ProblemsFirst(stacks, judge.ReportStack.IsAmiss)...)
+	report.FilesNotSearched = stackread.Unsearched(runtimes)
 }
