@@ -55,14 +55,15 @@ var programs = []program{
 			"restrictions: -e and -s, which keep the node's privileges, and -L, which writes, are absent.",
 	},
 	{
-		name: "lxc-attach", options: "-n={vmid} --clear-env -s=NETWORK",
+		name: "lxc-attach", options: "-n={vmid} --clear-env -f=/dev/null -s=NETWORK",
 		operands: lines{
 			"-- /usr/bin/setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs COMMAND",
 			"-- /usr/bin/setpriv --reuid=65534 --regid=65534 --clear-groups " +
 				"--inh-caps=+net_raw --ambient-caps=+net_raw COMMAND",
 		},
 		why: "Starts the node's own program in a container's network, and enters nothing else of " +
-			"it. setpriv first gives up root's rights, except the raw socket that ping needs.",
+			"it. -f keeps out its configuration, and so its variables. setpriv first gives up " +
+			"root's rights, except the raw socket that ping needs.",
 	},
 	{name: "pct", operands: lines{"list"}, why: "Lists containers."},
 	{

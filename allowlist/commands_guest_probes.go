@@ -2,13 +2,17 @@ package allowlist
 
 // Probes of a network on which no node has an address. The node's own programs run in a
 // container's network namespace, as the user nobody. Nothing of the container is started.
+//
+// -f /dev/null replaces the container's configuration with an empty one. Without it, LXC gives
+// setpriv the container's variables, such as LD_PRELOAD, in spite of --clear-env.
 var guestProbeCommands = []Form{
 	{
 		ID:      "lxc-ping",
 		Why:     "Address probing on a network on which no node has an address",
 		Reveals: "Whether the address responds",
 		Argv: argv{
-			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "-s", "NETWORK", "--",
+			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "-f", "/dev/null",
+			"-s", "NETWORK", "--",
 			"/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
 			"--inh-caps=+net_raw", "--ambient-caps=+net_raw",
 			"/bin/ping", "-n", "-c", "1", "-W", "3", "{ip}",
@@ -23,7 +27,8 @@ var guestProbeCommands = []Form{
 		Why:     "Who has answered a probe from a container's network",
 		Reveals: "IP addresses and MACs in the container's neighbour table",
 		Argv: argv{
-			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "-s", "NETWORK", "--",
+			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "-f", "/dev/null",
+			"-s", "NETWORK", "--",
 			"/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups",
 			"--no-new-privs", "/bin/ip", "-j", "neigh", "show",
 		},

@@ -49,12 +49,18 @@ var evidence = []Proof{
 		Does:   "sends one echo request as the user nobody, with only the capability CAP_NET_RAW",
 	},
 	{
-		Words:  argv{"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "-s", "NETWORK", "--"},
+		Words: argv{
+			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "-f", "/dev/null",
+			"-s", "NETWORK", "--",
+		},
 		Effect: Enters,
-		Source: "LXC 5.0.2, 6.0 and 7.0: src/lxc/tools/lxc_attach.c, src/lxc/attach.c",
+		Source: "LXC 5.0.2, 6.0 and 7.0: src/lxc/tools/lxc_attach.c, src/lxc/attach.c " +
+			"lxc_attach_set_environment; Proxmox's patches for 7.0.0-2 do not affect this",
 		Does: "fails unless the container runs on this node; starts the node's own program as root, " +
 			"in the container's network namespace and no other, and outside its control group and " +
-			"restrictions; opens or creates a lock file in /run/lxc",
+			"restrictions; reads the container's configuration and discards it, so the environment " +
+			"is only PATH and container=lxc; takes the container's 32-bit or 64-bit personality; " +
+			"opens or creates a lock file in /run/lxc",
 	},
 	{
 		Words:  argv{"/usr/sbin/qm", "guest", "exec", "{vmid}", "--timeout", "10", "--"},

@@ -57,6 +57,19 @@ func TestPveshNeverProxies(t *testing.T) {
 	}
 }
 
+// With -s, lxc-attach starts a program of the node. Only -f keeps the container's variables from it.
+func TestProgramsOfTheNodeGetNoConfigurationOfAContainer(t *testing.T) {
+	for _, f := range forms {
+		onHost := f.commands()[0]
+		if !slices.Contains(onHost, "/usr/bin/lxc-attach") || !slices.Contains(onHost, "-s") {
+			continue
+		}
+		if i := slices.Index(onHost, "-f"); i < 0 || onHost[i+1] != "/dev/null" {
+			t.Errorf("%s: lacks -f /dev/null", f.ID)
+		}
+	}
+}
+
 // The table permits nothing that no command needs.
 func TestEveryRowIsNeeded(t *testing.T) {
 	for i, p := range programs {
