@@ -41,6 +41,9 @@ func supervise(c allowlist.Command, h host) int {
 	_ = os.Setenv("PATH", strings.TrimPrefix(env[0], "PATH=")) // exec.Command searches the gate's own PATH
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Env, cmd.Dir = env, "/"
+	if form.EntersGuest() {
+		cmd.Stdin = strings.NewReader("") // a pipe, or a privileged container could change the node's /dev/null
+	}
 	cmd.Stdout = &capped{to: os.Stdout, left: form.Cap + 1, stop: stop} // one more, so that the client sees the cut too
 	cmd.Stderr = &capped{to: os.Stderr, left: stderrCap}
 	if form.ReadsLogs() {

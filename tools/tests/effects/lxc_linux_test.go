@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -72,10 +73,25 @@ func takeLoaderLogs(t *testing.T) []string {
 	return logs
 }
 
-func TestAGuestsVariablesReachNoProgramOfTheNode(t *testing.T) {
+// isolatedWithLXC is [testbed.Isolated] for a test that calls [startRealContainer].
+func isolatedWithLXC(t *testing.T) bool {
+	t.Helper()
 	testbed.Slow(t)
 	testbed.Needs(t, testbed.GNU, testbed.Unpacked(lxcVariable), testbed.Programs("/usr/bin/busybox", "/usr/bin/setpriv", "ping"))
-	if !testbed.Isolated(t) {
+	return testbed.Isolated(t)
+}
+
+// sendSample returns all that a command prints. Its input is a pipe, as under sshd.
+func sendSample(t *testing.T, route testbed.Route, form allowlist.Form) (string, error) {
+	argv := route.Argv(testbed.SampleCommand(form))
+	cmd := exec.CommandContext(t.Context(), argv[0], argv[1:]...)
+	cmd.Stdin = strings.NewReader("")
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+func TestAGuestsVariablesReachNoProgramOfTheNode(t *testing.T) {
+	if !isolatedWithLXC(t) {
 		return
 	}
 	routes := startRealContainer(t)
@@ -92,14 +108,33 @@ func TestAGuestsVariablesReachNoProgramOfTheNode(t *testing.T) {
 			continue
 		}
 		for _, route := range routes {
-			argv := route.Argv(testbed.SampleCommand(form))
-			out, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).CombinedOutput()
-			if !strings.Contains(string(out), wanted[form.ID]) {
+			out, err := sendSample(t, route, form)
+			if !strings.Contains(out, wanted[form.ID]) {
 				t.Errorf("%s, %s: want %q, got %v: %s", form.ID, route, wanted[form.ID], err, out)
 			}
 			if logs := takeLoaderLogs(t); len(logs) > 0 {
 				t.Errorf("%s, %s: the container's variables made the node write %v", form.ID, route, logs)
 			}
+		}
+	}
+}
+
+// Root in a privileged container could change the owner or mode of any file that it inherits.
+func TestAGuestsProgramInheritsNoFileOfTheNode(t *testing.T) {
+	if !isolatedWithLXC(t) {
+		return
+	}
+	routes := startRealContainer(t)
+	testbed.SetUp(t, `
+		cd /var/lib/lxc/101/rootfs
+		rm bin/timeout
+		printf '#!/bin/sh\nexec stat -c %%N $(seq 0 9 | sed s,^,/proc/self/fd/,) /proc/self/cwd 2>&1\n' >bin/timeout
+		chmod +x bin/timeout`)
+	t.Chdir(loaderLogs) // which the container lacks
+	for _, route := range routes {
+		out, err := sendSample(t, route, allowlist.ByID("lxc-df"))
+		if !regexp.MustCompile(`^(.* -> 'pipe:.*\n){3}(.*No such file.*\n){7}.*cwd' -> '/'\n$`).MatchString(out) {
+			t.Errorf("%s: want three pipes and the container's root, got %v: %s", route, err, out)
 		}
 	}
 }
