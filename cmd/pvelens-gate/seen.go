@@ -4,6 +4,7 @@ package main
 
 import (
 	"cmp"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -34,8 +35,10 @@ func seen(c allowlist.Command, h host) bool {
 		return runs("dockerd", vmid, "")
 	case what == "rootless-docker":
 		_, all := processes(vmid)
-		unit := regexp.MustCompile(`/user-` + values["uid"][0] + `\.slice/user@\d+\.service/([^/]+\.slice/)*docker\.service/`)
-		return slices.ContainsFunc(all, func(p process) bool { return p.name == "dockerd" && unit.MatchString(p.group) })
+		unit := regexp.MustCompile(`^` + values["uid"][0] + `\.slice/user@\d+\.service/([^/]+\.slice/)*docker\.service/`)
+		return slices.ContainsFunc(all, func(p process) bool {
+			return p.name == "dockerd" && unit.MatchString(below(p.group, "/user-"))
+		})
 	case what == "podman" && vmid != "":
 		return runs("conmon", vmid, "") // one conmon watches each container
 	case what == "podman":
@@ -88,7 +91,7 @@ func processes(vmid string) (first process, all []process) {
 			fields[name] = append(strings.Fields(text), "")
 		}
 		pids, group := fields["NSpid"], strings.ReplaceAll(read(filepath.Dir(file)+"/cgroup"), "\n", "/")
-		if len(pids) != depth+1 || vmid != "" && !strings.Contains(group, "/lxc/"+vmid+"/") {
+		if len(pids) != depth+1 || vmid != "" && !strings.HasPrefix(below(group, "/lxc/"), vmid+"/") {
 			continue
 		}
 		p := process{pids[0], fields["Name"][0], fields["Uid"][0], group}
@@ -97,6 +100,13 @@ func processes(vmid string) (first process, all []process) {
 		}
 	}
 	return first, all
+}
+
+// below returns a control group's path after the first match of parent. A container or user
+// chooses the names further down, and could repeat parent there.
+func below(group, parent string) string {
+	_, rest, _ := strings.Cut(group, parent)
+	return rest
 }
 
 // runs reports whether a user runs a program in a container of this node, or on the
@@ -127,8 +137,19 @@ func active(what string) bool {
 	return false
 }
 
-// read returns a file's text, "" where it cannot be read.
+// largestFile limits what a container can make the gate hold, as with its table of mounts.
+const largestFile = 16 << 20
+
+// read returns a file's text, "" where it cannot be read or is too large.
 func read(path string) string {
-	b, _ := os.ReadFile(root + path)
+	file, err := os.Open(root + path)
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	b, _ := io.ReadAll(io.LimitReader(file, largestFile+1))
+	if len(b) > largestFile {
+		return ""
+	}
 	return string(b)
 }

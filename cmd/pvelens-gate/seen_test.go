@@ -44,11 +44,13 @@ func TestNothingIsStartedThroughTheGate(t *testing.T) {
 		{"one that runs there", "lxc-docker-inspect", []string{host, guest, process("dockerd", 100000, "9\t4", "/lxc/101/ns/system.slice")}, "", "", true},
 		{"a second one there", "lxc-docker-ps", []string{host, guest, process("dockerd", 100000, "9\t4", "/lxc/101/ns/system.slice/docker-ci.service")}, "", "", false},
 		{"another container's", "lxc-docker-ps", []string{host, guest, process("dockerd", 100000, "9\t4", "/lxc/1010/ns/system.slice")}, "", "", false},
+		{"another container's, in a cgroup named after this one", "lxc-docker-ps", []string{host, guest, process("dockerd", 100000, "9\t4", "/lxc/102/ns/x:/lxc/101/ns")}, "", "", false},
 		{"a user's own there", "lxc-docker-ps", []string{host, guest, process("dockerd", 101000, "9\t4", "/lxc/101/ns/user.slice")}, "", "", false},
 		{"one in its containers", "lxc-docker-ps", []string{host, guest, process("dockerd", 100000, "9\t4\t1", nested)}, "", "", false},
 		{"a rootless daemon", "host-rootless-docker-containers", []string{host, process("dockerd", 1000, "9", manager+"/app.slice/docker.service")}, "", "", true},
 		{"a stopped one beside root's", "host-rootless-docker-containers", []string{host, process("dockerd", 0, "9", "/system.slice/docker.service")}, "", "", false},
 		{"another user's daemon", "host-rootless-docker-logs", []string{host, process("dockerd", 10001, "9", "/user.slice/user-10001.slice/user@10001.service/docker.service")}, "", "", false},
+		{"another user's, in a cgroup named after this one", "host-rootless-docker-logs", []string{host, process("dockerd", 10001, "9", "/user.slice/user-10001.slice/user@10001.service"+manager+"/docker.service")}, "", "", false},
 		{"the user's second daemon", "host-rootless-docker-settings", []string{host, process("dockerd", 1000, "9", manager+"/app.slice/ci.service")}, "", "", false},
 		{"a rootless daemon in a container", "lxc-rootless-docker-containers", []string{host, guest, process("dockerd", 101000, "9\t4", "/lxc/101/ns"+manager+"/docker.service")}, "", "", true},
 		{"podman without containers", "host-podman-ps", []string{host}, "", "", false},
@@ -173,6 +175,7 @@ func TestAContainersMountsAreLookedAtThroughTheGate(t *testing.T) {
 		{"lxc-df", "/dev/sda1 / ext4 rw 0 0\nsystemd-1 /proc/sys/fs/binfmt_misc autofs rw 0 0\n", true},
 		{"lxc-df", "/dev/sda1 / ext4 rw 0 0\nsystemd-1 /srv autofs rw 0 0\n", false},
 		{"lxc-df", "", false},
+		{"lxc-df", strings.Repeat("tmpfs /"+strings.Repeat("a", 4000)+" tmpfs rw 0 0\n", 5000), false},
 	} {
 		root = t.TempDir() + "/"
 		c, err := allowlist.CheckLine(allowlist.PVE, formLine(t, tc.form))
@@ -189,7 +192,7 @@ func TestAContainersMountsAreLookedAtThroughTheGate(t *testing.T) {
 			}
 		}
 		if seen(c, pve1) != tc.want {
-			t.Errorf("%s, %q: asked %v", tc.form, tc.mounts, !tc.want)
+			t.Errorf("%s, %.200q: asked %v", tc.form, tc.mounts, !tc.want)
 		}
 	}
 }
