@@ -55,7 +55,31 @@ func (s *Session) contentOf(c *Cluster, e *Entry, node string, st parse.StorageC
 }
 
 func (s *Session) pveshContent(e *Entry, node string, st parse.StorageConfig) (Heard[parse.StorageContent], error) {
-	return hear(s.Ctx, s, e, show.Either(s.wantsDisks(st), "content", "backups"), parse.Content, []string{node, st.ID})
+	if !s.wantsDisks(st) {
+		return hear(s.Ctx, s, e, "backups", parse.Content, []string{node, st.ID})
+	}
+	if err := s.unsafeToList(e, st); err != nil {
+		return Heard[parse.StorageContent]{}, err
+	}
+	return hear(s.Ctx, s, e, "content", parse.Content, []string{node, st.ID})
+}
+
+// firstToNameDiskFormats is the first qemu-server that needs libpve-storage-perl 8.2.10.
+const firstToNameDiskFormats = "8.3.2"
+
+// unsafeToList keeps an older Proxmox from listing the disk files of VMs. It lets qemu-img guess their format,
+// so a VM can write a header into its raw disk that makes root open a file of the node.
+func (s *Session) unsafeToList(e *Entry, st parse.StorageConfig) error {
+	if !model.HoldsVMDiskFiles(st) {
+		return nil
+	}
+	version := Told(s, e, "node-packages", parse.ParsePackages, ignoreProblem).Value.QEMUServer
+	if version == "" || parse.CompareReleases(version, firstToNameDiskFormats) >= 0 {
+		return nil
+	}
+	return Errorf(show.Unsupported, "storage %s was not listed, because this version of Proxmox VE would trust the contents of its VMs' disks", show.ID(st.ID)).
+		WithCause(show.CauseNotInspectable).
+		WithHint("update the node, so that it has qemu-server %s or later", firstToNameDiskFormats)
 }
 
 func (s *Session) wantsDisks(st parse.StorageConfig) bool { return s.Whole && model.HoldsDisks(st) }

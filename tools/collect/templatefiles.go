@@ -21,6 +21,9 @@ func (s *Session) TemplateFiles(c *Cluster, node string, st parse.StorageConfig,
 	}
 	files, err := s.templateDirectory(c, e, node, st)
 	if err != nil && usePerl && AsError(err).Code != show.Timeout && CauseOf(err) != show.CauseStorageInactive {
+		if err := s.unsafeToList(e, st); err != nil {
+			return nil, err
+		}
 		return Hear(s, e, "content", parse.TemplatesOfContent, node, st.ID)
 	}
 	return files, err

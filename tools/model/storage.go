@@ -150,6 +150,11 @@ func TakesBackups(s parse.StorageConfig) bool { return !s.Disabled && HoldsBacku
 
 func HoldsDisks(s parse.StorageConfig) bool { return holds(s, "images") || holds(s, "rootdir") }
 
+// HoldsVMDiskFiles reports whether a storage keeps the disks of VMs as files.
+func HoldsVMDiskFiles(s parse.StorageConfig) bool {
+	return holds(s, "images") && slices.Contains([]string{"dir", "btrfs", "nfs", "cifs", "glusterfs"}, s.Type)
+}
+
 func Cleaned(in []string) []string {
 	out := CleanAll(in)
 	slices.Sort(out)

@@ -45,6 +45,7 @@ func (p Package) major() (int, bool) {
 // Packages are what a node's installed packages tell; what is not installed is empty.
 type Packages struct {
 	PVE          string // the version of pve-manager, which Proxmox calls its own
+	QEMUServer   string // the version of qemu-server
 	NewestKernel string // what uname -r says when it runs
 }
 
@@ -58,6 +59,9 @@ func ParsePackages(out []byte) (p Packages, notes []Note, err error) {
 		}
 		if pkg.Name == "pve-manager" {
 			p.PVE = pkg.Version
+		}
+		if pkg.Name == "qemu-server" {
+			p.QEMUServer = pkg.Version
 		}
 		if m := kernelPackage.FindStringSubmatch(pkg.Name); m != nil && CompareReleases(m[1], p.NewestKernel) > 0 {
 			p.NewestKernel = m[1]

@@ -100,3 +100,28 @@ func TestAnAutomountAtMntLeavesTheSitesOfAVM(t *testing.T) {
 		}
 	}
 }
+
+// Before qemu-server 8.3.2, listing the files of VMs lets qemu-img obey a header that a VM has written.
+func TestAnOldNodeDoesNotListTheDiskFilesOfVMs(t *testing.T) {
+	for version, isSafe := range map[string]bool{"7.4-6": false, "8.3.1": false, "8.3.2": true, "9.0.10": true} {
+		var isListed atomic.Bool
+		spoil := func(c allowlist.Command, a fixtures.Answer) fixtures.Answer {
+			a.Stdout = bytes.ReplaceAll(a.Stdout, []byte("content iso,vztmpl"), []byte("content iso,vztmpl,images"))
+			switch c.ID() {
+			case "content":
+				isListed.CompareAndSwap(false, c.Values()["storage"][0] == "local")
+			case "node-packages":
+				a.Stdout = append(a.Stdout, "qemu-server\t"+version+"\tii \n"...)
+			case "local-files", "local-templates": // so that only Proxmox can list the storage
+				a = fixtures.Answer{Exit: 2}
+			}
+			return a
+		}
+		for _, question := range []string{`status {}`, `list_storage {"storage":"local","detail":"detailed"}`} {
+			result, _ := harness.AskAndCount(t, "backup-by-hand", question, spoil)
+			if got := isListed.Swap(false); got != isSafe || strings.Contains(result, "would trust the contents") == isSafe {
+				t.Errorf("%s with %s: listed %t: %s", question, version, got, result)
+			}
+		}
+	}
+}
