@@ -31,7 +31,7 @@ contents:
   - src: LICENSE
     dst: /usr/share/doc/pvelens/copyright
     file_info: {mode: 0644}
-  # Owners have enabled these units, so an upgrade must keep them. init --service replaces them.
+  # Owners have enabled these units, so an upgrade must keep them.
   - src: .ci/units/pvelens.service
     dst: /usr/lib/systemd/user/pvelens.service
     file_info: {mode: 0644}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"pvelens/fixtures"
 	"pvelens/tools/show"
 )
 
@@ -141,4 +142,18 @@ func TestWideAddsWhatTheFooterOffers(t *testing.T) {
 			t.Errorf("%s: want %q only with -o wide:\n%s\n%s", command, detail, plain, wide)
 		}
 	}
+}
+
+func TestGuestsWithANameExitsByWhatItShows(t *testing.T) {
+	t.Parallel()
+	lab := newShopLab(t, "", nil)
+	lab.expect("guests apps", exitOK, "shop")
+	lab.change(func(id string, answer fixtures.Answer) fixtures.Answer {
+		if id == "lxc-docker-ps" {
+			return fixtures.Answer{Exit: 124}
+		}
+		return answer
+	})
+	lab.expect("guests apps", exitIncomplete, "incomplete")
+	lab.expect("guests apps --json", exitOK)
 }

@@ -21,8 +21,7 @@ func refuseEmptyValues(c *cobra.Command, args []string) error {
 	}
 	for _, f := range flagsOf(c) {
 		narrows := isLookup(c) || slices.Contains(narrowingFlags[commandPath(c)], f.Name)
-		meansAnyTag := c.Name() == "lxc" && f.Name == "tag" // on which scripts rely
-		if narrows && !meansAnyTag && f.Changed && hasBlankValue(f) {
+		if narrows && f.Changed && hasBlankValue(f) {
 			return usage("the value of --%s is empty", typedName(c, f)).WithHint("give a value, or leave the flag out")
 		}
 	}

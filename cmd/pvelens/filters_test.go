@@ -64,7 +64,7 @@ func TestAnEmptyValueIsRefused(t *testing.T) {
 	in, commands := countingCommands(t, fixtures.HomelabOnline(), "")
 	lines := [][]string{
 		{"audit", "--guest", ""}, {"audit", "verify", "--head", ""}, {"accept", "SERVICE_GONE:104", "--until", ""}, {"token", "phone", "mcp", "--tools", ""},
-		{"record", "file", ""}, {"status", ""}, {"guests", ""}, {"containers", " "}, {"backups", ""}, {"guests", "--autostart", ""}, {"guests", "--profile", ""},
+		{"record", "file", ""}, {"status", ""}, {"guests", ""}, {"containers", " "}, {"backups", ""}, {"guests", "--autostart", ""}, {"guests", "--profile", ""}, {"lxc", "--tag", ""},
 		{"status", "--guest", ""}, {"logs", "--since="}, {"tasks", "--node", ""}, {"list-guests", "--pool", ""}, {"containers", "--stack", ""},
 		{"guests", "--node", "", "--node", "pve1"}, {"guests", "--columns", ""}, {"stacks", "--fields", ""},
 	}

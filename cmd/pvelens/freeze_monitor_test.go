@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -61,16 +62,28 @@ func (f freezer) freezeTunnel() {
 	f.keep(state, filepath.Dir(storedTunnelBaseline))
 }
 
-// freezeUnits keeps the service with and without the page. Paths of this machine are replaced.
+// freezeUnits keeps root's service without the page, and a user's service with it. Paths of this machine
+// are replaced.
 func (f freezer) freezeUnits() {
 	home := newInstallation(f.t, monitorConfig).dir
-	for _, name := range storedUnits {
-		script := f.output([]string{"HOME=" + home, "PVELENS_HOME=" + home, "XDG_STATE_HOME=" + home, "SSL_CERT_FILE="}, "watch", "--install")
-		_, unit, _ := strings.Cut(script, "<<'END'\n")
+	const user = 1000
+	asUser := &syscall.SysProcAttr{
+		Cloneflags:  syscall.CLONE_NEWUSER,
+		UidMappings: []syscall.SysProcIDMap{{ContainerID: user, HostID: os.Geteuid(), Size: 1}},
+	}
+	// A release takes the page's address from the installed unit.
+	putFile(f.t, filepath.Join(home, ".config/systemd/user/pvelens-monitor-"+monitorProfile+".service"),
+		"[Service]\nExecStart=pvelens serve --http "+unitAddress+" --watch 1h\n")
+	for i, identity := range []*syscall.SysProcAttr{nil, asUser} {
+		cmd := f.command([]string{"HOME=" + home, "PVELENS_HOME=" + home, "XDG_STATE_HOME=" + home, "SSL_CERT_FILE=", "PATH="}, "watch", "--install")
+		cmd.SysProcAttr = identity
+		script, err := cmd.Output()
+		if err != nil {
+			f.t.Fatal(err)
+		}
+		_, unit, _ := strings.Cut(string(script), "<<'END'\n")
 		unit, _, _ = strings.Cut(unit, "END\n")
-		f.write(name, strings.NewReplacer(home, unitHome, *freezeBinary, unitHome+"/bin/pvelens").Replace(unit))
-		// The next unit takes its page from the package's service.
-		putFile(f.t, filepath.Join(home, ".config/systemd/user/default.target.wants/pvelens.service"), "ExecStart=pvelens serve --http "+unitAddress+"\n")
+		f.write(storedUnits[i], strings.NewReplacer(home, unitHome, *freezeBinary, unitHome+"/bin/pvelens").Replace(unit))
 	}
 }
 

@@ -97,7 +97,7 @@ func (m *monitorSetup) hasMonitor() (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return len(saved) > 0 || s.installed != "" || len(s.earlier) > 0, nil
+	return len(saved) > 0 || s.installed != "", nil
 }
 
 // showCompletion prints the last screen of a setup without a monitor or an assistant.

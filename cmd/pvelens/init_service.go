@@ -110,18 +110,15 @@ func (m *monitorSetup) startService(ctx context.Context, s *service) error {
 	if s.isTemporary() {
 		return usage("a service cannot use the temporary program of go run").WithHint("run `go install ./cmd/pvelens`, then `%s`", m.again(""))
 	}
-	result, err := s.start(ctx)
+	stopsAtLogout, err := s.start(ctx)
 	if err != nil {
 		return err
 	}
-	m.outcome.stopsAtLogout = result.stopsAtLogout
-	m.outcome.headline = "The monitor is running" + show.If(len(s.earlier) > 0, ", in place of "+strings.Join(s.earlier, " and ")) + ". To read its log:"
+	m.outcome.stopsAtLogout = stopsAtLogout
+	m.outcome.headline = "The monitor is running. To read its log:"
 	m.outcome.commands = []string{shellLine(s.journalctl())}
 	if replaced := s.replacedLines(); len(replaced) > 0 {
 		m.tell("These lines of the service were replaced. Its earlier text is in "+s.path()+copySuffix+".", show.Each(replaced, strings.TrimSpace)...)
-	}
-	for _, warning := range result.warnings {
-		m.warn(warning)
 	}
 	return nil
 }

@@ -45,7 +45,11 @@ func (a *app) guestsCommand(c *cobra.Command) {
 		if only := list.Items[0]; list.Total == 1 && isOnlyAPart(strings.Join(args, " "), only) {
 			a.preface = fmt.Sprintf("No guest is called %s. This is about %s.", show.Quote(strings.Join(args, " ")), show.Guest(only.Type, only.VMID, only.Name))
 		}
-		if err := a.showInstead(c, found, homelab.ShowTool, "name", list.Named); err != nil || len(list.Items) < 2 {
+		details, err := a.resultOf(c.Context(), homelab.ShowTool, arguments(c, homelab.ShowTool, "name", []string{list.Named}))
+		if err != nil {
+			details = found
+		}
+		if err := a.show(details); err != nil || len(list.Items) < 2 {
 			return err
 		}
 		labels := show.Each(list.Items, func(g guests.GuestInUse) string { return show.Guest(g.Type, g.VMID, g.Name) })
@@ -109,18 +113,6 @@ func (n namedCommand) mayMeanMachine(name string) bool {
 func isFilteredOut(empty show.Tabler) bool {
 	list, canTell := empty.(interface{ HasUnfilteredRows() bool })
 	return canTell && list.HasUnfilteredRows()
-}
-
-// showInstead prints the result of a tool that says more than an earlier one. The earlier result decides the
-// exit status, on which scripts rely, and is printed if the tool fails.
-func (a *app) showInstead(c *cobra.Command, earlier show.Tabler, t toolkit.Tool, name, value string) error {
-	better, err := a.resultOf(c.Context(), t, arguments(c, t, name, []string{value}))
-	if err != nil {
-		return a.show(earlier)
-	}
-	err = a.show(better)
-	a.code = a.exitStatus(earlier)
-	return err
 }
 
 func (a *app) runTool(c *cobra.Command, t toolkit.Tool, name string, words []string) error {

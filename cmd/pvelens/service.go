@@ -1,13 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"pvelens/tools/desktop"
@@ -29,10 +27,8 @@ type service struct {
 	address string
 	// variables are the NAME=VALUE pairs that the monitor needs.
 	variables []string
-	// dir is the unit's directory, and userDir that of the user's units.
-	dir, userDir string
-	// earlier names the enabled user units that this one replaces.
-	earlier []string
+	// dir is the unit's directory.
+	dir string
 	// notes is the directory of the monitor's [errorNote].
 	notes string
 	// installed is the unit as it was found, or "".
@@ -60,10 +56,11 @@ func (a *app) service() (*service, error) {
 	if strings.ContainsAny(strings.Join(s.variables, "")+s.program+s.profile, "\r\n") {
 		return nil, usage("a service cannot use a path or profile name that contains a line break")
 	}
-	s.userDir = filepath.Join(home(a.getenv), ".config", "systemd", "user")
-	s.dir = show.Either(isRoot, filepath.Join(etcDir, "systemd", "system"), s.userDir)
+	s.dir = show.Either(isRoot, filepath.Join(etcDir, "systemd", "system"), filepath.Join(home(a.getenv), ".config", "systemd", "user"))
 	s.notes, s.installed = a.deliveryPath(s.profile), readNote(s.dir, s.name())
-	s.findEarlier(a.selectsDefault())
+	if match := servedAddress.FindStringSubmatch(s.installed); match != nil {
+		s.address = match[1]
+	}
 	return s, nil
 }
 
@@ -85,44 +82,11 @@ func (a *app) selectsDefault() bool {
 
 var servedAddress = regexp.MustCompile(`(?m)^ExecStart=.* --http[ =]"?([^\s"]+)`)
 
-// findEarlier looks for the units of earlier releases: the timers of watch --install and of the
-// packages, and the packages' service. Those without a profile in their name ran the default one.
-func (s *service) findEarlier(isDefault bool) {
-	links := []string{"timers.target.wants/pvelens" + s.suffix() + ".timer"}
-	if isDefault {
-		links = append(links, "timers.target.wants/pvelens.timer", "timers.target.wants/pvelens-watch.timer", "default.target.wants/pvelens.service")
-	}
-	units := []string{s.path()}
-	for _, link := range links {
-		if path := filepath.Join(s.userDir, link); pathExists(path) {
-			s.earlier, units = show.AppendOnce(s.earlier, filepath.Base(link)), append(units, path)
-		}
-	}
-	for _, path := range units {
-		text, _ := os.ReadFile(path) // a unit that cannot be read serves no page
-		if match := servedAddress.FindSubmatch(text); match != nil {
-			s.address = cmp.Or(s.address, string(match[1]))
-		}
-	}
-}
-
-// earlierFiles are the timers that watch --install used to write, with their services.
-func (s *service) earlierFiles() (files []string) {
-	for _, name := range show.AppendOnce([]string{"pvelens" + s.suffix()}, "pvelens") {
-		if path := filepath.Join(s.userDir, name); slices.Contains(s.earlier, name+".timer") && pathExists(path+".timer") {
-			files = append(files, path+".timer", path+".service")
-		}
-	}
-	return files
-}
-
 var notInUnitName = regexp.MustCompile(`[^\w-]`)
 
-func (s *service) suffix() string {
-	return show.If(s.profile != "", "-"+notInUnitName.ReplaceAllString(s.profile, "_"))
+func (s *service) name() string {
+	return "pvelens-monitor" + show.If(s.profile != "", "-"+notInUnitName.ReplaceAllString(s.profile, "_")) + ".service"
 }
-
-func (s *service) name() string { return "pvelens-monitor" + s.suffix() + ".service" }
 
 func (s *service) path() string { return filepath.Join(s.dir, s.name()) }
 
@@ -147,10 +111,8 @@ func (s *service) systemctl(args ...string) []string {
 	if isRoot {
 		return append([]string{"systemctl"}, args...)
 	}
-	return userSystemctl(args...)
+	return append([]string{"systemctl", "--user"}, args...)
 }
-
-func userSystemctl(args ...string) []string { return append([]string{"systemctl", "--user"}, args...) }
 
 // newUnit has no sandbox that needs namespaces, because those fail in many LXC guests. On a node, root
 // can log in only once pve-cluster has mounted its authorized_keys.
@@ -209,12 +171,6 @@ func (a *app) printService(ctx context.Context) error {
 	var commands [][]string
 	if needsLingering(ctx) {
 		commands = append(commands, []string{"loginctl", "enable-linger"})
-	}
-	if len(s.earlier) > 0 {
-		commands = append(commands, userSystemctl(append([]string{"disable", "--now"}, s.earlier...)...))
-	}
-	if files := s.earlierFiles(); len(files) > 0 {
-		commands = append(commands, append([]string{"rm", "-f"}, files...))
 	}
 	commands = append(commands, s.systemctl("daemon-reload"), s.systemctl("enable", s.name()), s.systemctl("restart", s.name()))
 	once := s.shellCommand(s.withProfile("watch"))

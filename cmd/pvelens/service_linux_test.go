@@ -67,31 +67,19 @@ func (c *computer) wantCalls(want ...string) {
 	os.Remove(c.path("bin/calls"))
 }
 
-// enableTimer installs what watch --install used to print.
-func (c *computer) enableTimer(name string) {
-	for _, file := range []string{name + ".service", name + ".timer", "timers.target.wants/" + name + ".timer"} {
-		c.put(".config/systemd/user/"+file, "")
-	}
-}
-
 const watchedProfile = "[profiles.home]\nnodes = ['pve1'] # mine\npermitted_networks = ['10.20.0.0/24']\n"
 
 func TestTheInstallScriptWritesAValidUnit(t *testing.T) {
 	for _, asRoot := range []bool{true, false} {
 		c := newComputer(t, watchedProfile, asRoot)
 		c.env["XDG_STATE_HOME"] = "/srv/my lab/100%"
-		c.enableTimer("pvelens")
-		c.enableTimer("pvelens-office")
 		script := c.run("watch", "--install")
 		assertContainsAll(t, script, `XDG_STATE_HOME='/srv/my lab/100\%' `+c.path("bin/pvelens")+" watch --profile home\n")
 		if out, err := exec.Command("sh", "-ec", script).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 		assertContainsAll(t, c.get(c.unitDir+monitorUnit), `Environment="XDG_STATE_HOME=/srv/my lab/100%%"`, "Environment=HOME="+c.dir+"\n", "pvelens watch --follow --profile home\n")
-		assertContainsAll(t, c.get("bin/calls"), "systemctl --user disable --now pvelens.timer\n", " enable "+monitorUnit, " restart "+monitorUnit)
-		if pathExists(c.path(".config/systemd/user/pvelens.service")) || !pathExists(c.path(".config/systemd/user/pvelens-office.service")) {
-			t.Error("the script must remove this profile's timer, and no other")
-		}
+		assertContainsAll(t, c.get("bin/calls"), " enable "+monitorUnit, " restart "+monitorUnit)
 		verify := exec.Command(testbed.Program(t, "systemd-analyze"), map[bool]string{true: "--system", false: "--user"}[asRoot], "--recursive-errors=no", "verify", c.path(c.unitDir+monitorUnit))
 		verify.Env = append(os.Environ(), "XDG_RUNTIME_DIR="+t.TempDir(), "HOME="+c.dir)
 		if out, err := verify.CombinedOutput(); err != nil || strings.Contains(string(out), monitorUnit) {
@@ -100,30 +88,25 @@ func TestTheInstallScriptWritesAValidUnit(t *testing.T) {
 	}
 }
 
-func TestTheServiceReplacesEarlierUnitsOnceItRuns(t *testing.T) {
-	const user, earlier = "systemctl --user ", " pvelens-home.timer pvelens.service"
+func TestTheServiceIsKeptOnlyIfItRuns(t *testing.T) {
+	const user = "systemctl --user "
 	c := newComputer(t, watchedProfile, false)
-	c.enableTimer("pvelens-home")
-	c.put(c.unitDir+"default.target.wants/pvelens.service", "ExecStart=pvelens serve --http 127.0.0.1:8765 --watch 1h\n")
-	begin := []string{fmt.Sprint("loginctl show-user ", os.Getuid(), " --property=Linger"), "loginctl --no-ask-password enable-linger", user + "stop" + earlier, user + "daemon-reload", user + "restart " + monitorUnit, user + "is-active " + monitorUnit}
 
 	c.put("bin/failing/is-active", "")
 	if _, err := c.try("init", "--service"); err == nil || !strings.Contains(err.Error(), "exited after its start: pvelens: address already in use") {
 		t.Errorf("a monitor that exits: %v", err)
 	}
-	if !strings.HasSuffix(c.get("bin/calls"), user+"start"+earlier+"\n") || pathExists(c.path(c.unitDir+monitorUnit)) || !pathExists(c.path(c.unitDir+"pvelens-home.timer")) {
-		t.Errorf("the earlier units were not restored:\n%s", c.get("bin/calls"))
+	if pathExists(c.path(c.unitDir + monitorUnit)) {
+		t.Error("the unit that failed is still installed")
 	}
 
 	os.Remove(c.path("bin/calls"))
 	os.Rename(c.path("bin/failing/is-active"), c.path("bin/failing/enable-linger"))
-	assertContainsAll(t, c.run("init", "--service"), "The monitor is running, in place of", "sudo loginctl", "Probing is off", "Alerts go only to")
-	c.wantCalls(append(begin, user+"enable "+monitorUnit, user+"disable --now"+earlier)...)
+	assertContainsAll(t, c.run("init", "--service", "--http", "127.0.0.1:8765"), "The monitor is running.", "sudo loginctl", "Probing is off", "Alerts go only to")
+	c.wantCalls(fmt.Sprint("loginctl show-user ", os.Getuid(), " --property=Linger"), "loginctl --no-ask-password enable-linger",
+		user+"daemon-reload", user+"restart "+monitorUnit, user+"is-active "+monitorUnit, user+"enable "+monitorUnit)
 	working := c.get(c.unitDir + monitorUnit)
 	assertContainsAll(t, working, " serve --http 127.0.0.1:8765 --watch 1h --profile home\n")
-	if pathExists(c.path(c.unitDir + "pvelens-home.timer")) {
-		t.Error("the timer is still installed")
-	}
 
 	c.put("bin/failing/is-active", "")
 	if _, err := c.try("init", "--service", "--http", "127.0.0.1:80"); err == nil || c.get(c.unitDir+monitorUnit) != working || !strings.Contains(c.get("bin/calls"), " start "+monitorUnit) {

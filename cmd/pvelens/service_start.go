@@ -3,9 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"strconv"
@@ -24,59 +22,32 @@ var (
 	startupTime = 3 * time.Second
 )
 
-// A startResult is what the owner of a running service still has to do.
-type startResult struct {
-	// stopsAtLogout is set if lingering is off, and could not be turned on.
-	stopsAtLogout bool
-	warnings      []string
-}
-
 func lingerCommand() string { return "sudo loginctl enable-linger " + strconv.Itoa(os.Getuid()) }
 
-// start installs and starts the service. It disables earlier units only once the new one runs.
-func (s *service) start(ctx context.Context) (result startResult, err error) {
+// start installs and starts the service. It stops at logout if lingering is off, and cannot be turned on.
+func (s *service) start(ctx context.Context) (stopsAtLogout bool, err error) {
 	if needsLingering(ctx) { // first, because it also starts the user's service manager
 		if _, err := runSystemd(ctx, []string{"loginctl", "--no-ask-password", "enable-linger"}); err != nil {
-			result.stopsAtLogout = true
+			stopsAtLogout = true
 		}
 	}
 	previous, _ := os.ReadFile(s.path()) // nil if there is none
 	if len(s.replacedLines()) > 0 {
 		if err := os.WriteFile(s.path()+copySuffix, previous, 0o600); err != nil {
-			return result, collect.Errorf(show.Config, "cannot keep a copy of the service: %s", err)
+			return stopsAtLogout, collect.Errorf(show.Config, "cannot keep a copy of the service: %s", err)
 		}
 	}
 	if err := cmp.Or(os.MkdirAll(s.dir, 0o755), os.WriteFile(s.path(), []byte(s.unit()), 0o644)); err != nil {
-		return result, collect.Errorf(show.Config, "cannot write the service: %s", err)
+		return stopsAtLogout, collect.Errorf(show.Config, "cannot write the service: %s", err)
 	}
-	onEarlier := func(verb ...string) error {
-		if len(s.earlier) == 0 {
-			return nil
-		}
-		_, err := runSystemd(context.WithoutCancel(ctx), userSystemctl(append(verb, s.earlier...)...))
-		return err
-	}
-	_ = onEarlier("stop") // one may have the page's port; if it keeps that, the start fails
 	if err := s.restart(ctx); err != nil {
 		s.restore(context.WithoutCancel(ctx), previous)
-		_ = onEarlier("start")                                      // the first error is the one to report
-		if failure := *collect.AsError(err); result.stopsAtLogout { // without lingering, no service manager runs after su
+		if failure := *collect.AsError(err); stopsAtLogout { // without lingering, no service manager runs after su
 			err = failure.WithHint("%s", show.Join("; ", failure.Hint, "run `"+lingerCommand()+"`, then try again"))
 		}
-		return result, err
+		return stopsAtLogout, err
 	}
-	err = onEarlier("disable", "--now")
-	for _, file := range s.earlierFiles() {
-		if removal := os.Rename(file, file+copySuffix); removal == nil && strings.HasSuffix(file, ".service") {
-			result.warnings = append(result.warnings, "If you had edited the timer's service, copy your lines from "+file+copySuffix+".")
-		} else if !errors.Is(removal, fs.ErrNotExist) {
-			err = cmp.Or(err, removal)
-		}
-	}
-	if err != nil {
-		result.warnings = append(result.warnings, "Could not remove "+strings.Join(s.earlier, " and ")+": "+collect.AsError(err).Message)
-	}
-	return result, nil
+	return stopsAtLogout, nil
 }
 
 // needsLingering asks first, because without polkit a user may not enable it even if it is on.
