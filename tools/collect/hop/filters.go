@@ -94,6 +94,9 @@ func (in *inspection) serverRules() *Obstacle {
 	}
 	admits := func(source netip.Addr) bool { v := from(source); return v.Blocker == "" && !v.Undecided }
 	v := from(in.client.address)
+	if v.Suspect != "" {
+		return in.mayNotForward(v.Suspect)
+	}
 	if v.Blocker == "" {
 		in.verdict.ServerRulesPass, in.verdict.ServerRulesUndecided = !v.Undecided, v.Undecided
 		return nil
@@ -116,6 +119,15 @@ func (in *inspection) serverRules() *Obstacle {
 		o.Next = "Correct the forwarding rules in " + in.server.Who + ". If Docker's own are missing, restart Docker."
 	}
 	return in.withFormerAddress(o, "the firewall inside ", admits)
+}
+
+// mayNotForward is doubtful, because a runtime without rules in iptables may relay connections through a process.
+func (in *inspection) mayNotForward(rule string) *Obstacle {
+	return &Obstacle{
+		Kind: Filtering, AtServer: true, Doubtful: true, ConfirmedByTimeout: true, Evidence: "iptables " + rule,
+		Clause: fmt.Sprintf("the firewall inside %s does not forward port %d to its container for %s", in.server.Who, in.Port.Number, in.client.Who),
+		Next:   "If the container runtime in " + in.server.Who + " uses nftables, have the FORWARD chain of iptables accept its packets too.",
+	}
 }
 
 // untranslated is doubtful, because a router may know the way back, or nftables may translate.

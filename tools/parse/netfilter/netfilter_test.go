@@ -72,7 +72,7 @@ func TestAPublishedPortMayBeTranslatedOutOfSight(t *testing.T) {
 	for saved, want := range map[string]Verdict{
 		filter("ACCEPT", "ACCEPT", ""): {},
 		filter("DROP", "ACCEPT", ""):   undecided,
-		filter("ACCEPT", "DROP", ""):   undecided,
+		filter("ACCEPT", "DROP", ""):   {Undecided: true, Suspect: "-P FORWARD DROP"},
 		filter("DROP", "DROP", ""):     blocked,
 		filter("DROP", "DROP", "-A FORWARD -d 172.18.0.2/32 -p tcp --dport 80 -j ACCEPT\n"): undecided,
 		dockerChain + filter("DROP", "ACCEPT", ""):                                          blocked,

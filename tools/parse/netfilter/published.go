@@ -24,7 +24,7 @@ func (r Rules) ReceivesPublished(p Packet, container netip.AddrPort, interfaceTo
 	}
 	p.original, p.Destination, p.Out = p.Destination, container, interfaceTo(container.Addr())
 	if forwarded := r.filter("FORWARD", p); forwarded.Undecided || (forwarded.Blocker == "") != (local.Blocker == "") {
-		return Verdict{Undecided: true}
+		return Verdict{Undecided: true, Suspect: forwarded.Blocker}
 	}
 	return local
 }

@@ -11,6 +11,8 @@ type Verdict struct {
 	Blocker string
 	// Undecided is set if that depends on something that is not evaluated.
 	Undecided bool
+	// Suspect is the rule or policy that stops an undecided packet if it is passed on to a container.
+	Suspect string
 	// Forwarded is set if the packet is passed on, as to a container.
 	Forwarded bool
 }
