@@ -6,10 +6,12 @@ import (
 	"strings"
 	"time"
 
+	"pvelens/tools/collect/survey"
 	"pvelens/tools/model"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/tunnels"
 	"pvelens/tools/model/uptime"
+	"pvelens/tools/parse/procfs"
 	"pvelens/tools/parse/routes"
 	"pvelens/tools/show"
 )
@@ -44,6 +46,9 @@ func (p *Plan) judgeDelivery(site *uptime.Site) {
 		failDeliveryIf(isCurrent, site, check)
 		site.Checks.DoubtIf(!isCurrent, check)
 	}
+	reach := p.tunnelReach(site.Tunnel, origin)
+	failDeliveryIf(isCurrent && reach == services.Blocked, site, uptime.NetworkCheck)
+	site.Checks.DoubtIf(reach == services.ReachUnknown || reach == services.Blocked && !isCurrent, uptime.NetworkCheck)
 	d.OnlyListens = isKnown && connects && front.Skip != "" && !front.Closed
 	if isCurrent && !d.Fails && u.Unit == front.Service.Unit && isPlain {
 		judgePlainDelivery(site, origin)
@@ -64,6 +69,19 @@ func tunnelConnects(t *tunnels.Passage, origin *uptime.Endpoint) (connects, isKn
 		return !origin.Closed, h.Has(services.PortsPart) && h.Has(services.ContainersPart) && (origin.Closed || isLocal)
 	}
 	return innerPortOf(processOf(t), origin)
+}
+
+// tunnelReach tests the Proxmox firewalls between a tunnel and an origin on another machine.
+func (p *Plan) tunnelReach(t *tunnels.Passage, origin *uptime.Endpoint) services.Reach {
+	u := origin.Upstream
+	if u.Internal || t.Host.Subject == origin.Host.Subject {
+		return services.LAN
+	}
+	passage := survey.Passage(p.s, p.inv, *t.Host, origin.Host, u.Address(), services.Port{Protocol: procfs.TCP, Number: u.Port})
+	if passage.Out.Reach == services.Blocked || passage.In.Reach == services.LAN {
+		return passage.Out.Reach
+	}
+	return passage.In.Reach
 }
 
 func processOf(t *tunnels.Passage) services.Service {
