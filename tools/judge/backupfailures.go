@@ -94,7 +94,7 @@ var backupCauses = map[parse.BackupCause]struct{ reason, advice string }{
 		"If the certificate was renewed, update the fingerprint under Datacenter → Storage.",
 	},
 	parse.BackupChunkStore: {
-		"the backup server cannot write to its datastore",
+		"the backup server cannot open or write to the chunk store of its datastore",
 		"On the backup server, check that the datastore is mounted, has free space and belongs to the user backup.",
 	},
 	parse.BackupKeyMissing: {

@@ -4,6 +4,7 @@ import (
 	"pvelens/allowlist"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
+	"pvelens/tools/show"
 )
 
 var startObstacles = map[parse.StartObstacle]failureMeaning{
@@ -104,8 +105,20 @@ func (f *Finding) explainObstacle(c model.Container) *Finding {
 	}
 	if c.Told.Obstacle == parse.ObstacleBindSource {
 		f.mayFollowFrom(shareCause(c.Subject("")))
+		if sources := boundSources(c); len(sources) > 0 { // the error's own path stays on the host
+			meaning.what += "; it binds " + show.Few(sources)
+		}
 	}
 	return f.detail(meaning.what + ".").advise(meaning.adviceFor(c.GuestType))
+}
+
+func boundSources(c model.Container) (sources []string) {
+	for _, m := range c.Mounts {
+		if m.Type == "bind" && m.Source != "" {
+			sources = show.AppendOnce(sources, show.ID(m.Source))
+		}
+	}
+	return sources
 }
 
 func obstacleOf(c model.Container) (meaning failureMeaning, known bool) {
