@@ -23,3 +23,21 @@ func (f freezer) freezeAgentSilence() {
 	f.onNodeNow(state, "list-guest-containers", "--profile", silentProfile)
 	f.keep(state, filepath.Dir(storedAgentSilence))
 }
+
+// freezeSeenStacks has the release see the guests, and a stack that runs.
+func (f freezer) freezeSeenStacks() {
+	f.node.become(scenarios.Cluster(f.t, stackInAContainer))
+	state := f.t.TempDir()
+	f.onNodeNow(state, "stacks", "--profile", stacksProfile)
+	f.keep(state, filepath.Dir(storedSeenStacks))
+}
+
+// freezeDeclarations has the release check a declared VM against a harmless task, and then against a rollback.
+func (f freezer) freezeDeclarations() {
+	state := f.t.TempDir()
+	for _, task := range []string{"vzdump", "qmrollback"} {
+		f.node.become(nodeOfDeclaredVM("index", task))
+		f.onNodeNow(state, "check-ip-availability", unusedAddress, "--profile", declaredProfile)
+	}
+	f.keep(state, filepath.Dir(storedDeclarations))
+}

@@ -81,6 +81,13 @@ nodes = ["pve1"]` + nodeAccess + `permitted_networks = ["192.168.1.0/24"]
 reserved_addresses = ["192.168.1.100-199", "192.168.1.200-192.168.1.210"]
 no_other_addresses = ["120 win11 bc:24:11:5e:a1:20 2026-11-01T09:43:16Z"]
 
+[profiles.` + declaredProfile + `]
+nodes = ["pve1"]` + nodeAccess + `permitted_networks = ["192.168.1.0/24", "10.0.5.0/24"]
+dhcp_ranges = ["192.168.1.100-199", "10.0.5.0/24=none"]
+no_other_addresses = ["` + declaredVM + `"]
+
+[profiles.` + stacksProfile + `]
+nodes = ["birch"]` + nodeAccess + `
 [profiles.` + imagesProfile + `]
 docker_hosts = ["box"]` + nodeAccess + `registries = true
 registries_exclude = ["` + publicRegistry + `/anna/*"]
@@ -173,6 +180,8 @@ func TestFreezeStoredData(t *testing.T) {
 	f.freezeAddresses()
 	f.freezeNames()
 	f.freezeAgentSilence()
+	f.freezeSeenStacks()
+	f.freezeDeclarations()
 	f.alone(freezer.freezeRegistryCache)
 
 	// The audit log gets three files: an archive, a rotated file and the current one.

@@ -176,12 +176,18 @@ func TestARemovedSiteIsCalledGone(t *testing.T) {
 	in.expectSaid(`diary.example.net is gone from nginx in CT 101`, "runs in", false, "ip diary.example.net", "status diary.example.net")
 }
 
+// destroyFilms replaces CT 104 with another guest.
+func destroyFilms(_ string, answer fixtures.Answer) fixtures.Answer {
+	answer.Stdout = []byte(strings.NewReplacer("films", "other", `"104"`, `"144"`, "/104", "/144").Replace(string(answer.Stdout)))
+	return answer
+}
+
 func TestADestroyedGuestIsCalledGone(t *testing.T) {
 	t.Parallel()
 	var isDestroyed atomic.Bool
 	renumber := func(_ context.Context, _ string, _ allowlist.Command, answer fixtures.Answer) fixtures.Answer {
 		if isDestroyed.Load() {
-			answer.Stdout = []byte(strings.NewReplacer("films", "other", `"104"`, `"144"`, "/104", "/144").Replace(string(answer.Stdout)))
+			return destroyFilms("", answer)
 		}
 		return answer
 	}

@@ -80,6 +80,8 @@ const (
 	namesRelease release = "69a850af"
 	// nicsRelease, which is 1.1.0, added the network devices of guests, the versions of images and the IDs of containers.
 	nicsRelease release = "13c43568"
+	// stacksRelease, which is 2.0.0, added the guests, containers and stacks that were seen, and the state of declarations.
+	stacksRelease release = "f5e98186"
 )
 
 // releases returns every release, the oldest first.

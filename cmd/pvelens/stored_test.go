@@ -78,6 +78,9 @@ var storedKinds = []storedKind{
 	{"network devices", nicsRelease, []string{storedNICs}, checkStoredNICs},
 	{"image versions", nicsRelease, []string{storedImageVersions}, checkStoredImageVersions},
 	{"container IDs", nicsRelease, []string{storedContainerIDs}, checkStoredContainerIDs},
+	{"seen guests", stacksRelease, []string{storedSeenGuests}, checkStoredSeenGuests},
+	{"seen stacks", stacksRelease, []string{storedSeenStacks}, checkStoredSeenStacks},
+	{"declarations", stacksRelease, []string{storedDeclarations}, checkStoredDeclarations},
 }
 
 // TestStoredDataOfReleasesOpensWhole reads the files that each release's own binary wrote.
