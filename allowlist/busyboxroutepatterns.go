@@ -69,6 +69,7 @@ const (
 
 	// plainRule stops before the first matcher that could hold a secret.
 	plainRule = `(( |\\n)*(Host\( *` + matcherHost + `( *, *` + matcherHost + `)* *\)` +
+		`|ClientIP\(` + matcherQuote + `[0-9]+(\.[0-9]+){3}(/[0-9]+)?` + matcherQuote + `\)` +
 		`|Path(Prefix)?\(` + matcherQuote + plainPath + matcherQuote + `\)|&&|\\u0026|\|\||[()!]))*`
 	plainURL      = `(https?|h2c)://` + plainHost + `(:[0-9]+)?`
 	plainListener = `[][0-9.:]*:[0-9]+(/tcp|/udp)?`

@@ -7,10 +7,11 @@ var proxyConfigCommands = []Form{
 		// configurations.
 		ID:  "lxc-traefik-config",
 		Why: "Routes in Traefik's files",
-		Reveals: "Site names, ports, the start of paths, upstream addresses, the path of the " +
-			"file provider, and the names of sections, such as routers and middlewares. In YAML, " +
-			"that is any key without a value below http, tcp, udp, entryPoints, providers or an " +
-			"anchor, and values there such as url, service and filename",
+		Reveals: "Site names, ports, the start of paths, upstream addresses, the client " +
+			"addresses in rules, the path of the file provider, and the names of sections, such " +
+			"as routers and middlewares. In YAML, that is any key without a value below http, " +
+			"tcp, udp, entryPoints, providers or an anchor, and values there such as url, " +
+			"service and filename",
 		Argv: argv{
 			"/usr/bin/prlimit", "--as=268435456", "/usr/bin/env", "-i", "/bin/grep", "-raszoP",
 			"--include=*.yml", "--include=*.yaml", "--include=*.toml",

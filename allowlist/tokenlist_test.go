@@ -32,7 +32,8 @@ var tokenShapes = [][2]string{
 	{"<address>", `[0-9.:\[\]]+(/tcp|/udp)?`},
 	{"<names>", `([\w@-]+|,| )*`},
 	{"<argument>", `(\x60|\\?")((<host>|<env>)*|<route>)(\x60|\\?")`},
-	{"<rule>", `((Host|Path|PathPrefix)\((<argument>|,| )*\)|[!&|()]|\\n|\\u0026| )*`},
+	{"<client>", `(\x60|\\?")[0-9a-f.:]+(/[0-9]+)?(\x60|\\?")`},
+	{"<rule>", `((Host|Path|PathPrefix)\((<argument>|,| )*\)|ClientIP\((<client>|,| )*\)|[!&|()]|\\n|\\u0026| )*`},
 	{"<service-label>", `\\?"com\.docker\.compose\.service\\?"`},
 	{"<default-rule>", `Host\(\x60\{\{ (normalize)? (\.Name|\.ContainerName|index \.Labels <service-label>) \}\}<word>\x60\)`},
 }

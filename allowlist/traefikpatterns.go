@@ -9,10 +9,13 @@ const (
 	ruleQuote = `(?:\x60|\\?")`
 	ruleHost  = ruleQuote + `(?:` + siteName + `|` + traefikVariable + `)++` + ruleQuote
 	rulePath  = ruleQuote + routePath + ruleQuote
+	// ruleClient is an IPv4 address, or an IPv6 address with ::, each with an optional prefix length.
+	ruleClient = ruleQuote + `(?:[0-9]{1,3}(?:\.[0-9]{1,3}){3}|[0-9a-f:]{0,19}::[0-9a-f]{0,4})(?:/[0-9]{1,3})?` + ruleQuote
 
 	// traefikRule stops before the first matcher that could hold a secret.
 	traefikRule = `(?:(?:\s|\\n)*+(?:Host\( *` + ruleHost + `(?: *, *` + ruleHost + `)* *\)` +
-		`|Path(?:Prefix)?\(` + rulePath + `(?: *, *` + rulePath + `)*\)|&&|\\u0026|\|\||[()!]))*+`
+		`|Path(?:Prefix)?\(` + rulePath + `(?: *, *` + rulePath + `)*\)` +
+		`|ClientIP\( *` + ruleClient + `(?: *, *` + ruleClient + `)* *\)|&&|\\u0026|\|\||[()!]))*+`
 	// defaultRule matches the usual templates for the rule of a container that has none.
 	defaultRule = `Host\(\x60\{\{ *(?:normalize +)?(?:\.Name|\.ContainerName|` +
 		`index \.Labels \\?"com\.docker\.compose\.service\\?") *\}\}[\w.-]*\x60\)(?=["']|\s*$)`

@@ -18,10 +18,10 @@ import (
 // A hop is a route with the items at its ends. One that the profile lists has no proxy.
 type hop struct {
 	routes.Route
-	proxy, login topology.ID
-	middleware   string
-	upstreams    []topology.ID
-	isStopped    bool
+	proxy, login  topology.ID
+	loginEvidence string
+	upstreams     []topology.ID
+	isStopped     bool
 }
 
 // siteName is the same for HTTP and HTTPS.
@@ -102,8 +102,8 @@ func (b *builder) hopsOf(host services.Host) []hop {
 				accountFor(id, topology.Peer)
 			}
 		}
-		if login, middleware := services.LoginOf(r, logins); login != nil {
-			h.login, h.middleware = serviceID(host.Subject, login.Unit), middleware
+		if login, evidence := host.LoginOf(r, logins); login != nil {
+			h.login, h.loginEvidence = serviceID(host.Subject, login.Unit), evidence
 			accountFor(h.login, topology.Login)
 		}
 		return h
@@ -152,7 +152,7 @@ func (b *builder) addSite(hops, wildcards []hop) *topology.Item {
 		b.need(topology.Dependency{
 			Client: site.ID, Server: h.proxy, Role: topology.Proxy, Source: topology.Configured, Detail: show.If(h.Tunnel, "tunnel"), Required: true, Redundant: !isOnlyWay,
 		})
-		need(h.login, topology.Login, "going by the middleware "+show.ID(h.middleware), isOnlyWay)
+		need(h.login, topology.Login, "going by "+h.loginEvidence, isOnlyWay)
 	}
 	for _, h := range hops {
 		for _, outer := range wildcards {

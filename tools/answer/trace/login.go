@@ -7,15 +7,14 @@ import (
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/symptom"
-	"pvelens/tools/show"
 )
 
 // loginOf returns the container that a route probably asks whether a visitor may pass, or nil, and the
-// evidence for that. Only the names of middlewares leave a host, and not their addresses.
+// evidence for that.
 func (w *walk) loginOf(h locate.Hop) (login *services.Service, evidence string) {
 	servers := h.Proxy.Machine.LoginServers()
-	if login, middleware := services.LoginOf(h.Route, servers); login != nil {
-		return login, "the middleware " + show.ID(middleware)
+	if login, evidence := h.Proxy.Machine.LoginOf(h.Route, servers); login != nil {
+		return login, evidence
 	}
 	// A break behind the proxy would explain the response as well.
 	if len(servers) == 1 && w.subject.Past.Login && w.subject.Failing && w.firstBreak() == nil {

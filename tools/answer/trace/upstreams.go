@@ -3,6 +3,7 @@ package trace
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"pvelens/tools/collect/hop"
@@ -31,6 +32,8 @@ type mismatch struct {
 	produces symptom.Set
 	// doubtful is set if it follows from declarations and defaults, and not from what was seen.
 	doubtful bool
+	// needsNoFailure is set if it is a suspect until a probe shows that the site works.
+	needsNoFailure bool
 	// symptom is set if the route may be right, and its server at fault.
 	symptom bool
 }
@@ -41,8 +44,8 @@ func (w *walk) checkUpstream(h locate.Hop, server locate.Target) bool {
 	if w.subject.Answers || h.Route.Remembered {
 		return false
 	}
-	found := cmp.Or(discardedRouter(h), w.containerHop(h).mismatch(), loopbackOfHost(h, server), wrongScheme(h, server), w.rejectedDelivery(h))
-	if found == nil || found.doubtful && !w.subject.Failing && w.subject.Delivery.Clause == "" {
+	found := cmp.Or(discardedRouter(h), w.containerHop(h).mismatch(), loopbackOfHost(h, server), wrongScheme(h, server), w.rejectedDelivery(h), outdatedRule(h))
+	if found == nil || found.doubtful && !found.needsNoFailure && !w.subject.Failing && w.subject.Delivery.Clause == "" {
 		return false
 	}
 	o := observation{
@@ -75,6 +78,23 @@ func discardedRouter(h locate.Hop) *mismatch {
 		stage: impact.Proxy, at: h.Proxy.Services[0], hop: diagnosis.ProxyHop, produces: symptom.NotFound,
 		clause: fmt.Sprintf("%s discards the router %s, which the labels of %s define differently", h.Proxy, show.ID(c.Router), show.Few(show.IDs(c.Containers))),
 		next:   "Give each container's router a name of its own, then recreate the container.",
+	}
+}
+
+// beforeTraefik3 matches a version, or an image whose tag is one.
+var beforeTraefik3 = regexp.MustCompile(`(^|:)v?[12](\.|$)`)
+
+// outdatedRule is doubtful, because ruleSyntax is not read, and neither is the version of a Traefik outside Docker.
+func outdatedRule(h locate.Hop) *mismatch {
+	router, proxy := h.Route.Router, h.Proxy.Services[0]
+	version := cmp.Or(proxy.ImageVersion, model.ValueOr(proxy.Container, model.Container{}).Image)
+	if !router.HasOldSyntax || beforeTraefik3.MatchString(version) {
+		return nil
+	}
+	return &mismatch{
+		stage: impact.Proxy, at: proxy, hop: diagnosis.ProxyHop, produces: symptom.NotFound, doubtful: true, needsNoFailure: true,
+		clause: fmt.Sprintf("the rule of the router %s has several values in one matcher, which Traefik 3 rejects by default", show.ID(router.Name)),
+		next:   "Give each matcher one value, and join the matchers with ||.",
 	}
 }
 

@@ -100,6 +100,9 @@ func (m machine) place(proxy services.Service, r routes.Route) routes.Route {
 			m.inside(u, *container)
 		}
 	}
+	if container := m.containerFor(proxy, r.Login); container != nil {
+		m.inside(&r.Login, *container)
+	}
 	return r
 }
 

@@ -24,8 +24,12 @@ func (h Host) LoginServers() []Service {
 	})
 }
 
-// LoginOf returns the server that one of a route's middlewares probably means, or nil.
-func LoginOf(r routes.Route, servers []Service) (login *Service, middleware string) {
+// LoginOf returns the container that a route asks whether a visitor may pass, or nil, and the evidence for that.
+// Of Traefik, only the names of middlewares leave a host, which probably mean one of the login servers.
+func (h Host) LoginOf(r routes.Route, servers []Service) (login *Service, evidence string) {
+	if r.Login.Unit != "" {
+		return model.Find(h.Services, func(s Service) bool { return s.Unit == r.Login.Unit }), "the proxy's forward_auth"
+	}
 	for _, middleware := range r.Middlewares {
 		name, _, _ := strings.Cut(strings.ToLower(middleware), "@")
 		meant := show.Only(servers, func(s Service) bool { return strings.Contains(name, strings.ToLower(s.Name)) })
@@ -33,7 +37,7 @@ func LoginOf(r routes.Route, servers []Service) (login *Service, middleware stri
 			meant = servers
 		}
 		if len(meant) == 1 {
-			return &meant[0], middleware
+			return &meant[0], "the middleware " + show.ID(middleware)
 		}
 	}
 	return nil, ""

@@ -28,7 +28,7 @@ func Caddy(root Root, own Container) (Table, error) {
 			if !b.spend(server.cost()) {
 				break
 			}
-			c := caddyListener{builder: b, port: portOf(address), scheme: caddyScheme(http, server, portOf(address)), restricted: map[Site]target{}}
+			c := caddyListener{builder: b, port: portOf(address), scheme: caddyScheme(http, server, portOf(address))}
 			c.walk(server.get("routes"), scope{host: anyHost, path: "/"})
 			c.addRestricted()
 		}
@@ -67,8 +67,6 @@ type caddyListener struct {
 	*builder
 	scheme Scheme
 	port   uint16
-	// restricted holds the rules that apply only to some client addresses.
-	restricted map[Site]target
 }
 
 func (c caddyListener) walk(routes outline, outer scope) {
@@ -85,8 +83,13 @@ func (c caddyListener) walk(routes outline, outer scope) {
 					s.rewritten = true
 					outer.rewritten = outer.rewritten || !route.has("match")
 				case "reverse_proxy":
+					to := caddyUpstreams(handler)
 					if isForwardAuth := handler.has("rewrite") && handler.has("handle_response"); !isForwardAuth {
-						c.answer(s, caddyUpstreams(handler))
+						c.answer(s, to)
+					} else if len(to.upstreams) == 1 {
+						if s.login = to.upstreams[0]; !route.has("match") {
+							outer.login = s.login
+						}
 					}
 				case "file_server":
 					c.answer(s, target{action: Serve})
@@ -106,25 +109,13 @@ func (c caddyListener) walk(routes outline, outer scope) {
 // answer adds a rule, unless an earlier handler has answered its requests.
 func (c caddyListener) answer(s scope, t target) {
 	site := s.site(c.scheme, c.port)
+	t.login = s.login
 	switch {
 	case c.hidden(site):
 	case !s.restricted || s.conditional:
 		c.add(site, t, s.conditional)
-	case t.action != respond:
-		if earlier, known := c.restricted[site]; known && !earlier.equal(t) {
-			t = target{action: Unknown}
-		}
-		c.restricted[site] = t
-	}
-}
-
-// addRestricted treats a condition on the client as an access list, if all others are turned away.
-func (c caddyListener) addRestricted() {
-	for site, t := range c.restricted {
-		if c.rules[site].action == respond {
-			delete(c.rules, site)
-		}
-		c.add(site, t, false)
+	default:
+		c.restrict(site, t)
 	}
 }
 
@@ -157,7 +148,7 @@ func caddyMatcher(matcher outline, rewritten bool) (alternatives []scope) {
 			alternatives = append(alternatives, scope{host: anyHost, path: cmp.Or(prefix, "/"), exact: !isPrefix})
 		}
 	case matcher.key == "remote_ip", matcher.key == "client_ip":
-		return []scope{{host: anyHost, path: "/", restricted: true}}
+		return []scope{someClients}
 	default:
 		return []scope{unknownScope}
 	}

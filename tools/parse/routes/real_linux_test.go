@@ -26,6 +26,7 @@ func TestRealProxiesTakeTheSameRoutes(t *testing.T) {
 	for name, argv := range map[string][]string{
 		"nginx-debian":      {"nginx", "-e", "stderr", "-g", "daemon off; master_process off;"},
 		"caddy-debian":      {"caddy", "run", "--config", "/etc/caddy/Caddyfile"},
+		"traefik-clients":   {"traefik"},
 		"traefik-files":     {"traefik"},
 		"traefik-negations": {"traefik"},
 	} {

@@ -103,6 +103,8 @@ type Route struct {
 	Conflict *Conflict `json:"conflict,omitempty"`
 	// Middlewares names those of a Traefik router. It is not stored.
 	Middlewares []string `json:"-"`
+	// Login is the server that Caddy asks whether a visitor may pass, or the zero value. It is not stored.
+	Login Upstream `json:"-"`
 	// Router is the rule of Traefik that defines it. It is not stored.
 	Router Router `json:"-"`
 	// ResolvedOnce is set if the proxy looks its upstreams up only when it loads its configuration, and
@@ -125,7 +127,11 @@ type Route struct {
 }
 
 // A Router is defined in the labels of a container, or in a file.
-type Router struct{ Name, Container, File string }
+type Router struct {
+	Name, Container, File string
+	// HasOldSyntax is set if its rule is valid only in the syntax of Traefik 2.
+	HasOldSyntax bool
+}
 
 // A File is a part of a proxy's configuration.
 type File struct {

@@ -10,11 +10,16 @@ type scope struct {
 	conditional, restricted bool
 	// rewritten is set if further matchers no longer see the path that the client sent.
 	rewritten bool
+	// login is the server that an earlier handler asks whether a visitor may pass.
+	login Upstream
 	// excluded are the paths that a negated matcher takes out of it.
 	excluded []scope
 }
 
-var unknownScope = scope{host: anyHost, path: "/", conditional: true}
+var (
+	unknownScope = scope{host: anyHost, path: "/", conditional: true}
+	someClients  = scope{host: anyHost, path: "/", restricted: true}
+)
 
 func (s scope) site(scheme Scheme, port uint16) Site {
 	return Site{Scheme: scheme, Host: s.host, Port: port, Path: s.path, Exact: s.exact}

@@ -45,6 +45,7 @@ type target struct {
 	resolvedOnce bool
 	usesGroup    bool
 	origin       OriginRequest
+	login        Upstream
 }
 
 func (t target) equal(other target) bool {
@@ -76,6 +77,9 @@ type builder struct {
 	skipped     string
 	ports       []uint16
 	steps       int
+
+	// restricted holds the rules that apply only to some client addresses, until all others are known.
+	restricted map[Site]target
 }
 
 func newBuilder() *builder {
@@ -163,6 +167,7 @@ func (b *builder) table() (Table, error) {
 		route.Conflict, route.Middlewares, route.Router, route.File = t.conflict, t.middlewares, t.router, t.file
 		route.Edited = t.edited
 		route.ResolvedOnce, route.OriginRequest, route.PlainHTTP = t.resolvedOnce, t.origin, b.plainHTTP(site)
+		route.Login = t.login
 		if t.inLabels {
 			route.Origin = InLabels
 		}

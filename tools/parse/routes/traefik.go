@@ -41,6 +41,7 @@ func Traefik(root Root, own Container, containers []Container) (Table, error) {
 	for _, r := range t.routers {
 		t.addRouter(r)
 	}
+	t.addRestricted()
 	t.closeGaps()
 	return t.table()
 }
@@ -216,6 +217,7 @@ func (t *traefik) readRouters(http *settings, defaults router) {
 		if service := r.get("service"); service != nil {
 			r.service = strings.ToLower(service.text())
 		}
+		r.definition.HasOldSyntax = listMatcher.MatchString(r.rule)
 		explicit, _ := strconv.Atoi(r.get("priority").text()) // 0 selects the default
 		r.priority = cmp.Or(explicit, len(r.rule))
 		t.routers = append(t.routers, r)

@@ -8,6 +8,13 @@ func (t *traefik) addScope(s scope, site Site, to target, priority int) {
 	if !t.spend((1 + len(s.excluded)) * (1 + len(t.gaps[root]))) {
 		return
 	}
+	if s.restricted && !s.conditional && s.excluded == nil {
+		if !t.hidden(site) {
+			t.restrict(site, to)
+		}
+		return
+	}
+	s.conditional = s.conditional || s.restricted
 	var opened []Site
 	for _, excluded := range s.excluded {
 		gap := root

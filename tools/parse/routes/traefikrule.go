@@ -10,6 +10,9 @@ var (
 	ruleArgument = regexp.MustCompile(`[\w./*?-]+`)
 )
 
+// listMatcher is a matcher with several values, which only the rule syntax of Traefik 2 accepts.
+var listMatcher = regexp.MustCompile(`\w\([^()]*,`)
+
 var notInName = regexp.MustCompile(`[^A-Za-z0-9]+`)
 
 func normalize(name string) string { return strings.Trim(notInName.ReplaceAllString(name, "-"), "-") }
@@ -93,6 +96,9 @@ func (p *ruleParser) operand(depth int) (scopes []scope) {
 	}
 	matcher, arguments, _ := strings.Cut(p.tokens[0], "(")
 	p.tokens = p.tokens[1:]
+	if strings.EqualFold(matcher, "ClientIP") {
+		return []scope{someClients}
+	}
 	for _, argument := range ruleArgument.FindAllString(arguments, -1) {
 		if strings.EqualFold(matcher, "Host") {
 			scopes = append(scopes, scope{host: strings.ToLower(argument), path: "/"})
@@ -106,7 +112,7 @@ func (p *ruleParser) operand(depth int) (scopes []scope) {
 // complement is known only for paths.
 func complement(scopes []scope) scope {
 	for _, s := range scopes {
-		if s.host != anyHost || s.conditional || s.excluded != nil || s.path == "/" && !s.exact {
+		if s.host != anyHost || s.conditional || s.restricted || s.excluded != nil || s.path == "/" && !s.exact {
 			return unknownScope
 		}
 	}
