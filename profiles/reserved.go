@@ -26,22 +26,6 @@ func (r AddressRange) String() string {
 // Contains reports whether an address is in the range.
 func (r AddressRange) Contains(a netip.Addr) bool { return !a.Less(r.First) && !r.Last.Less(a) }
 
-// HasAtLeast reports whether the range has that many addresses.
-func (r AddressRange) HasAtLeast(count int) bool {
-	a := r.First
-	for range count - 1 {
-		a = a.Next()
-	}
-	return a.IsValid() && r.Contains(a)
-}
-
-// CanBePool reports whether an entry of reserved_addresses is large enough to be taken for a DHCP range,
-// rather than for a few devices.
-func (r AddressRange) CanBePool() bool {
-	const smallestPool = 8
-	return r.HasAtLeast(smallestPool)
-}
-
 var (
 	// bracketed matches the shell's 10.0.0.{60..70} and 10.0.0.[60-70].
 	bracketed   = regexp.MustCompile(`\.[{\[](\d+-\d+)[}\]]`)

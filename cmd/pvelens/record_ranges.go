@@ -23,11 +23,7 @@ func (r recordedRange) isInvalid() bool {
 
 func (s *settings) recordRanges(p *profiles.Profile, change func(string) string) {
 	for _, reserved := range p.ReservedAddresses {
-		parts := recordRange(reserved, change)
-		if len(parts) > 1 && reserved.CanBePool() { // which its parts may be too small to be
-			s.DHCPRanges = append(s.DHCPRanges, parts...)
-		}
-		s.ReservedAddresses = append(s.ReservedAddresses, parts...)
+		s.ReservedAddresses = append(s.ReservedAddresses, recordRange(reserved, change)...)
 	}
 	for _, r := range p.DHCPRanges {
 		if !r.IsNone() {

@@ -55,9 +55,7 @@ func (b *Book) NeedsRange(a netip.Addr) bool {
 
 // pools returns the DHCP ranges in a network that were read or declared.
 func (b *Book) pools(network netip.Prefix) []model.NamedRange {
-	return show.Only(b.rangesIn(network), func(r model.NamedRange) bool {
-		return r.Leased || isDeclared(r) && profiles.AddressRange(r.AddressRange).CanBePool()
-	})
+	return show.Only(b.rangesIn(network), func(r model.NamedRange) bool { return r.Leased })
 }
 
 func isDeclared(r model.NamedRange) bool { return r.Source == sourceProfile }

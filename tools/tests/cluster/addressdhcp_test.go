@@ -58,8 +58,18 @@ func TestOnlyARangeOfItsOwnNetworkSettlesAnAddress(t *testing.T) {
 	l.setDHCPRanges("10.0.1.100-199", "10.0.2.0/24=none", "fd00::/64=none")
 	l.declare("10.0.0.5", "10.0.0.6")
 	l.ip("10.0.0.99", "No DHCP range is known in 10.0.0.0/24", "pvelens init --dhcp-range 10.0.0.0/24=none")
-	l.declare("10.0.0.200", "10.0.0.207")
+	l.setDHCPRanges("10.0.0.200-207")
 	l.ip("10.0.0.99", "is free")
+}
+
+func TestReservedAddressesAreNoDHCPRange(t *testing.T) {
+	l := newAddressLab(t)
+	l.setDHCPRanges()
+	l.declare("10.0.0.2", "10.0.0.99")
+	l.ip("10.0.0.150", "shows no sign of use. No DHCP range is known in 10.0.0.0/24", "--dhcp-range FIRST-LAST")
+	if r := l.suggest(`{}`).(*addresses.FreeList); len(r.Free) > 0 || r.Complete {
+		t.Errorf("%+v", r)
+	}
 }
 
 func TestWhatIsReadOutranksThatThereIsNoRange(t *testing.T) {

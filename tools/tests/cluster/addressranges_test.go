@@ -45,6 +45,8 @@ func TestAnUnreadDHCPServerNeedsADeclaredRange(t *testing.T) {
 	l.declare("10.0.0.5", "10.0.0.5")
 	l.ip("10.0.0.220", "shows no sign of use. Not checked: udhcpd in CT 101 (dns) serves DHCP", `dhcp_ranges = ["10.0.0.100-199"]`)
 	l.declare("10.0.0.20", "10.0.0.99")
+	l.ip("10.0.0.220", "shows no sign of use. Not checked: udhcpd in CT 101")
+	l.setDHCPRanges("10.0.0.20-99")
 	l.ip("10.0.0.220", "is free", "udhcpd in CT 101")
 }
 
@@ -54,6 +56,7 @@ func TestTheDeclaredRange(t *testing.T) {
 	l.suggest(`{}`, "10.0.0.112 shows no sign of use", "No DHCP range is known in 10.0.0.0/24", `dhcp_ranges = ["10.0.0.100-199"]`)
 	l.guests[102].address = "10.0.0.115"
 	l.suggest(`{}`, "10.0.0.99 shows no sign of use")
+	l.setDHCPRanges("10.0.0.100-150")
 	l.declare("10.0.0.1", "10.0.0.200")
 	l.declare("10.0.0.201", "10.0.0.201")
 	l.suggest(`{}`, "10.0.0.202 is free", "!DHCP")

@@ -211,7 +211,7 @@ func TestAnIPv6AddressNeedsItsRangeToo(t *testing.T) {
 	l.permitted = []string{"fd88::/64"}
 	l.entries["pve1/routes.out"] = `[{"dst":"fd88::/64","dev":"vmbr0"}]` + "\n"
 	l.ip("fd88::1500", "No DHCP range is known in fd88::/64", `"fd88::1000-fd88::1fff"]`, "fd88::/64=none")
-	l.declare("fd88::1000", "fd88::1fff")
+	l.setDHCPRanges("fd88::1000-fd88::1fff")
 	l.ip("fd88::2500", "is free", "!DHCP")
 }
 
