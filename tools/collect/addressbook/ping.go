@@ -74,26 +74,44 @@ func (b *Book) ping(at *prober, a netip.Addr) (_ *model.AddressProbe, why string
 }
 
 // probeWith asks for an address on an interface, and remembers who replies.
+//
+// If the table has a stale entry, the ping goes to that MAC address without an ARP request. The kernel asks that
+// device only seconds later, and asks the whole network only at the next ping.
 func (b *Book) probeWith(at *prober, dev string, a netip.Addr) (_ *model.AddressProbe, why string) {
 	hadLeftover := at.guest == nil && slices.ContainsFunc(at.node.seen, func(n model.NeighbourSeen) bool {
 		return n.Addr == a && n.Dev == dev && b.directory.IsLeftover(n)
 	})
-	dropLeftover := func(n *model.NeighbourSeen) time.Duration {
-		if !b.directory.IsLeftover(*n) {
-			return 0
-		}
+	var earlier []model.NeighbourSeen // the stale entry of a device that may still exist
+	review := func(n *model.NeighbourSeen) time.Duration {
 		patience := awaitConfirmation(n)
-		hadLeftover, n.MAC = true, "" // it is no reply, and no silence yet
+		if b.directory.IsLeftover(*n) {
+			hadLeftover, n.MAC = true, "" // it is no reply, and no silence yet
+		} else if n.Grade() == parse.GradeSeen {
+			earlier = []model.NeighbourSeen{*n}
+		}
 		return patience
 	}
-	p, why := b.pingOn(at, dev, a, dropLeftover)
-	if p != nil && hadLeftover && !p.Answered && !slices.ContainsFunc(p.After, hasNotFailed) {
-		p, why = b.pingOn(at, dev, a, dropLeftover) // the first went only to the removed guest's MAC address
+	p, why := b.pingOn(at, dev, a, review)
+	switch {
+	case p == nil, isConfirmed(p):
+	case earlier != nil:
+		if again, _ := b.pingOn(at, dev, a, review); again != nil && isConfirmed(again) {
+			p = again
+		} else {
+			p.After = earlier // which the kernel has forgotten by now
+		}
+	case hadLeftover && !slices.ContainsFunc(p.After, hasNotFailed):
+		p, why = b.pingOn(at, dev, a, review)
 	}
 	if p != nil && (at.guest == nil || len(p.After) > 0) { // without an entry, a guest may have answered itself
 		b.learnReply(p, a)
 	}
 	return p, why
+}
+
+// isConfirmed reports whether anything has replied to a probe's ping, or to its ARP or NDP request.
+func isConfirmed(p *model.AddressProbe) bool {
+	return p.Answered || slices.ContainsFunc(p.After, func(n model.NeighbourSeen) bool { return n.Grade() == parse.GradeAnswered })
 }
 
 func hasNotFailed(n model.NeighbourSeen) bool { return n.State != parse.NeighbourFailed }

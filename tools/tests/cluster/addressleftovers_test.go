@@ -175,3 +175,30 @@ func TestTheEdgesOfARoutedNetworkAreNoHosts(t *testing.T) {
 		t.Errorf("%+v", found.Items)
 	}
 }
+
+// The kernel sends the first ping to the MAC address of a stale entry, and checks the entry only afterwards.
+func TestADeviceThatAnswersOnlyARPIsInUseDespiteAStaleEntry(t *testing.T) {
+	t.Parallel()
+	const address, old, other = "10.0.0.50", "3c:2a:f4:11:22:33", "00:11:22:33:44:55"
+	type entry struct{ mac, state string }
+	for want, afterPings := range map[string][][]entry{
+		"is in use: " + old + " replied":   {{{old, "DELAY"}, {old, "PROBE"}, {old, "REACHABLE"}}},
+		"is in use: " + other + " replied": {{{old, "DELAY"}, {old, "PROBE"}, {"", "FAILED"}}, {{other, "REACHABLE"}}},
+		"but does not reply now":           {{{old, "DELAY"}, {"", "FAILED"}}, {{"", "FAILED"}}},
+	} {
+		l := newAddressLab(t)
+		states := []entry{{old, "STALE"}}
+		l.kernel = func(command string) string {
+			if command == "ping" {
+				states, afterPings = afterPings[0], afterPings[1:]
+				return ""
+			}
+			now := states[0]
+			if len(states) > 1 {
+				states = states[1:]
+			}
+			return tableWith(address, now.mac, now.state)
+		}
+		l.ip(address, want)
+	}
+}
