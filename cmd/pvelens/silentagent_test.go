@@ -116,3 +116,35 @@ func TestLogsMarkTheErrorsThatPvelensCauses(t *testing.T) {
 		}
 	}
 }
+
+func TestGuestsAsksAnAgentOnlyForAnUnknownAddress(t *testing.T) {
+	withAgentLab(t, func(t *testing.T, l *agentLab) {
+		const address = "192.168.7.102"
+		l.scenario = scenarios.Variant(t, dockerInAVM, map[string]string{
+			"birch/guest-processes.absent": "",
+			"birch/neighbours.out":         "[]\n",
+			"birch/qemu-interfaces+birch+102.out": `{"result":[{"name":"eth0","ip-addresses":` +
+				`[{"ip-address":"` + address + `","ip-address-type":"ipv4","prefix":24}]}]}` + "\n",
+		})
+		expect := func(line string, asks, showsAddress bool) {
+			t.Helper()
+			if out, hasAsked := l.command(strings.Fields(line)...); hasAsked != asks || strings.Contains(out, address) != showsAddress {
+				t.Errorf("%s asked: %t; got\n%s", line, hasAsked, out)
+			}
+		}
+		time.Sleep(time.Hour)
+		for _, line := range []string{"top", "lxc", "list-guests", "guests --columns name", "guests --type lxc", "guests --state stopped"} {
+			expect(line, false, false)
+		}
+		l.isSilent = true
+		expect("guests", true, false)
+		l.isSilent = false
+		expect("guests", false, false)
+		for _, line := range []string{"guests", "guests --json", "vms", "guests --address " + address, "list-guests --fields vmid,addresses"} {
+			time.Sleep(5 * time.Minute)
+			l.installation = newInstallation(t, oneProfile)
+			expect(line, true, true)
+			expect(line, false, true)
+		}
+	})
+}

@@ -14,7 +14,7 @@ import (
 )
 
 // Proxmox VE logs an error for each request to a silent guest agent. This file keeps the scans of
-// all processes from asking one again and again. Any other question asks at once.
+// all processes, and their lists of guests, from asking one again and again. Any other question asks at once.
 
 var scanTools = []string{"watch", "report", "status", "checks", "config_audit"}
 
@@ -24,6 +24,7 @@ const (
 	longestAbsentPause  = 24 * time.Hour
 	longestWatchedPause = 4 * time.Hour    // for one that has stopped, whose alert is open
 	briefSilence        = 15 * time.Minute // until then, one that has stopped is always asked
+	listPause           = 5 * time.Minute  // for lists of guests
 )
 
 // An agentSilence is a series of unanswered requests, with Proxmox's reply to the last one.
@@ -76,6 +77,12 @@ func (s *Session) silenceInForce(e *Entry, p *Place) (agentSilence, bool) {
 	}
 	silence, found := s.storedSilence(p)
 	return silence, found && time.Since(silence.AskedAt) < silence.pause(s.AgentWorked(e, p), tool == "watch" || tool == "report")
+}
+
+// AgentWasJustSilent reports whether a list should not wait for a VM's agent again yet.
+func (s *Session) AgentWasJustSilent(p *Place) bool {
+	silence, found := s.storedSilence(p)
+	return found && time.Since(silence.AskedAt) < listPause
 }
 
 // lastAsked is an addition to the message about a silent agent, if that rests on an earlier request.

@@ -2,6 +2,7 @@ package guestaddresses
 
 import (
 	"slices"
+	"strings"
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/survey"
@@ -17,7 +18,7 @@ import (
 // one that is still starting.
 func (d Directory) ReadInterfaces(s *collect.Session, p *collect.Place) ([]parse.GuestInterface, error) {
 	found, err := s.Observed(p)
-	if p.Status == model.Running {
+	if p.Status == model.Running && !collect.CauseOf(err).IsLimit() {
 		d.Learn(p, Attempt, nil)
 	}
 	if err != nil {
@@ -57,6 +58,26 @@ func (d Directory) ReadFromGuest(p *collect.Place) {
 	if isUnread || asksForIPv6(p) || d.lacksOrder(p) || d.Listed(p).IsUnknown {
 		d.readInterfacesOnce(p)
 	}
+}
+
+// AskUnknownVMs completes [Directory.ReadFromNodes] for the running VMs of which no source has an address. It
+// asks as many as a call may, and first those that it has not asked before.
+func (d Directory) AskUnknownVMs(guests []*collect.Place) {
+	vms := show.Only(guests, func(p *collect.Place) bool {
+		if _, reason := p.Unreadable(); p.Type != "qemu" || p.Status != model.Running || reason != "" {
+			return false
+		}
+		listed := d.Listed(p)
+		hasOnlyPassedCard := len(listed.Addresses) == 0 && slices.ContainsFunc(p.Config.Current.Devices, isPassedThrough)
+		return (listed.IsUnknown || hasOnlyPassedCard) && !d.s.AgentWasJustSilent(p)
+	})
+	vms = show.ProblemsFirst(vms, func(p *collect.Place) bool { return !d.WasAsked(p) })
+	collect.Parallel(vms[:min(len(vms), collect.MaxObserved)], func(_ int, p *collect.Place) { d.readInterfacesOnce(p) })
+}
+
+// isPassedThrough reports whether a VM's device may be a network card of its node.
+func isPassedThrough(device parse.PassedDevice) bool {
+	return strings.HasPrefix(device.Key, "hostpci") || strings.HasPrefix(device.Key, "usb")
 }
 
 // ConfirmMain is [Directory.ReadFromNodes], and goes on to DHCP servers and to the guests themselves unless

@@ -98,7 +98,7 @@ var GuestsTool = toolkit.Define("guests", "List guests with their state, usage a
 		"Given one guest, it describes it as `pvelens show` does.",
 	toolkit.Policy[guestListIn, *Guests]{ForPeople: true, Columns: column.Describe(guestColumns, "guest")},
 	func(s *collect.Session, in guestListIn) (*Guests, error) {
-		out, err := peoplesGuests(s, in.View(), guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State)
+		out, err := peoplesGuests(s, in.View(), guestsIn{Text: in.Text, Node: in.Node, By: in.By}, in.State, true)
 		if err == nil {
 			out.by = in.By
 			out.orderForScreen()
@@ -127,7 +127,7 @@ var TopTool = toolkit.Define("top", "Show the busiest guests",
 			out.Period = period
 			return out, nil
 		}
-		out, err := peoplesGuests(s, nil, in.guestsIn, "")
+		out, err := peoplesGuests(s, nil, in.guestsIn, "", false)
 		if err != nil {
 			return topOfDockerHost(s, in.guestsIn, err)
 		}
@@ -170,7 +170,7 @@ func busiestNow(all []GuestInUse, by string, compared comparison) string {
 	return compared.sentence(ranked[0], most[by])
 }
 
-func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state string) (*Guests, error) {
+func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state string, asksVMs bool) (*Guests, error) {
 	need := collect.NeedConfigs | collect.NeedLive
 	if view.Names("pool") {
 		need |= collect.NeedPools
@@ -190,8 +190,12 @@ func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state str
 	places = show.Only(places, func(p *collect.Place) bool { return state == "" || p.Status == state })
 	known := guestaddresses.Open(s, inv)
 	known.ReadFromNodes(places)
+	listed := places
+	if asksVMs {
+		listed = askForAddresses(s, view, known, places)
+	}
 	known.Save()
-	out := &Guests{Items: guestRows(s, view, known, places, in.By), view: view}
+	out := &Guests{Items: guestRows(s, view, known, listed, in.By), view: view}
 	states := []string{model.Running, model.Stopped, model.Unknown}
 	show.Sort(out.Items, func(a, b GuestInUse) int {
 		switch in.By {
@@ -210,6 +214,19 @@ func peoplesGuests(s *collect.Session, view *column.View, in guestsIn, state str
 		out.Sentence = "No " + state + " guests found."
 	}
 	return out, nil
+}
+
+// askForAddresses asks the VMs whose addresses are unknown, as far as a view has a use for them. It returns the
+// guests that may pass the view's filters.
+func askForAddresses(s *collect.Session, view *column.View, known guestaddresses.Directory, places []*collect.Place) []*collect.Place {
+	if view.HasColumns() && !view.Needs("address") {
+		return places
+	}
+	if view.Filters() && !view.Names("address") {
+		places = placesOf(column.Select(guestColumns, view, guestRows(s, view, known, places, "")), places)
+	}
+	known.AskUnknownVMs(places)
+	return places
 }
 
 // guestRows makes a row of each guest. by is their order.

@@ -72,6 +72,7 @@ func (l *GuestList) selectRows(s *collect.Session, view *column.View, rows []mod
 	places := show.Each(rows, func(g model.Guest) *collect.Place { return bySubject[g.Subject()] })
 	if view.Needs("address") || !view.HasColumns() { // the usual JSON has addresses too
 		known.ReadFromNodes(places)
+		places = askForAddresses(s, view, known, places)
 		known.Save()
 	}
 	l.screen = &Guests{Items: column.Select(guestColumns, view, guestRows(s, view, known, places, l.by)), by: l.by, view: view}

@@ -19,6 +19,7 @@ func (l *GuestList) addSetup(s *collect.Session, places map[string]*collect.Plac
 	known := guestaddresses.Open(s, s.Last())
 	if observe {
 		known.ReadFromNodes(guests)
+		known.AskUnknownVMs(guests)
 		known.Save()
 		l.Hint = unknownAddressHint(s, known, guests)
 	}
