@@ -273,6 +273,9 @@ var reportCommands = argv{
 	"qemu-docker-overview", "qemu-docker-settings-inspect",
 	"lxc-dhcp-files", "lxc-dhcp-records", "lxc-dhcp-adguard", "qemu-dhcp-config",
 
+	// A VMID for a guest with a free address.
+	"vmid-rules",
+
 	// Free ports: those to which a reverse proxy forwards.
 	"lxc-proxy-files", "lxc-nginx-routes", "lxc-nginx-sites", "lxc-caddy-routes",
 	"lxc-traefik-config", "lxc-container-config", "qemu-proxy-config",

@@ -34,6 +34,19 @@ var settingCommands = []Form{
 		output: filteredFiles,
 	},
 	{
+		ID:      "vmid-rules",
+		Why:     "Which VMID a new guest may have",
+		Reveals: "The datacenter's option next-id, and the VMIDs that guests have had",
+		Argv: argv{
+			"/bin/grep", "-ahsoP", vmidRulesPattern,
+			"/etc/pve/datacenter.cfg", "/etc/pve/virtual-guest/used-guest-ids", "/etc/pve/.members",
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None, Since: 13,
+		Limit: 10, Cap: 2 * mib, exits: files,
+		output: filteredFiles,
+	},
+	{
 		ID:  "cluster-settings",
 		Why: "Every setting of storages, jobs, replication, HA, mappings and custom CPUs",
 		Reveals: "The listed keys with their values, and the names of all others; no logins, " +

@@ -81,9 +81,9 @@ var optionKeyTables = []keyTable{
 			"user-tag-access",
 		},
 		options: lines{
-			"case-sensitive clone color-map default fencing ha ha-* lower migration move network",
-			"ordering package-updates replication restore shape shutdown_policy target-* type",
-			"upper user-allow user-allow-list",
+			"case-sensitive clone color-map default enforce fencing ha ha-* lower migration move",
+			"network ordering package-updates replication restore shape shutdown_policy target-*",
+			"type unique upper user-allow user-allow-list",
 		},
 		withheld: lines{"consent-text description email_from http_proxy location u2f webauthn"},
 	},

@@ -40,6 +40,10 @@ const (
 	clusterFSMark = `^\{?\K"nodename"`
 )
 
+// vmidRulesPattern sends the four options of next-id, and of anything after them one character.
+const vmidRulesPattern = clusterFSMark + `|^\d{1,18}(-\d{1,18})?$` +
+	`|^\s*next-id:([\s,]*(lower|upper|unique|enforce)=\w{1,10})*[\s,]*.?`
+
 // usersPattern reads user.cfg. It leaves out the names, email address, comment and keys of a user,
 // and the comments of tokens, groups and pools. The colons around those show that they are set.
 const usersPattern = clusterFSMark +

@@ -17,3 +17,21 @@ func TestIPPrintsArgumentsForPctOnlyForFreeAddresses(t *testing.T) {
 		}
 	}
 }
+
+func TestPctPrintsOnlyAVMIDThatProxmoxAccepts(t *testing.T) {
+	t.Parallel()
+	const line, options = "ip -o pct 10.20.0.60", "birch/root/etc/pve/datacenter.cfg"
+	const network = "--net0 name=eth0,bridge=vmbr0,ip=10.20.0.60/24"
+	lab := func(entry, text string) *shopLab {
+		return newShopLab(t, "", map[string]string{entry: text, "dhcp_ranges": "10.20.0.200-250\n"})
+	}
+	lab(options, "next-id: lower=500\n").expect(line, exitOK, "500 "+network)
+	lab(options, "next-id: lower=101,upper=103\n").expect(line, exitFailed, "too few VMIDs", "!--net0")
+
+	unread := lab("birch/vmid-rules.out", "")
+	unread.expect(line, exitIncomplete, "could not be read", "pct create $(pvesh get /cluster/nextid) TEMPLATE "+network)
+	if _, out, _ := unread.typed(line); out != "" {
+		t.Errorf("a script gets %q", out)
+	}
+	unread.expect("ip -q 10.20.0.60-61", exitOK, "10.20.0.60")
+}

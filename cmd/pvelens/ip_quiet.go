@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 
-	"pvelens/tools/collect"
 	"pvelens/tools/show"
 	"pvelens/tools/topics/addresses"
 )
@@ -38,15 +37,19 @@ type addressAnswer interface {
 
 // printAddresses prints one address on each line, and the summary on standard error if there is more to know.
 func (a *app) printAddresses(r addressAnswer, head *show.Answer) error {
-	addresses, isAll, hasCaveat := r.Proven()
+	lines, isAll, hasCaveat := r.Proven()
 	if a.format == formatPct {
+		list := r.(*addresses.FreeList)
 		var err error
-		if addresses, err = pctArguments(r); err != nil {
+		if lines, err = pctArguments(list); err != nil {
 			return err
 		}
+		if list.VMIDNote != "" {
+			return a.leaveVMIDToProxmox(list)
+		}
 	}
-	for _, address := range addresses {
-		if _, err := fmt.Fprintln(a.out, address); err != nil {
+	for _, line := range lines {
+		if _, err := fmt.Fprintln(a.out, line); err != nil {
 			return err
 		}
 	}
@@ -60,22 +63,6 @@ func (a *app) printAddresses(r addressAnswer, head *show.Answer) error {
 		return err
 	}
 	return a.writeHead(a.err, head)
-}
-
-// pctArguments returns a line for each free address of a search.
-func pctArguments(r addressAnswer) (lines []string, err error) {
-	for _, guest := range r.(*addresses.FreeList).NewGuests {
-		words, ok := guest.PctArguments()
-		switch {
-		case guest.VMID == 0:
-			return nil, collect.Errorf(show.NotFound, "too few VMIDs are free in the datacenter's range").WithHint("widen it under Datacenter → Options")
-		case !ok:
-			return nil, collect.Errorf(show.NotFound, "the network of %s is on no bridge that a guest could join", guest.Address).
-				WithHint("`pvelens ip --quiet` prints only the address")
-		}
-		lines = append(lines, words)
-	}
-	return lines, nil
 }
 
 // printAddressSummary leaves out the line about an incomplete answer unless that names a host or a step.

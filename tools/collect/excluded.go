@@ -20,7 +20,7 @@ func (s *Session) permits(command string) bool {
 func (s *Session) exclude(node string, err *Error) {
 	switch err.Command {
 	case vmSurveyBundle: // it only saves a round, and its parts are sent instead
-	case "option-settings": // it only chooses among free VMIDs
+	case "vmid-rules": // it shows no address or port, and its reader says what is unknown without it
 	case "lxc-unit-links": // the search for a name asks for it in passing; it shows no address or port
 		s.Miss(node, err)
 	default:

@@ -20,10 +20,10 @@ type NewGuest struct {
 // bridgeName is what Proxmox VE accepts, none of which means anything to a shell.
 var bridgeName = regexp.MustCompile(`^[\w.-]+$`)
 
-// PctArguments returns the words for pct create, which need no quotes. ok is false without a VMID or a bridge.
-func (g NewGuest) PctArguments() (words string, ok bool) {
+// PctNetwork returns the words for pct create that follow the VMID, and need no quotes. ok is false without a bridge.
+func (g NewGuest) PctNetwork() (words string, ok bool) {
 	family := show.If(strings.Contains(g.Address, ":"), "6")
 	options := show.Join(",", "name=eth0", "bridge="+g.Bridge, show.If(g.VLAN != 0, "tag="+strconv.FormatInt(g.VLAN, 10)),
 		"ip"+family+"="+g.Address, show.If(g.Gateway != "", "gw"+family+"="+g.Gateway))
-	return strconv.Itoa(g.VMID) + " --net0 " + options, g.VMID != 0 && bridgeName.MatchString(g.Bridge)
+	return "--net0 " + options, bridgeName.MatchString(g.Bridge)
 }

@@ -127,6 +127,7 @@ var olderCommands = map[string]substitute{
 	"lxc-fstab":  {id: "lxc-system-files"},
 	"node-fstab": {"node-config", asNodeFstab},
 	"qemu-fstab": {id: "qemu-system-files"},
+	"vmid-rules": {"option-settings", asVMIDRules},
 }
 
 // fromOlderCommand answers a command to which a source has no answer, or only a gate's refusal.
@@ -154,6 +155,17 @@ func asNodeFstab(nodeConfig []byte) (fstab []byte) {
 		}
 	}
 	return fstab
+}
+
+// asVMIDRules has no list of used VMIDs. Where that matters, the value of unique is withheld, which the parser rejects.
+func asVMIDRules(options []byte) (rules []byte) {
+	for line := range strings.Lines(string(options)) {
+		path, text, _ := strings.Cut(line, ":")
+		if path == "/etc/pve/.members" || path == "/etc/pve/datacenter.cfg" && strings.HasPrefix(strings.TrimSpace(text), "next-id") {
+			rules = append(rules, text...)
+		}
+	}
+	return rules
 }
 
 // isRefusedSearch reports whether a gate did not know a search of a VM. The client then recorded a smaller one,

@@ -116,3 +116,13 @@ func TestASearchThatTheGateRefusedIsMissing(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestOlderOptionsGiveTheRulesForVMIDsUnlessOneWasWithheld(t *testing.T) {
+	for options, wantLowest := range map[string]int{"keyboard: de": 100, "next-id: lower=500": 500, "next-id: lower=500,unique=": 0} {
+		entry := "-- pve1/option-settings.out --\n/etc/pve/datacenter.cfg:" + options + "\n/etc/pve/.members:\"nodename\"\n"
+		rules, _, err := parse.ParseVMIDRules(replayed(t, entry, Command("vmid-rules")).Stdout)
+		if rules.Range.First != wantLowest || (err != nil) != (wantLowest == 0) {
+			t.Errorf("%s: got %+v, %v", options, rules, err)
+		}
+	}
+}

@@ -42,3 +42,10 @@ func TestBuiltInSectionsKeepTheirNames(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+func TestAnonymisationKeepsTheRulesForVMIDs(t *testing.T) {
+	const output = "next-id: enforce=1,lower=500,unique=yes,upper=600\n100-104\n500\n1000000-123456789\n\"nodename\"\n"
+	if got := new(Recording).Anonymiser("a key").Output("vmid-rules", output); got != output {
+		t.Errorf("got\n%s", got)
+	}
+}

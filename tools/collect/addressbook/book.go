@@ -39,9 +39,10 @@ type Book struct {
 	pingDenied   atomic.Pointer[collect.Error] // why further probes would fail too
 	observed     bool                          // guests and containers were asked
 
-	places       []*collect.Place // the guests that have a configuration, without templates
-	guestLinks   []model.Uplink   // the bridges and VLANs on which guests have static addresses
-	dockerOff    []*collect.Place // LXC guests that do not run, and may have Docker
+	places       []*collect.Place     // the guests that have a configuration, without templates
+	guestLinks   []model.Uplink       // the bridges and VLANs on which guests have static addresses
+	guestsOnLink map[model.Uplink]int // how many devices each of those has
+	dockerOff    []*collect.Place     // LXC guests that do not run, and may have Docker
 	directory    guestaddresses.Directory
 	recalled     map[netip.Addr][]model.Holder // from the directory
 	lastUses     map[netip.Addr]guestaddresses.Use
@@ -85,7 +86,7 @@ func FromInventory(s *collect.Session, inv *collect.Inventory, segment *model.Se
 	b := &Book{
 		AddressPlan: model.AddressPlan{On: segment, Owners: map[string]string{}}, machines: map[string]machineName{}, s: s, inv: inv,
 		holders: map[netip.Addr][]model.Holder{}, seen: map[netip.Addr][]model.NeighbourSeen{}, told: map[*parse.GuestConfig][]parse.GuestInterface{},
-		missingOn: map[netip.Prefix][]string{},
+		missingOn: map[netip.Prefix][]string{}, guestsOnLink: map[model.Uplink]int{},
 	}
 	b.directory, b.recalled = guestaddresses.Open(s, inv), map[netip.Addr][]model.Holder{}
 	var err error

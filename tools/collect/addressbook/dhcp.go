@@ -92,13 +92,6 @@ func (b *Book) bind(binding dhcp.Binding, kind, server string) {
 	b.hold(model.Holder{Source: sourceDHCP, Address: binding.Address, MAC: binding.MAC, Who: owner, Detail: detail + ", from " + server})
 }
 
-// subnetOf returns an address's network as a node, a guest or else the profile has it.
-func (b *Book) subnetOf(a netip.Addr) netip.Prefix {
-	onLink := show.Each(b.uplinks(a), func(u model.Uplink) netip.Prefix { return u.Prefix })
-	network := model.Find(slices.Concat(onLink, b.Networks, b.s.Profile.PermittedNetworks), func(n netip.Prefix) bool { return n.Contains(a) })
-	return model.ValueOr(network, netip.Prefix{}).Masked()
-}
-
 func (b *Book) rangesIn(network netip.Prefix) []model.NamedRange {
 	return show.Only(b.Ranges, func(r model.NamedRange) bool {
 		return network.Contains(r.First) || r.First.Less(network.Addr()) && !r.Last.Less(network.Addr())

@@ -22,6 +22,8 @@ type vantage struct {
 	prober
 	link    model.Uplink
 	gateway netip.Addr // its own, or else that of other guests; zero if none is known
+	// isConfigured is set if the guest's configuration has the address.
+	isConfigured bool
 	// fault says why silence would prove nothing from here, as far as the node shows it. control says the
 	// same after a probe of the gateway, which it sends once.
 	fault     string
@@ -84,6 +86,7 @@ func (b *Book) newVantage(n *nodeNet, p *collect.Place, nic parse.GuestNIC, subn
 			Prefix: subnet.Masked(), Segment: model.SegmentOf(nic), Local: n.Local(nic.Bridge),
 		},
 	}
+	v.isConfigured = slices.Contains(nic.Prefixes(), subnet)
 	v.fault = cmp.Or(portFault(n.Wiring, p.VMID, nic), sizeFault(v.link.Prefix))
 	own := append(show.Each(namespace.Routes, func(r parse.MainRoute) netip.Addr { return r.Gateway }), nic.IPv4Gateway, nic.IPv6Gateway)
 	v.gateway = cmp.Or(mostCommon(show.Only(own, subnet.Contains)), mostCommon(b.guestGateways(subnet)))
@@ -137,6 +140,14 @@ func (b *Book) vantagesFor(a netip.Addr) []*vantage {
 	})
 }
 
+// linksOfVantages begins with those that have the right subnet for an address.
+func (b *Book) linksOfVantages(a netip.Addr) []model.Uplink {
+	vantages := b.vantagesFor(a)
+	subnet := b.subnetWith(a, vantages)
+	links := show.Each(vantages, func(v *vantage) model.Uplink { return v.link })
+	return show.ProblemsFirst(links, func(u model.Uplink) bool { return u.Prefix == subnet })
+}
+
 // probeFromGuests probes an address on whose network no node is, on each bridge or VLAN that guests have in its
 // subnet. If one of those cannot be asked, the ping goes through the router.
 func (b *Book) probeFromGuests(v model.AddressView) model.AddressView {
@@ -145,7 +156,7 @@ func (b *Book) probeFromGuests(v model.AddressView) model.AddressView {
 		return b.probeRouted(v)
 	}
 	direct := v
-	direct.Uplinks = show.Each(vantages, func(at *vantage) model.Uplink { return at.link })
+	direct.Uplinks = b.linksOfVantages(v.Address)
 	if slices.ContainsFunc(direct.Uplinks, func(u model.Uplink) bool { return model.Edge(u.Prefix, v.Address) != "" }) {
 		return direct
 	}

@@ -3,33 +3,42 @@ package addressbook
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 
-	"pvelens/tools/collect/pvesettings"
+	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/parse"
 	"pvelens/tools/show"
 )
 
-// FreeVMIDs returns up to count VMIDs that no cluster of the profile uses.
-func (b *Book) FreeVMIDs(count int) []int { return pvesettings.FreeVMIDs(b.s.Isolated(), b.inv, count) }
+// NewGuests returns a VMID and the network settings for each address that was found free. No cluster of the profile
+// uses those VMIDs.
+func (b *Book) NewGuests(addresses []netip.Addr) (guests []model.NewGuest, firstGap VMIDGap) {
+	taken := slices.Concat(show.Each(b.inv.Clusters, func(c *collect.Cluster) []parse.GuestRef { return c.State.Guests })...)
+	for _, a := range addresses {
+		guest, gap := b.newGuest(a, taken)
+		guests, firstGap = append(guests, guest), cmp.Or(firstGap, gap)
+		taken = append(taken, parse.GuestRef{VMID: guest.VMID})
+	}
+	return guests, firstGap
+}
 
-// NewGuest returns the network settings for a guest with an address that was found free.
-func (b *Book) NewGuest(vmid int, a netip.Addr) model.NewGuest {
-	links := b.uplinks(a)
+func (b *Book) newGuest(a netip.Addr, taken []parse.GuestRef) (model.NewGuest, VMIDGap) {
+	links, subnet := b.uplinks(a), b.subnetOf(a)
 	gateways := show.Each(b.nodes, func(n *nodeNet) netip.Addr { return defaultGateway(n.routes, a) })
 	if len(links) == 0 {
-		for _, v := range b.vantagesFor(a) {
-			links, gateways = append(links, v.link), append(gateways, v.gateway)
-		}
+		vantages := b.vantagesFor(a)
+		links, subnet = b.linksOfVantages(a), b.subnetWith(a, vantages)
+		gateways = append(gateways, show.Each(vantages, func(v *vantage) netip.Addr { return v.gateway })...)
 	}
-	subnet := links[0].Prefix.Masked()
+	vmid, gap := b.nextVMID(links, taken)
 	guest := model.NewGuest{VMID: vmid, Address: netip.PrefixFrom(a, subnet.Bits()).String()}
 	if gateway := cmp.Or(mostCommon(b.guestGateways(subnet)), mostCommon(show.Only(gateways, subnet.Contains))); gateway.IsValid() {
 		guest.Gateway = gateway.String()
 	}
 	segment := b.segmentForGuests(links[0])
 	guest.Bridge, guest.VLAN = segment.Bridge, segment.VLAN
-	return guest
+	return guest, gap
 }
 
 func defaultGateway(routes []parse.Route, a netip.Addr) netip.Addr {

@@ -15,7 +15,8 @@ func (b *Book) addGuestLink(h model.Holder, subnet netip.Prefix) {
 	if h.Segment == nil {
 		return
 	}
-	if link := (model.Uplink{Cluster: h.Cluster, Segment: *h.Segment, Prefix: subnet.Masked()}); !slices.Contains(b.guestLinks, link) {
+	link := model.Uplink{Cluster: h.Cluster, Segment: *h.Segment, Prefix: subnet.Masked()}
+	if b.guestsOnLink[link]++; b.guestsOnLink[link] == 1 {
 		b.guestLinks = append(b.guestLinks, link)
 	}
 }

@@ -55,40 +55,24 @@ const (
 	vzdumpFile     = "/etc/vzdump.conf"
 )
 
-// FreeVMIDs returns up to count VMIDs that no cluster uses, in the range that the first one proposes. If that
-// range cannot be read, they are the lowest.
-func FreeVMIDs(s *collect.Session, inv *collect.Inventory, count int) (vmids []int) {
-	if len(inv.Clusters) == 0 {
-		return nil
-	}
-	var taken []parse.GuestRef
-	for _, c := range inv.Clusters {
-		taken = append(taken, c.State.Guests...)
-	}
-	var options settings.Values
-	if files, ok := optionFiles.read(s, inv.Clusters[0].Server); ok {
-		options = files[datacenterFile].Top().WithNotes()
-	}
-	for range count {
-		vmid := pveconfig.NextVMID(options, taken)
-		if vmid == 0 {
-			break
-		}
-		vmids, taken = append(vmids, vmid), append(taken, parse.GuestRef{VMID: vmid})
-	}
-	return vmids
-}
-
 // Datacenter reads the options of each cluster, and works out its next free VMID.
 func Datacenter(s *collect.Session, inv *collect.Inventory) settings.Listing {
 	listing := ofClusters(s, inv, func(c *collect.Cluster) []settings.Section {
-		files, ok := optionFiles.read(s, c.Server)
+		var files pveconfig.Files
+		var ok bool
+		var rules collect.Heard[parse.VMIDRules]
+		collect.Together(
+			func() { files, ok = optionFiles.read(s, c.Server) },
+			func() { rules = collect.Tell(s, c.Server, "vmid-rules", parse.ParseVMIDRules) },
+		)
 		if !ok {
 			return nil
 		}
 		section := settings.Section{Kind: kindDatacenter, Values: files[datacenterFile].Top().WithNotes()}
-		vmid := pveconfig.NextVMID(section.Values, c.State.Guests)
-		section.Add("next-free-vmid", show.Either(vmid == 0, "none in the range of next-id", strconv.Itoa(vmid)))
+		if rules.Ok {
+			vmid := pveconfig.NextVMID(c.State.Guests, rules.Value)
+			section.Add("next-free-vmid", show.Either(vmid == 0, "none in the range of next-id", strconv.Itoa(vmid)))
+		}
 		return []settings.Section{section}
 	})
 	listing.KnownKeys = knownKeys(datacenterFile)

@@ -84,23 +84,3 @@ func pendingOf(part Part) *settings.Pending {
 	}
 	return pending
 }
-
-// NextVMID returns the VMID that Proxmox VE would propose, or 0 if its range is used up.
-func NextVMID(datacenter settings.Values, guests []parse.GuestRef) int {
-	bound := func(name string, unset int) int {
-		if n, err := strconv.Atoi(datacenter.Option("next-id", name)); err == nil {
-			return n
-		}
-		return unset
-	}
-	taken := map[int]bool{}
-	for _, g := range guests {
-		taken[g.VMID] = true
-	}
-	for vmid, end := bound("lower", 100), bound("upper", 1_000_000); vmid < end; vmid++ {
-		if !taken[vmid] {
-			return vmid
-		}
-	}
-	return 0
-}

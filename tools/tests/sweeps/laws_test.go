@@ -232,7 +232,7 @@ const listsAffectedServices = "it only names the affected services, a list that 
 // unpromised are sources that a promise does without, each with the reason, and of
 // some only the way in which they mislead.
 var unpromised = map[string]string{
-	"option-settings for find_free_address": "it only chooses among free VMIDs",
+	"vmid-rules for find_free_address": "it shows no address, and no VMID is given without it",
 
 	"stamps":                          "when packages were installed last only softens a warning about versions that differ",
 	"quorum for guest_health_summary": "without a QDevice, the votes follow from corosync.conf and .members",

@@ -263,7 +263,7 @@ func TestNothingIsFreeOnceAGateHasExcludedAnything(t *testing.T) {
 			t.Fatalf("%s finds nothing free: %s", tool, answer.text)
 		}
 		for command := range harness.CommandCounts(t, whole.env) {
-			onlyChoosesVMIDs := command == "option-settings"
+			onlyChoosesVMIDs := command == "vmid-rules"
 			if _, answer := ask(command); len(answer.Free) > 0 && !onlyChoosesVMIDs {
 				t.Errorf("%s: %s is free without %s", tool, answer.Free[0], command)
 			}

@@ -36,6 +36,10 @@ type FreeList struct {
 	Range string `json:"range,omitempty"`
 	// NewGuests has a VMID and the network settings for each free address.
 	NewGuests []model.NewGuest `json:"new_guests,omitempty"`
+	// VMIDNote says why some of those have no VMID.
+	VMIDNote string `json:"vmid_note,omitempty"`
+	// VMIDsUsedUp is set if the reason is that the datacenter's range has no more.
+	VMIDsUsedUp bool `json:"-"`
 
 	wanted  int
 	isShort bool // fewer addresses look unused than were requested
@@ -162,15 +166,10 @@ var FindFreeTool = toolkit.Define("find_free_address", "Find an unused IP addres
 		}
 		network := b.MainNetwork(networks)
 		var found addressbook.SearchResult
-		vmids := make([]int, in.Count) // 0 where the range of VMIDs is used up
-		collect.Together(
-			func() { found = b.SearchUpTo(network, first, within.Last, in.Count) },
-			func() { copy(vmids, b.FreeVMIDs(in.Count)) },
-		)
+		collect.Together(func() { found = b.SearchUpTo(network, first, within.Last, in.Count) }, b.ReadVMIDRules)
 		out := &FreeList{Network: network.String(), Free: found.Free, Items: found.Items, Skipped: found.Skipped, Reason: found.Reason}
-		for i, address := range found.Free {
-			out.NewGuests = append(out.NewGuests, b.NewGuest(vmids[i], netip.MustParseAddr(address)))
-		}
+		newGuests, gap := b.NewGuests(show.Each(found.Free, netip.MustParseAddr))
+		out.NewGuests, out.VMIDNote, out.VMIDsUsedUp = newGuests, gap.Sentence, gap.IsUsedUp
 		out.OtherNetworks = show.Texts(show.Only(networks, func(n netip.Prefix) bool { return n != network }))
 		if out.wanted = in.Count; within.First.IsValid() {
 			out.Range = within.String()
