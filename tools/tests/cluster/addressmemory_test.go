@@ -130,8 +130,7 @@ func TestAllToolsAgreeOnAddresses(t *testing.T) {
 	l := newAddressLab(t)
 	l.guests[202] = &addressGuest{"qemu", "haos", "running", "net0: virtio=BC:24:11:00:02:02,bridge=vmbr0", "10.0.0.72", ""}
 	l.guests[203] = &addressGuest{"qemu", "nas", "running", "net0: virtio=BC:24:11:00:02:03,bridge=vmbr0", "10.0.0.73", ""}
-	l.expect(guests.GuestsTool, `{}`, "run `pvelens addresses --observe`", "not enabled for haos, nas")
-	l.observe()
+	l.expect(guests.GuestsTool, `{}`, "10.0.0.61", "!--observe", "not enabled for haos, nas")
 	l.now = l.now.Add(3 * time.Hour)
 	l.guests[201].config = strings.Replace(l.guests[201].config, "agent: 1", "agent: 0", 1)
 	l.entries["pve1/neighbours.out"] = `[{"dst":"10.0.0.72","dev":"vmbr0","lladdr":"bc:24:11:00:02:02","state":["REACHABLE"]}]` + "\n"

@@ -145,10 +145,11 @@ func TestTheInventoryHasNoLoopbackOrLinkLocalAddress(t *testing.T) {
 	}
 }
 
-func TestObservingIsAdvisedOnlyOnce(t *testing.T) {
+func TestObservingIsAdvisedOnlyForAVMThatWasNotAsked(t *testing.T) {
 	l := newAddressLab(t)
 	l.silenceAgent()
+	l.guests[201].config += "\nlock: backup"
 	l.expect(guests.GuestsTool, `{}`, "--observe")
-	l.observe()
+	l.guests[201].config = strings.TrimSuffix(l.guests[201].config, "\nlock: backup")
 	l.expect(guests.GuestsTool, `{}`, "!--observe", "got none from apps")
 }
