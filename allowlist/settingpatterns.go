@@ -40,8 +40,9 @@ const (
 	clusterFSMark = `^\{?\K"nodename"`
 )
 
-// vmidRulesPattern sends the four options of next-id, and of anything after them one character.
-const vmidRulesPattern = clusterFSMark + `|^\d{1,18}(-\d{1,18})?$` +
+// vmidRulesPattern sends the word of clusterFSMark, VMIDs, the four options of next-id, and one
+// character of anything after those.
+const vmidRulesPattern = `^\{?"nodename"|^\d{1,18}(-\d{1,18})?$` +
 	`|^\s*next-id:([\s,]*(lower|upper|unique|enforce)=\w{1,10})*[\s,]*.?`
 
 // usersPattern reads user.cfg. It leaves out the names, email address, comment and keys of a user,

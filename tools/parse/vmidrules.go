@@ -36,7 +36,7 @@ func ParseVMIDRules(out []byte) (VMIDRules, []Note, error) {
 	}
 	rules := VMIDRules{Range: VMIDRange{First: 100, Last: 999_999}}
 	var options string
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(strings.TrimSuffix(text, "{")) {
 		line = strings.TrimSpace(line)
 		if value, isOption := strings.CutPrefix(line, "next-id:"); isOption {
 			options = value // the last one counts
