@@ -92,7 +92,8 @@ var programs = []program{
 	{
 		name: "docker",
 		options: "--host=unix:///var/run/docker.sock -a --no-trunc --format=FORMAT " +
-			"--timestamps --tail=NUMBER --tail={lines} -v --digests --host=unix://" + userSocket,
+			"--timestamps --tail=NUMBER --tail={lines} -v --digests --all " +
+			"--filter=dangling=true --host=unix://" + userSocket,
 		operands: lines{
 			"ps", "version", "container inspect {container}", "container inspect {cid}",
 			"container logs {cid}", "system df", "image inspect {object}",

@@ -52,10 +52,17 @@ const (
 	unsearchedFormat = `unsearched %n`
 
 	volumeTemplate = `{"volume":{{json .Name}},"driver":{{json .Driver}},` +
+		`"path":{{json .Mountpoint}},` +
 		`"project":{{json (.Label "com.docker.compose.project")}},` +
 		`"key":{{json (.Label "com.docker.compose.volume")}}}`
-	listedImageTemplate = `{"image":{{json .ID}},"name":{{json .Repository}},` +
-		`"tag":{{json .Tag}},"digest":{{json .Digest}},"created":{{json .CreatedAt}}}`
+
+	// Since version 29, the client leaves out images without a tag, unless it has --all or a filter.
+	// --all adds the intermediate images of builds, which the list of dangling ones lacks.
+	listedImageFields = `{"image":{{json .ID}},"name":{{json .Repository}},` +
+		`"tag":{{json .Tag}},"digest":{{json .Digest}},"created":{{json .CreatedAt}}`
+	anyImageTemplate      = listedImageFields + `,"all":true}`
+	danglingImageTemplate = listedImageFields + `}`
+
 	volumesListed = `volumes listed\n`
 	imagesListed  = `images listed\n`
 )
@@ -112,7 +119,10 @@ var composeCommands = []Form{
 			"-exec", "timeout", "1", "docker", "--host", "unix:///var/run/docker.sock",
 			"volume", "ls", "--format", volumeTemplate, ";", "-exec", "printf", volumesListed, ";",
 			"-exec", "timeout", "1", "docker", "--host", "unix:///var/run/docker.sock",
-			"image", "ls", "--no-trunc", "--digests", "--format", listedImageTemplate, ";",
+			"image", "ls", "--all", "--no-trunc", "--digests", "--format", anyImageTemplate, ";",
+			"-exec", "timeout", "1", "docker", "--host", "unix:///var/run/docker.sock",
+			"image", "ls", "--filter", "dangling=true", "--no-trunc", "--digests",
+			"--format", danglingImageTemplate, ";",
 			"-exec", "printf", imagesListed, ";",
 			"-o", "-path", "/", "-not",
 			"-exec", "grep", "-qE", dockerdSockets, "/proc/net/unix", ";", "-quit", "-o",
@@ -224,19 +234,22 @@ var composeCommands = []Form{
 		Limit: 25, Cap: 4 * mib, exits: zero, after: dockerInVM,
 		output: filteredFiles, variantOf: "lxc-compose-files",
 	},
-	// find only runs one program after another. Neither list makes the daemon walk a volume.
+	// find only runs one program after another. No list makes the daemon walk a volume.
 	{
 		ID:  "lxc-docker-objects",
 		Why: "Docker's volumes and images in a container",
-		Reveals: "Names, drivers and two Compose labels of volumes; names, digests and dates " +
-			"of images",
+		Reveals: "Names, drivers, directories and two Compose labels of volumes; names, digests " +
+			"and dates of images",
 		Argv: argv{
 			"/usr/bin/lxc-attach", "-n", "{vmid}", "--clear-env", "--",
 			"timeout", "8", "find", "/proc", "-maxdepth", "0",
 			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
 			"volume", "ls", "--format", volumeTemplate, ";", "-exec", "printf", volumesListed, ";",
 			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
-			"image", "ls", "--no-trunc", "--digests", "--format", listedImageTemplate, ";",
+			"image", "ls", "--all", "--no-trunc", "--digests", "--format", anyImageTemplate, ";",
+			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
+			"image", "ls", "--filter", "dangling=true", "--no-trunc", "--digests",
+			"--format", danglingImageTemplate, ";",
 			"-exec", "printf", imagesListed, ";",
 		},
 
@@ -254,7 +267,10 @@ var composeCommands = []Form{
 			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
 			"volume", "ls", "--format", volumeTemplate, ";", "-exec", "printf", volumesListed, ";",
 			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
-			"image", "ls", "--no-trunc", "--digests", "--format", listedImageTemplate, ";",
+			"image", "ls", "--all", "--no-trunc", "--digests", "--format", anyImageTemplate, ";",
+			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
+			"image", "ls", "--filter", "dangling=true", "--no-trunc", "--digests",
+			"--format", danglingImageTemplate, ";",
 			"-exec", "printf", imagesListed, ";",
 		},
 
@@ -273,7 +289,10 @@ var composeCommands = []Form{
 			"volume", "ls", "--format", volumeTemplate, ";",
 			"-exec", "/usr/bin/printf", volumesListed, ";",
 			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
-			"image", "ls", "--no-trunc", "--digests", "--format", listedImageTemplate, ";",
+			"image", "ls", "--all", "--no-trunc", "--digests", "--format", anyImageTemplate, ";",
+			"-exec", "docker", "--host", "unix:///var/run/docker.sock",
+			"image", "ls", "--filter", "dangling=true", "--no-trunc", "--digests",
+			"--format", danglingImageTemplate, ";",
 			"-exec", "/usr/bin/printf", imagesListed, ";",
 		},
 

@@ -45,8 +45,8 @@ func TestComposeSearchAsksDockerOnlyIfItIsActive(t *testing.T) {
 			}
 		}
 	}
-	if calls != 2 {
-		t.Errorf("found %d calls of Docker, want 2", calls)
+	if calls != 3 {
+		t.Errorf("found %d calls of Docker, want 3", calls)
 	}
 }
 

@@ -87,14 +87,15 @@ const (
 
 // filterMeanings says what each pattern of grep or journalctl matches.
 var filterMeanings = map[string]string{
-	composeWords:        "a few fixed words, which say whether it may be a Compose file and what its merge keys could set",
-	composeFilterBy2:    "[the listed keys](../SECURITY.md#compose-files) of a Compose file that is indented by two spaces",
-	composeFilterBy4:    "the same keys of one that is indented by four",
-	composeMounts:       "the path and type of each mount in the places of stacks",
-	volumesOnDemand:     "an automount at or above Docker's volumes",
-	dockerdSockets:      "a socket of a running Docker daemon",
-	volumeTemplate:      "the name and driver of each volume, and its Compose labels for the project and the volume",
-	listedImageTemplate: "the ID, name, tag, digest and date of each image",
+	composeWords:          "a few fixed words, which say whether it may be a Compose file and what its merge keys could set",
+	composeFilterBy2:      "[the listed keys](../SECURITY.md#compose-files) of a Compose file that is indented by two spaces",
+	composeFilterBy4:      "the same keys of one that is indented by four",
+	composeMounts:         "the path and type of each mount in the places of stacks",
+	volumesOnDemand:       "an automount at or above Docker's volumes",
+	dockerdSockets:        "a socket of a running Docker daemon",
+	volumeTemplate:        "the name, driver and directory of each volume, and its Compose labels for the project and the volume",
+	anyImageTemplate:      "the ID, name, tag, digest and date of each image",
+	danglingImageTemplate: "the ID, name, tag, digest and date of each dangling image",
 
 	criStatusPattern:   "when a container started and ended, its exit code, and whether it ran out of memory",
 	criTaskPattern:     "the name of a container's image, or of a pod's log directory",

@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// none is what Docker prints for a missing name, tag or digest.
+const none = "<none>"
+
 // A listedImage is a row of docker image ls, which has one for each tag and digest.
 type listedImage struct {
 	ID      string `json:"image"`
@@ -14,6 +17,8 @@ type listedImage struct {
 	Tag     string `json:"tag"`
 	Digest  string `json:"digest"`
 	Created string `json:"created"`
+	// All marks the list that includes intermediate images.
+	All bool `json:"all"`
 }
 
 // ParseObjects reads the output of lxc-docker-objects and its variants, or the beginning of that of
@@ -51,16 +56,18 @@ func imagesOf(listed []listedImage) (images []Image) {
 		i, isSeen := index[row.ID]
 		if !isSeen {
 			i, index[row.ID] = len(images), len(images)
-			images = append(images, Image{ID: row.ID, CreatedAt: createdAt(row.Created)})
+			images = append(images, Image{ID: row.ID, CreatedAt: createdAt(row.Created), IsIntermediate: true})
 		}
 		images[i].Tags = withReference(images[i].Tags, row.Name, ":", row.Tag)
 		images[i].Digests = withReference(images[i].Digests, row.Name, "@", row.Digest)
+		if !row.All || row.Name != none {
+			images[i].IsIntermediate = false
+		}
 	}
 	return images
 }
 
 func withReference(references []string, name, separator, suffix string) []string {
-	const none = "<none>"
 	reference := name + separator + suffix
 	if name == none || suffix == none || suffix == "" || slices.Contains(references, reference) {
 		return references

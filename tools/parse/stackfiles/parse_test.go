@@ -109,10 +109,12 @@ func TestAnonymisedOutputKeepsItsFacts(t *testing.T) {
 }
 
 // listedObjects has the format of Docker 26.1.
-const listedObjects = `{"volume":"wiki_data","driver":"local","project":"wiki","key":"data"}
+const listedObjects = `{"volume":"wiki_data","driver":"local","path":"/srv/volumes/wiki_data/_data","project":"wiki","key":"data"}
 volumes listed
-{"image":"sha256:aa","name":"redis","tag":"7","digest":"sha256:cc","created":"2026-01-31 08:15:00 +0100 CET"}
-{"image":"sha256:aa","name":"redis","tag":"latest","digest":"sha256:cc","created":"2026-01-31 08:15:00 +0100 CET"}
+{"image":"sha256:dd","name":"\u003cnone\u003e","tag":"\u003cnone\u003e","digest":"\u003cnone\u003e","created":"2026-01-31 07:15:00 +0000 UTC","all":true}
+{"image":"sha256:bb","name":"\u003cnone\u003e","tag":"\u003cnone\u003e","digest":"\u003cnone\u003e","created":"2026-01-31 07:15:00 +0000 UTC","all":true}
+{"image":"sha256:aa","name":"redis","tag":"7","digest":"sha256:cc","created":"2026-01-31 08:15:00 +0100 CET","all":true}
+{"image":"sha256:aa","name":"redis","tag":"latest","digest":"sha256:cc","created":"2026-01-31 08:15:00 +0100 CET","all":true}
 {"image":"sha256:bb","name":"\u003cnone\u003e","tag":"\u003cnone\u003e","digest":"\u003cnone\u003e","created":"2026-01-31 07:15:00 +0000 UTC"}
 images listed
 `
@@ -120,8 +122,11 @@ images listed
 func TestObjects(t *testing.T) {
 	created := time.Date(2026, 1, 31, 7, 15, 0, 0, time.UTC)
 	want := Objects{
-		Known([]Volume{{"wiki_data", "local", "wiki", "data"}}),
-		Known([]Image{{"sha256:aa", []string{"redis:7", "redis:latest"}, []string{"redis@sha256:cc"}, created}, {ID: "sha256:bb", CreatedAt: created}}),
+		Known([]Volume{{"wiki_data", "local", "wiki", "data", "/srv/volumes/wiki_data/_data"}}),
+		Known([]Image{
+			{ID: "sha256:dd", CreatedAt: created, IsIntermediate: true}, {ID: "sha256:bb", CreatedAt: created},
+			{"sha256:aa", []string{"redis:7", "redis:latest"}, []string{"redis@sha256:cc"}, created, false},
+		}),
 	}
 	if got := ParseObjects([]byte(listedObjects + oneFile)); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)

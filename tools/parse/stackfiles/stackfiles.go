@@ -104,6 +104,8 @@ type Volume struct {
 	// Project and Key are Compose's labels: the stack, and the volume's name in its file.
 	Project string `json:"project"`
 	Key     string `json:"key"`
+	// Path is where its data is. It can be "", as in an older recording.
+	Path string `json:"path,omitempty"`
 }
 
 // An Image is an image that docker image ls shows.
@@ -115,4 +117,6 @@ type Image struct {
 	// Digests are references such as "redis@sha256:…".
 	Digests   []string
 	CreatedAt time.Time
+	// IsIntermediate is set if it has no name, and is the parent of another, like a step of a build.
+	IsIntermediate bool
 }
