@@ -76,7 +76,7 @@ var composed = map[string][]string{
 		"lxc-podman-image-inspect", "qemu-podman-image-inspect", "host-podman-image-inspect",
 		"lxc-rootless-docker-image-inspect", "qemu-rootless-docker-image-inspect", "host-rootless-docker-image-inspect",
 	},
-	`p.Place.Type+"-"+command`: {
+	`p.Place.Type + "-" + command`: {
 		"lxc-pod-files", "qemu-pod-files", "lxc-podman-files", "qemu-podman-files", "qemu-podman-storage",
 		"lxc-docker-groups", "qemu-docker-groups", "host-docker-groups",
 		"lxc-docker-ps", "lxc-docker-inspect", "lxc-docker-version", "lxc-podman-ps", "lxc-podman-inspect",

@@ -393,12 +393,24 @@ func (s *Session) runtimeVersion(p *DockerPlace) {
 	}
 }
 
-// inspect asks for details of the containers, in batches. One that has gone in between is
-// not missed.
+// inspect adds the details of the listed containers.
 func (s *Session) inspect(p *DockerPlace) {
+	told, gone := s.readDetails(p)
+	if gone != nil && !p.isRootlessDocker() {
+		told = s.readSuccessors(p, told, gone)
+	}
+	if p.Undescribed != nil {
+		p.Place.Note = show.Join("; ", p.Place.Note, undescribedText(p.Undescribed))
+	}
+	p.setContainers(model.ContainersOf(p.Place, p.listed, told))
+	s.rememberStacks(p)
+}
+
+// readDetails asks in batches. It takes the containers that the runtime no longer has out of the list, and returns them.
+func (s *Session) readDetails(p *DockerPlace) (told map[string]*parse.ContainerDetail, vanished []parse.Container) {
 	ids := containerIDs(p.listed)
 	s.rememberIDs(p, ids)
-	told := map[string]*parse.ContainerDetail{}
+	told, p.Undescribed = map[string]*parse.ContainerDetail{}, nil
 	read := func(batch []string) (Output, error) { return s.run(p, p.Place.Runtime, "inspect", batch...) }
 	// A user's daemon could spoil every half, at the cost of a Perl start each.
 	retry := func(err error) bool { return !p.isRootlessDocker() && spoiledOutput(err) }
@@ -420,7 +432,9 @@ func (s *Session) inspect(p *DockerPlace) {
 		if len(notes) > 0 {
 			p.Err = Errorf(show.Internal, "%s: container inspect: %s (%d in total)", p.Name(), notes[0], len(notes))
 		}
-		p.listed = slices.DeleteFunc(p.listed, func(c parse.Container) bool { return slices.Contains(gone, c.ID) }) // removed since ps
+		isGone := func(c parse.Container) bool { return slices.Contains(gone, c.ID) }
+		vanished = append(vanished, show.Only(p.listed, isGone)...)
+		p.listed = slices.DeleteFunc(p.listed, isGone)
 		lost := show.Only(batch, func(id string) bool { return told[id] == nil && !slices.Contains(gone, id) })
 		refused := p.refusedOneByOne(lost, r)
 		switch {
@@ -432,9 +446,5 @@ func (s *Session) inspect(p *DockerPlace) {
 			p.Err = Errorf(show.Internal, "%s: container inspect: %d containers are missing from the output", p.Name(), len(lost))
 		}
 	}
-	if p.Undescribed != nil {
-		p.Place.Note = show.Join("; ", p.Place.Note, undescribedText(p.Undescribed))
-	}
-	p.setContainers(model.ContainersOf(p.Place, p.listed, told))
-	s.rememberStacks(p)
+	return told, vanished
 }

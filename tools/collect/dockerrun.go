@@ -24,13 +24,32 @@ func (s *Session) run(p *DockerPlace, program, verb string, ids ...string) (Outp
 
 func (s *Session) runOnce(p *DockerPlace, command string, ids []string) (Output, error) {
 	p = cmp.Or(p.fallback, p)
-	form, values := p.Place.Type+"-"+command, ids
-	if p.Guest != nil {
-		values = append([]string{p.Vmid()}, ids...)
-	}
+	form, values := p.formOf(command, ids)
 	// Several checks can need the same output, and each command may start Perl.
-	key := question{e: p.Entry, form: "run " + form, values: strings.Join(values, " ")}
-	return Once(s, key, func() (Output, error) { return s.runForm(p, form, values) })
+	return Once(s, runKey(p, form, values), func() (Output, error) { return s.runForm(p, form, values) })
+}
+
+func (p *DockerPlace) formOf(command string, ids []string) (form string, values []string) {
+	if p.Guest != nil {
+		ids = append([]string{p.Vmid()}, ids...)
+	}
+	return p.Place.Type + "-" + command, ids
+}
+
+func runKey(p *DockerPlace, form string, values []string) question {
+	return question{e: p.Entry, form: "run " + form, values: strings.Join(values, " ")}
+}
+
+// forgetRun makes the next [Session.runOnce] of a command without IDs send it again.
+func (s *Session) forgetRun(p *DockerPlace, command string) {
+	p = cmp.Or(p.fallback, p)
+	form, values := p.formOf(command, nil)
+	q := questionOf(p.Entry, form, values)
+	s.root().bundled.Delete(q)
+	p.Entry.mu.Lock()
+	delete(p.Entry.replies, q)
+	p.Entry.mu.Unlock()
+	s.root().once.Delete(runKey(p, form, values))
 }
 
 func (s *Session) runForm(p *DockerPlace, form string, values []string) (Output, error) {
