@@ -3,6 +3,7 @@ package workloadread
 import (
 	"pvelens/allowlist"
 	"pvelens/tools/collect"
+	"pvelens/tools/model/dockerobjects"
 	"pvelens/tools/model/workloads"
 	"pvelens/tools/parse"
 	"pvelens/tools/parse/workload"
@@ -18,6 +19,9 @@ func (q Query) DockerDisk() (r workloads.Report, err error) {
 	disk, err := q.Disk()
 	if err != nil {
 		return r, err
+	}
+	if disk.Objects != nil {
+		disk.Objects = new(q.withOverlookedUsers(*disk.Objects))
 	}
 	r.DiskTotals = workloads.DiskTotals(disk)
 	r.DiskItems, err = selected(q, "image, container or volume", workloads.DiskItems(disk), func(item workloads.DiskItem) []string {
@@ -71,4 +75,15 @@ func (q Query) Disk() (disk workload.Disk, err error) {
 	}
 	q.miss(err)
 	return disk, nil
+}
+
+// withOverlookedUsers inspects the containers only if Docker calls something unused. If that fails, its count stands.
+func (q Query) withOverlookedUsers(objects workload.DiskObjects) workload.DiskObjects {
+	if !slices.ContainsFunc(slices.Concat(objects.Images, objects.Volumes), func(o workload.DiskObject) bool { return o.Users == "0" }) {
+		return objects
+	}
+	place := *q.Place
+	place.Brief, place.OnlyRoot = true, true
+	docker := q.Session.Isolated().AskDocker([]*collect.DockerPlace{&place})[0]
+	return dockerobjects.Machine{RuntimeAnswer: docker.RuntimeAnswer}.WithOverlookedUsers(objects)
 }

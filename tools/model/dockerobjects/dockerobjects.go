@@ -39,6 +39,8 @@ type Object struct {
 	Containers        []string `json:"containers,omitempty"`
 	StoppedContainers []string `json:"stopped_containers,omitempty"`
 	SizeBytes         *int64   `json:"size_bytes,omitempty"`
+	// PossibleUsers are the containers whose mounts make its state unknown.
+	PossibleUsers []string `json:"possible_users,omitempty"`
 }
 
 // Common returns the object itself, also for a [Volume] or an [Image].
@@ -66,6 +68,8 @@ type Machine struct {
 	model.RuntimeAnswer
 	// IsWhole is set if every container was inspected. Otherwise, nothing is unused.
 	IsWhole bool
+	// Others are the containers of the machine's other runtimes, which can bind a volume's directory.
+	Others []model.Container
 	// Sizes is empty unless they were read.
 	Sizes workload.DiskObjects
 	// Stacks say what the files name. Seen has what stacks last ran, also those whose files are gone.
@@ -79,14 +83,9 @@ const shortID = 12
 func (m Machine) Volumes(listed []stackfiles.Volume) []Volume {
 	sizes := model.Index(m.Sizes.Volumes, func(o *workload.DiskObject) string { return o.Name })
 	rows := show.Each(listed, func(v stackfiles.Volume) Volume {
-		uses := func(c model.Container) bool {
-			return slices.ContainsFunc(c.Mounts, func(mount parse.ContainerMount) bool { // Docker overlooks a bind mount of its directory
-				return mount.Name == v.Name || mount.Type == "bind" && strings.Contains(mount.Source+"/", "/volumes/"+v.Name+"/_data/")
-			})
-		}
 		owners := append(m.formerUsers(func(member stackstate.Member) bool { return slices.Contains(member.AnonymousVolumes, v.Name) }), v.Project)
 		isAnonymous := len(v.Name) == 64 && strings.Trim(v.Name, "0123456789abcdef") == ""
-		return Volume{m.object(v.Name, uses, owners, sizes[v.Name]), isAnonymous, show.If(v.Driver != "local", show.Clean(v.Driver))}
+		return Volume{m.object(v.Name, m.usersOfVolume(v), owners, sizes[v.Name]), isAnonymous, show.If(v.Driver != "local", show.Clean(v.Driver))}
 	})
 	show.Sort(rows, func(a, b Volume) int {
 		return cmp.Or(model.BoolInt(a.Anonymous)-model.BoolInt(b.Anonymous), cmp.Compare(a.Name, b.Name))
@@ -97,7 +96,12 @@ func (m Machine) Volumes(listed []stackfiles.Volume) []Volume {
 // Images are sorted by name. As for Docker, a container uses every tag of its image.
 func (m Machine) Images(listed []stackfiles.Image, now time.Time) (rows []Image) {
 	sizes := model.Index(m.Sizes.Images, func(o *workload.DiskObject) string { return shortened(o.ID) })
+	mounts := m.imageMounts(listed)
 	for _, image := range listed {
+		users := m.usersOfImage(image, mounts)
+		if image.IsIntermediate && users.certain == nil {
+			continue
+		}
 		row := Image{ID: shortened(image.ID), Untagged: len(image.Tags) == 0}
 		if image.CreatedAt.Unix() > 0 { // a reproducible build has no date
 			row.AgeS = show.AgeS(now, image.CreatedAt.Unix())
@@ -111,8 +115,7 @@ func (m Machine) Images(listed []stackfiles.Image, now time.Time) (rows []Image)
 			names = []string{cmp.Or(repository, "<none>") + "@" + row.ID}
 		}
 		for _, name := range names {
-			uses := func(c model.Container) bool { return c.ImageID == image.ID }
-			row.Object = m.object(name, uses, m.stacksOfImage(append([]string{name}, image.Digests...)), sizes[row.ID])
+			row.Object = m.object(name, users, m.stacksOfImage(append([]string{name}, image.Digests...)), sizes[row.ID])
 			rows = append(rows, row)
 		}
 	}
@@ -127,19 +130,7 @@ func (m Machine) formerUsers(used func(stackstate.Member) bool) []string {
 
 // stacksOfImage returns the stacks that ran an image under one of its references, or whose files name it.
 func (m Machine) stacksOfImage(references []string) []string {
-	own := map[imagetags.Reference]bool{}
-	for _, text := range references {
-		if reference, isValid := imagetags.ParseReference(text); isValid {
-			own[reference] = true
-		}
-	}
-	isOwn := func(text string) bool {
-		reference, _ := imagetags.ParseReference(text) // an invalid one equals none
-		if reference.Digest != "" {                    // which Docker then goes by
-			reference.Tag = ""
-		}
-		return own[reference]
-	}
+	isOwn := namesOneOf(references)
 	names := m.formerUsers(func(member stackstate.Member) bool { return isOwn(member.Image) })
 	for _, stack := range m.Stacks {
 		if slices.ContainsFunc(stack.Images, isOwn) {
@@ -149,15 +140,35 @@ func (m Machine) stacksOfImage(references []string) []string {
 	return names
 }
 
+// namesOneOf returns a test of whether a text means one of an image's tags and digests.
+func namesOneOf(references []string) func(text string) bool {
+	own := map[imagetags.Reference]bool{}
+	for _, text := range references {
+		if reference, isValid := imagetags.ParseReference(text); isValid {
+			own[reference] = true
+		}
+	}
+	return func(text string) bool {
+		reference, _ := imagetags.ParseReference(text) // an invalid one equals none
+		if reference.Digest != "" {                    // which Docker then goes by
+			reference.Tag = ""
+		}
+		return own[reference]
+	}
+}
+
 func shortened(id string) string {
 	id = strings.TrimPrefix(id, "sha256:")
 	return id[:min(len(id), shortID)]
 }
 
 // object takes the stacks that own it whether or not their containers use it. measured may be nil.
-func (m Machine) object(name string, uses func(model.Container) bool, owners []string, measured *workload.DiskObject) Object {
+func (m Machine) object(name string, users users, owners []string, measured *workload.DiskObject) Object {
 	o := Object{Name: show.Clean(name), Where: m.Place.Where, Node: m.Place.Node, State: show.Either(m.IsWhole, Unused, Unknown)}
-	for _, c := range show.Only(m.Containers, uses) {
+	if users.certain == nil && users.possible != nil {
+		o.State, o.PossibleUsers = Unknown, show.Each(users.possible, func(c model.Container) string { return c.Name })
+	}
+	for _, c := range users.certain {
 		if o.State, owners = Used, append(owners, c.Project); c.State == parse.StateRunning || c.State == parse.StateRestarting || c.State == "paused" {
 			o.Containers = append(o.Containers, c.Name)
 		} else {
@@ -168,7 +179,7 @@ func (m Machine) object(name string, uses func(model.Container) bool, owners []s
 	for _, stack := range slices.Compact(owners) {
 		switch hasContainer := func(c model.Container) bool { return c.Project == stack }; {
 		case stack == "":
-		case m.IsWhole && !slices.ContainsFunc(m.Containers, hasContainer):
+		case m.IsWhole && !slices.ContainsFunc(m.Containers, hasContainer) && !slices.ContainsFunc(m.Others, hasContainer):
 			o.RemovedStacks = append(o.RemovedStacks, show.Clean(stack))
 		default:
 			o.Stacks = append(o.Stacks, show.Clean(stack))

@@ -32,6 +32,7 @@ var imageKind = storedKind[dockerobjects.Image]{
 		}
 		return "Unused images take at most " + show.Size(&total) + ", since images share layers."
 	},
+	doubt: "a container mounts an image whose tag has moved",
 }
 
 // ImagesTool lists Docker's images for people. Models have list_workloads.

@@ -56,6 +56,8 @@ type storedKind[T storedRow] struct {
 	sumUp func(rows []T) string
 	// caution goes below a list that has an unused row.
 	caution string
+	// doubt says how a container can make a row unknown.
+	doubt string
 }
 
 // A storedList is the result of volumes or images. NotSearched names the machines that may have further ones.
@@ -90,7 +92,7 @@ func (k storedKind[T]) list(s *collect.Session, places []*collect.DockerPlace, i
 		return p.Place.Status == model.PlaceOK && (p.Place.Runtime == "docker" || p.Place.Runtime == "podman")
 	})
 	found, reasons := make([][]T, len(places)), make([]string, len(places))
-	collect.Parallel(places, func(i int, p *collect.DockerPlace) { found[i], reasons[i] = k.read(s, p, in.wantsSizes()) })
+	collect.Parallel(places, func(i int, p *collect.DockerPlace) { found[i], reasons[i] = k.read(s, p, places, in.wantsSizes()) })
 	out.NotSearched = append(out.NotSearched, show.Only(reasons, func(reason string) bool { return reason != "" })...)
 	named := column.Select(k.columns, out.view, show.Only(slices.Concat(found...), func(row T) bool { return in.names(row.Common()) }))
 	has := func(state dockerobjects.State) func(T) bool {
@@ -117,18 +119,38 @@ func (k storedKind[T]) list(s *collect.Session, places []*collect.DockerPlace, i
 			out.InShort += " " + k.sumUp(unused)
 		}
 	}
+	out.Note = show.Join(" ", k.doubts(named), out.Note)
 	out.Items, out.Page = show.Cut(append([]T{}, chosen...), in.Offset, in.Limit)
 	column.Record(k.columns, out.view, out.Items)
 	return out
 }
 
-// read returns the rows of one runtime, or else why they are not known.
-func (k storedKind[T]) read(s *collect.Session, p *collect.DockerPlace, withSizes bool) (rows []T, unread string) {
+// doubts names the containers whose mounts make rows unknown, or is "".
+func (k storedKind[T]) doubts(rows []T) string {
+	var users []string
+	for _, row := range rows {
+		for _, name := range row.Common().PossibleUsers {
+			users = show.AppendOnce(users, show.ID(name)+" in "+row.Common().Text())
+		}
+	}
+	return show.If(users != nil, "Unknown, because "+k.doubt+": "+show.Few(users)+".")
+}
+
+// read returns the rows of one of the runtimes, or else why they are not known.
+func (k storedKind[T]) read(s *collect.Session, p *collect.DockerPlace, runtimes []*collect.DockerPlace, withSizes bool) (rows []T, unread string) {
 	if p.Place.Runtime != "docker" || p.Place.User != "" {
 		return nil, RuntimePlace(p.Place) + ": the " + k.noun + "s of " + show.Either(p.Place.Runtime == "docker", "rootless Docker", "Podman")
 	}
 	m := dockerobjects.Machine{RuntimeAnswer: p.RuntimeAnswer}
 	m.IsWhole = p.Err == nil && p.Undescribed == nil && !slices.ContainsFunc(p.Containers, func(c model.Container) bool { return c.Told == nil })
+	if !m.IsWhole && p.Err == nil && p.Undescribed == nil {
+		s.Miss(p.ProblemNode(), collect.Errorf(show.Internal, "%s: a container was removed while it was read, and may be recreated", p.Name()).WithHint("try again"))
+	}
+	for _, other := range runtimes {
+		if other != p && other.Place.Where == p.Place.Where {
+			m.Others = append(m.Others, other.Containers...)
+		}
+	}
 	var objects stackfiles.Objects
 	var err error
 	collect.Together(

@@ -38,6 +38,7 @@ var volumeKind = storedKind[dockerobjects.Volume]{
 		return "Unused volumes hold " + show.Size(&total) + "."
 	},
 	caution: "No container mounts an unused volume, but it may hold the only copy of its data.",
+	doubt:   "a container can write to the directory of all volumes",
 }
 
 // VolumesTool lists Docker's volumes for people. Models have list_workloads.
