@@ -243,7 +243,7 @@ func TestListsOfTheUsualHomelab(t *testing.T) {
 	}{
 		{"addresses", []string{"10.77.0.1 gateway -", "--observe"}},
 		{"containers", []string{"PORTS uptime-kuma", "immich_machine_learning", "127.0.0.1:9090", "8085 via gluetun", "gitea-init-perms-1 VM 110 (docker) finished"}},
-		{"stacks", []string{"/opt/stacks/vaultwarden", "10.77.0.53…"}},
+		{"stacks", []string{"/opt/stacks/vaultwarden", "…:53 +2"}},
 		{"addresses", []string{"10.77.0.53 container pihole in VM 110 (docker)"}}, // which the lists before it have seen
 		{"guests --dhcp --running --address 10.77.0.0/24 --columns address --json", []string{`{"address":["10.77.0.103"]}`, "4 guests: 4 running."}},
 		{"stacks --directory arr --columns ports --json", []string{`{"ports":["8085",`}},

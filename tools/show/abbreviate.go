@@ -23,7 +23,7 @@ func abbreviate(column, cell string, width int) string {
 		return abbreviateImage(cell, width)
 	case column == "version":
 		return cutEnd(cell, width)
-	case column == "ports":
+	case column == "ports", column == "mappings":
 		return abbreviatePorts(cell, width)
 	case (column == "directory" || column == "volumes") && !strings.Contains(cell, ", "):
 		return abbreviatePath(cell, width)
@@ -35,35 +35,6 @@ func abbreviate(column, cell string, width int) string {
 		return abbreviateList(strings.Fields(cell), " ", width)
 	}
 	return abbreviateName(cell, width)
-}
-
-// abbreviatePorts keeps whole ports. If not even the first has room, it keeps that one's address, or the word via.
-func abbreviatePorts(cell string, width int) string {
-	if ports, _, isShared := strings.Cut(cell, " via "); isShared && Columns(ports+" via "+ellipsis) <= width {
-		return cutEnd(cell, width)
-	}
-	separator := Either(strings.Contains(cell, ", "), ", ", " ")
-	ports := strings.Split(cell, separator)
-	if colon := strings.LastIndex(ports[0], ":"); colon > 0 && colon < width && Columns(ports[0]+" +9") > width {
-		return ports[0][:colon] + ellipsis
-	}
-	if strings.Contains(ports[0], ":") && Columns(ports[0]+" +9") > width && Columns(fewestPorts(cell)) <= width {
-		return fewestPorts(cell)
-	}
-	if len(ports) == 1 {
-		return abbreviateName(cell, width)
-	}
-	return abbreviateList(ports, separator, width)
-}
-
-// fewestPorts keeps the number of the first port, and counts the others: "…:53 +2".
-func fewestPorts(cell string) string {
-	ports := strings.Split(cell, Either(strings.Contains(cell, ", "), ", ", " "))
-	first := ports[0]
-	if colon := strings.LastIndex(first, ":"); colon > 0 {
-		first = ellipsis + first[colon:]
-	}
-	return first + If(len(ports) > 1, fmt.Sprintf(" +%d", len(ports)-1))
 }
 
 // abbreviatePath keeps the last directories whole.

@@ -99,11 +99,11 @@ func measureColumns(table Table) []compactColumn {
 		case slices.Contains(exactColumns, c.name):
 			c.comfortable, c.tight = firstItem+len(" +9"), firstItem+len(" +9")
 		case c.name == "ports": // the first one can have an address
-			c.least = 12
-			if slices.Contains(table.WholeColumns, "directory") {
-				c.least = max(Columns(c.name), slices.Max(Each(table.Rows, func(row []string) int { return Columns(fewestPorts(row[i])) })))
+			c.least = max(Columns(c.name), slices.Max(Each(table.Rows, func(row []string) int { return Columns(fewestPorts(row[i])) })))
+			if !slices.Contains(table.WholeColumns, "directory") {
+				c.least = max(c.least, 12)
 			}
-			c.tight = min(max(c.tight, firstItem+len(" +9")), len("192.168.178.100:8080 +9"))
+			c.tight = max(c.least, min(max(c.tight, firstItem+len(" +9")), len("192.168.178.100:8080 +9")))
 		case c.name == "version": // it gives way to the names that the reader must type
 			c.tight = Either(table.WholeColumns == nil, 10, len(c.name))
 		case c.name == "what": // the point of its row

@@ -51,7 +51,7 @@ func TestDirectoriesComeBeforeFurtherPorts(t *testing.T) {
 	table := Table{Columns: columns, KeyColumns: columns, WholeColumns: []string{"directory"}, Rows: [][]string{
 		{"grafana", "8082 3001 9090 9100", "/opt/stacks/monitoring"}, {"pihole", "10.77.0.53:53 10.77.0.53:80", "/opt/dns"},
 	}}
-	for width, want := range map[int][]string{40: {"8082 +3", "…:53 +1"}, 45: {"8082 3001 +2", "10.77.0.53…"}} {
+	for width, want := range map[int][]string{40: {"8082 +3", "…:53 +1"}, 45: {"8082 3001 +2", "…:53 +1"}} {
 		got, _ := Terminal{Width: width}.Compact(table)
 		if got.Rows[0][2] != "/opt/stacks/monitoring" || got.Rows[0][1] != want[0] || got.Rows[1][1] != want[1] {
 			t.Errorf("in %d columns: %q", width, got.Rows)
