@@ -321,7 +321,8 @@ func (d *Directory) search(machines []*Machine, names ...string) []Target {
 // withHostName tries the whole name, which can be that of a service such as php8.4-fpm, and then
 // its first label.
 func (d *Directory) withHostName(name string, port userinput.PortRef, isURL bool) ([]Target, error) {
-	label, _, hasDomain := strings.Cut(name, ".")
+	label := userinput.FirstLabel(name)
+	hasDomain := label != name
 	found, err := d.machinesCalled(name, label)
 	if len(found) == 0 && err == nil {
 		found = d.search(d.machines, name, label)

@@ -42,7 +42,7 @@ func (q Query) Among(hosts []services.Host) Query {
 		return q
 	}
 	isURL := strings.Contains(q.Text, "://")
-	label, _, _ := strings.Cut(name, ".")
+	label := userinput.FirstLabel(name)
 	hasLabel := func(r Row) bool { return isURL || strings.EqualFold(r.Name, label) || strings.EqualFold(r.Host, label) }
 	q.Text = name
 	if slices.ContainsFunc(matching(name), func(r Row) bool { return r.hasSite(name) }) && label != name {

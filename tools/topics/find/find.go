@@ -16,12 +16,13 @@ import (
 	"pvelens/tools/toolkit"
 	"pvelens/tools/topics/containers"
 	"pvelens/tools/topics/lookup"
+	"pvelens/tools/userinput"
 )
 
 type findIn struct {
 	toolkit.Common
 	toolkit.Listed
-	Text collect.Text `json:"text" help:"name, VMID, tag, image, volume, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
+	Text collect.Text `json:"text" help:"name, VMID, tag, image, volume, path, IP address, MAC address, port, bridge, vlanN or device" required:"true" pos:"true" max:"100"`
 }
 
 // Finds is what was found under a text. NotSearched names places whose containers
@@ -106,6 +107,9 @@ var FindTool = toolkit.Define("find", "Find a guest, container, image, address, 
 		}
 		f.searchVolumes(containers)
 		f.searchEquipment(ofNodes)
+		if mayBeName {
+			f.searchBindMounts(containers)
+		}
 		if inv != nil && f.query.port.Number != 0 {
 			f.searchListeners()
 		}
@@ -163,6 +167,9 @@ func (f *finder) sentence() string {
 	}
 	if looksLikeVolume.MatchString(string(f.query.text)) {
 		return sentence + ". For volumes that no container mounts, run " + toolkit.SuggestionWith(f.s, "--topic docker_disk", "list-workloads", "GUEST") + "."
+	}
+	if label := userinput.FirstLabel(string(f.query.text)); f.query.isName() && label != string(f.query.text) && f.inv != nil && f.guestNamed(label, label) != nil {
+		return sentence + ". If it is a host name, run " + toolkit.Suggestion(f.s, "find", label) + "."
 	}
 	if f.query.isName() {
 		return sentence + ". To search services too, run " + toolkit.Suggestion(f.s, "services", string(f.query.text)) + "."

@@ -12,13 +12,16 @@ import (
 // last resort, because postgres:16 is more likely an image.
 func (f *finder) searchHostName(containers []model.Container) {
 	name, port := userinput.HostAndPort(string(f.query.text))
-	if f.inv != nil && f.addMachineNamed(name) {
+	short := userinput.FirstLabel(name)
+	if name == string(f.query.text) && !userinput.HasUsualDomain(name) { // with a scheme or a port, it is a host's
+		short = name
+	}
+	if f.inv != nil && f.addMachineNamed(name, short) {
 		f.query.port = port
 		f.query.named = true
 		f.searchDocker(containers)
 		return
 	}
-	short, _, _ := strings.Cut(name, ".")
 	for _, c := range containers {
 		if strings.EqualFold(c.Name, short) {
 			f.add(Find{What: "container", Name: c.Name, Where: c.Text(), State: c.State, Why: "name only"})
@@ -27,11 +30,12 @@ func (f *finder) searchHostName(containers []model.Container) {
 }
 
 // addMachineNamed resolves a node or guest as other commands do, and reports whether there is one.
-func (f *finder) addMachineNamed(name string) bool {
-	if node, err := f.inv.Node(name); err == nil {
+func (f *finder) addMachineNamed(name, short string) bool {
+	isFile := strings.Contains(name, ".") && userinput.FirstLabel(name) == name
+	if node, err := f.inv.Node(name); err == nil && !isFile {
 		f.owners[f.nodeSubject(node.Cluster, node.Node)] = true
 		f.addNode(node.Cluster, node.Node, "")
-	} else if guest := f.guestNamed(name); guest != nil {
+	} else if guest := f.guestNamed(name, short); guest != nil {
 		f.owners[guest.Subject()] = true
 		f.addGuest(guest, "")
 	} else {
@@ -40,12 +44,11 @@ func (f *finder) addMachineNamed(name string) bool {
 	return true
 }
 
-// guestNamed also accepts a guest's name followed by a domain.
-func (f *finder) guestNamed(name string) *collect.Place {
+// guestNamed also accepts short, which is the name without its domain.
+func (f *finder) guestNamed(name, short string) *collect.Place {
 	if guest, err := f.inv.Find(collect.Text(name)); err == nil {
 		return guest
 	}
-	short, _, _ := strings.Cut(name, ".")
 	if guest, err := f.inv.Find(collect.Text(short)); err == nil && strings.EqualFold(guest.Name, short) {
 		return guest
 	}
