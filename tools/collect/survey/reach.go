@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 
 	"pvelens/tools/collect"
 	"pvelens/tools/model/firewall"
@@ -15,8 +16,8 @@ import (
 // Reach sets Reach and ReachReason for each port of hosts. inv may be nil. It reads a cluster's
 // rules only if its firewall is enabled, and cannot see a firewall inside a guest.
 func Reach(s *collect.Session, inv *collect.Inventory, hosts []services.Host) {
-	collect.Parallel(hosts, func(_ int, h services.Host) {
-		var g *guard
+	collect.Parallel(hosts, func(n int, h services.Host) {
+		guarded := sync.OnceValue(func() *guard { return guardOf(s, inv, h) })
 		for _, service := range h.Services {
 			for i := range service.Ports {
 				port := &service.Ports[i]
@@ -24,14 +25,44 @@ func Reach(s *collect.Session, inv *collect.Inventory, hosts []services.Host) {
 					port.Reach, port.ReachReason = services.Loopback, ""
 					continue
 				}
-				if g == nil {
-					g = guardOf(s, inv, h)
-				}
-				v, blockedAt := g.verdict(*port)
+				v, blockedAt := guarded().verdict(*port)
 				port.Reach, port.ReachReason, port.BlockedAt = v.Reach, show.Clean(v.Reason), blockedAt
 			}
 		}
+		if slices.ContainsFunc(h.Services, func(service services.Service) bool { return len(service.LANPorts()) > 0 }) {
+			hosts[n].Services = show.Each(h.Services, guarded().withLANReach)
+		}
 	})
+}
+
+func (g *guard) withLANReach(service services.Service) services.Service {
+	var evaluated []services.Port
+	for _, port := range service.LANPorts() {
+		v := cleaned(g.verdictAtOwnAddress(port))
+		port.Reach, port.ReachReason = v.Reach, v.Reason
+		evaluated = append(evaluated, port)
+	}
+	service.EvaluatedLANPorts = evaluated
+	return service
+}
+
+// verdictAtOwnAddress is for a port of a container on a macvlan or ipvlan network. Its frames pass through a
+// device of its host, in whichever subnet the address is.
+func (g *guard) verdictAtOwnAddress(port services.Port) services.Verdict {
+	if g.unread == "" && len(g.devices) > 0 && g.filter == nil {
+		return services.Allowed
+	}
+	address := port.Addresses[0]
+	own := *g
+	if g.entrances(address) == nil {
+		own.devices = withAddress(g.devices, address)
+	}
+	v, _ := own.verdict(port)
+	isFiltered := slices.ContainsFunc(own.entrances(address), func(d device) bool { return d.filtered })
+	if v.Reach != services.Blocked && v.Reach != services.ReachUnknown && isFiltered && g.filter.MayFilterMACs() {
+		return services.ReachUnknown.Because("the rules admit it, but the guest's MAC filter, which is on by default, blocks macvlan")
+	}
+	return v
 }
 
 // ReachAt is the reach of a port at one of its host's addresses.

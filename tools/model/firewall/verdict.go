@@ -55,6 +55,9 @@ func (f Filter) isOn() bool {
 	return f.Config.cluster.isOn() && (f.hostFile().enabled == nil || f.hostFile().isOn())
 }
 
+// MayFilterMACs reports whether a guest may send only from the MAC addresses of its devices. The option macfilter is not read.
+func (f Filter) MayFilterMACs() bool { return f.VMID != 0 && f.isOn() }
+
 // SwitchDoubt says why a guest's firewall that seems to be off may be on, or is "". nftables also
 // takes a word such as true for that switch, and only numbers leave the node.
 func (f Filter) SwitchDoubt() string {

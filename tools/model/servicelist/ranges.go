@@ -20,6 +20,10 @@ func (r Row) PortText() string {
 	return show.If(r.Port != 0, strconv.Itoa(r.Port))
 }
 
+func (r Row) portWithProtocol() string {
+	return r.PortText() + show.If(r.Protocol != procfs.TCP, "/"+string(r.Protocol))
+}
+
 // joinRanges makes one row of the ports of each range that a container publishes. A port with a site or
 // another reach keeps its row. So does each of two web ports, such as 80 and 81, which Docker calls a range.
 func joinRanges(rows []Row, publisher model.Container) []Row {
@@ -57,5 +61,5 @@ func (r Row) isFollowedBy(next Row) bool {
 func (r *Row) extendTo(last int) {
 	r.PortEnd, r.Link = last, ""
 	address := r.Endpoint[:strings.LastIndex(r.Endpoint, ":")]
-	r.Endpoint = address + ":" + r.PortText() + show.If(r.Protocol != procfs.TCP, "/"+string(r.Protocol))
+	r.Endpoint = address + ":" + r.portWithProtocol()
 }

@@ -54,6 +54,8 @@ type Row struct {
 	Endpoint string `json:"-"`
 
 	hostIndex int
+	// hasUnreadLANPorts is set for a running container with an address of its own, whose sockets were not read.
+	hasUnreadLANPorts bool
 }
 
 // Down reports whether the service does not run.
@@ -195,6 +197,7 @@ func newRow(h services.Host, s, holder services.Service, p services.Port) Row {
 	if s.Kind != services.BarePort && s.Kind != services.Program {
 		row.Unit = s.Unit
 	}
+	row.hasUnreadLANPorts = s.LANAddress.IsValid() && s.Sockets == nil && !row.Down()
 	if p.Number == 0 {
 		row.Endpoint = model.IPText(s.LANAddress)
 		return row
@@ -205,9 +208,6 @@ func newRow(h services.Host, s, holder services.Service, p services.Port) Row {
 		row.Link = h.Link(holder, p)
 		row.Reach = cmp.Or(p.Reach, show.Either(p.OnlyLoopback(), services.Loopback, services.ReachUnknown))
 		row.ReachReason = p.ReachReason
-		if slices.Contains(p.Addresses, s.LANAddress) {
-			row.ReachReason = "firewalls are not evaluated for a container's own address"
-		}
 	}
 	return row
 }

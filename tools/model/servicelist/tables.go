@@ -7,7 +7,6 @@ import (
 
 	"pvelens/tools/model/column"
 	"pvelens/tools/model/services"
-	"pvelens/tools/parse/procfs"
 	"pvelens/tools/show"
 )
 
@@ -55,7 +54,7 @@ func ReachNotes(rows []Row) []string {
 			at := place{r.ReachText() + ": " + r.ReachReason, r.Who}
 			reasons = show.AppendOnce(reasons, at.reason)
 			hosts[at.reason] = show.AppendOnce(hosts[at.reason], at.host)
-			ports[at] = show.AppendOnce(ports[at], r.PortText()+show.If(r.Protocol != procfs.TCP, "/"+string(r.Protocol)))
+			ports[at] = show.AppendOnce(ports[at], r.portWithProtocol())
 		}
 	}
 	return show.Each(reasons, func(reason string) string {
@@ -74,7 +73,7 @@ func SharingNotes(rows []Row) (notes []string) {
 	for n, same := range show.Groups(shared, func(r Row) network { return network{r.Who, cmp.Or(r.Via, r.Name), show.Few(show.IDs(r.SharedWith))} }) {
 		var ports []string
 		for _, r := range same {
-			ports = show.AppendOnce(ports, r.PortText()+show.If(r.Protocol != procfs.TCP, "/"+string(r.Protocol)))
+			ports = show.AppendOnce(ports, r.portWithProtocol())
 		}
 		note := show.ID(n.publisher) + " in " + n.who + " publishes " + show.Few(ports)
 		if n.sharers == "" {

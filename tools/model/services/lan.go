@@ -65,6 +65,9 @@ func (s Service) LANPorts() []Port {
 	if !s.LANAddress.IsValid() || s.Container == nil {
 		return nil
 	}
+	if s.EvaluatedLANPorts != nil {
+		return s.EvaluatedLANPorts
+	}
 	var ports []Port
 	if s.Sockets != nil {
 		ports = show.Only(s.Sockets.Listening, func(p Port) bool {

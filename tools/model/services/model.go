@@ -168,6 +168,8 @@ type Service struct {
 	Sockets *ContainerSockets
 	// LANAddress is set for a container that other machines reach directly, as on a macvlan network.
 	LANAddress netip.Addr
+	// EvaluatedLANPorts is [Service.LANPorts] with their reach, once the firewall was evaluated.
+	EvaluatedLANPorts []Port
 	// LastSeen is set only for a service that the baseline remembers.
 	LastSeen time.Time
 	// IsMissed marks a service that should run and does not. It is set only for a list of failures.

@@ -286,3 +286,35 @@ func TestAListedContainerKeepsTheRecordsOfItsDevice(t *testing.T) {
 		t.Errorf("%v in %s", err, text)
 	}
 }
+
+func TestThePortsOfAContainerOnTheLANHaveTheirReach(t *testing.T) {
+	for _, isOnHost := range []bool{false, true} {
+		for _, network := range []lanNetwork{macvlan, {IP: "10.77.0.53", Prefix: 24, Gateway: "10.77.0.1"}} {
+			l := newLANLab(t, network)
+			l.isOnHost = isOnHost
+			wantOnScreen(t, l.env(), "list_services", `{"reach":"lan"}`, "LAN 53 "+network.IP+":53/udp", "!4711", "!may listen")
+		}
+	}
+	l := newLANLab(t, macvlan)
+	l.pihole.Sockets = ""
+	wantOnScreen(t, l.env(), "list_services", `{"reach":"lan"}`, "ports that it does not expose: pihole in CT 103")
+}
+
+func TestTheFirewallDecidesTheReachOfAContainerOnTheLAN(t *testing.T) {
+	l := newLANLab(t, macvlan)
+	l.guest.Entries["birch/root/etc/pve/firewall/cluster.fw"] = "[OPTIONS]\nenable: 1\n"
+	l.guest.Entries["birch/root/etc/pve/firewall/103.fw"] = "[OPTIONS]\nenable: 1\n[RULES]\nIN ACCEPT -p tcp -dport 80\n"
+	l.guest.Entries["birch/root/etc/pve/nodes/birch/lxc/103.conf"] = "hostname: apps\nrootfs: local-lvm:vm-103-disk-0,size=8G\n" +
+		"net0: name=eth0,bridge=vmbr0,firewall=1,hwaddr=BC:24:11:00:00:67,ip=10.20.0.103/24\n"
+	wantOnScreen(t, l.env(), "list_services", `{"name":"pihole"}`, "blocked 53", "unknown 80", "MAC filter")
+	wantOnScreen(t, l.env(), "list_services", `{"reach":"lan","guest":"103"}`, "LAN 80 http://10.20.0.103", "the reach is unknown: pihole in CT 103", "!53/udp")
+}
+
+func TestASearchByReachNamesWhatItLeavesOut(t *testing.T) {
+	env := harness.ScenarioEnv(t, scenarios.Cluster(t, "firewall-guest-second-address"))
+	wantOnScreen(t, env, "list_services", `{"reach":"lan","guest":"104"}`, "only some sources can connect: shop in CT 104", "port 1883", "!9100")
+	g := harness.BehindNginx()
+	g.Programs = "ssh.service sshd boot *:22\n"
+	wantOnScreen(t, harness.ScenarioEnv(t, g.Scenario(t)), "list_services", `{"reach":"lan","guest":"103"}`, "the system's ports: ssh in CT 103")
+	wantOnScreen(t, harness.ScenarioEnv(t, g.Scenario(t)), "list_services", `{"reach":"lan","guest":"103","all":true}`, "LAN 22", "!Left out")
+}

@@ -31,6 +31,8 @@ type ServiceList struct {
 	// Claims are those on the port that was asked for, beyond the items.
 	Claims    []portclaims.Claim `json:"claims,omitempty"`
 	FreePorts *FreePorts         `json:"free_ports,omitempty"`
+	// Omitted are the ports that may have the reach that was asked for, beyond the items.
+	Omitted []servicelist.Omission `json:"omitted,omitempty"`
 
 	now        time.Time
 	summary    string
@@ -82,10 +84,13 @@ var ListServicesTool = toolkit.Define("list_services", "List services with their
 		MissStoppedDockers(s, scope.inv, hosts)
 		query := scope.query.Among(hosts)
 		rows := servicelist.Rows(hosts, query)
-		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), now: s.Judged, onlyFailed: in.Failed}
+		out := &ServiceList{NotInspected: servicelist.Gaps(hosts), Omitted: servicelist.Omissions(hosts, query), now: s.Judged, onlyFailed: in.Failed}
 		out.summary = countServices(rows, hosts, out.NotInspected, query)
 		if len(rows) == 0 && query.Text != "" {
 			out.summary = show.Join(" ", out.summary, cmp.Or(lookup.Recall(s, query.Text), suggestService(query.Text, hosts)))
+		}
+		if len(rows) == 0 && out.Omitted != nil {
+			out.summary = show.Join(" ", out.summary, "Some ports were left out.")
 		}
 		out.Claims = scope.claimsBeside(s, hosts, rows, query)
 		if len(rows) == 0 && out.Claims != nil {
@@ -167,6 +172,7 @@ func (l *ServiceList) Tables() []show.Table {
 	if l.MoreSites > 0 {
 		footer = footer.Noted("Not shown: " + show.Many(l.MoreSites, "more site") + "; raise --limit.")
 	}
+	footer = footer.Noted(show.Texts(l.Omitted)...)
 	footer = footer.Noted(servicelist.SharingNotes(l.Items)...).Noted(servicelist.SiteNotes(l.Items)...)
 	for _, gap := range l.NotInspected {
 		footer = footer.Noted(show.Sentence("Not inspected: " + gap.String()))
