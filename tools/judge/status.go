@@ -242,10 +242,16 @@ func (v StatusFacts) overview() []Remark {
 	return slices.DeleteFunc([]Remark{
 		{AboutNodes, v.nodesOverview()},
 		{AboutGuests, v.guestsOverview()},
-		{AboutSites, uptime.Tally(v.Sites)},
+		{AboutSites, v.sitesOverview()},
 		{AboutBackups, v.backupsOverview()},
 		{AboutStorage, v.storageOverview()},
 	}, func(r Remark) bool { return r.Text == "" })
+}
+
+// sitesOverview names the sites that never worked, because no problem does.
+func (v StatusFacts) sitesOverview() string {
+	failing := show.Only(v.Sites, func(r uptime.Row) bool { return r.State == uptime.NeverUp })
+	return uptime.Tally(v.Sites) + show.If(failing != nil, "; never up: "+show.Few(show.Each(failing, uptime.Row.Label)))
 }
 
 // countIn returns "3 running", or "" for none.

@@ -2,6 +2,8 @@ package scan
 
 import (
 	"cmp"
+	"fmt"
+	"net/http"
 	"slices"
 
 	"pvelens/tools/collect"
@@ -53,5 +55,20 @@ func checkSites(t *Target) (findings []*judge.Finding) {
 	if model.Find(sites, func(s *uptime.Site) bool { return s.Front.WasAsked() || s.Watched }) == nil && len(plan.Retired()) == 0 {
 		t.NotApplicable("no site could be asked")
 	}
+	t.NotJudged(unjudgedSites(result.Sites))
 	return findings
+}
+
+// unjudgedSites names the sites that neither work nor count as down, or is "".
+func unjudgedSites(rows []uptime.Row) string {
+	var failing, unknown []string
+	for _, r := range rows {
+		switch r.State {
+		case uptime.NeverUp:
+			failing = append(failing, r.Label()+show.If(r.Status >= http.StatusBadRequest, fmt.Sprintf(" (%d)", r.Status)))
+		case uptime.Unknown:
+			unknown = append(unknown, r.Label())
+		}
+	}
+	return show.Join("; ", show.If(failing != nil, "failing, and never seen to work: "+show.Few(failing)), show.If(unknown != nil, "state unknown: "+show.Few(unknown)))
 }

@@ -28,8 +28,10 @@ func checkTunnels(t *Target) []*judge.Finding {
 		t.Miss(err)
 	}
 	host = sites.Link([]services.Host{host}, []services.Host{record.Recall(services.Host{Subject: host.Subject})}, nil)[0]
+	unjudged := unjudgedTunnels(host)
+	t.NotJudged(unjudged)
 	if len(host.Tunnels) == 0 && err == nil {
-		t.NotApplicable("no tunnel runs here")
+		t.NotApplicable(show.If(unjudged == "", withoutTunnel(host)))
 		return nil
 	}
 	isTunnelled := func(r routes.Route) bool { return r.Tunnel }
@@ -46,4 +48,31 @@ func checkTunnels(t *Target) []*judge.Finding {
 	others := show.Only(all, func(h services.Host) bool { return h.Subject != host.Subject })
 	remembered, _ := baseline.Known(quiet)
 	return judge.DownTunnels(&t.Target, sites.Survey(quiet, quiet.Last(), append(others, host), remembered))
+}
+
+func withoutTunnel(h services.Host) string {
+	if h.State == services.Stopped || h.Has(services.ProcessesPart) {
+		return "no tunnel runs here"
+	}
+	return "its processes were not read, and no scan has seen a tunnel"
+}
+
+// unjudgedTunnels names each cloudflared that is neither known to be connected nor down, or is "".
+func unjudgedTunnels(h services.Host) string {
+	var reasons []string
+	for _, s := range h.Services {
+		switch {
+		case !s.RunsCloudflared() || h.Tunnel(s.Unit) != nil:
+		case s.Container == nil && (s.Kind == services.Docker || s.Kind == services.Podman):
+			reasons = show.AppendOnce(reasons, "cloudflared runs in a container that was not listed")
+		default:
+			reasons = append(reasons, show.ID(s.Name)+" runs no named tunnel, and a quick tunnel is not checked")
+		}
+	}
+	for _, tunnel := range h.Tunnels {
+		if tunnel.State != services.TunnelConnected && !tunnel.State.IsDown() {
+			reasons = append(reasons, show.ID(tunnel.Name)+" is not known to be connected")
+		}
+	}
+	return show.Join("; ", reasons...)
 }

@@ -78,6 +78,9 @@ func (t *Target) outcome(ran bool, findings []judge.Finding) judge.CheckOutcome 
 	case t.notApplicable != "":
 		outcome.State = judge.CheckNotApplicable
 		outcome.Reason = t.notApplicable
+	case t.notJudged != "":
+		outcome.State = judge.CheckSkipped
+		outcome.Reason = t.notJudged
 	}
 	for _, f := range findings {
 		if f.Severity != judge.Info {

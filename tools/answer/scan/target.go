@@ -27,6 +27,7 @@ type Target struct {
 	readsLogs      bool  // see Focus.Logs
 	focused        bool  // only one machine is examined
 	notApplicable  string
+	notJudged      string
 	decidesNothing bool // as if the check had not run
 	settled        map[judge.FindingRef]bool
 	listed         []string      // see judge.CheckTrace.Listed
@@ -72,6 +73,9 @@ func (t *Target) Miss(err error) { t.Session.Miss(t.Node, err) }
 
 // NotApplicable implements [judge.Reader].
 func (t *Target) NotApplicable(reason string) { t.notApplicable = reason }
+
+// NotJudged records that the check has not passed, although it has no finding and no read failed.
+func (t *Target) NotJudged(reason string) { t.notJudged = reason }
 
 // Zone implements [judge.Reader].
 func (t *Target) Zone() *time.Location {

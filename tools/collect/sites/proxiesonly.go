@@ -24,7 +24,8 @@ func SurveyProxies(s *collect.Session, inv *collect.Inventory, hosts, remembered
 			doubts = append(doubts, "the proxy in "+h.Who+": "+doubt)
 		}
 		if slices.ContainsFunc(h.Services, services.Service.RunsCloudflared) {
-			doubts = append(doubts, "the tunnel in "+h.Who+": its rules can be in its log, which this search does not read; see `pvelens sites`")
+			who := show.Either(len(h.Tunnels) > 0, "the tunnel in "+h.Who, "cloudflared in "+h.Who+", which may run a tunnel")
+			doubts = append(doubts, who+": its rules can be in its log, which this search does not read; see `pvelens sites`")
 		}
 	}
 	return linked, doubts

@@ -49,9 +49,9 @@ func TestAPortIsNotFreeWhileASourceIsInDoubt(t *testing.T) {
 		"uses the host network": func(g *harness.DockerGuest) {
 			g.Add(harness.Container{Name: "plex", Network: "host", Exposed: 32400, Crashed: true})
 		},
-		"the tunnel in CT 103": func(g *harness.DockerGuest) { g.Programs += "cloudflared.service cloudflared boot\n" },
-		"the proxy in CT 103":  func(g *harness.DockerGuest) { g.Upstream = "http://$chosen" },
-		"may forward a stream": func(g *harness.DockerGuest) { g.Containers[0].Exposed, g.Containers[0].Published = 2222, 2222 },
+		"which may run a tunnel": func(g *harness.DockerGuest) { g.Programs += "cloudflared.service cloudflared boot\n" },
+		"the proxy in CT 103":    func(g *harness.DockerGuest) { g.Upstream = "http://$chosen" },
+		"may forward a stream":   func(g *harness.DockerGuest) { g.Containers[0].Exposed, g.Containers[0].Published = 2222, 2222 },
 	} {
 		g := guestWithClaims()
 		change(g)
