@@ -100,7 +100,7 @@ func (m machine) place(proxy services.Service, r routes.Route) routes.Route {
 			m.inside(u, *container)
 		}
 	}
-	if container := m.containerFor(proxy, r.Login); container != nil {
+	if container := m.containerFor(proxy, r.Login); r.Login.Host != "" && container != nil {
 		m.inside(&r.Login, *container)
 	}
 	return r
