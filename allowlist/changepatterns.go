@@ -42,3 +42,7 @@ const timeZoneFormat = `zone %l\n`
 
 // packageChangePattern matches a line of dpkg's log: time, action, package and two versions.
 const packageChangePattern = packageLogPattern + `[a-z0-9.+:-]+( [A-Za-z0-9.+:~<>-]+){2}$`
+
+// configFilePattern matches the files of Proxmox VE that decide how a guest runs and is reached.
+const configFilePattern = `/etc/(network/interfaces|pve/(sdn/\.running-config` +
+	`|firewall/(cluster|[0-9]+)\.fw|nodes/[A-Za-z0-9.-]+/(lxc|qemu-server)/[0-9]+\.conf))`

@@ -61,6 +61,22 @@ var changeCommands = []Form{
 		output: report, variantOf: "lxc-changed-files",
 	},
 	{
+		ID:  "config-times",
+		Why: "When the settings of guests, firewalls and the node's network last changed",
+		Reveals: "Path and time of each guest's configuration, of firewall files, of the applied " +
+			"SDN configuration and of /etc/network/interfaces; no contents",
+		Argv: argv{
+			"/usr/bin/find", "/etc/pve/nodes", "/etc/pve/firewall", "/etc/pve/sdn",
+			"/etc/network/interfaces", "-maxdepth", "3", "-regextype", "posix-extended",
+			"-name", "priv", "-prune",
+			"-o", "-regex", configFilePattern, "-printf", `%Ts:%s:%p\n`,
+		},
+
+		Role: PVE, Rights: WWWData, Effect: None, Since: 13,
+		Limit: 10, Cap: 4 * mib, exits: search,
+		output: report,
+	},
+	{
 		// As in lxc-system-files, grep follows no symlink. The exclusions admit only directories
 		// with three letters like those of var and log.
 		ID:      "lxc-package-log",

@@ -236,8 +236,9 @@ func TestFilesOfForms(t *testing.T) {
 			if strings.HasPrefix(word, "--include") && strings.Contains(word, "priv") || strings.Contains(word, "/priv") {
 				t.Errorf("%s: %s", f.ID, word)
 			}
+			opensNoFile := f.Argv[0] == "/usr/bin/find" && !slices.Contains(f.Argv, "-exec")
 			for _, p := range filtered {
-				if (word == p || strings.HasPrefix(word, p+"/")) && f.Argv[0] != "/bin/grep" {
+				if (word == p || strings.HasPrefix(word, p+"/")) && f.Argv[0] != "/bin/grep" && !opensNoFile {
 					t.Errorf("%s: %s reads %s whole", f.ID, f.Argv[0], word)
 				}
 			}

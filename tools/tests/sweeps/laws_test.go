@@ -251,6 +251,7 @@ var unpromised = map[string]string{
 	"sockets":       comparesWithBaseline,
 	"node-hardware": comparesWithBaseline,
 
+	"config-times for guest_health_summary":      suppliesLeads,
 	"api-log for guest_health_summary":           suppliesLeads,
 	"package-log for guest_health_summary":       suppliesLeads,
 	"lxc-package-log for guest_health_summary":   suppliesLeads,
