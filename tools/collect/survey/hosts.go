@@ -44,8 +44,12 @@ func guestHost(p *collect.Place) services.Host {
 		state = services.State(p.Status)
 	}
 	identity, traits := identityOf(p)
+	var settings services.Settings
+	if p.Config != nil {
+		settings = services.SettingsOf(p.Config.Current)
+	}
 	return services.Host{
-		Subject: p.Subject(), Place: model.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)), Identity: identity, Traits: traits,
+		Subject: p.Subject(), Place: model.Subject(p.In.Name, "guest", strconv.Itoa(p.VMID)), Identity: identity, Traits: traits, Settings: settings,
 		Kind: services.HostKind(p.Type), Name: p.Name, Who: p.Who(), Node: p.Node, Cluster: p.Cluster, VMID: p.VMID, State: state,
 	}
 }

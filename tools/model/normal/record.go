@@ -58,6 +58,9 @@ type Record struct {
 	Reachable []portID `json:"reachable,omitempty"`
 	// ClosedPorts lists the ports that Services no longer has, with their last owners.
 	ClosedPorts []portOwner `json:"closed_ports,omitempty"`
+	// Settings are those of a guest, and Edits the recent differences between scans in those and in Routes.
+	Settings services.Settings `json:"settings,omitempty"`
+	Edits    []Edit            `json:"edits,omitempty"`
 	// Replaced holds the signs of what has got a successor, and since when.
 	Replaced map[string]time.Time `json:"replaced,omitempty"`
 }
@@ -177,7 +180,9 @@ func (b *Baseline) Learn(hosts []services.Host, now time.Time) *Baseline {
 		if record.isNewerThan(now) || !known && !isComparable(h) {
 			continue
 		}
+		edits, settings := record.EditsUntil(h, now), record.Settings
 		record, _ = Compare(record, h, now)
+		record.Edits, record.Settings = edits, show.Either(h.Settings != nil, h.Settings, settings)
 		if isComparable(h) {
 			record.Containers = (&comparison{host: h, now: now}).learnContainers(record.Containers)
 		}

@@ -22,6 +22,8 @@ type Host struct {
 	// the configuration was not read.
 	Identity string
 	Traits   Traits
+	// Settings is nil if Identity is "".
+	Settings Settings
 	Kind     HostKind
 	Name     string
 	// Who is the label for people, such as "CT 103 (wiki)".
