@@ -145,7 +145,7 @@ func readProxies(s *collect.Session, guest *collect.Place, h services.Host) (ser
 			}
 		}
 		for i, r := range table.Routes {
-			table.Routes[i].NotLoaded = !isLoaded(h, proxy, r.Edited)
+			table.Routes[i].NotLoaded = programOf(proxy) == nginx && !isLoaded(h, proxy, r.Edited)
 		}
 		if reason := doubtAbout(proxy, table); reason != "" {
 			markUnread(&h, services.FurtherSitesPart, reason)

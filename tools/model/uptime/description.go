@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"pvelens/tools/model/services"
 	"pvelens/tools/parse/routes"
 	"pvelens/tools/show"
 )
@@ -32,6 +33,9 @@ type Description struct {
 	// ServedBy names what is behind a further proxy among the upstreams.
 	ServedBy []string `json:"served_by,omitempty"`
 
+	// IgnoredRoutes are other rules for the same site, which the proxy never chooses.
+	IgnoredRoutes []string `json:"ignored_routes,omitempty"`
+
 	// Row and Machine, which is where requests end, are for the list of sites.
 	Row     Row    `json:"-"`
 	Machine string `json:"-"`
@@ -52,6 +56,7 @@ type ServedCertificate struct {
 func (s *Site) Describe(route routes.Route, now time.Time) Description {
 	row := s.Row(now)
 	d := Description{URL: row.URL, State: row.Shown(), Note: row.Note, Server: s.Front.String(), Middlewares: route.Middlewares}
+	d.IgnoredRoutes = services.IgnoredRules(route)
 	for _, u := range s.Upstreams {
 		d.Upstreams = append(d.Upstreams, u.describeUpstream())
 	}
@@ -129,6 +134,7 @@ func (d Description) Table() show.Table {
 		"forwards to", strings.Join(d.Upstreams, "; "),
 		"served by", strings.Join(d.ServedBy, "; "),
 		"defined in", d.DefinedIn,
+		"ignored route", strings.Join(d.IgnoredRoutes, "; "),
 		"middlewares", strings.Join(show.IDs(d.Middlewares), ", "),
 		"login in front", show.Join(": ", strings.ReplaceAll(string(d.Login), "_", " "), d.LoginEvidence),
 		"issuer", issuer,

@@ -33,7 +33,8 @@ func Caddy(root Root, own Container) (Table, error) {
 			c.addRestricted()
 		}
 	}
-	return b.table()
+	table, err := b.table()
+	return table.datedBy(root, func(Route) string { return newest }), err
 }
 
 // caddyScheme follows the conditions of Caddy's automatic HTTPS.
@@ -112,6 +113,9 @@ func (c caddyListener) answer(s scope, t target) {
 	t.login = s.login
 	switch {
 	case c.hidden(site):
+		if !s.restricted && !s.conditional {
+			c.ignore(site, t)
+		}
 	case !s.restricted || s.conditional:
 		c.add(site, t, s.conditional)
 	default:

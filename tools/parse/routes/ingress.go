@@ -66,6 +66,8 @@ func Ingress(rules []IngressRule) (Table, error) {
 		case !b.hidden(site):
 			t.origin = r.Request
 			b.add(site, t, r.UnknownPath)
+		case !r.UnknownPath:
+			b.ignore(site, t)
 		}
 	}
 	table, err := b.table()

@@ -126,15 +126,19 @@ func (n *nginx) addServer(block []directive, file File) {
 			if !n.spend(1 + len(locations)) {
 				return
 			}
-			if key := (serverKey{l, name}); !n.taken[key] { // nginx ignores a later server of that name
-				n.taken[key] = true
-				for _, at := range locations {
-					if at.file, at.edited = file, edited; at.usesGroup && n.groupsEdited.Modified > edited.Modified {
-						at.edited = n.groupsEdited
-					}
-					n.add(Site{Scheme: scheme, Host: name, Port: l.port, Path: at.path, Exact: at.exact}, at.target, at.path == "")
+			key := serverKey{l, name}
+			for _, at := range locations {
+				if at.file, at.edited = file, edited; at.usesGroup && n.groupsEdited.Modified > edited.Modified {
+					at.edited = n.groupsEdited
+				}
+				site := Site{Scheme: scheme, Host: name, Port: l.port, Path: at.path, Exact: at.exact}
+				if n.taken[key] { // nginx ignores a later server of that name
+					n.ignore(site, at.target)
+				} else {
+					n.add(site, at.target, at.path == "")
 				}
 			}
+			n.taken[key] = true
 		}
 	}
 }

@@ -117,6 +117,8 @@ type Route struct {
 	// not stored.
 	Edited    File `json:"-"`
 	NotLoaded bool `json:"-"`
+	// Ignored holds the other rules for the same site, over which this one wins. It is not stored.
+	Ignored []IgnoredRule `json:"-"`
 	// OriginRequest is how a tunnel asks its upstream.
 	OriginRequest OriginRequest `json:"origin_request,omitzero"`
 	// Remembered is set if only an earlier scan read the route.
@@ -124,6 +126,14 @@ type Route struct {
 	// Gone is set if its proxy no longer has it, and GoneSince once a scan has stored that.
 	Gone      bool      `json:"-"`
 	GoneSince time.Time `json:"gone_since,omitzero"`
+}
+
+// An IgnoredRule would forward a site to other upstreams, but the proxy never chooses it.
+type IgnoredRule struct {
+	Upstreams []Upstream
+	// File has the server block of nginx, and Router is that of Traefik. Both are zero for other proxies.
+	File   File
+	Router Router
 }
 
 // A Router is defined in the labels of a container, or in a file.

@@ -80,10 +80,12 @@ type builder struct {
 
 	// restricted holds the rules that apply only to some client addresses, until all others are known.
 	restricted map[Site]target
+	// ignored holds the rules that came too late for their site.
+	ignored map[Site][]target
 }
 
 func newBuilder() *builder {
-	return &builder{rules: map[Site]target{}, conditional: map[Site]target{}}
+	return &builder{rules: map[Site]target{}, conditional: map[Site]target{}, ignored: map[Site][]target{}}
 }
 
 // spend reports whether more work may be done.
@@ -129,6 +131,15 @@ func (b *builder) add(site Site, t target, conditional bool) {
 	}
 }
 
+// ignore notes a rule that an earlier one hides, if that has the same site and another target.
+func (b *builder) ignore(site Site, t target) {
+	const mostIgnored = 3
+	winner, isKnown := b.rules[site]
+	if isKnown && t.action == Forward && !winner.equal(t) && len(b.ignored[site]) < mostIgnored && !slices.ContainsFunc(b.ignored[site], t.equal) {
+		b.ignored[site] = append(b.ignored[site], t)
+	}
+}
+
 // hidden reports whether the rules so far take all requests of a site.
 func (b *builder) hidden(site Site) bool {
 	if _, taken := b.rules[site]; taken {
@@ -166,6 +177,9 @@ func (b *builder) table() (Table, error) {
 		route := Route{Site: site, Action: t.action, Upstreams: slices.Clone(t.upstreams), Origin: InFile, Exceptions: hasOther && !other.equal(t)}
 		route.Conflict, route.Middlewares, route.Router, route.File = t.conflict, t.middlewares, t.router, t.file
 		route.Edited = t.edited
+		for _, lost := range b.ignored[site] {
+			route.Ignored = append(route.Ignored, IgnoredRule{lost.upstreams, lost.file, lost.router})
+		}
 		route.ResolvedOnce, route.OriginRequest, route.PlainHTTP = t.resolvedOnce, t.origin, b.plainHTTP(site)
 		route.Login = t.login
 		if t.inLabels {
@@ -228,4 +242,14 @@ func (b *builder) isRedundant(site Site, t target) bool {
 	twin.Scheme, twin.Port = HTTPS, HTTPS.Port()
 	secure, hasTwin := b.rules[twin]
 	return hasTwin && site.Port == HTTP.Port() && (secure.equal(t) || t.action != Forward)
+}
+
+// datedBy gives each route the time of the file that defines it, if it has one.
+func (t Table) datedBy(root Root, fileOf func(Route) string) Table {
+	for i, r := range t.Routes {
+		if name := fileOf(r); name != "" && root.file(name) != nil {
+			t.Routes[i].Edited = File{name, root.file(name).modified}
+		}
+	}
+	return t
 }

@@ -43,7 +43,8 @@ func Traefik(root Root, own Container, containers []Container) (Table, error) {
 	}
 	t.addRestricted()
 	t.closeGaps()
-	return t.table()
+	table, err := t.table()
+	return table.datedBy(root, func(r Route) string { return r.Router.File }), err
 }
 
 // staticSettings returns the first of a file, the arguments and the environment, as Traefik does.
@@ -275,6 +276,8 @@ func (t *traefik) addRule(site Site, to target, conditional bool, priority int) 
 	case !t.hidden(site) || t.priorities[site] == priority:
 		t.priorities[site] = priority
 		t.add(site, to, false)
+	default:
+		t.ignore(site, to)
 	}
 }
 

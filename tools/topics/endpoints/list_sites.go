@@ -165,7 +165,11 @@ func sitesMatching(all []*uptime.Site, name string) []*uptime.Site {
 		}
 	}
 	isNamed := func(e *uptime.Endpoint) bool {
-		return strings.EqualFold(e.Service.Name, name) || strings.EqualFold(e.Host.Name, name) || e.Host.VMID != 0 && strconv.Itoa(e.Host.VMID) == name
+		if c := e.Service.Container; c != nil && (strings.EqualFold(c.Project, name) || strings.EqualFold(c.Service, name)) {
+			return true
+		}
+		return strings.EqualFold(e.Service.Name, name) || locate.InFamily(e.Service.Name, name) ||
+			strings.EqualFold(e.Host.Name, name) || e.Host.VMID != 0 && strconv.Itoa(e.Host.VMID) == name
 	}
 	return show.Only(all, func(site *uptime.Site) bool {
 		return !collect.Digits(name) && lookup.Mentions(site.URL(), name) || slices.ContainsFunc(slices.Concat(site.Endpoints(), site.Applications), isNamed)
@@ -190,7 +194,7 @@ func (l *siteList) Tables() []show.Table {
 		head, details = details[0], nil
 		head.Title += " is " + state(rows[0]) + "."
 	} else if len(rows) > 0 {
-		head = head.Noted(proxyNotes(rows)...).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
+		head = head.Noted(proxyNotes(rows)...).Noted(ignoredRouteNotes(rows)...).Noted("For a site's route, login and certificate, run `pvelens sites NAME`.")
 		if worst := rows[0].Row; worst.IsOutage() {
 			head.Title += " " + show.Sentence(worst.Label()+": "+worst.Note)
 		}
@@ -208,6 +212,15 @@ func proxyNotes(sites []uptime.Description) (notes []string) {
 	for server, own := range show.Groups(proxied, func(d uptime.Description) string { return d.Server }) {
 		names := show.Each(own, func(d uptime.Description) string { return uptime.LabelOf(d.URL) })
 		notes = append(notes, server+" is the proxy of "+show.Many(len(own), "site")+": "+show.Few(names)+".")
+	}
+	return notes
+}
+
+func ignoredRouteNotes(sites []uptime.Description) (notes []string) {
+	for _, d := range sites {
+		for _, route := range d.IgnoredRoutes {
+			notes = append(notes, uptime.LabelOf(d.URL)+" has another route, which its proxy ignores: "+route+".")
+		}
 	}
 	return notes
 }
