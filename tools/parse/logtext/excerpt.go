@@ -46,6 +46,8 @@ type Excerpt struct {
 	Errors *Errors
 	// Down is set if the service does not run or keeps failing, and Stopped if it ended without failing.
 	Down, Stopped bool
+	// Skipped is set if systemd did not start it, because of a condition. The only group then says so.
+	Skipped bool
 	// FailingRun is when the first run of its present failures was started, or zero.
 	FailingRun time.Time
 	// WorkingRun is when the run was started with which its site last worked, or zero.
@@ -132,6 +134,9 @@ func (l Log) Excerpt(q Question) Excerpt {
 	in := inquiry{Question: q, timeline: newTimeline(l.weighRefusedProbes(q)), history: newHistory(l, q.Memory), byKey: map[groupKey]*suspect{}}
 	if len(in.entries) == 0 {
 		return Excerpt{}
+	}
+	if g := in.skippedLast(); g != nil && q.Down {
+		return Excerpt{Groups: []Group{*g}, Down: true, Skipped: true}
 	}
 	var worked time.Time
 	if q.SiteFails {
