@@ -201,7 +201,7 @@ var workloadCommands = []Form{
 			"-not", "-regex", mountPlaces, "-prune",
 			"-o", "-name", "node_modules", "-prune",
 			"-o", "-type", "d", "-printf", mountFormat,
-			"-o", "-regex", mountedFiles, "-printf", mountFormat,
+			"-o", "-regex", MountedFiles, "-printf", mountFormat,
 		},
 
 		Role: Both, Rights: Root, Effect: Reads, Since: 7,
@@ -219,7 +219,7 @@ var workloadCommands = []Form{
 			"-not", "-regex", mountPlaces, "-prune",
 			"-o", "-name", "node_modules", "-prune",
 			"-o", "-type", "d", "-printf", mountFormat,
-			"-o", "-regex", mountedFiles, "-printf", mountFormat,
+			"-o", "-regex", MountedFiles, "-printf", mountFormat,
 		},
 
 		Role: PVE, Rights: Root, Effect: Agent, Since: 7,

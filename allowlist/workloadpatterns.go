@@ -87,8 +87,8 @@ const mountPlaces = searchRoot + `(` + plainName + `(/` + plainName + `)?` +
 	`(/` + plainName + `){0,2}|(opt|srv|docker|stacks)(/` + plainName + `){1,3}` +
 	`|home/` + plainName + `/` + plainName + `|var/lib/docker/volumes/` + plainName + `(/_data)?)?`
 
-// mountedFiles matches the names of files that are commonly mounted by themselves.
-const mountedFiles = `.*(/Caddyfile|/localtime|/timezone` +
+// MountedFiles matches the names of files that are commonly mounted by themselves.
+const MountedFiles = `.*(/Caddyfile|/localtime|/timezone` +
 	`|\.(ya?ml|json|toml|conf|cfg|cnf|ini|env|xml|db|sqlite3?|pem|crt|key|sock))`
 
 // mountFormat prints the type, mode, owner, group and path.

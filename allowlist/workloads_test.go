@@ -26,7 +26,7 @@ func init() {
 		workloadDirectories: "on the way to one of those",
 		mountPlaces: "within two levels of the root, `/etc`, `/app`, `/home`, `/var/lib`, `/var/log`, `/var/opt`, `/var/run`, `/var/www`, `/usr/src`, " +
 			"`/usr/local/etc`, `/usr/share/nginx` or `/usr/share/caddy`, within three of `/opt`, `/srv`, `/docker` or `/stacks`, or a Docker volume",
-		mountedFiles: "named like a configuration file, database, certificate, key or socket",
+		MountedFiles: "named like a configuration file, database, certificate, key or socket",
 	})
 	conditionMeanings["-type d"] = "it is a directory"
 	conditionMeanings["-perm -100"] = "it is executable or a symlink"

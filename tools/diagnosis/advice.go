@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"pvelens/tools/collect/recent"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
@@ -25,7 +26,9 @@ func (r Result) next(f Facts) *judge.Remedy {
 		return next
 	}
 	next = new(*next)
-	if r.Fault == nil && r.Error == nil && r.Outage != nil {
+	if r.Change.Kind == recent.Route || r.Change.Kind == recent.Setting {
+		next.Advice += " Also check whether the change was intended."
+	} else if r.Fault == nil && r.Error == nil && r.Outage != nil {
 		next.Advice += " Also read what was changed."
 	}
 	if r.Change.isReadByCompose() {

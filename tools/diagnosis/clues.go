@@ -17,6 +17,8 @@ type Clues struct {
 	Lines   []Line
 	Changes []Change
 	Matches []Match
+	// OnPath is a change to the route or the Proxmox settings of what takes part in the failure, just before that. It can be nil.
+	OnPath *Change
 	// FailingRun is when the broken service began the first run of its present failures, or zero.
 	FailingRun time.Time
 	// Survived is just after the last incidental error with which that service went on running, or zero.
@@ -80,9 +82,17 @@ type Change struct {
 	Tie Tie
 }
 
+// Cite gives the time and the text of a change, and its machine unless that is the one which is spoken of.
+func (c Change) Cite(spokenOf *locate.Machine) string {
+	if c.Machine == spokenOf {
+		return c.When() + ", " + c.Text()
+	}
+	return c.When() + " in " + c.Machine.Who + ", " + c.Text()
+}
+
 // IsSame reports whether two leads are one change.
 func (c Change) IsSame(other Change) bool {
-	isSameThing := c.Machine == other.Machine && c.Path == other.Path && c.Service == other.Service
+	isSameThing := c.Machine == other.Machine && c.Path == other.Path && c.Service == other.Service && c.What == other.What
 	return isSameThing && c.Kind == other.Kind && c.At.Equal(other.At)
 }
 

@@ -61,7 +61,7 @@ type Result struct {
 	Error, Echo *Line
 	// Fails is false if the subject may well work in spite of Fault.
 	Fails bool
-	// Change is the failing service's own and came just before, but is not known to be the cause.
+	// Change is the failing service's own or [Clues.OnPath]. It came just before, but is not known to be the cause.
 	Change *Change
 	// Replacement is that of the failing container, unless the cause is established.
 	Replacement *Replacement
@@ -149,6 +149,9 @@ func (r *Result) findLeads(f Facts) {
 		r.Change = model.Find(f.Changes, func(c Change) bool {
 			return c.Tie >= OwnJustBefore && r.concerns(locate.Target{Machine: c.Machine})
 		})
+		if r.Change == nil && r.Replacement == nil {
+			r.Change = f.OnPath
+		}
 	}
 	if r.Outage != nil && r.Fault == nil && r.Lead == nil && r.Change == nil {
 		r.Lead = r.lostPeer()

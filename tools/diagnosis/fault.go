@@ -129,6 +129,7 @@ const (
 	MountRow    RowLabel = "mount"
 	PackageRow  RowLabel = "package"
 	StackRow    RowLabel = "stack"
+	UnitRow     RowLabel = "unit"
 )
 
 // Faults is what is wrong on the path to a subject.

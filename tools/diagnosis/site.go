@@ -26,6 +26,8 @@ type Surroundings struct {
 	Needed []locate.Target
 	// Resolvers lists the machines that serve DNS, if the site's name does not resolve.
 	Resolvers []string
+	// IsRerouted is set if its route has changed since the site worked.
+	IsRerouted bool
 	// Work describes the routine work that interrupts a machine, or returns "".
 	Work func(subject string) string
 }
@@ -34,6 +36,11 @@ type Surroundings struct {
 func (r Result) Settle(s Surroundings) {
 	site, at := r.Outage.Site, r.Outage.failing()
 	e := uptime.Explanation{Subject: at.Host.Subject, Unit: at.Service.Unit, Path: r.path(), WayOut: r.wayOut()}
+	for i, step := range e.Path {
+		if s.IsRerouted && step.Role == uptime.RouteStep && step.State == uptime.StepWorks { // it may lead to the wrong server
+			e.Path[i].State = uptime.StepUnknown
+		}
+	}
 	var finding *judge.Finding
 	var clause phrase.Clause
 	if r.Fault != nil {

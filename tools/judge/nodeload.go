@@ -230,3 +230,8 @@ func oneCause(resource string, findings []*Finding) []*Finding {
 	}
 	return findings
 }
+
+// IsLoad reports whether a finding says only that a machine is busy.
+func (f Finding) IsLoad() bool {
+	return RuleOf(f.Code).Path.OnlySlows || f.Code == "NODE_CPU_OVERCOMMIT"
+}

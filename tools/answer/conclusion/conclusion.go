@@ -97,6 +97,7 @@ type Answer struct {
 	mentioned   []judge.RootCause
 	stated      phrase.Clause
 	toldChanges bool
+	changes     []diagnosis.Change
 }
 
 // SentenceFor returns the sentence for any site that fails in the same way.
@@ -164,6 +165,7 @@ func Draw(f Facts) (a Answer, verdict string) {
 		a = f.withoutTrouble()
 	}
 	if a.Kind != InProgress {
+		t.addAlterations(&a)
 		a.add("under way", show.If(a.Kind != Explained, f.Diagnosis.InProgress))
 		a.Fine, a.Unchecked = t.fine(a.Kind), f.unchecked(a.Kind)
 	}

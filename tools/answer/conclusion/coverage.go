@@ -24,7 +24,7 @@ func (t trouble) fine(kind Kind) string {
 		names = append(names, show.Either(len(sites) == 1, sites[0].Label(), show.Many(len(sites), "site")))
 	}
 	for _, part := range t.Outcome.Fine {
-		if !t.isInDoubt(part) {
+		if !t.isInDoubt(part) && !t.isAltered(part) {
 			names = show.AppendOnce(names, part.Name)
 		}
 	}
@@ -127,6 +127,9 @@ func (f Facts) unchecked(kind Kind) string {
 	}
 	if m := f.Target.Machine; m != nil && m.Kind == services.DockerHost && !f.Target.Answers && f.Outcome.Break == nil {
 		parts = append(parts, "its firewall")
+	}
+	if len(f.Evidence.Unsearched) > 0 && (kind == Failing || kind == Unknown) {
+		parts = append(parts, "changes in "+show.Few(f.Evidence.Unsearched))
 	}
 	if f.LogsOff && kind != Explained {
 		parts = append(parts, "logs (no access)")

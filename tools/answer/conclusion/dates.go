@@ -1,6 +1,7 @@
 package conclusion
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -100,12 +101,12 @@ func (t trouble) beginning() string {
 
 // afterChange is a phrase such as "2 minutes after package x was removed", or "".
 func (t trouble) afterChange() string {
-	if t.Change == nil {
+	if t.Change == nil || t.isChangeLater() {
 		return ""
 	}
 	start, delay := t.Start, ""
 	switch gap := start.At.Sub(t.Change.At); {
-	case start.Precision != diagnosis.Exact:
+	case start.Precision != diagnosis.Exact, !t.Change.After.IsZero():
 	case gap < time.Minute:
 		delay = "just "
 	default:
@@ -116,6 +117,18 @@ func (t trouble) afterChange() string {
 		text += t.Change.Machine.AsPlace()
 	}
 	return text
+}
+
+// isChangeLater reports whether the change came after the time that the sentence gives for the start.
+func (t trouble) isChangeLater() bool {
+	const rounding = 3 * time.Second
+	start := t.Start.At
+	if t.Outage == nil && t.Fault == nil && t.errors != nil {
+		start = t.errors.ErrorsSince
+	} else if t.Start.Precision == diagnosis.LastWorked {
+		return false
+	}
+	return !start.IsZero() && cmp.Or(t.Change.After, t.Change.At).Sub(start) > rounding
 }
 
 // namedMachine returns the machine that the sentence names before any change, or nil.
@@ -130,7 +143,7 @@ func (t trouble) namedMachine() *locate.Machine {
 }
 
 func (t trouble) commaAfterChange() string {
-	if t.Change == nil {
+	if t.afterChange() == "" {
 		return ""
 	}
 	return ", " + t.afterChange()

@@ -17,7 +17,7 @@ func (f Facts) addOwnChanges(a *Answer, changes ...diagnosis.Change) {
 	}
 	slices.SortStableFunc(changes, func(a, b diagnosis.Change) int { return a.At.Compare(b.At) })
 	for _, c := range changes {
-		a.add(string(diagnosis.ChangedRow), at(c.At)+", "+c.Clause())
+		a.addChange(c, at(c.At)+", "+c.Clause())
 	}
 	if own.Edit != nil && (a.Kind == OK || a.Kind == Unknown) {
 		a.Sentence += " It was started at " + at(own.Start.At) + ", after " + own.Edit.Clause() + "."

@@ -93,7 +93,7 @@ func (t trouble) afterCause() string {
 	switch {
 	case t.Lead != nil:
 		return fmt.Sprintf(". A possible cause: %s.", t.Lead.Clause)
-	case t.Change != nil:
+	case t.afterChange() != "":
 		return ". That began " + t.afterChange() + "."
 	}
 	return "."

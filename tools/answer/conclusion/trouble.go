@@ -91,8 +91,10 @@ func (t trouble) despiteErrors() Answer {
 	own := show.Only(t.Lines, func(line diagnosis.Line) bool { return line.Relation == diagnosis.Itself })
 	a := Answer{Kind: Suspect, Quotes: quotes(own, mostPerKind)}
 	a.Sentence = phrase.Capitalise(t.standing()) + "; no break found, but " + t.errors.Clause.After(t.standingSubject()).String() + "."
-	if t.Change != nil {
+	if t.afterChange() != "" {
 		a.Sentence += " That began " + t.afterChange() + "."
+	} else if t.Change != nil {
+		a.addChange(*t.Change, t.Change.Cite(t.Target.Machine))
 	}
 	t.addOwnChanges(&a)
 	return a
@@ -250,8 +252,9 @@ func (t trouble) addChanges(a *Answer) {
 		t.addOwnChanges(a)
 	}
 	for _, c := range firstFew(changes, mostPerKind) {
-		a.add(string(diagnosis.ChangedRow), at(c.At)+show.If(c.Machine != t.Target.Machine, " in "+c.Machine.Who)+", "+c.Text())
+		a.addChange(c, c.Cite(t.Target.Machine))
 	}
+	t.addAlterations(a)
 }
 
 func (t trouble) addProbes(a *Answer) {

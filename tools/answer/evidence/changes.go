@@ -72,7 +72,7 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 			case s.touches(c, failing), s.setsUpObstacle(c):
 				c.Related = true
 				c.Tie = s.tieOf(c.Lead, h.Target)
-				if s.isBesideLabels(c) || s.isUnprovenRuntimeEdit(c, failing) {
+				if s.isBesideLabels(c) || s.isUnprovenRuntimeEdit(c, failing) || s.mayBeFirstSetup(c, lines) {
 					c.Tie = min(c.Tie, diagnosis.JustBefore)
 				}
 			case s.touches(c, needed), isSystemWide(lead, failing) && (i == 0 || len(failing) > 0):
@@ -91,6 +91,28 @@ func (s *selection) changes(lines []candidate) (all []diagnosis.Change) {
 		return cmp.Or(int(b.Tie-a.Tie), doubt(a)-doubt(b), cmp.Compare(s.distance(a), s.distance(b)))
 	})
 	return all
+}
+
+// withoutUnrelated drops the files of a machine that have no tie to a subject in it. One that changed just before
+// the trouble stays if nothing better has.
+func (s *selection) withoutUnrelated(leads []diagnosis.Change) []diagnosis.Change {
+	if s.Subject.IsMachine() && len(s.Subject.Via) == 0 {
+		return leads
+	}
+	isTied := func(c diagnosis.Change) bool { return c.Tie > diagnosis.Loose }
+	lacksLead := s.isTroubled && s.firstBreak().Role != diagnosis.Cause && !slices.ContainsFunc(leads, isTied)
+	return show.Only(leads, func(c diagnosis.Change) bool {
+		return c.Kind != recent.File || c.Related || isTied(c) || sharedSettings.MatchString(c.Path) || lacksLead && s.isNear(c.At)
+	})
+}
+
+// mayBeFirstSetup reports whether a file was written before the creation of a container that has never been seen to
+// work, and that says why it fails. Every new stack begins with such a file, so its error tells more.
+func (s *selection) mayBeFirstSetup(c diagnosis.Change, lines []candidate) bool {
+	return c.Kind == recent.File && s.worked.IsZero() && slices.ContainsFunc(lines, func(line candidate) bool {
+		own := line.service()
+		return line.GivesReason && own.Container != nil && c.Concerns(own) && c.At.Sub(creationOf(own).At) <= rounding
+	})
 }
 
 // setsUpObstacle reports whether a change is to the settings of what blocks the subject's connections.

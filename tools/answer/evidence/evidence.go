@@ -18,6 +18,9 @@ type Evidence struct {
 	// Those of a server are in Aside instead, unless the subject shows a symptom that matches them.
 	Behind, Aside []diagnosis.Line
 	Own           OwnChanges
+	// Alterations is also set without trouble. Unsearched names the machines on the path whose changes are not known.
+	Alterations []Alteration
+	Unsearched  []string
 
 	// Renewal says that the file of an expired certificate is newer than its server, or is "".
 	Renewal string

@@ -131,11 +131,15 @@ func (s *selection) isUnprovenRuntimeEdit(c diagnosis.Change, failing []services
 
 // isOfOtherSite reports whether a file of a running proxy is named after another of its sites.
 func (s *selection) isOfOtherSite(c diagnosis.Change) bool {
+	return s.Outcome.Break == nil && s.isNamedAfterOtherSite(c)
+}
+
+func (s *selection) isNamedAfterOtherSite(c diagnosis.Change) bool {
 	isOwn := func(site *uptime.Site) bool { return isNamedAfter(c.Lead, site.Host) }
 	isOther := func(r routes.Route) bool {
 		return strings.Contains(c.Path, "/sites-") && isNamedAfter(c.Lead, r.Host) || strings.Contains(c.Path, r.Host)
 	}
-	return s.Outcome.Break == nil && len(s.Sites) > 0 && !slices.ContainsFunc(s.Sites, isOwn) && slices.ContainsFunc(c.Machine.Routes, isOther)
+	return len(s.Sites) > 0 && !slices.ContainsFunc(s.Sites, isOwn) && slices.ContainsFunc(c.Machine.Routes, isOther)
 }
 
 // failingIn returns the services of a history's machine that fail, and those that they only need.

@@ -22,6 +22,7 @@ type recogniser func(*selection, candidate) *diagnosis.Match
 
 // recognisers are tried in order, and a line gets the first match.
 var recognisers = []recogniser{
+	(*selection).matchSkippedUnit,
 	(*selection).matchMountFinding,
 	(*selection).matchTmpfs,
 	(*selection).matchReadOnlyMount,

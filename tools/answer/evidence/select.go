@@ -12,6 +12,8 @@ import (
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/judge"
 	"pvelens/tools/model"
+	"pvelens/tools/model/impact"
+	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/parse/logtext"
@@ -27,6 +29,9 @@ type Facts struct {
 	Quotes  []logquote.Quote
 	// Histories starts with the machine that has the break, or else with the subject's.
 	Histories []History
+	// Edits and Settings hold the changes to the routes and Proxmox settings of the machines on the path.
+	Edits    map[*locate.Machine][]normal.Edit
+	Settings map[*locate.Machine][]recent.SettingChange
 	// Examined holds the findings of the machines whose checks have run.
 	Examined map[*locate.Machine]judge.DiagnosisFacts
 	Hosts    []services.Host
@@ -44,6 +49,8 @@ type History struct {
 type selection struct {
 	Facts
 	probes logtext.Probes
+	// isTroubled is set if something fails, or still logs errors.
+	isTroubled bool
 	// The trouble began between worked and failed. Either can be zero.
 	worked, failed time.Time
 	// rough is set if it may have begun well before failed.
@@ -64,15 +71,21 @@ func Select(facts Facts) Evidence {
 	}
 	isBroken := s.Outcome.Break != nil || s.probes.SiteFails || slices.ContainsFunc(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak })
 	if site := s.siteWithBadCertificate(); site != nil && !isBroken {
-		return s.ofCertificate(site)
+		e := s.ofCertificate(site)
+		s.isTroubled = true
+		e.Alterations = show.Only(s.alterations(nil), func(a Alteration) bool { return slices.Contains(a.Stages, impact.Proxy) })
+		return e
 	}
 	own := s.latestOwnChanges()
 	if !isBroken && !slices.ContainsFunc(s.Quotes, isErring) {
 		leads := s.ownChanges()
 		e := Evidence{Clues: diagnosis.Clues{Changes: s.untested(leads)}, Quotes: s.Quotes, Leads: leads, Untroubled: true, Own: own}
 		e.Behind, e.Aside = s.behindFrontPage(own)
+		e.Alterations = s.alterations(nil)
+		e.Leads = withAlterations(s.withoutUnrelated(leads), e.Alterations)
 		return e
 	}
+	s.isTroubled = true
 	own.Latest = nil // beside a failure, an edit alone counts only if its time fits
 	candidates := s.candidates()
 	s.date(candidates)
@@ -82,7 +95,8 @@ func Select(facts Facts) Evidence {
 	if q := model.Find(s.Quotes, func(q logquote.Quote) bool { return q.AtBreak && q.Down }); q != nil {
 		e.FailingRun, e.Survived = q.FailingRun, s.survived(q)
 	}
-	e.Changes = s.telling(e)
+	e.Changes, e.Alterations = s.telling(e), s.alterations(chosen)
+	e.OnPath, e.Leads = s.leadOnPath(e.Alterations), withAlterations(s.withoutUnrelated(e.Leads), e.Alterations)
 	e.Quotes = show.Only(s.Quotes, func(q logquote.Quote) bool {
 		isChosen := slices.ContainsFunc(e.Lines, func(line diagnosis.Line) bool { return line.Writer.Overlaps(q.Target) })
 		return !s.isOver(q) && (isChosen || !s.onlySharesStack(q.Target))

@@ -206,7 +206,7 @@ func (w *walk) includes(o *observation) bool {
 func (w *walk) doubt() *observation {
 	return model.Find(w.seen, func(o observation) bool {
 		// A peer that the target may not need is too remote.
-		return o.state == Suspect && o.beyond == nil && (o.stage == impact.Port || o.stage == impact.Service || o.stage == impact.Dependency || o.stopsWrites())
+		return o.state == Suspect && o.beyond == nil && (o.stage == impact.Port || o.stage == impact.Service || o.stage == impact.Dependency || o.stopsWrites() || o.lostSource)
 	})
 }
 

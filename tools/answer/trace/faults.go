@@ -77,6 +77,8 @@ type Part struct {
 	Stage impact.Stage
 	// Name is as short as possible.
 	Name string
+	// Of is set for a service or a dependency.
+	Of locate.Target
 }
 
 // NameServer is the name of the part for a DNS server that listens. No lookup has been made there.
@@ -94,8 +96,9 @@ func shortName(m *locate.Machine) string {
 func (w *walk) fine() (parts []Part) {
 	m := w.target.Machine
 	for _, part := range []Part{
-		{impact.Proxy, "proxy"}, {impact.Node, cmp.Or(m.Node, m.Name)}, {impact.Guest, shortName(m)},
-		{impact.Network, "network"}, {impact.Mounts, "mounts"}, {impact.Firewall, show.Either(w.ownRulesPass, "firewall", "Proxmox firewall")},
+		{Stage: impact.Proxy, Name: "proxy"}, {Stage: impact.Node, Name: cmp.Or(m.Node, m.Name)}, {Stage: impact.Guest, Name: shortName(m)},
+		{Stage: impact.Network, Name: "network"}, {Stage: impact.Mounts, Name: "mounts"},
+		{Stage: impact.Firewall, Name: show.Either(w.ownRulesPass, "firewall", "Proxmox firewall")},
 	} {
 		isOwnMachine := part.Stage == impact.Node || part.Stage == impact.Guest
 		isBrokenBeyond := !isOwnMachine && slices.ContainsFunc(w.seen, func(o observation) bool {
@@ -107,11 +110,7 @@ func (w *walk) fine() (parts []Part) {
 	}
 	for _, o := range w.inOrder() {
 		if o.stage != impact.Service || !w.has(impact.Port, Broken) {
-			for _, name := range o.working {
-				if !w.hasFaultAsUpstream(name) {
-					parts = append(parts, Part{o.stage, name})
-				}
-			}
+			parts = append(parts, show.Only(o.working, func(p Part) bool { return !w.hasFaultAsUpstream(p.Name) })...)
 		}
 	}
 	return parts

@@ -189,11 +189,14 @@ func (w *walk) checkServices() {
 		const part = "readiness and ingresses"
 		w.add(observation{stage: impact.Service, state: Unknown, limit: true, text: "the " + part + " of pods are not read", part: part})
 	}
+	working := show.Each(running, func(s services.Service) Part {
+		return Part{Stage: impact.Service, Name: show.ID(s.Name), Of: locate.Target{Machine: m, Services: []services.Service{s}}}
+	})
 	switch names := show.Each(running, func(s services.Service) string { return show.ID(s.Name) }); {
 	case len(running) == 1:
-		w.add(observation{stage: impact.Service, state: OK, text: locate.Label(running[0]) + " is running" + since(running[0].StartedAt), working: names})
+		w.add(observation{stage: impact.Service, state: OK, text: locate.Label(running[0]) + " is running" + since(running[0].StartedAt), working: working})
 	case len(running) > 1:
-		w.add(observation{stage: impact.Service, state: OK, text: some(names) + " are running", working: names})
+		w.add(observation{stage: impact.Service, state: OK, text: some(names) + " are running", working: working})
 	}
 	if !w.target.IsMachine() {
 		return

@@ -31,21 +31,16 @@ func (w *walk) checkDependencies() {
 }
 
 func (w *walk) checkNeeds(needs []deps.Dependency) {
-	var fine, names, unknown []string
+	var fine, unknown []string
+	var working []Part
 	for _, d := range needs {
 		before := len(w.seen)
 		state, grade := w.checkNeed(d, needs)
 		switch state {
 		case OK:
 			fine = show.AppendOnce(fine, d.Server.String())
-			if d.Basis != deps.Resolver {
-				host := d.Server.Host
-				if m := w.world.Directory.Machine(d.Server.Subject); m != nil {
-					host = shortName(m)
-				}
-				names = append(names, cmp.Or(d.Server.Service, host))
-			} else if !w.has(impact.Network, Broken, Suspect) {
-				names = append(names, NameServer)
+			if d.Basis != deps.Resolver || !w.has(impact.Network, Broken, Suspect) {
+				working = append(working, w.world.partFor(d))
 			}
 		case Unknown:
 			unknown = show.AppendOnce(unknown, d.Server.String())
@@ -60,11 +55,22 @@ func (w *walk) checkNeeds(needs []deps.Dependency) {
 		}
 	}
 	if len(fine) > 0 {
-		w.add(observation{stage: impact.Dependency, state: OK, text: some(fine) + show.Either(len(fine) == 1, " is up", " are up"), working: names})
+		w.add(observation{stage: impact.Dependency, state: OK, text: some(fine) + show.Either(len(fine) == 1, " is up", " are up"), working: working})
 	}
 	if len(unknown) > 0 {
 		w.addf(impact.Dependency, Unknown, "%s could not be checked", some(unknown))
 	}
+}
+
+func (w *World) partFor(d deps.Dependency) Part {
+	part := Part{Stage: impact.Dependency, Name: cmp.Or(d.Server.Service, d.Server.Host)}
+	if m := w.Directory.Machine(d.Server.Subject); m != nil {
+		part.Name, part.Of = cmp.Or(d.Server.Service, shortName(m)), w.withPortOwner(server(m, d))
+	}
+	if d.Basis == deps.Resolver {
+		part.Name = NameServer
+	}
+	return part
 }
 
 // checkNeed observes a dependency and the hop to it. It returns OK or Unknown for one that needs no step

@@ -3,6 +3,8 @@
 package trace
 
 import (
+	"time"
+
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/model/impact"
 	"pvelens/tools/model/phrase"
@@ -29,6 +31,8 @@ type Step struct {
 	Text  string       `json:"text"`
 	// Clause has the parts of Text, for a step about errors.
 	Clause phrase.Clause `json:"-"`
+	// ErrorsSince is the time that Clause gives for the start of the errors, or zero.
+	ErrorsSince time.Time `json:"-"`
 	// Part names what an unknown step leaves unchecked, if its stage would say too little.
 	Part string `json:"-"`
 	// First marks the step that holds or leads to the first break.

@@ -76,6 +76,7 @@ func (tr *tracer) followRoute(t locate.Target) *walk {
 			w.checkName(hop)
 		}
 		w.checkRoute(hop, upstream)
+		w.checkIgnoredRules(hop)
 		w.checkLogin(hop)
 	}
 	w.checkReloads()

@@ -2,12 +2,14 @@ package trace
 
 import (
 	"slices"
+	"time"
 
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/collect/sitecheck"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/model"
 	"pvelens/tools/model/impact"
+	"pvelens/tools/model/normal"
 	"pvelens/tools/model/services"
 	"pvelens/tools/model/uptime"
 	"pvelens/tools/show"
@@ -27,6 +29,9 @@ func WithProbes(t locate.Target, asked []*uptime.Site) locate.Target {
 	t.Failing = slices.ContainsFunc(asked, func(s *uptime.Site) bool { return s.State() == uptime.Down || s.State() == uptime.NeverUp })
 	t.Unreached = slices.ContainsFunc(asked, func(s *uptime.Site) bool { return s.Front.IsShielded() && (len(t.Via) > 0 || len(s.Upstreams) == 0) })
 	t.Answers = t.Probed && !slices.ContainsFunc(asked, func(s *uptime.Site) bool { return s.State() != uptime.Up || s.Front.HasClientError() })
+	t.Slow = slices.ContainsFunc(asked, func(s *uptime.Site) bool {
+		return s.Front.TimesOut() || s.Slowness() != "" || s.State() == uptime.Up && !s.RespondedPromptly()
+	})
 	if len(asked) == 1 {
 		t.Past, t.Delivery = asked[0].Front.Past, asked[0].Delivery
 		if s := asked[0]; s.NameFault != "" && s.Lookup == uptime.NoAddress {
@@ -96,6 +101,7 @@ func (world *World) explain(t *SiteTrace, work func(subject string) string) {
 			t.walk.blameResolvers()
 		}
 		t.first = t.walk.breakFor(&t.outage)
+		around.IsRerouted = world.isRerouted(target, front.Past.WorkedAt)
 		facts.Subject, facts.Faults = target, t.walk.faults(t.first, &t.outage)
 		for _, stop := range show.Only(t.walk.stops(), func(s Stop) bool { return s.Relation == diagnosis.Needed }) {
 			around.Needed = append(around.Needed, stop.Target)
@@ -111,6 +117,15 @@ func (world *World) explain(t *SiteTrace, work func(subject string) string) {
 		around.Findings = world.examine(facts.Break.Target.Machine).Findings
 	}
 	diagnosis.Explain(facts).Settle(around)
+}
+
+// isRerouted reports whether a route to a target has changed since its site last worked.
+func (world *World) isRerouted(t locate.Target, worked time.Time) bool {
+	return slices.ContainsFunc(t.Via, func(hop locate.Hop) bool {
+		isNew := func(e normal.Edit) bool { return e.Site == hop.Route.URL() && e.By.After(worked) }
+		return time.Unix(hop.Route.Edited.Modified, 0).After(worked) && hop.Route.Edited.Path != "" ||
+			slices.ContainsFunc(world.Directory.Edits(hop.Proxy.Machine), isNew)
+	})
 }
 
 // adopt makes the break of a site that of the walk, which may not have passed it. It returns nil if there is none.

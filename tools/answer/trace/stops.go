@@ -6,6 +6,7 @@ import (
 	"pvelens/tools/collect/deps"
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/diagnosis"
+	"pvelens/tools/model/impact"
 	"pvelens/tools/model/services"
 	"pvelens/tools/show"
 )
@@ -45,4 +46,18 @@ func (w *walk) relation() diagnosis.Relation {
 		return diagnosis.Itself
 	}
 	return show.Either(w.isProxy, diagnosis.InFront, diagnosis.Needed)
+}
+
+// StopsAndDependencies adds the dependencies that are called fine although the subject is not known to need them.
+func (o Outcome) StopsAndDependencies() []Stop {
+	all := slices.Clone(o.Stops)
+	for _, part := range o.Fine {
+		isStop := func(s Stop) bool {
+			return s.Target.Machine == part.Of.Machine && s.Target.Selector() == part.Of.Selector() || s.Target.Overlaps(part.Of)
+		}
+		if part.Stage == impact.Dependency && part.Of.Machine != nil && !slices.ContainsFunc(all, isStop) {
+			all = append(all, Stop{Target: part.Of, Relation: diagnosis.Needed, IsResolver: part.Name == NameServer})
+		}
+	}
+	return all
 }

@@ -49,6 +49,7 @@ type Outcome struct {
 func (world *World) Follow(t locate.Target, site *SiteTrace) Outcome {
 	w := world.trace(t, site.standingFindings())
 	w.doubtNetwork(site)
+	w.dropNodeLoad()
 	var out Outcome
 	for _, c := range w.failedConnections {
 		if c.route != "" {
@@ -114,10 +115,12 @@ type observation struct {
 	began, lastWorked                                         time.Time
 	symptom, follows, marginal, onlySlows, outgoing, aboutDNS bool
 	standing                                                  bool
+	// lostSource is set if the source of a mount is no longer where it was.
+	lostSource bool
 	// takenDown identifies the stack, if the observation is that one was taken down.
 	takenDown string
-	// working names the services that were found to be in order.
-	working []string
+	// working holds the services that were found to be in order.
+	working []Part
 	// part is [Step.Part].
 	part string
 	// limit marks an unknown step that is so on healthy systems too.
@@ -281,6 +284,8 @@ func (w *walk) check(withFindings bool) {
 		if withFindings {
 			w.checkDeletedMounts()
 			w.checkUnmountedSources()
+			w.checkGuestSources()
+			w.checkContainerSources()
 		}
 		w.checkMounts()
 		w.checkWrites()

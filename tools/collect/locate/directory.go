@@ -37,6 +37,17 @@ type Machine struct {
 	Docker *collect.Entry // nil unless it is a Docker host
 }
 
+// DockerPlace is nil for a node.
+func (m *Machine) DockerPlace() *collect.DockerPlace {
+	switch {
+	case m.Guest != nil:
+		return collect.NewDockerPlace(m.Guest)
+	case m.Docker != nil:
+		return collect.NewDockerHost(m.Docker)
+	}
+	return nil
+}
+
 // Known returns the current services, followed by those that are only remembered or idle.
 func (m *Machine) Known() []services.Service {
 	known := slices.Clone(m.Services)

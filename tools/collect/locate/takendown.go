@@ -19,13 +19,8 @@ var searchingTools = []string{"why", "diagnose", "show", "ip"}
 // RemovedStacks returns the stacks that were taken down on a machine. If the call may wait for that, it searches
 // for their files, also for those of a remembered stack, which may have been deleted since.
 func RemovedStacks(s *collect.Session, m *Machine, isWanted func(stackstate.Stack) bool) []stackstate.Stack {
-	var place *collect.DockerPlace
-	switch {
-	case m.Guest != nil:
-		place = collect.NewDockerPlace(m.Guest)
-	case m.Docker != nil:
-		place = collect.NewDockerHost(m.Docker)
-	default:
+	place := m.DockerPlace()
+	if place == nil {
 		return nil
 	}
 	if !slices.Contains(searchingTools, s.Tool) {

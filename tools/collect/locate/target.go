@@ -46,6 +46,8 @@ type Target struct {
 	// Failing is set if such a probe failed, Unreached if it could not even connect, and Answers if
 	// all succeeded.
 	Failing, Unreached, Answers bool
+	// Slow is set if one timed out, or its site responds late.
+	Slow bool
 	// CutOff is the host name of one of its sites whose tunnel is down, or "".
 	CutOff string
 	// Past is what is remembered of the front of its site, if only one was asked.

@@ -24,14 +24,22 @@ const (
 	File     Kind = "file"
 	// Installation is the creation or restore of the whole system.
 	Installation Kind = "installation"
+	// Setting is one of Proxmox VE, and Route that of a site.
+	Setting Kind = "setting"
+	Route   Kind = "route"
 )
 
 // A Lead is one change. Its text is sanitised.
 type Lead struct {
 	Kind Kind
 	At   time.Time
+	// After is set if only two scans date it. It was then made between After and At.
+	After time.Time
 	// Related is set if it concerns a service in focus.
 	Related bool
+
+	// What is the clause for a [Setting] or a [Route].
+	What string
 
 	// Packages are those of one run of dpkg, related ones first. Other package managers give none.
 	Packages []Package
@@ -84,6 +92,8 @@ func (l Lead) Text() string {
 // Clause describes the lead without its time.
 func (l Lead) Clause() string {
 	switch {
+	case l.What != "":
+		return l.What
 	case l.Kind == Installation:
 		return "all of /etc changed, as in an installation or a restore"
 	case l.Change == Created:
@@ -106,6 +116,14 @@ func (l Lead) Clause() string {
 		return pathText(l.Path) + " was copied in, or its owner or mode changed"
 	}
 	return pathText(l.Path) + " was written"
+}
+
+// When gives the time of the lead.
+func (l Lead) When() string {
+	if l.After.IsZero() || l.At.Sub(l.After) < time.Minute {
+		return show.At(l.At.Unix())
+	}
+	return "between " + show.At(l.After.Unix()) + " and " + show.At(l.At.Unix())
 }
 
 // PathText returns the path as it is displayed.

@@ -8,6 +8,7 @@ import (
 	"pvelens/tools/collect"
 	"pvelens/tools/model"
 	"pvelens/tools/model/stackstate"
+	"pvelens/tools/parse/stackfiles"
 	"pvelens/tools/show"
 )
 
@@ -23,6 +24,8 @@ type Runtime struct {
 	Unanswered error
 	// Unreadable names the stacks that may have been taken down, but whose files could not be read.
 	Unreadable []string
+	// Files is what the search has found.
+	Files stackfiles.Search
 }
 
 // Of takes places from [collect.Session.AskDocker], and returns them in the same order. It reports no problem.
@@ -39,7 +42,7 @@ func Of(s *collect.Session, places []*collect.DockerPlace, patience collect.Pati
 			s.RememberStackFiles(p, f.Checked())
 		}
 		isSearched := f.Files.IsComplete && !f.Files.IsCut && f.Files.Volumes.IsKnown && f.Files.Images.IsKnown
-		return Runtime{p, f.Stacks(), isSearched, err, f.Unreadable()}
+		return Runtime{p, f.Stacks(), isSearched, err, f.Unreadable(), f.Files.Search}
 	})
 }
 

@@ -1,6 +1,7 @@
 package workloadread
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -133,4 +134,18 @@ func (q Query) searchBesideShares(files owners, roots workloads.Roots, container
 		return nil
 	}
 	return collect.Wrapf(rest.Err(), "%s", q.Place.Name())
+}
+
+// Files returns the directories and configuration files that processes see in the usual places of mounts. For an
+// LXC guest, the PIDs are those of its node. It is empty if the search fails.
+func (q Query) Files(pids []int) map[workload.Location]workload.FileStatus {
+	type key struct{ machine, pids string }
+	files, _ := collect.Once(q.Session, key{q.Place.Place.Subject(""), fmt.Sprint(pids)}, func() (owners, error) {
+		files := owners{}
+		if q.Place.Guest != nil && q.Place.Reach() != nil || q.searchRoots(files, pids) != nil {
+			return nil, nil // what is missing from a part proves nothing
+		}
+		return files, nil
+	})
+	return files
 }

@@ -3,6 +3,8 @@ package workload
 import (
 	"regexp"
 	"strconv"
+
+	"pvelens/allowlist"
 )
 
 // A Location is a path as a process sees it.
@@ -37,3 +39,8 @@ func ParseOwners(out []byte) map[Location]FileStatus {
 	}
 	return files
 }
+
+var listedFile = regexp.MustCompile(`^` + allowlist.MountedFiles + `$`)
+
+// ListsFile reports whether the search for owners would print a regular file with a path, if it got there.
+func ListsFile(name string) bool { return listedFile.MatchString(name) }

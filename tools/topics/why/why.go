@@ -139,6 +139,7 @@ func diagnoseTarget(s *collect.Session, subject resolvedSubject, text string) *D
 		show.Each(source.Directory.OtherSites(target, text), func(name string) string { return "the site " + show.ID(name) }),
 	)
 	report.conclude(known).addImpact(source, target)
+	report.doubtAlteredSteps(outcome, known.Evidence)
 	if others := source.Directory.Unentered(); len(others) > 0 {
 		report.DependencyNote += " Not searched now: " + show.Few(show.Each(others, func(m *locate.Machine) string { return m.Who })) + "."
 	}
@@ -175,6 +176,9 @@ func (r *DiagnosisReport) describe(t locate.Target, outcome trace.Outcome) {
 		r.About = t.String()
 		r.OnMachine = show.Each(others, func(c judge.RootCause) string { return c.Brief().Sentence() })
 		r.Notes, r.Accepted = nil, 0
+		calm := r.facts // the path has the load of the node, if that can matter
+		calm.Findings = show.Only(calm.Findings, func(f judge.Finding) bool { return !f.IsLoad() })
+		r.OnNode = judge.Diagnose(calm).OnNode
 	}
 }
 

@@ -114,7 +114,7 @@ func (r *DiagnosisReport) addLogSteps(found evidence.Evidence, readings []logquo
 	for _, q := range erring {
 		isOwn := q.Relation == diagnosis.Itself && q.IsFresh() && !found.Untroubled
 		step := trace.Step{Stage: impact.Log, State: show.Either(isOwn, trace.Broken, trace.Suspect), Clause: describeErrors(q, now, found.Untroubled)}
-		step.Text = step.Clause.String()
+		step.Text, step.ErrorsSince = step.Clause.String(), q.Errors.Since
 		if len(r.Path) < full && !slices.Contains(r.Path, step) { // logs without a known writer read alike
 			r.Path = append(r.Path, step)
 		}
