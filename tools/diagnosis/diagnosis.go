@@ -236,6 +236,8 @@ func (r Result) isLead(s Fault) bool {
 		return true
 	case r.Fault.IsAbsence, r.Fault.HasLocalReason():
 		return false
+	case s.Hop == UpstreamHop && s.Produces == symptom.All: // the route may not be meant to lead to that port
+		return r.Fault.Stage == impact.Port
 	}
 	return s.Outgoing && r.Fault.Target.Overlaps(s.Target)
 }

@@ -71,7 +71,8 @@ func (s *selection) isTimely(a Alteration) bool {
 	isFresh := s.Now.Sub(a.At) < time.Hour
 	switch before := s.latestStart().Sub(a.At); {
 	case !s.isTroubled && s.siteAnswers(): // but it may be another server that answers
-		return isFresh && a.isKnown && s.Now.Sub(cmp.Or(a.After, a.At)) < day
+		isOwnFile := a.Kind == recent.File && slices.Contains(a.Stages, impact.Service) && !s.Subject.IsMachine() && !mayBeOwnWrite(a.Change)
+		return isFresh && (isOwnFile || a.isKnown && s.Now.Sub(cmp.Or(a.After, a.At)) < day)
 	case !s.isTroubled:
 		return isFresh && !mayBeOwnWrite(a.Change)
 	case !s.precedesTrouble(a.Change):

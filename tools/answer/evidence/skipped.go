@@ -10,6 +10,6 @@ func (s *selection) matchSkippedUnit(c candidate) *diagnosis.Match {
 	found := c.match(diagnosis.UnitRow, "systemd skipped the start of "+c.name())
 	found.InFault = true
 	found.Hint = "Meet the condition that systemd names, or correct it in the unit. Until then, every start is skipped."
-	found.Fault = c.fault(c.who().Does("was skipped by systemd, since a condition of its unit is not met"), found.Hint)
+	found.Fault = c.fault(c.who().Does("was skipped by systemd for an unmet condition"), found.Hint)
 	return found
 }

@@ -133,10 +133,10 @@ func TestABackupsLockIsNoChangeOfSettings(t *testing.T) {
 }
 
 // withRepeatedName adds a site that nginx reads before the wiki's own.
-func withRepeatedName(g *harness.DockerGuest, port int) *harness.DockerGuest {
+func withRepeatedName(g *harness.DockerGuest, upstream string) *harness.DockerGuest {
 	g.Add(harness.Container{Name: "blog", Network: "edge", Sockets: "*:4000", Exposed: 4000})
 	g.Entries[harness.EvidenceDir+"guest-103-files/data/nginx/proxy_host/0.conf"] = fmt.Sprintf(
-		"server {\n  listen 443 ssl;\n  server_name wiki.example.org;\n  location / { proxy_pass http://blog:%d; }\n}\n", port)
+		"server {\n  listen 443 ssl;\n  server_name wiki.example.org;\n  location / { proxy_pass http://%s; }\n}\n", upstream)
 	return g
 }
 
@@ -144,7 +144,7 @@ func TestASiteThatTakesAnothersNameIsShown(t *testing.T) {
 	t.Parallel()
 	const lost = "to wiki:3000 in /data/nginx/proxy_host/1.conf"
 	for _, response := range []string{"200", "500", ""} {
-		g := withRepeatedName(harness.BehindNginx(), 4000)
+		g := withRepeatedName(harness.BehindNginx(), "blog:4000")
 		g.Response, g.Entries["baseline"] = response, ""
 		r := g.Why(t)
 		wantNotFine(t, r.Conclusion, "proxy")
@@ -152,10 +152,19 @@ func TestASiteThatTakesAnothersNameIsShown(t *testing.T) {
 			t.Errorf("response %q: %s", response, shown)
 		}
 	}
-	g := withRepeatedName(harness.BehindNginx(), 4000)
+	g := withRepeatedName(harness.BehindNginx(), "blog:4000")
 	encoded, _ := json.Marshal(harness.MustCall[show.Tabler](t, harness.ScenarioEnv(t, g.Scenario(t)), "list_sites", "{}"))
 	if !strings.Contains(string(encoded), `"ignored_routes":["`+lost+`"]`) {
 		t.Errorf("%s", encoded)
+	}
+}
+
+func TestARepeatedNameOutranksTheClosedPortToWhichItLeads(t *testing.T) {
+	t.Parallel()
+	g := withRepeatedName(harness.BehindNginx(), "10.20.0.103:8081")
+	g.Entries["probes"] = "10.20.0.103:443 * 502\n10.20.0.103:8081 * refused\n* * 200\n"
+	if a := g.Why(t).Conclusion; !strings.Contains(a.Sentence, "has more than one route") || !strings.Contains(a.Next.Advice, "which of the routes") {
+		t.Error(a.Sentence, a.Next)
 	}
 }
 
