@@ -1,6 +1,8 @@
 package trace
 
 import (
+	"time"
+
 	"pvelens/tools/collect/locate"
 	"pvelens/tools/diagnosis"
 	"pvelens/tools/model/impact"
@@ -10,10 +12,11 @@ import (
 )
 
 // checkIgnoredRules observes a proxy that has several rules for the site. The one that wins may be meant for
-// another, and may even lead to a server that answers.
+// another, and may even lead to a server that answers. If it has done so for a day, the other is taken for a spare.
 func (w *walk) checkIgnoredRules(hop locate.Hop) {
 	ignored := services.IgnoredRules(hop.Route)
-	if len(ignored) == 0 {
+	isNew := w.world.Session.Judged.Sub(time.Unix(hop.Route.Edited.Modified, 0)) < 24*time.Hour
+	if len(ignored) == 0 || w.subject.Answers && !isNew {
 		return
 	}
 	clause := hop.Proxy.Name().Does("has more than one route for " + show.ID(hop.Route.Host) + ", and ignores the one " + ignored[0])

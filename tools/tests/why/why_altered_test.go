@@ -145,7 +145,7 @@ func TestASiteThatTakesAnothersNameIsShown(t *testing.T) {
 	const lost = "to wiki:3000 in /data/nginx/proxy_host/1.conf"
 	for _, response := range []string{"200", "500", ""} {
 		g := withRepeatedName(harness.BehindNginx(), "blog:4000")
-		g.Response, g.Entries["baseline"] = response, ""
+		g.Response, g.Entries["baseline"], g.Entries[proxyFilesAge] = response, "", "3h"
 		r := g.Why(t)
 		wantNotFine(t, r.Conclusion, "proxy")
 		if shown := firstScreen(r); isOK(r, impact.Proxy) || !strings.Contains(shown, "ignores the one "+lost) || strings.Contains(shown, "because") {
@@ -153,6 +153,10 @@ func TestASiteThatTakesAnothersNameIsShown(t *testing.T) {
 		}
 	}
 	g := withRepeatedName(harness.BehindNginx(), "blog:4000")
+	g.Entries["baseline"] = ""
+	if r := g.Why(t); r.Conclusion.Kind != conclusion.OK {
+		t.Errorf("an old spare route: %s", firstScreen(r))
+	}
 	encoded, _ := json.Marshal(harness.MustCall[show.Tabler](t, harness.ScenarioEnv(t, g.Scenario(t)), "list_sites", "{}"))
 	if !strings.Contains(string(encoded), `"ignored_routes":["`+lost+`"]`) {
 		t.Errorf("%s", encoded)
