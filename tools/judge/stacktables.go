@@ -112,6 +112,7 @@ func (r *Stack) serviceTable() show.Table {
 			if ended := parse.Ended(c.Status); ended > 0 && s.State != model.StackFinished {
 				state += " " + show.Ago(int64(ended.Seconds()))
 			}
+			t = t.Noted(show.If(c.ImageVersion != "", show.ID(name)+" has version "+show.ID(c.ImageVersion)))
 			t.Rows = append(t.Rows, []string{name, state, show.Count(c.Restarts, ""), portsInStack(c, all), c.ShortImage(), c.RestartPolicy, c.Notes()})
 			t.Colours = append(t.Colours, map[string]show.Colour{"state": r.stateColour(c)})
 		}

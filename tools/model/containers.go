@@ -121,12 +121,14 @@ type ContainerPort struct {
 // listens on ports of the guest that no runtime knows.
 type Container struct {
 	Where
-	ID       string `json:"id,omitempty"`
-	Name     string `json:"name"`
-	Image    string `json:"image"`
-	State    string `json:"state"`
-	Health   string `json:"health,omitempty"`
-	ExitCode *int   `json:"exit_code,omitempty"`
+	ID    string `json:"id,omitempty"`
+	Name  string `json:"name"`
+	Image string `json:"image"`
+	// ImageVersion is the version behind a tag such as latest. Only details have it.
+	ImageVersion string `json:"image_version,omitempty"`
+	State        string `json:"state"`
+	Health       string `json:"health,omitempty"`
+	ExitCode     *int   `json:"exit_code,omitempty"`
 	parse.Compose
 	Ports       []ContainerPort `json:"ports"`
 	HostNetwork bool            `json:"host_network,omitempty"`

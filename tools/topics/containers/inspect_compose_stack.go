@@ -63,6 +63,11 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 				out.MissingFiles = stack.MissingFiles
 			}
 		}
+		members := show.Only(model.Containers(p.RuntimeAnswer), func(c model.Container) bool { return c.Project == project })
+		versions := imageVersionsOf(s, []*collect.DockerPlace{p}, members)
+		for _, service := range out.Services {
+			setImageVersions(service.Containers, versions)
+		}
 		portusers.Advise(s, out.Findings, nil)
 		out.Note = show.Join(". ", out.Note, search.ReportOnly([]*collect.DockerPlace{p}, places))
 		if toolkit.InBrief(s) {

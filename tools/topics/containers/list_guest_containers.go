@@ -263,6 +263,9 @@ var ListGuestContainersTool = toolkit.Define("list_guest_containers", "List or f
 		out.counts = toolkit.CountByState("container", show.ProblemsFirst(chosen, func(c containerRow) bool { return c.colour != "" }), containerRow.summary)
 		out.Items, out.Page = show.Cut(rows, in.Offset, in.Limit)
 		out.rows, _ = show.Cut(chosen, in.Offset, in.Limit)
+		if s.Detailed || in.Text+in.Name != "" && len(rows) == 1 {
+			setImageVersions(out.Items, imageVersionsOf(s, places, out.Items))
+		}
 		for i := range out.Items { // the user or namespace has its own field
 			c := &out.Items[i]
 			scope := c.User + c.Namespace
