@@ -90,8 +90,11 @@ func TestReportsKeepWhatScriptsRead(t *testing.T) {
 			t.Errorf("%s: exit status %d\n%s%s", line, code, out, errs)
 		}
 	}
-	// The text also matches a guest on the offline node.
-	if code, out, _ := onDemo(t, "guests pihole --profile demo-outage"); code != exitIncomplete || !strings.Contains(out, "managed by HA") || !strings.Contains(out, "pihole-2") {
+	// The text also matches a guest on the offline node, which leaves only the list incomplete.
+	if code, out, _ := onDemo(t, "guests pihole --json --profile demo-outage"); code != exitIncomplete {
+		t.Errorf("exit status %d\n%s", code, out)
+	}
+	if code, out, _ := onDemo(t, "guests pihole --profile demo-outage"); code != exitOK || !strings.Contains(out, "managed by HA") || !strings.Contains(out, "pihole-2") {
 		t.Errorf("exit status %d\n%s", code, out)
 	}
 	if code, out, errs := onDemo(t, "ip 192.168.1.300"); code != exitUsage {
