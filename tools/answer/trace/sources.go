@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"pvelens/tools/collect"
 	"pvelens/tools/collect/hop"
@@ -52,7 +53,8 @@ func (w *walk) checkGuestSources() {
 		source := show.ID(show.Clean(d.Source))
 		w.add(observation{
 			stage: impact.Mounts, state: Suspect, lostSource: true,
-			clause: m.NameOf("").Does("has a directory at " + show.ID(show.Clean(target)) + " that is no longer " + source + " on " + m.Node),
+			clause: m.NameOf("").Does("mounts " + source + " of " + m.Node + ", which has been moved"),
+			detail: "The guest will not start again without it.",
 			next:   "Move the directory back to " + source + ", or correct " + d.Key + ", before the guest restarts.",
 		})
 	}
@@ -96,12 +98,15 @@ func (w *walk) checkContainerSources() {
 		return
 	}
 	view := w.world.viewSources(m, holders)
-	var unchecked []string
+	var unchecked, bare []string
 	for _, s := range holders {
 		for _, mount := range show.Only(s.Container.Mounts, isOwnBind) {
 			state := view.stateOf(s, mount)
 			if state == sourceRenewed && !w.isFailing() {
 				state = sourceUnknown
+			}
+			if state == sourcePresent && w.isFailing() && w.world.Session.Judged.Sub(s.StartedAt) < 24*time.Hour && view.mayBeCreated(mount) {
+				bare = show.AppendOnce(bare, show.ID(show.Clean(mount.Source)))
 			}
 			if state == sourceUnknown {
 				unchecked = show.AppendOnce(unchecked, show.ID(show.Clean(mount.Source)))
@@ -111,11 +116,11 @@ func (w *walk) checkContainerSources() {
 			}
 		}
 	}
-	if len(unchecked) > 0 && !w.has(impact.Mounts, Suspect) {
-		w.add(observation{
-			stage: impact.Mounts, state: Unknown, limit: true,
-			text: "not every source of a mount could be checked: " + show.Few(unchecked),
-		})
+	doubts := show.Join("; ",
+		show.If(unchecked != nil, "not every source of a mount could be checked: "+show.Few(unchecked)),
+		show.If(bare != nil, "Docker may have created "+show.Few(bare)+" at the last start, in place of a missing source"))
+	if doubts != "" && !w.has(impact.Mounts, Suspect) {
+		w.add(observation{stage: impact.Mounts, state: Unknown, limit: true, text: doubts})
 	}
 }
 
@@ -207,6 +212,13 @@ func (v sourceView) stateOf(s services.Service, mount parse.ContainerMount) sour
 func (v sourceView) has(name string) bool {
 	_, found := v.files[workload.Location{PID: v.root, Path: name}]
 	return found
+}
+
+// mayBeCreated reports whether a source is a directory as Docker makes it, in which the search has seen nothing.
+func (v sourceView) mayBeCreated(mount parse.ContainerMount) bool {
+	source := path.Clean(mount.Source)
+	status, root := v.files[workload.Location{PID: v.root, Path: source}], v.files[workload.Location{PID: v.root, Path: "/"}]
+	return status.Type == "directory" && status.Mode == "0755" && status.UID == root.UID && !v.hasEntered(source)
 }
 
 // holds reports whether a running container has what is now at the path of a source. A symlink on that path

@@ -71,8 +71,21 @@ func TestAMountPointWhoseSourceWasMovedOnTheNode(t *testing.T) {
 		h.Entries["birch/root/proc/self/mounts"] = "/dev/mapper/pve-root / ext4 rw 0 0\ntank /tank zfs rw 0 0\n"
 		h.Entries["birch/lxc-mountinfo+103.out"] = "700 600 0:50 / /\n701 700 0:51 " + held + " /films\n"
 		r := diagnose(t, h.Scenario(t), "103/mosquitto")
-		if strings.Contains(firstScreen(r), "no longer /tank/media/films") != isMoved || isOK(r, impact.Mounts) == isMoved {
+		if strings.Contains(firstScreen(r), "mounts /tank/media/films of birch, which has been moved") != isMoved || isOK(r, impact.Mounts) == isMoved {
 			t.Errorf("%s: %s\n%v", held, firstScreen(r), r.Path)
+		}
+	}
+}
+
+func TestASourceThatDockerMayHaveCreatedIsNotFine(t *testing.T) {
+	t.Parallel()
+	for content, isDoubted := range map[string]bool{"": true, "/opt/wiki/data/pages": false} {
+		g := harness.BehindNginx()
+		bindToWiki(g, "/opt/wiki/data")
+		g.Entries["probes"] = "* * 404\n"
+		g.Entries["birch/host-mount-owners.out"] = listing(1103, "/opt/wiki /opt/wiki/compose.yaml /opt/wiki/data "+content)
+		if r := g.Why(t); strings.Contains(fmt.Sprint(r.Path), "mounts unknown Docker may have created /opt/wiki/data") != isDoubted {
+			t.Errorf("with %q: %s\n%v", content, firstScreen(r), r.Path)
 		}
 	}
 }
