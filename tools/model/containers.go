@@ -125,7 +125,7 @@ type Container struct {
 	Name  string `json:"name"`
 	Image string `json:"image"`
 	// ImageVersion is the version behind a tag such as latest. Only details have it.
-	ImageVersion string `json:"image_version,omitempty"`
+	ImageVersion string `json:"app_version,omitempty"`
 	State        string `json:"state"`
 	Health       string `json:"health,omitempty"`
 	ExitCode     *int   `json:"exit_code,omitempty"`

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pvelens/tools/collect"
+	"pvelens/tools/collect/imagecheck"
 	"pvelens/tools/collect/portusers"
 	"pvelens/tools/collect/stackread"
 	"pvelens/tools/collect/survey"
@@ -63,8 +64,11 @@ var InspectComposeStackTool = toolkit.Define("inspect_compose_stack", "Inspect a
 				out.MissingFiles = stack.MissingFiles
 			}
 		}
-		members := show.Only(model.Containers(p.RuntimeAnswer), func(c model.Container) bool { return c.Project == project })
-		versions := imageVersionsOf(s, []*collect.DockerPlace{p}, members)
+		versions := imagecheck.RememberedVersions(s)
+		if s.Detailed { // reading the images takes a further round
+			members := show.Only(model.Containers(p.RuntimeAnswer), func(c model.Container) bool { return c.Project == project })
+			versions = imageVersionsOf(s, []*collect.DockerPlace{p}, members)
+		}
 		for _, service := range out.Services {
 			setImageVersions(service.Containers, versions)
 		}

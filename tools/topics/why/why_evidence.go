@@ -70,6 +70,7 @@ func (w *TraceSource) readSettings(facts *evidence.Facts, machines []*locate.Mac
 		}
 		var err error
 		if facts.Settings[m], err = recent.Settings(w.Session.Isolated(), m.Guest, facts.Edits[m]); err != nil {
+			w.Session.Tolerate(m.Node, collect.Wrapf(err, "the times of Proxmox VE's settings"))
 			unread = append(unread, m)
 		}
 	}
