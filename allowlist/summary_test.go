@@ -101,6 +101,8 @@ func (s *summariser) describe(c call) (reads, prints string) {
 		return inputs(c), "its last " + c.value("-c") + " bytes, **unfiltered**"
 	case c.program == "head" && c.has("-c"):
 		return inputs(c), "its first " + c.value("-c") + " bytes, **unfiltered**"
+	case c.program == "stat" && c.has("-L"):
+		return "the metadata of what " + inputs(c) + " leads to", s.format("stat", c.value("-c"))
 	case c.program == "stat":
 		return "the metadata of " + inputs(c), s.format("stat", c.value("-c"))
 	case c.program == "df" && c.has("-t"):
@@ -287,7 +289,7 @@ var (
 	templateField = regexp.MustCompile(`(?:json|printf "[^"]*") (\$\w+)?\.([A-Z][\w.]*)`)
 	templateLoop  = regexp.MustCompile(`(\$\w+), (\$\w+) := \.([A-Z][\w.]*)`)
 	templateLabel = regexp.MustCompile(`(?:\.Config)?\.Labels? "([^"]+)"`)
-	templateTest  = regexp.MustCompile(`\{\{if [\w.]+\}\}`)
+	templateTest  = regexp.MustCompile(`\{\{if (?:[\w.]+|eq \(len [\w.]+\) \d+)\}\}`)
 )
 
 func (s *summariser) templateFields(template string) string {

@@ -406,6 +406,9 @@ var dockerContainer = []lines{
 		`"cpu_period":{{json .HostConfig.CPUPeriod}}`,
 		`"network_mode":{{json .HostConfig.NetworkMode}}`,
 		`"exposed":{{json .Config.ExposedPorts}}`,
+		`"driver":{{json .Driver}}`,
+		// Docker's default is the start of the container's ID, which a copy of the container keeps.
+		`"hostname":{{if eq (len .Config.Hostname) 12}}{{json .Config.Hostname}}{{else}}""{{end}}`,
 	},
 	containerNetwork,
 	{
@@ -415,6 +418,8 @@ var dockerContainer = []lines{
 	{
 		`"version":{{json (index .Config.Labels "com.docker.compose.version")}}`,
 		`"depends_on":{{json (index .Config.Labels "com.docker.compose.depends_on")}}`,
+		`"image_digest":{{json (index .Config.Labels "com.docker.compose.image")}}`,
+		`"env_files":{{json (index .Config.Labels "com.docker.compose.project.environment_file")}}`,
 		`}}`,
 	},
 }

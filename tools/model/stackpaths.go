@@ -47,7 +47,7 @@ func locateFiles(rows []Container) {
 		switch mounts := managedMounts(*c, labelled); {
 		case len(mounts) == 1:
 			c.Manager, c.WorkingDir = mounts[0].manager, mounts[0].onMachine(c.WorkingDir)
-			c.ConfigFiles = show.Each(c.ConfigFiles, mounts[0].onMachine)
+			c.ConfigFiles, c.EnvFiles = show.Each(c.ConfigFiles, mounts[0].onMachine), show.Each(c.EnvFiles, mounts[0].onMachine)
 		case InPortainer(c.WorkingDir):
 			c.Manager, c.HasManagerPaths = Portainer, true
 		}

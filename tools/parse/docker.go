@@ -232,6 +232,8 @@ type ContainerDetail struct {
 	LastStreak int
 	// Bindings are the ports that it was made to publish, or nil if they were not told.
 	Bindings []Port
+	// Hostname is "" unless it is as long as Docker's default. Driver is that of its storage.
+	Hostname, Driver string
 }
 
 // ContainerFacts are what inspect tells of a container and answers tell too. StartError is
@@ -283,6 +285,7 @@ type ContainerMount struct {
 func DockerInspect(out []byte) ([]ContainerDetail, []Note, error) {
 	return jsonLines("docker container inspect", out, func(c *ContainerDetail, o jsonObject) bool {
 		c.ImageID = strings.TrimPrefix(o.text("image_id"), "sha256:")
+		c.Hostname, c.Driver = o.text("hostname"), o.text("driver")
 		if !c.read(o) {
 			return false
 		}
@@ -391,6 +394,9 @@ type Compose struct {
 	WorkingDir  string       `json:"-" key:"working_dir"`
 	Version     string       `json:"-" key:"version|compose_version"`
 	DependsOn   []Dependency `json:"-"`
+	// EnvFiles are the arguments of --env-file, and ImageDigest names the image that Compose chose. Only inspect tells them.
+	EnvFiles    []string `json:"-"`
+	ImageDigest string   `json:"-"`
 }
 
 // A Dependency is one entry of a service's depends_on, in the order of service.
@@ -407,6 +413,10 @@ func newCompose(o jsonObject, container string) *Compose {
 	unnumbered := c.Service != "" && o.text("number") == ""
 	c.OneOff = strings.EqualFold(o.text("oneoff"), "true") || unnumbered || temporary.MatchString(container)
 	c.ConfigFiles, c.DependsOn = configFiles(c.WorkingDir, o.text("config_files")), dependencies(o.text("depends_on"))
+	if files := o.text("env_files"); files != "" {
+		c.EnvFiles = configFiles(c.WorkingDir, files)
+	}
+	c.ImageDigest = strings.TrimPrefix(o.text("image_digest"), "sha256:")
 	return &c
 }
 
