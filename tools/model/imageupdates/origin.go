@@ -40,8 +40,6 @@ func (d *Daemon) ApplyEnvFiles(out []byte) {
 	}
 }
 
-func (c *Container) isOfCompose1() bool { return strings.HasPrefix(c.of.Compose.Version, "1.") }
-
 // hasRelativeEnvFile is true if Compose 1 has recorded a path as it was typed, in an unknown directory.
 func (c *Container) hasRelativeEnvFile() bool { return c.envLabel != "" && !path.IsAbs(c.envLabel) }
 
@@ -67,21 +65,7 @@ func (d *Daemon) canCompose(c *Container) bool {
 
 // compose repeats the origin of a container for which [Daemon.canCompose] is true.
 func (c *Container) compose(arguments ...string) []string {
-	argv := []string{"docker", "compose"}
-	if c.isOfCompose1() {
-		argv = []string{"docker-compose"}
-	}
-	argv = append(argv, "-p", c.of.Project)
-	if path.Dir(c.of.ConfigFiles[0]) != c.of.WorkingDir {
-		argv = append(argv, "--project-directory", c.of.WorkingDir)
-	}
-	for _, file := range c.of.ConfigFiles {
-		argv = append(argv, "-f", file)
-	}
-	for _, file := range c.envFiles() {
-		argv = append(argv, "--env-file", file)
-	}
-	return append(argv, arguments...)
+	return c.of.ComposeCommand(c.of.ConfigFiles, c.envFiles(), arguments...)
 }
 
 // caveats says what the labels of recreated containers do not prove.

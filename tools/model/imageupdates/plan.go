@@ -96,7 +96,7 @@ func (p plan) up(group, done []*Container) []string {
 		mayDiffer := !c.isEnvRead || c.origin() != first.origin() || replicas(c.of.Service) > 1
 		mayBeUpdated := c.hasOtherImage() && !slices.Contains(done, c) || c.isUnpinnedDatabase()
 		mayStart := c.Status == Stopped && !c.isAwaitedBy(project)
-		return mayDiffer || mayBeUpdated || mayStart || isForced && first.isOfCompose1() // which forces dependencies too
+		return mayDiffer || mayBeUpdated || mayStart || isForced && first.of.IsOfCompose1() // which forces dependencies too
 	}
 	// The option is not the default, because it empties the label depends_on.
 	if others := without(project, group); slices.ContainsFunc(others, mayChange) {
