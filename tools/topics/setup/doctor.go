@@ -132,6 +132,7 @@ func Diagnose(ctx context.Context, env *collect.Env, profile string, resolveOnly
 		out.listTargets(s.Isolated())
 		out.checkIgnores(s)
 		out.checkPauses(s.Fleet)
+		out.checkHistory(s)
 		out.checkAcceptances(s.Isolated())
 	}
 	out.Problems = slices.DeleteFunc(out.Problems, func(p show.Problem) bool { return p.Cause.IsRefusal() })

@@ -39,6 +39,18 @@ func (d *Doctor) checkPauses(f *collect.Fleet) {
 	}
 }
 
+// checkHistory reports a history that does not keep the stacks that calls have seen.
+func (d *Doctor) checkHistory(s *collect.Session) {
+	if err := s.CheckStackHistory(); err != nil {
+		d.AddSetting(model.Step{
+			Name:    "history",
+			Status:  model.Warn,
+			Message: err.Error() + ", so a stack that is taken down may not be listed as removed",
+			Hint:    "make the directory writable, and run `pvelens stacks`",
+		})
+	}
+}
+
 // checkAcceptances reports accepted findings that no longer occur.
 func (d *Doctor) checkAcceptances(s *collect.Session) {
 	if s.History == "" {
