@@ -49,9 +49,6 @@ func TestAPortIsNotFreeWhileASourceIsInDoubt(t *testing.T) {
 		"uses the host network": func(g *harness.DockerGuest) {
 			g.Add(harness.Container{Name: "plex", Network: "host", Exposed: 32400, Crashed: true})
 		},
-		"which may run a tunnel": func(g *harness.DockerGuest) { g.Programs += "cloudflared.service cloudflared boot\n" },
-		"the proxy in CT 103":    func(g *harness.DockerGuest) { g.Upstream = "http://$chosen" },
-		"may forward a stream":   func(g *harness.DockerGuest) { g.Containers[0].Exposed, g.Containers[0].Published = 2222, 2222 },
 	} {
 		g := guestWithClaims()
 		change(g)
@@ -65,6 +62,21 @@ func TestAPortIsNotFreeWhileASourceIsInDoubt(t *testing.T) {
 	}
 }
 
+func TestAnUnreadRuleOfAProxyIsNoDoubt(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(*harness.DockerGuest){
+		"a tunnel":   func(g *harness.DockerGuest) { g.Programs += "cloudflared.service cloudflared boot\n" },
+		"a variable": func(g *harness.DockerGuest) { g.Upstream = "http://$chosen" },
+		"a stream":   func(g *harness.DockerGuest) { g.Containers[0].Exposed, g.Containers[0].Published = 2222, 2222 },
+	} {
+		g := guestWithClaims()
+		change(g)
+		if got := freePortIn(t, g, "9000"); !got.Complete || !slices.Equal(got.Free, []int{9000}) {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
 func TestNoFailedReadMakesAClaimedPortFree(t *testing.T) {
 	t.Parallel()
 	g := guestWithClaims()
@@ -73,7 +85,11 @@ func TestNoFailedReadMakesAClaimedPortFree(t *testing.T) {
 	env := harness.ScenarioEnv(t, scenario)
 	harness.MustCall[*endpoints.FreePortList](t, env, "free_port", question)
 	for id := range harness.CommandCounts(t, env) {
-		for _, fault := range []harness.Fault{harness.TimedOut, harness.JunkOutput, harness.NoOutput} {
+		faults := []harness.Fault{harness.TimedOut, harness.JunkOutput}
+		if id != "lxc-proxy-files" && id != "lxc-nginx-routes" { // which print nothing for a proxy whose rules are elsewhere
+			faults = append(faults, harness.NoOutput)
+		}
+		for _, fault := range faults {
 			r, err := harness.Call(t, collecttest.Replay(t, scenario, harness.WithFault(fault, "birch", id)), "free_port", question)
 			if err == nil && len(r.(*endpoints.FreePortList).Free) > 0 {
 				t.Errorf("after a fault of %s: %+v", id, r)
